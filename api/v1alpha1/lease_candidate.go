@@ -46,9 +46,13 @@ type LeaseCandidate struct {
 // LeaseCandidateSpec is what a candidate says about itself, and the ping that it answers. It has the fields and the rules of
 // coordination.k8s.io/v1beta1 (k8s.io/kubernetes pkg/apis/coordination/validation), with the same messages where the schema
 // allows that. test/e2e compares the two kinds.
+// ---
+// The rules use only the CEL of Kubernetes 1.30, which has no semver and format libraries. Versions have no maximum length, so one
+// expression for their syntax would exceed a rule's cost limit. There are three: the shape; no identifier that is empty or an
+// invalid number; numbers of 64 bits.
 //
-// +kubebuilder:validation:XValidation:fieldPath=".binaryVersion",rule="!has(self.emulationVersion) || !isSemver(self.emulationVersion) || !isSemver(self.binaryVersion) || semver(self.binaryVersion).compareTo(semver(self.emulationVersion)) >= 0",message="must be greater than or equal to `emulationVersion`"
-// +kubebuilder:validation:XValidation:fieldPath=".emulationVersion",reason=FieldValueRequired,rule="self.strategy != 'OldestEmulationVersion' || has(self.emulationVersion) && isSemver(self.emulationVersion) && semver(self.emulationVersion).compareTo(semver('0.0.0')) != 0",message="must be specified when `strategy` is 'OldestEmulationVersion'"
+// +kubebuilder:validation:XValidation:fieldPath=".binaryVersion",rule="!has(self.emulationVersion) || [self.binaryVersion.findAll('[0-9]+', 3)].all(b, [self.emulationVersion.findAll('[0-9]+', 3)].all(e, size(b) < 3 || size(e) < 3 || (uint(b[0]) != uint(e[0]) ? uint(b[0]) > uint(e[0]) : uint(b[1]) != uint(e[1]) ? uint(b[1]) > uint(e[1]) : uint(b[2]) != uint(e[2]) ? uint(b[2]) > uint(e[2]) : !self.binaryVersion.matches('^[^+]*-') || self.emulationVersion.matches('^[^+]*-'))))",message="must be greater than or equal to `emulationVersion`"
+// +kubebuilder:validation:XValidation:fieldPath=".emulationVersion",reason=FieldValueRequired,rule="self.strategy != 'OldestEmulationVersion' || has(self.emulationVersion) && !self.emulationVersion.matches('^(0[.]0[.]0([+].*)?)?$')",message="must be specified when `strategy` is 'OldestEmulationVersion'"
 type LeaseCandidateSpec struct {
 	// leaseName is the name of the Lease, in the same namespace, that this candidate is for. It cannot be changed.
 	// +required
@@ -72,13 +76,17 @@ type LeaseCandidateSpec struct {
 	// binaryVersion is the version of the program, a semantic version without leading `v`.
 	// +required
 	// +kubebuilder:validation:XValidation:reason=FieldValueRequired,rule="self != ''",message="must be specified"
-	// +kubebuilder:validation:XValidation:rule="self == '' || isSemver(self)",message="must be a valid semantic version"
+	// +kubebuilder:validation:XValidation:rule="self == '' || self.matches('^(0|[1-9][0-9]*)([.](0|[1-9][0-9]*)){2}(-[-0-9A-Za-z.]+)?([+][-0-9A-Za-z.]+)?$')",message="must be a valid semantic version"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('[.+]([.+]|$)|^[^-+]*-([^+]*[.])?(|0[0-9]+|[0-9]{21,})([.+]|$)')",message="must be a valid semantic version"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^([0-9]+[.]){2}[0-9]') || [self.findAll('[0-9]+', 3)].all(n, [0, 1, 2].all(i, uint(n[i]) >= 0u))",message="must be a valid semantic version"
 	BinaryVersion string `json:"binaryVersion"`
 
 	// emulationVersion is the version that the program emulates, a semantic version without leading `v`. It must not be greater
 	// than binaryVersion, and is required when strategy is "OldestEmulationVersion".
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self == '' || isSemver(self)",message="must be a valid semantic version"
+	// +kubebuilder:validation:XValidation:rule="self == '' || self.matches('^(0|[1-9][0-9]*)([.](0|[1-9][0-9]*)){2}(-[-0-9A-Za-z.]+)?([+][-0-9A-Za-z.]+)?$')",message="must be a valid semantic version"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('[.+]([.+]|$)|^[^-+]*-([^+]*[.])?(|0[0-9]+|[0-9]{21,})([.+]|$)')",message="must be a valid semantic version"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('^([0-9]+[.]){2}[0-9]') || [self.findAll('[0-9]+', 3)].all(n, [0, 1, 2].all(i, uint(n[i]) >= 0u))",message="must be a valid semantic version"
 	EmulationVersion string `json:"emulationVersion,omitempty"`
 
 	// strategy is how the leader is to be chosen. If the candidates of a Lease differ, those with the highest binaryVersion
@@ -89,7 +97,13 @@ type LeaseCandidateSpec struct {
 	// +kubebuilder:validation:MaxLength=317
 	// +kubebuilder:validation:XValidation:reason=FieldValueRequired,rule="self != ''",message="must be specified"
 	// +kubebuilder:validation:XValidation:rule="self == '' || self == 'OldestEmulationVersion' || self.contains('/')",message="supported values without a prefix: \"OldestEmulationVersion\""
-	// +kubebuilder:validation:XValidation:rule="!self.contains('/') || !format.qualifiedName().validate(self).hasValue()",messageExpression="format.qualifiedName().validate(self).value()[0]"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('/.*/')",message="must be a name with an optional DNS subdomain prefix and one '/'"
+	// +kubebuilder:validation:XValidation:rule="!self.startsWith('/')",message="prefix part must be non-empty"
+	// +kubebuilder:validation:XValidation:rule="!self.endsWith('/')",message="name part must be non-empty"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('[^/]{254}/')",message="prefix part must be no more than 253 characters"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('/[^/]{64}')",message="name part must be no more than 63 characters"
+	// +kubebuilder:validation:XValidation:rule="!self.contains('/') || self.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?/')",message="prefix part must be a lowercase RFC 1123 subdomain"
+	// +kubebuilder:validation:XValidation:rule="!self.contains('/') || self.matches('/([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$')",message="name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character"
 	Strategy coordinationv1.CoordinatedLeaseStrategy `json:"strategy"`
 }
 

@@ -85,6 +85,8 @@ func makeChart(config, version, image string) (map[string]string, error) {
 	}
 	metadata, err := yaml.Marshal(map[string]string{
 		"apiVersion": "v2", "name": chartName, "version": number.String(), "appVersion": tag,
+		// With -0, vendors' versions such as v1.30.1-eks-1 match, too.
+		"kubeVersion": ">=1.30.0-0",
 		"description": "Decides which replica of a component leads, and says why", "home": "https://github.com/lease-coordinator/coordinator",
 	})
 	if err != nil {

@@ -58,6 +58,7 @@ means that the flags or the configuration file are invalid.
 
 In JSON a report has ` + "`server`, `version`, `now`, `summary`" + ` (the number of findings in each state) and ` + "`findings`" + `, each with
 ` + "`check`, `outcome`, `severity`, `object`, `found`, `impact` and `remedy`" + `. The outcome is empty for ` + "`ok` and `unchecked`" + `.
+` + "`follows` and `mend` are the deprecated names of `impact` and `remedy`" + `.
 Fields, checks and outcomes are only ever added.
 
 ## Checks

@@ -93,7 +93,12 @@ spec:
                   reason: FieldValueRequired
                   rule: self != ''
                 - message: must be a valid semantic version
-                  rule: self == '' || isSemver(self)
+                  rule: self == '' || self.matches('^(0|[1-9][0-9]*)([.](0|[1-9][0-9]*)){2}(-[-0-9A-Za-z.]+)?([+][-0-9A-Za-z.]+)?$')
+                - message: must be a valid semantic version
+                  rule: '!self.matches(''[.+]([.+]|$)|^[^-+]*-([^+]*[.])?(|0[0-9]+|[0-9]{21,})([.+]|$)'')'
+                - message: must be a valid semantic version
+                  rule: '!self.matches(''^([0-9]+[.]){2}[0-9]'') || [self.findAll(''[0-9]+'',
+                    3)].all(n, [0, 1, 2].all(i, uint(n[i]) >= 0u))'
               emulationVersion:
                 description: |-
                   emulationVersion is the version that the program emulates, a semantic version without leading `v`. It must not be greater
@@ -101,7 +106,12 @@ spec:
                 type: string
                 x-kubernetes-validations:
                 - message: must be a valid semantic version
-                  rule: self == '' || isSemver(self)
+                  rule: self == '' || self.matches('^(0|[1-9][0-9]*)([.](0|[1-9][0-9]*)){2}(-[-0-9A-Za-z.]+)?([+][-0-9A-Za-z.]+)?$')
+                - message: must be a valid semantic version
+                  rule: '!self.matches(''[.+]([.+]|$)|^[^-+]*-([^+]*[.])?(|0[0-9]+|[0-9]{21,})([.+]|$)'')'
+                - message: must be a valid semantic version
+                  rule: '!self.matches(''^([0-9]+[.]){2}[0-9]'') || [self.findAll(''[0-9]+'',
+                    3)].all(n, [0, 1, 2].all(i, uint(n[i]) >= 0u))'
               leaseName:
                 description: leaseName is the name of the Lease, in the same namespace,
                   that this candidate is for. It cannot be changed.
@@ -138,8 +148,22 @@ spec:
                   rule: self != ''
                 - message: 'supported values without a prefix: "OldestEmulationVersion"'
                   rule: self == '' || self == 'OldestEmulationVersion' || self.contains('/')
-                - messageExpression: format.qualifiedName().validate(self).value()[0]
-                  rule: '!self.contains(''/'') || !format.qualifiedName().validate(self).hasValue()'
+                - message: must be a name with an optional DNS subdomain prefix and
+                    one '/'
+                  rule: '!self.matches(''/.*/'')'
+                - message: prefix part must be non-empty
+                  rule: '!self.startsWith(''/'')'
+                - message: name part must be non-empty
+                  rule: '!self.endsWith(''/'')'
+                - message: prefix part must be no more than 253 characters
+                  rule: '!self.matches(''[^/]{254}/'')'
+                - message: name part must be no more than 63 characters
+                  rule: '!self.matches(''/[^/]{64}'')'
+                - message: prefix part must be a lowercase RFC 1123 subdomain
+                  rule: '!self.contains(''/'') || self.matches(''^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*)?/'')'
+                - message: name part must consist of alphanumeric characters, '-',
+                    '_' or '.', and must start and end with an alphanumeric character
+                  rule: '!self.contains(''/'') || self.matches(''/([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$'')'
             required:
             - binaryVersion
             - leaseName
@@ -148,15 +172,17 @@ spec:
             x-kubernetes-validations:
             - fieldPath: .binaryVersion
               message: must be greater than or equal to `emulationVersion`
-              rule: '!has(self.emulationVersion) || !isSemver(self.emulationVersion)
-                || !isSemver(self.binaryVersion) || semver(self.binaryVersion).compareTo(semver(self.emulationVersion))
-                >= 0'
+              rule: '!has(self.emulationVersion) || [self.binaryVersion.findAll(''[0-9]+'',
+                3)].all(b, [self.emulationVersion.findAll(''[0-9]+'', 3)].all(e, size(b)
+                < 3 || size(e) < 3 || (uint(b[0]) != uint(e[0]) ? uint(b[0]) > uint(e[0])
+                : uint(b[1]) != uint(e[1]) ? uint(b[1]) > uint(e[1]) : uint(b[2])
+                != uint(e[2]) ? uint(b[2]) > uint(e[2]) : !self.binaryVersion.matches(''^[^+]*-'')
+                || self.emulationVersion.matches(''^[^+]*-''))))'
             - fieldPath: .emulationVersion
               message: must be specified when `strategy` is 'OldestEmulationVersion'
               reason: FieldValueRequired
               rule: self.strategy != 'OldestEmulationVersion' || has(self.emulationVersion)
-                && isSemver(self.emulationVersion) && semver(self.emulationVersion).compareTo(semver('0.0.0'))
-                != 0
+                && !self.emulationVersion.matches('^(0[.]0[.]0([+].*)?)?$')
         required:
         - spec
         type: object

@@ -56,6 +56,8 @@ type Explanation struct {
 	Sentence string          `json:"sentence"`
 	// RevisitAt is when the decision may change although nothing happens; null for never.
 	RevisitAt *metav1.MicroTime `json:"revisitAt"`
+	// Deprecated: LookAgainAt is the former name of RevisitAt.
+	LookAgainAt *metav1.MicroTime `json:"lookAgainAt"`
 	// Warnings describe values that are ignored.
 	Warnings []string `json:"warnings"`
 	// Now is the time of the explanation.
@@ -107,7 +109,7 @@ func New(f *election.Explanation) *Explanation {
 	}
 	if !d.RevisitAt.IsZero() {
 		t := metav1.NewMicroTime(d.RevisitAt.UTC())
-		x.RevisitAt = &t
+		x.RevisitAt, x.LookAgainAt = &t, &t
 	}
 	prioritized := false
 	for _, c := range f.Ranking {

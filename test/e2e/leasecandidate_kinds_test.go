@@ -156,6 +156,13 @@ var candidateRows = []candidateRow{
 	{name: "a pre-release emulating the release", spec: with(`{"binaryVersion": "1.36.0-rc.1"}`), want: rejected,
 		says: "must be greater than or equal to `emulationVersion`"},
 	{name: "pre-releases are compared", spec: with(`{"binaryVersion": "1.36.0-rc.10", "emulationVersion": "1.36.0-rc.9"}`), want: accepted},
+	{name: "a pre-release emulating a later one", spec: with(`{"binaryVersion": "1.36.0-rc.9", "emulationVersion": "1.36.0-rc.10"}`), want: rejected,
+		ours: &difference{accepted, "a loop over identifiers exceeds the cost limit of CEL rules"}},
+	{name: "a pre-release number of 65 bits", spec: with(`{"binaryVersion": "1.37.0-18446744073709551616"}`), want: rejected,
+		ours: &difference{accepted, "a loop over identifiers exceeds the cost limit of CEL rules"}},
+	{name: "a hyphen in a build is no pre-release", spec: with(`{"binaryVersion": "1.36.0+a-01"}`), want: accepted},
+	{name: "a pre-release of hyphens", spec: with(`{"binaryVersion": "1.37.0--.a-01.0a"}`), want: accepted},
+	{name: "a pre-release that begins with a dot", spec: with(`{"binaryVersion": "1.37.0-.a"}`), want: rejected, says: "must be a valid semantic version"},
 	{name: "builds are not compared", spec: with(`{"binaryVersion": "1.36.0+1", "emulationVersion": "1.36.0+2"}`), want: accepted},
 
 	{name: "no strategy", spec: with(`{"strategy": null}`), want: rejected, says: "spec.strategy: Required value"},
@@ -230,7 +237,7 @@ var candidateRows = []candidateRow{
 		ours: &difference{rejected, "the name of a custom resource is a DNS-1123 subdomain"}},
 }
 
-// A LeaseCandidate that one kind accepts the other does too, on the newest and on the oldest API server we are for.
+// A LeaseCandidate that one kind accepts the other does too. TestReleases tries our kind on every release.
 func TestLeaseCandidateKinds(t *testing.T) {
 	t.Parallel()
 	for _, version := range []string{"", "1.34"} {

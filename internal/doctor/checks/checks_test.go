@@ -219,6 +219,8 @@ func TestOutcomes(t *testing.T) {
 				a.Version = "v1.36.4"
 			}
 		}), want: []string{"server-mixed"}, says: "v1.36.4 (1 answer), v1.37.2 (2 answers)"},
+		{name: "the oldest supported release", change: answers(func(_ int, a *Answer) { a.Version = "v1.30.0-eks-1" })},
+		{name: "the release before", change: answers(func(_ int, a *Answer) { a.Version = "v1.29.15" }), want: []string{"server-too-old"}, says: "the minimum, 1.30"},
 		{name: "clocks of kube-apiservers differ by two seconds", change: answers(func(i int, a *Answer) { a.Ahead = time.Duration(i) * time.Second })},
 		{name: "clocks of kube-apiservers differ by more", change: answers(func(i int, a *Answer) { a.Ahead = time.Duration(i) * 2 * time.Second }), want: []string{"server-clocks"}, says: "4s"},
 

@@ -52,6 +52,10 @@ type Finding struct {
 	Found  string `json:"found"`
 	Impact string `json:"impact"`
 	Remedy string `json:"remedy"`
+	// Deprecated: Follows is the former name of Impact.
+	Follows string `json:"follows"`
+	// Deprecated: Mend is the former name of Remedy.
+	Mend string `json:"mend"`
 }
 
 // Outcome is a problem or a note that a check can find.
@@ -113,9 +117,10 @@ func (f *findings) add(outcome *Outcome, about object, found string, more ...val
 	for _, m := range more {
 		maps.Copy(v, m)
 	}
+	impact, remedy := v.fill(outcome.Impact), v.fill(outcome.Remedy)
 	f.list = append(f.list, Finding{
 		Check: f.check, Outcome: outcome.ID, Severity: outcome.Severity, Object: about.String(),
-		Found: found, Impact: v.fill(outcome.Impact), Remedy: v.fill(outcome.Remedy),
+		Found: found, Impact: impact, Remedy: remedy, Follows: impact, Mend: remedy,
 	})
 }
 

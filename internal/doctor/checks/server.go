@@ -38,7 +38,16 @@ const slowWrite = time.Second
 // clockTolerance is how far clocks may be apart before it is reported: stamps have whole seconds, and requests take time.
 const clockTolerance = 2 * time.Second
 
+// oldestSupported is the first release with ValidatingAdmissionPolicies, and the oldest that is tested.
+var oldestSupported = version.MajorMinor(1, 30)
+
 var (
+	serverTooOld = &Outcome{
+		ID: "server-too-old", Severity: Error,
+		When:   "A kube-apiserver is older than Kubernetes " + oldestSupported.String() + ", the minimum.",
+		Impact: "The CRDs and admission policies may be rejected, and the Helm chart does not install.",
+		Remedy: "Upgrade the cluster to Kubernetes " + oldestSupported.String() + " or later.",
+	}
 	serverMixed = &Outcome{
 		ID: "server-mixed", Severity: Note,
 		When:   "The kube-apiservers that answered run different versions.",
@@ -130,7 +139,7 @@ var (
 )
 
 var serverChecks = []Check{
-	{ID: "server", Question: "Which kube-apiservers answer, how fast, and do their clocks agree?", Outcomes: []*Outcome{serverMixed, serverClocks, writesSlow}, run: checkServer},
+	{ID: "server", Question: "Which kube-apiservers answer, how fast, and do their clocks agree?", Outcomes: []*Outcome{serverTooOld, serverMixed, serverClocks, writesSlow}, run: checkServer},
 	{ID: "gate", Question: "Does the API server keep `spec.strategy` and `spec.preferredHolder` on a Lease? Checked by dry run on several connections, since kube-apiservers behind one address may differ.", Outcomes: []*Outcome{gateOffOutcome, gateMixedOutcome}, run: checkGate},
 	{ID: "candidate-api", Question: "Which kinds of LeaseCandidate are served?", Outcomes: []*Outcome{apiNone, apiMissing, apiUnknown, apiMixed}, run: checkCandidateAPI},
 	{ID: "candidate-api-lifetime", Question: "Until which release is the native LeaseCandidate served?", Outcomes: []*Outcome{lifetimeLimited, lifetimeEnding}, run: checkLifetime},
@@ -162,11 +171,16 @@ func checkServer(x *examination, f *findings) {
 		f.add(writesSlow, cluster, fmt.Sprintf("the fastest of %s took %s", plural(len(x.Answers), "write"), seconds(fastest)))
 	}
 	versions := slices.Sorted(maps.Keys(counts))
+	for _, text := range versions {
+		if v, err := version.ParseGeneric(text); err == nil && v.LessThan(oldestSupported) {
+			f.add(serverTooOld, cluster, fmt.Sprintf("kube-apiserver %s is older than the minimum, %s", text, oldestSupported))
+		}
+	}
 	switch len(versions) {
 	case 0:
 		f.unchecked(cluster, "no answer included a version")
 	case 1:
-		f.fine(fmt.Sprintf("kube-apiserver %s (%s%s)", versions[0], plural(counts[versions[0]], "answer"), known))
+		f.fine(fmt.Sprintf("kube-apiserver %s (%s%s); the minimum is %s", versions[0], plural(counts[versions[0]], "answer"), known, oldestSupported))
 	default:
 		var parts []string
 		for _, v := range versions {
@@ -389,6 +403,9 @@ func checkCRD(x *examination, f *findings) {
 	if installed == nil || !at[bool](installed, "served") {
 		f.add(crdVersion, about, "does not serve version "+customVersion)
 	} else if shipped := crdVersionOf(crd.Shipped, customVersion); shipped != nil {
+		// Kubernetes 1.30 drops selectableFields, and nothing of ours selects by them.
+		shipped = maps.Clone(shipped)
+		shipped["selectableFields"] = installed["selectableFields"]
 		if differences := differences(shipped, installed); len(differences) > 0 {
 			f.add(crdDrift, about, "differs from this release's in "+few(differences))
 		}

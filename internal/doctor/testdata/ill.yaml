@@ -1,84 +1,113 @@
 findings:
 - check: server
-  found: kube-apiserver v1.37.2 (6 answers; 3 kube-apiservers known)
+  follows: ""
+  found: kube-apiserver v1.37.2 (6 answers; 3 kube-apiservers known); the minimum
+    is 1.30
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: gate
+  follows: A preferred holder written through one kube-apiserver is dropped by the
+    next write through another. Hand-offs take a lease duration longer, or start over.
   found: 'mixed: 4 answers kept spec.strategy and spec.preferredHolder, 2 dropped
     them'
   impact: A preferred holder written through one kube-apiserver is dropped by the
     next write through another. Hand-offs take a lease duration longer, or start over.
+  mend: Give all kube-apiservers the same `--feature-gates=CoordinatedLeaderElection=...`.
   object: ""
   outcome: gate-mixed
   remedy: Give all kube-apiservers the same `--feature-gates=CoordinatedLeaderElection=...`.
   severity: warning
 - check: candidate-api
+  follows: ""
   found: 'served: coordination.k8s.io/v1beta1'
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: candidate-api-lifetime
+  follows: kube-apiserver v1.39 and later will not serve it. Leaders stay in office
+    through that upgrade, but candidates that know no other kind can no longer register.
   found: coordination.k8s.io/v1beta1 is served up to v1.38, as Kubernetes has announced;
     this is v1.37
   impact: kube-apiserver v1.39 and later will not serve it. Leaders stay in office
     through that upgrade, but candidates that know no other kind can no longer register.
+  mend: Before upgrading to v1.39, install ours (`kubectl apply -k config/crd`) and
+    deploy candidates that use it, or return the components to plain leader election.
   object: ""
   outcome: candidate-api-limited
   remedy: Before upgrading to v1.39, install ours (`kubectl apply -k config/crd`)
     and deploy candidates that use it, or return the components to plain leader election.
   severity: note
 - check: crd
+  follows: ""
   found: not installed
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: in-tree
+  follows: The in-tree coordinator does not work, and cannot stand by for ours.
   found: nobody holds the lock
   impact: The in-tree coordinator does not work, and cannot stand by for ours.
+  mend: Search kube-apiserver's log for leaderelection. It needs `--runtime-config=coordination.k8s.io/v1beta1=true`.
   object: Lease kube-system/leader-election-controller
   outcome: in-tree-silent
   remedy: Search kube-apiserver's log for leaderelection. It needs `--runtime-config=coordination.k8s.io/v1beta1=true`.
   severity: warning
 - check: coordinator
+  follows: ""
   found: 'active: lease-coordinator_n1_1f seen to renew'
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: coordinators
+  follows: ""
   found: 1 active coordinator
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: coordinator-version
+  follows: ""
   found: 1 Pod of registry.example.com/lease-coordinator:v1.0.0
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: policy
+  follows: ""
   found: 'in force: lease-coordinator-candidates, lease-coordinator-leases'
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: rights
+  follows: The coordinator reports this in /readyz/coordinating, and does what it
+    can without the right.
   found: system:serviceaccount:lease-coordinator-system:lease-coordinator may not
     patch leasecandidates.coordination.k8s.io in all namespaces
   impact: The coordinator reports this in /readyz/coordinating, and does what it can
     without the right.
+  mend: Apply the roles of this release, `kubectl apply -k config/rbac`, or add the
+    rule to your own. No restart is needed. If the coordinator runs as another user,
+    as the static Pod does, name it with `--coordinator-user`.
   object: ""
   outcome: rights-missing
   remedy: Apply the roles of this release, `kubectl apply -k config/rbac`, or add
@@ -86,24 +115,32 @@ findings:
     user, as the static Pod does, name it with `--coordinator-user`.
   severity: error
 - check: your-rights
+  follows: ""
   found: you have all the rights that this needs
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: elections
+  follows: ""
   found: 2 leases with 4 candidates
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: lease-names
+  follows: The API server refuses the Lease, so nobody ever leads.
   found: "named by evil\e[2J\tname: a lowercase RFC 1123 subdomain must consist of
     lower case alphanumeric characters, '-' or '.', and must start and end with an
     alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')"
   impact: The API server refuses the Lease, so nobody ever leads.
+  mend: "Correct the lease's name where the candidates are configured. spec.leaseName
+    cannot be changed, so delete their objects: `kubectl -n apps delete leasecandidates.coordination.k8s.io
+    evil\e[2J\tname`."
   object: Lease apps/Upper_Case
   outcome: lease-name-invalid
   remedy: "Correct the lease's name where the candidates are configured. spec.leaseName
@@ -111,15 +148,21 @@ findings:
     evil\e[2J\tname`."
   severity: error
 - check: leaders
+  follows: ""
   found: 2 leases
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: strategies
+  follows: 'The lease is left alone until they agree: a leader that stops is not replaced.'
   found: 'n1, n2: OldestEmulationVersion; n3: lease-coordinator.dev/Sticky'
   impact: 'The lease is left alone until they agree: a leader that stops is not replaced.'
+  mend: 'Configure one strategy for all candidates of that version. Until then: `kubectl
+    -n apps annotate lease job lease-coordinator.dev/strategy-override=STRATEGY`,
+    or `--lease-strategy` on the coordinator.'
   object: Lease apps/job
   outcome: strategy-conflict
   remedy: 'Configure one strategy for all candidates of that version. Until then:
@@ -127,79 +170,102 @@ findings:
     or `--lease-strategy` on the coordinator.'
   severity: error
 - check: shared-leases
+  follows: ""
   found: 2 leases
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: holders
+  follows: ""
   found: 2 leases
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: timing
+  follows: ""
   found: 2 leases
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: lease-annotations
+  follows: ""
   found: 2 leases
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: take-ups
+  follows: ""
   found: 2 leases
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: decisions
+  follows: ""
   found: 2 leases
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: candidates
+  follows: ""
   found: 4 candidates
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: clocks
+  follows: ""
   found: 0 stamps compared; the largest offset seen is 0s
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: priorities
+  follows: Its priority no longer counts, although whoever set it may think so.
   found: priority 5 counted until 2026-03-01T00:00:00Z
   impact: Its priority no longer counts, although whoever set it may think so.
+  mend: '`kubectl -n apps annotate leasecandidates.coordination.k8s.io n3 lease-coordinator.dev/priority-
+    lease-coordinator.dev/priority-until-`.'
   object: LeaseCandidate apps/n3
   outcome: priority-over
   remedy: '`kubectl -n apps annotate leasecandidates.coordination.k8s.io n3 lease-coordinator.dev/priority-
     lease-coordinator.dev/priority-until-`.'
   severity: warning
 - check: candidate-annotations
+  follows: ""
   found: 4 candidates
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""
   severity: ok
 - check: fencing
+  follows: ""
   found: no policy compares requests with a Lease
   impact: ""
+  mend: ""
   object: ""
   outcome: ""
   remedy: ""

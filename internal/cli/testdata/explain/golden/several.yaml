@@ -1,6 +1,7 @@
 action: None
 holder: n1
 lease: kube-system/kube-controller-manager
+lookAgainAt: "2026-03-02T10:00:10.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 ranking:
@@ -42,6 +43,7 @@ warnings: []
 action: None
 holder: n2
 lease: kube-system/kube-scheduler
+lookAgainAt: "2026-03-02T10:00:10.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 ranking:
@@ -86,6 +88,7 @@ warnings: []
 action: None
 holder: m1
 lease: other/kube-scheduler
+lookAgainAt: "2026-03-02T10:00:10.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 ranking:

@@ -17,6 +17,7 @@
 // beside it pins. Other module files beside it pin other releases, and on request it also builds what nodes
 // run. What is built already is not built again.
 //
+//	go run -C hack/controlplane . get                   # prefer prebuilt binaries, print the folder
 //	go run -C hack/controlplane . build                 # build what is missing, print the folder
 //	go run -C hack/controlplane . build etcd            # the same with nothing but etcd
 //	go run -C hack/controlplane . build -o json         # the same, print the path of every binary
@@ -45,21 +46,25 @@ import (
 	"time"
 )
 
-const usage = `Usage: go run -C hack/controlplane . [build|path] [-version v1.X[.Y]] [-node] [-o dir|json] [component ...]
+const usage = `Usage: go run -C hack/controlplane . [get|build|path] [-version v1.X[.Y]] [-node] [-o dir|json] [component ...]
 
+  get     print a folder with binaries: given, cached, from conda-forge, downloaded or compiled, in that order
   build   build the binaries that are missing, then print where they are (default)
   path    print where they are, or would be; build nothing
 
 With components, such as etcd and kube-apiserver, the others are not built.
 
 Flags, after the command:
-  -version   release of Kubernetes, one of those that the *.mod files pin (default: that of go.mod)
+  -version   release of Kubernetes, one of those that the *.mod files pin (default: that of go.mod);
+             for get, any since v1.30 (default: the one that is quickest to get)
+  -from      sources that get may use, comma-separated: cache, conda, download, compile (default: all)
   -node      kubeadm, kubectl, kubelet and kube-proxy as well, which have a folder of their own
   -o dir     print the folder that holds the binaries, with -node also the other one (default)
   -o json    print one JSON object: the path of each binary, and the versions
 
 Environment:
   LEASE_COORDINATOR_CACHE   folder to keep the binaries in, instead of the user's cache folder
+  LEASE_COORDINATOR_SOURCES like -from; a source must be allowed by both
   KUBEBUILDER_ASSETS        folder with etcd, kube-apiserver and maybe others to use instead of building them;
                             has no effect with -version
 `
@@ -102,6 +107,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 	flags.SetOutput(io.Discard) // main prints the usage, once.
 	output := flags.String("o", "dir", "")
 	version := flags.String("version", "", "")
+	from := flags.String("from", "", "")
 	node := flags.Bool("node", false, "")
 	if err := flags.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
@@ -110,7 +116,9 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 		return fmt.Errorf("%w: %w", errUsage, err)
 	}
 	switch {
-	case command != "build" && command != "path":
+	case command == "get" && (*node || *output != "dir"):
+		return fmt.Errorf("%w: get takes neither -node nor -o", errUsage)
+	case command != "get" && command != "build" && command != "path":
 		return fmt.Errorf("%w: unknown command %q", errUsage, command)
 	case *output != "dir" && *output != "json":
 		return fmt.Errorf("%w: -o %q is neither dir nor json", errUsage, *output)
@@ -132,6 +140,16 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 	root, err := cacheRoot(getenv)
 	if err != nil {
 		return err
+	}
+	if command == "get" {
+		g, err := newGetter(ctx, goCommand, root, wanted[0], newReporter(stderr))
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(g.only(*from), g.only(getenv(sourcesVariable))); err != nil {
+			return err
+		}
+		return g.print(ctx, stdout, *version, getenv(assetsVariable))
 	}
 	var planes []*plane
 	for i, s := range sets {

@@ -101,7 +101,6 @@ func readRecipe(ctx context.Context, goCommand, version string, s set) (recipe, 
 		return recipe{}, err
 	}
 	r := recipe{
-		release:   chosen,
 		set:       s,
 		goCommand: goCommand,
 		goVersion: env.GOVERSION,
@@ -109,12 +108,18 @@ func readRecipe(ctx context.Context, goCommand, version string, s set) (recipe, 
 		moduleDir: dir,
 		goCache:   env.GOCACHE,
 	}
-	gosum, err := os.ReadFile(filepath.Join(dir, strings.TrimSuffix(chosen.file, ".mod")+".sum"))
+	return r.of(chosen)
+}
+
+// of returns the same recipe for another release.
+func (r recipe) of(chosen release) (recipe, error) {
+	r.release = chosen
+	gosum, err := os.ReadFile(filepath.Join(r.moduleDir, strings.TrimSuffix(chosen.file, ".mod")+".sum"))
 	if err != nil {
 		return recipe{}, err
 	}
 	if err := r.seal(gosum); err != nil {
-		return recipe{}, fmt.Errorf("%s: %w", filepath.Join(dir, chosen.file), err)
+		return recipe{}, fmt.Errorf("%s: %w", filepath.Join(r.moduleDir, chosen.file), err)
 	}
 	return r, nil
 }

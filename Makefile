@@ -36,7 +36,8 @@ in-each-module = $(foreach module,. $(SIDE_MODULES),(cd $(module) && $(1)) &&) t
 E2E_TIMEOUT ?= 60m
 E2E_PARALLEL ?= 6
 FUZZTIME ?= 1m
-E2E = $(GO) test -race -count=1 -p=1 -parallel=$(E2E_PARALLEL) -timeout=$(E2E_TIMEOUT)
+E2E_FLAGS = -count=1 -p=1 -parallel=$(E2E_PARALLEL) -timeout=$(E2E_TIMEOUT)
+E2E = $(GO) test -race $(E2E_FLAGS)
 RUN ?=
 PKG ?= ./internal/controller
 
@@ -55,19 +56,23 @@ help: ## Show this.
 
 ##@ Try it
 
-demo: servers ## Show leadership following the strategy through an upgrade and a rollback of a real control plane; OUT=file.svg draws it.
-	$(GO) run ./test/demo $(if $(OUT),-o '$(OUT)')
+# Sets the variable by which tests and demos find Kubernetes $(1), or else the release that is quickest to get; only $(2), if given.
+get-servers = $(GO) run -C hack/controlplane . get $(if $(1),-version v$(1)) $(2)
+with-servers = folder=$$($(get-servers)) && export LEASE_COORDINATOR_SERVERS="$$folder" &&
 
-demo-exec: servers ## Show three copies of a shell script, of which one runs at a time; a minute.
-	$(GO) run ./test/demo exec
+demo: ## Show leadership following the strategy through an upgrade and a rollback of a real control plane; OUT=file.svg draws it.
+	@$(call with-servers,$(K8S)) $(GO) run ./test/demo $(if $(OUT),-o '$(OUT)')
 
-demo-fencing: servers ## Show a database, a service and kube-apiserver refusing what a suspended leader writes late; a minute, needs PostgreSQL.
-	$(GO) run ./test/demo fencing
+demo-exec: ## Show three copies of a shell script, of which one runs at a time; a minute.
+	@$(call with-servers,$(K8S),etcd kube-apiserver) $(GO) run ./test/demo exec
 
-run: servers ## Leave a control plane with the coordinator and three candidates running, to try kubectl on; Ctrl-C ends it.
+demo-fencing: ## Show a database, a service and kube-apiserver refusing what a suspended leader writes late; a minute, needs PostgreSQL.
+	@$(call with-servers,$(K8S),etcd kube-apiserver) $(GO) run ./test/demo fencing
+
+run: ## Leave a control plane with the coordinator and three candidates running, to try kubectl on; Ctrl-C ends it.
 	@$(GO) build -o bin/demo ./test/demo
 # As a job of its own, it gets Ctrl-C alone. make, and go run as well, would call that an error.
-	@set -m; bin/demo run; exit
+	@set -m; $(call with-servers,$(K8S),etcd kube-apiserver) bin/demo run; exit
 
 # VERSION is the coordinator's unless somebody gives it, and then it is meant for Kubernetes here.
 kind = $(GO) run -C hack/kind .
@@ -110,19 +115,22 @@ release: ## Build what a release has into bin/release: binaries for ARCHES="amd6
 	@rm -rf bin/release
 	@GO=$(GO) VERSION=$(VERSION) IMG='$(IMG)' hack/release.sh bin/release && cat bin/release/sha256sums
 
+publish: release ## Upload bin/release as a draft release of the tag VERSION, with the GitHub CLI.
+	gh release create '$(VERSION)' --draft --verify-tag --notes-file CHANGELOG.md bin/release/*
+
 reproduce: ## Make a release twice, once with an empty build cache, and compare them bit for bit; minutes.
 	@GO=$(GO) VERSION=$(VERSION) IMG='$(IMG)' hack/reproduce.sh
 
-controlplane: ## Build etcd and the Kubernetes components that tests and demo run on (once; minutes when cold).
+controlplane: ## Build etcd and the Kubernetes components that make test-all runs on (once; minutes when cold).
 	@$(GO) run -C hack/controlplane . build >/dev/null
 
-servers: ## Build only etcd and kube-apiserver, which is enough for make run and the measurements.
+servers: ## Build only etcd and kube-apiserver, which is enough for the measurements.
 	@$(GO) run -C hack/controlplane . build etcd kube-apiserver >/dev/null
 
-PREVIOUS := $(patsubst hack/controlplane/%.mod,%,$(filter-out %/go.mod,$(wildcard hack/controlplane/*.mod)))
+PREVIOUS := $(basename $(notdir $(lastword $(sort $(wildcard hack/controlplane/v*.mod)))))
 
 controlplane-previous: ## Build those of the release before as well, for the upgrade test that needs them (once; minutes when cold).
-	@$(foreach version,$(PREVIOUS),$(GO) run -C hack/controlplane . build -version $(version) >/dev/null &&) true
+	@$(GO) run -C hack/controlplane . build -version $(PREVIOUS) >/dev/null
 
 # There is an image of each program.
 target = --target=$(or $(PROGRAM),coordinator)
@@ -144,34 +152,68 @@ clean: ## Remove bin/ and artifacts/. (hack/controlplane/README.md says how to r
 
 ##@ Test
 
-test: ## Run all tests: make controlplane, then test-unit, then test-e2e.
-	@echo "make test: 1 of 3, the control plane (built once, then kept)"
-	@$(MAKE) --no-print-directory controlplane
-	@echo "make test: 2 of 3, unit tests with the race detector"
-	@$(MAKE) --no-print-directory test-unit
-	@echo "make test: 3 of 3, end-to-end tests on the real control plane"
-	@$(MAKE) --no-print-directory test-e2e
+# go test with a line for each package, in folder $(2) or here. It keeps the results under the name $(1), for hack/tally.
+RESULTS := bin/test-results
+gotest = gotestsum=$$($(GO) tool -modfile=hack/tools/go.mod -n gotestsum) && cd $(or $(2),.) && \
+  "$$gotestsum" --format-hide-empty-pkg --hide-summary=skipped --jsonfile='$(CURDIR)/$(RESULTS)/$(1).json' --
+UNIT = $$($(GO) list -e ./... | grep -Ev '/test/(e2e(/framework)?|kind)$$')
+
+# The end-to-end tests of make test: the ordinary day of each product.
+EVERYDAY := TestLibraryOnOurKindCoordinated|TestLeasectl|TestHistory|TestOnce|TestRoute|TestFencingPolicy|TestChart|TestOperatorRollout|TestReleasedAndCurrentShareALease
+# Those of make test-releases.
+OF_RELEASES := ^(TestReleases|TestSkewedUpgradeOfBinaries)$$
+
+test-short: ## Run the quick unit tests of the product, for the edit loop.
+	$(GO) test -short ./api/... ./cmd/... ./internal/... ./pkg/...
+
+test: ## Run the unit tests, and end-to-end tests of each product on a real control plane (K8S=1.34 chooses one); minutes.
+	@echo "make test: 1 of 2, unit tests"
+	@$(call gotest,test-unit) $(UNIT)
+	@echo "make test: 2 of 2, end-to-end tests"
+	@$(call with-servers,$(K8S),etcd kube-apiserver) $(call gotest,test-e2e) $(E2E_FLAGS) -parallel=12 -run '^($(EVERYDAY))$$' ./test/e2e
+	@$(GO) run ./hack/tally $(RESULTS)/test-*.json
+
+test-all: ## Run test-unit, test-e2e and test-releases; most of an hour.
+	@$(MAKE) --no-print-directory -j1 test-unit test-e2e test-releases
+	@$(GO) run ./hack/tally $(RESULTS)/all-*.json
 
 # Modules that test files of the main module. Go does not notice when these change, and would show an old result. There are no
 # goroutines to race.
 FILE_TESTS := hack/alerts hack/site
 
-test-unit: ## Run the unit tests with the race detector; they need nothing but Go and a C compiler.
-	packages=$$($(GO) list ./... | grep -Ev '/test/(e2e|kind$$)') && $(GO) test -race $$packages
-	$(foreach module,$(SIDE_MODULES),$(GO) test -C $(module) $(if $(filter $(FILE_TESTS),$(module)),-count=1,-race) ./... &&) true
+test-unit: ## Run the unit tests of all modules with the race detector.
+	@$(call gotest,all-unit) -race $(UNIT)
+	@$(foreach module,$(SIDE_MODULES),($(call gotest,all-$(notdir $(module)),$(module)) $(if $(filter $(FILE_TESTS),$(module)),-count=1,-race) ./...) &&) true
 
 test-e2e: controlplane ## Run the end-to-end tests: all, or those that match RUN=regexp, within E2E_TIMEOUT=60m.
+ifdef RUN
+	$(E2E) -v -run '$(RUN)' ./test/e2e/...
+else
 # Some tests need kubectl. On a new machine, compiling it beside the others would take the processors from those that watch the clock.
-	$(if $(RUN),,CGO_ENABLED=0 $(GO) build -C hack/controlplane -trimpath -o /dev/null k8s.io/kubernetes/cmd/kubectl)
-	$(E2E) $(if $(RUN),-v -run '$(RUN)' ./test/e2e/...,-json ./test/e2e/... | $(GO) run ./hack/docs compatibility -check docs/compatibility.md)
+	CGO_ENABLED=0 $(GO) build -C hack/controlplane -trimpath -o /dev/null k8s.io/kubernetes/cmd/kubectl
+	@$(call gotest,all-e2e) -race $(E2E_FLAGS) -skip '$(OF_RELEASES)' ./test/e2e/...
+	@$(GO) run ./hack/docs compatibility $(CHECK) docs/compatibility.md <$(RESULTS)/all-e2e.json >/dev/null
+endif
 
-# Empty, it has make test-kind write what it sees into docs/compatibility.md, instead of comparing the two.
+# conda-forge has neither 1.35 nor 1.36, and each takes minutes to compile.
+RELEASES ?= 1.30 1.31 1.32 1.33 1.34 1.37
+UPGRADE_TO ?= 1.34
+
+test-releases: ## Install and use everything on the real binaries of RELEASES="1.30 ...", and upgrade real binaries to UPGRADE_TO=1.34.
+	@for release in $(RELEASES) 1.$$(($(UPGRADE_TO:1.%=%) - 1)); do $(call get-servers,$$release) >/dev/null; done
+	@$(call with-servers,$(UPGRADE_TO)) $(call gotest,all-releases) $(E2E_FLAGS) -parallel=4 -run '$(OF_RELEASES)' ./test/e2e -releases='$(RELEASES)'
+	@$(GO) run ./hack/docs compatibility $(CHECK) docs/compatibility.md <$(RESULTS)/all-releases.json >/dev/null
+
+# Empty, it has the tests write what they see into docs/compatibility.md, instead of comparing the two.
 CHECK ?= -check
 
 test-kind: ## Run the suites on kind clusters: all, or those that match RUN=regexp. KEEP=1 leaves their clusters.
-	$(GO) test -C hack/kind -count=1 -v -run '$(or $(RUN),TestNothingLeaves)' .
+	@$(call gotest,kind-engine,hack/kind) -count=1 -run '$(or $(RUN),TestNothingLeaves)' .
 	LEASE_COORDINATOR_KIND=1 $(GO) test -count=1 -json -parallel=10 -timeout=$(E2E_TIMEOUT) $(if $(RUN),-run '$(RUN)') ./test/kind \
-	  | $(GO) run ./hack/docs compatibility -kind $(CHECK) docs/compatibility.md
+	  | tee $(RESULTS)/kind.json | $(GO) run ./hack/docs compatibility -kind $(CHECK) docs/compatibility.md
+
+vulncheck: ## Look for known vulnerabilities in what is shipped; needs the Go vulnerability database.
+	$(GO) tool -modfile=hack/tools/go.mod govulncheck ./cmd/... ./pkg/... ./api/...
 
 fuzz: ## Run every fuzz target for FUZZTIME=1m.
 	@GO=$(GO) hack/fuzz.sh $(FUZZTIME)
@@ -190,8 +232,9 @@ deflake: ## Run the tests of PKG=./folder, all or RUN=regexp, with the race dete
 fmt: ## Format the Go code.
 	gofmt -w $$(git ls-files --cached --others --exclude-standard '*.go')
 
-generate: ## Generate roles, the CustomResourceDefinition, DeepCopy methods, docs/monitoring.md, docs/doctor.md and config/fencing.
+generate: ## Generate roles, the CustomResourceDefinition, DeepCopy methods, docs/monitoring.md, docs/doctor.md, config/fencing and test/released/surface.txt.
 	GO=$(GO) hack/generate.sh
+	$(GO) test ./test/released -run TestSurfaceOnlyGrows -update
 
 # Every test that tells anything. One that is not here is told of by make test-e2e.
 COMPATIBILITY := ^(TestCompatibility|TestComponents|TestInTreeYield|TestLibraryOnOurKindCoordinated|TestGateWithoutNativeKind|TestVersionToCome)$$
@@ -203,7 +246,7 @@ compatibility: controlplane ## Generate docs/compatibility.md from what the end-
 # These only read, so their order does not matter and make -j may run them at once. To add one: write
 # verify-<what>, and name it in VERIFY. What writes the tree belongs in the section above.
 
-VERIFY := verify-format verify-lint verify-modules verify-generated verify-rules
+VERIFY := verify-format verify-lint verify-modules verify-generated verify-rules verify-api verify-workflows
 
 # A check that writes, or a generator that leaves something behind, shows as a change of the tree. Work in
 # progress is a change as well, so that can be seen only where the tree was clean to begin with. CI starts from a
@@ -223,9 +266,16 @@ verify-format: ## Check that gofmt has nothing to change.
 	@bad=$$(gofmt -l $$(git ls-files --cached --others --exclude-standard '*.go')) && \
 	  if [[ -n $$bad ]]; then echo "not formatted (run make fmt):"; echo "$$bad"; exit 1; fi
 
-verify-lint: ## Run go vet and staticcheck.
+verify-lint: ## Run go vet and staticcheck, and golangci-lint on new code.
 	$(call in-each-module,$(GO) vet ./...)
 	staticcheck=$$($(GO) tool -modfile=hack/tools/go.mod -n staticcheck) && $(call in-each-module,"$$staticcheck" ./...)
+	lint=$$(hack/tool.sh golangci-lint) && $(call in-each-module,"$$lint" run --config='$(CURDIR)/.golangci.yaml' ./...)
+
+verify-api: ## Check that the Go API of pkg/ and api/ is compatible with the last release.
+	GO=$(GO) hack/apidiff.sh
+
+verify-workflows: ## Check the GitHub workflows with actionlint.
+	actionlint=$$(hack/tool.sh actionlint) && "$$actionlint"
 
 verify-modules: ## Check that go.mod and go.sum are tidy.
 	$(foreach file,$(MODULE_FILES),(cd $(dir $(file)) && $(GO) mod tidy -diff -modfile=$(notdir $(file))) &&) true

@@ -55,7 +55,7 @@ func writeChart(t *testing.T) string {
 
 // buildHelm returns the path of the program.
 var buildHelm = sync.OnceValues(func() (string, error) {
-	out, err := exec.Command("go", "tool", "-modfile="+filepath.Join(root, "hack/tools/go.mod"), "-n", "helm").Output()
+	out, err := exec.Command(filepath.Join(root, "hack/tool.sh"), "helm").Output()
 	return strings.TrimSpace(string(out)), err
 })
 

@@ -43,27 +43,30 @@ func compatibility(stream io.Reader, text io.Writer, file string, check, pods bo
 	if err != nil && (check || !errors.Is(err, os.ErrNotExist)) {
 		return err
 	}
-	ofProcesses, ofPods := testfacts.Parts(string(there))
-	if pods {
-		ofPods = testfacts.Pods(told)
-	} else if ofProcesses, err = testfacts.Page(told); err != nil {
-		return err
+	ofProcesses, ofReleases, ofPods := testfacts.Parts(string(there))
+	writer, partial := "make compatibility", true
+	switch {
+	case pods:
+		ofPods, writer = testfacts.Pods(told), "make test-kind CHECK="
+	case strings.HasPrefix(told[0].Test, "TestReleases/"):
+		ofReleases, writer = testfacts.Releases(told), "make test-releases CHECK=, with all RELEASES,"
+	default:
+		partial = false
+		if ofProcesses, err = testfacts.Page(told); err != nil {
+			return err
+		}
 	}
-	page := ofProcesses + ofPods
+	page := ofProcesses + ofReleases + ofPods
 	if !check {
 		return os.WriteFile(file, []byte(page), 0o644)
 	}
-	if pods {
+	if partial {
 		// Not every machine runs all of these tests, so other lines may be there.
 		page = string(there) + page
 	}
 	difference := differences(string(there), page)
-	if string(there) == page || pods && difference == "" {
+	if string(there) == page || partial && difference == "" {
 		return nil
-	}
-	writer := "make compatibility"
-	if pods {
-		writer = "make test-kind CHECK="
 	}
 	return fmt.Errorf("%s is not what the tests saw (%s writes it anew):\n%s", file, writer, difference)
 }

@@ -31,7 +31,7 @@ var receiverNames = map[string]string{write.Ledger: "PostgreSQL", write.Service:
 // showFencing suspends a leader until another one has written, first without fencing tokens and then with them.
 func showFencing(ctx context.Context, s *screen) error {
 	s.sayIn(dim, 0, "building the coordinator and the workers")
-	coordinator, err := framework.BuildShippedCoordinator(ctx, framework.ShippedVersion)
+	coordinator, err := framework.BuildCoordinator(ctx)
 	if err != nil {
 		return err
 	}

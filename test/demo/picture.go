@@ -77,7 +77,7 @@ func picture(script *upgrade.Script, began time.Time) string {
 			verdicts[v.Component.Election] = v
 		}
 	}
-	return draw(t, framework.Interval{Start: began, End: t.End}, nodes, verdicts[upgrade.Plain], verdicts[upgrade.Coordinated])
+	return draw(t, framework.Interval{Start: began, End: t.End}, script.Older, nodes, verdicts[upgrade.Plain], verdicts[upgrade.Coordinated])
 }
 
 // drawing is a picture in the making.
@@ -85,12 +85,14 @@ type drawing struct {
 	strings.Builder
 	timeline framework.Timeline
 	framework.Interval
+	// older is the version before the upgrade.
+	older string
 	// y is how far it is drawn.
 	y int
 }
 
-func draw(t framework.Timeline, span framework.Interval, nodes []string, verdicts ...upgrade.Verdict) string {
-	d := &drawing{timeline: t, Interval: span, y: 4}
+func draw(t framework.Timeline, span framework.Interval, older string, nodes []string, verdicts ...upgrade.Verdict) string {
+	d := &drawing{timeline: t, Interval: span, older: older, y: 4}
 	for _, v := range verdicts {
 		d.panel(v, nodes)
 	}
@@ -152,7 +154,7 @@ func (d *drawing) servers(node string) []server {
 			all[len(all)-1].End = e.Time
 		}
 		class := "newer"
-		if e.Process.Emulation == upgrade.Older {
+		if e.Process.Emulation == d.older {
 			class = "older"
 		}
 		all = append(all, server{framework.Interval{Start: e.Time, End: d.End}, e.Process.Emulation, class})
@@ -173,7 +175,7 @@ func (d *drawing) legend(component framework.ProcessKind) {
 		d.text(margins+versionWidth+8, 15, "meaning", line.meaning)
 		d.y += 25
 	}
-	d.text(margins+4, 15-3*25, "version", upgrade.Older)
+	d.text(margins+4, 15-3*25, "version", d.older)
 }
 
 // x is where a moment is.

@@ -40,7 +40,7 @@ func TestDraw(t *testing.T) {
 		{Time: at(10), Kind: framework.StartedLeading, Lease: "plain", Process: leader},
 		{Time: at(50), Kind: framework.ProcessStarted, Process: upgraded},
 	}}
-	drawn := draw(timeline, framework.Interval{Start: noon, End: at(100)}, []string{"n1"},
+	drawn := draw(timeline, framework.Interval{Start: noon, End: at(100)}, "1.36", []string{"n1"},
 		upgrade.Verdict{
 			Component:  &upgrade.Component{Kind: framework.ControllerManagerKind, Election: upgrade.Plain, Lease: "plain"},
 			Violations: []framework.SkewViolation{{Interval: framework.Interval{Start: at(10), End: at(50)}, Leader: framework.Term{Process: leader}}},

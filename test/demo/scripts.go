@@ -53,11 +53,11 @@ const (
 // showScripts hands a shell script's work from one process to the next in every way in which that happens.
 func showScripts(ctx context.Context, s *screen) error {
 	s.sayIn(dim, 0, "building the coordinator and candidate")
-	coordinator, err := framework.BuildShippedCoordinator(ctx, framework.ShippedVersion)
+	coordinator, err := framework.BuildCoordinator(ctx)
 	if err != nil {
 		return err
 	}
-	program, err := framework.BuildShippedProgram(ctx)
+	program, err := framework.BuildProgram(ctx)
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,9 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"strings"
 	"sync"
@@ -40,15 +42,16 @@ func upgradeAndBack(ctx context.Context, s *screen, file string) error {
 		"leading kube-controller-manager and kube-scheduler are no newer than the",
 		"oldest kube-apiserver. Ctrl-C ends it and leaves nothing behind.",
 		"")
-	if err := compileComponents(ctx, s, showScripts); err != nil {
-		return err
-	}
-	s.sayIn(dim, 0, "building the coordinator")
-	binary, err := framework.BuildShippedCoordinator(ctx, framework.ShippedVersion)
+	opts, err := olderCluster(ctx, s)
 	if err != nil {
 		return err
 	}
-	err = withCluster(ctx, s, upgrade.ClusterOptions(nil, nil), func(ctx context.Context, cluster *framework.Cluster) error {
+	s.sayIn(dim, 0, "building the coordinator")
+	binary, err := framework.BuildCoordinator(ctx)
+	if err != nil {
+		return err
+	}
+	err = withCluster(ctx, s, opts, func(ctx context.Context, cluster *framework.Cluster) error {
 		s.sayIn(dim, 0, "starting a coordinator on each node; the one inside kube-apiserver has given way for certain after 15 s")
 		s.sayIn(dim, 0, "then the components, coordinated ones and, for contrast, ones with plain leader election")
 		v := &view{teller: newTeller(s)}
@@ -62,16 +65,16 @@ func upgradeAndBack(ctx context.Context, s *screen, file string) error {
 		}
 		stop := v.watch(ctx, script)
 		defer stop()
-		v.chapter("All at 1.36")
+		v.chapter("All at " + script.Older)
 		began := time.Now()
 		if err := script.Upgrade(ctx, script.Drained); err != nil {
 			return err
 		}
-		v.chapter("Upgraded to 1.37")
+		v.chapter("Upgraded to " + script.Newer)
 		if err := script.Rollback(ctx); err != nil {
 			return err
 		}
-		v.chapter("Rolled back to 1.36")
+		v.chapter("Rolled back to " + script.Older)
 		stop()
 		result = conclude(s, script)
 		if file != "" {
@@ -85,6 +88,24 @@ func upgradeAndBack(ctx context.Context, s *screen, file string) error {
 		s.lines("", result.String())
 	}
 	return err
+}
+
+// olderCluster describes the cluster before the upgrade, with real binaries of that release unless they would have to be compiled.
+func olderCluster(ctx context.Context, s *screen) (framework.Options, error) {
+	current, err := framework.FindBinaries(ctx)
+	if err != nil {
+		return framework.Options{}, err
+	}
+	previous, err := framework.FetchBinariesOf(ctx, current.Previous(), s.writer())
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		s.say("upgrading from %s, emulated, to %s", current.Previous(), current.KubernetesVersion)
+	case err != nil:
+		return framework.Options{}, err
+	default:
+		s.say("upgrading from %s to %s, with real binaries of both", previous.KubernetesVersion, current.KubernetesVersion)
+	}
+	return upgrade.ClusterOptions(ctx, previous)
 }
 
 // summary is how it ended.
@@ -126,7 +147,7 @@ func conclude(s *screen, script *upgrade.Script) summary {
 			if len(v.Violations) > 0 {
 				led = fmt.Sprintf("led for %.1f s", v.Skewed().Seconds())
 			}
-			s.lines(fmt.Sprintf("%-23s 1.37 %s while a kube-apiserver was at 1.36", v.Component.Kind, led))
+			s.lines(fmt.Sprintf("%-23s %s %s while a kube-apiserver was at %s", v.Component.Kind, script.Newer, led, script.Older))
 		}
 	}
 	return result

@@ -18,6 +18,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -32,7 +33,10 @@ import (
 // Helm installs the chart, upgrades it, takes that back, and removes all but the definitions, which the next release adopts.
 func TestChart(t *testing.T) {
 	t.Parallel()
-	cluster := framework.New(t, framework.Options{NoAudit: true})
+	chartInstalls(t, framework.New(t, framework.Options{NoAudit: true}))
+}
+
+func chartInstalls(t *testing.T, cluster *framework.Cluster) {
 	kubeconfig, err := cluster.Nodes[0].Kubeconfig(framework.AdminUser)
 	if err != nil {
 		t.Fatal(err)
@@ -42,24 +46,28 @@ func TestChart(t *testing.T) {
 		t.Fatal(err)
 	}
 	folder := t.TempDir()
-	run := func(args ...string) {
+	run := func(program string, args ...string) {
 		t.Helper()
-		cmd := exec.CommandContext(t.Context(), "go", args...)
+		cmd := exec.CommandContext(t.Context(), program, args...)
 		cmd.Dir = root
 		cmd.Env = append(os.Environ(), "KUBECONFIG="+kubeconfig, "HELM_CACHE_HOME="+folder, "HELM_CONFIG_HOME="+folder, "HELM_DATA_HOME="+folder)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", cmd, err, out)
 		}
 	}
+	path, err := exec.CommandContext(t.Context(), filepath.Join(root, "hack", "tool.sh"), "helm").Output()
+	if err != nil {
+		t.Fatal("installing helm: ", err)
+	}
 	helm := func(command string, args ...string) {
 		t.Helper()
-		run(append([]string{"tool", "-modfile=hack/tools/go.mod", "helm", command, "lease-coordinator", "--namespace=" + framework.CoordinatorNamespace}, args...)...)
+		run(strings.TrimSpace(string(path)), append([]string{command, "lease-coordinator", "--namespace=" + framework.CoordinatorNamespace}, args...)...)
 	}
 	// Each version of the chart has an image of its own.
 	charts := map[string]string{}
 	for _, version := range []string{"v0.1.0", "v0.2.0"} {
 		charts[version] = filepath.Join(folder, version+".tgz")
-		run("run", "./hack/chart", "-version="+version, "-image=example.com/lease-coordinator:"+version, charts[version])
+		run("go", "run", "./hack/chart", "-version="+version, "-image=example.com/lease-coordinator:"+version, charts[version])
 	}
 	deployments := cluster.Clientset().AppsV1().Deployments(framework.CoordinatorNamespace)
 	expect := func(version string, replicas int32) {

@@ -214,6 +214,7 @@ func (a *arena) tells(coordinator compatibility.Coordinator, of compatibility.Ca
 	var err error
 	fact.Version, err = a.node.APIServer.ServedEmulationVersion(a.ctx)
 	a.must(err)
+	fact.Emulated = fact.Version != a.cluster.Version()
 	fact.FieldsKept, fact.Kinds, err = framework.Served(a.ctx, a.node.Config(), a.ns)
 	a.must(err)
 	a.Attr(compatibility.Attribute, fact.Value())

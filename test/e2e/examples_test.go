@@ -18,13 +18,13 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/prerequisite"
 )
 
 // The examples in other languages do what their documentation says, as they are.
@@ -119,9 +119,7 @@ func nodeExample(a *arena, sidecars []*framework.Sidecar) {
 // beside runs a program in another language until the test ends.
 func (a *arena) beside(s *framework.Sidecar, env []string, command ...string) *framework.Candidate {
 	a.Helper()
-	if _, err := exec.LookPath(command[0]); err != nil {
-		a.Skipf("there is no %s here", command[0])
-	}
+	prerequisite.Program(a, command[0])
 	w, err := a.node.StartBeside(s, env, command...)
 	a.must(err)
 	a.endWithTest(w)

@@ -31,6 +31,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -57,6 +58,11 @@ var installs = []struct {
 	{"config/samples/shards", nil},
 	{"config/static-pod/rbac", nil},
 	{"config/static-pod/rbac", []string{"config/flow-control"}},
+	{"config/samples/exec", nil},
+	{"config/samples/sidecar", nil},
+	{"config/samples/route", nil},
+	{"config/samples/route/label", nil},
+	{"config/fencing", nil},
 	{"config/crd", nil},
 	{"config/policy", nil},
 	{"config/policy/requests", nil},
@@ -75,7 +81,10 @@ var foreignKinds = []string{"servicemonitors", "podmonitors", "prometheusrules"}
 // The API server takes every object of every manifest, strictly, and admits the Pods to the namespaces they are for.
 func TestManifestsAreServed(t *testing.T) {
 	t.Parallel()
-	cluster := framework.New(t, framework.Options{NoAudit: true})
+	manifestsAreServed(t, framework.New(t, framework.Options{NoAudit: true}))
+}
+
+func manifestsAreServed(t *testing.T, cluster *framework.Cluster) {
 	ctx := t.Context()
 	var definitions []*unstructured.Unstructured
 	for _, kind := range foreignKinds {
@@ -90,6 +99,15 @@ func TestManifestsAreServed(t *testing.T) {
 			objects, err := framework.BuildKustomization(install.folder, install.components...)
 			if err != nil {
 				t.Fatal(err)
+			}
+			if install.folder == "config/policy/requests" && cluster.Nodes[0].Binaries().Minor() < 36 {
+				// Nothing else can fill in a field without a webhook. None of it applies, so nothing is left half done.
+				for _, object := range objects {
+					if err := server.apply(ctx, object); !meta.IsNoMatchError(err) {
+						t.Errorf("%s is documented to need Kubernetes 1.36: %v", object.GetKind(), err)
+					}
+				}
+				return
 			}
 			server.takes(ctx, t, objects...)
 		})
@@ -137,7 +155,7 @@ func prometheusOperator(t *testing.T) string {
 	return filepath.Join(module.Dir, "example", "prometheus-operator-crd")
 }
 
-func readObjects(t *testing.T, file string) []*unstructured.Unstructured {
+func readObjects(t testing.TB, file string) []*unstructured.Unstructured {
 	t.Helper()
 	content, err := os.ReadFile(file)
 	if err != nil {

@@ -62,6 +62,12 @@ var policyKinds = []schema.GroupVersionKind{
 // installPolicy applies config/policy and waits until the API server enforces it.
 func installPolicy(t testing.TB, ctx context.Context, node *framework.Node) {
 	t.Helper()
+	installPolicyFor(t, ctx, node, policyKinds[0])
+}
+
+// installPolicyFor is installPolicy where that kind of LeaseCandidate is served.
+func installPolicyFor(t testing.TB, ctx context.Context, node *framework.Node, kind schema.GroupVersionKind) {
+	t.Helper()
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	if err := node.Cluster().ApplyKustomization(ctx, "config/policy"); err != nil {
@@ -73,7 +79,7 @@ func installPolicy(t testing.TB, ctx context.Context, node *framework.Node) {
 		Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: "garbage"},
 	}}
 	stranger := userOf(t, node, "policy-probe")
-	candidate := candidateOf(policyKinds[0], metav1.NamespaceDefault, "policy-probe", "policy-probe")
+	candidate := candidateOf(kind, metav1.NamespaceDefault, "policy-probe", "policy-probe")
 	mayRegister(t, ctx, node.Cluster(), metav1.NamespaceDefault, "policy-probe")
 	// Nor may a Pod speak for another.
 	config := node.Config()

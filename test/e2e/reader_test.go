@@ -80,14 +80,6 @@ func (r *reader) with(t *testing.T) *reader {
 	return &by
 }
 
-// needs skips the test where a program is missing.
-func (r *reader) needs(program string) {
-	r.Helper()
-	if _, err := exec.LookPath(program); err != nil {
-		r.Skipf("there is no %s here", program)
-	}
-}
-
 // has puts a file where the reader is, and returns its path.
 func (r *reader) has(name, content string) string {
 	r.Helper()

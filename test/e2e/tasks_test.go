@@ -34,6 +34,7 @@ import (
 	"github.com/lease-coordinator/coordinator/test/e2e/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
 	"github.com/lease-coordinator/coordinator/test/postgresql"
+	"github.com/lease-coordinator/coordinator/test/prerequisite"
 )
 
 // candidatesAudited is what docs/tasks.md asks of an audit policy.
@@ -87,7 +88,7 @@ func TestTasks(t *testing.T) {
 		r.runs(program + " >log 2>&1 & until grep 'at work' log; do sleep 0.1; done; kill $!; wait $!")
 	})
 	task("a Python program", func(_ *arena, r *reader) {
-		r.needs("python3")
+		prerequisite.Program(r, "python3")
 		r.has("report.py", "print('a report')")
 		r.sees("a report", r.types("In one Pod at a time:"))
 		r.has("migrate.py", "print('migrated')\nopen('migrate.py', 'w').write('exit(1)')")
@@ -102,7 +103,7 @@ func TestTasks(t *testing.T) {
 	})
 	task("a database", func(_ *arena, r *reader) {
 		r.env = append(r.env, "DATABASE="+postgresql.ForTest(r).Connection())
-		r.needs("psql")
+		prerequisite.Program(r, "psql")
 		r.runs(`psql "$DATABASE" --command="CREATE TABLE report AS SELECT 'nothing' AS text"`)
 		r.env = append(r.env, "LEASE_FENCING_TOKEN=10")
 		r.types("## Protect a database")
@@ -146,7 +147,7 @@ func TestTasks(t *testing.T) {
 		a.waitLeader("reports-0", moments)
 	})
 	task("a priority", func(_ *arena, r *reader) {
-		r.needs("jq")
+		prerequisite.Program(r, "jq")
 		r.runs("kubectl annotate leasecandidate reports-1 lease-coordinator.dev/priority=10")
 		r.sees(" kubectl-annotate", r.types("When, and with which program:"))
 		r.sees(" "+framework.AdminUser, r.types("Who it was:", "/var/log/kubernetes/audit.log", auditLog))

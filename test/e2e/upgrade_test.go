@@ -15,8 +15,6 @@
 package e2e
 
 import (
-	"errors"
-	"io/fs"
 	"testing"
 	"time"
 
@@ -32,22 +30,28 @@ func TestSkewedUpgrade(t *testing.T) {
 	skewedUpgrade(t, nil)
 }
 
-// The same with the binaries of both releases, so that nothing rests on how one emulates the other. Those of the
-// older one take long to build, so the test is only run where that has been done.
+// The same with the binaries of both releases, so that nothing rests on how one emulates the other.
 func TestSkewedUpgradeOfBinaries(t *testing.T) {
 	t.Parallel()
-	previous, err := framework.FindBinariesOf(t.Context(), upgrade.Older)
-	if errors.Is(err, fs.ErrNotExist) {
-		t.Skipf("the binaries of Kubernetes v%s are not built; make controlplane-previous builds them", upgrade.Older)
-	}
+	current, err := framework.FindBinaries(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	skewedUpgrade(t, previous)
+	skewedUpgrade(t, binariesOf(t, current.Previous()))
+}
+
+// clusterToUpgrade starts three nodes of the previous release, which is emulated if there are no binaries.
+func clusterToUpgrade(t *testing.T, previous *framework.Binaries) *framework.Cluster {
+	t.Helper()
+	opts, err := upgrade.ClusterOptions(t.Context(), previous)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return framework.New(t, opts)
 }
 
 func skewedUpgrade(t *testing.T, previous *framework.Binaries) {
-	cluster := framework.New(t, upgrade.ClusterOptions(previous, nil))
+	cluster := clusterToUpgrade(t, previous)
 	_, deadline := cluster.Endurance()
 	begun := time.Now()
 	script, err := upgrade.New(t.Context(), cluster, upgrade.Options{

@@ -30,6 +30,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/test/prerequisite"
 )
 
 // ErrMissing says that PostgreSQL is not installed.
@@ -121,8 +123,8 @@ func Start(settings ...string) (_ *Server, err error) {
 func ForTest(tb testing.TB, settings ...string) *Server {
 	tb.Helper()
 	s, err := Start(settings...)
-	if errors.Is(err, ErrMissing) && os.Getenv("CI") == "" {
-		tb.Skip(err)
+	if errors.Is(err, ErrMissing) {
+		prerequisite.Missing(tb, err)
 	}
 	if err != nil {
 		tb.Fatal(err)

@@ -23,7 +23,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"sync"
@@ -66,26 +65,21 @@ type Options struct {
 	OnStep func(Step)
 }
 
-// ClusterOptions describe the cluster that New needs, at the older of the two versions. Previous are binaries of that
-// version; if nil, those of the newer one emulate it.
-func ClusterOptions(previous *framework.Binaries, progress io.Writer) framework.Options {
-	opts := framework.Options{
-		Nodes:                     Nodes,
-		CoordinatedLeaderElection: true,
-		Binaries:                  previous,
-		Progress:                  progress,
+// ClusterOptions describe the cluster that New needs, at the release before that of framework.FindBinaries. Previous are binaries
+// of that release; if nil, those of the newer one emulate it.
+func ClusterOptions(ctx context.Context, previous *framework.Binaries) (framework.Options, error) {
+	opts := framework.Options{Nodes: Nodes, CoordinatedLeaderElection: true, Binaries: previous}
+	current, err := framework.FindBinaries(ctx)
+	switch {
+	case err != nil:
+		return opts, err
+	case current.Minor() < 34:
+		return opts, fmt.Errorf("the upgrade needs Kubernetes v1.34 or later, so that both releases have v1beta1 LeaseCandidates, not %s", current.KubernetesVersion)
+	case previous == nil:
+		opts.EmulationVersion = current.Previous()
 	}
-	if previous == nil {
-		opts.EmulationVersion = Older
-	}
-	return opts
+	return opts, nil
 }
-
-// The versions: that of the binaries which framework.FindBinaries returns, and the one before.
-const (
-	Older = "1.36"
-	newer = "1.37"
-)
 
 // Component is one program on all nodes: its instances compete for one lease.
 type Component struct {
@@ -129,6 +123,8 @@ type Script struct {
 	Coordinators []*framework.Coordinator
 	Components   []*Component
 	Recorder     *framework.Recorder
+	// Older and Newer are the two versions, as "major.minor".
+	Older, Newer string
 
 	opts Options
 	// previous and current are the binaries of the two versions. They are the same if the older one is emulated.
@@ -153,9 +149,6 @@ type processRun struct {
 // New starts the coordinators and components on a cluster made with ClusterOptions and returns when each component
 // has a leader: kube-controller-manager on the first node, kube-scheduler on the second.
 func New(ctx context.Context, cluster *framework.Cluster, opts Options) (*Script, error) {
-	if cluster.Version() != newer {
-		return nil, fmt.Errorf("the script is for Kubernetes v%s, not v%s", newer, cluster.Version())
-	}
 	if len(opts.Elections) == 0 {
 		opts.Elections = []Election{Coordinated}
 	}
@@ -167,6 +160,7 @@ func New(ctx context.Context, cluster *framework.Cluster, opts Options) (*Script
 	if s.current, err = framework.FindBinaries(ctx); err != nil {
 		return nil, err
 	}
+	s.Older, s.Newer = s.current.Previous(), s.current.Version()
 	if s.Recorder, err = cluster.Record(ctx, framework.RecorderOptions{Namespaces: []string{metav1.NamespaceSystem}}); err != nil {
 		return nil, err
 	}
@@ -250,7 +244,7 @@ func (s *Script) startComponents(ctx context.Context, election Election, i int) 
 			start = node.StartScheduler
 		}
 		opts := framework.ComponentOptions{
-			EmulationVersion: s.emulation(Older), Plain: c.Election == Plain,
+			EmulationVersion: s.emulation(s.Older), Plain: c.Election == Plain,
 			LeaseDuration: s.opts.RenewDeadline + 5*time.Second, RenewDeadline: s.opts.RenewDeadline,
 		}
 		if opts.Plain {
@@ -319,7 +313,7 @@ func (s *Script) Upgrade(ctx context.Context, around Around) error {
 	for len(s.upgraded) < Nodes {
 		i := s.next(len(s.upgraded) == 0)
 		step := func(do func(context.Context, int, string) error, programs ...framework.ProcessKind) func(context.Context) error {
-			return func(ctx context.Context) error { return s.step(ctx, i, Older, newer, do, programs...) }
+			return func(ctx context.Context) error { return s.step(ctx, i, s.Older, s.Newer, do, programs...) }
 		}
 		if err := around(ctx, i, step(s.restartAPIServer, framework.APIServerKind), step(s.restartComponents, programs...)); err != nil {
 			return err
@@ -384,7 +378,7 @@ func (s *Script) next(leading bool) int {
 	t := s.Recorder.Timeline()
 	choice := -1
 	for i, node := range s.Cluster.Nodes {
-		if node.APIServer.Info().Emulation == newer {
+		if node.APIServer.Info().Emulation == s.Newer {
 			continue
 		}
 		leads := 0
@@ -409,10 +403,10 @@ func (s *Script) next(leading bool) int {
 func (s *Script) Rollback(ctx context.Context) error {
 	for len(s.upgraded) > 0 {
 		i := s.upgraded[len(s.upgraded)-1]
-		if err := s.step(ctx, i, newer, Older, s.restartComponents, programs...); err != nil {
+		if err := s.step(ctx, i, s.Newer, s.Older, s.restartComponents, programs...); err != nil {
 			return err
 		}
-		if err := s.step(ctx, i, newer, Older, s.restartAPIServer, framework.APIServerKind); err != nil {
+		if err := s.step(ctx, i, s.Newer, s.Older, s.restartAPIServer, framework.APIServerKind); err != nil {
 			return err
 		}
 		s.upgraded = s.upgraded[:len(s.upgraded)-1]
@@ -427,7 +421,7 @@ func (s *Script) step(ctx context.Context, i int, from, to string, do func(conte
 	step := Step{Number: s.done, Node: s.Cluster.Nodes[i].Name, Programs: programs, From: from, To: to}
 	s.Recorder.Mark("step %d: %s of %s from %s to %s", step.Number, step.Programs, step.Node, step.From, step.To)
 	s.tell(step)
-	if to == newer {
+	if to == s.Newer {
 		s.Cluster.Nodes[i].Install(s.current)
 	} else {
 		s.Cluster.Nodes[i].Install(s.previous)
@@ -445,7 +439,7 @@ func (s *Script) step(ctx context.Context, i int, from, to string, do func(conte
 
 // emulation is the value of --emulated-version for a version: none for what the binaries are.
 func (s *Script) emulation(version string) string {
-	if version == newer || s.previous != s.current {
+	if version == s.Newer || s.previous != s.current {
 		return ""
 	}
 	return version

@@ -14,7 +14,7 @@
 
 // Package compatibility is docs/compatibility.md: a Fact is what a test has seen of one kind of candidate in one kind of
 // cluster, which it tells in its output; Read finds them there, and a Page is made of all of them. So nothing is in the page
-// that no test has seen, and a test that sees something else fails make test.
+// that no test has seen, and a test that sees something else fails make test-all.
 package compatibility
 
 import (
@@ -96,6 +96,8 @@ var (
 type Cluster struct {
 	// Version is the one that kube-apiserver is, or emulates, such as "1.37".
 	Version string `json:"version"`
+	// Emulated says that its binary is of a later release.
+	Emulated bool `json:"emulated,omitempty"`
 	// FieldsKept says that Leases keep spec.strategy and spec.preferredHolder.
 	FieldsKept bool `json:"fieldsKept"`
 	// Kinds are those of LeaseCandidates that are served, as in "coordination.k8s.io/v1beta1".

@@ -39,7 +39,8 @@ how leadership moves from the present leader to the candidate that the strategy 
 | nobody leads | Candidates wait to be appointed, but nobody appoints them |
 | – | Not tested |
 
-The version is the one that kube-apiserver emulates (` + "`--emulated-version`" + `); its binary, kube-controller-manager,
+Kubernetes 1.30 is the minimum; [each release](#on-each-release) is tested with its own binaries. In the table here, an emulated
+version is only kube-apiserver's ` + "`--emulated-version`" + `: its binary, kube-controller-manager,
 kube-scheduler and client-go are from the release that [hack/controlplane/go.mod](../hack/controlplane/go.mod) names. The gate is
 kube-apiserver's ` + "`CoordinatedLeaderElection`" + `, judged by how the server treats a Lease. With ` + "`--in-tree=yield`" + `, the strategy is one
 of this project's, since the coordinator in kube-apiserver leaves those to ours. Kinds without a group belong to
@@ -72,17 +73,40 @@ The same as seen by ` + "`make test-kind`" + `, where everything runs in Pods on
 
 `
 
-// Parts takes the page apart: what end-to-end tests have told, and what clusters of kind have.
-func Parts(page string) (processes, pods string) {
-	at := strings.Index(page, inPods)
-	if at < 0 {
-		return page, ""
+// onReleases begins the part of the page that TestReleases has told.
+const onReleases = `
+## On each release
+
+` + "`make test-releases`" + ` runs the real kube-apiserver, kube-controller-manager and kube-scheduler of each release; nothing here is
+emulated. On each it also applies every manifest and policy, installs the chart, and checks the validation of the CRDs. Only the
+optional ` + "`config/policy/requests`" + ` needs more: MutatingAdmissionPolicies, which are served since 1.36.
+kube-controller-manager and kube-scheduler can be candidates since 1.32: 1.30 has no LeaseCandidates, and the coordinator does not read
+the v1alpha1 ones of 1.31.
+
+`
+
+// Parts takes the page apart: what end-to-end tests have told, what TestReleases has, and what clusters of kind have.
+func Parts(page string) (processes, releases, pods string) {
+	cut := func(heading string) (part string) {
+		title, _, _ := strings.Cut(heading, "\n\n")
+		if at := strings.Index(page, title); at >= 0 {
+			page, part = page[:at], page[at:]
+		}
+		return part
 	}
-	return page[:at], page[at:]
+	pods = cut(inPods)
+	releases = cut(onReleases)
+	return page, releases, pods
 }
 
-// Pods returns the part of docs/compatibility.md that clusters of kind have told, a line for each fact.
-func Pods(told []Told) string {
+// Releases returns the part of docs/compatibility.md that TestReleases has told.
+func Releases(told []Told) string { return onReleases + list(told) }
+
+// Pods returns the part of docs/compatibility.md that clusters of kind have told.
+func Pods(told []Told) string { return inPods + list(told) }
+
+// list returns a table with a line for each fact.
+func list(told []Told) string {
 	var lines []string
 	for _, t := range told {
 		r := row{Cluster: t.Cluster}
@@ -90,7 +114,7 @@ func Pods(told []Told) string {
 		lines = append(lines, fmt.Sprintf("| %s | %s | %s | %s | `%s` |\n", t.Coordinator, &r, t.Candidates, t.Outcome, test))
 	}
 	slices.Sort(lines)
-	return inPods + "| coordinator | version | gate | LeaseCandidates | candidates | leadership moves by | test |\n|---|---|---|---|---|---|---|\n" +
+	return "| coordinator | version | gate | LeaseCandidates | candidates | leadership moves by | test |\n|---|---|---|---|---|---|---|\n" +
 		strings.Join(slices.Compact(lines), "")
 }
 
@@ -165,7 +189,11 @@ func (r *row) String() string {
 	if r.FieldsKept {
 		gate = "on"
 	}
-	return fmt.Sprintf("%s | %s | %s", r.Version, gate, r.kinds())
+	version := r.Version
+	if r.Emulated {
+		version += ", emulated"
+	}
+	return fmt.Sprintf("%s | %s | %s", version, gate, r.kinds())
 }
 
 func (r *row) kinds() string {

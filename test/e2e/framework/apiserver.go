@@ -94,10 +94,6 @@ func (n *Node) startAPIServer(ctx context.Context) error {
 // configure sets what the next run is started with.
 func (a *APIServer) configure(emulation string) {
 	c := a.node.cluster
-	runtimeConfig := "true"
-	if c.opts.NoLeaseCandidateAPI {
-		runtimeConfig = "false"
-	}
 	args := []string{
 		"--etcd-servers=" + c.Etcd.Endpoint,
 		"--bind-address=" + loopback,
@@ -112,8 +108,6 @@ func (a *APIServer) configure(emulation string) {
 		"--service-account-key-file=" + c.pki.serviceAccountCert,
 		"--service-account-signing-key-file=" + c.pki.serviceAccountKey,
 		"--service-cluster-ip-range=10.96.0.0/16",
-		fmt.Sprintf("--feature-gates=CoordinatedLeaderElection=%t", c.opts.CoordinatedLeaderElection),
-		"--runtime-config=coordination.k8s.io/v1beta1=" + runtimeConfig,
 		// There are no Pods, hence nothing to admit them with and no endpoints.
 		"--disable-admission-plugins=ServiceAccount",
 		"--endpoint-reconciler-type=none",
@@ -122,6 +116,11 @@ func (a *APIServer) configure(emulation string) {
 		// ending for as long as a request may take.
 		"--shutdown-watch-termination-grace-period=2s",
 		"--v=1",
+	}
+	if api := a.node.bin.candidateAPI(); api != "" {
+		args = append(args,
+			fmt.Sprintf("--feature-gates=CoordinatedLeaderElection=%t", c.opts.CoordinatedLeaderElection),
+			fmt.Sprintf("--runtime-config=coordination.k8s.io/%s=%t", api, !c.opts.NoLeaseCandidateAPI))
 	}
 	if !c.opts.NoAudit {
 		// Writes to Leases and LeaseCandidates go to standard output as they

@@ -20,10 +20,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 )
@@ -39,10 +43,32 @@ type Binaries struct {
 	KubernetesVersion string `json:"kubernetesVersion"`
 }
 
-// version is that of the Kubernetes programs, as "major.minor".
-func (b *Binaries) version() string {
+// Version is that of the Kubernetes programs, as "major.minor".
+func (b *Binaries) Version() string {
 	version := strings.TrimPrefix(b.KubernetesVersion, "v")
 	return version[:max(0, strings.LastIndex(version, "."))]
+}
+
+// Minor is the minor version of the Kubernetes programs: 37 for v1.37.2.
+func (b *Binaries) Minor() int {
+	minor, _ := strconv.Atoi(strings.TrimPrefix(b.Version(), "1."))
+	return minor
+}
+
+// Previous is the release before, as "major.minor".
+func (b *Binaries) Previous() string { return "1." + strconv.Itoa(b.Minor()-1) }
+
+// candidateAPI is the version of coordination.k8s.io in which the release has LeaseCandidates; "" if it has none.
+func (b *Binaries) candidateAPI() string {
+	switch minor := b.Minor(); {
+	case minor < 31:
+		return ""
+	case minor == 31:
+		return "v1alpha1"
+	case minor == 32:
+		return "v1alpha2"
+	}
+	return "v1beta1"
 }
 
 // component returns the path of kube-controller-manager or kube-scheduler.
@@ -53,10 +79,8 @@ func (b *Binaries) component(kind ProcessKind) string {
 	return b.ControllerManager
 }
 
-// Complete returns an error if any of the programs is not built yet.
-func (b *Binaries) Complete() error {
-	return builtAll(b.Etcd, b.APIServer, b.ControllerManager, b.Scheduler)
-}
+// ServersEnv names the environment variable with the folder of the control plane's programs. Default: what make controlplane builds.
+const ServersEnv = "LEASE_COORDINATOR_SERVERS"
 
 var binaries struct {
 	mu    sync.Mutex
@@ -71,7 +95,7 @@ func FindBinaries(ctx context.Context) (*Binaries, error) {
 	if binaries.found != nil {
 		return binaries.found, nil
 	}
-	b, err := findBinaries(ctx)
+	b, err := defaultBinaries(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -82,34 +106,70 @@ func FindBinaries(ctx context.Context) (*Binaries, error) {
 	return b, nil
 }
 
-// FindBinariesOf returns the programs of another release, given as "major.minor". The error wraps fs.ErrNotExist if any of them
-// is not built.
+// FindBinariesOf returns the programs of a release, given as "major.minor". The error wraps fs.ErrNotExist if they are not cached.
 func FindBinariesOf(ctx context.Context, version string) (*Binaries, error) {
-	b, err := findBinaries(ctx, "-version", "v"+version)
+	return getBinaries(ctx, version, "cache", io.Discard)
+}
+
+// FetchBinariesOf is FindBinariesOf, but installs prebuilt programs that are not cached, and says from where.
+func FetchBinariesOf(ctx context.Context, version string, progress io.Writer) (*Binaries, error) {
+	return getBinaries(ctx, version, "conda,download", progress)
+}
+
+func getBinaries(ctx context.Context, version, sources string, progress io.Writer) (*Binaries, error) {
+	folder, err := controlplane(ctx, progress, "get", "-version=v"+version, "-from="+sources)
+	if err != nil && strings.Contains(err.Error(), "no enabled source has") {
+		return nil, fmt.Errorf("binaries of Kubernetes %s: %w", version, fs.ErrNotExist)
+	}
 	if err != nil {
 		return nil, err
 	}
-	return b, b.Complete()
+	return binariesIn(ctx, strings.TrimSpace(string(folder)))
 }
 
-// findBinaries asks hack/controlplane where the programs are, or would be.
-func findBinaries(ctx context.Context, args ...string) (*Binaries, error) {
+func defaultBinaries(ctx context.Context) (*Binaries, error) {
+	if folder := os.Getenv(ServersEnv); folder != "" {
+		return binariesIn(ctx, folder)
+	}
+	out, err := controlplane(ctx, io.Discard, "path", "-o", "json")
+	if err != nil {
+		return nil, err
+	}
+	b := &Binaries{}
+	if err := json.Unmarshal(out, b); err != nil {
+		return nil, fmt.Errorf("reading what hack/controlplane printed: %w", err)
+	}
+	return b, nil
+}
+
+var releasePattern = regexp.MustCompile(`v\d+\.\d+\.\d+`)
+
+func binariesIn(ctx context.Context, folder string) (*Binaries, error) {
+	path := func(kind ProcessKind) string { return filepath.Join(folder, string(kind)) }
+	said, err := exec.CommandContext(ctx, path(APIServerKind), "--version").Output()
+	if err != nil {
+		return nil, fmt.Errorf("asking %s for its version: %w", path(APIServerKind), err)
+	}
+	return &Binaries{
+		Etcd: path(EtcdKind), APIServer: path(APIServerKind), ControllerManager: path(ControllerManagerKind), Scheduler: path(SchedulerKind),
+		KubernetesVersion: string(releasePattern.Find(said)),
+	}, nil
+}
+
+// controlplane runs hack/controlplane and returns what it prints.
+func controlplane(ctx context.Context, progress io.Writer, args ...string) ([]byte, error) {
 	root, err := RepositoryRoot()
 	if err != nil {
 		return nil, err
 	}
-	args = append([]string{"run", "-C", filepath.Join(root, "hack", "controlplane"), ".", "path", "-o", "json"}, args...)
-	cmd := exec.CommandContext(ctx, "go", args...)
-	var out, said bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &said
-	if err := cmd.Run(); err != nil {
+	cmd := exec.CommandContext(ctx, "go", append([]string{"run", "-C", filepath.Join(root, "hack", "controlplane"), "."}, args...)...)
+	var said bytes.Buffer
+	cmd.Stderr = io.MultiWriter(&said, progress)
+	out, err := cmd.Output()
+	if err != nil {
 		return nil, fmt.Errorf("looking for the control plane's programs (%s): %w\n%s", cmd, err, &said)
 	}
-	b := &Binaries{}
-	if err := json.Unmarshal(out.Bytes(), b); err != nil {
-		return nil, fmt.Errorf("reading what %q printed: %w", cmd, err)
-	}
-	return b, nil
+	return out, nil
 }
 
 func builtAll(paths ...string) error {
@@ -148,168 +208,4 @@ func findModule(dir string) string {
 			return ""
 		}
 	}
-}
-
-// builds remembers the programs of this repository that were built already. Whoever needs one waits for nobody who builds
-// another: that takes many times what tests wait for a program to start.
-var builds struct {
-	mu       sync.Mutex
-	programs map[string]*program
-}
-
-// program is built by whoever needs it first.
-type program struct {
-	mu   sync.Mutex
-	path string
-}
-
-// BuildCoordinator builds cmd/coordinator with the race detector, once per
-// test run, and returns its path.
-func BuildCoordinator(ctx context.Context) (string, error) {
-	return build(ctx, "cmd/coordinator", true)
-}
-
-// BuildCoordinatorAs is BuildCoordinator with another version stamped on it.
-func BuildCoordinatorAs(ctx context.Context, version string) (string, error) {
-	root, err := RepositoryRoot()
-	if err != nil {
-		return "", err
-	}
-	return buildOnce("coordinator-race-"+version, func(out string) *exec.Cmd {
-		cmd := exec.CommandContext(ctx, "go", "build", "-race",
-			"-ldflags=-X "+modulePath+"/internal/version.version="+version, "-o", out, "./cmd/coordinator")
-		cmd.Dir = root
-		return cmd
-	})
-}
-
-// ShippedVersion is the version that BuildShippedCoordinator stamps by default.
-const ShippedVersion = "v0.0.0-e2e"
-
-// BuildShippedCoordinator is BuildCoordinator as it is shipped, static and
-// without the race detector, and says that it is that version. It is for
-// measuring memory and CPU use, which the race detector multiplies, and for
-// tests of what is shipped.
-func BuildShippedCoordinator(ctx context.Context, version string) (string, error) {
-	return buildShipped(ctx, "coordinator", version)
-}
-
-func buildShipped(ctx context.Context, program, version string) (string, error) {
-	root, err := RepositoryRoot()
-	if err != nil {
-		return "", err
-	}
-	return buildOnce(program+"-"+version, func(out string) *exec.Cmd {
-		cmd := exec.CommandContext(ctx, filepath.Join(root, "hack", "build.sh"), out, program)
-		cmd.Dir = root
-		cmd.Env = append(os.Environ(), "VERSION="+version)
-		return cmd
-	})
-}
-
-// BuildInTree builds the coordinator inside kube-apiserver as a program of its own, once per test run, and returns its path. It takes the
-// flags that StartCoordinator gives it.
-func BuildInTree(ctx context.Context) (string, error) {
-	root, err := RepositoryRoot()
-	if err != nil {
-		return "", err
-	}
-	return buildOnce("intree", func(out string) *exec.Cmd {
-		cmd := exec.CommandContext(ctx, "go", "build", "-o", out, "./intree")
-		cmd.Dir = filepath.Join(root, "hack", "controlplane")
-		return cmd
-	})
-}
-
-// BuildKubectl builds kubectl of the control plane's release, once per test run, and returns its path.
-func BuildKubectl(ctx context.Context) (string, error) {
-	root, err := RepositoryRoot()
-	if err != nil {
-		return "", err
-	}
-	return buildOnce("kubectl", func(out string) *exec.Cmd {
-		cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-o", out, "k8s.io/kubernetes/cmd/kubectl")
-		cmd.Dir = filepath.Join(root, "hack", "controlplane")
-		// As the control plane is built, so that most of it is in Go's cache.
-		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-		return cmd
-	})
-}
-
-// BuildCandidate builds test/programs/candidate, once per test run, and returns its path.
-func BuildCandidate(ctx context.Context) (string, error) {
-	return build(ctx, "test/programs/candidate", false)
-}
-
-// BuildLeasectl builds cmd/leasectl, once per test run, and returns its path.
-func BuildLeasectl(ctx context.Context) (string, error) {
-	return build(ctx, "cmd/leasectl", false)
-}
-
-// BuildWorker builds test/programs/worker with the race detector, once per test run, and returns its path.
-func BuildWorker(ctx context.Context) (string, error) {
-	return build(ctx, "test/programs/worker", true)
-}
-
-// BuildWorkerWithoutRace is BuildWorker as a program is shipped, for measuring how long things take.
-func BuildWorkerWithoutRace(ctx context.Context) (string, error) {
-	return build(ctx, "test/programs/worker", false)
-}
-
-// BuildDocumented builds test/programs/documented, once per test run, and returns its path.
-func BuildDocumented(ctx context.Context) (string, error) {
-	return build(ctx, "test/programs/documented", false)
-}
-
-// BuildFootprint builds test/programs/footprint, once per test run, and returns its path.
-func BuildFootprint(ctx context.Context) (string, error) {
-	return build(ctx, "test/programs/footprint", false)
-}
-
-func build(ctx context.Context, pkg string, race bool) (string, error) {
-	root, err := RepositoryRoot()
-	if err != nil {
-		return "", err
-	}
-	name := filepath.Base(pkg)
-	args := []string{"build"}
-	if race {
-		args = append(args, "-race")
-		name += "-race"
-	}
-	return buildOnce(name, func(out string) *exec.Cmd {
-		cmd := exec.CommandContext(ctx, "go", append(args, "-o", out, "./"+pkg)...)
-		cmd.Dir = root
-		return cmd
-	})
-}
-
-// buildOnce runs the command that builds the file of that name, unless that was done already, and returns its path.
-func buildOnce(name string, command func(out string) *exec.Cmd) (string, error) {
-	sb, err := theSandbox()
-	if err != nil {
-		return "", err
-	}
-	builds.mu.Lock()
-	if builds.programs == nil {
-		builds.programs = map[string]*program{}
-	}
-	p := builds.programs[name]
-	if p == nil {
-		p = &program{}
-		builds.programs[name] = p
-	}
-	builds.mu.Unlock()
-
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.path != "" {
-		return p.path, nil
-	}
-	out := filepath.Join(sb.dir, "bin", name)
-	if msg, err := command(out).CombinedOutput(); err != nil {
-		return "", fmt.Errorf("building %s: %w\n%s", name, err, msg)
-	}
-	p.path = out
-	return out, nil
 }

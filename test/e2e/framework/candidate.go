@@ -71,10 +71,10 @@ func (n *Node) StartCandidate(ctx context.Context, opts CandidateOptions) (*Cand
 		return nil, err
 	}
 	if opts.BinaryVersion == "" {
-		opts.BinaryVersion = n.cluster.Version() + ".0"
+		opts.BinaryVersion = candidateVersion
 	}
 	if opts.EmulationVersion == "" {
-		opts.EmulationVersion = n.cluster.Version() + ".0"
+		opts.EmulationVersion = candidateVersion
 	}
 	if opts.Strategy == "" {
 		opts.Strategy = "OldestEmulationVersion"

@@ -15,6 +15,7 @@
 package framework
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -48,7 +49,7 @@ type Options struct {
 	// CoordinatedLeaderElection is the feature gate on the kube-apiservers.
 	// With it the in-tree coordinator runs.
 	CoordinatedLeaderElection bool
-	// NoLeaseCandidateAPI turns off coordination.k8s.io/v1beta1.
+	// NoLeaseCandidateAPI turns off the LeaseCandidates of coordination.k8s.io.
 	NoLeaseCandidateAPI bool
 	// NeverReady names the checks of /readyz that are bound to fail on these
 	// kube-apiservers, whose other answers are as usual. They are not waited for.
@@ -57,7 +58,7 @@ type Options struct {
 	// they are what their binary is.
 	EmulationVersion string
 	// Binaries that the nodes begin with; see Node.Install. Default: those that
-	// FindBinaries returns, from which etcd always is.
+	// FindBinaries returns. etcd stays the one that it begins with.
 	Binaries *Binaries
 	// APIServerArgs are further flags for every kube-apiserver.
 	APIServerArgs []string
@@ -114,7 +115,7 @@ func Start(ctx context.Context, opts Options) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.bin = bin
+	c.bin = cmp.Or(opts.Binaries, bin)
 	if err := c.start(ctx); err != nil {
 		err = fmt.Errorf("starting a cluster: %w", err)
 		return nil, errors.Join(err, c.Stop(context.WithoutCancel(ctx)))
@@ -181,12 +182,8 @@ func (c *Cluster) start(ctx context.Context) error {
 	if err := c.startEtcd(ctx); err != nil {
 		return err
 	}
-	begin := c.opts.Binaries
-	if begin == nil {
-		begin = c.bin
-	}
 	for i := range c.opts.Nodes {
-		c.Nodes = append(c.Nodes, &Node{Name: fmt.Sprintf("n%d", i+1), cluster: c, bin: begin})
+		c.Nodes = append(c.Nodes, &Node{Name: fmt.Sprintf("n%d", i+1), cluster: c, bin: c.bin})
 	}
 	var wg sync.WaitGroup
 	errs := make([]error, len(c.Nodes))
@@ -280,8 +277,8 @@ func (c *Cluster) progress(line string) {
 func (c *Cluster) tokenFile() string       { return filepath.Join(c.dir, "certs", "tokens.csv") }
 func (c *Cluster) auditPolicyFile() string { return filepath.Join(c.dir, "certs", "audit-policy.yaml") }
 
-// Version is the version of the binaries that FindBinaries returns, as "major.minor".
-func (c *Cluster) Version() string { return c.bin.version() }
+// Version is the version of the binaries that the cluster began with, as "major.minor".
+func (c *Cluster) Version() string { return c.bin.Version() }
 
 // Processes returns every process started so far, running or not.
 func (c *Cluster) Processes() []*Process {
@@ -402,7 +399,7 @@ func (n *Node) Install(b *Binaries) { n.bin = b }
 
 func (n *Node) emulationOrDefault(v string) string {
 	if v == "" {
-		return n.bin.version()
+		return n.bin.Version()
 	}
 	return v
 }

@@ -59,7 +59,7 @@ func (c *Cluster) startEtcd(ctx context.Context) error {
 			return nil, err
 		}
 		c.Etcd = &Etcd{Process: p, Endpoint: clientURL}
-		return p, p.waitReady(ctx, http.DefaultClient, clientURL+"/readyz", "")
+		return p, p.waitReady(ctx, http.DefaultClient, clientURL+"/health", "")
 	})
 }
 

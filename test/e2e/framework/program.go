@@ -45,7 +45,7 @@ type ProgramOptions struct {
 	Binary string
 }
 
-// BuildProgram builds cmd/candidate with the race detector, once per test run, and returns its path.
+// BuildProgram builds cmd/candidate with the race detector if the caller has it, once per test run, and returns its path.
 func BuildProgram(ctx context.Context) (string, error) { return build(ctx, "cmd/candidate", true) }
 
 // BuildShippedProgram is BuildProgram as it is shipped, for measuring.

@@ -24,13 +24,16 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+// candidateVersion is the default version of the tests' own candidates, whatever the control plane's is.
+const candidateVersion = "1.37.0"
+
 // WorkerOptions describe a process of test/programs/worker: a controller built on pkg/candidate that works while it leads.
 type WorkerOptions struct {
 	// Namespace and Lease it competes for. Required.
 	Namespace, Lease string
 	// Name is its holder identity and, with a number if taken, the name of the process. Required.
 	Name string
-	// BinaryVersion and EmulationVersion default to the control plane's version, as "major.minor.0".
+	// BinaryVersion and EmulationVersion default to 1.37.0.
 	BinaryVersion, EmulationVersion string
 	// Drain is how long its work takes to stop.
 	Drain time.Duration
@@ -53,10 +56,10 @@ func (n *Node) StartWorker(ctx context.Context, opts WorkerOptions) (*Candidate,
 		opts.Binary = bin
 	}
 	if opts.BinaryVersion == "" {
-		opts.BinaryVersion = n.cluster.Version() + ".0"
+		opts.BinaryVersion = candidateVersion
 	}
 	if opts.EmulationVersion == "" {
-		opts.EmulationVersion = n.cluster.Version() + ".0"
+		opts.EmulationVersion = candidateVersion
 	}
 	p := n.cluster.newProcess(ProcessInfo{
 		Name: opts.Name, Kind: CandidateKind, Node: n.Name,

@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# Copyright The lease-coordinator Authors.
+#
+# Licensed under the Apache License, Version 2.0 (the "License");
+# you may not use this file except in compliance with the License.
+# You may obtain a copy of the License at
+#
+#     http://www.apache.org/licenses/LICENSE-2.0
+#
+# Unless required by applicable law or agreed to in writing, software
+# distributed under the License is distributed on an "AS IS" BASIS,
+# WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+# See the License for the specific language governing permissions and
+# limitations under the License.
+
+# hack/tool.sh NAME prints the path of a tool that takes minutes to compile. It takes conda-forge's build where it can, and
+# otherwise compiles the same version. hack/tools/go.mod pins the tools that are always compiled.
+set -euo pipefail
+name=${1:-}
+case $name in
+  actionlint) version=1.7.12 conda=actionlint module=github.com/rhysd/actionlint ;;
+  golangci-lint) version=2.12.2 conda=golangci-lint module=github.com/golangci/golangci-lint/v2 ;;
+  helm) version=4.2.0 conda=kubernetes-helm module=helm.sh/helm/v4 ;;
+  *) echo "usage: $0 actionlint|golangci-lint|helm" >&2 && exit 2 ;;
+esac
+tools=${LEASE_COORDINATOR_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/lease-coordinator}/tools
+tool=$tools/$name-$version
+if [[ ! -x $tool ]]; then
+  mkdir -p "$tools"
+  scratch=$(mktemp -d "$tools/.installing.XXXXXX")
+  trap 'rm -rf "$scratch"' EXIT
+  if installer=$(command -v micromamba || command -v mamba || command -v conda) &&
+    "$installer" create --quiet --yes --prefix "$scratch/env" --override-channels --channel conda-forge "$conda=$version" >&2; then
+    echo "tool: using $name $version from conda-forge" >&2
+  else
+    echo "tool: compiling $name $version" >&2
+    GOBIN=$scratch/env/bin "${GO:-go}" install "$module/cmd/$name@v$version"
+  fi
+  # conda makes hard links, and mv refuses to replace a file by itself if another process was faster.
+  cp "$scratch/env/bin/$name" "$scratch/"
+  mv "$scratch/$name" "$tool"
+fi
+echo "$tool"

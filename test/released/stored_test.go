@@ -1,0 +1,134 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package released
+
+import (
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	_ "github.com/lib/pq"
+	_ "github.com/mattn/go-sqlite3"
+	"github.com/spf13/cobra"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli"
+	"github.com/lease-coordinator/coordinator/internal/explain"
+	"github.com/lease-coordinator/coordinator/pkg/fencing"
+	"github.com/lease-coordinator/coordinator/test/postgresql"
+)
+
+// stored has what the released programs wrote and read. Its files never change; a new format gets a folder beside it.
+const stored = "testdata/v1alpha1/"
+
+func read(t *testing.T, name string) []byte {
+	t.Helper()
+	text, err := os.ReadFile(stored + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
+}
+
+// run returns the output of a command, which must succeed without a warning.
+func run(t *testing.T, args ...string) []byte {
+	t.Helper()
+	var out, warnings strings.Builder
+	streams := cli.Streams{Out: &out, ErrOut: &warnings}
+	root := cli.NewPlugin(streams, "leasectl")
+	if args[0] == "check-config" {
+		root = &cobra.Command{Use: "coordinator"}
+		root.AddCommand(cli.Commands(streams)...)
+	}
+	if code := cli.Execute(t.Context(), root, streams, args); code != 0 || warnings.Len() > 0 {
+		t.Fatalf("%q: exit code %d: %s", args, code, &warnings)
+	}
+	return []byte(out.String())
+}
+
+func decode[T any](t *testing.T, text []byte) (value T) {
+	t.Helper()
+	if err := json.Unmarshal(text, &value); err != nil {
+		t.Fatal(err)
+	}
+	return value
+}
+
+func TestStoredConfigurations(t *testing.T) {
+	for _, name := range []string{"config-default.yaml", "config-complete.yaml", "config-strategies.yaml"} {
+		run(t, "check-config", stored+name)
+	}
+}
+
+// The stored annotations mean what they meant to the release, whose output is in explain.json and history.json.
+func TestStoredObjects(t *testing.T) {
+	decisions := func(text []byte) []explain.Explanation {
+		all := decode[[]explain.Explanation](t, text)
+		for i := range all {
+			// Texts for people and the length of waits may change.
+			x := &all[i]
+			x.Sentence, x.RevisitAt = "", nil
+			x.LookAgainAt = nil //lint:ignore SA1019 it is still printed
+			for j := range x.Ranking {
+				x.Ranking[j].Reason = ""
+			}
+		}
+		return all
+	}
+	now, then := run(t, "explain", "-f", stored+"objects.yaml", "-o", "json"), read(t, "explain.json")
+	if !reflect.DeepEqual(decisions(now), decisions(then)) {
+		t.Errorf("explain prints\n%s\nbut the release printed\n%s", now, then)
+	}
+	now, then = run(t, "history", "crashed", "-f", stored+"objects.yaml", "-o", "json"), read(t, "history.json")
+	if !reflect.DeepEqual(decode[[]v1alpha1.LeaseTerm](t, now), decode[[]v1alpha1.LeaseTerm](t, then)) {
+		t.Errorf("history prints\n%s\nbut the release printed\n%s", now, then)
+	}
+}
+
+func TestStoredFencingTables(t *testing.T) {
+	t.Run("SQLite", func(t *testing.T) {
+		stillFences(t, "sqlite3", filepath.Join(t.TempDir(), "db"), string(read(t, "fencing-sqlite.sql"))+fencing.SQLiteTable)
+	})
+	t.Run("PostgreSQL", func(t *testing.T) {
+		stillFences(t, "postgres", postgresql.ForTest(t).Connection(), string(read(t, "fencing-postgresql.sql"))+fencing.PostgreSQLTable)
+	})
+}
+
+func stillFences(t *testing.T, driver, source, setUp string) {
+	db, err := sql.Open(driver, source)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	if _, err := db.ExecContext(t.Context(), setUp); err != nil {
+		t.Fatal(err)
+	}
+	tx, err := db.BeginTx(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var stale *fencing.StaleError
+	if err := fencing.AdmitTx(t.Context(), tx, "default/app", fencing.MustParseToken("4710")); !errors.As(err, &stale) {
+		t.Errorf("a token below the stored one: %v", err)
+	}
+	if err := errors.Join(fencing.AdmitTx(t.Context(), tx, "default/app", fencing.MustParseToken("4711")), tx.Commit()); err != nil {
+		t.Errorf("the stored token: %v", err)
+	}
+}

@@ -1,0 +1,45 @@
+# Copyright The lease-coordinator Authors.
+#
+# Licensed under the Apache License, Version 2.0 (the "License");
+# you may not use this file except in compliance with the License.
+# You may obtain a copy of the License at
+#
+#     http://www.apache.org/licenses/LICENSE-2.0
+#
+# Unless required by applicable law or agreed to in writing, software
+# distributed under the License is distributed on an "AS IS" BASIS,
+# WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+# See the License for the specific language governing permissions and
+# limitations under the License.
+
+name: nightly
+on:
+  schedule:
+  - cron: 17 2 * * *
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  make:
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        target:
+        - test-kind RUN=TestUpgrade E2E_TIMEOUT=150m
+        - test-releases RELEASES='1.35 1.36 1.37' UPGRADE_TO=1.37
+        # Each run has seeds of its own.
+        - simulate FIRST=${{ github.run_number }}00000
+        - vulncheck
+    steps:
+    - uses: actions/checkout@v5
+      with: {fetch-depth: 0, persist-credentials: false}
+    - uses: actions/setup-go@v6
+      with: {go-version-file: go.mod}
+    - run: make ${{ matrix.target }}
+    - if: failure()
+      uses: actions/upload-artifact@v4
+      with:
+        name: artifacts-${{ strategy.job-index }}
+        path: artifacts

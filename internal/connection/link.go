@@ -16,7 +16,6 @@ package connection
 
 import (
 	"context"
-	"crypto/tls"
 	"net"
 	"net/http"
 	"net/http/httptrace"
@@ -46,13 +45,20 @@ func linking(dial func(ctx context.Context, network, address string) (net.Conn, 
 	}
 }
 
+// linkAddr lets linkOf see through the connections that wrap a link: that of TLS, and those by which client-go rotates
+// credentials, which have no way to unwrap them.
+type linkAddr struct {
+	net.Addr
+	link *link
+}
+
+// LocalAddr implements net.Conn.
+func (l *link) LocalAddr() net.Addr { return linkAddr{l.Conn.LocalAddr(), l} }
+
 // linkOf returns the link below a connection; nil if there is none.
 func linkOf(conn net.Conn) *link {
-	if encrypted, is := conn.(*tls.Conn); is {
-		conn = encrypted.NetConn()
-	}
-	l, _ := conn.(*link)
-	return l
+	address, _ := conn.LocalAddr().(linkAddr)
+	return address.link
 }
 
 // usage is the use of a link by one request.

@@ -24,6 +24,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -67,6 +68,7 @@ type Sight struct {
 
 	scheme *runtime.Scheme
 	failed func(kind string, err error)
+	events atomic.Uint64
 
 	mu    sync.Mutex
 	views []*view
@@ -332,6 +334,9 @@ func (w *viewedWatch) pass(lists bool) {
 			late = nil
 			w.view.sees(w)
 		}
+		if event.Type != watch.Bookmark && event.Type != watch.Error {
+			w.view.sight.events.Add(1)
+		}
 		if event.Type != watch.Bookmark && !w.view.sight.Only.has(event.Object) {
 			continue
 		}
@@ -347,6 +352,9 @@ func endsList(bookmark runtime.Object) bool {
 	object, ok := bookmark.(metav1.Object)
 	return ok && object.GetAnnotations()[metav1.InitialEventsAnnotationKey] == "true"
 }
+
+// Events returns how many changes the watches have shown.
+func (s *Sight) Events() uint64 { return s.events.Load() }
 
 // Blind returns which lists and watches are missing, and why.
 func (s *Sight) Blind() error {

@@ -120,10 +120,11 @@ func (a *api) close() {
 }
 
 // noted returns the error of a request as it is, and closes idle connections if there was no answer. If one connection is
-// dead, the idle ones most likely are too, and each would cost a timeout to find out.
+// dead, the idle ones most likely are too, and each would cost a timeout to find out. The same goes for a server that fails, which a
+// load balancer avoids only for new connections, and for a rejected certificate, which only a new connection reads again.
 func (a *api) noted(err error) error {
 	var answered apierrors.APIStatus
-	if err != nil && !errors.As(err, &answered) {
+	if err != nil && (!errors.As(err, &answered) || answered.Status().Code >= http.StatusInternalServerError || apierrors.IsUnauthorized(err)) {
 		a.close()
 	}
 	return err

@@ -71,9 +71,13 @@ type LeaseTerm struct {
 	// ended is when it ended. It is missing in the present term, and where nobody saw the end.
 	// +optional
 	Ended *metav1.MicroTime `json:"ended,omitempty"`
-	// leaderless is for how long nobody had led before the term. After a crash, that counts from the last renewal.
+	// leaderless is for how long nobody had led until the holder took up the lease. After a crash, that counts from the last
+	// renewal.
 	// +optional
 	Leaderless *metav1.Duration `json:"leaderless,omitempty"`
+	// leaderlessEstimated is set if nobody saw when the former leader stopped, or when the holder took up.
+	// +optional
+	LeaderlessEstimated bool `json:"leaderlessEstimated,omitempty"`
 
 	// from is who held the lease before.
 	// +optional

@@ -51,8 +51,8 @@ const (
 	// RevokedHolderAnnotation names the holder whose term was ended, while RevokedHolder holds the lease in its place. The
 	// former holder may still work until its claim has run out.
 	RevokedHolderAnnotation = Group + "/revoked-holder"
-	// RecordAnnotation holds, as JSON, what the coordinator remembers about planned hand-offs, lost leases and appointments
-	// that were not taken up. Hold-offs are based on it. Remove it to clear them, once the cause is fixed.
+	// RecordAnnotation holds, as JSON, what the coordinator remembers about failed terms. Probation is based on it.
+	// Remove it to end probation, once the cause is fixed.
 	RecordAnnotation = Group + "/record"
 
 	// OnceAnnotation holds, as JSON, which commands were to run once among the candidates, and how they have ended. Remove it
@@ -88,6 +88,11 @@ const (
 	// HandoffAllowSkewAnnotation with the value "true" lets the request name a candidate that the version rule excludes.
 	HandoffAllowSkewAnnotation = Group + "/handoff-allow-skew"
 )
+
+// DrainAnnotationPrefix, followed by the name of a node, is an annotation on a Lease that keeps leadership off that node. Its
+// value is JSON: node, and optionally since and until (RFC 3339), reason and allowSkew. A name that does not fit into that of an
+// annotation is replaced by the first 32 hexadecimal digits of its SHA-256.
+const DrainAnnotationPrefix = "drain." + Group + "/"
 
 // HandoffToAnyone is the value of HandoffToAnnotation that means any candidate but the present holder.
 const HandoffToAnyone = "*"

@@ -178,6 +178,7 @@ load 1m
   coordinated_leader_election_leaderless_duration_seconds_bucket{job="lc",pod="a",le="60"} 0x40 1x40 3x40
   coordinated_leader_election_leaderless_duration_seconds_bucket{job="lc",pod="a",le="+Inf"} 0x40 1x40 3x40
   coordinated_leader_election_skew_preventions_total{job="lc",pod="a",namespace="n",lease="l"} 0x60 2x60
+  coordinated_leader_election_client_certificate_expiration_timestamp_seconds{job="lc",pod="a"} 0x120
 `
 
 // minute is the time between two scrapes, and between two evaluations.
@@ -272,6 +273,10 @@ func TestAlertsFire(t *testing.T) {
 			map[string]int{"LeaseWithoutLeader": 16}},
 		"blocked": {active + `coordinated_leader_election_lease_blocked{job="lc",pod="a",namespace="n",lease="l"} 0x10 1x40`, 40,
 			map[string]int{"LeaseNotCoordinated": 26}},
+		"leader too new": {active + `coordinated_leader_election_lease_version_skew{job="lc",pod="a",namespace="n",lease="l"} 1x20`, 20,
+			map[string]int{"LeaseLeaderTooNew": 6}},
+		"certificate": {active + `coordinated_leader_election_client_certificate_expiration_timestamp_seconds{job="lc",pod="a"} 605370x20`, 20,
+			map[string]int{"LeaseCoordinatorCertificateExpiring": 15}},
 		"unstable": {active + `coordinated_leader_election_leader_changes_total{job="lc",pod="a",namespace="n",lease="l",reason="Expired"} 1+1x60`, 40,
 			map[string]int{"LeaseLeadershipUnstable": 11}},
 		"suspects": {active + `coordinated_leader_election_lease_candidates{job="lc",pod="a",namespace="n",lease="l",state="Suspect"} 0x10 1x80`, 80,

@@ -70,7 +70,7 @@ func (w WriteLease) Notes(annotations map[string]string) protocol.Notes {
 	case Transfer:
 		change.Why = protocol.ChangeHandedOver
 	case SelfClaim:
-		change.Why = protocol.ChangeSelfClaimed
+		change.Why, change.Estimated = protocol.ChangeSelfClaimed, true
 	default:
 		return nil
 	}

@@ -53,8 +53,7 @@ func (o *operation) await(ctx context.Context, config *rest.Config, moves []*pla
 				is = now
 			}
 			switch _, open := object.Annotations[v1alpha1.HandoffToAnnotation]; {
-			// A leader that is drained is barred as well, and goes without the request.
-			case len(c.must) > 0 && len(c.edits) == 1 && !open && l.Holder == m.From && l.Preferred == "":
+			case len(c.must) > 0 && !open && l.Holder == m.From && l.Preferred == "":
 				return false, refused("the coordinator has dismissed the request: 'kubectl -n %s events --for=lease/%s' says why", namespace, name)
 			case !l.Renewal() || l.Holder == m.From || l.Holder == v1alpha1.RevokedHolder:
 				return false, nil

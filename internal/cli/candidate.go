@@ -53,6 +53,8 @@ func candidateCalled(name string, among []election.Standing) (*election.Standing
 	var found []election.Standing
 	for _, is := range []func(election.Standing) bool{
 		func(c election.Standing) bool { return c.Name == name },
+		// A process that has restarted leaves its former registration behind.
+		func(c election.Standing) bool { return c.Node == name && c.State != election.StateSuspect },
 		func(c election.Standing) bool { return c.Node == name },
 	} {
 		if found = slices.DeleteFunc(slices.Clone(among), func(c election.Standing) bool { return !is(c) }); len(found) > 0 {

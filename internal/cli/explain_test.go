@@ -145,7 +145,7 @@ func TestExplainFields(t *testing.T) {
 			} else if err != nil {
 				t.Fatal(err)
 			}
-			want := []string{"action", "holder", "lease", "now", "preferredHolder", "ranking", "reason", "revisitAt", "sentence", "strategy", "strategySource", "subject", "warnings"}
+			want := []string{"action", "holder", "lease", "lookAgainAt", "now", "preferredHolder", "ranking", "reason", "revisitAt", "sentence", "strategy", "strategySource", "subject", "warnings"}
 			delete(document, "revokedHolder") // Only while there is one.
 			if got := fields(document); !slices.Equal(got, want) {
 				t.Errorf("%s has fields %q, want %q", file, got, want)

@@ -42,7 +42,7 @@ func NewHistory(streams Streams, cluster Cluster) *cobra.Command {
 		Use:   "history LEASE",
 		Short: "Show who has led a lease, and why that changed",
 		Long: `history lists the terms of a lease, the newest first: who led, since when and for how long, how long nobody had led before, and why
-the leader changed. It reads the LeaseHistory that a coordinator has written, and the Lease.`,
+the leader changed. A time with ~ is an estimate. It reads the LeaseHistory that a coordinator has written, and the Lease.`,
 		Example: `  coordinator history -n kube-system kube-scheduler --since 24h`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -107,7 +107,7 @@ func (r *reading) terms(ctx context.Context, on *objects, x *election.Explanatio
 		}
 	}
 	if present, ok := history.Present(x.Lease); ok && x.Leader() != "" {
-		known, _ = history.Add(known, present)
+		known, _ = history.Add(known, present, nil)
 	}
 	return known, nil
 }
@@ -137,6 +137,9 @@ func printTerms(streams Streams, terms []v1alpha1.LeaseTerm, now time.Time, limi
 		}
 		if t.Leaderless != nil && !t.Unobserved {
 			leaderless = t.Leaderless.Round(100 * time.Millisecond).String()
+			if t.LeaderlessEstimated {
+				leaderless = "~" + leaderless
+			}
 		}
 		row := []string{shown(t.Holder), since, lasted, leaderless, shown(history.Sentence(t))}
 		if wide {

@@ -17,6 +17,8 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -28,6 +30,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/explain"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -50,6 +53,10 @@ type listed struct {
 	Others     int `json:"others"`
 	// Sentence says what the coordinator does next, and why.
 	Sentence string `json:"sentence"`
+	// Drains are those that have not expired.
+	Drains []protocol.Drain `json:"drains,omitempty"`
+	// Warnings say that the leader is newer than a live candidate, or drained.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // States of a lease.
@@ -61,7 +68,13 @@ const (
 )
 
 func newListed(x *election.Explanation) listed {
-	l := listed{Namespace: x.Key.Namespace, Name: x.Key.Name, State: stateLed, Leader: x.Leader(), Candidates: len(x.Ranking), Sentence: x.Decision.Sentence()}
+	l := listed{Namespace: x.Key.Namespace, Name: x.Key.Name, State: stateLed, Leader: x.Leader(), Candidates: len(x.Ranking), Sentence: x.Decision.Sentence(), Drains: x.Drains}
+	if skew := x.Skew(); skew != "" {
+		l.Warnings = append(l.Warnings, "version skew: "+skew)
+	}
+	if leader := x.Leading(); leader != nil && leader.Drained {
+		l.Warnings = append(l.Warnings, "leader "+leader.Name+" is drained")
+	}
 	if x.Lease != nil {
 		l.Since, l.Renewed, l.Preferred = x.Lease.Spec.AcquireTime, x.Lease.Spec.RenewTime, ptr.Deref(x.Lease.Spec.PreferredHolder, "")
 	}
@@ -70,7 +83,7 @@ func newListed(x *election.Explanation) listed {
 		switch {
 		case c.Name == l.Leader:
 			l.Node = c.Node
-		case canLead(c):
+		case canLead(c) && x.Live(&c):
 			l.Others++
 		}
 	}
@@ -87,7 +100,7 @@ func newListed(x *election.Explanation) listed {
 
 // canLead reports whether a candidate could be appointed, as far as is known.
 func canLead(c election.Standing) bool {
-	return c.Inadmissible == "" && c.State != election.StateSuspect
+	return c.Inadmissible == "" && !c.Drained && c.State != election.StateSuspect
 }
 
 // host returns where a process is, if its name says it, for people who know the hosts and not the processes.
@@ -108,6 +121,7 @@ func NewList(streams Streams, cluster Cluster) *cobra.Command {
   Vacant   nobody leads
   Paused   its coordinator only observes it
 
+OTHERS leaves out candidates that are drained or seem to have exited; list does not ping them. DRAINED appears while a node is.
 A leader is shown by its host, and long names are cut; -o wide shows everything.`,
 		Example: `  coordinator list -A
   coordinator list -A -o json | jq -r '.[] | select(.state != "Led") | .sentence'`,
@@ -192,5 +206,21 @@ func printList(streams Streams, list []listed, read *objects, limit int) error {
 			rows[i+1] = append([]string{l.Namespace}, rows[i+1]...)
 		}
 	}
-	return printTable(streams.Out, limit, rows)
+	if slices.ContainsFunc(list, func(l listed) bool { return len(l.Drains) > 0 }) {
+		rows[0] = append(rows[0], "DRAINED")
+		for i, l := range list {
+			var nodes []string
+			for _, d := range l.Drains {
+				nodes = append(nodes, d.Node)
+			}
+			rows[i+1] = append(rows[i+1], cmp.Or(strings.Join(nodes, ","), "-"))
+		}
+	}
+	err := printTable(streams.Out, limit, rows)
+	for _, l := range list {
+		for _, text := range l.Warnings {
+			warn(streams, "%s/%s: %s", l.Namespace, l.Name, text)
+		}
+	}
+	return err
 }

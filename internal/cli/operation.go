@@ -170,10 +170,12 @@ func (o *operation) foretell(on *objects, c change) ([]*plan.Change, error) {
 		if e.Candidate != nil {
 			key = types.NamespacedName{Namespace: e.Candidate.Namespace, Name: e.Candidate.LeaseName}
 		}
-		if !slices.Contains(keys, key) {
+		if !e.Optional && !slices.Contains(keys, key) {
 			keys = append(keys, key)
 		}
 	}
+	touched := len(keys)
+	keys = slices.DeleteFunc(keys, func(key types.NamespacedName) bool { return !predictable(on.of(key)) })
 	next := map[types.NamespacedName]election.Decision{}
 	for _, key := range c.must {
 		next[key] = changed.Ledger.Explain(key, on.settings, on.now).Decision
@@ -189,8 +191,11 @@ func (o *operation) foretell(on *objects, c change) ([]*plan.Change, error) {
 			moves, moving[m.Lease] = append(moves, m), true
 		}
 	}
+	var expected []*plan.Change
 	for _, key := range c.must {
-		if !slices.ContainsFunc(moves, func(m *plan.Change) bool { return m.Lease == key.String() && (c.to == "" || m.To == c.to) }) {
+		if !slices.Contains(keys, key) {
+			expected = append(expected, &plan.Change{Lease: key.String(), From: on.of(key).Leader()})
+		} else if !slices.ContainsFunc(moves, func(m *plan.Change) bool { return m.Lease == key.String() && (c.to == "" || m.To == c.to) }) {
 			if d := next[key]; d.Reason == election.ReasonRequestRefused {
 				return nil, refused("%s keeps its leader: %s", key, d.Detail)
 			}
@@ -209,7 +214,9 @@ func (o *operation) foretell(on *objects, c change) ([]*plan.Change, error) {
 			fmt.Fprintln(o.streams.Out, "  "+line)
 		}
 	}
-	if len(moves) == 0 {
+	if len(keys) < touched {
+		o.say("Cannot predict all leaders without the coordinator's strategies; pass its --config for that.")
+	} else if len(moves) == 0 {
 		o.say("No leader changes.")
 	}
 	for _, s := range p.Skews {
@@ -221,7 +228,25 @@ func (o *operation) foretell(on *objects, c change) ([]*plan.Change, error) {
 				host(s.Leader), s.Version, s.OldestVersion)
 		}
 	}
-	return moves, nil
+	return append(moves, expected...), nil
+}
+
+// predictable reports whether this program ranks the candidates as the coordinator does, which may have custom strategies and
+// overrides. The Lease names the strategy that it used last.
+func predictable(x *election.Explanation) bool {
+	switch x.Decision.Reason {
+	case election.ReasonForeignStrategy, election.ReasonStrategyConflict:
+		return false
+	case election.ReasonPaused, election.ReasonInTree, election.ReasonNoAdmissibleCandidate:
+		return true
+	}
+	return x.Lease == nil || x.Lease.Spec.Strategy == nil || *x.Lease.Spec.Strategy == x.Strategy
+}
+
+func warn(streams Streams, format string, args ...any) {
+	for _, line := range console.Wrap("warning: "+explain.Clean(fmt.Sprintf(format, args...)), console.Width) {
+		fmt.Fprintln(streams.ErrOut, line)
+	}
 }
 
 var errNobody = errors.New("there is no terminal to ask at: --yes goes ahead, and --dry-run=client only says what would happen")
@@ -252,7 +277,9 @@ func (o *operation) confirm() error {
 
 // write writes the edits, one by one.
 func (o *operation) write(ctx context.Context, config *rest.Config, edits []explain.Edit, dryRun ...string) error {
-	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, config.Timeout))
+	// A drain may write thousands of Leases.
+	const perEdit = 100 * time.Millisecond
+	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, config.Timeout)+time.Duration(len(edits))*perEdit)
 	defer cancel()
 	api, err := coordinationv1client.NewForConfig(config)
 	if err != nil {
@@ -285,6 +312,7 @@ func (o *operation) write(ctx context.Context, config *rest.Config, edits []expl
 		switch {
 		case apierrors.IsNotFound(err) && e.Candidate != nil && len(edits) > 1:
 			// Its process has ended, and leads nothing.
+		case e.Optional && (apierrors.IsForbidden(err) || apierrors.IsNotFound(err)):
 		case apierrors.IsForbidden(err), apierrors.IsInvalid(err), apierrors.IsNotFound(err):
 			return refused("annotating %s %s: %w", resource.Resource, key, err)
 		case err != nil:

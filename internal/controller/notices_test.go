@@ -216,13 +216,13 @@ func TestHoldOffIsToldOnce(t *testing.T) {
 	s.hold("a")
 	held := s.stored()
 	metav1.SetMetaDataAnnotation(&held.ObjectMeta, v1alpha1.RecordAnnotation, fmt.Sprintf(
-		`{"handOffs":[{"at":%q,"to":"x"},{"at":%q,"to":"y"}]}`, s.clock.Add(-2*time.Minute).UTC().Format(time.RFC3339), s.clock.Add(-time.Minute).UTC().Format(time.RFC3339)))
+		`{"losses":[{"candidate":"b","at":%q,"count":9}]}`, s.clock.UTC().Format(time.RFC3339)))
 	s.must(s.api.Update(t.Context(), held))
 	s.syncLease()
 	s.join("a", "1.37.0")
 	s.join("b", "1.36.0")
 	s.reconcile()
-	until := s.clock.Add(58 * time.Minute).UTC().Format(time.RFC3339)
+	until := s.clock.Add(4 * time.Minute).UTC().Format(time.RFC3339)
 	if got := s.told(); strings.Count(got, observe.EventCandidateHeldOff) != 1 || !strings.Contains(got, "is held off until "+until) {
 		t.Errorf("told %q, want %s", got, until)
 	}

@@ -269,9 +269,12 @@ func (r *Reconciler) object(c *strategy.Candidate) client.Object {
 	return about
 }
 
-// noticed reports an appointee that leads now, and enqueues other leases that this affects.
+// noticed reports new leaders, and enqueues other leases that this affects.
 func (r *Reconciler) noticed(logger logr.Logger, seen ledger.Seen) {
 	r.Enqueue(seen.Others)
+	for _, change := range seen.Changes {
+		r.Outcomes.Tell(logger, observe.HolderChanged(change))
+	}
 	if seen.Holder == "" {
 		return
 	}

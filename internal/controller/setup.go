@@ -145,7 +145,7 @@ func (h leaseEvents) Update(ctx context.Context, e event.TypedUpdateEvent[*coord
 // seen reacts to what the watch has shown of a lease.
 func (r *Reconciler) seen(ctx context.Context, lease *coordinationv1.Lease, seen ledger.Seen, q queue) {
 	key := client.ObjectKeyFromObject(lease)
-	if seen.Holder != "" || len(seen.Others) > 0 {
+	if seen.Holder != "" || len(seen.Others)+len(seen.Changes) > 0 {
 		r.noticed(log.FromContext(ctx).WithValues("lease", key.String()), seen)
 	}
 	if seen.Older {

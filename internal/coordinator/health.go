@@ -28,14 +28,17 @@ import (
 // fails, say what the API server supports and what keeps the coordinator from its work. That names rights and API versions,
 // but no secrets.
 //
+// needsRestart returns what only a restart can repair.
 // problem returns what keeps the coordinator from its work, and found what the API server supports, one line each.
-func healthServer(address string, problem func() error, found func() []string) manager.Runnable {
+func healthServer(address string, needsRestart, problem func() error, found func() []string) manager.Runnable {
 	mux := http.NewServeMux()
 	handle := func(path string, handler http.Handler) {
 		mux.Handle(path, http.StripPrefix(path, handler))
 		mux.Handle(path+"/", http.StripPrefix(path, handler))
 	}
-	handle("/healthz", &healthz.Handler{Checks: map[string]healthz.Checker{"ping": healthz.Ping}})
+	handle("/healthz", &healthz.Handler{Checks: map[string]healthz.Checker{
+		"ping": healthz.Ping, "credentials": func(*http.Request) error { return needsRestart() },
+	}})
 	ready := &healthz.Handler{Checks: map[string]healthz.Checker{"coordinating": func(*http.Request) error { return problem() }}}
 	handle("/readyz", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		ready.ServeHTTP(w, r)

@@ -15,6 +15,7 @@
 package coordinator
 
 import (
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -27,9 +28,9 @@ import (
 
 // What /healthz and /readyz say.
 func TestHealthServer(t *testing.T) {
-	var problem error
+	var needsRestart, problem error
 	found := []string{"candidates: none are served"}
-	server := healthServer(":0", func() error { return problem }, func() []string { return found })
+	server := healthServer(":0", func() error { return needsRestart }, func() error { return problem }, func() []string { return found })
 	handler := server.(*manager.Server).Server.Handler
 	get := func(path string) (int, string) {
 		w := httptest.NewRecorder()
@@ -60,4 +61,7 @@ func TestHealthServer(t *testing.T) {
 	}
 	expect("/readyz?verbose", http.StatusOK, "[+]coordinating ok", "candidates: none are served")
 	expect("/readyz/other", http.StatusNotFound)
+
+	needsRestart = errors.New("expired")
+	expect("/healthz/credentials", http.StatusInternalServerError, "expired")
 }

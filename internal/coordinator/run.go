@@ -70,7 +70,8 @@ func Run(ctx context.Context, o *options.Configuration, log io.Writer) error {
 	ctrllog.SetLogger(logger)
 	klog.SetLoggerWithOptions(logger.WithName("client-go"), klog.ContextualLogger(true))
 
-	config, err := restConfig(o)
+	prober := flavour.NewProber()
+	server, err := connection.NewServer(func() (*rest.Config, error) { return restConfig(o) }, prober.Wake)
 	if err != nil {
 		return err
 	}
@@ -78,12 +79,12 @@ func Run(ctx context.Context, o *options.Configuration, log io.Writer) error {
 	if err != nil {
 		return err
 	}
-	c := &coordinator{lock: o.LockKey(), logger: logger, setVerbosity: setVerbosity}
-	if err := c.wire(o, config, identity); err != nil {
+	c := &coordinator{lock: o.LockKey(), logger: logger, setVerbosity: setVerbosity, prober: prober}
+	if err := c.wire(o, server, identity); err != nil {
 		return err
 	}
 	logger.Info("Coordinator starting; while it holds its lock, it appoints and replaces holders of Leases", "version", version.String(),
-		"server", config.Host, "lock", c.lock.String(), "inTree", o.InTree, "dryRun", o.DryRun, "identity", identity)
+		"server", server.Config().Host, "lock", c.lock.String(), "inTree", o.InTree, "dryRun", o.DryRun, "identity", identity)
 	if err := c.manager.Start(logr.NewContext(ctx, logger)); err != nil {
 		return fmt.Errorf("running the manager: %w", err)
 	}
@@ -100,6 +101,7 @@ type coordinator struct {
 	manager       manager.Manager
 	configuration *options.InForce
 	sight         *connection.Sight
+	watchdog      *connection.Watchdog
 	leadership    *leadership.Leadership
 	prober        *flavour.Prober
 	observer      *controller.Observer
@@ -108,15 +110,18 @@ type coordinator struct {
 	metrics       *observe.Metrics
 }
 
-func (c *coordinator) wire(o *options.Configuration, config *rest.Config, identity string) (err error) {
-	c.prober = flavour.NewProber()
-	config = connection.Config(config, c.prober.Wake)
+func (c *coordinator) wire(o *options.Configuration, server *connection.Server, identity string) (err error) {
+	config := server.Config()
 	c.sight = connection.NewSight(leaseapi.NewScheme(), c.notSeen)
 	c.sight.Only = selection(o)
 	if c.manager, err = newManager(o, config, c.logger, cacheOptions(o, c.watchFailed, c.sight)); err != nil {
 		return err
 	}
 	c.metrics = observe.NewMetrics(metrics.Registry)
+	c.metrics.CertificateExpiry(server.CertificateExpiry)
+	c.watchdog = &connection.Watchdog{Server: server, Events: c.sight.Events, Logger: c.logger, Read: func(ctx context.Context) error {
+		return c.manager.GetAPIReader().Get(ctx, c.lock, &coordinationv1.Lease{})
+	}}
 	known := ledger.New(identity, true)
 	known.Forgotten = func(key types.NamespacedName) {
 		c.metrics.Forget(key)
@@ -154,13 +159,14 @@ func (c *coordinator) wire(o *options.Configuration, config *rest.Config, identi
 	}
 	if err := errors.Join(
 		c.manager.Add(c.prober),
+		c.manager.Add(c.watchdog),
 		c.manager.Add(c.configuration),
 		c.serveExplanations(),
 	); err != nil {
 		return fmt.Errorf("adding to the manager: %w", err)
 	}
 	if o.HealthAddress != "0" {
-		if err := c.manager.Add(healthServer(o.HealthAddress, c.problem, func() []string { return c.prober.Found().Conditions() })); err != nil {
+		if err := c.manager.Add(healthServer(o.HealthAddress, c.watchdog.NeedsRestart, c.problem, func() []string { return c.prober.Found().Conditions() })); err != nil {
 			return fmt.Errorf("adding the health endpoints to the manager: %w", err)
 		}
 	}
@@ -405,8 +411,8 @@ func (c *coordinator) lockFailed(err error) {
 	}
 }
 
-// problem returns what keeps the coordinator from its work, on standbys too: missing rights, failing lists and watches, or a
+// problem returns what keeps the coordinator from its work, on standbys too: missing rights, failing reads and watches, or a
 // lock that cannot be written.
 func (c *coordinator) problem() error {
-	return errors.Join(c.prober.Problem(), c.sight.Blind(), c.leadership.Refused())
+	return errors.Join(c.prober.Problem(), c.sight.Blind(), c.watchdog.Problem(), c.leadership.Refused())
 }

@@ -66,7 +66,7 @@ func (e *evaluation) appoint(c *Candidate, why Reason) Decision {
 	}
 	return Decision{
 		Action: Appoint, Reason: why, Candidate: c.Name, Strategy: e.ranking.name, TakeUp: e.takeUp(c.Name),
-		SkewPrevented: e.newerThan(c),
+		SkewPrevented: e.newerThan(c), Drained: e.candidate(c.Name).Drained && !e.candidate(c.Name).Requested,
 	}
 }
 

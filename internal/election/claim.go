@@ -178,7 +178,7 @@ func (o *Observations) see(lease *coordinationv1.Lease, now time.Time) {
 	switch {
 	case holder == "":
 		if o.Claim.Holder != "" {
-			o.releasedBy = o.Claim.Holder
+			o.releasedBy, o.lastReleaser, o.lastRelease = o.Claim.Holder, o.Claim.Holder, now
 		}
 		o.Claim, o.held = Claim{}, nil
 	case moved:

@@ -72,6 +72,7 @@ var rules = []rule{
 var errands = []rule{
 	{14, (*evaluation).pingSilent},
 	{15, (*evaluation).pingSuccessor},
+	{23, (*evaluation).pingOnProbation},
 	{16, (*evaluation).collectSucceeded},
 	{16, (*evaluation).collect},
 }
@@ -112,6 +113,10 @@ func (e *evaluation) run() Decision {
 	}
 	if d.Holder = e.holder; e.holder == v1alpha1.RevokedHolder {
 		d.Holder = cmp.Or(e.revokedHolder(), e.holder)
+	}
+	if name := e.Observed.Trial.Candidate; name != "" && d.Action != None {
+		heir := e.candidate(name)
+		d.heirGone = heir == nil || heir.Inadmissible != "" || e.state(heir.Candidate, e.Now) == StateSuspect
 	}
 	if e.ranking.strategy != nil {
 		d.Strategy = e.ranking.name
@@ -198,9 +203,12 @@ func (e *evaluation) nextCandidateDeadline() time.Time {
 			consider(c.Observed.retryAt())
 		}
 		consider(c.PriorityUntil)
+		consider(e.exitingUntil(c))
 		consider(e.Observed.benchedUntil(c.Name))
-		heldOff, _ := e.heldOff(c.Candidate)
-		consider(heldOff)
+		consider(e.Observed.probationOf(c.Candidate).until)
+	}
+	for _, d := range e.drains() {
+		consider(d.Until)
 	}
 	return next
 }

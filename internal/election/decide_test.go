@@ -133,7 +133,8 @@ func TestBoundaries(t *testing.T) {
 			snapshot: func(t *testing.T) *Snapshot {
 				s := steady(t, 1)
 				s.Candidates = append(s.Candidates, candidateOf("n0", "1.20.0", 2))
-				s.Observed.losses = failures("n0", at(-25), 1)
+				s.Observed.Failures = failures("n0", at(-25), 1)
+				s.Candidates[1].Observed.aliveSince = at(-60)
 				return s
 			},
 			at: at(5), before: ReasonHoldOff, after: ReasonBetterCandidate,

@@ -75,6 +75,8 @@ type Decision struct {
 	TakeUp time.Duration
 	// SkewPrevented is set for an appointment if a candidate with a newer emulation version might have led instead.
 	SkewPrevented bool
+	// Drained is set if the candidate is to lead although it is drained.
+	Drained bool
 	// Undecided is set while candidates are pinged, or have yet to answer, before something can be decided. See
 	// Observations.Decided.
 	Undecided bool
@@ -90,9 +92,9 @@ type Decision struct {
 
 	// interrupts is set if the decision tells a healthy leader to yield that may lead.
 	interrupts bool
-	// byPriority is set if a priority or a request, not the strategy, makes the candidate better.
-	byPriority bool
-	// heirGone is set if the holder need not yield because its successor is gone.
+	// byStrategy is set if the strategy makes the candidate better, not a priority, a request or a drain.
+	byStrategy bool
+	// heirGone is set if the candidate is gone for which a leader was last told to yield.
 	heirGone bool
 }
 
@@ -138,7 +140,7 @@ func MissedTakeUp(sentence string) string {
 	const somebody = "somebody"
 	_, saysSo, _ := strings.Cut(Decision{Reason: ReasonNotTakenUp, Holder: somebody}.Why(), somebody)
 	_, why, _ := strings.Cut(sentence, ": ")
-	if who, missed := strings.CutSuffix(why, saysSo); missed {
+	if who, _, missed := strings.Cut(why, saysSo); missed {
 		return who
 	}
 	return ""
@@ -147,6 +149,9 @@ func MissedTakeUp(sentence string) string {
 // Why says in plain words why, without what was decided.
 func (d Decision) Why() string {
 	if phrase := d.Reason.known().phrase; phrase != nil {
+		if d.Drained {
+			return phrase(d) + "; " + d.Candidate + " is drained, but no other candidate can lead in its place"
+		}
 		return phrase(d)
 	}
 	return string(d.Reason)

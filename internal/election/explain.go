@@ -16,12 +16,14 @@ package election
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -42,6 +44,8 @@ type Explanation struct {
 	Source   strategy.Source
 	// Ranking has the admissible candidates, best first, then the others by name.
 	Ranking []Standing
+	// Drains are those that have not expired.
+	Drains []protocol.Drain
 	// Warnings are those of LeaseWarnings.
 	Warnings []string
 	// Strangers are those of Strangers.
@@ -73,6 +77,41 @@ func (x *Explanation) Leader() string {
 	return ""
 }
 
+// Leading returns the standing of the leader; nil if nobody leads, or the leader is no candidate.
+func (x *Explanation) Leading() *Standing {
+	leader := x.Leader()
+	if i := slices.IndexFunc(x.Ranking, func(c Standing) bool { return c.Name == leader && !c.Superseded }); i >= 0 {
+		return &x.Ranking[i]
+	}
+	return nil
+}
+
+// Skew says, for people, that the leader is newer than a live candidate although the strategy prefers the oldest version; "" if
+// it is not.
+func (x *Explanation) Skew() string {
+	leader := x.Leading()
+	for i := range x.Ranking {
+		if c := &x.Ranking[i]; leader != nil && emulatesOlder(&c.Verdict, &leader.Verdict) && x.Live(c) {
+			return fmt.Sprintf("leader %s (%s) is newer than candidate %s (%s)", leader.Name, leader.Emulation.Text, c.Name, c.Emulation.Text)
+		}
+	}
+	return ""
+}
+
+// longestSilence is a little more than the five minutes after which candidates renew without being pinged.
+const longestSilence = 6 * time.Minute
+
+// Live reports whether a candidate may lead and nothing suggests that its process has exited. Registrations outlive their
+// processes, and only a ping would tell for certain.
+func (x *Explanation) Live(c *Standing) bool {
+	if c.Inadmissible != "" || c.State == StateSuspect || c.Observed.Successor != "" || x.Now.Sub(c.Observed.lastSign()) > longestSilence {
+		return false
+	}
+	// Programs on client-go exit when they lose the lease.
+	last, ok := protocol.LastChange(x.Lease)
+	return !ok || last.From != c.Name || c.ObeysAnnotations || c.Observed.Moved.After(x.Lease.Spec.AcquireTime.Time)
+}
+
 // Standing is what is known of one candidate, and how it ranks.
 type Standing struct {
 	Verdict
@@ -89,7 +128,7 @@ func Explain(s *Snapshot) *Explanation {
 	e := newEvaluation(s)
 	x := &Explanation{
 		Key: s.Key, Now: s.Now, Lease: s.Lease, Claim: s.Observed.Claim, AwaitingTakeUp: s.Observed.Appointment != nil,
-		Decision: e.run(), Warnings: LeaseWarnings(s.Lease, s.Settings),
+		Decision: e.run(), Drains: s.drains(), Warnings: LeaseWarnings(s.Lease, s.Settings),
 	}
 	if x.Decision.Reason == ReasonExcluded {
 		// The lease is never coordinated, but its ranking may still be of interest.
@@ -99,8 +138,8 @@ func Explain(s *Snapshot) *Explanation {
 	x.Strangers = e.strangers()
 	for _, v := range e.ranking.verdicts {
 		standing := Standing{Verdict: v, State: StateInadmissible, BenchedUntil: s.Observed.benchedUntil(v.Name)}
-		if until, why := e.heldOff(v.Candidate); why != "" {
-			standing.HeldOffUntil, standing.HeldOff = until, "it "+why
+		if p := s.Observed.probationOf(v.Candidate); !p.until.IsZero() {
+			standing.HeldOffUntil, standing.HeldOff = p.until, "it "+p.why()
 		}
 		if v.Inadmissible == "" {
 			standing.State = e.state(v.Candidate, s.Now)
@@ -140,6 +179,10 @@ func LeaseWarnings(l *coordinationv1.Lease, settings *Settings) []string {
 				invalid(annotation, "an RFC 3339 time")
 			}
 		}
+	}
+	_, unreadable := protocol.Drains(l)
+	for _, annotation := range unreadable {
+		invalid(annotation, `a JSON object with that name as "node"`)
 	}
 	return append(warnings, strategy.LeaseNameWarnings(l.Annotations, l.Labels)...)
 }

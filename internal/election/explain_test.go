@@ -28,6 +28,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -147,8 +148,10 @@ func TestExplainStandings(t *testing.T) {
 	o = &s.Candidates[3].Observed
 	*o = o.Ping(at(0)) // n4 may still answer
 	s.Candidates[4].Ineligible = "backup"
-	s.Observed.losses = failures("n3", at(-1), 1)
-	s.Observed.benches = failures("n6", at(-1), MaxAppointments)
+	s.Observed.Failures = failures("n3", at(-1), 1)
+	for range MaxAppointments {
+		s.Observed.fail(origin{Candidate: "n6", Host: "n6"}, notTakenUp, at(-1))
+	}
 	want := map[string]State{"n1": StateRegistered, "n2": StateSuspect, "n3": StateAlive, "n4": StateWaiting, "n5": StateInadmissible, "n6": StateRegistered}
 	x := Explain(s)
 	var names []string
@@ -176,7 +179,7 @@ func TestExplainStandings(t *testing.T) {
 func TestHoldOffShowsItsEnd(t *testing.T) {
 	s := steady(t, 2)
 	s.Candidates[0], s.Candidates[1] = candidateOf("n1", "1.31.0", 0), candidateOf("n0", "1.30.0", 0)
-	s.Observed.losses = failures("n0", at(0), 1)
+	s.Observed.Failures = failures("n0", at(0), 1)
 	d := wantDecision(t, s, None, ReasonHoldOff)
 	if want := "is held off until " + at(30).UTC().Format(time.RFC3339); !strings.HasSuffix(d.Sentence(), want) {
 		t.Errorf("%q does not end with %q", d.Sentence(), want)
@@ -342,4 +345,32 @@ func annotated(l *coordinationv1.Lease, key, value string) *coordinationv1.Lease
 	}
 	l.Annotations[key] = value
 	return l
+}
+
+func TestLive(t *testing.T) {
+	led := func(s *Snapshot, c *Candidate) {
+		s.Lease.Spec.AcquireTime.Time = at(-1)
+		change := protocol.Change{From: c.Name}
+		change.When.Time = at(-1)
+		change.Notes("n1", protocol.Request{}).Annotate(s.Lease)
+	}
+	for _, tt := range []struct {
+		name   string
+		change func(*Snapshot, *Candidate)
+		want   bool
+	}{
+		{"a standby", func(*Snapshot, *Candidate) {}, true},
+		{"one that has missed its own renewal", func(_ *Snapshot, c *Candidate) { c.Observed.Moved = at(-400) }, false},
+		{"one whose host has a newer candidate", func(_ *Snapshot, c *Candidate) { c.Observed.Successor = "n3" }, false},
+		{"the former leader, on client-go", led, false},
+		{"the same once it has renewed", func(s *Snapshot, c *Candidate) { led(s, c); c.Observed.Moved = at(0) }, true},
+		{"the former leader, on the library", func(s *Snapshot, c *Candidate) { led(s, c); c.ObeysAnnotations = true }, true},
+	} {
+		s := steady(t, 1)
+		s.Candidates = append(s.Candidates, candidateOf("n2", "1.99.0", -10))
+		tt.change(s, &s.Candidates[1])
+		if x := Explain(s); x.Live(&x.Ranking[1]) != tt.want {
+			t.Errorf("%s: want %t", tt.name, tt.want)
+		}
+	}
 }

@@ -48,14 +48,14 @@ func (e *evaluation) toldToYield() (Decision, outcome) {
 		// client-go steps down on any preferredHolder, its own name included.
 		letGoOn.Detail = "is the holder itself"
 		return letGoOn, decided
-	case e.preemptionForbidden() && (p == nil || !p.Requested):
+	case e.preemptionForbidden() && (p == nil || !operatorPrefers(p, holder)):
 		letGoOn.Detail = "must wait: the lease now forbids preemption"
 		return letGoOn, decided
 	case p == nil, !e.mayStillTakeOver(p, holder), !e.obeysPreferred(holder):
 		if rivals := e.rivalsOf(holder); rivals.best != nil {
 			return e.endTerm(rivals.best, holder), decided
 		}
-		letGoOn.Detail, letGoOn.heirGone = e.gone(p), p == nil || e.state(p.Candidate, e.Now) == StateSuspect
+		letGoOn.Detail = e.gone(p)
 		return letGoOn, decided
 	}
 	rivals := e.rivalsOf(p)
@@ -103,10 +103,10 @@ func (e *evaluation) unsurpassed() (Decision, outcome) {
 }
 
 // keptFrom returns why the holder keeps the lease although that candidate has more merit; goOn if it does not. An
-// operator's request is not kept waiting.
+// operator's request or drain is not kept waiting.
 func (e *evaluation) keptFrom(better string) (Decision, outcome) {
 	d := Decision{Action: None, Candidate: better}
-	if e.candidate(better).Requested {
+	if operatorPrefers(e.candidate(better), e.candidate(e.holder)) && !e.Now.Before(e.Observed.ignoredUntil) {
 		return d, goOn
 	}
 	switch termEnds := e.Observed.HolderSince.Add(e.Settings.MinTerm); {
@@ -146,7 +146,7 @@ func (e *evaluation) endTerm(best, holder *Verdict) Decision {
 		action = Revoke
 	}
 	return Decision{Action: action, Reason: ReasonBetterCandidate, Candidate: best.Name, interrupts: holder.Inadmissible == "",
-		byPriority: best.Priority != holder.Priority || best.Requested}
+		byStrategy: best.Priority == holder.Priority && !operatorPrefers(best, holder)}
 }
 
 // gone says what became of a candidate that was preferred or appointed.

@@ -114,6 +114,7 @@ func (d Decision) Write(s *Snapshot, base string) *coordinationv1.Lease {
 	}
 	d.requestAfter(s).Annotate(l)
 	d.writeRecord(s, l)
+	s.removeExpiredDrains(l)
 	return l
 }
 

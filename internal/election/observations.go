@@ -51,6 +51,9 @@ type Observations struct {
 	Appointment *Appointment
 	// releasedBy is who released the lease, while nobody holds it.
 	releasedBy string
+	// lastReleaser and lastRelease are who did so last and when, also once another holds it.
+	lastReleaser string
+	lastRelease  time.Time
 	// preferred is the preferredHolder that this coordinator has written and not removed.
 	preferred string
 	// yieldsBy is when a holder that was told to yield should have let its claim run out, and a successor should have
@@ -172,9 +175,12 @@ type CandidateObservations struct {
 	// PrioritySince is when it was first seen with its current priority; meaningless without one.
 	PrioritySince time.Time
 
-	uid      string
-	renewed  time.Time
-	priority int32
+	// aliveSince is when its process last started, or answered after a break.
+	aliveSince time.Time
+
+	uid, instance string
+	renewed       time.Time
+	priority      int32
 }
 
 // IsNew reports whether this LeaseCandidate was not seen before.
@@ -185,22 +191,29 @@ func (o CandidateObservations) IsNew(c *strategy.Candidate) bool {
 // See records the candidate as it is now. initial says that it comes from the list with which the coordinator began to
 // watch: such a candidate may have died long ago.
 func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial bool) CandidateObservations {
-	asked := now
+	asked, instance := now, c.Annotations[v1alpha1.InstanceAnnotation]
 	if o.uid == c.UID && c.Renewed.Equal(o.renewed) && !o.asked.IsZero() {
 		asked = o.asked
 	}
 	switch {
 	case o.IsNew(c):
-		o = CandidateObservations{Seen: now, Initial: initial, uid: c.UID, renewed: c.Renewed}
+		o = CandidateObservations{Seen: now, Initial: initial, uid: c.UID, renewed: c.Renewed, aliveSince: now}
+		if initial {
+			o.aliveSince = earliest(c.Created, now)
+		}
 		if !initial && justCreated(c, now) {
 			o.Moved = now
 		}
 	case !c.Renewed.Equal(o.renewed):
+		if instance != o.instance || !o.asked.IsZero() && now.Sub(o.asked) > DefaultElectionDuration {
+			o.aliveSince = now
+		}
 		o.Moved, o.renewed = now, c.Renewed
 		o.Pinged, o.pingedBefore, o.Unanswered = time.Time{}, time.Time{}, 0
 		o.failures, o.failed = 0, time.Time{}
 		o.Successor, o.succeeded = "", time.Time{}
 	}
+	o.instance = instance
 	if o.asked = asked; !c.PingTime.After(c.Renewed) {
 		o.asked = time.Time{}
 	}

@@ -110,6 +110,9 @@ func (e *evaluation) whatSpeaksAgainstHolder(d Decision) Decision {
 	case holder.Inadmissible != "":
 		d.Unfit = "may not lead (" + holder.Inadmissible + ")"
 		return d
+	case holder.Drained:
+		d.Unfit = "is drained"
+		return d
 	}
 	if better != nil && better.Priority > holder.Priority {
 		d.Priority = fmt.Sprintf("priority %d", better.Priority)

@@ -34,6 +34,8 @@ type Verdict struct {
 	Requested bool
 	// Priority is the one that counts now, 0 for none. It takes precedence over the keys.
 	Priority int32
+	// Drained is set if an operator keeps leadership off the candidate or its node, and skewAllowed if newer ones may lead instead.
+	Drained, skewAllowed bool
 	// Inadmissible says why the candidate does not count; "" if it does.
 	Inadmissible string
 	// Keys are what the strategy ranks the candidate by; nil if it is inadmissible.
@@ -89,11 +91,12 @@ func (e *evaluation) rank() {
 		r.election.Labels, r.election.Annotations = e.Lease.Labels, e.Lease.Annotations
 	}
 	r.verdicts = make([]Verdict, 0, len(e.Candidates))
-	superseded := e.superseded()
+	superseded, drains := e.superseded(), e.drains()
 	possible := e.Lease != nil || CanExist(e.Key.Name)
 	for i := range e.Candidates {
 		c := &e.Candidates[i]
 		v := Verdict{Candidate: c, Inadmissible: e.inadmissible(c), Priority: c.PriorityAt(e.Now)}
+		v.applyDrains(drains)
 		if !possible {
 			v.Inadmissible = fmt.Sprintf("names a lease that cannot exist: %q is not a valid name", e.Key.Name)
 		}
@@ -168,18 +171,25 @@ func byNameThenKind(a, b *Verdict) int {
 }
 
 // merit is negative if a makes the better leader: by request (rule 26), then by priority, then by the strategy's keys (rule
-// 4). Only merit preempts a healthy holder.
+// 4). A drain counts after the version, or before it if it allows skew (rule 27). Only merit preempts a healthy holder.
 func merit(a, b *Verdict) int {
-	if a.Requested != b.Requested {
-		if a.Requested {
-			return -1
-		}
-		return 1
-	}
-	if d := cmp.Compare(b.Priority, a.Priority); d != 0 {
+	if d := cmp.Or(trueFirst(a.Requested, b.Requested), trueFirst(!a.skewAllowed, !b.skewAllowed), cmp.Compare(b.Priority, a.Priority)); d != 0 {
 		return d
 	}
+	if a.Drained != b.Drained && !emulatesOlder(a, b) && !emulatesOlder(b, a) {
+		return trueFirst(!a.Drained, !b.Drained)
+	}
 	return strategy.Compare(a.Keys, b.Keys)
+}
+
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
 }
 
 // order is total: merit, then the older, then the lower name.

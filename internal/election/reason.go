@@ -38,6 +38,7 @@ const (
 	ReasonPreemptionNever    Reason = "PreemptionNever"
 	ReasonMinTerm            Reason = "MinTerm"
 	ReasonHoldOff            Reason = "HoldOff"
+	ReasonProbation          Reason = "Probation"
 	ReasonEndOfTerm          Reason = "EndOfTerm"
 	ReasonPreferredGone      Reason = "PreferredGone"
 	ReasonCandidateTTL       Reason = "CandidateTTL"
@@ -144,8 +145,11 @@ var reasons = []reason{
 		meaning: "a better candidate waits for the holder's minimum term to end",
 		phrase:  Decision.whyKept},
 	{Reason: ReasonHoldOff, rule: 23, more: (*evaluation).whatSpeaksAgainstHolder,
-		meaning: "a better candidate is held off because it, or others before it, did not last, because the holder does not obey, or because an operator has asked for the holder",
+		meaning: "a better candidate is held off because it is on probation, because the holder does not obey, or because an operator has asked for the holder",
 		phrase:  Decision.whyKept},
+	{Reason: ReasonProbation, rule: 23,
+		meaning: "a better candidate is on probation, and is pinged to see that it stays alive",
+		phrase:  func(d Decision) string { return d.Detail }},
 	{Reason: ReasonEndOfTerm, rule: 8, awaitsEnd: true,
 		meaning: "the holder was told to yield; its claim is still running",
 		phrase: func(d Decision) string {

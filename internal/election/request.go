@@ -62,7 +62,7 @@ func (e *evaluation) requestLapses() time.Time {
 }
 
 // asksFor reports whether an open request ranks the candidate above all others. If anybody will do, only those that are
-// beyond doubt are asked for. A candidate that is newer than the version rule allows is asked for only if the request says
+// neither drained nor doubted are asked for. A candidate that is newer than the version rule allows is asked for only if the request says
 // that it may be.
 func (e *evaluation) asksFor(c, oldest *Verdict) bool {
 	r := &e.request
@@ -70,8 +70,7 @@ func (e *evaluation) asksFor(c, oldest *Verdict) bool {
 	case !r.FulfilledBy(c.Name), last != "" && last != r.From, !e.Now.Before(e.requestLapses()), !r.AllowSkew && oldest != nil && emulatesOlder(oldest, c):
 		return false
 	}
-	doubted, _ := e.doubted(c.Candidate)
-	return r.To == c.Name || !e.Now.Before(doubted) && !e.returned(c)
+	return r.To == c.Name || !c.Drained && !e.Observed.doubted(c.Candidate, e.Now) && !e.returned(c)
 }
 
 // returned reports whether the candidate is what the leader that is to yield has come back as: kube-controller-manager exits when
@@ -86,7 +85,7 @@ func (e *evaluation) returned(c *Verdict) bool {
 
 // emulatesOlder reports whether a emulates an older version than b, if the strategy goes by that.
 func emulatesOlder(a, b *Verdict) bool {
-	return len(a.Keys) > 0 && a.Keys[0].Name == strategy.EmulationVersion && strategy.Compare(a.Keys[:1], b.Keys[:1]) < 0
+	return len(a.Keys) > 0 && len(b.Keys) > 0 && a.Keys[0].Name == strategy.EmulationVersion && strategy.Compare(a.Keys[:1], b.Keys[:1]) < 0
 }
 
 // oldest returns the candidate that emulates the oldest version of all that may lead and answer; nil if there is none.
@@ -94,7 +93,7 @@ func (e *evaluation) oldest() *Verdict {
 	var oldest *Verdict
 	for i := range e.ranking.verdicts {
 		v := &e.ranking.verdicts[i]
-		if v.Inadmissible == "" && e.state(v.Candidate, e.Now) != StateSuspect && (oldest == nil || emulatesOlder(v, oldest)) {
+		if v.Inadmissible == "" && !v.skewAllowed && e.state(v.Candidate, e.Now) != StateSuspect && (oldest == nil || emulatesOlder(v, oldest)) {
 			oldest = v
 		}
 	}
@@ -206,12 +205,17 @@ func (d Decision) requestAfter(s *Snapshot) protocol.Notes {
 func (d Decision) change(s *Snapshot) protocol.Change {
 	c := protocol.Change{From: cmp.Or(d.Holder, s.Observed.releasedBy), Why: string(d.Reason)}
 	c.Leaderless.Duration = s.VacantFor
-	if d.Reason == ReasonExpired {
-		c.Leaderless.Duration = s.Now.Sub(s.Observed.Claim.Seen)
+	if s.Observed.Claim.Holder != "" {
+		// Nobody has released the lease, so it does not show when the work stopped.
+		c.Leaderless.Duration, c.Estimated = s.Now.Sub(s.Observed.Claim.Seen), true
+		if d.Reason == ReasonTermEnded {
+			// By default, client-go works for 12 s of its 15 s: one retry period, then the renew deadline.
+			c.Leaderless.Duration -= s.Observed.Claim.Duration * 4 / 5
+		}
 	}
 	if last, ok := protocol.LastChange(s.Lease); ok && s.Observed.Appointment != nil {
 		// The last appointee has not led.
-		c.From = last.From
+		c.From, c.Estimated = last.From, last.Estimated
 		c.Leaderless.Duration = last.Leaderless.Duration + s.Now.Sub(last.When.Time)
 		if d.sameTerm(s) {
 			c.Why, c.By = last.Why, last.By

@@ -40,10 +40,16 @@ func (e *evaluation) rivalsOf(v *Verdict) rivals {
 		if state == StateSuspect || e.Now.Before(e.Observed.benchedUntil(c.Name)) {
 			continue
 		}
+		if exited := e.exitingUntil(c); state == StateAlive && c.Observed.Moved.Before(exited) {
+			if e.Now.Before(exited) {
+				continue
+			}
+			state = StateRegistered
+		}
 		if until, why := e.holdOffFrom(c, v); e.Now.Before(until) {
 			if r.passedOver == nil {
 				r.passedOver = &Decision{Action: None, Reason: ReasonHoldOff, Candidate: c.Name, RevisitAt: until,
-					Detail: c.Name + " " + why + ", and is held off until " + stamp(until)}
+					Detail: heldOff(c, why, until)}
 			}
 			continue
 		}
@@ -61,6 +67,15 @@ func (e *evaluation) rivalsOf(v *Verdict) rivals {
 		break
 	}
 	return r
+}
+
+// exitingUntil returns until when the answers of a candidate do not show that it stays. A program on client-go releases its lease
+// when it exits, and answers pings until it is gone.
+func (e *evaluation) exitingUntil(c *Verdict) time.Time {
+	if c.Name != e.Observed.lastReleaser || c.ObeysAnnotations || c.Name == e.request.To {
+		return time.Time{}
+	}
+	return e.Observed.lastRelease.Add(e.Settings.ElectionDuration)
 }
 
 // ping pings those that have to answer before anything can be decided.
@@ -85,16 +100,19 @@ func (e *evaluation) outranks(c, v *Verdict) bool {
 // an appointee that does not work yet. A leader that must not lead is not protected at all, nor is
 // one whom an operator wants replaced.
 func (e *evaluation) holdOffFrom(c, v *Verdict) (until time.Time, why string) {
-	switch {
-	case v.Inadmissible != "", c.Requested && !v.Requested:
+	if v.Inadmissible != "" || c.Requested && !v.Requested {
 		return time.Time{}, ""
-	case v.Name == e.holder && e.appointment() == nil:
-		until, why = e.heldOff(c.Candidate)
-	default:
-		until, why = e.doubted(c.Candidate)
+	}
+	if v.Name == e.holder && e.appointment() == nil || e.Observed.doubted(c.Candidate, e.Now) {
+		p := e.Observed.probationOf(c.Candidate)
+		until, why = p.until, p.why()
 	}
 	if held := e.held(c, v); held.After(until) {
 		return held, "has to wait because an operator has asked for " + v.Name
 	}
 	return until, why
+}
+
+func heldOff(c *Verdict, why string, until time.Time) string {
+	return c.Name + " " + why + ", and is held off until " + stamp(until)
 }

@@ -97,37 +97,6 @@ const (
 	benchBase = 10 * time.Second
 	benchMax  = 10 * time.Minute
 
-	// holdOffBase and holdOffMax bound how long others take precedence over a candidate that lost a lease by expiry.
-	// Losses are forgotten after lossMemory without another one. After a freeze, client-go's electors go on for up to
-	// 10 s before they exit. Until then their LeaseCandidate answers pings, but they would not take up.
-	holdOffBase = 30 * time.Second
-	holdOffMax  = 5 * time.Minute
-	lossMemory  = 30 * time.Minute
-
-	// idleHoldOffBase and idleHoldOffMax bound the same for a candidate that repeatedly did not take up: each time
-	// nobody leads meanwhile. The first time it may only have been slow, and holdOffBase is enough. The failures are
-	// forgotten after benchMemory. It must be longer than the longest hold-off, or the next one would start again from
-	// the shortest.
-	idleHoldOffBase = 10 * time.Minute
-	idleHoldOffMax  = 2 * time.Hour
-	benchMemory     = 2 * idleHoldOffMax
-
-	// maxVain is how many times within handOffMemory a healthy leader may be interrupted in vain, for all candidates
-	// together.
-	maxVain       = 2
-	handOffMemory = time.Hour
-
-	// maxBack is how many times within handOffMemory a lease may go back to a former leader. Upgrades and rollbacks
-	// move it to new processes, and a priority says what its owner wants. Anything else comes from two that disagree,
-	// such as coordinators with different settings.
-	maxBack = 4
-
-	// maxHandOffs bounds how many planned hand-offs of one lease are remembered.
-	maxHandOffs = 2 * maxBack
-
-	// maxFailures bounds how many origins of failures are remembered for one lease.
-	maxFailures = 8
-
 	// ignoredHoldOff is how long a holder that removed its preferredHolder and renewed is left alone. It does not obey,
 	// and would remove it at each renewal.
 	ignoredHoldOff = 5 * time.Minute

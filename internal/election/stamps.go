@@ -35,7 +35,7 @@ import (
 //
 // An appointment that has not been taken up looks like a lease that a candidate has just taken by itself: both have
 // equal stamps. It counts as the first appointment in a row, since coordinated electors never take a lease by
-// themselves. Hold-offs follow from the record in the Lease. What leaves no stamp is unknown: who released the lease,
+// themselves. Probation follows from the record in the Lease. What leaves no stamp is unknown: who released the lease,
 // and that a holder does not obey, and since when an operator has asked for a hand-off.
 func FromStamps(lease *coordinationv1.Lease, candidates []*strategy.Candidate, now time.Time) (*Observations, []Candidate) {
 	o := &Observations{}
@@ -103,6 +103,7 @@ func observationsOf(c *strategy.Candidate, now time.Time) CandidateObservations 
 		seen = now
 	}
 	o := CandidateObservations{Seen: earliest(seen, now), uid: c.UID, renewed: c.Renewed}
+	o.aliveSince, o.instance = o.Seen, c.Annotations[v1alpha1.InstanceAnnotation]
 	// A stamp from well before the creation of the object was restored with it from a backup: nobody saw that renewal.
 	if !c.Renewed.IsZero() && o.Seen.Sub(c.Renewed) <= DefaultElectionDuration {
 		o.Moved = latest(o.Seen, earliest(c.Renewed, now))

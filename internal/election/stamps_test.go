@@ -144,7 +144,7 @@ func TestFromStampsOfCandidates(t *testing.T) {
 					*stamp = at(seconds)
 				}
 			}
-			tt.want.uid = "uid"
+			tt.want.uid, tt.want.aliveSince = "uid", tt.want.Seen
 			_, got := FromStamps(nil, []*strategy.Candidate{c}, at(0))
 			if !reflect.DeepEqual(got, []Candidate{{Candidate: c, Observed: tt.want}}) {
 				t.Errorf("got %+v, want %+v", got[0].Observed, tt.want)

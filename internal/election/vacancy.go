@@ -68,11 +68,11 @@ func (e *evaluation) succession(why Reason, at time.Time) [3][]*Verdict {
 			continue
 		}
 		group := 0
-		switch doubted, _ := e.doubted(c.Candidate); {
+		switch {
 		case c.Requested:
 		case why == ReasonReleased && c.Name == e.Observed.releasedBy:
 			group = 2
-		case missed && c.Name == e.holder, at.Before(doubted):
+		case missed && c.Name == e.holder, e.Observed.doubted(c.Candidate, at):
 			group = 1
 		}
 		groups[group] = append(groups[group], c)

@@ -148,6 +148,17 @@ func (c *Cluster) Coordinated(namespace string) []types.NamespacedName {
 	return slices.Compact(keys)
 }
 
+// Leases returns all Leases of that namespace ("" for all), in order. Read-only.
+func (c *Cluster) Leases(namespace string) []*coordinationv1.Lease {
+	var leases []*coordinationv1.Lease
+	for _, key := range slices.SortedFunc(maps.Keys(c.leases), byKey) {
+		if namespace == "" || key.Namespace == namespace {
+			leases = append(leases, c.leases[key])
+		}
+	}
+	return leases
+}
+
 // AmbiguousError says that several namespaces have a lease of that name.
 type AmbiguousError struct {
 	Name string

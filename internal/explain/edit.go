@@ -29,6 +29,8 @@ type Edit struct {
 	Candidate *strategy.Candidate
 	// Annotations are the new values; nil removes an annotation.
 	Annotations map[string]*string
+	// Optional is set if the edit changes nobody's rank today, so that it may be refused without harm.
+	Optional bool
 }
 
 // With returns the cluster as it will be once the edits are written.

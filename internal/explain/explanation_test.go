@@ -144,7 +144,7 @@ func TestReasonsOfTheRemembered(t *testing.T) {
 			}
 		}
 		w.wantReasons(map[string]string{
-			"n1": "held off until " + stamp(w.Now.Add(30*time.Second)) + ": it recently did not take up an appointment",
+			"n1": "held off until " + stamp(w.Now.Add(30*time.Second)) + ": it is on probation after an appointment was not taken up",
 			"n2": "appointed, and has not taken up yet",
 		})
 	})
@@ -162,7 +162,7 @@ func TestReasonsOfTheRemembered(t *testing.T) {
 		w.Candidates[0].Observed = election.CandidateObservations{Seen: t0, Moved: w.Now}
 		until := stamp(lost.Add(30 * time.Second))
 		w.wantReasons(map[string]string{
-			"n1": "held off until " + until + ": it recently lost the lease by expiry",
+			"n1": "held off until " + until + ": it is on probation after its lease expired",
 			"n2": "leads",
 		})
 	})

@@ -227,6 +227,9 @@ func (w *why) difference(a, b int) string {
 	if x.Requested != y.Requested {
 		return "an operator has asked for that one"
 	}
+	if y.Drained && !x.Drained {
+		return "it is drained"
+	}
 	if x.Priority != y.Priority {
 		return fmt.Sprintf("priority %d after %d", y.Priority, x.Priority)
 	}

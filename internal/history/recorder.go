@@ -48,7 +48,7 @@ const (
 	requestsPerSecond = 10
 	requestTimeout    = 10 * time.Second
 	// retryPeriod is the time between attempts to write a history, and pause how long nothing is written after the API server has said
-	// that it keeps none, or that the coordinator may not write any.
+	// that it keeps none, or that the coordinator may not write that one.
 	retryPeriod = 10 * time.Second
 	pause       = time.Minute
 	// missed is the priority of what may have happened while no coordinator was active.
@@ -69,12 +69,21 @@ type Recorder struct {
 	mu sync.Mutex
 	// said has, for each lease, why its next leader was chosen.
 	said map[types.NamespacedName]said
-	// resume is when to go on after a pause.
-	resume time.Time
+	// appointments has the last one of each lease.
+	appointments map[types.NamespacedName]appointment
+	// resume is when to go on after a pause, by namespace; "" stands for all.
+	resume map[string]time.Time
 	queue  workqueue.TypedRateLimitingInterface[reconcile.Request]
 }
 
 type said struct{ candidate, sentence, byReason string }
+
+// appointment measures, by this coordinator's clock, how long a holder takes to take up.
+type appointment struct {
+	acquired protocol.Stamp
+	seen     time.Time
+	takeUp   *time.Duration
+}
 
 // NewClient returns a client for the histories alone, so that they never delay an election.
 func NewClient(config *rest.Config) (client.Client, error) {
@@ -122,13 +131,25 @@ func (r *Recorder) SetupWithManager(mgr manager.Manager) error {
 
 // Saw takes note of a change of a Lease, which may begin a term.
 func (r *Recorder) Saw(before, after *coordinationv1.Lease) {
-	if !began(before, after) {
+	is, key := protocol.Read(after), client.ObjectKeyFromObject(after)
+	appointed := is.Coordinated && is.Appointment()
+	if !appointed && !began(before, after) {
 		return
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.queue != nil {
-		r.queue.Add(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(after)})
+	if r.appointments == nil {
+		r.appointments = map[types.NamespacedName]appointment{}
+	}
+	switch a, known := r.appointments[key]; {
+	case appointed && a.acquired != is.Acquired:
+		r.appointments[key] = appointment{acquired: is.Acquired, seen: time.Now()}
+	case !appointed && known && a.acquired == is.Acquired:
+		a.takeUp = new(time.Since(a.seen))
+		r.appointments[key] = a
+	}
+	if !appointed && r.queue != nil {
+		r.queue.Add(reconcile.Request{NamespacedName: key})
 	}
 }
 
@@ -178,13 +199,17 @@ func (r *Recorder) Forget(key types.NamespacedName) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.said, key)
+	delete(r.appointments, key)
 }
 
 // Reconcile implements reconcile.Reconciler: it writes down the present term of a lease, unless that is done.
 func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	key := request.NamespacedName
-	if !r.Active() || r.paused() {
+	if !r.Active() || r.paused(metav1.NamespaceAll) {
 		return reconcile.Result{}, nil
+	}
+	if r.paused(key.Namespace) {
+		return reconcile.Result{RequeueAfter: pause}, nil
 	}
 	lease := &coordinationv1.Lease{}
 	if err := r.Leases.Get(ctx, key, lease); err != nil {
@@ -201,8 +226,11 @@ func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (re
 		}
 	}
 	r.mu.Lock()
-	heard := r.said[key]
+	heard, appointed := r.said[key], r.appointments[key]
 	r.mu.Unlock()
+	if appointed.acquired != protocol.StampOf(term.Acquired) {
+		appointed.takeUp = nil
+	}
 	if heard.candidate == term.Holder {
 		if term.Sentence = heard.sentence; term.Reason == protocol.ChangeRequested {
 			term.ByReason = heard.byReason
@@ -210,15 +238,16 @@ func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (re
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	err := r.record(ctx, lease, term)
+	err := r.record(ctx, lease, term, appointed.takeUp)
 	switch {
 	case err == nil:
 		r.Forget(key)
 		return reconcile.Result{}, nil
-	case leaseapi.NotServed(err), apierrors.IsForbidden(err):
-		r.mu.Lock()
-		r.resume = time.Now().Add(pause)
-		r.mu.Unlock()
+	case apierrors.IsForbidden(err):
+		log.FromContext(ctx).V(1).Info("May not write a history; retrying", "lease", key.String(), "error", err.Error())
+		return reconcile.Result{RequeueAfter: pause}, nil
+	case leaseapi.NotServed(err):
+		r.pause(metav1.NamespaceAll)
 		log.FromContext(ctx).V(1).Info("Histories are not kept", "why", err.Error())
 		return reconcile.Result{}, nil
 	}
@@ -226,22 +255,39 @@ func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (re
 	return reconcile.Result{RequeueAfter: retryPeriod}, nil
 }
 
-func (r *Recorder) paused() bool {
+func (r *Recorder) pause(namespace string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return time.Now().Before(r.resume)
+	if r.resume == nil {
+		r.resume = map[string]time.Time{}
+	}
+	r.resume[namespace] = time.Now().Add(pause)
+}
+
+func (r *Recorder) paused(namespace string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if time.Now().Before(r.resume[namespace]) {
+		return true
+	}
+	delete(r.resume, namespace)
+	return false
 }
 
 // record adds the term to the lease's history.
-func (r *Recorder) record(ctx context.Context, lease *coordinationv1.Lease, term v1alpha1.LeaseTerm) error {
+func (r *Recorder) record(ctx context.Context, lease *coordinationv1.Lease, term v1alpha1.LeaseTerm, takeUp *time.Duration) error {
 	key := client.ObjectKeyFromObject(lease)
 	history := &v1alpha1.LeaseHistory{}
 	err := r.Client.Get(ctx, key, history)
 	missing := apierrors.IsNotFound(err) && !leaseapi.NotServed(err)
+	if apierrors.IsForbidden(err) {
+		// Only authorization refuses reads. A refused write may be about this one object, as with a quota.
+		r.pause(key.Namespace)
+	}
 	if err != nil && !missing {
 		return fmt.Errorf("reading the history of lease %s: %w", key, err)
 	}
-	terms, added := Add(history.Status.Terms, term)
+	terms, added := Add(history.Status.Terms, term, takeUp)
 	if !added {
 		return nil
 	}

@@ -19,6 +19,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -103,15 +105,69 @@ func TestRecorder(t *testing.T) {
 	record(1)
 	refuse = apierrors.NewForbidden(v1alpha1.Resource("leasehistories"), "l", nil)
 	record(1)
-	refuse = nil
-	record(0)
-	if !r.paused() {
-		t.Error("it goes on although it may not write")
-	}
-	r.resume, active = r.resume.Add(-2*pause), false
+	refuse, active = nil, false
 	record(0)
 	active = true
 	if terms := record(1); len(terms) != 3 {
 		t.Errorf("the history is %+v", terms)
+	}
+}
+
+// recorderOn returns an active recorder, for which each namespace has the Lease "l".
+func recorderOn(funcs interceptor.Funcs, l *coordinationv1.Lease, namespaces ...string) *Recorder {
+	objects := fake.NewClientBuilder().WithScheme(leaseapi.NewScheme())
+	for _, namespace := range namespaces {
+		l.Namespace, l.Name = namespace, "l"
+		objects.WithObjects(l.DeepCopy())
+	}
+	api := objects.Build()
+	return &Recorder{Client: interceptor.NewClient(api, funcs), Leases: api, Active: func() bool { return true },
+		Explain: func(types.NamespacedName) *election.Explanation { return &election.Explanation{} }}
+}
+
+func TestRefusalConcernsOneNamespace(t *testing.T) {
+	refusals := 0
+	r := recorderOn(interceptor.Funcs{Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+		if key.Namespace == "closed" {
+			refusals++
+			return apierrors.NewForbidden(v1alpha1.Resource("leasehistories"), key.Name, nil)
+		}
+		return c.Get(ctx, key, o)
+	}}, led(0, "a", "", "NoLease"), "closed", "open")
+	for _, namespace := range []string{"closed", "closed", "open"} {
+		result, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Namespace: namespace, Name: "l"}})
+		if err != nil || (result.RequeueAfter > 0) != (namespace == "closed") {
+			t.Errorf("%s: %+v, %v", namespace, result, err)
+		}
+	}
+	if terms, err := Read(t.Context(), r.Client, types.NamespacedName{Namespace: "open", Name: "l"}); len(terms) != 1 || refusals != 1 {
+		t.Errorf("%d refused requests, and the other namespace has %v, %v", refusals, terms, err)
+	}
+}
+
+func TestLeaderlessUntilTakeUp(t *testing.T) {
+	for _, seen := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			taken := led(0, "b", "a", "Released")
+			taken.Spec.Strategy = new(v1alpha1.Sticky)
+			r := recorderOn(interceptor.Funcs{}, taken, "ns")
+			change, _ := protocol.LastChange(taken)
+			want := change.Leaderless.Duration
+			appointed := taken.DeepCopy()
+			if appointed.Spec.RenewTime = appointed.Spec.AcquireTime; seen {
+				r.Saw(nil, appointed)
+				want += 700 * time.Millisecond
+			}
+			<-time.After(700 * time.Millisecond)
+			r.Saw(appointed, taken)
+			key := client.ObjectKeyFromObject(taken)
+			if _, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: key}); err != nil {
+				t.Fatal(err)
+			}
+			terms, err := Read(t.Context(), r.Client, key)
+			if len(terms) != 1 || terms[0].Leaderless.Duration != want || terms[0].LeaderlessEstimated == seen {
+				t.Errorf("appointment seen: %t; terms %+v, %v; want leaderless for %s", seen, terms, err, want)
+			}
+		})
 	}
 }

@@ -17,6 +17,7 @@ package history
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -46,7 +47,7 @@ func Present(l *coordinationv1.Lease) (t v1alpha1.LeaseTerm, ok bool) {
 	}
 	if c, ok := protocol.LastChange(l); ok {
 		t.Token, t.From, t.Reason, t.By = says.Token, c.From, c.Why, c.By
-		t.Leaderless = &metav1.Duration{Duration: c.Leaderless.Duration}
+		t.Leaderless, t.LeaderlessEstimated = &metav1.Duration{Duration: c.Leaderless.Duration}, c.Estimated
 	}
 	return t, true
 }
@@ -55,7 +56,8 @@ func Present(l *coordinationv1.Lease) (t v1alpha1.LeaseTerm, ok bool) {
 func same(a, b v1alpha1.LeaseTerm) bool { return a.Holder == b.Holder && a.Acquired.Equal(b.Acquired) }
 
 // Add returns the terms of a lease, newest first, given those that were known and the present one. added is false if that was known.
-func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm) (terms []v1alpha1.LeaseTerm, added bool) {
+// takeUp is the time from the appointment to the first renewal, which the Lease does not show; nil if nobody saw it.
+func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm, takeUp *time.Duration) (terms []v1alpha1.LeaseTerm, added bool) {
 	if slices.ContainsFunc(known, func(t v1alpha1.LeaseTerm) bool { return same(t, present) }) {
 		return known, false
 	}
@@ -68,6 +70,10 @@ func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm) (terms []v1alph
 			ended := metav1.NewMicroTime(present.Acquired.Add(-present.Leaderless.Duration))
 			last.Ended = &ended
 		}
+	}
+	if present.Leaderless != nil {
+		terms[0].Leaderless = &metav1.Duration{Duration: present.Leaderless.Duration + ptr.Deref(takeUp, 0).Round(time.Millisecond)}
+		terms[0].LeaderlessEstimated = present.LeaderlessEstimated || takeUp == nil
 	}
 	return terms[:min(len(terms), maxTerms)], true
 }

@@ -54,7 +54,7 @@ func TestTerms(t *testing.T) {
 			t.Fatalf("%v shows no term", l)
 		}
 		var added bool
-		terms, added = Add(terms, present)
+		terms, added = Add(terms, present, new(time.Duration))
 		return added
 	}
 	want := func(lines ...string) {
@@ -96,7 +96,7 @@ func TestTerms(t *testing.T) {
 		long := led(300+60*i, "a", "a", "Expired")
 		present, _ := Present(long)
 		present.Sentence = strings.Repeat("ä", 1000)
-		terms, _ = Add(terms, present)
+		terms, _ = Add(terms, present, new(time.Duration))
 	}
 	if len(terms) != maxTerms || len(terms[0].Sentence) > maxText {
 		t.Errorf("there are %d terms with sentences of %d bytes", len(terms), len(terms[0].Sentence))

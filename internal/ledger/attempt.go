@@ -230,6 +230,7 @@ func (l *Ledger) end(key types.NamespacedName, of *lease, now time.Time) Seen {
 			seen.Holder, seen.TookUp, seen.Leaderless, seen.HandOff = all.Holder, all.TookUp, all.Leaderless, all.HandOff
 		}
 		seen.Decide, seen.Older = all.Decide || seen.Decide, all.Older || seen.Older
+		seen.Changes = append(all.Changes, seen.Changes...)
 		all = seen
 	}
 	all.Others = l.concerned(key)

@@ -24,8 +24,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -77,8 +79,16 @@ type Seen struct {
 	// Leaderless is how long the lease had no leader before that, and HandOff how long ago this coordinator ended the
 	// previous term; 0 if neither happened.
 	Leaderless, HandOff time.Duration
+	// Changes has each new holder that somebody other than this coordinator has named.
+	Changes []HolderChange
 	// Older is set if something newer was already known.
 	Older bool
+}
+
+// HolderChange says why a lease has another holder.
+type HolderChange struct {
+	Key    types.NamespacedName
+	Reason string
 }
 
 // SeeLease records that the lease is as given.
@@ -143,7 +153,13 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 		return seen
 	}
 	of.Lease, of.observed.Since = s.lease, l.since
+	former := of.observed.Claim.Holder
 	of.observed.SeeLease(leaseapi.Decode(s.lease, l.fieldsKept), now)
+	if holder := of.observed.Claim.Holder; before != nil && len(of.candidates) > 0 && holder != former && holder != "" && holder != v1alpha1.RevokedHolder {
+		seen.Changes = []HolderChange{{key, changeReason(s.lease)}}
+		// Otherwise they would count towards the next appointment.
+		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
+	}
 	if awaited != nil && of.observed.Appointment == nil && of.observed.Claim.Holder == awaited.Holder {
 		seen.TookUp, seen.Holder = now.Sub(of.appointedAt), awaited.Holder
 		if !of.leaderlessSince.IsZero() {
@@ -160,6 +176,15 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 	}
 	l.weigh(key, of, now)
 	return seen
+}
+
+// changeReason returns how the holder came to lead. Anybody may write the annotation, and labels of metrics must stay bounded.
+func changeReason(lease *coordinationv1.Lease) string {
+	c, ok := protocol.LastChange(lease)
+	if ok && slices.Contains([]string{protocol.ChangeHandedOver, protocol.ChangeRequested, protocol.ChangeSelfClaimed}, c.Why) {
+		return c.Why
+	}
+	return protocol.ChangeAcquired
 }
 
 // isRenewal reports whether only the stamp of an unchanged holder has moved. That postpones deadlines, and is noticed

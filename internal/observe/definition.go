@@ -50,14 +50,9 @@ func (d *definer) gauge(name, help string) prometheus.Gauge {
 	return g
 }
 
-// computed defines a gauge that is computed at each scrape: 1 if is returns true, otherwise 0.
-func (d *definer) computed(name, help string, is func() bool) {
-	d.registerer.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: d.define("gauge", name, help), Help: help}, func() float64 {
-		if is() {
-			return 1
-		}
-		return 0
-	}))
+// computed defines a gauge that is computed at each scrape.
+func (d *definer) computed(name, help string, value func() float64) {
+	d.registerer.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: d.define("gauge", name, help), Help: help}, value))
 }
 
 // seconds defines a histogram of durations from a millisecond, as for a hand-off of the candidate library, to a minute.

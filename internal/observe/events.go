@@ -50,8 +50,8 @@ const (
 	EventRequestLapsed = "RequestLapsed"
 	// EventRequestRefused: an operator's hand-off request cannot be fulfilled, and was removed.
 	EventRequestRefused = "RequestRefused"
-	// EventCandidateHeldOff: a healthy leader is not interrupted for a better candidate, because that one, or others
-	// before it, did not last, or because an operator has asked for the leader.
+	// EventCandidateHeldOff: a healthy leader is not interrupted for a better candidate, because that one is on
+	// probation, or because an operator has asked for the leader.
 	EventCandidateHeldOff = "CandidateHeldOff"
 	// EventNotCoordinated: the lease is left alone for a reason that an operator may want to change.
 	EventNotCoordinated = "NotCoordinated"
@@ -115,7 +115,9 @@ func (e Events) written(lease *coordinationv1.Lease, d election.Decision) {
 	kind := corev1.EventTypeNormal
 	switch d.Action {
 	case election.Appoint:
-		reason = EventLeaderAppointed
+		if reason = EventLeaderAppointed; d.Drained {
+			kind = corev1.EventTypeWarning
+		}
 	case election.Prefer:
 		reason = EventTermEnded
 	case election.ClearPreferred:

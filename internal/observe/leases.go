@@ -24,7 +24,7 @@ import (
 
 // leaseDescriptions describe the metrics that are computed from explanations.
 type leaseDescriptions struct {
-	led, holder, sinceRenewal, candidates, blocked, priority, stranger *prometheus.Desc
+	led, holder, sinceRenewal, candidates, blocked, priority, stranger, skew *prometheus.Desc
 }
 
 func newLeaseDescriptions(d *definer) leaseDescriptions {
@@ -43,6 +43,9 @@ func newLeaseDescriptions(d *definer) leaseDescriptions {
 			"namespace", "lease", "state"),
 		blocked: d.described("lease_blocked",
 			"1 while the lease is left alone for a reason that an operator may want to change; see the events of reason NotCoordinated.",
+			"namespace", "lease"),
+		skew: d.described("lease_version_skew",
+			"1 while the leader is newer than a live candidate although the strategy prefers the oldest version. Absent otherwise.",
 			"namespace", "lease"),
 		priority: d.described("lease_endless_priority_age_seconds",
 			"How long ago a candidate for the lease was first seen with its current priority, if that has no end (annotation priority-until). It overrides the strategy until somebody removes it.",
@@ -68,7 +71,7 @@ func CollectLeases(r prometheus.Registerer, explain func() []*election.Explanati
 
 // Describe implements prometheus.Collector.
 func (c *leaseCollector) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{c.led, c.holder, c.sinceRenewal, c.candidates, c.blocked, c.priority, c.stranger} {
+	for _, d := range []*prometheus.Desc{c.led, c.holder, c.sinceRenewal, c.candidates, c.blocked, c.priority, c.stranger, c.skew} {
 		ch <- d
 	}
 }
@@ -94,6 +97,9 @@ func (c *leaseCollector) Collect(ch chan<- prometheus.Metric) {
 		gauge(c.led, led, namespace, lease)
 		gauge(c.blocked, blocked, namespace, lease)
 		gauge(c.sinceRenewal, sinceRenewal, namespace, lease)
+		if x.Skew() != "" {
+			gauge(c.skew, 1, namespace, lease)
+		}
 		for _, stranger := range x.Strangers {
 			gauge(c.stranger, 1, namespace, lease, stranger.Name, string(stranger.Strategy))
 		}

@@ -16,6 +16,7 @@ package observe
 
 import (
 	"sync/atomic"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/apimachinery/pkg/types"
@@ -26,21 +27,22 @@ import (
 // Metrics are the coordinator's own. Their names follow KEP-4355 where it gives them. Labels that name a lease have as
 // many values as there are leases with candidates: see Forget.
 type Metrics struct {
-	leaderChanges   *prometheus.CounterVec
-	preemptions     *prometheus.CounterVec
-	skewPreventions *prometheus.CounterVec
-	missedTakeUps   *prometheus.CounterVec
-	decisions       *prometheus.CounterVec
-	failures        *prometheus.CounterVec
-	election        prometheus.Histogram
-	takeUp          prometheus.Histogram
-	leaderless      prometheus.Histogram
-	handOff         prometheus.Histogram
-	fieldsKept      prometheus.Gauge
-	active          atomic.Bool
-	activeWhile     atomic.Pointer[func() bool]
-	configuration   configurationMetrics
-	strategies      *prometheus.CounterVec
+	leaderChanges     *prometheus.CounterVec
+	preemptions       *prometheus.CounterVec
+	skewPreventions   *prometheus.CounterVec
+	missedTakeUps     *prometheus.CounterVec
+	decisions         *prometheus.CounterVec
+	failures          *prometheus.CounterVec
+	election          prometheus.Histogram
+	takeUp            prometheus.Histogram
+	leaderless        prometheus.Histogram
+	handOff           prometheus.Histogram
+	fieldsKept        prometheus.Gauge
+	active            atomic.Bool
+	activeWhile       atomic.Pointer[func() bool]
+	certificateExpiry atomic.Pointer[func() time.Time]
+	configuration     configurationMetrics
+	strategies        *prometheus.CounterVec
 }
 
 const metricsNamespace = "coordinated_leader_election"
@@ -65,7 +67,7 @@ func newMetrics(r prometheus.Registerer) (*Metrics, []Definition) {
 	d := definer{registerer: r}
 	m := &Metrics{
 		leaderChanges: d.counters("leader_changes_total",
-			"Appointments of a new holder, by lease and by the reason for the vacancy.",
+			"Changes of holder while this coordinator is active, by lease and by the reason for the vacancy. If it did not appoint the holder itself, the reason is HandedOver, Requested, SelfClaimed or Acquired.",
 			"namespace", "lease", "reason"),
 		preemptions: d.counters("leader_preemptions_total",
 			"Terms ended in favour of a better candidate, by lease and by the way the holder was told (Prefer, Revoke).",
@@ -97,7 +99,14 @@ func newMetrics(r prometheus.Registerer) (*Metrics, []Definition) {
 			"strategy"),
 		configuration: newConfigurationMetrics(&d),
 	}
-	d.computed("active", "1 while this coordinator is the active one, 0 while it is a standby.", m.isActive)
+	d.computed("active", "1 while this coordinator is the active one, 0 while it is a standby.", func() float64 { return oneIf(m.isActive()) })
+	d.computed("client_certificate_expiration_timestamp_seconds",
+		"When the client certificate of the coordinator's kubeconfig expires, in Unix time; 0 if it has none.", func() float64 {
+			if expiry := m.certificateExpiry.Load(); expiry != nil {
+				return float64(max(0, (*expiry)().Unix()))
+			}
+			return 0
+		})
 	for _, a := range election.Actions() {
 		m.decisions.WithLabelValues(string(a))
 	}
@@ -147,6 +156,9 @@ func (m *Metrics) takenUp(o TakenUp) {
 // FieldsKept records whether the API server was found to keep the fields of a Lease.
 func (m *Metrics) FieldsKept(kept bool) { set(m.fieldsKept, kept) }
 
+// CertificateExpiry sets what says when the client certificate expires; zero for none.
+func (m *Metrics) CertificateExpiry(expiry func() time.Time) { m.certificateExpiry.Store(&expiry) }
+
 // Active records whether this coordinator is the active one.
 func (m *Metrics) Active(active bool) { m.active.Store(active) }
 
@@ -159,10 +171,11 @@ func (m *Metrics) isActive() bool {
 	return m.active.Load() && (holds == nil || (*holds)())
 }
 
-func set(gauge prometheus.Gauge, on bool) {
+func set(gauge prometheus.Gauge, on bool) { gauge.Set(oneIf(on)) }
+
+func oneIf(on bool) float64 {
 	if on {
-		gauge.Set(1)
-		return
+		return 1
 	}
-	gauge.Set(0)
+	return 0
 }

@@ -106,8 +106,7 @@ func (o Rested) tell(s *Sink, logger logr.Logger) {
 	}
 }
 
-// HeldOff: a healthy leader is not interrupted for a better candidate, because that one, or others before it, did not
-// last.
+// HeldOff: a healthy leader is not interrupted for a better candidate, because that one is on probation.
 type HeldOff struct {
 	Lease    *coordinationv1.Lease
 	Decision election.Decision
@@ -126,6 +125,19 @@ type TakenUp struct {
 func (o TakenUp) tell(s *Sink, logger logr.Logger) {
 	logger.Info("Appointment taken up", "holder", o.Holder, "after", o.After.String())
 	s.Metrics.takenUp(o)
+}
+
+// HolderChanged: somebody other than this coordinator has named a new holder.
+type HolderChanged struct {
+	Key    types.NamespacedName
+	Reason string
+}
+
+func (o HolderChanged) tell(s *Sink, _ logr.Logger) {
+	// Standbys see it, too.
+	if s.Metrics.active.Load() {
+		s.Metrics.leaderChanges.WithLabelValues(o.Key.Namespace, o.Key.Name, o.Reason).Inc()
+	}
 }
 
 // Failed: a decision could not be carried out and is retried. It is reported once, however many attempts fail.

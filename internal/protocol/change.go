@@ -40,6 +40,8 @@ type Change struct {
 	// Leaderless is for how long nobody had led, as far as the Lease shows it. After a crash that counts from the last
 	// renewal.
 	Leaderless metav1.Duration `json:"leaderless,omitzero"`
+	// Estimated is set if the former holder neither released the lease nor handed it over.
+	Estimated bool `json:"estimated,omitempty"`
 }
 
 // Reasons of a Change that are not among the coordinator's.
@@ -50,6 +52,8 @@ const (
 	ChangeHandedOver = "HandedOver"
 	// ChangeSelfClaimed: the holder took the lease itself, since no coordinator did anything.
 	ChangeSelfClaimed = "SelfClaimed"
+	// ChangeAcquired is never written. It stands for a change by plain election, or by another coordinator.
+	ChangeAcquired = "Acquired"
 )
 
 // maxChange is how many bytes a Change may have in its annotation.

@@ -204,7 +204,7 @@ func (e *elector) releaseBy(deadline time.Duration, done func()) {
 			done()
 			return
 		}
-		now := e.p.clock().Truncate(time.Second)
+		now := e.p.clock()
 		r := record{transitions: old.transitions, seconds: 1, renew: now, acquire: now}
 		e.update(r, func(err error) {
 			if err == errConflict {

@@ -23,8 +23,8 @@ import (
 )
 
 // TestUnreliableCandidates: however a better candidate fails again and again, whatever it is called then, and whatever
-// the API server keeps, a healthy leader is interrupted for it twice within an hour at most, and there is a leader
-// nearly all the time.
+// the API server keeps, a healthy leader is interrupted for it once, unless it lives through its probation, and there is a
+// leader nearly all the time.
 func TestUnreliableCandidates(t *testing.T) {
 	unreliable := []struct {
 		name string
@@ -83,11 +83,8 @@ func TestUnreliableCandidates(t *testing.T) {
 						t.Error(err)
 					}
 					transcript := w.Transcript()
-					for i := 2; i < len(interrupted); i++ {
-						if interrupted[i]-interrupted[i-2] < 59*time.Minute {
-							t.Errorf("the healthy leader was interrupted at %s", interrupted)
-							break
-						}
+					if u.up < 30*time.Second && len(interrupted) > 1 {
+						t.Errorf("the healthy leader was interrupted at %s", interrupted)
 					}
 					// One that is started again at once, under the name that holds the lease, goes on with it.
 					if leaderless > w.Now()/10 {

@@ -26,9 +26,9 @@ import (
 func TestCandidatesThatDoNotLast(t *testing.T) {
 	const (
 		length = 30 * time.Minute
-		// A leader may be interrupted twice, and each time nobody leads while the successor is awaited in vain.
-		interruptions = 2
-		leaderless    = interruptions * 25 * time.Second
+		// One that restarts before its claim has run out gets a second term, so two claims are waited out.
+		interruptions = 1
+		leaderless    = 2 * 25 * time.Second
 	)
 	tests := []struct {
 		name string

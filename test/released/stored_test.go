@@ -15,6 +15,7 @@
 package released
 
 import (
+	"bytes"
 	"database/sql"
 	"encoding/json"
 	"errors"
@@ -80,15 +81,20 @@ func TestStoredConfigurations(t *testing.T) {
 // The stored annotations mean what they meant to the release, whose output is in explain.json and history.json.
 func TestStoredObjects(t *testing.T) {
 	decisions := func(text []byte) []explain.Explanation {
-		all := decode[[]explain.Explanation](t, text)
-		for i := range all {
+		var all []explain.Explanation
+		for documents := json.NewDecoder(bytes.NewReader(text)); documents.More(); {
+			var x explain.Explanation
+			if err := documents.Decode(&x); err != nil {
+				t.Fatal(err)
+			}
 			// Texts for people and the length of waits may change.
-			x := &all[i]
 			x.Sentence, x.RevisitAt = "", nil
-			x.LookAgainAt = nil //lint:ignore SA1019 it is still printed
+			//lint:ignore SA1019 it is still printed
+			x.LookAgainAt = nil
 			for j := range x.Ranking {
 				x.Ranking[j].Reason = ""
 			}
+			all = append(all, x)
 		}
 		return all
 	}

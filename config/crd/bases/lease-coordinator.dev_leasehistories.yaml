@@ -112,9 +112,14 @@ spec:
                       description: holder is the holder identity of who leads.
                       type: string
                     leaderless:
-                      description: leaderless is for how long nobody had led before
-                        the term. After a crash, that counts from the last renewal.
+                      description: |-
+                        leaderless is for how long nobody had led until the holder took up the lease. After a crash, that counts from the last
+                        renewal.
                       type: string
+                    leaderlessEstimated:
+                      description: leaderlessEstimated is set if nobody saw when the
+                        former leader stopped, or when the holder took up.
+                      type: boolean
                     node:
                       description: node is the node or host that it runs on, if that
                         is known.

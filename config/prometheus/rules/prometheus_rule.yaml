@@ -169,3 +169,22 @@ spec:
         summary: Candidates of different versions have competed for a day.
         description: An older candidate of lease {{ $labels.namespace }}/{{ $labels.lease }} was preferred to a newer one both today and yesterday, so the upgrade is not finished.
         runbook_url: https://github.com/lease-coordinator/coordinator/blob/main/docs/alerts.md#leaseversionskewlasts
+    - alert: LeaseLeaderTooNew
+      # Probation and the hand-off after it take five minutes at most.
+      expr: max by (job, namespace, lease) (coordinated_leader_election_lease_version_skew) == 1
+      for: 6m
+      labels:
+        severity: warning
+      annotations:
+        summary: A leader is newer than a live candidate.
+        description: The strategy of lease {{ $labels.namespace }}/{{ $labels.lease }} prefers the oldest version, but a newer one leads.
+        runbook_url: https://github.com/lease-coordinator/coordinator/blob/main/docs/alerts.md#leaseleadertoonew
+    - alert: LeaseCoordinatorCertificateExpiring
+      expr: (coordinated_leader_election_client_certificate_expiration_timestamp_seconds > 0) - time() < 7 * 24 * 3600
+      for: 5m
+      labels:
+        severity: warning
+      annotations:
+        summary: A coordinator's client certificate expires within a week.
+        description: The certificate of {{ $labels.pod }} expires in {{ $value | humanizeDuration }}.
+        runbook_url: https://github.com/lease-coordinator/coordinator/blob/main/docs/alerts.md#leasecoordinatorcertificateexpiring

@@ -378,6 +378,12 @@ func TestOutcomes(t *testing.T) {
 		), want: []string{"candidate-never-takes-up"}, says: "3 times in the last hour, last 3m0s ago"},
 		{name: "a candidate that is appointed again", change: all(told(Event{Note: notTakenUp("n1"), Count: 1, Last: now.Add(-time.Minute)}),
 			replaceLease("n1", time.Second, func(l *coordinationv1.Lease) { l.Spec.AcquireTime = l.Spec.RenewTime })), want: []string{"candidate-never-takes-up"}, says: "1 time in"},
+		{name: "a leader that is newer than a candidate", change: replaceCandidates(newCandidate("apps", "n1", "job"),
+			newCandidate("apps", "n2", "job", func(_ *metav1.ObjectMeta, s *strategy.Spec) { s.EmulationVersion = "1.36.0" })),
+			want: []string{"leader-too-new"}, says: "leader n1 (1.37.0) is newer than candidate n2 (1.36.0)"},
+		{name: "a drained leader", change: replaceLease("n1", time.Second, func(l *coordinationv1.Lease) {
+			metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.DrainAnnotationPrefix+"n1", `{"node":"n1"}`)
+		}), want: []string{"leader-drained"}, says: "n1 is drained"},
 		{name: "a candidate that took up at last", change: told(Event{Note: notTakenUp("n1"), Count: 1, Last: now.Add(-time.Minute)})},
 		{name: "a candidate that is gone", change: told(Event{Note: notTakenUp("n3"), Count: 1, Last: now.Add(-time.Minute)})},
 		{name: "two coordinators decide about one lease", change: all(told(Event{Note: "a", By: "c-1", Count: 1, Last: now.Add(-time.Minute)}, Event{Note: "b", By: "d-1", Count: 1, Last: now.Add(-time.Second)}), func(f *Facts) {
@@ -389,7 +395,7 @@ func TestOutcomes(t *testing.T) {
 		{name: "a better candidate does not last", change: all(
 			replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", func(_ *metav1.ObjectMeta, s *strategy.Spec) { s.EmulationVersion = "1.30.0" })),
 			replaceLease("n1", time.Second, withAnnotation(v1alpha1.RecordAnnotation, fmt.Sprintf(`{"losses":[{"candidate":"n2","host":"n2","at":%q,"count":4}]}`, now.Add(-time.Minute).UTC().Format(time.RFC3339))))),
-			want: []string{"candidate-held-off"}, says: "n2 recently lost the lease by expiry, and is held off until"},
+			want: []string{"candidate-held-off", "leader-too-new"}, says: "n2 is on probation after its lease expired, and is held off until"},
 
 		{name: "two kinds", change: func(f *Facts) { f.Candidates.List[1].Resource = custom }, want: []string{"kinds-mixed"}, says: "1 " + native + ", 1 " + custom},
 		{name: "two workloads by label", change: replaceCandidates(newCandidate("apps", "n1", "job", labelled("a", "x")), newCandidate("apps", "n2", "job", labelled("a", "y"))), want: []string{"lease-shared"}, says: "by label a (instance x): n1; a (instance y): n2"},
@@ -539,7 +545,7 @@ func fencedBy(namespace, name string) func(*Facts) {
 // TestUnknown: facts that could not be read are reported as not checked, and affect no other check.
 func TestUnknown(t *testing.T) {
 	const no = "forbidden: you"
-	leases := []string{"take-ups", "decisions", "clocks", "candidates", "coordinators", "elections", "holders", "lease-annotations", "lease-names", "leaders", "shared-leases", "strategies", "timing"}
+	leases := []string{"placement", "take-ups", "decisions", "clocks", "candidates", "coordinators", "elections", "holders", "lease-annotations", "lease-names", "leaders", "shared-leases", "strategies", "timing"}
 	for name, test := range map[string]struct {
 		change func(*Facts)
 		want   []string

@@ -62,6 +62,9 @@ type contest struct {
 	// strategy.
 	decision  election.Decision
 	strangers []election.Stranger
+	// leader and skew are what Explanation.Leading and Skew return.
+	leader *election.Standing
+	skew   string
 }
 
 // about returns the lease as the object of a finding.
@@ -227,7 +230,7 @@ func (x *examination) judge(key types.NamespacedName, l *coordinationv1.Lease, c
 	}
 	_, c.strategy, c.stop = election.Rank(s)
 	explanation := election.Explain(s)
-	c.standings = explanation.Ranking
+	c.standings, c.leader, c.skew = explanation.Ranking, explanation.Leading(), explanation.Skew()
 	c.decision, c.strangers = explanation.Decision, explanation.Strangers
 	c.excluded = c.decision.Reason == election.ReasonExcluded
 	return c

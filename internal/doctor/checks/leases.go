@@ -88,7 +88,7 @@ var (
 
 	heldOff = &Outcome{
 		ID: "candidate-held-off", Severity: Warning,
-		When:   "A better candidate waits because it, or others before it, did not last as leader: they crashed, came and went, or did not take up the lease.",
+		When:   "A better candidate waits because it is on probation: it, or a process before it on its node, crashed, stopped early, or did not take up the lease.",
 		Impact: "The present leader stays until the time given.",
 		Remedy: "Find out what happened to the candidates that are named: read their logs, and check how often they were restarted. Once the cause is fixed, clear the record: `kubectl -n NAMESPACE annotate lease NAME lease-coordinator.dev/record-`.",
 	}
@@ -257,7 +257,7 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 	if !c.coordinable() {
 		return
 	}
-	if c.decision.Reason == election.ReasonHoldOff {
+	if c.decision.Reason == election.ReasonHoldOff || c.decision.Reason == election.ReasonProbation {
 		f.add(heldOff, c.about(), c.decision.Sentence())
 	}
 	live := c.live()

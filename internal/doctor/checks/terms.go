@@ -32,6 +32,18 @@ var (
 		Impact: "After some attempts it is passed over and tried again later. Each attempt leaves the lease vacant for a while. Usually its elector uses another Lease than its LeaseCandidate names: kube-scheduler registers for kube-system/kube-scheduler whatever its `--leader-elect-resource-name` says.",
 		Remedy: "Configure it to use the lease that it registers for, or turn off its feature gate CoordinatedLeaderElection. Until then: `kubectl -n NAMESPACE annotate RESOURCE NAME lease-coordinator.dev/ineligible=registered-elsewhere`.",
 	}
+	leaderTooNew = &Outcome{
+		ID: "leader-too-new", Severity: Warning,
+		When:   "The leader is newer than a live candidate, although the strategy prefers the oldest version.",
+		Impact: "The leader may be newer than a kube-apiserver, which the version skew policy forbids.",
+		Remedy: "After a hand-off or probation, this ends within five minutes. Otherwise see what keeps the leader: `coordinator explain -n NAMESPACE NAME`.",
+	}
+	leaderDrained = &Outcome{
+		ID: "leader-drained", Severity: Warning,
+		When:   "The leader is on a drained node.",
+		Impact: "No other candidate of its version has taken over, so restarting that node interrupts the work.",
+		Remedy: "Start a candidate on another node, or end the drain with `kubectl lease-coordinator undrain`.",
+	}
 	leaseContended = &Outcome{
 		ID: "lease-contended", Severity: Error,
 		When:   "Coordinators are active under different locks, and several of them decided about the same lease in the last ten minutes.",
@@ -41,6 +53,7 @@ var (
 )
 
 var termChecks = []Check{
+	{ID: "placement", Question: "Does each leader keep the version rule, and stay off drained nodes?", Outcomes: []*Outcome{leaderTooNew, leaderDrained}, run: checkPlacement},
 	{ID: "take-ups", Question: "Do candidates take up the leases that they are appointed to? Judged by the events on Leases, which are kept for an hour.", Outcomes: []*Outcome{candidateAbsent}, run: checkTakeUps},
 	{ID: "decisions", Question: "Does only one coordinator decide about each lease? Judged by the same events.", Outcomes: []*Outcome{leaseContended}, run: checkDecisions},
 }
@@ -51,6 +64,25 @@ func (x *examination) unknownTerms() string {
 		return why
 	}
 	return x.Events.Unknown
+}
+
+func checkPlacement(x *examination, f *findings) {
+	if why := x.unread(); why != "" {
+		f.unchecked(cluster, why)
+		return
+	}
+	for i := range x.contests {
+		c := &x.contests[i]
+		if c.skew != "" {
+			f.add(leaderTooNew, c.about(), "version skew: "+c.skew)
+		}
+		if c.leader != nil && c.leader.Drained {
+			f.add(leaderDrained, c.about(), "leader "+c.leader.Name+" is drained")
+		}
+	}
+	if len(f.list) == 0 {
+		f.fine(plural(len(x.contests), "lease"))
+	}
 }
 
 func checkTakeUps(x *examination, f *findings) {

@@ -205,6 +205,15 @@ findings:
   outcome: ""
   remedy: ""
   severity: ok
+- check: placement
+  follows: ""
+  found: 2 leases
+  impact: ""
+  mend: ""
+  object: ""
+  outcome: ""
+  remedy: ""
+  severity: ok
 - check: take-ups
   follows: ""
   found: 2 leases
@@ -275,7 +284,7 @@ server: https://10.0.0.1:6443
 summary:
   error: 3
   note: 1
-  ok: 20
+  ok: 21
   unchecked: 0
   warning: 3
 version: v1.0.0

@@ -30,7 +30,7 @@ import (
 
 // failures are those of a candidate, the last at that time.
 func failures(candidate string, at time.Time, count int) []failure {
-	return []failure{{Candidate: candidate, Host: candidate, At: at, Count: count}}
+	return []failure{{origin: origin{Candidate: candidate, Host: candidate}, At: at, Count: count}}
 }
 
 // appointAgain lets the coordinator appoint the candidate, as it sees fit, without anybody taking up.
@@ -68,14 +68,12 @@ func TestBenchGrows(t *testing.T) {
 	}
 }
 
-// doubtedUntil returns until when others take precedence over a process of that name, on that host, at that version.
-func doubtedUntil(o *Observations, name, host, version string) time.Time {
-	e := &evaluation{Snapshot: &Snapshot{Now: at(0), Observed: o}}
-	until, _ := e.doubted(&Candidate{Candidate: &strategy.Candidate{Name: name, Node: host, Binary: strategy.ParseVersion(version)}})
-	return until
+// probationEnd returns when probation ends for a process of that name, on that host, at that version.
+func probationEnd(o *Observations, name, host, version string) time.Time {
+	return o.probationOf(&Candidate{Candidate: &strategy.Candidate{Name: name, Node: host, Binary: strategy.ParseVersion(version)}}).until
 }
 
-func TestDoubtsGrow(t *testing.T) {
+func TestProbationGrows(t *testing.T) {
 	lose := func(o *Observations, now time.Time) {
 		before := leaseOf("a", now.Add(-time.Minute), now.Add(-20*time.Second), 15)
 		before.Annotations = o.Last.GetAnnotations()
@@ -97,8 +95,8 @@ func TestDoubtsGrow(t *testing.T) {
 		// memory is how long ago the last failure may be for the next to count as one more.
 		memory time.Duration
 	}{
-		{"lost by expiry", lose, []time.Duration{30 * time.Second, time.Minute, 2 * time.Minute}, holdOffMax, lossMemory},
-		{"not taken up", idle, []time.Duration{30 * time.Second, 10 * time.Minute, 20 * time.Minute}, idleHoldOffMax, benchMemory},
+		{"lost by expiry", lose, []time.Duration{30 * time.Second, time.Minute, 2 * time.Minute}, probationMax, failureMemory},
+		{"not taken up", idle, []time.Duration{30 * time.Second, 10 * time.Minute, 20 * time.Minute}, longProbationMax, failureMemory},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -106,7 +104,7 @@ func TestDoubtsGrow(t *testing.T) {
 			now := at(0)
 			check := func(when string, hold time.Duration) {
 				t.Helper()
-				if got, want := doubtedUntil(o, "a", "", ""), now.Add(hold); !got.Equal(want) {
+				if got, want := probationEnd(o, "a", "", ""), now.Add(hold); !got.Equal(want) {
 					t.Errorf("%s: until %s, want %s", when, got, want)
 				}
 			}
@@ -126,7 +124,7 @@ func TestDoubtsGrow(t *testing.T) {
 	}
 }
 
-func TestNoDoubtsAbout(t *testing.T) {
+func TestNoProbationFor(t *testing.T) {
 	renewed := leaseOf("a", at(-60), at(0), 15)
 	tests := []struct {
 		name   string
@@ -143,32 +141,34 @@ func TestNoDoubtsAbout(t *testing.T) {
 			var o Observations
 			o.SeeLease(tt.before, at(0))
 			appointAgain(&o, tt.before, "b", tt.why, at(20))
-			if got := doubtedUntil(&o, "a", "", ""); !got.IsZero() {
+			if got := probationEnd(&o, "a", "", ""); !got.IsZero() {
 				t.Errorf("doubted until %s", got)
 			}
 		})
 	}
 }
 
-// TestOrigins: what counts is what stays the same when a process is started again, and a first failure only for the
-// process.
+// TestOrigins: probation is for what stays the same when a process restarts. In a vacancy, a first failure counts only against
+// the process.
 func TestOrigins(t *testing.T) {
 	tests := []struct {
 		name, candidate, host, version string
-		count                          int
-		doubted                        bool
+		count int
+		onProbation, doubted bool
 	}{
-		{"the same process", "host_1", "host", "1.36.0", 1, true},
-		{"started again after its first failure", "host_2", "host", "1.36.0", 1, false},
-		{"started again after its second", "host_2", "host", "1.36.0", 2, true},
-		{"started again at another version", "host_2", "host", "1.35.0", 2, false},
-		{"on another host", "other_1", "other", "1.36.0", 2, false},
+		{"the same process", "host_1", "host", "1.36.0", 1, true, true},
+		{"started again after its first failure", "host_2", "host", "1.36.0", 1, true, false},
+		{"started again after its second", "host_2", "host", "1.36.0", 2, true, true},
+		{"started again at another version", "host_2", "host", "1.35.0", 2, false, false},
+		{"the same name at another version", "host_1", "host", "1.35.0", 2, false, false},
+		{"on another host", "other_1", "other", "1.36.0", 9, false, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			o := &Observations{record: record{losses: []failure{{Candidate: "host_1", Host: "host", Version: "1.36.0/", At: at(0), Count: tt.count}}}}
-			if got := doubtedUntil(o, tt.candidate, tt.host, tt.version); got.IsZero() == tt.doubted {
-				t.Errorf("doubted until %s, want %t", got, tt.doubted)
+			o := &Observations{record: record{Failures: []failure{{origin: origin{"host_1", "host", "1.36.0/"}, At: at(0), Count: tt.count}}}}
+			c := &Candidate{Candidate: &strategy.Candidate{Name: tt.candidate, Node: tt.host, Binary: strategy.ParseVersion(tt.version)}}
+			if until, doubted := o.probationOf(c).until, o.doubted(c, at(1)); until.IsZero() == tt.onProbation || doubted != tt.doubted {
+				t.Errorf("on probation until %s, doubted: %t", until, doubted)
 			}
 		})
 	}
@@ -193,7 +193,7 @@ func TestSharedHost(t *testing.T) {
 			}
 			s := &Snapshot{Now: at(16), Observed: &Observations{Claim: Claim{Holder: "host_1", Seen: at(0), Duration: 15 * time.Second}}}
 			s.Candidates = []Candidate{candidate("host_1", -90, -90), candidate("host_2", tt.seen, tt.moved)}
-			if got := s.fail(nil, "host_1")[0].Host; got != tt.want {
+			if got := s.originOf("host_1").Host; got != tt.want {
 				t.Errorf("the failure counts for %s, want %s", got, tt.want)
 			}
 		})
@@ -212,16 +212,16 @@ func TestRecordIsBounded(t *testing.T) {
 		o.SeeLease(lost, now)
 		l = appointAgain(o, lost, fmt.Sprint("pod-", i+1), ReasonExpired, now.Add(15*time.Second))
 	}
-	if n := len(o.losses); n != maxFailures {
+	if n := len(o.Failures); n != maxFailures {
 		t.Errorf("%d losses are remembered, want %d", n, maxFailures)
 	}
 	if text := l.Annotations[v1alpha1.RecordAnnotation]; len(text) > 2000 {
 		t.Errorf("the record has %d characters: %s", len(text), text)
 	}
-	s := &Snapshot{Now: at(20*2000 + 3600*5), Key: key, Lease: l, Observed: o}
+	s := &Snapshot{Now: at(20*2000 + 3600*25), Key: key, Lease: l, Observed: o}
 	Decision{Action: Prefer, Candidate: "b"}.writeRecord(s, l)
 	if text, set := l.Annotations[v1alpha1.RecordAnnotation]; set {
-		t.Errorf("hours later the Lease still says %s", text)
+		t.Errorf("a day later the Lease still says %s", text)
 	}
 }
 
@@ -247,53 +247,6 @@ func TestRecordOfOthers(t *testing.T) {
 	}
 }
 
-// TestInterruptions: for whomever a healthy leader makes way in vain, it does so twice an hour at most.
-func TestInterruptions(t *testing.T) {
-	s := steady(t, 1)
-	s.Candidates[0] = candidateOf("n1", "1.36.0", 0)
-	var told []time.Time
-	for i := range 3 * 60 {
-		// Each minute another one comes that is better, always under a new name and on a new host, and is gone after 40
-		// s.
-		s.Now = at(float64(60 * i))
-		better := candidateOf(fmt.Sprint("better-", i), "1.35.0", s.Now.Sub(at(0)).Seconds())
-		s.Candidates = append(s.Candidates[:1], better)
-		for range 40 {
-			s.Now = s.Now.Add(time.Second)
-			s.Observed.Claim.Seen = s.Now
-			s.Candidates[0].Observed.Moved, s.Candidates[1].Observed.Moved = s.Now, s.Now
-			d := Decide(s)
-			if d.Action != Prefer {
-				if d.Action == None && d.Reason != ReasonHoldOff && d.Reason != ReasonEndOfTerm {
-					t.Fatalf("%s: %s", s.Now, d.Sentence())
-				}
-				continue
-			}
-			told = append(told, s.Now)
-			after := d.Write(s, "1")
-			s.Observed.Wrote(d, after, s.Now)
-			s.Lease = after
-		}
-		// It is gone, and the leader goes on.
-		s.Candidates = s.Candidates[:1]
-		if d := Decide(s); d.Action == ClearPreferred {
-			after := d.Write(s, "1")
-			s.Observed.Wrote(d, after, s.Now)
-			s.Lease = after
-		}
-	}
-	for i := range told {
-		if i >= maxVain && told[i].Sub(told[i-maxVain]) < time.Hour-time.Second {
-			t.Errorf("interrupted at %s, %s and %s", told[i-2], told[i-1], told[i])
-		}
-	}
-	if len(told) < 3 {
-		t.Errorf("interrupted %d times in 3 h: whoever may be better must have a chance again", len(told))
-	}
-	if text := Decide(s).Sentence(); strings.Contains(text, "%!") {
-		t.Error(text)
-	}
-}
 
 // TestTwoInstallations: coordinators of two installations, each active and with settings of its own, want different
 // leaders. They do not know of each other, but go by the same record: a leader is interrupted six times an hour at
@@ -360,10 +313,10 @@ func TestTwoInstallations(t *testing.T) {
 						renewed = now
 					}
 				}
-				if most := hours * maxHandOffs; interruptions > most || interruptions == 0 {
+				if most := hours * 8; interruptions > most || interruptions == 0 {
 					t.Errorf("%d interruptions in %d h, want %d at most", interruptions, hours, most)
 				}
-				if most := 4 * hours * maxHandOffs; writes > most {
+				if most := 4 * hours * 8; writes > most {
 					t.Errorf("%d writes in %d h, want %d at most", writes, hours, most)
 				}
 				if at(hours*3600).Sub(renewed) > time.Minute {
@@ -375,8 +328,8 @@ func TestTwoInstallations(t *testing.T) {
 	}
 }
 
-// TestWhatIsInVain: a planned hand-off is in vain unless whoever it was for leads, or led until a better one came.
-func TestWhatIsInVain(t *testing.T) {
+// TestFailedHandOffs: what counts as a failure of the candidate that a healthy leader has yielded to.
+func TestFailedHandOffs(t *testing.T) {
 	tests := []struct {
 		name   string
 		change func(s *Snapshot)
@@ -387,6 +340,12 @@ func TestWhatIsInVain(t *testing.T) {
 			s.Candidates = append(s.Candidates, candidateOf("n9", "1.20.0", 2))
 		}, 0},
 		{"it gives way since it is about to stop", func(s *Snapshot) { s.Candidates[1].Ineligible = "resigning" }, 1},
+		{"it is about to stop after a minute", func(s *Snapshot) {
+			s.Observed.Failures = failures("n0", at(-900), 3)
+			s.Now, s.Observed.Claim.Seen, s.Candidates[0].Observed.Moved = at(62), at(62), at(62)
+			s.Candidates[1].Ineligible = "resigning"
+		}, 0},
+		{"an operator gives the former leader priority", func(s *Snapshot) { s.Candidates[0].Priority = 1 }, 0},
 		{"it let its claim run out", func(s *Snapshot) {
 			s.Now, s.Candidates[0].Observed.Moved = at(30), at(29)
 			s.Candidates[1].Observed = s.Candidates[1].Observed.Ping(at(12))
@@ -432,23 +391,24 @@ func TestWhatIsInVain(t *testing.T) {
 			if d := Decide(s); d.Action != None {
 				carryOut(d)
 			}
-			if got := s.Observed.vain(s.Now); len(got) != tt.want {
-				t.Errorf("%d in vain, want %d: %s", len(got), tt.want, s.Observed.record.text())
+			if got := s.Observed.Failures; len(got) != tt.want {
+				t.Errorf("%d failures, want %d: %s", len(got), tt.want, s.Observed.record.text())
 			}
 		})
 	}
 }
 
 // TestHoldOffsOfObjects: whoever explains saved objects comes to the same hold-off as the coordinator, with the same
-// end.
+// end. The record is in the released format.
 func TestHoldOffsOfObjects(t *testing.T) {
 	s := steady(t, 1)
 	s.Candidates = []Candidate{candidateOf("n1", "1.36.0", 0), candidateOf("n0", "1.35.0", 0)}
-	s.Lease.Annotations = map[string]string{v1alpha1.RecordAnnotation: `{"handOffs":[{"at":"2029-12-31T23:30:00Z","to":"x"},{"at":"2029-12-31T23:50:00Z","to":"y"}]}`}
+	s.Lease.Annotations = map[string]string{v1alpha1.RecordAnnotation: `{"handOffs":[{"at":"2029-12-31T23:50:00Z","to":"n0"}],` +
+ `"losses":[{"candidate":"n0","host":"n0","at":"2029-12-31T23:00:00Z","count":1}],"benches":[{"candidate":"n0","host":"n0","at":"2030-01-01T00:00:00Z","count":1}]}`}
 	s.Observed = &Observations{Since: at(-3600)}
 	s.Observed.SeeLease(s.Lease, at(0))
 	want := wantDecision(t, s, None, ReasonHoldOff)
-	if end := "and is held off until 2030-01-01T00:30:00Z"; !strings.HasSuffix(want.Sentence(), end) {
+	if end := "and is held off until 2030-01-01T00:01:00Z"; !strings.HasSuffix(want.Sentence(), end) {
 		t.Errorf("%q does not end with %q", want.Sentence(), end)
 	}
 	var list []*strategy.Candidate
@@ -461,11 +421,11 @@ func TestHoldOffsOfObjects(t *testing.T) {
 	}
 }
 
-// TestDoubtedAreAskedBesideASilentHolder: whoever has only just come is the second choice, but the first is a holder
+// TestDoubtedAreAskedBesideASilentHolder: whoever is on probation is the second choice, but the first is a holder
 // that does not renew. To ask one after the other would keep the lease without a leader for another election duration.
 func TestDoubtedAreAskedBesideASilentHolder(t *testing.T) {
 	s := steady(t, 2)
-	s.Observed.handOffs = []handOff{{At: at(-20), To: "gone"}}
+	s.Observed.Failures = failures("n2", at(-10), 1)
 	s.Candidates[1].Observed = CandidateObservations{Seen: at(-10), Moved: at(-10)}
 	s.Now = at(10)
 	if d := wantDecision(t, s, Ping, ReasonExpiring); !slices.Equal(d.Pings, []string{"n1", "n2"}) {

@@ -1,0 +1,249 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package election
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+const (
+	// maxFailures bounds how many origins a record has, and failureMemory for how long.
+	maxFailures   = 8
+	failureMemory = 24 * time.Hour
+)
+
+// record is what is remembered of earlier terms of a lease; probation follows from it (rules 11 and 23). It is kept in an
+// annotation of the Lease, and written with each change of leader. So every coordinator, and whoever explains a decision,
+// uses the same record, and a restart forgets nothing.
+type record struct {
+	// Failures has one entry for each origin, newest last. Older coordinators read it under this name.
+	Failures []failure `json:"losses,omitempty"`
+	// Trial is the term for which a healthy leader was last told to yield, until that term ends.
+	Trial trial `json:"trial,omitzero"`
+}
+
+// origin is a candidate, and what stays the same when its process restarts under a new name.
+type origin struct {
+	Candidate string `json:"candidate"`
+	Host      string `json:"host,omitempty"`
+	Version   string `json:"version,omitempty"`
+}
+
+func (o origin) includes(c *strategy.Candidate) bool {
+	return (o.Candidate == c.Name || o.Host == hostOf(c)) && (o.Version == "" || o.Version == versionOf(c))
+}
+
+type trial struct {
+	origin
+	At time.Time `json:"at"`
+	// From is the leader that had to yield, unless an operator's priority or drain decided that.
+	From string `json:"from,omitempty"`
+}
+
+// failure is the last failed term of an origin.
+type failure struct {
+	origin
+	At time.Time `json:"at"`
+	// Count is how many terms of the origin have failed, and Streak how many of this candidate in a row, by this cause.
+	Count  int   `json:"count"`
+	Cause  cause `json:"cause,omitempty"`
+	Streak int   `json:"streak,omitempty"`
+}
+
+// cause is how a term has failed.
+type cause string
+
+const (
+	expired      cause = ""
+	notTakenUp   cause = "notTakenUp"
+	stoppedEarly cause = "stoppedEarly"
+	// reversed: the lease went straight back to the former leader, as it does when two coordinators disagree.
+	reversed cause = "reversed"
+)
+
+func (r record) text() string {
+	// The only error is a year that no clock shows.
+	text, err := json.Marshal(r)
+	if err != nil || string(text) == "{}" {
+		return ""
+	}
+	return string(text)
+}
+
+// recordOf reads the record of a Lease. One that does not parse is ignored.
+func recordOf(l *coordinationv1.Lease, now time.Time) record {
+	var stored struct {
+		record
+		// Older coordinators list missed take-ups apart.
+		Benches []failure `json:"benches"`
+	}
+	if text := l.Annotations[v1alpha1.RecordAnnotation]; text == "" || json.Unmarshal([]byte(text), &stored) != nil {
+		return record{}
+	}
+	for _, f := range stored.Benches {
+		f.Cause, f.Streak = notTakenUp, f.Count
+		f.Count += stored.clear(f.origin).Count
+		stored.Failures = append(stored.Failures, f)
+	}
+	return stored.bounded(now)
+}
+
+// bounded returns a copy without the failures that are too old or too many, or that a wrong clock has put in the future.
+func (r record) bounded(now time.Time) record {
+	kept := slices.DeleteFunc(slices.Clone(r.Failures), func(f failure) bool {
+		return f.Count < 1 || now.Sub(f.At) >= failureMemory || f.At.Sub(now) > DefaultElectionDuration
+	})
+	r.Failures = kept[max(0, len(kept)-maxFailures):]
+	return r
+}
+
+// clear removes the entry of an origin and returns it.
+func (r *record) clear(o origin) (last failure) {
+	r.Failures = slices.DeleteFunc(r.Failures, func(f failure) bool {
+		same := (f.Host == o.Host || f.Candidate == o.Candidate) && (f.Version == o.Version || f.Version == "" || o.Version == "")
+		if same {
+			last = f
+		}
+		return same
+	})
+	return last
+}
+
+func (r *record) fail(o origin, why cause, now time.Time) {
+	last := r.clear(o)
+	f := failure{origin: o, At: second(now), Count: last.Count + 1, Cause: why, Streak: 1}
+	if last.Candidate == o.Candidate && last.Cause == why {
+		f.Streak += last.Streak
+	}
+	r.Failures = append(r.Failures, f)
+}
+
+// seeRecord records what the Lease says about earlier terms.
+func (o *Observations) seeRecord(previous *coordinationv1.Lease, l *protocol.Lease, now time.Time) {
+	if previous == nil || previous.Annotations[v1alpha1.RecordAnnotation] != o.Last.Annotations[v1alpha1.RecordAnnotation] {
+		o.record = recordOf(o.Last, now)
+	}
+	// Taking up ends a streak of not doing so.
+	missed := func(f failure) bool { return f.Candidate == l.Holder && f.Cause == notTakenUp && f.Streak > 0 }
+	if i := slices.IndexFunc(o.Failures, missed); i >= 0 && l.Renewal() {
+		o.Failures = slices.Clone(o.Failures)
+		o.Failures[i].Streak = 0
+	}
+}
+
+// recordAfter returns the record as it will be when the decision has been carried out.
+func (s *Snapshot) recordAfter(d Decision) record {
+	r := s.Observed.bounded(s.Now)
+	if !slices.Contains([]Action{Prefer, Revoke, ClearPreferred, Appoint}, d.Action) {
+		return r
+	}
+	s.judgeHolder(&r, d)
+	if t := r.Trial; t.Candidate != "" && (t.Candidate != d.Candidate || d.Action == ClearPreferred) {
+		// The hand-off is called off before the successor has led.
+		switch {
+		case d.heirGone:
+			r.fail(t.origin, stoppedEarly, s.Now)
+		case d.Action == ClearPreferred && s.Observed.preferred == "" && t.From != "":
+			r.fail(t.origin, reversed, s.Now)
+		}
+		r.Trial = trial{}
+	}
+	if d.interrupts && d.Request == "" {
+		if r.Trial = (trial{origin: s.originOf(d.Candidate), At: second(s.Now)}); d.byStrategy {
+			r.Trial.From = holderOf(s.Lease)
+		}
+	}
+	return r.bounded(s.Now)
+}
+
+// judgeHolder enters how the term ends that the decision ends or finds ended.
+func (s *Snapshot) judgeHolder(r *record, d Decision) {
+	o, t := s.Observed, r.Trial
+	holder, since := cmp.Or(holderOf(s.Lease), o.releasedBy), o.HolderSince
+	if o.Appointment != nil {
+		holder = o.Appointment.Holder
+	} else if holder == "" || preferredOf(s.Lease) != "" {
+		// A holder that was told to yield was judged then.
+		return
+	}
+	of, onTrial := s.originOf(holder), t.Candidate == holder
+	if onTrial {
+		// This coordinator may have started later.
+		since, r.Trial = earliest(since, t.At), trial{}
+	}
+	switch served := s.Now.Sub(since); {
+	case o.Appointment != nil:
+		if d.MissedTakeUp() {
+			r.fail(of, notTakenUp, s.Now)
+		}
+	case d.Reason == ReasonExpired && protocol.Read(s.Lease).Renewal():
+		if served >= longTerm {
+			r.clear(of)
+		}
+		r.fail(of, expired, s.Now)
+	case d.Reason == ReasonExpired:
+		// Somebody else has named it.
+		if onTrial {
+			r.fail(of, notTakenUp, s.Now)
+		}
+	case served >= fullTerm:
+		r.clear(of)
+	case onTrial && !d.interrupts:
+		r.fail(of, stoppedEarly, s.Now)
+	case onTrial && d.byStrategy && d.Candidate == t.From:
+		r.fail(of, reversed, s.Now)
+	}
+}
+
+// originOf returns where a candidate comes from, as far as that is known: it may have deleted its registration.
+func (s *Snapshot) originOf(candidate string) origin {
+	o := origin{Candidate: candidate, Host: cmp.Or(strategy.HostOf(candidate), candidate)}
+	if i := slices.IndexFunc(s.Candidates, func(c Candidate) bool { return c.Name == candidate }); i >= 0 {
+		o.Host, o.Version = hostOf(s.Candidates[i].Candidate), versionOf(s.Candidates[i].Candidate)
+	} else if s.Observed.Trial.Candidate == candidate {
+		o = s.Observed.Trial.origin
+	}
+	if s.sharesHost(candidate, o.Host) {
+		o.Host = candidate
+	}
+	return o
+}
+
+// sharesHost reports whether another candidate of that host was there at the same time as this one, and still is: the
+// nodes may all be called localhost, or several replicas may run on one. Then the host does not identify an origin. A
+// candidate that came only after this one had gone may be the same process, restarted.
+func (s *Snapshot) sharesHost(candidate, host string) bool {
+	lastSeen := s.Observed.Claim.Seen
+	return slices.ContainsFunc(s.Candidates, func(c Candidate) bool {
+		return c.Name != candidate && hostOf(c.Candidate) == host && c.Observed.Seen.Before(lastSeen) && c.Observed.Moved.After(lastSeen)
+	})
+}
+
+// second rounds up to full seconds, for people: nothing may end early.
+func second(t time.Time) time.Time { return t.UTC().Add(time.Second - 1).Truncate(time.Second) }
+
+func hostOf(c *strategy.Candidate) string { return cmp.Or(c.Node, c.Name) }
+
+// versionOf distinguishes a process that was upgraded or rolled back from one that was only restarted.
+func versionOf(c *strategy.Candidate) string { return c.Binary.Text + "/" + c.Emulation.Text }

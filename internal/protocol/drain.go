@@ -1,0 +1,83 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+// Drain keeps leadership off a node (rule 27). Each has an annotation of its own on the Lease, so that operators who drain
+// different nodes do not overwrite each other.
+type Drain struct {
+	// Node is the name of a node, or of one candidate.
+	Node string `json:"node"`
+	// Since is when it began, and Until when it expires; zero for never.
+	Since time.Time `json:"since,omitzero"`
+	Until time.Time `json:"until,omitzero"`
+	// Reason is for people.
+	Reason string `json:"reason,omitempty"`
+	// AllowSkew lets newer candidates lead instead.
+	AllowSkew bool `json:"allowSkew,omitempty"`
+}
+
+// DrainAnnotation returns the name of the annotation that drains a node.
+func DrainAnnotation(node string) string {
+	if name := v1alpha1.DrainAnnotationPrefix + node; len(validation.IsQualifiedName(name)) == 0 {
+		return name
+	}
+	return fmt.Sprintf("%s%.16x", v1alpha1.DrainAnnotationPrefix, sha256.Sum256([]byte(node)))
+}
+
+// Text returns the value of the annotation. The reason is cut to 253 bytes.
+func (d Drain) Text() (string, error) {
+	d.Reason = Shorten(d.Reason, maxText)
+	text, err := json.Marshal(d)
+	return string(text), err
+}
+
+// Expired reports whether the drain has ended by that time.
+func (d Drain) Expired(now time.Time) bool { return !d.Until.IsZero() && !now.Before(d.Until) }
+
+// Drains returns the drains of a Lease, which may be nil, and the names of the annotations that cannot be read as one. Both are
+// sorted.
+func Drains(l *coordinationv1.Lease) (drains []Drain, invalid []string) {
+	if l == nil {
+		return nil, nil
+	}
+	for name, text := range l.Annotations { //ordered: sorted below
+		if !strings.HasPrefix(name, v1alpha1.DrainAnnotationPrefix) {
+			continue
+		}
+		var d Drain
+		if json.Unmarshal([]byte(text), &d) != nil || d.Node == "" || DrainAnnotation(d.Node) != name {
+			invalid = append(invalid, name)
+		} else {
+			drains = append(drains, d)
+		}
+	}
+	slices.SortFunc(drains, func(a, b Drain) int { return strings.Compare(a.Node, b.Node) })
+	slices.Sort(invalid)
+	return drains, invalid
+}

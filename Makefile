@@ -159,7 +159,7 @@ gotest = gotestsum=$$($(GO) tool -modfile=hack/tools/go.mod -n gotestsum) && cd 
 UNIT = $$($(GO) list -e ./... | grep -Ev '/test/(e2e(/framework)?|kind)$$')
 
 # The end-to-end tests of make test: the ordinary day of each product.
-EVERYDAY := TestLibraryOnOurKindCoordinated|TestLeasectl|TestHistory|TestOnce|TestRoute|TestFencingPolicy|TestChart|TestOperatorRollout|TestReleasedAndCurrentShareALease
+EVERYDAY := TestLibraryOnOurKindCoordinated|TestLeasectl|TestDrain|TestHistory|TestOnce|TestRoute|TestFencingPolicy|TestChart|TestOperatorRollout|TestReleasedAndCurrentShareALease
 # Those of make test-releases.
 OF_RELEASES := ^(TestReleases|TestSkewedUpgradeOfBinaries)$$
 

@@ -24,6 +24,8 @@ metadata:
     tier: control-plane
 spec:
   hostNetwork: true
+  # The kubelet goes by the number, which no admission controller fills in for a static Pod.
+  priority: 2000001000
   priorityClassName: system-node-critical
   securityContext:
     runAsNonRoot: true
@@ -41,6 +43,10 @@ spec:
     # Takes the in-tree coordinator's place: its own lock is used, so exactly one of them is ever active, and
     # kube-apiserver's takes over when all of ours are gone.
     - --in-tree=replace
+    # If this node is lost along with the leaders on it, another coordinator is active before their leases expire.
+    - --leader-elect-lease-duration=6s
+    - --leader-elect-renew-deadline=4s
+    - --leader-elect-retry-period=500ms
     # Loopback and free ports: this Pod shares the host's network.
     - --health-probe-bind-address=127.0.0.1:10271
     - --metrics-bind-address=127.0.0.1:10272
@@ -50,8 +56,9 @@ spec:
         path: /healthz
         port: 10271
       initialDelaySeconds: 15
-      periodSeconds: 20
-      failureThreshold: 8
+      periodSeconds: 5
+      timeoutSeconds: 5
+      failureThreshold: 4
     readinessProbe:
       httpGet:
         host: 127.0.0.1

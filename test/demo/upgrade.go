@@ -54,10 +54,12 @@ func upgradeAndBack(ctx context.Context, s *screen, file string) error {
 	err = withCluster(ctx, s, opts, func(ctx context.Context, cluster *framework.Cluster) error {
 		s.sayIn(dim, 0, "starting a coordinator on each node; the one inside kube-apiserver has given way for certain after 15 s")
 		s.sayIn(dim, 0, "then the components, coordinated ones and, for contrast, ones with plain leader election")
+		s.say("all with the upgrade runbook's --leader-elect-retry-period=%s, and from 1.36 on with its gate ControllerManagerReleaseLeaderElectionLockOnExit", upgrade.RunbookRetryPeriod)
 		v := &view{teller: newTeller(s)}
 		script, err := upgrade.New(ctx, cluster, upgrade.Options{
 			Elections:         []upgrade.Election{upgrade.Coordinated, upgrade.Plain},
 			CoordinatorBinary: binary,
+			Runbook:           true,
 			OnStep:            v.step,
 		})
 		if err != nil {

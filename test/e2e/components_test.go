@@ -16,12 +16,15 @@ package e2e
 
 import (
 	"context"
+	"flag"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
 	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
 // Real kube-controller-managers and kube-schedulers, through everything that can happen to a leader. A coordinated
@@ -127,4 +130,54 @@ func (a *arena) waitProcess(p *framework.Process, after time.Time, within time.D
 		a.Fatal(fmt.Errorf("%s does not lead %s within %s: %w", p.Name(), a.lease, within, err))
 	}
 	return term
+}
+
+var (
+	componentHandOffs = flag.Int("component-hand-offs", 2, "how many hand-offs TestComponentHandOffs requests of each component")
+	componentsRelease = flag.Bool("components-release", true, "whether its kube-controller-managers release their lease on exit")
+)
+
+// With the flags of the upgrade runbook, each request moves the leadership of an unmodified component exactly once.
+func TestComponentHandOffs(t *testing.T) {
+	t.Parallel()
+	cluster := framework.New(t, framework.Options{CoordinatedLeaderElection: true})
+	startCoordinators(t, t.Context(), cluster.Nodes[0], 1, coordinatorArgs(framework.GateOn)...)
+	for name, start := range starters {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArenaOn(t, cluster)
+			a.lease = "kube-system/" + name
+			a.record("kube-system")
+			var instances []*framework.Component
+			for range 2 {
+				c, err := start(a.node)(a.ctx, framework.ComponentOptions{RetryPeriod: upgrade.RunbookRetryPeriod, Release: *componentsRelease})
+				a.must(err)
+				instances = append(instances, c)
+				a.waitProcess(instances[0].Process, time.Time{}, patience)
+			}
+			var yielded string
+			for i := range *componentHandOffs {
+				next, identity := instances[(i+1)%2], ""
+				a.eventually(next.Name()+" has registered", func() bool {
+					identity = a.rec.Timeline().Registered(next.Info())
+					return identity != "" && identity != yielded
+				})
+				yielded = *a.get().Spec.HolderIdentity
+				if code, said := a.leasectlAsAdmin("handoff", name, "--yes", "--to="+identity); code != 0 {
+					t.Fatalf("exit code %d: %s", code, said)
+				}
+				a.waitProcess(next.Process, time.Time{}, patience)
+			}
+			var gaps []time.Duration
+			for _, h := range a.rec.Timeline().Handoffs(a.lease) {
+				gaps = append(gaps, h.Leaderless.Round(time.Millisecond))
+			}
+			if len(gaps) != *componentHandOffs {
+				t.Fatalf("%d changes of leader for %d requests", len(gaps), *componentHandOffs)
+			}
+			slices.Sort(gaps)
+			t.Logf("%d hand-offs: leaderless for %s to %s, median %s", len(gaps), gaps[0], gaps[len(gaps)-1], gaps[len(gaps)/2])
+			a.safe()
+		})
+	}
 }

@@ -81,8 +81,17 @@ func TestLeasectl(t *testing.T) {
 func TestLeasectlOnOurKind(t *testing.T) {
 	t.Parallel()
 	a := newOurArena(t)
-	startCoordinators(t, a.ctx, a.node, 1, coordinatorArgs(framework.GateOff)...)
+	coordinators := startCoordinators(t, a.ctx, a.node, 2, coordinatorArgs(framework.GateOff)...)
 	workers := a.backAndForth(10)
+	a.eventually("the first leader and 20 hand-overs are counted, by one coordinator", func() bool {
+		var sum float64
+		for _, c := range coordinators {
+			changes, _, err := c.Metric(a.ctx, "coordinated_leader_election_leader_changes_total", nil)
+			a.must(err)
+			sum += changes
+		}
+		return sum == 21
+	})
 	a.safe()
 	a.alternated(workers...)
 }

@@ -18,7 +18,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"io/fs"
 	"slices"
 	"strings"
@@ -26,7 +25,6 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/cli"
 	"github.com/lease-coordinator/coordinator/internal/doctor/checks"
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
 	"github.com/lease-coordinator/coordinator/test/e2e/framework"
@@ -112,13 +110,10 @@ func coordinatesComponents(t *testing.T, binaries *framework.Binaries) {
 			}
 			a.waitProcess(instance().Process, time.Time{}, patience)
 			next := instance()
-			kubeconfig, err := a.node.Kubeconfig(framework.AdminUser)
-			a.must(err)
 			// It is refused until the second instance has registered.
 			a.eventually("the hand-off is accepted", func() bool {
-				streams := cli.Streams{Out: io.Discard, ErrOut: io.Discard}
-				return cli.Execute(a.ctx, cli.NewPlugin(streams, "leasectl"), streams,
-					[]string{"handoff", name, "--yes", "--namespace=kube-system", "--kubeconfig=" + kubeconfig}) == 0
+				code, _ := a.leasectlAsAdmin("handoff", name, "--yes")
+				return code == 0
 			})
 			a.waitProcess(next.Process, time.Time{}, patience)
 			a.safe()

@@ -33,8 +33,8 @@ import (
 func TestRunbook(t *testing.T) {
 	t.Parallel()
 	cluster := clusterToUpgrade(t, nil)
-	// With the components' own durations: nobody leads whose kube-apiserver restarts.
-	script, err := upgrade.New(t.Context(), cluster, upgrade.Options{})
+	// With the components' own renew deadline: nobody leads whose kube-apiserver restarts.
+	script, err := upgrade.New(t.Context(), cluster, upgrade.Options{Runbook: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,10 +58,10 @@ func TestRunbook(t *testing.T) {
 		switch upgraded {
 		case 1:
 			script.Draining(i)
-			r.types("Have others lead", "cp-1", name)
+			r.types("Move leadership off the node", "cp-1", name)
 		case upgrade.Nodes:
 			script.Draining(i)
-			r.types("## The last node", "cp-3", name)
+			r.types("Then step 1 is:", "cp-3", name)
 		default:
 			// As the demo does it.
 			return script.Drained(ctx, i, apiServer, components)

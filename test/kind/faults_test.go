@@ -55,19 +55,38 @@ func (h *hosts) movesFrom(t *testing.T, node string, led []*upgrade.Component, b
 	}
 }
 
-// victim is the node that leads kube-controller-manager, and all that it leads.
-func (h *hosts) victim(t *testing.T, began time.Time) (node string, led []*upgrade.Component) {
+// victim is the node that leads kube-controller-manager, and all that it leads. With our coordinator, it arranges the worst case
+// first: the active one is on that node, too.
+func (h *hosts) victim(t *testing.T) (node string, led []*upgrade.Component, began time.Time) {
 	t.Helper()
+	if h.ours {
+		began = time.Now()
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		defer cancel()
+		must(t, framework.WaitFor(ctx, "the leaders to move to the active coordinator", func(ctx context.Context) (bool, error) {
+			r := h.recorder.Since(began)
+			active, together := r.Leader(coordinatorLock)
+			for _, c := range h.components {
+				if leader, ok := r.Leader(c.Lease); !ok || leader.Process.Node != active.Process.Node {
+					// It is refused until a process that has just restarted has registered.
+					_, _ = h.run(ctx, active.Process.Node, "", "kubectl lease-coordinator handoff --yes "+c.Lease+" --to "+active.Process.Node)
+					together = false
+				}
+			}
+			return together, nil
+		}))
+		must(t, h.settle(t.Context(), began))
+	}
+	began = time.Now()
 	node = h.leading(t, h.components[0], began).Process.Node
 	led = slices.DeleteFunc(slices.Clone(h.components), func(c *upgrade.Component) bool {
 		return h.leading(t, c, began).Process.Node != node
 	})
-	return node, led
+	return node, led, began
 }
 
 func (h *hosts) pauseNode(t *testing.T) {
-	began := time.Now()
-	node, led := h.victim(t, began)
+	node, led, began := h.victim(t)
 	resume, err := h.recorder.Pause(t.Context(), node)
 	must(t, err)
 	defer func() {
@@ -83,8 +102,7 @@ func (h *hosts) pauseNode(t *testing.T) {
 }
 
 func (h *hosts) restartNode(t *testing.T) {
-	began := time.Now()
-	node, led := h.victim(t, began)
+	node, led, began := h.victim(t)
 	_, err := h.Docker(t.Context(), nil, "restart", node)
 	must(t, err)
 	h.movesFrom(t, node, led, began)
@@ -93,8 +111,7 @@ func (h *hosts) restartNode(t *testing.T) {
 }
 
 func (h *hosts) loseEtcd(t *testing.T) {
-	began := time.Now()
-	node, led := h.victim(t, began)
+	node, led, began := h.victim(t)
 	_, err := h.Exec(t.Context(), node, "mv", manifests+"etcd.yaml", "/root/")
 	must(t, err)
 	defer func() {

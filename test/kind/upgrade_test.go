@@ -60,16 +60,17 @@ const (
 type system struct {
 	name     string
 	election upgrade.Election
-	// ours is set if this coordinator takes part.
-	ours bool
+	// ours is set if this coordinator takes part, and drains if the operator moves leadership off each node first.
+	ours, drains bool
 }
 
 // systems are chosen by SYSTEMS, a list with commas between. The default is ours.
 func systems(t *testing.T) []system {
 	all := []system{
-		{"ours", upgrade.Coordinated, true},
-		{"in-tree", upgrade.Coordinated, false},
-		{"plain", upgrade.Plain, false},
+		{"ours", upgrade.Coordinated, true, true},
+		{"undrained", upgrade.Coordinated, true, false},
+		{"in-tree", upgrade.Coordinated, false, false},
+		{"plain", upgrade.Plain, false, false},
 	}
 	chosen := os.Getenv("SYSTEMS")
 	if chosen == "" {
@@ -79,15 +80,16 @@ func systems(t *testing.T) []system {
 	for name := range strings.SplitSeq(chosen, ",") {
 		i := slices.IndexFunc(all, func(s system) bool { return s.name == name })
 		if i < 0 {
-			t.Fatalf("SYSTEMS=%s: there is no %q; give some of ours, in-tree and plain, with commas between", chosen, name)
+			t.Fatalf("SYSTEMS=%s: there is no %q; give some of ours, undrained, in-tree and plain, with commas between", chosen, name)
 		}
 		found = append(found, all[i])
 	}
 	return found
 }
 
-// Three control planes are upgraded with kubeadm's commands in docs/upgrade-runbook.md, and return as docs/upgrade.md says. At no time
-// does a kube-controller-manager or kube-scheduler lead that is newer than the oldest kube-apiserver.
+// Three control planes are upgraded with the commands of docs/upgrade-runbook.md, and return as docs/upgrade.md says. At no time
+// does a kube-controller-manager or kube-scheduler lead that is newer than a kube-apiserver, other than that of the last
+// node once it is drained.
 func TestUpgrade(t *testing.T) {
 	var up, down []record.Result
 	for _, s := range systems(t) {
@@ -95,7 +97,7 @@ func TestUpgrade(t *testing.T) {
 			h := startHosts(t, s)
 			up = append(up, h.upgrade(t))
 			t.Run("and back", func(t *testing.T) { down = append(down, h.rollBack(t)) })
-			if s.ours && !t.Failed() {
+			if s.drains || !s.ours {
 				t.Run("leaders move from a node that is paused", h.pauseNode)
 				t.Run("a node is restarted", h.restartNode)
 				t.Run("leaders move from a node that has lost its etcd", h.loseEtcd)
@@ -117,11 +119,20 @@ type hosts struct {
 	components []*upgrade.Component
 	// coordinators is set once there is one on every node.
 	coordinators bool
+	// page is the runbook, and unused has its commands that were not run yet.
+	page   guide.Page
+	unused []guide.Script
+	// drained has when each node was drained in this upgrade.
+	drained map[string]time.Time
 }
 
 func startHosts(t *testing.T, s system) *hosts {
 	t.Helper()
-	h := &hosts{system: s}
+	page, err := guide.Read("docs/upgrade-runbook.md")
+	must(t, err)
+	plugin, err := framework.BuildShippedLeasectl(t.Context())
+	must(t, err)
+	h := &hosts{system: s, page: page, unused: page.Scripts(), drained: map[string]time.Time{}}
 	for _, kind := range []framework.ProcessKind{framework.ControllerManagerKind, framework.SchedulerKind} {
 		h.components = append(h.components, &upgrade.Component{Kind: kind, Election: s.election, Lease: "kube-system/" + string(kind)})
 	}
@@ -138,7 +149,7 @@ func startHosts(t *testing.T, s system) *hosts {
 		image, err = cluster.CoordinatorImage(ctx, folder, "v0.0.0-kind")
 		return err
 	})
-	err := group.Wait()
+	err = group.Wait()
 	if h.Cluster != nil {
 		t.Cleanup(func() { h.end(t) })
 	}
@@ -149,6 +160,8 @@ func startHosts(t *testing.T, s system) *hosts {
 
 	for _, node := range h.Nodes {
 		must(t, h.copyConfig(t.Context(), node))
+		_, err := h.Docker(t.Context(), nil, "cp", plugin, node+":/usr/local/bin/kubectl-lease_coordinator")
+		must(t, err)
 	}
 	h.recorder, err = record.Start(t.Context(), h.Cluster)
 	must(t, err)
@@ -161,9 +174,7 @@ func startHosts(t *testing.T, s system) *hosts {
 	if s.ours {
 		h.installCoordinators(t, image.Name)
 	}
-	if s.election == upgrade.Coordinated {
-		h.setFlags(t, "Do the same for the other components last")
-	}
+	h.setFlags(t, "Do the same for the other components last")
 	t.Logf("%s: everything runs and is led after %s", s.name, since(began))
 	return h
 }
@@ -213,12 +224,12 @@ func (h *hosts) run(ctx context.Context, node, folder, script string) (string, e
 // has kubeadm write each node's manifests anew.
 func (h *hosts) setFlags(t *testing.T, sentence string) {
 	t.Helper()
-	page, err := guide.Read("docs/upgrade-runbook.md")
+	block, err := h.page.Block(sentence, "yaml")
 	must(t, err)
-	block, err := page.Block(sentence, "yaml")
-	must(t, err)
-	write, err := page.After("Then run this on one node after another.")
-	must(t, err)
+	if h.election == upgrade.Plain {
+		block = strings.ReplaceAll(block, "CoordinatedLeaderElection=true", "CoordinatedLeaderElection=false")
+	}
+	write := h.runbook(t, "Then run this on one node after another")
 
 	maps := h.Clientset().CoreV1().ConfigMaps(metav1.NamespaceSystem)
 	config, err := maps.Get(t.Context(), "kubeadm-config", metav1.GetOptions{})
@@ -398,13 +409,23 @@ func minor(version string) string {
 	return version[:strings.LastIndexByte(version, '.')]
 }
 
-// judge says what has happened since a moment, and asserts that it is right if the coordinator is ours.
-func (h *hosts) judge(t *testing.T, began time.Time) record.Result {
+// judge says what has happened since a moment, and asserts that it is right if the coordinator is ours. From skewAllowed on, if that
+// is set, a leader only must not be newer than the kube-apiserver that it talks to.
+func (h *hosts) judge(t *testing.T, began, skewAllowed time.Time) record.Result {
 	t.Helper()
 	result := record.Result{System: h.name, Recording: h.recorder.Since(began)}
 	operator := upgrade.Operator{RenewDeadline: renewDeadline, Replaced: result.Replaced}
 	for _, c := range h.components {
+		operator.Drained = func(p framework.ProcessInfo) bool {
+			at := h.drained[p.Node]
+			return slices.ContainsFunc(result.Leaders(c.Lease), func(term framework.Term) bool {
+				return term.Process.Name == p.Name && term.Process.Run == p.Run && term.Start.Before(at) && term.End.After(at)
+			})
+		}
 		v := operator.Judge(result.Timeline, c)
+		v.Violations = slices.DeleteFunc(v.Violations, func(x framework.SkewViolation) bool {
+			return !skewAllowed.IsZero() && x.Start.After(skewAllowed) && x.APIServer.Node != x.Leader.Process.Node
+		})
 		result.Verdicts = append(result.Verdicts, v)
 		// What the logs say must agree with what the Lease says, or something was missed.
 		if leader, ok := result.Leader(c.Lease); !ok || !strings.HasPrefix(result.Holders[c.Lease], leader.Process.Node+"_") {
@@ -422,50 +443,6 @@ func (h *hosts) judge(t *testing.T, began time.Time) record.Result {
 		t.Logf("timeline:\n%s", result.Timeline)
 	}
 	return result
-}
-
-func (h *hosts) upgrade(t *testing.T) record.Result {
-	t.Helper()
-	page, err := guide.Read("docs/upgrade-runbook.md")
-	must(t, err)
-	first, err := page.After("On the first node:")
-	must(t, err)
-	others, err := page.After("On each of the others:")
-	must(t, err)
-	etcd, err := page.After("## etcd")
-	must(t, err)
-	kubelet, err := page.After("Upgrade the kubelet:")
-	must(t, err)
-	staged := "/kind/versions/" + newVersion + "/"
-	kubelet, err = kubelet.With("# Install the new kubelet and kubectl here.", "install "+staged+"kubelet "+staged+"kubectl /usr/bin/")
-	must(t, err)
-
-	// The first check is of the machine, which is not the nodes'; kind makes them without it, too. The others miss CoreDNS,
-	// which clusters of local images do without.
-	const flags = " --ignore-preflight-errors=SystemVerification,CoreDNSUnsupportedPlugins,CoreDNSMigration"
-	for script, command := range map[*guide.Script]string{
-		&first: "kubeadm upgrade apply " + newVersion, &others: "kubeadm upgrade node", &etcd: "kubeadm upgrade node",
-	} {
-		*script, err = script.With(command, command+flags)
-		must(t, err)
-	}
-
-	began := time.Now()
-	for i, node := range h.Nodes {
-		control, name := others, "kubeadm upgrade node"
-		if i == 0 {
-			control, name = first, "kubeadm upgrade apply"
-		}
-		control.Text = "install " + staged + "kubeadm /usr/bin/\n" + control.Text
-		h.step(t, node, name, control, newVersion, framework.APIServerKind, framework.ControllerManagerKind, framework.SchedulerKind)
-		drain, err := kubelet.With("cp-1", node)
-		must(t, err)
-		h.step(t, node, "drain, new kubelet, uncordon", drain, newVersion)
-	}
-	for _, node := range h.Nodes {
-		h.step(t, node, "etcd", etcd, newVersion)
-	}
-	return h.judge(t, began)
 }
 
 func (h *hosts) rollBack(t *testing.T) record.Result {
@@ -490,5 +467,5 @@ func (h *hosts) rollBack(t *testing.T) record.Result {
 	for _, node := range slices.Backward(h.Nodes) {
 		h.step(t, node, "kube-apiserver back", server, oldVersion, framework.APIServerKind)
 	}
-	return h.judge(t, began)
+	return h.judge(t, began, time.Time{})
 }

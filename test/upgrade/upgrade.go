@@ -19,7 +19,6 @@
 package upgrade
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -30,7 +29,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/lease-coordinator/coordinator/internal/cli"
 	"github.com/lease-coordinator/coordinator/test/e2e/framework"
 )
 
@@ -39,6 +37,9 @@ const Nodes = 3
 
 // settleTimeout bounds the wait for leaders after a step, beyond the claim of a leader that is gone.
 const settleTimeout = 90 * time.Second
+
+// RunbookRetryPeriod is --leader-elect-retry-period in docs/upgrade-runbook.md.
+const RunbookRetryPeriod = 500 * time.Millisecond
 
 // Election is how the instances of a component elect their leader.
 type Election string
@@ -59,6 +60,8 @@ type Options struct {
 	// RenewDeadline of the components: how long a leader does without its kube-apiserver, whose restart takes longer
 	// the busier the machine is. Leases last 5 s longer. Default: 10 s, as the components have it.
 	RenewDeadline time.Duration
+	// Runbook gives all components the retry period of docs/upgrade-runbook.md and, where they have it, its alpha gate.
+	Runbook bool
 	// CoordinatorBinary to run. Default: what framework.BuildCoordinator builds.
 	CoordinatorBinary string
 	// OnStep, if set, is called when a step begins and again, with Done set, when everything has settled.
@@ -247,6 +250,9 @@ func (s *Script) startComponents(ctx context.Context, election Election, i int) 
 			EmulationVersion: s.emulation(s.Older), Plain: c.Election == Plain,
 			LeaseDuration: s.opts.RenewDeadline + 5*time.Second, RenewDeadline: s.opts.RenewDeadline,
 		}
+		if s.opts.Runbook {
+			opts.RetryPeriod, opts.Release = RunbookRetryPeriod, true
+		}
 		if opts.Plain {
 			opts.LeaseName = leaseName(c.Kind, c.Election)
 		}
@@ -360,15 +366,8 @@ func (s *Script) Draining(i int) (identities []string) {
 
 // leasectl runs a command of the kubectl plugin as the administrator.
 func (s *Script) leasectl(ctx context.Context, i int, args ...string) error {
-	kubeconfig, err := s.Cluster.Nodes[i].Kubeconfig(framework.AdminUser)
-	if err != nil {
-		return err
-	}
-	var said bytes.Buffer
-	streams := cli.Streams{In: strings.NewReader(""), Out: &said, ErrOut: &said}
-	args = append(args, "--yes", "--timeout=2m", "--namespace="+metav1.NamespaceSystem, "--kubeconfig="+kubeconfig)
-	if code := cli.Execute(ctx, cli.NewPlugin(streams, "leasectl"), streams, args); code != 0 {
-		return fmt.Errorf("leasectl %s ended with exit code %d: %s", args[:2], code, &said)
+	if code, said := s.Cluster.Nodes[i].Leasectl(ctx, append(args, "--yes", "--timeout=2m", "--namespace="+metav1.NamespaceSystem)...); code != 0 {
+		return fmt.Errorf("leasectl %s ended with exit code %d: %s", args[:2], code, said)
 	}
 	return nil
 }

@@ -13,6 +13,10 @@
 # limitations under the License.
 
 # kubeadm: --patches. Makes kube-controller-manager register a LeaseCandidate and lead only while it is named.
+# The second gate is alpha; remove it before Kubernetes 1.36. docs/upgrade-runbook.md has its price, and that of the retry period.
 - op: add
   path: /spec/containers/0/command/-
-  value: --feature-gates=CoordinatedLeaderElection=true
+  value: --feature-gates=CoordinatedLeaderElection=true,ControllerManagerReleaseLeaderElectionLockOnExit=true
+- op: add
+  path: /spec/containers/0/command/-
+  value: --leader-elect-retry-period=500ms

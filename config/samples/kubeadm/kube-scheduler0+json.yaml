@@ -16,3 +16,6 @@
 - op: add
   path: /spec/containers/0/command/-
   value: --feature-gates=CoordinatedLeaderElection=true
+- op: add
+  path: /spec/containers/0/command/-
+  value: --leader-elect-retry-period=500ms

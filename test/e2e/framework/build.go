@@ -70,7 +70,12 @@ func BuildShippedCoordinator(ctx context.Context, version string) (string, error
 	return buildShipped(ctx, "coordinator", version)
 }
 
-func buildShipped(ctx context.Context, program, version string) (string, error) {
+// BuildShippedLeasectl is BuildLeasectl as it is shipped, for Linux, to run on the nodes of kind clusters.
+func BuildShippedLeasectl(ctx context.Context) (string, error) {
+	return buildShipped(ctx, "leasectl", ShippedVersion, "GOOS=linux")
+}
+
+func buildShipped(ctx context.Context, program, version string, env ...string) (string, error) {
 	root, err := RepositoryRoot()
 	if err != nil {
 		return "", err
@@ -78,7 +83,7 @@ func buildShipped(ctx context.Context, program, version string) (string, error) 
 	return buildOnce(program+"-"+version, func(out string) *exec.Cmd {
 		cmd := exec.CommandContext(ctx, filepath.Join(root, "hack", "build.sh"), out, program)
 		cmd.Dir = root
-		cmd.Env = append(os.Environ(), "VERSION="+version)
+		cmd.Env = slices.Concat(os.Environ(), env, []string{"VERSION=" + version})
 		return cmd
 	})
 }

@@ -141,6 +141,12 @@ func (c *Coordinator) WaitReady(ctx context.Context) error {
 	return c.waitReady(ctx, http.DefaultClient, c.healthURL+"/readyz", "")
 }
 
+// Passes reports whether a probe, "/healthz" or "/readyz", succeeds.
+func (c *Coordinator) Passes(ctx context.Context, probe string) bool {
+	_, err := httpGet(ctx, http.DefaultClient, c.healthURL+probe, "")
+	return err == nil
+}
+
 // StartAgain starts a stopped coordinator as it was and waits until it is ready.
 func (c *Coordinator) StartAgain(ctx context.Context) error {
 	if err := c.Process.Start(); err != nil {

@@ -95,6 +95,13 @@ func (p *Proxy) Node() *Node {
 	}}
 }
 
+// Redirect sends new connections to another node's kube-apiserver, as a load balancer does. Open ones stay.
+func (p *Proxy) Redirect(n *Node) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.to = strings.TrimPrefix(n.APIServer.URL(), "https://")
+}
+
 // Address is where it listens.
 func (p *Proxy) Address() string { return p.listener.Addr().String() }
 
@@ -182,13 +189,13 @@ func (p *Proxy) accept() {
 		}
 		p.mu.Lock()
 		p.opened++
-		cut := p.cut
+		cut, to := p.cut, p.to
 		p.mu.Unlock()
 		if cut {
 			reset(in)
 			continue
 		}
-		out, err := net.Dial("tcp", p.to)
+		out, err := net.Dial("tcp", to)
 		if err != nil {
 			reset(in)
 			continue

@@ -1,0 +1,94 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package e2e
+
+import (
+	"strings"
+	"testing"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+)
+
+// A drain belongs to the node, also under a strategy that only the coordinator knows.
+func TestDrain(t *testing.T) {
+	t.Parallel()
+	for name, strategy := range map[string]string{"built-in": "OldestEmulationVersion", "custom": "example.com/NearDatabase"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArena(t, framework.GateOff)
+			a.allowWorkers()
+			start := func(name, node string) *framework.Candidate {
+				w := a.worker(name, "1.36", func(o *framework.WorkerOptions) {
+					o.Env, o.Args = []string{"NODE_NAME=" + node}, []string{"--strategy=" + strategy}
+				})
+				a.waitCandidate(name)
+				return w
+			}
+			run := func(want int, says string, args ...string) {
+				t.Helper()
+				if code, said := a.leasectlAsAdmin(args...); code != want || !strings.Contains(strings.Join(strings.Fields(said), " "), says) {
+					t.Fatalf("%q: exit code %d, want %d and %q:\n%s", args, code, want, says, said)
+				}
+			}
+			// Nodes are not namespaced.
+			empty := a.ns + "-empty"
+			a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: empty}}, &coordinationv1.Lease{
+				ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "plain"},
+				Spec:       coordinationv1.LeaseSpec{HolderIdentity: new("n1_x"), RenewTime: new(metav1.NowMicro()), LeaseDurationSeconds: new(int32(600))},
+			})
+			first := start("first", "n1")
+			a.waitLeader("first", patience)
+			second := start("second", "n2")
+
+			run(2, `nodes "n9" not found`, "drain", "n9", "--yes")
+			run(0, "is not drained", "undrain", empty, "--yes")
+			run(0, "No leader changes", "drain", empty, "--yes")
+			run(0, "second leads", "drain", "n1", "--yes", "--allow-skew")
+			run(0, "cannot move "+a.ns+"/plain", "drain", "n1", "--yes")
+			run(0, empty+",n1", "list")
+
+			a.must(first.Terminate(a.ctx))
+			restarted, late, third := start("restarted", "n1"), start("late", empty), start("third", "n3")
+			a.must(second.Terminate(a.ctx))
+			a.waitLeader("third", patience)
+			a.must(late.Terminate(a.ctx))
+			a.must(third.Terminate(a.ctx))
+			a.waitLeader("restarted", patience)
+			run(0, "leader restarted is drained", "list")
+			a.led("first", "second", "third", "restarted")
+
+			a.must(restarted.Terminate(a.ctx))
+			run(0, "lead again", "undrain", "n1", "--yes")
+			run(0, "lead again", "undrain", empty, "--yes")
+			for name := range a.get().Annotations {
+				if strings.Contains(name, "drain") || strings.Contains(name, "handoff") {
+					t.Errorf("annotation %s is left", name)
+				}
+			}
+			a.safe()
+		})
+	}
+}
+
+// leasectlAsAdmin runs the plugin in the namespace of the arena's lease, and returns its exit code and all that it prints.
+func (a *arena) leasectlAsAdmin(args ...string) (int, string) {
+	a.Helper()
+	namespace, _, _ := strings.Cut(a.lease, "/")
+	return a.node.Leasectl(a.ctx, append(args, "--namespace="+namespace)...)
+}

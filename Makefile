@@ -157,6 +157,10 @@ RESULTS := bin/test-results
 gotest = gotestsum=$$($(GO) tool -modfile=hack/tools/go.mod -n gotestsum) && cd $(or $(2),.) && \
   "$$gotestsum" --format-hide-empty-pkg --hide-summary=skipped --jsonfile='$(CURDIR)/$(RESULTS)/$(1).json' --
 UNIT = $$($(GO) list -e ./... | grep -Ev '/test/(e2e(/framework)?|kind)$$')
+# Many unit tests wait for processes or sockets.
+UNIT_FLAGS := -parallel=8
+# These take seconds each, so make test-short leaves them to make test.
+SLOW := TestMutationsAreCaught|TestShrink|TestUpgradeCycles|TestLeaseEditedByHand|TestModel|TestManyLeasesLoseTheirLeaders|TestShards|TestKilled|TestStopped|TestSlowServer|TestDeadConnections|TestServerWithoutAnswers|TestLostConnections
 
 # The end-to-end tests of make test: the ordinary day of each product.
 EVERYDAY := TestLibraryOnOurKindCoordinated|TestLeasectl|TestDrain|TestHistory|TestOnce|TestRoute|TestFencingPolicy|TestChart|TestOperatorRollout|TestReleasedAndCurrentShareALease
@@ -164,11 +168,11 @@ EVERYDAY := TestLibraryOnOurKindCoordinated|TestLeasectl|TestDrain|TestHistory|T
 OF_RELEASES := ^(TestReleases|TestSkewedUpgradeOfBinaries)$$
 
 test-short: ## Run the quick unit tests of the product, for the edit loop.
-	$(GO) test -short ./api/... ./cmd/... ./internal/... ./pkg/...
+	$(GO) test -short $(UNIT_FLAGS) -skip '^($(SLOW))$$' ./api/... ./cmd/... ./internal/... ./pkg/...
 
 test: ## Run the unit tests, and end-to-end tests of each product on a real control plane (K8S=1.34 chooses one); minutes.
 	@echo "make test: 1 of 2, unit tests"
-	@$(call gotest,test-unit) $(UNIT)
+	@$(call gotest,test-unit) $(UNIT_FLAGS) $(UNIT)
 	@echo "make test: 2 of 2, end-to-end tests"
 	@$(call with-servers,$(K8S),etcd kube-apiserver) $(call gotest,test-e2e) $(E2E_FLAGS) -parallel=12 -run '^($(EVERYDAY))$$' ./test/e2e
 	@$(GO) run ./hack/tally $(RESULTS)/test-*.json

@@ -28,6 +28,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/explain"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // drained is the default reason of a drain. Older plugins drain by marking candidates ineligible, for a reason that begins so.
@@ -100,8 +101,8 @@ func (o *operation) drain(n *node, by string, wanted protocol.Drain) (change, er
 		case !others:
 			alone = append(alone, x.Key.String())
 		default:
-			// The request puts who asked into the history. The drain keeps the next leader in office, so its hold is over at once.
-			edit = o.request(n.on, x, v1alpha1.HandoffToAnyone, by, cmp.Or(d.Reason, drained), d.Since)
+			// The request puts who asked into the history.
+			edit = o.request(n.on, x, v1alpha1.HandoffToAnyone, by, cmp.Or(d.Reason, drained), holdOf(d))
 			c.must = append(c.must, x.Key)
 		}
 		text, err := d.Text()
@@ -115,6 +116,15 @@ func (o *operation) drain(n *node, by string, wanted protocol.Drain) (change, er
 		return change{}, refused("nobody else could lead %s", strings.Join(alone, ", "))
 	}
 	return c, nil
+}
+
+// holdOf returns until when the next leader is held in office. A drain needs no hold, unless it names a process that gets another
+// name when it restarts.
+func holdOf(d protocol.Drain) time.Time {
+	if strategy.HostOf(d.Node) == "" {
+		return d.Since
+	}
+	return d.Since.Add(requestLasts)
 }
 
 // NewUndrain returns the command undrain.
@@ -162,7 +172,7 @@ func (n *node) undrain() (edits []explain.Edit) {
 		}
 		drains, _ := protocol.Drains(l)
 		hold := l.Annotations[v1alpha1.HandoffHoldUntilAnnotation]
-		if hold != "" && (holds[hold] || slices.ContainsFunc(drains, func(d protocol.Drain) bool { return d.Node == n.name && stamp(d.Since) == hold })) {
+		if hold != "" && (holds[hold] || slices.ContainsFunc(drains, func(d protocol.Drain) bool { return d.Node == n.name && stamp(holdOf(d)) == hold })) {
 			for name := range (protocol.Request{}).Withdrawn() {
 				remove[name] = nil
 			}

@@ -112,6 +112,13 @@ func (t *reloading) RoundTrip(r *http.Request) (*http.Response, error) {
 	return next.RoundTrip(r)
 }
 
+// WrappedRoundTripper implements net.RoundTripperWrapper.
+func (t *reloading) WrappedRoundTripper() http.RoundTripper {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.next
+}
+
 func (t *reloading) transport() (http.RoundTripper, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

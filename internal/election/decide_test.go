@@ -692,7 +692,15 @@ func TestJoinsCostFewPings(t *testing.T) {
 func TestDecideProperties(t *testing.T) { rapid.Check(t, checkDecision) }
 
 // FuzzDecide lets the fuzzer choose the snapshots of TestDecideProperties.
-func FuzzDecide(f *testing.F) { f.Fuzz(rapid.MakeFuzz(checkDecision)) }
+func FuzzDecide(f *testing.F) {
+	for seed := range byte(6) {
+		// rapid skips an input that is too short to draw a snapshot from.
+		input := make([]byte, 16<<10)
+		_, _ = rand.NewChaCha8([32]byte{seed}).Read(input)
+		f.Add(input)
+	}
+	f.Fuzz(rapid.MakeFuzz(checkDecision))
+}
 
 // TestRankIsTotal compares the ranking with a naive one: whoever no other candidate beats, again and again.
 func TestRankIsTotal(t *testing.T) {

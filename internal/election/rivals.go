@@ -40,14 +40,16 @@ func (e *evaluation) rivalsOf(v *Verdict) rivals {
 		if state == StateSuspect || e.Now.Before(e.Observed.benchedUntil(c.Name)) {
 			continue
 		}
-		if exited := e.exitingUntil(c); state == StateAlive && c.Observed.Moved.Before(exited) {
+		exited := e.exitingUntil(c)
+		mayBeGone := c.Observed.Moved.Before(exited)
+		if mayBeGone && state == StateAlive {
 			if e.Now.Before(exited) {
 				continue
 			}
 			state = StateRegistered
 		}
 		if until, why := e.holdOffFrom(c, v); e.Now.Before(until) {
-			if r.passedOver == nil {
+			if r.passedOver == nil && !mayBeGone {
 				r.passedOver = &Decision{Action: None, Reason: ReasonHoldOff, Candidate: c.Name, RevisitAt: until,
 					Detail: heldOff(c, why, until)}
 			}

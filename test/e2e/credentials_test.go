@@ -162,12 +162,11 @@ func TestStuckAPIServer(t *testing.T) {
 	}
 }
 
-// The probes report an expired certificate, and a running coordinator uses the one that replaces it.
+// The probes report an expired certificate, and a running coordinator or candidate uses the one that replaces it.
 func TestCertificateReplaced(t *testing.T) {
 	t.Parallel()
 	ca := newAuthority(t)
 	a := newArenaOn(t, framework.New(t, framework.Options{APIServerArgs: []string{ca.flag}}))
-	a.allowWorkers()
 	path := ca.file(nil)
 	c := startCoordinators(t, a.ctx, a.node, 1, ca.kubeconfig(path, a.node, ca.issue(time.Now().Add(time.Hour))))[0]
 	for _, step := range []struct {
@@ -181,6 +180,14 @@ func TestCertificateReplaced(t *testing.T) {
 			return err == nil && int64(exported) == expiry.Unix() && c.Passes(a.ctx, "/healthz") == step.ok && c.Passes(a.ctx, "/readyz") == step.ok
 		})
 	}
-	a.worker("w", "1.36", func(o *framework.WorkerOptions) { o.Args = []string{"--fallback-after=-1s"} })
+
+	// The library has a rest.Config, which can only refer to files.
+	expired := ca.issue(time.Now().Add(-time.Minute))
+	files := &clientcmdapi.AuthInfo{ClientCertificate: ca.file(expired.ClientCertificateData), ClientKey: ca.file(expired.ClientKeyData)}
+	w := a.worker("w", "1.36", func(o *framework.WorkerOptions) {
+		o.Args = []string{"--fallback-after=-1s", ca.kubeconfig(ca.file(nil), a.node, files)}
+	})
+	a.eventually("the candidate is rejected", func() bool { return len(w.LogLines("Unauthorized")) > 0 })
+	a.must(os.WriteFile(files.ClientCertificate, ca.issue(time.Now().Add(time.Hour)).ClientCertificateData, 0o600))
 	a.waitLeader("w", recovery+failover)
 }

@@ -70,6 +70,8 @@ func (s *system) lane(i int) string {
 
 // group is the candidates for one lease.
 type group struct {
+	// retry is the retry period of electors on client-go; 0 for their default.
+	retry time.Duration
 	*system
 	name, namespace string
 	// all are those that were started.
@@ -107,6 +109,7 @@ func (g *group) start(ctx context.Context, emulation string, clock time.Duration
 	} else {
 		c, err = node.StartCandidate(ctx, framework.CandidateOptions{
 			Namespace: g.namespace, Lease: "l", Name: name, EmulationVersion: emulation + ".0", Plain: g.plain, ReleaseOnCancel: g.releases, ClockOffset: clock,
+			RetryPeriod: g.retry,
 		})
 	}
 	if err != nil {

@@ -28,6 +28,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
 // Upgrades measures what upgrades and rollbacks of a control plane do to a component with three replicas.
@@ -63,8 +64,8 @@ func measureUpgrades(ctx context.Context, cycles int) (err error) {
 				if err != nil {
 					return err
 				}
-				// As leaders that do not wait for their claims to run out, which takes no part in this.
-				g.releases = true
+				// As the components have it by docs/upgrade-runbook.md.
+				g.releases, g.retry = true, upgrade.RunbookRetryPeriod
 				u, err := g.upgrade(measuring)
 				if err != nil {
 					return fmt.Errorf("%s: %w", name, err)

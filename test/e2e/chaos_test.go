@@ -42,6 +42,7 @@ var (
 // The log says what was broken; the same seed breaks the same again.
 func TestChaos(t *testing.T) {
 	t.Parallel()
+	heavy(t)
 	gateOn := *chaosSeed%2 == 0
 	cluster := framework.New(t, framework.Options{Nodes: 3, CoordinatedLeaderElection: gateOn, NoAudit: true})
 	c := &chaos{arena: newArenaOn(t, cluster), rng: rand.New(rand.NewPCG(*chaosSeed, 0xc4a05)), began: framework.Monotonic(), busy: map[any]bool{}}

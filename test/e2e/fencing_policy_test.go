@@ -282,7 +282,9 @@ func testFencingPods(t *testing.T) {
 		}
 		app.hold(leader)
 		app.eventually("only the leader writes", func() bool {
-			return app.fencedBy(other.Create(ctx, controller("probe"), client.DryRunAll), "fencing-pods") && leader.Create(ctx, controller("probe"), client.DryRunAll) == nil
+			// Deletions have a binding of their own, which may take effect later.
+			return app.fencedBy(other.Delete(ctx, controller("kept"), client.DryRunAll), "fencing-pods") &&
+				app.fencedBy(other.Create(ctx, controller("probe"), client.DryRunAll), "fencing-pods") && leader.Create(ctx, controller("probe"), client.DryRunAll) == nil
 		})
 		requests(leader.Client, app.allowed)
 		requests(other.Client, refused)

@@ -22,6 +22,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -43,7 +44,17 @@ import (
 func TestMain(m *testing.M) {
 	// Silences the warning that no logger was set; what matters is in the processes' own logs.
 	ctrllog.SetLogger(logr.Discard())
+	// Proxies run in this process. With only two threads, their requests wait for seconds behind recorders that compute.
+	runtime.GOMAXPROCS(max(8, runtime.GOMAXPROCS(0)))
 	os.Exit(framework.Main(m))
+}
+
+var heavyTests sync.Mutex
+
+// heavy makes tests that keep a core busy take turns. Together they would make the others miss their deadlines.
+func heavy(t *testing.T) {
+	heavyTests.Lock()
+	t.Cleanup(heavyTests.Unlock)
 }
 
 // The durations of client-go's candidates, and what follows from them.

@@ -32,6 +32,7 @@ import (
 // TestRunbook: with the commands of docs/upgrade-runbook.md, no component leads when it is restarted for its upgrade.
 func TestRunbook(t *testing.T) {
 	t.Parallel()
+	heavy(t)
 	cluster := clusterToUpgrade(t, nil)
 	// With the components' own renew deadline: nobody leads whose kube-apiserver restarts.
 	script, err := upgrade.New(t.Context(), cluster, upgrade.Options{Runbook: true})

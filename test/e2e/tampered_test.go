@@ -180,6 +180,7 @@ func (u upkeep) cases(i int) []*tamperedLease {
 // of an upkeep share a cluster, and their waiting.
 func TestTamperedLease(t *testing.T) {
 	t.Parallel()
+	heavy(t)
 	for i, u := range upkeeps {
 		// One after the other: each has some forty candidates at work, and their API server must answer within their deadlines.
 		t.Run(u.name, func(t *testing.T) {

@@ -17,6 +17,7 @@ package framework
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -444,7 +445,8 @@ func (n *Node) Client() client.Client {
 // Kubeconfig writes a kubeconfig file for a user and returns its path. It is
 // removed with the cluster.
 func (n *Node) Kubeconfig(user string) (string, error) {
-	return n.kubeconfig(n.cluster.creds.take(user, ProcessInfo{Name: "test as " + user}), "user-"+user)
+	// A file of its own: another test may be reading the one that it got for the same user.
+	return n.kubeconfig(n.cluster.creds.take(user, ProcessInfo{Name: "test as " + user}), "user-"+user+"-"+rand.Text()[:8])
 }
 
 func (n *Node) kubeconfig(cred credential, name string) (string, error) {

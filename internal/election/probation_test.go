@@ -153,8 +153,8 @@ func TestNoProbationFor(t *testing.T) {
 func TestOrigins(t *testing.T) {
 	tests := []struct {
 		name, candidate, host, version string
-		count int
-		onProbation, doubted bool
+		count                          int
+		onProbation, doubted           bool
 	}{
 		{"the same process", "host_1", "host", "1.36.0", 1, true, true},
 		{"started again after its first failure", "host_2", "host", "1.36.0", 1, true, false},
@@ -246,7 +246,6 @@ func TestRecordOfOthers(t *testing.T) {
 		t.Errorf("%s was read as %s", good, r.text())
 	}
 }
-
 
 // TestTwoInstallations: coordinators of two installations, each active and with settings of its own, want different
 // leaders. They do not know of each other, but go by the same record: a leader is interrupted six times an hour at
@@ -404,7 +403,7 @@ func TestHoldOffsOfObjects(t *testing.T) {
 	s := steady(t, 1)
 	s.Candidates = []Candidate{candidateOf("n1", "1.36.0", 0), candidateOf("n0", "1.35.0", 0)}
 	s.Lease.Annotations = map[string]string{v1alpha1.RecordAnnotation: `{"handOffs":[{"at":"2029-12-31T23:50:00Z","to":"n0"}],` +
- `"losses":[{"candidate":"n0","host":"n0","at":"2029-12-31T23:00:00Z","count":1}],"benches":[{"candidate":"n0","host":"n0","at":"2030-01-01T00:00:00Z","count":1}]}`}
+		`"losses":[{"candidate":"n0","host":"n0","at":"2029-12-31T23:00:00Z","count":1}],"benches":[{"candidate":"n0","host":"n0","at":"2030-01-01T00:00:00Z","count":1}]}`}
 	s.Observed = &Observations{Since: at(-3600)}
 	s.Observed.SeeLease(s.Lease, at(0))
 	want := wantDecision(t, s, None, ReasonHoldOff)

@@ -205,3 +205,25 @@ func FuzzPlan(f *testing.F) {
 		}
 	})
 }
+
+// The components of one node get different names when they restart, or one would replace the other's registration.
+func TestTwoComponentsOnEachNode(t *testing.T) {
+	dump, err := os.ReadFile("../../cli/testdata/plugin/control_plane.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := makePlan(t, dump, Options{Down: 10 * time.Second, Within: 10 * time.Minute}, "cp-1=1.38.0", "cp-2=1.38.0", "cp-3=1.38.0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	leaders := map[string]string{}
+	for _, step := range p.Steps {
+		for _, c := range step.Changes {
+			leaders[c.Lease] = c.To
+		}
+	}
+	manager, scheduler := leaders["kube-system/kube-controller-manager"], leaders["kube-system/kube-scheduler"]
+	if !strings.HasPrefix(manager, "cp-1") || !strings.HasPrefix(scheduler, "cp-1") || manager == scheduler {
+		t.Errorf("the last leaders are %v", leaders)
+	}
+}

@@ -17,6 +17,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -232,9 +233,13 @@ func (w *world) start(l *lease, node string, binary, emulation strategy.Version,
 			c.Strategy, c.ObeysAnnotations = newest.Strategy, newest.ObeysAnnotations
 		}
 	}
+	// The names of LeaseCandidates are unique in a namespace, whatever their leases.
+	taken := func() bool {
+		return slices.ContainsFunc(w.leases, func(other *lease) bool { return other.key.Namespace == l.key.Namespace && other.process(p.name) != nil })
+	}
 	p.name = p.base
-	for ; p.incarnation > 1 || l.process(p.name) != nil; p.incarnation++ {
-		if p.name = fmt.Sprintf("%s_%d", p.base, p.incarnation); l.process(p.name) == nil {
+	for ; p.incarnation > 1 || taken(); p.incarnation++ {
+		if p.name = fmt.Sprintf("%s_%d", p.base, p.incarnation); !taken() {
 			break
 		}
 	}

@@ -16,6 +16,7 @@ package framework
 
 import (
 	"bytes"
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
@@ -195,7 +196,7 @@ func (p *Proxy) accept() {
 			reset(in)
 			continue
 		}
-		out, err := net.Dial("tcp", to)
+		out, err := new(net.Dialer).DialContext(context.Background(), "tcp", to)
 		if err != nil {
 			reset(in)
 			continue

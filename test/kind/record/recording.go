@@ -264,6 +264,10 @@ func processesOf(lines []Line, end time.Time) []process {
 		if p.ended && !p.silent.IsZero() && p.silent.Before(p.End) {
 			processes[i].End = p.silent
 		}
+		// Nor does one that ended before it logged its version or answered a request.
+		if p.ended && p.info.Kind == framework.APIServerKind && p.info.Emulation == "" {
+			processes[i].End = p.Start
+		}
 	}
 	return processes
 }

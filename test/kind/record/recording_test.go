@@ -215,3 +215,14 @@ func TestResult(t *testing.T) {
 		}
 	}
 }
+
+func TestAPIServerThatNeverServed(t *testing.T) {
+	lines := append(twoNodes(), started(1, "n3", apiServer, "9@1", "a"), line(1.3, "n3", observe.Exited, apiServer, "9@1"))
+	if v := judge(Of(lines, at(0), at(10))).Violations; len(v) > 0 {
+		t.Errorf("violations: %v", v)
+	}
+	lines = append(lines, line(1.1, "n3", observe.Said, apiServer, "Version: v1.35.0"))
+	if v := judge(Of(lines, at(0), at(10))).Violations; len(v) != 1 {
+		t.Errorf("violations beside one that is known to be older: %v", v)
+	}
+}

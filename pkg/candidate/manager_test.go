@@ -21,6 +21,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -243,4 +244,30 @@ func TestManagersConfiguration(t *testing.T) {
 			t.Errorf("RunManager returned %v, want %q", err, want)
 		}
 	}
+}
+
+// The guard may look at any moment, also while the claim of work that has returned is being ended.
+func TestWorkThatHasReturnedDoesNotEndTheProcess(t *testing.T) {
+	inBubble(t, func(t *testing.T, api *fakeAPI) {
+		c := config(api, "a")
+		c.OnDeadline = func(why string) { t.Errorf("the process is ended: %s", why) }
+		done := make(chan error, 1)
+		go func() {
+			done <- RunManager(t.Context(), c, func(ctx context.Context) (Manager, error) {
+				term, _ := TermFromContext(ctx)
+				cut := term.claim.cut
+				var delayed atomic.Bool
+				term.claim.cut = func() {
+					if !delayed.Swap(true) {
+						time.Sleep(2 * guardPeriod)
+					}
+					cut()
+				}
+				return nil, errors.New("the port is in use")
+			})
+		}()
+		pass(100 * time.Millisecond)
+		api.appoint("a")
+		<-done
+	})
 }

@@ -77,8 +77,9 @@ func (l *loop) cancelWork(e candidacy.CancelWork) {
 
 func (l *loop) workStopped(err error, at candidacy.Instant) []candidacy.Effect {
 	w := l.work
-	w.term.claim.finish()
+	// In this order, or the guard may see a claim that has ended and work that has not.
 	close(w.stopped)
+	w.term.claim.finish()
 	l.work = nil
 	l.c.claim.Store(nil)
 	l.c.leading.Store(nil)

@@ -136,7 +136,7 @@ func (a *arena) signposts() []*signpost {
 	client := a.cluster.Clientset()
 	var all []*signpost
 	for _, name := range []string{"web-ipv4", "web-ipv6"} {
-		w, err := client.DiscoveryV1().EndpointSlices(a.ns).Watch(a.ctx, metav1.ListOptions{FieldSelector: "metadata.name=" + name})
+		w, err := client.DiscoveryV1().EndpointSlices(a.ns).Watch(a.ctx, metav1.ListOptions{FieldSelector: "metadata.name=" + name, ResourceVersion: framework.AnyVersion})
 		all = append(all, a.follow(name, w, err, func(_ []string, e watch.Event) []string {
 			var found []string
 			for _, endpoint := range e.Object.(*discoveryv1.EndpointSlice).Endpoints {
@@ -145,7 +145,7 @@ func (a *arena) signposts() []*signpost {
 			return found
 		}))
 	}
-	w, err := client.CoreV1().Pods(a.ns).Watch(a.ctx, metav1.ListOptions{LabelSelector: leaderLabel})
+	w, err := client.CoreV1().Pods(a.ns).Watch(a.ctx, metav1.ListOptions{LabelSelector: leaderLabel, ResourceVersion: framework.AnyVersion})
 	return append(all, a.follow("the label", w, err, func(found []string, e watch.Event) []string {
 		name := e.Object.(*corev1.Pod).Name
 		rest := slices.DeleteFunc(slices.Clone(found), func(n string) bool { return n == name })

@@ -188,7 +188,7 @@ func (r *Receivers) fenceConfigMaps(ctx context.Context) error {
 }
 
 func (r *Receivers) watchConfigMaps(ctx context.Context) error {
-	w, err := r.node.Clientset().CoreV1().ConfigMaps(r.namespace).Watch(ctx, metav1.ListOptions{})
+	w, err := r.node.Clientset().CoreV1().ConfigMaps(r.namespace).Watch(ctx, metav1.ListOptions{ResourceVersion: framework.AnyVersion})
 	if err != nil {
 		return fmt.Errorf("watching the ConfigMaps: %w", err)
 	}

@@ -172,7 +172,8 @@ func build(ctx context.Context, pkg string, race bool) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	name := filepath.Base(pkg)
+	// The whole path, since two programs are called candidate.
+	name := filepath.FromSlash(pkg)
 	args := []string{"build"}
 	if race && raceDetector() {
 		args = append(args, "-race")

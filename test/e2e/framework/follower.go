@@ -238,3 +238,7 @@ func (f *follower) watchOnce(ctx context.Context, node *Node, from source) error
 	}
 	return nil
 }
+
+// AnyVersion begins a watch with what kube-apiserver's cache has. Without a resourceVersion, the cache first has to catch up with etcd,
+// which times out for a resource that nobody writes if etcd is as old as conda-forge's.
+const AnyVersion = "0"

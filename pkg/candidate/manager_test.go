@@ -251,7 +251,7 @@ func TestWorkThatHasReturnedDoesNotEndTheProcess(t *testing.T) {
 	inBubble(t, func(t *testing.T, api *fakeAPI) {
 		c := config(api, "a")
 		c.OnDeadline = func(why string) { t.Errorf("the process is ended: %s", why) }
-		done := make(chan error, 1)
+		done, looked := make(chan error, 1), make(chan struct{})
 		go func() {
 			done <- RunManager(t.Context(), c, func(ctx context.Context) (Manager, error) {
 				term, _ := TermFromContext(ctx)
@@ -259,7 +259,7 @@ func TestWorkThatHasReturnedDoesNotEndTheProcess(t *testing.T) {
 				var delayed atomic.Bool
 				term.claim.cut = func() {
 					if !delayed.Swap(true) {
-						time.Sleep(2 * guardPeriod)
+						<-looked
 					}
 					cut()
 				}
@@ -268,6 +268,8 @@ func TestWorkThatHasReturnedDoesNotEndTheProcess(t *testing.T) {
 		}()
 		pass(100 * time.Millisecond)
 		api.appoint("a")
+		pass(2 * guardPeriod)
+		close(looked)
 		<-done
 	})
 }

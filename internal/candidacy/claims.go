@@ -109,6 +109,10 @@ func (m *Machine) observe(l *protocol.Lease, now time.Duration) {
 			}
 			m.vacantAt = max(m.vacantAt, unseen)
 		}
+		if !first && before.Holder == "" && l.Holder == m.config.Identity && !m.mine {
+			// An earlier state has come back, and another may have taken the vacant lease in between.
+			m.vacantAt = max(m.vacantAt, unseen)
+		}
 		m.claimEnd, m.claimDuration, m.inherited = now+claim, claim, first
 	default:
 		if corrected, ok := protocol.Corrected(m.claimDuration, l.Claim()); ok && l.Holder != "" {

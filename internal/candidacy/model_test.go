@@ -1395,6 +1395,14 @@ func TestRandom(t *testing.T) {
 	if seed == 0 {
 		seed = uint64(time.Now().UnixNano())
 	}
+	walkAtRandom(t, seed)
+}
+
+// In walk 63, a candidate's earlier appointment is written back over a claim that it has not seen.
+func TestAppointmentComesBackOverAnUnseenClaim(t *testing.T) { walkAtRandom(t, 1798183011649875326) }
+
+func walkAtRandom(t *testing.T, seed uint64) {
+	t.Helper()
 	walks := 150
 	if *deep {
 		walks = 5_000

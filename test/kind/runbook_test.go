@@ -40,26 +40,38 @@ func (h *hosts) runbook(t *testing.T, sentence string, pairs ...string) guide.Sc
 	return script
 }
 
-// plugin runs commands of the kubectl plugin on a node.
-func (h *hosts) plugin(t *testing.T, node, script string) {
+// plugin runs commands of the kubectl plugin on a node, and returns what they print.
+func (h *hosts) plugin(t *testing.T, node, script string) string {
 	t.Helper()
 	said, err := h.run(t.Context(), node, "", script)
 	t.Logf("%s\n%s", strings.TrimSpace(script), said)
 	if err != nil {
 		t.Error(err)
 	}
+	return said
+}
+
+// planned returns the nodes in the order that plan recommends.
+func (h *hosts) planned(t *testing.T) []string {
+	t.Helper()
+	plan := h.runbook(t, "leadership changes least", "cp-1", h.Nodes[0], "cp-2", h.Nodes[1], "cp-3", h.Nodes[2])
+	_, better, _ := strings.Cut(h.plugin(t, h.Nodes[0], plan.Text), "Better, with ")
+	return slices.SortedStableFunc(slices.Values(h.Nodes), func(a, b string) int {
+		return strings.Index(better, a+"=") - strings.Index(better, b+"=")
+	})
 }
 
 // upgrade follows the runbook. Only a system that drains runs the commands of the plugin.
 func (h *hosts) upgrade(t *testing.T) record.Result {
 	t.Helper()
+	nodes := h.Nodes
 	if h.drains {
 		h.plugin(t, h.Nodes[0], h.runbook(t, "## Before you begin").Text)
-		h.plugin(t, h.Nodes[0], h.runbook(t, "leadership changes least", "cp-1", h.Nodes[0], "cp-2", h.Nodes[1], "cp-3", h.Nodes[2]).Text)
+		nodes = h.planned(t)
 	}
 	began := time.Now()
 	var skewAllowed time.Time
-	for i, node := range h.Nodes {
+	for i, node := range nodes {
 		if h.drains {
 			drain := h.runbook(t, "Move leadership off the node", "cp-1", node)
 			if i == len(h.Nodes)-1 {

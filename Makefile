@@ -90,7 +90,7 @@ kind-down: ## Delete that cluster, and stop the Docker engine if make kind-up st
 	@$(kind) down $(kind-name)
 
 bench: servers ## Put this coordinator, the in-tree one and none through the same scenarios; minutes. BENCH=quick, OUT=docs/benchmarks.
-	$(GO) run ./test/measure bench $(if $(filter quick,$(BENCH)),-quick -n=8 -slow=4) $(if $(OUT),-o='$(OUT)')
+	$(GO) run ./test/benchmark bench $(if $(filter quick,$(BENCH)),-quick -n=8 -slow=4) $(if $(OUT),-o='$(OUT)')
 
 candidates: ## Measure what a candidate costs its process and the API server, and a leader's writes with fencing tokens; minutes.
 scale: ## Measure coordinators with up to 40,000 leases, and mass failovers, beside the in-tree one, on a synthetic API server; minutes.
@@ -100,7 +100,7 @@ programs: ## Measure hand-offs of a wrapped shell script, a sidecar's memory, an
 fencing: ## Suspend leaders 1,000 times, and count what receivers accept from them afterwards; minutes, needs PostgreSQL.
 footprint: ## Measure install to first coordinated lease, and a coordinator when idle and with 10,000 leases; minutes.
 candidates scale upgrades flavours programs fencing footprint: servers
-	$(GO) run ./test/measure $@
+	$(GO) run ./test/benchmark $@
 
 ##@ Build
 
@@ -156,7 +156,7 @@ clean: ## Remove bin/ and artifacts/. (hack/controlplane/README.md says how to r
 RESULTS := bin/test-results
 gotest = gotestsum=$$($(GO) tool -modfile=hack/tools/go.mod -n gotestsum) && cd $(or $(2),.) && \
   "$$gotestsum" --format-hide-empty-pkg --hide-summary=skipped --jsonfile='$(CURDIR)/$(RESULTS)/$(1).json' --
-UNIT = $$($(GO) list -e ./... | grep -Ev '/test/(e2e(/framework)?|kind)$$')
+UNIT = $$($(GO) list -e ./... | grep -Ev '/test/(e2e|framework|kind)$$')
 # Many unit tests wait for processes or sockets.
 UNIT_FLAGS := -parallel=8
 # These take seconds each, so make test-short leaves them to make test.
@@ -191,11 +191,11 @@ test-unit: ## Run the unit tests of all modules with the race detector.
 
 test-e2e: controlplane ## Run the end-to-end tests: all, or those that match RUN=regexp, within E2E_TIMEOUT=60m.
 ifdef RUN
-	$(E2E) -v -run '$(RUN)' ./test/e2e/...
+	$(E2E) -v -run '$(RUN)' ./test/e2e/... ./test/framework
 else
 # Some tests need kubectl. On a new machine, compiling it beside the others would take the processors from those that watch the clock.
 	CGO_ENABLED=0 $(GO) build -C hack/controlplane -trimpath -o /dev/null k8s.io/kubernetes/cmd/kubectl
-	@$(call gotest,all-e2e) -race $(E2E_FLAGS) -skip '$(OF_RELEASES)' ./test/e2e/...
+	@$(call gotest,all-e2e) -race $(E2E_FLAGS) -skip '$(OF_RELEASES)' ./test/e2e/... ./test/framework
 	@$(GO) run ./hack/docs compatibility $(CHECK) docs/compatibility.md <$(RESULTS)/all-e2e.json >/dev/null
 endif
 
@@ -223,7 +223,7 @@ fuzz: ## Run every fuzz target for FUZZTIME=1m.
 	@GO=$(GO) hack/fuzz.sh $(FUZZTIME)
 
 simulate: ## Play RUNS=30000 random elections from seed FIRST=1 on, 20 virtual minutes each; minutes.
-	$(GO) test ./internal/simulation -run TestRandomRuns -v -timeout 0 -first $(or $(FIRST),1) -runs $(or $(RUNS),30000)
+	$(GO) test ./test/simulation -run TestRandomRuns -v -timeout 0 -first $(or $(FIRST),1) -runs $(or $(RUNS),30000)
 
 chaos: controlplane ## Break real processes, connections and etcd at random for CHAOS=10m, SEED=1, and look for what should never happen.
 	$(E2E) -v -run '^TestChaos$$' ./test/e2e -chaos=$(or $(CHAOS),10m) -chaos-seed=$(or $(SEED),1) -chaos-leases=30

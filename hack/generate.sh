@@ -24,7 +24,7 @@ controller-gen() {
   "$go" tool -modfile=hack/tools/go.mod controller-gen "$@"
 }
 
-mkdir -p "$out"/{config/fencing,docs,internal/doctor}
+mkdir -p "$out"/{config/fencing,docs,internal/inspect/doctor}
 controller-gen rbac:roleName=lease-coordinator,headerFile=hack/boilerplate.yaml.txt paths=./internal/... output:rbac:dir="$out/config/rbac"
 controller-gen crd:headerFile=hack/boilerplate.yaml.txt paths=./api/v1alpha1 output:crd:dir="$out/config/crd/bases"
 cp "$out/config/crd/bases/lease-coordinator.dev_leasecandidates.yaml" "$out/internal/doctor/crd.yaml"

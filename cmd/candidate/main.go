@@ -20,9 +20,9 @@ import (
 	"context"
 	"os"
 
-	"github.com/lease-coordinator/coordinator/internal/program"
+	"github.com/lease-coordinator/coordinator/internal/agent"
 )
 
 func main() {
-	os.Exit(program.Execute(context.Background(), os.Args[1:], program.Streams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}))
+	os.Exit(agent.Execute(context.Background(), os.Args[1:], agent.Streams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}))
 }

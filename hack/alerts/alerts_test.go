@@ -32,7 +32,7 @@ import (
 	"github.com/prometheus/prometheus/rules"
 	"sigs.k8s.io/yaml"
 
-	"github.com/lease-coordinator/coordinator/internal/observe"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
 const (
@@ -83,7 +83,7 @@ var served = sync.OnceValue(func() map[string][]string {
 		"process_resident_memory_bytes": targetLabels,
 		"rest_client_requests_total":    append([]string{"code", "host", "method"}, targetLabels...),
 	}
-	for _, d := range observe.Definitions() {
+	for _, d := range telemetry.Definitions() {
 		labelsOf[d.Name] = append(slices.Clone(d.Labels), targetLabels...)
 		if d.Type == "histogram" {
 			for _, suffix := range []string{"_bucket", "_sum", "_count"} {

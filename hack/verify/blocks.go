@@ -31,7 +31,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/hack/internal/manifests"
-	"github.com/lease-coordinator/coordinator/internal/options"
+	"github.com/lease-coordinator/coordinator/internal/config"
 )
 
 // block is one between fences in a document.
@@ -186,7 +186,7 @@ func (j *judge) decode(text []byte) error {
 
 // load has the coordinator read a configuration.
 func (j *judge) load(text []byte) error {
-	o := options.NewFlags()
+	o := config.NewFlags()
 	o.ConfigFile = filepath.Join(j.programs.folder, "config.yaml")
 	if err := os.WriteFile(o.ConfigFile, text, 0o600); err != nil {
 		return err

@@ -35,7 +35,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/hack/internal/manifests"
-	"github.com/lease-coordinator/coordinator/internal/options"
+	"github.com/lease-coordinator/coordinator/internal/config"
 )
 
 // What config/ is called in a cluster.
@@ -266,7 +266,7 @@ func flagFaults(pod corev1.PodSpec, objects []runtime.Object) []string {
 			continue
 		}
 		found = true
-		told := options.NewFlags()
+		told := config.NewFlags()
 		flags := pflag.NewFlagSet(containerName, pflag.ContinueOnError)
 		told.Add(flags)
 		var args []string

@@ -27,41 +27,41 @@ type room struct {
 // house is this module from the roof down. A package may import those of the rooms below its own. A package without a room is an
 // error, so that a new one gets its place on purpose; a room may be empty. Test files may import what they like.
 var house = []room{
-	{"hack/docs", "it writes down what is defined there, and what the tests tell", []string{"internal/doctor/checks", "internal/election", "internal/observe", "test/e2e/compatibility"}},
-	{"hack/verify", "it asks whether the flags in config/ exist, and knows nothing else of the product but its names", []string{"api", "hack/internal", "internal/options"}},
+	{"hack/docs", "it writes down what is defined there, and what the tests tell", []string{"internal/inspect/doctor/checks", "internal/election", "internal/telemetry", "test/e2e/compatibility"}},
+	{"hack/verify", "it asks whether the flags in config/ exist, and knows nothing else of the product but its names", []string{"api", "hack/internal", "internal/config"}},
 	{"hack/chart", "it asks what a configuration file may have, and knows nothing else of the product", []string{"api/config", "hack/internal"}},
 	{"hack", "tools of the repository are apart from the product", []string{"hack/internal"}},
 	{"test", "it drives the real code; no product code may import it", nil},
-	{"internal/simulation", "it drives the real code; no product code may import it", nil},
+	{"test/simulation", "it drives the real code; no product code may import it", nil},
 	{"examples", "they show what other people's programs can do", []string{"api", "pkg"}},
 
-	{"cmd", "streams in, exit code out; nothing else", []string{"internal/cli", "internal/console", "internal/coordinator", "internal/program"}},
-	{"internal/program", "it makes candidates of programs that know nothing of elections, by the library alone",
+	{"cmd", "streams in, exit code out; nothing else", []string{"internal/cli", "internal/console", "internal/coordinator", "internal/agent"}},
+	{"internal/agent", "it makes candidates of programs that know nothing of elections, by the library alone",
 		[]string{"api", "pkg", "internal/console", "internal/version"}},
 	{"internal/cli", "programs that run no coordinator offer these commands, too", nil},
 	{"internal/coordinator", "it wires, and is what cmd calls", nil},
-	{"internal/history", "it writes down who led, and no election depends on it", []string{"api", "internal/election", "internal/leaseapi", "internal/protocol"}},
-	{"internal/fencingpolicy", "it writes policies, and knows neither clusters nor elections", []string{"api"}},
-	{"internal/leadership", "it decides which coordinator is active, and knows nothing of what that one does", []string{"api", "internal/observe"}},
+	{"internal/controller/history", "it writes down who led, and no election depends on it", []string{"api", "internal/election", "internal/kube/leaseapi", "internal/protocol"}},
+	{"internal/cli/fencingpolicy", "it writes policies, and knows neither clusters nor elections", []string{"api"}},
+	{"internal/coordinator/leaderlock", "it decides which coordinator is active, and knows nothing of what that one does", []string{"api", "internal/telemetry"}},
 	{"internal/controller", "it feeds the ledger, and carries out what comes of that", nil},
-	{"internal/doctor", "it asks a cluster and says what was found; it decides nothing and stores nothing", nil},
-	{"internal/explain", "it tells what election decides, of objects that anybody may have read", nil},
-	{"internal/doctor/checks", "facts in, findings out", nil},
-	{"internal/options", "it says what the coordinator is told, and knows nothing of how that is done", nil},
-	{"internal/flavour", "it finds out what an API server does; others work by that", nil},
-	{"internal/observe", "it describes decisions and takes none", nil},
-	{"internal/ledger", "it gathers what election decides on, for whoever watches a cluster, or plays one", nil},
+	{"internal/inspect/doctor", "it asks a cluster and says what was found; it decides nothing and stores nothing", nil},
+	{"internal/inspect/explain", "it tells what election decides, of objects that anybody may have read", nil},
+	{"internal/inspect/doctor/checks", "facts in, findings out", nil},
+	{"internal/config", "it says what the coordinator is told, and knows nothing of how that is done", nil},
+	{"internal/coordinator/capabilities", "it finds out what an API server does; others work by that", nil},
+	{"internal/telemetry", "it describes decisions and takes none", nil},
+	{"internal/election/ledger", "it gathers what election decides on, for whoever watches a cluster, or plays one", nil},
 	{"internal/election", "every rule of the protocol is here, and runs without a cluster", []string{"api", "internal/protocol", "internal/strategy"}},
-	{"internal/leaseapi", "it hides the cluster's flavour and decides nothing", nil},
+	{"internal/kube/leaseapi", "it hides the cluster's flavour and decides nothing", nil},
 
-	{"pkg/candidate", "the library and the coordinator share the protocol only", []string{"api", "internal/candidacy", "internal/cluster", "internal/protocol", "pkg/fencing"}},
-	{"internal/cluster", "it reads clusters for all who need it, candidates in other people's programs too", nil},
-	{"internal/connection", "it knows nothing of what requests are for", nil},
-	{"internal/access", "it says what a coordinator must be allowed to do, for the coordinator and for whoever checks one", nil},
+	{"pkg/candidate", "the library and the coordinator share the protocol only", []string{"api", "internal/candidacy", "internal/kube/discovery", "internal/protocol", "pkg/fencing"}},
+	{"internal/kube/discovery", "it reads clusters for all who need it, candidates in other people's programs too", nil},
+	{"internal/coordinator/transport", "it knows nothing of what requests are for", nil},
+	{"internal/kube/rbac", "it says what a coordinator must be allowed to do, for the coordinator and for whoever checks one", nil},
 	{"internal/console", "it runs commands, whatever they do", nil},
 	{"internal/version", "it says which build this is", nil},
 
-	{"internal/sharding", "it says which namespaces are whose, and nothing of what is in them", []string{}},
+	{"internal/kube/sharding", "it says which namespaces are whose, and nothing of what is in them", []string{}},
 	{"internal/strategy", "a strategy sees candidates and nothing else", []string{"api"}},
 	{"internal/candidacy", "a candidate's state machine knows nothing of the coordinator", nil},
 	{"internal/protocol", "both cores agree on it", nil},
@@ -80,19 +80,19 @@ type reservation struct {
 // reserved keeps decisions in the cores, and what they depend on in the ledger: the simulation, explanations and doctor run the
 // same code as the coordinator, or they would prove and tell something else.
 var reserved = []reservation{
-	{[]string{"internal/election.Decide"}, []string{"internal/ledger", "internal/simulation"}, "the ledger asks for decisions"},
+	{[]string{"internal/election.Decide"}, []string{"internal/election/ledger", "test/simulation"}, "the ledger asks for decisions"},
 	{[]string{"internal/election.Decision", "internal/candidacy.StartWork", "internal/candidacy.WriteLease", "internal/candidacy.WriteRegistration"},
 		nil, "only the cores decide"},
 	{[]string{"internal/election.Snapshot", "internal/election.Candidate", "internal/election.Observations", "internal/election.CandidateObservations",
-		"internal/election.Appointment"}, []string{"internal/ledger"}, "the ledger says what a decision depends on"},
+		"internal/election.Appointment"}, []string{"internal/election/ledger"}, "the ledger says what a decision depends on"},
 }
 
 // otherModules are all the modules, besides this one and the standard library, that the packages of a folder may import.
 // Who imports an API takes all of them along.
 var otherModules = map[string][]string{
-	"api/v1alpha1":     {"k8s.io/api", "k8s.io/apimachinery"},
-	"internal/cluster": {"k8s.io/api", "k8s.io/apimachinery", "k8s.io/client-go"},
-	"pkg/fencing":      {"k8s.io/apimachinery"},
+	"api/v1alpha1":            {"k8s.io/api", "k8s.io/apimachinery"},
+	"internal/kube/discovery": {"k8s.io/api", "k8s.io/apimachinery", "k8s.io/client-go"},
+	"pkg/fencing":             {"k8s.io/apimachinery"},
 }
 
 // A program that imports the library gets no more modules than one that has the controllerImports alone.
@@ -118,11 +118,11 @@ var graphOnly = map[string]string{
 // purePackages compute: snapshot in, decision out. They own no client, clock, random source or goroutine, which
 // is what lets the controller, the simulation and an explanation run the very same code. Their test files are free.
 var purePackages = []string{
-	"internal/access",
+	"internal/kube/rbac",
 	"internal/candidacy",
-	"internal/doctor/checks",
+	"internal/inspect/doctor/checks",
 	"internal/election",
-	"internal/ledger",
+	"internal/election/ledger",
 	"internal/protocol",
 	"internal/strategy",
 }

@@ -54,7 +54,7 @@ func TestImports(t *testing.T) {
 		{"internal/election", own + "internal/election/testing", nil},
 		{"internal/election", "k8s.io/api/coordination/v1", nil},
 		{"internal/election", "maps", nil},
-		{"internal/election", own + "internal/leaseapi", []string{"x.go:3: internal/election may not import internal/leaseapi"}},
+		{"internal/election", own + "internal/kube/leaseapi", []string{"x.go:3: internal/election may not import internal/kube/leaseapi"}},
 		{"internal/election", own + "internal/strategyfoo", []string{"may not import internal/strategyfoo"}},
 		{"internal/election", "k8s.io/client-go/tools/cache", []string{"no client"}},
 		{"internal/election", "k8s.io/klog/v2", []string{"no logger"}},
@@ -70,15 +70,15 @@ func TestImports(t *testing.T) {
 		{"internal/candidacy", "sync/atomic", []string{"no goroutine"}},
 		{"internal/controller", "k8s.io/client-go/tools/cache", nil},
 		{"internal/controller", own + "internal/coordinator", []string{"may not import internal/coordinator"}},
-		{"internal/controller", own + "internal/simulation", []string{"may not import internal/simulation"}},
-		{"internal/leaseapi", own + "internal/election", []string{"decides nothing"}},
-		{"internal/observe", own + "internal/controller", []string{"takes none"}},
-		{"internal/coordinator", own + "test/e2e/framework", []string{"may not import test/e2e/framework"}},
+		{"internal/controller", own + "test/simulation", []string{"may not import test/simulation"}},
+		{"internal/kube/leaseapi", own + "internal/election", []string{"decides nothing"}},
+		{"internal/telemetry", own + "internal/controller", []string{"takes none"}},
+		{"internal/coordinator", own + "test/framework", []string{"may not import test/framework"}},
 		{"cmd/coordinator", own + "internal/controller", []string{"nothing else"}},
-		{"internal/doctor/checks", own + "internal/doctor", []string{"facts in"}},
-		{"internal/doctor", own + "internal/doctor/checks", nil},
-		{"internal/ledger", own + "internal/newcomer", []string{"may not import internal/newcomer"}},
-		{"internal/explain", own + "internal/controller", []string{"may not import internal/controller"}},
+		{"internal/inspect/doctor/checks", own + "internal/inspect/doctor", []string{"facts in"}},
+		{"internal/inspect/doctor", own + "internal/inspect/doctor/checks", nil},
+		{"internal/election/ledger", own + "internal/newcomer", []string{"may not import internal/newcomer"}},
+		{"internal/inspect/explain", own + "internal/controller", []string{"may not import internal/controller"}},
 		{"pkg/candidate", own + "internal/election", []string{"share the protocol only"}},
 		{"pkg/candidate", own + "internal/candidacy", nil},
 		{"api/v1alpha1", own + "internal/strategy", []string{"other people's programs"}},
@@ -107,7 +107,7 @@ func TestRooms(t *testing.T) {
 			t.Errorf("%s is in the room %s", folder, house[i].folder)
 		}
 	}
-	for folder, room := range map[string]string{"internal/doctor": "internal/doctor", "internal/doctor/checks": "internal/doctor/checks", "internal/strategy/cel": "internal/strategy"} {
+	for folder, room := range map[string]string{"internal/inspect/doctor": "internal/inspect/doctor", "internal/inspect/doctor/checks": "internal/inspect/doctor/checks", "internal/strategy/cel": "internal/strategy"} {
 		if i := roomOf(folder); i < 0 || house[i].folder != room {
 			t.Errorf("%s is not in the room %s", folder, room)
 		}
@@ -187,14 +187,14 @@ func TestDecisions(t *testing.T) {
 	}{
 		{"internal/controller", "func f(s *election.Snapshot) { _ = election.Decide(s) }", []string{"x.go:3: internal/controller may not use internal/election.Decide"}},
 		{"internal/controller", "var decide = election.Decide", []string{"may not use internal/election.Decide"}},
-		{"internal/ledger", "var decide = election.Decide", nil},
-		{"internal/simulation", "var decide = election.Decide", nil},
-		{"internal/ledger", "var _ = election.Decision{Holder: `a`}", []string{"only the cores decide"}},
-		{"internal/ledger", "var _ = election.Decision{}", nil},
-		{"internal/ledger", "var _ = election.Snapshot{Refused: true}", nil},
-		{"internal/simulation", "var _ = &election.Snapshot{Refused: true}", []string{"may not write down a internal/election.Snapshot"}},
-		{"internal/simulation", "var _ = []*election.Snapshot{{Refused: true}}", []string{"internal/election.Snapshot"}},
-		{"internal/simulation", "func f(s *election.Snapshot) { other := *s; other.Refused = true }", nil},
+		{"internal/election/ledger", "var decide = election.Decide", nil},
+		{"test/simulation", "var decide = election.Decide", nil},
+		{"internal/election/ledger", "var _ = election.Decision{Holder: `a`}", []string{"only the cores decide"}},
+		{"internal/election/ledger", "var _ = election.Decision{}", nil},
+		{"internal/election/ledger", "var _ = election.Snapshot{Refused: true}", nil},
+		{"test/simulation", "var _ = &election.Snapshot{Refused: true}", []string{"may not write down a internal/election.Snapshot"}},
+		{"test/simulation", "var _ = []*election.Snapshot{{Refused: true}}", []string{"internal/election.Snapshot"}},
+		{"test/simulation", "func f(s *election.Snapshot) { other := *s; other.Refused = true }", nil},
 		{"internal/election", "var _, _ = election.Decide, election.Decision{Holder: `a`}", nil},
 	} {
 		source := "package x\nimport \"" + modulePath + "/internal/election\"\n" + test.body + "\nvar _ election.Snapshot\n"

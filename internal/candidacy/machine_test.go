@@ -157,7 +157,7 @@ func TestBoundaries(t *testing.T) {
 			m.seenAt = 40 * time.Second
 			return m
 		}, 45 * time.Second, none, []string{"SelfClaim"}},
-		{"a longer claim is waited for (C50)", func(*testing.T) Machine {
+		{"a longer claim is waited for", func(*testing.T) Machine {
 			l := held("n2")
 			l.Duration = 30 * time.Second
 			m := following(l)
@@ -316,7 +316,7 @@ func TestSightings(t *testing.T) {
 	}
 }
 
-// TestManyFailedRenewals: however often writing fails, the last renewal stays the candidate's own (C07).
+// TestManyFailedRenewals: however often writing fails, the last renewal stays the candidate's own.
 func TestManyFailedRenewals(t *testing.T) {
 	m := leading(t)
 	own := m.lease

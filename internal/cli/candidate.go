@@ -28,7 +28,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
 // orNone returns the value of an annotation; nil, which removes it, if that is "".

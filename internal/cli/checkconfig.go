@@ -19,7 +19,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/lease-coordinator/coordinator/internal/options"
+	"github.com/lease-coordinator/coordinator/internal/config"
 )
 
 // NewCheckConfig returns the command check-config.
@@ -34,7 +34,7 @@ Exit codes: 0 if the coordinator would take it, 2 if not.`,
 		Example: `  coordinator check-config coordinator.yaml`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			flags := options.NewFlags()
+			flags := config.NewFlags()
 			flags.ConfigFile = args[0]
 			if _, err := flags.Load(); err != nil {
 				return err

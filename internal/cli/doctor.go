@@ -25,17 +25,17 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/access"
+	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/console"
-	"github.com/lease-coordinator/coordinator/internal/doctor"
-	"github.com/lease-coordinator/coordinator/internal/explain"
-	"github.com/lease-coordinator/coordinator/internal/options"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
 
 // NewDoctor returns the command doctor.
 func NewDoctor(streams Streams, cluster Cluster) *cobra.Command {
-	flags := options.NewFlags()
+	flags := config.NewFlags()
 	var output, user string
 	var watch time.Duration
 	var problemsOnly bool
@@ -70,7 +70,7 @@ the configuration file are invalid; 3 if the worst finding is a warning; 4 if it
 			if err != nil {
 				return err
 			}
-			scope := access.Scope{
+			scope := rbac.Scope{
 				Lock: configuration.LockKey(), Namespaces: configuration.Namespaces, CandidateGroups: []string{coordinationv1.GroupName, v1alpha1.Group},
 			}
 			o := doctor.Options{

@@ -22,7 +22,7 @@ import (
 	"testing"
 )
 
-// TestDoctorFaults: what is printed instead of a table. The table itself is tested in internal/doctor and on a real cluster.
+// TestDoctorFaults: what is printed instead of a table. The table itself is tested in internal/inspect/doctor and on a real cluster.
 func TestDoctorFaults(t *testing.T) {
 	nobody := filepath.Join(t.TempDir(), "kubeconfig")
 	if err := os.WriteFile(nobody, []byte(`

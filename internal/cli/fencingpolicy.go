@@ -28,7 +28,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/fencingpolicy"
+	"github.com/lease-coordinator/coordinator/internal/cli/fencingpolicy"
 )
 
 // NewFencingPolicy returns the command fencing-policy, which needs no cluster.

@@ -24,7 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
 // requestLasts is how long a request stays open at least, if it cannot be fulfilled at once.

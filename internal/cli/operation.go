@@ -38,12 +38,12 @@ import (
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
 
-	"github.com/lease-coordinator/coordinator/internal/cluster"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/explain"
-	"github.com/lease-coordinator/coordinator/internal/explain/plan"
-	"github.com/lease-coordinator/coordinator/internal/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -291,7 +291,7 @@ func (o *operation) write(ctx context.Context, config *rest.Config, edits []expl
 	}
 	resources := map[strategy.Kind]schema.GroupVersionResource{}
 	if slices.ContainsFunc(edits, func(e explain.Edit) bool { return e.Candidate != nil }) {
-		kinds, err := leaseapi.Candidates(ctx, cluster.NewDiscovery(cluster.Through(api.RESTClient())))
+		kinds, err := leaseapi.Candidates(ctx, discovery.NewDiscovery(discovery.Through(api.RESTClient())))
 		if err != nil {
 			return failed(err)
 		}

@@ -20,7 +20,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
 // NewPause returns the command pause.

@@ -27,9 +27,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 
+	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/explain"
-	"github.com/lease-coordinator/coordinator/internal/options"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
 // reading is what the commands that judge Leases and LeaseCandidates have in common: where these come from, and how a coordinator
@@ -43,12 +43,12 @@ type reading struct {
 	fieldsKept    bool
 	allNamespaces bool
 
-	options     *options.Flags
+	options     *config.Flags
 	fromCluster *pflag.FlagSet
 }
 
 func newReading(streams Streams, cluster Cluster) reading {
-	return reading{streams: streams, cluster: cluster, options: options.NewFlags()}
+	return reading{streams: streams, cluster: cluster, options: config.NewFlags()}
 }
 
 // addFlags adds the flags to the command. They follow its own.

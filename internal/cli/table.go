@@ -19,7 +19,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lease-coordinator/coordinator/internal/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
 // printTable prints rows in columns, the first row being the head. If the lines become too long, the widest cells are cut.

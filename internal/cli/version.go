@@ -20,9 +20,9 @@ import (
 	"runtime"
 
 	"github.com/spf13/cobra"
-	"k8s.io/client-go/discovery"
+	clientdiscovery "k8s.io/client-go/discovery"
 
-	"github.com/lease-coordinator/coordinator/internal/cluster"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
 
@@ -44,13 +44,13 @@ Exit codes: 0, or 1 if the API server does not answer.`,
 			if err != nil {
 				return failed(err)
 			}
-			asking, err := discovery.NewDiscoveryClientForConfig(config)
+			asking, err := clientdiscovery.NewDiscoveryClientForConfig(config)
 			if err != nil {
 				return failed(err)
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), answerTimeout)
 			defer cancel()
-			server, err := cluster.NewDiscovery(cluster.Through(asking.RESTClient())).ServerVersion(ctx)
+			server, err := discovery.NewDiscovery(discovery.Through(asking.RESTClient())).ServerVersion(ctx)
 			if err != nil {
 				return failed(fmt.Errorf("asking %s for its version: %w", config.Host, err))
 			}

@@ -40,8 +40,8 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/ledger"
-	"github.com/lease-coordinator/coordinator/internal/observe"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
 // busyServer is an API server that takes its time, with candidates that answer, and a controller that works on it as
@@ -85,7 +85,7 @@ func runBusyServer(t *testing.T, during func(*busyServer)) {
 		settings := newFixture(t).settings
 		s.r = &Reconciler{
 			Client: s, Reader: s, Observer: NewObserver(ledger.New(identity, true), time.Now), Settings: func() *election.Settings { return settings },
-			Outcomes: &observe.Sink{Events: observe.Events{Recorder: s}, Metrics: observe.NewMetrics(prometheus.NewRegistry())},
+			Outcomes: &telemetry.Sink{Events: telemetry.Events{Recorder: s}, Metrics: telemetry.NewMetrics(prometheus.NewRegistry())},
 			Act:      func() (func(), bool) { return func() {}, true },
 		}
 		s.r.kinds.Store(&kinds{native, custom})

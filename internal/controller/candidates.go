@@ -26,7 +26,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/lease-coordinator/coordinator/internal/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 

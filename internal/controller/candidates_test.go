@@ -32,9 +32,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/leaseapi"
-	"github.com/lease-coordinator/coordinator/internal/observe"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
 // watched is an API server's candidates as informers show them.
@@ -217,7 +217,7 @@ func TestUnreadableCandidateHarmsItselfAlone(t *testing.T) {
 	}
 	var told []string
 	for len(s.events.Events) > 0 {
-		if e := <-s.events.Events; strings.Contains(e, observe.EventCandidateUnreadable) {
+		if e := <-s.events.Events; strings.Contains(e, telemetry.EventCandidateUnreadable) {
 			told = append(told, e)
 		}
 	}

@@ -29,10 +29,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/leaseapi"
-	"github.com/lease-coordinator/coordinator/internal/ledger"
-	"github.com/lease-coordinator/coordinator/internal/observe"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
 const (
@@ -110,28 +110,28 @@ func (r *Reconciler) writeNow(ctx context.Context, logger logr.Logger, key types
 	}
 	rest, tell := r.Observer.FailedAgain(key, false)
 	if tell {
-		failed := observe.Failed{Err: err}
+		failed := telemetry.Failed{Err: err}
 		if a != nil {
 			failed.Lease, failed.Decision = about(a), &a.Decision
 		}
-		r.Outcomes.Tell(logger, failed)
+		r.Outcomes.Record(logger, failed)
 	}
 	return rest, err
 }
 
 // failed counts a failed request. If the API server's abilities may have changed, it has them probed.
 func (r *Reconciler) failed(err error) {
-	reason := observe.FailureError
+	reason := telemetry.FailureError
 	switch {
 	case leaseapi.NotServed(err):
 		r.surprised()
 	case apierrors.IsConflict(err), apierrors.IsAlreadyExists(err), apierrors.IsNotFound(err):
-		reason = observe.FailureConflict
+		reason = telemetry.FailureConflict
 	case apierrors.IsForbidden(err):
-		reason = observe.FailureForbidden
+		reason = telemetry.FailureForbidden
 		r.surprised()
 	}
-	r.Outcomes.Tell(logr.Discard(), observe.RequestFailed{Reason: reason})
+	r.Outcomes.Record(logr.Discard(), telemetry.RequestFailed{Reason: reason})
 }
 
 // writeLease carries out a decision that changes the lease.
@@ -152,7 +152,7 @@ func (r *Reconciler) writeLease(ctx context.Context, logger logr.Logger, a *ledg
 		r.compare(ctx, key, known.Version, after)
 	}
 	seen, dropped := r.Observer.Done(a, after)
-	r.Outcomes.Tell(logger, observe.Written{Lease: after, Decision: a.Decision, VacantFor: a.Snapshot.VacantFor})
+	r.Outcomes.Record(logger, telemetry.Written{Lease: after, Decision: a.Decision, VacantFor: a.Snapshot.VacantFor})
 	if r.Wrote != nil {
 		var annotations map[string]string
 		if a.Before != nil {
@@ -161,7 +161,7 @@ func (r *Reconciler) writeLease(ctx context.Context, logger logr.Logger, a *ledg
 		r.Wrote(key, a.Decision, annotations)
 	}
 	if dropped {
-		r.Outcomes.Tell(logger, observe.FieldsDropped{For: ledger.DroppedFor})
+		r.Outcomes.Record(logger, telemetry.FieldsDropped{For: ledger.DroppedFor})
 		r.surprised()
 	}
 	r.noticed(logger, seen)
@@ -198,7 +198,7 @@ func (r *Reconciler) ping(ctx context.Context, logger logr.Logger, a *ledger.Att
 			wanted[c.Name] = c
 		}
 	}
-	carriedOut := sync.OnceFunc(func() { r.Outcomes.Tell(logger, observe.CarriedOut{Key: key, Decision: a.Decision}) })
+	carriedOut := sync.OnceFunc(func() { r.Outcomes.Record(logger, telemetry.CarriedOut{Key: key, Decision: a.Decision}) })
 	for _, name := range a.Pings {
 		c := wanted[name].Candidate
 		kind, id := r.kindOf(c), c.ID()
@@ -259,11 +259,11 @@ func (r *Reconciler) pingNow(ctx context.Context, logger logr.Logger, key types.
 		c = now
 	}
 	if r.Observer.Pinged(c, err == nil) && ctx.Err() == nil {
-		failed := observe.PingFailed{Candidate: c.Name, Err: err}
+		failed := telemetry.PingFailed{Candidate: c.Name, Err: err}
 		if about := r.object(c); about != nil {
 			failed.About = about
 		}
-		r.Outcomes.Tell(logger, failed)
+		r.Outcomes.Record(logger, failed)
 	}
 	return err == nil
 }
@@ -283,11 +283,11 @@ func (r *Reconciler) collect(ctx context.Context, logger logr.Logger, a *ledger.
 		r.asks.do(id, key.Namespace, false, func() time.Duration {
 			var deleted bool
 			if deleted, err = r.collectNow(ctx, kind, c); err != nil {
-				r.Outcomes.Tell(logger, observe.CollectFailed{Candidate: c.Name, Err: err, Retry: collectRetry})
+				r.Outcomes.Record(logger, telemetry.CollectFailed{Candidate: c.Name, Err: err, Retry: collectRetry})
 				return r.rest(collectRetry)
 			}
 			if deleted {
-				r.Outcomes.Tell(logger, observe.CarriedOut{Key: key, Decision: one})
+				r.Outcomes.Record(logger, telemetry.CarriedOut{Key: key, Decision: one})
 			}
 			return 0
 		}, func() {
@@ -328,7 +328,7 @@ func (r *Reconciler) compare(ctx context.Context, key types.NamespacedName, know
 
 // restored enqueues every lease after the API server's versions went back.
 func (r *Reconciler) restored(ctx context.Context, key types.NamespacedName, known, shown uint64) {
-	r.Outcomes.Tell(log.FromContext(ctx).WithValues("lease", key.String()), observe.Restored{Known: known, Shown: shown})
+	r.Outcomes.Record(log.FromContext(ctx).WithValues("lease", key.String()), telemetry.Restored{Known: known, Shown: shown})
 	if r.Restored != nil {
 		r.Restored(ctx)
 	}

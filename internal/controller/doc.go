@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package controller is the thin shell around internal/ledger: it records what the watches show, asks for decisions,
+// Package controller is the thin shell around internal/election/ledger: it records what the watches show, asks for decisions,
 // and carries them out by compare-and-swap. A conflict is not an error: the lease is read and enqueued again. No rule
 // of the protocol lives here.
 //

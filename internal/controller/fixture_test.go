@@ -25,7 +25,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 

@@ -29,11 +29,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/observe"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
 // notices are the reasons of the events that tell of something once.
-var notices = []string{observe.EventInvalidAnnotation, observe.EventPriorityEnded, observe.EventCandidateHeldOff, observe.EventUnknownStrategy}
+var notices = []string{telemetry.EventInvalidAnnotation, telemetry.EventPriorityEnded, telemetry.EventCandidateHeldOff, telemetry.EventUnknownStrategy}
 
 // told returns the events of those reasons since the last call.
 func (s *server) told() string {
@@ -190,7 +190,7 @@ func TestEndOfAPriorityIsToldOnce(t *testing.T) {
 	}
 	s.clock = end
 	s.reconcile()
-	if got := s.told(); !strings.Contains(got, observe.EventPriorityEnded) || !strings.Contains(got, "priority 5 counted until "+end.UTC().Format(time.RFC3339)) {
+	if got := s.told(); !strings.Contains(got, telemetry.EventPriorityEnded) || !strings.Contains(got, "priority 5 counted until "+end.UTC().Format(time.RFC3339)) {
 		t.Errorf("at its end: told %q", got)
 	}
 	s.reconcile()
@@ -223,7 +223,7 @@ func TestHoldOffIsToldOnce(t *testing.T) {
 	s.join("b", "1.36.0")
 	s.reconcile()
 	until := s.clock.Add(4 * time.Minute).UTC().Format(time.RFC3339)
-	if got := s.told(); strings.Count(got, observe.EventCandidateHeldOff) != 1 || !strings.Contains(got, "is held off until "+until) {
+	if got := s.told(); strings.Count(got, telemetry.EventCandidateHeldOff) != 1 || !strings.Contains(got, "is held off until "+until) {
 		t.Errorf("told %q, want %s", got, until)
 	}
 	for range 3 {
@@ -235,7 +235,7 @@ func TestHoldOffIsToldOnce(t *testing.T) {
 		s.join("b", "1.36.0")
 		s.reconcile()
 	}
-	if got := s.told(); strings.Contains(got, observe.EventCandidateHeldOff) {
+	if got := s.told(); strings.Contains(got, telemetry.EventCandidateHeldOff) {
 		t.Errorf("told again: %q", got)
 	}
 }
@@ -254,7 +254,7 @@ func TestUnknownStrategyIsTold(t *testing.T) {
 	if lease := s.stored(); lease == nil || lease.Spec.HolderIdentity == nil || *lease.Spec.HolderIdentity != "a" {
 		t.Errorf("lease %v", lease)
 	}
-	if got := s.told(); strings.Count(got, observe.EventUnknownStrategy) != 1 || !strings.Contains(got, `asks for strategy "example.com/foo"`) {
+	if got := s.told(); strings.Count(got, telemetry.EventUnknownStrategy) != 1 || !strings.Contains(got, `asks for strategy "example.com/foo"`) {
 		t.Errorf("told %q", got)
 	}
 	seen := s.r.Explanations()
@@ -262,7 +262,7 @@ func TestUnknownStrategyIsTold(t *testing.T) {
 		t.Errorf("monitoring sees %+v", seen)
 	}
 	s.reconcile()
-	if got := s.told(); strings.Contains(got, observe.EventUnknownStrategy) {
+	if got := s.told(); strings.Contains(got, telemetry.EventUnknownStrategy) {
 		t.Errorf("told again: %q", got)
 	}
 }

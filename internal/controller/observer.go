@@ -22,7 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 

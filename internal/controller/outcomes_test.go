@@ -24,7 +24,7 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/lease-coordinator/coordinator/internal/observe"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
 // restore has the server go back to an earlier time: everything has a lower version, and leases another renewTime.
@@ -149,7 +149,7 @@ func TestCandidateForALeaseThatCannotExist(t *testing.T) {
 	if told := len(s.events.Events); told != 1 || s.writes.Load() != 0 {
 		t.Fatalf("%d events, %d writes", told, s.writes.Load())
 	}
-	if got := <-s.events.Events; !strings.Contains(got, observe.EventNotCoordinated) || !strings.Contains(got, `"Upper Case" is not a valid name`) {
+	if got := <-s.events.Events; !strings.Contains(got, telemetry.EventNotCoordinated) || !strings.Contains(got, `"Upper Case" is not a valid name`) {
 		t.Errorf("event %q", got)
 	}
 }

@@ -31,12 +31,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/ledger"
-	"github.com/lease-coordinator/coordinator/internal/observe"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
-// The rights that the reconciler uses. Those for leader election and events are in internal/access.
+// The rights that the reconciler uses. Those for leader election and events are in internal/kube/rbac.
 // +kubebuilder:rbac:groups=coordination.k8s.io,resources=leases,verbs=get;list;watch;create;patch
 // +kubebuilder:rbac:groups=coordination.k8s.io;lease-coordinator.dev,resources=leasecandidates,verbs=get;list;watch;patch;delete
 
@@ -57,14 +57,14 @@ type Reconciler struct {
 	// Settings returns the operator's choices, which may change while the coordinator runs.
 	Settings func() *election.Settings
 	// Outcomes receives everything that comes of that.
-	Outcomes *observe.Sink
+	Outcomes *telemetry.Sink
 	// DryRun reports whether to decide, log and count, but write nothing. Nil means no.
 	DryRun func() bool
 	// Act reports whether this coordinator is the active one. If so, it remains active until done is called.
 	Act func() (done func(), active bool)
-	// Surprised is called when the API server forbade a write or dropped spec.preferredHolder: what was found out about
+	// Reprobe is called when the API server forbade a write or dropped spec.preferredHolder: what was found out about
 	// the server may no longer hold. May be nil.
-	Surprised func()
+	Reprobe func()
 
 	// Wrote is called with each decision that has changed a lease, and the annotations that the lease had before. May be nil.
 	Wrote func(key types.NamespacedName, d election.Decision, annotations map[string]string)
@@ -184,7 +184,7 @@ func (r *Reconciler) decide(logger logr.Logger, key types.NamespacedName, intend
 		// Nobody is pinged.
 		r.Observer.StandBy(key)
 		if a.News {
-			r.Outcomes.Tell(logger, observe.CarriedOut{Key: key, Decision: a.Decision, DryRun: true})
+			r.Outcomes.Record(logger, telemetry.CarriedOut{Key: key, Decision: a.Decision, DryRun: true})
 		}
 		return a, reconcile.Result{RequeueAfter: settings.ElectionDuration}, false
 	}
@@ -207,12 +207,12 @@ func (r *Reconciler) requeueAt(at time.Time) reconcile.Result {
 // report reports a decision that writes nothing, once.
 func (r *Reconciler) report(logger logr.Logger, a *ledger.Attempt) {
 	if a.HeldOff {
-		r.Outcomes.Tell(logger, observe.HeldOff{Lease: about(a), Decision: a.Decision})
+		r.Outcomes.Record(logger, telemetry.HeldOff{Lease: about(a), Decision: a.Decision})
 	}
 	if !a.News {
 		return
 	}
-	rested := observe.Rested{Decision: a.Decision}
+	rested := telemetry.Rested{Decision: a.Decision}
 	if election.CanExist(a.Key().Name) {
 		rested.About = []runtime.Object{about(a)}
 	} else {
@@ -223,7 +223,7 @@ func (r *Reconciler) report(logger logr.Logger, a *ledger.Attempt) {
 			}
 		}
 	}
-	r.Outcomes.Tell(logger, rested)
+	r.Outcomes.Record(logger, rested)
 }
 
 // about returns the lease that was decided on, or that would be created, as the object of an event. It has the newest
@@ -251,7 +251,7 @@ func (r *Reconciler) notify(logger logr.Logger, a *ledger.Attempt) {
 				continue
 			}
 		}
-		r.Outcomes.Tell(logger, observe.Noticed{About: of, Candidate: n.Candidate, Warning: n.Warning, Stranger: n.Stranger})
+		r.Outcomes.Record(logger, telemetry.Noticed{About: of, Candidate: n.Candidate, Warning: n.Warning, Stranger: n.Stranger})
 	}
 }
 
@@ -273,17 +273,17 @@ func (r *Reconciler) object(c *strategy.Candidate) client.Object {
 func (r *Reconciler) noticed(logger logr.Logger, seen ledger.Seen) {
 	r.Enqueue(seen.Others)
 	for _, change := range seen.Changes {
-		r.Outcomes.Tell(logger, observe.HolderChanged(change))
+		r.Outcomes.Record(logger, telemetry.HolderChanged(change))
 	}
 	if seen.Holder == "" {
 		return
 	}
-	r.Outcomes.Tell(logger, observe.TakenUp{Holder: seen.Holder, After: seen.TookUp, Leaderless: seen.Leaderless, HandOff: seen.HandOff})
+	r.Outcomes.Record(logger, telemetry.TakenUp{Holder: seen.Holder, After: seen.TookUp, Leaderless: seen.Leaderless, HandOff: seen.HandOff})
 }
 
 func (r *Reconciler) surprised() {
-	if r.Surprised != nil {
-		r.Surprised()
+	if r.Reprobe != nil {
+		r.Reprobe()
 	}
 }
 

@@ -38,8 +38,8 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/leaseapi"
-	"github.com/lease-coordinator/coordinator/internal/observe"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
 // server is an API server in memory, with faults on demand, and a reconciler that works on it. No watch runs unless
@@ -120,10 +120,10 @@ func newServer(t *testing.T) *server {
 	})
 	s.r = &Reconciler{
 		Client: faulty, Reader: faulty, Observer: s.Observer,
-		Settings:  func() *election.Settings { return s.settings },
-		Outcomes:  &observe.Sink{Events: observe.Events{Recorder: s.events}, Metrics: observe.NewMetrics(s.registry)},
-		Act:       func() (func(), bool) { return func() {}, s.active },
-		Surprised: func() { s.surprises++ },
+		Settings: func() *election.Settings { return s.settings },
+		Outcomes: &telemetry.Sink{Events: telemetry.Events{Recorder: s.events}, Metrics: telemetry.NewMetrics(s.registry)},
+		Act:      func() (func(), bool) { return func() {}, s.active },
+		Reprobe:  func() { s.surprises++ },
 	}
 	s.r.kinds.Store(&kinds{native, custom})
 	return s
@@ -261,7 +261,7 @@ func TestReconcileConflict(t *testing.T) {
 	if holder := *s.stored().Spec.HolderIdentity; holder != "rival" {
 		t.Errorf("the rival's write was overwritten by %s", holder)
 	}
-	if s.counted("failures_total", observe.FailureConflict) != 1 || s.counted("failures_total", observe.FailureError) != 0 {
+	if s.counted("failures_total", telemetry.FailureConflict) != 1 || s.counted("failures_total", telemetry.FailureError) != 0 {
 		t.Error("a conflict must count as one")
 	}
 	if d := s.Decide(leaseKey, s.settings, true); d.Holder != "rival" {
@@ -290,8 +290,8 @@ func TestReconcileAlreadyExists(t *testing.T) {
 	}
 	_, err := s.reconcile()
 	s.must(err)
-	if holder := *s.stored().Spec.HolderIdentity; holder != "rival" || s.counted("failures_total", observe.FailureConflict) != 1 {
-		t.Errorf("holder %s, %v conflicts", holder, s.counted("failures_total", observe.FailureConflict))
+	if holder := *s.stored().Spec.HolderIdentity; holder != "rival" || s.counted("failures_total", telemetry.FailureConflict) != 1 {
+		t.Errorf("holder %s, %v conflicts", holder, s.counted("failures_total", telemetry.FailureConflict))
 	}
 }
 
@@ -341,10 +341,10 @@ func TestReconcileErrors(t *testing.T) {
 		counted   string
 		surprises int
 	}{
-		"429":       {apierrors.NewTooManyRequests("busy", 1), observe.FailureError, 0},
-		"500":       {apierrors.NewInternalError(errors.New("etcd")), observe.FailureError, 0},
-		"refused":   {errors.New("connection refused"), observe.FailureError, 0},
-		"forbidden": {apierrors.NewForbidden(leaseResource, "l", errors.New("no")), observe.FailureForbidden, 1},
+		"429":       {apierrors.NewTooManyRequests("busy", 1), telemetry.FailureError, 0},
+		"500":       {apierrors.NewInternalError(errors.New("etcd")), telemetry.FailureError, 0},
+		"refused":   {errors.New("connection refused"), telemetry.FailureError, 0},
+		"forbidden": {apierrors.NewForbidden(leaseResource, "l", errors.New("no")), telemetry.FailureForbidden, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newServer(t)
@@ -492,8 +492,8 @@ func TestPingConflicts(t *testing.T) {
 	if c.Spec.PingTime == nil || !c.Spec.PingTime.After(c.Spec.RenewTime.Time) {
 		t.Errorf("c: pingTime %v, renewTime %v", c.Spec.PingTime, c.Spec.RenewTime)
 	}
-	if s.counted("failures_total", observe.FailureConflict) < 2 {
-		t.Errorf("%v conflicts", s.counted("failures_total", observe.FailureConflict))
+	if s.counted("failures_total", telemetry.FailureConflict) < 2 {
+		t.Errorf("%v conflicts", s.counted("failures_total", telemetry.FailureConflict))
 	}
 }
 

@@ -29,7 +29,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/lease-coordinator/coordinator/internal/observe"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
 // However many requests hang in some namespaces, those of another begin at once.
@@ -193,7 +193,7 @@ func TestFrozenLeases(t *testing.T) {
 		s.lose("ns", 100, "a")
 		<-time.After(2 * time.Minute)
 		s.mu.Lock()
-		if told := s.told[observe.EventRefused]; len(told) != 100 || !strings.Contains(told[0], "frozen for maintenance") {
+		if told := s.told[telemetry.EventRefused]; len(told) != 100 || !strings.Contains(told[0], "frozen for maintenance") {
 			t.Errorf("%d events for 100 leases: %q", len(told), told[:min(3, len(told))])
 		}
 		if n := s.requests["ns/l0"]; n > 70 {
@@ -233,7 +233,7 @@ func TestCandidateThatCannotBePinged(t *testing.T) {
 				<-time.After(10 * time.Minute)
 				s.mu.Lock()
 				defer s.mu.Unlock()
-				if told := s.told[observe.EventRefused]; len(told) != 1 || !strings.HasPrefix(told[0], "l0a: could not ping l0a") {
+				if told := s.told[telemetry.EventRefused]; len(told) != 1 || !strings.HasPrefix(told[0], "l0a: could not ping l0a") {
 					t.Errorf("told %q", told)
 				}
 				if n := s.requests["ns/l0a"]; n < 5 || n > 20 {

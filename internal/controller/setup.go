@@ -33,7 +33,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
-	"github.com/lease-coordinator/coordinator/internal/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 )
 
 type (

@@ -24,14 +24,14 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/lease-coordinator/coordinator/internal/options"
+	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
 
 // NewCommand returns the command that runs the coordinator, which logs to log. Its errors mean that the flags or the
 // configuration file are invalid, unless they have an ExitCode.
 func NewCommand(log io.Writer) *cobra.Command {
-	flags := options.NewFlags()
+	flags := config.NewFlags()
 	command := &cobra.Command{
 		Use:   "coordinator",
 		Short: "Elect leaders by strategy",
@@ -75,7 +75,7 @@ func (f failure) Unwrap() error { return f.error }
 // knowCluster returns an error unless the coordinator was told which cluster to coordinate, by --kubeconfig or by running in
 // a Pod. kubectl's current context may be anybody's cluster, and the coordinator might appoint and replace leaders there at
 // once.
-func knowCluster(o *options.Configuration) error {
+func knowCluster(o *config.Configuration) error {
 	if o.Kubeconfig != "" {
 		return nil
 	}
@@ -99,7 +99,7 @@ func knowCluster(o *options.Configuration) error {
 }
 
 // restConfig finds the API server as kubectl or a Pod does.
-func restConfig(o *options.Configuration) (*rest.Config, error) {
+func restConfig(o *config.Configuration) (*rest.Config, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = o.Kubeconfig
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, nil).ClientConfig()

@@ -23,7 +23,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
-	"github.com/lease-coordinator/coordinator/internal/access"
+	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 )
 
 // What /healthz and /readyz say.
@@ -49,7 +49,7 @@ func TestHealthServer(t *testing.T) {
 			}
 		}
 	}
-	problem = access.MissingError{Missing: []access.Right{{Verb: "patch", Group: "coordination.k8s.io", Resource: "leases"}}}
+	problem = rbac.MissingError{Missing: []rbac.Right{{Verb: "patch", Group: "coordination.k8s.io", Resource: "leases"}}}
 	expect("/healthz", http.StatusOK)
 	const named = "patch leases.coordination.k8s.io in all namespaces"
 	expect("/readyz", http.StatusInternalServerError, "[-]coordinating failed", "coordinating: ", named)

@@ -24,7 +24,7 @@ import (
 	"go.uber.org/zap/zapcore"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 
-	"github.com/lease-coordinator/coordinator/internal/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
 // newLogger returns a logger, and a function that changes its verbosity.

@@ -22,10 +22,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/controller"
-	"github.com/lease-coordinator/coordinator/internal/flavour"
-	"github.com/lease-coordinator/coordinator/internal/ledger"
-	"github.com/lease-coordinator/coordinator/internal/options"
+	"github.com/lease-coordinator/coordinator/internal/coordinator/capabilities"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 )
 
 // TestLogsDoNotTurn: others choose the names of candidates, and operators read logs on a terminal.
@@ -62,7 +62,7 @@ func TestVerbosity(t *testing.T) {
 
 // The verbosity in a changed configuration file is in force at once.
 func TestVerbosityFollowsTheFile(t *testing.T) {
-	flags := options.NewFlags()
+	flags := config.NewFlags()
 	flags.Verbosity = 3
 	changed, err := flags.Load()
 	if err != nil {
@@ -71,7 +71,7 @@ func TestVerbosityFollowsTheFile(t *testing.T) {
 	verbosity := 0
 	c := &coordinator{
 		setVerbosity: func(v int) { verbosity = v },
-		observer:     controller.NewObserver(ledger.New("c", true), time.Now), reconciler: &controller.Reconciler{}, prober: flavour.NewProber(),
+		observer:     controller.NewObserver(ledger.New("c", true), time.Now), reconciler: &controller.Reconciler{}, prober: capabilities.NewProber(),
 	}
 	if c.configurationChanged(changed); verbosity != 3 {
 		t.Errorf("verbosity %d", verbosity)

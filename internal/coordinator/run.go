@@ -13,7 +13,7 @@
 // limitations under the License.
 
 // Package coordinator wires the parts of a running coordinator together, and runs them. Each part has a package of its own:
-// internal/options, internal/connection, internal/flavour, internal/leadership, internal/controller.
+// internal/config, internal/coordinator/transport, internal/coordinator/capabilities, internal/coordinator/leaderlock, internal/controller.
 package coordinator
 
 import (
@@ -46,36 +46,36 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/access"
-	"github.com/lease-coordinator/coordinator/internal/cluster"
-	"github.com/lease-coordinator/coordinator/internal/connection"
+	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/controller"
+	"github.com/lease-coordinator/coordinator/internal/controller/history"
+	"github.com/lease-coordinator/coordinator/internal/coordinator/capabilities"
+	"github.com/lease-coordinator/coordinator/internal/coordinator/leaderlock"
+	"github.com/lease-coordinator/coordinator/internal/coordinator/transport"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/explain"
-	"github.com/lease-coordinator/coordinator/internal/flavour"
-	"github.com/lease-coordinator/coordinator/internal/history"
-	"github.com/lease-coordinator/coordinator/internal/leadership"
-	"github.com/lease-coordinator/coordinator/internal/leaseapi"
-	"github.com/lease-coordinator/coordinator/internal/ledger"
-	"github.com/lease-coordinator/coordinator/internal/observe"
-	"github.com/lease-coordinator/coordinator/internal/options"
-	"github.com/lease-coordinator/coordinator/internal/sharding"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
+	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
 
 // Run runs the coordinator until ctx is done, and logs to log. It returns an error if the manager cannot run. If the API
 // server is unreachable, refuses requests or lacks something, the coordinator waits, and says so in the log and in /readyz.
-func Run(ctx context.Context, o *options.Configuration, log io.Writer) error {
+func Run(ctx context.Context, o *config.Configuration, log io.Writer) error {
 	logger, setVerbosity := newLogger(log, o.LogFormat, o.Verbosity)
 	ctrllog.SetLogger(logger)
 	klog.SetLoggerWithOptions(logger.WithName("client-go"), klog.ContextualLogger(true))
 
-	prober := flavour.NewProber()
-	server, err := connection.NewServer(func() (*rest.Config, error) { return restConfig(o) }, prober.Wake)
+	prober := capabilities.NewProber()
+	server, err := transport.NewServer(func() (*rest.Config, error) { return restConfig(o) }, prober.Wake)
 	if err != nil {
 		return err
 	}
-	identity, err := leadership.NewIdentity()
+	identity, err := leaderlock.NewIdentity()
 	if err != nil {
 		return err
 	}
@@ -99,27 +99,27 @@ type coordinator struct {
 	setVerbosity func(int)
 
 	manager       manager.Manager
-	configuration *options.InForce
-	sight         *connection.Sight
-	watchdog      *connection.Watchdog
-	leadership    *leadership.Leadership
-	prober        *flavour.Prober
+	configuration *config.Reloader
+	watchHealth   *transport.WatchHealth
+	watchdog      *transport.Watchdog
+	leadership    *leaderlock.Leadership
+	prober        *capabilities.Prober
 	observer      *controller.Observer
 	reconciler    *controller.Reconciler
 	history       *history.Recorder
-	metrics       *observe.Metrics
+	metrics       *telemetry.Metrics
 }
 
-func (c *coordinator) wire(o *options.Configuration, server *connection.Server, identity string) (err error) {
-	config := server.Config()
-	c.sight = connection.NewSight(leaseapi.NewScheme(), c.notSeen)
-	c.sight.Only = selection(o)
-	if c.manager, err = newManager(o, config, c.logger, cacheOptions(o, c.watchFailed, c.sight)); err != nil {
+func (c *coordinator) wire(o *config.Configuration, server *transport.Server, identity string) (err error) {
+	cfg := server.Config()
+	c.watchHealth = transport.NewWatchHealth(leaseapi.NewScheme(), c.notSeen)
+	c.watchHealth.Only = selection(o)
+	if c.manager, err = newManager(o, cfg, c.logger, cacheOptions(o, c.watchFailed, c.watchHealth)); err != nil {
 		return err
 	}
-	c.metrics = observe.NewMetrics(metrics.Registry)
+	c.metrics = telemetry.NewMetrics(metrics.Registry)
 	c.metrics.CertificateExpiry(server.CertificateExpiry)
-	c.watchdog = &connection.Watchdog{Server: server, Events: c.sight.Events, Logger: c.logger, Read: func(ctx context.Context) error {
+	c.watchdog = &transport.Watchdog{Server: server, Events: c.watchHealth.Events, Logger: c.logger, Read: func(ctx context.Context) error {
 		return c.manager.GetAPIReader().Get(ctx, c.lock, &coordinationv1.Lease{})
 	}}
 	known := ledger.New(identity, true)
@@ -128,33 +128,33 @@ func (c *coordinator) wire(o *options.Configuration, server *connection.Server, 
 		c.history.Forget(key)
 	}
 	c.observer = controller.NewObserver(known, time.Now)
-	if c.configuration, err = options.Enforce(o, c.metrics, c.logger); err != nil {
+	if c.configuration, err = config.NewReloader(o, c.metrics, c.logger); err != nil {
 		return err
 	}
 	c.configuration.Told, c.configuration.Changed = c.tellConfiguration, c.configurationChanged
-	if err := c.remember(config); err != nil {
+	if err := c.remember(cfg); err != nil {
 		return err
 	}
-	if err := c.compete(o, config, identity); err != nil {
+	if err := c.compete(o, cfg, identity); err != nil {
 		return err
 	}
-	observe.CollectLeases(metrics.Registry, c.monitored)
+	telemetry.CollectLeases(metrics.Registry, c.monitored)
 	c.reconciler = &controller.Reconciler{
-		Client:    c.manager.GetClient(),
-		Reader:    c.manager.GetAPIReader(),
-		Observer:  c.observer,
-		Settings:  c.configuration.Settings,
-		Outcomes:  &observe.Sink{Events: observe.Events{Recorder: observe.Unhurried(c.manager.GetEventRecorder("lease-coordinator"))}, Metrics: c.metrics},
-		DryRun:    c.dryRun,
-		Act:       c.leadership.Act,
-		Surprised: c.prober.Wake,
-		Wrote:     c.history.Heard,
-		Changed:   c.history.Saw,
+		Client:   c.manager.GetClient(),
+		Reader:   c.manager.GetAPIReader(),
+		Observer: c.observer,
+		Settings: c.configuration.Settings,
+		Outcomes: &telemetry.Sink{Events: telemetry.Events{Recorder: telemetry.Unhurried(c.manager.GetEventRecorder("lease-coordinator"))}, Metrics: c.metrics},
+		DryRun:   c.dryRun,
+		Act:      c.leadership.Act,
+		Reprobe:  c.prober.Wake,
+		Wrote:    c.history.Heard,
+		Changed:  c.history.Saw,
 		Restored: func(ctx context.Context) {
 			c.tell(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.ServerRestored(lock) })
 		},
 	}
-	if err := c.probe(o, config); err != nil {
+	if err := c.probe(o, cfg); err != nil {
 		return err
 	}
 	if err := errors.Join(
@@ -173,7 +173,7 @@ func (c *coordinator) wire(o *options.Configuration, server *connection.Server, 
 	return nil
 }
 
-func newManager(o *options.Configuration, config *rest.Config, logger logr.Logger, cache cache.Options) (manager.Manager, error) {
+func newManager(o *config.Configuration, config *rest.Config, logger logr.Logger, cache cache.Options) (manager.Manager, error) {
 	metricsOptions := metricsserver.Options{BindAddress: o.MetricsAddress, SecureServing: o.MetricsSecure}
 	if o.MetricsSecure {
 		metricsOptions.FilterProvider = filters.WithAuthenticationAndAuthorization
@@ -204,17 +204,17 @@ func (c *coordinator) serveExplanations() error {
 }
 
 // compete sets up leadership, which decides whether this coordinator is the active one.
-func (c *coordinator) compete(o *options.Configuration, config *rest.Config, identity string) (err error) {
-	c.leadership = leadership.Alone(c.metrics, c.logger)
+func (c *coordinator) compete(o *config.Configuration, config *rest.Config, identity string) (err error) {
+	c.leadership = leaderlock.Alone(c.metrics, c.logger)
 	if o.LeaderElect {
-		if c.leadership, err = leadership.New(leadership.Config{
+		if c.leadership, err = leaderlock.New(leaderlock.Config{
 			Lock: c.lock, Identity: identity, Replace: o.Replaces(),
 			LeaseDuration: o.LeaseDuration, RenewDeadline: o.RenewDeadline, RetryPeriod: o.RetryPeriod,
-		}, config, leadership.Watch{Seen: c.observer.Seen, Failed: c.lockFailed}, c.metrics, c.logger); err != nil {
+		}, config, leaderlock.Watch{Seen: c.observer.Seen, Failed: c.lockFailed}, c.metrics, c.logger); err != nil {
 			return err
 		}
 	}
-	c.leadership.Useless = c.sight.Useless
+	c.leadership.Useless = c.watchHealth.Useless
 	c.leadership.Elected = func() {
 		c.observer.Activated()
 		c.reconciler.Enqueue(c.observer.Coordinated())
@@ -245,7 +245,7 @@ func (c *coordinator) remember(config *rest.Config) error {
 }
 
 // probe sets up the prober, which finds out what the API server supports.
-func (c *coordinator) probe(o *options.Configuration, config *rest.Config) error {
+func (c *coordinator) probe(o *config.Configuration, config *rest.Config) error {
 	leases, err := coordinationv1client.NewForConfigAndClient(config, c.manager.GetHTTPClient())
 	if err != nil {
 		return fmt.Errorf("creating the client for Leases: %w", err)
@@ -254,10 +254,10 @@ func (c *coordinator) probe(o *options.Configuration, config *rest.Config) error
 	if err != nil {
 		return fmt.Errorf("creating the client for access reviews: %w", err)
 	}
-	c.prober.Discovery, c.prober.Leases = cluster.NewDiscovery(cluster.Through(leases.RESTClient())), leases
-	c.prober.Reviews = cluster.Reviews{Client: reviews}
-	c.prober.Scope = func() access.Scope {
-		return access.Scope{Lock: c.lock, Namespaces: o.Namespaces, DryRun: c.dryRun()}
+	c.prober.Discovery, c.prober.Leases = discovery.NewDiscovery(discovery.Through(leases.RESTClient())), leases
+	c.prober.Reviews = discovery.Reviews{Client: reviews}
+	c.prober.Scope = func() rbac.Scope {
+		return rbac.Scope{Lock: c.lock, Namespaces: o.Namespaces, DryRun: c.dryRun()}
 	}
 	c.prober.Worker, c.prober.Logger = c, c.logger
 	return nil
@@ -265,7 +265,7 @@ func (c *coordinator) probe(o *options.Configuration, config *rest.Config) error
 
 func (c *coordinator) dryRun() bool { return c.configuration.Configuration().DryRun }
 
-// Begin implements flavour.Worker: it starts the controller.
+// Begin implements capabilities.Worker: it starts the controller.
 func (c *coordinator) Begin() error {
 	if err := errors.Join(c.reconciler.SetupWithManager(c.manager), c.history.SetupWithManager(c.manager)); err != nil {
 		return err
@@ -276,7 +276,7 @@ func (c *coordinator) Begin() error {
 	return nil
 }
 
-// KeepFields implements flavour.Worker.
+// KeepFields implements capabilities.Worker.
 func (c *coordinator) KeepFields(kept bool) bool {
 	if changed := c.observer.SetFieldsKept(kept); changed != nil {
 		c.reconciler.Enqueue(changed)
@@ -286,7 +286,7 @@ func (c *coordinator) KeepFields(kept bool) bool {
 	return kept
 }
 
-// Follow implements flavour.Worker.
+// Follow implements capabilities.Worker.
 func (c *coordinator) Follow(ctx context.Context, kinds []leaseapi.CandidateKind) (late []leaseapi.CandidateKind, err error) {
 	if err := c.reconciler.Follow(ctx, c.manager.GetCache(), kinds); err != nil {
 		return nil, err
@@ -294,7 +294,7 @@ func (c *coordinator) Follow(ctx context.Context, kinds []leaseapi.CandidateKind
 	return c.reconciler.Late(), nil
 }
 
-// Changed implements flavour.Worker.
+// Changed implements capabilities.Worker.
 func (c *coordinator) Changed(ctx context.Context, note string) {
 	c.tell(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.ServerChanged(lock, note) })
 }
@@ -310,7 +310,7 @@ func (c *coordinator) monitored() []*election.Explanation {
 }
 
 // configurationChanged enqueues every lease, and probes the API server, since the rights that are needed may have changed.
-func (c *coordinator) configurationChanged(o *options.Configuration) {
+func (c *coordinator) configurationChanged(o *config.Configuration) {
 	c.setVerbosity(o.Verbosity)
 	c.reconciler.Enqueue(c.observer.Coordinated())
 	c.prober.Wake()
@@ -329,7 +329,7 @@ func (c *coordinator) tellConfiguration(ctx context.Context, inForce bool, note 
 
 // tell emits an event on the coordinator's own lock.
 func (c *coordinator) tell(ctx context.Context, emit func(*coordinationv1.Lease)) {
-	ctx, cancel := context.WithTimeout(ctx, connection.RequestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, transport.RequestTimeout)
 	defer cancel()
 	lock := &coordinationv1.Lease{}
 	if err := c.manager.GetAPIReader().Get(ctx, c.lock, lock); err != nil {
@@ -343,9 +343,9 @@ func (c *coordinator) tell(ctx context.Context, emit func(*coordinationv1.Lease)
 
 // cacheOptions chooses the Leases that are watched: those of all namespaces except kube-node-lease, or those of the chosen
 // namespaces and the in-tree coordinator's lock, which shows whether that coordinator is active.
-func cacheOptions(o *options.Configuration, watchFailed toolscache.WatchErrorHandlerWithContext, sight *connection.Sight) cache.Options {
+func cacheOptions(o *config.Configuration, watchFailed toolscache.WatchErrorHandlerWithContext, watchHealth *transport.WatchHealth) cache.Options {
 	watched := cache.Options{
-		NewInformer: sight.NewInformer,
+		NewInformer: watchHealth.NewInformer,
 		DefaultTransform: func(object any) (any, error) {
 			compact, err := leaseapi.Compact(object)
 			if err != nil {
@@ -373,13 +373,13 @@ func cacheOptions(o *options.Configuration, watchFailed toolscache.WatchErrorHan
 }
 
 // selection returns the shard's part of all objects, with the two locks that each coordinator follows; nil for the whole cluster.
-func selection(o *options.Configuration) *connection.Selection {
+func selection(o *config.Configuration) *transport.Selection {
 	shard := o.Shard()
 	if shard == (sharding.Shard{}) {
 		return nil
 	}
 	inTree, own := types.NamespacedName{Namespace: v1alpha1.InTreeLockNamespace, Name: v1alpha1.InTreeLockName}, o.LockKey()
-	return &connection.Selection{
+	return &transport.Selection{
 		Selector: shard.Selector(inTree.Namespace, own.Namespace),
 		Has: func(object metav1.Object) bool {
 			key := types.NamespacedName{Namespace: object.GetNamespace(), Name: object.GetName()}
@@ -414,5 +414,5 @@ func (c *coordinator) lockFailed(err error) {
 // problem returns what keeps the coordinator from its work, on standbys too: missing rights, failing reads and watches, or a
 // lock that cannot be written.
 func (c *coordinator) problem() error {
-	return errors.Join(c.prober.Problem(), c.sight.Blind(), c.watchdog.Problem(), c.leadership.Refused())
+	return errors.Join(c.prober.Problem(), c.watchHealth.Blind(), c.watchdog.Problem(), c.leadership.Refused())
 }

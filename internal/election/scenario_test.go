@@ -22,7 +22,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/simulation"
+	"github.com/lease-coordinator/coordinator/test/simulation"
 )
 
 // TestScenarios plays the files in testdata: one for each rule, or case from the field. To write the expected output

@@ -30,12 +30,12 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
-	"k8s.io/client-go/discovery"
+	clientdiscovery "k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
-	"github.com/lease-coordinator/coordinator/internal/cluster"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 )
 
 var leaseResource = coordinationv1.SchemeGroupVersion.WithResource("leases")
@@ -45,7 +45,7 @@ var leaseResource = coordinationv1.SchemeGroupVersion.WithResource("leases")
 type api struct {
 	http      *http.Client
 	dynamic   dynamic.Interface
-	discovery *cluster.Discovery
+	discovery *discovery.Discovery
 	namespace string
 	// borrowed says that the transport is the caller's.
 	borrowed bool
@@ -89,13 +89,13 @@ func connect(config *rest.Config, namespace string, timeout time.Duration) (*api
 	if err != nil {
 		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
 	}
-	discoveryClient, err := discovery.NewDiscoveryClientForConfigAndClient(config, client)
+	discoveryClient, err := clientdiscovery.NewDiscoveryClientForConfigAndClient(config, client)
 	if err != nil {
 		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
 	}
 	a := &api{http: client, dynamic: dynamicClient, namespace: namespace, borrowed: config.Transport != nil, timeout: timeout, patience: 4 * timeout}
-	get := cluster.Through(discoveryClient.RESTClient())
-	a.discovery = cluster.NewDiscovery(func(ctx context.Context, path string) ([]byte, error) {
+	get := discovery.Through(discoveryClient.RESTClient())
+	a.discovery = discovery.NewDiscovery(func(ctx context.Context, path string) ([]byte, error) {
 		return persist(ctx, a, func(ctx context.Context) ([]byte, error) { return get(ctx, path) })
 	})
 	return a, nil

@@ -19,7 +19,7 @@ import (
 	"errors"
 
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/latewrites"
 	"github.com/lease-coordinator/coordinator/test/latewrites/write"
 	"github.com/lease-coordinator/coordinator/test/postgresql"

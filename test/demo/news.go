@@ -22,7 +22,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // news is something to tell, once.

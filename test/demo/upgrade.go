@@ -25,7 +25,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 

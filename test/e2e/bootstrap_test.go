@@ -18,7 +18,7 @@ import (
 	"testing"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // The right one of three candidates leads a lease that did not exist, and the Lease tells the truth about it.

@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 func clockOff(by time.Duration) func(*framework.CandidateOptions) {

@@ -23,7 +23,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 

@@ -29,8 +29,8 @@ import (
 	eventsv1 "k8s.io/api/events/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/lease-coordinator/coordinator/internal/observe"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // configurationHeader begins every configuration file.
@@ -89,7 +89,7 @@ func TestConfigurationReload(t *testing.T) {
 		t.Helper()
 		reloads[result]++
 		a.waitReloads(c, reloads)
-		successful := map[string]float64{observe.ReloadSuccess: 1, observe.ReloadFailure: 0}[result]
+		successful := map[string]float64{telemetry.ReloadSuccess: 1, telemetry.ReloadFailure: 0}[result]
 		if n, ok, err := c.Metric(a.ctx, "coordinated_leader_election_configuration_last_reload_successful", nil); err != nil || !ok || n != successful {
 			t.Errorf("last reload successful: %v, %v", n, err)
 		}
@@ -115,11 +115,11 @@ func TestConfigurationReload(t *testing.T) {
 		"customStrategies: [{name: example.com/Newest, prefer: ['-semver(candidate.binaryVersion).minor()']}]\n"
 	a.rec.Mark("files at fault")
 	volume.set(newest + "election: {minTrem: 1h}\n")
-	followed(observe.ReloadFailure)
-	a.waitConfigurationEvent(observe.EventConfigurationRefused, `unknown field "election.minTrem"`, volume.file(), "the previous configuration stays in force")
+	followed(telemetry.ReloadFailure)
+	a.waitConfigurationEvent(telemetry.EventConfigurationRefused, `unknown field "election.minTrem"`, volume.file(), "the previous configuration stays in force")
 	volume.set(strings.Replace(newest, "binaryVersion", "version", 1))
-	followed(observe.ReloadFailure)
-	a.waitConfigurationEvent(observe.EventConfigurationRefused, "customStrategies[0].prefer[0]", `"-semver(candidate.version).minor()"`, "1:18: undefined field 'version'")
+	followed(telemetry.ReloadFailure)
+	a.waitConfigurationEvent(telemetry.EventConfigurationRefused, "customStrategies[0].prefer[0]", `"-semver(candidate.version).minor()"`, "1:18: undefined field 'version'")
 	if at := readAt(); at != started {
 		t.Errorf("the configuration in force was read at %f, then at %f", started, at)
 	}
@@ -129,18 +129,18 @@ func TestConfigurationReload(t *testing.T) {
 	a.rec.Mark("mended: a strategy for all leases of the namespace")
 	volume.set(newest)
 	changed := time.Now()
-	followed(observe.ReloadSuccess)
+	followed(telemetry.ReloadSuccess)
 	t.Logf("in force %s after the file changed", time.Since(changed).Round(time.Millisecond))
 	if at := readAt(); at <= started {
 		t.Errorf("the configuration in force was read at %f, then at %f", started, at)
 	}
 	a.waitLeader("n37", briskHandOff+promptly)
-	a.waitConfigurationEvent(observe.EventConfigurationReloaded, "is in force")
+	a.waitConfigurationEvent(telemetry.EventConfigurationReloaded, "is in force")
 
 	a.rec.Mark("what takes a restart waits for it; the rest is in force")
 	volume.set("inTree: replace\n")
-	followed(observe.ReloadSuccess)
-	a.waitConfigurationEvent(observe.EventConfigurationReloaded, "except for settings that need a restart: inTree")
+	followed(telemetry.ReloadSuccess)
+	a.waitConfigurationEvent(telemetry.EventConfigurationReloaded, "except for settings that need a restart: inTree")
 	a.waitLeader("n36", briskHandOff+promptly)
 	a.led("n36", "n37", "n36")
 	if info := c.Info(); info.Run != 1 || !c.Running() {
@@ -156,7 +156,7 @@ func (a *arena) waitReloads(c *framework.Coordinator, want map[string]float64) {
 	defer cancel()
 	got := map[string]float64{}
 	err := framework.WaitFor(ctx, fmt.Sprintf("the reloads counted to be %v", want), func(ctx context.Context) (bool, error) {
-		for _, result := range []string{observe.ReloadSuccess, observe.ReloadFailure} {
+		for _, result := range []string{telemetry.ReloadSuccess, telemetry.ReloadFailure} {
 			n, ok, err := c.Metric(ctx, "coordinated_leader_election_configuration_reloads_total", map[string]string{"result": result})
 			if err != nil {
 				return false, nil
@@ -180,7 +180,7 @@ func (a *arena) waitConfigurationEvent(reason string, parts ...string) {
 	a.Helper()
 	ctx, cancel := context.WithTimeout(a.ctx, soon)
 	defer cancel()
-	kind := map[string]string{observe.EventConfigurationReloaded: "Normal", observe.EventConfigurationRefused: "Warning"}[reason]
+	kind := map[string]string{telemetry.EventConfigurationReloaded: "Normal", telemetry.EventConfigurationRefused: "Warning"}[reason]
 	var events eventsv1.EventList
 	err := framework.WaitFor(ctx, fmt.Sprintf("a %s event %s that says %q", kind, reason, parts), func(ctx context.Context) (bool, error) {
 		if err := a.cluster.Client().List(ctx, &events, client.InNamespace(framework.CoordinatorNamespace)); err != nil {

@@ -35,9 +35,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/doctor"
-	"github.com/lease-coordinator/coordinator/internal/doctor/checks"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // examinee runs "coordinator doctor" on the arena's cluster.

@@ -22,7 +22,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // A drain belongs to the node, also under a strategy that only the coordinator knows.

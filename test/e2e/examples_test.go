@@ -23,7 +23,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/prerequisite"
 )
 

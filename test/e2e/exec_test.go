@@ -21,7 +21,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // stubbornFamily does not end when it is told to: not the command, and not what it has started, which has a session of its own

@@ -45,8 +45,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/doctor/checks"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // fencedApp is an application whose writes kube-apiserver checks, with two Pods of which either may lead.

@@ -32,7 +32,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // Shorter durations, for what takes several of them. A request is given up after a second.

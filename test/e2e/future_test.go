@@ -39,10 +39,10 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/doctor"
-	"github.com/lease-coordinator/coordinator/internal/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // inFields asserts that strategy and preferred holder are where the API server has fields for them, and nowhere else, and

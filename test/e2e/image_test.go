@@ -25,7 +25,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // The coordinator as it is shipped works where there is nothing but itself and what a Pod is given: as a user without a

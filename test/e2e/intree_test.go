@@ -29,7 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 const inTreeLock = v1alpha1.InTreeLockNamespace + "/" + v1alpha1.InTreeLockName

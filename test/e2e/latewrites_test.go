@@ -21,7 +21,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/latewrites"
 	"github.com/lease-coordinator/coordinator/test/latewrites/write"
 	"github.com/lease-coordinator/coordinator/test/postgresql"

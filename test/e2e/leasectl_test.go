@@ -30,9 +30,9 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli"
-	"github.com/lease-coordinator/coordinator/internal/history"
+	"github.com/lease-coordinator/coordinator/internal/controller/history"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // TestLeasectl: operators move leadership with the kubectl plugin. It says that it is done when that is so, and otherwise why not.

@@ -35,8 +35,8 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/observe"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 const (
@@ -274,8 +274,8 @@ func (a *arena) startsAtZero(c *framework.Coordinator) {
 		}
 	}
 	zero("decisions_total", "action", "Ping", "Appoint", "Prefer", "ClearPreferred", "Revoke", "Restore", "Offer", "EndRequest", "Collect")
-	zero("failures_total", "reason", observe.FailureConflict, observe.FailureForbidden, observe.FailureError)
-	zero("configuration_reloads_total", "result", observe.ReloadSuccess, observe.ReloadFailure)
+	zero("failures_total", "reason", telemetry.FailureConflict, telemetry.FailureForbidden, telemetry.FailureError)
+	zero("configuration_reloads_total", "result", telemetry.ReloadSuccess, telemetry.ReloadFailure)
 	zero("strategy_failures_total", "strategy",
 		string(v1alpha1.OldestEmulationVersion), string(v1alpha1.NewestBinaryVersion), string(v1alpha1.Spread), string(v1alpha1.Sticky))
 	for _, name := range []string{"election", "take_up", "leaderless", "hand_off"} {
@@ -483,10 +483,10 @@ func (a *arena) eventsAgree(t framework.Timeline) {
 	byKind := framework.Count(slices.DeleteFunc(t.Of(a.lease), func(e framework.Event) bool { return e.WriterKind != framework.CoordinatorKind }))
 	want := map[string]int{}
 	for reason, kind := range map[string]framework.EventKind{
-		observe.EventLeaderAppointed: framework.LeaseAppointed,
-		observe.EventTermEnded:       framework.LeasePreferred,
-		observe.EventLeaseRevoked:    framework.LeaseRevoked,
-		observe.EventTermContinued:   framework.LeasePreferenceCleared,
+		telemetry.EventLeaderAppointed: framework.LeaseAppointed,
+		telemetry.EventTermEnded:       framework.LeasePreferred,
+		telemetry.EventLeaseRevoked:    framework.LeaseRevoked,
+		telemetry.EventTermContinued:   framework.LeasePreferenceCleared,
 	} {
 		if n := byKind[kind]; n > 0 {
 			want[reason] = n

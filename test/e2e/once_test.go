@@ -22,7 +22,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // migration says when it begins and ends, and ends when it may.

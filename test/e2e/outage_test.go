@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // The active coordinator is killed in the middle of an election: after it has pinged, before it could appoint. A

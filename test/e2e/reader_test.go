@@ -24,7 +24,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
 )
 

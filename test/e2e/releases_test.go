@@ -25,9 +25,9 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/prerequisite"
 )
 

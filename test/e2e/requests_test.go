@@ -22,9 +22,9 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/observe"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // An operator moves leadership with kubectl annotate: of client-go's candidates and of the library's, and back.
@@ -42,9 +42,9 @@ func TestRequests(t *testing.T) {
 			a.waitCandidate("newer")
 
 			a.request("newer", nil)
-			a.waitEvents(observe.EventRequestRefused, "l", note{"newer emulates 1.37.0"})
+			a.waitEvents(telemetry.EventRequestRefused, "l", note{"newer emulates 1.37.0"})
 			a.request("nobody", nil)
-			a.waitEvents(observe.EventRequestRefused, "l", note{"newer emulates 1.37.0"}, note{"nobody is not a candidate"})
+			a.waitEvents(telemetry.EventRequestRefused, "l", note{"newer emulates 1.37.0"}, note{"nobody is not a candidate"})
 			a.led("first")
 
 			a.moves("second", "second", patience)
@@ -58,7 +58,7 @@ func TestRequests(t *testing.T) {
 			a.waitToldToYield(asked)
 			a.must(second.Kill(a.ctx))
 			a.must(first.Thaw())
-			a.waitEventOf(observe.EventRequestRefused, "l", "second does not answer pings")
+			a.waitEventOf(telemetry.EventRequestRefused, "l", "second does not answer pings")
 			a.waitLeader("first", patience)
 			a.safe()
 		})

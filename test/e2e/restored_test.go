@@ -23,7 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // etcd is restored from a backup while everybody else works on: resourceVersions are lower than all have seen, and are given a

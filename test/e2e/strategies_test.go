@@ -34,8 +34,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/observe"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // The durations of candidates in suites that are about who leads, not about how long it takes.
@@ -450,7 +450,7 @@ func TestCustomStrategies(t *testing.T) {
 			const strategy, site = "example.com/ActivePassive", "example.com/site"
 			asks := asking(strategy)
 			a.candidate("lost", "1.36", brisk, asks)
-			a.waitEvents(observe.EventNotCoordinated, "l", note{"lost eligible", "no such key"})
+			a.waitEvents(telemetry.EventNotCoordinated, "l", note{"lost eligible", "no such key"})
 			a.candidate("passive", "1.36", brisk, asks)
 			a.waitCandidate("passive")
 			a.labelCandidate("passive", site, "b")
@@ -522,9 +522,9 @@ func TestStrategyOverride(t *testing.T) {
 
 			a.rec.Mark("an override that names no strategy")
 			a.annotateLease(map[string]any{v1alpha1.StrategyOverrideAnnotation: "example.com/Nonsense"})
-			a.waitEvents(observe.EventInvalidAnnotation, "l", note{`"example.com/Nonsense"`})
+			a.waitEvents(telemetry.EventInvalidAnnotation, "l", note{`"example.com/Nonsense"`})
 			a.quiet(briskLease)
-			a.onlyEvents(observe.EventInvalidAnnotation, "l", 1)
+			a.onlyEvents(telemetry.EventInvalidAnnotation, "l", 1)
 			a.led("old")
 
 			a.rec.Mark("one that does")
@@ -539,7 +539,7 @@ func TestStrategyOverride(t *testing.T) {
 			a.annotateLease(map[string]any{v1alpha1.StrategyOverrideAnnotation: nil})
 			a.waitLeader("old", briskHandOff+promptly)
 			a.led("old", "new", "old")
-			a.onlyEvents(observe.EventInvalidAnnotation, "l", 1)
+			a.onlyEvents(telemetry.EventInvalidAnnotation, "l", 1)
 			a.safe()
 		})
 	})
@@ -631,7 +631,7 @@ func TestPriority(t *testing.T) {
 		term = a.waitLeader("host-c", time.Until(until)+briskHandOff+promptly)
 		t.Logf("c leads %s after the priority of a has ended", term.Start.Sub(until).Round(time.Millisecond))
 		a.led("host-c", "host-b", "host-a", "host-c")
-		a.waitEvents(observe.EventPriorityEnded, "host-a", note{"priority 10 counted until " + until.UTC().Format(time.RFC3339)})
+		a.waitEvents(telemetry.EventPriorityEnded, "host-a", note{"priority 10 counted until " + until.UTC().Format(time.RFC3339)})
 		told := a.rec.Timeline().Of(a.lease, framework.LeasePreferred, framework.LeaseRevoked)
 		if len(told) != 2 {
 			t.Errorf("leaders were told %d times to yield, want twice", len(told))
@@ -652,17 +652,17 @@ func TestIneligible(t *testing.T) {
 		const strategy, site = "example.com/ActivePassive", "example.com/site"
 		a.registered("backup", strategy, map[string]string{site: "a"}, map[string]string{v1alpha1.IneligibleAnnotation: "backup node"})
 		a.candidate("backup", "1.36", brisk)
-		a.waitEvents(observe.EventNotCoordinated, "l", note{"backup is marked never to lead: backup node"})
+		a.waitEvents(telemetry.EventNotCoordinated, "l", note{"backup is marked never to lead: backup node"})
 		a.observe(briskLease)
 		a.nobodyLed()
-		a.onlyEvents(observe.EventNotCoordinated, "l", 1)
+		a.onlyEvents(telemetry.EventNotCoordinated, "l", 1)
 
 		a.rec.Mark("others that may not lead for other reasons")
 		a.registered("passive", strategy, map[string]string{site: "b"}, nil)
 		a.candidate("passive", "1.36", brisk)
 		a.registered("unlabelled", strategy, nil, nil)
 		a.candidate("unlabelled", "1.36", brisk)
-		a.waitEventOf(observe.EventNotCoordinated, "l", "backup is marked never to lead: backup node", "passive eligible", "unlabelled eligible", "no such key")
+		a.waitEventOf(telemetry.EventNotCoordinated, "l", "backup is marked never to lead: backup node", "passive eligible", "unlabelled eligible", "no such key")
 		a.nobodyLed()
 
 		a.rec.Mark("one of them may lead")
@@ -716,7 +716,7 @@ func TestPaused(t *testing.T) {
 		a.candidate("second", "1.36", brisk)
 		a.waitCandidate("second")
 		a.annotateLease(map[string]any{v1alpha1.PausedAnnotation: v1alpha1.PausedTrue})
-		a.waitEvents(observe.EventNotCoordinated, "l", note{"this lease is paused"})
+		a.waitEvents(telemetry.EventNotCoordinated, "l", note{"this lease is paused"})
 		paused := time.Now()
 		a.must(leader.Kill(a.ctx))
 		a.observe(briskLease + defaultElectionDuration)
@@ -725,7 +725,7 @@ func TestPaused(t *testing.T) {
 				t.Errorf("%s wrote to the paused lease or its candidates: %s %s %s", e.Writer, e.Object, e.Kind, e.Detail)
 			}
 		}
-		a.onlyEvents(observe.EventNotCoordinated, "l", 1)
+		a.onlyEvents(telemetry.EventNotCoordinated, "l", 1)
 		a.led("first")
 
 		a.rec.Mark("the pause ends")
@@ -760,8 +760,8 @@ func TestInvalidAnnotations(t *testing.T) {
 		})
 		lease := []note{{v1alpha1.PreemptionAnnotation + `: "sometimes"`, v1alpha1.PausedAnnotation + `: "yes"`, v1alpha1.StrategyOverrideAnnotation + `: "Newest"`}}
 		second := []note{{v1alpha1.PriorityAnnotation + `: "-1"`, v1alpha1.IneligibleAnnotation + `: "false"`}}
-		a.waitEvents(observe.EventInvalidAnnotation, "l", lease...)
-		a.waitEvents(observe.EventInvalidAnnotation, "second", second...)
+		a.waitEvents(telemetry.EventInvalidAnnotation, "l", lease...)
+		a.waitEvents(telemetry.EventInvalidAnnotation, "second", second...)
 
 		a.rec.Mark("other values that do not count either")
 		a.annotateCandidate("second", map[string]any{
@@ -769,14 +769,14 @@ func TestInvalidAnnotations(t *testing.T) {
 			v1alpha1.PriorityUntilAnnotation: "tomorrow",
 		})
 		second = append(second, note{v1alpha1.PriorityUntilAnnotation + `: "tomorrow"`})
-		a.waitEvents(observe.EventInvalidAnnotation, "second", second...)
+		a.waitEvents(telemetry.EventInvalidAnnotation, "second", second...)
 		a.annotateLease(map[string]any{v1alpha1.PreemptionAnnotation: "seldom"})
 		lease = append(lease, note{v1alpha1.PreemptionAnnotation + `: "seldom"`})
-		a.waitEvents(observe.EventInvalidAnnotation, "l", lease...)
+		a.waitEvents(telemetry.EventInvalidAnnotation, "l", lease...)
 		a.quiet(briskLease)
 		// Renewals of the lease repeat none of them.
-		a.onlyEvents(observe.EventInvalidAnnotation, "l", len(lease))
-		a.onlyEvents(observe.EventInvalidAnnotation, "second", len(second))
+		a.onlyEvents(telemetry.EventInvalidAnnotation, "l", len(lease))
+		a.onlyEvents(telemetry.EventInvalidAnnotation, "second", len(second))
 		a.led("first")
 		a.safe()
 	})

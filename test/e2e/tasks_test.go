@@ -31,7 +31,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
 	"github.com/lease-coordinator/coordinator/test/postgresql"
 	"github.com/lease-coordinator/coordinator/test/prerequisite"

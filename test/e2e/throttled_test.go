@@ -22,7 +22,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // throttle answers three of ten calls of any kind with 429 while it is on, but no three of a kind in a row.

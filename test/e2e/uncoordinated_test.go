@@ -21,8 +21,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/lease-coordinator/coordinator/internal/observe"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // leftAlone is for how long a lease must not be written by a coordinator to count as left alone: longer than any
@@ -115,7 +115,7 @@ func (a *arena) saidNotCoordinated(flavour framework.Flavour, holder string) {
 	a.must(err)
 	var notes []string
 	for _, e := range events.Items {
-		if e.Reason == observe.EventNotCoordinated {
+		if e.Reason == telemetry.EventNotCoordinated {
 			notes = append(notes, e.Note)
 		}
 		if e.Series != nil {

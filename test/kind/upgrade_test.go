@@ -32,7 +32,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/cluster"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
 	"github.com/lease-coordinator/coordinator/test/kind/record"

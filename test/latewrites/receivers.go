@@ -39,9 +39,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/fencingpolicy"
+	"github.com/lease-coordinator/coordinator/internal/cli/fencingpolicy"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/latewrites/write"
 	"github.com/lease-coordinator/coordinator/test/postgresql"
 )

@@ -23,7 +23,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // Report says, by receiver, what has become of the leaders' writes.

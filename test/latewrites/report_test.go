@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/latewrites/write"
 )
 

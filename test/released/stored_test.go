@@ -31,7 +31,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli"
-	"github.com/lease-coordinator/coordinator/internal/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 	"github.com/lease-coordinator/coordinator/test/postgresql"
 )

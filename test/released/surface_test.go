@@ -36,11 +36,11 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/tools/go/packages"
 
+	"github.com/lease-coordinator/coordinator/internal/agent"
 	"github.com/lease-coordinator/coordinator/internal/cli"
 	"github.com/lease-coordinator/coordinator/internal/coordinator"
-	"github.com/lease-coordinator/coordinator/internal/doctor/checks"
-	"github.com/lease-coordinator/coordinator/internal/observe"
-	"github.com/lease-coordinator/coordinator/internal/program"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
 const module = "github.com/lease-coordinator/coordinator/"
@@ -56,8 +56,8 @@ func TestSurfaceOnlyGrows(t *testing.T) {
 	current := surface{}
 	root := coordinator.NewCommand(io.Discard)
 	root.AddCommand(cli.Commands(cli.Streams{})...)
-	current.addCommands(root, cli.NewPlugin(cli.Streams{}, "leasectl"), program.NewCommand(program.Streams{}))
-	for _, metric := range observe.Definitions() {
+	current.addCommands(root, cli.NewPlugin(cli.Streams{}, "leasectl"), agent.NewCommand(agent.Streams{}))
+	for _, metric := range telemetry.Definitions() {
 		current.add("metric", metric.Name, metric.Type)
 		for _, label := range metric.Labels {
 			current.add("metric", metric.Name, "label", label)
@@ -119,12 +119,12 @@ var documents = map[string]string{
 	"api/v1alpha1.LeaseCandidate":                  "LeaseCandidate",
 	"api/v1alpha1.LeaseHistory":                    "LeaseHistory",
 	"internal/cli.listed":                          "list",
-	"internal/doctor.Report":                       "doctor",
-	"internal/explain.Explanation":                 "explain",
-	"internal/explain/plan.Plan":                   "plan",
-	"internal/program/once.record":                 "once",
-	"internal/program/sidecar.answer":              "sidecar",
-	"internal/program/sidecar.ending":              "sidecar-end",
+	"internal/inspect/doctor.Report":               "doctor",
+	"internal/inspect/explain.Explanation":         "explain",
+	"internal/inspect/plan.Plan":                   "plan",
+	"internal/agent/once.record":                   "once",
+	"internal/agent/sidecar.answer":                "sidecar",
+	"internal/agent/sidecar.ending":                "sidecar-end",
 	"internal/protocol.Change":                     "last-change",
 	"pkg/fencing.problem":                          "fencing-problem",
 }

@@ -19,7 +19,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // Change is a change of leader, and what justifies it.

@@ -21,7 +21,7 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // Image is a container image in an archive.

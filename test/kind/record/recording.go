@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/observe"
 	"github.com/lease-coordinator/coordinator/test/upgrade"
 )

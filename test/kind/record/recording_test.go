@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/e2e/framework"
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/observe"
 	"github.com/lease-coordinator/coordinator/test/upgrade"
 )

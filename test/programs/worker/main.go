@@ -35,7 +35,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/lease-coordinator/coordinator/internal/program/route"
+	"github.com/lease-coordinator/coordinator/internal/agent/route"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 

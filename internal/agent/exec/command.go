@@ -1,0 +1,114 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Package exec runs a command while its candidate leads: candidate exec. The command knows nothing of elections, and everything
+// that it has started has ended before another candidate can lead.
+package exec
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/lease-coordinator/coordinator/internal/agent/child"
+	"github.com/lease-coordinator/coordinator/internal/agent/once"
+	"github.com/lease-coordinator/coordinator/internal/agent/options"
+	"github.com/lease-coordinator/coordinator/internal/console"
+)
+
+// What to do when leadership is lost, or another candidate is to lead.
+const (
+	standby = "standby"
+	exit    = "exit"
+)
+
+// NewCommand returns the command exec.
+func NewCommand(streams console.Streams) *cobra.Command {
+	var (
+		common options.Options
+		single once.Flags
+		onLoss string
+		wait   time.Duration
+	)
+	command := &cobra.Command{
+		Use:   "exec --election=[NAMESPACE/]NAME [flags] -- COMMAND [ARGUMENT...]",
+		Short: "Run a command while leading, and only then",
+		Long: `exec stands for election, and runs the command while it leads. When its leadership ends, it sends SIGTERM to the
+command's process group, and SIGKILL to everything that is left of the command shortly before the time is up, in
+whatever session. The next leader begins after that.
+
+Its candidacy ends when the command does, or with SIGTERM. Other signals are for the command. What the command
+leaves running in the background when it ends is killed, as in a container.
+
+The command's environment has LEASE_NAMESPACE, LEASE_NAME, LEASE_IDENTITY, and LEASE_FENCING_TOKEN: a number that is
+higher in each later term, for those who must not obey a former leader. LEASE_MANDATE has the lease and that number, for
+the header Lease-Fencing-Token.
+
+Exit codes: that of the command, or 128+N if signal N ended it, or if N ended the wait for leadership;
+  75 if leadership was lost, with --on-loss=exit
+ 124 if --wait-timeout passed
+ 125 if exec itself failed
+ 126 if the command cannot be run
+ 127 if there is no such command`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return errors.New("which command? exec --election=NAME -- COMMAND [ARGUMENT...]")
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if onLoss != standby && onLoss != exit {
+				return fmt.Errorf("--on-loss=%q: must be %s or %s", onLoss, standby, exit)
+			}
+			if wait < 0 {
+				return fmt.Errorf("--wait-timeout=%s: must not be negative", wait)
+			}
+			config, err := common.Config(os.Getenv)
+			if err != nil {
+				return err
+			}
+			router, err := common.Router(config, os.Getenv)
+			if err != nil {
+				return err
+			}
+			once, err := single.Once(config)
+			if err != nil {
+				return err
+			}
+			path, err := find(args[0])
+			if err != nil {
+				return cannotRun(err)
+			}
+			r := &runner{
+				streams: streams, once: once, command: child.Command{Path: path, Args: args}, exitOnLoss: onLoss == exit, waitLimit: wait,
+				drain: cmp.Or(config.DrainLimit, config.LeaseDuration-config.RenewDeadline), period: config.RetryPeriod / 2,
+			}
+			config.Lead = once.During(router.During(r.lead))
+			return r.run(cmd.Context(), config)
+		},
+	}
+	flags := command.Flags()
+	flags.SortFlags = false
+	// What follows the command is the command's.
+	flags.SetInterspersed(false)
+	common.AddFlags(flags)
+	single.AddFlags(flags)
+	flags.StringVar(&onLoss, "on-loss", standby, "What to do when leadership is lost, or another candidate is to lead: `standby|exit`.")
+	flags.DurationVar(&wait, "wait-timeout", 0, "How long to wait for leadership, each time. Default: forever.")
+	return command
+}

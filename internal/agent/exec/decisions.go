@@ -1,0 +1,84 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package exec
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/console"
+)
+
+// Exit codes besides those of the command. 124 to 127 mean the same with env(1) and timeout(1), and 75 is EX_TEMPFAIL: try again.
+const (
+	exitLost      = 75
+	exitTimeout   = 124
+	exitFailed    = 125
+	exitCannotRun = 126
+	exitNotFound  = 127
+	// exitSignal is added to the number of a signal.
+	exitSignal = 128
+)
+
+// exitCode returns the exit code for a command that has ended.
+func exitCode(status syscall.WaitStatus) int {
+	if status.Signaled() {
+		return exitSignal + int(status.Signal())
+	}
+	return status.ExitStatus()
+}
+
+// cannotRun returns the end for a command that cannot be run.
+func cannotRun(err error) console.Ended {
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, exec.ErrNotFound) {
+		return console.Ended{Code: exitNotFound, Err: err}
+	}
+	return console.Ended{Code: exitCannotRun, Err: err}
+}
+
+// find returns the path of a command, which is looked for as a shell does.
+func find(name string) (string, error) {
+	path, err := exec.LookPath(name)
+	if errors.Is(err, exec.ErrDot) {
+		return path, nil
+	}
+	if errors.Is(err, exec.ErrNotFound) && !strings.Contains(name, "/") {
+		for _, folder := range filepath.SplitList(os.Getenv("PATH")) {
+			if info, statErr := os.Stat(filepath.Join(folder, name)); statErr == nil && !info.IsDir() {
+				return "", &exec.Error{Name: name, Err: fs.ErrPermission}
+			}
+		}
+	}
+	return path, err
+}
+
+// reserve returns how long before its time is up the command is killed, so that nothing is left of it by then, even if the
+// machine is busy.
+func reserve(drain time.Duration) time.Duration { return min(drain/4, time.Second) }
+
+// lifetime returns how much longer the command may live unless the claim is renewed. told is how long ago it was told to end,
+// and negative if it was not.
+func lifetime(claim, drain, told time.Duration) time.Duration {
+	if told >= 0 {
+		claim = min(claim, drain-told)
+	}
+	return claim - reserve(drain)
+}

@@ -1,0 +1,76 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package exec
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+	"time"
+)
+
+func TestLifetime(t *testing.T) {
+	const s = time.Second
+	for name, test := range map[string]struct {
+		claim, drain, told, want time.Duration
+	}{
+		"leads": {15 * s, 5 * s, -1, 14 * s},
+		"leads, and the claim is about to run out": {s, 5 * s, -1, 0},
+		"told just now":    {15 * s, 5 * s, 0, 4 * s},
+		"told a while ago": {13 * s, 5 * s, 3 * s, s},
+		"told, and the claim runs out before that":    {3 * s, 5 * s, s, 2 * s},
+		"told so long ago that time is up":            {13 * s, 5 * s, 4 * s, 0},
+		"a short drain keeps most of it":              {15 * s, 400 * time.Millisecond, 0, 300 * time.Millisecond},
+		"a long drain reserves no more than a second": {60 * s, 20 * s, 0, 19 * s},
+	} {
+		if got := lifetime(test.claim, test.drain, test.told); got != test.want {
+			t.Errorf("%s: %s, want %s", name, got, test.want)
+		}
+	}
+}
+
+func TestExitCode(t *testing.T) {
+	for status, want := range map[syscall.WaitStatus]int{
+		0: 0, 7 << 8: 7, 255 << 8: 255, syscall.WaitStatus(syscall.SIGTERM): 143,
+		// With a core dump.
+		syscall.WaitStatus(syscall.SIGQUIT) | 0x80: 131,
+	} {
+		if got := exitCode(status); got != want {
+			t.Errorf("status %#x: %d, want %d", status, got, want)
+		}
+	}
+}
+
+func TestFind(t *testing.T) {
+	folder := t.TempDir()
+	t.Setenv("PATH", folder)
+	for name, mode := range map[string]fs.FileMode{"good": 0o755, "data": 0o644} {
+		if err := os.WriteFile(filepath.Join(folder, name), nil, mode); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, want := range map[string]int{
+		"good": 0, filepath.Join(folder, "good"): 0,
+		"data": exitCannotRun, filepath.Join(folder, "data"): exitCannotRun, folder: exitCannotRun,
+		"none": exitNotFound, filepath.Join(folder, "none"): exitNotFound, "": exitNotFound,
+	} {
+		path, err := find(name)
+		if err == nil && (want != 0 || path != filepath.Join(folder, "good")) || err != nil && cannotRun(err).Code != want {
+			t.Errorf("%q: %q, %v, want exit code %d", name, path, err, want)
+		}
+	}
+}

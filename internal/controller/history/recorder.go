@@ -1,0 +1,307 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package history
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// +kubebuilder:rbac:groups=lease-coordinator.dev,resources=leasehistories,verbs=get;create;update
+
+const (
+	// requestsPerSecond leaves the API server to the elections when many leases move at once.
+	requestsPerSecond = 10
+	requestTimeout    = 10 * time.Second
+	// retryPeriod is the time between attempts to write a history, and pause how long nothing is written after the API server has said
+	// that it keeps none, or that the coordinator may not write that one.
+	retryPeriod = 10 * time.Second
+	pause       = time.Minute
+	// missed is the priority of what may have happened while no coordinator was active.
+	missed = -1
+)
+
+// Recorder writes the LeaseHistories. Its fields must be set.
+type Recorder struct {
+	Client client.Client
+	// Leases reads Leases from the cache that Saw hears from. What Explain knows may be older.
+	Leases client.Reader
+	// Active reports whether this coordinator is the active one.
+	Active func() bool
+	// Coordinated returns the leases that have candidates, and Explain says what is known of one.
+	Coordinated func() []types.NamespacedName
+	Explain     func(types.NamespacedName) *election.Explanation
+
+	mu sync.Mutex
+	// said has, for each lease, why its next leader was chosen.
+	said map[types.NamespacedName]said
+	// appointments has the last one of each lease.
+	appointments map[types.NamespacedName]appointment
+	// resume is when to go on after a pause, by namespace; "" stands for all.
+	resume map[string]time.Time
+	queue  workqueue.TypedRateLimitingInterface[reconcile.Request]
+}
+
+type said struct{ candidate, sentence, byReason string }
+
+// appointment measures, by this coordinator's clock, how long a holder takes to take up.
+type appointment struct {
+	acquired protocol.Stamp
+	seen     time.Time
+	takeUp   *time.Duration
+}
+
+// NewClient returns a client for the histories alone, so that they never delay an election.
+func NewClient(config *rest.Config) (client.Client, error) {
+	config = rest.CopyConfig(config)
+	config.QPS, config.Burst, config.RateLimiter = requestsPerSecond, requestsPerSecond, nil
+	c, err := client.New(config, client.Options{Scheme: leaseapi.NewScheme(), Mapper: leaseapi.NewMapper()})
+	if err != nil {
+		return nil, fmt.Errorf("creating the client for LeaseHistories: %w", err)
+	}
+	return c, nil
+}
+
+// Read returns the terms that are written down of a lease, newest first. leaseapi.NotServed says whether an error means that the
+// cluster keeps no histories.
+func Read(ctx context.Context, c client.Client, key types.NamespacedName) ([]v1alpha1.LeaseTerm, error) {
+	history := &v1alpha1.LeaseHistory{}
+	if err := c.Get(ctx, key, history); leaseapi.NotServed(err) || client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("reading the history of lease %s: %w", key, err)
+	}
+	return history.Status.Terms, nil
+}
+
+// SetupWithManager adds the recorder to a manager. Saw tells it of each term that begins.
+func (r *Recorder) SetupWithManager(mgr manager.Manager) error {
+	c, err := controller.New("history", mgr, controller.Options{
+		Reconciler:         r,
+		NeedLeaderElection: ptr.To(false),
+		// Several coordinators may run in one process, in tests.
+		SkipNameValidation: ptr.To(true),
+	})
+	if err != nil {
+		return fmt.Errorf("creating the history controller: %w", err)
+	}
+	if err := c.Watch(source.Func(func(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+		r.mu.Lock()
+		r.queue = q
+		r.mu.Unlock()
+		r.CatchUp()
+		return nil
+	})); err != nil {
+		return fmt.Errorf("starting the history controller: %w", err)
+	}
+	return nil
+}
+
+// Saw takes note of a change of a Lease, which may begin a term.
+func (r *Recorder) Saw(before, after *coordinationv1.Lease) {
+	is, key := protocol.Read(after), client.ObjectKeyFromObject(after)
+	appointed := is.Coordinated && is.Appointment()
+	if !appointed && !began(before, after) {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.appointments == nil {
+		r.appointments = map[types.NamespacedName]appointment{}
+	}
+	switch a, known := r.appointments[key]; {
+	case appointed && a.acquired != is.Acquired:
+		r.appointments[key] = appointment{acquired: is.Acquired, seen: time.Now()}
+	case !appointed && known && a.acquired == is.Acquired:
+		a.takeUp = new(time.Since(a.seen))
+		r.appointments[key] = a
+	}
+	if !appointed && r.queue != nil {
+		r.queue.Add(reconcile.Request{NamespacedName: key})
+	}
+}
+
+// began reports whether a coordinated term has begun between two states of a Lease.
+func began(before, after *coordinationv1.Lease) bool {
+	is := protocol.Read(after)
+	if !is.Coordinated || !is.Renewal() {
+		return false
+	}
+	was := protocol.Read(before)
+	return !was.Renewal() || was.Holder != is.Holder || was.Acquired != is.Acquired
+}
+
+// CatchUp records, when there is nothing else to do, the present terms that may have begun while no coordinator was active.
+func (r *Recorder) CatchUp() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if q, ok := r.queue.(priorityqueue.PriorityQueue[reconcile.Request]); ok {
+		for _, key := range r.Coordinated() {
+			q.AddWithOpts(priorityqueue.AddOpts{Priority: ptr.To(missed)}, reconcile.Request{NamespacedName: key})
+		}
+	}
+}
+
+// Heard remembers why a candidate is to lead, and the reason of an operator who asked for it in the annotations that the Lease had.
+func (r *Recorder) Heard(key types.NamespacedName, d election.Decision, annotations map[string]string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch d.Action {
+	case election.Prefer, election.Revoke:
+	case election.Appoint:
+		if r.said[key].candidate == d.Candidate {
+			// That its predecessor has yielded is no news.
+			return
+		}
+	default:
+		return
+	}
+	if r.said == nil {
+		r.said = map[types.NamespacedName]said{}
+	}
+	r.said[key] = said{candidate: d.Candidate, sentence: d.Why(), byReason: protocol.RequestOf(annotations).Reason}
+}
+
+// Forget forgets a lease.
+func (r *Recorder) Forget(key types.NamespacedName) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.said, key)
+	delete(r.appointments, key)
+}
+
+// Reconcile implements reconcile.Reconciler: it writes down the present term of a lease, unless that is done.
+func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+	key := request.NamespacedName
+	if !r.Active() || r.paused(metav1.NamespaceAll) {
+		return reconcile.Result{}, nil
+	}
+	if r.paused(key.Namespace) {
+		return reconcile.Result{RequeueAfter: pause}, nil
+	}
+	lease := &coordinationv1.Lease{}
+	if err := r.Leases.Get(ctx, key, lease); err != nil {
+		// It is gone, and takes its history along.
+		return reconcile.Result{}, client.IgnoreNotFound(err)
+	}
+	term, ok := Present(lease)
+	if !ok {
+		return reconcile.Result{}, nil
+	}
+	for _, c := range r.Explain(key).Ranking {
+		if c.Name == term.Holder {
+			term.Node, term.Version = c.Node, c.Binary.Text
+		}
+	}
+	r.mu.Lock()
+	heard, appointed := r.said[key], r.appointments[key]
+	r.mu.Unlock()
+	if appointed.acquired != protocol.StampOf(term.Acquired) {
+		appointed.takeUp = nil
+	}
+	if heard.candidate == term.Holder {
+		if term.Sentence = heard.sentence; term.Reason == protocol.ChangeRequested {
+			term.ByReason = heard.byReason
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	err := r.record(ctx, lease, term, appointed.takeUp)
+	switch {
+	case err == nil:
+		r.Forget(key)
+		return reconcile.Result{}, nil
+	case apierrors.IsForbidden(err):
+		log.FromContext(ctx).V(1).Info("May not write a history; retrying", "lease", key.String(), "error", err.Error())
+		return reconcile.Result{RequeueAfter: pause}, nil
+	case leaseapi.NotServed(err):
+		r.pause(metav1.NamespaceAll)
+		log.FromContext(ctx).V(1).Info("Histories are not kept", "why", err.Error())
+		return reconcile.Result{}, nil
+	}
+	log.FromContext(ctx).V(1).Info("Could not write a history; retrying", "lease", key.String(), "error", err.Error())
+	return reconcile.Result{RequeueAfter: retryPeriod}, nil
+}
+
+func (r *Recorder) pause(namespace string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.resume == nil {
+		r.resume = map[string]time.Time{}
+	}
+	r.resume[namespace] = time.Now().Add(pause)
+}
+
+func (r *Recorder) paused(namespace string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if time.Now().Before(r.resume[namespace]) {
+		return true
+	}
+	delete(r.resume, namespace)
+	return false
+}
+
+// record adds the term to the lease's history.
+func (r *Recorder) record(ctx context.Context, lease *coordinationv1.Lease, term v1alpha1.LeaseTerm, takeUp *time.Duration) error {
+	key := client.ObjectKeyFromObject(lease)
+	history := &v1alpha1.LeaseHistory{}
+	err := r.Client.Get(ctx, key, history)
+	missing := apierrors.IsNotFound(err) && !leaseapi.NotServed(err)
+	if apierrors.IsForbidden(err) {
+		// Only authorization refuses reads. A refused write may be about this one object, as with a quota.
+		r.pause(key.Namespace)
+	}
+	if err != nil && !missing {
+		return fmt.Errorf("reading the history of lease %s: %w", key, err)
+	}
+	terms, added := Add(history.Status.Terms, term, takeUp)
+	if !added {
+		return nil
+	}
+	history.Status.Terms = terms
+	history.Namespace, history.Name = key.Namespace, key.Name
+	// It goes with the Lease. After somebody has deleted that, and it was created anew, the history has a new owner.
+	history.OwnerReferences = []metav1.OwnerReference{{APIVersion: coordinationv1.SchemeGroupVersion.String(), Kind: "Lease", Name: key.Name, UID: lease.UID}}
+	if missing {
+		err = r.Client.Create(ctx, history)
+	} else {
+		err = r.Client.Update(ctx, history)
+	}
+	if err != nil {
+		return fmt.Errorf("writing the history of lease %s: %w", key, err)
+	}
+	return nil
+}

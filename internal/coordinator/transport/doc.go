@@ -1,0 +1,29 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Package transport keeps an API server that is slow, restarting, overloaded or silently gone from holding up the
+// coordinator for longer than necessary, and notices when that happens. client-go alone may wait for minutes, while a lease
+// lasts for seconds.
+//
+// Guarantees:
+//   - Each request except watches ends after RequestTimeout, and a dead connection after 6 s, with everything that waits on it.
+//   - A connection to a server that answers nothing any more, although it is there, is given up with the first request that
+//     runs out of time on it.
+//   - That also holds while there is nothing to request, and replaced credentials are used within seconds: see Watchdog.
+//   - Lists and watches that get no answer are retried every second, for as long as it takes.
+//   - A restart of the API server is noticed when it ends a watch before its time, or a request without an answer.
+//   - WatchHealth knows at any time which lists and watches are missing.
+//
+// It does not know what the requests are for.
+package transport

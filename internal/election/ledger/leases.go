@@ -1,0 +1,237 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package ledger
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// lease is what is known of one lease.
+type lease struct {
+	Known
+	observed   election.Observations
+	candidates map[strategy.ID]*candidate
+
+	// writing is set during a write to the lease. What the watch shows meanwhile is put aside: the coordinator might
+	// take its own write for somebody else's.
+	writing bool
+	aside   []sighting
+
+	// vacantSince is when the lease was first found vacant; zero while it is not.
+	vacantSince time.Time
+	// leaderlessSince is the same, but lasts until somebody leads again.
+	leaderlessSince time.Time
+	// termEndedAt is when this coordinator ended a term; zero once its successor leads.
+	termEndedAt time.Time
+	// appointedAt is when this coordinator last appointed a holder that has not taken up.
+	appointedAt time.Time
+	// intended is the candidate that the decision being carried out will name.
+	intended string
+	// strategy is the one that the last decision used.
+	strategy strategy.Strategy
+
+	told
+}
+
+// sighting is one thing that the watch showed of a lease.
+type sighting struct {
+	lease   *coordinationv1.Lease
+	deleted bool
+	missed  bool
+}
+
+// Seen is the result of a sighting.
+type Seen struct {
+	// Decide is set if the lease is to be decided on. A renewal does not require that, nor does a lease without
+	// candidates.
+	Decide bool
+	// Others are further leases to decide on, because the sighting affects them.
+	Others []types.NamespacedName
+	// TookUp is how long an appointee of this coordinator took to take up.
+	TookUp time.Duration
+	// Holder is that appointee; "" if none took up.
+	Holder string
+	// Leaderless is how long the lease had no leader before that, and HandOff how long ago this coordinator ended the
+	// previous term; 0 if neither happened.
+	Leaderless, HandOff time.Duration
+	// Changes has each new holder that somebody other than this coordinator has named.
+	Changes []HolderChange
+	// Older is set if something newer was already known.
+	Older bool
+}
+
+// HolderChange says why a lease has another holder.
+type HolderChange struct {
+	Key    types.NamespacedName
+	Reason string
+}
+
+// SeeLease records that the lease is as given.
+func (l *Ledger) SeeLease(lease *coordinationv1.Lease, now time.Time) Seen {
+	return l.see(sighting{lease: lease}, now)
+}
+
+// SeeLeaseDeleted records that the lease was deleted. missed says that the watch may have missed earlier events.
+func (l *Ledger) SeeLeaseDeleted(lease *coordinationv1.Lease, missed bool, now time.Time) Seen {
+	return l.see(sighting{lease: lease, deleted: true, missed: missed}, now)
+}
+
+// SeeLeaseMissing records that the lease did not exist when the API server was at that version, although the watch has not
+// shown its deletion.
+func (l *Ledger) SeeLeaseMissing(key types.NamespacedName, version uint64, now time.Time) {
+	of := l.of(key)
+	if of.writing || version < of.Version {
+		// It is being created, or was after that.
+		return
+	}
+	if of.Outdated = false; of.Lease == nil {
+		return
+	}
+	of.Lease = nil
+	of.observed.SeeDeleted(now, true)
+	l.weigh(key, of, now)
+}
+
+func (l *Ledger) see(s sighting, now time.Time) Seen {
+	key := types.NamespacedName{Namespace: s.lease.Namespace, Name: s.lease.Name}
+	of := l.of(key)
+	if of.writing {
+		of.aside = append(of.aside, s)
+		return Seen{}
+	}
+	seen := l.apply(key, of, s, now)
+	seen.Others = l.concerned(key)
+	return seen
+}
+
+func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time.Time) Seen {
+	version := ParseVersion(s.lease.ResourceVersion)
+	switch {
+	case s.missed:
+		// A new list shows that the lease is gone. Its last state is unknown and may be older than what we wrote.
+		// Whatever is seen next is newer.
+		version = 0
+	case version < of.Version:
+		return Seen{Older: true}
+	case version == of.Version && !s.deleted:
+		return Seen{}
+	}
+	before, awaited := of.Lease, of.observed.Appointment
+	of.Version, of.Outdated = version, false
+	l.newest = max(l.newest, version)
+	seen := Seen{Decide: len(of.candidates) > 0}
+	if s.deleted {
+		of.Lease = nil
+		of.observed.SeeDeleted(now, s.missed)
+		l.weigh(key, of, now)
+		l.sweep(now)
+		return seen
+	}
+	of.Lease, of.observed.Since = s.lease, l.since
+	former := of.observed.Claim.Holder
+	of.observed.SeeLease(leaseapi.Decode(s.lease, l.fieldsKept), now)
+	if holder := of.observed.Claim.Holder; before != nil && len(of.candidates) > 0 && holder != former && holder != "" && holder != v1alpha1.RevokedHolder {
+		seen.Changes = []HolderChange{{key, changeReason(s.lease)}}
+		// Otherwise they would count towards the next appointment.
+		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
+	}
+	if awaited != nil && of.observed.Appointment == nil && of.observed.Claim.Holder == awaited.Holder {
+		seen.TookUp, seen.Holder = now.Sub(of.appointedAt), awaited.Holder
+		if !of.leaderlessSince.IsZero() {
+			seen.Leaderless = now.Sub(of.leaderlessSince)
+		}
+		if !of.termEndedAt.IsZero() {
+			seen.HandOff = now.Sub(of.termEndedAt)
+		}
+		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
+	}
+	if awaited == nil && isRenewal(before, s.lease) {
+		seen.Decide = false
+		return seen
+	}
+	l.weigh(key, of, now)
+	return seen
+}
+
+// changeReason returns how the holder came to lead. Anybody may write the annotation, and labels of metrics must stay bounded.
+func changeReason(lease *coordinationv1.Lease) string {
+	c, ok := protocol.LastChange(lease)
+	if ok && slices.Contains([]string{protocol.ChangeHandedOver, protocol.ChangeRequested, protocol.ChangeSelfClaimed}, c.Why) {
+		return c.Why
+	}
+	return protocol.ChangeAcquired
+}
+
+// isRenewal reports whether only the stamp of an unchanged holder has moved. That postpones deadlines, and is noticed
+// when they come.
+func isRenewal(before, after *coordinationv1.Lease) bool {
+	if before == nil || after == nil || before.UID != after.UID {
+		return false
+	}
+	a, b := before.Spec, after.Spec
+	return ptr.Equal(a.HolderIdentity, b.HolderIdentity) &&
+		ptr.Equal(a.LeaseDurationSeconds, b.LeaseDurationSeconds) &&
+		ptr.Equal(a.LeaseTransitions, b.LeaseTransitions) &&
+		ptr.Equal(a.Strategy, b.Strategy) &&
+		ptr.Equal(a.PreferredHolder, b.PreferredHolder) &&
+		maps.Equal(before.Annotations, after.Annotations)
+}
+
+// weigh counts who leads the lease, or is about to, for decisions about other leases.
+func (l *Ledger) weigh(key types.NamespacedName, of *lease, now time.Time) {
+	canonical := of.Lease
+	if canonical != nil {
+		canonical = leaseapi.Decode(canonical, l.fieldsKept)
+	}
+	var leader *strategy.Candidate
+	if c := of.candidate(key.Namespace, cmp.Or(of.intended, election.Heir(canonical, &of.observed, now))); c != nil {
+		leader = c.candidate
+	}
+	_, spreads := of.strategy.(strategy.LoadDependent)
+	moving := spreads && (of.intended != "" || election.Moving(canonical, &of.observed, now))
+	if l.loads.Set(key, leader, moving) {
+		l.loadChanged = true
+	}
+}
+
+// concerned returns the leases to decide on because the load has changed, except the given one. It returns them only
+// once.
+func (l *Ledger) concerned(but types.NamespacedName) []types.NamespacedName {
+	if !l.loadChanged {
+		return nil
+	}
+	l.loadChanged = false
+	var keys []types.NamespacedName
+	for key := range l.spread { //ordered: sorted below
+		if key != but && len(l.leases[key].candidates) > 0 {
+			keys = append(keys, key)
+		}
+	}
+	slices.SortFunc(keys, byName)
+	return keys
+}

@@ -1,0 +1,193 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package checks
+
+import (
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// Facts are everything that is known about a cluster. In each part, Unknown says why that part could not be read; "" if it
+// could. Facts are read-only.
+type Facts struct {
+	// Now is the API server's time.
+	Now time.Time
+	// Ahead is how far the API server's clock is ahead of this machine's, as far as that is known.
+	Ahead time.Duration
+
+	// Settings are the coordinator's, and Replace is set if it is meant to hold the in-tree coordinator's lock.
+	Settings *election.Settings
+	Replace  bool
+	// Namespaces are the ones that it coordinates; none stands for all.
+	Namespaces []string
+
+	// Answers has one entry for each connection to the API server.
+	Answers []Answer
+	// APIServers is how many kube-apiservers have a Lease of their own; 0 if that is not known.
+	APIServers int
+	// Understood are the served native versions of LeaseCandidate that this program understands. Removals has the first release
+	// without a version, where Kubernetes has announced one.
+	Understood []string
+	Removals   map[string]Release
+	// ServerWarnings are the texts of the API server's warning headers.
+	ServerWarnings []string
+
+	CRD CRD
+
+	// InTreeLock is the in-tree coordinator's lock, and OwnLock the coordinator's: the same if Replace.
+	InTreeLock, OwnLock Lock
+	Pods                Pods
+	Policies            Policies
+
+	// Rights are the coordinator's, and OwnRights the user's.
+	Rights    Rights
+	OwnRights []Review
+
+	Leases     Leases
+	Candidates Candidates
+	// Events are the coordinators' events on Leases.
+	Events Events
+}
+
+// Answer is what one connection to the API server found. Behind a load balancer, each may reach a different kube-apiserver.
+type Answer struct {
+	// Version is the server's, "v1.37.2"; "" if that is not known.
+	Version string
+	// Ahead is how far its clock is ahead of this machine's.
+	Ahead time.Duration
+	// FieldsKept reports whether it keeps spec.strategy and spec.preferredHolder on a Lease.
+	FieldsKept    bool
+	FieldsUnknown string
+	// WriteTook is how long the dry run took that found this out.
+	WriteTook time.Duration
+	// Native and Custom are the versions of coordination.k8s.io and of lease-coordinator.dev that have LeaseCandidates.
+	Native, Custom []string
+	KindsUnknown   string
+}
+
+// Release is a minor release of Kubernetes. The zero value stands for an unknown one.
+type Release struct{ Major, Minor int }
+
+// CRD is the definition of LeaseCandidate in lease-coordinator.dev.
+type CRD struct {
+	Unknown string
+	// Installed is the cluster's, and Shipped the one that comes with this program; nil for none.
+	Installed, Shipped map[string]any
+}
+
+// Lock is a Lease by which coordinators elect the active one.
+type Lock struct {
+	Key     types.NamespacedName
+	Unknown string
+	// Lease is nil if there is none.
+	Lease *coordinationv1.Lease
+	// Watched is how long it was watched, and Renewed whether its holder renewed it in that time.
+	Watched time.Duration
+	Renewed bool
+}
+
+// Pods are the coordinator's.
+type Pods struct {
+	Unknown string
+	List    []Pod
+}
+
+// Pod is one of the coordinator's.
+type Pod struct{ Namespace, Name, Image string }
+
+// Policies are the admission policies that guard LeaseCandidates.
+type Policies struct {
+	Unknown string
+	// Installed are the names of this project's ValidatingAdmissionPolicies, and Bound those that a binding enforces.
+	Installed, Bound []string
+	// Fencing are the bindings, of anybody's policies, that refer to a Lease.
+	Fencing []Fencing
+}
+
+// Fencing is a binding by which kube-apiserver compares requests with a Lease.
+type Fencing struct {
+	Binding string
+	Lease   types.NamespacedName
+}
+
+// Rights are what somebody may do.
+type Rights struct {
+	// Unknown says why none of them could be checked.
+	Unknown string
+	// Subject is whose rights they are, and How says how they were checked.
+	Subject, How string
+	Reviews      []Review
+}
+
+// Review is whether a right is granted.
+type Review struct {
+	Right   rbac.Right
+	Allowed bool
+	Unknown string
+	// For says what the right is needed for; "" for the coordinator's work.
+	For string
+}
+
+// Leases are those of the cluster, except kube-node-lease.
+type Leases struct {
+	Unknown string
+	// Only is the one namespace that could be read; "" if all could.
+	Only string
+	List []*coordinationv1.Lease
+}
+
+// Candidates are the LeaseCandidates of all kinds.
+type Candidates struct {
+	Unknown string
+	Only    string
+	List    []Candidate
+	// Unreadable are the objects that cannot be read as candidates.
+	Unreadable []Unreadable
+}
+
+// Unreadable is a LeaseCandidate with missing or invalid values.
+type Unreadable struct{ Namespace, Name, Resource string }
+
+// Events are those about Leases.
+type Events struct {
+	Unknown string
+	List    []Event
+}
+
+// Event is what a coordinator decided about a Lease.
+type Event struct {
+	Namespace, Lease string
+	// Note is the decision's sentence, and By the coordinator's instance.
+	Note, By string
+	// Count is how often it was emitted, and Last when it was emitted last.
+	Count int
+	Last  time.Time
+}
+
+// Candidate is a LeaseCandidate of any kind.
+type Candidate struct {
+	*strategy.Candidate
+	// Resource is its kind's, such as "leasecandidates.coordination.k8s.io".
+	Resource string
+	// Managed says who wrote which fields and when, by the API server's clock.
+	Managed []metav1.ManagedFieldsEntry
+}

@@ -1,0 +1,104 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package checks
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
+)
+
+var (
+	rightsMissing = &Outcome{
+		ID: "rights-missing", Severity: Error,
+		When:   "The coordinator lacks a right that it needs. Each right has its own row.",
+		Impact: "The coordinator reports this in /readyz/coordinating, and does what it can without the right.",
+		Remedy: "Apply the roles of this release, `kubectl apply -k config/rbac`, or add the rule to your own. No restart is needed. If the coordinator runs as another user, as the static Pod does, name it with `--coordinator-user`.",
+	}
+	rightsSpare = &Outcome{
+		ID: "rights-spare", Severity: Note,
+		When:   "The coordinator lacks a right to a kind of LeaseCandidate that is not served.",
+		Impact: "None until that kind is served.",
+		Remedy: "Apply the roles of this release: `kubectl apply -k config/rbac`.",
+	}
+	ownRights = &Outcome{
+		ID: "your-rights-missing", Severity: Note,
+		When:   "You lack a right that this examination needs, or that you would need to step in by annotations.",
+		Impact: "What the right is for was not checked, or cannot be done by you.",
+		Remedy: "Ask somebody who has these rights, or ask for them.",
+	}
+)
+
+var rightsChecks = []Check{
+	{ID: "rights", Question: "Does the coordinator have the rights that it needs? Each verb is checked by a SubjectAccessReview, or else by impersonating the coordinator.", Outcomes: []*Outcome{rightsMissing, rightsSpare}, run: checkRights},
+	{ID: "your-rights", Question: "Do you have the rights that this examination needs?", Outcomes: []*Outcome{ownRights}, run: checkOwnRights},
+}
+
+func checkRights(x *examination, f *findings) {
+	if x.Rights.Unknown != "" {
+		f.unchecked(cluster, x.Rights.Unknown)
+		return
+	}
+	granted, lacking := 0, 0
+	for _, r := range x.Rights.Reviews {
+		switch {
+		case r.Unknown != "":
+			f.unchecked(cluster, fmt.Sprintf("whether %s may %s: %s", x.Rights.Subject, r.Right, r.Unknown))
+			lacking++
+		case r.Allowed:
+			granted++
+		case x.spare(r.Right):
+			f.add(rightsSpare, cluster, fmt.Sprintf("%s may not %s", x.Rights.Subject, r.Right))
+		default:
+			lacking++
+			f.add(rightsMissing, cluster, fmt.Sprintf("%s may not %s", x.Rights.Subject, r.Right))
+		}
+	}
+	if lacking == 0 {
+		f.fine(fmt.Sprintf("%s has all %s that it needs (%s)", x.Rights.Subject, plural(granted, "right"), x.Rights.How))
+	}
+}
+
+// spare reports whether a right is for a kind of LeaseCandidate that is not served.
+func (x *examination) spare(r rbac.Right) bool {
+	s := x.served()
+	switch {
+	case s.answers == 0 || r.Resource != "leasecandidates":
+		return false
+	case r.Group == v1alpha1.Group:
+		return len(s.custom) == 0
+	}
+	return len(s.native) == 0
+}
+
+func checkOwnRights(x *examination, f *findings) {
+	var missing []string
+	for _, r := range x.OwnRights {
+		switch {
+		case r.Unknown != "":
+			f.unchecked(cluster, fmt.Sprintf("whether you may %s: %s", r.Right, r.Unknown))
+		case !r.Allowed:
+			missing = append(missing, fmt.Sprintf("%s (%s)", r.Right, r.For))
+		}
+	}
+	if len(missing) > 0 {
+		f.add(ownRights, cluster, "you may not: "+strings.Join(missing, "; "))
+	}
+	if len(f.list) == 0 {
+		f.fine("you have all the rights that this needs")
+	}
+}

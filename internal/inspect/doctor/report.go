@@ -1,0 +1,171 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package doctor
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+)
+
+// Report has all findings, in the form that -o json prints. Programs read it, so fields are only ever added.
+type Report struct {
+	// Server is the API server's address, Version this program's, and Now the API server's time.
+	Server  string      `json:"server"`
+	Version string      `json:"version"`
+	Now     metav1.Time `json:"now"`
+	// Summary counts the findings by severity.
+	Summary map[checks.Severity]int `json:"summary"`
+	// Findings are in the order of the checks, the worst first within each.
+	Findings []checks.Finding `json:"findings"`
+}
+
+// NewReport runs the checks on the facts.
+func NewReport(server, version string, facts *checks.Facts) *Report {
+	r := &Report{
+		Server: server, Version: version, Now: metav1.NewTime(facts.Now.UTC().Truncate(time.Second)),
+		Summary:  map[checks.Severity]int{},
+		Findings: checks.Examine(facts),
+	}
+	for _, s := range checks.Severities() {
+		r.Summary[s] = 0
+	}
+	for _, f := range r.Findings {
+		r.Summary[f.Severity]++
+	}
+	return r
+}
+
+// Problems returns the report without what is well, or probably intended. The summary still counts that.
+func (r *Report) Problems() *Report {
+	problems := *r
+	problems.Findings = slices.DeleteFunc(slices.Clone(r.Findings), func(f checks.Finding) bool { return f.Severity == checks.OK || f.Severity == checks.Note })
+	return &problems
+}
+
+// Exit codes of a report, besides 0. ExitUnchecked is that of every command that cannot find out what it was asked.
+const (
+	ExitUnchecked = 1
+	ExitWarning   = 3
+	ExitError     = 4
+)
+
+// ExitCode returns the exit code for the worst finding.
+func (r *Report) ExitCode() int {
+	switch {
+	case r.Summary[checks.Error] > 0:
+		return ExitError
+	case r.Summary[checks.Warning] > 0:
+		return ExitWarning
+	case r.Summary[checks.Unchecked] > 0:
+		return ExitUnchecked
+	}
+	return 0
+}
+
+// Print prints the report.
+func (r *Report) Print(w io.Writer, format explain.Format) error {
+	var document []byte
+	if limit, ok := format.Columns(); ok {
+		document = r.text(limit)
+	} else {
+		var err error
+		if document, err = explain.Encode(format, r); err != nil {
+			return fmt.Errorf("printing the report: %w", err)
+		}
+	}
+	if _, err := w.Write(document); err != nil {
+		return fmt.Errorf("printing the report: %w", err)
+	}
+	return nil
+}
+
+// most is how many rows of one outcome are printed. Programs get them all.
+const most = 10
+
+// text formats the report as a table for people, the worst findings first.
+func (r *Report) text(limit int) []byte {
+	findings := slices.Clone(r.Findings)
+	slices.SortStableFunc(findings, func(a, b checks.Finding) int {
+		return cmp.Compare(slices.Index(checks.Severities(), a.Severity), slices.Index(checks.Severities(), b.Severity))
+	})
+	var b bytes.Buffer
+	fmt.Fprintf(&b, "%s at %s, by lease-coordinator %s\n\n", explain.Clean(r.Server), r.Now.UTC().Format(time.RFC3339), r.Version)
+	second := len("CHECK")
+	for _, f := range findings {
+		second = max(second, len(f.Check))
+	}
+	columns := func(state, check string) string {
+		return fmt.Sprintf("%-*s  %-*s  ", len(checks.Unchecked), state, second, check)
+	}
+	indent := columns("", "")
+	row := func(start, text string) {
+		for _, line := range console.Wrap(explain.Clean(text), limit-len(indent)) {
+			fmt.Fprintf(&b, "%s%s\n", start, line)
+			start = indent
+		}
+	}
+	row(columns("STATE", "CHECK"), "FOUND")
+	said := ""
+	for i := 0; i < len(findings); {
+		f := findings[i]
+		same := i
+		for same < len(findings) && findings[same].Check == f.Check && findings[same].Outcome == f.Outcome && f.Outcome != "" {
+			same++
+		}
+		same = max(same, i+1)
+		for j, f := range findings[i:same] {
+			if j == most {
+				row(indent, fmt.Sprintf("... and %d more like this; -o json has them all.", same-i-most))
+				break
+			}
+			text := f.Found
+			if f.Severity == checks.Unchecked && text == said {
+				// One missing right prevents many checks.
+				text = "not checked: as above"
+			}
+			said = f.Found
+			if f.Object != "" {
+				text = f.Object + ": " + text
+			}
+			row(columns(string(f.Severity), f.Check), text)
+			last := j == min(same-i, most)-1
+			// It is the same for all findings of one outcome.
+			if f.Impact != "" && last {
+				row(indent, "Impact: "+f.Impact)
+			}
+			if f.Remedy != "" && (last || f.Remedy != findings[i+j+1].Remedy) {
+				row(indent, "Remedy: "+f.Remedy)
+			}
+		}
+		i = same
+	}
+	var counts []string
+	for _, s := range checks.Severities() {
+		counts = append(counts, fmt.Sprintf("%d %s", r.Summary[s], s))
+	}
+	fmt.Fprintf(&b, "\n%s\n", strings.Join(counts, ", "))
+	return b.Bytes()
+}

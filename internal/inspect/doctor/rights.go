@@ -1,0 +1,92 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package doctor
+
+import (
+	"context"
+	"fmt"
+
+	authorizationv1 "k8s.io/api/authorization/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	authorizationv1client "k8s.io/client-go/kubernetes/typed/authorization/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
+)
+
+// readRights checks the coordinator's rights by SubjectAccessReviews, or else by impersonating it, and the user's own.
+func (g *gatherer) readRights(ctx context.Context) {
+	f := g.facts
+	mine := discovery.Reviews{Client: g.reviews}
+	for _, own := range g.ownRights() {
+		r := review(ctx, mine, own.Right)
+		r.For = own.For
+		f.OwnRights = append(f.OwnRights, r)
+	}
+
+	r := &f.Rights
+	r.Subject, r.How = g.CoordinatorUser, "checked by SubjectAccessReview"
+	its := discovery.Reviews{Client: mine.Client, User: g.CoordinatorUser}
+	if len(g.Rights) > 0 {
+		if _, err := its.Allowed(ctx, g.Rights[0].Attributes()); apierrors.IsForbidden(err) {
+			r.How = "checked by impersonation"
+			impersonating := rest.CopyConfig(g.config)
+			impersonating.Impersonate = rest.ImpersonationConfig{UserName: g.CoordinatorUser}
+			api, failed := authorizationv1client.NewForConfig(impersonating)
+			if failed == nil {
+				its = discovery.Reviews{Client: api}
+				_, failed = its.Allowed(ctx, g.Rights[0].Attributes())
+			}
+			if failed != nil {
+				r.Unknown = fmt.Sprintf("you may neither create SubjectAccessReviews (%s) nor impersonate %s (%s)", why(err), g.CoordinatorUser, why(failed))
+				return
+			}
+		}
+	}
+	for _, right := range g.Rights {
+		r.Reviews = append(r.Reviews, review(ctx, its, right))
+	}
+}
+
+func review(ctx context.Context, by discovery.Reviews, right rbac.Right) checks.Review {
+	allowed, err := by.Allowed(ctx, right.Attributes())
+	r := checks.Review{Right: right, Allowed: allowed}
+	if err != nil {
+		r.Unknown = why(err)
+	}
+	return r
+}
+
+// ownRights are the rights that this examination needs, and those to step in by annotations.
+func (g *gatherer) ownRights() []checks.Review {
+	const leases, policies = "leases", "validatingadmissionpolicies"
+	return []checks.Review{
+		{Right: rbac.Right{Verb: "list", Group: coordinationv1.GroupName, Resource: leases}, For: "to see who leads"},
+		{Right: rbac.Right{Verb: "list", Group: coordinationv1.GroupName, Resource: candidateResource}, For: "to see who could lead"},
+		{Right: rbac.Right{Verb: "list", Group: v1alpha1.Group, Resource: candidateResource}, For: "to see who could lead"},
+		{Right: rbac.Right{Verb: "create", Group: coordinationv1.GroupName, Resource: leases, Namespace: g.Namespace}, For: "to check by dry run which fields are kept"},
+		{Right: rbac.Right{Verb: "get", Group: crds.Group, Resource: crds.Resource, Name: crdName}, For: "to see which CRD is installed"},
+		{Right: rbac.Right{Verb: "list", Group: "", Resource: "pods"}, For: "to see which coordinators run"},
+		{Right: rbac.Right{Verb: "list", Group: "", Resource: "events"}, For: "to see what coordinators decided"},
+		{Right: rbac.Right{Verb: "list", Group: "admissionregistration.k8s.io", Resource: policies}, For: "to see which policies guard candidates"},
+		{Right: rbac.Right{Verb: "create", Group: authorizationv1.GroupName, Resource: "subjectaccessreviews"}, For: "to check the coordinator's rights"},
+		{Right: rbac.Right{Verb: "patch", Group: coordinationv1.GroupName, Resource: leases}, For: "to step in by annotations"},
+		{Right: rbac.Right{Verb: "patch", Group: coordinationv1.GroupName, Resource: candidateResource}, For: "to step in by annotations"},
+	}
+}

@@ -1,0 +1,149 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package doctor
+
+import (
+	"context"
+	"net"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+)
+
+const (
+	// connections is how many connections are opened. If a load balancer spreads them over three kube-apiservers, one that
+	// differs is missed in one examination out of eleven.
+	connections = 6
+	// atOnce limits how many of them are open at a time.
+	atOnce = 3
+)
+
+// readServers asks on several connections what is served, since each may reach a different kube-apiserver.
+func (g *gatherer) readServers(ctx context.Context) {
+	f := g.facts
+	f.Answers = make([]checks.Answer, connections)
+	var group errgroup.Group
+	group.SetLimit(atOnce)
+	for i := range f.Answers {
+		group.Go(func() error {
+			f.Answers[i] = g.ask(ctx)
+			return nil
+		})
+	}
+	// Errors are part of the answers.
+	_ = group.Wait()
+	for _, a := range f.Answers {
+		for _, v := range a.Native {
+			kind := leaseapi.KindOf(schema.GroupVersionKind{Group: coordinationv1.GroupName, Version: v, Kind: candidateKind})
+			if kind == nil || slices.Contains(f.Understood, v) {
+				continue
+			}
+			f.Understood = append(f.Understood, v)
+			// Only types whose removal has been announced have this method.
+			if ending, ok := kind.New().(interface{ APILifecycleRemoved() (major, minor int) }); ok {
+				major, minor := ending.APILifecycleRemoved()
+				f.Removals[v] = checks.Release{Major: major, Minor: minor}
+			}
+		}
+	}
+}
+
+// ask asks on a connection of its own.
+func (g *gatherer) ask(ctx context.Context) checks.Answer {
+	clock := &discovery.Clock{}
+	config := rest.CopyConfig(g.config)
+	if config.Dial == nil {
+		// client-go shares connections between equal configurations, and one with a dialer equals no other.
+		config.Dial = (&net.Dialer{Timeout: 10 * time.Second, KeepAlive: 30 * time.Second}).DialContext
+	}
+	config.Wrap(clock.Listen)
+	httpClient, err := rest.HTTPClientFor(config)
+	if err != nil {
+		return checks.Answer{FieldsUnknown: err.Error(), KindsUnknown: err.Error()}
+	}
+	defer httpClient.CloseIdleConnections()
+	api, err := coordinationv1client.NewForConfigAndClient(config, httpClient)
+	if err != nil {
+		return checks.Answer{FieldsUnknown: err.Error(), KindsUnknown: err.Error()}
+	}
+	var a checks.Answer
+	d := discoveryOf(api)
+	// This request opens the connection, so that the time of the dry run below does not include that.
+	a.Version, _ = d.ServerVersion(ctx)
+	began := time.Now()
+	if a.FieldsKept, a.FieldsUnknown = g.askFields(ctx, api); a.FieldsUnknown == "" {
+		a.WriteTook = time.Since(began)
+	}
+	if a.Native, err = servedVersions(ctx, d, coordinationv1.GroupName); err == nil {
+		a.Custom, err = servedVersions(ctx, d, v1alpha1.Group)
+	}
+	if err != nil {
+		a.KindsUnknown = why(err)
+	}
+	a.Ahead = clock.Ahead()
+	return a
+}
+
+func (g *gatherer) askFields(ctx context.Context, api coordinationv1client.LeasesGetter) (kept bool, unknown string) {
+	kept, err := leaseapi.FieldsKept(ctx, api, g.Namespace)
+	if apierrors.IsForbidden(err) && g.Lock.Namespace != g.Namespace {
+		if kept, elsewhere := leaseapi.FieldsKept(ctx, api, g.Lock.Namespace); elsewhere == nil {
+			return kept, ""
+		}
+	}
+	if err != nil {
+		return false, why(err)
+	}
+	return kept, ""
+}
+
+// servedVersions returns the versions of a group that have LeaseCandidates, the most stable and newest first.
+func servedVersions(ctx context.Context, d *discovery.Discovery, group string) ([]string, error) {
+	var versions []string
+	for v, err := range d.Versions(ctx, schema.GroupResource{Group: group, Resource: candidateResource}) {
+		if err != nil {
+			return nil, err
+		}
+		versions = append(versions, v)
+	}
+	return versions, nil
+}
+
+// kindOf returns the best version of LeaseCandidate that a group serves and this program understands; nil if there is none.
+func (g *gatherer) kindOf(group string) leaseapi.CandidateKind {
+	for _, a := range g.facts.Answers {
+		versions := a.Native
+		if group == v1alpha1.Group {
+			versions = a.Custom
+		}
+		for _, v := range versions {
+			if kind := leaseapi.KindOf(schema.GroupVersionKind{Group: group, Version: v, Kind: candidateKind}); kind != nil {
+				return kind
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,253 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package explain
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// Cluster holds the Leases and LeaseCandidates that were read, in the API server's form.
+type Cluster struct {
+	leases     map[types.NamespacedName]*coordinationv1.Lease
+	candidates map[strategy.ID]*strategy.Candidate
+	// Terms are those of the LeaseHistories in a dump.
+	Terms map[types.NamespacedName][]v1alpha1.LeaseTerm
+	// Only is the namespace that could be read; "" if all could.
+	Only string
+	// fieldsKept is what the API server said; nil if it was not asked.
+	fieldsKept *bool
+	// read describes everything that was read.
+	read contents
+}
+
+// NewCluster returns an empty cluster.
+func NewCluster() *Cluster {
+	return &Cluster{
+		leases:     map[types.NamespacedName]*coordinationv1.Lease{},
+		candidates: map[strategy.ID]*strategy.Candidate{},
+		Terms:      map[types.NamespacedName][]v1alpha1.LeaseTerm{},
+		read:       contents{kinds: map[string]int{}},
+	}
+}
+
+// addLease keeps the newest copy of a Lease.
+func (c *Cluster) addLease(l *coordinationv1.Lease) {
+	key := types.NamespacedName{Namespace: l.Namespace, Name: l.Name}
+	if old := c.leases[key]; old == nil || !older(l.ResourceVersion, old.ResourceVersion, l.Spec.RenewTime.Before(old.Spec.RenewTime)) {
+		c.leases[key] = l
+	}
+}
+
+// addCandidate keeps the newest copy of a candidate: one object may come in several API versions.
+func (c *Cluster) addCandidate(candidate *strategy.Candidate) {
+	if candidate.LeaseName == "" {
+		c.read.unusable = append(c.read.unusable, fmt.Sprintf("LeaseCandidate %s/%s names no lease: it has no spec.leaseName", candidate.Namespace, candidate.Name))
+		return
+	}
+	key := candidate.ID()
+	if old := c.candidates[key]; old == nil || !older(candidate.ResourceVersion, old.ResourceVersion, candidate.Renewed.Before(old.Renewed)) {
+		c.candidates[key] = candidate
+	}
+}
+
+// older compares resourceVersions, which are increasing numbers (KEP-5504). If they were removed, the renewal times
+// decide.
+func older(a, b string, renewedBefore bool) bool {
+	x, errX := strconv.ParseUint(a, 10, 64)
+	y, errY := strconv.ParseUint(b, 10, 64)
+	if errX != nil || errY != nil || x == y {
+		return renewedBefore
+	}
+	return x < y
+}
+
+// SetFieldsKept says whether the API server keeps spec.strategy and spec.preferredHolder, whatever the objects show.
+func (c *Cluster) SetFieldsKept(kept bool) { c.fieldsKept = &kept }
+
+// FieldsKept returns whether the API server keeps spec.strategy and spec.preferredHolder, according to itself or else
+// to what coordinators wrote. If none has written anything yet, it returns true.
+func (c *Cluster) FieldsKept() bool {
+	if c.fieldsKept != nil {
+		return *c.fieldsKept
+	}
+	kept, known := c.guessFieldsKept()
+	return kept || !known
+}
+
+// guessFieldsKept judges by what a coordinator, ours or the in-tree one, wrote to a Lease.
+func (c *Cluster) guessFieldsKept() (kept, known bool) {
+	for _, l := range c.leases {
+		if l.Spec.Strategy != nil || l.Spec.PreferredHolder != nil {
+			return true, true
+		}
+		_, hasStrategy := l.Annotations[v1alpha1.StrategyAnnotation]
+		_, hasPreferred := l.Annotations[v1alpha1.PreferredHolderAnnotation]
+		known = known || hasStrategy || hasPreferred
+	}
+	return false, known
+}
+
+// Newest returns the newest stamp of a renewal, an acquisition or a creation; zero if there is none.
+func (c *Cluster) Newest() time.Time {
+	var newest time.Time
+	consider := func(t time.Time) {
+		if t.After(newest) {
+			newest = t
+		}
+	}
+	for _, l := range c.leases {
+		consider(l.CreationTimestamp.Time)
+		if l.Spec.RenewTime != nil {
+			consider(l.Spec.RenewTime.Time)
+		}
+		if l.Spec.AcquireTime != nil {
+			consider(l.Spec.AcquireTime.Time)
+		}
+	}
+	for _, candidate := range c.candidates {
+		consider(candidate.Created)
+		consider(candidate.Renewed)
+	}
+	return newest
+}
+
+// Coordinated returns the leases of that namespace ("" for all) that have candidates, in order.
+func (c *Cluster) Coordinated(namespace string) []types.NamespacedName {
+	var keys []types.NamespacedName
+	for _, candidate := range c.candidates {
+		if namespace == "" || candidate.Namespace == namespace {
+			keys = append(keys, types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName})
+		}
+	}
+	slices.SortFunc(keys, byKey)
+	return slices.Compact(keys)
+}
+
+// Leases returns all Leases of that namespace ("" for all), in order. Read-only.
+func (c *Cluster) Leases(namespace string) []*coordinationv1.Lease {
+	var leases []*coordinationv1.Lease
+	for _, key := range slices.SortedFunc(maps.Keys(c.leases), byKey) {
+		if namespace == "" || key.Namespace == namespace {
+			leases = append(leases, c.leases[key])
+		}
+	}
+	return leases
+}
+
+// AmbiguousError says that several namespaces have a lease of that name.
+type AmbiguousError struct {
+	Name string
+	Keys []types.NamespacedName
+}
+
+// Error implements error.
+func (e *AmbiguousError) Error() string {
+	return fmt.Sprintf("lease %q is in several namespaces: say which of %s", e.Name, keysText(e.Keys))
+}
+
+// UnknownError says that a lease is not known.
+type UnknownError struct {
+	Name string
+	// Known are those that have candidates.
+	Known []types.NamespacedName
+}
+
+// Error implements error.
+func (e *UnknownError) Error() string {
+	if len(e.Known) == 0 {
+		return fmt.Sprintf("there is no lease %q, and no lease has candidates", e.Name)
+	}
+	return fmt.Sprintf("there is no lease %q: those with candidates are %s", e.Name, keysText(e.Known))
+}
+
+func keysText(keys []types.NamespacedName) string {
+	names := make([]string, 0, len(keys))
+	for _, key := range keys {
+		names = append(names, key.String())
+	}
+	return strings.Join(names, ", ")
+}
+
+// Find returns the lease called "name", in that namespace unless it is "", or "namespace/name". Leases with candidates
+// take precedence over others.
+func (c *Cluster) Find(namespace, name string) (types.NamespacedName, error) {
+	text := name
+	if ns, rest, found := strings.Cut(name, "/"); found {
+		namespace, name = ns, rest
+	} else if namespace != "" {
+		text = namespace + "/" + name
+	}
+	match := func(keys []types.NamespacedName) (found []types.NamespacedName) {
+		for _, key := range keys {
+			if key.Name == name && (namespace == "" || key.Namespace == namespace) {
+				found = append(found, key)
+			}
+		}
+		return found
+	}
+	coordinated := c.Coordinated("")
+	found := match(coordinated)
+	if len(found) == 0 {
+		var keys []types.NamespacedName
+		for key := range c.leases {
+			keys = append(keys, key)
+		}
+		slices.SortFunc(keys, byKey)
+		found = match(keys)
+	}
+	switch len(found) {
+	case 0:
+		return types.NamespacedName{}, &UnknownError{Name: text, Known: coordinated}
+	case 1:
+		return found[0], nil
+	}
+	return types.NamespacedName{}, &AmbiguousError{Name: name, Keys: found}
+}
+
+// View is a cluster at one time, under one coordinator's settings.
+type View struct {
+	Now      time.Time
+	Settings *election.Settings
+	// AsOf says where Now comes from, for people; "" if that is obvious.
+	AsOf string
+	// Ledger is what a coordinator would know of the cluster.
+	Ledger *ledger.Ledger
+}
+
+// At returns the cluster as it is at that time.
+func (c *Cluster) At(now time.Time, settings *election.Settings) *View {
+	return &View{Now: now, Settings: settings, Ledger: ledger.FromStamps(
+		slices.Collect(maps.Values(c.leases)), slices.Collect(maps.Values(c.candidates)), c.FieldsKept(), settings, now)}
+}
+
+// Explain explains the coordinator's decision about a lease.
+func (v *View) Explain(key types.NamespacedName) *Explanation {
+	x := New(v.Ledger.Explain(key, v.Settings, v.Now))
+	x.asOf = v.AsOf
+	return x
+}

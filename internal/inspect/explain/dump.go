@@ -1,0 +1,254 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package explain
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/yaml"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	strictjson "sigs.k8s.io/json"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+)
+
+// Expected describes a dump, for people.
+const Expected = "expected what 'kubectl get leases,leasecandidates -o yaml' or '-o json' prints"
+
+// contents describes a dump, for users who miss something in it.
+type contents struct {
+	// kinds counts the objects of each kind.
+	kinds map[string]int
+	// unusable are the LeaseCandidates that count for no lease, with the reasons.
+	unusable []string
+}
+
+// Contents says, for people, what was read: "1 LeaseList, 6 Lease".
+func (c *Cluster) Contents() string {
+	if len(c.read.kinds) == 0 {
+		return "nothing"
+	}
+	var parts []string
+	for _, kind := range slices.Sorted(maps.Keys(c.read.kinds)) {
+		parts = append(parts, fmt.Sprintf("%d %s", c.read.kinds[kind], kind))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// Unusable returns the LeaseCandidates that were read but count for no lease, each with the reason.
+func (c *Cluster) Unusable() []string { return c.read.unusable }
+
+// list is a v1 List, as kubectl prints it, or a list of one kind, as the API server returns it.
+type list struct {
+	metav1.TypeMeta `json:",inline"`
+	Items           []json.RawMessage `json:"items"`
+}
+
+// Read reads a dump: one or more outputs of "kubectl get leases,leasecandidates -o yaml" or "-o json", or single
+// objects. Objects of other kinds are ignored.
+func Read(r io.Reader) (*Cluster, error) {
+	c := NewCluster()
+	if err := c.Add(r); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// AddFile reads a file into the cluster or, from a folder, all .yaml, .yml and .json files that mention leases.
+func (c *Cluster) AddFile(name string) error {
+	if info, err := os.Stat(name); err != nil || !info.IsDir() {
+		return c.addFile(name, false)
+	}
+	return filepath.WalkDir(name, func(file string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return fmt.Errorf("opening the dump: %w", err)
+		}
+		if extension := filepath.Ext(file); entry.IsDir() || extension != ".yaml" && extension != ".yml" && extension != ".json" {
+			return nil
+		}
+		if err := c.addFile(file, true); err != nil {
+			// The other files may have everything that matters.
+			c.read.unusable = append(c.read.unusable, err.Error())
+		}
+		return nil
+	})
+}
+
+// addFile reads a file. If it is one of many, it is skipped unless it mentions leases.
+func (c *Cluster) addFile(name string, ofMany bool) error {
+	raw, err := os.ReadFile(name)
+	if err != nil {
+		return fmt.Errorf("opening the dump: %w", err)
+	}
+	if ofMany && !bytes.Contains(toUTF8(raw), []byte(coordinationv1.GroupName)) && !bytes.Contains(toUTF8(raw), []byte(v1alpha1.Group)) {
+		return nil
+	}
+	if err := c.Add(bytes.NewReader(raw)); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	return nil
+}
+
+// Add reads a dump into the cluster.
+func (c *Cluster) Add(r io.Reader) error {
+	raw, err := io.ReadAll(r)
+	if err != nil {
+		return fmt.Errorf("reading the dump: %w", err)
+	}
+	content := serverWarnings.ReplaceAll(toUTF8(raw), nil)
+	if err := c.addDocuments(content); err != nil {
+		return fmt.Errorf("reading the dump: %w%s; %s", err, guess(content), Expected)
+	}
+	return nil
+}
+
+func (c *Cluster) addDocuments(content []byte) error {
+	documents := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(content), 4096)
+	for number := 1; ; number++ {
+		var document json.RawMessage
+		switch err := documents.Decode(&document); {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return fmt.Errorf("document %d is neither YAML nor JSON: %w", number, err)
+		}
+		if trimmed := bytes.TrimSpace(document); len(trimmed) == 0 || string(trimmed) == "null" {
+			continue
+		}
+		if err := c.add(document, metav1.TypeMeta{}, false); err != nil {
+			return fmt.Errorf("document %d: %w", number, err)
+		}
+	}
+}
+
+// add adds an object, or the items of a list. Items of a list of one kind need not state their kind, which is then
+// implied.
+func (c *Cluster) add(raw []byte, implied metav1.TypeMeta, isItem bool) error {
+	var head struct {
+		metav1.TypeMeta `json:",inline"`
+		Items           json.RawMessage `json:"items"`
+	}
+	// Case matters: "kubectl describe" prints YAML, too, with a "Kind".
+	if err := strictjson.UnmarshalCaseSensitivePreserveInts(raw, &head); err != nil {
+		return errors.New("is not a Kubernetes object: it is not a mapping with an apiVersion and a kind")
+	}
+	kind := head.TypeMeta
+	if kind.Kind == "" && kind.APIVersion == "" {
+		kind = implied
+	}
+	switch {
+	case kind.Kind == "" && head.Items != nil:
+		// kubectl prints the kind after the items.
+		return errors.New("is a list without a kind: was it cut off?")
+	case kind.Kind == "":
+		return errors.New("is not a Kubernetes object: it has no kind")
+	}
+	c.read.kinds[kind.Kind]++
+	switch {
+	case !isItem && strings.HasSuffix(kind.Kind, "List"):
+		return c.addList(raw, kind)
+	case kind.GroupVersionKind() == coordinationv1.SchemeGroupVersion.WithKind("Lease"):
+		lease := &coordinationv1.Lease{}
+		if err := decode(raw, kind, lease); err != nil {
+			return err
+		}
+		c.addLease(lease)
+		return nil
+	case kind.GroupVersionKind() == v1alpha1.SchemeGroupVersion.WithKind("LeaseHistory"):
+		history := &v1alpha1.LeaseHistory{}
+		if err := decode(raw, kind, history); err != nil {
+			return err
+		}
+		c.Terms[client.ObjectKeyFromObject(history)] = history.Status.Terms
+		return nil
+	}
+	candidates := leaseapi.KindOf(kind.GroupVersionKind())
+	if candidates == nil {
+		if kind.Kind == "LeaseCandidate" {
+			c.read.unusable = append(c.read.unusable, fmt.Sprintf("LeaseCandidate %s is of %s, which this program does not understand", nameOf(raw), kind.APIVersion))
+		}
+		return nil
+	}
+	object := candidates.New()
+	if err := decode(raw, kind, object); err != nil {
+		return err
+	}
+	c.addCandidate(candidates.Candidate(object))
+	return nil
+}
+
+func (c *Cluster) addList(raw []byte, kind metav1.TypeMeta) error {
+	var l list
+	if err := json.Unmarshal(raw, &l); err != nil {
+		return fmt.Errorf("%s: %w", kind.Kind, err)
+	}
+	implied := metav1.TypeMeta{APIVersion: kind.APIVersion, Kind: strings.TrimSuffix(kind.Kind, "List")}
+	for i, item := range l.Items {
+		if err := c.add(item, implied, true); err != nil {
+			return fmt.Errorf("item %d: %w", i+1, err)
+		}
+	}
+	return nil
+}
+
+// decode reads an object. Unknown fields belong to a newer API. Anything else that the API server would not have stored
+// is an error, except for the forms that other programs give to times.
+func decode(raw []byte, kind metav1.TypeMeta, into client.Object) error {
+	content, err := normal(raw, kind)
+	if err == nil {
+		err = json.Unmarshal(content, into)
+	}
+	if err != nil {
+		return fmt.Errorf("%s %s: %w", kind.Kind, nameOf(raw), err)
+	}
+	if into.GetName() == "" {
+		return fmt.Errorf("%s has no metadata.name", kind.Kind)
+	}
+	if into.GetNamespace() == "" {
+		// As kubectl does.
+		into.SetNamespace(metav1.NamespaceDefault)
+	}
+	return nil
+}
+
+// nameOf returns the name of an object that does not decode, if it has one.
+func nameOf(raw []byte) string {
+	var h struct {
+		Metadata struct {
+			Namespace any `json:"namespace"`
+			Name      any `json:"name"`
+		} `json:"metadata"`
+	}
+	if err := json.Unmarshal(raw, &h); err != nil || h.Metadata.Name == nil {
+		return "without a name"
+	}
+	if h.Metadata.Namespace == nil {
+		return fmt.Sprint(h.Metadata.Name)
+	}
+	return fmt.Sprintf("%v/%v", h.Metadata.Namespace, h.Metadata.Name)
+}

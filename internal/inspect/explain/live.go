@@ -1,0 +1,111 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package explain
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
+	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+)
+
+// Fetch reads the Leases and LeaseCandidates of all namespaces or, if that is forbidden, of the given one. It stores
+// nothing. The right to list both is enough. If no Lease shows whether the API server keeps the fields, a dry run finds
+// out, provided that the caller may create Leases.
+//
+// It returns the API server's time, which is more likely to agree with the leaders' clocks than the caller's.
+func Fetch(ctx context.Context, config *rest.Config, namespace string) (*Cluster, time.Time, error) {
+	config = rest.CopyConfig(config)
+	clock := &discovery.Clock{}
+	config.Wrap(clock.Listen)
+	api, err := coordinationv1client.NewForConfig(config)
+	if err != nil {
+		return nil, time.Time{}, fmt.Errorf("creating the client: %w", err)
+	}
+	objects, err := dynamic.NewForConfig(config)
+	if err != nil {
+		return nil, time.Time{}, fmt.Errorf("creating the client: %w", err)
+	}
+	kinds, err := leaseapi.Candidates(ctx, discovery.NewDiscovery(discovery.Through(api.RESTClient())))
+	if err != nil {
+		return nil, time.Time{}, err
+	}
+	c := NewCluster()
+	// List the candidates first: a leader that is appointed in between is then known as one.
+	for _, kind := range leaseapi.Preferred(kinds) {
+		of := objects.Resource(kind.Resource())
+		// One by one, so that an object that cannot be decoded does not affect the others.
+		if err := listAll(ctx, kind.String(), c, namespace, func(object *unstructured.Unstructured) {
+			raw, err := json.Marshal(object)
+			if err == nil {
+				err = c.add(raw, metav1.TypeMeta{APIVersion: kind.GroupVersionKind().GroupVersion().String(), Kind: kind.GroupVersionKind().Kind}, true)
+			}
+			if err != nil {
+				c.read.unusable = append(c.read.unusable, err.Error())
+			}
+		}, of.List, of.Namespace(namespace).List); err != nil {
+			return nil, time.Time{}, err
+		}
+	}
+	if err := listAll(ctx, "Lease", c, namespace, c.addLease, api.Leases("").List, api.Leases(namespace).List); err != nil {
+		return nil, time.Time{}, err
+	}
+	lock := types.NamespacedName{Namespace: v1alpha1.InTreeLockNamespace, Name: v1alpha1.InTreeLockName}
+	if c.leases[lock] == nil {
+		// It may be readable although it could not be listed.
+		if l, err := api.Leases(lock.Namespace).Get(ctx, lock.Name, metav1.GetOptions{}); err == nil {
+			c.addLease(l)
+		} else if ctx.Err() != nil {
+			return nil, time.Time{}, fmt.Errorf("reading lease %s: %w", lock, err)
+		}
+	}
+	if _, known := c.guessFieldsKept(); !known {
+		switch kept, err := leaseapi.FieldsKept(ctx, api, namespace); {
+		case err == nil:
+			c.fieldsKept = &kept
+		case ctx.Err() != nil:
+			return nil, time.Time{}, err
+		}
+		// If the caller may only read, the objects have to do.
+	}
+	return c, clock.Now(), nil
+}
+
+// listAll lists objects of all namespaces or, if that is forbidden, of the given one. The cluster then says so.
+func listAll[L, Item runtime.Object](ctx context.Context, kind string, c *Cluster, namespace string, add func(Item), everywhere, inNamespace discovery.Lister[L]) error {
+	which, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}, add, everywhere, inNamespace)
+	switch {
+	case err == nil && which == 0:
+		return nil
+	case err == nil:
+		c.Only = namespace
+		return nil
+	case which == 0:
+		return fmt.Errorf("listing objects of kind %s of all namespaces: %w", kind, err)
+	}
+	return fmt.Errorf("listing objects of kind %s of namespace %q: %w", kind, namespace, err)
+}

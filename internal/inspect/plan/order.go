@@ -1,0 +1,89 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package plan
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+)
+
+// mostOrdered is up to how many steps are played in every order. Control planes have 3 or 5 nodes.
+const mostOrdered = 5
+
+// Order is an order of the steps of a plan.
+type Order struct {
+	Steps []string `json:"steps"`
+	// Total counts its leadership changes.
+	Total int `json:"total"`
+}
+
+// Improve plays an upgrade of up to 5 nodes in every other order. It adds the best to the plan, if that has fewer leadership changes,
+// and leaders are not newer than other candidates for longer. Each call of view returns the same view anew.
+func (p *Plan) Improve(view func() *explain.View, keys []types.NamespacedName, steps []Step, o Options) {
+	nodes := map[string]bool{}
+	for _, s := range steps {
+		nodes[s.Node] = true
+		if s.Kind != Replace {
+			return
+		}
+	}
+	if len(steps) > mostOrdered || len(nodes) < len(steps) {
+		return
+	}
+	best := p
+	for order := range orders(steps) {
+		other, err := Make(view(), keys, order, o)
+		if err == nil && other.Total < best.Total && other.skew() <= p.skew() {
+			best = other
+		}
+	}
+	if best == p {
+		return
+	}
+	p.Better = &Order{Total: best.Total}
+	for _, s := range best.Steps[1:] {
+		p.Better.Steps = append(p.Better.Steps, s.Step)
+	}
+}
+
+// skew returns for how many seconds leaders were newer than other candidates.
+func (p *Plan) skew() (seconds float64) {
+	for _, s := range p.Skews {
+		seconds += s.Seconds
+	}
+	return seconds
+}
+
+// orders returns every order of the steps, beginning with the given one.
+func orders(steps []Step) func(yield func([]Step) bool) {
+	return func(yield func([]Step) bool) {
+		var from func(first, rest []Step) bool
+		from = func(first, rest []Step) bool {
+			if len(rest) == 0 {
+				return yield(first)
+			}
+			for i, step := range rest {
+				if !from(append(slices.Clone(first), step), slices.Delete(slices.Clone(rest), i, i+1)) {
+					return false
+				}
+			}
+			return true
+		}
+		from(nil, steps)
+	}
+}

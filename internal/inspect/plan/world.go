@@ -1,0 +1,351 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package plan
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+)
+
+const (
+	// defaultLease is client-go's lease duration, for leaders that have not shown theirs. An elector renews and polls
+	// pollsPerLease times within it (every 2 s of 15 s), and gives up after two thirds of it.
+	defaultLease  = 15 * time.Second
+	pollsPerLease = 7.5
+
+	// quiet is how long nothing must have happened, with nothing pending, before a step counts as over. It covers the
+	// time after which silent candidates with conflicting strategies are pinged.
+	quiet = 2 * time.Minute
+
+	// mostDecisions bounds the decisions at one instant. No rule needs that many for one candidate.
+	mostDecisions = 50
+)
+
+// world plays the processes of all candidates, the API server, and one coordinator with its ledger.
+type world struct {
+	ledger   *ledger.Ledger
+	settings *election.Settings
+	options  Options
+	now      time.Time
+	leases   []*lease // those that are planned, in order
+	timers   []timer
+	sequence uint64
+	// version is the newest resourceVersion.
+	version uint64
+	// active is when something last happened.
+	active time.Time
+	// plan and step are what is being played.
+	plan *Plan
+	step *StepResult
+}
+
+type timer struct {
+	at       time.Time
+	sequence uint64
+	fire     func()
+}
+
+// lease is one lease, and the processes behind its candidates.
+type lease struct {
+	key  types.NamespacedName
+	name string
+	// object is the Lease in canonical form; nil if there is none.
+	object    *coordinationv1.Lease
+	processes []*process
+	next      time.Time // when the coordinator decides again; zero for never
+	dirty     bool
+	decision  election.Decision
+	// leader is the process that leads; nil for none.
+	leader *process
+	// last is the name of the last leader or appointee; "" for none.
+	last   string
+	skewed *Skew
+	// change is the last change of leader; nil if there was none, or once the new leader has taken up.
+	change *Change
+	// endedAt is when somebody last stopped leading, or when the plan began.
+	endedAt time.Time
+}
+
+func newWorld(view *explain.View, keys []types.NamespacedName, o Options) *world {
+	w := &world{ledger: view.Ledger, settings: view.Settings, options: o, now: view.Now, active: view.Now, version: 1}
+	for _, key := range keys {
+		s := w.ledger.Snapshot(key, w.settings, w.now)
+		slices.SortFunc(s.Candidates, func(a, b election.Candidate) int {
+			return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind))
+		})
+		l := &lease{key: key, name: key.String(), object: s.Lease, dirty: true, endedAt: w.now}
+		w.version = max(w.version, w.ledger.Known(key).Version)
+		for i := range s.Candidates {
+			c := &s.Candidates[i]
+			l.processes = append(l.processes, &process{
+				name: c.Name, node: cmp.Or(c.Node, c.Name), incarnation: 1, base: baseOf(c.Candidate), alive: isThere(s, i),
+				binary: c.Binary, emulation: c.Emulation, candidate: c.Candidate,
+			})
+		}
+		w.adoptHolder(l, s.Observed)
+		w.leases = append(w.leases, l)
+	}
+	return w
+}
+
+func (l *lease) process(name string) *process {
+	for _, p := range l.processes {
+		if p.name == name {
+			return p
+		}
+	}
+	return nil
+}
+
+func heldBy(l *coordinationv1.Lease) string {
+	if l == nil || l.Spec.HolderIdentity == nil || *l.Spec.HolderIdentity == v1alpha1.RevokedHolder {
+		return ""
+	}
+	return *l.Spec.HolderIdentity
+}
+
+func preferredOf(l *coordinationv1.Lease) string {
+	if l == nil || l.Spec.PreferredHolder == nil {
+		return ""
+	}
+	return *l.Spec.PreferredHolder
+}
+
+func latest(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+func (w *world) after(d time.Duration, fire func()) {
+	w.sequence++
+	w.timers = append(w.timers, timer{w.now.Add(d), w.sequence, fire})
+}
+
+// catchUp renews a lease as its leader has done until now, so that its polls need no events of their own.
+func (w *world) catchUp(l *lease) {
+	p := l.leader
+	if p == nil || !p.leads || l.object == nil {
+		return
+	}
+	polls := w.now.Sub(p.polledAt) / p.poll()
+	if polls <= 0 {
+		return
+	}
+	p.polledAt = p.polledAt.Add(polls * p.poll())
+	w.renew(l, p)
+}
+
+func (w *world) renew(l *lease, p *process) {
+	renewed := l.object.DeepCopy()
+	stamp, seconds := metav1.NewMicroTime(p.polledAt), int32(p.duration/time.Second)
+	renewed.Spec.RenewTime, renewed.Spec.LeaseDurationSeconds = &stamp, &seconds
+	w.write(l, renewed, p.polledAt)
+}
+
+// write plays a write by a process.
+func (w *world) write(l *lease, after *coordinationv1.Lease, at time.Time) {
+	w.enqueue(w.ledger.SeeLease(w.put(l, leaseapi.Encode(after, w.ledger.FieldsKept())), at).Others)
+}
+
+// put stores the lease as the API server does, and returns it.
+func (w *world) put(l *lease, after *coordinationv1.Lease) *coordinationv1.Lease {
+	w.version++
+	after.ResourceVersion = strconv.FormatUint(w.version, 10)
+	l.object = leaseapi.Decode(after, w.ledger.FieldsKept())
+	return after
+}
+
+// enqueue marks those leases to be decided on.
+func (w *world) enqueue(keys []types.NamespacedName) {
+	for _, l := range w.leases {
+		l.dirty = l.dirty || slices.Contains(keys, l.key)
+	}
+}
+
+// run plays until nothing more happens, or for Options.Within at most. It reports whether nothing more happens.
+func (w *world) run() (settled bool, err error) {
+	w.active = w.now
+	limit := w.now.Add(w.options.Within)
+	for {
+		if err := w.decide(); err != nil {
+			return false, err
+		}
+		next, due := w.nextEvent()
+		resting := len(w.timers) == 0 && !slices.ContainsFunc(w.leases, func(l *lease) bool { return !l.decision.Rests() })
+		if end := w.active.Add(quiet); resting && (!due || !next.Before(end)) {
+			w.now = latest(w.now, end)
+			return true, nil
+		}
+		if !due || next.After(limit) {
+			w.now = limit
+			return resting, nil
+		}
+		w.now = latest(w.now, next)
+		w.fire()
+	}
+}
+
+func (w *world) nextEvent() (next time.Time, due bool) {
+	consider := func(t time.Time) {
+		if !t.IsZero() && (!due || t.Before(next)) {
+			next, due = t, true
+		}
+	}
+	for _, t := range w.timers {
+		consider(t.at)
+	}
+	for _, l := range w.leases {
+		consider(l.next)
+	}
+	return next, due
+}
+
+// fire runs the timers that are due, in order.
+func (w *world) fire() {
+	for {
+		first := -1
+		for i, t := range w.timers {
+			if t.at.After(w.now) {
+				continue
+			}
+			if first < 0 || t.at.Before(w.timers[first].at) || t.at.Equal(w.timers[first].at) && t.sequence < w.timers[first].sequence {
+				first = i
+			}
+		}
+		if first < 0 {
+			break
+		}
+		t := w.timers[first]
+		w.timers = slices.Delete(w.timers, first, first+1)
+		w.active = w.now
+		t.fire()
+	}
+	for _, l := range w.leases {
+		if !l.next.IsZero() && !l.next.After(w.now) {
+			l.dirty = true
+		}
+	}
+}
+
+var errRestless = errors.New("the decisions do not come to rest")
+
+// decide decides on what has changed and carries that out, until nothing is left to do at this instant.
+func (w *world) decide() error {
+	for round := 0; ; round++ {
+		again := false
+		for _, l := range w.leases {
+			if !l.dirty {
+				continue
+			}
+			if again = true; round > mostDecisions*(1+len(l.processes)) {
+				return fmt.Errorf("lease %s at %s: %w: last %q", l.name, w.now.UTC().Format(time.RFC3339), errRestless, l.decision.Sentence())
+			}
+			w.decideOn(l)
+		}
+		if !again {
+			return nil
+		}
+	}
+}
+
+func (w *world) decideOn(l *lease) {
+	l.dirty = false
+	w.catchUp(l)
+	a := w.ledger.Decide(l.key, w.settings, true, w.now)
+	w.enqueue(a.Others)
+	l.decision, l.next = a.Decision, a.RevisitAt
+	if !l.next.IsZero() && !l.next.After(w.now) {
+		// Time must go on.
+		l.next = w.now.Add(time.Second)
+	}
+	if a.Action == election.None {
+		return
+	}
+	w.active, l.dirty = w.now, true
+	switch a.Action {
+	case election.Ping:
+		w.ping(l, a)
+	case election.Collect:
+		for _, dead := range a.Dead {
+			w.enqueue(w.ledger.SeeCandidateDeleted(dead, w.now))
+		}
+	default:
+		w.ledger.Begin(a, w.now)
+		after := w.put(l, a.Lease(strconv.FormatUint(w.version, 10)))
+		seen, _ := w.ledger.Done(a, after, w.now)
+		w.enqueue(seen.Others)
+		w.carriedOut(l, a)
+	}
+}
+
+// ping makes live candidates ack at once.
+func (w *world) ping(l *lease, a *ledger.Attempt) {
+	for _, c := range a.Snapshot.Candidates {
+		if !slices.Contains(a.Pings, c.Name) {
+			continue
+		}
+		w.ledger.Pinging(c.Candidate, a.Undecided, w.now)
+		if p := l.process(c.Name); p != nil && p.alive {
+			acked := *c.Candidate
+			acked.Renewed = latest(w.now, acked.Renewed.Add(time.Microsecond))
+			p.candidate = &acked
+			w.enqueue(w.ledger.SeeCandidate(&acked, false, w.now))
+		}
+	}
+}
+
+// carriedOut makes the processes react to what the coordinator wrote.
+func (w *world) carriedOut(l *lease, a *ledger.Attempt) {
+	switch a.Action {
+	case election.Appoint:
+		if old := l.leader; old != nil && old.name != a.Candidate {
+			w.endLeading(l, old)
+		}
+		w.changed(l, a.Candidate, a.Sentence())
+		p := l.process(a.Candidate)
+		if p == nil || !p.alive {
+			return
+		}
+		if p.duration == 0 {
+			p.duration = cmp.Or(a.Snapshot.Observed.HolderDuration, defaultLease)
+		}
+		w.after(p.notices(), func() { w.takeUp(l, p) })
+	case election.Prefer, election.Revoke:
+		if old := l.leader; old != nil {
+			w.yield(l, old, a.Sentence())
+		}
+	case election.ClearPreferred:
+		if p := l.leader; p != nil && p.name == heldBy(l.object) {
+			// It finds out at its next poll.
+			p.leads, p.terms = true, p.terms+1
+		}
+	}
+}

@@ -1,0 +1,196 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Package telemetry defines what people and monitoring see of the coordinator: its log lines, events and metrics.
+package telemetry
+
+import (
+	"fmt"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/events"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// Reasons of events on a Lease. Their note is the decision's sentence.
+const (
+	// EventLeaderAppointed: a holder was named.
+	EventLeaderAppointed = "LeaderAppointed"
+	// EventTermEnded: the holder was told to yield to a better candidate.
+	EventTermEnded = "TermEnded"
+	// EventTermContinued: the holder was told that it need not yield after all.
+	EventTermContinued = "TermContinued"
+	// EventLeaseRevoked: the lease was taken from a holder that cannot be told to yield.
+	EventLeaseRevoked = "LeaseRevoked"
+	// EventLeaseRestored: a Lease that was deleted or overwritten under a live holder was restored.
+	EventLeaseRestored = "LeaseRestored"
+	// EventLeaseOffered: a Lease without a holder was given its candidates' strategy, which somebody else implements.
+	EventLeaseOffered = "LeaseOffered"
+	// EventRequestOver: an operator's hand-off request is fulfilled, or its new leader has stayed for as long as it was to.
+	EventRequestOver = "RequestOver"
+	// EventRequestLapsed: the time of an operator's hand-off request is up, and it was not fulfilled.
+	EventRequestLapsed = "RequestLapsed"
+	// EventRequestRefused: an operator's hand-off request cannot be fulfilled, and was removed.
+	EventRequestRefused = "RequestRefused"
+	// EventCandidateHeldOff: a healthy leader is not interrupted for a better candidate, because that one is on
+	// probation, or because an operator has asked for the leader.
+	EventCandidateHeldOff = "CandidateHeldOff"
+	// EventNotCoordinated: the lease is left alone for a reason that an operator may want to change.
+	EventNotCoordinated = "NotCoordinated"
+)
+
+// Reasons of events on a Lease or a LeaseCandidate.
+const (
+	// EventInvalidAnnotation: an annotation of ours is ignored because its name or value is invalid.
+	EventInvalidAnnotation = "InvalidAnnotation"
+	// EventCandidateUnreadable: a LeaseCandidate has values that cannot be read, and does not count.
+	EventCandidateUnreadable = "CandidateUnreadable"
+	// EventRefused: the API server refuses what the coordinator writes to the object.
+	EventRefused = "Refused"
+	// EventUnknownStrategy: a candidate asks for a strategy that this coordinator does not have, while others ask for
+	// one that it has.
+	EventUnknownStrategy = "UnknownStrategy"
+	// EventPriorityEnded: a candidate's priority no longer counts, since its time is up.
+	EventPriorityEnded = "PriorityEnded"
+)
+
+// Reasons of events on the coordinator's own lock; see also configuration.go.
+const (
+	// EventServerChanged: the API server behaves differently than before, or than coordinated leader election expects:
+	// in the kinds of LeaseCandidate that it serves, or in whether it keeps the fields of a Lease.
+	EventServerChanged = "ServerChanged"
+	// EventServerRestored: the API server's versions have gone back, as when etcd was restored from a backup.
+	EventServerRestored = "ServerRestored"
+)
+
+// ServerRestored emits the event that the API server's versions have gone back.
+func (e Events) ServerRestored(lock runtime.Object) {
+	e.note(lock, corev1.EventTypeWarning, EventServerRestored, "ObserveAnew",
+		"the API server's versions went back, as when etcd is restored from a backup: fencing tokens may have gone back, too, and receivers that check them refuse new leaders until they have caught up")
+}
+
+// ServerChanged emits the event that the API server behaves differently than before.
+func (e Events) ServerChanged(lock runtime.Object, note string) {
+	e.note(lock, corev1.EventTypeNormal, EventServerChanged, "Adapt", note)
+}
+
+// Events emits the events of decisions.
+type Events struct {
+	Recorder events.EventRecorder
+}
+
+// Unhurried returns a recorder that passes each event on after a moment. An event of a hand-off would otherwise reach the API
+// server together with the write by which the next leader takes up, and delay it.
+func Unhurried(r events.EventRecorder) events.EventRecorder { return unhurried{r} }
+
+type unhurried struct{ events.EventRecorder }
+
+// Eventf implements events.EventRecorder.
+func (u unhurried) Eventf(regarding, related runtime.Object, eventType, reason, action, note string, args ...any) {
+	const moment = 100 * time.Millisecond
+	time.AfterFunc(moment, func() { u.EventRecorder.Eventf(regarding, related, eventType, reason, action, note, args...) })
+}
+
+// written emits the event of a decision that changed the lease.
+func (e Events) written(lease *coordinationv1.Lease, d election.Decision) {
+	var reason string
+	kind := corev1.EventTypeNormal
+	switch d.Action {
+	case election.Appoint:
+		if reason = EventLeaderAppointed; d.Drained {
+			kind = corev1.EventTypeWarning
+		}
+	case election.Prefer:
+		reason = EventTermEnded
+	case election.ClearPreferred:
+		reason = EventTermContinued
+	case election.Revoke:
+		reason = EventLeaseRevoked
+	case election.Restore:
+		reason = EventLeaseRestored
+	case election.Offer:
+		reason = EventLeaseOffered
+	case election.EndRequest:
+		switch d.Reason {
+		case election.ReasonRequestLapsed:
+			kind, reason = corev1.EventTypeWarning, EventRequestLapsed
+		case election.ReasonRequestRefused:
+			kind, reason = corev1.EventTypeWarning, EventRequestRefused
+		default:
+			reason = EventRequestOver
+		}
+	default:
+		return
+	}
+	e.emit(lease, kind, reason, d)
+}
+
+// blocked emits the event of a decision that leaves the lease alone although somebody may want it led. The caller emits
+// it once for each such decision.
+func (e Events) blocked(lease runtime.Object, d election.Decision) {
+	e.emit(lease, corev1.EventTypeWarning, EventNotCoordinated, d)
+}
+
+// heldOff emits the event of a decision that holds a better candidate off. The caller emits it once for each hold-off.
+func (e Events) heldOff(lease *coordinationv1.Lease, d election.Decision) {
+	e.emit(lease, corev1.EventTypeWarning, EventCandidateHeldOff, d)
+}
+
+// unknownStrategy emits the event of a candidate that asks for a strategy that nobody else seems to mean. The caller
+// emits it once for each change.
+func (e Events) unknownStrategy(about runtime.Object, warning string) {
+	e.note(about, corev1.EventTypeWarning, EventUnknownStrategy, "Ignore", warning)
+}
+
+// invalidAnnotation emits the event of an annotation that does not count. The caller emits it once for each change.
+func (e Events) invalidAnnotation(about runtime.Object, warning string) {
+	e.note(about, corev1.EventTypeWarning, EventInvalidAnnotation, "Ignore", warning)
+}
+
+// candidateUnreadable emits the event of a candidate that does not count. The caller emits it once for each change.
+func (e Events) candidateUnreadable(about runtime.Object, warning string) {
+	e.note(about, corev1.EventTypeWarning, EventCandidateUnreadable, "Ignore", warning)
+}
+
+// refused emits the event of a write that the API server refuses. The caller emits it once, however often it is tried.
+func (e Events) refused(about runtime.Object, note string) {
+	e.note(about, corev1.EventTypeWarning, EventRefused, "Retry", note)
+}
+
+// priorityEnded emits the event of a priority that no longer counts.
+func (e Events) priorityEnded(about runtime.Object, c *strategy.Candidate) {
+	e.note(about, corev1.EventTypeNormal, EventPriorityEnded, "Ignore",
+		fmt.Sprintf("priority %d counted until %s; annotation %s can be removed", c.Priority, c.PriorityUntil.UTC().Format(time.RFC3339), v1alpha1.PriorityAnnotation))
+}
+
+func (e Events) emit(lease runtime.Object, eventType, reason string, d election.Decision) {
+	e.note(lease, eventType, reason, string(d.Action), d.Sentence())
+}
+
+func (e Events) note(about runtime.Object, eventType, reason, action, note string) {
+	if e.Recorder == nil {
+		return
+	}
+	e.Recorder.Eventf(about, nil, eventType, reason, action, "%s", protocol.Shorten(note, maxNote))
+}
+
+// maxNote is how many bytes the API server admits in an event's note. It refuses half a character, too.
+const maxNote = 1024

@@ -1,0 +1,203 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Package handoffs measures how long leadership takes to move: with this project's coordinator, the one inside kube-apiserver and
+// none, and with the library and client-go. All go through the same scenarios in the same minutes on one machine. What is measured
+// are the workers' own stamps of its monotonic clock.
+package handoffs
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
+	"github.com/lease-coordinator/coordinator/test/framework"
+)
+
+// The systems. Those that are ours come first, and then their peers.
+const (
+	library = "library"
+	gateOn  = "client-go, gate on"
+	gateOff = "client-go, gate off"
+	inTree  = "in-tree"
+	plain   = "plain"
+)
+
+var (
+	ours  = []string{library, gateOn, gateOff}
+	peers = []string{inTree, plain}
+)
+
+// target is what is aimed at, in milliseconds, as a median.
+var target = map[[2]string]float64{
+	{library, first}: 50, {library, released}: 50, {library, crash}: 15_200,
+	{gateOn, first}: 2500, {gateOff, first}: 2500, {gateOn, exit}: 17_500, {gateOff, exit}: 17_500,
+	{gateOn, plannedTotal}: 15_000, {gateOff, plannedTotal}: 15_000, {gateOn, planned}: 4000, {gateOff, planned}: 4000,
+	{gateOn, released}: 1500, {gateOff, released}: 1500, {gateOn, crash}: 17_500, {gateOff, crash}: 17_500,
+}
+
+// most is how many times the floor a hand-off of the library takes at most.
+const most = 1.5
+
+// Bench puts all systems through the same scenarios, and prints one table.
+func Bench(flags *flag.FlagSet) func(context.Context) error {
+	b := &bench{}
+	flags.IntVar(&b.swift, "n", 20, "leases of the library")
+	flags.IntVar(&b.slow, "slow", 5, "leases of each other system, nearly all of whose time passes in waiting")
+	flags.BoolVar(&b.quick, "quick", false, "leave out the scenarios that take long")
+	flags.StringVar(&b.only, "only", "", "play only scenarios that match this `regexp`, after the first election")
+	flags.StringVar(&b.out, "o", "", "write the table to `NAME`.md, a picture to NAME.svg and the figures to NAME.json")
+	return b.run
+}
+
+type bench struct {
+	swift, slow int
+	quick       bool
+	only, out   string
+}
+
+// stagger is the time between the starts of two leases: starting programs takes CPU, which the others should not feel more than they
+// must.
+const stagger = 700 * time.Millisecond
+
+type binaries struct{ coordinator, worker string }
+
+func build(ctx context.Context) (b binaries, err error) {
+	if b.coordinator, err = framework.BuildShippedCoordinator(ctx, framework.ShippedVersion); err != nil {
+		return b, err
+	}
+	if b.worker, err = framework.BuildWorkerWithoutRace(ctx); err != nil {
+		return b, err
+	}
+	_, err = framework.BuildCandidate(ctx)
+	return b, err
+}
+
+func (b *bench) run(ctx context.Context) (err error) {
+	began := time.Now()
+	systems, stop, err := startSystems(ctx)
+	defer func() { err = errors.Join(err, stop()) }()
+	if err != nil {
+		return err
+	}
+
+	say("measuring")
+	r, taken := result{}, systems[0].taken
+	measuring, measured := context.WithCancel(ctx)
+	var floor errgroup.Group
+	floor.Go(func() (err error) { r.floor, err = systems[0].floor(measuring); return err })
+	faults := b.courses(ctx, systems)
+	measured()
+	if err := floor.Wait(); err != nil || len(r.floor) == 0 {
+		return errors.Join(faults, err)
+	}
+
+	r.figures, r.overlaps = taken.Figures(measures, slices.Concat(ours, peers)), taken.Overlaps()
+	r.print(os.Stdout)
+	say("took %s", time.Since(began).Round(time.Second))
+	if b.out == "" || faults != nil {
+		return faults
+	}
+	return r.write(b.out)
+}
+
+func say(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args...) }
+
+// startSystems starts the control planes that the systems need, which the caller must stop.
+func startSystems(ctx context.Context) (systems []*system, stop func() error, err error) {
+	quiet, taken := &sync.Mutex{}, &figures.Record{}
+	coordinatedOn, coordinatedOff, foreign := &site{quiet: quiet, taken: taken}, &site{quiet: quiet, taken: taken}, &site{quiet: quiet, taken: taken}
+	stop = func() error {
+		return framework.StopAll(ctx, coordinatedOn.cluster, coordinatedOff.cluster, foreign.cluster)
+	}
+	say("building")
+	binaries, err := build(ctx)
+	if err != nil {
+		return nil, stop, err
+	}
+	say("starting three control planes")
+	for _, s := range []struct {
+		*site
+		gateOn, ours bool
+	}{{coordinatedOn, true, true}, {coordinatedOff, false, true}, {foreign, true, false}} {
+		s.worker = binaries.worker
+		starting, cancel := context.WithTimeout(ctx, framework.StartTimeout)
+		s.cluster, err = framework.Start(starting, framework.Options{CoordinatedLeaderElection: s.gateOn, NoAudit: true})
+		cancel()
+		if err == nil && s.ours {
+			err = s.startCoordinator(ctx, binaries.coordinator, s.gateOn)
+		}
+		if err != nil {
+			return nil, stop, err
+		}
+	}
+	return []*system{
+		{coordinatedOff, library, true, false}, {coordinatedOn, gateOn, false, false}, {coordinatedOff, gateOff, false, false},
+		{foreign, inTree, false, false}, {foreign, plain, false, true},
+	}, stop, nil
+}
+
+// courses leads each lease through the scenarios, all of them side by side.
+func (b *bench) courses(ctx context.Context, systems []*system) error {
+	only, err := regexp.Compile(b.only)
+	if err != nil {
+		return fmt.Errorf("-only: %w", err)
+	}
+	chosen := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool {
+		return s.name != first && (b.quick && s.long || !only.MatchString(s.name))
+	})
+	var running sync.WaitGroup
+	var mu sync.Mutex
+	var errs []error
+	started := 0
+	for i := range max(b.swift, b.slow) {
+		for _, s := range systems {
+			if s.library && i >= b.swift || !s.library && i >= b.slow {
+				continue
+			}
+			after := time.Duration(started) * stagger
+			started++
+			running.Go(func() {
+				name := s.lane(i)
+				err := framework.Pause(ctx, after)
+				var g *group
+				if err == nil {
+					g, err = s.newGroup(ctx, name)
+				}
+				if err == nil {
+					err = g.course(ctx, chosen)
+				}
+				if err != nil {
+					mu.Lock()
+					defer mu.Unlock()
+					errs = append(errs, fmt.Errorf("%s: %w", name, err))
+				}
+			})
+		}
+	}
+	running.Wait()
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return errors.Join(errs...)
+}

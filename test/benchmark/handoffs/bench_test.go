@@ -1,0 +1,79 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package handoffs
+
+import (
+	"encoding/xml"
+	"errors"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
+	"github.com/lease-coordinator/coordinator/test/framework"
+)
+
+func TestIdle(t *testing.T) {
+	span := func(from, to time.Duration) framework.WorkSpan { return framework.WorkSpan{Start: from, End: to} }
+	for name, test := range map[string]struct {
+		spans []framework.WorkSpan
+		want  time.Duration
+	}{
+		"nobody works":     {nil, 10},
+		"somebody does":    {[]framework.WorkSpan{span(0, 20)}, 0},
+		"one after other":  {[]framework.WorkSpan{span(0, 4), span(6, 12)}, 2},
+		"two at once":      {[]framework.WorkSpan{span(0, 8), span(2, 4), span(9, 9)}, 2},
+		"late and briefly": {[]framework.WorkSpan{span(3, 4)}, 9},
+	} {
+		if got := idle(test.spans, 0, 10); got != test.want {
+			t.Errorf("%s: idle for %d, want %d", name, got, test.want)
+		}
+	}
+}
+
+// Each scenario is on the page and in the picture, which any browser can read.
+func TestPage(t *testing.T) {
+	r := result{floor: []time.Duration{5 * time.Millisecond, 6 * time.Millisecond, 9 * time.Millisecond}}
+	taken := &figures.Record{}
+	for _, scenario := range measures {
+		taken.Take(scenario, library, 12*time.Millisecond)
+		taken.Take(scenario, plain, 17*time.Second)
+	}
+	taken.Overlap(deleted, plain, 9*time.Second)
+	r.figures, r.overlaps = taken.Figures(measures, []string{library, plain}), taken.Overlaps()
+	page, picture := r.page("benchmarks"), r.picture()
+	for _, scenario := range measures {
+		if row := "| " + scenario + " | 12.0 ms | | | | 17.0 s |\n"; !strings.Contains(page, row) {
+			t.Errorf("the page does not have %q:\n%s", row, page)
+		}
+		if !strings.Contains(picture, ">"+scenario+"</text>") {
+			t.Errorf("the picture does not have %q", scenario)
+		}
+	}
+	for _, want := range []string{"once, for 9.0 s (Lease deleted)", "better candidate: leaderless: 12.0 ms, 2.0 times as long", "![The medians as bars](benchmarks.svg)"} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the page does not say %q:\n%s", want, page)
+		}
+	}
+	decoder := xml.NewDecoder(strings.NewReader(picture))
+	for {
+		if _, err := decoder.Token(); errors.Is(err, io.EOF) {
+			break
+		} else if err != nil {
+			t.Fatalf("the picture is no XML: %v", err)
+		}
+	}
+}

@@ -1,0 +1,214 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package handoffs
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
+	"github.com/lease-coordinator/coordinator/test/framework"
+)
+
+// site is a control plane on which candidates are measured.
+type site struct {
+	cluster *framework.Cluster
+	// worker is the program with the library, whose work takes drain to stop.
+	worker string
+	drain  time.Duration
+	// quiet is held while something is measured that takes milliseconds, and while a program starts, which takes more. All
+	// sites on the machine share it.
+	quiet *sync.Mutex
+	taken *figures.Record
+}
+
+// startCoordinator starts a coordinator on the cluster, which may name leaders when it returns.
+func (s *site) startCoordinator(ctx context.Context, binary string, gateOn bool) error {
+	var args []string
+	if gateOn {
+		args = []string{"--in-tree=replace"}
+	}
+	return s.cluster.Nodes[0].Coordinate(ctx, framework.CoordinatorOptions{Binary: binary, Args: args})
+}
+
+// alone has something done while nothing else that is loud goes on.
+func (s *site) alone(do func() error) error {
+	s.quiet.Lock()
+	defer s.quiet.Unlock()
+	return do()
+}
+
+// system is a way of electing a leader.
+type system struct {
+	*site
+	name string
+	// library candidates are built on pkg/candidate, and others on client-go. Of those, plain ones register nowhere.
+	library, plain bool
+}
+
+// lane names the i-th group of a system, as an object may be named.
+func (s *system) lane(i int) string {
+	return fmt.Sprintf("%s-%02d", strings.NewReplacer(", ", "-", " ", "-").Replace(s.name), i)
+}
+
+// group is the candidates for one lease.
+type group struct {
+	// retry is the retry period of electors on client-go; 0 for their default.
+	retry time.Duration
+	*system
+	name, namespace string
+	// all are those that were started.
+	all []*framework.Candidate
+	// releases has client-go's candidates release the lease when they are told to end. Those of the library always do.
+	releases bool
+}
+
+func (s *system) newGroup(ctx context.Context, name string) (*group, error) {
+	namespace, err := s.cluster.CreateNamespace(ctx, "measure")
+	if err != nil {
+		return nil, err
+	}
+	if s.library {
+		if err := s.cluster.AllowWorkers(ctx, namespace, "l"); err != nil {
+			return nil, err
+		}
+	}
+	return &group{system: s, name: name, namespace: namespace}, nil
+}
+
+// candidateStarted is a program's word that it begins to compete.
+const candidateStarted framework.EventKind = "candidate-started"
+
+// start starts a candidate that emulates a version, with a clock that is off, and returns when it competes. The caller sees to it
+// that nothing is measured meanwhile that takes milliseconds.
+func (g *group) start(ctx context.Context, emulation string, clock time.Duration) (*framework.Candidate, error) {
+	node, name := g.cluster.Nodes[0], fmt.Sprintf("%s-%02d", g.name, len(g.all)+1)
+	var c *framework.Candidate
+	var err error
+	if g.library {
+		c, err = node.StartWorker(ctx, framework.WorkerOptions{
+			Namespace: g.namespace, Lease: "l", Name: name, EmulationVersion: emulation + ".0", Drain: g.drain, Binary: g.worker,
+		})
+	} else {
+		c, err = node.StartCandidate(ctx, framework.CandidateOptions{
+			Namespace: g.namespace, Lease: "l", Name: name, EmulationVersion: emulation + ".0", Plain: g.plain, ReleaseOnCancel: g.releases, ClockOffset: clock,
+			RetryPeriod: g.retry,
+		})
+	}
+	if err != nil {
+		return nil, err
+	}
+	g.all = append(g.all, c)
+	return c, waitFor(ctx, c.Name()+" to compete", func() bool { return len(c.Said(candidateStarted)) > 0 })
+}
+
+// same is the version that candidates emulate, and older the one of those that are better.
+const same, older = "1.37", "1.36"
+
+// standby starts a candidate that does not lead, and lets some time pass.
+func (g *group) standby(ctx context.Context, clock time.Duration) (*framework.Candidate, error) {
+	var standby *framework.Candidate
+	if err := g.alone(func() (err error) {
+		if standby, err = g.start(ctx, same, clock); err != nil || g.plain {
+			return err
+		}
+		if g.library {
+			// It says whom it follows, which is after it has registered or just before.
+			return waitFor(ctx, standby.Name()+" to follow", func() bool { return len(standby.Said("new-leader")) > 0 })
+		}
+		return framework.WaitFor(ctx, standby.Name()+" to register", func(ctx context.Context) (bool, error) {
+			candidates, err := g.cluster.Nodes[0].Candidates(ctx, g.namespace, "l")
+			for i := range candidates {
+				if candidates[i].Name == standby.Identity {
+					return true, err
+				}
+			}
+			return false, err
+		})
+	}); err != nil {
+		return nil, err
+	}
+	return standby, g.rest(ctx)
+}
+
+// swift has something done upon which a candidate leads. With the library that takes milliseconds, so nothing else is loud.
+func (g *group) swift(ctx context.Context, do func() (*framework.Candidate, error)) (*framework.Candidate, error) {
+	var next *framework.Candidate
+	begin := func() (err error) { next, err = do(); return err }
+	if !g.library {
+		if err := begin(); err != nil {
+			return nil, err
+		}
+		return next, leads(ctx, next)
+	}
+	return next, g.alone(func() error {
+		if err := begin(); err != nil {
+			return err
+		}
+		return leads(ctx, next)
+	})
+}
+
+func (g *group) take(scenario string, d time.Duration) { g.taken.Take(scenario, g.system.name, d) }
+
+// patience bounds the wait for a leader. The in-tree coordinator has been seen to take 84 s.
+const patience = 2 * time.Minute
+
+// leads waits until the candidate leads by its own word.
+func leads(ctx context.Context, candidate *framework.Candidate) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	return candidate.WaitLeads(ctx, 1)
+}
+
+func waitFor(ctx context.Context, what string, cond func() bool) error {
+	return framework.WaitFor(ctx, what, func(context.Context) (bool, error) { return cond(), nil })
+}
+
+// rest lets a time pass that has nothing to do with anybody's period, of which client-go's is 2 to 4.4 s. By then, the registration of
+// one of its candidates is no longer a recent sign of life.
+func (g *group) rest(ctx context.Context) error {
+	least := 6 * time.Second
+	if g.library {
+		least = 200 * time.Millisecond
+	}
+	return framework.Pause(ctx, least+rand.N(4400*time.Millisecond))
+}
+
+// work returns the times since a moment in which the group's candidates worked.
+func (g *group) work(since time.Duration) ([]framework.WorkSpan, error) {
+	spans, err := framework.Work(g.all...)
+	if err != nil {
+		return nil, err
+	}
+	spans = slices.DeleteFunc(spans, func(s framework.WorkSpan) bool { return s.End < since })
+	for i := range spans {
+		spans[i].Start = max(spans[i].Start, since)
+	}
+	return spans, nil
+}
+
+// idle returns for how long nobody worked between two moments, given the times in which somebody did.
+func idle(spans []framework.WorkSpan, from, to time.Duration) (sum time.Duration) {
+	for _, gap := range framework.WorkGaps(spans, from, to) {
+		sum += gap.Duration()
+	}
+	return sum
+}

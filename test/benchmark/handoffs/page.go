@@ -1,0 +1,208 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package handoffs
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
+)
+
+// result is what a run has measured.
+type result struct {
+	figures  []figures.Figure
+	overlaps map[string]figures.Overlaps
+	// floor is how long two writes and a watch event between them took now and then.
+	floor []time.Duration
+}
+
+func (r result) figure(scenario, system string) (figures.Figure, bool) {
+	return figures.Best(r.figures, scenario, system)
+}
+
+// least is the floor as a figure.
+func (r result) least() figures.Figure {
+	return figures.Of("two writes and a watch event", "", r.floor)
+}
+
+func (r result) noise() string {
+	f := r.least()
+	return fmt.Sprintf("%s (p90 %s)", figures.Text(f.Median), figures.Text(f.P90))
+}
+
+// toFloor says how the library's hand-offs compare to what no hand-off can be faster than.
+func (r result) toFloor() []string {
+	var lines []string
+	for _, scenario := range []string{planned, released} {
+		if f, ok := r.figure(scenario, library); ok {
+			lines = append(lines, fmt.Sprintf("%s: %s, %.1f times as long", scenario, figures.Text(f.Median), f.Median/r.least().Median))
+		}
+	}
+	return lines
+}
+
+func (r result) overlapped(system string) string {
+	o := r.overlaps[system]
+	if o.N == 0 {
+		return "never"
+	}
+	if o.N == 1 {
+		return fmt.Sprintf("once, for %s (%s)", figures.Text(figures.Milliseconds(o.Longest)), o.In[0])
+	}
+	return fmt.Sprintf("%d times, up to %s (%s)", o.N, figures.Text(figures.Milliseconds(o.Longest)), strings.Join(o.In, "; "))
+}
+
+func (r result) print(w io.Writer) {
+	figures.Print(w, r.figures, peers, func(f figures.Figure) float64 {
+		if f.System == library && f.Scenario == planned {
+			return most * r.least().Median
+		}
+		return target[[2]string{f.System, f.Scenario}]
+	})
+	fmt.Fprintln(w)
+	for _, system := range slices.Concat(ours, peers) {
+		fmt.Fprintf(w, "two leaders at work with %s: %s\n", system, r.overlapped(system))
+	}
+	fmt.Fprintf(w, "two writes and a watch event, which no hand-off can be faster than: %s\n", r.noise())
+	for _, line := range r.toFloor() {
+		fmt.Fprintln(w, "  "+line)
+	}
+}
+
+// write writes the page, its picture and the figures.
+func (r result) write(name string) error {
+	if err := figures.WriteJSON(name+".json", r.figures); err != nil {
+		return err
+	}
+	for suffix, text := range map[string]string{".md": r.page(filepath.Base(name)), ".svg": r.picture()} {
+		if err := os.WriteFile(name+suffix, []byte(text), 0o644); err != nil {
+			return fmt.Errorf("writing the benchmarks: %w", err)
+		}
+	}
+	return nil
+}
+
+var headings = map[string]string{
+	library: "[library](library.md)", gateOn: "client-go, gate on", gateOff: "client-go, gate off", inTree: "in-tree coordinator", plain: "plain client-go",
+}
+
+// page is the table in Markdown.
+func (r result) page(name string) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, `<!-- Written by make bench OUT=docs/benchmarks. -->
+
+# Benchmarks
+
+How long does leadership take to move? `+"`make bench`"+` puts this project, the coordinator inside kube-apiserver and plain leader
+election through the same scenarios in the same minutes, on one machine with %d cores and real control planes. Leases last 15 s, as
+client-go has it. These are medians; [%s.json](%s.json) has the rest.
+
+![The medians as bars](%s.svg)
+
+| |`, runtime.NumCPU(), name, name, name)
+	systems := slices.Concat(ours, peers)
+	for _, system := range systems {
+		b.WriteString(" " + headings[system] + " |")
+	}
+	b.WriteString("\n|---" + strings.Repeat("|---", len(systems)) + "|\n")
+	for _, scenario := range measures {
+		row := "| " + scenario + " |"
+		measured := false
+		for _, system := range systems {
+			f, ok := r.figure(scenario, system)
+			if ok {
+				row += " " + figures.Text(f.Median)
+				measured = true
+			}
+			row += " |"
+		}
+		if measured {
+			b.WriteString(row + "\n")
+		}
+	}
+	row := "| two leaders at work |"
+	for _, system := range systems {
+		row += " " + r.overlapped(system) + " |"
+	}
+	b.WriteString(row + "\n")
+	fmt.Fprintf(&b, `
+The first three columns have this project's coordinator. An empty cell means that there is no such thing: plain leader election knows
+no better candidate. A rolling restart is the sum of the times in which nobody worked. Of equal candidates the
+oldest leads, as KEP-4355 has it, and that is the one to be replaced next, so leadership moves several times; with plain election, whoever
+starts while nobody leads keeps it.
+
+No hand-off can be faster than two writes and a watch event, which took %s. In comparison:
+
+`, r.noise())
+	for _, line := range r.toFloor() {
+		b.WriteString("- " + line + "\n")
+	}
+	b.WriteString(`
+A hand-off to a better candidate is two writes and a watch event, too: the leader names its successor, which takes up. An exit is four
+writes and three watch events, one after another: the leader resigns, the coordinator names a successor, and then the two hand over.
+`)
+	return b.String()
+}
+
+var colours = map[string]string{library: "#0b6e4f", gateOn: "#3a9d78", gateOff: "#8ccbb0", inTree: "#c8553d", plain: "#e0a458"}
+
+// picture draws the medians as bars, on a logarithmic scale from 1 ms to 100 s.
+func (r result) picture() string {
+	const width, left, bar, decades = 900, 270, 12, 5
+	length := func(ms float64) float64 { return max(1, math.Log10(max(ms, 1))/decades*(width-left-70)) }
+	var bars strings.Builder
+	y := 50
+	for _, scenario := range measures {
+		top := y
+		for _, system := range slices.Concat(ours, peers) {
+			f, ok := r.figure(scenario, system)
+			if !ok {
+				continue
+			}
+			end := left + length(f.Median)
+			fmt.Fprintf(&bars, `<rect x="%d" y="%d" width="%.0f" height="%d" fill="%s"/><text x="%.0f" y="%d">%s</text>`+"\n",
+				left, y, length(f.Median), bar-2, colours[system], end+4, y+bar-3, figures.Text(f.Median))
+			y += bar
+		}
+		if y > top {
+			fmt.Fprintf(&bars, `<text x="%d" y="%d" text-anchor="end">%s</text>`+"\n", left-8, (top+y)/2+3, scenario)
+			y += 8
+		}
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" font-size="11">`+"\n", width, y)
+	fmt.Fprintf(&b, `<rect width="%d" height="%d" fill="white"/>`+"\n", width, y)
+	x := left
+	for _, system := range slices.Concat(ours, peers) {
+		fmt.Fprintf(&b, `<rect x="%d" y="10" width="10" height="10" fill="%s"/><text x="%d" y="19">%s</text>`+"\n", x, colours[system], x+14, system)
+		x += 14 + 6*len(system) + 20
+	}
+	for i := range decades + 1 {
+		ms := math.Pow10(i)
+		at := left + float64(i)/decades*(width-left-70)
+		fmt.Fprintf(&b, `<line x1="%.0f" x2="%.0f" y1="44" y2="%d" stroke="#ddd"/><text x="%.0f" y="40" text-anchor="middle" fill="#777">%s</text>`+"\n",
+			at, at, y, at, time.Duration(ms*float64(time.Millisecond)))
+	}
+	b.WriteString(bars.String() + "</svg>\n")
+	return b.String()
+}

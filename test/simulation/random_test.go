@@ -1,0 +1,148 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package simulation
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/election"
+)
+
+var (
+	seed  = flag.Uint64("seed", 0, "play the random run of this seed alone, and print its transcript")
+	first = flag.Uint64("first", 1, "the seed of the first random run")
+	runs  = flag.Int("runs", 500, "how many random runs to play")
+)
+
+// TestRandomRuns plays random runs, each of twenty virtual minutes. The seeds are fixed, so that a change is judged by
+// the same runs as the change before; -runs adds more.
+func TestRandomRuns(t *testing.T) {
+	if *seed != 0 {
+		r := RandomRun(*seed, true)
+		fmt.Fprint(os.Stdout, r.Transcript)
+		if r.Violation != nil {
+			t.Fatalf("seed %d: %v", *seed, r.Violation)
+		}
+		return
+	}
+	n := uint64(*runs)
+	if testing.Short() {
+		n = min(n, 50)
+	}
+	total := playAll(*first, n)
+	slices.Sort(total.failed)
+	for i, s := range total.failed {
+		if i == 0 {
+			r := Shrink(s)
+			t.Logf("seed %d with no more faults than it takes: %v\n%s\nTo keep it, write this to a file in internal/election/testdata, and run its TestScenarios with -rewrite:\n\ndo\n%s\n----",
+				s, r.Violation, r.Transcript, r.Scenario)
+		}
+		t.Errorf("go test ./test/simulation -run TestRandomRuns -seed %d", s)
+	}
+	if total.Collections == 0 {
+		t.Error("no registration was ever deleted")
+	}
+	t.Logf("%.0f virtual hours, %d appointments, %d writes to leases, %d pings, %d registrations deleted; at most %s without a leader after the faults; %d overlaps that nobody could prevent, %d of them by hand",
+		(time.Duration(n) * RunLength).Hours(), total.Appointments, total.LeaseWrites, total.Pings, total.Collections, total.Leaderless, total.Overlaps, total.ByHand)
+	t.Logf("faults: %s", counted(total.Faults))
+	t.Logf("reasons: %s", counted(total.Reasons))
+	if n < enough {
+		return
+	}
+	for _, reason := range election.Reasons() {
+		if total.Reasons[reason] == 0 && !slices.Contains(elsewhere, reason) {
+			t.Errorf("no coordinator ever decided for reason %s", reason)
+		}
+	}
+}
+
+// enough is in how many runs every reason is reached, except for those by which a coordinator leaves a lease alone because of what
+// somebody has configured. These are in the scenario files of internal/election.
+const enough = 500
+
+var elsewhere = []election.Reason{
+	election.ReasonExcluded, election.ReasonForeignStrategy, election.ReasonInTree, election.ReasonPaused, election.ReasonStrategyConflict,
+}
+
+// counted lists what was counted, the most frequent first.
+func counted[K ~string](counts map[K]int) string {
+	var list []string
+	for _, key := range slices.SortedFunc(maps.Keys(counts), func(a, b K) int { return cmp.Or(counts[b]-counts[a], strings.Compare(string(a), string(b))) }) {
+		list = append(list, fmt.Sprintf("%s %d", key, counts[key]))
+	}
+	return strings.Join(list, ", ")
+}
+
+type totals struct {
+	Result
+	failed []uint64
+}
+
+// playAll plays the runs of n seeds, as many at once as there are processors.
+func playAll(first, n uint64) totals {
+	// The heap of a run is tiny, and would be collected all the time.
+	defer debug.SetGCPercent(debug.SetGCPercent(8000))
+	total := totals{Result: Result{Faults: map[string]int{}, Reasons: map[election.Reason]int{}}}
+	var mu sync.Mutex
+	var next atomic.Uint64
+	var group sync.WaitGroup
+	for range runtime.GOMAXPROCS(0) {
+		group.Go(func() {
+			for {
+				s := next.Add(1) - 1
+				if s >= n {
+					return
+				}
+				r := RandomRun(first+s, false)
+				mu.Lock()
+				total.add(first+s, r)
+				mu.Unlock()
+			}
+		})
+	}
+	group.Wait()
+	return total
+}
+
+func (t *totals) add(seed uint64, r Result) {
+	if r.Violation != nil {
+		t.failed = append(t.failed, seed)
+	}
+	t.Appointments += r.Appointments
+	t.LeaseWrites += r.LeaseWrites
+	t.Pings += r.Pings
+	t.Overlaps += r.Overlaps
+	t.ByHand += r.ByHand
+	t.Collections += r.Collections
+	t.Leaderless = max(t.Leaderless, r.Leaderless)
+	for kind, count := range r.Faults {
+		t.Faults[kind] += count
+	}
+	for reason, count := range r.Reasons {
+		t.Reasons[reason] += count
+	}
+}

@@ -29,7 +29,6 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
 )
 
@@ -43,7 +42,7 @@ func (o *operation) await(ctx context.Context, config *rest.Config, moves []*pla
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
 	for _, m := range moves {
-		fmt.Fprintf(o.streams.Out, "%s:\n", explain.Clean(m.Lease))
+		fmt.Fprintf(o.streams.Out, "%s:\n", console.Clean(m.Lease))
 		namespace, name, _ := strings.Cut(m.Lease, "/")
 		is := ""
 		err := follow(ctx, api.Leases(namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, name), func(object *coordinationv1.Lease) (bool, error) {

@@ -28,7 +28,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
 // orNone returns the value of an annotation; nil, which removes it, if that is "".
@@ -95,15 +95,15 @@ func (o *operation) candidateOf(ctx context.Context, args []string) (*objects, *
 }
 
 // bar returns the edit that keeps a candidate from leading until then, or for good if that is zero.
-func bar(c *election.Standing, why string, until time.Time) explain.Edit {
-	return explain.Edit{Candidate: c.Candidate.Candidate, Annotations: map[string]*string{
+func bar(c *election.Standing, why string, until time.Time) snapshot.Edit {
+	return snapshot.Edit{Candidate: c.Candidate.Candidate, Annotations: map[string]*string{
 		v1alpha1.IneligibleAnnotation: &why, v1alpha1.IneligibleUntilAnnotation: orNone(stamp(until)),
 	}}
 }
 
 // lift returns the edit that ends a bar.
-func lift(c *election.Standing) explain.Edit {
-	return explain.Edit{Candidate: c.Candidate.Candidate, Annotations: map[string]*string{
+func lift(c *election.Standing) snapshot.Edit {
+	return snapshot.Edit{Candidate: c.Candidate.Candidate, Annotations: map[string]*string{
 		v1alpha1.IneligibleAnnotation: nil, v1alpha1.IneligibleUntilAnnotation: nil,
 	}}
 }
@@ -148,7 +148,7 @@ node that has one candidate. A process that restarts under a new name is another
 			until := on.after(lasts)
 			return o.carryOut(cmd.Context(), on, change{
 				says:  fmt.Sprintf("Keep %s from leading %s%s", c.Name, c.LeaseName, untilThen(until)),
-				edits: []explain.Edit{bar(c, cmp.Or(reason, "barred by "+cmp.Or(by, "an operator")), until)},
+				edits: []snapshot.Edit{bar(c, cmp.Or(reason, "barred by "+cmp.Or(by, "an operator")), until)},
 			})
 		},
 	}
@@ -173,7 +173,7 @@ func NewUnbar(streams Streams, cluster Cluster) *cobra.Command {
 				return err
 			}
 			return o.carryOut(cmd.Context(), on, change{
-				says: fmt.Sprintf("Let %s lead %s again", c.Name, c.LeaseName), edits: []explain.Edit{lift(c)}, lifts: true,
+				says: fmt.Sprintf("Let %s lead %s again", c.Name, c.LeaseName), edits: []snapshot.Edit{lift(c)}, lifts: true,
 			})
 		},
 	}
@@ -215,7 +215,7 @@ a priority rank below any.` + operationCodes,
 				annotations[v1alpha1.PriorityAnnotation], annotations[v1alpha1.PriorityUntilAnnotation] = &args[1], orNone(stamp(until))
 				says = fmt.Sprintf("Give %s priority %s for %s%s", c.Name, args[1], c.LeaseName, untilThen(until))
 			}
-			return o.carryOut(cmd.Context(), on, change{says: says, edits: []explain.Edit{{Candidate: c.Candidate.Candidate, Annotations: annotations}}})
+			return o.carryOut(cmd.Context(), on, change{says: says, edits: []snapshot.Edit{{Candidate: c.Candidate.Candidate, Annotations: annotations}}})
 		},
 	}
 	command.ValidArgsFunction = o.completeCandidate(func(c election.Standing) bool { return c.Inadmissible == "" })

@@ -28,7 +28,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
@@ -55,7 +54,7 @@ the configuration file are invalid; 3 if the worst finding is a warning; 4 if it
   coordinator doctor --in-tree=replace --coordinator-user=lease-coordinator`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			format, err := explain.ParseFormat(output)
+			format, err := console.ParseFormat(output)
 			if err != nil {
 				return fmt.Errorf("--output: %w", err)
 			}
@@ -104,7 +103,7 @@ the configuration file are invalid; 3 if the worst finding is a warning; 4 if it
 	}
 	fs := command.Flags()
 	fs.SortFlags = false
-	fs.StringVarP(&output, "output", "o", string(explain.Text), "Output format: 'text', 'wide' (with whole names), 'json' or 'yaml'.")
+	fs.StringVarP(&output, "output", "o", string(console.Text), "Output format: 'text', 'wide' (with whole names), 'json' or 'yaml'.")
 	fs.BoolVar(&problemsOnly, "problems-only", false, "Leave out what is well, and notes.")
 	fs.DurationVar(&watch, "watch", 15*time.Second, "Maximum time to watch the coordinators' locks for renewals. The lease duration of a lock is enough; 0 goes by their timestamps.")
 	fs.StringVar(&user, "coordinator-user", "", "Username the coordinator authenticates as. Default: service account lease-coordinator in the namespace given by --leader-elect-resource-namespace. The static Pod's is 'lease-coordinator'.")

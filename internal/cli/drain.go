@@ -26,7 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -85,7 +85,7 @@ func (o *operation) drain(n *node, by string, wanted protocol.Drain) (change, er
 		if i := slices.IndexFunc(x.Drains, func(d protocol.Drain) bool { return d.Node == n.name }); i >= 0 {
 			d.Since, d.AllowSkew, again = x.Drains[i].Since, d.AllowSkew || x.Drains[i].AllowSkew, true
 		}
-		edit := explain.Edit{Lease: x.Key, Annotations: map[string]*string{}, Optional: !slices.ContainsFunc(x.Ranking, n.has)}
+		edit := snapshot.Edit{Lease: x.Key, Annotations: map[string]*string{}, Optional: !slices.ContainsFunc(x.Ranking, n.has)}
 		others := slices.ContainsFunc(x.Ranking, func(c election.Standing) bool { return canLead(c) && !n.has(c) })
 		switch {
 		case x.Lease == nil:
@@ -154,7 +154,7 @@ func NewUndrain(streams Streams, cluster Cluster) *cobra.Command {
 }
 
 // undrain returns the edits that remove the node's drain, also from Leases that have no candidates any more.
-func (n *node) undrain() (edits []explain.Edit) {
+func (n *node) undrain() (edits []snapshot.Edit) {
 	// A drain's own request is known by the end of its hold.
 	holds := map[string]bool{}
 	for _, x := range n.leases {
@@ -178,7 +178,7 @@ func (n *node) undrain() (edits []explain.Edit) {
 			}
 		}
 		if len(remove) > 0 {
-			edits = append(edits, explain.Edit{Lease: types.NamespacedName{Namespace: l.Namespace, Name: l.Name}, Annotations: remove})
+			edits = append(edits, snapshot.Edit{Lease: types.NamespacedName{Namespace: l.Namespace, Name: l.Name}, Annotations: remove})
 		}
 	}
 	return edits

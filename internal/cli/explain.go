@@ -19,6 +19,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
@@ -40,7 +41,7 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
   coordinator explain -n kube-system kube-controller-manager`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			format, err := explain.ParseFormat(output)
+			format, err := console.ParseFormat(output)
 			if err != nil {
 				return fmt.Errorf("--output: %w", err)
 			}
@@ -63,7 +64,7 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
 			view := read.view()
 			explanations := make([]*explain.Explanation, 0, len(keys))
 			for _, key := range keys {
-				explanations = append(explanations, view.Explain(key))
+				explanations = append(explanations, explain.Of(view, key))
 			}
 			if err := explain.Print(streams.Out, format, explanations...); err != nil {
 				return failed(err)
@@ -73,7 +74,7 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
 	}
 	command.ValidArgsFunction = r.completeLease
 	fs := command.Flags()
-	fs.StringVarP(&output, "output", "o", string(explain.Text), "Output format: 'text', 'wide' (with whole names), 'json' or 'yaml'.")
+	fs.StringVarP(&output, "output", "o", string(console.Text), "Output format: 'text', 'wide' (with whole names), 'json' or 'yaml'.")
 	r.addAllNamespaces(fs)
 	r.addFlags(command)
 	return command

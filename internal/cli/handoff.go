@@ -24,19 +24,19 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
 // requestLasts is how long a request stays open at least, if it cannot be fulfilled at once.
 const requestLasts = 5 * time.Minute
 
 // request returns the edit that asks for a hand-off (rule 26), and leaves nothing of an earlier request.
-func (o *operation) request(on *objects, x *election.Explanation, to, by, reason string, holdUntil time.Time) explain.Edit {
+func (o *operation) request(on *objects, x *election.Explanation, to, by, reason string, holdUntil time.Time) snapshot.Edit {
 	allow := ""
 	if o.allowSkew {
 		allow = v1alpha1.HandoffAllowSkewTrue
 	}
-	return explain.Edit{Lease: x.Key, Annotations: map[string]*string{
+	return snapshot.Edit{Lease: x.Key, Annotations: map[string]*string{
 		v1alpha1.HandoffToAnnotation: &to, v1alpha1.HandoffFromAnnotation: orNone(x.Leader()), v1alpha1.HandoffUntilAnnotation: orNone(stamp(on.after(max(o.timeout, requestLasts)))),
 		v1alpha1.HandoffHoldUntilAnnotation: orNone(stamp(holdUntil)), v1alpha1.HandoffByAnnotation: orNone(by),
 		v1alpha1.HandoffReasonAnnotation: orNone(reason), v1alpha1.HandoffAllowSkewAnnotation: orNone(allow),
@@ -84,7 +84,7 @@ rank above it.` + operationCodes,
 			if hold > 0 {
 				c.says += ", and stay" + untilThen(until)
 			}
-			c.edits = []explain.Edit{o.request(on, x, cmp.Or(c.to, v1alpha1.HandoffToAnyone), by, reason, until)}
+			c.edits = []snapshot.Edit{o.request(on, x, cmp.Or(c.to, v1alpha1.HandoffToAnyone), by, reason, until)}
 			return o.carryOut(cmd.Context(), on, c)
 		},
 	}

@@ -46,7 +46,7 @@ the leader changed. A time with ~ is an estimate. It reads the LeaseHistory that
 		Example: `  coordinator history -n kube-system kube-scheduler --since 24h`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			format, err := explain.ParseFormat(output)
+			format, err := console.ParseFormat(output)
 			if err != nil {
 				return fmt.Errorf("--output: %w", err)
 			}
@@ -68,7 +68,7 @@ the leader changed. A time with ~ is an estimate. It reads the LeaseHistory that
 			limit, text := format.Columns()
 			switch {
 			case !text:
-				document, err := explain.Encode(format, terms)
+				document, err := console.Encode(format, terms)
 				if err == nil {
 					_, err = streams.Out.Write(document)
 				}
@@ -83,7 +83,7 @@ the leader changed. A time with ~ is an estimate. It reads the LeaseHistory that
 	command.ValidArgsFunction = r.completeLease
 	fs := command.Flags()
 	fs.DurationVar(&since, "since", 0, "Only terms that have lasted until less than this long ago.")
-	fs.StringVarP(&output, "output", "o", string(explain.Text), "Output format: 'text', 'wide', 'json' or 'yaml'.")
+	fs.StringVarP(&output, "output", "o", string(console.Text), "Output format: 'text', 'wide', 'json' or 'yaml'.")
 	r.addFlags(command)
 	return command
 }

@@ -29,7 +29,6 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -104,7 +103,7 @@ func canLead(c election.Standing) bool {
 }
 
 // host returns where a process is, if its name says it, for people who know the hosts and not the processes.
-func host(name string) string { return explain.Clean(cmp.Or(strategy.HostOf(name), name, "nobody")) }
+func host(name string) string { return console.Clean(cmp.Or(strategy.HostOf(name), name, "nobody")) }
 
 // NewList returns the command list.
 func NewList(streams Streams, cluster Cluster) *cobra.Command {
@@ -127,7 +126,7 @@ A leader is shown by its host, and long names are cut; -o wide shows everything.
   coordinator list -A -o json | jq -r '.[] | select(.state != "Led") | .sentence'`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			format, err := explain.ParseFormat(output)
+			format, err := console.ParseFormat(output)
 			if err != nil && output != "name" {
 				return fmt.Errorf("--output: %w, or name", err)
 			}
@@ -147,7 +146,7 @@ A leader is shown by its host, and long names are cut; -o wide shows everything.
 			limit, text := format.Columns()
 			switch {
 			case output != "name" && !text:
-				document, err := explain.Encode(format, list)
+				document, err := console.Encode(format, list)
 				if err == nil {
 					_, err = streams.Out.Write(document)
 				}
@@ -157,7 +156,7 @@ A leader is shown by its host, and long names are cut; -o wide shows everything.
 				return nil
 			case output == "name":
 				for _, l := range list {
-					fmt.Fprintf(streams.Out, "lease.coordination.k8s.io/%s\n", explain.Clean(l.Name))
+					fmt.Fprintf(streams.Out, "lease.coordination.k8s.io/%s\n", console.Clean(l.Name))
 				}
 				return nil
 			}
@@ -165,7 +164,7 @@ A leader is shown by its host, and long names are cut; -o wide shows everything.
 		},
 	}
 	fs := command.Flags()
-	fs.StringVarP(&output, "output", "o", string(explain.Text), "Output format: 'text', 'wide', 'name', 'json' or 'yaml'.")
+	fs.StringVarP(&output, "output", "o", string(console.Text), "Output format: 'text', 'wide', 'name', 'json' or 'yaml'.")
 	r.addAllNamespaces(fs)
 	r.addFlags(command)
 	return command

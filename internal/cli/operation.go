@@ -42,6 +42,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -99,7 +100,7 @@ func (o *operation) requester(ctx context.Context, on *objects) (string, error) 
 type change struct {
 	// says is what will be written, for people.
 	says  string
-	edits []explain.Edit
+	edits []snapshot.Edit
 	// must are the leases that are to have another leader. Unless they all will, nothing is written.
 	must []types.NamespacedName
 	// to is who is to lead then; "" if anybody else will do.
@@ -156,7 +157,7 @@ func (o *operation) carryOut(ctx context.Context, on *objects, c change) error {
 
 // say prints a text, in lines that fit.
 func (o *operation) say(format string, args ...any) {
-	for _, line := range console.Wrap(explain.Clean(fmt.Sprintf(format, args...)), console.Width) {
+	for _, line := range console.Wrap(console.Clean(fmt.Sprintf(format, args...)), console.Width) {
 		fmt.Fprintln(o.streams.Out, line)
 	}
 }
@@ -204,12 +205,12 @@ func (o *operation) foretell(on *objects, c change) ([]*plan.Change, error) {
 	}
 	o.say("%s.", c.says)
 	for _, m := range moves {
-		gap := "about " + explain.Rounded(time.Duration(m.LeaderlessSeconds*float64(time.Second)).Round(time.Second))
+		gap := "about " + console.Rounded(time.Duration(m.LeaderlessSeconds*float64(time.Second)).Round(time.Second))
 		if m.LeaderlessSeconds < 1 {
 			gap = "milliseconds"
 		}
 		shown := explain.Hosts(console.Width, m.From, m.To)
-		fmt.Fprintf(o.streams.Out, "%s:\n", explain.Clean(m.Lease))
+		fmt.Fprintf(o.streams.Out, "%s:\n", console.Clean(m.Lease))
 		for _, line := range console.Wrap(shown(fmt.Sprintf("%s -> %s, leaderless for %s", cmp.Or(m.From, "nobody"), cmp.Or(m.To, "nobody"), gap)), console.Width-2) {
 			fmt.Fprintln(o.streams.Out, "  "+line)
 		}
@@ -244,7 +245,7 @@ func predictable(x *election.Explanation) bool {
 }
 
 func warn(streams Streams, format string, args ...any) {
-	for _, line := range console.Wrap("warning: "+explain.Clean(fmt.Sprintf(format, args...)), console.Width) {
+	for _, line := range console.Wrap("warning: "+console.Clean(fmt.Sprintf(format, args...)), console.Width) {
 		fmt.Fprintln(streams.ErrOut, line)
 	}
 }
@@ -276,7 +277,7 @@ func (o *operation) confirm() error {
 }
 
 // write writes the edits, one by one.
-func (o *operation) write(ctx context.Context, config *rest.Config, edits []explain.Edit, dryRun ...string) error {
+func (o *operation) write(ctx context.Context, config *rest.Config, edits []snapshot.Edit, dryRun ...string) error {
 	// A drain may write thousands of Leases.
 	const perEdit = 100 * time.Millisecond
 	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, config.Timeout)+time.Duration(len(edits))*perEdit)
@@ -290,7 +291,7 @@ func (o *operation) write(ctx context.Context, config *rest.Config, edits []expl
 		return failed(fmt.Errorf("creating the client: %w", err))
 	}
 	resources := map[strategy.Kind]schema.GroupVersionResource{}
-	if slices.ContainsFunc(edits, func(e explain.Edit) bool { return e.Candidate != nil }) {
+	if slices.ContainsFunc(edits, func(e snapshot.Edit) bool { return e.Candidate != nil }) {
 		kinds, err := leaseapi.Candidates(ctx, discovery.NewDiscovery(discovery.Through(api.RESTClient())))
 		if err != nil {
 			return failed(err)

@@ -20,7 +20,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
 // NewPause returns the command pause.
@@ -52,7 +52,7 @@ func newPausing(streams Streams, cluster Cluster, paused, says string, command *
 		}
 		return o.carryOut(cmd.Context(), on, change{
 			says:  fmt.Sprintf(says, x.Key),
-			edits: []explain.Edit{{Lease: x.Key, Annotations: map[string]*string{v1alpha1.PausedAnnotation: orNone(paused)}}},
+			edits: []snapshot.Edit{{Lease: x.Key, Annotations: map[string]*string{v1alpha1.PausedAnnotation: orNone(paused)}}},
 			lifts: paused == "",
 		})
 	}

@@ -22,8 +22,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
 // NewPlan returns the command plan.
@@ -59,7 +60,7 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
   kubectl get leases,leasecandidates -A -o yaml >dump.yaml
   coordinator plan -f dump.yaml n1=1.38.0`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			format, err := explain.ParseFormat(output)
+			format, err := console.ParseFormat(output)
 			if err != nil {
 				return fmt.Errorf("--output: %w", err)
 			}
@@ -96,7 +97,7 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
 			if err != nil {
 				return failed(err)
 			}
-			p.Improve(func() *explain.View { return read.seen(read.Cluster) }, keys, steps, course)
+			p.Improve(func() *snapshot.View { return read.seen(read.Cluster) }, keys, steps, course)
 			if err := plan.Print(streams.Out, format, p); err != nil {
 				return failed(err)
 			}
@@ -104,7 +105,7 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
 		},
 	}
 	fs := command.Flags()
-	fs.StringVarP(&output, "output", "o", string(explain.Text), "Output format: 'text', 'wide' (with whole names), 'json' or 'yaml'.")
+	fs.StringVarP(&output, "output", "o", string(console.Text), "Output format: 'text', 'wide' (with whole names), 'json' or 'yaml'.")
 	fs.StringVar(&stepsFile, "steps", "", "File with the steps, instead of arguments. White space separates steps, and '#' begins a comment.")
 	fs.BoolVar(&course.Release, "release", false, "Leaders release their lease when they stop.")
 	fs.DurationVar(&course.Down, "down", 10*time.Second, "How long a process takes to come back.")

@@ -28,8 +28,9 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/internal/config"
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
 // reading is what the commands that judge Leases and LeaseCandidates have in common: where these come from, and how a coordinator
@@ -84,7 +85,7 @@ func (r *reading) settings() (*election.Settings, error) {
 
 // objects are those that were read.
 type objects struct {
-	*explain.Cluster
+	*snapshot.Cluster
 	// config is of the cluster that they are from; nil if they are from files.
 	config *rest.Config
 	// namespace is that of leases that are named without one; "" stands for all.
@@ -94,18 +95,18 @@ type objects struct {
 	asOf     string
 	settings *election.Settings
 	// asSeen is what view returns.
-	asSeen *explain.View
+	asSeen *snapshot.View
 }
 
 // view returns them as a coordinator would see them.
-func (o *objects) view() *explain.View {
+func (o *objects) view() *snapshot.View {
 	if o.asSeen == nil {
 		o.asSeen = o.seen(o.Cluster)
 	}
 	return o.asSeen
 }
 
-func (o *objects) seen(c *explain.Cluster) *explain.View {
+func (o *objects) seen(c *snapshot.Cluster) *snapshot.View {
 	view := c.At(o.now, o.settings)
 	view.AsOf = o.asOf
 	return view
@@ -154,7 +155,7 @@ func (r *reading) read(ctx context.Context, name string) (*objects, error) {
 		return nil, err
 	}
 	for _, text := range read.Unusable() {
-		fmt.Fprintf(r.streams.ErrOut, "warning: %s\n", explain.Clean(text))
+		fmt.Fprintf(r.streams.ErrOut, "warning: %s\n", console.Clean(text))
 	}
 	if r.command.Flags().Changed("fields-kept") {
 		read.SetFieldsKept(r.fieldsKept)
@@ -181,7 +182,7 @@ func (r *reading) onlyFiles() (err error) {
 }
 
 func (r *reading) readFiles() (*objects, error) {
-	c := explain.NewCluster()
+	c := snapshot.NewCluster()
 	for _, file := range r.files {
 		if file != "-" {
 			if err := c.AddFile(file); err != nil {
@@ -211,7 +212,7 @@ func (r *reading) readCluster(ctx context.Context, name string) (*objects, error
 	}
 	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, config.Timeout))
 	defer cancel()
-	c, now, err := explain.Fetch(ctx, config, readIn)
+	c, now, err := snapshot.Fetch(ctx, config, readIn)
 	if err != nil {
 		return nil, failed(fmt.Errorf("asking %s: %w", config.Host, err))
 	}
@@ -237,7 +238,7 @@ func (r *reading) givenTime() (time.Time, error) {
 // leases returns the lease of that name, or all that have candidates if it is "". Several leases of that name are a mistake in
 // the arguments, and a lease that there is not is a failure.
 func (r *reading) leases(of *objects, name string) ([]types.NamespacedName, error) {
-	nothing := fmt.Errorf("no LeaseCandidate in the dump that can be counted: it holds %s; %s", of.Contents(), explain.Expected)
+	nothing := fmt.Errorf("no LeaseCandidate in the dump that can be counted: it holds %s; %s", of.Contents(), snapshot.Expected)
 	if name == "" {
 		if len(r.files) > 0 && len(of.Coordinated("")) == 0 {
 			return nil, failed(nothing)
@@ -245,7 +246,7 @@ func (r *reading) leases(of *objects, name string) ([]types.NamespacedName, erro
 		return of.Coordinated(of.namespace), nil
 	}
 	key, err := of.Find(of.namespace, name)
-	var unknown *explain.UnknownError
+	var unknown *snapshot.UnknownError
 	if errors.As(err, &unknown) {
 		if len(r.files) > 0 && len(unknown.Known) == 0 {
 			err = fmt.Errorf("%w: %w", err, nothing)

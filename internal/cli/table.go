@@ -19,7 +19,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
 // printTable prints rows in columns, the first row being the head. If the lines become too long, the widest cells are cut.
@@ -28,7 +28,7 @@ func printTable(w io.Writer, limit int, rows [][]string) error {
 	total := 2 * (len(columns) - 1)
 	for i := range columns {
 		for _, row := range rows {
-			row[i] = explain.Clean(row[i])
+			row[i] = console.Clean(row[i])
 			columns[i] = max(columns[i], len([]rune(row[i])))
 		}
 		total += columns[i]

@@ -136,7 +136,7 @@ watches all leases of the namespace, or with -A of the cluster, that a coordinat
 					return false, nil
 				}
 				last[key] = now
-				_, err := fmt.Fprintf(streams.Out, "%s  %s: %s\n", time.Now().Format(time.TimeOnly), explain.Clean(key.String()), explain.Clean(now))
+				_, err := fmt.Fprintf(streams.Out, "%s  %s: %s\n", time.Now().Format(time.TimeOnly), console.Clean(key.String()), console.Clean(now))
 				return false, err
 			})
 			if cmd.Context().Err() != nil {

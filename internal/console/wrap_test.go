@@ -17,6 +17,7 @@ package console
 import (
 	"slices"
 	"testing"
+	"time"
 )
 
 func TestWrap(t *testing.T) {
@@ -38,5 +39,19 @@ func TestWrap(t *testing.T) {
 				t.Errorf("%q, want %q", got, test.want)
 			}
 		})
+	}
+}
+
+func TestRounded(t *testing.T) {
+	for _, test := range []struct {
+		d    time.Duration
+		want string
+	}{
+		{0, "0s"}, {1234567, "1ms"}, {1449 * time.Millisecond, "1.4s"}, {14499 * time.Millisecond, "14s"}, {15 * time.Minute, "15m"},
+		{2 * time.Hour, "2h"}, {90 * time.Minute, "1h30m"}, {61 * time.Second, "1m1s"},
+	} {
+		if got := Rounded(test.d); got != test.want {
+			t.Errorf("%d: %q, want %q", test.d, got, test.want)
+		}
 	}
 }

@@ -24,7 +24,7 @@ import (
 	"go.uber.org/zap/zapcore"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
 // newLogger returns a logger, and a function that changes its verbosity.
@@ -80,7 +80,7 @@ type escaping struct{ io.Writer }
 
 // Write implements io.Writer.
 func (w escaping) Write(lines []byte) (int, error) {
-	if _, err := w.Writer.Write(explain.Escaped(lines)); err != nil {
+	if _, err := w.Writer.Write(console.Escaped(lines)); err != nil {
 		return 0, err
 	}
 	return len(lines), nil

@@ -232,6 +232,6 @@ func (l *Ledger) concerned(but types.NamespacedName) []types.NamespacedName {
 			keys = append(keys, key)
 		}
 	}
-	slices.SortFunc(keys, byName)
+	slices.SortFunc(keys, CompareKeys)
 	return keys
 }

@@ -117,11 +117,12 @@ func (l *Ledger) Coordinated() []types.NamespacedName {
 			keys = append(keys, key)
 		}
 	}
-	slices.SortFunc(keys, byName)
+	slices.SortFunc(keys, CompareKeys)
 	return keys
 }
 
-func byName(a, b types.NamespacedName) int {
+// CompareKeys orders leases by namespace, then by name.
+func CompareKeys(a, b types.NamespacedName) int {
 	return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 }
 

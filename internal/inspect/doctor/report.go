@@ -27,7 +27,6 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
 // Report has all findings, in the form that -o json prints. Programs read it, so fields are only ever added.
@@ -86,13 +85,13 @@ func (r *Report) ExitCode() int {
 }
 
 // Print prints the report.
-func (r *Report) Print(w io.Writer, format explain.Format) error {
+func (r *Report) Print(w io.Writer, format console.Format) error {
 	var document []byte
 	if limit, ok := format.Columns(); ok {
 		document = r.text(limit)
 	} else {
 		var err error
-		if document, err = explain.Encode(format, r); err != nil {
+		if document, err = console.Encode(format, r); err != nil {
 			return fmt.Errorf("printing the report: %w", err)
 		}
 	}
@@ -112,7 +111,7 @@ func (r *Report) text(limit int) []byte {
 		return cmp.Compare(slices.Index(checks.Severities(), a.Severity), slices.Index(checks.Severities(), b.Severity))
 	})
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "%s at %s, by lease-coordinator %s\n\n", explain.Clean(r.Server), r.Now.UTC().Format(time.RFC3339), r.Version)
+	fmt.Fprintf(&b, "%s at %s, by lease-coordinator %s\n\n", console.Clean(r.Server), r.Now.UTC().Format(time.RFC3339), r.Version)
 	second := len("CHECK")
 	for _, f := range findings {
 		second = max(second, len(f.Check))
@@ -122,7 +121,7 @@ func (r *Report) text(limit int) []byte {
 	}
 	indent := columns("", "")
 	row := func(start, text string) {
-		for _, line := range console.Wrap(explain.Clean(text), limit-len(indent)) {
+		for _, line := range console.Wrap(console.Clean(text), limit-len(indent)) {
 			fmt.Fprintf(&b, "%s%s\n", start, line)
 			start = indent
 		}

@@ -33,7 +33,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -128,17 +127,17 @@ func TestPrint(t *testing.T) {
 	}
 	for _, test := range []struct {
 		golden string
-		format explain.Format
+		format console.Format
 		change func(*checks.Facts)
 		code   int
 	}{
-		{"fine.txt", explain.Text, func(*checks.Facts) {}, 0},
-		{"fine.json", explain.JSON, func(*checks.Facts) {}, 0},
-		{"ill.txt", explain.Text, ill, ExitError},
-		{"ill.json", explain.JSON, ill, ExitError},
-		{"ill.yaml", explain.YAML, ill, ExitError},
-		{"many.txt", explain.Text, many, 0},
-		{"stranger.txt", explain.Text, func(f *checks.Facts) {
+		{"fine.txt", console.Text, func(*checks.Facts) {}, 0},
+		{"fine.json", console.JSON, func(*checks.Facts) {}, 0},
+		{"ill.txt", console.Text, ill, ExitError},
+		{"ill.json", console.JSON, ill, ExitError},
+		{"ill.yaml", console.YAML, ill, ExitError},
+		{"many.txt", console.Text, many, 0},
+		{"stranger.txt", console.Text, func(f *checks.Facts) {
 			no := `forbidden: User "jane" cannot list resource "leases" in API group "coordination.k8s.io" at the cluster scope`
 			f.Leases, f.Candidates, f.Pods = checks.Leases{Unknown: no}, checks.Candidates{Unknown: no}, checks.Pods{Unknown: no}
 		}, ExitUnchecked},
@@ -155,7 +154,7 @@ func TestPrint(t *testing.T) {
 				t.Fatal(err)
 			}
 			golden(t, test.golden, out.Bytes())
-			if test.format != explain.Text {
+			if test.format != console.Text {
 				return
 			}
 			for line := range strings.Lines(out.String()) {

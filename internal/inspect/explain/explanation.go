@@ -12,14 +12,10 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package explain says why the current leader of a lease leads and each other candidate does not, based on saved
-// objects, a cluster, or what a running coordinator knows. internal/election makes the decisions; this package gathers
-// the facts and presents the answer as text and JSON. It writes nothing to a cluster. Package plan below it predicts
-// the effects of changes.
+// Package explain says why the leader of a lease leads and each other candidate does not, as text and JSON. It decides nothing.
 package explain
 
 import (
-	"cmp"
 	"math"
 	"strings"
 
@@ -30,6 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -194,7 +191,9 @@ func revoked(x *election.Explanation) string {
 	return x.Lease.Annotations[v1alpha1.RevokedHolderAnnotation]
 }
 
-// byKey orders leases by namespace and name.
-func byKey(a, b types.NamespacedName) int {
-	return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+// Of explains the coordinator's decision about a lease.
+func Of(v *snapshot.View, key types.NamespacedName) *Explanation {
+	x := New(v.Ledger.Explain(key, v.Settings, v.Now))
+	x.asOf = v.AsOf
+	return x
 }

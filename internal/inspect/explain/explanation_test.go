@@ -29,6 +29,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -243,24 +244,10 @@ func TestNothingMovesTheCursor(t *testing.T) {
 	w := newWorld(t, "1.36.0", "1.37.0")
 	w.Candidates[1].Ineligible = "red\x1b[31m\nn9\tleads\u009b2J"
 	var b bytes.Buffer
-	if err := Print(&b, Text, w.explain()); err != nil {
+	if err := Print(&b, console.Text, w.explain()); err != nil {
 		t.Fatal(err)
 	}
 	if strings.ContainsAny(b.String(), "\x1b\t\u009b") || strings.Contains(b.String(), "\nn9") {
 		t.Errorf("prints %q", b.String())
-	}
-}
-
-func TestRounded(t *testing.T) {
-	for _, test := range []struct {
-		d    time.Duration
-		want string
-	}{
-		{0, "0s"}, {1234567, "1ms"}, {1449 * time.Millisecond, "1.4s"}, {14499 * time.Millisecond, "14s"}, {15 * time.Minute, "15m"},
-		{2 * time.Hour, "2h"}, {90 * time.Minute, "1h30m"}, {61 * time.Second, "1m1s"},
-	} {
-		if got := Rounded(test.d); got != test.want {
-			t.Errorf("%d: %q, want %q", test.d, got, test.want)
-		}
 	}
 }

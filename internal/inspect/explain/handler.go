@@ -25,6 +25,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 )
 
@@ -43,10 +44,10 @@ func Handler(explanations func() []*election.Explanation) http.Handler {
 	mux.HandleFunc("GET "+HandlerPath, list)
 	mux.HandleFunc("GET "+HandlerPath+"/{$}", list)
 	mux.HandleFunc("GET "+HandlerPath+"/{namespace}/{name}", func(w http.ResponseWriter, r *http.Request) {
-		format := Text
+		format := console.Text
 		if o := r.URL.Query().Get("o"); o != "" {
 			var err error
-			if format, err = ParseFormat(o); err != nil {
+			if format, err = console.ParseFormat(o); err != nil {
 				http.Error(w, "o="+err.Error(), http.StatusBadRequest)
 				return
 			}
@@ -72,10 +73,10 @@ func Handler(explanations func() []*election.Explanation) http.Handler {
 	return mux
 }
 
-var contentTypes = map[Format]string{
-	Text: "text/plain; charset=utf-8",
-	JSON: "application/json",
-	YAML: "application/yaml",
+var contentTypes = map[console.Format]string{
+	console.Text: "text/plain; charset=utf-8",
+	console.JSON: "application/json",
+	console.YAML: "application/yaml",
 }
 
 // writeList writes a line for each lease: with links for browsers, otherwise as text.
@@ -94,14 +95,14 @@ func writeList(w http.ResponseWriter, r *http.Request, all []*election.Explanati
 	}
 	for _, x := range all {
 		path := HandlerPath + "/" + url.PathEscape(x.Key.Namespace) + "/" + url.PathEscape(x.Key.Name)
-		sentence := Clean(x.Decision.Sentence())
+		sentence := console.Clean(x.Decision.Sentence())
 		if links {
 			put(fmt.Sprintf(`<a href="%s">%s</a>  %s`, html.EscapeString(path), html.EscapeString(x.Key.String()), html.EscapeString(sentence)))
 		} else {
 			put(path + "  " + sentence)
 		}
 	}
-	w.Header().Set("Content-Type", contentTypes[Text])
+	w.Header().Set("Content-Type", contentTypes[console.Text])
 	if links {
 		put("</pre>")
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")

@@ -22,6 +22,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 )
 
@@ -30,7 +31,7 @@ func TestHandler(t *testing.T) {
 	w.hold("n1")
 	x := w.explain()
 	handler := Handler(func() []*election.Explanation { return []*election.Explanation{election.Explain(&w.Snapshot)} })
-	of := func(format Format) string {
+	of := func(format console.Format) string {
 		var b strings.Builder
 		if err := Print(&b, format, x); err != nil {
 			t.Fatal(err)
@@ -47,9 +48,9 @@ func TestHandler(t *testing.T) {
 		"list":             {"GET", "/debug/leases", "", 200, "text/plain; charset=utf-8", line},
 		"list, with slash": {"GET", "/debug/leases/", "", 200, "text/plain; charset=utf-8", line},
 		"list with links":  {"GET", "/debug/leases", "text/html,*/*", 200, "text/html; charset=utf-8", link},
-		"text":             {"GET", "/debug/leases/ns/lease", "", 200, "text/plain; charset=utf-8", of(Text)},
-		"JSON":             {"GET", "/debug/leases/ns/lease?o=json", "", 200, "application/json", of(JSON)},
-		"YAML":             {"GET", "/debug/leases/ns/lease?o=yaml", "", 200, "application/yaml", of(YAML)},
+		"text":             {"GET", "/debug/leases/ns/lease", "", 200, "text/plain; charset=utf-8", of(console.Text)},
+		"JSON":             {"GET", "/debug/leases/ns/lease?o=json", "", 200, "application/json", of(console.JSON)},
+		"YAML":             {"GET", "/debug/leases/ns/lease?o=yaml", "", 200, "application/yaml", of(console.YAML)},
 		"bad format":       {"GET", "/debug/leases/ns/lease?o=xml", "", 400, "text/plain; charset=utf-8", "o=\"xml\" is not an output format: must be text, wide, json or yaml\n"},
 		"unknown":          {"GET", "/debug/leases/ns/other", "", 404, "text/plain; charset=utf-8", "There is no such lease. Those with candidates are:\n" + line},
 		"no name":          {"GET", "/debug/leases/ns", "", 404, "text/plain; charset=utf-8", "There is no such lease. Those with candidates are:\n" + line},

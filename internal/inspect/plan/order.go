@@ -19,7 +19,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
 // mostOrdered is up to how many steps are played in every order. Control planes have 3 or 5 nodes.
@@ -34,7 +34,7 @@ type Order struct {
 
 // Improve plays an upgrade of up to 5 nodes in every other order. It adds the best to the plan, if that has fewer leadership changes,
 // and leaders are not newer than other candidates for longer. Each call of view returns the same view anew.
-func (p *Plan) Improve(view func() *explain.View, keys []types.NamespacedName, steps []Step, o Options) {
+func (p *Plan) Improve(view func() *snapshot.View, keys []types.NamespacedName, steps []Step, o Options) {
 	nodes := map[string]bool{}
 	for _, s := range steps {
 		nodes[s.Node] = true

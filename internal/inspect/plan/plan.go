@@ -23,7 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -134,7 +134,7 @@ func (e *UnknownNodeError) Error() string {
 }
 
 // Make plays the steps for the leases of a view.
-func Make(view *explain.View, keys []types.NamespacedName, steps []Step, o Options) (*Plan, error) {
+func Make(view *snapshot.View, keys []types.NamespacedName, steps []Step, o Options) (*Plan, error) {
 	w := newWorld(view, keys, o)
 	p := &Plan{Now: metav1.NewMicroTime(view.Now.UTC()), Steps: []*StepResult{}, Leaders: []Leader{}, Skews: []*Skew{}, asOf: view.AsOf}
 	play := func(name string, act func() error) error {

@@ -24,8 +24,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -71,7 +72,7 @@ func settings(t testing.TB) *election.Settings {
 // makePlan plays steps on a dump, for all its leases.
 func makePlan(t testing.TB, dump []byte, o Options, steps ...string) (*Plan, error) {
 	t.Helper()
-	c, err := explain.Read(bytes.NewReader(dump))
+	c, err := snapshot.Read(bytes.NewReader(dump))
 	if err != nil {
 		return nil, err
 	}
@@ -197,7 +198,7 @@ func FuzzPlan(f *testing.F) {
 		if total != p.Total {
 			t.Errorf("%d changes, but %d in all", total, p.Total)
 		}
-		for _, format := range []explain.Format{explain.Text, explain.JSON, explain.YAML} {
+		for _, format := range []console.Format{console.Text, console.JSON, console.YAML} {
 			var b bytes.Buffer
 			if err := Print(&b, format, p); err != nil || b.Len() == 0 {
 				t.Errorf("%s: %v", format, err)

@@ -21,17 +21,18 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
 // Print prints a plan.
-func Print(w io.Writer, format explain.Format, p *Plan) error {
+func Print(w io.Writer, format console.Format, p *Plan) error {
 	var document []byte
 	if limit, ok := format.Columns(); ok {
 		document = p.text(limit)
 	} else {
 		var err error
-		if document, err = explain.Encode(format, p); err != nil {
+		if document, err = console.Encode(format, p); err != nil {
 			return fmt.Errorf("printing the plan: %w", err)
 		}
 	}
@@ -47,7 +48,7 @@ func (p *Plan) text(limit int) []byte {
 	names := p.names()
 	// lineOf prints a line about a lease, whose processes are called by their hosts if that tells them apart.
 	lineOf := func(lease, format string, args ...any) {
-		explain.PrintLines(&b, limit, explain.Hosts(limit, names[lease]...)(fmt.Sprintf(format, args...)))
+		console.PrintLines(&b, limit, explain.Hosts(limit, names[lease]...)(fmt.Sprintf(format, args...)))
 	}
 	line := func(format string, args ...any) { lineOf("", format, args...) }
 	as := ""
@@ -143,5 +144,5 @@ func version(binary, emulation string) string {
 }
 
 func seconds(s float64) string {
-	return explain.Rounded(time.Duration(s * float64(time.Second)))
+	return console.Rounded(time.Duration(s * float64(time.Second)))
 }

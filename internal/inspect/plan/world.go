@@ -29,7 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 )
 
@@ -92,7 +92,7 @@ type lease struct {
 	endedAt time.Time
 }
 
-func newWorld(view *explain.View, keys []types.NamespacedName, o Options) *world {
+func newWorld(view *snapshot.View, keys []types.NamespacedName, o Options) *world {
 	w := &world{ledger: view.Ledger, settings: view.Settings, options: o, now: view.Now, active: view.Now, version: 1}
 	for _, key := range keys {
 		s := w.ledger.Snapshot(key, w.settings, w.now)

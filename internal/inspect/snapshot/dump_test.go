@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package explain
+package snapshot_test
 
 import (
 	"bytes"
@@ -57,18 +57,18 @@ func TestReadForms(t *testing.T) {
 		"kinds that nobody serves": lease + candidate + candidateText("v1alpha1", "9", "1.30.0"),
 	} {
 		t.Run(name, func(t *testing.T) {
-			c, err := Read(strings.NewReader(text))
+			c, err := snapshot.Read(strings.NewReader(text))
 			if err != nil {
 				t.Fatal(err)
 			}
-			if len(c.leases) != 1 || len(c.candidates) != 1 {
-				t.Fatalf("%d leases and %d candidates", len(c.leases), len(c.candidates))
+			if len(c.Leases("")) != 1 || len(c.Candidates()) != 1 {
+				t.Fatalf("%d leases and %d candidates", len(c.Leases("")), len(c.Candidates()))
 			}
 			key, err := c.Find("", "l")
-			if err != nil || key.String() != "ns/l" || *c.leases[key].Spec.HolderIdentity != "c" {
-				t.Errorf("%s, %v: %v", key, err, c.leases[key])
+			if err != nil || key.String() != "ns/l" || *c.Leases("")[0].Spec.HolderIdentity != "c" {
+				t.Errorf("%s, %v: %v", key, err, c.Leases("")[0])
 			}
-			for _, candidate := range c.candidates {
+			for _, candidate := range c.Candidates() {
 				if candidate.LeaseName != "l" || candidate.Emulation.Text != "1.36.0" {
 					t.Errorf("candidate %+v", candidate)
 				}
@@ -94,7 +94,7 @@ func TestReadFaults(t *testing.T) {
 		"a candidate":       {strings.Replace(candidateText("v1alpha2", "1", "1"), `"spec":{`, `"spec":{"renewTime":5,`, 1), "reading the dump: document 1: LeaseCandidate ns/c: "},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if _, err := Read(strings.NewReader(test.text)); err == nil || !strings.HasPrefix(err.Error(), test.want) {
+			if _, err := snapshot.Read(strings.NewReader(test.text)); err == nil || !strings.HasPrefix(err.Error(), test.want) {
 				t.Errorf("%v, want %q", err, test.want)
 			}
 		})
@@ -106,13 +106,13 @@ func TestReadsWhatTheServerHolds(t *testing.T) {
 	text := leaseText("x", "") + `{"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"namespace":"ns","name":"nil"}}` +
 		candidateText("v1beta1", "", "latest") +
 		`{"apiVersion":"coordination.k8s.io/v1beta1","kind":"LeaseCandidate","metadata":{"name":"d"},"spec":{"leaseName":"nil"}}`
-	c, err := Read(strings.NewReader(text))
+	c, err := snapshot.Read(strings.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var got []string
 	for _, key := range c.Coordinated("") {
-		x := c.At(t0, settings(t)).Explain(key)
+		x := explain.Of(c.At(t0, settings(t)), key)
 		got = append(got, x.Lease+": "+x.Sentence)
 	}
 	want := []string{"default/nil: no candidate may lead (d never renewed)", "ns/l: no candidate may lead (c never renewed)"}
@@ -122,7 +122,7 @@ func TestReadsWhatTheServerHolds(t *testing.T) {
 }
 
 func TestReadError(t *testing.T) {
-	if _, err := Read(io.MultiReader(strings.NewReader("a"), failing{})); err == nil || err.Error() != "reading the dump: unexpected EOF" {
+	if _, err := snapshot.Read(io.MultiReader(strings.NewReader("a"), failing{})); err == nil || err.Error() != "reading the dump: unexpected EOF" {
 		t.Error(err)
 	}
 }
@@ -130,6 +130,7 @@ func TestReadError(t *testing.T) {
 type failing struct{}
 
 func (failing) Read([]byte) (int, error) { return 0, io.ErrUnexpectedEOF }
+
 
 // FuzzDump: whatever somebody feeds it, it answers or says what is wrong.
 func FuzzDump(f *testing.F) {
@@ -147,24 +148,41 @@ func FuzzDump(f *testing.F) {
 	f.Add([]byte(leaseText("5", "c")+candidateText("v1beta1", "7", "1.36.0")), int64(3600))
 	s := settings(f)
 	f.Fuzz(func(t *testing.T, dump []byte, offset int64) {
-		c, err := Read(bytes.NewReader(dump))
+		c, err := snapshot.Read(bytes.NewReader(dump))
 		if err != nil {
 			return
 		}
 		now := c.Newest().Add(time.Duration(offset) * time.Second)
 		view := c.At(now, s)
 		for _, key := range c.Coordinated("") {
-			x := view.Explain(key)
+			x := explain.Of(view, key)
 			for _, candidate := range x.Ranking {
 				if candidate.Reason == "" {
 					t.Errorf("%s: %s has no reason", x.Lease, candidate.Name)
 				}
 			}
-			for _, format := range []Format{Text, JSON, YAML} {
-				if err := Print(io.Discard, format, x); err != nil {
+			for _, format := range []console.Format{console.Text, console.JSON, console.YAML} {
+				if err := explain.Print(io.Discard, format, x); err != nil {
 					t.Errorf("%s as %s: %v", x.Lease, format, err)
 				}
 			}
 		}
 	})
+}
+
+
+var (
+	t0  = time.Date(2026, 3, 2, 10, 0, 0, 0, time.UTC)
+	key = types.NamespacedName{Namespace: "ns", Name: "lease"}
+)
+
+func settings(t testing.TB) *election.Settings {
+	t.Helper()
+	registry, err := strategy.NewRegistry(strategy.BuiltIn()...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &election.Settings{
+		Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL,
+	}
 }

@@ -12,7 +12,8 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package explain
+// Package snapshot loads Leases and LeaseCandidates from a cluster or a dump, and shows them as a coordinator would know them.
+package snapshot
 
 import (
 	"fmt"
@@ -144,20 +145,23 @@ func (c *Cluster) Coordinated(namespace string) []types.NamespacedName {
 			keys = append(keys, types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName})
 		}
 	}
-	slices.SortFunc(keys, byKey)
+	slices.SortFunc(keys, ledger.CompareKeys)
 	return slices.Compact(keys)
 }
 
 // Leases returns all Leases of that namespace ("" for all), in order. Read-only.
 func (c *Cluster) Leases(namespace string) []*coordinationv1.Lease {
 	var leases []*coordinationv1.Lease
-	for _, key := range slices.SortedFunc(maps.Keys(c.leases), byKey) {
+	for _, key := range slices.SortedFunc(maps.Keys(c.leases), ledger.CompareKeys) {
 		if namespace == "" || key.Namespace == namespace {
 			leases = append(leases, c.leases[key])
 		}
 	}
 	return leases
 }
+
+// Candidates returns all candidates, in no order. Read-only.
+func (c *Cluster) Candidates() []*strategy.Candidate { return slices.Collect(maps.Values(c.candidates)) }
 
 // AmbiguousError says that several namespaces have a lease of that name.
 type AmbiguousError struct {
@@ -217,7 +221,7 @@ func (c *Cluster) Find(namespace, name string) (types.NamespacedName, error) {
 		for key := range c.leases {
 			keys = append(keys, key)
 		}
-		slices.SortFunc(keys, byKey)
+		slices.SortFunc(keys, ledger.CompareKeys)
 		found = match(keys)
 	}
 	switch len(found) {
@@ -242,12 +246,6 @@ type View struct {
 // At returns the cluster as it is at that time.
 func (c *Cluster) At(now time.Time, settings *election.Settings) *View {
 	return &View{Now: now, Settings: settings, Ledger: ledger.FromStamps(
-		slices.Collect(maps.Values(c.leases)), slices.Collect(maps.Values(c.candidates)), c.FieldsKept(), settings, now)}
+		slices.Collect(maps.Values(c.leases)), c.Candidates(), c.FieldsKept(), settings, now)}
 }
 
-// Explain explains the coordinator's decision about a lease.
-func (v *View) Explain(key types.NamespacedName) *Explanation {
-	x := New(v.Ledger.Explain(key, v.Settings, v.Now))
-	x.asOf = v.AsOf
-	return x
-}

@@ -87,7 +87,7 @@ func TestLeaseEditedByHand(t *testing.T) {
 						switch {
 						case w.Violation() != nil:
 							t.Errorf("%s: %v\n%s", what, w.Violation(), w.Transcript())
-						case w.ByHand > 0 && !c.late:
+						case overlapsBy(w.Overlaps, namedByHand) > 0 && !c.late:
 							t.Errorf("%s: two led\n%s", what, w.Transcript())
 						case w.Leader() == "":
 							t.Errorf("%s: nobody leads a minute later\n%s", what, w.Transcript())

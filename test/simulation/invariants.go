@@ -37,9 +37,9 @@ type invariants struct {
 	basis    *election.Snapshot
 	decision election.Decision
 
-	// These count since the World began. Overlaps are those that nobody could prevent, and ByHand those among them for
-	// which somebody is to blame who named a candidate beside the leader.
-	Appointments, LeaseWrites, Pings, Collections, Overlaps, ByHand int
+	// These count since the World began.
+	Appointments, LeaseWrites, Pings, Collections int
+	Overlaps                                      map[Overlap]int
 	// concluded are those of LeaseWrites that come when an operator's time is up, however long nothing has happened.
 	concluded int
 	// Reasons count the coordinators' decisions.

@@ -75,19 +75,12 @@ func (l *leadership) startsWork(p *process, took bool) {
 	w := l.w
 	w.logf("%s starts leading", p.name)
 	for _, other := range l.working {
-		switch {
-		case p.beside:
-			// It cannot know that it was not named by a coordinator. The other one will notice.
-			other.beside = true
-			w.Overlaps++
-			w.ByHand++
-		case !sure(other), !sure(p), other.robbed && took, p.robbed && other.took, other.beside:
-			// client-go cannot prevent this: one of them has just woken from a pause, or a plain elector takes a lease
-			// that a former holder has released in another's place.
-			w.Overlaps++
-		default:
+		if cause := overlapCause(p, other, took); cause == "" {
 			w.violated("%s starts leading while %s leads", p.name, other.name)
+		} else {
+			w.Overlaps[Overlap{cause, w.candidate(other.name).electorKind()}]++
 		}
+		other.beside = other.beside || p.beside
 	}
 	p.took = took
 	l.working = append(l.working, p)

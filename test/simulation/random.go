@@ -70,8 +70,9 @@ type faults struct {
 type Result struct {
 	Violation error
 	// Leaderless is the longest time that nobody led after the faults had ended.
-	Leaderless                                         time.Duration
-	Appointments, LeaseWrites, Pings, Overlaps, ByHand int
+	Leaderless                       time.Duration
+	Appointments, LeaseWrites, Pings int
+	Overlaps                         map[Overlap]int
 	// Collections are deletions of registrations by coordinators.
 	Collections int
 	// Faults are what was broken, by kind, and Reasons those of the coordinators' decisions.
@@ -157,7 +158,7 @@ func play(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Result {
 	w := f.w
 	return Result{
 		Violation: w.Violation(), Leaderless: f.maxLeaderless,
-		Appointments: w.Appointments, LeaseWrites: w.LeaseWrites, Pings: w.Pings, Overlaps: w.Overlaps, ByHand: w.ByHand, Collections: w.Collections,
+		Appointments: w.Appointments, LeaseWrites: w.LeaseWrites, Pings: w.Pings, Overlaps: w.Overlaps, Collections: w.Collections,
 		Faults: f.strokes, Reasons: w.Reasons, Transcript: w.Transcript(), struck: f.struck,
 	}
 }

@@ -66,8 +66,9 @@ func TestRandomRuns(t *testing.T) {
 	if total.Collections == 0 {
 		t.Error("no registration was ever deleted")
 	}
-	t.Logf("%.0f virtual hours, %d appointments, %d writes to leases, %d pings, %d registrations deleted; at most %s without a leader after the faults; %d overlaps that nobody could prevent, %d of them by hand",
-		(time.Duration(n) * RunLength).Hours(), total.Appointments, total.LeaseWrites, total.Pings, total.Collections, total.Leaderless, total.Overlaps, total.ByHand)
+	t.Logf("%.0f virtual hours, %d appointments, %d writes to leases, %d pings, %d registrations deleted; at most %s without a leader after the faults",
+		(time.Duration(n) * RunLength).Hours(), total.Appointments, total.LeaseWrites, total.Pings, total.Collections, total.Leaderless)
+	t.Logf("overlaps that no coordinator can prevent, by the former leader's elector:\n%s", overlapTable(total.Overlaps))
 	t.Logf("faults: %s", counted(total.Faults))
 	t.Logf("reasons: %s", counted(total.Reasons))
 	if n < enough {
@@ -106,7 +107,7 @@ type totals struct {
 func playAll(first, n uint64) totals {
 	// The heap of a run is tiny, and would be collected all the time.
 	defer debug.SetGCPercent(debug.SetGCPercent(8000))
-	total := totals{Result: Result{Faults: map[string]int{}, Reasons: map[election.Reason]int{}}}
+	total := totals{Result: Result{Overlaps: map[Overlap]int{}, Faults: map[string]int{}, Reasons: map[election.Reason]int{}}}
 	var mu sync.Mutex
 	var next atomic.Uint64
 	var group sync.WaitGroup
@@ -135,8 +136,9 @@ func (t *totals) add(seed uint64, r Result) {
 	t.Appointments += r.Appointments
 	t.LeaseWrites += r.LeaseWrites
 	t.Pings += r.Pings
-	t.Overlaps += r.Overlaps
-	t.ByHand += r.ByHand
+	for kind, count := range r.Overlaps {
+		t.Overlaps[kind] += count
+	}
 	t.Collections += r.Collections
 	t.Leaderless = max(t.Leaderless, r.Leaderless)
 	for kind, count := range r.Faults {
@@ -145,4 +147,25 @@ func (t *totals) add(seed uint64, r Result) {
 	for reason, count := range r.Reasons {
 		t.Reasons[reason] += count
 	}
+}
+
+// overlapsBy counts the overlaps of one cause.
+func overlapsBy(overlaps map[Overlap]int, cause string) (n int) {
+	for o, count := range overlaps {
+		if o.Cause == cause {
+			n += count
+		}
+	}
+	return n
+}
+
+func overlapTable(overlaps map[Overlap]int) string {
+	table := "| cause | library | client-go | plain |\n|---|---|---|---|"
+	for _, cause := range []string{suspended, lateNews, staleRelease, namedByHand, aftermath} {
+		table += "\n| " + cause + " |"
+		for _, elector := range []string{"library", "client-go", "plain"} {
+			table += fmt.Sprintf(" %d |", overlaps[Overlap{cause, elector}])
+		}
+	}
+	return table
 }

@@ -114,7 +114,7 @@ func New(o Options) *World {
 	if len(o.Leases) == 0 {
 		o.Leases = []string{leaseName}
 	}
-	w := &World{Options: o, invariants: invariants{Reasons: map[election.Reason]int{}}}
+	w := &World{Options: o, invariants: invariants{Overlaps: map[Overlap]int{}, Reasons: map[election.Reason]int{}}}
 	w.server = newServer(w)
 	for _, lease := range o.Leases {
 		w.leaderships = append(w.leaderships, &leadership{w: w, lease: lease})

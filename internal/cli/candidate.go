@@ -29,6 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // orNone returns the value of an annotation; nil, which removes it, if that is "".
@@ -37,14 +38,6 @@ func orNone(value string) *string {
 		return nil
 	}
 	return &value
-}
-
-// stamp returns a time as annotations have it; "" for none.
-func stamp(t time.Time) string {
-	if t.IsZero() {
-		return ""
-	}
-	return t.UTC().Format(time.RFC3339)
 }
 
 // candidateCalled returns the only candidate that has the name, or is on the node of that name.
@@ -97,7 +90,7 @@ func (o *operation) candidateOf(ctx context.Context, args []string) (*objects, *
 // bar returns the edit that keeps a candidate from leading until then, or for good if that is zero.
 func bar(c *election.Standing, why string, until time.Time) snapshot.Edit {
 	return snapshot.Edit{Candidate: c.Candidate.Candidate, Annotations: map[string]*string{
-		v1alpha1.IneligibleAnnotation: &why, v1alpha1.IneligibleUntilAnnotation: orNone(stamp(until)),
+		v1alpha1.IneligibleAnnotation: &why, v1alpha1.IneligibleUntilAnnotation: orNone(protocol.Timestamp(until)),
 	}}
 }
 
@@ -113,7 +106,7 @@ func untilThen(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
-	return " until " + stamp(t)
+	return " until " + protocol.Timestamp(t)
 }
 
 // after returns the time that long after the objects were read; zero if there is no end.
@@ -212,7 +205,7 @@ a priority rank below any.` + operationCodes,
 			says := fmt.Sprintf("Remove the priority of %s for %s", c.Name, c.LeaseName)
 			if !remove {
 				until := on.after(lasts)
-				annotations[v1alpha1.PriorityAnnotation], annotations[v1alpha1.PriorityUntilAnnotation] = &args[1], orNone(stamp(until))
+				annotations[v1alpha1.PriorityAnnotation], annotations[v1alpha1.PriorityUntilAnnotation] = &args[1], orNone(protocol.Timestamp(until))
 				says = fmt.Sprintf("Give %s priority %s for %s%s", c.Name, args[1], c.LeaseName, untilThen(until))
 			}
 			return o.carryOut(cmd.Context(), on, change{says: says, edits: []snapshot.Edit{{Candidate: c.Candidate.Candidate, Annotations: annotations}}})

@@ -160,7 +160,7 @@ func (n *node) undrain() (edits []snapshot.Edit) {
 	for _, x := range n.leases {
 		for _, c := range x.Ranking {
 			if n.has(c) && strings.HasPrefix(c.Ineligible, drained) {
-				edits, holds[stamp(c.IneligibleUntil)] = append(edits, lift(&c)), true
+				edits, holds[protocol.Timestamp(c.IneligibleUntil)] = append(edits, lift(&c)), true
 			}
 		}
 	}
@@ -172,7 +172,7 @@ func (n *node) undrain() (edits []snapshot.Edit) {
 		}
 		drains, _ := protocol.Drains(l)
 		hold := l.Annotations[v1alpha1.HandoffHoldUntilAnnotation]
-		if hold != "" && (holds[hold] || slices.ContainsFunc(drains, func(d protocol.Drain) bool { return d.Node == n.name && stamp(holdOf(d)) == hold })) {
+		if hold != "" && (holds[hold] || slices.ContainsFunc(drains, func(d protocol.Drain) bool { return d.Node == n.name && protocol.Timestamp(holdOf(d)) == hold })) {
 			for name := range (protocol.Request{}).Withdrawn() {
 				remove[name] = nil
 			}

@@ -25,6 +25,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // requestLasts is how long a request stays open at least, if it cannot be fulfilled at once.
@@ -37,8 +38,8 @@ func (o *operation) request(on *objects, x *election.Explanation, to, by, reason
 		allow = v1alpha1.HandoffAllowSkewTrue
 	}
 	return snapshot.Edit{Lease: x.Key, Annotations: map[string]*string{
-		v1alpha1.HandoffToAnnotation: &to, v1alpha1.HandoffFromAnnotation: orNone(x.Leader()), v1alpha1.HandoffUntilAnnotation: orNone(stamp(on.after(max(o.timeout, requestLasts)))),
-		v1alpha1.HandoffHoldUntilAnnotation: orNone(stamp(holdUntil)), v1alpha1.HandoffByAnnotation: orNone(by),
+		v1alpha1.HandoffToAnnotation: &to, v1alpha1.HandoffFromAnnotation: orNone(x.Leader()), v1alpha1.HandoffUntilAnnotation: orNone(protocol.Timestamp(on.after(max(o.timeout, requestLasts)))),
+		v1alpha1.HandoffHoldUntilAnnotation: orNone(protocol.Timestamp(holdUntil)), v1alpha1.HandoffByAnnotation: orNone(by),
 		v1alpha1.HandoffReasonAnnotation: orNone(reason), v1alpha1.HandoffAllowSkewAnnotation: orNone(allow),
 	}}
 }

@@ -31,6 +31,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
@@ -321,7 +322,7 @@ func (r *Reconciler) collectNow(ctx context.Context, kind leaseapi.CandidateKind
 
 // compare notices that the API server's versions went back since that one was known.
 func (r *Reconciler) compare(ctx context.Context, key types.NamespacedName, known uint64, found interface{ GetResourceVersion() string }) {
-	if shown := ledger.ParseVersion(found.GetResourceVersion()); r.Observer.WentBack(known, shown) {
+	if shown := protocol.Version(found.GetResourceVersion()); r.Observer.WentBack(known, shown) {
 		r.restored(ctx, key, known, shown)
 	}
 }
@@ -370,7 +371,7 @@ func (r *Reconciler) refreshLease(ctx context.Context, key types.NamespacedName)
 		err = r.Reader.List(reading, &leases, client.InNamespace(key.Namespace), client.MatchingFields{"metadata.name": key.Name})
 		if err == nil && len(leases.Items) == 0 {
 			r.compare(ctx, key, known.Version, &leases)
-			r.Observer.SeeLeaseMissing(key, ledger.ParseVersion(leases.ResourceVersion))
+			r.Observer.SeeLeaseMissing(key, protocol.Version(leases.ResourceVersion))
 			return nil
 		}
 		if err == nil {
@@ -401,7 +402,7 @@ func (r *Reconciler) refreshCandidate(ctx context.Context, kind leaseapi.Candida
 		return nil, fmt.Errorf("reading candidate %s after a conflict: %w", key, err)
 	}
 	now := kind.Candidate(obj)
-	r.compare(ctx, types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName}, ledger.ParseVersion(c.ResourceVersion), obj)
+	r.compare(ctx, types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName}, protocol.Version(c.ResourceVersion), obj)
 	r.Enqueue(r.Observer.SeeCandidate(now, false))
 	return now, nil
 }

@@ -32,6 +32,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
@@ -235,7 +236,7 @@ func about(a *ledger.Attempt) *coordinationv1.Lease {
 		about.UID, about.ResourceVersion = a.Before.UID, a.Before.ResourceVersion
 	}
 	for _, c := range a.Snapshot.Candidates {
-		if about.ResourceVersion == "" || ledger.ParseVersion(c.ResourceVersion) > ledger.ParseVersion(about.ResourceVersion) {
+		if about.ResourceVersion == "" || protocol.Version(c.ResourceVersion) > protocol.Version(about.ResourceVersion) {
 			about.ResourceVersion = c.ResourceVersion
 		}
 	}

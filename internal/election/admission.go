@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // neverCoordinated is the part of rule 1 about leases that have nothing to do with candidates.
@@ -69,7 +70,7 @@ func (s *Snapshot) inadmissible(c *Candidate) string {
 	case !s.fresh(c):
 		return fmt.Sprintf("has not renewed for %s", s.Settings.CandidateTTL)
 	case c.IneligibleAt(s.Now) != "" && !c.IneligibleUntil.IsZero():
-		return fmt.Sprintf("is marked not to lead until %s: %s", stamp(c.IneligibleUntil), c.Ineligible)
+		return fmt.Sprintf("is marked not to lead until %s: %s", protocol.Timestamp(c.IneligibleUntil), c.Ineligible)
 	case c.IneligibleAt(s.Now) != "":
 		return "is marked never to lead: " + c.Ineligible
 	}

@@ -53,7 +53,7 @@ func (e *evaluation) appointed() (Decision, outcome) {
 // holder starts to work.
 func (e *evaluation) appointment() *Appointment {
 	a := e.Observed.Appointment
-	if a == nil || e.Lease == nil || holderOf(e.Lease) != a.Holder || !renewTimeOf(e.Lease).Equal(a.RenewTime) {
+	if a == nil || e.Lease == nil || protocol.HolderOf(e.Lease) != a.Holder || !renewTimeOf(e.Lease).Equal(a.RenewTime) {
 		return nil
 	}
 	return a

@@ -205,7 +205,7 @@ func (o *Observations) see(lease *coordinationv1.Lease, now time.Time) {
 			o.HolderSince = now
 			o.releasedBy = ""
 			o.preferred, o.ignoredUntil = "", time.Time{}
-		} else if o.preferred != "" && preferredOf(lease) == "" && previous != nil && preferredOf(previous) != "" {
+		} else if o.preferred != "" && protocol.PreferredOf(lease) == "" && previous != nil && protocol.PreferredOf(previous) != "" {
 			// It renewed and removed preferredHolder: this elector knows nothing of the end of a term.
 			o.preferred, o.ignoredUntil = "", now.Add(ignoredHoldOff)
 		}
@@ -239,6 +239,6 @@ func (o *Observations) correct(stated time.Duration, now time.Time) {
 // this coordinator preferred, and while the former claim is running: then no coordinator can have appointed it. A
 // standby cannot tell, since the active coordinator may have seen the claim run out a little earlier.
 func handedOver(before *coordinationv1.Lease, after *protocol.Lease) bool {
-	return before != nil && preferredOf(before) != "" && preferredOf(before) == after.Holder && after.Appointment() &&
+	return before != nil && protocol.PreferredOf(before) != "" && protocol.PreferredOf(before) == after.Holder && after.Appointment() &&
 		before.ResourceVersion != "" && after.Token == before.ResourceVersion
 }

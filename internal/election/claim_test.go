@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // TestOnlyItsHolderEndsAClaim: a is at work, and renewed at 0; at 5 the Lease says something else. Whoever wrote that,
@@ -123,7 +124,7 @@ func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 				o.SeeLease(held, at(now))
 				o.SeeLease(l, at(now+0.5))
 			}
-			if holderOf(l) != "a" && tt.holder == "a" && o.Claim.End().After(at(tt.end)) {
+			if protocol.HolderOf(l) != "a" && tt.holder == "a" && o.Claim.End().After(at(tt.end)) {
 				t.Errorf("overwritten again and again, the claim of a, who is dead, ends at %s", o.Claim.End())
 			}
 		})

@@ -90,7 +90,7 @@ type evaluation struct {
 }
 
 func newEvaluation(s *Snapshot) *evaluation {
-	e := &evaluation{Snapshot: s, holder: holderOf(s.Lease)}
+	e := &evaluation{Snapshot: s, holder: protocol.HolderOf(s.Lease)}
 	e.claim = e.lastClaim()
 	return e
 }
@@ -149,7 +149,7 @@ func (e *evaluation) first(rules []rule) (Decision, outcome) {
 
 // lastClaim returns the claim on the lease. If this state of the lease was never observed, its claim begins now.
 func (e *evaluation) lastClaim() *Claim {
-	if last := e.Observed.Last; e.Lease != nil && (last == nil || holderOf(last) != e.holder || !renewTimeOf(last).Equal(renewTimeOf(e.Lease))) {
+	if last := e.Observed.Last; e.Lease != nil && (last == nil || protocol.HolderOf(last) != e.holder || !renewTimeOf(last).Equal(renewTimeOf(e.Lease))) {
 		return &Claim{Holder: e.holder, RenewTime: renewTimeOf(e.Lease), Seen: e.Now, Duration: protocol.Read(e.Lease).Claim()}
 	}
 	claim := &e.Observed.Claim
@@ -212,6 +212,3 @@ func (e *evaluation) nextCandidateDeadline() time.Time {
 	}
 	return next
 }
-
-// stamp formats a time for people, to the second: sentences must not change from one decision to the next.
-func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -31,6 +31,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -606,19 +607,19 @@ func checkInvariants(t *rapid.T, s *Snapshot, d Decision) {
 			t.Fatalf("collects %s, which is kube-apiserver's to collect", dead.Name)
 		case silent <= s.Settings.CandidateTTL || !v.Superseded && v.Observed.Unanswered < 2:
 			t.Fatalf("I9: collects %s, which was silent for %s and asked %d times", dead.Name, silent, v.Observed.Unanswered)
-		case dead.Name == holderOf(s.Lease) && !v.Superseded && s.Now.Before(s.Observed.Claim.End()):
+		case dead.Name == protocol.HolderOf(s.Lease) && !v.Superseded && s.Now.Before(s.Observed.Claim.End()):
 			t.Fatalf("I9: collects the holder")
 		}
 	}
 	o := s.Observed
-	outstanding := o.Appointment != nil && (s.Lease == nil || o.Appointment.Holder == holderOf(s.Lease))
+	outstanding := o.Appointment != nil && (s.Lease == nil || o.Appointment.Holder == protocol.HolderOf(s.Lease))
 	if d.Action == Appoint && s.Now.Before(o.Claim.End()) && !outstanding {
 		t.Fatalf("I1: %q while the claim of %q runs until %s", d.Sentence(), o.Claim.Holder, o.Claim.End())
 	}
-	if d.Vacancy() && s.Lease != nil && holderOf(s.Lease) != "" && s.Now.Before(o.Claim.End()) && !outstanding {
+	if d.Vacancy() && s.Lease != nil && protocol.HolderOf(s.Lease) != "" && s.Now.Before(o.Claim.End()) && !outstanding {
 		t.Fatalf("a vacancy while the claim of %q runs until %s: %q", o.Claim.Holder, o.Claim.End(), d.Sentence())
 	}
-	if d.Action == Prefer && d.Candidate == holderOf(s.Lease) {
+	if d.Action == Prefer && d.Candidate == protocol.HolderOf(s.Lease) {
 		t.Fatalf("prefers the holder itself")
 	}
 	if l := d.Write(s, "42"); l != nil && s.Lease != nil && reflect.DeepEqual(l.Spec, s.Lease.Spec) && maps.Equal(l.Annotations, s.Lease.Annotations) {

@@ -58,7 +58,7 @@ func (x *Explanation) Holder() string {
 	if !x.Now.Before(x.Claim.End()) {
 		return ""
 	}
-	return holderOf(x.Lease)
+	return protocol.HolderOf(x.Lease)
 }
 
 // Leader returns who leads, as far as the Lease shows it; "" if nobody does. A holder that was told to yield, by

@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -40,7 +41,7 @@ func (e *evaluation) foreignStrategy() (Decision, outcome) {
 	case e.Now.Before(e.claim.End()):
 		d.RevisitAt = e.claim.End()
 		return d, decided
-	case strategyOf(e.Lease) == e.ranking.name && preferredOf(e.Lease) == "":
+	case strategyOf(e.Lease) == e.ranking.name && protocol.PreferredOf(e.Lease) == "":
 		return d, decided
 	}
 	return Decision{}, goOn

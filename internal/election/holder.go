@@ -16,6 +16,7 @@ package election
 
 import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // revoked waits until the claim of a holder whose lease was revoked has run out (rule 8).
@@ -23,7 +24,7 @@ func (e *evaluation) revoked() (Decision, outcome) {
 	if e.holder != v1alpha1.RevokedHolder {
 		return Decision{}, goOn
 	}
-	return e.beforeVacancy(*e.claim, Decision{Action: None, Reason: ReasonEndOfTerm, Candidate: preferredOf(e.Lease)}), decided
+	return e.beforeVacancy(*e.claim, Decision{Action: None, Reason: ReasonEndOfTerm, Candidate: protocol.PreferredOf(e.Lease)}), decided
 }
 
 // heldByStranger implements rule 5.
@@ -37,7 +38,7 @@ func (e *evaluation) heldByStranger() (Decision, outcome) {
 // toldToYield decides once the holder was told to yield. A lease must never wait for a successor that cannot take over
 // (rule 8).
 func (e *evaluation) toldToYield() (Decision, outcome) {
-	preferred := preferredOf(e.Lease)
+	preferred := protocol.PreferredOf(e.Lease)
 	if preferred == "" {
 		return Decision{}, goOn
 	}
@@ -114,10 +115,10 @@ func (e *evaluation) keptFrom(better string) (Decision, outcome) {
 		d.Reason = ReasonPreemptionNever
 	case e.Now.Before(termEnds):
 		d.Reason, d.RevisitAt = ReasonMinTerm, termEnds
-		d.Detail = "its minimum term ends at " + stamp(termEnds)
+		d.Detail = "its minimum term ends at " + protocol.Timestamp(termEnds)
 	case e.Now.Before(e.Observed.ignoredUntil):
 		d.Reason, d.RevisitAt = ReasonHoldOff, e.Observed.ignoredUntil
-		d.Detail = "it kept renewing after it was told to yield, and is left alone until " + stamp(e.Observed.ignoredUntil)
+		d.Detail = "it kept renewing after it was told to yield, and is left alone until " + protocol.Timestamp(e.Observed.ignoredUntil)
 	default:
 		return Decision{}, goOn
 	}

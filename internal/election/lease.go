@@ -26,21 +26,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// The API server admits a Lease without any of these fields.
-
-func holderOf(l *coordinationv1.Lease) string { return ptr.Deref(specOf(l).HolderIdentity, "") }
-
-func preferredOf(l *coordinationv1.Lease) string { return ptr.Deref(specOf(l).PreferredHolder, "") }
-
 func strategyOf(l *coordinationv1.Lease) coordinationv1.CoordinatedLeaseStrategy {
-	return ptr.Deref(specOf(l).Strategy, "")
-}
-
-func specOf(l *coordinationv1.Lease) *coordinationv1.LeaseSpec {
-	if l == nil {
-		return &coordinationv1.LeaseSpec{}
-	}
-	return &l.Spec
+	return ptr.Deref(l.Spec.Strategy, "")
 }
 
 func renewTimeOf(l *coordinationv1.Lease) time.Time {
@@ -79,7 +66,7 @@ func (d Decision) Write(s *Snapshot, base string) *coordinationv1.Lease {
 	case ClearPreferred:
 		l.Spec.PreferredHolder = nil
 	case Revoke:
-		metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.RevokedHolderAnnotation, holderOf(s.Lease))
+		metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.RevokedHolderAnnotation, protocol.HolderOf(s.Lease))
 		l.Spec.HolderIdentity = ptr.To(v1alpha1.RevokedHolder)
 		l.Spec.RenewTime = &now
 		l.Spec.LeaseDurationSeconds = ptr.To(int32(math.Ceil(s.Observed.Claim.Duration.Seconds())))
@@ -128,5 +115,5 @@ func (d Decision) writeRecord(s *Snapshot, l *coordinationv1.Lease) {
 
 // sameTerm tells a repeated appointment, which nobody took up, from a new term.
 func (d Decision) sameTerm(s *Snapshot) bool {
-	return s.Observed.Appointment != nil && s.Lease != nil && holderOf(s.Lease) == d.Candidate
+	return s.Observed.Appointment != nil && s.Lease != nil && protocol.HolderOf(s.Lease) == d.Candidate
 }

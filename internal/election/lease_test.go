@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 func appointment(candidate string) Decision {
@@ -37,8 +38,8 @@ func TestWriteAppointment(t *testing.T) {
 	s := &Snapshot{Now: at(0), Key: key, Lease: old, Observed: &Observations{Last: old}}
 	l := appointment("b").Write(s, old.ResourceVersion)
 
-	if holderOf(l) != "b" || preferredOf(l) != "" || strategyOf(l) != v1alpha1.OldestEmulationVersion {
-		t.Errorf("holder %q, preferred %q, strategy %q", holderOf(l), preferredOf(l), strategyOf(l))
+	if protocol.HolderOf(l) != "b" || protocol.PreferredOf(l) != "" || strategyOf(l) != v1alpha1.OldestEmulationVersion {
+		t.Errorf("holder %q, preferred %q, strategy %q", protocol.HolderOf(l), protocol.PreferredOf(l), strategyOf(l))
 	}
 	if !l.Spec.AcquireTime.Time.Equal(at(0)) || !l.Spec.RenewTime.Time.Equal(at(0)) || *l.Spec.LeaseDurationSeconds != 5 {
 		t.Errorf("acquired %s, renewed %s, for %d s", l.Spec.AcquireTime, l.Spec.RenewTime, *l.Spec.LeaseDurationSeconds)
@@ -49,7 +50,7 @@ func TestWriteAppointment(t *testing.T) {
 	if l.Labels["kept"] == "" || l.Annotations["kept"] == "" || l.ResourceVersion != old.ResourceVersion {
 		t.Errorf("metadata was lost: %+v", l.ObjectMeta)
 	}
-	if holderOf(old) != "a" || old.Annotations[v1alpha1.FencingTokenAnnotation] != "7" {
+	if protocol.HolderOf(old) != "a" || old.Annotations[v1alpha1.FencingTokenAnnotation] != "7" {
 		t.Error("the lease of the snapshot was changed")
 	}
 }
@@ -145,7 +146,7 @@ func TestWriteRestore(t *testing.T) {
 	last.Annotations = map[string]string{v1alpha1.FencingTokenAnnotation: "7", v1alpha1.HolderPodAnnotation: "a pod uid"}
 	s := &Snapshot{Now: at(0), Key: key, Observed: observed(last)}
 	l := Decision{Action: Restore}.Write(s, "42")
-	if holderOf(l) != "a" || preferredOf(l) != "b" || !l.Spec.RenewTime.Time.Equal(at(-3)) {
+	if protocol.HolderOf(l) != "a" || protocol.PreferredOf(l) != "b" || !l.Spec.RenewTime.Time.Equal(at(-3)) {
 		t.Errorf("put back: %+v", l.Spec)
 	}
 	if l.Annotations[v1alpha1.FencingTokenAnnotation] != "7" || l.Labels["kept"] == "" {
@@ -179,8 +180,8 @@ func TestPutBackTokenOfAnOverwrittenLease(t *testing.T) {
 		}
 		s := &Snapshot{Now: at(0), Key: key, Lease: emptied, Observed: observed(held), Refused: tt.refused}
 		l := Decision{Action: Restore}.Write(s, "42")
-		if got := l.Annotations[v1alpha1.FencingTokenAnnotation]; got != tt.want || holderOf(l) != "a" {
-			t.Errorf("%+v: put back for %q with token %q", tt, holderOf(l), got)
+		if got := l.Annotations[v1alpha1.FencingTokenAnnotation]; got != tt.want || protocol.HolderOf(l) != "a" {
+			t.Errorf("%+v: put back for %q with token %q", tt, protocol.HolderOf(l), got)
 		}
 	}
 }
@@ -199,12 +200,12 @@ func TestWritePreferred(t *testing.T) {
 	l := leaseOf("a", at(-60), at(-3), 15)
 	s := &Snapshot{Now: at(0), Key: key, Lease: l, Observed: &Observations{Last: l}}
 	told := Decision{Action: Prefer, Candidate: "b", Strategy: v1alpha1.OldestEmulationVersion}.Write(s, "1")
-	if holderOf(told) != "a" || preferredOf(told) != "b" || !told.Spec.RenewTime.Equal(l.Spec.RenewTime) {
+	if protocol.HolderOf(told) != "a" || protocol.PreferredOf(told) != "b" || !told.Spec.RenewTime.Equal(l.Spec.RenewTime) {
 		t.Errorf("preferred: %+v", told.Spec)
 	}
 	s.Lease = told
 	back := Decision{Action: ClearPreferred, Candidate: "b"}.Write(s, "1")
-	if holderOf(back) != "a" || back.Spec.PreferredHolder != nil || strategyOf(back) != v1alpha1.OldestEmulationVersion {
+	if protocol.HolderOf(back) != "a" || back.Spec.PreferredHolder != nil || strategyOf(back) != v1alpha1.OldestEmulationVersion {
 		t.Errorf("taken back: %+v", back.Spec)
 	}
 }

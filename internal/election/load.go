@@ -21,7 +21,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -92,17 +92,10 @@ func (l *Loads) Without(key types.NamespacedName, decide func(strategy.Load)) {
 // Heir returns who leads the lease at that time or, according to the Lease, is about to: the preferred holder while the
 // lease is changing hands, otherwise the holder.
 func Heir(l *coordinationv1.Lease, o *Observations, now time.Time) string {
-	if holder := heldBy(l); holder != "" && !Moving(l, o, now) {
+	if holder := protocol.HeldBy(l); holder != "" && !Moving(l, o, now) {
 		return holder
 	}
-	return cmp.Or(preferredOf(l), heldBy(l))
-}
-
-func heldBy(l *coordinationv1.Lease) string {
-	if holder := holderOf(l); holder != v1alpha1.RevokedHolder {
-		return holder
-	}
-	return ""
+	return cmp.Or(protocol.PreferredOf(l), protocol.HeldBy(l))
 }
 
 // Moving reports whether the lease is changing hands at that time: its holder was told to yield, or was appointed and
@@ -118,11 +111,11 @@ func Moving(l *coordinationv1.Lease, o *Observations, now time.Time) bool {
 // may never take up.
 func MovingUntil(l *coordinationv1.Lease, o *Observations) time.Time {
 	switch {
-	case holderOf(l) == "":
+	case protocol.HolderOf(l) == "":
 		return time.Time{}
 	case o.Appointment != nil && o.Appointment.Count == 1:
 		return o.Claim.End()
-	case preferredOf(l) != "":
+	case protocol.PreferredOf(l) != "":
 		return o.yieldsBy
 	}
 	return time.Time{}

@@ -59,7 +59,7 @@ func (e *evaluation) overwritten() (Decision, outcome) {
 		return e.elect(ReasonExpired), decided
 	}
 	why := ReasonOverwritten
-	if holderOf(e.Lease) == "" && e.Observed.contested(e.Now) {
+	if protocol.HolderOf(e.Lease) == "" && e.Observed.contested(e.Now) {
 		why = ReasonContested
 	}
 	return e.restore(why), decided

@@ -85,8 +85,8 @@ type Appointment struct {
 // seeEndOfTerm records by when the holder has to yield. Another preferred holder, or a revocation, gives it no more
 // time.
 func (o *Observations) seeEndOfTerm(previous *coordinationv1.Lease, now time.Time) {
-	told := preferredOf(o.Last) != ""
-	sameTerm := holderOf(o.Last) == holderOf(previous) || holderOf(o.Last) == v1alpha1.RevokedHolder
+	told := protocol.PreferredOf(o.Last) != ""
+	sameTerm := protocol.HolderOf(o.Last) == protocol.HolderOf(previous) || protocol.HolderOf(o.Last) == v1alpha1.RevokedHolder
 	switch {
 	case !told:
 		o.yieldsBy = time.Time{}

@@ -210,7 +210,7 @@ func TestRevocationEndsWhenTheClaimBeforeItWouldHave(t *testing.T) {
 	d := Decision{Action: Revoke, Reason: ReasonBetterCandidate, Candidate: "b"}
 	s := &Snapshot{Now: at(7), Key: key, Lease: before, Observed: &o}
 	after := d.Write(s, before.ResourceVersion)
-	if holderOf(after) != v1alpha1.RevokedHolder || preferredOf(after) != "b" || *after.Spec.LeaseDurationSeconds != 15 {
+	if protocol.HolderOf(after) != v1alpha1.RevokedHolder || protocol.PreferredOf(after) != "b" || *after.Spec.LeaseDurationSeconds != 15 {
 		t.Errorf("revoked: %+v", after.Spec)
 	}
 	if !after.Spec.RenewTime.Time.Equal(at(7)) {

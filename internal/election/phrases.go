@@ -17,6 +17,8 @@ package election
 import (
 	"fmt"
 	"slices"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Phrases for the reasons whose wording depends on more than names.
@@ -117,7 +119,7 @@ func (e *evaluation) whatSpeaksAgainstHolder(d Decision) Decision {
 	if better != nil && better.Priority > holder.Priority {
 		d.Priority = fmt.Sprintf("priority %d", better.Priority)
 		if !better.PriorityUntil.IsZero() {
-			d.Priority += " until " + stamp(better.PriorityUntil)
+			d.Priority += " until " + protocol.Timestamp(better.PriorityUntil)
 		}
 	}
 	return d

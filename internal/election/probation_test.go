@@ -299,7 +299,7 @@ func TestTwoInstallations(t *testing.T) {
 					if i%2 > 0 {
 						continue
 					}
-					holder, told := holderOf(lease), preferredOf(lease)
+					holder, told := protocol.HolderOf(lease), protocol.PreferredOf(lease)
 					switch {
 					case holder == v1alpha1.RevokedHolder:
 					case told != "" && !atOnce:

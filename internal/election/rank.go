@@ -22,6 +22,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -86,7 +87,7 @@ func (e *evaluation) blockedBy(why Reason) *Decision {
 func (e *evaluation) rank() {
 	r := &e.ranking
 	e.request = e.Snapshot.request()
-	r.election = strategy.Election{Namespace: e.Key.Namespace, Lease: e.Key.Name, Holder: holderOf(e.Lease), Load: e.Load}
+	r.election = strategy.Election{Namespace: e.Key.Namespace, Lease: e.Key.Name, Holder: protocol.HolderOf(e.Lease), Load: e.Load}
 	if e.Lease != nil {
 		r.election.Labels, r.election.Annotations = e.Lease.Labels, e.Lease.Annotations
 	}

@@ -171,7 +171,7 @@ func (s *Snapshot) recordAfter(d Decision) record {
 	}
 	if d.interrupts && d.Request == "" {
 		if r.Trial = (trial{origin: s.originOf(d.Candidate), At: second(s.Now)}); d.byStrategy {
-			r.Trial.From = holderOf(s.Lease)
+			r.Trial.From = protocol.HolderOf(s.Lease)
 		}
 	}
 	return r.bounded(s.Now)
@@ -180,10 +180,10 @@ func (s *Snapshot) recordAfter(d Decision) record {
 // judgeHolder enters how the term ends that the decision ends or finds ended.
 func (s *Snapshot) judgeHolder(r *record, d Decision) {
 	o, t := s.Observed, r.Trial
-	holder, since := cmp.Or(holderOf(s.Lease), o.releasedBy), o.HolderSince
+	holder, since := cmp.Or(protocol.HolderOf(s.Lease), o.releasedBy), o.HolderSince
 	if o.Appointment != nil {
 		holder = o.Appointment.Holder
-	} else if holder == "" || preferredOf(s.Lease) != "" {
+	} else if holder == "" || protocol.PreferredOf(s.Lease) != "" {
 		// A holder that was told to yield was judged then.
 		return
 	}

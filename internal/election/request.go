@@ -46,7 +46,7 @@ func (s *Snapshot) request() protocol.Request {
 
 // lastHolder returns who leads or, if nobody does, who did last; "" if that is not known.
 func (s *Snapshot) lastHolder() string {
-	if holder := holderOf(s.Lease); holder != v1alpha1.RevokedHolder {
+	if holder := protocol.HolderOf(s.Lease); holder != v1alpha1.RevokedHolder {
 		return cmp.Or(holder, s.Observed.releasedBy)
 	}
 	return s.revokedHolder()
@@ -110,14 +110,14 @@ func (e *evaluation) requestOver() (Decision, outcome) {
 	case r.To == "" && e.Now.Before(r.HoldUntil):
 		return Decision{RevisitAt: r.HoldUntil}, goOn
 	case r.To == "":
-		return e.endRequest(ReasonRequestOver, e.holder+" was to stay until "+stamp(r.HoldUntil)), decided
-	case r.FulfilledBy(e.holder) && preferredOf(e.Lease) == "":
+		return e.endRequest(ReasonRequestOver, e.holder+" was to stay until "+protocol.Timestamp(r.HoldUntil)), decided
+	case r.FulfilledBy(e.holder) && protocol.PreferredOf(e.Lease) == "":
 		return e.endRequest(ReasonRequestOver, e.holder+" leads"), decided
 	case r.FulfilledBy(e.holder):
 		// It is first told that it need not yield.
 		return Decision{}, goOn
 	case !e.Now.Before(e.requestLapses()):
-		return e.endRequest(ReasonRequestLapsed, e.holder+" still leads, and the request was open until "+stamp(e.requestLapses())), decided
+		return e.endRequest(ReasonRequestLapsed, e.holder+" still leads, and the request was open until "+protocol.Timestamp(e.requestLapses())), decided
 	}
 	if why := e.requestRefused(); why != "" {
 		return e.endRequest(ReasonRequestRefused, why), decided
@@ -196,7 +196,7 @@ func (d Decision) requestAfter(s *Snapshot) protocol.Notes {
 		return nil
 	}
 	if r.HoldUntil.IsZero() {
-		notes[v1alpha1.HandoffHoldUntilAnnotation] = stamp(s.Now.Add(requestHold))
+		notes[v1alpha1.HandoffHoldUntilAnnotation] = protocol.Timestamp(s.Now.Add(requestHold))
 	}
 	return notes
 }

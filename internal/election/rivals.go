@@ -14,7 +14,11 @@
 
 package election
 
-import "time"
+import (
+	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
 
 // rivals are the candidates that have more merit than a holder or an appointee.
 type rivals struct {
@@ -116,5 +120,5 @@ func (e *evaluation) holdOffFrom(c, v *Verdict) (until time.Time, why string) {
 }
 
 func heldOff(c *Verdict, why string, until time.Time) string {
-	return c.Name + " " + why + ", and is held off until " + stamp(until)
+	return c.Name + " " + why + ", and is held off until " + protocol.Timestamp(until)
 }

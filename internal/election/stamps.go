@@ -90,7 +90,7 @@ func (o *Observations) seeStamps(lease *coordinationv1.Lease, now time.Time) {
 	}
 	o.HolderSince = earliest(acquired, renewed)
 	if o.Claim.Holder != v1alpha1.RevokedHolder {
-		o.preferred = preferredOf(lease)
+		o.preferred = protocol.PreferredOf(lease)
 	}
 }
 

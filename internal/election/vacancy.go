@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // runOut implements rule 9 once the holder's claim has run out.
@@ -25,7 +26,7 @@ func (e *evaluation) runOut() (Decision, outcome) {
 	switch {
 	case e.Now.Before(e.claim.End()):
 		return Decision{}, goOn
-	case preferredOf(e.Lease) != "", e.holder == v1alpha1.RevokedHolder:
+	case protocol.PreferredOf(e.Lease) != "", e.holder == v1alpha1.RevokedHolder:
 		return e.elect(ReasonTermEnded), decided
 	}
 	return e.elect(ReasonExpired), decided
@@ -140,7 +141,7 @@ func (e *evaluation) nobodyAlive() Decision {
 		c := &e.ranking.verdicts[i]
 		if until := e.Observed.benchedUntil(c.Name); e.Now.Before(until) {
 			if d.Detail == "" {
-				d.Candidate, d.Detail = c.Name, "does not take up, and is appointed again at "+stamp(until)
+				d.Candidate, d.Detail = c.Name, "does not take up, and is appointed again at "+protocol.Timestamp(until)
 			}
 			d.noLaterThan(until)
 			continue

@@ -15,6 +15,8 @@
 package protocol
 
 import (
+	"cmp"
+	"math"
 	"strconv"
 	"time"
 
@@ -119,4 +121,39 @@ func Number(text string) uint64 {
 		return 0
 	}
 	return n
+}
+
+// Version is Number for ordering objects: one without a numeric resourceVersion (KEP-5504) counts as the newest.
+func Version(resourceVersion string) uint64 { return cmp.Or(Number(resourceVersion), math.MaxUint64) }
+
+// HolderOf returns spec.holderIdentity; "" if that or the Lease is missing.
+func HolderOf(l *coordinationv1.Lease) string {
+	if l == nil {
+		return ""
+	}
+	return ptr.Deref(l.Spec.HolderIdentity, "")
+}
+
+// HeldBy is HolderOf, but "" for a revoked lease.
+func HeldBy(l *coordinationv1.Lease) string {
+	if holder := HolderOf(l); holder != v1alpha1.RevokedHolder {
+		return holder
+	}
+	return ""
+}
+
+// PreferredOf returns spec.preferredHolder; "" if that or the Lease is missing.
+func PreferredOf(l *coordinationv1.Lease) string {
+	if l == nil {
+		return ""
+	}
+	return ptr.Deref(l.Spec.PreferredHolder, "")
+}
+
+// Timestamp formats a time for annotations and messages, in UTC and whole seconds; "" for the zero time.
+func Timestamp(t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	return t.UTC().Format(time.RFC3339)
 }

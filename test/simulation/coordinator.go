@@ -26,6 +26,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -282,7 +283,7 @@ func (c *coordination) readCandidate(was *strategy.Candidate, then func(*strateg
 			then(nil, nil)
 		default:
 			now := candidateKind.Candidate(got)
-			c.compare(ledger.ParseVersion(was.ResourceVersion), parseVersion(now.ResourceVersion))
+			c.compare(protocol.Version(was.ResourceVersion), protocol.Number(now.ResourceVersion))
 			c.enqueue(c.ledger.SeeCandidate(now, false, c.clock()))
 			then(now, nil)
 		}

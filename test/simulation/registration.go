@@ -41,7 +41,7 @@ func (l *library) watchObject() {
 		func(ch change) bool { return ch.candidate != nil && ch.candidate.Name == name },
 		func() {
 			if listed, version = c.w.server.candidates[name], c.w.server.version; listed != nil {
-				version = parseVersion(listed.ResourceVersion)
+				version = protocol.Number(listed.ResourceVersion)
 			}
 		},
 		func() { see(listed, version) },
@@ -148,7 +148,7 @@ func (l *library) objectWritten(e candidacy.WriteRegistration, after *coordinati
 	case after == nil:
 		var version uint64
 		if l.object != nil {
-			version = parseVersion(l.object.ResourceVersion)
+			version = protocol.Number(l.object.ResourceVersion)
 		}
 		l.object = nil
 		return l.machine.RegistrationWritten(candidacy.Succeeded, candidacy.Registration{Version: version}, at)
@@ -156,7 +156,7 @@ func (l *library) objectWritten(e candidacy.WriteRegistration, after *coordinati
 	if l.object == nil || !older(after, l.object) {
 		l.object = after
 	}
-	r := l.registration(after, parseVersion(after.ResourceVersion))
+	r := l.registration(after, protocol.Number(after.ResourceVersion))
 	// Also if it is an operator's mark that says so.
 	r.Resigned = r.Resigned || e.Why == candidacy.Resign
 	return l.machine.RegistrationWritten(candidacy.Succeeded, r, at)

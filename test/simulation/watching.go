@@ -28,6 +28,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -169,16 +170,8 @@ func (c *Coordinator) watchInTreeLock() {
 
 var inTreeLock = types.NamespacedName{Namespace: v1alpha1.InTreeLockNamespace, Name: v1alpha1.InTreeLockName}
 
-func versionOf(l *coordinationv1.Lease) uint64 { return parseVersion(l.ResourceVersion) }
-
-func parseVersion(s string) uint64 {
-	v, err := strconv.ParseUint(s, 10, 64)
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
+func versionOf(l *coordinationv1.Lease) uint64 { return protocol.Number(l.ResourceVersion) }
 
 func older(a, b *coordinationv1beta1.LeaseCandidate) bool {
-	return parseVersion(a.ResourceVersion) < parseVersion(b.ResourceVersion)
+	return protocol.Number(a.ResourceVersion) < protocol.Number(b.ResourceVersion)
 }

@@ -25,6 +25,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Watch connects the lock with the coordinator's watch of Leases.
@@ -71,18 +73,11 @@ func (w *watchedLeases) taken() bool {
 	w.mu.Unlock()
 	seen := w.watch.Seen(last.lease)
 	// A version that was shown before the write may date from before the API server's versions went back.
-	if seen == nil || seen.ResourceVersion == last.shown || holderOf(seen) == last.holder {
+	if seen == nil || seen.ResourceVersion == last.shown || protocol.HolderOf(seen) == last.holder {
 		return false
 	}
 	order, err := resourceversion.CompareResourceVersion(seen.ResourceVersion, last.version)
 	return err == nil && order > 0
-}
-
-func holderOf(lease *coordinationv1.Lease) string {
-	if lease.Spec.HolderIdentity == nil {
-		return ""
-	}
-	return *lease.Spec.HolderIdentity
 }
 
 // silent reports whether the watch has shown no change for so long that a live holder would have renewed the Lease.
@@ -170,7 +165,7 @@ func (w watchedLease) write(name string, write func() (*coordinationv1.Lease, er
 	}
 	lease, err := write()
 	if w.leases.wrote(err); err == nil {
-		last.holder, last.version = holderOf(lease), lease.ResourceVersion
+		last.holder, last.version = protocol.HolderOf(lease), lease.ResourceVersion
 		w.leases.mu.Lock()
 		w.leases.last = last
 		w.leases.mu.Unlock()

@@ -22,6 +22,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -184,7 +185,7 @@ func (l *Ledger) Done(a *Attempt, after *coordinationv1.Lease, now time.Time) (s
 	of := l.of(a.Key())
 	canonical := leaseapi.Decode(after, a.fieldsKept)
 	of.observed.Wrote(a.Decision, canonical, now)
-	of.Known = Known{Lease: after, Version: ParseVersion(after.ResourceVersion)}
+	of.Known = Known{Lease: after, Version: protocol.Version(after.ResourceVersion)}
 	l.newest = max(l.newest, of.Version)
 	of.failureTold = false
 	switch a.Action {

@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -110,7 +111,7 @@ func (l *Ledger) seeCandidate(c *strategy.Candidate, initial bool, now time.Time
 	key := types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName}
 	decide := []types.NamespacedName{key}
 	if old, known := l.leaseOf[id]; known {
-		if ParseVersion(c.ResourceVersion) < l.leases[old].candidates[id].version {
+		if protocol.Version(c.ResourceVersion) < l.leases[old].candidates[id].version {
 			return nil
 		}
 		if old != key {
@@ -136,7 +137,7 @@ func (l *Ledger) seeCandidate(c *strategy.Candidate, initial bool, now time.Time
 		initial = initial || known.candidate != nil
 		known.observed = election.CandidateObservations{}
 	}
-	known.candidate, known.version = c, ParseVersion(c.ResourceVersion)
+	known.candidate, known.version = c, protocol.Version(c.ResourceVersion)
 	l.newest = max(l.newest, known.version)
 	joins := known.observed.IsNew(c)
 	known.observed = known.observed.See(c, now, initial)

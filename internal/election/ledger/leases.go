@@ -130,7 +130,7 @@ func (l *Ledger) see(s sighting, now time.Time) Seen {
 }
 
 func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time.Time) Seen {
-	version := ParseVersion(s.lease.ResourceVersion)
+	version := protocol.Version(s.lease.ResourceVersion)
 	switch {
 	case s.missed:
 		// A new list shows that the lease is gone. Its last state is unknown and may be older than what we wrote.

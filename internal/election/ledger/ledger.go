@@ -18,7 +18,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strconv"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -212,13 +211,4 @@ func (l *Ledger) inTreeActiveUntil() time.Time {
 		}
 	}
 	return lock.observed.Claim.End()
-}
-
-// ParseVersion parses a resourceVersion. They are increasing numbers (KEP-5504); anything else counts as the newest.
-func ParseVersion(resourceVersion string) uint64 {
-	v, err := strconv.ParseUint(resourceVersion, 10, 64)
-	if err != nil {
-		return 1<<64 - 1
-	}
-	return v
 }

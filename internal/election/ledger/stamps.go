@@ -15,7 +15,6 @@
 package ledger
 
 import (
-	"strconv"
 	"strings"
 	"time"
 
@@ -26,6 +25,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -42,7 +42,7 @@ func FromStamps(leases []*coordinationv1.Lease, candidates []*strategy.Candidate
 	for _, object := range leases {
 		key := types.NamespacedName{Namespace: object.Namespace, Name: object.Name}
 		// A saved object may have lost its version.
-		version, _ := strconv.ParseUint(object.ResourceVersion, 10, 64)
+		version := protocol.Number(object.ResourceVersion)
 		l.of(key).Known = Known{Lease: object, Version: version}
 		if holder := ptr.Deref(object.Spec.HolderIdentity, ""); key == inTreeLock && strings.HasPrefix(holder, v1alpha1.CoordinatorIdentityPrefix) {
 			l.identity = holder
@@ -62,7 +62,7 @@ func FromStamps(leases []*coordinationv1.Lease, candidates []*strategy.Candidate
 		observed, facts := election.FromStamps(canonical, byLease[key], now)
 		of.observed, of.candidates = *observed, make(map[strategy.ID]*candidate, len(facts))
 		for _, c := range facts {
-			of.candidates[c.ID()] = &candidate{candidate: c.Candidate, version: ParseVersion(c.ResourceVersion), observed: c.Observed}
+			of.candidates[c.ID()] = &candidate{candidate: c.Candidate, version: protocol.Version(c.ResourceVersion), observed: c.Observed}
 			l.leaseOf[c.ID()] = key
 		}
 	}

@@ -31,6 +31,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -145,7 +146,7 @@ func TestReasonsOfTheRemembered(t *testing.T) {
 			}
 		}
 		w.wantReasons(map[string]string{
-			"n1": "held off until " + stamp(w.Now.Add(30*time.Second)) + ": it is on probation after an appointment was not taken up",
+			"n1": "held off until " + protocol.Timestamp(w.Now.Add(30*time.Second)) + ": it is on probation after an appointment was not taken up",
 			"n2": "appointed, and has not taken up yet",
 		})
 	})
@@ -161,7 +162,7 @@ func TestReasonsOfTheRemembered(t *testing.T) {
 		w.Now = w.Now.Add(time.Second)
 		w.hold("n2")
 		w.Candidates[0].Observed = election.CandidateObservations{Seen: t0, Moved: w.Now}
-		until := stamp(lost.Add(30 * time.Second))
+		until := protocol.Timestamp(lost.Add(30 * time.Second))
 		w.wantReasons(map[string]string{
 			"n1": "held off until " + until + ": it is on probation after its lease expired",
 			"n2": "leads",
@@ -177,7 +178,7 @@ func TestReasonsOfTheRemembered(t *testing.T) {
 		w.Now = w.Now.Add(time.Second)
 		w.hold("n2")
 		w.wantReasons(map[string]string{
-			"n1": "ranks above n2; n2 is kept: it kept renewing after it was told to yield, and is left alone until " + stamp(w.Now.Add(5*time.Minute)),
+			"n1": "ranks above n2; n2 is kept: it kept renewing after it was told to yield, and is left alone until " + protocol.Timestamp(w.Now.Add(5*time.Minute)),
 			"n2": "leads",
 		})
 	})

@@ -26,6 +26,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -103,7 +104,7 @@ func (x *Explanation) text(limit int) []byte {
 		head = append(head, []string{"Preferred:", x.PreferredHolder})
 	}
 	if x.asOf != "" {
-		head = append(head, []string{"As of:", fmt.Sprintf("%s, %s", stamp(x.Now.Time), x.asOf)})
+		head = append(head, []string{"As of:", fmt.Sprintf("%s, %s", protocol.Timestamp(x.Now.Time), x.asOf)})
 	}
 	var b bytes.Buffer
 	console.PrintHead(&b, limit, shown, head)
@@ -147,7 +148,7 @@ func (x *Explanation) text(limit int) []byte {
 	if x.RevisitAt == nil {
 		fmt.Fprintln(&b, "Decides again when something changes.")
 	} else {
-		fmt.Fprintf(&b, "Decides again %s, at %s, or when something changes.\n", relative(x.RevisitAt.Sub(x.Now.Time)), stamp(x.RevisitAt.Time))
+		fmt.Fprintf(&b, "Decides again %s, at %s, or when something changes.\n", relative(x.RevisitAt.Sub(x.Now.Time)), protocol.Timestamp(x.RevisitAt.Time))
 	}
 	for _, warning := range x.Warnings {
 		console.PrintLines(&b, limit, "Warning: "+shown(warning))

@@ -17,12 +17,12 @@ package explain
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -73,7 +73,7 @@ func (w *why) of(i int) string {
 	case holds:
 		return w.ofHolder()
 	case w.holder == v1alpha1.RevokedHolder && c.Name == revoked(w.Explanation):
-		return "its term was ended; it may keep working until its claim runs out, at " + stamp(w.Claim.End())
+		return "its term was ended; it may keep working until its claim runs out, at " + protocol.Timestamp(w.Claim.End())
 	}
 	if expired {
 		return "let its claim run out; " + w.other(i)
@@ -154,7 +154,7 @@ func (w *why) ofNext() string {
 		if former == "" {
 			former = "the former leader"
 		}
-		return fmt.Sprintf("is appointed when the claim of %s runs out, at %s", former, stamp(w.Claim.End()))
+		return fmt.Sprintf("is appointed when the claim of %s runs out, at %s", former, protocol.Timestamp(w.Claim.End()))
 	case d.Reason == election.ReasonEndOfTerm:
 		return fmt.Sprintf("is preferred: takes over when %s releases the lease, or when its claim runs out", w.holder)
 	}
@@ -172,11 +172,11 @@ func (w *why) above(i int) string {
 	}
 	switch {
 	case c.BenchedUntil.After(w.Now):
-		return fmt.Sprintf("benched until %s: it was appointed and did not take up", stamp(c.BenchedUntil))
+		return fmt.Sprintf("benched until %s: it was appointed and did not take up", protocol.Timestamp(c.BenchedUntil))
 	case c.State == election.StateSuspect:
 		return suspect(c)
 	case c.HeldOffUntil.After(w.Now) && w.holderAt >= 0:
-		return fmt.Sprintf("held off until %s: %s", stamp(c.HeldOffUntil), c.HeldOff)
+		return fmt.Sprintf("held off until %s: %s", protocol.Timestamp(c.HeldOffUntil), c.HeldOff)
 	}
 	switch d.Reason {
 	case election.ReasonPaused:
@@ -202,7 +202,7 @@ func (w *why) above(i int) string {
 	case c.State == election.StateWaiting:
 		return ranks + "; was pinged and has not answered yet"
 	case w.holder != "" && w.holder != v1alpha1.RevokedHolder && w.holderAt < 0:
-		return fmt.Sprintf("%s; %s leads until %s, and longer if it renews", ranks, w.holder, stamp(w.Claim.End()))
+		return fmt.Sprintf("%s; %s leads until %s, and longer if it renews", ranks, w.holder, protocol.Timestamp(w.Claim.End()))
 	}
 	return ranks + "; nobody is appointed yet"
 }
@@ -254,6 +254,3 @@ func (w *why) below(i, better int) string {
 	}
 	return "sorts after " + b.Name + " by name"
 }
-
-// stamp formats a time as the sentences of decisions do.
-func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -55,7 +55,7 @@ type process struct {
 // such a candidate behind.
 func isThere(s *election.Snapshot, i int) bool {
 	c := &s.Candidates[i]
-	if holder := heldBy(s.Lease); holder == c.Name && s.Now.Before(s.Observed.Claim.End()) {
+	if holder := protocol.HeldBy(s.Lease); holder == c.Name && s.Now.Before(s.Observed.Claim.End()) {
 		return true
 	}
 	o := c.Observed
@@ -76,7 +76,7 @@ func isThere(s *election.Snapshot, i int) bool {
 
 // adoptHolder lets the current holder continue if its claim is running.
 func (w *world) adoptHolder(l *lease, observed *election.Observations) {
-	claim, holder := observed.Claim, heldBy(l.object)
+	claim, holder := observed.Claim, protocol.HeldBy(l.object)
 	l.last = holder
 	if holder == "" || !w.now.Before(claim.End()) {
 		return
@@ -91,9 +91,9 @@ func (w *world) adoptHolder(l *lease, observed *election.Observations) {
 	case observed.Appointment != nil:
 		p.duration = cmp.Or(observed.HolderDuration, defaultLease)
 		w.after(p.notices(), func() { w.takeUp(l, p) })
-	case preferredOf(l.object) != "" && !p.plain:
+	case protocol.PreferredOf(l.object) != "" && !p.plain:
 		l.leader = p
-		w.yield(l, p, "it was told to yield to "+preferredOf(l.object))
+		w.yield(l, p, "it was told to yield to "+protocol.PreferredOf(l.object))
 	default:
 		l.leader, p.leads = p, true
 	}
@@ -129,7 +129,7 @@ func (p *process) notices() time.Duration {
 
 // takeUp is an appointee's first renewal of its own.
 func (w *world) takeUp(l *lease, p *process) {
-	if !p.alive || heldBy(l.object) != p.name || preferredOf(l.object) != "" {
+	if !p.alive || protocol.HeldBy(l.object) != p.name || protocol.PreferredOf(l.object) != "" {
 		return
 	}
 	p.polledAt, p.leads = w.now, true
@@ -163,8 +163,8 @@ func (w *world) yield(l *lease, p *process, why string) {
 
 // handOver plays a holder that appoints the preferred candidate itself.
 func (w *world) handOver(l *lease, p *process, why string) {
-	successor := l.process(preferredOf(l.object))
-	if successor == nil || !p.alive || p.leads || heldBy(l.object) != p.name {
+	successor := l.process(protocol.PreferredOf(l.object))
+	if successor == nil || !p.alive || p.leads || protocol.HeldBy(l.object) != p.name {
 		return
 	}
 	w.endLeading(l, p)
@@ -191,7 +191,7 @@ func (w *world) exit(l *lease, p *process) {
 	w.catchUp(l)
 	p.alive = false
 	w.endLeading(l, p)
-	if w.options.Release && heldBy(l.object) == p.name {
+	if w.options.Release && protocol.HeldBy(l.object) == p.name {
 		// As client-go does: in a separate write, whose stamp is later than the last renewal.
 		released := l.object.DeepCopy()
 		holder, stamp, seconds := "", metav1.NewMicroTime(w.now.Add(time.Microsecond)), int32(1)

@@ -26,11 +26,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 const (
@@ -121,20 +121,6 @@ func (l *lease) process(name string) *process {
 		}
 	}
 	return nil
-}
-
-func heldBy(l *coordinationv1.Lease) string {
-	if l == nil || l.Spec.HolderIdentity == nil || *l.Spec.HolderIdentity == v1alpha1.RevokedHolder {
-		return ""
-	}
-	return *l.Spec.HolderIdentity
-}
-
-func preferredOf(l *coordinationv1.Lease) string {
-	if l == nil || l.Spec.PreferredHolder == nil {
-		return ""
-	}
-	return *l.Spec.PreferredHolder
 }
 
 func latest(a, b time.Time) time.Time {
@@ -343,7 +329,7 @@ func (w *world) carriedOut(l *lease, a *ledger.Attempt) {
 			w.yield(l, old, a.Sentence())
 		}
 	case election.ClearPreferred:
-		if p := l.leader; p != nil && p.name == heldBy(l.object) {
+		if p := l.leader; p != nil && p.name == protocol.HeldBy(l.object) {
 			// It finds out at its next poll.
 			p.leads, p.terms = true, p.terms+1
 		}

@@ -19,7 +19,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -29,6 +28,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -79,9 +79,8 @@ func (c *Cluster) addCandidate(candidate *strategy.Candidate) {
 // older compares resourceVersions, which are increasing numbers (KEP-5504). If they were removed, the renewal times
 // decide.
 func older(a, b string, renewedBefore bool) bool {
-	x, errX := strconv.ParseUint(a, 10, 64)
-	y, errY := strconv.ParseUint(b, 10, 64)
-	if errX != nil || errY != nil || x == y {
+	x, y := protocol.Number(a), protocol.Number(b)
+	if x == 0 || y == 0 || x == y {
 		return renewedBefore
 	}
 	return x < y
@@ -161,7 +160,9 @@ func (c *Cluster) Leases(namespace string) []*coordinationv1.Lease {
 }
 
 // Candidates returns all candidates, in no order. Read-only.
-func (c *Cluster) Candidates() []*strategy.Candidate { return slices.Collect(maps.Values(c.candidates)) }
+func (c *Cluster) Candidates() []*strategy.Candidate {
+	return slices.Collect(maps.Values(c.candidates))
+}
 
 // AmbiguousError says that several namespaces have a lease of that name.
 type AmbiguousError struct {
@@ -248,4 +249,3 @@ func (c *Cluster) At(now time.Time, settings *election.Settings) *View {
 	return &View{Now: now, Settings: settings, Ledger: ledger.FromStamps(
 		slices.Collect(maps.Values(c.leases)), c.Candidates(), c.FieldsKept(), settings, now)}
 }
-

@@ -15,6 +15,14 @@
 package snapshot_test
 
 import (
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+
 	"bytes"
 	"io"
 	"os"
@@ -131,7 +139,6 @@ type failing struct{}
 
 func (failing) Read([]byte) (int, error) { return 0, io.ErrUnexpectedEOF }
 
-
 // FuzzDump: whatever somebody feeds it, it answers or says what is wrong.
 func FuzzDump(f *testing.F) {
 	files, err := filepath.Glob("../../cli/testdata/*/*.yaml")
@@ -169,7 +176,6 @@ func FuzzDump(f *testing.F) {
 		}
 	})
 }
-
 
 var (
 	t0  = time.Date(2026, 3, 2, 10, 0, 0, 0, time.UTC)

@@ -72,65 +72,45 @@ func (m *Machine) see(l protocol.Lease, now time.Duration) {
 
 // observe records until when others may work.
 func (m *Machine) observe(l *protocol.Lease, now time.Duration) {
-	before, first, unseen := &m.lease, !m.known, now+m.unseenClaim()
-	if first {
-		m.claimEnd = max(m.claimEnd, now)
+	event, formerEnd := m.claims.Classify(*l, clock(now)), m.notBefore()
+	if !m.known {
+		if m.claimEnd = max(m.claimEnd, now); l.Holder != "" && !m.claims.Held.Exists {
+			event = protocol.Found
+		}
+	}
+	m.claims.Record(event, *l, clock(now))
+	// A candidate also reads past its watch, so a write that shows no claim may hide one. So may a Lease that is still missing,
+	// if the read was overdue.
+	changed := !m.known || l.Exists || m.lease.Exists || now > m.pollAt()+m.config.RenewDeadline
+	if event == protocol.Unexplained || event == protocol.Unchanged && changed {
+		m.claims.Gap(clock(now))
 	}
 	switch {
-	case !l.Exists:
-		// A lease that is still missing may have been created, led and deleted while this process was cut off: a read is
-		// overdue for longer than one takes.
-		unwatched := now > m.pollAt()+m.config.RenewDeadline
-		if first || before.Exists || unwatched {
-			// Its holder is still working, and may have renewed it or changed unseen.
-			m.vacantAt = max(m.vacantAt, unseen)
-		}
-	case !first && !m.inherited && l.Releases(*before) && l.Renewed > m.latest:
-		// Released by a holder that was seen to take or renew it: a lease that was there at first may itself be an
-		// earlier state.
-		if now < m.contestedUntil {
-			// client-go's release is based on what its elector saw last. Shortly after it has lost the lease, a former
-			// holder may wipe out its successor, which works until it notices.
-			m.vacantAt = max(m.vacantAt, m.claimEnd)
-		}
+	case event == protocol.Released:
 		m.claimEnd = now
-	case l.Holder != "" && (first || !sameClaim(l, before)):
-		claim := l.Claim()
-		if first || !l.Appointment() {
-			// Somebody may have written a shorter claim than the holder's, or brought back an earlier appointment.
-			claim = max(claim, m.config.LeaseDuration)
-		}
-		if !first && before.Holder != "" && (l.Holder != before.Holder || claim < m.claimDuration) {
-			if l.Holder != before.Holder {
-				m.contestedUntil = max(m.contestedUntil, unseen)
-			}
-			if l.InTree() {
-				unseen = m.claimEnd
-			}
-			m.vacantAt = max(m.vacantAt, unseen)
-		}
-		if !first && before.Holder == "" && l.Holder == m.config.Identity && !m.mine {
-			// An earlier state has come back, and another may have taken the vacant lease in between.
-			m.vacantAt = max(m.vacantAt, unseen)
-		}
-		m.claimEnd, m.claimDuration, m.inherited = now+claim, claim, first
+	case event == protocol.Unchanged || l.Holder == "":
+		m.claimEnd = min(m.claimEnd, m.notBefore())
+	case event == protocol.Found || !l.Appointment():
+		m.claimEnd = min(now+max(l.Claim(), m.config.LeaseDuration), m.notBefore())
 	default:
-		if corrected, ok := protocol.Corrected(m.claimDuration, l.Claim()); ok && l.Holder != "" {
-			// A mistyped duration was corrected, before its holder could do so or after that has died.
-			m.claimDuration = max(corrected, m.config.LeaseDuration)
-			m.claimEnd, unseen = now+m.claimDuration, now+m.claimDuration
-			m.vacantAt = min(m.vacantAt, unseen)
-		}
-		// Somebody other than the holder emptied it, or something that makes no claim was written. Nobody knows who
-		// held it in between.
-		m.vacantAt = max(m.vacantAt, unseen)
+		m.claimEnd = min(now+l.Claim(), m.notBefore())
+	}
+	switch {
+	case event != protocol.Acquired || !l.InTree():
+		m.othersUntil = m.notBefore()
+	case l.Holder != m.lease.Holder:
+		m.othersUntil = formerEnd
 	}
 }
 
-// sameClaim reports whether nothing has changed that a holder or coordinator changes in order to make a claim.
-func sameClaim(l, before *protocol.Lease) bool {
-	return before.Exists && l.UID == before.UID && l.Holder == before.Holder && l.Renewed == before.Renewed && l.Transitions == before.Transitions
-}
+// clock returns a monotonic reading as the tracker takes it.
+func clock(now time.Duration) time.Time { return time.Time{}.Add(now) }
+
+// notBefore is when no claim can be running any more.
+func (m *Machine) notBefore() time.Duration { return m.claims.Claim.End().Sub(clock(0)) }
+
+// inherited reports whether the claim was there when the lease was first seen.
+func (m *Machine) inherited() bool { return m.claims.Basis == protocol.Found }
 
 // count records the numbers that must grow from term to term, whatever happens to the object.
 func (m *Machine) count(l *protocol.Lease) {
@@ -144,10 +124,6 @@ func (m *Machine) count(l *protocol.Lease) {
 		}
 		m.lastHolder = l.Holder
 	}
-	if l.Holder != "" && l.Holder != m.lease.Holder {
-		m.latest = 0
-	}
-	m.latest = max(m.latest, l.Renewed)
 	m.transitions = max(m.transitions, l.Transitions)
 	m.token = max(m.token, l.TokenNumber())
 	m.newest = max(m.newest, l.Renewed)
@@ -173,8 +149,8 @@ func (m *Machine) entitled(l *protocol.Lease, now time.Duration) bool {
 	case l.InTree():
 		// The in-tree coordinator relies on the clocks of others. A claim that this process has seen begin is waited
 		// out.
-		return l.Renewed > m.newest && (m.mine || now >= m.vacantAt || !again && (m.inherited || now >= m.claimEnd))
-	case again && (m.mine || m.inherited) && before.Appointment() && l.Token == before.Token:
+		return l.Renewed > m.newest && (m.mine || now >= m.othersUntil || !again && (m.inherited() || now >= m.claimEnd))
+	case again && (m.mine || m.inherited()) && before.Appointment() && l.Token == before.Token:
 		// Appointed again, since it has not taken up.
 		return l.Renewed > before.Renewed
 	case before.Exists:
@@ -251,15 +227,10 @@ func (m *Machine) settleCreated(now time.Duration) {
 		if m.lease.Exists && m.lease.Holder == m.config.Identity && o.created && o.at == m.lease.Renewed {
 			m.settle(o.at, true)
 			if !m.claimRuns(now) {
-				m.doubtful, m.doubtUntil = true, now+m.unseenClaim()
+				m.doubtful, m.doubtUntil = true, now+m.claims.Wait()
 			}
 		}
 	}
-}
-
-// unseenClaim is how long to wait for a claim about which nothing is known.
-func (m *Machine) unseenClaim() time.Duration {
-	return max(protocol.DefaultClaim, m.config.LeaseDuration, m.claimDuration)
 }
 
 // settle records whether the stamp is this process's own.

@@ -56,20 +56,16 @@ type Machine struct {
 	known bool
 	// mine is set if the lease rightly names this process, and misstated if it wrongly contradicts this process's term.
 	mine, misstated bool
-	// claimEnd is when the claim last seen on the lease runs out, even if the lease is gone by then, and claimDuration
-	// how long that claim lasts. inherited is set if it was there when the lease was first seen.
-	claimEnd, claimDuration time.Duration
-	inherited               bool
-	// vacantAt is until when the lease must not be taken although it seems vacant: it is gone, somebody other than its
-	// holder emptied it, or whoever released it may just have lost it. The latter is possible until contestedUntil.
-	vacantAt, contestedUntil time.Duration
+	claims          protocol.Tracker
+	// claimEnd is when the claim that the lease last showed expires; FallbackAfter counts from then. othersUntil is the
+	// tracker's end of all claims, but for an appointment by the in-tree coordinator, which is none.
+	claimEnd, othersUntil time.Duration
 	// transitions, token and newest are the highest leaseTransitions, fencing token and renewTime ever seen. They
-	// outlive the object. A change of hands after lastHolder counts as one transition. latest is the current holder's
-	// highest renewTime.
-	transitions    int32
-	lastHolder     string
-	token          uint64
-	newest, latest protocol.Stamp
+	// outlive the object. A change of hands after lastHolder counts as one transition.
+	transitions int32
+	lastHolder  string
+	token       uint64
+	newest      protocol.Stamp
 	// coordinated is set if a coordinator has written the lease under its current holder.
 	coordinated bool
 	// stamps are the last renewTimes that this process wrote, or tried to.
@@ -131,7 +127,7 @@ type Machine struct {
 
 // New returns a machine that has seen nothing yet.
 func New(config Config, at Instant) Machine {
-	return Machine{config: config, claimEnd: at.Mono, rightedAt: at.Mono - config.RetryPeriod}
+	return Machine{config: config, claims: protocol.Tracker{MinClaim: config.LeaseDuration}, claimEnd: at.Mono, rightedAt: at.Mono - config.RetryPeriod}
 }
 
 // SeeLease records the lease as the watch shows it. It may be late or repeated: older versions are ignored.
@@ -174,7 +170,7 @@ func (m *Machine) LeaseRead(l protocol.Lease, failed bool, at Instant) []Effect 
 // claim remains true.
 func (m *Machine) beginAnew(now time.Duration) {
 	m.known, m.token = false, 0
-	m.vacantAt = max(m.vacantAt, m.claimEnd, now+m.unseenClaim())
+	m.claims.Gap(clock(now))
 	m.registration.Version, m.registered = 0, false
 }
 

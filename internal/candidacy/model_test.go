@@ -979,17 +979,20 @@ func (e *encoder) backlog(b *backlog) {
 func (e *encoder) machine(m *Machine) {
 	e.bits(m.known, m.coordinated, m.flight.open, m.reading, m.mustRead, m.working, m.cancelled, m.claimed, m.ended, m.nominated,
 		m.shutdown, m.unhealthy, m.done, m.registered, m.doubtful, m.registration.Exists, m.registration.Resigned, m.mine,
-		m.misstated, m.inherited, m.gave, m.resting)
+		m.misstated, m.gave, m.resting)
 	e.lease(&m.lease)
 	e.time(m.claimEnd, 4)
-	e.int(int64(m.claimDuration / unit))
-	e.time(m.vacantAt, 0)
-	e.time(m.contestedUntil, 0)
+	e.lease(&m.claims.Held)
+	e.int(int64(m.claims.Basis))
+	e.int(int64(m.claims.Wait() / unit))
+	e.trans(m.claims.Transitions)
+	e.time(m.notBefore(), 0)
+	e.time(m.othersUntil, 0)
+	e.time(m.claims.ContestedUntil.Sub(clock(0)), 0)
 	e.trans(m.transitions)
 	e.str(m.lastHolder)
 	e.ver(m.token)
 	e.own(m.newest)
-	e.own(m.latest)
 	for i := range ownStamps {
 		s := m.stamps[(m.nextStamp+i)%ownStamps]
 		if e.bits(s.created); !s.created && e.base >= s.since+m.config.LeaseDuration {
@@ -1221,6 +1224,7 @@ var modelConfigs = []modelConfig{
 	{name: "two faults", identities: two, fallback: unit, leading: true, budget: budget{faults: 2}},
 	{name: "twins", identities: twins, budget: budget{coordinator: 2}},
 	{name: "twins and a deletion", identities: twins, leading: true, budget: budget{coordinator: 1, deletions: 1}},
+	{name: "twins and a crash", identities: twins, leading: true, budget: budget{crashes: 1}},
 	{name: "an edit", identities: two, fallback: unit, leading: true, budget: budget{edits: 1}},
 	{name: "two edits", identities: two, fallback: unit, leading: true, budget: budget{edits: 2}},
 	{name: "an edit and a coordinator", identities: two, fallback: unit, leading: true, budget: budget{edits: 1, coordinator: 1}},
@@ -1304,9 +1308,9 @@ var breakages = []struct {
 		return slices.DeleteFunc(effects, func(e Effect) bool { _, ok := e.(EndProcess); return ok })
 	}}},
 	{"the drain is not limited", "two writes of the coordinator", mutation{before: func(m *Machine, _ Instant) { m.config.DrainLimit = 1000 * unit }}},
-	{"a claim is not waited for", "a coordinator and a deletion", mutation{before: func(m *Machine, at Instant) { m.claimEnd = min(m.claimEnd, at.Mono) }}},
+	{"a claim is not waited for", "a coordinator and a deletion", mutation{before: func(m *Machine, at Instant) { m.claimEnd, m.claims.Claim = min(m.claimEnd, at.Mono), protocol.Claim{} }}},
 	{"a lease that is gone counts as vacant at once", "two slow connections and a deletion", mutation{
-		before: func(m *Machine, _ Instant) { m.vacantAt = 0 },
+		before: func(m *Machine, _ Instant) { m.claims.Claim = protocol.Claim{} },
 		after: func(m *Machine, _ string, at Instant, effects []Effect) []Effect {
 			if !m.doubtful {
 				return effects
@@ -1322,7 +1326,7 @@ var breakages = []struct {
 	}}},
 	{"whoever empties a lease releases it", "an edit and a slow connection", mutation{after: func(m *Machine, _ string, at Instant, effects []Effect) []Effect {
 		if m.lease.Exists && m.lease.Holder == "" {
-			m.claimEnd, m.vacantAt = min(m.claimEnd, at.Mono), 0
+			m.claimEnd, m.claims.Claim = min(m.claimEnd, at.Mono), protocol.Claim{}
 		}
 		return effects
 	}}},
@@ -1340,7 +1344,7 @@ var breakages = []struct {
 		}
 		return effects
 	}}},
-	{"a renewal looks like an appointment", "twins and a deletion", mutation{after: func(_ *Machine, _ string, _ Instant, effects []Effect) []Effect {
+	{"a renewal looks like an appointment", "twins and a crash", mutation{after: func(_ *Machine, _ string, _ Instant, effects []Effect) []Effect {
 		for i, e := range effects {
 			if w, ok := e.(WriteLease); ok && w.Why == Renew {
 				w.Next.Acquired = w.Next.Renewed
@@ -1476,7 +1480,7 @@ func walkAtRandom(t *testing.T, seed uint64) {
 
 // TestModelKnowsTheMachine fails when Machine gets a field that the model's encoder may not know.
 func TestModelKnowsTheMachine(t *testing.T) {
-	if n := len(reflect.VisibleFields(reflect.TypeFor[Machine]())); n != 62 {
+	if n := len(reflect.VisibleFields(reflect.TypeFor[Machine]())); n != 59 {
 		t.Errorf("Machine has %d fields: see to encoder.machine, then correct the number here", n)
 	}
 }

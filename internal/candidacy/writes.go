@@ -199,16 +199,16 @@ func (m *Machine) claimAt() time.Duration {
 // vacantFor is when the lease has been vacant for long enough for that.
 func (m *Machine) vacantFor() time.Duration {
 	switch {
-	case m.named() && m.lease.Appointment() && !m.inherited:
+	case m.named() && m.lease.Appointment() && !m.inherited():
 		// Whoever wrote it, no claim of another process is running by then.
-		return m.vacantAt
+		return m.othersUntil
 	case m.named():
 		// The in-tree coordinator does not appoint a candidate that the lease already names, and pings it for ever. A
 		// coordinator that prefers another one has had time to appoint it.
-		return max(m.claimEnd+protocol.MinTakeUp, m.vacantAt)
+		return max(m.claimEnd+protocol.MinTakeUp, m.notBefore())
 	}
 	// A coordinator appoints nobody while nobody stands.
-	return max(max(m.claimEnd, m.stoodAt)+m.config.FallbackAfter, m.vacantAt)
+	return max(max(m.claimEnd, m.stoodAt)+m.config.FallbackAfter, m.notBefore())
 }
 
 func (m *Machine) write(why Write, next protocol.Lease, at Instant) Effect {

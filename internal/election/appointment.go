@@ -21,7 +21,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// appointed decides while an appointment of ours has not been taken up (rule 11). It may be overwritten at any time: an
+// appointed decides while an appointment has not been taken up (rule 11). It may be overwritten at any time: an
 // appointee works only after a renewal of its own, which fails once the lease has changed.
 func (e *evaluation) appointed() (Decision, outcome) {
 	a := e.appointment()
@@ -41,6 +41,8 @@ func (e *evaluation) appointed() (Decision, outcome) {
 	}
 	rivals := e.rivalsOf(appointee)
 	switch {
+	case a.Foreign:
+		// Two coordinators that disagree would replace each other's appointees for ever.
 	case rivals.best != nil:
 		return e.appoint(rivals.best.Candidate, ReasonBetterCandidate), decided
 	case len(rivals.unanswered) > 0:
@@ -49,7 +51,7 @@ func (e *evaluation) appointed() (Decision, outcome) {
 	return e.beforeVacancy(*e.claim, Decision{Action: None, Reason: ReasonAwaitingTakeUp, Candidate: a.Holder, Undecided: rivals.awaited()}), decided
 }
 
-// appointment returns our appointment that has not been taken up; nil once the lease has changed, as it does when the
+// appointment returns the appointment that has not been taken up; nil once the lease has changed, as it does when the
 // holder starts to work.
 func (e *evaluation) appointment() *Appointment {
 	a := e.Observed.Appointment

@@ -57,7 +57,7 @@ func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 		}, "b", 20},
 		{"the in-tree coordinator appoints b", func(l *coordinationv1.Lease) {
 			l.Spec.HolderIdentity, l.Spec.LeaseDurationSeconds, l.Spec.RenewTime = ptr.To("b"), ptr.To[int32](5), micro(5)
-		}, "b", 15}, // as long as the claim of a
+		}, "b", 20},
 		{"another coordinator revokes", func(l *coordinationv1.Lease) {
 			l.Spec.HolderIdentity, l.Spec.RenewTime = ptr.To(v1alpha1.RevokedHolder), micro(5)
 		}, v1alpha1.RevokedHolder, 20},
@@ -67,8 +67,8 @@ func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 		}, "b", 20},
 
 		// By somebody's hand.
-		{"emptied", func(l *coordinationv1.Lease) { l.Spec.HolderIdentity = ptr.To("") }, "a", 15},
-		{"without a holder", func(l *coordinationv1.Lease) { l.Spec.HolderIdentity = nil }, "a", 15},
+		{"emptied", func(l *coordinationv1.Lease) { l.Spec.HolderIdentity = ptr.To("") }, "a", 20},
+		{"without a holder", func(l *coordinationv1.Lease) { l.Spec.HolderIdentity = nil }, "a", 20},
 		{"without a spec", func(l *coordinationv1.Lease) { l.Spec = spec{} }, "a", 20},
 		{"emptied after an unseen renewal", func(l *coordinationv1.Lease) { l.Spec.HolderIdentity, l.Spec.RenewTime = nil, micro(4) }, "a", 20},
 		{"released by somebody who held it, unseen", func(l *coordinationv1.Lease) {
@@ -80,17 +80,17 @@ func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 		{"an earlier release, from a backup, of a Lease of which nobody counts the transitions", func(l *coordinationv1.Lease) {
 			l.Spec = spec{HolderIdentity: ptr.To(""), LeaseDurationSeconds: ptr.To[int32](1), AcquireTime: micro(-900), RenewTime: micro(-900), LeaseTransitions: ptr.To[int32](7)}
 		}, "a", 20},
-		{"b named", func(l *coordinationv1.Lease) { l.Spec.HolderIdentity = ptr.To("b") }, "a", 15},
+		{"b named", func(l *coordinationv1.Lease) { l.Spec.HolderIdentity = ptr.To("b") }, "a", 20},
 		{"b named with a fresh renewTime", func(l *coordinationv1.Lease) { l.Spec.HolderIdentity, l.Spec.RenewTime = ptr.To("b"), micro(5) }, "a", 20},
 		{"the time when b held it, from a backup", func(l *coordinationv1.Lease) {
 			l.Spec = spec{HolderIdentity: ptr.To("b"), LeaseDurationSeconds: ptr.To[int32](15), AcquireTime: micro(-2000), RenewTime: micro(-900), LeaseTransitions: ptr.To[int32](6)}
 		}, "a", 20},
 		{"the time when a held it, from a backup", func(l *coordinationv1.Lease) { l.Spec.RenewTime = micro(-300) }, "a", 20},
-		{"a shorter duration", func(l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = ptr.To[int32](1) }, "a", 15},
+		{"a shorter duration", func(l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = ptr.To[int32](1) }, "a", 20},
 		{"a shorter duration with a fresh renewTime", func(l *coordinationv1.Lease) {
 			l.Spec.LeaseDurationSeconds, l.Spec.RenewTime = ptr.To[int32](1), micro(5)
 		}, "a", 20},
-		{"a longer duration", func(l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = ptr.To[int32](3600) }, "a", 15},
+		{"a longer duration", func(l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = ptr.To[int32](3600) }, "a", 20},
 		{"no renewTime", func(l *coordinationv1.Lease) { l.Spec.RenewTime = nil }, "a", 20},
 		{"other transitions", func(l *coordinationv1.Lease) { l.Spec.LeaseTransitions = ptr.To[int32](0) }, "a", 15},
 		{"made anew without a holder", func(l *coordinationv1.Lease) { l.UID, l.Spec = "v", spec{} }, "a", 20},
@@ -120,11 +120,11 @@ func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 				t.Errorf("%q has the claim until %s, want %q until %s", o.Claim.Holder, o.Claim.End(), tt.holder, end)
 			}
 			// However often it is overwritten, a dead holder's claim runs out.
-			for now := 6.0; now < tt.end-1; now++ {
+			for now := 6.0; now < 34; now++ {
 				o.SeeLease(held, at(now))
 				o.SeeLease(l, at(now+0.5))
 			}
-			if protocol.HolderOf(l) != "a" && tt.holder == "a" && o.Claim.End().After(at(tt.end)) {
+			if protocol.HolderOf(l) != "a" && tt.holder == "a" && o.Claim.End().After(at(5+2*15)) {
 				t.Errorf("overwritten again and again, the claim of a, who is dead, ends at %s", o.Claim.End())
 			}
 		})
@@ -144,7 +144,12 @@ func TestHeirSeenLate(t *testing.T) {
 	heir := leaseOf("b", at(3), at(9), 15)
 	heir.UID = "u"
 	o.SeeLease(heir, at(10))
-	if o.Claim.Holder != "b" {
+	if o.certainty == certain || !o.Claim.End().Equal(at(25)) {
+		t.Errorf("the lease may be restored for a, or is vacant too early: %+v", o.Claim)
+	}
+	heir = heir.DeepCopy()
+	heir.Spec.RenewTime.Time = at(11)
+	if o.SeeLease(heir, at(12)); o.Claim.Holder != "b" {
 		t.Errorf("%q has the claim, want b", o.Claim.Holder)
 	}
 }

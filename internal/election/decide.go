@@ -86,7 +86,7 @@ type evaluation struct {
 	// holder is the current holder or, if the Lease does not show it, the one whose claim is still running.
 	holder string
 	// claim is the claim on the lease. Read-only.
-	claim *Claim
+	claim *protocol.Claim
 }
 
 func newEvaluation(s *Snapshot) *evaluation {
@@ -148,18 +148,11 @@ func (e *evaluation) first(rules []rule) (Decision, outcome) {
 }
 
 // lastClaim returns the claim on the lease. If this state of the lease was never observed, its claim begins now.
-func (e *evaluation) lastClaim() *Claim {
+func (e *evaluation) lastClaim() *protocol.Claim {
 	if last := e.Observed.Last; e.Lease != nil && (last == nil || protocol.HolderOf(last) != e.holder || !renewTimeOf(last).Equal(renewTimeOf(e.Lease))) {
-		return &Claim{Holder: e.holder, RenewTime: renewTimeOf(e.Lease), Seen: e.Now, Duration: protocol.Read(e.Lease).Claim()}
+		return &protocol.Claim{Holder: e.holder, Seen: e.Now, Duration: protocol.Read(e.Lease).Claim()}
 	}
-	claim := &e.Observed.Claim
-	if e.Observed.inherited() {
-		// Its holder may rely on a longer claim than the lease shows now.
-		longer := *claim
-		longer.Duration = max(claim.Duration, protocol.DefaultClaim)
-		return &longer
-	}
-	return claim
+	return &e.Observed.Claim
 }
 
 // revokedHolder returns whose term was ended by revoking the lease; "" if that is unknown.

@@ -237,7 +237,7 @@ func TestBoundaries(t *testing.T) {
 func TestSignOfLifeCountsForTheElectionDuration(t *testing.T) {
 	s := steady(t, 1)
 	*s.Lease.Spec.HolderIdentity = ""
-	s.Observed.Claim = Claim{}
+	s.Observed.Claim = protocol.Claim{}
 	s.Candidates[0] = candidateOf("n1", "1.30.0", 0)
 	s.Now = at(5)
 	wantDecision(t, s, Appoint, ReasonReleased)

@@ -34,7 +34,7 @@ type Explanation struct {
 	// Lease is in canonical form; nil if there is none. Read-only.
 	Lease *coordinationv1.Lease
 	// Claim is the claim on it.
-	Claim Claim
+	Claim protocol.Claim
 	// AwaitingTakeUp is set while the holder was appointed and has not taken up.
 	AwaitingTakeUp bool
 

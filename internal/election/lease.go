@@ -52,7 +52,7 @@ func (d Decision) Write(s *Snapshot, base string) *coordinationv1.Lease {
 	case Appoint:
 		was := protocol.Read(s.Lease)
 		was.Version = protocol.Number(base)
-		next := was.Appoint(d.Candidate, protocol.Stamp(s.Now.UnixMicro()), d.TakeUp, s.Observed.transitions)
+		next := was.Appoint(d.Candidate, protocol.Stamp(s.Now.UnixMicro()), d.TakeUp, s.Observed.Transitions)
 		if d.sameTerm(s) && was.Token != "" {
 			next.Token = was.Token
 		}

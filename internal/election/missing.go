@@ -32,7 +32,7 @@ func (e *evaluation) heldByNobody() (Decision, outcome) {
 // deletedAppointment decides if the Lease was deleted before its appointee took up. An appointment is no claim (rule
 // 11).
 func (e *evaluation) deletedAppointment() (Decision, outcome) {
-	if e.Lease != nil || e.Observed.Appointment == nil {
+	if e.Lease != nil || e.Observed.Appointment == nil || e.Observed.Appointment.Foreign {
 		return Decision{}, goOn
 	}
 	return e.elect(ReasonNoLease), decided
@@ -52,14 +52,14 @@ func (e *evaluation) deleted() (Decision, outcome) {
 // overwritten decides if the Lease does not show the last claim on it, because somebody other than its holder wrote it
 // (rule 18).
 func (e *evaluation) overwritten() (Decision, outcome) {
-	if !e.claim.unsure && e.holder == e.claim.Holder {
+	if e.Observed.certainty == certain && e.holder == e.claim.Holder {
 		return Decision{}, goOn
 	}
 	if e.holder = e.claim.Holder; !e.Now.Before(e.claim.End()) {
 		return e.elect(ReasonExpired), decided
 	}
 	why := ReasonOverwritten
-	if protocol.HolderOf(e.Lease) == "" && e.Observed.contested(e.Now) {
+	if protocol.HolderOf(e.Lease) == "" && e.Observed.Contested(e.Now) {
 		why = ReasonContested
 	}
 	return e.restore(why), decided
@@ -69,7 +69,7 @@ func (e *evaluation) overwritten() (Decision, outcome) {
 // claim to run out.
 func (e *evaluation) restore(why Reason) Decision {
 	switch {
-	case e.claim.unsure || e.claim.Holder == "":
+	case e.Observed.certainty != certain || e.claim.Holder == "":
 		// The last known holder may not be the one that is working. If it is, it has lost the lease, which is better
 		// than to have two at work.
 		why = ReasonUnseenClaim
@@ -94,19 +94,19 @@ func (e *evaluation) unclaimed() Decision {
 
 // unseenClaim returns the claim of a holder that this coordinator may not have seen; the zero value if there can be
 // none.
-func (e *evaluation) unseenClaim() Claim {
+func (e *evaluation) unseenClaim() protocol.Claim {
 	o := e.Observed
 	if e.Lease == nil && slices.ContainsFunc(e.ranking.best(), func(v Verdict) bool { return v.Observed.Seen.Before(o.Acting) }) {
 		// Another coordinator was active while this one was a standby. If our watch missed events, it may have created
 		// the Lease for one of the candidates, and somebody may have deleted it, without a trace.
-		return Claim{Seen: o.Acting, Duration: protocol.DefaultClaim}
+		return protocol.Claim{Seen: o.Acting, Duration: protocol.DefaultClaim}
 	}
 	if o.releasedBy != "" || !slices.ContainsFunc(e.ranking.best(), func(v Verdict) bool { return v.Observed.Initial }) {
-		return Claim{}
+		return protocol.Claim{}
 	}
 	// If there were candidates before this coordinator began to watch, there may have been a holder, too, that is still
 	// working: somebody may have deleted or emptied the Lease just before. A holder that was seen to release it is not.
-	unseen := Claim{Seen: o.Since, Duration: protocol.DefaultClaim}
+	unseen := protocol.Claim{Seen: o.Since, Duration: protocol.DefaultClaim}
 	if e.Lease != nil {
 		unseen.Duration = max(unseen.Duration, protocol.Read(e.Lease).Claim())
 	}

@@ -32,22 +32,20 @@ type Observations struct {
 	// Acting is when the coordinator became active after having stood by for longer than a usual claim; zero if it did
 	// not.
 	Acting time.Time
-	// Claim is the last claim seen. It outlives the Lease object: deleting a Lease does not stop its holder.
-	Claim Claim
+	// Listing is set until the first list of Leases has been shown.
+	Listing bool
+	// Tracker outlives the Lease object: deleting a Lease does not stop its holder.
+	protocol.Tracker
+	certainty certainty
 	// Last is the lease as it was last seen to exist; nil if it never was.
 	Last *coordinationv1.Lease
-	// held is the lease as it was when Claim was made, by somebody entitled to (see byRight). It is restored when
-	// somebody else overwrites the lease.
+	// held is the object of Tracker.Held. It is restored when somebody else overwrites the lease.
 	held *coordinationv1.Lease
 	// restores counts how often that has happened since.
 	restores int
-	// transitions is the highest leaseTransitions ever seen.
-	transitions int32
 	// HolderSince is when the present holder was first seen.
 	HolderSince time.Time
-	// HolderDuration is the last lease duration that a holder wrote, as opposed to a coordinator; 0 if unknown.
-	HolderDuration time.Duration
-	// Appointment is this coordinator's last appointment, while it is not taken up.
+	// Appointment is the last one, while it is not taken up.
 	Appointment *Appointment
 	// releasedBy is who released the lease, while nobody holds it.
 	releasedBy string
@@ -63,23 +61,21 @@ type Observations struct {
 	requestedSince time.Time
 	// ignoredUntil is until when the holder is left alone because it ignored preferredHolder.
 	ignoredUntil time.Time
-	// contestedUntil is until when a release of the lease may come from a former holder that has just lost it.
-	contestedUntil time.Time
-	// foundAt is when the lease was first seen, held by somebody.
-	foundAt time.Time
 	// pingingSince is when candidates were first pinged for the pending decision; zero if there is none. See Decided.
 	pingingSince time.Time
 
 	record
 }
 
-// Appointment is an appointment of ours that has not been taken up.
+// Appointment is an appointment that has not been taken up.
 type Appointment struct {
 	Holder string
 	// RenewTime is the stamp of the appointment. The holder takes it up by moving that.
 	RenewTime time.Time
 	// Count is how many times in a row this candidate was appointed without taking up.
 	Count int
+	// Foreign is set if the former holder or another coordinator wrote it.
+	Foreign bool
 }
 
 // seeEndOfTerm records by when the holder has to yield. Another preferred holder, or a revocation, gives it no more
@@ -116,6 +112,7 @@ func latest(a, b time.Time) time.Time {
 // Wrote records that the decision was carried out. after is the lease as the server returned it.
 func (o *Observations) Wrote(d Decision, after *coordinationv1.Lease, now time.Time) {
 	o.pingingSince = time.Time{}
+	former := o.Claim.Holder
 	switch d.Action {
 	case Appoint:
 		count := 1
@@ -123,18 +120,14 @@ func (o *Observations) Wrote(d Decision, after *coordinationv1.Lease, now time.T
 			count = a.Count + 1
 		}
 		// The holder itself may be appointed again, which removes what it was told.
-		o.Appointment, o.preferred = nil, ""
-		o.see(after, now)
-		// The take-up limit begins now, even if the stamp happens to equal that of the holder's last renewal.
-		o.Claim.Seen, o.Claim.Duration = now, protocol.Read(after).Claim()
-		o.Appointment = &Appointment{Holder: d.Candidate, RenewTime: renewTimeOf(after), Count: count}
+		o.preferred = ""
+		o.Record(protocol.Appointed, protocol.Read(after), now)
+		o.follow(protocol.Appointed, former, after, now)
+		o.Appointment.Count, o.Appointment.Foreign = count, false
 		return
 	case Revoke:
-		// The write was a compare-and-swap on the last renewal that we saw, so the holder has not renewed since. Its
-		// claim runs out when it would have, however fresh the revocation's stamp is.
-		ended := o.Claim
-		o.see(after, now)
-		o.Claim.Seen, o.Claim.Duration, o.Claim.found = ended.Seen, ended.Duration, ended.found
+		o.Revoked(protocol.Read(after), now)
+		o.follow(protocol.Acquired, former, after, now)
 		return
 	case Prefer:
 		o.preferred = d.Candidate

@@ -124,24 +124,6 @@ func TestClaimDurations(t *testing.T) {
 	}
 }
 
-func TestShorterDurationOfTheSameRenewalDoesNotCount(t *testing.T) {
-	var o Observations
-	l := leaseOf("a", at(-60), at(0), 15)
-	o.SeeLease(l, at(0))
-	shorter := l.DeepCopy()
-	shorter.Spec.LeaseDurationSeconds = ptr.To[int32](1)
-	o.SeeLease(shorter, at(1))
-	if got, want := o.Claim.End(), at(15); !got.Equal(want) {
-		t.Errorf("the claim ends at %s, want %s", got, want)
-	}
-	longer := l.DeepCopy()
-	longer.Spec.LeaseDurationSeconds = ptr.To[int32](60)
-	o.SeeLease(longer, at(2))
-	if got, want := o.Claim.End(), at(15); !got.Equal(want) {
-		t.Errorf("made longer by somebody, the claim ends at %s, want %s", got, want)
-	}
-}
-
 // TestMistypedDurationCanBeCorrected: a coordinator that starts finds a dead holder's lease that is valid for decades.
 func TestMistypedDurationCanBeCorrected(t *testing.T) {
 	var o Observations
@@ -309,8 +291,8 @@ func TestEmptiedAfterMissedEvents(t *testing.T) {
 			emptied := held.DeepCopy()
 			emptied.Spec = coordinationv1.LeaseSpec{}
 			o.SeeLease(emptied, at(test.emptied))
-			if o.Claim.Holder != "a" || o.Claim.unsure != test.unsure {
-				t.Errorf("the claim is that of %q, unsure: %t", o.Claim.Holder, o.Claim.unsure)
+			if o.Claim.Holder != "a" || (o.certainty != certain) != test.unsure {
+				t.Errorf("the claim is that of %q, unsure: %t", o.Claim.Holder, o.certainty != certain)
 			}
 		})
 	}
@@ -321,16 +303,16 @@ func TestDeletionKeepsTheClaim(t *testing.T) {
 		var o Observations
 		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
 		o.SeeDeleted(at(5), false)
-		if got, want := o.Claim.End(), at(15); !got.Equal(want) || o.Claim.unsure {
-			t.Errorf("the claim ends at %s, want %s; unsure: %t", got, want, o.Claim.unsure)
+		if got, want := o.Claim.End(), at(15); !got.Equal(want) || o.certainty != certain {
+			t.Errorf("the claim ends at %s, want %s; unsure: %t", got, want, o.certainty != certain)
 		}
 	})
 	t.Run("missed", func(t *testing.T) {
 		var o Observations
 		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
 		o.SeeDeleted(at(5), true)
-		if got, want := o.Claim.End(), at(20); !got.Equal(want) || !o.Claim.unsure {
-			t.Errorf("the claim ends at %s, want %s; unsure: %t", got, want, o.Claim.unsure)
+		if got, want := o.Claim.End(), at(20); !got.Equal(want) || o.certainty == certain {
+			t.Errorf("the claim ends at %s, want %s; unsure: %t", got, want, o.certainty != certain)
 		}
 	})
 	t.Run("missed, then seen", func(t *testing.T) {
@@ -338,7 +320,7 @@ func TestDeletionKeepsTheClaim(t *testing.T) {
 		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
 		o.SeeDeleted(at(5), true)
 		o.SeeDeleted(at(6), false)
-		if o.Claim.unsure {
+		if o.certainty != certain {
 			t.Error("unsure, although the watch has shown everything up to the deletion")
 		}
 	})
@@ -348,7 +330,7 @@ func TestDeletionKeepsTheClaim(t *testing.T) {
 		o.SeeDeleted(at(5), true)
 		o.SeeLease(&coordinationv1.Lease{}, at(6))
 		o.SeeDeleted(at(7), false)
-		if !o.Claim.unsure {
+		if o.certainty == certain {
 			t.Error("sure of the last known holder, although others may have led since")
 		}
 	})
@@ -470,52 +452,6 @@ func TestPingTime(t *testing.T) {
 			}
 			if !got.Truncate(time.Microsecond).After(tt.renewed) {
 				t.Error("client-go does not answer a pingTime that is not after its renewTime")
-			}
-		})
-	}
-}
-
-// TestReleaseAfterHandOver: a release is doubted shortly after the lease changed hands by force, since the former
-// holder may have made it; not where the former holder has itself handed the lease over.
-func TestReleaseAfterHandOver(t *testing.T) {
-	tests := []struct {
-		name      string
-		preferred string
-		change    func(before, after *coordinationv1.Lease)
-		at        time.Time
-		contested bool
-	}{
-		{"handed over", "n2", func(_, _ *coordinationv1.Lease) {}, at(5), false},
-		{"to another than the preferred", "n3", func(_, _ *coordinationv1.Lease) {}, at(5), true},
-		{"although it was not told to", "", func(_, _ *coordinationv1.Lease) {}, at(5), true},
-		{"without a token of its own", "n2", func(_, after *coordinationv1.Lease) { after.Annotations = nil }, at(5), true},
-		{"not on what was seen last", "n2", func(before, _ *coordinationv1.Lease) { before.ResourceVersion = "7" }, at(5), true},
-		{"taken, not given", "n2", func(_, after *coordinationv1.Lease) { after.Spec.RenewTime = ptr.To(metav1.NewMicroTime(at(4))) }, at(5), true},
-		{"when the former claim had run out", "n2", func(_, _ *coordinationv1.Lease) {}, at(15), true},
-		{"seen by a coordinator that stands by", "n2", nil, at(5), true},
-	}
-	for _, tt := range tests {
-		t.Run(tt.name, func(t *testing.T) {
-			o := &Observations{Since: at(-3600)}
-			before := leaseOf("n1", at(-600), at(0), 15)
-			if tt.preferred != "" {
-				before = preferring(before, tt.preferred)
-			}
-			after := leaseOf("n2", at(3), at(3), 5)
-			after.Annotations = map[string]string{v1alpha1.FencingTokenAnnotation: before.ResourceVersion}
-			if tt.change != nil {
-				tt.change(before, after)
-			}
-			o.SeeLease(before, at(0))
-			if tt.change != nil {
-				// This coordinator has told n1 to yield.
-				o.preferred = tt.preferred
-			}
-			o.SeeLease(after, tt.at)
-			o.SeeLease(leaseOf("n2", at(3), at(6), 15), tt.at.Add(time.Second))
-			o.SeeLease(leaseOf("", at(3), at(7), 1), tt.at.Add(2*time.Second))
-			if contested := o.Claim.Holder != ""; contested != tt.contested {
-				t.Errorf("the release is contested: %t, want %t", contested, tt.contested)
 			}
 		})
 	}

@@ -191,7 +191,7 @@ func TestSharedHost(t *testing.T) {
 			candidate := func(name string, seen, moved float64) Candidate {
 				return Candidate{Candidate: &strategy.Candidate{Name: name, Node: "host"}, Observed: CandidateObservations{Seen: at(seen), Moved: at(moved)}}
 			}
-			s := &Snapshot{Now: at(16), Observed: &Observations{Claim: Claim{Holder: "host_1", Seen: at(0), Duration: 15 * time.Second}}}
+			s := &Snapshot{Now: at(16), Observed: &Observations{Tracker: protocol.Tracker{Claim: protocol.Claim{Holder: "host_1", Seen: at(0), Duration: 15 * time.Second}}}}
 			s.Candidates = []Candidate{candidate("host_1", -90, -90), candidate("host_2", tt.seen, tt.moved)}
 			if got := s.originOf("host_1").Host; got != tt.want {
 				t.Errorf("the failure counts for %s, want %s", got, tt.want)

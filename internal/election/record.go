@@ -203,7 +203,7 @@ func (s *Snapshot) judgeHolder(r *record, d Decision) {
 		}
 		r.fail(of, expired, s.Now)
 	case d.Reason == ReasonExpired:
-		// Somebody else has named it.
+		// It was named before this coordinator began to watch.
 		if onTrial {
 			r.fail(of, notTakenUp, s.Now)
 		}

@@ -80,8 +80,6 @@ func (o *Observations) seeStamps(lease *coordinationv1.Lease, now time.Time) {
 		renewed = earliest(t, now)
 	}
 	o.SeeLease(lease, renewed)
-	// It was seen all along.
-	o.foundAt = time.Time{}
 	if !o.requestedSince.IsZero() {
 		o.requestedSince = now
 	}

@@ -38,7 +38,7 @@ func TestFromStampsOfLease(t *testing.T) {
 	tests := []struct {
 		name        string
 		lease       *coordinationv1.Lease
-		claim       Claim
+		claim       protocol.Claim
 		since       time.Time
 		duration    time.Duration
 		appointment *Appointment
@@ -48,49 +48,49 @@ func TestFromStampsOfLease(t *testing.T) {
 		{name: "no lease"},
 		{
 			name: "held", lease: stamped("n1", micro(-600), micro(-2), new(int32(20))),
-			claim: Claim{Holder: "n1", RenewTime: at(-2), Seen: at(-2), Duration: 20 * time.Second}, since: at(-600), duration: 20 * time.Second,
+			claim: protocol.Claim{Holder: "n1", Seen: at(-2), Duration: 20 * time.Second}, since: at(-600), duration: 20 * time.Second,
 		},
 		{
 			name: "expired", lease: stamped("n1", micro(-600), micro(-100), new(int32(20))),
-			claim: Claim{Holder: "n1", RenewTime: at(-100), Seen: at(-100), Duration: 20 * time.Second}, since: at(-600), duration: 20 * time.Second,
+			claim: protocol.Claim{Holder: "n1", Seen: at(-100), Duration: 20 * time.Second}, since: at(-600), duration: 20 * time.Second,
 		},
 		{
 			name: "renewed in the future", lease: stamped("n1", micro(-600), micro(30), new(int32(20))),
-			claim: Claim{Holder: "n1", RenewTime: at(30), Seen: at(0), Duration: 20 * time.Second}, since: at(-600), duration: 20 * time.Second,
+			claim: protocol.Claim{Holder: "n1", Seen: at(0), Duration: 20 * time.Second}, since: at(-600), duration: 20 * time.Second,
 		},
 		{
 			name: "acquired after it was renewed", lease: stamped("n1", micro(-1), micro(-2), new(int32(20))),
-			claim: Claim{Holder: "n1", RenewTime: at(-2), Seen: at(-2), Duration: 20 * time.Second}, since: at(-2), duration: 20 * time.Second,
+			claim: protocol.Claim{Holder: "n1", Seen: at(-2), Duration: 20 * time.Second}, since: at(-2), duration: 20 * time.Second,
 		},
 		{
 			name: "never renewed: since it was acquired", lease: stamped("n1", micro(-10), nil, nil),
-			claim: Claim{Holder: "n1", Seen: at(-10), Duration: protocol.DefaultClaim}, since: at(-10),
+			claim: protocol.Claim{Holder: "n1", Seen: at(-10), Duration: protocol.DefaultClaim}, since: at(-10),
 		},
 		{
 			name: "no stamp: since it was created", lease: stamped("n1", nil, nil, nil),
-			claim: Claim{Holder: "n1", Seen: at(-3600), Duration: protocol.DefaultClaim}, since: at(-3600),
+			claim: protocol.Claim{Holder: "n1", Seen: at(-3600), Duration: protocol.DefaultClaim}, since: at(-3600),
 		},
 		{
 			name: "no stamp at all: since now", lease: &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: new("n1")}},
-			claim: Claim{Holder: "n1", Seen: at(0), Duration: protocol.DefaultClaim}, since: at(0),
+			claim: protocol.Claim{Holder: "n1", Seen: at(0), Duration: protocol.DefaultClaim}, since: at(0),
 		},
 		{
 			name: "a candidate named a moment ago", lease: stamped("n1", micro(-3), micro(-3), new(int32(5))),
-			claim: Claim{Holder: "n1", RenewTime: at(-3), Seen: at(-3), Duration: 5 * time.Second}, since: at(-3),
+			claim: protocol.Claim{Holder: "n1", Seen: at(-3), Duration: 5 * time.Second}, since: at(-3),
 			appointment: &Appointment{Holder: "n1", RenewTime: at(-3), Count: 1},
 		},
 		{
 			name: "somebody else named a moment ago", lease: stamped("x", micro(-3), micro(-3), new(int32(15))),
-			claim: Claim{Holder: "x", RenewTime: at(-3), Seen: at(-3), Duration: 15 * time.Second}, since: at(-3),
+			claim: protocol.Claim{Holder: "x", Seen: at(-3), Duration: 15 * time.Second}, since: at(-3),
 		},
 		{
 			name: "told to yield", lease: preferring(stamped("n1", micro(-600), micro(-2), new(int32(20))), "n2"),
-			claim: Claim{Holder: "n1", RenewTime: at(-2), Seen: at(-2), Duration: 20 * time.Second}, since: at(-600), duration: 20 * time.Second,
+			claim: protocol.Claim{Holder: "n1", Seen: at(-2), Duration: 20 * time.Second}, since: at(-600), duration: 20 * time.Second,
 			preferred: "n2", yieldsBy: at(-2 + 20 + 5),
 		},
 		{
 			name: "revoked", lease: preferring(stamped(v1alpha1.RevokedHolder, micro(-600), micro(-2), new(int32(20))), "n2"),
-			claim: Claim{Holder: v1alpha1.RevokedHolder, RenewTime: at(-2), Seen: at(-2), Duration: 20 * time.Second}, since: at(-600),
+			claim: protocol.Claim{Holder: v1alpha1.RevokedHolder, Seen: at(-2), Duration: 20 * time.Second}, since: at(-600),
 			yieldsBy: at(-2 + 20 + 5),
 		},
 		{name: "released", lease: stamped("", micro(-2), micro(-2), new(int32(1)))},
@@ -100,12 +100,10 @@ func TestFromStampsOfLease(t *testing.T) {
 			candidate := candidateOf("n1", "1.30.0", -60).Candidate
 			got, candidates := FromStamps(tt.lease, []*strategy.Candidate{candidate}, at(0))
 			want := &Observations{
-				Claim: tt.claim, Last: tt.lease, HolderSince: tt.since, HolderDuration: tt.duration,
+				Tracker: got.Tracker, Last: tt.lease, held: tt.lease, HolderSince: tt.since,
 				Appointment: tt.appointment, preferred: tt.preferred, yieldsBy: tt.yieldsBy,
 			}
-			if tt.claim.Holder != "" {
-				want.held, want.Claim.found = tt.lease, true
-			}
+			want.Claim, want.HolderDuration = tt.claim, tt.duration
 			if !reflect.DeepEqual(got, want) {
 				t.Errorf("got  %+v\nwant %+v", got, want)
 			}

@@ -34,7 +34,7 @@ func (e *evaluation) runOut() (Decision, outcome) {
 
 // beforeVacancy is the first half of rule 9: shortly before the claim runs out, it pings the candidates that might win,
 // so that the winner is known in time. Until then d stands.
-func (e *evaluation) beforeVacancy(claim Claim, d Decision) Decision {
+func (e *evaluation) beforeVacancy(claim protocol.Claim, d Decision) Decision {
 	end := claim.End()
 	start := end.Add(-min(claim.Duration/3, e.Settings.ElectionDuration))
 	if e.Now.Before(start) {

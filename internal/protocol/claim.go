@@ -40,15 +40,6 @@ func (l Lease) Claim() time.Duration {
 	return l.Duration
 }
 
-// Corrected returns how long a claim lasts now that its Lease states another duration. ok is false if that does not
-// count: nobody can shorten a running claim, unless its duration was mistyped (rule 18).
-func Corrected(claim, stated time.Duration) (corrected time.Duration, ok bool) {
-	if claim <= MistypedClaim || stated >= claim {
-		return 0, false
-	}
-	return max(stated, DefaultClaim), true
-}
-
 // Appointment reports whether the holder was named and has not renewed since, and Renewal whether the holder wrote
 // last. A Lease without a holder or renewTime is neither (rule 22).
 //

@@ -69,6 +69,8 @@ type Lease struct {
 	Coordinated bool
 	// Paused is set if the Lease is annotated to be left alone.
 	Paused bool
+	// HandedOver is set for an appointment that the former holder wrote itself.
+	HandedOver bool
 }
 
 // Read returns what a Lease says; nil stands for no Lease. Any field may be missing.
@@ -89,6 +91,10 @@ func Read(l *coordinationv1.Lease) Lease {
 	}
 	if lease.Preferred == "" {
 		lease.Preferred = notes[v1alpha1.PreferredHolderAnnotation]
+	}
+	if lease.Appointment() {
+		change, ok := LastChange(l)
+		lease.HandedOver = ok && change.Why == ChangeHandedOver
 	}
 	return lease
 }

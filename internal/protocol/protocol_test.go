@@ -105,22 +105,6 @@ func TestClaim(t *testing.T) {
 	}
 }
 
-func TestCorrected(t *testing.T) {
-	for _, tt := range []struct {
-		claim, stated, want time.Duration
-	}{
-		{time.Hour, 15 * second, 0},
-		{time.Hour + second, 20 * second, 20 * second},
-		{time.Hour + second, second, DefaultClaim},
-		{2 * time.Hour, 2 * time.Hour, 0},
-		{2 * time.Hour, 3 * time.Hour, 0},
-	} {
-		if got, ok := Corrected(tt.claim, tt.stated); got != tt.want || ok != (tt.want != 0) {
-			t.Errorf("%s, now %s: got %s, %v, want %s", tt.claim, tt.stated, got, ok, tt.want)
-		}
-	}
-}
-
 // TestAppoint: rule 10, in one write.
 func TestAppoint(t *testing.T) {
 	before := Lease{Exists: true, Version: 42, UID: "u", Holder: "a", Preferred: "b", Acquired: 5, Renewed: 7, Duration: 15 * second,

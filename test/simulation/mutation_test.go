@@ -27,6 +27,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -59,7 +60,7 @@ func TestMutationsAreCaught(t *testing.T) {
 			rules: "13",
 			mutate: mutateSnapshot(func(s *election.Snapshot) {
 				if s.Lease == nil {
-					s.Observed.Claim = election.Claim{}
+					s.Observed.Claim = protocol.Claim{}
 				}
 			}),
 			want:   "I1",
@@ -88,7 +89,7 @@ func TestMutationsAreCaught(t *testing.T) {
 			rules: "22",
 			mutate: mutateSnapshot(func(s *election.Snapshot) {
 				if c := s.Observed.Claim; c.Holder != "" && s.Observed.Appointment == nil {
-					s.Observed.Appointment = &election.Appointment{Holder: c.Holder, RenewTime: c.RenewTime, Count: 1}
+					s.Observed.Appointment = &election.Appointment{Holder: c.Holder, RenewTime: time.UnixMicro(int64(s.Observed.Held.Renewed)), Count: 1}
 				}
 			}),
 			want:   "I1",
@@ -325,7 +326,7 @@ func compareTable(t *testing.T, table string) {
 func TestShrink(t *testing.T) {
 	mistake := mutateSnapshot(func(s *election.Snapshot) {
 		if s.Lease == nil {
-			s.Observed.Claim = election.Claim{}
+			s.Observed.Claim = protocol.Claim{}
 		}
 	})
 	for seed := uint64(1); seed < 100; seed++ {
@@ -363,7 +364,7 @@ func believesVacant(reason election.Reason) Mutate {
 			return d
 		}
 		vacant, observed := *s, *s.Observed
-		observed.Claim = election.Claim{}
+		observed.Claim = protocol.Claim{}
 		vacant.Observed = &observed
 		return election.Decide(&vacant)
 	})

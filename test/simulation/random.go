@@ -325,6 +325,8 @@ func (f *faults) play() {
 			}
 		}
 		switch {
+		case w.slow && w.now >= quietFrom:
+			w.violated("the model slows the network down after its faults have ended")
 		case w.now < max(quietFrom, f.heldOff+f.bound):
 			writes = w.LeaseWrites - w.concluded
 		case w.LeaseWrites-w.concluded > writes && !f.disobeyed():
@@ -362,7 +364,7 @@ func (f *faults) leaderlessBound() time.Duration {
 func (f *faults) mend() {
 	w := f.w
 	w.detailf("everything is mended")
-	w.slow = false
+	w.slow, w.deleting = false, nil
 	clear(w.server.admissions)
 	for _, c := range w.candidates {
 		c.thaw()

@@ -152,15 +152,15 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 		l.sweep(now)
 		return seen
 	}
-	of.Lease, of.observed.Since = s.lease, l.since
-	former := of.observed.Claim.Holder
+	of.Lease, of.observed.Since, of.observed.Listing = s.lease, l.since, l.since.IsZero()
+	former, end, certain := of.observed.Claim.Holder, of.observed.Claim.End(), of.observed.Basis != protocol.Unexplained
 	of.observed.SeeLease(leaseapi.Decode(s.lease, l.fieldsKept), now)
 	if holder := of.observed.Claim.Holder; before != nil && len(of.candidates) > 0 && holder != former && holder != "" && holder != v1alpha1.RevokedHolder {
 		seen.Changes = []HolderChange{{key, changeReason(s.lease)}}
 		// Otherwise they would count towards the next appointment.
 		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
 	}
-	if awaited != nil && of.observed.Appointment == nil && of.observed.Claim.Holder == awaited.Holder {
+	if awaited != nil && !awaited.Foreign && of.observed.Basis == protocol.Renewed && of.observed.Claim.Holder == awaited.Holder {
 		seen.TookUp, seen.Holder = now.Sub(of.appointedAt), awaited.Holder
 		if !of.leaderlessSince.IsZero() {
 			seen.Leaderless = now.Sub(of.leaderlessSince)
@@ -170,7 +170,7 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 		}
 		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
 	}
-	if awaited == nil && isRenewal(before, s.lease) {
+	if awaited == nil && !of.observed.Claim.End().Before(end) && certain && isRenewal(before, s.lease) {
 		seen.Decide = false
 		return seen
 	}

@@ -26,6 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -473,7 +474,7 @@ func TestLedgerKeepsTheOrderOfWhatWasPutAside(t *testing.T) {
 	if st.Lease != nil || st.observed.Appointment != nil {
 		t.Errorf("lease = %v, appointment = %v, want a deleted lease that was taken up", st.Lease, st.observed.Appointment)
 	}
-	if claim := st.observed.Claim; claim.Holder != holder || !claim.RenewTime.Equal(now.Add(time.Second)) {
+	if claim := st.observed.Claim; claim.Holder != holder || st.observed.Held.Renewed != protocol.Stamp(now.Add(time.Second).UnixMicro()) {
 		t.Errorf("claim = %+v, want that of the renewal before the deletion", claim)
 	}
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -60,7 +61,7 @@ type Explanation struct {
 	// Now is the time of the explanation.
 	Now metav1.MicroTime `json:"now"`
 
-	claim election.Claim
+	claim protocol.Claim
 	// ranked is set if the ranking has an order.
 	ranked bool
 	// asOf says where Now comes from, for people.

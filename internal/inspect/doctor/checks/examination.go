@@ -27,6 +27,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -47,7 +48,7 @@ type contest struct {
 	lease      *coordinationv1.Lease
 	candidates []Candidate
 	// claim is the claim on the lease, by the API server's clock.
-	claim election.Claim
+	claim protocol.Claim
 	// holderDuration is the last duration that a holder wrote; 0 if that is not known.
 	holderDuration time.Duration
 	// appointee holds the lease and has not taken it up; "" if there is none.

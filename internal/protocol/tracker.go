@@ -1,0 +1,248 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+// Claim is the right to work under a lease, as one observer knows it.
+type Claim struct {
+	// Holder is the last one known to have it; "" for nobody.
+	Holder string
+	// Seen is when it was last extended, by the observer's monotonic clock, and Duration how long it lasts from then.
+	Seen     time.Time
+	Duration time.Duration
+}
+
+// End is the earliest time at which anybody else may be named.
+func (c Claim) End() time.Time { return c.Seen.Add(c.Duration) }
+
+// Event is what a change of a Lease means for the claim on it: a row of the table of rule 18.
+type Event uint8
+
+// Events.
+const (
+	// Unchanged: holder, renewTime and duration are as before, or the Lease was deleted.
+	Unchanged Event = iota
+	// Found: the Lease had a holder when the observer began to watch.
+	Found
+	// Renewed: the holder has moved renewTime forward.
+	Renewed
+	// Acquired: a new term has begun, and the Lease does not prove that the last one is over.
+	Acquired
+	// Appointed: a coordinator or the holder has named a holder, based on the very version that was seen last.
+	Appointed
+	// Released: the holder has given up its claim.
+	Released
+	// Unexplained is everything else: edits, applied manifests, backups.
+	Unexplained
+)
+
+// Tracker follows the claim on one lease, for coordinators and candidates alike. It is a plain value, and the zero value has
+// seen nothing.
+//
+// Why there are never two leaders: a process works only within one lease duration of a renewal of its own, and whoever names
+// a holder does so after Claim.End, by compare-and-swap on the version that it saw last. A later renewal makes that write
+// fail. An earlier one is over by Claim.End, because
+//
+//   - one that was seen has extended the claim by its duration, from a moment after it was written;
+//   - one that was missed was followed by something that was seen: by a later renewal, an acquisition or something
+//     unexplained, each of which extends the claim too, or by a release or an appointment, whose writer knew that the work
+//     had stopped.
+//
+// The argument assumes that no missed renewal stated more than Wait, and that missed renewals were not hidden by writing back
+// an exact copy of an earlier state. An observer that must expect the latter calls Gap. The three exceptions are Contested,
+// correctMistyped and the cap in doubt.
+type Tracker struct {
+	// MinClaim is the least that a holder is taken to rely on, whatever the Lease states. Optional.
+	MinClaim time.Duration
+
+	Claim Claim
+	// Basis is the last event other than Unchanged.
+	Basis Event
+	// Held is the last state that was explained, and Last the last one seen.
+	Held, Last Lease
+	// HolderDuration is the duration of the last renewal; 0 if unknown.
+	HolderDuration time.Duration
+	// Transitions is the highest leaseTransitions seen.
+	Transitions int32
+	// ContestedUntil and DoubtedSince belong to the exceptions.
+	ContestedUntil, DoubtedSince time.Time
+}
+
+// Classify returns what it means that the Lease is now l.
+func (t *Tracker) Classify(l Lease, now time.Time) Event {
+	held, last := t.Held, t.Last
+	switch {
+	case l.Appointment() && l.Token != last.Token && l.TokenNumber() != 0 && l.TokenNumber() == last.Version:
+		return Appointed
+	case !l.Exists, l.sameClaim(held), l.sameClaim(last), l.staysVacant(held):
+		return Unchanged
+	case l.renews(last), l.renews(held):
+		return Renewed
+	case l.Releases(held) && last.Holder == held.Holder && (l.keepsTerm(held) || !t.Contested(now)):
+		return Released
+	case l.Holder != "" && (!held.Exists || t.beginsTerm(l)):
+		return Acquired
+	}
+	return Unexplained
+}
+
+// beginsTerm reports whether l has the marks that one of the known electors leaves when it takes a lease.
+func (t *Tracker) beginsTerm(l Lease) bool {
+	held := t.Held
+	switch {
+	case l.Renewed == 0, l.Renewed == held.Renewed, l.predates(held):
+		return false
+	case l.Transitions > t.Transitions, l.TokenNumber() > held.TokenNumber():
+		return true
+	case l.UID != held.UID:
+		// A plain elector recreates a missing Lease for itself.
+		return l.Transitions == 0 && l.Acquired == l.Renewed
+	}
+	// Neither the in-tree coordinator nor a revocation counts a transition.
+	return l.Transitions == held.Transitions && (l.Holder != held.Holder || l.Renewed > held.Renewed) &&
+		(l.Appointment() || l.Acquired == 0 || l.Duration == InTreeTakeUp || l.Holder == v1alpha1.RevokedHolder)
+}
+
+// See records that the Lease is now l, and returns what that means. Versions must be given in order; some may be missing.
+func (t *Tracker) See(l Lease, now time.Time) Event {
+	event := t.Classify(l, now)
+	t.Record(event, l, now)
+	return event
+}
+
+// Record is See for an observer that knows the event: it has written l itself, or has only just begun to watch.
+func (t *Tracker) Record(event Event, l Lease, now time.Time) {
+	t.correctMistyped(l, now)
+	explained := event != Unexplained && (event != Unchanged || l.sameClaim(t.Held) || l.staysVacant(t.Held))
+	if explained && l.Holder != "" && t.Held.Holder != "" && l.Holder != t.Held.Holder && !(event == Appointed && l.HandedOver) {
+		t.contest(now.Add(max(t.Claim.Duration, t.HolderDuration)))
+	}
+	switch event {
+	case Unchanged:
+	case Found:
+		// Its duration may just have been shortened, and its holder may just have taken over.
+		t.extend(now, max(l.Claim(), cmp.Or(t.MinClaim, DefaultClaim)))
+		t.contest(now.Add(cmp.Or(t.MinClaim, DefaultClaim)))
+	case Renewed, Acquired:
+		if event == Renewed && (t.Basis == Appointed || t.Basis == Found) {
+			// So far, the claim only stood in for this holder's own.
+			t.Claim = Claim{}
+		}
+		// A shorter duration counts once the holder repeats it: it may be an edit.
+		t.extend(now, max(l.Claim(), t.HolderDuration))
+	case Appointed:
+		t.Claim = Claim{}
+		t.extend(now, l.Claim())
+	case Released:
+		t.Claim = Claim{}
+	case Unexplained:
+		t.doubt(l, now)
+	}
+	if explained {
+		t.Held, t.Claim.Holder = l, l.Holder
+		if event != Unchanged && l.Renewal() && l.Holder != v1alpha1.RevokedHolder && l.Duration > 0 && l.Duration <= MistypedClaim {
+			t.HolderDuration = l.Duration
+		}
+	}
+	t.Basis, t.Last, t.Transitions = cmp.Or(event, t.Basis), l, max(t.Transitions, l.Transitions)
+}
+
+// Revoked records the observer's own revocation. That was a compare-and-swap on the last renewal, so it extends nothing.
+func (t *Tracker) Revoked(l Lease, now time.Time) {
+	claim := t.Claim
+	t.Record(Acquired, l, now)
+	t.Claim.Seen, t.Claim.Duration = claim.Seen, claim.Duration
+}
+
+// Gap records that anybody may have renewed the lease until now, unseen.
+func (t *Tracker) Gap(now time.Time) { t.extend(now, t.Wait()) }
+
+// Wait is how long a claim is taken to last that was not seen.
+func (t *Tracker) Wait() time.Duration {
+	return max(DefaultClaim, t.MinClaim, t.HolderDuration, t.Claim.Duration)
+}
+
+func (t *Tracker) extend(now time.Time, d time.Duration) {
+	t.Claim.Seen, t.Claim.Duration = now, max(d, t.MinClaim, t.Claim.End().Sub(now))
+}
+
+// doubt treats an unexplained change as a gap. A series of them does so only for one Wait, or whoever overwrites the Lease
+// again and again would keep it without a leader.
+func (t *Tracker) doubt(l Lease, now time.Time) {
+	if t.Basis != Unexplained || !now.Before(t.Claim.End()) {
+		t.DoubtedSince = now
+	}
+	if now.Sub(t.DoubtedSince) >= t.Wait() {
+		return
+	}
+	t.Gap(now)
+	if l.Holder != "" && l.Renewed != t.Held.Renewed && l.Duration <= MistypedClaim {
+		t.extend(now, l.Claim())
+	}
+}
+
+// Contested reports whether a release may be a former holder's. client-go decides to release by what it saw last, and then
+// empties the current Lease: for one lease duration after it was replaced, it may wipe out its successor.
+func (t *Tracker) Contested(now time.Time) bool { return now.Before(t.ContestedUntil) }
+
+func (t *Tracker) contest(until time.Time) {
+	if until.After(t.ContestedUntil) {
+		t.ContestedUntil = until
+	}
+}
+
+// correctMistyped lets anybody shorten a claim that is longer than any holder means it to be.
+func (t *Tracker) correctMistyped(l Lease, now time.Time) {
+	stated := DefaultClaim
+	if l.Holder == t.Claim.Holder {
+		stated = max(stated, l.Claim())
+	}
+	if t.Claim.Duration > max(MistypedClaim, stated) {
+		t.Claim.Seen, t.Claim.Duration = now, max(stated, t.MinClaim)
+	}
+}
+
+// sameClaim reports whether two states of a Lease make the same claim.
+func (l Lease) sameClaim(other Lease) bool {
+	return l.Exists && other.Exists && l.Holder == other.Holder && l.Renewed == other.Renewed && l.Duration == other.Duration
+}
+
+func (l Lease) staysVacant(before Lease) bool {
+	return l.Exists && l.Holder == "" && before.Holder == "" &&
+		(!before.Exists || l.Transitions <= before.Transitions && l.TokenNumber() <= before.TokenNumber())
+}
+
+func (l Lease) renews(before Lease) bool {
+	// An appointment was stamped by another's clock.
+	return l.Renewal() && l.Holder == before.Holder && !l.predates(before) &&
+		(l.Renewed > before.Renewed || before.Appointment() && l.Renewed != before.Renewed)
+}
+
+// predates reports whether l is of an earlier term, since tokens only grow.
+func (l Lease) predates(other Lease) bool {
+	return l.TokenNumber() != 0 && l.TokenNumber() < other.TokenNumber()
+}
+
+// keepsTerm reports whether a release names the term that it ends, by its token and acquireTime. The library's does, and is a
+// compare-and-swap on its own claim. client-go's overwrites acquireTime.
+func (l Lease) keepsTerm(held Lease) bool {
+	return l.Token != "" && l.Token == held.Token && l.Acquired == held.Acquired && l.Acquired != l.Renewed
+}

@@ -1,0 +1,115 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"testing"
+	"time"
+)
+
+// watched is a Lease and a tracker that is shown each of its versions.
+type watched struct {
+	Tracker
+	lease Lease
+	now   time.Time
+}
+
+func (w *watched) stamp() Stamp { return Stamp(w.now.UnixMicro()) }
+
+func (w *watched) write(l Lease) Event {
+	l.Version = w.lease.Version + 1
+	w.lease = l
+	event := w.See(l, w.now)
+	w.now = w.now.Add(time.Millisecond)
+	return event
+}
+
+func (w *watched) renew(d time.Duration) {
+	l := w.lease
+	l.Renewed, l.Duration = w.stamp(), d
+	w.write(l)
+}
+
+func (w *watched) left() time.Duration { return max(0, w.Claim.End().Sub(w.now)).Round(time.Second) }
+
+// ledBy returns a lease whose holder has just renewed it for that long.
+func ledBy(holder string, d time.Duration) *watched {
+	w := &watched{lease: Lease{Version: 7}, now: time.Unix(1e9, 0)}
+	w.write(w.lease.Appoint(holder, w.stamp(), MinTakeUp, 0))
+	w.renew(d)
+	return w
+}
+
+// b has just followed a, and the lease is released. Was that b?
+func TestReleaseAfterAChangeOfHolder(t *testing.T) {
+	clientGo := func(l *Lease) { l.Acquired = l.Renewed }
+	asIs := func(*Lease) {}
+	for name, test := range map[string]struct {
+		appointment, release func(*Lease)
+		want                 Event
+	}{
+		"the library names its term":   {asIs, asIs, Released},
+		"client-go does not":           {asIs, clientGo, Unexplained},
+		"another term is named":        {asIs, func(l *Lease) { l.Token = "7" }, Unexplained},
+		"a has handed over":            {func(l *Lease) { l.HandedOver = true }, clientGo, Released},
+		"handed over without a token":  {func(l *Lease) { l.HandedOver, l.Token = true, "" }, clientGo, Unexplained},
+		"not on the version seen last": {func(l *Lease) { l.HandedOver, l.Token = true, "8" }, clientGo, Unexplained},
+		"taken, not given":             {func(l *Lease) { l.HandedOver, l.Acquired = true, 1 }, clientGo, Unexplained},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := ledBy("a", DefaultClaim)
+			l := w.lease.Appoint("b", w.stamp(), MinTakeUp, 0)
+			test.appointment(&l)
+			w.write(l)
+			w.renew(DefaultClaim)
+			l = w.lease.Release(w.stamp())
+			test.release(&l)
+			if got := w.write(l); got != test.want || (w.left() == 0) != (got == Released) {
+				t.Errorf("event %d, want %d; the claim lasts for %s", got, test.want, w.left())
+			}
+		})
+	}
+}
+
+func TestShortJobsAfterACrash(t *testing.T) {
+	w := ledBy("killed", DefaultClaim)
+	w.now = w.Claim.End()
+	for _, job := range []string{"a", "b", "c"} {
+		w.write(w.lease.Appoint(job, w.stamp(), MinTakeUp, 0))
+		w.renew(DefaultClaim)
+		if w.write(w.lease.Release(w.stamp())); w.left() != 0 {
+			t.Errorf("the job after %s waits for %s", job, w.left())
+		}
+	}
+}
+
+func TestEditedDuration(t *testing.T) {
+	for _, test := range []struct{ claim, stated, want time.Duration }{
+		{20 * time.Second, time.Second, 20 * time.Second},
+		{20 * time.Second, time.Minute, 20 * time.Second},
+		{time.Hour, DefaultClaim, time.Hour},
+		{time.Hour + time.Second, 20 * time.Second, 20 * time.Second},
+		{time.Hour + time.Second, time.Second, DefaultClaim},
+		{2 * time.Hour, 2 * time.Hour, 2 * time.Hour},
+		{2 * time.Hour, 3 * time.Hour, 2 * time.Hour},
+	} {
+		w := ledBy("a", test.claim)
+		l := w.lease
+		l.Duration = test.stated
+		if w.write(l); w.left() != test.want {
+			t.Errorf("%s edited to %s lasts for %s, want %s", test.claim, test.stated, w.left(), test.want)
+		}
+	}
+}

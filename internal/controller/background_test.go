@@ -25,31 +25,26 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
-	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
 // busyServer is an API server that takes its time, with candidates that answer, and a controller that works on it as
 // controller-runtime has it work: all in virtual time.
 type busyServer struct {
 	client.Client
-	*testing.T
-	r     *Reconciler
+	*fixture
 	queue queue
 
 	mu sync.Mutex
@@ -57,7 +52,6 @@ type busyServer struct {
 	meets func(client.Object) (time.Duration, error)
 	// silent candidates do not answer.
 	silent     map[string]bool
-	version    int
 	leases     map[types.NamespacedName]*coordinationv1.Lease
 	candidates map[types.NamespacedName]*coordinationv1beta1.LeaseCandidate
 	requests   map[string]int
@@ -78,23 +72,14 @@ func (s *busyServer) Eventf(about, _ runtime.Object, _, reason, _, note string, 
 func runBusyServer(t *testing.T, during func(*busyServer)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &busyServer{
-			T: t, told: map[string][]string{}, meets: func(client.Object) (time.Duration, error) { return time.Millisecond, nil },
+			told: map[string][]string{}, meets: func(client.Object) (time.Duration, error) { return time.Millisecond, nil },
 			silent: map[string]bool{}, leases: map[types.NamespacedName]*coordinationv1.Lease{}, candidates: map[types.NamespacedName]*coordinationv1beta1.LeaseCandidate{},
 			requests: map[string]int{}, led: map[types.NamespacedName]time.Time{},
 		}
-		settings := newFixture(t).settings
-		s.r = &Reconciler{
-			Client: s, Reader: s, Observer: NewObserver(ledger.New(identity, true), time.Now), Settings: func() *election.Settings { return settings },
-			Outcomes: &telemetry.Sink{Events: telemetry.Events{Recorder: s}, Metrics: telemetry.NewMetrics(prometheus.NewRegistry())},
-			Act:      func() (func(), bool) { return func() {}, true },
-		}
-		s.r.kinds.Store(&kinds{native, custom})
-		s.r.Observer.Watching()
-		s.queue = priorityqueue.New("election", func(o *priorityqueue.Opts[reconcile.Request]) {
-			o.RateLimiter = limiter(workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](ledger.RetryMin, ledger.RetryMax))
-		})
-		s.r.queue.Store(&s.queue)
+		s.fixture, s.queue = newFixture(t, s, s), priorityqueue.New[reconcile.Request]("election")
+		s.r.Update((*ledger.Ledger).Watching)
 		ctx, cancel := context.WithCancel(t.Context())
+		s.r.running = &running{ctx, s.queue}
 		for range 4 {
 			go s.work(ctx)
 		}
@@ -214,7 +199,7 @@ func (s *busyServer) renew(key types.NamespacedName) {
 	c.Spec.RenewTime, c.ResourceVersion = &now, s.next()
 	s.candidates[key] = c
 	s.mu.Unlock()
-	s.r.Enqueue(s.r.Observer.SeeCandidate(native.Candidate(c), false))
+	s.seeCandidate(native.Candidate(c))
 }
 
 // hold has the holder renew, and the watch show it.
@@ -228,12 +213,6 @@ func (s *busyServer) hold(key types.NamespacedName, holder string, seconds int32
 	s.leases[key] = lease
 	s.mu.Unlock()
 	s.show(lease)
-	s.r.Enqueue([]types.NamespacedName{key})
-}
-
-// show has the watch show the lease.
-func (s *busyServer) show(lease *coordinationv1.Lease) {
-	s.r.leaseEvents().Update(s.Context(), event.TypedUpdateEvent[*coordinationv1.Lease]{ObjectNew: lease}, s.queue)
 }
 
 // lose has that many leases of a namespace lose their holder, who has just renewed them all; candidates are the last

@@ -26,6 +26,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -115,7 +116,7 @@ func (r *Reconciler) Follow(ctx context.Context, informers cache.Informers, foll
 			return fmt.Errorf("ending the watch of %s: %w", w.kind, err)
 		}
 		if followed.of(w.kind.Kind()) == nil {
-			r.Enqueue(r.Observer.DropCandidates(w.kind.Kind()))
+			r.Update(func(l *ledger.Ledger, now time.Time) { l.DropCandidates(w.kind.Kind(), now) })
 		}
 	}
 	return nil
@@ -142,7 +143,7 @@ func (r *Reconciler) watchOf(kind leaseapi.CandidateKind) *candidateWatch {
 	return nil
 }
 
-// candidateWatch follows the candidates of one kind. It shows them to the observer only when all of them have been
+// candidateWatch follows the candidates of one kind. It shows them to the ledger only when all of them have been
 // listed: a decision based on half of them would appoint somebody for a moment.
 type candidateWatch struct {
 	reconciler   *Reconciler
@@ -152,7 +153,7 @@ type candidateWatch struct {
 	stopAwaiting context.CancelFunc
 
 	mu sync.Mutex
-	// shown is set once the candidates have been shown to the observer, and ended once they are no longer shown.
+	// shown is set once the candidates have been shown to the ledger, and ended once they are no longer shown.
 	shown, ended bool
 	// listed are those seen before that.
 	listed map[client.ObjectKey]*strategy.Candidate
@@ -174,7 +175,7 @@ func (r *Reconciler) watchCandidates(ctx context.Context, informers cache.Inform
 	return w, nil
 }
 
-// show shows the observer all candidates of those watches at once, and from then on each one that changes. Between one
+// show shows the ledger all candidates of those watches at once, and from then on each one that changes. Between one
 // kind and the next, a decision would be based on half of them.
 func (r *Reconciler) show(watches ...*candidateWatch) {
 	all := map[strategy.Kind][]*strategy.Candidate{}
@@ -187,10 +188,10 @@ func (r *Reconciler) show(watches ...*candidateWatch) {
 		all[w.kind.Kind()] = slices.Collect(maps.Values(w.listed))
 		w.shown, w.listed = true, nil
 	}
-	r.Enqueue(r.Observer.SeeCandidates(all))
+	r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeCandidates(all, now) })
 }
 
-// end stops showing the observer anything from this watch.
+// end stops showing the ledger anything from this watch.
 func (w *candidateWatch) end() {
 	if w.stopAwaiting != nil {
 		w.stopAwaiting()
@@ -200,7 +201,7 @@ func (w *candidateWatch) end() {
 	w.ended = true
 }
 
-// see shows the observer a candidate as it is now, or that it is gone.
+// see shows the ledger a candidate as it is now, or that it is gone.
 func (w *candidateWatch) see(object any, gone bool) {
 	if unknown, ok := object.(toolscache.DeletedFinalStateUnknown); ok {
 		object = unknown.Obj
@@ -218,9 +219,9 @@ func (w *candidateWatch) see(object any, gone bool) {
 	switch {
 	case w.ended:
 	case w.shown && gone:
-		w.reconciler.Enqueue(w.reconciler.Observer.SeeCandidateDeleted(c))
+		w.reconciler.Update(func(l *ledger.Ledger, now time.Time) { l.SeeCandidateDeleted(c, now) })
 	case w.shown:
-		w.reconciler.Enqueue(w.reconciler.Observer.SeeCandidate(c, false))
+		w.reconciler.Update(func(l *ledger.Ledger, now time.Time) { l.SeeCandidate(c, false, now) })
 	case gone:
 		delete(w.listed, client.ObjectKeyFromObject(obj))
 	default:

@@ -70,7 +70,7 @@ func customObject(name string) *v1alpha1.LeaseCandidate {
 // known returns the names of the candidates that a decision would be on.
 func (s *server) known() []string {
 	var names []string
-	for _, c := range s.Explain(leaseKey, s.settings).Ranking {
+	for _, c := range s.r.Explain(leaseKey).Ranking {
 		names = append(names, c.Name)
 	}
 	slices.Sort(names)
@@ -97,8 +97,7 @@ func TestFollowShowsAllKindsAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, w := newServer(t), newWatched()
 		var asked [][]string
-		q := queue(askedQueue{asked: func() { asked = append(asked, s.known()) }})
-		s.r.queue.Store(&q)
+		s.r.running.queue = askedQueue{asked: func() { asked = append(asked, s.known()) }}
 		done := make(chan error, 1)
 		go func() {
 			done <- s.r.Follow(t.Context(), w, kinds{native, custom})
@@ -166,7 +165,7 @@ func TestFollowDropsKind(t *testing.T) {
 		s.must(s.r.Follow(t.Context(), w, kinds{native}))
 		s.expectKnown("a")
 		former.Add(customObject("c"))
-		s.SeeCandidate(custom.Candidate(customObject("b")), false)
+		s.seeCandidate(custom.Candidate(customObject("b")))
 		s.expectKnown("a")
 		s.must(s.r.Follow(t.Context(), w, kinds{native, custom}))
 		w.InformersByGVK[custom.GroupVersionKind()].(*controllertest.FakeInformer).Add(customObject("b"))
@@ -199,29 +198,29 @@ func TestFollowWritesToKindUntilDropped(t *testing.T) {
 
 // A candidate that cannot be read is told of, once, and keeps nobody from leading.
 func TestUnreadableCandidateHarmsItselfAlone(t *testing.T) {
-	s := newServer(t)
-	sick := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{
-		"leaseName": leaseKey.Name, "binaryVersion": "1.37.0", "emulationVersion": "1.30.0", "renewTime": "2026-02-31T00:00:00.000000Z",
-	}}}
-	sick.SetGroupVersionKind(custom.GroupVersionKind())
-	sick.SetNamespace(leaseKey.Namespace)
-	sick.SetName("sick")
-	s.SeeCandidate(custom.Candidate(sick), false)
-	s.join("good", "1.36.0")
-	for range 2 {
-		_, err := s.reconcile()
-		s.must(err)
-	}
-	if holder := *s.stored().Spec.HolderIdentity; holder != "good" {
-		t.Errorf("%q leads", holder)
-	}
-	var told []string
-	for len(s.events.Events) > 0 {
-		if e := <-s.events.Events; strings.Contains(e, telemetry.EventCandidateUnreadable) {
-			told = append(told, e)
+	withServer(t, func(t *testing.T, s *server) {
+		sick := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{
+			"leaseName": leaseKey.Name, "binaryVersion": "1.37.0", "emulationVersion": "1.30.0", "renewTime": "2026-02-31T00:00:00.000000Z",
+		}}}
+		sick.SetGroupVersionKind(custom.GroupVersionKind())
+		sick.SetNamespace(leaseKey.Namespace)
+		sick.SetName("sick")
+		s.seeCandidate(custom.Candidate(sick))
+		s.join("good", "1.36.0")
+		for range 2 {
+			s.reconcile()
 		}
-	}
-	if len(told) != 1 || !strings.Contains(told[0], `spec.renewTime: "2026-02-31T00:00:00.000000Z" is not an RFC 3339 time`) {
-		t.Errorf("told %q", told)
-	}
+		if holder := *s.stored().Spec.HolderIdentity; holder != "good" {
+			t.Errorf("%q leads", holder)
+		}
+		var told []string
+		for len(s.events.Events) > 0 {
+			if e := <-s.events.Events; strings.Contains(e, telemetry.EventCandidateUnreadable) {
+				told = append(told, e)
+			}
+		}
+		if len(told) != 1 || !strings.Contains(told[0], `spec.renewTime: "2026-02-31T00:00:00.000000Z" is not an RFC 3339 time`) {
+			t.Errorf("told %q", told)
+		}
+	})
 }

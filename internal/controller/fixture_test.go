@@ -15,52 +15,91 @@
 package controller
 
 import (
+	"context"
 	"strconv"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
+	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
 var leaseKey = types.NamespacedName{Namespace: "ns", Name: "l"}
 
-// fixture is an observer with a clock of its own, and settings to decide by.
+// fixture is a reconciler and the process that it runs in. Use it in virtual time.
 type fixture struct {
 	*testing.T
-	*Observer
-	clock    time.Time
-	version  int
-	settings *election.Settings
+	r                *Reconciler
+	registry         *prometheus.Registry
+	version          int
+	settings         *election.Settings
+	standby, dryRun  atomic.Bool
+	probes, restored atomic.Int32
+}
+
+func (f *fixture) Act() (func(), bool)                     { return func() {}, !f.standby.Load() }
+func (f *fixture) Settings() *election.Settings            { return f.settings }
+func (f *fixture) DryRun() bool                            { return f.dryRun.Load() }
+func (f *fixture) Reprobe()                                { f.probes.Add(1) }
+func (f *fixture) LeaseChanged(_, _ *coordinationv1.Lease) {}
+
+func (f *fixture) Reported(_ context.Context, r ledger.Report) {
+	if _, ok := r.Outcome.(ledger.Restored); ok {
+		f.restored.Add(1)
+	}
+}
+
+func (f *fixture) seeCandidate(c *strategy.Candidate) {
+	f.r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeCandidate(c, false, now) })
+}
+
+// show has the watch show the lease.
+func (f *fixture) show(lease *coordinationv1.Lease) {
+	f.r.leaseEvents().Update(f.Context(), event.TypedUpdateEvent[*coordinationv1.Lease]{ObjectNew: lease}, nil)
 }
 
 const identity = v1alpha1.CoordinatorIdentityPrefix + "a"
 
-func newFixture(t *testing.T) *fixture {
+func newFixture(t *testing.T, api client.Client, recorder events.EventRecorder) *fixture {
 	t.Helper()
 	registry, err := strategy.NewRegistry(strategy.BuiltIn()...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := &fixture{T: t, clock: time.Unix(1_700_000_000, 0), settings: &election.Settings{
+	f := &fixture{T: t, registry: prometheus.NewRegistry(), settings: &election.Settings{
 		Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL,
 	}}
-	f.Observer = NewObserver(ledger.New(identity, true), func() time.Time { return f.clock })
+	f.r = &Reconciler{
+		Client: api, Reader: api, Ledger: ledger.New(identity, true), Process: f,
+		Outcomes: &telemetry.Sink{Events: telemetry.Events{Recorder: recorder}, Metrics: telemetry.NewMetrics(f.registry)},
+	}
+	f.r.kinds.Store(&kinds{native, custom})
 	return f
 }
 
-func (f *fixture) elapse(d time.Duration) { f.clock = f.clock.Add(d) }
+func (f *fixture) elapse(d time.Duration) {
+	<-time.After(d)
+	synctest.Wait()
+}
 
 // lease returns a Lease as its holder writes it now.
 func (f *fixture) lease(holder string) *coordinationv1.Lease {
 	f.version++
-	now := metav1.NewMicroTime(f.clock)
+	now := metav1.NewMicroTime(time.Now())
 	return &coordinationv1.Lease{
 		ObjectMeta: metav1.ObjectMeta{Namespace: leaseKey.Namespace, Name: leaseKey.Name, UID: "u", ResourceVersion: strconv.Itoa(f.version)},
 		Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: new(int32(15)), RenewTime: &now},
@@ -72,7 +111,7 @@ func (f *fixture) candidate(name, emulation string) *strategy.Candidate {
 	f.version++
 	return &strategy.Candidate{
 		Namespace: leaseKey.Namespace, Name: name, UID: name, ResourceVersion: strconv.Itoa(f.version), LeaseName: leaseKey.Name,
-		Strategy: v1alpha1.OldestEmulationVersion, Created: f.clock, Renewed: f.clock,
+		Strategy: v1alpha1.OldestEmulationVersion, Created: time.Now(), Renewed: time.Now(),
 		Binary: strategy.ParseVersion("1.37.0"), Emulation: strategy.ParseVersion(emulation),
 	}
 }

@@ -15,14 +15,13 @@
 package controller
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
@@ -53,12 +52,6 @@ func TestRestoredServer(t *testing.T) {
 	for name, relist := range map[string]bool{"the watch lists again": true, "the watch shows nothing": false} {
 		t.Run(name, func(t *testing.T) {
 			runBusyServer(t, func(s *busyServer) {
-				restored := 0
-				s.r.Restored = func(context.Context) {
-					s.mu.Lock()
-					defer s.mu.Unlock()
-					restored++
-				}
 				s.lose("ns", n, "ab")
 				s.restore()
 				most := 21 * time.Second
@@ -74,7 +67,7 @@ func TestRestoredServer(t *testing.T) {
 				<-time.After(time.Minute)
 				s.mu.Lock()
 				defer s.mu.Unlock()
-				if restored != 1 {
+				if restored := s.restored.Load(); restored != 1 {
 					t.Errorf("found %d times that the server was restored", restored)
 				}
 				for key, requests := range s.requests {
@@ -90,7 +83,7 @@ func TestRestoredServer(t *testing.T) {
 // The coordinator's own lock, as a standby sees it: what was known before the restoration is not taken for what is.
 func TestRestoredServerOnStandby(t *testing.T) {
 	runBusyServer(t, func(s *busyServer) {
-		s.r.Act = func() (func(), bool) { return nil, false }
+		s.standby.Store(true)
 		lock, other := types.NamespacedName{Namespace: "ns", Name: "lock"}, types.NamespacedName{Namespace: "ns", Name: "other"}
 		for range 10 {
 			s.hold(lock, "x", 15)
@@ -99,14 +92,14 @@ func TestRestoredServerOnStandby(t *testing.T) {
 		s.restore()
 		s.show(s.stored(lock))
 		<-time.After(time.Second)
-		if seen := s.r.Observer.Seen(lock); seen == nil || seen.ResourceVersion != s.stored(lock).ResourceVersion {
+		if seen := s.r.Seen(lock); seen == nil || seen.ResourceVersion != s.stored(lock).ResourceVersion {
 			t.Errorf("seen %v", seen)
 		}
-		if seen := s.r.Observer.Seen(other); seen != nil {
+		if seen := s.r.Seen(other); seen != nil {
 			t.Errorf("of another lease, which has not been seen since: %v", seen)
 		}
 		s.hold(other, "y", 15)
-		if seen := s.r.Observer.Seen(other); seen == nil || *seen.Spec.HolderIdentity != "y" {
+		if seen := s.r.Seen(other); seen == nil || *seen.Spec.HolderIdentity != "y" {
 			t.Errorf("after its renewal: %v", seen)
 		}
 	})
@@ -114,42 +107,39 @@ func TestRestoredServerOnStandby(t *testing.T) {
 
 // Only a candidate shows that the server is not the same any more: what is known of it must not be taken for newer for ever.
 func TestRestoredCandidateIsSeen(t *testing.T) {
-	s := newServer(t)
-	s.join("a", "1.36.0")
-	restored := 0
-	s.r.Restored = func(context.Context) { restored++ }
-	known := s.candidate("a", "1.36.0")
-	known.ResourceVersion = "1000"
-	s.SeeCandidate(known, false)
-	for range 2 {
-		now, err := s.r.refreshCandidate(t.Context(), native, known)
-		s.must(err)
-		if now.UID != "a" || restored != 1 {
-			t.Errorf("read %+v; found %d times that the server was restored", now, restored)
+	withServer(t, func(t *testing.T, s *server) {
+		s.join("a", "1.36.0")
+		known := s.candidate("a", "1.36.0")
+		known.ResourceVersion = "1000"
+		s.seeCandidate(known)
+		s.elapse(time.Minute)
+		if s.reconcile(); s.restored.Load() != 1 {
+			t.Errorf("found %d times that the server was restored", s.restored.Load())
 		}
-	}
-	if c := s.Explain(leaseKey, s.settings).Ranking[0]; c.ResourceVersion == known.ResourceVersion {
-		t.Error("the former one is still taken for the newest")
-	}
+		if c := s.r.Explain(leaseKey).Ranking[0]; c.ResourceVersion == known.ResourceVersion {
+			t.Error("the former one is still taken for the newest")
+		}
+	})
 }
 
 // No Lease can have that name, nor can an event about it: its candidates are told, once.
 func TestCandidateForALeaseThatCannotExist(t *testing.T) {
-	s := newServer(t)
-	odd := types.NamespacedName{Namespace: "ns", Name: "Upper Case"}
-	c := s.candidate("a", "1.36")
-	c.LeaseName = odd.Name
-	for range 3 {
-		s.SeeCandidate(c, false)
-		if result := s.r.step(t.Context(), logr.Discard(), odd, &outcome{}); result.RequeueAfter < time.Minute {
-			t.Errorf("decided on again after %s", result.RequeueAfter)
+	withServer(t, func(t *testing.T, s *server) {
+		odd := types.NamespacedName{Namespace: "ns", Name: "Upper Case"}
+		c := s.candidate("a", "1.36")
+		c.LeaseName = odd.Name
+		for range 3 {
+			s.seeCandidate(c)
+			if result, _ := s.r.Reconcile(t.Context(), reconcile.Request{NamespacedName: odd}); result.RequeueAfter < time.Minute {
+				t.Errorf("decided on again after %s", result.RequeueAfter)
+			}
+			s.elapse(time.Second)
 		}
-		s.elapse(time.Second)
-	}
-	if told := len(s.events.Events); told != 1 || s.writes.Load() != 0 {
-		t.Fatalf("%d events, %d writes", told, s.writes.Load())
-	}
-	if got := <-s.events.Events; !strings.Contains(got, telemetry.EventNotCoordinated) || !strings.Contains(got, `"Upper Case" is not a valid name`) {
-		t.Errorf("event %q", got)
-	}
+		if told := len(s.events.Events); told != 1 || s.writes.Load() != 0 {
+			t.Fatalf("%d events, %d writes", told, s.writes.Load())
+		}
+		if got := <-s.events.Events; !strings.Contains(got, telemetry.EventNotCoordinated) || !strings.Contains(got, `"Upper Case" is not a valid name`) {
+			t.Errorf("event %q", got)
+		}
+	})
 }

@@ -16,14 +16,12 @@ package controller
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/go-logr/logr"
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -32,7 +30,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
@@ -41,223 +39,106 @@ import (
 // +kubebuilder:rbac:groups=coordination.k8s.io,resources=leases,verbs=get;list;watch;create;patch
 // +kubebuilder:rbac:groups=coordination.k8s.io;lease-coordinator.dev,resources=leasecandidates,verbs=get;list;watch;patch;delete
 
-const (
-	// maxSteps bounds how many decisions a reconcile that waits for its requests carries out in a row.
-	maxSteps = 8
-	// pauseAfterSteps is how long the lease rests after that.
-	pauseAfterSteps = 20 * time.Millisecond
-)
-
-// Reconciler decides on one lease at a time, and carries out the decisions.
-type Reconciler struct {
-	// Client writes; its reads are not used.
-	Client client.Client
-	// Reader reads from the API server, past the cache.
-	Reader   client.Reader
-	Observer *Observer
-	// Settings returns the operator's choices, which may change while the coordinator runs.
-	Settings func() *election.Settings
-	// Outcomes receives everything that comes of that.
-	Outcomes *telemetry.Sink
-	// DryRun reports whether to decide, log and count, but write nothing. Nil means no.
-	DryRun func() bool
+// Process is the coordinator in which a Reconciler runs.
+type Process interface {
 	// Act reports whether this coordinator is the active one. If so, it remains active until done is called.
-	Act func() (done func(), active bool)
-	// Reprobe is called when the API server forbade a write or dropped spec.preferredHolder: what was found out about
-	// the server may no longer hold. May be nil.
-	Reprobe func()
+	Act() (done func(), active bool)
+	// Settings and DryRun return the operator's choices, which may change at any time.
+	Settings() *election.Settings
+	DryRun() bool
+	// Reported is called with each report, and LeaseChanged with each change that the watch shows.
+	Reported(context.Context, ledger.Report)
+	LeaseChanged(before, after *coordinationv1.Lease)
+	// Reprobe is called when what was found out about the API server may no longer hold.
+	Reprobe()
+}
 
-	// Wrote is called with each decision that has changed a lease, and the annotations that the lease had before. May be nil.
-	Wrote func(key types.NamespacedName, d election.Decision, annotations map[string]string)
+// Reconciler gives a ledger a mutex, a clock, a queue and a client.
+type Reconciler struct {
+	// Client writes, and Reader reads from the API server, past the cache.
+	Client   client.Client
+	Reader   client.Reader
+	Outcomes *telemetry.Sink
+	Process  Process
+	// Ledger must only be used through Update.
+	Ledger *ledger.Ledger
 
-	// Changed is called with each change of a Lease that the watch shows. May be nil.
-	Changed func(before, after *coordinationv1.Lease)
-
-	// Restored is called when the API server's versions have gone back. May be nil.
-	Restored func(context.Context)
-
-	// queue is set once the controller runs.
-	queue atomic.Pointer[queue]
-	// writes are the requests for Leases, and asks those for candidates. They are separate so that no lease that can be
-	// decided waits for pings.
-	writes requests[types.NamespacedName]
-	asks   requests[strategy.ID]
-	// verifying is set while Verify reads.
-	verifying atomic.Bool
+	mu sync.Mutex
+	// running is set once the controller runs.
+	running *running
+	// writes are the tasks for Leases, and asks those for candidates, so that no lease that can be decided waits for pings.
+	writes, asks requests
 	// kinds are the followed kinds, and watches their watches; see Follow.
 	kinds   atomic.Pointer[kinds]
 	watches []*candidateWatch
 }
 
-// Reconcile implements reconcile.Reconciler. It makes no requests itself: they are made in the background, and enqueue
-// the lease when they end, so that they delay only that lease. Without a queue, Reconcile waits for them and continues
-// until nothing is left to do.
-func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-	key := request.NamespacedName
-	logger := log.FromContext(ctx).WithValues("lease", key.String())
-	if r.queue.Load() != nil {
-		return r.step(ctx, logger, key, &outcome{}), nil
+type running struct {
+	ctx   context.Context
+	queue queue
+}
+
+// Update calls f with the ledger and the time, and then does what the ledger has ready. Safe for concurrent use.
+func (r *Reconciler) Update(f func(*ledger.Ledger, time.Time)) {
+	ready, run := r.locked(f)
+	for _, key := range ready.Decide {
+		run.queue.Add(reconcile.Request{NamespacedName: key})
 	}
-	for range maxSteps {
-		var o outcome
-		result := r.step(ctx, logger, key, &o)
-		if made, err := o.wait(); !made || err != nil {
-			return result, err
+	for _, t := range ready.Tasks {
+		r.start(run.ctx, t)
+	}
+	for _, report := range ready.Reports {
+		r.Outcomes.Record(log.FromContext(run.ctx), report, r.object)
+		r.Process.Reported(run.ctx, report)
+		if outdatesProbe(report.Outcome) {
+			r.Process.Reprobe()
 		}
 	}
-	return reconcile.Result{RequeueAfter: pauseAfterSteps}, nil
 }
 
-// outcome is the result of the requests that one decision takes.
-type outcome struct {
-	underWay sync.WaitGroup
-	mu       sync.Mutex
-	made     bool
-	err      error
-}
-
-func (o *outcome) begin() {
-	o.underWay.Add(1)
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.made = true
-}
-
-func (o *outcome) end(err error) {
-	o.mu.Lock()
-	o.err = errors.Join(o.err, err)
-	o.mu.Unlock()
-	o.underWay.Done()
-}
-
-func (o *outcome) wait() (made bool, err error) {
-	o.underWay.Wait()
-	return o.made, o.err
-}
-
-// step makes one decision and begins to carry it out.
-func (r *Reconciler) step(ctx context.Context, logger logr.Logger, key types.NamespacedName, o *outcome) reconcile.Result {
-	if r.writes.has(key) {
-		// The lease is enqueued when that write ends.
-		return reconcile.Result{}
+func (r *Reconciler) locked(f func(*ledger.Ledger, time.Time)) (ready ledger.Ready, run *running) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	f(r.Ledger, time.Now())
+	// Until the controller runs, the ledger keeps what is ready.
+	if run = r.running; run != nil {
+		ready = r.Ledger.Ready()
 	}
-	// Checked at each step, since the process may have been frozen since the last.
-	done, active := r.Act()
-	if !active {
-		// A standby only observes. When it becomes active, every lease is enqueued.
-		r.Observer.StandBy(key)
-		return reconcile.Result{}
+	return ready, run
+}
+
+func outdatesProbe(o ledger.Outcome) bool {
+	if failed, ok := o.(ledger.WriteFailed); ok {
+		return leaseapi.NotServed(failed.Err) || apierrors.IsForbidden(failed.Err)
 	}
+	_, dropped := o.(ledger.FieldsDropped)
+	return dropped
+}
+
+// Reconcile implements reconcile.Reconciler. It makes no request and never fails: tasks run in the background, so that each
+// delays only its own lease.
+func (r *Reconciler) Reconcile(_ context.Context, request reconcile.Request) (result reconcile.Result, _ error) {
+	mode, done := r.mode()
 	defer done()
-	if r.Observer.Known(key).Outdated {
-		r.write(ctx, logger, key, o)
-		return reconcile.Result{}
-	}
-	a, result, act := r.decide(logger, key, false)
-	if !act {
-		return result
-	}
-	switch a.Action {
-	case election.Ping:
-		r.ping(ctx, logger, a, o)
-		return result
-	case election.Collect:
-		r.collect(ctx, logger, a, o)
-		return result
-	}
-	r.write(ctx, logger, key, o)
-	return reconcile.Result{}
-}
-
-// decide decides on the lease and reports the decision. It returns when to decide again, and whether to carry out the
-// decision; intend says that this happens at once.
-func (r *Reconciler) decide(logger logr.Logger, key types.NamespacedName, intend bool) (_ *ledger.Attempt, _ reconcile.Result, act bool) {
-	settings := r.Settings()
-	a := r.Observer.Decide(key, settings, intend)
-	r.Enqueue(a.Others)
-	r.notify(logger, a)
-	switch {
-	case a.Action == election.None:
-		r.report(logger, a)
-		return a, r.requeueAt(a.RevisitAt), false
-	case r.DryRun != nil && r.DryRun():
-		r.Observer.Abandon(key)
-		// Nobody is pinged.
-		r.Observer.StandBy(key)
-		if a.News {
-			r.Outcomes.Record(logger, telemetry.CarriedOut{Key: key, Decision: a.Decision, DryRun: true})
+	r.Update(func(l *ledger.Ledger, now time.Time) {
+		if at := l.Reconcile(request.NamespacedName, mode, now); !at.IsZero() {
+			result.RequeueAfter = max(at.Sub(now), time.Millisecond)
 		}
-		return a, reconcile.Result{RequeueAfter: settings.ElectionDuration}, false
-	}
-	// Pinged candidates have that long to answer, and a request may have to wait for its turn.
-	again := a.Snapshot.Now.Add(settings.ElectionDuration)
-	if !a.RevisitAt.IsZero() && a.RevisitAt.Before(again) {
-		again = a.RevisitAt
-	}
-	return a, r.requeueAt(again), true
+	})
+	return result, nil
 }
 
-// requeueAt requeues the lease for exactly that time.
-func (r *Reconciler) requeueAt(at time.Time) reconcile.Result {
-	if at.IsZero() {
-		return reconcile.Result{}
+// mode is asked for at each step, since the process may have been frozen since the last.
+func (r *Reconciler) mode() (_ ledger.Mode, done func()) {
+	done, active := r.Process.Act()
+	if !active {
+		done = func() {}
 	}
-	return reconcile.Result{RequeueAfter: max(at.Sub(r.Observer.now()), time.Millisecond)}
-}
-
-// report reports a decision that writes nothing, once.
-func (r *Reconciler) report(logger logr.Logger, a *ledger.Attempt) {
-	if a.HeldOff {
-		r.Outcomes.Record(logger, telemetry.HeldOff{Lease: about(a), Decision: a.Decision})
-	}
-	if !a.News {
-		return
-	}
-	rested := telemetry.Rested{Decision: a.Decision}
-	if election.CanExist(a.Key().Name) {
-		rested.About = []runtime.Object{about(a)}
-	} else {
-		// There can be no event about such a Lease, either.
-		for _, c := range a.Snapshot.Candidates {
-			if about := r.object(c.Candidate); about != nil {
-				rested.About = append(rested.About, about)
-			}
-		}
-	}
-	r.Outcomes.Record(logger, rested)
-}
-
-// about returns the lease that was decided on, or that would be created, as the object of an event. It has the newest
-// resourceVersion among the lease and its candidates: of events with the same reason, object and resourceVersion,
-// client-go only keeps the first note. If nobody writes the Lease, that note would soon be outdated.
-func about(a *ledger.Attempt) *coordinationv1.Lease {
-	about := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: a.Key().Namespace, Name: a.Key().Name}}
-	if a.Before != nil {
-		about.UID, about.ResourceVersion = a.Before.UID, a.Before.ResourceVersion
-	}
-	for _, c := range a.Snapshot.Candidates {
-		if about.ResourceVersion == "" || protocol.Version(c.ResourceVersion) > protocol.Version(about.ResourceVersion) {
-			about.ResourceVersion = c.ResourceVersion
-		}
-	}
-	return about
-}
-
-// notify reports, once, what the owner of a lease or a candidate should know.
-func (r *Reconciler) notify(logger logr.Logger, a *ledger.Attempt) {
-	for _, n := range a.Notices {
-		var of client.Object = about(a)
-		if n.Candidate != nil {
-			if of = r.object(n.Candidate); of == nil {
-				continue
-			}
-		}
-		r.Outcomes.Record(logger, telemetry.Noticed{About: of, Candidate: n.Candidate, Warning: n.Warning, Stranger: n.Stranger})
-	}
+	return ledger.Mode{Settings: r.Process.Settings(), Active: active, DryRun: r.Process.DryRun()}, done
 }
 
 // object returns the candidate as the object of an event; nil if its kind is no longer followed.
-func (r *Reconciler) object(c *strategy.Candidate) client.Object {
+func (r *Reconciler) object(c *strategy.Candidate) runtime.Object {
 	kind := r.kindOf(c)
 	if kind == nil {
 		return nil
@@ -270,32 +151,34 @@ func (r *Reconciler) object(c *strategy.Candidate) client.Object {
 	return about
 }
 
-// noticed reports new leaders, and enqueues other leases that this affects.
-func (r *Reconciler) noticed(logger logr.Logger, seen ledger.Seen) {
-	r.Enqueue(seen.Others)
-	for _, change := range seen.Changes {
-		r.Outcomes.Record(logger, telemetry.HolderChanged(change))
-	}
-	if seen.Holder == "" {
-		return
-	}
-	r.Outcomes.Record(logger, telemetry.TakenUp{Holder: seen.Holder, After: seen.TookUp, Leaderless: seen.Leaderless, HandOff: seen.HandOff})
+// Seen returns the lease as last seen; nil if there was none, or if that is unknown or outdated. Read-only.
+func (r *Reconciler) Seen(key types.NamespacedName) (lease *coordinationv1.Lease) {
+	r.Update(func(l *ledger.Ledger, _ time.Time) {
+		if known := l.Known(key); !known.Outdated {
+			lease = known.Lease
+		}
+	})
+	return lease
 }
 
-func (r *Reconciler) surprised() {
-	if r.Reprobe != nil {
-		r.Reprobe()
-	}
+// Coordinated returns the leases that have candidates, by namespace and name.
+func (r *Reconciler) Coordinated() (keys []types.NamespacedName) {
+	r.Update(func(l *ledger.Ledger, _ time.Time) { keys = l.Coordinated() })
+	return keys
 }
 
-// Explanations explains each lease that has candidates, by namespace and name.
+// Explain explains the decision on a lease as of now.
+func (r *Reconciler) Explain(key types.NamespacedName) (x *election.Explanation) {
+	settings := r.Process.Settings()
+	r.Update(func(l *ledger.Ledger, now time.Time) { x = l.Explain(key, settings, now) })
+	return x
+}
+
+// Explanations explains each coordinated lease: one at a time, since observations wait meanwhile.
 func (r *Reconciler) Explanations() []*election.Explanation {
-	settings := r.Settings()
-	keys := r.Observer.Coordinated()
-	list := make([]*election.Explanation, 0, len(keys))
-	for _, key := range keys {
-		// One at a time, since observations wait meanwhile.
-		list = append(list, r.Observer.Explain(key, settings))
+	list := []*election.Explanation{}
+	for _, key := range r.Coordinated() {
+		list = append(list, r.Explain(key))
 	}
 	return list
 }

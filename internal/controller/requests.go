@@ -29,10 +29,8 @@ const maxRequests = 128
 // requests makes requests in the background, each in its turn, so that nobody waits for them. A namespace may have as
 // many under way as there are free places left: however many of its requests hang, half of maxRequests is left for the
 // others, a quarter if two namespaces hang, and so on. The zero value is ready for use.
-type requests[ID comparable] struct {
+type requests struct {
 	mu sync.Mutex
-	// known are the requests that are waiting, under way, or must not be repeated yet.
-	known map[ID]bool
 	// underWay counts the requests under way by namespace, and total all of them.
 	underWay map[string]int
 	total    int
@@ -46,18 +44,14 @@ type turns struct {
 	waiting    map[string][]func()
 }
 
-// do makes the request as soon as it may begin, unless the same one is known already. request returns how long it must
+// do makes the request as soon as it may begin. request returns how long it must
 // not be repeated. After that, then is called.
-func (r *requests[ID]) do(id ID, namespace string, urgent bool, request func() (rest time.Duration), then func()) {
+func (r *requests) do(namespace string, urgent bool, request func() (rest time.Duration), then func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.known[id] {
-		return
+	if r.underWay == nil {
+		r.underWay = map[string]int{}
 	}
-	if r.known == nil {
-		r.known, r.underWay = map[ID]bool{}, map[string]int{}
-	}
-	r.known[id] = true
 	to := &r.others
 	if urgent {
 		to = &r.urgent
@@ -65,14 +59,10 @@ func (r *requests[ID]) do(id ID, namespace string, urgent bool, request func() (
 	to.add(namespace, func() {
 		rest := recovered(request)
 		r.end(namespace)
-		again := func() {
-			r.forget(id)
-			then()
-		}
 		if rest > 0 {
-			time.AfterFunc(rest, again)
+			time.AfterFunc(rest, then)
 		} else {
-			again()
+			then()
 		}
 	})
 	r.begin()
@@ -92,7 +82,7 @@ func recovered(request func() time.Duration) (rest time.Duration) {
 	return request()
 }
 
-func (r *requests[ID]) end(namespace string) {
+func (r *requests) end(namespace string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.underWay[namespace]--; r.underWay[namespace] == 0 {
@@ -102,21 +92,8 @@ func (r *requests[ID]) end(namespace string) {
 	r.begin()
 }
 
-// has reports whether the request is known.
-func (r *requests[ID]) has(id ID) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.known[id]
-}
-
-func (r *requests[ID]) forget(id ID) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.known, id)
-}
-
 // begin begins all requests that may begin.
-func (r *requests[ID]) begin() {
+func (r *requests) begin() {
 	may := func(namespace string) bool { return r.underWay[namespace] < maxRequests-r.total }
 	for {
 		namespace, request := r.urgent.next(may)

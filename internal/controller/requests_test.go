@@ -20,6 +20,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -35,13 +36,12 @@ import (
 // However many requests hang in some namespaces, those of another begin at once.
 func TestRequestsThatHangLeaveRoom(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var r requests[int]
+		var r requests
 		hang := make(chan struct{})
-		id, begun := 0, 0
+		begun := 0
 		begins := func(namespace string) bool {
 			did := false
-			id++
-			r.do(id, namespace, true, func() time.Duration { did = true; <-hang; return 0 }, func() {})
+			r.do(namespace, true, func() time.Duration { did = true; <-hang; return 0 }, func() {})
 			synctest.Wait()
 			return did
 		}
@@ -57,7 +57,7 @@ func TestRequestsThatHangLeaveRoom(t *testing.T) {
 		}
 		close(hang)
 		synctest.Wait()
-		if len(r.known) != 0 || len(r.underWay) != 0 || r.total != 0 || len(r.urgent.namespaces) != 0 || len(r.urgent.waiting) != 0 {
+		if len(r.underWay) != 0 || r.total != 0 || len(r.urgent.namespaces) != 0 || len(r.urgent.waiting) != 0 {
 			t.Errorf("left behind: %+v", &r)
 		}
 	})
@@ -67,7 +67,7 @@ func TestRequestsThatHangLeaveRoom(t *testing.T) {
 func TestRequestsAreMadeInTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		random := rand.New(rand.NewPCG(1, 2))
-		var r requests[int]
+		var r requests
 		var mu sync.Mutex
 		asked, last, made := map[string]int{}, map[string]int{}, map[int]int{}
 		ended := 0
@@ -78,26 +78,22 @@ func TestRequestsAreMadeInTurn(t *testing.T) {
 			line := fmt.Sprint(namespace, urgent)
 			asked[line]++
 			place := asked[line]
-			for range 1 + random.IntN(2) {
-				r.do(id, namespace, urgent, func() time.Duration {
-					mu.Lock()
-					made[id]++
-					// Those that begin at the same moment may be seen in any order.
-					if place < last[line]-maxRequests {
-						t.Errorf("%d of %s begins after %d", place, line, last[line])
-					}
-					last[line] = max(last[line], place)
-					mu.Unlock()
-					<-time.After(takes)
-					return rests
-				}, func() {
-					mu.Lock()
-					defer mu.Unlock()
-					if ended++; r.has(id) {
-						t.Errorf("%d cannot be repeated when it is said that it can", id)
-					}
-				})
-			}
+			r.do(namespace, urgent, func() time.Duration {
+				mu.Lock()
+				made[id]++
+				// Those that begin at the same moment may be seen in any order.
+				if place < last[line]-maxRequests {
+					t.Errorf("%d of %s begins after %d", place, line, last[line])
+				}
+				last[line] = max(last[line], place)
+				mu.Unlock()
+				<-time.After(takes)
+				return rests
+			}, func() {
+				mu.Lock()
+				defer mu.Unlock()
+				ended++
+			})
 		}
 		<-time.After(time.Hour)
 		synctest.Wait()
@@ -114,15 +110,16 @@ func TestRequestsAreMadeInTurn(t *testing.T) {
 
 func TestRequestThatPanics(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var r requests[int]
-		r.do(1, "ns", true, func() time.Duration { panic("unheard of") }, func() {})
+		var r requests
+		var over atomic.Bool
+		r.do("ns", true, func() time.Duration { panic("unheard of") }, func() { over.Store(true) })
 		synctest.Wait()
-		if !r.has(1) || r.total != 0 {
+		if over.Load() || r.total != 0 {
 			t.Error("it may be repeated at once, or is taken to be under way still")
 		}
 		<-time.After(time.Hour)
 		synctest.Wait()
-		if r.has(1) {
+		if !over.Load() {
 			t.Error("it may never be repeated")
 		}
 	})

@@ -20,15 +20,12 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
@@ -36,15 +33,12 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 )
 
-type (
-	queue   = workqueue.TypedRateLimitingInterface[reconcile.Request]
-	limiter = workqueue.TypedRateLimiter[reconcile.Request]
-)
+type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
 
 // forever is longer than any coordinator runs.
 const forever = 100 * 365 * 24 * time.Hour
 
-// SetupWithManager adds the controller to a manager. Its watches run on standbys, too, and feed the observer; those of
+// SetupWithManager adds the controller to a manager. Its watches run on standbys, too, and feed the ledger; those of
 // candidates begin with Follow. It does not use the manager's own leader election: see Act.
 func (r *Reconciler) SetupWithManager(mgr manager.Manager) error {
 	c, err := controller.New("election", mgr, controller.Options{
@@ -56,35 +50,29 @@ func (r *Reconciler) SetupWithManager(mgr manager.Manager) error {
 		// Wait for an API server that does not list Leases; the coordinator reports that meanwhile. By default the
 		// manager would end with an error after two minutes.
 		CacheSyncTimeout: forever,
-		RateLimiter:      limiter(workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](ledger.RetryMin, ledger.RetryMax)),
 	})
 	if err != nil {
 		return fmt.Errorf("creating the election controller: %w", err)
 	}
 	sources := []source.Source{
 		source.Kind(mgr.GetCache(), &coordinationv1.Lease{}, r.leaseEvents()),
-		source.Func(func(_ context.Context, q queue) error {
-			r.queue.Store(&q)
-			// These were seen before there was a queue.
-			r.Enqueue(r.Observer.Coordinated())
-			return nil
-		}),
+		source.Func(r.run),
 	}
 	for _, s := range sources {
 		if err := c.Watch(s); err != nil {
 			return fmt.Errorf("watching for the election controller: %w", err)
 		}
 	}
-	if err := mgr.Add(watchingLeases{mgr.GetCache(), r.Observer}); err != nil {
+	if err := mgr.Add(watchingLeases{mgr.GetCache(), r}); err != nil {
 		return fmt.Errorf("watching for the election controller: %w", err)
 	}
 	return nil
 }
 
-// watchingLeases tells the observer when all Leases have been listed, on standbys, too.
+// watchingLeases tells the ledger when all Leases have been listed, on standbys, too.
 type watchingLeases struct {
-	cache    cache.Cache
-	observer *Observer
+	cache cache.Cache
+	r     *Reconciler
 }
 
 // NeedLeaderElection implements manager.LeaderElectionRunnable.
@@ -99,23 +87,11 @@ func (w watchingLeases) Start(ctx context.Context) error {
 		}
 		return fmt.Errorf("waiting for the watch of Leases: %w", err)
 	}
-	w.observer.Watching()
+	w.r.Update((*ledger.Ledger).Watching)
 	return nil
 }
 
-// Enqueue enqueues the given leases.
-func (r *Reconciler) Enqueue(leases []types.NamespacedName) {
-	q := r.queue.Load()
-	if q == nil {
-		// The controller is about to start, and then decides on every lease that has candidates.
-		return
-	}
-	for _, key := range leases {
-		(*q).Add(reconcile.Request{NamespacedName: key})
-	}
-}
-
-// leaseEvents shows the observer each Lease as it is now. Nearly all events are renewals, thousands a second in a large cluster, so what
+// leaseEvents shows the ledger each Lease as it is now. Nearly all events are renewals, thousands a second in a large cluster, so what
 // is not needed for them is not done.
 type leaseEvents struct {
 	// Of these, Update is not used.
@@ -125,33 +101,23 @@ type leaseEvents struct {
 
 func (r *Reconciler) leaseEvents() leaseEvents {
 	return leaseEvents{r: r, TypedFuncs: handler.TypedFuncs[*coordinationv1.Lease, reconcile.Request]{
-		CreateFunc: func(ctx context.Context, e event.TypedCreateEvent[*coordinationv1.Lease], q queue) {
-			r.seen(ctx, e.Object, r.Observer.SeeLease(e.Object), q)
+		CreateFunc: func(_ context.Context, e event.TypedCreateEvent[*coordinationv1.Lease], _ queue) {
+			r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLease(e.Object, now) })
 		},
-		DeleteFunc: func(ctx context.Context, e event.TypedDeleteEvent[*coordinationv1.Lease], q queue) {
-			r.seen(ctx, e.Object, r.Observer.SeeLeaseDeleted(e.Object, e.DeleteStateUnknown), q)
+		DeleteFunc: func(_ context.Context, e event.TypedDeleteEvent[*coordinationv1.Lease], _ queue) {
+			r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLeaseDeleted(e.Object, e.DeleteStateUnknown, now) })
 		},
 	}}
 }
 
 // Update implements handler.TypedEventHandler.
-func (h leaseEvents) Update(ctx context.Context, e event.TypedUpdateEvent[*coordinationv1.Lease], q queue) {
-	h.r.seen(ctx, e.ObjectNew, h.r.Observer.SeeLease(e.ObjectNew), q)
-	if h.r.Changed != nil {
-		h.r.Changed(e.ObjectOld, e.ObjectNew)
-	}
+func (h leaseEvents) Update(_ context.Context, e event.TypedUpdateEvent[*coordinationv1.Lease], _ queue) {
+	h.r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLease(e.ObjectNew, now) })
+	h.r.Process.LeaseChanged(e.ObjectOld, e.ObjectNew)
 }
 
-// seen reacts to what the watch has shown of a lease.
-func (r *Reconciler) seen(ctx context.Context, lease *coordinationv1.Lease, seen ledger.Seen, q queue) {
-	key := client.ObjectKeyFromObject(lease)
-	if seen.Holder != "" || len(seen.Others)+len(seen.Changes) > 0 {
-		r.noticed(log.FromContext(ctx).WithValues("lease", key.String()), seen)
-	}
-	if seen.Older {
-		r.Verify(ctx, key)
-	}
-	if seen.Decide {
-		q.Add(reconcile.Request{NamespacedName: key})
-	}
+// run begins to do what the ledger has ready.
+func (r *Reconciler) run(ctx context.Context, q queue) error {
+	r.Update(func(*ledger.Ledger, time.Time) { r.running = &running{ctx, q} })
+	return nil
 }

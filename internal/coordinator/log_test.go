@@ -20,7 +20,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/controller"
@@ -71,7 +70,7 @@ func TestVerbosityFollowsTheFile(t *testing.T) {
 	verbosity := 0
 	c := &coordinator{
 		setVerbosity: func(v int) { verbosity = v },
-		observer:     controller.NewObserver(ledger.New("c", true), time.Now), reconciler: &controller.Reconciler{}, prober: capabilities.NewProber(),
+		reconciler:   &controller.Reconciler{Ledger: ledger.New("c", true)}, prober: capabilities.NewProber(),
 	}
 	if c.configurationChanged(changed); verbosity != 3 {
 		t.Errorf("verbosity %d", verbosity)

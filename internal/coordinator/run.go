@@ -17,6 +17,7 @@
 package coordinator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -104,7 +105,6 @@ type coordinator struct {
 	watchdog      *transport.Watchdog
 	leadership    *leaderlock.Leadership
 	prober        *capabilities.Prober
-	observer      *controller.Observer
 	reconciler    *controller.Reconciler
 	history       *history.Recorder
 	metrics       *telemetry.Metrics
@@ -122,12 +122,10 @@ func (c *coordinator) wire(o *config.Configuration, server *transport.Server, id
 	c.watchdog = &transport.Watchdog{Server: server, Events: c.watchHealth.Events, Logger: c.logger, Read: func(ctx context.Context) error {
 		return c.manager.GetAPIReader().Get(ctx, c.lock, &coordinationv1.Lease{})
 	}}
-	known := ledger.New(identity, true)
-	known.Forgotten = func(key types.NamespacedName) {
-		c.metrics.Forget(key)
-		c.history.Forget(key)
+	c.reconciler = &controller.Reconciler{
+		Client: c.manager.GetClient(), Reader: c.manager.GetAPIReader(), Ledger: ledger.New(identity, true), Process: c,
+		Outcomes: &telemetry.Sink{Events: telemetry.Events{Recorder: telemetry.Unhurried(c.manager.GetEventRecorder("lease-coordinator"))}, Metrics: c.metrics},
 	}
-	c.observer = controller.NewObserver(known, time.Now)
 	if c.configuration, err = config.NewReloader(o, c.metrics, c.logger); err != nil {
 		return err
 	}
@@ -139,21 +137,6 @@ func (c *coordinator) wire(o *config.Configuration, server *transport.Server, id
 		return err
 	}
 	telemetry.CollectLeases(metrics.Registry, c.monitored)
-	c.reconciler = &controller.Reconciler{
-		Client:   c.manager.GetClient(),
-		Reader:   c.manager.GetAPIReader(),
-		Observer: c.observer,
-		Settings: c.configuration.Settings,
-		Outcomes: &telemetry.Sink{Events: telemetry.Events{Recorder: telemetry.Unhurried(c.manager.GetEventRecorder("lease-coordinator"))}, Metrics: c.metrics},
-		DryRun:   c.dryRun,
-		Act:      c.leadership.Act,
-		Reprobe:  c.prober.Wake,
-		Wrote:    c.history.Heard,
-		Changed:  c.history.Saw,
-		Restored: func(ctx context.Context) {
-			c.tell(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.ServerRestored(lock) })
-		},
-	}
 	if err := c.probe(o, cfg); err != nil {
 		return err
 	}
@@ -210,14 +193,13 @@ func (c *coordinator) compete(o *config.Configuration, config *rest.Config, iden
 		if c.leadership, err = leaderlock.New(leaderlock.Config{
 			Lock: c.lock, Identity: identity, Replace: o.Replaces(),
 			LeaseDuration: o.LeaseDuration, RenewDeadline: o.RenewDeadline, RetryPeriod: o.RetryPeriod,
-		}, config, leaderlock.Watch{Seen: c.observer.Seen, Failed: c.lockFailed}, c.metrics, c.logger); err != nil {
+		}, config, leaderlock.Watch{Seen: c.reconciler.Seen, Failed: c.lockFailed}, c.metrics, c.logger); err != nil {
 			return err
 		}
 	}
 	c.leadership.Useless = c.watchHealth.Useless
 	c.leadership.Elected = func() {
-		c.observer.Activated()
-		c.reconciler.Enqueue(c.observer.Coordinated())
+		c.reconciler.Update((*ledger.Ledger).Activated)
 		c.history.CatchUp()
 	}
 	return nil
@@ -234,12 +216,10 @@ func (c *coordinator) remember(config *rest.Config) error {
 			if active {
 				done()
 			}
-			return active && !c.dryRun()
+			return active && !c.DryRun()
 		},
-		Coordinated: c.observer.Coordinated,
-		Explain: func(key types.NamespacedName) *election.Explanation {
-			return c.observer.Explain(key, c.configuration.Settings())
-		},
+		Coordinated: c.reconciler.Coordinated,
+		Explain:     c.reconciler.Explain,
 	}
 	return err
 }
@@ -257,13 +237,31 @@ func (c *coordinator) probe(o *config.Configuration, config *rest.Config) error 
 	c.prober.Discovery, c.prober.Leases = discovery.NewDiscovery(discovery.Through(leases.RESTClient())), leases
 	c.prober.Reviews = discovery.Reviews{Client: reviews}
 	c.prober.Scope = func() rbac.Scope {
-		return rbac.Scope{Lock: c.lock, Namespaces: o.Namespaces, DryRun: c.dryRun()}
+		return rbac.Scope{Lock: c.lock, Namespaces: o.Namespaces, DryRun: c.DryRun()}
 	}
 	c.prober.Worker, c.prober.Logger = c, c.logger
 	return nil
 }
 
-func (c *coordinator) dryRun() bool { return c.configuration.Configuration().DryRun }
+// These implement controller.Process.
+
+func (c *coordinator) Act() (done func(), active bool) { return c.leadership.Act() }
+func (c *coordinator) Settings() *election.Settings    { return c.configuration.Settings() }
+func (c *coordinator) DryRun() bool                    { return c.configuration.Configuration().DryRun }
+func (c *coordinator) Reprobe()                        { c.prober.Wake() }
+
+func (c *coordinator) LeaseChanged(before, after *coordinationv1.Lease) { c.history.Saw(before, after) }
+
+func (c *coordinator) Reported(ctx context.Context, r ledger.Report) {
+	switch o := r.Outcome.(type) {
+	case ledger.Written:
+		c.history.Heard(r.Key, o.Decision, cmp.Or(o.Before, &coordinationv1.Lease{}).Annotations)
+	case ledger.Forgotten:
+		c.history.Forget(r.Key)
+	case ledger.Restored:
+		c.tell(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.ServerRestored(lock) })
+	}
+}
 
 // Begin implements capabilities.Worker: it starts the controller.
 func (c *coordinator) Begin() error {
@@ -278,10 +276,10 @@ func (c *coordinator) Begin() error {
 
 // KeepFields implements capabilities.Worker.
 func (c *coordinator) KeepFields(kept bool) bool {
-	if changed := c.observer.SetFieldsKept(kept); changed != nil {
-		c.reconciler.Enqueue(changed)
-	}
-	kept = c.observer.FieldsKept()
+	c.reconciler.Update(func(l *ledger.Ledger, now time.Time) {
+		l.SetFieldsKept(kept, now)
+		kept = l.FieldsKept()
+	})
 	c.metrics.FieldsKept(kept)
 	return kept
 }
@@ -312,7 +310,7 @@ func (c *coordinator) monitored() []*election.Explanation {
 // configurationChanged enqueues every lease, and probes the API server, since the rights that are needed may have changed.
 func (c *coordinator) configurationChanged(o *config.Configuration) {
 	c.setVerbosity(o.Verbosity)
-	c.reconciler.Enqueue(c.observer.Coordinated())
+	c.reconciler.Update(func(l *ledger.Ledger, _ time.Time) { l.DecideAll() })
 	c.prober.Wake()
 }
 

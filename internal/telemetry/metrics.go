@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 )
 
 // Metrics are the coordinator's own. Their names follow KEP-4355 where it gives them. Labels that name a lease have as
@@ -143,7 +144,7 @@ func (m *Metrics) Forget(key types.NamespacedName) {
 	}
 }
 
-func (m *Metrics) takenUp(o TakenUp) {
+func (m *Metrics) takenUp(o ledger.TakenUp) {
 	m.takeUp.Observe(o.After.Seconds())
 	if o.Leaderless > 0 {
 		m.leaderless.Observe(o.Leaderless.Seconds())

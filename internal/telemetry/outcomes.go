@@ -17,15 +17,17 @@ package telemetry
 import (
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/go-logr/logr"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -34,211 +36,138 @@ import (
 type Sink struct {
 	Events  Events
 	Metrics *Metrics
-	// Listeners are called with each outcome after that. They must not block.
-	Listeners []func(Outcome)
 }
 
-// Outcome is one of the types below.
-type Outcome interface {
-	record(*Sink, logr.Logger)
-}
-
-// Record reports an outcome. The logger names the lease.
-func (s *Sink) Record(logger logr.Logger, o Outcome) {
-	o.record(s, logger)
-	for _, listen := range s.Listeners {
-		listen(o)
-	}
-}
-
-// Written: a decision changed the lease.
-type Written struct {
-	// Lease is as the API server has it now.
-	Lease    *coordinationv1.Lease
-	Decision election.Decision
-	// VacantFor is how long the lease was vacant before an appointment.
-	VacantFor time.Duration
-}
-
-func (o Written) record(s *Sink, logger logr.Logger) {
-	logger.Info("Decision carried out", decisionValues(o.Decision)...)
-	s.Metrics.written(types.NamespacedName{Namespace: o.Lease.Namespace, Name: o.Lease.Name}, o.Decision)
-	if o.Decision.Action == election.Appoint {
-		s.Metrics.election.Observe(o.VacantFor.Seconds())
-	}
-	s.Events.written(o.Lease, o.Decision)
-}
-
-// CarriedOut: a decision about one or more candidates was carried out; or, in a dry run, any decision would have been.
-type CarriedOut struct {
-	Key      types.NamespacedName
-	Decision election.Decision
-	DryRun   bool
-}
-
-func (o CarriedOut) record(s *Sink, logger logr.Logger) {
-	switch {
-	case o.DryRun:
-		logger.Info("Decision not carried out: dry run", decisionValues(o.Decision)...)
-	case o.Decision.Action == election.Ping:
-		logger.V(1).Info("Candidates pinged", decisionValues(o.Decision)...)
-	default:
+// Record reports an outcome. object returns a candidate as the object of an event; nil if its kind is no longer served.
+func (s *Sink) Record(logger logr.Logger, r ledger.Report, object func(*strategy.Candidate) runtime.Object) {
+	logger = logger.WithValues("lease", r.Key.String())
+	switch o := r.Outcome.(type) {
+	case ledger.Written:
 		logger.Info("Decision carried out", decisionValues(o.Decision)...)
+		s.Metrics.written(r.Key, o.Decision)
+		if o.Action == election.Appoint {
+			s.Metrics.election.Observe(o.Snapshot.VacantFor.Seconds())
+		}
+		s.Events.written(o.After, o.Decision)
+	case ledger.CarriedOut:
+		switch {
+		case o.DryRun:
+			logger.Info("Decision not carried out: dry run", decisionValues(o.Decision)...)
+		case o.Action == election.Ping:
+			logger.V(1).Info("Candidates pinged", decisionValues(o.Decision)...)
+		default:
+			logger.Info("Decision carried out", decisionValues(o.Decision)...)
+		}
+		s.Metrics.written(r.Key, o.Decision)
+	case ledger.Rested:
+		s.rested(logger, o.Attempt, object)
+	case ledger.HeldOff:
+		s.Events.heldOff(about(o.Attempt), o.Decision)
+	case ledger.Noticed:
+		if o.Candidate == nil {
+			s.noticed(o, about(o.Attempt))
+		} else if of := object(o.Candidate); of != nil {
+			s.noticed(o, of)
+		}
+	case ledger.TakenUp:
+		logger.Info("Appointment taken up", "holder", o.Holder, "after", o.After.String())
+		s.Metrics.takenUp(o)
+	case ledger.HolderChanged:
+		// Standbys see it, too.
+		if s.Metrics.active.Load() {
+			s.Metrics.leaderChanges.WithLabelValues(r.Key.Namespace, r.Key.Name, o.Reason).Inc()
+		}
+	case ledger.WriteFailed:
+		s.Metrics.failures.WithLabelValues(failureReason(o.Err)).Inc()
+	case ledger.Retrying:
+		s.retrying(logger, o, object)
+	case ledger.FieldsDropped:
+		logger.Info("API server dropped fields of a Lease that it used to keep; using annotations", "for", ledger.DroppedFor.String())
+	case ledger.Restored:
+		logger.Error(errRestored, "API server's versions went back; observing everything afresh", "known", o.Known, "shown", o.Shown)
+	case ledger.Forgotten:
+		s.Metrics.Forget(r.Key)
 	}
-	s.Metrics.written(o.Key, o.Decision)
 }
 
-// Rested: there is nothing to do, for another reason than before.
-type Rested struct {
-	// About are the objects to attach an event to, if somebody may want the lease led.
-	About    []runtime.Object
-	Decision election.Decision
-}
-
-func (o Rested) record(s *Sink, logger logr.Logger) {
-	if !o.Decision.Blocks() {
-		logger.V(1).Info("Nothing to do", decisionValues(o.Decision)...)
+func (s *Sink) rested(logger logr.Logger, a *ledger.Attempt, object func(*strategy.Candidate) runtime.Object) {
+	if !a.Blocks() {
+		logger.V(1).Info("Nothing to do", decisionValues(a.Decision)...)
 		return
 	}
-	logger.Info("Lease not coordinated", decisionValues(o.Decision)...)
-	for _, about := range o.About {
-		s.Events.blocked(about, o.Decision)
+	logger.Info("Lease not coordinated", decisionValues(a.Decision)...)
+	if election.CanExist(a.Key().Name) {
+		s.Events.blocked(about(a), a.Decision)
+		return
+	}
+	// There can be no event about such a Lease, either.
+	for _, c := range a.Snapshot.Candidates {
+		if of := object(c.Candidate); of != nil {
+			s.Events.blocked(of, a.Decision)
+		}
 	}
 }
 
-// HeldOff: a healthy leader is not interrupted for a better candidate, because that one is on probation.
-type HeldOff struct {
-	Lease    *coordinationv1.Lease
-	Decision election.Decision
-}
-
-func (o HeldOff) record(s *Sink, _ logr.Logger) { s.Events.heldOff(o.Lease, o.Decision) }
-
-// TakenUp: an appointee leads now.
-type TakenUp struct {
-	Holder string
-	// After is how long it took, Leaderless how long nobody had led before that, and HandOff how long ago the previous
-	// term was ended; 0 if neither happened.
-	After, Leaderless, HandOff time.Duration
-}
-
-func (o TakenUp) record(s *Sink, logger logr.Logger) {
-	logger.Info("Appointment taken up", "holder", o.Holder, "after", o.After.String())
-	s.Metrics.takenUp(o)
-}
-
-// HolderChanged: somebody other than this coordinator has named a new holder.
-type HolderChanged struct {
-	Key    types.NamespacedName
-	Reason string
-}
-
-func (o HolderChanged) record(s *Sink, _ logr.Logger) {
-	// Standbys see it, too.
-	if s.Metrics.active.Load() {
-		s.Metrics.leaderChanges.WithLabelValues(o.Key.Namespace, o.Key.Name, o.Reason).Inc()
-	}
-}
-
-// Failed: a decision could not be carried out and is retried. It is reported once, however many attempts fail.
-type Failed struct {
-	Lease *coordinationv1.Lease
-	// Decision is nil if the lease could not even be read.
-	Decision *election.Decision
-	Err      error
-}
-
-func (o Failed) record(s *Sink, logger logr.Logger) {
-	if o.Decision == nil {
+func (s *Sink) retrying(logger logr.Logger, o ledger.Retrying, object func(*strategy.Candidate) runtime.Object) {
+	switch {
+	case o.Attempt == nil:
 		logger.Error(o.Err, "Could not read the lease; retrying")
-		return
-	}
-	logger.Error(o.Err, "Could not carry out the decision; retrying", decisionValues(*o.Decision)...)
-	if refused(o.Err) {
-		s.Events.refused(o.Lease, fmt.Sprintf("could not %s: %v", o.Decision.Sentence(), o.Err))
-	}
-}
-
-// PingFailed: a candidate could not be pinged, and the ping is retried. It is reported once, too.
-type PingFailed struct {
-	// About is the candidate's object; nil if its kind is not served any more.
-	About     runtime.Object
-	Candidate string
-	Err       error
-}
-
-func (o PingFailed) record(s *Sink, logger logr.Logger) {
-	logger.Error(o.Err, "Could not ping the candidate; retrying, and continuing without it", "candidate", o.Candidate)
-	if o.About != nil && refused(o.Err) {
-		s.Events.refused(o.About, fmt.Sprintf("could not ping %s: %v", o.Candidate, o.Err))
+	case o.Attempt.Action == election.Collect:
+		logger.Error(o.Err, "Could not delete the registration of a dead candidate; retrying", "candidate", o.Candidate.Name)
+	case o.Attempt.Action == election.Ping:
+		logger.Error(o.Err, "Could not ping the candidate; retrying, and continuing without it", "candidate", o.Candidate.Name)
+		if of := object(o.Candidate); of != nil && refused(o.Err) {
+			s.Events.refused(of, fmt.Sprintf("could not ping %s: %v", o.Candidate.Name, o.Err))
+		}
+	default:
+		logger.Error(o.Err, "Could not carry out the decision; retrying", decisionValues(o.Attempt.Decision)...)
+		if refused(o.Err) {
+			s.Events.refused(about(o.Attempt), fmt.Sprintf("could not %s: %v", o.Attempt.Sentence(), o.Err))
+		}
 	}
 }
 
-// CollectFailed: the registration of a dead candidate could not be deleted.
-type CollectFailed struct {
-	Candidate string
-	Err       error
-	// Retry is how long it takes until the next attempt.
-	Retry time.Duration
-}
-
-func (o CollectFailed) record(_ *Sink, logger logr.Logger) {
-	logger.Error(o.Err, "Could not delete the registration of a dead candidate; retrying", "candidate", o.Candidate, "after", o.Retry.String())
-}
-
-// RequestFailed: a write failed, for one of the reasons that begin with Failure. Its consequences are reported
-// separately.
-type RequestFailed struct{ Reason string }
-
-func (o RequestFailed) record(s *Sink, _ logr.Logger) {
-	s.Metrics.failures.WithLabelValues(o.Reason).Inc()
-}
-
-// FieldsDropped: the API server dropped fields of a Lease that it was believed to keep.
-type FieldsDropped struct {
-	// For is how long annotations are used instead.
-	For time.Duration
-}
-
-func (o FieldsDropped) record(_ *Sink, logger logr.Logger) {
-	logger.Info("API server dropped fields of a Lease that it used to keep; using annotations", "for", o.For.String())
-}
-
-// Noticed: the owner of a lease or a candidate should know something about it.
-type Noticed struct {
-	About runtime.Object
-	// Candidate is the candidate that it is about; nil for the Lease.
-	Candidate *strategy.Candidate
-	// Warning describes invalid values, and Stranger a strategy that nobody else seems to mean. If both are "", the
-	// candidate's priority has ended.
-	Warning, Stranger string
-}
-
-func (o Noticed) record(s *Sink, _ logr.Logger) {
+func (s *Sink) noticed(o ledger.Noticed, of runtime.Object) {
 	switch {
 	case o.Stranger != "":
-		s.Events.unknownStrategy(o.About, o.Stranger)
+		s.Events.unknownStrategy(of, o.Stranger)
 	case o.Warning == "":
-		s.Events.priorityEnded(o.About, o.Candidate)
+		s.Events.priorityEnded(of, o.Candidate)
 	case o.Candidate != nil && o.Candidate.Unreadable != "":
-		s.Events.candidateUnreadable(o.About, o.Warning)
+		s.Events.candidateUnreadable(of, o.Warning)
 	default:
-		s.Events.invalidAnnotation(o.About, o.Warning)
+		s.Events.invalidAnnotation(of, o.Warning)
 	}
 }
 
-// Restored: the API server's versions went back.
-type Restored struct {
-	// Known is the newest version that was known, and Shown the one that the API server returns now.
-	Known, Shown uint64
+func failureReason(err error) string {
+	switch {
+	case leaseapi.Conflict(err):
+		return FailureConflict
+	case apierrors.IsForbidden(err):
+		return FailureForbidden
+	}
+	return FailureError
+}
+
+// about returns the lease that was decided on, or that would be created, as the object of an event. It has the newest
+// resourceVersion among the lease and its candidates: of events with the same reason, object and resourceVersion,
+// client-go only keeps the first note. If nobody writes the Lease, that note would soon be outdated.
+func about(a *ledger.Attempt) *coordinationv1.Lease {
+	about := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: a.Key().Namespace, Name: a.Key().Name}}
+	if a.Before != nil {
+		about.UID, about.ResourceVersion = a.Before.UID, a.Before.ResourceVersion
+	}
+	for _, c := range a.Snapshot.Candidates {
+		if about.ResourceVersion == "" || protocol.Version(c.ResourceVersion) > protocol.Version(about.ResourceVersion) {
+			about.ResourceVersion = c.ResourceVersion
+		}
+	}
+	return about
 }
 
 // errRestored says what to know after etcd was restored from a backup.
 var errRestored = errors.New("was etcd restored from a backup? Fencing tokens may have gone back, too, and receivers refuse new leaders until they have caught up")
-
-func (o Restored) record(_ *Sink, logger logr.Logger) {
-	logger.Error(errRestored, "API server's versions went back; observing everything afresh", "known", o.Known, "shown", o.Shown)
-}
 
 // refused reports whether the API server refused the request itself, as opposed to being unavailable or busy.
 func refused(err error) bool {

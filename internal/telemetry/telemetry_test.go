@@ -24,11 +24,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -127,10 +129,10 @@ func TestMetricsOfDecisions(t *testing.T) {
 	m.written(key, election.Decision{Action: election.Appoint, Reason: election.ReasonNotTakenUp, Holder: "b", Candidate: "b"})
 	m.written(key, election.Decision{Action: election.Prefer, Holder: "b", Candidate: "c"})
 	m.written(key, election.Decision{Action: election.Revoke, Holder: "b", Candidate: "c"})
-	(&Sink{Metrics: m}).Record(logr.Discard(), RequestFailed{FailureForbidden})
+	(&Sink{Metrics: m}).Record(logr.Discard(), ledger.Report{Outcome: ledger.WriteFailed{Err: apierrors.NewForbidden(coordinationv1.Resource("leases"), "l", nil)}}, nil)
 	m.election.Observe(1)
-	m.takenUp(TakenUp{After: time.Second, Leaderless: 2 * time.Second})
-	m.takenUp(TakenUp{After: time.Second, HandOff: 3 * time.Second})
+	m.takenUp(ledger.TakenUp{After: time.Second, Leaderless: 2 * time.Second})
+	m.takenUp(ledger.TakenUp{After: time.Second, HandOff: 3 * time.Second})
 	m.Active(true)
 	m.FieldsKept(true)
 	m.FieldsKept(false)

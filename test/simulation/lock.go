@@ -44,10 +44,6 @@ type Coordinator struct {
 	// shownLeases and shownCandidates are what the watches showed last, by name, like the contents of an informer.
 	shownLeases     map[string]*coordinationv1.Lease
 	shownCandidates map[string]*strategy.Candidate
-	// asked are the candidates that are being pinged or deleted. verifying is set while a lease is being read because
-	// the watch showed an older version.
-	asked     map[string]bool
-	verifying bool
 
 	// parallel is how many writes it sends at a time, not counting those of its lock; 0 for any number. The others are
 	// queued.
@@ -70,8 +66,8 @@ func (c *Coordinator) start() {
 	c.ledger = ledger.New(c.name, c.w.FieldsKept)
 	c.ledger.Election = c.elect
 	c.leases, c.underWay, c.queued = nil, 0, nil
-	c.leasesListed, c.candidatesListed, c.verifying = false, false, false
-	c.shownLeases, c.shownCandidates, c.asked = map[string]*coordinationv1.Lease{}, map[string]*strategy.Candidate{}, map[string]bool{}
+	c.leasesListed, c.candidatesListed = false, false
+	c.shownLeases, c.shownCandidates = map[string]*coordinationv1.Lease{}, map[string]*strategy.Candidate{}
 	for _, name := range c.w.Leases {
 		c.leases = append(c.leases, &coordination{
 			Coordinator: c, key: types.NamespacedName{Namespace: namespace, Name: name}, lastWords: map[string]lastWords{},
@@ -141,7 +137,8 @@ func (c *Coordinator) decide() {
 // probe finds out whether the server keeps the fields.
 func (c *Coordinator) probe() {
 	if c.running && !c.paused {
-		c.enqueue(c.ledger.SetFieldsKept(c.w.FieldsKept, c.clock()))
+		c.ledger.SetFieldsKept(c.w.FieldsKept, c.clock())
+		c.advance()
 	}
 }
 

@@ -18,6 +18,9 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // event is something that will happen.
@@ -249,11 +252,15 @@ func (p *process) befall(what string) error {
 // What a request can fail with.
 var (
 	errTimeout       = errors.New("timed out")
-	errConflict      = errors.New("conflict")
-	errNotFound      = errors.New("not found")
-	errAlreadyExists = errors.New("already exists")
+	errConflict      = status(metav1.StatusReasonConflict, "conflict")
+	errNotFound      = status(metav1.StatusReasonNotFound, "not found")
+	errAlreadyExists = status(metav1.StatusReasonAlreadyExists, "already exists")
 	errRefused       = errors.New("refused")
 )
+
+func status(reason metav1.StatusReason, message string) error {
+	return &apierrors.StatusError{ErrStatus: metav1.Status{Reason: reason, Message: message}}
+}
 
 // call sends a request. The server carries out op when the request arrives, even if its sender is gone by then. done
 // runs at the sender, with op's error or after the timeout.

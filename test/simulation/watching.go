@@ -27,7 +27,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -52,7 +51,8 @@ func (c *Coordinator) watchLeases() {
 					c.seeLease(now)
 				case before != nil:
 					delete(c.shownLeases, name)
-					c.seen(of.key, c.ledger.SeeLeaseDeleted(before, true, c.clock()))
+					c.ledger.SeeLeaseDeleted(before, true, c.clock())
+					c.advance()
 				default:
 					of.decide()
 				}
@@ -66,39 +66,15 @@ func (c *Coordinator) watchLeases() {
 			delete(c.shownLeases, ch.lease.Name)
 			last := ch.lease.DeepCopy()
 			last.ResourceVersion = strconv.FormatUint(ch.version, 10)
-			c.seen(keyOf(last), c.ledger.SeeLeaseDeleted(last, false, c.clock()))
+			c.ledger.SeeLeaseDeleted(last, false, c.clock())
+			c.advance()
 		})
-}
-
-func keyOf(l *coordinationv1.Lease) types.NamespacedName {
-	return types.NamespacedName{Namespace: l.Namespace, Name: l.Name}
 }
 
 func (c *Coordinator) seeLease(l *coordinationv1.Lease) {
 	c.shownLeases[l.Name] = l
-	c.seen(keyOf(l), c.ledger.SeeLease(l, c.clock()))
-}
-
-// seen does what a sighting requires.
-func (c *Coordinator) seen(key types.NamespacedName, seen ledger.Seen) {
-	c.enqueue(seen.Others)
-	of := c.leases[slices.IndexFunc(c.leases, func(of *coordination) bool { return of.key == key })]
-	if seen.Older && !c.verifying {
-		c.verifying = true
-		of.read(func(error) { c.verifying = false })
-	}
-	if seen.Decide {
-		of.decide()
-	}
-}
-
-// enqueue decides on those leases, after everything that is due now.
-func (c *Coordinator) enqueue(keys []types.NamespacedName) {
-	for _, of := range c.leases {
-		if slices.Contains(keys, of.key) {
-			c.after(0, of.decide)
-		}
-	}
+	c.ledger.SeeLease(l, c.clock())
+	c.advance()
 }
 
 func (s *watch) closeIfOpen() {
@@ -123,15 +99,18 @@ func (c *Coordinator) watchCandidates() {
 		func() {
 			if !c.candidatesListed {
 				c.candidatesListed = true
-				c.enqueue(c.ledger.SeeCandidates(map[strategy.Kind][]*strategy.Candidate{strategy.Native: listed}, c.clock()))
+				c.ledger.SeeCandidates(map[strategy.Kind][]*strategy.Candidate{strategy.Native: listed}, c.clock())
+				c.advance()
 			} else {
 				for _, before := range slices.SortedFunc(maps.Values(c.shownCandidates), byName) {
 					if !slices.ContainsFunc(listed, func(now *strategy.Candidate) bool { return now.Name == before.Name }) {
-						c.enqueue(c.ledger.SeeCandidateDeleted(before, c.clock()))
+						c.ledger.SeeCandidateDeleted(before, c.clock())
+						c.advance()
 					}
 				}
 				for _, now := range listed {
-					c.enqueue(c.ledger.SeeCandidate(now, false, c.clock()))
+					c.ledger.SeeCandidate(now, false, c.clock())
+					c.advance()
 				}
 			}
 			clear(c.shownCandidates)
@@ -143,11 +122,13 @@ func (c *Coordinator) watchCandidates() {
 			now := candidateKind.Candidate(ch.candidate)
 			if ch.deleted {
 				delete(c.shownCandidates, now.Name)
-				c.enqueue(c.ledger.SeeCandidateDeleted(now, c.clock()))
+				c.ledger.SeeCandidateDeleted(now, c.clock())
+				c.advance()
 				return
 			}
 			c.shownCandidates[now.Name] = now
-			c.enqueue(c.ledger.SeeCandidate(now, false, c.clock()))
+			c.ledger.SeeCandidate(now, false, c.clock())
+			c.advance()
 		})
 }
 
@@ -160,10 +141,11 @@ func (c *Coordinator) watchInTreeLock() {
 		holder = "kube-apiserver"
 	}
 	if c.w.InTreeActive || c.ledger.Known(inTreeLock).Lease != nil {
-		c.enqueue(c.ledger.SeeLease(&coordinationv1.Lease{
+		c.ledger.SeeLease(&coordinationv1.Lease{
 			ObjectMeta: metav1.ObjectMeta{Namespace: inTreeLock.Namespace, Name: inTreeLock.Name, UID: "in-tree", ResourceVersion: strconv.Itoa(int(c.w.now/time.Millisecond) + 1)},
 			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: &seconds, RenewTime: &renewed},
-		}, c.clock()).Others)
+		}, c.clock())
+		c.advance()
 	}
 	c.after(2*time.Second, c.watchInTreeLock)
 }

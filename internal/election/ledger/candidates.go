@@ -62,26 +62,25 @@ func (of *lease) candidate(namespace, name string) *candidate {
 	return found
 }
 
-// SeeCandidate records that the candidate is as given, and returns the leases to decide on. initial says that it is
+// SeeCandidate records that the candidate is as given. initial says that it is
 // part of the first list.
-func (l *Ledger) SeeCandidate(c *strategy.Candidate, initial bool, now time.Time) []types.NamespacedName {
+func (l *Ledger) SeeCandidate(c *strategy.Candidate, initial bool, now time.Time) {
 	if l.dropped[c.Kind] {
 		// It was read before its kind was dropped. Nobody would notice its deletion.
-		return nil
+		return
 	}
-	return append(l.seeCandidate(c, initial, now), l.concerned(types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName})...)
+	l.seeCandidate(c, initial, now)
+	l.enqueueSpread(types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName})
 }
 
-// SeeCandidates records that the given candidates are all there are of their kinds, and returns the leases to decide
-// on.
-func (l *Ledger) SeeCandidates(all map[strategy.Kind][]*strategy.Candidate, now time.Time) []types.NamespacedName {
+// SeeCandidates records that the given candidates are all there are of their kinds.
+func (l *Ledger) SeeCandidates(all map[strategy.Kind][]*strategy.Candidate, now time.Time) {
 	gone := map[strategy.ID]bool{}
 	for id := range l.leaseOf { //ordered: a set
 		if _, is := all[id.Kind]; is {
 			gone[id] = true
 		}
 	}
-	var decide []types.NamespacedName
 	for _, kind := range strategy.Kinds {
 		candidates, is := all[kind]
 		if !is {
@@ -90,33 +89,30 @@ func (l *Ledger) SeeCandidates(all map[strategy.Kind][]*strategy.Candidate, now 
 		delete(l.dropped, kind)
 		for _, c := range candidates {
 			delete(gone, c.ID())
-			decide = append(decide, l.seeCandidate(c, true, now)...)
+			l.seeCandidate(c, true, now)
 		}
 	}
 	for id := range gone { //ordered: each by itself
-		decide = append(decide, l.candidateDeleted(id, now))
+		l.candidateDeleted(id, now)
 	}
-	return append(decide, l.concerned(types.NamespacedName{})...)
+	l.enqueueSpread(types.NamespacedName{})
 }
 
-// DropCandidates records that the candidates of a kind are no longer followed, and returns the leases to decide on.
-func (l *Ledger) DropCandidates(kind strategy.Kind, now time.Time) []types.NamespacedName {
-	decide := l.SeeCandidates(map[strategy.Kind][]*strategy.Candidate{kind: nil}, now)
+// DropCandidates records that the candidates of a kind are no longer followed.
+func (l *Ledger) DropCandidates(kind strategy.Kind, now time.Time) {
+	l.SeeCandidates(map[strategy.Kind][]*strategy.Candidate{kind: nil}, now)
 	l.dropped[kind] = true
-	return decide
 }
 
-func (l *Ledger) seeCandidate(c *strategy.Candidate, initial bool, now time.Time) []types.NamespacedName {
+func (l *Ledger) seeCandidate(c *strategy.Candidate, initial bool, now time.Time) {
 	id := c.ID()
 	key := types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName}
-	decide := []types.NamespacedName{key}
 	if old, known := l.leaseOf[id]; known {
 		if protocol.Version(c.ResourceVersion) < l.leases[old].candidates[id].version {
-			return nil
+			return
 		}
 		if old != key {
 			l.forget(old, id, now)
-			decide = append(decide, old)
 		}
 	}
 	l.leaseOf[id] = key
@@ -144,8 +140,7 @@ func (l *Ledger) seeCandidate(c *strategy.Candidate, initial bool, now time.Time
 	if joins {
 		of.succession(known, now)
 	}
-	l.weigh(key, of, now)
-	return decide
+	l.changed(key, of, now)
 }
 
 // succession records whom the new candidate succeeds on its host, and by whom it was succeeded before it was seen.
@@ -166,15 +161,14 @@ func (of *lease) succession(joined *candidate, now time.Time) {
 	}
 }
 
-// SeeCandidateDeleted records that the candidate no longer exists, and returns the leases to decide on. It keeps
+// SeeCandidateDeleted records that the candidate no longer exists. It keeps
 // another candidate that was created under the same name since.
-func (l *Ledger) SeeCandidateDeleted(c *strategy.Candidate, now time.Time) []types.NamespacedName {
+func (l *Ledger) SeeCandidateDeleted(c *strategy.Candidate, now time.Time) {
 	id := c.ID()
 	if key, known := l.leaseOf[id]; !known || l.leases[key].candidates[id].candidate.UID != c.UID {
-		return nil
+		return
 	}
-	key := l.candidateDeleted(id, now)
-	return append([]types.NamespacedName{key}, l.concerned(key)...)
+	l.enqueueSpread(l.candidateDeleted(id, now))
 }
 
 func (l *Ledger) candidateDeleted(id strategy.ID, now time.Time) types.NamespacedName {
@@ -187,35 +181,9 @@ func (l *Ledger) candidateDeleted(id strategy.ID, now time.Time) types.Namespace
 func (l *Ledger) forget(key types.NamespacedName, id strategy.ID, now time.Time) {
 	of := l.of(key)
 	delete(of.candidates, id)
+	l.enqueue(key)
 	l.weigh(key, of, now)
 	l.sweep(now)
-}
-
-// Pinging records that the candidate is about to be pinged. It returns the candidate as it is known now and the
-// pingTime to write; repeated says that the last ping was not delivered. It returns nil if the ping is no longer
-// needed: the candidate has renewed, or the decision that it was needed for (undecided) has been made.
-func (l *Ledger) Pinging(c *strategy.Candidate, undecided bool, now time.Time) (_ *strategy.Candidate, pingTime time.Time, repeated bool) {
-	known := l.same(c)
-	if known == nil || undecided && !l.leases[l.leaseOf[c.ID()]].observed.Pinging() {
-		return nil, time.Time{}, false
-	}
-	pingTime, repeated = election.PingTime(known.facts(), now), known.observed.Undelivered()
-	known.observed = known.observed.Ping(now)
-	return known.candidate, pingTime, repeated
-}
-
-// Pinged records whether the ping was delivered. tell is set if its failure is to be reported.
-func (l *Ledger) Pinged(c *strategy.Candidate, delivered bool, now time.Time) (tell bool) {
-	known := l.same(c)
-	switch {
-	case known == nil:
-		return false
-	case delivered:
-		known.observed = known.observed.PingDelivered(now)
-		return false
-	}
-	known.observed, tell = known.observed.PingFailed(now)
-	return tell
 }
 
 // same returns what is known about the candidate; nil if it has renewed or was replaced, or wants to lead another lease

@@ -12,12 +12,13 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package ledger keeps what one coordinator knows over time about all leases, their candidates and its own writes. Its
-// user records what a watch shows, asks for a decision about a lease, and records the outcome. Only this package
-// gathers the input of internal/election. The controller, the simulation, and the commands explain and plan all run it.
+// Package ledger is a coordinator without its I/O. It keeps what is known about all leases and their candidates, has
+// internal/election decide, and says which requests to make, also after conflicts and errors. Its user records what the
+// watches show, and after each call does what Ready returns. The controller, the simulation and plan are such users.
 //
 // A Ledger is pure: it reads no clock, makes no request and starts no goroutine. The time is an argument of each call
-// and must not go back. It is not safe for concurrent use. A restart may forget everything in it.
+// and must not go back. Neither it nor its tasks are safe for concurrent use.
+// A restart may forget everything in it.
 //
 // It guarantees:
 //   - Old news changes nothing, in whatever order the watch, reads and the responses to writes arrive.
@@ -25,6 +26,4 @@
 //     order.
 //   - A lease is written only if it is still as it was decided on.
 //   - What is gone is forgotten as soon as no claim on it is running.
-//
-// Its user decides whether a request is made, when it is retried, and who hears of it.
 package ledger

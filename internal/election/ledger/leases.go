@@ -37,6 +37,8 @@ type lease struct {
 	observed   election.Observations
 	candidates map[strategy.ID]*candidate
 
+	// busy is set while there is a task to write the lease.
+	busy bool
 	// writing is set during a write to the lease. What the watch shows meanwhile is put aside: the coordinator might
 	// take its own write for somebody else's.
 	writing bool
@@ -58,52 +60,25 @@ type lease struct {
 	told
 }
 
-// sighting is one thing that the watch showed of a lease.
+// sighting is one thing that the watch or a read showed of a lease.
 type sighting struct {
-	lease   *coordinationv1.Lease
-	deleted bool
-	missed  bool
+	lease                    *coordinationv1.Lease
+	watched, deleted, missed bool
 }
 
-// Seen is the result of a sighting.
-type Seen struct {
-	// Decide is set if the lease is to be decided on. A renewal does not require that, nor does a lease without
-	// candidates.
-	Decide bool
-	// Others are further leases to decide on, because the sighting affects them.
-	Others []types.NamespacedName
-	// TookUp is how long an appointee of this coordinator took to take up.
-	TookUp time.Duration
-	// Holder is that appointee; "" if none took up.
-	Holder string
-	// Leaderless is how long the lease had no leader before that, and HandOff how long ago this coordinator ended the
-	// previous term; 0 if neither happened.
-	Leaderless, HandOff time.Duration
-	// Changes has each new holder that somebody other than this coordinator has named.
-	Changes []HolderChange
-	// Older is set if something newer was already known.
-	Older bool
-}
-
-// HolderChange says why a lease has another holder.
-type HolderChange struct {
-	Key    types.NamespacedName
-	Reason string
-}
-
-// SeeLease records that the lease is as given.
-func (l *Ledger) SeeLease(lease *coordinationv1.Lease, now time.Time) Seen {
-	return l.see(sighting{lease: lease}, now)
+// SeeLease records the lease as the watch shows it.
+func (l *Ledger) SeeLease(lease *coordinationv1.Lease, now time.Time) {
+	l.see(sighting{lease: lease, watched: true}, now)
 }
 
 // SeeLeaseDeleted records that the lease was deleted. missed says that the watch may have missed earlier events.
-func (l *Ledger) SeeLeaseDeleted(lease *coordinationv1.Lease, missed bool, now time.Time) Seen {
-	return l.see(sighting{lease: lease, deleted: true, missed: missed}, now)
+func (l *Ledger) SeeLeaseDeleted(lease *coordinationv1.Lease, missed bool, now time.Time) {
+	l.see(sighting{lease: lease, watched: true, deleted: true, missed: missed}, now)
 }
 
-// SeeLeaseMissing records that the lease did not exist when the API server was at that version, although the watch has not
+// seeLeaseMissing records that the lease did not exist when the API server was at that version, although the watch has not
 // shown its deletion.
-func (l *Ledger) SeeLeaseMissing(key types.NamespacedName, version uint64, now time.Time) {
+func (l *Ledger) seeLeaseMissing(key types.NamespacedName, version uint64, now time.Time) {
 	of := l.of(key)
 	if of.writing || version < of.Version {
 		// It is being created, or was after that.
@@ -114,68 +89,73 @@ func (l *Ledger) SeeLeaseMissing(key types.NamespacedName, version uint64, now t
 	}
 	of.Lease = nil
 	of.observed.SeeDeleted(now, true)
-	l.weigh(key, of, now)
+	l.changed(key, of, now)
 }
 
-func (l *Ledger) see(s sighting, now time.Time) Seen {
+func (l *Ledger) see(s sighting, now time.Time) {
 	key := types.NamespacedName{Namespace: s.lease.Namespace, Name: s.lease.Name}
 	of := l.of(key)
 	if of.writing {
 		of.aside = append(of.aside, s)
-		return Seen{}
+		return
 	}
-	seen := l.apply(key, of, s, now)
-	seen.Others = l.concerned(key)
-	return seen
+	if s.watched && !s.missed && protocol.Version(s.lease.ResourceVersion) < of.Version {
+		l.verify(key)
+	}
+	l.apply(key, of, s, now)
+	l.enqueueSpread(key)
 }
 
-func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time.Time) Seen {
+func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time.Time) {
 	version := protocol.Version(s.lease.ResourceVersion)
 	switch {
 	case s.missed:
 		// A new list shows that the lease is gone. Its last state is unknown and may be older than what we wrote.
 		// Whatever is seen next is newer.
 		version = 0
-	case version < of.Version:
-		return Seen{Older: true}
-	case version == of.Version && !s.deleted:
-		return Seen{}
+	case version < of.Version, version == of.Version && !s.deleted:
+		return
 	}
 	before, awaited := of.Lease, of.observed.Appointment
 	of.Version, of.Outdated = version, false
 	l.newest = max(l.newest, version)
-	seen := Seen{Decide: len(of.candidates) > 0}
 	if s.deleted {
 		of.Lease = nil
 		of.observed.SeeDeleted(now, s.missed)
-		l.weigh(key, of, now)
+		l.changed(key, of, now)
 		l.sweep(now)
-		return seen
+		return
 	}
 	of.Lease, of.observed.Since, of.observed.Listing = s.lease, l.since, l.since.IsZero()
 	former, end, certain := of.observed.Claim.Holder, of.observed.Claim.End(), of.observed.Basis != protocol.Unexplained
 	of.observed.SeeLease(leaseapi.Decode(s.lease, l.fieldsKept), now)
 	if holder := of.observed.Claim.Holder; before != nil && len(of.candidates) > 0 && holder != former && holder != "" && holder != v1alpha1.RevokedHolder {
-		seen.Changes = []HolderChange{{key, changeReason(s.lease)}}
+		l.report(key, HolderChanged{changeReason(s.lease)})
 		// Otherwise they would count towards the next appointment.
 		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
 	}
 	if awaited != nil && !awaited.Foreign && of.observed.Basis == protocol.Renewed && of.observed.Claim.Holder == awaited.Holder {
-		seen.TookUp, seen.Holder = now.Sub(of.appointedAt), awaited.Holder
+		seen := TakenUp{Holder: awaited.Holder, After: now.Sub(of.appointedAt)}
 		if !of.leaderlessSince.IsZero() {
 			seen.Leaderless = now.Sub(of.leaderlessSince)
 		}
 		if !of.termEndedAt.IsZero() {
 			seen.HandOff = now.Sub(of.termEndedAt)
 		}
+		l.report(key, seen)
 		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
 	}
 	if awaited == nil && !of.observed.Claim.End().Before(end) && certain && isRenewal(before, s.lease) {
-		seen.Decide = false
-		return seen
+		return
 	}
+	l.changed(key, of, now)
+}
+
+func (l *Ledger) changed(key types.NamespacedName, of *lease, now time.Time) {
 	l.weigh(key, of, now)
-	return seen
+	if len(of.candidates) > 0 {
+		l.enqueue(key)
+	}
 }
 
 // changeReason returns how the holder came to lead. Anybody may write the annotation, and labels of metrics must stay bounded.
@@ -219,11 +199,10 @@ func (l *Ledger) weigh(key types.NamespacedName, of *lease, now time.Time) {
 	}
 }
 
-// concerned returns the leases to decide on because the load has changed, except the given one. It returns them only
-// once.
-func (l *Ledger) concerned(but types.NamespacedName) []types.NamespacedName {
+// enqueueSpread asks for a decision on the other leases whose strategy depends on the load, if that has changed.
+func (l *Ledger) enqueueSpread(but types.NamespacedName) {
 	if !l.loadChanged {
-		return nil
+		return
 	}
 	l.loadChanged = false
 	var keys []types.NamespacedName
@@ -233,5 +212,5 @@ func (l *Ledger) concerned(but types.NamespacedName) []types.NamespacedName {
 		}
 	}
 	slices.SortFunc(keys, CompareKeys)
-	return keys
+	l.enqueue(keys...)
 }

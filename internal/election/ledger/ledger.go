@@ -34,9 +34,11 @@ import (
 type Ledger struct {
 	// Election decides on a lease. It is election.Decide, except in tests.
 	Election func(*election.Snapshot) election.Decision
-	// Forgotten is called for each lease that is gone for good and has been forgotten. It must not use the ledger. May
-	// be nil.
-	Forgotten func(types.NamespacedName)
+
+	ready Ready
+	// asked are the candidates that have a task, and verifying is set while verify has one.
+	asked     map[strategy.ID]bool
+	verifying bool
 
 	identity string
 	// since is when the watch of Leases had shown all of them; zero before.
@@ -68,6 +70,7 @@ func New(identity string, fieldsKept bool) *Ledger {
 	return &Ledger{
 		Election:   election.Decide,
 		identity:   identity,
+		asked:      map[strategy.ID]bool{},
 		fieldsKept: fieldsKept,
 		leases:     map[types.NamespacedName]*lease{},
 		leaseOf:    map[strategy.ID]types.NamespacedName{},
@@ -89,21 +92,23 @@ func (l *Ledger) Activated(now time.Time) {
 	if !l.since.IsZero() && now.Sub(l.since) > protocol.DefaultClaim {
 		l.acting = now
 	}
+	l.DecideAll()
 }
 
 // DroppedFor is how long a write that lost its fields counts for more than what the API server says. Of several API
 // servers behind one address, one may keep what another drops, and repeated attempts would only load both.
 const DroppedFor = time.Minute
 
-// SetFieldsKept records whether the API server was found to keep the fields of a Lease. It returns the leases to decide
-// on if that has changed.
-func (l *Ledger) SetFieldsKept(kept bool, now time.Time) []types.NamespacedName {
-	if l.fieldsKept == kept || kept && now.Before(l.droppedUntil) {
-		return nil
+// SetFieldsKept records whether the API server was found to keep the fields of a Lease.
+func (l *Ledger) SetFieldsKept(kept bool, now time.Time) {
+	if l.fieldsKept != kept && (!kept || !now.Before(l.droppedUntil)) {
+		l.fieldsKept = kept
+		l.DecideAll()
 	}
-	l.fieldsKept = kept
-	return l.Coordinated()
 }
+
+// DecideAll asks for a decision on every lease that has candidates.
+func (l *Ledger) DecideAll() { l.enqueue(l.Coordinated()...) }
 
 // FieldsKept returns whether the API server is believed to keep them.
 func (l *Ledger) FieldsKept() bool { return l.fieldsKept }
@@ -156,13 +161,13 @@ func (l *Ledger) Known(key types.NamespacedName) Known {
 	return Known{}
 }
 
-// WentBack compares the version of an object that a quorum read has shown with the one that was known before the read. If it
+// compare compares the version of an object that a quorum read has shown with the one that was known before the read. If it
 // is lower, the API server went back in time, as when etcd is restored from a backup. Everything is then observed afresh, as
 // after a restart: known versions mean nothing, and each lease is read before it is decided on. Claims continue, and whoever
-// is found to hold a lease has a new one. It returns true if that is news.
-func (l *Ledger) WentBack(known, shown uint64, now time.Time) bool {
+// is found to hold a lease has a new one.
+func (l *Ledger) compare(key types.NamespacedName, known, shown uint64, now time.Time) {
 	if shown >= known || l.newest < known {
-		return false
+		return
 	}
 	l.newest = 0
 	for _, of := range l.leases { //ordered: each by itself
@@ -173,7 +178,8 @@ func (l *Ledger) WentBack(known, shown uint64, now time.Time) bool {
 			c.observed = election.CandidateObservations{}.See(c.candidate, now, true)
 		}
 	}
-	return true
+	l.report(key, Restored{known, shown})
+	l.DecideAll()
 }
 
 // sweep occasionally forgets the leases that are gone and have no candidates. It keeps those with a running claim,
@@ -185,13 +191,11 @@ func (l *Ledger) sweep(now time.Time) {
 	}
 	l.gone = 0
 	maps.DeleteFunc(l.leases, func(key types.NamespacedName, of *lease) bool {
-		if of.Lease != nil || len(of.candidates) > 0 || of.writing || now.Before(of.observed.Claim.End()) {
+		if of.Lease != nil || len(of.candidates) > 0 || of.busy || now.Before(of.observed.Claim.End()) {
 			return false
 		}
 		delete(l.spread, key)
-		if l.Forgotten != nil {
-			l.Forgotten(key)
-		}
+		l.report(key, Forgotten{})
 		return true
 	})
 }

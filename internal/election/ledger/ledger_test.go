@@ -15,6 +15,7 @@
 package ledger
 
 import (
+	"io"
 	"slices"
 	"strconv"
 	"testing"
@@ -80,49 +81,94 @@ func (f *fixture) candidate(name, emulation string) *strategy.Candidate {
 
 func (f *fixture) decides(want election.Action, candidate string) *Attempt {
 	f.Helper()
-	d := f.Decide(leaseKey, f.settings, true, f.clock)
+	d := f.decide(leaseKey, f.mode(), true, f.clock)
 	if d.Action != want || d.Candidate != candidate && candidate != "*" {
 		f.Fatalf("decided %s %q (%s), want %s %q", d.Action, d.Candidate, d.Sentence(), want, candidate)
 	}
 	return d
 }
 
-// written carries a decision out as the API server does, and returns the Lease.
-func (f *fixture) written(d *Attempt) *coordinationv1.Lease {
-	f.Helper()
-	if !f.Begin(d, f.clock) {
-		f.Fatal("the lease is not what was decided on")
-	}
-	after := d.Lease("base").DeepCopy()
+func (f *fixture) mode() Mode { return Mode{Settings: f.settings, Active: true} }
+
+// write is a write of the Lease that the API server has carried out, and whose response is in flight.
+type write struct {
+	task    *Task
+	request *Request
+	after   *coordinationv1.Lease
+}
+
+// task reconciles the lease and returns its first task.
+func (f *fixture) task() *Task {
+	f.Ready()
+	f.Reconcile(leaseKey, f.mode(), f.clock)
+	return f.Ready().Tasks[0]
+}
+
+func (f *fixture) store(r *Request) *coordinationv1.Lease {
+	after := r.Lease.DeepCopy()
 	f.version++
 	after.ResourceVersion, after.UID = strconv.Itoa(f.version), "u"
 	return after
 }
 
-// done carries it out to the end.
-func (f *fixture) done(d *Attempt, after *coordinationv1.Lease) Seen {
-	seen, _ := f.Done(d, after, f.clock)
-	return seen
+func (f *fixture) writes(want election.Action, candidate string) write {
+	f.Helper()
+	t := f.task()
+	r := t.Start(f.mode(), f.clock)
+	if a := r.Attempt; a.Action != want || a.Candidate != candidate {
+		f.Fatalf("decided to %s, want %s %q", a.Sentence(), want, candidate)
+	}
+	if r.Before == nil {
+		r = r.Done(Response{Lease: f.store(r)}, f.clock)
+	}
+	return write{t, r, f.store(r)}
 }
 
-// pinged records that the candidate was pinged.
-func (f *fixture) pinged(c *strategy.Candidate) { f.Pinging(c, false, f.clock) }
+// done ends a write, and returns what its response has led to.
+func (f *fixture) done(w write, err error) result {
+	defer w.task.Finish(f.clock)
+	return f.after(func() { w.request.Done(Response{Lease: w.after, Err: err}, f.clock) })
+}
+
+type result struct {
+	Decide bool
+	keys   []types.NamespacedName
+	TakenUp
+}
+
+// after returns what a call leads to.
+func (f *fixture) after(call func()) result {
+	f.Ready()
+	call()
+	ready := f.Ready()
+	r := result{Decide: slices.Contains(ready.Decide, leaseKey), keys: ready.Decide}
+	for _, report := range ready.Reports {
+		if o, ok := report.Outcome.(TakenUp); ok {
+			r.TakenUp = o
+		}
+	}
+	return r
+}
+
+func (f *fixture) sees(l *coordinationv1.Lease) result {
+	return f.after(func() { f.SeeLease(l, f.clock) })
+}
 
 func TestOldEventsAreIgnored(t *testing.T) {
 	f := newFixture(t)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
 	old := f.lease("b")
-	d := f.decides(election.Appoint, "a")
-	after := f.written(d)
-	f.done(d, after)
+	d := f.writes(election.Appoint, "a")
+	after := d.after
+	f.done(d, nil)
 	// The watch lags behind: this was before the write.
-	if seen := f.SeeLease(old, f.clock); seen.Decide {
+	if seen := f.sees(old); seen.Decide {
 		t.Error("an event from before the write asks for a decision")
 	}
 	if d := f.decides(election.None, "a"); d.Reason != election.ReasonAwaitingTakeUp {
 		t.Errorf("reason %s", d.Reason)
 	}
-	if seen := f.SeeLease(after, f.clock); seen.Decide {
+	if seen := f.sees(after); seen.Decide {
 		t.Error("the watch's echo of the write asks for a decision")
 	}
 	if f.leases[leaseKey].observed.Appointment == nil {
@@ -134,19 +180,19 @@ func TestOldEventsAreIgnored(t *testing.T) {
 func TestEventsDuringWriteArePutAside(t *testing.T) {
 	f := newFixture(t)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
-	d := f.decides(election.Appoint, "a")
-	after := f.written(d)
+	d := f.writes(election.Appoint, "a")
+	after := d.after
 	f.elapse(time.Second)
 	renewed := f.lease("a")
 	renewed.Annotations = after.Annotations
 	for _, event := range []*coordinationv1.Lease{after, renewed} {
-		if seen := f.SeeLease(event, f.clock); seen.Decide || seen.Holder != "" {
+		if seen := f.sees(event); seen.Decide || seen.Holder != "" {
 			t.Errorf("an event during a write had the outcome %+v", seen)
 		}
 	}
-	f.SeeLeaseMissing(leaseKey, uint64(f.version), f.clock)
+	f.seeLeaseMissing(leaseKey, uint64(f.version), f.clock)
 	f.elapse(time.Second)
-	seen := f.done(d, after)
+	seen := f.done(d, nil)
 	if !seen.Decide || seen.Holder != "a" {
 		t.Errorf("the take-up that was put aside had the outcome %+v", seen)
 	}
@@ -159,10 +205,9 @@ func TestEventsDuringWriteArePutAside(t *testing.T) {
 func TestFailedWriteSeesWhatWasPutAside(t *testing.T) {
 	f := newFixture(t)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
-	d := f.decides(election.Appoint, "a")
-	f.written(d)
+	d := f.writes(election.Appoint, "a")
 	f.SeeLease(f.lease("b"), f.clock)
-	if seen := f.Failed(d, f.clock); !seen.Decide {
+	if seen := f.done(d, io.EOF); !seen.Decide {
 		t.Error("what was put aside asks for no decision")
 	}
 	if d := f.decides(election.None, ""); d.Holder != "b" {
@@ -173,12 +218,12 @@ func TestFailedWriteSeesWhatWasPutAside(t *testing.T) {
 func TestWriteNeedsTheLeaseThatWasDecidedOn(t *testing.T) {
 	f := newFixture(t)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
-	d := f.decides(election.Appoint, "a")
+	task := f.task()
 	f.SeeLease(f.lease("b"), f.clock)
-	if f.Begin(d, f.clock) {
+	if task.Start(f.mode(), f.clock) != nil {
 		t.Error("a decision on no lease may be carried out although there is one by now")
 	}
-	if seen := f.SeeLease(f.lease("b"), f.clock); seen.Decide {
+	if seen := f.sees(f.lease("b")); seen.Decide {
 		t.Error("a renewal asks for a decision")
 	}
 }
@@ -186,11 +231,11 @@ func TestWriteNeedsTheLeaseThatWasDecidedOn(t *testing.T) {
 func TestRenewalAsksForNoDecision(t *testing.T) {
 	f := newFixture(t)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
-	if seen := f.SeeLease(f.lease("a"), f.clock); !seen.Decide {
+	if seen := f.sees(f.lease("a")); !seen.Decide {
 		t.Error("the first sight of a lease asks for no decision")
 	}
 	f.elapse(2 * time.Second)
-	if seen := f.SeeLease(f.lease("a"), f.clock); seen.Decide {
+	if seen := f.sees(f.lease("a")); seen.Decide {
 		t.Error("a renewal asks for a decision")
 	}
 	for name, change := range map[string]func(*coordinationv1.Lease){
@@ -206,7 +251,7 @@ func TestRenewalAsksForNoDecision(t *testing.T) {
 		f.SeeLease(f.lease("a"), f.clock)
 		lease := f.lease("a")
 		change(lease)
-		if seen := f.SeeLease(lease, f.clock); !seen.Decide {
+		if seen := f.sees(lease); !seen.Decide {
 			t.Errorf("%s: asks for no decision", name)
 		}
 	}
@@ -214,13 +259,13 @@ func TestRenewalAsksForNoDecision(t *testing.T) {
 
 func TestLeaseWithoutCandidatesAsksForNoDecision(t *testing.T) {
 	f := newFixture(t)
-	if seen := f.SeeLease(f.lease("a"), f.clock); seen.Decide {
+	if seen := f.sees(f.lease("a")); seen.Decide {
 		t.Error("a lease without candidates asks for a decision")
 	}
 	if keys := f.Coordinated(); len(keys) != 0 {
 		t.Errorf("coordinated: %v", keys)
 	}
-	if seen := f.SeeLeaseDeleted(f.lease("a"), false, f.clock); seen.Decide {
+	if seen := f.after(func() { f.SeeLeaseDeleted(f.lease("a"), false, f.clock) }); seen.Decide {
 		t.Error("its deletion does")
 	}
 }
@@ -228,48 +273,43 @@ func TestLeaseWithoutCandidatesAsksForNoDecision(t *testing.T) {
 func TestTakeUpIsReportedOnce(t *testing.T) {
 	f := newFixture(t)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
-	d := f.decides(election.Appoint, "a")
-	after := f.written(d)
-	f.done(d, after)
+	d := f.writes(election.Appoint, "a")
+	f.done(d, nil)
 	f.elapse(1500 * time.Millisecond)
-	if seen := f.SeeLease(f.lease("a"), f.clock); seen.Holder != "a" || seen.TookUp != 1500*time.Millisecond || !seen.Decide {
+	if seen := f.sees(f.lease("a")); seen.Holder != "a" || seen.After != 1500*time.Millisecond || !seen.Decide {
 		t.Errorf("take-up: %+v", seen)
 	}
 	f.elapse(2 * time.Second)
-	if seen := f.SeeLease(f.lease("a"), f.clock); seen.Holder != "" || seen.TookUp != 0 {
+	if seen := f.sees(f.lease("a")); seen.Holder != "" || seen.After != 0 {
 		t.Errorf("a renewal was reported as take-up: %+v", seen)
 	}
 }
 
-// The candidate acks before the server's answer to the ping arrives: it must not count as silent.
+// A candidate changes while its ping waits for its turn or is in flight: it must not count as silent.
 func TestAckRacesPing(t *testing.T) {
-	f := newFixture(t)
-	pinged := f.candidate("a", "1.36")
-	f.SeeCandidate(pinged, false, f.clock)
-	f.elapse(time.Minute)
-	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
-	f.pinged(pinged)
-	if o := f.leases[leaseKey].candidate("ns", "a").observed; !o.Pinged.IsZero() || o.Unanswered != 0 {
-		t.Errorf("after the ack: %+v", o)
+	for name, change := range map[string]func(f *fixture, c *strategy.Candidate){
+		"silent":   func(*fixture, *strategy.Candidate) {},
+		"renewed":  func(f *fixture, c *strategy.Candidate) { c.Renewed = f.clock },
+		"replaced": func(_ *fixture, c *strategy.Candidate) { c.UID = "other" },
+	} {
+		for _, inFlight := range []bool{false, true} {
+			f := newFixture(t)
+			c := *f.candidate("a", "1.36")
+			f.SeeCandidate(new(c), false, f.clock)
+			f.elapse(time.Minute)
+			task := f.task()
+			if change(f, &c); !inFlight {
+				f.SeeCandidate(&c, false, f.clock)
+			}
+			if r := task.Start(f.mode(), f.clock); r != nil {
+				f.SeeCandidate(&c, false, f.clock)
+				r.Done(Response{}, f.clock)
+			}
+			if o := f.leases[leaseKey].candidate("ns", "a").observed; o.Pinged.IsZero() == (name == "silent") {
+				t.Errorf("%s, in flight %t: %+v", name, inFlight, o)
+			}
+		}
 	}
-	f.decides(election.Appoint, "a")
-
-	// Without an ack the ping counts, and a candidate of the same name that came after it was not pinged.
-	f.elapse(time.Minute)
-	present := f.leases[leaseKey].candidate("ns", "a").candidate
-	f.pinged(present)
-	if o := f.leases[leaseKey].candidate("ns", "a").observed; !o.Pinged.Equal(f.clock) {
-		t.Errorf("after the ping: %+v", o)
-	}
-	reborn := f.candidate("a", "1.36")
-	reborn.UID, reborn.Renewed = "other", present.Renewed
-	f.SeeCandidate(reborn, false, f.clock)
-	f.pinged(present)
-	if o := f.leases[leaseKey].candidate("ns", "a").observed; !o.Pinged.IsZero() {
-		t.Errorf("the newcomer counts as pinged: %+v", o)
-	}
-	f.SeeCandidateDeleted(reborn, f.clock)
-	f.pinged(reborn)
 }
 
 // A deletion that the watch saw happens at the last state it showed; before one that it missed the holder may have
@@ -306,17 +346,17 @@ func TestDeletionSeenOrMissed(t *testing.T) {
 
 func TestLeaseMissing(t *testing.T) {
 	f := newFixture(t)
-	f.SeeLeaseMissing(leaseKey, uint64(f.version), f.clock)
+	f.seeLeaseMissing(leaseKey, uint64(f.version), f.clock)
 	f.SeeLease(f.lease("a"), f.clock)
 	f.elapse(14 * time.Second)
-	f.SeeLeaseMissing(leaseKey, uint64(f.version), f.clock)
+	f.seeLeaseMissing(leaseKey, uint64(f.version), f.clock)
 	st := f.leases[leaseKey]
 	if st.Lease != nil || !st.observed.Claim.End().Equal(f.clock.Add(15*time.Second)) {
 		t.Errorf("lease %v, claim until %s from now", st.Lease, st.observed.Claim.End().Sub(f.clock))
 	}
 	// The same once more changes nothing.
 	f.elapse(time.Second)
-	f.SeeLeaseMissing(leaseKey, uint64(f.version), f.clock)
+	f.seeLeaseMissing(leaseKey, uint64(f.version), f.clock)
 	if !st.observed.Claim.End().Equal(f.clock.Add(14 * time.Second)) {
 		t.Error("a lease that is still missing extends the claim on it")
 	}
@@ -328,9 +368,8 @@ func TestLeaseMissingBeforeItsCreation(t *testing.T) {
 	f := newFixture(t)
 	read := uint64(f.version)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
-	d := f.decides(election.Appoint, "a")
-	f.done(d, f.written(d))
-	f.SeeLeaseMissing(leaseKey, read, f.clock)
+	f.done(f.writes(election.Appoint, "a"), nil)
+	f.seeLeaseMissing(leaseKey, read, f.clock)
 	if f.Known(leaseKey).Lease == nil {
 		t.Error("the lease that this coordinator has just created is believed to be missing")
 	}
@@ -342,17 +381,17 @@ func TestCandidateMovesBetweenLeases(t *testing.T) {
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
 	moved := f.candidate("a", "1.36")
 	moved.LeaseName = other.Name
-	keys := f.SeeCandidate(moved, false, f.clock)
+	keys := f.after(func() { f.SeeCandidate(moved, false, f.clock) }).keys
 	if !slices.Contains(keys, leaseKey) || !slices.Contains(keys, other) || len(keys) != 2 {
 		t.Errorf("to decide on: %v", keys)
 	}
 	if got := f.Coordinated(); !slices.Equal(got, []types.NamespacedName{other}) {
 		t.Errorf("coordinated: %v", got)
 	}
-	if keys := f.SeeCandidateDeleted(f.candidate("a", "1.36"), f.clock); !slices.Equal(keys, []types.NamespacedName{other}) {
+	if keys := f.after(func() { f.SeeCandidateDeleted(f.candidate("a", "1.36"), f.clock) }).keys; !slices.Equal(keys, []types.NamespacedName{other}) {
 		t.Errorf("to decide on after its deletion: %v", keys)
 	}
-	if keys := f.SeeCandidateDeleted(f.candidate("a", "1.36"), f.clock); keys != nil {
+	if keys := f.after(func() { f.SeeCandidateDeleted(f.candidate("a", "1.36"), f.clock) }).keys; keys != nil {
 		t.Errorf("to decide on after its second deletion: %v", keys)
 	}
 	if len(f.leaseOf) != 0 {
@@ -371,8 +410,8 @@ func TestWhatIsGoneIsForgotten(t *testing.T) {
 		candidate.LeaseName = lease.Name
 		f.SeeCandidate(candidate, false, f.clock)
 		f.SeeLeaseDeleted(lease, false, f.clock)
-		for _, key := range f.SeeCandidateDeleted(candidate, f.clock) {
-			f.Decide(key, f.settings, true, f.clock)
+		for _, key := range f.after(func() { f.SeeCandidateDeleted(candidate, f.clock) }).keys {
+			f.decide(key, f.mode(), true, f.clock)
 		}
 		f.elapse(time.Second)
 	}
@@ -388,7 +427,7 @@ func TestOldCandidateIsIgnored(t *testing.T) {
 	old := f.candidate("a", "1.36")
 	f.elapse(time.Second)
 	f.SeeCandidate(f.candidate("a", "1.35"), false, f.clock)
-	if keys := f.SeeCandidate(old, false, f.clock); keys != nil {
+	if keys := f.after(func() { f.SeeCandidate(old, false, f.clock) }).keys; keys != nil {
 		t.Errorf("to decide on: %v", keys)
 	}
 	if got := f.leases[leaseKey].candidate("ns", "a").candidate.Emulation.Text; got != "1.35" {
@@ -427,10 +466,10 @@ func TestInTreeActive(t *testing.T) {
 func TestFieldsKeptChanges(t *testing.T) {
 	f := newFixture(t)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
-	if keys := f.SetFieldsKept(true, f.clock); keys != nil {
+	if keys := f.after(func() { f.SetFieldsKept(true, f.clock) }).keys; keys != nil {
 		t.Errorf("unchanged: %v", keys)
 	}
-	if keys := f.SetFieldsKept(false, f.clock); !slices.Equal(keys, []types.NamespacedName{leaseKey}) {
+	if keys := f.after(func() { f.SetFieldsKept(false, f.clock) }).keys; !slices.Equal(keys, []types.NamespacedName{leaseKey}) {
 		t.Errorf("changed: %v", keys)
 	}
 }
@@ -439,12 +478,12 @@ func TestNewsIsReportedOnce(t *testing.T) {
 	f := newFixture(t)
 	f.SeeLease(f.lease("plain"), f.clock)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
-	if d := f.decides(election.None, ""); !d.News || d.Reason != election.ReasonHolderNotCoordinated {
-		t.Errorf("first: news %t, %s", d.News, d.Reason)
+	for range 2 {
+		f.Reconcile(leaseKey, f.mode(), f.clock)
+		f.elapse(time.Second)
 	}
-	f.elapse(time.Second)
-	if d := f.decides(election.None, ""); d.News {
-		t.Error("the same decision is news twice")
+	if reports := f.Ready().Reports; len(reports) != 1 || reports[0].Outcome.(Rested).Reason != election.ReasonHolderNotCoordinated {
+		t.Errorf("reported %+v", reports)
 	}
 }
 
@@ -466,7 +505,7 @@ func TestLedgerKeepsTheOrderOfWhatWasPutAside(t *testing.T) {
 	o.SeeLease(lease("2", stamp(time.Second)), now)
 	o.SeeLeaseDeleted(lease("3", stamp(time.Second)), false, now)
 	appointed := lease("1", stamp(0))
-	o.Done(&Attempt{
+	o.written(&Attempt{
 		Decision: election.Decision{Action: election.Appoint, Candidate: holder}, Snapshot: &election.Snapshot{Key: key}, fieldsKept: true, written: appointed,
 	}, appointed, now)
 
@@ -488,7 +527,7 @@ func TestLedgerCountsFromTheFirstList(t *testing.T) {
 	began := now
 	now = now.Add(time.Second)
 	o.Watching(now)
-	d := o.Decide(types.NamespacedName{Namespace: "ns", Name: "l"}, &election.Settings{}, true, now)
+	d := o.decide(types.NamespacedName{Namespace: "ns", Name: "l"}, Mode{Settings: &election.Settings{}}, true, now)
 	if got := d.Snapshot.Observed.Since; !got.Equal(began) {
 		t.Errorf("observed since %v, want %v", got, began)
 	}

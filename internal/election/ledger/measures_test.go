@@ -15,10 +15,9 @@
 package ledger
 
 import (
+	"slices"
 	"testing"
 	"time"
-
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -38,14 +37,13 @@ func TestExplain(t *testing.T) {
 	if x := explained(); x.Leader() != "" || x.Ranking[0].State != election.StateAlive || x.Strategy != v1alpha1.OldestEmulationVersion {
 		t.Errorf("vacant: %+v", x)
 	}
-	d := f.decides(election.Appoint, "a")
-	f.done(d, f.written(d))
+	f.done(f.writes(election.Appoint, "a"), nil)
 	if x := explained(); x.Leader() != "" || x.Holder() != "a" || x.Decision.Reason != election.ReasonAwaitingTakeUp {
 		t.Errorf("appointed: %+v", x)
 	}
 	f.elapse(time.Second)
-	seen := f.SeeLease(f.lease("a"), f.clock)
-	if seen.Leaderless != time.Second || seen.HandOff != 0 || seen.TookUp != time.Second {
+	seen := f.sees(f.lease("a"))
+	if seen.Leaderless != time.Second || seen.HandOff != 0 || seen.After != time.Second {
 		t.Errorf("taken up: %+v", seen)
 	}
 	f.elapse(9 * time.Second)
@@ -57,8 +55,6 @@ func TestExplain(t *testing.T) {
 		t.Errorf("run out: %+v", x)
 	}
 	// Forgotten when it is gone.
-	var gone []types.NamespacedName
-	f.Forgotten = func(key types.NamespacedName) { gone = append(gone, key) }
 	f.SeeLeaseDeleted(f.lease("a"), false, f.clock)
 	f.elapse(time.Minute)
 	for range 40 {
@@ -66,7 +62,7 @@ func TestExplain(t *testing.T) {
 		f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
 		f.SeeCandidateDeleted(f.candidate("a", "1.36"), f.clock)
 	}
-	if len(gone) == 0 || gone[0] != leaseKey || len(f.Coordinated()) != 0 {
+	if gone := f.Ready().Reports; !slices.Contains(gone, Report{leaseKey, Forgotten{}}) || len(f.Coordinated()) != 0 {
 		t.Errorf("forgotten: %v", gone)
 	}
 }
@@ -79,8 +75,7 @@ func TestRevokedLeaderLeadsOn(t *testing.T) {
 	f.SeeLease(f.lease("a"), f.clock)
 	f.elapse(time.Second)
 	f.SeeCandidate(f.candidate("b", "1.35"), false, f.clock)
-	d := f.decides(election.Revoke, "b")
-	f.done(d, f.written(d))
+	f.done(f.writes(election.Revoke, "b"), nil)
 	holder := func() string { return f.Explain(leaseKey, f.settings, f.clock).Leader() }
 	if h := holder(); h != "a" {
 		t.Errorf("revoked: led by %q", h)
@@ -101,16 +96,13 @@ func TestHandOffIsMeasured(t *testing.T) {
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
 	f.SeeLease(f.lease("a"), f.clock)
 	f.SeeCandidate(f.candidate("b", "1.35"), false, f.clock)
-	d := f.decides(election.Prefer, "b")
-	f.done(d, f.written(d))
+	f.done(f.writes(election.Prefer, "b"), nil)
 	f.elapse(15 * time.Second)
 	f.decides(election.Ping, "*")
-	f.pinged(f.of(leaseKey).candidate("ns", "b").candidate)
 	f.SeeCandidate(f.candidate("b", "1.35"), false, f.clock)
-	d = f.decides(election.Appoint, "b")
-	f.done(d, f.written(d))
+	f.done(f.writes(election.Appoint, "b"), nil)
 	f.elapse(3 * time.Second)
-	if seen := f.SeeLease(f.lease("b"), f.clock); seen.HandOff != 18*time.Second || seen.Leaderless != 3*time.Second {
+	if seen := f.sees(f.lease("b")); seen.HandOff != 18*time.Second || seen.Leaderless != 3*time.Second {
 		t.Errorf("measured %+v", seen)
 	}
 }

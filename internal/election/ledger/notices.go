@@ -35,34 +35,31 @@ type told struct {
 	heldOff string
 }
 
-// Notice is something about an object that its owner should hear of, once.
-type Notice struct {
-	// Candidate is the candidate that it is about; nil for the Lease.
-	Candidate *strategy.Candidate
-	// Warning describes invalid values that have not been reported yet, and Stranger a strategy that nobody else seems
-	// to mean. If both are "", the candidate's priority has ended.
-	Warning, Stranger string
+// reportNews reports a decision that is not carried out, if it differs from the last one of its kind.
+func (l *Ledger) reportNews(of *lease, a *Attempt, dryRun bool) {
+	if a.Action != election.None && !dryRun {
+		return
+	}
+	sentence := a.Sentence()
+	once := func(last *string, o Outcome) {
+		if *last != sentence {
+			*last = sentence
+			l.report(a.Key(), o)
+		}
+	}
+	if a.Action != election.None {
+		once(&of.done, CarriedOut{a.Decision, true})
+		return
+	}
+	if a.Reason == election.ReasonHoldOff {
+		once(&of.heldOff, HeldOff{a})
+	}
+	once(&of.said, Rested{a})
 }
 
-// news reports whether the decision differs from the last one of its kind, and whether it holds off a candidate and
-// that has not been reported.
-func (t *told) news(d election.Decision) (news, heldOff bool) {
-	last, sentence := &t.said, d.Sentence()
-	if d.Action != election.None {
-		last = &t.done
-	}
-	if sentence != *last {
-		*last, news = sentence, true
-	}
-	if d.Reason == election.ReasonHoldOff && sentence != t.heldOff {
-		t.heldOff, heldOff = sentence, true
-	}
-	return news, heldOff
-}
-
-// notices returns what to report about the lease and its candidates, and records that it was reported.
-func (of *lease) notices(s *election.Snapshot) []Notice {
-	var list []Notice
+// reportNotices reports what is new about the lease and its candidates.
+func (l *Ledger) reportNotices(of *lease, a *Attempt) {
+	s := a.Snapshot
 	tell := func(told *[]string, warnings []string, c *strategy.Candidate) {
 		if slices.Equal(*told, warnings) {
 			return
@@ -75,7 +72,7 @@ func (of *lease) notices(s *election.Snapshot) []Notice {
 		}
 		// In one notice, since there is only one event for each resourceVersion of an object.
 		if len(news) > 0 {
-			list = append(list, Notice{Candidate: c, Warning: strings.Join(news, "; ")})
+			l.report(a.Key(), Noticed{Attempt: a, Candidate: c, Warning: strings.Join(news, "; ")})
 		}
 		*told = warnings
 	}
@@ -94,13 +91,12 @@ func (of *lease) notices(s *election.Snapshot) []Notice {
 		}
 		if warning != known.stranger {
 			if known.stranger = warning; warning != "" {
-				list = append(list, Notice{Candidate: c, Stranger: warning})
+				l.report(a.Key(), Noticed{Attempt: a, Candidate: c, Stranger: warning})
 			}
 		}
 		if !known.priorityOver && c.Priority > 0 && !c.PriorityUntil.IsZero() && !s.Now.Before(c.PriorityUntil) {
 			known.priorityOver = true
-			list = append(list, Notice{Candidate: c})
+			l.report(a.Key(), Noticed{Attempt: a, Candidate: c})
 		}
 	}
-	return list
 }

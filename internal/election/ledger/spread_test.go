@@ -15,6 +15,7 @@
 package ledger
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -38,6 +39,7 @@ import (
 // renew, and stop renewing when they are told to yield.
 type fleet struct {
 	*fixture
+	resting   []*Task
 	names     []types.NamespacedName
 	stored    map[types.NamespacedName]*coordinationv1.Lease
 	nodes     map[string]string // node to version
@@ -77,14 +79,14 @@ func (f *fleet) candidateOn(node string, key types.NamespacedName) *strategy.Can
 func (f *fleet) join(node, version string) {
 	f.nodes[node] = version
 	for _, key := range f.names {
-		f.queue = append(f.queue, f.SeeCandidate(f.candidateOn(node, key), false, f.clock)...)
+		f.SeeCandidate(f.candidateOn(node, key), false, f.clock)
 	}
 }
 
 func (f *fleet) leave(node string) {
 	delete(f.nodes, node)
 	for _, key := range f.names {
-		f.queue = append(f.queue, f.SeeCandidateDeleted(f.candidateOn(node, key), f.clock)...)
+		f.SeeCandidateDeleted(f.candidateOn(node, key), f.clock)
 	}
 }
 
@@ -108,12 +110,19 @@ func (f *fleet) run(d time.Duration) {
 // before it is carried out.
 func (f *fleet) coordinate() {
 	f.Helper()
+	for _, t := range f.resting {
+		t.Finish(f.clock)
+	}
+	f.resting = nil
 	for _, key := range f.names {
 		if at := f.revisitAt[key]; !at.IsZero() && !f.clock.Before(at) {
 			f.queue = append(f.queue, key)
 		}
 	}
-	for round := 0; len(f.queue) > 0; round++ {
+	for round := 0; ; round++ {
+		if f.queue = append(f.queue, f.Ready().Decide...); len(f.queue) == 0 {
+			return
+		}
 		if round > 100 {
 			f.Fatal("the coordinator does not come to rest")
 		}
@@ -126,58 +135,52 @@ func (f *fleet) coordinate() {
 			return len(a.Name) - len(b.Name) + slices.Compare([]byte(a.Name), []byte(b.Name))
 		})
 		f.shuffle.Shuffle(len(keys), func(i, j int) { keys[i], keys[j] = keys[j], keys[i] })
-		var open []*Attempt
+		var open []func()
 		for _, key := range keys {
-			d := f.Decide(key, f.settings, true, f.clock)
-			f.queue = append(f.queue, d.Others...)
-			f.revisitAt[key] = d.RevisitAt
-			if d.Action != election.None {
-				open = append(open, d)
-			}
+			open = append(open, f.begin(key)...)
 		}
-		for _, d := range open {
-			f.carryOut(d)
-			if !f.forbidden[d.Snapshot.Key] {
-				f.queue = append(f.queue, d.Snapshot.Key)
-			}
+		for _, carryOut := range open {
+			carryOut()
 		}
 	}
 }
 
-func (f *fleet) carryOut(d *Attempt) {
-	f.Helper()
-	key := d.Snapshot.Key
-	if d.Action == election.Ping && !slices.Contains(f.names, key) {
-		// Its candidates are deaf.
-		for _, c := range d.Snapshot.Candidates {
-			if slices.Contains(d.Pings, c.Name) {
-				f.pinged(c.Candidate)
+// begin reconciles a lease and starts its tasks. It returns what ends each.
+func (f *fleet) begin(key types.NamespacedName) (open []func()) {
+	f.revisitAt[key] = f.Reconcile(key, f.mode(), f.clock)
+	ready := f.Ready()
+	f.queue = append(f.queue, ready.Decide...)
+	for _, t := range ready.Tasks {
+		r := t.Start(f.mode(), f.clock)
+		open = append(open, func() {
+			for r != nil {
+				r = r.Done(f.serve(key, r), f.clock)
 			}
+			if t.Rest > 0 {
+				f.resting = append(f.resting, t)
+			} else {
+				t.Finish(f.clock)
+			}
+		})
+	}
+	return open
+}
+
+func (f *fleet) serve(key types.NamespacedName, r *Request) Response {
+	switch {
+	case r.Verb != WriteLease:
+		// The candidates of other leases are deaf.
+		if slices.Contains(f.names, key) {
+			f.SeeCandidate(f.candidateOn(r.Candidate.Node, key), false, f.clock)
 		}
-		return
-	}
-	if d.Action == election.Ping {
-		for node := range f.nodes {
-			f.queue = append(f.queue, f.SeeCandidate(f.candidateOn(node, key), false, f.clock)...)
-		}
-		return
-	}
-	if !f.Begin(d, f.clock) {
-		f.Fatalf("%s: not what was decided on", key)
-	}
-	if f.forbidden[key] {
-		f.queue = append(f.queue, f.Failed(d, f.clock).Others...)
-		f.revisitAt[key] = f.clock.Add(time.Second)
-		return
-	}
-	after := d.Lease("base").DeepCopy()
-	f.version++
-	after.ResourceVersion, after.UID = strconv.Itoa(f.version), types.UID(key.Name)
-	f.stored[key] = after
-	f.queue = append(f.queue, f.done(d, after).Others...)
-	if d.Action == election.Prefer {
+		return Response{}
+	case f.forbidden[key]:
+		return Response{Err: errors.New("forbidden")}
+	case r.Attempt.Action == election.Prefer:
 		f.moves++
 	}
+	f.stored[key] = f.store(r)
+	return Response{Lease: f.stored[key]}
 }
 
 // holders renew, unless they are gone or were told to yield.
@@ -193,11 +196,7 @@ func (f *fleet) holders() {
 		f.version++
 		lease.ResourceVersion = strconv.Itoa(f.version)
 		f.stored[key] = lease
-		seen := f.SeeLease(lease, f.clock)
-		f.queue = append(f.queue, seen.Others...)
-		if seen.Decide {
-			f.queue = append(f.queue, key)
-		}
+		f.SeeLease(lease, f.clock)
 	}
 }
 
@@ -320,8 +319,8 @@ func TestSpreadDoesNotWaitForOneThatNeverTakesUp(t *testing.T) {
 	f.SeeCandidate(f.candidateOn("deaf", stuck), false, f.clock)
 	delete(f.nodes, "deaf")
 	for range 40 {
-		if d := f.Decide(stuck, f.settings, true, f.clock); d.Action != election.None {
-			f.carryOut(d)
+		for _, carryOut := range f.begin(stuck) {
+			carryOut()
 		}
 		f.elapse(time.Second)
 		f.holders()

@@ -16,12 +16,15 @@ package ledger
 
 import (
 	"fmt"
+	"io"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -36,7 +39,10 @@ func TestRestoredCandidateHasNotAcked(t *testing.T) {
 	f.SeeLease(f.lease("x"), f.clock)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
 	known := f.Known(leaseKey).Version
-	if f.WentBack(known, 5000, f.clock) || !f.WentBack(known, 5, f.clock) || f.WentBack(known, 5, f.clock) {
+	for _, shown := range []uint64{5000, 5, 5} {
+		f.compare(leaseKey, known, shown, f.clock)
+	}
+	if !slices.Equal(f.Ready().Reports, []Report{{leaseKey, Restored{known, 5}}}) {
 		t.Error("want it to be news once, and only if less is shown than was known")
 	}
 	f.version = 5
@@ -44,7 +50,7 @@ func TestRestoredCandidateHasNotAcked(t *testing.T) {
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
 	f.SeeLease(f.lease(""), f.clock)
 	f.elapse(15 * time.Second)
-	if d := f.Decide(leaseKey, f.settings, true, f.clock); d.Action != election.Ping {
+	if d := f.decide(leaseKey, f.mode(), true, f.clock); d.Action != election.Ping {
 		t.Errorf("decided %s", d.Sentence())
 	}
 }
@@ -57,14 +63,14 @@ func TestDeletionOfAnOlderCopy(t *testing.T) {
 	f.SeeLease(cached, f.clock)
 	f.elapse(time.Second)
 	f.SeeCandidate(f.candidate("b", "1.36"), false, f.clock)
-	d := f.decides(election.Prefer, "b")
-	after := f.written(d)
-	f.done(d, after)
-	if seen := f.SeeLeaseDeleted(cached, true, f.clock); !seen.Decide || f.Known(leaseKey).Lease != nil {
+	d := f.writes(election.Prefer, "b")
+	after := d.after
+	f.done(d, nil)
+	if seen := f.after(func() { f.SeeLeaseDeleted(cached, true, f.clock) }); !seen.Decide || f.Known(leaseKey).Lease != nil {
 		t.Errorf("%+v; the lease is taken for %v", seen, f.Known(leaseKey).Lease)
 	}
 	// The list was older than our write, and the watch goes on from there.
-	if seen := f.SeeLease(after, f.clock); !seen.Decide || f.Known(leaseKey).Lease == nil {
+	if seen := f.sees(after); !seen.Decide || f.Known(leaseKey).Lease == nil {
 		t.Errorf("%+v; the lease is not known again", seen)
 	}
 }
@@ -168,7 +174,7 @@ func (w *walk) step() {
 	case 8:
 		w.SeeLeaseDeleted(w.anyLease(), w.rarely(2), w.clock)
 	case 9:
-		w.SeeLeaseMissing(key, uint64(w.IntN(w.version+1)), w.clock)
+		w.seeLeaseMissing(key, uint64(w.IntN(w.version+1)), w.clock)
 	case 10:
 		w.SetFieldsKept(w.rarely(2), w.clock)
 	case 11:
@@ -178,7 +184,7 @@ func (w *walk) step() {
 		}
 	case 12:
 		if w.rarely(5) {
-			w.WentBack(w.Known(key).Version, uint64(w.IntN(w.version+1)), w.clock)
+			w.compare(key, w.Known(key).Version, uint64(w.IntN(w.version+1)), w.clock)
 		}
 	default:
 		w.carryOut(key)
@@ -187,38 +193,26 @@ func (w *walk) step() {
 
 // carryOut decides, and has it come to anything that can come of it.
 func (w *walk) carryOut(key types.NamespacedName) {
-	a := w.Decide(key, w.settings, !w.rarely(3), w.clock)
-	defer w.Abandon(key, w.clock)
-	if a.Sentence() == "" {
-		w.Fatalf("nothing is said of %+v", a.Decision)
-	}
-	if a.Write(a.Snapshot, "7") == nil {
-		for _, c := range a.Snapshot.Candidates {
-			if asked, _, _ := w.Pinging(c.Candidate, w.rarely(2), w.clock); asked != nil {
-				w.Pinged(asked, w.rarely(2), w.clock)
+	w.Reconcile(key, w.mode(), w.clock)
+	for _, t := range w.Ready().Tasks {
+		for r := t.Start(w.mode(), w.clock); r != nil && !w.rarely(20); {
+			if a := r.Attempt; a != nil && (a.Sentence() == "" || a.Action == election.Appoint && a.Candidate == "") {
+				w.Fatalf("decided %+v", a.Decision)
 			}
+			if w.rarely(3) {
+				w.SeeLease(w.anyLease(), w.clock)
+			}
+			response := Response{Version: uint64(w.version), Candidate: r.Candidate}
+			switch {
+			case w.rarely(8):
+				response.Err = io.EOF
+			case w.rarely(8):
+				response.Err = apierrors.NewConflict(coordinationv1.Resource("leases"), key.Name, nil)
+			case r.Verb == WriteLease:
+				response.Lease = w.store(r)
+			}
+			r = r.Done(response, w.clock)
 		}
-		for _, c := range a.Dead {
-			w.SeeCandidateDeleted(c, w.clock)
-		}
-		return
-	}
-	if a.Action == election.Appoint && a.Candidate == "" {
-		w.Fatal("nobody appointed")
-	}
-	if !w.Begin(a, w.clock) {
-		return
-	}
-	if w.rarely(3) {
-		w.SeeLease(w.anyLease(), w.clock)
-	}
-	after := a.Lease("base").DeepCopy()
-	w.version++
-	after.ResourceVersion, after.UID = strconv.Itoa(w.version), "u"
-	if w.rarely(4) {
-		w.Failed(a, w.clock)
-		w.FailedAgain(key, w.rarely(2))
-	} else {
-		w.Done(a, after, w.clock)
+		t.Finish(w.clock)
 	}
 }

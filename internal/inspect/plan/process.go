@@ -246,6 +246,6 @@ func (w *world) start(l *lease, node string, binary, emulation strategy.Version,
 	c.Name, c.UID = p.name, "plan-"+p.name
 	p.candidate = c
 	l.processes = append(l.processes, p)
-	w.enqueue(w.ledger.SeeCandidate(c, false, w.now))
+	w.ledger.SeeCandidate(c, false, w.now)
 	w.checkSkew(l)
 }

@@ -54,6 +54,7 @@ type world struct {
 	options  Options
 	now      time.Time
 	leases   []*lease // those that are planned, in order
+	byKey    map[types.NamespacedName]*lease
 	timers   []timer
 	sequence uint64
 	// version is the newest resourceVersion.
@@ -93,7 +94,7 @@ type lease struct {
 }
 
 func newWorld(view *snapshot.View, keys []types.NamespacedName, o Options) *world {
-	w := &world{ledger: view.Ledger, settings: view.Settings, options: o, now: view.Now, active: view.Now, version: 1}
+	w := &world{ledger: view.Ledger, settings: view.Settings, options: o, now: view.Now, active: view.Now, version: 1, byKey: map[types.NamespacedName]*lease{}}
 	for _, key := range keys {
 		s := w.ledger.Snapshot(key, w.settings, w.now)
 		slices.SortFunc(s.Candidates, func(a, b election.Candidate) int {
@@ -109,7 +110,7 @@ func newWorld(view *snapshot.View, keys []types.NamespacedName, o Options) *worl
 			})
 		}
 		w.adoptHolder(l, s.Observed)
-		w.leases = append(w.leases, l)
+		w.leases, w.byKey[key] = append(w.leases, l), l
 	}
 	return w
 }
@@ -158,7 +159,7 @@ func (w *world) renew(l *lease, p *process) {
 
 // write plays a write by a process.
 func (w *world) write(l *lease, after *coordinationv1.Lease, at time.Time) {
-	w.enqueue(w.ledger.SeeLease(w.put(l, leaseapi.Encode(after, w.ledger.FieldsKept())), at).Others)
+	w.ledger.SeeLease(w.put(l, leaseapi.Encode(after, w.ledger.FieldsKept())), at)
 }
 
 // put stores the lease as the API server does, and returns it.
@@ -167,13 +168,6 @@ func (w *world) put(l *lease, after *coordinationv1.Lease) *coordinationv1.Lease
 	after.ResourceVersion = strconv.FormatUint(w.version, 10)
 	l.object = leaseapi.Decode(after, w.ledger.FieldsKept())
 	return after
-}
-
-// enqueue marks those leases to be decided on.
-func (w *world) enqueue(keys []types.NamespacedName) {
-	for _, l := range w.leases {
-		l.dirty = l.dirty || slices.Contains(keys, l.key)
-	}
 }
 
 // run plays until nothing more happens, or for Options.Within at most. It reports whether nothing more happens.
@@ -245,6 +239,7 @@ var errRestless = errors.New("the decisions do not come to rest")
 
 // decide decides on what has changed and carries that out, until nothing is left to do at this instant.
 func (w *world) decide() error {
+	w.advance()
 	for round := 0; ; round++ {
 		again := false
 		for _, l := range w.leases {
@@ -265,47 +260,55 @@ func (w *world) decide() error {
 func (w *world) decideOn(l *lease) {
 	l.dirty = false
 	w.catchUp(l)
-	a := w.ledger.Decide(l.key, w.settings, true, w.now)
-	w.enqueue(a.Others)
-	l.decision, l.next = a.Decision, a.RevisitAt
-	if !l.next.IsZero() && !l.next.After(w.now) {
+	if l.next = w.ledger.Reconcile(l.key, w.mode(), w.now); !l.next.IsZero() && !l.next.After(w.now) {
 		// Time must go on.
 		l.next = w.now.Add(time.Second)
 	}
-	if a.Action == election.None {
-		return
-	}
-	w.active, l.dirty = w.now, true
-	switch a.Action {
-	case election.Ping:
-		w.ping(l, a)
-	case election.Collect:
-		for _, dead := range a.Dead {
-			w.enqueue(w.ledger.SeeCandidateDeleted(dead, w.now))
+	w.advance()
+}
+
+func (w *world) mode() ledger.Mode { return ledger.Mode{Settings: w.settings, Active: true} }
+
+// advance does what the ledger has ready. Requests succeed, and take no time.
+func (w *world) advance() {
+	ready := w.ledger.Ready()
+	for _, key := range ready.Decide {
+		if l := w.byKey[key]; l != nil {
+			l.dirty = true
 		}
-	default:
-		w.ledger.Begin(a, w.now)
-		after := w.put(l, a.Lease(strconv.FormatUint(w.version, 10)))
-		seen, _ := w.ledger.Done(a, after, w.now)
-		w.enqueue(seen.Others)
-		w.carriedOut(l, a)
+	}
+	for _, r := range ready.Reports {
+		switch o := r.Outcome.(type) {
+		case ledger.Written:
+			w.carriedOut(w.byKey[r.Key], o.Attempt)
+		case ledger.Rested:
+			w.byKey[r.Key].decision = o.Decision
+		}
+	}
+	for _, t := range ready.Tasks {
+		for r := t.Start(w.mode(), w.now); r != nil; {
+			r = r.Done(w.serve(w.byKey[t.Key], r), w.now)
+		}
+		t.Finish(w.now)
+		w.advance()
 	}
 }
 
-// ping makes live candidates ack at once.
-func (w *world) ping(l *lease, a *ledger.Attempt) {
-	for _, c := range a.Snapshot.Candidates {
-		if !slices.Contains(a.Pings, c.Name) {
-			continue
-		}
-		w.ledger.Pinging(c.Candidate, a.Undecided, w.now)
-		if p := l.process(c.Name); p != nil && p.alive {
-			acked := *c.Candidate
+// serve plays the API server, and live candidates, which ack at once.
+func (w *world) serve(l *lease, r *ledger.Request) ledger.Response {
+	w.active = w.now
+	switch r.Verb {
+	case ledger.WriteLease:
+		return ledger.Response{Lease: w.put(l, r.Lease)}
+	case ledger.PingCandidate:
+		if p := l.process(r.Candidate.Name); p != nil && p.alive {
+			acked := *r.Candidate
 			acked.Renewed = latest(w.now, acked.Renewed.Add(time.Microsecond))
 			p.candidate = &acked
-			w.enqueue(w.ledger.SeeCandidate(&acked, false, w.now))
+			w.ledger.SeeCandidate(&acked, false, w.now)
 		}
 	}
+	return ledger.Response{}
 }
 
 // carriedOut makes the processes react to what the coordinator wrote.

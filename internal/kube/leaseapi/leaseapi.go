@@ -22,6 +22,7 @@ import (
 	"fmt"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -95,4 +96,9 @@ func WriteLease(ctx context.Context, c client.Client, before, after *coordinatio
 		return nil, fmt.Errorf("patching lease %s: %w", client.ObjectKeyFromObject(after), err)
 	}
 	return after, nil
+}
+
+// Conflict reports whether a write failed because the object is not as it was last seen.
+func Conflict(err error) bool {
+	return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || apierrors.IsNotFound(err) && !NotServed(err)
 }

@@ -1,0 +1,109 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package controller
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// start runs a task in the background, in its turn.
+func (r *Reconciler) start(ctx context.Context, t *ledger.Task) {
+	turns := &r.writes
+	if t.Candidate != nil {
+		turns = &r.asks
+	}
+	turns.do(t.Key.Namespace, t.Urgent, func() time.Duration {
+		mode, done := r.mode()
+		defer done()
+		var request *ledger.Request
+		r.Update(func(_ *ledger.Ledger, now time.Time) { request = t.Start(mode, now) })
+		for request != nil {
+			response := r.send(ctx, t.Key, request)
+			if response.Err != nil && ctx.Err() != nil {
+				// The coordinator is stopping: that is no failure to report.
+				break
+			}
+			r.Update(func(_ *ledger.Ledger, now time.Time) { request = request.Done(response, now) })
+		}
+		return t.Rest
+	}, func() {
+		r.Update(func(_ *ledger.Ledger, now time.Time) { t.Finish(now) })
+	})
+}
+
+var errNotFollowed = errors.New("this kind of LeaseCandidate is no longer served")
+
+func (r *Reconciler) send(ctx context.Context, key types.NamespacedName, request *ledger.Request) (response ledger.Response) {
+	ctx, cancel := context.WithTimeout(ctx, request.Timeout)
+	defer cancel()
+	c := request.Candidate
+	var kind leaseapi.CandidateKind
+	if c != nil {
+		if kind = r.kindOf(c); kind == nil {
+			return ledger.Response{Err: errNotFollowed}
+		}
+	}
+	switch request.Verb {
+	case ledger.GetLease:
+		return r.getLease(ctx, key)
+	case ledger.WriteLease:
+		response.Lease, response.Err = leaseapi.WriteLease(ctx, r.Client, request.Before, request.Lease)
+	case ledger.GetCandidate:
+		object := kind.New()
+		if err := r.Reader.Get(ctx, types.NamespacedName{Namespace: c.Namespace, Name: c.Name}, object); err == nil {
+			response.Candidate = kind.Candidate(object)
+		} else if !missing(err) {
+			response.Err = fmt.Errorf("reading candidate %s/%s after a conflict: %w", c.Namespace, c.Name, err)
+		}
+	case ledger.PingCandidate:
+		_, response.Err = kind.Ping(ctx, r.Client, c, request.PingTime)
+	case ledger.DeleteCandidate:
+		response.Err = kind.Delete(ctx, r.Client, c)
+	}
+	return response
+}
+
+func (r *Reconciler) getLease(ctx context.Context, key types.NamespacedName) ledger.Response {
+	lease := &coordinationv1.Lease{}
+	err := r.Reader.Get(ctx, key, lease)
+	if missing(err) {
+		// A list has a version even if it is empty. But where little is written, kube-apiserver takes 100 ms for it.
+		var leases coordinationv1.LeaseList
+		if err = r.Reader.List(ctx, &leases, client.InNamespace(key.Namespace), client.MatchingFields{"metadata.name": key.Name}); err == nil {
+			if len(leases.Items) == 0 {
+				return ledger.Response{Version: protocol.Version(leases.ResourceVersion)}
+			}
+			lease = &leases.Items[0]
+		}
+	}
+	if err != nil {
+		return ledger.Response{Err: fmt.Errorf("reading lease %s: %w", key, err)}
+	}
+	return ledger.Response{Lease: lease}
+}
+
+func missing(err error) bool { return apierrors.IsNotFound(err) && !leaseapi.NotServed(err) }

@@ -1,0 +1,103 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package ledger
+
+import (
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// Ready is what the ledger's user has to do after a call.
+type Ready struct {
+	// Decide are the leases to call Reconcile for.
+	Decide []types.NamespacedName
+	// Tasks are to be run, each without waiting for another.
+	Tasks []*Task
+	// Reports are for logs, events and metrics.
+	Reports []Report
+}
+
+// Ready returns what has accumulated since its last call.
+func (l *Ledger) Ready() Ready {
+	ready := l.ready
+	l.ready = Ready{}
+	return ready
+}
+
+func (l *Ledger) enqueue(keys ...types.NamespacedName) {
+	l.ready.Decide = append(l.ready.Decide, keys...)
+}
+
+func (l *Ledger) report(key types.NamespacedName, o Outcome) {
+	l.ready.Reports = append(l.ready.Reports, Report{key, o})
+}
+
+// Task is a series of requests about one object. When its turn comes, call Start, and then Done of each request, until one of
+// them returns nil. Call Finish when Rest has passed.
+type Task struct {
+	Key types.NamespacedName
+	// Candidate is whom the task is about; nil for the Lease.
+	Candidate *strategy.Candidate
+	// Urgent is set if an election waits for it.
+	Urgent bool
+	// Rest is how long the task must not be repeated.
+	Rest time.Duration
+
+	Start  func(Mode, time.Time) *Request
+	Finish func(time.Time)
+}
+
+// Verb is a kind of Request.
+type Verb int
+
+// Verbs. Reads are quorum reads, and writes are compare-and-swap.
+const (
+	// GetLease responds with the Lease, or with the server's Version if there is none.
+	GetLease Verb = iota
+	// WriteLease changes Before into Lease, or creates that if Before is nil, and responds with the result.
+	WriteLease
+	// GetCandidate responds with Candidate as it is now, or with none.
+	GetCandidate
+	// PingCandidate writes PingTime.
+	PingCandidate
+	// DeleteCandidate deletes Candidate.
+	DeleteCandidate
+)
+
+// Request is one request to the API server.
+type Request struct {
+	Verb          Verb
+	Timeout       time.Duration
+	Before, Lease *coordinationv1.Lease
+	Candidate     *strategy.Candidate
+	PingTime      time.Time
+	// Attempt is what a write carries out.
+	Attempt *Attempt
+
+	// Done records the response, and returns the task's next request, if any.
+	Done func(Response, time.Time) *Request
+}
+
+// Response is the result of a Request. Err is as client-go returns it.
+type Response struct {
+	Err       error
+	Lease     *coordinationv1.Lease
+	Version   uint64
+	Candidate *strategy.Candidate
+}

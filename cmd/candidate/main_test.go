@@ -31,6 +31,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 // asCandidate is set in the environment of this program when it is to be the real one.
@@ -142,13 +143,13 @@ func TestExitCodes(t *testing.T) {
 			t.Parallel()
 			api, kubeconfig := serve(t)
 			if test.taken {
-				api.appoint("other")
+				api.Appoint("other")
 			}
 			p := execute(t, lead(kubeconfig, test.args...)...)
 			if code := p.code(); code != test.code || !strings.Contains(p.errors.String(), test.stderr) {
 				t.Errorf("exit code %d, want %d, and an error with %q", code, test.code, test.stderr)
 			}
-			if holder := api.holder(); !test.taken && holder != "" {
+			if holder := api.Holder(); !test.taken && holder != "" {
 				t.Errorf("%q still holds the lease", holder)
 			}
 		})
@@ -190,7 +191,7 @@ func TestSignals(t *testing.T) {
 			if code := p.code(); code != test.code {
 				t.Errorf("exit code %d, want %d", code, test.code)
 			}
-			if holder := api.holder(); holder != "" {
+			if holder := api.Holder(); holder != "" {
 				t.Errorf("%q still holds the lease", holder)
 			}
 		})
@@ -199,9 +200,9 @@ func TestSignals(t *testing.T) {
 
 func TestSignalWhileWaiting(t *testing.T) {
 	api, kubeconfig := serve(t)
-	api.appoint("other")
+	api.Appoint("other")
 	p := execute(t, lead(kubeconfig, "--", "echo", "leads")...)
-	api.awaitWatch(t)
+	await(t, "a watch", func() bool { return api.OpenWatches() > 0 })
 	p.signal(syscall.SIGTERM)
 	if code := p.code(); code != 143 {
 		t.Errorf("exit code %d, want 143", code)
@@ -228,11 +229,11 @@ func TestOnLoss(t *testing.T) {
 		api, kubeconfig := serve(t)
 		p := execute(t, lead(kubeconfig, "--on-loss=exit", "--", "sh", "-c", token)...)
 		p.line()
-		api.prefer("other")
+		api.Prefer("other")
 		if code := p.code(); code != 75 {
 			t.Errorf("exit code %d, want 75", code)
 		}
-		if holder := api.holder(); holder != "other" {
+		if holder := api.Holder(); holder != "other" {
 			t.Errorf("%q holds the lease", holder)
 		}
 	})
@@ -241,9 +242,9 @@ func TestOnLoss(t *testing.T) {
 		api, kubeconfig := serve(t)
 		p := execute(t, lead(kubeconfig, "--", "sh", "-c", token)...)
 		first := p.line()
-		api.prefer("other")
-		api.awaitHolder(t, "other")
-		api.appoint("me")
+		api.Prefer("other")
+		await(t, "the hand-off", func() bool { return api.Holder() == "other" })
+		api.Appoint("me")
 		if second := p.line(); len(second) < len(first) || len(second) == len(first) && second <= first {
 			t.Errorf("token %s after %s", second, first)
 		}
@@ -282,7 +283,7 @@ func TestKilled(t *testing.T) {
 			if code := p.code(); code != test.code {
 				t.Errorf("exit code %d, want %d", code, test.code)
 			}
-			if record := api.annotation(v1alpha1.OnceAnnotation); !strings.Contains(record, test.record) || strings.Contains(record, `"exitCode":0`) {
+			if record, _ := fakeapi.Child(fakeapi.Meta(api.Get("leases", "l")), "annotations")[v1alpha1.OnceAnnotation].(string); !strings.Contains(record, test.record) || strings.Contains(record, `"exitCode":0`) {
 				t.Errorf("the Lease remembers %s, want %s", record, test.record)
 			}
 		})
@@ -371,9 +372,9 @@ func TestStopped(t *testing.T) {
 		}
 		<-tick.C
 	}
-	api.appoint("other")
+	api.Appoint("other")
 	p.signal(syscall.SIGCONT)
-	api.appoint("me")
+	api.Appoint("me")
 	p.line()
 	p.signal(syscall.SIGTERM)
 	if code := p.code(); code != 137 {

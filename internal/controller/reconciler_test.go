@@ -401,8 +401,11 @@ func TestReconcileCreatedOnly(t *testing.T) {
 		if s.reconcile(); s.stored().Spec.HolderIdentity != nil {
 			t.Errorf("appointed: %v", s.stored().Spec)
 		}
-		s.elapse(time.Second)
-		s.reconcile()
+		// The second attempt finds the Lease, and the third names the holder.
+		for range 2 {
+			s.elapse(time.Second)
+			s.reconcile()
+		}
 		if holder := s.stored().Spec.HolderIdentity; holder == nil || *holder != "a" {
 			t.Errorf("not appointed: %v", s.stored().Spec)
 		}

@@ -25,11 +25,12 @@ import (
 	"k8s.io/client-go/util/flowcontrol"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 func TestFirstElection(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.coordinate(t.Context())
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Coordinate(t.Context())
 		began := time.Now()
 		a := join(t, api, "a")
 		pass(time.Second)
@@ -42,11 +43,11 @@ func TestFirstElection(t *testing.T) {
 		if a.Leader() != "a" || !a.IsLeader() {
 			t.Errorf("leader %q", a.Leader())
 		}
-		lease := api.get("leases", "l")
+		lease := api.Get("leases", "l")
 		if got := spec(lease)["leaseDurationSeconds"]; got != float64(15) {
 			t.Errorf("leaseDurationSeconds %v", got)
 		}
-		candidate := api.get(candidateResource, "a")
+		candidate := api.Get(candidateResource, "a")
 		if notes := child(meta(candidate), "annotations"); notes[v1alpha1.SignalAnnotation] != v1alpha1.SignalByAnnotations {
 			t.Errorf("annotations %v", notes)
 		}
@@ -62,16 +63,16 @@ func TestFirstElection(t *testing.T) {
 func TestPlannedHandOff(t *testing.T) {
 	for _, drops := range []bool{false, true} {
 		t.Run(map[bool]string{false: "by fields", true: "by annotations"}[drops], func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
-				api.drops = drops
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+				api.Drops = drops
 				a := leading(t, api, "a", func(p *player, _ *Config) { p.drain = 3 * time.Second })
 				b := join(t, api, "b")
 				pass(10 * time.Second)
 				told := time.Now()
-				api.prefer("b")
+				api.Prefer("b")
 				pass(2 * time.Second)
 				within(t, "the nomination", b.only("nominated").Sub(told), time.Millisecond)
-				if api.holder() != "a" {
+				if api.Holder() != "a" {
 					t.Errorf("the lease was given away before the work had stopped")
 				}
 				if held, _ := a.claimLeft(); held < 12*time.Second {
@@ -85,13 +86,13 @@ func TestPlannedHandOff(t *testing.T) {
 				if b.terms()[0].Transitions != 2 {
 					t.Errorf("term %+v", b.terms()[0])
 				}
-				notes := child(meta(api.get("leases", "l")), "annotations")
-				if _, ok := notes[v1alpha1.PreferredHolderAnnotation]; ok || spec(api.get("leases", "l"))["preferredHolder"] != nil {
-					t.Errorf("the preferred holder is still there: %v", api.get("leases", "l"))
+				notes := child(meta(api.Get("leases", "l")), "annotations")
+				if _, ok := notes[v1alpha1.PreferredHolderAnnotation]; ok || spec(api.Get("leases", "l"))["preferredHolder"] != nil {
+					t.Errorf("the preferred holder is still there: %v", api.Get("leases", "l"))
 				}
 				// And back.
 				b.drain = 0
-				api.prefer("a")
+				api.Prefer("a")
 				pass(time.Second)
 				if !a.IsLeader() || b.IsLeader() || b.Leader() != "a" {
 					t.Errorf("a %t, b %t", a.IsLeader(), b.IsLeader())
@@ -108,8 +109,8 @@ func TestPlannedHandOff(t *testing.T) {
 }
 
 func TestGracefulExitOfLeader(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.coordinate(t.Context())
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Coordinate(t.Context())
 		a := join(t, api, "a", func(p *player, _ *Config) { p.drain = 3 * time.Second })
 		pass(time.Second)
 		b := join(t, api, "b")
@@ -117,8 +118,8 @@ func TestGracefulExitOfLeader(t *testing.T) {
 		told := time.Now()
 		a.cancel()
 		pass(time.Second)
-		if b.times("nominated") == nil || api.holder() != "a" || a.IsLeader() {
-			t.Errorf("no successor was chosen while the work stops: holder %q", api.holder())
+		if b.times("nominated") == nil || api.Holder() != "a" || a.IsLeader() {
+			t.Errorf("no successor was chosen while the work stops: holder %q", api.Holder())
 		}
 		if err := a.end(); err != nil {
 			t.Error(err)
@@ -126,7 +127,7 @@ func TestGracefulExitOfLeader(t *testing.T) {
 		within(t, "the exit", time.Since(told), 3*time.Second+10*time.Millisecond)
 		pass(time.Second)
 		within(t, "the hand-off", b.only("starts").Sub(a.only("stops")), 2*time.Millisecond)
-		if api.get(candidateResource, "a") != nil {
+		if api.Get(candidateResource, "a") != nil {
 			t.Error("the candidate's object is still there")
 		}
 		alternate(t, a, b)
@@ -143,11 +144,11 @@ func TestExitWithoutSuccessor(t *testing.T) {
 		limit time.Duration
 	}{{"a standby", false, 10 * time.Millisecond}, {"a leader", true, time.Second}} {
 		t.Run(test.name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				a := join(t, api, "a")
 				pass(time.Second)
 				if test.leads {
-					api.appoint("a")
+					api.Appoint("a")
 					pass(time.Second)
 				}
 				told := time.Now()
@@ -155,14 +156,14 @@ func TestExitWithoutSuccessor(t *testing.T) {
 					t.Error(err)
 				}
 				within(t, "the exit", time.Since(told), test.limit)
-				if api.get(candidateResource, "a") != nil {
+				if api.Get(candidateResource, "a") != nil {
 					t.Error("the candidate's object is still there")
 				}
-				if test.leads && api.holder() != "" {
-					t.Errorf("the lease is held by %q", api.holder())
+				if test.leads && api.Holder() != "" {
+					t.Errorf("the lease is held by %q", api.Holder())
 				}
 				synctest.Wait()
-				if n := api.openWatches(); n != 0 {
+				if n := api.OpenWatches(); n != 0 {
 					t.Errorf("%d watches are open", n)
 				}
 			})
@@ -171,8 +172,8 @@ func TestExitWithoutSuccessor(t *testing.T) {
 }
 
 func TestExitBeforeAnythingWasReached(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.setFault(func(request) fault { return fault{hangs: true} })
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.SetFault(func(request) fault { return fault{Hangs: true} })
 		a := join(t, api, "a")
 		pass(time.Minute)
 		told := time.Now()
@@ -184,34 +185,34 @@ func TestExitBeforeAnythingWasReached(t *testing.T) {
 }
 
 func TestExitWhileTheServerIsAway(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
-		api.setFault(func(request) fault { return fault{refused: true} })
+		api.SetFault(func(request) fault { return fault{Refused: true} })
 		told := time.Now()
 		if err := a.end(); !errors.Is(err, ErrNotReleased) || !strings.Contains(err.Error(), "connection refused") {
 			t.Errorf("Run returned %v", err)
 		}
 		within(t, "the exit", time.Since(told), 10*time.Second+100*time.Millisecond)
-		if api.holder() != "a" {
-			t.Errorf("holder %q", api.holder())
+		if api.Holder() != "a" {
+			t.Errorf("holder %q", api.Holder())
 		}
 	})
 }
 
 func TestSteadyState(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
 		b := join(t, api, "b")
 		pass(time.Second)
 		since := time.Now()
 		pass(3 * time.Minute)
-		got := count(api.asked(since))
+		got := count(api.Asked(since))
 		if len(got) != 1 || got["PATCH leases"] != 90 {
 			t.Errorf("requests of a leader and a standby in 3 minutes: %v, want 90 renewals", got)
 		}
 		since = time.Now()
 		pass(time.Hour)
-		got = count(api.asked(since))
+		got = count(api.Asked(since))
 		if n := got["PATCH leases"]; n < 1795 || n > 1800 {
 			t.Errorf("%d renewals in an hour", n)
 		}
@@ -237,14 +238,14 @@ func TestSteadyState(t *testing.T) {
 
 func TestWorkThatEndsByItself(t *testing.T) {
 	for _, want := range []error{errors.New("no disk"), nil} {
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			a := leading(t, api, "a")
 			a.quit <- want
 			if err := a.ended(); !errors.Is(err, want) || (err == nil) != (want == nil) {
 				t.Errorf("Run returned %v, want %v", err, want)
 			}
-			if api.holder() != "" || api.get(candidateResource, "a") != nil {
-				t.Errorf("holder %q, candidate %v", api.holder(), api.get(candidateResource, "a"))
+			if api.Holder() != "" || api.Get(candidateResource, "a") != nil {
+				t.Errorf("holder %q, candidate %v", api.Holder(), api.Get(candidateResource, "a"))
 			}
 			if a.Check(nil) == nil {
 				t.Error("Check says that all is well although the candidacy has ended")
@@ -254,7 +255,7 @@ func TestWorkThatEndsByItself(t *testing.T) {
 }
 
 func TestRunTwice(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := join(t, api, "a")
 		pass(time.Second)
 		if err := a.Run(t.Context()); err == nil {
@@ -270,7 +271,7 @@ func TestRunTwice(t *testing.T) {
 }
 
 func TestCheck(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		c := config(api, "idle")
 		c.Lead = func(context.Context) error { return nil }
 		idle, err := New(c)
@@ -288,14 +289,14 @@ func TestCheck(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		api.setFault(func(request) fault { return fault{hangs: true} })
+		api.SetFault(func(request) fault { return fault{Hangs: true} })
 		for range 60 {
 			pass(time.Second)
 			if err := errors.Join(a.Check(nil), b.Check(nil)); err != nil {
 				t.Fatalf("the server is away, and that is no fault: %v", err)
 			}
 		}
-		api.setFault(nil)
+		api.SetFault(nil)
 		// A loop that does not turn.
 		b.beat.Store(int64(b.clock() - 11*time.Second))
 		if b.Check(nil) == nil {
@@ -311,14 +312,14 @@ func TestCheck(t *testing.T) {
 
 // What the caller allows itself for its work must not delay a renewal.
 func TestOwnConnection(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a", func(_ *player, c *Config) {
 			c.RestConfig.QPS, c.RestConfig.Burst, c.RestConfig.RateLimiter = 0.001, 1, blockingLimiter{}
 			c.RestConfig.UserAgent, c.RestConfig.Timeout = "caller", time.Millisecond
 		})
-		for _, r := range api.asked(time.Time{}) {
-			if r.agent != "lease-coordinator-candidate" {
-				t.Errorf("user agent %q", r.agent)
+		for _, r := range api.Asked(time.Time{}) {
+			if r.Agent != "lease-coordinator-candidate" {
+				t.Errorf("user agent %q", r.Agent)
 			}
 		}
 		if err := a.end(); err != nil {
@@ -337,21 +338,21 @@ func (blockingLimiter) Accept() { select {} }
 // The candidate is told to end in the moment in which it has taken up the lease: Lead is not called any more.
 func TestEndWhileTakingUp(t *testing.T) {
 	for range 20 {
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			a := join(t, api, "a")
 			pass(time.Second)
-			api.setFault(func(r request) fault {
+			api.SetFault(func(r request) fault {
 				if r.String() == "PATCH leases" {
-					return fault{stalls: 100 * time.Millisecond}
+					return fault{Stalls: 100 * time.Millisecond}
 				}
 				return fault{}
 			})
-			api.appoint("a")
+			api.Appoint("a")
 			pass(50 * time.Millisecond)
 			// The event loop is late, and finds both at once.
 			gate := make(chan struct{})
 			a.gate.Store(&gate)
-			api.ping("a")
+			api.Ping("a")
 			pass(100 * time.Millisecond)
 			a.cancel()
 			synctest.Wait()

@@ -23,11 +23,12 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 // A process that was suspended says no before anything in it has noticed.
 func TestSuspended(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
 		term, _ := a.Term()
 		a.jump(15*time.Second - time.Second)
@@ -63,7 +64,7 @@ func TestWorkThatDoesNotStop(t *testing.T) {
 		{"cut off", 0, 5 * time.Second, true},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				a := leading(t, api, "a", func(p *player, c *Config) {
 					p.stubborn = true
 					c.DrainLimit = test.drain
@@ -71,17 +72,17 @@ func TestWorkThatDoesNotStop(t *testing.T) {
 				b := join(t, api, "b")
 				renewed := nextRenewal(t, api)
 				if test.away {
-					api.setFault(func(request) fault { return fault{refused: true} })
+					api.SetFault(func(request) fault { return fault{Refused: true} })
 				} else {
-					api.prefer("b")
+					api.Prefer("b")
 				}
 				pass(30 * time.Second)
 				within(t, "the limit", a.only("deadline").Sub(a.only("told to stop"))-test.limit, time.Millisecond)
 				if test.away {
 					within(t, "the claim", a.only("deadline").Sub(renewed), 15*time.Second)
 				}
-				if api.holder() != "a" {
-					t.Errorf("the lease was given to %q while the work goes on", api.holder())
+				if api.Holder() != "a" {
+					t.Errorf("the lease was given to %q while the work goes on", api.Holder())
 				}
 				writes := len(renewals(api))
 				if a.IsLeader() {
@@ -94,7 +95,7 @@ func TestWorkThatDoesNotStop(t *testing.T) {
 					t.Error("the lease is renewed for work that does not stop")
 				}
 				// The handler has returned: the candidacy goes on when the work stops at last.
-				api.setFault(nil)
+				api.SetFault(nil)
 				a.quit <- errors.New("at last")
 				pass(time.Second)
 				if err := a.Check(nil); err != nil {
@@ -134,13 +135,13 @@ func (s stuckLog) WithValues(...any) logr.LogSink { return s }
 
 // Whatever the event loop is stuck in, the work does not outlive its claim.
 func TestStuckLoop(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		on := make(chan struct{})
 		a := leading(t, api, "a", func(_ *player, c *Config) {
 			c.Logger = logr.New(stuckLog{c.Logger.GetSink(), "Leadership ending", on})
 		})
 		renewed := nextRenewal(t, api)
-		api.appoint("b")
+		api.Appoint("b")
 		pass(14 * time.Second)
 		if a.Check(nil) == nil {
 			t.Error("a loop that is stuck is not noticed")
@@ -159,13 +160,13 @@ func TestStuckLoop(t *testing.T) {
 
 // A log that is stuck does not keep the process from ending.
 func TestStuckLogAtDeadline(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		on := make(chan struct{})
 		a := leading(t, api, "a", func(p *player, c *Config) {
 			p.stubborn, c.OnDeadline = true, nil
 			c.Logger = logr.New(stuckError{c.Logger.GetSink(), on})
 		})
-		api.prefer("b")
+		api.Prefer("b")
 		pass(10 * time.Second)
 		a.only("exit")
 		close(on)
@@ -189,9 +190,9 @@ func (s stuckError) Error(err error, message string, values ...any) {
 func (s stuckError) WithValues(...any) logr.LogSink { return s }
 
 func TestDefaultOnDeadlineExits(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a", func(p *player, c *Config) { p.stubborn, c.OnDeadline = true, nil })
-		api.prefer("b")
+		api.Prefer("b")
 		pass(10 * time.Second)
 		a.only("exit")
 		a.quit <- nil
@@ -204,23 +205,23 @@ func TestDefaultOnDeadlineExits(t *testing.T) {
 // The handler of OnDeadline has returned and the work goes on: the candidate is not to be chosen again before it has stopped, and
 // not soon after that.
 func TestAfterTheDeadline(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.coordinate(t.Context())
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Coordinate(t.Context())
 		a := join(t, api, "a", func(p *player, _ *Config) { p.stubborn = true })
 		pass(time.Second)
 		b := join(t, api, "b")
 		pass(time.Second)
-		api.prefer("b")
+		api.Prefer("b")
 		pass(time.Minute)
 		a.only("deadline")
-		if notes := child(meta(api.get(candidateResource, "a")), "annotations"); notes[v1alpha1.IneligibleAnnotation] != resigning {
+		if notes := child(meta(api.Get(candidateResource, "a")), "annotations"); notes[v1alpha1.IneligibleAnnotation] != resigning {
 			t.Errorf("the coordinator may choose it: %v", notes)
 		}
 		stopped := time.Now()
 		a.quit <- nil
 		a.stubborn = false
 		pass(14 * time.Second)
-		if a.IsLeader() || api.get(candidateResource, "a") != nil {
+		if a.IsLeader() || api.Get(candidateResource, "a") != nil {
 			t.Error("it takes part right after its work has stopped at last")
 		}
 		pass(time.Minute)
@@ -237,9 +238,9 @@ func TestAfterTheDeadline(t *testing.T) {
 
 // What ends a process is written to stderr, whatever the log.
 func TestEndOfTheProcessIsSaid(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a", func(p *player, c *Config) { p.stubborn, c.OnDeadline, c.Logger = true, nil, logr.Discard() })
-		api.prefer("b")
+		api.Prefer("b")
 		pass(10 * time.Second)
 		a.only("exit")
 		if got := a.stderr.String(); !strings.Contains(got, "Candidate a of lease ns/l is ending its process") {

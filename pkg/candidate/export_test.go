@@ -18,12 +18,14 @@ import (
 	"context"
 
 	"k8s.io/client-go/rest"
+
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 // FakeCluster returns the client configuration of an API server in memory with a coordinator, which live until ctx ends,
 // for examples that can be run.
 func FakeCluster(ctx context.Context) *rest.Config {
-	api := newFakeAPI()
-	api.coordinate(ctx)
+	api := fakeapi.New()
+	api.Coordinate(ctx)
 	return &rest.Config{Host: "http://fake", Transport: api}
 }

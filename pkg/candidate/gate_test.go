@@ -29,6 +29,7 @@ import (
 	"k8s.io/client-go/transport"
 
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 // receiver is a transport to a server that takes down what it gets, and answers after a while.
@@ -93,7 +94,7 @@ func TestWriteGate(t *testing.T) {
 		{http.MethodDelete, "/", false},
 	} {
 		t.Run(test.method+" "+test.path, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				ask := func(c *Candidate) error {
 					r, err := http.NewRequestWithContext(t.Context(), test.method, "http://receiver"+test.path, nil)
 					if err != nil {
@@ -125,7 +126,7 @@ func TestWriteGate(t *testing.T) {
 
 // A process that was suspended writes nothing more, wherever it was: neither what it has not begun, nor what is about to be sent.
 func TestWriteGateAfterSuspension(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
 		to := &receiver{before: func() { a.jump(time.Minute) }}
 		for _, when := range []string{"before it is sent", "before it is begun"} {
@@ -145,12 +146,12 @@ func TestWriteGateAfterSuspension(t *testing.T) {
 }
 
 func TestWriteGateAtTheEndOfATerm(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a", func(p *player, _ *Config) { p.drain = 3 * time.Second })
 		first := a.terms()[0]
 		// Work that outlives its context, as that of a manager may.
 		late := context.WithValue(t.Context(), termKey{}, first)
-		api.prefer("b")
+		api.Prefer("b")
 		pass(time.Second)
 		if err := write(late, a.WriteGate(), &receiver{}); err != nil {
 			t.Errorf("while the work is stopping: %v", err)
@@ -162,7 +163,7 @@ func TestWriteGateAtTheEndOfATerm(t *testing.T) {
 		within(t, "cutting it off", time.Since(begun), 2*time.Second)
 
 		pass(time.Second)
-		api.appoint("a")
+		api.Appoint("a")
 		pass(time.Second)
 		for name, err := range map[string]error{
 			"by its context": write(late, a.WriteGate(), &receiver{}),

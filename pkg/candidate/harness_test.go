@@ -18,8 +18,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,8 +31,18 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
+
+type (
+	object  = fakeapi.Object
+	request = fakeapi.Request
+	fault   = fakeapi.Fault
+)
+
+const ourResource = fakeapi.OurResource
+
+var meta, spec, child, count = fakeapi.Meta, fakeapi.Spec, fakeapi.Child, fakeapi.Count
 
 // player is a candidate of a test, and what it did. Times are virtual, so that they are exact.
 type player struct {
@@ -65,7 +73,7 @@ type deed struct {
 	term Term
 }
 
-func config(api *fakeAPI, identity string) Config {
+func config(api *fakeapi.Server, identity string) Config {
 	return Config{
 		RestConfig: &rest.Config{Host: "http://fake", Transport: api},
 		Namespace:  "ns", LeaseName: "l", Identity: identity, BinaryVersion: "1.37.0",
@@ -73,7 +81,7 @@ func config(api *fakeAPI, identity string) Config {
 }
 
 // join starts a candidate with 15/10/2 s. change may change its configuration.
-func join(t *testing.T, api *fakeAPI, identity string, change ...func(*player, *Config)) *player {
+func join(t *testing.T, api *fakeapi.Server, identity string, change ...func(*player, *Config)) *player {
 	t.Helper()
 	p := &player{t: t, result: make(chan error, 1), quit: make(chan error)}
 	c := config(api, identity)
@@ -255,126 +263,18 @@ func alternate(t *testing.T, players ...*player) {
 
 func stampNow() string { return time.Now().UTC().Format(metav1.RFC3339Micro) }
 
-// appoint is a coordinator's appointment.
-func (a *fakeAPI) appoint(identity string) {
-	a.edit("leases", "l", func(l object) { a.appointment(l, identity) })
-}
-
-func (a *fakeAPI) appointment(l object, identity string) {
-	s, notes := spec(l), child(meta(l), "annotations")
-	transitions, _ := s["leaseTransitions"].(float64)
-	if s["holderIdentity"] != identity {
-		transitions++
-	}
-	token, ok := meta(l)["resourceVersion"].(string)
-	if !ok {
-		token = strconv.FormatUint(a.version, 10)
-	}
-	now := stampNow()
-	maps.Copy(s, object{
-		"holderIdentity": identity, "acquireTime": now, "renewTime": now, "leaseTransitions": transitions,
-		"leaseDurationSeconds": 5, "strategy": "OldestEmulationVersion",
-	})
-	delete(s, "preferredHolder")
-	delete(notes, v1alpha1.PreferredHolderAnnotation)
-	notes[v1alpha1.FencingTokenAnnotation] = token
-	notes[v1alpha1.StrategyAnnotation] = "OldestEmulationVersion"
-}
-
-// prefer ends the holder's term.
-func (a *fakeAPI) prefer(identity string) {
-	a.edit("leases", "l", func(l object) {
-		if a.drops {
-			child(meta(l), "annotations")[v1alpha1.PreferredHolderAnnotation] = identity
-		} else {
-			spec(l)["preferredHolder"] = identity
-		}
-	})
-}
-
-func (a *fakeAPI) ping(identity string) {
-	a.edit(candidateResource, identity, func(c object) { spec(c)["pingTime"] = stampNow() })
-}
-
-// coordinate is a coordinator that prefers the candidate whose name is first, until ctx ends. It acts a millisecond
-// after each change.
-func (a *fakeAPI) coordinate(ctx context.Context) {
-	poked := make(chan struct{}, 1)
-	poked <- struct{}{}
-	a.mu.Lock()
-	a.changed = func(change) {
-		select {
-		case poked <- struct{}{}:
-		default:
-		}
-	}
-	a.mu.Unlock()
-	go func() {
-		for {
-			select {
-			case <-poked:
-			case <-ctx.Done():
-				return
-			}
-			if sleep(ctx, time.Millisecond) != nil {
-				return
-			}
-			a.coordinateOnce()
-		}
-	}()
-}
-
-func (a *fakeAPI) coordinateOnce() {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	best := ""
-	// The kinds are side by side, and one candidate may be of both.
-	candidates := maps.Clone(a.objects[ourResource])
-	maps.Copy(candidates, a.objects[candidateResource])
-	for _, name := range slices.Sorted(maps.Keys(candidates)) {
-		if _, marked := child(meta(clone(candidates[name])), "annotations")[v1alpha1.IneligibleAnnotation]; !marked {
-			best = name
-			break
-		}
-	}
-	if best == "" {
-		return
-	}
-	name, _ := spec(clone(candidates[best]))["leaseName"].(string)
-	lease := a.objects["leases"][name]
-	var holder, preferred string
-	if lease != nil {
-		holder, _ = spec(clone(lease))["holderIdentity"].(string)
-		preferred, _ = spec(clone(lease))["preferredHolder"].(string)
-	}
-	switch {
-	case holder == "":
-		a.editLocked("leases", name, func(l object) { a.appointment(l, best) })
-	case holder != best && preferred != best:
-		a.editLocked("leases", name, func(l object) { spec(l)["preferredHolder"] = best })
-	}
-}
-
-func (a *fakeAPI) holder() string {
-	l := a.get("leases", "l")
-	if l == nil {
-		return ""
-	}
-	return fmt.Sprint(spec(l)["holderIdentity"])
-}
-
 // Every test runs in a bubble of virtual time, which fails if a goroutine or watch is left behind.
-func inBubble(t *testing.T, f func(*testing.T, *fakeAPI)) {
+func inBubble(t *testing.T, f func(*testing.T, *fakeapi.Server)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) { f(t, newFakeAPI()) })
+	synctest.Test(t, func(t *testing.T) { f(t, fakeapi.New()) })
 }
 
 // leading returns a candidate that was appointed and leads.
-func leading(t *testing.T, api *fakeAPI, identity string, change ...func(*player, *Config)) *player {
+func leading(t *testing.T, api *fakeapi.Server, identity string, change ...func(*player, *Config)) *player {
 	t.Helper()
 	p := join(t, api, identity, change...)
 	pass(100 * time.Millisecond)
-	api.appoint(identity)
+	api.Appoint(identity)
 	pass(100 * time.Millisecond)
 	if !p.IsLeader() {
 		t.Fatalf("%s was appointed and does not lead", identity)

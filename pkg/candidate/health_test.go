@@ -19,11 +19,13 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 func TestHealth(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.coordinate(t.Context())
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Coordinate(t.Context())
 		a := join(t, api, "a", func(p *player, c *Config) {
 			c.Healthy = func(context.Context) error { return p.health() }
 			c.HealthPeriod = time.Second
@@ -42,12 +44,12 @@ func TestHealth(t *testing.T) {
 		a.sick(errors.New("sick"))
 		pass(4 * time.Second)
 		within(t, "the resignation", a.only("told to stop").Sub(sick), 3*time.Second)
-		if !b.IsLeader() || api.get(candidateResource, "a") != nil {
-			t.Errorf("leader %q, candidate %v", b.Leader(), api.get(candidateResource, "a"))
+		if !b.IsLeader() || api.Get(candidateResource, "a") != nil {
+			t.Errorf("leader %q, candidate %v", b.Leader(), api.Get(candidateResource, "a"))
 		}
 		a.sick(nil)
 		pass(1100 * time.Millisecond)
-		if c := api.get(candidateResource, "a"); c == nil {
+		if c := api.Get(candidateResource, "a"); c == nil {
 			t.Error("the candidate has not come back")
 		}
 		pass(time.Second)
@@ -77,7 +79,7 @@ func (p *player) sick(err error) {
 
 // A process that is still starting must not be elected, and gets the same chance as others once it is ready.
 func TestFirstSuccess(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		begun := time.Now()
 		a := join(t, api, "a", func(p *player, c *Config) {
 			p.healthErr = errors.New("starting")
@@ -86,18 +88,18 @@ func TestFirstSuccess(t *testing.T) {
 			c.FallbackAfter = 10 * time.Second
 		})
 		pass(time.Minute)
-		for _, r := range api.asked(begun) {
-			if r.verb != "GET" && r.verb != "LIST" && r.verb != "WATCH" {
+		for _, r := range api.Asked(begun) {
+			if r.Verb != "GET" && r.Verb != "LIST" && r.Verb != "WATCH" {
 				t.Errorf("before the first success, it asks the API server to %s", r)
 			}
 		}
 		a.sick(nil)
 		pass(1100 * time.Millisecond)
-		if api.get(candidateResource, "a") == nil {
+		if api.Get(candidateResource, "a") == nil {
 			t.Error("it is no candidate after the first success")
 		}
 		pass(8 * time.Second)
-		if api.get("leases", "l") != nil {
+		if api.Get("leases", "l") != nil {
 			t.Error("it has left a coordinator no time to choose")
 		}
 		pass(30 * time.Second)
@@ -111,7 +113,7 @@ func TestFirstSuccess(t *testing.T) {
 }
 
 func TestHealthThatHangs(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		calls := 0
 		release := make(chan struct{})
 		a := leading(t, api, "a", func(_ *player, c *Config) {
@@ -137,7 +139,7 @@ func TestHealthThatHangs(t *testing.T) {
 }
 
 func TestHealthThatIsLate(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		calls := 0
 		a := leading(t, api, "a", func(_ *player, c *Config) {
 			c.Healthy = func(ctx context.Context) error {
@@ -160,7 +162,7 @@ func TestHealthThatIsLate(t *testing.T) {
 
 // A single call that takes long is no reason to move leadership, if the next one succeeds at once.
 func TestHealthThatHesitates(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		calls := 0
 		release := make(chan struct{})
 		a := leading(t, api, "a", func(_ *player, c *Config) {

@@ -25,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 // told is what OnHolder was called with.
@@ -71,16 +72,8 @@ func (o *told) expect(t *testing.T, when string, names ...string) {
 	}
 }
 
-// foreign writes a lease as an elector does that knows nothing of this project.
-func (a *fakeAPI) foreign(identity string, changes object) {
-	a.edit("leases", "l", func(l object) {
-		maps.Copy(spec(l), object{"holderIdentity": identity, "renewTime": stampNow(), "leaseDurationSeconds": 15})
-		maps.Copy(spec(l), changes)
-	})
-}
-
 func TestHolder(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		var seen, own told
 		b := join(t, api, "b", seen.config)
 		if got := b.Holder(); got != (Holder{Stale: true}) {
@@ -107,7 +100,7 @@ func TestHolder(t *testing.T) {
 
 		// Nobody leads between the end of one and the beginning of the next.
 		a.drain = 3 * time.Second
-		api.prefer("b")
+		api.Prefer("b")
 		for range 4000 {
 			pass(time.Millisecond)
 			for _, p := range []*player{a, b} {
@@ -128,20 +121,20 @@ func TestHolder(t *testing.T) {
 
 // Whoever is gone is not named for longer than its claim, whether or not anything else has noticed.
 func TestHolderIsGone(t *testing.T) {
-	for name, vanish := range map[string]func(api *fakeAPI){
-		"it has died":            func(*fakeAPI) {},
-		"the API server is away": func(api *fakeAPI) { api.setFault(func(request) fault { return fault{refused: true} }) },
-		"the API server hangs":   func(api *fakeAPI) { api.setFault(func(request) fault { return fault{hangs: true} }) },
+	for name, vanish := range map[string]func(api *fakeapi.Server){
+		"it has died":            func(*fakeapi.Server) {},
+		"the API server is away": func(api *fakeapi.Server) { api.SetFault(func(request) fault { return fault{Refused: true} }) },
+		"the API server hangs":   func(api *fakeapi.Server) { api.SetFault(func(request) fault { return fault{Hangs: true} }) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				var seen told
 				b := join(t, api, "b", seen.config, func(_ *player, c *Config) { c.FallbackAfter = -1 })
 				pass(time.Second)
-				api.appoint("dead")
+				api.Appoint("dead")
 				pass(time.Second)
 				seen.expect(t, "appointed, and not there", "-")
-				api.foreign("dead", nil)
+				foreign(api, "dead", nil)
 				pass(10 * time.Millisecond)
 				seen.expect(t, "renewed", "dead")
 				vanish(api)
@@ -159,9 +152,9 @@ func TestHolderIsGone(t *testing.T) {
 				seen.expect(t, "after its claim", "?")
 				pass(time.Minute)
 				seen.expect(t, "a minute later")
-				api.setFault(nil)
+				api.SetFault(nil)
 				pass(10 * time.Second)
-				api.foreign("dead", nil)
+				foreign(api, "dead", nil)
 				pass(time.Second)
 				seen.expect(t, "it is back", "dead")
 				if err := b.end(); err != nil {
@@ -175,18 +168,18 @@ func TestHolderIsGone(t *testing.T) {
 // A leader that loses the API server stops naming itself when it stops leading, and does not know who leads from when its
 // claim has run out.
 func TestHolderOfALostLease(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		var own told
 		a := leading(t, api, "a", own.config)
 		renewed := nextRenewal(t, api)
 		own.names()
-		api.setFault(func(request) fault { return fault{refused: true} })
+		api.SetFault(func(request) fault { return fault{Refused: true} })
 		pass(30 * time.Second)
 		own.expect(t, "without the API server", "-", "?")
 		if lost := own.when[len(own.when)-1].Sub(renewed); lost < 15*time.Second || lost > 15*time.Second+10*time.Millisecond {
 			t.Errorf("nothing was known from %s after the last renewal on", lost)
 		}
-		api.setFault(nil)
+		api.SetFault(nil)
 		pass(10 * time.Second)
 		if names := own.names(); names[len(names)-1] != "a" || slices.Contains(names, "?a") {
 			t.Errorf("with the API server again: %q", names)
@@ -204,7 +197,7 @@ func TestHolderOfALostLease(t *testing.T) {
 
 // What others write into the Lease makes nobody a leader who is not.
 func TestHolderOfAnEditedLease(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		var seen, own told
 		a := leading(t, api, "a", own.config)
 		b := join(t, api, "b", seen.config)
@@ -213,14 +206,14 @@ func TestHolderOfAnEditedLease(t *testing.T) {
 		own.names()
 		version := a.Holder().Version
 
-		api.del("leases", "l")
+		api.Delete("leases", "l")
 		pass(10 * time.Second)
 		seen.expect(t, "deleted and restored", "-", "a")
 		for _, edit := range []func(l object){
 			func(l object) { spec(l)["holderIdentity"] = "" },
 			func(l object) { spec(l)["holderIdentity"] = "b" },
 		} {
-			api.edit("leases", "l", edit)
+			api.Edit("leases", "l", edit)
 			pass(10 * time.Second)
 		}
 		own.expect(t, "of the leader itself, meanwhile")
@@ -232,7 +225,7 @@ func TestHolderOfAnEditedLease(t *testing.T) {
 		}
 		seen.names()
 
-		api.edit("leases", "l", func(l object) {
+		api.Edit("leases", "l", func(l object) {
 			maps.Copy(spec(l), object{"holderIdentity": v1alpha1.RevokedHolder, "renewTime": stampNow()})
 		})
 		pass(time.Second)
@@ -248,9 +241,9 @@ func TestHolderOfAnEditedLease(t *testing.T) {
 
 // Other electors renew as they always have. The token of the term before, which they leave there, is not theirs.
 func TestHolderOfAnotherKind(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		var seen told
-		api.foreign("", nil)
+		foreign(api, "", nil)
 		a := join(t, api, "a", func(_ *player, c *Config) { c.FallbackAfter = time.Second })
 		b := join(t, api, "b", seen.config, func(_ *player, c *Config) { c.FallbackAfter = -1 })
 		pass(time.Minute)
@@ -260,16 +253,16 @@ func TestHolderOfAnotherKind(t *testing.T) {
 		pass(time.Second)
 		seen.expect(t, "one of the library", "-", "a", "-")
 		now := stampNow()
-		api.foreign("plain", object{"renewTime": now, "acquireTime": now})
+		foreign(api, "plain", object{"renewTime": now, "acquireTime": now})
 		pass(time.Second)
 		seen.expect(t, "an elector that takes it, as if it were appointed")
-		api.foreign("plain", nil)
+		foreign(api, "plain", nil)
 		pass(time.Second)
 		seen.expect(t, "an elector that has renewed", "plain")
 		if got := b.Holder(); !got.Token.IsZero() || got.Since.IsZero() {
 			t.Errorf("an elector that has renewed: %+v", got)
 		}
-		api.foreign("b", nil)
+		foreign(api, "b", nil)
 		pass(time.Second)
 		seen.expect(t, "another process of this name", "-")
 		if err := b.end(); err != nil {
@@ -287,8 +280,8 @@ func runsIn(t *testing.T, name, uid, container string) {
 
 // Each holder says where it runs when it takes up, however it got the lease.
 func TestHolderPod(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		annotation := func() any { return child(meta(api.get("leases", "l")), "annotations")[v1alpha1.HolderPodAnnotation] }
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		annotation := func() any { return child(meta(api.Get("leases", "l")), "annotations")[v1alpha1.HolderPodAnnotation] }
 		expect := func(when string, text any, pod, uid, container string, players ...*player) {
 			t.Helper()
 			if got := annotation(); got != text {
@@ -310,11 +303,11 @@ func TestHolderPod(t *testing.T) {
 		pass(time.Minute)
 		expect("taken by itself", "a pod-a uid-a app", "pod-a", "uid-a", "app", a, b.player, c)
 
-		api.del("leases", "l")
+		api.Delete("leases", "l")
 		pass(5 * time.Second)
 		expect("deleted and restored", "a pod-a uid-a app", "pod-a", "uid-a", "app", a, b.player, c)
 		for _, text := range []string{"c pod-c uid-c", "a \x00\xff", strings.Repeat("a ", 1<<17)} {
-			api.edit("leases", "l", func(l object) { child(meta(l), "annotations")[v1alpha1.HolderPodAnnotation] = text })
+			api.Edit("leases", "l", func(l object) { child(meta(l), "annotations")[v1alpha1.HolderPodAnnotation] = text })
 			pass(10 * time.Millisecond)
 			if h := c.Holder(); h.Identity != "a" || h.Pod != "" {
 				t.Errorf("edited: %+v", h)
@@ -323,16 +316,16 @@ func TestHolderPod(t *testing.T) {
 			expect("edited, and renewed since", "a pod-a uid-a app", "pod-a", "uid-a", "app", a, b.player, c)
 		}
 
-		api.prefer("b")
+		api.Prefer("b")
 		pass(time.Second)
 		expect("handed over to a manager", "b pod-b uid-b", "pod-b", "uid-b", "", a, b.player, c)
-		api.appoint("dead")
+		api.Appoint("dead")
 		pass(time.Second)
 		expect("appointed", "b pod-b uid-b", "", "", "", a, c)
-		api.foreign("dead", nil)
+		foreign(api, "dead", nil)
 		pass(time.Second)
 		expect("taken up by another elector", "b pod-b uid-b", "", "", "", a, c)
-		api.appoint("c")
+		api.Appoint("c")
 		pass(time.Second)
 		expect("taken up outside a Pod", nil, "", "", "", a, c)
 		if h := a.Holder(); h.Identity != "c" {
@@ -344,5 +337,13 @@ func TestHolderPod(t *testing.T) {
 				t.Error(err)
 			}
 		}
+	})
+}
+
+// foreign writes a lease as an elector does that knows nothing of this project.
+func foreign(api *fakeapi.Server, identity string, changes object) {
+	api.Edit("leases", "l", func(l object) {
+		maps.Copy(spec(l), object{"holderIdentity": identity, "renewTime": stampNow(), "leaseDurationSeconds": 15})
+		maps.Copy(spec(l), changes)
 	})
 }

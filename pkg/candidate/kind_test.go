@@ -31,6 +31,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 const (
@@ -66,8 +67,8 @@ func TestChoiceOfKind(t *testing.T) {
 		{"none", nil, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
-				api.serveOnly(test.served...)
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+				api.ServeOnly(test.served...)
 				c, err := New(withLead(config(api, "a")))
 				if err != nil {
 					t.Fatal(err)
@@ -91,12 +92,12 @@ func TestChoiceOfKind(t *testing.T) {
 func TestChoiceOfKindFails(t *testing.T) {
 	for status, want := range map[int]func(error) bool{403: apierrors.IsForbidden, 429: apierrors.IsTooManyRequests} {
 		for nth := range 5 {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
-				api.serveOnly(ours)
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+				api.ServeOnly(ours)
 				n := 0
-				api.setFault(func(request) fault {
+				api.SetFault(func(request) fault {
 					if n++; n == nth+1 {
-						return fault{status: status}
+						return fault{Status: status}
 					}
 					return fault{}
 				})
@@ -115,71 +116,71 @@ func TestChoiceOfKindFails(t *testing.T) {
 // A leader whose server turns from one kind to another, and another, is registered as what is served, leads on in the same
 // term, and leaves no object behind within reach.
 func TestServerThatChanges(t *testing.T) {
-	there := func(t *testing.T, api *fakeAPI, what string, nativeThere, oursThere bool) {
+	there := func(t *testing.T, api *fakeapi.Server, what string, nativeThere, oursThere bool) {
 		t.Helper()
-		if got := api.get(candidateResource, "a") != nil; got != nativeThere {
+		if got := api.Get(candidateResource, "a") != nil; got != nativeThere {
 			t.Errorf("%s: a native candidate is there: %t", what, got)
 		}
-		if got := api.get(ourResource, "a") != nil; got != oursThere {
+		if got := api.Get(ourResource, "a") != nil; got != oursThere {
 			t.Errorf("%s: a candidate of ours is there: %t", what, got)
 		}
 	}
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		api.coordinate(ctx)
-		api.serveOnly(ours)
+		api.Coordinate(ctx)
+		api.ServeOnly(ours)
 		a := join(t, api, "a")
 		pass(time.Minute)
 		there(t, api, "served ours alone", false, true)
 
 		// Its watch has just expired, so it has just looked.
-		api.endWatches()
+		api.EndWatches()
 		pass(time.Second)
-		api.serveOnly(ours, native)
+		api.ServeOnly(ours, native)
 		pass(10 * time.Second)
 		there(t, api, "enabled the native kind", true, false)
 
 		// As of v1.39: the native objects are out of reach, and stay in the store.
-		api.serveOnly(ours)
+		api.ServeOnly(ours)
 		pass(10 * time.Second)
 		there(t, api, "dropped the native kind", true, true)
-		left := fmt.Sprint(spec(api.get(candidateResource, "a"))["renewTime"])
+		left := fmt.Sprint(spec(api.Get(candidateResource, "a"))["renewTime"])
 
 		// A rollback finds them again, long out of date.
 		pass(time.Hour)
-		api.serveOnly(ours, native)
+		api.ServeOnly(ours, native)
 		pass(10 * time.Second)
 		there(t, api, "rolled back", true, false)
-		if got := fmt.Sprint(spec(api.get(candidateResource, "a"))["renewTime"]); got <= left {
+		if got := fmt.Sprint(spec(api.Get(candidateResource, "a"))["renewTime"]); got <= left {
 			t.Errorf("the candidate that was found again was last renewed at %s", got)
 		}
 
 		// Another version of the same objects.
-		uid := meta(api.get(candidateResource, "a"))["uid"]
-		api.serveOnly(ours, "coordination.k8s.io/v1")
+		uid := meta(api.Get(candidateResource, "a"))["uid"]
+		api.ServeOnly(ours, "coordination.k8s.io/v1")
 		pass(10 * time.Second)
 		there(t, api, "promoted", true, false)
-		if got := meta(api.get(candidateResource, "a"))["uid"]; got != uid {
+		if got := meta(api.Get(candidateResource, "a"))["uid"]; got != uid {
 			t.Error("the candidate was made anew for another version")
 		}
-		api.ping("a")
+		api.Ping("a")
 		pass(10 * time.Millisecond)
-		if c := spec(api.get(candidateResource, "a")); fmt.Sprint(c["renewTime"]) < fmt.Sprint(c["pingTime"]) {
+		if c := spec(api.Get(candidateResource, "a")); fmt.Sprint(c["renewTime"]) < fmt.Sprint(c["pingTime"]) {
 			t.Error("a ping was not acked")
 		}
 
 		// Nothing at all, for a while.
-		api.serveOnly()
+		api.ServeOnly()
 		pass(10 * time.Minute)
-		api.serveOnly(ours)
+		api.ServeOnly(ours)
 		pass(2 * time.Minute)
 		there(t, api, "served ours alone again", true, true)
 
 		if starts := a.times("starts"); len(starts) != 1 || !a.IsLeader() {
 			t.Errorf("started %d times, leads: %t", len(starts), a.IsLeader())
 		}
-		api.serveOnly(ours, native)
+		api.ServeOnly(ours, native)
 		if err := a.end(); err != nil {
 			t.Error(err)
 		}
@@ -191,19 +192,19 @@ func TestServerThatChanges(t *testing.T) {
 // Ends within moments of a change, before and while the candidate turns to the other kind, leave nothing behind either.
 func TestEndWhileServerChanges(t *testing.T) {
 	for after := time.Duration(0); after < 30*time.Millisecond; after += time.Millisecond {
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
-			api.coordinate(ctx)
-			api.serveOnly(ours)
+			api.Coordinate(ctx)
+			api.ServeOnly(ours)
 			a := join(t, api, "a")
 			pass(time.Minute)
-			api.serveOnly(ours, native)
+			api.ServeOnly(ours, native)
 			pass(after)
 			if err := a.end(); err != nil {
 				t.Error(err)
 			}
-			if api.get(candidateResource, "a") != nil || api.get(ourResource, "a") != nil {
+			if api.Get(candidateResource, "a") != nil || api.Get(ourResource, "a") != nil {
 				t.Errorf("%s after the change: left a candidate behind", after)
 			}
 		})
@@ -212,21 +213,21 @@ func TestEndWhileServerChanges(t *testing.T) {
 
 // Hand-offs go on as ever with candidates of both kinds.
 func TestHandOffBetweenKinds(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		api.coordinate(ctx)
-		api.serveOnly(ours)
+		api.Coordinate(ctx)
+		api.ServeOnly(ours)
 		b := join(t, api, "b")
 		pass(time.Minute)
 		// It does not see the change, since nothing ends its watch.
-		api.mu.Lock()
-		api.served[native] = true
-		api.mu.Unlock()
+		api.Lock()
+		api.Served[native] = true
+		api.Unlock()
 		a := join(t, api, "a")
 		pass(time.Second)
-		if api.get(ourResource, "b") == nil || api.get(candidateResource, "a") == nil || !a.IsLeader() {
-			t.Errorf("b %v, a %v, a leads: %t", api.get(ourResource, "b"), api.get(candidateResource, "a"), a.IsLeader())
+		if api.Get(ourResource, "b") == nil || api.Get(candidateResource, "a") == nil || !a.IsLeader() {
+			t.Errorf("b %v, a %v, a leads: %t", api.Get(ourResource, "b"), api.Get(candidateResource, "a"), a.IsLeader())
 		}
 		if err := a.end(); err != nil {
 			t.Error(err)
@@ -237,8 +238,8 @@ func TestHandOffBetweenKinds(t *testing.T) {
 		}
 		// It does within the life of a watch.
 		pass(2*watchFor + time.Second)
-		if api.get(ourResource, "b") != nil || api.get(candidateResource, "b") == nil {
-			t.Errorf("b of ours %v, native %v", api.get(ourResource, "b"), api.get(candidateResource, "b"))
+		if api.Get(ourResource, "b") != nil || api.Get(candidateResource, "b") == nil {
+			t.Errorf("b of ours %v, native %v", api.Get(ourResource, "b"), api.Get(candidateResource, "b"))
 		}
 		if err := b.end(); err != nil {
 			t.Error(err)
@@ -249,25 +250,25 @@ func TestHandOffBetweenKinds(t *testing.T) {
 
 // The object of the former kind is removed once that is allowed, and until then tried in no hurry.
 func TestFormerCannotBeRemoved(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.serveOnly(ours)
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.ServeOnly(ours)
 		a := join(t, api, "a")
 		pass(time.Minute)
-		api.setFault(func(r request) fault {
-			if r.verb == http.MethodDelete {
-				return fault{status: 403}
+		api.SetFault(func(r request) fault {
+			if r.Verb == http.MethodDelete {
+				return fault{Status: 403}
 			}
 			return fault{}
 		})
-		api.serveOnly(ours, native)
+		api.ServeOnly(ours, native)
 		changed := time.Now()
 		pass(5 * time.Minute)
-		if n := count(api.asked(changed))["DELETE "+ourResource]; n < 2 || n > 30 {
+		if n := count(api.Asked(changed))["DELETE "+ourResource]; n < 2 || n > 30 {
 			t.Errorf("%d times tried to remove in 5 minutes", n)
 		}
-		api.setFault(nil)
+		api.SetFault(nil)
 		pass(time.Minute)
-		if api.get(ourResource, "a") != nil || api.get(candidateResource, "a") == nil {
+		if api.Get(ourResource, "a") != nil || api.Get(candidateResource, "a") == nil {
 			t.Error("the former candidate is still there, or the present one is not")
 		}
 		if err := a.end(); err != nil {
@@ -279,23 +280,23 @@ func TestFormerCannotBeRemoved(t *testing.T) {
 // Two servers behind one address, one of which has the native kind: whatever each request meets, the candidate is one of
 // the two, leads on, and does not turn back and forth with every request.
 func TestServersThatDiffer(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		api.coordinate(ctx)
-		api.serveOnly(ours)
+		api.Coordinate(ctx)
+		api.ServeOnly(ours)
 		a := join(t, api, "a")
 		pass(time.Minute)
 		n := 0
-		api.setFault(func(r request) fault {
+		api.SetFault(func(r request) fault {
 			// Requests go to the two in turn.
 			n++
-			api.served[native] = n%2 == 0
+			api.Served[native] = n%2 == 0
 			return fault{}
 		})
 		began := time.Now()
 		pass(time.Hour)
-		asked := api.asked(began)
+		asked := api.Asked(began)
 		writes := count(asked)
 		if made := writes["POST "+candidateResource] + writes["POST "+ourResource]; made > 60 {
 			t.Errorf("registered %d times in an hour", made)
@@ -306,11 +307,11 @@ func TestServersThatDiffer(t *testing.T) {
 		if len(a.times("starts")) != 1 || !a.IsLeader() {
 			t.Errorf("started %d times", len(a.times("starts")))
 		}
-		api.setFault(nil)
-		api.serveOnly(ours, native)
+		api.SetFault(nil)
+		api.ServeOnly(ours, native)
 		pass(time.Minute)
-		if api.get(candidateResource, "a") == nil || api.get(ourResource, "a") != nil {
-			t.Errorf("native %v, ours %v", api.get(candidateResource, "a"), api.get(ourResource, "a"))
+		if api.Get(candidateResource, "a") == nil || api.Get(ourResource, "a") != nil {
+			t.Errorf("native %v, ours %v", api.Get(candidateResource, "a"), api.Get(ourResource, "a"))
 		}
 		if err := a.end(); err != nil {
 			t.Error(err)
@@ -321,8 +322,8 @@ func TestServersThatDiffer(t *testing.T) {
 // An identity that our kind cannot have is refused before anything is written, in words that say what to do, and counts
 // again as soon as the server has a kind that can.
 func TestIdentityThatDoesNotFit(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.serveOnly(ours)
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.ServeOnly(ours)
 		var mu sync.Mutex
 		var lines []string
 		a := join(t, api, "Node_1", func(_ *player, c *Config) {
@@ -334,7 +335,7 @@ func TestIdentityThatDoesNotFit(t *testing.T) {
 		})
 		began := time.Now()
 		pass(10 * time.Minute)
-		if got := count(api.asked(began)); got["POST "+ourResource] > 0 || got["GET "] > 3*31 {
+		if got := count(api.Asked(began)); got["POST "+ourResource] > 0 || got["GET "] > 3*31 {
 			t.Errorf("requests %v", got)
 		}
 		mu.Lock()
@@ -348,9 +349,9 @@ func TestIdentityThatDoesNotFit(t *testing.T) {
 		if !a.IsLeader() {
 			t.Error("without a candidate the fallback should make a leader")
 		}
-		api.serveOnly(ours, native)
+		api.ServeOnly(ours, native)
 		pass(2 * time.Minute)
-		if api.get(candidateResource, "Node_1") == nil {
+		if api.Get(candidateResource, "Node_1") == nil {
 			t.Error("not registered with the native kind")
 		}
 		if err := a.end(); err != nil {
@@ -361,7 +362,7 @@ func TestIdentityThatDoesNotFit(t *testing.T) {
 
 // Of a 404, one says that there is no such object, and another that there is no such resource.
 func TestUnserved(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		c, err := New(withLead(config(api, "a")))
 		if err != nil {
 			t.Fatal(err)
@@ -379,7 +380,7 @@ func TestUnserved(t *testing.T) {
 		if err := patch(native); !apierrors.IsNotFound(err) || unserved(err) || outcomeOf(err, candidacy.Conflicted) != candidacy.Conflicted {
 			t.Errorf("an object that is not there: %v", err)
 		}
-		api.serveOnly()
+		api.ServeOnly()
 		for _, version := range []string{native, ours} {
 			if err := patch(version); !apierrors.IsNotFound(err) || !unserved(err) || outcomeOf(err, candidacy.Conflicted) != candidacy.Failed {
 				t.Errorf("a resource that is not there: %v", err)

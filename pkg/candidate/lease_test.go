@@ -20,35 +20,36 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 func TestFallback(t *testing.T) {
 	for _, test := range []struct {
 		name   string
-		change func(*fakeAPI)
+		change func(*fakeapi.Server)
 		after  time.Duration
 		want   time.Duration
 	}{
-		{"no coordinator", func(*fakeAPI) {}, 0, 30 * time.Second},
-		{"no LeaseCandidates", func(a *fakeAPI) { a.served = nil }, 20 * time.Second, 20 * time.Second},
-		{"no right to LeaseCandidates", func(a *fakeAPI) {
-			a.fault = func(r request) fault {
-				if r.resource == candidateResource {
-					return fault{status: 403}
+		{"no coordinator", func(*fakeapi.Server) {}, 0, 30 * time.Second},
+		{"no LeaseCandidates", func(a *fakeapi.Server) { a.Served = nil }, 20 * time.Second, 20 * time.Second},
+		{"no right to LeaseCandidates", func(a *fakeapi.Server) {
+			a.Fault = func(r request) fault {
+				if r.Resource == candidateResource {
+					return fault{Status: 403}
 				}
 				return fault{}
 			}
 		}, 20 * time.Second, 20 * time.Second},
-		{"never", func(*fakeAPI) {}, -1, 0},
+		{"never", func(*fakeapi.Server) {}, -1, 0},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				test.change(api)
 				began := time.Now()
 				a := join(t, api, "a", func(_ *player, c *Config) { c.FallbackAfter = test.after })
 				pass(5 * time.Minute)
 				if test.want == 0 {
-					if api.get("leases", "l") != nil {
+					if api.Get("leases", "l") != nil {
 						t.Error("the lease was taken")
 					}
 				} else {
@@ -58,8 +59,8 @@ func TestFallback(t *testing.T) {
 				if err := a.end(); err != nil {
 					t.Error(err)
 				}
-				if test.want != 0 && api.holder() != "" {
-					t.Errorf("the lease is held by %q", api.holder())
+				if test.want != 0 && api.Holder() != "" {
+					t.Errorf("the lease is held by %q", api.Holder())
 				}
 			})
 		})
@@ -69,10 +70,10 @@ func TestFallback(t *testing.T) {
 // A leader that dies while no coordinator is there is replaced by its claim's end and FallbackAfter; the coordinator, back,
 // finds a holder and lets it be.
 func TestFallbackAfterCrash(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		b := join(t, api, "b")
 		pass(100 * time.Millisecond)
-		api.appoint("dead")
+		api.Appoint("dead")
 		began := time.Now()
 		pass(time.Minute)
 		within(t, "the fallback", b.only("starts").Sub(began)-35*time.Second, 10*time.Millisecond)
@@ -84,15 +85,15 @@ func TestFallbackAfterCrash(t *testing.T) {
 
 // A leader that has seen nothing of its successor does not touch the lease.
 func TestRenewalIsCompareAndSwap(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
 		nextRenewal(t, api)
-		api.breakWatches()
-		api.appoint("b")
-		before := spec(api.get("leases", "l"))
+		api.BreakWatches()
+		api.Appoint("b")
+		before := spec(api.Get("leases", "l"))
 		pass(3 * time.Second)
 		a.only("stops")
-		if after := spec(api.get("leases", "l")); fmt.Sprint(after) != fmt.Sprint(before) {
+		if after := spec(api.Get("leases", "l")); fmt.Sprint(after) != fmt.Sprint(before) {
 			t.Errorf("the successor's lease was %v and is %v", before, after)
 		}
 		if err := a.end(); err != nil {
@@ -103,8 +104,8 @@ func TestRenewalIsCompareAndSwap(t *testing.T) {
 
 // What this library does not know survives its writes.
 func TestUnknownFieldsSurvive(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.edit("leases", "l", func(l object) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Edit("leases", "l", func(l object) {
 			spec(l)["future"] = "field"
 			meta(l)["labels"] = object{"theirs": "kept"}
 			child(meta(l), "annotations")["theirs"] = "kept"
@@ -114,7 +115,7 @@ func TestUnknownFieldsSurvive(t *testing.T) {
 		if err := a.end(); err != nil {
 			t.Error(err)
 		}
-		l := api.get("leases", "l")
+		l := api.Get("leases", "l")
 		if spec(l)["future"] != "field" || child(meta(l), "labels")["theirs"] != "kept" || child(meta(l), "annotations")["theirs"] != "kept" ||
 			spec(l)["strategy"] != "OldestEmulationVersion" {
 			t.Errorf("lease %v", l)
@@ -123,18 +124,18 @@ func TestUnknownFieldsSurvive(t *testing.T) {
 }
 
 func TestLeaseDeletedUnderLeader(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
 		term, _ := a.Term()
 		pass(10 * time.Second)
-		api.edit("leases", "l", func(l object) { child(meta(l), "annotations")["theirs"] = "kept" })
+		api.Edit("leases", "l", func(l object) { child(meta(l), "annotations")["theirs"] = "kept" })
 		pass(10 * time.Millisecond)
-		api.del("leases", "l")
+		api.Delete("leases", "l")
 		pass(5 * time.Second)
 		if now, ok := a.Term(); !ok || now != term || len(a.times("starts")) != 1 {
 			t.Errorf("term %+v, was %+v", now, term)
 		}
-		l := api.get("leases", "l")
+		l := api.Get("leases", "l")
 		if l == nil || spec(l)["holderIdentity"] != "a" || child(meta(l), "annotations")[v1alpha1.FencingTokenAnnotation] != term.Token.String() ||
 			child(meta(l), "annotations")["theirs"] != "kept" || spec(l)["strategy"] != "OldestEmulationVersion" {
 			t.Errorf("lease %v", l)
@@ -146,16 +147,16 @@ func TestLeaseDeletedUnderLeader(t *testing.T) {
 }
 
 func TestSomebodyElseHoldsIt(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
-		api.appoint("b")
+		api.Appoint("b")
 		at := time.Now()
 		pass(10 * time.Millisecond)
 		within(t, "stopping", a.only("stops").Sub(at), 2*time.Millisecond)
 		if a.Leader() != "b" {
 			t.Errorf("leader %q", a.Leader())
 		}
-		api.edit("leases", "l", func(l object) { spec(l)["holderIdentity"] = v1alpha1.RevokedHolder })
+		api.Edit("leases", "l", func(l object) { spec(l)["holderIdentity"] = v1alpha1.RevokedHolder })
 		pass(10 * time.Millisecond)
 		if a.Leader() != "" {
 			t.Errorf("leader %q of a revoked lease", a.Leader())
@@ -171,12 +172,12 @@ func TestSomebodyElseHoldsIt(t *testing.T) {
 
 // Losing leadership again and again is no reason to give up.
 func TestForcedLosses(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
 		for n := 2; n <= 5; n++ {
-			api.appoint("somebody")
+			api.Appoint("somebody")
 			pass(time.Second)
-			api.appoint("a")
+			api.Appoint("a")
 			pass(time.Second)
 			if !a.IsLeader() || len(a.times("starts")) != n {
 				t.Fatalf("it does not lead after loss %d", n-1)

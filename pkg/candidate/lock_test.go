@@ -32,6 +32,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 var (
@@ -47,7 +48,7 @@ type operator struct {
 }
 
 // lockOf returns a lock in virtual time, and the player that notes what it does.
-func lockOf(t *testing.T, api *fakeAPI, identity string, change ...func(*player, *Config)) *operator {
+func lockOf(t *testing.T, api *fakeapi.Server, identity string, change ...func(*player, *Config)) *operator {
 	t.Helper()
 	p := &player{t: t, result: make(chan error, 1), quit: make(chan error)}
 	c := config(api, identity)
@@ -90,7 +91,7 @@ func (o *operator) Start(ctx context.Context) error {
 }
 
 // operate starts a manager with client-go's elector, both as they are.
-func operate(t *testing.T, api *fakeAPI, identity string, change ...func(*player, *Config, *manager.Options)) *operator {
+func operate(t *testing.T, api *fakeapi.Server, identity string, change ...func(*player, *Config, *manager.Options)) *operator {
 	t.Helper()
 	options := manager.Options{
 		LeaderElection: true, LeaderElectionReleaseOnCancel: true,
@@ -122,12 +123,12 @@ func operate(t *testing.T, api *fakeAPI, identity string, change ...func(*player
 }
 
 // withdrawn fails unless the candidate has left nothing behind.
-func (o *operator) withdrawn(api *fakeAPI) {
+func (o *operator) withdrawn(api *fakeapi.Server) {
 	o.t.Helper()
-	if api.get(candidateResource, o.Identity()) != nil {
+	if api.Get(candidateResource, o.Identity()) != nil {
 		o.t.Errorf("the LeaseCandidate of %s is still there", o.Identity())
 	}
-	if api.holder() == o.Identity() {
+	if api.Holder() == o.Identity() {
 		o.t.Errorf("%s still holds the lease", o.Identity())
 	}
 	if at := o.times("exit"); at != nil {
@@ -136,8 +137,8 @@ func (o *operator) withdrawn(api *fakeAPI) {
 }
 
 func TestManagerLeads(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.coordinate(t.Context())
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Coordinate(t.Context())
 		began := time.Now()
 		b := operate(t, api, "b", func(p *player, _ *Config, _ *manager.Options) { p.drain = 3 * time.Second })
 		pass(time.Minute)
@@ -147,15 +148,15 @@ func TestManagerLeads(t *testing.T) {
 			t.Errorf("leads %t, leader %q, check %v", b.lock.IsLeader(), b.lock.Leader(), b.lock.Check(nil))
 		}
 		// The candidate renews; the elector asks the API server for nothing.
-		if n := count(api.asked(time.Now().Add(-20*time.Second + time.Millisecond))); n["PATCH leases"] != 10 || len(n) != 1 {
+		if n := count(api.Asked(time.Now().Add(-20*time.Second + time.Millisecond))); n["PATCH leases"] != 10 || len(n) != 1 {
 			t.Errorf("requests in 20 s: %v", n)
 		}
 
 		told := time.Now()
 		a := operate(t, api, "a")
 		pass(2 * time.Second)
-		if api.holder() != "b" || a.times("starts") != nil {
-			t.Errorf("holder %q before the controllers have stopped", api.holder())
+		if api.Holder() != "b" || a.times("starts") != nil {
+			t.Errorf("holder %q before the controllers have stopped", api.Holder())
 		}
 		pass(10 * time.Second)
 		within(t, "telling the controllers", b.only("told to stop").Sub(told), 15*time.Millisecond)
@@ -174,8 +175,8 @@ func TestManagerLeads(t *testing.T) {
 }
 
 func TestManagerIsToldToEnd(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.coordinate(t.Context())
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Coordinate(t.Context())
 		a := operate(t, api, "a", func(p *player, _ *Config, _ *manager.Options) { p.drain = 3 * time.Second })
 		b := operate(t, api, "b")
 		c := operate(t, api, "c")
@@ -183,8 +184,8 @@ func TestManagerIsToldToEnd(t *testing.T) {
 		told := time.Now()
 		a.cancel()
 		pass(time.Second)
-		if api.holder() != "a" || a.lock.IsLeader() {
-			t.Errorf("holder %q while the controllers stop; leads %t", api.holder(), a.lock.IsLeader())
+		if api.Holder() != "a" || a.lock.IsLeader() {
+			t.Errorf("holder %q while the controllers stop; leads %t", api.Holder(), a.lock.IsLeader())
 		}
 		if err := a.ended(); err != nil {
 			t.Error(err)
@@ -217,25 +218,25 @@ func TestElectorTakesNothingByItself(t *testing.T) {
 	for _, test := range []struct {
 		name     string
 		fallback time.Duration
-		lease    func(*fakeAPI)
+		lease    func(*fakeapi.Server)
 		starts   bool
 	}{
-		{"no lease", -1, func(*fakeAPI) {}, false},
-		{"a vacant lease", -1, func(a *fakeAPI) { a.edit("leases", "l", func(l object) { spec(l)["holderIdentity"] = "" }) }, false},
-		{"an expired lease", -1, func(a *fakeAPI) { a.appoint("somebody") }, false},
-		{"a revoked lease", -1, func(a *fakeAPI) { a.appoint(v1alpha1.RevokedHolder) }, false},
-		{"no lease, and the fallback", 0, func(*fakeAPI) {}, true},
-		{"an expired lease, and the fallback", 0, func(a *fakeAPI) { a.appoint("somebody") }, true},
+		{"no lease", -1, func(*fakeapi.Server) {}, false},
+		{"a vacant lease", -1, func(a *fakeapi.Server) { a.Edit("leases", "l", func(l object) { spec(l)["holderIdentity"] = "" }) }, false},
+		{"an expired lease", -1, func(a *fakeapi.Server) { a.Appoint("somebody") }, false},
+		{"a revoked lease", -1, func(a *fakeapi.Server) { a.Appoint(v1alpha1.RevokedHolder) }, false},
+		{"no lease, and the fallback", 0, func(*fakeapi.Server) {}, true},
+		{"an expired lease, and the fallback", 0, func(a *fakeapi.Server) { a.Appoint("somebody") }, true},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				test.lease(api)
 				a := operate(t, api, "a", func(_ *player, c *Config, _ *manager.Options) { c.FallbackAfter = test.fallback })
 				pass(5 * time.Minute)
 				if started := a.times("starts") != nil; started != test.starts {
 					t.Errorf("started %t", started)
 				}
-				if n := count(api.asked(time.Time{})); !test.starts && n["PATCH leases"]+n["POST leases"] > 0 {
+				if n := count(api.Asked(time.Time{})); !test.starts && n["PATCH leases"]+n["POST leases"] > 0 {
 					t.Errorf("requests %v", n)
 				}
 				if err := a.end(); err != nil {
@@ -250,19 +251,19 @@ func TestElectorTakesNothingByItself(t *testing.T) {
 func TestManagerLosesTheLease(t *testing.T) {
 	for _, test := range []struct {
 		name string
-		lose func(*fakeAPI)
+		lose func(*fakeapi.Server)
 		// after is when the controllers are told, at the earliest and at the latest.
 		after, before time.Duration
 	}{
-		{"the API server is away", func(a *fakeAPI) { a.setFault(func(request) fault { return fault{refused: true} }) },
+		{"the API server is away", func(a *fakeapi.Server) { a.SetFault(func(request) fault { return fault{Refused: true} }) },
 			7 * time.Second, 10 * time.Second},
-		{"somebody else holds it", func(a *fakeAPI) { a.appoint("somebody") }, 0, 2 * time.Millisecond},
+		{"somebody else holds it", func(a *fakeapi.Server) { a.Appoint("somebody") }, 0, 2 * time.Millisecond},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				a := operate(t, api, "a", func(p *player, _ *Config, _ *manager.Options) { p.drain = time.Second })
 				pass(100 * time.Millisecond)
-				api.appoint("a")
+				api.Appoint("a")
 				pass(10 * time.Second)
 				lost := time.Now()
 				test.lose(api)
@@ -277,7 +278,7 @@ func TestManagerLosesTheLease(t *testing.T) {
 					t.Error("the process was ended")
 				}
 				a.only("stops")
-				api.setFault(nil)
+				api.SetFault(nil)
 				// The candidate's own end is bounded, whatever becomes of the manager.
 				pass(time.Minute)
 			})
@@ -287,8 +288,8 @@ func TestManagerLosesTheLease(t *testing.T) {
 
 // A process that is not fit to lead ends, and whoever restarts it sees to that.
 func TestManagerThatIsNotHealthy(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.coordinate(t.Context())
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Coordinate(t.Context())
 		var sick atomic.Bool
 		a := operate(t, api, "a", func(_ *player, c *Config, _ *manager.Options) {
 			c.Healthy = func(context.Context) error {
@@ -319,18 +320,18 @@ func TestManagerThatIsNotHealthy(t *testing.T) {
 func TestCauseOfTheEnd(t *testing.T) {
 	for _, test := range []struct {
 		name string
-		end  func(*fakeAPI, *player)
+		end  func(*fakeapi.Server, *player)
 		want error
 	}{
-		{"another is preferred", func(a *fakeAPI, _ *player) { a.prefer("b") }, ErrEndOfTerm},
-		{"another holds the lease", func(a *fakeAPI, _ *player) { a.appoint("b") }, ErrLostLease},
-		{"another process of this name renews the lease", func(a *fakeAPI, _ *player) {
-			a.edit("leases", "l", func(l object) { spec(l)["renewTime"] = "2100-01-01T00:00:00.000000Z" })
+		{"another is preferred", func(a *fakeapi.Server, _ *player) { a.Prefer("b") }, ErrEndOfTerm},
+		{"another holds the lease", func(a *fakeapi.Server, _ *player) { a.Appoint("b") }, ErrLostLease},
+		{"another process of this name renews the lease", func(a *fakeapi.Server, _ *player) {
+			a.Edit("leases", "l", func(l object) { spec(l)["renewTime"] = "2100-01-01T00:00:00.000000Z" })
 		}, ErrLostLease},
-		{"the candidate was told to end", func(_ *fakeAPI, p *player) { p.cancel() }, nil},
+		{"the candidate was told to end", func(_ *fakeapi.Server, p *player) { p.cancel() }, nil},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				causes := make(chan error, 1)
 				p := leading(t, api, "a", func(_ *player, c *Config) {
 					c.Lead = func(ctx context.Context) error {
@@ -356,15 +357,15 @@ func TestCauseOfTheEnd(t *testing.T) {
 
 // Controllers that do not stop are ended with the process, and the lease is not given away.
 func TestManagerThatDoesNotStop(t *testing.T) {
-	for name, end := range map[string]func(*fakeAPI, *operator){
-		"at the end of its term": func(a *fakeAPI, _ *operator) { a.prefer("b") },
-		"when it is told to end": func(_ *fakeAPI, o *operator) { o.cancel() },
+	for name, end := range map[string]func(*fakeapi.Server, *operator){
+		"at the end of its term": func(a *fakeapi.Server, _ *operator) { a.Prefer("b") },
+		"when it is told to end": func(_ *fakeapi.Server, o *operator) { o.cancel() },
 	} {
 		t.Run(name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				a := operate(t, api, "a", func(p *player, _ *Config, _ *manager.Options) { p.stubborn = true })
 				pass(100 * time.Millisecond)
-				api.appoint("a")
+				api.Appoint("a")
 				pass(10 * time.Second)
 				told := time.Now()
 				end(api, a)
@@ -372,8 +373,8 @@ func TestManagerThatDoesNotStop(t *testing.T) {
 				if d := a.only("exit").Sub(told); d < 5*time.Second || d > 5*time.Second+5*time.Millisecond {
 					t.Errorf("the process was ended after %s", d)
 				}
-				if api.holder() != "a" {
-					t.Errorf("the lease was given to %q", api.holder())
+				if api.Holder() != "a" {
+					t.Errorf("the lease was given to %q", api.Holder())
 				}
 				// In a test it goes on.
 				close(a.quit)
@@ -385,21 +386,21 @@ func TestManagerThatDoesNotStop(t *testing.T) {
 
 // Without ReleaseOnCancel nothing says that the controllers have stopped: the claim runs out.
 func TestManagerThatDoesNotRelease(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := operate(t, api, "a", func(_ *player, _ *Config, o *manager.Options) { o.LeaderElectionReleaseOnCancel = false })
 		pass(100 * time.Millisecond)
-		api.appoint("a")
+		api.Appoint("a")
 		pass(10 * time.Second)
 		told := time.Now()
 		if err := a.end(); err != nil {
 			t.Error(err)
 		}
 		within(t, "the exit", time.Since(told), 5*time.Millisecond)
-		if api.holder() != "a" {
-			t.Errorf("the lease was given to %q", api.holder())
+		if api.Holder() != "a" {
+			t.Errorf("the lease was given to %q", api.Holder())
 		}
 		pass(10 * time.Millisecond)
-		if notes := child(meta(api.get(candidateResource, "a")), "annotations"); notes[v1alpha1.IneligibleAnnotation] != resigning {
+		if notes := child(meta(api.Get(candidateResource, "a")), "annotations"); notes[v1alpha1.IneligibleAnnotation] != resigning {
 			t.Errorf("the candidate does not say that it leaves: %v", notes)
 		}
 		// A process that is still there is ended.
@@ -413,10 +414,10 @@ func TestManagerThatDoesNotRelease(t *testing.T) {
 
 // A manager that does not wait for its controllers releases before they have been told. That is not believed.
 func TestManagerThatDoesNotWait(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := operate(t, api, "a", func(p *player, _ *Config, _ *manager.Options) { p.drain = 2 * time.Second })
 		pass(100 * time.Millisecond)
-		api.appoint("a")
+		api.Appoint("a")
 		pass(10 * time.Second)
 		if err := a.lock.Update(t.Context(), resourcelock.LeaderElectionRecord{}); err == nil {
 			t.Error("the lease was released under the controllers")
@@ -424,8 +425,8 @@ func TestManagerThatDoesNotWait(t *testing.T) {
 		if err := a.ended(); !errors.Is(err, ErrLostLease) {
 			t.Errorf("Start returned %v", err)
 		}
-		if at := a.only("stops"); a.only("returned").Before(at) || api.holder() == "a" {
-			t.Errorf("holder %q", api.holder())
+		if at := a.only("stops"); a.only("returned").Before(at) || api.Holder() == "a" {
+			t.Errorf("holder %q", api.Holder())
 		}
 		a.withdrawn(api)
 	})
@@ -433,23 +434,23 @@ func TestManagerThatDoesNotWait(t *testing.T) {
 
 // A manager may be told to end between the take-up and the elector's asking.
 func TestTakenUpButNotAskedFor(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := lockOf(t, api, "a")
 		ctx, cancel := context.WithCancel(t.Context())
 		go func() { a.result <- a.lock.Runnable().Start(ctx) }()
 		pass(100 * time.Millisecond)
-		api.appoint("a")
+		api.Appoint("a")
 		pass(time.Second)
 		if !a.lock.IsLeader() {
 			t.Error("the lease was not taken up")
 		}
 		// A term that ends before it was used costs nobody the process.
-		api.prefer("b")
+		api.Prefer("b")
 		pass(time.Second)
-		if api.holder() != "b" || len(a.result) != 0 {
-			t.Errorf("holder %q, ended %t", api.holder(), len(a.result) != 0)
+		if api.Holder() != "b" || len(a.result) != 0 {
+			t.Errorf("holder %q, ended %t", api.Holder(), len(a.result) != 0)
 		}
-		api.appoint("a")
+		api.Appoint("a")
 		pass(time.Second)
 		told := time.Now()
 		cancel()
@@ -473,11 +474,11 @@ func TestTakenUpButNotAskedFor(t *testing.T) {
 
 func TestLockThatIsWiredWrongly(t *testing.T) {
 	t.Run("no elector", func(t *testing.T) {
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			a := lockOf(t, api, "a")
 			go func() { a.result <- a.lock.Runnable().Start(t.Context()) }()
 			pass(100 * time.Millisecond)
-			api.appoint("a")
+			api.Appoint("a")
 			pass(10*time.Second - time.Millisecond)
 			if len(a.result) != 0 {
 				t.Error("the elector had less than 10 s to ask")
@@ -490,7 +491,7 @@ func TestLockThatIsWiredWrongly(t *testing.T) {
 		})
 	})
 	t.Run("no Runnable", func(t *testing.T) {
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			a := lockOf(t, api, "a")
 			began := time.Now()
 			if _, _, err := a.lock.Get(t.Context()); err == nil || !strings.Contains(err.Error(), "Runnable()") {
@@ -502,7 +503,7 @@ func TestLockThatIsWiredWrongly(t *testing.T) {
 		})
 	})
 	t.Run("two managers", func(t *testing.T) {
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			a := lockOf(t, api, "a")
 			ctx, cancel := context.WithCancel(t.Context())
 			go func() { a.result <- a.lock.Runnable().Start(ctx) }()
@@ -517,7 +518,7 @@ func TestLockThatIsWiredWrongly(t *testing.T) {
 		})
 	})
 	t.Run("configuration", func(t *testing.T) {
-		c := config(newFakeAPI(), "a")
+		c := config(fakeapi.New(), "a")
 		c.Lead, c.LeaseName = func(context.Context) error { return nil }, "Upper"
 		if _, err := NewResourceLock(c); err == nil || !strings.Contains(err.Error(), "Lead must not be set") || !strings.Contains(err.Error(), "Upper") {
 			t.Errorf("NewResourceLock returned %v", err)
@@ -527,7 +528,7 @@ func TestLockThatIsWiredWrongly(t *testing.T) {
 
 // client-go's elector without a manager, whose context ends when the work has.
 func TestPlainElector(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := lockOf(t, api, "a", func(_ *player, c *Config) { c.FallbackAfter = -1 })
 		ctx, cancel := context.WithCancel(t.Context())
 		go func() { a.result <- a.lock.Runnable().Start(ctx) }()
@@ -547,7 +548,7 @@ func TestPlainElector(t *testing.T) {
 		go elector.Run(electing)
 		pass(time.Minute)
 		appointed := time.Now()
-		api.appoint("a")
+		api.Appoint("a")
 		<-started
 		within(t, "the elector", time.Since(appointed), 5*time.Millisecond)
 		if elector.GetLeader() != "a" || !elector.IsLeader() || elector.Check(0) != nil {
@@ -564,7 +565,7 @@ func TestPlainElector(t *testing.T) {
 			t.Error(err)
 		}
 		pass(4 * time.Second)
-		if api.holder() != "a" {
+		if api.Holder() != "a" {
 			t.Error("the lease was released before the elector has")
 		}
 		stopElector()
@@ -576,15 +577,15 @@ func TestPlainElector(t *testing.T) {
 
 // While the elector is asked to stop, the view that it has is that of the candidate's claim.
 func TestElectorOfAClaimThatHasRunOut(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := operate(t, api, "a", func(p *player, c *Config, _ *manager.Options) {
 			p.stubborn = true
 			c.OnDeadline = func(string) { p.note("exit", Term{}) }
 		})
 		pass(100 * time.Millisecond)
-		api.appoint("a")
+		api.Appoint("a")
 		pass(10 * time.Second)
-		api.setFault(func(request) fault { return fault{refused: true} })
+		api.SetFault(func(request) fault { return fault{Refused: true} })
 		pass(20 * time.Second)
 		a.only("exit")
 		if err := a.lock.Update(t.Context(), resourcelock.LeaderElectionRecord{HolderIdentity: "a"}); err == nil {
@@ -604,7 +605,7 @@ func TestElectorOfAClaimThatHasRunOut(t *testing.T) {
 }
 
 func TestCreateIsRefused(t *testing.T) {
-	a := lockOf(t, newFakeAPI(), "a")
+	a := lockOf(t, fakeapi.New(), "a")
 	if err := a.lock.Create(t.Context(), resourcelock.LeaderElectionRecord{HolderIdentity: "a"}); err == nil {
 		t.Error("the elector may create the lease")
 	}

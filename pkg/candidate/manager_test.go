@@ -30,12 +30,14 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
+
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 // managers are those that one process has run, one after the other.
 type managers struct {
 	t    *testing.T
-	api  *fakeAPI
+	api  *fakeapi.Server
 	mu   sync.Mutex
 	made int
 	said []string
@@ -125,29 +127,29 @@ func runManagers(t *testing.T, m *managers, change ...func(*Config)) (end contex
 }
 
 func TestManagerForEachTerm(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		m := &managers{t: t, api: api, drain: time.Second}
 		end, result := runManagers(t, m)
-		api.appoint("a")
+		api.Appoint("a")
 		pass(time.Second)
 		// A planned end.
-		api.prefer("b")
+		api.Prefer("b")
 		pass(900 * time.Millisecond)
-		if api.holder() != "a" {
-			t.Errorf("the lease is held by %q while the manager stops", api.holder())
+		if api.Holder() != "a" {
+			t.Errorf("the lease is held by %q while the manager stops", api.Holder())
 		}
 		pass(200 * time.Millisecond)
-		if api.holder() != "b" {
-			t.Errorf("the lease is held by %q when the manager has stopped", api.holder())
+		if api.Holder() != "b" {
+			t.Errorf("the lease is held by %q when the manager has stopped", api.Holder())
 		}
 		// A loss.
-		api.appoint("a")
+		api.Appoint("a")
 		pass(time.Second)
-		api.appoint("b")
+		api.Appoint("b")
 		pass(2 * time.Second)
-		api.appoint("a")
+		api.Appoint("a")
 		pass(time.Second)
-		if len(result) != 0 || api.get(candidateResource, "a") == nil {
+		if len(result) != 0 || api.Get(candidateResource, "a") == nil {
 			t.Error("the process is no candidate any more")
 		}
 		end()
@@ -157,31 +159,31 @@ func TestManagerForEachTerm(t *testing.T) {
 		if got, want := m.words(), "1 starts in term true, 1 stops, 2 starts in term true, 2 stops, 3 starts in term true, 3 stops"; got != want {
 			t.Errorf("managers: %s\nwant: %s", got, want)
 		}
-		if api.holder() != "" || api.get(candidateResource, "a") != nil {
-			t.Errorf("held by %q after the end", api.holder())
+		if api.Holder() != "" || api.Get(candidateResource, "a") != nil {
+			t.Errorf("held by %q after the end", api.Holder())
 		}
 	})
 }
 
 func TestManagerThatEndsByItself(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		m := &managers{t: t, api: api, fail: make(chan error, 1)}
 		_, result := runManagers(t, m)
-		api.appoint("a")
+		api.Appoint("a")
 		pass(time.Second)
 		broken := errors.New("the controller is broken")
 		m.fail <- broken
 		if err := <-result; !errors.Is(err, broken) {
 			t.Errorf("RunManager returned %v", err)
 		}
-		if api.holder() != "" || api.get(candidateResource, "a") != nil {
-			t.Errorf("held by %q after the end", api.holder())
+		if api.Holder() != "" || api.Get(candidateResource, "a") != nil {
+			t.Errorf("held by %q after the end", api.Holder())
 		}
 	})
 }
 
 func TestManagerThatCannotBeMade(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		c := config(api, "a")
 		taken := errors.New("the port is in use")
 		done := make(chan error, 1)
@@ -189,11 +191,11 @@ func TestManagerThatCannotBeMade(t *testing.T) {
 			done <- RunManager(t.Context(), c, func(context.Context) (Manager, error) { return nil, taken })
 		}()
 		pass(100 * time.Millisecond)
-		api.appoint("a")
+		api.Appoint("a")
 		if err := <-done; !errors.Is(err, taken) {
 			t.Errorf("RunManager returned %v", err)
 		}
-		if api.holder() == "a" {
+		if api.Holder() == "a" {
 			t.Error("the lease was not released")
 		}
 	})
@@ -201,27 +203,27 @@ func TestManagerThatCannotBeMade(t *testing.T) {
 
 // A manager that has given up waiting has not stopped, whenever it says so.
 func TestManagerThatGivesUpWaiting(t *testing.T) {
-	for name, end := range map[string]func(*fakeAPI, *managers){
-		"when another is preferred": func(a *fakeAPI, _ *managers) { a.prefer("b") },
-		"by itself":                 func(_ *fakeAPI, m *managers) { m.fail <- errors.New("broken") },
+	for name, end := range map[string]func(*fakeapi.Server, *managers){
+		"when another is preferred": func(a *fakeapi.Server, _ *managers) { a.Prefer("b") },
+		"by itself":                 func(_ *fakeapi.Server, m *managers) { m.fail <- errors.New("broken") },
 	} {
 		t.Run(name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				m := &managers{t: t, api: api, fail: make(chan error, 1)}
 				m.wrap = func(err error) error {
 					return errors.Join(err, fmt.Errorf("failed waiting for all runnables to end: %w", context.DeadlineExceeded))
 				}
 				deadline := make(chan time.Time, 1)
 				_, result := runManagers(t, m, func(c *Config) { c.OnDeadline = func(string) { deadline <- time.Now() } })
-				api.appoint("a")
+				api.Appoint("a")
 				pass(time.Second)
 				told := time.Now()
 				end(api, m)
 				if d := (<-deadline).Sub(told); d < 5*time.Second || d > 5*time.Second+100*time.Millisecond {
 					t.Errorf("the process is ended after %s", d)
 				}
-				if api.holder() != "a" {
-					t.Errorf("the lease was given to %q", api.holder())
+				if api.Holder() != "a" {
+					t.Errorf("the lease was given to %q", api.Holder())
 				}
 				// Where the handler does not end it, the claim runs out.
 				if err := <-result; !errors.Is(err, context.DeadlineExceeded) {
@@ -236,7 +238,7 @@ func TestManagerThatGivesUpWaiting(t *testing.T) {
 }
 
 func TestManagersConfiguration(t *testing.T) {
-	c := config(newFakeAPI(), "a")
+	c := config(fakeapi.New(), "a")
 	c.Lead, c.LeaseName = func(context.Context) error { return nil }, "Upper"
 	err := RunManager(t.Context(), c, nil)
 	for _, want := range []string{"Lead must not be set", "a function that makes them is required", "Upper"} {
@@ -248,7 +250,7 @@ func TestManagersConfiguration(t *testing.T) {
 
 // The guard may look at any moment, also while the claim of work that has returned is being ended.
 func TestWorkThatHasReturnedDoesNotEndTheProcess(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		c := config(api, "a")
 		c.OnDeadline = func(why string) { t.Errorf("the process is ended: %s", why) }
 		done, looked := make(chan error, 1), make(chan struct{})
@@ -267,7 +269,7 @@ func TestWorkThatHasReturnedDoesNotEndTheProcess(t *testing.T) {
 			})
 		}()
 		pass(100 * time.Millisecond)
-		api.appoint("a")
+		api.Appoint("a")
 		pass(2 * guardPeriod)
 		close(looked)
 		<-done

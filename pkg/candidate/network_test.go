@@ -28,6 +28,8 @@ import (
 
 	"github.com/go-logr/logr/funcr"
 	"k8s.io/client-go/rest"
+
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 // tunnel passes connections on to a server, until it swallows what they carry: the node at the other end is gone, and
@@ -119,34 +121,11 @@ func (t *tunnel) close() {
 }
 
 // serveHTTP lets a fake API server be reached by real connections.
-func serveHTTP(api *fakeAPI) (http.Handler, *sync.Map) {
+func serveHTTP(api *fakeapi.Server) (http.Handler, *sync.Map) {
 	var protocols sync.Map
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		protocols.Store(r.Proto, true)
-		response, err := api.RoundTrip(r)
-		if err != nil {
-			return
-		}
-		defer func() { _ = response.Body.Close() }()
-		for key, values := range response.Header {
-			w.Header()[key] = values
-		}
-		w.WriteHeader(response.StatusCode)
-		rc := http.NewResponseController(w)
-		_ = rc.Flush()
-		buffer := make([]byte, 64<<10)
-		for {
-			n, err := response.Body.Read(buffer)
-			if n > 0 {
-				if _, err := w.Write(buffer[:n]); err != nil {
-					return
-				}
-				_ = rc.Flush()
-			}
-			if err != nil {
-				return
-			}
-		}
+		api.ServeHTTP(w, r)
 	}), &protocols
 }
 
@@ -169,7 +148,7 @@ func eventually(t *testing.T, what string, within time.Duration, cond func() boo
 // neither the leader nor the standby is harmed for longer than a request may take.
 func TestDeadConnections(t *testing.T) {
 	before := runtime.NumGoroutine()
-	api := newFakeAPI()
+	api := fakeapi.New()
 	handler, protocols := serveHTTP(api)
 	server := httptest.NewUnstartedServer(handler)
 	server.EnableHTTP2 = true
@@ -204,11 +183,11 @@ func TestDeadConnections(t *testing.T) {
 		return c, cancel, result
 	}
 	a, stopA, endA := start("a")
-	eventually(t, "a registers", 5*time.Second, func() bool { return api.get(candidateResource, "a") != nil })
-	api.appoint("a")
+	eventually(t, "a registers", 5*time.Second, func() bool { return api.Get(candidateResource, "a") != nil })
+	api.Appoint("a")
 	eventually(t, "a leads", 5*time.Second, a.IsLeader)
 	b, stopB, endB := start("b")
-	eventually(t, "b registers", 5*time.Second, func() bool { return api.get(candidateResource, "b") != nil })
+	eventually(t, "b registers", 5*time.Second, func() bool { return api.Get(candidateResource, "b") != nil })
 
 	term, _ := a.Term()
 	tun.swallow()
@@ -219,7 +198,7 @@ func TestDeadConnections(t *testing.T) {
 	}
 	t.Logf("renewed after %s", took.Round(time.Millisecond))
 	// Its watch was dead, too: what others write is seen within a retry period, by the conflict.
-	api.prefer("b")
+	api.Prefer("b")
 	took = eventually(t, "b leads", 10*time.Second, b.IsLeader)
 	t.Logf("handed over after %s", took.Round(time.Millisecond))
 	if term.Valid() || a.IsLeader() {
@@ -227,7 +206,7 @@ func TestDeadConnections(t *testing.T) {
 	}
 	// The watches are whole again.
 	eventually(t, "b's watch is whole", 10*time.Second, func() bool {
-		api.prefer("a")
+		api.Prefer("a")
 		return a.IsLeader()
 	})
 

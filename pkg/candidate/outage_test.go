@@ -17,17 +17,19 @@ package candidate
 import (
 	"testing"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 func TestOutages(t *testing.T) {
-	hang := func(request) fault { return fault{hangs: true} }
-	refuse := func(request) fault { return fault{refused: true} }
+	hang := func(request) fault { return fault{Hangs: true} }
+	refuse := func(request) fault { return fault{Refused: true} }
 	stall := func(d time.Duration) func(request) fault {
 		stalled := false
 		return func(r request) fault {
-			if r.verb == "PATCH" && !stalled {
+			if r.Verb == "PATCH" && !stalled {
 				stalled = true
-				return fault{stalls: d}
+				return fault{Stalls: d}
 			}
 			return fault{}
 		}
@@ -46,12 +48,12 @@ func TestOutages(t *testing.T) {
 		{"nothing gets through for 12 s", hang, 12 * time.Second, false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				a := leading(t, api, "a", func(p *player, _ *Config) { p.drain = time.Second })
 				renewed := nextRenewal(t, api)
-				api.setFault(test.fault)
+				api.SetFault(test.fault)
 				pass(test.lasts - time.Since(renewed))
-				api.setFault(nil)
+				api.SetFault(nil)
 				pass(20 * time.Second)
 				if test.kept {
 					if len(a.times("told to stop")) != 0 || !a.IsLeader() {
@@ -78,23 +80,23 @@ func TestOutages(t *testing.T) {
 }
 
 // nextRenewal lets time pass up to a renewal and returns when that was sent.
-func nextRenewal(t *testing.T, api *fakeAPI) time.Time {
+func nextRenewal(t *testing.T, api *fakeapi.Server) time.Time {
 	t.Helper()
 	before := len(renewals(api))
 	for range 5000 {
 		pass(time.Millisecond)
 		if r := renewals(api); len(r) > before {
 			pass(2 * time.Millisecond)
-			return r[len(r)-1].at
+			return r[len(r)-1].At
 		}
 	}
 	t.Fatal("no renewal")
 	return time.Time{}
 }
 
-func renewals(api *fakeAPI) []request {
+func renewals(api *fakeapi.Server) []request {
 	var some []request
-	for _, r := range api.asked(time.Time{}) {
+	for _, r := range api.Asked(time.Time{}) {
 		if r.String() == "PATCH leases" {
 			some = append(some, r)
 		}
@@ -103,12 +105,12 @@ func renewals(api *fakeAPI) []request {
 }
 
 func TestTooManyRequests(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
 		n := 0
-		api.setFault(func(request) fault {
+		api.SetFault(func(request) fault {
 			if n++; n%10 < 3 {
-				return fault{status: 429, retryAfter: "1"}
+				return fault{Status: 429, RetryAfter: "1"}
 			}
 			return fault{}
 		})
@@ -116,7 +118,7 @@ func TestTooManyRequests(t *testing.T) {
 		if len(a.times("starts")) != 1 || !a.IsLeader() {
 			t.Error("leadership was lost")
 		}
-		api.setFault(nil)
+		api.SetFault(nil)
 		if err := a.end(); err != nil {
 			t.Error(err)
 		}
@@ -133,23 +135,23 @@ func TestMissingRights(t *testing.T) {
 		{"LIST", candidateResource, 30}, {"WATCH", candidateResource, 60}, {"POST", candidateResource, 12}, {"PATCH", candidateResource, 12},
 	} {
 		t.Run(test.verb+" "+test.resource, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
-				api.setFault(func(r request) fault {
-					if r.verb == test.verb && r.resource == test.resource {
-						return fault{status: 403}
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+				api.SetFault(func(r request) fault {
+					if r.Verb == test.verb && r.Resource == test.resource {
+						return fault{Status: 403}
 					}
 					return fault{}
 				})
 				a := join(t, api, "a", func(_ *player, c *Config) { c.FallbackAfter = time.Second })
 				began := time.Now()
 				pass(3 * time.Minute)
-				if n := count(api.asked(began))[test.verb+" "+test.resource]; n > test.limit {
+				if n := count(api.Asked(began))[test.verb+" "+test.resource]; n > test.limit {
 					t.Errorf("%d requests that are refused in 3 minutes", n)
 				}
-				api.setFault(nil)
+				api.SetFault(nil)
 				pass(time.Minute)
-				if !a.IsLeader() || api.get(candidateResource, "a") == nil || api.openWatches() != 2 {
-					t.Errorf("leads %t, candidate %v, %d watches", a.IsLeader(), api.get(candidateResource, "a"), api.openWatches())
+				if !a.IsLeader() || api.Get(candidateResource, "a") == nil || api.OpenWatches() != 2 {
+					t.Errorf("leads %t, candidate %v, %d watches", a.IsLeader(), api.Get(candidateResource, "a"), api.OpenWatches())
 				}
 				if err := a.end(); err != nil {
 					t.Error(err)
@@ -162,23 +164,23 @@ func TestMissingRights(t *testing.T) {
 // The connection of a watch is dead, and neither end has noticed.
 func TestDeadWatches(t *testing.T) {
 	t.Run("of a standby that is appointed", func(t *testing.T) {
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			b := join(t, api, "b")
 			pass(time.Second)
-			api.appoint("dead")
+			api.Appoint("dead")
 			pass(time.Second)
-			api.breakWatches()
-			api.appoint("b")
+			api.BreakWatches()
+			api.Appoint("b")
 			appointed := time.Now()
 			pass(4 * time.Second)
 			within(t, "the take-up", b.only("starts").Sub(appointed), 5*time.Second*2/3)
 			// Both watches are whole again.
 			pass(10 * time.Second)
 			since := time.Now()
-			api.ping("b")
-			api.prefer("c")
+			api.Ping("b")
+			api.Prefer("c")
 			pass(10 * time.Millisecond)
-			if got := count(api.asked(since)); got["PATCH leasecandidates"] != 1 || got["LIST leases"] != 0 || len(b.times("told to stop")) != 1 {
+			if got := count(api.Asked(since)); got["PATCH leasecandidates"] != 1 || got["LIST leases"] != 0 || len(b.times("told to stop")) != 1 {
 				t.Errorf("requests: %v", got)
 			}
 			if err := b.end(); err != nil {
@@ -187,22 +189,22 @@ func TestDeadWatches(t *testing.T) {
 		})
 	})
 	t.Run("of a standby whose leader is gone", func(t *testing.T) {
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			b := join(t, api, "b")
 			pass(time.Second)
-			api.appoint("dead")
+			api.Appoint("dead")
 			pass(time.Second)
-			api.breakWatches()
+			api.BreakWatches()
 			// By the end of the claim it must be there to be elected.
 			pass(4 * time.Second)
 			since := time.Now()
-			api.ping("b")
+			api.Ping("b")
 			pass(10 * time.Millisecond)
-			if got := count(api.asked(since)); got["PATCH leasecandidates"] != 1 {
+			if got := count(api.Asked(since)); got["PATCH leasecandidates"] != 1 {
 				t.Errorf("requests: %v", got)
 			}
 			appointed := time.Now()
-			api.appoint("b")
+			api.Appoint("b")
 			pass(time.Second)
 			within(t, "the take-up", b.only("starts").Sub(appointed), 10*time.Millisecond)
 			if err := b.end(); err != nil {
@@ -211,10 +213,10 @@ func TestDeadWatches(t *testing.T) {
 		})
 	})
 	t.Run("of a leader whose term is ended", func(t *testing.T) {
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			a := leading(t, api, "a")
-			api.breakWatches()
-			api.prefer("b")
+			api.BreakWatches()
+			api.Prefer("b")
 			told := time.Now()
 			pass(5 * time.Second)
 			within(t, "telling the holder", a.only("told to stop").Sub(told), 2*time.Second+10*time.Millisecond)
@@ -224,19 +226,19 @@ func TestDeadWatches(t *testing.T) {
 		})
 	})
 	t.Run("of a leader in peace", func(t *testing.T) {
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			a := leading(t, api, "a")
 			pass(time.Second)
-			api.breakWatches()
+			api.BreakWatches()
 			pass(6 * time.Second)
 			since := time.Now()
-			api.ping("a")
+			api.Ping("a")
 			pass(10 * time.Millisecond)
-			if got := count(api.asked(since)); got["PATCH leasecandidates"] != 1 {
+			if got := count(api.Asked(since)); got["PATCH leasecandidates"] != 1 {
 				t.Errorf("requests: %v", got)
 			}
 			pass(time.Minute)
-			if n := count(api.asked(since))["WATCH leases"]; n != 0 {
+			if n := count(api.Asked(since))["WATCH leases"]; n != 0 {
 				t.Errorf("%d watches were begun anew without need", n)
 			}
 			if err := a.end(); err != nil {
@@ -247,13 +249,13 @@ func TestDeadWatches(t *testing.T) {
 }
 
 func TestServerRestarts(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
 		for range 3 {
-			api.endWatches()
+			api.EndWatches()
 			pass(10 * time.Second)
 		}
-		if n := api.openWatches(); n != 2 {
+		if n := api.OpenWatches(); n != 2 {
 			t.Errorf("%d watches", n)
 		}
 		if err := a.end(); err != nil {
@@ -264,15 +266,15 @@ func TestServerRestarts(t *testing.T) {
 
 // A request that was carried out although its answer was lost.
 func TestLostAnswers(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
 		n := 0
-		api.setFault(func(r request) fault {
+		api.SetFault(func(r request) fault {
 			n++
-			return fault{lost: r.verb == "PATCH" && n%3 == 0}
+			return fault{Lost: r.Verb == "PATCH" && n%3 == 0}
 		})
 		pass(time.Minute)
-		api.setFault(nil)
+		api.SetFault(nil)
 		if len(a.times("starts")) != 1 || !a.IsLeader() {
 			t.Error("leadership was lost")
 		}
@@ -285,19 +287,19 @@ func TestLostAnswers(t *testing.T) {
 // A renewal that was carried out although the server says otherwise, and asks for another attempt, is not taken for that of
 // somebody else.
 func TestCarriedOutAllTheSame(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a")
 		n := 0
-		api.setFault(func(r request) fault {
+		api.SetFault(func(r request) fault {
 			if r.String() == "PATCH leases" {
 				if n++; n%3 == 1 {
-					return fault{status: 500, retryAfter: "1", done: true}
+					return fault{Status: 500, RetryAfter: "1", Done: true}
 				}
 			}
 			return fault{}
 		})
 		pass(time.Minute)
-		api.setFault(nil)
+		api.SetFault(nil)
 		if len(a.times("starts")) != 1 || !a.IsLeader() {
 			t.Error("leadership was lost")
 		}
@@ -309,18 +311,18 @@ func TestCarriedOutAllTheSame(t *testing.T) {
 
 // A watch of which not even the head of the answer arrives.
 func TestWatchThatHangs(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		hung := 0
-		api.setFault(func(r request) fault {
-			if r.verb == "WATCH" && hung < 2 {
+		api.SetFault(func(r request) fault {
+			if r.Verb == "WATCH" && hung < 2 {
 				hung++
-				return fault{hangs: true}
+				return fault{Hangs: true}
 			}
 			return fault{}
 		})
 		a := join(t, api, "a")
 		pass(time.Second)
-		api.appoint("a")
+		api.Appoint("a")
 		appointed := time.Now()
 		pass(10 * time.Second)
 		// A quarter of the renew deadline, and a pause.

@@ -21,22 +21,23 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 func TestAcks(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := join(t, api, "a")
 		pass(time.Second)
-		before := spec(api.get(candidateResource, "a"))["renewTime"]
+		before := spec(api.Get(candidateResource, "a"))["renewTime"]
 		since := time.Now()
-		api.ping("a")
+		api.Ping("a")
 		pass(5 * time.Millisecond)
-		candidate := spec(api.get(candidateResource, "a"))
+		candidate := spec(api.Get(candidateResource, "a"))
 		if candidate["renewTime"] == before || candidate["renewTime"].(string) <= candidate["pingTime"].(string) {
 			t.Errorf("no ack: %v", candidate)
 		}
 		pass(time.Second)
-		if got := count(api.asked(since)); got["PATCH leasecandidates"] != 1 || len(got) != 1 {
+		if got := count(api.Asked(since)); got["PATCH leasecandidates"] != 1 || len(got) != 1 {
 			t.Errorf("requests for one ack: %v", got)
 		}
 		if err := a.end(); err != nil {
@@ -52,23 +53,23 @@ func TestServedLater(t *testing.T) {
 		"lease-coordinator.dev/v1alpha1": ourResource,
 	} {
 		t.Run(kind, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
-				api.served = map[string]bool{}
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+				api.Served = map[string]bool{}
 				a := join(t, api, "a")
 				pass(10 * time.Minute)
-				if got := count(api.asked(time.Now().Add(-9 * time.Minute))); got["GET "] > 3*9*3 || got["LIST "+resource] > 0 {
+				if got := count(api.Asked(time.Now().Add(-9 * time.Minute))); got["GET "] > 3*9*3 || got["LIST "+resource] > 0 {
 					t.Errorf("requests: %v", got)
 				}
-				api.mu.Lock()
-				api.served[kind] = true
-				api.mu.Unlock()
+				api.Lock()
+				api.Served[kind] = true
+				api.Unlock()
 				pass(31 * time.Second)
-				candidate := api.get(resource, "a")
+				candidate := api.Get(resource, "a")
 				if candidate == nil || candidate["apiVersion"] != kind {
 					t.Errorf("candidate %v", candidate)
 				}
 				// And gone again.
-				api.serveOnly()
+				api.ServeOnly()
 				pass(2 * time.Minute)
 				if err := a.end(); err != nil {
 					t.Error(err)
@@ -79,25 +80,25 @@ func TestServedLater(t *testing.T) {
 }
 
 func TestObjectIsKept(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := join(t, api, "a", func(_ *player, c *Config) { c.Labels = map[string]string{"app": "x"} })
 		pass(time.Minute)
-		first := meta(api.get(candidateResource, "a"))["uid"]
+		first := meta(api.Get(candidateResource, "a"))["uid"]
 		deleted := time.Now()
-		api.del(candidateResource, "a")
+		api.Delete(candidateResource, "a")
 		pass(5 * time.Millisecond)
-		if c := api.get(candidateResource, "a"); c == nil || meta(c)["uid"] == first {
+		if c := api.Get(candidateResource, "a"); c == nil || meta(c)["uid"] == first {
 			t.Errorf("%s after its deletion the object is %v", time.Since(deleted), c)
 		}
-		api.edit(candidateResource, "a", func(c object) { child(meta(c), "labels")["app"] = "y" })
+		api.Edit(candidateResource, "a", func(c object) { child(meta(c), "labels")["app"] = "y" })
 		pass(5 * time.Millisecond)
-		if got := child(meta(api.get(candidateResource, "a")), "labels")["app"]; got != "x" {
+		if got := child(meta(api.Get(candidateResource, "a")), "labels")["app"]; got != "x" {
 			t.Errorf("label %v", got)
 		}
 		if err := a.end(); err != nil {
 			t.Error(err)
 		}
-		if api.get(candidateResource, "a") != nil {
+		if api.Get(candidateResource, "a") != nil {
 			t.Error("the object is still there")
 		}
 	})
@@ -118,12 +119,12 @@ func TestObjectIsTakenOver(t *testing.T) {
 		t.Setenv("POD_NAME", "pod")
 		t.Setenv("POD_UID", "pod-uid")
 		t.Setenv("POD_NAMESPACE", "ns")
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
-			api.edit(candidateResource, "a", leftover("l"))
-			uid := meta(api.get(candidateResource, "a"))["uid"]
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+			api.Edit(candidateResource, "a", leftover("l"))
+			uid := meta(api.Get(candidateResource, "a"))["uid"]
 			a := join(t, api, "a", func(_ *player, c *Config) { c.Labels = map[string]string{"app": "new"} })
 			pass(10 * time.Millisecond)
-			c := api.get(candidateResource, "a")
+			c := api.Get(candidateResource, "a")
 			labels, notes, owners := child(meta(c), "labels"), child(meta(c), "annotations"), meta(c)["ownerReferences"].([]any)
 			if meta(c)["uid"] != uid || spec(c)["binaryVersion"] != "1.37.0" || spec(c)["emulationVersion"] != "1.37.0" || spec(c)["future"] != "field" {
 				t.Errorf("object %v", c)
@@ -140,11 +141,11 @@ func TestObjectIsTakenOver(t *testing.T) {
 		})
 	})
 	t.Run("of another lease", func(t *testing.T) {
-		inBubble(t, func(t *testing.T, api *fakeAPI) {
-			api.edit(candidateResource, "a", leftover("other"))
+		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+			api.Edit(candidateResource, "a", leftover("other"))
 			a := join(t, api, "a")
 			pass(10 * time.Millisecond)
-			if c := api.get(candidateResource, "a"); c == nil || spec(c)["leaseName"] != "l" {
+			if c := api.Get(candidateResource, "a"); c == nil || spec(c)["leaseName"] != "l" {
 				t.Errorf("object %v", c)
 			}
 			if err := a.end(); err != nil {
@@ -156,13 +157,13 @@ func TestObjectIsTakenOver(t *testing.T) {
 
 // An operator's mark is not ours to remove, and does as well as our own.
 func TestOperatorsMark(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a", func(p *player, c *Config) {
 			p.drain = time.Second
 			c.Healthy = func(context.Context) error { return p.health() }
 			c.HealthPeriod = time.Second
 		})
-		api.edit(candidateResource, "a", func(c object) {
+		api.Edit(candidateResource, "a", func(c object) {
 			child(meta(c), "annotations")[v1alpha1.IneligibleAnnotation] = "maintenance"
 		})
 		pass(time.Second)
@@ -172,9 +173,9 @@ func TestOperatorsMark(t *testing.T) {
 		since := time.Now()
 		a.sick(errors.New("sick"))
 		pass(3500 * time.Millisecond)
-		for _, r := range api.asked(since) {
+		for _, r := range api.Asked(since) {
 			if r.String() == "PATCH leasecandidates" {
-				t.Errorf("it wrote %s", r.body)
+				t.Errorf("it wrote %s", r.Body)
 			}
 		}
 		if err := a.end(); err != nil {
@@ -185,17 +186,17 @@ func TestOperatorsMark(t *testing.T) {
 
 // A process of the same identity has taken over, and this one has not noticed: it does not remove the other's object.
 func TestSuccessorsObjectIsLeftAlone(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := join(t, api, "a")
 		pass(time.Second)
-		api.breakWatches()
-		mine := api.get(candidateResource, "a")
-		api.del(candidateResource, "a")
-		api.edit(candidateResource, "a", func(c object) { c["spec"] = spec(mine) })
+		api.BreakWatches()
+		mine := api.Get(candidateResource, "a")
+		api.Delete(candidateResource, "a")
+		api.Edit(candidateResource, "a", func(c object) { c["spec"] = spec(mine) })
 		if err := a.end(); err != nil {
 			t.Error(err)
 		}
-		if api.get(candidateResource, "a") == nil {
+		if api.Get(candidateResource, "a") == nil {
 			t.Error("the object of another process was removed")
 		}
 	})

@@ -27,6 +27,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
+
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 // slowness says how long the API server takes for a request, that long after it became slow.
@@ -35,7 +37,7 @@ type slowness func(r request, since time.Duration) time.Duration
 // writes is a server of which only writes are slow: something that has to admit them does not answer.
 func writes(d func(since time.Duration) time.Duration) slowness {
 	return func(r request, since time.Duration) time.Duration {
-		if r.verb == "LIST" || r.verb == "WATCH" || r.verb == "GET" {
+		if r.Verb == "LIST" || r.Verb == "WATCH" || r.Verb == "GET" {
 			return 0
 		}
 		return d(since)
@@ -80,18 +82,18 @@ func TestSlowServer(t *testing.T) {
 	for name, slow := range tests {
 		t.Run(name, func(t *testing.T) {
 			kept := clientGoKeeps(t, slow)
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				var a *player
 				if strings.HasPrefix(name, "always") {
-					api.slowDown(slow)
+					slowDown(api, slow)
 					a = join(t, api, "a")
 					pass(25 * time.Second)
-					api.appoint("a")
+					api.Appoint("a")
 					pass(20 * time.Second)
 					a.only("starts")
 				} else {
 					a = leading(t, api, "a")
-					api.slowDown(slow)
+					slowDown(api, slow)
 				}
 				pass(5 * time.Minute)
 				lost := len(a.times("told to stop"))
@@ -99,7 +101,7 @@ func TestSlowServer(t *testing.T) {
 				if kept && lost > 0 {
 					t.Error("client-go's elector survives what the candidate does not")
 				}
-				api.setFault(nil)
+				api.SetFault(nil)
 				pass(10 * time.Second)
 				if err := a.end(); err != nil {
 					t.Error(err)
@@ -109,13 +111,8 @@ func TestSlowServer(t *testing.T) {
 	}
 }
 
-func (a *fakeAPI) slowDown(slow slowness) {
-	began := time.Now()
-	a.setFault(func(r request) fault { return fault{stalls: slow(r, time.Since(began))} })
-}
-
 // plainElector returns an elector of client-go that takes a lease by itself.
-func plainElector(t *testing.T, api *fakeAPI, identity string, callbacks leaderelection.LeaderCallbacks) *leaderelection.LeaderElector {
+func plainElector(t *testing.T, api *fakeapi.Server, identity string, callbacks leaderelection.LeaderCallbacks) *leaderelection.LeaderElector {
 	t.Helper()
 	client, err := coordinationclient.NewForConfig(&rest.Config{Host: "http://fake", Transport: api, QPS: -1,
 		ContentConfig: rest.ContentConfig{ContentType: "application/json"}})
@@ -136,7 +133,7 @@ func plainElector(t *testing.T, api *fakeAPI, identity string, callbacks leadere
 // clientGoKeeps reports whether client-go's elector, with the same durations, keeps a lease through that.
 func clientGoKeeps(t *testing.T, slow slowness) (kept bool) {
 	t.Helper()
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		stopped := make(chan struct{})
 		elector := plainElector(t, api, "a", leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(context.Context) {}, OnStoppedLeading: func() { close(stopped) }})
@@ -146,7 +143,7 @@ func clientGoKeeps(t *testing.T, slow slowness) (kept bool) {
 		if !elector.IsLeader() {
 			t.Fatal("client-go's elector does not lead")
 		}
-		api.slowDown(slow)
+		slowDown(api, slow)
 		select {
 		case <-stopped:
 		case <-time.After(5 * time.Minute):
@@ -156,4 +153,9 @@ func clientGoKeeps(t *testing.T, slow slowness) (kept bool) {
 		<-stopped
 	})
 	return kept
+}
+
+func slowDown(api *fakeapi.Server, slow slowness) {
+	began := time.Now()
+	api.SetFault(func(r request) fault { return fault{Stalls: slow(r, time.Since(began))} })
 }

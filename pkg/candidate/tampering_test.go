@@ -23,6 +23,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 // Whatever people and tools write into the lease, or put in its place, at whatever moment: there are never two leaders, there is
@@ -31,50 +32,54 @@ func TestTamperedLease(t *testing.T) {
 	// earlier is the lease as it was when b led, before a did.
 	var earlier object
 	edits := map[string]struct {
-		edit func(api *fakeAPI)
+		edit func(api *fakeapi.Server)
 		// stops says that the leader cannot know that it was not another process.
 		stops bool
 	}{
-		"the holder is emptied": {edit: func(api *fakeAPI) { api.edit("leases", "l", func(l object) { spec(l)["holderIdentity"] = "" }) }},
-		"the holder is removed": {edit: func(api *fakeAPI) { api.edit("leases", "l", func(l object) { delete(spec(l), "holderIdentity") }) }},
-		"the spec is emptied":   {edit: func(api *fakeAPI) { api.edit("leases", "l", func(l object) { l["spec"] = object{} }) }},
-		"an empty lease is put in its place": {edit: func(api *fakeAPI) {
-			api.edit("leases", "l", func(l object) { l["spec"], meta(l)["annotations"] = object{}, object{} })
+		"the holder is emptied": {edit: func(api *fakeapi.Server) { api.Edit("leases", "l", func(l object) { spec(l)["holderIdentity"] = "" }) }},
+		"the holder is removed": {edit: func(api *fakeapi.Server) {
+			api.Edit("leases", "l", func(l object) { delete(spec(l), "holderIdentity") })
 		}},
-		"it looks as if it were released": {edit: func(api *fakeAPI) {
-			api.edit("leases", "l", func(l object) {
+		"the spec is emptied": {edit: func(api *fakeapi.Server) { api.Edit("leases", "l", func(l object) { l["spec"] = object{} }) }},
+		"an empty lease is put in its place": {edit: func(api *fakeapi.Server) {
+			api.Edit("leases", "l", func(l object) { l["spec"], meta(l)["annotations"] = object{}, object{} })
+		}},
+		"it looks as if it were released": {edit: func(api *fakeapi.Server) {
+			api.Edit("leases", "l", func(l object) {
 				maps.Copy(spec(l), object{"holderIdentity": "", "leaseDurationSeconds": 1, "renewTime": stampNow()})
 			})
 		}},
-		"it names the other": {edit: func(api *fakeAPI) { api.edit("leases", "l", func(l object) { spec(l)["holderIdentity"] = "b" }) }},
-		"it is as it was when the other led": {edit: func(api *fakeAPI) {
-			api.edit("leases", "l", func(l object) {
-				l["spec"], meta(l)["annotations"] = spec(clone(earlier)), child(meta(clone(earlier)), "annotations")
+		"it names the other": {edit: func(api *fakeapi.Server) { api.Edit("leases", "l", func(l object) { spec(l)["holderIdentity"] = "b" }) }},
+		"it is as it was when the other led": {edit: func(api *fakeapi.Server) {
+			api.Edit("leases", "l", func(l object) {
+				l["spec"], meta(l)["annotations"] = spec(fakeapi.Clone(earlier)), child(meta(fakeapi.Clone(earlier)), "annotations")
 			})
 		}},
-		"the duration is shortened": {edit: func(api *fakeAPI) { api.edit("leases", "l", func(l object) { spec(l)["leaseDurationSeconds"] = 1 }) }},
-		"the transitions are reset": {edit: func(api *fakeAPI) { api.edit("leases", "l", func(l object) { spec(l)["leaseTransitions"] = 0 }) }},
-		"the token is removed": {edit: func(api *fakeAPI) {
-			api.edit("leases", "l", func(l object) { delete(child(meta(l), "annotations"), v1alpha1.FencingTokenAnnotation) })
+		"the duration is shortened": {edit: func(api *fakeapi.Server) {
+			api.Edit("leases", "l", func(l object) { spec(l)["leaseDurationSeconds"] = 1 })
 		}},
-		"it is deleted": {edit: func(api *fakeAPI) { api.del("leases", "l") }},
-		"it is deleted and made again without a holder": {edit: func(api *fakeAPI) {
-			api.del("leases", "l")
-			api.edit("leases", "l", func(l object) { spec(l)["leaseDurationSeconds"], spec(l)["renewTime"] = 5, stampNow() })
+		"the transitions are reset": {edit: func(api *fakeapi.Server) { api.Edit("leases", "l", func(l object) { spec(l)["leaseTransitions"] = 0 }) }},
+		"the token is removed": {edit: func(api *fakeapi.Server) {
+			api.Edit("leases", "l", func(l object) { delete(child(meta(l), "annotations"), v1alpha1.FencingTokenAnnotation) })
 		}},
-		"the renewTime is another": {stops: true, edit: func(api *fakeAPI) {
-			api.edit("leases", "l", func(l object) { spec(l)["renewTime"] = "2100-01-01T00:00:00.000000Z" })
+		"it is deleted": {edit: func(api *fakeapi.Server) { api.Delete("leases", "l") }},
+		"it is deleted and made again without a holder": {edit: func(api *fakeapi.Server) {
+			api.Delete("leases", "l")
+			api.Edit("leases", "l", func(l object) { spec(l)["leaseDurationSeconds"], spec(l)["renewTime"] = 5, stampNow() })
+		}},
+		"the renewTime is another": {stops: true, edit: func(api *fakeapi.Server) {
+			api.Edit("leases", "l", func(l object) { spec(l)["renewTime"] = "2100-01-01T00:00:00.000000Z" })
 		}},
 	}
 	for name, test := range edits {
 		t.Run(name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				hasty := func(p *player, c *Config) { c.FallbackAfter, p.drain = time.Second, 100*time.Millisecond }
 				b := leading(t, api, "b", hasty)
 				a := join(t, api, "a", hasty)
 				pass(5 * time.Second)
-				earlier = api.get("leases", "l")
-				api.prefer("a")
+				earlier = api.Get("leases", "l")
+				api.Prefer("a")
 				pass(20 * time.Second)
 				term, ok := a.Term()
 				if !ok {
@@ -85,7 +90,7 @@ func TestTamperedLease(t *testing.T) {
 					since := time.Now()
 					test.edit(api)
 					pass(3 * time.Second)
-					if n := count(api.asked(since)); n["PATCH leases"]+n["POST leases"] > 5 {
+					if n := count(api.Asked(since)); n["PATCH leases"]+n["POST leases"] > 5 {
 						t.Errorf("requests in 3 s: %v", n)
 					}
 					if now, _ := a.Term(); !test.stops && now != term {
@@ -114,7 +119,7 @@ func TestTamperedLeaseBesideClientGo(t *testing.T) {
 		"it names the elector":  func(l object) { spec(l)["holderIdentity"] = "plain" },
 	} {
 		t.Run(name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				a := leading(t, api, "a")
 				ctx, cancel := context.WithCancel(t.Context())
 				ended := make(chan struct{})
@@ -123,7 +128,7 @@ func TestTamperedLeaseBesideClientGo(t *testing.T) {
 				go elector.Run(ctx)
 				for n := range 100 {
 					pass(3*time.Second + time.Duration(n)*37*time.Millisecond)
-					api.edit("leases", "l", edit)
+					api.Edit("leases", "l", edit)
 				}
 				pass(time.Second)
 				if len(a.times("starts")) != 1 || !a.IsLeader() {
@@ -143,20 +148,20 @@ func TestTamperedLeaseBesideClientGo(t *testing.T) {
 func TestRestoredServer(t *testing.T) {
 	for name, leads := range map[string]bool{"under a leader": true, "after the leader has died": false} {
 		t.Run(name, func(t *testing.T) {
-			inBubble(t, func(t *testing.T, api *fakeAPI) {
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 				b := leading(t, api, "b")
 				a := join(t, api, "a")
 				pass(5 * time.Second)
-				backup := api.backup()
-				api.prefer("a")
+				backup := api.Backup()
+				api.Prefer("a")
 				pass(time.Hour)
 				if !leads {
 					// b leads on by the backup, and dies.
-					api.appoint("dead")
+					api.Appoint("dead")
 					pass(time.Second)
 				}
 				restored := time.Now()
-				api.restore(backup)
+				api.Restore(backup)
 				pass(time.Minute)
 				if leads && (!a.IsLeader() || len(a.times("starts")) != 1) {
 					t.Errorf("the leader's term has ended")
@@ -164,7 +169,7 @@ func TestRestoredServer(t *testing.T) {
 				if a.IsLeader() == b.IsLeader() {
 					t.Errorf("a leads: %t, b leads: %t", a.IsLeader(), b.IsLeader())
 				}
-				if n := count(api.asked(restored)); n["PATCH leases"]+n["POST leases"] > 40 || n["PATCH leasecandidates"] > 6 ||
+				if n := count(api.Asked(restored)); n["PATCH leases"]+n["POST leases"] > 40 || n["PATCH leasecandidates"] > 6 ||
 					n["LIST leases"]+n["LIST leasecandidates"] > 40 {
 					t.Errorf("requests in the minute after: %v", n)
 				}
@@ -172,10 +177,10 @@ func TestRestoredServer(t *testing.T) {
 				pass(time.Minute)
 				since := time.Now()
 				for _, id := range []string{"a", "b"} {
-					api.ping(id)
+					api.Ping(id)
 				}
 				pass(10 * time.Millisecond)
-				if n := count(api.asked(since)); n["PATCH leasecandidates"] != 2 {
+				if n := count(api.Asked(since)); n["PATCH leasecandidates"] != 2 {
 					t.Errorf("answers to two pings: %v", n)
 				}
 				for _, p := range []*player{a, b} {

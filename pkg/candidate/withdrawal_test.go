@@ -19,11 +19,13 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 func TestWithdrawal(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.coordinate(t.Context())
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Coordinate(t.Context())
 		var why error
 		a := join(t, api, "a", func(p *player, c *Config) {
 			c.Lead = func(ctx context.Context) error {
@@ -42,8 +44,8 @@ func TestWithdrawal(t *testing.T) {
 
 		a.Withdraw()
 		pass(time.Second)
-		if a.IsLeader() || !b.IsLeader() || a.Leader() != "b" || api.get(candidateResource, "a") != nil {
-			t.Errorf("the leader is %q, candidate %v", a.Leader(), api.get(candidateResource, "a"))
+		if a.IsLeader() || !b.IsLeader() || a.Leader() != "b" || api.Get(candidateResource, "a") != nil {
+			t.Errorf("the leader is %q, candidate %v", a.Leader(), api.Get(candidateResource, "a"))
 		}
 		within(t, "the hand-off", b.only("starts").Sub(a.only("stops")), 50*time.Millisecond)
 		if why == nil || errors.Is(why, ErrLostLease) || errors.Is(why, ErrEndOfTerm) {
@@ -52,7 +54,7 @@ func TestWithdrawal(t *testing.T) {
 
 		a.Return()
 		pass(time.Second)
-		if api.get(candidateResource, "a") == nil {
+		if api.Get(candidateResource, "a") == nil {
 			t.Error("the candidate has not come back")
 		}
 		b.Withdraw()
@@ -70,8 +72,8 @@ func TestWithdrawal(t *testing.T) {
 }
 
 func TestWithdrawnFromTheStart(t *testing.T) {
-	inBubble(t, func(t *testing.T, api *fakeAPI) {
-		api.coordinate(t.Context())
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Coordinate(t.Context())
 		a := &player{t: t, result: make(chan error, 1)}
 		c := config(api, "a")
 		c.Lead = a.lead
@@ -86,8 +88,8 @@ func TestWithdrawnFromTheStart(t *testing.T) {
 		a.cancel = cancel
 		go func() { a.result <- a.Run(ctx) }()
 		pass(2 * time.Minute)
-		for _, r := range api.asked(begun) {
-			if r.verb != "GET" && r.verb != "LIST" && r.verb != "WATCH" {
+		for _, r := range api.Asked(begun) {
+			if r.Verb != "GET" && r.Verb != "LIST" && r.Verb != "WATCH" {
 				t.Errorf("a withdrawn candidate asks the API server to %s", r)
 			}
 		}

@@ -32,6 +32,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 func newOnce(t *testing.T, api http.RoundTripper, attempts int) *Once {
@@ -49,7 +50,7 @@ func newOnce(t *testing.T, api http.RoundTripper, attempts int) *Once {
 // world has what several replicas share: an API server, and an election that lets one of them lead at a time.
 type world struct {
 	t      *testing.T
-	api    *fakeAPI
+	api    *fakeapi.Server
 	random *rand.Rand
 	lead   chan struct{}
 
@@ -63,12 +64,24 @@ type world struct {
 
 func newWorld(t *testing.T, seed uint64, exits ...int) *world {
 	random := rand.New(rand.NewPCG(seed, 0))
-	return &world{t: t, api: newFakeAPI(random), random: random, lead: make(chan struct{}, 1), exits: exits}
+	w := &world{t: t, api: fakeapi.New(), random: random, lead: make(chan struct{}, 1), exits: exits}
+	w.api.Latency = 0
+	w.api.Appoint("somebody")
+	return w
+}
+
+// renew is a write of somebody else, and returns the version before it.
+func (w *world) renew() (version string) {
+	w.api.Edit("leases", "l", func(l fakeapi.Object) {
+		version = fakeapi.Meta(l)["resourceVersion"].(string)
+		fakeapi.Spec(l)["holderIdentity"] = version
+	})
+	return version
 }
 
 func (w *world) chance(percent int) bool {
-	w.api.mu.Lock()
-	defer w.api.mu.Unlock()
+	w.api.Lock()
+	defer w.api.Unlock()
 	return w.random.IntN(100) < percent
 }
 
@@ -112,7 +125,7 @@ func (w *world) replica(ctx context.Context, o *Once, handOffs int) error {
 			if w.chance(handOffs) {
 				time.AfterFunc(time.Second/2, end)
 			}
-			err := o.during(term, w.api.renew(), w.command)
+			err := o.during(term, w.renew(), w.command)
 			own := term.Err() == nil
 			end()
 			<-w.lead
@@ -174,7 +187,7 @@ func TestPlannedEndIsNoSuccess(t *testing.T) {
 		o := newOnce(t, w.api, 1)
 		term, end := context.WithCancel(t.Context())
 		time.AfterFunc(time.Second/2, end)
-		if err := o.during(term, w.api.renew(), w.command); err != nil {
+		if err := o.during(term, w.renew(), w.command); err != nil {
 			t.Error(err)
 		}
 		if w.succeeded {
@@ -190,7 +203,7 @@ func TestPlannedEndIsNoSuccess(t *testing.T) {
 func TestUnreadableAnnotation(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1)
-		w.api.notes[v1alpha1.OnceAnnotation] = "{"
+		w.api.Edit("leases", "l", func(l fakeapi.Object) { fakeapi.Meta(l)["annotations"] = fakeapi.Object{v1alpha1.OnceAnnotation: "{"} })
 		if err := w.replica(t.Context(), newOnce(t, w.api, 1), 0); !errors.Is(err, errUnreadable) || codeOf(err) != 125 || w.begun > 0 {
 			t.Errorf("%d attempts, %v", w.begun, err)
 		}
@@ -199,7 +212,7 @@ func TestUnreadableAnnotation(t *testing.T) {
 
 // mortal is the way of one process to the API server.
 type mortal struct {
-	*fakeAPI
+	*fakeapi.Server
 	dead atomic.Bool
 }
 
@@ -209,14 +222,14 @@ func (m *mortal) RoundTrip(r *http.Request) (*http.Response, error) {
 	if m.dead.Load() {
 		return nil, errKilled
 	}
-	return m.fakeAPI.RoundTrip(r)
+	return m.Server.RoundTrip(r)
 }
 
 // process is a replica that may be killed in the middle of its work, when nobody is left to write how that has ended.
 func (w *world) process(ctx context.Context, attempts int) error {
 	ctx, kill := context.WithCancel(ctx)
 	defer kill()
-	way := &mortal{fakeAPI: w.api}
+	way := &mortal{Server: w.api}
 	if w.chance(30) {
 		time.AfterFunc(1500*time.Millisecond, func() { way.dead.Store(true); kill() })
 	}
@@ -232,12 +245,14 @@ func TestRandomly(t *testing.T) {
 	for seed := range uint64(30) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, seed, 7, 7)
-			w.api.loses = 20
+			w.api.SetFault(func(r fakeapi.Request) fakeapi.Fault {
+				return fakeapi.Fault{Refused: w.random.IntN(5) == 0, Done: r.Verb != "WATCH" && w.random.IntN(2) == 0}
+			})
 			const attempts = 50
 			ctx, stop := context.WithCancel(t.Context())
 			go func() {
 				for sleep(ctx, 500*time.Millisecond) == nil {
-					w.api.renew()
+					w.renew()
 				}
 			}()
 			var replicas sync.WaitGroup

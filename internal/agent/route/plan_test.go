@@ -29,6 +29,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 func sliceOf(n int, ports ...discoveryv1.EndpointPort) *slice {
@@ -121,9 +122,12 @@ func TestSlicePlan(t *testing.T) {
 
 // patched returns an object as the API server would store it.
 func patched[T any](there *T, p patch) *T {
-	merged := merge(encode(there), encode(p))
+	var target, with patch
+	fakeapi.Convert(there, &target)
+	fakeapi.Convert(p, &with)
+	merged := fakeapi.MergePatch(target, with)
 	var got T
-	decode(merged, &got)
+	fakeapi.Convert(merged, &got)
 	return &got
 }
 

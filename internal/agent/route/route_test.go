@@ -26,31 +26,34 @@ import (
 	"testing/synctest"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
+	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
 const latency = 50 * time.Millisecond
 
 // play has some Pods of one Service and one label, in virtual time.
-func play(t *testing.T, run func(t *testing.T, api *fakeAPI)) {
+func play(t *testing.T, run func(t *testing.T, api *fakeapi.Server)) {
 	synctest.Test(t, func(t *testing.T) {
-		api := newFakeAPI()
+		api := fakeapi.New()
 		for _, name := range []string{"web-ipv4", "web-ipv6"} {
-			api.put(slicesPath+name, patch{"metadata": patch{"name": name}})
+			api.Patch("endpointslices", name, patch{"metadata": patch{"name": name}})
 		}
 		for _, n := range []int{1, 2, 10} {
 			name := fmt.Sprintf("web-%d", n)
-			api.put(podsPath+name, patch{"metadata": patch{"name": name, "uid": fmt.Sprintf("uid-%d", n), "labels": patch{"app": "web"}}})
+			api.Patch("pods", name, patch{"metadata": patch{"name": name, "uid": fmt.Sprintf("uid-%d", n), "labels": patch{"app": "web"}}})
 		}
-		api.changed = func() {
+		api.Changed = func(fakeapi.Change) {
 			for _, family := range []string{"web-ipv4", "web-ipv6"} {
-				if endpoints := api.slice(family).Endpoints; len(endpoints) > 1 {
+				if endpoints := storedSlice(api, family).Endpoints; len(endpoints) > 1 {
 					t.Errorf("two leaders in %s: %v", family, endpoints)
 				}
 			}
-			if labelled := api.labelled("role"); len(labelled) > 1 {
+			if labelled := labelled(api); len(labelled) > 1 {
 				t.Errorf("two leaders have the label: %v", labelled)
 			}
 		}
@@ -70,7 +73,7 @@ type leader struct {
 var errWork = errors.New("of the work")
 
 // lead has Pod web-n lead in the term of that token. Its work takes that long to stop.
-func lead(t *testing.T, api *fakeAPI, n, token int, drain time.Duration) *leader {
+func lead(t *testing.T, api *fakeapi.Server, n, token int, drain time.Duration) *leader {
 	t.Helper()
 	f := Flags{Service: "web:8080", LeaderLabel: "role=leader"}
 	env := map[string]string{"POD_NAME": fmt.Sprintf("web-%d", n), "POD_UID": fmt.Sprintf("uid-%d", n), "POD_IPS": fmt.Sprintf("10.0.0.%d,fd00::%d", n, n)}
@@ -111,24 +114,24 @@ func (l *leader) end() time.Duration {
 }
 
 // found asserts that clients find these Pods as leaders, in every way there is.
-func found(t *testing.T, api *fakeAPI, want ...int) {
+func found(t *testing.T, api *fakeapi.Server, want ...int) {
 	t.Helper()
-	api.mu.Lock()
-	defer api.mu.Unlock()
+	api.Lock()
+	defer api.Unlock()
 	var ipv4, ipv6, pods []string
 	for _, n := range want {
 		ipv4, ipv6, pods = append(ipv4, fmt.Sprintf("10.0.0.%d", n)), append(ipv6, fmt.Sprintf("fd00::%d", n)), append(pods, fmt.Sprintf("web-%d", n))
 	}
 	for family, want := range map[string][]string{"web-ipv4": ipv4, "web-ipv6": ipv6} {
 		var got []string
-		for _, e := range api.slice(family).Endpoints {
+		for _, e := range storedSlice(api, family).Endpoints {
 			got = append(got, e.Addresses...)
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%s has %v, want %v", family, got, want)
 		}
 	}
-	if got := api.labelled("role"); !slices.Equal(got, pods) {
+	if got := labelled(api); !slices.Equal(got, pods) {
 		t.Errorf("%v have the label, want %v", got, pods)
 	}
 }
@@ -139,15 +142,27 @@ func pass(d time.Duration) {
 	synctest.Wait()
 }
 
-func (a *fakeAPI) setFault(f func(*http.Request) fault) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.fault = f
+// storedSlice returns an EndpointSlice. The caller has the lock, or nobody writes.
+func storedSlice(api *fakeapi.Server, name string) (s discoveryv1.EndpointSlice) {
+	fakeapi.Convert(api.Objects["endpointslices"][name], &s)
+	return s
+}
+
+// labelled returns the names of the Pods with the label, likewise.
+func labelled(api *fakeapi.Server) (names []string) {
+	for name, object := range api.Objects["pods"] {
+		var p corev1.Pod
+		if fakeapi.Convert(object, &p); p.Labels["role"] != "" {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // Each leader is found while it leads, and nobody between two.
 func TestHandOff(t *testing.T) {
-	play(t, func(t *testing.T, api *fakeAPI) {
+	play(t, func(t *testing.T, api *fakeapi.Server) {
 		for token, n := range []int{1, 10, 2, 1} {
 			l := lead(t, api, n, 1000+token, 0)
 			pass(latency)
@@ -162,7 +177,7 @@ func TestHandOff(t *testing.T) {
 
 // Clients are turned away while the work is still stopping.
 func TestTurnedAwayBeforeTheWorkHasStopped(t *testing.T) {
-	play(t, func(t *testing.T, api *fakeAPI) {
+	play(t, func(t *testing.T, api *fakeapi.Server) {
 		l := lead(t, api, 1, 1000, time.Second)
 		pass(latency)
 		l.cancel()
@@ -175,13 +190,13 @@ func TestTurnedAwayBeforeTheWorkHasStopped(t *testing.T) {
 }
 
 func TestCrash(t *testing.T) {
-	play(t, func(t *testing.T, api *fakeAPI) {
+	play(t, func(t *testing.T, api *fakeapi.Server) {
 		old := lead(t, api, 1, 1000, 0)
 		pass(latency)
 		// Nothing of it reaches the API server any more.
-		api.setFault(func(r *http.Request) fault { return fault{refused: true} })
+		api.SetFault(func(r fakeapi.Request) fakeapi.Fault { return fakeapi.Fault{Refused: true} })
 		old.end()
-		api.setFault(nil)
+		api.SetFault(nil)
 		found(t, api, 1)
 		next := lead(t, api, 2, 1001, 0)
 		pass(latency)
@@ -192,7 +207,7 @@ func TestCrash(t *testing.T) {
 
 // A leader that wakes up in another's term changes nothing, and its term ends without a delay.
 func TestFormerLeader(t *testing.T) {
-	play(t, func(t *testing.T, api *fakeAPI) {
+	play(t, func(t *testing.T, api *fakeapi.Server) {
 		former := lead(t, api, 1, 1000, 0)
 		pass(latency)
 		next := lead(t, api, 2, 1001, 0)
@@ -208,12 +223,12 @@ func TestFormerLeader(t *testing.T) {
 }
 
 func TestEditsByHand(t *testing.T) {
-	play(t, func(t *testing.T, api *fakeAPI) {
+	play(t, func(t *testing.T, api *fakeapi.Server) {
 		l := lead(t, api, 1, 1000, 0)
 		pass(latency)
-		api.edit(t, slicesPath+"web-ipv4", patch{"endpoints": nil})
-		api.edit(t, slicesPath+"web-ipv6", patch{"endpoints": []any{patch{"addresses": []any{"fd00::5"}}}, "metadata": patch{"labels": nil}})
-		api.edit(t, podsPath+"web-1", patch{"metadata": patch{"labels": patch{"role": nil}}})
+		api.Patch("endpointslices", "web-ipv4", patch{"endpoints": nil})
+		api.Patch("endpointslices", "web-ipv6", patch{"endpoints": []any{patch{"addresses": []any{"fd00::5"}}}, "metadata": patch{"labels": nil}})
+		api.Patch("pods", "web-1", patch{"metadata": patch{"labels": patch{"role": nil}}})
 		pass(period + latency)
 		found(t, api, 1)
 		l.end()
@@ -222,14 +237,14 @@ func TestEditsByHand(t *testing.T) {
 
 // Others in the namespace may use the label for a lease of their own, or none.
 func TestOthersWithTheLabel(t *testing.T) {
-	play(t, func(t *testing.T, api *fakeAPI) {
-		api.changed = nil
-		api.edit(t, podsPath+"web-2", patch{"metadata": patch{"labels": patch{"role": "leader"}, "annotations": patch{"role": "ns/other 5000"}}})
-		api.edit(t, podsPath+"web-10", patch{"metadata": patch{"labels": patch{"role": "leader"}}})
+	play(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Changed = nil
+		api.Patch("pods", "web-2", patch{"metadata": patch{"labels": patch{"role": "leader"}, "annotations": patch{"role": "ns/other 5000"}}})
+		api.Patch("pods", "web-10", patch{"metadata": patch{"labels": patch{"role": "leader"}}})
 		l := lead(t, api, 1, 1000, 0)
 		pass(latency)
 		l.end()
-		if got := api.labelled("role"); !slices.Equal(got, []string{"web-10", "web-2"}) {
+		if got := labelled(api); !slices.Equal(got, []string{"web-10", "web-2"}) {
 			t.Errorf("%v have the label", got)
 		}
 	})
@@ -237,11 +252,11 @@ func TestOthersWithTheLabel(t *testing.T) {
 
 // A Pod that was replaced by another of its name does not give the label to that one.
 func TestReplacedPod(t *testing.T) {
-	play(t, func(t *testing.T, api *fakeAPI) {
-		api.edit(t, podsPath+"web-1", patch{"metadata": patch{"uid": "another"}})
+	play(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Patch("pods", "web-1", patch{"metadata": patch{"uid": "another"}})
 		l := lead(t, api, 1, 1000, 0)
 		pass(latency)
-		if got := api.labelled("role"); len(got) > 0 {
+		if got := labelled(api); len(got) > 0 {
 			t.Errorf("%v have the label", got)
 		}
 		if took := l.end(); took > latency {
@@ -256,24 +271,24 @@ func TestFaultyAPI(t *testing.T) {
 	const limit = (candidate.DefaultLeaseDuration - candidate.DefaultRenewDeadline) / 2
 	for _, test := range []struct {
 		name  string
-		fault fault
+		fault fakeapi.Fault
 		// least and most are how long the end takes.
 		least, most time.Duration
 	}{
-		{"it is away", fault{refused: true}, limit, limit + latency},
-		{"it hangs", fault{hangs: true}, limit, limit + latency},
-		{"it fails", fault{status: http.StatusInternalServerError}, limit, limit + latency},
-		{"it forbids it", fault{status: http.StatusForbidden}, 0, latency},
+		{"it is away", fakeapi.Fault{Refused: true}, limit, limit + latency},
+		{"it hangs", fakeapi.Fault{Hangs: true}, limit, limit + latency},
+		{"it fails", fakeapi.Fault{Status: http.StatusInternalServerError}, limit, limit + latency},
+		{"it forbids it", fakeapi.Fault{Status: http.StatusForbidden}, 0, latency},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			play(t, func(t *testing.T, api *fakeAPI) {
-				api.setFault(func(*http.Request) fault { return test.fault })
+			play(t, func(t *testing.T, api *fakeapi.Server) {
+				api.SetFault(func(fakeapi.Request) fakeapi.Fault { return test.fault })
 				l := lead(t, api, 1, 1000, 0)
 				pass(10 * time.Second)
-				api.setFault(nil)
+				api.SetFault(nil)
 				pass(2*time.Second + latency)
 				found(t, api, 1)
-				api.setFault(func(*http.Request) fault { return test.fault })
+				api.SetFault(func(fakeapi.Request) fakeapi.Fault { return test.fault })
 				if took := l.end(); took < test.least || took > test.most {
 					t.Errorf("the end of the term took %s", took)
 				}
@@ -285,14 +300,14 @@ func TestFaultyAPI(t *testing.T) {
 
 // A connection that has died unnoticed costs one attempt at the end of a term, but not its limit.
 func TestDeadConnection(t *testing.T) {
-	play(t, func(t *testing.T, api *fakeAPI) {
+	play(t, func(t *testing.T, api *fakeapi.Server) {
 		l := lead(t, api, 1, 1000, 0)
 		pass(latency)
 		hung := map[string]bool{}
-		api.setFault(func(r *http.Request) fault {
-			first := !hung[r.URL.Path]
-			hung[r.URL.Path] = true
-			return fault{hangs: first}
+		api.SetFault(func(r fakeapi.Request) fakeapi.Fault {
+			first := !hung[r.Name]
+			hung[r.Name] = true
+			return fakeapi.Fault{Hangs: first}
 		})
 		if took := l.end(); took > 2*time.Second {
 			t.Errorf("the end of the term took %s", took)
@@ -303,7 +318,7 @@ func TestDeadConnection(t *testing.T) {
 
 // A leader whose claim has run out, as after a suspension, leads nobody to itself any more.
 func TestClaimRunOut(t *testing.T) {
-	play(t, func(t *testing.T, api *fakeAPI) {
+	play(t, func(t *testing.T, api *fakeapi.Server) {
 		l := lead(t, api, 1, 1000, 0)
 		pass(latency)
 		l.frozen.Store(true)

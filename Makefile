@@ -90,7 +90,7 @@ kind-down: ## Delete that cluster, and stop the Docker engine if make kind-up st
 	@$(kind) down $(kind-name)
 
 bench: servers ## Put this coordinator, the in-tree one and none through the same scenarios; minutes. BENCH=quick, OUT=docs/benchmarks.
-	$(GO) run ./test/benchmark bench $(if $(filter quick,$(BENCH)),-quick -n=8 -slow=4) $(if $(OUT),-o='$(OUT)')
+	$(GO) run ./test/benchmark bench $(if $(filter quick,$(BENCH)),-quick -n=8 -slow=4) $(if $(OUT),-o='$(OUT)' -results='$(OUT).json')
 
 candidates: ## Measure what a candidate costs its process and the API server, and a leader's writes with fencing tokens; minutes.
 scale: ## Measure coordinators with up to 40,000 leases, and mass failovers, beside the in-tree one, on a synthetic API server; minutes.
@@ -100,7 +100,7 @@ programs: ## Measure hand-offs of a wrapped shell script, a sidecar's memory, an
 fencing: ## Suspend leaders 1,000 times, and count what receivers accept from them afterwards; minutes, needs PostgreSQL.
 footprint: ## Measure install to first coordinated lease, and a coordinator when idle and with 10,000 leases; minutes.
 candidates scale upgrades flavours programs fencing footprint: servers
-	$(GO) run ./test/benchmark $@
+	$(GO) run ./test/benchmark $@ $(if $(OUT),-results='$(OUT).json')
 
 ##@ Build
 
@@ -170,9 +170,10 @@ OF_RELEASES := ^(TestReleases|TestSkewedUpgradeOfBinaries)$$
 test-short: ## Run the quick unit tests of the product, for the edit loop.
 	$(GO) test -short $(UNIT_FLAGS) -skip '^($(SLOW))$$' ./api/... ./cmd/... ./internal/... ./pkg/...
 
+# TestLayers needs golangci-lint, and is left to test-unit.
 test: ## Run the unit tests, and end-to-end tests of each product on a real control plane (K8S=1.34 chooses one); minutes.
 	@echo "make test: 1 of 2, unit tests"
-	@$(call gotest,test-unit) $(UNIT_FLAGS) $(UNIT)
+	@$(call gotest,test-unit) $(UNIT_FLAGS) -skip '^TestLayers$$' $(UNIT)
 	@echo "make test: 2 of 2, end-to-end tests"
 	@$(call with-servers,$(K8S),etcd kube-apiserver) $(call gotest,test-e2e) $(E2E_FLAGS) -parallel=12 -run '^($(EVERYDAY))$$' ./test/e2e
 	@$(GO) run ./hack/tally $(RESULTS)/test-*.json
@@ -273,7 +274,7 @@ verify-format: ## Check that gofmt has nothing to change.
 verify-lint: ## Run go vet and staticcheck, and golangci-lint on new code.
 	$(call in-each-module,$(GO) vet ./...)
 	staticcheck=$$($(GO) tool -modfile=hack/tools/go.mod -n staticcheck) && $(call in-each-module,"$$staticcheck" ./...)
-	lint=$$(hack/tool.sh golangci-lint) && $(call in-each-module,"$$lint" run --config='$(CURDIR)/.golangci.yaml' ./...)
+	lint=$$(hack/tool.sh golangci-lint) && $(call in-each-module,"$$lint" run --allow-serial-runners --config='$(CURDIR)/.golangci.yaml' ./...)
 
 verify-api: ## Check that the Go API of pkg/ and api/ is compatible with the last release.
 	GO=$(GO) hack/apidiff.sh
@@ -287,8 +288,9 @@ verify-modules: ## Check that go.mod and go.sum are tidy.
 verify-generated: ## Check that generated files are up to date.
 	@GO=$(GO) hack/generate.sh -check
 
-verify-rules: ## Check import rules, purity, licences, manifests, this help and more (hack/verify/rules.go).
+verify-rules: ## Check import rules, purity, licences, manifests, this help and more (hack/verify).
 	$(GO) run ./hack/verify
+	lint=$$(hack/tool.sh golangci-lint) && $(call in-each-module,"$$lint" run --allow-serial-runners --config='$(CURDIR)/hack/verify/layers.yaml' ./...)
 
 ##@ Deploy
 

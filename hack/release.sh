@@ -47,8 +47,22 @@ for arch in ${ARCHES:-amd64 arm64}; do
   done
 done
 # People run the plugin on machines of all sorts.
-for platform in ${PLUGINS:-linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64}; do
+plugins=${PLUGINS:-linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64}
+for platform in $plugins; do
   binaries+=("$folder/leasectl-${platform/\//-}")
   GOOS=${platform%/*} GOARCH=${platform#*/} hack/build.sh "${binaries[-1]}" leasectl
 done
 "$go" run -C hack/release . -dockerfile ../../Dockerfile -version "$VERSION" "${binaries[@]}"
+
+goreleaser=$(hack/tool.sh goreleaser)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cp -R "$folder" "$work/release"
+cp LICENSE "$work/"
+sed "s/TARGETS/$(tr '/ ' '_,' <<<"$plugins")/" hack/release/goreleaser.yaml >"$work/.goreleaser.yaml"
+cd "$work"
+# The manifest is written after the checksums, so it takes a second run to get one.
+"$goreleaser" release --snapshot
+cp dist/krew/*.yaml release/
+"$goreleaser" release --snapshot --clean
+cp dist/*.tar.gz dist/krew/*.yaml dist/sha256sums "$folder/"

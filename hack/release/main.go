@@ -12,13 +12,12 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Command release completes a release, given its binaries: for each a bill of materials, for each program a container image,
-// and checksums of everything. Same binaries, same files. It is what hack/release.sh calls, needs no container daemon, and
+// Command release completes a release, given its binaries: for each a bill of materials, and for each program a container image.
+// Same binaries, same files. It is what hack/release.sh calls, needs no container daemon, and
 // publishes nothing. With -image, it makes only an image, of any static binary, that container engines load.
 package main
 
 import (
-	"crypto/sha256"
 	"flag"
 	"fmt"
 	"os"
@@ -28,10 +27,12 @@ import (
 
 // The files of a release besides its binaries.
 const (
-	sbomSuffix    = ".cdx.json"
-	imageSuffix   = "-image.tar" // after the image's title
-	checksumsFile = "sha256sums"
+	sbomSuffix  = ".cdx.json"
+	imageSuffix = "-image.tar" // after the image's title
 )
+
+// pluginProgram needs no image.
+const pluginProgram = "leasectl"
 
 // loadableSuffix is of an image's archive that container engines load. It is no part of a release.
 const loadableSuffix = "-image.tar"
@@ -70,7 +71,6 @@ func complete(dockerfile, version string, binaries []string) error {
 		return err
 	}
 	images := map[*recipe][]string{}
-	var plugins []*plugin
 	for _, binary := range binaries {
 		if filepath.Dir(binary) != folder {
 			return fmt.Errorf("binaries in two folders, %s and %s", folder, filepath.Dir(binary))
@@ -79,11 +79,6 @@ func complete(dockerfile, version string, binaries []string) error {
 			return err
 		}
 		if programOf(binary) == pluginProgram {
-			p, err := packPlugin(binary, filepath.Join(filepath.Dir(dockerfile), "LICENSE"))
-			if err != nil {
-				return err
-			}
-			plugins = append(plugins, p)
 			continue
 		}
 		r, err := recipeOf(binary, recipes)
@@ -91,11 +86,6 @@ func complete(dockerfile, version string, binaries []string) error {
 			return err
 		}
 		images[r] = append(images[r], binary)
-	}
-	if len(plugins) > 0 {
-		if err := writeKrew(filepath.Join(folder, krewFile), version, plugins); err != nil {
-			return err
-		}
 	}
 	for r, of := range images {
 		index, err := r.index(of)
@@ -107,7 +97,7 @@ func complete(dockerfile, version string, binaries []string) error {
 			return err
 		}
 	}
-	return writeChecksums(folder)
+	return nil
 }
 
 // readDockerfile reads what images are to be like.
@@ -138,27 +128,4 @@ func recipeOf(binary string, recipes []*recipe) (*recipe, error) {
 		}
 	}
 	return nil, fmt.Errorf("making an image of %s: the Dockerfile has none of /%s", binary, program)
-}
-
-// writeChecksums writes what `sha256sum --check` reads, of all files in the folder.
-func writeChecksums(folder string) error {
-	entries, err := os.ReadDir(folder)
-	if err != nil {
-		return fmt.Errorf("taking checksums: %w", err)
-	}
-	var lines strings.Builder
-	for _, entry := range entries {
-		if entry.Name() == checksumsFile {
-			continue
-		}
-		data, err := os.ReadFile(filepath.Join(folder, entry.Name()))
-		if err != nil {
-			return fmt.Errorf("taking checksums: %w", err)
-		}
-		fmt.Fprintf(&lines, "%x  %s\n", sha256.Sum256(data), entry.Name())
-	}
-	if err := os.WriteFile(filepath.Join(folder, checksumsFile), []byte(lines.String()), 0o644); err != nil {
-		return fmt.Errorf("writing checksums: %w", err)
-	}
-	return nil
 }

@@ -42,6 +42,8 @@ import (
 const (
 	root    = "../.."
 	version = "v1.2.3-test"
+
+	checksumsFile, krewFile, pluginSuffix = "sha256sums", "lease-coordinator.yaml", ".tar.gz"
 )
 
 var programs = []string{"coordinator", "candidate"}

@@ -24,7 +24,7 @@ import (
 
 func checkDecisions(t *tree) ([]finding, error) {
 	return t.inspect(func(folder string) bool {
-		return under(folder, "internal") || under(folder, "cmd") || under(folder, "pkg")
+		return under(folder, "internal") || under(folder, "cmd") || under(folder, "pkg") || under(folder, "test/simulation")
 	}, trespasses)
 }
 

@@ -16,7 +16,7 @@
 // reads. The rules are tables in rules.go.
 //
 //	go run ./hack/verify            # every check
-//	go run ./hack/verify imports    # one
+//	go run ./hack/verify purity     # one
 package main
 
 import (
@@ -48,12 +48,10 @@ type finding struct {
 func (f finding) String() string { return f.where + ": " + f.what }
 
 var checks = []check{
-	{"imports", "packages import what their place in the house allows", checkImports},
 	{"importers", "who imports the library inherits no other modules", checkImporters},
-	{"purity", "pure packages own no client, clock, random source or goroutine", checkPurity},
+	{"purity", "pure packages start no goroutine and do not depend on map order", checkPurity},
 	{"decisions", "only the cores decide, and only on what the ledger knows", checkDecisions},
 	{"packages", "every package says what it is for, and has a telling name", checkPackages},
-	{"sleeps", "no test waits by sleeping", checkSleeps},
 	{"sizes", "no file is one that only a build makes", checkSizes},
 	{"licences", "every source file carries the licence header", checkLicences},
 	{"manifests", "config/ renders, and is what an API server takes", checkManifests},

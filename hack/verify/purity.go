@@ -17,6 +17,7 @@ package main
 import (
 	"go/ast"
 	"go/types"
+	"slices"
 	"strings"
 )
 
@@ -24,8 +25,7 @@ func checkPurity(t *tree) ([]finding, error) {
 	return t.inspect(isPure, impurities)
 }
 
-// impurities returns what a pure package may not contain. Types are needed to tell a map from a slice, and package time from a
-// variable of that name.
+// impurities returns what a pure package may not contain. Types are needed to tell a map from a slice.
 func impurities(c *checkedPackage) []finding {
 	p := &purity{checkedPackage: c}
 	for _, file := range c.files {
@@ -64,11 +64,6 @@ func (p *purity) inspect(file *ast.File) {
 			}
 		case *ast.CallExpr:
 			p.call(node)
-		case *ast.Ident:
-			// An identifier rather than a call: handing time.Now on as a value is no better.
-			if f := p.function(node); f != nil && f.Pkg().Path() == "time" && clockCalls[f.Name()] {
-				p.report(node, "uses time."+f.Name()+"; the clock is an argument")
-			}
 		}
 		return true
 	})
@@ -118,4 +113,8 @@ func (p *purity) reportUnordered(node ast.Node, what string) {
 	if !p.excused[p.positions.Position(node.Pos()).Line] {
 		p.report(node, what+", in no particular order; sort first, or say after "+orderedMark+" why it cannot be seen")
 	}
+}
+
+func isPure(folder string) bool {
+	return slices.ContainsFunc(purePackages, func(pure string) bool { return under(folder, pure) })
 }

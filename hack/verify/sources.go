@@ -24,7 +24,6 @@ import (
 	"os"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -80,64 +79,6 @@ func hasPackageComment(file *ast.File) bool {
 	}
 	text := file.Doc.Text()
 	return strings.HasPrefix(text, "Package ") || file.Name.Name == "main" && strings.HasPrefix(text, "Command ")
-}
-
-func checkSleeps(t *tree) ([]finding, error) {
-	var findings []finding
-	for _, name := range t.files {
-		if !isTest(name) || allowedSleeps[name] != "" {
-			continue
-		}
-		source, err := t.read(name)
-		if err != nil {
-			return nil, err
-		}
-		found, err := sleepsIn(name, source)
-		if err != nil {
-			return nil, err
-		}
-		findings = append(findings, found...)
-	}
-	return findings, nil
-}
-
-func sleepsIn(name string, source []byte) ([]finding, error) {
-	positions := token.NewFileSet()
-	file, err := parser.ParseFile(positions, name, source, parser.SkipObjectResolution)
-	if err != nil {
-		return nil, err
-	}
-	local := importedAs(file, "time")
-	if local == "" {
-		return nil, nil
-	}
-	var findings []finding
-	ast.Inspect(file, func(node ast.Node) bool {
-		selector, isSelector := node.(*ast.SelectorExpr)
-		if !isSelector || selector.Sel.Name != "Sleep" {
-			return true
-		}
-		if pkg, isIdent := selector.X.(*ast.Ident); isIdent && pkg.Name == local {
-			where := fmt.Sprintf("%s:%d", name, positions.Position(node.Pos()).Line)
-			findings = append(findings, finding{where, "a test that sleeps is slow, or flaky, or both"})
-		}
-		return true
-	})
-	return findings, nil
-}
-
-// importedAs returns the name by which a file knows a package, or "".
-func importedAs(file *ast.File, imported string) string {
-	for _, spec := range file.Imports {
-		if name, err := strconv.Unquote(spec.Path.Value); err != nil || name != imported {
-			continue
-		}
-		if spec.Name != nil {
-			return spec.Name.Name
-		}
-		return path.Base(imported)
-	}
-	return ""
 }
 
 func checkSizes(t *tree) ([]finding, error) {

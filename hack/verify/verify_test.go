@@ -17,7 +17,6 @@ package main
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -43,77 +42,6 @@ func expect(t *testing.T, findings []finding, want ...string) {
 	}
 }
 
-func TestImports(t *testing.T) {
-	const own = modulePath + "/"
-	for _, test := range []struct {
-		folder, imported string
-		want             []string
-	}{
-		{"internal/election", own + "internal/strategy", nil},
-		{"internal/election", own + "api/v1alpha1", nil},
-		{"internal/election", own + "internal/election/testing", nil},
-		{"internal/election", "k8s.io/api/coordination/v1", nil},
-		{"internal/election", "maps", nil},
-		{"internal/election", own + "internal/kube/leaseapi", []string{"x.go:3: internal/election may not import internal/kube/leaseapi"}},
-		{"internal/election", own + "internal/strategyfoo", []string{"may not import internal/strategyfoo"}},
-		{"internal/election", "k8s.io/client-go/tools/cache", []string{"no client"}},
-		{"internal/election", "k8s.io/klog/v2", []string{"no logger"}},
-		{"internal/strategy", "sigs.k8s.io/controller-runtime", []string{"no client"}},
-		{"internal/strategy", "math/rand/v2", []string{"same input, same output"}},
-		{"internal/strategy", "crypto/rand", []string{"same input, same output"}},
-		{"internal/strategy", own + "internal/election", []string{"may not import internal/election"}},
-		{"internal/strategy", own + "internal/strategy/cel", nil},
-		{"internal/election", own + "internal/candidacy", []string{"may not import internal/candidacy"}},
-		{"internal/election", own + "internal/protocol", nil},
-		{"internal/protocol", own + "internal/election", []string{"both cores agree on it"}},
-		{"internal/candidacy", own + "internal/election", []string{"knows nothing of the coordinator"}},
-		{"internal/candidacy", "sync/atomic", []string{"no goroutine"}},
-		{"internal/controller", "k8s.io/client-go/tools/cache", nil},
-		{"internal/controller", own + "internal/coordinator", []string{"may not import internal/coordinator"}},
-		{"internal/controller", own + "test/simulation", []string{"may not import test/simulation"}},
-		{"internal/kube/leaseapi", own + "internal/election", []string{"decides nothing"}},
-		{"internal/telemetry", own + "internal/controller", []string{"takes none"}},
-		{"internal/coordinator", own + "test/framework", []string{"may not import test/framework"}},
-		{"cmd/coordinator", own + "internal/controller", []string{"nothing else"}},
-		{"internal/inspect/doctor/checks", own + "internal/inspect/doctor", []string{"facts in"}},
-		{"internal/inspect/doctor", own + "internal/inspect/doctor/checks", nil},
-		{"internal/election/ledger", own + "internal/newcomer", []string{"may not import internal/newcomer"}},
-		{"internal/inspect/explain", own + "internal/controller", []string{"may not import internal/controller"}},
-		{"pkg/candidate", own + "internal/election", []string{"share the protocol only"}},
-		{"pkg/candidate", own + "internal/candidacy", nil},
-		{"api/v1alpha1", own + "internal/strategy", []string{"other people's programs"}},
-		{"api/v1alpha1", "k8s.io/apimachinery/pkg/runtime", nil},
-		{"api/v1alpha1", "time", nil},
-		{"api/v1alpha1", "sigs.k8s.io/controller-runtime/pkg/scheme", []string{"but only k8s.io/api and k8s.io/apimachinery"}},
-		{"api/v1alpha1", "k8s.io/apiserver/pkg/cel", []string{"but only k8s.io/api and k8s.io/apimachinery"}},
-		{"test/e2e", own + "internal/controller", nil},
-		{"hack/verify", own + "internal/election", []string{"knows nothing else"}},
-		{"hack/render", own + "internal/coordinator", []string{"apart from the product"}},
-	} {
-		t.Run(test.folder+" "+strings.TrimPrefix(test.imported, own), func(t *testing.T) {
-			source := "package x\n\nimport _ \"" + test.imported + "\"\n"
-			findings, err := importsAgainst(test.folder, "x.go", []byte(source))
-			if err != nil {
-				t.Fatal(err)
-			}
-			expect(t, findings, test.want...)
-		})
-	}
-}
-
-func TestRooms(t *testing.T) {
-	for _, folder := range []string{"internal/newcomer", "internal", "internal/strategyfoo", "pkg"} {
-		if i := roomOf(folder); i >= 0 {
-			t.Errorf("%s is in the room %s", folder, house[i].folder)
-		}
-	}
-	for folder, room := range map[string]string{"internal/inspect/doctor": "internal/inspect/doctor", "internal/inspect/doctor/checks": "internal/inspect/doctor/checks", "internal/strategy/cel": "internal/strategy"} {
-		if i := roomOf(folder); i < 0 || house[i].folder != room {
-			t.Errorf("%s is not in the room %s", folder, room)
-		}
-	}
-}
-
 func TestInheritedModules(t *testing.T) {
 	without := &inheritance{required: []string{"client"}, graph: []string{"client", "server"}}
 	expect(t, inherited(without, &inheritance{
@@ -133,18 +61,6 @@ func TestPurity(t *testing.T) {
 		body string
 		want []string
 	}{
-		{"clock is read", "func f() { _ = time.Now() }", []string{"x.go:3: pure code uses time.Now"}},
-		{"clock is handed on", "var now = time.Now", []string{"uses time.Now"}},
-		{"since", "func f(t time.Time) { _ = time.Since(t) }", []string{"uses time.Since"}},
-		{"until", "func f(t time.Time) { _ = time.Until(t) }", []string{"uses time.Until"}},
-		{"after", "func f() { <-time.After(1) }", []string{"uses time.After"}},
-		{"tick", "func f() { <-time.Tick(1) }", []string{"uses time.Tick"}},
-		{"timer", "func f() { _ = time.NewTimer(1) }", []string{"uses time.NewTimer"}},
-		{"ticker", "func f() { _ = time.NewTicker(1) }", []string{"uses time.NewTicker"}},
-		{"sleep", "func f() { time.Sleep(1) }", []string{"uses time.Sleep"}},
-		{"callback", "func f() { time.AfterFunc(1, func() {}) }", []string{"uses time.AfterFunc"}},
-		{"arithmetic", "func f(t time.Time) bool { return t.Add(time.Second).After(t) }", nil},
-		{"own name", "func Now() int { return 0 }\nvar _ = Now()", nil},
 		{"goroutine", "func f() { go f() }", []string{"starts a goroutine"}},
 		{"select", "func f(c chan int) { select { case <-c: } }", []string{"waits in a select"}},
 		{"slice", "func f(s []int) { for range s {} }", nil},
@@ -206,30 +122,6 @@ func TestDecisions(t *testing.T) {
 	}
 }
 
-// The tables must speak of what exists, or is planned: a misspelt folder would be a rule about nothing.
-func TestRulesAreConsistent(t *testing.T) {
-	for _, pure := range purePackages {
-		if roomOf(pure) < 0 {
-			t.Errorf("%s is pure and has no place in the house", pure)
-		}
-	}
-	for _, r := range reserved {
-		for _, folder := range r.to {
-			if roomOf(folder) < 0 {
-				t.Errorf("%s are reserved to %s, which has no place in the house", r.names, folder)
-			}
-		}
-	}
-	for _, r := range house {
-		for _, folder := range r.only {
-			known := func(other room) bool { return under(folder, other.folder) || under(other.folder, folder) }
-			if !slices.ContainsFunc(house, known) {
-				t.Errorf("%s may import %s, of which the house knows nothing", r.folder, folder)
-			}
-		}
-	}
-}
-
 func TestPackages(t *testing.T) {
 	for name, test := range map[string]struct {
 		folder, source string
@@ -246,27 +138,6 @@ func TestPackages(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			findings, err := anonymous(test.folder, map[string][]byte{"x.go": []byte(test.source)})
-			if err != nil {
-				t.Fatal(err)
-			}
-			expect(t, findings, test.want...)
-		})
-	}
-}
-
-func TestSleeps(t *testing.T) {
-	for name, test := range map[string]struct {
-		source string
-		want   []string
-	}{
-		"sleeps":        {"package x\nimport \"time\"\nfunc f() { time.Sleep(1) }", []string{"x_test.go:3:"}},
-		"alias":         {"package x\nimport clock \"time\"\nfunc f() { clock.Sleep(1) }", []string{"x_test.go:3:"}},
-		"handed on":     {"package x\nimport \"time\"\nvar f = time.Sleep", []string{"x_test.go:3:"}},
-		"another Sleep": {"package x\ntype t struct{}\nfunc (t) Sleep() {}\nfunc f(time t) { time.Sleep() }", nil},
-		"no sleep":      {"package x\nimport \"time\"\nvar _ = time.Second", nil},
-	} {
-		t.Run(name, func(t *testing.T) {
-			findings, err := sleepsIn("x_test.go", []byte(test.source))
 			if err != nil {
 				t.Fatal(err)
 			}

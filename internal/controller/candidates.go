@@ -156,7 +156,7 @@ type candidateWatch struct {
 	// shown is set once the candidates have been shown to the ledger, and ended once they are no longer shown.
 	shown, ended bool
 	// listed are those seen before that.
-	listed map[client.ObjectKey]*strategy.Candidate
+	listed map[strategy.ID]*strategy.Candidate
 }
 
 func (r *Reconciler) watchCandidates(ctx context.Context, informers cache.Informers, kind leaseapi.CandidateKind) (*candidateWatch, error) {
@@ -164,7 +164,7 @@ func (r *Reconciler) watchCandidates(ctx context.Context, informers cache.Inform
 	if err != nil {
 		return nil, fmt.Errorf("watching %s: %w", kind, err)
 	}
-	w := &candidateWatch{reconciler: r, kind: kind, listed: map[client.ObjectKey]*strategy.Candidate{}}
+	w := &candidateWatch{reconciler: r, kind: kind, listed: map[strategy.ID]*strategy.Candidate{}}
 	if w.registration, err = informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
 		AddFunc:    func(object any) { w.see(object, false) },
 		UpdateFunc: func(_, object any) { w.see(object, false) },
@@ -206,11 +206,13 @@ func (w *candidateWatch) see(object any, gone bool) {
 	if unknown, ok := object.(toolscache.DeletedFinalStateUnknown); ok {
 		object = unknown.Obj
 	}
-	obj, ok := object.(client.Object)
-	if !ok {
-		return
+	var c *strategy.Candidate
+	switch object := object.(type) {
+	case leaseapi.Parsed:
+		c = object.Candidate
+	case client.Object:
+		c = w.kind.Candidate(object)
 	}
-	c := w.kind.Candidate(obj)
 	if c == nil {
 		return
 	}
@@ -223,8 +225,8 @@ func (w *candidateWatch) see(object any, gone bool) {
 	case w.shown:
 		w.reconciler.Update(func(l *ledger.Ledger, now time.Time) { l.SeeCandidate(c, false, now) })
 	case gone:
-		delete(w.listed, client.ObjectKeyFromObject(obj))
+		delete(w.listed, c.ID())
 	default:
-		w.listed[client.ObjectKeyFromObject(obj)] = c
+		w.listed[c.ID()] = c
 	}
 }

@@ -343,14 +343,8 @@ func (c *coordinator) tell(ctx context.Context, emit func(*coordinationv1.Lease)
 // namespaces and the in-tree coordinator's lock, which shows whether that coordinator is active.
 func cacheOptions(o *config.Configuration, watchFailed toolscache.WatchErrorHandlerWithContext, watchHealth *transport.WatchHealth) cache.Options {
 	watched := cache.Options{
-		NewInformer: watchHealth.NewInformer,
-		DefaultTransform: func(object any) (any, error) {
-			compact, err := leaseapi.Compact(object)
-			if err != nil {
-				return nil, err
-			}
-			return cache.TransformStripManagedFields()(compact)
-		},
+		NewInformer:              watchHealth.NewInformer,
+		DefaultTransform:         leaseapi.Compact,
 		DefaultWatchErrorHandler: watchFailed,
 	}
 	if len(o.Namespaces) == 0 {

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Command measure measures what the coordinator and the library take, in time and in resources, on control planes that it starts
+// Command benchmark measures what the coordinator and the library take, in time and in resources, on control planes that it starts
 // on this machine and removes again.
 //
 //	go run ./test/benchmark bench        # go run ./test/benchmark lists all verbs; -h after one lists its flags
@@ -29,6 +29,7 @@ import (
 	"github.com/go-logr/logr"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
 	"github.com/lease-coordinator/coordinator/test/benchmark/footprint"
 	"github.com/lease-coordinator/coordinator/test/benchmark/handoffs"
 	"github.com/lease-coordinator/coordinator/test/benchmark/programs"
@@ -57,7 +58,7 @@ func main() {
 			os.Exit(run(v.name, v.command, os.Args[2:]))
 		}
 	}
-	fmt.Fprintln(os.Stderr, "usage: measure VERB [flags]")
+	fmt.Fprintln(os.Stderr, "usage: benchmark VERB [flags]")
 	for _, v := range verbs {
 		fmt.Fprintf(os.Stderr, "  %-10s %s\n", v.name, v.about)
 	}
@@ -66,6 +67,7 @@ func main() {
 
 func run(name string, command func(*flag.FlagSet) func(context.Context) error, args []string) int {
 	flags := flag.NewFlagSet(name, flag.ExitOnError)
+	results := flags.String("results", "", "keep the tables in this JSON `file`, beside those of the other verbs")
 	do := command(flags)
 	_ = flags.Parse(args)
 	if flags.NArg() > 0 {
@@ -77,6 +79,9 @@ func run(name string, command func(*flag.FlagSet) func(context.Context) error, a
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	err := do(ctx)
+	if err == nil && *results != "" {
+		err = figures.Save(*results, name)
+	}
 	switch {
 	case ctx.Err() != nil:
 		return 130

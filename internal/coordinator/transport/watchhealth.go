@@ -82,9 +82,9 @@ func NewWatchHealth(scheme *runtime.Scheme, failed func(kind string, err error))
 
 // view is one list and the watch that follows it.
 type view struct {
-	sight *WatchHealth
-	kind  schema.GroupVersionKind
-	// The rest is guarded by sight.mu. listed is set once all objects have been seen.
+	health *WatchHealth
+	kind   schema.GroupVersionKind
+	// The rest is guarded by health.mu. listed is set once all objects have been seen.
 	listed bool
 	// open is the present watch; nil if there has been none since blindSince.
 	open       *viewedWatch
@@ -99,7 +99,7 @@ type view struct {
 func (s *WatchHealth) NewInformer(lw toolscache.ListerWatcher, of runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
 	// The cache creates no informers for kinds that the scheme does not know.
 	kind, _ := apiutil.GVKForObject(of, s.scheme)
-	v := &view{sight: s, kind: kind, blindSince: time.Now()}
+	v := &view{health: s, kind: kind, blindSince: time.Now()}
 	s.mu.Lock()
 	s.views = append(s.views, v)
 	s.mu.Unlock()
@@ -133,20 +133,20 @@ func (i *viewingInformer) RunWithContext(ctx context.Context) {
 }
 
 func (v *view) end() {
-	v.sight.mu.Lock()
-	defer v.sight.mu.Unlock()
-	v.sight.views = slices.DeleteFunc(v.sight.views, func(other *view) bool { return other == v })
+	v.health.mu.Lock()
+	defer v.health.mu.Unlock()
+	v.health.views = slices.DeleteFunc(v.health.views, func(other *view) bool { return other == v })
 }
 
 func (v *view) list(ctx context.Context, next toolscache.ListerWithContext, options metav1.ListOptions) (list runtime.Object, err error) {
 	err = v.insist(ctx, func() error {
 		ctx, cancel := context.WithTimeout(ctx, listTimeout)
 		defer cancel()
-		list, err = next.ListWithContext(ctx, v.sight.Only.narrow(options))
+		list, err = next.ListWithContext(ctx, v.health.Only.narrow(options))
 		return err
 	})
 	if err == nil {
-		err = v.sight.Only.limit(list)
+		err = v.health.Only.limit(list)
 	}
 	return list, err
 }
@@ -182,7 +182,7 @@ func (v *view) watch(ctx context.Context, next toolscache.WatcherWithContext, op
 	if lists && v.mustBePlain() {
 		return nil, errNeverComplete
 	}
-	options = v.sight.Only.narrow(options)
+	options = v.health.Only.narrow(options)
 	var events watch.Interface
 	if err := v.insist(ctx, func() (err error) {
 		if events, err = next.WatchWithContext(ctx, options); err == nil && reflect.TypeOf(events) == reflect.TypeOf(watch.NewEmptyWatch()) {
@@ -220,7 +220,7 @@ func (v *view) insist(ctx context.Context, try func() error) error {
 			return err
 		}
 		if news {
-			v.sight.failed(v.kind.Kind, err)
+			v.health.failed(v.kind.Kind, err)
 		}
 		// An attempt that took long was costly for the API server, which then gets as much time for other requests.
 		select {
@@ -244,22 +244,22 @@ func away(err error) bool {
 }
 
 func (v *view) mustBePlain() bool {
-	v.sight.mu.Lock()
-	defer v.sight.mu.Unlock()
+	v.health.mu.Lock()
+	defer v.health.mu.Unlock()
 	return v.plain
 }
 
 // sees records that a watch is open, and that all objects have been listed.
 func (v *view) sees(w *viewedWatch) {
-	v.sight.mu.Lock()
-	defer v.sight.mu.Unlock()
+	v.health.mu.Lock()
+	defer v.health.mu.Unlock()
 	v.listed, v.open, v.why = true, w, nil
 }
 
 // fails records that a list or watch has failed, and reports whether that is news.
 func (v *view) fails(err error) (news bool) {
-	v.sight.mu.Lock()
-	defer v.sight.mu.Unlock()
+	v.health.mu.Lock()
+	defer v.health.mu.Unlock()
 	news = v.why == nil
 	v.why = err
 	return news
@@ -267,8 +267,8 @@ func (v *view) fails(err error) (news bool) {
 
 // ended records that a watch has ended. Another may have replaced it already, or will do so at once.
 func (v *view) ended(w *viewedWatch) {
-	v.sight.mu.Lock()
-	defer v.sight.mu.Unlock()
+	v.health.mu.Lock()
+	defer v.health.mu.Unlock()
 	if v.open == w {
 		v.open, v.blindSince = nil, time.Now()
 	}
@@ -277,11 +277,11 @@ func (v *view) ended(w *viewedWatch) {
 // neverCompletes switches to plain lists.
 func (v *view) neverCompletes() {
 	news := v.fails(errNeverComplete)
-	v.sight.mu.Lock()
+	v.health.mu.Lock()
 	v.plain = true
-	v.sight.mu.Unlock()
+	v.health.mu.Unlock()
 	if news {
-		v.sight.failed(v.kind.Kind, errNeverComplete)
+		v.health.failed(v.kind.Kind, errNeverComplete)
 	}
 }
 
@@ -335,9 +335,9 @@ func (w *viewedWatch) pass(lists bool) {
 			w.view.sees(w)
 		}
 		if event.Type != watch.Bookmark && event.Type != watch.Error {
-			w.view.sight.events.Add(1)
+			w.view.health.events.Add(1)
 		}
-		if event.Type != watch.Bookmark && !w.view.sight.Only.has(event.Object) {
+		if event.Type != watch.Bookmark && !w.view.health.Only.has(event.Object) {
 			continue
 		}
 		select {

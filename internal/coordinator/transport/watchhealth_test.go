@@ -197,7 +197,7 @@ func TestSeesAgainAtOnce(t *testing.T) {
 func TestFormerWatchEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, server := newTestSight(t), leasesOn(&shelf{})
-		v := &view{sight: s, kind: coordinationv1.SchemeGroupVersion.WithKind("Lease"), blindSince: time.Now()}
+		v := &view{health: s, kind: coordinationv1.SchemeGroupVersion.WithKind("Lease"), blindSince: time.Now()}
 		s.views = []*view{v}
 		var watches []watch.Interface
 		for range 2 {
@@ -270,7 +270,7 @@ func TestSelection(t *testing.T) {
 	})
 	s := newTestSight(t)
 	s.Only = &Selection{Selector: "ours", Has: func(o metav1.Object) bool { return o.GetNamespace() == "ours" }}
-	v := &view{sight: s}
+	v := &view{health: s}
 	list, err := v.list(t.Context(), next, metav1.ListOptions{})
 	if err != nil {
 		t.Fatal(err)

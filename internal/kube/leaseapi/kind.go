@@ -139,16 +139,34 @@ func piecemeal(k kind) kind {
 	return k
 }
 
-// Compact is a transform for caches. It converts objects of this project's kind to their type if they fit, which takes
-// less than half the memory.
+// Parsed stands for a LeaseCandidate in an informer, which would otherwise keep each a second time.
+type Parsed struct{ *strategy.Candidate }
+
+// GetObjectMeta implements metav1.ObjectMetaAccessor, as far as informers need it.
+func (p Parsed) GetObjectMeta() metav1.Object {
+	return &metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name, UID: types.UID(p.UID), ResourceVersion: p.ResourceVersion}
+}
+
+// Compact is a transform for informers. It turns a LeaseCandidate of any kind into Parsed, and drops managedFields of other objects.
 func Compact(object any) (any, error) {
-	if u, ok := object.(*unstructured.Unstructured); ok && u.GroupVersionKind() == ownKind.gvk {
-		typed := &v1alpha1.LeaseCandidate{}
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, typed); err == nil {
-			return typed, nil
+	obj, ok := object.(client.Object)
+	if !ok {
+		return object, nil
+	}
+	if _, isLease := obj.(*coordinationv1.Lease); !isLease {
+		for _, k := range []CandidateKind{KindOf(obj.GetObjectKind().GroupVersionKind()), typedKinds[0], typedKinds[1]} {
+			if k == nil {
+				continue
+			}
+			if c := k.Candidate(obj); c != nil {
+				return Parsed{c}, nil
+			}
 		}
 	}
-	return object, nil
+	if obj.GetManagedFields() != nil {
+		obj.SetManagedFields(nil)
+	}
+	return obj, nil
 }
 
 // readSpec reads the spec of a LeaseCandidate field by field, and says why it leaves out any of them.

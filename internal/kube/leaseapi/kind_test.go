@@ -84,10 +84,7 @@ func TestUnreadableCandidate(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, typed := compact.(*v1alpha1.LeaseCandidate); typed && test.unreadable != "" {
-				t.Error("its type can hold it")
-			}
-			candidate := kind.Candidate(compact.(client.Object))
+			candidate := compact.(Parsed).Candidate
 			if candidate == nil || candidate.LeaseName != "l" || candidate.Binary.Text != "1.37.0" || !candidate.Renewed.Equal(test.renewed) ||
 				!strings.HasPrefix(candidate.Unreadable, test.unreadable) || (test.unreadable == "") != (candidate.Unreadable == "") {
 				t.Errorf("%+v", candidate)

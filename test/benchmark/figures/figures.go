@@ -17,11 +17,9 @@
 package figures
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"math"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -178,6 +176,7 @@ func Print(w io.Writer, list []Figure, peers []string, target func(Figure) float
 	}
 	fmt.Fprintf(tw, "scenario\tsystem\tn\tmedian\tp90\tmax\t%s\ttarget\n", compared)
 	for _, f := range list {
+		printed = append(printed, result{Figure: &f})
 		var ratio, verdict string
 		if best, ok := Best(list, f.Scenario, peers...); ok && !slices.Contains(peers, f.System) {
 			ratio = f.Ratio(best)
@@ -196,16 +195,4 @@ func Verdict(target string, met bool) string {
 		return "<= " + target + ", met"
 	}
 	return "<= " + target + ", missed"
-}
-
-// WriteJSON writes a list of figures to a file.
-func WriteJSON(path string, list []Figure) error {
-	data, err := json.MarshalIndent(list, "", "  ")
-	if err != nil {
-		return fmt.Errorf("encoding the figures: %w", err)
-	}
-	if err := os.WriteFile(path, append(data, '\n'), 0o644); err != nil {
-		return fmt.Errorf("writing the figures: %w", err)
-	}
-	return nil
 }

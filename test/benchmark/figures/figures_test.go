@@ -15,6 +15,8 @@
 package figures
 
 import (
+	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -109,30 +111,20 @@ func TestText(t *testing.T) {
 	}
 }
 
-// Others read these files: neither a name nor a unit may change.
-func TestWriteJSON(t *testing.T) {
+// Others read this file: neither a name nor a unit may change.
+func TestSave(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "results.json")
-	if err := WriteJSON(path, []Figure{{"planned-handoff", "library", 30, 8.5, 12.25, 20, 8, 9.5}}); err != nil {
-		t.Fatal(err)
-	}
-	got, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := `[
-  {
-    "scenario": "planned-handoff",
-    "system": "library",
-    "n": 30,
-    "median_ms": 8.5,
-    "p90_ms": 12.25,
-    "max_ms": 20,
-    "median_low_ms": 8,
-    "median_high_ms": 9.5
-  }
-]
-`
-	if string(got) != want {
-		t.Errorf("got\n%s\nwant\n%s", got, want)
+	printed = nil
+	Print(io.Discard, []Figure{{"exit", "library", 30, 8.5, 12.25, 20, 8, 9.5}}, nil, func(Figure) float64 { return 0 })
+	err := Save(path, "bench")
+	printed = nil
+	table := NewTable(io.Discard)
+	table.WriteString("leases\tcores\n100\t0.03\n")
+	err = errors.Join(err, table.Flush(), Save(path, "scale"), Save(path, "scale"))
+	got, readErr := os.ReadFile(path)
+	const want = `[{"scenario":"exit","system":"library","n":30,"median_ms":8.5,"p90_ms":12.25,"max_ms":20,"median_low_ms":8,` +
+		`"median_high_ms":9.5,"benchmark":"bench"},{"benchmark":"scale","row":{"cores":"0.03","leases":"100"}}]`
+	if err = errors.Join(err, readErr); err != nil || strings.Join(strings.Fields(string(got)), "") != want {
+		t.Errorf("%s, %v", got, err)
 	}
 }

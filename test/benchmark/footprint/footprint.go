@@ -25,9 +25,9 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"text/tabwriter"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
@@ -97,7 +97,7 @@ func run(ctx context.Context, idle time.Duration, leases int) (err error) {
 		return err
 	}
 	fmt.Printf("idle for %s, with one lease; requests in 10 s:\n", idle)
-	tw := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
+	tw := figures.NewTable(os.Stdout)
 	fmt.Fprintln(tw, "coordinator\town lock (PUT)\tothers, watches among them\tRSS")
 	for i, c := range coordinators {
 		rss, err := c.RSS()

@@ -19,7 +19,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"text/tabwriter"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -32,6 +31,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/controller/history"
+	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
@@ -180,7 +180,7 @@ func scale(ctx context.Context, cluster *framework.Cluster, coordinators []*fram
 		return err
 	}
 	fmt.Printf("%d renewals in %s; meanwhile:\n", n, renewals)
-	tw := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
+	tw := figures.NewTable(os.Stdout)
 	fmt.Fprintln(tw, "coordinator\tcores\tCPU per renewal\treconciles\trequests\tRSS")
 	for i, c := range coordinators {
 		rss, err := c.RSS()

@@ -66,7 +66,7 @@ func Bench(flags *flag.FlagSet) func(context.Context) error {
 	flags.IntVar(&b.slow, "slow", 5, "leases of each other system, nearly all of whose time passes in waiting")
 	flags.BoolVar(&b.quick, "quick", false, "leave out the scenarios that take long")
 	flags.StringVar(&b.only, "only", "", "play only scenarios that match this `regexp`, after the first election")
-	flags.StringVar(&b.out, "o", "", "write the table to `NAME`.md, a picture to NAME.svg and the figures to NAME.json")
+	flags.StringVar(&b.out, "o", "", "write the table to `NAME`.md and a picture to NAME.svg")
 	return b.run
 }
 

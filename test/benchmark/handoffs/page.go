@@ -89,11 +89,8 @@ func (r result) print(w io.Writer) {
 	}
 }
 
-// write writes the page, its picture and the figures.
+// write writes the page and its picture.
 func (r result) write(name string) error {
-	if err := figures.WriteJSON(name+".json", r.figures); err != nil {
-		return err
-	}
 	for suffix, text := range map[string]string{".md": r.page(filepath.Base(name)), ".svg": r.picture()} {
 		if err := os.WriteFile(name+suffix, []byte(text), 0o644); err != nil {
 			return fmt.Errorf("writing the benchmarks: %w", err)

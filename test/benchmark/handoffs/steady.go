@@ -28,7 +28,6 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"text/tabwriter"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -416,7 +415,7 @@ const (
 
 func printRequests(w io.Writer, requests []usage) {
 	periods := float64(steadyTime / retryPeriod)
-	tw := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+	tw := figures.NewTable(w)
 	fmt.Fprintln(tw, "while nothing happens\tn\twrites of the lease per retry period\tother requests\twatches since the start\ttarget")
 	for _, u := range requests {
 		role, aim := "follower", figures.Verdict("0, 0, 2", u.others == 0 && u.watches <= 2)
@@ -432,7 +431,7 @@ func printRequests(w io.Writer, requests []usage) {
 }
 
 func printFootprints(w io.Writer, medians map[string]report) {
-	tw := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+	tw := figures.NewTable(w)
 	fmt.Fprintln(tw, "process\tn\tgoroutines\tmore\tRSS\tmore\tgarbage collected\tmore\ttarget")
 	least := medians[roles[0].name]
 	for _, role := range roles {

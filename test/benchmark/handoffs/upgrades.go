@@ -22,11 +22,11 @@ import (
 	"os"
 	"slices"
 	"sync"
-	"text/tabwriter"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
 	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
@@ -84,7 +84,7 @@ func measureUpgrades(ctx context.Context, cycles int) (err error) {
 		return err
 	}
 	fmt.Printf("%d upgrades and rollbacks of three nodes, one by one\n", cycles)
-	t := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
+	t := figures.NewTable(os.Stdout)
 	fmt.Fprintln(t, "\tleader newer than a kube-apiserver\tfor\tchanges of leader, each\tleaderless, each")
 	for j, s := range systems {
 		u := sums[j]

@@ -22,11 +22,11 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"text/tabwriter"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
 	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/latewrites"
 	"github.com/lease-coordinator/coordinator/test/postgresql"
@@ -118,7 +118,7 @@ const longestWait = 2 * time.Second
 
 // verdict prints what has happened, and returns an error if it is not as it should be.
 func verdict(fenced, unfenced latewrites.Report) error {
-	tw := tabwriter.NewWriter(os.Stdout, 0, 8, 2, ' ', 0)
+	tw := figures.NewTable(os.Stdout)
 	fmt.Fprintln(tw, "\twrites\tlate\tformer leaders refused\ta leader waited at most\twithout tokens: writes\tlate")
 	var faults []error
 	for _, receiver := range latewrites.All {

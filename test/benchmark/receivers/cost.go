@@ -19,7 +19,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"text/tabwriter"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
@@ -57,7 +56,7 @@ func PrintCost(ctx context.Context, w io.Writer, node *framework.Node) error {
 			return err
 		}
 	}
-	tw := tabwriter.NewWriter(w, 0, 8, 2, ' ', 0)
+	tw := figures.NewTable(w)
 	fmt.Fprintln(tw, "write to the\twithout a token\twith one\tdifference\ttarget")
 	for _, receiver := range latewrites.All {
 		var took [2][]time.Duration

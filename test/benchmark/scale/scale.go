@@ -24,7 +24,6 @@ import (
 	"fmt"
 	"math"
 	"os"
-	"text/tabwriter"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
@@ -138,11 +137,11 @@ func (s *site) waitLed(ctx context.Context, n int) error {
 }
 
 // table prints rows as they come.
-type table struct{ *tabwriter.Writer }
+type table struct{ *figures.Table }
 
 func newTable(title, columns string) table {
 	fmt.Printf("\n%s\n", title)
-	t := table{tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)}
+	t := table{figures.NewTable(os.Stdout)}
 	t.row("%s", columns)
 	return t
 }

@@ -24,10 +24,12 @@ builds:
   no_main_check: true
   targets: [TARGETS]
   hooks:
-    post: cp "release/leasectl-{{ .Os }}-{{ .Arch }}" "{{ .Path }}"
+    post:
+    - cp "release/leasectl-{{ .Os }}-{{ .Arch }}" "{{ .Path }}"
+    - touch -d 1970-01-01T00:00:00Z "{{ .Path }}"
 archives:
 - name_template: leasectl-{{ .Os }}-{{ .Arch }}
-  builds_info: {owner: root, group: root, mode: 0755, mtime: "1970-01-01T00:00:00Z"}
+  builds_info: {owner: root, group: root, mode: 0755}
   files:
   - src: LICENSE
     info: {owner: root, group: root, mode: 0644, mtime: "1970-01-01T00:00:00Z"}

@@ -23,6 +23,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
+	"runtime/debug"
 	"strconv"
 	"time"
 
@@ -71,6 +73,10 @@ func Run(ctx context.Context, o *config.Configuration, log io.Writer) error {
 	ctrllog.SetLogger(logger)
 	klog.SetLoggerWithOptions(logger.WithName("client-go"), klog.ContextualLogger(true))
 
+	if os.Getenv("GOGC") == "" {
+		// The heap is nearly all long-lived, and Go's default would double it.
+		debug.SetGCPercent(40)
+	}
 	prober := capabilities.NewProber()
 	server, err := transport.NewServer(func() (*rest.Config, error) { return restConfig(o) }, prober.Wake)
 	if err != nil {

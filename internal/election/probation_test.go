@@ -166,7 +166,7 @@ func TestOrigins(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			o := &Observations{record: record{Failures: []failure{{origin: origin{"host_1", "host", "1.36.0/"}, At: at(0), Count: tt.count}}}}
-			c := &Candidate{Candidate: &strategy.Candidate{Name: tt.candidate, Node: tt.host, Binary: strategy.ParseVersion(tt.version)}}
+			c := &Candidate{Candidate: &strategy.Candidate{Name: tt.candidate, Node: tt.host, Binary: strategy.ParseVersion(tt.version), Emulation: &strategy.Version{}}}
 			if until, doubted := o.probationOf(c).until, o.doubted(c, at(1)); until.IsZero() == tt.onProbation || doubted != tt.doubted {
 				t.Errorf("on probation until %s, doubted: %t", until, doubted)
 			}

@@ -68,7 +68,7 @@ type Candidate struct {
 	// PingTime is the stamp of the coordinator's last ping; zero if there was none.
 	PingTime time.Time
 
-	Binary, Emulation Version
+	Binary, Emulation *Version
 
 	// Unreadable says which parts of the object cannot be read, and are therefore missing here; "" if there are none.
 	// An API server admits more in a custom resource than a candidate may say.
@@ -239,7 +239,7 @@ func (v *Version) valid(field string) error {
 // release: 1.31.2-gke.100 < 1.31.2-gke.1000 < 1.31.2, and 1.31.2-eks-<hash> is ordered by its hash, which means nothing
 // but is stable. What follows a "+" does not count: 1.31.2+k3s1 and 1.31.2+k3s2 are equal, and the older candidate
 // leads.
-func ParseVersion(text string) Version {
+func ParseVersion(text string) *Version {
 	v, err := semver.ParseTolerant(text)
-	return Version{Text: text, Semver: v, Err: err}
+	return &Version{Text: text, Semver: v, Err: err}
 }

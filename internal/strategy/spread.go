@@ -45,9 +45,9 @@ func (Spread) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {
 	if err := c.Binary.valid("binaryVersion"); err != nil {
 		return keys, err
 	}
-	emulation := &c.Emulation
+	emulation := c.Emulation
 	if emulation.Text == "" {
-		emulation = &c.Binary
+		emulation = c.Binary
 	} else if err := emulation.valid("emulationVersion"); err != nil {
 		return keys, err
 	}

@@ -18,7 +18,7 @@
 //
 // The code that runs here is the code that ships: a coordinator's ledger with internal/election, the encoding of
 // objects by internal/kube/leaseapi, and internal/candidacy, the machine of the library's candidates. What differs from
-// production is HTTP and whatever makes requests: the informers, the controller's queue and the order of its requests,
+// production is HTTP and whatever makes requests: the informers, the controller's queue,
 // and the library's loop. The World has short replacements for them. It also models:
 //
 //   - an API server with resourceVersions, compare-and-swap, watches that lag or break, one-second creation stamps and
@@ -44,26 +44,5 @@
 //
 // # What no coordinator can prevent
 //
-// Some overlaps of two leaders are counted, but are not the coordinator's fault. Somebody else causes one kind:
-//
-//   - A hand, or a server that goes back to an earlier state, names a candidate while another one leads. So may a
-//     coordinator that has not listed the Leases since the server went back to what it takes for the present. One that
-//     sees this restores the Lease within milliseconds. But client-go's candidate takes up at its next poll, in 0
-//     to 4.4 s, and the library's may do so at once if the Lease is as that candidate itself once left it. If that
-//     happens first, the former leader works until it notices, which takes client-go's up to its renew deadline.
-//     Whatever follows during that time counts as part of the same overlap, for instance if one of the two is told to
-//     yield and names a third. After that there is one leader again.
-//
-// client-go causes the others. The coordinator must not name anybody meanwhile:
-//
-//   - An elector that was paused for longer than its claim keeps working for up to its renew deadline when it wakes.
-//   - An elector that learns of its own renewal late counts from then. With the defaults it may work beyond its claim
-//     if that is more than 3 s after the server applied the renewal (2 s until the next attempt and 10 s until it gives
-//     up, of 15 s). So responses take at most MaxResponse here.
-//   - A plain elector whose renewal was applied but timed out writes the same stamp again in the same attempt. That
-//     changes nothing on the server, but the elector believes that it has just renewed.
-//   - A release is based on what the elector observed last, but applies to the current Lease: a former holder may wipe
-//     out its successor. The coordinator doubts such a release for a while; a plain elector takes the lease at once.
-//   - Records are compared with their times truncated to seconds. If a renewal has the same truncated time as the
-//     previous one, it goes unnoticed.
+// See docs/simulation.md. Such overlaps are counted, and any other is a violation.
 package simulation

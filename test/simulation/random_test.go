@@ -19,6 +19,7 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"math"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -74,12 +75,26 @@ func TestRandomRuns(t *testing.T) {
 	if n < enough {
 		return
 	}
+	for cause, rate := range overlapsPerRun {
+		// Both counts are random: allow four standard deviations of their difference.
+		expected := rate * float64(n)
+		if got := overlapsBy(total.Overlaps, cause); float64(got) > expected+4*math.Sqrt(expected+expected*expected/(rate*rateRuns)) {
+			t.Errorf("%d overlaps since %s, expected about %.0f", got, cause, expected)
+		}
+	}
 	for _, reason := range election.Reasons() {
 		if total.Reasons[reason] == 0 && !slices.Contains(elsewhere, reason) {
 			t.Errorf("no coordinator ever decided for reason %s", reason)
 		}
 	}
 }
+
+// overlapsPerRun must not grow. The rates are from rateRuns runs; a cause that never occurred in those counts once.
+var overlapsPerRun = map[string]float64{
+	suspended: 4896 / rateRuns, lateNews: 396 / rateRuns, staleRelease: 1 / rateRuns, namedByHand: 29 / rateRuns, aftermath: 1 / rateRuns,
+}
+
+const rateRuns = 6000.0
 
 // enough is in how many runs every reason is reached, except for those by which a coordinator leaves a lease alone because of what
 // somebody has configured. These are in the scenario files of internal/election.

@@ -96,7 +96,7 @@ type view struct {
 }
 
 // NewInformer creates the informers of the manager's cache.
-func (s *WatchHealth) NewInformer(lw toolscache.ListerWatcher, of runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
+func (s *WatchHealth) NewInformer(lw toolscache.ListerWatcher, of runtime.Object, resync time.Duration, _ toolscache.Indexers) toolscache.SharedIndexInformer {
 	// The cache creates no informers for kinds that the scheme does not know.
 	kind, _ := apiutil.GVKForObject(of, s.scheme)
 	v := &view{health: s, kind: kind, blindSince: time.Now()}
@@ -104,6 +104,7 @@ func (s *WatchHealth) NewInformer(lw toolscache.ListerWatcher, of runtime.Object
 	s.views = append(s.views, v)
 	s.mu.Unlock()
 	next := toolscache.ToListerWatcherWithContext(lw)
+	// Nobody lists the cache, so an index by namespace would only cost memory.
 	return &viewingInformer{toolscache.NewSharedIndexInformer(&toolscache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
 			return v.list(ctx, next, options)
@@ -111,7 +112,7 @@ func (s *WatchHealth) NewInformer(lw toolscache.ListerWatcher, of runtime.Object
 		WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
 			return v.watch(ctx, next, options)
 		},
-	}, of, resync, indexers), v}
+	}, of, resync, toolscache.Indexers{}), v}
 }
 
 // viewingInformer is an informer that removes its view when it ends.

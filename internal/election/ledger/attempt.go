@@ -140,7 +140,7 @@ func (l *Ledger) Snapshot(key types.NamespacedName, settings *election.Settings,
 	if of.Lease != nil {
 		s.Lease = leaseapi.Decode(of.Lease, l.fieldsKept)
 	}
-	for _, c := range of.candidates { //ordered: election ranks them
+	for _, c := range of.candidates {
 		s.Candidates = append(s.Candidates, c.facts())
 	}
 	return s

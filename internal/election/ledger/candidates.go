@@ -15,6 +15,7 @@
 package ledger
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -43,11 +44,20 @@ func (c *candidate) facts() election.Candidate {
 	return election.Candidate{Candidate: c.candidate, Observed: c.observed}
 }
 
+func (of *lease) find(id strategy.ID) *candidate {
+	for _, c := range of.candidates {
+		if c.candidate.Name == id.Name && c.candidate.Kind == id.Kind {
+			return c
+		}
+	}
+	return nil
+}
+
 // candidate returns the LeaseCandidate of that name that counts; nil if there is none.
 func (of *lease) candidate(namespace, name string) *candidate {
 	var found *candidate
 	for _, kind := range strategy.Kinds {
-		c := of.candidates[strategy.ID{Namespace: namespace, Name: name, Kind: kind}]
+		c := of.find(strategy.ID{Namespace: namespace, Name: name, Kind: kind})
 		if c == nil {
 			continue
 		}
@@ -108,7 +118,7 @@ func (l *Ledger) seeCandidate(c *strategy.Candidate, initial bool, now time.Time
 	id := c.ID()
 	key := types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName}
 	if old, known := l.leaseOf[id]; known {
-		if protocol.Version(c.ResourceVersion) < l.leases[old].candidates[id].version {
+		if protocol.Version(c.ResourceVersion) < l.leases[old].find(id).version {
 			return
 		}
 		if old != key {
@@ -117,13 +127,10 @@ func (l *Ledger) seeCandidate(c *strategy.Candidate, initial bool, now time.Time
 	}
 	l.leaseOf[id] = key
 	of := l.of(key)
-	known := of.candidates[id]
+	known := of.find(id)
 	if known == nil {
 		known = &candidate{}
-		if of.candidates == nil {
-			of.candidates = map[strategy.ID]*candidate{}
-		}
-		of.candidates[id] = known
+		of.candidates = append(of.candidates, known)
 	}
 	if known.candidate == nil || !known.candidate.PriorityUntil.Equal(c.PriorityUntil) {
 		known.priorityOver = !c.PriorityUntil.IsZero() && !now.Before(c.PriorityUntil)
@@ -146,14 +153,14 @@ func (l *Ledger) seeCandidate(c *strategy.Candidate, initial bool, now time.Time
 // succession records whom the new candidate succeeds on its host, and by whom it was succeeded before it was seen.
 func (of *lease) succession(joined *candidate, now time.Time) {
 	before, after := election.Succession(joined.candidate, func(yield func(*strategy.Candidate) bool) {
-		for _, c := range of.candidates { //ordered: Succession has an order of its own
+		for _, c := range of.candidates {
 			if !yield(c.candidate) {
 				return
 			}
 		}
 	})
 	if before != nil {
-		former := of.candidates[before.ID()]
+		former := of.find(before.ID())
 		former.observed = former.observed.Succeeded(joined.candidate, now)
 	}
 	if after != nil {
@@ -165,7 +172,7 @@ func (of *lease) succession(joined *candidate, now time.Time) {
 // another candidate that was created under the same name since.
 func (l *Ledger) SeeCandidateDeleted(c *strategy.Candidate, now time.Time) {
 	id := c.ID()
-	if key, known := l.leaseOf[id]; !known || l.leases[key].candidates[id].candidate.UID != c.UID {
+	if key, known := l.leaseOf[id]; !known || l.leases[key].find(id).candidate.UID != c.UID {
 		return
 	}
 	l.enqueueSpread(l.candidateDeleted(id, now))
@@ -180,7 +187,7 @@ func (l *Ledger) candidateDeleted(id strategy.ID, now time.Time) types.Namespace
 
 func (l *Ledger) forget(key types.NamespacedName, id strategy.ID, now time.Time) {
 	of := l.of(key)
-	delete(of.candidates, id)
+	of.candidates = slices.DeleteFunc(of.candidates, func(c *candidate) bool { return c.candidate.ID() == id })
 	l.enqueue(key)
 	l.weigh(key, of, now)
 	l.sweep(now)
@@ -193,7 +200,7 @@ func (l *Ledger) same(c *strategy.Candidate) *candidate {
 	if !known || key.Name != c.LeaseName {
 		return nil
 	}
-	if is := l.leases[key].candidates[c.ID()]; is.candidate.UID == c.UID && is.candidate.Renewed.Equal(c.Renewed) {
+	if is := l.leases[key].find(c.ID()); is.candidate.UID == c.UID && is.candidate.Renewed.Equal(c.Renewed) {
 		return is
 	}
 	return nil

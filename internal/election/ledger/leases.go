@@ -35,7 +35,7 @@ import (
 type lease struct {
 	Known
 	observed   election.Observations
-	candidates map[strategy.ID]*candidate
+	candidates []*candidate
 
 	// busy is set while there is a task to write the lease.
 	busy bool

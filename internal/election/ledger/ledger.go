@@ -173,7 +173,7 @@ func (l *Ledger) compare(key types.NamespacedName, known, shown uint64, now time
 	for _, of := range l.leases { //ordered: each by itself
 		of.Version, of.Outdated = 0, true
 		of.observed.Decided(election.Decision{}, now)
-		for _, c := range of.candidates { //ordered: each by itself
+		for _, c := range of.candidates {
 			c.version = 0
 			c.observed = election.CandidateObservations{}.See(c.candidate, now, true)
 		}

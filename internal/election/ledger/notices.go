@@ -78,7 +78,7 @@ func (l *Ledger) reportNotices(of *lease, a *Attempt) {
 	}
 	tell(&of.warned, election.LeaseWarnings(s.Lease, s.Settings), nil)
 	strangers := election.Strangers(s)
-	for _, known := range of.candidates { //ordered: each notice is told by itself
+	for _, known := range of.candidates {
 		c := known.candidate
 		warnings := c.Warnings
 		if c.Unreadable != "" {

@@ -60,9 +60,9 @@ func FromStamps(leases []*coordinationv1.Lease, candidates []*strategy.Candidate
 			canonical = leaseapi.Decode(canonical, fieldsKept)
 		}
 		observed, facts := election.FromStamps(canonical, byLease[key], now)
-		of.observed, of.candidates = *observed, make(map[strategy.ID]*candidate, len(facts))
+		of.observed = *observed
 		for _, c := range facts {
-			of.candidates[c.ID()] = &candidate{candidate: c.Candidate, version: protocol.Version(c.ResourceVersion), observed: c.Observed}
+			of.candidates = append(of.candidates, &candidate{candidate: c.Candidate, version: protocol.Version(c.ResourceVersion), observed: c.Observed})
 			l.leaseOf[c.ID()] = key
 		}
 	}

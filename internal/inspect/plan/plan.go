@@ -243,7 +243,7 @@ func (w *world) changed(l *lease, to, why string) {
 }
 
 // ruling returns the version whose features are active: the emulated one, or else the binary's.
-func (p *process) ruling() (strategy.Version, bool) {
+func (p *process) ruling() (*strategy.Version, bool) {
 	if p.emulation.Text != "" {
 		return p.emulation, p.emulation.Err == nil
 	}

@@ -46,7 +46,7 @@ type process struct {
 	incarnation int
 	base        string
 	// binary and emulation are for people.
-	binary, emulation strategy.Version
+	binary, emulation *strategy.Version
 	candidate         *strategy.Candidate
 }
 
@@ -83,7 +83,7 @@ func (w *world) adoptHolder(l *lease, observed *election.Observations) {
 	}
 	p := l.process(holder)
 	if p == nil {
-		p = &process{name: holder, node: holder, alive: true, plain: true, incarnation: 1}
+		p = &process{name: holder, node: holder, alive: true, plain: true, incarnation: 1, binary: &strategy.Version{}, emulation: &strategy.Version{}}
 		l.processes = append(l.processes, p)
 	}
 	p.duration, p.polledAt = cmp.Or(observed.HolderDuration, claim.Duration), claim.Seen
@@ -205,7 +205,7 @@ func (w *world) exit(l *lease, p *process) {
 }
 
 // start starts a process. If like is set, the new one replaces it under a new name.
-func (w *world) start(l *lease, node string, binary, emulation strategy.Version, like *process) {
+func (w *world) start(l *lease, node string, binary, emulation *strategy.Version, like *process) {
 	p := &process{node: node, alive: true, incarnation: 1, base: node, binary: binary, emulation: emulation}
 	c := &strategy.Candidate{
 		Namespace: l.key.Namespace, LeaseName: l.key.Name, Node: node, Binary: binary, Emulation: emulation,

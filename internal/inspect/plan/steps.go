@@ -32,7 +32,7 @@ type Step struct {
 	// Node is the name of the node, or of a candidate.
 	Node string
 	// Binary and Emulation are the new versions; zero for Leave.
-	Binary, Emulation strategy.Version
+	Binary, Emulation *strategy.Version
 	// text is the step as it was given.
 	text string
 }
@@ -84,7 +84,7 @@ func ParseStep(text string) (Step, error) {
 		emulation = binary
 	}
 	s.Binary, s.Emulation = strategy.ParseVersion(binary), strategy.ParseVersion(emulation)
-	for _, v := range []strategy.Version{s.Binary, s.Emulation} {
+	for _, v := range []*strategy.Version{s.Binary, s.Emulation} {
 		if v.Err != nil {
 			return Step{}, fmt.Errorf("step %q: %q is not a version: %w", text, v.Text, v.Err)
 		}

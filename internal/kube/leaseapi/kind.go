@@ -31,6 +31,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/utils/lru"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -159,6 +160,7 @@ func Compact(object any) (any, error) {
 				continue
 			}
 			if c := k.Candidate(obj); c != nil {
+				c.Binary, c.Emulation = shared(c.Binary), shared(c.Emulation)
 				return Parsed{c}, nil
 			}
 		}
@@ -167,6 +169,17 @@ func Compact(object any) (any, error) {
 		obj.SetManagedFields(nil)
 	}
 	return obj, nil
+}
+
+var versions = lru.New(256)
+
+// shared returns one copy of each version: a cluster has many candidates and few versions.
+func shared(v *strategy.Version) *strategy.Version {
+	if known, ok := versions.Get(v.Text); ok {
+		return known.(*strategy.Version)
+	}
+	versions.Add(v.Text, v)
+	return v
 }
 
 // readSpec reads the spec of a LeaseCandidate field by field, and says why it leaves out any of them.

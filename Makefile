@@ -105,7 +105,7 @@ candidates scale upgrades flavours programs fencing footprint: servers
 ##@ Build
 
 build: ## Build bin/coordinator, bin/candidate and bin/leasectl, static and with their version, for this machine or GOOS= and GOARCH=.
-	@for program in coordinator candidate leasectl; do GO=$(GO) VERSION=$(VERSION) hack/build.sh bin/$$program $$program; done
+	@for program in coordinator candidate leasectl; do GO=$(GO) VERSION=$(VERSION) hack/build.sh bin/$$program$$($(GO) env GOEXE) $$program; done
 
 docs: ## Render all documents as HTML into bin/docs, with a search that needs no server.
 	@rm -rf bin/docs

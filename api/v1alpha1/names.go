@@ -176,3 +176,7 @@ const (
 	// Sticky keeps the present leader.
 	Sticky coordinationv1.CoordinatedLeaseStrategy = Group + "/Sticky"
 )
+
+// EndpointSliceManager is the label endpointslice.kubernetes.io/managed-by of the EndpointSlices that route to a leader.
+// Kubernetes' own controller leaves them alone.
+const EndpointSliceManager = "candidate." + Group

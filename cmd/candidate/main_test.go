@@ -381,3 +381,35 @@ func TestStopped(t *testing.T) {
 		t.Errorf("exit code %d, want 137", code)
 	}
 }
+
+func TestStopping(t *testing.T) {
+	const app = `trap "sleep $1; echo saved; exit" $0; echo up; while :; do sleep 0.1; done`
+	for name, test := range map[string]struct {
+		args        []string
+		signal      syscall.Signal
+		output, log string
+	}{
+		"under a start script":  {[]string{"sh", "-c", `sh -c "$0" TERM 0.5; true`, app}, syscall.SIGTERM, "saved", ""},
+		"in another session":    {[]string{"sh", "-c", `setsid sh -c "$0" TERM 0.5; true`, app}, syscall.SIGTERM, "saved", ""},
+		"another stop signal":   {[]string{"--stop-signal=USR1", "sh", "-c", app, "USR1", "0"}, syscall.SIGUSR1, "saved", ""},
+		"SIGTERM is translated": {[]string{"--stop-signal=USR1", "sh", "-c", app, "USR1", "0"}, syscall.SIGTERM, "saved", ""},
+		"longer than the lease": {[]string{"--drain-limit=30s", "sh", "-c", app, "TERM", "7"}, syscall.SIGTERM, "saved", ""},
+		"too slow":              {[]string{"--drain-limit=2s", "sh", "-c", app, "TERM", "60"}, syscall.SIGTERM, "", "raise --drain-limit"},
+		"mixed spares a job":    {[]string{"--kill-mode=mixed", "sh", "-c", `trap : TERM; sh -c "echo up; sleep 1; echo done"`}, syscall.SIGTERM, "done", ""},
+		"mixed kills the rest":  {[]string{"--kill-mode=mixed", "sh", "-c", `sleep 60 & echo up; wait`}, syscall.SIGTERM, "", "--kill-mode=control-group"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			_, kubeconfig := serve(t)
+			p := execute(t, lead(kubeconfig, test.args...)...)
+			p.line()
+			p.signal(test.signal)
+			if test.output != "" && p.line() != test.output {
+				t.Errorf("it did not say %q", test.output)
+			}
+			if p.code(); !strings.Contains(p.errors.String(), test.log) || strings.Contains(p.errors.String(), "Killed processes") != (test.log != "") {
+				t.Errorf("want %q in the log", test.log)
+			}
+		})
+	}
+}

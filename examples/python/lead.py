@@ -65,9 +65,16 @@ def lead(work, sidecar="127.0.0.1:4040", silence=10):
 
 def serve(mandate, stop):
     """The work of this example."""
+    answering = threading.Lock()
 
     class Page(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
+            with answering:
+                # A connection may outlive the term in which it was opened.
+                if not stop.is_set():
+                    self.answer()
+
+        def answer(self):
             self.send_response(200)
             self.end_headers()
             self.wfile.write(f"{os.environ.get('POD_NAME')} leads by the mandate {mandate}\n".encode())
@@ -75,6 +82,8 @@ def serve(mandate, stop):
     with http.server.ThreadingHTTPServer(("", int(os.environ.get("PORT", 8080))), Page) as server:
         threading.Thread(target=lambda: (stop.wait(), server.shutdown()), daemon=True).start()
         server.serve_forever()
+    with answering:
+        pass  # the last answer is out before another Pod may lead
 
 
 if __name__ == "__main__":

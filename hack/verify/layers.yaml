@@ -161,11 +161,11 @@ linters:
         pkg-candidate:
           <<: *layer
           files: ["!$test", "${base-path}/pkg/candidate/**"]
-          allow: [*api, &candidacy github.com/lease-coordinator/coordinator/internal/candidacy, &discovery github.com/lease-coordinator/coordinator/internal/kube/discovery, &pkg github.com/lease-coordinator/coordinator/pkg, *protocol]
+          allow: [*api, &candidacy github.com/lease-coordinator/coordinator/internal/candidacy, &discovery github.com/lease-coordinator/coordinator/internal/kube/discovery, &httpclient github.com/lease-coordinator/coordinator/internal/kube/httpclient, &pkg github.com/lease-coordinator/coordinator/pkg, *protocol]
         agent:
           <<: *layer
           files: ["!$test", "${base-path}/internal/agent/**"]
-          allow: [&agent github.com/lease-coordinator/coordinator/internal/agent, *api, *console, *pkg, *version]
+          allow: [&agent github.com/lease-coordinator/coordinator/internal/agent, *api, *console, *httpclient, *pkg, *protocol, *version]
         cmd:
           <<: *layer
           files: ["!$test", "${base-path}/cmd/**"]

@@ -82,7 +82,7 @@ func (m *Machine) observe(l *protocol.Lease, now time.Duration) {
 	// A candidate also reads past its watch, so a write that shows no claim may hide one. So may a Lease that is still missing,
 	// if the read was overdue.
 	changed := !m.known || l.Exists || m.lease.Exists || now > m.pollAt()+m.config.RenewDeadline
-	if event == protocol.Unexplained || event == protocol.Unchanged && changed {
+	if event == protocol.Unexplained || event == protocol.Unchanged && changed && !m.takesForVacant(l) {
 		m.claims.Gap(clock(now))
 	}
 	switch {

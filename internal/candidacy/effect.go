@@ -18,6 +18,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -33,6 +34,8 @@ type (
 	}
 	// ReadLease reads the lease from the API server. Report the response to Machine.LeaseRead.
 	ReadLease struct{}
+	// ReadPeers lists the candidates of the lease, which is vacant at Version. Report the response to Machine.PeersRead.
+	ReadPeers struct{ Version uint64 }
 	// BeginAnew says that the API server was restored to an earlier state. Versions seen so far mean nothing any more:
 	// forget what depends on them, and restart watches.
 	BeginAnew struct{}
@@ -71,6 +74,12 @@ func (w WriteLease) Notes(annotations map[string]string) protocol.Notes {
 		change.Why = protocol.ChangeHandedOver
 	case SelfClaim:
 		change.Why, change.Estimated = protocol.ChangeSelfClaimed, true
+	case TakeUp:
+		if w.Base.InTree() && annotations[v1alpha1.LastChangeAnnotation] != "" {
+			// It is about an earlier term.
+			return protocol.Notes{v1alpha1.LastChangeAnnotation: ""}
+		}
+		return nil
 	default:
 		return nil
 	}
@@ -84,6 +93,7 @@ func (w WriteLease) Notes(annotations map[string]string) protocol.Notes {
 
 func (WriteLease) effect()        {}
 func (ReadLease) effect()         {}
+func (ReadPeers) effect()         {}
 func (BeginAnew) effect()         {}
 func (WriteRegistration) effect() {}
 func (StartWork) effect()         {}
@@ -107,6 +117,8 @@ const (
 	Release Write = "Release"
 	// SelfClaim takes a vacant lease that no coordinator takes care of.
 	SelfClaim Write = "SelfClaim"
+	// CreateEmpty creates a missing Lease without a holder.
+	CreateEmpty Write = "CreateEmpty"
 )
 
 // RegistrationWrite says what a write to the candidate's own object is for.

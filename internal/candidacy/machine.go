@@ -31,14 +31,21 @@ type Config struct {
 	// LeaseDuration is how long a claim lasts without renewal, RenewDeadline how long the work continues without one,
 	// and RetryPeriod the time between renewals. LeaseDuration > RenewDeadline > 1.2 x RetryPeriod.
 	LeaseDuration, RenewDeadline, RetryPeriod time.Duration
-	// DrainLimit is how long the work may take to stop. At most LeaseDuration - RenewDeadline.
+	// DrainLimit is how long the work may take to stop. It never outlasts the claim.
 	DrainLimit time.Duration
 	// HandOffWait is how long a candidate that resigns and has stopped its work waits for a coordinator to name its
 	// successor. Then it releases the lease.
 	HandOffWait time.Duration
+	// SuccessorWait is how long a leader that shuts down works on until its successor is named, so that nobody leads for
+	// only two writes.
+	SuccessorWait time.Duration
 	// FallbackAfter is how long a lease must be vacant before the candidate takes it by itself, whether or not a
 	// coordinator pings. Negative: never.
 	FallbackAfter time.Duration
+	// TakeTurns replaces FallbackAfter: a vacant lease goes to a coordinator if one acts, and else to the best candidate.
+	TakeTurns bool
+	// SkipInitialWait takes a missing or empty Lease for vacant until a holder has been seen.
+	SkipInitialWait bool
 	// RegistrationPeriod is the longest time between renewals of the candidate's own object.
 	RegistrationPeriod time.Duration
 }
@@ -118,6 +125,7 @@ type Machine struct {
 	restUntil      time.Duration
 
 	ownObject
+	turn turn
 
 	nominated, aside, unhealthy, shutdown, done bool
 	shutdownAt                                  time.Duration
@@ -169,7 +177,7 @@ func (m *Machine) LeaseRead(l protocol.Lease, failed bool, at Instant) []Effect 
 // was restored to an earlier state. The previous leader may still be leading, and what this process knows about its own
 // claim remains true.
 func (m *Machine) beginAnew(now time.Duration) {
-	m.known, m.token = false, 0
+	m.known, m.token, m.turn = false, 0, turn{}
 	m.claims.Gap(clock(now))
 	m.registration.Version, m.registered = 0, false
 }
@@ -319,6 +327,14 @@ func (m *Machine) Unreleased(now time.Duration) time.Duration {
 // Following returns the lease as last seen, and whether it was seen at all.
 func (m *Machine) Following() (protocol.Lease, bool) { return m.lease, m.known }
 
+// InitialWait returns how long the candidate still waits for a leader whose Lease may have been deleted or emptied before it began.
+func (m *Machine) InitialWait(now time.Duration) time.Duration {
+	if m.lastHolder != "" || !m.mayClaim() {
+		return 0
+	}
+	return max(0, m.notBefore()-now)
+}
+
 // ClaimEnd returns when the claim last seen on the lease runs out.
 func (m *Machine) ClaimEnd() time.Duration { return m.claimEnd }
 
@@ -402,7 +418,7 @@ func (m *Machine) stopReason(now time.Duration) string {
 		return "another term has begun"
 	}
 	switch {
-	case m.shutdown:
+	case m.shutdown && !m.worksOn(now):
 		return "the candidate shuts down"
 	case m.aside:
 		return "the candidate withdraws"
@@ -412,6 +428,11 @@ func (m *Machine) stopReason(now time.Duration) string {
 		return fmt.Sprintf("end of term in favour of %q", m.lease.Preferred)
 	}
 	return ""
+}
+
+// worksOn reports whether a leader that shuts down still waits for its successor to be named.
+func (m *Machine) worksOn(now time.Duration) bool {
+	return m.expectsCoordinator() && m.registration.Exists && !m.endOfTerm() && now < m.shutdownAt+m.config.SuccessorWait
 }
 
 // ending classifies an end of leadership that happens now.
@@ -444,6 +465,10 @@ func (m *Machine) renewDeadline() time.Duration { return m.renewedAt + m.config.
 
 // workLimit is when the work must have stopped.
 func (m *Machine) workLimit() time.Duration {
+	if m.cancelled && m.lost() {
+		// A longer drain is only for a holder.
+		return min(m.claimUntil(), m.cancelledAt+min(m.config.DrainLimit, m.config.LeaseDuration-m.config.RenewDeadline))
+	}
 	if m.cancelled {
 		return min(m.claimUntil(), m.cancelledAt+m.config.DrainLimit)
 	}
@@ -479,6 +504,7 @@ func (m *Machine) Wake(now time.Duration) (at time.Duration, ok bool) {
 		consider(m.idleSince + m.config.HandOffWait)
 	}
 	if m.shutdown {
+		consider(m.shutdownAt + m.config.SuccessorWait)
 		consider(m.endBy())
 		consider(m.claimUntil())
 	}

@@ -68,6 +68,7 @@ type modelConfig struct {
 	identities []string
 	skew       []protocol.Stamp
 	fallback   time.Duration
+	turns      bool
 	budget     budget
 	// leading starts with the first candidate in office.
 	leading bool
@@ -237,7 +238,7 @@ func (w *world) start(i int, identity string) {
 	*c = modelCandidate{alive: true, identity: identity, wall: c.wall, restarts: c.restarts, registration: c.registration, renewed: -1000 * time.Hour}
 	c.machine = New(Config{
 		Identity: identity, LeaseDuration: 3 * unit, RenewDeadline: 2 * unit, RetryPeriod: unit, DrainLimit: unit,
-		HandOffWait: unit, FallbackAfter: w.config.fallback, RegistrationPeriod: 10000 * time.Hour,
+		HandOffWait: unit, FallbackAfter: w.config.fallback, TakeTurns: w.config.turns, RegistrationPeriod: 10000 * time.Hour,
 	}, w.at(i))
 	c.registration.Known = true
 	w.input(i, "SeeRegistration", func(m *Machine, at Instant) []Effect { return m.SeeRegistration(c.registration, at) })
@@ -278,6 +279,8 @@ func (w *world) input(i int, name string, f func(m *Machine, at Instant) []Effec
 				w.failf("%s reads while it reads", c.identity)
 			}
 			c.reading = true
+		case ReadPeers:
+			effects = append(effects, c.machine.PeersRead(e, nil, at)...)
 		case WriteRegistration:
 			effects = append(effects, w.writeRegistration(i, e, at)...)
 		case StartWork:
@@ -979,7 +982,7 @@ func (e *encoder) backlog(b *backlog) {
 func (e *encoder) machine(m *Machine) {
 	e.bits(m.known, m.coordinated, m.flight.open, m.reading, m.mustRead, m.working, m.cancelled, m.claimed, m.ended, m.nominated,
 		m.shutdown, m.unhealthy, m.done, m.registered, m.doubtful, m.registration.Exists, m.registration.Resigned, m.mine,
-		m.misstated, m.gave, m.resting)
+		m.misstated, m.gave, m.resting, m.turn.of == m.lease.Version)
 	e.lease(&m.lease)
 	e.time(m.claimEnd, 4)
 	e.lease(&m.claims.Held)
@@ -1222,6 +1225,8 @@ var modelConfigs = []modelConfig{
 	{name: "a crash and a deletion", identities: two, leading: true, budget: budget{crashes: 1, deletions: 1}},
 	{name: "a crash and a slow connection", identities: two, fallback: unit, leading: true, open: true, budget: budget{crashes: 1, delays: 1}},
 	{name: "two faults", identities: two, fallback: unit, leading: true, budget: budget{faults: 2}},
+	{name: "turns, a whim and a deletion", identities: two, turns: true, budget: budget{whims: 1, deletions: 1}, open: true},
+	{name: "turns, a crash and a fault", identities: two, turns: true, leading: true, budget: budget{crashes: 1, faults: 1}, open: true},
 	{name: "twins", identities: twins, budget: budget{coordinator: 2}},
 	{name: "twins and a deletion", identities: twins, leading: true, budget: budget{coordinator: 1, deletions: 1}},
 	{name: "twins and a crash", identities: twins, leading: true, budget: budget{crashes: 1}},
@@ -1480,7 +1485,7 @@ func walkAtRandom(t *testing.T, seed uint64) {
 
 // TestModelKnowsTheMachine fails when Machine gets a field that the model's encoder may not know.
 func TestModelKnowsTheMachine(t *testing.T) {
-	if n := len(reflect.VisibleFields(reflect.TypeFor[Machine]())); n != 59 {
+	if n := len(reflect.VisibleFields(reflect.TypeFor[Machine]())); n != 60 {
 		t.Errorf("Machine has %d fields: see to encoder.machine, then correct the number here", n)
 	}
 }

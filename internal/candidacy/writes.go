@@ -69,6 +69,9 @@ func (m *Machine) onLease(at Instant) Effect {
 		}
 		return m.write(TakeUp, next, at)
 	case m.mayClaim() && now >= m.claimAt():
+		if e := m.prepareTurn(at); e != nil {
+			return e
+		}
 		if !m.lease.Exists && m.seenAt < m.claimAt() {
 			// A creation is no compare-and-swap on what was seen; at least it was seen just before.
 			return m.read(now)
@@ -172,8 +175,10 @@ func (m *Machine) handOver(at Instant) Effect {
 
 // awaitsSuccessor reports whether a coordinator is likely to name a successor soon.
 func (m *Machine) awaitsSuccessor(now time.Duration) bool {
-	return m.coordinated && m.claimed && now < m.idleSince+m.config.HandOffWait
+	return m.expectsCoordinator() && m.claimed && now < m.idleSince+m.config.HandOffWait
 }
+
+func (m *Machine) expectsCoordinator() bool { return m.coordinated && !m.lease.SelfClaimed }
 
 // mayClaim reports whether the candidate would take the lease by itself if it were vacant for long enough.
 func (m *Machine) mayClaim() bool {
@@ -202,6 +207,8 @@ func (m *Machine) vacantFor() time.Duration {
 	case m.named() && m.lease.Appointment() && !m.inherited():
 		// Whoever wrote it, no claim of another process is running by then.
 		return m.othersUntil
+	case m.config.TakeTurns:
+		return m.turnAt()
 	case m.named():
 		// The in-tree coordinator does not appoint a candidate that the lease already names, and pings it for ever. A
 		// coordinator that prefers another one has had time to appoint it.

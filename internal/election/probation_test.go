@@ -70,7 +70,7 @@ func TestBenchGrows(t *testing.T) {
 
 // probationEnd returns when probation ends for a process of that name, on that host, at that version.
 func probationEnd(o *Observations, name, host, version string) time.Time {
-	return o.probationOf(&Candidate{Candidate: &strategy.Candidate{Name: name, Node: host, Binary: strategy.ParseVersion(version)}}).until
+	return o.probationOf(&Candidate{Candidate: &strategy.Candidate{Name: name, Node: host, Binary: strategy.ParseVersion(version), Emulation: &strategy.Version{}}}).until
 }
 
 func TestProbationGrows(t *testing.T) {
@@ -189,7 +189,7 @@ func TestSharedHost(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			candidate := func(name string, seen, moved float64) Candidate {
-				return Candidate{Candidate: &strategy.Candidate{Name: name, Node: "host"}, Observed: CandidateObservations{Seen: at(seen), Moved: at(moved)}}
+				return Candidate{Candidate: &strategy.Candidate{Name: name, Node: "host", Binary: &strategy.Version{}, Emulation: &strategy.Version{}}, Observed: CandidateObservations{Seen: at(seen), Moved: at(moved)}}
 			}
 			s := &Snapshot{Now: at(16), Observed: &Observations{Tracker: protocol.Tracker{Claim: protocol.Claim{Holder: "host_1", Seen: at(0), Duration: 15 * time.Second}}}}
 			s.Candidates = []Candidate{candidate("host_1", -90, -90), candidate("host_2", tt.seen, tt.moved)}

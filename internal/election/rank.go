@@ -37,6 +37,8 @@ type Verdict struct {
 	Priority int32
 	// Drained is set if an operator keeps leadership off the candidate or its node, and skewAllowed if newer ones may lead instead.
 	Drained, skewAllowed bool
+	// stays is set for the candidate that a rolling update is least likely to replace next.
+	stays bool
 	// Inadmissible says why the candidate does not count; "" if it does.
 	Inadmissible string
 	// Keys are what the strategy ranks the candidate by; nil if it is inadmissible.
@@ -146,6 +148,7 @@ func (e *evaluation) rank() {
 			v.Requested = v.Inadmissible == "" && e.asksFor(v, oldest)
 		}
 	}
+	e.markYoungest()
 	slices.SortFunc(r.verdicts, func(a, b Verdict) int {
 		if a.Inadmissible != "" || b.Inadmissible != "" {
 			return byAdmissibleThenName(a, b)
@@ -154,6 +157,23 @@ func (e *evaluation) rank() {
 	})
 	if r.admissible == 0 {
 		r.obstacle = &Decision{Action: None, Reason: ReasonNoAdmissibleCandidate, Strategy: r.name, Detail: reasonsOf(r.verdicts)}
+	}
+}
+
+// markYoungest prefers the youngest candidate among its equals once a holder of the library resigns. By KEP-4355's order,
+// leadership would pass through every Pod that a rolling update has yet to replace.
+func (e *evaluation) markYoungest() {
+	holder, verdicts := e.candidate(protocol.HolderOf(e.Lease)), e.ranking.verdicts
+	resigns := holder != nil && holder.Ineligible == protocol.Resigning
+	if !resigns && (e.Observed == nil || !e.Observed.Held.ReleasedByLibrary()) {
+		return
+	}
+	youngest := slices.MaxFunc(verdicts, func(a, b Verdict) int {
+		// Creation times are whole seconds.
+		return cmp.Or(a.Created.Compare(b.Created), a.Observed.Seen.Compare(b.Observed.Seen), byNameThenKind(&b, &a))
+	})
+	for i := range verdicts {
+		verdicts[i].stays = verdicts[i].Candidate == youngest.Candidate
 	}
 }
 
@@ -171,10 +191,13 @@ func byNameThenKind(a, b *Verdict) int {
 	return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind))
 }
 
-// merit is negative if a makes the better leader: by request (rule 26), then by priority, then by the strategy's keys (rule
+// merit is negative if a makes the better leader: by request (rule 26), then by priority, then releases first, then by the strategy's keys (rule
 // 4). A drain counts after the version, or before it if it allows skew (rule 27). Only merit preempts a healthy holder.
 func merit(a, b *Verdict) int {
 	if d := cmp.Or(trueFirst(a.Requested, b.Requested), trueFirst(!a.skewAllowed, !b.skewAllowed), cmp.Compare(b.Priority, a.Priority)); d != 0 {
+		return d
+	}
+	if d := trueFirst(!protocol.IsUnreleased(a.Binary.Text), !protocol.IsUnreleased(b.Binary.Text)); d != 0 {
 		return d
 	}
 	if a.Drained != b.Drained && !emulatesOlder(a, b) && !emulatesOlder(b, a) {
@@ -193,12 +216,12 @@ func trueFirst(a, b bool) int {
 	return 1
 }
 
-// order is total: merit, then the older, then the lower name.
+// order is total: merit, then the one that stays, then the older, then the lower name.
 func order(a, b *Verdict) int {
 	if d := merit(a, b); d != 0 {
 		return d
 	}
-	return cmp.Or(a.Created.Compare(b.Created), byNameThenKind(a, b))
+	return cmp.Or(trueFirst(a.stays, b.stays), a.Created.Compare(b.Created), byNameThenKind(a, b))
 }
 
 // reasonsOf lists why candidates are inadmissible, for people: the first few by name.

@@ -63,3 +63,8 @@ func (l Lease) Releases(before Lease) bool {
 	return l.Exists && l.Holder == "" && before.Exists && before.Holder != "" && l.UID == before.UID &&
 		l.Renewed > before.Renewed && l.Transitions == before.Transitions && l.Duration == releaseMark && before.Duration != releaseMark
 }
+
+// ReleasedByLibrary reports whether the lease is as the library leaves it, which keeps its term's token and acquireTime.
+func (l Lease) ReleasedByLibrary() bool {
+	return l.Holder == "" && l.Duration == releaseMark && l.Token != "" && l.Acquired != l.Renewed
+}

@@ -18,6 +18,7 @@ import (
 	"cmp"
 	"math"
 	"strconv"
+	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -71,6 +72,8 @@ type Lease struct {
 	Paused bool
 	// HandedOver is set for an appointment that the former holder wrote itself.
 	HandedOver bool
+	// SelfClaimed is set if the last holder that said how it came to lead had taken the lease itself.
+	SelfClaimed bool
 }
 
 // Read returns what a Lease says; nil stands for no Lease. Any field may be missing.
@@ -88,10 +91,14 @@ func Read(l *coordinationv1.Lease) Lease {
 		HolderPod:   notes[v1alpha1.HolderPodAnnotation],
 		Coordinated: ptr.Deref(spec.Strategy, "") != "" || notes[v1alpha1.StrategyAnnotation] != "",
 		Paused:      notes[v1alpha1.PausedAnnotation] == v1alpha1.PausedTrue,
+		// Without decoding, since this is read at every renewal. Within JSON strings, quotes are escaped.
+		SelfClaimed: strings.Contains(notes[v1alpha1.LastChangeAnnotation], `"why":"`+ChangeSelfClaimed+`"`),
 	}
 	if lease.Preferred == "" {
 		lease.Preferred = notes[v1alpha1.PreferredHolderAnnotation]
 	}
+	// The in-tree coordinator leaves the annotation as it is.
+	lease.SelfClaimed = lease.SelfClaimed && lease.Acquired != 0
 	if lease.Appointment() {
 		change, ok := LastChange(l)
 		lease.HandedOver = ok && change.Why == ChangeHandedOver

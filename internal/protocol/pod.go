@@ -15,6 +15,7 @@
 package protocol
 
 import (
+	"maps"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -48,4 +49,17 @@ func (l Lease) Pod() Pod {
 		return Pod{}
 	}
 	return p
+}
+
+// Replicas reports whether two Pods have the same labels, apart from those by which controllers tell revisions and Pods apart.
+func Replicas(a, b map[string]string) bool {
+	a, b = maps.Clone(a), maps.Clone(b)
+	for _, key := range []string{
+		"pod-template-hash", "pod-template-generation", "controller-revision-hash", "statefulset.kubernetes.io/pod-name",
+		"apps.kubernetes.io/pod-index", "app.kubernetes.io/version", "helm.sh/chart", "topology.kubernetes.io/zone", "topology.kubernetes.io/region",
+	} {
+		delete(a, key)
+		delete(b, key)
+	}
+	return maps.Equal(a, b)
 }

@@ -244,5 +244,5 @@ func (l Lease) predates(other Lease) bool {
 // keepsTerm reports whether a release names the term that it ends, by its token and acquireTime. The library's does, and is a
 // compare-and-swap on its own claim. client-go's overwrites acquireTime.
 func (l Lease) keepsTerm(held Lease) bool {
-	return l.Token != "" && l.Token == held.Token && l.Acquired == held.Acquired && l.Acquired != l.Renewed
+	return l.ReleasedByLibrary() && l.Token == held.Token && l.Acquired == held.Acquired
 }

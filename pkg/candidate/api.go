@@ -36,6 +36,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
 )
 
 var leaseResource = coordinationv1.SchemeGroupVersion.WithResource("leases")
@@ -81,7 +82,7 @@ func connect(config *rest.Config, namespace string, timeout time.Duration) (*api
 		}
 	}
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return impatient{next} })
-	client, err := rest.HTTPClientFor(config)
+	client, err := httpclient.For(config)
 	if err != nil {
 		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
 	}

@@ -36,6 +36,9 @@ import (
 // the successor. A coordinator that is running needs milliseconds.
 const handOffWait = 500 * time.Millisecond
 
+// successorWait is how long its work goes on for that.
+const successorWait = 100 * time.Millisecond
+
 // registrationPeriod is the longest time between two renewals of the LeaseCandidate. Coordinators ping candidates that they
 // have not heard from for 15 minutes, so that in a steady state there are no pings.
 const registrationPeriod = 10 * time.Minute
@@ -55,6 +58,8 @@ type Candidate struct {
 	clock  func() time.Duration
 	exit   func(code int)
 	stderr io.Writer
+
+	successorWait time.Duration
 
 	// identity is that of the configuration, until another process turns out to use it.
 	identity atomic.Pointer[string]
@@ -97,6 +102,8 @@ func New(config Config) (*Candidate, error) {
 		clock:  sinceBoot,
 		exit:   os.Exit,
 		stderr: os.Stderr,
+
+		successorWait: successorWait,
 	}
 	c.identity.Store(&config.Identity)
 	c.entry.name = c.Identity
@@ -107,7 +114,7 @@ func New(config Config) (*Candidate, error) {
 // accord. It may be called only once.
 //
 // When ctx is done, the candidate resigns. It marks its LeaseCandidate, so that a coordinator chooses a successor, and
-// cancels Lead's context. Once Lead has returned, it hands over or releases the lease and removes its LeaseCandidate. If
+// cancels Lead's context when that has happened, after 100 ms at most. Once Lead has returned, it hands over or releases the lease and removes its LeaseCandidate. If
 // the API server does not answer, it gives up after RenewDeadline; whatever could not be withdrawn by then is logged, and
 // expires.
 //
@@ -193,6 +200,9 @@ func (c *Candidate) machineConfig() candidacy.Config {
 		DrainLimit:         c.config.DrainLimit,
 		HandOffWait:        min(handOffWait, c.config.RenewDeadline/4),
 		FallbackAfter:      c.config.FallbackAfter,
+		TakeTurns:          c.config.FallbackAfter == 0,
+		SkipInitialWait:    c.config.SkipInitialWait,
+		SuccessorWait:      c.successorWait,
 		RegistrationPeriod: registrationPeriod,
 	}
 }

@@ -35,6 +35,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Defaults of the durations in Config, which are those of the Kubernetes components.
@@ -42,9 +43,11 @@ const (
 	DefaultLeaseDuration = 15 * time.Second
 	DefaultRenewDeadline = 10 * time.Second
 	DefaultRetryPeriod   = 2 * time.Second
-	DefaultFallbackAfter = 30 * time.Second
 	DefaultHealthPeriod  = 5 * time.Second
 )
+
+// DefaultFallbackAfter is a Config.FallbackAfter that outlasts the failover of a coordinator. It applies only where it is set.
+const DefaultFallbackAfter = 30 * time.Second
 
 // maxLeaseDuration is the longest that leaseDurationSeconds, a 32-bit number, can express.
 const maxLeaseDuration = math.MaxInt32 * time.Second
@@ -55,7 +58,6 @@ const maxLeaseDuration = math.MaxInt32 * time.Second
 // New enforces the timing rule:
 //
 //	LeaseDuration > RenewDeadline > 1.2 x RetryPeriod
-//	DrainLimit <= LeaseDuration - RenewDeadline
 //
 // The zero value of a duration stands for its default.
 type Config struct {
@@ -65,7 +67,8 @@ type Config struct {
 	// the caller then has to make sure that a dead connection is noticed, and not shared by all requests.
 	RestConfig *rest.Config
 
-	// Namespace and LeaseName identify the Lease to lead. Required. LeaseName is a DNS subdomain of at most 253 characters.
+	// Namespace and LeaseName identify the Lease to lead. LeaseName is required, a DNS subdomain of at most 253 characters.
+	// Namespace defaults to that of the Pod's service account, as in controller-runtime.
 	Namespace, LeaseName string
 
 	// Identity is the holder identity, and the name of the LeaseCandidate: at most 253 letters, digits, "-", "_" and ".".
@@ -79,7 +82,8 @@ type Config struct {
 
 	// BinaryVersion is the version of the program, and EmulationVersion the version that it behaves like. They are semantic
 	// versions; a leading "v" and the patch number are optional. BinaryVersion is required. EmulationVersion defaults to
-	// it, and cannot be higher. Anything that is not a version, such as a commit hash, is refused, and so is 0.0.0.
+	// it, and cannot be higher. A word such as "dev" or "(devel)", 0.0.0, and Go's pseudo-versions mark a build that is
+	// not released, which ranks below every release. Anything else, such as a commit hash, is refused.
 	BinaryVersion, EmulationVersion string
 
 	// Strategy by which the coordinator is to choose among the candidates. Default: OldestEmulationVersion. All candidates
@@ -99,14 +103,17 @@ type Config struct {
 	// RetryPeriod is the time between renewals. The leader makes one request in each. Default: 2s.
 	RetryPeriod time.Duration
 	// DrainLimit is how long Lead may go on after its context is done, before OnDeadline is called. The lease is renewed
-	// meanwhile. Default, and highest value: LeaseDuration - RenewDeadline.
+	// meanwhile, so it may be as long as the Pod's grace period. If renewals fail or the lease is lost, Lead has only the
+	// default: LeaseDuration - RenewDeadline.
 	DrainLimit time.Duration
 
-	// FallbackAfter is how long the lease must be without a valid holder before the candidate takes it by itself, as in
-	// plain leader election. A coordinator that only pings, and appoints nobody, does not delay that. If it is shorter than
-	// the few seconds that a coordinator may need for an election, the strategy is no longer reliable. Default: 30s;
-	// negative: never.
+	// FallbackAfter is how long the lease must be without a valid holder before the candidate takes it by itself, whatever
+	// a coordinator or other candidates do. Negative: never. By default there is no fixed time: a coordinator has a head start
+	// of 1s, or of 6s after its last ping, and then the best candidate by priority and version takes the lease.
 	FallbackAfter time.Duration
+	// SkipInitialWait is for development. Without a coordinator, a candidate that finds no Lease waits for 15s or LeaseDuration,
+	// whichever is longer, since it may have been deleted under a leader. With this set, and FallbackAfter not, it leads at once.
+	SkipInitialWait bool
 
 	// Lead is the work. Required. It is called each time that the candidate becomes leader, in a goroutine of its own, and
 	// never twice at once. It must return soon after ctx is done, and within DrainLimit at the latest: the lease is handed
@@ -164,8 +171,10 @@ func (c Config) complete() (Config, error) {
 	if c.Lead == nil {
 		fault("Lead is required")
 	}
-	for _, message := range validation.IsDNS1123Label(c.Namespace) {
-		fault("Namespace %q: %s", c.Namespace, message)
+	if c.Namespace = cmp.Or(c.Namespace, ownNamespace()); c.Namespace == "" {
+		faults = append(faults, errNoNamespace)
+	} else if messages := validation.IsDNS1123Label(c.Namespace); len(messages) > 0 {
+		fault("Namespace %q: %s", c.Namespace, strings.Join(messages, "; "))
 	}
 	for _, message := range validation.IsDNS1123Subdomain(c.LeaseName) {
 		fault("LeaseName %q: %s", c.LeaseName, message)
@@ -182,6 +191,9 @@ func (c Config) complete() (Config, error) {
 		fault("Identity %q: %s", c.Identity, message)
 	}
 
+	if unreleased.MatchString(c.BinaryVersion) {
+		c.BinaryVersion, c.EmulationVersion = protocol.Unreleased(c.Strategy), ""
+	}
 	if c.EmulationVersion == "" {
 		c.EmulationVersion = c.BinaryVersion
 	}
@@ -242,9 +254,6 @@ func (c *Config) completeTiming() (faults []error) {
 			*d.value = d.standard
 		}
 	}
-	if c.FallbackAfter == 0 {
-		c.FallbackAfter = DefaultFallbackAfter
-	}
 	if len(faults) > 0 {
 		return faults
 	}
@@ -258,15 +267,7 @@ func (c *Config) completeTiming() (faults []error) {
 	if c.RenewDeadline-c.RetryPeriod <= c.RetryPeriod/5 {
 		fault("RenewDeadline %s must be longer than 1.2 times RetryPeriod %s", c.RenewDeadline, c.RetryPeriod)
 	}
-	spare := c.LeaseDuration - c.RenewDeadline
-	switch {
-	case spare <= 0:
-	case c.DrainLimit == 0:
-		c.DrainLimit = spare
-	case c.DrainLimit > spare:
-		fault("DrainLimit %s must not be longer than LeaseDuration %s minus RenewDeadline %s, which is %s",
-			c.DrainLimit, c.LeaseDuration, c.RenewDeadline, spare)
-	}
+	c.DrainLimit = cmp.Or(c.DrainLimit, max(0, c.LeaseDuration-c.RenewDeadline))
 	return faults
 }
 
@@ -295,3 +296,17 @@ func parseVersion(s string) (*version.Version, error) {
 
 // looseVersion takes apart what is a semantic version but for a missing patch number or leading zeros, as of a date.
 var looseVersion = regexp.MustCompile(`^\s*v?0*([0-9]+)\.0*([0-9]+)(?:\.0*([0-9]+)(.*))?\s*$`)
+
+// unreleased matches what builds call themselves that are no release: a word, 0.0.0, or a pseudo-version of Go.
+var unreleased = regexp.MustCompile(`^\(?[A-Za-z][A-Za-z-]+\)?$|^v?0\.0\.0($|[-+])|[-.][0-9]{14}-[0-9a-f]{12}($|\+)`)
+
+var (
+	errNoNamespace = errors.New(`Namespace "": it is required outside a Pod`)
+	namespaceFile  = "/var/run/secrets/kubernetes.io/serviceaccount/namespace"
+)
+
+// ownNamespace returns "" outside a Pod.
+func ownNamespace() string {
+	text, _ := os.ReadFile(namespaceFile)
+	return strings.TrimSpace(string(text))
+}

@@ -44,7 +44,7 @@ func TestDefaults(t *testing.T) {
 	}
 	got := c.config
 	if got.LeaseDuration != 15*time.Second || got.RenewDeadline != 10*time.Second || got.RetryPeriod != 2*time.Second ||
-		got.DrainLimit != 5*time.Second || got.FallbackAfter != 30*time.Second || got.HealthPeriod != 5*time.Second {
+		got.DrainLimit != 5*time.Second || got.FallbackAfter != 0 || got.HealthPeriod != 5*time.Second {
 		t.Errorf("durations %+v", got)
 	}
 	if got.EmulationVersion != "1.29.3" || got.Strategy != "OldestEmulationVersion" {
@@ -99,7 +99,7 @@ func TestValidation(t *testing.T) {
 		{"no Lead", func(c *Config) { c.Lead = nil }, []string{"Lead is required"}},
 		{"a commit hash for a version", func(c *Config) { c.BinaryVersion = "abc1234" }, []string{`BinaryVersion "abc1234"`}},
 		{"a hash of digits", func(c *Config) { c.BinaryVersion = "1234567" }, []string{`BinaryVersion "1234567"`}},
-		{"a version of a build without one", func(c *Config) { c.BinaryVersion = "0.0.0" }, []string{`BinaryVersion "0.0.0"`}},
+		{"a version of a build without one", func(c *Config) { c.BinaryVersion = "0.0.0" }, nil},
 		{"no version", func(c *Config) { c.BinaryVersion = "" }, []string{`BinaryVersion ""`, "required"}},
 		{"a bad emulation version", func(c *Config) { c.EmulationVersion = "1.x" }, []string{`EmulationVersion "1.x"`}},
 		{"emulation above binary", func(c *Config) { c.BinaryVersion, c.EmulationVersion = "1.29.0", "1.30.0" },
@@ -120,8 +120,7 @@ func TestValidation(t *testing.T) {
 		{"a lease shorter than the default deadline", set(8*s, 0, 0, 0), []string{"LeaseDuration 8s", "RenewDeadline 10s"}},
 		{"a deadline of 1.2 retry periods", set(15*s, 12*s, 10*s, 0), []string{"RenewDeadline 12s", "RetryPeriod 10s"}},
 		{"a deadline just above", set(15*s, 12*s+1, 10*s, 0), nil},
-		{"a drain limit that is too long", set(15*s, 10*s, 2*s, 5*s+1), []string{"DrainLimit 5.000000001s", "LeaseDuration 15s", "RenewDeadline 10s"}},
-		{"the longest drain limit", set(15*s, 10*s, 2*s, 5*s), nil},
+		{"a drain limit beyond the lease", set(15*s, 10*s, 2*s, 25*s), nil},
 		{"half a second", set(s/2, s/4, s/10, 0), []string{"LeaseDuration 500ms"}},
 		{"one second", set(s, s/2, s/4, 0), nil},
 		{"a second and a half", set(3*s/2, s, s/4, 0), []string{"LeaseDuration 1.5s", "whole number of seconds"}},

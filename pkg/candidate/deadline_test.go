@@ -23,6 +23,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
@@ -214,7 +215,7 @@ func TestAfterTheDeadline(t *testing.T) {
 		api.Prefer("b")
 		pass(time.Minute)
 		a.only("deadline")
-		if notes := child(meta(api.Get(candidateResource, "a")), "annotations"); notes[v1alpha1.IneligibleAnnotation] != resigning {
+		if notes := child(meta(api.Get(candidateResource, "a")), "annotations"); notes[v1alpha1.IneligibleAnnotation] != protocol.Resigning {
 			t.Errorf("the coordinator may choose it: %v", notes)
 		}
 		stopped := time.Now()

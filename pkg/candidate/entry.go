@@ -34,9 +34,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// resigning is the value of IneligibleAnnotation that candidates set themselves; any other is an operator's.
-const resigning = "resigning"
-
 // entry is what a process wants its LeaseCandidate to say.
 type entry struct {
 	name                        func() string
@@ -104,7 +101,7 @@ func (e *entry) from(kind schema.GroupVersionResource, obj *unstructured.Unstruc
 		*stamp.to = protocol.Stamp(t.UnixMicro())
 	}
 	why, marked := obj.GetAnnotations()[v1alpha1.IneligibleAnnotation]
-	seen.Resigned, seen.Ineligible = marked && why == resigning, marked && why != resigning
+	seen.Resigned, seen.Ineligible = marked && why == protocol.Resigning, marked && why != protocol.Resigning
 	if until, err := time.Parse(time.RFC3339, obj.GetAnnotations()[v1alpha1.IneligibleUntilAnnotation]); err == nil {
 		seen.IneligibleFor = time.Until(until)
 		seen.Ineligible = seen.Ineligible && seen.IneligibleFor > 0
@@ -166,7 +163,7 @@ func (e *entry) object(kind schema.GroupVersionResource, renewed protocol.Stamp)
 // a mark that was seen there, and a merge patch can only replace the whole list of owners.
 func (e *entry) updatePatch(seen *unstructured.Unstructured, renewed protocol.Stamp) map[string]any {
 	notes := map[string]any{v1alpha1.SignalAnnotation: v1alpha1.SignalByAnnotations, v1alpha1.InstanceAnnotation: e.instance}
-	if seen.GetAnnotations()[v1alpha1.IneligibleAnnotation] == resigning {
+	if seen.GetAnnotations()[v1alpha1.IneligibleAnnotation] == protocol.Resigning {
 		notes[v1alpha1.IneligibleAnnotation] = nil
 	}
 	meta := map[string]any{"resourceVersion": seen.GetResourceVersion(), "annotations": notes}
@@ -229,7 +226,7 @@ func (a *api) writeCandidate(ctx context.Context, e *entry, kind schema.GroupVer
 		}
 		return patch(map[string]any{"metadata": map[string]any{
 			"resourceVersion": seen.GetResourceVersion(),
-			"annotations":     map[string]any{v1alpha1.IneligibleAnnotation: resigning},
+			"annotations":     map[string]any{v1alpha1.IneligibleAnnotation: protocol.Resigning},
 		}})
 	case candidacy.Delete:
 		if written == "" {

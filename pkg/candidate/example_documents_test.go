@@ -69,16 +69,16 @@ func ExampleNew_fromClientGo() {
 
 // Both ways of an operator.
 func ExampleNewResourceLock_fromControllerRuntime() {
-	_ = func(ctx context.Context, restConfig *rest.Config, version string) error {
+	_ = func(ctx context.Context, restConfig *rest.Config, version string, enableLeaderElection bool) error {
 		lock, err := candidate.NewResourceLock(candidate.Config{
-			RestConfig: restConfig, Namespace: "default", LeaseName: "my-operator", BinaryVersion: version,
+			RestConfig: restConfig, LeaseName: "my-operator", BinaryVersion: version,
 			Logger: ctrl.Log.WithName("candidate"),
 		})
 		if err != nil {
 			return err
 		}
 		mgr, err := ctrl.NewManager(restConfig, ctrl.Options{
-			LeaderElection:                      true,
+			LeaderElection:                      enableLeaderElection,
 			LeaderElectionReleaseOnCancel:       true,
 			LeaderElectionResourceLockInterface: lock, // the first line
 		})
@@ -119,7 +119,7 @@ func ExampleNewResourceLock_fromControllerRuntime() {
 // A process that was suspended sends nothing late.
 func ExampleCandidate_WriteGate() {
 	_ = func(restConfig *rest.Config, c *candidate.Candidate) {
-		restConfig.Wrap(c.WriteGate()) // or lock.WriteGate(), before the manager is made
+		restConfig.Wrap(c.WriteGate()) // or lock.WriteGate(), before the manager is made and only with leader election
 	}
 }
 

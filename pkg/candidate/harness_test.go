@@ -77,6 +77,8 @@ func config(api *fakeapi.Server, identity string) Config {
 	return Config{
 		RestConfig: &rest.Config{Host: "http://fake", Transport: api},
 		Namespace:  "ns", LeaseName: "l", Identity: identity, BinaryVersion: "1.37.0",
+		// Most tests play a coordinator that takes its time.
+		FallbackAfter: DefaultFallbackAfter,
 	}
 }
 

@@ -158,7 +158,10 @@ func leasePatch(base, next *protocol.Lease, changes protocol.Notes) map[string]a
 }
 
 func newLease(name string, l *protocol.Lease, changes protocol.Notes) *unstructured.Unstructured {
-	notes := map[string]any{v1alpha1.FencingTokenAnnotation: l.Token}
+	notes := map[string]any{}
+	if l.Token != "" {
+		notes[v1alpha1.FencingTokenAnnotation] = l.Token
+	}
 	for key, value := range changes {
 		if value != "" {
 			notes[key] = value

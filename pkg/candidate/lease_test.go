@@ -30,7 +30,7 @@ func TestFallback(t *testing.T) {
 		after  time.Duration
 		want   time.Duration
 	}{
-		{"no coordinator", func(*fakeapi.Server) {}, 0, 30 * time.Second},
+		{"no coordinator", func(*fakeapi.Server) {}, DefaultFallbackAfter, 30 * time.Second},
 		{"no LeaseCandidates", func(a *fakeapi.Server) { a.Served = nil }, 20 * time.Second, 20 * time.Second},
 		{"no right to LeaseCandidates", func(a *fakeapi.Server) {
 			a.Fault = func(r request) fault {

@@ -60,6 +60,10 @@ type ResourceLock struct {
 	runnable  *Runnable
 	// released is closed when the elector has released the lease, and ended when the candidate's Run has returned.
 	released, ended chan struct{}
+	// asked is closed when an elector first reads the lock. unusable is why the candidacy cannot begin then.
+	asked    chan struct{}
+	askOnce  sync.Once
+	unusable error
 	// result is what Run has returned, once ended is closed.
 	result error
 	// told receives the reason for which leadership ends, or for which the manager is to end without having led.
@@ -98,6 +102,8 @@ type ResourceLock struct {
 // RenewDeadline. Like any manager with leader election, it cannot be started again, and its process must end. For a process
 // that lives on, use RunManager.
 //
+// With LeaderElection off, no elector asks the lock, and it makes no request at all.
+//
 // Handing over too early would make two leaders. So the lock accepts a release only from a manager that was stopping, and
 // relies on these options:
 //
@@ -110,6 +116,7 @@ type ResourceLock struct {
 // Do not use the lock for an elector of your own whose context ends before the work has: it would release at once. Use New.
 func NewResourceLock(config Config) (*ResourceLock, error) {
 	l := &ResourceLock{
+		asked:    make(chan struct{}),
 		released: make(chan struct{}), ended: make(chan struct{}), changed: make(chan struct{}), told: make(chan error, 1),
 	}
 	l.runnable = &Runnable{l}
@@ -117,12 +124,17 @@ func NewResourceLock(config Config) (*ResourceLock, error) {
 	if config.Lead != nil {
 		fault = errors.New("making the resource lock: Lead must not be set: the manager is what leads")
 	}
+	if config.Namespace == "" && ownNamespace() == "" {
+		// As in controller-runtime, that is an error only with leader election.
+		config.Namespace, l.unusable = metav1.NamespaceDefault, errNoNamespace
+	}
 	config.Lead = l.lead
 	candidate, err := New(config)
 	if err := errors.Join(fault, err); err != nil {
 		return nil, err
 	}
-	l.candidate = candidate
+	// A manager stops by itself, and DrainLimit must count from then.
+	l.candidate, candidate.successorWait = candidate, 0
 	return l, nil
 }
 
@@ -161,6 +173,7 @@ func (l *ResourceLock) RecordEvent(string) {}
 // Get returns the election record that the elector is to see. Until the candidate leads, it blocks until ctx is done: after
 // any other answer, an elector would not ask again for a RetryPeriod or two.
 func (l *ResourceLock) Get(ctx context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
+	l.askOnce.Do(func() { close(l.asked) })
 	if err := l.await(ctx); err != nil {
 		return nil, nil, err
 	}
@@ -369,7 +382,13 @@ func (r *Runnable) Start(ctx context.Context) error {
 	go func() {
 		defer close(l.ended)
 		defer resign()
-		l.result = l.candidate.Run(run)
+		select {
+		case <-run.Done():
+		case <-l.asked:
+			if l.result = l.unusable; l.result == nil {
+				l.result = l.candidate.Run(run)
+			}
+		}
 	}()
 	var told error
 	select {

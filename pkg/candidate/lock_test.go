@@ -32,6 +32,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
@@ -400,7 +401,7 @@ func TestManagerThatDoesNotRelease(t *testing.T) {
 			t.Errorf("the lease was given to %q", api.Holder())
 		}
 		pass(10 * time.Millisecond)
-		if notes := child(meta(api.Get(candidateResource, "a")), "annotations"); notes[v1alpha1.IneligibleAnnotation] != resigning {
+		if notes := child(meta(api.Get(candidateResource, "a")), "annotations"); notes[v1alpha1.IneligibleAnnotation] != protocol.Resigning {
 			t.Errorf("the candidate does not say that it leaves: %v", notes)
 		}
 		// A process that is still there is ended.
@@ -437,6 +438,7 @@ func TestTakenUpButNotAskedFor(t *testing.T) {
 	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := lockOf(t, api, "a")
 		ctx, cancel := context.WithCancel(t.Context())
+		askOnce(t, a.lock)
 		go func() { a.result <- a.lock.Runnable().Start(ctx) }()
 		pass(100 * time.Millisecond)
 		api.Appoint("a")
@@ -473,9 +475,10 @@ func TestTakenUpButNotAskedFor(t *testing.T) {
 }
 
 func TestLockThatIsWiredWrongly(t *testing.T) {
-	t.Run("no elector", func(t *testing.T) {
+	t.Run("an elector that has given up", func(t *testing.T) {
 		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			a := lockOf(t, api, "a")
+			askOnce(t, a.lock)
 			go func() { a.result <- a.lock.Runnable().Start(t.Context()) }()
 			pass(100 * time.Millisecond)
 			api.Appoint("a")
@@ -506,6 +509,7 @@ func TestLockThatIsWiredWrongly(t *testing.T) {
 		inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 			a := lockOf(t, api, "a")
 			ctx, cancel := context.WithCancel(t.Context())
+			askOnce(t, a.lock)
 			go func() { a.result <- a.lock.Runnable().Start(ctx) }()
 			pass(time.Second)
 			if err := a.lock.Runnable().Start(ctx); err == nil {
@@ -531,6 +535,7 @@ func TestPlainElector(t *testing.T) {
 	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := lockOf(t, api, "a", func(_ *player, c *Config) { c.FallbackAfter = -1 })
 		ctx, cancel := context.WithCancel(t.Context())
+		askOnce(t, a.lock)
 		go func() { a.result <- a.lock.Runnable().Start(ctx) }()
 		started, stopped := make(chan struct{}), make(chan struct{})
 		elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
@@ -613,4 +618,35 @@ func TestCreateIsRefused(t *testing.T) {
 		t.Errorf("Describe: %q", got)
 	}
 	a.lock.RecordEvent("became leader")
+}
+
+// askOnce is an elector that reads the lock and goes away.
+func askOnce(t *testing.T, lock *ResourceLock) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, _, err := lock.Get(ctx); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// kubebuilder's make run has --leader-elect=false, and no namespace.
+func TestLockWithoutLeaderElection(t *testing.T) {
+	defer func(file string) { namespaceFile = file }(namespaceFile)
+	namespaceFile = ""
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		c := config(api, "laptop")
+		c.Namespace = ""
+		lock, err := NewResourceLock(c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ended := make(chan error, 1)
+		go func() { ended <- lock.Runnable().Start(t.Context()) }()
+		if pass(time.Hour); len(ended) > 0 || len(api.Asked(time.Time{})) > 0 || lock.Check(nil) != nil {
+			t.Errorf("it has ended, failed its check, or made requests: %v", api.Asked(time.Time{}))
+		}
+		if askOnce(t, lock); !errors.Is(<-ended, errNoNamespace) {
+			t.Error("with an elector, the namespace is needed")
+		}
+	})
 }

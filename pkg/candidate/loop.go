@@ -175,6 +175,8 @@ func (l *loop) carryOut(e candidacy.Effect) {
 		l.writeLease(e)
 	case candidacy.ReadLease:
 		l.Go(l.readLease)
+	case candidacy.ReadPeers:
+		l.readPeers(e)
 	case candidacy.WriteRegistration:
 		l.registration.write(e)
 	case candidacy.MeetTwin:
@@ -329,6 +331,10 @@ func (l *loop) publish() {
 			decided := l.decided
 			l.decided = nil
 			time.AfterFunc(l.c.config.RetryPeriod/4, func() { decided(errUnsure) })
+		}
+		if wait := l.machine.InitialWait(l.c.clock()); l.c.sighting.Load() == nil && wait > 0 {
+			l.log.Info("The Lease is missing or empty. Unless a coordinator appoints a leader, waiting in case it was deleted under one; "+
+				"SkipInitialWait (--skip-initial-wait) turns this off for development", "atLeast", wait.Round(time.Second).String())
 		}
 		before := value(l.c.sighting.Load())
 		now := l.sighted(lease, before)

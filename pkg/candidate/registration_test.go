@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
 
@@ -111,7 +112,7 @@ func TestObjectIsTakenOver(t *testing.T) {
 			c["spec"] = object{"leaseName": lease, "binaryVersion": "1.36.0", "emulationVersion": "1.36.0", "strategy": "OldestEmulationVersion",
 				"renewTime": stampNow(), "future": "field"}
 			meta(c)["labels"] = object{"app": "old", "theirs": "kept"}
-			meta(c)["annotations"] = object{"theirs": "kept", v1alpha1.IneligibleAnnotation: resigning}
+			meta(c)["annotations"] = object{"theirs": "kept", v1alpha1.IneligibleAnnotation: protocol.Resigning}
 			meta(c)["ownerReferences"] = []any{object{"apiVersion": "v1", "kind": "ConfigMap", "name": "o", "uid": "other"}}
 		}
 	}

@@ -23,10 +23,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
@@ -161,7 +159,7 @@ func TestTasks(t *testing.T) {
 
 // documentedTest does what docs/library.md says of tests, while there is no coordinator.
 func documentedTest(a *arena, t *reader) {
-	restConfig, clients := a.node.Config(), a.cluster.Clientset()
+	restConfig := a.node.Config()
 	var token fencing.Token
 	work := func(ctx context.Context) error {
 		token, _ = fencing.FromContext(ctx)
@@ -172,19 +170,9 @@ func documentedTest(a *arena, t *reader) {
 		t.Errorf("the work sees fencing token %q: %v", token, err)
 	}
 
-	// Its claim has run out. Without a Lease, the candidate would wait for 30 s, since it may have been deleted under a leader.
-	lease := &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "my-controller"},
-		Spec: coordinationv1.LeaseSpec{
-			HolderIdentity: ptr.To("nobody"), LeaseDurationSeconds: ptr.To[int32](1), RenewTime: ptr.To(metav1.NowMicro()),
-		},
-	}
-	if _, err := clients.CoordinationV1().Leases("default").Create(ctx, lease, metav1.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
 	c, err := candidate.New(candidate.Config{
-		RestConfig: restConfig, Namespace: "default", LeaseName: "my-controller", BinaryVersion: "1.0.0", Lead: work,
-		LeaseDuration: 3 * time.Second, RenewDeadline: 2 * time.Second, RetryPeriod: time.Second, FallbackAfter: time.Millisecond,
+		RestConfig: restConfig, Namespace: "default", LeaseName: "my-controller", BinaryVersion: "dev", Lead: work,
+		SkipInitialWait: true,
 	})
 	if err != nil {
 		t.Fatal(err)

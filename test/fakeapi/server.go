@@ -232,7 +232,7 @@ func (a *Server) serve(r *http.Request, path []string, body []byte) *http.Respon
 			return refusal(r, 400, "BadRequest")
 		}
 		for _, n := range slices.Sorted(maps.Keys(a.Objects[resource])) {
-			if there := a.Objects[resource][n]; n == name || name == "" && !selector.Empty() && selector.Matches(labelsOf(there)) {
+			if there := a.Objects[resource][n]; n == name || name == "" && resource != "leases" && selector.Matches(labelsOf(there)) {
 				items = append(items, there)
 			}
 		}
@@ -251,6 +251,7 @@ func (a *Server) serve(r *http.Request, path []string, body []byte) *http.Respon
 			return refusal(r, 409, "AlreadyExists")
 		}
 		Meta(obj)["uid"] = fmt.Sprintf("uid-%d", a.version+1)
+		Meta(obj)["creationTimestamp"] = time.Now().UTC().Format(time.RFC3339)
 		obj["kind"], obj["apiVersion"] = kind, gv
 		return answer(r, 201, a.put("ADDED", resource, name, obj))
 	case http.MethodPut:

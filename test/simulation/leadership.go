@@ -147,6 +147,10 @@ func (l *leadership) writtenByCandidate(by *process, old, lease *coordinationv1.
 		}
 		return
 	}
+	if old == nil {
+		// An empty Lease that a candidate creates releases nothing.
+		return
+	}
 	robbed := slices.Clone(l.working)
 	if old != nil {
 		// It has written its claim, but the answer may still be under way.

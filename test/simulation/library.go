@@ -22,6 +22,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
@@ -61,7 +62,7 @@ func newLibrary(c *Candidate) *library {
 	l.machine = candidacy.New(candidacy.Config{
 		Identity: c.name, LeaseDuration: l.timing.lease, RenewDeadline: l.renewDeadline, RetryPeriod: l.retry,
 		DrainLimit: l.timing.lease - l.renewDeadline, HandOffWait: libraryHandOffWait, FallbackAfter: libraryFallback,
-		RegistrationPeriod: libraryRegistration,
+		RegistrationPeriod: libraryRegistration, TakeTurns: c.w.TakeTurns, SuccessorWait: 100 * time.Millisecond,
 	}, l.now())
 	return l
 }
@@ -117,6 +118,8 @@ func (l *library) carryOut(e candidacy.Effect) {
 		l.writeLease(e)
 	case candidacy.ReadLease:
 		l.readLease()
+	case candidacy.ReadPeers:
+		l.readPeers(e)
 	case candidacy.BeginAnew:
 		w.detailf("%s begins anew: the server has gone back", c.name)
 		l.shown, l.known = 0, 0
@@ -217,6 +220,24 @@ func (l *library) readLease() {
 			l.learn(version)
 			return l.machine.LeaseRead(seenLease(got, version), false, at)
 		})
+	})
+}
+
+func (l *library) readPeers(e candidacy.ReadPeers) {
+	var peers []candidacy.Peer
+	l.c.call(l.requestTimeout(), func() error {
+		for _, lc := range l.c.w.server.listCandidates(l.c.For) {
+			peers = append(peers, candidacy.Peer{
+				Name: lc.Name, Created: protocol.Stamp(lc.CreationTimestamp.UnixMicro()), Pinged: protocol.StampOf(lc.Spec.PingTime),
+				Binary: utilversion.MustParse(lc.Spec.BinaryVersion), Emulation: utilversion.MustParse(lc.Spec.EmulationVersion),
+			})
+		}
+		return nil
+	}, func(err error) {
+		if err != nil {
+			peers = nil
+		}
+		l.feed(func(at candidacy.Instant) []candidacy.Effect { return l.machine.PeersRead(e, peers, at) })
 	})
 }
 

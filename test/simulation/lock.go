@@ -107,7 +107,7 @@ func (c *Coordinator) acts() bool {
 		c.turnedAway = true
 		return false
 	}
-	return c.active
+	return c.active && !c.w.NoCoordinator
 }
 
 // inTurn begins a request, or queues it. The request calls end when it is over.

@@ -37,6 +37,9 @@ const (
 	RunLength = 20 * time.Minute
 )
 
+// turnsFrom divides the seeds, so that overlaps can be compared on those below it: who fails over sooner meets more suspended leaders.
+const turnsFrom = 10_000_000
+
 // faults is a random run: a random cluster, and what happens to it.
 type faults struct {
 	w   *World
@@ -129,6 +132,8 @@ func play(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Result {
 	o := Options{
 		Random: rng, Oddities: seed, FieldsKept: f.chance(0.5), Locking: true, Trace: trace, Details: trace,
 	}
+	// From this seed on, half of the runs have the default fallback, and a quarter of those no coordinator.
+	o.TakeTurns, o.NoCoordinator = seed >= turnsFrom && seed%2 == 0, seed >= turnsFrom && seed%8 == 0
 	if f.chance(0.15) {
 		o.Leases = []string{leaseName, leaseName + "-2"}
 	}
@@ -208,7 +213,7 @@ func (f *faults) spec() CandidateSpec {
 	spec := CandidateSpec{
 		Name:         fmt.Sprintf("n%d", f.added),
 		For:          f.w.Leases[f.added%len(f.w.Leases)],
-		Library:      f.chance(f.library),
+		Library:      f.chance(f.library) || f.w.NoCoordinator,
 		Binary:       pick(f, []string{"1.37.0", "1.37.0", "1.38.0"}),
 		Emulation:    pick(f, []string{"1.35.0", "1.36.0", "1.37.0"}),
 		Releases:     f.chance(0.3),
@@ -411,7 +416,7 @@ func (f *faults) disobeyed() bool {
 // can take from it.
 func (f *faults) settled(of *leadership) {
 	w := f.w
-	if w.violation != nil {
+	if w.violation != nil || w.NoCoordinator {
 		return
 	}
 	leader := w.candidate(of.leader())

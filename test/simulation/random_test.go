@@ -78,7 +78,7 @@ func TestRandomRuns(t *testing.T) {
 	for cause, rate := range overlapsPerRun {
 		// Both counts are random: allow four standard deviations of their difference.
 		expected := rate * float64(n)
-		if got := overlapsBy(total.Overlaps, cause); float64(got) > expected+4*math.Sqrt(expected+expected*expected/(rate*rateRuns)) {
+		if got := overlapsBy(total.Overlaps, cause); *first < turnsFrom && float64(got) > expected+4*math.Sqrt(expected+expected*expected/(rate*rateRuns)) {
 			t.Errorf("%d overlaps since %s, expected about %.0f", got, cause, expected)
 		}
 	}
@@ -86,6 +86,12 @@ func TestRandomRuns(t *testing.T) {
 		if total.Reasons[reason] == 0 && !slices.Contains(elsewhere, reason) {
 			t.Errorf("no coordinator ever decided for reason %s", reason)
 		}
+	}
+}
+
+func TestRunsWithDefaultFallback(t *testing.T) {
+	for _, s := range playAll(turnsFrom, 200).failed {
+		t.Errorf("go test ./test/simulation -run TestRandomRuns -seed %d", s)
 	}
 }
 

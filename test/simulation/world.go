@@ -56,6 +56,10 @@ type Options struct {
 	// InTreeActive says that a kube-apiserver holds and renews the in-tree coordinator's lock. What that coordinator
 	// does is not played.
 	InTreeActive bool
+	// TakeTurns gives candidates of the library their default fallback instead of a fixed one.
+	TakeTurns bool
+	// NoCoordinator makes every coordinator a standby for good.
+	NoCoordinator bool
 	// Locking makes coordinators compete for a lock. Without it, the only coordinator is active from the start.
 	Locking bool
 	// Settings are the coordinators'; zero durations mean the defaults.

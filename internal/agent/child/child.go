@@ -37,6 +37,10 @@ const Keeper = "keep"
 type Command struct {
 	Path      string
 	Args, Env []string
+	// StopSignal is sent in place of SIGTERM, if set.
+	StopSignal syscall.Signal
+	// Mixed has only the command itself told to stop, and the rest killed when it has ended. Otherwise all are told, and waited for.
+	Mixed bool
 }
 
 // order is what the keeper is told.
@@ -58,4 +62,6 @@ type End struct {
 	Status syscall.WaitStatus
 	// Told is set if it did not end of its own accord: it was sent SIGTERM before, or killed when its time was up.
 	Told bool
+	// TimedOut is set if its time was up, and Leftovers if processes were killed because it had ended without them.
+	TimedOut, Leftovers bool
 }

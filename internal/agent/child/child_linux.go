@@ -158,11 +158,12 @@ func (c *Child) limit(d time.Duration) int64 {
 	return sinceBoot() + int64(d)
 }
 
-// Signal sends a signal to the command: to all of its process group if it is one that terminals send to all, or SIGTERM.
+// Signal sends a signal to the command: to all of its process group if it is one that terminals send to all. SIGTERM
+// stops it as its Command says.
 func (c *Child) Signal(signal syscall.Signal) { c.tell(order{Signal: signal}) }
 
 // Ended is closed when the command has ended, and nothing is left of all that it has started. What it leaves behind when it
-// ends is killed, as in a container.
+// ends of its own accord is killed, as in a container.
 func (c *Child) Ended() <-chan struct{} { return c.ended }
 
 // End returns how the command ended, once nothing is left of it.

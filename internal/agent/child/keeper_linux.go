@@ -15,6 +15,7 @@
 package child
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/gob"
 	"errors"
@@ -35,6 +36,10 @@ type keeper struct {
 	// command is the command's process, or 0 before it has begun. Until that was waited for, nothing else can have its number.
 	command int
 	how     End
+	spec    Command
+	// exited is set once the command was waited for. told has the process groups that were sent the stop signal.
+	exited bool
+	told   map[int]bool
 }
 
 // Keep is what a program does when it is called with the argument Keeper, and nothing else.
@@ -73,14 +78,19 @@ func Keep() error {
 				return k.end()
 			}
 		case <-died:
-			if k.ended() {
-				return k.end()
-			}
 		case <-expired:
 			if sinceBoot() >= k.killAt {
-				k.how.Told = true
+				k.how.Told, k.how.TimedOut = true, true
 				return k.end()
 			}
+		}
+		left, draining := k.reap(), k.how.Told && !k.spec.Mixed
+		if k.exited && (!left || !draining) {
+			k.how.Leftovers = left
+			return k.end()
+		}
+		if draining {
+			k.stopGroups()
 		}
 	}
 }
@@ -132,7 +142,7 @@ func (k *keeper) carryOut(o order) (bool, error) {
 			return false, fmt.Errorf("setting the timer: %w", err)
 		}
 	}
-	if o.Signal != 0 && k.command != 0 {
+	if o.Signal != 0 && k.command != 0 && !k.exited {
 		k.signal(o.Signal)
 	}
 	if o.Start != nil {
@@ -149,36 +159,51 @@ func (k *keeper) start(c *Command) (bool, error) {
 	if err != nil && !errors.As(err, &begun.Errno) {
 		return false, err
 	}
-	k.command = pid
+	k.command, k.spec, k.told = pid, *c, map[int]bool{}
+	k.spec.StopSignal = cmp.Or(c.StopSignal, syscall.SIGTERM)
 	return begun.Errno == 0, k.reports.Encode(begun)
 }
 
 func (k *keeper) signal(s syscall.Signal) {
 	switch s {
-	case syscall.SIGINT, syscall.SIGQUIT, syscall.SIGWINCH, syscall.SIGTERM:
+	case syscall.SIGTERM:
+		if k.how.Told = true; k.spec.Mixed {
+			k.stop(k.command)
+		}
+	case syscall.SIGINT, syscall.SIGQUIT, syscall.SIGWINCH:
 		_ = syscall.Kill(-k.command, s)
 	default:
 		_ = syscall.Kill(k.command, s)
 	}
-	if s == syscall.SIGTERM {
-		k.how.Told = true
-		// A stopped process could not follow.
-		_ = syscall.Kill(-k.command, syscall.SIGCONT)
+}
+
+// stopGroups tells the process group of each child to stop, once. Other groups are told when they have lost their parents.
+func (k *keeper) stopGroups() {
+	for _, pid := range orphans() {
+		if group, err := syscall.Getpgid(pid); err == nil && !k.told[group] {
+			k.told[group] = true
+			k.stop(-group)
+		}
 	}
 }
 
-// ended waits for all processes that have ended, and reports whether the command is one of them.
-func (k *keeper) ended() bool {
+func (k *keeper) stop(target int) {
+	_ = syscall.Kill(target, k.spec.StopSignal)
+	// A stopped process could not follow.
+	_ = syscall.Kill(target, syscall.SIGCONT)
+}
+
+// reap waits for all processes that have ended, and reports whether others are left.
+func (k *keeper) reap() bool {
 	for {
 		var status syscall.WaitStatus
 		pid, err := syscall.Wait4(-1, &status, syscall.WNOHANG, nil)
 		switch {
-		case err == syscall.EINTR:
+		case errors.Is(err, syscall.EINTR):
 		case pid <= 0:
-			return false
-		case pid == k.command:
-			k.how.Status = status
-			return true
+			return pid == 0
+		case pid == k.command && !k.exited:
+			k.how.Status, k.exited = status, true
 		}
 	}
 }
@@ -186,7 +211,7 @@ func (k *keeper) ended() bool {
 // end kills what is left of the command, and says so when nothing is, if anybody is there to hear it.
 func (k *keeper) end() error {
 	sweep(func(pid int, status syscall.WaitStatus) {
-		if pid == k.command {
+		if pid == k.command && !k.exited {
 			k.how.Status = status
 		}
 	})

@@ -37,22 +37,25 @@ const (
 	exit    = "exit"
 )
 
+// Kill modes, as systemd calls them.
+const controlGroup, mixed = "control-group", "mixed"
+
 // NewCommand returns the command exec.
 func NewCommand(streams console.Streams) *cobra.Command {
 	var (
-		common options.Options
-		single once.Flags
-		onLoss string
-		wait   time.Duration
+		common                       options.Options
+		single                       once.Flags
+		onLoss, stopSignal, killMode string
+		wait                         time.Duration
 	)
 	command := &cobra.Command{
 		Use:   "exec --election=[NAMESPACE/]NAME [flags] -- COMMAND [ARGUMENT...]",
 		Short: "Run a command while leading, and only then",
-		Long: `exec stands for election, and runs the command while it leads. When its leadership ends, it sends SIGTERM to the
-command's process group, and SIGKILL to everything that is left of the command shortly before the time is up, in
-whatever session. The next leader begins after that.
+		Long: `exec stands for election, and runs the command while it leads. When its leadership ends, it sends --stop-signal to the
+command and its descendants, and SIGKILL to those that are left shortly before --drain-limit. The next leader begins
+after that. It needs Linux.
 
-Its candidacy ends when the command does, or with SIGTERM. Other signals are for the command. What the command
+Its candidacy ends when the command does, or with SIGTERM or --stop-signal. Other signals are for the command. What the command
 leaves running in the background when it ends is killed, as in a container.
 
 The command's environment has LEASE_NAMESPACE, LEASE_NAME, LEASE_IDENTITY, and LEASE_FENCING_TOKEN: a number that is
@@ -78,6 +81,13 @@ Exit codes: that of the command, or 128+N if signal N ended it, or if N ended th
 			if wait < 0 {
 				return fmt.Errorf("--wait-timeout=%s: must not be negative", wait)
 			}
+			if killMode != controlGroup && killMode != mixed {
+				return fmt.Errorf("--kill-mode=%q: must be %s or %s", killMode, controlGroup, mixed)
+			}
+			stop, err := parseSignal(stopSignal)
+			if err != nil {
+				return err
+			}
 			config, err := common.Config(os.Getenv)
 			if err != nil {
 				return err
@@ -95,8 +105,9 @@ Exit codes: that of the command, or 128+N if signal N ended it, or if N ended th
 				return cannotRun(err)
 			}
 			r := &runner{
-				streams: streams, once: once, command: child.Command{Path: path, Args: args}, exitOnLoss: onLoss == exit, waitLimit: wait,
-				drain: cmp.Or(config.DrainLimit, config.LeaseDuration-config.RenewDeadline), period: config.RetryPeriod / 2,
+				streams: streams, once: once, exitOnLoss: onLoss == exit, waitLimit: wait,
+				command: child.Command{Path: path, Args: args, StopSignal: stop, Mixed: killMode == mixed},
+				drain:   cmp.Or(config.DrainLimit, config.LeaseDuration-config.RenewDeadline), period: config.RetryPeriod / 2,
 			}
 			config.Lead = once.During(router.During(r.lead))
 			return r.run(cmd.Context(), config)
@@ -109,6 +120,8 @@ Exit codes: that of the command, or 128+N if signal N ended it, or if N ended th
 	common.AddFlags(flags)
 	single.AddFlags(flags)
 	flags.StringVar(&onLoss, "on-loss", standby, "What to do when leadership is lost, or another candidate is to lead: `standby|exit`.")
+	flags.StringVar(&stopSignal, "stop-signal", "SIGTERM", "The `signal` that stops the command gracefully, as in the image's STOPSIGNAL. It also ends the candidacy, like SIGTERM.")
+	flags.StringVar(&killMode, "kill-mode", controlGroup, "Who gets the stop signal, as in systemd: `control-group|mixed`. With mixed only the command does, and the rest is killed when it has ended.")
 	flags.DurationVar(&wait, "wait-timeout", 0, "How long to wait for leadership, each time. Default: forever.")
 	return command
 }

@@ -16,14 +16,18 @@ package exec
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/agent/child"
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
@@ -81,4 +85,38 @@ func lifetime(claim, drain, told time.Duration) time.Duration {
 		claim = min(claim, drain-told)
 	}
 	return claim - reserve(drain)
+}
+
+// parseSignal reads a signal as a Dockerfile's STOPSIGNAL has it: SIGQUIT, QUIT, 3 or SIGRTMIN+3.
+func parseSignal(text string) (syscall.Signal, error) {
+	const rtMin, rtMax = 34, 64
+	name := strings.TrimPrefix(strings.ToUpper(text), "SIG")
+	s := signalNumber("SIG" + name)
+	digits, realTime := strings.CutPrefix(name, "RTMIN+")
+	if n, err := strconv.ParseUint(digits, 10, 8); err == nil {
+		if s = syscall.Signal(n); realTime {
+			s += rtMin
+		}
+	}
+	// The last two come all the time: from children, and from Go's runtime.
+	reserved := slices.ContainsFunc([]string{"SIGKILL", "SIGSTOP", "SIGCHLD", "SIGURG"}, func(r string) bool { return s == signalNumber(r) })
+	if s == 0 || s > rtMax || reserved && s != syscall.SIGTERM {
+		return 0, fmt.Errorf("--stop-signal=%q: must be a signal that can ask a program to stop, such as SIGQUIT or 3", text)
+	}
+	return s, nil
+}
+
+// whyKilled says why processes were killed, and what prevents that; "" if none were. drained says that the drain limit had passed.
+func whyKilled(end child.End, drained bool) string {
+	switch {
+	case end.TimedOut && drained:
+		return "it did not stop in time; raise --drain-limit, or check --stop-signal"
+	case end.TimedOut:
+		return "the lease was lost or about to expire; raise --lease-duration to give it longer"
+	case end.Leftovers && end.Told:
+		return "it stopped before its child processes; --kill-mode=control-group waits for them"
+	case end.Leftovers:
+		return "it exited and left processes running; keep the program in the foreground"
+	}
+	return ""
 }

@@ -74,3 +74,11 @@ func TestFind(t *testing.T) {
 		}
 	}
 }
+
+func TestParseSignal(t *testing.T) {
+	for text, want := range map[string]syscall.Signal{"SIGQUIT": 3, "quit": 3, "3": 3, "SIGRTMIN+3": 37, "": 0, "0": 0, "65": 0, "9": 0, "CHLD": 0, "SIGNOPE": 0} {
+		if got, err := parseSignal(text); got != want || (err != nil) != (want == 0) {
+			t.Errorf("%q: %d, %v", text, got, err)
+		}
+	}
+}

@@ -21,9 +21,12 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
+
+	"k8s.io/klog/v2"
 
 	"github.com/lease-coordinator/coordinator/internal/agent/child"
 	"github.com/lease-coordinator/coordinator/internal/agent/once"
@@ -228,6 +231,11 @@ func (r *runner) attend(ctx context.Context, term candidate.Term, c *child.Child
 		since := time.Duration(-1)
 		select {
 		case <-c.Ended():
+			// Its error is for ended.
+			end, _ := c.End()
+			if why := whyKilled(end, !told.IsZero() && time.Since(told) >= r.drain-reserve(r.drain)); why != "" {
+				klog.FromContext(ctx).Info("Killed processes of the command", "reason", why, "drainLimit", r.drain.String())
+			}
 			return
 		case <-done:
 			done, told = nil, time.Now()
@@ -300,8 +308,7 @@ func (r *runner) overdue(why string) {
 // forwardSignals forwards signals until the returned function is called. Those that were ignored from the start stay so.
 func (r *runner) forwardSignals() (stop func()) {
 	signals := make(chan os.Signal, 16)
-	for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM, syscall.SIGUSR1, syscall.SIGUSR2,
-		syscall.SIGALRM, syscall.SIGWINCH} {
+	for _, s := range append(slices.Clone(forwarded), r.command.StopSignal) {
 		if !signal.Ignored(s) {
 			signal.Notify(signals, s)
 		}
@@ -321,7 +328,7 @@ func (r *runner) signal(s syscall.Signal) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
-	case s == syscall.SIGTERM:
+	case s == syscall.SIGTERM, s == r.command.StopSignal:
 	case r.current != nil:
 		r.current.Signal(s)
 		return

@@ -24,6 +24,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/agent/child"
 )
 
+var shell = "/bin/sh"
+
 // Command returns a check that succeeds if a shell command does. When its time is up, it is killed with everything that it has
 // started.
 func Command(line string) Check {
@@ -38,7 +40,7 @@ func Command(line string) Check {
 		if deadline, ok := ctx.Deadline(); ok {
 			limit = time.Until(deadline)
 		}
-		if err := c.Start(child.Command{Path: "/bin/sh", Args: []string{"sh", "-c", line}, Env: os.Environ()}, limit); err != nil {
+		if err := c.Start(child.Command{Path: shell, Args: []string{"sh", "-c", line}, Env: os.Environ()}, limit); err != nil {
 			return err
 		}
 		select {
@@ -51,20 +53,21 @@ func Command(line string) Check {
 		case err != nil:
 			return err
 		case end.Told:
-			return fmt.Errorf("%q has not ended within %s%s", line, limit.Round(time.Millisecond), said(&output))
+			return fmt.Errorf("%q has not ended within %s%s", line, limit.Round(time.Millisecond), said(&output.kept))
 		case end.Status.Signaled():
-			return fmt.Errorf("%q was ended by signal %d (%s)%s", line, end.Status.Signal(), end.Status.Signal(), said(&output))
+			return fmt.Errorf("%q was ended by signal %d (%s)%s", line, end.Status.Signal(), end.Status.Signal(), said(&output.kept))
 		case end.Status.ExitStatus() != 0:
-			return fmt.Errorf("%q ends with exit code %d%s", line, end.Status.ExitStatus(), said(&output))
+			return fmt.Errorf("%q ends with exit code %d%s", line, end.Status.ExitStatus(), said(&output.kept))
 		}
 		return nil
 	}
 }
 
-// beginning keeps only what is worth reading, however much a command writes.
-type beginning struct{ bytes.Buffer }
+// beginning keeps only what is worth reading, however much a command writes. Embedded, the buffer would bring its ReadFrom,
+// which io.Copy prefers to Write.
+type beginning struct{ kept bytes.Buffer }
 
 func (b *beginning) Write(output []byte) (int, error) {
-	b.Buffer.Write(output[:min(len(output), longest-b.Len())])
+	b.kept.Write(output[:min(len(output), longest-b.kept.Len())])
 	return len(output), nil
 }

@@ -19,6 +19,7 @@ package health
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -82,5 +83,20 @@ func TestNothingIsLeftOfACommand(t *testing.T) {
 	}
 	if err := <-result; err == nil {
 		t.Error("a check that was killed has succeeded")
+	}
+}
+
+func TestOutputIsBounded(t *testing.T) {
+	var b beginning
+	if _, err := io.CopyN(&b, strings.NewReader(strings.Repeat("x", 1<<20)), 1<<20); err != nil || b.kept.Len() != longest {
+		t.Errorf("%d bytes are kept: %v", b.kept.Len(), err)
+	}
+}
+
+func TestMissingShell(t *testing.T) {
+	defer func(path string) { shell = path }(shell)
+	shell = filepath.Join(t.TempDir(), "sh")
+	if _, err := (&Flags{Command: "true"}).Check(); err == nil || !strings.Contains(err.Error(), "needs a shell") {
+		t.Error(err)
 	}
 }

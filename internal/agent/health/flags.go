@@ -16,6 +16,7 @@ package health
 
 import (
 	"fmt"
+	"os/exec"
 
 	"github.com/spf13/pflag"
 )
@@ -37,6 +38,9 @@ func (f *Flags) Check() (Check, error) {
 	case f.Command != "" && f.URL != "":
 		return nil, fmt.Errorf("--health-cmd=%s and --health-url=%s: only one of them can decide", f.Command, f.URL)
 	case f.Command != "":
+		if _, err := exec.LookPath(shell); err != nil {
+			return nil, fmt.Errorf("--health-cmd needs a shell in this image, or use --health-url: %w", err)
+		}
 		return Command(f.Command), nil
 	case f.URL == "":
 		return nil, nil

@@ -30,6 +30,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
 )
 
 const (
@@ -55,7 +56,11 @@ func connect(config *rest.Config, namespace, name string) (*lease, error) {
 		// With HTTP/2, whatever comes after a request that hangs would hang with it.
 		config.NextProtos = []string{"http/1.1"}
 	}
-	client, err := typedcoordinationv1.NewForConfig(config)
+	httpClient, err := httpclient.For(config)
+	if err != nil {
+		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
+	}
+	client, err := typedcoordinationv1.NewForConfigAndClient(config, httpClient)
 	if err != nil {
 		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
 	}

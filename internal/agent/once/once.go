@@ -39,12 +39,14 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
+	"github.com/lease-coordinator/coordinator/pkg/fencing"
 )
 
 // Flags say what is to run once.
 type Flags struct {
 	Key      string
 	Attempts int
+	Backoff  time.Duration
 }
 
 // AddFlags adds the flags, with their defaults.
@@ -53,6 +55,7 @@ func (f *Flags) AddFlags(flags *pflag.FlagSet) {
 		"and remember that on the Lease under this `KEY`. The others wait, and exit with 0 once it is done. "+
 		"It may run again if a leader vanishes before it could write that it has succeeded.")
 	flags.IntVar(&f.Attempts, "once-attempts", 3, "How often the command of --once may begin. After the last failure, all exit with its code.")
+	flags.DurationVar(&f.Backoff, "once-backoff", 10*time.Second, "How long after a failure of --once any replica tries again. It doubles each time, up to 5m.")
 }
 
 // Once returns what the flags ask for, on the Lease of this configuration.
@@ -67,6 +70,9 @@ func (f *Flags) Once(config candidate.Config) (*Once, error) {
 	if f.Attempts < 1 {
 		faults = append(faults, fmt.Errorf("--once-attempts=%d: must be at least 1", f.Attempts))
 	}
+	if f.Backoff < 0 {
+		faults = append(faults, fmt.Errorf("--once-backoff=%s: must not be negative", f.Backoff))
+	}
 	if len(faults) > 0 {
 		return nil, errors.Join(faults...)
 	}
@@ -74,7 +80,7 @@ func (f *Flags) Once(config candidate.Config) (*Once, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Once{f.Key, f.Attempts, lease, config.Logger.WithValues("once", f.Key)}, nil
+	return &Once{f.Key, f.Attempts, f.Backoff, lease, config.Logger.WithValues("once", f.Key)}, nil
 }
 
 // Work is what runs while leading, as in candidate.Config.Lead. If it fails, its error has an ExitCode.
@@ -82,10 +88,11 @@ type Work = func(ctx context.Context) error
 
 // Once has work run to success once. The zero Once lets it run in each term.
 type Once struct {
-	key   string
-	limit int
-	lease *lease
-	log   logr.Logger
+	key     string
+	limit   int
+	backoff time.Duration
+	lease   *lease
+	log     logr.Logger
 }
 
 // Wanted reports whether there is something to run once. Then exit code 0 says that it has succeeded, here or elsewhere.
@@ -176,7 +183,21 @@ func (o *Once) During(work Work) Work {
 }
 
 func (o *Once) during(ctx context.Context, token string, work Work) error {
-	r, err := o.lease.change(ctx, o.key, func(r record) (record, error) { return r.begin(token, o.limit, now()) })
+	// If this fails, change says so.
+	all, version, _ := o.read(ctx)
+	if wait := all[o.key].backoff(o.backoff, o.limit, now()); wait > 0 {
+		o.log.Info("The last attempt failed; backing off", "for", wait.String())
+		if sleep(ctx, wait) != nil {
+			return nil
+		}
+	}
+	r, err := o.lease.change(ctx, o.key, func(r record) (record, error) {
+		if r.Token == all[o.key].Token && fencing.Later(r.Token, version) {
+			// No token of this cluster is above its Lease's version: the Lease was restored from another.
+			r.Token = ""
+		}
+		return r.begin(token, o.limit, now())
+	})
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return nil

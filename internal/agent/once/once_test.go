@@ -282,3 +282,20 @@ func TestRandomly(t *testing.T) {
 		})
 	}
 }
+
+// Also with a record that was restored from an older cluster.
+func TestReplicasBackOffTogether(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, begun := newWorld(t, 1, 1, 1), time.Now()
+		w.api.Patch("leases", "l", fakeapi.Object{"metadata": fakeapi.Object{"annotations": fakeapi.Object{v1alpha1.OnceAnnotation: `{"migration":{"token":"999999"}}`}}})
+		var replicas sync.WaitGroup
+		for range 3 {
+			o := newOnce(t, w.api, 3)
+			o.backoff = 10 * time.Second
+			replicas.Go(func() { _ = w.replica(t.Context(), o, 0) })
+		}
+		if replicas.Wait(); !w.succeeded || time.Since(begun) != (3+10+20)*time.Second {
+			t.Errorf("succeeded: %t, after %s", w.succeeded, time.Since(begun))
+		}
+	})
+}

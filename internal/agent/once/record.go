@@ -56,6 +56,18 @@ func (r record) settled(limit int) (code int, ok bool) {
 	return *r.Code, true
 }
 
+// maxBackoff is the kubelet's, for containers that crash.
+const maxBackoff = 5 * time.Minute
+
+// backoff returns how long to wait before the next attempt. Another clock's stamp can only shorten that.
+func (r record) backoff(base time.Duration, limit int, now time.Time) time.Duration {
+	if _, settled := r.settled(limit); settled || r.Code == nil {
+		return 0
+	}
+	wait := max(base, min(min(base, maxBackoff)<<min(max(r.Attempts-1, 0), 20), maxBackoff))
+	return max(0, wait-max(0, now.Sub(r.At)))
+}
+
 // begin returns the record of an attempt in the term of that token, or a settled one if there is to be none.
 func (r record) begin(token string, limit int, now time.Time) (record, error) {
 	_, settled := r.settled(limit)

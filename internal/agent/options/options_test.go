@@ -98,7 +98,6 @@ func TestConfig(t *testing.T) {
 			orElse(&want.LeaseDuration, 15*s)
 			orElse(&want.RenewDeadline, 10*s)
 			orElse(&want.RetryPeriod, 2*s)
-			orElse(&want.FallbackAfter, 30*s)
 			orElse(&want.HealthPeriod, 5*s)
 			if !reflect.DeepEqual(got, want) {
 				t.Errorf("got  %+v\nwant %+v", got, want)

@@ -32,14 +32,14 @@ import (
 
 // Flags say how clients find the leader.
 type Flags struct {
-	// Service is NAME[:[PORTNAME=]PORT,...], and LeaderLabel is KEY=VALUE.
+	// Service is NAME[:[PORTNAME=]PORT[/PROTOCOL],...], and LeaderLabel is KEY=VALUE.
 	Service, LeaderLabel string
 }
 
 // AddFlags adds the flags, with their defaults.
 func (f *Flags) AddFlags(flags *pflag.FlagSet) {
-	flags.StringVar(&f.Service, "service", "", "Lead the clients of this Service to the leader alone, as `NAME[:[PORTNAME=]PORT,...]`. "+
-		"Ports are those that the leader listens on, with their names in the Service. Needs EndpointSlices NAME-ipv4 or NAME-ipv6, and $POD_IPS.")
+	flags.StringVar(&f.Service, "service", "", "Lead the clients of this Service to the leader alone, as `NAME[:[PORTNAME=]PORT[/PROTOCOL],...]`. "+
+		"Ports are those that the leader listens on, with their names in the Service. Writes the EndpointSlices NAME-ipv4 or NAME-ipv6, and needs $POD_IPS.")
 	flags.StringVar(&f.LeaderLabel, "leader-label", "", "Give this label to the Pod of the leader alone, as `KEY=VALUE`, for Services that select by it. "+
 		"Needs the right to patch all Pods of the namespace, $POD_NAME and $POD_UID.")
 }
@@ -59,19 +59,20 @@ func (f *Flags) Router(config candidate.Config, getenv func(string) string) (*Ro
 	if err := errors.Join(err, labelErr); err != nil {
 		return nil, err
 	}
-	drain := cmp.Or(config.DrainLimit,
-		cmp.Or(config.LeaseDuration, candidate.DefaultLeaseDuration)-cmp.Or(config.RenewDeadline, candidate.DefaultRenewDeadline))
+	drain := cmp.Or(config.LeaseDuration, candidate.DefaultLeaseDuration) - cmp.Or(config.RenewDeadline, candidate.DefaultRenewDeadline)
+	drain = min(drain, cmp.Or(config.DrainLimit, drain))
 	r := &Router{limit: drain / 2, log: config.Logger}
 	// So that the end of a term has time for a second attempt: a connection may have died unnoticed.
 	api, err := connect(config.RestConfig, here.namespace, max(r.limit/2, time.Second))
 	if err != nil {
 		return nil, err
 	}
+	lease := arbiter{api.leases.Leases(config.Namespace), config.LeaseName}
 	for _, s := range slices {
-		r.signs = append(r.signs, &sliceSign{s, api.slices})
+		r.signs = append(r.signs, &sliceSign{s, lease, api.slices})
 	}
 	if label != nil {
-		r.signs = append(r.signs, &labelSign{*label, api.pods})
+		r.signs = append(r.signs, &labelSign{*label, lease, api.pods})
 	}
 	return r, nil
 }
@@ -140,12 +141,18 @@ func parsePort(text string) (discoveryv1.EndpointPort, error) {
 	} else if err := invalid(validation.IsDNS1123Label(name)); err != nil {
 		return discoveryv1.EndpointPort{}, err
 	}
+	var protocol *corev1.Protocol
+	number, suffix, given := strings.Cut(number, "/")
+	if given {
+		if protocol = new(corev1.Protocol(strings.ToUpper(suffix))); *protocol != corev1.ProtocolTCP && *protocol != corev1.ProtocolUDP && *protocol != corev1.ProtocolSCTP {
+			return discoveryv1.EndpointPort{}, errors.New("the protocol must be TCP, UDP or SCTP")
+		}
+	}
 	n, err := strconv.ParseInt(number, 10, 32)
 	if err != nil {
 		return discoveryv1.EndpointPort{}, errors.New("must be a number, or NAME=NUMBER")
 	}
-	// As the API server fills it in, so that nothing seems to differ.
-	return discoveryv1.EndpointPort{Name: &name, Port: new(int32(n)), Protocol: new(corev1.ProtocolTCP)}, invalid(validation.IsValidPortNum(int(n)))
+	return discoveryv1.EndpointPort{Name: &name, Port: new(int32(n)), Protocol: protocol}, invalid(validation.IsValidPortNum(int(n)))
 }
 
 func parseLabel(text string) (key, value string, err error) {

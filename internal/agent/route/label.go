@@ -16,11 +16,13 @@ package route
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 )
 
@@ -45,11 +47,14 @@ func (l *label) token(p *corev1.Pod) string {
 	return token
 }
 
-// formerOf returns the Pods among those with the label that had it as leaders of the lease.
+// formerOf returns the Pods among those with the label that had it as leaders of the lease, and the replicas of this Pod that got
+// it in another way, as from their template.
 func (l *label) formerOf(pods []corev1.Pod) []corev1.Pod {
 	var former []corev1.Pod
+	own := slices.IndexFunc(pods, func(p corev1.Pod) bool { return p.UID == l.pod.uid })
 	for _, p := range pods {
-		if p.UID != l.pod.uid && l.token(&p) != "" {
+		stray := own >= 0 && p.Annotations[l.key] == "" && protocol.Replicas(p.Labels, pods[own].Labels)
+		if p.UID != l.pod.uid && (l.token(&p) != "" || stray) {
 			former = append(former, p)
 		}
 	}

@@ -17,6 +17,7 @@ package route
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -25,15 +26,20 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	typedcoordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	typeddiscoveryv1 "k8s.io/client-go/kubernetes/typed/discovery/v1"
 	"k8s.io/client-go/rest"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
 )
 
 // api has the objects of one namespace.
 type api struct {
 	slices typeddiscoveryv1.EndpointSliceInterface
 	pods   typedcorev1.PodInterface
+	leases typedcoordinationv1.LeasesGetter
 }
 
 // connect creates the clients. They share no connection with those that renew the lease.
@@ -41,12 +47,12 @@ func connect(config *rest.Config, namespace string, timeout time.Duration) (*api
 	config = rest.CopyConfig(config)
 	config.QPS, config.RateLimiter = -1, nil
 	config.UserAgent = "lease-coordinator-route"
-	config.Timeout = timeout
+	config.Timeout, config.ContentType = timeout, "application/json"
 	if config.Transport == nil {
 		// With HTTP/2, whatever comes after a request that hangs would hang with it.
 		config.NextProtos = []string{"http/1.1"}
 	}
-	client, err := rest.HTTPClientFor(config)
+	client, err := httpclient.For(config)
 	if err != nil {
 		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
 	}
@@ -58,7 +64,26 @@ func connect(config *rest.Config, namespace string, timeout time.Duration) (*api
 	if err != nil {
 		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
 	}
-	return &api{discovery.EndpointSlices(namespace), core.Pods(namespace)}, nil
+	leases, err := typedcoordinationv1.NewForConfigAndClient(config, client)
+	if err != nil {
+		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
+	}
+	return &api{discovery.EndpointSlices(namespace), core.Pods(namespace), leases}, nil
+}
+
+// arbiter tells a later term from a token that was restored from another cluster, or from before a backup.
+type arbiter struct {
+	leases typedcoordinationv1.LeaseInterface
+	name   string
+}
+
+// overrules reports whether err is about a higher token although the Lease, read afterwards, still has this one.
+func (a arbiter) overrules(ctx context.Context, err error, token string) bool {
+	if !errors.Is(err, errLater) {
+		return false
+	}
+	list, err := a.leases.List(ctx, metav1.ListOptions{FieldSelector: metav1.ObjectNameField + "=" + a.name})
+	return err == nil && len(list.Items) == 1 && list.Items[0].Annotations[v1alpha1.FencingTokenAnnotation] == token
 }
 
 // patch is a JSON merge patch. It has the version of the object that it is for.
@@ -94,18 +119,38 @@ func change[T any](ctx context.Context, in objects[T], name string, plan func(T)
 
 type sliceSign struct {
 	slice
-	slices objects[*discoveryv1.EndpointSlice]
+	arbiter arbiter
+	slices  typeddiscoveryv1.EndpointSliceInterface
 }
 
 func (s *sliceSign) String() string { return "EndpointSlice " + s.pod.namespace + "/" + s.name() }
 
 func (s *sliceSign) set(ctx context.Context, token string, leads bool) (bool, error) {
-	return change(ctx, s.slices, s.name(), func(there *discoveryv1.EndpointSlice) (patch, error) { return s.plan(there, token, leads) })
+	plan := func(there *discoveryv1.EndpointSlice) (patch, error) {
+		s.lastPorts = there.Ports
+		if _, err := s.plan(there, token, leads); s.arbiter.overrules(ctx, err, token) {
+			delete(there.Annotations, v1alpha1.FencingTokenAnnotation)
+		}
+		return s.plan(there, token, leads)
+	}
+	changed, err := change(ctx, s.slices, s.name(), plan)
+	if !leads || !apierrors.IsNotFound(err) {
+		return changed, err
+	}
+	if len(s.ports)+len(s.lastPorts) == 0 {
+		return false, fmt.Errorf("%w; to have it created, name the ports in --service", err)
+	}
+	// Without endpoints, since a creation is no compare-and-swap and may arrive in a later term.
+	if _, err := s.slices.Create(ctx, s.empty(), metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
+		return false, fmt.Errorf("creating the missing EndpointSlice: %w", err)
+	}
+	return change(ctx, s.slices, s.name(), plan)
 }
 
 type labelSign struct {
 	label
-	pods typedcorev1.PodInterface
+	arbiter arbiter
+	pods    typedcorev1.PodInterface
 }
 
 func (s *labelSign) String() string { return "label " + s.selector() }
@@ -131,6 +176,9 @@ func (s *labelSign) give(ctx context.Context, name string, uid types.UID, token 
 	return change(ctx, s.pods, name, func(there *corev1.Pod) (patch, error) {
 		if there.UID != uid {
 			return nil, apierrors.NewNotFound(corev1.Resource("pods"), name)
+		}
+		if _, err := s.plan(there, token, leads); s.arbiter.overrules(ctx, err, token) {
+			delete(there.Annotations, s.key)
 		}
 		return s.plan(there, token, leads)
 	})

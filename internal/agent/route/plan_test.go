@@ -48,7 +48,7 @@ func written(token string, ports []discoveryv1.EndpointPort, endpoints ...discov
 	return &discoveryv1.EndpointSlice{
 		ObjectMeta: metav1.ObjectMeta{
 			Name: "web-ipv4", ResourceVersion: "7",
-			Labels:      map[string]string{discoveryv1.LabelServiceName: "web", discoveryv1.LabelManagedBy: managedBy},
+			Labels:      map[string]string{discoveryv1.LabelServiceName: "web", discoveryv1.LabelManagedBy: v1alpha1.EndpointSliceManager},
 			Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: token},
 		},
 		AddressType: discoveryv1.AddressTypeIPv4, Ports: ports, Endpoints: endpoints,

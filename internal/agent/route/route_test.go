@@ -30,6 +30,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
@@ -235,14 +236,15 @@ func TestEditsByHand(t *testing.T) {
 	})
 }
 
-// Others in the namespace may use the label for a lease of their own, or none.
+// Others in the namespace may use the label for a lease of their own, or none. A replica of the leader may not.
 func TestOthersWithTheLabel(t *testing.T) {
 	play(t, func(t *testing.T, api *fakeapi.Server) {
 		api.Changed = nil
 		api.Patch("pods", "web-2", patch{"metadata": patch{"labels": patch{"role": "leader"}, "annotations": patch{"role": "ns/other 5000"}}})
-		api.Patch("pods", "web-10", patch{"metadata": patch{"labels": patch{"role": "leader"}}})
+		api.Patch("pods", "web-10", patch{"metadata": patch{"labels": patch{"role": "leader", "app": "db"}}})
+		api.Patch("pods", "stray", patch{"metadata": patch{"labels": patch{"role": "leader", "app": "web", "pod-template-hash": "x"}}})
 		l := lead(t, api, 1, 1000, 0)
-		pass(latency)
+		pass(period + latency)
 		l.end()
 		if got := labelled(api); !slices.Equal(got, []string{"web-10", "web-2"}) {
 			t.Errorf("%v have the label", got)
@@ -336,4 +338,33 @@ func TestNothingToDo(t *testing.T) {
 	if err := r.During(func(context.Context) error { return errWork })(t.Context()); !errors.Is(err, errWork) {
 		t.Error(err)
 	}
+}
+
+func TestRestoredFromAnotherCluster(t *testing.T) {
+	play(t, func(t *testing.T, api *fakeapi.Server) {
+		old := lead(t, api, 1, 900_000, 0)
+		pass(latency)
+		old.end()
+		api.Patch("leases", "web", patch{"metadata": patch{"annotations": patch{v1alpha1.FencingTokenAnnotation: "1000"}}})
+		l := lead(t, api, 1, 1000, 0)
+		pass(latency)
+		found(t, api, 1)
+		l.end()
+	})
+}
+
+func TestDeletedSliceComesBackWithItsProtocol(t *testing.T) {
+	play(t, func(t *testing.T, api *fakeapi.Server) {
+		api.Patch("endpointslices", "web-ipv4", patch{"ports": []patch{{"port": 53, "protocol": "UDP", "appProtocol": "dns"}}})
+		api.Delete("endpointslices", "web-ipv6")
+		l := lead(t, api, 1, 1000, 0)
+		pass(latency)
+		api.Delete("endpointslices", "web-ipv4")
+		pass(period + latency)
+		found(t, api, 1)
+		if p := storedSlice(api, "web-ipv4").Ports[0]; *p.Port != 8080 || *p.Protocol != corev1.ProtocolUDP || *p.AppProtocol != "dns" {
+			t.Errorf("port %v", &p)
+		}
+		l.end()
+	})
 }

@@ -15,21 +15,20 @@
 package route
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 )
-
-// managedBy tells our EndpointSlices from those of Kubernetes' own controller, which leaves them alone:
-// https://kubernetes.io/docs/concepts/services-networking/endpoint-slices/#management
-const managedBy = "candidate." + v1alpha1.Group
 
 // slice is the EndpointSlice of a Service for one IP family: a slice has addresses of one family only, which cannot be
 // changed. The Service has no selector, so that nobody else makes slices for it:
@@ -37,9 +36,11 @@ const managedBy = "candidate." + v1alpha1.Group
 type slice struct {
 	service string
 	// ports are as the flag says; if it says nothing, those in the object stay.
-	ports   []discoveryv1.EndpointPort
-	pod     pod
-	address netip.Addr
+	ports []discoveryv1.EndpointPort
+	// lastPorts are those that the object last had, in case it is deleted.
+	lastPorts []discoveryv1.EndpointPort
+	pod       pod
+	address   netip.Addr
 }
 
 func (s *slice) name() string {
@@ -58,13 +59,13 @@ func (s *slice) plan(there *discoveryv1.EndpointSlice, token string, leads bool)
 	}
 	want := there.DeepCopy()
 	metav1.SetMetaDataLabel(&want.ObjectMeta, discoveryv1.LabelServiceName, s.service)
-	metav1.SetMetaDataLabel(&want.ObjectMeta, discoveryv1.LabelManagedBy, managedBy)
+	metav1.SetMetaDataLabel(&want.ObjectMeta, discoveryv1.LabelManagedBy, v1alpha1.EndpointSliceManager)
 	metav1.SetMetaDataAnnotation(&want.ObjectMeta, v1alpha1.FencingTokenAnnotation, token)
 	if want.Endpoints = nil; leads {
 		want.Endpoints = []discoveryv1.Endpoint{s.endpoint()}
 	}
 	if len(s.ports) > 0 {
-		want.Ports = s.ports
+		want.Ports = s.portsOver(there.Ports)
 	}
 	if equality.Semantic.DeepEqual(there, want) {
 		return nil, nil
@@ -74,6 +75,30 @@ func (s *slice) plan(there *discoveryv1.EndpointSlice, token string, leads bool)
 		"endpoints": want.Endpoints,
 		"ports":     want.Ports,
 	}, nil
+}
+
+// portsOver returns the flag's ports, with the protocol and appProtocol that those of the same names have.
+func (s *slice) portsOver(there []discoveryv1.EndpointPort) []discoveryv1.EndpointPort {
+	ports := slices.Clone(s.ports)
+	for i := range ports {
+		p := &ports[i]
+		for _, old := range there {
+			if ptr.Deref(old.Name, "") == ptr.Deref(p.Name, "") {
+				p.Protocol, p.AppProtocol = cmp.Or(p.Protocol, old.Protocol), old.AppProtocol
+			}
+		}
+		// As the API server fills it in, so that nothing seems to differ.
+		p.Protocol = cmp.Or(p.Protocol, new(corev1.ProtocolTCP))
+	}
+	return ports
+}
+
+func (s *slice) empty() *discoveryv1.EndpointSlice {
+	empty := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Name: s.name()}, AddressType: discoveryv1.AddressTypeIPv6, Ports: s.lastPorts}
+	if s.address.Is4() {
+		empty.AddressType = discoveryv1.AddressTypeIPv4
+	}
+	return empty
 }
 
 func (s *slice) endpoint() discoveryv1.Endpoint {

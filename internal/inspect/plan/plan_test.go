@@ -16,6 +16,7 @@ package plan
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -45,7 +46,7 @@ func TestParseStep(t *testing.T) {
 	} {
 		got := "error"
 		if s, err := ParseStep(test.text); err == nil {
-			got = fmt.Sprintf("%d %s %s %s", s.Kind, s.Node, s.Binary.Text, s.Emulation.Text)
+			got = fmt.Sprintf("%d %s %s %s", s.Kind, s.Node, cmp.Or(s.Binary, &strategy.Version{}).Text, cmp.Or(s.Emulation, &strategy.Version{}).Text)
 			if s.String() != test.text {
 				t.Errorf("%q prints as %q", test.text, s)
 			}

@@ -37,6 +37,7 @@ import (
 // The systems. Those that are ours come first, and then their peers.
 const (
 	library = "library"
+	alone   = "library, no coordinator"
 	gateOn  = "client-go, gate on"
 	gateOff = "client-go, gate off"
 	inTree  = "in-tree"
@@ -44,7 +45,7 @@ const (
 )
 
 var (
-	ours  = []string{library, gateOn, gateOff}
+	ours  = []string{library, gateOn, gateOff, alone}
 	peers = []string{inTree, plain}
 )
 
@@ -127,19 +128,20 @@ func say(format string, args ...any) { fmt.Fprintf(os.Stderr, format+"\n", args.
 func startSystems(ctx context.Context) (systems []*system, stop func() error, err error) {
 	quiet, taken := &sync.Mutex{}, &figures.Record{}
 	coordinatedOn, coordinatedOff, foreign := &site{quiet: quiet, taken: taken}, &site{quiet: quiet, taken: taken}, &site{quiet: quiet, taken: taken}
+	bare := &site{quiet: quiet, taken: taken}
 	stop = func() error {
-		return framework.StopAll(ctx, coordinatedOn.cluster, coordinatedOff.cluster, foreign.cluster)
+		return framework.StopAll(ctx, coordinatedOn.cluster, coordinatedOff.cluster, foreign.cluster, bare.cluster)
 	}
 	say("building")
 	binaries, err := build(ctx)
 	if err != nil {
 		return nil, stop, err
 	}
-	say("starting three control planes")
+	say("starting four control planes")
 	for _, s := range []struct {
 		*site
 		gateOn, ours bool
-	}{{coordinatedOn, true, true}, {coordinatedOff, false, true}, {foreign, true, false}} {
+	}{{coordinatedOn, true, true}, {coordinatedOff, false, true}, {foreign, true, false}, {bare, false, false}} {
 		s.worker = binaries.worker
 		starting, cancel := context.WithTimeout(ctx, framework.StartTimeout)
 		s.cluster, err = framework.Start(starting, framework.Options{CoordinatedLeaderElection: s.gateOn, NoAudit: true})
@@ -153,7 +155,7 @@ func startSystems(ctx context.Context) (systems []*system, stop func() error, er
 	}
 	return []*system{
 		{coordinatedOff, library, true, false}, {coordinatedOn, gateOn, false, false}, {coordinatedOff, gateOff, false, false},
-		{foreign, inTree, false, false}, {foreign, plain, false, true},
+		{foreign, inTree, false, false}, {foreign, plain, false, true}, {bare, alone, true, false},
 	}, stop, nil
 }
 
@@ -172,7 +174,7 @@ func (b *bench) courses(ctx context.Context, systems []*system) error {
 	started := 0
 	for i := range max(b.swift, b.slow) {
 		for _, s := range systems {
-			if s.library && i >= b.swift || !s.library && i >= b.slow {
+			if s.name == library && i >= b.swift || s.name != library && i >= b.slow {
 				continue
 			}
 			after := time.Duration(started) * stagger

@@ -152,7 +152,7 @@ func (g *group) standby(ctx context.Context, clock time.Duration) (*framework.Ca
 func (g *group) swift(ctx context.Context, do func() (*framework.Candidate, error)) (*framework.Candidate, error) {
 	var next *framework.Candidate
 	begin := func() (err error) { next, err = do(); return err }
-	if !g.library {
+	if !g.library || g.system.name == alone {
 		if err := begin(); err != nil {
 			return nil, err
 		}

@@ -77,6 +77,9 @@ func (r result) print(w io.Writer) {
 		if f.System == library && f.Scenario == planned {
 			return most * r.least().Median
 		}
+		if f.System == library && f.Scenario == released {
+			return 2 * r.least().Median
+		}
 		return target[[2]string{f.System, f.Scenario}]
 	})
 	fmt.Fprintln(w)
@@ -100,7 +103,7 @@ func (r result) write(name string) error {
 }
 
 var headings = map[string]string{
-	library: "[library](library.md)", gateOn: "client-go, gate on", gateOff: "client-go, gate off", inTree: "in-tree coordinator", plain: "plain client-go",
+	library: "[library](library.md)", gateOn: "client-go, gate on", gateOff: "client-go, gate off", alone: alone, inTree: "in-tree coordinator", plain: "plain client-go",
 }
 
 // page is the table in Markdown.
@@ -144,9 +147,9 @@ client-go has it. These are medians; [%s.json](%s.json) has the rest.
 	b.WriteString(row + "\n")
 	fmt.Fprintf(&b, `
 The first three columns have this project's coordinator. An empty cell means that there is no such thing: plain leader election knows
-no better candidate. A rolling restart is the sum of the times in which nobody worked. Of equal candidates the
-oldest leads, as KEP-4355 has it, and that is the one to be replaced next, so leadership moves several times; with plain election, whoever
-starts while nobody leads keeps it.
+no better candidate. A rolling restart is the sum of the times in which nobody worked. Of equal client-go candidates the
+oldest leads, as KEP-4355 has it, and that is the one to be replaced next, so leadership moves several times. Without a coordinator, the
+first election waits for a leader whose Lease may have been deleted.
 
 No hand-off can be faster than two writes and a watch event, which took %s. In comparison:
 
@@ -155,13 +158,12 @@ No hand-off can be faster than two writes and a watch event, which took %s. In c
 		b.WriteString("- " + line + "\n")
 	}
 	b.WriteString(`
-A hand-off to a better candidate is two writes and a watch event, too: the leader names its successor, which takes up. An exit is four
-writes and three watch events, one after another: the leader resigns, the coordinator names a successor, and then the two hand over.
+Both are two writes and a watch event: the leader knows its successor before it stops, names it, and that one takes up.
 `)
 	return b.String()
 }
 
-var colours = map[string]string{library: "#0b6e4f", gateOn: "#3a9d78", gateOff: "#8ccbb0", inTree: "#c8553d", plain: "#e0a458"}
+var colours = map[string]string{library: "#0b6e4f", gateOn: "#3a9d78", gateOff: "#8ccbb0", alone: "#4a78b0", inTree: "#c8553d", plain: "#e0a458"}
 
 // picture draws the medians as bars, on a logarithmic scale from 1 ms to 100 s.
 func (r result) picture() string {
@@ -189,7 +191,7 @@ func (r result) picture() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" font-size="11">`+"\n", width, y)
 	fmt.Fprintf(&b, `<rect width="%d" height="%d" fill="white"/>`+"\n", width, y)
-	x := left
+	x := left / 2
 	for _, system := range slices.Concat(ours, peers) {
 		fmt.Fprintf(&b, `<rect x="%d" y="10" width="10" height="10" fill="%s"/><text x="%d" y="19">%s</text>`+"\n", x, colours[system], x+14, system)
 		x += 14 + 6*len(system) + 20

@@ -60,7 +60,7 @@ type scenario struct {
 	play func(*group, context.Context, *framework.Candidate) (*framework.Candidate, error)
 }
 
-func coordinated(s *system) bool { return !s.plain }
+func coordinated(s *system) bool { return !s.plain && s.name != alone }
 func clientGo(s *system) bool    { return !s.library }
 
 // scenarios are in an order in which each finds what it needs: from exit on, client-go's candidates release their leases.

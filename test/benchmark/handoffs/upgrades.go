@@ -49,6 +49,7 @@ func measureUpgrades(ctx context.Context, cycles int) (err error) {
 	if err != nil {
 		return err
 	}
+	systems = slices.DeleteFunc(systems, func(s *system) bool { return s.name == alone })
 	say("upgrading")
 	sums := make([]upgraded, len(systems))
 	var mu sync.Mutex

@@ -27,7 +27,7 @@ controller-gen() {
 mkdir -p "$out"/{config/fencing,docs,internal/inspect/doctor}
 controller-gen rbac:roleName=lease-coordinator,headerFile=hack/boilerplate.yaml.txt paths=./internal/... output:rbac:dir="$out/config/rbac"
 controller-gen crd:headerFile=hack/boilerplate.yaml.txt paths=./api/v1alpha1 output:crd:dir="$out/config/crd/bases"
-cp "$out/config/crd/bases/lease-coordinator.dev_leasecandidates.yaml" "$out/internal/doctor/crd.yaml"
+cp "$out/config/crd/bases/lease-coordinator.dev_leasecandidates.yaml" "$out/internal/inspect/doctor/crd.yaml"
 for package in api/v1alpha1 api/config/v1alpha1; do
   controller-gen object:headerFile=hack/boilerplate.go.txt paths="./$package" output:object:dir="$out/$package"
 done

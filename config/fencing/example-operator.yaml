@@ -96,8 +96,8 @@ spec:
   policyName: fencing-tokens.example-operator.example-operator
   validationActions: ["Deny"]
   paramRef:
-    namespace: example-operator
-    name: example-operator
+    namespace: "example-operator"
+    name: "example-operator"
     # While the Lease does not exist, nobody can create or change these objects. With Allow, everybody could, former leaders included.
     parameterNotFoundAction: Deny
 ---
@@ -152,8 +152,8 @@ spec:
       operations: ["CREATE", "UPDATE"]
       resources: ["*/*"]
   paramRef:
-    namespace: example-operator
-    name: example-operator
+    namespace: "example-operator"
+    name: "example-operator"
     # While the Lease does not exist, nobody can create or change these objects. With Allow, everybody could, former leaders included.
     parameterNotFoundAction: Deny
 ---
@@ -171,8 +171,8 @@ spec:
       operations: ["DELETE"]
       resources: ["*/*"]
   paramRef:
-    namespace: example-operator
-    name: example-operator
+    namespace: "example-operator"
+    name: "example-operator"
     # A namespace is deleted with its Leases, and could never go if their absence kept other objects in it.
     parameterNotFoundAction: Allow
 ---

@@ -90,6 +90,8 @@ func (m *Machine) observe(l *protocol.Lease, now time.Duration) {
 		m.claimEnd = now
 	case event == protocol.Unchanged || l.Holder == "":
 		m.claimEnd = min(m.claimEnd, m.notBefore())
+	case event == protocol.Unexplained && !l.Appointment():
+		m.claimEnd = min(max(m.claimEnd, now+max(l.Claim(), m.config.LeaseDuration)), m.notBefore())
 	case event == protocol.Found || !l.Appointment():
 		m.claimEnd = min(now+max(l.Claim(), m.config.LeaseDuration), m.notBefore())
 	default:

@@ -69,7 +69,7 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags are invalid.`,
 	fs.StringSliceVar(&f.resources, "resources", nil, "Resources that the application writes, by their plural names, such as 'configmaps' or 'orders.shop.example.com'. Required.")
 	fs.StringVar(&f.account, "service-account", "", "Service account of the application, as namespace/name. Default: all those of the Lease's namespace.")
 	fs.StringSliceVar(&f.by, "by", []string{"pod"}, "What the leader is known by: 'pod', 'token' or both.")
-	fs.StringSliceVar(&f.namespaces, "namespaces", nil, "Namespaces of the objects. Default: all.")
+	fs.StringSliceVar(&f.namespaces, "namespaces", nil, "Namespaces of the objects; cluster-scoped ones are then not covered. Default: all.")
 	fs.StringVarP(&f.selector, "selector", "l", "", "Label selector of the objects. Default: all.")
 	return command
 }
@@ -108,6 +108,8 @@ func (f *fencingFlags) application() (fencingpolicy.Application, error) {
 		}
 		if r.Group == coordinationv1.GroupName || r.Group == v1alpha1.Group {
 			fault("--resources: %s are written by those who do not lead yet, too", r)
+		} else if err := fencingpolicy.CheckResource(r, len(f.namespaces) > 0); err != nil {
+			fault("--resources: %w", err)
 		} else if builtIn(r.Group) && len(f.namespaces) == 0 && f.selector == "" {
 			fault("--resources: %s are not the application's alone, and while the Lease does not exist, nobody could create any: restrict them by --namespaces or --selector", r)
 		}

@@ -23,6 +23,7 @@ import (
 func TestFencingPolicy(t *testing.T) {
 	for file, args := range map[string][]string{
 		"custom_resources.yaml": {"--lease=shop/importer", "--resources=orders.shop.example.com,bills.shop.example.com"},
+		"names_stay_text.yaml":  {"--lease=123/null", "--resources=endpoints,namespaces", "--namespaces=true"},
 		"by_both.yaml": {"--lease=shop/importer", "--service-account=jobs/importer", "--resources=configmaps,deployments.apps", "--by=pod,token",
 			"--namespaces=shop,stock", "--selector=app=importer,tier"},
 	} {
@@ -43,6 +44,9 @@ func TestFencingPolicyFaults(t *testing.T) {
 		"an expression":       {[]string{fine[0], fine[1], "--service-account=shop/x' || 'x"}, []string{`--service-account="shop/x' || 'x" is not namespace/name`}},
 		"a subresource":       {[]string{fine[0], "--resources=orders/status"}, []string{`--resources: "orders/status" is not a resource`}},
 		"everybody's objects": {[]string{fine[0], "--resources=pods,roles.rbac.authorization.k8s.io"}, []string{"--resources: pods are not the application's alone", "--resources: roles.rbac.authorization.k8s.io are not"}},
+		"no group":            {[]string{fine[0], "--namespaces=shop", "--resources=deployments"}, []string{"did you mean deployments.apps?"}},
+		"no such resource":    {[]string{fine[0], "--namespaces=shop", "--resources=cm,job.batch,jobs.v1.batch,ingresses.extensions"}, []string{`no resource "cm"`, `no resource "job.batch"`, `no resource "jobs.v1.batch"`, "ingresses.networking.k8s.io?"}},
+		"cluster-scoped":      {[]string{fine[0], "--namespaces=shop", "--resources=nodes"}, []string{"nodes are cluster-scoped"}},
 		"the election's":      {[]string{fine[0], "--namespaces=shop", "--resources=leases.coordination.k8s.io,leasecandidates.lease-coordinator.dev"}, []string{"--resources: leases.coordination.k8s.io are written by", "--resources: leasecandidates.lease-coordinator.dev are written by"}},
 		"everybody's account": {[]string{"--lease=kube-system/importer", fine[1]}, []string{"--service-account is required"}},
 		"selector":            {append(fine, "--selector=a=b=c"), []string{`--selector="a=b=c": `}},

@@ -29,6 +29,27 @@ CREATE TABLE IF NOT EXISTS lease_fencing (
   token numeric(39) NOT NULL
 )
 `
+	// PostgreSQLSchema is PostgreSQLTable with a trigger by which a term's first transaction ends the open ones of other terms,
+	// wherever they are suspended. It keeps an existing table, and needs PostgreSQL 14. Leaders must share a role, or have
+	// pg_signal_backend.
+	PostgreSQLSchema = `
+CREATE TABLE IF NOT EXISTS lease_fencing (
+  lease text PRIMARY KEY,
+  token numeric(39) NOT NULL
+);
+CREATE OR REPLACE FUNCTION lease_fencing_evict() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  PERFORM pg_advisory_xact_lock_shared(hashtext(NEW.lease), hashtext(NEW.token::text));
+  IF NOT EXISTS (SELECT FROM lease_fencing WHERE lease = NEW.lease AND token >= NEW.token) THEN
+    PERFORM pg_terminate_backend(pid) FROM pg_locks
+    WHERE locktype = 'advisory' AND objsubid = 2 AND pid <> pg_backend_pid()
+      AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+      AND classid = hashtext(NEW.lease)::oid AND objid <> hashtext(NEW.token::text)::oid;
+  END IF;
+  RETURN NEW;
+END $$;
+CREATE OR REPLACE TRIGGER evict BEFORE INSERT ON lease_fencing FOR EACH ROW EXECUTE FUNCTION lease_fencing_evict()
+`
 	// SQLite has no integers of more than 64 bits, which is enough for the tokens of an API server on etcd. STRICT makes it refuse
 	// others, instead of rounding them.
 	SQLiteTable = `
@@ -53,8 +74,7 @@ const highest = `SELECT token FROM lease_fencing WHERE lease = $1`
 // Call it first in each transaction of a leader: then later leaders wait until the transaction has ended, and what it does cannot
 // come late. There must be a PostgreSQLTable or SQLiteTable.
 //
-// So that no suspended leader keeps its successor waiting, the database has to end idle transactions: in PostgreSQL, by its setting
-// idle_in_transaction_session_timeout.
+// So that no suspended leader keeps its successor waiting, use PostgreSQLSchema.
 func AdmitTx(ctx context.Context, tx *sql.Tx, lease string, token Token) error {
 	if token.IsZero() {
 		return errNoToken

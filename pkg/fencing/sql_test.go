@@ -269,3 +269,51 @@ func BenchmarkAdmitTx(b *testing.B) {
 		}
 	})
 }
+
+// With PostgreSQLSchema, a successor waits for no former leader, and disturbs neither its own term nor another lease.
+func TestPostgreSQLEviction(t *testing.T) {
+	db := open(t, "postgres", postgresql.ForTest(t, "lock_timeout=30s").Connection(), PostgreSQLTable, PostgreSQLSchema, PostgreSQLSchema,
+		`CREATE TABLE ledger (id serial, token text)`)
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	begin := func(lease, token string) *sql.Tx {
+		tx, err := db.BeginTx(t.Context(), nil)
+		must(err)
+		must(AdmitTx(t.Context(), tx, lease, MustParseToken(token)))
+		return tx
+	}
+	other := begin("ns/other", "1")
+	for name, suspend := range map[string]func(*sql.Tx) error{
+		"idle": func(*sql.Tx) error { return nil },
+		"reading": func(tx *sql.Tx) error {
+			rows, err := tx.Query(`SELECT repeat('x', 1000) FROM generate_series(1, 50000)`)
+			must(err)
+			return rows.Err()
+		},
+		"copying": func(tx *sql.Tx) error {
+			_, err := tx.Prepare(`COPY ledger FROM STDIN`)
+			return err
+		},
+	} {
+		former := begin(name, "20")
+		must(suspend(former))
+		must(begin(name, "21").Commit())
+		if former.Commit() == nil {
+			t.Errorf("%s: the former leader has committed", name)
+		}
+	}
+	must(other.Commit())
+	var term sync.WaitGroup
+	for range 8 {
+		term.Go(func() {
+			if err := write(t.Context(), db, sql.LevelDefault, "30"); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	term.Wait()
+}

@@ -97,6 +97,7 @@ func TestTasks(t *testing.T) {
 		r.env = append(r.env, "POD_NAMESPACE="+a.ns, "POD_NAME=web-1", "POD_IPS=10.0.0.1")
 		r.has("serve.sh", "until kubectl get endpointslices --selector=kubernetes.io/service-name=web | grep 10.0.0.1; do sleep 0.1; done")
 		r.types("## Send traffic to the leader")
+		r.types("If you have a Service already")
 		r.sees("web-ipv4", r.types("In the container:"))
 	})
 	task("a database", func(_ *arena, r *reader) {

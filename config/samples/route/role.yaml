@@ -12,6 +12,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
+# With the verb create as well, which cannot be limited to names, the leader creates a missing slice.
 # On OpenShift, addresses of Pods also require the verb create on endpointslices/restricted.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -178,7 +178,7 @@ func TestEndsByItself(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, out := start(t, shell(test.script), time.Minute)
-			if end := ended(t, c); end != (End{test.status, false}) {
+			if end := ended(t, c); end.Status != test.status || end.Told {
 				t.Errorf("it ended with %+v, want status %#x", end, test.status)
 			}
 			nothingLeft(t, out)
@@ -211,7 +211,7 @@ func TestEndsWhenTold(t *testing.T) {
 			out.line(t)
 			c.Signal(syscall.SIGTERM)
 			c.Limit(time.Second)
-			if end := ended(t, c); end != (End{test.status, true}) {
+			if end := ended(t, c); end.Status != test.status || !end.Told {
 				t.Errorf("it ended with %+v, want status %#x", end, test.status)
 			}
 			nothingLeft(t, out)
@@ -312,7 +312,7 @@ func TestSignals(t *testing.T) {
 			c, out := start(t, shell(test.script), time.Minute)
 			out.line(t)
 			c.Signal(test.signal)
-			if end := ended(t, c); end != (End{test.status, false}) {
+			if end := ended(t, c); end.Status != test.status || end.Told {
 				t.Errorf("it ended with %+v, want status %#x", end, test.status)
 			}
 		})

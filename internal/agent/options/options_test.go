@@ -131,10 +131,10 @@ func TestFaults(t *testing.T) {
 		{"an empty version", []string{"--election=l", "--binary-version="}, []string{`--binary-version "": a version is required; give the version`}},
 		{"no tag", []string{"--election=l", "--version-from-image=r:5000/app@sha256:00"},
 			[]string{"--version-from-image=r:5000/app@sha256:00: the image has no tag; give the version with --binary-version"}},
-		{"a tag that is no version", []string{"--election=l", "--version-from-image=app:latest"},
-			[]string{`--version-from-image=app:latest: the tag "latest": ` + notAVersion}},
+		{"a tag that is no version", []string{"--election=l", "--version-from-image=app:7f3"},
+			[]string{`--version-from-image=app:7f3: the tag "7f3": ` + notAVersion}},
 		{"an unset variable", []string{"--election=l", "--version-from-env=NONE"}, []string{"--version-from-env=NONE: the variable is not set, or empty; "}},
-		{"a variable that is no version", []string{"--election=l", "--version-from-env=WORD"}, []string{`--version-from-env=WORD: "Identity": ` + notAVersion}},
+		{"a variable that is no version", []string{"--election=l", "--version-from-env=WORD"}, []string{`--version-from-env=WORD: "Identity1": ` + notAVersion}},
 		{"two versions", []string{"--election=l", "--binary-version=1.2", "--version-from-env=WORD"},
 			[]string{"--binary-version=1.2, --version-from-env=WORD: only one of them can say the version"}},
 		{"emulation only", []string{"--election=l", "--emulation-version=1.2"}, []string{"--emulation-version=1.2: the program's own version is needed, too"}},
@@ -144,7 +144,6 @@ func TestFaults(t *testing.T) {
 		{"a bad label", []string{"--election=l", "--label=a b=c"}, []string{`--label: Invalid value: "a b": `}},
 		{"a short lease", []string{"--election=l", "--lease-duration=10s"}, []string{"--lease-duration 10s must be longer than --renew-deadline 10s"}},
 		{"a ttl that is no whole number", []string{"--election=l", "--ttl=1500ms"}, []string{"--ttl 1.5s must be a whole number of seconds"}},
-		{"a long drain", []string{"--election=l", "--drain-limit=6s"}, []string{"--drain-limit 6s must not be longer than --lease-duration 15s minus --renew-deadline 10s"}},
 		{"zero", []string{"--election=l", "--retry-period=0", "--ttl=0"}, []string{"--retry-period=0s: must not be zero", "--ttl=0s: must not be zero"}},
 		{"no URL", []string{"--election=l", "--health-url=localhost:8080"},
 			[]string{"--health-url=localhost:8080: must be a URL such as http://localhost:8080/healthz"}},
@@ -154,7 +153,7 @@ func TestFaults(t *testing.T) {
 			[]string{"--kubeconfig=/none: ", `--election "L"`, `--id "/"`, `--binary-version "x"`, `--strategy "x"`, "--lease-duration 1s"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			_, err := parse(t, map[string]string{"WORD": "Identity"}, test.args...)
+			_, err := parse(t, map[string]string{"WORD": "Identity1"}, test.args...)
 			if err == nil {
 				t.Fatal("accepted")
 			}

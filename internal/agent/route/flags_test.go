@@ -19,7 +19,6 @@ import (
 	"testing"
 
 	"github.com/spf13/pflag"
-	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/client-go/rest"
@@ -96,8 +95,8 @@ func TestPorts(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []discoveryv1.EndpointPort{
-		{Name: new("http"), Port: new(int32(8080)), Protocol: new(corev1.ProtocolTCP)},
-		{Name: new("metrics"), Port: new(int32(9090)), Protocol: new(corev1.ProtocolTCP)},
+		{Name: new("http"), Port: new(int32(8080))},
+		{Name: new("metrics"), Port: new(int32(9090))},
 	}
 	if !equality.Semantic.DeepEqual(ports, want) {
 		t.Errorf("%v, want %v", ports, want)

@@ -114,7 +114,7 @@ func asIn2016(getenv func(string) string, hostname func() (string, error)) func(
 
 func (f *flags) run(ctx context.Context, config candidate.Config, router *route.Router) error {
 	if spare := config.LeaseDuration - config.RenewDeadline; spare > 0 && config.DrainLimit > spare {
-		return nil, fmt.Errorf("--drain-limit=%s: a sidecar tells its client the deadline once, so it can promise at most --lease-duration minus --renew-deadline, %s", config.DrainLimit, spare)
+		return fmt.Errorf("--drain-limit=%s: a sidecar tells its client the deadline once, so it can promise at most --lease-duration minus --renew-deadline, %s", config.DrainLimit, spare)
 	}
 	if err := f.validate(config.DrainLimit); err != nil {
 		return err

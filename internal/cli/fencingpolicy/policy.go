@@ -100,6 +100,10 @@ func (c covered) Rules() string {
 			resources = append(resources, r.Resource+"/"+c.subresource)
 		}
 		fmt.Fprintf(&rules, "\n    - apiGroups: [%q]\n      apiVersions: [\"*\"]\n      operations: %s\n      resources: %s", r.Group, list(c.operations), list(resources))
+		if len(c.Namespaces) > 0 && r != namespaces {
+			// A namespace selector matches every cluster-scoped object.
+			rules.WriteString("\n      scope: Namespaced")
+		}
 	}
 	return rules.String()
 }

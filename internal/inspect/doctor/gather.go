@@ -134,6 +134,7 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 	g.readCandidates(ctx)
 	g.readLeases(ctx)
 	g.readEvents(ctx)
+	g.readRoutes(ctx)
 	f.APIServers = apiServers(f.Leases.List)
 	f.ServerWarnings = warnings.texts()
 	f.Now, f.Ahead = g.clock.Now(), g.clock.Ahead()
@@ -287,6 +288,7 @@ func (g *gatherer) readPolicies(ctx context.Context) {
 	_, err := discovery.List(ctx, metav1.ListOptions{}, as(func(policy *admissionregistrationv1.ValidatingAdmissionPolicy) {
 		if kind := policy.Spec.ParamKind; kind != nil && kind.APIVersion == coordinationv1.SchemeGroupVersion.String() && kind.Kind == "Lease" {
 			byLease[policy.Name] = true
+			p.Unmatched = append(p.Unmatched, g.unmatched(ctx, policy)...)
 		}
 		if strings.HasPrefix(policy.Name, policyPrefix) || policy.Labels[nameLabel] == "lease-coordinator" {
 			p.Installed = append(p.Installed, policy.Name)

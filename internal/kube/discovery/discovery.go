@@ -79,6 +79,28 @@ func (d *Discovery) Versions(ctx context.Context, of schema.GroupResource) iter.
 	}
 }
 
+// Resource describes a resource of any group, the core group included; nil if it is not served.
+func (d *Discovery) Resource(ctx context.Context, of schema.GroupResource) (*metav1.APIResource, error) {
+	prefix, versions := "/api/", []string{"v1"}
+	if of.Group != "" {
+		var err error
+		if versions, err = d.listed(ctx, of.Group); err != nil {
+			return nil, err
+		}
+		prefix = "/apis/" + of.Group + "/"
+	}
+	for _, v := range versions {
+		var answer metav1.APIResourceList
+		if err := d.read(ctx, prefix+v, &answer); err != nil {
+			return nil, err
+		}
+		if i := slices.IndexFunc(answer.APIResources, func(r metav1.APIResource) bool { return r.Name == of.Resource }); i >= 0 {
+			return &answer.APIResources[i], nil
+		}
+	}
+	return nil, nil
+}
+
 // ServerVersion returns the version of the API server, such as "v1.37.2".
 func (d *Discovery) ServerVersion(ctx context.Context) (string, error) {
 	var answer version.Info

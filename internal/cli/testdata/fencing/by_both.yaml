@@ -12,10 +12,12 @@ spec:
       apiVersions: ["*"]
       operations: ["UPDATE"]
       resources: ["configmaps", "configmaps/status"]
+      scope: Namespaced
     - apiGroups: ["apps"]
       apiVersions: ["*"]
       operations: ["UPDATE"]
       resources: ["deployments", "deployments/status"]
+      scope: Namespaced
     namespaceSelector:
       matchExpressions:
       - key: kubernetes.io/metadata.name
@@ -65,10 +67,12 @@ spec:
       apiVersions: ["*"]
       operations: ["CREATE", "UPDATE"]
       resources: ["configmaps"]
+      scope: Namespaced
     - apiGroups: ["apps"]
       apiVersions: ["*"]
       operations: ["CREATE", "UPDATE"]
       resources: ["deployments"]
+      scope: Namespaced
     namespaceSelector:
       matchExpressions:
       - key: kubernetes.io/metadata.name
@@ -100,8 +104,8 @@ spec:
   policyName: fencing-tokens.shop.importer
   validationActions: ["Deny"]
   paramRef:
-    namespace: shop
-    name: importer
+    namespace: "shop"
+    name: "importer"
     # While the Lease does not exist, nobody can create or change these objects. With Allow, everybody could, former leaders included.
     parameterNotFoundAction: Deny
 ---
@@ -122,10 +126,12 @@ spec:
       apiVersions: ["*"]
       operations: ["CREATE", "UPDATE", "DELETE"]
       resources: ["configmaps", "configmaps/*"]
+      scope: Namespaced
     - apiGroups: ["apps"]
       apiVersions: ["*"]
       operations: ["CREATE", "UPDATE", "DELETE"]
       resources: ["deployments", "deployments/*"]
+      scope: Namespaced
     namespaceSelector:
       matchExpressions:
       - key: kubernetes.io/metadata.name
@@ -165,8 +171,8 @@ spec:
       operations: ["CREATE", "UPDATE"]
       resources: ["*/*"]
   paramRef:
-    namespace: shop
-    name: importer
+    namespace: "shop"
+    name: "importer"
     # While the Lease does not exist, nobody can create or change these objects. With Allow, everybody could, former leaders included.
     parameterNotFoundAction: Deny
 ---
@@ -184,8 +190,8 @@ spec:
       operations: ["DELETE"]
       resources: ["*/*"]
   paramRef:
-    namespace: shop
-    name: importer
+    namespace: "shop"
+    name: "importer"
     # A namespace is deleted with its Leases, and could never go if their absence kept other objects in it.
     parameterNotFoundAction: Allow
 ---

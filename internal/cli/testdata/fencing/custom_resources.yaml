@@ -52,8 +52,8 @@ spec:
       operations: ["CREATE", "UPDATE"]
       resources: ["*/*"]
   paramRef:
-    namespace: shop
-    name: importer
+    namespace: "shop"
+    name: "importer"
     # While the Lease does not exist, nobody can create or change these objects. With Allow, everybody could, former leaders included.
     parameterNotFoundAction: Deny
 ---
@@ -71,8 +71,8 @@ spec:
       operations: ["DELETE"]
       resources: ["*/*"]
   paramRef:
-    namespace: shop
-    name: importer
+    namespace: "shop"
+    name: "importer"
     # A namespace is deleted with its Leases, and could never go if their absence kept other objects in it.
     parameterNotFoundAction: Allow
 ---

@@ -25,6 +25,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -312,6 +313,17 @@ func TestOutcomes(t *testing.T) {
 		{name: "no policy", change: func(f *Facts) { f.Policies = Policies{} }, want: []string{"policy-none"}},
 		{name: "bindings to a Lease that exists", change: fencedBy("apps", "job")},
 		{name: "bindings to a Lease that does not exist", change: fencedBy("apps", "gone"), want: []string{"fencing-lease-missing"}, says: "does not exist, and is referred to by fencing-pods, fencing-tokens"},
+		{name: "a policy for a resource that is not served", change: all(fencedBy("kube-node-lease", "x"), func(f *Facts) { f.Policies.Unmatched = []Unmatched{{"p", "deployments"}} }),
+			want: []string{"fencing-matches-nothing"}, says: "matches no deployments"},
+		{name: "a route", change: routed(func(*Routes) {})},
+		{name: "endpoints of a former selector", change: routed(func(r *Routes) {
+			r.Slices = append(r.Slices, r.Slices[0].DeepCopy())
+			delete(r.Slices[1].Labels, discoveryv1.LabelManagedBy)
+		}), want: []string{"route-other-endpoints"}},
+		{name: "no slice", change: routed(func(r *Routes) { r.Slices = nil }), want: []string{"route-slice-missing"}},
+		{name: "a restored slice", change: routed(func(r *Routes) { r.Slices[0].ResourceVersion = "9" }), want: []string{"route-foreign-token"}},
+		{name: "another protocol", change: routed(func(r *Routes) { r.Services[0].Spec.Ports[0].Protocol = corev1.ProtocolUDP }), want: []string{"route-port-mismatch"}},
+		{name: "a stray label", change: routed(func(r *Routes) { r.Pods[1].Labels = r.Pods[0].Labels }), want: []string{"route-stray-label"}, says: "role=leader, but web-1 leads"},
 		{name: "a policy without a binding", change: func(f *Facts) { f.Policies.Bound = nil }, want: []string{"policy-unbound"}, says: "lease-coordinator-candidates"},
 
 		{name: "a right is missing", change: func(f *Facts) { f.Rights.Reviews[0].Allowed = false }, want: []string{"rights-missing"}, says: "may not patch leases.coordination.k8s.io in all namespaces"},
@@ -635,5 +647,28 @@ func TestTable(t *testing.T) {
 	}
 	if len(ids) < 50 {
 		t.Errorf("only %q", slices.Sorted(maps.Keys(ids)))
+	}
+}
+
+// routed adds a Service and a label that route to the leader, and changes them.
+func routed(change func(*Routes)) func(*Facts) {
+	return func(f *Facts) {
+		ns := f.Candidates.List[0].Namespace
+		f.Leases.List = append(f.Leases.List, newLease(ns, "web", "web-1", 0, withAnnotation(v1alpha1.FencingTokenAnnotation, "10")))
+		f.Routes = Routes{
+			Services: []*corev1.Service{{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "web"}, Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Protocol: corev1.ProtocolTCP}}}}},
+			Slices: []*discoveryv1.EndpointSlice{{
+				ObjectMeta: metav1.ObjectMeta{
+					Namespace: ns, Name: "web-ipv4", ResourceVersion: "11", Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: "10"},
+					Labels: map[string]string{discoveryv1.LabelServiceName: "web", discoveryv1.LabelManagedBy: v1alpha1.EndpointSliceManager},
+				},
+				Endpoints: []discoveryv1.Endpoint{{}}, Ports: []discoveryv1.EndpointPort{{}},
+			}},
+			Pods: []metav1.ObjectMeta{
+				{Namespace: ns, Name: "web-1", Labels: map[string]string{"app": "web", "role": "leader"}, Annotations: map[string]string{"role": ns + "/web 10"}},
+				{Namespace: ns, Name: "web-2", Labels: map[string]string{"app": "web"}},
+			},
+		}
+		change(&f.Routes)
 	}
 }

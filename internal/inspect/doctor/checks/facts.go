@@ -57,6 +57,7 @@ type Facts struct {
 	InTreeLock, OwnLock Lock
 	Pods                Pods
 	Policies            Policies
+	Routes              Routes
 
 	// Rights are the coordinator's, and OwnRights the user's.
 	Rights    Rights
@@ -121,6 +122,8 @@ type Policies struct {
 	Installed, Bound []string
 	// Fencing are the bindings, of anybody's policies, that refer to a Lease.
 	Fencing []Fencing
+	// Unmatched are the resources that such policies name and cannot match.
+	Unmatched []Unmatched
 }
 
 // Fencing is a binding by which kube-apiserver compares requests with a Lease.
@@ -128,6 +131,9 @@ type Fencing struct {
 	Binding string
 	Lease   types.NamespacedName
 }
+
+// Unmatched is a resource that is not served, or not in the scope that a policy asks for.
+type Unmatched struct{ Policy, Resource string }
 
 // Rights are what somebody may do.
 type Rights struct {

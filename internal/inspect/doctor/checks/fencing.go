@@ -31,8 +31,15 @@ var fencingLeaseMissing = &Outcome{
 	Remedy: "If the application is gone, delete the binding. If not, find out why nobody leads it, or correct `paramRef` in the binding.",
 }
 
+var fencingUnmatched = &Outcome{
+	ID: "fencing-matches-nothing", Severity: Error,
+	When:   "A fencing policy names a resource that is not served, or restricts a cluster-scoped one to namespaces.",
+	Impact: "Former leaders can still write these objects.",
+	Remedy: "Run `fencing-policy` again, with the name that `kubectl api-resources -o name` prints, and without `--namespaces` for cluster-scoped resources.",
+}
+
 var fencingChecks = []Check{
-	{ID: "fencing", Question: "Do the Leases exist with which admission policies compare requests (docs/fencing.md)?", Outcomes: []*Outcome{fencingLeaseMissing}, run: checkFencing},
+	{ID: "fencing", Question: "Do the Leases and resources exist that fencing policies name (docs/fencing.md)?", Outcomes: []*Outcome{fencingLeaseMissing, fencingUnmatched}, run: checkFencing},
 }
 
 func checkFencing(x *examination, f *findings) {
@@ -65,7 +72,10 @@ func checkFencing(x *examination, f *findings) {
 	for _, about := range leases {
 		f.add(fencingLeaseMissing, about, fmt.Sprintf("does not exist, and is referred to by %s", strings.Join(missing[about], ", ")))
 	}
-	if len(leases) == 0 {
+	for _, u := range x.Policies.Unmatched {
+		f.add(fencingUnmatched, object{kind: "ValidatingAdmissionPolicy", name: u.Policy}, "matches no "+u.Resource)
+	}
+	if len(f.list) == 0 {
 		f.fine(fmt.Sprintf("%s to Leases, none of which is known to be missing", plural(len(all), "binding")))
 	}
 }

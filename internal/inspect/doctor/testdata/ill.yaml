@@ -279,12 +279,21 @@ findings:
   outcome: ""
   remedy: ""
   severity: ok
+- check: routing
+  follows: ""
+  found: no Service or leader label is known to be wrong
+  impact: ""
+  mend: ""
+  object: ""
+  outcome: ""
+  remedy: ""
+  severity: ok
 now: "2026-03-02T10:00:00Z"
 server: https://10.0.0.1:6443
 summary:
   error: 3
   note: 1
-  ok: 21
+  ok: 22
   unchecked: 0
   warning: 3
 version: v1.0.0

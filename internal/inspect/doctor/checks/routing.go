@@ -1,0 +1,157 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package checks
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/resourceversion"
+	"k8s.io/utils/ptr"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// Routes are the objects by which traffic reaches leaders.
+type Routes struct {
+	Unknown  string
+	Services []*corev1.Service
+	Slices   []*discoveryv1.EndpointSlice
+	Pods     []metav1.ObjectMeta
+}
+
+var (
+	routeLeftover = &Outcome{
+		ID: "route-other-endpoints", Severity: Error,
+		When:   "A Service that routes to a leader has other ready endpoints, usually from a former selector.",
+		Impact: "Traffic also reaches standbys, or Pods that are gone.",
+		Remedy: "Remove the Service's selector, run `kubectl -n NAMESPACE delete endpoints NAME`, and delete that EndpointSlice.",
+	}
+	routeMissing = &Outcome{
+		ID: "route-slice-missing", Severity: Warning,
+		When:   "A Service without a selector, in a namespace with candidates, has no EndpointSlice.",
+		Impact: "If it is meant for `--service`, no traffic reaches the leader.",
+		Remedy: "Create the slices as in config/samples/route, or permit the candidates to create endpointslices.",
+	}
+	routeRestored = &Outcome{
+		ID: "route-foreign-token", Severity: Warning,
+		When:   "An EndpointSlice has a fencing token that this cluster has not issued, as after a restore.",
+		Impact: "Traffic goes to an old address until a leader of this release replaces it.",
+		Remedy: "Run `kubectl -n NAMESPACE annotate endpointslice NAME " + v1alpha1.FencingTokenAnnotation + "-`.",
+	}
+	routePort = &Outcome{
+		ID: "route-port-mismatch", Severity: Error,
+		When:   "A port of a Service is not in the leader's EndpointSlice under the same name and protocol.",
+		Impact: "No traffic reaches the leader on that port.",
+		Remedy: "Name the port and its protocol in `--service`, as in `dns:dns=53/UDP`.",
+	}
+	routeStray = &Outcome{
+		ID: "route-stray-label", Severity: Error,
+		When:   "Another replica has the leader's label.",
+		Impact: "Traffic also reaches a standby.",
+		Remedy: "Remove the label from the Pod and from its template.",
+	}
+)
+
+var routingChecks = []Check{{
+	ID: "routing", Question: "Does traffic reach leaders, and nobody else?",
+	Outcomes: []*Outcome{routeLeftover, routeMissing, routeRestored, routePort, routeStray}, run: checkRouting,
+}}
+
+func checkRouting(x *examination, f *findings) {
+	if x.Routes.Unknown != "" {
+		f.unchecked(cluster, x.Routes.Unknown)
+		return
+	}
+	byService, elects := map[object][]*discoveryv1.EndpointSlice{}, map[string]bool{}
+	for _, s := range x.Routes.Slices {
+		service := object{"Service", s.Namespace, s.Labels[discoveryv1.LabelServiceName]}
+		byService[service] = append(byService[service], s)
+	}
+	for _, c := range x.Candidates.List {
+		elects[c.Namespace] = true
+	}
+	for _, s := range x.Routes.Services {
+		about := object{"Service", s.Namespace, s.Name}
+		switch all := byService[about]; {
+		case slices.ContainsFunc(all, routesToLeader):
+			checkSlices(f, about, s.Spec.Ports, all)
+		case len(all) == 0 && len(s.Spec.Selector) == 0 && s.Spec.Type != corev1.ServiceTypeExternalName && elects[s.Namespace] &&
+			s.Labels["component"] != "apiserver":
+			f.add(routeMissing, about, "has neither a selector nor an EndpointSlice")
+		}
+	}
+	checkLeaderLabels(x, f)
+	if len(f.list) == 0 {
+		f.fine("no Service or leader label is known to be wrong")
+	}
+}
+
+func routesToLeader(s *discoveryv1.EndpointSlice) bool {
+	return s.Labels[discoveryv1.LabelManagedBy] == v1alpha1.EndpointSliceManager
+}
+
+func checkSlices(f *findings, service object, ports []corev1.ServicePort, all []*discoveryv1.EndpointSlice) {
+	for _, s := range all {
+		// A token is a revision from before it was written.
+		token := s.Annotations[v1alpha1.FencingTokenAnnotation]
+		if order, err := resourceversion.CompareResourceVersion(token, s.ResourceVersion); err == nil && order > 0 {
+			f.add(routeRestored, object{"EndpointSlice", s.Namespace, s.Name}, fmt.Sprintf("has fencing token %s at revision %s", token, s.ResourceVersion))
+		}
+		if !slices.ContainsFunc(s.Endpoints, func(e discoveryv1.Endpoint) bool { return ptr.Deref(e.Conditions.Ready, true) }) {
+			continue
+		}
+		if !routesToLeader(s) {
+			f.add(routeLeftover, service, "also has ready endpoints in EndpointSlice "+s.Name)
+			continue
+		}
+		for _, want := range ports {
+			if !slices.ContainsFunc(s.Ports, func(p discoveryv1.EndpointPort) bool {
+				return ptr.Deref(p.Name, "") == want.Name && ptr.Deref(p.Protocol, corev1.ProtocolTCP) == want.Protocol
+			}) {
+				f.add(routePort, service, fmt.Sprintf("has %s port %q, which EndpointSlice %s lacks", want.Protocol, want.Name, s.Name))
+			}
+		}
+	}
+}
+
+// checkLeaderLabels knows a leader's label by the annotation of the same name, which has the lease and its token.
+func checkLeaderLabels(x *examination, f *findings) {
+	terms := map[string]bool{}
+	for _, l := range x.Leases.List {
+		terms[l.Namespace+"/"+l.Name+" "+l.Annotations[v1alpha1.FencingTokenAnnotation]] = true
+	}
+	for _, leader := range x.Routes.Pods {
+		for _, key := range slices.Sorted(maps.Keys(leader.Labels)) {
+			if !terms[leader.Annotations[key]] {
+				continue
+			}
+			lease, _, _ := strings.Cut(leader.Annotations[key], " ")
+			for _, p := range x.Routes.Pods {
+				of, _, _ := strings.Cut(p.Annotations[key], " ")
+				if p.Namespace == leader.Namespace && p.Name != leader.Name && p.Labels[key] == leader.Labels[key] &&
+					(of == lease || of == "" && protocol.Replicas(p.Labels, leader.Labels)) {
+					f.add(routeStray, object{"Pod", p.Namespace, p.Name}, fmt.Sprintf("has label %s=%s, but %s leads", key, p.Labels[key], leader.Name))
+				}
+			}
+		}
+	}
+}

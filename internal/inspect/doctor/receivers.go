@@ -1,0 +1,71 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package doctor
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/utils/ptr"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+)
+
+func (g *gatherer) readRoutes(ctx context.Context) {
+	r := &g.facts.Routes
+	read := func(resource schema.GroupVersionResource, add func(*unstructured.Unstructured)) {
+		if of := g.objects.Resource(resource); r.Unknown == "" {
+			_, r.Unknown = listAll(ctx, metav1.ListOptions{}, add, of.List, g.Namespace, of.Namespace(g.Namespace).List)
+		}
+	}
+	read(corev1.SchemeGroupVersion.WithResource("services"), as(func(s *corev1.Service) { r.Services = append(r.Services, s) }))
+	read(discoveryv1.SchemeGroupVersion.WithResource("endpointslices"), as(func(s *discoveryv1.EndpointSlice) { r.Slices = append(r.Slices, s) }))
+	// Pods are many, and matter only beside a leader that runs in one.
+	if slices.ContainsFunc(g.facts.Leases.List, func(l *coordinationv1.Lease) bool { return l.Annotations[v1alpha1.HolderPodAnnotation] != "" }) {
+		read(corev1.SchemeGroupVersion.WithResource("pods"), func(p *unstructured.Unstructured) {
+			r.Pods = append(r.Pods, metav1.ObjectMeta{Namespace: p.GetNamespace(), Name: p.GetName(), Labels: p.GetLabels(), Annotations: p.GetAnnotations()})
+		})
+	}
+}
+
+// unmatched returns the resources that a fencing policy names in vain.
+func (g *gatherer) unmatched(ctx context.Context, policy *admissionregistrationv1.ValidatingAdmissionPolicy) (found []checks.Unmatched) {
+	if policy.Spec.MatchConstraints == nil {
+		return nil
+	}
+	for _, rule := range policy.Spec.MatchConstraints.ResourceRules {
+		for _, name := range rule.Resources {
+			// The policy fencing-leases matches nothing on purpose.
+			if len(rule.APIGroups) != 1 || rule.APIGroups[0] == v1alpha1.Group || strings.ContainsAny(name+rule.APIGroups[0], "*/") {
+				continue
+			}
+			resource := schema.GroupResource{Group: rule.APIGroups[0], Resource: name}
+			served, err := discoveryOf(g.leases).Resource(ctx, resource)
+			if err == nil && (served == nil || !served.Namespaced && ptr.Deref(rule.Scope, "") == admissionregistrationv1.NamespacedScope) {
+				found = append(found, checks.Unmatched{Policy: policy.Name, Resource: resource.String()})
+			}
+		}
+	}
+	return found
+}

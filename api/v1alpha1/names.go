@@ -89,6 +89,31 @@ const (
 	HandoffAllowSkewAnnotation = Group + "/handoff-allow-skew"
 )
 
+// Names on an adopted Lease: one that Pods hold by plain leader election, and that a coordinator steers.
+const (
+	// AdoptAnnotation adopts the Lease. Its value is a label selector of the competing Pods, in the Lease's namespace.
+	AdoptAnnotation = Group + "/adopt"
+
+	// SelectorAnnotation is the selector that the coordinator uses, from AdoptAnnotation or from its configuration.
+	SelectorAnnotation = Group + "/selector"
+
+	// SuccessorsAnnotation lists, with commas, the host names for which the lease is reserved when it falls vacant. The coordinator
+	// writes it, and leaves it out while all Pods are equal.
+	SuccessorsAnnotation = Group + "/successors"
+
+	// SteeredLabel with the value "true" selects the Lease for the admission policy. The coordinator writes it.
+	SteeredLabel = Group + "/steered"
+)
+
+// Names on a Pod.
+const (
+	// CandidateLabel with the value "true" lets the kubelet's report that the leader's container has exited end its claim.
+	CandidateLabel = Group + "/candidate"
+
+	// ContainerAnnotation names the container that both holds the lease and does all the work, if the Pod has several.
+	ContainerAnnotation = Group + "/container"
+)
+
 // DrainAnnotationPrefix, followed by the name of a node, is an annotation on a Lease that keeps leadership off that node. Its
 // value is JSON: node, and optionally since and until (RFC 3339), reason and allowSkew. A name that does not fit into that of an
 // annotation is replaced by the first 32 hexadecimal digits of its SHA-256.
@@ -130,14 +155,14 @@ const (
 	SignalAnnotation = Group + "/signal"
 )
 
-// LeaseAnnotations returns the names of all annotations that have a meaning on a Lease. This project has no labels. Anything
+// LeaseAnnotations returns the names of all annotations that have a meaning on a Lease. Its only label is SteeredLabel. Anything
 // else under the prefix is a mistake, or belongs to a later release.
 func LeaseAnnotations() []string {
 	return []string{
 		FencingTokenAnnotation, HolderPodAnnotation, StrategyAnnotation, PreferredHolderAnnotation, PreemptionAnnotation, StrategyOverrideAnnotation,
 		PausedAnnotation, RevokedHolderAnnotation, RecordAnnotation, OnceAnnotation, LastChangeAnnotation,
 		HandoffToAnnotation, HandoffFromAnnotation, HandoffUntilAnnotation, HandoffHoldUntilAnnotation, HandoffByAnnotation,
-		HandoffReasonAnnotation, HandoffAllowSkewAnnotation,
+		HandoffReasonAnnotation, HandoffAllowSkewAnnotation, AdoptAnnotation, SelectorAnnotation, SuccessorsAnnotation,
 	}
 }
 

@@ -20,6 +20,8 @@ resources:
 - ../rbac
 components:
 - ../critical
+# Adopted leases, fast failover and cordons, for which the coordinator reads Pods and nodes:
+# - ../pods
 # Restricts the coordinator's network access. Check your API server's port first:
 # - ../network-policy
 # Reserves seats in kube-apiserver for elections:

@@ -54,6 +54,8 @@ type Values struct {
 	ShardText string
 	InTree    configv1alpha1.InTreeMode
 
+	WatchPods, IgnoreCordons bool
+
 	ElectionDuration time.Duration
 	CandidateTTL     time.Duration
 	TakeUpTimeout    time.Duration
@@ -125,6 +127,8 @@ func valuesOf(c *configv1alpha1.CoordinatorConfiguration) Values {
 		Namespaces:       c.Namespaces,
 		ShardText:        c.Shard,
 		InTree:           c.InTree,
+		WatchPods:        c.WatchPods,
+		IgnoreCordons:    c.IgnoreCordons,
 		ElectionDuration: c.Election.ElectionDuration.Duration,
 		CandidateTTL:     c.Election.CandidateTTL.Duration,
 		TakeUpTimeout:    c.Election.TakeUpTimeout.Duration,
@@ -165,6 +169,7 @@ func (f *Flags) addElection(fs *pflag.FlagSet) {
 	fs.DurationVar(&f.ElectionDuration, "election-duration", f.ElectionDuration, "How long a pinged candidate has to answer. At least one round trip of the slowest candidate.")
 	fs.DurationVar(&f.CandidateTTL, "candidate-ttl", f.CandidateTTL, "How long a candidate counts without renewing its LeaseCandidate. Candidates built on client-go renew every 5 minutes.")
 	fs.DurationVar(&f.TakeUpTimeout, "take-up-timeout", f.TakeUpTimeout, "How long an appointed candidate has to take up its lease before it is appointed again or passed over; at least 5s. 0 means a third of the lease duration that the last holder wrote, but at least 5s.")
+	fs.BoolVar(&f.IgnoreCordons, "ignore-cordons", f.IgnoreCordons, "Do not count a cordoned node as drained, as a coordinator that watches Pods otherwise does.")
 	fs.DurationVar(&f.MinTerm, "min-term", f.MinTerm, "How long a healthy leader stays in office before a better candidate is preferred.")
 }
 
@@ -189,6 +194,7 @@ func (f *Flags) addScope(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&f.Namespaces, "namespaces", f.Namespaces, "Namespaces whose leases are coordinated, for a coordinator that may not watch the whole cluster. Default: all except kube-node-lease.")
 	fs.StringVar(&f.ShardText, "shard", f.ShardText, "Part of the namespaces whose leases are coordinated, as in 1/4 to 4/4, for clusters with more leases than one coordinator can follow. Each part has its own lock, whose name ends in -1-of-4. Default: all of them.")
 	fs.StringVar((*string)(&f.InTree), "in-tree", string(f.InTree), "How to run beside the coordinator inside kube-apiserver (feature gate CoordinatedLeaderElection): 'yield' leaves OldestEmulationVersion leases to it while it is active; 'replace' takes over its lock, so that it becomes the standby.")
+	fs.BoolVar(&f.WatchPods, "watch-pods", f.WatchPods, "Watch selected Pods and cordoned nodes, to steer adopted leases, replace a leader as soon as its container exits, and move leadership off cordoned nodes. Needs config/pods.")
 	fs.BoolVar(&f.DryRun, "dry-run", f.DryRun, "Decide, log and count, but write no LeaseCandidate, and no Lease except the coordinator's own lock.")
 }
 

@@ -38,6 +38,7 @@ type Configuration struct {
 	// strategies are the enabled ones, including custom ones.
 	strategies []strategy.Strategy
 	overrides  *strategy.Overrides
+	adopted    map[types.NamespacedName]string
 }
 
 // Load combines the flags with the configuration file, if there is one, or returns every fault in them. Flags take
@@ -86,6 +87,7 @@ func (f *Flags) with(file *file) (*Configuration, error) {
 	faults := &faults{of: c}
 	c.checkValues(faults)
 	c.chooseStrategies(faults)
+	c.adopt(faults)
 	if err := errors.Join(faults.list...); err != nil {
 		return nil, err
 	}
@@ -108,6 +110,8 @@ func (c *Configuration) ElectionSettings(decorate func(strategy.Strategy) strate
 	return &election.Settings{
 		Strategies:       registry,
 		Overrides:        c.overrides,
+		Adopted:          c.adopted,
+		DrainCordoned:    !c.IgnoreCordons,
 		Excluded:         []types.NamespacedName{c.LockKey()},
 		ElectionDuration: c.ElectionDuration,
 		CandidateTTL:     c.CandidateTTL,

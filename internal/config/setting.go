@@ -51,6 +51,8 @@ var settings = []setting{
 	{"namespaces", "namespaces", false, func(v *Values) any { return &v.Namespaces }},
 	{"shard", "shard", false, func(v *Values) any { return &v.ShardText }},
 	{"in-tree", "inTree", false, func(v *Values) any { return &v.InTree }},
+	{"watch-pods", "watchPods", false, func(v *Values) any { return &v.WatchPods }},
+	{"ignore-cordons", "ignoreCordons", false, func(v *Values) any { return &v.IgnoreCordons }},
 	{"dry-run", "dryRun", true, func(v *Values) any { return &v.DryRun }},
 
 	{"election-duration", "election.electionDuration", true, func(v *Values) any { return &v.ElectionDuration }},

@@ -15,12 +15,17 @@
 package config
 
 import (
+	"errors"
+	"fmt"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	configv1alpha1 "github.com/lease-coordinator/coordinator/api/config/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
@@ -104,5 +109,34 @@ func (c *Configuration) checkValues(f *faults) {
 		if _, _, err := net.SplitHostPort(*address); err != nil {
 			f.add("%s: must be host:port, or 0: %w", address, err)
 		}
+	}
+}
+
+// adopt reads the adopted leases of the configuration file.
+func (c *Configuration) adopt(f *faults) {
+	if c.file == nil || len(c.file.says.AdoptedLeases) == 0 {
+		return
+	}
+	// Commands that only read the file do not have the coordinator's flag.
+	if !c.WatchPods && c.flags.set != nil && c.flags.set.Lookup("watch-pods") != nil {
+		f.inFile(errors.New("adoptedLeases: needs watchPods, and the component config/pods"))
+	}
+	c.adopted = map[types.NamespacedName]string{}
+	for i, entry := range c.file.says.AdoptedLeases {
+		at := field.NewPath("adoptedLeases").Index(i)
+		namespace, name, _ := strings.Cut(entry.Lease, "/")
+		key := types.NamespacedName{Namespace: namespace, Name: name}
+		switch {
+		case len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0:
+			f.inFile(field.Invalid(at.Child("lease"), entry.Lease, "must be namespace/name"))
+		case len(c.Namespaces) > 0 && !slices.Contains(c.Namespaces, namespace):
+			f.inFile(field.Invalid(at.Child("lease"), entry.Lease, "is not in one of the coordinated namespaces"))
+		case c.adopted[key] != "":
+			f.inFile(field.Duplicate(at.Child("lease"), entry.Lease))
+		}
+		if _, err := protocol.ParseSelector(entry.Selector); err != nil {
+			f.inFile(fmt.Errorf("%s: %w", at.Child("selector"), err))
+		}
+		c.adopted[key] = entry.Selector
 	}
 }

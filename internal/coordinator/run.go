@@ -37,6 +37,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	authorizationv1client "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/klog/v2"
@@ -52,6 +53,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/controller"
 	"github.com/lease-coordinator/coordinator/internal/controller/history"
+	"github.com/lease-coordinator/coordinator/internal/controller/pods"
 	"github.com/lease-coordinator/coordinator/internal/coordinator/capabilities"
 	"github.com/lease-coordinator/coordinator/internal/coordinator/leaderlock"
 	"github.com/lease-coordinator/coordinator/internal/coordinator/transport"
@@ -151,6 +153,7 @@ func (c *coordinator) wire(o *config.Configuration, server *transport.Server, id
 		c.manager.Add(c.watchdog),
 		c.manager.Add(c.configuration),
 		c.serveExplanations(),
+		c.watchPods(o, cfg),
 	); err != nil {
 		return fmt.Errorf("adding to the manager: %w", err)
 	}
@@ -190,6 +193,17 @@ func (c *coordinator) serveExplanations() error {
 		c.manager.AddMetricsServerExtraHandler(explain.HandlerPath, handler),
 		c.manager.AddMetricsServerExtraHandler(explain.HandlerPath+"/", handler),
 	)
+}
+
+func (c *coordinator) watchPods(o *config.Configuration, config *rest.Config) error {
+	if !o.WatchPods {
+		return nil
+	}
+	core, err := corev1client.NewForConfigAndClient(config, c.manager.GetHTTPClient())
+	if err != nil {
+		return fmt.Errorf("creating the client for Pods: %w", err)
+	}
+	return c.manager.Add(&pods.Watcher{Core: core.RESTClient(), Namespaces: o.Namespaces, Settings: c.Settings, Update: c.reconciler.Update})
 }
 
 // compete sets up leadership, which decides whether this coordinator is the active one.

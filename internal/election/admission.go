@@ -65,6 +65,8 @@ func (s *Snapshot) inadmissible(c *Candidate) string {
 		return "is a candidate for another lease"
 	case c.Unreadable != "":
 		return "cannot be read: " + c.Unreadable
+	case s.unavailable(c) != "":
+		return s.unavailable(c)
 	case c.Renewed.IsZero():
 		return "never renewed"
 	case !s.fresh(c):

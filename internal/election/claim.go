@@ -51,6 +51,7 @@ func (o *Observations) SeeDeleted(now time.Time, missed bool) {
 
 // SeeLease records the lease as it is now, whoever wrote it (rule 18).
 func (o *Observations) SeeLease(lease *coordinationv1.Lease, now time.Time) {
+	o.seePlain(lease, now)
 	l := protocol.Read(lease)
 	event := o.Classify(l, now)
 	if o.Last == nil && l.Holder != "" && (o.Listing || now.Before(o.Since.Add(DefaultElectionDuration))) {

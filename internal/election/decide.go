@@ -48,6 +48,7 @@ const (
 var rules = []rule{
 	{1, (*evaluation).neverCoordinated},
 	{4, (*evaluation).rankCandidates},
+	{28, (*evaluation).steer},
 	{1, (*evaluation).withoutCandidates},
 	{1, (*evaluation).paused},
 	{25, (*evaluation).leftToInTree},
@@ -90,6 +91,7 @@ type evaluation struct {
 }
 
 func newEvaluation(s *Snapshot) *evaluation {
+	s = s.byPod()
 	e := &evaluation{Snapshot: s, holder: protocol.HolderOf(s.Lease)}
 	e.claim = e.lastClaim()
 	return e
@@ -100,7 +102,7 @@ func (e *evaluation) run() Decision {
 	if d.Holder = e.holder; d.Action == None && d.Reason.known().refuses && e.request.To != "" && e.ranking.admissible > 0 {
 		d = e.endRequest(ReasonRequestRefused, d.Why())
 	}
-	if d.Action == None && !d.Reason.known().untouched {
+	if d.Action == None && !d.Reason.known().untouched && e.Adoption == nil {
 		errand, outcome := e.first(errands)
 		d.noLaterThan(errand.RevisitAt)
 		if outcome == decided {

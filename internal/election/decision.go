@@ -50,11 +50,15 @@ const (
 	EndRequest Action = "EndRequest"
 	// Collect deletes the LeaseCandidates in Decision.Dead, whose processes are gone.
 	Collect Action = "Collect"
+	// Steer writes on an adopted lease who is to follow, and how the holder came to lead.
+	Steer Action = "Steer"
+	// Vacate removes the holder of an adopted lease once its claim has expired, so that all electors see the vacancy at once.
+	Vacate Action = "Vacate"
 )
 
 // Actions lists all actions that write.
 func Actions() []Action {
-	return []Action{Ping, Appoint, Prefer, ClearPreferred, Revoke, Restore, Offer, EndRequest, Collect}
+	return []Action{Ping, Appoint, Prefer, ClearPreferred, Revoke, Restore, Offer, EndRequest, Collect, Steer, Vacate}
 }
 
 // Decision is what to do about one lease, why, and when to decide again.
@@ -90,6 +94,9 @@ type Decision struct {
 	// Request says whose request makes the candidate better, or is ended; "" if there is none. It is for people.
 	Request string
 
+	// Successors are the hosts for which an adopted lease is to be reserved, with commas.
+	Successors string
+
 	// interrupts is set if the decision tells a healthy leader to yield that may lead.
 	interrupts bool
 	// byStrategy is set if the strategy makes the candidate better, not a priority, a request or a drain.
@@ -111,6 +118,8 @@ func (d Decision) Sentence() string {
 		return fmt.Sprintf("let leader %s continue: %s", d.Holder, d.Why())
 	case Revoke:
 		return fmt.Sprintf("revoke the lease of %s in favour of %s: %s", d.Holder, d.Candidate, d.Why())
+	case Vacate:
+		return "vacate the lease: " + d.Why()
 	case Restore:
 		return fmt.Sprintf("restore the lease for %s: %s", d.Holder, d.Why())
 	case Offer:

@@ -28,8 +28,11 @@ func (s *Snapshot) drains() []protocol.Drain {
 	return slices.DeleteFunc(all, func(d protocol.Drain) bool { return d.Expired(s.Now) })
 }
 
-// applyDrains marks a candidate that is drained; see merit. Its priority does not count meanwhile.
+// applyDrains marks a candidate that is drained or on a cordoned node; see merit. Its priority does not count meanwhile.
 func (v *Verdict) applyDrains(drains []protocol.Drain) {
+	if !v.Cordoned.IsZero() {
+		v.Drained, v.Priority = true, 0
+	}
 	for _, d := range drains {
 		if d.Node == v.Node || d.Node == v.Name {
 			v.Drained, v.skewAllowed, v.Priority = true, v.skewAllowed || d.AllowSkew, 0

@@ -33,6 +33,9 @@ type Explanation struct {
 	Now time.Time
 	// Lease is in canonical form; nil if there is none. Read-only.
 	Lease *coordinationv1.Lease
+	// Adoption is set for an adopted lease. Lease then names the holder by its Pod, and only Identity is as it is stored.
+	Adoption *Adoption
+	Identity string
 	// Claim is the claim on it.
 	Claim protocol.Claim
 	// AwaitingTakeUp is set while the holder was appointed and has not taken up.
@@ -86,6 +89,15 @@ func (x *Explanation) Leading() *Standing {
 	return nil
 }
 
+// NameOf returns the name of the candidate that has a holderIdentity, or else the identity.
+func (x *Explanation) NameOf(identity string) string {
+	s := Snapshot{Adoption: x.Adoption}
+	for _, c := range x.Ranking {
+		s.Candidates = append(s.Candidates, *c.Candidate)
+	}
+	return s.podOf(identity)
+}
+
 // Skew says, for people, that the leader is newer than a live candidate although the strategy prefers the oldest version; "" if
 // it is not.
 func (x *Explanation) Skew() string {
@@ -125,8 +137,10 @@ type Standing struct {
 
 // Explain decides as Decide does, and says what led to it.
 func Explain(s *Snapshot) *Explanation {
-	e := newEvaluation(s)
+	e, identity := newEvaluation(s), protocol.HolderOf(s.Lease)
+	s = e.Snapshot
 	x := &Explanation{
+		Adoption: s.Adoption, Identity: identity,
 		Key: s.Key, Now: s.Now, Lease: s.Lease, Claim: s.Observed.Claim, AwaitingTakeUp: s.Observed.Appointment != nil,
 		Decision: e.run(), Drains: s.drains(), Warnings: LeaseWarnings(s.Lease, s.Settings),
 	}

@@ -48,6 +48,7 @@ func (d Decision) Write(s *Snapshot, base string) *coordinationv1.Lease {
 	} else {
 		l = &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: s.Key.Namespace, Name: s.Key.Name}}
 	}
+	s = s.byPod()
 	switch d.Action {
 	case Appoint:
 		was := protocol.Read(s.Lease)
@@ -95,9 +96,12 @@ func (d Decision) Write(s *Snapshot, base string) *coordinationv1.Lease {
 			l.Spec.RenewTime, l.Spec.LeaseDurationSeconds = &now, ptr.To(int32(DefaultElectionDuration.Seconds()))
 		}
 		return l
-	case EndRequest:
+	case EndRequest, Steer, Vacate:
 	default:
 		return nil
+	}
+	if s.Adoption != nil && d.Action != EndRequest {
+		d.writeSteering(s, l)
 	}
 	d.requestAfter(s).Annotate(l)
 	d.writeRecord(s, l)

@@ -63,6 +63,8 @@ type Observations struct {
 	ignoredUntil time.Time
 	// pingingSince is when candidates were first pinged for the pending decision; zero if there is none. See Decided.
 	pingingSince time.Time
+	// plain is nil unless the lease has been steered.
+	plain *plainTerms
 
 	record
 }
@@ -125,7 +127,13 @@ func (o *Observations) Wrote(d Decision, after *coordinationv1.Lease, now time.T
 		o.follow(protocol.Appointed, former, after, now)
 		o.Appointment.Count, o.Appointment.Foreign = count, false
 		return
+	case Vacate:
+		o.seePlain(after, now)
+		o.Record(protocol.Released, protocol.Read(after), now)
+		o.follow(protocol.Released, former, after, now)
+		return
 	case Revoke:
+		o.seePlain(after, now)
 		o.Revoked(protocol.Read(after), now)
 		o.follow(protocol.Acquired, former, after, now)
 		return

@@ -112,6 +112,9 @@ func (e *evaluation) whatSpeaksAgainstHolder(d Decision) Decision {
 	case holder.Inadmissible != "":
 		d.Unfit = "may not lead (" + holder.Inadmissible + ")"
 		return d
+	case !holder.Cordoned.IsZero():
+		d.Unfit = "is on a cordoned node"
+		return d
 	case holder.Drained:
 		d.Unfit = "is drained"
 		return d

@@ -62,7 +62,7 @@ type ranking struct {
 // Rank judges and orders the candidates (rules 2 to 4): the admissible ones, best first, then the others by name. It
 // returns the strategy's name and, if there is no order, the reason.
 func Rank(s *Snapshot) ([]Verdict, coordinationv1.CoordinatedLeaseStrategy, Reason) {
-	e := &evaluation{Snapshot: s}
+	e := &evaluation{Snapshot: s.byPod()}
 	e.rank()
 	if e.ranking.obstacle != nil {
 		return e.ranking.verdicts, e.ranking.name, e.ranking.obstacle.Reason

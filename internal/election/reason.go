@@ -15,6 +15,8 @@
 package election
 
 import (
+	"cmp"
+
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
@@ -64,6 +66,14 @@ const (
 	ReasonRequestOver    Reason = "RequestOver"
 	ReasonRequestLapsed  Reason = "RequestLapsed"
 	ReasonRequestRefused Reason = "RequestRefused"
+
+	ReasonReserved            Reason = "Reserved"
+	ReasonAcquired            Reason = "Acquired"
+	ReasonAwaitingAcquisition Reason = "AwaitingAcquisition"
+	ReasonAwaitingExit        Reason = "AwaitingExit"
+	ReasonUnsteerable         Reason = "Unsteerable"
+	ReasonUnadopted           Reason = "Unadopted"
+	ReasonHolderExited        Reason = "HolderExited"
 )
 
 // reason describes a Reason.
@@ -250,6 +260,30 @@ var reasons = []reason{
 	{Reason: ReasonRequestRefused, rule: 26,
 		meaning: "an operator's hand-off request cannot be fulfilled",
 		phrase:  func(d Decision) string { return d.Detail }},
+
+	{Reason: ReasonReserved, rule: 28,
+		meaning: "other Pods are to follow the holder of an adopted lease",
+		phrase:  func(d Decision) string { return "the next term is open to " + cmp.Or(d.Successors, "every Pod") }},
+	{Reason: ReasonAcquired, rule: 28,
+		meaning: "an adopted lease has a new holder",
+		phrase:  func(d Decision) string { return d.Holder + " has acquired the lease by plain election" }},
+	{Reason: ReasonAwaitingAcquisition, rule: 28, vacancy: true,
+		meaning: "an adopted lease is vacant until a Pod acquires it",
+		phrase: func(d Decision) string {
+			return "waiting for " + cmp.Or(d.Successors, "a Pod") + " to acquire the lease"
+		}},
+	{Reason: ReasonAwaitingExit, rule: 28,
+		meaning: "the holder of an adopted lease may be about to release it, which is faster than a revocation",
+		phrase:  func(d Decision) string { return "leader " + d.Holder + " is given time to exit: " + d.Detail }},
+	{Reason: ReasonUnsteerable, rule: 28, rests: true, refuses: true, blocks: always,
+		meaning: "an adopted lease is left to plain election, because of its elector, its selector or missing permissions",
+		phrase:  func(d Decision) string { return "the lease is left to plain election: " + d.Detail }},
+	{Reason: ReasonUnadopted, rule: 28,
+		meaning: "a lease is no longer adopted, or has LeaseCandidates now",
+		phrase:  func(Decision) string { return "the lease is no longer adopted" }},
+	{Reason: ReasonHolderExited, rule: 29, vacancy: true, hadItsTime: true,
+		meaning: "the kubelet reports that the holder's container has exited",
+		phrase:  func(d Decision) string { return "the container of " + d.Holder + " has exited" }},
 }
 
 func always(Decision) bool { return true }

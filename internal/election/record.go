@@ -155,6 +155,10 @@ func (o *Observations) seeRecord(previous *coordinationv1.Lease, l *protocol.Lea
 // recordAfter returns the record as it will be when the decision has been carried out.
 func (s *Snapshot) recordAfter(d Decision) record {
 	r := s.Observed.bounded(s.Now)
+	if d.Reason == ReasonAcquired {
+		s.judgeAcquisition(&r)
+		return r.bounded(s.Now)
+	}
 	if !slices.Contains([]Action{Prefer, Revoke, ClearPreferred, Appoint}, d.Action) {
 		return r
 	}
@@ -197,7 +201,7 @@ func (s *Snapshot) judgeHolder(r *record, d Decision) {
 		if d.MissedTakeUp() {
 			r.fail(of, notTakenUp, s.Now)
 		}
-	case d.Reason == ReasonExpired && protocol.Read(s.Lease).Renewal():
+	case d.Reason == ReasonExpired && protocol.Read(s.Lease).Renewal(), d.Reason == ReasonHolderExited:
 		if served >= longTerm {
 			r.clear(of)
 		}

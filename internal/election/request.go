@@ -40,7 +40,7 @@ func (s *Snapshot) request() protocol.Request {
 		return protocol.Request{}
 	}
 	r := protocol.RequestOf(s.Lease.Annotations)
-	r.From = cmp.Or(r.From, s.lastHolder())
+	r.From = cmp.Or(s.podOf(r.From), s.lastHolder())
 	return r
 }
 
@@ -209,8 +209,7 @@ func (d Decision) change(s *Snapshot) protocol.Change {
 		// Nobody has released the lease, so it does not show when the work stopped.
 		c.Leaderless.Duration, c.Estimated = s.Now.Sub(s.Observed.Claim.Seen), true
 		if d.Reason == ReasonTermEnded {
-			// By default, client-go works for 12 s of its 15 s: one retry period, then the renew deadline.
-			c.Leaderless.Duration -= s.Observed.Claim.Duration * 4 / 5
+			c.Leaderless.Duration -= worksOn(s.Observed.Claim.Duration)
 		}
 	}
 	if last, ok := protocol.LastChange(s.Lease); ok && s.Observed.Appointment != nil {

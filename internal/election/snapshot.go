@@ -35,6 +35,8 @@ type Snapshot struct {
 	Lease *coordinationv1.Lease
 	// Candidates are those that name this lease, in any order.
 	Candidates []Candidate
+	// Adoption is set if the candidates are Pods, or were until now.
+	Adoption *Adoption
 	// Observed is what the coordinator has seen of this lease over time.
 	Observed *Observations
 	// Load is where the other leases are led; see Loads.
@@ -56,6 +58,8 @@ type Snapshot struct {
 type Candidate struct {
 	*strategy.Candidate
 	Observed CandidateObservations
+	// Cordoned is since when its node is; zero if it is not.
+	Cordoned time.Time
 }
 
 // Settings are the operator's choices. They are read-only.
@@ -64,6 +68,10 @@ type Settings struct {
 	Strategies *strategy.Registry
 	// Overrides are the strategies that the operator has set for certain leases. May be nil.
 	Overrides *strategy.Overrides
+	// Adopted has the Pod selectors of the leases that the configuration adopts.
+	Adopted map[types.NamespacedName]string
+	// DrainCordoned lets a cordoned node count as drained.
+	DrainCordoned bool
 	// Excluded leases, such as the coordinator's own lock, are never coordinated, whoever names them.
 	Excluded []types.NamespacedName
 	// ElectionDuration is how long a pinged candidate has to ack. It must be at least one candidate's round

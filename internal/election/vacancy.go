@@ -26,6 +26,8 @@ func (e *evaluation) runOut() (Decision, outcome) {
 	switch {
 	case e.Now.Before(e.claim.End()):
 		return Decision{}, goOn
+	case e.Observed.Basis == protocol.Exited:
+		return e.elect(ReasonHolderExited), decided
 	case protocol.PreferredOf(e.Lease) != "", e.holder == v1alpha1.RevokedHolder:
 		return e.elect(ReasonTermEnded), decided
 	}
@@ -71,7 +73,7 @@ func (e *evaluation) succession(why Reason, at time.Time) [3][]*Verdict {
 		group := 0
 		switch {
 		case c.Requested:
-		case why == ReasonReleased && c.Name == e.Observed.releasedBy:
+		case why == ReasonReleased && c.Name == e.Observed.releasedBy, why == ReasonHolderExited && c.Name == e.holder:
 			group = 2
 		case missed && c.Name == e.holder, e.Observed.doubted(c.Candidate, at):
 			group = 1

@@ -52,6 +52,8 @@ const (
 	Released
 	// Unexplained is everything else: edits, applied manifests, backups.
 	Unexplained
+	// Exited is no change of the Lease: a Witness has proven the holder dead.
+	Exited
 )
 
 // Tracker follows the claim on one lease, for coordinators and candidates alike. It is a plain value, and the zero value has
@@ -61,7 +63,7 @@ const (
 // a holder does so after Claim.End, by compare-and-swap on the version that it saw last. A later renewal makes that write
 // fail. An earlier one is over by Claim.End, because
 //
-//   - one that was seen has extended the claim by its duration, from a moment after it was written;
+//   - one that was seen has extended the claim by its duration, from a moment after it was written, or its writer is dead;
 //   - one that was missed was followed by something that was seen: by a later renewal, an acquisition or something
 //     unexplained, each of which extends the claim too, or by a release or an appointment, whose writer knew that the work
 //     had stopped.
@@ -170,6 +172,15 @@ func (t *Tracker) Revoked(l Lease, now time.Time) {
 	claim := t.Claim
 	t.Record(Acquired, l, now)
 	t.Claim.Seen, t.Claim.Duration = claim.Seen, claim.Duration
+}
+
+// Exit ends the claim of a holder that is proven dead, unless that may also stand for somebody else's.
+func (t *Tracker) Exit(now time.Time) bool {
+	if t.Basis != Renewed || !t.Last.Exists || !now.Before(t.Claim.End()) || now.Before(t.DoubtedSince.Add(2*t.Wait())) {
+		return false
+	}
+	t.Basis, t.Claim.Duration = Exited, now.Sub(t.Claim.Seen)
+	return true
 }
 
 // Gap records that anybody may have renewed the lease until now, unseen.

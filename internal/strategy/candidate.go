@@ -38,9 +38,11 @@ const (
 	Native Kind = iota
 	// Ours is this project's, for API servers that have no other. The in-tree coordinator does not see it.
 	Ours
+	// Adopted is a Pod that competes by plain leader election, and has no LeaseCandidate.
+	Adopted
 )
 
-// Kinds are all kinds. The native one takes precedence.
+// Kinds are those of LeaseCandidates. The native one takes precedence.
 var Kinds = []Kind{Native, Ours}
 
 // ID identifies a LeaseCandidate among those of all kinds.
@@ -69,6 +71,9 @@ type Candidate struct {
 	PingTime time.Time
 
 	Binary, Emulation *Version
+
+	// Pod is set if the candidate was made of one.
+	Pod *Pod
 
 	// Unreadable says which parts of the object cannot be read, and are therefore missing here; "" if there are none.
 	// An API server admits more in a custom resource than a candidate may say.
@@ -139,7 +144,7 @@ func (c *Candidate) Annotated(annotations map[string]string) *Candidate {
 
 func (c *Candidate) parseAnnotations() {
 	c.Warnings, c.Ineligible, c.IneligibleUntil, c.Priority, c.PriorityUntil = nil, "", time.Time{}, 0, time.Time{}
-	c.ObeysAnnotations = c.Annotations[v1alpha1.SignalAnnotation] == v1alpha1.SignalByAnnotations
+	c.ObeysAnnotations = c.Pod == nil && c.Annotations[v1alpha1.SignalAnnotation] == v1alpha1.SignalByAnnotations
 	if why, set := c.Annotations[v1alpha1.IneligibleAnnotation]; set {
 		switch strings.ToLower(why) {
 		case "":
@@ -171,7 +176,13 @@ func (c *Candidate) until(annotation string) (time.Time, bool) {
 }
 
 // ID returns what identifies the candidate.
-func (c *Candidate) ID() ID { return ID{c.Namespace, c.Name, c.Kind} }
+func (c *Candidate) ID() ID {
+	if c.Pod != nil {
+		// A Pod may compete for several leases.
+		return ID{c.Namespace + "/" + c.LeaseName, c.Name, c.Kind}
+	}
+	return ID{c.Namespace, c.Name, c.Kind}
+}
 
 // HostOf returns the host in the names "<hostname>_<uuid>" and "<hostname>-<uuid>", or "".
 func HostOf(name string) string {

@@ -53,12 +53,14 @@ func nameWarnings(annotations, labels map[string]string, here, there []string, o
 		warnings = append(warnings, text)
 	}
 	for _, name := range ours(annotations) {
-		if !slices.Contains(here, name) {
+		if !slices.Contains(here, name) && name != v1alpha1.ContainerAnnotation {
 			warn("annotation", name)
 		}
 	}
 	for _, name := range ours(labels) {
-		warn("label", name)
+		if name != v1alpha1.SteeredLabel && name != v1alpha1.CandidateLabel {
+			warn("label", name)
+		}
 	}
 	return warnings
 }

@@ -44,6 +44,8 @@ const (
 	EventLeaseRestored = "LeaseRestored"
 	// EventLeaseOffered: a Lease without a holder was given its candidates' strategy, which somebody else implements.
 	EventLeaseOffered = "LeaseOffered"
+	// EventLeaseSteered: an adopted lease has other successors or a new holder, was vacated, or is no longer adopted.
+	EventLeaseSteered = "LeaseSteered"
 	// EventRequestOver: an operator's hand-off request is fulfilled, or its new leader has stayed for as long as it was to.
 	EventRequestOver = "RequestOver"
 	// EventRequestLapsed: the time of an operator's hand-off request is up, and it was not fulfilled.
@@ -126,6 +128,8 @@ func (e Events) written(lease *coordinationv1.Lease, d election.Decision) {
 		reason = EventLeaseRevoked
 	case election.Restore:
 		reason = EventLeaseRestored
+	case election.Steer, election.Vacate:
+		reason = EventLeaseSteered
 	case election.Offer:
 		reason = EventLeaseOffered
 	case election.EndRequest:

@@ -64,6 +64,17 @@ type CoordinatorConfiguration struct {
 	// Default none. Live.
 	LeaseStrategies []LeaseStrategy `json:"leaseStrategies,omitempty"`
 
+	// watchPods makes the coordinator watch the Pods of adopted leases, those with the label lease-coordinator.dev/candidate=true, and
+	// cordoned nodes. It needs the permissions and the policy of config/pods. Default false. Restart.
+	WatchPods bool `json:"watchPods,omitempty"`
+
+	// ignoreCordons keeps a cordoned node from counting as drained, and the coordinator from reading nodes. Default false. Restart.
+	IgnoreCordons bool `json:"ignoreCordons,omitempty"`
+
+	// adoptedLeases are leases with plain leader election that are steered; leaseStrategies sets their strategy. They take precedence
+	// over annotations, and need watchPods. Default none. Live.
+	AdoptedLeases []AdoptedLease `json:"adoptedLeases,omitempty"`
+
 	// customStrategies are strategies of your own, written in CEL. Default none. Live.
 	CustomStrategies []CustomStrategy `json:"customStrategies,omitempty"`
 
@@ -75,6 +86,15 @@ type CoordinatorConfiguration struct {
 
 	// logging says how to log.
 	Logging LoggingConfiguration `json:"logging,omitzero"`
+}
+
+// AdoptedLease names a lease, and the Pods that compete for it.
+type AdoptedLease struct {
+	// lease is "namespace/name". Required. Live.
+	Lease string `json:"lease"`
+
+	// selector is a label selector of Pods in that namespace, as for kubectl, of at most 1024 bytes. Required. Live.
+	Selector string `json:"selector"`
 }
 
 // ClientConnectionConfiguration says how to reach the API server.

@@ -159,6 +159,10 @@ func began(before, after *coordinationv1.Lease) bool {
 	if !is.Coordinated || !is.Renewal() {
 		return false
 	}
+	if protocol.Steered(after) {
+		// The coordinator says only afterwards how the holder came to lead.
+		return before.Annotations[v1alpha1.LastChangeAnnotation] != after.Annotations[v1alpha1.LastChangeAnnotation]
+	}
 	was := protocol.Read(before)
 	return !was.Renewal() || was.Holder != is.Holder || was.Acquired != is.Acquired
 }
@@ -217,11 +221,16 @@ func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (re
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
 	term, ok := Present(lease)
-	if !ok {
+	if !ok || protocol.Steered(lease) && term.Reason == "" {
 		return reconcile.Result{}, nil
 	}
-	for _, c := range r.Explain(key).Ranking {
-		if c.Name == term.Holder {
+	x := r.Explain(key)
+	name := x.NameOf(term.Holder)
+	for _, c := range x.Ranking {
+		if c.Name == name {
+			if c.Pod != nil {
+				term.Pod = name
+			}
 			term.Node, term.Version = c.Node, c.Binary.Text
 		}
 	}
@@ -231,7 +240,7 @@ func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (re
 	if appointed.acquired != protocol.StampOf(term.Acquired) {
 		appointed.takeUp = nil
 	}
-	if heard.candidate == term.Holder {
+	if heard.candidate == name {
 		if term.Sentence = heard.sentence; term.Reason == protocol.ChangeRequested {
 			term.ByReason = heard.byReason
 		}

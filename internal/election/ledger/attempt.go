@@ -140,8 +140,14 @@ func (l *Ledger) Snapshot(key types.NamespacedName, settings *election.Settings,
 	if of.Lease != nil {
 		s.Lease = leaseapi.Decode(of.Lease, l.fieldsKept)
 	}
-	for _, c := range of.candidates {
-		s.Candidates = append(s.Candidates, c.facts())
+	var candidates []*candidate
+	s.Adoption, candidates = of.adoption(settings.Adopted[key])
+	for _, c := range candidates {
+		facts := c.facts()
+		if settings.DrainCordoned {
+			facts.Cordoned = l.cordonedSince(c.candidate)
+		}
+		s.Candidates = append(s.Candidates, facts)
 	}
 	return s
 }

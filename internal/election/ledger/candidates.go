@@ -55,7 +55,7 @@ func (of *lease) find(id strategy.ID) *candidate {
 
 // candidate returns the LeaseCandidate of that name that counts; nil if there is none.
 func (of *lease) candidate(namespace, name string) *candidate {
-	var found *candidate
+	found := of.pod(name)
 	for _, kind := range strategy.Kinds {
 		c := of.find(strategy.ID{Namespace: namespace, Name: name, Kind: kind})
 		if c == nil {

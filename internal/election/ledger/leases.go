@@ -36,6 +36,8 @@ type lease struct {
 	Known
 	observed   election.Observations
 	candidates []*candidate
+	// adopted is nil unless the lease has been adopted.
+	adopted *adopted
 
 	// busy is set while there is a task to write the lease.
 	busy bool
@@ -129,7 +131,7 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 	of.Lease, of.observed.Since, of.observed.Listing = s.lease, l.since, l.since.IsZero()
 	former, end, certain := of.observed.Claim.Holder, of.observed.Claim.End(), of.observed.Basis != protocol.Unexplained
 	of.observed.SeeLease(leaseapi.Decode(s.lease, l.fieldsKept), now)
-	if holder := of.observed.Claim.Holder; before != nil && len(of.candidates) > 0 && holder != former && holder != "" && holder != v1alpha1.RevokedHolder {
+	if holder := of.observed.Claim.Holder; before != nil && of.coordinated() && holder != former && holder != "" && holder != v1alpha1.RevokedHolder {
 		l.report(key, HolderChanged{changeReason(s.lease)})
 		// Otherwise they would count towards the next appointment.
 		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
@@ -145,7 +147,7 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 		l.report(key, seen)
 		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
 	}
-	if awaited == nil && !of.observed.Claim.End().Before(end) && certain && isRenewal(before, s.lease) {
+	if exited := l.witness(key, of, now); !exited && awaited == nil && !of.observed.Claim.End().Before(end) && certain && isRenewal(before, s.lease) {
 		return
 	}
 	l.changed(key, of, now)
@@ -153,7 +155,8 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 
 func (l *Ledger) changed(key types.NamespacedName, of *lease, now time.Time) {
 	l.weigh(key, of, now)
-	if len(of.candidates) > 0 {
+	l.mark(key, of)
+	if of.coordinated() {
 		l.enqueue(key)
 	}
 }
@@ -174,7 +177,9 @@ func isRenewal(before, after *coordinationv1.Lease) bool {
 		return false
 	}
 	a, b := before.Spec, after.Spec
-	return ptr.Equal(a.HolderIdentity, b.HolderIdentity) &&
+	// The first renewal of a steered lease begins a term.
+	return ptr.Equal(a.HolderIdentity, b.HolderIdentity) && protocol.Steered(before) == protocol.Steered(after) &&
+		(!protocol.Steered(after) || !a.RenewTime.Equal(a.AcquireTime)) &&
 		ptr.Equal(a.LeaseDurationSeconds, b.LeaseDurationSeconds) &&
 		ptr.Equal(a.LeaseTransitions, b.LeaseTransitions) &&
 		ptr.Equal(a.Strategy, b.Strategy) &&
@@ -207,7 +212,7 @@ func (l *Ledger) enqueueSpread(but types.NamespacedName) {
 	l.loadChanged = false
 	var keys []types.NamespacedName
 	for key := range l.spread { //ordered: sorted below
-		if key != but && len(l.leases[key].candidates) > 0 {
+		if key != but && l.leases[key].coordinated() {
 			keys = append(keys, key)
 		}
 	}

@@ -58,6 +58,7 @@ type Ledger struct {
 	loads       election.Loads
 	loadChanged bool
 	spread      map[types.NamespacedName]bool
+	pods
 	// newest is the highest version seen, or seen since the API server's versions went back.
 	newest uint64
 	// gone counts what was deleted since the last sweep.
@@ -70,6 +71,7 @@ func New(identity string, fieldsKept bool) *Ledger {
 	return &Ledger{
 		Election:   election.Decide,
 		identity:   identity,
+		pods:       pods{marked: map[types.NamespacedName]bool{}, labelled: map[types.NamespacedName]*labelledPod{}},
 		asked:      map[strategy.ID]bool{},
 		fieldsKept: fieldsKept,
 		leases:     map[types.NamespacedName]*lease{},
@@ -117,7 +119,7 @@ func (l *Ledger) FieldsKept() bool { return l.fieldsKept }
 func (l *Ledger) Coordinated() []types.NamespacedName {
 	var keys []types.NamespacedName
 	for key, of := range l.leases { //ordered: sorted below
-		if len(of.candidates) > 0 {
+		if of.coordinated() {
 			keys = append(keys, key)
 		}
 	}
@@ -191,7 +193,7 @@ func (l *Ledger) sweep(now time.Time) {
 	}
 	l.gone = 0
 	maps.DeleteFunc(l.leases, func(key types.NamespacedName, of *lease) bool {
-		if of.Lease != nil || len(of.candidates) > 0 || of.busy || now.Before(of.observed.Claim.End()) {
+		if of.Lease != nil || of.coordinated() || of.busy || now.Before(of.observed.Claim.End()) {
 			return false
 		}
 		delete(l.spread, key)

@@ -78,7 +78,8 @@ func (l *Ledger) reportNotices(of *lease, a *Attempt) {
 	}
 	tell(&of.warned, election.LeaseWarnings(s.Lease, s.Settings), nil)
 	strangers := election.Strangers(s)
-	for _, known := range of.candidates {
+	_, candidates := of.adoption(s.Settings.Adopted[s.Key])
+	for _, known := range candidates {
 		c := known.candidate
 		warnings := c.Warnings
 		if c.Unreadable != "" {

@@ -28,12 +28,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Decode returns the lease in canonical form: if the server drops spec.strategy and spec.preferredHolder, they are
 // filled in from the annotations. It does not change its argument, but the result may be that, or share parts with it: read only.
 func Decode(lease *coordinationv1.Lease, fieldsKept bool) *coordinationv1.Lease {
-	if fieldsKept {
+	// A plain elector removes the fields with each renewal.
+	if fieldsKept && !protocol.Steered(lease) {
 		return lease
 	}
 	s, hasStrategy := lease.Annotations[v1alpha1.StrategyAnnotation]
@@ -59,7 +61,7 @@ func Decode(lease *coordinationv1.Lease, fieldsKept bool) *coordinationv1.Lease 
 // If the server keeps the fields, it removes the annotations that an earlier server required.
 func Encode(lease *coordinationv1.Lease, fieldsKept bool) *coordinationv1.Lease {
 	lease = lease.DeepCopy()
-	if fieldsKept {
+	if fieldsKept && !protocol.Steered(lease) {
 		delete(lease.Annotations, v1alpha1.StrategyAnnotation)
 		delete(lease.Annotations, v1alpha1.PreferredHolderAnnotation)
 		return lease

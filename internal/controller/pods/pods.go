@@ -1,0 +1,183 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Package pods shows a ledger the Pods of adopted leases, those that opt in to proof of death, and cordoned nodes. The API server
+// selects them, so that all others cost nothing.
+package pods
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+const (
+	// syncPeriod is how soon a new adoption takes effect.
+	syncPeriod = 500 * time.Millisecond
+	// maxPerNamespace is how many leases a namespace may have adopted. Each takes a watch.
+	maxPerNamespace = 100
+)
+
+// Watcher runs on standbys, too. Its fields must be set.
+type Watcher struct {
+	// Core is a client of the core API group.
+	Core rest.Interface
+	// Namespaces are those that are coordinated; none means all.
+	Namespaces []string
+	Settings   func() *election.Settings
+	Update     func(func(*ledger.Ledger, time.Time))
+}
+
+// NeedLeaderElection implements manager.LeaderElectionRunnable.
+func (*Watcher) NeedLeaderElection() bool { return false }
+
+type adoption struct {
+	key types.NamespacedName
+	election.Adoption
+}
+
+// Start implements manager.Runnable.
+func (w *Watcher) Start(ctx context.Context) error {
+	if w.Settings().DrainCordoned {
+		go w.watchNodes(ctx)
+	}
+	for _, namespace := range w.Namespaces {
+		go w.watchLabelled(ctx, namespace)
+	}
+	if len(w.Namespaces) == 0 {
+		go w.watchLabelled(ctx, metav1.NamespaceAll)
+	}
+	running := map[adoption]context.CancelFunc{}
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
+		wanted := w.adoptions()
+		for a, stop := range running {
+			if !wanted[a] {
+				stop()
+				delete(running, a)
+			}
+		}
+		for a := range wanted {
+			if running[a] == nil {
+				watching, stop := context.WithCancel(ctx)
+				running[a] = stop
+				go w.watchAdopted(watching, a)
+			}
+		}
+	}, syncPeriod)
+	return nil
+}
+
+func (w *Watcher) adoptions() map[adoption]bool {
+	var selectors map[types.NamespacedName]string
+	settings := w.Settings()
+	w.Update(func(l *ledger.Ledger, _ time.Time) { selectors = l.Adoptions(settings) })
+	wanted, count := map[adoption]bool{}, map[string]int{}
+	for _, key := range slices.SortedFunc(maps.Keys(selectors), ledger.CompareKeys) {
+		a := adoption{key, election.Adoption{Selector: selectors[key]}}
+		if count[key.Namespace]++; count[key.Namespace] > maxPerNamespace {
+			a.Problem = fmt.Sprintf("its namespace has more than %d adopted leases", maxPerNamespace)
+		} else if _, err := protocol.ParseSelector(a.Selector); err != nil {
+			a.Problem = err.Error()
+		}
+		wanted[a] = true
+	}
+	return wanted
+}
+
+func (w *Watcher) watchAdopted(ctx context.Context, a adoption) {
+	show := func(pods []*strategy.Candidate, problem string) {
+		w.Update(func(l *ledger.Ledger, now time.Time) {
+			if ctx.Err() == nil {
+				l.SeePods(a.key, election.Adoption{Selector: a.Selector, Problem: problem}, pods, now)
+			}
+		})
+	}
+	if a.Problem != "" {
+		show(nil, a.Problem)
+		return
+	}
+	m := mirror[*corev1.Pod, *strategy.Candidate]{
+		convert: func(pod *corev1.Pod) *strategy.Candidate { return strategy.FromPod(pod, a.key.Name) },
+		changed: func(all map[types.NamespacedName]*strategy.Candidate, _ []types.NamespacedName) {
+			show(slices.Collect(maps.Values(all)), "")
+		},
+		refused: func(err error) { show(nil, "cannot watch its Pods: "+err.Error()) },
+	}
+	m.run(ctx, w.selected("pods", a.key.Namespace, a.Selector, "status.phase!=Succeeded,status.phase!=Failed"), &corev1.Pod{})
+}
+
+func (w *Watcher) watchLabelled(ctx context.Context, namespace string) {
+	m := mirror[*corev1.Pod, *corev1.Pod]{convert: compact, changed: func(all map[types.NamespacedName]*corev1.Pod, names []types.NamespacedName) {
+		w.Update(func(l *ledger.Ledger, now time.Time) {
+			for _, name := range names {
+				l.SeeLabelledPod(name, all[name], now)
+			}
+		})
+	}}
+	m.run(ctx, w.selected("pods", namespace, v1alpha1.CandidateLabel+"=true", ""), &corev1.Pod{})
+}
+
+func (w *Watcher) watchNodes(ctx context.Context) {
+	m := mirror[*corev1.Node, string]{
+		convert: func(n *corev1.Node) string { return n.Labels[corev1.LabelHostname] },
+		changed: func(all map[types.NamespacedName]string, _ []types.NamespacedName) {
+			var names []string
+			for node, hostname := range all {
+				names = append(names, node.Name, cmp.Or(hostname, node.Name))
+			}
+			w.Update(func(l *ledger.Ledger, now time.Time) { l.SeeCordoned(names, now) })
+		},
+	}
+	m.run(ctx, w.selected("nodes", "", "", "spec.unschedulable=true"), &corev1.Node{})
+}
+
+func (w *Watcher) selected(resource, namespace, labels, fields string) *cache.ListWatch {
+	return cache.NewFilteredListWatchFromClient(w.Core, resource, namespace, func(o *metav1.ListOptions) {
+		o.LabelSelector, o.FieldSelector = labels, fields
+	})
+}
+
+// compact keeps what protocol.Witness reads.
+func compact(pod *corev1.Pod) *corev1.Pod {
+	names := func(containers []corev1.Container) (kept []corev1.Container) {
+		for _, c := range containers {
+			kept = append(kept, corev1.Container{Name: c.Name, RestartPolicy: c.RestartPolicy})
+		}
+		return kept
+	}
+	return &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{UID: pod.UID, Labels: pod.Labels, Annotations: pod.Annotations},
+		Spec: corev1.PodSpec{
+			NodeName: pod.Spec.NodeName, HostPID: pod.Spec.HostPID, ShareProcessNamespace: pod.Spec.ShareProcessNamespace,
+			Containers: names(pod.Spec.Containers), InitContainers: names(pod.Spec.InitContainers),
+		},
+		Status: corev1.PodStatus{ContainerStatuses: pod.Status.ContainerStatuses},
+	}
+}

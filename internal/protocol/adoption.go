@@ -1,0 +1,49 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"errors"
+	"fmt"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+// SteeringPolicy names the admission policy of config/pods, and its binding.
+const SteeringPolicy = "lease-coordinator-steering"
+
+// MaxAdoptedPods is how many Pods a selector may match, and maxSelector how many bytes it may have.
+const MaxAdoptedPods, maxSelector = 250, 1024
+
+// Steered reports whether a coordinator has marked the Lease, which may be nil, as adopted.
+func Steered(l *coordinationv1.Lease) bool { return l != nil && l.Labels[v1alpha1.SteeredLabel] != "" }
+
+// ParseSelector parses the selector of an adopted lease's Pods. It refuses one that selects everything.
+func ParseSelector(text string) (labels.Selector, error) {
+	if len(text) > maxSelector {
+		return nil, fmt.Errorf("the selector is longer than %d bytes", maxSelector)
+	}
+	selector, err := labels.Parse(text)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("invalid selector %q: %w", text, err)
+	case selector.Empty():
+		return nil, errors.New("the selector is empty")
+	}
+	return selector, nil
+}

@@ -22,6 +22,8 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/spf13/cobra"
+
 	"github.com/lease-coordinator/coordinator/internal/cli"
 	"github.com/lease-coordinator/coordinator/internal/coordinator"
 )
@@ -29,11 +31,19 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+	// The coordinator itself has its lock to release.
+	if command, _, _ := newCommand(cli.Streams{}).Find(os.Args[1:]); command.HasParent() {
+		cli.OnInterrupt(ctx, os.Exit)
+	}
 	os.Exit(run(ctx, os.Args[1:], cli.Streams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}))
 }
 
 func run(ctx context.Context, args []string, streams cli.Streams) int {
+	return cli.Execute(ctx, newCommand(streams), streams, args)
+}
+
+func newCommand(streams cli.Streams) *cobra.Command {
 	command := coordinator.NewCommand(streams.ErrOut)
 	command.AddCommand(cli.Commands(streams)...)
-	return cli.Execute(ctx, command, streams, args)
+	return command
 }

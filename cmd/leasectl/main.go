@@ -23,15 +23,17 @@ import (
 	"syscall"
 
 	"github.com/lease-coordinator/coordinator/internal/cli"
+	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+	cli.OnInterrupt(ctx, os.Exit)
 	os.Exit(run(ctx, os.Args, cli.Streams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}))
 }
 
 func run(ctx context.Context, args []string, streams cli.Streams) int {
 	name, args := cli.Called(args)
-	return cli.Execute(ctx, cli.NewPlugin(streams, name), streams, args)
+	return cli.Execute(ctx, cli.NewPlugin(streams, name, cliruntime.New), streams, args)
 }

@@ -24,8 +24,8 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/types"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
-	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
@@ -33,8 +33,8 @@ import (
 )
 
 // await follows the leases until each of them is led by somebody else, who has renewed it, and shows how far they are.
-func (o *operation) await(ctx context.Context, config *rest.Config, moves []*plan.Change, c change) error {
-	api, err := coordinationv1client.NewForConfig(config)
+func (o *operation) await(ctx context.Context, on *objects, moves []*plan.Change, c change) error {
+	api, err := coordinationv1client.NewForConfig(on.config)
 	if err != nil {
 		return failed(fmt.Errorf("creating the client: %w", err))
 	}
@@ -44,9 +44,10 @@ func (o *operation) await(ctx context.Context, config *rest.Config, moves []*pla
 	for _, m := range moves {
 		fmt.Fprintf(o.streams.Out, "%s:\n", console.Clean(m.Lease))
 		namespace, name, _ := strings.Cut(m.Lease, "/")
-		is := ""
+		is, x := "", on.of(types.NamespacedName{Namespace: namespace, Name: name})
 		err := follow(ctx, api.Leases(namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, name), func(object *coordinationv1.Lease) (bool, error) {
 			l := readLease(object)
+			l.Holder = x.NameOf(l.Holder)
 			if now := phase(l); now != is {
 				fmt.Fprintf(o.streams.Out, "%6.1fs  %s\n", time.Since(begun).Seconds(), now)
 				is = now

@@ -54,6 +54,8 @@ func candidateCalled(name string, among []election.Standing) (*election.Standing
 			break
 		}
 	}
+	// A Pod may compete for several leases.
+	found = slices.CompactFunc(found, func(a, b election.Standing) bool { return a.Pod != nil && a.UID == b.UID })
 	switch len(found) {
 	case 0:
 		return nil, fmt.Errorf("there is no candidate %q: there are %s", name, names(among))
@@ -75,15 +77,16 @@ func names(of []election.Standing) string {
 
 // candidateOf reads the objects, and returns the candidate that the first argument names, whatever its lease.
 func (o *operation) candidateOf(ctx context.Context, args []string) (*objects, *election.Standing, error) {
-	on, err := o.read(ctx, "")
+	on, err := o.read(ctx, args[0])
 	if err != nil {
 		return nil, nil, err
 	}
 	var all []election.Standing
-	for _, key := range on.Coordinated(on.namespace) {
+	namespace, name := qualified(on.namespace, args[0])
+	for _, key := range on.Coordinated(namespace) {
 		all = append(all, on.of(key).Ranking...)
 	}
-	c, err := candidateCalled(args[0], all)
+	c, err := candidateCalled(name, all)
 	return on, c, err
 }
 

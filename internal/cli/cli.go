@@ -26,6 +26,7 @@ package cli
 
 import (
 	"context"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -60,4 +61,11 @@ func failed(err error) error { return console.Ended{Code: exitFailed, Err: err} 
 // ExitCode, and otherwise 2.
 func Execute(ctx context.Context, command *cobra.Command, streams Streams, args []string) int {
 	return console.Execute(ctx, command, streams, args, exitUsage)
+}
+
+// OnInterrupt calls exit with 130, as a shell reports Ctrl-C, shortly after ctx is done. Not all that a command does can be cancelled,
+// such as reading standard input.
+func OnInterrupt(ctx context.Context, exit func(code int)) {
+	const grace = 300 * time.Millisecond
+	context.AfterFunc(ctx, func() { time.AfterFunc(grace, func() { exit(130) }) })
 }

@@ -20,6 +20,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 )
 
 // run runs a program with the commands of this package.
@@ -33,5 +35,5 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 // runPlugin runs a command line of the plugin with nothing to read.
 func runPlugin(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	streams := Streams{In: strings.NewReader(""), Out: stdout, ErrOut: stderr}
-	return Execute(ctx, NewPlugin(streams, kubectlName), streams, args)
+	return Execute(ctx, NewPlugin(streams, kubectlName, cliruntime.New), streams, args)
 }

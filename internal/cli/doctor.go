@@ -18,6 +18,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -45,7 +46,7 @@ func NewDoctor(streams Streams, cluster Cluster) *cobra.Command {
 candidates. It prints a table of checks: what was found, its impact, and the remedy.
 
 It uses your kubeconfig and stores nothing: besides reading, it creates a Lease by dry run, and access reviews. What you
-may not read is reported as not checked. Give the same flags, or the same --config, as the coordinator has.
+may not read is reported as not checked. It finds the coordinator and its settings by its Pods, unless you give its flags or its --config.
 
 Exit codes: 0 if all is well, notes included; 1 if nothing is wrong, but something could not be checked; 2 if the flags or
 the configuration file are invalid; 3 if the worst finding is a warning; 4 if it is an error.`,
@@ -65,6 +66,20 @@ the configuration file are invalid; 3 if the worst finding is a warning; 4 if it
 			if err != nil {
 				return err
 			}
+			config, namespace, err := connect(cluster, cmd.Flags(), "doctor")
+			if err != nil {
+				return failed(err)
+			}
+			ctx, cancel := context.WithTimeout(cmd.Context(), watch+max(answerTimeout, config.Timeout))
+			defer cancel()
+			if flags.ConfigFile == "" && !slices.ContainsFunc(installationFlags, cmd.Flags().Changed) {
+				found := doctor.Locate(ctx, config, namespace)
+				if installed, err := configurationOf(found, flags, cmd.Flags()); err == nil {
+					configuration, user = installed, cmp.Or(user, found.User)
+				} else {
+					warn(streams, "ignoring the installed coordinator's settings: %v", err)
+				}
+			}
 			settings, err := configuration.ElectionSettings(nil)
 			if err != nil {
 				return err
@@ -73,17 +88,10 @@ the configuration file are invalid; 3 if the worst finding is a warning; 4 if it
 				Lock: configuration.LockKey(), Namespaces: configuration.Namespaces, CandidateGroups: []string{coordinationv1.GroupName, v1alpha1.Group},
 			}
 			o := doctor.Options{
-				Settings: settings, Watch: watch, Lock: scope.Lock, Replace: configuration.Replaces(),
+				Namespace: namespace, Settings: settings, Watch: watch, Lock: scope.Lock, Replace: configuration.Replaces(),
 				CoordinatorUser: cmp.Or(user, "system:serviceaccount:"+configuration.LockNamespace+":lease-coordinator"),
 				Rights:          append(scope.Wanted(), scope.WantedForLocks()...),
 			}
-			config, namespace, err := connect(cluster, cmd.Flags(), "doctor")
-			if err != nil {
-				return failed(err)
-			}
-			o.Namespace = namespace
-			ctx, cancel := context.WithTimeout(cmd.Context(), watch+max(answerTimeout, config.Timeout))
-			defer cancel()
 			facts, err := doctor.Gather(ctx, config, o)
 			if err != nil {
 				return failed(fmt.Errorf("asking %s: %w", config.Host, err))
@@ -109,12 +117,28 @@ the configuration file are invalid; 3 if the worst finding is a warning; 4 if it
 	fs.StringVar(&user, "coordinator-user", "", "Username the coordinator authenticates as. Default: service account lease-coordinator in the namespace given by --leader-elect-resource-namespace. The static Pod's is 'lease-coordinator'.")
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.Add(all)
-	// The coordinator's flags that decide which lock is its own, and which rights it needs.
-	for _, name := range []string{"namespaces", "shard", "in-tree", "leader-elect-resource-namespace", "leader-elect-resource-name"} {
+	for _, name := range installationFlags {
 		fs.AddFlag(all.Lookup(name))
 	}
 	flags.AddElection(fs)
 	cluster.AddFlags(fs)
 	fs.Lookup("namespace").Usage = "Namespace in which to create a Lease by dry run, and the only one to examine if you may not list all. Default: the context's."
 	return command
+}
+
+// installationFlags are the coordinator's flags that decide which lock is its own, and which permissions it needs.
+var installationFlags = []string{"namespaces", "shard", "in-tree", "leader-elect-resource-namespace", "leader-elect-resource-name"}
+
+func configurationOf(found doctor.Installation, flags *config.Flags, fs *pflag.FlagSet) (*config.Configuration, error) {
+	for _, name := range installationFlags {
+		if value := found.Flags[name]; value != "" {
+			if err := fs.Set(name, value); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if found.Config == "" {
+		return flags.Load()
+	}
+	return flags.LoadContent([]byte(found.Config))
 }

@@ -57,7 +57,7 @@ has no other candidate. It warns of leaders on the node that use plain leader el
 				return err
 			}
 			for _, l := range n.plainLeases(cmd.Context()) {
-				warn(streams, "cannot move %s/%s: its leader on %s uses plain leader election", l.Namespace, l.Name, n.name)
+				warn(streams, "cannot move %s/%s: its leader on %s uses plain leader election; see 'adopt'", l.Namespace, l.Name, n.name)
 			}
 			c, err := o.drain(n, by, protocol.Drain{
 				Node: n.name, Reason: reason, AllowSkew: o.allowSkew,

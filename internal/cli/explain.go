@@ -15,18 +15,17 @@
 package cli
 
 import (
-	"fmt"
+	"cmp"
 
 	"github.com/spf13/cobra"
 
-	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
 // NewExplain returns the command explain.
 func NewExplain(streams Streams, cluster Cluster) *cobra.Command {
 	r := newReading(streams, cluster)
-	var output string
+	var out output
 	command := &cobra.Command{
 		Use:   "explain [LEASE]",
 		Short: "Explain why the leader of a lease leads, and nobody else",
@@ -34,26 +33,22 @@ func NewExplain(streams Streams, cluster Cluster) *cobra.Command {
 does not, and what the coordinator would do next. It reads the cluster, or with -f what 'kubectl get' saved. It trusts the
 timestamps in the objects, and writes nothing.
 
-LEASE is a name or namespace/name. Without it, all leases that have candidates are explained.
+LEASE is a name or namespace/name. Without it, all leases are explained.
 
 Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file or the arguments are invalid.`,
 		Example: `  kubectl get leases,leasecandidates -A -o yaml | coordinator explain -f -
   coordinator explain -n kube-system kube-controller-manager`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			format, err := console.ParseFormat(output)
-			if err != nil {
-				return fmt.Errorf("--output: %w", err)
-			}
 			name, err := leaseIn(args)
-			if err != nil {
+			if err := cmp.Or(err, out.parse(cluster)); err != nil {
 				return err
 			}
 			read, err := r.read(cmd.Context(), name)
 			if err != nil {
 				return err
 			}
-			keys, err := r.leases(read, name)
+			keys, err := r.elections(cmd.Context(), read, name, out.text())
 			if err != nil {
 				return err
 			}
@@ -64,17 +59,17 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
 			view := read.view()
 			explanations := make([]*explain.Explanation, 0, len(keys))
 			for _, key := range keys {
-				explanations = append(explanations, explain.Of(view, key))
+				x := explain.Of(view, key)
+				x.Plain = read.plain(read.of(key))
+				explanations = append(explanations, x)
 			}
-			if err := explain.Print(streams.Out, format, explanations...); err != nil {
-				return failed(err)
-			}
-			return nil
+			return printItems(streams.Out, &out, explanations, name != "", func() error { return explain.Print(streams.Out, out.format, explanations...) })
 		},
 	}
 	command.ValidArgsFunction = r.completeLease
 	fs := command.Flags()
-	fs.StringVarP(&output, "output", "o", string(console.Text), "Output format: 'text', 'wide' (with whole names), 'json' or 'yaml'.")
+	out.addFlags(fs, "")
+	r.addIncludePlain(fs)
 	r.addAllNamespaces(fs)
 	r.addFlags(command)
 	return command

@@ -23,97 +23,145 @@ import (
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/duration"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/controller/history"
-	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/timeline"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 )
 
 // NewHistory returns the command history.
 func NewHistory(streams Streams, cluster Cluster) *cobra.Command {
 	r := newReading(streams, cluster)
-	var output string
+	var out output
 	var since time.Duration
 	command := &cobra.Command{
-		Use:   "history LEASE",
+		Use:   "history [LEASE]",
 		Short: "Show who has led a lease, and why that changed",
 		Long: `history lists the terms of a lease, the newest first: who led, since when and for how long, how long nobody had led before, and why
-the leader changed. A time with ~ is an estimate. It reads the LeaseHistory that a coordinator has written, and the Lease.`,
-		Example: `  coordinator history -n kube-system kube-scheduler --since 24h`,
-		Args:    cobra.ExactArgs(1),
+the leader changed. A time with ~ is an estimate. It reads the LeaseHistory that a coordinator has written, and the Lease.
+Without LEASE, it shows all leases of the namespace. -o html writes a timeline, as one self-contained file.`,
+		Example: `  coordinator history -n kube-system kube-scheduler --since 24h
+  coordinator history -A -o html >timeline.html`,
+		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			format, err := console.ParseFormat(output)
-			if err != nil {
-				return fmt.Errorf("--output: %w", err)
+			name, err := leaseIn(args)
+			if err := cmp.Or(err, out.parse(cluster, "html")); err != nil {
+				return err
 			}
-			read, x, err := r.leaseOf(cmd.Context(), args)
+			read, err := r.read(cmd.Context(), name)
 			if err != nil {
 				return err
 			}
-			terms, err := r.terms(cmd.Context(), read, x)
+			terms, err := r.terms(cmd.Context(), read, name, since)
 			if err != nil {
 				return err
 			}
-			if since > 0 {
-				from := metav1.NewMicroTime(read.now.Add(-since))
-				// Each term has ended by the time that the next one began.
-				if first := slices.IndexFunc(terms, func(t v1alpha1.LeaseTerm) bool { return t.Acquired.Before(&from) }); first >= 0 {
-					terms = terms[:first+1]
+			return printItems(streams.Out, &out, terms, false, func() error {
+				switch {
+				case out.name == "html":
+					return timeline.Write(streams.Out, terms, read.now)
+				case !out.text():
+					return encode(streams.Out, out.format, terms)
+				case len(terms) == 0:
+					fmt.Fprintf(streams.ErrOut, "Nobody is known to have led %s.\n", cmp.Or(name, "a lease"+where(read.namespace)))
+					return nil
 				}
-			}
-			limit, text := format.Columns()
-			switch {
-			case !text:
-				document, err := console.Encode(format, terms)
-				if err == nil {
-					_, err = streams.Out.Write(document)
-				}
-				return printed(err)
-			case len(terms) == 0:
-				fmt.Fprintf(streams.ErrOut, "Nobody is known to have led %s.\n", x.Key)
-				return nil
-			}
-			return printed(printTerms(streams, terms, read.now, limit))
+				return printTerms(streams, terms, read.now, &out, name == "")
+			})
 		},
 	}
 	command.ValidArgsFunction = r.completeLease
 	fs := command.Flags()
 	fs.DurationVar(&since, "since", 0, "Only terms that have lasted until less than this long ago.")
-	fs.StringVarP(&output, "output", "o", string(console.Text), "Output format: 'text', 'wide', 'json' or 'yaml'.")
+	out.addFlags(fs, "html, ")
+	r.addAllNamespaces(fs)
 	r.addFlags(command)
 	return command
 }
 
-// terms returns the terms of a lease, newest first. The present one is in the Lease, even if nobody keeps a history.
-func (r *reading) terms(ctx context.Context, on *objects, x *election.Explanation) ([]v1alpha1.LeaseTerm, error) {
-	known := on.Terms[x.Key]
-	if on.config != nil {
-		api, err := history.NewClient(on.config)
-		if err != nil {
-			return nil, failed(err)
+// terms returns the terms of a lease or of all, newest first. The present one is in the Lease, even if nobody keeps a history.
+func (r *reading) terms(ctx context.Context, on *objects, name string, since time.Duration) ([]timeline.Term, error) {
+	keys, err := r.histories(ctx, on, name)
+	if err != nil {
+		return nil, err
+	}
+	var terms []timeline.Term
+	from := metav1.NewMicroTime(on.now.Add(-since))
+	for _, key := range keys {
+		x, known := on.of(key), on.Terms[key]
+		if present, ok := history.Present(on.view().Ledger.Known(key).Lease); ok && x.Leader() != "" {
+			known, _ = history.Add(known, present, nil)
 		}
-		ctx, cancel := context.WithTimeout(ctx, answerTimeout)
-		defer cancel()
-		known, err = history.Read(ctx, api, x.Key)
-		switch {
+		for i, t := range known {
+			terms = append(terms, timeline.Term{Lease: key.String(), LeaseTerm: t, Why: history.Sentence(t), Current: i == 0 && (x.Leader() != "" || x.Lease == nil)})
+			// Each term has ended by the time that the next one began.
+			if since > 0 && t.Acquired.Before(&from) {
+				break
+			}
+		}
+	}
+	return terms, nil
+}
+
+// histories reads the LeaseHistories of a cluster into the objects, and returns the leases to show.
+func (r *reading) histories(ctx context.Context, on *objects, name string) (keys []types.NamespacedName, err error) {
+	if name != "" {
+		if keys, err = r.leases(on, name); err != nil {
+			return nil, err
+		}
+	}
+	if on.config != nil {
+		switch err := fetchTerms(ctx, on, keys); {
 		case leaseapi.NotServed(err):
 			fmt.Fprintln(r.streams.ErrOut, "warning: this cluster keeps no history; 'kubectl apply -k config/crd' lets the coordinator write one")
 		case err != nil:
 			return nil, failed(err)
 		}
 	}
-	if present, ok := history.Present(x.Lease); ok && x.Leader() != "" {
-		known, _ = history.Add(known, present, nil)
+	if name != "" {
+		return keys, nil
 	}
-	return known, nil
+	keys = on.Coordinated(on.namespace)
+	for key := range on.Terms {
+		if on.namespace == "" || key.Namespace == on.namespace {
+			keys = append(keys, key)
+		}
+	}
+	slices.SortFunc(keys, ledger.CompareKeys)
+	return r.selected(on, slices.Compact(keys))
 }
 
-func printTerms(streams Streams, terms []v1alpha1.LeaseTerm, now time.Time, limit int) error {
-	wide := limit > console.Width
+func fetchTerms(ctx context.Context, on *objects, only []types.NamespacedName) error {
+	api, err := history.NewClient(on.config)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, on.config.Timeout))
+	defer cancel()
+	if len(only) == 1 {
+		on.Terms[only[0]], err = history.Read(ctx, api, only[0])
+		return err
+	}
+	var list v1alpha1.LeaseHistoryList
+	if err := api.List(ctx, &list, client.InNamespace(cmp.Or(on.namespace, on.Only))); err != nil {
+		return fmt.Errorf("listing LeaseHistories: %w", err)
+	}
+	for _, h := range list.Items {
+		on.Terms[client.ObjectKeyFromObject(&h)] = h.Status.Terms
+	}
+	return nil
+}
+
+func printTerms(streams Streams, terms []timeline.Term, now time.Time, out *output, several bool) error {
+	limit, _ := out.format.Columns()
+	wide := out.format == console.Wide
 	names := make([]string, len(terms))
 	for i, t := range terms {
 		names[i] = t.Holder
@@ -123,12 +171,12 @@ func printTerms(streams Streams, terms []v1alpha1.LeaseTerm, now time.Time, limi
 	if wide {
 		rows = [][]string{{"LEADER", "NODE", "POD", "VERSION", "TOKEN", "SINCE", "FOR", "LEADERLESS", "REASON", "WHY"}}
 	}
-	for i, t := range terms {
+	for _, t := range terms {
 		since, lasted, leaderless := "?", "?", "?"
 		if !t.Acquired.IsZero() {
 			since = t.Acquired.UTC().Format(time.RFC3339)
 			end := t.Ended
-			if i == 0 && end.IsZero() {
+			if t.Current && end.IsZero() {
 				end = &metav1.MicroTime{Time: now}
 			}
 			if !end.IsZero() {
@@ -141,11 +189,17 @@ func printTerms(streams Streams, terms []v1alpha1.LeaseTerm, now time.Time, limi
 				leaderless = "~" + leaderless
 			}
 		}
-		row := []string{shown(t.Holder), since, lasted, leaderless, shown(history.Sentence(t))}
+		row := []string{shown(t.Holder), since, lasted, leaderless, shown(t.Why)}
 		if wide {
-			row = []string{t.Holder, cmp.Or(t.Node, "-"), cmp.Or(t.Pod, "-"), cmp.Or(t.Version, "-"), cmp.Or(t.Token, "-"), since, lasted, leaderless, cmp.Or(t.Reason, "-"), history.Sentence(t)}
+			row = []string{t.Holder, cmp.Or(t.Node, "-"), cmp.Or(t.Pod, "-"), cmp.Or(t.Version, "-"), cmp.Or(t.Token, "-"), since, lasted, leaderless, cmp.Or(t.Reason, "-"), t.Why}
 		}
 		rows = append(rows, row)
 	}
-	return printTable(streams.Out, limit, rows)
+	if several {
+		rows[0] = slices.Insert(rows[0], 0, "LEASE")
+		for i, t := range terms {
+			rows[i+1] = slices.Insert(rows[i+1], 0, t.Lease)
+		}
+	}
+	return out.table(streams.Out, rows)
 }

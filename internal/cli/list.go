@@ -16,6 +16,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,12 +24,14 @@ import (
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -56,6 +59,8 @@ type listed struct {
 	Drains []protocol.Drain `json:"drains,omitempty"`
 	// Warnings say that the leader is newer than a live candidate, or drained.
 	Warnings []string `json:"warnings,omitempty"`
+	// Plain is set for a lease that is left to plain election.
+	Plain *explain.Plain `json:"plain,omitempty"`
 }
 
 // States of a lease.
@@ -108,12 +113,13 @@ func host(name string) string { return console.Clean(cmp.Or(strategy.HostOf(name
 // NewList returns the command list.
 func NewList(streams Streams, cluster Cluster) *cobra.Command {
 	r := newReading(streams, cluster)
-	var output string
+	var out output
+	var watch bool
 	command := &cobra.Command{
-		Use:     "list",
+		Use:     "list [LEASE]",
 		Aliases: []string{"ls"},
-		Short:   "List the leases that have candidates, and who leads them",
-		Long: `list shows who leads each lease that has candidates, for how long, and how many others could take over. A state is one of
+		Short:   "List leases and their leaders",
+		Long: `list shows who leads each lease, for how long, and how many others could take over. A state is one of
 
   Led      it has a leader
   Moving   its leader is to yield, or its next one has yet to take up
@@ -121,64 +127,74 @@ func NewList(streams Streams, cluster Cluster) *cobra.Command {
   Paused   its coordinator only observes it
 
 OTHERS leaves out candidates that are drained or seem to have exited; list does not ping them. DRAINED appears while a node is.
-A leader is shown by its host, and long names are cut; -o wide shows everything.`,
+POD, NODE and TRANSITIONS appear for leases with plain leader election. A leader is shown by its host; -o wide shows its identity.`,
 		Example: `  coordinator list -A
   coordinator list -A -o json | jq -r '.[] | select(.state != "Led") | .sentence'`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			format, err := console.ParseFormat(output)
-			if err != nil && output != "name" {
-				return fmt.Errorf("--output: %w, or name", err)
-			}
-			read, err := r.read(cmd.Context(), "")
-			if err != nil {
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			name, err := leaseIn(args)
+			if err := cmp.Or(err, out.parse(cluster, "name")); err != nil {
 				return err
 			}
-			keys, err := r.leases(read, "")
-			if err != nil {
-				return err
+			shown := map[types.NamespacedName]string{}
+			list := func() error { return r.list(cmd.Context(), &out, name, shown) }
+			if watch {
+				return r.onChanges(cmd.Context(), name, list)
 			}
-			list := make([]listed, 0, len(keys))
-			view := read.view()
-			for _, key := range keys {
-				list = append(list, newListed(view.Ledger.Explain(key, read.settings, read.now)))
-			}
-			limit, text := format.Columns()
-			switch {
-			case output != "name" && !text:
-				document, err := console.Encode(format, list)
-				if err == nil {
-					_, err = streams.Out.Write(document)
-				}
-				return printed(err)
-			case len(list) == 0:
-				none(streams.ErrOut, read, "there is nothing to list")
-				return nil
-			case output == "name":
-				for _, l := range list {
-					fmt.Fprintf(streams.Out, "lease.coordination.k8s.io/%s\n", console.Clean(l.Name))
-				}
-				return nil
-			}
-			return printed(printList(streams, list, read, limit))
+			return list()
 		},
 	}
+	command.ValidArgsFunction = r.completeLease
 	fs := command.Flags()
-	fs.StringVarP(&output, "output", "o", string(console.Text), "Output format: 'text', 'wide', 'name', 'json' or 'yaml'.")
+	out.addFlags(fs, "name, ")
+	fs.BoolVarP(&watch, "watch", "w", false, "After listing, print a lease again whenever its leader or state changes.")
+	r.addIncludePlain(fs)
 	r.addAllNamespaces(fs)
 	r.addFlags(command)
 	return command
 }
 
-// printed marks an error of printing.
-func printed(err error) error {
+// list prints the leases that differ from what was shown.
+func (r *reading) list(ctx context.Context, out *output, name string, shown map[types.NamespacedName]string) error {
+	read, err := r.read(ctx, name)
 	if err != nil {
-		return failed(fmt.Errorf("printing: %w", err))
+		return err
 	}
-	return nil
+	keys, err := r.elections(ctx, read, name, out.text())
+	if err != nil {
+		return err
+	}
+	list, again := []listed{}, len(shown) > 0
+	for _, key := range keys {
+		x := read.of(key)
+		l := newListed(x)
+		if l.Plain = read.plain(x); l.Plain != nil {
+			l.Node, l.Sentence = l.Plain.Node, "to coordinate it: "+l.Plain.Adopt
+		}
+		if state := l.State + " " + l.Leader; shown[key] != state {
+			list, shown[key] = append(list, l), state
+		}
+	}
+	if out.noHeaders = out.noHeaders || again; again && len(list) == 0 {
+		return nil
+	}
+	return printItems(r.streams.Out, out, list, name != "", func() error {
+		switch {
+		case out.name != "name" && !out.text():
+			return encode(r.streams.Out, out.format, list)
+		case len(list) == 0:
+			none(r.streams.ErrOut, read, "there is nothing to list")
+		case out.text():
+			return printList(r.streams, list, read, out)
+		}
+		for _, l := range list {
+			fmt.Fprintf(r.streams.Out, "lease.coordination.k8s.io/%s\n", console.Clean(l.Name))
+		}
+		return nil
+	})
 }
 
-func printList(streams Streams, list []listed, read *objects, limit int) error {
+func printList(streams Streams, list []listed, read *objects, out *output) error {
 	ago := func(t *metav1.MicroTime) string {
 		if t.IsZero() {
 			return "-"
@@ -186,7 +202,7 @@ func printList(streams Streams, list []listed, read *objects, limit int) error {
 		return duration.HumanDuration(max(read.now.Sub(t.Time), 0).Truncate(time.Second))
 	}
 	head := []string{"LEASE", "LEADER", "FOR", "OTHERS", "STATE"}
-	wide := limit > console.Width
+	wide := out.format == console.Wide
 	if wide {
 		head = []string{"LEASE", "LEADER", "NODE", "FOR", "RENEWED", "PREFERRED", "CANDIDATES", "OTHERS", "STATE", "NEXT"}
 	}
@@ -215,7 +231,21 @@ func printList(streams Streams, list []listed, read *objects, limit int) error {
 			rows[i+1] = append(rows[i+1], cmp.Or(strings.Join(nodes, ","), "-"))
 		}
 	}
-	err := printTable(streams.Out, limit, rows)
+	plain := slices.IndexFunc(list, func(l listed) bool { return l.Plain != nil })
+	if plain >= 0 {
+		rows[0] = append(rows[0], "ELECTION", "POD", "NODE", "TRANSITIONS")
+		for i, l := range list {
+			cells := []string{"coordinated", "-", cmp.Or(l.Node, "-"), "-"}
+			if l.Plain != nil {
+				cells[0], cells[1], cells[3] = "plain", cmp.Or(l.Plain.Pod, "-"), fmt.Sprint(l.Plain.Transitions)
+			}
+			rows[i+1] = append(rows[i+1], cells...)
+		}
+	}
+	err := out.table(streams.Out, rows)
+	if plain >= 0 && !out.noHeaders {
+		fmt.Fprintln(streams.ErrOut, "To coordinate a plain election: "+console.Clean(list[plain].Plain.Adopt))
+	}
 	for _, l := range list {
 		for _, text := range l.Warnings {
 			warn(streams, "%s/%s: %s", l.Namespace, l.Name, text)

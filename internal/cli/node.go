@@ -50,14 +50,15 @@ func (o *operation) nodeCalled(ctx context.Context, name string) (*node, error) 
 	if name == "" {
 		return nil, errors.New("the node's name is empty")
 	}
-	on, err := o.read(ctx, "")
+	on, err := o.read(ctx, name)
 	if err != nil {
 		return nil, err
 	}
-	if on.Only != "" && o.namespace() == "" {
+	namespace, name := qualified(o.namespace(), name)
+	if on.Only != "" && namespace == "" {
 		return nil, refused("you may not list the leases of all namespaces: --namespace=%s drains only those of one", on.Only)
 	}
-	n := &node{name: name, on: on, namespace: o.namespace()}
+	n := &node{name: name, on: on, namespace: namespace}
 	if on.config != nil {
 		if n.api, err = metadata.NewForConfig(on.config); err != nil {
 			return nil, failed(fmt.Errorf("creating the client: %w", err))

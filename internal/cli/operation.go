@@ -29,6 +29,7 @@ import (
 	"github.com/spf13/cobra"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -63,6 +64,8 @@ const operationCodes = `
 It says what will happen, and asks before it writes anything. Exit codes: 0 when that has happened, 1 on failure, 2 if flags or
 arguments are invalid, 3 if it is refused, 4 if it is still under way at the timeout, 5 if somebody else leads instead.`
 
+var dryRuns = []string{"none", "client", "server"}
+
 func newOperation(streams Streams, cluster Cluster) *operation {
 	return &operation{reading: newReading(streams, cluster)}
 }
@@ -71,6 +74,13 @@ func newOperation(streams Streams, cluster Cluster) *operation {
 func (o *operation) addFlags(command *cobra.Command) {
 	fs := command.Flags()
 	fs.StringVar(&o.dryRun, "dry-run", "none", "'client' only says what would happen; 'server' has the API server check the write as well, and stores nothing.")
+	command.PreRunE = func(*cobra.Command, []string) error {
+		if !slices.Contains(dryRuns, o.dryRun) {
+			return fmt.Errorf("--dry-run=%q must be none, client or server", o.dryRun)
+		}
+		return nil
+	}
+	fs.Lookup("dry-run").NoOptDefVal = "client"
 	fs.BoolVarP(&o.yes, "yes", "y", false, "Do not ask.")
 	fs.BoolVar(&o.wait, "wait", true, "Wait until the new leaders lead.")
 	fs.DurationVar(&o.timeout, "timeout", time.Minute, "How long to wait. What is under way then goes on.")
@@ -121,29 +131,11 @@ func isRefusal(err error) bool {
 
 // carryOut says what will come of the change, asks, writes it, and waits for that.
 func (o *operation) carryOut(ctx context.Context, on *objects, c change) error {
-	if !slices.Contains([]string{"none", "client", "server"}, o.dryRun) {
-		return fmt.Errorf("--dry-run=%q must be none, client or server", o.dryRun)
-	}
-	moves, err := o.foretell(on, c)
+	moves, err := o.predict(on, c)
 	if err != nil {
 		return err
 	}
-	switch {
-	case o.dryRun == "client" || on.config == nil:
-		return nil
-	case o.dryRun == "server":
-		return o.write(ctx, on.config, c.edits, metav1.DryRunAll)
-	}
-	if err := o.confirm(); err != nil {
-		return err
-	}
-	if len(c.edits) > 1 {
-		// What may not be written in full is not begun. Other errors are those of an API server that cannot try it out.
-		if err := o.write(ctx, on.config, c.edits, metav1.DryRunAll); isRefusal(err) {
-			return err
-		}
-	}
-	if err := o.write(ctx, on.config, c.edits); err != nil || !o.wait || c.lifts {
+	if written, err := o.apply(ctx, on, c.edits); !written || !o.wait || c.lifts {
 		return err
 	}
 	if len(c.must) > 0 {
@@ -152,7 +144,28 @@ func (o *operation) carryOut(ctx context.Context, on *objects, c change) error {
 			return !slices.ContainsFunc(c.must, func(key types.NamespacedName) bool { return key.String() == m.Lease })
 		})
 	}
-	return o.await(ctx, on.config, moves, c)
+	return o.await(ctx, on, moves, c)
+}
+
+// apply asks and writes, unless this is a dry run.
+func (o *operation) apply(ctx context.Context, on *objects, edits []snapshot.Edit) (written bool, err error) {
+	switch {
+	case o.dryRun == "client" || on.config == nil:
+		return false, nil
+	case o.dryRun == "server":
+		return false, o.write(ctx, on.config, edits, metav1.DryRunAll)
+	}
+	if err := o.confirm(); err != nil {
+		return false, err
+	}
+	if len(edits) > 1 {
+		// What may not be written in full is not begun. Other errors are those of an API server that cannot try it out.
+		if err := o.write(ctx, on.config, edits, metav1.DryRunAll); isRefusal(err) {
+			return false, err
+		}
+	}
+	err = o.write(ctx, on.config, edits)
+	return err == nil, err
 }
 
 // say prints a text, in lines that fit.
@@ -162,9 +175,9 @@ func (o *operation) say(format string, args ...any) {
 	}
 }
 
-// foretell plays the change and returns the first change of leader of each lease that it leads to.
-func (o *operation) foretell(on *objects, c change) ([]*plan.Change, error) {
-	changed := on.seen(on.With(c.edits...))
+// predict plays the change and returns the first change of leader of each lease that it leads to.
+func (o *operation) predict(on *objects, c change) ([]*plan.Change, error) {
+	changed := on.seen(on.With(c.edits...).AsRegistered(on.now))
 	var keys []types.NamespacedName
 	for _, e := range c.edits {
 		key := e.Lease
@@ -179,7 +192,7 @@ func (o *operation) foretell(on *objects, c change) ([]*plan.Change, error) {
 	keys = slices.DeleteFunc(keys, func(key types.NamespacedName) bool { return !predictable(on.of(key)) })
 	next := map[types.NamespacedName]election.Decision{}
 	for _, key := range c.must {
-		next[key] = changed.Ledger.Explain(key, on.settings, on.now).Decision
+		next[key] = changed.Explain(key).Decision
 	}
 	p, err := plan.Make(changed, keys, nil, plan.Options{Down: 10 * time.Second, Within: 10 * time.Minute})
 	if err != nil {
@@ -290,7 +303,7 @@ func (o *operation) write(ctx context.Context, config *rest.Config, edits []snap
 	if err != nil {
 		return failed(fmt.Errorf("creating the client: %w", err))
 	}
-	resources := map[strategy.Kind]schema.GroupVersionResource{}
+	resources := map[strategy.Kind]schema.GroupVersionResource{strategy.Adopted: corev1.SchemeGroupVersion.WithResource("pods")}
 	if slices.ContainsFunc(edits, func(e snapshot.Edit) bool { return e.Candidate != nil }) {
 		kinds, err := leaseapi.Candidates(ctx, discovery.NewDiscovery(discovery.Through(api.RESTClient())))
 		if err != nil {
@@ -305,7 +318,11 @@ func (o *operation) write(ctx context.Context, config *rest.Config, edits []snap
 		if e.Candidate != nil {
 			resource, key = resources[e.Candidate.Kind], types.NamespacedName{Namespace: e.Candidate.Namespace, Name: e.Candidate.Name}
 		}
-		patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"annotations": e.Annotations}})
+		metadata := map[string]map[string]*string{"annotations": e.Annotations}
+		if e.Labels != nil {
+			metadata["labels"] = e.Labels
+		}
+		patch, err := json.Marshal(map[string]any{"metadata": metadata})
 		if err != nil {
 			return failed(fmt.Errorf("annotating %s %s: %w", resource.Resource, key, err))
 		}

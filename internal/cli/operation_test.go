@@ -35,6 +35,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 )
 
 // liveServer is an API server in which one lease changes hands. It answers as newAPIServer does, and stores annotations. Once some
@@ -142,7 +144,7 @@ func TestOperations(t *testing.T) {
 			var said bytes.Buffer
 			streams := Streams{In: strings.NewReader(test.answer), Out: &said, ErrOut: &said}
 			args := append(strings.Fields(test.args), "--allow-skew", "--now=2026-03-02T10:00:00Z", "--kubeconfig="+s.kubeconfig(t, "kube-system"))
-			if code := Execute(t.Context(), NewPlugin(streams, pluginName), streams, args); code != test.code {
+			if code := Execute(t.Context(), NewPlugin(streams, pluginName, cliruntime.New), streams, args); code != test.code {
 				t.Errorf("exit code %d, want %d", code, test.code)
 			}
 			for _, says := range test.says {
@@ -172,7 +174,7 @@ func TestOperationWithoutTerminal(t *testing.T) {
 	var said bytes.Buffer
 	streams := Streams{In: in, Out: &said, ErrOut: &said}
 	args := []string{"pause", "kube-controller-manager", "--kubeconfig=" + s.kubeconfig(t, "kube-system")}
-	if code := Execute(t.Context(), NewPlugin(streams, pluginName), streams, args); code != exitUsage || !strings.Contains(said.String(), "--yes") || s.patches != nil {
+	if code := Execute(t.Context(), NewPlugin(streams, pluginName, cliruntime.New), streams, args); code != exitUsage || !strings.Contains(said.String(), "--yes") || s.patches != nil {
 		t.Errorf("exit code %d, %q written: %s", code, s.patches, &said)
 	}
 }
@@ -188,7 +190,7 @@ func TestWatch(t *testing.T) {
 		}
 		return said.Write(p)
 	}), ErrOut: &said}
-	code := Execute(ctx, NewPlugin(streams, pluginName), streams, []string{"watch", "kube-controller-manager", "--kubeconfig=" + s.kubeconfig(t, "kube-system")})
+	code := Execute(ctx, NewPlugin(streams, pluginName, cliruntime.New), streams, []string{"watch", "kube-controller-manager", "--kubeconfig=" + s.kubeconfig(t, "kube-system")})
 	var lines []string
 	for line := range strings.Lines(said.String()) {
 		_, what, _ := strings.Cut(strings.TrimSpace(line), ": ")

@@ -93,11 +93,12 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
 			if len(keys) == 0 {
 				return failed(fmt.Errorf("no LeaseCandidate%s: there is nothing to simulate", where(read.namespace)))
 			}
-			p, err := plan.Make(read.view(), keys, steps, course)
+			view := func() *snapshot.View { return read.seen(read.AsRegistered(read.now)) }
+			p, err := plan.Make(view(), keys, steps, course)
 			if err != nil {
 				return failed(err)
 			}
-			p.Improve(func() *snapshot.View { return read.seen(read.Cluster) }, keys, steps, course)
+			p.Improve(view, keys, steps, course)
 			if err := plan.Print(streams.Out, format, p); err != nil {
 				return failed(err)
 			}

@@ -16,6 +16,7 @@ package cli
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -34,6 +35,10 @@ const (
 // Called returns what the plugin is called by whoever started it, and its arguments. kubectl asks for completions under a name of
 // its own.
 func Called(args []string) (name string, rest []string) {
+	// Since --dry-run may stand alone, pflag would take its value for an argument.
+	if i := slices.Index(args, "--dry-run"); i > 0 && i+1 < len(args) && slices.Contains(dryRuns, args[i+1]) {
+		args = slices.Concat(args[:i], []string{"--dry-run=" + args[i+1]}, args[i+2:])
+	}
 	switch strings.TrimSuffix(filepath.Base(args[0]), ".exe") {
 	case kubectlFile:
 		return kubectlName, args[1:]
@@ -44,7 +49,7 @@ func Called(args []string) (name string, rest []string) {
 }
 
 // NewPlugin returns the root command of the plugin, which has every command.
-func NewPlugin(streams Streams, name string) *cobra.Command {
+func NewPlugin[C Cluster](streams Streams, name string, cluster func() C) *cobra.Command {
 	root := &cobra.Command{
 		Use:   pluginName,
 		Short: "See who leads, and step in",
@@ -58,17 +63,17 @@ beforehand what will happen, and is done when that has happened.`,
 		commands []func(Streams, Cluster) *cobra.Command
 	}{
 		{"See who leads:", []func(Streams, Cluster) *cobra.Command{NewList, NewWatch, NewHistory, NewExplain, NewPlan, NewDoctor}},
-		{"Step in:", []func(Streams, Cluster) *cobra.Command{NewHandoff, NewDrain, NewUndrain, NewBar, NewUnbar, NewPriority, NewPause, NewResume}},
+		{"Step in:", []func(Streams, Cluster) *cobra.Command{NewAdopt, NewUnadopt, NewHandoff, NewDrain, NewUndrain, NewBar, NewUnbar, NewPriority, NewPause, NewResume}},
 	}
 	for _, group := range groups {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
 		for _, newCommand := range group.commands {
-			command := newCommand(streams, Kubeconfig())
+			command := newCommand(streams, cluster())
 			command.GroupID = group.title
 			root.AddCommand(command)
 		}
 	}
-	root.AddCommand(NewVersion(streams, Kubeconfig()), newCompletion(streams))
+	root.AddCommand(NewVersion(streams, cluster()), newCompletion(streams))
 	for _, command := range root.Commands() {
 		command.Example = strings.ReplaceAll(command.Example, "coordinator "+command.Name(), name+" "+command.Name())
 	}

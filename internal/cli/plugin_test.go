@@ -24,6 +24,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
@@ -163,7 +164,7 @@ func TestPluginCompletion(t *testing.T) {
 // The help of every command fits into a terminal.
 func TestHelpFits(t *testing.T) {
 	streams := Streams{}
-	commands := append(Commands(streams), NewPlugin(streams, pluginName).Commands()...)
+	commands := append(Commands(streams), NewPlugin(streams, pluginName, cliruntime.New).Commands()...)
 	for _, command := range commands {
 		var stdout bytes.Buffer
 		streams := Streams{Out: &stdout, ErrOut: &stdout}

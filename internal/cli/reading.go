@@ -43,6 +43,8 @@ type reading struct {
 	now           string
 	fieldsKept    bool
 	allNamespaces bool
+	selector      string
+	includePlain  bool
 
 	options     *config.Flags
 	fromCluster *pflag.FlagSet
@@ -57,7 +59,7 @@ func (r *reading) addFlags(command *cobra.Command) {
 	r.command = command
 	fs := command.Flags()
 	fs.SortFlags = false
-	fs.StringArrayVarP(&r.files, "filename", "f", nil, "File with Leases and LeaseCandidates, as 'kubectl get leases,leasecandidates -o yaml' or '-o json' prints them, or a directory of such files; '-' reads standard input. May be repeated.")
+	fs.StringArrayVarP(&r.files, "filename", "f", nil, "File with Leases and LeaseCandidates, as 'kubectl get leases,leasecandidates -o yaml' or '-o json' prints them, or a directory of such files; '-' reads standard input. At most 128 MiB each. May be repeated.")
 	fs.StringVar(&r.now, "now", "", "Time as of which to judge, in RFC 3339. Default: the newest timestamp in the files, or now for a cluster.")
 	fs.BoolVar(&r.fieldsKept, "fields-kept", true, "Whether the API server keeps spec.strategy and spec.preferredHolder on Leases. Default: as the Leases show.")
 	r.options.AddElection(fs)
@@ -71,6 +73,7 @@ func (r *reading) addFlags(command *cobra.Command) {
 // addAllNamespaces adds the flag for commands that are about one lease or about all.
 func (r *reading) addAllNamespaces(fs *pflag.FlagSet) {
 	fs.BoolVarP(&r.allNamespaces, "all-namespaces", "A", false, "Without LEASE, all leases of the cluster. With files, that is the default unless --namespace is given.")
+	fs.StringVarP(&r.selector, "selector", "l", "", "Label selector of the Leases.")
 }
 
 func (r *reading) namespace() string { return given(r.command.Flags(), "namespace") }
@@ -114,7 +117,7 @@ func (o *objects) seen(c *snapshot.Cluster) *snapshot.View {
 
 // of returns what is known of a lease, and what a coordinator would do.
 func (o *objects) of(key types.NamespacedName) *election.Explanation {
-	return o.view().Ledger.Explain(key, o.settings, o.now)
+	return o.view().Explain(key)
 }
 
 // leaseIn returns the name of a lease in the arguments, which may be written as kubectl writes it; "" for none.
@@ -206,10 +209,7 @@ func (r *reading) readCluster(ctx context.Context, name string) (*objects, error
 	if err != nil {
 		return nil, failed(err)
 	}
-	readIn := namespace
-	if of, _, found := strings.Cut(name, "/"); found {
-		readIn = of
-	}
+	readIn, _ := qualified(namespace, name)
 	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, config.Timeout))
 	defer cancel()
 	c, now, err := snapshot.Fetch(ctx, config, readIn)
@@ -243,7 +243,7 @@ func (r *reading) leases(of *objects, name string) ([]types.NamespacedName, erro
 		if len(r.files) > 0 && len(of.Coordinated("")) == 0 {
 			return nil, failed(nothing)
 		}
-		return of.Coordinated(of.namespace), nil
+		return r.selected(of, of.Coordinated(of.namespace))
 	}
 	key, err := of.Find(of.namespace, name)
 	var unknown *snapshot.UnknownError
@@ -286,4 +286,12 @@ func (r *reading) leaseOf(ctx context.Context, args []string) (*objects, *electi
 		return nil, nil, err
 	}
 	return on, on.of(keys[0]), nil
+}
+
+// qualified splits NAMESPACE/NAME. A bare name is in the given namespace.
+func qualified(namespace, name string) (string, string) {
+	if of, rest, found := strings.Cut(name, "/"); found {
+		return of, rest
+	}
+	return namespace, name
 }

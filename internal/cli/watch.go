@@ -18,6 +18,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,6 +26,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
@@ -34,6 +36,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -96,7 +99,12 @@ func readLease(l *coordinationv1.Lease) protocol.Lease {
 	if l.UID == "" {
 		return protocol.Lease{}
 	}
-	return protocol.Read(l)
+	read := protocol.Read(l)
+	if protocol.Steered(l) && read.Holder != v1alpha1.RevokedHolder {
+		// A plain elector leads from its first write, and leaves annotations as they are.
+		read.Acquired, read.Preferred = read.Acquired-1, ""
+	}
+	return read
 }
 
 // NewWatch returns the command watch.
@@ -106,7 +114,7 @@ func NewWatch(streams Streams, cluster Cluster) *cobra.Command {
 		Use:   "watch [LEASE]",
 		Short: "Show each change of leader as it happens",
 		Long: `watch shows where each lease is between two leaders, and then every change, until it is interrupted. Without LEASE, it
-watches all leases of the namespace, or with -A of the cluster, that a coordinator has named a leader for.`,
+watches all leases of the namespace, or with -A of the cluster.`,
 		Example: `  coordinator watch -n kube-system kube-scheduler`,
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -114,39 +122,86 @@ watches all leases of the namespace, or with -A of the cluster, that a coordinat
 			if err != nil {
 				return err
 			}
-			config, namespace, err := connect(cluster, cmd.Flags(), "watch")
-			if err != nil {
-				return failed(err)
-			}
-			api, err := coordinationv1client.NewForConfig(config)
-			if err != nil {
-				return failed(fmt.Errorf("creating the client: %w", err))
-			}
-			which := leaseapi.NotOfNodes
-			if name != "" {
-				which = fields.OneTermEqualSelector(metav1.ObjectNameField, name)
-			} else if r.allNamespaces {
-				namespace = ""
-			}
-			last := map[types.NamespacedName]string{}
-			err = follow(cmd.Context(), api.Leases(namespace), which, func(object *coordinationv1.Lease) (bool, error) {
-				key, l := types.NamespacedName{Namespace: object.Namespace, Name: object.Name}, readLease(object)
-				now := phase(l)
-				if name == "" && !l.Coordinated && last[key] == "" || now == last[key] {
-					return false, nil
-				}
-				last[key] = now
-				_, err := fmt.Fprintf(streams.Out, "%s  %s: %s\n", time.Now().Format(time.TimeOnly), console.Clean(key.String()), console.Clean(now))
-				return false, err
+			return r.watch(cmd.Context(), name, func(key types.NamespacedName, phase string) error {
+				_, err := fmt.Fprintf(streams.Out, "%s  %s: %s\n", time.Now().Format(time.TimeOnly), console.Clean(key.String()), console.Clean(phase))
+				return err
 			})
-			if cmd.Context().Err() != nil {
-				return nil
-			}
-			return failed(fmt.Errorf("watching leases: %w", err))
 		},
 	}
 	command.ValidArgsFunction = r.completeLease
+	r.addIncludePlain(command.Flags())
 	r.addAllNamespaces(command.Flags())
 	r.addFlags(command)
 	return command
+}
+
+// watch calls see with each new phase of the chosen leases, until ctx is done.
+func (r *reading) watch(ctx context.Context, name string, see func(types.NamespacedName, string) error) error {
+	if len(r.files) > 0 {
+		return errors.New("--filename: a file cannot be watched")
+	}
+	selector, err := labels.Parse(r.selector)
+	if err != nil {
+		return fmt.Errorf("--selector: %w", err)
+	}
+	config, namespace, err := connect(r.cluster, r.command.Flags(), "watch")
+	if err != nil {
+		return failed(err)
+	}
+	api, err := coordinationv1client.NewForConfig(config)
+	if err != nil {
+		return failed(fmt.Errorf("creating the client: %w", err))
+	}
+	if r.allNamespaces {
+		namespace = ""
+	}
+	which := leaseapi.NotOfNodes
+	if namespace, name = qualified(namespace, name); name != "" {
+		which = fields.OneTermEqualSelector(metav1.ObjectNameField, name)
+	}
+	last := map[types.NamespacedName]string{}
+	err = follow(ctx, api.Leases(namespace), which, func(object *coordinationv1.Lease) (bool, error) {
+		key, l := types.NamespacedName{Namespace: object.Namespace, Name: object.Name}, readLease(object)
+		chosen := l.Exists && selector.Matches(labels.Set(object.Labels)) && (l.Coordinated || r.showsPlain(true) && snapshot.IsElection(object))
+		now := phase(l)
+		if !l.Coordinated && l.Holder != "" {
+			now = fmt.Sprintf("%s leads (plain election, %d transitions)", host(l.Holder), l.Transitions)
+		}
+		if name == "" && !chosen && last[key] == "" || now == last[key] {
+			return false, nil
+		}
+		last[key] = now
+		return false, see(key, now)
+	})
+	if ctx.Err() != nil {
+		return nil
+	}
+	return failed(fmt.Errorf("watching leases: %w", err))
+}
+
+// onChanges calls f at once, and then after changes of phase: at most once a second, since f may read the whole cluster.
+func (r *reading) onChanges(ctx context.Context, name string, f func() error) error {
+	if err := f(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var changed atomic.Bool
+	ended, ticks := make(chan error, 1), time.Tick(time.Second)
+	go func() {
+		ended <- r.watch(ctx, name, func(types.NamespacedName, string) error { changed.Store(true); return nil })
+	}()
+	for {
+		select {
+		case err := <-ended:
+			return err
+		case <-ticks:
+		}
+		if !changed.Swap(false) {
+			continue
+		}
+		if err := f(); err != nil && ctx.Err() == nil {
+			return err
+		}
+	}
 }

@@ -51,7 +51,7 @@ func (f *Flags) Load() (*Configuration, error) {
 	if err != nil {
 		return nil, err
 	}
-	return f.loadContent(content)
+	return f.LoadContent(content)
 }
 
 // Validate returns every fault in the flags, each with the offending values and the name of the flag. It does not read the
@@ -61,8 +61,8 @@ func (f *Flags) Validate() error {
 	return err
 }
 
-// loadContent is Load with the content of the configuration file.
-func (f *Flags) loadContent(content []byte) (*Configuration, error) {
+// LoadContent is Load with the content of the configuration file.
+func (f *Flags) LoadContent(content []byte) (*Configuration, error) {
 	file, unread := decode(f.ConfigFile, content)
 	if file == nil {
 		return nil, unread

@@ -46,7 +46,7 @@ func withFlags(t *testing.T, args ...string) *Flags {
 // load combines flags and the content of a file.
 func load(t *testing.T, content string, flags ...string) (*Configuration, error) {
 	t.Helper()
-	return withFlags(t, append(flags, "--config=x.yaml")...).loadContent([]byte(content))
+	return withFlags(t, append(flags, "--config=x.yaml")...).LoadContent([]byte(content))
 }
 
 // settingOf returns the setting of a flag.

@@ -150,7 +150,7 @@ func (f *Reloader) poll(ctx context.Context) {
 
 // reload puts the content in force, except for settings that need a restart.
 func (f *Reloader) reload(ctx context.Context, content []byte) error {
-	changed, err := f.flags.loadContent(content)
+	changed, err := f.flags.LoadContent(content)
 	if err != nil {
 		return err
 	}

@@ -48,7 +48,7 @@ func FromPod(pod *corev1.Pod, lease string) *Candidate {
 	binary, emulation := versionsOf(pod, container)
 	c := NewCandidate(pod, Spec{LeaseName: lease, BinaryVersion: binary, EmulationVersion: emulation, Strategy: v1alpha1.OldestEmulationVersion})
 	c.Kind, c.Node, c.ObeysAnnotations = Adopted, pod.Spec.NodeName, false
-	c.Pod = &Pod{Hosts: hostsOf(pod), Unavailable: "is not running"}
+	c.Pod = &Pod{Hosts: HostsOf(pod), Unavailable: "is not running"}
 	for _, status := range pod.Status.ContainerStatuses {
 		switch state, last := status.State, status.LastTerminationState.Terminated; {
 		case status.Name != container.Name:
@@ -71,7 +71,8 @@ func (p *Pod) Holds(identity string) bool {
 	return slices.Contains(p.Hosts, host)
 }
 
-func hostsOf(pod *corev1.Pod) []string {
+// HostsOf returns Pod.Hosts.
+func HostsOf(pod *corev1.Pod) []string {
 	// The kubelet shortens a host name like this.
 	short := strings.TrimRight(pod.Name[:min(len(pod.Name), validation.DNS1123LabelMaxLength)], "-.")
 	hosts := []string{pod.Name, cmp.Or(pod.Spec.Hostname, short)}
@@ -82,8 +83,8 @@ func hostsOf(pod *corev1.Pod) []string {
 	return slices.Compact(hosts)
 }
 
-// DefaultContainerAnnotation is kubectl's.
-const DefaultContainerAnnotation = "kubectl.kubernetes.io/default-container"
+// defaultContainerAnnotation is kubectl's.
+const defaultContainerAnnotation = "kubectl.kubernetes.io/default-container"
 
 // electingContainer returns the one that an annotation names, or else the first with a flag for leader election, or else the first.
 func electingContainer(pod *corev1.Pod) (found corev1.Container) {
@@ -91,7 +92,7 @@ func electingContainer(pod *corev1.Pod) (found corev1.Container) {
 		return strings.Contains(strings.Join(slices.Concat(c.Command, c.Args), " "), "leader-elect")
 	}
 	for i, c := range pod.Spec.Containers {
-		if c.Name == cmp.Or(pod.Annotations[v1alpha1.ContainerAnnotation], pod.Annotations[DefaultContainerAnnotation]) {
+		if c.Name == cmp.Or(pod.Annotations[v1alpha1.ContainerAnnotation], pod.Annotations[defaultContainerAnnotation]) {
 			return c
 		}
 		if i == 0 || elects(c) && !elects(found) {

@@ -30,6 +30,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli"
+	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 	"github.com/lease-coordinator/coordinator/internal/controller/history"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -304,7 +305,7 @@ func (a *arena) types(args ...string) <-chan typed {
 		var said bytes.Buffer
 		streams := cli.Streams{In: strings.NewReader(""), Out: &said, ErrOut: &said}
 		began := time.Now()
-		code := cli.Execute(a.ctx, cli.NewPlugin(streams, "leasectl"), streams, args)
+		code := cli.Execute(a.ctx, cli.NewPlugin(streams, "leasectl", cliruntime.New), streams, args)
 		ended <- typed{args: args, code: code, said: said.String(), took: time.Since(began)}
 	}()
 	return ended

@@ -20,6 +20,7 @@ import (
 	"strings"
 
 	"github.com/lease-coordinator/coordinator/internal/cli"
+	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 )
 
 // Leasectl runs the kubectl plugin in this process, as the administrator, and returns its exit code and all that it prints.
@@ -30,6 +31,6 @@ func (n *Node) Leasectl(ctx context.Context, args ...string) (code int, output s
 	}
 	var said strings.Builder
 	streams := cli.Streams{In: strings.NewReader(""), Out: &said, ErrOut: &said}
-	code = cli.Execute(ctx, cli.NewPlugin(streams, "leasectl"), streams, append(args, "--kubeconfig="+kubeconfig))
+	code = cli.Execute(ctx, cli.NewPlugin(streams, "leasectl", cliruntime.New), streams, append(args, "--kubeconfig="+kubeconfig))
 	return code, said.String()
 }

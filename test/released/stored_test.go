@@ -31,6 +31,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli"
+	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 	"github.com/lease-coordinator/coordinator/test/postgresql"
@@ -53,7 +54,7 @@ func run(t *testing.T, args ...string) []byte {
 	t.Helper()
 	var out, warnings strings.Builder
 	streams := cli.Streams{Out: &out, ErrOut: &warnings}
-	root := cli.NewPlugin(streams, "leasectl")
+	root := cli.NewPlugin(streams, "leasectl", cliruntime.New)
 	if args[0] == "check-config" {
 		root = &cobra.Command{Use: "coordinator"}
 		root.AddCommand(cli.Commands(streams)...)

@@ -38,6 +38,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/agent"
 	"github.com/lease-coordinator/coordinator/internal/cli"
+	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 	"github.com/lease-coordinator/coordinator/internal/coordinator"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
@@ -56,7 +57,7 @@ func TestSurfaceOnlyGrows(t *testing.T) {
 	current := surface{}
 	root := coordinator.NewCommand(io.Discard)
 	root.AddCommand(cli.Commands(cli.Streams{})...)
-	current.addCommands(root, cli.NewPlugin(cli.Streams{}, "leasectl"), agent.NewCommand(agent.Streams{}))
+	current.addCommands(root, cli.NewPlugin(cli.Streams{}, "leasectl", cliruntime.New), agent.NewCommand(agent.Streams{}))
 	for _, metric := range telemetry.Definitions() {
 		current.add("metric", metric.Name, metric.Type)
 		for _, label := range metric.Labels {

@@ -48,6 +48,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Options say what to examine.
@@ -290,7 +291,7 @@ func (g *gatherer) readPolicies(ctx context.Context) {
 			byLease[policy.Name] = true
 			p.Unmatched = append(p.Unmatched, g.unmatched(ctx, policy)...)
 		}
-		if strings.HasPrefix(policy.Name, policyPrefix) || policy.Labels[nameLabel] == "lease-coordinator" {
+		if policy.Name != protocol.SteeringPolicy && (strings.HasPrefix(policy.Name, policyPrefix) || policy.Labels[nameLabel] == "lease-coordinator") {
 			p.Installed = append(p.Installed, policy.Name)
 		}
 	}), of("validatingadmissionpolicies").List)

@@ -44,6 +44,11 @@ type Explanation struct {
 	// RevokedHolder is whose term was ended, while the holder is lease-coordinator.dev/revoked. That leader may keep
 	// working until its claim runs out.
 	RevokedHolder string `json:"revokedHolder,omitempty"`
+	// Selector is set for an adopted lease. Holder is then the name of a Pod, and HolderIdentity is the Lease's.
+	Selector       string `json:"selector,omitempty"`
+	HolderIdentity string `json:"holderIdentity,omitempty"`
+	// Plain is set for a lease that is left to plain election.
+	Plain *Plain `json:"plain,omitempty"`
 	// Ranking has the admissible candidates, best first, then the others by name.
 	Ranking []Standing `json:"ranking"`
 	// Action is what the coordinator does next. Subject is the candidate that the action, or else the reason, is about.
@@ -66,6 +71,18 @@ type Explanation struct {
 	ranked bool
 	// asOf says where Now comes from, for people.
 	asOf string
+}
+
+// Plain describes a lease without candidates.
+type Plain struct {
+	// Pod and Node are the holder's; "" if they cannot be read.
+	Pod  string `json:"pod"`
+	Node string `json:"node"`
+	// Since is when the holder acquired the lease.
+	Since       *metav1.MicroTime `json:"since"`
+	Transitions int32             `json:"transitions"`
+	// Adopt is the command that puts the lease under a strategy.
+	Adopt string `json:"adopt"`
 }
 
 // Standing is what is shown of a candidate.
@@ -104,6 +121,9 @@ func New(f *election.Explanation) *Explanation {
 	if f.Lease != nil {
 		x.Holder, x.PreferredHolder = ptr.Deref(f.Lease.Spec.HolderIdentity, ""), ptr.Deref(f.Lease.Spec.PreferredHolder, "")
 		x.RevokedHolder = revoked(f)
+	}
+	if f.Adoption != nil {
+		x.Selector, x.HolderIdentity = f.Adoption.Selector, f.Identity
 	}
 	if !d.RevisitAt.IsZero() {
 		t := metav1.NewMicroTime(d.RevisitAt.UTC())
@@ -194,7 +214,7 @@ func revoked(x *election.Explanation) string {
 
 // Of explains the coordinator's decision about a lease.
 func Of(v *snapshot.View, key types.NamespacedName) *Explanation {
-	x := New(v.Ledger.Explain(key, v.Settings, v.Now))
+	x := New(v.Explain(key))
 	x.asOf = v.AsOf
 	return x
 }

@@ -103,6 +103,20 @@ func (x *Explanation) text(limit int) []byte {
 	if x.PreferredHolder != "" {
 		head = append(head, []string{"Preferred:", x.PreferredHolder})
 	}
+	if x.Selector != "" {
+		head[1][1] = strings.Replace(head[1][1], sourceText(strategy.SourceCandidates), "the default", 1)
+		head = append(head, []string{"Pods:", x.Selector})
+	}
+	if p := x.Plain; p != nil {
+		head[1][1] = "none (plain leader election)"
+		if p.Pod != "" {
+			head = append(head, []string{"Pod:", p.Pod + " on node " + p.Node})
+		}
+		if !p.Since.IsZero() {
+			head = append(head, []string{"Acquired:", console.Rounded(x.Now.Sub(p.Since.Time)) + " ago"})
+		}
+		head = append(head, []string{"Transitions:", fmt.Sprint(p.Transitions)}, []string{"To adopt:", p.Adopt})
+	}
 	if x.asOf != "" {
 		head = append(head, []string{"As of:", fmt.Sprintf("%s, %s", protocol.Timestamp(x.Now.Time), x.asOf)})
 	}

@@ -47,6 +47,9 @@ func (p *Plan) Improve(view func() *snapshot.View, keys []types.NamespacedName, 
 	}
 	best := p
 	for order := range orders(steps) {
+		if slices.Equal(order, steps) {
+			continue
+		}
 		other, err := Make(view(), keys, order, o)
 		if err == nil && other.Total < best.Total && other.skew() <= p.skew() {
 			best = other

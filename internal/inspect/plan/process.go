@@ -17,12 +17,12 @@ package plan
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/google/uuid"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -138,7 +138,8 @@ func (w *world) takeUp(l *lease, p *process) {
 		l.change = nil
 	}
 	w.renew(l, p)
-	l.leader, l.dirty = p, true
+	l.leader = p
+	w.touch(l)
 	w.checkSkew(l)
 }
 
@@ -171,7 +172,7 @@ func (w *world) handOver(l *lease, p *process, why string) {
 	next := l.object.DeepCopy()
 	protocol.Read(next).Appoint(successor.name, protocol.Stamp(w.now.UnixMicro()), protocol.TakeUp(p.duration), 0).Apply(next)
 	w.write(l, next, w.now)
-	l.dirty = true
+	w.touch(l)
 	w.changed(l, successor.name, why)
 	successor.duration = cmp.Or(successor.duration, p.duration)
 	w.after(successor.notices(), func() { w.takeUp(l, successor) })
@@ -200,7 +201,7 @@ func (w *world) exit(l *lease, p *process) {
 		released.Spec.PreferredHolder = nil
 		w.write(l, released, w.now)
 	}
-	l.dirty = true
+	w.touch(l)
 	w.checkSkew(l)
 }
 
@@ -235,7 +236,7 @@ func (w *world) start(l *lease, node string, binary, emulation *strategy.Version
 	}
 	// The names of LeaseCandidates are unique in a namespace, whatever their leases.
 	taken := func() bool {
-		return slices.ContainsFunc(w.leases, func(other *lease) bool { return other.key.Namespace == l.key.Namespace && other.process(p.name) != nil })
+		return w.names[types.NamespacedName{Namespace: l.key.Namespace, Name: p.name}]
 	}
 	p.name = p.base
 	for ; p.incarnation > 1 || taken(); p.incarnation++ {
@@ -244,7 +245,7 @@ func (w *world) start(l *lease, node string, binary, emulation *strategy.Version
 		}
 	}
 	c.Name, c.UID = p.name, "plan-"+p.name
-	p.candidate = c
+	p.candidate, w.names[types.NamespacedName{Namespace: l.key.Namespace, Name: p.name}] = c, true
 	l.processes = append(l.processes, p)
 	w.ledger.SeeCandidate(c, false, w.now)
 	w.checkSkew(l)

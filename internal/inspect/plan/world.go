@@ -16,6 +16,7 @@ package plan
 
 import (
 	"cmp"
+	"container/heap"
 	"errors"
 	"fmt"
 	"slices"
@@ -55,7 +56,13 @@ type world struct {
 	now      time.Time
 	leases   []*lease // those that are planned, in order
 	byKey    map[types.NamespacedName]*lease
-	timers   []timer
+	// timers are those of processes, and revisits those of the coordinator.
+	timers, revisits timers
+	// dirty are the leases to decide on, and restless those whose last decision does not rest.
+	dirty    []*lease
+	restless map[*lease]bool
+	// names are those of all processes.
+	names    map[types.NamespacedName]bool
 	sequence uint64
 	// version is the newest resourceVersion.
 	version uint64
@@ -71,6 +78,23 @@ type timer struct {
 	sequence uint64
 	fire     func()
 }
+
+// timers implements heap.Interface.
+type timers []timer
+
+func (t timers) Len() int      { return len(t) }
+func (t timers) Swap(i, j int) { t[i], t[j] = t[j], t[i] }
+func (t timers) Less(i, j int) bool {
+	return cmp.Or(t[i].at.Compare(t[j].at), cmp.Compare(t[i].sequence, t[j].sequence)) < 0
+}
+func (t *timers) Push(x any) { *t = append(*t, x.(timer)) }
+func (t *timers) Pop() any {
+	last := (*t)[len(*t)-1]
+	*t = (*t)[:len(*t)-1]
+	return last
+}
+
+func (t timers) due(now time.Time) bool { return len(t) > 0 && !t[0].at.After(now) }
 
 // lease is one lease, and the processes behind its candidates.
 type lease struct {
@@ -95,12 +119,13 @@ type lease struct {
 
 func newWorld(view *snapshot.View, keys []types.NamespacedName, o Options) *world {
 	w := &world{ledger: view.Ledger, settings: view.Settings, options: o, now: view.Now, active: view.Now, version: 1, byKey: map[types.NamespacedName]*lease{}}
+	w.restless, w.names = map[*lease]bool{}, map[types.NamespacedName]bool{}
 	for _, key := range keys {
 		s := w.ledger.Snapshot(key, w.settings, w.now)
 		slices.SortFunc(s.Candidates, func(a, b election.Candidate) int {
 			return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind))
 		})
-		l := &lease{key: key, name: key.String(), object: s.Lease, dirty: true, endedAt: w.now}
+		l := &lease{key: key, name: key.String(), object: s.Lease, endedAt: w.now}
 		w.version = max(w.version, w.ledger.Known(key).Version)
 		for i := range s.Candidates {
 			c := &s.Candidates[i]
@@ -110,6 +135,11 @@ func newWorld(view *snapshot.View, keys []types.NamespacedName, o Options) *worl
 			})
 		}
 		w.adoptHolder(l, s.Observed)
+		for _, p := range l.processes {
+			w.names[types.NamespacedName{Namespace: key.Namespace, Name: p.name}] = true
+		}
+		w.touch(l)
+		w.restless[l] = true
 		w.leases, w.byKey[key] = append(w.leases, l), l
 	}
 	return w
@@ -133,7 +163,7 @@ func latest(a, b time.Time) time.Time {
 
 func (w *world) after(d time.Duration, fire func()) {
 	w.sequence++
-	w.timers = append(w.timers, timer{w.now.Add(d), w.sequence, fire})
+	heap.Push(&w.timers, timer{w.now.Add(d), w.sequence, fire})
 }
 
 // catchUp renews a lease as its leader has done until now, so that its polls need no events of their own.
@@ -179,7 +209,7 @@ func (w *world) run() (settled bool, err error) {
 			return false, err
 		}
 		next, due := w.nextEvent()
-		resting := len(w.timers) == 0 && !slices.ContainsFunc(w.leases, func(l *lease) bool { return !l.decision.Rests() })
+		resting := len(w.timers) == 0 && len(w.restless) == 0
 		if end := w.active.Add(quiet); resting && (!due || !next.Before(end)) {
 			w.now = latest(w.now, end)
 			return true, nil
@@ -194,44 +224,29 @@ func (w *world) run() (settled bool, err error) {
 }
 
 func (w *world) nextEvent() (next time.Time, due bool) {
-	consider := func(t time.Time) {
-		if !t.IsZero() && (!due || t.Before(next)) {
-			next, due = t, true
+	for _, t := range []timers{w.timers, w.revisits} {
+		if len(t) > 0 && (!due || t[0].at.Before(next)) {
+			next, due = t[0].at, true
 		}
-	}
-	for _, t := range w.timers {
-		consider(t.at)
-	}
-	for _, l := range w.leases {
-		consider(l.next)
 	}
 	return next, due
 }
 
 // fire runs the timers that are due, in order.
 func (w *world) fire() {
-	for {
-		first := -1
-		for i, t := range w.timers {
-			if t.at.After(w.now) {
-				continue
-			}
-			if first < 0 || t.at.Before(w.timers[first].at) || t.at.Equal(w.timers[first].at) && t.sequence < w.timers[first].sequence {
-				first = i
-			}
-		}
-		if first < 0 {
-			break
-		}
-		t := w.timers[first]
-		w.timers = slices.Delete(w.timers, first, first+1)
+	for w.timers.due(w.now) {
 		w.active = w.now
-		t.fire()
+		heap.Pop(&w.timers).(timer).fire()
 	}
-	for _, l := range w.leases {
-		if !l.next.IsZero() && !l.next.After(w.now) {
-			l.dirty = true
-		}
+	for w.revisits.due(w.now) {
+		heap.Pop(&w.revisits).(timer).fire()
+	}
+}
+
+// touch asks for a decision on the lease.
+func (w *world) touch(l *lease) {
+	if !l.dirty {
+		l.dirty, w.dirty = true, append(w.dirty, l)
 	}
 }
 
@@ -240,21 +255,18 @@ var errRestless = errors.New("the decisions do not come to rest")
 // decide decides on what has changed and carries that out, until nothing is left to do at this instant.
 func (w *world) decide() error {
 	w.advance()
-	for round := 0; ; round++ {
-		again := false
-		for _, l := range w.leases {
-			if !l.dirty {
-				continue
-			}
-			if again = true; round > mostDecisions*(1+len(l.processes)) {
+	for round := 0; len(w.dirty) > 0; round++ {
+		dirty := w.dirty
+		w.dirty = nil
+		slices.SortFunc(dirty, func(a, b *lease) int { return ledger.CompareKeys(a.key, b.key) })
+		for _, l := range dirty {
+			if round > mostDecisions*(1+len(l.processes)) {
 				return fmt.Errorf("lease %s at %s: %w: last %q", l.name, w.now.UTC().Format(time.RFC3339), errRestless, l.decision.Sentence())
 			}
 			w.decideOn(l)
 		}
-		if !again {
-			return nil
-		}
 	}
+	return nil
 }
 
 func (w *world) decideOn(l *lease) {
@@ -263,6 +275,13 @@ func (w *world) decideOn(l *lease) {
 	if l.next = w.ledger.Reconcile(l.key, w.mode(), w.now); !l.next.IsZero() && !l.next.After(w.now) {
 		// Time must go on.
 		l.next = w.now.Add(time.Second)
+	}
+	if at := l.next; !at.IsZero() {
+		heap.Push(&w.revisits, timer{at: at, fire: func() {
+			if l.next.Equal(at) {
+				w.touch(l)
+			}
+		}})
 	}
 	w.advance()
 }
@@ -274,7 +293,7 @@ func (w *world) advance() {
 	ready := w.ledger.Ready()
 	for _, key := range ready.Decide {
 		if l := w.byKey[key]; l != nil {
-			l.dirty = true
+			w.touch(l)
 		}
 	}
 	for _, r := range ready.Reports {
@@ -282,7 +301,10 @@ func (w *world) advance() {
 		case ledger.Written:
 			w.carriedOut(w.byKey[r.Key], o.Attempt)
 		case ledger.Rested:
-			w.byKey[r.Key].decision = o.Decision
+			l := w.byKey[r.Key]
+			if l.decision, w.restless[l] = o.Decision, true; o.Rests() {
+				delete(w.restless, l)
+			}
 		}
 	}
 	for _, t := range ready.Tasks {

@@ -23,6 +23,7 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -36,6 +37,9 @@ import (
 type Cluster struct {
 	leases     map[types.NamespacedName]*coordinationv1.Lease
 	candidates map[strategy.ID]*strategy.Candidate
+	// pods are some of the Pods, by namespace and name, and cordoned the nodes that count as drained.
+	pods     map[string]map[string]*corev1.Pod
+	cordoned []string
 	// Terms are those of the LeaseHistories in a dump.
 	Terms map[types.NamespacedName][]v1alpha1.LeaseTerm
 	// Only is the namespace that could be read; "" if all could.
@@ -51,6 +55,7 @@ func NewCluster() *Cluster {
 	return &Cluster{
 		leases:     map[types.NamespacedName]*coordinationv1.Lease{},
 		candidates: map[strategy.ID]*strategy.Candidate{},
+		pods:       map[string]map[string]*corev1.Pod{},
 		Terms:      map[types.NamespacedName][]v1alpha1.LeaseTerm{},
 		read:       contents{kinds: map[string]int{}},
 	}
@@ -102,6 +107,9 @@ func (c *Cluster) FieldsKept() bool {
 // guessFieldsKept judges by what a coordinator, ours or the in-tree one, wrote to a Lease.
 func (c *Cluster) guessFieldsKept() (kept, known bool) {
 	for _, l := range c.leases {
+		if protocol.Steered(l) {
+			continue
+		}
 		if l.Spec.Strategy != nil || l.Spec.PreferredHolder != nil {
 			return true, true
 		}
@@ -133,15 +141,25 @@ func (c *Cluster) Newest() time.Time {
 		consider(candidate.Created)
 		consider(candidate.Renewed)
 	}
+	for _, terms := range c.Terms {
+		if len(terms) > 0 && terms[0].Acquired != nil {
+			consider(terms[0].Acquired.Time)
+		}
+	}
 	return newest
 }
 
-// Coordinated returns the leases of that namespace ("" for all) that have candidates, in order.
+// Coordinated returns the leases of that namespace ("" for all) that have candidates or are adopted, in order.
 func (c *Cluster) Coordinated(namespace string) []types.NamespacedName {
 	var keys []types.NamespacedName
 	for _, candidate := range c.candidates {
 		if namespace == "" || candidate.Namespace == namespace {
 			keys = append(keys, types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName})
+		}
+	}
+	for key, l := range c.leases {
+		if selectorOf(l) != "" && (namespace == "" || key.Namespace == namespace) {
+			keys = append(keys, key)
 		}
 	}
 	slices.SortFunc(keys, ledger.CompareKeys)
@@ -246,6 +264,20 @@ type View struct {
 
 // At returns the cluster as it is at that time.
 func (c *Cluster) At(now time.Time, settings *election.Settings) *View {
-	return &View{Now: now, Settings: settings, Ledger: ledger.FromStamps(
-		slices.Collect(maps.Values(c.leases)), c.Candidates(), c.FieldsKept(), settings, now)}
+	adopting := *settings
+	adopting.Adopted = map[types.NamespacedName]string{}
+	l := ledger.FromStamps(slices.Collect(maps.Values(c.leases)), c.Candidates(), c.FieldsKept(), &adopting, now)
+	l.SeeCordoned(c.cordoned, now)
+	for key, lease := range c.leases {
+		if a, pods := c.adoption(lease); a.Selector != "" {
+			adopting.Adopted[key] = a.Selector
+			l.SeePods(key, a, pods, now)
+		}
+	}
+	return &View{Now: now, Settings: &adopting, Ledger: l}
+}
+
+// Explain returns what is known of a lease, and what a coordinator would do.
+func (v *View) Explain(key types.NamespacedName) *election.Explanation {
+	return v.Ledger.Explain(key, v.Settings, v.Now)
 }

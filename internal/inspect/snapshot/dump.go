@@ -28,6 +28,7 @@ import (
 	"strings"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -101,9 +102,14 @@ func (c *Cluster) AddFile(name string) error {
 
 // addFile reads a file. If it is one of many, it is skipped unless it mentions leases.
 func (c *Cluster) addFile(name string, ofMany bool) error {
-	raw, err := os.ReadFile(name)
+	file, err := os.Open(name)
 	if err != nil {
 		return fmt.Errorf("opening the dump: %w", err)
+	}
+	defer file.Close()
+	raw, err := readLimited(file)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
 	}
 	if ofMany && !bytes.Contains(toUTF8(raw), []byte(coordinationv1.GroupName)) && !bytes.Contains(toUTF8(raw), []byte(v1alpha1.Group)) {
 		return nil
@@ -114,9 +120,20 @@ func (c *Cluster) addFile(name string, ofMany bool) error {
 	return nil
 }
 
+// MaxDump is how many bytes one file or stream may have.
+const MaxDump = 128 << 20
+
+func readLimited(r io.Reader) ([]byte, error) {
+	raw, err := io.ReadAll(io.LimitReader(r, MaxDump+1))
+	if len(raw) > MaxDump {
+		return nil, fmt.Errorf("it is larger than %d MiB; save each namespace in a file of its own", MaxDump>>20)
+	}
+	return raw, err
+}
+
 // Add reads a dump into the cluster.
 func (c *Cluster) Add(r io.Reader) error {
-	raw, err := io.ReadAll(r)
+	raw, err := readLimited(r)
 	if err != nil {
 		return fmt.Errorf("reading the dump: %w", err)
 	}
@@ -178,6 +195,12 @@ func (c *Cluster) add(raw []byte, implied metav1.TypeMeta, isItem bool) error {
 			return err
 		}
 		c.addLease(lease)
+		return nil
+	case kind.GroupVersionKind() == corev1.SchemeGroupVersion.WithKind("Pod"):
+		// Most Pods of a dump have nothing to do with a lease.
+		if pod := (&corev1.Pod{}); decode(raw, kind, pod) == nil {
+			c.addPod(pod)
+		}
 		return nil
 	case kind.GroupVersionKind() == v1alpha1.SchemeGroupVersion.WithKind("LeaseHistory"):
 		history := &v1alpha1.LeaseHistory{}

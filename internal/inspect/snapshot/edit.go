@@ -29,6 +29,8 @@ type Edit struct {
 	Candidate *strategy.Candidate
 	// Annotations are the new values; nil removes an annotation.
 	Annotations map[string]*string
+	// Labels are written likewise, and change no prediction.
+	Labels map[string]*string
 	// Optional is set if the edit changes nobody's rank today, so that it may be refused without harm.
 	Optional bool
 }
@@ -36,9 +38,11 @@ type Edit struct {
 // With returns the cluster as it will be once the edits are written.
 func (c *Cluster) With(edits ...Edit) *Cluster {
 	next := *c
-	next.leases, next.candidates = maps.Clone(c.leases), maps.Clone(c.candidates)
+	next.leases, next.candidates, next.pods = maps.Clone(c.leases), maps.Clone(c.candidates), maps.Clone(c.pods)
 	for _, e := range edits {
-		if e.Candidate != nil {
+		if e.Candidate != nil && e.Candidate.Pod != nil {
+			next.editPod(e)
+		} else if e.Candidate != nil {
 			id := e.Candidate.ID()
 			next.candidates[id] = next.candidates[id].Annotated(e.of(next.candidates[id].Annotations))
 		} else if lease := next.leases[e.Lease].DeepCopy(); lease != nil {

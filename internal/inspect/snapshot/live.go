@@ -17,6 +17,7 @@ package snapshot
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -26,6 +27,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -50,8 +52,12 @@ func Fetch(ctx context.Context, config *rest.Config, namespace string) (*Cluster
 	if err != nil {
 		return nil, time.Time{}, fmt.Errorf("creating the client: %w", err)
 	}
-	kinds, err := leaseapi.Candidates(ctx, discovery.NewDiscovery(discovery.Through(api.RESTClient())))
+	core, err := corev1client.NewForConfig(config)
 	if err != nil {
+		return nil, time.Time{}, fmt.Errorf("creating the client: %w", err)
+	}
+	kinds, err := leaseapi.Candidates(ctx, discovery.NewDiscovery(discovery.Through(api.RESTClient())))
+	if err != nil && !errors.Is(err, leaseapi.ErrNoCandidates) {
 		return nil, time.Time{}, err
 	}
 	c := NewCluster()
@@ -92,7 +98,9 @@ func Fetch(ctx context.Context, config *rest.Config, namespace string) (*Cluster
 		}
 		// If the caller may only read, the objects have to do.
 	}
-	return c, clock.Now(), nil
+	now := clock.Now()
+	c.fetchWatched(ctx, core, objects)
+	return c, now, nil
 }
 
 // listAll lists objects of all namespaces or, if that is forbidden, of the given one. The cluster then says so.

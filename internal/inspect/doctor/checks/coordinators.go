@@ -124,6 +124,12 @@ func (x *examination) ours() string {
 	return ""
 }
 
+// notInstalled reports whether there is no lock, Pod or permission of a coordinator.
+func (x *examination) notInstalled() bool {
+	return x.OwnLock.Lease == nil && x.OwnLock.Unknown == "" && len(x.Pods.List) == 0 && len(x.activeLocks()) == 0 &&
+		x.Rights.Unknown == "" && !slices.ContainsFunc(x.Rights.Reviews, func(r Review) bool { return r.Allowed })
+}
+
 func (l Lock) about() object { return object{"Lease", l.Key.Namespace, l.Key.Name} }
 
 func checkInTree(x *examination, f *findings) {
@@ -165,6 +171,8 @@ func checkCoordinator(x *examination, f *findings) {
 		f.add(coordinatorSilent, about, s.found)
 	case x.inTree.holding == heldByCoordinator && x.inTree.alive:
 		f.fine("active in the in-tree coordinator's place: " + x.inTree.found)
+	case x.notInstalled():
+		f.add(coordinatorNone, cluster, "lease-coordinator is not installed")
 	default:
 		f.add(coordinatorNone, about, s.found)
 	}

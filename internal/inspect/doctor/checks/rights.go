@@ -53,6 +53,10 @@ func checkRights(x *examination, f *findings) {
 		f.unchecked(cluster, x.Rights.Unknown)
 		return
 	}
+	if x.notInstalled() {
+		f.fine("none are needed until a coordinator is installed")
+		return
+	}
 	granted, lacking := 0, 0
 	for _, r := range x.Rights.Reviews {
 		switch {

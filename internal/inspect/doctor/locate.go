@@ -1,0 +1,98 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package doctor
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// Installation is what a cluster shows of its coordinator. Whatever could not be found out is empty.
+type Installation struct {
+	// Flags are by name, without dashes, and Config is the content of the configuration file.
+	Flags  map[string]string
+	Config string
+	// User is its service account's.
+	User string
+}
+
+// Locate finds a coordinator by its Pods and by its lock, in all namespaces or, if that is forbidden, in the given one. That one also
+// takes precedence among several.
+func Locate(ctx context.Context, config *rest.Config, namespace string) Installation {
+	const lockNamespace = "leader-elect-resource-namespace"
+	found := Installation{Flags: map[string]string{}}
+	core, coreErr := corev1client.NewForConfig(config)
+	api, err := coordinationv1client.NewForConfig(config)
+	if err != nil || coreErr != nil {
+		return found
+	}
+	var pod *corev1.Pod
+	listAll(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}, func(p *corev1.Pod) {
+		if pod == nil || p.Namespace == namespace {
+			pod = p
+		}
+	}, core.Pods("").List, namespace, core.Pods(namespace).List)
+	if pod != nil {
+		found.Flags[lockNamespace] = pod.Namespace
+		found.readPod(ctx, core, pod)
+	}
+	var locks []*coordinationv1.Lease
+	listAll(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}, func(l *coordinationv1.Lease) {
+		if strings.HasPrefix(protocol.HolderOf(l), v1alpha1.CoordinatorIdentityPrefix) && l.Name != v1alpha1.InTreeLockName {
+			locks = append(locks, l)
+		}
+	}, api.Leases("").List, namespace, api.Leases(namespace).List)
+	if len(locks) == 1 {
+		found.Flags[lockNamespace] = locks[0].Namespace
+		if _, shard := sharding.OfLock(locks[0].Name); shard.Of == 0 {
+			found.Flags["leader-elect-resource-name"] = locks[0].Name
+		}
+	}
+	return found
+}
+
+func (i *Installation) readPod(ctx context.Context, core corev1client.ConfigMapsGetter, pod *corev1.Pod) {
+	if pod.Spec.ServiceAccountName != "" {
+		i.User = "system:serviceaccount:" + pod.Namespace + ":" + pod.Spec.ServiceAccountName
+	}
+	for _, c := range pod.Spec.Containers {
+		for _, arg := range slices.Concat(c.Command, c.Args) {
+			if name, value, ok := strings.Cut(strings.TrimPrefix(arg, "--"), "="); ok && c.Name == "coordinator" {
+				i.Flags[name] = value
+			}
+		}
+	}
+	for _, v := range pod.Spec.Volumes {
+		if v.Name != "config" || v.ConfigMap == nil {
+			continue
+		}
+		if m, err := core.ConfigMaps(pod.Namespace).Get(ctx, v.ConfigMap.Name, metav1.GetOptions{}); err == nil {
+			i.Config = m.Data["config.yaml"]
+		}
+	}
+}

@@ -1,0 +1,180 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package snapshot
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// selectorOf returns "" unless the lease is adopted.
+func selectorOf(l *coordinationv1.Lease) string {
+	return cmp.Or(l.Annotations[v1alpha1.SelectorAnnotation], l.Annotations[v1alpha1.AdoptAnnotation])
+}
+
+// IsElection reports whether a Lease is neither a heartbeat nor the lock of a coordinator.
+func IsElection(l *coordinationv1.Lease) bool {
+	return l.Namespace != corev1.NamespaceNodeLease && l.Labels["apiserver.kubernetes.io/identity"] == "" &&
+		(l.Namespace != v1alpha1.InTreeLockNamespace || l.Name != v1alpha1.InTreeLockName) &&
+		!strings.HasPrefix(protocol.HolderOf(l), v1alpha1.CoordinatorIdentityPrefix)
+}
+
+func (c *Cluster) addPod(pod *corev1.Pod) {
+	if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
+		return
+	}
+	if c.pods[pod.Namespace] == nil {
+		c.pods[pod.Namespace] = map[string]*corev1.Pod{}
+	}
+	c.pods[pod.Namespace][pod.Name] = pod
+}
+
+func (c *Cluster) adoption(l *coordinationv1.Lease) (a election.Adoption, pods []*strategy.Candidate) {
+	if a.Selector = selectorOf(l); a.Selector == "" {
+		return a, nil
+	}
+	selector, err := protocol.ParseSelector(a.Selector)
+	if err != nil {
+		a.Problem = err.Error()
+		return a, nil
+	}
+	for _, pod := range c.pods[l.Namespace] {
+		if selector.Matches(labels.Set(pod.Labels)) {
+			pods = append(pods, strategy.FromPod(pod, l.Name))
+		}
+	}
+	return a, pods
+}
+
+// FetchPods reads Pods into the cluster.
+func (c *Cluster) FetchPods(ctx context.Context, api corev1client.PodsGetter, namespace string, which metav1.ListOptions) error {
+	if _, err := discovery.List(ctx, which, c.addPod, api.Pods(namespace).List); err != nil {
+		return fmt.Errorf("listing Pods of namespace %q: %w", namespace, err)
+	}
+	return nil
+}
+
+// FetchHolderPod reads the Pods that HolderPod chooses from.
+func (c *Cluster) FetchHolderPod(ctx context.Context, api corev1client.PodsGetter, l *coordinationv1.Lease) error {
+	host, _, _ := strings.Cut(protocol.HolderOf(l), "_")
+	for _, field := range []string{metav1.ObjectNameField, "spec.nodeName"} {
+		if host == "" || c.HolderPod(l) != nil {
+			break
+		}
+		if err := c.FetchPods(ctx, api, l.Namespace, metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector(field, host).String()}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// HolderPod returns the Pod of a plain elector; nil if it is not known. All Pods on a host's network have its name, so of those
+// only one counts that is named after the lease.
+func (c *Cluster) HolderPod(l *coordinationv1.Lease) *corev1.Pod {
+	host, _, _ := strings.Cut(protocol.HolderOf(l), "_")
+	if pod := c.pods[l.Namespace][host]; pod != nil {
+		return pod
+	}
+	var found []*corev1.Pod
+	for _, pod := range c.pods[l.Namespace] {
+		if (!pod.Spec.HostNetwork || strings.HasPrefix(pod.Name, l.Name)) && slices.Contains(strategy.HostsOf(pod), host) {
+			found = append(found, pod)
+		}
+	}
+	if len(found) != 1 {
+		return nil
+	}
+	return found[0]
+}
+
+// GetSteeringBinding returns the API server's error if config/pods is not installed, or may not be read.
+func GetSteeringBinding(ctx context.Context, api dynamic.Interface) error {
+	bindings := admissionregistrationv1.SchemeGroupVersion.WithResource("validatingadmissionpolicybindings")
+	_, err := api.Resource(bindings).Get(ctx, protocol.SteeringPolicy, metav1.GetOptions{})
+	return err
+}
+
+// fetchWatched reads what a coordinator with config/pods knows, as far as the user may.
+func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Interface, objects dynamic.Interface) {
+	for key, l := range c.leases {
+		if selector := selectorOf(l); selector != "" {
+			if err := c.FetchPods(ctx, core, l.Namespace, metav1.ListOptions{LabelSelector: selector}); err != nil {
+				c.read.unusable = append(c.read.unusable, fmt.Sprintf("adopted lease %s: %v", key, err))
+			}
+		}
+	}
+	if GetSteeringBinding(ctx, objects) == nil {
+		_, _ = discovery.List(ctx, metav1.ListOptions{FieldSelector: "spec.unschedulable=true"}, func(n *corev1.Node) {
+			c.cordoned = append(c.cordoned, n.Name)
+		}, core.Nodes().List)
+	}
+}
+
+// AsRegistered returns the cluster as if the running Pods of adopted leases had LeaseCandidates. The ranking and the length of a
+// hand-off are the same then, so a prediction needs no model of steering.
+func (c *Cluster) AsRegistered(now time.Time) *Cluster {
+	next, registered := c.With(), map[types.NamespacedName]bool{}
+	for _, candidate := range c.candidates {
+		registered[types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName}] = true
+	}
+	for key, l := range c.leases {
+		a, pods := c.adoption(l)
+		if a.Selector == "" || registered[key] {
+			continue
+		}
+		l = l.DeepCopy()
+		delete(l.Labels, v1alpha1.SteeredLabel)
+		protocol.Notes{v1alpha1.AdoptAnnotation: "", v1alpha1.SelectorAnnotation: ""}.Annotate(l)
+		for _, pod := range pods {
+			if pod.Pod.Holds(protocol.HolderOf(l)) {
+				l.Spec.HolderIdentity = &pod.Name
+			}
+			if pod.Pod.Unavailable == "" {
+				pod.Kind, pod.Renewed = strategy.Ours, now
+				next.candidates[pod.ID()] = pod
+			}
+		}
+		next.leases[key] = l
+	}
+	return next
+}
+
+func (c *Cluster) editPod(e Edit) {
+	pods := maps.Clone(c.pods[e.Candidate.Namespace])
+	pod := *pods[e.Candidate.Name]
+	pod.Annotations = e.of(pod.Annotations)
+	pods[pod.Name], c.pods[pod.Namespace] = &pod, pods
+}

@@ -1,0 +1,74 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Package timeline draws the terms of leases as one HTML file that loads nothing.
+package timeline
+
+import (
+	"cmp"
+	_ "embed"
+	"html/template"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/console"
+)
+
+// Term is a term of one of several leases. Programs read it, so fields are only ever added.
+type Term struct {
+	// Lease is "namespace/name".
+	Lease string `json:"lease"`
+	v1alpha1.LeaseTerm
+	// Why says why it began, for people, and Current that it has not ended.
+	Why     string `json:"-"`
+	Current bool   `json:"-"`
+}
+
+// bar is a term as the page's script takes it. Times are milliseconds since 1970.
+type bar struct {
+	Lease, Holder, Node, Version, Why string
+	Start, End                        int64
+	// Gap is how long nobody had led; -1 if that is unknown.
+	Gap                    int64
+	GapEstimated, EndKnown bool
+}
+
+//go:embed timeline.html
+var text string
+
+// Write draws terms, given in any order. Those without a start are left out.
+func Write(w io.Writer, terms []Term, now time.Time) error {
+	terms = slices.DeleteFunc(slices.Clone(terms), func(t Term) bool { return t.Acquired.IsZero() })
+	slices.SortStableFunc(terms, func(a, b Term) int { return cmp.Or(cmp.Compare(a.Lease, b.Lease), a.Acquired.Compare(b.Acquired.Time)) })
+	bars := make([]bar, len(terms))
+	for i, t := range terms {
+		b := bar{
+			Lease: console.Clean(t.Lease), Holder: console.Clean(cmp.Or(t.Pod, t.Holder)), Node: console.Clean(t.Node), Version: console.Clean(t.Version), Why: console.Clean(t.Why),
+			Start: t.Acquired.UnixMilli(), End: now.UnixMilli(), Gap: -1, GapEstimated: t.LeaderlessEstimated, EndKnown: t.Current || !t.Ended.IsZero(),
+		}
+		if !t.Ended.IsZero() {
+			b.End = t.Ended.UnixMilli()
+		} else if i+1 < len(terms) && terms[i+1].Lease == t.Lease {
+			b.End = terms[i+1].Acquired.UnixMilli()
+		}
+		if t.Leaderless != nil && !t.Unobserved {
+			b.Gap = t.Leaderless.Milliseconds()
+		}
+		b.End = max(b.End, b.Start)
+		bars[i] = b
+	}
+	return template.Must(template.New("").Parse(text)).Execute(w, bars)
+}

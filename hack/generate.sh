@@ -37,6 +37,7 @@ done
   "$go" run ./cmd/coordinator fencing-policy --lease=example-operator/example-operator --service-account=example-operator/example-operator \
     --resources=configmaps --selector=operator.example.com/stamp=true --by=token,pod
 } >"$out/config/fencing/example-operator.yaml"
+"$go" run ./hack/chart -version v0.1.0 -image lease-coordinator:latest "$out/charts/lease-coordinator/"
 for page in monitoring doctor; do
   "$go" run ./hack/docs "$page" >"$out/docs/$page.md"
 done

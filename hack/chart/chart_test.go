@@ -15,8 +15,11 @@
 package main
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -34,8 +37,9 @@ import (
 )
 
 const (
-	root  = "../.."
-	image = "registry.example.com:5000/lease-coordinator:v1.2.3"
+	root      = "../.."
+	committed = root + "/charts/lease-coordinator"
+	image     = "registry.example.com:5000/lease-coordinator:v1.2.3"
 	// namespace is not the one of config/.
 	namespace = "elsewhere"
 )
@@ -86,7 +90,6 @@ var base = kustomization{folder: "default"}
 
 // Values choose what else a kustomization would.
 func TestTemplatesAreWhatKustomizeBuilds(t *testing.T) {
-	chart := writeChart(t)
 	for name, test := range map[string]struct {
 		value string
 		same  []kustomization
@@ -96,6 +99,7 @@ func TestTemplatesAreWhatKustomizeBuilds(t *testing.T) {
 		"by default":       {same: []kustomization{base}},
 		"a ServiceMonitor": {value: "prometheus.monitor=ServiceMonitor", same: []kustomization{{"default", []string{"prometheus"}}}},
 		"a PodMonitor":     {value: "prometheus.monitor=PodMonitor", same: []kustomization{{"default", []string{"prometheus/pod-monitor"}}}},
+		"Pods":             {value: "pods.enabled=true", same: []kustomization{{"default", []string{"pods"}}}},
 		"admission policy": {value: "admissionPolicy.enabled=true", same: []kustomization{base, {folder: "policy"}}},
 		"no definitions": {
 			value: "crds.enabled=false", same: []kustomization{base},
@@ -112,7 +116,7 @@ func TestTemplatesAreWhatKustomizeBuilds(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := helmTemplate(t, chart, "--set="+test.value)
+			got, err := helmTemplate(t, committed, "--set="+test.value, "--set=image.tag=v1.2.3,image.repository="+strings.TrimSuffix(image, ":v1.2.3"))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -153,13 +157,17 @@ func TestNoQuotaInKubeSystem(t *testing.T) {
 func TestSchemaRefuses(t *testing.T) {
 	chart := writeChart(t)
 	for value, want := range map[string]string{
-		"replicaCount=two":       "at '/replicaCount': got string, want integer",
-		"replicas=3":             "additional properties 'replicas' not allowed",
-		"prometheus.monitor=yes": "at '/prometheus/monitor': value must be one of '', 'ServiceMonitor', 'PodMonitor'",
-		"image=coordinator:v1":   "at '/image': got string, want object",
-		"config=inTree":          "at '/config': got string, want object",
-		"config.intree=replace":  "at '/config': additional properties 'intree' not allowed",
-		"config.dryRun=perhaps":  "at '/config/dryRun': got string, want boolean",
+		"replicaCount=two":                      "at '/replicaCount': got string, want integer",
+		"replicas=3":                            "additional properties 'replicas' not allowed",
+		"prometheus.monitor=yes":                "at '/prometheus/monitor': value must be one of '', 'ServiceMonitor', 'PodMonitor'",
+		"image=coordinator:v1":                  "at '/image': got string, want object",
+		"config=inTree":                         "at '/config': got string, want object",
+		"config.intree=replace":                 "at '/config': additional properties 'intree' not allowed",
+		"config.inTree=both":                    "at '/config/inTree'",
+		"config.election.minTerm=soon":          "at '/config/election/minTerm'",
+		"config.adoptedLeases[0].lease=a/b":     "needs pods.enabled",
+		"config.health.bindAddress=localhost:1": "so that the kubelet can probe it",
+		"config.dryRun=perhaps":                 "at '/config/dryRun': got string, want boolean",
 	} {
 		if _, err := helmTemplate(t, chart, "--set="+value); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", value, err, want)
@@ -211,6 +219,9 @@ func read(t *testing.T, stream []byte, keep func(runtime.Object) bool) map[strin
 		if keep != nil && !keep(object) {
 			continue
 		}
+		if d, ok := object.(*appsv1.Deployment); ok {
+			delete(d.Spec.Template.Annotations, "checksum/config")
+		}
 		if c, ok := object.(*corev1.ConfigMap); ok {
 			// Without comments, and in one order.
 			var file any
@@ -250,4 +261,59 @@ func compare(t *testing.T, got, want map[string]string) {
 			t.Errorf("%s is\n%s\nand should be\n%s", id, got[id], want[id])
 		}
 	}
+}
+
+func TestValuesTakeEffect(t *testing.T) {
+	const deployment = "Deployment " + namespace + "/lease-coordinator"
+	for _, test := range []struct{ flag, object, want string }{
+		{"--set-string=podLabels.a=1", deployment, `a: "1"`},
+		{"--set=podAnnotations.a=b", deployment, "a: b"},
+		{"--set=commonLabels.a=b", "ClusterRole /lease-coordinator", "a: b"},
+		{"--set=extraArgs={-v=2}", deployment, "- -v=2"},
+		{"--set=extraEnv[0].name=GOGC", deployment, "name: GOGC"},
+		{"--set=extraVolumes[0].name=more", deployment, "name: more"},
+		{"--set=image.pullPolicy=Never", deployment, "imagePullPolicy: Never"},
+		{"--set=config.health.bindAddress=:9000", deployment, "containerPort: 9000"},
+		{"--set=nameOverride=no", "Deployment elsewhere/no", `serviceAccountName: "no"`},
+		{"--set=serviceAccount.name=mine", "ClusterRoleBinding /lease-coordinator", "name: mine"},
+		{"--namespace=123", "Deployment 123/lease-coordinator", `namespace: "123"`},
+		{"--set-string=config.namespaces={true}", "Role true/lease-coordinator", "leases"},
+		{"--set=config.shard=1/2,config.leaderElection.resourceNamespace=a", "Role a/lease-coordinator-lock", "- lease-coordinator-1-of-2"},
+		{"--set=config.namespaces={a},config.inTree=replace", "Role kube-system/lease-coordinator-in-tree-lock", "- update"},
+		{"--set=config.metrics.secure=false,prometheus.monitor=PodMonitor", "PodMonitor elsewhere/lease-coordinator", "scheme: http\n"},
+		{"--set=replicaCount=1", "PodDisruptionBudget elsewhere/lease-coordinator", ""},
+	} {
+		if got := rendered(t, committed, test.flag)[test.object]; !strings.Contains(got, test.want) || test.want == "" && got != "" {
+			t.Errorf("%s: %s is\n%s\nwant %q", test.flag, test.object, got, test.want)
+		}
+	}
+}
+
+func rendered(t *testing.T, chart string, flags ...string) map[string]string {
+	t.Helper()
+	stream, err := helmTemplate(t, chart, flags...)
+	if err != nil {
+		t.Fatal(flags, err)
+	}
+	// read leaves the checksum out under its own name.
+	return read(t, bytes.ReplaceAll(stream, []byte("checksum/config"), []byte("checksum")), nil)
+}
+
+func TestPodsAreReplacedOnlyIfNeeded(t *testing.T) {
+	const deployment = "Deployment " + namespace + "/lease-coordinator"
+	before := rendered(t, committed)[deployment]
+	for value, replaced := range map[string]bool{"config.namespaces={a}": true, "config.inTree=replace": true, "config.dryRun=true": false} {
+		if got := rendered(t, committed, "--set="+value)[deployment] != before; got != replaced {
+			t.Errorf("%s replaces the Pods: %t", value, got)
+		}
+	}
+}
+
+func TestAsSubchart(t *testing.T) {
+	parent := t.TempDir()
+	const metadata = `{apiVersion: v2, name: parent, version: 1.0.0, dependencies: [{name: lease-coordinator, version: "*", alias: lc, condition: lc.enabled}]}`
+	if err := errors.Join(os.CopyFS(parent+"/charts/lease-coordinator", os.DirFS(committed)), os.WriteFile(parent+"/Chart.yaml", []byte(metadata), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	compare(t, rendered(t, parent, "--set=lc.enabled=true,global.team=a"), rendered(t, committed))
 }

@@ -16,7 +16,7 @@
 //
 //	go run ./hack/chart -version v0.1.0 -image registry.example.com/lease-coordinator:v0.1.0 bin/chart.tgz
 //
-// Templates, and the defaults of values, are what is in config/. Only values.yaml.tmpl and values.schema.json are written by
+// Templates, and the defaults of values, are what is in config/. Only helpers.tpl, values.yaml.tmpl and values.schema.json are written by
 // hand. Same sources, same file.
 package main
 
@@ -30,6 +30,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 )
 
 func main() {
@@ -37,7 +38,7 @@ func main() {
 	version := flag.String("version", "", "`version` of the chart, such as v1.2.3")
 	config := flag.String("config", "config", "`folder` that holds the kustomizations")
 	flag.Usage = func() {
-		fmt.Fprintln(flag.CommandLine.Output(), "Usage: go run ./hack/chart -version=v1.2.3 -image=name:tag FILE.tgz")
+		fmt.Fprintln(flag.CommandLine.Output(), "Usage: go run ./hack/chart -version=v1.2.3 -image=name:tag {FILE.tgz | FOLDER/}")
 		flag.PrintDefaults()
 	}
 	flag.Parse()
@@ -55,8 +56,15 @@ func main() {
 	}
 }
 
-// write writes the archive that Helm installs.
+// write writes the archive that Helm installs or, if name ends in a slash, its folder.
 func write(name string, files map[string]string) error {
+	if strings.HasSuffix(name, "/") {
+		errs := []error{os.MkdirAll(name+"templates", 0o755)}
+		for file, text := range files {
+			errs = append(errs, os.WriteFile(name+file, []byte(text), 0o644))
+		}
+		return errors.Join(errs...)
+	}
 	file, err := os.Create(name)
 	if err != nil {
 		return err

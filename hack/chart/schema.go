@@ -17,6 +17,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"reflect"
 	"strings"
 
@@ -35,9 +36,20 @@ func configSchema() string {
 	return string(schema)
 }
 
+// constraints are by name of the field.
+var constraints = map[string]fields{
+	"apiVersion":  {"const": "config.lease-coordinator.dev/v1alpha1"},
+	"kind":        {"const": "CoordinatorConfiguration"},
+	"inTree":      {"enum": []string{"", "yield", "replace"}},
+	"format":      {"enum": []string{"", "text", "json"}},
+	"shard":       {"pattern": `^([1-9][0-9]*/[1-9][0-9]*)?$`},
+	"bindAddress": {"pattern": `^(0|.*:[0-9]+)$`},
+	"namespaces":  {"uniqueItems": true, "items": fields{"type": "string", "pattern": `^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`}},
+}
+
 func schemaOf(t reflect.Type) map[string]any {
 	if t == reflect.TypeFor[metav1.Duration]() {
-		return map[string]any{"type": "string"}
+		return map[string]any{"type": "string", "pattern": `^(0|([0-9.]+(ns|us|µs|ms|s|m|h))+)$`}
 	}
 	switch t.Kind() {
 	case reflect.Pointer:
@@ -49,14 +61,16 @@ func schemaOf(t reflect.Type) map[string]any {
 	case reflect.Bool:
 		return map[string]any{"type": "boolean"}
 	case reflect.Int32:
-		return map[string]any{"type": "integer"}
+		return map[string]any{"type": "integer", "minimum": 0}
 	case reflect.Float32:
-		return map[string]any{"type": "number"}
+		return map[string]any{"type": "number", "minimum": 0}
 	case reflect.Struct:
 		properties := map[string]any{}
 		for _, field := range reflect.VisibleFields(t) {
 			if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" {
-				properties[name] = schemaOf(field.Type)
+				schema := schemaOf(field.Type)
+				maps.Copy(schema, constraints[name])
+				properties[name] = schema
 			}
 		}
 		return map[string]any{"type": "object", "additionalProperties": false, "properties": properties}

@@ -279,6 +279,7 @@ func (c *coordinator) Reported(ctx context.Context, r ledger.Report) {
 	case ledger.Forgotten:
 		c.history.Forget(r.Key)
 	case ledger.Restored:
+		c.watchHealth.Relist()
 		c.tell(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.ServerRestored(lock) })
 	}
 }

@@ -145,8 +145,9 @@ func TestLeasesFrozen(t *testing.T) {
 	}
 	// Every claim, and that of the coordinator on its lock, runs out.
 	clientGo.observe(time.Until(frozen.Add(2 * leaseDuration)))
-	thaw()
+	// A candidate may be faster than the response.
 	thawed := time.Now()
+	thaw()
 	for a, of := range candidates {
 		ctx, cancel := context.WithTimeout(a.ctx, pingPatience+poll+slack)
 		term, err := a.rec.WaitForLeader(ctx, a.lease, nil)

@@ -33,7 +33,10 @@ func (a *arena) ofOurKind(name, emulation string) *framework.Candidate {
 			return framework.Fault{Code: http.StatusNotFound}
 		}
 		return framework.Fault{}
-	}, name, emulation)
+	}, name, emulation, func(o *framework.WorkerOptions) {
+		// This is about which coordinator appoints, and the in-tree one takes seconds to notice a vacancy.
+		o.Args = append(o.Args, "--fallback-after=30s")
+	})
 	a.waitCandidate(name)
 	a.waitKinds(name, moments, ourKind)
 	return w

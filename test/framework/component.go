@@ -15,6 +15,7 @@
 package framework
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -43,6 +44,8 @@ type ComponentOptions struct {
 	LeaseDuration, RenewDeadline, RetryPeriod time.Duration
 	// Release turns on the gate by which kube-controller-manager releases its lease, in the versions that have it.
 	Release bool
+	// Host is its host name. Default: the node's name.
+	Host string
 	// NoRestart leaves the component exited when it exits. The default is to
 	// start it again, as a kubelet would: it exits whenever it loses its lease.
 	NoRestart bool
@@ -98,7 +101,7 @@ func (n *Node) startComponent(ctx context.Context, kind ProcessKind, user string
 			return nil, err
 		}
 		p := n.cluster.newProcess(ProcessInfo{Name: n.Name + "/" + string(kind), Kind: kind, Node: n.Name}, n.bin.component(kind))
-		p.host = n.Name
+		p.host = cmp.Or(opts.Host, n.Name)
 		c = &Component{Process: p, node: n, kind: kind, port: port, opts: opts, cred: n.cluster.creds.take(user, p.Info())}
 		if err := c.configure(); err != nil {
 			return nil, err
@@ -149,9 +152,11 @@ func (c *Component) configure() error {
 		"--leader-elect-lease-duration=" + opts.LeaseDuration.String(),
 		"--leader-elect-renew-deadline=" + opts.RenewDeadline.String(),
 		"--leader-elect-retry-period=" + opts.RetryPeriod.String(),
-		fmt.Sprintf("--feature-gates=CoordinatedLeaderElection=%t", !opts.Plain),
 		"--profiling=false",
 		"--v=2",
+	}
+	if !opts.Plain {
+		args = append(args, "--feature-gates=CoordinatedLeaderElection=true")
 	}
 	if c.kind == ControllerManagerKind {
 		// One cheap controller will do: it is its leadership that matters.

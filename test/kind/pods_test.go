@@ -128,7 +128,7 @@ func (d *deployment) process(t *testing.T, pod corev1.Pod) string {
 		t.Fatalf("Pod %s/%s has no container", pod.Namespace, pod.Name)
 	}
 	_, id, _ := strings.Cut(pod.Status.ContainerStatuses[0].ContainerID, "://")
-	tasks, err := d.Exec(t.Context(), d.Nodes[0], "ctr", "-n", "k8s.io", "tasks", "ls")
+	tasks, err := d.Exec(t.Context(), pod.Spec.NodeName, "ctr", "-n", "k8s.io", "tasks", "ls")
 	must(t, err)
 	for line := range strings.Lines(tasks) {
 		if fields := strings.Fields(line); len(fields) > 1 && fields[0] == id {

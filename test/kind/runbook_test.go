@@ -85,7 +85,8 @@ func (h *hosts) upgrade(t *testing.T) record.Result {
 			h.plugin(t, node, h.runbook(t, "Let the node lead again", "cp-1", node).Text)
 		}
 	}
-	if h.drains && len(h.unused) > 0 {
+	// Each system runs one of the two ways to set up.
+	if h.drains && len(h.unused) != 1 {
 		t.Errorf("commands of the runbook were not run: %v", h.unused)
 	}
 	defer clear(h.drained)

@@ -64,10 +64,14 @@ type system struct {
 	ours, drains bool
 }
 
+// adopted leaves all flags as kubeadm writes them.
+const adopted = "adopted"
+
 // systems are chosen by SYSTEMS, a list with commas between. The default is ours.
 func systems(t *testing.T) []system {
 	all := []system{
 		{"ours", upgrade.Coordinated, true, true},
+		{adopted, upgrade.Coordinated, true, true},
 		{"undrained", upgrade.Coordinated, true, false},
 		{"in-tree", upgrade.Coordinated, false, false},
 		{"plain", upgrade.Plain, false, false},
@@ -80,7 +84,7 @@ func systems(t *testing.T) []system {
 	for name := range strings.SplitSeq(chosen, ",") {
 		i := slices.IndexFunc(all, func(s system) bool { return s.name == name })
 		if i < 0 {
-			t.Fatalf("SYSTEMS=%s: there is no %q; give some of ours, undrained, in-tree and plain, with commas between", chosen, name)
+			t.Fatalf("SYSTEMS=%s: there is no %q; give some of ours, adopted, undrained, in-tree and plain, with commas between", chosen, name)
 		}
 		found = append(found, all[i])
 	}
@@ -167,6 +171,11 @@ func startHosts(t *testing.T, s system) *hosts {
 	must(t, err)
 	t.Cleanup(h.recorder.Stop)
 	must(t, h.settle(t.Context(), began))
+	if s.name == adopted {
+		installWithPods(t, h.Cluster, image)
+		h.plugin(t, h.Nodes[0], h.runbook(t, "## Without feature gates").Text)
+		return h
+	}
 	if s.election == upgrade.Coordinated {
 		h.setFlags(t, "Begin with kube-apiserver:")
 		h.checkGates(t)

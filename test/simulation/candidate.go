@@ -54,6 +54,8 @@ type CandidateSpec struct {
 	Plain bool
 	// Library makes it a candidate of pkg/candidate instead of client-go.
 	Library bool
+	// InPod gives it a Pod of its name, and a kubelet.
+	InPod bool
 	// Prompt makes its work always stop in time, if it is of the library.
 	Prompt bool
 	// Disobedient registers a candidate, but elects like a plain elector.
@@ -76,6 +78,7 @@ type Candidate struct {
 	elector *elector
 	client  *candidateClient
 	library *library
+	kubelet *kubelet
 	// restarts counts new names.
 	restarts int
 }
@@ -91,6 +94,9 @@ func (w *World) AddCandidate(spec CandidateSpec) *Candidate {
 	c := &Candidate{CandidateSpec: spec}
 	c.process = process{w: w, name: spec.Name, offset: spec.ClockAhead, leads: w.leadership(spec.For)}
 	w.candidates = append(w.candidates, c)
+	if spec.InPod {
+		c.kubelet = newKubelet(c)
+	}
 	c.start()
 	return c
 }
@@ -120,6 +126,7 @@ func (c *Candidate) onHost() map[string]string {
 
 func (c *Candidate) start() {
 	c.begin()
+	c.kubelet.change(containerStarted)
 	if c.Library {
 		c.library = newLibrary(c)
 		c.library.run()
@@ -158,6 +165,7 @@ func (c *Candidate) exit() {
 }
 
 func (c *Candidate) comeBack() {
+	c.kubelet.change(containerExited)
 	if c.Restart == Never {
 		return
 	}

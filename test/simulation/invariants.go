@@ -101,6 +101,10 @@ func (w *World) decided(c *coordination, s *election.Snapshot, known []election.
 		v := view(d.Candidate)
 		if v == nil {
 			w.violated("%s chose %s, which is not a candidate", c.name, d.Candidate)
+		} else if v.Pod != nil {
+			if v.Pod.Unavailable != "" {
+				w.violated("I2: %s chose %s, which %s", c.name, d.Candidate, v.Pod.Unavailable)
+			}
 		} else if o := v.Observed; o.Moved.IsZero() || !o.Pinged.IsZero() || s.Now.Sub(o.Moved) > s.Settings.ElectionDuration && !s.Observed.Answered(o) {
 			w.violated("I2: %s chose %s, which has not acked", c.name, d.Candidate)
 		}
@@ -172,6 +176,9 @@ func (w *World) keepsVersionRule(c *coordination, s *election.Snapshot, known []
 	}
 	for _, v := range known {
 		alive := v.Observed.Pinged.IsZero() && s.Now.Sub(v.Observed.Moved) <= s.Settings.CandidateTTL
+		if v.Pod != nil {
+			alive = v.Pod.Unavailable == "" && !v.Pod.Flapping
+		}
 		if alive && v.Ineligible == "" && v.Emulation.Text < emulation {
 			w.violated("%s is asked for, though %s is older: %s", d.Candidate, v.Name, d.Sentence())
 		}

@@ -194,6 +194,10 @@ func (l *leadership) writtenByCoordinator(by *process, old, lease *coordinationv
 	if old == lease && w.basis.FieldsKept == w.FieldsKept {
 		w.violated("I8: %s changed nothing: %s", by.name, d.Sentence())
 	}
+	if w.basis.Adoption != nil {
+		l.steered(by, old, lease, d)
+		return
+	}
 	if verdicts, _, _ := election.Rank(w.basis); len(verdicts) == 0 || verdicts[0].Inadmissible != "" {
 		w.violated("I5: %s wrote to a lease without candidates: %s", by.name, d.Sentence())
 	}

@@ -60,7 +60,7 @@ const (
 func newLibrary(c *Candidate) *library {
 	l := &library{c: c, timing: c.timing()}
 	l.machine = candidacy.New(candidacy.Config{
-		Identity: c.name, LeaseDuration: l.timing.lease, RenewDeadline: l.renewDeadline, RetryPeriod: l.retry,
+		Identity: c.name, Pod: c.pod(), LeaseDuration: l.timing.lease, RenewDeadline: l.renewDeadline, RetryPeriod: l.retry,
 		DrainLimit: l.timing.lease - l.renewDeadline, HandOffWait: libraryHandOffWait, FallbackAfter: libraryFallback,
 		RegistrationPeriod: libraryRegistration, TakeTurns: c.w.TakeTurns, SuccessorWait: 100 * time.Millisecond,
 	}, l.now())

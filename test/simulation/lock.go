@@ -76,6 +76,9 @@ func (c *Coordinator) start() {
 	c.watchLeases()
 	c.watchCandidates()
 	c.watchInTreeLock()
+	if c.w.WatchPods {
+		c.watchPods("")
+	}
 	if c.w.Locking {
 		c.elector = &elector{
 			p: &c.process, lease: lockName, identity: c.name, releases: true, timing: defaultTiming,

@@ -107,6 +107,8 @@ const rateRuns = 6000.0
 const enough = 500
 
 var elsewhere = []election.Reason{
+	election.ReasonReserved, election.ReasonAcquired, election.ReasonAwaitingAcquisition, election.ReasonAwaitingExit,
+	election.ReasonUnsteerable, election.ReasonUnadopted, election.ReasonHolderExited,
 	election.ReasonExcluded, election.ReasonForeignStrategy, election.ReasonInTree, election.ReasonPaused, election.ReasonStrategyConflict,
 }
 

@@ -42,6 +42,7 @@ import (
 //	fields kept|dropped             does the API server keep spec.strategy and spec.preferredHolder? (kept)
 //	in-tree active|gone             does a kube-apiserver hold the in-tree coordinator's lock? (gone); at any time
 //	settings min-term=60s ...       also take-up=, election=, ttl=; excluded: the lease is never coordinated
+//	watch-pods                      config/pods, and a Pod for each candidate
 //	late-responses                  the watch shows a write before its response comes
 //
 // Candidates, coordinated unless said otherwise; versions are 1.37.0 unless given:
@@ -51,6 +52,8 @@ import (
 //	kill|stop|start n1              SIGKILL; an orderly end; start again
 //	freeze|thaw n1                  SIGSTOP and SIGCONT
 //	partition|heal n1               cut off from the API server
+//	pod n1 kubelet-stops            also kubelet-starts, force-deleted, and those of podEvents
+//	cordoned n1 n2                  all nodes that are
 //	remove n1                       delete its LeaseCandidate
 //	annotate n1 key=value           key- removes; the prefix of our annotations may be left out
 //	register n1 renew=-10m ...      a LeaseCandidate with nobody behind it; version fields as for candidate; renew=none, host=
@@ -179,6 +182,14 @@ func (s *Scenario) do(command string, args []string) error {
 			s.world.InTreeActive = s.options.InTreeActive
 		}
 		return nil
+	case "watch-pods":
+		s.options.WatchPods = true
+		return nil
+	case "cordoned":
+		s.start().cordoned = args
+		return nil
+	case "pod":
+		return s.start().candidate(args[0]).kubelet.befall(args[1])
 	case "late-responses":
 		s.options.ResponsesLate = true
 		return nil
@@ -264,7 +275,7 @@ func (s *Scenario) settings(args []string) error {
 }
 
 func (s *Scenario) candidate(args []string) error {
-	spec := CandidateSpec{Name: args[0], Binary: "1.37.0", Emulation: "1.37.0", Annotations: map[string]string{}}
+	spec := CandidateSpec{Name: args[0], Binary: "1.37.0", Emulation: "1.37.0", Annotations: map[string]string{}, InPod: s.options.WatchPods}
 	for _, arg := range args[1:] {
 		key, value, _ := strings.Cut(arg, "=")
 		var err error
@@ -456,7 +467,7 @@ func (s *Scenario) show() {
 	if r.strategy != "" {
 		fmt.Fprintf(&s.output, " strategy=%s", r.strategy)
 	}
-	for _, key := range []string{v1alpha1.FencingTokenAnnotation, v1alpha1.PreferredHolderAnnotation, v1alpha1.StrategyAnnotation} {
+	for _, key := range []string{v1alpha1.FencingTokenAnnotation, v1alpha1.PreferredHolderAnnotation, v1alpha1.StrategyAnnotation, v1alpha1.SuccessorsAnnotation} {
 		if v, set := l.Annotations[key]; set {
 			fmt.Fprintf(&s.output, " %s=%s", strings.TrimPrefix(key, v1alpha1.Group+"/"), v)
 		}

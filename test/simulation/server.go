@@ -125,6 +125,8 @@ func (s *server) updateLease(by *process, l *coordinationv1.Lease) (*coordinatio
 		return nil, errNotFound
 	case l.ResourceVersion != "" && l.ResourceVersion != old.ResourceVersion:
 		return nil, errConflict
+	case reserved(old, l):
+		return nil, errReserved
 	}
 	l = s.admit(l)
 	l.ResourceVersion, l.UID, l.CreationTimestamp = old.ResourceVersion, old.UID, old.CreationTimestamp

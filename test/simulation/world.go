@@ -22,6 +22,8 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -60,6 +62,8 @@ type Options struct {
 	TakeTurns bool
 	// NoCoordinator makes every coordinator a standby for good.
 	NoCoordinator bool
+	// WatchPods gives coordinators config/pods.
+	WatchPods bool
 	// Locking makes coordinators compete for a lock. Without it, the only coordinator is active from the start.
 	Locking bool
 	// Settings are the coordinators'; zero durations mean the defaults.
@@ -75,6 +79,8 @@ type Options struct {
 	Rewrite  func(election.Decision, *coordinationv1.Lease)
 	// Instead, if set, replaces the decision that is carried out, for the same purpose.
 	Instead func(*election.Snapshot, election.Decision) election.Decision
+	// PodMutation, if set, falsifies a Pod, which is nil once it is gone, for the same purpose.
+	PodMutation func(name string, pod *corev1.Pod, now metav1.Time) *corev1.Pod
 	// ResponsesLate delivers watch events before the response of the write that caused them.
 	ResponsesLate bool
 }
@@ -90,6 +96,10 @@ type World struct {
 	candidates   []*Candidate
 	coordinators []*Coordinator
 	leaderships  []*leadership
+
+	// podChanges counts what kubelets have reported.
+	podChanges int
+	cordoned   []string
 
 	// deleting, if set, is called when a coordinator is about to have a registration deleted.
 	deleting func(name string)
@@ -115,6 +125,7 @@ func New(o Options) *World {
 		}
 		o.Settings.Strategies = registry
 	}
+	o.Settings.DrainCordoned = o.WatchPods
 	if len(o.Leases) == 0 {
 		o.Leases = []string{leaseName}
 	}

@@ -193,7 +193,7 @@ func (v *view) watch(ctx context.Context, next toolscache.WatcherWithContext, op
 	}); err != nil {
 		return nil, err
 	}
-	w := &viewedWatch{view: v, from: events, events: make(chan watch.Event, burst), stopped: make(chan struct{})}
+	w := &viewedWatch{view: v, from: events, events: make(chan watch.Event, burst), stopped: make(chan struct{}), expired: make(chan struct{}, 1)}
 	if !lists {
 		v.sees(w)
 	}
@@ -293,6 +293,7 @@ type viewedWatch struct {
 	events  chan watch.Event
 	once    sync.Once
 	stopped chan struct{}
+	expired chan struct{}
 }
 
 // ResultChan implements watch.Interface.
@@ -326,6 +327,9 @@ func (w *viewedWatch) pass(lists bool) {
 				return
 			}
 			event = next
+		case <-w.expired:
+			status := apierrors.NewResourceExpired("the API server's versions went back").Status()
+			event = watch.Event{Type: watch.Error, Object: &status}
 		case <-late:
 			w.view.neverCompletes()
 			status := apierrors.NewInternalError(errNeverComplete).Status()
@@ -352,6 +356,17 @@ func (w *viewedWatch) pass(lists bool) {
 func endsList(bookmark runtime.Object) bool {
 	object, ok := bookmark.(metav1.Object)
 	return ok && object.GetAnnotations()[metav1.InitialEventsAnnotationKey] == "true"
+}
+
+// Relist makes every informer list again. A watch from a version that the API server has yet to reach stays open, and silent.
+func (s *WatchHealth) Relist() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, v := range s.views {
+		if v.open != nil && len(v.open.expired) == 0 {
+			v.open.expired <- struct{}{}
+		}
+	}
 }
 
 // Events returns how many changes the watches have shown.

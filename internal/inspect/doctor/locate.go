@@ -37,7 +37,7 @@ type Installation struct {
 	// Flags are by name, without dashes, and Config is the content of the configuration file.
 	Flags  map[string]string
 	Config string
-	// User is its service account's.
+	// User is who it authenticates as.
 	User string
 }
 
@@ -79,6 +79,9 @@ func Locate(ctx context.Context, config *rest.Config, namespace string) Installa
 func (i *Installation) readPod(ctx context.Context, core corev1client.ConfigMapsGetter, pod *corev1.Pod) {
 	if pod.Spec.ServiceAccountName != "" {
 		i.User = "system:serviceaccount:" + pod.Namespace + ":" + pod.Spec.ServiceAccountName
+	} else if pod.Annotations[corev1.MirrorPodAnnotationKey] != "" {
+		// As in config/static-pod.
+		i.User = coordinatorName
 	}
 	for _, c := range pod.Spec.Containers {
 		for _, arg := range slices.Concat(c.Command, c.Args) {

@@ -40,12 +40,13 @@ const (
 	alone   = "library, no coordinator"
 	gateOn  = "client-go, gate on"
 	gateOff = "client-go, gate off"
+	adopted = "plain, adopted"
 	inTree  = "in-tree"
 	plain   = "plain"
 )
 
 var (
-	ours  = []string{library, gateOn, gateOff, alone}
+	ours  = []string{library, gateOn, gateOff, alone, adopted}
 	peers = []string{inTree, plain}
 )
 
@@ -155,7 +156,7 @@ func startSystems(ctx context.Context) (systems []*system, stop func() error, er
 	}
 	return []*system{
 		{coordinatedOff, library, true, false}, {coordinatedOn, gateOn, false, false}, {coordinatedOff, gateOff, false, false},
-		{foreign, inTree, false, false}, {foreign, plain, false, true}, {bare, alone, true, false},
+		{foreign, inTree, false, false}, {foreign, plain, false, true}, {bare, alone, true, false}, {coordinatedOff, adopted, false, true},
 	}, stop, nil
 }
 

@@ -41,9 +41,12 @@ type site struct {
 
 // startCoordinator starts a coordinator on the cluster, which may name leaders when it returns.
 func (s *site) startCoordinator(ctx context.Context, binary string, gateOn bool) error {
-	var args []string
+	args := []string{"--watch-pods"}
 	if gateOn {
-		args = []string{"--in-tree=replace"}
+		args = append(args, "--in-tree=replace")
+	}
+	if err := s.cluster.InstallPods(ctx); err != nil {
+		return err
 	}
 	return s.cluster.Nodes[0].Coordinate(ctx, framework.CoordinatorOptions{Binary: binary, Args: args})
 }
@@ -112,11 +115,28 @@ func (g *group) start(ctx context.Context, emulation string, clock time.Duration
 			RetryPeriod: g.retry,
 		})
 	}
+	if err == nil && g.system.name == adopted {
+		err = g.inPod(ctx, c, emulation)
+	}
 	if err != nil {
 		return nil, err
 	}
 	g.all = append(g.all, c)
 	return c, waitFor(ctx, c.Name()+" to compete", func() bool { return len(c.Said(candidateStarted)) > 0 })
+}
+
+// inPod gives the candidate a Pod for as long as it runs.
+func (g *group) inPod(ctx context.Context, c *framework.Candidate, version string) error {
+	pod := framework.NewPod(g.namespace, c.Identity, version)
+	if err := g.cluster.ReportStarted(ctx, pod); err != nil {
+		return err
+	}
+	go func() {
+		<-c.Exited()
+		// The cluster may have stopped as well.
+		_ = g.cluster.Client().Delete(ctx, pod)
+	}()
+	return nil
 }
 
 // same is the version that candidates emulate, and older the one of those that are better.

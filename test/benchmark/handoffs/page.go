@@ -163,7 +163,7 @@ Both are two writes and a watch event: the leader knows its successor before it 
 	return b.String()
 }
 
-var colours = map[string]string{library: "#0b6e4f", gateOn: "#3a9d78", gateOff: "#8ccbb0", alone: "#4a78b0", inTree: "#c8553d", plain: "#e0a458"}
+var colours = map[string]string{library: "#0b6e4f", gateOn: "#3a9d78", gateOff: "#8ccbb0", alone: "#4a78b0", adopted: "#8a6bb8", inTree: "#c8553d", plain: "#e0a458"}
 
 // picture draws the medians as bars, on a logarithmic scale from 1 ms to 100 s.
 func (r result) picture() string {

@@ -16,6 +16,7 @@ package handoffs
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -66,7 +67,7 @@ func clientGo(s *system) bool    { return !s.library }
 // scenarios are in an order in which each finds what it needs: from exit on, client-go's candidates release their leases.
 var scenarios = []scenario{
 	{name: first, play: (*group).first},
-	{name: planned, of: coordinated, play: (*group).planned},
+	{name: planned, of: func(s *system) bool { return coordinated(s) || s.name == adopted }, play: (*group).planned},
 	{name: exit, of: clientGo, play: func(g *group, ctx context.Context, leader *framework.Candidate) (*framework.Candidate, error) {
 		g.releases = true
 		return g.exit(ctx, leader, exit)
@@ -91,7 +92,7 @@ var scenarios = []scenario{
 		return next, g.bury(ctx)
 	}},
 	{name: crashClock, of: clientGo, long: true, play: (*group).crashClock},
-	{name: deleted, long: true, play: (*group).deleted},
+	{name: deleted, of: func(s *system) bool { return s.name != adopted }, long: true, play: (*group).deleted},
 	{name: rolling3, long: true, play: func(g *group, ctx context.Context, leader *framework.Candidate) (*framework.Candidate, error) {
 		return g.rolling(ctx, leader, rolling3, 3)
 	}},
@@ -130,6 +131,11 @@ func (g *group) first(ctx context.Context, _ *framework.Candidate) (*framework.C
 		return nil, err
 	}
 	g.take(first, leader.LastSaid(framework.StartedLeading)-leader.LastSaid(candidateStarted))
+	if g.system.name == adopted {
+		if code, said := g.cluster.Nodes[0].Leasectl(ctx, "adopt", g.namespace+"/l", "--yes"); code != 0 {
+			return nil, errors.New(said)
+		}
+	}
 	return leader, g.rest(ctx)
 }
 

@@ -57,12 +57,16 @@ ENTRYPOINT ["/operator"]
 
 // OperatorImage builds an image of examples/operator, which registers that version, into a folder.
 func OperatorImage(ctx context.Context, folder, version string) (Image, error) {
+	return goImage(ctx, folder, "./examples/operator", "example-operator", version)
+}
+
+func goImage(ctx context.Context, folder, pkg, name, version string) (Image, error) {
 	root, err := framework.RepositoryRoot()
 	if err != nil {
 		return Image{}, err
 	}
-	binary := filepath.Join(folder, "operator-"+version)
-	cmd := exec.CommandContext(ctx, "go", "build", "-ldflags", "-X main.version="+version, "-o", binary, "./examples/operator")
+	binary := filepath.Join(folder, name+"-"+version)
+	cmd := exec.CommandContext(ctx, "go", "build", "-ldflags", "-X main.version="+version, "-o", binary, pkg)
 	cmd.Dir = root
 	cmd.Env = append(os.Environ(), "GOOS=linux", "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
@@ -72,7 +76,7 @@ func OperatorImage(ctx context.Context, folder, version string) (Image, error) {
 	if err := os.WriteFile(dockerfile, []byte(operatorDockerfile), 0o644); err != nil {
 		return Image{}, fmt.Errorf("building the operator's image: %w", err)
 	}
-	return pack(ctx, binary, dockerfile, "example-operator", version)
+	return pack(ctx, binary, dockerfile, name, version)
 }
 
 // pack makes an image of a static binary.
@@ -88,4 +92,9 @@ func pack(ctx context.Context, binary, dockerfile, name, version string) (Image,
 		return Image{}, fmt.Errorf("making image %s: %w\n%s", image.Name, err, out)
 	}
 	return image, nil
+}
+
+// ProgramImage builds an image of one of test/programs into a folder.
+func ProgramImage(ctx context.Context, folder, name string) (Image, error) {
+	return goImage(ctx, folder, "./test/programs/"+name, "test-"+name, "1.0.0")
 }

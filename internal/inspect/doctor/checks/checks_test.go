@@ -320,6 +320,7 @@ func TestOutcomes(t *testing.T) {
 			r.Slices = append(r.Slices, r.Slices[0].DeepCopy())
 			delete(r.Slices[1].Labels, discoveryv1.LabelManagedBy)
 		}), want: []string{"route-other-endpoints"}},
+		{name: "routes cannot be read", change: func(f *Facts) { f.Routes.Unknown = "forbidden" }, want: []string{"route-not-read"}},
 		{name: "no slice", change: routed(func(r *Routes) { r.Slices = nil }), want: []string{"route-slice-missing"}},
 		{name: "a restored slice", change: routed(func(r *Routes) { r.Slices[0].ResourceVersion = "9" }), want: []string{"route-foreign-token"}},
 		{name: "another protocol", change: routed(func(r *Routes) { r.Services[0].Spec.Ports[0].Protocol = corev1.ProtocolUDP }), want: []string{"route-port-mismatch"}},

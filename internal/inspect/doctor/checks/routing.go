@@ -63,6 +63,12 @@ var (
 		Impact: "No traffic reaches the leader on that port.",
 		Remedy: "Name the port and its protocol in `--service`, as in `dns:dns=53/UDP`.",
 	}
+	routeUnread = &Outcome{
+		ID: "route-not-read", Severity: Note,
+		When:   "Services, EndpointSlices or Pods cannot be listed.",
+		Impact: "Routing was not checked.",
+		Remedy: "If you use `--service` or `--leader-label`, ask for permission to list them.",
+	}
 	routeStray = &Outcome{
 		ID: "route-stray-label", Severity: Error,
 		When:   "Another replica has the leader's label.",
@@ -73,12 +79,13 @@ var (
 
 var routingChecks = []Check{{
 	ID: "routing", Question: "Does traffic reach leaders, and nobody else?",
-	Outcomes: []*Outcome{routeLeftover, routeMissing, routeRestored, routePort, routeStray}, run: checkRouting,
+	Outcomes: []*Outcome{routeLeftover, routeMissing, routeRestored, routePort, routeStray, routeUnread}, run: checkRouting,
 }}
 
 func checkRouting(x *examination, f *findings) {
 	if x.Routes.Unknown != "" {
-		f.unchecked(cluster, x.Routes.Unknown)
+		// Most clusters route to no leader, so this does not change the exit code.
+		f.add(routeUnread, cluster, x.Routes.Unknown)
 		return
 	}
 	byService, elects := map[object][]*discoveryv1.EndpointSlice{}, map[string]bool{}

@@ -1,0 +1,46 @@
+{{- define "lease-coordinator.name" -}}
+{{ .Values.fullnameOverride | default .Values.nameOverride | default "lease-coordinator" }}
+{{- end }}
+
+{{- define "lease-coordinator.serviceAccount" -}}
+{{ .Values.serviceAccount.name | default (include "lease-coordinator.name" .) }}
+{{- end }}
+
+{{- define "lease-coordinator.image" -}}
+{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}{{ with .Values.image.digest }}@{{ . }}{{ end }}
+{{- end }}
+
+{{- define "lease-coordinator.lock" -}}
+{{ dig "leaderElection" "resourceName" "" .Values.config | default "lease-coordinator" }}{{ with .Values.config.shard }}-{{ replace "/" "-of-" . }}{{ end }}
+{{- end }}
+
+{{- /* Pods are replaced when a setting changes that needs a restart. */}}
+{{- define "lease-coordinator.checksum" -}}
+{{ omit .Values.config "dryRun" "election" "strategies" "leaseStrategies" "customStrategies" "adoptedLeases" | toJson | sha256sum }}
+{{- end }}
+
+{{- define "lease-coordinator.replaceRules" -}}
+{{- if eq (.Values.config.inTree | default "") "replace" }}
+- {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [leader-election-controller], verbs: [update]}
+- {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
+- {apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch]}
+{{- else }}[]{{ end }}
+{{- end }}
+
+{{- define "lease-coordinator.validate" -}}
+{{- $config := .Values.config }}
+{{- $alone := not (dig "leaderElection" "leaderElect" true $config) }}
+{{- if and $config.adoptedLeases (not (or .Values.pods.enabled $config.watchPods)) }}
+{{- fail "config.adoptedLeases needs pods.enabled=true" }}
+{{- else if and (has "--watch-pods" .Values.extraArgs) (not .Values.pods.enabled) }}
+{{- fail "extraArgs: --watch-pods needs permissions; set pods.enabled=true instead" }}
+{{- else if and (eq ($config.inTree | default "") "replace") (or $config.shard $alone) }}
+{{- fail "config.inTree=replace needs leader election, and cannot be combined with config.shard" }}
+{{- else if and $alone (gt (int .Values.replicaCount) 1) }}
+{{- fail "config.leaderElection.leaderElect=false needs replicaCount=1" }}
+{{- else if not (regexMatch `^(0\.0\.0\.0|\[::\])?:[0-9]+$` $config.health.bindAddress) }}
+{{- fail "config.health.bindAddress must be :PORT, so that the kubelet can probe it" }}
+{{- else if and .Values.prometheus.monitor (eq $config.metrics.bindAddress "0") }}
+{{- fail "prometheus.monitor needs config.metrics.bindAddress" }}
+{{- end }}
+{{- end }}

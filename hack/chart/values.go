@@ -1,0 +1,150 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package main
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/kustomize/kyaml/yaml"
+)
+
+// action stands for the value of one of Helm's pipelines, as JSON, so that text stays text. It is encoded to get through a YAML
+// encoder unchanged.
+func action(format string, args ...any) string {
+	return "HELM" + hex.EncodeToString(fmt.Appendf(nil, format, args...))
+}
+
+// helper is the pipeline that calls a template of helpers.tpl.
+func helper(name string) string { return `(include "lease-coordinator.` + name + `" $)` }
+
+// literal is the pipeline for a value of config/.
+func literal(value any) string {
+	// It was read from YAML.
+	text, _ := json.Marshal(value)
+	if text[0] == '[' {
+		return "(fromJsonArray `" + string(text) + "`)"
+	}
+	return "(fromJson `" + string(text) + "`)"
+}
+
+var (
+	actions = regexp.MustCompile(`HELM[0-9a-f]+`)
+	// names are those of objects, and references to them. The plugin knows the policies by theirs.
+	names = regexp.MustCompile(`(?m)((?: name|service-account\.name): )lease-coordinator(-[a-z-]+)?$`)
+)
+
+// templated makes a template of YAML. Braces that config/ has are not for Helm.
+func templated(text string) string {
+	text = strings.NewReplacer("{{", "{{`{{`}}", ": lease-coordinator-system\n", ": "+action("$.Release.Namespace")+"\n",
+		"scheme: https", "scheme: "+action(`dig "metrics" "secure" true .Values.config | ternary "https" "http"`)).Replace(text)
+	if !strings.Contains(text, "kind: ValidatingAdmissionPolicy") {
+		text = names.ReplaceAllString(text, `${1}"{{ include "lease-coordinator.name" $$ }}${2}"`)
+	}
+	text = actions.ReplaceAllStringFunc(text, func(encoded string) string {
+		pipeline, _ := hex.DecodeString(encoded[len("HELM"):])
+		return "{{ " + string(pipeline) + " | toJson }}"
+	})
+	return strings.ReplaceAll(text, `managed-by":"kustomize"`, `managed-by":"Helm"`)
+}
+
+// defaults are of values, by their names: what config/ has where the chart has the value.
+type defaults map[string]any
+
+// fields are those of an object, or of a part of it.
+type fields = map[string]any
+
+func (d defaults) value(name string, of fields, field string) {
+	d[name], of[field] = of[field], action(".Values.%s", name)
+}
+
+// replace puts values in the place of an object's fields, and keeps these.
+func (d defaults) replace(object *unstructured.Unstructured) error {
+	metadata, labels := object.Object["metadata"].(fields), "(dict)"
+	if metadata["labels"] != nil {
+		labels = literal(metadata["labels"])
+	}
+	switch object.GetKind() {
+	case "CustomResourceDefinition":
+		// With the definition, all objects of its kind would go.
+		metadata["annotations"].(fields)["helm.sh/resource-policy"] = "keep"
+	case "ConfigMap":
+		data := object.Object["data"].(fields)
+		var file fields
+		if err := yaml.Unmarshal([]byte(data["config.yaml"].(string)), &file); err != nil {
+			return err
+		}
+		d["config"], data["config.yaml"] = file, action("toYaml .Values.config")
+	case "Deployment":
+		d.replaceInDeployment(object.Object["spec"].(fields))
+	case "ServiceAccount":
+		if object.GetName() == chartName {
+			metadata["name"], metadata["annotations"] = action("%s", helper("serviceAccount")), action(".Values.serviceAccount.annotations")
+		}
+	case "RoleBinding", "ClusterRoleBinding":
+		if subject := object.Object["subjects"].([]any)[0].(fields); subject["name"] == chartName {
+			subject["name"] = action("%s", helper("serviceAccount"))
+		}
+	case "Role":
+		replaceInRole(object)
+	case "PodMonitor", "PrometheusRule", "ServiceMonitor":
+		d["prometheus.labels"], labels = metadata["labels"], "(dict) .Values.prometheus.labels"
+	}
+	if object.GetName() == chartName+"-lock" {
+		metadata["namespace"] = action(`dig "leaderElection" "resourceNamespace" "" .Values.config | default .Release.Namespace`)
+	}
+	metadata["labels"] = action("merge %s $.Values.commonLabels", labels)
+	return nil
+}
+
+// replaceInRole gives the coordinator the permissions for whichever lock its configuration chooses.
+func replaceInRole(role *unstructured.Unstructured) {
+	rules := role.Object["rules"].([]any)
+	switch first := rules[0].(fields); {
+	case role.GetName() == chartName+"-lock":
+		first["resourceNames"] = []string{action("%s", helper("lock"))}
+	case role.GetName() == chartName+"-in-tree-lock" && len(first["verbs"].([]any)) > 1:
+		// With namespaces, the coordinator may otherwise only read this lock.
+		role.Object["rules"] = action("concat %s (fromYamlArray %s)", literal(rules), helper("replaceRules"))
+	}
+}
+
+func (d defaults) replaceInDeployment(spec fields) {
+	template := spec["template"].(fields)
+	metadata, pod := template["metadata"].(fields), template["spec"].(fields)
+	container := pod["containers"].([]any)[0].(fields)
+	metadata["labels"] = action("merge %s .Values.podLabels .Values.commonLabels", literal(metadata["labels"]))
+	metadata["annotations"] = action(`merge (dict "checksum/config" %s) .Values.podAnnotations %s`, helper("checksum"), literal(metadata["annotations"]))
+	pod["serviceAccountName"], container["image"] = action("%s", helper("serviceAccount")), action("%s", helper("image"))
+	container["imagePullPolicy"] = action(".Values.image.pullPolicy | default nil")
+	container["args"] = action(`concat %s (ternary (list "--watch-pods") (list) .Values.pods.enabled) .Values.extraArgs`, literal(container["args"]))
+	container["env"] = action("concat %s .Values.extraEnv", literal(container["env"]))
+	container["volumeMounts"] = action("concat %s .Values.extraVolumeMounts", literal(container["volumeMounts"]))
+	pod["volumes"] = action(`prepend .Values.extraVolumes (dict "name" "config" "configMap" (dict "name" %s))`, helper("name"))
+	for i, endpoint := range []string{"metrics", "health"} {
+		container["ports"].([]any)[i].(fields)["containerPort"] = action(`splitList ":" .Values.config.%s.bindAddress | last | int | default 8443`, endpoint)
+	}
+	d.value("replicaCount", spec, "replicas")
+	d.value("resources", container, "resources")
+	d.value("securityContext", container, "securityContext")
+	d.value("podSecurityContext", pod, "securityContext")
+	for _, field := range []string{"affinity", "imagePullSecrets", "nodeSelector", "priorityClassName", "tolerations", "topologySpreadConstraints"} {
+		d.value(field, pod, field)
+	}
+}

@@ -1,0 +1,211 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package e2e
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/test/framework"
+)
+
+var (
+	adoptLeases = flag.Int("adopt-leases", 1, "leases of each elector in TestAdoptedElectors")
+	adoptRounds = flag.Int("adopt-rounds", 1, "exits, crashes and hand-offs of each lease")
+	adoptRetry  = flag.Duration("adopt-retry", 500*time.Millisecond, "retry period of those electors")
+)
+
+// withPods returns a cluster without gates or beta APIs, whose coordinator has config/pods.
+func withPods(t *testing.T) *framework.Cluster {
+	cluster := framework.New(t, framework.Options{NoLeaseCandidateAPI: true})
+	if err := errors.Join(cluster.ApplyKustomization(t.Context(), "config/crd"), cluster.InstallPods(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	startCoordinators(t, t.Context(), cluster.Nodes[0], 1, "--watch-pods")
+	return cluster
+}
+
+// prints runs the plugin as an administrator.
+func (a *arena) prints(code int, text string, args ...string) {
+	a.Helper()
+	got, said := a.node.Leasectl(a.ctx, args...)
+	if got != code || !strings.Contains(strings.Join(strings.Fields(said), " "), text) {
+		a.Fatalf("%v: exit code %d, want %d and %q:\n%s", args, got, code, text, said)
+	}
+}
+
+func TestAdoptedElectors(t *testing.T) {
+	t.Parallel()
+	cluster := withPods(t)
+	var all sync.WaitGroup
+	all.Go(func() { t.Run("policy", func(t *testing.T) { steeringPolicy(newArenaOn(t, cluster)) }) })
+	for range *adoptLeases {
+		for _, kind := range []string{"kube-scheduler", "kube-controller-manager", "controller-runtime"} {
+			all.Go(func() { t.Run(kind, func(t *testing.T) { steers(newArenaOn(t, cluster), kind) }) })
+		}
+	}
+	all.Wait()
+}
+
+// replica is a plain elector and its Pod.
+type replica struct {
+	*framework.Process
+	host  string
+	pod   *corev1.Pod
+	start func(context.Context) error
+}
+
+func (a *arena) replicas(kind string) (replicas []replica, managers []*framework.Candidate) {
+	for _, host := range []string{"web-1", "web-10", "web-2"} {
+		r := replica{host: host, pod: framework.NewPod(a.ns, host, "1.2.3")}
+		if kind == "controller-runtime" {
+			m, err := a.node.StartManager(a.ctx, a.ns, host, *adoptRetry)
+			a.must(err)
+			r.Process, r.start, managers = m.Process, func(context.Context) error { return m.Start() }, append(managers, m)
+		} else {
+			start := a.node.StartScheduler
+			if kind == "kube-controller-manager" {
+				start = a.node.StartControllerManager
+			}
+			c, err := start(a.ctx, framework.ComponentOptions{Plain: true, LeaseNamespace: a.ns, LeaseName: "l", Host: host, NoRestart: true, RetryPeriod: *adoptRetry})
+			a.must(err)
+			r.Process, r.start = c.Process, c.StartAgain
+			r.pod.Name, r.pod.Spec.NodeName, r.pod.Spec.HostNetwork = "l-"+host, host, true
+		}
+		a.must(a.cluster.ReportStarted(a.ctx, r.pod))
+		if replicas = append(replicas, r); len(replicas) == 1 {
+			a.eventually("the Lease", func() bool {
+				return a.cluster.Client().Get(a.ctx, client.ObjectKey{Namespace: a.ns, Name: "l"}, &coordinationv1.Lease{}) == nil
+			})
+		}
+	}
+	return replicas, managers
+}
+
+// steers passes leadership round three replicas. Plain election would choose the wrong one every other time.
+func steers(a *arena, kind string) {
+	replicas, managers := a.replicas(kind)
+	a.prints(0, "plain "+replicas[0].pod.Name+" "+replicas[0].pod.Spec.NodeName, "list", a.lease)
+	a.prints(3, "misses holder", "adopt", a.lease, "--selector=app=other", "--yes")
+	a.prints(0, "is adopted, with selector "+framework.PodSelector, "adopt", a.lease, "--yes")
+	for i := range 3 * *adoptRounds {
+		leader, next := replicas[i%3], replicas[(i+1)%3]
+		before := protocol.HolderOf(a.get())
+		// Probation would rightly pass over replicas that crash this often.
+		a.annotateLease(map[string]any{v1alpha1.PreemptionAnnotation: v1alpha1.PreemptionNever, v1alpha1.RecordAnnotation: nil})
+		if i%3 == 2 {
+			a.prints(0, next.pod.Name+" leads", "handoff", a.lease, "--to="+next.pod.Name, "--yes")
+		} else {
+			a.prints(0, "", "priority", a.ns+"/"+next.pod.Name, "1", "--yes")
+			a.eventually("the reservation", func() bool { return strings.HasSuffix(a.get().Annotations[v1alpha1.SuccessorsAnnotation], next.host) })
+			a.must([]func(context.Context) error{leader.Stop, leader.Kill}[i%3](a.ctx))
+		}
+		a.eventually("a recorded change of leader", func() bool {
+			change, ok := protocol.LastChange(a.get())
+			return ok && change.From == before
+		})
+		if holder := protocol.HolderOf(a.get()); !strings.HasPrefix(holder, next.host+"_") {
+			a.Fatalf("change %d: %s leads, want %s", i, holder, next.host)
+		}
+		a.prints(0, "", "priority", a.ns+"/"+next.pod.Name, "--clear", "--yes")
+		a.eventually("the former leader to exit", func() bool { return !leader.Running() })
+		a.must(leader.start(a.ctx))
+		a.must(a.cluster.ReportStarted(a.ctx, leader.pod))
+	}
+	a.prints(0, "requested by", "history", a.lease)
+	work, err := framework.Work(managers...)
+	a.must(err)
+	timeline := a.rec.Timeline()
+	if terms := len(work) + len(timeline.Leaders(a.lease)); terms <= 3**adoptRounds || len(framework.WorkOverlaps(work))+len(timeline.Overlaps(a.lease)) > 0 {
+		a.Errorf("%d terms; overlaps: %v %v", terms, framework.WorkOverlaps(work), timeline.Overlaps(a.lease))
+	}
+	a.prints(0, "plain leader election", "unadopt", a.lease, "--yes")
+	a.observe(time.Second)
+	if l := a.get(); len(l.Labels)+len(l.Annotations) > 0 {
+		a.Errorf("unadopt has left %v %v", l.Labels, l.Annotations)
+	}
+}
+
+func steeringPolicy(a *arena) {
+	now := time.Now()
+	for i, test := range []struct {
+		from, to          string
+		after             time.Duration
+		unmarked, refused bool
+	}{
+		{to: "web-10_x", refused: true}, {to: "web-1_x"}, {to: "web-1"}, {to: "web-10", unmarked: true},
+		{to: "web-10", after: 4900 * time.Millisecond, refused: true}, {to: "web-10", after: 5 * time.Second}, {to: "web-10", after: -time.Minute},
+		{from: "old", to: "web-10", after: 16 * time.Second, refused: true}, {from: "old", to: "web-10", after: 20 * time.Second},
+		{from: "old", to: "old", after: 16 * time.Second}, {from: "old", after: 16 * time.Second},
+	} {
+		// The coordinator would tidy these up anywhere else.
+		l := &coordinationv1.Lease{
+			ObjectMeta: metav1.ObjectMeta{Namespace: corev1.NamespaceNodeLease, Name: fmt.Sprint("l", i), Annotations: map[string]string{v1alpha1.SuccessorsAnnotation: "web-1,web-2"}},
+			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &test.from, RenewTime: &metav1.MicroTime{Time: now}, LeaseDurationSeconds: new(int32(15))},
+		}
+		if !test.unmarked {
+			l.Labels = map[string]string{v1alpha1.SteeredLabel: "true"}
+		}
+		a.must(a.cluster.Client().Create(a.ctx, l))
+		l.Spec.HolderIdentity, l.Spec.RenewTime = &test.to, &metav1.MicroTime{Time: now.Add(test.after)}
+		// The first row waits until the policy is in effect.
+		a.eventually(fmt.Sprintf("%+v", test), func() bool {
+			err := a.cluster.Client().Update(a.ctx, l.DeepCopy(), client.DryRunAll)
+			return test.refused && apierrors.IsForbidden(err) || !test.refused && err == nil
+		})
+	}
+}
+
+// Leadership leaves a cordoned node, and a successor of the released library takes over on proof of death.
+func TestCordonAndProofOfDeath(t *testing.T) {
+	t.Parallel()
+	a := newArenaOn(t, withPods(t))
+	a.allowWorkers()
+	released, err := framework.BuildReleased(a.ctx, "test/programs/worker")
+	a.must(err)
+	start := func(name, binary string) (*framework.Candidate, *corev1.Pod) {
+		pod := framework.NewPod(a.ns, name, "1.37.0")
+		pod.Labels[v1alpha1.CandidateLabel] = "true"
+		a.must(a.cluster.ReportStarted(a.ctx, pod))
+		return a.worker(name, "1.37", func(o *framework.WorkerOptions) {
+			o.Binary, o.Env = binary, []string{"POD_NAME=" + name, "POD_UID=" + string(pod.UID)}
+		}), pod
+	}
+	old, _ := start("old", released)
+	a.waitLeader("old", patience)
+	current, pod := start("current", "")
+	a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-old"}, Spec: corev1.NodeSpec{Unschedulable: true}})
+	a.waitLeader("current", patience)
+	a.observe(3 * time.Second)
+	a.must(current.Kill(a.ctx))
+	a.must(a.cluster.ReportExited(a.ctx, pod))
+	a.waitLeader("old", patience)
+	a.prints(0, "HolderExited", "history", a.lease, "-o=wide")
+	a.alternated(old, current)
+}

@@ -1,0 +1,188 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package simulation
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// kubelet reports on the Pod of one candidate: late, and not at all while it is stopped.
+type kubelet struct {
+	c *Candidate
+	// known is what the kubelet knows, and reported what the API server has; nil for nothing.
+	known, reported *corev1.Pod
+	stopped         bool
+}
+
+const containerName = "main"
+
+func newKubelet(c *Candidate) *kubelet {
+	k := &kubelet{c: c, known: &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: namespace, Name: c.Name, UID: types.UID("uid-" + c.Name), CreationTimestamp: metav1.NewTime(epoch.Add(c.w.now)),
+			Labels: map[string]string{v1alpha1.CandidateLabel: "true"}, Annotations: c.Annotations,
+		},
+		Spec:   corev1.PodSpec{NodeName: cmp.Or(c.Host, c.Name), Containers: []corev1.Container{{Name: containerName, Image: "app:" + c.Emulation}}},
+		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: containerName, RestartCount: -1}}},
+	}}
+	c.w.after(0, k.relist)
+	return k
+}
+
+func (k *kubelet) relist() {
+	w := k.c.w
+	if !k.stopped && k.reported != k.known {
+		k.reported = k.known
+		w.podChanges++
+	}
+	w.after(w.between(time.Second, 1200*time.Millisecond), k.relist)
+}
+
+// change gives f a copy of the Pod to change, and the node's time in whole seconds.
+func (k *kubelet) change(f podChange) {
+	if k != nil && k.known != nil {
+		k.known = k.known.DeepCopy()
+		f(k.known, &k.known.Status.ContainerStatuses[0], metav1.NewTime(k.c.clock().Truncate(time.Second)))
+	}
+}
+
+type podChange func(*corev1.Pod, *corev1.ContainerStatus, metav1.Time)
+
+func containerStarted(p *corev1.Pod, s *corev1.ContainerStatus, now metav1.Time) {
+	s.RestartCount++
+	s.ContainerID = fmt.Sprintf("sim://%s-%d", p.Name, s.RestartCount)
+	s.LastTerminationState, s.State = s.State, corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: now}}
+}
+
+func containerExited(_ *corev1.Pod, s *corev1.ContainerStatus, now metav1.Time) {
+	started := cmp.Or(s.State.Running, &corev1.ContainerStateRunning{}).StartedAt
+	s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Error", ContainerID: s.ContainerID, StartedAt: started, FinishedAt: now}}
+}
+
+// podEvents are what can be said of a Pod whose work goes on.
+var podEvents = map[string]podChange{
+	"exited":  containerExited,
+	"deleted": func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) { p.DeletionTimestamp = &now },
+	"failed":  func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) { p.Status.Phase = corev1.PodFailed },
+	"node-not-ready": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
+		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}
+	},
+	"status-unknown": func(_ *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
+		s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "ContainerStatusUnknown", ExitCode: 137}}
+	},
+	"is-sidecar": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
+		p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: "program"})
+	},
+	"shares-processes": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
+		p.Spec.ShareProcessNamespace = new(true)
+	},
+	"has-host-pid": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) { p.Spec.HostPID = true },
+}
+
+func (k *kubelet) befall(event string) error {
+	switch event {
+	case "kubelet-stops", "kubelet-starts":
+		k.stopped = event == "kubelet-stops"
+	case "force-deleted":
+		k.known = nil
+	default:
+		if podEvents[event] == nil {
+			return fmt.Errorf("unknown event %q", event)
+		}
+		k.change(podEvents[event])
+	}
+	return nil
+}
+
+// pod returns what the candidate says about where it runs.
+func (c *Candidate) pod() protocol.Pod {
+	if !c.InPod {
+		return protocol.Pod{}
+	}
+	return protocol.Pod{Name: c.Name, UID: "uid-" + c.Name, Container: containerName}
+}
+
+// watchPods is internal/controller/pods. Every selector matches all Pods. shown describes what the ledger has seen.
+func (c *Coordinator) watchPods(shown string) {
+	defer func() { c.after(100*time.Millisecond, func() { c.watchPods(shown) }) }()
+	adoptions := c.ledger.Adoptions(&c.w.Settings)
+	c.advance()
+	state := fmt.Sprint(c.w.podChanges, c.w.cordoned, adoptions)
+	if !c.connected() || !c.candidatesListed || shown == state {
+		return
+	}
+	shown = state
+	c.ledger.SeeCordoned(c.w.cordoned, c.clock())
+	var pods []*strategy.Candidate
+	for _, of := range c.w.candidates {
+		if !of.InPod {
+			continue
+		}
+		pod := of.kubelet.reported
+		if c.w.PodMutation != nil {
+			pod = c.w.PodMutation(of.Name, pod.DeepCopy(), metav1.NewTime(c.clock()))
+		}
+		if c.ledger.SeeLabelledPod(types.NamespacedName{Namespace: namespace, Name: of.Name}, pod, c.clock()); pod != nil {
+			pods = append(pods, strategy.FromPod(pod, leaseName))
+		}
+	}
+	if key := c.leases[0].key; adoptions[key] != "" {
+		c.ledger.SeePods(key, election.Adoption{Selector: adoptions[key]}, pods, c.clock())
+	}
+	c.advance()
+}
+
+var errReserved = errors.New("the lease is reserved")
+
+// reserved is the policy of config/pods.
+func reserved(old, next *coordinationv1.Lease) bool {
+	successors := old.Annotations[v1alpha1.SuccessorsAnnotation]
+	if successors == "" || protocol.HeldBy(next) == "" || protocol.HolderOf(next) == protocol.HolderOf(old) {
+		return false
+	}
+	was, is := recordOf(old), recordOf(next)
+	vacantFor := is.renew.Sub(was.renew)
+	if was.holder != "" {
+		vacantFor -= time.Duration(was.seconds) * time.Second
+	}
+	host, _, _ := strings.Cut(is.holder, "_")
+	return !slices.Contains(strings.Split(successors, ","), host) && vacantFor >= -500*time.Millisecond && vacantFor < 5*time.Second
+}
+
+// steered asserts what must hold for a coordinator's write to an adopted lease.
+func (l *leadership) steered(by *process, old, lease *coordinationv1.Lease, d election.Decision) {
+	switch holder := protocol.HolderOf(lease); holder {
+	case protocol.HolderOf(old), v1alpha1.RevokedHolder:
+	case "":
+		l.names(by, "nobody", d.Sentence())
+	default:
+		l.w.violated("%s appointed %s, which is a plain elector", by.name, holder)
+	}
+}

@@ -194,7 +194,7 @@ func TestCordonAndProofOfDeath(t *testing.T) {
 		pod.Labels[v1alpha1.CandidateLabel] = "true"
 		a.must(a.cluster.ReportStarted(a.ctx, pod))
 		return a.worker(name, "1.37", func(o *framework.WorkerOptions) {
-			o.Binary, o.Env = binary, []string{"POD_NAME=" + name, "POD_UID=" + string(pod.UID)}
+			o.Binary, o.Env = binary, []string{"POD_NAME=" + name, "POD_UID=" + string(pod.UID), "CONTAINER_NAME=main"}
 		}), pod
 	}
 	old, _ := start("old", released)

@@ -50,7 +50,8 @@ func TestRunbook(t *testing.T) {
 	}
 
 	r := newReader(t, cluster.Nodes[0], "docs/upgrade-runbook.md")
-	r.types("## Before you begin", "-user=lease-coordinator", "-user="+framework.CoordinatorUser)
+	// This coordinator has no Pod that doctor could find.
+	r.types("## Before you begin", "--problems-only", "--problems-only --in-tree=replace --coordinator-user="+framework.CoordinatorUser)
 	r.types("in which order of the nodes leadership changes least", "cp-1", "n1", "cp-2", "n2", "cp-3", "n3")
 	upgraded := 0
 	if err := script.Upgrade(t.Context(), func(ctx context.Context, i int, apiServer, components func(context.Context) error) error {

@@ -24,6 +24,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -82,19 +83,19 @@ func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm, takeUp *time.Du
 func Sentence(t v1alpha1.LeaseTerm) string {
 	switch {
 	case t.By != "" && t.ByReason != "":
-		return "for " + t.By + ": " + t.ByReason
+		return "requested by " + t.By + ": " + t.ByReason
 	case t.By != "":
-		return "for " + t.By
+		return "requested by " + t.By
 	case t.Sentence != "":
 		return t.Sentence
 	}
 	switch t.Reason {
 	case protocol.ChangeSelfClaimed:
-		return "no coordinator did anything"
+		return "acquired without a coordinator"
 	case protocol.ChangeHandedOver:
 		return "the former leader was told to yield"
-	case "":
-		return "taken by other means"
+	case "", protocol.ChangeAcquired:
+		return "acquired by plain election"
 	}
-	return t.Reason
+	return cmp.Or(election.Reason(t.Reason).Meaning(), t.Reason)
 }

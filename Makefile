@@ -89,7 +89,7 @@ kind-load: ## Put the image IMG=, or the archive of images IMG=path, on the node
 kind-down: ## Delete that cluster, and stop the Docker engine if make kind-up started it.
 	@$(kind) down $(kind-name)
 
-bench: servers ## Put this coordinator, the in-tree one and none through the same scenarios; minutes. BENCH=quick, OUT=docs/benchmarks.
+bench: servers ## Put this coordinator, the in-tree one and none through the same scenarios; minutes. BENCH=quick, OUT=docs/reference/benchmarks.
 	$(GO) run ./test/benchmark bench $(if $(filter quick,$(BENCH)),-quick -n=8 -slow=4) $(if $(OUT),-o='$(OUT)' -results='$(OUT).json')
 
 candidates: ## Measure what a candidate costs its process and the API server, and a leader's writes with fencing tokens; minutes.
@@ -197,7 +197,7 @@ else
 # Some tests need kubectl. On a new machine, compiling it beside the others would take the processors from those that watch the clock.
 	CGO_ENABLED=0 $(GO) build -C hack/controlplane -trimpath -o /dev/null k8s.io/kubernetes/cmd/kubectl
 	@$(call gotest,all-e2e) -race $(E2E_FLAGS) -skip '$(OF_RELEASES)' ./test/e2e/... ./test/framework
-	@$(GO) run ./hack/docs compatibility $(CHECK) docs/compatibility.md <$(RESULTS)/all-e2e.json >/dev/null
+	@$(GO) run ./hack/docs compatibility $(CHECK) docs/reference/compatibility.md <$(RESULTS)/all-e2e.json >/dev/null
 endif
 
 # conda-forge has neither 1.35 nor 1.36, and each takes minutes to compile.
@@ -207,15 +207,15 @@ UPGRADE_TO ?= 1.34
 test-releases: ## Install and use everything on the real binaries of RELEASES="1.30 ...", and upgrade real binaries to UPGRADE_TO=1.34.
 	@for release in $(RELEASES) 1.$$(($(UPGRADE_TO:1.%=%) - 1)); do $(call get-servers,$$release) >/dev/null; done
 	@$(call with-servers,$(UPGRADE_TO)) $(call gotest,all-releases) $(E2E_FLAGS) -parallel=4 -run '$(OF_RELEASES)' ./test/e2e -releases='$(RELEASES)'
-	@$(GO) run ./hack/docs compatibility $(CHECK) docs/compatibility.md <$(RESULTS)/all-releases.json >/dev/null
+	@$(GO) run ./hack/docs compatibility $(CHECK) docs/reference/compatibility.md <$(RESULTS)/all-releases.json >/dev/null
 
-# Empty, it has the tests write what they see into docs/compatibility.md, instead of comparing the two.
+# Empty, it has the tests write what they see into docs/reference/compatibility.md, instead of comparing the two.
 CHECK ?= -check
 
 test-kind: ## Run the suites on kind clusters: all, or those that match RUN=regexp. KEEP=1 leaves their clusters.
 	@$(call gotest,kind-engine,hack/kind) -count=1 -run '$(or $(RUN),TestNothingLeaves)' .
 	LEASE_COORDINATOR_KIND=1 $(GO) test -count=1 -json -parallel=10 -timeout=$(E2E_TIMEOUT) $(if $(RUN),-run '$(RUN)') ./test/kind \
-	  | tee $(RESULTS)/kind.json | $(GO) run ./hack/docs compatibility -kind $(CHECK) docs/compatibility.md
+	  | tee $(RESULTS)/kind.json | $(GO) run ./hack/docs compatibility -kind $(CHECK) docs/reference/compatibility.md
 
 vulncheck: ## Look for known vulnerabilities in what is shipped; needs the Go vulnerability database.
 	$(GO) tool -modfile=hack/tools/go.mod govulncheck ./cmd/... ./pkg/... ./api/...
@@ -237,15 +237,15 @@ deflake: ## Run the tests of PKG=./folder, all or RUN=regexp, with the race dete
 fmt: ## Format the Go code.
 	gofmt -w $$(git ls-files --cached --others --exclude-standard '*.go')
 
-generate: ## Generate roles, the CustomResourceDefinition, DeepCopy methods, docs/monitoring.md, docs/doctor.md, config/fencing and test/released/surface.txt.
+generate: ## Generate roles, the CustomResourceDefinition, DeepCopy methods, docs/reference/monitoring.md, docs/reference/doctor.md, config/fencing and test/released/surface.txt.
 	GO=$(GO) hack/generate.sh
 	$(GO) test ./test/released -run TestSurfaceOnlyGrows -update
 
 # Every test that tells anything. One that is not here is told of by make test-e2e.
 COMPATIBILITY := ^(TestCompatibility|TestComponents|TestInTreeYield|TestLibraryOnOurKindCoordinated|TestGateWithoutNativeKind|TestVersionToCome)$$
 
-compatibility: controlplane ## Generate docs/compatibility.md from what the end-to-end tests see; minutes.
-	$(E2E) -json -run '$(COMPATIBILITY)' ./test/e2e | $(GO) run ./hack/docs compatibility docs/compatibility.md
+compatibility: controlplane ## Generate docs/reference/compatibility.md from what the end-to-end tests see; minutes.
+	$(E2E) -json -run '$(COMPATIBILITY)' ./test/e2e | $(GO) run ./hack/docs compatibility docs/reference/compatibility.md
 
 ##@ Check the tree
 # These only read, so their order does not matter and make -j may run them at once. To add one: write

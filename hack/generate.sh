@@ -24,7 +24,7 @@ controller-gen() {
   "$go" tool -modfile=hack/tools/go.mod controller-gen "$@"
 }
 
-mkdir -p "$out"/{config/fencing,docs,internal/inspect/doctor}
+mkdir -p "$out"/{config/fencing,docs/reference,internal/inspect/doctor}
 controller-gen rbac:roleName=lease-coordinator,headerFile=hack/boilerplate.yaml.txt paths=./internal/... output:rbac:dir="$out/config/rbac"
 controller-gen crd:headerFile=hack/boilerplate.yaml.txt paths=./api/v1alpha1 output:crd:dir="$out/config/crd/bases"
 cp "$out/config/crd/bases/lease-coordinator.dev_leasecandidates.yaml" "$out/internal/inspect/doctor/crd.yaml"
@@ -39,7 +39,7 @@ done
 } >"$out/config/fencing/example-operator.yaml"
 "$go" run ./hack/chart -version v0.1.0 -image lease-coordinator:latest "$out/charts/lease-coordinator/"
 for page in monitoring doctor; do
-  "$go" run ./hack/docs "$page" >"$out/docs/$page.md"
+  "$go" run ./hack/docs "$page" >"$out/docs/reference/$page.md"
 done
 
 if [[ ${1:-} != -check ]]; then

@@ -27,7 +27,7 @@ imagePullSecrets: []
 # One coordinator decides. The others are ready to take over.
 replicaCount: 2
 
-# The coordinator's configuration file, as in docs/configuration.md. Pods are replaced if a change needs a restart.
+# The coordinator's configuration file, as in docs/reference/configuration.md. Pods are replaced if a change needs a restart.
 #
 # To coordinate only some namespaces, list them in config.namespaces. The coordinator then has a Role in each, instead of a ClusterRole.
 config:
@@ -114,11 +114,11 @@ crds:
   enabled: true
 
 admissionPolicy:
-  # Keep users from leading by a Lease that they may not write, as docs/trust-model.md explains.
+  # Keep users from leading by a Lease that they may not write, as docs/concepts/trust-model.md explains.
   enabled: false
 
 prometheus:
-  # "ServiceMonitor" or "PodMonitor", for the Prometheus operator. Alerts come with either. docs/deploy.md says which one to use.
+  # "ServiceMonitor" or "PodMonitor", for the Prometheus operator. Alerts come with either. docs/tasks/deploy.md says which one to use.
   monitor: ""
   # Labels of the monitor and the alerts. Add those by which your Prometheus selects them.
   labels:

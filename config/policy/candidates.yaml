@@ -16,7 +16,7 @@
 # holders, which has the same effect as if they had written the Lease themselves.
 #
 # "May write" means one of two verbs. update and patch can both name a holder, so either is enough: client-go's electors
-# use update, pkg/candidate uses patch (docs/library.md). create is not enough, since it can neither take nor renew an
+# use update, pkg/candidate uses patch (docs/tasks/library.md). create is not enough, since it can neither take nor renew an
 # existing Lease. The Lease need not exist. The authorizer decides, by RBAC, webhooks and whatever else the API server
 # is configured with.
 #

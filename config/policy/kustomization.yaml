@@ -13,7 +13,7 @@
 # limitations under the License.
 
 # Keeps users from leading, with the coordinator's help, by a Lease that they may not write themselves.
-# docs/trust-model.md says what this covers and what it does not.
+# docs/concepts/trust-model.md says what this covers and what it does not.
 #
 # This is a separate kustomization, not a component: it patches nothing, is just as useful with the in-tree coordinator,
 # and is installed by a cluster administrator, even where the coordinator is restricted to namespaces.

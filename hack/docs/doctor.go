@@ -37,8 +37,8 @@ coordinator doctor --context staging -o json           # for programs; -o yaml a
 coordinator doctor --in-tree=replace --config=f.yaml   # the flags, or the configuration file, that the coordinator runs with
 ` + "```" + `
 
-It stores nothing: besides reading, it creates Leases by dry run, and access reviews. It requires no particular rights: what
-you may not read is reported as not checked, and the check ` + "`your-rights`" + ` lists the rights that you lack. If you may not read all
+It stores nothing: besides reading, it creates Leases by dry run, and access reviews. It requires no particular permissions: what
+you may not read is reported as not checked, and the check ` + "`your-rights`" + ` lists the permissions that you lack. If you may not read all
 namespaces, it examines one: the context's, or that of ` + "`-n`" + `.
 
 It takes a snapshot. Only the coordinators' locks are watched, for up to ` + "`--watch`" + `; everything else is judged by timestamps, which it
@@ -49,7 +49,7 @@ kube-apiservers behind one address may differ. One that none of the connections 
 |---|---|---|
 | ` + "`ok`" + ` | nothing worth mentioning | 0 |
 | ` + "`note`" + ` | probably intended, and worth knowing | 0 |
-| ` + "`unchecked`" + ` | could not be checked, usually because a right is missing | 1 |
+| ` + "`unchecked`" + ` | could not be checked, usually because a permission is missing | 1 |
 | ` + "`warning`" + ` | works until something else happens | 3 |
 | ` + "`error`" + ` | something does not work | 4 |
 

@@ -14,9 +14,9 @@
 
 // Command docs makes the documents that are made from something else, so that they cannot fall behind:
 //
-//	go run ./hack/docs monitoring > docs/monitoring.md
-//	go run ./hack/docs doctor > docs/doctor.md
-//	go test -json ./test/e2e | go run ./hack/docs compatibility docs/compatibility.md
+//	go run ./hack/docs monitoring > docs/reference/monitoring.md
+//	go run ./hack/docs doctor > docs/reference/doctor.md
+//	go test -json ./test/e2e | go run ./hack/docs compatibility docs/reference/compatibility.md
 //
 // With -check before the file, the last one is only compared. With -kind it is about the tests of test/kind.
 package main

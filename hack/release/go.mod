@@ -1,5 +1,5 @@
 // What makes a release of the coordinator's binary: a module of its own, so that the main module inherits none of these
-// requirements. docs/release.md says how they are used.
+// requirements. docs/contributing/release.md says how they are used.
 module github.com/lease-coordinator/coordinator/hack/release
 
 go 1.26.0

@@ -80,12 +80,13 @@ func TestMenuHasEveryDocument(t *testing.T) {
 			}
 		}
 	}
-	sources, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
+	sources, err := filepath.Glob(filepath.Join(root, "docs", "*", "*.md"))
+	top, _ := filepath.Glob(filepath.Join(root, "docs", "*.md"))
 	if err != nil || len(sources) == 0 {
 		t.Fatalf("no documents: %v", err)
 	}
-	for _, source := range sources {
-		if name := "docs/" + filepath.Base(source); name != menuSource && !listed[address(name)] {
+	for _, source := range append(sources, top...) {
+		if name, _ := filepath.Rel(root, source); name != menuSource && !listed[address(name)] {
 			t.Errorf("no table of %s links to %s", menuSource, name)
 		}
 	}

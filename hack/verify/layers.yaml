@@ -91,11 +91,11 @@ linters:
         strategy:
           <<: *layer
           files: ["!$test", "${base-path}/internal/strategy/**"]
-          allow: [*api, &strategy github.com/lease-coordinator/coordinator/internal/strategy]
+          allow: [*api, *protocol, &strategy github.com/lease-coordinator/coordinator/internal/strategy]
         kube:
           <<: *layer
           files: ["!$test", "${base-path}/internal/kube/**"]
-          allow: [*api, &kube github.com/lease-coordinator/coordinator/internal/kube, *strategy]
+          allow: [*api, &kube github.com/lease-coordinator/coordinator/internal/kube, *protocol, *strategy]
         kube-sharding:
           <<: *layer
           files: ["!$test", "${base-path}/internal/kube/sharding/**"]

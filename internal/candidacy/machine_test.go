@@ -108,7 +108,7 @@ func TestBoundaries(t *testing.T) {
 			unanswered(&m, 2*time.Second)
 			return m
 		}, 10 * time.Second, none, []string{"CancelWork"}},
-		{"the process ends when the claim has run out", func(t *testing.T) Machine {
+		{"the process ends when the claim has expired", func(t *testing.T) Machine {
 			m := leading(t)
 			unanswered(&m, 2*time.Second)
 			m.Tick(instant(10 * time.Second))
@@ -135,7 +135,7 @@ func TestBoundaries(t *testing.T) {
 			m.WorkStopped(instant(500 * ms))
 			return m
 		}, 1500 * ms, none, []string{"Delete"}},
-		{"a lease whose claim has run out is taken after the fallback", func(*testing.T) Machine {
+		{"a lease whose claim has expired is taken after the fallback", func(*testing.T) Machine {
 			m := following(held("n2"))
 			m.seenAt = 40 * time.Second
 			return m

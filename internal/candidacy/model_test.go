@@ -267,7 +267,7 @@ func (w *world) input(i int, name string, f func(m *Machine, at Instant) []Effec
 		case WriteLease:
 			switch {
 			case c.state != idle:
-				w.failf("%s writes while a write is under way", c.identity)
+				w.failf("%s writes while a write is in progress", c.identity)
 			case e.Base.Version == 0:
 				w.failf("%s writes without having seen the lease", c.identity)
 			case (e.Why == Transfer || e.Why == Release) && c.work != resting:

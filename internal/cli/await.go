@@ -68,7 +68,7 @@ func (o *operation) await(ctx context.Context, on *objects, moves []*plan.Change
 		case errors.As(err, &ended):
 			return ended
 		case errors.Is(ctx.Err(), context.DeadlineExceeded):
-			return console.Ended{Code: exitUnderWay, Err: fmt.Errorf("%s is still under way after %s: %s", m.Lease, o.timeout, is)}
+			return console.Ended{Code: exitUnderWay, Err: fmt.Errorf("%s is still in progress after %s: %s", m.Lease, o.timeout, is)}
 		default:
 			return failed(fmt.Errorf("watching lease %s: %w", m.Lease, err))
 		}

@@ -185,7 +185,7 @@ func NewPriority(streams Streams, cluster Cluster) *cobra.Command {
 	var remove bool
 	command := &cobra.Command{
 		Use:   "priority CANDIDATE {N | --clear}",
-		Short: "Have a candidate take precedence over others",
+		Short: "Set the priority of a candidate",
 		Long: `priority gives a candidate a priority. The highest one leads, whatever the strategy, which decides among equals. Candidates without
 a priority rank below any.` + operationCodes,
 		Example: `  coordinator priority n2 100 -n kube-system --for 2h

@@ -16,7 +16,6 @@ package cli
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -249,12 +248,8 @@ func TestExplainStandardInput(t *testing.T) {
 // TestDocumentedSamples runs every command on these pages that reads a file of this repository, and compares what it prints
 // with what the page shows.
 func TestDocumentedSamples(t *testing.T) {
-	documentedSamples(t, "../../docs/explain.md", "coordinator", run)
-	documentedSamples(t, "../../docs/kubectl.md", kubectlName, runPlugin)
-}
-
-func documentedSamples(t *testing.T, documented, program string, run func(context.Context, []string, io.Writer, io.Writer) int) {
-	t.Helper()
+	const documented, program = "../../docs/reference/kubectl.md", pluginName
+	dumps := map[string]string{"list": "explain/several", "history": "plugin/history", "explain": "explain/waiting", "plan": "plan/control_plane"}
 	page, err := os.ReadFile(documented)
 	if err != nil {
 		t.Fatal(err)
@@ -269,13 +264,9 @@ func documentedSamples(t *testing.T, documented, program string, run func(contex
 		rest = remaining
 		line, shown, _ := strings.Cut(block, "\n")
 		args := strings.Fields(line)
-		for i, arg := range args {
-			if strings.HasPrefix(arg, "internal/cli/") {
-				args[i] = strings.TrimPrefix(arg, "internal/cli/")
-			}
-		}
+		args[slices.Index(args, "dump.yaml")] = "testdata/" + dumps[args[0]] + ".yaml"
 		var stdout, stderr bytes.Buffer
-		if code := run(t.Context(), args, &stdout, &stderr); code != 0 {
+		if code := runPlugin(t.Context(), args, &stdout, &stderr); code != 0 {
 			t.Fatalf("%s %s: %s", program, line, &stderr)
 		}
 		ran++

@@ -51,7 +51,7 @@ func NewHandoff(streams Streams, cluster Cluster) *cobra.Command {
 	var hold time.Duration
 	command := &cobra.Command{
 		Use:   "handoff LEASE [--to CANDIDATE | --away]",
-		Short: "Have somebody else lead a lease",
+		Short: "Hand off a lease to another candidate",
 		Long: `handoff has another candidate lead, once. The new leader then stays for five minutes, or for as long as --hold says, even if others
 rank above it.` + operationCodes,
 		Example: `  coordinator handoff kube-scheduler -n kube-system --to n2 --hold 2h
@@ -81,9 +81,9 @@ rank above it.` + operationCodes,
 			if err != nil {
 				return err
 			}
-			c.says = fmt.Sprintf("Have %s lead %s", cmp.Or(c.to, "anybody else"), x.Key)
+			c.says = fmt.Sprintf("Handing off %s to %s", x.Key, cmp.Or(c.to, "the next-best candidate"))
 			if hold > 0 {
-				c.says += ", and stay" + untilThen(until)
+				c.says += ", which keeps it" + untilThen(until)
 			}
 			c.edits = []snapshot.Edit{o.request(on, x, cmp.Or(c.to, v1alpha1.HandoffToAnyone), by, reason, until)}
 			return o.carryOut(cmd.Context(), on, c)

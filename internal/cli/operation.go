@@ -62,7 +62,7 @@ type operation struct {
 const operationCodes = `
 
 It says what will happen, and asks before it writes anything. Exit codes: 0 when that has happened, 1 on failure, 2 if flags or
-arguments are invalid, 3 if it is refused, 4 if it is still under way at the timeout, 5 if somebody else leads instead.`
+arguments are invalid, 3 if it is refused, 4 if it is still in progress at the timeout, 5 if somebody else leads instead.`
 
 var dryRuns = []string{"none", "client", "server"}
 
@@ -83,7 +83,7 @@ func (o *operation) addFlags(command *cobra.Command) {
 	fs.Lookup("dry-run").NoOptDefVal = "client"
 	fs.BoolVarP(&o.yes, "yes", "y", false, "Do not ask.")
 	fs.BoolVar(&o.wait, "wait", true, "Wait until the new leaders lead.")
-	fs.DurationVar(&o.timeout, "timeout", time.Minute, "How long to wait. What is under way then goes on.")
+	fs.DurationVar(&o.timeout, "timeout", time.Minute, "How long to wait. What is in progress then goes on.")
 	fs.BoolVar(&o.allowSkew, "allow-skew", false, "Let a candidate lead that is newer than another one.")
 	o.reading.addFlags(command)
 }
@@ -263,7 +263,7 @@ func warn(streams Streams, format string, args ...any) {
 	}
 }
 
-var errNobody = errors.New("there is no terminal to ask at: --yes goes ahead, and --dry-run=client only says what would happen")
+var errNobody = errors.New("stdin is not a terminal; pass --yes, or --dry-run to preview")
 
 // confirm asks whoever is at the terminal.
 func (o *operation) confirm() error {

@@ -130,7 +130,7 @@ func TestOperations(t *testing.T) {
 		"asked":            {"bar n1", "y\n", done, false, 0, []string{asks, "n2 leads"}, []string{" " + bars}},
 		"declined":         {"bar n1", "n\n", nil, false, exitRefused, []string{asks, "nothing was changed"}, nil},
 		"nobody answers":   {"bar n1", "", nil, false, exitUsage, []string{asks, "--yes"}, nil},
-		"under way":        {"bar n1 --yes --timeout=300ms", "", done[:1], false, exitUnderWay, []string{"still under way after 300ms: n1 is to yield to n2"}, []string{" " + bars}},
+		"in progress":      {"bar n1 --yes --timeout=300ms", "", done[:1], false, exitUnderWay, []string{"still in progress after 300ms: n1 is to yield to n2"}, []string{" " + bars}},
 		"not waited for":   {"bar n1 --yes --wait=false", "", nil, false, 0, []string{"n1 -> n2"}, []string{" " + bars}},
 		"client's dry run": {"bar n1 --dry-run=client", "", nil, false, 0, []string{"n1 -> n2"}, nil},
 		"server's dry run": {"bar n1 --dry-run=server", "", nil, false, 0, []string{"n1 -> n2"}, []string{"dryRun=All " + bars}},

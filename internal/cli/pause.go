@@ -27,7 +27,7 @@ import (
 func NewPause(streams Streams, cluster Cluster) *cobra.Command {
 	return newPausing(streams, cluster, v1alpha1.PausedTrue, "Pause %s: if its leader stops, nobody is appointed", &cobra.Command{
 		Use:   "pause LEASE",
-		Short: "Have the coordinator only observe a lease",
+		Short: "Pause coordination of a lease",
 		Long:  "pause has the coordinator leave a lease alone until 'resume'. A leader that stops meanwhile is not replaced." + operationCodes,
 	})
 }

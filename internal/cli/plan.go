@@ -51,7 +51,7 @@ NODE is the name of a node or a candidate. Without EMULATION, a binary emulates 
 before has no further effects. LEASE is a name or namespace/name; without it, all leases that have candidates are simulated
 together. Candidates answer pings at once and poll every 2 s.
 
-By default, a leader that stops does not release its lease, and its claim has to run out. That is what
+By default, a leader that stops does not release its lease, and its claim has to expire. That is what
 kube-controller-manager does, unless a feature gate changes it. With --release, leaders release their lease, as
 kube-scheduler and most controllers do.
 

@@ -52,7 +52,7 @@ func Called(args []string) (name string, rest []string) {
 func NewPlugin[C Cluster](streams Streams, name string, cluster func() C) *cobra.Command {
 	root := &cobra.Command{
 		Use:   pluginName,
-		Short: "See who leads, and step in",
+		Short: "Inspect and move leadership",
 		Long: name + ` shows who leads the leases of a cluster and why, and moves, holds and drains leadership. Whatever changes something says
 beforehand what will happen, and is done when that has happened.`,
 		Version:     version.String(),
@@ -63,7 +63,7 @@ beforehand what will happen, and is done when that has happened.`,
 		commands []func(Streams, Cluster) *cobra.Command
 	}{
 		{"See who leads:", []func(Streams, Cluster) *cobra.Command{NewList, NewWatch, NewHistory, NewExplain, NewPlan, NewDoctor}},
-		{"Step in:", []func(Streams, Cluster) *cobra.Command{NewAdopt, NewUnadopt, NewHandoff, NewDrain, NewUndrain, NewBar, NewUnbar, NewPriority, NewPause, NewResume}},
+		{"Change who leads:", []func(Streams, Cluster) *cobra.Command{NewAdopt, NewUnadopt, NewHandoff, NewDrain, NewUndrain, NewBar, NewUnbar, NewPriority, NewPause, NewResume}},
 	}
 	for _, group := range groups {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})

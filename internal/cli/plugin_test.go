@@ -42,6 +42,16 @@ func told(t *testing.T, args []string) []byte {
 func TestPluginOnDumps(t *testing.T) {
 	for _, test := range []struct{ golden, dump, args string }{
 		{"list.txt", "several", "list"},
+		{"list_named.txt", "several", "list other/kube-scheduler -o jsonpath={.leader}"},
+		{"list_jsonpath.txt", "several", "list --sort-by=.others -o jsonpath={.items[*].metadata.namespace}"},
+		{"list_template.txt", "several", "list -o go-template={{range.items}}{{.leader}},{{end}}"},
+		{"list_columns.txt", "several", "list --no-headers -o custom-columns=L:.leader,X:.none"},
+		{"list_selector.txt", "several", "list -l app=none"},
+		{"list_plain.txt", "../plugin/plain", "list --include-plain"},
+		{"explain_plain.txt", "../plugin/plain", "explain shop/web"},
+		{"adopt.txt", "../plugin/plain", "adopt shop/web -l app=web --strategy NewestBinaryVersion --dry-run"},
+		{"adopt_misses.txt", "../plugin/plain", "adopt shop/web -l app=db"},
+		{"history_all.txt", "../plugin/history", "history -A"},
 		{"list_one_namespace.txt", "several", "list -n kube-system"},
 		{"list_wide.txt", "several", "list -o wide"},
 		{"list_name.txt", "several", "list -o name"},
@@ -102,8 +112,9 @@ func TestPluginOnDumps(t *testing.T) {
 			if !bytes.Equal(got, want) {
 				t.Errorf("%s does not print %s. It prints:\n%s", test.args, file, got)
 			}
+			// Tables are never cut.
 			for line := range strings.Lines(string(got)) {
-				if len([]rune(line)) > console.Width+1 && !strings.Contains(test.args, "-o ") && !strings.HasPrefix(line, "error: ") {
+				if !strings.HasPrefix(test.args, "list") && !strings.HasPrefix(test.args, "history") && len([]rune(line)) > console.Width+1 && !strings.Contains(test.args, "-o ") && !strings.HasPrefix(line, "error: ") {
 					t.Errorf("a line has more than %d columns: %s", console.Width, line)
 				}
 			}

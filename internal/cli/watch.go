@@ -49,7 +49,7 @@ func phase(l protocol.Lease) string {
 	case l.Holder == "":
 		return "nobody leads"
 	case l.Holder == v1alpha1.RevokedHolder:
-		return "the leader's term was ended, and its claim has to run out"
+		return "the leader's term was ended, and its claim has to expire"
 	case l.Appointment():
 		return host(l.Holder) + " was appointed"
 	case l.Preferred != "":

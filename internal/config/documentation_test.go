@@ -26,7 +26,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
-const documentation = "../../docs/configuration.md"
+const documentation = "../../docs/reference/configuration.md"
 
 func readDocumentation(t *testing.T) string {
 	t.Helper()

@@ -170,7 +170,7 @@ func (f *Flags) addElection(fs *pflag.FlagSet) {
 	fs.DurationVar(&f.CandidateTTL, "candidate-ttl", f.CandidateTTL, "How long a candidate counts without renewing its LeaseCandidate. Candidates built on client-go renew every 5 minutes.")
 	fs.DurationVar(&f.TakeUpTimeout, "take-up-timeout", f.TakeUpTimeout, "How long an appointed candidate has to take up its lease before it is appointed again or passed over; at least 5s. 0 means a third of the lease duration that the last holder wrote, but at least 5s.")
 	fs.BoolVar(&f.IgnoreCordons, "ignore-cordons", f.IgnoreCordons, "Do not count a cordoned node as drained, as a coordinator that watches Pods otherwise does.")
-	fs.DurationVar(&f.MinTerm, "min-term", f.MinTerm, "How long a healthy leader stays in office before a better candidate is preferred.")
+	fs.DurationVar(&f.MinTerm, "min-term", f.MinTerm, "How long a healthy leader stays before a better candidate is preferred.")
 }
 
 func builtInNames() string {

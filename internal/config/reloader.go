@@ -143,8 +143,8 @@ func (f *Reloader) poll(ctx context.Context) {
 	}
 	if err != nil {
 		f.metrics.ConfigurationRefused()
-		f.logger.Error(err, "Configuration refused; the previous one stays in force")
-		f.Told(ctx, false, err.Error()+"; the previous configuration stays in force")
+		f.logger.Error(err, "Configuration refused; the previous one stays in effect")
+		f.Told(ctx, false, err.Error()+"; the previous configuration stays in effect")
 	}
 }
 
@@ -159,7 +159,7 @@ func (f *Reloader) reload(ctx context.Context, content []byte) error {
 		return ofFile(f.flags.ConfigFile, err)
 	}
 	f.metrics.ConfigurationReloaded(time.Now())
-	note := fmt.Sprintf("configuration file %q is in force", f.flags.ConfigFile)
+	note := fmt.Sprintf("configuration file %q is in effect", f.flags.ConfigFile)
 	values := []any{"file", f.flags.ConfigFile}
 	if len(waiting) > 0 {
 		note += ", except for settings that need a restart: " + strings.Join(waiting, ", ")

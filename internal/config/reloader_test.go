@@ -156,7 +156,7 @@ func TestReload(t *testing.T) {
 
 		r.write(header + "election: {minTerm: 1m}\ndryRun: true\ncustomStrategies: [{name: x.y/A, prefer: ['1']}]\nleaseStrategies: [{lease: l, strategy: lease-coordinator.dev/Sticky}]")
 		pass(filePeriod * (1 + settled))
-		inForce := fmt.Sprintf("true configuration file %q is in force", r.file)
+		inForce := fmt.Sprintf("true configuration file %q is in effect", r.file)
 		r.expect("a good file", inForce)
 		if s := r.Settings(); s.MinTerm != time.Minute || !r.Configuration().DryRun {
 			t.Errorf("min term %s, dry run %t", s.MinTerm, r.Configuration().DryRun)
@@ -170,15 +170,15 @@ func TestReload(t *testing.T) {
 		before := r.current.Load()
 		r.write(header + "election: {minTerm: -1m, candidateTTL: 1h}")
 		pass(time.Minute)
-		r.expect("a bad file, told once", fmt.Sprintf(`false configuration file %q: election.minTerm=-1m0s: must not be negative; the previous configuration stays in force`, r.file))
+		r.expect("a bad file, told once", fmt.Sprintf(`false configuration file %q: election.minTerm=-1m0s: must not be negative; the previous configuration stays in effect`, r.file))
 		if r.current.Load() != before {
-			t.Error("a part of a bad file is in force")
+			t.Error("a part of a bad file is in effect")
 		}
 		r.expectMetrics(1, 1, 0, good)
 
 		r.write(header + "elections: {}")
 		pass(time.Minute)
-		r.expect("another bad file", fmt.Sprintf(`false configuration file %q: unknown field "elections", set to a mapping; the previous configuration stays in force`, r.file))
+		r.expect("another bad file", fmt.Sprintf(`false configuration file %q: unknown field "elections", set to a mapping; the previous configuration stays in effect`, r.file))
 		r.expectMetrics(1, 2, 0, good)
 
 		r.write(header)
@@ -204,7 +204,7 @@ func TestReloadWaitsUntilTheFileIsSettled(t *testing.T) {
 		}
 		r.write(header + "dryRun: true")
 		pass(filePeriod * (1 + settled))
-		r.expect("written", fmt.Sprintf("true configuration file %q is in force", r.file))
+		r.expect("written", fmt.Sprintf("true configuration file %q is in effect", r.file))
 
 		// There and back again is no change.
 		r.write(header)
@@ -239,7 +239,7 @@ func TestReloadOfAConfigMapsVolume(t *testing.T) {
 			project(fmt.Sprintf("..v%d", i), fmt.Sprintf("%selection: {minTerm: %ds}", header, i))
 			check(os.RemoveAll(filepath.Join(volume, fmt.Sprintf("..v%d", i-1))))
 			pass(filePeriod * (1 + settled))
-			r.expect("a new version", fmt.Sprintf("true configuration file %q is in force", r.file))
+			r.expect("a new version", fmt.Sprintf("true configuration file %q is in effect", r.file))
 			if got := r.Settings().MinTerm; got != time.Duration(i)*time.Second {
 				t.Errorf("version %d: min term %s", i, got)
 			}
@@ -269,7 +269,7 @@ func TestReloadOfAFileThatIsAway(t *testing.T) {
 		pass(filePeriod * gone)
 		r.expect("about to be missed")
 		pass(filePeriod)
-		away := fmt.Sprintf("false reading configuration file %q: no such file or directory; the previous configuration stays in force", r.file)
+		away := fmt.Sprintf("false reading configuration file %q: no such file or directory; the previous configuration stays in effect", r.file)
 		r.expect("missed", away)
 		pass(time.Hour)
 		r.expect("missed once")
@@ -280,7 +280,7 @@ func TestReloadOfAFileThatIsAway(t *testing.T) {
 
 		r.write(header + "dryRun: true")
 		pass(filePeriod * (1 + settled))
-		r.expect("back", fmt.Sprintf("true configuration file %q is in force", r.file))
+		r.expect("back", fmt.Sprintf("true configuration file %q is in effect", r.file))
 		r.expectMetrics(1, 1, 1, time.Now())
 	})
 }
@@ -301,7 +301,7 @@ func TestReloadTellsWhatTakesARestart(t *testing.T) {
 			return inFile(t, changed...)
 		}
 		inForce := func(waiting string) string {
-			return fmt.Sprintf("true configuration file %q is in force, except for settings that need a restart: %s", r.file, waiting)
+			return fmt.Sprintf("true configuration file %q is in effect, except for settings that need a restart: %s", r.file, waiting)
 		}
 		r.write(all("in-tree"))
 		pass(filePeriod * (1 + settled))
@@ -333,7 +333,7 @@ func TestReloadTellsWhatTakesARestart(t *testing.T) {
 		r.expect("still waiting", inForce(waiting))
 		r.write(header)
 		pass(filePeriod * (1 + settled))
-		r.expect("as it was", fmt.Sprintf("true configuration file %q is in force", r.file))
+		r.expect("as it was", fmt.Sprintf("true configuration file %q is in effect", r.file))
 	})
 }
 
@@ -343,7 +343,7 @@ func TestReloadStaysBelowTheFlags(t *testing.T) {
 		r := follow(t, writeFile(t, header), "--min-term=7s", "--lease-strategy=l=OldestEmulationVersion")
 		r.write(header + "election: {minTerm: 1m, takeUpTimeout: 9s}\nleaseStrategies: [{lease: '*', strategy: lease-coordinator.dev/Sticky}]")
 		pass(filePeriod * (1 + settled))
-		r.expect("a good file", fmt.Sprintf("true configuration file %q is in force", r.file))
+		r.expect("a good file", fmt.Sprintf("true configuration file %q is in effect", r.file))
 		s := r.Settings()
 		if s.MinTerm != 7*time.Second || s.TakeUpTimeout != 9*time.Second {
 			t.Errorf("min term %s, take-up timeout %s", s.MinTerm, s.TakeUpTimeout)

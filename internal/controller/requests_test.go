@@ -52,7 +52,7 @@ func TestRequestsThatHangLeaveRoom(t *testing.T) {
 			for begun++; begins(fmt.Sprint(i)); begun++ {
 			}
 			if begun != want {
-				t.Errorf("namespace %d has %d requests under way, want %d", i, begun, want)
+				t.Errorf("namespace %d has %d requests in progress, want %d", i, begun, want)
 			}
 		}
 		close(hang)
@@ -98,7 +98,7 @@ func TestRequestsAreMadeInTurn(t *testing.T) {
 		<-time.After(time.Hour)
 		synctest.Wait()
 		if len(made) != n || ended != n || r.total != 0 {
-			t.Errorf("%d made, %d ended, %d under way, of %d", len(made), ended, r.total, n)
+			t.Errorf("%d made, %d ended, %d in progress, of %d", len(made), ended, r.total, n)
 		}
 		for id, times := range made {
 			if times != 1 {
@@ -115,7 +115,7 @@ func TestRequestThatPanics(t *testing.T) {
 		r.do("ns", true, func() time.Duration { panic("unheard of") }, func() { over.Store(true) })
 		synctest.Wait()
 		if over.Load() || r.total != 0 {
-			t.Error("it may be repeated at once, or is taken to be under way still")
+			t.Error("it may be repeated at once, or is taken to be in progress still")
 		}
 		<-time.After(time.Hour)
 		synctest.Wait()

@@ -97,7 +97,7 @@ func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 		{"made anew by the in-tree coordinator, which names nobody", func(l *coordinationv1.Lease) {
 			l.UID, l.Spec = "v", spec{Strategy: ptr.To(v1alpha1.OldestEmulationVersion), RenewTime: micro(5), LeaseDurationSeconds: ptr.To[int32](5)}
 		}, "a", 20},
-		{"made anew by a creation that was under way for long", func(l *coordinationv1.Lease) {
+		{"made anew by a creation that was in progress for long", func(l *coordinationv1.Lease) {
 			l.UID = "v"
 			l.Spec = spec{HolderIdentity: ptr.To("b"), LeaseDurationSeconds: ptr.To[int32](5), AcquireTime: micro(-700), RenewTime: micro(-700), LeaseTransitions: ptr.To[int32](7)}
 		}, "a", 20},

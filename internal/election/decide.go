@@ -27,7 +27,7 @@ import (
 // whatever the order of its candidates.
 func Decide(s *Snapshot) Decision { return newEvaluation(s).run() }
 
-// rule is one of the rules of docs/protocol.md, or the part of it that applies at one point.
+// rule is one of the rules of docs/concepts/protocol.md, or the part of it that applies at one point.
 type rule struct {
 	number int
 	decide func(*evaluation) (Decision, outcome)

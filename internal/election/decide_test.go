@@ -100,7 +100,7 @@ func TestBoundaries(t *testing.T) {
 			at:       at(10), before: ReasonOptimal, after: ReasonExpiring,
 		},
 		{
-			name: "a claim runs out",
+			name: "a claim expires",
 			snapshot: func(t *testing.T) *Snapshot {
 				s := steady(t, 2)
 				s.Candidates[1] = candidateOf("n2", "1.37.0", 14)

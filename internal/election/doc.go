@@ -28,5 +28,5 @@
 // annotations, the coordinator revokes the lease: it takes it in its own name, and the lease is vacant when the
 // former holder's claim has run out.
 //
-// docs/protocol.md has the rules by number, what they guarantee (I1 to I9), and what they do not.
+// docs/concepts/protocol.md has the rules by number, what they guarantee (I1 to I9), and what they do not.
 package election

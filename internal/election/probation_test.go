@@ -345,7 +345,7 @@ func TestFailedHandOffs(t *testing.T) {
 			s.Candidates[1].Ineligible = "resigning"
 		}, 0},
 		{"an operator gives the former leader priority", func(s *Snapshot) { s.Candidates[0].Priority = 1 }, 0},
-		{"it let its claim run out", func(s *Snapshot) {
+		{"it let its claim expire", func(s *Snapshot) {
 			s.Now, s.Candidates[0].Observed.Moved = at(30), at(29)
 			s.Candidates[1].Observed = s.Candidates[1].Observed.Ping(at(12))
 		}, 1},

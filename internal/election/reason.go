@@ -79,7 +79,7 @@ const (
 // reason describes a Reason.
 type reason struct {
 	Reason
-	// rule is the number of its rule in docs/protocol.md.
+	// rule is the number of its rule in docs/concepts/protocol.md.
 	rule int
 	// meaning is for the documentation, phrase for the sentences of decisions.
 	meaning string
@@ -105,7 +105,7 @@ type reason struct {
 	hadItsTime bool
 }
 
-// reasons are all there are, in the order of docs/monitoring.md.
+// reasons are all there are, in the order of docs/reference/monitoring.md.
 var reasons = []reason{
 	{Reason: ReasonExcluded, rule: 1, rests: true, untouched: true,
 		meaning: "the lease is never coordinated",
@@ -123,7 +123,7 @@ var reasons = []reason{
 		}},
 	// Unless all ask for it, somebody may have mistyped a name.
 	{Reason: ReasonForeignStrategy, rule: 24, rests: true, refuses: true, blocks: withDetail, more: (*evaluation).whoAskedForIt,
-		meaning: "the strategy is not one of ours",
+		meaning: "this coordinator does not have the strategy",
 		phrase:  Decision.whyForeign},
 	{Reason: ReasonPaused, rule: 1, rests: true, refuses: true, blocks: always, untouched: true,
 		meaning: "the Lease is annotated to be left alone",
@@ -163,7 +163,7 @@ var reasons = []reason{
 	{Reason: ReasonEndOfTerm, rule: 8, awaitsEnd: true,
 		meaning: "the holder was told to yield; its claim is still running",
 		phrase: func(d Decision) string {
-			return "the term of " + d.Holder + " ends in favour of " + d.Candidate + " when its claim runs out"
+			return "the term of " + d.Holder + " ends in favour of " + d.Candidate + " when its claim expires"
 		}},
 	{Reason: ReasonPreferredGone, rule: 8,
 		meaning: "the preferred candidate vanished, fell silent or is no longer better",
@@ -198,10 +198,10 @@ var reasons = []reason{
 			return "the lease was released"
 		}},
 	{Reason: ReasonExpired, rule: 9, vacancy: true, hadItsTime: true,
-		meaning: "the holder's claim ran out",
-		phrase:  func(d Decision) string { return "the claim of " + d.Holder + " has run out" }},
+		meaning: "the holder's claim expired",
+		phrase:  func(d Decision) string { return "the claim of " + d.Holder + " has expired" }},
 	{Reason: ReasonTermEnded, rule: 8, vacancy: true, hadItsTime: true,
-		meaning: "the claim of a holder that was told to yield ran out",
+		meaning: "the claim of a holder that was told to yield expired",
 		phrase:  func(d Decision) string { return "the term of " + d.Holder + " has ended" }},
 	{Reason: ReasonNotTakenUp, rule: 11, vacancy: true, hadItsTime: true, missedTakeUp: true,
 		meaning: "the appointee did not take up in time",
@@ -323,5 +323,5 @@ func Reasons() []Reason {
 // Meaning says what the reason means.
 func (r Reason) Meaning() string { return r.known().meaning }
 
-// Rule returns the number of its rule in docs/protocol.md.
+// Rule returns the number of its rule in docs/concepts/protocol.md.
 func (r Reason) Rule() int { return r.known().rule }

@@ -31,7 +31,7 @@ import (
 type Change struct {
 	// From is who held the lease before; "" if nobody did, or if that is not known.
 	From string `json:"from,omitempty"`
-	// Why is the reason of the coordinator's decision (docs/monitoring.md), or one of those below.
+	// Why is the reason of the coordinator's decision (docs/reference/monitoring.md), or one of those below.
 	Why string `json:"why"`
 	// By is who asked for it, if an operator did.
 	By string `json:"by,omitempty"`

@@ -17,5 +17,5 @@
 // internal/election and internal/candidacy, decide by it, so that neither can read a Lease in a way of its own.
 //
 // It decides nothing and keeps no state: who has a claim depends on what each side has seen over time. The rules that
-// it cites are those of docs/protocol.md.
+// it cites are those of docs/concepts/protocol.md.
 package protocol

@@ -58,12 +58,12 @@ const (
 func newConfigurationMetrics(d *definer) configurationMetrics {
 	m := configurationMetrics{
 		reloads: d.counters("configuration_reloads_total",
-			"Changes of the configuration file that a running coordinator has noticed, by result: success (in force), failure (refused; the previous one stays in force).",
+			"Changes of the configuration file that a running coordinator has noticed, by result: success (in effect), failure (refused; the previous one stays in effect).",
 			"result"),
 		successful: d.gauge("configuration_last_reload_successful",
-			"1 if the configuration file, as it is now, is in force; 0 if it was refused."),
+			"1 if the configuration file, as it is now, is in effect; 0 if it was refused."),
 		at: d.gauge("configuration_last_reload_success_timestamp_seconds",
-			"When the configuration in force was read, in seconds since 1970."),
+			"When the configuration in effect was read, in seconds since 1970."),
 	}
 	for _, result := range []string{ReloadSuccess, ReloadFailure} {
 		m.reloads.WithLabelValues(result)

@@ -90,9 +90,9 @@ func TestMeasuredStrategyLooksLikeTheStrategy(t *testing.T) {
 func TestEventsOfConfigurations(t *testing.T) {
 	recorder := events.NewFakeRecorder(2)
 	e := Events{Recorder: recorder}
-	e.ConfigurationReloaded(&coordinationv1.Lease{}, "50%s in force")
+	e.ConfigurationReloaded(&coordinationv1.Lease{}, "50%s in effect")
 	e.ConfigurationRefused(&coordinationv1.Lease{}, strings.Repeat("x", 2*maxNote))
-	if got := <-recorder.Events; got != "Normal ConfigurationReloaded 50%s in force" {
+	if got := <-recorder.Events; got != "Normal ConfigurationReloaded 50%s in effect" {
 		t.Errorf("event %q", got)
 	}
 	if got := <-recorder.Events; got != "Warning ConfigurationRefused "+strings.Repeat("x", maxNote-3)+"..." {

@@ -180,7 +180,7 @@ func (c *Candidate) Check(*http.Request) error {
 		return fmt.Errorf("candidate %s of lease %s/%s has ended", c.Identity(), c.config.Namespace, c.config.LeaseName)
 	}
 	if held := c.claim.Load(); held != nil && !held.holds() {
-		return fmt.Errorf("candidate %s leads %s/%s although its claim ran out %s ago",
+		return fmt.Errorf("candidate %s leads %s/%s although its claim expired %s ago",
 			c.Identity(), c.config.Namespace, c.config.LeaseName, -held.left())
 	}
 	if idle := c.clock() - time.Duration(c.beat.Load()); idle > c.config.RenewDeadline {

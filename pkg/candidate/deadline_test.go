@@ -38,7 +38,7 @@ func TestSuspended(t *testing.T) {
 		}
 		a.jump(time.Minute)
 		if _, ok := a.Term(); ok || a.IsLeader() || term.Valid() {
-			t.Error("it leads although its claim has run out")
+			t.Error("it leads although its claim has expired")
 		}
 		if a.Check(nil) == nil {
 			t.Error("Check says that all is well")
@@ -150,7 +150,7 @@ func TestStuckLoop(t *testing.T) {
 		pass(2 * time.Second)
 		within(t, "the deadline", a.only("deadline").Sub(renewed), 15*time.Second)
 		if a.IsLeader() {
-			t.Error("it leads although its claim has run out")
+			t.Error("it leads although its claim has expired")
 		}
 		close(on)
 		if err := a.end(); err != nil {

@@ -35,7 +35,7 @@ import (
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
-// The code in docs/library.md is repeated here, so that it compiles: hack/verify compares them. Names that the reader has are
+// The code in docs/tasks/library.md is repeated here, so that it compiles: hack/verify compares them. Names that the reader has are
 // parameters.
 
 // The way from client-go's elector, which is the first, to a candidate.

@@ -29,7 +29,7 @@ import (
 var ErrNotLeading = errors.New("this process does not lead")
 
 // errCutOff is the ErrNotLeading of a request that was under way.
-var errCutOff = fmt.Errorf("%w any more, and what was under way may have been carried out", ErrNotLeading)
+var errCutOff = fmt.Errorf("%w any more, and what was in progress may have been carried out", ErrNotLeading)
 
 // WriteGate returns a wrapper for the transport of clients that must write only while this candidate leads:
 //

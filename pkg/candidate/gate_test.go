@@ -158,7 +158,7 @@ func TestWriteGateAtTheEndOfATerm(t *testing.T) {
 		}
 		begun, slow := time.Now(), &receiver{takes: time.Minute}
 		if err := write(t.Context(), a.WriteGate(), slow); !errors.Is(err, ErrNotLeading) || len(slow.got) != 1 {
-			t.Errorf("what was under way when the work stopped: %v", err)
+			t.Errorf("what was in progress when the work stopped: %v", err)
 		}
 		within(t, "cutting it off", time.Since(begun), 2*time.Second)
 

@@ -594,7 +594,7 @@ func TestElectorOfAClaimThatHasRunOut(t *testing.T) {
 		pass(20 * time.Second)
 		a.only("exit")
 		if err := a.lock.Update(t.Context(), resourcelock.LeaderElectionRecord{HolderIdentity: "a"}); err == nil {
-			t.Error("the elector may renew a claim that has run out")
+			t.Error("the elector may renew a claim that has expired")
 		}
 		one, raw, err := a.lock.Get(t.Context())
 		pass(time.Millisecond)

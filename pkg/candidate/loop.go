@@ -274,7 +274,7 @@ func (l *loop) writeLease(w candidacy.WriteLease) {
 		defer decided(nil)
 		outcome, after, err := l.c.api.writeLease(ctx, l.c.config.LeaseName, &w, former)
 		if outcome == candidacy.Conflicted {
-			l.log.V(1).Info("Somebody else wrote the lease first", "write", w.Why)
+			l.log.V(1).Info("Conflict writing the lease", "write", w.Why)
 			err = nil
 		}
 		if errors.Is(context.Cause(ctx), errUnsure) {

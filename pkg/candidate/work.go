@@ -87,7 +87,7 @@ func (l *loop) workStopped(err error, at candidacy.Instant) []candidacy.Effect {
 	case !w.cancelled:
 		l.result = err
 		l.leave()
-		l.log.Info("Stopped leading, since Lead returned of its own accord", "error", fmt.Sprint(err))
+		l.log.Info("Stopped leading, since Lead returned by itself", "error", fmt.Sprint(err))
 	case err != nil && !errors.Is(err, context.Canceled):
 		l.log.Error(err, "Stopped leading")
 	default:
@@ -119,7 +119,7 @@ func (l *loop) guard(w *work) {
 	select {
 	case <-w.stopped:
 	default:
-		l.deadline(w, "the claim has run out and the work has not stopped")
+		l.deadline(w, "the claim has expired and the work has not stopped")
 	}
 }
 

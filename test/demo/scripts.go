@@ -111,7 +111,7 @@ func (p *scripts) play(ctx context.Context, program string) error {
 		return err
 	}
 
-	p.sayIn(bold, 0, "We kill %s with KILL, so that it can tell nobody. Its script dies with it. The last one waits until the lease has run out, after %s here:",
+	p.sayIn(bold, 0, "We kill %s with KILL, so that it can tell nobody. Its script dies with it. The last one waits until the lease has expired, after %s here:",
 		p.atWork, scriptsClaim)
 	ended = p.atWork
 	if err := p.running[ended].Kill(ctx); err != nil {

@@ -56,6 +56,9 @@ func upgradeAndBack(ctx context.Context, s *screen, file string) error {
 		s.sayIn(dim, 0, "then the components, coordinated ones and, for contrast, ones with plain leader election")
 		s.say("all with the upgrade runbook's --leader-elect-retry-period=%s, and from 1.36 on with its gate ControllerManagerReleaseLeaderElectionLockOnExit", upgrade.RunbookRetryPeriod)
 		v := &view{teller: newTeller(s)}
+		if err := cluster.ApplyKustomization(ctx, "config/crd"); err != nil {
+			return err
+		}
 		script, err := upgrade.New(ctx, cluster, upgrade.Options{
 			Elections:         []upgrade.Election{upgrade.Coordinated, upgrade.Plain},
 			CoordinatorBinary: binary,
@@ -78,6 +81,9 @@ func upgradeAndBack(ctx context.Context, s *screen, file string) error {
 		}
 		v.chapter("Rolled back to " + script.Older)
 		stop()
+		if err := writeTimeline(ctx, s, cluster); err != nil {
+			return err
+		}
 		result = conclude(s, script)
 		if file != "" {
 			if err := os.WriteFile(file, []byte(picture(script, began)), 0o644); err != nil {
@@ -321,4 +327,14 @@ func version(p *framework.Process) string {
 		return "down"
 	}
 	return p.Info().Emulation
+}
+
+func writeTimeline(ctx context.Context, s *screen, cluster *framework.Cluster) error {
+	const file = "bin/timeline.html"
+	code, page := cluster.Nodes[0].Leasectl(ctx, "history", "-A", "-o", "html")
+	if code != 0 {
+		return errors.New(page)
+	}
+	s.say("leasectl history -A -o html >%s", file)
+	return errors.Join(os.MkdirAll("bin", 0o755), os.WriteFile(file, []byte(page), 0o644))
 }

@@ -207,7 +207,7 @@ func (s *surroundings) try(t *testing.T) {
 	}
 }
 
-// tells has docs/compatibility.md say how leadership of the arena's lease, whose candidates are all of one kind, moved.
+// tells has docs/reference/compatibility.md say how leadership of the arena's lease, whose candidates are all of one kind, moved.
 func (a *arena) tells(coordinator compatibility.Coordinator, of compatibility.Candidates) {
 	a.Helper()
 	fact := compatibility.Fact{Cluster: compatibility.Cluster{Coordinator: coordinator}, Candidates: of, Outcome: a.outcome()}

@@ -116,12 +116,12 @@ func TestConfigurationReload(t *testing.T) {
 	a.rec.Mark("files at fault")
 	volume.set(newest + "election: {minTrem: 1h}\n")
 	followed(telemetry.ReloadFailure)
-	a.waitConfigurationEvent(telemetry.EventConfigurationRefused, `unknown field "election.minTrem"`, volume.file(), "the previous configuration stays in force")
+	a.waitConfigurationEvent(telemetry.EventConfigurationRefused, `unknown field "election.minTrem"`, volume.file(), "the previous configuration stays in effect")
 	volume.set(strings.Replace(newest, "binaryVersion", "version", 1))
 	followed(telemetry.ReloadFailure)
 	a.waitConfigurationEvent(telemetry.EventConfigurationRefused, "customStrategies[0].prefer[0]", `"-semver(candidate.version).minor()"`, "1:18: undefined field 'version'")
 	if at := readAt(); at != started {
-		t.Errorf("the configuration in force was read at %f, then at %f", started, at)
+		t.Errorf("the configuration in effect was read at %f, then at %f", started, at)
 	}
 	a.quiet(2 * promptly)
 	a.led("n36")
@@ -130,14 +130,14 @@ func TestConfigurationReload(t *testing.T) {
 	volume.set(newest)
 	changed := time.Now()
 	followed(telemetry.ReloadSuccess)
-	t.Logf("in force %s after the file changed", time.Since(changed).Round(time.Millisecond))
+	t.Logf("in effect %s after the file changed", time.Since(changed).Round(time.Millisecond))
 	if at := readAt(); at <= started {
-		t.Errorf("the configuration in force was read at %f, then at %f", started, at)
+		t.Errorf("the configuration in effect was read at %f, then at %f", started, at)
 	}
 	a.waitLeader("n37", briskHandOff+promptly)
-	a.waitConfigurationEvent(telemetry.EventConfigurationReloaded, "is in force")
+	a.waitConfigurationEvent(telemetry.EventConfigurationReloaded, "is in effect")
 
-	a.rec.Mark("what takes a restart waits for it; the rest is in force")
+	a.rec.Mark("what takes a restart waits for it; the rest is in effect")
 	volume.set("inTree: replace\n")
 	followed(telemetry.ReloadSuccess)
 	a.waitConfigurationEvent(telemetry.EventConfigurationReloaded, "except for settings that need a restart: inTree")

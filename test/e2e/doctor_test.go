@@ -267,7 +267,7 @@ func TestDoctor(t *testing.T) {
 	a.must(cluster.Client().Delete(a.ctx, &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: "examiner"}}))
 	ctx, cancel := context.WithTimeout(a.ctx, patience)
 	defer cancel()
-	a.must(framework.WaitFor(ctx, "the stranger's rights are gone", func(context.Context) (bool, error) {
+	a.must(framework.WaitFor(ctx, "the stranger's permissions are gone", func(context.Context) (bool, error) {
 		d = p.examine()
 		return d.Summary[checks.Warning]+d.Summary[checks.Error] == 0, nil
 	}))
@@ -335,7 +335,7 @@ func TestDoctorWithoutAPI(t *testing.T) {
 	d.has("candidate-api", "", checks.OK)
 	d.has("policy", "policy-none", checks.Note)
 	a.must(cluster.ApplyKustomization(a.ctx, "config/policy"))
-	p.examine().has("policy", "", checks.OK, "in force: ")
+	p.examine().has("policy", "", checks.OK, "in effect: ")
 
 	crd := &unstructured.Unstructured{}
 	crd.SetAPIVersion("apiextensions.k8s.io/v1")
@@ -359,7 +359,7 @@ func TestDoctorWithoutAPI(t *testing.T) {
 	p.eventually("candidate-api", "candidate-api-missing").has("candidate-api", "candidate-api-missing", checks.Error, "--runtime-config=coordination.k8s.io/v1beta1=true")
 	cancel()
 	if err := <-restarted; err == nil {
-		t.Error("kube-apiserver became ready with the gate on and without the API; say so in docs/doctor.md")
+		t.Error("kube-apiserver became ready with the gate on and without the API; say so in docs/reference/doctor.md")
 	}
 }
 

@@ -122,7 +122,7 @@ func TestGateWithoutNativeKind(t *testing.T) {
 	a.changedHands("n36")
 
 	if a.readyz() {
-		t.Error("kube-apiserver is ready; say so in docs/doctor.md")
+		t.Error("kube-apiserver is ready; say so in docs/reference/doctor.md")
 	}
 	for _, e := range a.coordinating(a.lease) {
 		if e.WriterKind == framework.APIServerKind {

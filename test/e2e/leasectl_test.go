@@ -59,7 +59,7 @@ func TestLeasectl(t *testing.T) {
 			a.leasectl(0, "second leads", "handoff", "l", "--to=second")
 			a.waitLeader("second", moments)
 			a.led("first", "second")
-			a.leasectl(4, "still under way after 1s", "handoff", "l", "--away", "--timeout=1s")
+			a.leasectl(4, "still in progress after 1s", "handoff", "l", "--away", "--timeout=1s")
 			a.waitLeader("first", patience)
 			a.safe()
 		})

@@ -321,7 +321,7 @@ func (l *lifecycle) cleanUp() {
 	l.Helper()
 	root, err := framework.RepositoryRoot()
 	l.must(err)
-	text, err := os.ReadFile(filepath.Join(root, "docs", "upgrade.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs/tasks/deploy.md"))
 	l.must(err)
 	var patches, tokenPatches []string
 	// Without it, commands that have run once would run again.
@@ -342,11 +342,11 @@ func (l *lifecycle) cleanUp() {
 	}
 	m := regexp.MustCompile(`(?m)^kubectl -n NAMESPACE patch lease NAME --type=merge -p '(.*)'$`).FindStringSubmatch(string(text))
 	if len(patches) == 0 || len(tokenPatches) != 1 || m == nil {
-		l.Fatal("docs/upgrade.md does not say how to clean up")
+		l.Fatal("docs/tasks/deploy.md does not say how to clean up")
 	}
 	for _, name := range v1alpha1.LeaseAnnotations() {
 		if !named[name] {
-			l.Errorf("docs/upgrade.md does not say how to remove %s", name)
+			l.Errorf("docs/tasks/deploy.md does not say how to remove %s", name)
 		}
 	}
 	patches = append(patches, m[1])
@@ -434,13 +434,13 @@ func TestUninstallOurKind(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile(filepath.Join(root, "docs", "upgrade.md"))
+	text, err := os.ReadFile(filepath.Join(root, "docs/tasks/deploy.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	command := regexp.MustCompile(`(?m)^kubectl delete customresourcedefinition (\S+)$`).FindStringSubmatch(string(text))
 	if command == nil {
-		t.Fatal("docs/upgrade.md does not say how to remove our kind")
+		t.Fatal("docs/tasks/deploy.md does not say how to remove our kind")
 	}
 	a := newOurArena(t)
 	a.vacantLease()

@@ -450,7 +450,7 @@ func TestFlowControl(t *testing.T) {
 	const leases = "/apis/coordination.k8s.io/v1/leases"
 	wait, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	if err := framework.WaitFor(wait, "the flow schema to be in force", func(ctx context.Context) (bool, error) {
+	if err := framework.WaitFor(wait, "the flow schema to be in effect", func(ctx context.Context) (bool, error) {
 		return ours(ctx, framework.CoordinatorUser, http.MethodGet, leases)
 	}); err != nil {
 		t.Fatal(err)

@@ -557,7 +557,7 @@ func testPolicyOnLeases(t *testing.T, cluster *framework.Cluster) {
 	}
 	soon, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	if err := framework.WaitFor(soon, "config/policy/requests is in force", func(ctx context.Context) (bool, error) {
+	if err := framework.WaitFor(soon, "config/policy/requests is in effect", func(ctx context.Context) (bool, error) {
 		changed := asked.DeepCopy()
 		err := admin.Patch(ctx, changed, annotate(t, v1alpha1.HandoffToAnnotation, "c"), client.DryRunAll)
 		return err == nil && changed.Annotations[v1alpha1.HandoffByAnnotation] != "patches", nil

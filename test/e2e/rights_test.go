@@ -242,7 +242,7 @@ func TestEachRight(t *testing.T) {
 			}
 		}
 		if len(tried) == 0 {
-			t.Fatalf("%s: there are no rights", install.name)
+			t.Fatalf("%s: there are no permissions", install.name)
 		}
 		for share := range install.coordinators {
 			copies := roleCopies{cluster, framework.PlainUser(users), install.roles}
@@ -350,7 +350,7 @@ func TestEachMetricsRight(t *testing.T) {
 	}
 	all := grants(roles)
 	if len(all) == 0 {
-		t.Fatal("there are no rights")
+		t.Fatal("there are no permissions")
 	}
 	wait, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()

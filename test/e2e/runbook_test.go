@@ -29,7 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
-// TestRunbook: with the commands of docs/upgrade-runbook.md, no component leads when it is restarted for its upgrade.
+// TestRunbook: with the commands of docs/tasks/upgrade-runbook.md, no component leads when it is restarted for its upgrade.
 func TestRunbook(t *testing.T) {
 	t.Parallel()
 	heavy(t)
@@ -49,7 +49,7 @@ func TestRunbook(t *testing.T) {
 		t.Skipf("only root can give each node a name of its own: %s is on %s", leader.Identity, leader.Process.Node)
 	}
 
-	r := newReader(t, cluster.Nodes[0], "docs/upgrade-runbook.md")
+	r := newReader(t, cluster.Nodes[0], "docs/tasks/upgrade-runbook.md")
 	// This coordinator has no Pod that doctor could find.
 	r.types("## Before you begin", "--problems-only", "--problems-only --in-tree=replace --coordinator-user="+framework.CoordinatorUser)
 	r.types("in which order of the nodes leadership changes least", "cp-1", "n1", "cp-2", "n2", "cp-3", "n3")
@@ -95,10 +95,10 @@ func TestRunbook(t *testing.T) {
 	}
 }
 
-// TestRunbookFlags: the ClusterConfiguration of docs/upgrade-runbook.md has the flags of config/samples/kubeadm.
+// TestRunbookFlags: the ClusterConfiguration of docs/tasks/upgrade-runbook.md has the flags of config/samples/kubeadm.
 func TestRunbookFlags(t *testing.T) {
 	t.Parallel()
-	page, err := guide.Read("docs/upgrade-runbook.md")
+	page, err := guide.Read("docs/tasks/upgrade-runbook.md")
 	if err != nil {
 		t.Fatal(err)
 	}

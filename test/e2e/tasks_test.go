@@ -158,7 +158,7 @@ func TestTasks(t *testing.T) {
 	a.safe()
 }
 
-// documentedTest does what docs/library.md says of tests, while there is no coordinator.
+// documentedTest does what docs/tasks/library.md says of tests, while there is no coordinator.
 func documentedTest(a *arena, t *reader) {
 	restConfig := a.node.Config()
 	var token fencing.Token

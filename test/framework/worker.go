@@ -85,7 +85,7 @@ func (n *Node) StartWorker(ctx context.Context, opts WorkerOptions) (*Candidate,
 	return w, p.Start()
 }
 
-// AllowWorkers gives the workers of a namespace what docs/library.md says that a candidate for the Lease needs, and nothing else but
+// AllowWorkers gives the workers of a namespace what docs/tasks/library.md says that a candidate for the Lease needs, and nothing else but
 // what their work needs.
 func (c *Cluster) AllowWorkers(ctx context.Context, namespace, lease string, work ...rbacv1.PolicyRule) error {
 	role := &rbacv1.Role{

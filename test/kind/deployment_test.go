@@ -212,7 +212,7 @@ func render(t *testing.T, k types.Kustomization) []byte {
 }
 
 // coordinator is config/default with all of its components that need no other software, in the place of the in-tree
-// coordinator: the kustomization of docs/deploy.md.
+// coordinator: the kustomization of docs/tasks/deploy.md.
 func (d *deployment) coordinator(t *testing.T) []byte {
 	t.Helper()
 	return render(t, types.Kustomization{
@@ -356,7 +356,7 @@ func (d *deployment) rollOperator(t *testing.T) {
 	}
 }
 
-// remove does what docs/upgrade.md says of uninstalling.
+// remove does what docs/tasks/deploy.md says of uninstalling.
 func (d *deployment) remove(t *testing.T) {
 	d.leaders.keep(t, []string{schedulerLease, controllersLease}, func() {
 		manifests := together(d.coordinator(t),
@@ -411,7 +411,7 @@ metadata: {name: team-jobs, labels: {pod-security.kubernetes.io/enforce: restric
 	d.delete(t, manifests)
 }
 
-// leavesNothing cleans up as docs/upgrade.md says, and then reads every object of the cluster.
+// leavesNothing cleans up as docs/tasks/deploy.md says, and then reads every object of the cluster.
 func (d *deployment) leavesNothing(t *testing.T) {
 	leases, err := d.client.CoordinationV1().Leases("").List(t.Context(), metav1.ListOptions{})
 	must(t, err)
@@ -440,12 +440,12 @@ func (d *deployment) leavesNothing(t *testing.T) {
 	}
 }
 
-// cleanUp reads from docs/upgrade.md what people are to run for each Lease.
+// cleanUp reads from docs/tasks/deploy.md what people are to run for each Lease.
 func cleanUp(t *testing.T) []string {
 	t.Helper()
 	root, err := framework.RepositoryRoot()
 	must(t, err)
-	page, err := os.ReadFile(filepath.Join(root, "docs", "upgrade.md"))
+	page, err := os.ReadFile(filepath.Join(root, "docs/tasks/deploy.md"))
 	must(t, err)
 	var commands []string
 	for line := range strings.Lines(string(page)) {
@@ -455,7 +455,7 @@ func cleanUp(t *testing.T) []string {
 		}
 	}
 	if len(commands) == 0 {
-		t.Fatal("docs/upgrade.md does not say how to clean up a Lease")
+		t.Fatal("docs/tasks/deploy.md does not say how to clean up a Lease")
 	}
 	return commands
 }

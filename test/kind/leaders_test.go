@@ -129,7 +129,7 @@ func (l *leaders) keep(t *testing.T, leases []string, f func()) {
 	}
 }
 
-// tells has docs/compatibility.md say how leadership of a lease moved on a cluster of kind.
+// tells has docs/reference/compatibility.md say how leadership of a lease moved on a cluster of kind.
 func tells(t *testing.T, c *cluster.Cluster, version string, by compatibility.Coordinator, of compatibility.Candidates, told compatibility.Outcome) {
 	t.Helper()
 	fact := compatibility.Fact{Cluster: compatibility.Cluster{Version: minor(version), Coordinator: by}, Candidates: of, Outcome: told}

@@ -82,7 +82,7 @@ spec:
 ---
 `, namespace, labels, pause)
 	}
-	// Who scrapes is allowed to as docs/deploy.md says. The other one may register candidates, but write no Lease.
+	// Who scrapes is allowed to as docs/tasks/deploy.md says. The other one may register candidates, but write no Lease.
 	all.WriteString(`
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -27,7 +27,7 @@ import (
 
 const staged = "/kind/versions/" + newVersion + "/"
 
-// runbook returns the commands that follow a sentence of docs/upgrade-runbook.md, with each text in pairs replaced by the next.
+// runbook returns the commands that follow a sentence of docs/tasks/upgrade-runbook.md, with each text in pairs replaced by the next.
 func (h *hosts) runbook(t *testing.T, sentence string, pairs ...string) guide.Script {
 	t.Helper()
 	script, err := h.page.After(sentence)
@@ -85,8 +85,8 @@ func (h *hosts) upgrade(t *testing.T) record.Result {
 			h.plugin(t, node, h.runbook(t, "Let the node lead again", "cp-1", node).Text)
 		}
 	}
-	// Each system runs one of the two ways to set up.
-	if h.drains && len(h.unused) != 1 {
+	// Each system runs one of the two ways to set up, and rollBack the last two scripts.
+	if h.drains && len(h.unused) != 1+2 {
 		t.Errorf("commands of the runbook were not run: %v", h.unused)
 	}
 	defer clear(h.drained)

@@ -41,7 +41,7 @@ import (
 
 const (
 	upgradeCluster = "upgrade"
-	// These are the versions in docs/upgrade.md and docs/upgrade-runbook.md.
+	// These are the versions in docs/tasks/upgrade-runbook.md.
 	oldVersion, newVersion = "v1.36.3", "v1.37.2"
 
 	// settleLimit is for all programs to be back, and to have their leaders, after something was done to a node.
@@ -91,7 +91,7 @@ func systems(t *testing.T) []system {
 	return found
 }
 
-// Three control planes are upgraded with the commands of docs/upgrade-runbook.md, and return as docs/upgrade.md says. At no time
+// Three control planes are upgraded with the commands of docs/tasks/upgrade-runbook.md, and rolled back. At no time
 // does a kube-controller-manager or kube-scheduler lead that is newer than a kube-apiserver, other than that of the last
 // node once it is drained.
 func TestUpgrade(t *testing.T) {
@@ -132,7 +132,7 @@ type hosts struct {
 
 func startHosts(t *testing.T, s system) *hosts {
 	t.Helper()
-	page, err := guide.Read("docs/upgrade-runbook.md")
+	page, err := guide.Read("docs/tasks/upgrade-runbook.md")
 	must(t, err)
 	plugin, err := framework.BuildShippedLeasectl(t.Context())
 	must(t, err)
@@ -229,7 +229,7 @@ func (h *hosts) run(ctx context.Context, node, folder, script string) (string, e
 		"bash", "-euo", "pipefail", "-c", script)
 }
 
-// setFlags does what docs/upgrade-runbook.md says once: it adds the flags that follow the sentence to the ClusterConfiguration, and
+// setFlags does what docs/tasks/upgrade-runbook.md says once: it adds the flags that follow the sentence to the ClusterConfiguration, and
 // has kubeadm write each node's manifests anew.
 func (h *hosts) setFlags(t *testing.T, sentence string) {
 	t.Helper()
@@ -292,10 +292,10 @@ func withFlags(configuration, more string) (string, error) {
 	return string(out), err
 }
 
-// checkGates does what docs/deploy.md says to see what kube-apiserver serves.
+// checkGates does what docs/tasks/deploy.md says to see what kube-apiserver serves.
 func (h *hosts) checkGates(t *testing.T) {
 	t.Helper()
-	page, err := guide.Read("docs/deploy.md")
+	page, err := guide.Read("docs/tasks/deploy.md")
 	must(t, err)
 	for _, sentence := range []string{"## What kube-apiserver has to serve", "To see whether the gate is on:"} {
 		script, want, err := page.SessionAfter(sentence)
@@ -303,7 +303,7 @@ func (h *hosts) checkGates(t *testing.T) {
 		got, err := h.run(t.Context(), h.Nodes[0], "", script.Text)
 		must(t, err)
 		if !slices.Equal(strings.Fields(got), strings.Fields(want)) {
-			t.Errorf("docs/deploy.md promises\n%sfor\n%sand what comes is\n%s", want, script.Text, got)
+			t.Errorf("docs/tasks/deploy.md promises\n%sfor\n%sand what comes is\n%s", want, script.Text, got)
 		}
 	}
 }
@@ -333,7 +333,7 @@ func (h *hosts) installCoordinators(t *testing.T, image string) {
 	h.coordinators = true
 	ctx, cancel := context.WithTimeout(t.Context(), settleLimit)
 	defer cancel()
-	must(t, h.recorder.WaitFor(ctx, "a coordinator of ours to be active", began, func(r record.Recording) bool {
+	must(t, h.recorder.WaitFor(ctx, "a lease-coordinator to be active", began, func(r record.Recording) bool {
 		active, ok := r.Leader(coordinatorLock)
 		return ok && active.Process.Kind == framework.CoordinatorKind
 	}))
@@ -456,7 +456,7 @@ func (h *hosts) judge(t *testing.T, began, skewAllowed time.Time) record.Result 
 
 func (h *hosts) rollBack(t *testing.T) record.Result {
 	t.Helper()
-	page, err := guide.Read("docs/upgrade.md")
+	page, err := guide.Read("docs/tasks/upgrade-runbook.md")
 	must(t, err)
 	components, err := page.After("kubeadm does not downgrade Kubernetes.")
 	must(t, err)

@@ -178,7 +178,7 @@ func (r *Receivers) fenceConfigMaps(ctx context.Context) error {
 		return fmt.Errorf("creating a ConfigMap: %w", err)
 	}
 	lower := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"9"}}}`, v1alpha1.FencingTokenAnnotation)
-	return framework.WaitFor(ctx, "the policy to be in force", func(ctx context.Context) (bool, error) {
+	return framework.WaitFor(ctx, "the policy to be in effect", func(ctx context.Context) (bool, error) {
 		_, err := configMaps.Patch(ctx, marked.Name, types.MergePatchType, lower, metav1.PatchOptions{DryRun: []string{metav1.DryRunAll}})
 		if apierrors.IsForbidden(err) {
 			return true, nil

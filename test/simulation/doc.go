@@ -44,5 +44,5 @@
 //
 // # What no coordinator can prevent
 //
-// See docs/simulation.md. Such overlaps are counted, and any other is a violation.
+// See docs/contributing/simulation.md. Such overlaps are counted, and any other is a violation.
 package simulation

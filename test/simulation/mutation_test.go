@@ -36,7 +36,7 @@ import (
 func TestMutationsAreCaught(t *testing.T) {
 	tests := []struct {
 		name string
-		// rules are those of docs/protocol.md that it breaks.
+		// rules are those of docs/concepts/protocol.md that it breaks.
 		rules  string
 		mutate Mutate
 		// want is part of the violation.
@@ -301,12 +301,12 @@ func TestMutationsAreCaught(t *testing.T) {
 	}
 }
 
-var update = flag.Bool("update", false, "write the table of docs/simulation.md anew")
+var update = flag.Bool("update", false, "write the table of docs/contributing/simulation.md anew")
 
-// compareTable compares the table with that of docs/simulation.md, which is the last thing there.
+// compareTable compares the table with that of docs/contributing/simulation.md, which is the last thing there.
 func compareTable(t *testing.T, table string) {
 	t.Helper()
-	const page = "../../docs/simulation.md"
+	const page = "../../docs/contributing/simulation.md"
 	content, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)

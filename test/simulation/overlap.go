@@ -14,7 +14,7 @@
 
 package simulation
 
-// Overlap is a kind of overlap of two leaders that no coordinator can prevent. docs/simulation.md explains each.
+// Overlap is a kind of overlap of two leaders that no coordinator can prevent. docs/contributing/simulation.md explains each.
 type Overlap struct {
 	Cause string
 	// Elector is what the former leader runs.

@@ -38,7 +38,7 @@ const Nodes = 3
 // settleTimeout bounds the wait for leaders after a step, beyond the claim of a leader that is gone.
 const settleTimeout = 90 * time.Second
 
-// RunbookRetryPeriod is --leader-elect-retry-period in docs/upgrade-runbook.md.
+// RunbookRetryPeriod is --leader-elect-retry-period in docs/tasks/upgrade-runbook.md.
 const RunbookRetryPeriod = 500 * time.Millisecond
 
 // Election is how the instances of a component elect their leader.
@@ -60,7 +60,7 @@ type Options struct {
 	// RenewDeadline of the components: how long a leader does without its kube-apiserver, whose restart takes longer
 	// the busier the machine is. Leases last 5 s longer. Default: 10 s, as the components have it.
 	RenewDeadline time.Duration
-	// Runbook gives all components the retry period of docs/upgrade-runbook.md and, where they have it, its alpha gate.
+	// Runbook gives all components the retry period of docs/tasks/upgrade-runbook.md and, where they have it, its alpha gate.
 	Runbook bool
 	// CoordinatorBinary to run. Default: what framework.BuildCoordinator builds.
 	CoordinatorBinary string

@@ -13,7 +13,7 @@
 // limitations under the License.
 
 // Package v1alpha1 is the coordinator's configuration file, version config.lease-coordinator.dev/v1alpha1.
-// docs/configuration.md describes it for operators.
+// docs/reference/configuration.md describes it for operators.
 //
 // It imports only API machinery. The coordinator decides what a file means.
 //

@@ -12,7 +12,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# docs/configuration.md describes every field. Changes here, or to the ConfigMap in the cluster, take effect without a
+# docs/reference/configuration.md describes every field. Changes here, or to the ConfigMap in the cluster, take effect without a
 # restart, except for the fields marked so there.
 apiVersion: config.lease-coordinator.dev/v1alpha1
 kind: CoordinatorConfiguration

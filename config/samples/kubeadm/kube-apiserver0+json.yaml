@@ -14,7 +14,7 @@
 
 # kubeadm: --patches. Serves LeaseCandidate, and keeps the fields by which a holder is told to make room.
 # The API alone will do: without the gate no in-tree coordinator runs, and the coordinator ends a term by
-# revoking the lease. See docs/deploy.md.
+# revoking the lease. See docs/tasks/deploy.md.
 - op: add
   path: /spec/containers/0/command/-
   value: --runtime-config=coordination.k8s.io/v1beta1=true

@@ -13,7 +13,7 @@
 # limitations under the License.
 
 # kubeadm: --patches. Makes kube-controller-manager register a LeaseCandidate and lead only while it is named.
-# The second gate is alpha; remove it before Kubernetes 1.36. docs/upgrade-runbook.md has its price, and that of the retry period.
+# The second gate is alpha; remove it before Kubernetes 1.36. docs/tasks/upgrade-runbook.md has its price, and that of the retry period.
 - op: add
   path: /spec/containers/0/command/-
   value: --feature-gates=CoordinatedLeaderElection=true,ControllerManagerReleaseLeaderElectionLockOnExit=true

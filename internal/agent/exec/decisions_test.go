@@ -29,10 +29,10 @@ func TestLifetime(t *testing.T) {
 		claim, drain, told, want time.Duration
 	}{
 		"leads": {15 * s, 5 * s, -1, 14 * s},
-		"leads, and the claim is about to run out": {s, 5 * s, -1, 0},
-		"told just now":    {15 * s, 5 * s, 0, 4 * s},
-		"told a while ago": {13 * s, 5 * s, 3 * s, s},
-		"told, and the claim runs out before that":    {3 * s, 5 * s, s, 2 * s},
+		"leads, and the claim is about to expire": {s, 5 * s, -1, 0},
+		"told just now":                               {15 * s, 5 * s, 0, 4 * s},
+		"told a while ago":                            {13 * s, 5 * s, 3 * s, s},
+		"told, and the claim expires before that":     {3 * s, 5 * s, s, 2 * s},
 		"told so long ago that time is up":            {13 * s, 5 * s, 4 * s, 0},
 		"a short drain keeps most of it":              {15 * s, 400 * time.Millisecond, 0, 300 * time.Millisecond},
 		"a long drain reserves no more than a second": {60 * s, 20 * s, 0, 19 * s},

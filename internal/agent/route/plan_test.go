@@ -218,7 +218,7 @@ func TestLabelPlan(t *testing.T) {
 		{"of a later term", of("", "ns/web 101"), true, nil, true},
 		{"at the end", of("leader", "ns/web 100"), false, of("", "ns/web 100"), false},
 		{"at the end, taken already", of("", "ns/web 100"), false, nil, false},
-		{"at the end, while the label may be under way", of("", ""), false, of("", "ns/web 100"), false},
+		{"at the end, while the label may be in progress", of("", ""), false, of("", "ns/web 100"), false},
 		{"a former leader's", of("leader", "ns/web 99"), false, of("", "ns/web 100"), false},
 	} {
 		t.Run(test.name, func(t *testing.T) {

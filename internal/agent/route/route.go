@@ -115,7 +115,7 @@ func keep(ctx context.Context, log logr.Logger, s sign, t term) {
 		switch {
 		case err == nil:
 			if said = ""; changed {
-				log.Info("Clients are led here")
+				log.Info("Routing traffic to this Pod")
 			}
 		case ctx.Err() == nil:
 			if !final(err) {
@@ -123,7 +123,7 @@ func keep(ctx context.Context, log logr.Logger, s sign, t term) {
 			}
 			if text := err.Error(); text != said {
 				said = text
-				log.Error(err, "Clients are not led here")
+				log.Error(err, "Could not route traffic to this Pod")
 			}
 		}
 		sleep(ctx, wait)
@@ -136,12 +136,12 @@ func turnAway(ctx context.Context, log logr.Logger, s sign, token string) {
 		_, err := s.set(ctx, token, false)
 		switch {
 		case err == nil:
-			log.Info("Clients are no longer led here")
+			log.Info("Stopped routing traffic to this Pod")
 			return
 		case errors.Is(err, errLater), apierrors.IsNotFound(err):
 			return
 		case ctx.Err() != nil, final(err):
-			log.Error(err, "Clients may be led here until the next leader takes up")
+			log.Error(err, "Traffic may reach this Pod until the next leader takes up")
 			return
 		}
 		sleep(ctx, pause)

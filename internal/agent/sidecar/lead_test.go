@@ -190,7 +190,7 @@ func TestStubbornClient(t *testing.T) {
 		p.Withdraw()
 		pass(5 * time.Second)
 		p.overrun("the time is up")
-		p.set(func() { p.broken = errors.New("leads although its claim ran out") })
+		p.set(func() { p.broken = errors.New("leads although its claim expired") })
 		if status, body := p.ask("GET", "/healthz"); status != 200 {
 			t.Errorf("a restart would only forget the client, but /healthz says %d %s", status, body)
 		}

@@ -43,7 +43,7 @@ func NewResignCommand() *cobra.Command {
 	var wait, pause time.Duration
 	command := &cobra.Command{
 		Use:   "resign",
-		Short: "Have the sidecar of this Pod give up the lease",
+		Short: "Release the lease through this Pod's sidecar",
 		Long: `Makes the sidecar of this Pod give up the lease, and waits until it has. As the sidecar's own preStop hook, it tells
 clients of POST /lead that their term ends as soon as the Pod is to end, while the containers are still stopping.
 

@@ -177,7 +177,7 @@ func TestProber(t *testing.T) {
 		// A check notices that a right was lost, and the work goes on, even with only one of two kinds.
 		s.set(func() { s.denied = "delete" })
 		pass(checkPeriod)
-		expect("a right is lost", 1, "v1beta1", "delete leasecandidates")
+		expect("a permission is lost", 1, "v1beta1", "delete leasecandidates")
 		s.set(func() { s.denied = "" })
 		pass(retryPeriod)
 		expect("it is back", 1, "v1beta1", "")

@@ -271,7 +271,7 @@ func (l *Leadership) compete(ctx context.Context) error {
 func (l *Leadership) lead(ctx context.Context) {
 	from, _ := l.lock.term()
 	if wait := time.Until(from); wait > 0 {
-		l.logger.Info("Took the lock from the in-tree coordinator; waiting for its claim to run out", "lock", l.lock.Describe(), "wait", wait.String())
+		l.logger.Info("Took the lock from the in-tree coordinator; waiting for its claim to expire", "lock", l.lock.Describe(), "wait", wait.String())
 		timer := time.NewTimer(wait)
 		defer timer.Stop()
 		select {

@@ -228,7 +228,7 @@ func TestLockTakenInMidTerm(t *testing.T) {
 				}
 				elapse(leaseLength - time.Second)
 				if l.isActive() {
-					t.Error("active before that claim has run out")
+					t.Error("active before that claim has expired")
 				}
 				elapse(30 * time.Second)
 				if !l.isActive() {

@@ -52,7 +52,7 @@ func TestExplain(t *testing.T) {
 	}
 	f.elapse(7 * time.Second)
 	if x := explained(); x.Leader() != "" || x.Holder() != "" {
-		t.Errorf("run out: %+v", x)
+		t.Errorf("expire: %+v", x)
 	}
 	// Forgotten when it is gone.
 	f.SeeLeaseDeleted(f.lease("a"), false, f.clock)
@@ -82,11 +82,11 @@ func TestRevokedLeaderLeadsOn(t *testing.T) {
 	}
 	f.elapse(14*time.Second - 1)
 	if h := holder(); h != "a" {
-		t.Errorf("before its claim runs out: led by %q", h)
+		t.Errorf("before its claim expires: led by %q", h)
 	}
 	f.elapse(1)
 	if h := holder(); h != "" {
-		t.Errorf("when its claim has run out: led by %q", h)
+		t.Errorf("when its claim has expired: led by %q", h)
 	}
 }
 

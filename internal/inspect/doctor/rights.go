@@ -85,8 +85,8 @@ func (g *gatherer) ownRights() []checks.Review {
 		{Right: rbac.Right{Verb: "list", Group: "", Resource: "pods"}, For: "to see which coordinators run"},
 		{Right: rbac.Right{Verb: "list", Group: "", Resource: "events"}, For: "to see what coordinators decided"},
 		{Right: rbac.Right{Verb: "list", Group: "admissionregistration.k8s.io", Resource: policies}, For: "to see which policies guard candidates"},
-		{Right: rbac.Right{Verb: "create", Group: authorizationv1.GroupName, Resource: "subjectaccessreviews"}, For: "to check the coordinator's rights"},
-		{Right: rbac.Right{Verb: "patch", Group: coordinationv1.GroupName, Resource: leases}, For: "to step in by annotations"},
-		{Right: rbac.Right{Verb: "patch", Group: coordinationv1.GroupName, Resource: candidateResource}, For: "to step in by annotations"},
+		{Right: rbac.Right{Verb: "create", Group: authorizationv1.GroupName, Resource: "subjectaccessreviews"}, For: "to check the coordinator's permissions"},
+		{Right: rbac.Right{Verb: "patch", Group: coordinationv1.GroupName, Resource: leases}, For: "to move leadership"},
+		{Right: rbac.Right{Verb: "patch", Group: coordinationv1.GroupName, Resource: candidateResource}, For: "to move leadership"},
 	}
 }

@@ -194,9 +194,9 @@ func (x *Explanation) holderText() string {
 func (x *Explanation) claimText() string {
 	left := x.claim.End().Sub(x.Now.Time)
 	if left <= 0 {
-		return fmt.Sprintf("ran out %s ago", console.Rounded(-left))
+		return fmt.Sprintf("expired %s ago", console.Rounded(-left))
 	}
-	return fmt.Sprintf("runs out in %s", console.Rounded(left))
+	return fmt.Sprintf("expires in %s", console.Rounded(left))
 }
 
 func relative(d time.Duration) string {

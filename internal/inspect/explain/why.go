@@ -73,10 +73,10 @@ func (w *why) of(i int) string {
 	case holds:
 		return w.ofHolder()
 	case w.holder == v1alpha1.RevokedHolder && c.Name == revoked(w.Explanation):
-		return "its term was ended; it may keep working until its claim runs out, at " + protocol.Timestamp(w.Claim.End())
+		return "its term was ended; it may keep working until its claim expires, at " + protocol.Timestamp(w.Claim.End())
 	}
 	if expired {
-		return "let its claim run out; " + w.other(i)
+		return "let its claim expire; " + w.other(i)
 	}
 	return w.other(i)
 }
@@ -154,9 +154,9 @@ func (w *why) ofNext() string {
 		if former == "" {
 			former = "the former leader"
 		}
-		return fmt.Sprintf("is appointed when the claim of %s runs out, at %s", former, protocol.Timestamp(w.Claim.End()))
+		return fmt.Sprintf("is appointed when the claim of %s expires, at %s", former, protocol.Timestamp(w.Claim.End()))
 	case d.Reason == election.ReasonEndOfTerm:
-		return fmt.Sprintf("is preferred: takes over when %s releases the lease, or when its claim runs out", w.holder)
+		return fmt.Sprintf("is preferred: takes over when %s releases the lease, or when its claim expires", w.holder)
 	}
 	return "is preferred next, and then takes over from " + w.holder
 }

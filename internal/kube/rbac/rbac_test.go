@@ -112,7 +112,7 @@ func TestRightsGranted(t *testing.T) {
 	scope := scopes()["namespaces"]
 	a := &authorizer{listed: all(scope)}
 	if err := Check(t.Context(), a, all(scope), NoNamespaceOfOurs); err != nil || a.single != 0 || a.rules != 4 {
-		t.Errorf("listed: %v, %d reviews of rules and %d of single rights", err, a.rules, a.single)
+		t.Errorf("listed: %v, %d reviews of rules and %d of single permissions", err, a.rules, a.single)
 	}
 	a = &authorizer{unlisted: all(scope)}
 	if err := Check(t.Context(), a, all(scope), NoNamespaceOfOurs); err != nil || a.single != len(all(scope)) {
@@ -127,7 +127,7 @@ func TestRightsGranted(t *testing.T) {
 	one := wanted[0]
 	one.Name = "one"
 	if err := Check(t.Context(), &authorizer{listed: []Right{one}}, wanted, NoNamespaceOfOurs); err == nil {
-		t.Error("the right to one object was taken for that to all")
+		t.Error("the permission to one object was taken for that to all")
 	}
 }
 

@@ -84,7 +84,7 @@ func (r result) print(w io.Writer) {
 	})
 	fmt.Fprintln(w)
 	for _, system := range slices.Concat(ours, peers) {
-		fmt.Fprintf(w, "two leaders at work with %s: %s\n", system, r.overlapped(system))
+		fmt.Fprintf(w, "two leaders at once with %s: %s\n", system, r.overlapped(system))
 	}
 	fmt.Fprintf(w, "two writes and a watch event, which no hand-off can be faster than: %s\n", r.noise())
 	for _, line := range r.toFloor() {
@@ -103,13 +103,13 @@ func (r result) write(name string) error {
 }
 
 var headings = map[string]string{
-	library: "[library](library.md)", gateOn: "client-go, gate on", gateOff: "client-go, gate off", alone: alone, inTree: "in-tree coordinator", plain: "plain client-go",
+	library: "[library](../tasks/library.md)", gateOn: "client-go, gate on", gateOff: "client-go, gate off", alone: alone, adopted: "[adopted](../tasks/adopt.md)", inTree: "in-tree coordinator", plain: "plain client-go",
 }
 
 // page is the table in Markdown.
 func (r result) page(name string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, `<!-- Written by make bench OUT=docs/benchmarks. -->
+	fmt.Fprintf(&b, `<!-- Written by make bench OUT=docs/reference/benchmarks. -->
 
 # Benchmarks
 
@@ -140,13 +140,13 @@ client-go has it. These are medians; [%s.json](%s.json) has the rest.
 			b.WriteString(row + "\n")
 		}
 	}
-	row := "| two leaders at work |"
+	row := "| two leaders at once |"
 	for _, system := range systems {
 		row += " " + r.overlapped(system) + " |"
 	}
 	b.WriteString(row + "\n")
 	fmt.Fprintf(&b, `
-The first three columns have this project's coordinator. An empty cell means that there is no such thing: plain leader election knows
+The first three columns and the adopted one have this project's coordinator. An empty cell means that there is no such thing: plain leader election knows
 no better candidate. A rolling restart is the sum of the times in which nobody worked. Of equal client-go candidates the
 oldest leads, as KEP-4355 has it, and that is the one to be replaced next, so leadership moves several times. Without a coordinator, the
 first election waits for a leader whose Lease may have been deleted.

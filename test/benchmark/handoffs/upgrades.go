@@ -65,7 +65,7 @@ func measureUpgrades(ctx context.Context, cycles int) (err error) {
 				if err != nil {
 					return err
 				}
-				// As the components have it by docs/upgrade-runbook.md.
+				// As the components have it by docs/tasks/upgrade-runbook.md.
 				g.releases, g.retry = true, upgrade.RunbookRetryPeriod
 				u, err := g.upgrade(measuring)
 				if err != nil {

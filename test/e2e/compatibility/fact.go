@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package compatibility is docs/compatibility.md: a Fact is what a test has seen of one kind of candidate in one kind of
+// Package compatibility is docs/reference/compatibility.md: a Fact is what a test has seen of one kind of candidate in one kind of
 // cluster, which it tells in its output; Read finds them there, and a Page is made of all of them. So nothing is in the page
 // that no test has seen, and a test that sees something else fails make test-all.
 package compatibility

@@ -34,7 +34,7 @@ how leadership moves from the present leader to the candidate that the strategy 
 |---|---|
 | fields | The leader is told by the Lease's ` + "`spec.preferredHolder`" + `, and hands over |
 | annotation | The leader is told by an annotation on the Lease, and hands over |
-| revoked | The coordinator takes the lease in its own name, and names the successor when the leader's claim has run out |
+| revoked | The coordinator takes the lease in its own name, and names the successor when the leader's claim has expired |
 | waits | The leader stays until it stops by itself. Then any other candidate may lead, whatever the strategy |
 | nobody leads | Candidates wait to be appointed, but nobody appoints them |
 | – | Not tested |
@@ -99,10 +99,10 @@ func Parts(page string) (processes, releases, pods string) {
 	return page, releases, pods
 }
 
-// Releases returns the part of docs/compatibility.md that TestReleases has told.
+// Releases returns the part of docs/reference/compatibility.md that TestReleases has told.
 func Releases(told []Told) string { return onReleases + list(told) }
 
-// Pods returns the part of docs/compatibility.md that clusters of kind have told.
+// Pods returns the part of docs/reference/compatibility.md that clusters of kind have told.
 func Pods(told []Told) string { return inPods + list(told) }
 
 // list returns a table with a line for each fact.
@@ -118,7 +118,7 @@ func list(told []Told) string {
 		strings.Join(slices.Compact(lines), "")
 }
 
-// Page returns the part of docs/compatibility.md that end-to-end tests have told. It fails if two of them have seen different
+// Page returns the part of docs/reference/compatibility.md that end-to-end tests have told. It fails if two of them have seen different
 // things of the same.
 func Page(told []Told) (string, error) {
 	rows := map[string]*row{}

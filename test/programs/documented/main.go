@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Command documented is the program that docs/library.md begins with, for tests that run it as it is printed there. It shows
+// Command documented is the program that docs/tasks/library.md begins with, for tests that run it as it is printed there. It shows
 // nothing else: test/programs/worker is the one to test the library with.
 package main
 

@@ -84,7 +84,7 @@ var (
 	}
 	candidateAnnotation = &Outcome{
 		ID: "candidate-annotation-invalid", Severity: Warning,
-		When:   "An annotation or label of ours on a LeaseCandidate has an invalid value, or a name that has no meaning there.",
+		When:   "An annotation or label of lease-coordinator.dev on a LeaseCandidate has an invalid value, or a name that has no meaning there.",
 		Impact: "It is ignored, but lease-coordinator.dev/ineligible keeps a candidate from leading whatever its value.",
 		Remedy: "Correct it, or remove it: `kubectl -n NAMESPACE annotate RESOURCE NAME ANNOTATION-`.",
 	}

@@ -13,7 +13,7 @@
 // limitations under the License.
 
 // Package checks has the checks of coordinator doctor: facts about a cluster in, findings out. Each check is a function in the
-// table of All, with every outcome that it can have; docs/doctor.md is generated from that table. It is pure: package doctor
+// table of All, with every outcome that it can have; docs/reference/doctor.md is generated from that table. It is pure: package doctor
 // gathers the facts, and prints the findings.
 //
 // Who leads a lease, and why, is decided by internal/election, which the checks ask.

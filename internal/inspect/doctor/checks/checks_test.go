@@ -327,11 +327,11 @@ func TestOutcomes(t *testing.T) {
 		{name: "a stray label", change: routed(func(r *Routes) { r.Pods[1].Labels = r.Pods[0].Labels }), want: []string{"route-stray-label"}, says: "role=leader, but web-1 leads"},
 		{name: "a policy without a binding", change: func(f *Facts) { f.Policies.Bound = nil }, want: []string{"policy-unbound"}, says: "lease-coordinator-candidates"},
 
-		{name: "a right is missing", change: func(f *Facts) { f.Rights.Reviews[0].Allowed = false }, want: []string{"rights-missing"}, says: "may not patch leases.coordination.k8s.io in all namespaces"},
-		{name: "a right to what is not served is missing", change: func(f *Facts) {
+		{name: "a permission is missing", change: func(f *Facts) { f.Rights.Reviews[0].Allowed = false }, want: []string{"rights-missing"}, says: "may not patch leases.coordination.k8s.io in all namespaces"},
+		{name: "a permission to what is not served is missing", change: func(f *Facts) {
 			f.Rights.Reviews[0] = Review{Right: rbac.Right{Verb: "delete", Group: v1alpha1.Group, Resource: "leasecandidates"}}
 		}, want: []string{"rights-spare"}},
-		{name: "a right to what is served is missing", change: all(answers(func(_ int, a *Answer) { a.Custom = []string{"v1alpha1"} }), func(f *Facts) {
+		{name: "a permission to what is served is missing", change: all(answers(func(_ int, a *Answer) { a.Custom = []string{"v1alpha1"} }), func(f *Facts) {
 			f.Rights.Reviews[0] = Review{Right: rbac.Right{Verb: "delete", Group: v1alpha1.Group, Resource: "leasecandidates"}}
 		}), want: []string{"rights-missing"}},
 		{name: "you lack a right", change: func(f *Facts) { f.OwnRights[0].Allowed = false }, want: []string{"your-rights-missing"}, says: "to see who leads"},
@@ -375,7 +375,7 @@ func TestOutcomes(t *testing.T) {
 		{name: "this machine's clock", change: func(f *Facts) { f.Ahead = 3 * time.Second }, want: []string{"clock-local"}, says: "3s behind the API server's"},
 		{name: "this machine's clock, hardly", change: func(f *Facts) { f.Ahead = -2 * time.Second }},
 
-		{name: "nobody leads", change: replaceLease("n1", time.Hour), want: []string{"lease-vacant"}, says: "the claim of n1 ran out"},
+		{name: "nobody leads", change: replaceLease("n1", time.Hour), want: []string{"lease-vacant"}, says: "the claim of n1 expired"},
 		{name: "nobody leads for a moment", change: replaceLease("n1", 2*time.Minute)},
 		{name: "nobody ever led", change: func(f *Facts) { f.Leases.List = nil }, want: []string{"lease-vacant"}, says: "nobody has held it for 1h0m0s; waiting: 2 candidates"},
 		{name: "it was released a minute ago", change: replaceLease("", time.Minute)},
@@ -439,7 +439,7 @@ func TestOutcomes(t *testing.T) {
 		{name: "another coordinator's namespace", change: all(replaceLease("legacy", time.Second), func(f *Facts) { f.Namespaces = []string{"other"} })},
 		{name: "the coordinator's namespace", change: all(replaceLease("legacy", time.Second), func(f *Facts) { f.Namespaces = []string{"other", "apps"} }), want: []string{"holder-uncoordinated"}},
 
-		{name: "held by somebody who is none", change: replaceLease("legacy", time.Second), want: []string{"holder-uncoordinated"}, says: "held by legacy, which is not among n1, n2; unless renewed, its claim runs out at 2026-03-02T10:00:14Z"},
+		{name: "held by somebody who is none", change: replaceLease("legacy", time.Second), want: []string{"holder-uncoordinated"}, says: "held by legacy, which is not among n1, n2; unless renewed, its claim expires at 2026-03-02T10:00:14Z"},
 		{name: "revoked", change: replaceLease(v1alpha1.RevokedHolder, time.Second)},
 
 		{name: "no duration", change: replaceLease("n1", time.Second, func(l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = nil }), want: []string{"timing-no-duration"}},
@@ -574,7 +574,7 @@ func TestUnknown(t *testing.T) {
 		"policies":         {func(f *Facts) { f.Policies = Policies{Unknown: no} }, []string{"policy", "fencing"}},
 		"rights":           {func(f *Facts) { f.Rights = Rights{Unknown: no} }, []string{"rights"}},
 		"one right":        {func(f *Facts) { f.Rights.Reviews[1].Unknown = no }, []string{"rights"}},
-		"your rights":      {func(f *Facts) { f.OwnRights[0].Unknown = no }, []string{"your-rights"}},
+		"your permissions": {func(f *Facts) { f.OwnRights[0].Unknown = no }, []string{"your-rights"}},
 		"leases":           {func(f *Facts) { f.Leases = Leases{Unknown: no} }, leases},
 		"candidates":       {func(f *Facts) { f.Candidates = Candidates{Unknown: no} }, append([]string{"priorities", "candidate-annotations"}, slices.DeleteFunc(slices.Clone(leases), func(c string) bool { return c == "coordinators" })...)},
 		"events":           {func(f *Facts) { f.Events.Unknown = no }, []string{"decisions", "take-ups"}},

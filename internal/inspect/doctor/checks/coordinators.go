@@ -53,20 +53,20 @@ var (
 	coordinatorNone = &Outcome{
 		ID: "coordinator-none", Severity: Error,
 		When:   "No coordinator holds the lock, and no in-tree coordinator is active.",
-		Impact: "Leaders stay in office, but one that stops is not replaced.",
-		Remedy: "Start the coordinator (docs/deploy.md). If it runs with another lock, name that here: `--leader-elect-resource-namespace`, `--leader-elect-resource-name`, `--in-tree`.",
+		Impact: "Leaders stay, but one that stops is not replaced.",
+		Remedy: "Start the coordinator (docs/tasks/deploy.md). If it runs with another lock, name that here: `--leader-elect-resource-namespace`, `--leader-elect-resource-name`, `--in-tree`.",
 	}
 	coordinatorSilent = &Outcome{
 		ID: "coordinator-silent", Severity: Error,
 		When:   "A coordinator holds the lock but does not renew it, and no in-tree coordinator is active.",
-		Impact: "It is gone, or cannot reach the API server. Leaders stay in office, but one that stops is not replaced.",
+		Impact: "It is gone, or cannot reach the API server. Leaders stay, but one that stops is not replaced.",
 		Remedy: "Read its log and its /readyz/coordinating, and check whether its Pods run: `kubectl -n NAMESPACE get pods`.",
 	}
 	coordinatorInTree = &Outcome{
 		ID: "coordinator-in-tree", Severity: Note,
-		When:   "No coordinator of ours is active; the in-tree coordinator is.",
+		When:   "No lease-coordinator is active; the in-tree coordinator is.",
 		Impact: "kube-apiserver coordinates OldestEmulationVersion leases, and nobody the others.",
-		Remedy: "Start the coordinator (docs/deploy.md) if it is meant to run here.",
+		Remedy: "Start the coordinator (docs/tasks/deploy.md) if it is meant to run here.",
 	}
 	coordinatorForeign = &Outcome{
 		ID: "coordinator-foreign", Severity: Error,
@@ -84,15 +84,15 @@ var (
 	versionSkew = &Outcome{
 		ID: "coordinator-version-skew", Severity: Note,
 		When:   "The coordinator's Pods run different images.",
-		Impact: "A rollout is under way, or has stopped half-way. Which version decides depends on who holds the lock.",
+		Impact: "A rollout is in progress, or has stopped half-way. Which version decides depends on who holds the lock.",
 		Remedy: "`kubectl -n NAMESPACE rollout status deployment/lease-coordinator`. For static Pods, bring the same manifest to every host.",
 	}
 
 	policyNone = &Outcome{
 		ID: "policy-none", Severity: Note,
 		When:   "No admission policy of this project guards LeaseCandidates.",
-		Impact: "Whoever may create a LeaseCandidate can be appointed to the Lease that it names, even without the right to write that Lease.",
-		Remedy: "`kubectl apply -k config/policy` (docs/trust-model.md).",
+		Impact: "Whoever may create a LeaseCandidate can be appointed to the Lease that it names, even without the permission to write that Lease.",
+		Remedy: "`kubectl apply -k config/policy` (docs/concepts/trust-model.md).",
 	}
 	policyUnbound = &Outcome{
 		ID: "policy-unbound", Severity: Warning,
@@ -270,6 +270,6 @@ func checkPolicy(x *examination, f *findings) {
 	case len(unbound) > 0:
 		f.add(policyUnbound, cluster, "without a binding: "+few(unbound))
 	default:
-		f.fine("in force: " + few(p.Installed))
+		f.fine("in effect: " + few(p.Installed))
 	}
 }

@@ -62,7 +62,7 @@ var (
 	}
 	leaseVacant = &Outcome{
 		ID: "lease-vacant", Severity: Error,
-		When:   "Candidates wait, but nobody leads: the last claim on the lease ran out, or there never was one, and nobody has been appointed for longer than an election takes.",
+		When:   "Candidates wait, but nobody leads: the last claim on the lease expired, or there never was one, and nobody has been appointed for longer than an election takes.",
 		Impact: "The work that the lease guards is not done.",
 		Remedy: "Check whether a coordinator is active (above), and what it would do: `coordinator explain -n NAMESPACE NAME`.",
 	}
@@ -122,7 +122,7 @@ var (
 	timingShort = &Outcome{
 		ID: "timing-short", Severity: Warning,
 		When:   "The holder's lease duration is not longer than the election duration.",
-		Impact: "Candidates may take an election duration to answer, so the successor may not be known when the claim runs out. Failovers take longer than necessary, and one slow request ends a term.",
+		Impact: "Candidates may take an election duration to answer, so the successor may not be known when the claim expires. Failovers take longer than necessary, and one slow request ends a term.",
 		Remedy: "Lengthen the candidates' lease duration (15 s is usual), or shorten `--election-duration` to slightly more than one round trip of the slowest candidate.",
 	}
 	timingLong = &Outcome{
@@ -147,7 +147,7 @@ var (
 	leasePreemption = &Outcome{
 		ID: "lease-preemption-never", Severity: Note,
 		When:   "A Lease has the annotation lease-coordinator.dev/preemption=never.",
-		Impact: "A healthy leader stays in office, even if a candidate ranks above it.",
+		Impact: "A healthy leader stays, even if a candidate ranks above it.",
 		Remedy: "When it is no longer needed: `kubectl -n NAMESPACE annotate lease NAME lease-coordinator.dev/preemption-`.",
 	}
 	leaseOverride = &Outcome{
@@ -158,7 +158,7 @@ var (
 	}
 	leaseAnnotation = &Outcome{
 		ID: "lease-annotation-invalid", Severity: Warning,
-		When:   "An annotation or label of ours on a Lease has an invalid value, or a name that has no meaning there.",
+		When:   "An annotation or label of lease-coordinator.dev on a Lease has an invalid value, or a name that has no meaning there.",
 		Impact: "It is ignored.",
 		Remedy: "Correct it, or remove it: `kubectl -n NAMESPACE annotate lease NAME ANNOTATION-`.",
 	}
@@ -279,7 +279,7 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 	patience := x.Settings.ElectionDuration + election.MaxTakeUp
 	if c.claim.Holder != "" && c.claim.Holder != v1alpha1.RevokedHolder {
 		if over := x.Now.Sub(c.claim.End()); over > patience {
-			f.add(leaseVacant, c.about(), fmt.Sprintf("the claim of %s ran out %s ago; waiting: %s", c.claim.Holder, seconds(over), plural(live, "candidate")))
+			f.add(leaseVacant, c.about(), fmt.Sprintf("the claim of %s expired %s ago; waiting: %s", c.claim.Holder, seconds(over), plural(live, "candidate")))
 		}
 		return
 	}
@@ -428,7 +428,7 @@ func (x *examination) checkHolder(c *contest, f *findings) {
 	if slices.ContainsFunc(c.candidates, func(candidate Candidate) bool { return candidate.Name == holder }) {
 		return
 	}
-	f.add(holderUncoordinated, c.about(), fmt.Sprintf("held by %s, which is not among %s; unless renewed, its claim runs out at %s",
+	f.add(holderUncoordinated, c.about(), fmt.Sprintf("held by %s, which is not among %s; unless renewed, its claim expires at %s",
 		holder, few(names(c.candidates)), c.claim.End().UTC().Format(time.RFC3339)))
 }
 

@@ -25,27 +25,27 @@ import (
 var (
 	rightsMissing = &Outcome{
 		ID: "rights-missing", Severity: Error,
-		When:   "The coordinator lacks a right that it needs. Each right has its own row.",
-		Impact: "The coordinator reports this in /readyz/coordinating, and does what it can without the right.",
+		When:   "The coordinator lacks a permission that it needs. Each permission has its own row.",
+		Impact: "The coordinator reports this in /readyz/coordinating, and does what it can without the permission.",
 		Remedy: "Apply the roles of this release, `kubectl apply -k config/rbac`, or add the rule to your own. No restart is needed. If the coordinator runs as another user, as the static Pod does, name it with `--coordinator-user`.",
 	}
 	rightsSpare = &Outcome{
 		ID: "rights-spare", Severity: Note,
-		When:   "The coordinator lacks a right to a kind of LeaseCandidate that is not served.",
+		When:   "The coordinator lacks a permission to a kind of LeaseCandidate that is not served.",
 		Impact: "None until that kind is served.",
 		Remedy: "Apply the roles of this release: `kubectl apply -k config/rbac`.",
 	}
 	ownRights = &Outcome{
 		ID: "your-rights-missing", Severity: Note,
-		When:   "You lack a right that this examination needs, or that you would need to step in by annotations.",
-		Impact: "What the right is for was not checked, or cannot be done by you.",
-		Remedy: "Ask somebody who has these rights, or ask for them.",
+		When:   "You lack a permission that this examination needs, or that you would need to move leadership.",
+		Impact: "What the permission is for was not checked, or cannot be done by you.",
+		Remedy: "Ask somebody who has these permissions, or ask for them.",
 	}
 )
 
 var rightsChecks = []Check{
-	{ID: "rights", Question: "Does the coordinator have the rights that it needs? Each verb is checked by a SubjectAccessReview, or else by impersonating the coordinator.", Outcomes: []*Outcome{rightsMissing, rightsSpare}, run: checkRights},
-	{ID: "your-rights", Question: "Do you have the rights that this examination needs?", Outcomes: []*Outcome{ownRights}, run: checkOwnRights},
+	{ID: "rights", Question: "Does the coordinator have the permissions that it needs? Each verb is checked by a SubjectAccessReview, or else by impersonating the coordinator.", Outcomes: []*Outcome{rightsMissing, rightsSpare}, run: checkRights},
+	{ID: "your-rights", Question: "Do you have the permissions that this examination needs?", Outcomes: []*Outcome{ownRights}, run: checkOwnRights},
 }
 
 func checkRights(x *examination, f *findings) {
@@ -73,7 +73,7 @@ func checkRights(x *examination, f *findings) {
 		}
 	}
 	if lacking == 0 {
-		f.fine(fmt.Sprintf("%s has all %s that it needs (%s)", x.Rights.Subject, plural(granted, "right"), x.Rights.How))
+		f.fine(fmt.Sprintf("%s has all %s that it needs (%s)", x.Rights.Subject, plural(granted, "permission"), x.Rights.How))
 	}
 }
 
@@ -103,6 +103,6 @@ func checkOwnRights(x *examination, f *findings) {
 		f.add(ownRights, cluster, "you may not: "+strings.Join(missing, "; "))
 	}
 	if len(f.list) == 0 {
-		f.fine("you have all the rights that this needs")
+		f.fine("you have all the permissions that this needs")
 	}
 }

@@ -51,8 +51,8 @@ var (
 	serverMixed = &Outcome{
 		ID: "server-mixed", Severity: Note,
 		When:   "The kube-apiservers that answered run different versions.",
-		Impact: "An upgrade is under way, or has stopped half-way. What the API serves depends on which kube-apiserver answers.",
-		Remedy: "None needed while the upgrade is under way.",
+		Impact: "An upgrade is in progress, or has stopped half-way. What the API serves depends on which kube-apiserver answers.",
+		Remedy: "None needed while the upgrade is in progress.",
 	}
 	serverClocks = &Outcome{
 		ID: "server-clocks", Severity: Warning,
@@ -108,7 +108,7 @@ var (
 	lifetimeLimited = &Outcome{
 		ID: "candidate-api-limited", Severity: Note,
 		When:   "Kubernetes has announced the end of the native LeaseCandidate that is served.",
-		Impact: "kube-apiserver VERSION and later will not serve it. Leaders stay in office through that upgrade, but candidates that know no other kind can no longer register.",
+		Impact: "kube-apiserver VERSION and later will not serve it. Leaders stay through that upgrade, but candidates that know no other kind can no longer register.",
 		Remedy: "Before upgrading to VERSION, install ours (`kubectl apply -k config/crd`) and deploy candidates that use it, or return the components to plain leader election.",
 	}
 	lifetimeEnding = &Outcome{

@@ -31,12 +31,12 @@ findings:
   remedy: ""
   severity: ok
 - check: candidate-api-lifetime
-  follows: kube-apiserver v1.39 and later will not serve it. Leaders stay in office
-    through that upgrade, but candidates that know no other kind can no longer register.
+  follows: kube-apiserver v1.39 and later will not serve it. Leaders stay through
+    that upgrade, but candidates that know no other kind can no longer register.
   found: coordination.k8s.io/v1beta1 is served up to v1.38, as Kubernetes has announced;
     this is v1.37
-  impact: kube-apiserver v1.39 and later will not serve it. Leaders stay in office
-    through that upgrade, but candidates that know no other kind can no longer register.
+  impact: kube-apiserver v1.39 and later will not serve it. Leaders stay through that
+    upgrade, but candidates that know no other kind can no longer register.
   mend: Before upgrading to v1.39, install ours (`kubectl apply -k config/crd`) and
     deploy candidates that use it, or return the components to plain leader election.
   object: ""
@@ -91,7 +91,7 @@ findings:
   severity: ok
 - check: policy
   follows: ""
-  found: 'in force: lease-coordinator-candidates, lease-coordinator-leases'
+  found: 'in effect: lease-coordinator-candidates, lease-coordinator-leases'
   impact: ""
   mend: ""
   object: ""
@@ -100,11 +100,11 @@ findings:
   severity: ok
 - check: rights
   follows: The coordinator reports this in /readyz/coordinating, and does what it
-    can without the right.
+    can without the permission.
   found: system:serviceaccount:lease-coordinator-system:lease-coordinator may not
     patch leasecandidates.coordination.k8s.io in all namespaces
   impact: The coordinator reports this in /readyz/coordinating, and does what it can
-    without the right.
+    without the permission.
   mend: Apply the roles of this release, `kubectl apply -k config/rbac`, or add the
     rule to your own. No restart is needed. If the coordinator runs as another user,
     as the static Pod does, name it with `--coordinator-user`.
@@ -116,7 +116,7 @@ findings:
   severity: error
 - check: your-rights
   follows: ""
-  found: you have all the rights that this needs
+  found: you have all the permissions that this needs
   impact: ""
   mend: ""
   object: ""

@@ -23,7 +23,7 @@ steps:
     lease: kube-system/kube-scheduler
     to: s-n2
     version: 1.37.0
-    why: 'appoint s-n2: the claim of s-n1 has run out'
+    why: 'appoint s-n2: the claim of s-n1 has expired'
   count: 1
   leaderless: []
   settled: true

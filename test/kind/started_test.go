@@ -1,0 +1,61 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package kind
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/kind/cluster"
+	"github.com/lease-coordinator/coordinator/test/kind/guide"
+)
+
+// TestGettingStarted runs that page in a fresh clone. The image is loaded instead of pushed, since there is no registry.
+func TestGettingStarted(t *testing.T) {
+	c, err := cluster.Up(t.Context(), cluster.Options{Name: "started", Nodes: 3})
+	must(t, err)
+	t.Cleanup(func() { (&deployment{Cluster: c}).end(t) })
+	image, err := cluster.CoordinatorImage(t.Context(), t.TempDir(), "v0.0.0-kind")
+	must(t, err)
+	must(t, c.Load(t.Context(), image.Archive))
+	root, err := framework.RepositoryRoot()
+	must(t, err)
+	page, err := guide.Read("docs/getting-started.md")
+	must(t, err)
+	clone, bin := t.TempDir(), t.TempDir()
+	run := func(script string) {
+		cmd := exec.CommandContext(t.Context(), "bash", "-ec", script, root)
+		cmd.Dir, cmd.Env = clone, append(os.Environ(), "KUBECONFIG="+c.Kubeconfig, "GOBIN="+bin, "PATH="+bin+":"+os.Getenv("PATH"))
+		began := time.Now()
+		said, err := cmd.CombinedOutput()
+		t.Logf("%s\n%stook %s", script, said, since(began))
+		must(t, err)
+	}
+	run(`git clone -q "file://$0" . && ln -s "$(hack/tool.sh helm)" "$GOBIN/helm"`)
+	local := strings.NewReplacer("make docker", "# make docker", "registry.example.com/", "", "tag=dev", "tag=v0.0.0-kind")
+	for _, script := range page.Scripts() {
+		run(local.Replace(script.Text))
+	}
+	timeline, err := os.ReadFile(filepath.Join(clone, "timeline.html"))
+	must(t, err)
+	if terms := strings.Count(string(timeline), `"Lease":"kube-system/kube-scheduler"`); terms != 2 {
+		t.Errorf("the timeline has %d terms, want 2", terms)
+	}
+}

@@ -211,9 +211,9 @@ func TestOperatorRollout(t *testing.T) {
 			t.Errorf("the process whose term has ended was restarted: %t", restarted)
 		}
 
-		// The leader is told to end, as its Pod is when a node is drained.
+		// The leader is told to end, as its Pod is when a node is drained. The youngest of equals follows.
 		var gaps, exits []string
-		for _, round := range []struct{ leader, next string }{{"new-0", "new-1"}, {"new-1", "new-2"}} {
+		for _, round := range []struct{ leader, next string }{{"new-0", "new-2"}, {"new-2", "new-1"}} {
 			i := slices.IndexFunc(replicas, func(r *framework.Operator) bool { return r.Identity == round.leader })
 			told := time.Now()
 			o.must(replicas[i].Stop(o.ctx))

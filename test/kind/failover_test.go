@@ -60,7 +60,7 @@ spec:
       containers:
       - name: main
         image: %[2]s
-        args: ["--lease=%[1]s", "--name=$(POD_NAME)", "--work-log=/work/%[1]s", %[3]s]
+        args: ["--lease=%[1]s", "--work-log=/work/%[1]s", %[3]s]
         env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
@@ -126,8 +126,7 @@ func (d *deployment) startWorkers(t *testing.T, lanes int) (leases []string) {
 	installWithPods(t, d.Cluster, image)
 	must(t, d.Apply(t.Context(), []byte(`{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding", "metadata": {"name": "workers", "namespace": "default"},
 		"roleRef": {"kind": "ClusterRole", "name": "cluster-admin"}, "subjects": [{"kind": "ServiceAccount", "name": "default"}]}`)))
-	// A plain elector has a new identity each time that it starts.
-	for _, s := range [][3]string{{"plain", "candidate", `"--coordinated=false", "--name="`}, {"library", "worker", ""}} {
+	for _, s := range [][3]string{{"plain", "candidate", `"--coordinated=false"`}, {"library", "worker", ""}} {
 		image, err := cluster.ProgramImage(t.Context(), t.TempDir(), s[1])
 		must(t, err)
 		must(t, d.Load(t.Context(), image.Archive))

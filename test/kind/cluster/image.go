@@ -65,7 +65,7 @@ func goImage(ctx context.Context, folder, pkg, name, version string) (Image, err
 	if err != nil {
 		return Image{}, err
 	}
-	binary := filepath.Join(folder, name+"-"+version)
+	binary := filepath.Join(folder, "operator-"+version) // as operatorDockerfile calls it
 	cmd := exec.CommandContext(ctx, "go", "build", "-ldflags", "-X main.version="+version, "-o", binary, pkg)
 	cmd.Dir = root
 	cmd.Env = append(os.Environ(), "GOOS=linux", "CGO_ENABLED=0")

@@ -171,6 +171,9 @@ func CandidateAnnotations() []string {
 	return []string{IneligibleAnnotation, IneligibleUntilAnnotation, PriorityAnnotation, PriorityUntilAnnotation, InstanceAnnotation, SignalAnnotation}
 }
 
+// PodAnnotations returns the names of the annotations that have a meaning on a Pod only.
+func PodAnnotations() []string { return []string{ContainerAnnotation} }
+
 // SignalByAnnotations is the value of SignalAnnotation of a candidate that obeys the annotations on its Lease.
 const SignalByAnnotations = "annotations"
 

@@ -456,7 +456,7 @@ func TestExplainClusterFaults(t *testing.T) {
 	without := newAPIServer(t, steady, false, false)
 	var stdout, stderr bytes.Buffer
 	if code := run(t.Context(), []string{"explain", "x", "--kubeconfig=" + without.kubeconfig(t, "")}, &stdout, &stderr); code != exitFailed ||
-		!strings.Contains(stderr.String(), "serves no LeaseCandidate") || !strings.Contains(stderr.String(), without.URL) {
+		!strings.Contains(stderr.String(), `there is no lease "default/x"`) {
 		t.Errorf("exit code %d: %s", code, &stderr)
 	}
 	// If no Lease shows whether fields are kept, a dry run finds out, which this cluster forbids.

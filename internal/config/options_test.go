@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/types"
 
 	configv1alpha1 "github.com/lease-coordinator/coordinator/api/config/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -287,6 +288,26 @@ func TestRulesByFlagAndFile(t *testing.T) {
 	}
 }
 
+func TestAdoptedLeases(t *testing.T) {
+	const valid = "adoptedLeases: [{lease: a/b, selector: app=x}]"
+	c, err := load(t, header+valid, "--watch-pods")
+	if err != nil || !reflect.DeepEqual(c.adopted, map[types.NamespacedName]string{{Namespace: "a", Name: "b"}: "app=x"}) {
+		t.Fatalf("got %+v, %v", c, err)
+	}
+	for file, says := range map[string]string{
+		valid:                       "needs watchPods",
+		valid + "\nnamespaces: [c]": "not in one of the coordinated namespaces",
+		"adoptedLeases: [{lease: b, selector: app=x}]":                          "must be namespace/name",
+		"adoptedLeases: [{lease: a/b}]":                                         "adoptedLeases[0].selector",
+		"adoptedLeases: [{lease: a/b, selector: '=='}]":                         "adoptedLeases[0].selector",
+		"adoptedLeases: [{lease: a/b, selector: x}, {lease: a/b, selector: z}]": "adoptedLeases[1].lease: Duplicate",
+	} {
+		if _, err := load(t, header+file); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%s: got %v, want %q", file, err, says)
+		}
+	}
+}
+
 // others has two further values for every setting.
 var others = map[string][2]string{
 	"kubeconfig": {"f", "g"}, "kube-api-qps": {"5", "5.5"}, "kube-api-burst": {"6", "7"},
@@ -296,7 +317,7 @@ var others = map[string][2]string{
 	"election-duration": {"4s", "6s"}, "candidate-ttl": {"3h0m0s", "4h0m0s"}, "take-up-timeout": {"7s", "0s"}, "min-term": {"2m0s", "0s"},
 	"strategies":           {"OldestEmulationVersion", "*"},
 	"metrics-bind-address": {"0", ":1"}, "metrics-secure": {"false", "true"}, "health-probe-bind-address": {"0", ":2"},
-	"log-format": {"json", "text"}, "v": {"3", "0"},
+	"log-format": {"json", "text"}, "v": {"3", "0"}, "watch-pods": {"true", "false"}, "ignore-cordons": {"true", "false"},
 }
 
 // Flags take precedence over the file, and the file over the defaults: for each setting by itself, and even if the value
@@ -370,7 +391,7 @@ func TestFlags(t *testing.T) {
 		Kubeconfig: "f", KubeAPIQPS: 5, KubeAPIBurst: 6, LockNamespace: "ns", LockName: "n",
 		LeaseDuration: 14 * time.Second, RenewDeadline: 8 * time.Second, RetryPeriod: 3 * time.Second, Namespaces: []string{"a", "b"}, InTree: "replace", ShardText: "2/4",
 		ElectionDuration: 4 * time.Second, CandidateTTL: 3 * time.Hour, TakeUpTimeout: 7 * time.Second, MinTerm: 2 * time.Minute,
-		DryRun: true, MetricsAddress: "0", HealthAddress: "0", LogFormat: "json", Verbosity: 3,
+		DryRun: true, MetricsAddress: "0", HealthAddress: "0", LogFormat: "json", Verbosity: 3, WatchPods: true, IgnoreCordons: true,
 	}}
 	if !reflect.DeepEqual(*o, want) {
 		t.Errorf("options %+v, want %+v", *o, want)
@@ -383,7 +404,7 @@ func TestElectionFlags(t *testing.T) {
 	NewFlags().AddElection(fs)
 	var names []string
 	fs.VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-	want := []string{"candidate-ttl", "config", "election-duration", "lease-strategy", "min-term", "strategies", "take-up-timeout"}
+	want := []string{"candidate-ttl", "config", "election-duration", "ignore-cordons", "lease-strategy", "min-term", "strategies", "take-up-timeout"}
 	if !reflect.DeepEqual(names, want) {
 		t.Errorf("flags %q, want %q", names, want)
 	}
@@ -391,7 +412,7 @@ func TestElectionFlags(t *testing.T) {
 
 // Every field of the file is a setting, or one of the lists that only the file has.
 func TestEveryFieldIsASetting(t *testing.T) {
-	bound := map[string]bool{"apiVersion": true, "kind": true, "leaseStrategies": true, "customStrategies": true}
+	bound := map[string]bool{"apiVersion": true, "kind": true, "leaseStrategies": true, "customStrategies": true, "adoptedLeases": true}
 	for _, s := range settings {
 		if bound[s.field] {
 			t.Errorf("%s is two settings", s.field)

@@ -59,7 +59,7 @@ items:
       leaderless: 15.2s
       node: cp-2
       reason: Expired
-      sentence: the claim of cp-1_21000000-0000-4000-8000-000000000000 has run out
+      sentence: the claim of cp-1_21000000-0000-4000-8000-000000000000 has expired
       strategy: OldestEmulationVersion
       token: "1890"
       version: 1.37.0

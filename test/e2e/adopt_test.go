@@ -28,6 +28,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -208,4 +209,31 @@ func TestCordonAndProofOfDeath(t *testing.T) {
 	a.waitLeader("old", patience)
 	a.prints(0, "HolderExited", "history", a.lease, "-o=wide")
 	a.alternated(old, current)
+}
+
+// BenchmarkUnrelatedPods compares the memory of coordinators with and without --watch-pods, beside 10,000 Pods that are no candidates.
+func BenchmarkUnrelatedPods(b *testing.B) {
+	ctx, cluster := b.Context(), framework.New(b, framework.Options{})
+	must := func(errs ...error) {
+		if err := errors.Join(errs...); err != nil {
+			b.Fatal(err)
+		}
+	}
+	must(cluster.InstallPods(ctx), cluster.ReportStarted(ctx, framework.NewPod("default", "web", "1.0.0")))
+	must(cluster.Client().Create(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+		Namespace: "default", Name: "l", Annotations: map[string]string{v1alpha1.AdoptAnnotation: framework.PodSelector},
+	}}))
+	both := append(startCoordinators(b, ctx, cluster.Nodes[0], 1, "--watch-pods"), startCoordinators(b, ctx, cluster.Nodes[0], 1)...)
+	errs := make([]error, 10000)
+	workqueue.ParallelizeUntil(ctx, 16, len(errs), func(i int) {
+		pod := framework.NewPod("default", fmt.Sprint("other-", i), "1.0.0")
+		pod.Labels = nil
+		errs[i] = cluster.Client().Create(ctx, pod)
+	})
+	must(errs...)
+	for i, unit := range []string{"MiB-with", "MiB-without"} {
+		size, err := both[i].RSS()
+		must(err)
+		b.ReportMetric(float64(size)/(1<<20), unit)
+	}
 }

@@ -52,6 +52,10 @@ var graphOnly = map[string]string{
 	"github.com/go-errors/errors":            "of kustomize",
 	"github.com/monochromegane/go-gitignore": "of kustomize",
 	"github.com/xlab/treeprint":              "of kustomize",
+	"k8s.io/cli-runtime":                     "flags and printers of leasectl",
+	"github.com/liggitt/tabwriter":           "of cli-runtime",
+	"github.com/moby/term":                   "of cli-runtime",
+	"github.com/Azure/go-ansiterm":           "of cli-runtime",
 }
 
 // purePackages compute: snapshot in, decision out. They own no client, clock, random source or goroutine, which

@@ -227,12 +227,12 @@ func TestHistory(t *testing.T) {
 	if terms[1].Ended.IsZero() {
 		t.Errorf("the first term is %+v", terms[1])
 	}
-	a.leasectl(0, "for "+framework.ReaderUser+": new kernel", "history", "l", "-o=wide")
+	a.leasectl(0, "requested by "+framework.ReaderUser+": new kernel", "history", "l", "-o=wide")
 
 	a.must(c.Kill(a.ctx))
 	a.must(workers[1].Kill(a.ctx))
 	a.waitLeader("first", a.patientClaim()+patience)
-	a.leasectl(0, "no coordinator did anything", "history", "l")
+	a.leasectl(0, "acquired without a coordinator", "history", "l")
 	startCoordinators(t, a.ctx, a.node, 1, coordinatorArgs(framework.GateOff)...)
 	a.waitTerms("first", "second", "first")
 	a.safe()

@@ -290,12 +290,12 @@ func TestPostgreSQLEviction(t *testing.T) {
 	for name, suspend := range map[string]func(*sql.Tx) error{
 		"idle": func(*sql.Tx) error { return nil },
 		"reading": func(tx *sql.Tx) error {
-			rows, err := tx.Query(`SELECT repeat('x', 1000) FROM generate_series(1, 50000)`)
+			rows, err := tx.QueryContext(t.Context(), `SELECT repeat('x', 1000) FROM generate_series(1, 50000)`)
 			must(err)
 			return rows.Err()
 		},
 		"copying": func(tx *sql.Tx) error {
-			_, err := tx.Prepare(`COPY ledger FROM STDIN`)
+			_, err := tx.PrepareContext(t.Context(), `COPY ledger FROM STDIN`)
 			return err
 		},
 	} {

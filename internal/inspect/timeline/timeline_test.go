@@ -43,7 +43,7 @@ func page(t *testing.T, script string) string {
 	for lease := range 200 {
 		end := now
 		for i := range 50 {
-			gap := []time.Duration{20, 600, 1200, 15000}[random.IntN(4)] * time.Millisecond
+			gap := time.Duration([]int{20, 600, 1200, 15000}[random.IntN(4)]) * time.Millisecond
 			start := end.Add(-time.Duration(60+random.IntN(300)) * time.Second)
 			term := Term{Lease: fmt.Sprintf("team-%03d/controller", lease), Why: "the lease was released"}
 			term.Holder, term.Version = fmt.Sprint("web-", i%3), fmt.Sprintf("1.%d.0", 38-i/12)

@@ -301,6 +301,7 @@ var looseVersion = regexp.MustCompile(`^\s*v?0*([0-9]+)\.0*([0-9]+)(?:\.0*([0-9]
 var unreleased = regexp.MustCompile(`^\(?[A-Za-z][A-Za-z-]+\)?$|^v?0\.0\.0($|[-+])|[-.][0-9]{14}-[0-9a-f]{12}($|\+)`)
 
 var (
+	//lint:ignore ST1005 It begins with the name of a field, like the other errors of Config.
 	errNoNamespace = errors.New(`Namespace "": it is required outside a Pod`)
 	namespaceFile  = "/var/run/secrets/kubernetes.io/serviceaccount/namespace"
 )

@@ -15,8 +15,6 @@
 package snapshot_test
 
 import (
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
@@ -177,10 +175,7 @@ func FuzzDump(f *testing.F) {
 	})
 }
 
-var (
-	t0  = time.Date(2026, 3, 2, 10, 0, 0, 0, time.UTC)
-	key = types.NamespacedName{Namespace: "ns", Name: "lease"}
-)
+var t0 = time.Date(2026, 3, 2, 10, 0, 0, 0, time.UTC)
 
 func settings(t testing.TB) *election.Settings {
 	t.Helper()

@@ -104,7 +104,7 @@ func Shrink(seed uint64, mutate ...Mutate) Result {
 	for size := play(seed, false, nil, mutate...).struck / 2; size > 0; {
 		fewer := false
 		struck := play(seed, false, skip, mutate...).struck
-		for i := 1; i <= struck; i += size {
+		for i := 1; i <= struck; i++ {
 			less := maps.Clone(skip)
 			for n := i; n < i+size && n <= struck; n++ {
 				less[n] = true
@@ -114,7 +114,7 @@ func Shrink(seed uint64, mutate ...Mutate) Result {
 			}
 		}
 		if !fewer {
-			size /= 2
+			size = size * 3 / 4
 		}
 	}
 	r := play(seed, true, skip, mutate...)

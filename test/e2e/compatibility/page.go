@@ -41,7 +41,7 @@ how leadership moves from the present leader to the candidate that the strategy 
 
 Kubernetes 1.30 is the minimum; [each release](#on-each-release) is tested with its own binaries. In the table here, an emulated
 version is only kube-apiserver's ` + "`--emulated-version`" + `: its binary, kube-controller-manager,
-kube-scheduler and client-go are from the release that [hack/controlplane/go.mod](../hack/controlplane/go.mod) names. The gate is
+kube-scheduler and client-go are from the release that [hack/controlplane/go.mod](../../hack/controlplane/go.mod) names. The gate is
 kube-apiserver's ` + "`CoordinatedLeaderElection`" + `, judged by how the server treats a Lease. With ` + "`--in-tree=yield`" + `, the strategy is one
 of this project's, since the coordinator in kube-apiserver leaves those to ours. Kinds without a group belong to
 ` + "`coordination.k8s.io`" + `; "own" is this project's ` + "`leasecandidates.lease-coordinator.dev`" + `.

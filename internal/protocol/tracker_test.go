@@ -113,3 +113,20 @@ func TestEditedDuration(t *testing.T) {
 		}
 	}
 }
+
+func TestUncontested(t *testing.T) {
+	for name, test := range map[string]struct {
+		lease Lease
+		want  bool
+	}{
+		"first holder":                      {Lease{Acquired: 1e6, Renewed: 2e6}, true},
+		"new holder":                        {Lease{Transitions: 1, Acquired: 1e6, Renewed: 16e6}, false},
+		"long term":                         {Lease{Transitions: 1, Acquired: 1e6, Renewed: 17e6}, true},
+		"acquired by a coordinator's clock": {Lease{Token: "1", Acquired: 1e6, Renewed: 17e6}, false},
+		"named by the in-tree coordinator":  {Lease{Renewed: 17e6}, false},
+	} {
+		if got := test.lease.Uncontested(DefaultClaim); got != test.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}

@@ -385,9 +385,10 @@ func (c *cell) nobodyLeads(k kind) {
 
 // mixed has candidates of the library and of client-go hand the lease to each other, both ways, and both ways exit.
 func (c *cell) mixed() {
-	clientGo, library, standby := c.mixedHandOff()
-	// The older one of two equals.
+	clientGo, library := c.mixedHandOff()
 	c.leads(ofClientGo, clientGo, c.exits(library), c.succeeded(ofLibrary, ofClientGo))
+	// Only now, since the two coordinators choose differently among equals.
+	standby := c.start(ofLibrary, "l37", "1.37")
 	// The last one that the leader made way for has led for a moment only. The next would have to show first that it stays.
 	c.forget()
 	joined := time.Now()
@@ -405,7 +406,8 @@ func (c *cell) mixed() {
 // a plain elector alone, so that who leads is nobody's choice: one leader after the other is told to end, and the next one,
 // whoever it is, is there in time.
 func (c *cell) mixedWithPlain() {
-	_, leader, _ := c.mixedHandOff()
+	_, leader := c.mixedHandOff()
+	c.start(ofLibrary, "l37", "1.37")
 	c.start(ofPlain, "plain", "1.37")
 	for range 3 {
 		leader = c.anyLeads(c.exits(leader), c.succeeded(ofClientGo, ofClientGo))
@@ -416,15 +418,15 @@ func (c *cell) mixedWithPlain() {
 	}
 }
 
-// mixedHandOff has a better candidate of the library take over from one of client-go, and another one stand by.
-func (c *cell) mixedHandOff() (clientGo, library, standby *framework.Candidate) {
+// mixedHandOff has a better candidate of the library take over from one of client-go.
+func (c *cell) mixedHandOff() (clientGo, library *framework.Candidate) {
 	began := time.Now()
 	clientGo = c.start(ofClientGo, "n37", "1.37")
 	c.leads(ofClientGo, clientGo, began, c.elected(ofClientGo))
 	joined := time.Now()
 	library = c.start(ofLibrary, "n36", "1.36")
 	c.leads(ofLibrary, library, joined, c.preferred(ofClientGo, ofLibrary))
-	return clientGo, library, c.start(ofLibrary, "l37", "1.37")
+	return clientGo, library
 }
 
 // anyLeads waits until a candidate leads that was not told to end, at most so long after that moment.

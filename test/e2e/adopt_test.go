@@ -223,7 +223,7 @@ func BenchmarkUnrelatedPods(b *testing.B) {
 	must(cluster.Client().Create(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "default", Name: "l", Annotations: map[string]string{v1alpha1.AdoptAnnotation: framework.PodSelector},
 	}}))
-	both := append(startCoordinators(b, ctx, cluster.Nodes[0], 1, "--watch-pods"), startCoordinators(b, ctx, cluster.Nodes[0], 1)...)
+	both := append(startCoordinators(b, ctx, cluster.Nodes[0], 1, "--watch-pods"), startCoordinators(b, ctx, cluster.Nodes[0], 1, "--leader-elect=false", "--dry-run")...)
 	errs := make([]error, 10000)
 	workqueue.ParallelizeUntil(ctx, 16, len(errs), func(i int) {
 		pod := framework.NewPod("default", fmt.Sprint("other-", i), "1.0.0")

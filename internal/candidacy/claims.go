@@ -78,10 +78,6 @@ func (m *Machine) observe(l *protocol.Lease, now time.Duration) {
 			event = protocol.Found
 		}
 	}
-	if event == protocol.Renewed && m.inherited() && l.Uncontested(m.claims.Wait()) {
-		// Otherwise a rolling update from plain election would wait out the last plain leader's release.
-		m.claims.ContestedUntil = time.Time{}
-	}
 	m.claims.Record(event, *l, clock(now))
 	// A candidate also reads past its watch, so a write that shows no claim may hide one. So may a Lease that is still missing,
 	// if the read was overdue.

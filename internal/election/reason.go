@@ -199,7 +199,9 @@ var reasons = []reason{
 		}},
 	{Reason: ReasonExpired, rule: 9, vacancy: true, hadItsTime: true,
 		meaning: "the holder's claim expired",
-		phrase:  func(d Decision) string { return "the claim of " + d.Holder + " has expired" }},
+		phrase: func(d Decision) string {
+			return "the claim of " + cmp.Or(d.Holder, "the former holder") + " has expired"
+		}},
 	{Reason: ReasonTermEnded, rule: 8, vacancy: true, hadItsTime: true,
 		meaning: "the claim of a holder that was told to yield expired",
 		phrase:  func(d Decision) string { return "the term of " + d.Holder + " has ended" }},

@@ -64,11 +64,6 @@ func (l Lease) Releases(before Lease) bool {
 		l.Renewed > before.Renewed && l.Transitions == before.Transitions && l.Duration == releaseMark && before.Duration != releaseMark
 }
 
-// Uncontested reports whether a plain elector's own stamps show that it had no predecessor within that time.
-func (l Lease) Uncontested(within time.Duration) bool {
-	return l.Token == "" && l.Acquired != 0 && (l.Transitions == 0 || int64(l.Renewed-l.Acquired) > within.Microseconds())
-}
-
 // ReleasedByLibrary reports whether the lease is as the library leaves it, which keeps its term's token and acquireTime.
 func (l Lease) ReleasedByLibrary() bool {
 	return l.Holder == "" && l.Duration == releaseMark && l.Token != "" && l.Acquired != l.Renewed

@@ -144,6 +144,9 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 		t.extend(now, max(l.Claim(), cmp.Or(t.MinClaim, DefaultClaim)))
 		t.contest(now.Add(cmp.Or(t.MinClaim, DefaultClaim)))
 	case Renewed, Acquired:
+		if event == Renewed && t.Basis == Found && l.uncontested(t.Wait()) {
+			t.ContestedUntil = time.Time{}
+		}
 		if event == Renewed && (t.Basis == Appointed || t.Basis == Found) {
 			// So far, the claim only stood in for this holder's own.
 			t.Claim = Claim{}
@@ -218,6 +221,11 @@ func (t *Tracker) contest(until time.Time) {
 	if until.After(t.ContestedUntil) {
 		t.ContestedUntil = until
 	}
+}
+
+// uncontested reports whether a plain elector's own stamps show that it had no predecessor within that time.
+func (l Lease) uncontested(within time.Duration) bool {
+	return l.Token == "" && l.Acquired != 0 && (l.Transitions == 0 || int64(l.Renewed-l.Acquired) > within.Microseconds())
 }
 
 // correctMistyped lets anybody shorten a claim that is longer than any holder means it to be.

@@ -114,10 +114,11 @@ func TestEditedDuration(t *testing.T) {
 	}
 }
 
-func TestUncontested(t *testing.T) {
+// A holder that was found renews. Could a predecessor still wipe it out?
+func TestFoundHolder(t *testing.T) {
 	for name, test := range map[string]struct {
-		lease Lease
-		want  bool
+		lease       Lease
+		uncontested bool
 	}{
 		"first holder":                      {Lease{Acquired: 1e6, Renewed: 2e6}, true},
 		"new holder":                        {Lease{Transitions: 1, Acquired: 1e6, Renewed: 16e6}, false},
@@ -125,8 +126,13 @@ func TestUncontested(t *testing.T) {
 		"acquired by a coordinator's clock": {Lease{Token: "1", Acquired: 1e6, Renewed: 17e6}, false},
 		"named by the in-tree coordinator":  {Lease{Renewed: 17e6}, false},
 	} {
-		if got := test.lease.Uncontested(DefaultClaim); got != test.want {
-			t.Errorf("%s: got %t", name, got)
+		w, l := &watched{now: time.Unix(1e9, 0)}, test.lease
+		l.Exists, l.Holder, l.Duration = true, "a", DefaultClaim
+		found := l
+		found.Renewed--
+		w.Record(Found, found, w.now)
+		if w.write(l); w.Contested(w.now) == test.uncontested {
+			t.Errorf("%s: contested is %t", name, test.uncontested)
 		}
 	}
 }

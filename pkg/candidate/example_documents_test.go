@@ -19,18 +19,11 @@ import (
 	"errors"
 	"log/slog"
 	"os"
-	"time"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/leaderelection"
-	"k8s.io/client-go/tools/leaderelection/resourcelock"
-	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/config"
-	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
@@ -38,22 +31,8 @@ import (
 // The code in docs/tasks/library.md is repeated here, so that it compiles: hack/verify compares them. Names that the reader has are
 // parameters.
 
-// The way from client-go's elector, which is the first, to a candidate.
+// What replaces leaderelection.RunOrDie.
 func ExampleNew_fromClientGo() {
-	_ = func(ctx context.Context, clients kubernetes.Interface, id string, run func(context.Context)) error {
-		core, coordination := clients.CoreV1(), clients.CoordinationV1()
-		lock, err := resourcelock.New(resourcelock.LeasesResourceLock, "default", "my-controller", core, coordination,
-			resourcelock.ResourceLockConfig{Identity: id})
-		leaderelection.RunOrDie(ctx, leaderelection.LeaderElectionConfig{
-			Lock: lock, LeaseDuration: 15 * time.Second, RenewDeadline: 10 * time.Second, RetryPeriod: 2 * time.Second,
-			ReleaseOnCancel: true,
-			Callbacks: leaderelection.LeaderCallbacks{
-				OnStartedLeading: run,
-				OnStoppedLeading: func() { os.Exit(0) },
-			},
-		})
-		return err
-	}
 	_ = func(ctx context.Context, restConfig *rest.Config, id, version string, run func(context.Context)) error {
 		c, err := candidate.New(candidate.Config{
 			RestConfig: restConfig, Namespace: "default", LeaseName: "my-controller", Identity: id,
@@ -67,7 +46,7 @@ func ExampleNew_fromClientGo() {
 	}
 }
 
-// Both ways of an operator.
+// An operator's manager.
 func ExampleNewResourceLock_fromControllerRuntime() {
 	_ = func(ctx context.Context, restConfig *rest.Config, version string, enableLeaderElection bool) error {
 		lock, err := candidate.NewResourceLock(candidate.Config{
@@ -93,26 +72,6 @@ func ExampleNewResourceLock_fromControllerRuntime() {
 			os.Exit(1) // only if something went wrong: at the end of its term, the process comes back as a standby
 		}
 		return nil
-	}
-	_ = func(ctx context.Context, restConfig *rest.Config, version string, setUp func(ctrl.Manager) error) error {
-		operator := candidate.Config{RestConfig: restConfig, Namespace: "default", LeaseName: "my-operator", BinaryVersion: version}
-		err := candidate.RunManager(ctx, operator, func(ctx context.Context) (candidate.Manager, error) {
-			mgr, err := ctrl.NewManager(restConfig, ctrl.Options{
-				// Controllers find their term in their contexts: candidate.TermFromContext.
-				BaseContext: func() context.Context { return context.WithoutCancel(ctx) },
-				// Start returns when everything has ended. DrainLimit decides how long that may take.
-				GracefulShutdownTimeout: ptr.To[time.Duration](-1),
-				// The next term has controllers of the same names.
-				Controller: config.Controller{SkipNameValidation: ptr.To(true)},
-				// Served by all replicas, from outside.
-				Metrics: server.Options{BindAddress: "0"},
-			})
-			if err != nil {
-				return nil, err
-			}
-			return mgr, setUp(mgr)
-		})
-		return err
 	}
 }
 

@@ -301,24 +301,19 @@ func TestMutationsAreCaught(t *testing.T) {
 	}
 }
 
-var update = flag.Bool("update", false, "write the table of docs/contributing/simulation.md anew")
+var update = flag.Bool("update", false, "write testdata/mutants.md anew")
 
-// compareTable compares the table with that of docs/contributing/simulation.md, which is the last thing there.
+// compareTable compares the table with the one that docs/contributing/simulation.md links to.
 func compareTable(t *testing.T, table string) {
 	t.Helper()
-	const page = "../../docs/contributing/simulation.md"
-	content, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
+	const page = "testdata/mutants.md"
+	if *update {
+		if err := os.WriteFile(page, []byte(table), 0o644); err != nil {
+			t.Fatal(err)
+		}
 	}
-	text, old, _ := strings.Cut(string(content), "| a coordinator that")
-	if old = "| a coordinator that" + old; old == table {
-		return
-	}
-	if !*update {
-		t.Errorf("%s has another table (go test ./test/simulation -run TestMutationsAreCaught -update writes it):\n%s", page, table)
-	} else if err := os.WriteFile(page, []byte(text+table), 0o644); err != nil {
-		t.Fatal(err)
+	if old, err := os.ReadFile(page); string(old) != table {
+		t.Errorf("%s has another table (%v); -update writes this one:\n%s", page, err, table)
 	}
 }
 

@@ -34,6 +34,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	authorizationv1client "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
@@ -120,9 +121,10 @@ type coordinator struct {
 
 func (c *coordinator) wire(o *config.Configuration, server *transport.Server, identity string) (err error) {
 	cfg := server.Config()
-	c.watchHealth = transport.NewWatchHealth(leaseapi.NewScheme(), c.notSeen)
+	scheme := leaseapi.NewScheme()
+	c.watchHealth = transport.NewWatchHealth(scheme, c.notSeen)
 	c.watchHealth.Only = selection(o)
-	if c.manager, err = newManager(o, cfg, c.logger, cacheOptions(o, c.watchFailed, c.watchHealth)); err != nil {
+	if c.manager, err = newManager(o, cfg, scheme, c.logger, cacheOptions(o, c.watchFailed, c.watchHealth)); err != nil {
 		return err
 	}
 	c.metrics = telemetry.NewMetrics(metrics.Registry)
@@ -165,13 +167,13 @@ func (c *coordinator) wire(o *config.Configuration, server *transport.Server, id
 	return nil
 }
 
-func newManager(o *config.Configuration, config *rest.Config, logger logr.Logger, cache cache.Options) (manager.Manager, error) {
+func newManager(o *config.Configuration, config *rest.Config, scheme *runtime.Scheme, logger logr.Logger, cache cache.Options) (manager.Manager, error) {
 	metricsOptions := metricsserver.Options{BindAddress: o.MetricsAddress, SecureServing: o.MetricsSecure}
 	if o.MetricsSecure {
 		metricsOptions.FilterProvider = filters.WithAuthenticationAndAuthorization
 	}
 	m, err := manager.New(config, manager.Options{
-		Scheme: leaseapi.NewScheme(),
+		Scheme: scheme,
 		// The default mapper asks the API server, and cannot even be created while that is unreachable.
 		MapperProvider: func(*rest.Config, *http.Client) (meta.RESTMapper, error) { return leaseapi.NewMapper(), nil },
 		Logger:         logger,

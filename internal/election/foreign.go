@@ -57,10 +57,10 @@ type Stranger struct {
 
 // Strangers returns them, sorted by name.
 func Strangers(s *Snapshot) []Stranger {
-	e := &evaluation{Snapshot: s}
-	if !slices.ContainsFunc(s.Candidates, func(c Candidate) bool { return !e.asksForOurs(&c) }) {
+	if !slices.ContainsFunc(s.Candidates, func(c Candidate) bool { return s.Settings.Strategies.Get(c.Strategy) == nil }) {
 		return nil
 	}
+	e := &evaluation{Snapshot: s}
 	e.rank()
 	return e.strangers()
 }

@@ -15,6 +15,7 @@
 package transport
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"io"
@@ -107,6 +108,13 @@ func (t deadlines) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	usage.answers()
 	response.Body = &endingBody{response.Body, usage, cancel}
+	if r.URL.Query().Has("watch") {
+		// client-go reads each event by itself, and HTTP/2 acknowledges every 4 KiB that were read in a write of its own.
+		response.Body = struct {
+			io.Reader
+			io.Closer
+		}{bufio.NewReaderSize(response.Body, 32<<10), response.Body}
+	}
 	return response, nil
 }
 

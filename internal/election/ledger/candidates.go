@@ -80,13 +80,13 @@ func (l *Ledger) SeeCandidate(c *strategy.Candidate, initial bool, now time.Time
 		return
 	}
 	l.seeCandidate(c, initial, now)
-	l.enqueueSpread(types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName})
+	l.enqueueSpread(leaseKeyOf(c))
 }
 
 // SeeCandidates records that the given candidates are all there are of their kinds.
 func (l *Ledger) SeeCandidates(all map[strategy.Kind][]*strategy.Candidate, now time.Time) {
 	gone := map[strategy.ID]bool{}
-	for id := range l.leaseOf { //ordered: a set
+	for id := range l.registered { //ordered: a set
 		if _, is := all[id.Kind]; is {
 			gone[id] = true
 		}
@@ -115,22 +115,18 @@ func (l *Ledger) DropCandidates(kind strategy.Kind, now time.Time) {
 }
 
 func (l *Ledger) seeCandidate(c *strategy.Candidate, initial bool, now time.Time) {
-	id := c.ID()
-	key := types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName}
-	if old, known := l.leaseOf[id]; known {
-		if protocol.Version(c.ResourceVersion) < l.leases[old].find(id).version {
-			return
-		}
-		if old != key {
-			l.forget(old, id, now)
-		}
+	key, known := leaseKeyOf(c), l.registered[c.ID()]
+	if known != nil && protocol.Version(c.ResourceVersion) < known.version {
+		return
 	}
-	l.leaseOf[id] = key
+	if known != nil && known.candidate.LeaseName != c.LeaseName {
+		l.candidateDeleted(c.ID(), now)
+		known = nil
+	}
 	of := l.of(key)
-	known := of.find(id)
 	if known == nil {
 		known = &candidate{}
-		of.candidates = append(of.candidates, known)
+		l.registered[c.ID()], of.candidates = known, append(of.candidates, known)
 	}
 	if known.candidate == nil || !known.candidate.PriorityUntil.Equal(c.PriorityUntil) {
 		known.priorityOver = !c.PriorityUntil.IsZero() && !now.Before(c.PriorityUntil)
@@ -171,36 +167,30 @@ func (of *lease) succession(joined *candidate, now time.Time) {
 // SeeCandidateDeleted records that the candidate no longer exists. It keeps
 // another candidate that was created under the same name since.
 func (l *Ledger) SeeCandidateDeleted(c *strategy.Candidate, now time.Time) {
-	id := c.ID()
-	if key, known := l.leaseOf[id]; !known || l.leases[key].find(id).candidate.UID != c.UID {
-		return
+	if known := l.registered[c.ID()]; known != nil && known.candidate.UID == c.UID {
+		l.enqueueSpread(l.candidateDeleted(c.ID(), now))
 	}
-	l.enqueueSpread(l.candidateDeleted(id, now))
+}
+
+func leaseKeyOf(c *strategy.Candidate) types.NamespacedName {
+	return types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName}
 }
 
 func (l *Ledger) candidateDeleted(id strategy.ID, now time.Time) types.NamespacedName {
-	key := l.leaseOf[id]
-	delete(l.leaseOf, id)
-	l.forget(key, id, now)
-	return key
-}
-
-func (l *Ledger) forget(key types.NamespacedName, id strategy.ID, now time.Time) {
+	key := leaseKeyOf(l.registered[id].candidate)
+	delete(l.registered, id)
 	of := l.of(key)
 	of.candidates = slices.DeleteFunc(of.candidates, func(c *candidate) bool { return c.candidate.ID() == id })
 	l.enqueue(key)
 	l.weigh(key, of, now)
 	l.sweep(now)
+	return key
 }
 
 // same returns what is known about the candidate; nil if it has renewed or was replaced, or wants to lead another lease
 // now.
 func (l *Ledger) same(c *strategy.Candidate) *candidate {
-	key, known := l.leaseOf[c.ID()]
-	if !known || key.Name != c.LeaseName {
-		return nil
-	}
-	if is := l.leases[key].find(c.ID()); is.candidate.UID == c.UID && is.candidate.Renewed.Equal(c.Renewed) {
+	if is := l.registered[c.ID()]; is != nil && is.candidate.LeaseName == c.LeaseName && is.candidate.UID == c.UID && is.candidate.Renewed.Equal(c.Renewed) {
 		return is
 	}
 	return nil

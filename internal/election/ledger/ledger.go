@@ -49,8 +49,8 @@ type Ledger struct {
 	// droppedUntil is until when fields count as dropped because a write has lost them.
 	droppedUntil time.Time
 	leases       map[types.NamespacedName]*lease
-	// leaseOf maps a candidate to the lease that it was last seen to name.
-	leaseOf map[strategy.ID]types.NamespacedName
+	// registered has the LeaseCandidates of all leases.
+	registered map[strategy.ID]*candidate
 	// dropped is set for kinds that are no longer followed.
 	dropped map[strategy.Kind]bool
 	// loads counts where leases are led. loadChanged is set when the leases in spread, whose strategy depends on that,
@@ -75,7 +75,7 @@ func New(identity string, fieldsKept bool) *Ledger {
 		asked:      map[strategy.ID]bool{},
 		fieldsKept: fieldsKept,
 		leases:     map[types.NamespacedName]*lease{},
-		leaseOf:    map[strategy.ID]types.NamespacedName{},
+		registered: map[strategy.ID]*candidate{},
 		dropped:    map[strategy.Kind]bool{},
 		spread:     map[types.NamespacedName]bool{},
 	}

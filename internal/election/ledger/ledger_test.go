@@ -394,8 +394,8 @@ func TestCandidateMovesBetweenLeases(t *testing.T) {
 	if keys := f.after(func() { f.SeeCandidateDeleted(f.candidate("a", "1.36"), f.clock) }).keys; keys != nil {
 		t.Errorf("to decide on after its second deletion: %v", keys)
 	}
-	if len(f.leaseOf) != 0 {
-		t.Errorf("remembered of a candidate that is gone: %v", f.leaseOf)
+	if len(f.registered) != 0 {
+		t.Errorf("remembered of a candidate that is gone: %v", f.registered)
 	}
 }
 
@@ -436,7 +436,7 @@ func TestOldCandidateIsIgnored(t *testing.T) {
 	elsewhere := *old
 	elsewhere.LeaseName = "other"
 	f.SeeCandidate(&elsewhere, false, f.clock)
-	if got := f.leaseOf[strategy.ID{Namespace: "ns", Name: "a"}]; got != leaseKey {
+	if got := leaseKeyOf(f.registered[strategy.ID{Namespace: "ns", Name: "a"}].candidate); got != leaseKey {
 		t.Errorf("an old event moved the candidate to %s", got)
 	}
 }

@@ -62,8 +62,8 @@ func FromStamps(leases []*coordinationv1.Lease, candidates []*strategy.Candidate
 		observed, facts := election.FromStamps(canonical, byLease[key], now)
 		of.observed = *observed
 		for _, c := range facts {
-			of.candidates = append(of.candidates, &candidate{candidate: c.Candidate, version: protocol.Version(c.ResourceVersion), observed: c.Observed})
-			l.leaseOf[c.ID()] = key
+			known := &candidate{candidate: c.Candidate, version: protocol.Version(c.ResourceVersion), observed: c.Observed}
+			l.registered[c.ID()], of.candidates = known, append(of.candidates, known)
 		}
 	}
 	for key, of := range l.leases { //ordered: each by itself

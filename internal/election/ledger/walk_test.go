@@ -99,8 +99,8 @@ func TestWalk(t *testing.T) {
 			w.SeeCandidate(c, false, w.clock)
 			w.SeeCandidateDeleted(c, w.clock)
 		}
-		if n := len(w.leases); n > 20 || len(w.leaseOf) > 0 || len(w.spread) > 20 {
-			t.Fatalf("seed %d: %d leases and %d candidates are remembered of none", run, n, len(w.leaseOf))
+		if n := len(w.leases); n > 20 || len(w.registered) > 0 || len(w.spread) > 20 {
+			t.Fatalf("seed %d: %d leases and %d candidates are remembered of none", run, n, len(w.registered))
 		}
 	}
 }

@@ -23,7 +23,8 @@ case $name in
   golangci-lint) version=2.12.2 conda=golangci-lint module=github.com/golangci/golangci-lint/v2 ;;
   goreleaser) version=2.11.2 conda=goreleaser module=github.com/goreleaser/goreleaser/v2 main= ;;
   helm) version=4.2.0 conda=kubernetes-helm module=helm.sh/helm/v4 ;;
-  *) echo "usage: $0 actionlint|golangci-lint|goreleaser|helm" >&2 && exit 2 ;;
+  kubebuilder) version=4.16.0 conda='' module=sigs.k8s.io/kubebuilder/v4 main= ;;
+  *) echo "usage: $0 actionlint|golangci-lint|goreleaser|helm|kubebuilder" >&2 && exit 2 ;;
 esac
 tools=${LEASE_COORDINATOR_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/lease-coordinator}/tools
 tool=$tools/$name-$version
@@ -31,7 +32,7 @@ if [[ ! -x $tool ]]; then
   mkdir -p "$tools"
   scratch=$(mktemp -d "$tools/.installing.XXXXXX")
   trap 'rm -rf "$scratch"' EXIT
-  if installer=$(command -v micromamba || command -v mamba || command -v conda) &&
+  if [[ -n $conda ]] && installer=$(command -v micromamba || command -v mamba || command -v conda) &&
     "$installer" create --quiet --yes --prefix "$scratch/env" --override-channels --channel conda-forge "$conda=$version" >&2; then
     echo "tool: using $name $version from conda-forge" >&2
   else

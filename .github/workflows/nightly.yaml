@@ -28,6 +28,8 @@ jobs:
       matrix:
         target:
         - test-kind RUN=TestUpgrade E2E_TIMEOUT=150m
+        - test-kind RUN=TestUpgrade SYSTEMS=adopted E2E_TIMEOUT=150m
+        - test-kind RUN='TestFailover|TestGettingStarted|TestKubebuilder'
         - test-releases RELEASES='1.35 1.36 1.37' UPGRADE_TO=1.37
         # Each run has seeds of its own.
         - simulate FIRST=${{ github.run_number }}00000

@@ -48,28 +48,29 @@ func ExampleNew_fromClientGo() {
 
 // An operator's manager.
 func ExampleNewResourceLock_fromControllerRuntime() {
-	_ = func(ctx context.Context, restConfig *rest.Config, version string, enableLeaderElection bool) error {
+	_ = func(setupLog logr.Logger, version string, enableLeaderElection bool) error {
 		lock, err := candidate.NewResourceLock(candidate.Config{
-			RestConfig: restConfig, LeaseName: "my-operator", BinaryVersion: version,
+			RestConfig: ctrl.GetConfigOrDie(), LeaseName: "my-operator", BinaryVersion: version,
 			Logger: ctrl.Log.WithName("candidate"),
 		})
 		if err != nil {
 			return err
 		}
-		mgr, err := ctrl.NewManager(restConfig, ctrl.Options{
+		mgr, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
 			LeaderElection:                      enableLeaderElection,
 			LeaderElectionReleaseOnCancel:       true,
-			LeaderElectionResourceLockInterface: lock, // the first line
+			LeaderElectionResourceLockInterface: lock,
 		})
 		if err != nil {
 			return err
 		}
-		err = mgr.Add(lock.Runnable()) // the second
+		err = mgr.Add(lock.Runnable())
 		if err := errors.Join(err, mgr.AddHealthzCheck("candidate", lock.Check)); err != nil {
 			return err
 		}
-		if err := mgr.Start(ctx); err != nil && !errors.Is(err, candidate.ErrEndOfTerm) {
-			os.Exit(1) // only if something went wrong: at the end of its term, the process comes back as a standby
+		if err := mgr.Start(ctrl.SetupSignalHandler()); err != nil && !errors.Is(err, candidate.ErrEndOfTerm) {
+			setupLog.Error(err, "Failed to run manager")
+			os.Exit(1)
 		}
 		return nil
 	}

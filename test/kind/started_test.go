@@ -35,20 +35,10 @@ func TestGettingStarted(t *testing.T) {
 	image, err := cluster.CoordinatorImage(t.Context(), t.TempDir(), "v0.0.0-kind")
 	must(t, err)
 	must(t, c.Load(t.Context(), image.Archive))
-	root, err := framework.RepositoryRoot()
-	must(t, err)
 	page, err := guide.Read("docs/getting-started.md")
 	must(t, err)
-	clone, bin := t.TempDir(), t.TempDir()
-	run := func(script string) {
-		cmd := exec.CommandContext(t.Context(), "bash", "-ec", script, root)
-		cmd.Dir, cmd.Env = clone, append(os.Environ(), "KUBECONFIG="+c.Kubeconfig, "GOBIN="+bin, "PATH="+bin+":"+os.Getenv("PATH"))
-		began := time.Now()
-		said, err := cmd.CombinedOutput()
-		t.Logf("%s\n%stook %s", script, said, since(began))
-		must(t, err)
-	}
-	run(`git clone -q "file://$0" . && ln -s "$(hack/tool.sh helm)" "$GOBIN/helm"`)
+	clone, run := terminal(t, c)
+	run(`git clone -q "file://$REPOSITORY" . && ln -s "$(hack/tool.sh helm)" "$GOBIN/helm"`)
 	local := strings.NewReplacer("make docker", "# make docker", "registry.example.com/", "", "tag=dev", "tag=v0.0.0-kind")
 	for _, script := range page.Scripts() {
 		run(local.Replace(script.Text))
@@ -57,5 +47,21 @@ func TestGettingStarted(t *testing.T) {
 	must(t, err)
 	if terms := strings.Count(string(timeline), `"Lease":"kube-system/kube-scheduler"`); terms != 2 {
 		t.Errorf("the timeline has %d terms, want 2", terms)
+	}
+}
+
+// terminal returns an empty folder outside $REPOSITORY, and a function that runs a script there as a user of the cluster.
+func terminal(t *testing.T, c *cluster.Cluster) (folder string, run func(script string)) {
+	root, err := framework.RepositoryRoot()
+	must(t, err)
+	folder, bin := t.TempDir(), t.TempDir()
+	return folder, func(script string) {
+		t.Helper()
+		cmd := exec.CommandContext(t.Context(), "bash", "-ec", script)
+		cmd.Dir, cmd.Env = folder, append(os.Environ(), "REPOSITORY="+root, "KUBECONFIG="+c.Kubeconfig, "GOBIN="+bin, "PATH="+bin+":"+os.Getenv("PATH"))
+		began := time.Now()
+		said, err := cmd.CombinedOutput()
+		t.Logf("%s\n%stook %s", script, said, since(began))
+		must(t, err)
 	}
 }

@@ -45,7 +45,7 @@ func CoordinatorImage(ctx context.Context, folder, version string) (Image, error
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return Image{}, fmt.Errorf("building the coordinator: %w\n%s", err, out)
 	}
-	return pack(ctx, binary, filepath.Join(root, "Dockerfile"), "lease-coordinator", version)
+	return Pack(ctx, binary, filepath.Join(root, "Dockerfile"), "lease-coordinator", version)
 }
 
 // operatorDockerfile is what people would write for examples/operator, whose program is built as its documentation says.
@@ -76,11 +76,11 @@ func goImage(ctx context.Context, folder, pkg, name, version string) (Image, err
 	if err := os.WriteFile(dockerfile, []byte(operatorDockerfile), 0o644); err != nil {
 		return Image{}, fmt.Errorf("building the operator's image: %w", err)
 	}
-	return pack(ctx, binary, dockerfile, name, version)
+	return Pack(ctx, binary, dockerfile, name, version)
 }
 
-// pack makes an image of a static binary.
-func pack(ctx context.Context, binary, dockerfile, name, version string) (Image, error) {
+// Pack makes an image of a static binary, by a Dockerfile that copies it into scratch.
+func Pack(ctx context.Context, binary, dockerfile, name, version string) (Image, error) {
 	root, err := framework.RepositoryRoot()
 	if err != nil {
 		return Image{}, err

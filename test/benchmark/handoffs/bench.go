@@ -188,7 +188,8 @@ func (b *bench) courses(ctx context.Context, systems []*system) error {
 					g, err = s.newGroup(ctx, name)
 				}
 				if err == nil {
-					err = g.course(ctx, chosen)
+					// Ten processes for each lease of the library would saturate two cores.
+					err = g.course(ctx, slices.DeleteFunc(slices.Clone(chosen), func(s scenario) bool { return s.name == rolling9 && i >= b.slow }))
 				}
 				if err != nil {
 					mu.Lock()

@@ -191,7 +191,7 @@ func (r result) picture() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" font-size="11">`+"\n", width, y)
 	fmt.Fprintf(&b, `<rect width="%d" height="%d" fill="white"/>`+"\n", width, y)
-	x := left / 2
+	x := 10
 	for _, system := range slices.Concat(ours, peers) {
 		fmt.Fprintf(&b, `<rect x="%d" y="10" width="10" height="10" fill="%s"/><text x="%d" y="19">%s</text>`+"\n", x, colours[system], x+14, system)
 		x += 14 + 6*len(system) + 20

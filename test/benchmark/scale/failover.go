@@ -101,9 +101,13 @@ func coordinatorDies(ctx context.Context, s *site) (time.Time, error) {
 }
 
 func serverAway(ctx context.Context, s *site) (time.Time, error) {
+	// The last renewals must reach the coordinator. One that it sees only after the outage rightly begins a whole claim.
+	s.population.Resign()
+	if err := framework.Pause(ctx, time.Second); err != nil {
+		return time.Time{}, err
+	}
 	back := s.server.Away()
 	defer back()
-	s.population.Resign()
 	err := framework.Pause(ctx, time.Minute)
 	return time.Now(), err
 }

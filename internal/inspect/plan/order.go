@@ -15,15 +15,20 @@
 package plan
 
 import (
+	"math/rand/v2"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
 // mostOrdered is up to how many steps are played in every order. Control planes have 3 or 5 nodes.
 const mostOrdered = 5
+
+// sampleSize is on how many leases the orders are compared, since there are up to 120 of them.
+const sampleSize = 100
 
 // Order is an order of the steps of a plan.
 type Order struct {
@@ -42,26 +47,40 @@ func (p *Plan) Improve(view func() *snapshot.View, keys []types.NamespacedName, 
 			return
 		}
 	}
-	if len(steps) > mostOrdered || len(nodes) < len(steps) {
+	if len(steps) < 2 || len(steps) > mostOrdered || len(nodes) < len(steps) {
 		return
 	}
-	best := p
+	order := bestOrder(view, sample(keys), steps, o)
+	if slices.Equal(order, steps) {
+		return
+	}
+	if other, err := Make(view(), keys, order, o); err == nil && other.Total < p.Total && other.skew() <= p.skew() {
+		p.Better = &Order{Total: other.Total}
+		for _, s := range order {
+			p.Better.Steps = append(p.Better.Steps, s.String())
+		}
+	}
+}
+
+// sample chooses by a fixed seed, since a stride could meet the same lease of every namespace.
+func sample(keys []types.NamespacedName) []types.NamespacedName {
+	keys = slices.Clone(keys)
+	rand.New(rand.NewPCG(1, 1)).Shuffle(len(keys), func(i, j int) { keys[i], keys[j] = keys[j], keys[i] })
+	return slices.SortedFunc(slices.Values(keys[:min(len(keys), sampleSize)]), ledger.CompareKeys)
+}
+
+func bestOrder(view func() *snapshot.View, keys []types.NamespacedName, steps []Step, o Options) []Step {
+	given, err := Make(view(), keys, steps, o)
+	if err != nil {
+		return steps
+	}
+	best, total := steps, given.Total
 	for order := range orders(steps) {
-		if slices.Equal(order, steps) {
-			continue
-		}
-		other, err := Make(view(), keys, order, o)
-		if err == nil && other.Total < best.Total && other.skew() <= p.skew() {
-			best = other
+		if other, err := Make(view(), keys, order, o); err == nil && other.Total < total && other.skew() <= given.skew() {
+			best, total = order, other.Total
 		}
 	}
-	if best == p {
-		return
-	}
-	p.Better = &Order{Total: best.Total}
-	for _, s := range best.Steps[1:] {
-		p.Better.Steps = append(p.Better.Steps, s.Step)
-	}
+	return best
 }
 
 // skew returns for how many seconds leaders were newer than other candidates.

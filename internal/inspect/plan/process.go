@@ -238,13 +238,14 @@ func (w *world) start(l *lease, node string, binary, emulation *strategy.Version
 	taken := func() bool {
 		return w.names[types.NamespacedName{Namespace: l.key.Namespace, Name: p.name}]
 	}
-	p.name = p.base
+	base := types.NamespacedName{Namespace: l.key.Namespace, Name: p.base}
+	p.name, p.incarnation = p.base, max(p.incarnation, w.numbered[base])
 	for ; p.incarnation > 1 || taken(); p.incarnation++ {
 		if p.name = fmt.Sprintf("%s_%d", p.base, p.incarnation); !taken() {
 			break
 		}
 	}
-	c.Name, c.UID = p.name, "plan-"+p.name
+	c.Name, c.UID, w.numbered[base] = p.name, "plan-"+p.name, p.incarnation
 	p.candidate, w.names[types.NamespacedName{Namespace: l.key.Namespace, Name: p.name}] = c, true
 	l.processes = append(l.processes, p)
 	w.ledger.SeeCandidate(c, false, w.now)

@@ -61,8 +61,9 @@ type world struct {
 	// dirty are the leases to decide on, and restless those whose last decision does not rest.
 	dirty    []*lease
 	restless map[*lease]bool
-	// names are those of all processes.
+	// names are those of all processes, and numbered has the last number given to each base of a name.
 	names    map[types.NamespacedName]bool
+	numbered map[types.NamespacedName]int
 	sequence uint64
 	// version is the newest resourceVersion.
 	version uint64
@@ -119,7 +120,7 @@ type lease struct {
 
 func newWorld(view *snapshot.View, keys []types.NamespacedName, o Options) *world {
 	w := &world{ledger: view.Ledger, settings: view.Settings, options: o, now: view.Now, active: view.Now, version: 1, byKey: map[types.NamespacedName]*lease{}}
-	w.restless, w.names = map[*lease]bool{}, map[types.NamespacedName]bool{}
+	w.restless, w.names, w.numbered = map[*lease]bool{}, map[types.NamespacedName]bool{}, map[types.NamespacedName]int{}
 	for _, key := range keys {
 		s := w.ledger.Snapshot(key, w.settings, w.now)
 		slices.SortFunc(s.Candidates, func(a, b election.Candidate) int {

@@ -61,6 +61,8 @@
 //   - A virtual machine that is paused by its hypervisor or restored from a snapshot may not notice, since all of its
 //     clocks may stop meanwhile. Its leader may then believe in its claim while another candidate leads already, until its
 //     next renewal is refused, at most RetryPeriod later. The same holds when a virtual machine moves to another host.
+//   - Restoring etcd can erase renewals that a standby never saw. If it is back within LeaseDuration, that standby may take
+//     over before the leader has noticed.
 //   - If a clock runs at another rate than those of the other candidates and the coordinator, claims are off by that rate
 //     times LeaseDuration.
 //   - OnNominated and OnNewLeader report what was seen. Calls may come late, repeatedly, or not at all.

@@ -229,7 +229,7 @@ func (l *leadership) names(by *process, holder, why string) {
 			p.beside = true
 			continue
 		}
-		if back := l.w.server.wentBackAt; back > 0 && l.w.writer != nil && (l.w.writer.listedAt <= back || l.writerKnows() <= l.backTo) {
+		if l.missedRestore(by) {
 			p.beside = true
 		} else {
 			l.w.violated("I1: %s named %s while %s leads: %s", by.name, holder, p.name, why)
@@ -237,9 +237,15 @@ func (l *leadership) names(by *process, holder, why string) {
 	}
 }
 
-// writerKnows returns the version of the lease that a coordinator relies on. If that is not newer than the state that the server went back
-// to, the renewals since then are lost to everybody, and it cannot know that there were any.
-func (l *leadership) writerKnows() uint64 { return l.w.writer.ledger.Known(l.w.writer.key).Version }
+// missedRestore reports whether the writer knows nothing newer than the state that the server went back to. The renewals since
+// then are lost, and it cannot know that there were any.
+func (l *leadership) missedRestore(by *process) bool {
+	back, writer := l.w.server.wentBackAt, l.w.writer
+	if writer == nil {
+		return l.backTo > 0 && by.newest == l.backTo
+	}
+	return back > 0 && (writer.listedAt <= back || writer.ledger.Known(writer.key).Version <= l.backTo)
+}
 
 // appointed asserts I3.
 func (l *leadership) appointed(by *process, old, lease *coordinationv1.Lease) {

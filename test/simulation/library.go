@@ -188,7 +188,7 @@ func (l *library) watchLease() {
 			l.lease = lease
 		}
 		l.feed(func(at candidacy.Instant) []candidacy.Effect {
-			return l.machine.SeeLease(seenLease(lease, version), at)
+			return l.machine.SeeLease(l.show(lease, version), at)
 		})
 	}
 	var listed *coordinationv1.Lease
@@ -218,7 +218,7 @@ func (l *library) readLease() {
 				return l.machine.LeaseRead(protocol.Lease{}, true, at)
 			}
 			l.learn(version)
-			return l.machine.LeaseRead(seenLease(got, version), false, at)
+			return l.machine.LeaseRead(l.show(got, version), false, at)
 		})
 	})
 }
@@ -279,7 +279,7 @@ func (l *library) writeLease(e candidacy.WriteLease) {
 						c.doubtful = false
 					}
 					l.learn(versionOf(after))
-					return l.machine.LeaseWritten(candidacy.Succeeded, seenLease(after, versionOf(after)), at)
+					return l.machine.LeaseWritten(candidacy.Succeeded, l.show(after, versionOf(after)), at)
 				case errConflict, errAlreadyExists, errNotFound:
 					return l.machine.LeaseWritten(candidacy.Conflicted, protocol.Lease{}, at)
 				}
@@ -304,4 +304,9 @@ func seenLease(lease *coordinationv1.Lease, version uint64) protocol.Lease {
 	l := protocol.Read(lease)
 	l.Version = version
 	return l
+}
+
+func (l *library) show(lease *coordinationv1.Lease, version uint64) protocol.Lease {
+	l.c.newest = max(l.c.newest, version)
+	return seenLease(lease, version)
 }

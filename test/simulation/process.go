@@ -110,6 +110,9 @@ func (w *World) after(d time.Duration, do func()) {
 // process is a program on a machine of its own. It can be killed, paused and cut off from the API server, and its clock
 // may be wrong.
 type process struct {
+	// newest is the highest version of its Lease that a candidate of the library was ever shown.
+	newest uint64
+
 	w    *World
 	name string
 	// life grows with every start and every end, so that nothing scheduled in one life happens in the next.

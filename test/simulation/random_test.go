@@ -95,6 +95,13 @@ func TestRunsWithDefaultFallback(t *testing.T) {
 	}
 }
 
+// A restore erases a renewal before a standby has seen it. To that one, the leader has crashed.
+func TestErasedRenewal(t *testing.T) {
+	if r := RandomRun(20027064, false); r.Violation != nil {
+		t.Error(r.Violation)
+	}
+}
+
 // overlapsPerRun must not grow. The rates are from rateRuns runs; a cause that never occurred in those counts once.
 var overlapsPerRun = map[string]float64{
 	suspended: 4896 / rateRuns, lateNews: 396 / rateRuns, staleRelease: 1 / rateRuns, namedByHand: 29 / rateRuns, aftermath: 1 / rateRuns,

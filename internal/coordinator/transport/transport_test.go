@@ -287,7 +287,7 @@ func TestDeadlines(t *testing.T) {
 				began := time.Now()
 				response, err := transport.RoundTrip(request)
 				if err == nil {
-					_, err = response.Body.Read(nil)
+					_, err = response.Body.Read(make([]byte, 1))
 					_ = response.Body.Close()
 				}
 				if took := time.Since(began); err == nil || took != test.lasts {

@@ -135,7 +135,7 @@ type Machine struct {
 
 // New returns a machine that has seen nothing yet.
 func New(config Config, at Instant) Machine {
-	return Machine{config: config, claims: protocol.Tracker{MinClaim: config.LeaseDuration}, claimEnd: at.Mono, rightedAt: at.Mono - config.RetryPeriod}
+	return Machine{config: config, claims: protocol.Tracker{MinClaim: config.LeaseDuration, TrustStamps: true}, claimEnd: at.Mono, rightedAt: at.Mono - config.RetryPeriod}
 }
 
 // SeeLease records the lease as the watch shows it. It may be late or repeated: older versions are ignored.

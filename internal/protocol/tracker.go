@@ -74,6 +74,9 @@ const (
 type Tracker struct {
 	// MinClaim is the least that a holder is taken to rely on, whatever the Lease states. Optional.
 	MinClaim time.Duration
+	// TrustStamps lets a found holder's own stamps show that its release will not be contested. Candidates set it, since they must
+	// be as fast as the plain electors that they replace.
+	TrustStamps bool
 
 	Claim Claim
 	// Basis is the last event other than Unchanged.
@@ -144,7 +147,7 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 		t.extend(now, max(l.Claim(), cmp.Or(t.MinClaim, DefaultClaim)))
 		t.contest(now.Add(cmp.Or(t.MinClaim, DefaultClaim)))
 	case Renewed, Acquired:
-		if event == Renewed && t.Basis == Found && l.uncontested(t.Wait()) {
+		if event == Renewed && t.Basis == Found && t.TrustStamps && l.uncontested(t.Wait()) {
 			t.ContestedUntil = time.Time{}
 		}
 		if event == Renewed && (t.Basis == Appointed || t.Basis == Found) {

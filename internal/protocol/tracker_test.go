@@ -127,7 +127,7 @@ func TestFoundHolder(t *testing.T) {
 		"named by the in-tree coordinator":  {Lease{Renewed: 17e6}, false},
 	} {
 		w, l := &watched{now: time.Unix(1e9, 0)}, test.lease
-		l.Exists, l.Holder, l.Duration = true, "a", DefaultClaim
+		w.TrustStamps, l.Exists, l.Holder, l.Duration = true, true, "a", DefaultClaim
 		found := l
 		found.Renewed--
 		w.Record(Found, found, w.now)

@@ -131,12 +131,21 @@ func (g *group) first(ctx context.Context, _ *framework.Candidate) (*framework.C
 		return nil, err
 	}
 	g.take(first, leader.LastSaid(framework.StartedLeading)-leader.LastSaid(candidateStarted))
-	if g.system.name == adopted {
-		if code, said := g.cluster.Nodes[0].Leasectl(ctx, "adopt", g.namespace+"/l", "--yes"); code != 0 {
-			return nil, errors.New(said)
-		}
+	if err := g.adopt(ctx); err != nil {
+		return nil, err
 	}
 	return leader, g.rest(ctx)
+}
+
+// adopt adopts the lease, which must have a leader, if the system calls for that.
+func (g *group) adopt(ctx context.Context) error {
+	if g.system.name != adopted {
+		return nil
+	}
+	if code, said := g.cluster.Nodes[0].Leasectl(ctx, "adopt", g.namespace+"/l", "--yes"); code != 0 {
+		return errors.New(said)
+	}
+	return nil
 }
 
 // planned has a better candidate join the leader, and take over.

@@ -123,7 +123,7 @@ func (g *group) upgrade(ctx context.Context) (u upgraded, err error) {
 		defer cancel()
 		return waitFor(waiting, "the oldest to lead "+g.name, func() bool {
 			leader := leading(g.all)
-			return leader != nil && (g.plain || !slices.ContainsFunc(nodes, func(n *node) bool { return versions[n.replica.Identity] < versions[leader.Identity] }))
+			return leader != nil && (g.system.name == plain || !slices.ContainsFunc(nodes, func(n *node) bool { return versions[n.replica.Identity] < versions[leader.Identity] }))
 		})
 	}
 	for i := range nodes {
@@ -135,7 +135,7 @@ func (g *group) upgrade(ctx context.Context) (u upgraded, err error) {
 			return u, err
 		}
 	}
-	if err := settle(); err != nil {
+	if err := errors.Join(settle(), g.adopt(ctx)); err != nil {
 		return u, err
 	}
 	began := framework.Monotonic()

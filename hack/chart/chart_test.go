@@ -168,6 +168,8 @@ func TestSchemaRefuses(t *testing.T) {
 		"config.adoptedLeases[0].lease=a/b":     "needs pods.enabled",
 		"config.health.bindAddress=localhost:1": "so that the kubelet can probe it",
 		"config.dryRun=perhaps":                 "at '/config/dryRun': got string, want boolean",
+
+		"prometheus.monitor=PodMonitor,config.metrics.bindAddress=127.0.0.1:8443": "so that prometheus.monitor can reach it",
 	} {
 		if _, err := helmTemplate(t, chart, "--set="+value); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", value, err, want)
@@ -281,6 +283,7 @@ func TestValuesTakeEffect(t *testing.T) {
 		{"--set=config.shard=1/2,config.leaderElection.resourceNamespace=a", "Role a/lease-coordinator-lock", "- lease-coordinator-1-of-2"},
 		{"--set=config.namespaces={a},config.inTree=replace", "Role kube-system/lease-coordinator-in-tree-lock", "- update"},
 		{"--set=config.metrics.secure=false,prometheus.monitor=PodMonitor", "PodMonitor elsewhere/lease-coordinator", "scheme: http\n"},
+		{"--set=replicaCount=12", "ResourceQuota elsewhere/lease-coordinator-critical-pods", `pods: "24"`},
 		{"--set=replicaCount=1", "PodDisruptionBudget elsewhere/lease-coordinator", ""},
 	} {
 		if got := rendered(t, committed, test.flag)[test.object]; !strings.Contains(got, test.want) || test.want == "" && got != "" {

@@ -30,6 +30,7 @@
 {{- define "lease-coordinator.validate" -}}
 {{- $config := .Values.config }}
 {{- $alone := not (dig "leaderElection" "leaderElect" true $config) }}
+{{- $anyAddress := `^(0\.0\.0\.0|\[::\])?:[0-9]+$` }}
 {{- if and $config.adoptedLeases (not (or .Values.pods.enabled $config.watchPods)) }}
 {{- fail "config.adoptedLeases needs pods.enabled=true" }}
 {{- else if and (has "--watch-pods" .Values.extraArgs) (not .Values.pods.enabled) }}
@@ -38,9 +39,9 @@
 {{- fail "config.inTree=replace needs leader election, and cannot be combined with config.shard" }}
 {{- else if and $alone (gt (int .Values.replicaCount) 1) }}
 {{- fail "config.leaderElection.leaderElect=false needs replicaCount=1" }}
-{{- else if not (regexMatch `^(0\.0\.0\.0|\[::\])?:[0-9]+$` $config.health.bindAddress) }}
+{{- else if not (regexMatch $anyAddress $config.health.bindAddress) }}
 {{- fail "config.health.bindAddress must be :PORT, so that the kubelet can probe it" }}
-{{- else if and .Values.prometheus.monitor (eq $config.metrics.bindAddress "0") }}
-{{- fail "prometheus.monitor needs config.metrics.bindAddress" }}
+{{- else if and .Values.prometheus.monitor (not (regexMatch $anyAddress $config.metrics.bindAddress)) }}
+{{- fail "config.metrics.bindAddress must be :PORT, so that prometheus.monitor can reach it" }}
 {{- end }}
 {{- end }}

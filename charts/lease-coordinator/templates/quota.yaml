@@ -25,7 +25,7 @@ metadata:
   namespace: {{ $.Release.Namespace | toJson }}
 spec:
   hard:
-    pods: "10"
+    pods: {{ max 10 (mul 2 .Values.replicaCount) | toString | toJson }}
   scopeSelector:
     matchExpressions:
     - operator: In

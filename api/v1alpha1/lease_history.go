@@ -82,7 +82,7 @@ type LeaseTerm struct {
 	// from is who held the lease before.
 	// +optional
 	From string `json:"from,omitempty"`
-	// reason is why the holder changed, in one word. It is missing if the holder took the lease by other means than this project's.
+	// reason is why the holder changed, in one word. It is missing if the holder acquired the lease by plain election.
 	// +optional
 	Reason string `json:"reason,omitempty"`
 	// sentence says it for people.

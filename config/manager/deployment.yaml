@@ -19,7 +19,7 @@ metadata:
   namespace: lease-coordinator-system
 spec:
   # One decides and the other observes. Since the standby has watched all leases, it can take over without waiting for
-  # every claim to run out again.
+  # every claim to expire again.
   replicas: 2
   selector:
     matchLabels:

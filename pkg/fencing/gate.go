@@ -167,7 +167,7 @@ func (t *term) wait(ctx context.Context, lease string) error {
 	case <-t.over:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("waiting for the end of what a former leader began by lease %s: %w", lease, context.Cause(ctx))
+		return fmt.Errorf("waiting for the former leader's in-flight work on lease %s: %w", lease, context.Cause(ctx))
 	}
 }
 

@@ -76,7 +76,7 @@ func Middleware(gate *Gate, lease string, need Need, next http.Handler) http.Han
 		}
 		m, err := ParseMandate(strings.Join(presented, ", "))
 		if err == nil && m.Lease != lease {
-			err = fmt.Errorf("whoever leads by lease %s may do this, and not by %s", lease, m.Lease)
+			err = fmt.Errorf("the token must be for lease %s, not %s", lease, m.Lease)
 		}
 		if err != nil {
 			refuse(w, problem{Status: http.StatusBadRequest, Detail: err.Error()})

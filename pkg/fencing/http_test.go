@@ -49,9 +49,9 @@ func TestMiddleware(t *testing.T) {
 		{"who presents nothing is refused where one is required", Required, nil, 428, map[string]any{"title": "Precondition Required", "status": 428.,
 			"detail": "only the leader by lease ns/l may do this; it says so in the header Lease-Fencing-Token"}},
 		{"the leader by another lease is refused", Required, []string{"ns/other;8"}, 400, map[string]any{"title": "Bad Request", "status": 400.,
-			"detail": "whoever leads by lease ns/l may do this, and not by ns/other"}},
+			"detail": "the token must be for lease ns/l, not ns/other"}},
 		{"an empty header is no mandate", Optional, []string{""}, 400, map[string]any{"title": "Bad Request", "status": 400.,
-			"detail": `"" does not say who leads: it must be namespace/name;token`}},
+			"detail": `"" is not a mandate: it must be namespace/name;token`}},
 		{"two mandates are none", Required, []string{"ns/l;7", "ns/l;8"}, 400, map[string]any{"title": "Bad Request", "status": 400.,
 			"detail": `reading the mandate for lease ns/l: "7, ns/l;8" is no fencing token: a positive decimal number of up to 39 digits, without leading zeros`}},
 	} {

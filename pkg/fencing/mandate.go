@@ -35,7 +35,7 @@ func ParseMandate(text string) (Mandate, error) {
 	lease, digits, ok := strings.Cut(text, ";")
 	namespace, name, named := strings.Cut(lease, "/")
 	if !ok || !named || namespace == "" || name == "" || strings.Contains(name, "/") {
-		return Mandate{}, fmt.Errorf("%.300q does not say who leads: it must be namespace/name;token", text)
+		return Mandate{}, fmt.Errorf("%.300q is not a mandate: it must be namespace/name;token", text)
 	}
 	token, err := ParseToken(digits)
 	if err != nil {

@@ -299,7 +299,7 @@ spec:
                       description: pod is the Pod that it runs in, if it has said so.
                       type: string
                     reason:
-                      description: reason is why the holder changed, in one word. It is missing if the holder took the lease by other means than this project's.
+                      description: reason is why the holder changed, in one word. It is missing if the holder acquired the lease by plain election.
                       type: string
                     sentence:
                       description: sentence says it for people.

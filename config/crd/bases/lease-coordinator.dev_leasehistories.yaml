@@ -130,8 +130,7 @@ spec:
                       type: string
                     reason:
                       description: reason is why the holder changed, in one word.
-                        It is missing if the holder took the lease by other means
-                        than this project's.
+                        It is missing if the holder acquired the lease by plain election.
                       type: string
                     sentence:
                       description: sentence says it for people.

@@ -12,7 +12,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# The rights that the coordinator needs in each namespace that it coordinates: the rules of the generated ClusterRole,
+# The permissions that the coordinator needs in each namespace that it coordinates: the rules of the generated ClusterRole,
 # as a Role. For each other namespace, use this in a kustomization with that namespace.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -13,7 +13,7 @@
 # limitations under the License.
 
 # Lets the coordinator see whether an in-tree coordinator is active, to which it leaves leases. It must be applied by
-# somebody who may grant rights in kube-system.
+# somebody who may grant permissions in kube-system.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

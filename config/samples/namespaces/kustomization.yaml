@@ -13,7 +13,7 @@
 # limitations under the License.
 
 # A coordinator in namespace team, which coordinates team itself and team-jobs. Both exist. Whoever may not
-# grant rights in kube-system leaves ./in-tree-lock to somebody who may.
+# grant permissions in kube-system leaves ./in-tree-lock to somebody who may.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

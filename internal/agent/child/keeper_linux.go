@@ -48,7 +48,7 @@ func Keep() error {
 	runtime.LockOSThread()
 	for _, fd := range []int{3, 4} {
 		if _, err := unix.FcntlInt(uintptr(fd), unix.F_SETFD, unix.FD_CLOEXEC); err != nil {
-			return errors.New("this is what exec starts to look after a command; nobody else can")
+			return errors.New("this command is internal to exec")
 		}
 	}
 	if err := adoptOrphans(); err != nil {

@@ -54,12 +54,12 @@ func URL(address string) (Check, error) {
 func get(ctx context.Context, client *http.Client, address string) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return fmt.Errorf("asking for the health: %w", err)
+		return fmt.Errorf("checking health: %w", err)
 	}
 	request.Header.Set("User-Agent", "lease-coordinator-candidate")
 	response, err := client.Do(request)
 	if err != nil {
-		return fmt.Errorf("asking for the health: %w", err)
+		return fmt.Errorf("checking health: %w", err)
 	}
 	defer response.Body.Close()
 	if response.StatusCode/100 == 2 {

@@ -151,7 +151,7 @@ func (f *flags) validate(drainLimit time.Duration) error {
 		faults = append(faults, fmt.Errorf("--notice=%s must be shorter than --drain-limit, which is %s", f.notice, drainLimit))
 	}
 	if f.kill && f.socket == "" {
-		faults = append(faults, errors.New("--kill needs --socket, which tells who the client is"))
+		faults = append(faults, errors.New("--kill needs --socket, which identifies the client process"))
 	}
 	return errors.Join(faults...)
 }

@@ -39,7 +39,7 @@ func listen(address, socket string, log logr.Logger) (listeners []net.Listener, 
 		}
 		listeners = append(listeners, l)
 		if ip := l.Addr().(*net.TCPAddr).IP; !ip.IsLoopback() {
-			log.Info("Warning: whoever can reach this Pod can ask who leads, and use up the connections; only programs in the Pod can lead and resign",
+			log.Info("Warning: any client that can reach this Pod can read the leader and exhaust the connections; only clients in the Pod can lead and resign",
 				"address", l.Addr().String())
 		}
 	}

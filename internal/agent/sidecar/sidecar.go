@@ -185,9 +185,9 @@ func (s *sidecar) kill(c *client) {
 	if c.peer == nil {
 		return
 	}
-	s.log.Info("Killing the client that leads, since its time is up", "pid", c.peer.process.Pid)
+	s.log.Info("Killing the leading client at its deadline", "pid", c.peer.process.Pid)
 	if err := c.peer.kill(); err != nil {
-		s.log.Error(err, "Killing the client that leads")
+		s.log.Error(err, "Killing the leading client")
 	}
 }
 

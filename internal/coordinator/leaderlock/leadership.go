@@ -76,7 +76,7 @@ type heldLock interface {
 func NewIdentity() (string, error) {
 	host, err := os.Hostname()
 	if err != nil {
-		return "", fmt.Errorf("finding out this host's name: %w", err)
+		return "", fmt.Errorf("getting the hostname: %w", err)
 	}
 	return v1alpha1.CoordinatorIdentityPrefix + host + "_" + string(uuid.NewUUID()), nil
 }

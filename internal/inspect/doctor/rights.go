@@ -73,7 +73,7 @@ func review(ctx context.Context, by discovery.Reviews, right rbac.Right) checks.
 	return r
 }
 
-// ownRights are the rights that this examination needs, and those to step in by annotations.
+// ownRights are the rights that doctor needs, and those to step in by annotations.
 func (g *gatherer) ownRights() []checks.Review {
 	const leases, policies = "leases", "validatingadmissionpolicies"
 	return []checks.Review{

@@ -46,7 +46,7 @@ func main() {
 // work is called when this process leads. It returns soon after ctx is done, with everything that it has started.
 func work(ctx context.Context) error {
 	for {
-		log.Print("at work")
+		log.Print("leading")
 		select {
 		case <-ctx.Done():
 			return nil

@@ -12,7 +12,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# Whoever may patch Pods may change the image of every Pod in the namespace. Rights cannot be limited to Pods whose names
+# Whoever may patch Pods may change the image of every Pod in the namespace. Permissions cannot be limited to Pods whose names
 # are not known in advance.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -53,7 +53,7 @@ var (
 	clockLocal = &Outcome{
 		ID: "clock-local", Severity: Note,
 		When:   "The clock of this machine differs from the API server's by more than two seconds.",
-		Impact: "None for the cluster: this examination goes by the API server's clock.",
+		Impact: "None for the cluster: doctor goes by the API server's clock.",
 		Remedy: "Check time synchronization (NTP) on this machine.",
 	}
 

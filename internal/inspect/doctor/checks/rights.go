@@ -37,7 +37,7 @@ var (
 	}
 	ownRights = &Outcome{
 		ID: "your-rights-missing", Severity: Note,
-		When:   "You lack a permission that this examination needs, or that you would need to move leadership.",
+		When:   "You lack a permission that doctor needs, or that you would need to move leadership.",
 		Impact: "What the permission is for was not checked, or cannot be done by you.",
 		Remedy: "Ask somebody who has these permissions, or ask for them.",
 	}
@@ -45,7 +45,7 @@ var (
 
 var rightsChecks = []Check{
 	{ID: "rights", Question: "Does the coordinator have the permissions that it needs? Each verb is checked by a SubjectAccessReview, or else by impersonating the coordinator.", Outcomes: []*Outcome{rightsMissing, rightsSpare}, run: checkRights},
-	{ID: "your-rights", Question: "Do you have the permissions that this examination needs?", Outcomes: []*Outcome{ownRights}, run: checkOwnRights},
+	{ID: "your-rights", Question: "Do you have the permissions that doctor needs?", Outcomes: []*Outcome{ownRights}, run: checkOwnRights},
 }
 
 func checkRights(x *examination, f *findings) {

@@ -36,7 +36,8 @@ import (
 // NewDoctor returns the command doctor.
 func NewDoctor(streams Streams, cluster Cluster) *cobra.Command {
 	flags := config.NewFlags()
-	var output, user string
+	var out output
+	var user string
 	var watch time.Duration
 	var problemsOnly bool
 	command := &cobra.Command{
@@ -55,9 +56,8 @@ the configuration file are invalid; 3 if the worst finding is a warning; 4 if it
   coordinator doctor --in-tree=replace --coordinator-user=lease-coordinator`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			format, err := console.ParseFormat(output)
-			if err != nil {
-				return fmt.Errorf("--output: %w", err)
+			if err := out.parse(cluster); err != nil {
+				return err
 			}
 			if watch < 0 {
 				return fmt.Errorf("--watch=%s must not be negative", watch)
@@ -100,8 +100,8 @@ the configuration file are invalid; 3 if the worst finding is a warning; 4 if it
 			if problemsOnly {
 				report = report.Problems()
 			}
-			if err := report.Print(streams.Out, format); err != nil {
-				return failed(err)
+			if err := printItems(streams.Out, &out, []*doctor.Report{report}, true, func() error { return report.Print(streams.Out, out.format) }); err != nil {
+				return err
 			}
 			if code := report.ExitCode(); code != 0 {
 				return console.Ended{Code: code}
@@ -111,7 +111,7 @@ the configuration file are invalid; 3 if the worst finding is a warning; 4 if it
 	}
 	fs := command.Flags()
 	fs.SortFlags = false
-	fs.StringVarP(&output, "output", "o", string(console.Text), "Output format: 'text', 'wide' (with whole names), 'json' or 'yaml'.")
+	out.addFormat(fs, "")
 	fs.BoolVar(&problemsOnly, "problems-only", false, "Leave out what is well, and notes.")
 	fs.DurationVar(&watch, "watch", 15*time.Second, "Maximum time to watch the coordinators' locks for renewals. The lease duration of a lock is enough; 0 goes by their timestamps.")
 	fs.StringVar(&user, "coordinator-user", "", "Username the coordinator authenticates as. Default: service account lease-coordinator in the namespace given by --leader-elect-resource-namespace. The static Pod's is 'lease-coordinator'.")

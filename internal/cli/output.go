@@ -54,8 +54,13 @@ type column struct {
 	path   *jsonpath.JSONPath
 }
 
-func (o *output) addFlags(fs *pflag.FlagSet, own string) {
+// addFormat adds the only flag that a command needs if it prints a single item.
+func (o *output) addFormat(fs *pflag.FlagSet, own string) {
 	fs.StringVarP(&o.name, "output", "o", string(console.Text), "Output format: text, wide, "+own+"json, yaml or custom-columns=...; in the plugin also jsonpath=... and go-template=..., which see a list as .items.")
+}
+
+func (o *output) addFlags(fs *pflag.FlagSet, own string) {
+	o.addFormat(fs, own)
 	fs.BoolVar(&o.noHeaders, "no-headers", false, "Print a list without its header.")
 	fs.StringVar(&o.sortBy, "sort-by", "", "JSONPath of the field to sort by, as -o json names it.")
 }

@@ -22,7 +22,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
@@ -31,7 +30,8 @@ import (
 func NewPlan(streams Streams, cluster Cluster) *cobra.Command {
 	r := newReading(streams, cluster)
 	var course plan.Options
-	var output, stepsFile string
+	var out output
+	var stepsFile string
 	command := &cobra.Command{
 		Use:   "plan [LEASE] STEP...",
 		Short: "Predict how upgrading nodes will change leadership",
@@ -60,9 +60,8 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
   kubectl get leases,leasecandidates -A -o yaml >dump.yaml
   coordinator plan -f dump.yaml n1=1.38.0`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			format, err := console.ParseFormat(output)
-			if err != nil {
-				return fmt.Errorf("--output: %w", err)
+			if err := out.parse(cluster); err != nil {
+				return err
 			}
 			if course.Down < 0 || course.Within <= course.Down {
 				return fmt.Errorf("--down=%s must not be negative, and less than --within=%s", course.Down, course.Within)
@@ -99,14 +98,11 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
 				return failed(err)
 			}
 			p.Improve(view, keys, steps, course)
-			if err := plan.Print(streams.Out, format, p); err != nil {
-				return failed(err)
-			}
-			return nil
+			return printItems(streams.Out, &out, []*plan.Plan{p}, true, func() error { return plan.Print(streams.Out, out.format, p) })
 		},
 	}
 	fs := command.Flags()
-	fs.StringVarP(&output, "output", "o", string(console.Text), "Output format: 'text', 'wide' (with whole names), 'json' or 'yaml'.")
+	out.addFormat(fs, "")
 	fs.StringVar(&stepsFile, "steps", "", "File with the steps, instead of arguments. White space separates steps, and '#' begins a comment.")
 	fs.BoolVar(&course.Release, "release", false, "Leaders release their lease when they stop.")
 	fs.DurationVar(&course.Down, "down", 10*time.Second, "How long a process takes to come back.")

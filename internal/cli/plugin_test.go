@@ -47,6 +47,8 @@ func TestPluginOnDumps(t *testing.T) {
 		{"list_template.txt", "several", "list -o go-template={{range.items}}{{.leader}},{{end}}"},
 		{"list_columns.txt", "several", "list --no-headers -o custom-columns=L:.leader,X:.none"},
 		{"list_selector.txt", "several", "list -l app=none"},
+		{"plan_jsonpath.txt", "steady", "plan n1=1.38.0 -o jsonpath={.total}"},
+		{"list_named_selector.txt", "several", "list other/kube-scheduler -l app=none"},
 		{"list_plain.txt", "../plugin/plain", "list --include-plain"},
 		{"explain_plain.txt", "../plugin/plain", "explain shop/web"},
 		{"adopt.txt", "../plugin/plain", "adopt shop/web -l app=web --strategy NewestBinaryVersion --dry-run"},

@@ -144,6 +144,9 @@ func (r *reading) read(ctx context.Context, name string) (*objects, error) {
 	if namespace, _, found := strings.Cut(name, "/"); found && r.namespace() != "" && r.namespace() != namespace {
 		return nil, fmt.Errorf("lease %q is not in --namespace=%q", name, r.namespace())
 	}
+	if name != "" && r.selector != "" {
+		return nil, fmt.Errorf("lease %q and --selector are mutually exclusive", name)
+	}
 	now, err := r.givenTime()
 	if err != nil {
 		return nil, err

@@ -180,6 +180,9 @@ func TestDoctor(t *testing.T) {
 	a.waitLeader("n37", patience)
 
 	a.rec.Mark("all is well")
+	if _, out, said := p.run("--watch=0", "-o=custom-columns=CHECKS:.findings[*].check"); !strings.Contains(out, "server,") {
+		t.Errorf("custom columns: %s%s", out, said)
+	}
 	d := p.examine()
 	d.has("server", "", checks.OK, "kube-apiserver v"+cluster.Version())
 	d.has("gate", "gate-off", checks.Note)

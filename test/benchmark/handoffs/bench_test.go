@@ -44,6 +44,16 @@ func TestIdle(t *testing.T) {
 	}
 }
 
+func TestStallIsNoVacancy(t *testing.T) {
+	var work []framework.WorkSpan
+	for i, identity := range []string{"once", "once", "twice", "twice"} {
+		work = append(work, framework.WorkSpan{Identity: identity, Start: time.Duration(10 * i), End: time.Duration(10*i + 9)})
+	}
+	if got := idle(unstalled(work, map[string]int{"once": 1, "twice": 2}), 0, 39); got != 2 {
+		t.Errorf("leaderless for %d, want 2: between the leaders, and between two terms of the second", got)
+	}
+}
+
 // Each scenario is on the page and in the picture, which any browser can read.
 func TestPage(t *testing.T) {
 	r := result{floor: []time.Duration{5 * time.Millisecond, 6 * time.Millisecond, 9 * time.Millisecond}}

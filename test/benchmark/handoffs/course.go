@@ -225,6 +225,27 @@ func (g *group) work(since time.Duration) ([]framework.WorkSpan, error) {
 	return spans, nil
 }
 
+// leaderless returns for how long nobody led between two moments, given the group's work.
+func (g *group) leaderless(work []framework.WorkSpan, from, to time.Duration) time.Duration {
+	terms := map[string]int{}
+	for _, c := range g.all {
+		terms[c.Identity] += len(c.Said(framework.StartedLeading))
+	}
+	return idle(unstalled(work, terms), from, to)
+}
+
+// unstalled closes the gaps within a candidate's only term: there, a busy machine has kept the leader from running.
+func unstalled(work []framework.WorkSpan, terms map[string]int) (joined []framework.WorkSpan) {
+	for _, s := range work {
+		if last := len(joined) - 1; last >= 0 && joined[last].Identity == s.Identity && terms[s.Identity] == 1 {
+			joined[last].End = s.End
+		} else {
+			joined = append(joined, s)
+		}
+	}
+	return joined
+}
+
 // idle returns for how long nobody worked between two moments, given the times in which somebody did.
 func idle(spans []framework.WorkSpan, from, to time.Duration) (sum time.Duration) {
 	for _, gap := range framework.WorkGaps(spans, from, to) {

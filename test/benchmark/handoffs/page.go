@@ -147,7 +147,7 @@ client-go has it. These are medians; [%s.json](%s.json) has the rest.
 	b.WriteString(row + "\n")
 	fmt.Fprintf(&b, `
 The first three columns and the adopted one have this project's coordinator. An empty cell means that there is no such thing: plain leader election knows
-no better candidate. A rolling restart is the sum of the times in which nobody worked. Of equal client-go candidates the
+no better candidate. A rolling restart is the sum of the times in which nobody led. Of equal client-go candidates the
 oldest leads, as KEP-4355 has it, and that is the one to be replaced next, so leadership moves several times. Without a coordinator, the
 first election waits for a leader whose Lease may have been deleted.
 

@@ -286,7 +286,7 @@ func (g *group) rolling(ctx context.Context, leader *framework.Candidate, scenar
 	if err != nil {
 		return nil, err
 	}
-	g.take(scenario, idle(work, began, ended))
+	g.take(scenario, g.leaderless(work, began, ended))
 	return g.only(ctx, renewed...)
 }
 

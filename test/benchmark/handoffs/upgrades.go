@@ -172,7 +172,7 @@ func (g *group) upgrade(ctx context.Context) (u upgraded, err error) {
 	if err != nil {
 		return u, err
 	}
-	u.leaderless = idle(work, began, ended)
+	u.leaderless = g.leaderless(work, began, ended)
 	for i, w := range work {
 		if i > 0 && w.Identity != work[i-1].Identity {
 			u.changes++

@@ -287,6 +287,7 @@ func TestPostgreSQLEviction(t *testing.T) {
 		return tx
 	}
 	other := begin("ns/other", "1")
+	var resume func() error
 	for name, suspend := range map[string]func(*sql.Tx) error{
 		"idle": func(*sql.Tx) error { return nil },
 		"reading": func(tx *sql.Tx) error {
@@ -295,13 +296,18 @@ func TestPostgreSQLEviction(t *testing.T) {
 			return rows.Err()
 		},
 		"copying": func(tx *sql.Tx) error {
-			_, err := tx.PrepareContext(t.Context(), `COPY ledger FROM STDIN`)
+			statement, err := tx.PrepareContext(t.Context(), `COPY ledger FROM STDIN`)
+			// lib/pq reads from the connection until the statement is closed, which must come before the commit.
+			resume = statement.Close
 			return err
 		},
 	} {
 		former := begin(name, "20")
+		resume = func() error { return nil }
 		must(suspend(former))
 		must(begin(name, "21").Commit())
+		// It may be the first to find the connection gone.
+		_ = resume()
 		if former.Commit() == nil {
 			t.Errorf("%s: the former leader has committed", name)
 		}

@@ -101,7 +101,7 @@ func (t *Tracker) Classify(l Lease, now time.Time) Event {
 		return Unchanged
 	case l.renews(last), l.renews(held):
 		return Renewed
-	case l.Releases(held) && last.Holder == held.Holder && (l.keepsTerm(held) || !t.Contested(now)):
+	case l.Releases(held) && l.Releases(last) && last.Holder == held.Holder && (l.keepsTerm(held) || !t.Contested(now)):
 		return Released
 	case l.Holder != "" && (!held.Exists || t.beginsTerm(l)):
 		return Acquired

@@ -83,6 +83,35 @@ func TestReleaseAfterAChangeOfHolder(t *testing.T) {
 	}
 }
 
+// Only one write with all marks of a release is one. Edits that add up to it say nothing about the holder.
+func TestEditsDoNotAddUpToARelease(t *testing.T) {
+	edits := map[string]func(*Lease){
+		"holder":    func(l *Lease) { l.Holder = "" },
+		"duration":  func(l *Lease) { l.Duration = releaseMark },
+		"renewTime": func(l *Lease) { l.Renewed++ },
+	}
+	for _, test := range [][2][]string{
+		{{"duration"}, {"holder", "renewTime"}},
+		{{"holder"}, {"duration", "renewTime"}},
+		{{"duration", "renewTime"}, {"holder", "renewTime"}},
+		{{"duration", "holder"}, {"renewTime"}},
+		{{"holder", "renewTime"}, {"duration"}},
+		{{"renewTime"}, {"duration", "holder"}},
+	} {
+		w := ledBy("a", DefaultClaim)
+		for _, fields := range test {
+			l := w.lease
+			for _, field := range fields {
+				edits[field](&l)
+			}
+			w.write(l)
+		}
+		if w.left() != DefaultClaim {
+			t.Errorf("after edits of %v, the claim lasts for %s", test, w.left())
+		}
+	}
+}
+
 func TestShortJobsAfterACrash(t *testing.T) {
 	w := ledBy("killed", DefaultClaim)
 	w.now = w.Claim.End()

@@ -95,10 +95,14 @@ func TestRunsWithDefaultFallback(t *testing.T) {
 	}
 }
 
-// A restore erases a renewal before a standby has seen it. To that one, the leader has crashed.
-func TestErasedRenewal(t *testing.T) {
-	if r := RandomRun(20027064, false); r.Violation != nil {
-		t.Error(r.Violation)
+func TestRareRuns(t *testing.T) {
+	for what, s := range map[string]uint64{
+		"a restore erases a renewal before a standby has seen it": 20027064,
+		"two edits add up to the marks of a release":              41006122,
+	} {
+		if r := RandomRun(s, false); r.Violation != nil {
+			t.Errorf("%s: %v", what, r.Violation)
+		}
 	}
 }
 

@@ -190,7 +190,7 @@ test-unit: ## Run the unit tests of all modules with the race detector.
 	@$(call gotest,all-unit) -race -timeout=30m $$(grep -v '/test/simulation$$' <<<"$(UNIT)")
 # A simulated run has one goroutine, and a few runs side by side show whether they share anything.
 	@$(call gotest,all-simulation) ./test/simulation && $(GO) test -race -short -run '^TestRandomRuns$$' ./test/simulation
-	@$(foreach module,$(SIDE_MODULES),($(call gotest,all-$(notdir $(module)),$(module)) $(if $(filter $(FILE_TESTS),$(module)),-count=1,-race) ./...) &&) true
+	@$(foreach module,$(SIDE_MODULES),($(call gotest,all-$(notdir $(module)),$(module)) $(if $(filter $(FILE_TESTS),$(module)),-count=1,-race) -timeout=30m ./...) &&) true
 
 test-e2e: controlplane ## Run the end-to-end tests: all, or those that match RUN=regexp, within E2E_TIMEOUT=60m.
 ifdef RUN

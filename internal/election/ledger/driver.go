@@ -315,7 +315,10 @@ func (l *Ledger) getCandidate(key types.NamespacedName, c *strategy.Candidate, t
 		case got.Candidate == nil:
 			l.SeeCandidateDeleted(c, now)
 		default:
-			l.compare(key, protocol.Version(c.ResourceVersion), protocol.Version(got.Candidate.ResourceVersion), now)
+			// A version that was forgotten after a restore would reveal the same restore again.
+			if known := l.registered[c.ID()]; known != nil && known.version == protocol.Version(c.ResourceVersion) {
+				l.compare(key, known.version, protocol.Version(got.Candidate.ResourceVersion), now)
+			}
 			l.SeeCandidate(got.Candidate, false, now)
 		}
 		return then(got, now)

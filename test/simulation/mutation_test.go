@@ -278,7 +278,7 @@ func TestMutationsAreCaught(t *testing.T) {
 			within: 50,
 		},
 	}
-	found := []string{"| a coordinator that | breaks | is found out in run | since |", "|---|---|---|---|"}
+	found := []string{"# Mutants", "", "| a coordinator that | breaks | is found out in run | since |", "|---|---|---|---|"}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			var other error

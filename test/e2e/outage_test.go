@@ -110,7 +110,8 @@ func TestAPIServerRestarted(t *testing.T) {
 			t.Errorf("the leader's term was disturbed: leaders %v", a.leaders())
 		}
 		a.candidate("n35", "1.35")
-		a.waitLeader("n35", patience)
+		// A revoked claim has to expire, and this one is the longer, the slower kube-apiserver starts.
+		a.waitLeader("n35", patience+a.patientClaim())
 		a.safe()
 	})
 }

@@ -83,15 +83,15 @@ func TestTasks(t *testing.T) {
 		if err != nil {
 			r.Fatal(err)
 		}
-		r.runs(program + " >log 2>&1 & until grep 'at work' log; do sleep 0.1; done; kill $!; wait $!")
+		r.runs(program + " >log 2>&1 & until grep '[0-9] leading$' log; do sleep 0.1; done; kill $!; wait $!")
 	})
 	task("a Python program", func(_ *arena, r *reader) {
 		prerequisite.Program(r, "python3")
 		r.has("report.py", "print('a report')")
 		r.sees("a report", r.types("In one Pod at a time:"))
 		r.has("migrate.py", "print('migrated')\nopen('migrate.py', 'w').write('exit(1)')")
-		r.sees("migrated", r.types("To success once"))
-		r.types("To success once")
+		r.sees("migrated", r.types("Until it has succeeded once"))
+		r.types("Until it has succeeded once")
 	})
 	task("traffic to the leader", func(a *arena, r *reader) {
 		r.env = append(r.env, "POD_NAMESPACE="+a.ns, "POD_NAME=web-1", "POD_IPS=10.0.0.1")

@@ -207,7 +207,8 @@ const suspension = 2 * time.Second
 // watchPauses says what the candidate answers first after the process was suspended.
 func (w *worker) watchPauses(c *candidate.Candidate) {
 	before := monotonic()
-	for range time.Tick(workInterval) {
+	// A tick is overdue after a suspension, so rare ones do. A hundred standbys that tick as often as work is stamped take a core.
+	for range time.Tick(suspension / 4) {
 		// In this order, so that the answer to a long pause is one from after it.
 		now := monotonic()
 		leads := c.IsLeader()

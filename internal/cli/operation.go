@@ -222,9 +222,14 @@ func (o *operation) predict(on *objects, c change) ([]*plan.Change, error) {
 		if m.LeaderlessSeconds < 1 {
 			gap = "milliseconds"
 		}
-		shown := explain.Hosts(console.Width, m.From, m.To)
+		shown, to := explain.Hosts(console.Width, m.From, m.To), cmp.Or(m.To, "nobody")
+		namespace, name, _ := strings.Cut(m.Lease, "/")
+		if m.To != "" && c.to == "" && on.of(types.NamespacedName{Namespace: namespace, Name: name}).Adoption != nil {
+			// The admission policy refuses none of them.
+			to += " or an equal Pod"
+		}
 		fmt.Fprintf(o.streams.Out, "%s:\n", console.Clean(m.Lease))
-		for _, line := range console.Wrap(shown(fmt.Sprintf("%s -> %s, leaderless for %s", cmp.Or(m.From, "nobody"), cmp.Or(m.To, "nobody"), gap)), console.Width-2) {
+		for _, line := range console.Wrap(shown(fmt.Sprintf("%s -> %s, leaderless for %s", cmp.Or(m.From, "nobody"), to, gap)), console.Width-2) {
 			fmt.Fprintln(o.streams.Out, "  "+line)
 		}
 	}

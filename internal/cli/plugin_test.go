@@ -53,6 +53,8 @@ func TestPluginOnDumps(t *testing.T) {
 		{"explain_plain.txt", "../plugin/plain", "explain shop/web"},
 		{"adopt.txt", "../plugin/plain", "adopt shop/web -l app=web --strategy NewestBinaryVersion --dry-run"},
 		{"adopt_misses.txt", "../plugin/plain", "adopt shop/web -l app=db"},
+		{"handoff_adopted.txt", "../plugin/adopted", "handoff shop/web"},
+		{"handoff_adopted_to.txt", "../plugin/adopted", "handoff shop/web --to web-3"},
 		{"history_all.txt", "../plugin/history", "history -A"},
 		{"list_one_namespace.txt", "several", "list -n kube-system"},
 		{"list_wide.txt", "several", "list -o wide"},

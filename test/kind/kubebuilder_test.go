@@ -45,8 +45,8 @@ func TestKubebuilder(t *testing.T) {
 		"$kubebuilder" init --domain example.com --repo example.com/demo --project-name demo
 		"$kubebuilder" create api --group shop --version v1 --kind Order --resource --controller`)
 	useLibrary(t, page, filepath.Join(project, "cmd/main.go"))
-	run(`go mod edit -replace github.com/lease-coordinator/coordinator="$REPOSITORY"
-		go get github.com/lease-coordinator/coordinator/pkg/candidate
+	run(`go mod edit -require github.com/lease-coordinator/coordinator@v0.0.0 -replace github.com/lease-coordinator/coordinator="$REPOSITORY"
+		go mod tidy
 		CGO_ENABLED=0 go build -trimpath -o manager-dev ./cmd
 		printf 'FROM scratch\nCOPY --from=build /manager /manager\nUSER 65532:65532\nENTRYPOINT ["/manager"]\n' >Dockerfile`)
 	operator, err := cluster.Pack(t.Context(), filepath.Join(project, "manager-dev"), filepath.Join(project, "Dockerfile"), "demo", "dev")

@@ -18,6 +18,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -47,6 +48,43 @@ func TestGettingStarted(t *testing.T) {
 	must(t, err)
 	if terms := strings.Count(string(timeline), `"Lease":"kube-system/kube-scheduler"`); terms != 2 {
 		t.Errorf("the timeline has %d terms, want 2", terms)
+	}
+}
+
+// TestInstalling installs in each way that needs no clone, as docs/tasks/deploy.md has it.
+func TestInstalling(t *testing.T) {
+	c, err := cluster.Up(t.Context(), cluster.Options{Name: "installing", Nodes: 1})
+	must(t, err)
+	d := &deployment{Cluster: c, client: c.Clientset()}
+	t.Cleanup(func() { d.end(t) })
+	page, err := guide.Read("docs/tasks/deploy.md")
+	must(t, err)
+	local := strings.NewReplacer("amd64", runtime.GOARCH, "registry.example.com/", "", "newTag: dev", "newTag: v0.0.1",
+		"github.com/lease-coordinator/coordinator/", "file://$REPOSITORY//", "?ref=main", "?ref=$(git -C \"$REPOSITORY\" rev-parse HEAD)",
+		// There is no Prometheus operator.
+		"config/prometheus", "config/pods")
+	block := func(after, language string) string {
+		text, err := page.Block(after, language)
+		must(t, err)
+		return local.Replace(text)
+	}
+
+	folder, run := terminal(t, c)
+	_, err = c.Docker(t.Context(), nil, "cp", "--follow-link", c.Nodes[0]+":/usr/bin/kubectl", folder)
+	must(t, err)
+	run(local.Replace(`ln -s "$("$REPOSITORY/hack/tool.sh" helm)" "$GOBIN/helm"
+		mv kubectl "$GOBIN"
+		VERSION=v0.0.1 ARCHES=amd64 PLUGINS=linux/amd64 "$REPOSITORY/hack/release.sh" .`))
+	must(t, c.Load(t.Context(), filepath.Join(folder, "lease-coordinator-image.tar")))
+	for _, way := range []struct{ install, remove string }{
+		{block("### From the files of a release", "sh"), "kubectl delete -f install.yaml"},
+		{"cat >kustomization.yaml <<EOF\n" + block("### With your own kustomization", "yaml") + "EOF\nkubectl apply -k .", "kubectl delete -k ."},
+		{block("you can take its chart", "sh"), "helm uninstall lease-coordinator --namespace lease-coordinator-system"},
+	} {
+		run(way.install)
+		d.rolledOut(t, coordinatorSpace, coordinatorName)
+		run("for _ in $(seq 30); do ./leasectl doctor && exit; sleep 2; done; exit 1")
+		run(way.remove)
 	}
 }
 

@@ -237,6 +237,11 @@ func assertProgram(t *testing.T, program, binary string, data, built []byte) {
 		}
 	})
 	t.Run("static", func(t *testing.T) { assertStatic(t, binary) })
+	t.Run("without the methods that nothing calls", func(t *testing.T) {
+		if bytes.Contains(data, []byte("time.Time.ISOWeek")) {
+			t.Error("the linker has kept them; see hack/build.sh, and look for <ReflectMethod> in the output of -ldflags=-dumpdep")
+		}
+	})
 	t.Run("saying its version", func(t *testing.T) {
 		if runtime.GOOS != "linux" {
 			t.Skip("it runs on Linux only")

@@ -61,6 +61,7 @@ func Execute(ctx context.Context, command *cobra.Command, streams Streams, args 
 	// Programs that complete names have a command of their own for that.
 	command.CompletionOptions.DisableDefaultCmd = true
 	fitHelp(command)
+	groupFlags(command)
 	command.SetArgs(args)
 	command.SetIn(streams.In)
 	command.SetOut(streams.Out)

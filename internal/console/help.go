@@ -38,16 +38,28 @@ func Group(fs *pflag.FlagSet, title string, add func()) {
 	})
 }
 
-// cobra's functions are global, and commands may run side by side.
-func init() { cobra.AddTemplateFunc("describe", describe) }
+// groupFlags replaces the lists of flags in the usage of a command and its subcommands. It takes no template: see hack/build.sh.
+func groupFlags(root *cobra.Command) {
+	usage := root.UsageFunc()
+	root.SetUsageFunc(func(c *cobra.Command) error {
+		var plain strings.Builder
+		out := c.OutOrStderr()
+		c.SetOut(&plain)
+		err := usage(c)
+		c.SetOut(out)
+		text := plain.String()
+		for _, fs := range []*pflag.FlagSet{c.LocalFlags(), c.InheritedFlags()} {
+			if fs.HasAvailableFlags() {
+				text = strings.Replace(text, strings.TrimRight(fs.FlagUsages(), " \n"), describe(fs), 1)
+			}
+		}
+		c.Print(text)
+		return err
+	})
+}
 
 // fitHelp makes the help of a command and its subcommands fit into a terminal.
 func fitHelp(command *cobra.Command) {
-	template := command.UsageTemplate()
-	for _, flags := range []string{"LocalFlags", "InheritedFlags"} {
-		template = strings.ReplaceAll(template, "{{."+flags+".FlagUsages | trimTrailingWhitespaces}}", "{{describe ."+flags+"}}")
-	}
-	command.SetUsageTemplate(template)
 	command.Long = wrapped(command.Long)
 	for _, c := range command.Commands() {
 		fitHelp(c)

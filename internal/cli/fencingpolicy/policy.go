@@ -22,7 +22,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"text/template"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -47,65 +46,79 @@ type Application struct {
 	ByToken, ByPod bool
 }
 
-//go:embed policies.tmpl
-var text string
-
-var policies = template.Must(template.New("").Funcs(template.FuncMap{
-	"list": list,
-	"json": func(v any) (string, error) {
-		encoded, err := json.Marshal(v)
-		return string(encoded), err
-	},
-}).Parse(text))
+// These have placeholders and no logic, since text/template would cost too much: see hack/build.sh.
+var (
+	//go:embed tokens.tmpl
+	tokenPolicies string
+	//go:embed pods.tmpl
+	podPolicies string
+	//go:embed leases.tmpl
+	leasesPolicy string
+)
 
 // Write writes the policies and their bindings as YAML.
 func Write(w io.Writer, a Application) error {
-	if err := policies.Execute(w, a); err != nil {
+	var text string
+	if a.ByToken {
+		text += tokenPolicies + "---\n"
+	}
+	if a.ByPod {
+		text += podPolicies + "---\n"
+	}
+	user := "system:serviceaccount:" + a.Account.Namespace + ":" + a.Account.Name
+	isAccount := " == '" + user + "'"
+	if a.Account.Name == "" {
+		isAccount = ".startsWith('" + user + "')"
+	}
+	selectors, err := a.selectors()
+	if err == nil {
+		_, err = strings.NewReplacer(
+			"{{leaseNamespace}}", a.Lease.Namespace, "{{leaseName}}", a.Lease.Name, "{{isAccount}}", isAccount,
+			"{{token}}", v1alpha1.FencingTokenAnnotation, "{{pod}}", v1alpha1.HolderPodAnnotation,
+			"{{updates}}", a.rules("status", "UPDATE")+selectors,
+			"{{writes}}", a.rules("", "CREATE", "UPDATE")+selectors,
+			"{{everything}}", a.rules("*", "CREATE", "UPDATE", "DELETE")+selectors,
+		).WriteString(w, text+leasesPolicy)
+	}
+	if err != nil {
 		return fmt.Errorf("writing the policies for lease %s: %w", a.Lease, err)
 	}
 	return nil
 }
 
-// Name is the part of the policies' names that says whose they are. A namespace has no dots.
-func (a Application) Name() string { return a.Lease.Namespace + "." + a.Lease.Name }
-
-// Requester is the beginning of its users' names, or all of the name.
-func (a Application) Requester() string {
-	return "system:serviceaccount:" + a.Account.Namespace + ":" + a.Account.Name
-}
-
-// Token and Pod are the annotations that the policies read.
-func (Application) Token() string { return v1alpha1.FencingTokenAnnotation }
-func (Application) Pod() string   { return v1alpha1.HolderPodAnnotation }
-
-// covered is what a policy covers of an application.
-type covered struct {
-	Application
-	operations []string
-	// subresource is covered besides the objects themselves, unless it is "".
-	subresource string
-}
-
-// Covered chooses a subresource, "*" for all and "" for none, and operations.
-func (a Application) Covered(subresource string, operations ...string) covered {
-	return covered{a, operations, subresource}
-}
-
-// Rules are the policy's, in YAML.
-func (c covered) Rules() string {
+// rules returns a policy's resourceRules in YAML. They cover a subresource besides the objects: "*" for all, and "" for none.
+func (a Application) rules(subresource string, operations ...string) string {
 	var rules strings.Builder
-	for _, r := range c.Resources {
+	rules.WriteString("\n    resourceRules:")
+	for _, r := range a.Resources {
 		resources := []string{r.Resource}
-		if c.subresource != "" {
-			resources = append(resources, r.Resource+"/"+c.subresource)
+		if subresource != "" {
+			resources = append(resources, r.Resource+"/"+subresource)
 		}
-		fmt.Fprintf(&rules, "\n    - apiGroups: [%q]\n      apiVersions: [\"*\"]\n      operations: %s\n      resources: %s", r.Group, list(c.operations), list(resources))
-		if len(c.Namespaces) > 0 && r != namespaces {
+		fmt.Fprintf(&rules, "\n    - apiGroups: [%q]\n      apiVersions: [\"*\"]\n      operations: %s\n      resources: %s", r.Group, list(operations), list(resources))
+		if len(a.Namespaces) > 0 && r != namespaces {
 			// A namespace selector matches every cluster-scoped object.
 			rules.WriteString("\n      scope: Namespaced")
 		}
 	}
 	return rules.String()
+}
+
+// selectors returns a policy's selectors of namespaces and objects in YAML.
+func (a Application) selectors() (text string, err error) {
+	if len(a.Namespaces) > 0 {
+		text = `
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: In
+        values: ` + list(a.Namespaces)
+	}
+	if a.Objects == nil {
+		return text, nil
+	}
+	objects, err := json.Marshal(a.Objects)
+	return text + "\n    objectSelector: " + string(objects), err
 }
 
 // list returns texts as a list in YAML.

@@ -27,6 +27,8 @@ import (
 	"k8s.io/apiserver/pkg/cel/environment"
 	"pgregory.net/rapid"
 	"sigs.k8s.io/yaml"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
 // policy is one that was written, with its expressions compiled as kube-apiserver does.
@@ -127,7 +129,7 @@ const application = "system:serviceaccount:shop:importer"
 
 // Tokens are compared as the numbers that they are.
 func TestTokens(t *testing.T) {
-	token := Application{}.Token()
+	token := v1alpha1.FencingTokenAnnotation
 	marks, tokens := written(t, "fencing-marks"), written(t, "fencing-tokens")
 	rapid.Check(t, func(t *rapid.T) {
 		digits := rapid.StringMatching(`[1-9][0-9]{0,38}`)
@@ -189,7 +191,7 @@ func TestPods(t *testing.T) {
 		"somebody else":                        {"system:serviceaccount:shop2:importer", "u2", "a p1 u1 app", "a", "1", "2", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			lease, request := annotated(Application{}.Pod(), test.said), by(test.user)
+			lease, request := annotated(v1alpha1.HolderPodAnnotation, test.said), by(test.user)
 			spec := object{}
 			for field, value := range map[string]string{"holderIdentity": test.holder, "acquireTime": test.acquired, "renewTime": test.renewed} {
 				if value != "" {

@@ -15,14 +15,11 @@
 package fencingpolicy
 
 import (
+	_ "embed"
 	"fmt"
-	"reflect"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/kubernetes/scheme"
 )
 
 // namespaces is the one cluster-scoped resource that a namespace selector applies to.
@@ -52,23 +49,17 @@ func CheckResource(r schema.GroupResource, inNamespaces bool) error {
 	return nil
 }
 
-// builtIn yields client-go's resources, and whether each is namespaced: the client of such a one takes a namespace.
+// resources has a line for each built-in resource: its name, and "namespaced" or "cluster". A test keeps it equal to client-go's.
+//
+//go:embed resources.txt
+var resources string
+
+// builtIn yields them, and whether each is namespaced.
 func builtIn(yield func(schema.GroupResource, bool) bool) {
-	for group := range reflect.TypeFor[kubernetes.Interface]().Methods() {
-		for client := range group.Type.Out(0).Methods() {
-			if client.Type.NumOut() != 1 {
-				continue
-			}
-			create, ok := client.Type.Out(0).MethodByName("Create")
-			if !ok {
-				continue
-			}
-			kinds, _, err := scheme.Scheme.ObjectKinds(reflect.New(create.Type.Out(0).Elem()).Interface().(runtime.Object))
-			// No supported release serves the group extensions.
-			if err == nil && kinds[0].Group != "extensions" &&
-				!yield(schema.GroupResource{Group: kinds[0].Group, Resource: strings.ToLower(client.Name)}, client.Type.NumIn() == 1) {
-				return
-			}
+	for line := range strings.Lines(resources) {
+		name, scope, _ := strings.Cut(line, " ")
+		if !yield(schema.ParseGroupResource(name), scope == "namespaced\n") {
+			return
 		}
 	}
 }

@@ -18,9 +18,10 @@ package timeline
 import (
 	"cmp"
 	_ "embed"
-	"html/template"
+	"encoding/json"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -70,5 +71,10 @@ func Write(w io.Writer, terms []Term, now time.Time) error {
 		b.End = max(b.End, b.Start)
 		bars[i] = b
 	}
-	return template.Must(template.New("").Parse(text)).Execute(w, bars)
+	// Marshal escapes <, > and &, so no text can end the script.
+	data, err := json.Marshal(bars)
+	if err == nil {
+		_, err = io.WriteString(w, strings.Replace(text, "{{terms}}", string(data), 1))
+	}
+	return err
 }

@@ -26,7 +26,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/cluster"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
 )
@@ -57,14 +56,7 @@ func TestKubebuilder(t *testing.T) {
 	rewrite(t, filepath.Join(project, "config/manager/manager.yaml"), "controller:latest", operator.Name, "replicas: 1", "replicas: 2")
 
 	deploy := func() {
-		run("make manifests")
-		objects, err := framework.BuildKustomization(filepath.Join(project, "config/default"))
-		must(t, err)
-		for _, o := range objects {
-			manifest, err := o.MarshalJSON()
-			must(t, err)
-			must(t, c.Apply(t.Context(), manifest))
-		}
+		run("make manifests && kubectl apply -k config/default")
 		d.rolledOut(t, namespace, name)
 	}
 	// next waits until the controllers of another Pod than before have started.

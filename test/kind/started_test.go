@@ -70,10 +70,7 @@ func TestInstalling(t *testing.T) {
 	}
 
 	folder, run := terminal(t, c)
-	_, err = c.Docker(t.Context(), nil, "cp", "--follow-link", c.Nodes[0]+":/usr/bin/kubectl", folder)
-	must(t, err)
 	run(local.Replace(`ln -s "$("$REPOSITORY/hack/tool.sh" helm)" "$GOBIN/helm"
-		mv kubectl "$GOBIN"
 		VERSION=v0.0.1 ARCHES=amd64 PLUGINS=linux/amd64 "$REPOSITORY/hack/release.sh" .`))
 	must(t, c.Load(t.Context(), filepath.Join(folder, "lease-coordinator-image.tar")))
 	for _, way := range []struct{ install, remove string }{
@@ -93,6 +90,8 @@ func terminal(t *testing.T, c *cluster.Cluster) (folder string, run func(script 
 	root, err := framework.RepositoryRoot()
 	must(t, err)
 	folder, bin := t.TempDir(), t.TempDir()
+	_, err = c.Docker(t.Context(), nil, "cp", "--follow-link", c.Nodes[0]+":/usr/bin/kubectl", bin)
+	must(t, err)
 	return folder, func(script string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), "bash", "-ec", script)

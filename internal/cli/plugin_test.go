@@ -55,6 +55,7 @@ func TestPluginOnDumps(t *testing.T) {
 		{"adopt_misses.txt", "../plugin/plain", "adopt shop/web -l app=db"},
 		{"handoff_adopted.txt", "../plugin/adopted", "handoff shop/web"},
 		{"handoff_adopted_to.txt", "../plugin/adopted", "handoff shop/web --to web-3"},
+		{"plan_adopted.txt", "../plugin/adopted_and_registered", "plan shop/web n1=1.2.0 n2- +n9=1.0.0"},
 		{"history_all.txt", "../plugin/history", "history -A"},
 		{"list_one_namespace.txt", "several", "list -n kube-system"},
 		{"list_wide.txt", "several", "list -o wide"},

@@ -85,7 +85,7 @@ func makePlan(t testing.TB, dump []byte, o Options, steps ...string) (*Plan, err
 		}
 		list = append(list, step)
 	}
-	return Make(c.At(c.Newest(), settings(t)), c.Coordinated(""), list, o)
+	return Make(c.AsRegistered(c.Newest()).At(c.Newest(), settings(t)), c.Coordinated(""), list, o)
 }
 
 var defaults = Options{Down: 10 * time.Second, Within: time.Hour}

@@ -152,8 +152,14 @@ func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 	}
 	for key, l := range c.leases {
 		a, pods := c.adoption(l)
-		if a.Selector == "" || registered[key] {
+		if !protocol.Steered(l) && (a.Selector == "" || registered[key]) {
 			continue
+		}
+		if registered[key] {
+			// The coordinator ignores them for as long as it steers.
+			maps.DeleteFunc(next.candidates, func(id strategy.ID, c *strategy.Candidate) bool {
+				return id.Namespace == key.Namespace && c.LeaseName == key.Name
+			})
 		}
 		l = l.DeepCopy()
 		delete(l.Labels, v1alpha1.SteeredLabel)

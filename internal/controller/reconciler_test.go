@@ -38,6 +38,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
@@ -70,7 +71,7 @@ var (
 func newServer(t *testing.T) *server {
 	t.Helper()
 	s := &server{events: events.NewFakeRecorder(100)}
-	s.api = fake.NewClientBuilder().WithScheme(leaseapi.NewScheme()).
+	s.api = fake.NewClientBuilder().WithScheme(leaseapi.NewScheme()).WithGlobalResourceVersionCounter().
 		WithIndex(&coordinationv1.Lease{}, "metadata.name", func(o client.Object) []string { return []string{o.GetName()} }).Build()
 	write := func(obj client.Object, do func() error) error {
 		s.writes.Add(1)
@@ -329,7 +330,12 @@ func TestReconcileNotFound(t *testing.T) {
 		s.elapse(15 * time.Second)
 		s.settle("a")
 		s.reconcile()
-		if holder := *s.stored().Spec.HolderIdentity; holder != "a" {
+		if holder := protocol.HolderOf(s.stored()); holder != "" {
+			t.Errorf("%s was named before the watch has shown the new Lease", holder)
+		}
+		s.syncLease()
+		s.reconcile()
+		if holder := protocol.HolderOf(s.stored()); holder != "a" {
 			t.Errorf("holder %s", holder)
 		}
 	})

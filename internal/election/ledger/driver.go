@@ -60,6 +60,12 @@ func (l *Ledger) Reconcile(key types.NamespacedName, mode Mode, now time.Time) t
 	case !mode.Active:
 		of.observed.Decided(election.Decision{}, now)
 		return time.Time{}
+	case now.Before(of.blank.awaitedUntil):
+		return of.blank.awaitedUntil
+	case !of.blank.awaitedUntil.IsZero():
+		// A read shows it as an unexplained change.
+		of.blank, of.Outdated = blank{}, true
+		fallthrough
 	case of.Outdated:
 		l.addWrite(key, of)
 		return time.Time{}
@@ -103,8 +109,12 @@ func (l *Ledger) addWrite(key types.NamespacedName, of *lease) {
 		if a.Action == election.None || a.Action == election.Ping || a.Action == election.Collect {
 			return nil
 		}
-		of.writing = true
-		return l.writeLease(t, a, a.Before)
+		before := a.Before
+		if a.Action == election.Appoint {
+			before = cmp.Or(before, of.blank.lease)
+		}
+		of.writing, of.blank = true, blank{}
+		return l.writeLease(t, a, before)
 	}
 	t.Finish = func(now time.Time) {
 		if of.busy = false; of.writing {
@@ -133,6 +143,11 @@ func (l *Ledger) writeLease(t *Task, a *Attempt, before *coordinationv1.Lease) *
 		switch {
 		case got.Err != nil:
 			return l.writeFailed(t, a, got.Err, now)
+		case createsFirst && a.Snapshot.Observed.Last != nil:
+			l.compare(t.Key, known.Version, protocol.Version(got.Lease.ResourceVersion), now)
+			l.of(t.Key).blank = blank{got.Lease, now.Add(retryMax)}
+			l.endWrite(t.Key, now)
+			return nil
 		case createsFirst:
 			return l.writeLease(t, a, got.Lease)
 		case a.Before == nil:

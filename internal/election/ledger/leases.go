@@ -45,6 +45,7 @@ type lease struct {
 	// take its own write for somebody else's.
 	writing bool
 	aside   []sighting
+	blank   blank
 
 	// vacantSince is when the lease was first found vacant; zero while it is not.
 	vacantSince time.Time
@@ -60,6 +61,15 @@ type lease struct {
 	strategy strategy.Strategy
 
 	told
+}
+
+// blank is an empty Lease that the coordinator has created in place of a deleted one, to appoint somebody. A creation is no
+// compare-and-swap: the Lease may have been recreated, renewed and deleted again while the watch lagged. So the appointment waits
+// until the watch shows this very Lease next.
+type blank struct {
+	lease *coordinationv1.Lease
+	// awaitedUntil is zero once it has.
+	awaitedUntil time.Time
 }
 
 // sighting is one thing that the watch or a read showed of a lease.
@@ -118,6 +128,12 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 	case version < of.Version, version == of.Version && !s.deleted:
 		return
 	}
+	if b := of.blank.lease; b != nil && s.watched && !s.deleted && s.lease.ResourceVersion == b.ResourceVersion {
+		of.blank.awaitedUntil = time.Time{}
+		l.enqueue(key)
+		return
+	}
+	of.blank = blank{}
 	before, awaited := of.Lease, of.observed.Appointment
 	of.Version, of.Outdated = version, false
 	l.newest = max(l.newest, version)

@@ -176,6 +176,56 @@ func TestOldEventsAreIgnored(t *testing.T) {
 	}
 }
 
+// While the watch lags, a deleted Lease may be recreated, renewed and deleted again. A creation would not notice.
+func TestAppointmentAfterDeletionWaitsForTheWatch(t *testing.T) {
+	for _, test := range []struct {
+		name           string
+		hidden, silent bool
+		want           election.Action
+	}{
+		{name: "it shows the creation next", want: election.Appoint},
+		{name: "it shows a renewal first", hidden: true, want: election.None},
+		{name: "it shows nothing", silent: true, want: election.None},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			f := newFixture(t)
+			f.sees(f.lease("b"))
+			f.SeeLeaseDeleted(f.lease("b"), false, f.clock)
+			f.elapse(time.Minute)
+			f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
+			renewed, deleted := f.lease("b"), f.lease("b")
+
+			task := f.task()
+			create := task.Start(f.mode(), f.clock)
+			created := f.store(create)
+			if next := create.Done(Response{Lease: created}, f.clock); next != nil {
+				t.Fatal("the appointment follows at once")
+			}
+			task.Finish(f.clock)
+			again := f.Reconcile(leaseKey, f.mode(), f.clock)
+			if tasks := f.Ready().Tasks; len(tasks) > 0 || !again.After(f.clock) {
+				t.Fatalf("%d tasks before the watch has shown anything, and the next decision at %s", len(tasks), again)
+			}
+			if test.hidden {
+				f.sees(renewed)
+				f.SeeLeaseDeleted(deleted, false, f.clock)
+			}
+			if test.silent {
+				f.clock = again
+				f.task().Start(f.mode(), f.clock).Done(Response{Lease: created}, f.clock)
+			} else {
+				f.sees(created)
+			}
+			f.decides(test.want, "*")
+			if test.want == election.Appoint {
+				if r := f.task().Start(f.mode(), f.clock); r.Before != created {
+					t.Errorf("the appointment is based on %v", r.Before)
+				}
+			}
+		})
+	}
+}
+
 // The watch may show the write, and what came after it, before the write's own answer arrives.
 func TestEventsDuringWriteArePutAside(t *testing.T) {
 	f := newFixture(t)

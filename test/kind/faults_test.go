@@ -55,11 +55,11 @@ func (h *hosts) movesFrom(t *testing.T, node string, led []*upgrade.Component, b
 	}
 }
 
-// victim is the node that leads kube-controller-manager, and all that it leads. With our coordinator, it arranges the worst case
-// first: the active one is on that node, too.
+// victim is the node that leads kube-controller-manager, and all that it leads. With a coordinator on every node, it arranges the worst
+// case first: the active one is on that node, too.
 func (h *hosts) victim(t *testing.T) (node string, led []*upgrade.Component, began time.Time) {
 	t.Helper()
-	if h.ours {
+	if h.coordinators {
 		began = time.Now()
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		defer cancel()

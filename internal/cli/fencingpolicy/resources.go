@@ -57,8 +57,8 @@ var resources string
 // builtIn yields them, and whether each is namespaced.
 func builtIn(yield func(schema.GroupResource, bool) bool) {
 	for line := range strings.Lines(resources) {
-		name, scope, _ := strings.Cut(line, " ")
-		if !yield(schema.ParseGroupResource(name), scope == "namespaced\n") {
+		name, scope, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if !yield(schema.ParseGroupResource(name), scope == "namespaced") {
 			return
 		}
 	}

@@ -204,10 +204,13 @@ func (l *Leadership) Start(ctx context.Context) error {
 }
 
 // await waits until this coordinator sees enough of the cluster to be useful or, if useful is false, until it no longer
-// does. It returns false if ctx is done first.
+// does. Meanwhile it times the lock's renewals. It returns false if ctx is done first.
 func (l *Leadership) await(ctx context.Context, useful bool) bool {
 	began := time.Now()
 	for said := false; ; {
+		if l.writes != nil {
+			l.writes.look(l.config.Lock)
+		}
 		why := l.Useless()
 		if (why == nil) == useful {
 			if why != nil {

@@ -25,6 +25,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -39,19 +40,19 @@ type Watch struct {
 
 // watchedLeases reads a Lease from the watch of Leases, so that a standby costs no requests. It asks the API server only
 // after a failed write, since the Lease may have changed, and while the watch shows no renewal: the watch may have ended, or
-// the API server's versions may have gone back, so that the watch's reader ignores what is new. Only refused and taken may
+// the API server's versions may have gone back, so that the watch's reader ignores what is new. Only refused, taken and look may
 // be called from other goroutines.
 type watchedLeases struct {
 	coordinationv1client.LeasesGetter
 	watch Watch
 	ask   bool
-	// version is the Lease's in the watch, which has shown it since then.
-	version string
-	since   time.Time
 	// read is the Lease's version when it was last read, from the watch or from the API server.
 	read string
 
 	mu sync.Mutex
+	// shown is the Lease in the watch, which has shown it since then.
+	shown *coordinationv1.Lease
+	since time.Time
 	// refusal is the last write's error, and refusedSince the time of the first error since anybody's write succeeded.
 	refusal      error
 	refusedSince time.Time
@@ -80,16 +81,24 @@ func (w *watchedLeases) taken() bool {
 	return err == nil && order > 0
 }
 
-// silent reports whether the watch has shown no change for so long that a live holder would have renewed the Lease.
-func (w *watchedLeases) silent(seen *coordinationv1.Lease) bool {
-	if seen.ResourceVersion != w.version {
-		w.version, w.since = seen.ResourceVersion, time.Now()
+// look returns the Lease as the watch shows it, nil if it does not, and for how long it has been unchanged.
+func (w *watchedLeases) look(key types.NamespacedName) (*coordinationv1.Lease, time.Duration) {
+	seen := w.watch.Seen(key)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !sameWrite(seen, w.shown) {
+		w.shown, w.since = seen, time.Now()
 	}
-	var duration time.Duration
-	if seen.Spec.LeaseDurationSeconds != nil {
-		duration = time.Duration(*seen.Spec.LeaseDurationSeconds) * time.Second
-	}
-	return time.Since(w.since) >= duration/3
+	return seen, time.Since(w.since)
+}
+
+// sameWrite reports whether both are the result of one write. After a restore of etcd, a version alone may repeat.
+func sameWrite(a, b *coordinationv1.Lease) bool {
+	return a != nil && b != nil && a.ResourceVersion == b.ResourceVersion && a.Spec.RenewTime.Equal(b.Spec.RenewTime)
+}
+
+func durationOf(lease *coordinationv1.Lease) time.Duration {
+	return time.Duration(ptr.Deref(lease.Spec.LeaseDurationSeconds, 0)) * time.Second
 }
 
 // found records that the Lease was read.
@@ -134,15 +143,21 @@ type watchedLease struct {
 	namespace string
 }
 
-// Get implements coordinationv1client.LeaseInterface.
+// Get implements coordinationv1client.LeaseInterface. It shows an expired Lease as free: the elector would count from its own
+// first look at the last renewal, which may be more than two retry periods late.
 func (w watchedLease) Get(ctx context.Context, name string, options metav1.GetOptions) (*coordinationv1.Lease, error) {
-	if seen := w.leases.watch.Seen(types.NamespacedName{Namespace: w.namespace, Name: name}); seen != nil && !w.leases.silent(seen) && !w.leases.ask {
+	seen, unchanged := w.leases.look(types.NamespacedName{Namespace: w.namespace, Name: name})
+	// A live holder renews more often than this.
+	if seen != nil && unchanged < durationOf(seen)/3 && !w.leases.ask {
 		w.leases.found(seen)
 		return seen.DeepCopy(), nil
 	}
 	lease, err := w.LeaseInterface.Get(ctx, name, options)
 	if err == nil {
 		w.leases.found(lease)
+		if sameWrite(lease, seen) && unchanged >= durationOf(lease) {
+			lease.Spec.HolderIdentity = nil
+		}
 	}
 	return lease, w.noted(err)
 }

@@ -129,8 +129,32 @@ func (l *Leadership) isActive() bool {
 	return active
 }
 
+// A standby counts the claim from when its watch showed the last renewal, and takes over at its first attempt after that.
+func TestStandbyTakesOver(t *testing.T) {
+	const attempt = 4400 * time.Millisecond
+	// The elector's jitter has no seed.
+	for range 200 {
+		synctest.Test(t, func(t *testing.T) {
+			s := &lockServer{}
+			s.hold(othersOfUs)
+			l, stop := s.compete(t, false)
+			defer stop()
+			for range 10 {
+				elapse(2 * time.Second)
+				s.hold(othersOfUs)
+			}
+			if elapse(leaseLength - time.Millisecond); l.isActive() {
+				t.Fatal("active before the claim has expired")
+			}
+			if elapse(time.Millisecond + usefulPeriod + attempt); !l.isActive() {
+				t.Fatal("not active one attempt after the claim has expired")
+			}
+		})
+	}
+}
+
 // If a standby's watch shows an old renewal forever, because it is dead or because the API server's versions went back, the
-// standby takes over as soon as any other.
+// standby takes over as soon as a plain elector.
 func TestStandbyWhoseWatchIsOver(t *testing.T) {
 	for mode, replace := range map[string]bool{"yield": false, "replace": true} {
 		t.Run(mode, func(t *testing.T) {

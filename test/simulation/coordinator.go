@@ -42,7 +42,7 @@ type coordination struct {
 	// better candidate.
 	resting string
 	heldOff bool
-	// streak counts the decisions carried out since the last one that wrote nothing.
+	// streak counts the decisions carried out since the last one that left the Lease and its live candidates alone.
 	streak int
 	// lastWords are, by name, the pings delivered to candidates since they last answered.
 	lastWords map[string]lastWords
@@ -73,9 +73,13 @@ func (c *Coordinator) elect(s *election.Snapshot) election.Decision {
 		d = c.w.Instead(s, d)
 	}
 	of.heldOff = d.Reason == election.ReasonHoldOff || d.Reason == election.ReasonProbation
+	if d.Action == election.None || d.Action == election.Collect {
+		// Collecting is decided only when nothing else is to be done, and all through the minute after a deletion has failed.
+		of.streak = 0
+	}
 	if d.Action != election.None {
 		of.resting = ""
-	} else if of.streak = 0; c.w.Trace && d.Sentence() != of.resting {
+	} else if c.w.Trace && d.Sentence() != of.resting {
 		of.resting = d.Sentence()
 		c.w.detailf("%s rests: %s", c.name, of.resting)
 	}

@@ -100,6 +100,7 @@ func TestRareRuns(t *testing.T) {
 		"a restore erases a renewal before a standby has seen it": 20027064,
 		"two edits add up to the marks of a release":              41006122,
 		"reads of several candidates reveal the same restore":     51002110,
+		"probation is pinged while a failed deletion rests":       81006397,
 	} {
 		if r := RandomRun(s, false); r.Violation != nil {
 			t.Errorf("%s: %v", what, r.Violation)

@@ -140,13 +140,19 @@ func (w *World) decided(c *coordination, s *election.Snapshot, known []election.
 
 // answerTime is the longest time that a healthy candidate takes to answer a ping: the watch may be late, a previous
 // request may have to time out, and the answer may be slow.
-const answerTime = 30 * time.Second
+func (p *process) answerTime() time.Duration {
+	if slices.ContainsFunc(p.watches, func(s *watch) bool { return s.waiting && !s.closed }) {
+		// It cannot see a ping before a list that was lost has timed out, and been repeated.
+		return listTimeout + listRetry + time.Second
+	}
+	return 30 * time.Second
+}
 
 // collected asserts I9 when a coordinator deletes a registration: there is no process behind it that could have
 // answered, and it has not renewed since it was found to be dead.
 func (w *World) collected(c *coordination, dead *strategy.Candidate, lc *coordinationv1beta1.LeaseCandidate) {
 	w.Collections++
-	if p := w.candidate(lc.Name); p != nil && p.running && !p.paused && p.connected() && w.now-p.well > answerTime {
+	if p := w.candidate(lc.Name); p != nil && p.running && !p.paused && p.connected() && w.now-p.well > p.answerTime() {
 		w.violated("I9: %s deletes the registration of %s, which has been well for %s", c.name, lc.Name, w.now-p.well)
 	}
 	if renewed := lc.Spec.RenewTime; renewed != nil && !renewed.Time.Equal(dead.Renewed) {

@@ -101,6 +101,7 @@ func TestRareRuns(t *testing.T) {
 		"two edits add up to the marks of a release":              41006122,
 		"reads of several candidates reveal the same restore":     51002110,
 		"probation is pinged while a failed deletion rests":       81006397,
+		"a list is lost just before a long partition ends":        7002176,
 	} {
 		if r := RandomRun(s, false); r.Violation != nil {
 			t.Errorf("%s: %v", what, r.Violation)

@@ -377,6 +377,9 @@ func (s *watch) flush() {
 	}
 }
 
+// A list that was lost takes listTimeout to fail, and is repeated within listRetry.
+const listTimeout, listRetry = 30 * time.Second, 2 * time.Second
+
 // listAndWatch calls capture when the server takes the list, listed when the list has arrived, and see for each
 // change since. It tries again until it succeeds.
 func (p *process) listAndWatch(wants func(change) bool, capture func(), listed func(), see func(change)) *watch {
@@ -387,7 +390,7 @@ func (p *process) listAndWatch(wants func(change) bool, capture func(), listed f
 			return
 		}
 		life, round := p.life, s.round
-		p.call(30*time.Second, func() error {
+		p.call(listTimeout, func() error {
 			// A sender that is gone has no use for the watch.
 			if p.life == life && !s.closed && s.round == round {
 				s.missed = nil
@@ -403,7 +406,7 @@ func (p *process) listAndWatch(wants func(change) bool, capture func(), listed f
 				return
 			}
 			if err != nil {
-				p.after(p.w.between(time.Second, 2*time.Second), s.list)
+				p.after(p.w.between(time.Second, listRetry), s.list)
 				return
 			}
 			s.waiting = false

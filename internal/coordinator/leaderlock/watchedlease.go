@@ -25,7 +25,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -97,10 +96,6 @@ func sameWrite(a, b *coordinationv1.Lease) bool {
 	return a != nil && b != nil && a.ResourceVersion == b.ResourceVersion && a.Spec.RenewTime.Equal(b.Spec.RenewTime)
 }
 
-func durationOf(lease *coordinationv1.Lease) time.Duration {
-	return time.Duration(ptr.Deref(lease.Spec.LeaseDurationSeconds, 0)) * time.Second
-}
-
 // found records that the Lease was read.
 func (w *watchedLeases) found(lease *coordinationv1.Lease) {
 	if lease.ResourceVersion != w.read {
@@ -148,14 +143,14 @@ type watchedLease struct {
 func (w watchedLease) Get(ctx context.Context, name string, options metav1.GetOptions) (*coordinationv1.Lease, error) {
 	seen, unchanged := w.leases.look(types.NamespacedName{Namespace: w.namespace, Name: name})
 	// A live holder renews more often than this.
-	if seen != nil && unchanged < durationOf(seen)/3 && !w.leases.ask {
+	if seen != nil && unchanged < protocol.Read(seen).Duration/3 && !w.leases.ask {
 		w.leases.found(seen)
 		return seen.DeepCopy(), nil
 	}
 	lease, err := w.LeaseInterface.Get(ctx, name, options)
 	if err == nil {
 		w.leases.found(lease)
-		if sameWrite(lease, seen) && unchanged >= durationOf(lease) {
+		if sameWrite(lease, seen) && unchanged >= protocol.Read(lease).Duration {
 			lease.Spec.HolderIdentity = nil
 		}
 	}

@@ -215,7 +215,7 @@ test-releases: ## Install and use everything on the real binaries of RELEASES="1
 CHECK ?= -check
 
 test-kind: ## Run the suites on kind clusters: all, or those that match RUN=regexp. KEEP=1 leaves their clusters.
-	@$(call gotest,kind-engine,hack/kind) -count=1 -run '$(or $(RUN),TestNothingLeaves)' .
+	@$(call gotest,kind-engine,hack/kind) -count=1 -run '$(or $(RUN),TestNothing)' .
 	LEASE_COORDINATOR_KIND=1 $(GO) test -count=1 -json -parallel=10 -timeout=$(E2E_TIMEOUT) $(if $(RUN),-run '$(RUN)') ./test/kind \
 	  | tee $(RESULTS)/kind.json | $(GO) run ./hack/docs compatibility -kind $(CHECK) docs/reference/compatibility.md
 

@@ -62,7 +62,7 @@ func (e engine) pid() (int, error) {
 	return pid, nil
 }
 
-// start returns when the engine answers.
+// start returns when the engine answers. One that it has started has no containers.
 func (e engine) start(ctx context.Context) error {
 	if pid, err := e.pid(); err != nil || pid != 0 {
 		return err
@@ -113,7 +113,7 @@ func (e engine) start(ctx context.Context) error {
 		go func() { ended <- cmd.Wait() }()
 		for {
 			if answers(ctx, e.host()) {
-				return nil
+				return e.removeContainers(ctx)
 			}
 			select {
 			case <-ctx.Done():
@@ -125,6 +125,21 @@ func (e engine) start(ctx context.Context) error {
 			}
 		}
 	})
+}
+
+// removeContainers removes the nodes that an earlier engine has left. Docker starts them again, and they would take the processors
+// from every later cluster.
+func (e engine) removeContainers(ctx context.Context) error {
+	left, err := exec.CommandContext(ctx, "docker", "--host", e.host(), "ps", "--all", "--format={{.Names}}").Output()
+	if err != nil {
+		return fmt.Errorf("listing its containers: %w", err)
+	}
+	names := strings.Fields(string(left))
+	if len(names) == 0 {
+		return nil
+	}
+	e.cache.say("removing what an earlier engine has left: %s", strings.Join(names, ", "))
+	return quietly(exec.CommandContext(ctx, "docker", append([]string{"--host", e.host(), "rm", "--force", "--volumes"}, names...)...))
 }
 
 // stop ends the engine and all that runs in it. The images stay, for the next one.

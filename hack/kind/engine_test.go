@@ -56,8 +56,8 @@ func TestCheckPackages(t *testing.T) {
 // refusal is how a connection fails that has no way to go. "Connection refused" is not among them: that is an answer from somebody.
 var refusal = regexp.MustCompile(`network is unreachable|no route to host|cannot assign requested address`)
 
-// TestNothingLeaves starts an engine of its own, beside any that runs, and tries to get out of it.
-func TestNothingLeaves(t *testing.T) {
+func needEngine(t *testing.T) {
+	t.Helper()
 	if os.Getenv("DOCKERD") != "1" {
 		t.Skip("DOCKERD=1 is not set, so no Docker engine may be started")
 	}
@@ -67,20 +67,21 @@ func TestNothingLeaves(t *testing.T) {
 	if err := checkPackages(exec.LookPath); err != nil {
 		t.Skip(err)
 	}
-	ctx := context.Background()
-	before := machine(t)
+}
+
+// startEngine starts an engine of the test's own, beside any that runs, with the image knock.
+func startEngine(t *testing.T) engine {
+	t.Helper()
+	ctx := t.Context()
 	e := engine{&cache{dir: t.TempDir(), progress: io.Discard}}
+	t.Cleanup(func() {
+		if err := e.stop(context.WithoutCancel(ctx)); err != nil {
+			t.Error(err)
+		}
+	})
 	if err := e.start(ctx); err != nil {
 		t.Fatal(err)
 	}
-	stopped := false
-	stop := func() {
-		if err := e.stop(ctx); err != nil && !stopped {
-			t.Error(err)
-		}
-		stopped = true
-	}
-	defer stop()
 	t.Setenv("DOCKER_HOST", e.host())
 
 	knock := filepath.Join(t.TempDir(), "knock")
@@ -104,6 +105,40 @@ func TestNothingLeaves(t *testing.T) {
 	if err := loadIntoEngine(ctx, map[string]v1.Image{"knock:latest": image}); err != nil {
 		t.Fatal(err)
 	}
+	return e
+}
+
+func TestNothingStays(t *testing.T) {
+	needEngine(t)
+	ctx, e := t.Context(), startEngine(t)
+	if err := quietly(exec.CommandContext(ctx, "docker", "run", "--detach", "--restart=always", "--name=node", "knock")); err != nil {
+		t.Fatal(err)
+	}
+	expect := func(when, want string) {
+		t.Helper()
+		if err := e.start(ctx); err != nil {
+			t.Fatal(err)
+		}
+		got, err := exec.CommandContext(ctx, "docker", "ps", "--all", "--format={{.Names}}").Output()
+		if err != nil || string(got) != want {
+			t.Errorf("%s has the containers %q (%v), want %q", when, got, err, want)
+		}
+	}
+	expect("the engine that runs", "node\n")
+	if err := e.stop(ctx); err != nil {
+		t.Fatal(err)
+	}
+	expect("the next engine", "")
+	if err := quietly(exec.CommandContext(ctx, "docker", "image", "inspect", "knock")); err != nil {
+		t.Errorf("images are to be kept: %v", err)
+	}
+}
+
+// TestNothingLeaves tries to get out of an engine.
+func TestNothingLeaves(t *testing.T) {
+	needEngine(t)
+	before := machine(t)
+	ctx, e := t.Context(), startEngine(t)
 	if err := quietly(exec.CommandContext(ctx, "docker", "network", "create", "nodes")); err != nil {
 		t.Fatal(err)
 	}
@@ -158,7 +193,9 @@ func TestNothingLeaves(t *testing.T) {
 		}
 	}
 	same("while the engine runs")
-	stop()
+	if err := e.stop(ctx); err != nil {
+		t.Fatal(err)
+	}
 	same("after the engine")
 }
 

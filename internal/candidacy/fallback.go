@@ -29,7 +29,8 @@ import (
 // Candidates take turns at a vacant lease unless they have a fixed Config.FallbackAfter. These durations only decide who
 // gets it: every write still waits for the end of all claims.
 const (
-	// grace is a coordinator's head start, and shortGrace that of one which did not show up for the last election.
+	// grace is a coordinator's head start, and shortGrace that of one which did not show up for the last election. In that time a
+	// leader also corrects a release that somebody has forged, so it applies even where there can be no coordinator.
 	grace, shortGrace = time.Second, 100 * time.Millisecond
 	// pingGrace is how long a coordinator has after it has pinged: it waits 5 s for an answer.
 	pingGrace = 6 * time.Second

@@ -17,6 +17,7 @@ package candidate
 import (
 	"context"
 	"maps"
+	"strings"
 	"testing"
 	"time"
 
@@ -44,11 +45,7 @@ func TestTamperedLease(t *testing.T) {
 		"an empty lease is put in its place": {edit: func(api *fakeapi.Server) {
 			api.Edit("leases", "l", func(l object) { l["spec"], meta(l)["annotations"] = object{}, object{} })
 		}},
-		"it looks as if it were released": {edit: func(api *fakeapi.Server) {
-			api.Edit("leases", "l", func(l object) {
-				maps.Copy(spec(l), object{"holderIdentity": "", "leaseDurationSeconds": 1, "renewTime": stampNow()})
-			})
-		}},
+		"it looks as if it were released": {edit: forgeRelease},
 		"it names the other": {edit: func(api *fakeapi.Server) { api.Edit("leases", "l", func(l object) { spec(l)["holderIdentity"] = "b" }) }},
 		"it is as it was when the other led": {edit: func(api *fakeapi.Server) {
 			api.Edit("leases", "l", func(l object) {
@@ -110,6 +107,37 @@ func TestTamperedLease(t *testing.T) {
 			})
 		})
 	}
+}
+
+func forgeRelease(api *fakeapi.Server) {
+	api.Edit("leases", "l", func(l object) {
+		maps.Copy(spec(l), object{"holderIdentity": "", "leaseDurationSeconds": 1, "renewTime": stampNow()})
+	})
+}
+
+// A standby cannot tell such a release from a true one. So it must be slower than the leader's correction, even where there can
+// be no coordinator to wait for.
+func TestForgedReleaseWithoutCoordinator(t *testing.T) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		api.ServeOnly()
+		a := join(t, api, "a", ofVersion("1.0"))
+		pass(2 * DefaultLeaseDuration)
+		b := join(t, api, "b", ofVersion("1.0"))
+		api.SetFault(func(r request) (f fault) {
+			if strings.Contains(r.Body, `"holderIdentity":"a"`) {
+				f.Stalls = 50 * time.Millisecond
+			}
+			return f
+		})
+		for n := range 10 {
+			pass(2*DefaultLeaseDuration + time.Duration(n)*370*time.Millisecond)
+			forgeRelease(api)
+		}
+		if pass(time.Second); !a.IsLeader() || len(b.times("starts")) > 0 {
+			t.Errorf("a leads: %t; b began to at %v", a.IsLeader(), b.times("starts"))
+		}
+		endAll(b, a)
+	})
 }
 
 // A plain elector of client-go takes an empty lease, or one that names it, at its next poll. It does not come to that.

@@ -262,7 +262,7 @@ func TestUnknownStrategyIsTold(t *testing.T) {
 		if got := s.told(); strings.Count(got, telemetry.EventUnknownStrategy) != 1 || !strings.Contains(got, `asks for strategy "example.com/foo"`) {
 			t.Errorf("told %q", got)
 		}
-		seen := s.r.Explanations()
+		seen := slices.Collect(s.r.Explanations)
 		if len(seen) != 1 || len(seen[0].Strangers) != 1 || seen[0].Strangers[0].Name != "b" {
 			t.Errorf("monitoring sees %+v", seen)
 		}

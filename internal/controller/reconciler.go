@@ -179,11 +179,11 @@ func (r *Reconciler) Explain(key types.NamespacedName) (x *election.Explanation)
 	return x
 }
 
-// Explanations explains each coordinated lease: one at a time, since observations wait meanwhile.
-func (r *Reconciler) Explanations() []*election.Explanation {
-	list := []*election.Explanation{}
+// Explanations explains each coordinated lease: one at a time, since observations wait meanwhile, and all together are large.
+func (r *Reconciler) Explanations(yield func(*election.Explanation) bool) {
 	for _, key := range r.Coordinated() {
-		list = append(list, r.Explain(key))
+		if !yield(r.Explain(key)) {
+			return
+		}
 	}
-	return list
 }

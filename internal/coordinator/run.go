@@ -320,14 +320,12 @@ func (c *coordinator) Changed(ctx context.Context, note string) {
 	c.tell(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.ServerChanged(lock, note) })
 }
 
-// monitored returns the explanations that the metrics of single leases are computed from. On a standby there are none.
-func (c *coordinator) monitored() []*election.Explanation {
-	done, active := c.leadership.Act()
-	if !active {
-		return nil
+// monitored yields the explanations that the metrics of single leases are computed from. On a standby there are none.
+func (c *coordinator) monitored(yield func(*election.Explanation) bool) {
+	if done, active := c.leadership.Act(); active {
+		done()
+		c.reconciler.Explanations(yield)
 	}
-	defer done()
-	return c.reconciler.Explanations()
 }
 
 // configurationChanged enqueues every lease, and probes the API server, since the rights that are needed may have changed.

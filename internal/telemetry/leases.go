@@ -15,6 +15,7 @@
 package telemetry
 
 import (
+	"iter"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -60,13 +61,13 @@ func newLeaseDescriptions(d *definer) leaseDescriptions {
 // series behind.
 type leaseCollector struct {
 	leaseDescriptions
-	explain func() []*election.Explanation
+	explanations iter.Seq[*election.Explanation]
 }
 
-// CollectLeases registers the metrics of single leases. explain is called at each scrape; it returns nothing on a
+// CollectLeases registers the metrics of single leases. explanations is read at each scrape; it is empty on a
 // coordinator that is not the active one, so that sums over all coordinators count each lease once.
-func CollectLeases(r prometheus.Registerer, explain func() []*election.Explanation) {
-	r.MustRegister(&leaseCollector{leaseDescriptions: newLeaseDescriptions(&definer{}), explain: explain})
+func CollectLeases(r prometheus.Registerer, explanations iter.Seq[*election.Explanation]) {
+	r.MustRegister(&leaseCollector{leaseDescriptions: newLeaseDescriptions(&definer{}), explanations: explanations})
 }
 
 // Describe implements prometheus.Collector.
@@ -81,7 +82,7 @@ func (c *leaseCollector) Collect(ch chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
-	for _, x := range c.explain() {
+	for x := range c.explanations {
 		namespace, lease := x.Key.Namespace, x.Key.Name
 		led, blocked, sinceRenewal := 0., 0., 0.
 		if leader := x.Leader(); leader != "" {

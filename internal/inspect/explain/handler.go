@@ -18,9 +18,9 @@ import (
 	"bytes"
 	"fmt"
 	"html"
+	"iter"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -34,12 +34,12 @@ const HandlerPath = "/debug/leases"
 
 // Handler serves a coordinator's explanations: HandlerPath lists the leases, one per line, and
 // HandlerPath/{namespace}/{name} explains one, as text, or with ?o=json or ?o=yaml. Mount it at HandlerPath and at
-// HandlerPath+"/" on the metrics server, which authorizes requests. explanations returns those of all leases that have
+// HandlerPath+"/" on the metrics server, which authorizes requests. explanations yields those of all leases that have
 // candidates, in order.
-func Handler(explanations func() []*election.Explanation) http.Handler {
+func Handler(explanations iter.Seq[*election.Explanation]) http.Handler {
 	mux := http.NewServeMux()
 	list := func(w http.ResponseWriter, r *http.Request) {
-		writeList(w, r, explanations(), http.StatusOK)
+		writeList(w, r, explanations, http.StatusOK)
 	}
 	mux.HandleFunc("GET "+HandlerPath, list)
 	mux.HandleFunc("GET "+HandlerPath+"/{$}", list)
@@ -53,22 +53,16 @@ func Handler(explanations func() []*election.Explanation) http.Handler {
 			}
 		}
 		key := types.NamespacedName{Namespace: r.PathValue("namespace"), Name: r.PathValue("name")}
-		all := explanations()
-		i := slices.IndexFunc(all, func(x *election.Explanation) bool { return x.Key == key })
-		if i < 0 {
-			writeList(w, r, all, http.StatusNotFound)
-			return
+		for x := range explanations {
+			if x.Key == key {
+				writeOne(w, x, format)
+				return
+			}
 		}
-		var b bytes.Buffer
-		if err := Print(&b, format, New(all[i])); err != nil {
-			http.Error(w, err.Error(), http.StatusInternalServerError)
-			return
-		}
-		w.Header().Set("Content-Type", contentTypes[format])
-		write(w, http.StatusOK, b.Bytes())
+		writeList(w, r, explanations, http.StatusNotFound)
 	})
 	mux.HandleFunc("GET "+HandlerPath+"/", func(w http.ResponseWriter, r *http.Request) {
-		writeList(w, r, explanations(), http.StatusNotFound)
+		writeList(w, r, explanations, http.StatusNotFound)
 	})
 	return mux
 }
@@ -79,8 +73,18 @@ var contentTypes = map[console.Format]string{
 	console.YAML: "application/yaml",
 }
 
+func writeOne(w http.ResponseWriter, x *election.Explanation, format console.Format) {
+	var b bytes.Buffer
+	if err := Print(&b, format, New(x)); err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	w.Header().Set("Content-Type", contentTypes[format])
+	write(w, http.StatusOK, b.Bytes())
+}
+
 // writeList writes a line for each lease: with links for browsers, otherwise as text.
-func writeList(w http.ResponseWriter, r *http.Request, all []*election.Explanation, status int) {
+func writeList(w http.ResponseWriter, r *http.Request, all iter.Seq[*election.Explanation], status int) {
 	links := strings.Contains(r.Header.Get("Accept"), "text/html")
 	var b bytes.Buffer
 	put := func(line string) {
@@ -93,7 +97,7 @@ func writeList(w http.ResponseWriter, r *http.Request, all []*election.Explanati
 	if status == http.StatusNotFound {
 		put("There is no such lease. Those with candidates are:")
 	}
-	for _, x := range all {
+	for x := range all {
 		path := HandlerPath + "/" + url.PathEscape(x.Key.Namespace) + "/" + url.PathEscape(x.Key.Name)
 		sentence := console.Clean(x.Decision.Sentence())
 		if links {

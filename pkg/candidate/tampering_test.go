@@ -46,7 +46,7 @@ func TestTamperedLease(t *testing.T) {
 			api.Edit("leases", "l", func(l object) { l["spec"], meta(l)["annotations"] = object{}, object{} })
 		}},
 		"it looks as if it were released": {edit: forgeRelease},
-		"it names the other": {edit: func(api *fakeapi.Server) { api.Edit("leases", "l", func(l object) { spec(l)["holderIdentity"] = "b" }) }},
+		"it names the other":              {edit: func(api *fakeapi.Server) { api.Edit("leases", "l", func(l object) { spec(l)["holderIdentity"] = "b" }) }},
 		"it is as it was when the other led": {edit: func(api *fakeapi.Server) {
 			api.Edit("leases", "l", func(l object) {
 				l["spec"], meta(l)["annotations"] = spec(fakeapi.Clone(earlier)), child(meta(fakeapi.Clone(earlier)), "annotations")

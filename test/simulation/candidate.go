@@ -60,6 +60,8 @@ type CandidateSpec struct {
 	Prompt bool
 	// Disobedient registers a candidate, but elects like a plain elector.
 	Disobedient bool
+	// Idle makes it a Pod that runs and never competes.
+	Idle bool
 	// Releases is client-go's ReleaseOnCancel.
 	Releases bool
 	Restart  Restart
@@ -127,6 +129,9 @@ func (c *Candidate) onHost() map[string]string {
 func (c *Candidate) start() {
 	c.begin()
 	c.kubelet.change(containerStarted)
+	if c.Idle {
+		return
+	}
 	if c.Library {
 		c.library = newLibrary(c)
 		c.library.run()
@@ -196,10 +201,21 @@ func (c *Candidate) kill() {
 	c.comeBack()
 }
 
+// lose ends the process and its node for good. Nobody reports the exit.
+func (c *Candidate) lose() {
+	c.w.logf("the node of %s is lost", c.name)
+	c.kubelet.lose()
+	c.Restart = Never
+	c.leads.stopsWork(&c.process, "dies")
+	c.end()
+}
+
 // shutDown ends the process in an orderly way.
 func (c *Candidate) shutDown() {
 	switch {
 	case !c.running || c.paused:
+	case c.Idle:
+		c.exit()
 	case c.Library:
 		c.library.feed(c.library.machine.Shutdown)
 	default:

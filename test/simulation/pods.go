@@ -38,7 +38,7 @@ type kubelet struct {
 	c *Candidate
 	// known is what the kubelet knows, and reported what the API server has; nil for nothing.
 	known, reported *corev1.Pod
-	stopped         bool
+	stopped, lost   bool
 }
 
 const containerName = "main"
@@ -58,11 +58,20 @@ func newKubelet(c *Candidate) *kubelet {
 
 func (k *kubelet) relist() {
 	w := k.c.w
-	if !k.stopped && k.reported != k.known {
-		k.reported = k.known
-		w.podChanges++
+	if k.lost {
+		return
+	}
+	if !k.stopped {
+		k.report()
 	}
 	w.after(w.between(time.Second, 1200*time.Millisecond), k.relist)
+}
+
+func (k *kubelet) report() {
+	if k.reported != k.known && !k.c.w.server.away() {
+		k.reported = k.known
+		k.c.w.podChanges++
+	}
 }
 
 // change gives f a copy of the Pod to change, and the node's time in whole seconds.
@@ -79,21 +88,51 @@ func containerStarted(p *corev1.Pod, s *corev1.ContainerStatus, now metav1.Time)
 	s.RestartCount++
 	s.ContainerID = fmt.Sprintf("sim://%s-%d", p.Name, s.RestartCount)
 	s.LastTerminationState, s.State = s.State, corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: now}}
+	setReady(p, s, true)
 }
 
-func containerExited(_ *corev1.Pod, s *corev1.ContainerStatus, now metav1.Time) {
+func setReady(p *corev1.Pod, s *corev1.ContainerStatus, ready bool) {
+	condition := corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionFalse}
+	if ready {
+		condition.Status = corev1.ConditionTrue
+	}
+	s.Ready, p.Status.Conditions = ready, []corev1.PodCondition{condition}
+}
+
+// nodeNotReady is all that the node controller writes about a Pod whose kubelet is silent. The container's status stays as it was.
+func nodeNotReady(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
+	p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}
+}
+
+// nodeGracePeriod is the default of kube-controller-manager's --node-monitor-grace-period.
+const nodeGracePeriod = 50 * time.Second
+
+// lose ends the kubelet for good. Nothing evicts the Pod, as is the case with a static one.
+func (k *kubelet) lose() {
+	if k == nil {
+		return
+	}
+	k.lost = true
+	k.c.w.after(nodeGracePeriod, func() {
+		k.known = k.reported
+		k.change(nodeNotReady)
+		k.reported = k.known
+		k.c.w.podChanges++
+	})
+}
+
+func containerExited(p *corev1.Pod, s *corev1.ContainerStatus, now metav1.Time) {
+	setReady(p, s, false)
 	started := cmp.Or(s.State.Running, &corev1.ContainerStateRunning{}).StartedAt
 	s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Error", ContainerID: s.ContainerID, StartedAt: started, FinishedAt: now}}
 }
 
 // podEvents are what can be said of a Pod whose work goes on.
 var podEvents = map[string]podChange{
-	"exited":  containerExited,
-	"deleted": func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) { p.DeletionTimestamp = &now },
-	"failed":  func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) { p.Status.Phase = corev1.PodFailed },
-	"node-not-ready": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
-		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}
-	},
+	"exited":         containerExited,
+	"deleted":        func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) { p.DeletionTimestamp = &now },
+	"failed":         func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) { p.Status.Phase = corev1.PodFailed },
+	"node-not-ready": nodeNotReady,
 	"status-unknown": func(_ *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
 		s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "ContainerStatusUnknown", ExitCode: 137}}
 	},
@@ -135,7 +174,7 @@ func (c *Coordinator) watchPods(shown string) {
 	adoptions := c.ledger.Adoptions(&c.w.Settings)
 	c.advance()
 	state := fmt.Sprint(c.w.podChanges, c.w.cordoned, adoptions)
-	if !c.connected() || !c.candidatesListed || shown == state {
+	if !c.connected() || c.w.server.away() || !c.candidatesListed || shown == state {
 		return
 	}
 	shown = state

@@ -38,7 +38,7 @@ func TestFalseProofsAreCaught(t *testing.T) {
 		"deleted":           func(p *corev1.Pod) bool { return p.DeletionTimestamp != nil },
 		"force_deleted":     func(p *corev1.Pod) bool { return p == nil },
 		"failed":            func(p *corev1.Pod) bool { return p.Status.Phase == corev1.PodFailed },
-		"node_not_ready":    func(p *corev1.Pod) bool { return len(p.Status.Conditions) > 0 },
+		"node_not_ready":    func(p *corev1.Pod) bool { return p.Status.Conditions[0].Status == corev1.ConditionFalse },
 		"earlier_container": func(p *corev1.Pod) bool { return p.Status.ContainerStatuses[0].RestartCount > 0 },
 		"status_unknown":    exited, "sidecar": exited, "shared_processes": exited, "host_pid": exited,
 	} {
@@ -48,7 +48,7 @@ func TestFalseProofsAreCaught(t *testing.T) {
 				if first[name] == nil {
 					first[name] = pod
 				} else if believes(pod) {
-					containerExited(nil, &first[name].Status.ContainerStatuses[0], now)
+					containerExited(first[name], &first[name].Status.ContainerStatuses[0], now)
 				}
 				return first[name]
 			}

@@ -259,6 +259,7 @@ var (
 	errNotFound      = status(metav1.StatusReasonNotFound, "not found")
 	errAlreadyExists = status(metav1.StatusReasonAlreadyExists, "already exists")
 	errRefused       = errors.New("refused")
+	errUnreachable   = errors.New("connection refused")
 )
 
 func status(reason metav1.StatusReason, message string) error {
@@ -289,13 +290,16 @@ func (p *process) request(admission, timeout time.Duration, op func() error, don
 	}
 	request, life := w.requestDelay()+admission, p.life
 	w.after(request, func() {
-		if p.mute {
+		if p.mute || w.server.away() && w.server.hangs {
 			if p.life == life {
 				lost()
 			}
 			return
 		}
-		err := op()
+		err := errUnreachable
+		if !w.server.away() {
+			err = op()
+		}
 		if p.life != life {
 			return
 		}

@@ -138,7 +138,7 @@ func (l *library) changeObject(e candidacy.WriteRegistration, seen *coordination
 
 func (l *library) objectWritten(e candidacy.WriteRegistration, after *coordinationv1beta1.LeaseCandidate, err error, at candidacy.Instant) []candidacy.Effect {
 	switch {
-	case err == errTimeout, err == errRefused:
+	case err == errTimeout, err == errRefused, err == errUnreachable:
 		l.watchObject()
 		return l.machine.RegistrationWritten(candidacy.Failed, candidacy.Registration{}, at)
 	case err != nil:

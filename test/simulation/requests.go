@@ -19,7 +19,28 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
+
+// annotateLease changes annotations as an operator does. An empty value removes one.
+func (w *World) annotateLease(name string, notes protocol.Notes) error {
+	l := w.server.leases[name].DeepCopy()
+	if l == nil {
+		return errNotFound
+	}
+	notes.Annotate(l)
+	_, err := w.server.updateLease(nil, l)
+	return err
+}
+
+func (w *World) drain(lease string, d protocol.Drain) error {
+	text, err := d.Text()
+	if err != nil {
+		return err
+	}
+	w.logf("an operator drains %s", d.Node)
+	return w.annotateLease(lease, protocol.Notes{protocol.DrainAnnotation(d.Node): text})
+}
 
 // requests has operators ask for hand-offs, sometimes for another one before the last is done. All of them, and the terms that
 // they protect, are over before the run goes quiet.

@@ -32,6 +32,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Scenario plays one scenario file: a World without randomness, driven by commands. Every directive is "do", followed
@@ -43,13 +44,15 @@ import (
 //	in-tree active|gone             does a kube-apiserver hold the in-tree coordinator's lock? (gone); at any time
 //	settings min-term=60s ...       also take-up=, election=, ttl=; excluded: the lease is never coordinated
 //	watch-pods                      config/pods, and a Pod for each candidate
+//	default-fallback                candidates of the library take turns, as they do by default, instead of waiting 30 s
 //	late-responses                  the watch shows a write before its response comes
 //
 // Candidates, coordinated unless said otherwise; versions are 1.37.0 unless given:
 //
 //	candidate n1 emulation=1.36.0 binary=1.37.0 strategy=... priority=... priority-until=10m ineligible="why"
-//	             plain library disobedient releases clock=-60s timing=137s/107s/26s restart=5s host=
+//	             plain library disobedient idle releases clock=-60s timing=137s/107s/26s restart=5s host=
 //	kill|stop|start n1              SIGKILL; an orderly end; start again
+//	lose n1                         its node is lost for good
 //	freeze|thaw n1                  SIGSTOP and SIGCONT
 //	partition|heal n1               cut off from the API server
 //	pod n1 kubelet-stops            also kubelet-starts, force-deleted, and those of podEvents
@@ -63,7 +66,12 @@ import (
 //	lease holder=n1 renew=-5s|none duration=15|none transitions=3 preferred=n2   as a user would write it
 //	delete-lease
 //	annotate lease key=value
+//	drain n1 [allow-skew]           drain its node
 //	show                            print the Lease
+//
+// The API server:
+//
+//	outage 25s [hangs]              away for everyone from now on; it refuses connections, unless it hangs
 //
 // The coordinator, which runs from the start, unless the first command is "coordinator absent":
 //
@@ -185,6 +193,15 @@ func (s *Scenario) do(command string, args []string) error {
 	case "watch-pods":
 		s.options.WatchPods = true
 		return nil
+	case "default-fallback":
+		s.options.TakeTurns = true
+		return nil
+	case "outage":
+		d, err := time.ParseDuration(args[0])
+		s.start().server.goAway(d, slices.Contains(args, "hangs"))
+		return err
+	case "drain":
+		return s.start().drain(leaseName, protocol.Drain{Node: args[0], AllowSkew: slices.Contains(args, "allow-skew")})
 	case "cordoned":
 		s.start().cordoned = args
 		return nil
@@ -304,6 +321,8 @@ func (s *Scenario) candidate(args []string) error {
 			spec.Plain = true
 		case "disobedient":
 			spec.Disobedient = true
+		case "idle":
+			spec.Idle = true
 		case "releases":
 			spec.Releases = true
 		case "clock":
@@ -342,6 +361,8 @@ func (s *Scenario) process(command string, args []string) error {
 	switch command {
 	case "kill":
 		c.kill()
+	case "lose":
+		c.lose()
 	case "stop":
 		c.shutDown()
 	case "start":

@@ -44,6 +44,20 @@ type server struct {
 	admissions map[string]admission
 	// wentBackAt is when it last went back to an earlier state; 0 for never.
 	wentBackAt time.Duration
+	// awayUntil is when the last outage ends. hangs says that requests time out during it, instead of being refused.
+	awayUntil time.Duration
+	hangs     bool
+}
+
+func (s *server) away() bool { return s.w.now < s.awayUntil }
+
+// goAway makes the server unreachable for everyone. All watches break.
+func (s *server) goAway(d time.Duration, hangs bool) {
+	s.w.logf("the API server is away for %s", d)
+	s.awayUntil, s.hangs = max(s.awayUntil, s.w.now+d), hangs
+	for _, watch := range s.watches {
+		watch.lose()
+	}
 }
 
 // admission is what happens to writes of an object.

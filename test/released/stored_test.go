@@ -37,12 +37,24 @@ import (
 	"github.com/lease-coordinator/coordinator/test/postgresql"
 )
 
-// stored has what the released programs wrote and read. Its files never change; a new format gets a folder beside it.
-const stored = "testdata/v1alpha1/"
+// release is a folder with what the programs of one release wrote and read. Its files never change; each release adds a folder.
+type release string
 
-func read(t *testing.T, name string) []byte {
+func (r release) file(name string) string { return filepath.Join("testdata", string(r), name) }
+
+func forEachRelease(t *testing.T, test func(*testing.T, release)) {
+	folders, err := os.ReadDir("testdata")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, folder := range folders {
+		t.Run(folder.Name(), func(t *testing.T) { test(t, release(folder.Name())) })
+	}
+}
+
+func (r release) read(t *testing.T, name string) []byte {
 	t.Helper()
-	text, err := os.ReadFile(stored + name)
+	text, err := os.ReadFile(r.file(name))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,14 +85,26 @@ func decode[T any](t *testing.T, text []byte) (value T) {
 	return value
 }
 
-func TestStoredConfigurations(t *testing.T) {
-	for _, name := range []string{"config-default.yaml", "config-complete.yaml", "config-strategies.yaml"} {
-		run(t, "check-config", stored+name)
+func TestLastReleaseHasFixtures(t *testing.T) {
+	commit, err := os.ReadFile("commit")
+	if err != nil {
+		t.Fatal(err)
 	}
+	release(commit[:7]).read(t, "objects.yaml")
+}
+
+func TestStoredConfigurations(t *testing.T) {
+	forEachRelease(t, func(t *testing.T, r release) {
+		for _, name := range []string{"config-default.yaml", "config-complete.yaml", "config-strategies.yaml"} {
+			run(t, "check-config", r.file(name))
+		}
+	})
 }
 
 // The stored annotations mean what they meant to the release, whose output is in explain.json and history.json.
-func TestStoredObjects(t *testing.T) {
+func TestStoredObjects(t *testing.T) { forEachRelease(t, objectsMeanTheSame) }
+
+func objectsMeanTheSame(t *testing.T, r release) {
 	decisions := func(text []byte) []explain.Explanation {
 		var all []explain.Explanation
 		for documents := json.NewDecoder(bytes.NewReader(text)); documents.More(); {
@@ -99,22 +123,24 @@ func TestStoredObjects(t *testing.T) {
 		}
 		return all
 	}
-	now, then := run(t, "explain", "-f", stored+"objects.yaml", "-o", "json"), read(t, "explain.json")
+	now, then := run(t, "explain", "-f", r.file("objects.yaml"), "-o", "json"), r.read(t, "explain.json")
 	if !reflect.DeepEqual(decisions(now), decisions(then)) {
 		t.Errorf("explain prints\n%s\nbut the release printed\n%s", now, then)
 	}
-	now, then = run(t, "history", "crashed", "-f", stored+"objects.yaml", "-o", "json"), read(t, "history.json")
+	now, then = run(t, "history", "crashed", "-f", r.file("objects.yaml"), "-o", "json"), r.read(t, "history.json")
 	if !reflect.DeepEqual(decode[[]v1alpha1.LeaseTerm](t, now), decode[[]v1alpha1.LeaseTerm](t, then)) {
 		t.Errorf("history prints\n%s\nbut the release printed\n%s", now, then)
 	}
 }
 
 func TestStoredFencingTables(t *testing.T) {
-	t.Run("SQLite", func(t *testing.T) {
-		stillFences(t, "sqlite3", filepath.Join(t.TempDir(), "db"), string(read(t, "fencing-sqlite.sql"))+fencing.SQLiteTable)
-	})
-	t.Run("PostgreSQL", func(t *testing.T) {
-		stillFences(t, "postgres", postgresql.ForTest(t).Connection(), string(read(t, "fencing-postgresql.sql"))+fencing.PostgreSQLTable)
+	forEachRelease(t, func(t *testing.T, r release) {
+		t.Run("SQLite", func(t *testing.T) {
+			stillFences(t, "sqlite3", filepath.Join(t.TempDir(), "db"), string(r.read(t, "fencing-sqlite.sql"))+fencing.SQLiteTable)
+		})
+		t.Run("PostgreSQL", func(t *testing.T) {
+			stillFences(t, "postgres", postgresql.ForTest(t).Connection(), string(r.read(t, "fencing-postgresql.sql"))+fencing.PostgreSQLTable)
+		})
 	})
 }
 

@@ -95,7 +95,7 @@ func New(config Config) (*Candidate, error) {
 		entry: entry{
 			lease: config.LeaseName, labels: withNode(config.Labels, os.Getenv),
 			binary: config.BinaryVersion, emulation: config.EmulationVersion, strategy: string(config.Strategy),
-			owner: podOwner(os.Getenv, config.Namespace), instance: uuid.NewString(),
+			instance: uuid.NewString(),
 		},
 		stood:  make(chan struct{}, 1),
 		pod:    podOf(os.Getenv),
@@ -107,6 +107,7 @@ func New(config Config) (*Candidate, error) {
 	}
 	c.identity.Store(&config.Identity)
 	c.entry.name = c.Identity
+	c.entry.owner.Store(podOwner(os.Getenv, config.Namespace))
 	return c, nil
 }
 

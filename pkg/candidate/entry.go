@@ -19,6 +19,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -41,7 +43,7 @@ type entry struct {
 	binary, emulation, strategy string
 	labels                      map[string]string
 	// owner is the Pod together with which the object is to be deleted, or nil.
-	owner *metav1.OwnerReference
+	owner atomic.Pointer[metav1.OwnerReference]
 	// instance tells the object of this process from that of another with the same name.
 	instance string
 }
@@ -53,16 +55,6 @@ func podOf(getenv func(string) string) protocol.Pod {
 		return protocol.Pod{}
 	}
 	return pod
-}
-
-// podOwner returns a reference to the Pod of this process, if the environment names it and it is in that namespace: an
-// owner in another namespace counts as absent, and its dependents are deleted.
-func podOwner(getenv func(string) string, namespace string) *metav1.OwnerReference {
-	pod := podOf(getenv)
-	if pod == (protocol.Pod{}) || getenv("POD_NAMESPACE") != namespace {
-		return nil
-	}
-	return &metav1.OwnerReference{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: types.UID(pod.UID)}
 }
 
 // withNode returns the labels with that of the node, unless they have one, if the environment names the node.
@@ -125,19 +117,16 @@ func (e *entry) current(obj *unstructured.Unstructured) bool {
 			return false
 		}
 	}
-	return obj.GetAnnotations()[v1alpha1.SignalAnnotation] == v1alpha1.SignalByAnnotations && e.owned(obj)
+	return obj.GetAnnotations()[v1alpha1.SignalAnnotation] == v1alpha1.SignalByAnnotations && e.missingOwner(obj) == nil
 }
 
-func (e *entry) owned(obj *unstructured.Unstructured) bool {
-	if e.owner == nil {
-		return true
+// missingOwner returns the owner that the object should have and lacks; nil for none.
+func (e *entry) missingOwner(obj *unstructured.Unstructured) *metav1.OwnerReference {
+	want := e.owner.Load()
+	if want == nil || slices.ContainsFunc(obj.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return o.UID == want.UID }) {
+		return nil
 	}
-	for _, owner := range obj.GetOwnerReferences() {
-		if owner.UID == e.owner.UID {
-			return true
-		}
-	}
-	return false
+	return want
 }
 
 func (e *entry) spec() map[string]any {
@@ -153,8 +142,8 @@ func (e *entry) object(kind schema.GroupVersionResource, renewed protocol.Stamp)
 	obj.SetName(e.name())
 	obj.SetLabels(e.labels)
 	obj.SetAnnotations(map[string]string{v1alpha1.SignalAnnotation: v1alpha1.SignalByAnnotations, v1alpha1.InstanceAnnotation: e.instance})
-	if e.owner != nil {
-		obj.SetOwnerReferences([]metav1.OwnerReference{*e.owner})
+	if owner := e.owner.Load(); owner != nil {
+		obj.SetOwnerReferences([]metav1.OwnerReference{*owner})
 	}
 	return obj
 }
@@ -170,8 +159,8 @@ func (e *entry) updatePatch(seen *unstructured.Unstructured, renewed protocol.St
 	if len(e.labels) > 0 {
 		meta["labels"] = e.labels
 	}
-	if !e.owned(seen) {
-		meta["ownerReferences"] = append(seen.GetOwnerReferences(), *e.owner)
+	if owner := e.missingOwner(seen); owner != nil {
+		meta["ownerReferences"] = append(seen.GetOwnerReferences(), *owner)
 	}
 	spec := e.spec()
 	spec["renewTime"] = stampText(renewed)

@@ -46,6 +46,10 @@ type registration struct {
 	removing bool
 	// refusals counts the writes in a row that the API server refused.
 	refusals int
+	// expected is set from a write of the object until this process deletes it or creates it again. Until collectedUntil,
+	// another deletion by others counts as repeated.
+	expected       bool
+	collectedUntil time.Duration
 }
 
 // leftover is an object of a kind that is no longer used.
@@ -164,6 +168,12 @@ func (r *registration) beginAnew() {
 
 // write carries out a decision of the state machine.
 func (r *registration) write(w candidacy.WriteRegistration) {
+	if w.Why == candidacy.Create && r.expected {
+		r.noteDeletion(r.c.clock())
+	}
+	if w.Why == candidacy.Create || w.Why == candidacy.Delete {
+		r.expected = false
+	}
 	kind, seen, version, written, entry := r.kind, r.object, r.version, r.written, &r.c.entry
 	pause := min(r.c.config.RetryPeriod<<min(r.refusals, 10), maxPause)
 	r.Go(func() {
@@ -204,7 +214,7 @@ func (r *registration) write(w candidacy.WriteRegistration) {
 			case obj == nil || w.Why == candidacy.PingTwin:
 				r.remember(obj, version)
 			default:
-				r.written = obj.GetUID()
+				r.written, r.expected = obj.GetUID(), true
 				r.sight.learn(version, at.Mono)
 				r.remember(obj, version)
 				r.leaveFormer()
@@ -231,7 +241,7 @@ func (r *registration) switchTo(kind schema.GroupVersionResource) {
 	if r.written != "" {
 		r.former = leftover{before, r.written}
 	}
-	r.object, r.version, r.written = nil, 0, ""
+	r.object, r.version, r.written, r.expected = nil, 0, "", false
 	r.sight.forget()
 }
 

@@ -202,3 +202,62 @@ func TestSuccessorsObjectIsLeftAlone(t *testing.T) {
 		}
 	})
 }
+
+// The garbage collector deletes an object whose owner does not exist.
+func TestOwnerThatDoesNotExist(t *testing.T) {
+	const podUID = "0b1f5a52-7c1e-4f0c-9d55-3c1d0e6a8b11"
+	for name, test := range map[string]struct {
+		uid           string
+		wantDeletions int
+		wantOwner     bool
+	}{
+		"a Pod that exists owns the object":        {podUID, 0, true},
+		"a static Pod never does":                  {"0cc175b9c0f1b6a831c399e269772661", 0, false},
+		"any other is dropped after two deletions": {"5d2c7e90-11aa-4b6f-8c3e-9f0a7b6c5d4e", 2, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("POD_NAME", "pod")
+			t.Setenv("POD_UID", test.uid)
+			t.Setenv("POD_NAMESPACE", "ns")
+			inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+				a := join(t, api, "a")
+				deletions, owned := 0, false
+				for range 20 {
+					pass(time.Second)
+					var owners []any
+					if owners, owned = meta(api.Get(candidateResource, "a"))["ownerReferences"].([]any); owned && owners[0].(object)["uid"] != podUID {
+						api.Delete(candidateResource, "a")
+						deletions++
+					}
+				}
+				if deletions != test.wantDeletions || owned != test.wantOwner {
+					t.Errorf("deleted %d times, want %d; has an owner: %t, want %t", deletions, test.wantDeletions, owned, test.wantOwner)
+				}
+				endAll(a)
+			})
+		})
+	}
+}
+
+func TestOwnerOutlastsOtherDeletions(t *testing.T) {
+	t.Setenv("POD_NAME", "pod")
+	t.Setenv("POD_UID", "pod-uid")
+	t.Setenv("POD_NAMESPACE", "ns")
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		a := join(t, api, "a")
+		for range 3 {
+			pass(time.Hour)
+			api.Delete(candidateResource, "a")
+			for range 3 {
+				pass(time.Second)
+				a.Withdraw()
+				pass(time.Second)
+				a.Return()
+			}
+		}
+		if pass(time.Second); meta(api.Get(candidateResource, "a"))["ownerReferences"] == nil {
+			t.Error("the object has lost its owner")
+		}
+		endAll(a)
+	})
+}

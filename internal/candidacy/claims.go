@@ -40,16 +40,21 @@ type ownStamp struct {
 // see records the lease as it is, unless something newer is known. Anybody who may write Leases may have written it. It
 // is believed only if a coordinator, its holder or this process wrote it: a claim ends only when its holder releases it
 // or it runs out.
-func (m *Machine) see(l protocol.Lease, now time.Duration) {
+func (m *Machine) see(l protocol.Lease, now time.Duration) { m.seeAfter(0, l, now) }
+
+// seeAfter is see for a lease that is known to follow the previous version directly; 0 if that is not known.
+func (m *Machine) seeAfter(previous uint64, l protocol.Lease, now time.Duration) {
 	// At the same version, an object existed before it was gone.
 	if m.known && (l.Version < m.lease.Version || l.Version == m.lease.Version && (l.Exists || !m.lease.Exists)) {
 		return
 	}
+	m.answered(now)
+	m.contact.leaseChanged(now)
 	if m.gave {
 		m.disclaim()
 	}
 	m.mine, m.misstated = m.entitled(&l, now), m.misstates(&l, now)
-	m.observe(&l, now)
+	m.observe(&l, m.known && m.lease.Exists && l.Exists && previous == m.lease.Version, now)
 	m.count(&l)
 	m.lease, m.known, m.mustRead, m.seenAt = l, true, false, now
 	if m.lost() {
@@ -70,8 +75,8 @@ func (m *Machine) see(l protocol.Lease, now time.Duration) {
 	}
 }
 
-// observe records until when others may work.
-func (m *Machine) observe(l *protocol.Lease, now time.Duration) {
+// observe records until when others may work. consecutive is set if no write before l can have been missed.
+func (m *Machine) observe(l *protocol.Lease, consecutive bool, now time.Duration) {
 	event, formerEnd := m.claims.Classify(*l, clock(now)), m.notBefore()
 	if !m.known {
 		if m.claimEnd = max(m.claimEnd, now); l.Holder != "" && !m.claims.Held.Exists {
@@ -82,8 +87,13 @@ func (m *Machine) observe(l *protocol.Lease, now time.Duration) {
 	// A candidate also reads past its watch, so a write that shows no claim may hide one. So may a Lease that is still missing,
 	// if the read was overdue.
 	changed := !m.known || l.Exists || m.lease.Exists || now > m.pollAt()+m.config.RenewDeadline
-	if event == protocol.Unexplained || event == protocol.Unchanged && changed && !m.takesForVacant(l) {
+	mayHideClaim := event == protocol.Unexplained || event == protocol.Unchanged && changed && !m.takesForVacant(l)
+	mayHideClaim = mayHideClaim && !consecutive
+	if mayHideClaim {
 		m.claims.Gap(clock(now))
+	}
+	if mayHideClaim || event != protocol.Unchanged {
+		m.turn = turn{}
 	}
 	switch {
 	case event == protocol.Released:

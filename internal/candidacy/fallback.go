@@ -38,7 +38,9 @@ const (
 	// rolling update replaces last.
 	rankStep, ageStep = 250 * time.Millisecond, 50 * time.Millisecond
 	maxSteps          = 8
-	// peersTimeout is how long the other candidates are waited for.
+	// maxOutageSteps is how many better ranks get time to reconnect after an outage. They may all be dead.
+	maxOutageSteps = 2
+	// peersTimeout is how long a list of the other candidates is waited for, and repeated if it fails.
 	peersTimeout = time.Second
 )
 
@@ -52,42 +54,70 @@ type Peer struct {
 	Created, Pinged   protocol.Stamp
 }
 
-// turn is this candidate's place at one vacancy.
+// turn is this candidate's place at one vacancy. The zero value is that it has none yet.
 type turn struct {
-	// of is the version of the vacant lease, and at when the candidate takes it.
-	of uint64
-	at time.Duration
+	begun bool
+	// version is that of the lease when the turn began.
+	version uint64
+	// at is when the candidate takes the lease. Until it is ranked, that is after all who know their rank.
+	at     time.Duration
+	ranked bool
+	// listAt is when to repeat a list of peers that has failed; 0 if none is due.
+	listAt time.Duration
+	// afterOutage is set if the turn began while the candidate was recovering from an outage.
+	afterOutage bool
 }
 
-// PeersRead records the response to ReadPeers; nil if it failed.
+// PeersRead records the response to ReadPeers; nil if it failed. Peers without this candidate count as a failure.
 func (m *Machine) PeersRead(of ReadPeers, peers []Peer, at Instant) []Effect {
-	if m.turn.of == of.Version {
-		m.turn.at = at.Mono + m.delay(peers, at.Wall)
+	t, now := &m.turn, at.Mono
+	if !t.begun || t.ranked || t.version != of.Version {
+		return m.advance(at)
 	}
+	self := slices.IndexFunc(peers, func(p Peer) bool { return p.Name == m.config.Identity })
+	if self < 0 {
+		t.listAt = now + rankStep
+		return m.advance(at)
+	}
+	t.ranked, t.listAt = true, 0
+	m.noteOverdueRead(now)
+	m.answered(now)
+	t.at = now + pingDelay(peers, at.Wall) + m.rankDelay(peers, peers[self])
 	return m.advance(at)
 }
 
-// delay returns how long to leave the lease to a coordinator that is pinging, and then to better candidates.
-func (m *Machine) delay(peers []Peer, now protocol.Stamp) (delay time.Duration) {
-	i := slices.IndexFunc(peers, func(p Peer) bool { return p.Name == m.config.Identity })
-	if i < 0 {
-		return 0
-	}
-	self, younger := peers[i], time.Duration(0)
-	var better []Peer
+// pingDelay returns how long to leave the lease to a coordinator that is pinging.
+func pingDelay(peers []Peer, now protocol.Stamp) (delay time.Duration) {
 	for _, p := range peers {
 		if age := time.Duration(now-p.Pinged) * time.Microsecond; age > -grace && age < pingGrace {
 			delay = max(delay, pingGrace-age)
 		}
+	}
+	return delay
+}
+
+// rankDelay returns how long to leave the lease to better candidates. The last holder is one of them: it may have lost
+// only its connection, or have restarted.
+func (m *Machine) rankDelay(peers []Peer, self Peer) (delay time.Duration) {
+	var better []Peer
+	for _, p := range peers {
+		sameRank := func(other Peer) bool { return comparePeers(other, p, self.Strategy) == 0 }
 		switch order := comparePeers(p, self, self.Strategy); {
-		case p.Name == m.lastHolder:
-		case order == 0 && p.Created > self.Created:
-			younger = ageStep
-		case order < 0 && !slices.ContainsFunc(better, func(b Peer) bool { return comparePeers(b, p, self.Strategy) == 0 }):
+		case order == 0 && p.Created > self.Created && p.Name != m.lastHolder:
+			delay = ageStep
+		case order < 0 && !slices.ContainsFunc(better, sameRank):
 			better = append(better, p)
 		}
 	}
-	return delay + time.Duration(min(len(better), maxSteps))*rankStep + younger
+	return delay + time.Duration(min(len(better), maxSteps))*rankStep + m.outageDelay(len(better))
+}
+
+// outageDelay returns how long to wait for that many better ranks to reconnect.
+func (m *Machine) outageDelay(ranks int) time.Duration {
+	if m.contact.state != recovering {
+		return 0
+	}
+	return time.Duration(min(ranks, maxOutageSteps)) * m.config.reconnectTime()
 }
 
 // comparePeers is negative if a goes first. Only a coordinator knows other strategies, so they go by the version rule.
@@ -117,32 +147,57 @@ func (m *Machine) grace() time.Duration {
 	return grace
 }
 
-// turnAt is when to take the next step towards a vacant lease.
+// turnAt is when to take the first step towards a vacant lease.
 func (m *Machine) turnAt() time.Duration {
+	at := max(m.claimEnd, m.stoodAt) + m.grace()
 	if !m.lease.Exists {
 		// The wait for a leader whose Lease was deleted counts from the creation of an empty one.
-		return max(m.claimEnd, m.stoodAt) + m.grace()
+		return at
 	}
-	at := max(max(m.claimEnd, m.stoodAt)+m.grace(), m.notBefore())
-	if m.turn.of == m.lease.Version {
-		return max(at, m.turn.at)
-	}
-	return at
+	return max(at, m.notBefore())
 }
 
-// prepareTurn returns what has to happen before the candidate takes a vacant lease; nil if nothing.
-func (m *Machine) prepareTurn(at Instant) Effect {
+// awaitTurn reports whether the candidate has to wait before it takes a vacant lease, and what it does meanwhile.
+func (m *Machine) awaitTurn(at Instant) (waits bool, e Effect) {
+	t, now := &m.turn, at.Mono
+	m.noteOverdueRead(now)
 	switch {
-	case !m.config.TakeTurns:
-		return nil
-	case !m.lease.Exists:
+	case m.named():
+		return false, nil
+	case m.config.TakeTurns && !m.lease.Exists:
 		// Taking it is then a compare-and-swap, and a coordinator can still appoint somebody.
-		return m.write(CreateEmpty, protocol.Lease{Exists: true, Duration: m.config.LeaseDuration, Transitions: m.transitions}, at)
-	case m.turn.of != m.lease.Version && m.registration.Exists && !m.named():
-		m.turn = turn{m.lease.Version, at.Mono + peersTimeout}
-		return ReadPeers{m.lease.Version}
+		return true, m.write(CreateEmpty, protocol.Lease{Exists: true, Duration: m.config.LeaseDuration, Transitions: m.transitions}, at)
+	case !t.begun:
+		return m.beginTurn(at)
+	case now < t.at && t.listAt != 0 && now >= t.listAt:
+		t.listAt = 0
+		return true, ReadPeers{t.version}
+	case now < t.at:
+		return true, nil
+	case !t.ranked && m.seenAt < t.at:
+		// If the list has failed because the API server is away, this read fails too, and the turn begins anew afterwards.
+		return true, m.read(now)
 	}
-	return nil
+	return false, nil
+}
+
+// beginTurn puts the candidate last, until a list of its peers shows its rank.
+func (m *Machine) beginTurn(at Instant) (waits bool, e Effect) {
+	now := at.Mono
+	// A kube-apiserver that has just started may deny that it serves LeaseCandidates.
+	hasPeers := m.registration.Exists || m.established && m.contact.state != connected
+	last := turn{begun: true, version: m.lease.Version, at: now + m.outageDelay(maxOutageSteps), afterOutage: m.contact.state == recovering}
+	switch {
+	case m.config.TakeTurns && hasPeers:
+		m.turn = last
+		m.turn.at += peersTimeout
+		return true, ReadPeers{last.version}
+	case !m.config.TakeTurns && m.contact.state != connected:
+		m.turn = last
+		m.turn.at = min(last.at, now+m.config.FallbackAfter)
+		return m.awaitTurn(at)
+	}
+	return false, nil
 }
 
 // takesForVacant reports whether a lease without a holder, of which no holder was ever seen, is taken to hide no claim. A

@@ -125,7 +125,8 @@ type Machine struct {
 	restUntil      time.Duration
 
 	ownObject
-	turn turn
+	turn    turn
+	contact contact
 
 	nominated, aside, unhealthy, shutdown, done bool
 	shutdownAt                                  time.Duration
@@ -138,21 +139,28 @@ func New(config Config, at Instant) Machine {
 	return Machine{config: config, claims: protocol.Tracker{MinClaim: config.LeaseDuration, TrustStamps: true}, claimEnd: at.Mono, rightedAt: at.Mono - config.RetryPeriod}
 }
 
-// SeeLease records the lease as the watch shows it. It may be late or repeated: older versions are ignored.
-func (m *Machine) SeeLease(l protocol.Lease, at Instant) []Effect {
+// SeeLease records the lease as a watch shows it when it starts: writes before it may have been missed. It may be late or
+// repeated: older versions are ignored.
+func (m *Machine) SeeLease(l protocol.Lease, at Instant) []Effect { return m.SeeLeaseAfter(0, l, at) }
+
+// SeeLeaseAfter is SeeLease for an event of a watch that last showed the previous version, so that no write lies between
+// the two. Such a write hides no claim: annotating a Lease again and again delays no election.
+func (m *Machine) SeeLeaseAfter(previous uint64, l protocol.Lease, at Instant) []Effect {
 	if m.known && l.Version < m.lease.Version && !m.working {
 		// The watch is late, or the server was restored to an earlier state. Reading the lease will tell.
 		m.seenAt = at.Mono - m.lease.Claim() - m.config.RetryPeriod
 	}
-	m.see(l, at.Mono)
+	m.seeAfter(previous, l, at.Mono)
 	return m.advance(at)
 }
 
 // LeaseRead records the response to ReadLease, or that there was none (failed).
 func (m *Machine) LeaseRead(l protocol.Lease, failed bool, at Instant) []Effect {
+	m.noteOverdueRead(at.Mono)
 	m.reading = false
 	var effects []Effect
 	if failed {
+		m.contact = contact{state: cutOff}
 		m.failures++
 		m.readAt = at.Mono + m.config.RetryPeriod
 		if m.working || m.holds() {
@@ -160,6 +168,7 @@ func (m *Machine) LeaseRead(l protocol.Lease, failed bool, at Instant) []Effect 
 		}
 	} else {
 		m.mustRead = false
+		m.answered(at.Mono)
 		if l.Version < m.floor {
 			m.beginAnew(at.Mono)
 			effects = []Effect{BeginAnew{}}
@@ -234,6 +243,7 @@ func (m *Machine) LeaseWritten(outcome Outcome, after protocol.Lease, at Instant
 		if f.why == Transfer || f.why == Release {
 			m.handedOver(outcome, &f.base)
 		}
+		m.turn = turn{}
 		m.failures++
 		m.mustRead = true
 		m.retryAt = at.Mono + m.config.RetryPeriod/4
@@ -510,6 +520,8 @@ func (m *Machine) Wake(now time.Duration) (at time.Duration, ok bool) {
 	}
 	if m.known && m.mayClaim() {
 		consider(m.claimAt())
+		consider(m.turn.at)
+		consider(m.turn.listAt)
 	}
 	if m.known && !m.working {
 		consider(m.pollAt())

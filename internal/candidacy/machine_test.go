@@ -142,12 +142,12 @@ func TestBoundaries(t *testing.T) {
 		}, 45 * time.Second, none, []string{"SelfClaim"}},
 		{"a coordinator that pings and never appoints does not delay the fallback", func(*testing.T) Machine {
 			m := following(held("n2"))
+			m.seenAt = 40 * time.Second
 			pinged := registered()
 			pinged.Version, pinged.Renewed, pinged.Ping = 5, 2, 3
 			m.SeeRegistration(pinged, instant(40*time.Second))
 			pinged.Version, pinged.Renewed = 6, 4
 			m.RegistrationWritten(Succeeded, pinged, instant(40*time.Second))
-			m.seenAt = 40 * time.Second
 			return m
 		}, 45 * time.Second, none, []string{"SelfClaim"}},
 		{"a claim without a duration holds for 15 s", func(*testing.T) Machine {

@@ -111,7 +111,9 @@ type modelCandidate struct {
 	// renewed is when the last write of a claim was carried out. Nobody else counts it from before.
 	renewed   time.Duration
 	lastToken uint64
-	events    backlog
+	// events is what the watch has still to show, and shown the version that it showed last.
+	events backlog
+	shown  uint64
 	// lagging is set while the watch is slow, slow while requests and responses are.
 	lagging, slow bool
 
@@ -235,7 +237,7 @@ func newWorld(config *modelConfig) *world {
 
 func (w *world) start(i int, identity string) {
 	c := &w.c[i]
-	*c = modelCandidate{alive: true, identity: identity, wall: c.wall, restarts: c.restarts, registration: c.registration, renewed: -1000 * time.Hour}
+	*c = modelCandidate{alive: true, identity: identity, wall: c.wall, restarts: c.restarts, registration: c.registration, renewed: -1000 * time.Hour, shown: w.lease.Version}
 	c.machine = New(Config{
 		Identity: identity, LeaseDuration: 3 * unit, RenewDeadline: 2 * unit, RetryPeriod: unit, DrainLimit: unit,
 		HandOffWait: unit, FallbackAfter: w.config.fallback, TakeTurns: w.config.turns, RegistrationPeriod: 10000 * time.Hour,
@@ -577,8 +579,12 @@ func (w *world) try(a action, i int) bool {
 		if !c.alive || c.events.n == 0 {
 			return false
 		}
-		l := c.events.take()
-		w.input(i, "SeeLease", func(m *Machine, at Instant) []Effect { return m.SeeLease(l, at) })
+		l, previous := c.events.take(), c.shown
+		if c.events.missed {
+			previous = 0
+		}
+		c.shown, c.events.missed = l.Version, false
+		w.input(i, "SeeLease", func(m *Machine, at Instant) []Effect { return m.SeeLeaseAfter(previous, l, at) })
 	case carryOut:
 		if c.state != sent {
 			return false
@@ -982,7 +988,10 @@ func (e *encoder) backlog(b *backlog) {
 func (e *encoder) machine(m *Machine) {
 	e.bits(m.known, m.coordinated, m.flight.open, m.reading, m.mustRead, m.working, m.cancelled, m.claimed, m.ended, m.nominated,
 		m.shutdown, m.unhealthy, m.done, m.registered, m.doubtful, m.registration.Exists, m.registration.Resigned, m.mine,
-		m.misstated, m.gave, m.resting, m.turn.of == m.lease.Version)
+		m.misstated, m.gave, m.resting, m.turn.begun, m.turn.ranked, m.turn.afterOutage)
+	e.time(m.turn.at, 0)
+	e.int(int64(m.contact.state))
+	e.time(m.contact.settledAt, 0)
 	e.lease(&m.lease)
 	e.time(m.claimEnd, 4)
 	e.lease(&m.claims.Held)
@@ -1096,6 +1105,7 @@ func (e *encoder) world(w *world) {
 			e.lease(&c.after)
 		}
 		e.backlog(&c.events)
+		e.bits(c.shown == c.machine.lease.Version)
 		e.base = w.now + offset(i)
 		e.machine(&c.machine)
 	}
@@ -1485,7 +1495,7 @@ func walkAtRandom(t *testing.T, seed uint64) {
 
 // TestModelKnowsTheMachine fails when Machine gets a field that the model's encoder may not know.
 func TestModelKnowsTheMachine(t *testing.T) {
-	if n := len(reflect.VisibleFields(reflect.TypeFor[Machine]())); n != 60 {
+	if n := len(reflect.VisibleFields(reflect.TypeFor[Machine]())); n != 61 {
 		t.Errorf("Machine has %d fields: see to encoder.machine, then correct the number here", n)
 	}
 }

@@ -69,7 +69,7 @@ func (m *Machine) onLease(at Instant) Effect {
 		}
 		return m.write(TakeUp, next, at)
 	case m.mayClaim() && now >= m.claimAt():
-		if e := m.prepareTurn(at); e != nil {
+		if waits, e := m.awaitTurn(at); waits {
 			return e
 		}
 		if !m.lease.Exists && m.seenAt < m.claimAt() {

@@ -37,8 +37,11 @@ type follower struct {
 	of  dynamic.ResourceInterface
 	// name returns the object's name. When it changes, the watch is to be restarted by renew.
 	name func() string
-	// see is called with each state of the object, nil if there is none, and its version.
-	see func(obj *unstructured.Unstructured, version uint64)
+	// see is called with each state of the object, nil if there is none, and its version. previous is the version directly
+	// before it, or 0 after a list, which skips versions.
+	see func(obj *unstructured.Unstructured, version, previous uint64)
+	// shown is the version that see was last called with.
+	shown uint64
 	// complain is called with errors, and with nil once all is well again.
 	complain func(error)
 	// again, if set, is called after each list except the first. If it returns an error, run returns that.
@@ -88,7 +91,8 @@ func (f *follower) list(ctx context.Context, name string) (uint64, error) {
 	if err != nil {
 		return 0, fmt.Errorf("reading %s: %w", name, err)
 	}
-	f.see(obj, version)
+	f.see(obj, version, 0)
+	f.shown = version
 	return version, nil
 }
 
@@ -167,7 +171,8 @@ func (f *follower) take(name string, e watch.Event) (again bool, err error) {
 	if e.Type == watch.Deleted {
 		obj = nil
 	}
-	f.see(obj, version)
+	f.see(obj, version, f.shown)
+	f.shown = version
 	return false, nil
 }
 

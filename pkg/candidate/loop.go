@@ -199,7 +199,7 @@ func (l *loop) followLease() {
 	f := follower{
 		api: l.c.api, of: l.c.api.leases(), name: func() string { return l.c.config.LeaseName }, renew: l.sight.renew,
 		retry: l.c.config.RetryPeriod, complain: func(err error) { l.report("watching the lease", err) },
-		see: func(obj *unstructured.Unstructured, version uint64) {
+		see: func(obj *unstructured.Unstructured, version, previous uint64) {
 			lease, err := leaseFrom(obj, version)
 			l.report("reading the lease", err)
 			if err != nil {
@@ -211,7 +211,7 @@ func (l *loop) followLease() {
 				if obj != nil {
 					l.lease = obj
 				}
-				return l.machine.SeeLease(lease, at)
+				return l.machine.SeeLeaseAfter(previous, lease, at)
 			})
 		},
 	}

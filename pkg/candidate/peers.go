@@ -41,10 +41,10 @@ func (l *loop) readPeers(e candidacy.ReadPeers) {
 	}
 	drains, _ := protocol.Drains(lease)
 	l.Go(func() {
-		ctx, cancel := context.WithTimeout(l.base, l.c.api.timeout)
-		defer cancel()
-		// From the API server's cache. Not every server can select by spec.leaseName.
-		list, err := l.c.api.candidates(kind).List(ctx, metav1.ListOptions{ResourceVersion: "0"})
+		list, err := persist(l.base, l.c.api, func(ctx context.Context) (*unstructured.UnstructuredList, error) {
+			// From the API server's cache. Not every server can select by spec.leaseName.
+			return l.c.api.candidates(kind).List(ctx, metav1.ListOptions{ResourceVersion: "0"})
+		})
 		l.report("listing the other candidates", err)
 		var peers []candidacy.Peer
 		for i := 0; err == nil && i < len(list.Items); i++ {

@@ -106,7 +106,7 @@ func (r *registration) followKind(kind schema.GroupVersionResource) error {
 	f := follower{
 		api: r.c.api, of: r.c.api.candidates(kind), name: r.c.Identity, renew: r.sight.renew, retry: r.c.config.RetryPeriod,
 		complain: r.complain,
-		see:      func(obj *unstructured.Unstructured, version uint64) { r.see(kind, obj, version) },
+		see:      func(obj *unstructured.Unstructured, version, _ uint64) { r.see(kind, obj, version) },
 	}
 	if kind.Group == v1alpha1.Group {
 		// The server's own kind takes precedence over ours. It appears when a kube-apiserver is restarted, which ends watches;

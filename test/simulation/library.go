@@ -182,13 +182,16 @@ func (l *library) learn(version uint64) {
 
 func (l *library) watchLease() {
 	l.leases.closeIfOpen()
+	var last uint64
 	see := func(lease *coordinationv1.Lease, version uint64) {
+		previous := last
+		last = version
 		l.shown = max(l.shown, version)
 		if lease != nil {
 			l.lease = lease
 		}
 		l.feed(func(at candidacy.Instant) []candidacy.Effect {
-			return l.machine.SeeLease(l.show(lease, version), at)
+			return l.machine.SeeLeaseAfter(previous, l.show(lease, version), at)
 		})
 	}
 	var listed *coordinationv1.Lease
@@ -196,7 +199,10 @@ func (l *library) watchLease() {
 	l.leases = l.c.listAndWatch(
 		func(ch change) bool { return ch.lease != nil && ch.lease.Name == l.c.For },
 		func() { listed, version = l.c.w.server.leaseAndVersion(l.c.For) },
-		func() { see(listed, version) },
+		func() {
+			last = 0
+			see(listed, version)
+		},
 		func(ch change) {
 			if ch.deleted {
 				see(nil, ch.version)

@@ -510,8 +510,11 @@ func TestPingConflicts(t *testing.T) {
 func TestPreferredHolderDropped(t *testing.T) {
 	withServer(t, func(t *testing.T, s *server) {
 		s.join("a", "1.37.0")
-		s.hold("a")
-		s.syncLease()
+		for range 3 {
+			s.elapse(2 * time.Second)
+			s.hold("a")
+			s.syncLease()
+		}
 		s.join("b", "1.36.0")
 		s.after = func(obj client.Object) error {
 			if lease, ok := obj.(*coordinationv1.Lease); ok {

@@ -92,6 +92,8 @@ type plainTerms struct {
 	why    Reason
 	// began, renewed and ended are when it was first and last seen to lead, and when it has probably stopped working.
 	began, renewed, ended time.Time
+	// stamp is its last renewTime, by the clock of its node.
+	stamp time.Time
 	// misfit is an identity that cannot be steered, and fault says why.
 	misfit, fault string
 }
@@ -113,6 +115,7 @@ func (o *Observations) seePlain(lease *coordinationv1.Lease, now time.Time) {
 		return
 	}
 	p.former, p.why, p.began, p.renewed, p.ended = was.Holder, ReasonExpired, o.HolderSince, o.Claim.Seen, o.Claim.Seen
+	p.stamp = renewTimeOf(o.Last)
 	if is.Holder == v1alpha1.RevokedHolder {
 		p.why, p.ended = ReasonTermEnded, p.renewed.Add(worksOn(was.Claim()))
 	} else if is.Holder == "" && now.Before(o.Claim.End()) {
@@ -123,10 +126,27 @@ func (o *Observations) seePlain(lease *coordinationv1.Lease, now time.Time) {
 // worksOn is how long client-go works after its last renewal: by default 12 s of its 15 s, one retry period and the renew deadline.
 func worksOn(claim time.Duration) time.Duration { return claim * 4 / 5 }
 
-// judgeAcquisition enters how the last term of an adopted lease has ended, and who has let a reservation lapse (rule 23).
+// judgeAcquisition enters how the last term of an adopted lease has ended, and who did not compete for the next (rules 23 and 28).
 func (s *Snapshot) judgeAcquisition(r *record) {
 	p, former, holder, t := s.Observed.plain, s.Observed.releasedBy, protocol.HolderOf(s.Lease), r.Trial
-	if r.Trial = (trial{}); former == "" {
+	reserved := strings.Split(s.Lease.Annotations[v1alpha1.SuccessorsAnnotation], ",")
+	// An outage makes a claim expire and a reservation lapse, through no fault of a Pod.
+	undisturbed := former != "" && !s.Observed.Interrupted.After(p.renewed)
+	lapsed := !slices.Contains(reserved, holder)
+	r.Trial = trial{}
+	r.Absences = slices.DeleteFunc(withoutPod(r.Absences, holder), func(a absence) bool {
+		return !slices.ContainsFunc(s.Candidates, func(c Candidate) bool { return a.of(&c) })
+	})
+	for i := range s.Candidates {
+		switch c := &s.Candidates[i]; {
+		case c.Name == holder:
+		case c.Name == former && p.why == ReasonExpired && c.Renewed.Before(p.stamp),
+			c.Name != former && c.Name == t.Candidate && lapsed && !c.Renewed.After(t.At),
+			c.Name != former && undisturbed && lapsed && slices.Contains(reserved, c.Name) && !c.Observed.aliveSince.After(p.ended):
+			r.markAbsent(c, s.Now)
+		}
+	}
+	if !undisturbed {
 		return
 	}
 	served := p.ended.Sub(p.began)
@@ -138,8 +158,7 @@ func (s *Snapshot) judgeAcquisition(r *record) {
 	} else if t.Candidate == former && served < fullTerm {
 		r.fail(t.origin, stoppedEarly, s.Now)
 	}
-	reserved := strings.Split(s.Lease.Annotations[v1alpha1.SuccessorsAnnotation], ",")
-	if slices.Contains(reserved, holder) {
+	if !lapsed {
 		if p.why == ReasonTermEnded && t.Candidate != "" {
 			r.Trial = trial{s.originOf(holder), t.At, t.From}
 		}

@@ -29,7 +29,7 @@ func (e *evaluation) appointed() (Decision, outcome) {
 		return Decision{}, goOn
 	}
 	appointee := e.candidate(a.Holder)
-	if appointee == nil || appointee.Inadmissible != "" || e.state(appointee.Candidate, e.Now) == StateSuspect {
+	if appointee == nil || appointee.Inadmissible != "" || e.state(appointee, e.Now) == StateSuspect {
 		d := e.elect(ReasonAppointeeGone)
 		if d.Reason == ReasonAppointeeGone {
 			d.Detail = e.gone(appointee)

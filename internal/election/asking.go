@@ -40,9 +40,11 @@ func States() []State {
 }
 
 // state returns the state that an admissible candidate will have at that time if it gives no further sign of life.
-func (e *evaluation) state(c *Candidate, at time.Time) State {
+func (e *evaluation) state(c *Verdict, at time.Time) State {
 	o := c.Observed
 	switch {
+	case c.Absent != "":
+		return StateSuspect
 	case o.Pinged.IsZero() && !o.Moved.IsZero() && (at.Sub(o.Moved) <= e.Settings.ElectionDuration || e.Observed.Answered(o)):
 		return StateAlive
 	case o.Pinged.IsZero():
@@ -133,7 +135,7 @@ func (e *evaluation) pingSuccessor() (Decision, outcome) {
 		if c.Name == e.holder || e.Now.Before(e.Observed.benchedUntil(c.Name)) {
 			continue
 		}
-		switch state := e.state(c.Candidate, e.Now); {
+		switch state := e.state(c, e.Now); {
 		case state == StateSuspect:
 			continue
 		case state == StateWaiting, !c.Observed.lastSign().Before(joined):

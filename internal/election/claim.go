@@ -60,9 +60,14 @@ func (o *Observations) SeeLease(lease *coordinationv1.Lease, now time.Time) {
 	if event == protocol.Unexplained && o.mayHaveChangedHands(l, now) {
 		o.certainty = uncertain
 	}
-	former := o.Claim.Holder
-	o.Record(event, l, now)
-	o.follow(event, former, lease, now)
+	before := o.Tracker
+	if event == protocol.Released && o.MayBeStale(l) && o.expectsStaleRelease(now) {
+		event = protocol.Unexplained
+		o.DisputeRelease(l, now)
+	} else {
+		o.Record(event, l, now)
+	}
+	o.follow(event, &before, lease, now)
 }
 
 // mayHaveChangedHands reports whether an unexplained state may hide a new holder: the last one was only found, and API servers
@@ -72,10 +77,11 @@ func (o *Observations) mayHaveChangedHands(l protocol.Lease, now time.Time) bool
 		!now.Before(o.Claim.End()) || l.Renewed != o.Held.Renewed && l.Transitions > o.Held.Transitions
 }
 
-// follow updates what depends on an event that the tracker has recorded. former had the claim before.
-func (o *Observations) follow(event protocol.Event, former string, lease *coordinationv1.Lease, now time.Time) {
-	l, previous := o.Tracker.Last, o.Last
+// follow updates what depends on an event that the tracker has recorded. before is the tracker as it was until then.
+func (o *Observations) follow(event protocol.Event, before *protocol.Tracker, lease *coordinationv1.Lease, now time.Time) {
+	l, previous, former := o.Tracker.Last, o.Last, before.Claim.Holder
 	o.Last = lease
+	o.followDisplaced(event, before.Held, before.Basis, now)
 	if event != protocol.Unchanged {
 		o.Appointment = nil
 	}
@@ -100,4 +106,5 @@ func (o *Observations) follow(event protocol.Event, former string, lease *coordi
 	}
 	o.seeEndOfTerm(previous, now)
 	o.seeRequest(previous, now)
+	o.seeDrains(previous, now)
 }

@@ -131,6 +131,23 @@ func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 	}
 }
 
+// Another coordinator appoints b, which does not take up, and a plain elector acquires the lease. It keeps the token of the appointment,
+// which this coordinator has not seen. It is at work at once, so it must not be replaced as an appointee may be.
+func TestAcquisitionAfterAnUnseenAppointment(t *testing.T) {
+	s := steady(t, 2)
+	s.Lease.ResourceVersion = "7"
+	s.Observed = &Observations{Since: at(-3600)}
+	s.Observed.SeeLease(s.Lease, at(0))
+	s.Now = at(20)
+	unseen := Decision{Action: Appoint, Reason: ReasonExpired, Candidate: "b", TakeUp: 5 * time.Second}.Write(s, "7")
+
+	s.Now, s.Lease = at(30), leaseOf("plain", at(30), at(30), 15)
+	s.Lease.ResourceVersion, s.Lease.Annotations, s.Lease.Spec.LeaseTransitions = "9", unseen.Annotations, new(int32(2))
+	s.Observed.SeeLease(s.Lease, s.Now)
+	s.Candidates = []Candidate{candidateOf("n2", "1.31.0", 30)}
+	wantDecision(t, s, None, ReasonHolderNotCoordinated)
+}
+
 // TestHeirSeenLate: the holder has made way for whom this coordinator preferred while the watch was broken, and
 // somebody has edited the Lease since. Whoever works by now is not taken from it again.
 func TestHeirSeenLate(t *testing.T) {

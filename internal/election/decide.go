@@ -60,6 +60,7 @@ var rules = []rule{
 	{13, (*evaluation).deleted},
 	{18, (*evaluation).overwritten},
 	{11, (*evaluation).appointed},
+	{18, (*evaluation).probed},
 	{9, (*evaluation).runOut},
 	{8, (*evaluation).revoked},
 	{5, (*evaluation).heldByStranger},
@@ -118,7 +119,7 @@ func (e *evaluation) run() Decision {
 	}
 	if name := e.Observed.Trial.Candidate; name != "" && d.Action != None {
 		heir := e.candidate(name)
-		d.heirGone = heir == nil || heir.Inadmissible != "" || e.state(heir.Candidate, e.Now) == StateSuspect
+		d.heirGone = heir == nil || heir.Inadmissible != "" || e.state(heir, e.Now) == StateSuspect
 	}
 	if e.ranking.strategy != nil {
 		d.Strategy = e.ranking.name
@@ -154,7 +155,9 @@ func (e *evaluation) lastClaim() *protocol.Claim {
 	if last := e.Observed.Last; e.Lease != nil && (last == nil || protocol.HolderOf(last) != e.holder || !renewTimeOf(last).Equal(renewTimeOf(e.Lease))) {
 		return &protocol.Claim{Holder: e.holder, Seen: e.Now, Duration: protocol.Read(e.Lease).Claim()}
 	}
-	return &e.Observed.Claim
+	claim := e.Observed.Claim
+	claim.Duration += e.Observed.NotBefore().Sub(claim.End())
+	return &claim
 }
 
 // revokedHolder returns whose term was ended by revoking the lease; "" if that is unknown.

@@ -54,10 +54,10 @@ func candidateOf(name, emulation string, moved float64) Candidate {
 	return Candidate{Candidate: c, Observed: CandidateObservations{}.See(c, now, false)}
 }
 
-// steady is a lease that n1 leads and has just renewed, at t0, with candidates that were heard of a minute ago.
+// steady is a lease that n1 leads and has just renewed, at t0, and that it does not overrun, with candidates that were heard of a minute ago.
 func steady(tb testing.TB, n int) *Snapshot {
 	tb.Helper()
-	o := &Observations{Since: at(-3600)}
+	o := &Observations{Since: at(-3600), Tracker: protocol.Tracker{Punctual: "n1"}}
 	l := leaseOf("n1", at(-600), at(0), 15)
 	o.SeeLease(l, at(0))
 	s := &Snapshot{Now: at(1), Key: key, Lease: l, Observed: o, FieldsKept: true, Settings: settings(tb)}

@@ -16,9 +16,12 @@ package election
 
 import (
 	"slices"
+	"strings"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -38,6 +41,37 @@ func (v *Verdict) applyDrains(drains []protocol.Drain) {
 			v.Drained, v.skewAllowed, v.Priority = true, v.skewAllowed || d.AllowSkew, 0
 		}
 	}
+}
+
+// seeDrains records when a drain was added or changed.
+func (o *Observations) seeDrains(previous *coordinationv1.Lease, now time.Time) {
+	for name, drain := range o.Last.Annotations { //ordered: each sets the same
+		if strings.HasPrefix(name, v1alpha1.DrainAnnotationPrefix) && (previous == nil || previous.Annotations[name] != drain) {
+			o.drainedSince = now
+		}
+	}
+}
+
+// drainedSince returns when the operator last asked to keep leadership off the candidate; zero if it is not drained.
+func (e *evaluation) drainedSince(v *Verdict) time.Time {
+	switch {
+	case v == nil || !v.Drained:
+		return time.Time{}
+	case len(e.drains()) == 0:
+		return v.Cordoned
+	}
+	return latest(v.Cordoned, e.Observed.drainedSince)
+}
+
+// drainOverridesProbation reports whether c may take over from the drained v although it is on probation. That is so until c fails
+// again, or a candidate that keeps crashing would interrupt v for as long as the drain lasts.
+func (e *evaluation) drainOverridesProbation(c, v *Verdict) bool {
+	return !c.Drained && precedes(e.Observed.probationOf(c.Candidate).At, e.drainedSince(v))
+}
+
+// precedes reports whether a time of the record, which is rounded up to seconds, is before that of an operator's action, if there is one.
+func precedes(recorded, action time.Time) bool {
+	return !action.IsZero() && recorded.Add(-time.Second).Before(action)
 }
 
 // operatorPrefers reports whether a request or a drain asks for c instead of the holder. Neither a minimum term nor

@@ -36,8 +36,9 @@ type Explanation struct {
 	// Adoption is set for an adopted lease. Lease then names the holder by its Pod, and only Identity is as it is stored.
 	Adoption *Adoption
 	Identity string
-	// Claim is the claim on it.
-	Claim protocol.Claim
+	// Claim is the claim on it. NotBefore is when its holder must have stopped working, which may be a little later.
+	Claim     protocol.Claim
+	NotBefore time.Time
 	// AwaitingTakeUp is set while the holder was appointed and has not taken up.
 	AwaitingTakeUp bool
 
@@ -58,7 +59,7 @@ type Explanation struct {
 // Holder returns who has a running claim on the lease, even if only as an appointee; "" if nobody does. It may be
 // v1alpha1.RevokedHolder.
 func (x *Explanation) Holder() string {
-	if !x.Now.Before(x.Claim.End()) {
+	if !x.Now.Before(x.NotBefore) {
 		return ""
 	}
 	return protocol.HolderOf(x.Lease)
@@ -141,7 +142,7 @@ func Explain(s *Snapshot) *Explanation {
 	s = e.Snapshot
 	x := &Explanation{
 		Adoption: s.Adoption, Identity: identity,
-		Key: s.Key, Now: s.Now, Lease: s.Lease, Claim: s.Observed.Claim, AwaitingTakeUp: s.Observed.Appointment != nil,
+		Key: s.Key, Now: s.Now, Lease: s.Lease, Claim: s.Observed.Claim, NotBefore: s.Observed.NotBefore(), AwaitingTakeUp: s.Observed.Appointment != nil,
 		Decision: e.run(), Drains: s.drains(), Warnings: LeaseWarnings(s.Lease, s.Settings),
 	}
 	if x.Decision.Reason == ReasonExcluded {
@@ -156,7 +157,7 @@ func Explain(s *Snapshot) *Explanation {
 			standing.HeldOffUntil, standing.HeldOff = p.until, "it "+p.why()
 		}
 		if v.Inadmissible == "" {
-			standing.State = e.state(v.Candidate, s.Now)
+			standing.State = e.state(&v, s.Now)
 		}
 		x.Ranking = append(x.Ranking, standing)
 	}

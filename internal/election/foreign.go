@@ -60,7 +60,7 @@ func Strangers(s *Snapshot) []Stranger {
 	if !slices.ContainsFunc(s.Candidates, func(c Candidate) bool { return s.Settings.Strategies.Get(c.Strategy) == nil }) {
 		return nil
 	}
-	e := &evaluation{Snapshot: s}
+	e := newEvaluation(s)
 	e.rank()
 	return e.strangers()
 }

@@ -107,18 +107,20 @@ func (e *evaluation) unsurpassed() (Decision, outcome) {
 // operator's request or drain is not kept waiting.
 func (e *evaluation) keptFrom(better string) (Decision, outcome) {
 	d := Decision{Action: None, Candidate: better}
-	if operatorPrefers(e.candidate(better), e.candidate(e.holder)) && !e.Now.Before(e.Observed.ignoredUntil) {
-		return d, goOn
-	}
+	ignores := e.Now.Before(e.Observed.ignoredUntil)
+	urgent := operatorPrefers(e.candidate(better), e.candidate(e.holder)) && !ignores
 	switch termEnds := e.Observed.HolderSince.Add(e.Settings.MinTerm); {
-	case e.preemptionForbidden():
+	case !urgent && e.preemptionForbidden():
 		d.Reason = ReasonPreemptionNever
-	case e.Now.Before(termEnds):
+	case !urgent && e.Now.Before(termEnds):
 		d.Reason, d.RevisitAt = ReasonMinTerm, termEnds
 		d.Detail = "its minimum term ends at " + protocol.Timestamp(termEnds)
-	case e.Now.Before(e.Observed.ignoredUntil):
+	case ignores:
 		d.Reason, d.RevisitAt = ReasonHoldOff, e.Observed.ignoredUntil
 		d.Detail = "it kept renewing after it was told to yield, and is left alone until " + protocol.Timestamp(e.Observed.ignoredUntil)
+	case !e.Observed.KnowsOverrun():
+		// Waiting for two renewals is quicker than assuming the worst, and the lease has a leader meanwhile.
+		d.Reason, d.Detail = ReasonAwaitingRenewals, "its next renewals will show how long it takes to stop"
 	default:
 		return Decision{}, goOn
 	}
@@ -132,7 +134,7 @@ func (e *evaluation) preemptionForbidden() bool {
 // mayStillTakeOver reports whether the preferred candidate is still worth waiting for: it ranks above the holder and
 // has not left a ping unanswered. Shortly before the claim runs out it is pinged again.
 func (e *evaluation) mayStillTakeOver(p, holder *Verdict) bool {
-	return e.outranks(p, holder) && e.state(p.Candidate, e.Now) != StateSuspect && !e.Now.Before(e.Observed.benchedUntil(p.Name))
+	return e.outranks(p, holder) && e.state(p, e.Now) != StateSuspect && !e.Now.Before(e.Observed.benchedUntil(p.Name))
 }
 
 // obeysPreferred reports whether preferredHolder can tell the holder to yield.
@@ -157,7 +159,9 @@ func (e *evaluation) gone(c *Verdict) string {
 		return "is no longer a candidate"
 	case c.Inadmissible != "":
 		return c.Inadmissible
-	case e.state(c.Candidate, e.Now) == StateSuspect:
+	case c.Absent != "":
+		return c.Absent
+	case e.state(c, e.Now) == StateSuspect:
 		return "does not answer pings"
 	case e.Now.Before(e.Observed.benchedUntil(c.Name)):
 		return "does not take up its appointments"

@@ -70,7 +70,8 @@ func (d Decision) Write(s *Snapshot, base string) *coordinationv1.Lease {
 		metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.RevokedHolderAnnotation, protocol.HolderOf(s.Lease))
 		l.Spec.HolderIdentity = ptr.To(v1alpha1.RevokedHolder)
 		l.Spec.RenewTime = &now
-		l.Spec.LeaseDurationSeconds = ptr.To(int32(math.Ceil(s.Observed.Claim.Duration.Seconds())))
+		// If this coordinator dies, others wait for what the Lease states: as long as the holder may work, and no longer.
+		l.Spec.LeaseDurationSeconds = ptr.To(wholeSeconds(s.Observed.NotBeforeIfRevoked().Sub(s.Now)))
 		l.Spec.PreferredHolder = &d.Candidate
 		l.Spec.Strategy = &d.Strategy
 	case Restore:
@@ -108,6 +109,8 @@ func (d Decision) Write(s *Snapshot, base string) *coordinationv1.Lease {
 	s.removeExpiredDrains(l)
 	return l
 }
+
+func wholeSeconds(d time.Duration) int32 { return int32(min(math.Ceil(d.Seconds()), math.MaxInt32)) }
 
 func (d Decision) writeRecord(s *Snapshot, l *coordinationv1.Lease) {
 	if text := s.recordAfter(d).text(); text != "" {

@@ -59,10 +59,21 @@ func (e *evaluation) overwritten() (Decision, outcome) {
 		return e.elect(ReasonExpired), decided
 	}
 	why := ReasonOverwritten
-	if protocol.HolderOf(e.Lease) == "" && e.Observed.Contested(e.Now) {
+	if protocol.HolderOf(e.Lease) == "" && (e.Observed.Contested(e.Now) || e.Observed.Dispute == protocol.Disputed) {
 		why = ReasonContested
 	}
 	return e.restore(why), decided
+}
+
+// probed waits for the holder to renew a Lease that was restored after a disputed release. If it does not, the release was its own.
+func (e *evaluation) probed() (Decision, outcome) {
+	switch {
+	case e.Observed.Dispute != protocol.Probing:
+		return Decision{}, goOn
+	case e.Now.Before(e.claim.End()):
+		return e.beforeVacancy(*e.claim, Decision{Action: None, Reason: ReasonContested}), decided
+	}
+	return e.elect(ReasonReleased), decided
 }
 
 // restore restores the lease for the holder whose claim is still running. If that would not help, it waits for the

@@ -32,6 +32,8 @@ type Observations struct {
 	// Acting is when the coordinator became active after having stood by for longer than a usual claim; zero if it did
 	// not.
 	Acting time.Time
+	// Interrupted is when the coordinator was last unable to act on the lease: it stood by, or the API server did not answer.
+	Interrupted time.Time
 	// Listing is set until the first list of Leases has been shown.
 	Listing bool
 	// Tracker outlives the Lease object: deleting a Lease does not stop its holder.
@@ -59,6 +61,10 @@ type Observations struct {
 	yieldsBy time.Time
 	// requestedSince is when the operator's request was first seen; zero while there is none.
 	requestedSince time.Time
+	// drainedSince is when the drains that the Lease has now were first seen.
+	drainedSince time.Time
+	// displaced are the former holders that may still release the lease, oldest first.
+	displaced []displaced
 	// ignoredUntil is until when the holder is left alone because it ignored preferredHolder.
 	ignoredUntil time.Time
 	// pingingSince is when candidates were first pinged for the pending decision; zero if there is none. See Decided.
@@ -89,7 +95,7 @@ func (o *Observations) seeEndOfTerm(previous *coordinationv1.Lease, now time.Tim
 	case !told:
 		o.yieldsBy = time.Time{}
 	case o.yieldsBy.IsZero() || !sameTerm:
-		o.yieldsBy = latest(now, o.Claim.End()).Add(DefaultElectionDuration)
+		o.yieldsBy = latest(now, o.NotBefore()).Add(DefaultElectionDuration)
 	}
 }
 
@@ -114,7 +120,7 @@ func latest(a, b time.Time) time.Time {
 // Wrote records that the decision was carried out. after is the lease as the server returned it.
 func (o *Observations) Wrote(d Decision, after *coordinationv1.Lease, now time.Time) {
 	o.pingingSince = time.Time{}
-	former := o.Claim.Holder
+	before := o.Tracker
 	switch d.Action {
 	case Appoint:
 		count := 1
@@ -124,18 +130,18 @@ func (o *Observations) Wrote(d Decision, after *coordinationv1.Lease, now time.T
 		// The holder itself may be appointed again, which removes what it was told.
 		o.preferred = ""
 		o.Record(protocol.Appointed, protocol.Read(after), now)
-		o.follow(protocol.Appointed, former, after, now)
+		o.follow(protocol.Appointed, &before, after, now)
 		o.Appointment.Count, o.Appointment.Foreign = count, false
 		return
 	case Vacate:
 		o.seePlain(after, now)
 		o.Record(protocol.Released, protocol.Read(after), now)
-		o.follow(protocol.Released, former, after, now)
+		o.follow(protocol.Released, &before, after, now)
 		return
 	case Revoke:
 		o.seePlain(after, now)
 		o.Revoked(protocol.Read(after), now)
-		o.follow(protocol.Acquired, former, after, now)
+		o.follow(protocol.Acquired, &before, after, now)
 		return
 	case Prefer:
 		o.preferred = d.Candidate

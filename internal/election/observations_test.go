@@ -187,12 +187,14 @@ func TestLeaseWithoutAcquireTime(t *testing.T) {
 
 func TestRevocationEndsWhenTheClaimBeforeItWouldHave(t *testing.T) {
 	o := Observations{}
+	o.SeeLease(leaseOf("a", at(-60), at(-4), 15), at(-4))
+	o.SeeLease(leaseOf("a", at(-60), at(-2), 15), at(-2))
 	before := leaseOf("a", at(-60), at(0), 15)
 	o.SeeLease(before, at(0))
 	d := Decision{Action: Revoke, Reason: ReasonBetterCandidate, Candidate: "b"}
 	s := &Snapshot{Now: at(7), Key: key, Lease: before, Observed: &o}
 	after := d.Write(s, before.ResourceVersion)
-	if protocol.HolderOf(after) != v1alpha1.RevokedHolder || protocol.PreferredOf(after) != "b" || *after.Spec.LeaseDurationSeconds != 15 {
+	if protocol.HolderOf(after) != v1alpha1.RevokedHolder || protocol.PreferredOf(after) != "b" || *after.Spec.LeaseDurationSeconds != 18-7 {
 		t.Errorf("revoked: %+v", after.Spec)
 	}
 	if !after.Spec.RenewTime.Time.Equal(at(7)) {
@@ -200,14 +202,14 @@ func TestRevocationEndsWhenTheClaimBeforeItWouldHave(t *testing.T) {
 	}
 	o.Wrote(d, after, at(7))
 	o.SeeLease(after, at(8)) // the watch shows it, too
-	if got, want := o.Claim.End(), at(15); !got.Equal(want) {
+	if got, want := o.NotBefore(), at(15+2+1); !got.Equal(want) {
 		t.Errorf("the claim ends at %s, want %s", got, want)
 	}
 
 	// A standby, or the next coordinator, knows only the revocation.
 	var standby Observations
 	standby.SeeLease(after, at(8))
-	if got, want := standby.Claim.End(), at(23); !got.Equal(want) {
+	if got, want := standby.NotBefore(), at(8+11); !got.Equal(want) {
 		t.Errorf("for a standby, the claim ends at %s, want %s", got, want)
 	}
 }

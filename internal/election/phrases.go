@@ -150,7 +150,7 @@ func (e *evaluation) whyNotPinged(d Decision) Decision {
 
 // whetherReleased tells a release from a lease that nobody has held.
 func (e *evaluation) whetherReleased(d Decision) Decision {
-	if e.Observed.releasedBy == "" {
+	if e.releaser() == "" {
 		d.Detail = "nobody holds the lease"
 	}
 	return d

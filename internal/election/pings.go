@@ -68,6 +68,15 @@ func (o CandidateObservations) PingDelivered(now time.Time) CandidateObservation
 	return o
 }
 
+// PingForgotten takes back a ping that was not delivered, so that it is sent anew and the candidate has its time to answer.
+func (o CandidateObservations) PingForgotten() CandidateObservations {
+	if o.failures > 0 {
+		o.Pinged, o.pingedBefore, o.Unanswered = time.Time{}, time.Time{}, 0
+		o.failures, o.failed = 0, time.Time{}
+	}
+	return o
+}
+
 // Undelivered reports whether the last ping has failed and has not been delivered since.
 func (o CandidateObservations) Undelivered() bool { return o.failures > 0 }
 

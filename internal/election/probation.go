@@ -78,6 +78,17 @@ func (o *Observations) doubted(c *Candidate, at time.Time) bool {
 	return at.Before(p.until) && (p.Candidate == c.Name || p.Count > 1)
 }
 
+// doubted is Observations.doubted, unless the lease would go to a drained candidate instead.
+func (e *evaluation) doubted(c *Verdict, at time.Time) bool {
+	if !e.Observed.doubted(c.Candidate, at) {
+		return false
+	}
+	instead := slices.IndexFunc(e.ranking.best(), func(v Verdict) bool {
+		return !e.Observed.doubted(v.Candidate, at) && e.state(&v, at) != StateSuspect
+	})
+	return instead < 0 || !e.drainOverridesProbation(c, &e.ranking.verdicts[instead])
+}
+
 // pingOnProbation keeps pinging the candidates that only probation keeps from leading. A process that restarts under the same
 // name shows its break by nothing but a late answer.
 func (e *evaluation) pingOnProbation() (Decision, outcome) {

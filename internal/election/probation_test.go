@@ -379,6 +379,7 @@ func TestFailedHandOffs(t *testing.T) {
 				s.Observed.Wrote(d, after, s.Now)
 				s.Lease = after
 				if d.Action == Prefer {
+					s.Observed.Punctual = d.Candidate
 					s.Lease = leaseOf(d.Candidate, s.Now, s.Now.Add(time.Second), 15)
 					s.Lease.Annotations, s.Lease.Spec.LeaseTransitions = after.Annotations, new(protocol.Read(after).Transitions+1)
 					s.Observed.SeeLease(s.Lease, s.Now)

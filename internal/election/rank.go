@@ -41,6 +41,8 @@ type Verdict struct {
 	stays bool
 	// Inadmissible says why the candidate does not count; "" if it does.
 	Inadmissible string
+	// Absent says why no leader is interrupted for a Pod that may not compete; "" if that is not so.
+	Absent string
 	// Keys are what the strategy ranks the candidate by; nil if it is inadmissible.
 	Keys []strategy.Key
 }
@@ -62,7 +64,7 @@ type ranking struct {
 // Rank judges and orders the candidates (rules 2 to 4): the admissible ones, best first, then the others by name. It
 // returns the strategy's name and, if there is no order, the reason.
 func Rank(s *Snapshot) ([]Verdict, coordinationv1.CoordinatedLeaseStrategy, Reason) {
-	e := &evaluation{Snapshot: s.byPod()}
+	e := newEvaluation(s)
 	e.rank()
 	if e.ranking.obstacle != nil {
 		return e.ranking.verdicts, e.ranking.name, e.ranking.obstacle.Reason
@@ -140,6 +142,11 @@ func (e *evaluation) rank() {
 		keys = all
 		v.Keys = keys[first:len(keys):len(keys)]
 		r.admissible++
+	}
+	if e.Adoption != nil {
+		for i := range r.verdicts {
+			r.verdicts[i].Absent = e.absent(&r.verdicts[i])
+		}
 	}
 	if e.request.To != "" {
 		oldest := e.oldest()

@@ -40,6 +40,7 @@ const (
 	ReasonPreemptionNever    Reason = "PreemptionNever"
 	ReasonMinTerm            Reason = "MinTerm"
 	ReasonHoldOff            Reason = "HoldOff"
+	ReasonAwaitingRenewals   Reason = "AwaitingRenewals"
 	ReasonProbation          Reason = "Probation"
 	ReasonEndOfTerm          Reason = "EndOfTerm"
 	ReasonPreferredGone      Reason = "PreferredGone"
@@ -157,6 +158,9 @@ var reasons = []reason{
 	{Reason: ReasonHoldOff, rule: 23, more: (*evaluation).whatSpeaksAgainstHolder,
 		meaning: "a better candidate is held off because it is on probation, because the holder does not obey, or because an operator has asked for the holder",
 		phrase:  Decision.whyKept},
+	{Reason: ReasonAwaitingRenewals, rule: 7, more: (*evaluation).whatSpeaksAgainstHolder,
+		meaning: "a better candidate waits until the holder's renewals have shown how long the holder takes to stop",
+		phrase:  Decision.whyKept},
 	{Reason: ReasonProbation, rule: 23,
 		meaning: "a better candidate is on probation, and is pinged to see that it stays alive",
 		phrase:  func(d Decision) string { return d.Detail }},
@@ -237,7 +241,7 @@ var reasons = []reason{
 			return "the lease was deleted while the claim of " + d.Holder + " was still running"
 		}},
 	{Reason: ReasonContested, rule: 18, awaitsEnd: true,
-		meaning: "the lease was released soon after it changed hands by force, perhaps by its former holder; the current holder's claim is still running",
+		meaning: "the lease was released, perhaps by a former holder that had lost it by force; the current holder's claim is still running",
 		phrase: func(d Decision) string {
 			return "the lease was released, but perhaps not by " + d.Holder + ", whose claim is still running"
 		}},

@@ -41,6 +41,8 @@ type record struct {
 	Failures []failure `json:"losses,omitempty"`
 	// Trial is the term for which a healthy leader was last told to yield, until that term ends.
 	Trial trial `json:"trial,omitzero"`
+	// Absences are the Pods of an adopted lease that did not compete when they should have.
+	Absences []absence `json:"absences,omitempty"`
 }
 
 // origin is a candidate, and what stays the same when its process restarts under a new name.
@@ -168,7 +170,7 @@ func (s *Snapshot) recordAfter(d Decision) record {
 		switch {
 		case d.heirGone:
 			r.fail(t.origin, stoppedEarly, s.Now)
-		case d.Action == ClearPreferred && s.Observed.preferred == "" && t.From != "":
+		case d.Action == ClearPreferred && s.Observed.preferred == "" && t.From != "", d.Action == Appoint && d.Candidate == t.From:
 			r.fail(t.origin, reversed, s.Now)
 		}
 		r.Trial = trial{}
@@ -201,6 +203,8 @@ func (s *Snapshot) judgeHolder(r *record, d Decision) {
 		if d.MissedTakeUp() {
 			r.fail(of, notTakenUp, s.Now)
 		}
+	case d.Reason == ReasonExpired && s.interrupted():
+		// An outage is not the holder's failure.
 	case d.Reason == ReasonExpired && protocol.Read(s.Lease).Renewal(), d.Reason == ReasonHolderExited:
 		if served >= longTerm {
 			r.clear(of)

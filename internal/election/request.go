@@ -93,7 +93,7 @@ func (e *evaluation) oldest() *Verdict {
 	var oldest *Verdict
 	for i := range e.ranking.verdicts {
 		v := &e.ranking.verdicts[i]
-		if v.Inadmissible == "" && !v.skewAllowed && e.state(v.Candidate, e.Now) != StateSuspect && (oldest == nil || emulatesOlder(v, oldest)) {
+		if v.Inadmissible == "" && !v.skewAllowed && e.state(v, e.Now) != StateSuspect && (oldest == nil || emulatesOlder(v, oldest)) {
 			oldest = v
 		}
 	}
@@ -133,7 +133,7 @@ func (e *evaluation) endRequest(why Reason, detail string) Decision {
 func (e *evaluation) requestRefused() string {
 	r, c := &e.request, e.candidate(e.request.To)
 	mayLead := func(c *Verdict) bool {
-		return c.Requested && e.state(c.Candidate, e.Now) != StateSuspect && !e.Now.Before(e.Observed.benchedUntil(c.Name))
+		return c.Requested && e.state(c, e.Now) != StateSuspect && !e.Now.Before(e.Observed.benchedUntil(c.Name))
 	}
 	switch {
 	case r.From != e.holder:
@@ -209,7 +209,7 @@ func (d Decision) change(s *Snapshot) protocol.Change {
 		// Nobody has released the lease, so it does not show when the work stopped.
 		c.Leaderless.Duration, c.Estimated = s.Now.Sub(s.Observed.Claim.Seen), true
 		if d.Reason == ReasonTermEnded {
-			c.Leaderless.Duration -= worksOn(s.Observed.Claim.Duration)
+			c.Leaderless.Duration -= worksOn(cmp.Or(s.Observed.HolderDuration, s.Observed.Claim.Duration))
 		}
 	}
 	if last, ok := protocol.LastChange(s.Lease); ok && s.Observed.Appointment != nil {

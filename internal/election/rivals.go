@@ -31,8 +31,17 @@ type rivals struct {
 	passedOver *Decision
 }
 
-// rivalsOf goes through the candidates, best first, as far as needed.
+// rivalsOf returns the rivals of v. Those on probation count if v is drained, and no other can take over.
 func (e *evaluation) rivalsOf(v *Verdict) rivals {
+	r := e.findRivals(v, false)
+	if v.Drained && r.passedOver != nil && r.passedOver.Reason == ReasonHoldOff && r.best == nil && len(r.unanswered) == 0 {
+		return e.findRivals(v, true)
+	}
+	return r
+}
+
+// findRivals goes through the candidates, best first, as far as needed.
+func (e *evaluation) findRivals(v *Verdict, lastResort bool) rivals {
 	var r rivals
 	for i := range e.ranking.best() {
 		c := &e.ranking.verdicts[i]
@@ -40,7 +49,7 @@ func (e *evaluation) rivalsOf(v *Verdict) rivals {
 			break
 		}
 		// A suspect is passed over without being held off.
-		state := e.state(c.Candidate, e.Now)
+		state := e.state(c, e.Now)
 		if state == StateSuspect || e.Now.Before(e.Observed.benchedUntil(c.Name)) {
 			continue
 		}
@@ -52,7 +61,7 @@ func (e *evaluation) rivalsOf(v *Verdict) rivals {
 			}
 			state = StateRegistered
 		}
-		if until, why := e.holdOffFrom(c, v); e.Now.Before(until) {
+		if until, why := e.holdOffFrom(c, v, lastResort); e.Now.Before(until) {
 			if r.passedOver == nil && !mayBeGone {
 				r.passedOver = &Decision{Action: None, Reason: ReasonHoldOff, Candidate: c.Name, RevisitAt: until,
 					Detail: heldOff(c, why, until)}
@@ -105,8 +114,8 @@ func (e *evaluation) outranks(c, v *Verdict) bool {
 // holdOffFrom returns until when c must not take the lease from v, and why. A healthy leader is protected better than
 // an appointee that does not work yet. A leader that must not lead is not protected at all, nor is
 // one whom an operator wants replaced.
-func (e *evaluation) holdOffFrom(c, v *Verdict) (until time.Time, why string) {
-	if v.Inadmissible != "" || c.Requested && !v.Requested {
+func (e *evaluation) holdOffFrom(c, v *Verdict, lastResort bool) (until time.Time, why string) {
+	if v.Inadmissible != "" || c.Requested && !v.Requested || lastResort && e.drainOverridesProbation(c, v) {
 		return time.Time{}, ""
 	}
 	if v.Name == e.holder && e.appointment() == nil || e.Observed.doubted(c.Candidate, e.Now) {

@@ -16,6 +16,7 @@ package election
 
 import (
 	"iter"
+	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -24,6 +25,9 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
+
+// defaultRetryPeriod is how often client-go renews by default. No stamp shows that.
+const defaultRetryPeriod = 2 * time.Second
 
 // FromStamps returns what a coordinator would have observed by now if it had watched the lease (nil for none) and its
 // candidates all along, and every stamp came from its own clock. Use it to explain objects that were saved or have just
@@ -38,7 +42,7 @@ import (
 // themselves. Probation follows from the record in the Lease. What leaves no stamp is unknown: who released the lease,
 // and that a holder does not obey, and since when an operator has asked for a hand-off.
 func FromStamps(lease *coordinationv1.Lease, candidates []*strategy.Candidate, now time.Time) (*Observations, []Candidate) {
-	o := &Observations{}
+	o := &Observations{Tracker: protocol.Tracker{AssumedInterval: defaultRetryPeriod}}
 	if lease != nil {
 		o.seeStamps(lease, now)
 	}
@@ -55,6 +59,7 @@ func FromStamps(lease *coordinationv1.Lease, candidates []*strategy.Candidate, n
 			list[i].Observed = list[i].Observed.Succeeded(successor, earliest(successor.Created, now))
 		}
 	}
+	o.SeeCandidates(slices.Values(list))
 	return o, list
 }
 

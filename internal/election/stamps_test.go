@@ -86,7 +86,7 @@ func TestFromStampsOfLease(t *testing.T) {
 		{
 			name: "told to yield", lease: preferring(stamped("n1", micro(-600), micro(-2), new(int32(20))), "n2"),
 			claim: protocol.Claim{Holder: "n1", Seen: at(-2), Duration: 20 * time.Second}, since: at(-600), duration: 20 * time.Second,
-			preferred: "n2", yieldsBy: at(-2 + 20 + 5),
+			preferred: "n2", yieldsBy: at(-2 + 20 + 3 + 5),
 		},
 		{
 			name: "revoked", lease: preferring(stamped(v1alpha1.RevokedHolder, micro(-600), micro(-2), new(int32(20))), "n2"),
@@ -161,6 +161,7 @@ func TestFromStampsDecides(t *testing.T) {
 	for _, c := range s.Candidates {
 		candidates = append(candidates, c.Candidate)
 	}
+	s.Observed.Punctual, s.Observed.Pace = "", protocol.Pace{Last: defaultRetryPeriod, Previous: defaultRetryPeriod}
 	want := wantDecision(t, s, None, ReasonOptimal)
 	s.Observed, s.Candidates = FromStamps(s.Lease, candidates, s.Now)
 	if got := Decide(s); !reflect.DeepEqual(got, want) {

@@ -16,7 +16,6 @@ package election
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -128,7 +127,7 @@ func (e *evaluation) successors(d Decision) string {
 	groups := e.succession("", e.Now)
 	// The last holder's Pod follows itself only once it has restarted.
 	next := slices.DeleteFunc(slices.Concat(groups[:]...), func(c *Verdict) bool {
-		return c.Name == e.lastHolder() && !c.Observed.aliveSince.After(renewed)
+		return c.Absent != "" || c.Name == e.lastHolder() && !c.Observed.aliveSince.After(renewed)
 	})
 	if len(next) == 0 {
 		return ""
@@ -162,12 +161,9 @@ func (d Decision) writeSteering(s *Snapshot, l *coordinationv1.Lease) {
 	case d.Reason == ReasonUnadopted:
 		delete(l.Labels, v1alpha1.SteeredLabel)
 		l.Spec.Strategy, l.Spec.PreferredHolder = nil, nil
-	case d.Action == Revoke:
-		// Electors count from each change, and must not wait for longer if this coordinator dies.
-		l.Spec.LeaseDurationSeconds = new(int32(math.Ceil(s.Observed.Claim.End().Sub(s.Now).Seconds())))
 	case d.Action == Vacate:
 		// The reservation counts from this stamp, and must not begin anew if the write is late.
-		was.Release(protocol.Stamp(earliest(s.Now, renewTimeOf(l).Add(was.Claim())).UnixMicro())).Apply(l)
+		was.Release(protocol.Stamp(earliest(s.Now, renewTimeOf(l).Add(was.Claim()+s.Observed.NotBefore().Sub(s.Observed.Claim.End()))).UnixMicro())).Apply(l)
 	case d.Reason == ReasonAcquired:
 		s.recordAcquisition(l)
 	}

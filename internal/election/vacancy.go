@@ -73,14 +73,22 @@ func (e *evaluation) succession(why Reason, at time.Time) [3][]*Verdict {
 		group := 0
 		switch {
 		case c.Requested:
-		case why == ReasonReleased && c.Name == e.Observed.releasedBy, why == ReasonHolderExited && c.Name == e.holder:
+		case why == ReasonReleased && c.Name == e.releaser(), why == ReasonHolderExited && c.Name == e.holder:
 			group = 2
-		case missed && c.Name == e.holder, e.Observed.doubted(c.Candidate, at):
+		case missed && c.Name == e.holder, e.doubted(c, at):
 			group = 1
 		}
 		groups[group] = append(groups[group], c)
 	}
 	return groups
+}
+
+// releaser returns who has released the lease; "" if nobody has.
+func (e *evaluation) releaser() string {
+	if e.Observed.Dispute == protocol.Probing {
+		return e.holder
+	}
+	return e.Observed.releasedBy
 }
 
 // contenders returns the candidates to ping in order to know who wins at that time: all that rank above the first that
@@ -93,7 +101,7 @@ func (e *evaluation) contenders(at time.Time, why Reason) []string {
 			// The holder has had time to renew. If there is nobody else to wait for, the next group is pinged along
 			// with it.
 			others := c.Name != e.holder
-			switch e.state(c.Candidate, at) {
+			switch e.state(c, at) {
 			case StateAlive:
 				return ping
 			case StateRegistered:
@@ -116,23 +124,36 @@ func (e *evaluation) elect(why Reason) Decision {
 	if ping := e.contenders(e.Now, why); len(ping) > 0 {
 		return Decision{Action: Ping, Reason: why, Candidate: e.holder, Pings: ping, Undecided: true}
 	}
+	var silentHolder *Verdict
 	for _, group := range e.succession(why, e.Now) {
 		for _, c := range group {
-			switch e.state(c.Candidate, e.Now) {
+			switch e.state(c, e.Now) {
 			case StateAlive:
+				if silentHolder != nil && e.interrupted() && emulatesOlder(silentHolder, c) {
+					// An outage may have kept it from renewing, and the version rule is worth the time that an answer takes.
+					return e.awaitAck(silentHolder)
+				}
 				return e.appoint(c.Candidate, why)
 			case StateWaiting:
-				if c.Name == e.holder && why.known().hadItsTime {
-					// It has had enough time to show itself.
-					continue
+				if c.Name != e.holder || !why.known().hadItsTime && e.Observed.Dispute != protocol.Probing {
+					return e.awaitAck(c)
 				}
-				return Decision{Action: None, Reason: ReasonAwaitingAcks, Candidate: c.Name, Undecided: true,
-					RevisitAt: c.Observed.Pinged.Add(e.Settings.ElectionDuration)}
+				// It has had enough time to show itself.
+				silentHolder = c
 			case StateSuspect, StateRegistered:
 			}
 		}
 	}
 	return e.nobodyAlive()
+}
+
+func (e *evaluation) awaitAck(c *Verdict) Decision {
+	return Decision{Action: None, Reason: ReasonAwaitingAcks, Candidate: c.Name, Undecided: true, RevisitAt: c.Observed.Pinged.Add(e.Settings.ElectionDuration)}
+}
+
+// interrupted reports whether the coordinator has been unable to act since the last renewal, so that the holder may have been, too.
+func (s *Snapshot) interrupted() bool {
+	return s.Observed.Basis != protocol.Exited && s.Observed.Interrupted.After(s.Observed.Claim.Seen)
 }
 
 // nobodyAlive keeps pinging, with back-off, so that a lease whose candidates were all cut off for a while gets a leader

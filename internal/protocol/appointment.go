@@ -36,7 +36,7 @@ func (l Lease) Appoint(holder string, now Stamp, takeUp time.Duration, highest i
 		next.Transitions = NextTransitions(next.Transitions)
 	}
 	next.Exists, next.Holder, next.Preferred, next.Token = true, holder, "", l.NextToken()
-	next.Acquired, next.Renewed, next.HandedOver = now, now, false
+	next.Acquired, next.Renewed, next.HandedOver, next.Taken = now, now, false, false
 	// A Lease states whole seconds.
 	next.Duration = (takeUp + time.Second - 1).Truncate(time.Second)
 	return next

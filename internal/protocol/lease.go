@@ -72,6 +72,8 @@ type Lease struct {
 	Paused bool
 	// HandedOver is set for an appointment that the former holder wrote itself.
 	HandedOver bool
+	// Taken is set for what looks like an appointment, if the last change that the Lease notes is an earlier one: a plain elector wrote it.
+	Taken bool
 	// SelfClaimed is set if the last holder that said how it came to lead had taken the lease itself.
 	SelfClaimed bool
 }
@@ -101,7 +103,7 @@ func Read(l *coordinationv1.Lease) Lease {
 	lease.SelfClaimed = lease.SelfClaimed && lease.Acquired != 0
 	if lease.Appointment() {
 		change, ok := LastChange(l)
-		lease.HandedOver = ok && change.Why == ChangeHandedOver
+		lease.HandedOver, lease.Taken = ok && change.Why == ChangeHandedOver, !ok && change.Why != ""
 	}
 	return lease
 }

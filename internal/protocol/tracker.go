@@ -30,7 +30,7 @@ type Claim struct {
 	Duration time.Duration
 }
 
-// End is the earliest time at which anybody else may be named.
+// End is when the claim expires.
 func (c Claim) End() time.Time { return c.Seen.Add(c.Duration) }
 
 // Event is what a change of a Lease means for the claim on it: a row of the table of rule 18.
@@ -77,6 +77,10 @@ type Tracker struct {
 	// TrustStamps lets a found holder's own stamps show that its release will not be contested. Candidates set it, since they must
 	// be as fast as the plain electors that they replace.
 	TrustStamps bool
+	// Punctual is an identity that is known to stop working before its claim expires, as the library does. Optional.
+	Punctual string
+	// AssumedInterval stands in for the interval between renewals, for an observer that only explains. Optional.
+	AssumedInterval time.Duration
 
 	Claim Claim
 	// Basis is the last event other than Unchanged.
@@ -85,17 +89,22 @@ type Tracker struct {
 	Held, Last Lease
 	// HolderDuration is the duration of the last renewal; 0 if unknown.
 	HolderDuration time.Duration
+	// Pace is how often the holder renews.
+	Pace Pace
+	// ToldToYield is set if the holder has been told to yield since its last renewal, even if that was taken back.
+	ToldToYield bool
 	// Transitions is the highest leaseTransitions seen.
 	Transitions int32
 	// ContestedUntil and DoubtedSince belong to the exceptions.
 	ContestedUntil, DoubtedSince time.Time
+	Dispute                      Dispute
 }
 
 // Classify returns what it means that the Lease is now l.
 func (t *Tracker) Classify(l Lease, now time.Time) Event {
 	held, last := t.Held, t.Last
 	switch {
-	case l.Appointment() && l.Token != last.Token && l.TokenNumber() != 0 && l.TokenNumber() == last.Version:
+	case l.appointedOn(last):
 		return Appointed
 	case !l.Exists, l.sameClaim(held), l.sameClaim(last), l.staysVacant(held):
 		return Unchanged
@@ -164,7 +173,12 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	case Unexplained:
 		t.doubt(l, now)
 	}
+	t.followDispute(event, l, now)
 	if explained {
+		if event != Unchanged {
+			t.Pace, t.ToldToYield = t.Pace.after(t.Held, l), false
+		}
+		t.ToldToYield = t.ToldToYield || l.Preferred != ""
 		t.Held, t.Claim.Holder = l, l.Holder
 		if event != Unchanged && l.Renewal() && l.Holder != v1alpha1.RevokedHolder && l.Duration > 0 && l.Duration <= MistypedClaim {
 			t.HolderDuration = l.Duration
@@ -173,16 +187,16 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	t.Basis, t.Last, t.Transitions = cmp.Or(event, t.Basis), l, max(t.Transitions, l.Transitions)
 }
 
-// Revoked records the observer's own revocation. That was a compare-and-swap on the last renewal, so it extends nothing.
+// Revoked records the observer's own revocation. That was a compare-and-swap on the last renewal, so the claim still counts from then.
 func (t *Tracker) Revoked(l Lease, now time.Time) {
-	claim := t.Claim
+	seen, end := t.Claim.Seen, t.NotBeforeIfRevoked()
 	t.Record(Acquired, l, now)
-	t.Claim.Seen, t.Claim.Duration = claim.Seen, claim.Duration
+	t.Claim.Seen, t.Claim.Duration = seen, end.Sub(seen)
 }
 
 // Exit ends the claim of a holder that is proven dead, unless that may also stand for somebody else's.
 func (t *Tracker) Exit(now time.Time) bool {
-	if t.Basis != Renewed || !t.Last.Exists || !now.Before(t.Claim.End()) || now.Before(t.DoubtedSince.Add(2*t.Wait())) {
+	if t.Basis != Renewed || !t.Last.Exists || !now.Before(t.NotBefore()) || now.Before(t.DoubtedSince.Add(2*t.Wait())) {
 		return false
 	}
 	t.Basis, t.Claim.Duration = Exited, now.Sub(t.Claim.Seen)
@@ -240,6 +254,13 @@ func (t *Tracker) correctMistyped(l Lease, now time.Time) {
 	if t.Claim.Duration > max(MistypedClaim, stated) {
 		t.Claim.Seen, t.Claim.Duration = now, max(stated, t.MinClaim)
 	}
+}
+
+// appointedOn reports whether l is an appointment that was based on that very version. A plain elector that acquires the lease after an
+// appointment keeps its token, so the token alone does not show it.
+func (l Lease) appointedOn(before Lease) bool {
+	newToken := l.Token != before.Token && l.TokenNumber() != 0
+	return l.Appointment() && !l.Taken && newToken && l.TokenNumber() == before.Version
 }
 
 // sameClaim reports whether two states of a Lease make the same claim.

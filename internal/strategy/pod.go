@@ -17,6 +17,7 @@ package strategy
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,6 +38,10 @@ type Pod struct {
 	Unavailable string
 	// Flapping is set if its container has restarted repeatedly, and last ran only briefly.
 	Flapping bool
+	// NodeLost is set if its status is outdated, because its kubelet has fallen silent.
+	NodeLost bool
+	// Program is what its container runs, whatever the version. Pods that compete for one lease run the same.
+	Program string
 }
 
 // briefly is less than a leader takes to start and be revoked.
@@ -48,21 +53,51 @@ func FromPod(pod *corev1.Pod, lease string) *Candidate {
 	binary, emulation := versionsOf(pod, container)
 	c := NewCandidate(pod, Spec{LeaseName: lease, BinaryVersion: binary, EmulationVersion: emulation, Strategy: v1alpha1.OldestEmulationVersion})
 	c.Kind, c.Node, c.ObeysAnnotations = Adopted, pod.Spec.NodeName, false
-	c.Pod = &Pod{Hosts: HostsOf(pod), Unavailable: "is not running"}
+	c.Pod = &Pod{Hosts: HostsOf(pod), Unavailable: "is not running", Program: programOf(container)}
 	for _, status := range pod.Status.ContainerStatuses {
 		switch state, last := status.State, status.LastTerminationState.Terminated; {
 		case status.Name != container.Name:
 		case state.Running != nil && pod.Status.Phase != corev1.PodFailed:
 			c.Renewed, c.Pod.Unavailable = state.Running.StartedAt.Time, ""
+			c.Pod.NodeLost = status.Ready && slices.ContainsFunc(pod.Status.Conditions, byNodeController)
 			c.Pod.Flapping = status.RestartCount > 1 && last != nil && last.FinishedAt.Sub(last.StartedAt.Time) < briefly
 		case state.Waiting != nil && state.Waiting.Reason != "":
 			c.Pod.Unavailable += " (" + state.Waiting.Reason + ")"
 		}
 	}
+	if electionOff.MatchString(commandLine(container)) {
+		c.Pod.Unavailable = "has leader election turned off"
+	}
 	if pod.DeletionTimestamp != nil {
 		c.Pod.Unavailable = "is terminating"
 	}
 	return c
+}
+
+// byNodeController reports whether the condition is what the node controller writes on the Pods of a node that is not ready. It leaves
+// the containers' statuses as they are, and unlike the kubelet it gives no reason.
+func byNodeController(c corev1.PodCondition) bool {
+	return c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue && c.Reason == ""
+}
+
+var electionOff = regexp.MustCompile(`(?:^| )--?(?:enable-)?leader-elect(?:ion)?=false(?: |$)`)
+
+func commandLine(c corev1.Container) string {
+	return strings.Join(slices.Concat(c.Command, c.Args), " ")
+}
+
+// programOf returns the name of the container's command, or else of its image, with its subcommand.
+func programOf(c corev1.Container) string {
+	words := slices.Concat(c.Command, c.Args)
+	if len(c.Command) == 0 {
+		image, _, _ := strings.Cut(c.Image, "@")
+		image, _, _ = strings.Cut(path.Base(image), ":")
+		words = slices.Insert(words, 0, image)
+	}
+	if len(words) > 1 && len(validation.IsDNS1123Label(words[1])) == 0 {
+		return path.Base(words[0]) + " " + words[1]
+	}
+	return path.Base(words[0])
 }
 
 // Holds reports whether a holderIdentity is the Pod's: one of its hosts, alone or before an underscore. config/pods does the same.
@@ -89,7 +124,7 @@ const defaultContainerAnnotation = "kubectl.kubernetes.io/default-container"
 // electingContainer returns the one that an annotation names, or else the first with a flag for leader election, or else the first.
 func electingContainer(pod *corev1.Pod) (found corev1.Container) {
 	elects := func(c corev1.Container) bool {
-		return strings.Contains(strings.Join(slices.Concat(c.Command, c.Args), " "), "leader-elect")
+		return strings.Contains(commandLine(c), "leader-elect")
 	}
 	for i, c := range pod.Spec.Containers {
 		if c.Name == cmp.Or(pod.Annotations[v1alpha1.ContainerAnnotation], pod.Annotations[defaultContainerAnnotation]) {
@@ -116,7 +151,7 @@ func versionsOf(pod *corev1.Pod, c corev1.Container) (binary, emulation string) 
 			binary, emulation = v.Semver.String(), fmt.Sprintf("%d.%d.0", v.Semver.Major, v.Semver.Minor)
 		}
 	}
-	if flag := emulatedVersion.FindStringSubmatch(strings.Join(slices.Concat(c.Command, c.Args), " ")); flag != nil {
+	if flag := emulatedVersion.FindStringSubmatch(commandLine(c)); flag != nil {
 		emulation = flag[1] + ".0"
 	}
 	return binary, emulation

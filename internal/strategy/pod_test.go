@@ -15,6 +15,7 @@
 package strategy
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -40,6 +41,37 @@ func TestVersionsOfPods(t *testing.T) {
 		if c := FromPod(pod, "l"); c.Binary.Text != test.binary || c.Emulation.Text != test.emulation {
 			t.Errorf("%+v: got %s and %s", test, c.Binary.Text, c.Emulation.Text)
 		}
+	}
+}
+
+func TestPodsThatMayNotCompete(t *testing.T) {
+	notReady := func(reason string) []corev1.PodCondition {
+		return []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse, Reason: reason}}
+	}
+	for _, test := range []struct {
+		name, command, args string
+		conditions          []corev1.PodCondition
+		unready             bool
+		want                Pod
+	}{
+		{name: "an image's own command", args: "--v=2", want: Pod{Program: "app"}},
+		{name: "a subcommand", args: "webhook --v=2", want: Pod{Program: "app webhook"}},
+		{name: "another command", command: "/bin/sleep", args: "1.5", want: Pod{Program: "sleep"}},
+		{name: "no election", args: "--leader-elect=false", want: Pod{Program: "app", Unavailable: "has leader election turned off"}},
+		{name: "a lost node", conditions: notReady(""), want: Pod{Program: "app", NodeLost: true}},
+		{name: "a readiness gate", conditions: notReady("ReadinessGatesNotReady"), want: Pod{Program: "app"}},
+		{name: "ready only as the leader", conditions: notReady(""), unready: true, want: Pod{Program: "app"}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			pod := &corev1.Pod{}
+			pod.Spec.Containers = []corev1.Container{{Image: "example.com:5000/team/app:1.2@sha256:0a", Command: strings.Fields(test.command), Args: strings.Fields(test.args)}}
+			pod.Status.Conditions = test.conditions
+			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Ready: !test.unready, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+			got := *FromPod(pod, "l").Pod
+			if got.Hosts = nil; !reflect.DeepEqual(got, test.want) {
+				t.Errorf("got %+v, want %+v", got, test.want)
+			}
+		})
 	}
 }
 

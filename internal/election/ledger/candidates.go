@@ -44,6 +44,15 @@ func (c *candidate) facts() election.Candidate {
 	return election.Candidate{Candidate: c.candidate, Observed: c.observed}
 }
 
+// facts yields the LeaseCandidates of the lease.
+func (of *lease) facts(yield func(election.Candidate) bool) {
+	for _, c := range of.candidates {
+		if !yield(c.facts()) {
+			return
+		}
+	}
+}
+
 func (of *lease) find(id strategy.ID) *candidate {
 	for _, c := range of.candidates {
 		if c.candidate.Name == id.Name && c.candidate.Kind == id.Kind {
@@ -139,7 +148,11 @@ func (l *Ledger) seeCandidate(c *strategy.Candidate, initial bool, now time.Time
 	known.candidate, known.version = c, protocol.Version(c.ResourceVersion)
 	l.newest = max(l.newest, known.version)
 	joins := known.observed.IsNew(c)
+	moved := known.observed.Moved
 	known.observed = known.observed.See(c, now, initial)
+	if known.observed.Moved.After(moved) {
+		of.reachable()
+	}
 	if joins {
 		of.succession(known, now)
 	}
@@ -181,6 +194,7 @@ func (l *Ledger) candidateDeleted(id strategy.ID, now time.Time) types.Namespace
 	delete(l.registered, id)
 	of := l.of(key)
 	of.candidates = slices.DeleteFunc(of.candidates, func(c *candidate) bool { return c.candidate.ID() == id })
+	of.observed.SeeCandidates(of.facts)
 	l.enqueue(key)
 	l.weigh(key, of, now)
 	l.sweep(now)

@@ -162,6 +162,7 @@ func (l *Ledger) writeLease(t *Task, a *Attempt, before *coordinationv1.Lease) *
 func (l *Ledger) writeFailed(t *Task, a *Attempt, err error, now time.Time) *Request {
 	l.endWrite(t.Key, now)
 	l.report(t.Key, WriteFailed{err})
+	l.of(t.Key).failed(err, now)
 	if !leaseapi.Conflict(err) {
 		l.backOff(t, a, err, false)
 		return nil
@@ -284,6 +285,7 @@ func (l *Ledger) ping(r Request, tries int) *Request {
 
 // pinged records whether the ping was delivered.
 func (l *Ledger) pinged(a *Attempt, c *strategy.Candidate, err error, now time.Time) {
+	l.of(a.Key()).failed(err, now)
 	if err == nil && !a.reported {
 		a.reported = true
 		l.report(a.Key(), CarriedOut{Decision: a.Decision})

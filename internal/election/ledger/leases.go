@@ -46,6 +46,8 @@ type lease struct {
 	writing bool
 	aside   []sighting
 	blank   blank
+	// inOutage is set from a request that the API server did not deal with, until a candidate shows that it is back.
+	inOutage bool
 
 	// vacantSince is when the lease was first found vacant; zero while it is not.
 	vacantSince time.Time
@@ -146,6 +148,7 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 	}
 	of.Lease, of.observed.Since, of.observed.Listing = s.lease, l.since, l.since.IsZero()
 	former, end, certain := of.observed.Claim.Holder, of.observed.Claim.End(), of.observed.Basis != protocol.Unexplained
+	knewOverrun := of.observed.KnowsOverrun()
 	of.observed.SeeLease(leaseapi.Decode(s.lease, l.fieldsKept), now)
 	if holder := of.observed.Claim.Holder; before != nil && of.coordinated() && holder != former && holder != "" && holder != v1alpha1.RevokedHolder {
 		l.report(key, HolderChanged{changeReason(s.lease)})
@@ -163,13 +166,14 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 		l.report(key, seen)
 		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
 	}
-	if exited := l.witness(key, of, now); !exited && awaited == nil && !of.observed.Claim.End().Before(end) && certain && isRenewal(before, s.lease) {
+	if exited := l.witness(key, of, now); !exited && awaited == nil && !of.observed.Claim.End().Before(end) && certain && knewOverrun == of.observed.KnowsOverrun() && isRenewal(before, s.lease) {
 		return
 	}
 	l.changed(key, of, now)
 }
 
 func (l *Ledger) changed(key types.NamespacedName, of *lease, now time.Time) {
+	of.observed.SeeCandidates(of.facts)
 	l.weigh(key, of, now)
 	l.mark(key, of)
 	if of.coordinated() {

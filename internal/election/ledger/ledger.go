@@ -94,6 +94,10 @@ func (l *Ledger) Activated(now time.Time) {
 	if !l.since.IsZero() && now.Sub(l.since) > protocol.DefaultClaim {
 		l.acting = now
 	}
+	for _, of := range l.leases { //ordered: each by itself
+		of.observed.Interrupted, of.inOutage = now, true
+		of.reachable()
+	}
 	l.DecideAll()
 }
 
@@ -193,7 +197,7 @@ func (l *Ledger) sweep(now time.Time) {
 	}
 	l.gone = 0
 	maps.DeleteFunc(l.leases, func(key types.NamespacedName, of *lease) bool {
-		if of.Lease != nil || of.coordinated() || of.busy || now.Before(of.observed.Claim.End()) {
+		if of.Lease != nil || of.coordinated() || of.busy || now.Before(of.observed.NotBefore()) {
 			return false
 		}
 		delete(l.spread, key)

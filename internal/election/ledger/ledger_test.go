@@ -79,6 +79,14 @@ func (f *fixture) candidate(name, emulation string) *strategy.Candidate {
 	}
 }
 
+// leads shows a holder that has renewed every 2 s until now.
+func (f *fixture) leads(holder string) {
+	for range 3 {
+		f.elapse(2 * time.Second)
+		f.SeeLease(f.lease(holder), f.clock)
+	}
+}
+
 func (f *fixture) decides(want election.Action, candidate string) *Attempt {
 	f.Helper()
 	d := f.decide(leaseKey, f.mode(), true, f.clock)

@@ -72,7 +72,7 @@ func TestRevokedLeaderLeadsOn(t *testing.T) {
 	f := newFixture(t)
 	f.SetFieldsKept(false, f.clock)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
-	f.SeeLease(f.lease("a"), f.clock)
+	f.leads("a")
 	f.elapse(time.Second)
 	f.SeeCandidate(f.candidate("b", "1.35"), false, f.clock)
 	f.done(f.writes(election.Revoke, "b"), nil)
@@ -80,7 +80,7 @@ func TestRevokedLeaderLeadsOn(t *testing.T) {
 	if h := holder(); h != "a" {
 		t.Errorf("revoked: led by %q", h)
 	}
-	f.elapse(14*time.Second - 1)
+	f.elapse(17*time.Second - 1)
 	if h := holder(); h != "a" {
 		t.Errorf("before its claim expires: led by %q", h)
 	}
@@ -94,15 +94,15 @@ func TestRevokedLeaderLeadsOn(t *testing.T) {
 func TestHandOffIsMeasured(t *testing.T) {
 	f := newFixture(t)
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
-	f.SeeLease(f.lease("a"), f.clock)
+	f.leads("a")
 	f.SeeCandidate(f.candidate("b", "1.35"), false, f.clock)
 	f.done(f.writes(election.Prefer, "b"), nil)
-	f.elapse(15 * time.Second)
+	f.elapse(18 * time.Second)
 	f.decides(election.Ping, "*")
 	f.SeeCandidate(f.candidate("b", "1.35"), false, f.clock)
 	f.done(f.writes(election.Appoint, "b"), nil)
 	f.elapse(3 * time.Second)
-	if seen := f.sees(f.lease("b")); seen.HandOff != 18*time.Second || seen.Leaderless != 3*time.Second {
+	if seen := f.sees(f.lease("b")); seen.HandOff != 21*time.Second || seen.Leaderless != 3*time.Second {
 		t.Errorf("measured %+v", seen)
 	}
 }

@@ -59,8 +59,8 @@ func TestRestoredCandidateHasNotAcked(t *testing.T) {
 func TestDeletionOfAnOlderCopy(t *testing.T) {
 	f := newFixture(t)
 	f.SeeCandidate(f.candidate("a", "1.37"), false, f.clock)
-	cached := f.lease("a")
-	f.SeeLease(cached, f.clock)
+	f.leads("a")
+	cached := f.Known(leaseKey).Lease
 	f.elapse(time.Second)
 	f.SeeCandidate(f.candidate("b", "1.36"), false, f.clock)
 	d := f.writes(election.Prefer, "b")

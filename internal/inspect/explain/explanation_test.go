@@ -170,7 +170,10 @@ func TestReasonsOfTheRemembered(t *testing.T) {
 	})
 	t.Run("ignores its end of term", func(t *testing.T) {
 		w := newWorld(t, "1.36.0", "1.37.0")
-		w.hold("n2")
+		for range 3 {
+			w.Now = w.Now.Add(2 * time.Second)
+			w.hold("n2")
+		}
 		w.act()
 		if d := w.act(); d.Action != election.Prefer {
 			t.Fatalf("decides %q", d.Sentence())

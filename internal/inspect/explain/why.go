@@ -64,7 +64,7 @@ func newWhy(x *election.Explanation) *why {
 func (w *why) of(i int) string {
 	c := &w.Ranking[i]
 	holds := c.Name == w.holder && w.holder != ""
-	expired := w.holder == "" && w.Lease != nil && c.Name == ptr.Deref(w.Lease.Spec.HolderIdentity, "") && !w.Now.Before(w.Claim.End())
+	expired := w.holder == "" && w.Lease != nil && c.Name == ptr.Deref(w.Lease.Spec.HolderIdentity, "") && !w.Now.Before(w.NotBefore)
 	switch {
 	case c.Inadmissible != "" && holds && w.taken:
 		return "leads, but " + c.Inadmissible
@@ -73,7 +73,7 @@ func (w *why) of(i int) string {
 	case holds:
 		return w.ofHolder()
 	case w.holder == v1alpha1.RevokedHolder && c.Name == revoked(w.Explanation):
-		return "its term was ended; it may keep working until its claim expires, at " + protocol.Timestamp(w.Claim.End())
+		return "its term was ended; it may keep working until its claim expires, at " + protocol.Timestamp(w.NotBefore)
 	}
 	if expired {
 		return "let its claim expire; " + w.other(i)
@@ -105,6 +105,9 @@ func (w *why) other(i int) string {
 }
 
 func suspect(c *election.Standing) string {
+	if c.Absent != "" {
+		return c.Absent
+	}
 	if c.Observed.Successor != "" {
 		return "gone: did not answer a ping, and its host has a newer candidate"
 	}
@@ -154,7 +157,7 @@ func (w *why) ofNext() string {
 		if former == "" {
 			former = "the former leader"
 		}
-		return fmt.Sprintf("is appointed when the claim of %s expires, at %s", former, protocol.Timestamp(w.Claim.End()))
+		return fmt.Sprintf("is appointed when the claim of %s expires, at %s", former, protocol.Timestamp(w.NotBefore))
 	case d.Reason == election.ReasonEndOfTerm:
 		return fmt.Sprintf("is preferred: takes over when %s releases the lease, or when its claim expires", w.holder)
 	}
@@ -202,7 +205,7 @@ func (w *why) above(i int) string {
 	case c.State == election.StateWaiting:
 		return ranks + "; was pinged and has not answered yet"
 	case w.holder != "" && w.holder != v1alpha1.RevokedHolder && w.holderAt < 0:
-		return fmt.Sprintf("%s; %s leads until %s, and longer if it renews", ranks, w.holder, protocol.Timestamp(w.Claim.End()))
+		return fmt.Sprintf("%s; %s leads until %s, and longer if it renews", ranks, w.holder, protocol.Timestamp(w.NotBefore))
 	}
 	return ranks + "; nobody is appointed yet"
 }

@@ -1,7 +1,7 @@
 action: None
 holder: n1
 lease: kube-system/kube-controller-manager
-lookAgainAt: "2026-03-02T10:00:10.000000Z"
+lookAgainAt: "2026-03-02T10:00:12.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 ranking:
@@ -33,7 +33,7 @@ ranking:
   reason: 'ranks below n1: emulationVersion 1.37.0 after 1.36.0'
   state: Registered
 reason: Optimal
-revisitAt: "2026-03-02T10:00:10.000000Z"
+revisitAt: "2026-03-02T10:00:12.000000Z"
 sentence: 'leader n1 kept: no live candidate ranks above it'
 strategy: OldestEmulationVersion
 strategySource: Candidates
@@ -43,7 +43,7 @@ warnings: []
 action: None
 holder: n2
 lease: kube-system/kube-scheduler
-lookAgainAt: "2026-03-02T10:00:10.000000Z"
+lookAgainAt: "2026-03-02T10:00:12.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 ranking:
@@ -54,7 +54,7 @@ ranking:
   - name: binaryVersion
     value: 1.37.0
   name: s1
-  reason: ranks first among those that may lead; n2 leads until 2026-03-02T10:00:15Z,
+  reason: ranks first among those that may lead; n2 leads until 2026-03-02T10:00:17Z,
     and longer if it renews
   state: Registered
 - admissible: true
@@ -64,7 +64,7 @@ ranking:
   - name: binaryVersion
     value: 1.37.0
   name: s2
-  reason: 'ranks below s1: emulationVersion 1.37.0 after 1.36.0; n2 leads until 2026-03-02T10:00:15Z,
+  reason: 'ranks below s1: emulationVersion 1.37.0 after 1.36.0; n2 leads until 2026-03-02T10:00:17Z,
     and longer if it renews'
   state: Registered
 - admissible: true
@@ -74,11 +74,11 @@ ranking:
   - name: binaryVersion
     value: 1.37.0
   name: s3
-  reason: 'ranks below s1: emulationVersion 1.37.0 after 1.36.0; n2 leads until 2026-03-02T10:00:15Z,
+  reason: 'ranks below s1: emulationVersion 1.37.0 after 1.36.0; n2 leads until 2026-03-02T10:00:17Z,
     and longer if it renews'
   state: Registered
 reason: HolderNotCoordinated
-revisitAt: "2026-03-02T10:00:10.000000Z"
+revisitAt: "2026-03-02T10:00:12.000000Z"
 sentence: leader n2 is not a candidate and is left alone until it stops renewing
 strategy: OldestEmulationVersion
 strategySource: Candidates
@@ -88,7 +88,7 @@ warnings: []
 action: None
 holder: m1
 lease: other/kube-scheduler
-lookAgainAt: "2026-03-02T10:00:10.000000Z"
+lookAgainAt: "2026-03-02T10:00:12.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 ranking:
@@ -102,7 +102,7 @@ ranking:
   reason: leads
   state: Registered
 reason: Optimal
-revisitAt: "2026-03-02T10:00:10.000000Z"
+revisitAt: "2026-03-02T10:00:12.000000Z"
 sentence: 'leader m1 kept: no live candidate ranks above it'
 strategy: OldestEmulationVersion
 strategySource: Candidates

@@ -16,10 +16,10 @@ steps:
   waiting: []
 - at: "2026-03-02T10:02:00.000000Z"
   changes:
-  - afterSeconds: 15
+  - afterSeconds: 17
     emulationVersion: 1.37.0
     from: s-n1
-    leaderlessSeconds: 17
+    leaderlessSeconds: 19
     lease: kube-system/kube-scheduler
     to: s-n2
     version: 1.37.0

@@ -1,0 +1,98 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package election
+
+import (
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// maxDisplaced bounds how many displaced holders are remembered.
+const maxDisplaced = 8
+
+// displaced is a holder that lost the lease without releasing it. If it uses client-go and was only paused, it releases its
+// successor's lease when it wakes, however late that is (rule 18).
+type displaced struct {
+	name string
+	// at is when it lost the lease, and woke when it first gave a sign of life after that; zero if it has not.
+	at, woke time.Time
+	// lingers is set while it has a LeaseCandidate of client-go's, and no newer process has registered on its host.
+	lingers bool
+}
+
+// displace records that the holder has lost the lease without releasing it.
+func (o *Observations) displace(holder string, now time.Time) {
+	if holder == "" || holder == v1alpha1.RevokedHolder || holder == o.Punctual {
+		return
+	}
+	o.reinstate(holder)
+	o.displaced = append(o.displaced[max(0, len(o.displaced)+1-maxDisplaced):], displaced{name: holder, at: now})
+}
+
+// reinstate forgets that the holder was displaced.
+func (o *Observations) reinstate(holder string) {
+	o.displaced = slices.DeleteFunc(o.displaced, func(d displaced) bool { return d.name == holder })
+}
+
+// followDisplaced records who has lost the lease by the event. before is the state that was explained until then.
+func (o *Observations) followDisplaced(event protocol.Event, before protocol.Lease, cause protocol.Event, now time.Time) {
+	switch last, noted := protocol.LastChange(o.Last); {
+	case event == protocol.Renewed:
+		o.reinstate(o.Claim.Holder)
+	case event == protocol.Found && noted && last.Estimated && last.Why != string(ReasonHolderExited):
+		o.displace(last.From, now)
+	case event != protocol.Appointed && event != protocol.Acquired, cause == protocol.Exited, o.Held.HandedOver:
+	case before.Renewal() && before.Holder != o.Claim.Holder:
+		o.displace(before.Holder, now)
+	}
+}
+
+// SeeCandidates records what the LeaseCandidates of the lease say about its holder and about displaced ones. Call it whenever they or the
+// holder have changed.
+func (o *Observations) SeeCandidates(all iter.Seq[Candidate]) {
+	for i := range o.displaced {
+		o.displaced[i].lingers = false
+	}
+	for c := range all {
+		switch {
+		case c.Name == o.Claim.Holder && c.ObeysAnnotations:
+			o.Punctual = c.Name
+		case c.Name == o.Punctual && !c.ObeysAnnotations:
+			o.Punctual = ""
+		}
+		if i := slices.IndexFunc(o.displaced, func(d displaced) bool { return d.name == c.Name }); i >= 0 {
+			o.displaced[i].see(c)
+		}
+	}
+}
+
+func (d *displaced) see(c Candidate) {
+	d.lingers = !c.ObeysAnnotations && c.Observed.Successor == ""
+	if d.woke.IsZero() && c.Observed.Moved.After(d.at) {
+		d.woke = c.Observed.Moved
+	}
+}
+
+// expectsStaleRelease reports whether a displaced holder may still release the lease. Once awake, it gives up within one wait, and
+// tries to release for at most another.
+func (o *Observations) expectsStaleRelease(now time.Time) bool {
+	return slices.ContainsFunc(o.displaced, func(d displaced) bool {
+		return d.lingers && (d.woke.IsZero() || now.Before(d.woke.Add(2*o.Wait())))
+	})
+}

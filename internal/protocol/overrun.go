@@ -1,0 +1,100 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+// client-go works for RetryPeriod + RenewDeadline after its last renewal. It only checks that RenewDeadline is below LeaseDuration,
+// and that RetryPeriod times its jitter factor is below RenewDeadline. So it can overrun its lease duration by one retry period.
+const (
+	clientGoJitter = 1.2
+	// truncation is what a Lease can hide of a LeaseDuration, since it states whole seconds.
+	truncation = time.Second
+)
+
+// Pace is the last two intervals between a holder's renewals, by its own stamps. The zero value has seen none.
+type Pace struct{ Last, Previous time.Duration }
+
+// after returns the pace once the Lease has gone from before to l.
+func (p Pace) after(before, l Lease) Pace {
+	if !before.Renewal() || !l.renews(before) {
+		return Pace{}
+	}
+	return Pace{Last: time.Duration(l.Renewed-before.Renewed) * time.Microsecond, Previous: p.Last}
+}
+
+// interval returns an upper bound of the retry period; 0 if there is none yet. It takes two intervals, since client-go renews at once
+// after it has begun to lead.
+func (p Pace) interval() time.Duration {
+	if p.Previous == 0 {
+		return 0
+	}
+	return max(p.Last, p.Previous)
+}
+
+// NotBefore returns the earliest time at which another holder may be named: when the claim has expired, and its holder has stopped.
+func (t *Tracker) NotBefore() time.Time { return t.Claim.End().Add(t.overrun()) }
+
+// NotBeforeIfRevoked returns what NotBefore would be if the holder's term was ended now.
+func (t *Tracker) NotBeforeIfRevoked() time.Time { return t.Claim.End().Add(t.overrunAfterEndOfTerm()) }
+
+// KnowsOverrun reports whether the holder's term can be ended without having to assume the worst of its timings.
+func (t *Tracker) KnowsOverrun() bool { return !t.mayOverrun() || t.renewalInterval() > 0 }
+
+// overrun returns for how long the holder may work after its claim has expired.
+func (t *Tracker) overrun() time.Duration {
+	switch {
+	case t.ToldToYield:
+		return t.overrunAfterEndOfTerm()
+	case t.TrustStamps, !t.mayOverrun():
+		return 0
+	}
+	return min(t.renewalInterval(), t.longestRetryPeriod())
+}
+
+// overrunAfterEndOfTerm assumes the worst of all that was not observed: a planned hand-off must not overlap with any timings.
+func (t *Tracker) overrunAfterEndOfTerm() time.Duration {
+	switch {
+	case !t.mayOverrun():
+		return 0
+	case t.renewalInterval() == 0:
+		return t.longestRetryPeriod() + truncation
+	}
+	return min(t.renewalInterval(), t.longestRetryPeriod()) + truncation
+}
+
+// mayOverrun reports whether the claim is that of a process that may be at work, and may use client-go.
+func (t *Tracker) mayOverrun() bool {
+	switch t.Claim.Holder {
+	case "", v1alpha1.RevokedHolder, t.Punctual:
+		return false
+	}
+	return t.Basis != Appointed && t.Basis != Exited && t.Dispute != Probing
+}
+
+func (t *Tracker) renewalInterval() time.Duration {
+	if t.AssumedInterval > 0 && t.Held.Renewal() {
+		return t.AssumedInterval
+	}
+	return t.Pace.interval()
+}
+
+func (t *Tracker) longestRetryPeriod() time.Duration {
+	return time.Duration(float64(min(t.Held.Claim(), MistypedClaim)+truncation) / clientGoJitter)
+}

@@ -1,0 +1,75 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"testing"
+	"time"
+)
+
+// Whatever timings client-go accepts, and however few renewals were seen, it has stopped when another holder may be named.
+func TestEndOfTermCoversEveryTimingOfClientGo(t *testing.T) {
+	const step = 700 * time.Millisecond
+	for lease := 2 * time.Second; lease < 40*time.Second; lease += step {
+		deadline := lease - time.Millisecond
+		for retry := step; float64(retry)*clientGoJitter < float64(deadline); retry += step {
+			w := ledBy("a", lease.Truncate(time.Second))
+			// The first renewal follows the take-up at once.
+			for _, interval := range []time.Duration{0, retry, retry, retry} {
+				w.now = w.now.Add(interval)
+				stops := w.now.Add(retry + deadline)
+				w.renew(lease.Truncate(time.Second))
+				if named := w.NotBeforeIfRevoked(); named.Before(stops) {
+					t.Fatalf("%s/%s/%s works for %s too long", lease, deadline, retry, stops.Sub(named))
+				}
+			}
+		}
+	}
+}
+
+func TestOverrun(t *testing.T) {
+	prefer := func(successor string) func(*watched) {
+		return func(w *watched) {
+			l := w.lease
+			l.Preferred = successor
+			w.write(l)
+		}
+	}
+	for name, test := range map[string]struct {
+		then []func(*watched)
+		want time.Duration
+	}{
+		"one renewal interval":                  {nil, 2 * time.Second},
+		"and a second, after the end of term":   {[]func(*watched){prefer("b")}, 3 * time.Second},
+		"even if that is taken back":            {[]func(*watched){prefer("b"), prefer("")}, 3 * time.Second},
+		"none for the library":                  {[]func(*watched){prefer("b"), func(w *watched) { w.Punctual = "a" }}, 0},
+		"none for a holder that is proven dead": {[]func(*watched){func(w *watched) { w.Exit(w.now) }}, 0},
+		"none after a release":                  {[]func(*watched){func(w *watched) { w.write(w.lease.Release(w.stamp())) }}, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := ledBy("a", DefaultClaim)
+			for range 2 {
+				w.now = w.now.Add(2 * time.Second)
+				w.renew(DefaultClaim)
+			}
+			for _, do := range test.then {
+				do(w)
+			}
+			if got := w.NotBefore().Sub(w.Claim.End()).Round(time.Second); got != test.want {
+				t.Errorf("the holder may overrun its claim by %s, want %s", got, test.want)
+			}
+		})
+	}
+}

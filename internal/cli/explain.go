@@ -16,10 +16,15 @@ package cli
 
 import (
 	"cmp"
+	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/types"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // NewExplain returns the command explain.
@@ -56,6 +61,9 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
 				none(streams.ErrOut, read, "there is no election to explain")
 				return nil
 			}
+			if err := read.fetchLabelledPods(cmd.Context(), keys); err != nil {
+				return err
+			}
 			view := read.view()
 			explanations := make([]*explain.Explanation, 0, len(keys))
 			for _, key := range keys {
@@ -73,4 +81,27 @@ Exit codes: 0 on success, 1 on failure, 2 if the flags, the configuration file o
 	r.addAllNamespaces(fs)
 	r.addFlags(command)
 	return command
+}
+
+// fetchLabelledPods reads the Pods that decide whether the leases have proof of death, as far as the user may.
+func (o *objects) fetchLabelledPods(ctx context.Context, keys []types.NamespacedName) error {
+	if o.config == nil {
+		return nil
+	}
+	core, err := corev1client.NewForConfig(o.config)
+	if err != nil {
+		return failed(fmt.Errorf("creating the client: %w", err))
+	}
+	ctx, cancel := context.WithTimeout(ctx, podsTimeout)
+	defer cancel()
+	asked := map[string]bool{}
+	for _, key := range keys {
+		lease := o.view().Ledger.Known(key).Lease
+		if lease != nil && protocol.Read(lease).Pod().Name != "" && !asked[key.Namespace] {
+			asked[key.Namespace] = true
+			// The explanation says so if they could not be read.
+			_ = o.FetchLabelledPods(ctx, core, key.Namespace)
+		}
+	}
+	return nil
 }

@@ -146,6 +146,7 @@ func TestExplainFields(t *testing.T) {
 			}
 			want := []string{"action", "holder", "lease", "lookAgainAt", "now", "preferredHolder", "ranking", "reason", "revisitAt", "sentence", "strategy", "strategySource", "subject", "warnings"}
 			delete(document, "revokedHolder") // Only while there is one.
+			delete(document, "proofOfDeath")  // Only while there is a leader.
 			if got := fields(document); !slices.Equal(got, want) {
 				t.Errorf("%s has fields %q, want %q", file, got, want)
 			}

@@ -116,6 +116,7 @@ type coordinator struct {
 	prober        *capabilities.Prober
 	reconciler    *controller.Reconciler
 	history       *history.Recorder
+	pods          pods.Watcher
 	metrics       *telemetry.Metrics
 }
 
@@ -190,7 +191,7 @@ func newManager(o *config.Configuration, config *rest.Config, scheme *runtime.Sc
 
 // serveExplanations adds explanations to the metrics server, which asks the API server who may read them.
 func (c *coordinator) serveExplanations() error {
-	handler := explain.Handler(c.reconciler.Explanations)
+	handler := explain.Handler(c.reconciler.Explanations, c.pods.Labelled)
 	return errors.Join(
 		c.manager.AddMetricsServerExtraHandler(explain.HandlerPath, handler),
 		c.manager.AddMetricsServerExtraHandler(explain.HandlerPath+"/", handler),
@@ -205,7 +206,8 @@ func (c *coordinator) watchPods(o *config.Configuration, config *rest.Config) er
 	if err != nil {
 		return fmt.Errorf("creating the client for Pods: %w", err)
 	}
-	return c.manager.Add(&pods.Watcher{Core: core.RESTClient(), Namespaces: o.Namespaces, Settings: c.Settings, Update: c.reconciler.Update})
+	c.pods = pods.Watcher{Core: core.RESTClient(), Namespaces: o.Namespaces, Settings: c.Settings, Update: c.reconciler.Update}
+	return c.manager.Add(&c.pods)
 }
 
 // compete sets up leadership, which decides whether this coordinator is the active one.

@@ -30,53 +30,138 @@ import (
 // renewal, and the report of its exit must enclose the term's renewals. Those are compared with the kubelet's stamps alone, which
 // come from the same clock.
 type Witness struct {
-	holderPod, token, containerID string
-	// since is the first renewal that was seen while the container was reported as running.
-	since Stamp
+	holderPod, token string
+	// firstRenewal is the first one of the term that was seen.
+	firstRenewal Stamp
+	containerID  string
 }
 
 // Exited takes the last renewal and the Pod that it names, whenever either changes, and reports whether the holder is proven dead.
 func (w *Witness) Exited(l Lease, pod *corev1.Pod) bool {
-	status := workingContainer(l.Pod(), pod)
-	if status == nil || w.holderPod != l.HolderPod || w.token != l.Token {
-		*w = Witness{}
+	if w.holderPod != l.HolderPod || w.token != l.Token {
+		*w = Witness{holderPod: l.HolderPod, token: l.Token, firstRenewal: l.Renewed}
 	}
-	if status == nil {
+	status, noProof := HolderContainer(l, pod)
+	if noProof != "" {
+		w.containerID = ""
 		return false
 	}
 	if w.provenBy(status.State.Terminated, l) || w.provenBy(status.LastTerminationState.Terminated, l) {
 		return true
 	}
-	if status.State.Running != nil && status.ContainerID != w.containerID {
-		*w = Witness{l.HolderPod, l.Token, status.ContainerID, l.Renewed}
+	if status.State.Running != nil {
+		w.containerID = status.ContainerID
 	}
 	return false
 }
 
 func (w *Witness) provenBy(exit *corev1.ContainerStateTerminated, l Lease) bool {
-	// What the kubelet makes up has no ID, and a runtime that has lost a container gives another reason.
-	if exit == nil || exit.ContainerID == "" || exit.ContainerID != w.containerID || !slices.Contains([]string{"Completed", "Error", "OOMKilled"}, exit.Reason) {
+	if exit == nil || exit.ContainerID != w.containerID {
 		return false
 	}
 	// The kubelet's stamps are rounded down to seconds.
-	first, last := time.UnixMicro(int64(w.since)), time.UnixMicro(int64(l.Renewed))
-	return first.Before(exit.FinishedAt.Time) && last.After(exit.StartedAt.Time) && last.Before(exit.FinishedAt.Add(time.Second))
+	first, last := time.UnixMicro(int64(w.firstRenewal)), time.UnixMicro(int64(l.Renewed))
+	ranAtFirst := first.After(exit.StartedAt.Time) && first.Before(exit.FinishedAt.Time)
+	ranAtLast := last.After(exit.StartedAt.Time) && last.Before(exit.FinishedAt.Add(time.Second))
+	return ranAtFirst && ranAtLast
 }
 
-// workingContainer returns the status of the container with which all of the holder's work ends; nil if there is none.
-func workingContainer(holder Pod, pod *corev1.Pod) *corev1.ContainerStatus {
-	spec := &pod.Spec
-	if holder.UID != string(pod.UID) || pod.Labels[v1alpha1.CandidateLabel] != "true" || spec.HostPID || ptr.Deref(spec.ShareProcessNamespace, false) {
-		return nil
+// NoProof is why no report of the kubelet can prove a holder dead; "" if one can. Programs read the values.
+type NoProof string
+
+// The values of NoProof.
+const (
+	// PodNotNamed: the Lease does not say in which Pod its holder runs.
+	PodNotNamed NoProof = "PodNotNamed"
+	// PodNotLabelled: no Pod of that name in the Lease's namespace has v1alpha1.CandidateLabel.
+	PodNotLabelled NoProof = "PodNotLabelled"
+	// PodUIDDiffers: the Pod was replaced, or is the mirror of a static Pod.
+	PodUIDDiffers NoProof = "PodUIDDiffers"
+	// ProcessesShared: the Pod shares a process namespace, so the holder's children may outlive its container.
+	ProcessesShared NoProof = "ProcessesShared"
+	// ContainerAmbiguous: the holder may run in more than one of the Pod's containers.
+	ContainerAmbiguous NoProof = "ContainerAmbiguous"
+	// ContainerNotAnnotated: the Pod has several containers, and v1alpha1.ContainerAnnotation does not name the holder's.
+	ContainerNotAnnotated NoProof = "ContainerNotAnnotated"
+	// ContainerNotReported: the holder runs in an init, sidecar or ephemeral container, or in one that has no status yet.
+	ContainerNotReported NoProof = "ContainerNotReported"
+	// ExitUnconfirmed: the kubelet or the runtime may have made up an exit of the container, which may then still run.
+	ExitUnconfirmed NoProof = "ExitUnconfirmed"
+)
+
+// HolderContainer returns the status of the container with which all of the holder's work ends, or else why none is certain.
+// pod is the one that the Lease names; nil if there is none.
+func HolderContainer(l Lease, pod *corev1.Pod) (*corev1.ContainerStatus, NoProof) {
+	holder := l.Pod()
+	switch {
+	case holder == Pod{}:
+		return nil, PodNotNamed
+	case pod == nil || pod.Labels[v1alpha1.CandidateLabel] != "true":
+		return nil, PodNotLabelled
+	case holder.UID != string(pod.UID):
+		return nil, PodUIDDiffers
+	case pod.Spec.HostPID || ptr.Deref(pod.Spec.ShareProcessNamespace, false):
+		return nil, ProcessesShared
+	}
+	name, certain := containerOf(holder, &pod.Spec)
+	if !certain {
+		return nil, ContainerAmbiguous
 	}
 	// One of several may hold the lease for another, so the Pod has to say that it does not.
-	name := pod.Annotations[v1alpha1.ContainerAnnotation]
-	if len(spec.Containers) == 1 && !slices.ContainsFunc(spec.InitContainers, func(c corev1.Container) bool { return c.RestartPolicy != nil }) {
-		name = spec.Containers[0].Name
+	if len(longRunning(&pod.Spec)) > 1 && pod.Annotations[v1alpha1.ContainerAnnotation] != name {
+		return nil, ContainerNotAnnotated
 	}
 	i := slices.IndexFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.Name == name })
-	if i < 0 || holder.Container != "" && holder.Container != name {
-		return nil
+	if i < 0 {
+		return nil, ContainerNotReported
 	}
-	return &pod.Status.ContainerStatuses[i]
+	status := &pod.Status.ContainerStatuses[i]
+	// The last state counts, too: the kubelet starts a second container beside one that it wrongly takes for dead.
+	if unconfirmed(status.State.Terminated) || unconfirmed(status.LastTerminationState.Terminated) {
+		return nil, ExitUnconfirmed
+	}
+	return status, ""
+}
+
+// containerOf returns the name of the container in which the holder runs.
+func containerOf(holder Pod, spec *corev1.PodSpec) (name string, certain bool) {
+	possible := longRunning(spec)
+	for _, c := range spec.EphemeralContainers {
+		possible = append(possible, corev1.Container(c.EphemeralContainerCommon))
+	}
+	isNamed := func(c corev1.Container) bool { return c.Name == holder.Container }
+	// A name that the Pod does not have means something else to the program.
+	if slices.ContainsFunc(possible, isNamed) || slices.ContainsFunc(spec.InitContainers, isNamed) {
+		// Copied variables make a container state the name of another.
+		stated := corev1.EnvVar{Name: ContainerVariable, Value: holder.Container}
+		posesAsNamed := func(c corev1.Container) bool { return !isNamed(c) && slices.Contains(c.Env, stated) }
+		return holder.Container, !slices.ContainsFunc(possible, posesAsNamed)
+	}
+	if len(possible) != 1 {
+		return "", false
+	}
+	return possible[0].Name, true
+}
+
+// longRunning returns the regular containers and the sidecars.
+func longRunning(spec *corev1.PodSpec) []corev1.Container {
+	containers := slices.Clone(spec.Containers)
+	for _, c := range spec.InitContainers {
+		if c.RestartPolicy != nil {
+			containers = append(containers, c)
+		}
+	}
+	return containers
+}
+
+// unconfirmed reports whether there is an exit that may not have been observed. What the kubelet makes up has no container ID.
+// containerd, CRI-O and Docker use code 255 for a container that they have lost track of, and CRI-O -1 for a missing code, all of
+// them also with the reasons of real exits.
+func unconfirmed(exit *corev1.ContainerStateTerminated) bool {
+	if exit == nil {
+		return false
+	}
+	ordinaryReason := slices.Contains([]string{"Completed", "Error", "OOMKilled"}, exit.Reason)
+	ordinaryCode := 0 <= exit.ExitCode && exit.ExitCode < 255
+	return exit.ContainerID == "" || !ordinaryReason || !ordinaryCode
 }

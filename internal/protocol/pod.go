@@ -21,6 +21,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
+// ContainerVariable is the environment variable from which a process learns the name of its container.
+const ContainerVariable = "CONTAINER_NAME"
+
 // Pod is where a process runs. The zero value is that it is in none, or that this is not known.
 type Pod struct{ Name, UID, Container string }
 
@@ -28,6 +31,10 @@ type Pod struct{ Name, UID, Container string }
 func (p Pod) Of(holder string) string {
 	if p == (Pod{}) {
 		return ""
+	}
+	// ContainerVariable may mean something else to the program. Such a value must not make the Pod unreadable.
+	if len(validation.IsDNS1123Label(p.Container)) > 0 {
+		p.Container = ""
 	}
 	return strings.TrimSpace(strings.Join([]string{holder, p.Name, p.UID, p.Container}, " "))
 }

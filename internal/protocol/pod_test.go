@@ -60,6 +60,9 @@ func TestPod(t *testing.T) {
 			}
 		})
 	}
+	if got := (Pod{"web-0", uid, "My Blobs"}).Of("web_0"); got != "web_0 web-0 "+uid {
+		t.Errorf("with a value that is no container's name: %q", got)
+	}
 	if got := (Pod{}).Of("web_0"); got != "" {
 		t.Errorf("in no Pod: %q", got)
 	}

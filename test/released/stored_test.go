@@ -114,6 +114,8 @@ func objectsMeanTheSame(t *testing.T, r release) {
 			}
 			// Texts for people and the length of waits may change.
 			x.Sentence, x.RevisitAt = "", nil
+			// Earlier releases did not print it.
+			x.ProofOfDeath = nil
 			//lint:ignore SA1019 it is still printed
 			x.LookAgainAt = nil
 			for j := range x.Ranking {

@@ -19,9 +19,11 @@ package pods
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -45,7 +47,7 @@ const (
 	maxPerNamespace = 100
 )
 
-// Watcher runs on standbys, too. Its fields must be set.
+// Watcher runs on standbys, too. Its exported fields must be set.
 type Watcher struct {
 	// Core is a client of the core API group.
 	Core rest.Interface
@@ -53,6 +55,20 @@ type Watcher struct {
 	Namespaces []string
 	Settings   func() *election.Settings
 	Update     func(func(*ledger.Ledger, time.Time))
+
+	// labelled has a *corev1.Pod for each types.NamespacedName, and listed a key for each watched namespace that has been read.
+	labelled, listed sync.Map
+}
+
+// Labelled returns a Pod with v1alpha1.CandidateLabel, or nil. It returns an error until those Pods have been listed.
+func (w *Watcher) Labelled(name types.NamespacedName) (*corev1.Pod, error) {
+	_, all := w.listed.Load(metav1.NamespaceAll)
+	if _, own := w.listed.Load(name.Namespace); !all && !own {
+		return nil, errors.New("the coordinator has not listed Pods; it needs --watch-pods and the permissions of config/pods")
+	}
+	found, _ := w.labelled.Load(name)
+	pod, _ := found.(*corev1.Pod)
+	return pod, nil
 }
 
 // NeedLeaderElection implements manager.LeaderElectionRunnable.
@@ -135,6 +151,14 @@ func (w *Watcher) watchAdopted(ctx context.Context, a adoption) {
 
 func (w *Watcher) watchLabelled(ctx context.Context, namespace string) {
 	m := mirror[*corev1.Pod, *corev1.Pod]{convert: compact, changed: func(all map[types.NamespacedName]*corev1.Pod, names []types.NamespacedName) {
+		for _, name := range names {
+			if pod := all[name]; pod != nil {
+				w.labelled.Store(name, pod)
+			} else {
+				w.labelled.Delete(name)
+			}
+		}
+		w.listed.Store(namespace, true)
 		w.Update(func(l *ledger.Ledger, now time.Time) {
 			for _, name := range names {
 				l.SeeLabelledPod(name, all[name], now)
@@ -166,17 +190,29 @@ func (w *Watcher) selected(resource, namespace, labels, fields string) *cache.Li
 
 // compact keeps what protocol.Witness reads.
 func compact(pod *corev1.Pod) *corev1.Pod {
-	names := func(containers []corev1.Container) (kept []corev1.Container) {
-		for _, c := range containers {
-			kept = append(kept, corev1.Container{Name: c.Name, RestartPolicy: c.RestartPolicy})
+	variable := func(env []corev1.EnvVar) (kept []corev1.EnvVar) {
+		for _, v := range env {
+			if v.Name == protocol.ContainerVariable {
+				kept = append(kept, v)
+			}
 		}
 		return kept
+	}
+	names := func(containers []corev1.Container) (kept []corev1.Container) {
+		for _, c := range containers {
+			kept = append(kept, corev1.Container{Name: c.Name, RestartPolicy: c.RestartPolicy, Env: variable(c.Env)})
+		}
+		return kept
+	}
+	var ephemeral []corev1.EphemeralContainer
+	for _, c := range pod.Spec.EphemeralContainers {
+		ephemeral = append(ephemeral, corev1.EphemeralContainer{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: c.Name, Env: variable(c.Env)}})
 	}
 	return &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{UID: pod.UID, Labels: pod.Labels, Annotations: pod.Annotations},
 		Spec: corev1.PodSpec{
 			NodeName: pod.Spec.NodeName, HostPID: pod.Spec.HostPID, ShareProcessNamespace: pod.Spec.ShareProcessNamespace,
-			Containers: names(pod.Spec.Containers), InitContainers: names(pod.Spec.InitContainers),
+			Containers: names(pod.Spec.Containers), InitContainers: names(pod.Spec.InitContainers), EphemeralContainers: ephemeral,
 		},
 		Status: corev1.PodStatus{ContainerStatuses: pod.Status.ContainerStatuses},
 	}

@@ -36,6 +36,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // A bad selector, or too many adoptions, harm no other lease.
@@ -64,6 +65,22 @@ func TestAdoptions(t *testing.T) {
 	for a := range all {
 		if want := problems[a.key.String()]; (a.Problem == "") != (want == "") || !strings.Contains(a.Problem, want) {
 			t.Errorf("%s: problem %q, want %q", a.key, a.Problem, want)
+		}
+	}
+}
+
+// What is dropped to save memory must not turn an ambiguous Pod into a clear one.
+func TestCompactKeepsAmbiguity(t *testing.T) {
+	copied := []corev1.EnvVar{{Name: "OTHER"}, {Name: protocol.ContainerVariable, Value: "main"}}
+	debug := corev1.EphemeralContainer{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: "debug", Env: copied}}
+	for name, spec := range map[string]corev1.PodSpec{
+		"a second container": {Containers: []corev1.Container{{Name: "main"}, {Name: "reports", Env: copied}}},
+		"a debug container":  {Containers: []corev1.Container{{Name: "main"}}, EphemeralContainers: []corev1.EphemeralContainer{debug}},
+	} {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "uid", Labels: map[string]string{v1alpha1.CandidateLabel: "true"}}, Spec: spec}
+		lease := protocol.Lease{Holder: "a", Acquired: 1, Renewed: 2, HolderPod: "a web uid main"}
+		if _, got := protocol.HolderContainer(lease, compact(pod)); got != protocol.ContainerAmbiguous {
+			t.Errorf("%s: got %q", name, got)
 		}
 	}
 }

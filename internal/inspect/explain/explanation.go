@@ -49,6 +49,8 @@ type Explanation struct {
 	HolderIdentity string `json:"holderIdentity,omitempty"`
 	// Plain is set for a lease that is left to plain election.
 	Plain *Plain `json:"plain,omitempty"`
+	// ProofOfDeath is set while a coordinated lease has a leader.
+	ProofOfDeath *ProofOfDeath `json:"proofOfDeath,omitempty"`
 	// Ranking has the admissible candidates, best first, then the others by name.
 	Ranking []Standing `json:"ranking"`
 	// Action is what the coordinator does next. Subject is the candidate that the action, or else the reason, is about.
@@ -107,16 +109,17 @@ type Key struct {
 }
 
 // New returns the wire form of an explanation.
-func New(f *election.Explanation) *Explanation {
+func New(f *election.Explanation, pods PodLookup) *Explanation {
 	d := f.Decision
 	x := &Explanation{
 		Lease: f.Key.String(), Strategy: string(f.Strategy), StrategySource: f.Source,
 		Ranking: make([]Standing, 0, len(f.Ranking)),
 		Action:  d.Action, Subject: subject(d), Reason: d.Reason, Sentence: d.Sentence(),
-		Warnings: []string{},
-		Now:      metav1.NewMicroTime(f.Now.UTC()),
-		claim:    f.Claim,
-		ranked:   ranked(f),
+		ProofOfDeath: proofOfDeath(f, pods),
+		Warnings:     []string{},
+		Now:          metav1.NewMicroTime(f.Now.UTC()),
+		claim:        f.Claim,
+		ranked:       ranked(f),
 	}
 	if f.Lease != nil {
 		x.Holder, x.PreferredHolder = ptr.Deref(f.Lease.Spec.HolderIdentity, ""), ptr.Deref(f.Lease.Spec.PreferredHolder, "")
@@ -214,7 +217,7 @@ func revoked(x *election.Explanation) string {
 
 // Of explains the coordinator's decision about a lease.
 func Of(v *snapshot.View, key types.NamespacedName) *Explanation {
-	x := New(v.Explain(key))
+	x := New(v.Explain(key), v.Pod)
 	x.asOf = v.AsOf
 	return x
 }

@@ -118,7 +118,7 @@ func (w *world) act(silent ...string) election.Decision {
 }
 
 func (w *world) explain() *Explanation {
-	return New(election.Explain(&w.Snapshot))
+	return New(election.Explain(&w.Snapshot), noPods)
 }
 
 func (w *world) wantReasons(want map[string]string) {

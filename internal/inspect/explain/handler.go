@@ -36,7 +36,7 @@ const HandlerPath = "/debug/leases"
 // HandlerPath/{namespace}/{name} explains one, as text, or with ?o=json or ?o=yaml. Mount it at HandlerPath and at
 // HandlerPath+"/" on the metrics server, which authorizes requests. explanations yields those of all leases that have
 // candidates, in order.
-func Handler(explanations iter.Seq[*election.Explanation]) http.Handler {
+func Handler(explanations iter.Seq[*election.Explanation], pods PodLookup) http.Handler {
 	mux := http.NewServeMux()
 	list := func(w http.ResponseWriter, r *http.Request) {
 		writeList(w, r, explanations, http.StatusOK)
@@ -55,7 +55,7 @@ func Handler(explanations iter.Seq[*election.Explanation]) http.Handler {
 		key := types.NamespacedName{Namespace: r.PathValue("namespace"), Name: r.PathValue("name")}
 		for x := range explanations {
 			if x.Key == key {
-				writeOne(w, x, format)
+				writeOne(w, New(x, pods), format)
 				return
 			}
 		}
@@ -73,9 +73,9 @@ var contentTypes = map[console.Format]string{
 	console.YAML: "application/yaml",
 }
 
-func writeOne(w http.ResponseWriter, x *election.Explanation, format console.Format) {
+func writeOne(w http.ResponseWriter, x *Explanation, format console.Format) {
 	var b bytes.Buffer
-	if err := Print(&b, format, New(x)); err != nil {
+	if err := Print(&b, format, x); err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}

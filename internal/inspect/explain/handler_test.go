@@ -30,7 +30,7 @@ func TestHandler(t *testing.T) {
 	w := newWorld(t, "1.36.0", "1.37.0")
 	w.hold("n1")
 	x := w.explain()
-	handler := Handler(func(yield func(*election.Explanation) bool) { yield(election.Explain(&w.Snapshot)) })
+	handler := Handler(func(yield func(*election.Explanation) bool) { yield(election.Explain(&w.Snapshot)) }, noPods)
 	of := func(format console.Format) string {
 		var b strings.Builder
 		if err := Print(&b, format, x); err != nil {

@@ -103,6 +103,9 @@ func (x *Explanation) text(limit int) []byte {
 	if x.PreferredHolder != "" {
 		head = append(head, []string{"Preferred:", x.PreferredHolder})
 	}
+	if x.ProofOfDeath != nil {
+		head = append(head, []string{"Failover:", x.ProofOfDeath.Sentence})
+	}
 	if x.Selector != "" {
 		head[1][1] = strings.Replace(head[1][1], sourceText(strategy.SourceCandidates), "the default", 1)
 		head = append(head, []string{"Pods:", x.Selector})

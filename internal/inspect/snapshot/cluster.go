@@ -260,6 +260,8 @@ type View struct {
 	AsOf string
 	// Ledger is what a coordinator would know of the cluster.
 	Ledger *ledger.Ledger
+
+	pods map[string]map[string]*corev1.Pod
 }
 
 // At returns the cluster as it is at that time.
@@ -274,7 +276,7 @@ func (c *Cluster) At(now time.Time, settings *election.Settings) *View {
 			l.SeePods(key, a, pods, now)
 		}
 	}
-	return &View{Now: now, Settings: &adopting, Ledger: l}
+	return &View{Now: now, Settings: &adopting, Ledger: l, pods: c.pods}
 }
 
 // Explain returns what is known of a lease, and what a coordinator would do.

@@ -87,6 +87,24 @@ func (c *Cluster) FetchPods(ctx context.Context, api corev1client.PodsGetter, na
 	return nil
 }
 
+// FetchLabelledPods reads the Pods that opt in to proof of death.
+func (c *Cluster) FetchLabelledPods(ctx context.Context, api corev1client.PodsGetter, namespace string) error {
+	err := c.FetchPods(ctx, api, namespace, metav1.ListOptions{LabelSelector: v1alpha1.CandidateLabel + "=true"})
+	if err == nil && c.pods[namespace] == nil {
+		c.pods[namespace] = map[string]*corev1.Pod{}
+	}
+	return err
+}
+
+// Pod returns one of the Pods that were read, or nil. It returns an error if those of the namespace were not read.
+func (v *View) Pod(name types.NamespacedName) (*corev1.Pod, error) {
+	pods, read := v.pods[name.Namespace]
+	if !read {
+		return nil, fmt.Errorf("the Pods of namespace %s are not in the dump, or could not be listed", name.Namespace)
+	}
+	return pods[name.Name], nil
+}
+
 // FetchHolderPod reads the Pods that HolderPod chooses from.
 func (c *Cluster) FetchHolderPod(ctx context.Context, api corev1client.PodsGetter, l *coordinationv1.Lease) error {
 	host, _, _ := strings.Cut(protocol.HolderOf(l), "_")

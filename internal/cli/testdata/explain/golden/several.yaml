@@ -4,6 +4,10 @@ lease: kube-system/kube-controller-manager
 lookAgainAt: "2026-03-02T10:00:12.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
+proofOfDeath:
+  available: false
+  reason: PodNotNamed
+  sentence: 'no proof of death: the holder does not name its Pod'
 ranking:
 - admissible: true
   keys:
@@ -46,6 +50,10 @@ lease: kube-system/kube-scheduler
 lookAgainAt: "2026-03-02T10:00:12.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
+proofOfDeath:
+  available: false
+  reason: PodNotNamed
+  sentence: 'no proof of death: the holder does not name its Pod'
 ranking:
 - admissible: true
   keys:
@@ -91,6 +99,10 @@ lease: other/kube-scheduler
 lookAgainAt: "2026-03-02T10:00:12.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
+proofOfDeath:
+  available: false
+  reason: PodNotNamed
+  sentence: 'no proof of death: the holder does not name its Pod'
 ranking:
 - admissible: true
   keys:

@@ -1,0 +1,162 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+// renewalAt is a renewal by a holder in Pod web that states that container.
+func renewalAt(seconds int64, container string) Lease {
+	return Lease{Exists: true, Holder: "a", Token: "1", Acquired: 1, Renewed: Stamp(seconds*1e6 + 500), HolderPod: Pod{"web", "uid", container}.Of("a")}
+}
+
+// podWith is Pod web, whose container main has that status.
+func podWith(status corev1.ContainerStatus) *corev1.Pod {
+	status.Name = "main"
+	return &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{UID: "uid", Labels: map[string]string{v1alpha1.CandidateLabel: "true"}},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main"}}},
+		Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{status}},
+	}
+}
+
+func TestHolderContainer(t *testing.T) {
+	type edits = []func(*corev1.Pod)
+	statesMain := []corev1.EnvVar{{Name: ContainerVariable, Value: "main"}}
+	second := func(p *corev1.Pod) {
+		p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: "reports"})
+		p.Status.ContainerStatuses = append(p.Status.ContainerStatuses, corev1.ContainerStatus{Name: "reports"})
+	}
+	sidecar := func(p *corev1.Pod) {
+		p.Spec.InitContainers = []corev1.Container{{Name: "proxy", RestartPolicy: new(corev1.ContainerRestartPolicyAlways)}}
+	}
+	setup := func(p *corev1.Pod) { p.Spec.InitContainers = []corev1.Container{{Name: "setup", Env: statesMain}} }
+	debugged := func(p *corev1.Pod) {
+		p.Spec.EphemeralContainers = []corev1.EphemeralContainer{{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: "debug"}}}
+	}
+	annotated := func(name string) func(*corev1.Pod) {
+		return func(p *corev1.Pod) { p.Annotations = map[string]string{v1alpha1.ContainerAnnotation: name} }
+	}
+	variableIn := func(i int) func(*corev1.Pod) { return func(p *corev1.Pod) { p.Spec.Containers[i].Env = statesMain } }
+	for _, tt := range []struct {
+		name, stated string
+		edits        edits
+		want         NoProof
+	}{
+		{"the only container", "", nil, ""},
+		{"the only container, stated", "main", nil, ""},
+		{"the only container, and an unrelated variable", "backups", nil, ""},
+		{"the only container, and a variable that is no name", "My Blobs", nil, ""},
+		{"the only container after an init container", "", edits{setup}, ""},
+		{"an init container with copied variables", "main", edits{setup}, ""},
+		{"stated and annotated", "main", edits{second, annotated("main"), variableIn(0)}, ""},
+		{"stated and annotated beside a sidecar", "main", edits{sidecar, annotated("main")}, ""},
+		{"stated beside a debug container", "main", edits{debugged}, ""},
+		{"annotated, but not stated", "", edits{second, annotated("main")}, ContainerAmbiguous},
+		{"annotated, and an unrelated variable", "backups", edits{second, annotated("main")}, ContainerAmbiguous},
+		{"two containers state the same name", "main", edits{second, annotated("main"), variableIn(0), variableIn(1)}, ContainerAmbiguous},
+		{"not stated beside a sidecar", "", edits{sidecar, annotated("main")}, ContainerAmbiguous},
+		{"not stated beside a debug container", "", edits{debugged}, ContainerAmbiguous},
+		{"stated, but not annotated", "main", edits{second}, ContainerNotAnnotated},
+		{"another container is annotated", "reports", edits{second, annotated("main")}, ContainerNotAnnotated},
+		{"in an init container", "setup", edits{setup}, ContainerNotReported},
+		{"in a sidecar", "proxy", edits{sidecar, annotated("proxy")}, ContainerNotReported},
+		{"in a debug container", "debug", edits{debugged}, ContainerNotReported},
+		{"without the label", "", edits{func(p *corev1.Pod) { p.Labels = nil }}, PodNotLabelled},
+		{"another Pod of that name", "", edits{func(p *corev1.Pod) { p.UID = "other" }}, PodUIDDiffers},
+		{"with hostPID", "", edits{func(p *corev1.Pod) { p.Spec.HostPID = true }}, ProcessesShared},
+		{"with shared processes", "", edits{func(p *corev1.Pod) { p.Spec.ShareProcessNamespace = new(true) }}, ProcessesShared},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			pod := podWith(corev1.ContainerStatus{})
+			for _, edit := range tt.edits {
+				edit(pod)
+			}
+			var want *corev1.ContainerStatus
+			if tt.want == "" {
+				want = &pod.Status.ContainerStatuses[0]
+			}
+			if status, got := HolderContainer(renewalAt(10, tt.stated), pod); got != tt.want || status != want {
+				t.Errorf("got %v and %q, want %v and %q", status, got, want, tt.want)
+			}
+		})
+	}
+}
+
+func running(id string, last corev1.ContainerState) corev1.ContainerStatus {
+	return corev1.ContainerStatus{ContainerID: id, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}, LastTerminationState: last}
+}
+
+func exitOf(id string, started, finished int64, code int32, reason string) corev1.ContainerState {
+	return corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
+		ContainerID: id, ExitCode: code, Reason: reason, StartedAt: metav1.NewTime(time.Unix(started, 0)), FinishedAt: metav1.NewTime(time.Unix(finished, 0)),
+	}}
+}
+
+func TestOnlyObservedExitsAreProof(t *testing.T) {
+	for _, tt := range []struct {
+		name, id string
+		code     int32
+		reason   string
+		proof    bool
+	}{
+		{"success", "c1", 0, "Completed", true},
+		{"a failure", "c1", 1, "Error", true},
+		{"the highest ordinary code", "c1", 254, "Error", true},
+		{"out of memory", "c1", 137, "OOMKilled", true},
+		{"CRI-O cannot ask its runtime, or containerd cannot clean up after a shim", "c1", 255, "Error", false},
+		{"the same, after a child ran out of memory", "c1", 255, "OOMKilled", false},
+		{"CRI-O has no exit code", "c1", -1, "Error", false},
+		{"containerd finds no task after its restart", "c1", 255, "Unknown", false},
+		{"Docker has no time of exit", "c1", 128, "ContainerCannotRun", false},
+		{"the kubelet cannot find the container", "", 137, "ContainerStatusUnknown", false},
+		{"the kubelet restarts all containers", "", 137, "RestartingAllContainers", false},
+		{"the kubelet assumes success", "", 0, "Completed", false},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			exit := exitOf(tt.id, 5, 12, tt.code, tt.reason)
+			for _, report := range []corev1.ContainerStatus{{State: exit}, running("c2", exit)} {
+				var w Witness
+				w.Exited(renewalAt(10, ""), podWith(running("c1", corev1.ContainerState{})))
+				if got := w.Exited(renewalAt(12, ""), podWith(report)); got != tt.proof {
+					t.Errorf("proof by %v: %t", &report, got)
+				}
+			}
+		})
+	}
+}
+
+// After a made-up exit the holder runs on, and the kubelet starts other containers beside it. Their exits are real.
+func TestExitsBesideALostContainer(t *testing.T) {
+	madeUp, second, third := exitOf("c1", 5, 12, 255, "Error"), exitOf("c2", 14, 18, 1, "Error"), exitOf("c3", 20, 24, 1, "Error")
+	reports := []corev1.ContainerStatus{
+		running("c1", corev1.ContainerState{}), {State: madeUp}, running("c2", madeUp), running("c2", madeUp),
+		{State: second, LastTerminationState: madeUp}, running("c3", second), running("c3", second), {State: third, LastTerminationState: second},
+	}
+	var fromTheStart, fromSecondContainer Witness
+	for i, report := range reports {
+		renewal := renewalAt(int64(10+2*i), "")
+		if fromTheStart.Exited(renewal, podWith(report)) || i >= 2 && fromSecondContainer.Exited(renewal, podWith(report)) {
+			t.Errorf("report %d is taken for proof", i)
+		}
+	}
+}

@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
 
@@ -79,7 +80,7 @@ func connect(c Cluster, flags *pflag.FlagSet, command string) (config *rest.Conf
 	if namespace, _, err = loader.Namespace(); err != nil {
 		return nil, "", doing("finding the context's namespace", err)
 	}
-	return config, namespace, nil
+	return httpclient.Config(config), namespace, nil
 }
 
 // given returns the value of a flag; "" if there is no such flag.

@@ -80,6 +80,30 @@ func Run(ctx context.Context, o *config.Configuration, log io.Writer) error {
 		// The heap is nearly all long-lived, and Go's default would double it.
 		debug.SetGCPercent(40)
 	}
+	// The release of the lock may take half the renew deadline.
+	return abandonAfter(ctx, o.RenewDeadline/2+3*time.Second, logger, func() error { return run(ctx, o, logger, setVerbosity) })
+}
+
+// abandonAfter returns what work returns, but waits only for grace once ctx is done. Not all can be cancelled, such as reading a
+// kubeconfig from a file system that hangs.
+func abandonAfter(ctx context.Context, grace time.Duration, logger logr.Logger, work func() error) error {
+	result := make(chan error, 1)
+	go func() { result <- work() }()
+	select {
+	case err := <-result:
+		return err
+	case <-ctx.Done():
+	}
+	select {
+	case err := <-result:
+		return err
+	case <-time.After(grace):
+		logger.Info("Coordinator did not stop in time; exiting, and leaving its lock to expire", "waited", grace.String())
+		return nil
+	}
+}
+
+func run(ctx context.Context, o *config.Configuration, logger logr.Logger, setVerbosity func(int)) error {
 	prober := capabilities.NewProber()
 	server, err := transport.NewServer(func() (*rest.Config, error) { return restConfig(o) }, prober.Wake)
 	if err != nil {

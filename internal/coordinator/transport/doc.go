@@ -17,7 +17,8 @@
 // lasts for seconds.
 //
 // Guarantees:
-//   - Each request except watches ends after RequestTimeout, and a dead connection after 6 s, with everything that waits on it.
+//   - Each request except watches ends after RequestTimeout, even if it waits for a credential plugin.
+//   - A dead connection ends after 6 s, with everything that waits on it.
 //   - A connection to a server that answers nothing any more, although it is there, is given up with the first request that
 //     runs out of time on it.
 //   - That also holds while there is nothing to request, and replaced credentials are used within seconds: see Watchdog.

@@ -123,13 +123,11 @@ func (t *reloading) transport() (http.RoundTripper, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if current := t.server.current.Load(); current != t.builtFrom {
-		config := Config(current, t.server.restarted)
-		config.Dial = connrotation.NewDialerWithTracker(config.Dial, t.server.open).DialContext
-		next, err := rest.TransportFor(config)
+		next, err := newTransport(current, t.server.open)
 		if err != nil {
 			return nil, err
 		}
-		t.builtFrom, t.next = current, next
+		t.builtFrom, t.next = current, newCutOff(impatient{next}, t.server.restarted)
 	}
 	return t.next, nil
 }

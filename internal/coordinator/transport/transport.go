@@ -27,6 +27,9 @@ import (
 
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/connrotation"
+
+	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
 )
 
 // silence is how long a connection may be silent before the API server is asked for a sign of life, and how long that may
@@ -37,43 +40,44 @@ const silence = 3 * time.Second
 // RequestTimeout limits every request except watches.
 const RequestTimeout = 10 * time.Second
 
-// Config returns the configuration for clients whose requests end in time. restarted is called when the API server seems to
-// have restarted.
-func Config(config *rest.Config, restarted func()) *rest.Config {
+// newTransport returns a transport whose requests end in time, together with their connection if that is dead. Otherwise, they
+// would wait for minutes on a silently lost connection. Its connections are added to open.
+func newTransport(config *rest.Config, open *connrotation.ConnectionTracker) (http.RoundTripper, error) {
 	config = rest.CopyConfig(config)
-	endWithConnections(config)
-	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return newCutOff(impatient{next}, restarted) })
-	return config
-}
-
-// endWithConnections makes every request of config's clients end in time, together with its connection if that is dead.
-// Otherwise, requests would wait for minutes on a silently lost connection.
-func endWithConnections(config *rest.Config) {
-	config.Dial = linking((&net.Dialer{
+	config.Dial = connrotation.NewDialerWithTracker(linking((&net.Dialer{
 		Timeout: 2 * silence,
 		// For HTTP/1.1, where only the kernel can tell a quiet watch from a dead one.
 		KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: silence, Interval: silence, Count: 2},
-	}).DialContext)
+	}).DialContext), open).DialContext
 	if config.Proxy == nil {
 		// This is the default. Setting it keeps client-go from sharing the transport with other clients of this process.
 		config.Proxy = http.ProxyFromEnvironment
 	}
+	var connections *http.Transport
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper {
-		d := deadlines{next: next}
-		for wrapped := next; wrapped != nil && d.connections == nil; {
-			switch t := wrapped.(type) {
-			case *http.Transport:
-				t.TLSHandshakeTimeout = 2 * silence
-				t.HTTP2 = &http.HTTP2Config{SendPingTimeout: silence, PingTimeout: silence}
-				d.connections = t
-			case utilnet.RoundTripperWrapper:
-				wrapped = t.WrappedRoundTripper()
-			default:
-				wrapped = nil
-			}
+		if connections = ownerOfConnections(next); connections != nil {
+			connections.TLSHandshakeTimeout = 2 * silence
+			connections.HTTP2 = &http.HTTP2Config{SendPingTimeout: silence, PingTimeout: silence}
 		}
-		return d
+		return next
 	})
+	// Deadlines go around client-go's own wrappers, so that they also cover the wait for credentials.
+	next, err := httpclient.TransportFor(config)
+	if err != nil {
+		return nil, err
+	}
+	return deadlines{next, connections}, nil
+}
+
+// ownerOfConnections returns the transport below all wrappers; nil if it is not known.
+func ownerOfConnections(wrapped http.RoundTripper) *http.Transport {
+	switch t := wrapped.(type) {
+	case *http.Transport:
+		return t
+	case utilnet.RoundTripperWrapper:
+		return ownerOfConnections(t.WrappedRoundTripper())
+	}
+	return nil
 }
 
 // deadlines is a transport that gives a deadline to each request without one. A watch only has to begin in time.

@@ -31,6 +31,7 @@ import (
 
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/connrotation"
 )
 
 // lossy is a listener whose connections can be lost silently: nothing arrives at either end any more.
@@ -94,11 +95,11 @@ func (c *lossyConn) Read(b []byte) (int, error) {
 func getFrom(t *testing.T, server *httptest.Server) func(ctx context.Context, query string) (*http.Response, error) {
 	t.Helper()
 	config := &rest.Config{Host: server.URL, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
-	endWithConnections(config)
-	client, err := rest.HTTPClientFor(config)
+	transport, err := newTransport(config, connrotation.NewConnectionTracker())
 	if err != nil {
 		t.Fatal(err)
 	}
+	client := &http.Client{Transport: transport}
 	return func(ctx context.Context, query string) (*http.Response, error) {
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, server.URL+query, nil)
 		if err != nil {

@@ -23,16 +23,22 @@ import (
 
 	"github.com/go-logr/logr"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
 )
 
 // checkPeriod is the time between two checks of the watchdog. A stuck server is left after two periods and RequestTimeout at most.
 const checkPeriod = 4 * time.Second
 
+// pluginPatience is how long a credential plugin may be slow before it counts as hanging.
+const pluginPatience = time.Minute
+
 // Watchdog reloads credentials, and notices an API server that accepts connections but no longer works. Watches on such a server
 // are silent, as they are in an idle cluster, and only a request tells the two apart. Its fields must be set.
 type Watchdog struct {
 	Server *Server
-	// Events counts the changes that the watches have shown. While that grows, the watchdog sends no request.
+	// Events counts the changes that the watches have shown. While that grows, the watchdog sends no request, unless it
+	// has to check credentials.
 	Events func() uint64
 	// Read reads an object from the server's storage, on the connection of the watches.
 	Read   func(context.Context) error
@@ -40,6 +46,8 @@ type Watchdog struct {
 
 	mu      sync.Mutex
 	failure error
+	// blockedSince is when reads began to fail for want of credentials; zero unless the last one did.
+	blockedSince time.Time
 }
 
 // NeedLeaderElection tells the manager to start this runnable at once.
@@ -47,14 +55,24 @@ func (w *Watchdog) NeedLeaderElection() bool { return false }
 
 // Start checks until ctx is done.
 func (w *Watchdog) Start(ctx context.Context) error {
+	// Reading a file cannot be cancelled, so neither the checks nor the shutdown wait for it.
+	go w.reloadCredentials(ctx)
 	var seen uint64
-	var reported string
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(checkPeriod):
+	for nextPeriod(ctx) {
+		// A watch outlives the credentials that it began with.
+		doubtful := w.expired() || w.Server.current.Load().ExecProvider != nil || w.Problem() != nil
+		events := w.Events()
+		if events == seen || doubtful {
+			w.read(ctx)
 		}
+		seen = events
+	}
+	return nil
+}
+
+func (w *Watchdog) reloadCredentials(ctx context.Context) {
+	var reported string
+	for nextPeriod(ctx) {
 		changed, err := w.Server.reload()
 		if changed {
 			w.Logger.Info("Credentials reloaded")
@@ -62,13 +80,16 @@ func (w *Watchdog) Start(ctx context.Context) error {
 			w.Logger.Error(err, "Could not reload the credentials; keeping the current ones")
 		}
 		reported = fmt.Sprint(err)
+	}
+}
 
-		// A watch outlives the certificate that it began with.
-		events := w.Events()
-		if events == seen || w.expired() || w.Problem() != nil {
-			w.read(ctx)
-		}
-		seen = events
+// nextPeriod waits for checkPeriod. It returns false if ctx is done first.
+func nextPeriod(ctx context.Context) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(checkPeriod):
+		return true
 	}
 }
 
@@ -90,6 +111,11 @@ func (w *Watchdog) read(ctx context.Context) {
 		w.Logger.Error(err, "Could not read from the API server; retrying")
 	}
 	w.failure = err
+	if !errors.Is(err, httpclient.ErrNoCredentials) {
+		w.blockedSince = time.Time{}
+	} else if w.blockedSince.IsZero() {
+		w.blockedSince = time.Now()
+	}
 }
 
 func (w *Watchdog) expired() bool {
@@ -107,9 +133,15 @@ func (w *Watchdog) Problem() error {
 	return nil
 }
 
-// NeedsRestart returns an error while the server rejects an expired certificate. A container does not see that a file which is
-// mounted by itself was replaced, until it restarts.
+// NeedsRestart returns an error while only a restart can bring credentials. client-go neither ends a hanging plugin nor starts
+// another, and a container does not see that a file which is mounted by itself was replaced.
 func (w *Watchdog) NeedsRestart() error {
+	w.mu.Lock()
+	since := w.blockedSince
+	w.mu.Unlock()
+	if !since.IsZero() && time.Since(since) >= pluginPatience {
+		return fmt.Errorf("%w for %s", httpclient.ErrNoCredentials, time.Since(since).Round(time.Second))
+	}
 	if w.expired() && apierrors.IsUnauthorized(w.Problem()) {
 		return fmt.Errorf("the client certificate expired at %s", w.Server.CertificateExpiry().UTC().Format(time.RFC3339))
 	}

@@ -19,31 +19,107 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-func TestHangingPlugin(t *testing.T) {
-	server := httptest.NewTLSServer(http.NotFoundHandler())
-	defer server.Close()
-	// It hangs until the test has removed its folder.
-	client, err := For(&rest.Config{Host: server.URL, ExecProvider: &clientcmdapi.ExecConfig{
+// withPlugin returns a configuration whose credential plugin hangs until release is called, or the test ends.
+func withPlugin(t *testing.T, handler http.HandlerFunc) (config *rest.Config, release func()) {
+	server := httptest.NewTLSServer(handler)
+	t.Cleanup(server.Close)
+	hang := filepath.Join(t.TempDir(), "hang")
+	if err := os.Mkdir(hang, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	const script = `while [ -d "$0" ]; do sleep 0.05; done
+echo '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":{"token":"secret"}}'`
+	return &rest.Config{Host: server.URL, TLSClientConfig: rest.TLSClientConfig{Insecure: true}, ExecProvider: &clientcmdapi.ExecConfig{
 		APIVersion: "client.authentication.k8s.io/v1", InteractiveMode: clientcmdapi.NeverExecInteractiveMode,
-		Command: "sh", Args: []string{"-c", `while [ -d "$0" ]; do sleep 0.1; done`, t.TempDir()},
-	}})
+		Command: "sh", Args: []string{"-c", script, hang},
+	}}, func() { _ = os.Remove(hang) }
+}
+
+func get(ctx context.Context, client *http.Client, url string, timeout time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return err
+	}
+	response, err := client.Do(request)
+	if err != nil {
+		return err
+	}
+	return response.Body.Close()
+}
+
+func TestHangingPlugin(t *testing.T) {
+	for name, newClient := range map[string]func(*rest.Config) (*http.Client, error){
+		"For":    For,
+		"Config": func(c *rest.Config) (*http.Client, error) { return rest.HTTPClientFor(Config(c)) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			served := make(chan string, 2*maxAbandoned)
+			config, release := withPlugin(t, func(_ http.ResponseWriter, r *http.Request) {
+				served <- r.URL.Path + " " + r.Header.Get("Authorization") + " " + r.Header.Get("Impersonate-User")
+			})
+			config.Impersonate.UserName = "alice"
+			client, err := newClient(config)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for range maxAbandoned {
+				if err := get(t.Context(), client, config.Host+"/late", time.Millisecond); !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, ErrNoCredentials) {
+					t.Fatalf("the request ended with %v", err)
+				}
+			}
+			if err := get(t.Context(), client, config.Host+"/late", time.Hour); !errors.Is(err, ErrNoCredentials) {
+				t.Fatalf("one request too many ended with %v", err)
+			}
+			release()
+			if err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
+				return get(ctx, client, config.Host+"/again", time.Minute) == nil, nil
+			}); err != nil {
+				t.Fatalf("no recovery: %v", err)
+			}
+			if got := <-served; got != "/again Bearer secret alice" || len(served) > 0 {
+				t.Errorf("the server got %q and %d more", got, len(served))
+			}
+		})
+	}
+}
+
+// Requests that wait for the server neither hold up others, nor are blamed on the plugin.
+func TestSlowServer(t *testing.T) {
+	arrived := make(chan struct{}, maxAbandoned+1)
+	config, release := withPlugin(t, func(_ http.ResponseWriter, r *http.Request) {
+		arrived <- struct{}{}
+		<-r.Context().Done()
+	})
+	release()
+	client, err := For(config)
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	response, err := client.Transport.RoundTrip(httptest.NewRequestWithContext(ctx, http.MethodGet, server.URL, nil))
-	if err == nil {
-		_ = response.Body.Close()
+	ctx, end := context.WithCancelCause(t.Context())
+	var requests sync.WaitGroup
+	for range cap(arrived) {
+		requests.Go(func() {
+			if err := get(ctx, client, config.Host, time.Hour); err == nil || errors.Is(err, ErrNoCredentials) {
+				t.Errorf("the request ended with %v", err)
+			}
+		})
 	}
-	if !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("the request ended with %v", err)
+	for range cap(arrived) {
+		<-arrived
 	}
+	end(context.DeadlineExceeded)
+	requests.Wait()
 }

@@ -30,12 +30,16 @@ type absence struct {
 	At      time.Time `json:"at"`
 }
 
+func absenceOf(c *Candidate, now time.Time) absence {
+	return absence{Pod: c.Name, Started: c.Renewed.UTC(), At: second(now)}
+}
+
 func (a absence) of(c *Candidate) bool { return a.Pod == c.Name && a.Started.Equal(c.Renewed) }
 
 // markAbsent enters that the Pod's present container does not compete.
 func (r *record) markAbsent(c *Candidate, now time.Time) {
 	if !c.Renewed.IsZero() {
-		r.Absences = append(withoutPod(r.Absences, c.Name), absence{Pod: c.Name, Started: c.Renewed.UTC(), At: second(now)})
+		r.Absences = append(withoutPod(r.Absences, c.Name), absenceOf(c, now))
 	}
 }
 

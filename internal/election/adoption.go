@@ -133,7 +133,8 @@ func (s *Snapshot) judgeAcquisition(r *record) {
 	// An outage makes a claim expire and a reservation lapse, through no fault of a Pod.
 	undisturbed := former != "" && !s.Observed.Interrupted.After(p.renewed)
 	lapsed := !slices.Contains(reserved, holder)
-	r.Trial = trial{}
+	revokedFor := r.RevokedFor
+	r.Trial, r.RevokedFor = trial{}, absence{}
 	r.Absences = slices.DeleteFunc(withoutPod(r.Absences, holder), func(a absence) bool {
 		return !slices.ContainsFunc(s.Candidates, func(c Candidate) bool { return a.of(&c) })
 	})
@@ -141,7 +142,7 @@ func (s *Snapshot) judgeAcquisition(r *record) {
 		switch c := &s.Candidates[i]; {
 		case c.Name == holder:
 		case c.Name == former && p.why == ReasonExpired && c.Renewed.Before(p.stamp),
-			c.Name != former && c.Name == t.Candidate && lapsed && !c.Renewed.After(t.At),
+			lapsed && revokedFor.of(c),
 			c.Name != former && undisturbed && lapsed && slices.Contains(reserved, c.Name) && !c.Observed.aliveSince.After(p.ended):
 			r.markAbsent(c, s.Now)
 		}

@@ -96,7 +96,7 @@ func (o *Observations) follow(event protocol.Event, before *protocol.Tracker, le
 		o.releasedBy, o.lastReleaser, o.lastRelease = former, former, now
 	case o.Claim.Holder != former:
 		o.HolderSince, o.releasedBy, o.preferred, o.ignoredUntil = now, "", "", time.Time{}
-	case event == protocol.Renewed && o.preferred != "" && protocol.PreferredOf(lease) == "" && protocol.PreferredOf(previous) != "":
+	case event == protocol.Renewed && o.preferred != "" && protocol.PreferredOf(lease) == "" && protocol.PreferredOf(previous) != "" && l.Token == before.Held.Token:
 		// It renewed and removed preferredHolder: this elector knows nothing of the end of a term.
 		o.preferred, o.ignoredUntil = "", now.Add(ignoredHoldOff)
 	}

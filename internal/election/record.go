@@ -43,6 +43,8 @@ type record struct {
 	Trial trial `json:"trial,omitzero"`
 	// Absences are the Pods of an adopted lease that did not compete when they should have.
 	Absences []absence `json:"absences,omitempty"`
+	// RevokedFor is the Pod for which the holder was revoked, until the lease has a new holder.
+	RevokedFor absence `json:"revokedFor,omitzero"`
 }
 
 // origin is a candidate, and what stays the same when its process restarts under a new name.
@@ -165,6 +167,9 @@ func (s *Snapshot) recordAfter(d Decision) record {
 		return r
 	}
 	s.judgeHolder(&r, d)
+	if i := slices.IndexFunc(s.Candidates, func(c Candidate) bool { return c.Name == d.Candidate }); d.Action == Revoke && s.Adoption != nil && i >= 0 {
+		r.RevokedFor = absenceOf(&s.Candidates[i], s.Now)
+	}
 	if t := r.Trial; t.Candidate != "" && (t.Candidate != d.Candidate || d.Action == ClearPreferred) {
 		// The hand-off is called off before the successor has led.
 		switch {

@@ -51,9 +51,9 @@ func (t *Tracker) followDispute(event Event, l Lease, now time.Time) {
 	switch {
 	case event != Unchanged:
 		t.Dispute = Undisputed
-	case t.Dispute == Disputed && canRenew && t.renewalInterval() > 0:
+	case t.Dispute == Disputed && canRenew && t.pace().interval() > 0:
 		t.Dispute = Probing
-		t.Claim.Seen, t.Claim.Duration = now, min(max(2*t.renewalInterval(), minProbe), t.Wait())
+		t.Claim.Seen, t.Claim.Duration = now, min(max(2*t.pace().interval(), minProbe), t.Wait())
 	case t.Dispute == Probing && !canRenew:
 		t.Dispute = Disputed
 		t.Gap(now)

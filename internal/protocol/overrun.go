@@ -39,14 +39,17 @@ func (p Pace) after(before, l Lease) Pace {
 	return Pace{Last: time.Duration(l.Renewed-before.Renewed) * time.Microsecond, Previous: p.Last}
 }
 
-// interval returns an upper bound of the retry period; 0 if there is none yet. It takes two intervals, since client-go renews at once
-// after it has begun to lead.
+// interval returns the longer of the two; 0 until there are two, since client-go renews at once after it has begun to lead.
 func (p Pace) interval() time.Duration {
 	if p.Previous == 0 {
 		return 0
 	}
 	return max(p.Last, p.Previous)
 }
+
+// steady reports whether the interval is certain to cover the retry period. A sudden short one may be that of a process that has
+// restarted under the same identity.
+func (p Pace) steady() bool { return p.Previous > 0 && p.Last >= p.Previous/2 }
 
 // NotBefore returns the earliest time at which another holder may be named: when the claim has expired, and its holder has stopped.
 func (t *Tracker) NotBefore() time.Time { return t.Claim.End().Add(t.overrun()) }
@@ -55,7 +58,7 @@ func (t *Tracker) NotBefore() time.Time { return t.Claim.End().Add(t.overrun()) 
 func (t *Tracker) NotBeforeIfRevoked() time.Time { return t.Claim.End().Add(t.overrunAfterEndOfTerm()) }
 
 // KnowsOverrun reports whether the holder's term can be ended without having to assume the worst of its timings.
-func (t *Tracker) KnowsOverrun() bool { return !t.mayOverrun() || t.renewalInterval() > 0 }
+func (t *Tracker) KnowsOverrun() bool { return !t.mayOverrun() || t.pace().steady() }
 
 // overrun returns for how long the holder may work after its claim has expired.
 func (t *Tracker) overrun() time.Duration {
@@ -65,7 +68,7 @@ func (t *Tracker) overrun() time.Duration {
 	case t.TrustStamps, !t.mayOverrun():
 		return 0
 	}
-	return min(t.renewalInterval(), t.longestRetryPeriod())
+	return min(t.pace().interval(), t.longestRetryPeriod())
 }
 
 // overrunAfterEndOfTerm assumes the worst of all that was not observed: a planned hand-off must not overlap with any timings.
@@ -73,10 +76,10 @@ func (t *Tracker) overrunAfterEndOfTerm() time.Duration {
 	switch {
 	case !t.mayOverrun():
 		return 0
-	case t.renewalInterval() == 0:
+	case !t.pace().steady():
 		return t.longestRetryPeriod() + truncation
 	}
-	return min(t.renewalInterval(), t.longestRetryPeriod()) + truncation
+	return min(t.pace().interval(), t.longestRetryPeriod()) + truncation
 }
 
 // mayOverrun reports whether the claim is that of a process that may be at work, and may use client-go.
@@ -88,11 +91,11 @@ func (t *Tracker) mayOverrun() bool {
 	return t.Basis != Appointed && t.Basis != Exited && t.Dispute != Probing
 }
 
-func (t *Tracker) renewalInterval() time.Duration {
+func (t *Tracker) pace() Pace {
 	if t.AssumedInterval > 0 && t.Held.Renewal() {
-		return t.AssumedInterval
+		return Pace{t.AssumedInterval, t.AssumedInterval}
 	}
-	return t.Pace.interval()
+	return t.Pace
 }
 
 func (t *Tracker) longestRetryPeriod() time.Duration {

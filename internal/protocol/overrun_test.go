@@ -26,8 +26,8 @@ func TestEndOfTermCoversEveryTimingOfClientGo(t *testing.T) {
 		deadline := lease - time.Millisecond
 		for retry := step; float64(retry)*clientGoJitter < float64(deadline); retry += step {
 			w := ledBy("a", lease.Truncate(time.Second))
-			// The first renewal follows the take-up at once.
-			for _, interval := range []time.Duration{0, retry, retry, retry} {
+			// The first renewal follows the take-up at once, and so it does after a quick restart.
+			for _, interval := range []time.Duration{0, retry, retry, retry, retry / 10, 0, retry} {
 				w.now = w.now.Add(interval)
 				stops := w.now.Add(retry + deadline)
 				w.renew(lease.Truncate(time.Second))

@@ -99,13 +99,13 @@ func (m *Machine) observe(l *protocol.Lease, consecutive bool, now time.Duration
 	case event == protocol.Released:
 		m.claimEnd = now
 	case event == protocol.Unchanged || l.Holder == "":
-		m.claimEnd = min(m.claimEnd, m.notBefore())
+		m.claimEnd = min(m.claimEnd, m.claims.Claim.End().Sub(clock(0)))
 	case event == protocol.Unexplained && !l.Appointment():
-		m.claimEnd = min(max(m.claimEnd, now+max(l.Claim(), m.config.LeaseDuration)), m.notBefore())
+		m.claimEnd = min(max(m.claimEnd, now+max(l.Claim(), m.config.LeaseDuration)), m.claims.Claim.End().Sub(clock(0)))
 	case event == protocol.Found || !l.Appointment():
-		m.claimEnd = min(now+max(l.Claim(), m.config.LeaseDuration), m.notBefore())
+		m.claimEnd = min(now+max(l.Claim(), m.config.LeaseDuration), m.claims.Claim.End().Sub(clock(0)))
 	default:
-		m.claimEnd = min(now+l.Claim(), m.notBefore())
+		m.claimEnd = min(now+l.Claim(), m.claims.Claim.End().Sub(clock(0)))
 	}
 	switch {
 	case event != protocol.Acquired || !l.InTree():
@@ -119,7 +119,7 @@ func (m *Machine) observe(l *protocol.Lease, consecutive bool, now time.Duration
 func clock(now time.Duration) time.Time { return time.Time{}.Add(now) }
 
 // notBefore is when no claim can be running any more.
-func (m *Machine) notBefore() time.Duration { return m.claims.Claim.End().Sub(clock(0)) }
+func (m *Machine) notBefore() time.Duration { return m.claims.NotBefore().Sub(clock(0)) }
 
 // inherited reports whether the claim was there when the lease was first seen.
 func (m *Machine) inherited() bool { return m.claims.Basis == protocol.Found }
@@ -161,7 +161,11 @@ func (m *Machine) entitled(l *protocol.Lease, now time.Duration) bool {
 	case l.InTree():
 		// The in-tree coordinator relies on the clocks of others. A claim that this process has seen begin is waited
 		// out.
-		return l.Renewed > m.newest && (m.mine || now >= m.othersUntil || !again && (m.inherited() || now >= m.claimEnd))
+		overrun := m.claims.NotBefore().Sub(m.claims.Claim.End())
+		return l.Renewed > m.newest && (m.mine || now >= m.othersUntil || !again && (m.inherited() || now >= m.claimEnd+overrun))
+	case l.Taken:
+		// A plain elector of the same name has acquired it, and has kept the token of an appointment.
+		return false
 	case again && (m.mine || m.inherited()) && before.Appointment() && l.Token == before.Token:
 		// Appointed again, since it has not taken up.
 		return l.Renewed > before.Renewed

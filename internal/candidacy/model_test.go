@@ -996,6 +996,7 @@ func (e *encoder) machine(m *Machine) {
 	e.time(m.claimEnd, 4)
 	e.lease(&m.claims.Held)
 	e.int(int64(m.claims.Basis))
+	e.bits(m.claims.ToldToYield, m.claims.Pace.Last > 0, m.claims.Pace.Previous > 0)
 	e.int(int64(m.claims.Wait() / unit))
 	e.trans(m.claims.Transitions)
 	e.time(m.notBefore(), 0)

@@ -33,11 +33,12 @@ import (
 // Each line of a block called do is something that happens:
 //
 //	run 10s                  time passes
-//	appoint n1 | prefer n2 | clear | revoke n2 | in-tree n1 | ping
+//	appoint n1 | prefer n2 | clear | revoke n2 [26s] | in-tree n1 | ping
 //	                         the coordinator does that
 //	take n2 | renew | release | twin | pause
 //	                         the lease is taken, or renewed or released by whom it names, renewed by another process of this
 //	                         name, annotated
+//	acquire n1               a plain elector takes the lease, and keeps its token
 //	wipe | strip | name n2 | restamp | delete
 //	                         somebody empties its holder or all of it, writes the holder or the renewTime, or deletes it
 //	keep | replace           somebody takes a copy of the lease, and writes it back
@@ -307,11 +308,19 @@ func (s *scenario) play(t *testing.T, d *datadriven.TestData, line string) {
 	case "clear":
 		s.put(func(l *protocol.Lease) { l.Preferred = "" })
 	case "revoke":
-		s.put(func(l *protocol.Lease) { l.Holder, l.Renewed, l.Preferred = "lease-coordinator.dev/revoked", wall, arg })
+		successor, duration, _ := strings.Cut(arg, " ")
+		lasts, _ := time.ParseDuration(duration)
+		s.put(func(l *protocol.Lease) {
+			l.Holder, l.Renewed, l.Preferred, l.Duration = "lease-coordinator.dev/revoked", wall, successor, max(l.Duration, lasts)
+		})
 	case "take":
 		s.put(func(l *protocol.Lease) {
 			l.Exists, l.Holder, l.Acquired, l.Renewed, l.Duration = true, arg, wall-1, wall, 15*time.Second
 			l.Transitions++
+		})
+	case "acquire":
+		s.put(func(l *protocol.Lease) {
+			l.Holder, l.Acquired, l.Renewed, l.Duration, l.Taken = arg, wall+1, wall+1, 15*time.Second, true
 		})
 	case "renew":
 		s.put(func(l *protocol.Lease) { l.Renewed, l.Duration = wall, 15*time.Second })

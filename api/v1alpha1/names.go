@@ -114,6 +114,18 @@ const (
 	ContainerAnnotation = Group + "/container"
 )
 
+// Annotations on an Event about a decision. Programs read them instead of the note, whose wording may change.
+const (
+	// EventReasonAnnotation is the reason of the decision, such as "NotTakenUp".
+	EventReasonAnnotation = Group + "/decision-reason"
+
+	// EventHolderAnnotation is the holder when the decision was made; absent if the lease was vacant.
+	EventHolderAnnotation = Group + "/decision-holder"
+
+	// EventCandidateAnnotation is the candidate that the decision is about; absent if there is none.
+	EventCandidateAnnotation = Group + "/decision-candidate"
+)
+
 // DrainAnnotationPrefix, followed by the name of a node, is an annotation on a Lease that keeps leadership off that node. Its
 // value is JSON: node, and optionally since and until (RFC 3339), reason and allowSkew. A name that does not fit into that of an
 // annotation is replaced by the first 32 hexadecimal digits of its SHA-256.
@@ -173,6 +185,11 @@ func CandidateAnnotations() []string {
 
 // PodAnnotations returns the names of the annotations that have a meaning on a Pod only.
 func PodAnnotations() []string { return []string{ContainerAnnotation} }
+
+// EventAnnotations returns the names of the annotations on an Event about a decision.
+func EventAnnotations() []string {
+	return []string{EventReasonAnnotation, EventHolderAnnotation, EventCandidateAnnotation}
+}
 
 // SignalByAnnotations is the value of SignalAnnotation of a candidate that obeys the annotations on its Lease.
 const SignalByAnnotations = "annotations"

@@ -60,7 +60,7 @@ func monitoring(w io.Writer) error {
 		fmt.Fprintf(w, "| `%s` | %s | %s | %s |\n", d.Name, d.Type, strings.Join(labels, ", "), d.Help)
 	}
 	for _, section := range []struct{ title, text, file, prefix, column string }{
-		{"Events", "Events are on the Lease unless stated otherwise: one for each change, and none for renewals. The note of an event about a decision\nis the decision's sentence.",
+		{"Events", "Events are on the Lease unless stated otherwise: one for each change, and none for renewals. The note of an event about a decision\nis the decision's sentence, for people. Programs read the event's annotations `lease-coordinator.dev/decision-reason`, `lease-coordinator.dev/decision-holder`\n(when the decision was made) and `lease-coordinator.dev/decision-candidate`.",
 			"internal/telemetry/events.go", "Event", "reason"},
 		{"Events about the configuration", "These are on the coordinator's own lock.",
 			"internal/telemetry/configuration.go", "Event", "reason"},

@@ -101,14 +101,21 @@ type Events struct {
 
 // Unhurried returns a recorder that passes each event on after a moment. An event of a hand-off would otherwise reach the API
 // server together with the write by which the next leader takes up, and delay it.
-func Unhurried(r events.EventRecorder) events.EventRecorder { return unhurried{r} }
+func Unhurried(r events.AnnotatedEventRecorder) events.EventRecorder { return unhurried{r} }
 
-type unhurried struct{ events.EventRecorder }
+type unhurried struct{ next events.AnnotatedEventRecorder }
 
 // Eventf implements events.EventRecorder.
 func (u unhurried) Eventf(regarding, related runtime.Object, eventType, reason, action, note string, args ...any) {
+	u.AnnotatedEventf(regarding, related, nil, eventType, reason, action, note, args...)
+}
+
+// AnnotatedEventf implements events.AnnotatedEventRecorder.
+func (u unhurried) AnnotatedEventf(regarding, related runtime.Object, annotations map[string]string, eventType, reason, action, note string, args ...any) {
 	const moment = 100 * time.Millisecond
-	time.AfterFunc(moment, func() { u.EventRecorder.Eventf(regarding, related, eventType, reason, action, note, args...) })
+	time.AfterFunc(moment, func() {
+		u.next.AnnotatedEventf(regarding, related, annotations, eventType, reason, action, note, args...)
+	})
 }
 
 // written emits the event of a decision that changed the lease.
@@ -186,7 +193,24 @@ func (e Events) priorityEnded(about runtime.Object, c *strategy.Candidate) {
 }
 
 func (e Events) emit(lease runtime.Object, eventType, reason string, d election.Decision) {
-	e.note(lease, eventType, reason, string(d.Action), d.Sentence())
+	recorder, annotates := e.Recorder.(events.AnnotatedEventRecorder)
+	if !annotates {
+		e.note(lease, eventType, reason, string(d.Action), d.Sentence())
+		return
+	}
+	recorder.AnnotatedEventf(lease, nil, annotationsOf(d), eventType, reason, string(d.Action), "%s", protocol.Shorten(d.Sentence(), maxNote))
+}
+
+func annotationsOf(d election.Decision) map[string]string {
+	annotations := map[string]string{v1alpha1.EventReasonAnnotation: string(d.Reason)}
+	if d.Holder != "" {
+		// Any client may have written it, at any length.
+		annotations[v1alpha1.EventHolderAnnotation] = protocol.Shorten(d.Holder, maxNote)
+	}
+	if d.Candidate != "" {
+		annotations[v1alpha1.EventCandidateAnnotation] = d.Candidate
+	}
+	return annotations
 }
 
 func (e Events) note(about runtime.Object, eventType, reason, action, note string) {

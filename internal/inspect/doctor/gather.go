@@ -194,24 +194,6 @@ func (g *gatherer) readLeases(ctx context.Context) {
 		func(lease *coordinationv1.Lease) { l.List = append(l.List, lease) }, api.Leases("").List, g.Namespace, api.Leases(g.Namespace).List)
 }
 
-// readEvents reads the coordinators' events on Leases.
-func (g *gatherer) readEvents(ctx context.Context) {
-	events, of := &g.facts.Events, g.objects.Resource(corev1.SchemeGroupVersion.WithResource("events"))
-	_, events.Unknown = listAll(ctx, metav1.ListOptions{FieldSelector: "involvedObject.kind=Lease"}, as(func(e *corev1.Event) {
-		if e.InvolvedObject.Kind != "Lease" || e.ReportingController != coordinatorName {
-			return
-		}
-		told := checks.Event{
-			Namespace: e.InvolvedObject.Namespace, Lease: e.InvolvedObject.Name, Note: e.Message, By: e.ReportingInstance,
-			Count: 1, Last: e.EventTime.Time,
-		}
-		if e.Series != nil {
-			told.Count, told.Last = int(e.Series.Count), e.Series.LastObservedTime.Time
-		}
-		events.List = append(events.List, told)
-	}), of.List, g.Namespace, of.Namespace(g.Namespace).List)
-}
-
 // apiServers counts the kube-apiservers that have a Lease of their own.
 func apiServers(leases []*coordinationv1.Lease) int {
 	n := 0

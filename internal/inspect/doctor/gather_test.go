@@ -250,7 +250,7 @@ func TestGather(t *testing.T) {
 	if len(f.Candidates.List) != 1 || f.Candidates.List[0].LeaseName != "job" || f.Candidates.List[0].Resource != "leasecandidates.coordination.k8s.io" {
 		t.Errorf("candidates %v", f.Candidates)
 	}
-	if want := (checks.Event{Namespace: "apps", Lease: "a", Note: "told", By: "lease-coordinator-x", Count: 3, Last: now}); len(f.Events.List) != 1 || f.Events.List[0].Last.Compare(now) != 0 || f.Events.List[0].Note != want.Note || f.Events.List[0].By != want.By || f.Events.List[0].Count != want.Count {
+	if want := (checks.Event{Namespace: "apps", Lease: "a", By: "lease-coordinator-x", Count: 3, Last: now}); len(f.Events.List) != 1 || f.Events.List[0].Last.Compare(now) != 0 || f.Events.List[0].MissedTakeUp != want.MissedTakeUp || f.Events.List[0].By != want.By || f.Events.List[0].Count != want.Count {
 		t.Errorf("events %+v", f.Events)
 	}
 	if len(f.ServerWarnings) != 1 || !strings.Contains(f.ServerWarnings[0], "v1.39+") {

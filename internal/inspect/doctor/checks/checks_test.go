@@ -387,9 +387,9 @@ func TestOutcomes(t *testing.T) {
 			replaceLease("n1", time.Second, withAnnotation(v1alpha1.StrategyOverrideAnnotation, string(v1alpha1.Sticky)))), want: []string{"lease-strategy-override"}},
 		{name: "an object that cannot be read", change: func(f *Facts) { f.Candidates.Unreadable = []Unreadable{{"apps", "x", native}} }, want: []string{"candidate-unreadable"}, says: "kubectl -n apps delete " + native + " x"},
 		{name: "a candidate that never takes up", change: told(
-			Event{Note: notTakenUp("n2"), By: "c-1", Count: 2, Last: now.Add(-50 * time.Minute)}, Event{Note: notTakenUp("n2"), By: "c-2", Count: 1, Last: now.Add(-3 * time.Minute)},
+			Event{MissedTakeUp: "n2", By: "c-1", Count: 2, Last: now.Add(-50 * time.Minute)}, Event{MissedTakeUp: "n2", By: "c-2", Count: 1, Last: now.Add(-3 * time.Minute)},
 		), want: []string{"candidate-never-takes-up"}, says: "3 times in the last hour, last 3m0s ago"},
-		{name: "a candidate that is appointed again", change: all(told(Event{Note: notTakenUp("n1"), Count: 1, Last: now.Add(-time.Minute)}),
+		{name: "a candidate that is appointed again", change: all(told(Event{MissedTakeUp: "n1", Count: 1, Last: now.Add(-time.Minute)}),
 			replaceLease("n1", time.Second, func(l *coordinationv1.Lease) { l.Spec.AcquireTime = l.Spec.RenewTime })), want: []string{"candidate-never-takes-up"}, says: "1 time in"},
 		{name: "a leader that is newer than a candidate", change: replaceCandidates(newCandidate("apps", "n1", "job"),
 			newCandidate("apps", "n2", "job", func(_ *metav1.ObjectMeta, s *strategy.Spec) { s.EmulationVersion = "1.36.0" })),
@@ -397,12 +397,12 @@ func TestOutcomes(t *testing.T) {
 		{name: "a drained leader", change: replaceLease("n1", time.Second, func(l *coordinationv1.Lease) {
 			metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.DrainAnnotationPrefix+"n1", `{"node":"n1"}`)
 		}), want: []string{"leader-drained"}, says: "n1 is drained"},
-		{name: "a candidate that took up at last", change: told(Event{Note: notTakenUp("n1"), Count: 1, Last: now.Add(-time.Minute)})},
-		{name: "a candidate that is gone", change: told(Event{Note: notTakenUp("n3"), Count: 1, Last: now.Add(-time.Minute)})},
-		{name: "two coordinators decide about one lease", change: all(told(Event{Note: "a", By: "c-1", Count: 1, Last: now.Add(-time.Minute)}, Event{Note: "b", By: "d-1", Count: 1, Last: now.Add(-time.Second)}), func(f *Facts) {
+		{name: "a candidate that took up at last", change: told(Event{MissedTakeUp: "n1", Count: 1, Last: now.Add(-time.Minute)})},
+		{name: "a candidate that is gone", change: told(Event{MissedTakeUp: "n3", Count: 1, Last: now.Add(-time.Minute)})},
+		{name: "two coordinators decide about one lease", change: all(told(Event{By: "c-1", Count: 1, Last: now.Add(-time.Minute)}, Event{By: "d-1", Count: 1, Last: now.Add(-time.Second)}), func(f *Facts) {
 			f.Leases.List = append(f.Leases.List, newLease("other", "lock", ours+"2", 3*time.Second))
 		}), want: []string{"lease-contended", "coordinators-several"}, says: "decided about by c-1, d-1"},
-		{name: "two replicas decided about one lease", change: told(Event{Note: "a", By: "c-1", Count: 1, Last: now.Add(-time.Minute)}, Event{Note: "b", By: "c-2", Count: 1, Last: now.Add(-time.Second)})},
+		{name: "two replicas decided about one lease", change: told(Event{By: "c-1", Count: 1, Last: now.Add(-time.Minute)}, Event{By: "c-2", Count: 1, Last: now.Add(-time.Second)})},
 		{name: "a foreign strategy", change: replaceCandidates(newCandidate("apps", "n1", "job", ofStrategy("example.com/Other"))), want: []string{"strategy-foreign"}, says: `"example.com/Other"`},
 		{name: "one of two asks for a foreign strategy", change: replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", ofStrategy("example.com/Other"))), want: []string{"strategy-unknown"}, says: `n2 asks for strategy "example.com/Other"`},
 		{name: "a better candidate does not last", change: all(
@@ -533,11 +533,6 @@ func told(events ...Event) func(*Facts) {
 			f.Events.List = append(f.Events.List, e)
 		}
 	}
-}
-
-// notTakenUp is the note of an event about a candidate that did not take up.
-func notTakenUp(who string) string {
-	return election.Decision{Action: election.Appoint, Reason: election.ReasonNotTakenUp, Holder: who, Candidate: "n1"}.Sentence()
 }
 
 func labelled(name, instance string) func(*metav1.ObjectMeta, *strategy.Spec) {

@@ -182,8 +182,10 @@ type Events struct {
 // Event is what a coordinator decided about a Lease.
 type Event struct {
 	Namespace, Lease string
-	// Note is the decision's sentence, and By the coordinator's instance.
-	Note, By string
+	// By is the coordinator's instance.
+	By string
+	// MissedTakeUp is the appointee that did not take up, if that was the reason for the decision.
+	MissedTakeUp string
 	// Count is how often it was emitted, and Last when it was emitted last.
 	Count int
 	Last  time.Time

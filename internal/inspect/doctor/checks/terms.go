@@ -94,7 +94,7 @@ func checkTakeUps(x *examination, f *findings) {
 		c := &x.contests[i]
 		missed, last := map[string]int{}, map[string]time.Time{}
 		for _, e := range x.Events.List {
-			if who := election.MissedTakeUp(e.Note); who != "" && e.Namespace == c.key.Namespace && e.Lease == c.key.Name {
+			if who := e.MissedTakeUp; who != "" && e.Namespace == c.key.Namespace && e.Lease == c.key.Name {
 				missed[who] += e.Count
 				if e.Last.After(last[who]) {
 					last[who] = e.Last

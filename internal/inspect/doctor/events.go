@@ -1,0 +1,64 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package doctor
+
+import (
+	"context"
+	"regexp"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+)
+
+// readEvents reads the coordinators' events on Leases.
+func (g *gatherer) readEvents(ctx context.Context) {
+	events, of := &g.facts.Events, g.objects.Resource(corev1.SchemeGroupVersion.WithResource("events"))
+	_, events.Unknown = listAll(ctx, metav1.ListOptions{FieldSelector: "involvedObject.kind=Lease"}, as(func(e *corev1.Event) {
+		if e.InvolvedObject.Kind == "Lease" && e.ReportingController == coordinatorName {
+			events.List = append(events.List, eventOf(e))
+		}
+	}), of.List, g.Namespace, of.Namespace(g.Namespace).List)
+}
+
+func eventOf(e *corev1.Event) checks.Event {
+	event := checks.Event{
+		Namespace: e.InvolvedObject.Namespace, Lease: e.InvolvedObject.Name, By: e.ReportingInstance,
+		MissedTakeUp: missedTakeUp(e), Count: 1, Last: e.EventTime.Time,
+	}
+	if e.Series != nil {
+		event.Count, event.Last = int(e.Series.Count), e.Series.LastObservedTime.Time
+	}
+	return event
+}
+
+// unannotatedMissedTakeUp matches the note of coordinators that do not annotate their events. They are released, so it never changes.
+var unannotatedMissedTakeUp = regexp.MustCompile(`^appoint \S+: (.+?) did not take up its appointment in time`)
+
+// missedTakeUp returns the appointee that did not take up, if that is the reason for the event's decision; otherwise "".
+func missedTakeUp(e *corev1.Event) string {
+	switch election.Reason(e.Annotations[v1alpha1.EventReasonAnnotation]) {
+	case election.ReasonNotTakenUp:
+		return e.Annotations[v1alpha1.EventHolderAnnotation]
+	case "":
+		if match := unannotatedMissedTakeUp.FindStringSubmatch(e.Message); match != nil {
+			return match[1]
+		}
+	}
+	return ""
+}

@@ -38,17 +38,20 @@ const drained = "drained"
 func NewDrain(streams Streams, cluster Cluster) *cobra.Command {
 	o := newOperation(streams, cluster)
 	var reason string
-	var lasts time.Duration
+	var lasts, patience time.Duration
 	command := &cobra.Command{
 		Use:   "drain {NODE | CANDIDATE}",
 		Short: "Move leadership off a node, before it is restarted or upgraded",
 		Long: `drain hands off each coordinated lease that is led from a node, in all namespaces unless --namespace is given. Until 'undrain',
 candidates on the node lead only if no other can, also after they restart. It changes nothing if a lease that is led from the node
-has no other candidate. It warns of leaders on the node that use plain leader election, which it cannot move.` + operationCodes,
+has no other candidate. It warns of leaders on the node that use plain leader election, which it cannot move.
+
+On the last node of the old version, it asks every kube-apiserver for its version. A newer kube-controller-manager or kube-scheduler
+leads only if all answer and none is older, or with --allow-skew.` + operationCodes,
 		Example: `  coordinator drain cp-1 --reason 'upgrade to 1.38'`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			n, err := o.nodeCalled(cmd.Context(), args[0])
+			n, err := o.nodeToDrain(cmd.Context(), args[0], patience)
 			if err != nil {
 				return err
 			}
@@ -60,7 +63,7 @@ has no other candidate. It warns of leaders on the node that use plain leader el
 				warn(streams, "cannot move %s/%s: its leader on %s uses plain leader election; see 'adopt'", l.Namespace, l.Name, n.name)
 			}
 			c, err := o.drain(n, by, protocol.Drain{
-				Node: n.name, Reason: reason, AllowSkew: o.allowSkew,
+				Node: n.name, Reason: reason,
 				Since: n.on.now.UTC().Truncate(time.Second), Until: n.on.after(lasts).UTC().Truncate(time.Second),
 			})
 			if err != nil {
@@ -72,6 +75,7 @@ has no other candidate. It warns of leaders on the node that use plain leader el
 	command.ValidArgsFunction = o.completeNode(func(c election.Standing) bool { return c.Inadmissible == "" && !c.Drained })
 	command.Flags().StringVar(&reason, "reason", "", "Why, for those who read about it later.")
 	command.Flags().DurationVar(&lasts, "for", time.Hour, "When the drain expires, unless 'undrain' ends it first; 0 is never.")
+	command.Flags().DurationVar(&patience, "wait-for-apiservers", 0, "How long to wait for older kube-apiservers to be upgraded, before refusing.")
 	o.addFlags(command)
 	return command
 }
@@ -82,6 +86,7 @@ func (o *operation) drain(n *node, by string, wanted protocol.Drain) (change, er
 	var alone []string
 	for _, x := range n.leases {
 		d, again := wanted, false
+		d.AllowSkew = o.mayBeNewer(x.Key)
 		if i := slices.IndexFunc(x.Drains, func(d protocol.Drain) bool { return d.Node == n.name }); i >= 0 {
 			d.Since, d.AllowSkew, again = x.Drains[i].Since, d.AllowSkew || x.Drains[i].AllowSkew, true
 		}

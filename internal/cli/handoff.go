@@ -34,7 +34,7 @@ const requestLasts = 5 * time.Minute
 // request returns the edit that asks for a hand-off (rule 26), and leaves nothing of an earlier request.
 func (o *operation) request(on *objects, x *election.Explanation, to, by, reason string, holdUntil time.Time) snapshot.Edit {
 	allow := ""
-	if o.allowSkew {
+	if o.mayBeNewer(x.Key) {
 		allow = v1alpha1.HandoffAllowSkewTrue
 	}
 	return snapshot.Edit{Lease: x.Key, Annotations: map[string]*string{

@@ -57,6 +57,13 @@ type operation struct {
 	yes, wait bool
 	timeout   time.Duration
 	allowSkew bool
+	// newerIsSafe are the leases whose newer candidates are known to be no newer than any kube-apiserver.
+	newerIsSafe []types.NamespacedName
+}
+
+// mayBeNewer reports whether the next leader of a lease may be newer than another candidate.
+func (o *operation) mayBeNewer(lease types.NamespacedName) bool {
+	return o.allowSkew || slices.Contains(o.newerIsSafe, lease)
 }
 
 const operationCodes = `
@@ -84,7 +91,7 @@ func (o *operation) addFlags(command *cobra.Command) {
 	fs.BoolVarP(&o.yes, "yes", "y", false, "Do not ask.")
 	fs.BoolVar(&o.wait, "wait", true, "Wait until the new leaders lead.")
 	fs.DurationVar(&o.timeout, "timeout", time.Minute, "How long to wait. What is in progress then goes on.")
-	fs.BoolVar(&o.allowSkew, "allow-skew", false, "Let a candidate lead that is newer than another one.")
+	fs.BoolVar(&o.allowSkew, "allow-skew", false, "Let a candidate lead that is newer than another one, and so perhaps newer than a kube-apiserver.")
 	o.reading.addFlags(command)
 }
 
@@ -242,7 +249,12 @@ func (o *operation) predict(on *objects, c change) ([]*plan.Change, error) {
 		before := slices.ContainsFunc(p.Skews, func(other *plan.Skew) bool {
 			return other.Lease == s.Lease && slices.ContainsFunc(moves, func(m *plan.Change) bool { return m.From == other.Leader })
 		})
-		if !before && !o.allowSkew && slices.ContainsFunc(moves, func(m *plan.Change) bool { return m.Lease == s.Lease && m.To == s.Leader }) {
+		caused := !before && slices.ContainsFunc(moves, func(m *plan.Change) bool { return m.Lease == s.Lease && m.To == s.Leader })
+		switch {
+		case !caused || slices.ContainsFunc(o.newerIsSafe, func(key types.NamespacedName) bool { return key.String() == s.Lease }):
+		case o.allowSkew:
+			warn(o.streams, "--allow-skew lets %s lead %s with version %s beside a candidate of version %s", host(s.Leader), s.Lease, s.Version, s.OldestVersion)
+		default:
 			return nil, refused("%s would lead with version %s beside a candidate of version %s: --allow-skew permits that",
 				host(s.Leader), s.Version, s.OldestVersion)
 		}

@@ -36,7 +36,8 @@ func NewPlan(streams Streams, cluster Cluster) *cobra.Command {
 		Use:   "plan [LEASE] STEP...",
 		Short: "Predict how upgrading nodes will change leadership",
 		Long: `plan simulates an upgrade, or any other sequence of changes, in virtual time and with the coordinator's own rules. It
-prints which leaders will change, to whom, when and why, and whether any was newer than the oldest remaining candidate. If
+prints which leaders will change, to whom, when and why, and whether any was newer than the oldest remaining candidate. It
+does not simulate kube-apiservers, but names the node whose kube-apiserver must be upgraded before leadership leaves it. If
 there is an order of up to 5 steps with fewer changes, it prints that, too. It begins with the cluster as it is, or with -f
 with what 'kubectl get' saved, and writes nothing.
 

@@ -83,6 +83,8 @@ func TestPluginOnDumps(t *testing.T) {
 		{"drain.txt", "../plugin/control_plane", "drain cp-1 --reason kernel"},
 		{"drain_long_names.txt", "long_names", "drain cp-1.prod.example.com"},
 		{"drain_standby.txt", "../plugin/control_plane", "drain cp-3 --for 0"},
+		{"drain_last_old.txt", "steady", "drain n1 --wait-for-apiservers 1h"},
+		{"drain_last_old_allowed.txt", "steady", "drain n1 --allow-skew"},
 		{"drain_only.txt", "several", "drain m1"},
 		{"drain_unknown.txt", "../plugin/control_plane", "drain cp-9"},
 		{"undrain.txt", "../plugin/drained", "undrain cp-1"},

@@ -68,6 +68,9 @@ type StepResult struct {
 	// Settled is false if more may have happened later; Waiting then says what for.
 	Settled bool     `json:"settled"`
 	Waiting []string `json:"waiting"`
+	// APIServerFirst is the step's node, if kube-controller-manager or kube-scheduler gets a leader of a newer minor version than that
+	// node had. Unless its kube-apiserver is upgraded before the step, the leader is newer than that.
+	APIServerFirst string `json:"apiServerFirst,omitempty"`
 }
 
 // Change is a change of leader.
@@ -164,8 +167,12 @@ func Make(view *snapshot.View, keys []types.NamespacedName, steps []Step, o Opti
 		return nil, err
 	}
 	for _, step := range steps {
+		before := w.controlPlaneVersion(step.Node)
 		if err := play(step.String(), func() error { return w.take(step) }); err != nil {
 			return nil, err
+		}
+		if before != nil && w.passedBeyond(before) {
+			w.step.APIServerFirst = step.Node
 		}
 	}
 	for _, l := range w.leases {

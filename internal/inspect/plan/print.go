@@ -91,10 +91,10 @@ func (p *Plan) text(limit int) []byte {
 		}
 	}
 	if len(p.Skews) == 0 {
-		line("Version skew: no leader was ever newer than the oldest remaining candidate.")
-		return b.Bytes()
+		line("Version skew among candidates: none.")
+	} else {
+		line("Version skew among candidates: a leader was newer than the oldest one:")
 	}
-	line("Version skew: a leader was newer than the oldest remaining candidate:")
 	for _, s := range p.Skews {
 		when := "as it is"
 		if s.Step != "" {
@@ -102,6 +102,11 @@ func (p *Plan) text(limit int) []byte {
 		}
 		lineOf(s.Lease, "  %s: %s (%s) led for %s beside %s (%s), %s", s.Lease, s.Leader, s.Version,
 			seconds(s.Seconds), s.Oldest, s.OldestVersion, when)
+	}
+	for i, s := range p.Steps {
+		if s.APIServerFirst != "" {
+			line("Version skew in step %d: the next leader is newer than the kube-apiserver of %s, unless you upgrade that first.", i, s.APIServerFirst)
+		}
 	}
 	return b.Bytes()
 }

@@ -1,0 +1,94 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Package apiservers finds out whether a kube-controller-manager or kube-scheduler of some version may lead: whether no
+// kube-apiserver is older. It is for operators' commands, not for the coordinator, which goes by the candidates alone.
+package apiservers
+
+import (
+	"fmt"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/version"
+)
+
+// Constrain reports whether the version skew policy forbids the leader of a lease to be newer than a kube-apiserver. The versions of
+// other leases' candidates are not those of Kubernetes.
+func Constrain(lease types.NamespacedName) bool {
+	return lease.Namespace == metav1.NamespaceSystem && (lease.Name == "kube-controller-manager" || lease.Name == "kube-scheduler")
+}
+
+// Server is one kube-apiserver.
+type Server struct {
+	// Name is its host name, or else its address.
+	Name string
+	// Version is the one that it emulates, or else its binary's; nil if Err says why that is unknown.
+	Version *version.Version
+	Err     error
+}
+
+// Survey is what is known of a cluster's kube-apiservers.
+type Survey struct {
+	Servers []Server
+	// Err says why there may be others.
+	Err error
+}
+
+// Outcome says whether a version may lead.
+type Outcome uint8
+
+// The outcomes.
+const (
+	// Unknown means that a kube-apiserver may be older.
+	Unknown Outcome = iota
+	// Skewed means that one is.
+	Skewed
+	// Safe means that all have answered, and none is.
+	Safe
+)
+
+// Verdict is an outcome with its reason, a clause for people.
+type Verdict struct {
+	Outcome Outcome
+	Reason  string
+}
+
+// Judge compares a leader's minor version with those of the kube-apiservers. Silence proves nothing: a kube-apiserver whose etcd
+// restarts is back a moment later, as old as it was.
+func (s Survey) Judge(leader *version.Version) Verdict {
+	var older, unknown []string
+	minor := version.MajorMinor(leader.Major(), leader.Minor())
+	for _, server := range s.Servers {
+		switch {
+		case server.Version == nil:
+			unknown = append(unknown, fmt.Sprintf("kube-apiserver %s: %v", server.Name, server.Err))
+		case server.Version.LessThan(minor):
+			older = append(older, fmt.Sprintf("kube-apiserver %s is at version %s", server.Name, server.Version))
+		}
+	}
+	if s.Err != nil {
+		unknown = append(unknown, s.Err.Error())
+	} else if len(s.Servers) == 0 {
+		unknown = append(unknown, "no kube-apiserver has an identity Lease")
+	}
+	switch {
+	case len(older) > 0:
+		return Verdict{Skewed, strings.Join(older, ", and ")}
+	case len(unknown) > 0:
+		return Verdict{Unknown, "it is unknown whether a kube-apiserver is older (" + strings.Join(unknown, "; ") + ")"}
+	}
+	return Verdict{Safe, fmt.Sprintf("no kube-apiserver is older than %s (%d of %[2]d answered)", minor, len(s.Servers))}
+}

@@ -1,0 +1,155 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package apiservers
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/version"
+	apiversion "k8s.io/apimachinery/pkg/version"
+	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	discoveryv1client "k8s.io/client-go/kubernetes/typed/discovery/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/utils/ptr"
+)
+
+const (
+	// identityLabel selects the Lease that each kube-apiserver keeps. It lasts an hour, so it outlives a restart.
+	identityLabel = "apiserver.kubernetes.io/identity=kube-apiserver"
+	// serverName is in every kube-apiserver's certificate. They call each other by it, too.
+	serverName = "kubernetes.default.svc"
+	// requestTimeout bounds each request.
+	requestTimeout = 5 * time.Second
+)
+
+// Ask asks each kube-apiserver for its version at its own address, since a load balancer hides which one answers. It needs to list
+// the Leases of kube-system and, before Kubernetes 1.36, to get the EndpointSlice default/kubernetes. now is the cluster's time.
+func Ask(ctx context.Context, config *rest.Config, now time.Time) Survey {
+	config = rest.CopyConfig(config)
+	config.Timeout = requestTimeout
+	leases, err := identityLeases(ctx, config, now)
+	if err != nil {
+		return Survey{Err: fmt.Errorf("listing the kube-apiservers' Leases: %w", err)}
+	}
+	located := advertised(leases)
+	if len(located) < len(leases) {
+		if located, err = endpoints(ctx, config); err != nil {
+			return Survey{Err: fmt.Errorf("reading the kube-apiservers' addresses: %w", err)}
+		}
+	}
+	s := Survey{Servers: make([]Server, len(located))}
+	if len(located) < len(leases) {
+		s.Err = fmt.Errorf("%d kube-apiservers have a Lease, but the Service default/kubernetes has the addresses of %d", len(leases), len(located))
+	}
+	var asking sync.WaitGroup
+	for i, l := range located {
+		asking.Go(func() {
+			served, err := versionAt(ctx, config, l.address)
+			s.Servers[i] = Server{Name: cmp.Or(l.host, l.address), Version: served, Err: err}
+		})
+	}
+	asking.Wait()
+	return s
+}
+
+// identityLeases returns those that have not expired.
+func identityLeases(ctx context.Context, config *rest.Config, now time.Time) ([]coordinationv1.Lease, error) {
+	api, err := coordinationv1client.NewForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	list, err := api.Leases(metav1.NamespaceSystem).List(ctx, metav1.ListOptions{LabelSelector: identityLabel})
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(list.Items, func(l coordinationv1.Lease) bool {
+		lasts := time.Duration(ptr.Deref(l.Spec.LeaseDurationSeconds, 0)) * time.Second
+		return l.Spec.RenewTime != nil && l.Spec.RenewTime.Add(lasts).Before(now)
+	}), nil
+}
+
+// location is where a kube-apiserver serves. host is "" if unknown.
+type location struct{ host, address string }
+
+// advertised returns the distinct addresses that the Leases state, as they do by default since Kubernetes 1.36. An address that
+// several share is a load balancer's.
+func advertised(leases []coordinationv1.Lease) (located []location) {
+	for _, l := range leases {
+		located = withLocation(located, location{l.Labels[corev1.LabelHostname], l.Annotations[corev1.AnnotationPeerAdvertiseAddress]})
+	}
+	return located
+}
+
+// endpoints returns the addresses of the kube-apiservers that are ready.
+func endpoints(ctx context.Context, config *rest.Config) (located []location, err error) {
+	api, err := discoveryv1client.NewForConfig(config)
+	if err != nil {
+		return nil, err
+	}
+	slice, err := api.EndpointSlices(metav1.NamespaceDefault).Get(ctx, "kubernetes", metav1.GetOptions{})
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range slice.Endpoints {
+		if len(e.Addresses) > 0 && len(slice.Ports) > 0 {
+			port := strconv.Itoa(int(ptr.Deref(slice.Ports[0].Port, 0)))
+			located = withLocation(located, location{address: net.JoinHostPort(e.Addresses[0], port)})
+		}
+	}
+	return located, nil
+}
+
+// withLocation adds a location unless its address is invalid or already there.
+func withLocation(located []location, l location) []location {
+	if _, _, err := net.SplitHostPort(l.address); err != nil || slices.ContainsFunc(located, func(other location) bool { return other.address == l.address }) {
+		return located
+	}
+	return append(located, l)
+}
+
+func versionAt(ctx context.Context, config *rest.Config, address string) (*version.Version, error) {
+	direct := rest.CopyConfig(config)
+	if config.Insecure {
+		// The address is from an object that others can write, and nothing would verify who receives the credentials.
+		direct = rest.AnonymousClientConfig(config)
+	}
+	direct.Host, direct.ServerName = "https://"+address, serverName
+	api, err := coordinationv1client.NewForConfig(direct)
+	if err != nil {
+		return nil, err
+	}
+	body, err := api.RESTClient().Get().AbsPath("/version").MaxRetries(0).DoRaw(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var info apiversion.Info
+	if err := json.Unmarshal(body, &info); err != nil {
+		return nil, fmt.Errorf("reading its version: %w", err)
+	}
+	// Some distributions append "+" to the minor version.
+	return version.ParseMajorMinor(cmp.Or(info.EmulationMajor, info.Major) + "." + strings.TrimSuffix(cmp.Or(info.EmulationMinor, info.Minor), "+"))
+}

@@ -73,6 +73,9 @@ func (n *Node) startAPIServer(ctx context.Context) error {
 		}
 		info := ProcessInfo{Name: n.Name + "/kube-apiserver", Kind: APIServerKind, Node: n.Name}
 		p := n.cluster.newProcess(info, n.bin.APIServer)
+		if n.cluster.opts.APIServerIdentity {
+			p.host = n.Name
+		}
 		if !n.cluster.opts.NoAudit {
 			p.stdout = func(line string) { n.cluster.audit.line(p.Name(), line) }
 		}
@@ -130,7 +133,9 @@ func (a *APIServer) configure(emulation string) {
 			"--audit-log-path=-",
 			"--audit-log-mode=blocking")
 	}
-	if len(c.Nodes) > 1 {
+	if c.opts.APIServerIdentity {
+		args = append(args, "--feature-gates=UnknownVersionInteroperabilityProxy=true")
+	} else if len(c.Nodes) > 1 {
 		// A kube-apiserver takes its identity from the hostname. Those of one
 		// machine would fight over one identity Lease, and take each other for
 		// themselves when they proxy requests that only another version serves.
@@ -213,8 +218,14 @@ func (p *Process) bindFailure() bool {
 	return !p.Running() && strings.Contains(p.LogTail(200), "address already in use")
 }
 
+// lostFirstStart reports whether a kube-apiserver ended because another one initialized their empty etcd at the same moment, as
+// those of Kubernetes 1.33 do.
+func (p *Process) lostFirstStart() bool {
+	return !p.Running() && strings.Contains(p.LogTail(20), "another caller has already initialized the resource")
+}
+
 // retryBind calls start, which is to choose new ports each time, again when
-// the process it started found its ports taken.
+// the process it started found its ports taken, or lost the first start.
 func (c *Cluster) retryBind(start func() (*Process, error)) error {
 	const attempts = 5
 	for i := 1; ; i++ {
@@ -225,7 +236,7 @@ func (c *Cluster) retryBind(start func() (*Process, error)) error {
 		if p == nil {
 			return err
 		}
-		taken := p.bindFailure()
+		taken := p.bindFailure() || p.lostFirstStart()
 		// A process that never became ready is of no use, and one whose
 		// restart policy is on would go on failing.
 		ctx, cancel := context.WithTimeout(context.Background(), stopGrace)

@@ -52,6 +52,9 @@ type Options struct {
 	CoordinatedLeaderElection bool
 	// NoLeaseCandidateAPI turns off the LeaseCandidates of coordination.k8s.io.
 	NoLeaseCandidateAPI bool
+	// APIServerIdentity gives each kube-apiserver its node's host name, and an identity Lease that has its address. Only root can
+	// give them different names.
+	APIServerIdentity bool
 	// NeverReady names the checks of /readyz that are bound to fail on these
 	// kube-apiservers, whose other answers are as usual. They are not waited for.
 	NeverReady []string

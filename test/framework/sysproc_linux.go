@@ -16,6 +16,7 @@ package framework
 
 import (
 	"os"
+	"runtime"
 	"sync"
 	"syscall"
 )
@@ -39,4 +40,15 @@ func nameHost(name string) {
 	if syscall.Unshare(syscall.CLONE_NEWUTS) == nil {
 		_ = syscall.Sethostname([]byte(name))
 	}
+}
+
+// CanNameHosts reports whether nodes get host names of their own.
+func CanNameHosts() bool {
+	can := make(chan bool)
+	go func() {
+		// The thread ends with this goroutine, and its namespace with it.
+		runtime.LockOSThread()
+		can <- syscall.Unshare(syscall.CLONE_NEWUTS) == nil
+	}()
+	return <-can
 }

@@ -24,3 +24,6 @@ func sysProcAttr() *syscall.SysProcAttr {
 }
 
 func nameHost(string) {}
+
+// CanNameHosts reports whether nodes get host names of their own.
+func CanNameHosts() bool { return false }

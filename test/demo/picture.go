@@ -112,7 +112,8 @@ func (d *drawing) panel(v upgrade.Verdict, nodes []string) {
 	} else {
 		d.text(rowsRight, 17, "bold end", "leader never too new")
 	}
-	d.y += 27
+	d.text(rowsRight, 38, "end", fmt.Sprintf("leaderless for %.0f s", v.Leaderless().Seconds()))
+	d.y += 48
 	leaders := d.timeline.Leaders(v.Component.Lease)
 	for _, node := range nodes {
 		d.text(margins, 22, "node", node)

@@ -45,7 +45,10 @@ func TestDraw(t *testing.T) {
 			Component:  &upgrade.Component{Kind: framework.ControllerManagerKind, Election: upgrade.Plain, Lease: "plain"},
 			Violations: []framework.SkewViolation{{Interval: framework.Interval{Start: at(10), End: at(50)}, Leader: framework.Term{Process: leader}}},
 		},
-		upgrade.Verdict{Component: &upgrade.Component{Kind: framework.ControllerManagerKind, Election: upgrade.Coordinated, Lease: "ours"}},
+		upgrade.Verdict{
+			Component: &upgrade.Component{Kind: framework.ControllerManagerKind, Election: upgrade.Coordinated, Lease: "ours"},
+			Changes:   []upgrade.Change{{Handoff: framework.Handoff{Leaderless: time.Second}}, {Handoff: framework.Handoff{Leaderless: 2 * time.Second}}},
+		},
 	)
 
 	var texts, shapes []string
@@ -79,8 +82,8 @@ func TestDraw(t *testing.T) {
 		}
 	}
 	wantTexts := []string{
-		"Plain leader election", "leader too new for 40 s", "n1", "1.36", "1.37",
-		"With lease-coordinator", "leader never too new", "n1", "1.36", "1.37",
+		"Plain leader election", "leader too new for 40 s", "leaderless for 0 s", "n1", "1.36", "1.37",
+		"With lease-coordinator", "leader never too new", "leaderless for 3 s", "n1", "1.36", "1.37",
 		"version of the kube-apiserver there", "kube-controller-manager leads there", "leads, and is newer than a kube-apiserver", "1.36",
 	}
 	if !slices.Equal(texts, wantTexts) {

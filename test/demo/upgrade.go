@@ -118,12 +118,14 @@ func olderCluster(ctx context.Context, s *screen) (framework.Options, error) {
 
 // summary is how it ended.
 type summary struct {
-	steps, handOffs, violations int
-	err                         error
+	steps, handOffs int
+	// skewed is how long coordinated leaders were newer than any kube-apiserver.
+	skewed time.Duration
+	err    error
 }
 
 func (r summary) String() string {
-	return fmt.Sprintf("demo: %d steps, %d hand-offs, skew violations: %d", r.steps, r.handOffs, r.violations)
+	return fmt.Sprintf("demo: %d steps, %d hand-offs, version skew: %.1f s", r.steps, r.handOffs, r.skewed.Seconds())
 }
 
 // conclude tells what happened on the whole, and what was wrong.
@@ -135,7 +137,7 @@ func conclude(s *screen, script *upgrade.Script) summary {
 			continue
 		}
 		result.handOffs += len(v.Changes)
-		result.violations += len(v.Violations)
+		result.skewed += v.Skewed()
 		for _, c := range v.Changes {
 			s.lines(fmt.Sprintf("%-23s %s -> %s %8.1f s  %s", v.Component, at(c.From), at(c.To), c.Leaderless.Seconds(), cmp.Or(c.Because, "of nothing")))
 		}
@@ -148,17 +150,23 @@ func conclude(s *screen, script *upgrade.Script) summary {
 			}
 		}
 	}
-	s.lines("", "For contrast, plain leader election on the same nodes at the same time:")
-	for _, v := range script.Judge() {
-		if v.Component.Election == upgrade.Plain {
-			led := "never led"
-			if len(v.Violations) > 0 {
-				led = fmt.Sprintf("led for %.1f s", v.Skewed().Seconds())
-			}
-			s.lines(fmt.Sprintf("%-23s %s %s while a kube-apiserver was at %s", v.Component.Kind, script.Newer, led, script.Older))
-		}
-	}
+	s.lines("", "Both elections, on the same nodes, through the same steps, with the same flags:")
+	s.lines(comparison(script.Judge())...)
 	return result
+}
+
+// comparison is a table of what each election has cost each component, by the same rules.
+func comparison(verdicts []upgrade.Verdict) []string {
+	const row = "%-23s %-11s %14s %14s %11s"
+	seconds := func(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
+	lines := []string{
+		strings.TrimRight(fmt.Sprintf(row, "", "", "newer than any", "newer than its", ""), " "),
+		fmt.Sprintf(row, "leader of", "election", "kube-apiserver", "own one", "leaderless"),
+	}
+	for _, v := range verdicts {
+		lines = append(lines, fmt.Sprintf(row, v.Component.Kind, v.Component.Election, seconds(v.Skewed()), seconds(v.LocallySkewed()), seconds(v.Leaderless())))
+	}
+	return lines
 }
 
 // at is where a leader is, and its version.
@@ -279,20 +287,11 @@ func (v *view) block(t framework.Timeline) []string {
 
 // skew tells how the policy fares.
 func (v *view) skew() string {
-	n := 0
-	var beside time.Duration
+	skewed := map[upgrade.Election]time.Duration{}
 	for _, verdict := range v.script.Judge() {
-		if verdict.Component.Election == upgrade.Plain {
-			beside += verdict.Skewed()
-		} else {
-			n += len(verdict.Violations)
-		}
+		skewed[verdict.Component.Election] += verdict.Skewed()
 	}
-	text := fmt.Sprintf("skew violations: %d", n)
-	if beside > 0 {
-		text += fmt.Sprintf(" (plain leader election: %.0f s)", beside.Seconds())
-	}
-	return text
+	return fmt.Sprintf("version skew: %.0f s (plain leader election: %.0f s)", skewed[upgrade.Coordinated].Seconds(), skewed[upgrade.Plain].Seconds())
 }
 
 // table shows what runs where, at which version, and who leads.

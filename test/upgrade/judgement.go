@@ -17,6 +17,7 @@ package upgrade
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -32,8 +33,10 @@ type Change struct {
 // Verdict is what is to be said of one component.
 type Verdict struct {
 	Component *Component
-	// Violations are the times in which its leader was newer than a kube-apiserver that ran.
+	// Violations are the times in which its leader was newer than any kube-apiserver in service: the strict rule.
 	Violations []framework.SkewViolation
+	// Local are the parts of those in which that kube-apiserver served the leader: the local rule.
+	Local []framework.SkewViolation
 	// Overlaps are the times in which it had two leaders.
 	Overlaps []framework.Overlap
 	// Changes of leader. Each must be justified.
@@ -62,13 +65,29 @@ type Operator struct {
 	Replaced func(framework.ProcessInfo) bool
 	// Drained reports whether the operator had that run yield; may be nil.
 	Drained func(framework.ProcessInfo) bool
+	// Served returns the part of a violation in which its kube-apiserver served its leader, if there is one. If nil, each leader talks
+	// to the kube-apiserver of its own node.
+	Served func(framework.SkewViolation) (framework.Interval, bool)
 	// RenewDeadline of the components.
 	RenewDeadline time.Duration
+}
+
+func (o Operator) served(x framework.SkewViolation) (framework.Interval, bool) {
+	if o.Served != nil {
+		return o.Served(x)
+	}
+	return x.Interval, x.APIServer.Node == x.Leader.Process.Node
 }
 
 // Judge judges a component, of which only the lease and the way of its election matter.
 func (o Operator) Judge(t framework.Timeline, c *Component) Verdict {
 	v := Verdict{Component: c, Violations: t.SkewViolations(c.Lease), Overlaps: t.Overlaps(c.Lease)}
+	for _, x := range v.Violations {
+		if part, ok := o.served(x); ok {
+			x.Interval = part
+			v.Local = append(v.Local, x)
+		}
+	}
 	for _, h := range t.Handoffs(c.Lease) {
 		v.Changes = append(v.Changes, Change{h, o.because(t, h)})
 	}
@@ -155,11 +174,25 @@ func (o Operator) longestAway(t framework.Timeline, term framework.Term) time.Du
 }
 
 // Skewed is how long the leader was newer than some kube-apiserver.
-func (v Verdict) Skewed() time.Duration {
+func (v Verdict) Skewed() time.Duration { return covered(v.Violations) }
+
+// LocallySkewed is how long the leader was newer than a kube-apiserver that served it.
+func (v Verdict) LocallySkewed() time.Duration { return covered(v.Local) }
+
+// Leaderless is how long nobody led during the changes of leader.
+func (v Verdict) Leaderless() (sum time.Duration) {
+	for _, c := range v.Changes {
+		sum += max(c.Leaderless, 0)
+	}
+	return sum
+}
+
+// covered is the time that violations take. Several old kube-apiservers at once are several violations of one moment.
+func covered(violations []framework.SkewViolation) time.Duration {
 	var sum time.Duration
 	var until time.Time
-	// They are in order of their beginnings. Several old kube-apiservers at once are several violations of one moment.
-	for _, violation := range v.Violations {
+	byStart := func(a, b framework.SkewViolation) int { return a.Start.Compare(b.Start) }
+	for _, violation := range slices.SortedFunc(slices.Values(violations), byStart) {
 		if until.Before(violation.Start) {
 			until = violation.Start
 		}

@@ -54,8 +54,8 @@ const (
 
 // Options say what goes through the upgrade.
 type Options struct {
-	// Elections that go through it side by side, each with components of its own. The first one sets the pace: its
-	// leaders are waited for between steps. Default: Coordinated.
+	// Elections that go through it side by side, each with components of its own. All get the time to settle between
+	// steps. Default: Coordinated.
 	Elections []Election
 	// RenewDeadline of the components: how long a leader does without its kube-apiserver, whose restart takes longer
 	// the busier the machine is. Leases last 5 s longer. Default: 10 s, as the components have it.
@@ -134,8 +134,6 @@ type Script struct {
 	previous, current *framework.Binaries
 
 	done int
-	// upgraded has the nodes in the order in which they were upgraded, by index.
-	upgraded []int
 	// away is the node that is drained, "" for none.
 	away string
 
@@ -305,8 +303,7 @@ func each[T any](all []T, do func(T) error) error {
 // kube-apiserver beside it. It also does what belongs before and after that.
 type Around func(ctx context.Context, i int, apiServer, components func(context.Context) error) error
 
-// Upgrade upgrades node after node. It starts where kube-controller-manager leads, so that there is something to see at
-// once, and goes on with nodes without leaders, so that leadership moves no more often than it must. Around may be nil.
+// Upgrade upgrades the nodes in their own order, which favours no election. Around may be nil.
 func (s *Script) Upgrade(ctx context.Context, around Around) error {
 	if around == nil {
 		around = func(ctx context.Context, _ int, apiServer, components func(context.Context) error) error {
@@ -316,15 +313,14 @@ func (s *Script) Upgrade(ctx context.Context, around Around) error {
 			return components(ctx)
 		}
 	}
-	for len(s.upgraded) < Nodes {
-		i := s.next(len(s.upgraded) == 0)
+	for i := range Nodes {
 		step := func(do func(context.Context, int, string) error, programs ...framework.ProcessKind) func(context.Context) error {
 			return func(ctx context.Context) error { return s.step(ctx, i, s.Older, s.Newer, do, programs...) }
 		}
 		if err := around(ctx, i, step(s.restartAPIServer, framework.APIServerKind), step(s.restartComponents, programs...)); err != nil {
 			return err
 		}
-		s.upgraded, s.away = append(s.upgraded, i), ""
+		s.away = ""
 	}
 	return nil
 }
@@ -372,43 +368,16 @@ func (s *Script) leasectl(ctx context.Context, i int, args ...string) error {
 	return nil
 }
 
-// next chooses the node to upgrade next.
-func (s *Script) next(leading bool) int {
-	t := s.Recorder.Timeline()
-	choice := -1
-	for i, node := range s.Cluster.Nodes {
-		if node.APIServer.Info().Emulation == s.Newer {
-			continue
-		}
-		leads := 0
-		for _, c := range s.electing(s.opts.Elections[0]) {
-			leader, ok := t.Leader(c.Lease)
-			if ok && leader.Process.Node == node.Name && (!leading || c.Kind == framework.ControllerManagerKind) {
-				leads++
-			}
-		}
-		if choice < 0 || (leads > 0) == leading {
-			choice = i
-			if (leads > 0) == leading {
-				break
-			}
-		}
-	}
-	return choice
-}
-
 // Rollback goes back, the node that was upgraded last first: on each node the components, then its kube-apiserver.
 // A kube-apiserver goes back only when everything has settled, that is when no leader is newer than it will be.
 func (s *Script) Rollback(ctx context.Context) error {
-	for len(s.upgraded) > 0 {
-		i := s.upgraded[len(s.upgraded)-1]
+	for i := Nodes - 1; i >= 0; i-- {
 		if err := s.step(ctx, i, s.Newer, s.Older, s.restartComponents, programs...); err != nil {
 			return err
 		}
 		if err := s.step(ctx, i, s.Newer, s.Older, s.restartAPIServer, framework.APIServerKind); err != nil {
 			return err
 		}
-		s.upgraded = s.upgraded[:len(s.upgraded)-1]
 	}
 	return nil
 }
@@ -474,14 +443,14 @@ func (s *Script) restartComponents(ctx context.Context, i int, emulation string)
 	})
 }
 
-// settle waits until every component that sets the pace has a leader by that leader's own word, which is after it has
+// settle waits until every component has a leader by that leader's own word, which is after it has
 // renewed for the first time, until leaders of coordinated components are the oldest that there are, and until
 // they do their work.
 func (s *Script) settle(ctx context.Context) error {
 	limit := s.opts.RenewDeadline + settleTimeout
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, errors.New("not within "+limit.String()))
 	defer cancel()
-	return each(s.electing(s.opts.Elections[0]), func(c *Component) error {
+	return each(s.Components, func(c *Component) error {
 		if err := s.Recorder.WaitFor(ctx, c.String()+" has settled", func(t framework.Timeline) bool { return c.settled(t, s.away) }); err != nil {
 			return err
 		}

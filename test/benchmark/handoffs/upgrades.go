@@ -37,10 +37,24 @@ func Upgrades(flags *flag.FlagSet) func(context.Context) error {
 	return func(ctx context.Context) error { return measureUpgrades(ctx, *cycles) }
 }
 
-// upgraded is what came of one cycle.
+// A cycle has these phases, in this order.
+const (
+	// leaderFirst upgrades the node that leads at each step, which is the worst order for every system.
+	leaderFirst = iota
+	// rollback goes back node by node, the one that was upgraded last first.
+	rollback
+	// leaderLast upgrades the node that leads last, which is the best order.
+	leaderLast
+	phases
+)
+
+var phaseNames = [phases]string{"upgrade, leader's node first", "rollback, node by node", "upgrade, leader's node last"}
+
+// upgraded is what came of one phase.
 type upgraded struct {
-	violations, changes int
-	skewed, leaderless  time.Duration
+	changes int
+	// skewed is how long the leader was newer than any kube-apiserver.
+	skewed, leaderless time.Duration
 }
 
 func measureUpgrades(ctx context.Context, cycles int) (err error) {
@@ -51,7 +65,7 @@ func measureUpgrades(ctx context.Context, cycles int) (err error) {
 	}
 	systems = slices.DeleteFunc(systems, func(s *system) bool { return s.name == alone })
 	say("upgrading")
-	sums := make([]upgraded, len(systems))
+	results := make([][][phases]upgraded, len(systems))
 	var mu sync.Mutex
 	running, measuring := errgroup.WithContext(ctx)
 	for i := range cycles {
@@ -73,10 +87,7 @@ func measureUpgrades(ctx context.Context, cycles int) (err error) {
 				}
 				mu.Lock()
 				defer mu.Unlock()
-				sums[j].violations += u.violations
-				sums[j].changes += u.changes
-				sums[j].skewed += u.skewed
-				sums[j].leaderless += u.leaderless
+				results[j] = append(results[j], u)
 				return nil
 			})
 		}
@@ -84,13 +95,23 @@ func measureUpgrades(ctx context.Context, cycles int) (err error) {
 	if err := running.Wait(); err != nil {
 		return err
 	}
-	fmt.Printf("%d upgrades and rollbacks of three nodes, one by one\n", cycles)
+	fmt.Printf("%d cycles on three nodes; means. Skew is a leader that is newer than any kube-apiserver.\n", cycles)
 	t := figures.NewTable(os.Stdout)
-	fmt.Fprintln(t, "\tleader newer than a kube-apiserver\tfor\tchanges of leader, each\tleaderless, each")
-	for j, s := range systems {
-		u := sums[j]
-		fmt.Fprintf(t, "%s\t%d times\t%s\t%.1f\t%s\n", s.name, u.violations, u.skewed.Round(time.Second), float64(u.changes)/float64(cycles),
-			(u.leaderless / time.Duration(cycles)).Round(10*time.Millisecond))
+	fmt.Fprintln(t, "\tcycles with skew\tskew\tchanges of leader\tleaderless")
+	for phase, name := range phaseNames {
+		for j, s := range systems {
+			var sum upgraded
+			withSkew := 0
+			for _, cycle := range results[j] {
+				u := cycle[phase]
+				sum = upgraded{sum.changes + u.changes, sum.skewed + u.skewed, sum.leaderless + u.leaderless}
+				if u.skewed > 0 {
+					withSkew++
+				}
+			}
+			n := float64(cycles)
+			fmt.Fprintf(t, "%s: %s\t%d\t%.1f s\t%.1f\t%.2f s\n", name, s.name, withSkew, sum.skewed.Seconds()/n, float64(sum.changes)/n, sum.leaderless.Seconds()/n)
+		}
 	}
 	return t.Flush()
 }
@@ -104,9 +125,9 @@ type node struct {
 	old     []framework.WorkSpan
 }
 
-// upgrade upgrades three nodes one by one, and rolls them back, the last one first. A kube-apiserver is upgraded before the component
+// upgrade takes three nodes through the phases, one node at a time. A kube-apiserver is upgraded before the component
 // beside it, and rolled back after that, when everything has settled.
-func (g *group) upgrade(ctx context.Context) (u upgraded, err error) {
+func (g *group) upgrade(ctx context.Context) (u [phases]upgraded, err error) {
 	const forever = time.Duration(1<<63 - 1)
 	nodes := make([]*node, 3)
 	versions := map[string]string{}
@@ -138,7 +159,6 @@ func (g *group) upgrade(ctx context.Context) (u upgraded, err error) {
 	if err := errors.Join(settle(), g.adopt(ctx)); err != nil {
 		return u, err
 	}
-	began := framework.Monotonic()
 	replace := func(n *node, version string) error {
 		if err := n.replica.Stop(ctx); err != nil {
 			return err
@@ -152,22 +172,53 @@ func (g *group) upgrade(ctx context.Context) (u upgraded, err error) {
 		}
 		return settle()
 	}
+	var upgradedInOrder []*node
+	up := func(leaderIsNext bool) error {
+		for left := slices.Clone(nodes); len(left) > 0; {
+			leader := leading(g.all)
+			i := max(0, slices.IndexFunc(left, func(n *node) bool { return (n.replica == leader) == leaderIsNext }))
+			n := left[i]
+			left, upgradedInOrder = slices.Delete(left, i, i+1), append(upgradedInOrder, n)
+			n.old[len(n.old)-1].End = framework.Monotonic()
+			if err := replace(n, same); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	down := func() error {
+		for _, n := range slices.Backward(upgradedInOrder) {
+			if err := replace(n, older); err != nil {
+				return err
+			}
+			n.old = append(n.old, framework.WorkSpan{Start: framework.Monotonic(), End: forever})
+		}
+		return nil
+	}
+	for phase, do := range [phases]func() error{
+		leaderFirst: func() error { return up(true) }, rollback: down, leaderLast: func() error { return up(false) },
+	} {
+		began := framework.Monotonic()
+		if err := do(); err != nil {
+			return u, err
+		}
+		if err := g.rest(ctx); err != nil {
+			return u, err
+		}
+		if u[phase], err = g.judge(nodes, versions, began, framework.Monotonic()); err != nil {
+			return u, err
+		}
+	}
 	for _, n := range nodes {
-		n.old[0].End = framework.Monotonic()
-		if err := replace(n, same); err != nil {
+		if err := n.replica.Stop(ctx); err != nil {
 			return u, err
 		}
 	}
-	for _, n := range slices.Backward(nodes) {
-		if err := replace(n, older); err != nil {
-			return u, err
-		}
-		n.old = append(n.old, framework.WorkSpan{Start: framework.Monotonic(), End: forever})
-	}
-	if err := g.rest(ctx); err != nil {
-		return u, err
-	}
-	ended := framework.Monotonic()
+	return u, nil
+}
+
+// judge says what happened between two moments, by the candidates' own journals. versions are by identity.
+func (g *group) judge(nodes []*node, versions map[string]string, began, ended time.Duration) (u upgraded, err error) {
 	work, err := g.work(began)
 	if err != nil {
 		return u, err
@@ -177,27 +228,20 @@ func (g *group) upgrade(ctx context.Context) (u upgraded, err error) {
 		if i > 0 && w.Identity != work[i-1].Identity {
 			u.changes++
 		}
-		if versions[w.Identity] != same {
+		from, to := max(w.Start, began), min(w.End, ended)
+		if versions[w.Identity] != same || from >= to {
 			continue
 		}
 		var both []framework.WorkSpan
 		for _, n := range nodes {
 			for _, old := range n.old {
-				if start, end := max(w.Start, old.Start), min(w.End, old.End); start < end {
+				if start, end := max(from, old.Start), min(to, old.End); start < end {
 					both = append(both, framework.WorkSpan{Start: start, End: end})
 				}
 			}
 		}
-		if len(both) > 0 {
-			u.violations++
-			slices.SortFunc(both, func(a, b framework.WorkSpan) int { return int(a.Start - b.Start) })
-			u.skewed += w.Duration() - idle(both, w.Start, w.End)
-		}
-	}
-	for _, n := range nodes {
-		if err := n.replica.Stop(ctx); err != nil {
-			return u, err
-		}
+		slices.SortFunc(both, func(a, b framework.WorkSpan) int { return int(a.Start - b.Start) })
+		u.skewed += to - from - idle(both, from, to)
 	}
 	return u, nil
 }

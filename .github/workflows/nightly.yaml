@@ -28,6 +28,7 @@ jobs:
       matrix:
         target:
         - test-kind RUN=TestUpgrade E2E_TIMEOUT=150m
+        - test-kind RUN=TestUpgrade TOPOLOGY=own-node ORDER=leader-last E2E_TIMEOUT=150m
         - test-kind RUN=TestUpgrade SYSTEMS=adopted E2E_TIMEOUT=150m
         - test-kind RUN='TestFailover|TestGettingStarted|TestKubebuilder'
         - test-releases RELEASES='1.35 1.36 1.37' UPGRADE_TO=1.37

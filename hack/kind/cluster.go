@@ -40,7 +40,22 @@ type shape struct {
 	nodes   int // all are control planes, and run Pods as well
 	version string
 	patches string // a folder of kubeadm's patches, or none
+	audit   string // a file with kube-apiserver's audit policy, or none
 }
+
+// auditPolicyInNode is where a node has the audit policy.
+const auditPolicyInNode = "/kind/audit-policy.yaml"
+
+// auditPatch has each kube-apiserver append to /var/log/audit/kube-apiserver.log of its node, also after an upgrade.
+const auditPatch = `kind: ClusterConfiguration
+apiServer:
+  extraArgs:
+    audit-policy-file: ` + auditPolicyInNode + `
+    audit-log-path: /var/log/audit/kube-apiserver.log
+  extraVolumes:
+  - {name: audit-policy, hostPath: ` + auditPolicyInNode + `, mountPath: ` + auditPolicyInNode + `, readOnly: true, pathType: File}
+  - {name: audit-log, hostPath: /var/log/audit, mountPath: /var/log/audit, pathType: DirectoryOrCreate}
+`
 
 // patchesInNode is where a node has them, for upgrades too.
 const patchesInNode = "/kind/patches"
@@ -85,7 +100,13 @@ func configuration(s shape, image, archive string) *v1alpha4.Cluster {
 		if s.patches != "" {
 			node.ExtraMounts = append(node.ExtraMounts, v1alpha4.Mount{HostPath: s.patches, ContainerPath: patchesInNode, Readonly: true})
 		}
+		if s.audit != "" {
+			node.ExtraMounts = append(node.ExtraMounts, v1alpha4.Mount{HostPath: s.audit, ContainerPath: auditPolicyInNode, Readonly: true})
+		}
 		config.Nodes = append(config.Nodes, node)
+	}
+	if s.audit != "" {
+		config.KubeadmConfigPatches = append(config.KubeadmConfigPatches, auditPatch)
 	}
 	if s.patches != "" {
 		for _, kind := range []string{"InitConfiguration", "JoinConfiguration"} {
@@ -151,6 +172,9 @@ func reusable(list []nodes.Node, s shape) error {
 	}
 	if patched := list[0].Command("test", "-d", patchesInNode).Run() == nil; patched != (s.patches != "") {
 		return fmt.Errorf("made with patches for kubeadm: %v, wanted: %v", patched, s.patches != "")
+	}
+	if s.audit != "" && list[0].Command("test", "-f", auditPolicyInNode).Run() != nil {
+		return errors.New("it was made without an audit policy")
 	}
 	if err := list[0].Command("kubectl", "--kubeconfig=/etc/kubernetes/admin.conf", "get", "--raw=/readyz").Run(); err != nil {
 		return fmt.Errorf("its API server is not ready: %w", err)

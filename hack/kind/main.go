@@ -50,6 +50,7 @@ Flags, after the command:
   -nodes 1|3         up: how many control planes (default 1)
   -version VERSION   up, stage: of Kubernetes (default: the latest there is)
   -patches FOLDER    up: kubeadm's patches, which nodes have in /kind/patches and are made with
+  -audit FILE        up: an audit policy, by which each node logs to /var/log/audit/kube-apiserver.log
 
 Environment:
   DOCKERD=1   start a Docker engine, for these clusters alone, if none answers or if it can pull no image
@@ -89,6 +90,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 	flags.IntVar(&s.nodes, "nodes", 1, "")
 	flags.StringVar(&s.version, "version", "", "")
 	flags.StringVar(&s.patches, "patches", "", "")
+	flags.StringVar(&s.audit, "audit", "", "")
 	if err := flags.Parse(args[1:]); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
 			return err
@@ -100,6 +102,8 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 		return fmt.Errorf("%w: -nodes %d is neither 1 nor 3", errUsage, s.nodes)
 	case s.patches != "" && !filepath.IsAbs(s.patches):
 		return fmt.Errorf("%w: -patches %q must be an absolute path", errUsage, s.patches)
+	case s.audit != "" && !filepath.IsAbs(s.audit):
+		return fmt.Errorf("%w: -audit %q must be an absolute path", errUsage, s.audit)
 	case command == "load" && flags.NArg() == 0:
 		return fmt.Errorf("%w: load what?", errUsage)
 	case command != "load" && flags.NArg() > 0:

@@ -21,6 +21,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"sigs.k8s.io/yaml"
 
@@ -29,13 +30,15 @@ import (
 	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
-// TestRunbook: with the commands of docs/tasks/upgrade-runbook.md, no component leads when it is restarted for its upgrade.
+// TestRunbook: with the commands of docs/tasks/upgrade-runbook.md, no component leads when it is restarted for its upgrade, and no
+// leader is newer than any kube-apiserver.
 func TestRunbook(t *testing.T) {
 	t.Parallel()
 	heavy(t)
-	cluster := clusterToUpgrade(t, nil)
-	// With the components' own renew deadline: nobody leads whose kube-apiserver restarts.
-	script, err := upgrade.New(t.Context(), cluster, upgrade.Options{Runbook: true})
+	cluster := identifiedCluster(t, upgrade.Nodes)
+	// Without a load balancer, the last node's leaders have to outlast the restart of its kube-apiserver.
+	_, deadline := cluster.Endurance()
+	script, err := upgrade.New(t.Context(), cluster, upgrade.Options{Runbook: true, RenewDeadline: deadline})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,32 +47,24 @@ func TestRunbook(t *testing.T) {
 			t.Logf("timeline:\n%s", script.Recorder.Timeline())
 		}
 	})
-	timeline := script.Recorder.Timeline()
-	if leader, _ := timeline.Leader(script.Components[0].Lease); !strings.HasPrefix(leader.Identity, leader.Process.Node+"_") {
-		t.Skipf("only root can give each node a name of its own: %s is on %s", leader.Identity, leader.Process.Node)
-	}
-
 	r := newReader(t, cluster.Nodes[0], "docs/tasks/upgrade-runbook.md")
 	// This coordinator has no Pod that doctor could find.
 	r.types("## Before you begin", "--problems-only", "--problems-only --in-tree=replace --coordinator-user="+framework.CoordinatorUser)
 	r.types("in which order of the nodes leadership changes least", "cp-1", "n1", "cp-2", "n2", "cp-3", "n3")
-	upgraded := 0
 	if err := script.Upgrade(t.Context(), func(ctx context.Context, i int, apiServer, components func(context.Context) error) error {
-		upgraded++
 		name := cluster.Nodes[i].Name
-		switch upgraded {
-		case 1:
+		// A leader that is told to yield stops after its renew deadline.
+		patient := "--yes --timeout " + (deadline + time.Minute).String()
+		if i < upgrade.Nodes-1 {
 			script.Draining(i)
-			r.types("Move leadership off the node", "cp-1", name)
-		case upgrade.Nodes:
-			script.Draining(i)
-			r.types("Then step 1 is:", "cp-3", name)
-		default:
-			// As the demo does it.
-			return script.Drained(ctx, i, apiServer, components)
+			r.types("Move leadership off the node", "cp-1", name, "--yes", patient)
 		}
 		if err := apiServer(ctx); err != nil {
 			return err
+		}
+		if i == upgrade.Nodes-1 {
+			script.Draining(i)
+			r.types("Then step 1 is:", "cp-3", name, "--yes", patient)
 		}
 		if err := components(ctx); err != nil {
 			return err
@@ -81,8 +76,6 @@ func TestRunbook(t *testing.T) {
 	}
 
 	for _, verdict := range script.Judge() {
-		// Components talk to the kube-apiserver of their own node, as those of kubeadm do.
-		verdict.Violations = slices.DeleteFunc(verdict.Violations, func(v framework.SkewViolation) bool { return v.APIServer.Node != v.Leader.Process.Node })
 		if err := verdict.Err(); err != nil {
 			t.Error(err)
 		}

@@ -17,7 +17,6 @@ package kind
 import (
 	"context"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -124,15 +123,9 @@ func (h *hosts) loseEtcd(t *testing.T) {
 
 // Components talk to the kube-apiserver of their own node.
 func (h *hosts) loseLoadBalancer(t *testing.T) {
-	names, err := h.Docker(t.Context(), nil, "ps", "--format={{.Names}}", "--filter=label=io.x-k8s.kind.cluster="+h.Name,
-		"--filter=label=io.x-k8s.kind.role=external-load-balancer")
-	must(t, err)
-	balancer := strings.TrimSpace(names)
-	if balancer == "" {
-		t.Fatalf("cluster %s has no load balancer", h.Name)
-	}
+	balancer := h.loadBalancer(t)
 	began := time.Now()
-	_, err = h.Docker(t.Context(), nil, "pause", balancer)
+	_, err := h.Docker(t.Context(), nil, "pause", balancer)
 	must(t, err)
 	defer func() {
 		_, err := h.Docker(context.WithoutCancel(t.Context()), nil, "unpause", balancer)

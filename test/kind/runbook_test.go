@@ -61,58 +61,123 @@ func (h *hosts) planned(t *testing.T) []string {
 	})
 }
 
-// upgrade follows the runbook. Only a system that drains runs the commands of the plugin.
-func (h *hosts) upgrade(t *testing.T) record.Result {
+// mostLeaderless is for how long a component may be without a leader in a whole upgrade, with feature gates and drains.
+const mostLeaderless = 3 * time.Second
+
+// The sentences before the runbook's commands for the last node.
+const (
+	apiServerFirst = "upgrade its kube-apiserver alone"
+	lastDrain      = "Then step 1 is:"
+	fastDrain      = "### The fast way"
+)
+
+// upgrade follows the runbook: its fast way if components talk to their own node. All systems take the same steps, except that only
+// one that drains runs the commands of the plugin.
+func (h *hosts) upgrade(t *testing.T) (result record.Result) {
 	t.Helper()
-	nodes := h.Nodes
 	if h.drains {
 		h.plugin(t, h.Nodes[0], h.runbook(t, "## Before you begin").Text)
-		nodes = h.planned(t)
+		if planned, leader := h.planned(t), h.leadingNode(t); planned[len(planned)-1] != leader {
+			t.Errorf("plan recommends the order %v, although %s leads", planned, leader)
+		}
 	}
-	began := time.Now()
-	var skewAllowed time.Time
-	for i, node := range nodes {
-		if h.drains {
-			drain := h.runbook(t, "Move leadership off the node", "cp-1", node)
-			if i == len(h.Nodes)-1 {
-				drain, skewAllowed = h.runbook(t, "Then step 1 is:", "cp-3", node), time.Now()
+	began, asserted := time.Now(), strictRule
+	if h.topology == ownNode && h.drains {
+		asserted = localRule
+	}
+	t.Logf("%s: the upgrade begins, with TOPOLOGY=%s ORDER=%s", h.name, h.topology, h.order)
+	// An upgrade that stops half-way is reported, too.
+	defer func() {
+		result = h.judge(t, began, asserted)
+		clear(h.drained)
+		for _, v := range result.Verdicts {
+			if h.drains && h.gated() && v.Leaderless() > mostLeaderless {
+				t.Errorf("%s was leaderless for %s, more than %s", v.Component, v.Leaderless(), mostLeaderless)
 			}
-			h.drained[node] = time.Now()
-			h.plugin(t, node, drain.Text)
 		}
-		h.upgradeNode(t, node, i == 0)
-		if h.drains {
-			h.plugin(t, node, h.runbook(t, "Let the node lead again", "cp-1", node).Text)
-		}
+	}()
+	for left := slices.Clone(h.Nodes); len(left) > 0; {
+		node := h.order.next(left, h.leadingNode(t))
+		h.upgradeNode(t, node, len(left))
+		left = slices.DeleteFunc(left, func(other string) bool { return other == node })
 	}
-	// Each system runs one of the two ways to set up, and rollBack the last two scripts.
-	if h.drains && len(h.unused) != 1+2 {
-		t.Errorf("commands of the runbook were not run: %v", h.unused)
+	if h.drains {
+		h.checkAllWereRun(t)
 	}
-	defer clear(h.drained)
-	return h.judge(t, began, skewAllowed)
+	return result
 }
 
-func (h *hosts) upgradeNode(t *testing.T, node string, first bool) {
+// checkAllWereRun fails if the runbook has commands that are not for another system, another topology or the rollback, and were not run.
+func (h *hosts) checkAllWereRun(t *testing.T) {
 	t.Helper()
+	elsewhere := []string{"kubeadm does not downgrade Kubernetes.", "Then return each kube-apiserver in the same way:", fastDrain}
+	if h.topology == ownNode {
+		elsewhere = append(elsewhere, apiServerFirst, lastDrain)
+	}
+	if h.gated() {
+		elsewhere = append(elsewhere, "## Without feature gates")
+	}
+	for _, sentence := range elsewhere {
+		h.runbook(t, sentence)
+	}
+	if len(h.unused) > 0 {
+		t.Errorf("commands of the runbook were not run: %v", h.unused)
+	}
+}
+
+// upgradeNode takes the runbook's steps on a node. left counts the nodes of the old version, including this one.
+func (h *hosts) upgradeNode(t *testing.T, node string, left int) {
+	t.Helper()
+	certificates := func() []string {
+		sums, err := h.Exec(t.Context(), node, "sha256sum", "/etc/kubernetes/pki/etcd/server.crt", "/etc/kubernetes/pki/apiserver.crt")
+		must(t, err)
+		return strings.Split(strings.TrimSpace(sums), "\n")
+	}
+	before := certificates()
+	_, err := h.Exec(t.Context(), node, "install", staged+"kubeadm", "/usr/bin/")
+	must(t, err)
+	switch {
+	case left > 1:
+		h.drain(t, node, "Move leadership off the node", "cp-1")
+	case h.topology == ownNode:
+		h.drain(t, node, fastDrain, "cp-3")
+	case h.drains:
+		// It is the drain that waits for the new kube-apiserver.
+		must(t, h.recorder.Step(node, "kube-apiserver first", func() error {
+			_, err := h.run(t.Context(), node, "", h.runbook(t, apiServerFirst).Text)
+			h.drain(t, node, lastDrain, "cp-3")
+			return err
+		}))
+	default:
+		h.step(t, node, "kube-apiserver first", h.runbook(t, apiServerFirst), newVersion, framework.APIServerKind)
+	}
+
 	// The first check is of the machine, which is not the nodes'; kind makes them without it, too. The others miss CoreDNS,
 	// which clusters of local images do without.
 	const flags = " --ignore-preflight-errors=SystemVerification,CoreDNSUnsupportedPlugins,CoreDNSMigration"
 	sentence, command := "On each of the others:", "kubeadm upgrade node"
-	if first {
+	if left == len(h.Nodes) {
 		sentence, command = "On the first node:", "kubeadm upgrade apply"
 	}
-	certificate := func() string {
-		text, err := h.Exec(t.Context(), node, "cat", "/etc/kubernetes/pki/etcd/server.crt")
-		must(t, err)
-		return text
-	}
-	before := certificate()
-	h.step(t, node, command, h.runbook(t, sentence, command, "install "+staged+"kubeadm /usr/bin/\n"+command+flags), newVersion,
+	h.step(t, node, command, h.runbook(t, sentence, command, command+flags), newVersion,
 		framework.APIServerKind, framework.ControllerManagerKind, framework.SchedulerKind)
-	if certificate() == before {
-		t.Errorf("%s: etcd's certificate was not renewed", node)
+	for _, sum := range certificates() {
+		if slices.Contains(before, sum) {
+			t.Errorf("%s: a certificate was not renewed: %s", node, sum)
+		}
 	}
 	h.step(t, node, "drain, new kubelet, uncordon", h.runbook(t, "Upgrade the kubelet:", "cp-1", node,
 		"# Install the new kubelet and kubectl here.", "install "+staged+"kubelet "+staged+"kubectl /usr/bin/"), newVersion)
+	if h.drains {
+		h.plugin(t, node, h.runbook(t, "Let the node lead again", "cp-1", node).Text)
+	}
+}
+
+// drain runs the drain that follows a sentence, in which the node has that name, if the system drains.
+func (h *hosts) drain(t *testing.T, node, sentence, name string) {
+	t.Helper()
+	if h.drains {
+		h.drained[node] = time.Now()
+		h.plugin(t, node, h.runbook(t, sentence, name, node).Text)
+	}
 }

@@ -64,8 +64,11 @@ type system struct {
 	ours, drains bool
 }
 
-// adopted leaves all flags as kubeadm writes them.
+// adopted has the timing flags of the others, and no feature gate for coordination.
 const adopted = "adopted"
+
+// gated reports whether the components have the feature gate CoordinatedLeaderElection.
+func (s system) gated() bool { return s.election == upgrade.Coordinated && s.name != adopted }
 
 // systems are chosen by SYSTEMS, a list with commas between. The default is ours.
 func systems(t *testing.T) []system {
@@ -91,9 +94,9 @@ func systems(t *testing.T) []system {
 	return found
 }
 
-// Three control planes are upgraded with the commands of docs/tasks/upgrade-runbook.md, and rolled back. At no time
-// does a kube-controller-manager or kube-scheduler lead that is newer than a kube-apiserver, other than that of the last
-// node once it is drained.
+// Three control planes are upgraded with the commands of docs/tasks/upgrade-runbook.md, and rolled back. At no time does a
+// kube-controller-manager or kube-scheduler lead that is newer than a kube-apiserver in service. SYSTEMS, TOPOLOGY and ORDER choose
+// what is run; -run TestUpgrade//none leaves out all that follows the upgrade.
 func TestUpgrade(t *testing.T) {
 	var up, down []record.Result
 	for _, s := range systems(t) {
@@ -101,9 +104,12 @@ func TestUpgrade(t *testing.T) {
 			h := startHosts(t, s)
 			up = append(up, h.upgrade(t))
 			t.Run("and back", func(t *testing.T) { down = append(down, h.rollBack(t)) })
-			if s.drains || !s.ours {
-				t.Run("leaders move from a node that is paused", h.pauseNode)
-				t.Run("a node is restarted", h.restartNode)
+			if s.ours && !s.drains {
+				return
+			}
+			t.Run("leaders move from a node that is paused", h.pauseNode)
+			t.Run("a node is restarted", h.restartNode)
+			if h.topology == ownNode {
 				t.Run("leaders move from a node that has lost its etcd", h.loseEtcd)
 				t.Run("leaders stay while the load balancer is away", h.loseLoadBalancer)
 			}
@@ -119,6 +125,8 @@ func TestUpgrade(t *testing.T) {
 type hosts struct {
 	*cluster.Cluster
 	system
+	topology   topology
+	order      order
 	recorder   *record.Recorder
 	components []*upgrade.Component
 	// coordinators is set once there is one on every node.
@@ -137,13 +145,14 @@ func startHosts(t *testing.T, s system) *hosts {
 	plugin, err := framework.BuildShippedLeasectl(t.Context())
 	must(t, err)
 	h := &hosts{system: s, page: page, unused: page.Scripts(), drained: map[string]time.Time{}}
+	h.topology, h.order = choice(t, "TOPOLOGY", balanced, ownNode), choice(t, "ORDER", leaderFirst, leaderLast)
 	for _, kind := range []framework.ProcessKind{framework.ControllerManagerKind, framework.SchedulerKind} {
 		h.components = append(h.components, &upgrade.Component{Kind: kind, Election: s.election, Lease: "kube-system/" + string(kind)})
 	}
 	began := time.Now()
 	folder := t.TempDir()
 	var image cluster.Image
-	options := cluster.Options{Name: upgradeCluster, Nodes: 3, Version: oldVersion}
+	options := cluster.Options{Name: upgradeCluster, Nodes: 3, Version: oldVersion, AuditPolicy: record.AuditPolicy}
 	group, ctx := errgroup.WithContext(t.Context())
 	group.Go(func() (err error) {
 		h.Cluster, err = cluster.Up(ctx, options)
@@ -171,19 +180,22 @@ func startHosts(t *testing.T, s system) *hosts {
 	must(t, err)
 	t.Cleanup(h.recorder.Stop)
 	must(t, h.settle(t.Context(), began))
-	if s.name == adopted {
-		installWithPods(t, h.Cluster, image)
-		h.plugin(t, h.Nodes[0], h.runbook(t, "## Without feature gates").Text)
-		return h
+	if h.topology == balanced {
+		h.useLoadBalancer(t)
 	}
-	if s.election == upgrade.Coordinated {
+	if h.gated() {
 		h.setFlags(t, "Begin with kube-apiserver:")
 		h.checkGates(t)
 	}
-	if s.ours {
+	if s.ours && h.gated() {
 		h.installCoordinators(t, image.Name)
 	}
 	h.setFlags(t, "Do the same for the other components last")
+	h.gatherLeaders(t)
+	if s.name == adopted {
+		installWithPods(t, h.Cluster, image)
+		h.plugin(t, h.Nodes[0], h.runbook(t, "## Without feature gates").Text)
+	}
 	t.Logf("%s: everything runs and is led after %s", s.name, since(began))
 	return h
 }
@@ -235,7 +247,7 @@ func (h *hosts) setFlags(t *testing.T, sentence string) {
 	t.Helper()
 	block, err := h.page.Block(sentence, "yaml")
 	must(t, err)
-	if h.election == upgrade.Plain {
+	if !h.gated() {
 		block = strings.ReplaceAll(block, "CoordinatedLeaderElection=true", "CoordinatedLeaderElection=false")
 	}
 	write := h.runbook(t, "Then run this on one node after another")
@@ -418,12 +430,26 @@ func minor(version string) string {
 	return version[:strings.LastIndexByte(version, '.')]
 }
 
-// judge says what has happened since a moment, and asserts that it is right if the coordinator is ours. From skewAllowed on, if that
-// is set, a leader only must not be newer than the kube-apiserver that it talks to.
-func (h *hosts) judge(t *testing.T, began, skewAllowed time.Time) record.Result {
+// rule is a version rule that a system has to keep.
+type rule uint8
+
+const (
+	// strictRule forbids a leader that is newer than any kube-apiserver in service.
+	strictRule rule = iota
+	// localRule forbids a leader that is newer than a kube-apiserver that serves it.
+	localRule
+)
+
+// judge says what has happened since a moment, by both rules for every system. If the coordinator is ours, it asserts one of them.
+func (h *hosts) judge(t *testing.T, began time.Time, asserted rule) record.Result {
 	t.Helper()
 	result := record.Result{System: h.name, Recording: h.recorder.Since(began)}
-	operator := upgrade.Operator{RenewDeadline: renewDeadline, Replaced: result.Replaced}
+	var err error
+	if result.Requests, err = h.recorder.Requests(t.Context()); err != nil {
+		t.Error(err)
+	}
+	operator := upgrade.Operator{RenewDeadline: renewDeadline, Replaced: result.Replaced, Served: result.Requests.Served}
+	h.checkTopology(t, result)
 	for _, c := range h.components {
 		operator.Drained = func(p framework.ProcessInfo) bool {
 			at := h.drained[p.Node]
@@ -432,9 +458,6 @@ func (h *hosts) judge(t *testing.T, began, skewAllowed time.Time) record.Result 
 			})
 		}
 		v := operator.Judge(result.Timeline, c)
-		v.Violations = slices.DeleteFunc(v.Violations, func(x framework.SkewViolation) bool {
-			return !skewAllowed.IsZero() && x.Start.After(skewAllowed) && x.APIServer.Node != x.Leader.Process.Node
-		})
 		result.Verdicts = append(result.Verdicts, v)
 		// What the logs say must agree with what the Lease says, or something was missed.
 		if leader, ok := result.Leader(c.Lease); !ok || !strings.HasPrefix(result.Holders[c.Lease], leader.Process.Node+"_") {
@@ -443,11 +466,14 @@ func (h *hosts) judge(t *testing.T, began, skewAllowed time.Time) record.Result 
 		if !h.ours {
 			continue
 		}
+		if asserted == localRule {
+			v.Violations = v.Local
+		}
 		if err := v.Err(); err != nil {
 			t.Error(err)
 		}
 	}
-	t.Logf("%s:\n%s", h.name, result.Story())
+	t.Logf("%s:\n%s\n%s", h.name, result.Story(), record.Summary(result))
 	if t.Failed() {
 		t.Logf("timeline:\n%s", result.Timeline)
 	}
@@ -476,5 +502,5 @@ func (h *hosts) rollBack(t *testing.T) record.Result {
 	for _, node := range slices.Backward(h.Nodes) {
 		h.step(t, node, "kube-apiserver back", server, oldVersion, framework.APIServerKind)
 	}
-	return h.judge(t, began, time.Time{})
+	return h.judge(t, began, strictRule)
 }

@@ -52,7 +52,12 @@ type Options struct {
 	// Patches is a folder of the repository with kubeadm's patches, which the nodes are made with: config/samples/kubeadm
 	// gives the components what they need to be coordinated.
 	Patches string
+	// AuditPolicy is a file of the repository, by which each kube-apiserver writes its node's AuditLog.
+	AuditPolicy string
 }
+
+// AuditLog is on each node of a cluster that was made with an audit policy.
+const AuditLog = "/var/log/audit/kube-apiserver.log"
 
 // Cluster is a cluster that runs. Its exported fields are what hack/kind printed.
 type Cluster struct {
@@ -84,12 +89,15 @@ func Up(ctx context.Context, o Options) (*Cluster, error) {
 	if o.Version != "" {
 		args = append(args, "-version", o.Version)
 	}
+	root, err := framework.RepositoryRoot()
+	if err != nil {
+		return nil, err
+	}
 	if o.Patches != "" {
-		root, err := framework.RepositoryRoot()
-		if err != nil {
-			return nil, err
-		}
 		args = append(args, "-patches", filepath.Join(root, o.Patches))
+	}
+	if o.AuditPolicy != "" {
+		args = append(args, "-audit", filepath.Join(root, o.AuditPolicy))
 	}
 	out, err := tool(ctx, args...)
 	if err != nil {

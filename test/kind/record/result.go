@@ -31,6 +31,8 @@ type Result struct {
 	System   string
 	Verdicts []upgrade.Verdict
 	Recording
+	// Requests are those of the leaders.
+	Requests Requests
 }
 
 // Story tells the steps and the changes of leader, one to a line, in order of time.
@@ -54,6 +56,9 @@ func (r Result) Story() string {
 			at := term.Start
 			if at.Before(r.Start) {
 				at = r.Start
+			}
+			if served := r.Requests.servers(term); served != "" {
+				text += "; served by " + served
 			}
 			entries = append(entries, entry{at, text})
 		}
@@ -85,15 +90,11 @@ func (r Recording) Leaderless(lease string, within framework.Interval) time.Dura
 
 // Summary is a table with a row for each component of each result.
 func Summary(results ...Result) string {
-	rows := [][]string{{"elected by", "component", "changes of leader", "skew violations", "two leaders", "leaderless"}}
+	rows := [][]string{{"elected by", "component", "changes of leader", "strict skew", "local skew", "two leaders", "leaderless"}}
 	for _, r := range results {
 		for _, v := range r.Verdicts {
-			violations := fmt.Sprint(len(v.Violations))
-			if len(v.Violations) > 0 {
-				violations += fmt.Sprintf(" (%.1f s)", v.Skewed().Seconds())
-			}
 			all := framework.Interval{Start: r.Start, End: r.End}
-			rows = append(rows, []string{r.System, string(v.Component.Kind), fmt.Sprint(len(v.Changes)), violations,
+			rows = append(rows, []string{r.System, string(v.Component.Kind), fmt.Sprint(len(v.Changes)), seconds(v.Skewed()), seconds(v.LocallySkewed()),
 				fmt.Sprint(len(v.Overlaps)), seconds(r.Leaderless(v.Component.Lease, all))})
 		}
 	}

@@ -163,8 +163,9 @@ func (m *Machine) entitled(l *protocol.Lease, now time.Duration) bool {
 		// out.
 		overrun := m.claims.NotBefore().Sub(m.claims.Claim.End())
 		return l.Renewed > m.newest && (m.mine || now >= m.othersUntil || !again && (m.inherited() || now >= m.claimEnd+overrun))
-	case l.Taken:
-		// A plain elector of the same name has acquired it, and has kept the token of an appointment.
+	case l.Taken && l.Duration >= m.config.LeaseDuration:
+		// A plain elector of the same name has acquired it, and has kept the token of an appointment. A coordinator that
+		// notes no change differs by its take-up limit.
 		return false
 	case again && (m.mine || m.inherited()) && before.Appointment() && l.Token == before.Token:
 		// Appointed again, since it has not taken up.

@@ -151,6 +151,10 @@ no better candidate. A rolling restart is the sum of the times in which nobody l
 oldest leads, as KEP-4355 has it, and that is the one to be replaced next, so leadership moves several times. Without a coordinator, the
 first election waits for a leader whose Lease may have been deleted.
 
+Two things are not alike for all. The Lease of the adopted column is never deleted, since that ends the adoption: it would then have two
+leaders as plain client-go does. And client-go's "exit" comes 10 s after the previous change of leader, since this coordinator
+distrusts an earlier release and waits for the lease to expire.
+
 No hand-off can be faster than two writes and a watch event, which took %s. In comparison:
 
 `, r.noise())

@@ -17,12 +17,21 @@
 // clock), effects come out (write this, start the work, cancel it, end the process, wake me then). It owns no client,
 // clock, goroutine or random source. Package pkg/candidate gathers the facts and carries out the effects.
 //
-//	            named holder, own renewal has succeeded
-//	following ------------------------------------------> leading
-//	    ^                                                    | end of term, resignation, loss
-//	    |   handed over, released, or lost                   v
-//	    +------------------ holding <------------------- draining
-//	                                the work has stopped
+// The machine is always in one role. role.go has a step function for each, and is the place to start reading.
+//
+//	                        verifying
+//	                          ^   |  it has created the Lease, and waits out a claim
+//	              appointed   |   v      own claim is written
+//	following ------------->  takingUp ------------------------> leading
+//	  |   ^                   |   ^                                 | end of term, resignation, loss
+//	  |   |          leaving  |   |  stays after all                v
+//	  |   |                   v   |       the work has stopped
+//	  |   +---------------- handingOver <----------------------- draining
+//	  v     transferred,          ^                                 | the work does not stop in time
+//	done    released or lost      +----------------------------- overdue
+//
+// A follower that takes a vacant lease by itself leads as soon as that write has succeeded. Every role without work goes back
+// to following when the lease is lost, and ends in done after Shutdown.
 //
 // Guarantees, whatever is delivered late, twice or never:
 //

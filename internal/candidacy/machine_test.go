@@ -55,8 +55,8 @@ func registered() Registration {
 	return Registration{Known: true, Exists: true, Current: true, Version: 3, Renewed: 1}
 }
 
-// following returns a machine that has registered at 0 and seen the lease.
-func following(l protocol.Lease) Machine {
+// newFollower returns a machine that has registered at 0 and seen the lease.
+func newFollower(l protocol.Lease) Machine {
 	m := New(testConfig(), instant(0))
 	// A process registers once it has seen the lease.
 	m.SeeLease(protocol.Lease{Version: 1}, instant(0))
@@ -68,9 +68,9 @@ func following(l protocol.Lease) Machine {
 	return m
 }
 
-// leading returns a machine whose claim was sent at 0, and whose work runs.
-func leading(t *testing.T) Machine {
-	m := following(protocol.Lease{Exists: true, Version: 10, Holder: "n1", Acquired: 5, Renewed: 5, Duration: 5 * time.Second, Transitions: 1, Token: "9", Coordinated: true})
+// newLeader returns a machine whose claim was sent at 0, and whose work runs.
+func newLeader(t *testing.T) Machine {
+	m := newFollower(protocol.Lease{Exists: true, Version: 10, Holder: "n1", Acquired: 5, Renewed: 5, Duration: 5 * time.Second, Transitions: 1, Token: "9", Coordinated: true})
 	if effects := m.LeaseWritten(Succeeded, written(&m, 11), instant(0)); !reflect.DeepEqual(kinds(effects), []string{"StartWork"}) {
 		t.Fatal(effects)
 	}
@@ -78,7 +78,7 @@ func leading(t *testing.T) Machine {
 }
 
 func written(m *Machine, version uint64) protocol.Lease {
-	l := m.flight.next
+	l := m.write.request.Next
 	l.Version = version
 	return l
 }
@@ -102,32 +102,32 @@ func TestBoundaries(t *testing.T) {
 		limit        time.Duration
 		before, then []string
 	}{
-		{"a renewal is due a retry period after the last was sent", leading, 2 * time.Second, none, []string{"Renew"}},
+		{"a renewal is due a retry period after the last was sent", newLeader, 2 * time.Second, none, []string{"Renew"}},
 		{"the work is cancelled at the renew deadline", func(t *testing.T) Machine {
-			m := leading(t)
+			m := newLeader(t)
 			unanswered(&m, 2*time.Second)
 			return m
 		}, 10 * time.Second, none, []string{"CancelWork"}},
 		{"the process ends when the claim has expired", func(t *testing.T) Machine {
-			m := leading(t)
+			m := newLeader(t)
 			unanswered(&m, 2*time.Second)
 			m.Tick(instant(10 * time.Second))
 			return m
 		}, 15 * time.Second, none, []string{"EndProcess", "Resign"}},
 		{"the process ends at the drain limit", func(t *testing.T) Machine {
-			m := leading(t)
+			m := newLeader(t)
 			unanswered(&m, 2*time.Second)
 			m.Shutdown(instant(3 * time.Second))
 			return m
 		}, 8 * time.Second, none, []string{"EndProcess"}},
 		{"the claim ends before the drain limit if that is later", func(t *testing.T) Machine {
-			m := leading(t)
+			m := newLeader(t)
 			unanswered(&m, 2*time.Second)
 			m.Tick(instant(11 * time.Second))
 			return m
 		}, 15 * time.Second, none, []string{"EndProcess", "Resign"}},
 		{"who resigns waits for a successor to be named, then withdraws", func(t *testing.T) Machine {
-			m := leading(t)
+			m := newLeader(t)
 			m.Shutdown(instant(0))
 			r := registered()
 			r.Version, r.Resigned = 5, true
@@ -136,13 +136,13 @@ func TestBoundaries(t *testing.T) {
 			return m
 		}, 1500 * ms, none, []string{"Delete"}},
 		{"a lease whose claim has expired is taken after the fallback", func(*testing.T) Machine {
-			m := following(held("n2"))
-			m.seenAt = 40 * time.Second
+			m := newFollower(held("n2"))
+			m.view.seenAt = 40 * time.Second
 			return m
 		}, 45 * time.Second, none, []string{"SelfClaim"}},
 		{"a coordinator that pings and never appoints does not delay the fallback", func(*testing.T) Machine {
-			m := following(held("n2"))
-			m.seenAt = 40 * time.Second
+			m := newFollower(held("n2"))
+			m.view.seenAt = 40 * time.Second
 			pinged := registered()
 			pinged.Version, pinged.Renewed, pinged.Ping = 5, 2, 3
 			m.SeeRegistration(pinged, instant(40*time.Second))
@@ -153,71 +153,71 @@ func TestBoundaries(t *testing.T) {
 		{"a claim without a duration holds for 15 s", func(*testing.T) Machine {
 			l := held("n2")
 			l.Duration = 0
-			m := following(l)
-			m.seenAt = 40 * time.Second
+			m := newFollower(l)
+			m.view.seenAt = 40 * time.Second
 			return m
 		}, 45 * time.Second, none, []string{"SelfClaim"}},
 		{"a longer claim is waited for", func(*testing.T) Machine {
 			l := held("n2")
 			l.Duration = 30 * time.Second
-			m := following(l)
-			m.seenAt = 59 * time.Second
+			m := newFollower(l)
+			m.view.seenAt = 59 * time.Second
 			return m
 		}, 60 * time.Second, none, []string{"SelfClaim"}},
 		{"a claim of years that somebody corrects is waited for as corrected", func(*testing.T) Machine {
 			l := held("n2")
 			l.Duration = 1e9 * time.Second
-			m := following(l)
+			m := newFollower(l)
 			l.Version, l.Duration = 11, 15*time.Second
 			m.SeeLease(l, instant(10*time.Second))
-			m.seenAt = 50 * time.Second
+			m.view.seenAt = 50 * time.Second
 			return m
 		}, 55 * time.Second, none, []string{"SelfClaim"}},
 		{"a claim that somebody shortens is waited for as it was", func(*testing.T) Machine {
 			l := held("n2")
 			l.Duration = 30 * time.Second
-			m := following(l)
+			m := newFollower(l)
 			l.Version, l.Duration = 11, time.Second
 			m.SeeLease(l, instant(10*time.Second))
-			m.seenAt = 59 * time.Second
+			m.view.seenAt = 59 * time.Second
 			return m
 		}, 60 * time.Second, none, []string{"SelfClaim"}},
 		{"a released lease is taken after the fallback", func(*testing.T) Machine {
 			l := held("")
 			l.Duration = time.Second
-			m := following(l)
-			m.seenAt = 29 * time.Second
+			m := newFollower(l)
+			m.view.seenAt = 29 * time.Second
 			return m
 		}, 30 * time.Second, none, []string{"SelfClaim"}},
 		{"a lease that is not there is read before it is created", func(*testing.T) Machine {
-			m := following(protocol.Lease{Version: 10})
-			m.seenAt = 25 * time.Second
+			m := newFollower(protocol.Lease{Version: 10})
+			m.view.seenAt = 25 * time.Second
 			return m
 		}, 30 * time.Second, none, []string{"ReadLease"}},
 		{"a lease that is not there is created after the fallback", func(*testing.T) Machine {
-			m := following(protocol.Lease{Version: 10})
-			m.seenAt = 30 * time.Second
+			m := newFollower(protocol.Lease{Version: 10})
+			m.view.seenAt = 30 * time.Second
 			return m
 		}, 30 * time.Second, none, []string{"SelfClaim"}},
 		{"a lease that names a former process of this name is taken after its claim and an election", func(*testing.T) Machine {
-			m := following(held("n1"))
-			m.seenAt = 19 * time.Second
+			m := newFollower(held("n1"))
+			m.view.seenAt = 19 * time.Second
 			return m
 		}, 20 * time.Second, none, []string{"SelfClaim"}},
-		{"who follows polls after two thirds of the claim", func(*testing.T) Machine { return following(held("n2")) },
+		{"who follows polls after two thirds of the claim", func(*testing.T) Machine { return newFollower(held("n2")) },
 			10 * time.Second, none, []string{"ReadLease"}},
 		{"who follows a short claim polls after a retry period", func(*testing.T) Machine {
 			l := held("")
 			l.Duration = time.Second
-			return following(l)
+			return newFollower(l)
 		}, 2 * time.Second, none, []string{"ReadLease"}},
 		{"the object is renewed once in a registration period", func(*testing.T) Machine {
-			m := following(held("n2"))
-			m.seenAt, m.claimEnd = 299*time.Second, 290*time.Second
+			m := newFollower(held("n2"))
+			m.view.seenAt, m.claims.Expiry = 299*time.Second, 290*time.Second
 			return m
 		}, 300 * time.Second, none, []string{"Ack"}},
 		{"a failed write is tried again after a quarter of the retry period", func(t *testing.T) Machine {
-			m := leading(t)
+			m := newLeader(t)
 			m.Tick(instant(2 * time.Second))
 			m.LeaseWritten(Failed, protocol.Lease{}, instant(3*time.Second))
 			return m
@@ -273,7 +273,7 @@ func TestStart(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			m := following(appointment)
+			m := newFollower(appointment)
 			after := written(&m, 11)
 			if test.happen != nil {
 				test.happen(&m, instant(test.after))
@@ -303,29 +303,29 @@ func TestSightings(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			m := following(now)
+			m := newFollower(now)
 			m.SeeLease(test.see, instant(time.Second))
-			if m.lease != test.want {
-				t.Errorf("got %+v, want %+v", m.lease, test.want)
+			if m.view.lease != test.want {
+				t.Errorf("got %+v, want %+v", m.view.lease, test.want)
 			}
 		})
 	}
-	m := following(protocol.Lease{Version: 10})
-	if m.SeeLease(now, instant(0)); m.lease.Exists {
+	m := newFollower(protocol.Lease{Version: 10})
+	if m.SeeLease(now, instant(0)); m.view.lease.Exists {
 		t.Error("what was deleted at a version came back at the same")
 	}
 }
 
 // TestManyFailedRenewals: however often writing fails, the last renewal stays the candidate's own.
 func TestManyFailedRenewals(t *testing.T) {
-	m := leading(t)
-	own := m.lease
+	m := newLeader(t)
+	own := m.view.lease
 	for n := range 4 * ownStamps {
 		at := instant(2*time.Second + time.Duration(n)*100*ms)
-		m.retryAt, m.readAt = 0, 0
+		m.write.retryAt, m.read.retryAt = 0, 0
 		m.Tick(at)
 		m.LeaseWritten(Failed, protocol.Lease{}, at)
-		m.retryAt = 0
+		m.write.retryAt = 0
 		m.Tick(at)
 		m.LeaseRead(own, false, at)
 		if _, _, ok := m.Leading(); !ok {
@@ -336,7 +336,7 @@ func TestManyFailedRenewals(t *testing.T) {
 
 // TestPurity: a copy is independent, and the same input has the same effects.
 func TestPurity(t *testing.T) {
-	m := leading(t)
+	m := newLeader(t)
 	a, b := m, m
 	if x, y := a.Tick(instant(3*time.Second)), b.Tick(instant(3*time.Second)); !reflect.DeepEqual(x, y) || a != b {
 		t.Errorf("got %v and %v", x, y)
@@ -348,8 +348,8 @@ func TestPurity(t *testing.T) {
 
 // TestSpuriousEnd: the end of work that does not run means nothing.
 func TestSpuriousEnd(t *testing.T) {
-	m := following(held("n2"))
-	if effects := m.WorkStopped(instant(0)); len(effects) > 0 || m.shutdown {
+	m := newFollower(held("n2"))
+	if effects := m.WorkStopped(instant(0)); len(effects) > 0 || m.intent.shutdown {
 		t.Errorf("got %v", effects)
 	}
 }
@@ -357,7 +357,7 @@ func TestSpuriousEnd(t *testing.T) {
 // A server that turns to another kind of object, whose versions count from elsewhere, is believed; an object that is
 // found there was not renewed for a while; and what it says does not touch a term.
 func TestAnotherKind(t *testing.T) {
-	m := leading(t)
+	m := newLeader(t)
 	if got := kinds(m.SeeRegistration(Registration{Kind: "b", Version: 1}, instant(0))); !reflect.DeepEqual(got, []string{"Create"}) {
 		t.Errorf("another kind without an object: %v", got)
 	}
@@ -401,7 +401,7 @@ func TestLateAppointment(t *testing.T) {
 		{"based on the deletion", "11", []string{"TakeUp"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			m := following(held("n2"))
+			m := newFollower(held("n2"))
 			m.SeeLease(protocol.Lease{Version: 11}, instant(time.Second))
 			l := appointed
 			l.Version, l.Token = 12, test.token
@@ -417,7 +417,7 @@ func TestLateAppointment(t *testing.T) {
 func TestEndOfTermAfterAClockAhead(t *testing.T) {
 	ahead := held("n2")
 	ahead.Renewed = instant(time.Hour).Wall
-	m := following(ahead)
+	m := newFollower(ahead)
 	at := instant(20 * time.Second)
 	m.SeeLease(protocol.Lease{Exists: true, Version: 11, Holder: "n1", Acquired: at.Wall, Renewed: at.Wall, Duration: 5 * time.Second, Transitions: 2, Token: "10", Coordinated: true}, at)
 	after := written(&m, 12)
@@ -437,7 +437,7 @@ func TestEndOfTermAfterAClockAhead(t *testing.T) {
 // TestAppointedAnewWhileWorkEnds: another was appointed, and then this process again, before its work has ended. The numbers of the new term
 // stay, however the lease is renewed meanwhile: they only grow.
 func TestAppointedAnewWhileWorkEnds(t *testing.T) {
-	m := leading(t)
+	m := newLeader(t)
 	other, again := held("n2"), held("n1")
 	other.Version, other.Renewed, other.Acquired, other.Transitions, other.Token = 20, 7, 7, 2, "19"
 	again.Version, again.Renewed, again.Acquired, again.Transitions, again.Token = 21, 8, 8, 3, "20"
@@ -447,24 +447,24 @@ func TestAppointedAnewWhileWorkEnds(t *testing.T) {
 	m.SeeLease(again, instant(1100*ms))
 	for at := 1200 * ms; at < 5*time.Second; at += 100 * ms {
 		m.Tick(instant(at))
-		if m.flight.open {
+		if m.write.inFlight() {
 			break
 		}
 	}
-	if next := m.flight.next; !m.flight.open || next.Token != "20" || next.Transitions != 3 {
-		t.Errorf("renews (%t) with token %q and %d transitions, want those of the new term", m.flight.open, next.Token, next.Transitions)
+	if next := m.write.request.Next; !m.write.inFlight() || next.Token != "20" || next.Transitions != 3 {
+		t.Errorf("renews (%t) with token %q and %d transitions, want those of the new term", m.write.inFlight(), next.Token, next.Transitions)
 	}
 }
 
 // TestMissingAgain: a process that was cut off finds no lease, as before. There may have been one, whose leader still works.
 func TestMissingAgain(t *testing.T) {
 	read := func(every time.Duration) (claims bool) {
-		m := following(protocol.Lease{Version: 10})
+		m := newFollower(protocol.Lease{Version: 10})
 		// However short the claims are: a lease that is missing has none, and is read every 10 s.
 		m.config.LeaseDuration, m.config.RenewDeadline, m.config.RetryPeriod = 8*time.Second, 6*time.Second, time.Second
 		for at := every; at <= time.Minute && !claims; at += every {
 			m.LeaseRead(protocol.Lease{Version: 10 + uint64(at/time.Second)}, false, instant(at))
-			claims = m.flight.open
+			claims = m.write.inFlight()
 		}
 		return claims
 	}
@@ -497,7 +497,7 @@ func TestHolderPod(t *testing.T) {
 		want string
 	}{{protocol.Pod{Name: "pod-1", UID: "uid-1", Container: "app"}, "n1 pod-1 uid-1 app"}, {protocol.Pod{Name: "pod-1", UID: "uid-1"}, "n1 pod-1 uid-1"}, {}} {
 		inPod := func() Machine {
-			m := following(held("n2"))
+			m := newFollower(held("n2"))
 			m.config.Pod = test.pod
 			return m
 		}
@@ -506,7 +506,7 @@ func TestHolderPod(t *testing.T) {
 			t.Errorf("taken up with %q, want %q", got, test.want)
 		}
 		m.LeaseWritten(Succeeded, written(&m, 12), at)
-		edited := m.lease
+		edited := m.view.lease
 		edited.Version, edited.HolderPod = 13, theirs
 		m.SeeLease(edited, at)
 		at := instant(time.Minute + 2*time.Second)

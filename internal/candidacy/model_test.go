@@ -97,7 +97,7 @@ type work int8
 const (
 	resting work = iota
 	running
-	draining
+	stopping
 )
 
 type modelCandidate struct {
@@ -291,7 +291,7 @@ func (w *world) input(i int, name string, f func(m *Machine, at Instant) []Effec
 			if c.work != running {
 				w.failf("%s cancels work that does not run", c.identity)
 			}
-			c.work, c.cancelledAt = draining, w.now
+			c.work, c.cancelledAt = stopping, w.now
 		case EndProcess:
 			if c.work == resting {
 				w.failf("%s ends its process although no work runs", c.identity)
@@ -363,7 +363,7 @@ func (w *world) check() {
 			w.failf("%s works past its renew deadline", c.identity)
 		case w.now >= c.renewed+3*unit:
 			w.failf("%s works past its claim", c.identity)
-		case c.work == draining && w.now >= c.cancelledAt+unit:
+		case c.work == stopping && w.now >= c.cancelledAt+unit:
 			w.failf("%s works past its drain limit", c.identity)
 		}
 	}
@@ -387,7 +387,7 @@ func (w *world) execute(i int, r *WriteLease) (Outcome, protocol.Lease) {
 		return Conflicted, protocol.Lease{}
 	}
 	w.put(r.Next)
-	if i >= 0 && r.Next.Holder == w.c[i].identity && w.c[i].machine.own(&r.Next, w.now+offset(i)) {
+	if i >= 0 && r.Next.Holder == w.c[i].identity && w.c[i].machine.claim.wrote(r.Next.Renewed, r.Next.Token, w.now+offset(i)) {
 		w.c[i].renewed = w.now
 	}
 	return Succeeded, w.lease
@@ -642,7 +642,7 @@ func (w *world) try(a action, i int) bool {
 		c.reading = false
 		w.input(i, "LeaseRead", func(m *Machine, at Instant) []Effect { return m.LeaseRead(protocol.Lease{}, true, at) })
 	case stopWork, endWork:
-		if a == stopWork && c.work != draining || a == endWork && (c.work != running || !spend(&w.left.whims)) {
+		if a == stopWork && c.work != stopping || a == endWork && (c.work != running || !spend(&w.left.whims)) {
 			return false
 		}
 		c.work = resting
@@ -667,13 +667,13 @@ func (w *world) try(a action, i int) bool {
 		}
 		w.start(i, identity)
 	case sicken:
-		if !c.alive || c.machine.shutdown || !c.machine.unhealthy && !spend(&w.left.whims) {
+		if !c.alive || c.machine.intent.shutdown || !c.machine.intent.unhealthy && !spend(&w.left.whims) {
 			return false
 		}
-		healthy := c.machine.unhealthy
+		healthy := c.machine.intent.unhealthy
 		w.input(i, "Health", func(m *Machine, at Instant) []Effect { return m.Health(healthy, at) })
 	case shutDown:
-		if !c.alive || c.machine.shutdown || !spend(&w.left.whims) {
+		if !c.alive || c.machine.intent.shutdown || !spend(&w.left.whims) {
 			return false
 		}
 		w.input(i, "Shutdown", func(m *Machine, at Instant) []Effect { return m.Shutdown(at) })
@@ -846,10 +846,10 @@ func (w *world) settles() bool {
 	for i := range w.n {
 		c := &w.c[i]
 		c.slow = false
-		if c.alive && c.machine.unhealthy {
+		if c.alive && c.machine.intent.unhealthy {
 			w.do(sicken, i)
 		}
-		fit = fit || c.alive && !c.machine.shutdown
+		fit = fit || c.alive && !c.machine.intent.shutdown
 	}
 	leader := -1
 	for n := range 24 {
@@ -874,7 +874,7 @@ func (w *world) settles() bool {
 		w.check()
 	}
 	for i := range w.n {
-		if c := &w.c[i]; c.alive && c.machine.shutdown {
+		if c := &w.c[i]; c.alive && c.machine.intent.shutdown {
 			w.failf("%s shuts down and is never done", c.identity)
 		}
 	}
@@ -986,68 +986,86 @@ func (e *encoder) backlog(b *backlog) {
 
 // aside and stoodAt are left out: nobody stands aside in the model, since that is like being unhealthy.
 func (e *encoder) machine(m *Machine) {
-	e.bits(m.known, m.coordinated, m.flight.open, m.reading, m.mustRead, m.working, m.cancelled, m.claimed, m.ended, m.nominated,
-		m.shutdown, m.unhealthy, m.done, m.registered, m.doubtful, m.registration.Exists, m.registration.Resigned, m.mine,
-		m.misstated, m.gave, m.resting, m.turn.begun, m.turn.ranked, m.turn.afterOutage)
-	e.time(m.turn.at, 0)
-	e.int(int64(m.contact.state))
-	e.time(m.contact.settledAt, 0)
-	e.lease(&m.lease)
-	e.time(m.claimEnd, 4)
-	e.lease(&m.claims.Held)
-	e.int(int64(m.claims.Basis))
-	e.bits(m.claims.ToldToYield, m.claims.Pace.Last > 0, m.claims.Pace.Previous > 0)
-	e.int(int64(m.claims.Wait() / unit))
-	e.trans(m.claims.Transitions)
-	e.time(m.notBefore(), 0)
-	e.time(m.othersUntil, 0)
-	e.time(m.claims.ContestedUntil.Sub(clock(0)), 0)
-	e.trans(m.transitions)
-	e.str(m.lastHolder)
-	e.ver(m.token)
-	e.own(m.newest)
-	for i := range ownStamps {
-		s := m.stamps[(m.nextStamp+i)%ownStamps]
-		if e.bits(s.created); !s.created && e.base >= s.since+m.config.LeaseDuration {
-			continue
-		}
-		e.own(s.at)
-		e.token(s.token)
-		e.time(s.since, 3)
+	e.int(int64(m.role))
+	e.bits(m.nominated, m.intent.shutdown, m.intent.unhealthy, m.intent.restUntil > e.base)
+	if m.intent.shutdown {
+		e.time(m.intent.shutdownAt, 2)
 	}
-	e.time(m.wroteAt, 2)
-	e.time(m.rightedAt, 1)
-	if m.flight.open {
-		e.time(m.flight.sent, 2)
-		e.time(m.flight.since, 4)
-		e.time(m.asked, 1)
-	}
-	if m.reading {
-		e.time(m.asked, 4)
-		e.ver(m.floor)
-	}
-	e.time(m.readAt, 0)
-	e.time(m.seenAt, 5)
-	e.time(m.retryAt, 0)
-	e.int(int64(min(m.conflicts, 4)))
 	e.int(int64(min(m.failures, maxTries)))
-	e.int(int64(min(m.deleteTries, maxTries)))
-	if m.cancelled {
-		e.time(m.cancelledAt, 2)
-	}
-	if m.shutdown {
-		e.time(m.shutdownAt, 2)
-	}
-	e.time(m.idleSince, 2)
+
+	e.lease(&m.view.lease)
+	e.int(int64(m.view.standing))
+	e.bits(m.view.coordinated)
+	e.time(m.view.seenAt, 5)
+	e.tracker(&m.claims)
+	e.trans(m.history.transitions)
+	e.str(m.history.lastHolder)
+	e.ver(m.history.token)
+	e.own(m.history.renewed)
+
+	e.claim(&m.claim)
 	e.token(m.term.Token)
-	if m.working {
+	e.time(m.term.idleSince, 2)
+	if m.role.works() {
 		e.trans(m.term.Transitions)
-		e.stamp(m.acquired)
+		e.stamp(m.term.acquired)
 	}
-	e.time(m.renewedAt, 4)
-	if m.doubtful {
-		e.time(m.doubtUntil, 0)
+	if m.role == draining {
+		e.time(m.term.cancelledAt, 2)
 	}
+	e.int(int64(m.turn.state))
+	e.time(m.turn.at, 0)
+
+	e.requests(&m.write, &m.read)
+	e.bits(m.registration.ownership == renewedByUs, m.registration.object.Exists, m.registration.object.Resigned)
+	e.int(int64(min(m.registration.deleteTries, maxTries)))
+}
+
+func (e *encoder) tracker(t *protocol.CandidateTracker) {
+	e.time(t.Expiry, 4)
+	e.time(t.NotBefore(), 0)
+	e.time(t.AppointeeNotBefore, 0)
+	e.int(int64(t.Wait() / unit))
+	e.lease(&t.Tracker.Held)
+	e.int(int64(t.Tracker.Basis))
+	e.bits(t.Tracker.ToldToYield, t.Tracker.Pace.Last > 0, t.Tracker.Pace.Previous > 0)
+	e.trans(t.Tracker.Transitions)
+	e.time(t.Tracker.ContestedUntil.Sub(time.Time{}), 0)
+}
+
+func (e *encoder) claim(c *ownClaim) {
+	e.bits(c.made, c.mayBeGivenAway, c.doubtful())
+	e.time(c.start, 4)
+	e.time(c.sentAt, 2)
+	e.time(c.correctedAt, 1)
+	e.time(c.doubtUntil, 0)
+	for i := range ownStamps {
+		s := c.stamps.entries[(c.stamps.next+i)%ownStamps]
+		e.bits(s.creates)
+		if s.creates || e.base < s.claimStart+c.duration {
+			e.own(s.renewed)
+			e.token(s.token)
+			e.time(s.claimStart, 3)
+		}
+	}
+}
+
+func (e *encoder) requests(w *writer, r *reader) {
+	e.bits(w.inFlight(), r.inFlight, r.required)
+	if w.inFlight() {
+		e.time(w.sentAt, 2)
+		e.time(w.claimStart, 4)
+		e.time(r.sentAt, 1)
+	}
+	e.time(w.retryAt, 0)
+	e.int(int64(min(w.conflicts, maxImmediateRetries+1)))
+	if r.inFlight {
+		e.time(r.sentAt, 4)
+		e.ver(r.minVersion)
+	}
+	e.time(r.retryAt, 0)
+	e.int(int64(r.contact.state))
+	e.time(r.contact.settledAt, 0)
 }
 
 func (e *encoder) world(w *world) {
@@ -1093,7 +1111,7 @@ func (e *encoder) world(w *world) {
 		e.base = w.now
 		e.int(int64(c.work))
 		e.time(c.renewed, 4)
-		if c.work == draining {
+		if c.work == stopping {
 			e.time(c.cancelledAt, 2)
 		}
 		e.int(int64(c.state))
@@ -1106,7 +1124,7 @@ func (e *encoder) world(w *world) {
 			e.lease(&c.after)
 		}
 		e.backlog(&c.events)
-		e.bits(c.shown == c.machine.lease.Version)
+		e.bits(c.shown == c.machine.view.lease.Version)
 		e.base = w.now + offset(i)
 		e.machine(&c.machine)
 	}
@@ -1280,6 +1298,10 @@ func TestModel(t *testing.T) {
 	}
 }
 
+func forgetClaims(m *Machine, at Instant) {
+	m.claims.Expiry, m.claims.Tracker.Claim = min(m.claims.Expiry, at.Mono), protocol.Claim{}
+}
+
 // breakages are machines with a fault each. The model must find every one, or it proves nothing.
 var breakages = []struct {
 	name string
@@ -1288,35 +1310,39 @@ var breakages = []struct {
 	mutation
 }{
 	{"work starts when the watch shows the appointment", "two writes of the coordinator", mutation{after: func(m *Machine, in string, at Instant, effects []Effect) []Effect {
-		if in == "SeeLease" && !m.working && m.holds() && m.lease.Appointment() && !m.leaving() {
-			m.working, m.cancelled, m.renewedAt = true, false, at.Mono
-			m.term = Term{Token: m.lease.Token, Transitions: m.lease.Transitions}
-			return append(effects, StartWork{m.term})
+		if in == "SeeLease" && m.role == takingUp && m.view.lease.Appointment() {
+			m.role, m.claim.start = leading, at.Mono
+			m.term.Term = Term{Token: m.view.lease.Token, Transitions: m.view.lease.Transitions}
+			return append(effects, StartWork{m.term.Term})
 		}
 		return effects
 	}}},
 	{"the claim counts from the response", "a coordinator and a slow connection", mutation{after: func(m *Machine, in string, at Instant, effects []Effect) []Effect {
-		if in == "LeaseWritten" && m.claimed && m.conflicts == 0 && m.failures == 0 {
-			m.renewedAt = at.Mono
+		if in == "LeaseWritten" && m.claim.made && m.write.conflicts == 0 && m.failures == 0 {
+			m.claim.start = at.Mono
 		}
 		return effects
 	}}},
 	{"the lease is handed over before the work has stopped", "two writes of the coordinator", mutation{after: func(m *Machine, _ string, at Instant, effects []Effect) []Effect {
-		if m.working && m.cancelled && m.endOfTerm() && !m.flight.open {
-			return append(effects, m.handOver(at))
+		if m.role == draining && m.endOfTerm() && m.mayWrite(at.Mono) {
+			_, transfer := m.stepHandingOver(at)
+			return append(effects, transfer)
 		}
 		return effects
 	}}},
 	{"the lease is released before the work has stopped", "a coordinator and a whim", mutation{after: func(m *Machine, _ string, at Instant, effects []Effect) []Effect {
-		if m.working && m.cancelled && m.resigning() && m.holds() && !m.flight.open {
+		if m.role == draining && m.resigning(at.Mono) && m.Holds() && !m.write.inFlight() {
 			next := m.renewed(at)
 			next.Holder = ""
-			return append(effects, m.write(Release, next, at))
+			return append(effects, m.writeLease(Release, next, at))
 		}
 		return effects
 	}}},
 	{"a renewal by another process counts as its own", "twins", mutation{after: func(m *Machine, _ string, at Instant, effects []Effect) []Effect {
-		m.stamps[0], m.mine = ownStamp{at: m.lease.Renewed, token: m.lease.Token, since: at.Mono}, m.named()
+		m.claim.stamps.entries[0] = ownStamp{renewed: m.view.lease.Renewed, token: m.view.lease.Token, timing: timing{claimStart: at.Mono}}
+		if m.named() {
+			m.view.standing = ours
+		}
 		return effects
 	}}},
 	{"the renew deadline is ignored", "a coordinator and a fault", mutation{before: func(m *Machine, _ Instant) { m.config.RenewDeadline = 3 * unit }}},
@@ -1324,38 +1350,38 @@ var breakages = []struct {
 		return slices.DeleteFunc(effects, func(e Effect) bool { _, ok := e.(EndProcess); return ok })
 	}}},
 	{"the drain is not limited", "two writes of the coordinator", mutation{before: func(m *Machine, _ Instant) { m.config.DrainLimit = 1000 * unit }}},
-	{"a claim is not waited for", "a coordinator and a deletion", mutation{before: func(m *Machine, at Instant) { m.claimEnd, m.claims.Claim = min(m.claimEnd, at.Mono), protocol.Claim{} }}},
+	{"a claim is not waited for", "a coordinator and a deletion", mutation{before: func(m *Machine, at Instant) { forgetClaims(m, at) }}},
 	{"a lease that is gone counts as vacant at once", "two slow connections and a deletion", mutation{
-		before: func(m *Machine, _ Instant) { m.claims.Claim = protocol.Claim{} },
+		before: func(m *Machine, _ Instant) { m.claims.Tracker.Claim = protocol.Claim{} },
 		after: func(m *Machine, _ string, at Instant, effects []Effect) []Effect {
-			if !m.doubtful {
+			if !m.claim.doubtful() {
 				return effects
 			}
-			m.doubtful = false
+			m.claim.endDoubt()
 			return append(effects, m.advance(at)...)
 		}}},
 	{"a creation that seemed lost is trusted", "a slow connection and a deletion from the beginning", mutation{before: func(m *Machine, _ Instant) {
-		m.doubtful = false
-		for i := range m.stamps {
-			m.stamps[i].created = false
+		m.claim.endDoubt()
+		for i := range m.claim.stamps.entries {
+			m.claim.stamps.entries[i].creates = false
 		}
 	}}},
 	{"whoever empties a lease releases it", "an edit and a slow connection", mutation{after: func(m *Machine, _ string, at Instant, effects []Effect) []Effect {
-		if m.lease.Exists && m.lease.Holder == "" {
-			m.claimEnd, m.claims.Claim = min(m.claimEnd, at.Mono), protocol.Claim{}
+		if m.view.lease.Exists && m.view.lease.Holder == "" {
+			forgetClaims(m, at)
 		}
 		return effects
 	}}},
 	{"whoever is named holds the lease", "an edit", mutation{after: func(m *Machine, _ string, at Instant, effects []Effect) []Effect {
-		if m.mine || !m.named() {
+		if m.Holds() || !m.named() {
 			return effects
 		}
-		m.mine = true
+		m.view.standing = ours
 		return append(effects, m.advance(at)...)
 	}}},
 	{"an own renewal of an earlier time counts", "an edit and a coordinator", mutation{after: func(m *Machine, _ string, at Instant, effects []Effect) []Effect {
-		if m.named() && m.lease.Transitions <= m.term.Transitions && !m.mine && !m.working {
-			m.mine = true
+		if m.named() && m.view.lease.Transitions <= m.term.Transitions && !m.Holds() && !m.role.works() {
+			m.view.standing = ours
 			return append(effects, m.advance(at)...)
 		}
 		return effects
@@ -1379,14 +1405,14 @@ var breakages = []struct {
 		return effects
 	}}},
 	{"stopped work is started again after it was revoked", "two writes of the coordinator", mutation{before: func(m *Machine, _ Instant) {
-		if m.lease.Holder == "revoked" && !m.flight.open {
-			m.lease.Holder, m.mine = m.config.Identity, true
+		if m.view.lease.Holder == "revoked" && !m.write.inFlight() {
+			m.view.lease.Holder, m.view.standing = m.config.Identity, ours
 		}
 	}}},
 	{"nobody takes a vacant lease", "two writes of the coordinator", mutation{before: func(m *Machine, _ Instant) { m.config.FallbackAfter = -1 }}},
 	{"the lease is not renewed while the work stops", "two writes of the coordinator", mutation{after: func(m *Machine, _ string, _ Instant, effects []Effect) []Effect {
-		if m.working && m.cancelled {
-			m.retryAt = 1 << 62
+		if m.role == draining {
+			m.write.retryAt = 1 << 62
 		}
 		return effects
 	}}},
@@ -1494,9 +1520,20 @@ func walkAtRandom(t *testing.T, seed uint64) {
 	}
 }
 
-// TestModelKnowsTheMachine fails when Machine gets a field that the model's encoder may not know.
+// TestModelKnowsTheMachine fails when Machine, or a part of it, gets a field that the model's encoder may not know.
 func TestModelKnowsTheMachine(t *testing.T) {
-	if n := len(reflect.VisibleFields(reflect.TypeFor[Machine]())); n != 61 {
+	if n := countFields(reflect.TypeFor[Machine]()); n != 84 {
 		t.Errorf("Machine has %d fields: see to encoder.machine, then correct the number here", n)
 	}
+}
+
+// countFields counts the fields of a struct, and of the structs of this package within it.
+func countFields(t reflect.Type) (n int) {
+	if t.Kind() != reflect.Struct || t.PkgPath() != reflect.TypeFor[Machine]().PkgPath() {
+		return 1
+	}
+	for field := range t.Fields() {
+		n += countFields(field.Type)
+	}
+	return n
 }

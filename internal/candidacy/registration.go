@@ -39,151 +39,228 @@ type Registration struct {
 	IneligibleFor        time.Duration
 }
 
-// ownObject is what a machine knows of its candidate's own object.
-type ownObject struct {
-	registration        Registration
-	ineligibleUntil     time.Duration
-	registrationFlight  RegistrationWrite
-	registrationRetryAt time.Duration
-	// registered is set once this process has renewed the object, last at registrationAt. established is set once it
-	// has renewed one of any kind: from then on the identity is its own.
-	registered, established bool
-	registrationAt          time.Duration
-	// twin is the process that was last pinged to find out whether it is alive, and question the pingTime that it has
-	// to answer; 0 once its time is up.
-	twin     string
-	question protocol.Stamp
+// supersedes reports whether r is at least as new as another state of the same kind of object.
+func (r *Registration) supersedes(known *Registration) bool {
+	if r.Version == known.Version {
+		// At the same version, an object existed before it was gone.
+		return known.Exists || !r.Exists
+	}
+	return r.Version > known.Version
+}
+
+// registration keeps the candidate's own LeaseCandidate. At most one write of it is in flight.
+type registration struct {
+	object          Registration
+	ineligibleUntil time.Duration
+	ownership       ownership
+	// renewedAt is when this process last renewed the object.
+	renewedAt time.Duration
+	probe     twinProbe
+
+	// inFlight is "" for no write, and retryAt the earliest time for the next.
+	inFlight RegistrationWrite
+	retryAt  time.Duration
 	// deleteTries counts the attempts to delete the object since the candidate last wanted to lead.
 	deleteTries int
 }
 
+// ownership is how far this process has made the object, and with it the identity, its own.
+type ownership uint8
+
+const (
+	// neverRenewed: another live process may be using the identity.
+	neverRenewed ownership = iota
+	// renewedEarlier: the identity is this process's own, but it has yet to renew the object that is there now.
+	renewedEarlier
+	// renewedByUs: this process has renewed this object.
+	renewedByUs
+)
+
+// twinProbe asks the process that created the object whether it is alive.
+type twinProbe struct {
+	// twin is the process that was last pinged, and ping the pingTime that it has to answer; 0 once its time is up.
+	twin string
+	ping protocol.Stamp
+}
+
+func (r *registration) see(object Registration, now time.Duration) {
+	sameKind := r.served() && r.object.Kind == object.Kind
+	switch {
+	case !sameKind:
+		r.needRenewal()
+	case !object.Unserved && !object.supersedes(&r.object):
+		return
+	}
+	object.Known = true
+	r.object, r.ineligibleUntil = object, now+object.IneligibleFor
+}
+
+// beginAnew forgets the object's version, since the API server's versions have gone back.
+func (r *registration) beginAnew() {
+	r.object.Version = 0
+	r.needRenewal()
+}
+
+func (r *registration) needRenewal() {
+	if r.ownership == renewedByUs {
+		r.ownership = renewedEarlier
+	}
+}
+
+func (r *registration) served() bool { return r.object.Known && !r.object.Unserved }
+
+func (r *registration) ready(now time.Duration) bool {
+	return r.served() && r.inFlight == "" && now >= r.retryAt
+}
+
+func (r *registration) ineligibleForGood() bool {
+	return r.object.Ineligible && r.object.IneligibleFor == 0
+}
+
+// gone reports whether the candidate has no object, as far as it knows.
+func (r *registration) gone() bool { return r.object.Unserved || !r.object.Exists || r.contested() }
+
+// withdrawn reports whether the object is gone, or could not be deleted. While it exists, a coordinator that knows nothing of
+// resignations would appoint the candidate again right after it has released the lease.
+func (r *registration) withdrawn() bool { return r.gone() || r.deleteTries > 1 }
+
+// finished reports whether a candidate that withdraws has no write left to make or to wait for.
+func (r *registration) finished() bool {
+	return r.inFlight == "" && (r.gone() || r.deleteTries >= maxTries)
+}
+
+// foreign reports whether another process created the object, and this one has not taken it over.
+func (r *registration) foreign() bool { return r.object.Twin != "" && r.ownership == neverRenewed }
+
+// contested reports whether that other process may be alive.
+func (r *registration) contested() bool {
+	silent := r.probe.twin == r.object.Twin && r.probe.ping == 0
+	return r.foreign() && !silent
+}
+
+// twinLives reports whether that other process has answered.
+func (r *registration) twinLives() bool {
+	answered := r.probe.twin == r.object.Twin && r.object.Renewed > r.probe.ping
+	return r.contested() && r.inFlight == "" && answered
+}
+
+// maintain returns the write that keeps the object there, up to date and renewed; nil if none is due.
+func (r *registration) maintain(period time.Duration, at Instant) Effect {
+	object := &r.object
+	switch {
+	case !object.Exists:
+		return r.send(Create, at)
+	case r.contested():
+		r.inFlight, r.probe = PingTwin, twinProbe{twin: object.Twin, ping: max(object.Renewed, object.Ping) + 1}
+		return WriteRegistration{Why: PingTwin, Renewed: r.probe.ping}
+	case !object.Current, object.Resigned, r.foreign():
+		return r.send(Update, at)
+	case object.Ping > object.Renewed, r.ownership != renewedByUs, at.Mono >= r.renewedAt+period:
+		return r.send(Ack, at)
+	}
+	return nil
+}
+
+// withdraw deletes the object. While the candidate needs a successor, it only marks it, so that a coordinator chooses one.
+func (r *registration) withdraw(needsSuccessor bool, at Instant) Effect {
+	switch {
+	case r.finished():
+		return nil
+	case !needsSuccessor:
+		r.deleteTries++
+		return r.send(Delete, at)
+	case !r.object.Resigned:
+		return r.send(Resign, at)
+	}
+	return nil
+}
+
+func (r *registration) send(why RegistrationWrite, at Instant) Effect {
+	r.inFlight = why
+	// The in-tree coordinator wants renewTime past pingTime, whatever this machine's clock says.
+	return WriteRegistration{Why: why, Renewed: max(at.Wall, r.object.Renewed+1, r.object.Ping+1)}
+}
+
+// succeeded records the response to the write in flight. A twin that it has pinged has answerTime to answer.
+func (r *registration) succeeded(after Registration, answerTime, now time.Duration) {
+	why := r.inFlight
+	r.inFlight, r.retryAt = "", 0
+	switch why {
+	case Create, Update, Ack:
+		r.see(after, now)
+		r.ownership, r.renewedAt = renewedByUs, now
+	case PingTwin:
+		r.see(after, now)
+		r.retryAt = now + answerTime
+	case Resign:
+		r.see(after, now)
+	case Delete:
+		// The server does not say at which version it was deleted.
+		r.object = Registration{Known: true, Kind: r.object.Kind, Version: max(r.object.Version, after.Version)}
+	}
+}
+
+// failed ends the write in flight. The watch will show what is there now: perhaps the object of a twin that has answered
+// after all.
+func (r *registration) failed(retryAt time.Duration) {
+	r.inFlight, r.probe, r.retryAt = "", twinProbe{}, retryAt
+}
+
 // SeeRegistration records the candidate's own object as the watch shows it.
 func (m *Machine) SeeRegistration(r Registration, at Instant) []Effect {
-	m.seeRegistration(r, at)
+	m.registration.see(r, at.Mono)
 	return m.advance(at)
 }
 
 // RegistrationWritten records the outcome of a WriteRegistration. after is the object as the server returned it.
 func (m *Machine) RegistrationWritten(outcome Outcome, after Registration, at Instant) []Effect {
-	why := m.registrationFlight
-	m.registrationFlight = ""
 	if outcome == Succeeded {
-		m.registrationRetryAt = 0
-		switch why {
-		case Create, Update, Ack:
-			m.seeRegistration(after, at)
-			m.registered, m.established, m.registrationAt = true, true, at.Mono
-		case PingTwin:
-			m.registrationRetryAt = at.Mono + m.config.RetryPeriod
-			m.seeRegistration(after, at)
-		case Resign:
-			m.seeRegistration(after, at)
-		case Delete:
-			// The server does not say at which version it was deleted.
-			m.registration = Registration{Known: true, Kind: m.registration.Kind, Version: max(m.registration.Version, after.Version)}
-		}
+		m.registration.succeeded(after, m.config.RetryPeriod, at.Mono)
 	} else {
-		// The watch will show what is there now: perhaps the object of a twin that has answered after all.
-		m.twin, m.question = "", 0
-		m.registrationRetryAt = at.Mono + m.config.RetryPeriod/4
+		m.registration.failed(at.Mono + m.config.shortRetry())
 	}
 	return m.advance(at)
 }
 
-func (m *Machine) seeRegistration(r Registration, at Instant) {
-	have := &m.registration
-	same := have.Known && !have.Unserved && have.Kind == r.Kind
-	if same && !r.Unserved &&
-		(r.Version < have.Version || r.Version == have.Version && r.Exists && !have.Exists) {
-		return
+// writeRegistration returns the next write of the candidate's own object, in any role; nil if none is due.
+func (m *Machine) writeRegistration(at Instant) Effect {
+	r, now := &m.registration, at.Mono
+	if !r.ready(now) {
+		return nil
 	}
-	if !same {
-		// An object that is found there has not been renewed for a while.
-		m.registered = false
+	// A twin's time to answer ends at retryAt.
+	r.probe.ping = 0
+	if m.resigning(now) {
+		return r.withdraw(m.needsSuccessor(now), at)
 	}
-	m.registration, m.ineligibleUntil = r, at.Mono+r.IneligibleFor
-	m.registration.Known = true
+	r.deleteTries = 0
+	if !m.view.known() {
+		// A candidate that does not see the lease cannot lead. If the lease already names it, a former process was meant.
+		return nil
+	}
+	return r.maintain(m.config.RegistrationPeriod, at)
 }
 
-// withdrawn reports whether the candidate's object is gone, or could not be deleted. While it exists, a coordinator
-// that knows nothing of resignations would appoint the candidate again right after it has released the lease.
-func (m *Machine) withdrawn() bool {
-	return m.gone() || m.deleteTries > 1
-}
-
-// gone reports whether the candidate has no object, as far as it knows.
-func (m *Machine) gone() bool {
-	return m.registration.Unserved || !m.registration.Exists || m.contested()
-}
-
-// contested reports whether another process created the object and may be alive.
-func (m *Machine) contested() bool {
-	other := m.registration.Twin
-	return other != "" && !m.established && (other != m.twin || m.question != 0)
-}
-
-// twinLives reports whether the other process has answered.
-func (m *Machine) twinLives() bool {
-	return m.contested() && m.registrationFlight == "" && m.registration.Twin == m.twin && m.registration.Renewed > m.question
+// needsSuccessor reports whether a candidate that resigns may still transfer the lease to another.
+func (m *Machine) needsSuccessor(now time.Duration) bool {
+	if m.role.works() {
+		return true
+	}
+	return m.Holds() && (m.endOfTerm() || m.awaitsSuccessor(now))
 }
 
 // meetTwin continues under the spare identity, as if the candidate had just been started. If it has written the lease
 // under its current identity, it keeps that: the lease distinguishes the two processes.
 func (m *Machine) meetTwin(at Instant) []Effect {
-	m.question = 0
-	if m.config.Spare != "" && m.flight.why == "" {
-		former := *m
-		m.config.Identity, m.config.Spare = m.config.Spare, ""
-		*m = New(m.config, at)
-		m.aside, m.unhealthy, m.shutdown, m.shutdownAt = former.aside, former.unhealthy, former.shutdown, former.shutdownAt
-		if former.known {
-			m.see(former.lease, at.Mono)
+	m.registration.probe.ping = 0
+	if m.config.Spare != "" && !m.write.everSent {
+		config, intent, view := m.config, m.intent, m.view
+		config.Identity, config.Spare = config.Spare, ""
+		*m = New(config, at)
+		m.intent = intent
+		if view.known() {
+			m.see(view.lease, at.Mono)
 		}
 	}
 	return append([]Effect{MeetTwin{m.config.Identity}}, m.advance(at)...)
-}
-
-// onRegistration returns the next write of the candidate's own object, if one is due.
-func (m *Machine) onRegistration(at Instant) Effect {
-	r := &m.registration
-	if !r.Known || r.Unserved || m.registrationFlight != "" || at.Mono < m.registrationRetryAt {
-		return nil
-	}
-	m.question = 0
-	write := func(why RegistrationWrite) Effect {
-		m.registrationFlight = why
-		// The in-tree coordinator wants renewTime past pingTime, whatever this machine's clock says.
-		return WriteRegistration{Why: why, Renewed: max(at.Wall, r.Renewed+1, r.Ping+1)}
-	}
-	if m.resigning() {
-		inOffice := m.working || m.holds()
-		switch {
-		case m.gone() || m.deleteTries >= maxTries:
-			return nil
-		case !inOffice || !m.working && !m.endOfTerm() && !m.awaitsSuccessor(at.Mono):
-			m.deleteTries++
-			return write(Delete)
-		case !r.Resigned:
-			return write(Resign)
-		}
-		return nil
-	}
-	m.deleteTries = 0
-	if !m.known {
-		// A candidate that does not see the lease cannot lead. If the lease already names it, a former process was
-		// meant.
-		return nil
-	}
-	switch {
-	case !r.Exists:
-		return write(Create)
-	case m.contested():
-		m.registrationFlight, m.twin, m.question = PingTwin, r.Twin, max(r.Renewed, r.Ping)+1
-		return WriteRegistration{Why: PingTwin, Renewed: m.question}
-	case !r.Current || r.Resigned || r.Twin != "" && !m.established:
-		return write(Update)
-	case r.Ping > r.Renewed, !m.registered, at.Mono >= m.registrationAt+m.config.RegistrationPeriod:
-		return write(Ack)
-	}
-	return nil
 }

@@ -26,18 +26,18 @@ import (
 // TestTwin plays a candidate that finds an object of its name which another process has made. It is asked whether it is
 // alive when the lease was seen, at 0.
 func TestTwin(t *testing.T) {
-	theirs := Registration{Known: true, Exists: true, Current: true, Version: 3, Renewed: 50, Ping: 60, Twin: "other"}
-	answered := theirs
+	foreign := Registration{Known: true, Exists: true, Current: true, Version: 3, Renewed: 50, Ping: 60, Twin: "other"}
+	answered := foreign
 	answered.Version, answered.Ping, answered.Renewed = 5, 61, 62
 	asked := func(t *testing.T) Machine {
 		config := testConfig()
 		config.Spare = "n1-x"
 		m := New(config, instant(0))
 		m.SeeLease(protocol.Lease{Version: 1}, instant(0))
-		if got := m.SeeRegistration(theirs, instant(0)); !reflect.DeepEqual(got, []Effect{WriteRegistration{Why: PingTwin, Renewed: 61}}) {
+		if got := m.SeeRegistration(foreign, instant(0)); !reflect.DeepEqual(got, []Effect{WriteRegistration{Why: PingTwin, Renewed: 61}}) {
 			t.Fatalf("it does %v", got)
 		}
-		pinged := theirs
+		pinged := foreign
 		pinged.Version, pinged.Ping = 4, 61
 		if got := m.RegistrationWritten(Succeeded, pinged, instant(0)); len(got) > 0 {
 			t.Fatalf("having asked, it does %v", got)
@@ -79,7 +79,7 @@ func TestTwin(t *testing.T) {
 	})
 	t.Run("cannot have a name under which the lease was written", func(t *testing.T) {
 		m := asked(t)
-		m.flight.why = SelfClaim
+		m.write.everSent = true
 		if got := m.SeeRegistration(answered, instant(time.Second)); !reflect.DeepEqual(got, []Effect{MeetTwin{"n1"}}) {
 			t.Errorf("it does %v", got)
 		}
@@ -88,8 +88,8 @@ func TestTwin(t *testing.T) {
 		}
 	})
 	t.Run("is not asked once the name is this candidate's own", func(t *testing.T) {
-		m := following(held("n2"))
-		marked := theirs
+		m := newFollower(held("n2"))
+		marked := foreign
 		marked.Version, marked.Ping = 9, 0
 		if got := m.SeeRegistration(marked, instant(0)); len(got) > 0 {
 			t.Errorf("it does %v", got)
@@ -99,7 +99,7 @@ func TestTwin(t *testing.T) {
 
 // TestEndOfTime: who shuts down and cannot withdraw gives up a renew deadline after the work has stopped.
 func TestEndOfTime(t *testing.T) {
-	m := leading(t)
+	m := newLeader(t)
 	m.Shutdown(instant(0))
 	m.WorkStopped(instant(3 * time.Second))
 	early := m

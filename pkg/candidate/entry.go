@@ -50,7 +50,7 @@ type entry struct {
 
 // podOf returns the Pod of this process, if the environment names it.
 func podOf(getenv func(string) string) protocol.Pod {
-	pod := protocol.Pod{Name: getenv("POD_NAME"), UID: getenv("POD_UID"), Container: getenv("CONTAINER_NAME")}
+	pod := protocol.Pod{Name: getenv("POD_NAME"), UID: getenv("POD_UID"), Container: getenv(protocol.ContainerVariable)}
 	if pod.Name == "" || pod.UID == "" {
 		return protocol.Pod{}
 	}

@@ -35,7 +35,7 @@ func TestLeaseWithoutAcquireTime(t *testing.T) {
 		{"a renewal by another is not", 15 * time.Second, []string{}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			m := following(protocol.Lease{Version: 2})
+			m := newFollower(protocol.Lease{Version: 2})
 			now := instant(time.Minute)
 			l := protocol.Lease{Exists: true, Version: 10, Holder: "n1", Renewed: now.Wall, Duration: tt.duration, Coordinated: true}
 			if got := kinds(m.SeeLease(l, now)); !reflect.DeepEqual(got, tt.want) {

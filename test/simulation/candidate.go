@@ -16,6 +16,7 @@ package simulation
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"strconv"
 	"time"
@@ -56,6 +57,8 @@ type CandidateSpec struct {
 	Library bool
 	// InPod gives it a Pod of its name, and a kubelet.
 	InPod bool
+	// UnnamedContainer keeps it from saying in which container of its Pod it runs.
+	UnnamedContainer bool
 	// Prompt makes its work always stop in time, if it is of the library.
 	Prompt bool
 	// Disobedient registers a candidate, but elects like a plain elector.
@@ -73,6 +76,12 @@ type CandidateSpec struct {
 	Lease, RenewDeadline, Retry time.Duration
 }
 
+// String describes the candidate for transcripts.
+func (s CandidateSpec) String() string {
+	return fmt.Sprintf("%s %s, %s/%s/%s, clock %s ahead, releases %t, idle %t, disobedient %t, %v",
+		s.electorKind(), s.Emulation, s.Lease, s.RenewDeadline, s.Retry, s.ClockAhead, s.Releases, s.Idle, s.Disobedient, s.Annotations)
+}
+
 // Candidate is a process that wants to lead.
 type Candidate struct {
 	process
@@ -83,6 +92,15 @@ type Candidate struct {
 	kubelet *kubelet
 	// restarts counts new names.
 	restarts int
+	// interruptions counts the healthy leaders that were stopped in vain for this process.
+	interruptions int
+	// missedTurn is set once a Pod has held the lease, or let a reservation lapse. Only then may it be taken not to compete.
+	missedTurn bool
+	// pingFailedAt is when a ping was last not delivered, other than in an outage.
+	pingFailedAt time.Duration
+	// drainedAt is when its node was last drained or cordoned.
+	drainedAt time.Duration
+	overdue   overdue
 }
 
 // AddCandidate starts a candidate.
@@ -96,6 +114,7 @@ func (w *World) AddCandidate(spec CandidateSpec) *Candidate {
 	c := &Candidate{CandidateSpec: spec}
 	c.process = process{w: w, name: spec.Name, offset: spec.ClockAhead, leads: w.leadership(spec.For)}
 	w.candidates = append(w.candidates, c)
+	w.detailf("%s joins: %s", c.name, spec)
 	if spec.InPod {
 		c.kubelet = newKubelet(c)
 	}
@@ -123,11 +142,14 @@ func (c *Candidate) timing() timing {
 
 // onHost returns the label that says where the candidate runs, which client-go's say in their names.
 func (c *Candidate) onHost() map[string]string {
-	return map[string]string{corev1.LabelHostname: cmp.Or(c.Host, c.Name)}
+	return map[string]string{corev1.LabelHostname: c.host()}
 }
+
+func (c *Candidate) host() string { return cmp.Or(c.Host, c.Name) }
 
 func (c *Candidate) start() {
 	c.begin()
+	c.interruptions = 0
 	c.kubelet.change(containerStarted)
 	if c.Idle {
 		return
@@ -147,11 +169,7 @@ func (c *Candidate) start() {
 		},
 		stopped: func() {
 			c.leads.stopsWork(&c.process, "gives up")
-			// client-go's callers exit. A process that lost its lease releases it if it can.
-			if c.Releases {
-				c.elector.release(c.exit)
-				return
-			}
+			// client-go's callers exit.
 			c.exit()
 		},
 	}
@@ -217,6 +235,7 @@ func (c *Candidate) shutDown() {
 	case c.Idle:
 		c.exit()
 	case c.Library:
+		c.library.leaving = true
 		c.library.feed(c.library.machine.Shutdown)
 	default:
 		c.leads.stopsWork(&c.process, "shuts down")

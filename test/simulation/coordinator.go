@@ -186,6 +186,10 @@ func (c *coordination) responded(r *ledger.Request, err error) {
 		if r.Candidate == nil && !leaseapi.Conflict(err) {
 			c.streak = 0
 		}
+	case err == errRefused, err == errTimeout && !c.w.calm.blameless:
+		if to := c.w.candidate(r.Candidate.Name); to != nil {
+			to.pingFailedAt = c.w.now
+		}
 	case err == nil && r.Verb == ledger.PingCandidate:
 		last := c.lastWords[r.Candidate.Name]
 		dying := a.Reason == election.ReasonCandidateDead || a.Reason == election.ReasonCandidateSucceeded

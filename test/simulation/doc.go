@@ -23,26 +23,28 @@
 //
 //   - an API server with resourceVersions, compare-and-swap, watches that lag or break, one-second creation stamps and
 //     microsecond renewals. Whether it keeps spec.strategy and spec.preferredHolder may change at any time. It may be
-//     slow to admit writes to one object, or refuse them, and it may be restored from a backup, so that its versions go
-//     back;
-//   - coordinators, which compete for a lock, send one write at a time for each lease, and read again what has changed;
+//     slow to admit writes to one object, or refuse them. It may be away for everyone, and it may be restored from a
+//     backup, so that its versions go back;
+//   - coordinators, which compete for a lock again and again, send one write at a time for each lease, and read again what has changed;
 //   - candidates of client-go v0.37, coordinated and plain, with all their flaws, and of the library, for one or more
 //     leases;
+//   - kubelets, whose reports are late or wrong, nodes that are lost, and the admission policy of adopted leases;
 //   - somebody who edits Leases by hand, in every way (see edits);
 //   - crashes, pauses, partitions (also of requests, responses or watches alone), slow and lost responses, and wrong
 //     clocks, which also run at different rates.
 //
 // Invariants are asserted inside the World, at every write and every start of work, against what the model knows to be
-// true, not against what a coordinator believes.
+// true, not against what a coordinator believes. Options.Bounded adds the documented bounds on how long a lease may be without a
+// leader, or with the wrong one. Only who is on probation is taken from what coordinators have recorded on the Lease.
 //
 // # What the model does not show
 //
 // Only at the start of a process is its clock set. No Lease is deleted or edited while plain electors wait for it: they take a
 // missing or empty Lease, whoever is working. The same goes for a Lease whose holder has a claim of more than 15 s,
 // which a coordinator that has just started does not know about. API servers differ only in how late they list
-// and show Leases.
+// and show Leases. A standby coordinator polls its lock as a plain elector does, and a blind one does not step aside.
 //
 // # What no coordinator can prevent
 //
-// See docs/contributing/simulation.md. Such overlaps are counted, and any other is a violation.
+// See docs/concepts/overlaps.md. Such overlaps are counted, and any other is a violation.
 package simulation

@@ -32,6 +32,12 @@ var defaultTiming = timing{15 * time.Second, 10 * time.Second, 2 * time.Second}
 // jitterFactor is client-go's.
 const jitterFactor = 1.2
 
+// poll is the longest time between two attempts to acquire.
+func (t timing) poll() time.Duration { return time.Duration((1 + jitterFactor) * float64(t.retry)) }
+
+// worksOn is how long client-go works after its last successful renewal.
+func (t timing) worksOn() time.Duration { return t.retry + t.renewDeadline }
+
 // record is client-go's LeaderElectionRecord.
 type record struct {
 	holder      string
@@ -82,7 +88,7 @@ type elector struct {
 	lease       string
 	identity    string
 	coordinated bool
-	// releases is ReleaseOnCancel. The model's work always stops before the release, as client-go demands.
+	// releases is ReleaseOnCancel.
 	releases bool
 	timing
 
@@ -104,7 +110,7 @@ type elector struct {
 }
 
 // requestTimeout is what the Kubernetes components set for the client of their elector.
-func (e *elector) requestTimeout() time.Duration { return e.renewDeadline / 2 }
+func (e *elector) requestTimeout() time.Duration { return max(e.renewDeadline/2, time.Second) }
 
 func (e *elector) isLeader() bool { return e.observed.holder == e.identity }
 
@@ -139,7 +145,7 @@ func (e *elector) renew() {
 	round := e.round
 	deadline := e.p.after(e.renewDeadline, func() {
 		if e.round == round {
-			e.stop()
+			e.giveUp()
 		}
 	})
 	var try func()
@@ -167,17 +173,13 @@ func (e *elector) renew() {
 	try()
 }
 
-// stop ends leading, or the attempt to lead.
-func (e *elector) stop() {
-	e.round++
-	led := e.leading
-	e.leading = false
-	if led {
-		e.stopped()
-	}
+// giveUp ends leading after the renew deadline. Run cancels the work's context only once the release has returned.
+func (e *elector) giveUp() {
+	e.p.releasing = e.releases
+	e.cancel(e.stopped)
 }
 
-// cancel ends the elector's context after the work has stopped. It releases the lease if it should, and then calls
+// cancel ends the elector's context. It releases the lease if it should, and then calls
 // done.
 func (e *elector) cancel(done func()) {
 	led := e.leading
@@ -199,7 +201,7 @@ func (e *elector) releaseBy(deadline time.Duration, done func()) {
 		done()
 		return
 	}
-	e.get(left, func(old record, err error) {
+	e.get(min(left, e.requestTimeout()), func(old record, err error) {
 		if err != nil || !e.isLeader() {
 			done()
 			return
@@ -356,7 +358,7 @@ func (e *elector) acquireOrRenew(round int, now time.Time, mine record, done fun
 			mine.transitions = old.transitions + 1
 			// A renewal goes unnoticed if its time has the same second as the observed record's. Clocks differ, so that
 			// may happen at any time.
-			e.p.doubtful = e.p.doubtful || old.holder != "" && old != e.observed
+			e.p.misread = old.holder != "" && old != e.observed
 		}
 		e.updateAs(round, mine, done)
 	})

@@ -101,6 +101,8 @@ func (h *hand) edit(e edit) {
 		return
 	}
 	h.w.logf("a hand edits %s: it %s", h.lease, e.name)
+	h.w.disturb(0)
+	h.w.leadership(h.lease).tamperedAt = h.w.now
 	l := old.DeepCopy()
 	e.of(h, l)
 	l.ResourceVersion = ""

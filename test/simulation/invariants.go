@@ -25,6 +25,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -40,8 +41,16 @@ type invariants struct {
 	// These count since the World began.
 	Appointments, LeaseWrites, Pings, Collections int
 	Overlaps                                      map[Overlap]int
+	// Interruptions are the terms of healthy leaders that coordinators have ended.
+	Interruptions int
+	// Leaderless is the largest share of its bound that a time without a leader has used.
+	Leaderless float64
 	// concluded are those of LeaseWrites that come when an operator's time is up, however long nothing has happened.
 	concluded int
+	// reservations are those that change for whom an adopted lease is reserved, as the end of a probation does.
+	reservations int
+	// lapsedAt is when a Pod for which a leader was revoked last let its reservation lapse. The next Pod may then be tried.
+	lapsedAt time.Duration
 	// Reasons count the coordinators' decisions.
 	Reasons map[election.Reason]int
 }
@@ -64,6 +73,9 @@ func (w *World) expectWrite(c *coordination, s *election.Snapshot, d election.De
 // write that changes nothing. by is nil for a hand.
 func (w *World) leaseWritten(by *process, old, l *coordinationv1.Lease) {
 	of := w.leadership(l.Name)
+	if holder := protocol.HolderOf(l); of != nil && holder != "" && protocol.HolderOf(old) != "" && holder != protocol.HolderOf(old) {
+		of.changedHands = w.now
+	}
 	switch {
 	case of == nil:
 	case by == nil:
@@ -104,6 +116,8 @@ func (w *World) decided(c *coordination, s *election.Snapshot, known []election.
 		} else if v.Pod != nil {
 			if v.Pod.Unavailable != "" {
 				w.violated("I2: %s chose %s, which %s", c.name, d.Candidate, v.Pod.Unavailable)
+			} else if !isReady(c.shownPods[d.Candidate]) && d.Request == "" {
+				w.violated("rule 28: %s revokes for %s, which is not ready", c.name, d.Candidate)
 			}
 		} else if o := v.Observed; o.Moved.IsZero() || !o.Pinged.IsZero() || s.Now.Sub(o.Moved) > s.Settings.ElectionDuration && !s.Observed.Answered(o) {
 			w.violated("I2: %s chose %s, which has not acked", c.name, d.Candidate)
@@ -143,7 +157,7 @@ func (w *World) decided(c *coordination, s *election.Snapshot, known []election.
 func (p *process) answerTime() time.Duration {
 	if slices.ContainsFunc(p.watches, func(s *watch) bool { return s.waiting && !s.closed }) {
 		// It cannot see a ping before a list that was lost has timed out, and been repeated.
-		return listTimeout + listRetry + time.Second
+		return max(informerListing.timeout, p.listing.timeout) + p.listing.longestPause + time.Second
 	}
 	return 30 * time.Second
 }
@@ -152,7 +166,7 @@ func (p *process) answerTime() time.Duration {
 // answered, and it has not renewed since it was found to be dead.
 func (w *World) collected(c *coordination, dead *strategy.Candidate, lc *coordinationv1beta1.LeaseCandidate) {
 	w.Collections++
-	if p := w.candidate(lc.Name); p != nil && p.running && !p.paused && p.connected() && w.now-p.well > p.answerTime() {
+	if p := w.candidate(lc.Name); p != nil && p.running && !p.paused && p.connected() && w.now-max(p.well, w.server.awayUntil) > p.answerTime() {
 		w.violated("I9: %s deletes the registration of %s, which has been well for %s", c.name, lc.Name, w.now-p.well)
 	}
 	if renewed := lc.Spec.RenewTime; renewed != nil && !renewed.Time.Equal(dead.Renewed) {
@@ -175,6 +189,9 @@ func (w *World) keepsVersionRule(c *coordination, s *election.Snapshot, known []
 		return
 	}
 	emulation := ""
+	drains, _ := protocol.Drains(lease)
+	var recorded history
+	recorded.read(lease, w.now)
 	for _, v := range known {
 		if v.Name == d.Candidate {
 			emulation = v.Emulation.Text
@@ -183,7 +200,10 @@ func (w *World) keepsVersionRule(c *coordination, s *election.Snapshot, known []
 	for _, v := range known {
 		alive := v.Observed.Pinged.IsZero() && s.Now.Sub(v.Observed.Moved) <= s.Settings.CandidateTTL
 		if v.Pod != nil {
-			alive = v.Pod.Unavailable == "" && !v.Pod.Flapping
+			alive = v.Pod.Unavailable == "" && !v.Pod.Flapping && isReady(c.shownPods[v.Name]) && !recorded.absent(v.Name)
+		}
+		if slices.ContainsFunc(drains, func(d protocol.Drain) bool { return d.AllowSkew && d.Node == v.Node }) {
+			continue
 		}
 		if alive && v.Ineligible == "" && v.Emulation.Text < emulation {
 			w.violated("%s is asked for, though %s is older: %s", d.Candidate, v.Name, d.Sentence())

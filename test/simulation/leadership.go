@@ -33,8 +33,13 @@ type leadership struct {
 	lease string
 	// working are the processes that work as the leader, whatever the Lease says.
 	working []*process
-	// leaderlessSince is when the last of them stopped.
-	leaderlessSince time.Duration
+	// last is the last candidate that started to work, and began when it did.
+	last  *Candidate
+	began time.Duration
+	waits
+	history history
+	// changedHands is when the Lease last came to name another holder.
+	changedHands time.Duration
 	// named is who was named by a hand or by an old state of the server, until a coordinator names somebody.
 	named string
 	// backTo is the version of the lease that the server last went back to; 0 for none.
@@ -65,10 +70,6 @@ func (l *leadership) leader() string {
 	return l.working[0].name
 }
 
-// sure reports whether a process can be relied on to be right about its claim: it is not paused, and has renewed since
-// it last was.
-func sure(p *process) bool { return !p.paused && !p.doubtful }
-
 // startsWork asserts that nobody else is working. took says that the process took the lease itself, as a plain elector
 // does.
 func (l *leadership) startsWork(p *process, took bool) {
@@ -82,7 +83,12 @@ func (l *leadership) startsWork(p *process, took bool) {
 		}
 		other.beside = other.beside || p.beside
 	}
-	p.took = took
+	if l.last == w.candidate(p.name) {
+		// A holder that has not been replaced resumes without an election.
+		l.judged = w.now
+	}
+	p.took, l.last, l.began = took, w.candidate(p.name), w.now
+	l.last.interruptions = 0
 	l.working = append(l.working, p)
 }
 
@@ -94,9 +100,6 @@ func (l *leadership) stopsWork(p *process, how string) {
 	l.working = slices.Delete(l.working, i, i+1)
 	l.w.logf("%s %s and stops leading", p.name, how)
 	p.beside = false
-	if len(l.working) == 0 {
-		l.leaderlessSince = l.w.now
-	}
 }
 
 // editedByHand records who was named by somebody outside the protocol. An earlier state also brings back its fencing
@@ -112,7 +115,7 @@ func (l *leadership) editedByHand(old, lease *coordinationv1.Lease) {
 
 // restored records that the server went back to an old state, and with it the versions that fencing tokens are made of.
 func (l *leadership) restored(lease *coordinationv1.Lease) {
-	l.token, l.tokenHolder, l.named, l.backTo = 0, "", "", 0
+	l.token, l.tokenHolder, l.named, l.backTo, l.tamperedAt = 0, "", "", 0, l.w.now
 	if lease != nil {
 		l.named, l.backTo = recordOf(lease).holder, versionOf(lease)
 	}
@@ -129,7 +132,7 @@ func (l *leadership) restored(lease *coordinationv1.Lease) {
 func (l *leadership) writtenByCandidate(by *process, old, lease *coordinationv1.Lease) {
 	if holder := recordOf(lease).holder; holder != "" {
 		if holder == by.name {
-			by.robbed = false
+			l.renewed(by, old, lease)
 		}
 		if l.named == by.name {
 			// It may hand over what was never its own.
@@ -151,25 +154,52 @@ func (l *leadership) writtenByCandidate(by *process, old, lease *coordinationv1.
 		// An empty Lease that a candidate creates releases nothing.
 		return
 	}
-	robbed := slices.Clone(l.working)
-	if old != nil {
-		// It has written its claim, but the answer may still be under way.
-		if holder := l.w.candidate(recordOf(old).holder); holder != nil && !slices.Contains(robbed, &holder.process) {
-			robbed = append(robbed, &holder.process)
-		}
-	}
-	for _, p := range robbed {
+	by.claimEnd = min(by.claimEnd, l.w.now)
+	for _, p := range l.claimants(old) {
 		if p != by {
 			l.w.logf("%s releases the lease of %s", by.name, p.name)
-			p.robbed = true
-			if old != nil {
-				p.lasts = time.Duration(recordOf(old).seconds) * time.Second
-			}
-			if by.doubtful {
-				// A pause may last for any time, so such a release may be doubted for any time.
-				p.doubtful, p.thawed = true, l.w.now
+			lasts := time.Duration(recordOf(old).seconds) * time.Second
+			p.robbed = &robbery{
+				at: l.w.now, lasts: lasts, renewed: by.renewedAt,
+				late: l.w.now > l.changedHands+lasts, expected: l.w.server.candidates[by.name] != nil && by.pauses <= 1,
 			}
 		}
+	}
+}
+
+// claimants returns the processes that work, and the holder of that state of the Lease, whose response may still be in flight.
+func (l *leadership) claimants(lease *coordinationv1.Lease) []*process {
+	all := slices.Clone(l.working)
+	if holder := l.w.candidate(protocol.HolderOf(lease)); holder != nil && !slices.Contains(all, &holder.process) {
+		all = append(all, &holder.process)
+	}
+	return all
+}
+
+// renewed records that the server has stored a claim that its holder wrote.
+func (l *leadership) renewed(by *process, old, lease *coordinationv1.Lease) {
+	if by.misread {
+		for _, p := range l.claimants(old) {
+			p.overtaken = true
+		}
+	}
+	by.robbed, by.misread, by.overtaken, by.pauses = nil, false, false, 0
+	if old == lease {
+		return
+	}
+	c := l.w.candidate(by.name)
+	if protocol.HolderOf(old) != by.name {
+		l.acquired(c, old)
+	}
+	l.intervals, l.renewedAt = [2]time.Duration{l.w.now - l.renewedAt, l.intervals[0]}, l.w.now
+	if by.ended == byPreference && (old == nil || l.tamperedAt >= by.renewedAt) {
+		by.untoldAt = l.w.now
+	}
+	by.renewedAt = l.w.now
+	// Whoever waits for the claim may have a faster clock.
+	by.claimEnd, by.ended = l.w.now+time.Duration(float64(recordOf(lease).seconds)*(1-2*maxDrift)*float64(time.Second)), notEnded
+	if !c.Library {
+		by.givesUpAt = l.w.now + c.timing().worksOn()
 	}
 }
 
@@ -181,8 +211,14 @@ func (l *leadership) writtenByCoordinator(by *process, old, lease *coordinationv
 	if d.Action == election.EndRequest {
 		w.concluded++
 	}
+	if d.Reason == election.ReasonReserved {
+		w.reservations++
+	}
 	named := recordOf(lease).holder
 	for _, p := range l.working {
+		if d.Action == election.Restore && p.robbed != nil {
+			p.robbed.probed = true
+		}
 		if d.Action == election.Restore && p.name == l.named {
 			// It was named by hand, and took up before the coordinator could restore the Lease.
 			p.beside = true
@@ -193,6 +229,9 @@ func (l *leadership) writtenByCoordinator(by *process, old, lease *coordinationv
 	}
 	if old == lease && w.basis.FieldsKept == w.FieldsKept {
 		w.violated("I8: %s changed nothing: %s", by.name, d.Sentence())
+	}
+	if holder := w.candidate(protocol.HolderOf(old)); holder != nil && (d.Action == election.Revoke || d.Action == election.Prefer) {
+		l.endsTerm(holder, d)
 	}
 	if w.basis.Adoption != nil {
 		l.steered(by, old, lease, d)
@@ -214,6 +253,16 @@ func (l *leadership) writtenByCoordinator(by *process, old, lease *coordinationv
 	}
 }
 
+// endsTerm records that a coordinator has revoked the holder's lease, or preferred another candidate.
+func (l *leadership) endsTerm(holder *Candidate, d election.Decision) {
+	if holder.ended == notEnded {
+		l.interrupted(holder, d)
+	}
+	if holder.ended = byPreference; d.Action == election.Revoke {
+		holder.ended = byRevocation
+	}
+}
+
 // names asserts I1: nobody else leads when a holder is named, unless a hand has made the writer believe that the lease
 // is its own, or the server has gone back to what the writer takes for the present.
 func (l *leadership) names(by *process, holder, why string) {
@@ -221,12 +270,11 @@ func (l *leadership) names(by *process, holder, why string) {
 		return
 	}
 	for _, p := range l.working {
-		if p.name == holder || !sure(p) || p.beside {
+		if p.name == holder || unclaimed(p, false) != "" || p.beside || p.overtaken {
 			continue
 		}
-		if p.robbed && l.w.writer != nil && l.w.basis.Observed.HolderDuration < p.lasts && p.lasts > protocol.DefaultClaim {
-			// Who has not seen the claim waits for as long as they usually last.
-			p.beside = true
+		if r := p.robbed; r != nil && (r.believed || r.unpreventable(p, l.w.writer)) {
+			r.believed = true
 			continue
 		}
 		if l.missedRestore(by) {

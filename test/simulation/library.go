@@ -16,11 +16,13 @@ package simulation
 
 import (
 	"maps"
+	"slices"
 	"strconv"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	utilversion "k8s.io/apimachinery/pkg/util/version"
 
@@ -37,6 +39,8 @@ type library struct {
 	wake    *timer
 	over    bool
 	working bool
+	// unwell and leaving are set while its health check fails, and once it was told to shut down.
+	unwell, leaving bool
 
 	// lease is the Lease as it was last seen to exist, and object the candidate's own as it was last seen.
 	lease  *coordinationv1.Lease
@@ -57,8 +61,20 @@ const (
 	libraryResigning = "resigning"
 )
 
+// LibraryMistake is a mistake of the library's shell.
+type LibraryMistake int
+
+// Mistakes.
+const (
+	// IgnoresPeers acts as if there were no other candidates.
+	IgnoresPeers LibraryMistake = iota + 1
+	// DistrustsWatch expects that writes were missed between any two events of the watch.
+	DistrustsWatch
+)
+
 func newLibrary(c *Candidate) *library {
 	l := &library{c: c, timing: c.timing()}
+	c.listing = listing{l.requestTimeout(), l.retry / 4, l.retry * 3 / 2}
 	l.machine = candidacy.New(candidacy.Config{
 		Identity: c.name, Pod: c.pod(), LeaseDuration: l.timing.lease, RenewDeadline: l.renewDeadline, RetryPeriod: l.retry,
 		DrainLimit: l.timing.lease - l.renewDeadline, HandOffWait: libraryHandOffWait, FallbackAfter: libraryFallback,
@@ -90,10 +106,8 @@ func (l *library) feed(in func(candidacy.Instant) []candidacy.Effect) {
 			return
 		}
 	}
-	if !l.c.robbed {
-		// Unlike client-go, it checks the clock first when it wakes.
-		l.c.doubtful = false
-	}
+	// Unlike client-go, it checks the clock first when it wakes.
+	l.c.doubtful = false
 	if l.known > l.shown && l.c.w.now-l.owedSince > l.retry {
 		l.owedSince = l.c.w.now
 		l.watchLease()
@@ -168,7 +182,11 @@ func (l *library) drain() {
 	})
 }
 
+// stands reports whether it wants to lead.
+func (l *library) stands() bool { return !l.unwell && !l.leaving }
+
 func (l *library) health(healthy bool) {
+	l.unwell = !healthy
 	l.feed(func(at candidacy.Instant) []candidacy.Effect { return l.machine.Health(healthy, at) })
 }
 
@@ -185,7 +203,9 @@ func (l *library) watchLease() {
 	var last uint64
 	see := func(lease *coordinationv1.Lease, version uint64) {
 		previous := last
-		last = version
+		if last = version; l.c.w.LibraryMistake == DistrustsWatch {
+			previous = 0
+		}
 		l.shown = max(l.shown, version)
 		if lease != nil {
 			l.lease = lease
@@ -233,10 +253,10 @@ func (l *library) readPeers(e candidacy.ReadPeers) {
 	var peers []candidacy.Peer
 	l.c.call(l.requestTimeout(), func() error {
 		for _, lc := range l.c.w.server.listCandidates(l.c.For) {
-			peers = append(peers, candidacy.Peer{
-				Name: lc.Name, Created: protocol.Stamp(lc.CreationTimestamp.UnixMicro()), Pinged: protocol.StampOf(lc.Spec.PingTime),
-				Binary: utilversion.MustParse(lc.Spec.BinaryVersion), Emulation: utilversion.MustParse(lc.Spec.EmulationVersion),
-			})
+			_, barred := lc.Annotations[v1alpha1.IneligibleAnnotation]
+			if ignored := l.c.w.LibraryMistake == IgnoresPeers && lc.Name != l.c.name; !barred && !ignored {
+				peers = append(peers, l.peer(lc))
+			}
 		}
 		return nil
 	}, func(err error) {
@@ -245,6 +265,16 @@ func (l *library) readPeers(e candidacy.ReadPeers) {
 		}
 		l.feed(func(at candidacy.Instant) []candidacy.Effect { return l.machine.PeersRead(e, peers, at) })
 	})
+}
+
+func (l *library) peer(lc *coordinationv1beta1.LeaseCandidate) candidacy.Peer {
+	drains, _ := protocol.Drains(l.lease)
+	return candidacy.Peer{
+		Name: lc.Name, Strategy: lc.Spec.Strategy, Priority: int32(protocol.Number(lc.Annotations[v1alpha1.PriorityAnnotation])),
+		Drained: slices.ContainsFunc(drains, func(d protocol.Drain) bool { return d.Node == lc.Labels[corev1.LabelHostname] }),
+		Created: protocol.Stamp(lc.CreationTimestamp.UnixMicro()), Pinged: protocol.StampOf(lc.Spec.PingTime),
+		Binary: utilversion.MustParse(lc.Spec.BinaryVersion), Emulation: utilversion.MustParse(lc.Spec.EmulationVersion),
+	}
 }
 
 func (l *library) writeLease(e candidacy.WriteLease) {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
@@ -44,6 +45,7 @@ type Coordinator struct {
 	// shownLeases and shownCandidates are what the watches showed last, by name, like the contents of an informer.
 	shownLeases     map[string]*coordinationv1.Lease
 	shownCandidates map[string]*strategy.Candidate
+	shownPods       map[string]*corev1.Pod
 
 	// parallel is how many writes it sends at a time, not counting those of its lock; 0 for any number. The others are
 	// queued.
@@ -68,6 +70,7 @@ func (c *Coordinator) start() {
 	c.leases, c.underWay, c.queued = nil, 0, nil
 	c.leasesListed, c.candidatesListed = false, false
 	c.shownLeases, c.shownCandidates = map[string]*coordinationv1.Lease{}, map[string]*strategy.Candidate{}
+	c.shownPods = map[string]*corev1.Pod{}
 	for _, name := range c.w.Leases {
 		c.leases = append(c.leases, &coordination{
 			Coordinator: c, key: types.NamespacedName{Namespace: namespace, Name: name}, lastWords: map[string]lastWords{},
@@ -77,40 +80,54 @@ func (c *Coordinator) start() {
 	c.watchCandidates()
 	c.watchInTreeLock()
 	if c.w.WatchPods {
-		c.watchPods("")
+		c.watchPods(podView{changes: -1})
 	}
 	if c.w.Locking {
-		c.elector = &elector{
-			p: &c.process, lease: lockName, identity: c.name, releases: true, timing: defaultTiming,
-			started: func() {
-				c.w.detailf("%s is the active coordinator", c.name)
-				c.active, c.heldUntil = true, c.w.now+defaultTiming.renewDeadline
-				c.ledger.Activated(c.clock())
-				c.decide()
-			},
-			renewed: func(sent time.Duration) {
-				if c.heldUntil = sent + defaultTiming.renewDeadline; c.turnedAway && c.active {
-					c.turnedAway = false
-					c.decide()
-				}
-			},
-			stopped: func() {
-				// The manager exits, and is started again.
-				c.w.detailf("%s lost the lock", c.name)
-				c.kill(time.Second)
-			},
-		}
-		c.elector.acquire()
+		c.compete()
 	}
+}
+
+// compete is internal/coordinator/leaderlock: a coordinator that loses the lock competes again, with what it has observed.
+func (c *Coordinator) compete() {
+	c.elector = &elector{
+		p: &c.process, lease: lockName, identity: c.name, releases: true, timing: defaultTiming,
+		started: func() {
+			c.w.detailf("%s is the active coordinator", c.name)
+			c.active, c.heldUntil = true, c.w.now+defaultTiming.renewDeadline
+			c.ledger.Activated(c.clock())
+			c.decide()
+		},
+		renewed: func(sent time.Duration) {
+			if c.heldUntil = sent + defaultTiming.renewDeadline; c.turnedAway && c.active {
+				c.turnedAway = false
+				c.decide()
+			}
+		},
+		stopped: func() {
+			c.w.detailf("%s lost the lock", c.name)
+			c.active = false
+			c.compete()
+		},
+	}
+	c.elector.acquire()
+}
+
+// inCharge reports whether the coordinator is the active one. Unlike acts, it has no side effect.
+func (c *Coordinator) inCharge() bool {
+	return c.active && !c.w.NoCoordinator && (!c.w.Locking || c.w.now < c.heldUntil)
+}
+
+// sees reports whether the coordinator is well, and has both of its watches.
+func (c *Coordinator) sees() bool {
+	return c.isWell() && !c.leaseWatch.closed && !c.leaseWatch.waiting && !c.candidateWatch.closed && !c.candidateWatch.waiting
 }
 
 // acts reports whether the coordinator may act: after a pause, somebody else may be active.
 func (c *Coordinator) acts() bool {
 	if c.active && c.w.Locking && c.w.now >= c.heldUntil {
 		c.turnedAway = true
-		return false
 	}
-	return c.active && !c.w.NoCoordinator
+	return c.inCharge()
 }
 
 // inTurn begins a request, or queues it. The request calls end when it is over.

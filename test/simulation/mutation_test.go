@@ -85,13 +85,9 @@ func TestMutationsAreCaught(t *testing.T) {
 			within: 100,
 		},
 		{
-			name:  "takes a holder at work for an appointee that has not begun",
-			rules: "22",
-			mutate: mutateSnapshot(func(s *election.Snapshot) {
-				if c := s.Observed.Claim; c.Holder != "" && s.Observed.Appointment == nil {
-					s.Observed.Appointment = &election.Appointment{Holder: c.Holder, RenewTime: time.UnixMicro(int64(s.Observed.Held.Renewed)), Count: 1}
-				}
-			}),
+			name:   "takes a holder at work for an appointee that has not begun",
+			rules:  "22",
+			mutate: mutateSnapshot(takeHolderForAppointee),
 			want:   "I1",
 			within: 100,
 		},
@@ -319,10 +315,12 @@ func compareTable(t *testing.T, table string) {
 
 // TestShrink: a run that fails is found again with few faults, and its scenario leaves out the others.
 func TestShrink(t *testing.T) {
-	mistake := mutateSnapshot(func(s *election.Snapshot) {
-		if s.Lease == nil {
-			s.Observed.Claim = protocol.Claim{}
+	// It takes one deletion of the Lease.
+	mistake := instead(func(s *election.Snapshot, d election.Decision) election.Decision {
+		if d.Reason != election.ReasonLeaseDeleted {
+			return d
 		}
+		return decideAsVacant(without(d.Holder, s))
 	})
 	for seed := uint64(1); seed < 100; seed++ {
 		r := RandomRun(seed, false, mistake)
@@ -358,11 +356,21 @@ func believesVacant(reason election.Reason) Mutate {
 		if d.Reason != reason {
 			return d
 		}
-		vacant, observed := *s, *s.Observed
-		observed.Claim = protocol.Claim{}
-		vacant.Observed = &observed
-		return election.Decide(&vacant)
+		return decideAsVacant(s)
 	})
+}
+
+func decideAsVacant(s *election.Snapshot) election.Decision {
+	vacant, observed := *s, *s.Observed
+	observed.Claim = protocol.Claim{}
+	vacant.Observed = &observed
+	return election.Decide(&vacant)
+}
+
+func takeHolderForAppointee(s *election.Snapshot) {
+	if c := s.Observed.Claim; c.Holder != "" && s.Observed.Appointment == nil {
+		s.Observed.Appointment = &election.Appointment{Holder: c.Holder, RenewTime: time.UnixMicro(int64(s.Observed.Held.Renewed)), Count: 1}
+	}
 }
 
 func instead(other func(*election.Snapshot, election.Decision) election.Decision) Mutate {

@@ -43,13 +43,16 @@ type kubelet struct {
 
 const containerName = "main"
 
+// podLag is the longest time until a coordinator sees what a kubelet has reported.
+const podLag = time.Second
+
 func newKubelet(c *Candidate) *kubelet {
 	k := &kubelet{c: c, known: &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: namespace, Name: c.Name, UID: types.UID("uid-" + c.Name), CreationTimestamp: metav1.NewTime(epoch.Add(c.w.now)),
 			Labels: map[string]string{v1alpha1.CandidateLabel: "true"}, Annotations: c.Annotations,
 		},
-		Spec:   corev1.PodSpec{NodeName: cmp.Or(c.Host, c.Name), Containers: []corev1.Container{{Name: containerName, Image: "app:" + c.Emulation}}},
+		Spec:   corev1.PodSpec{NodeName: c.host(), Containers: []corev1.Container{{Name: containerName, Image: "app:" + c.Emulation}}},
 		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: containerName, RestartCount: -1}}},
 	}}
 	c.w.after(0, k.relist)
@@ -67,10 +70,21 @@ func (k *kubelet) relist() {
 	w.after(w.between(time.Second, 1200*time.Millisecond), k.relist)
 }
 
+// lags reports whether the kubelet, which may be nil, has something to report.
+func (k *kubelet) lags() bool { return k != nil && !k.lost && k.reported != k.known }
+
+// flaps reports whether the candidate's Pod counts as crash-looping, or did when it started.
+func (c *Candidate) flaps() bool {
+	status := c.kubelet.reported.Status.ContainerStatuses[0]
+	last := status.LastTerminationState.Terminated
+	return status.RestartCount > 1 && last != nil && last.FinishedAt.Sub(last.StartedAt.Time) < 10*time.Second && c.w.now < c.well+time.Minute
+}
+
 func (k *kubelet) report() {
 	if k.reported != k.known && !k.c.w.server.away() {
 		k.reported = k.known
 		k.c.w.podChanges++
+		k.c.w.disturb(podLag)
 	}
 }
 
@@ -97,6 +111,10 @@ func setReady(p *corev1.Pod, s *corev1.ContainerStatus, ready bool) {
 		condition.Status = corev1.ConditionTrue
 	}
 	s.Ready, p.Status.Conditions = ready, []corev1.PodCondition{condition}
+}
+
+func isReady(p *corev1.Pod) bool {
+	return p != nil && len(p.Status.Conditions) > 0 && p.Status.Conditions[0].Status == corev1.ConditionTrue
 }
 
 // nodeNotReady is all that the node controller writes about a Pod whose kubelet is silent. The container's status stays as it was.
@@ -127,17 +145,34 @@ func containerExited(p *corev1.Pod, s *corev1.ContainerStatus, now metav1.Time) 
 	s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Error", ContainerID: s.ContainerID, StartedAt: started, FinishedAt: now}}
 }
 
+// runtimeUnreachable is what CRI-O makes up for a live container whenever it cannot ask its runtime.
+func runtimeUnreachable(p *corev1.Pod, s *corev1.ContainerStatus, now metav1.Time) {
+	containerExited(p, s, now)
+	s.State.Terminated.ExitCode = 255
+}
+
 // podEvents are what can be said of a Pod whose work goes on.
 var podEvents = map[string]podChange{
-	"exited":         containerExited,
-	"deleted":        func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) { p.DeletionTimestamp = &now },
-	"failed":         func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) { p.Status.Phase = corev1.PodFailed },
-	"node-not-ready": nodeNotReady,
+	"exited":              containerExited,
+	"deleted":             func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) { p.DeletionTimestamp = &now },
+	"failed":              func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) { p.Status.Phase = corev1.PodFailed },
+	"node-not-ready":      nodeNotReady,
+	"runtime-unreachable": runtimeUnreachable,
 	"status-unknown": func(_ *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
 		s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "ContainerStatusUnknown", ExitCode: 137}}
 	},
 	"is-sidecar": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
 		p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: "program"})
+	},
+	// The neighbour is a container that holds another lease, for which the Pod's annotation names it.
+	"has-neighbour": func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) {
+		metav1.SetMetaDataAnnotation(&p.ObjectMeta, v1alpha1.ContainerAnnotation, "neighbour")
+		p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: "neighbour"})
+		p.Status.ContainerStatuses = append(p.Status.ContainerStatuses, corev1.ContainerStatus{Name: "neighbour"})
+		containerStarted(p, &p.Status.ContainerStatuses[1], now)
+	},
+	"neighbour-exited": func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) {
+		containerExited(p, &p.Status.ContainerStatuses[1], now)
 	},
 	"shares-processes": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
 		p.Spec.ShareProcessNamespace = new(true)
@@ -165,19 +200,37 @@ func (c *Candidate) pod() protocol.Pod {
 	if !c.InPod {
 		return protocol.Pod{}
 	}
+	if c.UnnamedContainer {
+		return protocol.Pod{Name: c.Name, UID: "uid-" + c.Name}
+	}
 	return protocol.Pod{Name: c.Name, UID: "uid-" + c.Name, Container: containerName}
 }
 
-// watchPods is internal/controller/pods. Every selector matches all Pods. shown describes what the ledger has seen.
-func (c *Coordinator) watchPods(shown string) {
-	defer func() { c.after(100*time.Millisecond, func() { c.watchPods(shown) }) }()
-	adoptions := c.ledger.Adoptions(&c.w.Settings)
+// podView is what a coordinator has seen of Pods and nodes.
+type podView struct {
+	changes  int
+	selector string
+}
+
+// cordon makes these the cordoned nodes.
+func (w *World) cordon(nodes ...string) {
+	w.cordoned = nodes
+	w.operated(nodes...)
+	w.podChanges++
+}
+
+// watchPods is internal/controller/pods, for the first lease. Every selector matches all Pods.
+func (c *Coordinator) watchPods(shown podView) {
+	defer func() {
+		c.after(c.w.between(100*time.Millisecond, podLag), func() { c.watchPods(shown) })
+	}()
+	key := c.leases[0].key
+	view := podView{c.w.podChanges, c.ledger.Adoptions(&c.w.Settings)[key]}
 	c.advance()
-	state := fmt.Sprint(c.w.podChanges, c.w.cordoned, adoptions)
-	if !c.connected() || c.w.server.away() || !c.candidatesListed || shown == state {
+	if !c.connected() || c.w.server.away() || !c.candidatesListed || shown == view {
 		return
 	}
-	shown = state
+	shown = view
 	c.ledger.SeeCordoned(c.w.cordoned, c.clock())
 	var pods []*strategy.Candidate
 	for _, of := range c.w.candidates {
@@ -185,15 +238,15 @@ func (c *Coordinator) watchPods(shown string) {
 			continue
 		}
 		pod := of.kubelet.reported
-		if c.w.PodMutation != nil {
+		if c.shownPods[of.Name] = pod; c.w.PodMutation != nil {
 			pod = c.w.PodMutation(of.Name, pod.DeepCopy(), metav1.NewTime(c.clock()))
 		}
 		if c.ledger.SeeLabelledPod(types.NamespacedName{Namespace: namespace, Name: of.Name}, pod, c.clock()); pod != nil {
 			pods = append(pods, strategy.FromPod(pod, leaseName))
 		}
 	}
-	if key := c.leases[0].key; adoptions[key] != "" {
-		c.ledger.SeePods(key, election.Adoption{Selector: adoptions[key]}, pods, c.clock())
+	if view.selector != "" {
+		c.ledger.SeePods(key, election.Adoption{Selector: view.selector}, pods, c.clock())
 	}
 	c.advance()
 }

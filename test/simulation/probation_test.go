@@ -43,8 +43,9 @@ func leadsWithin(t *testing.T, w *World, c *Candidate, limit time.Duration) {
 	}
 }
 
-// handOffTime is for a leader on client-go: its claim, and a poll of its successor. It is less than any probation.
-const handOffTime = 21 * time.Second
+// handOffTime is for a leader on client-go: two renewal intervals to be observed, its claim, its overrun of 3 s, and a poll of its
+// successor. It is less than any probation.
+const handOffTime = 27 * time.Second
 
 // Whatever an older candidate has gone through, it leads within five minutes of its last start. After a minute in office, clean
 // restarts cost no more than the hand-off.

@@ -17,6 +17,7 @@ package simulation
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -123,6 +124,12 @@ type process struct {
 	held []event
 	// well is since when it has been running without being paused or cut off; meaningless while it is.
 	well time.Duration
+	// waitsUntil is when the last request that was lost times out.
+	waitsUntil time.Duration
+	// healthy is whether it was well when the bounds were last checked.
+	// troubledAt is the last such check at which it was not, or its requests could be late.
+	healthy    bool
+	troubledAt time.Duration
 	// mute says that its requests do not get through, deaf that no responses do, and blind that its watches show
 	// nothing.
 	mute, deaf, blind bool
@@ -130,21 +137,11 @@ type process struct {
 	offset  time.Duration
 	drift   float64
 	watches []*watch
+	listing listing
 
 	// leads is the leadership that it competes for, if any.
 	leads *leadership
-	// thawed is when the last pause ended. doubtful is set from then until a later renewal has succeeded: an elector
-	// that was paused for longer than its claim keeps working until it finds out. It is also set while the elector is
-	// wrong about its last renewal.
-	thawed   time.Duration
-	doubtful bool
-	// robbed is set after a former holder has released the lease of this process, until it renews, and took if it has taken
-	// the lease itself, as a plain elector does.
-	robbed, took bool
-	// lasts is how long its claim was to last when it was robbed.
-	lasts time.Duration
-	// beside is set while it leads beside another process because a hand has named one of them.
-	beside bool
+	term
 }
 
 // maxDrift is more than a clock of a computer is off by, even if nobody corrects it.
@@ -173,13 +170,13 @@ func (p *process) begin() {
 	p.reset()
 	if odd := p.w.oddity(p.name, uint64(p.life)); odd != nil {
 		p.drift = maxDrift * (2*odd.Float64() - 1)
-		if by := time.Duration(odd.Int64N(int64(2*time.Minute))) - time.Minute; odd.Float64() < 0.2 && p.leads != nil {
+		if by := time.Duration(odd.Int64N(int64(2*time.Minute))) - time.Minute; odd.Float64() < 0.2 && p.leads != nil && !p.w.SteadyClocks {
 			// Somebody has set the clock. Within a life that only changes what it writes, since Go measures time by another clock.
 			// Coordinators' clocks are not set: the end of an operator's request is a time of day.
 			p.offset += by
 		}
 	}
-	p.running, p.well = true, p.w.now
+	p.running, p.well, p.listing = true, p.w.now, informerListing
 }
 
 func (p *process) end() {
@@ -193,13 +190,14 @@ func (p *process) end() {
 }
 
 func (p *process) reset() {
-	p.paused, p.doubtful, p.robbed, p.beside = false, false, false, false
-	p.held = nil
+	p.paused, p.held, p.term, p.waitsUntil = false, nil, term{}, 0
+	p.w.disturb(0)
 }
 
 func (p *process) pause() {
-	if p.running {
+	if p.running && !p.paused {
 		p.paused = true
+		p.pauses++
 	}
 }
 
@@ -220,6 +218,15 @@ func (p *process) thaw() {
 
 // partition cuts the process off from the API server.
 func (p *process) partition() { p.mute, p.deaf, p.blind = true, true, true }
+
+// isWell reports whether the process runs and reaches the API server, and has caught up with whatever went wrong before.
+func (p *process) isWell() bool {
+	return p.running && !p.paused && p.connected() && p.w.now >= p.waitsUntil &&
+		!slices.ContainsFunc(p.watches, func(s *watch) bool { return s.broken && !s.closed })
+}
+
+// isGone reports whether nothing that the process does has any effect.
+func (p *process) isGone() bool { return !p.running || p.paused || p.mute && p.deaf && p.blind }
 
 // connected reports whether everything gets through, both ways.
 func (p *process) connected() bool { return !p.mute && !p.deaf && !p.blind }
@@ -283,7 +290,10 @@ func (p *process) write(object string, timeout time.Duration, op func() error, d
 
 func (p *process) request(admission, timeout time.Duration, op func() error, done func(error)) {
 	w, sent := p.w, p.w.now
-	lost := func() { p.after(sent+timeout-w.now, func() { done(errTimeout) }) }
+	lost := func() {
+		p.waitsUntil = max(p.waitsUntil, sent+timeout)
+		p.after(sent+timeout-w.now, func() { done(errTimeout) })
+	}
 	if p.mute {
 		lost()
 		return

@@ -21,6 +21,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -37,12 +39,11 @@ const (
 	RunLength = 20 * time.Minute
 )
 
-// turnsFrom divides the seeds, so that overlaps can be compared on those below it: who fails over sooner meets more suspended leaders.
-const turnsFrom = 10_000_000
-
 // faults is a random run: a random cluster, and what happens to it.
 type faults struct {
-	w   *World
+	w    *World
+	seed uint64
+	// rng is not the source of delays, and begins anew for each strike. So leaving out one strike changes the others little.
 	rng *rand.Rand
 	// silence is the random source for long silences; nil if there are none.
 	silence *rand.Rand
@@ -62,9 +63,11 @@ type faults struct {
 	// flips says that the feature gate is switched during the run.
 	flips bool
 	added int
-	// maxLeaderless is the longest time without a leader since the faults ended.
-	maxLeaderless time.Duration
-	bound         time.Duration
+	// adopted says that the candidates are the Pods of an adopted lease.
+	adopted bool
+	// timing is that of most candidates, and mixed says that some have another.
+	timing timing
+	mixed  bool
 	// heldOff is when a coordinator last held off a better candidate. There is more to write when that is over.
 	heldOff time.Duration
 }
@@ -72,8 +75,10 @@ type faults struct {
 // Result is the result of a random run.
 type Result struct {
 	Violation error
-	// Leaderless is the longest time that nobody led after the faults had ended.
-	Leaderless                       time.Duration
+	// Leaderless is the largest share of its bound that a time without a leader has used.
+	Leaderless float64
+	// Interruptions are the terms of healthy leaders that coordinators have ended.
+	Interruptions                    int
 	Appointments, LeaseWrites, Pings int
 	Overlaps                         map[Overlap]int
 	// Collections are deletions of registrations by coordinators.
@@ -125,16 +130,23 @@ func Shrink(seed uint64, mutate ...Mutate) Result {
 	return r
 }
 
-// play plays the run of the seed without the strikes of some numbers. What comes after them may be another run altogether.
+// play plays the run of the seed without the strikes of some numbers.
 func play(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Result {
 	rng := rand.New(rand.NewPCG(seed, 0x1ea5e))
-	f := &faults{rng: rng, skip: skip, strokes: map[string]int{}}
+	f := &faults{seed: seed, rng: rng, skip: skip, strokes: map[string]int{}}
 	o := Options{
-		Random: rng, Oddities: seed, FieldsKept: f.chance(0.5), Locking: true, Trace: trace, Details: trace,
+		Random: rand.New(rand.NewPCG(seed, 0xde1a7)), Oddities: seed, FieldsKept: f.chance(0.5), Locking: true, Bounded: true, Trace: trace, Details: trace,
 	}
-	// From this seed on, half of the runs have the default fallback, and a quarter of those no coordinator.
-	o.TakeTurns, o.NoCoordinator = seed >= turnsFrom && seed%2 == 0, seed >= turnsFrom && seed%8 == 0
-	if f.chance(0.15) {
+	o.TakeTurns, o.SteadyClocks = f.chance(0.85), f.chance(0.5)
+	switch kind := rng.Float64(); {
+	case kind < 0.2:
+		f.adopted, o.WatchPods = true, true
+		o.Settings.Adopted = map[types.NamespacedName]string{{Namespace: namespace, Name: leaseName}: "app=x"}
+	case kind < 0.3:
+		o.WatchPods = true
+	case kind < 0.4:
+		o.NoCoordinator = true
+	case kind < 0.5:
 		o.Leases = []string{leaseName, leaseName + "-2"}
 	}
 	if f.chance(0.2) {
@@ -156,13 +168,13 @@ func play(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Result {
 	f.populate()
 	f.silences()
 	// From a source of its own, too.
-	if asking := rand.New(rand.NewPCG(seed, 0xa5c)); asking.Float64() < 0.5 {
+	if asking := rand.New(rand.NewPCG(seed, 0xa5c)); asking.Float64() < 0.5 && !f.w.calm.blameless {
 		f.requests(asking)
 	}
 	f.play()
 	w := f.w
 	return Result{
-		Violation: w.Violation(), Leaderless: f.maxLeaderless,
+		Violation: w.Violation(), Leaderless: w.Leaderless, Interruptions: w.Interruptions,
 		Appointments: w.Appointments, LeaseWrites: w.LeaseWrites, Pings: w.Pings, Overlaps: w.Overlaps, Collections: w.Collections,
 		Faults: f.strokes, Reasons: w.Reasons, Transcript: w.Transcript(), struck: f.struck,
 	}
@@ -176,10 +188,10 @@ func (f *faults) upTo(d time.Duration) time.Duration {
 
 func pick[T any](f *faults, from []T) T { return from[f.rng.IntN(len(from))] }
 
-// clockError is none half of the time, else up to an hour either way.
+// clockError is none most of the time, else up to an hour either way.
 func (f *faults) clockError() time.Duration {
 	switch {
-	case f.chance(0.5):
+	case f.w.SteadyClocks, f.chance(0.5):
 		return 0
 	case f.chance(0.5):
 		return f.upTo(2*time.Minute) - time.Minute
@@ -189,8 +201,16 @@ func (f *faults) clockError() time.Duration {
 
 // draw chooses the kinds of faults in this run, so that each is played with and without the others.
 func (f *faults) draw() {
-	f.exposed = f.chance(0.6)
+	f.exposed = f.chance(0.6) && !f.adopted
+	f.w.punctual = f.chance(0.7)
+	if f.timing, f.mixed = defaultTiming, f.chance(0.15); f.chance(0.4) {
+		f.timing = f.anyTiming()
+	}
 	f.library = pick(f, []float64{0, 0, 0.5, 0.5, 1})
+	if f.chance(0.08) {
+		f.strikes, f.w.calm.blameless, f.w.punctual = []strike{outage, rest, rest}, true, true
+		return
+	}
 	f.strikes = slices.Clone(everywhere)
 	some := func(p float64, strikes ...strike) bool {
 		drawn := f.chance(p)
@@ -206,6 +226,36 @@ func (f *faults) draw() {
 	}
 	f.flips = some(0.2, flipGate, flipGate)
 	some(0.25, hamper, hamper, hamper)
+	some(0.4, outage, outage)
+	some(0.3, loseNode)
+	some(0.4, drainNode, drainNode, drainNode)
+	some(0.2, annotateLease)
+	if f.w.WatchPods {
+		f.strikes = append(f.strikes, cordonNode, stopKubelet, misreportExit)
+	}
+}
+
+// anyTiming returns durations that client-go's NewLeaderElector accepts: lease > renewDeadline > 1.2 x retry. Only those are
+// left out with which no request of the model could succeed.
+func (f *faults) anyTiming() (t timing) {
+	longest := time.Minute
+	if f.exposed {
+		longest = defaultWait
+	}
+	// Half of the time at the limit.
+	within := func(low, high time.Duration) time.Duration {
+		if f.chance(0.5) {
+			low = max(low, high-high/10)
+		}
+		return (low + f.upTo(high-low)).Truncate(time.Millisecond)
+	}
+	t.lease = 4*time.Second + f.upTo(longest-4*time.Second)
+	if f.chance(0.8) {
+		t.lease = t.lease.Truncate(time.Second)
+	}
+	t.renewDeadline = within(2*time.Second, t.lease-time.Millisecond)
+	t.retry = within(500*time.Millisecond, time.Duration(float64(t.renewDeadline)/jitterFactor)-time.Millisecond)
+	return t
 }
 
 func (f *faults) spec() CandidateSpec {
@@ -224,13 +274,22 @@ func (f *faults) spec() CandidateSpec {
 	if f.chance(0.1) {
 		spec.Annotations = map[string]string{v1alpha1.PriorityAnnotation: "10"}
 	}
-	switch {
-	case f.exposed:
-	case f.chance(0.1):
-		spec.Disobedient = !spec.Library
-	case f.chance(0.2):
-		spec.Lease, spec.RenewDeadline, spec.Retry = 45*time.Second, 30*time.Second, 8*time.Second
+	if f.w.calm.blameless {
+		spec.RestartAfter, spec.Restart, spec.Prompt = time.Second, pick(f, []Restart{SameName, NewName}), true
 	}
+	spec.InPod, spec.Disobedient = f.w.WatchPods, !f.exposed && !spec.Library && f.chance(0.1)
+	if f.adopted {
+		spec.Plain, spec.Library, spec.Disobedient, spec.Binary = true, false, false, spec.Emulation
+	}
+	t := f.timing
+	if f.mixed && f.chance(0.5) {
+		t = f.anyTiming()
+	}
+	if spec.Library {
+		// It accepts only whole seconds.
+		t.lease = (t.lease + time.Second - 1).Truncate(time.Second)
+	}
+	spec.Lease, spec.RenewDeadline, spec.Retry = t.lease, t.renewDeadline, t.retry
 	return spec
 }
 
@@ -239,12 +298,14 @@ func (f *faults) populate() {
 		f.w.AddCoordinator(fmt.Sprintf("coordinator-%d", i+1), f.clockError()).parallel = pick(f, []int{0, 0, 1, 4})
 	}
 	plain := 0
-	if !f.exposed {
+	if !f.exposed && !f.w.calm.blameless {
 		plain = f.rng.IntN(3)
 	}
 	for range plain {
 		spec := f.spec()
 		spec.Plain, spec.Library, spec.Disobedient = true, false, false
+		// Among plain electors, these are Pods that match the selector and never compete.
+		spec.Idle = f.adopted
 		f.start(spec)
 	}
 	for range len(f.w.Leases) * (2 + f.rng.IntN(4)) {
@@ -255,7 +316,7 @@ func (f *faults) populate() {
 // silences makes candidates silent for longer than their TTL. They may return at the very moment at which they are
 // given up.
 func (f *faults) silences() {
-	if f.silence == nil {
+	if f.silence == nil || f.w.calm.blameless {
 		return
 	}
 	w := f.w
@@ -293,21 +354,17 @@ func (f *faults) start(spec CandidateSpec) {
 
 func (f *faults) play() {
 	w := f.w
-	for w.now < faultsEnd && w.violation == nil {
-		w.Run(f.upTo(30 * time.Second))
+	for n := uint64(0); w.now < faultsEnd && w.violation == nil; n++ {
+		f.rng = rand.New(rand.NewPCG(f.seed, n))
+		// Some gaps are long enough for a bound to pass.
+		w.Run(min(f.upTo(pick(f, []time.Duration{20 * time.Second, 20 * time.Second, 20 * time.Second, 75 * time.Second})), faultsEnd-w.now))
 		f.strike()
 	}
 	if w.violation != nil {
 		return
 	}
 	f.mend()
-	f.bound = f.leaderlessBound()
-	// able is since when each lease has had somebody who could lead it.
-	able := make([]time.Duration, len(w.leaderships))
-	for i := range able {
-		able[i] = w.now
-	}
-	writes := 0
+	writes, reservations := 0, 0
 	for w.now < RunLength && w.violation == nil {
 		w.Run(500 * time.Millisecond)
 		for _, c := range w.coordinators {
@@ -318,23 +375,12 @@ func (f *faults) play() {
 				f.heldOff = w.now
 			}
 		}
-		for i, l := range w.leaderships {
-			if !f.somebodyAble(l) {
-				able[i] = w.now
-			}
-			if len(l.working) == 0 {
-				f.maxLeaderless = max(f.maxLeaderless, w.now-max(l.leaderlessSince, able[i]))
-			}
-			if f.maxLeaderless > f.bound {
-				w.violated("I7: nobody has led %s for %s", l.lease, f.maxLeaderless)
-			}
-		}
 		switch {
 		case w.slow && w.now >= quietFrom:
 			w.violated("the model slows the network down after its faults have ended")
-		case w.now < max(quietFrom, f.heldOff+f.bound):
-			writes = w.LeaseWrites - w.concluded
-		case w.LeaseWrites-w.concluded > writes && !f.disobeyed():
+		case w.now < max(quietFrom, f.heldOff+f.handOffTime(), w.lapsedAt+2*f.handOffTime()):
+			writes, reservations = w.LeaseWrites-w.concluded, w.reservations
+		case w.LeaseWrites-w.concluded > writes+min(w.reservations-reservations, len(w.candidates)) && !f.disobeyed():
 			w.violated("I8: the coordinator still writes: %s", w.decision.Sentence())
 		}
 	}
@@ -343,33 +389,27 @@ func (f *faults) play() {
 	}
 }
 
-// somebodyAble reports whether there is a candidate to appoint: client-go's candidates register again only minutes
-// after their object was deleted.
-func (f *faults) somebodyAble(l *leadership) bool {
+// handOffTime is enough for any hand-off: an election, the longest wait for a leader to stop, and the successor's poll.
+func (f *faults) handOffTime() time.Duration {
+	lease, poll := defaultWait, time.Duration(0)
 	for _, c := range f.w.candidates {
-		if c.leads == l && c.running && !c.Plain && f.w.server.candidates[c.name] != nil {
-			return true
-		}
+		lease, poll = max(lease, c.timing().lease), max(poll, c.timing().poll())
 	}
-	return false
-}
-
-// leaderlessBound is I7's: the coordinators' lock changes hands, the claim of a leader that was not seen to die runs
-// out, an election takes its time, and the winner polls.
-func (f *faults) leaderlessBound() time.Duration {
-	lease, retry := protocol.DefaultClaim, defaultTiming.retry
-	for _, c := range f.w.candidates {
-		lease, retry = max(lease, c.timing().lease), max(retry, c.timing().retry)
-	}
-	poll := func(retry time.Duration) time.Duration { return time.Duration((1 + jitterFactor) * float64(retry)) }
-	return defaultTiming.lease + poll(defaultTiming.retry) + lease + 2*election.DefaultElectionDuration + poll(retry) + 10*time.Second
+	return 2*electionDuration + 2*lease + poll + failsOpenWithin
 }
 
 // mend repairs everything, and makes sure that there are a candidate and a coordinator.
 func (f *faults) mend() {
 	w := f.w
 	w.detailf("everything is mended")
-	w.slow, w.deleting = false, nil
+	w.slow, w.punctual, w.deleting = false, true, nil
+	w.cordon()
+	for _, lease := range w.Leases {
+		drains, _ := protocol.Drains(w.server.leases[lease])
+		for _, d := range drains {
+			f.note(lease, protocol.DrainAnnotation(d.Node), "")
+		}
+	}
 	clear(w.server.admissions)
 	for _, c := range w.candidates {
 		c.thaw()
@@ -391,7 +431,7 @@ func (f *faults) mend() {
 		if !c.running && c.Restart != Never {
 			c.restart()
 		}
-		if c.running && !c.Plain {
+		if c.running && !c.Idle && c.Plain == f.adopted {
 			alive[c.leads] = true
 		}
 	}
@@ -432,10 +472,14 @@ func (f *faults) settled(of *leadership) {
 	if to := w.server.leases[of.lease].Annotations[v1alpha1.HandoffToAnnotation]; to != "" {
 		w.violated("an operator's request for %s is still there in the end", to)
 	}
-	if w.now < f.heldOff+f.bound {
+	if w.now < f.heldOff+f.handOffTime() {
 		return
 	}
 	for _, c := range w.candidates {
+		// An edit may have brought back a drain.
+		if of.drainOf(c, w.server.leases[of.lease]) != nil {
+			continue
+		}
 		if c.leads == of && c.running && !c.Plain && f.merit(c, leader) < 0 && w.server.candidates[c.name] != nil {
 			w.violated("%s leads in the end, but %s is better", leader.name, c.name)
 		}

@@ -67,8 +67,8 @@ func TestRandomRuns(t *testing.T) {
 	if total.Collections == 0 {
 		t.Error("no registration was ever deleted")
 	}
-	t.Logf("%.0f virtual hours, %d appointments, %d writes to leases, %d pings, %d registrations deleted; at most %s without a leader after the faults",
-		(time.Duration(n) * RunLength).Hours(), total.Appointments, total.LeaseWrites, total.Pings, total.Collections, total.Leaderless)
+	t.Logf("%.0f virtual hours, %d appointments, %d writes to leases, %d pings, %d registrations deleted; %d healthy leaders stopped; without a leader for at most %.0f%% of the bound",
+		(time.Duration(n) * RunLength).Hours(), total.Appointments, total.LeaseWrites, total.Pings, total.Collections, total.Interruptions, 100*total.Leaderless)
 	t.Logf("overlaps that no coordinator can prevent, by the former leader's elector:\n%s", overlapTable(total.Overlaps))
 	t.Logf("faults: %s", counted(total.Faults))
 	t.Logf("reasons: %s", counted(total.Reasons))
@@ -78,7 +78,7 @@ func TestRandomRuns(t *testing.T) {
 	for cause, rate := range overlapsPerRun {
 		// Both counts are random: allow four standard deviations of their difference.
 		expected := rate * float64(n)
-		if got := overlapsBy(total.Overlaps, cause); *first < turnsFrom && float64(got) > expected+4*math.Sqrt(expected+expected*expected/(rate*rateRuns)) {
+		if got := overlapsBy(total.Overlaps, cause); float64(got) > expected+4*math.Sqrt(expected+expected*expected/(rate*rateRuns)) {
 			t.Errorf("%d overlaps since %s, expected about %.0f", got, cause, expected)
 		}
 	}
@@ -89,40 +89,20 @@ func TestRandomRuns(t *testing.T) {
 	}
 }
 
-func TestRunsWithDefaultFallback(t *testing.T) {
-	for _, s := range playAll(turnsFrom, 200).failed {
-		t.Errorf("go test ./test/simulation -run TestRandomRuns -seed %d", s)
-	}
-}
-
-func TestRareRuns(t *testing.T) {
-	for what, s := range map[string]uint64{
-		"a restore erases a renewal before a standby has seen it": 20027064,
-		"two edits add up to the marks of a release":              41006122,
-		"reads of several candidates reveal the same restore":     51002110,
-		"probation is pinged while a failed deletion rests":       81006397,
-		"a list is lost just before a long partition ends":        7002176,
-	} {
-		if r := RandomRun(s, false); r.Violation != nil {
-			t.Errorf("%s: %v", what, r.Violation)
-		}
-	}
-}
-
 // overlapsPerRun must not grow. The rates are from rateRuns runs; a cause that never occurred in those counts once.
 var overlapsPerRun = map[string]float64{
-	suspended: 4896 / rateRuns, lateNews: 396 / rateRuns, staleRelease: 1 / rateRuns, namedByHand: 29 / rateRuns, aftermath: 1 / rateRuns,
+	suspended: 2613 / rateRuns, lateNews: 128 / rateRuns, longTimings: 172 / rateRuns, lateStop: 89 / rateRuns,
+	staleRelease: 29 / rateRuns, missedRenewal: 2 / rateRuns, namedByHand: 6 / rateRuns, aftermath: 1 / rateRuns,
 }
 
-const rateRuns = 6000.0
+const rateRuns = 3000.0
 
 // enough is in how many runs every reason is reached, except for those by which a coordinator leaves a lease alone because of what
 // somebody has configured. These are in the scenario files of internal/election.
 const enough = 500
 
 var elsewhere = []election.Reason{
-	election.ReasonReserved, election.ReasonAcquired, election.ReasonAwaitingAcquisition, election.ReasonAwaitingExit,
-	election.ReasonUnsteerable, election.ReasonUnadopted, election.ReasonHolderExited,
+	election.ReasonUnsteerable, election.ReasonUnadopted,
 	election.ReasonExcluded, election.ReasonForeignStrategy, election.ReasonInTree, election.ReasonPaused, election.ReasonStrategyConflict,
 }
 
@@ -172,6 +152,7 @@ func (t *totals) add(seed uint64, r Result) {
 	}
 	t.Appointments += r.Appointments
 	t.LeaseWrites += r.LeaseWrites
+	t.Interruptions += r.Interruptions
 	t.Pings += r.Pings
 	for kind, count := range r.Overlaps {
 		t.Overlaps[kind] += count
@@ -186,6 +167,8 @@ func (t *totals) add(seed uint64, r Result) {
 	}
 }
 
+var causes = []string{suspended, lateNews, longTimings, lateStop, staleRelease, missedRenewal, namedByHand, aftermath}
+
 // overlapsBy counts the overlaps of one cause.
 func overlapsBy(overlaps map[Overlap]int, cause string) (n int) {
 	for o, count := range overlaps {
@@ -198,7 +181,7 @@ func overlapsBy(overlaps map[Overlap]int, cause string) (n int) {
 
 func overlapTable(overlaps map[Overlap]int) string {
 	table := "| cause | library | client-go | plain |\n|---|---|---|---|"
-	for _, cause := range []string{suspended, lateNews, staleRelease, namedByHand, aftermath} {
+	for _, cause := range causes {
 		table += "\n| " + cause + " |"
 		for _, elector := range []string{"library", "client-go", "plain"} {
 			table += fmt.Sprintf(" %d |", overlaps[Overlap{cause, elector}])

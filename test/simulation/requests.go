@@ -16,6 +16,7 @@ package simulation
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -33,12 +34,25 @@ func (w *World) annotateLease(name string, notes protocol.Notes) error {
 	return err
 }
 
+// operated records that an operator has asked for a hand-off, or drained those nodes. That gives every Pod another chance (rule 28).
+func (w *World) operated(drained ...string) {
+	for _, l := range w.leaderships {
+		l.revokedFor = nil
+	}
+	for _, c := range w.candidates {
+		if c.interruptions = 0; slices.Contains(drained, c.host()) {
+			c.drainedAt = w.now
+		}
+	}
+}
+
 func (w *World) drain(lease string, d protocol.Drain) error {
 	text, err := d.Text()
 	if err != nil {
 		return err
 	}
 	w.logf("an operator drains %s", d.Node)
+	w.operated(d.Node)
 	return w.annotateLease(lease, protocol.Notes{protocol.DrainAnnotation(d.Node): text})
 }
 
@@ -51,7 +65,10 @@ func (f *faults) requests(asking *rand.Rand) {
 			lease := w.server.leases[w.Leases[asking.IntN(len(w.Leases))]]
 			to := v1alpha1.HandoffToAnyone
 			if asking.Float64() < 0.7 {
-				to = w.candidates[asking.IntN(len(w.candidates))].name
+				c := w.candidates[asking.IntN(len(w.candidates))]
+				if to = c.name; f.adopted {
+					to = c.Name
+				}
 			}
 			if lease == nil {
 				return
@@ -73,6 +90,7 @@ func (f *faults) requests(asking *rand.Rand) {
 			if asking.Float64() < 0.2 {
 				l.Annotations[v1alpha1.HandoffAllowSkewAnnotation] = v1alpha1.HandoffAllowSkewTrue
 			}
+			w.operated()
 			w.detailf("an operator asks for %s to lead %s", to, l.Name)
 			if _, err := w.server.updateLease(nil, l); err != nil {
 				w.violated("asking for a hand-off of %s: %v", l.Name, err)

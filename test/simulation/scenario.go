@@ -15,6 +15,7 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -50,7 +51,7 @@ import (
 // Candidates, coordinated unless said otherwise; versions are 1.37.0 unless given:
 //
 //	candidate n1 emulation=1.36.0 binary=1.37.0 strategy=... priority=... priority-until=10m ineligible="why"
-//	             plain library disobedient idle releases clock=-60s timing=137s/107s/26s restart=5s host=
+//	             plain library disobedient idle releases clock=-60s timing=137s/107s/26s restart=5s host= unnamed-container
 //	kill|stop|start n1              SIGKILL; an orderly end; start again
 //	lose n1                         its node is lost for good
 //	freeze|thaw n1                  SIGSTOP and SIGCONT
@@ -80,6 +81,7 @@ import (
 // And time:
 //
 //	run 30s
+//	await n1                        until it leads
 //
 // Or, by itself, a random run that has been cut down to what it takes to fail, as make simulate prints it:
 //
@@ -203,7 +205,7 @@ func (s *Scenario) do(command string, args []string) error {
 	case "drain":
 		return s.start().drain(leaseName, protocol.Drain{Node: args[0], AllowSkew: slices.Contains(args, "allow-skew")})
 	case "cordoned":
-		s.start().cordoned = args
+		s.start().cordon(args...)
 		return nil
 	case "pod":
 		return s.start().candidate(args[0]).kubelet.befall(args[1])
@@ -321,6 +323,8 @@ func (s *Scenario) candidate(args []string) error {
 			spec.Plain = true
 		case "disobedient":
 			spec.Disobedient = true
+		case "unnamed-container":
+			spec.UnnamedContainer = true
 		case "idle":
 			spec.Idle = true
 		case "releases":
@@ -361,6 +365,13 @@ func (s *Scenario) process(command string, args []string) error {
 	switch command {
 	case "kill":
 		c.kill()
+	case "await":
+		for end := c.w.now + time.Hour; c.w.now < end && c.w.violation == nil; c.w.Run(time.Millisecond) {
+			if slices.Contains(c.leads.working, &c.process) {
+				return nil
+			}
+		}
+		return cmp.Or(c.w.violation, fmt.Errorf("%s does not lead within an hour", c.name))
 	case "lose":
 		c.lose()
 	case "stop":

@@ -165,6 +165,7 @@ func (s *server) deleteLease(name string) {
 	if l := s.leases[name]; l != nil {
 		s.next()
 		delete(s.leases, name)
+		s.w.disturb(0)
 		s.notify(change{lease: l, deleted: true, version: s.version})
 	}
 }
@@ -272,6 +273,7 @@ func (s *server) restore(b backup) {
 	s.version = b.version - b.version%s.stride + s.restores%s.stride
 	s.leases, s.candidates = maps.Clone(b.leases), maps.Clone(b.candidates)
 	s.wentBackAt = s.w.now
+	s.w.disturb(0)
 	for _, l := range s.w.leaderships {
 		l.restored(s.leases[l.lease])
 	}
@@ -341,6 +343,8 @@ type watch struct {
 	waiting bool
 	backlog []change
 	closed  bool
+	// broken is set from a failure until the next list has arrived.
+	broken bool
 	// missed are the changes before the list that the API server has listed too late.
 	missed []change
 	// list lists the objects, and watches from there. Changes that were sent in an earlier round no longer arrive.
@@ -355,9 +359,9 @@ func (s *watch) lose() {
 	if s.closed {
 		return
 	}
-	s.waiting, s.backlog = true, nil
+	s.waiting, s.broken, s.backlog = true, true, nil
 	s.round++
-	s.p.after(s.p.w.between(10*time.Millisecond, 2*time.Second), s.list)
+	s.p.after(s.p.w.between(10*time.Millisecond, s.p.listing.longestPause), s.list)
 }
 
 func (s *watch) send(c change) {
@@ -391,20 +395,23 @@ func (s *watch) flush() {
 	}
 }
 
-// A list that was lost takes listTimeout to fail, and is repeated within listRetry.
-const listTimeout, listRetry = 30 * time.Second, 2 * time.Second
+// listing is how a process lists: a list that was lost takes timeout to fail, and one that has failed is repeated after a pause.
+type listing struct{ timeout, shortestPause, longestPause time.Duration }
+
+// informerListing is that of client-go's informers.
+var informerListing = listing{30 * time.Second, time.Second, 2 * time.Second}
 
 // listAndWatch calls capture when the server takes the list, listed when the list has arrived, and see for each
 // change since. It tries again until it succeeds.
 func (p *process) listAndWatch(wants func(change) bool, capture func(), listed func(), see func(change)) *watch {
 	s := &watch{p: p, wants: wants, see: see, waiting: true}
-	p.watches = append(p.watches, s)
+	p.watches = append(slices.DeleteFunc(p.watches, func(s *watch) bool { return s.closed }), s)
 	s.list = func() {
 		if s.closed {
 			return
 		}
 		life, round := p.life, s.round
-		p.call(listTimeout, func() error {
+		p.call(p.listing.timeout, func() error {
 			// A sender that is gone has no use for the watch.
 			if p.life == life && !s.closed && s.round == round {
 				s.missed = nil
@@ -419,8 +426,8 @@ func (p *process) listAndWatch(wants func(change) bool, capture func(), listed f
 			if s.closed || s.round != round {
 				return
 			}
-			if err != nil {
-				p.after(p.w.between(time.Second, listRetry), s.list)
+			if s.broken = err != nil; s.broken {
+				p.after(p.w.between(p.listing.shortestPause, p.listing.longestPause), s.list)
 				return
 			}
 			s.waiting = false

@@ -20,7 +20,11 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // strike breaks something for a while: a candidate, a coordinator, or the network between them.
@@ -28,7 +32,7 @@ type strike func(f *faults, c *Candidate, k *Coordinator, d time.Duration)
 
 // everywhere are the strikes that may happen in every run. Each is as likely as the others.
 var everywhere = []strike{
-	killCandidate, killCandidate, shutDownCandidate, freeze, freeze, cutOff, cutOff, cutOneWay, cutOneWay, releaseLate,
+	killCandidate, killCandidate, shutDownCandidate, freeze, freeze, cutOff, cutOff, cutOneWay, cutOneWay, releaseLate, freezeInRenewal,
 	addCandidate, deleteCandidate, bar, prioritize, sicken,
 	killCoordinator, shutDownCoordinator, freezeCoordinator, cutOffCoordinator, loseWatch, loseWatch,
 	forbidPreemption, slowDown,
@@ -51,6 +55,12 @@ func (f *faults) strike() {
 	}
 	// The functions are named for what they do.
 	name := runtime.FuncForPC(reflect.ValueOf(strike).Pointer()).Name()
+	if !f.adopted {
+		// The fault may excuse the next one.
+		for _, c := range w.candidates {
+			c.interruptions = 0
+		}
+	}
 	f.strokes[name[strings.LastIndexByte(name, '.')+1:]]++
 	strike(f, c, k, d)
 }
@@ -106,6 +116,13 @@ func releaseLate(f *faults, c *Candidate, k *Coordinator, _ time.Duration) {
 	f.w.after(gap, func() { slowDown(f, c, k, 10*time.Second) })
 }
 
+// freezeInRenewal pauses a leader while a renewal is in flight. client-go then releases the lease when it wakes, whoever holds it.
+func freezeInRenewal(f *faults, c *Candidate, k *Coordinator, d time.Duration) {
+	inFlight := c.timing().retry + 100*time.Millisecond
+	cutOff(f, c, k, inFlight)
+	f.w.after(inFlight, func() { freeze(f, c, k, 2*d) })
+}
+
 func addCandidate(f *faults, _ *Candidate, _ *Coordinator, _ time.Duration) {
 	if len(f.w.candidates) < 10 {
 		f.start(f.spec())
@@ -149,6 +166,13 @@ func (f *faults) annotateFor(c *Candidate, key, value string, d time.Duration) {
 
 // annotate sets a candidate's annotation, or removes it if the value is "".
 func (f *faults) annotate(name, key, value string) {
+	if c := f.w.candidate(name); f.adopted && c != nil && c.kubelet.known.Annotations[key] != value {
+		c.kubelet.change(func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
+			if metav1.SetMetaDataAnnotation(&p.ObjectMeta, key, value); value == "" {
+				delete(p.Annotations, key)
+			}
+		})
+	}
 	lc := f.w.server.candidates[name]
 	if lc == nil || lc.Annotations[key] == value {
 		return
@@ -198,24 +222,15 @@ func forbidPreemption(f *faults, c *Candidate, _ *Coordinator, d time.Duration) 
 		return
 	}
 	f.w.detailf("preemption is forbidden for %s", d)
-	set := func(value string) {
-		l := f.w.server.leases[c.For]
-		if l == nil {
-			return
-		}
-		l = l.DeepCopy()
-		if l.Annotations == nil {
-			l.Annotations = map[string]string{}
-		}
-		if l.Annotations[v1alpha1.PreemptionAnnotation] = value; value == "" {
-			delete(l.Annotations, v1alpha1.PreemptionAnnotation)
-		}
-		if _, err := f.w.server.updateLease(nil, l); err != nil {
-			f.w.violated("annotating %s: %v", c.For, err)
-		}
+	f.note(c.For, v1alpha1.PreemptionAnnotation, v1alpha1.PreemptionNever)
+	f.w.after(d, func() { f.note(c.For, v1alpha1.PreemptionAnnotation, "") })
+}
+
+// note sets an annotation of a Lease, if that exists, or removes it if the value is "".
+func (f *faults) note(lease, key, value string) {
+	if err := f.w.annotateLease(lease, protocol.Notes{key: value}); err != nil && err != errNotFound {
+		f.w.violated("annotating %s: %v", lease, err)
 	}
-	set(v1alpha1.PreemptionNever)
-	f.w.after(d, func() { set("") })
 }
 
 func slowDown(f *faults, _ *Candidate, _ *Coordinator, d time.Duration) {
@@ -225,6 +240,68 @@ func slowDown(f *faults, _ *Candidate, _ *Coordinator, d time.Duration) {
 }
 
 // What follows happens in some runs only: see faults.draw.
+
+// rest breaks nothing.
+func rest(*faults, *Candidate, *Coordinator, time.Duration) {}
+
+// outage takes the API server away for everyone.
+func outage(f *faults, _ *Candidate, _ *Coordinator, d time.Duration) {
+	f.w.server.goAway(d, f.chance(0.3))
+}
+
+func loseNode(_ *faults, c *Candidate, _ *Coordinator, _ time.Duration) { c.lose() }
+
+func drainNode(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
+	if err := f.w.drain(c.For, protocol.Drain{Node: c.host(), AllowSkew: f.chance(0.3)}); err != nil && err != errNotFound {
+		f.w.violated("draining %s: %v", c.host(), err)
+	}
+	f.w.after(2*d, func() { f.note(c.For, protocol.DrainAnnotation(c.host()), "") })
+}
+
+func cordonNode(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
+	f.w.detailf("%s is cordoned for %s", c.host(), 2*d)
+	f.w.cordon(c.host())
+	f.w.after(2*d, func() { f.w.cordon() })
+}
+
+func stopKubelet(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
+	f.w.detailf("the kubelet of %s is silent for %s", c.name, d)
+	c.kubelet.stopped = true
+	f.w.after(d, func() { c.kubelet.stopped = false })
+}
+
+// misreportExit has CRI-O report a live container as exited for a while.
+func misreportExit(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
+	k, life := c.kubelet, c.life
+	if !c.running || !isReady(k.known) {
+		return
+	}
+	f.w.detailf("the container of %s is reported as exited for %s", c.name, d)
+	// Nobody can tell that from a new start.
+	f.w.after(d, func() { c.interruptions = 0 })
+	state := k.known.Status.ContainerStatuses[0].State
+	k.change(runtimeUnreachable)
+	f.w.after(d, func() {
+		if c.life == life {
+			k.change(func(p *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
+				s.State = state
+				setReady(p, s, true)
+			})
+		}
+	})
+}
+
+// annotateLease is a tool that knows nothing of elections, and writes an annotation of its own every 10 s.
+func annotateLease(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
+	f.w.detailf("%s is annotated for %s", c.For, 4*d)
+	for at := time.Duration(0); at < 4*d; at += 10 * time.Second {
+		f.w.after(at, func() {
+			if !f.w.server.away() {
+				f.note(c.For, "example.com/seen", f.w.now.String())
+			}
+		})
+	}
+}
 
 func deleteLease(f *faults, c *Candidate, _ *Coordinator, _ time.Duration) {
 	f.w.detailf("%s is deleted", c.For)

@@ -50,6 +50,8 @@ type Options struct {
 	// Oddities, if not 0, is the seed of clocks that run at different rates and are set, and of API servers that list what was true some
 	// seconds ago.
 	Oddities uint64
+	// SteadyClocks keeps Oddities from setting clocks.
+	SteadyClocks bool
 	// Leases are the coordinated leases; by default there is one.
 	Leases []string
 	// FieldsKept says that the API server keeps spec.strategy and spec.preferredHolder. It may change at any time;
@@ -68,6 +70,8 @@ type Options struct {
 	Locking bool
 	// Settings are the coordinators'; zero durations mean the defaults.
 	Settings election.Settings
+	// Bounded asserts how long a lease may be without a leader, or with the wrong one.
+	Bounded bool
 	// Trace records a transcript.
 	Trace bool
 	// Details adds coordinators' resting decisions and API errors to the transcript.
@@ -81,6 +85,8 @@ type Options struct {
 	Instead func(*election.Snapshot, election.Decision) election.Decision
 	// PodMutation, if set, falsifies a Pod, which is nil once it is gone, for the same purpose.
 	PodMutation func(name string, pod *corev1.Pod, now metav1.Time) *corev1.Pod
+	// LibraryMistake, if set, is made by every candidate of the library, for the same purpose.
+	LibraryMistake LibraryMistake
 	// ResponsesLate delivers watch events before the response of the write that caused them.
 	ResponsesLate bool
 }
@@ -105,6 +111,9 @@ type World struct {
 	deleting func(name string)
 	// slow stretches network delays while set.
 	slow bool
+	// punctual leaves out the rare long delays of a network that is not slow.
+	punctual bool
+	calm     calm
 
 	transcript strings.Builder
 	invariants
@@ -133,6 +142,9 @@ func New(o Options) *World {
 	w.server = newServer(w)
 	for _, lease := range o.Leases {
 		w.leaderships = append(w.leaderships, &leadership{w: w, lease: lease})
+	}
+	if o.Bounded {
+		w.after(0, w.checkBounds)
 	}
 	return w
 }
@@ -182,6 +194,8 @@ func (w *World) between(low, high time.Duration) time.Duration {
 
 func (w *World) chance(p float64) bool { return w.Random != nil && w.Random.Float64() < p }
 
+func (w *World) hiccups() bool { return !w.punctual && w.chance(0.02) }
+
 // oddity returns the source of what is odd about a process at some point; nil for nothing. It does not depend on what else has happened.
 func (w *World) oddity(of string, point uint64) *rand.Rand {
 	if w.Oddities == 0 {
@@ -197,9 +211,9 @@ func (w *World) oddity(of string, point uint64) *rand.Rand {
 func (w *World) requestDelay() time.Duration {
 	switch {
 	case w.slow && w.chance(0.3):
-		return w.between(100*time.Millisecond, 8*time.Second)
-	case w.chance(0.02):
-		return w.between(20*time.Millisecond, time.Second)
+		return w.disturb(w.between(100*time.Millisecond, 8*time.Second))
+	case w.hiccups():
+		return w.disturb(w.between(20*time.Millisecond, time.Second))
 	}
 	return w.between(time.Millisecond, 10*time.Millisecond)
 }
@@ -207,9 +221,9 @@ func (w *World) requestDelay() time.Duration {
 func (w *World) responseDelay() time.Duration {
 	switch {
 	case w.slow && w.chance(0.3):
-		return w.between(100*time.Millisecond, MaxResponse)
-	case w.chance(0.02):
-		return w.between(20*time.Millisecond, time.Second)
+		return w.disturb(w.between(100*time.Millisecond, MaxResponse))
+	case w.hiccups():
+		return w.disturb(w.between(20*time.Millisecond, time.Second))
 	case w.ResponsesLate:
 		return 50 * time.Millisecond
 	}
@@ -219,9 +233,9 @@ func (w *World) responseDelay() time.Duration {
 func (w *World) watchDelay() time.Duration {
 	switch {
 	case w.slow && w.chance(0.3):
-		return w.between(100*time.Millisecond, 6*time.Second)
-	case w.chance(0.02):
-		return w.between(20*time.Millisecond, 3*time.Second)
+		return w.disturb(w.between(100*time.Millisecond, 6*time.Second))
+	case w.hiccups():
+		return w.disturb(w.between(20*time.Millisecond, 3*time.Second))
 	}
 	return w.between(2*time.Millisecond, 20*time.Millisecond)
 }

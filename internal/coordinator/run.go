@@ -47,7 +47,6 @@ import (
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
-	"sigs.k8s.io/controller-runtime/pkg/metrics/filters"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -149,7 +148,8 @@ func (c *coordinator) wire(o *config.Configuration, server *transport.Server, id
 	scheme := leaseapi.NewScheme()
 	c.watchHealth = transport.NewWatchHealth(scheme, c.notSeen)
 	c.watchHealth.Only = selection(o)
-	if c.manager, err = newManager(o, cfg, scheme, c.logger, cacheOptions(o, c.watchFailed, c.watchHealth)); err != nil {
+	if c.manager, err = newManager(cfg, scheme, c.logger, metricsOptions(o, telemetry.Handler(metrics.Registry, c.monitored)),
+		cacheOptions(o, c.watchFailed, c.watchHealth)); err != nil {
 		return err
 	}
 	c.metrics = telemetry.NewMetrics(metrics.Registry)
@@ -171,7 +171,6 @@ func (c *coordinator) wire(o *config.Configuration, server *transport.Server, id
 	if err := c.compete(o, cfg, identity); err != nil {
 		return err
 	}
-	telemetry.CollectLeases(metrics.Registry, c.monitored)
 	if err := c.probe(o, cfg); err != nil {
 		return err
 	}
@@ -192,17 +191,13 @@ func (c *coordinator) wire(o *config.Configuration, server *transport.Server, id
 	return nil
 }
 
-func newManager(o *config.Configuration, config *rest.Config, scheme *runtime.Scheme, logger logr.Logger, cache cache.Options) (manager.Manager, error) {
-	metricsOptions := metricsserver.Options{BindAddress: o.MetricsAddress, SecureServing: o.MetricsSecure}
-	if o.MetricsSecure {
-		metricsOptions.FilterProvider = filters.WithAuthenticationAndAuthorization
-	}
+func newManager(config *rest.Config, scheme *runtime.Scheme, logger logr.Logger, metrics metricsserver.Options, cache cache.Options) (manager.Manager, error) {
 	m, err := manager.New(config, manager.Options{
 		Scheme: scheme,
 		// The default mapper asks the API server, and cannot even be created while that is unreachable.
 		MapperProvider: func(*rest.Config, *http.Client) (meta.RESTMapper, error) { return leaseapi.NewMapper(), nil },
 		Logger:         logger,
-		Metrics:        metricsOptions,
+		Metrics:        metrics,
 		// Served by healthServer.
 		HealthProbeBindAddress: "0",
 		Cache:                  cache,

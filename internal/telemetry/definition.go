@@ -65,17 +65,12 @@ func (d *definer) seconds(name, help string) prometheus.Histogram {
 	return h
 }
 
-// described defines a metric that is computed when it is scraped.
-func (d *definer) described(name, help string, labels ...string) *prometheus.Desc {
-	return prometheus.NewDesc(d.define("gauge", name, help, labels...), help, labels, nil)
-}
-
 // Definitions returns every metric of the coordinator, by name.
 func Definitions() []Definition {
 	_, all := newMetrics(prometheus.NewRegistry())
-	d := definer{}
-	newLeaseDescriptions(&d)
-	all = append(all, d.definitions...)
+	for _, m := range leaseMetrics {
+		all = append(all, m.Definition)
+	}
 	slices.SortFunc(all, func(a, b Definition) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }

@@ -16,6 +16,8 @@ package telemetry
 
 import (
 	"iter"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -23,100 +25,163 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 )
 
-// leaseDescriptions describe the metrics that are computed from explanations.
-type leaseDescriptions struct {
-	led, holder, sinceRenewal, candidates, blocked, priority, stranger, skew *prometheus.Desc
+// leaseSample is what a scrape keeps of an explanation, which is many times as large.
+type leaseSample struct {
+	namespace, name  string
+	leader, strategy string
+	blocked, skewed  bool
+	sinceRenewal     time.Duration
+	// candidates counts them in the order of states.
+	candidates []int32
+	// priorities are the ages of endless priorities, and unknownStrategies the names of strategies, by candidate.
+	priorities        map[string]time.Duration
+	unknownStrategies map[string]string
 }
 
-func newLeaseDescriptions(d *definer) leaseDescriptions {
-	return leaseDescriptions{
-		led: d.described("lease_led",
-			"1 while somebody leads the lease, 0 while nobody does: it is vacant, or its appointee has not taken up.",
-			"namespace", "lease"),
-		holder: d.described("lease_holder_info",
-			"Always 1; its labels say who leads the lease, and by which strategy it is coordinated. Absent while nobody leads.",
-			"namespace", "lease", "holder", "strategy"),
-		sinceRenewal: d.described("lease_seconds_since_renewal",
-			"How long ago the holder of the lease was last seen to renew, by the coordinator's clock.",
-			"namespace", "lease"),
-		candidates: d.described("lease_candidates",
-			"Candidates for the lease by state: Alive (sign of life within the election duration), Registered (not pinged for a while), Waiting (pinged, may still answer), Suspect (pinged, did not answer), Inadmissible (does not count).",
-			"namespace", "lease", "state"),
-		blocked: d.described("lease_blocked",
-			"1 while the lease is left alone for a reason that an operator may want to change; see the events of reason NotCoordinated.",
-			"namespace", "lease"),
-		skew: d.described("lease_version_skew",
-			"1 while the leader is newer than a live candidate although the strategy prefers the oldest version. Absent otherwise.",
-			"namespace", "lease"),
-		priority: d.described("lease_endless_priority_age_seconds",
-			"How long ago a candidate for the lease was first seen with its current priority, if that has no end (annotation priority-until). It overrides the strategy until somebody removes it.",
-			"namespace", "lease", "candidate"),
-		stranger: d.described("lease_unknown_strategy",
-			"Always 1; its labels name a candidate for the lease that asks for a strategy that this coordinator does not have, while others ask for one that it has: most likely a typo.",
-			"namespace", "lease", "candidate", "strategy"),
+var states = election.States()
+
+func sampleOf(x *election.Explanation) *leaseSample {
+	s := &leaseSample{
+		namespace: x.Key.Namespace, name: x.Key.Name, leader: x.Leader(), strategy: string(x.Strategy),
+		blocked: x.Decision.Blocks(), skewed: x.Skew() != "", candidates: make([]int32, len(states)),
+	}
+	if !x.Claim.Seen.IsZero() {
+		s.sinceRenewal = x.Now.Sub(x.Claim.Seen)
+	}
+	for i := range x.Ranking {
+		standing := &x.Ranking[i]
+		if state := slices.Index(states, standing.State); state >= 0 {
+			s.candidates[state]++
+		}
+		if standing.Priority > 0 && standing.PriorityUntil.IsZero() {
+			put(&s.priorities, standing.Name, x.Now.Sub(standing.Observed.PrioritySince))
+		}
+	}
+	for _, stranger := range x.Strangers {
+		put(&s.unknownStrategies, stranger.Name, string(stranger.Strategy))
+	}
+	return s
+}
+
+// put creates the map only when it is needed, which is rare. A map keeps one series for candidates of two kinds with one name.
+func put[V any](m *map[string]V, candidate string, value V) {
+	if *m == nil {
+		*m = map[string]V{}
+	}
+	(*m)[candidate] = value
+}
+
+// seriesLabels are the values of a series' labels after namespace and lease. Those that its metric does not have are ignored.
+type seriesLabels [2]string
+
+// leaseMetric is a gauge that is computed for each lease when it is scraped. So a renewal costs nothing, and a lease that is
+// gone leaves no series behind.
+type leaseMetric struct {
+	Definition
+	series func(s *leaseSample, emit func(float64, seriesLabels))
+}
+
+func newLeaseMetric(name, help string, labels []string, series func(*leaseSample, func(float64, seriesLabels))) leaseMetric {
+	return leaseMetric{Definition{
+		Name: prometheus.BuildFQName(metricsNamespace, "", name), Type: "gauge", Help: help, Labels: append([]string{"namespace", "lease"}, labels...),
+	}, series}
+}
+
+var leaseMetrics = []leaseMetric{
+	newLeaseMetric("lease_led",
+		"1 while somebody leads the lease, 0 while nobody does: it is vacant, or its appointee has not taken up.",
+		nil, func(s *leaseSample, emit func(float64, seriesLabels)) {
+			emit(oneIf(s.leader != ""), seriesLabels{})
+		}),
+	newLeaseMetric("lease_holder_info",
+		"Always 1; its labels say who leads the lease, and by which strategy it is coordinated. Absent while nobody leads.",
+		[]string{"holder", "strategy"}, func(s *leaseSample, emit func(float64, seriesLabels)) {
+			if s.leader != "" {
+				emit(1, seriesLabels{s.leader, s.strategy})
+			}
+		}),
+	newLeaseMetric("lease_seconds_since_renewal",
+		"How long ago the holder of the lease was last seen to renew, by the coordinator's clock.",
+		nil, func(s *leaseSample, emit func(float64, seriesLabels)) {
+			emit(s.sinceRenewal.Seconds(), seriesLabels{})
+		}),
+	newLeaseMetric("lease_candidates",
+		"Candidates for the lease by state: Alive (sign of life within the election duration), Registered (not pinged for a while), Waiting (pinged, may still answer), Suspect (pinged, did not answer), Inadmissible (does not count).",
+		[]string{"state"}, func(s *leaseSample, emit func(float64, seriesLabels)) {
+			for i, state := range states {
+				emit(float64(s.candidates[i]), seriesLabels{string(state)})
+			}
+		}),
+	newLeaseMetric("lease_blocked",
+		"1 while the lease is left alone for a reason that an operator may want to change; see the events of reason NotCoordinated.",
+		nil, func(s *leaseSample, emit func(float64, seriesLabels)) {
+			emit(oneIf(s.blocked), seriesLabels{})
+		}),
+	newLeaseMetric("lease_version_skew",
+		"1 while the leader is newer than a live candidate although the strategy prefers the oldest version. Absent otherwise.",
+		nil, func(s *leaseSample, emit func(float64, seriesLabels)) {
+			if s.skewed {
+				emit(1, seriesLabels{})
+			}
+		}),
+	newLeaseMetric("lease_endless_priority_age_seconds",
+		"How long ago a candidate for the lease was first seen with its current priority, if that has no end (annotation priority-until). It overrides the strategy until somebody removes it.",
+		[]string{"candidate"}, func(s *leaseSample, emit func(float64, seriesLabels)) {
+			for candidate, age := range s.priorities {
+				emit(age.Seconds(), seriesLabels{candidate})
+			}
+		}),
+	newLeaseMetric("lease_unknown_strategy",
+		"Always 1; its labels name a candidate for the lease that asks for a strategy that this coordinator does not have, while others ask for one that it has: most likely a typo.",
+		[]string{"candidate", "strategy"}, func(s *leaseSample, emit func(float64, seriesLabels)) {
+			for candidate, strategy := range s.unknownStrategies {
+				emit(1, seriesLabels{candidate, strategy})
+			}
+		}),
+}
+
+// eachSeries calls emit with the metric's series. labels are in the order of m.Labels, and valid only during the call.
+func (m *leaseMetric) eachSeries(samples []*leaseSample, emit func(value float64, labels []string)) {
+	var all [2 + len(seriesLabels{})]string
+	emitOwn := func(value float64, own seriesLabels) {
+		for i, label := range own {
+			// Any client may have written it, and one invalid label fails a whole scrape.
+			all[2+i] = strings.ToValidUTF8(label, "\uFFFD")
+		}
+		emit(value, all[:len(m.Labels)])
+	}
+	for _, s := range samples {
+		all[0], all[1] = s.namespace, strings.ToValidUTF8(s.name, "\uFFFD")
+		m.series(s, emitOwn)
 	}
 }
 
-// leaseCollector computes metrics when they are scraped. So a renewal costs nothing, and a lease that is gone leaves no
-// series behind.
-type leaseCollector struct {
-	leaseDescriptions
-	explanations iter.Seq[*election.Explanation]
+// leaseCollector is a prometheus.Collector of leaseMetrics.
+type leaseCollector iter.Seq[*election.Explanation]
+
+func (c leaseCollector) samples() (samples []*leaseSample) {
+	for x := range c {
+		samples = append(samples, sampleOf(x))
+	}
+	return samples
 }
 
-// CollectLeases registers the metrics of single leases. explanations is read at each scrape; it is empty on a
-// coordinator that is not the active one, so that sums over all coordinators count each lease once.
-func CollectLeases(r prometheus.Registerer, explanations iter.Seq[*election.Explanation]) {
-	r.MustRegister(&leaseCollector{leaseDescriptions: newLeaseDescriptions(&definer{}), explanations: explanations})
-}
+func (d Definition) desc() *prometheus.Desc { return prometheus.NewDesc(d.Name, d.Help, d.Labels, nil) }
 
 // Describe implements prometheus.Collector.
-func (c *leaseCollector) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{c.led, c.holder, c.sinceRenewal, c.candidates, c.blocked, c.priority, c.stranger, c.skew} {
-		ch <- d
+func (leaseCollector) Describe(ch chan<- *prometheus.Desc) {
+	for _, m := range leaseMetrics {
+		ch <- m.desc()
 	}
 }
 
 // Collect implements prometheus.Collector.
-func (c *leaseCollector) Collect(ch chan<- prometheus.Metric) {
-	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
-		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
-	}
-	for x := range c.explanations {
-		namespace, lease := x.Key.Namespace, x.Key.Name
-		led, blocked, sinceRenewal := 0., 0., 0.
-		if leader := x.Leader(); leader != "" {
-			led = 1
-			gauge(c.holder, 1, namespace, lease, leader, string(x.Strategy))
-		}
-		if x.Decision.Blocks() {
-			blocked = 1
-		}
-		if !x.Claim.Seen.IsZero() {
-			sinceRenewal = x.Now.Sub(x.Claim.Seen).Seconds()
-		}
-		gauge(c.led, led, namespace, lease)
-		gauge(c.blocked, blocked, namespace, lease)
-		gauge(c.sinceRenewal, sinceRenewal, namespace, lease)
-		if x.Skew() != "" {
-			gauge(c.skew, 1, namespace, lease)
-		}
-		for _, stranger := range x.Strangers {
-			gauge(c.stranger, 1, namespace, lease, stranger.Name, string(stranger.Strategy))
-		}
-		candidates, priorities := map[election.State]int{}, map[string]time.Duration{}
-		for _, standing := range x.Ranking {
-			candidates[standing.State]++
-			if standing.Priority > 0 && standing.PriorityUntil.IsZero() {
-				// There may be one of each kind with that name.
-				priorities[standing.Name] = x.Now.Sub(standing.Observed.PrioritySince)
-			}
-		}
-		for candidate, age := range priorities {
-			gauge(c.priority, age.Seconds(), namespace, lease, candidate)
-		}
-		for _, state := range election.States() {
-			gauge(c.candidates, float64(candidates[state]), namespace, lease, string(state))
-		}
+func (c leaseCollector) Collect(ch chan<- prometheus.Metric) {
+	samples := c.samples()
+	for _, m := range leaseMetrics {
+		desc := m.desc()
+		m.eachSeries(samples, func(value float64, labels []string) {
+			ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
+		})
 	}
 }

@@ -40,6 +40,10 @@ type Sink struct {
 
 // Record reports an outcome. object returns a candidate as the object of an event; nil if its kind is no longer served.
 func (s *Sink) Record(logger logr.Logger, r ledger.Report, object func(*strategy.Candidate) runtime.Object) {
+	// Nearly all reports are these, and even a logger that prints nothing takes time to make.
+	if o, rested := r.Outcome.(ledger.Rested); rested && !o.Blocks() && !logger.V(1).Enabled() {
+		return
+	}
 	logger = logger.WithValues("lease", r.Key.String())
 	switch o := r.Outcome.(type) {
 	case ledger.Written:

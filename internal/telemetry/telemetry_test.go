@@ -168,11 +168,11 @@ func TestMetricsOfCandidates(t *testing.T) {
 	prioritized := election.Candidate{
 		Candidate: &strategy.Candidate{Name: "a", Priority: 1}, Observed: election.CandidateObservations{PrioritySince: now.Add(-time.Hour)},
 	}
-	CollectLeases(registry, slices.Values([]*election.Explanation{{
+	registry.MustRegister(leaseCollector(slices.Values([]*election.Explanation{{
 		Key: types.NamespacedName{Namespace: "ns", Name: "l"}, Now: now,
 		Ranking:   []election.Standing{{Verdict: election.Verdict{Candidate: &prioritized, Priority: 1}}},
 		Strangers: []election.Stranger{{Candidate: &strategy.Candidate{Name: "b", Strategy: "example.com/foo"}}},
-	}}))
+	}})))
 	values := gather(t, registry)
 	for name, want := range map[string]float64{
 		"lease_endless_priority_age_seconds{candidate=a,lease=l,namespace=ns}":              3600,

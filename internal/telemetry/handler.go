@@ -1,0 +1,107 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package telemetry
+
+import (
+	"bufio"
+	"compress/gzip"
+	"fmt"
+	"io"
+	"iter"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"github.com/prometheus/common/expfmt"
+
+	"github.com/lease-coordinator/coordinator/internal/election"
+)
+
+// Handler serves the metrics of a registry, and those of single leases. explanations is read at each scrape; it is empty on a
+// coordinator that is not the active one, so that sums over all coordinators count each lease once.
+//
+// promhttp builds, checks and sorts all series in memory before it writes one, which takes about 8 KiB for each lease. So it only
+// serves the protobuf formats, and text is streamed.
+func Handler(registry prometheus.Gatherer, explanations iter.Seq[*election.Explanation]) http.Handler {
+	leases := prometheus.NewRegistry()
+	leases.MustRegister(leaseCollector(explanations))
+	gathering := promhttp.HandlerFor(prometheus.Gatherers{registry, leases}, promhttp.HandlerOpts{})
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		format := expfmt.Negotiate(r.Header)
+		if format.FormatType() != expfmt.TypeTextPlain {
+			gathering.ServeHTTP(w, r)
+			return
+		}
+		families, err := registry.Gather()
+		if err != nil {
+			http.Error(w, "gathering metrics: "+err.Error(), http.StatusInternalServerError)
+			return
+		}
+		w.Header().Set("Content-Type", string(format))
+		body := io.Writer(w)
+		if acceptsGzip(r.Header) {
+			w.Header().Set("Content-Encoding", "gzip")
+			// The level is valid. An error in writing means that the client has gone.
+			compressed, _ := gzip.NewWriterLevel(w, gzip.BestSpeed)
+			defer compressed.Close()
+			body = compressed
+		}
+		text := bufio.NewWriterSize(body, 32<<10)
+		defer text.Flush()
+		encoder := expfmt.NewEncoder(text, format)
+		for _, family := range families {
+			if encoder.Encode(family) != nil {
+				return
+			}
+		}
+		samples := leaseCollector(explanations).samples()
+		for _, m := range leaseMetrics {
+			m.writeText(text, samples)
+		}
+	})
+}
+
+func acceptsGzip(header http.Header) bool {
+	return slices.ContainsFunc(strings.Split(header.Get("Accept-Encoding"), ","), func(coding string) bool { return strings.TrimSpace(coding) == "gzip" })
+}
+
+var labelEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
+
+// writeText writes the metric as expfmt does, with its labels in alphabetical order. A bufio.Writer keeps its first error.
+func (m *leaseMetric) writeText(w *bufio.Writer, samples []*leaseSample) {
+	order := make([]int, len(m.Labels))
+	for i, name := range slices.Sorted(slices.Values(m.Labels)) {
+		order[i] = slices.Index(m.Labels, name)
+	}
+	described := false
+	m.eachSeries(samples, func(value float64, labels []string) {
+		if !described {
+			fmt.Fprintf(w, "# HELP %s %s\n# TYPE %s %s\n", m.Name, m.Help, m.Name, m.Type)
+			described = true
+		}
+		line := append(w.AvailableBuffer(), m.Name...)
+		separator := byte('{')
+		for _, i := range order {
+			line = append(append(line, separator), m.Labels[i]...)
+			line = append(append(line, `="`...), labelEscaper.Replace(labels[i])...)
+			line, separator = append(line, '"'), ','
+		}
+		line = strconv.AppendFloat(append(line, "} "...), value, 'g', -1, 64)
+		_, _ = w.Write(append(line, '\n'))
+	})
+}

@@ -36,14 +36,15 @@ import (
 func main() {
 	kubeconfig := flag.String("kubeconfig", "", "`file` that says where the API server is")
 	health := flag.String("health-probe-bind-address", "", "`host:port` that answers once the informers have begun")
+	metrics := flag.String("metrics-bind-address", "", "`host:port` of the metrics")
 	// Whoever starts this project's coordinator can start this one as well.
-	for _, ignored := range []string{"metrics-bind-address", "metrics-secure", "log-format", "v"} {
+	for _, ignored := range []string{"metrics-secure", "log-format", "v"} {
 		flag.String(ignored, "", "ignored")
 	}
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if err := run(ctx, *kubeconfig, *health); err != nil {
+	if err := run(ctx, *kubeconfig, *health, *metrics); err != nil {
 		fmt.Fprintf(os.Stderr, "intree: %v\n", err)
 		os.Exit(1)
 	}
@@ -51,7 +52,7 @@ func main() {
 
 // run does what k8s.io/kubernetes/pkg/controlplane/apiserver does in its hook
 // start-kube-apiserver-coordinated-leader-election-controller, with the same numbers.
-func run(ctx context.Context, kubeconfig, health string) error {
+func run(ctx context.Context, kubeconfig, health, metrics string) error {
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
 		return err
@@ -70,6 +71,10 @@ func run(ctx context.Context, kubeconfig, health string) error {
 	server := &http.Server{Addr: health, ReadHeaderTimeout: time.Second, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
 	go func() { _ = server.ListenAndServe() }()
 	defer server.Close()
+	// The controller has no metrics of its own. A scrape gets an empty page, so it costs less than in kube-apiserver.
+	metricsServer := &http.Server{Addr: metrics, ReadHeaderTimeout: time.Second, Handler: server.Handler}
+	go func() { _ = metricsServer.ListenAndServe() }()
+	defer metricsServer.Close()
 
 	leaderelection.RunWithLeaderElection(ctx, config, func() (func(context.Context, int), error) {
 		controller, err := leaderelection.NewController(leases, candidates, client.CoordinationV1(), client.CoordinationV1beta1())

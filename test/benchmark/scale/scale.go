@@ -35,7 +35,7 @@ import (
 func Scale(flags *flag.FlagSet) func(context.Context) error {
 	m := &measurement{}
 	flags.IntVar(&m.most, "leases", 10_000, "how many leases there are at most")
-	flags.DurationVar(&m.steady, "steady", 20*time.Second, "for how long each coordinator is measured")
+	flags.DurationVar(&m.steady, "steady", 2*scrapeInterval, "for how long each coordinator is measured")
 	flags.StringVar(&m.only, "only", "", "measure only one `part`: load, candidates, failover, shards or levers")
 	flags.BoolVar(&m.alone, "alone", false, "leave out the in-tree coordinator")
 	flags.IntVar(&m.least, "from", 100, "how many leases there are at least")
@@ -194,8 +194,9 @@ const settle = 10 * time.Second
 
 // load measures coordinators while all leases are renewed, and some of them released.
 func (m *measurement) load(ctx context.Context) error {
-	t := newTable(fmt.Sprintf("Leases with %d candidates each, renewed every %s; 1%% of them are released meanwhile", candidatesEach, synthetic.Renewal),
-		"leases\tcoordinator\tcores\tCPU per renewal\tRSS\tstart to first decision\tdecision p50\tp99")
+	t := newTable(fmt.Sprintf("Leases with %d candidates each, renewed every %s; 1%% of them are released meanwhile; metrics are scraped every %s",
+		candidatesEach, synthetic.Renewal, scrapeInterval),
+		"leases\tcoordinator\tcores\tCPU per renewal\thighest RSS\tstart to first decision\tdecision p50\tp99")
 	var few, many usage
 	for n := m.least; n <= m.most; n *= 10 {
 		for _, c := range m.coordinators() {
@@ -236,11 +237,12 @@ func (m *measurement) underLoad(ctx context.Context, binary string, n int) (u us
 	if err := s.waitLed(ctx, n); err != nil {
 		return u, 0, nil, err
 	}
-	if err := framework.Pause(ctx, settle); err != nil {
+	// A first scrape, so that the memory is that of a coordinator that has been scraped before.
+	if err := errors.Join(scrape(ctx, c), framework.Pause(ctx, settle)); err != nil {
 		return u, 0, nil, err
 	}
 	_ = s.population.Decisions()
-	u, err = measure(c.Process, func() error {
+	u, err = measureScraped(ctx, c, func() error {
 		released := max(10, n/100)
 		for i := range released {
 			if err := framework.Pause(ctx, m.steady/time.Duration(released)); err != nil {

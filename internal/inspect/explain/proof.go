@@ -71,8 +71,7 @@ func noProofText(reason protocol.NoProof, holder protocol.Pod) string {
 	case protocol.ProcessesShared:
 		return fmt.Sprintf("Pod %s has shareProcessNamespace or hostPID, so processes may outlive their container", holder.Name)
 	case protocol.ContainerAmbiguous:
-		return fmt.Sprintf("Pod %s has several containers, and the holder's %s=%q does not single out one of them; set it to each container's own name",
-			holder.Name, protocol.ContainerVariable, holder.Container)
+		return fmt.Sprintf("Pod %s has several containers, and the holder's %s is missing, names none of them, or is the same in two", holder.Name, protocol.ContainerVariable)
 	case protocol.ContainerNotAnnotated:
 		return fmt.Sprintf("Pod %s has several containers, and its annotation %s does not name the holder's, %s", holder.Name, v1alpha1.ContainerAnnotation, holder.Container)
 	case protocol.ContainerNotReported:

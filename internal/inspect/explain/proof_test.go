@@ -50,7 +50,7 @@ func TestProofOfDeath(t *testing.T) {
 		says            string
 	}{
 		{"one container", "n1 web uid blobs", webWith("main"), "", "when container main of Pod web exits"},
-		{"an unrelated variable", "n1 web uid blobs", webWith("main", "proxy"), protocol.ContainerAmbiguous, `CONTAINER_NAME="blobs"`},
+		{"an unrelated variable", "n1 web uid blobs", webWith("main", "proxy"), protocol.ContainerAmbiguous, "CONTAINER_NAME is missing, names none"},
 		{"no annotation", "n1 web uid main", webWith("main", "proxy"), protocol.ContainerNotAnnotated, v1alpha1.ContainerAnnotation},
 		{"an unknown Pod", "n1 other uid", webWith("main"), protocol.PodNotLabelled, "no Pod other with the label"},
 		{"no Pod is named, whether or not Pods can be read", "", noPods, protocol.PodNotNamed, "does not name its Pod"},

@@ -252,8 +252,9 @@ func (l *leadership) checkLeader() {
 		return
 	}
 	l.judged = l.began
+	drain := l.drainOf(leader, lease)
 	for _, c := range w.candidates {
-		why, bound := l.yieldsTo(leader, c, lease)
+		why, bound := l.yieldsTo(leader, c, drain, lease)
 		if why == "" {
 			continue
 		}
@@ -284,9 +285,9 @@ func (l *leadership) mayBeReplaced(leader *Candidate, lease *coordinationv1.Leas
 	return r.To == "" && r.HoldUntil.IsZero()
 }
 
-// yieldsTo returns why the leader must yield to c, and how soon; "" if it need not.
-func (l *leadership) yieldsTo(leader, c *Candidate, lease *coordinationv1.Lease) (why string, bound time.Duration) {
-	if c == leader || !l.canLead(c) || l.drainOf(c, lease) != nil {
+// yieldsTo returns why the leader, which has that drain or none, must yield to c, and how soon; "" if it need not.
+func (l *leadership) yieldsTo(leader, c *Candidate, drain *protocol.Drain, lease *coordinationv1.Lease) (why string, bound time.Duration) {
+	if c == leader || drain == nil && c.Emulation >= leader.Emulation || !l.canLead(c) || l.drainOf(c, lease) != nil {
 		return "", 0
 	}
 	if l.adopted() && (l.history.absent(c.Name) && c.missedTurn || !isReady(c.kubelet.reported) || c.flaps()) {
@@ -299,7 +300,7 @@ func (l *leadership) yieldsTo(leader, c *Candidate, lease *coordinationv1.Lease)
 	}
 	bound = electionDuration + leader.stopsWithin()
 	f, onProbation := l.history.failureOf(c)
-	switch drain := l.drainOf(leader, lease); {
+	switch {
 	case drain != nil && (drain.AllowSkew || c.Emulation <= leader.Emulation):
 		// Rule 27: a drain overrides the probation for failures before it.
 		why, onProbation = "drained", onProbation && l.history.failedAt+time.Second >= leader.drainedAt

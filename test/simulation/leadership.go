@@ -192,7 +192,7 @@ func (l *leadership) renewed(by *process, old, lease *coordinationv1.Lease) {
 		l.acquired(c, old)
 	}
 	l.intervals, l.renewedAt = [2]time.Duration{l.w.now - l.renewedAt, l.intervals[0]}, l.w.now
-	if by.ended == byPreference && (old == nil || l.tamperedAt >= by.renewedAt) {
+	if by.preferredAt > 0 && l.w.now < by.preferredAt+defaultWait && (old == nil || l.tamperedAt >= by.preferredAt) {
 		by.untoldAt = l.w.now
 	}
 	by.renewedAt = l.w.now
@@ -258,8 +258,10 @@ func (l *leadership) endsTerm(holder *Candidate, d election.Decision) {
 	if holder.ended == notEnded {
 		l.interrupted(holder, d)
 	}
-	if holder.ended = byPreference; d.Action == election.Revoke {
+	if d.Action == election.Revoke {
 		holder.ended = byRevocation
+	} else {
+		holder.ended, holder.preferredAt = byPreference, l.w.now
 	}
 }
 

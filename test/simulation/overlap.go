@@ -47,8 +47,9 @@ type term struct {
 	givesUpAt time.Duration
 	// ended says how a coordinator has ended the term since that renewal.
 	ended ending
-	// untoldAt is when it last renewed a Lease from which an edit or a deletion had removed the end of its term.
-	untoldAt time.Duration
+	// preferredAt is when another candidate was last preferred, and untoldAt when it last renewed a Lease from which an edit or a
+	// deletion had removed that.
+	preferredAt, untoldAt time.Duration
 	// releasing is set while client-go, having failed to renew, tries to release. It stops the work only afterwards.
 	releasing bool
 	// thawed is when the last pause ended. doubtful is set from then until a later renewal has succeeded: an elector

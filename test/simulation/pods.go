@@ -214,8 +214,8 @@ type podView struct {
 
 // cordon makes these the cordoned nodes.
 func (w *World) cordon(nodes ...string) {
-	w.cordoned = nodes
 	w.operated(nodes...)
+	w.cordoned = nodes
 	w.podChanges++
 }
 

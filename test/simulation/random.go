@@ -477,7 +477,7 @@ func (f *faults) settled(of *leadership) {
 	}
 	for _, c := range w.candidates {
 		// An edit may have brought back a drain.
-		if of.drainOf(c, w.server.leases[of.lease]) != nil {
+		if c.isDrained() {
 			continue
 		}
 		if c.leads == of && c.running && !c.Plain && f.merit(c, leader) < 0 && w.server.candidates[c.name] != nil {

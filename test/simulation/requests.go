@@ -40,10 +40,15 @@ func (w *World) operated(drained ...string) {
 		l.revokedFor = nil
 	}
 	for _, c := range w.candidates {
-		if c.interruptions = 0; slices.Contains(drained, c.host()) {
+		if c.interruptions = 0; slices.Contains(drained, c.host()) && !c.isDrained() {
 			c.drainedAt = w.now
 		}
 	}
+}
+
+func (c *Candidate) isDrained() bool {
+	lease := c.w.server.leases[c.For]
+	return lease != nil && c.leads.drainOf(c, lease) != nil
 }
 
 func (w *World) drain(lease string, d protocol.Drain) error {

@@ -246,6 +246,10 @@ func rest(*faults, *Candidate, *Coordinator, time.Duration) {}
 
 // outage takes the API server away for everyone.
 func outage(f *faults, _ *Candidate, _ *Coordinator, d time.Duration) {
+	if f.w.calm.blameless {
+		// A coordinator that makes no request notices an outage only by losing its lock.
+		d = max(d, defaultTiming.lease)
+	}
 	f.w.server.goAway(d, f.chance(0.3))
 }
 

@@ -25,55 +25,28 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// neverCoordinated is the part of rule 1 about leases that have nothing to do with candidates.
-func (e *evaluation) neverCoordinated() (Decision, outcome) {
+// excluded reports whether the lease is one that is never coordinated, whatever candidates it has (rule 1).
+func (s *Snapshot) excluded() bool {
 	inTreeLock := types.NamespacedName{Namespace: v1alpha1.InTreeLockNamespace, Name: v1alpha1.InTreeLockName}
-	if e.Key.Namespace != "kube-node-lease" && e.Key != inTreeLock && !slices.Contains(e.Settings.Excluded, e.Key) {
-		return Decision{}, goOn
-	}
-	return Decision{Action: None, Reason: ReasonExcluded}, decided
-}
-
-// withoutCandidates is the part of rule 1 about leases that nobody wants to lead.
-func (e *evaluation) withoutCandidates() (Decision, outcome) {
-	if d := e.blockedBy(ReasonNoCandidates); d != nil {
-		return *d, decided
-	}
-	return Decision{}, goOn
-}
-
-// paused is the part of rule 1 about leases that their owner wants left alone.
-func (e *evaluation) paused() (Decision, outcome) {
-	if e.Lease == nil || e.Lease.Annotations[v1alpha1.PausedAnnotation] != v1alpha1.PausedTrue {
-		return Decision{}, goOn
-	}
-	return Decision{Action: None, Reason: ReasonPaused}, decided
-}
-
-// withoutAdmissibleCandidate implements rule 2.
-func (e *evaluation) withoutAdmissibleCandidate() (Decision, outcome) {
-	if d := e.blockedBy(ReasonNoAdmissibleCandidate); d != nil {
-		return *d, decided
-	}
-	return Decision{}, goOn
+	return s.Key.Namespace == "kube-node-lease" || s.Key == inTreeLock || slices.Contains(s.Settings.Excluded, s.Key)
 }
 
 // inadmissible returns why the candidate does not count, whatever the strategy; "" if it does (rule 2).
-func (s *Snapshot) inadmissible(c *Candidate) string {
+func (e *evaluation) inadmissible(c *Candidate) string {
 	switch {
-	case c.Namespace != s.Key.Namespace || c.LeaseName != s.Key.Name:
+	case c.Namespace != e.Key.Namespace || c.LeaseName != e.Key.Name:
 		return "is a candidate for another lease"
 	case c.Unreadable != "":
 		return "cannot be read: " + c.Unreadable
-	case s.unavailable(c) != "":
-		return s.unavailable(c)
+	case e.electorate.unavailable(c) != "":
+		return e.electorate.unavailable(c)
 	case c.Renewed.IsZero():
 		return "never renewed"
-	case !s.fresh(c):
-		return fmt.Sprintf("has not renewed for %s", s.Settings.CandidateTTL)
-	case c.IneligibleAt(s.Now) != "" && !c.IneligibleUntil.IsZero():
+	case !e.fresh(c):
+		return fmt.Sprintf("has not renewed for %s", e.Settings.CandidateTTL)
+	case c.IneligibleAt(e.Now) != "" && !c.IneligibleUntil.IsZero():
 		return fmt.Sprintf("is marked not to lead until %s: %s", protocol.Timestamp(c.IneligibleUntil), c.Ineligible)
-	case c.IneligibleAt(s.Now) != "":
+	case c.IneligibleAt(e.Now) != "":
 		return "is marked never to lead: " + c.Ineligible
 	}
 	return ""
@@ -85,13 +58,13 @@ func CanExist(lease string) bool { return len(validation.IsDNS1123Subdomain(leas
 // superseded returns the LeaseCandidates that do not count because their process, which is known by its name, has a
 // newer one of the other kind. That happens while candidates move from one kind to the other. It returns nil if all are
 // of one kind.
-func (s *Snapshot) superseded() map[*Candidate]bool {
-	if !slices.ContainsFunc(s.Candidates, func(c Candidate) bool { return c.Kind != s.Candidates[0].Kind }) {
+func superseded(all []Candidate) map[*Candidate]bool {
+	if !slices.ContainsFunc(all, func(c Candidate) bool { return c.Kind != all[0].Kind }) {
 		return nil
 	}
 	superseded, of := map[*Candidate]bool{}, map[string]*Candidate{}
-	for i := range s.Candidates {
-		c := &s.Candidates[i]
+	for i := range all {
+		c := &all[i]
 		switch other := of[c.Name]; {
 		case other == nil:
 			of[c.Name] = c

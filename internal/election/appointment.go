@@ -23,52 +23,41 @@ import (
 
 // appointed decides while an appointment has not been taken up (rule 11). It may be overwritten at any time: an
 // appointee works only after a renewal of its own, which fails once the lease has changed.
-func (e *evaluation) appointed() (Decision, outcome) {
-	a := e.appointment()
-	if a == nil {
-		return Decision{}, goOn
-	}
-	appointee := e.candidate(a.Holder)
-	if appointee == nil || appointee.Inadmissible != "" || e.state(appointee, e.Now) == StateSuspect {
-		d := e.elect(ReasonAppointeeGone)
-		if d.Reason == ReasonAppointeeGone {
-			d.Detail = e.gone(appointee)
-		}
-		return d, decided
-	}
-	if !e.Now.Before(e.claim.End()) {
-		return e.elect(ReasonNotTakenUp), decided
+func (e *evaluation) appointed() Decision {
+	appointee := e.candidate(e.holder)
+	if !e.present(appointee) {
+		return e.replaceAppointee()
 	}
 	rivals := e.rivalsOf(appointee)
 	switch {
-	case a.Foreign:
+	case e.Observed.Appointment.Foreign:
 		// Two coordinators that disagree would replace each other's appointees for ever.
 	case rivals.best != nil:
-		return e.appoint(rivals.best.Candidate, ReasonBetterCandidate), decided
+		return e.comparedWithHolder(e.appoint(rivals.best, ReasonBetterCandidate))
 	case len(rivals.unanswered) > 0:
-		return rivals.ping(), decided
+		return e.pingRivals(rivals)
 	}
-	return e.beforeVacancy(*e.claim, Decision{Action: None, Reason: ReasonAwaitingTakeUp, Candidate: a.Holder, Undecided: rivals.awaited()}), decided
+	d := Decision{Action: None, Reason: ReasonAwaitingTakeUp, Candidate: e.holder, Undecided: rivals.awaited()}
+	return e.prepareElection(d, vacancy{reason: d.Reason, failed: e.holder})
 }
 
-// appointment returns the appointment that has not been taken up; nil once the lease has changed, as it does when the
-// holder starts to work.
-func (e *evaluation) appointment() *Appointment {
-	a := e.Observed.Appointment
-	if a == nil || e.Lease == nil || protocol.HolderOf(e.Lease) != a.Holder || !renewTimeOf(e.Lease).Equal(a.RenewTime) {
-		return nil
+// replaceAppointee holds an election because the appointee is gone, or its appointment has expired.
+func (e *evaluation) replaceAppointee() Decision {
+	appointee := e.candidate(e.holder)
+	if e.present(appointee) {
+		return e.elect(vacancy{reason: ReasonNotTakenUp, failed: e.holder, overdue: e.holder})
 	}
-	return a
+	return e.elect(vacancy{reason: ReasonAppointeeGone, detail: e.gone(appointee), failed: e.holder})
 }
 
-// appoint implements rule 10. Where the strategy is not ours, somebody else appoints (rule 24).
-func (e *evaluation) appoint(c *Candidate, why Reason) Decision {
+// appoint implements rule 10. Where the strategy is not ours, its own coordinator appoints (rule 24).
+func (e *evaluation) appoint(c *Verdict, why Reason) Decision {
 	if e.ranking.strategy == nil {
 		return Decision{Action: Offer, Reason: why, Strategy: e.ranking.name}
 	}
 	return Decision{
 		Action: Appoint, Reason: why, Candidate: c.Name, Strategy: e.ranking.name, TakeUp: e.takeUp(c.Name),
-		SkewPrevented: e.newerThan(c), Drained: e.candidate(c.Name).Drained && !e.candidate(c.Name).Requested,
+		SkewPrevented: e.newerThan(c.Candidate), Drained: c.Drained && !c.Requested,
 	}
 }
 

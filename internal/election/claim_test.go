@@ -109,7 +109,7 @@ func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 			l := held.DeepCopy()
 			tt.change(l)
 			if l.UID != held.UID {
-				o.SeeDeleted(at(4), false)
+				o.SeeDeleted(false, at(4))
 			}
 			o.SeeLease(l, at(5))
 			var end time.Time
@@ -161,7 +161,7 @@ func TestHeirSeenLate(t *testing.T) {
 	heir := leaseOf("b", at(3), at(9), 15)
 	heir.UID = "u"
 	o.SeeLease(heir, at(10))
-	if o.certainty == certain || !o.Claim.End().Equal(at(25)) {
+	if o.Certain() || !o.Claim.End().Equal(at(25)) {
 		t.Errorf("the lease may be restored for a, or is vacant too early: %+v", o.Claim)
 	}
 	heir = heir.DeepCopy()

@@ -32,7 +32,7 @@ const lastWordWithin = 30 * time.Second
 // collect implements rule 16: it deletes the registrations of processes that are gone. A candidate's age counts from
 // when it was last seen to renew, by our clock. So a wrong clock cannot make a live candidate look dead, and a
 // coordinator that has just started waits for a whole TTL.
-func (e *evaluation) collect() (Decision, outcome) {
+func (e *evaluation) collect() Decision {
 	return e.collectFrom(ReasonCandidateDead, func(v *Verdict) time.Time {
 		if e.succeededOnHost(v) {
 			return time.Time{}
@@ -43,7 +43,7 @@ func (e *evaluation) collect() (Decision, outcome) {
 
 // collectSucceeded is the part of rule 16 about processes that have restarted under a new name: whoever has a successor
 // on its host is asked at once, not only after the TTL.
-func (e *evaluation) collectSucceeded() (Decision, outcome) {
+func (e *evaluation) collectSucceeded() Decision {
 	return e.collectFrom(ReasonCandidateSucceeded, func(v *Verdict) time.Time {
 		if !e.succeededOnHost(v) {
 			return time.Time{}
@@ -61,8 +61,8 @@ func (e *evaluation) succeededOnHost(v *Verdict) bool {
 
 // collectFrom deletes the registrations that have left two pings unanswered since the time that expiry returns. It
 // returns zero for those that are not to be asked.
-func (e *evaluation) collectFrom(why Reason, expiry func(*Verdict) time.Time) (Decision, outcome) {
-	d := Decision{Reason: why}
+func (e *evaluation) collectFrom(why Reason, expiry func(*Verdict) time.Time) Decision {
+	d, pinged := waiting(why), false
 	for i := range e.ranking.verdicts {
 		v := &e.ranking.verdicts[i]
 		expired := expiry(v)
@@ -74,49 +74,52 @@ func (e *evaluation) collectFrom(why Reason, expiry func(*Verdict) time.Time) (D
 			d.noLaterThan(latest(e.Now, v.Observed.lastSign()).Add(e.Settings.CandidateTTL))
 			continue
 		}
-		if v.Name == e.holder && !v.Superseded && e.Now.Before(e.claim.End()) {
+		if v.Name == e.holder && !v.Superseded && e.Now.Before(e.status.NotBefore) {
 			// Whoever renews a Lease is alive, whatever happened to its registration.
 			continue
 		}
-		o := v.Observed
-		var due time.Time
-		switch {
-		case !e.Now.After(expired):
-			due = expired.Add(1)
-		case v.Superseded:
-			// Its process has another registration, which counts instead.
-			d.Dead = append(d.Dead, v.Candidate.Candidate)
-		case !o.failed.IsZero():
-			// Whatever keeps us from pinging it may also keep it from renewing.
-			if due = o.failed.Add(lastWordAfter); !e.Now.Before(due) {
-				d.Pings = append(d.Pings, v.Name)
-			}
-		case o.failures > 0:
-		// The ping is being retried.
-		case o.Pinged.Before(expired):
-			d.Pings = append(d.Pings, v.Name)
-		case o.pingedBefore.Before(expired) || o.Pinged.Sub(o.pingedBefore) < lastWordAfter:
-			if due = o.Pinged.Add(lastWordAfter); !e.Now.Before(due) {
-				d.Pings = append(d.Pings, v.Name)
-			}
-		default:
-			if due = o.Pinged.Add(max(lastWordWithin, e.Settings.ElectionDuration)); !e.Now.Before(due) {
-				d.Dead = append(d.Dead, v.Candidate.Candidate)
-			}
-		}
-		if due.After(e.Now) {
+		switch step, due := e.nextStepOfCollection(v, expired); {
+		case step == None:
+		case e.Now.Before(due):
 			d.noLaterThan(due)
+		case step == Ping:
+			d.Pings = append(d.Pings, v.Name)
+		default:
+			d.Dead, pinged = append(d.Dead, v.Candidate.Candidate), pinged || !v.Superseded
 		}
 	}
 	switch {
 	case len(d.Pings) > 0:
 		d.Action, d.Dead = Ping, nil
-	case len(d.Dead) > 0:
+	case pinged:
 		d.Action = Collect
-	default:
-		return d, goOn
+	case len(d.Dead) > 0:
+		d.Action, d.Detail = Collect, "its process has a newer one, of the other kind"
 	}
-	return d, decided
+	return d
+}
+
+// nextStepOfCollection returns whether a registration that expires at that time is next pinged or collected, and when. It returns None
+// while a ping is being retried.
+func (e *evaluation) nextStepOfCollection(v *Verdict, expired time.Time) (step Action, due time.Time) {
+	switch o := v.Observed; {
+	case !e.Now.After(expired):
+		return Ping, expired.Add(1)
+	case v.Superseded:
+		// Its process has another registration, which counts instead.
+		return Collect, e.Now
+	case !o.failed.IsZero():
+		// Whatever keeps us from pinging it may also keep it from renewing.
+		return Ping, o.failed.Add(lastWordAfter)
+	case o.failures > 0:
+		return None, time.Time{}
+	case o.Pinged.Before(expired):
+		return Ping, e.Now
+	case o.pingedBefore.Before(expired) || o.Pinged.Sub(o.pingedBefore) < lastWordAfter:
+		return Ping, o.Pinged.Add(lastWordAfter)
+	default:
+		return Collect, o.Pinged.Add(max(lastWordWithin, e.Settings.ElectionDuration))
+	}
 }
 
 // collectable reports whether this coordinator deletes the candidate when it is dead. kube-apiserver's own collector of

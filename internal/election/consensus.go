@@ -27,8 +27,8 @@ import (
 )
 
 // chooseStrategy implements rule 3: the operator's override, or else what the candidates ask for. If this coordinator
-// has no such strategy, it returns the decision that follows; nil otherwise.
-func (e *evaluation) chooseStrategy() (obstacle *Decision) {
+// has no such strategy, it returns the decision that follows.
+func (e *evaluation) chooseStrategy() (obstacle Decision) {
 	r := &e.ranking
 	asked, conflict := e.consensus(func(*Candidate) bool { return true })
 	switch override, source := e.override(); {
@@ -39,28 +39,24 @@ func (e *evaluation) chooseStrategy() (obstacle *Decision) {
 		// until none of the candidates that decide asks for it any more.
 		ours, clash := e.consensus(e.asksForOurs)
 		if ours == "" || clash != "" {
-			return &Decision{Action: None, Reason: ReasonStrategyConflict, Detail: conflict}
+			return settled(ReasonStrategyConflict).because(conflict)
 		}
 		r.name, r.source = ours, strategy.SourceCandidates
 	default:
 		r.name, r.source = asked, strategy.SourceCandidates
 	}
-	if r.strategy = e.Settings.Strategies.Get(r.name); r.strategy == nil {
-		return &Decision{Action: None, Reason: ReasonForeignStrategy, Strategy: r.name}
+	r.strategy = e.Settings.Strategies.Get(r.name)
+	if r.strategy == nil {
+		obstacle = settled(ReasonForeignStrategy)
+		obstacle.Strategy = r.name
 	}
-	return nil
+	return obstacle
 }
 
-// strategyConflict leaves the lease alone while its candidates disagree, and pings those that have been silent for a
-// while: the dead have no vote, and must not block a lease that the living agree on (rule 3).
-func (e *evaluation) strategyConflict() (Decision, outcome) {
-	conflict := e.blockedBy(ReasonStrategyConflict)
-	if conflict == nil {
-		return Decision{}, goOn
-	}
-	d := *conflict
-	for i := range e.ranking.best() {
-		c := &e.ranking.verdicts[i]
+// pingVoters pings the candidates that disagree about the strategy, once they have been silent for a while: the dead have no vote, and
+// must not block a lease that the living agree on (rule 3). Until then d stands.
+func (e *evaluation) pingVoters(d Decision) Decision {
+	for c := range e.ranking.admitted {
 		if !c.Observed.Pinged.IsZero() {
 			continue
 		}
@@ -70,7 +66,7 @@ func (e *evaluation) strategyConflict() (Decision, outcome) {
 			d.Action, d.Pings = Ping, append(d.Pings, c.Name)
 		}
 	}
-	return d, decided
+	return d
 }
 
 // override returns the strategy that the operator has set for this lease, and where; "" if there is none. The

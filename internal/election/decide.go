@@ -25,164 +25,110 @@ import (
 
 // Decide says what to do about one lease. It is a pure function: the same snapshot gives the same decision,
 // whatever the order of its candidates.
-func Decide(s *Snapshot) Decision { return newEvaluation(s).run() }
-
-// rule is one of the rules of docs/concepts/protocol.md, or the part of it that applies at one point.
-type rule struct {
-	number int
-	decide func(*evaluation) (Decision, outcome)
+func Decide(s *Snapshot) Decision {
+	e := newEvaluation(s)
+	return e.complete(e.decide())
 }
 
-// outcome says whether a rule has decided.
-type outcome bool
-
-const (
-	// decided: the decision is the rule's.
-	decided outcome = true
-	// goOn: the rule does not apply, and the next one is tried. All that counts of the decision is RevisitAt: when the
-	// rule may apply.
-	goOn outcome = false
-)
-
-// rules are tried in this order. The last one always decides.
-var rules = []rule{
-	{1, (*evaluation).neverCoordinated},
-	{4, (*evaluation).rankCandidates},
-	{28, (*evaluation).steer},
-	{1, (*evaluation).withoutCandidates},
-	{1, (*evaluation).paused},
-	{25, (*evaluation).leftToInTree},
-	{2, (*evaluation).withoutAdmissibleCandidate},
-	{3, (*evaluation).strategyConflict},
-	{24, (*evaluation).foreignStrategy},
-	{13, (*evaluation).heldByNobody},
-	{11, (*evaluation).deletedAppointment},
-	{13, (*evaluation).deleted},
-	{18, (*evaluation).overwritten},
-	{11, (*evaluation).appointed},
-	{18, (*evaluation).probed},
-	{9, (*evaluation).runOut},
-	{8, (*evaluation).revoked},
-	{5, (*evaluation).heldByStranger},
-	{26, (*evaluation).requestOver},
-	{8, (*evaluation).toldToYield},
-	{7, (*evaluation).surpassed},
-	{6, (*evaluation).unsurpassed},
+// decide is scope, rank, and the rules of the lease's phase.
+func (e *evaluation) decide() Decision {
+	if e.excluded() {
+		return settled(ReasonExcluded)
+	}
+	e.rank()
+	e.status = e.electorate.leaseStatus()
+	if d, out := e.electorate.outOfScope(); out {
+		return d
+	}
+	e.holder = e.status.Holder
+	return e.electorate.followUp(e.decideByPhase())
 }
 
-// errands are the rules about candidates. They are tried in this order when nothing is to be written to the lease.
-var errands = []rule{
-	{14, (*evaluation).pingSilent},
-	{15, (*evaluation).pingSuccessor},
-	{23, (*evaluation).pingOnProbation},
-	{16, (*evaluation).collectSucceeded},
-	{16, (*evaluation).collect},
+func (e *evaluation) decideByPhase() Decision {
+	switch e.status.Phase {
+	case protocol.PhaseHeld:
+		return e.held()
+	case protocol.PhaseYielding:
+		return e.yielding()
+	case protocol.PhaseRevoked:
+		return e.revoked()
+	case protocol.PhaseVacant:
+		return e.electorate.fillVacancy()
+	case protocol.PhaseAppointed:
+		return e.appointed()
+	case protocol.PhaseOverwritten:
+		return e.overwritten()
+	case protocol.PhaseProbing:
+		return e.awaitVacancy(waiting(ReasonContested))
+	}
+	// The last known holder may not be the one that is working. If it is, it loses the lease, which is better than two at work.
+	return e.awaitVacancy(waiting(ReasonUnseenClaim))
 }
 
 // evaluation is one run of Decide.
 type evaluation struct {
 	*Snapshot
-	ranking ranking
-	// request is what an operator asks for. See Snapshot.request.
-	request protocol.Request
-	// holder is the current holder or, if the Lease does not show it, the one whose claim is still running.
+	electorate electorate
+	// members are the candidates, as the electorate presents them.
+	members []Candidate
+	// lease is what Snapshot.Lease says, and named the candidate or other identity that it names as holder.
+	lease protocol.Lease
+	named string
+	// holder is named, until the status says whose claim it is. They differ if the Lease was overwritten.
 	holder string
-	// claim is the claim on the lease. Read-only.
-	claim *protocol.Claim
+	// request is what an operator asks for in the annotations of the Lease.
+	request protocol.Request
+
+	ranking ranking
+	status  protocol.Status
 }
 
 func newEvaluation(s *Snapshot) *evaluation {
-	s = s.byPod()
-	e := &evaluation{Snapshot: s, holder: protocol.HolderOf(s.Lease)}
-	e.claim = e.lastClaim()
+	e := &evaluation{Snapshot: s, lease: protocol.Read(s.Lease)}
+	e.electorate = electorateOf(e)
+	e.members = e.electorate.candidates()
+	e.named = e.electorate.nameOf(e.lease.Holder)
+	e.holder = e.named
+	e.request = e.readRequest()
 	return e
 }
 
-func (e *evaluation) run() Decision {
-	d, _ := e.first(rules)
-	if d.Holder = e.holder; d.Action == None && d.Reason.known().refuses && e.request.To != "" && e.ranking.admissible > 0 {
-		d = e.endRequest(ReasonRequestRefused, d.Why())
-	}
-	if d.Action == None && !d.Reason.known().untouched && e.Adoption == nil {
-		errand, outcome := e.first(errands)
-		d.noLaterThan(errand.RevisitAt)
-		if outcome == decided {
-			errand.Undecided, errand.RevisitAt = d.Undecided, d.RevisitAt
-			d = errand
-		}
-	}
-	if more := d.Reason.known().more; more != nil {
-		d = more(e, d)
-	}
-	if d.Holder = e.holder; e.holder == v1alpha1.RevokedHolder {
+// complete adds to a decision what is the same in every phase.
+func (e *evaluation) complete(d Decision) Decision {
+	d.Holder = e.holder
+	if e.holder == v1alpha1.RevokedHolder {
 		d.Holder = cmp.Or(e.revokedHolder(), e.holder)
-	}
-	if name := e.Observed.Trial.Candidate; name != "" && d.Action != None {
-		heir := e.candidate(name)
-		d.heirGone = heir == nil || heir.Inadmissible != "" || e.state(heir, e.Now) == StateSuspect
 	}
 	if e.ranking.strategy != nil {
 		d.Strategy = e.ranking.name
 	}
 	if d.Action == None {
-		d.noLaterThan(e.nextCandidateDeadline())
-	}
-	if _, spreads := e.ranking.strategy.(strategy.LoadDependent); d.Action == None && spreads {
-		// Other leases wait until this one has changed hands, and must hear of it if that does not happen.
-		if until := MovingUntil(e.Lease, e.Observed); until.After(e.Now) {
-			d.noLaterThan(until)
-		}
+		d.noLaterThan(e.nextDeadline())
+	} else if heir := e.Observed.Trial.Candidate; heir != "" {
+		d.heirGone = !e.present(e.candidate(heir))
 	}
 	return d
 }
 
-// first returns the decision of the first rule that has one.
-func (e *evaluation) first(rules []rule) (Decision, outcome) {
-	var again time.Time
-	for i := range rules {
-		d, outcome := rules[i].decide(e)
-		d.noLaterThan(again)
-		if outcome == decided {
-			return d, decided
-		}
-		again = d.RevisitAt
-	}
-	return Decision{RevisitAt: again}, goOn
-}
-
-// lastClaim returns the claim on the lease. If this state of the lease was never observed, its claim begins now.
-func (e *evaluation) lastClaim() *protocol.Claim {
-	if last := e.Observed.Last; e.Lease != nil && (last == nil || protocol.HolderOf(last) != e.holder || !renewTimeOf(last).Equal(renewTimeOf(e.Lease))) {
-		return &protocol.Claim{Holder: e.holder, Seen: e.Now, Duration: protocol.Read(e.Lease).Claim()}
-	}
-	claim := e.Observed.Claim
-	claim.Duration += e.Observed.NotBefore().Sub(claim.End())
-	return &claim
-}
-
 // revokedHolder returns whose term was ended by revoking the lease; "" if that is unknown.
 func (s *Snapshot) revokedHolder() string {
-	lease := s.Lease
-	if lease == nil {
-		lease = s.Observed.held
-	}
+	lease := cmp.Or(s.Lease, s.Observed.held)
 	if lease == nil {
 		return ""
 	}
 	return lease.Annotations[v1alpha1.RevokedHolderAnnotation]
 }
 
-func (e *evaluation) candidate(name string) *Verdict {
-	for i := range e.ranking.verdicts {
-		if e.ranking.verdicts[i].Name == name && !e.ranking.verdicts[i].Superseded {
-			return &e.ranking.verdicts[i]
-		}
+// lastHolder returns who leads or, if the lease is vacant or revoked, who did last; "" if that is not known.
+func (e *evaluation) lastHolder() string {
+	if e.named == v1alpha1.RevokedHolder {
+		return e.revokedHolder()
 	}
-	return nil
+	return cmp.Or(e.named, e.electorate.formerHolder())
 }
 
-// nextCandidateDeadline returns when the state of a candidate next changes merely because time passes.
-func (e *evaluation) nextCandidateDeadline() time.Time {
+// nextDeadline returns when a decision may next change merely because time passes; zero for never.
+func (e *evaluation) nextDeadline() time.Time {
 	var next time.Time
 	consider := func(t time.Time) {
 		if t.After(e.Now) && (next.IsZero() || t.Before(next)) {
@@ -193,8 +139,7 @@ func (e *evaluation) nextCandidateDeadline() time.Time {
 		consider(e.pingDue(&e.ranking.verdicts[i]))
 		consider(e.ranking.verdicts[i].IneligibleUntil)
 	}
-	for i := range e.ranking.best() {
-		c := &e.ranking.verdicts[i]
+	for c := range e.ranking.admitted {
 		consider(c.Observed.lastSign().Add(e.Settings.CandidateTTL + 1))
 		if !c.Observed.Pinged.IsZero() {
 			consider(c.Observed.Pinged.Add(e.Settings.ElectionDuration))
@@ -207,6 +152,11 @@ func (e *evaluation) nextCandidateDeadline() time.Time {
 	}
 	for _, d := range e.drains() {
 		consider(d.Until)
+	}
+	consider(e.requestDeadline())
+	if _, spreads := e.ranking.strategy.(strategy.LoadDependent); spreads {
+		// Other leases wait until this one has changed hands, and must hear of it if that does not happen.
+		consider(MovingUntil(e.Lease, e.Observed))
 	}
 	return next
 }

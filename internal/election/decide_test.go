@@ -57,7 +57,7 @@ func candidateOf(name, emulation string, moved float64) Candidate {
 // steady is a lease that n1 leads and has just renewed, at t0, and that it does not overrun, with candidates that were heard of a minute ago.
 func steady(tb testing.TB, n int) *Snapshot {
 	tb.Helper()
-	o := &Observations{Since: at(-3600), Tracker: protocol.Tracker{Punctual: "n1"}}
+	o := &Observations{Since: at(-3600), CoordinatorTracker: protocol.CoordinatorTracker{Tracker: protocol.Tracker{Punctual: "n1"}}}
 	l := leaseOf("n1", at(-600), at(0), 15)
 	o.SeeLease(l, at(0))
 	s := &Snapshot{Now: at(1), Key: key, Lease: l, Observed: o, FieldsKept: true, Settings: settings(tb)}
@@ -208,7 +208,7 @@ func TestBoundaries(t *testing.T) {
 			snapshot: func(t *testing.T) *Snapshot {
 				s := steady(t, 1)
 				s.Lease = nil
-				s.Observed.SeeDeleted(at(1), false)
+				s.Observed.SeeDeleted(false, at(1))
 				return s
 			},
 			at: at(15), before: ReasonLeaseDeleted, after: ReasonNoLease,
@@ -236,8 +236,8 @@ func TestBoundaries(t *testing.T) {
 
 func TestSignOfLifeCountsForTheElectionDuration(t *testing.T) {
 	s := steady(t, 1)
-	*s.Lease.Spec.HolderIdentity = ""
-	s.Observed.Claim = protocol.Claim{}
+	s.Lease, s.Observed = leaseOf("", at(0), at(0), 1), &Observations{Since: at(-3600)}
+	s.Observed.SeeLease(s.Lease, at(0))
 	s.Candidates[0] = candidateOf("n1", "1.30.0", 0)
 	s.Now = at(5)
 	wantDecision(t, s, Appoint, ReasonReleased)
@@ -531,7 +531,7 @@ var anySnapshot = rapid.Custom(func(t *rapid.T) *Snapshot {
 			s.Observed.SeeLease(s.Lease, now)
 		case 2:
 			s.Lease = nil
-			s.Observed.SeeDeleted(now, rapid.Bool().Draw(t, label+" missed"))
+			s.Observed.SeeDeleted(rapid.Bool().Draw(t, label+" missed"), now)
 		case 3:
 			s.Lease = appointAgain(s.Observed, s.Lease, name.Draw(t, label+" appointee"), ReasonExpired, now)
 		case 4:

@@ -97,12 +97,25 @@ type Decision struct {
 	// Successors are the hosts for which an adopted lease is to be reserved, with commas.
 	Successors string
 
+	// vacant is set if the lease was found without a leader, and settled if it may stay as it is for good.
+	vacant, settled bool
 	// interrupts is set if the decision tells a healthy leader to yield that may lead.
 	interrupts bool
 	// byStrategy is set if the strategy makes the candidate better, not a priority, a request or a drain.
 	byStrategy bool
 	// heirGone is set if the candidate is gone for which a leader was last told to yield.
 	heirGone bool
+}
+
+// waiting returns the decision to write nothing for now.
+func waiting(why Reason) Decision { return Decision{Action: None, Reason: why} }
+
+// settled returns the decision to write nothing until something changes.
+func settled(why Reason) Decision { return Decision{Action: None, Reason: why, settled: true} }
+
+func (d Decision) because(detail string) Decision {
+	d.Detail = detail
+	return d
 }
 
 // Sentence says in plain words what was decided and why, for logs, events and explanations.
@@ -168,10 +181,12 @@ func (d Decision) Why() string {
 
 // Vacancy reports whether the lease was found without a leader: nobody holds it, or the holder's claim has run out,
 // or its appointee did not take up.
-func (d Decision) Vacancy() bool { return d.Reason.known().vacancy }
+func (d Decision) Vacancy() bool { return d.vacant }
 
 // MissedTakeUp reports whether an appointee was found not to take up.
-func (d Decision) MissedTakeUp() bool { return d.Reason.known().missedTakeUp }
+func (d Decision) MissedTakeUp() bool {
+	return d.Reason == ReasonNotTakenUp || d.Reason == ReasonAppointeeGone
+}
 
 // Blocks reports whether the lease is left alone for a reason that an operator should hear of.
 func (d Decision) Blocks() bool {
@@ -180,7 +195,7 @@ func (d Decision) Blocks() bool {
 }
 
 // Rests reports whether the lease may stay as it is for good, if nothing else happens.
-func (d Decision) Rests() bool { return d.Action == None && d.Reason.known().rests }
+func (d Decision) Rests() bool { return d.Action == None && d.settled }
 
 // noLaterThan brings RevisitAt forward to t, unless t is zero.
 func (d *Decision) noLaterThan(t time.Time) {

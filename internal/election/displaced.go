@@ -50,16 +50,21 @@ func (o *Observations) reinstate(holder string) {
 	o.displaced = slices.DeleteFunc(o.displaced, func(d displaced) bool { return d.name == holder })
 }
 
-// followDisplaced records who has lost the lease by the event. before is the state that was explained until then.
-func (o *Observations) followDisplaced(event protocol.Event, before protocol.Lease, cause protocol.Event, now time.Time) {
-	switch last, noted := protocol.LastChange(o.Last); {
-	case event == protocol.Renewed:
+// seeDisplaced records who has lost the lease by the event. before is the tracker as it was until then.
+func (o *Observations) seeDisplaced(event protocol.Event, before *protocol.Tracker, now time.Time) {
+	switch event {
+	case protocol.Renewed:
 		o.reinstate(o.Claim.Holder)
-	case event == protocol.Found && noted && last.Estimated && last.Why != string(ReasonHolderExited):
-		o.displace(last.From, now)
-	case event != protocol.Appointed && event != protocol.Acquired, cause == protocol.Exited, o.Held.HandedOver:
-	case before.Renewal() && before.Holder != o.Claim.Holder:
-		o.displace(before.Holder, now)
+	case protocol.Found:
+		if last, noted := protocol.LastChange(o.Last); noted && last.Estimated && last.Why != string(ReasonHolderExited) {
+			o.displace(last.From, now)
+		}
+	case protocol.Appointed, protocol.Acquired:
+		replaced := before.Held.Renewal() && before.Held.Holder != o.Claim.Holder
+		knownToHaveStopped := before.Basis == protocol.Exited || o.Held.HandedOver
+		if replaced && !knownToHaveStopped {
+			o.displace(before.Held.Holder, now)
+		}
 	}
 }
 

@@ -16,17 +16,16 @@
 // else. It is pure. Decide maps a Snapshot to a Decision; the clock is an argument, writes are data. The same
 // code runs in the controller, in the simulation and wherever a decision is to be explained.
 //
-// # The life of a term
+// Read decide.go first. Decide ranks the candidates, leaves alone what is out of scope, and calls one function for the phase that
+// protocol.CoordinatorTracker says the lease is in:
 //
-//	           appoint                 first own renewal             prefer
-//	vacant ------------> appointed ----------------------> leading ----------> end of term
-//	  ^                      | not taken up                   | renewals stop       | claim runs out, or
-//	  |<---------------------+                                |                     | the holder releases
-//	  |<------------------------------------------------------+---------------------+
+//	held, yielding, revoked   holder.go       does a live candidate have more merit than the holder?
+//	vacant                    vacancy.go      who wins the election?
+//	appointed                 appointment.go  does the appointee take up?
+//	overwritten               overwritten.go  is the Lease restored?
 //
-// Where the API server drops the field that tells a holder of its end of term, and the holder does not read
-// annotations, the coordinator revokes the lease: it takes it in its own name, and the lease is vacant when the
-// former holder's claim has run out.
+// Registered candidates and the Pods of an adopted lease differ only behind the interface electorate. Decision.Write turns a decision
+// into a Lease.
 //
 // docs/concepts/protocol.md has the rules by number, what they guarantee (I1 to I9), and what they do not.
 package election

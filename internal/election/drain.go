@@ -74,9 +74,11 @@ func precedes(recorded, action time.Time) bool {
 	return !action.IsZero() && recorded.Add(-time.Second).Before(action)
 }
 
-// operatorPrefers reports whether a request or a drain asks for c instead of the holder. Neither a minimum term nor
+// operatorPrefers reports whether a request or a drain asks for c, which may be nil, instead of the holder. Neither a minimum term nor
 // "preemption: never" keeps the holder then.
-func operatorPrefers(c, holder *Verdict) bool { return c.Requested || holder.Drained && !c.Drained }
+func operatorPrefers(c, holder *Verdict) bool {
+	return c != nil && (c.Requested || holder.Drained && !c.Drained)
+}
 
 // removeExpiredDrains tidies a Lease that is written anyway.
 func (s *Snapshot) removeExpiredDrains(l *coordinationv1.Lease) {

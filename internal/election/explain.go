@@ -92,11 +92,13 @@ func (x *Explanation) Leading() *Standing {
 
 // NameOf returns the name of the candidate that has a holderIdentity, or else the identity.
 func (x *Explanation) NameOf(identity string) string {
-	s := Snapshot{Adoption: x.Adoption}
-	for _, c := range x.Ranking {
-		s.Candidates = append(s.Candidates, *c.Candidate)
-	}
-	return s.podOf(identity)
+	return podOf(func(yield func(Candidate) bool) {
+		for _, c := range x.Ranking {
+			if !yield(*c.Candidate) {
+				return
+			}
+		}
+	}, identity)
 }
 
 // Skew says, for people, that the leader is newer than a live candidate although the strategy prefers the oldest version; "" if
@@ -117,12 +119,14 @@ const longestSilence = 6 * time.Minute
 // Live reports whether a candidate may lead and nothing suggests that its process has exited. Registrations outlive their
 // processes, and only a ping would tell for certain.
 func (x *Explanation) Live(c *Standing) bool {
-	if c.Inadmissible != "" || c.State == StateSuspect || c.Observed.Successor != "" || x.Now.Sub(c.Observed.lastSign()) > longestSilence {
+	probablyGone := c.State == StateSuspect || c.Observed.Successor != "" || x.Now.Sub(c.Observed.lastSign()) > longestSilence
+	if c.Inadmissible != "" || probablyGone {
 		return false
 	}
 	// Programs on client-go exit when they lose the lease.
 	last, ok := protocol.LastChange(x.Lease)
-	return !ok || last.From != c.Name || c.ObeysAnnotations || c.Observed.Moved.After(x.Lease.Spec.AcquireTime.Time)
+	lostLease := ok && last.From == c.Name && !c.ObeysAnnotations
+	return !lostLease || c.Observed.Moved.After(x.Lease.Spec.AcquireTime.Time)
 }
 
 // Standing is what is known of one candidate, and how it ranks.
@@ -138,12 +142,17 @@ type Standing struct {
 
 // Explain decides as Decide does, and says what led to it.
 func Explain(s *Snapshot) *Explanation {
-	e, identity := newEvaluation(s), protocol.HolderOf(s.Lease)
-	s = e.Snapshot
+	e := newEvaluation(s)
 	x := &Explanation{
-		Adoption: s.Adoption, Identity: identity,
-		Key: s.Key, Now: s.Now, Lease: s.Lease, Claim: s.Observed.Claim, NotBefore: s.Observed.NotBefore(), AwaitingTakeUp: s.Observed.Appointment != nil,
-		Decision: e.run(), Drains: s.drains(), Warnings: LeaseWarnings(s.Lease, s.Settings),
+		Key: s.Key, Now: s.Now, Lease: s.Lease, Adoption: s.Adoption, Identity: e.lease.Holder,
+		Claim: s.Observed.Claim, NotBefore: s.Observed.NotBefore(), AwaitingTakeUp: s.Observed.Appointment != nil,
+		Decision: e.complete(e.decide()), Drains: s.drains(), Warnings: LeaseWarnings(s.Lease, s.Settings),
+	}
+	x.Claim.Holder = e.electorate.nameOf(x.Claim.Holder)
+	if e.named != e.lease.Holder {
+		// People know a Pod by its name.
+		x.Lease = s.Lease.DeepCopy()
+		x.Lease.Spec.HolderIdentity, x.Lease.Spec.PreferredHolder = &e.named, nil
 	}
 	if x.Decision.Reason == ReasonExcluded {
 		// The lease is never coordinated, but its ranking may still be of interest.

@@ -283,12 +283,12 @@ func TestHeirAndMoving(t *testing.T) {
 		{"appointed again", leaseOf("n1", at(1), at(1), 5), 2, "n1", time.Time{}},
 	}
 	for _, tt := range tests {
-		o := &Observations{Tracker: protocol.Tracker{Punctual: "n1"}}
+		o := &Observations{CoordinatorTracker: protocol.CoordinatorTracker{Tracker: protocol.Tracker{Punctual: "n1"}}}
 		if tt.lease != nil {
 			o.SeeLease(tt.lease, at(1))
 		}
 		if tt.attempts > 0 {
-			o.Appointment = &Appointment{Holder: "n1", RenewTime: renewTimeOf(tt.lease), Count: tt.attempts}
+			o.Appointment = &protocol.Appointment{Holder: "n1", Count: tt.attempts}
 		}
 		if got := Heir(tt.lease, o, at(2)); got != tt.heir {
 			t.Errorf("%s: heir %q, want %q", tt.name, got, tt.heir)
@@ -328,7 +328,7 @@ func TestMovingEnds(t *testing.T) {
 		{"let go on, and told to yield later", []*coordinationv1.Lease{told(0, "n2"), leaseOf("n1", at(0), at(10), 15), told(20, "n2")}, at(20 + 20)},
 	}
 	for _, tt := range tests {
-		o := &Observations{Tracker: protocol.Tracker{Punctual: "n1"}}
+		o := &Observations{CoordinatorTracker: protocol.CoordinatorTracker{Tracker: protocol.Tracker{Punctual: "n1"}}}
 		for i, l := range tt.seen {
 			o.SeeLease(l, at(float64(10*i)))
 		}

@@ -23,28 +23,36 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// foreignStrategy decides if the strategy is not one of ours (rule 24). Whoever implements it finds the lease by the
-// strategy that the Lease names, and client-go's candidates never create a Lease. So a missing Lease is created without
-// a holder, and a vacant one is given the strategy, according to the rules for vacant leases. Neither ends a claim.
-func (e *evaluation) foreignStrategy() (Decision, outcome) {
-	foreign := e.blockedBy(ReasonForeignStrategy)
-	if foreign == nil {
-		return Decision{}, goOn
-	}
-	d := *foreign
+// needsOffer reports whether a lease whose strategy is not ours has yet to be offered to the coordinator that implements it (rule 24).
+// That finds the lease by the strategy that the Lease names, and client-go's candidates never create a Lease. So a missing Lease is
+// created without a holder, and a vacant one is given the strategy, by the rules for vacant leases. Neither ends a claim.
+func (e *evaluation) needsOffer() bool {
 	switch {
-	case e.InTreeActive && slices.ContainsFunc(e.ranking.best(), func(v Verdict) bool { return v.Kind == strategy.Native }):
-		// The in-tree coordinator does the same.
-		return d, decided
+	case e.offeredByInTree():
+		return false
 	case e.Lease == nil:
-		return Decision{}, goOn
-	case e.Now.Before(e.claim.End()):
-		d.RevisitAt = e.claim.End()
-		return d, decided
-	case strategyOf(e.Lease) == e.ranking.name && protocol.PreferredOf(e.Lease) == "":
-		return d, decided
+		return true
 	}
-	return Decision{}, goOn
+	offered := strategyOf(e.Lease) == e.ranking.name && e.lease.Preferred == ""
+	return e.status.Phase == protocol.PhaseVacant && !offered
+}
+
+func (e *evaluation) offeredByInTree() bool {
+	return e.InTreeActive && slices.ContainsFunc(e.ranking.best(), func(v Verdict) bool { return v.Kind == strategy.Native })
+}
+
+// leaveToForeignStrategy completes the decision to leave the lease alone. It names a candidate that asks for that strategy while others
+// ask for one of ours.
+func (e *evaluation) leaveToForeignStrategy(d Decision) Decision {
+	if e.status.Phase != protocol.PhaseVacant && !e.offeredByInTree() {
+		d.RevisitAt = e.status.NotBefore
+	}
+	for _, stranger := range e.strangers() {
+		if stranger.Strategy == d.Strategy {
+			return d.because("asked for by " + stranger.Name + ", while others ask for one that this coordinator has")
+		}
+	}
+	return d
 }
 
 // Stranger is a candidate that asks for a strategy that this coordinator does not have, while others ask for one that

@@ -19,137 +19,130 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// revoked waits until the claim of a holder whose lease was revoked has run out (rule 8).
-func (e *evaluation) revoked() (Decision, outcome) {
-	if e.holder != v1alpha1.RevokedHolder {
-		return Decision{}, goOn
-	}
-	return e.beforeVacancy(*e.claim, Decision{Action: None, Reason: ReasonEndOfTerm, Candidate: protocol.PreferredOf(e.Lease)}), decided
-}
-
-// heldByStranger implements rule 5.
-func (e *evaluation) heldByStranger() (Decision, outcome) {
-	if e.candidate(e.holder) != nil {
-		return Decision{}, goOn
-	}
-	return e.beforeVacancy(*e.claim, Decision{Action: None, Reason: ReasonHolderNotCoordinated}), decided
-}
-
-// toldToYield decides once the holder was told to yield. A lease must never wait for a successor that cannot take over
-// (rule 8).
-func (e *evaluation) toldToYield() (Decision, outcome) {
-	preferred := protocol.PreferredOf(e.Lease)
-	if preferred == "" {
-		return Decision{}, goOn
-	}
-	holder, p := e.candidate(e.holder), e.candidate(preferred)
-	letGoOn := Decision{Action: ClearPreferred, Reason: ReasonPreferredGone, Candidate: preferred}
-	switch {
-	case preferred == e.holder:
-		// client-go steps down on any preferredHolder, its own name included.
-		letGoOn.Detail = "is the holder itself"
-		return letGoOn, decided
-	case e.preemptionForbidden() && (p == nil || !operatorPrefers(p, holder)):
-		letGoOn.Detail = "must wait: the lease now forbids preemption"
-		return letGoOn, decided
-	case p == nil, !e.mayStillTakeOver(p, holder), !e.obeysPreferred(holder):
-		if rivals := e.rivalsOf(holder); rivals.best != nil {
-			return e.endTerm(rivals.best, holder), decided
-		}
-		letGoOn.Detail = e.gone(p)
-		return letGoOn, decided
-	}
-	rivals := e.rivalsOf(p)
-	switch {
-	case rivals.best != nil:
-		return e.endTerm(rivals.best, holder), decided
-	case len(rivals.unanswered) > 0:
-		return rivals.ping(), decided
-	}
-	return e.beforeVacancy(*e.claim, Decision{Action: None, Reason: ReasonEndOfTerm, Candidate: preferred, Undecided: rivals.awaited()}), decided
-}
-
-// surpassed implements rule 7: somebody has more merit than the holder.
-func (e *evaluation) surpassed() (Decision, outcome) {
+// held decides about a lease whose holder leads: it stays unless a live candidate has more merit (rules 5 to 7).
+func (e *evaluation) held() Decision {
 	holder := e.candidate(e.holder)
+	if d, tooEarly := e.electorate.premature(holder); tooEarly {
+		return d
+	}
+	if holder == nil {
+		return e.leaveToNonCandidate()
+	}
+	if d, over := e.concludeRequest(); over {
+		return d
+	}
 	rivals := e.rivalsOf(holder)
-	var better string
-	switch {
-	case rivals.best != nil:
-		better = rivals.best.Name
-	case len(rivals.unanswered) > 0:
-		better = rivals.unanswered[0]
-	case rivals.passedOver == nil:
-		return Decision{}, goOn
-	case rivals.passedOver.Reason == ReasonHoldOff:
-		return e.beforeVacancy(*e.claim, *rivals.passedOver), decided
-	default:
-		better = rivals.passedOver.Candidate
+	if rivals.first() == "" {
+		return e.keep(settled(ReasonOptimal))
 	}
-	if kept, outcome := e.keptFrom(better); outcome == decided {
-		return e.beforeVacancy(*e.claim, kept), decided
+	if rivals.allHeldOff() {
+		return e.keep(*rivals.passedOver)
+	}
+	if d, protected := e.protect(holder, e.candidate(rivals.first())); protected {
+		return e.keep(d)
 	}
 	switch {
 	case rivals.best != nil:
-		return e.endTerm(rivals.best, holder), decided
+		return e.electorate.endTerm(holder, rivals.best)
 	case len(rivals.unanswered) > 0:
-		return rivals.ping(), decided
+		return e.pingRivals(rivals)
 	}
-	return e.beforeVacancy(*e.claim, *rivals.passedOver), decided
+	return e.keep(*rivals.passedOver)
 }
 
-// unsurpassed implements rule 6.
-func (e *evaluation) unsurpassed() (Decision, outcome) {
-	return e.beforeVacancy(*e.claim, Decision{Action: None, Reason: ReasonOptimal}), decided
+// yielding decides about a lease whose holder was told to yield. It must never wait for a successor that cannot take over (rule 8).
+func (e *evaluation) yielding() Decision {
+	holder, preferred := e.candidate(e.holder), e.candidate(e.lease.Preferred)
+	if holder == nil {
+		return e.leaveToNonCandidate()
+	}
+	if d, over := e.concludeRequest(); over {
+		return d
+	}
+	switch {
+	case preferred == holder:
+		// client-go steps down on any preferredHolder, its own name included.
+		return e.letContinue("is the holder itself")
+	case e.preemptionForbidden() && !operatorPrefers(preferred, holder):
+		return e.letContinue("must wait: the lease now forbids preemption")
+	case !e.mayStillTakeOver(preferred, holder), !e.obeysPreferred(holder):
+		if next := e.rivalsOf(holder).best; next != nil {
+			return e.electorate.endTerm(holder, next)
+		}
+		return e.letContinue(e.gone(preferred))
+	}
+	rivals := e.rivalsOf(preferred)
+	switch {
+	case rivals.best != nil:
+		return e.electorate.endTerm(holder, rivals.best)
+	case len(rivals.unanswered) > 0:
+		return e.pingRivals(rivals)
+	}
+	return e.awaitVacancy(Decision{Action: None, Reason: ReasonEndOfTerm, Candidate: preferred.Name, Undecided: rivals.awaited()})
 }
 
-// keptFrom returns why the holder keeps the lease although that candidate has more merit; goOn if it does not. An
-// operator's request or drain is not kept waiting.
-func (e *evaluation) keptFrom(better string) (Decision, outcome) {
-	d := Decision{Action: None, Candidate: better}
-	ignores := e.Now.Before(e.Observed.ignoredUntil)
-	urgent := operatorPrefers(e.candidate(better), e.candidate(e.holder)) && !ignores
-	switch termEnds := e.Observed.HolderSince.Add(e.Settings.MinTerm); {
+// revoked waits until the holder from which the lease was taken has stopped (rule 8).
+func (e *evaluation) revoked() Decision {
+	return e.awaitVacancy(Decision{Action: None, Reason: ReasonEndOfTerm, Candidate: e.lease.Preferred})
+}
+
+// replace returns the decision to end the holder's term by that action.
+func (e *evaluation) replace(action Action, holder, next *Verdict) Decision {
+	return e.comparedWithHolder(Decision{
+		Action: action, Reason: ReasonBetterCandidate, Candidate: next.Name,
+		interrupts: holder.Inadmissible == "",
+		byStrategy: next.Priority == holder.Priority && !operatorPrefers(next, holder),
+	})
+}
+
+// keep leaves the holder in office for the reason that d gives, and prepares an election if it does not renew.
+func (e *evaluation) keep(d Decision) Decision {
+	return e.prepareElection(e.comparedWithHolder(d), vacancy{reason: ReasonExpiring})
+}
+
+// leaveToNonCandidate implements rule 5.
+func (e *evaluation) leaveToNonCandidate() Decision {
+	return e.refuseRequest(e.keep(settled(ReasonHolderNotCoordinated)))
+}
+
+// letContinue takes back the end of the term. why completes a sentence about the preferred candidate.
+func (e *evaluation) letContinue(why string) Decision {
+	return Decision{Action: ClearPreferred, Reason: ReasonPreferredGone, Candidate: e.lease.Preferred, Detail: why}
+}
+
+// protect returns why the holder keeps the lease for now, although that candidate has more merit. The operator's settings do not hold up
+// the operator's own request or drain.
+func (e *evaluation) protect(holder, better *Verdict) (d Decision, protected bool) {
+	minTermEnds, ignoredUntil := e.Observed.HolderSince.Add(e.Settings.MinTerm), e.Observed.ignoredUntil
+	urgent := operatorPrefers(better, holder) && !e.Now.Before(ignoredUntil)
+	switch {
 	case !urgent && e.preemptionForbidden():
-		d.Reason = ReasonPreemptionNever
-	case !urgent && e.Now.Before(termEnds):
-		d.Reason, d.RevisitAt = ReasonMinTerm, termEnds
-		d.Detail = "its minimum term ends at " + protocol.Timestamp(termEnds)
-	case ignores:
-		d.Reason, d.RevisitAt = ReasonHoldOff, e.Observed.ignoredUntil
-		d.Detail = "it kept renewing after it was told to yield, and is left alone until " + protocol.Timestamp(e.Observed.ignoredUntil)
+		d = settled(ReasonPreemptionNever)
+	case !urgent && e.Now.Before(minTermEnds):
+		d = waiting(ReasonMinTerm)
+		d.RevisitAt, d.Detail = minTermEnds, "its minimum term ends at "+protocol.Timestamp(minTermEnds)
+	case e.Now.Before(ignoredUntil):
+		d = waiting(ReasonHoldOff)
+		d.RevisitAt, d.Detail = ignoredUntil, "it kept renewing after it was told to yield, and is left alone until "+protocol.Timestamp(ignoredUntil)
 	case !e.Observed.KnowsOverrun():
 		// Waiting for two renewals is quicker than assuming the worst, and the lease has a leader meanwhile.
-		d.Reason, d.Detail = ReasonAwaitingRenewals, "its next renewals will show how long it takes to stop"
+		d = waiting(ReasonAwaitingRenewals)
+		d.Detail = "its next renewals will show how long it takes to stop"
 	default:
-		return Decision{}, goOn
+		return Decision{}, false
 	}
-	return d, decided
+	d.Candidate = better.Name
+	return d, true
 }
 
 func (e *evaluation) preemptionForbidden() bool {
 	return e.Lease.Annotations[v1alpha1.PreemptionAnnotation] == v1alpha1.PreemptionNever
 }
 
-// mayStillTakeOver reports whether the preferred candidate is still worth waiting for: it ranks above the holder and
-// has not left a ping unanswered. Shortly before the claim runs out it is pinged again.
-func (e *evaluation) mayStillTakeOver(p, holder *Verdict) bool {
-	return e.outranks(p, holder) && e.state(p, e.Now) != StateSuspect && !e.Now.Before(e.Observed.benchedUntil(p.Name))
-}
-
-// obeysPreferred reports whether preferredHolder can tell the holder to yield.
-func (e *evaluation) obeysPreferred(holder *Verdict) bool {
-	return e.FieldsKept || holder.ObeysAnnotations
-}
-
-// endTerm tells the holder to yield to best, in a way that the holder obeys.
-func (e *evaluation) endTerm(best, holder *Verdict) Decision {
-	action := Prefer
-	if !e.obeysPreferred(holder) {
-		action = Revoke
-	}
-	return Decision{Action: action, Reason: ReasonBetterCandidate, Candidate: best.Name, interrupts: holder.Inadmissible == "",
-		byStrategy: best.Priority == holder.Priority && !operatorPrefers(best, holder)}
+// mayStillTakeOver reports whether the preferred candidate, which may be nil, is still worth waiting for. Shortly before the claim
+// expires it is pinged again.
+func (e *evaluation) mayStillTakeOver(preferred, holder *Verdict) bool {
+	return e.present(preferred) && outranks(preferred, holder) && !e.benched(preferred, e.Now)
 }
 
 // gone says what became of a candidate that was preferred or appointed.
@@ -163,10 +156,10 @@ func (e *evaluation) gone(c *Verdict) string {
 		return c.Absent
 	case e.state(c, e.Now) == StateSuspect:
 		return "does not answer pings"
-	case e.Now.Before(e.Observed.benchedUntil(c.Name)):
+	case e.benched(c, e.Now):
 		return "does not take up its appointments"
 	}
-	if holder := e.candidate(e.holder); holder != nil && c.Name != e.holder && e.outranks(c, holder) {
+	if holder := e.candidate(e.holder); holder != nil && outranks(c, holder) {
 		return "can no longer be signalled to the holder"
 	}
 	return "no longer ranks above the holder"

@@ -23,20 +23,22 @@ import (
 
 // leftToInTree implements rule 25. The in-tree coordinator knows no overrides and sees only candidates of its own kind,
 // so it may coordinate this lease even if other candidates ask for something else.
-func (e *evaluation) leftToInTree() (Decision, outcome) {
+func (e *evaluation) leftToInTree() bool {
 	if !e.InTreeActive {
-		return Decision{}, goOn
+		return false
 	}
 	asked, conflict := e.consensus(func(c *Candidate) bool { return c.Kind == strategy.Native })
 	if conflict != "" || asked != v1alpha1.OldestEmulationVersion {
-		return Decision{}, goOn
+		return false
 	}
-	due := e.inTreeAtALoss()
-	if !due.IsZero() && !e.Now.Before(due) {
-		return Decision{}, goOn
-	}
-	e.ranking.obstacle = &Decision{Action: None, Reason: ReasonInTree, RevisitAt: due}
-	return *e.ranking.obstacle, decided
+	atALoss := e.inTreeAtALoss()
+	return atALoss.IsZero() || e.Now.Before(atALoss)
+}
+
+func (e *evaluation) leaveToInTree() Decision {
+	d := settled(ReasonInTree)
+	d.RevisitAt = e.inTreeAtALoss()
+	return d
 }
 
 // inTreeAtALoss returns from when on the in-tree coordinator appoints nobody because all the candidates that it sees
@@ -55,7 +57,7 @@ func (e *evaluation) inTreeAtALoss() (from time.Time) {
 		default:
 			from = latest(from, c.Observed.asked.Add(e.Settings.ElectionDuration))
 			if c.Name == e.holder {
-				from = latest(from, e.claim.End())
+				from = latest(from, e.status.NotBefore)
 			}
 		}
 	}

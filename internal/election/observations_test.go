@@ -293,8 +293,8 @@ func TestEmptiedAfterMissedEvents(t *testing.T) {
 			emptied := held.DeepCopy()
 			emptied.Spec = coordinationv1.LeaseSpec{}
 			o.SeeLease(emptied, at(test.emptied))
-			if o.Claim.Holder != "a" || (o.certainty != certain) != test.unsure {
-				t.Errorf("the claim is that of %q, unsure: %t", o.Claim.Holder, o.certainty != certain)
+			if o.Claim.Holder != "a" || (!o.Certain()) != test.unsure {
+				t.Errorf("the claim is that of %q, unsure: %t", o.Claim.Holder, !o.Certain())
 			}
 		})
 	}
@@ -304,42 +304,42 @@ func TestDeletionKeepsTheClaim(t *testing.T) {
 	t.Run("seen", func(t *testing.T) {
 		var o Observations
 		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
-		o.SeeDeleted(at(5), false)
-		if got, want := o.Claim.End(), at(15); !got.Equal(want) || o.certainty != certain {
-			t.Errorf("the claim ends at %s, want %s; unsure: %t", got, want, o.certainty != certain)
+		o.SeeDeleted(false, at(5))
+		if got, want := o.Claim.End(), at(15); !got.Equal(want) || !o.Certain() {
+			t.Errorf("the claim ends at %s, want %s; unsure: %t", got, want, !o.Certain())
 		}
 	})
 	t.Run("missed", func(t *testing.T) {
 		var o Observations
 		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
-		o.SeeDeleted(at(5), true)
-		if got, want := o.Claim.End(), at(20); !got.Equal(want) || o.certainty == certain {
-			t.Errorf("the claim ends at %s, want %s; unsure: %t", got, want, o.certainty != certain)
+		o.SeeDeleted(true, at(5))
+		if got, want := o.Claim.End(), at(20); !got.Equal(want) || o.Certain() {
+			t.Errorf("the claim ends at %s, want %s; unsure: %t", got, want, !o.Certain())
 		}
 	})
 	t.Run("missed, then seen", func(t *testing.T) {
 		var o Observations
 		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
-		o.SeeDeleted(at(5), true)
-		o.SeeDeleted(at(6), false)
-		if o.certainty != certain {
+		o.SeeDeleted(true, at(5))
+		o.SeeDeleted(false, at(6))
+		if !o.Certain() {
 			t.Error("unsure, although the watch has shown everything up to the deletion")
 		}
 	})
 	t.Run("missed, then overwritten, then seen", func(t *testing.T) {
 		var o Observations
 		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
-		o.SeeDeleted(at(5), true)
+		o.SeeDeleted(true, at(5))
 		o.SeeLease(&coordinationv1.Lease{}, at(6))
-		o.SeeDeleted(at(7), false)
-		if o.certainty == certain {
+		o.SeeDeleted(false, at(7))
+		if o.Certain() {
 			t.Error("sure of the last known holder, although others may have led since")
 		}
 	})
 	t.Run("missed, while nobody was known to hold it", func(t *testing.T) {
 		var o Observations
 		o.SeeLease(leaseOf("", at(0), at(0), 1), at(0))
-		o.SeeDeleted(at(100), true)
+		o.SeeDeleted(true, at(100))
 		if got, want := o.Claim.End(), at(115); !got.Equal(want) {
 			t.Errorf("somebody's claim ends at %s, want %s", got, want)
 		}
@@ -347,7 +347,7 @@ func TestDeletionKeepsTheClaim(t *testing.T) {
 	t.Run("missed, while an appointment was not taken up", func(t *testing.T) {
 		var o Observations
 		appointAgain(&o, nil, "a", ReasonNoLease, at(0))
-		o.SeeDeleted(at(3), true)
+		o.SeeDeleted(true, at(3))
 		if o.Appointment != nil {
 			t.Error("it may have been taken up, unseen")
 		}

@@ -16,7 +16,6 @@ package election
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -29,17 +28,6 @@ func (d Decision) whyForeign() string {
 		text += " (" + d.Detail + ")"
 	}
 	return text
-}
-
-// whoAskedForIt names a candidate that asks for a strategy which is not ours, while others ask for one that is.
-func (e *evaluation) whoAskedForIt(d Decision) Decision {
-	for _, stranger := range e.strangers() {
-		if stranger.Strategy == d.Strategy {
-			d.Detail = "asked for by " + stranger.Name + ", while others ask for one that this coordinator has"
-			break
-		}
-	}
-	return d
 }
 
 func (d Decision) whyOptimal() string {
@@ -96,9 +84,9 @@ func (d Decision) better() string {
 	return d.Candidate
 }
 
-// whatSpeaksAgainstHolder says why another candidate is better, unless the strategy decides between them. A leader that
+// comparedWithHolder says why another candidate is better, unless the strategy decides between them. A leader that
 // must not lead is not replaced because somebody ranks above it.
-func (e *evaluation) whatSpeaksAgainstHolder(d Decision) Decision {
+func (e *evaluation) comparedWithHolder(d Decision) Decision {
 	holder, better := e.candidate(e.holder), e.candidate(d.better())
 	switch {
 	case holder == nil:
@@ -136,22 +124,4 @@ func (d Decision) whyDead() string {
 		return "no renewal for the candidate TTL, and " + d.Detail
 	}
 	return "no renewal for the candidate TTL, and no answer to two pings since"
-}
-
-// whyNotPinged says why the candidates whose registrations are deleted were not pinged.
-func (e *evaluation) whyNotPinged(d Decision) Decision {
-	if !slices.ContainsFunc(e.ranking.verdicts, func(v Verdict) bool {
-		return !v.Superseded && slices.Contains(d.Dead, v.Candidate.Candidate)
-	}) {
-		d.Detail = "its process has a newer one, of the other kind"
-	}
-	return d
-}
-
-// whetherReleased tells a release from a lease that nobody has held.
-func (e *evaluation) whetherReleased(d Decision) Decision {
-	if e.releaser() == "" {
-		d.Detail = "nobody holds the lease"
-	}
-	return d
 }

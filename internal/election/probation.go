@@ -52,7 +52,9 @@ func (o *Observations) probationOf(c *Candidate) probation {
 		return probation{}
 	}
 	f, alive := o.Failures[i], c.Observed.aliveSince
-	if f.Candidate == c.Name && !alive.After(f.At) && f.Streak > 1 && (f.Cause == notTakenUp || f.Cause == reversed) {
+	sameProcess := f.Candidate == c.Name && !alive.After(f.At)
+	failsWhileAlive := f.Streak > 1 && (f.Cause == notTakenUp || f.Cause == reversed)
+	if sameProcess && failsWhileAlive {
 		return probation{f, f.At.Add(backoff(longProbationBase, longProbationMax, f.Streak-2)), true}
 	}
 	return probation{f, latest(f.At, alive).Add(backoff(probationBase, probationMax, f.Count-1)), false}
@@ -91,25 +93,29 @@ func (e *evaluation) doubted(c *Verdict, at time.Time) bool {
 
 // pingOnProbation keeps pinging the candidates that only probation keeps from leading. A process that restarts under the same
 // name shows its break by nothing but a late answer.
-func (e *evaluation) pingOnProbation() (Decision, outcome) {
-	holder := e.candidate(e.holder)
-	if holder == nil || e.ranking.obstacle != nil {
-		return Decision{}, goOn
+func (e *evaluation) pingOnProbation() Decision {
+	d, holder := waiting(ReasonProbation), e.candidate(e.holder)
+	if holder == nil || !e.ranking.ordered() {
+		return d
 	}
-	d := Decision{Action: Ping, Reason: ReasonProbation}
-	for i := range e.ranking.best() {
-		c := &e.ranking.verdicts[i]
+	for c := range e.ranking.admitted {
 		p := e.Observed.probationOf(c.Candidate)
-		if p.long || !e.Now.Before(p.until) || !e.outranks(c, holder) || !c.Observed.Pinged.IsZero() {
+		mustStayAlive := !p.long && e.Now.Before(p.until)
+		if !mustStayAlive || !outranks(c, holder) || !c.Observed.Pinged.IsZero() {
 			continue
 		}
 		if due := c.Observed.lastSign().Add(DefaultElectionDuration); e.Now.Before(due) {
 			d.noLaterThan(due)
 		} else {
-			d.Pings, d.Detail = append(d.Pings, c.Name), cmp.Or(d.Detail, heldOff(c, p.why(), p.until))
+			d.Action, d.Pings, d.Detail = Ping, append(d.Pings, c.Name), cmp.Or(d.Detail, heldOff(c, p.why(), p.until))
 		}
 	}
-	return d, len(d.Pings) > 0
+	return d
+}
+
+// benched reports whether the candidate must not be appointed at that time; see Observations.benchedUntil.
+func (e *evaluation) benched(c *Verdict, at time.Time) bool {
+	return at.Before(e.Observed.benchedUntil(c.Name))
 }
 
 // missed returns how many times in a row the candidate did not take up an appointment, and when that was last found.

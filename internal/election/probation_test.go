@@ -37,7 +37,7 @@ func failures(candidate string, at time.Time, count int) []failure {
 func appointAgain(o *Observations, before *coordinationv1.Lease, candidate string, why Reason, now time.Time) *coordinationv1.Lease {
 	d := Decision{Action: Appoint, Reason: why, Candidate: candidate}
 	after := leaseOf(candidate, now, now, 5)
-	d.writeRecord(&Snapshot{Now: now, Key: key, Lease: before, Observed: o}, after)
+	newEvaluation(&Snapshot{Now: now, Key: key, Lease: before, Observed: o}).writeRecord(d, after)
 	o.Wrote(d, after, now)
 	return after
 }
@@ -191,9 +191,9 @@ func TestSharedHost(t *testing.T) {
 			candidate := func(name string, seen, moved float64) Candidate {
 				return Candidate{Candidate: &strategy.Candidate{Name: name, Node: "host", Binary: &strategy.Version{}, Emulation: &strategy.Version{}}, Observed: CandidateObservations{Seen: at(seen), Moved: at(moved)}}
 			}
-			s := &Snapshot{Now: at(16), Observed: &Observations{Tracker: protocol.Tracker{Claim: protocol.Claim{Holder: "host_1", Seen: at(0), Duration: 15 * time.Second}}}}
+			s := &Snapshot{Now: at(16), Observed: &Observations{CoordinatorTracker: protocol.CoordinatorTracker{Tracker: protocol.Tracker{Claim: protocol.Claim{Holder: "host_1", Seen: at(0), Duration: 15 * time.Second}}}}}
 			s.Candidates = []Candidate{candidate("host_1", -90, -90), candidate("host_2", tt.seen, tt.moved)}
-			if got := s.originOf("host_1").Host; got != tt.want {
+			if got := newEvaluation(s).originOf("host_1").Host; got != tt.want {
 				t.Errorf("the failure counts for %s, want %s", got, tt.want)
 			}
 		})
@@ -219,7 +219,7 @@ func TestRecordIsBounded(t *testing.T) {
 		t.Errorf("the record has %d characters: %s", len(text), text)
 	}
 	s := &Snapshot{Now: at(20*2000 + 3600*25), Key: key, Lease: l, Observed: o}
-	Decision{Action: Prefer, Candidate: "b"}.writeRecord(s, l)
+	newEvaluation(s).writeRecord(Decision{Action: Prefer, Candidate: "b"}, l)
 	if text, set := l.Annotations[v1alpha1.RecordAnnotation]; set {
 		t.Errorf("a day later the Lease still says %s", text)
 	}

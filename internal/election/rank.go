@@ -56,9 +56,31 @@ type ranking struct {
 	// admissible candidates, best first, then the others by name.
 	verdicts   []Verdict
 	admissible int
-	// obstacle is the decision that follows if there is no order, or if the lease is left to another coordinator; nil
-	// otherwise.
-	obstacle *Decision
+	// obstacle is the decision that follows if there is no order; the zero value if there is one.
+	obstacle Decision
+}
+
+func (r *ranking) ordered() bool { return r.obstacle.Reason == "" }
+
+func (r *ranking) best() []Verdict { return r.verdicts[:r.admissible] }
+
+// admitted yields the admissible candidates, best first.
+func (r *ranking) admitted(yield func(*Verdict) bool) {
+	for i := range r.admissible {
+		if !yield(&r.verdicts[i]) {
+			return
+		}
+	}
+}
+
+// candidate returns the verdict on the candidate of that name; nil if there is none.
+func (e *evaluation) candidate(name string) *Verdict {
+	for i := range e.ranking.verdicts {
+		if v := &e.ranking.verdicts[i]; v.Name == name && !v.Superseded {
+			return v
+		}
+	}
+	return nil
 }
 
 // Rank judges and orders the candidates (rules 2 to 4): the admissible ones, best first, then the others by name. It
@@ -66,67 +88,63 @@ type ranking struct {
 func Rank(s *Snapshot) ([]Verdict, coordinationv1.CoordinatedLeaseStrategy, Reason) {
 	e := newEvaluation(s)
 	e.rank()
-	if e.ranking.obstacle != nil {
-		return e.ranking.verdicts, e.ranking.name, e.ranking.obstacle.Reason
-	}
-	return e.ranking.verdicts, e.ranking.name, ""
+	return e.ranking.verdicts, e.ranking.name, e.ranking.obstacle.Reason
 }
 
-func (r *ranking) best() []Verdict { return r.verdicts[:r.admissible] }
-
-// rankCandidates implements rules 2 to 4, for all the rules that follow.
-func (e *evaluation) rankCandidates() (Decision, outcome) {
-	e.rank()
-	return Decision{}, goOn
-}
-
-// blockedBy returns the obstacle to ranking the candidates if it has that reason; nil otherwise.
-func (e *evaluation) blockedBy(why Reason) *Decision {
-	if d := e.ranking.obstacle; d != nil && d.Reason == why {
-		return d
-	}
-	return nil
-}
-
+// rank implements rules 2 to 4: it admits candidates, chooses the strategy, and sorts them by merit.
 func (e *evaluation) rank() {
 	r := &e.ranking
-	e.request = e.Snapshot.request()
-	r.election = strategy.Election{Namespace: e.Key.Namespace, Lease: e.Key.Name, Holder: protocol.HolderOf(e.Lease), Load: e.Load}
+	e.admit()
+	if r.admissible > 0 {
+		r.obstacle = e.chooseStrategy()
+	}
+	compare := byAdmissibleThenName
+	if r.strategy != nil {
+		e.applyStrategy()
+		e.applyRequest()
+		e.markYoungest()
+		compare = byAdmissibleThenOrder
+	}
+	slices.SortFunc(r.verdicts, compare)
+	switch {
+	case len(r.verdicts) == 0:
+		r.obstacle = settled(ReasonNoCandidates)
+	case r.admissible == 0:
+		r.obstacle = settled(ReasonNoAdmissibleCandidate).because(reasonsOf(r.verdicts))
+	}
+}
+
+// admit gives each candidate a verdict, by all that does not depend on the strategy (rule 2).
+func (e *evaluation) admit() {
+	r := &e.ranking
+	r.verdicts = make([]Verdict, len(e.members))
+	superseded, drains := superseded(e.members), e.drains()
+	possible := e.Lease != nil || CanExist(e.Key.Name)
+	for i := range e.members {
+		c, v := &e.members[i], &r.verdicts[i]
+		*v = Verdict{Candidate: c, Inadmissible: e.inadmissible(c), Priority: c.PriorityAt(e.Now), Superseded: superseded[c]}
+		v.applyDrains(drains)
+		switch {
+		case v.Superseded:
+			v.Inadmissible = "has moved to the other kind of LeaseCandidate"
+		case !possible:
+			v.Inadmissible = fmt.Sprintf("names a lease that cannot exist: %q is not a valid name", e.Key.Name)
+		case v.Inadmissible == "":
+			r.admissible++
+		}
+	}
+	for i := range r.verdicts {
+		r.verdicts[i].Absent = e.electorate.absent(&r.verdicts[i])
+	}
+}
+
+// applyStrategy gives the admissible candidates their keys. One that the strategy cannot rank is no longer admissible.
+func (e *evaluation) applyStrategy() {
+	r := &e.ranking
+	r.election = strategy.Election{Namespace: e.Key.Namespace, Lease: e.Key.Name, Holder: e.named, Load: e.Load}
 	if e.Lease != nil {
 		r.election.Labels, r.election.Annotations = e.Lease.Labels, e.Lease.Annotations
 	}
-	r.verdicts = make([]Verdict, 0, len(e.Candidates))
-	superseded, drains := e.superseded(), e.drains()
-	possible := e.Lease != nil || CanExist(e.Key.Name)
-	for i := range e.Candidates {
-		c := &e.Candidates[i]
-		v := Verdict{Candidate: c, Inadmissible: e.inadmissible(c), Priority: c.PriorityAt(e.Now)}
-		v.applyDrains(drains)
-		if !possible {
-			v.Inadmissible = fmt.Sprintf("names a lease that cannot exist: %q is not a valid name", e.Key.Name)
-		}
-		if superseded[c] {
-			v.Superseded, v.Inadmissible = true, "has moved to the other kind of LeaseCandidate"
-		}
-		if v.Inadmissible == "" {
-			r.admissible++
-		}
-		r.verdicts = append(r.verdicts, v)
-	}
-	if len(r.verdicts) == 0 {
-		r.obstacle = &Decision{Action: None, Reason: ReasonNoCandidates}
-		return
-	}
-	if r.admissible == 0 {
-		slices.SortFunc(r.verdicts, byAdmissibleThenName)
-		r.obstacle = &Decision{Action: None, Reason: ReasonNoAdmissibleCandidate, Detail: reasonsOf(r.verdicts)}
-		return
-	}
-	if r.obstacle = e.chooseStrategy(); r.obstacle != nil {
-		slices.SortFunc(r.verdicts, byAdmissibleThenName)
-		return
-	}
-	r.admissible = 0
 	keys := make([]strategy.Key, 0, 2*len(r.verdicts))
 	for i := range r.verdicts {
 		v := &r.verdicts[i]
@@ -137,42 +155,20 @@ func (e *evaluation) rank() {
 		all, err := r.strategy.Keys(keys, v.Candidate.Candidate, &r.election)
 		if err != nil {
 			v.Inadmissible = err.Error()
+			r.admissible--
 			continue
 		}
 		keys = all
 		v.Keys = keys[first:len(keys):len(keys)]
-		r.admissible++
-	}
-	if e.Adoption != nil {
-		for i := range r.verdicts {
-			r.verdicts[i].Absent = e.absent(&r.verdicts[i])
-		}
-	}
-	if e.request.To != "" {
-		oldest := e.oldest()
-		for i := range r.verdicts {
-			v := &r.verdicts[i]
-			v.Requested = v.Inadmissible == "" && e.asksFor(v, oldest)
-		}
-	}
-	e.markYoungest()
-	slices.SortFunc(r.verdicts, func(a, b Verdict) int {
-		if a.Inadmissible != "" || b.Inadmissible != "" {
-			return byAdmissibleThenName(a, b)
-		}
-		return order(&a, &b)
-	})
-	if r.admissible == 0 {
-		r.obstacle = &Decision{Action: None, Reason: ReasonNoAdmissibleCandidate, Strategy: r.name, Detail: reasonsOf(r.verdicts)}
 	}
 }
 
 // markYoungest prefers the youngest candidate among its equals once a holder of the library resigns. By KEP-4355's order,
 // leadership would pass through every Pod that a rolling update has yet to replace.
 func (e *evaluation) markYoungest() {
-	holder, verdicts := e.candidate(protocol.HolderOf(e.Lease)), e.ranking.verdicts
+	holder, verdicts := e.candidate(e.named), e.ranking.verdicts
 	resigns := holder != nil && holder.Ineligible == protocol.Resigning
-	if !resigns && (e.Observed == nil || !e.Observed.Held.ReleasedByLibrary()) {
+	if !resigns && !e.Observed.Held.ReleasedByLibrary() {
 		return
 	}
 	youngest := slices.MaxFunc(verdicts, func(a, b Verdict) int {
@@ -182,6 +178,13 @@ func (e *evaluation) markYoungest() {
 	for i := range verdicts {
 		verdicts[i].stays = verdicts[i].Candidate == youngest.Candidate
 	}
+}
+
+func byAdmissibleThenOrder(a, b Verdict) int {
+	if a.Inadmissible != "" || b.Inadmissible != "" {
+		return byAdmissibleThenName(a, b)
+	}
+	return order(&a, &b)
 }
 
 func byAdmissibleThenName(a, b Verdict) int {

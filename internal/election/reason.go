@@ -23,7 +23,7 @@ import (
 // Reason says, for machines, why a decision is what it is.
 type Reason string
 
-// Reasons of decisions. What each means, and what follows from it, is in one table: see reasons.
+// Reasons of decisions. They describe decisions and steer none. What each means is in one table: see reasons.
 const (
 	ReasonExcluded              Reason = "Excluded"
 	ReasonNoCandidates          Reason = "NoCandidates"
@@ -85,86 +85,69 @@ type reason struct {
 	// meaning is for the documentation, phrase for the sentences of decisions.
 	meaning string
 	phrase  func(Decision) string
-	// more completes a decision that has this reason; may be nil.
-	more func(*evaluation, Decision) Decision
-
 	// blocks reports whether the lease is left alone for a reason that an operator should hear of; nil for never.
 	blocks func(Decision) bool
-	// vacancy is set if the lease was found without a leader.
-	vacancy bool
-	// refuses is set if nobody hands the lease over for an operator, either.
-	refuses bool
-	// rests is set if the lease may stay as it is for good, if nothing else happens.
-	rests bool
-	// untouched is set if the candidates are left alone, too: there are no errands.
-	untouched bool
-	// awaitsEnd is set if the reason itself says that the end of a claim is awaited.
-	awaitsEnd bool
-	// missedTakeUp is set if an appointee does not take up.
-	missedTakeUp bool
-	// hadItsTime is set if the holder has had enough time to show itself.
-	hadItsTime bool
 }
 
 // reasons are all there are, in the order of docs/reference/monitoring.md.
 var reasons = []reason{
-	{Reason: ReasonExcluded, rule: 1, rests: true, untouched: true,
+	{Reason: ReasonExcluded, rule: 1,
 		meaning: "the lease is never coordinated",
 		phrase:  func(Decision) string { return "this lease is never coordinated" }},
-	{Reason: ReasonNoCandidates, rule: 1, rests: true,
+	{Reason: ReasonNoCandidates, rule: 1,
 		meaning: "nobody wants to lead the lease",
 		phrase:  func(Decision) string { return "no candidate names this lease" }},
-	{Reason: ReasonNoAdmissibleCandidate, rule: 2, rests: true, blocks: always,
+	{Reason: ReasonNoAdmissibleCandidate, rule: 2, blocks: always,
 		meaning: "there are candidates, but none that may lead",
 		phrase:  func(d Decision) string { return "no candidate may lead (" + d.Detail + ")" }},
-	{Reason: ReasonStrategyConflict, rule: 3, rests: true, refuses: true, blocks: always,
+	{Reason: ReasonStrategyConflict, rule: 3, blocks: always,
 		meaning: "the candidates of the highest binary version ask for different strategies",
 		phrase: func(d Decision) string {
 			return "the candidates of the highest binary version ask for different strategies (" + d.Detail + ")"
 		}},
 	// Unless all ask for it, somebody may have mistyped a name.
-	{Reason: ReasonForeignStrategy, rule: 24, rests: true, refuses: true, blocks: withDetail, more: (*evaluation).whoAskedForIt,
+	{Reason: ReasonForeignStrategy, rule: 24, blocks: withDetail,
 		meaning: "this coordinator does not have the strategy",
 		phrase:  Decision.whyForeign},
-	{Reason: ReasonPaused, rule: 1, rests: true, refuses: true, blocks: always, untouched: true,
+	{Reason: ReasonPaused, rule: 1, blocks: always,
 		meaning: "the Lease is annotated to be left alone",
 		phrase: func(Decision) string {
 			return "this lease is paused until its annotation " + v1alpha1.PausedAnnotation + " is removed"
 		}},
-	{Reason: ReasonInTree, rule: 25, rests: true, refuses: true,
+	{Reason: ReasonInTree, rule: 25,
 		meaning: "the lease is left to the in-tree coordinator",
 		phrase:  func(Decision) string { return "the in-tree coordinator is active and coordinates this lease" }},
-	{Reason: ReasonHolderNotCoordinated, rule: 5, rests: true, refuses: true, blocks: always,
+	{Reason: ReasonHolderNotCoordinated, rule: 5, blocks: always,
 		meaning: "the holder is not a candidate; it leads until it stops renewing",
 		phrase: func(d Decision) string {
 			return "leader " + d.Holder + " is not a candidate and is left alone until it stops renewing"
 		}},
 
-	{Reason: ReasonOptimal, rule: 6, rests: true, more: (*evaluation).whatSpeaksAgainstHolder,
+	{Reason: ReasonOptimal, rule: 6,
 		meaning: "no live candidate has more merit than the holder",
 		phrase:  Decision.whyOptimal},
-	{Reason: ReasonBetterCandidate, rule: 7, more: (*evaluation).whatSpeaksAgainstHolder,
+	{Reason: ReasonBetterCandidate, rule: 7,
 		meaning: "a candidate has more merit than the holder, or than the appointee",
 		phrase:  Decision.whyBetter},
-	{Reason: ReasonBetterPinged, rule: 7, more: (*evaluation).whatSpeaksAgainstHolder,
+	{Reason: ReasonBetterPinged, rule: 7,
 		meaning: "a candidate that has more merit than the holder was pinged and may still answer",
 		phrase:  Decision.whyPinged},
-	{Reason: ReasonPreemptionNever, rule: 7, rests: true, more: (*evaluation).whatSpeaksAgainstHolder,
+	{Reason: ReasonPreemptionNever, rule: 7,
 		meaning: "a better candidate waits, but the lease forbids planned hand-offs",
 		phrase:  func(d Decision) string { return d.kept("the lease forbids preemption") }},
-	{Reason: ReasonMinTerm, rule: 7, more: (*evaluation).whatSpeaksAgainstHolder,
+	{Reason: ReasonMinTerm, rule: 7,
 		meaning: "a better candidate waits for the holder's minimum term to end",
 		phrase:  Decision.whyKept},
-	{Reason: ReasonHoldOff, rule: 23, more: (*evaluation).whatSpeaksAgainstHolder,
+	{Reason: ReasonHoldOff, rule: 23,
 		meaning: "a better candidate is held off because it is on probation, because the holder does not obey, or because an operator has asked for the holder",
 		phrase:  Decision.whyKept},
-	{Reason: ReasonAwaitingRenewals, rule: 7, more: (*evaluation).whatSpeaksAgainstHolder,
+	{Reason: ReasonAwaitingRenewals, rule: 7,
 		meaning: "a better candidate waits until the holder's renewals have shown how long the holder takes to stop",
 		phrase:  Decision.whyKept},
 	{Reason: ReasonProbation, rule: 23,
 		meaning: "a better candidate is on probation, and is pinged to see that it stays alive",
 		phrase:  func(d Decision) string { return d.Detail }},
-	{Reason: ReasonEndOfTerm, rule: 8, awaitsEnd: true,
+	{Reason: ReasonEndOfTerm, rule: 8,
 		meaning: "the holder was told to yield; its claim is still running",
 		phrase: func(d Decision) string {
 			return "the term of " + d.Holder + " ends in favour of " + d.Candidate + " when its claim expires"
@@ -175,7 +158,7 @@ var reasons = []reason{
 	{Reason: ReasonCandidateTTL, rule: 14,
 		meaning: "a candidate has not renewed for half its TTL",
 		phrase:  func(Decision) string { return "no renewal for half the candidate TTL" }},
-	{Reason: ReasonCandidateDead, rule: 16, more: (*evaluation).whyNotPinged,
+	{Reason: ReasonCandidateDead, rule: 16,
 		meaning: "a candidate has not renewed for its whole TTL",
 		phrase:  Decision.whyDead},
 	{Reason: ReasonCandidateSucceeded, rule: 16,
@@ -190,10 +173,10 @@ var reasons = []reason{
 		meaning: "a candidate that might succeed the holder has been silent since another one joined",
 		phrase:  func(Decision) string { return "no renewal since another candidate joined" }},
 
-	{Reason: ReasonNoLease, rule: 13, vacancy: true,
+	{Reason: ReasonNoLease, rule: 13,
 		meaning: "there was no lease",
 		phrase:  func(Decision) string { return "there is no lease yet" }},
-	{Reason: ReasonReleased, rule: 9, vacancy: true, more: (*evaluation).whetherReleased,
+	{Reason: ReasonReleased, rule: 9,
 		meaning: "the holder released the lease",
 		phrase: func(d Decision) string {
 			if d.Detail != "" {
@@ -201,30 +184,30 @@ var reasons = []reason{
 			}
 			return "the lease was released"
 		}},
-	{Reason: ReasonExpired, rule: 9, vacancy: true, hadItsTime: true,
+	{Reason: ReasonExpired, rule: 9,
 		meaning: "the holder's claim expired",
 		phrase: func(d Decision) string {
 			return "the claim of " + cmp.Or(d.Holder, "the former holder") + " has expired"
 		}},
-	{Reason: ReasonTermEnded, rule: 8, vacancy: true, hadItsTime: true,
+	{Reason: ReasonTermEnded, rule: 8,
 		meaning: "the claim of a holder that was told to yield expired",
 		phrase:  func(d Decision) string { return "the term of " + d.Holder + " has ended" }},
-	{Reason: ReasonNotTakenUp, rule: 11, vacancy: true, hadItsTime: true, missedTakeUp: true,
+	{Reason: ReasonNotTakenUp, rule: 11,
 		meaning: "the appointee did not take up in time",
 		phrase:  func(d Decision) string { return d.Holder + " did not take up its appointment in time" }},
-	{Reason: ReasonAppointeeGone, rule: 11, vacancy: true, missedTakeUp: true,
+	{Reason: ReasonAppointeeGone, rule: 11,
 		meaning: "the appointee vanished or fell silent before it took up",
 		phrase:  func(d Decision) string { return d.Holder + ", which was appointed, " + d.Detail }},
 	{Reason: ReasonExpiring, rule: 9,
 		meaning: "the holder has not renewed for most of its lease duration",
 		phrase:  func(d Decision) string { return d.Holder + " is not renewing" }},
-	{Reason: ReasonAwaitingTakeUp, rule: 11, awaitsEnd: true,
+	{Reason: ReasonAwaitingTakeUp, rule: 11,
 		meaning: "the appointee has not taken up yet",
 		phrase:  func(d Decision) string { return d.Holder + " was appointed and has not taken up yet" }},
-	{Reason: ReasonAwaitingAcks, rule: 9, vacancy: true,
+	{Reason: ReasonAwaitingAcks, rule: 9,
 		meaning: "candidates that might win were pinged and have not acked yet",
 		phrase:  func(d Decision) string { return "waiting for " + d.Candidate + " to answer a ping" }},
-	{Reason: ReasonNobodyAlive, rule: 12, vacancy: true, blocks: always,
+	{Reason: ReasonNobodyAlive, rule: 12, blocks: always,
 		meaning: "no candidate that may be appointed has acked",
 		phrase: func(d Decision) string {
 			if d.Detail != "" {
@@ -232,7 +215,7 @@ var reasons = []reason{
 			}
 			return "no candidate answers pings"
 		}},
-	{Reason: ReasonLeaseDeleted, rule: 13, awaitsEnd: true,
+	{Reason: ReasonLeaseDeleted, rule: 13,
 		meaning: "the Lease was deleted while a claim on it was still running",
 		phrase: func(d Decision) string {
 			if d.Action == Restore {
@@ -240,17 +223,17 @@ var reasons = []reason{
 			}
 			return "the lease was deleted while the claim of " + d.Holder + " was still running"
 		}},
-	{Reason: ReasonContested, rule: 18, awaitsEnd: true,
+	{Reason: ReasonContested, rule: 18,
 		meaning: "the lease was released, perhaps by a former holder that had lost it by force; the current holder's claim is still running",
 		phrase: func(d Decision) string {
 			return "the lease was released, but perhaps not by " + d.Holder + ", whose claim is still running"
 		}},
-	{Reason: ReasonOverwritten, rule: 18, awaitsEnd: true,
+	{Reason: ReasonOverwritten, rule: 18,
 		meaning: "somebody other than the holder emptied or replaced the Lease while the holder's claim was still running",
 		phrase: func(d Decision) string {
 			return "somebody else overwrote it while the claim of " + d.Holder + " was still running"
 		}},
-	{Reason: ReasonUnseenClaim, rule: 13, awaitsEnd: true, blocks: always,
+	{Reason: ReasonUnseenClaim, rule: 13, blocks: always,
 		meaning: "no holder is known, but this coordinator has not watched long enough, or has missed too much, to rule out that the Lease was " +
 			"deleted or emptied under a live one",
 		phrase: func(Decision) string {
@@ -273,7 +256,7 @@ var reasons = []reason{
 	{Reason: ReasonAcquired, rule: 28,
 		meaning: "an adopted lease has a new holder",
 		phrase:  func(d Decision) string { return d.Holder + " has acquired the lease by plain election" }},
-	{Reason: ReasonAwaitingAcquisition, rule: 28, vacancy: true,
+	{Reason: ReasonAwaitingAcquisition, rule: 28,
 		meaning: "an adopted lease is vacant until a Pod acquires it",
 		phrase: func(d Decision) string {
 			return "waiting for " + cmp.Or(d.Successors, "a Pod") + " to acquire the lease"
@@ -281,13 +264,13 @@ var reasons = []reason{
 	{Reason: ReasonAwaitingExit, rule: 28,
 		meaning: "the holder of an adopted lease may be about to release it, which is faster than a revocation",
 		phrase:  func(d Decision) string { return "leader " + d.Holder + " is given time to exit: " + d.Detail }},
-	{Reason: ReasonUnsteerable, rule: 28, rests: true, refuses: true, blocks: always,
+	{Reason: ReasonUnsteerable, rule: 28, blocks: always,
 		meaning: "an adopted lease is left to plain election, because of its elector, its selector or missing permissions",
 		phrase:  func(d Decision) string { return "the lease is left to plain election: " + d.Detail }},
 	{Reason: ReasonUnadopted, rule: 28,
 		meaning: "a lease is no longer adopted, or has LeaseCandidates now",
 		phrase:  func(Decision) string { return "the lease is no longer adopted" }},
-	{Reason: ReasonHolderExited, rule: 29, vacancy: true, hadItsTime: true,
+	{Reason: ReasonHolderExited, rule: 29,
 		meaning: "the kubelet reports that the holder's container has exited",
 		phrase:  func(d Decision) string { return "the container of " + d.Holder + " has exited" }},
 }

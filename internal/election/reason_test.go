@@ -43,13 +43,6 @@ func TestRulesAreDocumented(t *testing.T) {
 			t.Errorf("nobody can read what %s means", reason.Reason)
 		}
 	}
-	for _, list := range [][]rule{rules, errands} {
-		for i, rule := range list {
-			if !documented[rule.number] {
-				t.Errorf("entry %d is rule %d, which docs/concepts/protocol.md does not have", i, rule.number)
-			}
-		}
-	}
 }
 
 func TestBlocks(t *testing.T) {

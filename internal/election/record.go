@@ -125,7 +125,9 @@ func (r record) bounded(now time.Time) record {
 // clear removes the entry of an origin and returns it.
 func (r *record) clear(o origin) (last failure) {
 	r.Failures = slices.DeleteFunc(r.Failures, func(f failure) bool {
-		same := (f.Host == o.Host || f.Candidate == o.Candidate) && (f.Version == o.Version || f.Version == "" || o.Version == "")
+		samePlace := f.Host == o.Host || f.Candidate == o.Candidate
+		sameVersion := f.Version == o.Version || f.Version == "" || o.Version == ""
+		same := samePlace && sameVersion
 		if same {
 			last = f
 		}
@@ -154,103 +156,6 @@ func (o *Observations) seeRecord(previous *coordinationv1.Lease, l *protocol.Lea
 		o.Failures = slices.Clone(o.Failures)
 		o.Failures[i].Streak = 0
 	}
-}
-
-// recordAfter returns the record as it will be when the decision has been carried out.
-func (s *Snapshot) recordAfter(d Decision) record {
-	r := s.Observed.bounded(s.Now)
-	if d.Reason == ReasonAcquired {
-		s.judgeAcquisition(&r)
-		return r.bounded(s.Now)
-	}
-	if !slices.Contains([]Action{Prefer, Revoke, ClearPreferred, Appoint}, d.Action) {
-		return r
-	}
-	s.judgeHolder(&r, d)
-	if i := slices.IndexFunc(s.Candidates, func(c Candidate) bool { return c.Name == d.Candidate }); d.Action == Revoke && s.Adoption != nil && i >= 0 {
-		r.RevokedFor = absenceOf(&s.Candidates[i], s.Now)
-	}
-	if t := r.Trial; t.Candidate != "" && (t.Candidate != d.Candidate || d.Action == ClearPreferred) {
-		// The hand-off is called off before the successor has led.
-		switch {
-		case d.heirGone:
-			r.fail(t.origin, stoppedEarly, s.Now)
-		case d.Action == ClearPreferred && s.Observed.preferred == "" && t.From != "", d.Action == Appoint && d.Candidate == t.From:
-			r.fail(t.origin, reversed, s.Now)
-		}
-		r.Trial = trial{}
-	}
-	if d.interrupts && d.Request == "" {
-		if r.Trial = (trial{origin: s.originOf(d.Candidate), At: second(s.Now)}); d.byStrategy {
-			r.Trial.From = protocol.HolderOf(s.Lease)
-		}
-	}
-	return r.bounded(s.Now)
-}
-
-// judgeHolder enters how the term ends that the decision ends or finds ended.
-func (s *Snapshot) judgeHolder(r *record, d Decision) {
-	o, t := s.Observed, r.Trial
-	holder, since := cmp.Or(protocol.HolderOf(s.Lease), o.releasedBy), o.HolderSince
-	if o.Appointment != nil {
-		holder = o.Appointment.Holder
-	} else if holder == "" || protocol.PreferredOf(s.Lease) != "" {
-		// A holder that was told to yield was judged then.
-		return
-	}
-	of, onTrial := s.originOf(holder), t.Candidate == holder
-	if onTrial {
-		// This coordinator may have started later.
-		since, r.Trial = earliest(since, t.At), trial{}
-	}
-	switch served := s.Now.Sub(since); {
-	case o.Appointment != nil:
-		if d.MissedTakeUp() {
-			r.fail(of, notTakenUp, s.Now)
-		}
-	case d.Reason == ReasonExpired && s.interrupted():
-		// An outage is not the holder's failure.
-	case d.Reason == ReasonExpired && protocol.Read(s.Lease).Renewal(), d.Reason == ReasonHolderExited:
-		if served >= longTerm {
-			r.clear(of)
-		}
-		r.fail(of, expired, s.Now)
-	case d.Reason == ReasonExpired:
-		// It was named before this coordinator began to watch.
-		if onTrial {
-			r.fail(of, notTakenUp, s.Now)
-		}
-	case served >= fullTerm:
-		r.clear(of)
-	case onTrial && !d.interrupts:
-		r.fail(of, stoppedEarly, s.Now)
-	case onTrial && d.byStrategy && d.Candidate == t.From:
-		r.fail(of, reversed, s.Now)
-	}
-}
-
-// originOf returns where a candidate comes from, as far as that is known: it may have deleted its registration.
-func (s *Snapshot) originOf(candidate string) origin {
-	o := origin{Candidate: candidate, Host: cmp.Or(strategy.HostOf(candidate), candidate)}
-	if i := slices.IndexFunc(s.Candidates, func(c Candidate) bool { return c.Name == candidate }); i >= 0 {
-		o.Host, o.Version = hostOf(s.Candidates[i].Candidate), versionOf(s.Candidates[i].Candidate)
-	} else if s.Observed.Trial.Candidate == candidate {
-		o = s.Observed.Trial.origin
-	}
-	if s.sharesHost(candidate, o.Host) {
-		o.Host = candidate
-	}
-	return o
-}
-
-// sharesHost reports whether another candidate of that host was there at the same time as this one, and still is: the
-// nodes may all be called localhost, or several replicas may run on one. Then the host does not identify an origin. A
-// candidate that came only after this one had gone may be the same process, restarted.
-func (s *Snapshot) sharesHost(candidate, host string) bool {
-	lastSeen := s.Observed.Claim.Seen
-	return slices.ContainsFunc(s.Candidates, func(c Candidate) bool {
-		return c.Name != candidate && hostOf(c.Candidate) == host && c.Observed.Seen.Before(lastSeen) && c.Observed.Moved.After(lastSeen)
-	})
 }
 
 // second rounds up to full seconds, for people: nothing may end early.

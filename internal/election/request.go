@@ -33,23 +33,35 @@ const (
 	requestHold = 5 * time.Minute
 )
 
-// request returns what an operator asks for in the annotations of the Lease (rule 26). From is who leads until then,
+// readRequest returns what an operator asks for in the annotations of the Lease (rule 26). From is who leads until then,
 // whether the request says so or not.
-func (s *Snapshot) request() protocol.Request {
-	if s.Lease == nil {
+func (e *evaluation) readRequest() protocol.Request {
+	if e.Lease == nil {
 		return protocol.Request{}
 	}
-	r := protocol.RequestOf(s.Lease.Annotations)
-	r.From = cmp.Or(s.podOf(r.From), s.lastHolder())
+	r := protocol.RequestOf(e.Lease.Annotations)
+	r.From = cmp.Or(e.electorate.nameOf(r.From), e.lastHolder())
 	return r
 }
 
-// lastHolder returns who leads or, if nobody does, who did last; "" if that is not known.
-func (s *Snapshot) lastHolder() string {
-	if holder := protocol.HolderOf(s.Lease); holder != v1alpha1.RevokedHolder {
-		return cmp.Or(holder, s.Observed.releasedBy)
+// applyRequest marks the candidates that an open request asks for.
+func (e *evaluation) applyRequest() {
+	if e.request.To == "" {
+		return
 	}
-	return s.revokedHolder()
+	oldest := e.oldest()
+	for i := range e.ranking.verdicts {
+		v := &e.ranking.verdicts[i]
+		v.Requested = v.Inadmissible == "" && e.asksFor(v, oldest)
+	}
+}
+
+// requestDeadline returns when the request lapses, or the hold that follows it ends; zero if there is neither.
+func (e *evaluation) requestDeadline() time.Time {
+	if e.request.To == "" {
+		return e.request.HoldUntil
+	}
+	return e.requestLapses()
 }
 
 // requestLapses returns when the request lapses. A hand-off that has begun is given the time that it takes.
@@ -65,12 +77,14 @@ func (e *evaluation) requestLapses() time.Time {
 // neither drained nor doubted are asked for. A candidate that is newer than the version rule allows is asked for only if the request says
 // that it may be.
 func (e *evaluation) asksFor(c, oldest *Verdict) bool {
-	r := &e.request
-	switch last := e.lastHolder(); {
-	case !r.FulfilledBy(c.Name), last != "" && last != r.From, !e.Now.Before(e.requestLapses()), !r.AllowSkew && oldest != nil && emulatesOlder(oldest, c):
+	r, last := &e.request, e.lastHolder()
+	open := (last == "" || last == r.From) && e.Now.Before(e.requestLapses())
+	tooNew := !r.AllowSkew && oldest != nil && emulatesOlder(oldest, c)
+	if !r.FulfilledBy(c.Name) || !open || tooNew {
 		return false
 	}
-	return r.To == c.Name || !c.Drained && !e.Observed.doubted(c.Candidate, e.Now) && !e.returned(c)
+	goodStanding := !c.Drained && !e.Observed.doubted(c.Candidate, e.Now) && !e.returned(c)
+	return r.To == c.Name || goodStanding
 }
 
 // returned reports whether the candidate is what the leader that is to yield has come back as: kube-controller-manager exits when
@@ -80,12 +94,14 @@ func (e *evaluation) returned(c *Verdict) bool {
 	if from := e.candidate(e.request.From); from != nil {
 		host = from.Node
 	}
-	return c.Node != "" && c.Node == host && !c.Observed.Initial && c.Observed.Seen.After(e.Observed.requestedSince)
+	joinedSince := !c.Observed.Initial && c.Observed.Seen.After(e.Observed.requestedSince)
+	return c.Node != "" && c.Node == host && joinedSince
 }
 
 // emulatesOlder reports whether a emulates an older version than b, if the strategy goes by that.
 func emulatesOlder(a, b *Verdict) bool {
-	return len(a.Keys) > 0 && len(b.Keys) > 0 && a.Keys[0].Name == strategy.EmulationVersion && strategy.Compare(a.Keys[:1], b.Keys[:1]) < 0
+	byVersion := len(a.Keys) > 0 && len(b.Keys) > 0 && a.Keys[0].Name == strategy.EmulationVersion
+	return byVersion && strategy.Compare(a.Keys[:1], b.Keys[:1]) < 0
 }
 
 // oldest returns the candidate that emulates the oldest version of all that may lead and answer; nil if there is none.
@@ -93,36 +109,45 @@ func (e *evaluation) oldest() *Verdict {
 	var oldest *Verdict
 	for i := range e.ranking.verdicts {
 		v := &e.ranking.verdicts[i]
-		if v.Inadmissible == "" && !v.skewAllowed && e.state(v, e.Now) != StateSuspect && (oldest == nil || emulatesOlder(v, oldest)) {
+		counts := e.present(v) && !v.skewAllowed
+		if counts && (oldest == nil || emulatesOlder(v, oldest)) {
 			oldest = v
 		}
 	}
 	return oldest
 }
 
-// requestOver implements the end of rule 26, while somebody leads: the request is fulfilled, has lapsed, or cannot be
+// concludeRequest implements the end of rule 26, while the lease has a leader: the request is fulfilled, has lapsed, or cannot be
 // fulfilled. An open one only ranks its target first, and the other rules do the rest.
-func (e *evaluation) requestOver() (Decision, outcome) {
+func (e *evaluation) concludeRequest() (d Decision, over bool) {
 	r := &e.request
 	switch {
-	case r.To == "" && r.HoldUntil.IsZero():
-		return Decision{}, goOn
-	case r.To == "" && e.Now.Before(r.HoldUntil):
-		return Decision{RevisitAt: r.HoldUntil}, goOn
+	case r.To == "" && (r.HoldUntil.IsZero() || e.Now.Before(r.HoldUntil)):
+		return Decision{}, false
 	case r.To == "":
-		return e.endRequest(ReasonRequestOver, e.holder+" was to stay until "+protocol.Timestamp(r.HoldUntil)), decided
-	case r.FulfilledBy(e.holder) && protocol.PreferredOf(e.Lease) == "":
-		return e.endRequest(ReasonRequestOver, e.holder+" leads"), decided
-	case r.FulfilledBy(e.holder):
+		return e.endRequest(ReasonRequestOver, e.holder+" was to stay until "+protocol.Timestamp(r.HoldUntil)), true
+	case r.FulfilledBy(e.holder) && e.status.Phase == protocol.PhaseYielding:
 		// It is first told that it need not yield.
-		return Decision{}, goOn
+		return Decision{}, false
+	case r.FulfilledBy(e.holder):
+		return e.endRequest(ReasonRequestOver, e.holder+" leads"), true
 	case !e.Now.Before(e.requestLapses()):
-		return e.endRequest(ReasonRequestLapsed, e.holder+" still leads, and the request was open until "+protocol.Timestamp(e.requestLapses())), decided
+		return e.endRequest(ReasonRequestLapsed, e.holder+" still leads, and the request was open until "+protocol.Timestamp(e.requestLapses())), true
 	}
 	if why := e.requestRefused(); why != "" {
-		return e.endRequest(ReasonRequestRefused, why), decided
+		return e.endRequest(ReasonRequestRefused, why), true
 	}
-	return Decision{RevisitAt: e.requestLapses()}, goOn
+	return Decision{}, false
+}
+
+// refuseRequest turns a decision to leave the lease alone into the refusal of the operator's request, if there is one. Without admissible
+// candidates, a request waits.
+func (e *evaluation) refuseRequest(d Decision) Decision {
+	if d.Action != None || e.request.To == "" || e.ranking.admissible == 0 {
+		return d
+	}
+	d.Holder = e.holder
+	return e.endRequest(ReasonRequestRefused, d.Why())
 }
 
 func (e *evaluation) endRequest(why Reason, detail string) Decision {
@@ -133,7 +158,7 @@ func (e *evaluation) endRequest(why Reason, detail string) Decision {
 func (e *evaluation) requestRefused() string {
 	r, c := &e.request, e.candidate(e.request.To)
 	mayLead := func(c *Verdict) bool {
-		return c.Requested && e.state(c, e.Now) != StateSuspect && !e.Now.Before(e.Observed.benchedUntil(c.Name))
+		return c.Requested && e.present(c) && !e.benched(c, e.Now)
 	}
 	switch {
 	case r.From != e.holder:
@@ -165,11 +190,12 @@ func (e *evaluation) requestText() string {
 	return text
 }
 
-// held returns until when v stays although c has more merit, because an operator has asked for that. It never keeps a
+// holdUntil returns until when v stays although c has more merit, because an operator has asked for that. It never keeps a
 // leader that is newer than the version rule allows.
-func (e *evaluation) held(c, v *Verdict) time.Time {
+func (e *evaluation) holdUntil(c, v *Verdict) time.Time {
 	r := &e.request
-	if r.To != "" || v.Name != e.holder || emulatesOlder(c, v) && !r.AllowSkew {
+	tooNew := emulatesOlder(c, v) && !r.AllowSkew
+	if r.To != "" || v.Name != e.holder || tooNew {
 		return time.Time{}
 	}
 	return r.HoldUntil
@@ -177,8 +203,8 @@ func (e *evaluation) held(c, v *Verdict) time.Time {
 
 // requestAfter returns how the request changes when the decision is carried out. Whoever is told to yield may name its
 // successor itself, and must find everything in the Lease.
-func (d Decision) requestAfter(s *Snapshot) protocol.Notes {
-	r, notes := s.request(), protocol.Notes{}
+func (e *evaluation) requestAfter(d Decision) protocol.Notes {
+	r, notes := e.request, protocol.Notes{}
 	switch d.Action {
 	case EndRequest:
 		if d.Reason != ReasonRequestOver || r.To == "" {
@@ -196,30 +222,7 @@ func (d Decision) requestAfter(s *Snapshot) protocol.Notes {
 		return nil
 	}
 	if r.HoldUntil.IsZero() {
-		notes[v1alpha1.HandoffHoldUntilAnnotation] = protocol.Timestamp(s.Now.Add(requestHold))
+		notes[v1alpha1.HandoffHoldUntilAnnotation] = protocol.Timestamp(e.Now.Add(requestHold))
 	}
 	return notes
-}
-
-// change returns how the candidate that the decision appoints comes to lead.
-func (d Decision) change(s *Snapshot) protocol.Change {
-	c := protocol.Change{From: cmp.Or(d.Holder, s.Observed.releasedBy), Why: string(d.Reason)}
-	c.Leaderless.Duration = s.VacantFor
-	if s.Observed.Claim.Holder != "" {
-		// Nobody has released the lease, so it does not show when the work stopped.
-		c.Leaderless.Duration, c.Estimated = s.Now.Sub(s.Observed.Claim.Seen), true
-		if d.Reason == ReasonTermEnded {
-			c.Leaderless.Duration -= worksOn(cmp.Or(s.Observed.HolderDuration, s.Observed.Claim.Duration))
-		}
-	}
-	if last, ok := protocol.LastChange(s.Lease); ok && s.Observed.Appointment != nil {
-		// The last appointee has not led.
-		c.From, c.Estimated = last.From, last.Estimated
-		c.Leaderless.Duration = last.Leaderless.Duration + s.Now.Sub(last.When.Time)
-		if d.sameTerm(s) {
-			c.Why, c.By = last.Why, last.By
-		}
-	}
-	c.When.Time = s.Now
-	return c
 }

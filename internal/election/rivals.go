@@ -34,7 +34,7 @@ type rivals struct {
 // rivalsOf returns the rivals of v. Those on probation count if v is drained, and no other can take over.
 func (e *evaluation) rivalsOf(v *Verdict) rivals {
 	r := e.findRivals(v, false)
-	if v.Drained && r.passedOver != nil && r.passedOver.Reason == ReasonHoldOff && r.best == nil && len(r.unanswered) == 0 {
+	if v.Drained && r.allHeldOff() {
 		return e.findRivals(v, true)
 	}
 	return r
@@ -43,14 +43,13 @@ func (e *evaluation) rivalsOf(v *Verdict) rivals {
 // findRivals goes through the candidates, best first, as far as needed.
 func (e *evaluation) findRivals(v *Verdict, lastResort bool) rivals {
 	var r rivals
-	for i := range e.ranking.best() {
-		c := &e.ranking.verdicts[i]
-		if !e.outranks(c, v) {
+	for c := range e.ranking.admitted {
+		if !outranks(c, v) {
 			break
 		}
 		// A suspect is passed over without being held off.
 		state := e.state(c, e.Now)
-		if state == StateSuspect || e.Now.Before(e.Observed.benchedUntil(c.Name)) {
+		if state == StateSuspect || e.benched(c, e.Now) {
 			continue
 		}
 		exited := e.exitingUntil(c)
@@ -87,15 +86,34 @@ func (e *evaluation) findRivals(v *Verdict, lastResort bool) rivals {
 // exitingUntil returns until when the answers of a candidate do not show that it stays. A program on client-go releases its lease
 // when it exits, and answers pings until it is gone.
 func (e *evaluation) exitingUntil(c *Verdict) time.Time {
-	if c.Name != e.Observed.lastReleaser || c.ObeysAnnotations || c.Name == e.request.To {
+	if c.Name != e.Observed.LastRelease.By || c.ObeysAnnotations || c.Name == e.request.To {
 		return time.Time{}
 	}
-	return e.Observed.lastRelease.Add(e.Settings.ElectionDuration)
+	return e.Observed.LastRelease.At.Add(e.Settings.ElectionDuration)
 }
 
-// ping pings those that have to answer before anything can be decided.
-func (r rivals) ping() Decision {
-	return Decision{Action: Ping, Reason: ReasonBetterCandidate, Pings: r.unanswered, Undecided: true}
+// pingRivals pings those that have to answer before anything can be decided.
+func (e *evaluation) pingRivals(r rivals) Decision {
+	return e.comparedWithHolder(Decision{Action: Ping, Reason: ReasonBetterCandidate, Pings: r.unanswered, Undecided: true})
+}
+
+// first returns the name of the rival that is next in line; "" if there is none.
+func (r rivals) first() string {
+	switch {
+	case r.best != nil:
+		return r.best.Name
+	case len(r.unanswered) > 0:
+		return r.unanswered[0]
+	case r.passedOver != nil:
+		return r.passedOver.Candidate
+	}
+	return ""
+}
+
+// allHeldOff reports whether there are rivals, and each is on probation or waits for an operator's hold to end.
+func (r rivals) allHeldOff() bool {
+	mayTakeOver := r.best != nil || len(r.unanswered) > 0
+	return !mayTakeOver && r.passedOver != nil && r.passedOver.Reason == ReasonHoldOff
 }
 
 // awaited reports whether one of them was pinged and may still answer.
@@ -104,7 +122,7 @@ func (r rivals) awaited() bool {
 }
 
 // outranks reports whether c has more merit than v. An inadmissible holder has less than any candidate.
-func (e *evaluation) outranks(c, v *Verdict) bool {
+func outranks(c, v *Verdict) bool {
 	if c.Name == v.Name || c.Inadmissible != "" {
 		return false
 	}
@@ -115,14 +133,16 @@ func (e *evaluation) outranks(c, v *Verdict) bool {
 // an appointee that does not work yet. A leader that must not lead is not protected at all, nor is
 // one whom an operator wants replaced.
 func (e *evaluation) holdOffFrom(c, v *Verdict, lastResort bool) (until time.Time, why string) {
-	if v.Inadmissible != "" || c.Requested && !v.Requested || lastResort && e.drainOverridesProbation(c, v) {
+	operatorInsists := c.Requested && !v.Requested || lastResort && e.drainOverridesProbation(c, v)
+	if v.Inadmissible != "" || operatorInsists {
 		return time.Time{}, ""
 	}
-	if v.Name == e.holder && e.appointment() == nil || e.Observed.doubted(c.Candidate, e.Now) {
+	leads := v.Name == e.holder && e.status.Phase != protocol.PhaseAppointed
+	if leads || e.Observed.doubted(c.Candidate, e.Now) {
 		p := e.Observed.probationOf(c.Candidate)
 		until, why = p.until, p.why()
 	}
-	if held := e.held(c, v); held.After(until) {
+	if held := e.holdUntil(c, v); held.After(until) {
 		return held, "has to wait because an operator has asked for " + v.Name
 	}
 	return until, why

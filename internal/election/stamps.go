@@ -42,14 +42,15 @@ const defaultRetryPeriod = 2 * time.Second
 // themselves. Probation follows from the record in the Lease. What leaves no stamp is unknown: who released the lease,
 // and that a holder does not obey, and since when an operator has asked for a hand-off.
 func FromStamps(lease *coordinationv1.Lease, candidates []*strategy.Candidate, now time.Time) (*Observations, []Candidate) {
-	o := &Observations{Tracker: protocol.Tracker{AssumedInterval: defaultRetryPeriod}}
+	o := &Observations{}
+	o.AssumedInterval = defaultRetryPeriod
 	if lease != nil {
 		o.seeStamps(lease, now)
 	}
 	list := make([]Candidate, 0, len(candidates))
 	for _, c := range candidates {
-		if a := o.Appointment; a == nil && lease != nil && c.Name == o.Claim.Holder && protocol.Read(lease).Appointment() {
-			o.Appointment = &Appointment{Holder: c.Name, RenewTime: renewTimeOf(lease), Count: 1}
+		if o.Appointment == nil && c.Name == o.Claim.Holder && o.Held.Appointment() {
+			o.Appointment = &protocol.Appointment{Holder: c.Name, Count: 1}
 		}
 		list = append(list, Candidate{Candidate: c, Observed: observationsOf(c, now)})
 	}

@@ -41,7 +41,7 @@ func TestFromStampsOfLease(t *testing.T) {
 		claim       protocol.Claim
 		since       time.Time
 		duration    time.Duration
-		appointment *Appointment
+		appointment *protocol.Appointment
 		preferred   string
 		yieldsBy    time.Time
 	}{
@@ -77,7 +77,7 @@ func TestFromStampsOfLease(t *testing.T) {
 		{
 			name: "a candidate named a moment ago", lease: stamped("n1", micro(-3), micro(-3), new(int32(5))),
 			claim: protocol.Claim{Holder: "n1", Seen: at(-3), Duration: 5 * time.Second}, since: at(-3),
-			appointment: &Appointment{Holder: "n1", RenewTime: at(-3), Count: 1},
+			appointment: &protocol.Appointment{Holder: "n1", Count: 1},
 		},
 		{
 			name: "somebody else named a moment ago", lease: stamped("x", micro(-3), micro(-3), new(int32(15))),
@@ -99,10 +99,8 @@ func TestFromStampsOfLease(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			candidate := candidateOf("n1", "1.30.0", -60).Candidate
 			got, candidates := FromStamps(tt.lease, []*strategy.Candidate{candidate}, at(0))
-			want := &Observations{
-				Tracker: got.Tracker, Last: tt.lease, held: tt.lease, HolderSince: tt.since,
-				Appointment: tt.appointment, preferred: tt.preferred, yieldsBy: tt.yieldsBy,
-			}
+			want := &Observations{Last: tt.lease, held: tt.lease, preferred: tt.preferred, yieldsBy: tt.yieldsBy}
+			want.Tracker, want.HolderSince, want.Appointment = got.Tracker, tt.since, tt.appointment
 			want.Claim, want.HolderDuration = tt.claim, tt.duration
 			if !reflect.DeepEqual(got, want) {
 				t.Errorf("got  %+v\nwant %+v", got, want)

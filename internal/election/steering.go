@@ -27,119 +27,53 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// evictionGrace is how long a cordon or a new Pod is taken to announce that the holder is about to be stopped. An elector that
-// has seen a revocation does not release its lease.
-const evictionGrace = 20 * time.Second
-
-// steer implements rule 28. The electors choose among the successors that it writes on the Lease; it never names a holder.
-func (e *evaluation) steer() (Decision, outcome) {
-	if e.Adoption == nil {
-		return Decision{}, goOn
-	}
-	if d, outcome := e.paused(); outcome == decided {
-		return d, decided
-	}
-	switch p := e.Observed.plain; {
-	case e.Adoption.Selector == "" && protocol.Steered(e.Lease):
-		return Decision{Action: Steer, Reason: ReasonUnadopted}, decided
-	case p.misfit != "" && p.misfit == e.Observed.Tracker.Last.Holder:
-		return Decision{Action: None, Reason: ReasonUnsteerable, Detail: p.fault}, decided
-	case e.Adoption.Selector == "":
-		return Decision{}, goOn
-	}
-	d, notes := e.steerTerm(), e.Lease.Annotations
-	d.Successors = e.successors(d)
-	marked := protocol.Steered(e.Lease) && notes[v1alpha1.SelectorAnnotation] == e.Adoption.Selector
-	if !marked || d.Action == None && notes[v1alpha1.SuccessorsAnnotation] != d.Successors {
-		d = Decision{Action: Steer, Reason: ReasonReserved, Successors: d.Successors}
-	}
-	for i := range e.Candidates {
-		if stable := e.Candidates[i].Observed.aliveSince.Add(probationBase); stable.After(e.Now) {
-			d.noLaterThan(stable)
-		}
-	}
-	return d, decided
+// steering is what was observed of the plain electors of a lease.
+type steering struct {
+	// since is when the Lease was first seen to be steered; zero if it never was.
+	since  time.Time
+	misfit misfit
 }
 
-func (e *evaluation) steerTerm() Decision {
-	l, holder, revoked := protocol.Read(e.Lease), e.candidate(e.holder), e.holder == v1alpha1.RevokedHolder
-	_, recorded := protocol.LastChange(e.Lease)
-	wait := Decision{Action: None, RevisitAt: e.claim.End()}
+// misfit is an identity that cannot be steered, and why.
+type misfit struct{ identity, fault string }
+
+// seeSteering looks for electors that cannot be steered. Call it before the tracker sees the change.
+func (o *Observations) seeSteering(lease *coordinationv1.Lease, now time.Time) {
+	if !protocol.Steered(o.Last) {
+		return
+	}
+	o.steering.since = cmp.Or(o.steering.since, now)
+	was, is, last := o.Tracker.Last, protocol.Read(lease), o.lastSteeredTerm()
 	switch {
-	case e.Adoption.Problem != "":
-		return Decision{Action: None, Reason: ReasonUnsteerable, Detail: e.Adoption.Problem}
-	case len(e.Candidates) == 0:
-		return Decision{Action: None, Reason: ReasonUnsteerable, Detail: "no Pod matches selector " + e.Adoption.Selector}
-	case e.holder == "", !e.Now.Before(e.claim.End()):
-		return e.vacate()
-	case revoked:
-		wait.Reason, wait.Candidate = ReasonEndOfTerm, protocol.PreferredOf(e.Lease)
-	case e.ranking.obstacle != nil:
-		return *e.ranking.obstacle
-	case !l.Renewal():
-		wait.Reason = ReasonAcquired
-	case !recorded && l.Acquired != 0:
-		return Decision{Action: Steer, Reason: ReasonAcquired}
-	case holder == nil:
-		wait.Reason = ReasonHolderNotCoordinated
-	case e.unavailable(holder.Candidate) != "":
-		wait.Reason, wait.Detail = ReasonAwaitingExit, "it "+holder.Inadmissible
-	default:
-		return e.steerHolder(holder)
+	case was.Holder == v1alpha1.RevokedHolder && is.Holder == last.Holder && now.Before(last.Stopped):
+		o.steering.misfit = misfit{is.Holder, "its elector ignores revocation"}
+	case is.Renewed != was.Renewed && lease.Annotations[v1alpha1.SelectorAnnotation] == "":
+		o.steering.misfit = misfit{is.Holder, "its elector drops annotations"}
 	}
-	return wait
 }
 
-func (e *evaluation) steerHolder(holder *Verdict) Decision {
-	d, _ := e.first([]rule{{26, (*evaluation).requestOver}, {7, (*evaluation).surpassed}, {6, (*evaluation).unsurpassed}})
-	if best := e.candidate(d.Candidate); d.Action == Revoke && !best.Requested && !emulatesOlder(best, holder) {
-		if until := latest(best.Observed.aliveSince, holder.Cordoned).Add(evictionGrace); e.Now.Before(until) {
-			return Decision{Action: None, Reason: ReasonAwaitingExit, Candidate: best.Name, RevisitAt: earliest(until, e.claim.End()),
-				Detail: "it yields to " + best.Name + " at " + protocol.Timestamp(until)}
-		}
+// lastSteeredTerm returns the last term, unless it ended before the lease was steered.
+func (o *Observations) lastSteeredTerm() protocol.Term {
+	if o.steering.since.IsZero() || o.LastTerm.Ended.Before(o.steering.since) {
+		return protocol.Term{}
 	}
-	return d
+	return o.LastTerm
 }
 
-// vacate decides once no claim is running. Left alone, electors notice that up to two polls apart, which is longer than a
-// reservation lasts.
-func (e *evaluation) vacate() Decision {
-	switch {
-	case e.holder == "", e.Observed.Basis == protocol.Unexplained:
-	case e.holder == v1alpha1.RevokedHolder:
-		return Decision{Action: Vacate, Reason: ReasonTermEnded}
-	case e.Lease.Annotations[v1alpha1.SuccessorsAnnotation] != "":
-		return Decision{Action: Vacate, Reason: ReasonExpired}
-	}
-	// A holder that has not been replaced may resume.
-	return Decision{Action: None, Reason: ReasonAwaitingAcquisition, RevisitAt: e.Now.Add(e.Settings.ElectionDuration)}
-}
-
-// successors returns the hosts of the first Pod that could follow, and of all that are as good; "" if that excludes nobody.
-func (e *evaluation) successors(d Decision) string {
-	if e.ranking.obstacle != nil {
-		return ""
-	}
-	renewed := e.claim.Seen
-	if protocol.HeldBy(e.Lease) == "" {
-		renewed = e.Observed.plain.renewed
-	}
-	groups := e.succession("", e.Now)
-	// The last holder's Pod follows itself only once it has restarted.
-	next := slices.DeleteFunc(slices.Concat(groups[:]...), func(c *Verdict) bool {
-		return c.Absent != "" || c.Name == e.lastHolder() && !c.Observed.aliveSince.After(renewed)
-	})
-	if len(next) == 0 {
+// successors returns the hosts of the first Pod that could follow, and of all that are as good; "" if that excludes no Pod.
+func (a adopted) successors(d Decision) string {
+	next := a.nextInLine()
+	if next == nil {
 		return ""
 	}
 	if d.Action == Revoke {
-		next[0] = e.candidate(d.Candidate)
+		next = a.candidate(d.Candidate)
 	}
 	var hosts []string
 	// A drained node's Pod is unknown for a moment while it is replaced.
-	excludes := len(e.drains()) > 0
-	for i := range e.ranking.verdicts {
-		if c := &e.ranking.verdicts[i]; c.Inadmissible == "" && merit(c, next[0]) <= 0 {
+	excludes := len(a.drains()) > 0
+	for i := range a.ranking.verdicts {
+		if c := &a.ranking.verdicts[i]; c.Inadmissible == "" && merit(c, next) <= 0 {
 			hosts = append(hosts, c.Pod.Hosts...)
 		} else {
 			excludes = true
@@ -152,20 +86,44 @@ func (e *evaluation) successors(d Decision) string {
 	return strings.Join(slices.Compact(hosts), ",")
 }
 
-// writeSteering completes a write to an adopted lease.
-func (d Decision) writeSteering(s *Snapshot, l *coordinationv1.Lease) {
-	protocol.Notes{v1alpha1.SelectorAnnotation: s.Adoption.Selector, v1alpha1.SuccessorsAnnotation: d.Successors}.Annotate(l)
+// nextInLine returns the best Pod that could follow the holder; nil if there is none.
+func (a adopted) nextInLine() *Verdict {
+	if !a.ranking.ordered() {
+		return nil
+	}
+	renewed := a.status.Since
+	if protocol.HeldBy(a.Lease) == "" {
+		renewed = a.Observed.lastSteeredTerm().Renewed
+	}
+	groups := a.succession(vacancy{}, a.Now)
+	for _, c := range slices.Concat(groups[:]...) {
+		// The last holder's Pod follows itself only once it has restarted.
+		spent := c.Name == a.lastHolder() && !c.Observed.aliveSince.After(renewed)
+		if c.Absent == "" && !spent {
+			return c
+		}
+	}
+	return nil
+}
+
+func (a adopted) write(d Decision, l *coordinationv1.Lease) {
+	if d.Action == EndRequest {
+		return
+	}
+	protocol.Notes{v1alpha1.SelectorAnnotation: a.Adoption.Selector, v1alpha1.SuccessorsAnnotation: d.Successors}.Annotate(l)
 	metav1.SetMetaDataLabel(&l.ObjectMeta, v1alpha1.SteeredLabel, "true")
 	l.Spec.Strategy = new(cmp.Or(d.Strategy, v1alpha1.OldestEmulationVersion))
-	switch was := protocol.Read(l); {
+	switch {
 	case d.Reason == ReasonUnadopted:
 		delete(l.Labels, v1alpha1.SteeredLabel)
 		l.Spec.Strategy, l.Spec.PreferredHolder = nil, nil
 	case d.Action == Vacate:
 		// The reservation counts from this stamp, and must not begin anew if the write is late.
-		was.Release(protocol.Stamp(earliest(s.Now, renewTimeOf(l).Add(was.Claim()+s.Observed.NotBefore().Sub(s.Observed.Claim.End()))).UnixMicro())).Apply(l)
+		overrun := a.Observed.NotBefore().Sub(a.Observed.Claim.End())
+		vacantSince := earliest(a.Now, renewTimeOf(l).Add(a.lease.Claim()+overrun))
+		a.lease.Release(protocol.Stamp(vacantSince.UnixMicro())).Apply(l)
 	case d.Reason == ReasonAcquired:
-		s.recordAcquisition(l)
+		a.noteAcquisition(l)
 	}
 	if protocol.HolderOf(l) != v1alpha1.RevokedHolder {
 		l.Spec.PreferredHolder = nil
@@ -173,17 +131,28 @@ func (d Decision) writeSteering(s *Snapshot, l *coordinationv1.Lease) {
 	}
 }
 
-// recordAcquisition writes what an appointment would have written along with the holder.
-func (s *Snapshot) recordAcquisition(l *coordinationv1.Lease) {
-	p, holder := s.Observed.plain, protocol.HolderOf(s.Lease)
-	c := protocol.Change{From: p.former, Why: string(cmp.Or(p.why, ReasonAcquired)), When: metav1.Time(*l.Spec.AcquireTime), Estimated: p.why != ReasonReleased}
-	if p.former != "" {
-		c.Leaderless.Duration = s.Observed.HolderSince.Sub(p.ended)
+// reasonsOfTerms say why a lease has a new holder, by how the last term ended.
+var reasonsOfTerms = map[protocol.Cause]Reason{
+	protocol.NoCause:        ReasonAcquired,
+	protocol.CauseReleased:  ReasonReleased,
+	protocol.CauseExpired:   ReasonExpired,
+	protocol.CauseTermEnded: ReasonTermEnded,
+}
+
+// noteAcquisition writes what an appointment would have written along with the holder.
+func (a adopted) noteAcquisition(l *coordinationv1.Lease) {
+	last := a.Observed.lastSteeredTerm()
+	c := protocol.Change{
+		From: last.Holder, Why: string(reasonsOfTerms[last.Cause]), When: metav1.Time(*l.Spec.AcquireTime), Estimated: last.Cause != protocol.CauseReleased,
+	}
+	if last.Holder != "" {
+		c.Leaderless.Duration = a.Observed.HolderSince.Sub(last.Stopped)
 	}
 	r := protocol.RequestOf(l.Annotations)
-	r.From = cmp.Or(s.podOf(r.From), s.Observed.releasedBy, holder)
-	c.Notes(holder, r).Annotate(l)
-	if p.why == ReasonTermEnded && r.From == s.Observed.releasedBy && r.To != "" && !r.FulfilledBy(holder) {
+	r.From = cmp.Or(a.nameOf(r.From), a.formerHolder(), a.named)
+	c.Notes(a.named, r).Annotate(l)
+	interrupted := last.Cause == protocol.CauseTermEnded && r.From == a.formerHolder()
+	if interrupted && r.To != "" && !r.FulfilledBy(a.named) {
 		// A request interrupts a leader only once.
 		r.Withdrawn().Annotate(l)
 	}

@@ -15,136 +15,138 @@
 package election
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// runOut implements rule 9 once the holder's claim has run out.
-func (e *evaluation) runOut() (Decision, outcome) {
-	switch {
-	case e.Now.Before(e.claim.End()):
-		return Decision{}, goOn
-	case e.Observed.Basis == protocol.Exited:
-		return e.elect(ReasonHolderExited), decided
-	case protocol.PreferredOf(e.Lease) != "", e.holder == v1alpha1.RevokedHolder:
-		return e.elect(ReasonTermEnded), decided
-	}
-	return e.elect(ReasonExpired), decided
+// vacancy is an election that is due, or is about to be (rule 9). Its names are "" for no candidate.
+type vacancy struct {
+	// reason and detail are those of its decisions.
+	reason Reason
+	detail string
+	// failed is an appointee that did not take up. It comes after all others but the one that is leaving.
+	failed string
+	// leaving is a holder that has released the lease or exited. It comes last.
+	leaving string
+	// overdue has had enough time to show itself, so the election does not wait for its answer.
+	overdue string
 }
 
-// beforeVacancy is the first half of rule 9: shortly before the claim runs out, it pings the candidates that might win,
-// so that the winner is known in time. Until then d stands.
-func (e *evaluation) beforeVacancy(claim protocol.Claim, d Decision) Decision {
-	end := claim.End()
-	start := end.Add(-min(claim.Duration/3, e.Settings.ElectionDuration))
+// elect appoints the winner of a vacancy, or finds out who is alive.
+func (e *evaluation) elect(v vacancy) Decision {
+	d := e.chooseWinner(v)
+	d.vacant = true
+	if d.Reason == v.reason {
+		d.Detail = v.detail
+	}
+	return d
+}
+
+func (e *evaluation) chooseWinner(v vacancy) Decision {
+	if ping := e.contenders(v, e.Now); len(ping) > 0 {
+		return Decision{Action: Ping, Reason: v.reason, Candidate: e.holder, Pings: ping, Undecided: true}
+	}
+	var silentHolder *Verdict
+	groups := e.succession(v, e.Now)
+	for _, c := range slices.Concat(groups[:]...) {
+		switch state := e.state(c, e.Now); {
+		case state == StateWaiting && c.Name == v.overdue:
+			silentHolder = c
+		case state == StateWaiting:
+			return e.awaitAck(c)
+		case state != StateAlive:
+		case silentHolder != nil && e.interrupted() && emulatesOlder(silentHolder, c):
+			// An outage may have kept it from renewing, and the version rule is worth the time that an answer takes.
+			return e.awaitAck(silentHolder)
+		default:
+			return e.appoint(c, v.reason)
+		}
+	}
+	return e.nobodyAlive()
+}
+
+func (e *evaluation) electAfterRelease() Decision {
+	// The Lease still names the holder if its release was disputed.
+	v := vacancy{reason: ReasonReleased, leaving: cmp.Or(e.holder, e.Observed.ReleasedBy()), overdue: e.holder}
+	if v.leaving == "" {
+		v.detail = "nobody holds the lease"
+	}
+	return e.elect(v)
+}
+
+// awaitVacancy waits for the claim to expire, for the reason that d gives.
+func (e *evaluation) awaitVacancy(d Decision) Decision {
+	return e.prepareElection(d, vacancy{reason: d.Reason})
+}
+
+// prepareElection pings the candidates that might win shortly before the claim expires, so that the winner is known in time. Until
+// then d stands.
+func (e *evaluation) prepareElection(d Decision, v vacancy) Decision {
+	end := e.status.NotBefore
+	start := end.Add(-min(end.Sub(e.status.Since)/3, e.Settings.ElectionDuration))
 	if e.Now.Before(start) {
 		d.noLaterThan(start)
 		return d
 	}
 	d.noLaterThan(end)
 	d.Undecided = true
-	why := d.Reason
-	if why == ReasonAwaitingTakeUp {
-		why = ReasonNotTakenUp
-	}
-	if ping := e.contenders(end, why); len(ping) > 0 {
-		if !d.Reason.known().awaitsEnd {
-			d.Reason = ReasonExpiring
-		}
-		return Decision{Action: Ping, Reason: d.Reason, Candidate: d.Candidate, Pings: ping, Undecided: true, RevisitAt: d.RevisitAt}
+	if ping := e.contenders(v, end); len(ping) > 0 {
+		return Decision{Action: Ping, Reason: v.reason, Candidate: d.Candidate, Pings: ping, Undecided: true, RevisitAt: d.RevisitAt}
 	}
 	return d
 }
 
-// succession returns the candidates that may be appointed at that time, best first, in three groups. Each is considered
-// only if nobody in those before it is alive. The second has an appointee that did not take up, and candidates that are doubted
-// (rule 23); the third has a holder that has just released the lease, since it is stopping or does not want it. An
-// operator may ask for any of them.
-func (e *evaluation) succession(why Reason, at time.Time) [3][]*Verdict {
-	var groups [3][]*Verdict
-	missed := why.known().missedTakeUp
-	for i := range e.ranking.best() {
-		c := &e.ranking.verdicts[i]
-		if at.Before(e.Observed.benchedUntil(c.Name)) {
-			continue
-		}
-		group := 0
+// The groups of a succession. Each is considered only if no candidate in those before it is alive.
+const (
+	inGoodStanding = iota
+	failedOrDoubted
+	leaving
+	groupCount
+)
+
+// succession returns the candidates that may be appointed at that time, best first within each group. An operator may ask for any of them.
+func (e *evaluation) succession(v vacancy, at time.Time) (groups [groupCount][]*Verdict) {
+	for c := range e.ranking.admitted {
+		group := inGoodStanding
 		switch {
+		case e.benched(c, at):
+			continue
 		case c.Requested:
-		case why == ReasonReleased && c.Name == e.releaser(), why == ReasonHolderExited && c.Name == e.holder:
-			group = 2
-		case missed && c.Name == e.holder, e.doubted(c, at):
-			group = 1
+		case c.Name == v.leaving:
+			group = leaving
+		case c.Name == v.failed, e.doubted(c, at):
+			group = failedOrDoubted
 		}
 		groups[group] = append(groups[group], c)
 	}
 	return groups
 }
 
-// releaser returns who has released the lease; "" if nobody has.
-func (e *evaluation) releaser() string {
-	if e.Observed.Dispute == protocol.Probing {
-		return e.holder
-	}
-	return e.Observed.releasedBy
-}
-
 // contenders returns the candidates to ping in order to know who wins at that time: all that rank above the first that
 // will then be alive.
-func (e *evaluation) contenders(at time.Time, why Reason) []string {
+func (e *evaluation) contenders(v vacancy, at time.Time) []string {
 	var ping []string
-	for _, group := range e.succession(why, at) {
-		open := false
+	for _, group := range e.succession(v, at) {
+		mayAnswer := false
 		for _, c := range group {
-			// The holder has had time to renew. If there is nobody else to wait for, the next group is pinged along
-			// with it.
-			others := c.Name != e.holder
-			switch e.state(c, at) {
-			case StateAlive:
+			state := e.state(c, at)
+			if state == StateAlive {
 				return ping
-			case StateRegistered:
-				ping = append(ping, c.Name)
-				open = open || others
-			case StateWaiting:
-				open = open || others
-			case StateSuspect:
 			}
+			if state == StateRegistered {
+				ping = append(ping, c.Name)
+			}
+			// The holder has had time to renew. If there is no other to wait for, the next group is pinged along with it.
+			mayAnswer = mayAnswer || state != StateSuspect && c.Name != e.holder
 		}
-		if open {
+		if mayAnswer {
 			return ping
 		}
 	}
 	return ping
-}
-
-// elect appoints the winner of a vacancy, or finds out who is alive (rule 9).
-func (e *evaluation) elect(why Reason) Decision {
-	if ping := e.contenders(e.Now, why); len(ping) > 0 {
-		return Decision{Action: Ping, Reason: why, Candidate: e.holder, Pings: ping, Undecided: true}
-	}
-	var silentHolder *Verdict
-	for _, group := range e.succession(why, e.Now) {
-		for _, c := range group {
-			switch e.state(c, e.Now) {
-			case StateAlive:
-				if silentHolder != nil && e.interrupted() && emulatesOlder(silentHolder, c) {
-					// An outage may have kept it from renewing, and the version rule is worth the time that an answer takes.
-					return e.awaitAck(silentHolder)
-				}
-				return e.appoint(c.Candidate, why)
-			case StateWaiting:
-				if c.Name != e.holder || !why.known().hadItsTime && e.Observed.Dispute != protocol.Probing {
-					return e.awaitAck(c)
-				}
-				// It has had enough time to show itself.
-				silentHolder = c
-			case StateSuspect, StateRegistered:
-			}
-		}
-	}
-	return e.nobodyAlive()
 }
 
 func (e *evaluation) awaitAck(c *Verdict) Decision {
@@ -159,9 +161,8 @@ func (s *Snapshot) interrupted() bool {
 // nobodyAlive keeps pinging, with back-off, so that a lease whose candidates were all cut off for a while gets a leader
 // when they are back. As long as anybody else can lead, suspects are left alone (rule 12).
 func (e *evaluation) nobodyAlive() Decision {
-	d := Decision{Action: None, Reason: ReasonNobodyAlive}
-	for i := range e.ranking.best() {
-		c := &e.ranking.verdicts[i]
+	d := waiting(ReasonNobodyAlive)
+	for c := range e.ranking.admitted {
 		if until := e.Observed.benchedUntil(c.Name); e.Now.Before(until) {
 			if d.Detail == "" {
 				d.Candidate, d.Detail = c.Name, "does not take up, and is appointed again at "+protocol.Timestamp(until)
@@ -171,9 +172,11 @@ func (e *evaluation) nobodyAlive() Decision {
 		}
 		next := c.Observed.Pinged.Add(rePingDelay(e.Settings, c.Observed))
 		if c.Observed.failures > 0 {
-			if next = c.Observed.retryAt(); next.IsZero() {
-				continue
-			}
+			next = c.Observed.retryAt()
+		}
+		if next.IsZero() {
+			// Its ping is being retried.
+			continue
 		}
 		if e.Now.Before(next) {
 			d.noLaterThan(next)

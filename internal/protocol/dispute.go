@@ -32,15 +32,13 @@ const (
 // minProbe is the least time that a holder is given to renew a restored Lease.
 const minProbe = 2 * time.Second
 
-// MayBeStale reports whether a release has none of the marks that tie it to the term that it ends.
-func (t *Tracker) MayBeStale(release Lease) bool { return !release.keepsTerm(t.Held) }
-
-// DisputeRelease records a release that the observer does not believe.
-func (t *Tracker) DisputeRelease(release Lease, now time.Time) {
-	claim, toldToYield := t.Claim, t.Held.Preferred != ""
+// dispute records a release that the observer does not believe.
+func (t *Tracker) dispute(release Lease, now time.Time) {
+	claim, stoppedRenewing := t.Claim, t.Held.Preferred != ""
 	t.Record(Unexplained, release, now)
-	if t.Dispute = Disputed; toldToYield {
-		// The holder had stopped renewing, so no renewal was missed.
+	t.Dispute = Disputed
+	if stoppedRenewing {
+		// So no renewal was missed.
 		t.Claim = claim
 	}
 }

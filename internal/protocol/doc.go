@@ -16,6 +16,6 @@
 // holds, what an appointment, a renewal and a release look like, and how terms are numbered. The cores of both sides,
 // internal/election and internal/candidacy, decide by it, so that neither can read a Lease in a way of its own.
 //
-// It decides nothing and keeps no state: who has a claim depends on what each side has seen over time. The rules that
+// It decides nothing. Its trackers are the only code that computes when a claim ends, and which phase a lease is in. The rules that
 // it cites are those of docs/concepts/protocol.md.
 package protocol

@@ -110,12 +110,18 @@ func (t *Tracker) Classify(l Lease, now time.Time) Event {
 		return Unchanged
 	case l.renews(last), l.renews(held):
 		return Renewed
-	case l.Releases(held) && l.Releases(last) && last.Holder == held.Holder && (l.keepsTerm(held) || !t.Contested(now)):
+	case t.releasedByHolder(l, now):
 		return Released
 	case l.Holder != "" && (!held.Exists || t.beginsTerm(l)):
 		return Acquired
 	}
 	return Unexplained
+}
+
+// releasedByHolder reports whether l is a release, in one write, that no former holder can have written.
+func (t *Tracker) releasedByHolder(l Lease, now time.Time) bool {
+	inOneWrite := l.Releases(t.Held) && l.Releases(t.Last) && t.Last.Holder == t.Held.Holder
+	return inOneWrite && (l.keepsTerm(t.Held) || !t.Contested(now))
 }
 
 // beginsTerm reports whether l has the marks that one of the known electors leaves when it takes a lease.
@@ -131,8 +137,10 @@ func (t *Tracker) beginsTerm(l Lease) bool {
 		return l.Transitions == 0 && l.Acquired == l.Renewed
 	}
 	// Neither the in-tree coordinator nor a revocation counts a transition.
-	return l.Transitions == held.Transitions && (l.Holder != held.Holder || l.Renewed > held.Renewed) &&
-		(l.Appointment() || l.Acquired == 0 || l.Duration == InTreeTakeUp || l.Holder == v1alpha1.RevokedHolder)
+	movesOn := l.Holder != held.Holder || l.Renewed > held.Renewed
+	byInTree := l.Acquired == 0 || l.Duration == InTreeTakeUp
+	byCoordinator := l.Appointment() || byInTree || l.Holder == v1alpha1.RevokedHolder
+	return l.Transitions == held.Transitions && movesOn && byCoordinator
 }
 
 // See records that the Lease is now l, and returns what that means. Versions must be given in order; some may be missing.
@@ -145,8 +153,11 @@ func (t *Tracker) See(l Lease, now time.Time) Event {
 // Record is See for an observer that knows the event: it has written l itself, or has only just begun to watch.
 func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	t.correctMistyped(l, now)
-	explained := event != Unexplained && (event != Unchanged || l.sameClaim(t.Held) || l.staysVacant(t.Held))
-	if explained && l.Holder != "" && t.Held.Holder != "" && l.Holder != t.Held.Holder && !(event == Appointed && l.HandedOver) {
+	asHeld := l.sameClaim(t.Held) || l.staysVacant(t.Held)
+	explained := event != Unexplained && (event != Unchanged || asHeld)
+	replacesHolder := l.Holder != "" && t.Held.Holder != "" && l.Holder != t.Held.Holder
+	handedOver := event == Appointed && l.HandedOver
+	if explained && replacesHolder && !handedOver {
 		t.contest(now.Add(max(t.Claim.Duration, t.HolderDuration)))
 	}
 	switch event {
@@ -156,7 +167,8 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 		t.extend(now, max(l.Claim(), cmp.Or(t.MinClaim, DefaultClaim)))
 		t.contest(now.Add(cmp.Or(t.MinClaim, DefaultClaim)))
 	case Renewed, Acquired:
-		if event == Renewed && t.Basis == Found && t.TrustStamps && l.uncontested(t.Wait()) {
+		foundHolderRenews := event == Renewed && t.Basis == Found
+		if foundHolderRenews && t.TrustStamps && l.uncontested(t.Wait()) {
 			t.ContestedUntil = time.Time{}
 		}
 		if event == Renewed && (t.Basis == Appointed || t.Basis == Found) {
@@ -175,28 +187,33 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	}
 	t.followDispute(event, l, now)
 	if explained {
-		if event != Unchanged {
-			t.Pace, t.ToldToYield = t.Pace.after(t.Held, l), false
-		}
-		t.ToldToYield = t.ToldToYield || l.Preferred != ""
-		t.Held, t.Claim.Holder = l, l.Holder
-		if event != Unchanged && l.Renewal() && l.Holder != v1alpha1.RevokedHolder && l.Duration > 0 && l.Duration <= MistypedClaim {
-			t.HolderDuration = l.Duration
-		}
+		t.hold(l, event)
 	}
 	t.Basis, t.Last, t.Transitions = cmp.Or(event, t.Basis), l, max(t.Transitions, l.Transitions)
 }
 
-// Revoked records the observer's own revocation. That was a compare-and-swap on the last renewal, so the claim still counts from then.
-func (t *Tracker) Revoked(l Lease, now time.Time) {
-	seen, end := t.Claim.Seen, t.NotBeforeIfRevoked()
-	t.Record(Acquired, l, now)
-	t.Claim.Seen, t.Claim.Duration = seen, end.Sub(seen)
+// hold makes l the last state that was explained.
+func (t *Tracker) hold(l Lease, event Event) {
+	if event != Unchanged {
+		t.Pace, t.ToldToYield = t.Pace.after(t.Held, l), false
+		if l.statesHolderDuration() {
+			t.HolderDuration = l.Duration
+		}
+	}
+	t.Held, t.Claim.Holder, t.ToldToYield = l, l.Holder, t.ToldToYield || l.Preferred != ""
+}
+
+// statesHolderDuration reports whether the duration is one that the holder itself wrote, and meant.
+func (l Lease) statesHolderDuration() bool {
+	plausible := l.Duration > 0 && l.Duration <= MistypedClaim
+	return l.Renewal() && l.Holder != v1alpha1.RevokedHolder && plausible
 }
 
 // Exit ends the claim of a holder that is proven dead, unless that may also stand for somebody else's.
 func (t *Tracker) Exit(now time.Time) bool {
-	if t.Basis != Renewed || !t.Last.Exists || !now.Before(t.NotBefore()) || now.Before(t.DoubtedSince.Add(2*t.Wait())) {
+	renewing := t.Basis == Renewed && t.Last.Exists && now.Before(t.NotBefore())
+	recentlyDoubted := now.Before(t.DoubtedSince.Add(2 * t.Wait()))
+	if !renewing || recentlyDoubted {
 		return false
 	}
 	t.Basis, t.Claim.Duration = Exited, now.Sub(t.Claim.Seen)
@@ -242,7 +259,8 @@ func (t *Tracker) contest(until time.Time) {
 
 // uncontested reports whether a plain elector's own stamps show that it had no predecessor within that time.
 func (l Lease) uncontested(within time.Duration) bool {
-	return l.Token == "" && l.Acquired != 0 && (l.Transitions == 0 || int64(l.Renewed-l.Acquired) > within.Microseconds())
+	plain := l.Token == "" && l.Acquired != 0
+	return plain && (l.Transitions == 0 || int64(l.Renewed-l.Acquired) > within.Microseconds())
 }
 
 // correctMistyped lets anybody shorten a claim that is longer than any holder means it to be.
@@ -259,24 +277,27 @@ func (t *Tracker) correctMistyped(l Lease, now time.Time) {
 // appointedOn reports whether l is an appointment that was based on that very version. A plain elector that acquires the lease after an
 // appointment keeps its token, so the token alone does not show it.
 func (l Lease) appointedOn(before Lease) bool {
-	newToken := l.Token != before.Token && l.TokenNumber() != 0
-	return l.Appointment() && !l.Taken && newToken && l.TokenNumber() == before.Version
+	basedOnIt := l.Token != before.Token && l.TokenNumber() != 0 && l.TokenNumber() == before.Version
+	return l.Appointment() && !l.Taken && basedOnIt
 }
 
 // sameClaim reports whether two states of a Lease make the same claim.
 func (l Lease) sameClaim(other Lease) bool {
-	return l.Exists && other.Exists && l.Holder == other.Holder && l.Renewed == other.Renewed && l.Duration == other.Duration
+	same := l.Holder == other.Holder && l.Renewed == other.Renewed && l.Duration == other.Duration
+	return l.Exists && other.Exists && same
 }
 
 func (l Lease) staysVacant(before Lease) bool {
-	return l.Exists && l.Holder == "" && before.Holder == "" &&
-		(!before.Exists || l.Transitions <= before.Transitions && l.TokenNumber() <= before.TokenNumber())
+	bothEmpty := l.Holder == "" && before.Holder == ""
+	termInBetween := before.Exists && (l.Transitions > before.Transitions || l.TokenNumber() > before.TokenNumber())
+	return l.Exists && bothEmpty && !termInBetween
 }
 
 func (l Lease) renews(before Lease) bool {
 	// An appointment was stamped by another's clock.
-	return l.Renewal() && l.Holder == before.Holder && !l.predates(before) &&
-		(l.Renewed > before.Renewed || before.Appointment() && l.Renewed != before.Renewed)
+	moved := l.Renewed > before.Renewed || before.Appointment() && l.Renewed != before.Renewed
+	sameTerm := l.Holder == before.Holder && !l.predates(before)
+	return l.Renewal() && sameTerm && moved
 }
 
 // predates reports whether l is of an earlier term, since tokens only grow.

@@ -369,7 +369,7 @@ func decideAsVacant(s *election.Snapshot) election.Decision {
 
 func takeHolderForAppointee(s *election.Snapshot) {
 	if c := s.Observed.Claim; c.Holder != "" && s.Observed.Appointment == nil {
-		s.Observed.Appointment = &election.Appointment{Holder: c.Holder, RenewTime: time.UnixMicro(int64(s.Observed.Held.Renewed)), Count: 1}
+		s.Observed.Appointment = &protocol.Appointment{Holder: c.Holder, Count: 1}
 	}
 }
 

@@ -102,7 +102,7 @@ func (l *Ledger) seeLeaseMissing(key types.NamespacedName, version uint64, now t
 		return
 	}
 	of.Lease = nil
-	of.observed.SeeDeleted(now, true)
+	of.observed.SeeDeleted(true, now)
 	l.changed(key, of, now)
 }
 
@@ -141,7 +141,7 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 	l.newest = max(l.newest, version)
 	if s.deleted {
 		of.Lease = nil
-		of.observed.SeeDeleted(now, s.missed)
+		of.observed.SeeDeleted(s.missed, now)
 		l.changed(key, of, now)
 		l.sweep(now)
 		return

@@ -42,10 +42,11 @@ func States() []State {
 // state returns the state that an admissible candidate will have at that time if it gives no further sign of life.
 func (e *evaluation) state(c *Verdict, at time.Time) State {
 	o := c.Observed
+	recent := at.Sub(o.Moved) <= e.Settings.ElectionDuration || e.Observed.Answered(o)
 	switch {
 	case c.Absent != "":
 		return StateSuspect
-	case o.Pinged.IsZero() && !o.Moved.IsZero() && (at.Sub(o.Moved) <= e.Settings.ElectionDuration || e.Observed.Answered(o)):
+	case o.Pinged.IsZero() && !o.Moved.IsZero() && recent:
 		return StateAlive
 	case o.Pinged.IsZero():
 		return StateRegistered
@@ -60,30 +61,28 @@ func (e *evaluation) state(c *Verdict, at time.Time) State {
 	return StateWaiting
 }
 
+// present reports whether a candidate, which may be nil, is admissible and has left no ping unanswered.
+func (e *evaluation) present(c *Verdict) bool {
+	return c != nil && c.Inadmissible == "" && e.state(c, e.Now) != StateSuspect
+}
+
 // pingSilent pings every registered candidate, admissible or not, that has been silent for half its TTL (rule 14). The
 // dead are then noticed before their TTL ends, and the living are not taken for dead. While a lease was paused, TTLs
 // may have ended; those candidates count again once they answer. Suspects have been pinged already, and are pinged
 // again only while nobody could lead.
-func (e *evaluation) pingSilent() (Decision, outcome) {
-	if e.blockedBy(ReasonInTree) != nil {
-		// The in-tree coordinator pings them itself.
-		return Decision{}, goOn
-	}
-	d := Decision{Action: Ping, Reason: ReasonCandidateDead}
+func (e *evaluation) pingSilent() Decision {
+	d := waiting(ReasonCandidateDead)
 	for i := range e.ranking.verdicts {
 		v := &e.ranking.verdicts[i]
 		if due := e.pingDue(v); due.IsZero() || e.Now.Before(due) {
 			continue
 		}
-		d.Pings = append(d.Pings, v.Name)
+		d.Action, d.Pings = Ping, append(d.Pings, v.Name)
 		if e.fresh(v.Candidate) {
 			d.Reason = ReasonCandidateTTL
 		}
 	}
-	if len(d.Pings) == 0 {
-		return Decision{}, goOn
-	}
-	return d, decided
+	return d
 }
 
 // pingDue returns when rule 14 pings the candidate; zero for never.
@@ -102,13 +101,18 @@ func (e *evaluation) pingDue(v *Verdict) time.Time {
 			due = o.failed.Add(rePingMax)
 		}
 		return due
-	case e.ranking.admissible == 0 && v.IneligibleAt(e.Now) == "" && !e.fresh(v.Candidate) && !e.collectable(v):
+	case e.ranking.admissible == 0 && e.onlyStale(v) && !e.collectable(v):
 		// If it is up to us to collect the dead, rule 16 pings them, and stops at some point. So do these pings.
 		if due := o.Pinged.Add(rePingDelay(e.Settings, o)); due.Before(o.lastSign().Add(2 * e.Settings.CandidateTTL)) {
 			return due
 		}
 	}
 	return time.Time{}
+}
+
+// onlyStale reports whether an answer to a ping would make the candidate admissible again.
+func (e *evaluation) onlyStale(v *Verdict) bool {
+	return v.IneligibleAt(e.Now) == "" && !e.fresh(v.Candidate)
 }
 
 // rePingDelay returns how long to wait before a suspect is pinged again (rule 12).
@@ -120,28 +124,26 @@ func rePingDelay(settings *Settings, o CandidateObservations) time.Duration {
 // of life since another candidate joined (rule 15). A process that restarts leaves a registration behind under its
 // former name, often one that ranks high. Pinging it now keeps it from delaying the next election. The next in order is
 // pinged only if the first does not answer, so that a join costs about one ping however many candidates there are.
-func (e *evaluation) pingSuccessor() (Decision, outcome) {
-	if e.ranking.obstacle != nil {
-		return Decision{}, goOn
+func (e *evaluation) pingSuccessor() Decision {
+	d := waiting(ReasonCandidateJoined)
+	if !e.ranking.ordered() {
+		return d
 	}
 	var joined time.Time
-	for i := range e.ranking.best() {
-		if o := e.ranking.verdicts[i].Observed; !o.Initial {
-			joined = latest(joined, o.Seen)
+	for c := range e.ranking.admitted {
+		if !c.Observed.Initial {
+			joined = latest(joined, c.Observed.Seen)
 		}
 	}
-	for i := range e.ranking.best() {
-		c := &e.ranking.verdicts[i]
-		if c.Name == e.holder || e.Now.Before(e.Observed.benchedUntil(c.Name)) {
+	for c := range e.ranking.admitted {
+		state := e.state(c, e.Now)
+		if c.Name == e.holder || e.benched(c, e.Now) || state == StateSuspect {
 			continue
 		}
-		switch state := e.state(c, e.Now); {
-		case state == StateSuspect:
-			continue
-		case state == StateWaiting, !c.Observed.lastSign().Before(joined):
-			return Decision{}, goOn
+		if state != StateWaiting && c.Observed.lastSign().Before(joined) {
+			d.Action, d.Pings = Ping, []string{c.Name}
 		}
-		return Decision{Action: Ping, Reason: ReasonCandidateJoined, Pings: []string{c.Name}}, decided
+		break
 	}
-	return Decision{}, goOn
+	return d
 }

@@ -102,18 +102,18 @@ func TestFencingToken(t *testing.T) {
 	held := leaseOf("a", at(-5), at(-5), 5)
 	held.Annotations = map[string]string{v1alpha1.FencingTokenAnnotation: "7"}
 	bare := leaseOf("a", at(-5), at(-5), 5)
-	outstanding := &Appointment{Holder: "a", RenewTime: at(-5), Count: 1}
+	outstanding := &protocol.Appointment{Holder: "a", Count: 1}
 	tests := []struct {
 		name        string
 		lease       *coordinationv1.Lease
-		appointment *Appointment
+		appointment *protocol.Appointment
 		want        string
 	}{
 		{"a new lease", nil, nil, "42"},
 		{"the same, appointed again without taking up", held, outstanding, "7"},
 		{"the same, whose token was lost", bare, outstanding, "42"},
 		{"the same, after a term of its own", held, nil, "42"},
-		{"another", held, &Appointment{Holder: "b"}, "42"},
+		{"another", held, &protocol.Appointment{Holder: "b"}, "42"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -121,7 +121,7 @@ func TestFencingToken(t *testing.T) {
 			if tt.name == "another" {
 				candidate = "c"
 			}
-			s := &Snapshot{Now: at(0), Key: key, Lease: tt.lease, Observed: &Observations{Appointment: tt.appointment}}
+			s := &Snapshot{Now: at(0), Key: key, Lease: tt.lease, Observed: &Observations{CoordinatorTracker: protocol.CoordinatorTracker{Appointment: tt.appointment}}}
 			if got := appointment(candidate).Write(s, "42").Annotations[v1alpha1.FencingTokenAnnotation]; got != tt.want {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}

@@ -1,0 +1,157 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package election
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// absence is a Pod that let its own claim expire, or a reservation lapse. It lasts until the Pod acquires the lease or its container
+// starts again: a revocation ends a healthy process, so it is tried only once (rule 28).
+type absence struct {
+	Pod string `json:"pod"`
+	// Started is when its container had started, by the kubelet's clock.
+	Started time.Time `json:"started"`
+	At      time.Time `json:"at"`
+}
+
+func absenceOf(c *Candidate, now time.Time) absence {
+	return absence{Pod: c.Name, Started: c.Renewed.UTC(), At: second(now)}
+}
+
+// of reports whether it is about the present container of the Pod.
+func (a absence) of(c *Candidate) bool { return a.Pod == c.Name && a.Started.Equal(c.Renewed) }
+
+// absenceOf returns the absence of the Pod's present container, if it has one.
+func (r *record) absenceOf(c *Candidate) (_ absence, found bool) {
+	if i := slices.IndexFunc(r.Absences, func(a absence) bool { return a.of(c) }); i >= 0 {
+		return r.Absences[i], true
+	}
+	return absence{}, false
+}
+
+func (a adopted) absent(v *Verdict) string {
+	if v.Name == a.named {
+		return ""
+	}
+	holder := a.candidate(a.lastHolder())
+	absence, wasAbsent := a.Observed.absenceOf(v.Candidate)
+	switch {
+	case v.Pod.NodeLost:
+		return "is on a node that is not ready"
+	case wasAbsent && !precedes(absence.At, latest(a.drainedSince(holder), a.Observed.requestedSince)):
+		return "did not compete for the lease at " + protocol.Timestamp(absence.At) + ", and has not restarted since"
+	case holder != nil && v.Pod.Program != holder.Pod.Program && a.request.To != v.Name:
+		return "runs another program than " + holder.Name
+	}
+	return ""
+}
+
+func (a adopted) judge(d Decision, r *record) {
+	if d.Reason == ReasonAcquired {
+		won := a.acquisition()
+		a.judgeAbsences(won, r)
+		a.judgeTerms(won, r)
+		return
+	}
+	a.judgeHandOff(d, r)
+	if next := a.member(d.Candidate); d.Action == Revoke && next != nil {
+		r.RevokedFor = absenceOf(next, a.Now)
+	}
+}
+
+// acquisition is how the holder of an adopted lease came to lead.
+type acquisition struct {
+	// last is the term before, and former its Pod; "" if that is not known.
+	last   protocol.Term
+	former string
+	// reserved are the hosts for which the lease was reserved, and lapsed is set if the holder is not among them.
+	reserved []string
+	lapsed   bool
+	// witnessed is set if the coordinator saw all of it. An outage makes a claim expire and a reservation lapse, through no fault of a Pod.
+	witnessed bool
+}
+
+func (a adopted) acquisition() acquisition {
+	won := acquisition{last: a.Observed.lastSteeredTerm(), former: a.formerHolder()}
+	won.reserved = strings.Split(a.Lease.Annotations[v1alpha1.SuccessorsAnnotation], ",")
+	won.lapsed = !slices.Contains(won.reserved, a.named)
+	won.witnessed = won.former != "" && !a.Observed.Interrupted.After(won.last.Renewed)
+	return won
+}
+
+// missedTurn reports whether the Pod was seen to let its reservation lapse.
+func (won acquisition) missedTurn(c *Candidate) bool {
+	hadTurn := c.Name != won.former && slices.Contains(won.reserved, c.Name)
+	return won.witnessed && won.lapsed && hadTurn
+}
+
+// judgeAbsences enters which Pods did not compete, and forgets those that have restarted or are gone.
+func (a adopted) judgeAbsences(won acquisition, r *record) {
+	var absences []absence
+	for i := range a.members {
+		c := &a.members[i]
+		earlier, wasAbsent := r.absenceOf(c)
+		// Both stamps are by the clock of its node.
+		letExpire := c.Name == won.former && won.last.Cause == protocol.CauseExpired && c.Renewed.UnixMicro() < int64(won.last.Stamp)
+		letLapse := won.missedTurn(c) && !c.Observed.aliveSince.After(won.last.Stopped)
+		revokedInVain := won.lapsed && r.RevokedFor.of(c)
+		switch {
+		case c.Name == a.named, c.Renewed.IsZero():
+		case letExpire, letLapse, revokedInVain:
+			absences = append(absences, absenceOf(c, a.Now))
+		case wasAbsent:
+			absences = append(absences, earlier)
+		}
+	}
+	slices.SortFunc(absences, func(a, b absence) int { return cmp.Compare(a.Pod, b.Pod) })
+	r.Absences, r.RevokedFor = absences, absence{}
+}
+
+// judgeTerms enters how the last term has ended, and who has let a reservation lapse (rule 23).
+func (a adopted) judgeTerms(won acquisition, r *record) {
+	t, last := r.Trial, won.last
+	r.Trial = trial{}
+	if !won.witnessed {
+		return
+	}
+	served, failed := last.Stopped.Sub(last.Began), last.Cause == protocol.CauseExpired
+	if served >= longTerm || served >= fullTerm && !failed {
+		r.clear(a.originOf(won.former))
+	}
+	if failed {
+		r.fail(a.originOf(won.former), expired, a.Now)
+	} else if t.Candidate == won.former && served < fullTerm {
+		r.fail(t.origin, stoppedEarly, a.Now)
+	}
+	for _, name := range won.reserved {
+		if c := a.member(name); c != nil && won.missedTurn(c) {
+			r.fail(a.originOf(name), notTakenUp, a.Now)
+		}
+	}
+	switch {
+	case last.Cause != protocol.CauseTermEnded, t.Candidate == "":
+	case !won.lapsed:
+		r.Trial = trial{a.originOf(a.named), t.At, t.From}
+	case t.Candidate != a.named && !slices.Contains(won.reserved, t.Candidate):
+		r.fail(t.origin, stoppedEarly, a.Now)
+	}
+}

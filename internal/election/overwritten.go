@@ -1,0 +1,42 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package election
+
+import (
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// maxRestores is how many times in a row a lease is restored for a holder that does not renew it. The client that overwrites
+// the lease may do so every time, as may an admission webhook.
+const maxRestores = 3
+
+// overwritten restores a Lease that was deleted or edited under its holder. If that would not help, it waits for the claim to
+// expire (rules 13 and 18).
+func (e *evaluation) overwritten() Decision {
+	why := ReasonOverwritten
+	switch e.status.Cause {
+	case protocol.CauseDeleted:
+		why = ReasonLeaseDeleted
+	case protocol.CauseContested:
+		why = ReasonContested
+	}
+	// A plain elector restores its lease itself at its next renewal.
+	plain := e.candidate(e.holder) == nil && e.holder != v1alpha1.RevokedHolder
+	if plain || e.Observed.restores >= maxRestores {
+		return e.awaitVacancy(waiting(why))
+	}
+	return Decision{Action: Restore, Reason: why}
+}

@@ -1,0 +1,203 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+// CoordinatorTracker is a Tracker for an observer that also writes the Lease for others. It says which phase the lease is in; see
+// Status. The zero value has seen nothing.
+type CoordinatorTracker struct {
+	Tracker
+	// Appointment is the last one, while it is not taken up.
+	Appointment *Appointment
+	// HolderSince is when the present holder was first seen.
+	HolderSince time.Time
+	// LastTerm is that of the last holder that the Lease stopped naming.
+	LastTerm Term
+	// LastRelease is the last one that was believed.
+	LastRelease Release
+
+	certainty certainty
+}
+
+// Appointment is an appointment that has not been taken up.
+type Appointment struct {
+	Holder string
+	// Count is how many times in a row this candidate was appointed without taking up.
+	Count int
+	// Foreign is set if the former holder or another coordinator wrote it.
+	Foreign bool
+}
+
+// Term is a holder's time in office, as the Lease has shown it. Plain electors write nothing else about it.
+type Term struct {
+	Holder string
+	// Cause is how it ended: CauseReleased, CauseTermEnded or CauseExpired.
+	Cause Cause
+	// Began and Renewed are when the holder was first and last seen to lead, Stopped when it has probably stopped working, and Ended
+	// when the Lease no longer named it.
+	Began, Renewed, Stopped, Ended time.Time
+	// Stamp is its last renewTime, by the clock of its node.
+	Stamp Stamp
+}
+
+// Release says which holder released a lease, and when that was seen.
+type Release struct {
+	By string
+	At time.Time
+}
+
+// certainty says whether Claim.Holder is known to be the only one that may be working.
+type certainty uint8
+
+const (
+	certain certainty = iota
+	// pendingDeletion: a read found no Lease, and the watch may still show everything up to the deletion.
+	pendingDeletion
+	uncertain
+)
+
+// Circumstances are what a coordinator knows about a change, apart from the Lease.
+type Circumstances struct {
+	// JustStarted is set if it has only just begun to watch.
+	JustStarted bool
+	// ExpectsStaleRelease is set while a holder that lost the lease by force may still release it.
+	ExpectsStaleRelease bool
+}
+
+// Certain reports whether Claim.Holder is the only process that may be working. Only then may a Lease be restored for it.
+func (t *CoordinatorTracker) Certain() bool { return t.certainty == certain }
+
+// ReleasedBy returns who has released the lease; "" if it has had another holder since, or none did.
+func (t *CoordinatorTracker) ReleasedBy() string {
+	if t.Claim.Holder != "" {
+		return ""
+	}
+	return t.LastRelease.By
+}
+
+// See records that the Lease is now l, whoever wrote it, and returns what that means (rule 18).
+func (t *CoordinatorTracker) See(l Lease, c Circumstances, now time.Time) Event {
+	event, before := t.Classify(l, now), t.Tracker
+	if c.JustStarted && !t.Held.Exists && l.Holder != "" {
+		event = Found
+	}
+	if event == Unexplained && t.mayHaveChangedHands(l, now) {
+		t.certainty = uncertain
+	}
+	if event == Released && c.ExpectsStaleRelease && !l.keepsTerm(t.Held) {
+		event = Unexplained
+		t.dispute(l, now)
+	} else {
+		t.Record(event, l, now)
+	}
+	t.follow(event, &before, now)
+	return event
+}
+
+// SeeDeleted records that the Lease no longer exists. The claim on it continues. missed says that events may have been
+// missed before the deletion.
+func (t *CoordinatorTracker) SeeDeleted(missed bool, now time.Time) {
+	t.Tracker.See(Lease{}, now)
+	switch {
+	case missed:
+		t.Gap(now)
+		t.certainty, t.Appointment = max(t.certainty, pendingDeletion), nil
+	case t.certainty == pendingDeletion:
+		t.certainty = certain
+	}
+}
+
+// Appointed records the observer's own appointment.
+func (t *CoordinatorTracker) Appointed(l Lease, now time.Time) Event {
+	appointment, before := Appointment{Holder: l.Holder, Count: 1}, t.Tracker
+	if last := t.Appointment; last != nil && last.Holder == l.Holder {
+		appointment.Count += last.Count
+	}
+	t.Record(Appointed, l, now)
+	t.follow(Appointed, &before, now)
+	t.Appointment = &appointment
+	return Appointed
+}
+
+// Vacated records that the observer has removed a holder whose claim had ended.
+func (t *CoordinatorTracker) Vacated(l Lease, now time.Time) Event {
+	before := t.Tracker
+	t.Record(Released, l, now)
+	t.follow(Released, &before, now)
+	return Released
+}
+
+// Revoked records the observer's own revocation. That was a compare-and-swap on the last renewal, so the claim still counts from then.
+func (t *CoordinatorTracker) Revoked(l Lease, now time.Time) Event {
+	before := t.Tracker
+	t.Record(Acquired, l, now)
+	t.Claim.Seen, t.Claim.Duration = before.Claim.Seen, before.NotBeforeIfRevoked().Sub(before.Claim.Seen)
+	t.follow(Acquired, &before, now)
+	return Acquired
+}
+
+// mayHaveChangedHands reports whether an unexplained state may hide a new holder.
+func (t *CoordinatorTracker) mayHaveChangedHands(l Lease, now time.Time) bool {
+	// API servers may list late.
+	onlyFound := t.Basis == Found
+	handedOver := t.Held.Preferred != "" && t.Held.Holder != v1alpha1.RevokedHolder && l.Holder != t.Claim.Holder
+	expired := !now.Before(t.Claim.End())
+	countedTransition := l.Renewed != t.Held.Renewed && l.Transitions > t.Held.Transitions
+	mayHaveSuccessor := handedOver || expired || countedTransition
+	return !t.Certain() || onlyFound || mayHaveSuccessor
+}
+
+// follow updates what depends on an event that has just been recorded. before is the tracker as it was until then.
+func (t *CoordinatorTracker) follow(event Event, before *Tracker, now time.Time) {
+	if was := before.Last.Holder; was != "" && was != v1alpha1.RevokedHolder && was != t.Last.Holder {
+		t.LastTerm = before.endTerm(t.HolderSince, t.Last.Holder, now)
+	}
+	switch event {
+	case Unchanged:
+	case Unexplained:
+		t.Appointment = nil
+	case Appointed:
+		t.Appointment, t.certainty = &Appointment{Holder: t.Last.Holder, Count: 1, Foreign: true}, certain
+	default:
+		t.Appointment, t.certainty = nil, certain
+	}
+	switch {
+	case event == Released:
+		t.LastRelease = Release{By: before.Claim.Holder, At: now}
+	case t.Claim.Holder != before.Claim.Holder:
+		t.HolderSince = now
+	}
+}
+
+// endTerm returns the term of the last holder, now that the Lease names the next.
+func (t *Tracker) endTerm(began time.Time, next string, now time.Time) Term {
+	term := Term{Holder: t.Last.Holder, Cause: CauseExpired, Began: began, Renewed: t.Claim.Seen, Stopped: t.Claim.Seen, Ended: now, Stamp: t.Last.Renewed}
+	switch {
+	case next == v1alpha1.RevokedHolder:
+		term.Cause, term.Stopped = CauseTermEnded, term.Renewed.Add(UsuallyWorksFor(t.Last.Claim()))
+	case next == "" && now.Before(t.Claim.End()):
+		term.Cause, term.Stopped = CauseReleased, now
+	}
+	return term
+}
+
+// UsuallyWorksFor estimates how long client-go works after its last renewal: by default 12 s of its 15 s. It is for figures, never
+// for safety.
+func UsuallyWorksFor(leaseDuration time.Duration) time.Duration { return leaseDuration * 4 / 5 }

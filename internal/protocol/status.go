@@ -1,0 +1,203 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+// Phase is the state of a lease. docs/contributing/architecture.md draws the transitions.
+type Phase uint8
+
+// Phases. In every phase but PhaseVacant, there is a claim that has not expired.
+const (
+	// PhaseVacant: no process can be working, so a holder may be named.
+	PhaseVacant Phase = iota
+	// PhaseAppointed: the holder was named, and has not taken up by a renewal of its own.
+	PhaseAppointed
+	// PhaseHeld: the holder leads.
+	PhaseHeld
+	// PhaseYielding: the holder was told to yield by preferredHolder, and may still be working.
+	PhaseYielding
+	// PhaseRevoked: the Lease was taken from its holder, which may still be working.
+	PhaseRevoked
+	// PhaseOverwritten: the Lease no longer shows the claim of its holder, which did not release it.
+	PhaseOverwritten
+	// PhaseProbing: the Lease was restored after a release that may have been stale, and its holder has yet to renew it.
+	PhaseProbing
+	// PhaseUnknown: a process may be working, and the observer does not know which.
+	PhaseUnknown
+)
+
+// Cause is how a lease came to be vacant or overwritten.
+type Cause uint8
+
+// Causes.
+const (
+	NoCause Cause = iota
+	// CauseDeleted: there is no Lease.
+	CauseDeleted
+	// CauseEdited: a client that is neither holder nor coordinator wrote the Lease.
+	CauseEdited
+	// CauseContested: the Lease was released, perhaps by a former holder.
+	CauseContested
+	// CauseReleased: the holder released the lease, or it never had one.
+	CauseReleased
+	// CauseExpired: the holder stopped renewing.
+	CauseExpired
+	// CauseTermEnded: the claim of a holder expired after it was told to yield.
+	CauseTermEnded
+	// CauseNotTakenUp: an appointment expired.
+	CauseNotTakenUp
+	// CauseExited: the holder is proven dead.
+	CauseExited
+)
+
+// Status is the state of a lease at one time, as one observer knows it.
+type Status struct {
+	Phase Phase
+	// Cause is set in PhaseVacant and PhaseOverwritten.
+	Cause Cause
+	// Holder has the claim, or had it last and did not release it; "" if no holder is known.
+	Holder string
+	// Since is when the claim was last extended, and NotBefore the earliest time at which another holder may be named.
+	Since, NotBefore time.Time
+}
+
+func (s Status) in(phase Phase, cause Cause) Status {
+	s.Phase, s.Cause = phase, cause
+	return s
+}
+
+// Unseen says from when an observer has to allow for a holder that it has never seen. Each time is zero unless the lease had
+// candidates by then.
+type Unseen struct {
+	// Watching is when the observer began to watch. The Lease may have been deleted or emptied just before.
+	Watching time.Time
+	// Active is when it became the active coordinator. Its predecessor may have created a Lease that was deleted without a trace.
+	Active time.Time
+}
+
+// Status returns the state of a lease whose holders are appointed. l is the Lease as it was seen last.
+func (t *CoordinatorTracker) Status(l Lease, unseen Unseen, now time.Time) Status {
+	t = t.including(l, now)
+	s := Status{Holder: t.Claim.Holder, Since: t.Claim.Seen, NotBefore: t.NotBefore()}
+	expired := !now.Before(s.NotBefore)
+	ownAppointment := t.Appointment != nil && !t.Appointment.Foreign
+	switch {
+	case l.Holder == "" && t.Claim.Seen.IsZero(), !l.Exists && expired && !ownAppointment:
+		return t.unclaimed(s, l, unseen, now)
+	case !l.Exists && ownAppointment:
+		// An appointment is no claim.
+		return Status{Phase: PhaseVacant, Cause: CauseDeleted}
+	case expired:
+		return s.in(PhaseVacant, t.causeOfExpiry(l))
+	case t.overwritten(l):
+		return t.afterOverwrite(s, l, now)
+	case t.Appointment != nil:
+		return s.in(PhaseAppointed, NoCause)
+	case t.Dispute == Probing:
+		return s.in(PhaseProbing, NoCause)
+	case l.Holder == v1alpha1.RevokedHolder:
+		return s.in(PhaseRevoked, NoCause)
+	case l.Preferred != "":
+		return s.in(PhaseYielding, NoCause)
+	}
+	return s.in(PhaseHeld, NoCause)
+}
+
+// PlainStatus returns the state of a lease that plain electors acquire. They believe what the Lease says, whoever wrote it, so it is
+// only ever vacant, held or revoked.
+func (t *CoordinatorTracker) PlainStatus(l Lease, now time.Time) Status {
+	t = t.including(l, now)
+	s := Status{Holder: l.Holder, Since: t.Claim.Seen, NotBefore: t.NotBefore()}
+	expired, revoked := !now.Before(s.NotBefore), l.Holder == v1alpha1.RevokedHolder
+	switch {
+	case l.Holder == "":
+		return s.in(PhaseVacant, CauseReleased)
+	case expired && t.Basis == Unexplained:
+		return s.in(PhaseVacant, CauseEdited)
+	case expired && revoked:
+		return s.in(PhaseVacant, CauseTermEnded)
+	case expired:
+		return s.in(PhaseVacant, CauseExpired)
+	case revoked:
+		return s.in(PhaseRevoked, NoCause)
+	}
+	return s.in(PhaseHeld, NoCause)
+}
+
+// including returns a tracker that has seen l. A status is never that of an earlier state of the Lease.
+func (t *CoordinatorTracker) including(l Lease, now time.Time) *CoordinatorTracker {
+	seen := t.Last.Exists && l.Holder == t.Last.Holder && l.Renewed == t.Last.Renewed
+	if seen || !l.Exists {
+		return t
+	}
+	updated := *t
+	updated.See(l, Circumstances{}, now)
+	return &updated
+}
+
+// overwritten reports whether the Lease does not show the claim on it.
+func (t *CoordinatorTracker) overwritten(l Lease) bool {
+	return !l.Exists || !t.Certain() || l.Holder != t.Claim.Holder
+}
+
+func (t *CoordinatorTracker) afterOverwrite(s Status, l Lease, now time.Time) Status {
+	switch {
+	case !t.Certain() || s.Holder == "":
+		return s.in(PhaseUnknown, NoCause)
+	case !l.Exists:
+		return s.in(PhaseOverwritten, CauseDeleted)
+	case l.Holder == "" && (t.Contested(now) || t.Dispute == Disputed):
+		return s.in(PhaseOverwritten, CauseContested)
+	}
+	return s.in(PhaseOverwritten, CauseEdited)
+}
+
+func (t *CoordinatorTracker) causeOfExpiry(l Lease) Cause {
+	switch {
+	case t.overwritten(l):
+		return CauseExpired
+	case t.Appointment != nil:
+		return CauseNotTakenUp
+	case t.Dispute == Probing:
+		return CauseReleased
+	case t.Basis == Exited:
+		return CauseExited
+	case l.Preferred != "", l.Holder == v1alpha1.RevokedHolder:
+		return CauseTermEnded
+	}
+	return CauseExpired
+}
+
+// unclaimed returns the status of a lease on which no claim is known (rule 13).
+func (t *CoordinatorTracker) unclaimed(s Status, l Lease, unseen Unseen, now time.Time) Status {
+	switch {
+	case !l.Exists && !unseen.Active.IsZero():
+		s.Since, s.NotBefore = unseen.Active, unseen.Active.Add(DefaultClaim)
+	case t.ReleasedBy() == "" && !unseen.Watching.IsZero():
+		s.Since, s.NotBefore = unseen.Watching, unseen.Watching.Add(max(DefaultClaim, l.Claim()))
+	}
+	switch {
+	case now.Before(s.NotBefore):
+		return s.in(PhaseUnknown, NoCause)
+	case !l.Exists:
+		return s.in(PhaseVacant, CauseDeleted)
+	}
+	return s.in(PhaseVacant, CauseReleased)
+}

@@ -31,7 +31,7 @@ import (
 )
 
 // start runs a task in the background, in its turn.
-func (r *Reconciler) start(ctx context.Context, t *ledger.Task) {
+func (r *Reconciler) start(ctx context.Context, t ledger.Task) {
 	turns := &r.writes
 	if t.Candidate != nil {
 		turns = &r.asks
@@ -39,19 +39,19 @@ func (r *Reconciler) start(ctx context.Context, t *ledger.Task) {
 	turns.do(t.Key.Namespace, t.Urgent, func() time.Duration {
 		mode, done := r.mode()
 		defer done()
-		var request *ledger.Request
-		r.Update(func(_ *ledger.Ledger, now time.Time) { request = t.Start(mode, now) })
-		for request != nil {
-			response := r.send(ctx, t.Key, request)
+		var step ledger.Step
+		r.Update(func(l *ledger.Ledger, now time.Time) { step = l.Start(t, mode, now) })
+		for step.Request != nil {
+			response := r.send(ctx, t.Key, step.Request)
 			if response.Err != nil && ctx.Err() != nil {
 				// The coordinator is stopping: that is no failure to report.
 				break
 			}
-			r.Update(func(_ *ledger.Ledger, now time.Time) { request = request.Done(response, now) })
+			r.Update(func(l *ledger.Ledger, now time.Time) { step = l.Done(step.Request, response, now) })
 		}
-		return t.Rest
+		return step.Rest
 	}, func() {
-		r.Update(func(_ *ledger.Ledger, now time.Time) { t.Finish(now) })
+		r.Update(func(l *ledger.Ledger, now time.Time) { l.Finish(t, now) })
 	})
 }
 

@@ -85,6 +85,8 @@ type evaluation struct {
 
 func newEvaluation(s *Snapshot) *evaluation {
 	e := &evaluation{Snapshot: s, lease: protocol.Read(s.Lease)}
+	// Where the API server keeps the field, a leftover annotation tells no client-go holder anything.
+	e.lease.Preferred = protocol.PreferredOf(s.Lease)
 	e.electorate = electorateOf(e)
 	e.members = e.electorate.candidates()
 	e.named = e.electorate.nameOf(e.lease.Holder)

@@ -156,18 +156,6 @@ func (d Decision) Sentence() string {
 	return d.Why()
 }
 
-// MissedTakeUp returns who did not take up an appointment, if that is the reason given in the sentence of a decision;
-// "" otherwise.
-func MissedTakeUp(sentence string) string {
-	const somebody = "somebody"
-	_, saysSo, _ := strings.Cut(Decision{Reason: ReasonNotTakenUp, Holder: somebody}.Why(), somebody)
-	_, why, _ := strings.Cut(sentence, ": ")
-	if who, _, missed := strings.Cut(why, saysSo); missed {
-		return who
-	}
-	return ""
-}
-
 // Why says in plain words why, without what was decided.
 func (d Decision) Why() string {
 	if phrase := d.Reason.known().phrase; phrase != nil {

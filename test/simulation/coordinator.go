@@ -123,17 +123,18 @@ func (c *Coordinator) advance() {
 		}
 	}
 	for _, t := range ready.Tasks {
-		c.inTurn(func(end func()) { c.of(t.Key).run(t, t.Start(c.mode(), c.clock()), end) })
+		c.inTurn(func(end func()) { c.of(t.Key).run(t, c.ledger.Start(t, c.mode(), c.clock()), end) })
 	}
 }
 
 // run sends the task's request, and those that follow.
-func (c *coordination) run(t *ledger.Task, r *ledger.Request, end func()) {
+func (c *coordination) run(t ledger.Task, step ledger.Step, end func()) {
+	r := step.Request
 	c.advance()
 	if r == nil {
 		end()
-		c.after(t.Rest, func() {
-			t.Finish(c.clock())
+		c.after(step.Rest, func() {
+			c.ledger.Finish(t, c.clock())
 			c.advance()
 		})
 		return
@@ -146,7 +147,7 @@ func (c *coordination) run(t *ledger.Task, r *ledger.Request, end func()) {
 	done := func(err error) {
 		response.Err = err
 		c.responded(r, err)
-		c.run(t, r.Done(response, c.clock()), end)
+		c.run(t, c.ledger.Done(r, response, c.clock()), end)
 	}
 	switch c.sends(r); r.Verb {
 	case ledger.GetLease, ledger.GetCandidate:

@@ -179,7 +179,7 @@ func (l *Ledger) written(a *Attempt, after *coordinationv1.Lease, now time.Time)
 		of.termEndedAt = time.Time{}
 	}
 	l.report(a.Key(), Written{a, after})
-	if sent := a.written.Spec; sent.PreferredHolder != nil && after.Spec.PreferredHolder == nil || sent.Strategy != nil && after.Spec.Strategy == nil {
+	if lostFields(&a.written.Spec, &after.Spec) {
 		l.droppedUntil = now.Add(DroppedFor)
 		l.SetFieldsKept(false, now)
 		l.report(a.Key(), FieldsDropped{})
@@ -187,11 +187,16 @@ func (l *Ledger) written(a *Attempt, after *coordinationv1.Lease, now time.Time)
 	l.endWrite(a.Key(), now)
 }
 
+func lostFields(sent, stored *coordinationv1.LeaseSpec) bool {
+	lostPreferred := sent.PreferredHolder != nil && stored.PreferredHolder == nil
+	return lostPreferred || sent.Strategy != nil && stored.Strategy == nil
+}
+
 // endWrite records what was put aside during a write: in order, since a claim depends on what preceded a deletion.
 func (l *Ledger) endWrite(key types.NamespacedName, now time.Time) {
 	of := l.of(key)
 	aside := of.aside
-	of.writing, of.aside, of.intended = false, nil, ""
+	of.write, of.aside, of.intended = writePending, nil, ""
 	l.weigh(key, of, now)
 	for _, s := range aside {
 		l.apply(key, of, s, now)

@@ -39,13 +39,10 @@ type lease struct {
 	// adopted is nil unless the lease has been adopted.
 	adopted *adopted
 
-	// busy is set while there is a task to write the lease.
-	busy bool
-	// writing is set during a write to the lease. What the watch shows meanwhile is put aside: the coordinator might
-	// take its own write for somebody else's.
-	writing bool
-	aside   []sighting
-	blank   blank
+	write writeState
+	// aside is what the watch has shown while a write is in flight.
+	aside []sighting
+	blank blank
 	// inOutage is set from a request that the API server did not deal with, until a candidate shows that it is back.
 	inOutage bool
 
@@ -94,11 +91,12 @@ func (l *Ledger) SeeLeaseDeleted(lease *coordinationv1.Lease, missed bool, now t
 // shown its deletion.
 func (l *Ledger) seeLeaseMissing(key types.NamespacedName, version uint64, now time.Time) {
 	of := l.of(key)
-	if of.writing || version < of.Version {
+	if of.write == writeInFlight || version < of.Version {
 		// It is being created, or was after that.
 		return
 	}
-	if of.Outdated = false; of.Lease == nil {
+	of.Outdated = false
+	if of.Lease == nil {
 		return
 	}
 	of.Lease = nil
@@ -109,7 +107,7 @@ func (l *Ledger) seeLeaseMissing(key types.NamespacedName, version uint64, now t
 func (l *Ledger) see(s sighting, now time.Time) {
 	key := types.NamespacedName{Namespace: s.lease.Namespace, Name: s.lease.Name}
 	of := l.of(key)
-	if of.writing {
+	if of.write == writeInFlight {
 		of.aside = append(of.aside, s)
 		return
 	}
@@ -130,14 +128,12 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 	case version < of.Version, version == of.Version && !s.deleted:
 		return
 	}
-	if b := of.blank.lease; b != nil && s.watched && !s.deleted && s.lease.ResourceVersion == b.ResourceVersion {
+	if of.blank.shownBy(s) {
 		of.blank.awaitedUntil = time.Time{}
 		l.enqueue(key)
 		return
 	}
-	of.blank = blank{}
-	before, awaited := of.Lease, of.observed.Appointment
-	of.Version, of.Outdated = version, false
+	of.blank, of.Version, of.Outdated = blank{}, version, false
 	l.newest = max(l.newest, version)
 	if s.deleted {
 		of.Lease = nil
@@ -146,30 +142,56 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 		l.sweep(now)
 		return
 	}
+	previous, before := of.Lease, of.observed.CoordinatorTracker
 	of.Lease, of.observed.Since, of.observed.Listing = s.lease, l.since, l.since.IsZero()
-	former, end, certain := of.observed.Claim.Holder, of.observed.Claim.End(), of.observed.Basis != protocol.Unexplained
-	knewOverrun := of.observed.KnowsOverrun()
 	of.observed.SeeLease(leaseapi.Decode(s.lease, l.fieldsKept), now)
-	if holder := of.observed.Claim.Holder; before != nil && of.coordinated() && holder != former && holder != "" && holder != v1alpha1.RevokedHolder {
-		l.report(key, HolderChanged{changeReason(s.lease)})
-		// Otherwise they would count towards the next appointment.
-		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
+	if previous != nil && of.coordinated() {
+		l.reportHolderChanged(key, of, before.Claim.Holder)
 	}
-	if awaited != nil && !awaited.Foreign && of.observed.Basis == protocol.Renewed && of.observed.Claim.Holder == awaited.Holder {
-		seen := TakenUp{Holder: awaited.Holder, After: now.Sub(of.appointedAt)}
-		if !of.leaderlessSince.IsZero() {
-			seen.Leaderless = now.Sub(of.leaderlessSince)
-		}
-		if !of.termEndedAt.IsZero() {
-			seen.HandOff = now.Sub(of.termEndedAt)
-		}
-		l.report(key, seen)
-		of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
+	l.reportTakenUp(key, of, before.Appointment, now)
+	exited := l.witness(key, of, now)
+	if exited || !isRenewal(previous, s.lease) || !onlyPostpones(&before, &of.observed.CoordinatorTracker) {
+		l.changed(key, of, now)
 	}
-	if exited := l.witness(key, of, now); !exited && awaited == nil && !of.observed.Claim.End().Before(end) && certain && knewOverrun == of.observed.KnowsOverrun() && isRenewal(before, s.lease) {
+}
+
+func (b blank) shownBy(s sighting) bool {
+	shown := s.watched && !s.deleted
+	return b.lease != nil && shown && s.lease.ResourceVersion == b.lease.ResourceVersion
+}
+
+// onlyPostpones reports whether a renewal has done nothing but extend the claim, so that it needs no decision.
+func onlyPostpones(before, after *protocol.CoordinatorTracker) bool {
+	wasSettled := before.Appointment == nil && before.Basis != protocol.Unexplained
+	return wasSettled && before.KnowsOverrun() == after.KnowsOverrun() && !after.Claim.End().Before(before.Claim.End())
+}
+
+// reportHolderChanged reports a new holder that this coordinator has not named.
+func (l *Ledger) reportHolderChanged(key types.NamespacedName, of *lease, former string) {
+	switch of.observed.Claim.Holder {
+	case former, "", v1alpha1.RevokedHolder:
 		return
 	}
-	l.changed(key, of, now)
+	l.report(key, HolderChanged{changeReason(of.Lease)})
+	// Otherwise they would count towards the next appointment.
+	of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
+}
+
+// reportTakenUp reports if the appointment, which may be nil, was this coordinator's and has just been taken up.
+func (l *Ledger) reportTakenUp(key types.NamespacedName, of *lease, awaited *protocol.Appointment, now time.Time) {
+	own := awaited != nil && !awaited.Foreign
+	if !own || of.observed.Basis != protocol.Renewed || of.observed.Claim.Holder != awaited.Holder {
+		return
+	}
+	seen := TakenUp{Holder: awaited.Holder, After: now.Sub(of.appointedAt)}
+	if !of.leaderlessSince.IsZero() {
+		seen.Leaderless = now.Sub(of.leaderlessSince)
+	}
+	if !of.termEndedAt.IsZero() {
+		seen.HandOff = now.Sub(of.termEndedAt)
+	}
+	l.report(key, seen)
+	of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
 }
 
 func (l *Ledger) changed(key types.NamespacedName, of *lease, now time.Time) {
@@ -197,14 +219,13 @@ func isRenewal(before, after *coordinationv1.Lease) bool {
 		return false
 	}
 	a, b := before.Spec, after.Spec
+	sameTerm := ptr.Equal(a.HolderIdentity, b.HolderIdentity) && ptr.Equal(a.LeaseTransitions, b.LeaseTransitions)
+	sameSettings := ptr.Equal(a.LeaseDurationSeconds, b.LeaseDurationSeconds) && ptr.Equal(a.Strategy, b.Strategy)
+	sameSignals := ptr.Equal(a.PreferredHolder, b.PreferredHolder) && protocol.Steered(before) == protocol.Steered(after)
 	// The first renewal of a steered lease begins a term.
-	return ptr.Equal(a.HolderIdentity, b.HolderIdentity) && protocol.Steered(before) == protocol.Steered(after) &&
-		(!protocol.Steered(after) || !a.RenewTime.Equal(a.AcquireTime)) &&
-		ptr.Equal(a.LeaseDurationSeconds, b.LeaseDurationSeconds) &&
-		ptr.Equal(a.LeaseTransitions, b.LeaseTransitions) &&
-		ptr.Equal(a.Strategy, b.Strategy) &&
-		ptr.Equal(a.PreferredHolder, b.PreferredHolder) &&
-		maps.Equal(before.Annotations, after.Annotations)
+	beginsTerm := protocol.Steered(after) && a.RenewTime.Equal(a.AcquireTime)
+	sameSpec := sameTerm && sameSettings && sameSignals
+	return sameSpec && !beginsTerm && maps.Equal(before.Annotations, after.Annotations)
 }
 
 // weigh counts who leads the lease, or is about to, for decisions about other leases.

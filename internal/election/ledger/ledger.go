@@ -197,7 +197,8 @@ func (l *Ledger) sweep(now time.Time) {
 	}
 	l.gone = 0
 	maps.DeleteFunc(l.leases, func(key types.NamespacedName, of *lease) bool {
-		if of.Lease != nil || of.coordinated() || of.busy || now.Before(of.observed.NotBefore()) {
+		inUse := of.Lease != nil || of.coordinated() || of.write != noWrite
+		if inUse || now.Before(of.observed.NotBefore()) {
 			return false
 		}
 		delete(l.spread, key)

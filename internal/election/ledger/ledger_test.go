@@ -100,13 +100,13 @@ func (f *fixture) mode() Mode { return Mode{Settings: f.settings, Active: true} 
 
 // write is a write of the Lease that the API server has carried out, and whose response is in flight.
 type write struct {
-	task    *Task
+	task    Task
 	request *Request
 	after   *coordinationv1.Lease
 }
 
 // task reconciles the lease and returns its first task.
-func (f *fixture) task() *Task {
+func (f *fixture) task() Task {
 	f.Ready()
 	f.Reconcile(leaseKey, f.mode(), f.clock)
 	return f.Ready().Tasks[0]
@@ -122,20 +122,20 @@ func (f *fixture) store(r *Request) *coordinationv1.Lease {
 func (f *fixture) writes(want election.Action, candidate string) write {
 	f.Helper()
 	t := f.task()
-	r := t.Start(f.mode(), f.clock)
+	r := f.Start(t, f.mode(), f.clock).Request
 	if a := r.Attempt; a.Action != want || a.Candidate != candidate {
 		f.Fatalf("decided to %s, want %s %q", a.Sentence(), want, candidate)
 	}
 	if r.Before == nil {
-		r = r.Done(Response{Lease: f.store(r)}, f.clock)
+		r = f.Done(r, Response{Lease: f.store(r)}, f.clock).Request
 	}
 	return write{t, r, f.store(r)}
 }
 
 // done ends a write, and returns what its response has led to.
 func (f *fixture) done(w write, err error) result {
-	defer w.task.Finish(f.clock)
-	return f.after(func() { w.request.Done(Response{Lease: w.after, Err: err}, f.clock) })
+	defer f.Finish(w.task, f.clock)
+	return f.after(func() { f.Done(w.request, Response{Lease: w.after, Err: err}, f.clock) })
 }
 
 type result struct {
@@ -204,12 +204,12 @@ func TestAppointmentAfterDeletionWaitsForTheWatch(t *testing.T) {
 			renewed, deleted := f.lease("b"), f.lease("b")
 
 			task := f.task()
-			create := task.Start(f.mode(), f.clock)
+			create := f.Start(task, f.mode(), f.clock).Request
 			created := f.store(create)
-			if next := create.Done(Response{Lease: created}, f.clock); next != nil {
+			if next := f.Done(create, Response{Lease: created}, f.clock).Request; next != nil {
 				t.Fatal("the appointment follows at once")
 			}
-			task.Finish(f.clock)
+			f.Finish(task, f.clock)
 			again := f.Reconcile(leaseKey, f.mode(), f.clock)
 			if tasks := f.Ready().Tasks; len(tasks) > 0 || !again.After(f.clock) {
 				t.Fatalf("%d tasks before the watch has shown anything, and the next decision at %s", len(tasks), again)
@@ -220,13 +220,13 @@ func TestAppointmentAfterDeletionWaitsForTheWatch(t *testing.T) {
 			}
 			if test.silent {
 				f.clock = again
-				f.task().Start(f.mode(), f.clock).Done(Response{Lease: created}, f.clock)
+				f.Done(f.Start(f.task(), f.mode(), f.clock).Request, Response{Lease: created}, f.clock)
 			} else {
 				f.sees(created)
 			}
 			f.decides(test.want, "*")
 			if test.want == election.Appoint {
-				if r := f.task().Start(f.mode(), f.clock); r.Before != created {
+				if r := f.Start(f.task(), f.mode(), f.clock).Request; r.Before != created {
 					t.Errorf("the appointment is based on %v", r.Before)
 				}
 			}
@@ -278,7 +278,7 @@ func TestWriteNeedsTheLeaseThatWasDecidedOn(t *testing.T) {
 	f.SeeCandidate(f.candidate("a", "1.36"), false, f.clock)
 	task := f.task()
 	f.SeeLease(f.lease("b"), f.clock)
-	if task.Start(f.mode(), f.clock) != nil {
+	if f.Start(task, f.mode(), f.clock).Request != nil {
 		t.Error("a decision on no lease may be carried out although there is one by now")
 	}
 	if seen := f.sees(f.lease("b")); seen.Decide {
@@ -359,9 +359,9 @@ func TestAckRacesPing(t *testing.T) {
 			if change(f, &c); !inFlight {
 				f.SeeCandidate(&c, false, f.clock)
 			}
-			if r := task.Start(f.mode(), f.clock); r != nil {
+			if r := f.Start(task, f.mode(), f.clock).Request; r != nil {
 				f.SeeCandidate(&c, false, f.clock)
-				r.Done(Response{}, f.clock)
+				f.Done(r, Response{}, f.clock)
 			}
 			if o := f.leases[leaseKey].candidate("ns", "a").observed; o.Pinged.IsZero() == (name == "silent") {
 				t.Errorf("%s, in flight %t: %+v", name, inFlight, o)
@@ -559,7 +559,7 @@ func TestLedgerKeepsTheOrderOfWhatWasPutAside(t *testing.T) {
 			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: &seconds, RenewTime: renewed},
 		}
 	}
-	o.of(key).writing = true
+	o.of(key).write = writeInFlight
 	o.SeeLease(lease("2", stamp(time.Second)), now)
 	o.SeeLeaseDeleted(lease("3", stamp(time.Second)), false, now)
 	appointed := lease("1", stamp(0))

@@ -91,7 +91,8 @@ func (l *Ledger) reportNotices(of *lease, a *Attempt) {
 			warning = strangers[i].Warning
 		}
 		if warning != known.stranger {
-			if known.stranger = warning; warning != "" {
+			known.stranger = warning
+			if warning != "" {
 				l.report(a.Key(), Noticed{Attempt: a, Candidate: c, Stranger: warning})
 			}
 		}

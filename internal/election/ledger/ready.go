@@ -23,12 +23,12 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Ready is what the ledger's user has to do after a call.
+// Ready is what the ledger's user has to do after a call. It holds plain values.
 type Ready struct {
 	// Decide are the leases to call Reconcile for.
 	Decide []types.NamespacedName
 	// Tasks are to be run, each without waiting for another.
-	Tasks []*Task
+	Tasks []Task
 	// Reports are for logs, events and metrics.
 	Reports []Report
 }
@@ -48,19 +48,41 @@ func (l *Ledger) report(key types.NamespacedName, o Outcome) {
 	l.ready.Reports = append(l.ready.Reports, Report{key, o})
 }
 
-// Task is a series of requests about one object. When its turn comes, call Start, and then Done of each request, until one of
-// them returns nil. Call Finish when Rest has passed.
+// Task is a series of requests about one object. When its turn comes, call Ledger.Start, and then Ledger.Done with the response to each
+// request, until a Step has none. Call Ledger.Finish when the Rest of that step has passed.
 type Task struct {
-	Key types.NamespacedName
+	Kind TaskKind
+	Key  types.NamespacedName
 	// Candidate is whom the task is about; nil for the Lease.
 	Candidate *strategy.Candidate
 	// Urgent is set if an election waits for it.
 	Urgent bool
-	// Rest is how long the task must not be repeated.
-	Rest time.Duration
 
-	Start  func(Mode, time.Time) *Request
-	Finish func(time.Time)
+	// attempt is the decision that a task about a candidate carries out. One about the Lease decides when its turn comes.
+	attempt *Attempt
+}
+
+// TaskKind is what a Task is for.
+type TaskKind uint8
+
+// Kinds of tasks.
+const (
+	// WriteTask carries out a decision about the Lease.
+	WriteTask TaskKind = iota
+	// VerifyTask reads the Lease, to find out whether the API server's versions went back.
+	VerifyTask
+	// PingTask pings a candidate.
+	PingTask
+	// CollectTask deletes a candidate.
+	CollectTask
+)
+
+// Step is what a task does next.
+type Step struct {
+	// Request is to be sent; nil if the task is over.
+	Request *Request
+	// Rest is how long a task that is over must not be repeated.
+	Rest time.Duration
 }
 
 // Verb is a kind of Request.
@@ -90,8 +112,19 @@ type Request struct {
 	// Attempt is what a write carries out.
 	Attempt *Attempt
 
-	// Done records the response, and returns the task's next request, if any.
-	Done func(Response, time.Time) *Request
+	task Task
+	// known is what was known of the Lease when the request was made.
+	known Known
+	// conflict is the write whose conflict a read follows up; nil for none.
+	conflict *conflict
+	// triesLeft is how many more times a ping is sent after a conflict.
+	triesLeft int
+}
+
+// conflict is a write that the API server refused because its object had changed.
+type conflict struct {
+	write *Request
+	err   error
 }
 
 // Response is the result of a Request. Err is as client-go returns it.

@@ -39,7 +39,7 @@ import (
 // renew, and stop renewing when they are told to yield.
 type fleet struct {
 	*fixture
-	resting   []*Task
+	resting   []Task
 	names     []types.NamespacedName
 	stored    map[types.NamespacedName]*coordinationv1.Lease
 	nodes     map[string]string // node to version
@@ -111,7 +111,7 @@ func (f *fleet) run(d time.Duration) {
 func (f *fleet) coordinate() {
 	f.Helper()
 	for _, t := range f.resting {
-		t.Finish(f.clock)
+		f.Finish(t, f.clock)
 	}
 	f.resting = nil
 	for _, key := range f.names {
@@ -151,15 +151,15 @@ func (f *fleet) begin(key types.NamespacedName) (open []func()) {
 	ready := f.Ready()
 	f.queue = append(f.queue, ready.Decide...)
 	for _, t := range ready.Tasks {
-		r := t.Start(f.mode(), f.clock)
+		step := f.Start(t, f.mode(), f.clock)
 		open = append(open, func() {
-			for r != nil {
-				r = r.Done(f.serve(key, r), f.clock)
+			for step.Request != nil {
+				step = f.Done(step.Request, f.serve(key, step.Request), f.clock)
 			}
-			if t.Rest > 0 {
+			if step.Rest > 0 {
 				f.resting = append(f.resting, t)
 			} else {
-				t.Finish(f.clock)
+				f.Finish(t, f.clock)
 			}
 		})
 	}

@@ -195,7 +195,7 @@ func (w *walk) step() {
 func (w *walk) carryOut(key types.NamespacedName) {
 	w.Reconcile(key, w.mode(), w.clock)
 	for _, t := range w.Ready().Tasks {
-		for r := t.Start(w.mode(), w.clock); r != nil && !w.rarely(20); {
+		for r := w.Start(t, w.mode(), w.clock).Request; r != nil && !w.rarely(20); {
 			if a := r.Attempt; a != nil && (a.Sentence() == "" || a.Action == election.Appoint && a.Candidate == "") {
 				w.Fatalf("decided %+v", a.Decision)
 			}
@@ -211,8 +211,8 @@ func (w *walk) carryOut(key types.NamespacedName) {
 			case r.Verb == WriteLease:
 				response.Lease = w.store(r)
 			}
-			r = r.Done(response, w.clock)
+			r = w.Done(r, response, w.clock).Request
 		}
-		t.Finish(w.clock)
+		w.Finish(t, w.clock)
 	}
 }

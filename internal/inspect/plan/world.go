@@ -309,10 +309,10 @@ func (w *world) advance() {
 		}
 	}
 	for _, t := range ready.Tasks {
-		for r := t.Start(w.mode(), w.now); r != nil; {
-			r = r.Done(w.serve(w.byKey[t.Key], r), w.now)
+		for r := w.ledger.Start(t, w.mode(), w.now).Request; r != nil; {
+			r = w.ledger.Done(r, w.serve(w.byKey[t.Key], r), w.now).Request
 		}
-		t.Finish(w.now)
+		w.ledger.Finish(t, w.now)
 		w.advance()
 	}
 }

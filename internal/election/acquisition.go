@@ -94,7 +94,7 @@ func (a adopted) acquisition() acquisition {
 	won := acquisition{last: a.Observed.lastSteeredTerm(), former: a.formerHolder()}
 	won.reserved = strings.Split(a.Lease.Annotations[v1alpha1.SuccessorsAnnotation], ",")
 	won.lapsed = !slices.Contains(won.reserved, a.named)
-	won.witnessed = won.former != "" && !a.Observed.Interrupted.After(won.last.Renewed)
+	won.witnessed = won.former != "" && !a.Observed.interruptedSince(won.last.Renewed)
 	return won
 }
 
@@ -113,7 +113,7 @@ func (a adopted) judgeAbsences(won acquisition, r *record) {
 		// Both stamps are by the clock of its node.
 		letExpire := c.Name == won.former && won.last.Cause == protocol.CauseExpired && c.Renewed.UnixMicro() < int64(won.last.Stamp)
 		letLapse := won.missedTurn(c) && !c.Observed.aliveSince.After(won.last.Stopped)
-		revokedInVain := won.lapsed && r.RevokedFor.of(c)
+		revokedInVain := won.lapsed && slices.Contains(won.reserved, c.Name) && r.RevokedFor.of(c)
 		switch {
 		case c.Name == a.named, c.Renewed.IsZero():
 		case letExpire, letLapse, revokedInVain:

@@ -40,6 +40,9 @@ type adopted struct{ *evaluation }
 // has seen a revocation does not release its lease.
 const evictionGrace = 20 * time.Second
 
+// steerableInterval is the longest renewal interval of electors that poll within a reservation: client-go's default, and a slow request.
+const steerableInterval = 2500 * time.Millisecond
+
 // candidates lets the kubelet's report stand in for the answer to a ping.
 func (a adopted) candidates() []Candidate {
 	pods := slices.Clone(a.Candidates)
@@ -135,10 +138,12 @@ func (a adopted) endTerm(holder, next *Verdict) Decision {
 // than a reservation lasts.
 func (a adopted) fillVacancy() Decision {
 	reserved := a.Lease.Annotations[v1alpha1.SuccessorsAnnotation] != ""
+	// Slow electors gain nothing from a reservation, and their holder may overrun its claim by far.
+	slowHolderMayWork := a.Observed.NotBefore().Sub(a.Now) > steerableInterval
 	switch {
 	case a.status.Cause == protocol.CauseTermEnded:
 		return Decision{Action: Vacate, Reason: ReasonTermEnded, vacant: true}
-	case a.status.Cause == protocol.CauseExpired && reserved:
+	case a.status.Cause == protocol.CauseExpired && reserved && !slowHolderMayWork:
 		return Decision{Action: Vacate, Reason: ReasonExpired, vacant: true}
 	}
 	// A holder that has not been replaced may resume.

@@ -15,6 +15,7 @@
 package election
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -43,10 +44,18 @@ func (v *Verdict) applyDrains(drains []protocol.Drain) {
 	}
 }
 
-// seeDrains records when a drain was added or changed.
+// seeDrains records when a drain was added or changed. One that is there when the Lease is first seen counts from when it says it began, so
+// that a coordinator's restart is not taken for a new drain.
 func (o *Observations) seeDrains(previous *coordinationv1.Lease, now time.Time) {
+	if previous == nil {
+		found, _ := protocol.Drains(o.Last)
+		for _, d := range found {
+			o.drainedSince = latest(o.drainedSince, earliest(cmp.Or(d.Since, now), now))
+		}
+		return
+	}
 	for name, drain := range o.Last.Annotations { //ordered: each sets the same
-		if strings.HasPrefix(name, v1alpha1.DrainAnnotationPrefix) && (previous == nil || previous.Annotations[name] != drain) {
+		if strings.HasPrefix(name, v1alpha1.DrainAnnotationPrefix) && previous.Annotations[name] != drain {
 			o.drainedSince = now
 		}
 	}

@@ -63,17 +63,17 @@ func (e *evaluation) yielding() Decision {
 	case preferred == holder:
 		// client-go steps down on any preferredHolder, its own name included.
 		return e.letContinue("is the holder itself")
-	case e.preemptionForbidden() && !operatorPrefers(preferred, holder):
+	case !e.mayPreempt(preferred, holder):
 		return e.letContinue("must wait: the lease now forbids preemption")
 	case !e.mayStillTakeOver(preferred, holder), !e.obeysPreferred(holder):
-		if next := e.rivalsOf(holder).best; next != nil {
+		if next := e.rivalsOf(holder).best; next != nil && e.mayPreempt(next, holder) {
 			return e.electorate.endTerm(holder, next)
 		}
 		return e.letContinue(e.gone(preferred))
 	}
 	rivals := e.rivalsOf(preferred)
 	switch {
-	case rivals.best != nil:
+	case rivals.best != nil && e.mayPreempt(rivals.best, holder):
 		return e.electorate.endTerm(holder, rivals.best)
 	case len(rivals.unanswered) > 0:
 		return e.pingRivals(rivals)
@@ -137,6 +137,11 @@ func (e *evaluation) protect(holder, better *Verdict) (d Decision, protected boo
 
 func (e *evaluation) preemptionForbidden() bool {
 	return e.Lease.Annotations[v1alpha1.PreemptionAnnotation] == v1alpha1.PreemptionNever
+}
+
+// mayPreempt reports whether the lease's own setting lets c, which may be nil, end the holder's term.
+func (e *evaluation) mayPreempt(c, holder *Verdict) bool {
+	return !e.preemptionForbidden() || operatorPrefers(c, holder)
 }
 
 // mayStillTakeOver reports whether the preferred candidate, which may be nil, is still worth waiting for. Shortly before the claim

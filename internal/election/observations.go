@@ -113,7 +113,7 @@ func (o *Observations) follow(event protocol.Event, before *protocol.Tracker, le
 	case event == protocol.Released:
 	case o.Claim.Holder != before.Claim.Holder:
 		o.preferred, o.ignoredUntil = "", time.Time{}
-	case renewedSameTerm && removedPreferred:
+	case renewedSameTerm && removedPreferred && l.Holder != o.Punctual:
 		// This elector knows nothing of the end of a term.
 		o.preferred, o.ignoredUntil = "", now.Add(ignoredHoldOff)
 	}
@@ -149,6 +149,12 @@ func (o *Observations) seeRequest(previous *coordinationv1.Lease, now time.Time)
 	case o.requestedSince.IsZero(), previous.Annotations[v1alpha1.HandoffToAnnotation] != to:
 		o.requestedSince = now
 	}
+}
+
+// interruptedSince reports whether the coordinator has been unable to act since it saw something at that time. What happened before an
+// outage may only be seen just after it.
+func (o *Observations) interruptedSince(seen time.Time) bool {
+	return !o.Interrupted.IsZero() && o.Interrupted.Add(DefaultElectionDuration).After(seen)
 }
 
 func latest(a, b time.Time) time.Time {

@@ -155,7 +155,7 @@ func (e *evaluation) awaitAck(c *Verdict) Decision {
 
 // interrupted reports whether the coordinator has been unable to act since the last renewal, so that the holder may have been, too.
 func (s *Snapshot) interrupted() bool {
-	return s.Observed.Basis != protocol.Exited && s.Observed.Interrupted.After(s.Observed.Claim.Seen)
+	return s.Observed.Basis != protocol.Exited && s.Observed.interruptedSince(s.Observed.Claim.Seen)
 }
 
 // nobodyAlive keeps pinging, with back-off, so that a lease whose candidates were all cut off for a while gets a leader

@@ -62,7 +62,10 @@ const maxChange = 250
 // LastChange returns how the present holder came to lead. ok is false if the Lease does not say so: somebody may have named
 // the holder who leaves the annotation as it is.
 func LastChange(l *coordinationv1.Lease) (c Change, ok bool) {
-	if l == nil || json.Unmarshal([]byte(l.Annotations[v1alpha1.LastChangeAnnotation]), &c) != nil {
+	if l == nil || l.Annotations[v1alpha1.LastChangeAnnotation] == "" {
+		return Change{}, false
+	}
+	if err := json.Unmarshal([]byte(l.Annotations[v1alpha1.LastChangeAnnotation]), &c); err != nil {
 		return Change{}, false
 	}
 	acquired := l.Spec.AcquireTime

@@ -131,6 +131,10 @@ func (l Lease) Apply(to *coordinationv1.Lease) {
 
 // Number parses a resourceVersion, or a fencing token, which is made of one. It returns 0 if text is neither.
 func Number(text string) uint64 {
+	if text == "" {
+		// Most Leases have no token, and the error would be allocated at each renewal.
+		return 0
+	}
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
 		return 0

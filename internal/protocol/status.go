@@ -121,10 +121,10 @@ func (t *CoordinatorTracker) Status(l Lease, unseen Unseen, now time.Time) Statu
 }
 
 // PlainStatus returns the state of a lease that plain electors acquire. They believe what the Lease says, whoever wrote it, so it is
-// only ever vacant, held or revoked.
+// only ever vacant, held or revoked, and they allow for no overrun that it does not state.
 func (t *CoordinatorTracker) PlainStatus(l Lease, now time.Time) Status {
 	t = t.including(l, now)
-	s := Status{Holder: l.Holder, Since: t.Claim.Seen, NotBefore: t.NotBefore()}
+	s := Status{Holder: l.Holder, Since: t.Claim.Seen, NotBefore: t.Claim.End()}
 	expired, revoked := !now.Before(s.NotBefore), l.Holder == v1alpha1.RevokedHolder
 	switch {
 	case l.Holder == "":
@@ -171,12 +171,13 @@ func (t *CoordinatorTracker) afterOverwrite(s Status, l Lease, now time.Time) St
 
 func (t *CoordinatorTracker) causeOfExpiry(l Lease) Cause {
 	switch {
+	case t.Dispute != Undisputed:
+		// No renewal has followed, so the release was the holder's own.
+		return CauseReleased
 	case t.overwritten(l):
 		return CauseExpired
 	case t.Appointment != nil:
 		return CauseNotTakenUp
-	case t.Dispute == Probing:
-		return CauseReleased
 	case t.Basis == Exited:
 		return CauseExited
 	case l.Preferred != "", l.Holder == v1alpha1.RevokedHolder:

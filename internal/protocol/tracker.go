@@ -112,7 +112,7 @@ func (t *Tracker) Classify(l Lease, now time.Time) Event {
 		return Renewed
 	case t.releasedByHolder(l, now):
 		return Released
-	case l.Holder != "" && (!held.Exists || t.beginsTerm(l)):
+	case l.Holder != "" && (!held.Exists || t.beginsTerm(l)), l.repeatsInTree(last):
 		return Acquired
 	}
 	return Unexplained
@@ -298,6 +298,16 @@ func (l Lease) renews(before Lease) bool {
 	moved := l.Renewed > before.Renewed || before.Appointment() && l.Renewed != before.Renewed
 	sameTerm := l.Holder == before.Holder && !l.predates(before)
 	return l.Renewal() && sameTerm && moved
+}
+
+// repeatsInTree reports whether the same holder has a later stamp in what looks like another appointment by the in-tree coordinator. So do
+// the renewals of a holder whose lease duration is that of such an appointment.
+func (l Lease) repeatsInTree(before Lease) bool {
+	return l.InTree() && before.InTree() && l.sameHolderLater(before)
+}
+
+func (l Lease) sameHolderLater(before Lease) bool {
+	return l.Holder == before.Holder && l.Renewed > before.Renewed
 }
 
 // predates reports whether l is of an earlier term, since tokens only grow.

@@ -43,7 +43,7 @@ type lease struct {
 	// aside is what the watch has shown while a write is in flight.
 	aside []sighting
 	blank blank
-	// inOutage is set from a request that the API server did not deal with, until a candidate shows that it is back.
+	// inOutage is set from a request that the API server did not deal with, until a candidate or the Lease shows that it is back.
 	inOutage bool
 
 	// vacantSince is when the lease was first found vacant; zero while it is not.
@@ -151,6 +151,7 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 	l.reportTakenUp(key, of, before.Appointment, now)
 	exited := l.witness(key, of, now)
 	if exited || !isRenewal(previous, s.lease) || !onlyPostpones(&before, &of.observed.CoordinatorTracker) {
+		of.reachable()
 		l.changed(key, of, now)
 	}
 }

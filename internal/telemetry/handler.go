@@ -35,7 +35,7 @@ import (
 // Handler serves the metrics of a registry, and those of single leases. explanations is read at each scrape; it is empty on a
 // coordinator that is not the active one, so that sums over all coordinators count each lease once.
 //
-// promhttp builds, checks and sorts all series in memory before it writes one, which takes about 8 KiB for each lease. So it only
+// promhttp builds, checks and sorts all series in memory before it writes one, which takes about 6 KiB for each lease. So it only
 // serves the protobuf formats, and text is streamed.
 func Handler(registry prometheus.Gatherer, explanations iter.Seq[*election.Explanation]) http.Handler {
 	leases := prometheus.NewRegistry()

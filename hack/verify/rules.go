@@ -30,8 +30,9 @@ var reserved = []reservation{
 	{[]string{"internal/election.Decide"}, []string{"internal/election/ledger", "test/simulation"}, "the ledger asks for decisions"},
 	{[]string{"internal/election.Decision", "internal/candidacy.StartWork", "internal/candidacy.WriteLease", "internal/candidacy.WriteRegistration"},
 		nil, "only the cores decide"},
-	{[]string{"internal/election.Snapshot", "internal/election.Candidate", "internal/election.Observations", "internal/election.CandidateObservations",
-		"internal/election.Appointment"}, []string{"internal/election/ledger"}, "the ledger says what a decision depends on"},
+	{[]string{"internal/election.Snapshot", "internal/election.Candidate", "internal/election.Observations", "internal/election.CandidateObservations"},
+		[]string{"internal/election/ledger"}, "the ledger says what a decision depends on"},
+	{[]string{"internal/protocol.Appointment", "internal/protocol.Status"}, []string{"internal/election"}, "the tracker says which phase a lease is in"},
 }
 
 // A program that imports the library gets no more modules than one that has the controllerImports alone.

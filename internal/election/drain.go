@@ -86,7 +86,10 @@ func precedes(recorded, action time.Time) bool {
 // operatorPrefers reports whether a request or a drain asks for c, which may be nil, instead of the holder. Neither a minimum term nor
 // "preemption: never" keeps the holder then.
 func operatorPrefers(c, holder *Verdict) bool {
-	return c != nil && (c.Requested || holder.Drained && !c.Drained)
+	if c == nil {
+		return false
+	}
+	return c.Requested || holder.Drained && !c.Drained
 }
 
 // removeExpiredDrains tidies a Lease that is written anyway.

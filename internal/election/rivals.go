@@ -133,8 +133,8 @@ func outranks(c, v *Verdict) bool {
 // an appointee that does not work yet. A leader that must not lead is not protected at all, nor is
 // one whom an operator wants replaced.
 func (e *evaluation) holdOffFrom(c, v *Verdict, lastResort bool) (until time.Time, why string) {
-	operatorInsists := c.Requested && !v.Requested || lastResort && e.drainOverridesProbation(c, v)
-	if v.Inadmissible != "" || operatorInsists {
+	requested, relievesDrained := c.Requested && !v.Requested, lastResort && e.drainOverridesProbation(c, v)
+	if v.Inadmissible != "" || requested || relievesDrained {
 		return time.Time{}, ""
 	}
 	leads := v.Name == e.holder && e.status.Phase != protocol.PhaseAppointed

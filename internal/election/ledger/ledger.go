@@ -192,7 +192,8 @@ func (l *Ledger) compare(key types.NamespacedName, known, shown uint64, now time
 // which a new candidate has to wait for.
 func (l *Ledger) sweep(now time.Time) {
 	const least = 16
-	if l.gone++; l.gone < least+len(l.leases)/4 {
+	l.gone++
+	if l.gone < least+len(l.leases)/4 {
 		return
 	}
 	l.gone = 0

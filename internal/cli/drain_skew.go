@@ -15,6 +15,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -38,6 +39,8 @@ type lastOld struct {
 	newest *version.Version
 	// leads is set if the node leads one of them.
 	leads bool
+	// nodes counts the nodes that have a candidate for one of them, including this one.
+	nodes int
 }
 
 // lastOld finds the leases whose other candidates are all newer than one on the node. That one counts even if it is silent, as it is
@@ -48,7 +51,11 @@ func (n *node) lastOld() (last lastOld) {
 			continue
 		}
 		var here, elsewhere []*version.Version
+		nodes := map[string]bool{n.name: true}
 		for _, c := range x.Ranking {
+			if !n.has(c) && x.Live(&c) {
+				nodes[cmp.Or(c.Node, c.Name)] = true
+			}
 			switch v := activeVersion(c); {
 			case v == nil:
 			case n.has(c) && c.Inadmissible == "" && c.Observed.Successor == "":
@@ -63,7 +70,7 @@ func (n *node) lastOld() (last lastOld) {
 		if last.newest != nil {
 			elsewhere = append(elsewhere, last.newest)
 		}
-		last = lastOld{append(last.leases, x.Key), slices.MaxFunc(elsewhere, compareVersions), last.leads || n.leads(x)}
+		last = lastOld{append(last.leases, x.Key), slices.MaxFunc(elsewhere, compareVersions), last.leads || n.leads(x), max(last.nodes, len(nodes))}
 	}
 	return last
 }
@@ -104,7 +111,7 @@ func (o *operation) nodeToDrain(ctx context.Context, name string, patience time.
 			if last.newest == nil {
 				return n, nil
 			}
-			verdict := n.askAPIServers(ctx).Judge(last.newest)
+			verdict := n.askAPIServers(ctx).Judge(last.newest, last.nodes)
 			if verdict.Outcome == apiservers.Safe || o.allowSkew || !mayWait || n.on.config == nil {
 				return n, o.admitNewer(last, verdict)
 			}

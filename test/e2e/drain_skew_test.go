@@ -97,7 +97,8 @@ func TestDrainAsksAPIServers(t *testing.T) {
 	drain(3, "Waiting: "+isOlder, last.Name, "--wait-for-apiservers=3s")
 	drain(0, "--allow-skew lets version "+newer+".0 lead although "+isOlder, last.Name, "--allow-skew", "--dry-run")
 	must(last.APIServer.Stop(ctx))
-	drain(3, "it is unknown whether a kube-apiserver is older (kube-apiserver "+last.Name, last.Name)
+	// Depending on its release, it has left its Lease behind or deleted it.
+	drain(3, "it is unknown whether a kube-apiserver is older", last.Name)
 
 	restarted := make(chan error, 1)
 	go func() { restarted <- last.APIServer.Restart(ctx, "") }()

@@ -67,8 +67,9 @@ type Verdict struct {
 }
 
 // Judge compares a leader's minor version with those of the kube-apiservers. Silence proves nothing: a kube-apiserver whose etcd
-// restarts is back a moment later, as old as it was.
-func (s Survey) Judge(leader *version.Version) Verdict {
+// restarts is back a moment later, as old as it was. Nor does absence, since one that shuts down may delete its Lease and still
+// serve. So there must be a kube-apiserver for each of the control plane's nodes, of which there are that many.
+func (s Survey) Judge(leader *version.Version, nodes int) Verdict {
 	var older, unknown []string
 	minor := version.MajorMinor(leader.Major(), leader.Minor())
 	for _, server := range s.Servers {
@@ -79,10 +80,13 @@ func (s Survey) Judge(leader *version.Version) Verdict {
 			older = append(older, fmt.Sprintf("kube-apiserver %s is at version %s", server.Name, server.Version))
 		}
 	}
-	if s.Err != nil {
+	switch {
+	case s.Err != nil:
 		unknown = append(unknown, s.Err.Error())
-	} else if len(s.Servers) == 0 {
+	case len(s.Servers) == 0:
 		unknown = append(unknown, "no kube-apiserver has an identity Lease")
+	case len(s.Servers) < nodes:
+		unknown = append(unknown, fmt.Sprintf("%d nodes have candidates, and the kube-apiservers of only %d have an identity Lease", nodes, len(s.Servers)))
 	}
 	switch {
 	case len(older) > 0:

@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 )
 
+// The control plane has two nodes.
 func TestJudge(t *testing.T) {
 	at := func(name, text string) Server { return Server{Name: name, Version: version.MustParseMajorMinor(text)} }
 	silent := Server{Name: "c", Err: errors.New("connection refused")}
@@ -32,10 +33,10 @@ func TestJudge(t *testing.T) {
 	}{
 		{"all are as new as the leader", "1.37.0", Survey{Servers: []Server{at("a", "1.37"), at("b", "1.37")}},
 			Verdict{Safe, "no kube-apiserver is older than 1.37 (2 of 2 answered)"}},
-		{"patch versions do not count", "1.37.2", Survey{Servers: []Server{at("a", "1.37")}},
-			Verdict{Safe, "no kube-apiserver is older than 1.37 (1 of 1 answered)"}},
-		{"versions compare as numbers", "1.99.0", Survey{Servers: []Server{at("a", "1.100")}},
-			Verdict{Safe, "no kube-apiserver is older than 1.99 (1 of 1 answered)"}},
+		{"patch versions do not count", "1.37.2", Survey{Servers: []Server{at("a", "1.37"), at("b", "1.37"), at("c", "1.38")}},
+			Verdict{Safe, "no kube-apiserver is older than 1.37 (3 of 3 answered)"}},
+		{"versions compare as numbers", "1.99.0", Survey{Servers: []Server{at("a", "1.100"), at("b", "1.99")}},
+			Verdict{Safe, "no kube-apiserver is older than 1.99 (2 of 2 answered)"}},
 		{"one is older", "1.37.0", Survey{Servers: []Server{at("a", "1.37"), at("b", "1.36")}},
 			Verdict{Skewed, "kube-apiserver b is at version 1.36"}},
 		{"two are older", "1.37.0", Survey{Servers: []Server{at("a", "1.35"), at("b", "1.36")}},
@@ -46,10 +47,12 @@ func TestJudge(t *testing.T) {
 			Verdict{Unknown, unknown + "(kube-apiserver c: connection refused)"}},
 		{"one that was not found may be older", "1.37.0", Survey{Servers: []Server{at("a", "1.37")}, Err: errors.New("one is missing")},
 			Verdict{Unknown, unknown + "(one is missing)"}},
+		{"one that has deleted its Lease may be older", "1.37.0", Survey{Servers: []Server{at("a", "1.37")}},
+			Verdict{Unknown, unknown + "(2 nodes have candidates, and the kube-apiservers of only 1 have an identity Lease)"}},
 		{"none is known", "1.37.0", Survey{}, Verdict{Unknown, unknown + "(no kube-apiserver has an identity Lease)"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if got := test.survey.Judge(version.MustParse(test.leader)); got != test.want {
+			if got := test.survey.Judge(version.MustParse(test.leader), 2); got != test.want {
 				t.Errorf("got %+v, want %+v", got, test.want)
 			}
 		})

@@ -38,7 +38,7 @@ import (
 )
 
 const (
-	// identityLabel selects the Lease that each kube-apiserver keeps. It lasts an hour, so it outlives a restart.
+	// identityLabel selects the Lease that each kube-apiserver keeps. It lasts an hour, so it outlives a crash.
 	identityLabel = "apiserver.kubernetes.io/identity=kube-apiserver"
 	// serverName is in every kube-apiserver's certificate. They call each other by it, too.
 	serverName = "kubernetes.default.svc"

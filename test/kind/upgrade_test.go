@@ -40,7 +40,6 @@ import (
 )
 
 const (
-	upgradeCluster = "upgrade"
 	// These are the versions in docs/tasks/upgrade-runbook.md.
 	oldVersion, newVersion = "v1.36.3", "v1.37.2"
 
@@ -152,7 +151,7 @@ func startHosts(t *testing.T, s system) *hosts {
 	began := time.Now()
 	folder := t.TempDir()
 	var image cluster.Image
-	options := cluster.Options{Name: upgradeCluster, Nodes: 3, Version: oldVersion, AuditPolicy: record.AuditPolicy}
+	options := cluster.Options{Name: "upgrade-" + s.name, Nodes: 3, Version: oldVersion, AuditPolicy: record.AuditPolicy}
 	group, ctx := errgroup.WithContext(t.Context())
 	group.Go(func() (err error) {
 		h.Cluster, err = cluster.Up(ctx, options)

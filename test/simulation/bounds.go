@@ -387,7 +387,7 @@ func (l *leadership) interrupted(holder *Candidate, d election.Decision) {
 	}
 	c := w.candidates[i]
 	switch {
-	case l.adopted() && c.interruptions > 0:
+	case l.adopted() && c.interruptions > 0 && !l.drainSeemsNew(holder):
 		w.violated("rule 28: a healthy leader is stopped for %s, which has let a reservation lapse: %s", d.Candidate, d.Sentence())
 	case l.adopted():
 		l.revokedFor, l.revokedForLife = c, c.life
@@ -397,6 +397,13 @@ func (l *leadership) interrupted(holder *Candidate, d election.Decision) {
 	default:
 		c.interruptions++
 	}
+}
+
+// drainSeemsNew reports whether the writer has found the holder drained, and cannot know since when: a cordon does not say so, and a drain
+// says so by another clock.
+func (l *leadership) drainSeemsNew(holder *Candidate) bool {
+	w := l.w
+	return holder.isDrained() && w.writer.troubledAt >= holder.drainedAt && (!w.SteadyClocks || slices.Contains(w.cordoned, holder.host()))
 }
 
 // acquired records who has missed its turn when by acquires an adopted lease.

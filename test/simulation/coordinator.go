@@ -115,6 +115,8 @@ func (c *Coordinator) advance() {
 			c.w.detailf("%s finds that the server drops fields", c.name)
 		case ledger.Restored:
 			c.w.detailf("%s finds that the server has gone back", c.name)
+			c.leaseWatch.lose()
+			c.candidateWatch.lose()
 		}
 	}
 	for _, of := range c.leases {

@@ -120,6 +120,16 @@ func (e *elector) valid(now time.Time) bool {
 
 func (e *elector) observe(r record) { e.observed, e.observedAt = r, e.p.clock() }
 
+// later takes the next step after that time, unless the elector is cancelled meanwhile.
+func (e *elector) later(d time.Duration, step func()) {
+	round := e.round
+	e.p.after(d, func() {
+		if e.round == round {
+			step()
+		}
+	})
+}
+
 // acquire starts the elector.
 func (e *elector) acquire() {
 	round := e.round
@@ -129,7 +139,7 @@ func (e *elector) acquire() {
 			return
 		}
 		if !ok {
-			e.p.after(e.p.w.jitter(e.retry, jitterFactor), e.acquire)
+			e.later(e.p.w.jitter(e.retry, jitterFactor), e.acquire)
 			return
 		}
 		e.leading = true
@@ -164,7 +174,7 @@ func (e *elector) renew() {
 					e.renewed(began)
 				}
 				e.unseen = false
-				e.p.after(e.retry, e.renew)
+				e.later(e.retry, e.renew)
 			default:
 				e.p.after(began+e.retry-e.p.w.now, try)
 			}

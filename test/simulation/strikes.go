@@ -256,7 +256,7 @@ func outage(f *faults, _ *Candidate, _ *Coordinator, d time.Duration) {
 func loseNode(_ *faults, c *Candidate, _ *Coordinator, _ time.Duration) { c.lose() }
 
 func drainNode(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
-	if err := f.w.drain(c.For, protocol.Drain{Node: c.host(), AllowSkew: f.chance(0.3)}); err != nil && err != errNotFound {
+	if err := f.w.drain(c.For, protocol.Drain{Node: c.host(), Since: epoch.Add(f.w.now).Truncate(time.Second), AllowSkew: f.chance(0.3)}); err != nil && err != errNotFound {
 		f.w.violated("draining %s: %v", c.host(), err)
 	}
 	f.w.after(2*d, func() { f.note(c.For, protocol.DrainAnnotation(c.host()), "") })

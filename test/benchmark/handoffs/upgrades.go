@@ -224,10 +224,15 @@ func (g *group) judge(nodes []*node, versions map[string]string, began, ended ti
 		return u, err
 	}
 	u.leaderless = g.leaderless(work, began, ended)
-	for i, w := range work {
-		if i > 0 && w.Identity != work[i-1].Identity {
-			u.changes++
+	// A journal misses a leader that is stopped before its first entry.
+	for _, c := range g.all {
+		for _, line := range c.Said(framework.StartedLeading) {
+			if at := time.Duration(line.Monotonic); began <= at && at < ended {
+				u.changes++
+			}
 		}
+	}
+	for _, w := range work {
 		from, to := max(w.Start, began), min(w.End, ended)
 		if versions[w.Identity] != same || from >= to {
 			continue

@@ -26,6 +26,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/yaml"
 
@@ -138,11 +139,30 @@ func (j *judge) faults(b block) []string {
 		return j.shellFaults(b.text)
 	case "console":
 		return j.shellFaults(typed(b.text))
+	case "mermaid":
+		return diagramFaults(b.text)
 	case "", "promql":
 		// What is printed, and formulas.
 		return nil
 	}
 	return []string{fmt.Sprintf("nobody checks blocks of %q", b.language)}
+}
+
+var transition = regexp.MustCompile(`^(\[\*\]|\w+) --> (\[\*\]|\w+)(: [^:;]+)?$`)
+
+// diagramFaults accepts state diagrams that consist of transitions.
+func diagramFaults(text string) []string {
+	lines := strings.Split(strings.TrimSpace(unindented(text)), "\n")
+	if lines[0] != "stateDiagram-v2" {
+		return []string{fmt.Sprintf("nobody checks diagrams that begin with %q", lines[0])}
+	}
+	var faults []string
+	for _, line := range lines[1:] {
+		if !transition.MatchString(line) {
+			faults = append(faults, fmt.Sprintf("%q is no transition", line))
+		}
+	}
+	return faults
 }
 
 // goFaults returns the parts of a block, which "..." separates, that are in no file that is compiled.

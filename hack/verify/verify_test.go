@@ -349,6 +349,9 @@ func TestBlocksThatWouldNotWork(t *testing.T) {
 		{"sh", "kubectl annotate lease l lease-coordinator.dev/pause=true", "there is no annotation lease-coordinator.dev/pause"},
 		{"sh", "if true; then", "is no shell"},
 		{"console", "$ make biuld\nmake nothing", "make has no target biuld"},
+		{"mermaid", "stateDiagram-v2\n    [*] --> a\n    a --> b: why (how)", ""},
+		{"mermaid", "stateDiagram-v2\n    a -> b", `"a -> b" is no transition`},
+		{"mermaid", "pie", `nobody checks diagrams that begin with "pie"`},
 		{"python", "print()", `nobody checks blocks of "python"`},
 	} {
 		faults := strings.Join(j.faults(block{language: test.language, text: test.text}), "\n")

@@ -273,7 +273,7 @@ func (l *leadership) mayBeReplaced(leader *Candidate, lease *coordinationv1.Leas
 	if lease == nil || !leader.healthy || leader.Disobedient || !l.adopted() && l.w.server.candidates[leader.name] == nil {
 		return false
 	}
-	if l.adopted() && (leader.flaps() || !isReady(leader.kubelet.reported)) {
+	if l.adopted() && (!isReady(leader.kubelet.reported) || leader.flaps()) {
 		// Rule 28: it is given time to exit.
 		return false
 	}

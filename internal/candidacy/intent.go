@@ -19,7 +19,7 @@ import "time"
 // intent holds the reasons why the process may not want to lead. Each comes and goes independently of the others.
 type intent struct {
 	aside, unhealthy, shutdown bool
-	// stoodAt is when the candidate last stopped standing aside, and shutdownAt when Shutdown was called.
+	// stoodAt is when the candidate last stopped standing aside or became healthy, and shutdownAt when Shutdown was called.
 	stoodAt, shutdownAt time.Duration
 	// restUntil is when a candidate whose work was overdue may lead again.
 	restUntil time.Duration
@@ -32,6 +32,9 @@ func (i *intent) wantsToLead(now time.Duration) bool {
 
 // Health records whether the process is fit to lead. While it is not, the candidate withdraws.
 func (m *Machine) Health(healthy bool, at Instant) []Effect {
+	if healthy && m.intent.unhealthy {
+		m.intent.stoodAt = at.Mono
+	}
 	m.intent.unhealthy = !healthy
 	return m.advance(at)
 }

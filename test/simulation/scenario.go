@@ -53,6 +53,7 @@ import (
 //	candidate n1 emulation=1.36.0 binary=1.37.0 strategy=... priority=... priority-until=10m ineligible="why"
 //	             plain library disobedient idle releases clock=-60s timing=137s/107s/26s restart=5s host= unnamed-container
 //	kill|stop|start n1              SIGKILL; an orderly end; start again
+//	sicken|recover n1               the library's health check fails, and passes again
 //	lose n1                         its node is lost for good
 //	freeze|thaw n1                  SIGSTOP and SIGCONT
 //	partition|heal n1               cut off from the API server
@@ -372,6 +373,11 @@ func (s *Scenario) process(command string, args []string) error {
 			}
 		}
 		return cmp.Or(c.w.violation, fmt.Errorf("%s does not lead within an hour", c.name))
+	case "sicken", "recover":
+		if !c.Library {
+			return fmt.Errorf("%s has no health check", c.name)
+		}
+		c.library.health(command == "recover")
 	case "lose":
 		c.lose()
 	case "stop":

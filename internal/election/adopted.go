@@ -155,7 +155,9 @@ func (a adopted) followUp(d Decision) Decision {
 	notes := a.Lease.Annotations
 	d.Successors = a.successors(d)
 	marked := protocol.Steered(a.Lease) && notes[v1alpha1.SelectorAnnotation] == a.Adoption.Selector
-	outdated := d.Action == None && notes[v1alpha1.SuccessorsAnnotation] != d.Successors
+	// The reservation shows whether the Pod for which the last leader was revoked has missed its turn, so it stays until that is noted.
+	unjudged := d.Reason == ReasonAcquired && a.Observed.RevokedFor != (absence{})
+	outdated := d.Action == None && !unjudged && notes[v1alpha1.SuccessorsAnnotation] != d.Successors
 	if !marked || outdated {
 		d = Decision{Action: Steer, Reason: ReasonReserved, Successors: d.Successors}
 	}

@@ -73,7 +73,7 @@ func (e *evaluation) yielding() Decision {
 	}
 	rivals := e.rivalsOf(preferred)
 	switch {
-	case rivals.best != nil && e.mayPreempt(rivals.best, holder):
+	case rivals.best != nil && (!e.preemptionForbidden() || operatorPrefers(rivals.best, holder)):
 		return e.electorate.endTerm(holder, rivals.best)
 	case len(rivals.unanswered) > 0:
 		return e.pingRivals(rivals)
@@ -114,7 +114,7 @@ func (e *evaluation) letContinue(why string) Decision {
 // the operator's own request or drain.
 func (e *evaluation) protect(holder, better *Verdict) (d Decision, protected bool) {
 	minTermEnds, ignoredUntil := e.Observed.HolderSince.Add(e.Settings.MinTerm), e.Observed.ignoredUntil
-	urgent := operatorPrefers(better, holder) && !e.Now.Before(ignoredUntil)
+	urgent := e.operatorEndsTerm(better, holder) && !e.Now.Before(ignoredUntil)
 	switch {
 	case !urgent && e.preemptionForbidden():
 		d = settled(ReasonPreemptionNever)
@@ -141,7 +141,21 @@ func (e *evaluation) preemptionForbidden() bool {
 
 // mayPreempt reports whether the lease's own setting lets c, which may be nil, end the holder's term.
 func (e *evaluation) mayPreempt(c, holder *Verdict) bool {
-	return !e.preemptionForbidden() || operatorPrefers(c, holder)
+	return !e.preemptionForbidden() || e.operatorEndsTerm(c, holder)
+}
+
+// operatorEndsTerm reports whether a request or a drain is a reason to replace the holder by c, which may be nil. If the holder's drain
+// could be carried out, the version rule may still put a candidate first that is drained itself.
+func (e *evaluation) operatorEndsTerm(c, holder *Verdict) bool {
+	if c == nil || operatorPrefers(c, holder) {
+		return c != nil
+	}
+	for other := range e.ranking.admitted {
+		if holder.Drained && !other.Drained && outranks(other, holder) && e.state(other, e.Now) != StateSuspect {
+			return true
+		}
+	}
+	return false
 }
 
 // mayStillTakeOver reports whether the preferred candidate, which may be nil, is still worth waiting for. Shortly before the claim

@@ -33,7 +33,8 @@ type Pace struct{ Last, Previous time.Duration }
 
 // after returns the pace once the Lease has gone from before to l.
 func (p Pace) after(before, l Lease) Pace {
-	if !before.Renewal() || !l.renews(before) {
+	// A holder keeps its duration. Another one is an edit, or that of a process with other timings.
+	if !before.Renewal() || !l.renews(before) || l.Duration != before.Duration {
 		return Pace{}
 	}
 	return Pace{Last: time.Duration(l.Renewed-before.Renewed) * time.Microsecond, Previous: p.Last}

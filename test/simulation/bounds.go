@@ -79,6 +79,8 @@ type waits struct {
 	longestClaim, longestOverrun time.Duration
 	// tamperedAt is when the Lease was last missing, edited or restored.
 	tamperedAt time.Duration
+	// pingedGoneAt is when a candidate that is gone was last pinged. Each may rank higher, and be waited for in turn.
+	pingedGoneAt time.Duration
 	// judged is the beginning of the last term whose choice was checked.
 	judged time.Duration
 	// intervals are the last two between renewals of the holder, and renewedAt is the last of those.
@@ -262,7 +264,7 @@ func (l *leadership) checkLeader() {
 			c.overdue = overdue{why: why, since: w.now}
 		}
 		c.overdue.checked = w.now
-		if lasted := w.now - max(c.overdue.since, l.began, w.calm.since+checkPeriod); lasted > bound+roundTrips {
+		if lasted := w.now - max(c.overdue.since, l.began, l.pingedGoneAt, w.calm.since+checkPeriod); lasted > bound+roundTrips {
 			w.violated("%s has led for %s, more than %s, though it is %s and %s is alive", leader.name, lasted, bound, why, c.name)
 		}
 	}

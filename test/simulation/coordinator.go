@@ -194,6 +194,9 @@ func (c *coordination) responded(r *ledger.Request, err error) {
 			to.pingFailedAt = c.w.now
 		}
 	case err == nil && r.Verb == ledger.PingCandidate:
+		if to := c.w.candidate(r.Candidate.Name); to == nil || to.isGone() {
+			c.w.leadership(c.key.Name).pingedGoneAt = c.w.now
+		}
 		last := c.lastWords[r.Candidate.Name]
 		dying := a.Reason == election.ReasonCandidateDead || a.Reason == election.ReasonCandidateSucceeded
 		if dying && (last.count == 0 || c.w.now-last.at >= time.Minute) {

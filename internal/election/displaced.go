@@ -60,7 +60,8 @@ func (o *Observations) seeDisplaced(event protocol.Event, before *protocol.Track
 			o.displace(last.From, now)
 		}
 	case protocol.Appointed, protocol.Acquired:
-		replaced := before.Held.Renewal() && before.Held.Holder != o.Claim.Holder
+		// A holder that is appointed again counts until it renews: it may never take up.
+		replaced := before.Held.Renewal() && (before.Held.Holder != o.Claim.Holder || event == protocol.Appointed)
 		knownToHaveStopped := before.Basis == protocol.Exited || o.Held.HandedOver
 		if replaced && !knownToHaveStopped {
 			o.displace(before.Held.Holder, now)

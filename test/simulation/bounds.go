@@ -170,7 +170,7 @@ func (l *leadership) leaderlessBound() (bound time.Duration, applies bool) {
 	// After an outage, two better ranks get three retry periods each to reconnect.
 	poll, reconnect := timing{retry: retry}.poll(), 6*retry
 	switch {
-	case l.tamperedAt >= l.renewedAt && w.calm.inCharge != nil && !l.adopted():
+	case l.tamperedAt >= min(l.renewedAt, l.ledAt) && w.calm.inCharge != nil && !l.adopted():
 		// Rules 13 and 18: one wait for what the Lease may hide, and one for a gap before it was written anew.
 		return 2*claim + electionDuration + poll, applies
 	case l.adopted():
@@ -273,6 +273,10 @@ func (l *leadership) checkLeader() {
 // mayBeReplaced reports whether the leader is a healthy candidate that no operator keeps in office.
 func (l *leadership) mayBeReplaced(leader *Candidate, lease *coordinationv1.Lease) bool {
 	if lease == nil || !leader.healthy || leader.Disobedient || !l.adopted() && l.w.server.candidates[leader.name] == nil {
+		return false
+	}
+	if holder := protocol.HolderOf(lease); holder != leader.name && holder != v1alpha1.RevokedHolder {
+		// Only the holder of the Lease can be told to yield.
 		return false
 	}
 	if l.adopted() && (!isReady(leader.kubelet.reported) || leader.flaps()) {
@@ -379,7 +383,7 @@ func (l *leadership) checkChoice(leader *Candidate, lease *coordinationv1.Lease)
 // interrupted asserts how often a healthy leader is stopped in favour of a process that then does not lead.
 func (l *leadership) interrupted(holder *Candidate, d election.Decision) {
 	w := l.w
-	if !slices.Contains(l.working, &holder.process) || !holder.isWell() {
+	if !slices.Contains(l.working, &holder.process) || !holder.isWell() || holder.Disobedient {
 		return
 	}
 	w.Interruptions++
@@ -411,8 +415,9 @@ func (l *leadership) drainSeemsNew(holder *Candidate) bool {
 // acquired records who has missed its turn when by acquires an adopted lease.
 func (l *leadership) acquired(by *Candidate, old *coordinationv1.Lease) {
 	if slices.Contains(l.working, &by.process) {
-		// It has won back a lease that it had lost without noticing.
-		l.began, l.judged = l.w.now, l.w.now
+		// It has won back a lease that it had lost without noticing. Unlike a new leader, it does not renew again at once.
+		l.began = l.w.now + by.timing().retry
+		l.judged = l.began
 	}
 	if old == nil || !l.adopted() {
 		return

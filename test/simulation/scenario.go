@@ -73,6 +73,7 @@ import (
 //
 // The API server:
 //
+//	refuse|admit n1                 writes to the object of that name
 //	outage 25s [hangs]              away for everyone from now on; it refuses connections, unless it hangs
 //
 // The coordinator, which runs from the start, unless the first command is "coordinator absent":
@@ -203,6 +204,12 @@ func (s *Scenario) do(command string, args []string) error {
 		d, err := time.ParseDuration(args[0])
 		s.start().server.goAway(d, slices.Contains(args, "hangs"))
 		return err
+	case "refuse":
+		s.start().server.admissions[args[0]] = admission{refuses: true}
+		return nil
+	case "admit":
+		delete(s.start().server.admissions, args[0])
+		return nil
 	case "drain":
 		return s.start().drain(leaseName, protocol.Drain{Node: args[0], AllowSkew: slices.Contains(args, "allow-skew")})
 	case "cordoned":

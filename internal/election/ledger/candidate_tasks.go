@@ -26,12 +26,19 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// addCandidateTask adds a task about a candidate, unless there is one.
+// candidateTask identifies a task about a candidate. A deletion that rests after a failure must not hold up a ping, for which an election may wait.
+type candidateTask struct {
+	kind      TaskKind
+	candidate strategy.ID
+}
+
+// addCandidateTask adds a task about a candidate, unless there is one of that kind.
 func (l *Ledger) addCandidateTask(kind TaskKind, a *Attempt, c *strategy.Candidate) {
-	if l.asked[c.ID()] {
+	task := candidateTask{kind, c.ID()}
+	if l.asked[task] {
 		return
 	}
-	l.asked[c.ID()] = true
+	l.asked[task] = true
 	l.ready.Tasks = append(l.ready.Tasks, Task{Kind: kind, Key: a.Key(), Candidate: c, Urgent: kind == PingTask && a.Undecided, attempt: a})
 }
 

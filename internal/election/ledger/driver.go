@@ -138,7 +138,7 @@ func (l *Ledger) Finish(t Task, now time.Time) {
 		}
 		of.write = noWrite
 	case PingTask, CollectTask:
-		delete(l.asked, t.Candidate.ID())
+		delete(l.asked, candidateTask{t.Kind, t.Candidate.ID()})
 	}
 	l.enqueue(t.Key)
 }

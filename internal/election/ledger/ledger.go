@@ -36,8 +36,8 @@ type Ledger struct {
 	Election func(*election.Snapshot) election.Decision
 
 	ready Ready
-	// asked are the candidates that have a task, and verifying is set while verify has one.
-	asked     map[strategy.ID]bool
+	// asked are the tasks about candidates, and verifying is set while verify has one.
+	asked     map[candidateTask]bool
 	verifying bool
 
 	identity string
@@ -72,7 +72,7 @@ func New(identity string, fieldsKept bool) *Ledger {
 		Election:   election.Decide,
 		identity:   identity,
 		pods:       pods{marked: map[types.NamespacedName]bool{}, labelled: map[types.NamespacedName]*labelledPod{}},
-		asked:      map[strategy.ID]bool{},
+		asked:      map[candidateTask]bool{},
 		fieldsKept: fieldsKept,
 		leases:     map[types.NamespacedName]*lease{},
 		registered: map[strategy.ID]*candidate{},

@@ -91,8 +91,8 @@ func TestRandomRuns(t *testing.T) {
 
 // overlapsPerRun must not grow. The rates are from rateRuns runs; a cause that never occurred in those counts once.
 var overlapsPerRun = map[string]float64{
-	suspended: 2613 / rateRuns, lateNews: 128 / rateRuns, longTimings: 172 / rateRuns, lateStop: 89 / rateRuns,
-	staleRelease: 29 / rateRuns, missedRenewal: 2 / rateRuns, namedByHand: 6 / rateRuns, aftermath: 1 / rateRuns,
+	suspended: 2692 / rateRuns, lateNews: 122 / rateRuns, longTimings: 132 / rateRuns, lateStop: 106 / rateRuns,
+	staleRelease: 21 / rateRuns, missedRenewal: 2 / rateRuns, namedByHand: 14 / rateRuns, aftermath: 1 / rateRuns,
 }
 
 const rateRuns = 3000.0

@@ -44,15 +44,28 @@ func (e *evaluation) readRequest() protocol.Request {
 	return r
 }
 
-// applyRequest marks the candidates that an open request asks for.
+// applyRequest marks the candidates that an open request asks for. If any candidate will do, doubted ones are asked for only to relieve a
+// drained holder that no other can.
 func (e *evaluation) applyRequest() {
 	if e.request.To == "" {
 		return
 	}
-	oldest := e.oldest()
+	oldest, holder := e.oldest(), e.candidate(e.lastHolder())
+	var doubted []*Verdict
 	for i := range e.ranking.verdicts {
-		v := &e.ranking.verdicts[i]
-		v.Requested = v.Inadmissible == "" && e.asksFor(v, oldest)
+		switch v := &e.ranking.verdicts[i]; {
+		case v.Inadmissible != "" || !e.asksFor(v, oldest):
+		case e.request.To == v.Name || !e.Observed.doubted(v.Candidate, e.Now):
+			v.Requested = true
+		default:
+			doubted = append(doubted, v)
+		}
+	}
+	if slices.ContainsFunc(e.ranking.verdicts, func(v Verdict) bool { return v.Requested && e.present(&v) }) {
+		return
+	}
+	for _, v := range doubted {
+		v.Requested = e.drainOverridesProbation(v, holder)
 	}
 }
 
@@ -74,7 +87,7 @@ func (e *evaluation) requestLapses() time.Time {
 }
 
 // asksFor reports whether an open request ranks the candidate above all others. If anybody will do, only those that are
-// neither drained nor doubted are asked for. A candidate that is newer than the version rule allows is asked for only if the request says
+// not drained are asked for. A candidate that is newer than the version rule allows is asked for only if the request says
 // that it may be.
 func (e *evaluation) asksFor(c, oldest *Verdict) bool {
 	r, last := &e.request, e.lastHolder()
@@ -83,8 +96,7 @@ func (e *evaluation) asksFor(c, oldest *Verdict) bool {
 	if !r.FulfilledBy(c.Name) || !open || tooNew {
 		return false
 	}
-	goodStanding := !c.Drained && !e.Observed.doubted(c.Candidate, e.Now) && !e.returned(c)
-	return r.To == c.Name || goodStanding
+	return r.To == c.Name || !c.Drained && !e.returned(c)
 }
 
 // returned reports whether the candidate is what the leader that is to yield has come back as: kube-controller-manager exits when

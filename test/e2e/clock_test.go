@@ -76,7 +76,7 @@ func TestPingsReachCandidatesWhoseClocksAreOff(t *testing.T) {
 		// By now their registration no longer counts as a sign of life: the failover must ping them.
 		a.observe(6 * time.Second)
 		a.must(leader.Kill(a.ctx))
-		a.observe(leaseDuration + poll)
+		a.observe(leaseDuration + overrun + poll)
 		timeline := a.rec.Timeline()
 		for _, name := range []string{"behind", "ahead"} {
 			pings, writes := timeline.Pings(a.ns, name), timeline.WritesToCandidate(a.ns, name)

@@ -63,11 +63,13 @@ const (
 	renewDeadline = 10 * time.Second
 	// poll is the longest time between two looks of a client-go candidate at its Lease.
 	poll = 4400 * time.Millisecond
+	// overrun is how long a client-go holder is waited for after its claim: its renewal interval.
+	overrun = 2 * time.Second
 	// slack is what a busy machine may add.
 	slack = 3 * time.Second
 	// failover is the longest a lease may be without a leader when the leader vanishes: its claim, the
-	// appointee's poll, and slack.
-	failover = leaseDuration + poll + slack
+	// overrun, the appointee's poll, and slack.
+	failover = leaseDuration + overrun + poll + slack
 	// patience bounds waits whose length is not what a test is about.
 	patience = 90 * time.Second
 )

@@ -306,8 +306,8 @@ func (c *cell) preferred(from, to kind) time.Duration {
 	if from.notices {
 		return c.decides() + takesUp(to)
 	}
-	// client-go stops when its renew deadline has passed, and the rest of its claim must run out.
-	return c.decides() + cellLease + c.decides() + takesUp(to)
+	// client-go stops when its renew deadline has passed, and the rest of its claim and its overrun must run out.
+	return c.decides() + cellLease + cellRetry + time.Second + c.decides() + takesUp(to)
 }
 
 // succeeded is how long after a leader was told to end the next one leads at the latest.

@@ -45,9 +45,9 @@ const (
 	briskRetry = 500 * time.Millisecond
 	// briskPoll is the longest time between two looks of such a candidate at its Lease: client-go's jitter factor is 1.2.
 	briskPoll = briskRetry * 22 / 10
-	// briskHandOff is the longest a planned hand-off takes from the end of a term: the old leader's claim, the new
+	// briskHandOff is the longest a planned hand-off takes from the end of a term: the old leader's claim and its overrun, the new
 	// one's poll, and slack.
-	briskHandOff = briskLease + briskPoll + slack
+	briskHandOff = briskLease + briskRetry + time.Second + briskPoll + slack
 	// promptly is how soon the coordinator acts on what it sees.
 	promptly = time.Second
 	// soon bounds waits for what takes no more than a few requests.

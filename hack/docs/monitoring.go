@@ -67,7 +67,7 @@ func monitoring(w io.Writer) error {
 		{"Actions", "The label `action`, the action of an event, and the key `action` in the log: what a decision writes.",
 			"internal/election/decision.go", "", "action"},
 		{"States of candidates", "The label `state`.",
-			"internal/election/asking.go", "State", "state"},
+			"internal/election/liveness.go", "State", "state"},
 	} {
 		constants, err := constantsOf(section.file, section.prefix)
 		if err != nil {

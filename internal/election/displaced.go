@@ -32,17 +32,20 @@ type displaced struct {
 	name string
 	// at is when it lost the lease, and woke when it first gave a sign of life after that; zero if it has not.
 	at, woke time.Time
+	// yieldBy is when it had to have stopped, if it was told to yield. yielded is set if it was awake just before, so that it was not paused.
+	yieldBy time.Time
+	yielded bool
 	// lingers is set while it has a LeaseCandidate of client-go's, and no newer process has registered on its host.
 	lingers bool
 }
 
 // displace records that the holder has lost the lease without releasing it.
-func (o *Observations) displace(holder string, now time.Time) {
+func (o *Observations) displace(holder string, yieldBy, now time.Time) {
 	if holder == "" || holder == v1alpha1.RevokedHolder || holder == o.Punctual {
 		return
 	}
 	o.reinstate(holder)
-	o.displaced = append(o.displaced[max(0, len(o.displaced)+1-maxDisplaced):], displaced{name: holder, at: now})
+	o.displaced = append(o.displaced[max(0, len(o.displaced)+1-maxDisplaced):], displaced{name: holder, at: now, yieldBy: yieldBy})
 }
 
 // reinstate forgets that the holder was displaced.
@@ -57,16 +60,27 @@ func (o *Observations) seeDisplaced(event protocol.Event, before *protocol.Track
 		o.reinstate(o.Claim.Holder)
 	case protocol.Found:
 		if last, noted := protocol.LastChange(o.Last); noted && last.Estimated && last.Why != string(ReasonHolderExited) {
-			o.displace(last.From, now)
+			o.displace(last.From, time.Time{}, now)
 		}
 	case protocol.Appointed, protocol.Acquired:
 		// A holder that is appointed again counts until it renews: it may never take up.
 		replaced := before.Held.Renewal() && (before.Held.Holder != o.Claim.Holder || event == protocol.Appointed)
 		knownToHaveStopped := before.Basis == protocol.Exited || o.Held.HandedOver
 		if replaced && !knownToHaveStopped {
-			o.displace(before.Held.Holder, now)
+			o.displace(before.Held.Holder, o.yieldBy(before), now)
 		}
 	}
+}
+
+// yieldBy returns when the holder that was just replaced had to have stopped; zero if it was not told to yield.
+func (o *Observations) yieldBy(before *protocol.Tracker) time.Time {
+	switch {
+	case o.Claim.Holder == v1alpha1.RevokedHolder:
+		return o.NotBefore()
+	case before.ToldToYield:
+		return before.NotBefore()
+	}
+	return time.Time{}
 }
 
 // SeeCandidates records what the LeaseCandidates of the lease say about its holder and about displaced ones. Call it whenever they or the
@@ -89,7 +103,11 @@ func (o *Observations) SeeCandidates(all iter.Seq[Candidate]) {
 }
 
 func (d *displaced) see(c Candidate) {
-	d.lingers = !c.ObeysAnnotations && c.Observed.Successor == ""
+	// It is pinged along with its successor, shortly before its claim ends.
+	if ahead := d.yieldBy.Sub(c.Observed.Moved); !d.yieldBy.IsZero() && 0 <= ahead && ahead <= DefaultElectionDuration {
+		d.yielded = true
+	}
+	d.lingers = !c.ObeysAnnotations && c.Observed.Successor == "" && !d.yielded
 	if d.woke.IsZero() && c.Observed.Moved.After(d.at) {
 		d.woke = c.Observed.Moved
 	}

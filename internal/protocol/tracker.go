@@ -158,7 +158,7 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	replacesHolder := l.Holder != "" && t.Held.Holder != "" && l.Holder != t.Held.Holder
 	handedOver := event == Appointed && l.HandedOver
 	if explained && replacesHolder && !handedOver {
-		t.contest(now.Add(max(t.Claim.Duration, t.HolderDuration)))
+		t.contest(now.Add(t.formerLeaseDuration()))
 	}
 	switch event {
 	case Unchanged:
@@ -250,6 +250,14 @@ func (t *Tracker) doubt(l Lease, now time.Time) {
 // Contested reports whether a release may be a former holder's. client-go decides to release by what it saw last, and then
 // empties the current Lease: for one lease duration after it was replaced, it may wipe out its successor.
 func (t *Tracker) Contested(now time.Time) bool { return now.Before(t.ContestedUntil) }
+
+// formerLeaseDuration returns that of a holder that is being replaced. The claim of a revocation has its overrun added.
+func (t *Tracker) formerLeaseDuration() time.Duration {
+	if t.Held.Holder == v1alpha1.RevokedHolder && t.HolderDuration > 0 {
+		return t.HolderDuration
+	}
+	return max(t.Claim.Duration, t.HolderDuration)
+}
 
 func (t *Tracker) contest(until time.Time) {
 	if until.After(t.ContestedUntil) {

@@ -314,7 +314,7 @@ func termsOf(t framework.Timeline, lease string) []leaseTerm {
 				next.vacant = e.Time
 			}
 		case framework.LeasePreferred, framework.LeaseRevoked:
-			next.reason, next.ended = election.ReasonTermEnded, e.Time
+			next.reason, next.ended, claimEnd = election.ReasonTermEnded, e.Time, claimEnd.Add(time.Second)
 		case framework.LeaseReleased:
 			next.reason, next.vacant = election.ReasonReleased, e.Time
 		case framework.LeaseAppointed:
@@ -326,11 +326,11 @@ func termsOf(t framework.Timeline, lease string) []leaseTerm {
 			}
 			next.holder, next.change, next.appointed = e.Subject, holder != e.Subject, e.Time
 		case framework.LeaseTakenUp:
-			next.takenUp, holder, claimEnd = e.Time, next.holder, e.Time.Add(briskLease)
+			next.takenUp, holder, claimEnd = e.Time, next.holder, e.Time.Add(briskLease+briskRetry)
 			terms = append(terms, next)
 			next = leaseTerm{}
 		case framework.LeaseRenewed:
-			claimEnd = e.Time.Add(briskLease)
+			claimEnd = e.Time.Add(briskLease + briskRetry)
 		}
 	}
 	return terms
@@ -452,7 +452,8 @@ func (a *arena) gaugesAgree(scrapes []scrape, terms []leaseTerm) {
 		switch {
 		case led && len(holders) != 1, !led && len(holders) != 0:
 			fault(s, "lease_led is %t, lease_holder_info names %v", led, holders)
-		case led && since >= briskLease.Seconds():
+		// The overrun at the end of a term is a second and a renewal interval, which includes a request.
+		case led && since >= (briskLease+time.Second+briskRetry+lag).Seconds():
 			fault(s, "led by a renewal %v s ago", since)
 		case led && len(s.of("lease_holder_info", fmt.Sprintf("strategy=%q", v1alpha1.OldestEmulationVersion))) != 1:
 			fault(s, "led by another strategy: %v", s.of("lease_holder_info"))

@@ -52,6 +52,8 @@ func TestRequests(t *testing.T) {
 			a.led("first", "second", "first")
 
 			// The candidate that is asked for dies when the leader has been told to yield to it, and before the leader can.
+			// It is not told before its renewals have shown their interval.
+			a.observe(4 * briskRetry)
 			a.must(first.Freeze(a.ctx))
 			asked := time.Now()
 			a.request("second", nil)

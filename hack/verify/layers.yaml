@@ -142,6 +142,7 @@ linters:
         coordinator-transport:
           <<: *layer
           files: ["!$test", "${base-path}/internal/coordinator/transport/**"]
+          allow: [*kube]
         coordinator-capabilities:
           <<: *layer
           files: ["!$test", "${base-path}/internal/coordinator/capabilities/**"]

@@ -15,6 +15,7 @@
 package simulation
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -189,7 +190,7 @@ func (c *coordination) responded(r *ledger.Request, err error) {
 		if r.Candidate == nil && !leaseapi.Conflict(err) {
 			c.streak = 0
 		}
-	case err == errRefused, err == errTimeout && !c.w.calm.blameless:
+	case errors.Is(err, errRefused), errors.Is(err, errTimeout) && !c.w.calm.blameless:
 		if to := c.w.candidate(r.Candidate.Name); to != nil {
 			to.pingFailedAt = c.w.now
 		}

@@ -15,6 +15,7 @@
 package simulation
 
 import (
+	"errors"
 	"maps"
 
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
@@ -138,7 +139,7 @@ func (l *library) changeObject(e candidacy.WriteRegistration, seen *coordination
 
 func (l *library) objectWritten(e candidacy.WriteRegistration, after *coordinationv1beta1.LeaseCandidate, err error, at candidacy.Instant) []candidacy.Effect {
 	switch {
-	case err == errTimeout, err == errRefused, err == errUnreachable:
+	case errors.Is(err, errTimeout), errors.Is(err, errRefused), errors.Is(err, errUnreachable):
 		l.watchObject()
 		return l.machine.RegistrationWritten(candidacy.Failed, candidacy.Registration{}, at)
 	case err != nil:

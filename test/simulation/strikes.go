@@ -15,6 +15,7 @@
 package simulation
 
 import (
+	"errors"
 	"reflect"
 	"runtime"
 	"strings"
@@ -228,7 +229,7 @@ func forbidPreemption(f *faults, c *Candidate, _ *Coordinator, d time.Duration) 
 
 // note sets an annotation of a Lease, if that exists, or removes it if the value is "".
 func (f *faults) note(lease, key, value string) {
-	if err := f.w.annotateLease(lease, protocol.Notes{key: value}); err != nil && err != errNotFound {
+	if err := f.w.annotateLease(lease, protocol.Notes{key: value}); err != nil && !errors.Is(err, errNotFound) {
 		f.w.violated("annotating %s: %v", lease, err)
 	}
 }
@@ -256,7 +257,7 @@ func outage(f *faults, _ *Candidate, _ *Coordinator, d time.Duration) {
 func loseNode(_ *faults, c *Candidate, _ *Coordinator, _ time.Duration) { c.lose() }
 
 func drainNode(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
-	if err := f.w.drain(c.For, protocol.Drain{Node: c.host(), Since: epoch.Add(f.w.now).Truncate(time.Second), AllowSkew: f.chance(0.3)}); err != nil && err != errNotFound {
+	if err := f.w.drain(c.For, protocol.Drain{Node: c.host(), Since: epoch.Add(f.w.now).Truncate(time.Second), AllowSkew: f.chance(0.3)}); err != nil && !errors.Is(err, errNotFound) {
 		f.w.violated("draining %s: %v", c.host(), err)
 	}
 	f.w.after(2*d, func() { f.note(c.For, protocol.DrainAnnotation(c.host()), "") })

@@ -51,8 +51,12 @@ func TestBlockedCredentials(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.Config().Host+query, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
 			began := time.Now()
-			response, err := client.Get(server.Config().Host + query)
+			response, err := client.Do(request)
 			if err == nil {
 				_ = response.Body.Close()
 			}

@@ -16,11 +16,13 @@ package ledger
 
 import (
 	"errors"
-	"net/http"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
+
+// internalError is the HTTP status above which a server says that it is unavailable.
+const internalError = 500
 
 // failed records the error of a request about the lease, which may be nil.
 func (of *lease) failed(err error, now time.Time) {
@@ -33,7 +35,7 @@ func (of *lease) failed(err error, now time.Time) {
 func unavailable(err error) bool {
 	var status apierrors.APIStatus
 	// A webhook that fails for one object gives an internal error.
-	return !errors.As(err, &status) || status.Status().Code > http.StatusInternalServerError || apierrors.IsTooManyRequests(err)
+	return !errors.As(err, &status) || status.Status().Code > internalError || apierrors.IsTooManyRequests(err)
 }
 
 // reachable records that the API server is back. Pings that were lost meanwhile say nothing about their candidates, or the first

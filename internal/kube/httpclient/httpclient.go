@@ -103,7 +103,7 @@ func (c *cancellable) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(ctx)
 	results := make(chan result, 1)
 	go func() {
-		response, err := c.next.RoundTrip(r)
+		response, err := c.next.RoundTrip(r) //nolint:bodyclose // It is passed on to the caller.
 		results <- result{response, err}
 	}()
 	select {

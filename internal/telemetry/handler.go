@@ -42,7 +42,7 @@ func Handler(registry prometheus.Gatherer, explanations iter.Seq[*election.Expla
 	leases.MustRegister(leaseCollector(explanations))
 	gathering := promhttp.HandlerFor(prometheus.Gatherers{registry, leases}, promhttp.HandlerOpts{})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		format := expfmt.Negotiate(r.Header)
+		format := expfmt.NegotiateAccept(r.Header, expfmt.DefaultAcceptedFormats()...)
 		if format.FormatType() != expfmt.TypeTextPlain {
 			gathering.ServeHTTP(w, r)
 			return

@@ -144,7 +144,8 @@ func (m *Machine) stepHandingOver(at Instant) (role, Effect) {
 	case !m.mayWrite(now):
 		return handingOver, nil
 	case m.endOfTerm():
-		next := lease.Appoint(lease.Preferred, m.freshStamp(at.Wall), protocol.TakeUp(m.config.LeaseDuration), m.history.transitions)
+		takeUp := protocol.TakeUp(m.config.LeaseDuration, m.config.RetryPeriod)
+		next := lease.Appoint(lease.Preferred, m.freshStamp(at.Wall), takeUp, m.history.transitions)
 		return handingOver, m.writeLease(Transfer, next, at)
 	case m.awaitsSuccessor(now), !m.registration.withdrawn():
 		return handingOver, nil

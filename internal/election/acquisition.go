@@ -31,6 +31,8 @@ type absence struct {
 	// Started is when its container had started, by the kubelet's clock.
 	Started time.Time `json:"started"`
 	At      time.Time `json:"at"`
+	// seen is when this coordinator saw it being recorded, perhaps by one with another clock; zero if it was there before.
+	seen time.Time
 }
 
 func absenceOf(c *Candidate, now time.Time) absence {
@@ -39,6 +41,17 @@ func absenceOf(c *Candidate, now time.Time) absence {
 
 // of reports whether it is about the present container of the Pod.
 func (a absence) of(c *Candidate) bool { return a.Pod == c.Name && a.Started.Equal(c.Renewed) }
+
+// seeAbsences notes when each absence was first seen. known are those of the record as it was until now.
+func (r *record) seeAbsences(known []absence, now time.Time) {
+	for i := range r.Absences {
+		a := &r.Absences[i]
+		a.seen = second(now)
+		if j := slices.IndexFunc(known, func(k absence) bool { return k.Pod == a.Pod && k.At.Equal(a.At) }); j >= 0 {
+			a.seen = known[j].seen
+		}
+	}
+}
 
 // absenceOf returns the absence of the Pod's present container, if it has one.
 func (r *record) absenceOf(c *Candidate) (_ absence, found bool) {
@@ -57,7 +70,7 @@ func (a adopted) absent(v *Verdict) string {
 	switch {
 	case v.Pod.NodeLost:
 		return "is on a node that is not ready"
-	case wasAbsent && !precedes(absence.At, latest(a.drainedSince(holder), a.Observed.requestedSince)):
+	case wasAbsent && !precedes(cmp.Or(absence.seen, absence.At), latest(a.drainedSince(holder), a.Observed.requestedSince)):
 		return "did not compete for the lease at " + protocol.Timestamp(absence.At) + ", and has not restarted since"
 	case holder != nil && v.Pod.Program != holder.Pod.Program && a.request.To != v.Name:
 		return "runs another program than " + holder.Name

@@ -76,7 +76,7 @@ func (e *evaluation) newerThan(c *Candidate) bool {
 func (e *evaluation) takeUp(candidate string) time.Duration {
 	limit := e.Settings.TakeUpTimeout
 	if limit == 0 {
-		limit = protocol.TakeUp(e.Observed.HolderDuration)
+		limit = protocol.TakeUp(e.Observed.HolderDuration, e.Observed.HolderRetryPeriod)
 	}
 	missed, _ := e.Observed.missed(candidate)
 	return backoff(limit, max(limit, MaxTakeUp), missed)

@@ -31,7 +31,8 @@ type Observations struct {
 	// Acting is when the coordinator became active after having stood by for longer than a usual claim; zero if it did
 	// not.
 	Acting time.Time
-	// Interrupted is when the coordinator was last unable to act on the lease: it stood by, or the API server did not answer.
+	// Interrupted is when the coordinator was last unable to act on the lease: it stood by, the API server did not answer, or
+	// its watch had not caught up.
 	Interrupted time.Time
 	// Listing is set until the first list of Leases has been shown.
 	Listing bool
@@ -71,6 +72,10 @@ func (o *Observations) SeeLease(lease *coordinationv1.Lease, now time.Time) {
 		JustStarted:         o.Listing || now.Before(o.Since.Add(DefaultElectionDuration)),
 		ExpectsStaleRelease: o.expectsStaleRelease(now),
 	}, now)
+	if event == protocol.Renewed && before.Claim.Seen.Before(o.Interrupted) {
+		// However late it is seen, the first renewal after an outage may have been written before the outage ended.
+		o.Interrupted = now
+	}
 	o.follow(event, &before, lease, now)
 }
 

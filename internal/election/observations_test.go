@@ -158,6 +158,21 @@ func TestHolderDuration(t *testing.T) {
 	}
 }
 
+// TestLateRenewalAfterAnOutage: a holder is blamed for an expiry only if it has renewed well after the watch caught up.
+func TestLateRenewalAfterAnOutage(t *testing.T) {
+	var o Observations
+	o.SeeLease(leaseOf("a", at(0), at(2), 15), at(2))
+	o.Interrupted = at(60)
+	o.SeeLease(leaseOf("a", at(0), at(4), 15), at(80))
+	if !o.interruptedSince(o.Claim.Seen) {
+		t.Error("a renewal from before the outage counts as one after it")
+	}
+	o.SeeLease(leaseOf("a", at(0), at(86), 15), at(86))
+	if o.interruptedSince(o.Claim.Seen) {
+		t.Error("the outage still excuses the holder after its next renewal")
+	}
+}
+
 // TestLeaseWithoutAcquireTime: the in-tree coordinator appoints that way, and client-go's electors renew what they find
 // that way. Only their own duration is one that a holder wrote, and only they have taken up (rule 22).
 func TestLeaseWithoutAcquireTime(t *testing.T) {

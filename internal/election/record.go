@@ -149,8 +149,12 @@ func (r *record) fail(o origin, why cause, now time.Time) {
 
 // seeRecord records what the Lease says about earlier terms.
 func (o *Observations) seeRecord(previous *coordinationv1.Lease, l *protocol.Lease, now time.Time) {
-	if previous == nil || previous.Annotations[v1alpha1.RecordAnnotation] != o.Last.Annotations[v1alpha1.RecordAnnotation] {
+	switch known := o.Absences; {
+	case previous == nil:
 		o.record = recordOf(o.Last, now)
+	case previous.Annotations[v1alpha1.RecordAnnotation] != o.Last.Annotations[v1alpha1.RecordAnnotation]:
+		o.record = recordOf(o.Last, now)
+		o.seeAbsences(known, now)
 	}
 	// Taking up ends a streak of not doing so.
 	missed := func(f failure) bool { return f.Candidate == l.Holder && f.Cause == notTakenUp && f.Streak > 0 }

@@ -86,8 +86,8 @@ type Settings struct {
 	// CandidateTTL is how long a candidate counts without renewing. Default 30 min, as in-tree; client-go's
 	// candidates renew every 5 min.
 	CandidateTTL time.Duration
-	// TakeUpTimeout is how long an appointee has to take up its lease. 0, the default, means a third of the
-	// last duration that a holder wrote. Never below protocol.MinTakeUp.
+	// TakeUpTimeout is how long an appointee has to take up its lease. 0, the default, means protocol.TakeUp of the
+	// last holder's timings. Never below protocol.MinTakeUp.
 	TakeUpTimeout time.Duration
 	// MinTerm is how long a healthy holder stays in office before a better candidate is preferred. Default 0.
 	MinTerm time.Duration

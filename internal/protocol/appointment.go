@@ -24,8 +24,11 @@ import (
 // period 2 s, jitter factor 1.2).
 const MinTakeUp = 5 * time.Second
 
-// TakeUp returns how long an appointee has to take up a lease whose holders state that duration (rule 10).
-func TakeUp(claim time.Duration) time.Duration { return max(claim/3, MinTakeUp) }
+// TakeUp returns how long an appointee has to take up a lease whose holders have that duration and retry period (rule 10). Either may
+// be 0 if it is unknown.
+func TakeUp(claim, retryPeriod time.Duration) time.Duration {
+	return max(claim/3, longestPoll(retryPeriod), MinTakeUp)
+}
 
 // Appoint returns the lease as rule 10 writes it when a holder is named: its term begins now, with a fencing token that
 // no earlier term had. highest is the highest leaseTransitions ever seen of the lease.

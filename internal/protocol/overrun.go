@@ -28,6 +28,11 @@ const (
 	truncation = time.Second
 )
 
+// longestPoll returns how long a standby of client-go may wait between two reads of the Lease.
+func longestPoll(retryPeriod time.Duration) time.Duration {
+	return time.Duration(float64(retryPeriod) * (1 + clientGoJitter))
+}
+
 // Pace is the last two intervals between a holder's renewals, by its own stamps. The zero value has seen none.
 type Pace struct{ Last, Previous time.Duration }
 

@@ -123,9 +123,14 @@ func TestAppoint(t *testing.T) {
 }
 
 func TestTakeUp(t *testing.T) {
-	for claim, want := range map[time.Duration]time.Duration{0: MinTakeUp, 15 * second: MinTakeUp, 30 * second: 10 * second} {
-		if got := TakeUp(claim); got != want {
-			t.Errorf("%s: got %s, want %s", claim, got, want)
+	for _, tt := range []struct{ claim, retryPeriod, want time.Duration }{
+		{0, 0, MinTakeUp},
+		{15 * second, 2 * second, MinTakeUp},
+		{30 * second, 2 * second, 10 * second},
+		{15 * second, 10 * second, 22 * second},
+	} {
+		if got := TakeUp(tt.claim, tt.retryPeriod); got != tt.want {
+			t.Errorf("duration %s, retry period %s: got %s, want %s", tt.claim, tt.retryPeriod, got, tt.want)
 		}
 	}
 }

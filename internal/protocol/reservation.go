@@ -86,7 +86,7 @@ func (r Reservation) admits(identity string) bool {
 func WindowFor(p Pace, present time.Duration) time.Duration {
 	const jitter, tooLong, longest = 300 * time.Millisecond, 2 * time.Second, 10 * time.Minute
 	retryPeriod := p.retryPeriod()
-	needed := time.Duration(float64(min(retryPeriod, longest))*(1+clientGoJitter)) + clockSlack
+	needed := longestPoll(min(retryPeriod, longest)) + clockSlack
 	if retryPeriod == 0 || needed-jitter <= present && present <= needed+tooLong {
 		return present
 	}

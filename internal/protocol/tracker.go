@@ -87,8 +87,9 @@ type Tracker struct {
 	Basis Event
 	// Held is the last state that was explained, and Last the last one seen.
 	Held, Last Lease
-	// HolderDuration is the duration of the last renewal; 0 if unknown.
-	HolderDuration time.Duration
+	// HolderDuration is the duration of the last renewal, and HolderRetryPeriod an estimate of the last holder's retry period. Both
+	// outlast the term, and are 0 if unknown.
+	HolderDuration, HolderRetryPeriod time.Duration
 	// Pace is how often the holder renews.
 	Pace Pace
 	// ToldToYield is set if the holder has been told to yield since its last renewal, even if that was taken back.
@@ -204,6 +205,9 @@ func (t *Tracker) hold(l Lease, event Event) {
 		}
 	}
 	t.Held, t.Claim.Holder, t.ToldToYield = l, l.Holder, t.ToldToYield || l.Preferred != ""
+	if t.Pace.interval() > 0 {
+		t.HolderRetryPeriod = min(t.Pace.retryPeriod(), t.longestRetryPeriod())
+	}
 }
 
 // statesHolderDuration reports whether the duration is one that the holder itself wrote, and meant.

@@ -16,8 +16,11 @@ package simulation
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Each of these broke a bound in a random run. A seed plays another run whenever the model changes, so each also has a script.
@@ -55,6 +58,47 @@ func TestNoRevocationForAPodThatHasJustReleased(t *testing.T) {
 	w, err := playScript("watch-pods; settings adopted; candidate old plain static releases emulation=1.36.0; run 10s; " +
 		"candidate new plain static releases; run 1m; pod old kubelet-stops; stop old; await new; run 20s; pod old kubelet-starts; run 5m")
 	if err != nil || w.Interruptions != 0 || w.Leader() != "new" {
+		t.Errorf("%d healthy leaders were stopped, and %q leads: %v\n%s", w.Interruptions, w.Leader(), err, w.Transcript())
+	}
+}
+
+// The price of that caution: if the older Pod goes on competing, the version rule holds again only after a minute and a hand-off.
+func TestRevocationForAPodThatHasReleasedAndStays(t *testing.T) {
+	w, err := playScript("watch-pods; settings adopted; candidate old plain static releases emulation=1.36.0; run 10s; " +
+		"candidate new plain static releases; run 1m; pod old kubelet-stops; stop old; await new; start old; run 80s")
+	if err != nil || w.Interruptions != 1 || w.Leader() != "old" {
+		t.Errorf("%d healthy leaders were stopped, and %q leads: %v\n%s", w.Interruptions, w.Leader(), err, w.Transcript())
+	}
+}
+
+// The candidates poll every 10 to 22 s, which is longer than their lease duration. Seed 300018587 found that.
+func TestSlowPollersTakeUpTheirFirstAppointment(t *testing.T) {
+	const script = "candidate new timing=13s/12500ms/10s; await new; run %ds; candidate old emulation=1.36.0 timing=13s/12500ms/10s; run 2m"
+	for delay := 60; delay < 80; delay++ {
+		w, err := playScript(fmt.Sprintf(script, delay))
+		if err != nil || strings.Contains(w.Transcript(), "old was appointed but") || w.Leader() != "old" {
+			t.Fatalf("an appointment was missed, or %q leads: %v\n%s", w.Leader(), err, w.Transcript())
+		}
+	}
+}
+
+// A drain gives an idle Pod one more chance. A coordinator whose clock is ahead must not take the drain for a new one. Seed 300018638
+// found that.
+func TestOneRevocationForADrainWhateverTheClocks(t *testing.T) {
+	w, err := playScript("watch-pods; settings adopted; candidate n1 plain restart=1s; await n1; candidate idle plain idle; run 30s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	first := w.coordinators[0]
+	w.AddCoordinator("ahead", 10*time.Minute)
+	w.Run(30 * time.Second)
+	if err := w.drain(leaseName, protocol.Drain{Node: "n1"}); err != nil {
+		t.Fatal(err)
+	}
+	w.Run(2 * time.Minute)
+	first.kill(0)
+	w.Run(3 * time.Minute)
+	if err := w.Violation(); err != nil || w.Interruptions != 1 || w.Leader() != "n1" {
 		t.Errorf("%d healthy leaders were stopped, and %q leads: %v\n%s", w.Interruptions, w.Leader(), err, w.Transcript())
 	}
 }

@@ -170,8 +170,8 @@ type ElectionConfiguration struct {
 	CandidateTTL *metav1.Duration `json:"candidateTTL,omitempty"`
 
 	// takeUpTimeout is how long an appointed candidate has to take up its lease before it is appointed again or passed
-	// over: at least 5s. 0, the default, means a third of the lease duration that the last holder wrote, but at
-	// least 5s. Live.
+	// over: at least 5s. 0, the default, means the longest of 5s, a third of the previous leader's lease duration,
+	// and 2.2 of its retry periods. Live.
 	TakeUpTimeout metav1.Duration `json:"takeUpTimeout,omitzero"`
 
 	// minTerm is how long a healthy leader stays in office before a better candidate is preferred: 0 or more.

@@ -175,7 +175,7 @@ func (w *world) handOver(l *lease, p *process, why string) {
 	}
 	w.endLeading(l, p)
 	next := l.object.DeepCopy()
-	protocol.Read(next).Appoint(successor.name, protocol.Stamp(w.now.UnixMicro()), protocol.TakeUp(p.duration), 0).Apply(next)
+	protocol.Read(next).Appoint(successor.name, protocol.Stamp(w.now.UnixMicro()), protocol.TakeUp(p.duration, 0), 0).Apply(next)
 	w.write(l, next, w.now)
 	w.touch(l)
 	w.changed(l, successor.name, why)

@@ -143,7 +143,7 @@ var (
 		ID: "timing-take-up", Severity: Warning,
 		When:   "`--take-up-timeout`, the time that a newly chosen leader has for its first renewal, is less than a third of the lease duration.",
 		Impact: "A candidate that polls the Lease may notice too late that it was chosen. The coordinator then chooses another candidate.",
-		Remedy: "Remove `--take-up-timeout`: the default is a third of the lease duration.",
+		Remedy: "Remove `--take-up-timeout`: the default follows the candidates' timings.",
 	}
 
 	leasePaused = &Outcome{

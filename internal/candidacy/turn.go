@@ -179,9 +179,11 @@ func (m *Machine) newTurn(now time.Duration) turn {
 
 // listsPeers reports whether the candidate finds out its rank before it takes the lease.
 func (m *Machine) listsPeers() bool {
+	object := &m.registration.object
 	// A kube-apiserver that has just started may deny that it serves LeaseCandidates.
-	registeredBeforeOutage := m.registration.ownership != neverRenewed && m.read.contact.state != connected
-	return m.config.TakeTurns && (m.registration.object.Exists || registeredBeforeOutage)
+	served := !object.Unserved || m.read.contact.state != connected
+	expectsRegistration := m.registration.ownership != neverRenewed && served
+	return m.config.TakeTurns && (object.Exists || expectsRegistration)
 }
 
 // outageDelay returns how long to wait for that many better ranks to reconnect.

@@ -89,19 +89,21 @@ func (a adopted) judge(d Decision, r *record) {
 		a.judgeTerms(won, r)
 		return
 	}
-	a.judgeStranger(r)
+	a.judgeLapse(r)
 	a.judgeHandOff(d, r)
 	if next := a.member(d.Candidate); d.Action == Revoke && next != nil {
 		r.RevokedFor = absenceOf(next, a.Now)
 	}
 }
 
-// judgeStranger enters that a revocation was in vain if the lease has gone to a holder that matches no Pod. The reservation that shows it
-// is about to be removed.
-func (a adopted) judgeStranger(r *record) {
-	stranger := protocol.HeldBy(a.Lease) != "" && a.Observed.electors.holder.name == ""
-	missed := r.RevokedFor
-	if stranger && missed.Pod != "" && slices.Contains(a.acquisition().reserved, missed.Pod) {
+// judgeLapse enters that a revocation was in vain if its reservation has lapsed without an acquisition to judge: the lease has stayed vacant,
+// or has gone to a holder that matches no Pod. The write may replace the reservation that shows it.
+func (a adopted) judgeLapse(r *record) {
+	electors, missed := &a.Observed.electors, r.RevokedFor
+	stranger := protocol.HeldBy(a.Lease) != "" && electors.holder.name == ""
+	leftVacant := !electors.cleared.IsZero() && a.Now.After(electors.cleared.Add(protocol.ReservationOf(a.Lease).Window))
+	hadTurn := missed.Pod != "" && slices.Contains(a.acquisition().reserved, missed.Pod)
+	if hadTurn && (stranger || leftVacant) {
 		missed.At = second(a.Now)
 		others := slices.DeleteFunc(slices.Clone(r.Absences), func(other absence) bool { return other.Pod == missed.Pod })
 		r.Absences, r.RevokedFor = append(others, missed), absence{}

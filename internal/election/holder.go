@@ -127,7 +127,7 @@ func (e *evaluation) protect(holder, better *Verdict) (d Decision, protected boo
 		d = waiting(ReasonAwaitingCordons)
 		d.RevisitAt, d.Detail = e.cordonsSettle(holder, better), "more nodes may be about to be cordoned"
 	case !e.Observed.KnowsOverrun():
-		// Waiting for two renewals is quicker than assuming the worst, and the lease has a leader meanwhile.
+		// Waiting for a few renewals is quicker than assuming the worst, and the lease has a leader meanwhile.
 		d = waiting(ReasonAwaitingRenewals)
 		d.Detail = "the coordinator needs a few more renewals to learn how long the leader takes to stop"
 	default:

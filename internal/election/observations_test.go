@@ -202,6 +202,7 @@ func TestLeaseWithoutAcquireTime(t *testing.T) {
 
 func TestRevocationEndsWhenTheClaimBeforeItWouldHave(t *testing.T) {
 	o := Observations{}
+	o.SeeLease(leaseOf("a", at(-60), at(-6), 15), at(-6))
 	o.SeeLease(leaseOf("a", at(-60), at(-4), 15), at(-4))
 	o.SeeLease(leaseOf("a", at(-60), at(-2), 15), at(-2))
 	before := leaseOf("a", at(-60), at(0), 15)

@@ -33,8 +33,8 @@ func longestPoll(retryPeriod time.Duration) time.Duration {
 	return time.Duration(float64(retryPeriod) * (1 + clientGoJitter))
 }
 
-// Pace is the last two intervals between a holder's renewals, by its own stamps. The zero value has seen none.
-type Pace struct{ Last, Previous time.Duration }
+// Pace is the last three intervals between a holder's renewals, by its own stamps. The zero value has seen none.
+type Pace struct{ Last, Previous, Earliest time.Duration }
 
 // after returns the pace once the Lease has gone from before to l.
 func (p Pace) after(before, l Lease) Pace {
@@ -42,20 +42,20 @@ func (p Pace) after(before, l Lease) Pace {
 	if !before.Renewal() || !l.renews(before) || l.Duration != before.Duration {
 		return Pace{}
 	}
-	return Pace{Last: time.Duration(l.Renewed-before.Renewed) * time.Microsecond, Previous: p.Last}
+	return Pace{Last: time.Duration(l.Renewed-before.Renewed) * time.Microsecond, Previous: p.Last, Earliest: p.Previous}
 }
 
-// interval returns the longer of the two; 0 until there are two, since client-go renews at once after it has begun to lead.
+// interval returns the longest; 0 until there are two, since client-go renews at once after it has begun to lead.
 func (p Pace) interval() time.Duration {
 	if p.Previous == 0 {
 		return 0
 	}
-	return max(p.Last, p.Previous)
+	return max(p.Last, p.Previous, p.Earliest)
 }
 
-// steady reports whether the interval is certain to cover the retry period. A sudden short one may be that of a process that has
-// restarted under the same identity.
-func (p Pace) steady() bool { return p.Previous > 0 && p.Last >= p.Previous/2 }
+// steady reports whether the interval is certain to cover the retry period. That takes three, since a restart under the same identity
+// makes two that have nothing to do with it. After a sudden short one, such a process may have other timings.
+func (p Pace) steady() bool { return p.Earliest > 0 && p.Last >= p.Previous/2 }
 
 // NotBefore returns the earliest time at which another holder may be named: when the claim has expired, and its holder has stopped.
 func (t *Tracker) NotBefore() time.Time { return t.Claim.End().Add(t.overrun()) }
@@ -99,7 +99,7 @@ func (t *Tracker) mayOverrun() bool {
 
 func (t *Tracker) pace() Pace {
 	if t.AssumedInterval > 0 && t.Held.Renewal() {
-		return Pace{t.AssumedInterval, t.AssumedInterval}
+		return Pace{t.AssumedInterval, t.AssumedInterval, t.AssumedInterval}
 	}
 	return t.Pace
 }

@@ -60,7 +60,7 @@ func TestOverrun(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := ledBy("a", DefaultClaim)
-			for range 2 {
+			for range 3 {
 				w.now = w.now.Add(2 * time.Second)
 				w.renew(DefaultClaim)
 			}
@@ -71,5 +71,24 @@ func TestOverrun(t *testing.T) {
 				t.Errorf("the holder may overrun its claim by %s, want %s", got, test.want)
 			}
 		})
+	}
+}
+
+// A holder that restarts under its identity renews when it starts, and again at once, however long its retry period is.
+func TestOverrunOfARestartedHolder(t *testing.T) {
+	w := ledBy("a", DefaultClaim)
+	for _, interval := range []time.Duration{time.Second, time.Second} {
+		w.now = w.now.Add(interval)
+		w.renew(DefaultClaim)
+	}
+	if w.KnowsOverrun() {
+		t.Error("two intervals are taken for the retry period")
+	}
+	for _, interval := range []time.Duration{8 * time.Second, time.Second, time.Second} {
+		w.now = w.now.Add(interval)
+		w.renew(DefaultClaim)
+	}
+	if got := w.NotBeforeIfRevoked().Sub(w.Claim.End()).Round(time.Second); got != 9*time.Second {
+		t.Errorf("the holder may overrun its claim by %s, want its retry period and a second", got)
 	}
 }

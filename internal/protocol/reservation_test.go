@@ -27,13 +27,13 @@ func TestWindowFor(t *testing.T) {
 	}{
 		"unknown":                      {Pace{}, 34 * s, 34 * s},
 		"only the second write":        {Pace{Last: 4 * ms}, 34 * s, 34 * s},
-		"client-go's default":          {Pace{2010 * ms, 2005 * ms}, DefaultWindow, DefaultWindow},
-		"slow requests":                {Pace{2150 * ms, 2100 * ms}, DefaultWindow, DefaultWindow},
-		"one failed renewal":           {Pace{4 * s, 2 * s}, DefaultWindow, DefaultWindow},
-		"faster":                       {Pace{500 * ms, 500 * ms}, DefaultWindow, DefaultWindow},
-		"one interval of 15 s":         {Pace{15 * s, 4 * ms}, DefaultWindow, 34 * s},
-		"26 s":                         {Pace{26 * s, 26 * s}, DefaultWindow, 58 * s},
-		"a new holder that is quicker": {Pace{2 * s, 2 * s}, 34 * s, DefaultWindow},
+		"client-go's default":          {Pace{Last: 2010 * ms, Previous: 2005 * ms}, DefaultWindow, DefaultWindow},
+		"slow requests":                {Pace{Last: 2150 * ms, Previous: 2100 * ms}, DefaultWindow, DefaultWindow},
+		"one failed renewal":           {Pace{Last: 4 * s, Previous: 2 * s}, DefaultWindow, DefaultWindow},
+		"faster":                       {Pace{Last: 500 * ms, Previous: 500 * ms}, DefaultWindow, DefaultWindow},
+		"one interval of 15 s":         {Pace{Last: 15 * s, Previous: 4 * ms}, DefaultWindow, 34 * s},
+		"26 s":                         {Pace{Last: 26 * s, Previous: 26 * s}, DefaultWindow, 58 * s},
+		"a new holder that is quicker": {Pace{Last: 2 * s, Previous: 2 * s}, 34 * s, DefaultWindow},
 		"a clock that jumped":          {Pace{Last: 1 << 62}, DefaultWindow, 1321 * s},
 	} {
 		if got := WindowFor(test.pace, test.present); got != test.want {

@@ -79,6 +79,8 @@ type waits struct {
 	longestClaim, longestOverrun time.Duration
 	// tamperedAt is when the Lease was last missing, edited or restored.
 	tamperedAt time.Duration
+	// deletedAt is when it was last deleted, even if it was back before the next check.
+	deletedAt time.Duration
 	// clearedAt is when a coordinator last removed the holder of an adopted lease.
 	clearedAt time.Duration
 	// pingedGoneAt is when a candidate that is gone was last pinged. Each may rank higher, and be waited for in turn.
@@ -347,7 +349,7 @@ func (c *Candidate) stopsWithin() time.Duration {
 		return t.lease - t.renewDeadline
 	}
 	// Rule 7: first its renewals have to show its retry period. One that a fault has delayed does not.
-	bound := 2*t.retry + t.worksOn()
+	bound := 3*t.retry + t.worksOn()
 	if c.w.now < c.troubledAt+bound+2*t.retry+electionDuration {
 		bound += t.retry
 	}
@@ -383,6 +385,10 @@ func (l *leadership) checkChoice(leader *Candidate, lease *coordinationv1.Lease)
 	// have long had the same view, or have lost it in the same outage.
 	t := leader.timing()
 	settled := l.began - 2*max(defaultWait, t.lease) - 3*t.retry - longestTurn
+	if max(settled, 0) < l.deletedAt && l.deletedAt < leader.well {
+		// It has not seen the deletion, after which the others wait for at least 15 s.
+		return
+	}
 	for _, c := range w.candidates {
 		onEqualTerms := c.Library && c.timing() == t && c.well < settled && (w.calm.blameless || c.troubledAt < settled && l.tamperedAt < settled)
 		better := c.Emulation < leader.Emulation && c.priority() >= leader.priority() && l.drainOf(c, lease) == nil
@@ -456,6 +462,8 @@ func (l *leadership) acquired(by *Candidate, old *coordinationv1.Lease) {
 		lapsed := slices.Contains(reserved, c.Name) && !slices.Contains(reserved, by.Name)
 		if c.missedTurn = c.missedTurn || lapsed; lapsed && c == l.revokedFor && c.life == l.revokedForLife {
 			c.interruptions++
+		}
+		if lapsed {
 			l.w.lapsedAt = l.w.now
 		}
 	}

@@ -49,7 +49,7 @@ type invariants struct {
 	concluded int
 	// reservations are those that change for whom an adopted lease is reserved, as the end of a probation does.
 	reservations int
-	// lapsedAt is when a Pod for which a leader was revoked last let its reservation lapse. The next Pod may then be tried.
+	// lapsedAt is when a reservation last lapsed. The leader that this has let in may then be revoked.
 	lapsedAt time.Duration
 	// Reasons count the coordinators' decisions.
 	Reasons map[election.Reason]int

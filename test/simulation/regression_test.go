@@ -51,6 +51,13 @@ var regressions = []struct {
 		script: "watch-pods; settings adopted; candidate new plain ineligible=drill; run 30s; candidate old plain emulation=1.36.0; run 1m",
 		leader: "old",
 	}, nil},
+	{fault{
+		name: "a newer candidate's LeaseCandidate is deleted just before an election without a coordinator",
+		script: "coordinator absent; default-fallback; candidate first library emulation=1.36.0; await first; candidate new library; " +
+			"candidate dead library emulation=1.35.0; candidate old library emulation=1.36.0; run 30s; kill dead; refuse new; remove new; run 2s; " +
+			"stop first; run 30s",
+		leader: "old", never: "new",
+	}, nil},
 }
 
 // When the last old static Pod is upgraded, it releases the lease and exits, but is reported as running for a while longer.
@@ -131,5 +138,19 @@ func TestRegressions(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The Pod for which a leader was revoked leaves the lease vacant. That counts against it even if the lease is reserved for others by
+// the time that it is acquired. Seed 400012145 found that.
+func TestOneRevocationForAPodThatLeavesTheLeaseVacant(t *testing.T) {
+	w, err := playScript("watch-pods; settings adopted; candidate n1 plain restart=10s; await n1; run 30s; candidate idle plain idle emulation=1.36.0; run 20s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	bar(&faults{w: w, adopted: true}, w.candidate("idle"), nil, 30*time.Second)
+	w.Run(15 * time.Minute)
+	if err := w.Violation(); err != nil || w.Interruptions != 1 {
+		t.Errorf("%d healthy leaders were stopped: %v\n%s", w.Interruptions, err, w.Transcript())
 	}
 }

@@ -313,6 +313,7 @@ func annotateLease(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 
 func deleteLease(f *faults, c *Candidate, _ *Coordinator, _ time.Duration) {
 	f.w.detailf("%s is deleted", c.For)
+	f.w.leadership(c.For).deletedAt = f.w.now
 	f.w.server.deleteLease(c.For)
 }
 

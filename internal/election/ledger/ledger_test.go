@@ -81,7 +81,7 @@ func (f *fixture) candidate(name, emulation string) *strategy.Candidate {
 
 // leads shows a holder that has renewed every 2 s until now.
 func (f *fixture) leads(holder string) {
-	for range 3 {
+	for range 4 {
 		f.elapse(2 * time.Second)
 		f.SeeLease(f.lease(holder), f.clock)
 	}

@@ -170,7 +170,7 @@ func TestReasonsOfTheRemembered(t *testing.T) {
 	})
 	t.Run("ignores its end of term", func(t *testing.T) {
 		w := newWorld(t, "1.36.0", "1.37.0")
-		for range 3 {
+		for range 4 {
 			w.Now = w.Now.Add(2 * time.Second)
 			w.hold("n2")
 		}

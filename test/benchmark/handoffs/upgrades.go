@@ -142,10 +142,15 @@ func (g *group) upgrade(ctx context.Context) (u [phases]upgraded, err error) {
 	settle := func() error {
 		waiting, cancel := context.WithTimeout(ctx, settledWithin)
 		defer cancel()
-		return waitFor(waiting, "the oldest to lead "+g.name, func() bool {
+		err := waitFor(waiting, "the oldest to lead "+g.name, func() bool {
 			leader := leading(g.all)
 			return leader != nil && (g.system.name == plain || !slices.ContainsFunc(nodes, func(n *node) bool { return versions[n.replica.Identity] < versions[leader.Identity] }))
 		})
+		if err != nil {
+			_, explanation := g.cluster.Nodes[0].Leasectl(ctx, "explain", g.namespace+"/l")
+			return fmt.Errorf("%w\n%s", err, explanation)
+		}
+		return nil
 	}
 	for i := range nodes {
 		nodes[i] = &node{old: []framework.WorkSpan{{Start: 0, End: forever}}}

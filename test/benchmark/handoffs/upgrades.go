@@ -146,10 +146,15 @@ func (g *group) upgrade(ctx context.Context) (u [phases]upgraded, err error) {
 			leader := leading(g.all)
 			return leader != nil && (g.system.name == plain || !slices.ContainsFunc(nodes, func(n *node) bool { return versions[n.replica.Identity] < versions[leader.Identity] }))
 		})
-		if err != nil {
-			_, explanation := g.cluster.Nodes[0].Leasectl(ctx, "explain", g.namespace+"/l")
+		if err == nil {
+			return nil
+		}
+		_, explanation := g.cluster.Nodes[0].Leasectl(ctx, "explain", g.namespace+"/l")
+		if ctx.Err() != nil || leading(g.all) == nil {
 			return fmt.Errorf("%w\n%s", err, explanation)
 		}
+		// A leader that stays although it is too new is a result, which counts as skew.
+		say("%v\n%s", err, explanation)
 		return nil
 	}
 	for i := range nodes {

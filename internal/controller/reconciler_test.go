@@ -510,7 +510,7 @@ func TestPingConflicts(t *testing.T) {
 func TestPreferredHolderDropped(t *testing.T) {
 	withServer(t, func(t *testing.T, s *server) {
 		s.join("a", "1.37.0")
-		for range 3 {
+		for range 4 {
 			s.elapse(2 * time.Second)
 			s.hold("a")
 			s.syncLease()

@@ -42,11 +42,19 @@ func absenceOf(c *Candidate, now time.Time) absence {
 // of reports whether it is about the present container of the Pod.
 func (a absence) of(c *Candidate) bool { return a.Pod == c.Name && a.Started.Equal(c.Renewed) }
 
+// precedes reports whether it came before an operator's action, if there is one.
+func (a absence) precedes(action time.Time) bool {
+	if a.seen.IsZero() {
+		return precedes(a.At, action)
+	}
+	return a.seen.Before(action)
+}
+
 // seeAbsences notes when each absence was first seen. known are those of the record as it was until now.
 func (r *record) seeAbsences(known []absence, now time.Time) {
 	for i := range r.Absences {
 		a := &r.Absences[i]
-		a.seen = second(now)
+		a.seen = now
 		if j := slices.IndexFunc(known, func(k absence) bool { return k.Pod == a.Pod && k.At.Equal(a.At) }); j >= 0 {
 			a.seen = known[j].seen
 		}
@@ -70,7 +78,7 @@ func (a adopted) absent(v *Verdict) string {
 	switch {
 	case v.Pod.NodeLost:
 		return "is on a node that is not ready"
-	case wasAbsent && !precedes(cmp.Or(absence.seen, absence.At), latest(a.drainedSince(holder), a.Observed.requestedSince)):
+	case wasAbsent && !absence.precedes(latest(a.drainedSince(holder), a.Observed.requestedSince)):
 		return "did not compete for the lease at " + protocol.Timestamp(absence.At) + ", and has not restarted since"
 	case holder != nil && v.Pod.Program != holder.Pod.Program && a.request.To != v.Name:
 		return "runs another program than " + holder.Name

@@ -179,7 +179,9 @@ func (a adopted) endTerm(holder, next *Verdict) Decision {
 // exitReportedBy returns until when a Pod that has released the lease may only seem to run; zero for any other Pod.
 func (a adopted) exitReportedBy(c *Verdict) time.Time {
 	last := a.Observed.lastSteeredTerm()
-	if last.Cause != protocol.CauseReleased || c.Requested || !a.heldLast(c.Candidate) {
+	releasedLast := last.Cause == protocol.CauseReleased && a.heldLast(c.Candidate)
+	seenToRestart := c.Observed.aliveSince.After(last.Ended)
+	if !releasedLast || seenToRestart || c.Requested {
 		return time.Time{}
 	}
 	return last.Ended.Add(longestStatusLag)
@@ -250,9 +252,8 @@ func (a adopted) awaitAcquisition() Decision {
 func (a adopted) followUp(d Decision) Decision {
 	d.Successors = a.successors(d)
 	marked := protocol.Steered(a.Lease) && protocol.SelectionOf(a.Lease) == a.Adoption.PodSelection
-	// The reservation shows whether the Pod for which the last leader was revoked has missed its turn, so it stays until that is noted.
-	unjudged := d.Reason == ReasonAcquired && a.Observed.RevokedFor != (absence{})
-	outdated := d.Action == None && !unjudged && protocol.ReservationOf(a.Lease) != a.reservation(d)
+	// The reservation shows which Pods have missed their turn, so it stays as it was until the acquisition is noted.
+	outdated := d.Action == None && d.Reason != ReasonAcquired && protocol.ReservationOf(a.Lease) != a.reservation(d)
 	if !marked || outdated {
 		d = Decision{Action: Steer, Reason: ReasonReserved, Successors: d.Successors}
 		if window := a.reservation(d).Window; window != protocol.ReservationOf(a.Lease).Window {

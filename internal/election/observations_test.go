@@ -371,23 +371,30 @@ func TestDeletionKeepsTheClaim(t *testing.T) {
 }
 
 func TestReleaseByAFormerHolder(t *testing.T) {
-	took := func() *Observations {
+	renewedUntil := func(last float64) *Observations {
 		o := &Observations{}
 		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
 		o.SeeLease(leaseOf("b", at(15), at(15), 15), at(15)) // b took the lease of a, whose claim has run out
-		o.SeeLease(leaseOf("b", at(15), at(17), 15), at(17))
+		for second := 17.0; second <= last; second += 2 {
+			o.SeeLease(leaseOf("b", at(15), at(second), 15), at(second))
+		}
 		return o
 	}
 	released := leaseOf("", at(29), at(29), 1)
-	o := took()
+	o := renewedUntil(27)
 	o.SeeLease(released, at(30).Add(-1))
 	if o.Claim.Holder != "b" {
 		t.Error("just before the contest is over, the claim of b was given up")
 	}
-	o = took()
+	o = renewedUntil(27)
 	o.SeeLease(released, at(30))
 	if o.Claim.Holder != "" {
 		t.Error("when the contest is over, the claim of b was kept")
+	}
+	o = renewedUntil(21)
+	o.SeeLease(released, at(30))
+	if o.Claim.Holder != "b" {
+		t.Error("the claim of b was given up for a release that a late watch shows only after the contest")
 	}
 }
 

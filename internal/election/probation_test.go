@@ -358,6 +358,9 @@ func TestFailedHandOffs(t *testing.T) {
 			s.Now, s.Candidates = at(6), s.Candidates[:1]
 		}, 0},
 		{"it released the lease", func(s *Snapshot) {
+			renewed := s.Lease.DeepCopy()
+			renewed.Spec.RenewTime.Time = at(58)
+			s.Observed.SeeLease(renewed, at(58))
 			released := leaseOf("", at(59), at(59), 1)
 			released.Annotations, released.Spec.LeaseTransitions = s.Lease.Annotations, s.Lease.Spec.LeaseTransitions
 			s.Observed.SeeLease(released, at(60))

@@ -125,7 +125,16 @@ func (t *Tracker) Classify(l Lease, now time.Time) Event {
 // releasedByHolder reports whether l is a release, in one write, that no former holder can have written.
 func (t *Tracker) releasedByHolder(l Lease, now time.Time) bool {
 	inOneWrite := l.Releases(t.Held) && l.Releases(t.Last) && t.Last.Holder == t.Held.Holder
-	return inOneWrite && (l.keepsTerm(t.Held) || !t.Contested(now))
+	return inOneWrite && (l.keepsTerm(t.Held) || !t.Contested(t.writtenNoSoonerThan(now)))
+}
+
+// writtenNoSoonerThan returns when a change that is seen now may have been written. If renewals have stopped showing, the watch may be
+// late, and the change as old as the last of them.
+func (t *Tracker) writtenNoSoonerThan(now time.Time) time.Time {
+	if now.Sub(t.Claim.Seen) > 2*t.pace().interval() {
+		return t.Claim.Seen
+	}
+	return now
 }
 
 // beginsTerm reports whether l has the marks that one of the known electors leaves when it takes a lease.

@@ -93,6 +93,8 @@ type waits struct {
 	// revokedFor is the Pod for which an adopted lease was revoked, in that life of its process, until the next acquisition.
 	revokedFor     *Candidate
 	revokedForLife int
+	// lapsedUnseen is the Pod that let the last reservation lapse, if no coordinator was watching then.
+	lapsedUnseen *Candidate
 }
 
 // checkBounds asserts from now on how long a lease may be without a leader, or with the wrong one.
@@ -258,6 +260,10 @@ func (l *leadership) checkLeader() {
 		return
 	}
 	l.judged = l.began
+	if w.calm.inCharge.knownRestores < w.server.restores && !l.adopted() {
+		// Rule 20: it may rank the candidates as they were before the restore.
+		return
+	}
 	drain := l.drainOf(leader, lease)
 	for _, c := range w.candidates {
 		why, bound := l.yieldsTo(leader, c, drain, lease)
@@ -316,7 +322,8 @@ func (l *leadership) yieldsTo(leader, c *Candidate, drain *protocol.Drain, lease
 	switch {
 	case drain != nil && (drain.AllowSkew || c.Emulation <= leader.Emulation) && !keptByBinary:
 		// Rule 27: a drain overrides the probation for failures before it.
-		why, onProbation = "drained", onProbation && l.history.failedAt+time.Second >= leader.drainedAt
+		comparesClocks := !l.w.SteadyClocks && l.w.calm.inCharge.troubledAt >= leader.drainedAt
+		why, onProbation = "drained", onProbation && (l.history.failedAt+time.Second >= leader.drainedAt || comparesClocks)
 		if l.adopted() {
 			bound += evictionGrace
 		} else if onlyCordoned {
@@ -458,10 +465,18 @@ func (l *leadership) acquired(by *Candidate, old *coordinationv1.Lease) {
 		return
 	}
 	reserved := strings.Split(old.Annotations[v1alpha1.SuccessorsAnnotation], ",")
+	if c := l.lapsedUnseen; c != nil && !l.history.absent(c.Name) && slices.Contains(reserved, by.Name) {
+		// The Lease now looks as if that reservation had been used.
+		c.interruptions = 0
+	}
+	l.lapsedUnseen = nil
 	for _, c := range l.w.candidates {
 		lapsed := slices.Contains(reserved, c.Name) && !slices.Contains(reserved, by.Name)
 		if c.missedTurn = c.missedTurn || lapsed; lapsed && c == l.revokedFor && c.life == l.revokedForLife {
 			c.interruptions++
+			if watching := l.w.calm.inCharge; watching == nil || !watching.sees() {
+				l.lapsedUnseen = c
+			}
 		}
 		if lapsed {
 			l.w.lapsedAt = l.w.now

@@ -183,7 +183,7 @@ func (c *Candidate) host() string { return cmp.Or(c.Host, c.Name) }
 
 func (c *Candidate) start() {
 	// A clock that is set back before an exit has been reported can make a proof of death false: see docs/concepts/overlaps.md.
-	c.keepsClock = c.Plain && c.kubelet != nil && c.life > 0 && (c.kubelet.lags() || c.w.now < c.kubelet.storedAt+podLag)
+	c.keepsClock = c.kubelet != nil && c.life > 0 && (c.kubelet.lags() || c.w.now < c.kubelet.storedAt+podLag)
 	c.begin()
 	c.interruptions, c.startedAt = 0, c.w.now
 	if c.Identity != "" {

@@ -171,9 +171,10 @@ func (p *process) arrives(d time.Duration, do func()) *timer {
 func (p *process) begin() {
 	p.life++
 	p.reset()
-	if odd := p.w.oddity(p.name, uint64(p.life)); odd != nil {
+	if odd := p.w.oddity(p.name, uint64(p.life)); odd != nil && !p.keepsClock {
+		// Another rate also moves the clock a little.
 		p.drift = maxDrift * (2*odd.Float64() - 1)
-		if by := time.Duration(odd.Int64N(int64(2*time.Minute))) - time.Minute; odd.Float64() < 0.2 && p.leads != nil && !p.w.SteadyClocks && !p.keepsClock {
+		if by := time.Duration(odd.Int64N(int64(2*time.Minute))) - time.Minute; odd.Float64() < 0.2 && p.leads != nil && !p.w.SteadyClocks {
 			// Somebody has set the clock. Within a life that only changes what it writes, since Go measures time by another clock.
 			// Coordinators' clocks are not set: the end of an operator's request is a time of day.
 			p.offset += by
@@ -193,7 +194,8 @@ func (p *process) end() {
 }
 
 func (p *process) reset() {
-	p.paused, p.held, p.term, p.waitsUntil = false, nil, term{}, 0
+	// To a coordinator, the next process of the same name seems to have been told to yield as well.
+	p.paused, p.held, p.term, p.waitsUntil = false, nil, term{preferredAt: p.preferredAt}, 0
 	p.w.disturb(0)
 }
 

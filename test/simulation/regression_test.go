@@ -154,3 +154,16 @@ func TestOneRevocationForAPodThatLeavesTheLeaseVacant(t *testing.T) {
 		t.Errorf("%d healthy leaders were stopped: %v\n%s", w.Interruptions, err, w.Transcript())
 	}
 }
+
+// These depend on clocks or races that no script can state.
+func TestRegressionsWithoutAScript(t *testing.T) {
+	for name, seed := range map[string]uint64{
+		"a Pod releases, and restarts with its clock set back":                   500020915,
+		"a new coordinator sees a drain and notes an absence in the same second": 500023022,
+		"a reservation is written between an acquisition and its first renewal":  500004757,
+	} {
+		if err := RandomRun(seed, false).Violation; err != nil {
+			t.Errorf("%s (seed %d): %v", name, seed, err)
+		}
+	}
+}

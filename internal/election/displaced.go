@@ -30,7 +30,7 @@ const maxDisplaced = 8
 // successor's lease when it wakes, however late that is (rule 18).
 type displaced struct {
 	name string
-	// at is when it lost the lease, and woke when it first gave a sign of life after that; zero if it has not.
+	// at is when it lost the lease, and woke when it first gave a sign of life after it had to have stopped; zero if it has not.
 	at, woke time.Time
 	// yieldBy is when it had to have stopped, if it was told to yield. yielded is set if it was awake just before, so that it was not paused.
 	yieldBy time.Time
@@ -108,7 +108,7 @@ func (d *displaced) see(c Candidate) {
 		d.yielded = true
 	}
 	d.lingers = !c.ObeysAnnotations && c.Observed.Successor == "" && !d.yielded
-	if d.woke.IsZero() && c.Observed.Moved.After(d.at) {
+	if d.woke.IsZero() && c.Observed.Moved.After(latest(d.at, d.yieldBy)) {
 		d.woke = c.Observed.Moved
 	}
 }

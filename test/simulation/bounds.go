@@ -87,8 +87,8 @@ type waits struct {
 	pingedGoneAt time.Duration
 	// judged is the beginning of the last term whose choice was checked.
 	judged time.Duration
-	// intervals are the last two between renewals of the holder, and renewedAt is the last of those.
-	intervals [2]time.Duration
+	// intervals are the last three between renewals of the holder, and renewedAt is the last of those.
+	intervals [3]time.Duration
 	renewedAt time.Duration
 	// revokedFor is the Pod for which an adopted lease was revoked, in that life of its process, until the next acquisition.
 	revokedFor     *Candidate
@@ -198,8 +198,8 @@ func (l *leadership) overrun() time.Duration {
 	if lease := l.w.server.leases[l.lease]; lease != nil && (lease.Spec.PreferredHolder != nil || lease.Annotations[v1alpha1.PreferredHolderAnnotation] != "") {
 		return longest + time.Second
 	}
-	interval := max(l.intervals[0], l.intervals[1])
-	if c := l.w.calm.inCharge; c != nil && c.troubledAt >= l.renewedAt-3*interval {
+	interval := slices.Max(l.intervals[:])
+	if c := l.w.calm.inCharge; c != nil && c.troubledAt >= l.renewedAt-4*interval {
 		// Between the renewals that it saw, there may have been others.
 		return longest
 	}

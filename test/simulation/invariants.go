@@ -73,7 +73,11 @@ func (w *World) expectWrite(c *coordination, s *election.Snapshot, d election.De
 // write that changes nothing. by is nil for a hand.
 func (w *World) leaseWritten(by *process, old, l *coordinationv1.Lease) {
 	of := w.leadership(l.Name)
-	if holder := protocol.HolderOf(l); of != nil && holder != "" && protocol.HolderOf(old) != "" && holder != protocol.HolderOf(old) && !protocol.Read(l).HandedOver {
+	from, to := protocol.HolderOf(old), protocol.HolderOf(l)
+	replacesHolder := from != "" && to != "" && to != from && !protocol.Read(l).HandedOver
+	// An edit that is undone has displaced nobody.
+	editOrUndoing := by == nil || w.writer != nil && w.decision.Action == election.Restore
+	if of != nil && replacesHolder && !editOrUndoing {
 		of.changedHands = w.now
 	}
 	switch {

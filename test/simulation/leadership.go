@@ -164,7 +164,7 @@ func (l *leadership) writtenByCandidate(by *process, old, lease *coordinationv1.
 			l.w.logf("%s releases the lease of %s", by.name, p.name)
 			lasts := time.Duration(recordOf(old).seconds) * time.Second
 			p.robbed = &robbery{
-				at: l.w.now, lasts: lasts, renewed: by.renewedAt,
+				at: l.w.now, lasts: lasts, renewed: by.renewedAt, releaser: l.w.candidate(by.name),
 				late: l.w.now > l.changedHands+min(lasts, by.leaseDuration), expected: l.expectsRelease(by),
 			}
 		}
@@ -211,7 +211,7 @@ func (l *leadership) renewed(by *process, old, lease *coordinationv1.Lease) {
 		// No identity tells this process from that of the next Pod of its name.
 		l.w.named(c.Name).missedTurn = true
 	}
-	l.intervals, l.renewedAt = [2]time.Duration{l.w.now - l.renewedAt, l.intervals[0]}, l.w.now
+	l.intervals, l.renewedAt = [3]time.Duration{l.w.now - l.renewedAt, l.intervals[0], l.intervals[1]}, l.w.now
 	if by.preferredAt > 0 && l.w.now < by.preferredAt+defaultWait && (old == nil || l.tamperedAt >= by.preferredAt) {
 		by.untoldAt = l.w.now
 	}

@@ -81,6 +81,8 @@ type robbery struct {
 	// late is set if the lease had not changed hands within a lease duration, and expected if the releaser's registration showed that it
 	// could still release.
 	late, expected bool
+	// releaser has written it.
+	releaser *Candidate
 	// probed is set once a coordinator has restored the Lease, and believed once anybody has rightly acted on the release.
 	probed, believed bool
 }
@@ -95,7 +97,12 @@ func (r *robbery) unpreventable(p *process, writer *coordination) bool {
 		// Only a renewal shows that the holder has not released.
 		return p.troubledAt >= r.at-checkPeriod || !p.isWell()
 	}
-	return r.late && (!r.expected || writer == nil || writer.listedAt > r.renewed)
+	if writer == nil {
+		return r.late
+	}
+	// A late watch may show the release only after a newer process has registered on the releaser's host.
+	seenAfterRestart := r.releaser.startedAt > r.at && writer.troubledAt >= r.releaser.startedAt-checkPeriod
+	return r.late && (!r.expected || seenAfterRestart || writer.listedAt > r.renewed)
 }
 
 // ending is how a coordinator has ended a term.

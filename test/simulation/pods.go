@@ -110,6 +110,17 @@ func (l *leadership) looksLikeMisfit(reason string) bool {
 	return !l.w.Bounded || reason == "IgnoresVacancy" && slices.ContainsFunc(l.w.candidates, troubled)
 }
 
+// noteVacancy records that the Pod for which the last leader was revoked has missed its turn, if the lease has stayed vacant for so long.
+func (l *leadership) noteVacancy(lease *coordinationv1.Lease) {
+	if l.revokedFor == nil || lease == nil || protocol.HolderOf(lease) != "" {
+		return
+	}
+	reservation := protocol.ReservationOf(lease)
+	if l.w.now > l.clearedAt+reservation.Window && slices.Contains(strings.Split(reservation.Successors, ","), l.revokedFor.Name) {
+		l.revokedFor.missedTurn = true
+	}
+}
+
 // steered asserts what must hold for a coordinator's write to an adopted lease.
 func (l *leadership) steered(by *process, old, lease *coordinationv1.Lease, d election.Decision) {
 	var was, is history
@@ -117,6 +128,7 @@ func (l *leadership) steered(by *process, old, lease *coordinationv1.Lease, d el
 	if is.read(lease, l.w.now); is.ObserveOnly != was.ObserveOnly && is.ObserveOnly != "" && !l.looksLikeMisfit(is.ObserveOnly) {
 		l.w.violated("rule 28: %s gives up on client-go's electors: %s", by.name, d.Sentence())
 	}
+	l.noteVacancy(old)
 	switch holder := protocol.HolderOf(lease); holder {
 	case protocol.HolderOf(old), v1alpha1.RevokedHolder:
 	case "":

@@ -160,6 +160,7 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 	for name, seed := range map[string]uint64{
 		"a Pod releases, and restarts with its clock set back":                   500020915,
 		"a new coordinator sees a drain and notes an absence in the same second": 500023022,
+		"a leader answers a ping just after its revocation, and is paused later": 600007481,
 		"a reservation is written between an acquisition and its first renewal":  500004757,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {

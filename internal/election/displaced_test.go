@@ -1,0 +1,49 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package election
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// The holder is revoked at 0 s and has to have stopped at 18 s.
+func TestExpectsStaleRelease(t *testing.T) {
+	revoked := time.Unix(1_800_000_000, 0)
+	for name, tt := range map[string]struct {
+		answered, released time.Duration
+		want               bool
+	}{
+		"silent since its revocation":                 {-time.Second, 2 * time.Minute, true},
+		"answered just after it, and was then paused": {time.Second, 2 * time.Minute, true},
+		"awake at the end of its claim":               {15 * time.Second, 40 * time.Second, false},
+		"has just woken":                              {time.Minute, 70 * time.Second, true},
+		"woke long ago":                               {time.Minute, 2 * time.Minute, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			holder := Candidate{Candidate: &strategy.Candidate{Name: "n1"}}
+			holder.Observed.Moved = revoked.Add(tt.answered)
+			var o Observations
+			o.displace(holder.Name, revoked.Add(18*time.Second), revoked)
+			o.SeeCandidates(slices.Values([]Candidate{holder}))
+			if got := o.expectsStaleRelease(revoked.Add(tt.released)); got != tt.want {
+				t.Errorf("expectsStaleRelease() = %t, want %t", got, tt.want)
+			}
+		})
+	}
+}

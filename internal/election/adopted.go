@@ -150,10 +150,6 @@ func (a adopted) premature(holder *Verdict) (Decision, bool) {
 
 // endTerm revokes, since a plain elector obeys nothing else. It first waits if the holder or its successor may be about to exit.
 func (a adopted) endTerm(holder, next *Verdict) Decision {
-	if reported := a.exitReportedBy(next); a.Now.Before(reported) {
-		why := heldOff(next, "has just released the lease, so it may have exited", reported)
-		return Decision{Action: None, Reason: ReasonHoldOff, Candidate: next.Name, Detail: why, RevisitAt: earliest(reported, a.status.NotBefore)}
-	}
 	revoke := a.replace(Revoke, holder, next)
 	holder = a.withKeys(holder)
 	var graceEnds, rolloutSettles time.Time
@@ -176,7 +172,6 @@ func (a adopted) endTerm(holder, next *Verdict) Decision {
 	return d
 }
 
-// exitReportedBy returns until when a Pod that has released the lease may only seem to run; zero for any other Pod.
 func (a adopted) exitReportedBy(c *Verdict) time.Time {
 	last := a.Observed.lastSteeredTerm()
 	releasedLast := last.Cause == protocol.CauseReleased && a.heldLast(c.Candidate)

@@ -15,6 +15,8 @@
 package election
 
 import (
+	"time"
+
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -33,6 +35,9 @@ type electorate interface {
 	unavailable(*Candidate) string
 	// absent returns why a candidate that has not been pinged may not compete; "" if nothing suggests that.
 	absent(*Verdict) string
+	// exitReportedBy returns until when a candidate that has released the lease may be reported as running although it has exited; zero
+	// for any other candidate.
+	exitReportedBy(*Verdict) time.Time
 
 	// leaseStatus returns the phase of the lease. The candidates have been ranked.
 	leaseStatus() protocol.Status

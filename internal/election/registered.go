@@ -15,6 +15,8 @@
 package election
 
 import (
+	"time"
+
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -28,6 +30,7 @@ func (r registered) formerHolder() string                { return r.Observed.Rel
 func (registered) nameOf(identity string) string         { return identity }
 func (registered) unavailable(*Candidate) string         { return "" }
 func (registered) absent(*Verdict) string                { return "" }
+func (registered) exitReportedBy(*Verdict) time.Time     { return time.Time{} }
 func (registered) premature(*Verdict) (Decision, bool)   { return Decision{}, false }
 func (r registered) judge(d Decision, record *record)    { r.judgeHandOff(d, record) }
 func (registered) write(Decision, *coordinationv1.Lease) {}

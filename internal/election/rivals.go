@@ -110,7 +110,7 @@ func (r rivals) first() string {
 	return ""
 }
 
-// allHeldOff reports whether there are rivals, and each is on probation or waits for an operator's hold to end.
+// allHeldOff reports whether there are rivals, and each has to wait; see holdOffFrom.
 func (r rivals) allHeldOff() bool {
 	mayTakeOver := r.best != nil || len(r.unanswered) > 0
 	return !mayTakeOver && r.passedOver != nil && r.passedOver.Reason == ReasonHoldOff
@@ -130,9 +130,12 @@ func outranks(c, v *Verdict) bool {
 }
 
 // holdOffFrom returns until when c must not take the lease from v, and why. A healthy leader is protected better than
-// an appointee that does not work yet. A leader that must not lead is not protected at all, nor is
-// one whom an operator wants replaced.
+// an appointee that does not work yet. A leader that must not lead, or that an operator wants replaced, yields to any candidate
+// that is known to run.
 func (e *evaluation) holdOffFrom(c, v *Verdict, lastResort bool) (until time.Time, why string) {
+	if reported := e.electorate.exitReportedBy(c); e.Now.Before(reported) {
+		return reported, "has just released the lease, so it may have exited"
+	}
 	requested, relievesDrained := c.Requested && !v.Requested, lastResort && e.drainOverridesProbation(c, v)
 	if v.Inadmissible != "" || requested || relievesDrained {
 		return time.Time{}, ""

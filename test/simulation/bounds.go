@@ -37,7 +37,8 @@ const (
 	// ignoredHoldOff is how long a holder that ignores the end of its term is left alone, and pingRetry is from rule 19.
 	ignoredHoldOff = 5 * time.Minute
 	pingRetry      = time.Minute
-	// evictionGrace is from rule 28, and failsOpenWithin from docs/tasks/adopt.md.
+	// releaseHoldOff and evictionGrace are from rule 28, and failsOpenWithin from docs/tasks/adopt.md.
+	releaseHoldOff  = time.Minute
 	evictionGrace   = 20 * time.Second
 	failsOpenWithin = 10 * time.Second
 	// longestTurn is from docs/tasks/library.md: a coordinator's head start of 1 s and 6 s, and 2 s for the better candidates.
@@ -306,7 +307,9 @@ func (l *leadership) yieldsTo(leader, c *Candidate, drain *protocol.Drain, lease
 	if c == leader || drain == nil && c.Emulation >= leader.Emulation || !l.canLead(c) || l.drainOf(c, lease) != nil {
 		return "", 0
 	}
-	if l.adopted() && (l.history.absent(c.Name) && c.missedTurn || !c.mayBeChosen()) {
+	absent := l.history.absent(c.Name) && c.missedTurn
+	justReleased := c.releasedAt > c.startedAt && l.w.now < c.releasedAt+releaseHoldOff
+	if l.adopted() && (absent || justReleased || !c.mayBeChosen()) {
 		// Rule 28: revocation is the last resort.
 		return "", 0
 	}
@@ -397,7 +400,8 @@ func (l *leadership) checkChoice(leader *Candidate, lease *coordinationv1.Lease)
 		return
 	}
 	for _, c := range w.candidates {
-		onEqualTerms := c.Library && c.timing() == t && c.well < settled && (w.calm.blameless || c.troubledAt < settled && l.tamperedAt < settled)
+		hasLongWatched := c.firstReadAt > c.startedAt && max(c.well, c.firstReadAt) < settled
+		onEqualTerms := c.Library && c.timing() == t && hasLongWatched && (w.calm.blameless || c.troubledAt < settled && l.tamperedAt < settled)
 		better := c.Emulation < leader.Emulation && c.priority() >= leader.priority() && l.drainOf(c, lease) == nil
 		if onEqualTerms && better && l.canLead(c) && !l.delayedByNewcomer(c) {
 			w.violated("%s has taken the lease, though it is too new and %s is alive", leader.name, c.name)

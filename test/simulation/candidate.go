@@ -114,6 +114,10 @@ type Candidate struct {
 	interruptions int
 	// missedTurn is set once a Pod has held the lease, or let a reservation lapse. Only then may it be taken not to compete.
 	missedTurn bool
+	// releasedAt is when a Lease that named it was last released, by whichever process.
+	releasedAt time.Duration
+	// firstReadAt is when the library first read the Lease after a start.
+	firstReadAt time.Duration
 	// pingFailedAt is when a ping was last not delivered, other than in an outage.
 	pingFailedAt time.Duration
 	// drainedAt is when its node was last drained or cordoned.

@@ -159,6 +159,9 @@ func (l *leadership) writtenByCandidate(by *process, old, lease *coordinationv1.
 		return
 	}
 	by.claimEnd = min(by.claimEnd, l.w.now)
+	if holder := l.w.candidate(protocol.HolderOf(old)); holder != nil {
+		holder.releasedAt = l.w.now
+	}
 	for _, p := range l.claimants(old) {
 		if p != by {
 			l.w.logf("%s releases the lease of %s", by.name, p.name)

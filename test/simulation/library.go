@@ -344,5 +344,8 @@ func seenLease(lease *coordinationv1.Lease, version uint64) protocol.Lease {
 
 func (l *library) show(lease *coordinationv1.Lease, version uint64) protocol.Lease {
 	l.c.newest = max(l.c.newest, version)
+	if l.c.firstReadAt <= l.c.startedAt {
+		l.c.firstReadAt = l.c.w.now
+	}
 	return seenLease(lease, version)
 }

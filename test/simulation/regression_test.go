@@ -78,6 +78,16 @@ func TestRevocationForAPodThatHasReleasedAndStays(t *testing.T) {
 	}
 }
 
+// Other old Pods need not wait for that minute, although the one that has released ranks first.
+func TestPodThatHasJustReleasedDelaysNoOther(t *testing.T) {
+	w, err := playScript("watch-pods; settings adopted; candidate first plain static releases emulation=1.36.0; run 10s; " +
+		"candidate second plain static releases emulation=1.36.0; run 1m; pod first kubelet-stops; stop first; run 50ms; " +
+		"candidate new plain static releases; await new; run 30s")
+	if err != nil || w.Interruptions != 1 || w.Leader() != "second" {
+		t.Errorf("%d healthy leaders were stopped, and %q leads: %v\n%s", w.Interruptions, w.Leader(), err, w.Transcript())
+	}
+}
+
 // The candidates poll every 10 to 22 s, which is longer than their lease duration. Seed 300018587 found that.
 func TestSlowPollersTakeUpTheirFirstAppointment(t *testing.T) {
 	const script = "candidate new timing=13s/12500ms/10s; await new; run %ds; candidate old emulation=1.36.0 timing=13s/12500ms/10s; run 2m"

@@ -105,7 +105,7 @@ func (e *evaluation) complete(d Decision) Decision {
 	if e.ranking.strategy != nil {
 		d.Strategy = e.ranking.name
 	}
-	if d.Action == None {
+	if !d.WritesLease() {
 		d.noLaterThan(e.nextDeadline())
 	} else if heir := e.Observed.Trial.Candidate; heir != "" {
 		d.heirGone = !e.present(e.candidate(heir))

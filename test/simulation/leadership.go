@@ -44,6 +44,8 @@ type leadership struct {
 	changedHands time.Duration
 	// named is who was named by a hand or by an old state of the server, until a coordinator names somebody.
 	named string
+	// forgedAt is when edits last gave the Lease all the marks of a release.
+	forgedAt time.Duration
 	// backTo is the version of the lease that the server last went back to; 0 for none.
 	backTo uint64
 
@@ -114,6 +116,10 @@ func (l *leadership) editedByHand(old, lease *coordinationv1.Lease) {
 	}
 	if old == nil || recordOf(old).holder != recordOf(lease).holder {
 		l.named = recordOf(lease).holder
+	}
+	stampedAnew := lease.Spec.RenewTime != nil && lease.Spec.RenewTime.Sub(epoch) > l.renewedAt
+	if is := recordOf(lease); is.holder == "" && is.seconds == 1 && stampedAnew {
+		l.forgedAt = l.w.now
 	}
 }
 
@@ -302,7 +308,9 @@ func (l *leadership) names(by *process, holder, why string) {
 			r.believed = true
 			continue
 		}
-		if l.missedRestore(by) {
+		// Only the states in between tell such edits from a release.
+		missedForgery := l.forgedAt > p.renewedAt && by.troubledAt >= l.forgedAt-checkPeriod
+		if missedForgery || l.missedRestore(by) {
 			p.beside = true
 		} else {
 			l.w.violated("I1: %s named %s while %s leads: %s", by.name, holder, p.name, why)

@@ -99,6 +99,15 @@ func TestSlowPollersTakeUpTheirFirstAppointment(t *testing.T) {
 	}
 }
 
+// While a deletion keeps failing, a hand-off still waits only 5 s for a dead candidate. Seed 700017380 found that.
+func TestFailedDeletionDelaysNoHandOff(t *testing.T) {
+	w, err := playScript("settings ttl=60s; candidate new library; await new; register stuck; run 135s; refuse stuck; run 20s; " +
+		"register dead emulation=1.35.0 renew=-30s; candidate old library emulation=1.36.0; run 4500ms; annotate lease example.com/note=1; run 1s")
+	if err != nil || w.Leader() != "old" {
+		t.Errorf("%q leads: %v\n%s", w.Leader(), err, w.Transcript())
+	}
+}
+
 // A drain gives an idle Pod one more chance. A coordinator whose clock is ahead must not take the drain for a new one. Seed 300018638
 // found that.
 func TestOneRevocationForADrainWhateverTheClocks(t *testing.T) {

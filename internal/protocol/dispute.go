@@ -46,10 +46,13 @@ func (t *Tracker) dispute(release Lease, now time.Time) {
 // followDispute shortens the claim to two renewal intervals once the Lease is restored, so that an ordinary exit costs no more.
 func (t *Tracker) followDispute(event Event, l Lease, now time.Time) {
 	canRenew := l.sameClaim(t.Held) && l.Preferred == ""
+	// The library's own release is never disputed, so its claim stands in full.
+	mayHaveReleased := t.Held.Holder != t.Punctual
+	worthProbing := mayHaveReleased && t.pace().interval() > 0
 	switch {
 	case event != Unchanged:
 		t.Dispute = Undisputed
-	case t.Dispute == Disputed && canRenew && t.pace().interval() > 0:
+	case t.Dispute == Disputed && canRenew && worthProbing:
 		t.Dispute = Probing
 		t.Claim.Seen, t.Claim.Duration = now, min(max(2*t.pace().interval(), minProbe), t.Wait())
 	case t.Dispute == Probing && !canRenew:

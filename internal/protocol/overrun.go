@@ -105,5 +105,10 @@ func (t *Tracker) pace() Pace {
 }
 
 func (t *Tracker) longestRetryPeriod() time.Duration {
-	return time.Duration(float64(min(t.Held.Claim(), MistypedClaim)+truncation) / clientGoJitter)
+	duration := t.Held.Claim()
+	if t.Basis == Renewed {
+		// The last renewal may be an edit that has shortened the duration.
+		duration = max(duration, t.Claim.Duration)
+	}
+	return time.Duration(float64(min(duration, MistypedClaim)+truncation) / clientGoJitter)
 }

@@ -58,6 +58,18 @@ var regressions = []struct {
 			"stop first; run 30s",
 		leader: "old", never: "new",
 	}, nil},
+	{fault{
+		name: "a paused client-go leader releases the lease of a library leader, whose renewals are late just then",
+		script: "candidate n1 releases; await n1; candidate n2 library; run 3s; candidate n3; run 6s; " +
+			"partition n1; run 2500ms; freeze n1; heal n1; await n2; run 20s; await renewal; partition n2; thaw n1; run 7s; heal n2; run 30s",
+		leader: "n2", never: "n3",
+	}, []uint64{700025775}},
+	{fault{
+		name: "an edit shortens the lease duration of a slow client-go leader that was told to yield",
+		script: "candidate new timing=14s/13500ms/10s; await new; run 1m; await renewal; candidate old library emulation=1.36.0; run 2s; " +
+			"lease holder=new renew=0s duration=1 preferred=old; run 1m",
+		leader: "old",
+	}, []uint64{700029480}},
 }
 
 // When the last old static Pod is upgraded, it releases the lease and exits, but is reported as running for a while longer.

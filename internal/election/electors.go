@@ -102,8 +102,10 @@ func (o *Observations) seeElectors(lease *coordinationv1.Lease, now time.Time) {
 	}
 	was, is, last := o.Tracker.Last, protocol.Read(lease), o.lastSteeredTerm()
 	lastHolderIsBack := is.Holder == last.Holder && is.Holder != was.Holder
+	// An elector that ignores a revocation overwrites it with its next renewals. Later, it may have released unseen, and restarted.
+	overwritesBy := earliest(last.Stopped, e.revoked.Add(2*protocol.ReservationOf(o.Last).Window))
 	// Another coordinator's revocation may have expired long before it was seen.
-	justRevoked := was.Holder == v1alpha1.RevokedHolder && !e.revoked.Before(last.Ended) && now.Before(last.Stopped)
+	justRevoked := was.Holder == v1alpha1.RevokedHolder && !e.revoked.Before(last.Ended) && now.Before(overwritesBy)
 	switch {
 	case lastHolderIsBack && justRevoked:
 		e.misfit = ignoresRevocation

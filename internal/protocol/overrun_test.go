@@ -47,6 +47,11 @@ func TestOverrun(t *testing.T) {
 			w.write(l)
 		}
 	}
+	backdate := func(w *watched) {
+		l := w.lease
+		l.Renewed--
+		w.write(l)
+	}
 	for name, test := range map[string]struct {
 		then []func(*watched)
 		want time.Duration
@@ -54,6 +59,7 @@ func TestOverrun(t *testing.T) {
 		"one renewal interval":                  {nil, 2 * time.Second},
 		"and a second, after the end of term":   {[]func(*watched){prefer("b")}, 3 * time.Second},
 		"even if that is taken back":            {[]func(*watched){prefer("b"), prefer("")}, 3 * time.Second},
+		"even if the Lease was edited before":   {[]func(*watched){backdate, prefer("b")}, 3 * time.Second},
 		"none for the library":                  {[]func(*watched){prefer("b"), func(w *watched) { w.Punctual = "a" }}, 0},
 		"none for a holder that is proven dead": {[]func(*watched){func(w *watched) { w.Exit(w.now) }}, 0},
 		"none after a release":                  {[]func(*watched){func(w *watched) { w.write(w.lease.Release(w.stamp())) }}, 0},

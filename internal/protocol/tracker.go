@@ -202,6 +202,8 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	if explained {
 		t.hold(l, event)
 	}
+	// The holder obeys an edited Lease too.
+	t.ToldToYield = t.ToldToYield || l.Preferred != "" && l.Holder == t.Claim.Holder
 	t.Basis, t.Last, t.Transitions = cmp.Or(event, t.Basis), l, max(t.Transitions, l.Transitions)
 }
 
@@ -213,7 +215,7 @@ func (t *Tracker) hold(l Lease, event Event) {
 			t.HolderDuration = l.Duration
 		}
 	}
-	t.Held, t.Claim.Holder, t.ToldToYield = l, l.Holder, t.ToldToYield || l.Preferred != ""
+	t.Held, t.Claim.Holder = l, l.Holder
 	if t.Pace.interval() > 0 {
 		t.HolderRetryPeriod = min(t.Pace.retryPeriod(), t.longestRetryPeriod())
 	}

@@ -391,6 +391,10 @@ func (l *leadership) checkChoice(leader *Candidate, lease *coordinationv1.Lease)
 		// How long each leaves the lease to a coordinator that has just pinged depends on its time of day.
 		return
 	}
+	if leader.priorityEnds > max(0, l.began-longestTurn) {
+		// It may still have had a priority when the candidates worked out their ranks.
+		return
+	}
 	// Each candidate waits out a claim by its own clock, lease duration and knowledge. So the ranking only holds among those that
 	// have long had the same view, or have lost it in the same outage.
 	t := leader.timing()

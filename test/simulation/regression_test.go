@@ -193,6 +193,8 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a new coordinator sees a drain and notes an absence in the same second": 500023022,
 		"a leader answers a ping just after its revocation, and is paused later": 600007481,
 		"a reservation is written between an acquisition and its first renewal":  500004757,
+		"a slow leader is told to yield just after an edit":                      700037236,
+		"a revoked Pod releases and restarts while the watch is away":            700039453,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)

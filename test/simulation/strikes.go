@@ -144,6 +144,7 @@ func bar(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 // prioritize makes a candidate take over from a healthy leader, as planned.
 func prioritize(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 	f.w.detailf("%s has priority for %s", c.name, d)
+	c.priorityEnds = f.w.now + d
 	f.annotateFor(c, v1alpha1.PriorityAnnotation, "20", d)
 }
 

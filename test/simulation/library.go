@@ -15,6 +15,7 @@
 package simulation
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strconv"
@@ -304,6 +305,11 @@ func (l *library) writeLease(e candidacy.WriteLease) {
 			after, err = c.w.server.createLease(&c.process, lease)
 		} else {
 			after, err = c.w.server.updateLease(&c.process, lease)
+		}
+		lostToAnnotation := errors.Is(err, errConflict) && protocol.Read(old).Renewed == e.Base.Renewed
+		if e.Why == candidacy.SelfClaim && lostToAnnotation {
+			// If it now reads the Lease before the watch shows the annotation, it has to suspect a missed renewal.
+			c.troubledAt = c.w.now
 		}
 		return err
 	}, func(err error) {

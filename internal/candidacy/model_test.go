@@ -995,7 +995,7 @@ func (e *encoder) machine(m *Machine) {
 
 	e.lease(&m.view.lease)
 	e.int(int64(m.view.standing))
-	e.bits(m.view.coordinated)
+	e.bits(m.view.coordinated, m.view.appointedWith != "")
 	e.time(m.view.seenAt, 5)
 	e.tracker(&m.claims)
 	e.trans(m.history.transitions)
@@ -1522,7 +1522,7 @@ func walkAtRandom(t *testing.T, seed uint64) {
 
 // TestModelKnowsTheMachine fails when Machine, or a part of it, gets a field that the model's encoder may not know.
 func TestModelKnowsTheMachine(t *testing.T) {
-	if n := countFields(reflect.TypeFor[Machine]()); n != 84 {
+	if n := countFields(reflect.TypeFor[Machine]()); n != 85 {
 		t.Errorf("Machine has %d fields: see to encoder.machine, then correct the number here", n)
 	}
 }

@@ -56,7 +56,7 @@ func (m *Machine) judge(l *protocol.Lease, now time.Duration) standing {
 // previous holder. If another client wrote it, or if an earlier lease has come back, another process may be working.
 func (m *Machine) entitled(l *protocol.Lease, now time.Duration) bool {
 	before := &m.view.lease
-	believedBefore := m.Holds() || m.claims.Inherited()
+	believedBefore := m.Holds() || m.view.appointedWith != "" || m.claims.Inherited()
 	wasAppointed := m.named() && before.Appointment() && believedBefore
 	switch {
 	case m.claim.wrote(l.Renewed, l.Token, now):

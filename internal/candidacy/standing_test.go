@@ -16,6 +16,7 @@ package candidacy
 
 import (
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -43,4 +44,26 @@ func TestLeaseWithoutAcquireTime(t *testing.T) {
 			}
 		})
 	}
+}
+
+// An annotation that collides with the take-up costs that appointment, but not the next, which has the same token (rule 11).
+func TestAppointedAgainAfterACollision(t *testing.T) {
+	m, now := newFollower(protocol.Lease{Version: 2}), instant(time.Minute)
+	l := protocol.Lease{
+		Exists: true, Version: 10, Holder: "n1", Acquired: now.Wall, Renewed: now.Wall, Duration: protocol.MinTakeUp, Token: "2", Coordinated: true,
+	}
+	expect := func(when string, effects []Effect, want ...string) {
+		t.Helper()
+		if got := kinds(effects); !slices.Equal(got, want) {
+			t.Fatalf("%s: got %v, want %v", when, got, want)
+		}
+	}
+	expect("appointed", m.SeeLease(l, now), "TakeUp")
+	l.Version++
+	expect("annotated", m.SeeLease(l, now))
+	expect("after the conflict", m.LeaseWritten(Conflicted, protocol.Lease{}, now))
+
+	now = instant(time.Minute + protocol.MinTakeUp)
+	l.Version, l.Acquired, l.Renewed = l.Version+1, now.Wall, now.Wall
+	expect("appointed again", m.SeeLease(l, now), "TakeUp")
 }

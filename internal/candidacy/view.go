@@ -28,6 +28,8 @@ type view struct {
 	seenAt time.Duration
 	// coordinated is set if a coordinator has written the lease under its current holder.
 	coordinated bool
+	// appointedWith is the token of an appointment that this process has believed, while the lease shows nothing but that one.
+	appointedWith string
 }
 
 func (v *view) known() bool { return v.standing != unseen }
@@ -42,6 +44,16 @@ func (v *view) supersededBy(l *protocol.Lease) bool {
 		return v.lease.Exists && !l.Exists
 	}
 	return l.Version > v.lease.Version
+}
+
+// noteAppointment follows a new sighting of the lease.
+func (v *view) noteAppointment() {
+	switch {
+	case v.lease.Appointment() && v.standing == ours:
+		v.appointedWith = v.lease.Token
+	case !v.lease.Appointment(), v.lease.Token != v.appointedWith:
+		v.appointedWith = ""
+	}
 }
 
 // disown records that the lease, if it names this process, turns out to mean another one.
@@ -125,6 +137,7 @@ func (m *Machine) seeAfter(previous uint64, l protocol.Lease, now time.Duration)
 	m.history.record(&l, &m.view.lease)
 
 	m.view.lease, m.view.standing, m.view.seenAt = l, standing, now
+	m.view.noteAppointment()
 	if l.Exists {
 		sameTenure := standing == misstated || m.named()
 		m.view.coordinated = l.Coordinated || m.view.coordinated && sameTenure
@@ -197,7 +210,7 @@ func (m *Machine) noteCreation(now time.Duration) {
 // was restored to an earlier state. The previous leader may still be leading, and what this process knows about its own
 // claim remains true.
 func (m *Machine) beginAnew(now time.Duration) {
-	m.view.standing, m.history.token, m.turn = unseen, 0, turn{}
+	m.view.standing, m.view.appointedWith, m.history.token, m.turn = unseen, "", 0, turn{}
 	m.claims.Restart(now)
 	m.registration.beginAnew()
 }

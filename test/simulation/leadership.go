@@ -323,7 +323,7 @@ func (l *leadership) names(by *process, holder, why string) {
 func (l *leadership) missedRestore(by *process) bool {
 	back, writer := l.w.server.wentBackAt, l.w.writer
 	if writer == nil {
-		return l.backTo > 0 && by.newest == l.backTo
+		return l.backTo > 0 && by.newest == l.backTo && by.noticedRestores < l.w.server.restores
 	}
 	return back > 0 && (writer.listedAt <= back || writer.ledger.Known(writer.key).Version <= l.backTo)
 }

@@ -138,6 +138,7 @@ func (l *library) carryOut(e candidacy.Effect) {
 	case candidacy.BeginAnew:
 		w.detailf("%s begins anew: the server has gone back", c.name)
 		l.shown, l.known = 0, 0
+		c.newest, c.noticedRestores = 0, w.server.restores
 		l.watchLease()
 		l.watchObject()
 	case candidacy.WriteRegistration:
@@ -307,9 +308,10 @@ func (l *library) writeLease(e candidacy.WriteLease) {
 			after, err = c.w.server.updateLease(&c.process, lease)
 		}
 		lostToAnnotation := errors.Is(err, errConflict) && protocol.Read(old).Renewed == e.Base.Renewed
-		if e.Why == candidacy.SelfClaim && lostToAnnotation {
-			// If it now reads the Lease before the watch shows the annotation, it has to suspect a missed renewal.
+		if lostToAnnotation && (e.Why == candidacy.SelfClaim || e.Why == candidacy.TakeUp) {
+			// Rule 11: it cannot tell that from another's term that was overwritten, and may give up its turn.
 			c.troubledAt = c.w.now
+			c.w.disturb(0)
 		}
 		return err
 	}, func(err error) {

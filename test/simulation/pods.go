@@ -110,14 +110,18 @@ func (l *leadership) looksLikeMisfit(reason string) bool {
 	return !l.w.Bounded || reason == "IgnoresVacancy" && slices.ContainsFunc(l.w.candidates, troubled)
 }
 
-// noteVacancy records that the Pod for which the last leader was revoked has missed its turn, if the lease has stayed vacant for so long.
+// noteVacancy records that the Pods for which the lease is reserved have missed their turn, if it has stayed vacant for so long since a
+// coordinator cleared it.
 func (l *leadership) noteVacancy(lease *coordinationv1.Lease) {
-	if l.revokedFor == nil || lease == nil || protocol.HolderOf(lease) != "" {
+	if lease == nil || protocol.HolderOf(lease) != "" || l.clearedAt < l.renewedAt {
 		return
 	}
 	reservation := protocol.ReservationOf(lease)
-	if l.w.now > l.clearedAt+reservation.Window && slices.Contains(strings.Split(reservation.Successors, ","), l.revokedFor.Name) {
-		l.revokedFor.missedTurn = true
+	if l.w.now <= l.clearedAt+reservation.Window {
+		return
+	}
+	for _, c := range l.w.candidates {
+		c.missedTurn = c.missedTurn || slices.Contains(strings.Split(reservation.Successors, ","), c.Name)
 	}
 }
 

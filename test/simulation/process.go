@@ -111,8 +111,10 @@ func (w *World) after(d time.Duration, do func()) {
 // process is a program on a machine of its own. It can be killed, paused and cut off from the API server, and its clock
 // may be wrong.
 type process struct {
-	// newest is the highest version of its Lease that a candidate of the library was ever shown.
+	// newest is the highest version of its Lease that a candidate of the library was shown since it last noticed a restore.
 	newest uint64
+	// noticedRestores is how many there had been by then.
+	noticedRestores uint64
 
 	w    *World
 	name string
@@ -289,6 +291,10 @@ func (p *process) write(object string, timeout time.Duration, op func() error, d
 	admission := p.w.server.admissions[object]
 	if admission.refuses {
 		op = func() error { return errRefused }
+	}
+	if admission.takes > 0 {
+		// The fault lasts until its last write is through.
+		p.w.disturb(admission.takes)
 	}
 	p.request(admission.takes, timeout, op, done)
 }

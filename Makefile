@@ -68,7 +68,8 @@ help: ## Show this.
 get-servers = $(GO) run -C hack/controlplane . get $(if $(1),-version v$(1)) $(2)
 with-servers = folder=$$($(get-servers)) && export LEASE_COORDINATOR_SERVERS="$$folder" &&
 # The same for a demo. The pipe carries nothing: it lets the compiler work during the download, and Ctrl-C stop both.
-with-servers-and-demo = folder=$$($(GO) build ./test/demo ./cmd/coordinator | $(get-servers)) && export LEASE_COORDINATOR_SERVERS="$$folder" &&
+# The compiler is a fifth faster if it collects its garbage less often.
+with-servers-and-demo = folder=$$(GOGC=400 GOMEMLIMIT=1GiB $(GO) build ./test/demo ./cmd/coordinator | $(get-servers)) && export LEASE_COORDINATOR_SERVERS="$$folder" &&
 
 demo: ## Show leadership following the strategy through an upgrade and a rollback of a real control plane; OUT=file.svg draws it.
 	@$(call with-servers-and-demo,$(K8S)) $(GO) run ./test/demo $(if $(OUT),-o '$(OUT)')

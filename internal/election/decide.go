@@ -105,7 +105,8 @@ func (e *evaluation) complete(d Decision) Decision {
 	if e.ranking.strategy != nil {
 		d.Strategy = e.ranking.name
 	}
-	if !d.WritesLease() {
+	// A deletion that keeps failing must not hold up what the lease is waiting for.
+	if d.Action == None || d.Action == Collect {
 		d.noLaterThan(e.nextDeadline())
 	} else if heir := e.Observed.Trial.Candidate; heir != "" {
 		d.heirGone = !e.present(e.candidate(heir))

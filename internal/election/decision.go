@@ -190,11 +190,6 @@ func (d Decision) Blocks() bool {
 // Rests reports whether the lease may stay as it is for good, if nothing else happens.
 func (d Decision) Rests() bool { return d.Action == None && d.settled }
 
-// WritesLease reports whether the decision is carried out by a write to the Lease.
-func (d Decision) WritesLease() bool {
-	return d.Action != None && d.Action != Ping && d.Action != Collect
-}
-
 // noLaterThan brings RevisitAt forward to t, unless t is zero.
 func (d *Decision) noLaterThan(t time.Time) {
 	if !t.IsZero() && (d.RevisitAt.IsZero() || t.Before(d.RevisitAt)) {

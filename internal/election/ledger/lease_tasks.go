@@ -46,7 +46,7 @@ func (l *Ledger) addWrite(key types.NamespacedName, of *lease) {
 // startWrite decides again, since the task's turn may have come late.
 func (l *Ledger) startWrite(t Task, mode Mode, now time.Time) Step {
 	of, a := l.of(t.Key), l.decide(t.Key, mode, true, now)
-	if !a.WritesLease() {
+	if a.Action == election.None || a.Action == election.Ping || a.Action == election.Collect {
 		return Step{}
 	}
 	before := a.Before

@@ -204,6 +204,10 @@ func TestDoctor(t *testing.T) {
 
 	a.rec.Mark("a clock that is wrong")
 	a.candidate("late", "1.37", brisk, clockOff(-time.Minute), func(o *framework.CandidateOptions) { o.Lease = "of-late" })
+	electing, elected := context.WithTimeout(a.ctx, patience)
+	defer elected()
+	_, err := a.rec.WaitForLeader(electing, a.ns+"/of-late", func(framework.Term) bool { return true })
+	a.must(err)
 	d = p.eventually("clocks", "clock-candidate")
 	d.has("clocks", "clock-candidate", checks.Warning, "the clock of late is ", "behind the API server's")
 	d.has("leaders", "", checks.OK)

@@ -68,10 +68,15 @@ func (t *Tracker) KnowsOverrun() bool { return !t.mayOverrun() || t.pace().stead
 
 // overrun returns for how long the holder may work after its claim has expired.
 func (t *Tracker) overrun() time.Duration {
-	switch {
-	case t.ToldToYield:
+	if t.ToldToYield {
 		return t.overrunAfterEndOfTerm()
-	case t.TrustStamps, !t.mayOverrun():
+	}
+	return t.observedOverrun()
+}
+
+// observedOverrun is that of a holder whose term was not ended: one interval between its renewals, if that is known.
+func (t *Tracker) observedOverrun() time.Duration {
+	if t.TrustStamps || !t.mayOverrun() {
 		return 0
 	}
 	return min(t.pace().interval(), t.longestRetryPeriod())

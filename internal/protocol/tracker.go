@@ -260,6 +260,11 @@ func (t *Tracker) doubt(l Lease, now time.Time) {
 	if now.Sub(t.DoubtedSince) >= t.Wait() {
 		return
 	}
+	if t.Held.Preferred != "" && l.Releases(t.Held) {
+		// The holder can only have renewed if its term went on. So the two waits run side by side, and do not add up.
+		t.extend(now, t.Wait()+t.observedOverrun()-t.overrun())
+		return
+	}
 	t.Gap(now)
 	if l.Holder != "" && l.Renewed != t.Held.Renewed && l.Duration <= MistypedClaim {
 		t.extend(now, l.Claim())

@@ -207,7 +207,8 @@ func (l *lifecycle) beginHandOff(name string) (successor string) {
 func (l *lifecycle) completeHandOff(name, successor string, begun time.Time) {
 	l.Helper()
 	l.lease = l.ns + "/" + name
-	term := l.waitLeader(successor, l.patientClaim()+patience)
+	// A new coordinator has seen no renewal, so it allows for the slowest client-go: almost two lease durations (rule 7).
+	term := l.waitLeader(successor, 2*l.patientClaim()+patience)
 	l.Logf("%s leads %s after the change began", successor, term.Start.Sub(begun).Round(time.Millisecond))
 	if got, want := l.arena.leaders(), []string{name + "-37", successor}; !slices.Equal(got, want) {
 		l.Errorf("leaders of %s: %v, want %v", l.lease, got, want)

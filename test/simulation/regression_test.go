@@ -70,6 +70,11 @@ var regressions = []struct {
 			"lease holder=new renew=0s duration=1 preferred=old; run 1m",
 		leader: "old",
 	}, []uint64{700029480}},
+	{fault{
+		name:   "the coordinator restarts during a hand-off, which takes no longer because the leader then releases",
+		script: "candidate new releases; await new; run 10s; candidate old library emulation=1.36.0; run 1s; coordinator restart; run 30s",
+		leader: "old",
+	}, nil},
 }
 
 // When the last old static Pod is upgraded, it releases the lease and exits, but is reported as running for a while longer.

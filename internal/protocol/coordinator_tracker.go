@@ -160,8 +160,12 @@ func (t *CoordinatorTracker) mayHaveChangedHands(l Lease, now time.Time) bool {
 	onlyFound := t.Basis == Found
 	handedOver := t.Held.Preferred != "" && t.Held.Holder != v1alpha1.RevokedHolder && l.Holder != t.Claim.Holder
 	expired := !now.Before(t.Claim.End())
-	countedTransition := l.Renewed != t.Held.Renewed && l.Transitions > t.Held.Transitions
-	mayHaveSuccessor := handedOver || expired || countedTransition
+	stampedAnew := l.Renewed != t.Held.Renewed
+	countedTransition := stampedAnew && l.Transitions > t.Held.Transitions
+	// If a restore of etcd has lost an appointment, the vacancy is filled again under the same numbers.
+	sameVacancy := t.Held.Appointment() && l.Transitions == t.Held.Transitions
+	filledAgain := sameVacancy && stampedAnew && l.Renewal()
+	mayHaveSuccessor := handedOver || expired || countedTransition || filledAgain
 	return !t.Certain() || onlyFound || mayHaveSuccessor
 }
 

@@ -1,0 +1,45 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"testing"
+	"time"
+)
+
+// An appointment is only restored if the holder that has replaced it cannot be at work.
+func TestAppointmentOverwrittenByAnotherHolder(t *testing.T) {
+	for name, test := range map[string]struct {
+		stampedLater Stamp
+		want         Phase
+	}{
+		"the name is edited": {0, PhaseOverwritten},
+		"etcd is restored, and a candidate takes the same vacancy": {1, PhaseUnknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var tracker CoordinatorTracker
+			now := time.Unix(1e9, 0)
+			l := Lease{Exists: true, Version: 7}.Appoint("a", Stamp(now.UnixMicro()), MinTakeUp, 0)
+			l.Version = 8
+			tracker.Appointed(l, now)
+			l.Holder, l.Renewed = "b", l.Renewed+test.stampedLater
+			l.Duration = DefaultClaim
+			tracker.See(l, Circumstances{}, now)
+			if got := tracker.Status(l, Unseen{}, now).Phase; got != test.want {
+				t.Errorf("phase %d, want %d", got, test.want)
+			}
+		})
+	}
+}

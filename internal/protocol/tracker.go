@@ -252,12 +252,12 @@ func (t *Tracker) extend(now time.Time, d time.Duration) {
 }
 
 // doubt treats an unexplained change as a gap. A series of them does so only for one Wait, or whoever overwrites the Lease
-// again and again would keep it without a leader.
+// again and again would keep it without a leader. What may be a renewal always counts.
 func (t *Tracker) doubt(l Lease, now time.Time) {
 	if t.Basis != Unexplained || !now.Before(t.Claim.End()) {
 		t.DoubtedSince = now
 	}
-	if now.Sub(t.DoubtedSince) >= t.Wait() {
+	if now.Sub(t.DoubtedSince) >= t.Wait() && !t.mayBeRenewal(l) {
 		return
 	}
 	if t.Held.Preferred != "" && l.Releases(t.Held) {
@@ -269,6 +269,13 @@ func (t *Tracker) doubt(l Lease, now time.Time) {
 	if l.Holder != "" && l.Renewed != t.Held.Renewed && l.Duration <= MistypedClaim {
 		t.extend(now, l.Claim())
 	}
+}
+
+// mayBeRenewal reports whether l is the holder's term with a new stamp. That seems to go back if an edit has put the last one ahead.
+func (t *Tracker) mayBeRenewal(l Lease) bool {
+	sameTerm := l.Holder == t.Held.Holder && !l.predates(t.Held)
+	stampedAnew := l.Renewed != t.Held.Renewed && l.Renewed != t.Last.Renewed
+	return l.Renewal() && sameTerm && stampedAnew
 }
 
 // Contested reports whether a release may be a former holder's. client-go decides to release by what it saw last, and then

@@ -165,3 +165,18 @@ func TestFoundHolder(t *testing.T) {
 		}
 	}
 }
+
+// Each real renewal goes back from a renewTime that was put ahead, and that a coordinator restores again and again.
+func TestRenewalsBehindAnEditedStamp(t *testing.T) {
+	w := ledBy("a", DefaultClaim)
+	ahead := w.lease
+	ahead.Renewed += Stamp(time.Hour.Microseconds())
+	for i := range 5 {
+		w.write(ahead)
+		w.now = w.now.Add(10 * time.Second)
+		w.renew(DefaultClaim)
+		if w.left() != DefaultClaim {
+			t.Fatalf("renewal %d leaves a claim of %s", i+1, w.left())
+		}
+	}
+}

@@ -265,6 +265,10 @@ func (l *leadership) checkLeader() {
 		// Rule 20: it may rank the candidates as they were before the restore.
 		return
 	}
+	if l.firstTermAfterRestore() && leader.renewedAt <= l.began {
+		// Rule 20: its token may have gone back, so only a renewal shows that it leads.
+		return
+	}
 	drain := l.drainOf(leader, lease)
 	for _, c := range w.candidates {
 		why, bound := l.yieldsTo(leader, c, drain, lease)
@@ -279,6 +283,11 @@ func (l *leadership) checkLeader() {
 			w.violated("%s has led for %s, more than %s, though it is %s and %s is alive", leader.name, lasted, bound, why, c.name)
 		}
 	}
+}
+
+func (l *leadership) firstTermAfterRestore() bool {
+	restored := l.w.server.wentBackAt
+	return restored > 0 && slices.IndexFunc(l.tenures, func(t tenure) bool { return t.began > restored }) == len(l.tenures)-1
 }
 
 // mayBeReplaced reports whether the leader is a healthy candidate that no operator keeps in office.

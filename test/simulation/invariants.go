@@ -80,6 +80,9 @@ func (w *World) leaseWritten(by *process, old, l *coordinationv1.Lease) {
 	if of != nil && replacesHolder && !editOrUndoing {
 		of.changedHands = w.now
 	}
+	if of != nil && from == to && (by == nil || by.name != to) {
+		of.renewedInHoldersName(old, l)
+	}
 	switch {
 	case of == nil:
 	case by == nil:

@@ -232,6 +232,13 @@ func (l *leadership) renewed(by *process, old, lease *coordinationv1.Lease) {
 	}
 }
 
+// renewedInHoldersName records an interval between renewals that an edit has made, or a late write of a process that is gone.
+func (l *leadership) renewedInHoldersName(old, lease *coordinationv1.Lease) {
+	if was, is := protocol.Read(old), protocol.Read(lease); was.Renewal() && is.Renewal() && is.Renewed > was.Renewed {
+		l.intervals[0] = max(l.intervals[0], time.Duration(is.Renewed-was.Renewed)*time.Microsecond)
+	}
+}
+
 // writtenByCoordinator asserts what must hold for each write by a coordinator.
 func (l *leadership) writtenByCoordinator(by *process, old, lease *coordinationv1.Lease) {
 	w := l.w

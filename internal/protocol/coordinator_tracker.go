@@ -165,8 +165,11 @@ func (t *CoordinatorTracker) mayHaveChangedHands(l Lease, now time.Time) bool {
 	// If a restore of etcd has lost an appointment, the vacancy is filled again under the same numbers.
 	sameVacancy := t.Held.Appointment() && l.Transitions == t.Held.Transitions
 	filledAgain := sameVacancy && stampedAnew && l.Renewal()
-	mayHaveSuccessor := handedOver || expired || countedTransition || filledAgain
-	return !t.Certain() || onlyFound || mayHaveSuccessor
+	recreatedUnseen := t.Last.Exists && l.UID != t.Last.UID
+	mayHaveMissedTerms := !t.Certain() || onlyFound || recreatedUnseen
+	showsNewTerm := countedTransition || filledAgain
+	wasOpen := handedOver || expired
+	return mayHaveMissedTerms || showsNewTerm || wasOpen
 }
 
 // follow updates what depends on an event that has just been recorded. before is the tracker as it was until then.

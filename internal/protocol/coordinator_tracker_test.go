@@ -43,3 +43,19 @@ func TestAppointmentOverwrittenByAnotherHolder(t *testing.T) {
 		})
 	}
 }
+
+// A watch that has missed a deletion may have missed a new holder before it.
+func TestLeaseRecreatedFromABackup(t *testing.T) {
+	for sawDeletion, want := range map[bool]Phase{true: PhaseOverwritten, false: PhaseUnknown} {
+		w := ledBy("a", DefaultClaim)
+		tracker := CoordinatorTracker{Tracker: w.Tracker}
+		if sawDeletion {
+			tracker.SeeDeleted(false, w.now)
+		}
+		backup := Lease{Exists: true, UID: "new", Holder: "former", Acquired: 1, Renewed: 2, Duration: DefaultClaim}
+		tracker.See(backup, Circumstances{}, w.now)
+		if got := tracker.Status(backup, Unseen{}, w.now).Phase; got != want {
+			t.Errorf("deletion seen: %t: phase %d, want %d", sawDeletion, got, want)
+		}
+	}
+}

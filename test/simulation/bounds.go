@@ -86,6 +86,8 @@ type waits struct {
 	clearedAt time.Duration
 	// pingedGoneAt is when a candidate that is gone was last pinged. Each may rank higher, and be waited for in turn.
 	pingedGoneAt time.Duration
+	// rankChangedAt is when a candidate's priority or eligibility last changed.
+	rankChangedAt time.Duration
 	// judged is the beginning of the last term whose choice was checked.
 	judged time.Duration
 	// intervals are the last three between renewals of the holder, and renewedAt is the last of those.
@@ -400,8 +402,8 @@ func (l *leadership) checkChoice(leader *Candidate, lease *coordinationv1.Lease)
 		// How long each leaves the lease to a coordinator that has just pinged depends on its time of day.
 		return
 	}
-	if leader.priorityEnds > max(0, l.began-longestTurn) {
-		// It may still have had a priority when the candidates worked out their ranks.
+	if l.rankChangedAt > max(0, l.began-longestTurn) {
+		// The candidates may have worked out their ranks before that.
 		return
 	}
 	// Each candidate waits out a claim by its own clock, lease duration and knowledge. So the ranking only holds among those that

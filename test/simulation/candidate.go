@@ -116,8 +116,6 @@ type Candidate struct {
 	missedTurn bool
 	// releasedAt is when a Lease that named it was last released, by whichever process.
 	releasedAt time.Duration
-	// priorityEnds is when the last temporary priority ends.
-	priorityEnds time.Duration
 	// firstReadAt is when the library first read the Lease after a start.
 	firstReadAt time.Duration
 	// pingFailedAt is when a ping was last not delivered, other than in an outage.

@@ -41,7 +41,9 @@ type kubelet struct {
 	// replaced is set once another Pod has the name.
 	stopped, lost, replaced bool
 	lostAt, storedAt        time.Duration
-	random                  *rand.Rand
+	// startReportedAt is when the API server learned of the present container.
+	startReportedAt time.Duration
+	random          *rand.Rand
 }
 
 const containerName = "main"
@@ -118,7 +120,8 @@ func (c *Candidate) mayBeChosen() bool {
 func (c *Candidate) flaps() bool {
 	status := c.kubelet.reported.Status.ContainerStatuses[0]
 	last := status.LastTerminationState.Terminated
-	return status.RestartCount > 1 && last != nil && last.FinishedAt.Sub(last.StartedAt.Time) < 10*time.Second && c.w.now < c.well+time.Minute
+	ranBriefly := last != nil && last.FinishedAt.Sub(last.StartedAt.Time) < 10*time.Second
+	return status.RestartCount > 1 && ranBriefly && c.w.now < max(c.well, c.kubelet.startReportedAt)+time.Minute
 }
 
 func (k *kubelet) report() {
@@ -146,6 +149,9 @@ func (k *kubelet) deliver(pod *corev1.Pod) {
 // store writes the Pod to the API server. The kubelet removes a deleted Pod soon after it has reported its end.
 func (k *kubelet) store(pod *corev1.Pod) {
 	w := k.c.w
+	if containerOf(pod) != containerOf(k.reported) {
+		k.startReportedAt = w.now
+	}
 	k.reported, k.storedAt = pod, w.now
 	w.podChanges++
 	w.disturb(podLag)

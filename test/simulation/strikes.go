@@ -144,7 +144,6 @@ func bar(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 // prioritize makes a candidate take over from a healthy leader, as planned.
 func prioritize(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 	f.w.detailf("%s has priority for %s", c.name, d)
-	c.priorityEnds = f.w.now + d
 	f.annotateFor(c, v1alpha1.PriorityAnnotation, "20", d)
 }
 
@@ -165,8 +164,12 @@ func sicken(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 // annotateFor annotates a candidate for a while, and then restores its own annotation.
 func (f *faults) annotateFor(c *Candidate, key, value string, d time.Duration) {
 	name := c.name
-	f.annotate(name, key, value)
-	f.w.after(d, func() { f.annotate(name, key, c.Annotations[key]) })
+	set := func(value string) {
+		c.leads.rankChangedAt = f.w.now
+		f.annotate(name, key, value)
+	}
+	set(value)
+	f.w.after(d, func() { set(c.Annotations[key]) })
 }
 
 // annotate sets a candidate's annotation, or removes it if the value is "".

@@ -68,8 +68,8 @@ func (e *evaluation) judgeHolder(d Decision, r *record) {
 		if d.MissedTakeUp() {
 			r.fail(origin, notTakenUp, e.Now)
 		}
-	case d.Reason == ReasonExpired && e.interrupted():
-		// An outage is not the holder's failure.
+	case (d.Reason == ReasonExpired || d.Reason == ReasonHolderExited) && o.interruptedSince(o.Claim.Seen):
+		// An outage is not the holder's failure. Most programs exit when they cannot renew.
 	case d.Reason == ReasonExpired && e.lease.Renewal(), d.Reason == ReasonHolderExited:
 		if served >= longTerm {
 			r.clear(origin)

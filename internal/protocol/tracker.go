@@ -131,7 +131,7 @@ func (t *Tracker) releasedByHolder(l Lease, now time.Time) bool {
 // writtenNoSoonerThan returns when a change that is seen now may have been written. If renewals have stopped showing, the watch may be
 // late, and the change as old as the last of them.
 func (t *Tracker) writtenNoSoonerThan(now time.Time) time.Time {
-	if now.Sub(t.Claim.Seen) > 2*t.pace().interval() {
+	if t.RenewalOverdue(now) {
 		return t.Claim.Seen
 	}
 	return now

@@ -169,11 +169,19 @@ func (p *process) answerTime() time.Duration {
 	return 30 * time.Second
 }
 
+// couldHaveAnswered reports whether the process has reached the API server for long enough to answer a ping.
+func (p *process) couldHaveAnswered() bool {
+	reaches := p.running && !p.paused && p.connected()
+	// A slow network loses requests too, and the next one waits for the timeout.
+	justLostRequest := p.w.now < p.waitsUntil+electionDuration
+	return reaches && !justLostRequest && p.w.now-max(p.well, p.w.server.awayUntil) > p.answerTime()
+}
+
 // collected asserts I9 when a coordinator deletes a registration: there is no process behind it that could have
 // answered, and it has not renewed since it was found to be dead.
 func (w *World) collected(c *coordination, dead *strategy.Candidate, lc *coordinationv1beta1.LeaseCandidate) {
 	w.Collections++
-	if p := w.candidate(lc.Name); p != nil && p.running && !p.paused && p.connected() && w.now-max(p.well, w.server.awayUntil) > p.answerTime() {
+	if p := w.candidate(lc.Name); p != nil && p.couldHaveAnswered() {
 		w.violated("I9: %s deletes the registration of %s, which has been well for %s", c.name, lc.Name, w.now-p.well)
 	}
 	if renewed := lc.Spec.RenewTime; renewed != nil && !renewed.Time.Equal(dead.Renewed) {

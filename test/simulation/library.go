@@ -245,10 +245,22 @@ func (l *library) readLease() {
 			if err != nil {
 				return l.machine.LeaseRead(protocol.Lease{}, true, at)
 			}
+			if l.outrunsAnnotation(got) {
+				// It cannot tell whether it has missed a renewal, and may lose its turn.
+				l.c.troubledAt = l.c.w.now
+			}
 			l.learn(version)
 			return l.machine.LeaseRead(l.show(got, version), false, at)
 		})
 	})
+}
+
+// outrunsAnnotation reports whether a read shows a change that is no renewal, before the watch does.
+func (l *library) outrunsAnnotation(read *coordinationv1.Lease) bool {
+	if read == nil || l.lease == nil {
+		return false
+	}
+	return versionOf(read) > versionOf(l.lease) && read.Spec.RenewTime.Equal(l.lease.Spec.RenewTime)
 }
 
 func (l *library) readPeers(e candidacy.ReadPeers) {

@@ -75,6 +75,12 @@ var regressions = []struct {
 		script: "candidate new releases; await new; run 10s; candidate old library emulation=1.36.0; run 1s; coordinator restart; run 30s",
 		leader: "old",
 	}, nil},
+	{fault{
+		name: "a routine ping falls into an outage that the leader survives, and then the leader's priority is removed",
+		script: "settings ttl=200s; candidate new library priority=5; candidate old library emulation=1.36.0; run 98s; outage 7s; run 15s; " +
+			"annotate new priority-; run 5s",
+		leader: "old",
+	}, []uint64{910024298}},
 }
 
 // When the last old static Pod is upgraded, it releases the lease and exits, but is reported as running for a while longer.
@@ -191,6 +197,18 @@ func TestOneRevocationForAPodThatLeavesTheLeaseVacant(t *testing.T) {
 	}
 }
 
+// An elector that ignores a revocation is recognized by its next renewal, however rarely it renews.
+func TestOneRevocationOfAnElectorThatIgnoresIt(t *testing.T) {
+	for _, timings := range []struct{ lease, deadline, retry int }{{15, 10, 2}, {30, 25, 10}, {137, 107, 26}} {
+		timing := fmt.Sprintf("timing=%ds/%ds/%ds", timings.lease, timings.deadline, timings.retry)
+		w, err := playScript(fmt.Sprintf("watch-pods; settings adopted; candidate new plain %[1]s; run 3m; await renewal; "+
+			"candidate old plain emulation=1.36.0 %[1]s; run %ds; lease holder=new renew=0s duration=%d; run 20m", timing, timings.retry+1, timings.lease))
+		if err != nil || w.Interruptions != 1 || !strings.Contains(w.Transcript(), "its elector ignores revocation") {
+			t.Errorf("%s: %d revocations: %v\n%s", timing, w.Interruptions, err, w.Transcript())
+		}
+	}
+}
+
 // These depend on clocks or races that no script can state.
 func TestRegressionsWithoutAScript(t *testing.T) {
 	for name, seed := range map[string]uint64{
@@ -200,6 +218,7 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a reservation is written between an acquisition and its first renewal":  500004757,
 		"a slow leader is told to yield just after an edit":                      700037236,
 		"a revoked Pod releases and restarts while the watch is away":            700039453,
+		"a leader exits in an outage, and its last renewal is only seen later":   910010018,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)

@@ -101,6 +101,10 @@ func (o *Observations) seeElectors(lease *coordinationv1.Lease, now time.Time) {
 		return
 	}
 	was, is, last := o.Tracker.Last, protocol.Read(lease), o.lastSteeredTerm()
+	if is.Holder != "" && acquiredNoLaterThan(is, now).Before(e.ignoredSince.Add(is.Claim())) {
+		// Only the watch was late.
+		e.ignoredSince = time.Time{}
+	}
 	lastHolderIsBack := is.Holder == last.Holder && is.Holder != was.Holder
 	// An elector that ignores a revocation overwrites it with its next renewals. Later, it may have released unseen, and restarted.
 	overwritesBy := earliest(last.Stopped, e.revoked.Add(2*protocol.ReservationOf(o.Last).Window))
@@ -120,6 +124,14 @@ func (o *Observations) seeElectors(lease *coordinationv1.Lease, now time.Time) {
 			e.misfit = dropsAnnotations
 		}
 	}
+}
+
+// acquiredNoLaterThan dates the start of a term by the observer's clock, from how long the holder says that it has led.
+func acquiredNoLaterThan(l protocol.Lease, now time.Time) time.Time {
+	if l.Acquired == 0 {
+		return now
+	}
+	return now.Add(-time.Duration(l.Renewed-l.Acquired) * time.Microsecond)
 }
 
 // Unadopted forgets all that was observed of plain electors.

@@ -100,6 +100,8 @@ type Tracker struct {
 	ContestedUntil, DoubtedSince time.Time
 	Dispute                      Dispute
 
+	// doubtedStamp is the renewTime of the last unexplained state that may have been a renewal.
+	doubtedStamp Stamp
 	// revokedRenewal is set if the last event is the observer's own revocation of a renewal.
 	revokedRenewal bool
 }
@@ -257,7 +259,9 @@ func (t *Tracker) doubt(l Lease, now time.Time) {
 	if t.Basis != Unexplained || !now.Before(t.Claim.End()) {
 		t.DoubtedSince = now
 	}
-	if now.Sub(t.DoubtedSince) >= t.Wait() && !t.mayBeRenewal(l) {
+	if t.mayBeRenewal(l) {
+		t.doubtedStamp = l.Renewed
+	} else if now.Sub(t.DoubtedSince) >= t.Wait() {
 		return
 	}
 	if t.Held.Preferred != "" && l.Releases(t.Held) {
@@ -271,11 +275,11 @@ func (t *Tracker) doubt(l Lease, now time.Time) {
 	}
 }
 
-// mayBeRenewal reports whether l is the holder's term with a new stamp. That seems to go back if an edit has put the last one ahead.
+// mayBeRenewal reports whether l names a holder with a new stamp. After an edit or a restore of etcd, the stamp or the token of a real
+// renewal may seem to go back.
 func (t *Tracker) mayBeRenewal(l Lease) bool {
-	sameTerm := l.Holder == t.Held.Holder && !l.predates(t.Held)
-	stampedAnew := l.Renewed != t.Held.Renewed && l.Renewed != t.Last.Renewed
-	return l.Renewal() && sameTerm && stampedAnew
+	stampedAnew := l.Renewed != 0 && l.Renewed != t.Held.Renewed && l.Renewed != t.doubtedStamp
+	return l.Holder != "" && stampedAnew
 }
 
 // Contested reports whether a release may be a former holder's. client-go decides to release by what it saw last, and then

@@ -180,3 +180,17 @@ func TestRenewalsBehindAnEditedStamp(t *testing.T) {
 		}
 	}
 }
+
+// Two candidates wait out a restored Lease. The first to take it gets a lower token than both have seen before.
+func TestAcquisitionAfterARestore(t *testing.T) {
+	w := ledBy("a", DefaultClaim)
+	restored := Lease{Exists: true, Holder: "former", Acquired: 1, Renewed: 2, Duration: DefaultClaim, Token: "3"}
+	w.write(restored)
+	w.now = w.now.Add(time.Second)
+	w.Gap(w.now)
+	w.now = w.Claim.End().Add(-time.Millisecond)
+	w.write(Lease{Exists: true, Holder: "b", Acquired: w.stamp(), Renewed: w.stamp() + 1, Duration: DefaultClaim, Token: "4", Transitions: 2})
+	if w.left() != DefaultClaim {
+		t.Errorf("its claim lasts for %s", w.left())
+	}
+}

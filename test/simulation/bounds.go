@@ -151,6 +151,9 @@ func (l *leadership) checkLeaderless() {
 	if appointee := w.candidate(stated.Holder); stated.Appointment() && !l.adopted() && !appointee.takesUpWithin(stated.Duration) {
 		// Rule 11: the election begins again.
 		w.disturb(0)
+		if appointee != nil && appointee.isWell() && w.Settings.TakeUpTimeout > 0 {
+			w.lapsedAt = w.now
+		}
 	}
 	l.longestClaim = max(l.longestClaim, stated.Duration)
 	l.longestOverrun = max(l.longestOverrun, l.overrun())

@@ -49,7 +49,8 @@ type invariants struct {
 	concluded int
 	// reservations are those that change for whom an adopted lease is reserved, as the end of a probation does.
 	reservations int
-	// lapsedAt is when a reservation last lapsed. The leader that this has let in may then be revoked.
+	// lapsedAt is when a reservation last lapsed, or an appointment that was too short for its candidate's polls. The leader that this
+	// has let in may then be replaced.
 	lapsedAt time.Duration
 	// Reasons count the coordinators' decisions.
 	Reasons map[election.Reason]int

@@ -209,7 +209,8 @@ func (l *leadership) renewed(by *process, old, lease *coordinationv1.Lease) {
 	}
 	by.robbed, by.misread, by.overtaken, by.pauses = nil, false, false, 0
 	by.leaseDuration = time.Duration(recordOf(lease).seconds) * time.Second
-	if old == lease {
+	if protocol.HolderOf(old) == by.name && old.Spec.RenewTime.Equal(lease.Spec.RenewTime) {
+		// A retry with the same renewTime extends no claim, even if it drops preferredHolder.
 		return
 	}
 	c := l.w.candidate(by.name)

@@ -219,6 +219,7 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a slow leader is told to yield just after an edit":                      700037236,
 		"a revoked Pod releases and restarts while the watch is away":            700039453,
 		"a leader exits in an outage, and its last renewal is only seen later":   910010018,
+		"a late watch shows an acquisition by a Pod whose clock is ahead":        920001664,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)

@@ -81,9 +81,6 @@ func (w *World) leaseWritten(by *process, old, l *coordinationv1.Lease) {
 	if of != nil && replacesHolder && !editOrUndoing {
 		of.changedHands = w.now
 	}
-	if of != nil && from == to && (by == nil || by.name != to) {
-		of.renewedInHoldersName(old, l)
-	}
 	switch {
 	case of == nil:
 	case by == nil:
@@ -92,6 +89,9 @@ func (w *World) leaseWritten(by *process, old, l *coordinationv1.Lease) {
 		of.writtenByCandidate(by, old, l)
 	default:
 		of.writtenByCoordinator(by, old, l)
+	}
+	if of != nil && from == to {
+		of.stamped(old, l)
 	}
 }
 

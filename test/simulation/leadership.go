@@ -21,6 +21,7 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -44,7 +45,7 @@ type leadership struct {
 	changedHands time.Duration
 	// named is who was named by a hand or by an old state of the server, until a coordinator names somebody.
 	named string
-	// forgedAt is when edits last gave the Lease all the marks of a release.
+	// forgedAt is when edits last gave the Lease all the marks of a release, or set it back to what a coordinator saw last.
 	forgedAt time.Duration
 	// backTo is the version of the lease that the server last went back to; 0 for none.
 	backTo uint64
@@ -118,9 +119,22 @@ func (l *leadership) editedByHand(old, lease *coordinationv1.Lease) {
 		l.named = recordOf(lease).holder
 	}
 	stampedAnew := lease.Spec.RenewTime != nil && lease.Spec.RenewTime.Sub(epoch) > l.renewedAt
-	if is := recordOf(lease); is.holder == "" && is.seconds == 1 && stampedAnew {
+	is := recordOf(lease)
+	looksReleased := is.holder == "" && is.seconds == 1 && stampedAnew
+	erasesRenewals := old != nil && recordOf(old) != is && l.lastSeenByACoordinator(lease)
+	if looksReleased || erasesRenewals {
 		l.forgedAt = l.w.now
 	}
+}
+
+func (l *leadership) lastSeenByACoordinator(lease *coordinationv1.Lease) bool {
+	return slices.ContainsFunc(l.w.coordinators, func(c *Coordinator) bool {
+		if !c.running {
+			return false
+		}
+		seen := c.ledger.Known(types.NamespacedName{Namespace: lease.Namespace, Name: lease.Name}).Lease
+		return seen != nil && recordOf(seen) == recordOf(lease)
+	})
 }
 
 // restored records that the server went back to an old state, and with it the versions that fencing tokens are made of.
@@ -233,8 +247,8 @@ func (l *leadership) renewed(by *process, old, lease *coordinationv1.Lease) {
 	}
 }
 
-// renewedInHoldersName records an interval between renewals that an edit has made, or a late write of a process that is gone.
-func (l *leadership) renewedInHoldersName(old, lease *coordinationv1.Lease) {
+// stamped records the interval between two renewals as the Lease shows it. An edit, a late write or a clock that jumps makes it longer.
+func (l *leadership) stamped(old, lease *coordinationv1.Lease) {
 	if was, is := protocol.Read(old), protocol.Read(lease); was.Renewal() && is.Renewal() && is.Renewed > was.Renewed {
 		l.intervals[0] = max(l.intervals[0], time.Duration(is.Renewed-was.Renewed)*time.Microsecond)
 	}
@@ -308,6 +322,10 @@ func (l *leadership) names(by *process, holder, why string) {
 	if holder == v1alpha1.RevokedHolder || l.named != "" && (l.named == by.name || l.named == holder) {
 		return
 	}
+	if slices.ContainsFunc(l.working, func(p *process) bool { return p.name == holder && p.beside }) && l.w.writer != nil {
+		// That overlap is counted already, and one of the two has to lose.
+		return
+	}
 	for _, p := range l.working {
 		if p.name == holder || unclaimed(p, false) != "" || p.beside || p.overtaken {
 			continue
@@ -316,7 +334,7 @@ func (l *leadership) names(by *process, holder, why string) {
 			r.believed = true
 			continue
 		}
-		// Only the states in between tell such edits from a release.
+		// Only the states in between give such edits away.
 		missedForgery := l.forgedAt > p.renewedAt && by.troubledAt >= l.forgedAt-checkPeriod
 		if missedForgery || l.missedRestore(by) {
 			p.beside = true

@@ -316,13 +316,20 @@ func (l *leadership) endsTerm(holder *Candidate, d election.Decision) {
 	}
 }
 
+// hiddenByRestore records that a write from before a restore has arrived after it. The restore has erased what would have made it fail.
+func (l *leadership) hiddenByRestore() {
+	for _, p := range l.working {
+		p.beside = true
+	}
+}
+
 // names asserts I1: nobody else leads when a holder is named, unless a hand has made the writer believe that the lease
 // is its own, or the server has gone back to what the writer takes for the present.
 func (l *leadership) names(by *process, holder, why string) {
 	if holder == v1alpha1.RevokedHolder || l.named != "" && (l.named == by.name || l.named == holder) {
 		return
 	}
-	if slices.ContainsFunc(l.working, func(p *process) bool { return p.name == holder && p.beside }) && l.w.writer != nil {
+	if slices.ContainsFunc(l.working, func(p *process) bool { return p.name == holder && p.beside }) {
 		// That overlap is counted already, and one of the two has to lose.
 		return
 	}

@@ -312,6 +312,9 @@ func (l *library) writeLease(e candidacy.WriteLease) {
 		e.Next.Apply(lease)
 		e.Notes(lease.Annotations).Annotate(lease)
 		if e.Next.Holder != "" && e.Base.Exists == (old != nil) && (old == nil || versionOf(old) == e.Base.Version) {
+			if sent < c.w.server.wentBackAt {
+				c.leads.hiddenByRestore()
+			}
 			c.leads.names(&c.process, e.Next.Holder, string(e.Why))
 		}
 		if !e.Base.Exists {

@@ -32,6 +32,8 @@ type displaced struct {
 	name string
 	// at is when it lost the lease, and woke when it first gave a sign of life after it had to have stopped; zero if it has not.
 	at, woke time.Time
+	// renewed is its last renewTime, by its own clock; 0 if unknown.
+	renewed protocol.Stamp
 	// yieldBy is when it had to have stopped, if it was told to yield. yielded is set if it was awake just before, so that it was not paused.
 	yieldBy time.Time
 	yielded bool
@@ -40,12 +42,12 @@ type displaced struct {
 }
 
 // displace records that the holder has lost the lease without releasing it.
-func (o *Observations) displace(holder string, yieldBy, now time.Time) {
-	if holder == "" || holder == v1alpha1.RevokedHolder || holder == o.Punctual {
+func (o *Observations) displace(d displaced) {
+	if d.name == "" || d.name == v1alpha1.RevokedHolder || d.name == o.Punctual {
 		return
 	}
-	o.reinstate(holder)
-	o.displaced = append(o.displaced[max(0, len(o.displaced)+1-maxDisplaced):], displaced{name: holder, at: now, yieldBy: yieldBy})
+	o.reinstate(d.name)
+	o.displaced = append(o.displaced[max(0, len(o.displaced)+1-maxDisplaced):], d)
 }
 
 // reinstate forgets that the holder was displaced.
@@ -60,14 +62,14 @@ func (o *Observations) seeDisplaced(event protocol.Event, before *protocol.Track
 		o.reinstate(o.Claim.Holder)
 	case protocol.Found:
 		if last, noted := protocol.LastChange(o.Last); noted && last.Estimated && last.Why != string(ReasonHolderExited) {
-			o.displace(last.From, time.Time{}, now)
+			o.displace(displaced{name: last.From, at: now})
 		}
 	case protocol.Appointed, protocol.Acquired:
 		// A holder that is appointed again counts until it renews: it may never take up.
 		replaced := before.Held.Renewal() && (before.Held.Holder != o.Claim.Holder || event == protocol.Appointed)
 		knownToHaveStopped := before.Basis == protocol.Exited || o.Held.HandedOver
 		if replaced && !knownToHaveStopped {
-			o.displace(before.Held.Holder, o.yieldBy(before), now)
+			o.displace(displaced{name: before.Held.Holder, at: now, renewed: before.Held.Renewed, yieldBy: o.yieldBy(before)})
 		}
 	}
 }
@@ -108,7 +110,9 @@ func (d *displaced) see(c Candidate) {
 		d.yielded = true
 	}
 	d.lingers = !c.ObeysAnnotations && c.Observed.Successor == "" && !d.yielded
-	if d.woke.IsZero() && c.Observed.Moved.After(latest(d.at, d.yieldBy)) {
+	// A late watch may only now show an answer from while it led.
+	answeredSince := protocol.Stamp(c.Renewed.UnixMicro()) > d.renewed
+	if d.woke.IsZero() && answeredSince && c.Observed.Moved.After(latest(d.at, d.yieldBy)) {
 		d.woke = c.Observed.Moved
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -26,20 +27,21 @@ import (
 func TestExpectsStaleRelease(t *testing.T) {
 	revoked := time.Unix(1_800_000_000, 0)
 	for name, tt := range map[string]struct {
-		answered, released time.Duration
-		want               bool
+		answered, watchLag, released time.Duration
+		want                         bool
 	}{
-		"silent since its revocation":                 {-time.Second, 2 * time.Minute, true},
-		"answered just after it, and was then paused": {time.Second, 2 * time.Minute, true},
-		"awake at the end of its claim":               {15 * time.Second, 40 * time.Second, false},
-		"has just woken":                              {time.Minute, 70 * time.Second, true},
-		"woke long ago":                               {time.Minute, 2 * time.Minute, false},
+		"silent since its revocation":                 {-time.Second, 0, 2 * time.Minute, true},
+		"answered just after it, and was then paused": {time.Second, 0, 2 * time.Minute, true},
+		"awake at the end of its claim":               {15 * time.Second, 0, 40 * time.Second, false},
+		"has just woken":                              {time.Minute, 0, 70 * time.Second, true},
+		"woke long ago":                               {time.Minute, 0, 2 * time.Minute, false},
+		"answered while it led, which is seen late":   {-10 * time.Second, time.Minute, 2 * time.Minute, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			holder := Candidate{Candidate: &strategy.Candidate{Name: "n1"}}
-			holder.Observed.Moved = revoked.Add(tt.answered)
+			holder := Candidate{Candidate: &strategy.Candidate{Name: "n1", Renewed: revoked.Add(tt.answered)}}
+			holder.Observed.Moved = holder.Renewed.Add(tt.watchLag)
 			var o Observations
-			o.displace(holder.Name, revoked.Add(18*time.Second), revoked)
+			o.displace(displaced{name: holder.Name, at: revoked, renewed: protocol.Stamp(revoked.UnixMicro()), yieldBy: revoked.Add(18 * time.Second)})
 			o.SeeCandidates(slices.Values([]Candidate{holder}))
 			if got := o.expectsStaleRelease(revoked.Add(tt.released)); got != tt.want {
 				t.Errorf("expectsStaleRelease() = %t, want %t", got, tt.want)

@@ -104,7 +104,8 @@ func (e *evaluation) pingDue(v *Verdict) time.Time {
 	case o.failures > 0:
 		// The last ping was not delivered.
 		due := o.retryAt()
-		if !due.IsZero() && e.ranking.admissible > 0 {
+		needed := e.ranking.admissible == 0 || e.status.Phase == protocol.PhaseVacant
+		if !due.IsZero() && !needed {
 			due = o.failed.Add(rePingMax)
 		}
 		return due

@@ -101,7 +101,8 @@ func (r *robbery) unpreventable(p *process, writer *coordination) bool {
 		return r.late
 	}
 	// A late watch may show the release only after a newer process has registered on the releaser's host.
-	seenAfterRestart := r.releaser.startedAt > r.at && writer.troubledAt >= r.releaser.startedAt-checkPeriod
+	watchWasLate := p.w.slow || writer.troubledAt >= r.releaser.startedAt-checkPeriod
+	seenAfterRestart := r.releaser.startedAt > r.at && watchWasLate
 	return r.late && (!r.expected || seenAfterRestart || writer.listedAt > r.renewed)
 }
 

@@ -81,6 +81,12 @@ var regressions = []struct {
 			"annotate new priority-; run 5s",
 		leader: "old",
 	}, []uint64{910024298}},
+	{fault{
+		name: "a standby's registration has expired because its pings were refused, and then the leader dies",
+		script: "settings ttl=60s; candidate first library; await first; candidate second; run 5s; refuse second; run 90s; admit second; " +
+			"kill first; run 22s",
+		leader: "second",
+	}, []uint64{930006921}},
 }
 
 // When the last old static Pod is upgraded, it releases the lease and exits, but is reported as running for a while longer.

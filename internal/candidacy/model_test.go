@@ -1015,6 +1015,7 @@ func (e *encoder) machine(m *Machine) {
 	}
 	e.int(int64(m.turn.state))
 	e.time(m.turn.at, 0)
+	e.time(m.turn.postponedAt, 0)
 
 	e.requests(&m.write, &m.read)
 	e.bits(m.registration.ownership == renewedByUs, m.registration.object.Exists, m.registration.object.Resigned)
@@ -1065,7 +1066,9 @@ func (e *encoder) requests(w *writer, r *reader) {
 	}
 	e.time(r.retryAt, 0)
 	e.int(int64(r.contact.state))
-	e.time(r.contact.settledAt, 0)
+	if r.contact.state == recovering {
+		e.time(r.contact.backAt, 3)
+	}
 }
 
 func (e *encoder) world(w *world) {
@@ -1522,7 +1525,7 @@ func walkAtRandom(t *testing.T, seed uint64) {
 
 // TestModelKnowsTheMachine fails when Machine, or a part of it, gets a field that the model's encoder may not know.
 func TestModelKnowsTheMachine(t *testing.T) {
-	if n := countFields(reflect.TypeFor[Machine]()); n != 85 {
+	if n := countFields(reflect.TypeFor[Machine]()); n != 86 {
 		t.Errorf("Machine has %d fields: see to encoder.machine, then correct the number here", n)
 	}
 }

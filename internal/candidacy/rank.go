@@ -33,7 +33,8 @@ type Peer struct {
 	Drained           bool
 	Strategy          coordinationv1.CoordinatedLeaseStrategy
 	Binary, Emulation *version.Version
-	Created, Pinged   protocol.Stamp
+	// These are the stamps of its LeaseCandidate.
+	Created, Pinged, Renewed protocol.Stamp
 }
 
 // rank is a candidate's place among its peers.
@@ -68,6 +69,15 @@ func (r rank) delay() time.Duration {
 		delay += ageStep
 	}
 	return delay
+}
+
+// betterActiveSince reports whether a better peer has written its LeaseCandidate after that time, as a process does when it starts.
+func betterActiveSince(since protocol.Stamp, peers []Peer, self Peer) bool {
+	return slices.ContainsFunc(peers, func(p Peer) bool {
+		// A process that restarts under its name first pings its predecessor, with a stamp just after that one's last.
+		pingsTwin := p.Pinged == p.Renewed+1
+		return (p.Renewed > since || pingsTwin) && comparePeers(p, self, self.Strategy) < 0
+	})
 }
 
 // pingDelay returns how long to leave the lease to a coordinator that is pinging.

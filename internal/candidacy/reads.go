@@ -44,8 +44,8 @@ func (r *reader) noteIfOverdue(limit, now time.Duration) {
 // they come back at different moments. Without a head start for the better ones, the first one back would lead.
 type contact struct {
 	state contactState
-	// settledAt is when all candidates have had time to reconnect, while recovering.
-	settledAt time.Duration
+	// backAt is when the API server answered again, while recovering.
+	backAt time.Duration
 }
 
 type contactState uint8
@@ -59,8 +59,8 @@ const (
 )
 
 // leaseChanged ends the recovery if the other candidates have seen this change at the same moment.
-func (c *contact) leaseChanged(now time.Duration) {
-	if c.state == recovering && now >= c.settledAt {
+func (c *contact) leaseChanged(reconnectTime, now time.Duration) {
+	if c.state == recovering && now >= c.backAt+reconnectTime {
 		*c = contact{}
 	}
 }
@@ -70,7 +70,7 @@ func (m *Machine) noteAnswer(now time.Duration) {
 	if m.read.contact.state != cutOff {
 		return
 	}
-	m.read.contact = contact{state: recovering, settledAt: now + m.config.reconnectTime()}
+	m.read.contact = contact{state: recovering, backAt: now}
 	if m.turn.state == unranked {
 		m.turn = turn{}
 	}

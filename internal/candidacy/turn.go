@@ -46,7 +46,9 @@ type turn struct {
 	version uint64
 	// at is when the candidate takes the lease.
 	at time.Duration
-	// listAt is when to repeat a list of peers that has failed; 0 if none is due.
+	// postponedAt replaces it if a better candidate comes back after an outage.
+	postponedAt time.Duration
+	// listAt is when to repeat the list of peers; 0 if none is due.
 	listAt time.Duration
 }
 
@@ -60,6 +62,8 @@ const (
 	unrankedAfterOutage
 	// ranked: a list of the peers has shown the candidate's rank.
 	ranked
+	// awaitingBetter: the same after an outage, while the list is repeated to see whether a better candidate comes back.
+	awaitingBetter
 )
 
 func (t *turn) awaitsRank() bool { return t.state == unranked || t.state == unrankedAfterOutage }
@@ -199,16 +203,40 @@ func (m *Machine) PeersRead(of ReadPeers, peers []Peer, at Instant) []Effect {
 	now := at.Mono
 	self := slices.IndexFunc(peers, func(p Peer) bool { return p.Name == m.config.Identity })
 	switch {
-	case !m.turn.awaitsRank() || m.turn.version != of.Version:
+	case m.turn.state == noTurn, m.turn.state == ranked, m.turn.version != of.Version:
 		// The list belongs to an earlier turn.
-	case self < 0:
+	case m.turn.awaitsRank() && self < 0:
 		m.turn.listAt = now + rankStep
-	default:
+	case m.turn.awaitsRank():
 		m.read.noteIfOverdue(m.config.RetryPeriod, now)
 		m.noteAnswer(now)
-		rank := rankAmong(peers, peers[self], m.history.lastHolder)
-		delay := pingDelay(peers, at.Wall) + rank.delay() + m.outageDelay(rank.better)
-		m.turn = turn{state: ranked, version: of.Version, at: now + delay}
+		m.turn = m.rankedTurn(of.Version, peers, peers[self], at)
+	case self >= 0 && betterActiveSince(m.view.lease.Renewed, peers, peers[self]):
+		m.turn = turn{state: ranked, version: of.Version, at: m.turn.postponedAt}
+	default:
+		m.turn.listAgain(m.config.RetryPeriod, now)
 	}
 	return m.advance(at)
+}
+
+// rankedTurn returns the turn that the candidate's rank gives it.
+func (m *Machine) rankedTurn(version uint64, peers []Peer, self Peer, at Instant) turn {
+	rank := rankAmong(peers, self, m.history.lastHolder)
+	outageDelay := m.outageDelay(rank.better)
+	delay := rank.delay() + outageDelay
+	t := turn{state: ranked, version: version, at: at.Mono + pingDelay(peers, at.Wall) + delay}
+	// Most programs exit when an outage costs them the lease, and a new process first watches the Lease for a lease duration.
+	postponedAt := m.read.contact.backAt + m.config.LeaseDuration + delay
+	if outageDelay > 0 && postponedAt > t.at {
+		t.state, t.postponedAt = awaitingBetter, postponedAt
+		t.listAgain(m.config.RetryPeriod, at.Mono)
+	}
+	return t
+}
+
+// listAgain repeats the list after that pause, and for the last time just before the turn.
+func (t *turn) listAgain(pause, now time.Duration) {
+	if last := t.at - rankStep; now < last {
+		t.listAt = min(now+pause, last)
+	}
 }

@@ -125,7 +125,7 @@ func (m *Machine) seeAfter(previous uint64, l protocol.Lease, now time.Duration)
 		m.intent.stoodAt = now
 	}
 	m.noteAnswer(now)
-	m.read.contact.leaseChanged(now)
+	m.read.contact.leaseChanged(m.config.reconnectTime(), now)
 	m.read.required = false
 	if m.claim.mayBeGivenAway {
 		m.claim.giveUp()

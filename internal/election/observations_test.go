@@ -173,6 +173,14 @@ func TestLateRenewalAfterAnOutage(t *testing.T) {
 	}
 }
 
+// A holder that dies just after a coordinator has become active gets no probation either. That doubt lasts for 5 s.
+func TestExcuseAfterAnInterruptionEnds(t *testing.T) {
+	o := Observations{Interrupted: at(60)}
+	if !o.interruptedSince(at(64)) || o.interruptedSince(at(65)) {
+		t.Error("want an excuse for a last renewal 4 s after the interruption, and none for one after 5 s")
+	}
+}
+
 // TestLeaseWithoutAcquireTime: the in-tree coordinator appoints that way, and client-go's electors renew what they find
 // that way. Only their own duration is one that a holder wrote, and only they have taken up (rule 22).
 func TestLeaseWithoutAcquireTime(t *testing.T) {

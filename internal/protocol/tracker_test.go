@@ -181,6 +181,24 @@ func TestRenewalsBehindAnEditedStamp(t *testing.T) {
 	}
 }
 
+// One old copy that is written again and again is recognized. Two in turn cannot be told from a holder whose clock jumps.
+func TestOldCopiesWrittenAgainAndAgain(t *testing.T) {
+	for copies, blocksElection := range map[int]bool{1: false, 2: true} {
+		w := ledBy("a", DefaultClaim)
+		held := w.lease
+		for i := 0; i < 100 && w.left() > 0; i++ {
+			old := held
+			old.Renewed -= Stamp(1 + i%copies)
+			w.write(old)
+			w.write(held)
+			w.now = w.now.Add(time.Second)
+		}
+		if left := w.left(); left > 0 != blocksElection || left > DefaultClaim {
+			t.Errorf("with %d copies, the claim lasts for another %s", copies, left)
+		}
+	}
+}
+
 // Two candidates wait out a restored Lease. The first to take it gets a lower token than both have seen before.
 func TestAcquisitionAfterARestore(t *testing.T) {
 	w := ledBy("a", DefaultClaim)

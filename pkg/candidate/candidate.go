@@ -43,7 +43,7 @@ const successorWait = 100 * time.Millisecond
 // have not heard from for 15 minutes, so that in a steady state there are no pings.
 const registrationPeriod = 10 * time.Minute
 
-// rediscoverAfter is how long a candidate waits, plus up to half as much again at random, before it asks again whether the
+// rediscoverAfter is the longest that a candidate waits, plus up to half as much again at random, before it asks again whether the
 // API server serves LeaseCandidates. Once it does, all candidates are registered within half a minute.
 const rediscoverAfter = 20 * time.Second
 

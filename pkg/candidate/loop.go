@@ -69,7 +69,7 @@ func newLoop(c *Candidate, ctx context.Context, log logr.Logger) *loop {
 		nominated: make(chan struct{}, 1), leaders: make(chan string, 1), holders: make(chan Holder, 1),
 	}
 	l.machine = candidacy.New(c.machineConfig(), l.now())
-	l.registration = &registration{tasks: l.tasks, c: c, machine: &l.machine, sight: newSight()}
+	l.registration = &registration{tasks: l.tasks, c: c, machine: &l.machine, sight: newSight(), reconnected: make(chan struct{}, 1)}
 	return l
 }
 
@@ -196,9 +196,17 @@ func (l *loop) carryOut(e candidacy.Effect) {
 }
 
 func (l *loop) followLease() {
+	var lastErr error
 	f := follower{
 		api: l.c.api, of: l.c.api.leases(), name: func() string { return l.c.config.LeaseName }, renew: l.sight.renew,
-		retry: l.c.config.RetryPeriod, complain: func(err error) { l.report("watching the lease", err) },
+		retry: l.c.config.RetryPeriod,
+		complain: func(err error) {
+			if err == nil && lastErr != nil {
+				poke(l.registration.reconnected)
+			}
+			lastErr = err
+			l.report("watching the lease", err)
+		},
 		see: func(obj *unstructured.Unstructured, version, previous uint64) {
 			lease, err := leaseFrom(obj, version)
 			l.report("reading the lease", err)

@@ -67,7 +67,8 @@ func peerFrom(obj *unstructured.Unstructured, lease string, drains []protocol.Dr
 		return metav1.HasAnnotation(c.ObjectMeta, annotation) && (err != nil || now.Before(end))
 	}
 	p := candidacy.Peer{
-		Name: c.Name, Strategy: c.Spec.Strategy, Created: protocol.Stamp(c.CreationTimestamp.UnixMicro()), Pinged: protocol.StampOf(c.Spec.PingTime),
+		Name: c.Name, Strategy: c.Spec.Strategy, Created: protocol.Stamp(c.CreationTimestamp.UnixMicro()),
+		Pinged: protocol.StampOf(c.Spec.PingTime), Renewed: protocol.StampOf(c.Spec.RenewTime),
 		Drained: slices.ContainsFunc(drains, func(d protocol.Drain) bool {
 			return !d.Expired(now) && d.Covers(c.Name, c.Labels[corev1.LabelHostname])
 		}),

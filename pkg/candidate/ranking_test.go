@@ -41,12 +41,13 @@ func neverWorked(t *testing.T, players ...*player) {
 	}
 }
 
+var outages = map[string]fault{
+	"refused": {Refused: true}, "hanging": {Hangs: true}, "unavailable": {Status: http.StatusServiceUnavailable},
+	"forbidden": {Status: http.StatusForbidden},
+}
+
 // Candidates come back from an outage at different moments, and find the lease vacant for long.
 func TestRankingAfterOutage(t *testing.T) {
-	outages := map[string]fault{
-		"refused": {Refused: true}, "hanging": {Hangs: true}, "unavailable": {Status: http.StatusServiceUnavailable},
-		"forbidden": {Status: http.StatusForbidden},
-	}
 	for name, outage := range outages {
 		for away := 14 * time.Second; away < time.Minute; away += 3700 * time.Millisecond {
 			for _, oldest := range []string{"leader", "standby"} {
@@ -77,6 +78,79 @@ func TestRankingAfterOutage(t *testing.T) {
 			}
 		}
 	}
+}
+
+// restartInOutage lets the leader exit during an outage, as most programs do, and start again before the outage ends.
+func restartInOutage(t *testing.T, api *fakeapi.Server, outage fault, away time.Duration, identity string) (restarted, newer *player) {
+	t.Helper()
+	old, newer := leading(t, api, "old", ofVersion("1.33")), join(t, api, "newer", ofVersion("1.34"))
+	pass(3 * time.Second)
+	api.SetFault(func(request) fault { return outage })
+	api.EndWatches()
+	back := time.Now().Add(away)
+	_ = old.end() // which cannot release
+	restarted = join(t, api, identity, ofVersion("1.33"))
+	pass(time.Until(back))
+	api.SetFault(nil)
+	return restarted, newer
+}
+
+// A new process has to watch the Lease for a whole lease duration. The others have done so during the outage.
+func TestRankingAfterRestartInOutage(t *testing.T) {
+	for name, outage := range outages {
+		for away := 14 * time.Second; away < time.Minute; away += 3700 * time.Millisecond {
+			for _, identity := range []string{"old", "old-again"} {
+				t.Run(fmt.Sprintf("%s for %s, back as %s", name, away, identity), func(t *testing.T) {
+					inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+						restarted, newer := restartInOutage(t, api, outage, away, identity)
+						if pass(DefaultLeaseDuration + 8*time.Second); !restarted.IsLeader() {
+							t.Errorf("%q leads", api.Holder())
+						}
+						neverWorked(t, newer)
+						endAll(newer, restarted)
+					})
+				})
+			}
+		}
+	}
+}
+
+// A kube-apiserver that has just started serves Leases a moment before it serves custom resources.
+func TestRankingWhenCandidatesAreServedLate(t *testing.T) {
+	for _, identity := range []string{"old", "old-again"} {
+		for late := time.Duration(0); late <= 2*time.Second; late += 250 * time.Millisecond {
+			t.Run(fmt.Sprintf("%s late, back as %s", late, identity), func(t *testing.T) {
+				inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+					api.ServeOnly(ours)
+					restarted, newer := restartInOutage(t, api, outages["refused"], 30*time.Second, identity)
+					api.ServeOnly()
+					pass(late)
+					api.ServeOnly(ours)
+					if pass(DefaultLeaseDuration + 8*time.Second); !restarted.IsLeader() {
+						t.Errorf("%q leads", api.Holder())
+					}
+					neverWorked(t, newer)
+					endAll(newer, restarted)
+				})
+			})
+		}
+	}
+}
+
+// A better candidate that keeps restarting after an outage delays the election by one lease duration, and no more.
+func TestCrashLoopAfterOutage(t *testing.T) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		restarted, newer := restartInOutage(t, api, outages["refused"], 30*time.Second, "old-0")
+		back := time.Now()
+		for n := 1; n < 12; n++ {
+			pass(5 * time.Second)
+			next := join(t, api, "old-"+strconv.Itoa(n), ofVersion("1.33"))
+			endAll(restarted)
+			restarted = next
+		}
+		within(t, "the election", newer.only("starts").Sub(back), DefaultLeaseDuration+4*DefaultRetryPeriod+time.Second)
+		endAll(restarted, newer)
+	})
 }
 
 func TestFixedFallbackAfterOutage(t *testing.T) {

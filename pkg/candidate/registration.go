@@ -35,6 +35,8 @@ type registration struct {
 	c       *Candidate
 	machine *candidacy.Machine
 	sight   sight
+	// reconnected is poked when the Lease can be read again after an error.
+	reconnected chan struct{}
 
 	// object is the LeaseCandidate as it was last seen, at version, and written the UID of the one that was last written.
 	object  *unstructured.Unstructured
@@ -61,8 +63,9 @@ type leftover struct {
 // follow finds out which kind to use, follows the object of that kind, and starts over when another kind is to be used.
 func (r *registration) follow() {
 	retry := r.c.config.RetryPeriod
-	// contradicted is how long to wait before the next discovery if requests contradict the last one.
-	contradicted := retry / 4
+	// recheck is how long to believe that a kind is missing or forbidden. It is short at first, since a kube-apiserver that has just
+	// started says so until it has read its CRDs and roles.
+	recheck := retry / 4
 	for r.base.Err() == nil {
 		kind, err := r.c.api.candidateKind(r.base)
 		if err == nil {
@@ -71,30 +74,33 @@ func (r *registration) follow() {
 		if err == nil {
 			err = r.followKind(kind)
 		}
-		pause := retry
+		pause := recheck
 		switch {
 		case errors.Is(err, errElsewhere):
-			contradicted = retry / 4
+			recheck = retry / 4
 			continue
 		case unserved(err):
 			// Another kind may be served instead. Until that is known, what was seen of the object stands.
 			r.log.V(1).Info("The API server no longer serves this kind of LeaseCandidate", "kind", kind.GroupVersion().String())
 			r.c.api.discovery.Forget()
-			pause, contradicted = contradicted, min(2*contradicted, rediscoverAfter)
 		case errors.Is(err, errUnserved), errors.Is(err, errUnfit):
 			r.complain(err)
 			r.seeUnserved()
-			pause = rediscoverAfter
 		case apierrors.IsForbidden(err):
 			// Without the right, the kind might as well not be served.
 			r.complain(err)
 			r.seeUnserved()
-			pause = min(rediscoverAfter, 5*pause)
+			pause = min(recheck, 5*retry)
 		default:
 			r.complain(err)
+			pause = retry
 		}
-		if sleep(r.base, jitter(pause)) != nil {
-			return
+		select {
+		case <-time.After(jitter(pause)):
+			recheck = min(2*recheck, rediscoverAfter)
+		case <-r.reconnected:
+			recheck = retry / 4
+		case <-r.base.Done():
 		}
 	}
 }

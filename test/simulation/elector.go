@@ -235,8 +235,16 @@ func (e *elector) releaseBy(deadline time.Duration, done func()) {
 	})
 }
 
+// cache keeps a response for the next update. A request that was cancelled returns an error to the LeaseLock, which then keeps nothing.
+func (e *elector) cache(round int, l *coordinationv1.Lease) {
+	if e.round == round {
+		e.cached = l
+	}
+}
+
 func (e *elector) get(timeout time.Duration, done func(record, error)) {
 	var got *coordinationv1.Lease
+	round := e.round
 	e.p.call(timeout, func() (err error) {
 		got, err = e.p.w.server.lease(e.lease)
 		return err
@@ -245,7 +253,7 @@ func (e *elector) get(timeout time.Duration, done func(record, error)) {
 			done(record{}, err)
 			return
 		}
-		e.cached = got
+		e.cache(round, got)
 		done(recordOf(got), nil)
 	})
 }
@@ -253,12 +261,13 @@ func (e *elector) get(timeout time.Duration, done func(record, error)) {
 func (e *elector) create(r record, done func(error)) {
 	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: e.lease}, Spec: r.spec()}
 	var created *coordinationv1.Lease
+	round := e.round
 	e.p.write(e.lease, e.requestTimeout(), func() (err error) {
 		created, err = e.p.w.server.createLease(e.p, l)
 		return err
 	}, func(err error) {
 		if err == nil {
-			e.cached = created
+			e.cache(round, created)
 		}
 		done(err)
 	})
@@ -273,12 +282,13 @@ func (e *elector) update(r record, done func(error)) {
 	l := *e.cached
 	l.Spec = r.spec()
 	var updated *coordinationv1.Lease
+	round := e.round
 	e.p.write(e.lease, e.requestTimeout(), func() (err error) {
 		updated, err = e.p.w.server.updateLease(e.p, &l)
 		return err
 	}, func(err error) {
 		if err == nil {
-			e.cached = updated
+			e.cache(round, updated)
 		}
 		done(err)
 	})

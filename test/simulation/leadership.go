@@ -239,7 +239,7 @@ func (l *leadership) renewed(by *process, old, lease *coordinationv1.Lease) {
 	if by.preferredAt > 0 && l.w.now < by.preferredAt+defaultWait && (old == nil || l.tamperedAt >= by.preferredAt) {
 		by.untoldAt = l.w.now
 	}
-	by.renewedAt = l.w.now
+	by.renewedAt, by.renewedVersion = l.w.now, versionOf(lease)
 	// Whoever waits for the claim may have a faster clock.
 	by.claimEnd, by.ended = l.w.now+time.Duration(float64(recordOf(lease).seconds)*(1-2*maxDrift)*float64(time.Second)), notEnded
 	if !c.Library {
@@ -317,9 +317,12 @@ func (l *leadership) endsTerm(holder *Candidate, d election.Decision) {
 }
 
 // hiddenByRestore records that a write from before a restore has arrived after it. The restore has erased what would have made it fail.
-func (l *leadership) hiddenByRestore() {
+func (l *leadership) hiddenByRestore(writer *process) {
 	for _, p := range l.working {
-		p.beside = true
+		renewalErased := p.renewedAt <= l.w.server.wentBackAt && p.renewedVersion > l.backTo
+		if p != writer && renewalErased {
+			p.beside = true
+		}
 	}
 }
 

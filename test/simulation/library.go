@@ -286,7 +286,7 @@ func (l *library) peer(lc *coordinationv1beta1.LeaseCandidate) candidacy.Peer {
 	return candidacy.Peer{
 		Name: lc.Name, Strategy: lc.Spec.Strategy, Priority: int32(protocol.Number(lc.Annotations[v1alpha1.PriorityAnnotation])),
 		Drained: slices.ContainsFunc(drains, func(d protocol.Drain) bool { return d.Node == lc.Labels[corev1.LabelHostname] }),
-		Created: protocol.Stamp(lc.CreationTimestamp.UnixMicro()), Pinged: protocol.StampOf(lc.Spec.PingTime),
+		Created: protocol.Stamp(lc.CreationTimestamp.UnixMicro()), Pinged: protocol.StampOf(lc.Spec.PingTime), Renewed: protocol.StampOf(lc.Spec.RenewTime),
 		Binary: utilversion.MustParse(lc.Spec.BinaryVersion), Emulation: utilversion.MustParse(lc.Spec.EmulationVersion),
 	}
 }
@@ -313,7 +313,7 @@ func (l *library) writeLease(e candidacy.WriteLease) {
 		e.Notes(lease.Annotations).Annotate(lease)
 		if e.Next.Holder != "" && e.Base.Exists == (old != nil) && (old == nil || versionOf(old) == e.Base.Version) {
 			if sent < c.w.server.wentBackAt {
-				c.leads.hiddenByRestore()
+				c.leads.hiddenByRestore(&c.process)
 			}
 			c.leads.names(&c.process, e.Next.Holder, string(e.Why))
 		}

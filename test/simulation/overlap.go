@@ -43,8 +43,9 @@ const (
 type term struct {
 	// renewedAt is when the server last stored a renewal. claimEnd is one lease duration later, or when it stored the release.
 	renewedAt, claimEnd time.Duration
-	// leaseDuration is what that renewal stated.
-	leaseDuration time.Duration
+	// leaseDuration is what that renewal stated, and renewedVersion its resourceVersion.
+	leaseDuration  time.Duration
+	renewedVersion uint64
 	// givesUpAt is RetryPeriod + RenewDeadline after that renewal, when client-go stops if the response came at once.
 	givesUpAt time.Duration
 	// ended says how a coordinator has ended the term since that renewal.

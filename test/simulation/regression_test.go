@@ -215,6 +215,21 @@ func TestOneRevocationOfAnElectorThatIgnoresIt(t *testing.T) {
 	}
 }
 
+// Most programs exit when an outage costs them the lease. The version rule holds although the new process has to wait longer than the others.
+func TestOldestLeaderRestartsInAnOutage(t *testing.T) {
+	for _, coordinator := range []string{"", "coordinator absent; "} {
+		for _, kind := range []string{"", " hangs"} {
+			for away := 13 * time.Second; away < time.Minute; away += 900 * time.Millisecond {
+				outage := fmt.Sprintf("outage %s%s; run 10s; kill old; run 1s; start old; run 2m", away, kind)
+				f := fault{script: coordinator + threeVersions + outage, leader: "old", never: "new"}
+				if transcript, err := f.play(func(*Options) {}); err != nil || strings.Contains(transcript, "newer starts leading") {
+					t.Errorf("%s%s: %v\n%s", coordinator, outage, err, transcript)
+				}
+			}
+		}
+	}
+}
+
 // These depend on clocks or races that no script can state.
 func TestRegressionsWithoutAScript(t *testing.T) {
 	for name, seed := range map[string]uint64{
@@ -226,6 +241,7 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a revoked Pod releases and restarts while the watch is away":            700039453,
 		"a leader exits in an outage, and its last renewal is only seen later":   910010018,
 		"a late watch shows an acquisition by a Pod whose clock is ahead":        920001664,
+		"a read that client-go has cancelled is answered after a revocation":     940019057,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)

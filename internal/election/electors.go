@@ -175,7 +175,7 @@ func (o *Observations) seeVacancyFilled(winner *Candidate, now time.Time) {
 		e.takeVacancies = true
 	}
 	// The watch may have shown the acquisition late, or have missed a whole term.
-	vacancy = min(vacancy, time.UnixMicro(int64(o.Held.Acquired)).Sub(e.cleared))
+	vacancy = min(vacancy, time.UnixMicro(int64(o.Held.Acquired)).Sub(e.cleared), acquiredNoLaterThan(o.Held, now).Sub(e.cleared))
 	missedTerm := o.Held.Transitions != e.clearedAfter+1
 	// A Pod that had only just started may not have begun to compete, unless whole milliseconds give away Java's client.
 	stoodBy := winner.Pod.State == strategy.PodRunning && winner.Name != e.former.name && runsSince(winner).Add(duration).Before(e.cleared)

@@ -319,11 +319,15 @@ func (l *leadership) endsTerm(holder *Candidate, d election.Decision) {
 // hiddenByRestore records that a write from before a restore has arrived after it. The restore has erased what would have made it fail.
 func (l *leadership) hiddenByRestore(writer *process) {
 	for _, p := range l.working {
-		renewalErased := p.renewedAt <= l.w.server.wentBackAt && p.renewedVersion > l.backTo
-		if p != writer && renewalErased {
+		if p != writer && l.renewalErased(p) {
 			p.beside = true
 		}
 	}
+}
+
+// renewalErased reports whether the server has gone back to before the last renewal of p.
+func (l *leadership) renewalErased(p *process) bool {
+	return p.renewedAt <= l.w.server.wentBackAt && p.renewedVersion > l.backTo
 }
 
 // names asserts I1: nobody else leads when a holder is named, unless a hand has made the writer believe that the lease

@@ -146,7 +146,7 @@ func (l *library) carryOut(e candidacy.Effect) {
 	case candidacy.StartWork:
 		l.working = true
 		c.leads.startsWork(&c.process, false)
-		if !c.beside {
+		if !c.beside && !c.leads.renewalErased(&c.process) {
 			c.leads.numbered(&c.process, c.name, e.Term.Token)
 		}
 	case candidacy.CancelWork:

@@ -87,6 +87,12 @@ var regressions = []struct {
 			"kill first; run 22s",
 		leader: "second",
 	}, []uint64{930006921}},
+	{fault{
+		name: "the coordinator first sees a prompt acquisition in a list, long afterwards, and the new holder's clock is ahead",
+		script: "watch-pods; settings adopted; candidate new plain; await new; run 30s; candidate old plain emulation=1.36.0 clock=1h; " +
+			"run 5s; coordinator miss 60s; run 2m; candidate older plain emulation=1.35.0; run 1m",
+		leader: "older",
+	}, []uint64{950015254}},
 }
 
 // When the last old static Pod is upgraded, it releases the lease and exits, but is reported as running for a while longer.
@@ -242,6 +248,7 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a leader exits in an outage, and its last renewal is only seen later":   910010018,
 		"a late watch shows an acquisition by a Pod whose clock is ahead":        920001664,
 		"a read that client-go has cancelled is answered after a revocation":     940019057,
+		"etcd is restored between an acquisition and its response":               950013439,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)

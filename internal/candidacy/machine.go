@@ -53,6 +53,7 @@ func New(config Config, at Instant) Machine {
 	return Machine{
 		config: config,
 		role:   following,
+		read:   reader{sentAt: at.Mono},
 		claims: protocol.NewCandidateTracker(config.LeaseDuration, at.Mono),
 		claim:  ownClaim{duration: config.LeaseDuration, correctedAt: at.Mono - config.RetryPeriod},
 	}

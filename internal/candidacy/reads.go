@@ -25,7 +25,7 @@ type reader struct {
 	inFlight bool
 	// required is set if the lease has to be read before the next write, since the last write did not show what it is now.
 	required bool
-	// The last read was sent at sentAt, when the lease was known to have at least that version.
+	// The last read was sent at sentAt, when the lease was known to have at least that version. The first is the list that begins the watch.
 	sentAt     time.Duration
 	minVersion uint64
 	// retryAt is the earliest time for the next read.
@@ -62,6 +62,13 @@ const (
 func (c *contact) leaseChanged(reconnectTime, now time.Duration) {
 	if c.state == recovering && now >= c.backAt+reconnectTime {
 		*c = contact{}
+	}
+}
+
+// noteIfStartedInOutage counts a late first sighting of the lease as the end of an outage. Until then, only the watch has tried to read.
+func (m *Machine) noteIfStartedInOutage(now time.Duration) {
+	if m.config.TakeTurns && now > m.read.sentAt+m.config.RetryPeriod {
+		m.read.contact = contact{state: cutOff}
 	}
 }
 

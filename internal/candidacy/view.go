@@ -123,6 +123,7 @@ func (m *Machine) seeAfter(previous uint64, l protocol.Lease, now time.Duration)
 	}
 	if !m.view.known() {
 		m.intent.stoodAt = now
+		m.noteIfStartedInOutage(now)
 	}
 	m.noteAnswer(now)
 	m.read.contact.leaseChanged(m.config.reconnectTime(), now)

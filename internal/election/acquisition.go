@@ -105,13 +105,13 @@ func (a adopted) judge(d Decision, r *record) {
 }
 
 // judgeLapse enters that a revocation was in vain if its reservation has lapsed without an acquisition to judge: the lease has stayed vacant,
-// or has gone to a holder that matches no Pod. The write may replace the reservation that shows it.
+// or has gone to a holder that matches no Pod or never renews. The write may replace the reservation that shows it.
 func (a adopted) judgeLapse(r *record) {
-	electors, missed := &a.Observed.electors, r.RevokedFor
-	stranger := protocol.HeldBy(a.Lease) != "" && electors.holder.name == ""
+	electors, missed, won := &a.Observed.electors, r.RevokedFor, a.acquisition()
+	wentToAnother := protocol.HeldBy(a.Lease) != "" && (won.lapsed || electors.holder.name == "")
 	leftVacant := !electors.cleared.IsZero() && a.Now.After(electors.cleared.Add(protocol.ReservationOf(a.Lease).Window))
-	hadTurn := missed.Pod != "" && slices.Contains(a.acquisition().reserved, missed.Pod)
-	if hadTurn && (stranger || leftVacant) {
+	hadTurn := missed.Pod != "" && slices.Contains(won.reserved, missed.Pod)
+	if hadTurn && (wentToAnother || leftVacant) {
 		missed.At = second(a.Now)
 		others := slices.DeleteFunc(slices.Clone(r.Absences), func(other absence) bool { return other.Pod == missed.Pod })
 		r.Absences, r.RevokedFor = append(others, missed), absence{}
@@ -159,9 +159,12 @@ func (won acquisition) missedTurn(c *Candidate) bool {
 // letExpire reports whether the Pod's present container held the lease last, and let its claim expire.
 func (a adopted) letExpire(c *Candidate) bool {
 	last := a.Observed.lastSteeredTerm()
-	// If the watch showed the term late, its holder may have been matched to a later Pod of that name, on a node with another clock.
-	appearedAfterRenewal := !c.Observed.Initial && c.Observed.Seen.After(last.Ended.Add(-a.lease.Claim()))
-	return last.Cause == protocol.CauseExpired && a.heldLast(c) && !appearedAfterRenewal
+	// Unless it was there at a renewal, it may be a later Pod of the holder's name, on a node with another clock.
+	thereAtRenewal := !c.Observed.Seen.After(last.Ended.Add(-a.lease.Claim()))
+	if c.Observed.Initial {
+		thereAtRenewal = last.Renewed.After(last.Began)
+	}
+	return last.Cause == protocol.CauseExpired && a.heldLast(c) && thereAtRenewal
 }
 
 // judgeAbsences enters which Pods did not compete, and forgets those that have restarted or are gone.

@@ -27,7 +27,8 @@ func TestLetExpire(t *testing.T) {
 	renewed := time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)
 	seen := &Observations{electors: electors{since: renewed}}
 	seen.LastTerm = protocol.Term{
-		Holder: "web-0", Cause: protocol.CauseExpired, Ended: renewed.Add(15 * time.Second), Stamp: protocol.Stamp(renewed.Add(time.Hour).UnixMicro()),
+		Holder: "web-0", Cause: protocol.CauseExpired, Stamp: protocol.Stamp(renewed.Add(time.Hour).UnixMicro()),
+		Began: renewed.Add(-2 * time.Second), Renewed: renewed, Ended: renewed.Add(15 * time.Second),
 	}
 	a := adopted{&evaluation{Snapshot: &Snapshot{Observed: seen}, lease: protocol.Lease{Exists: true, Duration: 15 * time.Second}}}
 	for _, test := range []struct {
@@ -37,7 +38,7 @@ func TestLetExpire(t *testing.T) {
 		initial, want bool
 	}{
 		{"the holder", "web-0", 59 * time.Minute, -time.Minute, false, true},
-		{"the holder, found by a coordinator that has just started", "web-0", 59 * time.Minute, 5 * time.Second, true, true},
+		{"the holder, found by a coordinator that started just before the renewal", "web-0", 59 * time.Minute, 5 * time.Second, true, true},
 		{"the holder's next container", "web-0", time.Hour + time.Second, -time.Minute, false, false},
 		{"the next Pod of that name, on a node with the right time", "web-0", 5 * time.Second, 5 * time.Second, false, false},
 		{"another Pod", "web-1", -time.Minute, -time.Minute, false, false},

@@ -77,7 +77,10 @@ func podOf(candidates []*strategy.Candidate, identity string) string {
 func (a adopted) formerHolder() string { return a.nameOf(a.Observed.lastSteeredTerm().Holder) }
 
 func (a adopted) unavailable(c *Candidate) string {
-	if c.Pod.State == strategy.PodRunning && c.Pod.Flapping && a.Now.Before(c.Observed.aliveSince.Add(probationBase)) {
+	// A Pod's status shows its last crash for ever, so a Pod that was found running may have recovered long ago.
+	seenToStart := !c.Observed.Initial || c.Observed.aliveSince.After(c.Observed.Seen)
+	justStarted := seenToStart && a.Now.Before(c.Observed.aliveSince.Add(probationBase))
+	if c.Pod.State == strategy.PodRunning && c.Pod.Flapping && justStarted {
 		return "is crash-looping"
 	}
 	return c.Pod.Unavailable

@@ -118,7 +118,8 @@ func (e *evaluation) nextStepOfCollection(v *Verdict, expired time.Time) (step A
 	case o.pingedBefore.Before(expired) || o.Pinged.Sub(o.pingedBefore) < lastWordAfter:
 		return Ping, o.Pinged.Add(lastWordAfter)
 	default:
-		return Collect, o.Pinged.Add(max(lastWordWithin, e.Settings.ElectionDuration))
+		// Whatever has interrupted the coordinator may also have delayed the answer.
+		return Collect, latest(o.Pinged, e.Observed.Interrupted).Add(max(lastWordWithin, e.Settings.ElectionDuration))
 	}
 }
 

@@ -344,16 +344,26 @@ func TestDeletionKeepsTheClaim(t *testing.T) {
 	t.Run("missed, then seen", func(t *testing.T) {
 		var o Observations
 		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
-		o.SeeDeleted(true, at(5))
+		o.SeeMissing(at(5))
 		o.SeeDeleted(false, at(6))
 		if !o.Certain() {
 			t.Error("unsure, although the watch has shown everything up to the deletion")
 		}
 	})
+	t.Run("missed by the watch, then put back and deleted again", func(t *testing.T) {
+		var o Observations
+		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
+		o.SeeDeleted(true, at(40))
+		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(41))
+		o.SeeDeleted(false, at(42))
+		if o.Certain() {
+			t.Error("sure of the last known holder, although the watch has a gap")
+		}
+	})
 	t.Run("missed, then overwritten, then seen", func(t *testing.T) {
 		var o Observations
 		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
-		o.SeeDeleted(true, at(5))
+		o.SeeMissing(at(5))
 		o.SeeLease(&coordinationv1.Lease{}, at(6))
 		o.SeeDeleted(false, at(7))
 		if o.Certain() {

@@ -77,6 +77,12 @@ func (o CandidateObservations) PingForgotten() CandidateObservations {
 	return o
 }
 
+// DeletionFailed records that the LeaseCandidate could not be deleted. The same cause may have blocked its answer, so it gets one more ping.
+func (o CandidateObservations) DeletionFailed() CandidateObservations {
+	o.pingedBefore = time.Time{}
+	return o
+}
+
 // Undelivered reports whether the last ping has failed and has not been delivered since.
 func (o CandidateObservations) Undelivered() bool { return o.failures > 0 }
 

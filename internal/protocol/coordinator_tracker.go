@@ -118,10 +118,17 @@ func (t *CoordinatorTracker) SeeDeleted(missed bool, now time.Time) {
 	switch {
 	case missed:
 		t.Gap(now)
-		t.certainty, t.Appointment = max(t.certainty, pendingDeletion), nil
+		t.certainty, t.Appointment = uncertain, nil
 	case t.certainty == pendingDeletion:
 		t.certainty = certain
 	}
+}
+
+// SeeMissing records that a read has found no Lease. Unlike after a new list, the watch may still show all that led up to the deletion.
+func (t *CoordinatorTracker) SeeMissing(now time.Time) {
+	pending := max(t.certainty, pendingDeletion)
+	t.SeeDeleted(true, now)
+	t.certainty = pending
 }
 
 // Appointed records the observer's own appointment.

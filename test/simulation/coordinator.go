@@ -191,6 +191,10 @@ func (c *coordination) responded(r *ledger.Request, err error) {
 		if r.Candidate == nil && !leaseapi.Conflict(err) {
 			c.streak = 0
 		}
+		if r.Verb == ledger.DeleteCandidate && !leaseapi.Conflict(err) {
+			// Rule 16: the candidate gets one more ping.
+			c.lastWords[r.Candidate.Name] = lastWords{count: 1, at: c.lastWords[r.Candidate.Name].at}
+		}
 	case errors.Is(err, errRefused), errors.Is(err, errTimeout) && !c.w.calm.blameless:
 		if to := c.w.candidate(r.Candidate.Name); to != nil {
 			to.pingFailedAt = c.w.now

@@ -226,13 +226,45 @@ func TestOldestLeaderRestartsInAnOutage(t *testing.T) {
 	for _, coordinator := range []string{"", "coordinator absent; "} {
 		for _, kind := range []string{"", " hangs"} {
 			for away := 13 * time.Second; away < time.Minute; away += 900 * time.Millisecond {
-				outage := fmt.Sprintf("outage %s%s; run 10s; kill old; run 1s; start old; run 2m", away, kind)
+				outage := fmt.Sprintf("outage %s%s; run 9s; kill old; kill newer; run 1s; start old; start newer; run 2m", away, kind)
 				f := fault{script: coordinator + threeVersions + outage, leader: "old", never: "new"}
 				if transcript, err := f.play(func(*Options) {}); err != nil || strings.Contains(transcript, "newer starts leading") {
 					t.Errorf("%s%s: %v\n%s", coordinator, outage, err, transcript)
 				}
 			}
 		}
+	}
+}
+
+// An outage begins just after the last ping, and the candidate reconnects a little later than the coordinator.
+func TestNoDeletionRightAfterAnOutage(t *testing.T) {
+	const script = "settings ttl=60s; candidate first library; await first; candidate second; run 1s; freeze second; run 125s; outage 22s; run 30s; "
+	for end, deleted := range map[string]bool{"thaw second; run 1m": false, "run 1m": true} {
+		w, err := playScript(script + end)
+		if err != nil || w.Collections > 0 != deleted {
+			t.Errorf("%s: %d deletions: %v\n%s", end, w.Collections, err, w.Transcript())
+		}
+	}
+}
+
+// A webhook refuses both a candidate's answers and its deletion. client-go has backed off by the time that the webhook is repaired.
+func TestPingAfterARefusedDeletion(t *testing.T) {
+	const script = "settings ttl=60s; candidate first library; await first; candidate second; run 1s; freeze second; run 125s; refuse second; "
+	for end, deleted := range map[string]bool{"run 30s; thaw second; run 45s; admit second; run 3m": false, "run 75s; admit second; run 3m": true} {
+		w, err := playScript(script + end)
+		if err != nil || w.Collections > 0 != deleted {
+			t.Errorf("%s: %d deletions: %v\n%s", end, w.Collections, err, w.Transcript())
+		}
+	}
+}
+
+// A StatefulSet replaces the leader's Pod while no coordinator runs. By its clock, the new Pod was there before the last renewal.
+func TestNextPodOfANameIsNotBlamedForAnExpiry(t *testing.T) {
+	const pod = "candidate old plain identity={pod}_{uuid} emulation=1.36.0"
+	w, err := playScript("watch-pods; settings adopted; " + pod + "; run 5s; candidate new plain clock=1h; run 30s; coordinator kill; kill old; " +
+		"pod old force-deleted; run 8s; " + pod + " clock=-10m; run 1s; coordinator start; await new; run 6m")
+	if err != nil || !strings.HasPrefix(w.Leader(), "old_") {
+		t.Errorf("%q leads: %v\n%s", w.Leader(), err, w.Transcript())
 	}
 }
 
@@ -249,6 +281,13 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a late watch shows an acquisition by a Pod whose clock is ahead":        920001664,
 		"a read that client-go has cancelled is answered after a revocation":     940019057,
 		"etcd is restored between an acquisition and its response":               950013439,
+		"a list shows that the Lease is gone, and then the watch does":           960000999,
+		"a new coordinator finds the next Pod of the expired holder's name":      960003596,
+		"a better and a worse candidate both start during an outage":             960005913,
+		"a coordinator whose clock is behind finds a Pod that once crash-looped": 960013723,
+		"a paused candidate loses its watch twice":                               960026750,
+		"a reservation lapses, and the Pod that acquires the lease never renews": 960038957,
+		"the writes of a candidate are refused, and so is its deletion":          960036176,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)

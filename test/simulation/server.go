@@ -360,8 +360,18 @@ func (s *watch) lose() {
 		return
 	}
 	s.waiting, s.broken, s.backlog = true, true, nil
+	s.listAgain(10 * time.Millisecond)
+}
+
+// listAgain replaces any list that is under way or planned: an informer makes one at a time.
+func (s *watch) listAgain(shortestPause time.Duration) {
 	s.round++
-	s.p.after(s.p.w.between(10*time.Millisecond, s.p.listing.longestPause), s.list)
+	round := s.round
+	s.p.after(s.p.w.between(shortestPause, s.p.listing.longestPause), func() {
+		if s.round == round {
+			s.list()
+		}
+	})
 }
 
 func (s *watch) send(c change) {
@@ -427,7 +437,7 @@ func (p *process) listAndWatch(wants func(change) bool, capture func(), listed f
 				return
 			}
 			if s.broken = err != nil; s.broken {
-				p.after(p.w.between(p.listing.shortestPause, p.listing.longestPause), s.list)
+				s.listAgain(p.listing.shortestPause)
 				return
 			}
 			s.waiting = false

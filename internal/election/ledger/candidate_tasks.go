@@ -100,6 +100,9 @@ func (l *Ledger) deletionSent(r *Request, err error, now time.Time) Step {
 	if leaseapi.Conflict(err) {
 		return readCandidate(r, err)
 	}
+	if known := l.same(r.Candidate); known != nil {
+		known.observed = known.observed.DeletionFailed()
+	}
 	return l.retryDeletion(r, err)
 }
 

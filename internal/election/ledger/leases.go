@@ -100,7 +100,7 @@ func (l *Ledger) seeLeaseMissing(key types.NamespacedName, version uint64, now t
 		return
 	}
 	of.Lease = nil
-	of.observed.SeeDeleted(true, now)
+	of.observed.SeeMissing(now)
 	l.changed(key, of, now)
 }
 

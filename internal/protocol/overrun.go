@@ -45,6 +45,14 @@ func (p Pace) after(before, l Lease) Pace {
 	return Pace{Last: time.Duration(l.Renewed-before.Renewed) * time.Microsecond, Previous: p.Last, Earliest: p.Previous}
 }
 
+// paceWith returns the holder's pace once the Lease is l. If the stamps have gone back, the count begins anew from the first of them.
+func (t *Tracker) paceWith(l Lease) Pace {
+	if l.renews(t.Held) {
+		return t.Pace.after(t.Held, l)
+	}
+	return Pace{}.after(t.Last, l)
+}
+
 // interval returns the longest; 0 until there are two, since client-go renews at once after it has begun to lead.
 func (p Pace) interval() time.Duration {
 	if p.Previous == 0 {

@@ -212,7 +212,7 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 // hold makes l the last state that was explained.
 func (t *Tracker) hold(l Lease, event Event) {
 	if event != Unchanged {
-		t.Pace, t.ToldToYield, t.revokedRenewal = t.Pace.after(t.Held, l), false, false
+		t.Pace, t.ToldToYield, t.revokedRenewal = t.paceWith(l), false, false
 		if l.statesHolderDuration() {
 			t.HolderDuration = l.Duration
 		}

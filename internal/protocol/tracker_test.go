@@ -181,6 +181,20 @@ func TestRenewalsBehindAnEditedStamp(t *testing.T) {
 	}
 }
 
+// Four renewals show the holder's pace, also if the first goes back from an edited stamp.
+func TestPaceAfterAnEditedStamp(t *testing.T) {
+	w := ledBy("a", DefaultClaim)
+	ahead := w.lease
+	ahead.Renewed += Stamp(time.Hour.Microseconds())
+	w.write(ahead)
+	for renewals := 1; renewals <= 4; renewals++ {
+		w.now = w.now.Add(2 * time.Second)
+		if w.renew(DefaultClaim); w.KnowsOverrun() != (renewals == 4) {
+			t.Errorf("after %d renewals, the pace is %v", renewals, w.Pace)
+		}
+	}
+}
+
 // One old copy that is written again and again is recognized. Two in turn cannot be told from a holder whose clock jumps.
 func TestOldCopiesWrittenAgainAndAgain(t *testing.T) {
 	for copies, blocksElection := range map[int]bool{1: false, 2: true} {

@@ -288,6 +288,7 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a paused candidate loses its watch twice":                               960026750,
 		"a reservation lapses, and the Pod that acquires the lease never renews": 960038957,
 		"the writes of a candidate are refused, and so is its deletion":          960036176,
+		"an edit puts renewTime ahead while the pace of a holder is measured":    970028019,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)

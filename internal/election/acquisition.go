@@ -108,8 +108,9 @@ func (a adopted) judge(d Decision, r *record) {
 // or has gone to a holder that matches no Pod or never renews. The write may replace the reservation that shows it.
 func (a adopted) judgeLapse(r *record) {
 	electors, missed, won := &a.Observed.electors, r.RevokedFor, a.acquisition()
-	wentToAnother := protocol.HeldBy(a.Lease) != "" && (won.lapsed || electors.holder.name == "")
-	leftVacant := !electors.cleared.IsZero() && a.Now.After(electors.cleared.Add(protocol.ReservationOf(a.Lease).Window))
+	holder, reservation := protocol.HeldBy(a.Lease), protocol.ReservationOf(a.Lease)
+	wentToAnother := holder != "" && won.lapsed && !reservation.Admits(holder)
+	leftVacant := !electors.cleared.IsZero() && a.Now.After(electors.cleared.Add(reservation.Window))
 	hadTurn := missed.Pod != "" && slices.Contains(won.reserved, missed.Pod)
 	if hadTurn && (wentToAnother || leftVacant) {
 		missed.At = second(a.Now)

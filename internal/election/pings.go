@@ -43,7 +43,7 @@ func (o CandidateObservations) Ping(now time.Time) CandidateObservations {
 		o.failed = time.Time{}
 		return o
 	}
-	o.pingedBefore, o.Pinged = o.Pinged, now
+	o.pingedBefore, o.Pinged = latest(o.pingedBefore, o.Pinged), now
 	o.Unanswered++
 	return o
 }
@@ -71,7 +71,7 @@ func (o CandidateObservations) PingDelivered(now time.Time) CandidateObservation
 // PingForgotten takes back a ping that was not delivered, so that it is sent anew and the candidate has its time to answer.
 func (o CandidateObservations) PingForgotten() CandidateObservations {
 	if o.failures > 0 {
-		o.Pinged, o.pingedBefore, o.Unanswered = time.Time{}, time.Time{}, 0
+		o.Pinged, o.Unanswered = time.Time{}, 0
 		o.failures, o.failed = 0, time.Time{}
 	}
 	return o

@@ -92,6 +92,10 @@ func (t *Tracker) observedOverrun() time.Duration {
 	if t.TrustStamps || !t.mayOverrun() {
 		return 0
 	}
+	if t.pace().interval() == 0 {
+		// A Lease rounds its duration down, so a very short one may expire before the next renewal is due.
+		return max(0, t.longestRetryPeriod()-max(t.Claim.Duration, t.Held.Claim()))
+	}
 	return min(t.pace().interval(), t.longestRetryPeriod())
 }
 

@@ -66,10 +66,11 @@ func (r Reservation) Refuses(old, next Lease) bool {
 		vacantFor -= old.Duration
 	}
 	inWindow := -clockSlack <= vacantFor && vacantFor < min(r.Window, max(next.Duration, DefaultWindow))
-	return r.Successors != "" && inWindow && !r.admits(next.Holder)
+	return r.Successors != "" && inWindow && !r.Admits(next.Holder)
 }
 
-func (r Reservation) admits(identity string) bool {
+// Admits reports whether the identity belongs to one of the successors.
+func (r Reservation) Admits(identity string) bool {
 	admitted, excluded := 0, 0
 	for entry := range strings.SplitSeq(r.Successors, ",") {
 		if host, isExcluded := strings.CutPrefix(entry, ExcludedHost); isExcluded {

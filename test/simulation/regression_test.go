@@ -236,6 +236,14 @@ func TestOldestLeaderRestartsInAnOutage(t *testing.T) {
 	}
 }
 
+// The Lease states 4 s, and is renewed every 4.05 s. client-go itself takes it for expired once, since its first two stamps have the same second.
+func TestRetryPeriodLongerThanTheStatedDuration(t *testing.T) {
+	w, err := playScript("candidate n1 timing=4950ms/4900ms/4050ms; await n1; run 2m")
+	if err != nil || strings.Count(w.Transcript(), "the claim of n1 has expired") != 1 || w.Leader() != "n1" {
+		t.Errorf("%q leads: %v\n%s", w.Leader(), err, w.Transcript())
+	}
+}
+
 // An outage begins just after the last ping, and the candidate reconnects a little later than the coordinator.
 func TestNoDeletionRightAfterAnOutage(t *testing.T) {
 	const script = "settings ttl=60s; candidate first library; await first; candidate second; run 1s; freeze second; run 125s; outage 22s; run 30s; "
@@ -289,6 +297,8 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a reservation lapses, and the Pod that acquires the lease never renews": 960038957,
 		"the writes of a candidate are refused, and so is its deletion":          960036176,
 		"an edit puts renewTime ahead while the pace of a holder is measured":    970028019,
+		"a reserved Pod acquires the lease, and is deleted before that is noted": 990005225,
+		"the last ping before a deletion is lost in an outage":                   990017204,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)

@@ -175,6 +175,10 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	if explained && replacesHolder && !handedOver {
 		t.contest(now.Add(t.formerLeaseDuration()))
 	}
+	if t.Contested(now) && t.beginsWithLongerDuration(event, l) {
+		// The candidates' timings differ, so an earlier holder may take longer to release than the last one.
+		t.contest(now.Add(l.Duration))
+	}
 	switch event {
 	case Unchanged:
 	case Found:
@@ -292,6 +296,13 @@ func (t *Tracker) formerLeaseDuration() time.Duration {
 		return t.HolderDuration
 	}
 	return max(t.Claim.Duration, t.HolderDuration)
+}
+
+// beginsWithLongerDuration reports whether l is a holder's first claim, and states a longer lease duration than its predecessor's.
+func (t *Tracker) beginsWithLongerDuration(event Event, l Lease) bool {
+	first := event == Acquired || event == Renewed && t.Basis != Renewed
+	longer := t.HolderDuration > 0 && l.Duration > t.HolderDuration
+	return first && longer && l.statesHolderDuration()
 }
 
 func (t *Tracker) contest(until time.Time) {

@@ -181,6 +181,20 @@ func TestRenewalsBehindAnEditedStamp(t *testing.T) {
 	}
 }
 
+func TestContestLastsForTheLongerDuration(t *testing.T) {
+	const former = 6 * time.Second
+	for next, want := range map[time.Duration]time.Duration{4 * time.Second: former, former: former, 14 * time.Second: 14 * time.Second} {
+		w := ledBy("a", former)
+		w.now = w.Claim.End()
+		appointed := w.now
+		w.write(w.lease.Appoint("b", w.stamp(), MinTakeUp, 0))
+		w.renew(next)
+		if got := w.ContestedUntil.Sub(appointed); got < want || got > want+time.Second {
+			t.Errorf("with a successor's duration of %s, a release is contested for %s, want %s", next, got, want)
+		}
+	}
+}
+
 // Four renewals show the holder's pace, also if the first goes back from an edited stamp.
 func TestPaceAfterAnEditedStamp(t *testing.T) {
 	w := ledBy("a", DefaultClaim)

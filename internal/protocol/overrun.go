@@ -38,16 +38,19 @@ type Pace struct{ Last, Previous, Earliest time.Duration }
 
 // after returns the pace once the Lease has gone from before to l.
 func (p Pace) after(before, l Lease) Pace {
+	interval := time.Duration(l.Renewed-before.Renewed) * time.Microsecond
+	// The in-tree coordinator repeats an appointment only once it has expired.
+	renewedTwice := before.Renewal() && l.renews(before) || l.repeatsInTree(before) && interval < InTreeTakeUp
 	// A holder keeps its duration. Another one is an edit, or that of a process with other timings.
-	if !before.Renewal() || !l.renews(before) || l.Duration != before.Duration {
+	if !renewedTwice || l.Duration != before.Duration {
 		return Pace{}
 	}
-	return Pace{Last: time.Duration(l.Renewed-before.Renewed) * time.Microsecond, Previous: p.Last, Earliest: p.Previous}
+	return Pace{Last: interval, Previous: p.Last, Earliest: p.Previous}
 }
 
 // paceWith returns the holder's pace once the Lease is l. If the stamps have gone back, the count begins anew from the first of them.
 func (t *Tracker) paceWith(l Lease) Pace {
-	if l.renews(t.Held) {
+	if l.renews(t.Held) || l.repeatsInTree(t.Held) {
 		return t.Pace.after(t.Held, l)
 	}
 	return Pace{}.after(t.Last, l)

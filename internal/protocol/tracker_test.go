@@ -195,6 +195,20 @@ func TestContestLastsForTheLongerDuration(t *testing.T) {
 	}
 }
 
+// With a lease duration of 5 s and no acquireTime, only their pace tells renewals from appointments by the in-tree coordinator.
+func TestPaceOfRenewalsThatLookLikeAppointments(t *testing.T) {
+	for interval, known := range map[time.Duration]bool{2 * time.Second: true, 6 * time.Second: false} {
+		w := ledBy("a", DefaultClaim)
+		for range 4 {
+			w.now = w.now.Add(interval)
+			w.write(Lease{Exists: true, Holder: "b", Renewed: w.stamp(), Duration: InTreeTakeUp, Transitions: w.Transitions})
+		}
+		if w.KnowsOverrun() != known {
+			t.Errorf("with stamps %s apart, the pace is %v", interval, w.Pace)
+		}
+	}
+}
+
 // Four renewals show the holder's pace, also if the first goes back from an edited stamp.
 func TestPaceAfterAnEditedStamp(t *testing.T) {
 	w := ledBy("a", DefaultClaim)

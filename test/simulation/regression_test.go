@@ -300,6 +300,7 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a reserved Pod acquires the lease, and is deleted before that is noted": 990005225,
 		"the last ping before a deletion is lost in an outage":                   990017204,
 		"a stale release follows a leader with a shorter lease duration":         1000023063,
+		"renewals look like appointments by the in-tree coordinator":             1000026863,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)

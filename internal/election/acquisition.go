@@ -165,7 +165,10 @@ func (a adopted) letExpire(c *Candidate) bool {
 	if c.Observed.Initial {
 		thereAtRenewal = last.Renewed.After(last.Began)
 	}
-	return last.Cause == protocol.CauseExpired && a.heldLast(c) && thereAtRenewal
+	// The kubelet rounds a container's start down to the second.
+	mayHaveStartedLater := c.Renewed.Add(time.Second).UnixMicro() > int64(last.Stamp)
+	ranAtRenewal := thereAtRenewal && !mayHaveStartedLater
+	return last.Cause == protocol.CauseExpired && a.heldLast(c) && ranAtRenewal
 }
 
 // judgeAbsences enters which Pods did not compete, and forgets those that have restarted or are gone.

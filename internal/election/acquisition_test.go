@@ -41,6 +41,7 @@ func TestLetExpire(t *testing.T) {
 		{"the holder, found by a coordinator that started just before the renewal", "web-0", 59 * time.Minute, 5 * time.Second, true, true},
 		{"the holder's next container", "web-0", time.Hour + time.Second, -time.Minute, false, false},
 		{"the next Pod of that name, on a node with the right time", "web-0", 5 * time.Second, 5 * time.Second, false, false},
+		{"a container whose start was rounded down to before the renewal", "web-0", time.Hour - 600*time.Millisecond, -time.Minute, false, false},
 		{"another Pod", "web-1", -time.Minute, -time.Minute, false, false},
 	} {
 		pod := &Candidate{

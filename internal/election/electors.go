@@ -110,10 +110,12 @@ func (o *Observations) seeElectors(lease *coordinationv1.Lease, now time.Time) {
 	overwritesBy := earliest(last.Stopped, e.revoked.Add(2*protocol.ReservationOf(o.Last).Window))
 	// Another coordinator's revocation may have expired long before it was seen.
 	justRevoked := was.Holder == v1alpha1.RevokedHolder && !e.revoked.Before(last.Ended) && now.Before(overwritesBy)
+	// Only its own write shows that the exit came first: the watch of Pods may be ahead of that of Leases.
+	clearedAfterExit := last.Cause == protocol.CauseExited && !e.cleared.IsZero()
 	switch {
 	case lastHolderIsBack && justRevoked:
 		e.misfit = ignoresRevocation
-	case lastHolderIsBack && last.Cause == protocol.CauseExited && e.holder.perProcess && e.holder.identity == is.Holder:
+	case lastHolderIsBack && clearedAfterExit && e.holder.perProcess && e.holder.identity == is.Holder:
 		e.misfit = outlivesContainer
 	case is.Renewed == was.Renewed:
 	case lease.Annotations[v1alpha1.SelectorAnnotation] != "":

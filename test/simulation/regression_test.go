@@ -302,6 +302,7 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a stale release follows a leader with a shorter lease duration":         1000023063,
 		"renewals look like appointments by the in-tree coordinator":             1000026863,
 		"the next Pod of a name starts in the second of the last renewal":        1010022663,
+		"a paused coordinator sees an exit before the renewals that preceded it": 1010026626,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)

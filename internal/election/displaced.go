@@ -37,8 +37,10 @@ type displaced struct {
 	// yieldBy is when it had to have stopped, if it was told to yield. yielded is set if it was awake just before, so that it was not paused.
 	yieldBy time.Time
 	yielded bool
-	// lingers is set while it has a LeaseCandidate of client-go's, and no newer process has registered on its host.
+	// lingers is set while it has a LeaseCandidate of client-go's.
 	lingers bool
+	// succeeded is when a newer process was seen to register on its host; zero if none has.
+	succeeded time.Time
 }
 
 // displace records that the holder has lost the lease without releasing it.
@@ -109,7 +111,7 @@ func (d *displaced) see(c Candidate) {
 	if ahead := d.yieldBy.Sub(c.Observed.Moved); !d.yieldBy.IsZero() && 0 <= ahead && ahead <= DefaultElectionDuration {
 		d.yielded = true
 	}
-	d.lingers = !c.ObeysAnnotations && c.Observed.Successor == "" && !d.yielded
+	d.lingers, d.succeeded = !c.ObeysAnnotations && !d.yielded, c.Observed.succeeded
 	// A late watch may only now show an answer from while it led.
 	answeredSince := protocol.Stamp(c.Renewed.UnixMicro()) > d.renewed
 	if d.woke.IsZero() && answeredSince && c.Observed.Moved.After(latest(d.at, d.yieldBy)) {
@@ -121,6 +123,9 @@ func (d *displaced) see(c Candidate) {
 // tries to release for at most another.
 func (o *Observations) expectsStaleRelease(now time.Time) bool {
 	return slices.ContainsFunc(o.displaced, func(d displaced) bool {
-		return d.lingers && (d.woke.IsZero() || now.Before(d.woke.Add(2*o.Wait())))
+		gaveUp := !d.woke.IsZero() && !now.Before(d.woke.Add(2*o.Wait()))
+		// It releases, exits and restarts within a second, and the watch of Leases may be the slower one.
+		restarted := !d.succeeded.IsZero() && !now.Before(d.succeeded.Add(DefaultElectionDuration))
+		return d.lingers && !gaveUp && !restarted
 	})
 }

@@ -49,3 +49,15 @@ func TestExpectsStaleRelease(t *testing.T) {
 		})
 	}
 }
+
+// A release is in doubt for 5 s after its possible writer has restarted. From then on, ordinary exits are not slowed.
+func TestStaleReleaseSeenAfterARestart(t *testing.T) {
+	o := Observations{displaced: []displaced{{name: "a", at: at(0)}}}
+	o.displaced[0].see(Candidate{
+		Candidate: &strategy.Candidate{Name: "a"},
+		Observed:  CandidateObservations{}.Succeeded(&strategy.Candidate{Name: "a-again"}, at(40)),
+	})
+	if !o.expectsStaleRelease(at(44)) || o.expectsStaleRelease(at(45)) {
+		t.Error("want a release to be doubted 4 s after the restart, and believed after 5 s")
+	}
+}

@@ -186,6 +186,10 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 		t.extend(now, max(l.Claim(), cmp.Or(t.MinClaim, DefaultClaim)))
 		t.contest(now.Add(cmp.Or(t.MinClaim, DefaultClaim)))
 	case Renewed, Acquired:
+		if t.RenewalOverdue(now) && t.Contested(t.Claim.Seen) {
+			// The watch may be catching up, and show a release from the time of the contest next.
+			t.contest(now.Add(t.pace().interval()))
+		}
 		foundHolderRenews := event == Renewed && t.Basis == Found
 		if foundHolderRenews && t.TrustStamps && l.uncontested(t.Wait()) {
 			t.ContestedUntil = time.Time{}

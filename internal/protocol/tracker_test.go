@@ -209,6 +209,22 @@ func TestPaceOfRenewalsThatLookLikeAppointments(t *testing.T) {
 	}
 }
 
+// A watch stalls during a contest, and shows the renewals that it owes all at once afterwards.
+func TestContestOutlastsALateWatch(t *testing.T) {
+	w := ledBy("a", DefaultClaim)
+	w.now = w.Claim.End()
+	w.write(w.lease.Appoint("b", w.stamp(), MinTakeUp, 0))
+	for range 4 {
+		w.now = w.now.Add(2 * time.Second)
+		w.renew(DefaultClaim)
+	}
+	w.now = w.now.Add(9 * time.Second)
+	w.renew(DefaultClaim)
+	if !w.Contested(w.now) || w.Contested(w.now.Add(3*time.Second)) {
+		t.Errorf("a release is contested for another %s, want one renewal interval", w.ContestedUntil.Sub(w.now))
+	}
+}
+
 // Four renewals show the holder's pace, also if the first goes back from an edited stamp.
 func TestPaceAfterAnEditedStamp(t *testing.T) {
 	w := ledBy("a", DefaultClaim)

@@ -304,6 +304,7 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"the next Pod of a name starts in the second of the last renewal":        1010022663,
 		"a paused coordinator sees an exit before the renewals that preceded it": 1010026626,
 		"a stale release is only seen after its writer has restarted":            1030003641,
+		"a late watch shows renewals and a stale release just after the contest": 1040011044,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)

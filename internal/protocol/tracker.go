@@ -104,6 +104,8 @@ type Tracker struct {
 	doubtedStamp Stamp
 	// revokedRenewal is set if the last event is the observer's own revocation of a renewal.
 	revokedRenewal bool
+	// justTakenUp is set if the claim rests on nothing but an appointee's first renewal.
+	justTakenUp bool
 }
 
 // Classify returns what it means that the Lease is now l.
@@ -194,12 +196,12 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 		if foundHolderRenews && t.TrustStamps && l.uncontested(t.Wait()) {
 			t.ContestedUntil = time.Time{}
 		}
-		if event == Renewed && (t.Basis == Appointed || t.Basis == Found) {
-			// So far, the claim only stood in for this holder's own.
+		if event == Renewed && t.claimStandsInFor(l) {
 			t.Claim = Claim{}
 		}
 		// A shorter duration counts once the holder repeats it: it may be an edit.
 		t.extend(now, max(l.Claim(), t.HolderDuration))
+		t.justTakenUp = event == Renewed && t.Basis == Appointed
 	case Appointed:
 		t.Claim = Claim{}
 		t.extend(now, l.Claim())
@@ -215,6 +217,13 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	// The holder obeys an edited Lease too.
 	t.ToldToYield = t.ToldToYield || l.Preferred != "" && l.Holder == t.Claim.Holder
 	t.Basis, t.Last, t.Transitions = cmp.Or(event, t.Basis), l, max(t.Transitions, l.Transitions)
+}
+
+// claimStandsInFor reports whether the claim was only an estimate of the holder's own, which the renewal replaces. An appointee is given
+// its predecessor's lease duration until it repeats its own.
+func (t *Tracker) claimStandsInFor(renewal Lease) bool {
+	repeatsFirst := t.justTakenUp && renewal.Duration == t.Held.Duration
+	return t.Basis == Appointed || t.Basis == Found || repeatsFirst
 }
 
 // hold makes l the last state that was explained.
@@ -259,6 +268,7 @@ func (t *Tracker) Wait() time.Duration {
 
 func (t *Tracker) extend(now time.Time, d time.Duration) {
 	t.Claim.Seen, t.Claim.Duration = now, max(d, t.MinClaim, t.Claim.End().Sub(now))
+	t.justTakenUp = false
 }
 
 // doubt treats an unexplained change as a gap. A series of them does so only for one Wait, or whoever overwrites the Lease

@@ -143,6 +143,29 @@ func TestEditedDuration(t *testing.T) {
 	}
 }
 
+// b follows a, whose lease duration was a minute. Any of b's renewals may be an edit.
+func TestSuccessorWithAShorterDuration(t *testing.T) {
+	const own = 20 * time.Second
+	for name, test := range map[string]struct {
+		renewals []time.Duration
+		want     time.Duration
+	}{
+		"stated once":               {[]time.Duration{own}, time.Minute},
+		"repeated":                  {[]time.Duration{own, own}, own},
+		"not repeated":              {[]time.Duration{own, time.Second, time.Second}, time.Minute},
+		"repeated, and then edited": {[]time.Duration{own, own, time.Second, time.Second}, own},
+	} {
+		w := ledBy("a", time.Minute)
+		w.write(w.lease.Appoint("b", w.stamp(), MinTakeUp, 0))
+		for _, d := range test.renewals {
+			w.renew(d)
+		}
+		if w.left() != test.want {
+			t.Errorf("%s: the claim lasts for %s, want %s", name, w.left(), test.want)
+		}
+	}
+}
+
 // A holder that was found renews. Could a predecessor still wipe it out?
 func TestFoundHolder(t *testing.T) {
 	for name, test := range map[string]struct {

@@ -79,6 +79,8 @@ func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial
 		if !initial && justCreated(c, now) {
 			o.Moved = now
 		}
+	case c.Pod != nil && c.Renewed.IsZero():
+		// Its container is not running. That report may be taken back, which is no new start.
 	case !c.Renewed.Equal(o.renewed):
 		answeredLate := !o.asked.IsZero() && now.Sub(o.asked) > DefaultElectionDuration
 		if instance != o.instance || answeredLate {

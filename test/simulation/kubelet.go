@@ -329,6 +329,14 @@ func runtimeUnreachable(p *corev1.Pod, s *corev1.ContainerStatus, now metav1.Tim
 	s.State.Terminated.ExitCode = 255
 }
 
+// runtimeReachable takes that report back.
+func runtimeReachable(p *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
+	if exit := s.State.Terminated; exit != nil {
+		s.State = corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: exit.StartedAt}}
+	}
+	setReady(p, s, true)
+}
+
 // podEvents are what can be said of a Pod whose work goes on.
 var podEvents = map[string]podChange{
 	"exited":              containerExited,
@@ -336,6 +344,7 @@ var podEvents = map[string]podChange{
 	"failed":              func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) { p.Status.Phase = corev1.PodFailed },
 	"node-not-ready":      nodeNotReady,
 	"runtime-unreachable": runtimeUnreachable,
+	"runtime-reachable":   runtimeReachable,
 	"status-unknown": func(_ *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
 		s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "ContainerStatusUnknown", ExitCode: 137}}
 	},

@@ -93,6 +93,23 @@ var regressions = []struct {
 			"run 5s; coordinator miss 60s; run 2m; candidate older plain emulation=1.35.0; run 1m",
 		leader: "older",
 	}, []uint64{950015254}},
+	{fault{
+		name: "a leader dies soon after it has followed one with a much longer lease duration",
+		script: "candidate slow library timing=137s/107s/26s; await slow; candidate standby library; " +
+			"candidate old library emulation=1.36.0; await old; run 5s; stop slow; kill old; run 22s",
+		leader: "standby",
+	}, []uint64{1050027349}},
+	{fault{
+		name: "a leader that crash-looped long ago is falsely reported as exited, just before an older Pod starts",
+		script: "watch-pods; settings adopted; candidate new plain; " + crashLoop("new") + "run 5m; pod new runtime-unreachable; run 3s; " +
+			"pod new runtime-reachable; candidate old plain emulation=1.36.0; run 25s",
+		leader: "old",
+	}, []uint64{1050023801}},
+}
+
+// crashLoop returns the commands by which a candidate crashes three times, and then runs.
+func crashLoop(name string) string {
+	return strings.Repeat(fmt.Sprintf("run 2s; kill %[1]s; run 2s; start %[1]s; ", name), 3)
 }
 
 // When the last old static Pod is upgraded, it releases the lease and exits, but is reported as running for a while longer.

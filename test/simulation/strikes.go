@@ -291,14 +291,10 @@ func misreportExit(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 	f.w.detailf("the container of %s is reported as exited for %s", c.name, d)
 	// Nobody can tell that from a new start.
 	f.w.after(d, func() { c.interruptions = 0 })
-	state := k.known.Status.ContainerStatuses[0].State
 	k.change(runtimeUnreachable)
 	f.w.after(d, func() {
 		if c.life == life {
-			k.change(func(p *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
-				s.State = state
-				setReady(p, s, true)
-			})
+			k.change(runtimeReachable)
 		}
 	})
 }

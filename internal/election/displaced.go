@@ -32,6 +32,8 @@ type displaced struct {
 	name string
 	// at is when it lost the lease, and woke when it first gave a sign of life after it had to have stopped; zero if it has not.
 	at, woke time.Time
+	// silentAgain is set while it leaves a ping unanswered that came after it woke, and before it had to give up.
+	silentAgain bool
 	// renewed is its last renewTime, by its own clock; 0 if unknown.
 	renewed protocol.Stamp
 	// yieldBy is when it had to have stopped, if it was told to yield. yielded is set if it was awake just before, so that it was not paused.
@@ -101,12 +103,12 @@ func (o *Observations) SeeCandidates(all iter.Seq[Candidate]) {
 			o.Punctual = ""
 		}
 		if i := slices.IndexFunc(o.displaced, func(d displaced) bool { return d.name == c.Name }); i >= 0 {
-			o.displaced[i].see(c)
+			o.displaced[i].see(c, o.Wait())
 		}
 	}
 }
 
-func (d *displaced) see(c Candidate) {
+func (d *displaced) see(c Candidate, wait time.Duration) {
 	// It is pinged along with its successor, shortly before its claim ends.
 	if ahead := d.yieldBy.Sub(c.Observed.Moved); !d.yieldBy.IsZero() && 0 <= ahead && ahead <= DefaultElectionDuration {
 		d.yielded = true
@@ -117,13 +119,22 @@ func (d *displaced) see(c Candidate) {
 	if d.woke.IsZero() && answeredSince && c.Observed.Moved.After(latest(d.at, d.yieldBy)) {
 		d.woke = c.Observed.Moved
 	}
+	if d.silentAgain {
+		// With a late answer, it wakes anew.
+		d.woke = latest(d.woke, c.Observed.aliveSince)
+	}
+	asked := c.Observed.asked
+	d.silentAgain = !d.woke.IsZero() && !asked.IsZero() && asked.Before(d.givesUpBy(wait))
 }
 
-// expectsStaleRelease reports whether a displaced holder may still release the lease. Once awake, it gives up within one wait, and
-// tries to release for at most another.
+// givesUpBy returns when a holder that has woken, and stays awake, can no longer release. It stops within one wait, and tries to release
+// for at most another.
+func (d *displaced) givesUpBy(wait time.Duration) time.Time { return d.woke.Add(2 * wait) }
+
+// expectsStaleRelease reports whether a displaced holder may still release the lease.
 func (o *Observations) expectsStaleRelease(now time.Time) bool {
 	return slices.ContainsFunc(o.displaced, func(d displaced) bool {
-		gaveUp := !d.woke.IsZero() && !now.Before(d.woke.Add(2*o.Wait()))
+		gaveUp := !d.woke.IsZero() && !d.silentAgain && !now.Before(d.givesUpBy(o.Wait()))
 		// It releases, exits and restarts within a second, and the watch of Leases may be the slower one.
 		restarted := !d.succeeded.IsZero() && !now.Before(d.succeeded.Add(DefaultElectionDuration))
 		return d.lingers && !gaveUp && !restarted

@@ -56,8 +56,42 @@ func TestStaleReleaseSeenAfterARestart(t *testing.T) {
 	o.displaced[0].see(Candidate{
 		Candidate: &strategy.Candidate{Name: "a"},
 		Observed:  CandidateObservations{}.Succeeded(&strategy.Candidate{Name: "a-again"}, at(40)),
-	})
+	}, o.Wait())
 	if !o.expectsStaleRelease(at(44)) || o.expectsStaleRelease(at(45)) {
 		t.Error("want a release to be doubted 4 s after the restart, and believed after 5 s")
+	}
+}
+
+// The holder is displaced at 0 s and wakes at 10 s, so it has given up by 40 s unless it is paused again.
+func TestDisplacedHolderFallsSilentAgain(t *testing.T) {
+	var never time.Time
+	for name, tt := range map[string]struct {
+		pinged, answered, released time.Time
+		want                       bool
+	}{
+		"answers at once":              {at(20), at(21), at(40), false},
+		"does not answer":              {at(20), never, at(300), true},
+		"has just answered, late":      {at(20), at(100), at(129), true},
+		"answered late, and stayed":    {at(20), at(100), at(130), false},
+		"silent after it had given up": {at(40), never, at(60), false},
+		"late after it had given up":   {at(40), at(100), at(101), false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := Observations{displaced: []displaced{{name: "a", at: at(0)}}}
+			holder := Candidate{Candidate: &strategy.Candidate{Name: "a"}}
+			write := func(field *time.Time, now time.Time) {
+				*field = now
+				holder.Observed = holder.Observed.See(holder.Candidate, now, false)
+				o.SeeCandidates(slices.Values([]Candidate{holder}))
+			}
+			write(&holder.Renewed, at(10))
+			write(&holder.PingTime, tt.pinged)
+			if !tt.answered.IsZero() {
+				write(&holder.Renewed, tt.answered)
+			}
+			if got := o.expectsStaleRelease(tt.released); got != tt.want {
+				t.Errorf("expectsStaleRelease() = %t, want %t", got, tt.want)
+			}
+		})
 	}
 }

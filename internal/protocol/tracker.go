@@ -378,9 +378,15 @@ func (l Lease) sameHolderLater(before Lease) bool {
 	return l.Holder == before.Holder && l.Renewed > before.Renewed
 }
 
-// predates reports whether l is of an earlier term, since tokens only grow.
+// predates reports whether l is of an earlier term, since tokens only grow. If the other has lost its token, leaseTransitions tells.
 func (l Lease) predates(other Lease) bool {
-	return l.TokenNumber() != 0 && l.TokenNumber() < other.TokenNumber()
+	switch {
+	case l.TokenNumber() == 0:
+		return false
+	case other.TokenNumber() == 0:
+		return l.UID == other.UID && l.Transitions < other.Transitions
+	}
+	return l.TokenNumber() < other.TokenNumber()
 }
 
 // keepsTerm reports whether a release names the term that it ends, by its token and acquireTime. The library's does, and is a

@@ -166,6 +166,18 @@ func TestSuccessorWithAShorterDuration(t *testing.T) {
 	}
 }
 
+// The token of an old copy is higher than none at all, which makes it no new term.
+func TestOldCopyAfterTheTokenWasRemoved(t *testing.T) {
+	w := ledBy("a", DefaultClaim)
+	old := w.lease
+	w.write(w.lease.Appoint("b", w.stamp(), MinTakeUp, 0))
+	w.lease.Token = ""
+	w.renew(DefaultClaim)
+	if got := w.write(old); got != Unexplained || w.Claim.Holder != "b" {
+		t.Errorf("event %d, and the claim is %s's; want an unexplained change under b", got, w.Claim.Holder)
+	}
+}
+
 // A holder that was found renews. Could a predecessor still wipe it out?
 func TestFoundHolder(t *testing.T) {
 	for name, test := range map[string]struct {

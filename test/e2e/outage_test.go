@@ -116,6 +116,42 @@ func TestAPIServerRestarted(t *testing.T) {
 	})
 }
 
+// kube-apiserver is away for longer than a claim lasts. No coordinator corrects the candidates' choice afterwards, and the older
+// one leads again, whether it has kept running or has restarted. The test runs alone, since that one has only 6 s to reconnect.
+func TestVersionRuleAfterAnOutage(t *testing.T) {
+	cluster := framework.New(t, framework.Options{})
+	type election struct {
+		*arena
+		older, newer *framework.Candidate
+	}
+	elect := func() election {
+		e := election{arena: newArenaOn(t, cluster)}
+		e.allowWorkers()
+		e.older = e.worker("n36", "1.36")
+		e.waitLeader("n36", patience)
+		e.newer = e.worker("n37", "1.37")
+		e.waitCandidate("n37")
+		return e
+	}
+	stays, restarts := elect(), elect()
+
+	stays.must(stays.node.APIServer.Kill(t.Context()))
+	stays.observe(leaseDuration)
+	restarts.must(restarts.older.Kill(t.Context()))
+	restarts.must(restarts.older.Start())
+	stays.observe(leaseDuration / 2)
+	stays.must(stays.node.APIServer.StartAgain(t.Context()))
+
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	for name, e := range map[string]election{"has kept running": stays, "has restarted": restarts} {
+		err := e.older.WaitLeads(ctx, 2)
+		if terms := len(e.newer.Said(framework.StartedLeading)); err != nil || terms > 0 {
+			t.Errorf("the older candidate %s, and the newer one has led %d times: %v", name, terms, err)
+		}
+	}
+}
+
 // etcd hangs for 8 s, less than a renew deadline: leadership is kept. Then for 20 s, more than a lease: every leader
 // stops before its claim runs out, and one leads again soon after etcd is back.
 func TestStorageOutage(t *testing.T) {

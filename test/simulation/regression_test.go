@@ -322,10 +322,27 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a paused coordinator sees an exit before the renewals that preceded it": 1010026626,
 		"a stale release is only seen after its writer has restarted":            1030003641,
 		"a late watch shows renewals and a stale release just after the contest": 1040011044,
+		"one edit removes the token, and the next brings back an earlier holder": 1060007318,
 		"a displaced holder reconnects, answers a ping, and is then paused":      1060001511,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)
+		}
+	}
+}
+
+// A coordinator that has just started lacks the evidence against an older Pod. That costs one healthy leader, and no second one.
+func TestNewCoordinatorRevokesInVainOnlyOnce(t *testing.T) {
+	const start = "watch-pods; settings adopted; "
+	for name, script := range map[string]string{
+		"the Pod is cut off, and lets its claim expire": "candidate old plain emulation=1.36.0 restart=1s; run 5s; candidate new plain restart=1s; run 30s; " +
+			"partition old; run 3s; coordinator restart; run 15m",
+		"the Pod is found between two crashes": "candidate new plain restart=1s; run 30s; coordinator kill; candidate old plain idle emulation=1.36.0; " +
+			crashLoop("old") + "coordinator start; run 25s; " + strings.Repeat(crashLoop("old"), 50),
+	} {
+		w, err := playScript(strings.TrimSuffix(start+script, "; "))
+		if err != nil || w.Interruptions != 1 || w.Leader() != "new" {
+			t.Errorf("%s: %d healthy leaders were stopped, and %q leads: %v\n%s", name, w.Interruptions, w.Leader(), err, w.Transcript())
 		}
 	}
 }

@@ -107,13 +107,15 @@ func (o *Observations) seeElectors(lease *coordinationv1.Lease, now time.Time) {
 	}
 	lastHolderIsBack := is.Holder == last.Holder && is.Holder != was.Holder
 	// An elector that ignores a revocation overwrites it with its next renewals. Later, it may have released unseen, and restarted.
-	overwritesBy := earliest(last.Stopped, e.revoked.Add(2*protocol.ReservationOf(o.Last).Window))
+	// Its own stamps tell, since it may have been failing to renew before it was revoked.
+	pause := time.Duration(is.Renewed-last.Stamp) * time.Microsecond
+	keptRenewing := 0 <= pause && pause < 2*protocol.ReservationOf(o.Last).Window
 	// Another coordinator's revocation may have expired long before it was seen.
-	justRevoked := was.Holder == v1alpha1.RevokedHolder && !e.revoked.Before(last.Ended) && now.Before(overwritesBy)
+	justRevoked := was.Holder == v1alpha1.RevokedHolder && !e.revoked.Before(last.Ended) && now.Before(last.Stopped)
 	// Only its own write shows that the exit came first: the watch of Pods may be ahead of that of Leases.
 	clearedAfterExit := last.Cause == protocol.CauseExited && !e.cleared.IsZero()
 	switch {
-	case lastHolderIsBack && justRevoked:
+	case lastHolderIsBack && justRevoked && keptRenewing:
 		e.misfit = ignoresRevocation
 	case lastHolderIsBack && clearedAfterExit && e.holder.perProcess && e.holder.identity == is.Holder:
 		e.misfit = outlivesContainer

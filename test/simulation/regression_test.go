@@ -322,6 +322,7 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a paused coordinator sees an exit before the renewals that preceded it": 1010026626,
 		"a stale release is only seen after its writer has restarted":            1030003641,
 		"a late watch shows renewals and a stale release just after the contest": 1040011044,
+		"a Pod that was giving up anyway is revoked, and releases unseen":        1070006958,
 		"one edit removes the token, and the next brings back an earlier holder": 1060007318,
 		"a displaced holder reconnects, answers a ping, and is then paused":      1060001511,
 	} {

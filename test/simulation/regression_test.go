@@ -347,3 +347,15 @@ func TestNewCoordinatorRevokesInVainOnlyOnce(t *testing.T) {
 		}
 	}
 }
+
+// One long interval between renewals makes the coordinator plan for a slow holder. That plan must not outlast the interval.
+func TestFailoverSoonAfterALateRenewal(t *testing.T) {
+	const script = "candidate n1; await n1; candidate n2 library; run %ds; await renewal; refuse lease; run 9s; admit lease; " +
+		"await renewal; await renewal; await renewal; await renewal; kill n1; run 17500ms"
+	for delay := 30; delay < 50; delay++ {
+		f := fault{script: fmt.Sprintf(script, delay), leader: "n2"}
+		if transcript, err := f.play(func(*Options) {}); err != nil {
+			t.Fatalf("%v\n%s", err, transcript)
+		}
+	}
+}

@@ -167,7 +167,8 @@ func (b blank) shownBy(s sighting) bool {
 // onlyPostpones reports whether a renewal has done nothing but extend the claim, so that it needs no decision.
 func onlyPostpones(before, after *protocol.CoordinatorTracker) bool {
 	wasSettled := before.Appointment == nil && before.Basis != protocol.Unexplained
-	return wasSettled && before.KnowsOverrun() == after.KnowsOverrun() && !after.Claim.End().Before(before.Claim.End())
+	endsSooner := after.Claim.End().Before(before.Claim.End()) || after.NotBefore().Before(before.NotBefore())
+	return wasSettled && before.KnowsOverrun() == after.KnowsOverrun() && !endsSooner
 }
 
 // reportHolderChanged reports a new holder that this coordinator has not named.

@@ -190,7 +190,7 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	case Renewed, Acquired:
 		if t.RenewalOverdue(now) && t.Contested(t.Claim.Seen) {
 			// The watch may be catching up, and show a release from the time of the contest next.
-			t.contest(now.Add(t.pace().interval()))
+			t.contest(now.Add(cmp.Or(t.pace().interval(), t.paceWith(l).interval())))
 		}
 		foundHolderRenews := event == Renewed && t.Basis == Found
 		if foundHolderRenews && t.TrustStamps && l.uncontested(t.Wait()) {

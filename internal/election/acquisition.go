@@ -42,6 +42,9 @@ func absenceOf(c *Candidate, now time.Time) absence {
 // of reports whether it is about the present container of the Pod.
 func (a absence) of(c *Candidate) bool { return a.Pod == c.Name && a.Started.Equal(c.Renewed) }
 
+// mayBeOf also holds while the Pod has no running container, since the report of an exit may be taken back.
+func (a absence) mayBeOf(c *Candidate) bool { return a.of(c) || a.Pod == c.Name && c.Renewed.IsZero() }
+
 // precedes reports whether it came before an operator's action, if there is one.
 func (a absence) precedes(action time.Time) bool {
 	if a.seen.IsZero() {
@@ -176,15 +179,17 @@ func (a adopted) judgeAbsences(won acquisition, r *record) {
 	var absences []absence
 	for i := range a.members {
 		c := &a.members[i]
-		earlier, wasAbsent := r.absenceOf(c)
+		earlier := slices.IndexFunc(r.Absences, func(known absence) bool { return known.mayBeOf(c) })
 		letLapse := won.missedTurn(c) && !c.Observed.aliveSince.After(won.last.Stopped)
-		revokedInVain := won.lapsed && slices.Contains(won.reserved, c.Name) && r.RevokedFor.of(c)
-		switch {
-		case c.Name == a.named, c.Renewed.IsZero():
-		case a.letExpire(c), letLapse, revokedInVain:
+		revokedInVain := won.lapsed && slices.Contains(won.reserved, c.Name) && r.RevokedFor.mayBeOf(c)
+		switch running := !c.Renewed.IsZero(); {
+		case c.Name == a.named:
+		case revokedInVain:
+			absences = append(absences, absence{Pod: c.Name, Started: r.RevokedFor.Started, At: second(a.Now)})
+		case running && a.letExpire(c), letLapse:
 			absences = append(absences, absenceOf(c, a.Now))
-		case wasAbsent:
-			absences = append(absences, earlier)
+		case earlier >= 0:
+			absences = append(absences, r.Absences[earlier])
 		}
 	}
 	slices.SortFunc(absences, func(a, b absence) int { return cmp.Compare(a.Pod, b.Pod) })

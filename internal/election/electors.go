@@ -38,6 +38,8 @@ type electors struct {
 	// cleared is when this coordinator removed the holder; zero once there is a new one. clearedAfter is the leaseTransitions then.
 	cleared      time.Time
 	clearedAfter int32
+	// reservedUntil is when the lease was last seen to be reserved.
+	reservedUntil time.Time
 	// ignoredSince is when a vacancy began that they left for too long; zero if there was none.
 	ignoredSince time.Time
 	// takeVacancies is set once one of them has promptly taken a lease that was cleared.
@@ -95,6 +97,9 @@ func (o *Observations) seeElectors(lease *coordinationv1.Lease, now time.Time) {
 	}
 	e := &o.electors
 	e.since = cmp.Or(e.since, now)
+	if protocol.ReservationOf(o.Last).Successors != "" {
+		e.reservedUntil = now
+	}
 	if o.ObserveOnly != "" {
 		// An operator who removes the record gives them another chance.
 		e.misfit, e.ignoredSince = "", time.Time{}
@@ -172,7 +177,8 @@ var onClientGo = []string{"kube-controller-manager", "kube-scheduler"}
 func (o *Observations) seeVacancyFilled(winner *Candidate, now time.Time) {
 	e, duration, reservation := &o.electors, o.Held.Claim(), protocol.ReservationOf(o.Last)
 	vacancy, patience := now.Sub(e.cleared), max(duration, reservation.Window)
-	if reservation.Successors != "" {
+	if e.reservedUntil.After(e.cleared) {
+		// The winner may have been refused once, even if the reservation was lifted later.
 		patience = max(duration, 2*reservation.Window)
 	}
 	if vacancy < duration {

@@ -322,6 +322,9 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a paused coordinator sees an exit before the renewals that preceded it": 1010026626,
 		"a stale release is only seen after its writer has restarted":            1030003641,
 		"a late watch shows renewals and a stale release just after the contest": 1040011044,
+		"a reservation is lifted just before a refused Pod polls again":          1090063960,
+		"a Pod is falsely reported as exited while its reservation lapses":       1090071195,
+		"a slow watch shows a stale release just after the contest":              1090010546,
 		"a Pod that was giving up anyway is revoked, and releases unseen":        1070006958,
 		"one edit removes the token, and the next brings back an earlier holder": 1060007318,
 		"a displaced holder reconnects, answers a ping, and is then paused":      1060001511,
@@ -357,5 +360,15 @@ func TestFailoverSoonAfterALateRenewal(t *testing.T) {
 		if transcript, err := f.play(func(*Options) {}); err != nil {
 			t.Fatalf("%v\n%s", err, transcript)
 		}
+	}
+}
+
+// A Pod that has missed its turn is falsely reported as exited while the lease changes hands. That earns it no second revocation.
+func TestFalseExitReportEndsNoAbsence(t *testing.T) {
+	w, err := playScript("watch-pods; settings adopted; candidate n1 plain restart=1s; run 30s; candidate n2 plain; " +
+		"candidate idle plain idle emulation=1.36.0; run 1m; pod idle runtime-unreachable; run 1s; kill n1; kill n2; run 30s; " +
+		"pod idle runtime-reachable; run 15m")
+	if err != nil || w.Interruptions != 1 {
+		t.Errorf("%d healthy leaders were stopped: %v\n%s", w.Interruptions, err, w.Transcript())
 	}
 }

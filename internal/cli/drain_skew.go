@@ -32,20 +32,30 @@ import (
 // apiServerPoll is how often the kube-apiservers are asked while a drain waits for them.
 const apiServerPoll = 2 * time.Second
 
-// lastOld describes the leases of the control plane for which a node is the last one of the old version.
-type lastOld struct {
+// oldRole is how much a lease depends on a node for having a leader of the old version, from least to most.
+type oldRole int
+
+const (
+	// notLastOld: another node seems to have a candidate that is as old. But its process may have exited unnoticed.
+	notLastOld oldRole = iota
+	lastOldStandby
+	lastOldLeader
+)
+
+// newerCandidates describes the leases of the control plane that have a newer candidate elsewhere than on a node.
+type newerCandidates struct {
 	leases []types.NamespacedName
 	// newest is the highest version that may lead one of them after the drain; nil if there are no such leases.
 	newest *version.Version
-	// leads is set if the node leads one of them.
-	leads bool
+	// role is the highest that the node has for one of them.
+	role oldRole
 	// nodes counts the nodes that have a candidate for one of them, including this one.
 	nodes int
 }
 
-// lastOld finds the leases whose other candidates are all newer than one on the node. That one counts even if it is silent, as it is
-// while its kube-apiserver restarts.
-func (n *node) lastOld() (last lastOld) {
+// newerCandidates compares the node's candidates with the others. Its own count even if they are silent, as they are while its
+// kube-apiserver restarts.
+func (n *node) newerCandidates() (newer newerCandidates) {
 	for _, x := range n.leases {
 		if !apiservers.Constrain(x.Key) {
 			continue
@@ -64,15 +74,26 @@ func (n *node) lastOld() (last lastOld) {
 				elsewhere = append(elsewhere, v)
 			}
 		}
-		if len(here) == 0 || len(elsewhere) == 0 || !slices.MinFunc(here, compareVersions).LessThan(slices.MinFunc(elsewhere, compareVersions)) {
+		if len(here) == 0 {
 			continue
 		}
-		if last.newest != nil {
-			elsewhere = append(elsewhere, last.newest)
+		old := slices.MinFunc(here, compareVersions)
+		switch {
+		case !slices.ContainsFunc(elsewhere, old.LessThan):
+			continue
+		case slices.ContainsFunc(elsewhere, old.AtLeast):
+		case n.leads(x):
+			newer.role = lastOldLeader
+		default:
+			newer.role = max(newer.role, lastOldStandby)
 		}
-		last = lastOld{append(last.leases, x.Key), slices.MaxFunc(elsewhere, compareVersions), last.leads || n.leads(x), max(last.nodes, len(nodes))}
+		if newer.newest != nil {
+			elsewhere = append(elsewhere, newer.newest)
+		}
+		newer.leases = append(newer.leases, x.Key)
+		newer.newest, newer.nodes = slices.MaxFunc(elsewhere, compareVersions), max(newer.nodes, len(nodes))
 	}
-	return last
+	return newer
 }
 
 // activeVersion returns the version that a candidate emulates, or else its binary's; nil if that is invalid.
@@ -92,12 +113,12 @@ func compareVersions(a, b *version.Version) int {
 	return slices.Compare(a.Components(), b.Components())
 }
 
-// nodeToDrain reads the node. If it is the last one of the old version, newer candidates may lead only when no kube-apiserver is
-// older than they are, for which it waits that long at most.
+// nodeToDrain reads the node. Newer candidates may lead in its place when no kube-apiserver is older than they are. If it is the last
+// node of the old version, nodeToDrain waits for that, for patience at most.
 func (o *operation) nodeToDrain(ctx context.Context, name string, patience time.Duration) (*node, error) {
 	deadline := time.Now().Add(patience)
 	for said := ""; ; {
-		n, err := o.nodeCalled(ctx, name)
+		n, err := o.nodeAfterPings(ctx, name)
 		mayWait := time.Now().Before(deadline)
 		var ended console.Ended
 		switch {
@@ -107,13 +128,14 @@ func (o *operation) nodeToDrain(ctx context.Context, name string, patience time.
 		case err != nil:
 			return nil, err
 		default:
-			last := n.lastOld()
-			if last.newest == nil {
+			newer := n.newerCandidates()
+			if newer.newest == nil {
 				return n, nil
 			}
-			verdict := n.askAPIServers(ctx).Judge(last.newest, last.nodes)
-			if verdict.Outcome == apiservers.Safe || o.allowSkew || !mayWait || n.on.config == nil {
-				return n, o.admitNewer(last, verdict)
+			verdict := n.askAPIServers(ctx).Judge(newer.newest, newer.nodes)
+			awaitsUpgrade := verdict.Outcome != apiservers.Safe && newer.role != notLastOld && !o.allowSkew
+			if !awaitsUpgrade || !mayWait || n.on.config == nil {
+				return n, o.admitNewer(newer, verdict)
 			}
 			if verdict.Reason != said {
 				said = verdict.Reason
@@ -136,15 +158,16 @@ func (n *node) askAPIServers(ctx context.Context) apiservers.Survey {
 }
 
 // admitNewer acts on the verdict: it lets the newer candidates lead, or refuses the drain.
-func (o *operation) admitNewer(last lastOld, verdict apiservers.Verdict) error {
+func (o *operation) admitNewer(newer newerCandidates, verdict apiservers.Verdict) error {
 	switch {
 	case verdict.Outcome == apiservers.Safe:
-		o.newerIsSafe = last.leases
-		o.say("Version %s may lead: %s.", last.newest, verdict.Reason)
+		o.newerIsSafe = newer.leases
+		o.say("Version %s may lead: %s.", newer.newest, verdict.Reason)
+	case newer.role == notLastOld:
 	case o.allowSkew:
-		warn(o.streams, "--allow-skew lets version %s lead although %s", last.newest, verdict.Reason)
-	case last.leads:
-		return refused("version %s would lead, but %s; upgrade every kube-apiserver first, or pass --allow-skew", last.newest, verdict.Reason)
+		warn(o.streams, "--allow-skew lets version %s lead although %s", newer.newest, verdict.Reason)
+	case newer.role == lastOldLeader:
+		return refused("version %s would lead, but %s; upgrade every kube-apiserver first, or pass --allow-skew", newer.newest, verdict.Reason)
 	}
 	return nil
 }

@@ -59,7 +59,7 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
   coordinator handoff kube-scheduler -n kube-system --away --reason 'new kernel'`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			on, x, err := o.leaseOf(cmd.Context(), args)
+			on, x, err := o.leaseAfterPings(cmd.Context(), args)
 			if err != nil {
 				return err
 			}

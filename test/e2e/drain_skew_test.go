@@ -61,7 +61,7 @@ func TestDrainAsksAPIServers(t *testing.T) {
 	must(err)
 
 	// All talk to the upgraded kube-apiserver, as they may behind a load balancer.
-	start := func(lease, name, node, version string) {
+	start := func(lease, name, node, version string) *framework.Candidate {
 		t.Helper()
 		w, err := upgraded.StartWorker(ctx, framework.WorkerOptions{
 			Namespace: metav1.NamespaceSystem, Lease: lease, Name: name,
@@ -69,6 +69,7 @@ func TestDrainAsksAPIServers(t *testing.T) {
 		})
 		must(err)
 		must(recorder.WaitFor(ctx, name+" to register", func(t framework.Timeline) bool { return t.Registered(w.Info()) != "" }))
+		return w
 	}
 	leads := func(lease, name string) {
 		t.Helper()
@@ -77,12 +78,14 @@ func TestDrainAsksAPIServers(t *testing.T) {
 			return ok && leader.Identity == name
 		}))
 	}
-	for lease, node := range map[string]string{"kube-scheduler": last.Name, "other": "worker"} {
+	for lease, node := range map[string]string{"kube-scheduler": last.Name, "kube-controller-manager": last.Name, "other": "worker"} {
 		must(cluster.AllowWorkers(ctx, metav1.NamespaceSystem, lease))
 		start(lease, "old-"+lease, node, older)
 		leads(lease, "old-"+lease)
 		start(lease, "new-"+lease, upgraded.Name, newer)
 	}
+	// Its LeaseCandidate stays behind, so the last node does not look like the last one for this lease.
+	must(start("kube-controller-manager", "crashed", upgraded.Name, older).Kill(ctx))
 	drain := func(want int, says string, args ...string) {
 		t.Helper()
 		code, said := upgraded.Leasectl(ctx, append([]string{"drain", "--yes"}, args...)...)
@@ -104,9 +107,14 @@ func TestDrainAsksAPIServers(t *testing.T) {
 	go func() { restarted <- last.APIServer.Restart(ctx, "") }()
 	drain(0, "no kube-apiserver is older than "+newer+" (2 of 2 answered)", last.Name, "--wait-for-apiservers=2m")
 	must(<-restarted)
-	leads("kube-scheduler", "new-kube-scheduler")
-	if violations := recorder.Timeline().SkewViolations("kube-system/kube-scheduler"); len(violations) > 0 {
-		t.Errorf("the leader was newer than a kube-apiserver: %v", violations)
+	if t.Failed() {
+		return
+	}
+	for _, lease := range []string{"kube-scheduler", "kube-controller-manager"} {
+		leads(lease, "new-"+lease)
+		if violations := recorder.Timeline().SkewViolations("kube-system/" + lease); len(violations) > 0 {
+			t.Errorf("the leader of %s was newer than a kube-apiserver: %v", lease, violations)
+		}
 	}
 	// The versions of another lease have nothing to do with those of the kube-apiservers.
 	drain(3, "cannot hand off kube-system/other", "worker")

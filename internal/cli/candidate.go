@@ -151,7 +151,7 @@ If the process restarts under a new candidate name, it is no longer barred. To c
 		Example: `  coordinator bar n2 -n team --for 2h --reason 'its disk is slow'`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			on, c, err := o.candidateOf(cmd.Context(), args)
+			on, c, err := o.candidateAfterPings(cmd.Context(), args)
 			if err != nil {
 				return err
 			}
@@ -182,7 +182,7 @@ func NewUnbar(streams Streams, cluster Cluster) *cobra.Command {
 		Long:  `Let a candidate lead again after 'bar'. The lease's strategy then decides who leads.` + operationCodes,
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			on, c, err := o.candidateOf(cmd.Context(), args)
+			on, c, err := o.candidateAfterPings(cmd.Context(), args)
 			if err != nil {
 				return err
 			}
@@ -218,7 +218,7 @@ candidates of equal priority. Candidates without a priority rank last.` + operat
 					return fmt.Errorf("priority %q is not a whole number from 1 to 2147483647", args[1])
 				}
 			}
-			on, c, err := o.candidateOf(cmd.Context(), args)
+			on, c, err := o.candidateAfterPings(cmd.Context(), args)
 			if err != nil {
 				return err
 			}

@@ -18,10 +18,12 @@ import (
 	"context"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/lease-coordinator/coordinator/internal/election"
 )
 
-// readMoving reads the cluster, and returns the leases that a command is to move.
+// readMoving reads the cluster, and returns the leases that a command may move.
 type readMoving func() (*objects, []*election.Explanation, error)
 
 // readAfterPings repeats read while a standby of one of its leases has yet to answer a ping: until then, nobody can predict who takes
@@ -70,6 +72,17 @@ func (o *operation) leaseAfterPings(ctx context.Context, args []string) (on *obj
 		return on, []*election.Explanation{x}, err
 	})
 	return on, x, err
+}
+
+// candidateAfterPings reads the candidate that the first argument names; see readAfterPings.
+func (o *operation) candidateAfterPings(ctx context.Context, args []string) (on *objects, c *election.Standing, err error) {
+	err = o.readAfterPings(ctx, func() (_ *objects, _ []*election.Explanation, err error) {
+		if on, c, err = o.candidateOf(ctx, args); err != nil {
+			return nil, nil, err
+		}
+		return on, []*election.Explanation{on.of(types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName})}, nil
+	})
+	return on, c, err
 }
 
 // nodeAfterPings reads the node of that name; see readAfterPings. Only the leases that it leads are waited for.

@@ -54,6 +54,8 @@ func TestOperationsWaitForAnOpenPing(t *testing.T) {
 		"handoff, missed":     {handoff, open, missed, exitRefused, "n2 does not answer pings", true},
 		"drain, answered":     {drain, open, answered, 0, "n1 -> n2", true},
 		"drain, missed":       {drain, open, missed, exitRefused, "version 1.37.0 would lead", true},
+		"bar, answered":       {"bar n1", open, answered, 0, "n1 -> n2", true},
+		"priority, answered":  {"priority n2 1", open, answered, 0, "n1 -> n2", true},
 		"pinged all the time": {drain + " --allow-skew", open, open, 0, "n1 -> n3", true},
 		"no open ping":        {drain, answered, answered, 0, "n1 -> n2", false},
 		"not the last node":   {drain + " --wait-for-apiservers=1h", answered, answered, 0, "n1 -> n2", false},

@@ -47,6 +47,7 @@ type api struct {
 	http      *http.Client
 	dynamic   dynamic.Interface
 	discovery *discovery.Discovery
+	progress  *discoveryProgress
 	namespace string
 	// borrowed says that the transport is the caller's.
 	borrowed bool
@@ -96,9 +97,10 @@ func connect(config *rest.Config, namespace string, timeout time.Duration) (*api
 	}
 	a := &api{http: client, dynamic: dynamicClient, namespace: namespace, borrowed: config.Transport != nil, timeout: timeout, patience: 4 * timeout}
 	get := discovery.Through(discoveryClient.RESTClient())
-	a.discovery = discovery.NewDiscovery(func(ctx context.Context, path string) ([]byte, error) {
+	a.progress = newDiscoveryProgress(func(ctx context.Context, path string) ([]byte, error) {
 		return persist(ctx, a, func(ctx context.Context) ([]byte, error) { return get(ctx, path) })
 	})
+	a.discovery = discovery.NewDiscovery(a.progress.get)
 	return a, nil
 }
 

@@ -47,15 +47,20 @@ func unserved(err error) bool {
 }
 
 // candidateKind returns the kind of LeaseCandidate to use: the API server's own, in its most stable and newest version, or
-// else ours. The error is errUnserved if there is none.
+// else ours. The error is errUnserved if there is none. After any other error, the next call continues where this one failed.
 func (a *api) candidateKind(ctx context.Context) (schema.GroupVersionResource, error) {
 	for _, group := range []string{coordinationv1.GroupName, v1alpha1.Group} {
 		of := schema.GroupResource{Group: group, Resource: candidateResource}
 		for version, err := range a.discovery.Versions(ctx, of) {
-			if err != nil || of.WithVersion(version) != otherForm {
+			if err != nil {
 				return of.WithVersion(version), err
+			}
+			if kind := of.WithVersion(version); kind != otherForm {
+				a.progress.reset()
+				return kind, nil
 			}
 		}
 	}
+	a.progress.reset()
 	return schema.GroupVersionResource{}, errUnserved
 }

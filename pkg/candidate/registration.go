@@ -83,6 +83,7 @@ func (r *registration) follow() {
 			// Another kind may be served instead. Until that is known, what was seen of the object stands.
 			r.log.V(1).Info("The API server no longer serves this kind of LeaseCandidate", "kind", kind.GroupVersion().String())
 			r.c.api.discovery.Forget()
+			r.c.api.progress.reset()
 		case errors.Is(err, errUnserved), errors.Is(err, errUnfit):
 			r.complain(err)
 			r.seeUnserved()
@@ -93,7 +94,7 @@ func (r *registration) follow() {
 			pause = min(recheck, 5*retry)
 		default:
 			r.complain(err)
-			pause = retry
+			pause = min(recheck, retry)
 		}
 		select {
 		case <-time.After(jitter(pause)):

@@ -1450,6 +1450,9 @@ func TestRandom(t *testing.T) {
 // In walk 63, a candidate's earlier appointment is written back over a claim that it has not seen.
 func TestAppointmentComesBackOverAnUnseenClaim(t *testing.T) { walkAtRandom(t, 1798183011649875326) }
 
+// In walk 128, a candidate claims an emptied lease with the same renewTime as the last appointment.
+func TestNewTermWithTheStampOfTheLast(t *testing.T) { walkAtRandom(t, 1798432033692625140) }
+
 func walkAtRandom(t *testing.T, seed uint64) {
 	t.Helper()
 	walks := 150

@@ -296,7 +296,9 @@ func (t *Tracker) doubt(l Lease, now time.Time) {
 // mayBeRenewal reports whether l names a holder with a new stamp. After an edit or a restore of etcd, the stamp or the token of a real
 // renewal may seem to go back.
 func (t *Tracker) mayBeRenewal(l Lease) bool {
-	stampedAnew := l.Renewed != 0 && l.Renewed != t.Held.Renewed && l.Renewed != t.doubtedStamp
+	// A later term is stamped by another clock, which may show the same time.
+	differsFromHeld := l.Renewed != t.Held.Renewed || l.TokenNumber() > t.Held.TokenNumber()
+	stampedAnew := l.Renewed != 0 && differsFromHeld && l.Renewed != t.doubtedStamp
 	return l.Holder != "" && stampedAnew
 }
 

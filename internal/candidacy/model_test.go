@@ -40,7 +40,7 @@ import (
 
 var (
 	deep     = flag.Bool("deep", false, "explore the model of candidates further, for minutes")
-	walkSeed = flag.Uint64("seed", 0, "where random walks through the model begin; 0 for anywhere")
+	walkSeed = flag.Uint64("seed", 1, "where random walks through the model begin; 0 for anywhere")
 	walkLog  = flag.Int("walk", -1, "the walk to write down")
 )
 

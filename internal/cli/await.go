@@ -56,7 +56,7 @@ func (o *operation) await(ctx context.Context, on *objects, moves []*plan.Change
 			switch _, open := object.Annotations[v1alpha1.HandoffToAnnotation]; {
 			case len(c.must) > 0 && !open && l.Holder == m.From && l.Preferred == "":
 				return false, refused("cannot hand off %s: %s", m.Lease, o.whyRefused(unlimited, on, x.Key, c))
-			case !l.Renewal() || l.Holder == m.From || l.Holder == v1alpha1.RevokedHolder:
+			case !l.Renewal() || l.Holder == m.From:
 				return false, nil
 			case c.to != "" && l.Holder != c.to:
 				return false, console.Ended{Code: exitAnother, Err: fmt.Errorf("%s leads %s, not %s", l.Holder, m.Lease, c.to)}

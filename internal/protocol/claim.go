@@ -14,7 +14,11 @@
 
 package protocol
 
-import "time"
+import (
+	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
 
 const (
 	// DefaultClaim is how long a claim without a duration or renewTime is honoured after it is first seen. It is also
@@ -40,8 +44,8 @@ func (l Lease) Claim() time.Duration {
 	return l.Duration
 }
 
-// Appointment reports whether the holder was named and has not renewed since, and Renewal whether the holder wrote
-// last. A Lease without a holder or renewTime is neither (rule 22).
+// Appointment reports whether the holder was named and has not renewed since. A Lease without a holder or renewTime is
+// neither an appointment nor a renewal (rule 22).
 //
 // Whoever names a holder or takes a lease writes equal stamps, and a renewal moves only one of them. The in-tree
 // coordinator removes acquireTime, and client-go's electors leave it as it is. So only the duration distinguishes its
@@ -50,8 +54,11 @@ func (l Lease) Appointment() bool {
 	return l.Holder != "" && l.Renewed != 0 && (l.Acquired == l.Renewed || l.InTree())
 }
 
-// Renewal: see Appointment.
-func (l Lease) Renewal() bool { return l.Holder != "" && l.Renewed != 0 && !l.Appointment() }
+// Renewal reports whether the holder wrote last. A revocation moves renewTime too, but a coordinator writes it.
+func (l Lease) Renewal() bool {
+	namesProcess := l.Holder != "" && l.Holder != v1alpha1.RevokedHolder
+	return namesProcess && l.Renewed != 0 && !l.Appointment()
+}
 
 // InTree reports whether the in-tree coordinator has named the holder.
 func (l Lease) InTree() bool { return l.Holder != "" && l.Acquired == 0 && l.Duration == InTreeTakeUp }

@@ -171,7 +171,7 @@ func (t *CoordinatorTracker) mayHaveChangedHands(l Lease, now time.Time) bool {
 	countedTransition := stampedAnew && l.Transitions > t.Held.Transitions
 	// If a restore of etcd has lost an appointment, the vacancy is filled again under the same numbers.
 	sameVacancy := t.Held.Appointment() && l.Transitions == t.Held.Transitions
-	filledAgain := sameVacancy && stampedAnew && l.Renewal()
+	filledAgain := sameVacancy && stampedAnew && (l.Renewal() || l.Holder == v1alpha1.RevokedHolder)
 	recreatedUnseen := t.Last.Exists && l.UID != t.Last.UID
 	mayHaveMissedTerms := !t.Certain() || onlyFound || recreatedUnseen
 	showsNewTerm := countedTransition || filledAgain

@@ -17,6 +17,8 @@ package protocol
 import (
 	"testing"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
 // An appointment is only restored if the holder that has replaced it cannot be at work.
@@ -57,5 +59,29 @@ func TestLeaseRecreatedFromABackup(t *testing.T) {
 		if got := tracker.Status(backup, Unseen{}, w.now).Phase; got != want {
 			t.Errorf("deletion seen: %t: phase %d, want %d", sawDeletion, got, want)
 		}
+	}
+}
+
+// The exit of a holder proves nothing about a later one, whose whole term the watch has missed.
+func TestRevocationOfAnUnseenHolder(t *testing.T) {
+	for name, sawFirstRevocation := range map[string]bool{"after a renewal": false, "after another revocation": true} {
+		t.Run(name, func(t *testing.T) {
+			w := ledBy("a", DefaultClaim)
+			revoke := func(missedTerms int32) Event {
+				l := w.lease
+				l.Holder, l.Renewed, l.Transitions = v1alpha1.RevokedHolder, w.stamp(), l.Transitions+missedTerms
+				return w.write(l)
+			}
+			if sawFirstRevocation {
+				revoke(0)
+			}
+			w.now = w.now.Add(time.Minute)
+			if event := revoke(1); event != Acquired {
+				t.Errorf("event %d, want %d", event, Acquired)
+			}
+			if w.Exit(w.now) || w.left() != DefaultClaim {
+				t.Errorf("after the exit of a, the claim lasts %s, want %s", w.left(), DefaultClaim)
+			}
+		})
 	}
 }

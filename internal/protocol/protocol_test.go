@@ -40,6 +40,7 @@ func TestAppointmentOrRenewal(t *testing.T) {
 		{"renewed", Lease{Holder: "a", Acquired: 7, Renewed: 9, Duration: 15 * second}, false, true},
 		{"appointed by the in-tree coordinator", Lease{Holder: "a", Renewed: 7, Duration: 5 * second}, true, false},
 		{"renewed by client-go after that, which keeps acquireTime as it is", Lease{Holder: "a", Renewed: 9, Duration: 15 * second}, false, true},
+		{"revoked", Lease{Holder: v1alpha1.RevokedHolder, Acquired: 7, Renewed: 9, Duration: 18 * second}, false, false},
 		{"never renewed", Lease{Holder: "a", Duration: 5 * second}, false, false},
 		{"released", Lease{Acquired: 7, Renewed: 9, Duration: second}, false, false},
 		{"offered without a holder", Lease{Renewed: 7, Duration: 5 * second}, false, false},

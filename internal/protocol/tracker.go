@@ -243,7 +243,7 @@ func (t *Tracker) hold(l Lease, event Event) {
 // statesHolderDuration reports whether the duration is one that the holder itself wrote, and meant.
 func (l Lease) statesHolderDuration() bool {
 	plausible := l.Duration > 0 && l.Duration <= MistypedClaim
-	return l.Renewal() && l.Holder != v1alpha1.RevokedHolder && plausible
+	return l.Renewal() && plausible
 }
 
 // Exit ends the claim of a holder that is proven dead, unless that may also stand for somebody else's.

@@ -245,7 +245,7 @@ func annotations(times int) (script string) {
 func waitsOnlyForTheClaim(o *Options) {
 	var expires time.Time
 	o.Instead = func(s *election.Snapshot, d election.Decision) election.Decision {
-		if l := protocol.Read(s.Lease); l.Renewal() && l.Holder != v1alpha1.RevokedHolder {
+		if l := protocol.Read(s.Lease); l.Renewal() {
 			expires = s.Lease.Spec.RenewTime.Add(l.Duration + time.Second)
 		}
 		switch {

@@ -39,7 +39,7 @@ const (
 // begins when its holder has renewed.
 func Present(l *coordinationv1.Lease) (t v1alpha1.LeaseTerm, ok bool) {
 	says := protocol.Read(l)
-	if !says.Renewal() || says.Holder == v1alpha1.RevokedHolder {
+	if !says.Renewal() {
 		return v1alpha1.LeaseTerm{}, false
 	}
 	t = v1alpha1.LeaseTerm{

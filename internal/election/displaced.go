@@ -64,17 +64,31 @@ func (o *Observations) seeDisplaced(event protocol.Event, before *protocol.Track
 	switch event {
 	case protocol.Renewed:
 		o.reinstate(o.Claim.Holder)
-	case protocol.Found:
-		if last, noted := protocol.LastChange(o.Last); noted && last.Estimated && last.Why != string(ReasonHolderExited) {
-			o.displace(displaced{name: last.From, at: now})
-		}
-	case protocol.Appointed, protocol.Acquired:
-		// A holder that is appointed again counts until it renews: it may never take up.
-		replaced := before.Held.Renewal() && (before.Held.Holder != o.Claim.Holder || event == protocol.Appointed)
-		knownToHaveStopped := before.Basis == protocol.Exited || o.Held.HandedOver
-		if replaced && !knownToHaveStopped {
-			o.displace(displaced{name: before.Held.Holder, at: now, renewed: before.Held.Renewed, yieldBy: o.yieldBy(before)})
-		}
+	case protocol.Found, protocol.Acquired:
+		o.displaceNoted(event, before, now)
+	case protocol.Appointed:
+	default:
+		return
+	}
+	// A holder that is appointed again counts until it renews: it may never take up.
+	replaced := before.Held.Holder != o.Claim.Holder || event == protocol.Appointed
+	neverLed := before.Basis == protocol.Appointed
+	knownToHaveStopped := before.Basis == protocol.Exited || o.Held.HandedOver
+	if replaced && !neverLed && !knownToHaveStopped {
+		o.displace(displaced{name: before.Held.Holder, at: now, renewed: before.Held.Renewed, yieldBy: o.yieldBy(before)})
+	}
+}
+
+// displaceNoted records the former holders that the Lease's annotations name, since the watch may not have shown their terms.
+func (o *Observations) displaceNoted(event protocol.Event, before *protocol.Tracker, now time.Time) {
+	missedTerm := event == protocol.Found || o.Transitions-before.Transitions > 1
+	last, noted := protocol.LastChange(o.Last)
+	lostByForce := noted && last.Estimated && last.Why != string(ReasonHolderExited)
+	if missedTerm && lostByForce {
+		o.displace(displaced{name: last.From, at: now})
+	}
+	if o.Claim.Holder == v1alpha1.RevokedHolder {
+		o.displace(displaced{name: o.Last.Annotations[v1alpha1.RevokedHolderAnnotation], at: now, yieldBy: o.NotBefore()})
 	}
 }
 

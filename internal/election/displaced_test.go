@@ -16,9 +16,14 @@ package election
 
 import (
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -90,6 +95,89 @@ func TestDisplacedHolderFallsSilentAgain(t *testing.T) {
 				write(&holder.Renewed, tt.answered)
 			}
 			if got := o.expectsStaleRelease(tt.released); got != tt.want {
+				t.Errorf("expectsStaleRelease() = %t, want %t", got, tt.want)
+			}
+		})
+	}
+}
+
+// A coordinator starts, and sees these versions of the Lease. May a release it later?
+func TestWhoIsDisplaced(t *testing.T) {
+	type write func(l protocol.Lease, now protocol.Stamp) protocol.Lease
+	appoint := func(holder string) write {
+		return func(l protocol.Lease, now protocol.Stamp) protocol.Lease {
+			return l.Appoint(holder, now, protocol.MinTakeUp, 0)
+		}
+	}
+	acquire := func(holder string) write {
+		return func(l protocol.Lease, now protocol.Stamp) protocol.Lease {
+			l.Holder, l.Acquired, l.Renewed, l.Transitions = holder, now, now, l.Transitions+1
+			return l
+		}
+	}
+	renew := func(holder string) write {
+		return func(l protocol.Lease, now protocol.Stamp) protocol.Lease {
+			l.Holder, l.Renewed, l.Duration = holder, now, protocol.DefaultClaim
+			return l
+		}
+	}
+	revokeA, release := renew(v1alpha1.RevokedHolder), protocol.Lease.Release
+	for name, tt := range map[string]struct {
+		writes []write
+		want   bool
+	}{
+		"stopped renewing":                 {[]write{renew("a"), renew("a"), appoint("b")}, true},
+		"took the lease and never renewed": {[]write{renew("c"), acquire("a"), appoint("b")}, true},
+		"was replaced by an edit":          {[]write{renew("a"), renew("b"), renew("b")}, true},
+		"is found revoked":                 {[]write{revokeA, appoint("b")}, true},
+		"was revoked in an unseen term":    {[]write{renew("c"), revokeA, appoint("b")}, true},
+		"never took up":                    {[]write{renew("c"), appoint("a"), appoint("b")}, false},
+		"released":                         {[]write{renew("a"), renew("a"), release, appoint("b")}, false},
+		"leads again":                      {[]write{renew("a"), revokeA, appoint("a"), renew("a")}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o, lease, now := Observations{Since: at(0)}, &coordinationv1.Lease{}, at(0)
+			for i, w := range tt.writes {
+				lease = lease.DeepCopy()
+				w(protocol.Read(lease), protocol.Stamp(now.UnixMicro())).Apply(lease)
+				lease.ResourceVersion = strconv.Itoa(i + 1)
+				// A leftover annotation must not count.
+				metav1.SetMetaDataAnnotation(&lease.ObjectMeta, v1alpha1.RevokedHolderAnnotation, "a")
+				if lease.Spec.AcquireTime == nil {
+					lease.Spec.AcquireTime = protocol.Stamp(1).MicroTime()
+				}
+				o.SeeLease(lease, now)
+				now = now.Add(20 * time.Second)
+			}
+			o.SeeCandidates(slices.Values([]Candidate{{Candidate: &strategy.Candidate{Name: "a"}}}))
+			if got := o.expectsStaleRelease(now); got != tt.want {
+				t.Errorf("expectsStaleRelease() = %t, want %t", got, tt.want)
+			}
+		})
+	}
+}
+
+// The last change names a. That is news only to a coordinator that has missed the term of a.
+func TestDisplacedInAnUnseenTerm(t *testing.T) {
+	for name, tt := range map[string]struct {
+		transitions int32
+		why         Reason
+		want        bool
+	}{
+		"its claim expired":  {2, ReasonExpired, true},
+		"it was proven dead": {2, ReasonHolderExited, false},
+		"no term was missed": {1, ReasonExpired, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var o Observations
+			vacant, held, stamp := &coordinationv1.Lease{}, &coordinationv1.Lease{}, protocol.Stamp(at(60).UnixMicro())
+			protocol.Lease{Holder: "b", Acquired: stamp, Renewed: stamp + 1, Transitions: tt.transitions}.Apply(held)
+			change := protocol.Change{From: "a", Why: string(tt.why), When: metav1.NewTime(at(60)), Estimated: true}
+			change.Notes("b", protocol.Request{}).Annotate(held)
+			o.SeeLease(vacant, at(0))
+			o.SeeLease(held, at(61))
+			o.SeeCandidates(slices.Values([]Candidate{{Candidate: &strategy.Candidate{Name: "a"}}}))
+			if got := o.expectsStaleRelease(at(120)); got != tt.want {
 				t.Errorf("expectsStaleRelease() = %t, want %t", got, tt.want)
 			}
 		})

@@ -118,6 +118,8 @@ func (w *World) observeCalm() {
 	disturbed := w.slow || w.server.away() || len(w.server.admissions) > 0
 	var inCharge *Coordinator
 	for _, c := range w.coordinators {
+		// It may have restarted between two checks.
+		c.troubledAt = max(c.troubledAt, c.well-checkPeriod)
 		if !c.sees() {
 			c.troubledAt = w.now
 		}
@@ -127,6 +129,8 @@ func (w *World) observeCalm() {
 		}
 	}
 	for _, c := range w.candidates {
+		// One pause may have ended, and another begun, between two checks.
+		w.calm.since = max(w.calm.since, c.thawed)
 		well := c.isWell()
 		// One that is only half there may answer pings and do nothing else.
 		disturbed = disturbed || well != c.healthy || !well && !c.isGone() || c.kubelet.lags()

@@ -328,6 +328,10 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a Pod that was giving up anyway is revoked, and releases unseen":        1070006958,
 		"one edit removes the token, and the next brings back an earlier holder": 1060007318,
 		"a displaced holder reconnects, answers a ping, and is then paused":      1060001511,
+		"a standby coordinator misses a whole term between two revocations":      1120002412,
+		"a candidate takes the lease, and is paused before it renews":            1120011073,
+		"a paused leader wakes, renews and is paused again between two checks":   1120026179,
+		"a coordinator restarts between two checks":                              1080030767,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)
@@ -379,5 +383,30 @@ func TestLiftedReservationIsTriedOnceMore(t *testing.T) {
 		"candidate idle plain idle emulation=1.36.0; run 5s; pod idle runtime-unreachable; run 30s; pod idle runtime-reachable; run 1h")
 	if err != nil || w.Interruptions != 2 {
 		t.Errorf("%d healthy leaders were stopped: %v\n%s", w.Interruptions, err, w.Transcript())
+	}
+}
+
+// The next coordinator knows of the paused leader only from the revocation.
+func TestStaleReleaseByAHolderThatIsFoundRevoked(t *testing.T) {
+	f := fault{
+		script: "fields dropped; candidate n1 releases; await n1; run 30s; await renewal; partition n1; candidate n2 emulation=1.36.0; " +
+			"run 2500ms; freeze n1; heal n1; coordinator restart; candidate n3 emulation=1.36.0; await n2; run 40s; thaw n1; run 30s",
+		leader: "n2", never: "n3",
+	}
+	transcript, err := f.play(func(*Options) {})
+	if err != nil || !strings.Contains(transcript, "revoke the lease of n1") || !strings.Contains(transcript, "n1 releases the lease of n2") {
+		t.Errorf("%v\n%s", err, transcript)
+	}
+}
+
+// A holder that is found revoked, and then answers a ping, was not paused. So the next ordinary exit is not disputed.
+func TestHolderThatIsFoundRevokedSlowsNoExit(t *testing.T) {
+	f := fault{
+		script: "fields dropped; candidate n1 restart=1s; await n1; run 30s; candidate n2 releases emulation=1.36.0; " +
+			"run 2500ms; coordinator restart; await n2; run 20s; stop n2; run 5s",
+		leader: "n1",
+	}
+	if transcript, err := f.play(func(*Options) {}); err != nil || strings.Contains(transcript, "restore the lease") {
+		t.Errorf("%v\n%s", err, transcript)
 	}
 }

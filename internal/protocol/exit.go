@@ -46,13 +46,20 @@ func (w *Witness) Exited(l Lease, pod *corev1.Pod) bool {
 		w.containerID = ""
 		return false
 	}
-	if w.provenBy(status.State.Terminated, l) || w.provenBy(status.LastTerminationState.Terminated, l) {
+	exited := w.provenBy(status.State.Terminated, l) || w.provenBy(status.LastTerminationState.Terminated, l)
+	if exited && !w.mayBeHolder(status.State.Running) {
 		return true
 	}
 	if status.State.Running != nil {
 		w.containerID = status.ContainerID
 	}
 	return false
+}
+
+// mayBeHolder reports whether a container, nil for none, was already running at the first renewal. If the node's clock was set back, the
+// stamps of an earlier container enclose that renewal too.
+func (w *Witness) mayBeHolder(running *corev1.ContainerStateRunning) bool {
+	return running != nil && !running.StartedAt.IsZero() && !running.StartedAt.After(w.firstRenewal.time())
 }
 
 func (w *Witness) provenBy(exit *corev1.ContainerStateTerminated, l Lease) bool {

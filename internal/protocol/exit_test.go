@@ -160,3 +160,17 @@ func TestExitsBesideALostContainer(t *testing.T) {
 		}
 	}
 }
+
+// The holder renews at 50 s, while a late watch still shows a container that ran until 60 s.
+func TestRestartWithAClockThatWasSetBack(t *testing.T) {
+	for restartedAt, want := range map[int64]bool{45: false, 50: false, 55: true, 60: true} {
+		var w Witness
+		renewal := renewalAt(50, "")
+		w.Exited(renewal, podWith(running("1", corev1.ContainerState{})))
+		restarted := running("2", exitOf("1", 10, 60, 1, "Error"))
+		restarted.State.Running.StartedAt = metav1.Unix(restartedAt, 0)
+		if got := w.Exited(renewal, podWith(restarted)); got != want {
+			t.Errorf("the next container started at %d s: proven dead %t, want %t", restartedAt, got, want)
+		}
+	}
+}

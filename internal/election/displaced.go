@@ -34,8 +34,9 @@ type displaced struct {
 	at, woke time.Time
 	// silentAgain is set while it leaves a ping unanswered that came after it woke, and before it had to give up.
 	silentAgain bool
-	// renewed is its last renewTime, by its own clock; 0 if unknown.
-	renewed protocol.Stamp
+	// renewed is its last renewTime, by its own clock, and renewalSeen when that was seen. Both are zero if unknown.
+	renewed     protocol.Stamp
+	renewalSeen time.Time
 	// yieldBy is when it had to have stopped, if it was told to yield. yielded is set if it was awake just before, so that it was not paused.
 	yieldBy time.Time
 	yielded bool
@@ -75,7 +76,9 @@ func (o *Observations) seeDisplaced(event protocol.Event, before *protocol.Track
 	neverLed := before.Basis == protocol.Appointed
 	knownToHaveStopped := before.Basis == protocol.Exited || o.Held.HandedOver
 	if replaced && !neverLed && !knownToHaveStopped {
-		o.displace(displaced{name: before.Held.Holder, at: now, renewed: before.Held.Renewed, yieldBy: o.yieldBy(before)})
+		o.displace(displaced{
+			name: before.Held.Holder, at: now, renewed: before.Held.Renewed, renewalSeen: before.Claim.Seen, yieldBy: o.yieldBy(before),
+		})
 	}
 }
 
@@ -123,14 +126,13 @@ func (o *Observations) SeeCandidates(all iter.Seq[Candidate]) {
 }
 
 func (d *displaced) see(c Candidate, wait time.Duration) {
+	answered := d.answeredNoLaterThan(c)
 	// It is pinged along with its successor, shortly before its claim ends.
-	if ahead := d.yieldBy.Sub(c.Observed.Moved); !d.yieldBy.IsZero() && 0 <= ahead && ahead <= DefaultElectionDuration {
+	if ahead := d.yieldBy.Sub(answered); !d.yieldBy.IsZero() && 0 <= ahead && ahead <= DefaultElectionDuration {
 		d.yielded = true
 	}
 	d.lingers, d.succeeded = !c.ObeysAnnotations && !d.yielded, c.Observed.succeeded
-	// A late watch may only now show an answer from while it led.
-	answeredSince := protocol.Stamp(c.Renewed.UnixMicro()) > d.renewed
-	if d.woke.IsZero() && answeredSince && c.Observed.Moved.After(latest(d.at, d.yieldBy)) {
+	if d.woke.IsZero() && answered.After(latest(d.at, d.yieldBy)) {
 		d.woke = c.Observed.Moved
 	}
 	if d.silentAgain {
@@ -139,6 +141,15 @@ func (d *displaced) see(c Candidate, wait time.Duration) {
 	}
 	asked := c.Observed.asked
 	d.silentAgain = !d.woke.IsZero() && !asked.IsZero() && asked.Before(d.givesUpBy(wait))
+}
+
+// answeredNoLaterThan dates the last answer by the coordinator's clock. The watch may have shown it late, but the holder's own stamps say
+// how long after its last renewal it came.
+func (d *displaced) answeredNoLaterThan(c Candidate) time.Time {
+	if d.renewed == 0 {
+		return c.Observed.Moved
+	}
+	return earliest(c.Observed.Moved, d.renewalSeen.Add(c.Renewed.Sub(time.UnixMicro(int64(d.renewed)))))
 }
 
 // givesUpBy returns when a holder that has woken, and stays awake, can no longer release. It stops within one wait, and tries to release

@@ -35,18 +35,22 @@ func TestExpectsStaleRelease(t *testing.T) {
 		answered, watchLag, released time.Duration
 		want                         bool
 	}{
-		"silent since its revocation":                 {-time.Second, 0, 2 * time.Minute, true},
-		"answered just after it, and was then paused": {time.Second, 0, 2 * time.Minute, true},
-		"awake at the end of its claim":               {15 * time.Second, 0, 40 * time.Second, false},
-		"has just woken":                              {time.Minute, 0, 70 * time.Second, true},
-		"woke long ago":                               {time.Minute, 0, 2 * time.Minute, false},
-		"answered while it led, which is seen late":   {-10 * time.Second, time.Minute, 2 * time.Minute, true},
+		"silent since its revocation":                  {-time.Second, 0, 2 * time.Minute, true},
+		"answered just after it, and was then paused":  {time.Second, 0, 2 * time.Minute, true},
+		"awake at the end of its claim":                {15 * time.Second, 0, 40 * time.Second, false},
+		"has just woken":                               {time.Minute, 0, 70 * time.Second, true},
+		"woke long ago":                                {time.Minute, 0, 2 * time.Minute, false},
+		"answered while it led, which is seen late":    {-10 * time.Second, time.Minute, 2 * time.Minute, true},
+		"answered early, seen at the end of its claim": {time.Second, 15 * time.Second, 2 * time.Minute, true},
+		"answered early, seen after its claim":         {time.Second, time.Minute, 2 * time.Minute, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			holder := Candidate{Candidate: &strategy.Candidate{Name: "n1", Renewed: revoked.Add(tt.answered)}}
 			holder.Observed.Moved = holder.Renewed.Add(tt.watchLag)
 			var o Observations
-			o.displace(displaced{name: holder.Name, at: revoked, renewed: protocol.Stamp(revoked.UnixMicro()), yieldBy: revoked.Add(18 * time.Second)})
+			o.displace(displaced{
+				name: holder.Name, at: revoked, renewed: protocol.Stamp(revoked.UnixMicro()), renewalSeen: revoked, yieldBy: revoked.Add(18 * time.Second),
+			})
 			o.SeeCandidates(slices.Values([]Candidate{holder}))
 			if got := o.expectsStaleRelease(revoked.Add(tt.released)); got != tt.want {
 				t.Errorf("expectsStaleRelease() = %t, want %t", got, tt.want)

@@ -26,9 +26,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// defaultRetryPeriod is how often client-go renews by default. No stamp shows that.
-const defaultRetryPeriod = 2 * time.Second
-
 // FromStamps returns what a coordinator would have observed by now if it had watched the lease (nil for none) and its
 // candidates all along, and every stamp came from its own clock. Use it to explain objects that were saved or have just
 // been read, never to act: safety must not depend on other machines' clocks.
@@ -43,7 +40,7 @@ const defaultRetryPeriod = 2 * time.Second
 // and that a holder does not obey, and since when an operator has asked for a hand-off.
 func FromStamps(lease *coordinationv1.Lease, candidates []*strategy.Candidate, now time.Time) (*Observations, []Candidate) {
 	o := &Observations{}
-	o.AssumedInterval = defaultRetryPeriod
+	o.AssumedInterval = protocol.DefaultRetryPeriod
 	if lease != nil {
 		o.seeStamps(lease, now)
 	}

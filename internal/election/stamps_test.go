@@ -159,7 +159,8 @@ func TestFromStampsDecides(t *testing.T) {
 	for _, c := range s.Candidates {
 		candidates = append(candidates, c.Candidate)
 	}
-	s.Observed.Punctual, s.Observed.Pace = "", protocol.Pace{Last: defaultRetryPeriod, Previous: defaultRetryPeriod, Earliest: defaultRetryPeriod}
+	const period = protocol.DefaultRetryPeriod
+	s.Observed.Punctual, s.Observed.Pace = "", protocol.Pace{Last: period, Previous: period, Earliest: period}
 	want := wantDecision(t, s, None, ReasonOptimal)
 	s.Observed, s.Candidates = FromStamps(s.Lease, candidates, s.Now)
 	if got := Decide(s); !reflect.DeepEqual(got, want) {

@@ -25,6 +25,9 @@ const (
 	// how long somebody who has just begun to watch must expect a claim to be running that the Lease does not show.
 	DefaultClaim = 15 * time.Second
 
+	// DefaultRetryPeriod is how often client-go renews by default.
+	DefaultRetryPeriod = 2 * time.Second
+
 	// MistypedClaim is longer than any claim is meant to be. A longer one is a mistake and can be shortened. Whatever
 	// else a holder wrote is what it relies on, whoever shortens it (rule 18).
 	MistypedClaim = time.Hour

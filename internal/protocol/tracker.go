@@ -126,21 +126,6 @@ func (t *Tracker) Classify(l Lease, now time.Time) Event {
 	return Unexplained
 }
 
-// releasedByHolder reports whether l is a release, in one write, that no former holder can have written.
-func (t *Tracker) releasedByHolder(l Lease, now time.Time) bool {
-	inOneWrite := l.Releases(t.Held) && l.Releases(t.Last) && t.Last.Holder == t.Held.Holder
-	return inOneWrite && (l.keepsTerm(t.Held) || !t.Contested(t.writtenNoSoonerThan(now)))
-}
-
-// writtenNoSoonerThan returns when a change that is seen now may have been written. If renewals have stopped showing, the watch may be
-// late, and the change as old as the last of them.
-func (t *Tracker) writtenNoSoonerThan(now time.Time) time.Time {
-	if t.RenewalOverdue(now) {
-		return t.Claim.Seen
-	}
-	return now
-}
-
 // beginsTerm reports whether l has the marks that one of the known electors leaves when it takes a lease.
 func (t *Tracker) beginsTerm(l Lease) bool {
 	held := t.Held
@@ -186,11 +171,11 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	case Found:
 		// Its duration may just have been shortened, and its holder may just have taken over.
 		t.extend(now, max(l.Claim(), cmp.Or(t.MinClaim, DefaultClaim)))
-		t.contest(now.Add(cmp.Or(t.MinClaim, DefaultClaim)))
+		t.contest(now.Add(max(l.restOfFirstClaim(), cmp.Or(t.MinClaim, DefaultClaim))))
 	case Renewed, Acquired:
 		if t.RenewalOverdue(now) && t.Contested(t.Claim.Seen) {
 			// The watch may be catching up, and show a release from the time of the contest next.
-			t.contest(now.Add(cmp.Or(t.pace().interval(), t.paceWith(l).interval())))
+			t.contest(now.Add(t.catchUpTime(l)))
 		}
 		foundHolderRenews := event == Renewed && t.Basis == Found
 		if foundHolderRenews && t.TrustStamps && l.uncontested(t.Wait()) {
@@ -300,37 +285,6 @@ func (t *Tracker) mayBeRenewal(l Lease) bool {
 	differsFromHeld := l.Renewed != t.Held.Renewed || l.TokenNumber() > t.Held.TokenNumber()
 	stampedAnew := l.Renewed != 0 && differsFromHeld && l.Renewed != t.doubtedStamp
 	return l.Holder != "" && stampedAnew
-}
-
-// Contested reports whether a release may be a former holder's. client-go decides to release by what it saw last, and then
-// empties the current Lease: for one lease duration after it was replaced, it may wipe out its successor.
-func (t *Tracker) Contested(now time.Time) bool { return now.Before(t.ContestedUntil) }
-
-// formerLeaseDuration returns that of a holder that is being replaced. The claim of a revocation has its overrun added.
-func (t *Tracker) formerLeaseDuration() time.Duration {
-	if t.Held.Holder == v1alpha1.RevokedHolder && t.HolderDuration > 0 {
-		return t.HolderDuration
-	}
-	return max(t.Claim.Duration, t.HolderDuration)
-}
-
-// beginsWithLongerDuration reports whether l is a holder's first claim, and states a longer lease duration than its predecessor's.
-func (t *Tracker) beginsWithLongerDuration(event Event, l Lease) bool {
-	first := event == Acquired || event == Renewed && t.Basis != Renewed
-	longer := t.HolderDuration > 0 && l.Duration > t.HolderDuration
-	return first && longer && l.statesHolderDuration()
-}
-
-func (t *Tracker) contest(until time.Time) {
-	if until.After(t.ContestedUntil) {
-		t.ContestedUntil = until
-	}
-}
-
-// uncontested reports whether a plain elector's own stamps show that it had no predecessor within that time.
-func (l Lease) uncontested(within time.Duration) bool {
-	plain := l.Token == "" && l.Acquired != 0
-	return plain && (l.Transitions == 0 || int64(l.Renewed-l.Acquired) > within.Microseconds())
 }
 
 // correctMistyped lets anybody shorten a claim that is longer than any holder means it to be.

@@ -305,3 +305,47 @@ func TestAcquisitionAfterARestore(t *testing.T) {
 		t.Errorf("its claim lasts for %s", w.left())
 	}
 }
+
+// releaseAsClientGo releases the lease without naming the term.
+func (w *watched) releaseAsClientGo() Event {
+	l := w.lease.Release(w.stamp())
+	l.Acquired = l.Renewed
+	return w.write(l)
+}
+
+// The watch stalls before it has shown how often b renews. After the contest, it shows all that happened during it.
+func TestWatchCatchesUpBeforeThePaceIsKnown(t *testing.T) {
+	for releasedAfter, want := range map[time.Duration]Event{0: Unexplained, 3 * time.Second: Released} {
+		w := ledBy("a", DefaultClaim)
+		w.write(w.lease.Appoint("b", w.stamp(), MinTakeUp, 0))
+		w.renew(DefaultClaim)
+		w.now = w.now.Add(DefaultClaim + time.Second)
+		for range 3 {
+			l := w.lease
+			l.Renewed += Stamp((2 * time.Second).Microseconds())
+			w.write(l)
+		}
+		w.now = w.now.Add(releasedAfter)
+		if got := w.releaseAsClientGo(); got != want {
+			t.Errorf("a release %s after the watch has caught up: event %d, want %d", releasedAfter, got, want)
+		}
+	}
+}
+
+// A holder that is found may have taken over less than one of its lease durations ago.
+func TestContestOfAFoundHolder(t *testing.T) {
+	for name, test := range map[string]struct{ duration, led, want time.Duration }{
+		"the default duration":               {DefaultClaim, time.Second, DefaultClaim},
+		"a long one, and a new term":         {time.Minute, 10 * time.Second, 50 * time.Second},
+		"a long one, and an old term":        {time.Minute, time.Hour, DefaultClaim},
+		"appointed by a clock that is ahead": {time.Minute, -time.Hour, time.Minute},
+		"a mistyped duration":                {2 * MistypedClaim, time.Second, DefaultClaim},
+	} {
+		w := watched{now: time.Unix(1e9, 0)}
+		acquired := w.stamp() - Stamp(test.led.Microseconds())
+		w.Record(Found, Lease{Exists: true, Holder: "b", Acquired: acquired, Renewed: w.stamp(), Duration: test.duration}, w.now)
+		if got := w.ContestedUntil.Sub(w.now); got != test.want {
+			t.Errorf("%s: releases are contested for %s, want %s", name, got, test.want)
+		}
+	}
+}

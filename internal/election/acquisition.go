@@ -108,18 +108,34 @@ func (a adopted) judge(d Decision, r *record) {
 }
 
 // judgeLapse enters that a revocation was in vain if its reservation has lapsed without an acquisition to judge: the lease has stayed vacant,
-// or has gone to a holder that matches no Pod or never renews. The write may replace the reservation that shows it.
+// or has gone to a holder that matches no Pod, never renews or has left again. The write may replace the reservation that shows it.
 func (a adopted) judgeLapse(r *record) {
 	electors, missed, won := &a.Observed.electors, r.RevokedFor, a.acquisition()
 	holder, reservation := protocol.HeldBy(a.Lease), protocol.ReservationOf(a.Lease)
 	wentToAnother := holder != "" && won.lapsed && !reservation.Admits(holder)
 	leftVacant := !electors.cleared.IsZero() && a.Now.After(electors.cleared.Add(reservation.Window))
 	hadTurn := missed.Pod != "" && slices.Contains(won.reserved, missed.Pod)
-	if hadTurn && (wentToAnother || leftVacant) {
+	// If that term was the Pod's own, its next container begins without the absence.
+	turnIsOver := a.vacantAfterUnnotedTerm() && a.reservedOnlyFor(missed.Pod, won)
+	if hadTurn && (wentToAnother || leftVacant || turnIsOver) {
 		missed.At = second(a.Now)
 		others := slices.DeleteFunc(slices.Clone(r.Absences), func(other absence) bool { return other.Pod == missed.Pod })
 		r.Absences, r.RevokedFor = append(others, missed), absence{}
 	}
+}
+
+// vacantAfterUnnotedTerm reports whether a term has begun and ended since a coordinator last noted an acquisition.
+func (a adopted) vacantAfterUnnotedTerm() bool {
+	noted, _ := protocol.LastChange(a.Lease)
+	return a.lease.Holder == "" && noted.Term != 0 && noted.Term <= int64(a.lease.Transitions)
+}
+
+// reservedOnlyFor reports whether the reservation names no host but the Pod's.
+func (a adopted) reservedOnlyFor(pod string, won acquisition) bool {
+	c := a.member(pod)
+	return c != nil && !slices.ContainsFunc(won.reserved, func(host string) bool {
+		return !slices.Contains(c.Pod.Hosts, host) && !strings.HasPrefix(host, protocol.ExcludedHost)
+	})
 }
 
 // heldLast reports whether the last term was that of the Pod's present container.

@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -50,6 +51,26 @@ func TestLetExpire(t *testing.T) {
 		}
 		if got := a.letExpire(pod); got != test.want {
 			t.Errorf("%s: got %t, want %t", test.name, got, test.want)
+		}
+	}
+}
+
+// A standby's watch next shows a vacant Lease with another record. It must not write back the one that it knew, unless that is newer.
+func TestRecordOfAVacantLease(t *testing.T) {
+	for name, test := range map[string]struct {
+		transitions int32
+		absences    int
+	}{
+		"terms were missed":   {7, 1},
+		"a backup is applied": {3, 0},
+	} {
+		var o Observations
+		held, vacant := leaseOf("a", at(0), at(1), 15), leaseOf("", at(60), at(61), 1)
+		held.Spec.LeaseTransitions, vacant.Spec.LeaseTransitions = new(int32(5)), &test.transitions
+		vacant.Annotations = map[string]string{v1alpha1.RecordAnnotation: record{Absences: []absence{{Pod: "idle", At: at(30)}}}.text()}
+		o.SeeLease(held, at(1))
+		if o.SeeLease(vacant, at(61)); len(o.Absences) != test.absences {
+			t.Errorf("%s: absences %v, want %d", name, o.Absences, test.absences)
 		}
 	}
 }

@@ -61,6 +61,8 @@ type Observations struct {
 	pingingSince time.Time
 	electors     electors
 
+	// recordText is the annotation from which the record was read.
+	recordText string
 	record
 }
 
@@ -124,8 +126,11 @@ func (o *Observations) follow(event protocol.Event, before *protocol.Tracker, le
 		// This elector knows nothing of the end of a term.
 		o.preferred, o.ignoredUntil = "", now.Add(ignoredHoldOff)
 	}
+	// An unexplained Lease may be a backup, unless it counts more terms.
+	if o.Held == l || l.Transitions > o.Held.Transitions {
+		o.seeRecord(&l, now)
+	}
 	if o.Held == l {
-		o.seeRecord(o.held, &l, now)
 		o.held = lease
 	}
 	o.seeDisplaced(event, before, now)

@@ -148,12 +148,12 @@ func (r *record) fail(o origin, why cause, now time.Time) {
 }
 
 // seeRecord records what the Lease says about earlier terms.
-func (o *Observations) seeRecord(previous *coordinationv1.Lease, l *protocol.Lease, now time.Time) {
-	switch known := o.Absences; {
-	case previous == nil:
-		o.record = recordOf(o.Last, now)
-	case previous.Annotations[v1alpha1.RecordAnnotation] != o.Last.Annotations[v1alpha1.RecordAnnotation]:
-		o.record = recordOf(o.Last, now)
+func (o *Observations) seeRecord(l *protocol.Lease, now time.Time) {
+	switch known, text := o.Absences, o.Last.Annotations[v1alpha1.RecordAnnotation]; {
+	case o.held == nil:
+		o.record, o.recordText = recordOf(o.Last, now), text
+	case text != o.recordText:
+		o.record, o.recordText = recordOf(o.Last, now), text
 		o.seeAbsences(known, now)
 	}
 	// Taking up ends a streak of not doing so.

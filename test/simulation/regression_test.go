@@ -332,6 +332,7 @@ func TestRegressionsWithoutAScript(t *testing.T) {
 		"a candidate takes the lease, and is paused before it renews":            1120011073,
 		"a paused leader wakes, renews and is paused again between two checks":   1120026179,
 		"a coordinator restarts between two checks":                              1080030767,
+		"a reservation lapses, and the Pod that acquires the lease goes at once": 1130013534,
 	} {
 		if err := RandomRun(seed, false).Violation; err != nil {
 			t.Errorf("%s (seed %d): %v", name, seed, err)
@@ -408,5 +409,23 @@ func TestHolderThatIsFoundRevokedSlowsNoExit(t *testing.T) {
 	}
 	if transcript, err := f.play(func(*Options) {}); err != nil || strings.Contains(transcript, "restore the lease") {
 		t.Errorf("%v\n%s", err, transcript)
+	}
+}
+
+// While the coordinator is down, the reservation lapses, and another Pod leads and goes. The Lease still shows that there was a term.
+func TestReservationLapsesInAnUnseenTerm(t *testing.T) {
+	const script = "watch-pods; settings adopted; candidate n1 plain releases restart=1s; run 30s; candidate old plain emulation=1.36.0 %s; " +
+		"run 3s; coordinator kill; run 40s; %s; run 5s; coordinator start; run 5s; candidate n2 plain restart=1s; run 10s; %s run 10m"
+	for name, test := range map[string]struct {
+		script, leader string
+		interruptions  int
+	}{
+		"it never competes":                     {fmt.Sprintf(script, "idle", "pod n1 terminated", ""), "n2", 1},
+		"the term was its own, and it restarts": {fmt.Sprintf(script, "releases", "pod n1 terminated; run 1s; stop old", "start old;"), "old", 2},
+	} {
+		w, err := playScript(test.script)
+		if err != nil || w.Interruptions != test.interruptions || w.Leader() != test.leader {
+			t.Errorf("%s: %d healthy leaders were stopped, and %q leads: %v\n%s", name, w.Interruptions, w.Leader(), err, w.Transcript())
+		}
 	}
 }

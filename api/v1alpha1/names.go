@@ -119,6 +119,10 @@ const (
 	// writes it, and leaves it out while all Pods are equal.
 	SuccessorsAnnotation = Group + "/successors"
 
+	// MatchedPodAnnotation is "<identity> <name of the Pod>": the Pod that the coordinator has matched to a holder whose identity does
+	// not begin with that name and an underscore. Fencing policies read it. It only counts while it begins with the holderIdentity.
+	MatchedPodAnnotation = Group + "/matched-pod"
+
 	// SteeredLabel with the value "true" selects the Lease for the admission policy. The coordinator writes it.
 	SteeredLabel = Group + "/steered"
 )
@@ -194,7 +198,7 @@ func LeaseAnnotations() []string {
 		HandoffToAnnotation, HandoffFromAnnotation, HandoffUntilAnnotation, HandoffHoldUntilAnnotation, HandoffByAnnotation,
 		HandoffReasonAnnotation, HandoffAllowSkewAnnotation, AdoptAnnotation, SelectorAnnotation, SuccessorsAnnotation,
 		SelectorNamespaceAnnotation, SelectorContainerAnnotation, ReservationAnnotation,
-		AdoptContainerAnnotation, AdoptNamespaceAnnotation, IgnoreCordonsAnnotation,
+		AdoptContainerAnnotation, AdoptNamespaceAnnotation, IgnoreCordonsAnnotation, MatchedPodAnnotation,
 	}
 }
 

@@ -72,8 +72,8 @@ func NewAdopt(streams Streams, cluster Cluster) *cobra.Command {
 replaces a crashed leader within seconds. adopt creates a LeasePolicy object. If that is not possible, it annotates the
 Lease. The coordinator must be installed with the manifests in config/pods, or with the Helm value pods.enabled.
 
-With --all, adopt handles every Lease that uses plain leader election. It leaves healthy leaders in place. The exception
-is the control plane, where an older version replaces a newer leader.` + operationCodes,
+With --all, adopt handles every evident election among known Pods, and says why it skips other Leases. It leaves healthy
+leaders in place, except in the control plane, where a leader yields to an older version or a cordon.` + operationCodes,
 		Example: `  coordinator adopt --all -A
   coordinator adopt --all -A --dry-run -o yaml >lease-policies.yaml
   coordinator adopt kube-system/kube-scheduler
@@ -187,7 +187,7 @@ func (a *adopter) planOne(ctx context.Context, args []string) ([]*adoption, erro
 	if err := a.prepare(ctx, on); err != nil {
 		return nil, err
 	}
-	w, err := a.finder.find(ctx, x.Key, x.Identity, a.pods)
+	w, err := a.finder.find(ctx, x.Lease, x.Identity, a.pods)
 	if err != nil {
 		return nil, err
 	}
@@ -234,6 +234,10 @@ func (a *adopter) plan(x *election.Explanation, w workload, byDefault coordinati
 	policy.Spec.Leases = []string{x.Key.Name}
 	policy.Spec.Pods = &v1alpha1.LeasePolicyPods{Namespace: w.pods.Namespace, Selector: *selector, Container: w.pods.Container}
 	policy.Spec.Strategy = shortName(cmp.Or(protocol.StrategyName(a.strategy), byDefault))
+	// A lease that is adopted already keeps its meaning.
+	if firstAdoption := x.Adoption == nil; firstAdoption && !w.controlPlane && policy.Spec.IgnoreCordons == nil {
+		policy.Spec.IgnoreCordons = new(true)
+	}
 	return &adoption{before: x, workload: w, policy: policy, replaces: replaces}, nil
 }
 
@@ -310,13 +314,37 @@ func (a *adopter) preview(p *adoption) error {
 	if caveat := p.failoverCaveat(); caveat != "" {
 		a.say("%s.", caveat)
 	}
-	if x.Strategy != v1alpha1.Rollout {
-		a.say("A plain elector exits when it must yield to a better Pod, and its container restarts.")
+	for _, doubt := range p.workload.doubts {
+		a.say("%s.", doubt)
 	}
+	a.say("What can end a healthy leader: %s.", p.interruptions())
+	a.say("%s", costOfInterruption)
 	if a.strategy == "" && x.Strategy == v1alpha1.OldestEmulationVersion && p.workload.rollsOut {
 		a.say("For a Deployment, --strategy Rollout is recommended: it never interrupts a healthy leader.")
 	}
 	return printed(err)
+}
+
+const costOfInterruption = "A leader that is ended usually exits, and its container restarts."
+
+// interruptions lists what makes the coordinator end the term of a healthy leader.
+func (p *adoption) interruptions() string {
+	x, causes := p.after, []string{"your handoff or drain"}
+	preempts := !x.Resolved.NeverPreempt.Value
+	if preempts {
+		causes[0] = "your handoff, drain, bar or priority"
+	}
+	if !x.Resolved.IgnoreCordons.Value {
+		causes = append(causes, "a cordon of its node")
+	}
+	switch {
+	case !preempts, x.Strategy == v1alpha1.Rollout, x.Strategy == v1alpha1.Sticky:
+	case x.Strategy == v1alpha1.OldestEmulationVersion:
+		causes = append(causes, "a Pod with an older version")
+	default:
+		causes = append(causes, "a Pod that the strategy ranks higher")
+	}
+	return strings.Join(causes, "; ")
 }
 
 // provesDeath reports whether the exit of the holder's containers will end its term. A term that has just begun is no obstacle.

@@ -23,6 +23,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -106,7 +107,7 @@ func (a *adopter) planPlain(ctx context.Context, x *election.Explanation) (*adop
 	case x.Holder() == "":
 		return nil, refused("it has no leader now, so its Pods are not known")
 	}
-	w, err := a.finder.find(ctx, x.Key, x.Identity, protocol.PodSelection{})
+	w, err := a.finder.find(ctx, x.Lease, x.Identity, protocol.PodSelection{})
 	switch {
 	case err != nil:
 		return nil, err
@@ -168,6 +169,7 @@ func (a *adopter) printPlanned(planned []*adoption, retryPeriods map[types.Names
 	}
 	err := printTable(a.streams.Out, rows)
 	a.say("The last two columns estimate how long a lease has no leader after a crash.")
+	a.sayInterruptions(planned)
 	for _, p := range planned {
 		if caveat := p.failoverCaveat(); caveat != "" {
 			a.say("%s: %s.", p.before.Key, caveat)
@@ -177,6 +179,21 @@ func (a *adopter) printPlanned(planned []*adoption, retryPeriods map[types.Names
 		}
 	}
 	return err
+}
+
+// sayInterruptions says what can end a healthy leader: first the shortest answer, and then the exceptions by name.
+func (a *adopter) sayInterruptions(planned []*adoption) {
+	leases := map[string][]string{}
+	for _, p := range planned {
+		leases[p.interruptions()] = append(leases[p.interruptions()], p.before.Key.String())
+	}
+	for i, causes := range slices.SortedFunc(maps.Keys(leases), func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }) {
+		if i == 0 {
+			a.say("What can end a healthy leader: %s.", causes)
+		} else {
+			a.say("For %s: %s.", strings.Join(leases[causes], ", "), causes)
+		}
+	}
 }
 
 // crashCosts estimates for how long nobody leads after the leader's crash. retryPeriod is 0 if it is not known.

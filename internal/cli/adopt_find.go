@@ -23,6 +23,7 @@ import (
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -31,11 +32,9 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
-	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -46,6 +45,8 @@ type workload struct {
 	pods protocol.PodSelection
 	// rollsOut is set for a Deployment or the like, and controlPlane for a component that the version rule is about.
 	rollsOut, controlPlane bool
+	// doubts are the reasons for which the lease would not have been adopted without the user's selector.
+	doubts []string
 }
 
 // podFinder finds the workloads of plain electors. It reads each namespace's Pods once, into the objects.
@@ -81,8 +82,12 @@ func (f *podFinder) pods(ctx context.Context, namespace string) ([]*corev1.Pod, 
 	return f.on.Pods(namespace), f.listed[namespace]
 }
 
+// selectorRisk completes every advice to pass --selector.
+const selectorRisk = "pass --selector, but only if those Pods compete for the Lease and one of them holds it: the coordinator takes the exit of " +
+	"that Pod for the holder's death, so a wrong selector can cause two leaders, and a drain or hand-off stops the holder"
+
 // find completes what the user has said about the Pods of a lease.
-func (f *podFinder) find(ctx context.Context, lease types.NamespacedName, identity string, given protocol.PodSelection) (w workload, err error) {
+func (f *podFinder) find(ctx context.Context, lease *coordinationv1.Lease, identity string, given protocol.PodSelection) (w workload, err error) {
 	holder, err := f.holder(ctx, lease, identity, given)
 	switch {
 	case err != nil:
@@ -90,7 +95,9 @@ func (f *podFinder) find(ctx context.Context, lease types.NamespacedName, identi
 	case given.Selector != "":
 		w.pods = given
 	case holder == nil:
-		return w, refused("holder %q cannot be matched to one Pod; %s. For Pods on the host network, pass --selector", identity, identities)
+		return w, f.unmatched(identity)
+	case protocol.NoElection(lease, holder) != "":
+		return w, refused("it does not look like an election: %s", protocol.NoElection(lease, holder))
 	default:
 		if w, err = f.workloadOf(ctx, holder); err != nil {
 			return w, err
@@ -101,8 +108,8 @@ func (f *podFinder) find(ctx context.Context, lease types.NamespacedName, identi
 		if given.Container != "" && !slices.ContainsFunc(slices.Concat(holder.Spec.Containers, holder.Spec.InitContainers), isNamed) {
 			return w, refused("Pod %s has no container %q", holder.Name, given.Container)
 		}
-		owner := cmp.Or(metav1.GetControllerOf(holder), &metav1.OwnerReference{})
-		w.pods.Namespace, w.pods.Container, w.rollsOut = holder.Namespace, given.Container, owner.Kind == "ReplicaSet" || owner.Kind == "Deployment"
+		w.pods.Container = given.Container
+		w.complete(lease, identity, holder)
 	}
 	if w.pods.Namespace == lease.Namespace {
 		w.pods.Namespace = ""
@@ -110,10 +117,38 @@ func (f *podFinder) find(ctx context.Context, lease types.NamespacedName, identi
 	return w, nil
 }
 
+// complete adds what the holder's Pod shows.
+func (w *workload) complete(lease *coordinationv1.Lease, identity string, holder *corev1.Pod) {
+	owner := cmp.Or(metav1.GetControllerOf(holder), &metav1.OwnerReference{})
+	w.pods.Namespace, w.rollsOut = holder.Namespace, owner.Kind == "ReplicaSet" || owner.Kind == "Deployment"
+	w.controlPlane = protocol.ControlPlaneComponent(holder) != ""
+	if why := protocol.NoElection(lease, holder); why != "" {
+		w.doubts = append(w.doubts, "The Lease does not look like an election: "+why)
+	}
+	if evident, _ := protocol.EvidentHolders(lease, identity, []*corev1.Pod{holder}); len(evident) > 0 {
+		return
+	}
+	w.doubts = append(w.doubts, fmt.Sprintf("Holder %q does not name Pod %s itself. If it runs elsewhere, an exit of that Pod can cause two leaders", identity, holder.Name))
+	if len(holder.Spec.Containers) == 1 {
+		// It tells doctor that the user has chosen these Pods, and that they are no guess.
+		w.pods.Container = cmp.Or(w.pods.Container, holder.Spec.Containers[0].Name)
+	}
+}
+
+// unmatched says why no Pod is evidently the holder.
+func (f *podFinder) unmatched(identity string) error {
+	for _, pod := range f.on.Pods(metav1.NamespaceAll) {
+		if protocol.Fit(identity, protocol.NodeHosts(pod.Spec.NodeName)...) > 0 {
+			return refused("holder %q names only node %s, so it could be any process there. To adopt it anyway, %s", identity, pod.Spec.NodeName, selectorRisk)
+		}
+	}
+	return refused("holder %q cannot be matched to one Pod; %s", identity, identities)
+}
+
 // holder returns the Pod of an identity; nil if there is none, or several in one namespace.
 //
 // Users of other namespaces choose the names of their Pods freely. So one of those counts only if no other namespace has a Pod that fits.
-func (f *podFinder) holder(ctx context.Context, lease types.NamespacedName, identity string, given protocol.PodSelection) (*corev1.Pod, error) {
+func (f *podFinder) holder(ctx context.Context, lease *coordinationv1.Lease, identity string, given protocol.PodSelection) (*corev1.Pod, error) {
 	pods, err := f.pods(ctx, cmp.Or(given.Namespace, lease.Namespace))
 	if err != nil {
 		return nil, failed(err)
@@ -138,17 +173,19 @@ func (f *podFinder) holder(ctx context.Context, lease types.NamespacedName, iden
 			}
 		}
 	}
-	if len(found) != 1 {
+	// The Pods of other namespaces may show that the identity is the name of a node.
+	evident, _ := protocol.EvidentHolders(lease, identity, f.on.Pods(metav1.NamespaceAll))
+	if len(found) != 1 || given.Selector == "" && len(evident) == 0 {
 		return nil, nil
 	}
 	return found[0], nil
 }
 
 // fitting returns the Pods of one namespace that fit the identity best, among those of the selector if there is one.
-func fitting(pods []*corev1.Pod, lease types.NamespacedName, identity string, given protocol.PodSelection) ([]*corev1.Pod, int) {
+func fitting(pods []*corev1.Pod, lease *coordinationv1.Lease, identity string, given protocol.PodSelection) ([]*corev1.Pod, int) {
 	selector, err := protocol.ParseSelector(given.Selector)
 	if err != nil {
-		return snapshot.GuessHolder(pods, lease, identity)
+		return protocol.EvidentHolders(lease, identity, pods)
 	}
 	selected := slices.DeleteFunc(slices.Clone(pods), func(pod *corev1.Pod) bool { return !selector.Matches(labels.Set(pod.Labels)) })
 	return protocol.BestFits(identity, selected, protocol.HostsOf)
@@ -171,7 +208,7 @@ func (f *podFinder) workloadOf(ctx context.Context, pod *corev1.Pod) (w workload
 		if w.name != "" && (apierrors.IsForbidden(err) || apierrors.IsNotFound(err)) {
 			break
 		} else if err != nil {
-			return w, failed(fmt.Errorf("reading the owner of Pod %s, which --selector avoids: %w", pod.Name, err))
+			return w, failed(fmt.Errorf("reading the owner of Pod %s: %w", pod.Name, err))
 		}
 		if selector := selectorOfAllRevisions(object); !selector.Empty() && selector.Matches(labels.Set(pod.Labels)) {
 			w = workload{name: strings.ToLower(owner.Kind) + "/" + owner.Name, pods: protocol.PodSelection{Selector: selector.String()}}
@@ -181,7 +218,7 @@ func (f *podFinder) workloadOf(ctx context.Context, pod *corev1.Pod) (w workload
 		}
 	}
 	if w.name == "" {
-		return w, refused("no owner of Pod %s has a selector of its Pods; pass --selector", pod.Name)
+		return w, refused("no owner of Pod %s has a selector of its Pods, so an operator may decide who holds the Lease. To adopt it anyway, %s", pod.Name, selectorRisk)
 	}
 	return w, nil
 }
@@ -189,16 +226,15 @@ func (f *podFinder) workloadOf(ctx context.Context, pod *corev1.Pod) (w workload
 // staticWorkload selects the replicas of a Pod without an owner by the label that names its program.
 func staticWorkload(pod *corev1.Pod) (workload, error) {
 	keys := []string{"component"}
-	if protocol.IsStatic(pod) {
+	if protocol.IsStatic(pod) || protocol.ControlPlaneComponent(pod) != "" {
 		keys = append(keys, "app.kubernetes.io/name", "k8s-app", "app")
 	}
 	for _, key := range keys {
 		if program := pod.Labels[key]; program != "" {
-			controlPlane := slices.Contains([]string{"kube-scheduler", "kube-controller-manager", "cloud-controller-manager"}, program)
-			return workload{name: "static Pods", pods: protocol.PodSelection{Selector: key + "=" + program}, controlPlane: controlPlane}, nil
+			return workload{name: "static Pods", pods: protocol.PodSelection{Selector: key + "=" + program}}, nil
 		}
 	}
-	return workload{}, refused("Pod %s belongs to no Deployment or other workload; pass --selector", pod.Name)
+	return workload{}, refused("Pod %s belongs to no Deployment or other workload. To adopt its Lease anyway, %s", pod.Name, selectorRisk)
 }
 
 // selectorOfAllRevisions returns a workload's spec.selector without the labels of one revision. It is empty if there is none.

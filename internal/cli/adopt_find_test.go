@@ -62,7 +62,8 @@ func TestWorkloadOf(t *testing.T) {
 		},
 		{"a top owner that is gone", []owner{ofRevision("rollouts-pod-template-hash"), {kind: "argoproj.io/v1alpha1 Rollout"}}, "replicaset/web app=web"},
 		{"a cycle", []owner{{"apps/v1 StatefulSet", ofApp}, {kind: "apps/v1 StatefulSet"}}, "statefulset/web app=web"},
-		{"no selector at all", []owner{{"example.com/v1 Database", "selector: all"}}, "no owner of Pod web-0 has a selector of its Pods; pass --selector"},
+		{"no selector at all", []owner{{"example.com/v1 Database", "selector: all"}},
+			"no owner of Pod web-0 has a selector of its Pods, so an operator may decide who holds the Lease. To adopt it anyway, " + selectorRisk},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			var objects []runtime.Object

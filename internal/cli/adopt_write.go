@@ -35,6 +35,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/dynamic"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -213,6 +214,9 @@ func (a *adopter) annotate(ctx context.Context, p *adoption) error {
 	notes[v1alpha1.SelectorAnnotation] = ""
 	if a.strategy != "" {
 		notes[v1alpha1.StrategyOverrideAnnotation] = string(protocol.StrategyName(a.strategy))
+	}
+	if ptr.Deref(p.policy.Spec.IgnoreCordons, false) {
+		notes[v1alpha1.IgnoreCordonsAnnotation] = "true"
 	}
 	edit := annotating(p.before.Key, notes)
 	if err := a.write(ctx, a.on.config, []snapshot.Edit{edit}, a.serverDryRun()...); err != nil || a.dryRun != "none" || !a.wait {

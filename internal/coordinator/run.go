@@ -232,6 +232,7 @@ func (c *coordinator) watchPods(o *config.Configuration, config *rest.Config) er
 		return fmt.Errorf("creating the client for Pods: %w", err)
 	}
 	c.pods = pods.Watcher{Core: core.RESTClient(), Namespaces: o.Namespaces, Settings: c.Settings, Update: c.reconciler.Update}
+	c.pods.Await()
 	return c.manager.Add(&c.pods)
 }
 

@@ -83,6 +83,8 @@ func (a adopted) absent(v *Verdict) string {
 		return "is on a node that is not ready"
 	case wasAbsent && !absence.precedes(latest(a.drainedSince(holder), a.Observed.requestedSince)):
 		return "did not compete for the lease at " + protocol.Timestamp(absence.At) + ", and has not restarted since"
+	case holder != nil && v.Pod.OneOff && !holder.Pod.OneOff && a.request.To != v.Name:
+		return "is a one-off Pod, and not a replica of " + holder.Name
 	case holder != nil && v.Pod.Program != holder.Pod.Program && a.request.To != v.Name:
 		return "runs another program than " + holder.Name
 	}

@@ -19,6 +19,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -48,13 +49,21 @@ const (
 	usualOverrun = 2500 * time.Millisecond
 )
 
-// candidates lets the kubelet's report stand in for the answer to a ping.
+// candidates lets the kubelet's report stand in for the answer to a ping, and hides a cordon from a holder that must not be disrupted.
 func (a adopted) candidates() []Candidate {
 	pods := slices.Clone(a.Candidates)
 	for i := range pods {
 		pods[i].Observed.aliveSince, pods[i].Observed.Moved = runsSince(&pods[i]), a.Now
 	}
+	if i := slices.IndexFunc(pods, a.isSpared); i >= 0 {
+		pods[i].Cordoned = time.Time{}
+	}
 	return pods
+}
+
+// isSpared reports whether the Pod holds the lease on a cordoned node, and is marked against disruption.
+func (a adopted) isSpared(c Candidate) bool {
+	return !c.Cordoned.IsZero() && c.Pod.DisruptionMark != "" && c.Name == a.nameOf(a.lease.Holder)
 }
 
 func (a adopted) nameOf(identity string) string {
@@ -117,6 +126,8 @@ func (a adopted) problem() string {
 	case a.status.Cause == protocol.CauseExited, a.status.Cause == protocol.CauseTermEnded:
 		// The holder has to be cleared, even if its Pod was the last.
 		return ""
+	case a.Observed.electors.survival == protocol.SurvivalSuspected:
+		return "holder " + holder.identity + " keeps renewing, although the container that it was thought to run in has exited"
 	case len(a.members) == 0:
 		return "no Pod matches selector " + a.Adoption.Selector
 	case holder.identity != "" && holder.name == "":
@@ -248,11 +259,16 @@ func (a adopted) awaitAcquisition() Decision {
 
 // followUp keeps the Lease marked as steered, and its reservation up to date.
 func (a adopted) followUp(d Decision) Decision {
+	if i := slices.IndexFunc(a.Candidates, a.isSpared); i >= 0 && d.Reason == ReasonOptimal {
+		d.Unfit, d.Detail = "is on a cordoned node", "its Pod has the annotation "+a.Candidates[i].Pod.DisruptionMark
+	}
 	d.Successors = a.successors(d)
 	marked := protocol.Steered(a.Lease) && protocol.SelectionOf(a.Lease) == a.Adoption.PodSelection
 	// The reservation shows which Pods have missed their turn, so it stays as it was until the acquisition is noted.
 	outdated := d.Action == None && d.Reason != ReasonAcquired && protocol.ReservationOf(a.Lease) != a.reservation(d)
-	if !marked || outdated {
+	// The next Pod of a node may have the identity of the last.
+	rematched := d.Action == None && a.matchedPod() != "" && a.matchedPod() != a.Lease.Annotations[v1alpha1.MatchedPodAnnotation]
+	if !marked || outdated || rematched && d.Reason != ReasonAcquired {
 		d = Decision{Action: Steer, Reason: ReasonReserved, Successors: d.Successors}
 		if window := a.reservation(d).Window; window != protocol.ReservationOf(a.Lease).Window {
 			d.Detail = "; its electors poll at least every " + window.String()

@@ -38,10 +38,10 @@ func (e *evaluation) decide() Decision {
 	e.rank()
 	e.status = e.electorate.leaseStatus()
 	if d, out := e.electorate.outOfScope(); out {
-		return d
+		return e.deferWhileUnread(d)
 	}
 	e.holder = e.status.Holder
-	return e.electorate.followUp(e.decideByPhase())
+	return e.deferWhileUnread(e.electorate.followUp(e.decideByPhase()))
 }
 
 func (e *evaluation) decideByPhase() Decision {

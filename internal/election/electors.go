@@ -46,6 +46,8 @@ type electors struct {
 	takeVacancies bool
 	// dropped counts how often in a row their renewal has removed the coordinator's annotations.
 	dropped int
+	// survival is the verdict on the last proof of death.
+	survival protocol.Survival
 	// misfit is kept here until the record has it.
 	misfit misfit
 }
@@ -141,6 +143,15 @@ func acquiredNoLaterThan(l protocol.Lease, now time.Time) time.Time {
 		return now
 	}
 	return now.Add(-time.Duration(l.Renewed-l.Acquired) * time.Microsecond)
+}
+
+// SeeSurvival records whether a holder has outlived its container, and reports whether that is news.
+func (o *Observations) SeeSurvival(s protocol.Survival) (changed bool) {
+	changed, o.electors.survival = s != o.electors.survival, s
+	if s == protocol.SurvivalProven {
+		o.electors.misfit = outlivesContainer
+	}
+	return changed
 }
 
 // Unadopted forgets all that was observed of plain electors.

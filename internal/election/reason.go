@@ -33,6 +33,7 @@ const (
 	ReasonPaused                Reason = "Paused"
 	ReasonInTree                Reason = "InTree"
 	ReasonHolderNotCoordinated  Reason = "HolderNotCoordinated"
+	ReasonAwaitingConfiguration Reason = "AwaitingConfiguration"
 
 	ReasonOptimal            Reason = "Optimal"
 	ReasonBetterCandidate    Reason = "BetterCandidate"
@@ -124,6 +125,11 @@ var reasons = []reason{
 			return "leader " + d.Holder + " is not a candidate and is left alone until it stops renewing"
 		}},
 
+	{Reason: ReasonAwaitingConfiguration, rule: 30, blocks: always,
+		meaning: "the coordinator has not yet listed all LeasePolicies, Nodes or Pods. Until it has, it only fills vacancies",
+		phrase: func(d Decision) string {
+			return "the coordinator has not listed " + cmp.Or(d.Detail, "everything") + " yet, so it only fills vacancies"
+		}},
 	{Reason: ReasonOptimal, rule: 6,
 		meaning: "no live candidate ranks above the holder",
 		phrase:  Decision.whyOptimal},

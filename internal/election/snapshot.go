@@ -45,6 +45,8 @@ type Snapshot struct {
 	// InTreeActive is set while a kube-apiserver's own coordinator, and with it its collector of LeaseCandidates, is
 	// active.
 	InTreeActive bool
+	// Unread names a kind of object that bears on the lease, and that the coordinator has yet to list; "" if there is none.
+	Unread string
 	// Refused is set while the API server refuses writes to the lease.
 	Refused bool
 	// VacantFor is how long the lease has been vacant.

@@ -117,6 +117,7 @@ func (a adopted) write(d Decision, l *coordinationv1.Lease) {
 	}
 	a.Adoption.Notes().Annotate(l)
 	a.reservation(d).Notes().Annotate(l)
+	protocol.Notes{v1alpha1.MatchedPodAnnotation: a.matchedPod()}.Annotate(l)
 	metav1.SetMetaDataLabel(&l.ObjectMeta, v1alpha1.SteeredLabel, "true")
 	l.Spec.Strategy = new(cmp.Or(d.Strategy, v1alpha1.OldestEmulationVersion))
 	switch {
@@ -135,6 +136,15 @@ func (a adopted) write(d Decision, l *coordinationv1.Lease) {
 		l.Spec.PreferredHolder = nil
 		delete(l.Annotations, v1alpha1.RevokedHolderAnnotation)
 	}
+}
+
+// matchedPod returns the value of v1alpha1.MatchedPodAnnotation; "" unless the holder has a Pod, and its identity leaves in doubt where
+// the name of that Pod ends.
+func (a adopted) matchedPod() string {
+	if a.member(a.named) == nil || strings.HasPrefix(a.lease.Holder, a.named+"_") {
+		return ""
+	}
+	return a.lease.Holder + " " + a.named
 }
 
 // reasonsOfTerms say why a lease has a new holder, by how the last term ended.

@@ -26,20 +26,33 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
+// OwnHostsOf returns the names that stand for the Pod itself, and not for its node. The first is its name.
+func OwnHostsOf(pod *corev1.Pod) []string {
+	if pod.Spec.HostNetwork {
+		return []string{pod.Name}
+	}
+	// The kubelet shortens a host name like this.
+	short := strings.TrimRight(pod.Name[:min(len(pod.Name), validation.DNS1123LabelMaxLength)], "-.")
+	return []string{pod.Name, cmp.Or(pod.Spec.Hostname, short)}
+}
+
+// NodeHosts returns the names by which a process may know the node; none for "".
+func NodeHosts(node string) []string {
+	if node == "" {
+		return nil
+	}
+	unqualified, _, _ := strings.Cut(node, ".")
+	return []string{node, unqualified}
+}
+
 // HostsOf returns the names with which the holderIdentity of a plain elector in the Pod may begin. The first is the Pod's own.
 func HostsOf(pod *corev1.Pod) []string {
-	hosts := []string{pod.Name}
-	if !pod.Spec.HostNetwork {
-		// The kubelet shortens a host name like this.
-		short := strings.TrimRight(pod.Name[:min(len(pod.Name), validation.DNS1123LabelMaxLength)], "-.")
-		hosts = append(hosts, cmp.Or(pod.Spec.Hostname, short))
-	}
+	hosts := OwnHostsOf(pod)
 	knowsNode := pod.Spec.HostNetwork || slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
 		return slices.ContainsFunc(c.Env, IsNodeName)
 	})
-	if knowsNode && pod.Spec.NodeName != "" {
-		unqualified, _, _ := strings.Cut(pod.Spec.NodeName, ".")
-		hosts = append(hosts, pod.Spec.NodeName, unqualified)
+	if knowsNode {
+		hosts = append(hosts, NodeHosts(pod.Spec.NodeName)...)
 	}
 	return slices.Compact(hosts)
 }

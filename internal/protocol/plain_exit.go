@@ -132,7 +132,7 @@ func (w *PlainWitness) rulesOutRestart(pod *corev1.Pod) bool {
 	ofTerm := func(s corev1.ContainerState) bool {
 		return s.Terminated != nil && slices.Contains(w.running, s.Terminated.ContainerID)
 	}
-	return !slices.ContainsFunc(w.statusesOf(pod), func(s corev1.ContainerStatus) bool {
+	return !slices.ContainsFunc(statusesOf(pod, w.containers), func(s corev1.ContainerStatus) bool {
 		endedForGood := Finished(pod) && ofTerm(s.State)
 		backsOff := s.State.Waiting != nil && s.State.Waiting.Reason == "CrashLoopBackOff"
 		startedLater := s.State.Running != nil && s.State.Running.StartedAt.After(w.exit.at)
@@ -140,10 +140,10 @@ func (w *PlainWitness) rulesOutRestart(pod *corev1.Pod) bool {
 	})
 }
 
-// statusesOf returns those of the containers in which the holder may run.
-func (w *PlainWitness) statusesOf(pod *corev1.Pod) []corev1.ContainerStatus {
+// statusesOf returns those of the named containers.
+func statusesOf(pod *corev1.Pod, containers []string) []corev1.ContainerStatus {
 	statuses := slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses, pod.Status.EphemeralContainerStatuses)
-	return slices.DeleteFunc(statuses, func(s corev1.ContainerStatus) bool { return !slices.Contains(w.containers, s.Name) })
+	return slices.DeleteFunc(statuses, func(s corev1.ContainerStatus) bool { return !slices.Contains(containers, s.Name) })
 }
 
 func (w *PlainWitness) awaitExit(s Evidence) {
@@ -174,7 +174,7 @@ func (w *PlainWitness) holderPod(pods []*corev1.Pod) (*corev1.Pod, NoProof) {
 
 // seeStatuses looks for the exit of all containers that ran at the beginning of the term.
 func (w *PlainWitness) seeStatuses(pod *corev1.Pod) NoProof {
-	statuses := w.statusesOf(pod)
+	statuses := statusesOf(pod, w.containers)
 	switch {
 	case sharesProcesses(pod):
 		return ProcessesShared

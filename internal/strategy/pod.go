@@ -23,6 +23,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -42,6 +43,10 @@ type Pod struct {
 	NodeLost bool
 	// Static is set for the mirror of a static Pod.
 	Static bool
+	// OneOff is set for a Pod that may merely share the labels of the replicas, such as a chart's hook or a copy for debugging.
+	OneOff bool
+	// DisruptionMark is the annotation that asks autoscalers not to disrupt it; "" if it has none.
+	DisruptionMark string
 	// Program is what its container runs, whatever the version. Pods that compete for one lease run the same.
 	Program  string
 	Revision Revision
@@ -74,6 +79,7 @@ func FromPods(pods []*corev1.Pod, lease, container string) []*Candidate {
 		containers[i] = electingContainer(pod, lease, container)
 	}
 	tagsDecide, revisions := labelIsStale(pods, containers), revisionsOf(pods)
+	amongReplicas := slices.ContainsFunc(pods, func(p *corev1.Pod) bool { return !runsOnce(p) && isManaged(p) })
 	candidates := make([]*Candidate, len(pods))
 	for i, pod := range pods {
 		c, label := fromPod(pod, lease, containers[i]), pod.Labels[versionLabel]
@@ -81,6 +87,7 @@ func FromPods(pods []*corev1.Pod, lease, container string) []*Candidate {
 			label = ""
 		}
 		c.Binary, c.Emulation = versionsOf(label, containers[i])
+		c.Pod.OneOff, c.Pod.DisruptionMark = runsOnce(pod) || amongReplicas && !isManaged(pod), disruptionMark(pod)
 		c.Pod.Revision, candidates[i] = revisions[i], c
 	}
 	return candidates
@@ -112,6 +119,32 @@ func fromPod(pod *corev1.Pod, lease string, container corev1.Container) *Candida
 	}
 	c.Pod = p
 	return c
+}
+
+// runsOnce reports whether the Pod is meant to finish. Those of Jobs always are.
+func runsOnce(pod *corev1.Pod) bool {
+	restart := pod.Spec.RestartPolicy
+	return restart == corev1.RestartPolicyNever || restart == corev1.RestartPolicyOnFailure ||
+		pod.Annotations["helm.sh/hook"] != "" || pod.Annotations["argocd.argoproj.io/hook"] != ""
+}
+
+// isManaged reports whether a controller or a kubelet keeps the Pod in being.
+func isManaged(pod *corev1.Pod) bool {
+	return metav1.GetControllerOfNoCopy(pod) != nil || protocol.IsStatic(pod)
+}
+
+func disruptionMark(pod *corev1.Pod) string {
+	const safeToEvict = "cluster-autoscaler.kubernetes.io/safe-to-evict"
+	if pod.Annotations[safeToEvict] == "false" {
+		return safeToEvict
+	}
+	for _, mark := range []string{"karpenter.sh/do-not-disrupt", "karpenter.sh/do-not-evict"} {
+		// A value that is not understood errs on the side of the leader.
+		if value := pod.Annotations[mark]; value != "" && value != "false" {
+			return mark
+		}
+	}
+	return ""
 }
 
 // byNodeController reports whether the condition is what the node controller writes on the Pods of a node that is not ready. It leaves

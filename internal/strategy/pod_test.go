@@ -167,3 +167,33 @@ func TestPodsThatMayNotCompete(t *testing.T) {
 		})
 	}
 }
+
+func TestOneOffPodsAndDisruptionMarks(t *testing.T) {
+	const safeToEvict, doNotDisrupt = "cluster-autoscaler.kubernetes.io/safe-to-evict", "karpenter.sh/do-not-disrupt"
+	pod := func(owner string, restart corev1.RestartPolicy, annotations map[string]string) *corev1.Pod {
+		p := versionedPod("app:1.0.0", "", "")
+		if p.Annotations, p.Spec.RestartPolicy = annotations, restart; owner != "" {
+			p.OwnerReferences = []metav1.OwnerReference{{Kind: owner, Name: "app", Controller: new(true)}}
+		}
+		return p
+	}
+	replica, bare := pod("ReplicaSet", "", nil), pod("", "", nil)
+	for name, test := range map[string]struct {
+		pod, beside *corev1.Pod
+		oneOff      bool
+		mark        string
+	}{
+		"a replica":                {pod: replica, beside: replica},
+		"a Job's":                  {pod: pod("Job", corev1.RestartPolicyOnFailure, nil), beside: replica, oneOff: true},
+		"a chart's hook":           {pod: pod("", "", map[string]string{"helm.sh/hook": "test"}), beside: bare, oneOff: true},
+		"a copy beside replicas":   {pod: bare, beside: replica, oneOff: true},
+		"one of several bare Pods": {pod: bare, beside: bare},
+		"safe to evict":            {pod: pod("ReplicaSet", "", map[string]string{safeToEvict: "true"}), beside: replica},
+		"not safe to evict":        {pod: pod("ReplicaSet", "", map[string]string{safeToEvict: "false"}), beside: replica, mark: safeToEvict},
+		"not to be disrupted":      {pod: pod("ReplicaSet", "", map[string]string{doNotDisrupt: "true"}), beside: replica, mark: doNotDisrupt},
+	} {
+		if got := FromPods([]*corev1.Pod{test.pod, test.beside}, "l", "")[0].Pod; got.OneOff != test.oneOff || got.DisruptionMark != test.mark {
+			t.Errorf("%s: one-off %t, marked %q; want %t, %q", name, got.OneOff, got.DisruptionMark, test.oneOff, test.mark)
+		}
+	}
+}

@@ -111,9 +111,16 @@ func (a *arena) replicas(kind string) (replicas []replica, managers []*framework
 // steers passes leadership round three replicas. Plain election would choose the wrong one every other time.
 func steers(a *arena, kind string) {
 	replicas, managers := a.replicas(kind)
-	a.prints(0, "plain "+replicas[0].pod.Name+" "+replicas[0].pod.Spec.NodeName, "list", a.lease)
+	adopt := []string{"adopt", a.lease, "--yes"}
+	if first := replicas[0].pod; first.Spec.HostNetwork {
+		// The Lease is not named after the component, so the node's name is no evidence.
+		a.prints(3, "names only node "+first.Spec.NodeName, adopt...)
+		adopt = append(adopt, "--selector="+framework.PodSelector)
+	} else {
+		a.prints(0, "plain "+first.Name+" "+first.Spec.NodeName, "list", a.lease)
+	}
 	a.prints(3, "misses holder", "adopt", a.lease, "--selector=app=other", "--yes")
-	a.prints(0, "is adopted, with selector "+framework.PodSelector, "adopt", a.lease, "--yes")
+	a.prints(0, "is adopted, with selector "+framework.PodSelector, adopt...)
 	for i := range 3 * *adoptRounds {
 		leader, next := replicas[i%3], replicas[(i+1)%3]
 		before := protocol.HolderOf(a.get())

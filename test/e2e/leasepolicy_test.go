@@ -187,6 +187,7 @@ metadata:
   name: web-lock
   namespace: %s
 spec:
+  ignoreCordons: true
   leases:
   - web-lock
   pods:

@@ -340,6 +340,7 @@ func runtimeReachable(p *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
 // podEvents are what can be said of a Pod whose work goes on.
 var podEvents = map[string]podChange{
 	"exited":              containerExited,
+	"restarted":           containerStarted,
 	"deleted":             func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) { p.DeletionTimestamp = &now },
 	"failed":              func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) { p.Status.Phase = corev1.PodFailed },
 	"node-not-ready":      nodeNotReady,
@@ -364,6 +365,12 @@ var podEvents = map[string]podChange{
 		p.Spec.ShareProcessNamespace = new(true)
 	},
 	"has-host-pid": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) { p.Spec.HostPID = true },
+	"is-one-off": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
+		p.Spec.RestartPolicy = corev1.RestartPolicyNever
+	},
+	"must-not-be-disrupted": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
+		metav1.SetMetaDataAnnotation(&p.ObjectMeta, "karpenter.sh/do-not-disrupt", "true")
+	},
 }
 
 func addNeighbour(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) {

@@ -33,6 +33,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -85,6 +86,7 @@ import (
 // The coordinator, which runs from the start, unless the first command is "coordinator absent":
 //
 //	coordinator restart|kill|start|freeze|thaw|partition|heal|miss [gap]
+//	coordinator awaits|lists KIND   its list of that kind, such as LeasePolicies, is late, and has come
 //
 // And time:
 //
@@ -649,6 +651,11 @@ func (s *Scenario) coordinator(args []string) error {
 		c.kill(0)
 	case "start":
 		c.start()
+	case "awaits":
+		c.ledger.Await(ledger.Source{Kind: args[1]})
+	case "lists":
+		c.ledger.Listed(ledger.Source{Kind: args[1]})
+		c.advance()
 	case "miss":
 		gap, err := time.ParseDuration(args[1])
 		if err != nil {

@@ -28,7 +28,7 @@ func compact(pod *corev1.Pod) *corev1.Pod {
 		ObjectMeta: pod.ObjectMeta,
 		Spec: corev1.PodSpec{
 			NodeName: pod.Spec.NodeName, Hostname: pod.Spec.Hostname, HostNetwork: pod.Spec.HostNetwork,
-			HostPID: pod.Spec.HostPID, ShareProcessNamespace: pod.Spec.ShareProcessNamespace,
+			HostPID: pod.Spec.HostPID, ShareProcessNamespace: pod.Spec.ShareProcessNamespace, RestartPolicy: pod.Spec.RestartPolicy,
 		},
 		Status: corev1.PodStatus{
 			Phase: pod.Status.Phase, Conditions: pod.Status.Conditions, ContainerStatuses: pod.Status.ContainerStatuses,

@@ -52,7 +52,8 @@ func (w *Watcher) followNodes(ctx context.Context, from *cache.ListWatch) {
 		changed: func(all map[types.NamespacedName]strategy.Node, names []types.NamespacedName) {
 			mu.Lock()
 			defer mu.Unlock()
-			differs := false
+			// Even a cluster without Nodes has to be shown once.
+			differs := len(known) == 0
 			for _, name := range names {
 				node, exists := all[name]
 				// Most events are a kubelet's status reports.
@@ -65,6 +66,7 @@ func (w *Watcher) followNodes(ctx context.Context, from *cache.ListWatch) {
 				changed <- struct{}{}
 			}
 		},
+		refused: w.doWithout(nodeSource),
 	}
 	go m.run(ctx, trimmed(from), &corev1.Node{})
 	for {
@@ -80,7 +82,10 @@ func (w *Watcher) followNodes(ctx context.Context, from *cache.ListWatch) {
 		}
 		mu.Unlock()
 		nodes := strategy.NewNodes(all)
-		w.Update(func(l *ledger.Ledger, now time.Time) { l.SeeNodes(nodes, now) })
+		w.Update(func(l *ledger.Ledger, now time.Time) {
+			l.SeeNodes(nodes, now)
+			l.Listed(nodeSource)
+		})
 		select {
 		case <-ctx.Done():
 		case <-time.After(nodesPeriod):

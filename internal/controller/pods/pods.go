@@ -78,17 +78,55 @@ type adoption struct {
 	election.Adoption
 }
 
+// nodeSource has the cordons, and the names of the candidates' nodes.
+var nodeSource = ledger.Source{Kind: "Nodes"}
+
+// podSource says on which nodes the candidates of a namespace run.
+func podSource(namespace string) ledger.Source {
+	return ledger.Source{Kind: "Pods", Namespace: namespace}
+}
+
+func (w *Watcher) namespaces() []string {
+	if len(w.Namespaces) == 0 {
+		return []string{metav1.NamespaceAll}
+	}
+	return w.Namespaces
+}
+
+// Await makes the ledger wait for the lists that Start will show it. Call it before the ledger decides anything.
+func (w *Watcher) Await() {
+	watchesNodes := w.Settings().DrainCordoned
+	w.Update(func(l *ledger.Ledger, _ time.Time) {
+		if watchesNodes {
+			l.Await(nodeSource)
+		}
+		for _, namespace := range w.namespaces() {
+			l.Await(podSource(namespace))
+		}
+	})
+}
+
+// doWithout returns a mirror's refused, which stops the ledger from waiting for a source that stays forbidden.
+func (w *Watcher) doWithout(source ledger.Source) func(error) {
+	var since time.Time
+	return func(error) {
+		w.Update(func(l *ledger.Ledger, now time.Time) {
+			if since = cmp.Or(since, now); now.Sub(since) >= ledger.ForbiddenAfter {
+				l.Listed(source)
+			}
+		})
+	}
+}
+
 // Start implements manager.Runnable.
 func (w *Watcher) Start(ctx context.Context) error {
 	if w.Settings().DrainCordoned {
 		go w.watchNodes(ctx)
 	}
-	for _, namespace := range w.Namespaces {
+	for _, namespace := range w.namespaces() {
 		go w.watchLabelled(ctx, namespace)
 	}
-	if len(w.Namespaces) == 0 {
-		go w.watchLabelled(ctx, metav1.NamespaceAll)
-	}
+
 	running := map[adoption]context.CancelFunc{}
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		wanted := w.adoptions()
@@ -163,8 +201,10 @@ func (w *Watcher) watchLabelled(ctx context.Context, namespace string) {
 			for _, name := range names {
 				l.SeeLabelledPod(name, all[name], now)
 			}
+			l.Listed(podSource(namespace))
 		})
 	}}
+	m.refused = w.doWithout(podSource(namespace))
 	m.run(ctx, w.selected("pods", namespace, v1alpha1.CandidateLabel+"=true", ""), &corev1.Pod{})
 }
 

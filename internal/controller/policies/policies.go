@@ -46,7 +46,7 @@ var (
 	bindingResource = admissionregistrationv1.SchemeGroupVersion.WithResource("validatingadmissionpolicybindings")
 )
 
-// firstListTimeout is how long the coordinator waits for the policies before it begins without them.
+// firstListTimeout is how long the coordinator waits for the policies before it begins to fill vacancies without them.
 const firstListTimeout = 5 * time.Second
 
 // Controller watches on standbys, too. Its exported fields must be set.
@@ -80,8 +80,8 @@ type stored struct {
 	status  v1alpha1.LeasePolicyStatus
 }
 
-// Watch shows the ledger the policies until ctx is done. It returns once the API server has answered, or has taken too long, so that
-// a coordinator that restarts does not undo what the policies ask for.
+// Watch shows the ledger the policies until ctx is done. It returns once the API server has answered, so that even the first vacancy is
+// filled by its policy, or has taken too long.
 func (c *Controller) Watch(ctx context.Context) {
 	var watches []*watcher
 	namespaces := c.Namespaces
@@ -89,11 +89,11 @@ func (c *Controller) Watch(ctx context.Context) {
 		namespaces = []string{metav1.NamespaceAll}
 	}
 	for _, namespace := range namespaces {
-		watches = append(watches, newWatcher("LeasePolicy", c.API.Resource(policyResource).Namespace(namespace), fields.Everything(), policyStore{c, namespace}))
+		watches = append(watches, c.newWatcher(ledger.Source{Kind: "LeasePolicies", Namespace: namespace}, c.API.Resource(policyResource).Namespace(namespace), fields.Everything(), policyStore{c, namespace}))
 	}
 	if c.WatchesPods {
 		named := fields.OneTermEqualSelector(metav1.ObjectNameField, protocol.AdoptionPolicy)
-		watches = append(watches, newWatcher("ValidatingAdmissionPolicyBinding", c.API.Resource(bindingResource), named, bindingStore{c}))
+		watches = append(watches, c.newWatcher(ledger.Source{Kind: "ValidatingAdmissionPolicyBindings"}, c.API.Resource(bindingResource), named, bindingStore{c}))
 	}
 	c.mu.Lock()
 	c.policies, c.outdated, c.watches = map[types.NamespacedName]*stored{}, map[types.NamespacedName]bool{}, watches
@@ -108,7 +108,7 @@ func (c *Controller) Watch(ctx context.Context) {
 		select {
 		case <-w.answered:
 		case <-waiting.Done():
-			log.FromContext(ctx).Info("The API server has not answered yet; coordinating without this kind meanwhile", "kind", w.kind)
+			log.FromContext(ctx).Info("The API server has not answered yet; only filling vacancies until it does", "kind", w.kind)
 		}
 	}
 }

@@ -30,13 +30,13 @@ import (
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 )
 
 const (
 	// retryPeriod is the time between attempts to watch, and absentPeriod the same while the kind is not served or is forbidden.
 	retryPeriod, absentPeriod = 2 * time.Second, 10 * time.Second
-	// absentAfter is for how long the API server must have said so before known objects are dropped. One that is starting says so, too.
-	absentAfter = 30 * time.Second
 )
 
 // store takes what a watcher sees.
@@ -54,7 +54,9 @@ type watcher struct {
 	// answered is closed once the objects have been listed, or have been found absent.
 	answered chan struct{}
 	answer   func()
-	cancel   atomic.Pointer[context.CancelFunc]
+	// listed tells the ledger that the store has all objects that it will get.
+	listed func()
+	cancel atomic.Pointer[context.CancelFunc]
 
 	// The rest belongs to run. absentSince is zero unless the kind has been absent since the last list.
 	absentSince time.Time
@@ -67,8 +69,9 @@ type plainLists struct{ *cache.ListWatch }
 // IsWatchListSemanticsUnSupported is what cache.Reflector asks.
 func (plainLists) IsWatchListSemanticsUnSupported() bool { return true }
 
-func newWatcher(kind string, api dynamic.ResourceInterface, only fields.Selector, to store) *watcher {
-	w := &watcher{kind: kind, store: to, answered: make(chan struct{}), from: &cache.ListWatch{
+// newWatcher also makes the ledger await the source.
+func (c *Controller) newWatcher(source ledger.Source, api dynamic.ResourceInterface, only fields.Selector, to store) *watcher {
+	w := &watcher{kind: source.Kind, store: to, answered: make(chan struct{}), from: &cache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
 			ctx, cancel := context.WithTimeout(ctx, time.Minute)
 			defer cancel()
@@ -82,6 +85,8 @@ func newWatcher(kind string, api dynamic.ResourceInterface, only fields.Selector
 		},
 	}}
 	w.answer = sync.OnceFunc(func() { close(w.answered) })
+	w.listed = func() { c.Update(func(l *ledger.Ledger, _ time.Time) { l.Listed(source) }) }
+	c.Update(func(l *ledger.Ledger, _ time.Time) { l.Await(source) })
 	return w
 }
 
@@ -128,8 +133,14 @@ func (w *watcher) failed(ctx context.Context, err error) time.Duration {
 	}
 	if w.absentSince.IsZero() {
 		w.absentSince = time.Now()
-	} else if time.Since(w.absentSince) >= absentAfter {
+	}
+	lasting := time.Since(w.absentSince) >= ledger.ForbiddenAfter
+	if lasting {
 		w.store.replace(nil)
+	}
+	// Until it knows its CustomResourceDefinitions, an API server says that it is unavailable, not that a kind is missing.
+	if lasting || apierrors.IsNotFound(err) {
+		w.listed()
 	}
 	w.answer()
 	return absentPeriod
@@ -141,6 +152,7 @@ func (w *watcher) Replace(objects []any, _ string) error {
 		listed[i] = object.(*unstructured.Unstructured)
 	}
 	w.store.replace(listed)
+	w.listed()
 	w.absentSince = time.Time{}
 	w.answer()
 	return nil

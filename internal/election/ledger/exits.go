@@ -61,6 +61,14 @@ func (l *Ledger) witness(key types.NamespacedName, of *lease, now time.Time) boo
 	return labelled || plain
 }
 
+// reviewDeath checks the last proof of death of an adopted lease, and reports whether the verdict has changed.
+func (of *lease) reviewDeath() bool {
+	if of.pods == nil || len(of.candidates) > 0 {
+		return false
+	}
+	return of.observed.SeeSurvival(of.pods.aftermath.See(of.observed.Held, of.pods.objects))
+}
+
 // witnessLabelled is witness for a holder that names its Pod.
 func (l *Ledger) witnessLabelled(key types.NamespacedName, of *lease, now time.Time) bool {
 	if len(l.labelled) == 0 || len(of.candidates) == 0 || of.observed.Basis != protocol.Renewed {
@@ -92,7 +100,11 @@ func (of *lease) witnessPlain(now time.Time) bool {
 		return false
 	}
 	p.witness.See(protocol.Evidence{Renewal: held, Appointed: len(of.candidates) > 0, Pods: p.objects, Container: p.Container, SharedPod: p.shared})
-	return p.witness.Exited() && of.observed.Exit(now)
+	if !p.witness.Exited() || !of.observed.Exit(now) {
+		return false
+	}
+	p.aftermath = p.witness.Aftermath()
+	return true
 }
 
 // sharesPod reports whether the holder's Pod names a container, and also competes for another lease or has held one.

@@ -149,11 +149,11 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 		l.reportHolderChanged(key, of, before.Claim.Holder)
 	}
 	l.reportTakenUp(key, of, before.Appointment, now)
-	exited := l.witness(key, of, now)
+	reviewed, exited := of.reviewDeath(), l.witness(key, of, now)
 	// If renewals went on meanwhile, one more does not show that the failed requests would succeed now.
 	endsOutage := of.inOutage && before.RenewalOverdue(now)
 	routine := isRenewal(previous, s.lease) && onlyPostpones(&before, &of.observed.CoordinatorTracker)
-	if exited || endsOutage || !routine {
+	if reviewed || exited || endsOutage || !routine {
 		of.reachable()
 		l.changed(key, of, now)
 	}

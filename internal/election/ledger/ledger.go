@@ -63,6 +63,8 @@ type Ledger struct {
 	pods
 	declarations
 	nodes nodes
+	// unread are the sources that have yet to be listed.
+	unread []Source
 	// newest is the highest version seen, or seen since the API server's versions went back.
 	newest uint64
 	// gone counts what was deleted since the last sweep.

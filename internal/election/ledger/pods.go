@@ -48,6 +48,8 @@ type selectedPods struct {
 	vanished map[types.UID]time.Time
 	members  []*candidate
 	witness  protocol.PlainWitness
+	// aftermath checks the last proof of death.
+	aftermath protocol.Aftermath
 	// shared is protocol.Evidence.SharedPod.
 	shared bool
 }
@@ -169,7 +171,7 @@ func (l *Ledger) SeePods(key types.NamespacedName, a election.Adoption, objects 
 	of := l.of(key)
 	before, next := cmp.Or(of.pods, &selectedPods{}), &selectedPods{Adoption: a, objects: objects, vanished: map[types.UID]time.Time{}}
 	if before.PodSelection == a.PodSelection {
-		next.witness = before.witness
+		next.witness, next.aftermath = before.witness, before.aftermath
 		next.keepVanished(before, now)
 	}
 	for _, c := range candidates {
@@ -182,6 +184,7 @@ func (l *Ledger) SeePods(key types.NamespacedName, a election.Adoption, objects 
 	}
 	of.pods = next
 	next.shared = l.sharesPod(key, of)
+	of.reviewDeath()
 	of.witnessPlain(now)
 	l.changed(key, of, now)
 	l.enqueueSpread(key)

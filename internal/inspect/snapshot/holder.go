@@ -19,12 +19,10 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/types"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -52,32 +50,9 @@ func (c *Cluster) HolderPod(l *coordinationv1.Lease) *corev1.Pod {
 	if pod := c.pods[l.Namespace][host]; pod != nil {
 		return pod
 	}
-	found, _ := GuessHolder(c.Pods(l.Namespace), types.NamespacedName{Namespace: l.Namespace, Name: l.Name}, protocol.HolderOf(l))
+	found, _ := protocol.EvidentHolders(l, protocol.HolderOf(l), c.Pods(l.Namespace))
 	if len(found) != 1 {
 		return nil
 	}
 	return found[0]
-}
-
-// GuessHolder returns the Pods of one namespace that fit an identity best, and that protocol.Fit, when no selector says which compete.
-//
-// Many Pods share the name of a node, and adopting the wrong one would cause two leaders. So that name counts only for Pods in the
-// lease's namespace that are named like the lease.
-func GuessHolder(pods []*corev1.Pod, lease types.NamespacedName, identity string) (best []*corev1.Pod, fit int) {
-	namesakes, _ := protocol.BestFits(lease.Name, pods, func(pod *corev1.Pod) []string { return []string{workloadName(pod)} })
-	return protocol.BestFits(identity, pods, func(pod *corev1.Pod) []string {
-		if pod.Namespace == lease.Namespace && (strings.HasPrefix(pod.Name, lease.Name) || slices.Contains(namesakes, pod)) {
-			return protocol.HostsOf(pod)
-		}
-		nowhere := corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: pod.Name}, Spec: corev1.PodSpec{Hostname: pod.Spec.Hostname, HostNetwork: pod.Spec.HostNetwork}}
-		return protocol.HostsOf(&nowhere)
-	})
-}
-
-// workloadName returns what the names of a Pod and its replicas begin with.
-func workloadName(pod *corev1.Pod) string {
-	if owner := metav1.GetControllerOf(pod); owner != nil && owner.Kind != "Node" {
-		return strings.TrimSuffix(owner.Name, "-"+pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey])
-	}
-	return strings.TrimSuffix(pod.Name, "-"+pod.Spec.NodeName)
 }

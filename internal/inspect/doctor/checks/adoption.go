@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -34,6 +35,12 @@ var (
 		When:   "The coordinator cannot influence which Pod leads an adopted (unmodified) controller. There are three possible causes: the Pod selector matches no Pod, the Lease's holder is not one of the selected Pods, or the controller's leader election library is not compatible.",
 		Impact: "The Pods elect their leader by plain election. No strategy, drain or fast failover applies.",
 		Remedy: "Correct the Pod selector, which is in the LeasePolicy or in an annotation on the Lease. To stop coordinating this lease instead, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
+	}
+	adoptedDoubtful = &Outcome{
+		ID: "adopted-doubtful", Severity: Warning,
+		When:   "An adopted Lease may be bound to the wrong Pods, or may be no election. Either the holder's identity names only a node, or the Lease has an owner, or it is named after its holder's Pod or node. The check is skipped if the policy names a container.",
+		Impact: "If the holder does not run in that Pod, the Pod's exit can cause two leaders. If no other Pod competes, the coordinator may stop the holder in vain.",
+		Remedy: "If the selected Pods do compete for the Lease, confirm that by naming the container that holds it in the LeasePolicy's spec.pods.container. Otherwise run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
 	adoptedUnmarked = &Outcome{
 		ID: "adopted-not-steered", Severity: Warning,
@@ -63,7 +70,7 @@ var (
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedObserved, adoptedUnmarked, adoptedSlow}, run: checkAdoptions},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedObserved, adoptedDoubtful, adoptedUnmarked, adoptedSlow}, run: checkAdoptions},
 	{ID: "lease-policies", Question: "Is every LeasePolicy ready?", Outcomes: []*Outcome{policyUnready, policyUnseen}, run: checkLeasePolicies},
 }
 
@@ -77,6 +84,7 @@ func checkAdoptions(x *examination, f *findings) {
 		if c := &x.contests[i]; c.adopted() {
 			adopted++
 			checkAdoption(c, f)
+			checkEvidence(c, f)
 		}
 	}
 	if len(f.list) == 0 {
@@ -96,6 +104,19 @@ func checkAdoption(c *contest, f *findings) {
 	case c.leader == nil || failover.NoProof == protocol.NotRenewed:
 	case failover.NoProof != "" || len(failover.Containers) > 1:
 		f.add(adoptedSlow, c.about(), failover.Sentence())
+	}
+}
+
+// checkEvidence finds the adoptions that adopt would refuse. An earlier release chose Pods by similar names, and never named a container.
+func checkEvidence(c *contest, f *findings) {
+	pod, x := c.holderPod, c.explanation
+	if pod == nil || x.Adoption.Container != "" {
+		return
+	}
+	if evident, _ := protocol.EvidentHolders(c.lease, x.Identity, []*corev1.Pod{pod}); len(evident) == 0 {
+		f.add(adoptedDoubtful, c.about(), fmt.Sprintf("holder %q is taken to run in Pod %s, but does not name that Pod itself", x.Identity, pod.Name))
+	} else if why := protocol.NoElection(c.lease, pod); why != "" {
+		f.add(adoptedDoubtful, c.about(), why)
 	}
 }
 

@@ -527,6 +527,8 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted, and no Pod matches", change: adoptedBy("web-1_x", time.Second, true), want: []string{"adopted-only-observed"}, says: "no Pod matches selector app=web"},
 		{name: "adopted, and the holder is no Pod", change: adoptedBy("vm_x", time.Second, true, "web-1"), want: []string{"adopted-only-observed"}, says: "holder vm_x"},
 		{name: "adopted, and no coordinator watches Pods", change: adoptedBy("web-1_x", time.Second, false, "web-1"), want: []string{"adopted-not-steered"}, says: "config/pods"},
+		{name: "adopted by a similar name", change: adoptedBy("web-1-b_x", time.Second, true, "web-1"), want: []string{"adopted-doubtful", "adopted-no-fast-failover"}, says: "does not name that Pod itself"},
+		{name: "adopted, and named after its holder", change: adoptedBy("web-job_x", time.Second, true, "web-job"), want: []string{"adopted-doubtful"}, says: "each Pod probably has a Lease of its own"},
 		{name: "adopted, with a sidecar", change: adoptedBy("web-1_x", time.Second, true, "web-1:2"), want: []string{"adopted-no-fast-failover"}, says: "spec.pods.container"},
 		{name: "adopted, just expired", change: adoptedBy("web-1_x", 25*time.Second, true, "web-1"), want: []string{"lease-electing"}, says: "expired 10s ago"},
 		{name: "adopted, and expired", change: adoptedBy("web-1_x", 26*time.Second, true, "web-1"), want: []string{"lease-vacant"}, says: "the claim of web-1 expired 11s ago"},

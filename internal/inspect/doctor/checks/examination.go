@@ -22,6 +22,7 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -48,6 +49,8 @@ type contest struct {
 	// candidates are its LeaseCandidates, or else its Pods. podsUnknown says why those could not be read.
 	candidates  []Candidate
 	podsUnknown string
+	// holderPod is the Pod that leads an adopted lease; nil if there is none.
+	holderPod   *corev1.Pod
 	explanation *election.Explanation
 	// claim is the claim on the lease, by the API server's clock.
 	claim protocol.Claim
@@ -227,6 +230,10 @@ func judge(view View, key types.NamespacedName, l *coordinationv1.Lease, registe
 	}
 	if a := s.Observed.Appointment; a != nil {
 		c.appointee = a.Holder
+	}
+	if c.adopted() && c.leader != nil {
+		// It is a candidate, so it has been read.
+		c.holderPod, _ = view.Pod(types.NamespacedName{Namespace: c.leader.Namespace, Name: c.leader.Name})
 	}
 	_, c.strategy, c.stop = election.Rank(s)
 	for _, standing := range c.standings {

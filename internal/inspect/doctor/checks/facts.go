@@ -18,6 +18,7 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -85,6 +86,8 @@ type View interface {
 	Explain(types.NamespacedName) *election.Explanation
 	// PodsUnknown says why the Pods of an adopted lease were not read; "" if they were.
 	PodsUnknown(types.NamespacedName) string
+	// Pod returns a Pod, or nil. It returns an error if those of the namespace were not read.
+	Pod(types.NamespacedName) (*corev1.Pod, error)
 }
 
 // LeasePolicies are those of the cluster, as they are stored.

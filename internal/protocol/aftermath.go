@@ -1,0 +1,92 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// Survival says whether a holder has outlived the container that it was thought to run in.
+type Survival uint8
+
+// The values of Survival.
+const (
+	// NoSurvival: nothing suggests that.
+	NoSurvival Survival = iota
+	// SurvivalSuspected: its identity keeps renewing, and the kubelet has reported no new container.
+	SurvivalSuspected
+	// SurvivalProven: its identity renewed after one container had exited, and before the next one started.
+	SurvivalProven
+)
+
+// usualReportLag is how long a kubelet normally takes at most to report a new container.
+const usualReportLag = 5 * time.Second
+
+// Aftermath checks a proof of death against the renewals that follow it. A restarted process may have the identity of the dead one, so
+// a renewal refutes the proof only if no container can have written it. All times are by the clock of the holder's node. The zero value
+// checks nothing.
+type Aftermath struct {
+	holder     string
+	containers []string
+	exited     time.Time
+	// first and last are the renewals since the exit; zero if there are none.
+	first, last time.Time
+}
+
+// Aftermath returns the check of the witness's proof. Call it only if Exited.
+func (w *PlainWitness) Aftermath() Aftermath {
+	return Aftermath{holder: w.renewal.Holder, containers: w.containers, exited: w.exit.at}
+}
+
+// See takes the Lease and all its Pods, whenever either changes. It returns SurvivalProven only once.
+func (a *Aftermath) See(l Lease, pods []*corev1.Pod) Survival {
+	// The kubelet's stamps are rounded down to seconds.
+	if a.holder != "" && l.Holder == a.holder && l.Renewed.time().After(a.exited.Add(time.Second)) {
+		if a.last = l.Renewed.time(); a.first.IsZero() {
+			a.first = a.last
+		}
+	}
+	if a.first.IsZero() {
+		return NoSurvival
+	}
+	var statuses []corev1.ContainerStatus
+	fitting, _ := BestFits(a.holder, pods, HostsOf)
+	for _, pod := range fitting {
+		statuses = append(statuses, statusesOf(pod, a.containers)...)
+	}
+	switch {
+	case slices.ContainsFunc(statuses, a.mayHaveRenewed):
+		*a = Aftermath{}
+	case slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil }):
+		*a = Aftermath{}
+		return SurvivalProven
+	case l.Holder == a.holder && a.last.Sub(a.first) >= usualReportLag:
+		return SurvivalSuspected
+	}
+	return NoSurvival
+}
+
+// mayHaveRenewed reports whether a container of that status may have run at the first renewal. One that has exited since counts
+// whenever it started, because the status does not show its predecessors.
+func (a *Aftermath) mayHaveRenewed(s corev1.ContainerStatus) bool {
+	startedBefore := s.State.Running != nil && !s.State.Running.StartedAt.After(a.first)
+	exitedSince := func(exit *corev1.ContainerStateTerminated) bool {
+		return exit != nil && exit.FinishedAt.Add(time.Second).After(a.first)
+	}
+	return startedBefore || exitedSince(s.State.Terminated) || exitedSince(s.LastTerminationState.Terminated) || mayBeLost(s)
+}

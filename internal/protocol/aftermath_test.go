@@ -1,0 +1,50 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// TestAftermath: the container of holder n1 is reported to have exited at second 15.
+func TestAftermath(t *testing.T) {
+	exited := ran("main", 5, 15)
+	for name, test := range map[string]struct {
+		holder   string
+		renewals []float64
+		then     corev1.ContainerStatus
+		want     Survival
+	}{
+		"no renewal":                              {"n1", nil, after(exited, runs("main", 30)), NoSurvival},
+		"a renewal in the second of the exit":     {"n1", []float64{15.9}, after(exited, runs("main", 30)), NoSurvival},
+		"renewals of another holder":              {"n2", []float64{17, 25}, after(exited, runs("main", 30)), NoSurvival},
+		"renewals, and a report that may be late": {"n1", []float64{17, 21}, exited, NoSurvival},
+		"renewals for longer than that":           {"n1", []float64{17, 22}, exited, SurvivalSuspected},
+		"a restart that explains them":            {"n1", []float64{17, 25}, after(exited, runs("main", 17)), NoSurvival},
+		"a restart after them":                    {"n1", []float64{17}, after(exited, runs("main", 18)), SurvivalProven},
+		"two restarts, which hide the first":      {"n1", []float64{17}, after(ran("main", 19, 20), runs("main", 30)), NoSurvival},
+	} {
+		a, l := Aftermath{holder: "n1", containers: []string{"main"}, exited: exited.State.Terminated.FinishedAt.Time}, Lease{Holder: test.holder}
+		for _, at := range test.renewals {
+			l.Renewed = Stamp(at * 1e6)
+			a.See(l, []*corev1.Pod{hostPod("a", exited)})
+		}
+		if got := a.See(l, []*corev1.Pod{hostPod("a", test.then)}); got != test.want {
+			t.Errorf("%s: got %d, want %d", name, got, test.want)
+		}
+	}
+}

@@ -1,0 +1,89 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// ControlPlaneComponent returns which elected component of a control plane the Pod is; "" for any other Pod.
+func ControlPlaneComponent(pod *corev1.Pod) string {
+	if metav1.GetControllerOfNoCopy(pod) != nil && !IsStatic(pod) {
+		return ""
+	}
+	// kubeadm sets the first label, and kOps the second.
+	for _, key := range []string{"component", "k8s-app"} {
+		if name := pod.Labels[key]; slices.Contains([]string{"kube-scheduler", "kube-controller-manager", "cloud-controller-manager"}, name) {
+			return name
+		}
+	}
+	return ""
+}
+
+// EvidentHolders returns the Pods that an identity is evidence for, and how well it fits them; see BestFits.
+//
+// A Pod's own name is evidence. A node's name is not, since any process of that host may use it, unless the Pod is the component that
+// the lease is named after. A wrong binding would let the exit of an unrelated Pod end the claim of a live leader.
+func EvidentHolders(lease metav1.Object, identity string, pods []*corev1.Pod) (best []*corev1.Pod, fit int) {
+	ofNode := 0
+	for _, pod := range pods {
+		ofNode = max(ofNode, Fit(identity, NodeHosts(pod.Spec.NodeName)...))
+	}
+	best, fit = BestFits(identity, pods, func(pod *corev1.Pod) []string {
+		switch own := OwnHostsOf(pod); {
+		case pod.Namespace == lease.GetNamespace() && ControlPlaneComponent(pod) == lease.GetName():
+			return HostsOf(pod)
+		case Fit(identity, own...) > ofNode:
+			return own
+		}
+		return nil
+	})
+	if namesLongerHost(identity, fit) {
+		return nil, 0
+	}
+	return best, fit
+}
+
+// NoElection says why a Lease that the Pod holds is probably not one that its replicas compete for; "" if nothing suggests that.
+func NoElection(lease metav1.Object, holder *corev1.Pod) string {
+	if ControlPlaneComponent(holder) == lease.GetName() {
+		return ""
+	}
+	// Replicas differ in the last word of their names: an ordinal, or random characters.
+	lastWord := func(name string) string { return name[strings.LastIndex(name, "-")+1:] }
+	switch name, owners := lease.GetName(), lease.GetOwnerReferences(); {
+	case mentions(name, OwnHostsOf(holder)), lastWord(name) == lastWord(holder.Name):
+		return "it is named after Pod " + holder.Name + ", so each Pod probably has a Lease of its own"
+	case mentions(name, NodeHosts(holder.Spec.NodeName)):
+		return "it is named after node " + holder.Spec.NodeName + ", so each node probably has a Lease of its own"
+	case len(owners) > 0:
+		return "it belongs to " + owners[0].Kind + " " + owners[0].Name + ", whose controller may decide who holds it"
+	}
+	return ""
+}
+
+// mentions reports whether one of the hosts is among the words of a name.
+func mentions(name string, hosts []string) bool {
+	for i := range len(name) {
+		if (i == 0 || fold(name[i-1]) == '-') && Fit(name[i:], hosts...) > 0 {
+			return true
+		}
+	}
+	return false
+}

@@ -82,7 +82,12 @@ type replica struct {
 }
 
 func (a *arena) replicas(kind string) (replicas []replica, managers []*framework.Candidate) {
-	for _, host := range []string{"web-1", "web-10", "web-2"} {
+	// A Pod's name that is also a node's would be no evidence.
+	hosts := []string{"cp-1", "cp-10", "cp-2"}
+	if kind == "controller-runtime" {
+		hosts = []string{"web-1", "web-10", "web-2"}
+	}
+	for _, host := range hosts {
 		r := replica{host: host, pod: framework.NewPod(a.ns, host, "1.2.3")}
 		if kind == "controller-runtime" {
 			m, err := a.node.StartManager(a.ctx, a.ns, host, *adoptRetry)

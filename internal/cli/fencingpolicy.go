@@ -43,11 +43,15 @@ applications are normally not affected. However, while the application's Lease d
 change the protected objects.
 
 With --by=pod, the policy recognizes the leader by the Pod that sends the request. The application's writes need no
-change, but the leader must record its Pod in the Lease. This project's library and its 'candidate' command do that;
-client-go does not.
+change. This project's library and its 'candidate' command record the leader's Pod in the Lease. For an unmodified
+controller that uses plain leader election, adopted or not, the holder's identity must begin with the name of its Pod or
+node. For such a controller, the policy accepts requests that name no Pod, such as those of static Pods.
+
+Standby replicas are rejected too, so list only the resources that the leader alone writes.
 
 With --by=token, the policy recognizes the leader by its fencing token, a number that grows with each new leader. In every
-write, the application must put that number in the annotation lease-coordinator.dev/fencing-token.
+write, the application must put that number in the annotation lease-coordinator.dev/fencing-token. An unmodified
+controller has no token.
 
 Pass all the resources that you want to protect in a single command. The policies are named after the Lease, so applying a
 second set of policies for the same Lease replaces the first set.

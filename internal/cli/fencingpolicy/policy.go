@@ -75,6 +75,8 @@ func Write(w io.Writer, a Application) error {
 		_, err = strings.NewReplacer(
 			"{{leaseNamespace}}", a.Lease.Namespace, "{{leaseName}}", a.Lease.Name, "{{isAccount}}", isAccount,
 			"{{token}}", v1alpha1.FencingTokenAnnotation, "{{pod}}", v1alpha1.HolderPodAnnotation,
+			"{{steered}}", v1alpha1.SteeredLabel, "{{matched}}", v1alpha1.MatchedPodAnnotation,
+			"{{revoked}}", v1alpha1.RevokedHolder, "{{revokedHolder}}", v1alpha1.RevokedHolderAnnotation,
 			"{{updates}}", a.rules("status", "UPDATE")+selectors,
 			"{{writes}}", a.rules("", "CREATE", "UPDATE")+selectors,
 			"{{everything}}", a.rules("*", "CREATE", "UPDATE", "DELETE")+selectors,

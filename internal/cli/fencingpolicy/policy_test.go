@@ -191,7 +191,9 @@ func TestPods(t *testing.T) {
 		"somebody else":                        {"system:serviceaccount:shop2:importer", "u2", "a p1 u1 app", "a", "1", "2", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			lease, request := annotated(v1alpha1.HolderPodAnnotation, test.said), by(test.user)
+			lease, request := object{}, by(test.user)
+			// The Lease of registered candidates has a token.
+			lease["metadata"] = object{"annotations": object{v1alpha1.HolderPodAnnotation: test.said, v1alpha1.FencingTokenAnnotation: "7"}}
 			spec := object{}
 			for field, value := range map[string]string{"holderIdentity": test.holder, "acquireTime": test.acquired, "renewTime": test.renewed} {
 				if value != "" {

@@ -134,6 +134,7 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 	// candidate.
 	g.readCandidates(ctx)
 	g.readLeases(ctx)
+	g.readFencedPods(ctx)
 	g.readElections(ctx)
 	g.readEvents(ctx)
 	g.readRoutes(ctx)
@@ -268,10 +269,10 @@ func (g *gatherer) readPolicies(ctx context.Context) {
 	p, of := &g.facts.Policies, func(resource string) dynamic.ResourceInterface {
 		return g.objects.Resource(admissionregistrationv1.SchemeGroupVersion.WithResource(resource))
 	}
-	byLease := map[string]bool{}
+	byLease := map[string]*admissionregistrationv1.ValidatingAdmissionPolicy{}
 	_, err := discovery.List(ctx, metav1.ListOptions{}, as(func(policy *admissionregistrationv1.ValidatingAdmissionPolicy) {
 		if kind := policy.Spec.ParamKind; kind != nil && kind.APIVersion == coordinationv1.SchemeGroupVersion.String() && kind.Kind == "Lease" {
-			byLease[policy.Name] = true
+			byLease[policy.Name] = policy
 			p.Unmatched = append(p.Unmatched, g.unmatched(ctx, policy)...)
 		}
 		if policy.Name != protocol.SteeringPolicy && (strings.HasPrefix(policy.Name, policyPrefix) || policy.Labels[nameLabel] == "lease-coordinator") {
@@ -280,11 +281,16 @@ func (g *gatherer) readPolicies(ctx context.Context) {
 	}), of("validatingadmissionpolicies").List)
 	if err == nil {
 		_, err = discovery.List(ctx, metav1.ListOptions{}, as(func(binding *admissionregistrationv1.ValidatingAdmissionPolicyBinding) {
-			if slices.Contains(binding.Spec.ValidationActions, admissionregistrationv1.Deny) {
+			denies := slices.Contains(binding.Spec.ValidationActions, admissionregistrationv1.Deny)
+			if denies {
 				p.Bound = append(p.Bound, binding.Spec.PolicyName)
 			}
-			if to := binding.Spec.ParamRef; byLease[binding.Spec.PolicyName] && to != nil && to.Name != "" && to.Namespace != "" {
-				p.Fencing = append(p.Fencing, checks.Fencing{Binding: binding.Name, Lease: types.NamespacedName{Namespace: to.Namespace, Name: to.Name}})
+			if to := binding.Spec.ParamRef; byLease[binding.Spec.PolicyName] != nil && to != nil && to.Name != "" && to.Namespace != "" {
+				lease := types.NamespacedName{Namespace: to.Namespace, Name: to.Name}
+				p.Fencing = append(p.Fencing, checks.Fencing{Binding: binding.Name, Lease: lease})
+				if denies {
+					g.noteFence(byLease[binding.Spec.PolicyName], lease)
+				}
 			}
 		}), of("validatingadmissionpolicybindings").List)
 	}

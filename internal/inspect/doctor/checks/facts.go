@@ -149,6 +149,8 @@ type Policies struct {
 	Installed, Bound []string
 	// Fencing are the bindings, of anybody's policies, that refer to a Lease.
 	Fencing []Fencing
+	// Fences are the policies among them that coordinator fencing-policy has generated.
+	Fences []Fence
 	// Unmatched are the resources that such policies name and cannot match.
 	Unmatched []Unmatched
 }

@@ -39,7 +39,7 @@ var fencingUnmatched = &Outcome{
 }
 
 var fencingChecks = []Check{
-	{ID: "fencing", Question: "A fencing policy is an admission policy that rejects writes from former leaders (docs/tasks/fencing.md). Does each fencing policy refer to a Lease and to resources that exist?", Outcomes: []*Outcome{fencingLeaseMissing, fencingUnmatched}, run: checkFencing},
+	{ID: "fencing", Question: "A fencing policy is an admission policy that rejects writes from former leaders (docs/tasks/fencing.md). Does each fencing policy refer to a Lease and to resources that exist, and does it recognize the current leader?", Outcomes: []*Outcome{fencingLeaseMissing, fencingUnmatched, fencingLockout}, run: checkFencing},
 }
 
 func checkFencing(x *examination, f *findings) {
@@ -75,6 +75,7 @@ func checkFencing(x *examination, f *findings) {
 	for _, u := range x.Policies.Unmatched {
 		f.add(fencingUnmatched, object{kind: "ValidatingAdmissionPolicy", name: u.Policy}, "matches no "+u.Resource)
 	}
+	checkLockouts(x, f)
 	if len(f.list) == 0 {
 		f.fine(fmt.Sprintf("%s to Leases, none of which is known to be missing", plural(len(all), "binding")))
 	}

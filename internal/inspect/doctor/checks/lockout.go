@@ -1,0 +1,100 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package checks
+
+import (
+	"fmt"
+	"slices"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// Fence is a policy of coordinator fencing-policy that a binding enforces.
+type Fence struct {
+	Policy string
+	Lease  types.NamespacedName
+	By     Recognition
+	// Namespace is that of the application's service account. Its Pods are read only if the holder is recognized by name.
+	Namespace   string
+	Pods        []PlacedPod
+	PodsUnknown string
+}
+
+// PlacedPod is what the token of a service account says about its Pod.
+type PlacedPod struct{ Name, Node string }
+
+// Recognition is how a fencing policy recognizes the leader.
+type Recognition int
+
+const (
+	// ByToken compares the fencing tokens of the object and the Lease.
+	ByToken Recognition = iota
+	// ByUID needs the Pod that the holder has recorded. Earlier releases generated this.
+	ByUID
+	// ByUIDOrName also recognizes a plain elector, by its identity.
+	ByUIDOrName
+)
+
+var fencingLockout = &Outcome{
+	ID: "fencing-locks-out-leader", Severity: Error,
+	When:   "A fencing policy cannot recognize the current leader. The policy needs a fencing token or a recorded Pod that the leader does not have, or the leader's identity names neither a Pod nor a node.",
+	Impact: "kube-apiserver refuses the leader's writes to the protected resources.",
+	Remedy: "For an unmodified controller, delete the binding `fencing-tokens.NAMESPACE.NAME` if there is one, and generate the policy again with `coordinator fencing-policy --by=pod`. For this project's library or `candidate` command, set POD_NAME, POD_UID and POD_NAMESPACE. If the leader is still refused, delete the policy's bindings.",
+}
+
+func checkLockouts(x *examination, f *findings) {
+	for _, fence := range x.Policies.Fences {
+		i := slices.IndexFunc(x.Leases.List, func(l *coordinationv1.Lease) bool {
+			return l.Namespace == fence.Lease.Namespace && l.Name == fence.Lease.Name
+		})
+		if i < 0 || !x.renews(x.Leases.List[i]) {
+			continue
+		}
+		l := x.Leases.List[i]
+		about := object{"Lease", l.Namespace, l.Name}
+		if fence.PodsUnknown != "" {
+			f.unchecked(about, fence.PodsUnknown)
+		} else if why := fence.locksOut(l); why != "" {
+			f.add(fencingLockout, about, fmt.Sprintf("%s refuses the leader %q: %s", fence.Policy, protocol.HolderOf(l), why))
+		}
+	}
+}
+
+// renews reports whether a leader has renewed the Lease lately. A holder whose Pod is gone stays on the Lease for its whole duration.
+func (x *examination) renews(l *coordinationv1.Lease) bool {
+	lease := protocol.Read(leaseByServerClock(l))
+	return lease.Renewal() && x.Now.Sub(lease.Renewed.MicroTime().Time) <= lease.Duration/2
+}
+
+// locksOut returns why the policy refuses the Lease's holder; "" if it does not.
+func (fence Fence) locksOut(l *coordinationv1.Lease) string {
+	lease, byName := protocol.Read(l), protocol.FencedByName(l)
+	switch {
+	case fence.By == ByToken && (byName || lease.Token == ""):
+		return "plain leader election has no fencing token"
+	case fence.By == ByToken || lease.Pod() != protocol.Pod{}:
+		return ""
+	case !byName:
+		return "the leader has not recorded its Pod in the Lease"
+	case fence.By == ByUID:
+		return "the policy is from an earlier release, which does not support plain leader election"
+	case slices.ContainsFunc(fence.Pods, func(p PlacedPod) bool { return protocol.PassesByName(l, p.Name, p.Node) }):
+		return ""
+	}
+	return "its identity names neither a Pod of the application nor such a Pod's node"
+}

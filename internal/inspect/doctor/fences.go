@@ -1,0 +1,79 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package doctor
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// noteFence notes a policy that a binding enforces for a Lease, if coordinator fencing-policy has generated it.
+func (g *gatherer) noteFence(policy *admissionregistrationv1.ValidatingAdmissionPolicy, lease types.NamespacedName) {
+	fence := checks.Fence{Policy: policy.Name, Lease: lease}
+	switch kind, _, _ := strings.Cut(policy.Name, "."); {
+	case kind == "fencing-tokens":
+		fence.By = checks.ByToken
+	case kind != "fencing-pods":
+		return
+	case slices.ContainsFunc(policy.Spec.Variables, func(v admissionregistrationv1.Variable) bool { return v.Name == "byName" }):
+		fence.By = checks.ByUIDOrName
+	default:
+		fence.By = checks.ByUID
+	}
+	for _, c := range policy.Spec.MatchConditions {
+		if _, account, ok := strings.Cut(c.Expression, "'system:serviceaccount:"); ok {
+			fence.Namespace, _, _ = strings.Cut(account, ":")
+		}
+	}
+	// Deletions have a binding of their own.
+	fences := &g.facts.Policies.Fences
+	if fence.Namespace != "" && !slices.ContainsFunc(*fences, func(f checks.Fence) bool { return f.Policy == fence.Policy && f.Lease == lease }) {
+		*fences = append(*fences, fence)
+	}
+}
+
+// readFencedPods reads the Pods that a fencing policy compares with a holder's identity, once for each namespace.
+func (g *gatherer) readFencedPods(ctx context.Context) {
+	read := map[string]*checks.Fence{}
+	for i := range g.facts.Policies.Fences {
+		fence := &g.facts.Policies.Fences[i]
+		if fence.By != checks.ByUIDOrName || !slices.ContainsFunc(g.facts.Leases.List, func(l *coordinationv1.Lease) bool {
+			return l.Namespace == fence.Lease.Namespace && l.Name == fence.Lease.Name && protocol.FencedByName(l)
+		}) {
+			continue
+		}
+		if earlier := read[fence.Namespace]; earlier != nil {
+			fence.Pods, fence.PodsUnknown = earlier.Pods, earlier.PodsUnknown
+			continue
+		}
+		read[fence.Namespace] = fence
+		if _, err := discovery.List(ctx, metav1.ListOptions{}, as(func(p *corev1.Pod) {
+			fence.Pods = append(fence.Pods, checks.PlacedPod{Name: p.Name, Node: p.Spec.NodeName})
+		}), g.objects.Resource(corev1.SchemeGroupVersion.WithResource("pods")).Namespace(fence.Namespace).List); err != nil {
+			fence.PodsUnknown = why(err)
+		}
+	}
+}

@@ -540,6 +540,7 @@ func TestOutcomes(t *testing.T) {
 			want: []string{"pod-not-competing"}, says: "did not compete"},
 		{name: "a leader's clock is behind, and the Lease has no managedFields", want: []string{"clock-candidate"}, change: all(replaceLease("n1", time.Minute), replaceCandidates(
 			newCandidate("apps", "n1", "job", managed(managedBy("n1", now.Add(-time.Minute), `{"f:spec":{"f:renewTime":{}}}`)))))},
+		{name: "a policy that locks out its leader", change: fenced(ByUID, "op-1_x", 0), want: []string{"fencing-locks-out-leader"}, says: "earlier release"},
 		{name: "a policy is ready", change: leasePolicy(2, metav1.ConditionTrue)},
 		{name: "a policy is not ready", change: leasePolicy(2, metav1.ConditionFalse), want: []string{"lease-policy-not-ready"}, says: "NoMatchingPods: No Pod matches."},
 		{name: "a policy's status is outdated", change: leasePolicy(1, metav1.ConditionTrue), want: []string{"lease-policy-not-seen"}, says: "generation 2"},

@@ -36,7 +36,7 @@ import (
 )
 
 // releasedCharts are the commits whose charts users may have installed.
-var releasedCharts = []string{"9c37711", "2828494b913cf832b00a37a6ab546062a5d9b812"}
+var releasedCharts = []string{"9c37711", "2828494b913cf832b00a37a6ab546062a5d9b812", "7bc5adba303f41873f5a9cea5347431bcfe4da1c"}
 
 // helm upgrade --reuse-values from each released chart installs the same as the current chart does with these values.
 func TestChartUpgrades(t *testing.T) {
@@ -49,7 +49,7 @@ func TestChartUpgrades(t *testing.T) {
 			h.run("sh", "-ec", `sources=$(hack/released.sh "$0"); go run -C "$sources" ./hack/chart -version=v0.0.1 -image=lease-coordinator:v0.0.1 "$1"`,
 				commit, released)
 			values := "--set=replicaCount=3,admissionPolicy.enabled=true,config.inTree=replace,tolerations=null,resources.limits.memory=null"
-			// In the second chart, the user has removed a default that the first one did not have.
+			// In later charts, the user has removed a default that the first one did not have.
 			if commit != releasedCharts[0] {
 				values += ",podSecurityContext.runAsUser=null"
 			}

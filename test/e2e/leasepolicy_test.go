@@ -448,14 +448,14 @@ func TestAdoptionWithoutLeasePolicy(t *testing.T) {
 	}
 }
 
-// During an upgrade, the CRD may be installed while the released coordinator, which ignores it, is still active.
+// During an upgrade, the CRD may be installed while a released coordinator that ignores it is still active.
 func TestAdoptionUnderReleasedCoordinator(t *testing.T) {
 	t.Parallel()
 	a := newArenaOn(t, framework.New(t, framework.Options{NoLeaseCandidateAPI: true, NoAudit: true}))
 	a.must(errors.Join(a.cluster.ApplyKustomization(a.ctx, "config/crd"), a.cluster.ApplyKustomization(a.ctx, "config/rbac"), a.cluster.InstallPods(a.ctx)))
 	a.deployed("web")
 	a.heldLease("l", "web-r1-a"+aUUID)
-	binary, err := framework.BuildReleased(a.ctx, "cmd/coordinator")
+	binary, err := framework.BuildReleasedAt(a.ctx, framework.BeforeLeasePolicies, "cmd/coordinator")
 	a.must(err)
 	released, err := a.node.StartCoordinator(a.ctx, framework.CoordinatorOptions{Binary: binary, Args: []string{"--watch-pods"}})
 	a.must(err)

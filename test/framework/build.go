@@ -87,12 +87,20 @@ func buildShipped(ctx context.Context, program, version string, env ...string) (
 
 // BuildReleased builds a main package, such as "cmd/coordinator", as it was in the last release, and returns its path.
 func BuildReleased(ctx context.Context, pkg string) (string, error) {
+	return BuildReleasedAt(ctx, "", pkg)
+}
+
+// BeforeLeasePolicies is the last release whose coordinator ignores LeasePolicies. The Makefile's e2e-programs names it too.
+const BeforeLeasePolicies = "2828494b913cf832b00a37a6ab546062a5d9b812"
+
+// BuildReleasedAt is BuildReleased for the release with that commit; "" is the last one.
+func BuildReleasedAt(ctx context.Context, commit, pkg string) (string, error) {
 	root, err := RepositoryRoot()
 	if err != nil {
 		return "", err
 	}
-	return buildOnce(filepath.Base(pkg)+"-released", func(out string) *exec.Cmd {
-		cmd := exec.CommandContext(ctx, "sh", "-ec", `sources=$(hack/released.sh); go build -C "$sources" -o "$0" "./$1"`, out, pkg)
+	return buildOnce(filepath.Base(pkg)+"-released"+commit, func(out string) *exec.Cmd {
+		cmd := exec.CommandContext(ctx, "sh", "-ec", `sources=$(hack/released.sh "$2"); go build -C "$sources" -o "$0" "./$1"`, out, pkg, commit)
 		cmd.Dir = root
 		return cmd
 	})

@@ -16,8 +16,13 @@ package e2e
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -80,17 +85,37 @@ func TestReleasedAndCurrentShareALease(t *testing.T) {
 	a.alternated(released, current, again)
 }
 
-// storedObjectsStayValid asserts that the API server, with today's CRDs, accepts what the release stored and prunes nothing.
+// storedObjectsStayValid asserts that the API server, with today's CRDs, accepts what each release stored and prunes nothing.
 func storedObjectsStayValid(a *arena) {
-	for _, stored := range readObjects(a, "../released/testdata/v1alpha1/objects.yaml") {
-		object := stored.DeepCopy()
-		object.SetNamespace(a.ns)
-		object.SetResourceVersion("")
-		a.must(a.cluster.Client().Create(a.ctx, object, client.DryRunAll, client.FieldValidation("Strict")))
-		for _, part := range []string{"spec", "status"} {
-			if fmt.Sprint(object.Object[part]) != fmt.Sprint(stored.Object[part]) {
-				a.Errorf("%s %s: %s is %v, but was stored as %v", stored.GetKind(), stored.GetName(), part, object.Object[part], stored.Object[part])
+	const releases = "../released/testdata"
+	folders, err := os.ReadDir(releases)
+	a.must(err)
+	for _, folder := range folders {
+		for _, stored := range readObjects(a, filepath.Join(releases, folder.Name(), "objects.yaml")) {
+			// Pods and Nodes are there for the plugin to read; no release wrote them.
+			if stored.GroupVersionKind().Group != corev1.GroupName {
+				staysValid(a, folder.Name(), stored)
 			}
 		}
 	}
+}
+
+func staysValid(a *arena, release string, stored *unstructured.Unstructured) {
+	api, strict := a.cluster.Client(), client.FieldValidation("Strict")
+	object := stored.DeepCopy()
+	object.SetNamespace(a.ns)
+	object.SetResourceVersion("")
+	a.must(api.Create(a.ctx, object, strict))
+	// A status that is a subresource is dropped on creation.
+	if status := stored.Object["status"]; status != nil && stored.GetKind() == "LeasePolicy" {
+		object.Object["status"] = runtime.DeepCopyJSONValue(status)
+		a.must(api.Status().Update(a.ctx, object, strict))
+	}
+	for _, part := range []string{"spec", "status"} {
+		if fmt.Sprint(object.Object[part]) != fmt.Sprint(stored.Object[part]) {
+			a.Errorf("%s %s of %s: %s is %v, but was stored as %v", stored.GetKind(), stored.GetName(), release, part, object.Object[part], stored.Object[part])
+		}
+	}
+	// The next release has objects of the same names.
+	a.must(api.Delete(a.ctx, object))
 }

@@ -280,8 +280,7 @@ func reset(c net.Conn) {
 }
 
 // Call is a request to a kube-apiserver in the words of its authorization, such as "watch" and "leases". The discovery of what
-// a version has is "discover" and, say, "coordination.k8s.io/v1beta1". Both are "" for what else is about no resource in a
-// namespace.
+// a version has is "discover" and, say, "coordination.k8s.io/v1beta1". Both are "" for what else is about no resource.
 type Call struct{ Verb, Resource string }
 
 // Fault is what becomes of a request.
@@ -378,16 +377,23 @@ func carryOut(transport http.RoundTripper, target *url.URL, r *http.Request, bod
 }
 
 func callOf(r *http.Request) Call {
-	// /apis/<group>/<version>/namespaces/<namespace>/<resource>[/<name>]
+	// {/api/v1 | /apis/<group>/<version>}[/namespaces/<namespace>]/<resource>[/<name>]
 	parts := strings.Split(strings.Trim(r.URL.Path, "/"), "/")
-	if len(parts) == 3 && parts[0] == "apis" {
+	switch {
+	case len(parts) == 3 && parts[0] == "apis":
 		return Call{Verb: "discover", Resource: parts[1] + "/" + parts[2]}
-	}
-	if len(parts) < 6 || parts[0] != "apis" || parts[3] != "namespaces" {
+	case len(parts) > 3 && parts[0] == "apis":
+		parts = parts[3:]
+	case len(parts) > 2 && parts[0] == "api":
+		parts = parts[2:]
+	default:
 		return Call{}
 	}
-	call := Call{Resource: parts[5]}
-	switch named := len(parts) > 6; {
+	if len(parts) > 2 && parts[0] == "namespaces" {
+		parts = parts[2:]
+	}
+	call := Call{Resource: parts[0]}
+	switch named := len(parts) > 1; {
 	case r.Method == http.MethodGet && r.URL.Query().Get("watch") != "":
 		call.Verb = "watch"
 	case r.Method == http.MethodGet && !named:

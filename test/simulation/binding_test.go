@@ -121,8 +121,8 @@ func TestWrongBindings(t *testing.T) {
 	for _, b := range bindings {
 		t.Run(b.name, func(t *testing.T) {
 			script := "watch-pods; " + shorthand.Replace(b.script) + "; run 1m"
-			if w, err := playScript(script); err != nil || len(w.Overlaps) > 0 {
-				t.Errorf("%v, overlaps %v\n%s", err, w.Overlaps, w.Transcript())
+			if w, err := playScript(script); err != nil {
+				t.Errorf("%v\n%s", err, w.Transcript())
 			}
 			w, err := playScript(script, func(o *Options) { o.PodMutation = b.mistake() })
 			if err == nil || !strings.Contains(err.Error(), "I1") {

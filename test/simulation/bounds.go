@@ -78,7 +78,7 @@ type waits struct {
 	// longestClaim is the longest duration that the Lease has stated since then.
 	// longestOverrun is the longest that its holder had to be expected to overrun it.
 	longestClaim, longestOverrun time.Duration
-	// tamperedAt is when the Lease was last missing, edited or restored.
+	// tamperedAt is when the Lease was last missing or edited.
 	tamperedAt time.Duration
 	// deletedAt is when it was last deleted, even if it was back before the next check.
 	deletedAt time.Duration
@@ -125,12 +125,10 @@ func (w *World) observeCalm() {
 		}
 		if c.inCharge() && !c.isGone() {
 			inCharge = c
-			disturbed = disturbed || !c.sees() || c.ledger.FieldsKept() != w.FieldsKept
+			disturbed = disturbed || !c.sees()
 		}
 	}
 	for _, c := range w.candidates {
-		// One pause may have ended, and another begun, between two checks.
-		w.calm.since = max(w.calm.since, c.thawed)
 		well := c.isWell()
 		// One that is only half there may answer pings and do nothing else.
 		disturbed = disturbed || well != c.healthy || !well && !c.isGone() || c.kubelet.lags()
@@ -270,14 +268,6 @@ func (l *leadership) checkLeader() {
 		return
 	}
 	l.judged = l.began
-	if w.calm.inCharge.knownRestores < w.server.restores && !l.adopted() {
-		// Rule 20: it may rank the candidates as they were before the restore.
-		return
-	}
-	if l.firstTermAfterRestore() && leader.renewedAt <= l.began {
-		// Rule 20: its token may have gone back, so only a renewal shows that it leads.
-		return
-	}
 	drain := l.drainOf(leader, lease)
 	for _, c := range w.candidates {
 		why, bound := l.yieldsTo(leader, c, drain, lease)
@@ -292,11 +282,6 @@ func (l *leadership) checkLeader() {
 			w.violated("%s has led for %s, more than %s, though it is %s and %s is alive", leader.name, lasted, bound, why, c.name)
 		}
 	}
-}
-
-func (l *leadership) firstTermAfterRestore() bool {
-	restored := l.w.server.wentBackAt
-	return restored > 0 && slices.IndexFunc(l.tenures, func(t tenure) bool { return t.began > restored }) == len(l.tenures)-1
 }
 
 // mayBeReplaced reports whether the leader is a healthy candidate that no operator keeps in office.

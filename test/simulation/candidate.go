@@ -76,6 +76,8 @@ type CandidateSpec struct {
 	UnnamedContainer bool
 	// Prompt makes its work always stop in time, if it is of the library.
 	Prompt bool
+	// Careful frees client-go of its flaws, as the fault model assumes: it stops within its lease duration, and before it releases.
+	Careful bool
 	// Disobedient registers a candidate, but elects like a plain elector.
 	Disobedient bool
 	// Idle makes it a Pod that runs and never competes.
@@ -97,6 +99,16 @@ func (s CandidateSpec) String() string {
 		s.electorKind(), s.Emulation, s.Lease, s.RenewDeadline, s.Retry, s.ClockAhead, s.Releases, s.Idle, s.Disobedient, s.Annotations)
 }
 
+func (s CandidateSpec) electorKind() string {
+	switch {
+	case s.Library:
+		return "library"
+	case s.Plain:
+		return "plain"
+	}
+	return "client-go"
+}
+
 // Candidate is a process that wants to lead.
 type Candidate struct {
 	process
@@ -105,6 +117,8 @@ type Candidate struct {
 	client  *candidateClient
 	library *library
 	kubelet *kubelet
+	// claimEnds stops a careful elector.
+	claimEnds *timer
 	// namesakes is how many Pods have had its name before. startedAt is when its container last started.
 	namesakes int
 	startedAt time.Duration
@@ -186,8 +200,6 @@ func (c *Candidate) onHost() map[string]string {
 func (c *Candidate) host() string { return cmp.Or(c.Host, c.Name) }
 
 func (c *Candidate) start() {
-	// A clock that is set back before an exit has been reported can make a proof of death false: see docs/concepts/overlaps.md.
-	c.keepsClock = c.kubelet != nil && c.life > 0 && (c.kubelet.lags() || c.w.now < c.kubelet.storedAt+podLag)
 	c.begin()
 	c.interruptions, c.startedAt = 0, c.w.now
 	if c.Identity != "" {
@@ -205,10 +217,11 @@ func (c *Candidate) start() {
 	c.elector = &elector{
 		p: &c.process, lease: c.For, identity: c.name, coordinated: !c.Plain && !c.Disobedient, releases: c.Releases, timing: c.timing(),
 		client: c.Client, random: c.w.phase(c.name), since: c.w.now + c.Startup,
-		started: func() { c.leads.startsWork(&c.process, c.Plain || c.Disobedient) },
-		renewed: func(sent time.Duration) {
-			if sent >= c.thawed {
-				c.doubtful = false
+		started: func() { c.leads.startsWork(&c.process) },
+		renewed: c.stopInTime,
+		givesUp: func() {
+			if c.Careful {
+				c.leads.stopsWork(&c.process, "gives up")
 			}
 		},
 		stopped: func() {
@@ -229,6 +242,19 @@ func (c *Candidate) start() {
 		return
 	}
 	c.elector.acquire()
+}
+
+// stopInTime makes a careful elector give up a second before the claim ends that it sent at that time. Plain standbys compare whole seconds.
+func (c *Candidate) stopInTime(sent time.Duration) {
+	if !c.Careful {
+		return
+	}
+	c.claimEnds.stop()
+	c.claimEnds = c.after(sent+c.timing().lease.Truncate(time.Second)-time.Second-c.w.now, func() {
+		if c.elector.leading {
+			c.elector.giveUp()
+		}
+	})
 }
 
 // exit ends the process voluntarily.

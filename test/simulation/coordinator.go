@@ -116,7 +116,6 @@ func (c *Coordinator) advance() {
 			c.w.detailf("%s finds that the server drops fields", c.name)
 		case ledger.Restored:
 			c.w.detailf("%s finds that the server has gone back", c.name)
-			c.knownRestores = c.w.server.restores
 			c.leaseWatch.lose()
 			c.candidateWatch.lose()
 		}

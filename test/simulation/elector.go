@@ -99,6 +99,8 @@ type elector struct {
 
 	started func()
 	stopped func()
+	// givesUp, if set, is called before the release that follows a failed renewal.
+	givesUp func()
 	// renewed is called after each success with the time at which the successful request was sent.
 	renewed func(sent time.Duration)
 
@@ -108,8 +110,6 @@ type elector struct {
 	cached      *coordinationv1.Lease
 
 	leading bool
-	// unseen says that the last success may have changed nothing on the server.
-	unseen bool
 	// round grows when whatever is under way is cancelled.
 	round int
 }
@@ -177,10 +177,7 @@ func (e *elector) renew() {
 			case ok:
 				deadline.stop()
 				e.round++
-				if !e.unseen {
-					e.renewed(began)
-				}
-				e.unseen = false
+				e.renewed(began)
 				e.later(e.retry, e.renew)
 			default:
 				e.p.after(began+e.retry-e.p.w.now, try)
@@ -192,7 +189,9 @@ func (e *elector) renew() {
 
 // giveUp ends leading after the renew deadline. Run cancels the work's context only once the release has returned.
 func (e *elector) giveUp() {
-	e.p.releasing = e.releases
+	if e.givesUp != nil {
+		e.givesUp()
+	}
 	e.cancel(e.stopped)
 }
 
@@ -316,14 +315,9 @@ func (e *elector) attempt(round int, done func(bool)) {
 				e.observe(fast)
 				done(true)
 			default:
-				e.acquireOrRenew(round, now, mine, func(ok bool) {
-					// The second try of one attempt writes the stamp of the first. If the first was applied and only
-					// its response was lost, the second changes nothing: the elector believes that it has renewed
-					// just now, but nobody else can see that.
-					e.p.doubtful = e.p.doubtful || ok && err == errTimeout
-					e.unseen = ok && err == errTimeout
-					done(ok)
-				})
+				// The second try of one attempt writes the stamp of the first. If only the first one's response was lost, the
+				// elector believes that it has renewed just now, and no other process can see that.
+				e.acquireOrRenew(round, now, mine, done)
 			}
 		})
 		return
@@ -379,9 +373,6 @@ func (e *elector) acquireOrRenew(round int, now time.Time, mine record, done fun
 			mine.acquire, mine.transitions = old.acquire, old.transitions
 		} else {
 			mine.transitions = old.transitions + 1
-			// A renewal goes unnoticed if its time has the same second as the observed record's. Clocks differ, so that
-			// may happen at any time.
-			e.p.misread = old.holder != "" && old != e.observed
 		}
 		e.updateAs(round, mine, done)
 	})

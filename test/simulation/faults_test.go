@@ -223,8 +223,6 @@ func (f fault) play(mutate Mutate) (transcript string, err error) {
 	w, err := playScript(f.script, func(o *Options) { o.Bounded = true }, mutate)
 	switch transcript = w.Transcript(); {
 	case err != nil:
-	case slices.ContainsFunc(causes, func(cause string) bool { return cause != suspended && overlapsBy(w.Overlaps, cause) > 0 }):
-		err = fmt.Errorf("two led: %v", w.Overlaps)
 	case f.never != "" && strings.Contains(transcript, " "+f.never+" starts leading"):
 		err = fmt.Errorf("%s led", f.never)
 	case w.Leader() != f.leader:

@@ -16,6 +16,7 @@ package simulation
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 )
@@ -68,7 +69,7 @@ func TestLeaseEditedByHand(t *testing.T) {
 			for _, m := range moments {
 				for _, c := range coordinators {
 					for _, e := range edits {
-						w := New(Options{FieldsKept: kept, Trace: true, Details: true})
+						w := New(Options{Outside: true, FieldsKept: kept, Trace: true, Details: true})
 						w.AddCoordinator("coordinator", 0)
 						w.Run(time.Second)
 						// The one that led before is the third, and there again.
@@ -87,7 +88,7 @@ func TestLeaseEditedByHand(t *testing.T) {
 						switch {
 						case w.Violation() != nil:
 							t.Errorf("%s: %v\n%s", what, w.Violation(), w.Transcript())
-						case overlapsBy(w.Overlaps, namedByHand) > 0 && !c.late:
+						case w.Cost().Overlap > 0 && (!c.late || !e.namesCandidate()):
 							t.Errorf("%s: two led\n%s", what, w.Transcript())
 						case w.Leader() == "":
 							t.Errorf("%s: nobody leads a minute later\n%s", what, w.Transcript())
@@ -97,4 +98,9 @@ func TestLeaseEditedByHand(t *testing.T) {
 			}
 		}
 	}
+}
+
+// namesCandidate reports whether the edit may name another candidate as the holder.
+func (e edit) namesCandidate() bool {
+	return e.name == "names another candidate" || strings.HasSuffix(e.name, "an earlier state")
 }

@@ -40,7 +40,9 @@ type invariants struct {
 
 	// These count since the World began.
 	Appointments, LeaseWrites, Pings, Collections int
-	Overlaps                                      map[Overlap]int
+	// cost is that until accountedAt.
+	cost        Cost
+	accountedAt time.Duration
 	// Interruptions are the terms of healthy leaders that coordinators have ended.
 	Interruptions int
 	// Leaderless is the largest share of its bound that a time without a leader has used.
@@ -74,23 +76,14 @@ func (w *World) expectWrite(c *coordination, s *election.Snapshot, d election.De
 // write that changes nothing. by is nil for a hand.
 func (w *World) leaseWritten(by *process, old, l *coordinationv1.Lease) {
 	of := w.leadership(l.Name)
-	from, to := protocol.HolderOf(old), protocol.HolderOf(l)
-	replacesHolder := from != "" && to != "" && to != from && !protocol.Read(l).HandedOver
-	// An edit that is undone has displaced nobody.
-	editOrUndoing := by == nil || w.writer != nil && w.decision.Action == election.Restore
-	if of != nil && replacesHolder && !editOrUndoing {
-		of.changedHands = w.now
-	}
 	switch {
-	case of == nil:
-	case by == nil:
-		of.editedByHand(old, l)
+	case of == nil, by == nil:
 	case w.writer == nil:
 		of.writtenByCandidate(by, old, l)
 	default:
 		of.writtenByCoordinator(by, old, l)
 	}
-	if of != nil && from == to {
+	if of != nil && protocol.HolderOf(old) == protocol.HolderOf(l) {
 		of.stamped(old, l)
 	}
 }
@@ -182,7 +175,7 @@ func (p *process) couldHaveAnswered() bool {
 // answered, and it has not renewed since it was found to be dead.
 func (w *World) collected(c *coordination, dead *strategy.Candidate, lc *coordinationv1beta1.LeaseCandidate) {
 	w.Collections++
-	if p := w.candidate(lc.Name); p != nil && p.couldHaveAnswered() {
+	if p := w.candidate(lc.Name); p != nil && !w.Outside && p.couldHaveAnswered() {
 		w.violated("I9: %s deletes the registration of %s, which has been well for %s", c.name, lc.Name, w.now-p.well)
 	}
 	if renewed := lc.Spec.RenewTime; renewed != nil && !renewed.Time.Equal(dead.Renewed) {

@@ -21,7 +21,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -41,18 +40,22 @@ type leadership struct {
 	tenures []tenure
 	waits
 	history history
-	// changedHands is when the Lease last came to name another holder, other than by a hand-over (rule 18).
-	changedHands time.Duration
-	// named is who was named by a hand or by an old state of the server, until a coordinator names somebody.
-	named string
-	// forgedAt is when edits last gave the Lease all the marks of a release, or set it back to what a coordinator saw last.
-	forgedAt time.Duration
-	// backTo is the version of the lease that the server last went back to; 0 for none.
-	backTo uint64
-
 	// token is the highest fencing token so far, of tokenHolder.
 	token       uint64
 	tokenHolder string
+	// workedWith is the highest fencing token with which a candidate of the library has worked.
+	workedWith uint64
+}
+
+// term is what is true of a process's claim, whatever the process or a coordinator believes.
+type term struct {
+	// ended is set if a coordinator has ended the term since its last renewal.
+	ended bool
+	// preferredAt is when another candidate was last preferred, and untoldAt when it last renewed a Lease from which a deletion had
+	// removed that.
+	preferredAt, untoldAt time.Duration
+	// wasPaused is set once the process has been paused, which puts it outside the fault model.
+	wasPaused bool
 }
 
 // leadership returns the leadership of the lease; nil if it is not coordinated.
@@ -75,24 +78,33 @@ func (l *leadership) leader() string {
 	return l.working[0].name
 }
 
-// startsWork asserts that nobody else is working. took says that the process took the lease itself, as a plain elector
-// does.
-func (l *leadership) startsWork(p *process, took bool) {
-	w := l.w
-	w.logf("%s starts leading", p.name)
-	for _, other := range l.working {
-		if cause := overlapCause(p, other, took); cause == "" {
-			w.violated("%s starts leading while %s leads", p.name, other.name)
-		} else {
-			w.Overlaps[Overlap{cause, w.candidate(other.name).electorKind()}]++
+// rival returns a process other than the holder that works as the leader; nil if there is none. Outside the fault model, that is measured
+// instead. A script may pause a process, and still ask about all others.
+func (l *leadership) rival(holder string) *process {
+	if c := l.w.candidate(holder); l.w.Outside || c != nil && c.wasPaused {
+		return nil
+	}
+	for _, p := range l.working {
+		if p.name != holder && !p.wasPaused {
+			return p
 		}
-		other.beside = other.beside || p.beside
+	}
+	return nil
+}
+
+// startsWork asserts that no other process is working.
+func (l *leadership) startsWork(p *process) {
+	w := l.w
+	w.account()
+	w.logf("%s starts leading", p.name)
+	if other := l.rival(p.name); other != nil {
+		w.violated("%s starts leading while %s leads", p.name, other.name)
 	}
 	if l.last == w.candidate(p.name) {
 		// A holder that has not been replaced resumes without an election.
 		l.judged = w.now
 	}
-	p.took, l.last, l.began = took, w.candidate(p.name), w.now
+	l.last, l.began = w.candidate(p.name), w.now
 	l.last.interruptions = 0
 	l.working = append(l.working, p)
 	l.tenures = append(l.tenures, tenure{of: p, startedAt: l.last.startedAt, began: w.now})
@@ -103,126 +115,26 @@ func (l *leadership) stopsWork(p *process, how string) {
 	if i < 0 {
 		return
 	}
+	l.w.account()
 	l.working = slices.Delete(l.working, i, i+1)
 	l.endTenure(p)
 	l.w.logf("%s %s and stops leading", p.name, how)
-	p.beside = false
 }
 
-// editedByHand records who was named by somebody outside the protocol. An earlier state also brings back its fencing
-// token.
-func (l *leadership) editedByHand(old, lease *coordinationv1.Lease) {
-	if token := protocol.Number(lease.Annotations[v1alpha1.FencingTokenAnnotation]); token < l.token {
-		l.token, l.tokenHolder = token, ""
-	}
-	if old == nil || recordOf(old).holder != recordOf(lease).holder {
-		l.named = recordOf(lease).holder
-	}
-	stampedAnew := lease.Spec.RenewTime != nil && lease.Spec.RenewTime.Sub(epoch) > l.renewedAt
-	is := recordOf(lease)
-	looksReleased := is.holder == "" && is.seconds == 1 && stampedAnew
-	erasesRenewals := old != nil && recordOf(old) != is && l.lastSeenByACoordinator(lease)
-	if looksReleased || erasesRenewals {
-		l.forgedAt = l.w.now
-	}
-}
-
-func (l *leadership) lastSeenByACoordinator(lease *coordinationv1.Lease) bool {
-	return slices.ContainsFunc(l.w.coordinators, func(c *Coordinator) bool {
-		if !c.running {
-			return false
-		}
-		seen := c.ledger.Known(types.NamespacedName{Namespace: lease.Namespace, Name: lease.Name}).Lease
-		return seen != nil && recordOf(seen) == recordOf(lease)
-	})
-}
-
-// restored records that the server went back to an old state, and with it the versions that fencing tokens are made of.
-func (l *leadership) restored(lease *coordinationv1.Lease) {
-	l.token, l.tokenHolder, l.named, l.backTo, l.tamperedAt = 0, "", "", 0, l.w.now
-	if lease != nil {
-		l.named, l.backTo = recordOf(lease).holder, versionOf(lease)
-	}
-	for _, p := range l.working {
-		// Nobody knows of it any more, unless it is the one that is named.
-		p.beside = p.name != l.named
-	}
-}
-
-// writtenByCandidate records that a candidate named by a hand leads alone by now, or that an elector released another
-// one's lease. client-go's release reads the Lease again, but relies on what it had observed before. After a pause, or
-// a partition that ends at that moment, it wipes out its successor. Nobody can distinguish that from a release by the
-// successor itself.
+// writtenByCandidate records a renewal or a release.
 func (l *leadership) writtenByCandidate(by *process, old, lease *coordinationv1.Lease) {
-	if holder := recordOf(lease).holder; holder != "" {
-		if holder == by.name {
-			l.renewed(by, old, lease)
-		}
-		if l.named == by.name {
-			// It may hand over what was never its own.
-			l.named = holder
-		}
-		if !slices.Contains(l.working, by) {
-			by.beside = l.named != "" && l.named == by.name
-		} else if len(l.working) == 1 {
-			by.beside = false
-		} else if l.named == by.name {
-			// It has not noticed yet that it had lost the lease, and now a hand has given it back.
-			for _, p := range l.working {
-				p.beside = p.beside || p != by
-			}
-		}
-		return
-	}
-	if old == nil {
-		// An empty Lease that a candidate creates releases nothing.
-		return
-	}
-	by.claimEnd = min(by.claimEnd, l.w.now)
-	if holder := l.w.candidate(protocol.HolderOf(old)); holder != nil {
-		holder.releasedAt = l.w.now
-	}
-	for _, p := range l.claimants(old) {
-		if p != by {
-			l.w.logf("%s releases the lease of %s", by.name, p.name)
-			lasts := time.Duration(recordOf(old).seconds) * time.Second
-			p.robbed = &robbery{
-				at: l.w.now, lasts: lasts, renewed: by.renewedAt, releaser: l.w.candidate(by.name),
-				late: l.w.now > l.changedHands+min(lasts, by.leaseDuration), expected: l.expectsRelease(by),
-			}
+	switch holder, former := recordOf(lease).holder, l.w.candidate(protocol.HolderOf(old)); {
+	case holder == by.name:
+		l.renewed(by, old, lease)
+	case holder == "" && former != nil:
+		if former.releasedAt = l.w.now; former.name != by.name {
+			l.w.logf("%s releases the lease of %s", by.name, former.name)
 		}
 	}
-}
-
-// expectsRelease reports whether a coordinator can know that p, which has lost the lease, may still release it.
-// docs/concepts/overlaps.md lists when it cannot.
-func (l *leadership) expectsRelease(p *process) bool {
-	// A process that wakes recreates a deleted registration at the same moment as it releases.
-	lc := l.w.server.candidates[p.name]
-	registered := lc != nil && lc.CreationTimestamp.Sub(epoch) < l.w.now.Truncate(time.Second)-time.Second
-	seemedAwake := p.pauses > 1 || p.pauses == 1 && p.ended != notEnded && p.pausedAt >= p.claimEnd-electionDuration
-	seemedToHaveReleased := p.robbed != nil
-	return registered && !seemedAwake && !seemedToHaveReleased
-}
-
-// claimants returns the processes that work, and the holder of that state of the Lease, whose response may still be in flight.
-func (l *leadership) claimants(lease *coordinationv1.Lease) []*process {
-	all := slices.Clone(l.working)
-	if holder := l.w.candidate(protocol.HolderOf(lease)); holder != nil && !slices.Contains(all, &holder.process) {
-		all = append(all, &holder.process)
-	}
-	return all
 }
 
 // renewed records that the server has stored a claim that its holder wrote.
 func (l *leadership) renewed(by *process, old, lease *coordinationv1.Lease) {
-	if by.misread {
-		for _, p := range l.claimants(old) {
-			p.overtaken = true
-		}
-	}
-	by.robbed, by.misread, by.overtaken, by.pauses = nil, false, false, 0
-	by.leaseDuration = time.Duration(recordOf(lease).seconds) * time.Second
 	if protocol.HolderOf(old) == by.name && old.Spec.RenewTime.Equal(lease.Spec.RenewTime) {
 		// A retry with the same renewTime extends no claim, even if it drops preferredHolder.
 		return
@@ -239,12 +151,7 @@ func (l *leadership) renewed(by *process, old, lease *coordinationv1.Lease) {
 	if by.preferredAt > 0 && l.w.now < by.preferredAt+defaultWait && (old == nil || l.tamperedAt >= by.preferredAt) {
 		by.untoldAt = l.w.now
 	}
-	by.renewedAt, by.renewedVersion = l.w.now, versionOf(lease)
-	// Whoever waits for the claim may have a faster clock.
-	by.claimEnd, by.ended = l.w.now+time.Duration(float64(recordOf(lease).seconds)*(1-2*maxDrift)*float64(time.Second)), notEnded
-	if !c.Library {
-		by.givesUpAt = l.w.now + c.timing().worksOn()
-	}
+	by.ended = false
 }
 
 // stamped records the interval between two renewals as the Lease shows it. An edit, a late write or a clock that jumps makes it longer.
@@ -266,18 +173,6 @@ func (l *leadership) writtenByCoordinator(by *process, old, lease *coordinationv
 		w.reservations++
 	}
 	named := recordOf(lease).holder
-	for _, p := range l.working {
-		if d.Action == election.Restore && p.robbed != nil {
-			p.robbed.probed = true
-		}
-		if d.Action == election.Restore && p.name == l.named {
-			// It was named by hand, and took up before the coordinator could restore the Lease.
-			p.beside = true
-		}
-	}
-	if d.Action == election.Appoint || named != l.named {
-		l.named = ""
-	}
 	if old == lease && w.basis.FieldsKept == w.FieldsKept {
 		w.violated("I8: %s changed nothing: %s", by.name, d.Sentence())
 	}
@@ -306,72 +201,27 @@ func (l *leadership) writtenByCoordinator(by *process, old, lease *coordinationv
 
 // endsTerm records that a coordinator has revoked the holder's lease, or preferred another candidate.
 func (l *leadership) endsTerm(holder *Candidate, d election.Decision) {
-	if holder.ended == notEnded {
+	if !holder.ended {
 		l.interrupted(holder, d)
 	}
-	if d.Action == election.Revoke {
-		holder.ended = byRevocation
-	} else {
-		holder.ended, holder.preferredAt = byPreference, l.w.now
+	if holder.ended = true; d.Action == election.Prefer {
+		holder.preferredAt = l.w.now
 	}
 }
 
-// hiddenByRestore records that a write from before a restore has arrived after it. The restore has erased what would have made it fail.
-func (l *leadership) hiddenByRestore(writer *process) {
-	for _, p := range l.working {
-		if p != writer && l.renewalErased(p) {
-			p.beside = true
-		}
-	}
-}
-
-// renewalErased reports whether the server has gone back to before the last renewal of p.
-func (l *leadership) renewalErased(p *process) bool {
-	return p.renewedAt <= l.w.server.wentBackAt && p.renewedVersion > l.backTo
-}
-
-// names asserts I1: nobody else leads when a holder is named, unless a hand has made the writer believe that the lease
-// is its own, or the server has gone back to what the writer takes for the present.
+// names asserts I1: no other process leads when a holder is named.
 func (l *leadership) names(by *process, holder, why string) {
-	if holder == v1alpha1.RevokedHolder || l.named != "" && (l.named == by.name || l.named == holder) {
-		return
+	if p := l.rival(holder); p != nil && holder != v1alpha1.RevokedHolder {
+		l.w.violated("I1: %s named %s while %s leads: %s", by.name, holder, p.name, why)
 	}
-	if slices.ContainsFunc(l.working, func(p *process) bool { return p.name == holder && p.beside }) {
-		// That overlap is counted already, and one of the two has to lose.
-		return
-	}
-	for _, p := range l.working {
-		if p.name == holder || unclaimed(p, false) != "" || p.beside || p.overtaken {
-			continue
-		}
-		if r := p.robbed; r != nil && (r.believed || r.unpreventable(p, l.w.writer)) {
-			r.believed = true
-			continue
-		}
-		// Only the states in between give such edits away.
-		missedForgery := l.forgedAt > p.renewedAt && by.troubledAt >= l.forgedAt-checkPeriod
-		if missedForgery || l.missedRestore(by) {
-			p.beside = true
-		} else {
-			l.w.violated("I1: %s named %s while %s leads: %s", by.name, holder, p.name, why)
-		}
-	}
-}
-
-// missedRestore reports whether the writer knows nothing newer than the state that the server went back to. The renewals since
-// then are lost, and it cannot know that there were any.
-func (l *leadership) missedRestore(by *process) bool {
-	back, writer := l.w.server.wentBackAt, l.w.writer
-	if writer == nil {
-		return l.backTo > 0 && by.newest == l.backTo && by.noticedRestores < l.w.server.restores
-	}
-	return back > 0 && (writer.listedAt <= back || writer.ledger.Known(writer.key).Version <= l.backTo)
 }
 
 // appointed asserts I3.
 func (l *leadership) appointed(by *process, old, lease *coordinationv1.Lease) {
 	w := l.w
-	w.Appointments++
+	if w.Appointments++; w.Outside {
+		return
+	}
 	l.numbered(by, recordOf(lease).holder, lease.Annotations[v1alpha1.FencingTokenAnnotation])
 
 	// A coordinator that never saw the last Lease cannot continue its count.
@@ -394,14 +244,16 @@ func (l *leadership) numbered(by *process, holder, text string) {
 	switch {
 	case err != nil:
 		l.w.violated("I3: %s wrote a fencing token that is no number: %v", by.name, err)
-	case l.token > l.w.server.version:
-		// The server's versions went back, and the Lease was restored with its token from before.
 	case token < l.token || token == l.token && l.tokenHolder != "" && holder != l.tokenHolder:
 		l.w.violated("I3: the fencing token went from %d (%s) to %d (%s)", l.token, l.tokenHolder, token, holder)
 	}
-	if token > l.w.server.version {
-		// It is such a one, and does not count: the next term's may be lower.
-		token = 0
-	}
 	l.token, l.tokenHolder = token, holder
+}
+
+// beginsTerm asserts that the write with which a candidate of the library begins a new term has a higher token than any term before it.
+// Only a restore of etcd, which takes the versions back, may break that.
+func (l *leadership) beginsTerm(by *process, token uint64) {
+	if token <= l.workedWith && l.w.server.restores == 0 {
+		l.w.violated("I3: %s begins a term with fencing token %d after %d", by.name, token, l.workedWith)
+	}
 }

@@ -40,6 +40,8 @@ type library struct {
 	wake    *timer
 	over    bool
 	working bool
+	// token is that of its last term.
+	token string
 	// unwell and leaving are set while its health check fails, and once it was told to shut down.
 	unwell, leaving bool
 
@@ -107,8 +109,6 @@ func (l *library) feed(in func(candidacy.Instant) []candidacy.Effect) {
 			return
 		}
 	}
-	// Unlike client-go, it checks the clock first when it wakes.
-	l.c.doubtful = false
 	if l.known > l.shown && l.c.w.now-l.owedSince > l.retry {
 		l.owedSince = l.c.w.now
 		l.watchLease()
@@ -138,17 +138,15 @@ func (l *library) carryOut(e candidacy.Effect) {
 	case candidacy.BeginAnew:
 		w.detailf("%s begins anew: the server has gone back", c.name)
 		l.shown, l.known = 0, 0
-		c.newest, c.noticedRestores = 0, w.server.restores
 		l.watchLease()
 		l.watchObject()
 	case candidacy.WriteRegistration:
 		l.writeObject(e)
 	case candidacy.StartWork:
 		l.working = true
-		c.leads.startsWork(&c.process, false)
-		if !c.beside && !c.leads.renewalErased(&c.process) {
-			c.leads.numbered(&c.process, c.name, e.Term.Token)
-		}
+		c.leads.startsWork(&c.process)
+		l.token = e.Term.Token
+		c.leads.workedWith = max(c.leads.workedWith, protocol.Number(l.token))
 	case candidacy.CancelWork:
 		w.detailf("%s is to stop its work: %s", c.name, e.Why)
 		l.drain()
@@ -292,7 +290,7 @@ func (l *library) peer(lc *coordinationv1beta1.LeaseCandidate) candidacy.Peer {
 }
 
 func (l *library) writeLease(e candidacy.WriteLease) {
-	c, former, sent := l.c, l.lease, l.c.w.now
+	c, former := l.c, l.lease
 	var after *coordinationv1.Lease
 	c.write(c.For, l.requestTimeout(), func() (err error) {
 		old := c.w.server.leases[c.For]
@@ -312,10 +310,10 @@ func (l *library) writeLease(e candidacy.WriteLease) {
 		e.Next.Apply(lease)
 		e.Notes(lease.Annotations).Annotate(lease)
 		if e.Next.Holder != "" && e.Base.Exists == (old != nil) && (old == nil || versionOf(old) == e.Base.Version) {
-			if sent < c.w.server.wentBackAt {
-				c.leads.hiddenByRestore(&c.process)
-			}
 			c.leads.names(&c.process, e.Next.Holder, string(e.Why))
+			if claims := e.Why == candidacy.TakeUp || e.Why == candidacy.SelfClaim; claims && e.Base.Exists && e.Next.Token != l.token {
+				c.leads.beginsTerm(&c.process, protocol.Number(e.Next.Token))
+			}
 		}
 		if !e.Base.Exists {
 			after, err = c.w.server.createLease(&c.process, lease)
@@ -334,9 +332,6 @@ func (l *library) writeLease(e candidacy.WriteLease) {
 			l.feed(func(at candidacy.Instant) []candidacy.Effect {
 				switch err {
 				case nil:
-					if sent >= c.thawed && e.Next.Holder == c.name {
-						c.doubtful = false
-					}
 					l.learn(versionOf(after))
 					return l.machine.LeaseWritten(candidacy.Succeeded, l.show(after, versionOf(after)), at)
 				case errConflict, errAlreadyExists, errNotFound:
@@ -366,7 +361,6 @@ func seenLease(lease *coordinationv1.Lease, version uint64) protocol.Lease {
 }
 
 func (l *library) show(lease *coordinationv1.Lease, version uint64) protocol.Lease {
-	l.c.newest = max(l.c.newest, version)
 	if l.c.firstReadAt <= l.c.startedAt {
 		l.c.firstReadAt = l.c.w.now
 	}

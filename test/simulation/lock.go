@@ -40,10 +40,6 @@ type Coordinator struct {
 
 	leaseWatch, candidateWatch     *watch
 	leasesListed, candidatesListed bool
-	// listedAt is when it last listed the Leases.
-	listedAt time.Duration
-	// knownRestores is how often the server had gone back when it started, or last noticed that.
-	knownRestores uint64
 	// shownLeases and shownCandidates are what the watches showed last, by name, like the contents of an informer.
 	shownLeases     map[string]*coordinationv1.Lease
 	shownCandidates map[string]*strategy.Candidate
@@ -69,7 +65,7 @@ func (w *World) AddCoordinator(name string, clockAhead time.Duration) *Coordinat
 
 func (c *Coordinator) start() {
 	c.begin()
-	c.active, c.knownRestores = !c.w.Locking, c.w.server.restores
+	c.active = !c.w.Locking
 	c.ledger = ledger.New(c.name, c.w.FieldsKept)
 	c.ledger.Election = c.elect
 	c.leases, c.underWay, c.queued = nil, 0, nil

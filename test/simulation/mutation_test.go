@@ -15,9 +15,6 @@
 package simulation
 
 import (
-	"flag"
-	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -274,7 +271,6 @@ func TestMutationsAreCaught(t *testing.T) {
 			within: 50,
 		},
 	}
-	found := []string{"# Mutants", "", "| a coordinator that | breaks | is found out in run | since |", "|---|---|---|---|"}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			var other error
@@ -282,8 +278,7 @@ func TestMutationsAreCaught(t *testing.T) {
 				switch err := RandomRun(s, false, tt.mutate).Violation; {
 				case err == nil:
 				case strings.Contains(err.Error(), tt.want):
-					_, why, _ := strings.Cut(err.Error(), ": ")
-					found = append(found, fmt.Sprintf("| %s | %s | %d | %s |", tt.name, tt.rules, s, why))
+					t.Logf("breaks %s: %v", tt.rules, err)
 					return
 				default:
 					other = err
@@ -291,25 +286,6 @@ func TestMutationsAreCaught(t *testing.T) {
 			}
 			t.Errorf("not caught within %d runs; other violation: %v", tt.within, other)
 		})
-	}
-	if !t.Failed() {
-		compareTable(t, strings.Join(found, "\n")+"\n")
-	}
-}
-
-var update = flag.Bool("update", false, "write testdata/mutants.md anew")
-
-// compareTable compares the table with the one that docs/contributing/simulation.md links to.
-func compareTable(t *testing.T, table string) {
-	t.Helper()
-	const page = "testdata/mutants.md"
-	if *update {
-		if err := os.WriteFile(page, []byte(table), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if old, err := os.ReadFile(page); string(old) != table {
-		t.Errorf("%s has another table (%v); -update writes this one:\n%s", page, err, table)
 	}
 }
 

@@ -28,7 +28,7 @@ func (f *faults) drawPods() {
 	if f.chance(0.2) {
 		f.pods.Sidecars = 1
 	}
-	if !f.w.calm.blameless {
+	if !f.w.calm.blameless && !f.onlyPlanned {
 		f.strikes = append(f.strikes, delayKubelet, restartSidecar, replacePod, forceDeletePod, killAndRestartAtOnce)
 	}
 }

@@ -111,11 +111,6 @@ func (w *World) after(d time.Duration, do func()) {
 // process is a program on a machine of its own. It can be killed, paused and cut off from the API server, and its clock
 // may be wrong.
 type process struct {
-	// newest is the highest version of its Lease that a candidate of the library was shown since it last noticed a restore.
-	newest uint64
-	// noticedRestores is how many there had been by then.
-	noticedRestores uint64
-
 	w    *World
 	name string
 	// life grows with every start and every end, so that nothing scheduled in one life happens in the next.
@@ -140,9 +135,6 @@ type process struct {
 	drift   float64
 	watches []*watch
 	listing listing
-
-	// keepsClock says that its clock must not be set at its next start.
-	keepsClock bool
 
 	// leads is the leadership that it competes for, if any.
 	leads *leadership
@@ -171,9 +163,10 @@ func (p *process) arrives(d time.Duration, do func()) *timer {
 
 // begin and end start and end a life.
 func (p *process) begin() {
+	p.w.account()
 	p.life++
 	p.reset()
-	if odd := p.w.oddity(p.name, uint64(p.life)); odd != nil && !p.keepsClock {
+	if odd := p.w.oddity(p.name, uint64(p.life)); odd != nil && p.w.Outside {
 		// Another rate also moves the clock a little.
 		p.drift = maxDrift * (2*odd.Float64() - 1)
 		if by := time.Duration(odd.Int64N(int64(2*time.Minute))) - time.Minute; odd.Float64() < 0.2 && p.leads != nil && !p.w.SteadyClocks {
@@ -186,6 +179,7 @@ func (p *process) begin() {
 }
 
 func (p *process) end() {
+	p.w.account()
 	p.life++
 	p.reset()
 	p.running = false
@@ -203,8 +197,8 @@ func (p *process) reset() {
 
 func (p *process) pause() {
 	if p.running && !p.paused {
-		p.paused, p.pausedAt = true, p.w.now
-		p.pauses++
+		p.w.account()
+		p.paused, p.wasPaused = true, true
 	}
 }
 
@@ -212,7 +206,9 @@ func (p *process) thaw() {
 	if !p.paused {
 		return
 	}
-	p.paused, p.doubtful, p.thawed, p.well = false, true, p.w.now, p.w.now
+	p.w.account()
+	p.paused, p.well = false, p.w.now
+	p.w.disturb(0)
 	held := p.held
 	p.held = nil
 	for _, e := range held {

@@ -32,6 +32,8 @@ import (
 const (
 	// faultsEnd is when everything that is broken is repaired.
 	faultsEnd = 11 * time.Minute
+	// recovery is how long a run outside the fault model goes on after that.
+	recovery = 2 * time.Minute
 	// quietFrom is when every back-off is over. Nothing is left to write then, unless a candidate was held off for
 	// longer.
 	quietFrom = 18 * time.Minute
@@ -47,10 +49,11 @@ type faults struct {
 	rng *rand.Rand
 	// silence is the random source for long silences; nil if there are none.
 	silence *rand.Rand
-	// exposed says that Leases may be deleted and edited by hand. That is not the case with plain electors, which take
-	// a missing or empty Lease whoever is working, or with claims that are longer than a coordinator that has just
-	// started assumes.
+	// exposed says that Leases may be deleted and, outside the fault model, edited. That is not the case with plain electors, which take
+	// a missing or empty Lease whoever is working, or with claims that are longer than a coordinator that has just started assumes.
 	exposed bool
+	// onlyPlanned says that nothing happens but hand-offs, which have to be safe with any timings that client-go accepts.
+	onlyPlanned bool
 	// library is the share of candidates that use the library.
 	library float64
 	// strikes is what may happen in this run.
@@ -82,7 +85,7 @@ type Result struct {
 	// Interruptions are the terms of healthy leaders that coordinators have ended.
 	Interruptions                    int
 	Appointments, LeaseWrites, Pings int
-	Overlaps                         map[Overlap]int
+	Cost                             Cost
 	// Collections are deletions of registrations by coordinators.
 	Collections int
 	// Adopted counts the runs of an adopted lease, and ObservedOnly those in which a coordinator has given up steering it.
@@ -97,7 +100,7 @@ type Result struct {
 	struck int
 }
 
-// Mutate changes the options of a random run, to show that its invariants can fail.
+// Mutate changes the options of a random run: to leave the fault model, or to show that its invariants can fail.
 type Mutate func(*Options)
 
 // RandomRun plays the run of the seed.
@@ -139,7 +142,7 @@ func prepare(seed uint64, trace bool, skip map[int]bool) (*faults, Options) {
 	rng := rand.New(rand.NewPCG(seed, 0x1ea5e))
 	f := &faults{seed: seed, rng: rng, skip: skip, strokes: map[string]int{}}
 	o := Options{
-		Random: rand.New(rand.NewPCG(seed, 0xde1a7)), Oddities: seed, FieldsKept: f.chance(0.5), Locking: true, Bounded: true, Trace: trace, Details: trace,
+		Random: rand.New(rand.NewPCG(seed, 0xde1a7)), Oddities: seed, FieldsKept: f.chance(0.5), Locking: true, Trace: trace, Details: trace,
 	}
 	o.TakeTurns, o.SteadyClocks = f.chance(0.85), f.chance(0.5)
 	switch kind := rng.Float64(); {
@@ -173,6 +176,7 @@ func play(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Result {
 	for _, m := range mutate {
 		m(&o)
 	}
+	o.Bounded, o.NoCoordinator = !o.Outside, o.NoCoordinator || o.PlainElection
 	f.w = New(o)
 	f.draw()
 	if f.adopted {
@@ -188,7 +192,7 @@ func play(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Result {
 	w := f.w
 	r := Result{
 		Violation: w.Violation(), Leaderless: w.Leaderless, Interruptions: w.Interruptions,
-		Appointments: w.Appointments, LeaseWrites: w.LeaseWrites, Pings: w.Pings, Overlaps: w.Overlaps, Collections: w.Collections,
+		Appointments: w.Appointments, LeaseWrites: w.LeaseWrites, Pings: w.Pings, Cost: w.Cost(), Collections: w.Collections,
 		Faults: f.strokes, Reasons: w.Reasons, Transcript: w.Transcript(), struck: f.struck,
 	}
 	if f.adopted {
@@ -223,15 +227,20 @@ func (f *faults) clockError() time.Duration {
 func (f *faults) draw() {
 	f.exposed = f.chance(0.6) && !f.adopted
 	f.w.punctual = f.chance(0.7)
-	if f.timing, f.mixed = defaultTiming, f.chance(0.15); f.chance(0.4) {
+	f.onlyPlanned = f.chance(0.08) && !f.w.Outside && !f.w.NoCoordinator
+	if f.timing, f.mixed = defaultTiming, f.chance(0.15); f.chance(0.4) || f.onlyPlanned {
 		f.timing = f.anyTiming()
 	}
 	f.library = pick(f, []float64{0, 0, 0.5, 0.5, 1})
-	if f.chance(0.08) {
+	switch {
+	case f.onlyPlanned:
+		f.strikes, f.w.punctual, f.silence, f.mixed, f.library = planned, true, nil, false, 0
+		return
+	case f.chance(0.08) && !f.w.Outside:
 		f.strikes, f.w.calm.blameless, f.w.punctual = []strike{outage, rest, rest}, true, true
 		return
 	}
-	f.strikes = slices.Clone(everywhere)
+	f.strikes = slices.Clone(everyday)
 	some := func(p float64, strikes ...strike) bool {
 		drawn := f.chance(p)
 		if drawn {
@@ -241,11 +250,16 @@ func (f *faults) draw() {
 	}
 	if f.exposed {
 		some(0.7, deleteLease, deleteUnseen, deleteUnseen)
+	}
+	if f.w.Outside {
+		f.strikes = append(f.strikes, exotic...)
+		some(0.25, hamper, hamper, hamper)
+	}
+	if f.w.Outside && f.exposed {
 		some(0.5, editLease, editLease, editLease, editLease, editLease)
 		some(0.1, restoreServer)
 	}
 	f.flips = some(0.2, flipGate, flipGate)
-	some(0.25, hamper, hamper, hamper)
 	some(0.4, outage, outage)
 	some(0.3, loseNode)
 	some(0.4, drainNode, drainNode, drainNode)
@@ -256,7 +270,7 @@ func (f *faults) draw() {
 }
 
 // anyTiming returns durations that client-go's NewLeaderElector accepts: lease > renewDeadline > 1.2 x retry. Only those are
-// left out with which no request of the model could succeed.
+// left out with which no request of the model could succeed. The fault model also asks that an elector stops within its lease duration.
 func (f *faults) anyTiming() (t timing) {
 	longest := time.Minute
 	if f.exposed {
@@ -270,13 +284,23 @@ func (f *faults) anyTiming() (t timing) {
 		return (low + f.upTo(high-low)).Truncate(time.Millisecond)
 	}
 	t.lease = 4*time.Second + f.upTo(longest-4*time.Second)
-	if f.chance(0.8) {
+	if f.chance(0.8) || !f.w.Outside {
 		t.lease = t.lease.Truncate(time.Second)
+	}
+	if f.careful() {
+		t.lease = max(t.lease, 6*time.Second)
+		worksOn := t.lease - 2*time.Second
+		t.retry = within(500*time.Millisecond, worksOn*2/5)
+		t.renewDeadline = within(worksOn*3/5, worksOn-t.retry)
+		return t
 	}
 	t.renewDeadline = within(2*time.Second, t.lease-time.Millisecond)
 	t.retry = within(500*time.Millisecond, time.Duration(float64(t.renewDeadline)/jitterFactor)-time.Millisecond)
 	return t
 }
+
+// careful reports whether the electors of this run are as the fault model assumes.
+func (f *faults) careful() bool { return !f.w.Outside && !f.onlyPlanned }
 
 func (f *faults) spec() CandidateSpec {
 	f.added++
@@ -297,7 +321,12 @@ func (f *faults) spec() CandidateSpec {
 	if f.w.calm.blameless {
 		spec.RestartAfter, spec.Restart, spec.Prompt = time.Second, pick(f, []Restart{SameName, NewName}), true
 	}
-	spec.InPod, spec.Disobedient = f.w.WatchPods, !f.exposed && !spec.Library && f.chance(0.1)
+	spec.InPod, spec.Careful = f.w.WatchPods, f.careful()
+	spec.Disobedient = !f.exposed && !f.onlyPlanned && !spec.Library && f.chance(0.1)
+	if f.onlyPlanned {
+		// client-go would work on while it releases.
+		spec.Releases, spec.Restart = false, pick(f, []Restart{SameName, NewName})
+	}
 	if f.adopted {
 		spec.Plain, spec.Library, spec.Disobedient, spec.Binary = true, false, false, spec.Emulation
 		spec.Identity, spec.Static, spec.Sidecars, spec.StaysUp = f.pods.Identity, f.pods.Static, f.pods.Sidecars, f.pods.StaysUp
@@ -312,6 +341,9 @@ func (f *faults) spec() CandidateSpec {
 		t.lease = (t.lease + time.Second - 1).Truncate(time.Second)
 	}
 	spec.Lease, spec.RenewDeadline, spec.Retry = t.lease, t.renewDeadline, t.retry
+	if f.w.PlainElection {
+		spec.Plain, spec.Library, spec.Disobedient = true, false, false
+	}
 	return spec
 }
 
@@ -320,7 +352,7 @@ func (f *faults) populate() {
 		f.w.AddCoordinator(fmt.Sprintf("coordinator-%d", i+1), f.clockError()).parallel = pick(f, []int{0, 0, 1, 4})
 	}
 	plain := 0
-	if !f.exposed && !f.w.calm.blameless {
+	if !f.exposed && !f.w.calm.blameless && !f.onlyPlanned {
 		plain = f.rng.IntN(3)
 	}
 	for range plain {
@@ -345,7 +377,7 @@ func (f *faults) silences() {
 	for range 1 + f.silence.IntN(3) {
 		begin := time.Minute + time.Duration(f.silence.Int64N(int64(5*time.Minute)))
 		length := w.Settings.CandidateTTL + time.Minute + time.Duration(f.silence.Int64N(int64(2*time.Minute)))
-		cut := f.silence.Float64() < 0.5
+		cut := f.silence.Float64() < 0.5 || !w.Outside
 		w.after(begin, func() {
 			c := w.candidates[f.silence.IntN(len(w.candidates))]
 			w.detailf("%s is silent for %s (cut off: %t)", c.name, length, cut)
@@ -359,7 +391,7 @@ func (f *faults) silences() {
 		})
 	}
 	w.deleting = func(name string) {
-		if c := w.candidate(name); c != nil && f.silence.Float64() < 0.5 {
+		if c := w.candidate(name); c != nil && w.Outside && f.silence.Float64() < 0.5 {
 			c.thaw()
 			c.heal()
 			// So that its answer may be there before the deletion.
@@ -385,7 +417,10 @@ func (f *faults) play() {
 	if w.violation != nil {
 		return
 	}
-	f.mend()
+	if f.mend(); w.Outside {
+		w.Run(recovery)
+		return
+	}
 	writes, reservations := 0, 0
 	for w.now < RunLength && w.violation == nil {
 		w.Run(500 * time.Millisecond)
@@ -398,8 +433,6 @@ func (f *faults) play() {
 			}
 		}
 		switch {
-		case w.slow && w.now >= quietFrom:
-			w.violated("the model slows the network down after its faults have ended")
 		case w.now < max(quietFrom, f.heldOff+f.handOffTime(), w.lapsedAt+2*f.handOffTime()):
 			writes, reservations = w.LeaseWrites-w.concluded, w.reservations
 		case w.LeaseWrites-w.concluded > writes+min(w.reservations-reservations, len(w.candidates)) && !f.disobeyed():
@@ -453,7 +486,7 @@ func (f *faults) mend() {
 		if !c.running && c.Restart != Never {
 			c.restart()
 		}
-		if c.running && !c.Idle && c.Plain == f.adopted && !c.kubelet.deleted() {
+		if c.running && !c.Idle && c.Plain == (f.adopted || w.PlainElection) && !c.kubelet.deleted() {
 			alive[c.leads] = true
 		}
 	}

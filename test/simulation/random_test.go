@@ -19,7 +19,6 @@ import (
 	"flag"
 	"fmt"
 	"maps"
-	"math"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -41,8 +40,8 @@ var (
 	runs        = flag.Int("runs", 500, "how many random runs to play")
 )
 
-// TestRandomRuns plays random runs, each of twenty virtual minutes. The seeds are fixed, so that a change is judged by
-// the same runs as the change before; -runs adds more.
+// TestRandomRuns plays random runs inside the fault model, each of twenty virtual minutes. Every seed has to pass. The seeds are fixed, so
+// that a change is judged by the same runs as the change before; -runs adds more.
 func TestRandomRuns(t *testing.T) {
 	if *seed != 0 {
 		r := RandomRun(*seed, true)
@@ -71,19 +70,14 @@ func TestRandomRuns(t *testing.T) {
 	}
 	t.Logf("%.0f virtual hours, %d appointments, %d writes to leases, %d pings, %d registrations deleted; %d healthy leaders stopped; without a leader for at most %.0f%% of the bound",
 		(time.Duration(n) * RunLength).Hours(), total.Appointments, total.LeaseWrites, total.Pings, total.Collections, total.Interruptions, 100*total.Leaderless)
-	t.Logf("overlaps that no coordinator can prevent, by the former leader's elector:\n%s", overlapTable(total.Overlaps))
+	if total.Cost.Overlap > 0 {
+		t.Errorf("two processes led for %s", total.Cost.Overlap)
+	}
 	t.Logf("%d of %d adopted leases were only observed in the end", total.ObservedOnly, total.Adopted)
 	t.Logf("faults: %s", counted(total.Faults))
 	t.Logf("reasons: %s", counted(total.Reasons))
 	if n < enough || *adoptedOnly {
 		return
-	}
-	for cause, rate := range overlapsPerRun {
-		// Both counts are random: allow four standard deviations of their difference.
-		expected := rate * float64(n)
-		if got := overlapsBy(total.Overlaps, cause); float64(got) > expected+4*math.Sqrt(expected+expected*expected/(rate*rateRuns)) {
-			t.Errorf("%d overlaps since %s, expected about %.0f", got, cause, expected)
-		}
 	}
 	for _, reason := range election.Reasons() {
 		if total.Reasons[reason] == 0 && !slices.Contains(elsewhere, reason) {
@@ -92,20 +86,43 @@ func TestRandomRuns(t *testing.T) {
 	}
 }
 
-// overlapsPerRun must not grow. The rates are from rateRuns runs; a cause that never occurred in those counts once.
-var overlapsPerRun = map[string]float64{
-	suspended: 2692 / rateRuns, lateNews: 122 / rateRuns, longTimings: 132 / rateRuns, lateStop: 106 / rateRuns,
-	staleRelease: 21 / rateRuns, missedRenewal: 2 / rateRuns, namedByHand: 14 / rateRuns, aftermath: 1 / rateRuns,
+func outside(o *Options)       { o.Outside = true }
+func plainElection(o *Options) { o.PlainElection = true }
+
+// The baseline is the cost of outsideRuns runs outside the fault model. Any change of behaviour makes other runs of the same seeds, which
+// moves the sums by up to the tolerance.
+const (
+	outsideRuns = 300
+	tolerance   = 1.15
+)
+
+var baseline = Cost{Overlap: 818 * time.Second, Leaderless: 41059 * time.Second}
+
+// TestOutsideTheModel adds pauses, slow responses, clocks that jump, edits, restores and client-go's flaws. It compares what they cost with
+// the same faults under plain election, and with the baseline.
+func TestOutsideTheModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the sums need all runs")
+	}
+	ours, plain := playAll(*first, outsideRuns, outside), playAll(*first, outsideRuns, outside, plainElection)
+	t.Logf("coordinated: %s; plain election: %s; baseline: %s", ours.Cost, plain.Cost, baseline)
+	for _, s := range ours.failed {
+		t.Errorf("seed %d: %v", s, RandomRun(s, false, outside).Violation)
+	}
+	if ours.Cost.Overlap > plain.Cost.Overlap {
+		t.Error("two leaders for longer than with plain election")
+	}
+	if ours.Cost.Overlap.Seconds() > tolerance*baseline.Overlap.Seconds() || ours.Cost.Leaderless.Seconds() > tolerance*baseline.Leaderless.Seconds() {
+		t.Error("worse than the baseline")
+	}
 }
 
-const rateRuns = 3000.0
-
-// enough is in how many runs every reason is reached, except for those by which a coordinator leaves a lease alone because of what
-// somebody has configured. These are in the scenario files of internal/election.
+// enough is in how many runs every reason is reached, except for those that take a fault outside the model, or something that an
+// operator has configured. These are in the scenario files of internal/election.
 const enough = 500
 
 var elsewhere = []election.Reason{
-	election.ReasonUnsteerable, election.ReasonUnadopted,
+	election.ReasonUnsteerable, election.ReasonUnadopted, election.ReasonAwaitingConfiguration,
 	election.ReasonExcluded, election.ReasonForeignStrategy, election.ReasonInTree, election.ReasonPaused, election.ReasonStrategyConflict,
 }
 
@@ -127,9 +144,9 @@ type totals struct {
 const gcPercent = 8000
 
 // playAll plays the runs of n seeds, as many at once as there are processors.
-func playAll(first, n uint64) totals {
+func playAll(first, n uint64, mutate ...Mutate) totals {
 	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
-	total := totals{Result: Result{Overlaps: map[Overlap]int{}, Faults: map[string]int{}, Reasons: map[election.Reason]int{}}}
+	total := totals{Result: Result{Faults: map[string]int{}, Reasons: map[election.Reason]int{}}}
 	var mu sync.Mutex
 	var next atomic.Uint64
 	var group sync.WaitGroup
@@ -143,7 +160,7 @@ func playAll(first, n uint64) totals {
 				if *adoptedOnly && !adopts(first+s) {
 					continue
 				}
-				r := RandomRun(first+s, false)
+				r := RandomRun(first+s, false, mutate...)
 				mu.Lock()
 				total.add(first+s, r)
 				mu.Unlock()
@@ -169,9 +186,8 @@ func (t *totals) add(seed uint64, r Result) {
 	t.Pings += r.Pings
 	t.Adopted += r.Adopted
 	t.ObservedOnly += r.ObservedOnly
-	for kind, count := range r.Overlaps {
-		t.Overlaps[kind] += count
-	}
+	t.Cost.Overlap += r.Cost.Overlap
+	t.Cost.Leaderless += r.Cost.Leaderless
 	t.Collections += r.Collections
 	t.Leaderless = max(t.Leaderless, r.Leaderless)
 	for kind, count := range r.Faults {
@@ -180,27 +196,4 @@ func (t *totals) add(seed uint64, r Result) {
 	for reason, count := range r.Reasons {
 		t.Reasons[reason] += count
 	}
-}
-
-var causes = []string{suspended, lateNews, longTimings, lateStop, staleRelease, missedRenewal, namedByHand, aftermath}
-
-// overlapsBy counts the overlaps of one cause.
-func overlapsBy(overlaps map[Overlap]int, cause string) (n int) {
-	for o, count := range overlaps {
-		if o.Cause == cause {
-			n += count
-		}
-	}
-	return n
-}
-
-func overlapTable(overlaps map[Overlap]int) string {
-	table := "| cause | library | client-go | plain |\n|---|---|---|---|"
-	for _, cause := range causes {
-		table += "\n| " + cause + " |"
-		for _, elector := range []string{"library", "client-go", "plain"} {
-			table += fmt.Sprintf(" %d |", overlaps[Overlap{cause, elector}])
-		}
-	}
-	return table
 }

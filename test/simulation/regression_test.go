@@ -23,88 +23,85 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Each of these broke a bound in a random run. A seed plays another run whenever the model changes, so each also has a script.
-var regressions = []struct {
-	fault
-	seeds []uint64
-}{
-	{fault{
+// Each of these once broke a bound.
+var regressions = []fault{
+	{
 		name: "a newer candidate starts just after a release, and there is no coordinator",
 		script: "coordinator absent; default-fallback; candidate first library emulation=1.36.0; await first; " +
 			"candidate old library emulation=1.36.0; run 30s; stop first; run 50ms; candidate new library; run 30s",
 		leader: "old", never: "new",
-	}, []uint64{110005197}},
-	{fault{
+	},
+	{
 		name: "the same, and the older one has to wait for a better one that is dead",
 		script: "coordinator absent; default-fallback; candidate first library emulation=1.36.0; await first; candidate dead library emulation=1.35.0; " +
 			"candidate old library emulation=1.36.0; run 30s; kill dead; stop first; run 50ms; candidate new library; refuse new; run 300ms; admit new; run 30s",
 		leader: "old", never: "new",
-	}, nil},
-	{fault{
+	},
+	{
 		name: "a revoked leader restarts under its identity, and takes the expired lease under a coordinator that has just started",
 		script: "watch-pods; settings adopted; candidate new plain restart=1s; run 30s; candidate old plain idle emulation=1.36.0; run 2s; " +
 			"coordinator kill; run 20s; coordinator start; await new; run 1s; kill old; candidate older plain emulation=1.35.0; run 2m",
 		leader: "older",
-	}, nil},
-	{fault{
+	},
+	{
 		name:   "a leader that is too new is also marked ineligible",
 		script: "watch-pods; settings adopted; candidate new plain ineligible=drill; run 30s; candidate old plain emulation=1.36.0; run 1m",
 		leader: "old",
-	}, nil},
-	{fault{
+	},
+	{
 		name: "a newer candidate's LeaseCandidate is deleted just before an election without a coordinator",
 		script: "coordinator absent; default-fallback; candidate first library emulation=1.36.0; await first; candidate new library; " +
 			"candidate dead library emulation=1.35.0; candidate old library emulation=1.36.0; run 30s; kill dead; refuse new; remove new; run 2s; " +
 			"stop first; run 30s",
 		leader: "old", never: "new",
-	}, nil},
-	{fault{
+	},
+	{
 		name: "a paused client-go leader releases the lease of a library leader, whose renewals are late just then",
 		script: "candidate n1 releases; await n1; candidate n2 library; run 3s; candidate n3; run 6s; " +
 			"partition n1; run 2500ms; freeze n1; heal n1; await n2; run 20s; await renewal; partition n2; thaw n1; run 7s; heal n2; run 30s",
 		leader: "n2", never: "n3",
-	}, []uint64{700025775}},
-	{fault{
+	},
+	{
 		name: "an edit shortens the lease duration of a slow client-go leader that was told to yield",
 		script: "candidate new timing=14s/13500ms/10s; await new; run 1m; await renewal; candidate old library emulation=1.36.0; run 2s; " +
 			"lease holder=new renew=0s duration=1 preferred=old; run 1m",
 		leader: "old",
-	}, []uint64{700029480}},
-	{fault{
+	},
+	{
 		name:   "the coordinator restarts during a hand-off, which takes no longer because the leader then releases",
 		script: "candidate new releases; await new; run 10s; candidate old library emulation=1.36.0; run 1s; coordinator restart; run 30s",
 		leader: "old",
-	}, nil},
-	{fault{
+	},
+	{
 		name: "a routine ping falls into an outage that the leader survives, and then the leader's priority is removed",
 		script: "settings ttl=200s; candidate new library priority=5; candidate old library emulation=1.36.0; run 98s; outage 7s; run 15s; " +
 			"annotate new priority-; run 5s",
 		leader: "old",
-	}, []uint64{910024298}},
-	{fault{
+	},
+	{
 		name: "a standby's registration has expired because its pings were refused, and then the leader dies",
 		script: "settings ttl=60s; candidate first library; await first; candidate second; run 5s; refuse second; run 90s; admit second; " +
 			"kill first; run 22s",
 		leader: "second",
-	}, []uint64{930006921}},
-	{fault{
+	},
+	{
 		name: "the coordinator first sees a prompt acquisition in a list, long afterwards, and the new holder's clock is ahead",
 		script: "watch-pods; settings adopted; candidate new plain; await new; run 30s; candidate old plain emulation=1.36.0 clock=1h; " +
 			"run 5s; coordinator miss 60s; run 2m; candidate older plain emulation=1.35.0; run 1m",
 		leader: "older",
-	}, []uint64{950015254}},
-	{fault{
+	},
+	{
 		name: "a leader dies soon after it has followed one with a much longer lease duration",
 		script: "candidate slow library timing=137s/107s/26s; await slow; candidate standby library; " +
 			"candidate old library emulation=1.36.0; await old; run 5s; stop slow; kill old; run 22s",
 		leader: "standby",
-	}, []uint64{1050027349}},
-	{fault{
+	},
+	{
 		name: "a leader that crash-looped long ago is falsely reported as exited, just before an older Pod starts",
 		script: "watch-pods; settings adopted; candidate new plain; " + crashLoop("new") + "run 5m; pod new runtime-unreachable; run 3s; " +
 			"pod new runtime-reachable; candidate old plain emulation=1.36.0; run 25s",
 		leader: "old",
-	}, []uint64{1050023801}},
+	},
 }
 
 // crashLoop returns the commands by which a candidate crashes three times, and then runs.
@@ -140,7 +137,7 @@ func TestPodThatHasJustReleasedDelaysNoOther(t *testing.T) {
 	}
 }
 
-// The candidates poll every 10 to 22 s, which is longer than their lease duration. Seed 300018587 found that.
+// The candidates poll every 10 to 22 s, which is longer than their lease duration.
 func TestSlowPollersTakeUpTheirFirstAppointment(t *testing.T) {
 	const script = "candidate new timing=13s/12500ms/10s; await new; run %ds; candidate old emulation=1.36.0 timing=13s/12500ms/10s; run 2m"
 	for delay := 60; delay < 80; delay++ {
@@ -151,7 +148,7 @@ func TestSlowPollersTakeUpTheirFirstAppointment(t *testing.T) {
 	}
 }
 
-// While a deletion keeps failing, a hand-off still waits only 5 s for a dead candidate. Seed 700017380 found that.
+// While a deletion keeps failing, a hand-off still waits only 5 s for a dead candidate.
 func TestFailedDeletionDelaysNoHandOff(t *testing.T) {
 	w, err := playScript("settings ttl=60s; candidate new library; await new; register stuck; run 135s; refuse stuck; run 20s; " +
 		"register dead emulation=1.35.0 renew=-30s; candidate old library emulation=1.36.0; run 4500ms; annotate lease example.com/note=1; run 1s")
@@ -160,8 +157,7 @@ func TestFailedDeletionDelaysNoHandOff(t *testing.T) {
 	}
 }
 
-// A drain gives an idle Pod one more chance. A coordinator whose clock is ahead must not take the drain for a new one. Seed 300018638
-// found that.
+// A drain gives an idle Pod one more chance. A coordinator whose clock is ahead must not take the drain for a new one.
 func TestOneRevocationForADrainWhateverTheClocks(t *testing.T) {
 	w, err := playScript("watch-pods; settings adopted; candidate n1 plain restart=1s; await n1; candidate idle plain idle; run 30s")
 	if err != nil {
@@ -182,7 +178,7 @@ func TestOneRevocationForADrainWhateverTheClocks(t *testing.T) {
 }
 
 // Two holders' clocks may show the same second when they acquire a lease. The second acquisition has to be judged all the same, or another
-// leader is revoked for a Pod that does not compete. Seeds 110001883 and 110006982 found that.
+// leader is revoked for a Pod that does not compete.
 func TestAcquisitionsInTheSameSecond(t *testing.T) {
 	const script = "watch-pods; candidate first plain; run 1s; annotate lease adopt=app=x; candidate second plain clock=%s; run 1m; " +
 		"candidate old plain idle emulation=1.36.0; await second"
@@ -203,17 +199,12 @@ func TestRegressions(t *testing.T) {
 			if transcript, err := r.play(func(*Options) {}); err != nil {
 				t.Errorf("%v\n%s", err, transcript)
 			}
-			for _, seed := range r.seeds {
-				if err := RandomRun(seed, false).Violation; err != nil {
-					t.Errorf("seed %d: %v", seed, err)
-				}
-			}
 		})
 	}
 }
 
 // The Pod for which a leader was revoked leaves the lease vacant. That counts against it even if the lease is reserved for others by
-// the time that it is acquired. Seed 400012145 found that.
+// the time that it is acquired.
 func TestOneRevocationForAPodThatLeavesTheLeaseVacant(t *testing.T) {
 	w, err := playScript("watch-pods; settings adopted; candidate n1 plain restart=10s; await n1; run 30s; candidate idle plain idle emulation=1.36.0; run 20s")
 	if err != nil {
@@ -290,53 +281,6 @@ func TestNextPodOfANameIsNotBlamedForAnExpiry(t *testing.T) {
 		"pod old force-deleted; run 8s; " + pod + " clock=-10m; run 1s; coordinator start; await new; run 6m")
 	if err != nil || !strings.HasPrefix(w.Leader(), "old_") {
 		t.Errorf("%q leads: %v\n%s", w.Leader(), err, w.Transcript())
-	}
-}
-
-// These depend on clocks or races that no script can state.
-func TestRegressionsWithoutAScript(t *testing.T) {
-	for name, seed := range map[string]uint64{
-		"a Pod releases, and restarts with its clock set back":                   500020915,
-		"a new coordinator sees a drain and notes an absence in the same second": 500023022,
-		"a leader answers a ping just after its revocation, and is paused later": 600007481,
-		"a reservation is written between an acquisition and its first renewal":  500004757,
-		"a slow leader is told to yield just after an edit":                      700037236,
-		"a revoked Pod releases and restarts while the watch is away":            700039453,
-		"a leader exits in an outage, and its last renewal is only seen later":   910010018,
-		"a late watch shows an acquisition by a Pod whose clock is ahead":        920001664,
-		"a read that client-go has cancelled is answered after a revocation":     940019057,
-		"etcd is restored between an acquisition and its response":               950013439,
-		"a list shows that the Lease is gone, and then the watch does":           960000999,
-		"a new coordinator finds the next Pod of the expired holder's name":      960003596,
-		"a better and a worse candidate both start during an outage":             960005913,
-		"a coordinator whose clock is behind finds a Pod that once crash-looped": 960013723,
-		"a paused candidate loses its watch twice":                               960026750,
-		"a reservation lapses, and the Pod that acquires the lease never renews": 960038957,
-		"the writes of a candidate are refused, and so is its deletion":          960036176,
-		"an edit puts renewTime ahead while the pace of a holder is measured":    970028019,
-		"a reserved Pod acquires the lease, and is deleted before that is noted": 990005225,
-		"the last ping before a deletion is lost in an outage":                   990017204,
-		"a stale release follows a leader with a shorter lease duration":         1000023063,
-		"renewals look like appointments by the in-tree coordinator":             1000026863,
-		"the next Pod of a name starts in the second of the last renewal":        1010022663,
-		"a paused coordinator sees an exit before the renewals that preceded it": 1010026626,
-		"a stale release is only seen after its writer has restarted":            1030003641,
-		"a late watch shows renewals and a stale release just after the contest": 1040011044,
-		"a reservation is lifted just before a refused Pod polls again":          1090063960,
-		"a Pod is falsely reported as exited while its reservation lapses":       1090071195,
-		"a slow watch shows a stale release just after the contest":              1090010546,
-		"a Pod that was giving up anyway is revoked, and releases unseen":        1070006958,
-		"one edit removes the token, and the next brings back an earlier holder": 1060007318,
-		"a displaced holder reconnects, answers a ping, and is then paused":      1060001511,
-		"a standby coordinator misses a whole term between two revocations":      1120002412,
-		"a candidate takes the lease, and is paused before it renews":            1120011073,
-		"a paused leader wakes, renews and is paused again between two checks":   1120026179,
-		"a coordinator restarts between two checks":                              1080030767,
-		"a reservation lapses, and the Pod that acquires the lease goes at once": 1130013534,
-	} {
-		if err := RandomRun(seed, false).Violation; err != nil {
-			t.Errorf("%s (seed %d): %v", name, seed, err)
-		}
 	}
 }
 

@@ -47,6 +47,7 @@ import (
 //	settings min-term=60s ...       also take-up=, election=, ttl=; excluded: the lease is never coordinated; adopted: by the configuration
 //	watch-pods                      config/pods, and a Pod for each candidate
 //	default-fallback                candidates of the library take turns, as they do by default, instead of waiting 30 s
+//	outside-model                   two leaders at once are no violation
 //	late-responses                  the watch shows a write before its response comes
 //
 // Candidates, coordinated unless said otherwise; versions are 1.37.0 unless given:
@@ -229,6 +230,9 @@ func (s *Scenario) do(command string, args []string) error {
 		return nil
 	case "pod":
 		return s.start().named(args[0]).kubelet.befall(args[1])
+	case "outside-model":
+		s.options.Outside = true
+		return nil
 	case "late-responses":
 		s.options.ResponsesLate = true
 		return nil

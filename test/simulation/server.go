@@ -42,8 +42,6 @@ type server struct {
 	former map[string][]*coordinationv1.Lease
 	// admissions are those of objects whose writes are slow or refused.
 	admissions map[string]admission
-	// wentBackAt is when it last went back to an earlier state; 0 for never.
-	wentBackAt time.Duration
 	// awayUntil is when the last outage ends. hangs says that requests time out during it, instead of being refused.
 	awayUntil time.Duration
 	hangs     bool
@@ -272,11 +270,7 @@ func (s *server) restore(b backup) {
 	s.restores++
 	s.version = b.version - b.version%s.stride + s.restores%s.stride
 	s.leases, s.candidates = maps.Clone(b.leases), maps.Clone(b.candidates)
-	s.wentBackAt = s.w.now
 	s.w.disturb(0)
-	for _, l := range s.w.leaderships {
-		l.restored(s.leases[l.lease])
-	}
 	for _, watch := range s.watches {
 		watch.lose()
 	}

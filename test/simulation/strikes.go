@@ -31,13 +31,18 @@ import (
 // strike breaks something for a while: a candidate, a coordinator, or the network between them.
 type strike func(f *faults, c *Candidate, k *Coordinator, d time.Duration)
 
-// everywhere are the strikes that may happen in every run. Each is as likely as the others.
-var everywhere = []strike{
-	killCandidate, killCandidate, shutDownCandidate, freeze, freeze, cutOff, cutOff, cutOneWay, cutOneWay, releaseLate, freezeInRenewal,
-	addCandidate, deleteCandidate, bar, prioritize, sicken,
-	killCoordinator, shutDownCoordinator, freezeCoordinator, cutOffCoordinator, loseWatch, loseWatch,
-	forbidPreemption, slowDown,
-}
+// Each entry is as likely as the others.
+var (
+	// everyday are the strikes that may happen in every run, and exotic those that are added outside the fault model.
+	everyday = []strike{
+		killCandidate, killCandidate, shutDownCandidate, shutDownCandidate, cutOff, cutOff, cutOneWay, cutOneWay,
+		addCandidate, deleteCandidate, bar, prioritize, sicken,
+		killCoordinator, shutDownCoordinator, cutOffCoordinator, loseWatch, loseWatch, forbidPreemption,
+	}
+	exotic = []strike{freeze, freeze, freezeInRenewal, freezeCoordinator, releaseLate, slowDown}
+	// planned are the only strikes of a run whose electors have any timings.
+	planned = []strike{prioritize, bar, drainNode, addCandidate, rest}
+)
 
 // strike breaks something.
 func (f *faults) strike() {
@@ -344,9 +349,9 @@ func flipGate(f *faults, _ *Candidate, _ *Coordinator, _ time.Duration) {
 	f.w.FieldsKept = !f.w.FieldsKept
 	f.w.detailf("the server keeps fields: %t", f.w.FieldsKept)
 	for _, k := range f.w.coordinators {
-		// Usually the end of its watches tells the coordinator.
-		if f.chance(0.8) {
-			f.w.after(f.upTo(3*time.Second), k.probe)
+		// The API servers restart for that, so the end of its watches tells the coordinator.
+		if !f.w.Outside || f.chance(0.8) {
+			f.w.after(f.w.disturb(f.upTo(3*time.Second)), k.probe)
 		}
 	}
 }

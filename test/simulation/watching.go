@@ -39,7 +39,6 @@ func (c *Coordinator) watchLeases() {
 		func(ch change) bool { return ch.lease != nil && c.w.leadership(ch.lease.Name) != nil },
 		func() { listed = c.w.server.listLeases(c.leaseWatch) },
 		func() {
-			c.listedAt = c.w.now
 			if !c.leasesListed {
 				c.leasesListed = true
 				c.ledger.Watching(c.clock())

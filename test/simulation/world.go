@@ -47,12 +47,16 @@ const MaxResponse = 2900 * time.Millisecond
 type Options struct {
 	// Random is the source of delays and jitter; nil makes every delay fixed and the jitter zero.
 	Random *rand.Rand
-	// Oddities, if not 0, is the seed of clocks that run at different rates and are set, and of API servers that list what was true some
-	// seconds ago.
+	// Outside allows the faults that lie outside the fault model. Two leaders are then a Cost, and no violation.
+	Outside bool
+	// PlainElection makes all candidates of a random run plain electors, and every coordinator a standby.
+	PlainElection bool
+	// Oddities, if not 0, is the seed of API servers that list what was true some seconds ago. Outside the fault model, it is also that
+	// of clocks that run at different rates and jump.
 	Oddities uint64
 	// Phases, if not 0, is the seed of when each Pod starts, polls and is reported. That then does not depend on what else happens.
 	Phases uint64
-	// SteadyClocks keeps Oddities from setting clocks.
+	// SteadyClocks gives all clocks the same time.
 	SteadyClocks bool
 	// Leases are the coordinated leases; by default there is one.
 	Leases []string
@@ -140,7 +144,7 @@ func New(o Options) *World {
 	if len(o.Leases) == 0 {
 		o.Leases = []string{leaseName}
 	}
-	w := &World{Options: o, invariants: invariants{Overlaps: map[Overlap]int{}, Reasons: map[election.Reason]int{}}}
+	w := &World{Options: o, invariants: invariants{Reasons: map[election.Reason]int{}}}
 	w.server = newServer(w)
 	for _, lease := range o.Leases {
 		w.leaderships = append(w.leaderships, &leadership{w: w, lease: lease})

@@ -29,22 +29,21 @@ func (m *Machine) renewed(at Instant) protocol.Lease {
 func (m *Machine) takenUp(at Instant) protocol.Lease {
 	lease, next := &m.view.lease, m.renewed(at)
 	continued := m.term.Token != "" && lease.Token == m.term.Token && !m.claim.doubtful()
-	appointed := lease.Appointment() && lease.TokenNumber() >= m.history.token
-	numbered := lease.Acquired != 0 && (continued || appointed)
-	if !numbered {
-		// The in-tree coordinator writes no acquireTime, and leaves the token and transitions of the previous term. A write
-		// of ours that seemed lost may be older than our last term. And if the lease was created in doubt, another leader
-		// may have had the same token.
-		next.Acquired, next.Token = lease.Renewed, lease.NextToken()
-		if m.claim.doubtful() {
-			next.Transitions = protocol.NextTransitions(m.history.transitions)
-		}
+	if continued && lease.Acquired != 0 {
+		return next
+	}
+	// Whatever token the appointment has, it may be an old copy. This write is a compare-and-swap, so its own is higher than all before.
+	next.Token = lease.NextToken()
+	if !lease.Appointment() || lease.Acquired == 0 {
+		// The in-tree coordinator writes no acquireTime, and leaves the transitions of the previous term.
+		next.Acquired = lease.Renewed
+	}
+	if m.claim.doubtful() {
+		// Another leader may have had a term while the lease was missing.
+		next.Transitions = protocol.NextTransitions(m.history.transitions)
 	}
 	if !continued {
 		next.Transitions = max(next.Transitions, m.history.transitions)
-	}
-	if next.Token == "" {
-		next.Token = lease.NextToken()
 	}
 	return next
 }

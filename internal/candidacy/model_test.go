@@ -1031,7 +1031,9 @@ func (e *encoder) tracker(t *protocol.CandidateTracker) {
 	e.int(int64(t.Tracker.Basis))
 	e.bits(t.Tracker.ToldToYield, t.Tracker.Pace.Last > 0, t.Tracker.Pace.Previous > 0)
 	e.trans(t.Tracker.Transitions)
-	e.time(t.Tracker.ContestedUntil.Sub(time.Time{}), 0)
+	for later := time.Duration(0); later <= t.Wait(); later += unit {
+		e.bits(len(t.Tracker.Suspects(time.Time{}.Add(e.base+later))) > 0)
+	}
 }
 
 func (e *encoder) claim(c *ownClaim) {

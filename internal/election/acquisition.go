@@ -102,42 +102,10 @@ func (a adopted) judge(d Decision, r *record) {
 		a.judgeTerms(won, r)
 		return
 	}
-	a.judgeLapse(r)
 	a.judgeHandOff(d, r)
 	if next := a.member(d.Candidate); d.Action == Revoke && next != nil {
 		r.RevokedFor = absenceOf(next, a.Now)
 	}
-}
-
-// judgeLapse enters that a revocation was in vain if its reservation has lapsed without an acquisition to judge: the lease has stayed vacant,
-// or has gone to a holder that matches no Pod, never renews or has left again. The write may replace the reservation that shows it.
-func (a adopted) judgeLapse(r *record) {
-	electors, missed, won := &a.Observed.electors, r.RevokedFor, a.acquisition()
-	holder, reservation := protocol.HeldBy(a.Lease), protocol.ReservationOf(a.Lease)
-	wentToAnother := holder != "" && won.lapsed && !reservation.Admits(holder)
-	leftVacant := !electors.cleared.IsZero() && a.Now.After(electors.cleared.Add(reservation.Window))
-	hadTurn := missed.Pod != "" && slices.Contains(won.reserved, missed.Pod)
-	// If that term was the Pod's own, its next container begins without the absence.
-	turnIsOver := a.vacantAfterUnnotedTerm() && a.reservedOnlyFor(missed.Pod, won)
-	if hadTurn && (wentToAnother || leftVacant || turnIsOver) {
-		missed.At = second(a.Now)
-		others := slices.DeleteFunc(slices.Clone(r.Absences), func(other absence) bool { return other.Pod == missed.Pod })
-		r.Absences, r.RevokedFor = append(others, missed), absence{}
-	}
-}
-
-// vacantAfterUnnotedTerm reports whether a term has begun and ended since a coordinator last noted an acquisition.
-func (a adopted) vacantAfterUnnotedTerm() bool {
-	noted, _ := protocol.LastChange(a.Lease)
-	return a.lease.Holder == "" && noted.Term != 0 && noted.Term <= int64(a.lease.Transitions)
-}
-
-// reservedOnlyFor reports whether the reservation names no host but the Pod's.
-func (a adopted) reservedOnlyFor(pod string, won acquisition) bool {
-	c := a.member(pod)
-	return c != nil && !slices.ContainsFunc(won.reserved, func(host string) bool {
-		return !slices.Contains(c.Pod.Hosts, host) && !strings.HasPrefix(host, protocol.ExcludedHost)
-	})
 }
 
 // heldLast reports whether the last term was that of the Pod's present container.
@@ -172,6 +140,12 @@ func (a adopted) acquisition() acquisition {
 	return won
 }
 
+// wentToPeerOf reports whether the lease has a new holder that is as good as c, so that c has merely lost a fair race.
+func (a adopted) wentToPeerOf(c *Candidate, won acquisition) bool {
+	holder := a.member(a.named)
+	return holder != nil && holder.Name != won.former && versionOf(holder.Candidate) == versionOf(c.Candidate) && holder.Priority == c.Priority
+}
+
 // missedTurn reports whether the Pod was seen to let its reservation lapse.
 func (won acquisition) missedTurn(c *Candidate) bool {
 	hadTurn := c.Name != won.former && !c.Renewed.IsZero() && slices.Contains(won.reserved, c.Name)
@@ -199,7 +173,7 @@ func (a adopted) judgeAbsences(won acquisition, r *record) {
 		c := &a.members[i]
 		earlier := slices.IndexFunc(r.Absences, func(known absence) bool { return known.mayBeOf(c) })
 		letLapse := won.missedTurn(c) && !c.Observed.aliveSince.After(won.last.Stopped)
-		revokedInVain := won.lapsed && slices.Contains(won.reserved, c.Name) && r.RevokedFor.mayBeOf(c)
+		revokedInVain := r.RevokedFor.mayBeOf(c) && !a.wentToPeerOf(c, won)
 		switch running := !c.Renewed.IsZero(); {
 		case c.Name == a.named:
 		case revokedInVain:

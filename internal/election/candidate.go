@@ -82,7 +82,7 @@ func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial
 	case c.Pod != nil && c.Renewed.IsZero():
 		// Its container is not running. That report may be taken back, which is no new start.
 	case !c.Renewed.Equal(o.renewed):
-		answeredLate := !o.asked.IsZero() && now.Sub(o.asked) > DefaultElectionDuration
+		answeredLate := !o.asked.IsZero() && now.Sub(o.asked) > promptAnswer
 		if instance != o.instance || answeredLate {
 			o.aliveSince = now
 		}
@@ -105,7 +105,7 @@ func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial
 // justCreated reports whether the creation of a new candidate is a sign of life. If it was only found after missed
 // events, it may have died since. A wrong clock only costs a ping here.
 func justCreated(c *strategy.Candidate, now time.Time) bool {
-	recent := func(t time.Time) bool { return now.Sub(t).Abs() <= DefaultElectionDuration }
+	recent := func(t time.Time) bool { return now.Sub(t).Abs() <= clockTolerance }
 	return recent(c.Renewed) && (c.Created.IsZero() || recent(c.Created))
 }
 

@@ -119,12 +119,11 @@ func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 			if o.Claim.Holder != tt.holder || !o.Claim.End().Equal(end) {
 				t.Errorf("%q has the claim until %s, want %q until %s", o.Claim.Holder, o.Claim.End(), tt.holder, end)
 			}
-			// However often it is overwritten, a dead holder's claim runs out.
+			// However often the same is written again, a dead holder's claim runs out.
 			for now := 6.0; now < 34; now++ {
-				o.SeeLease(held, at(now))
-				o.SeeLease(l, at(now+0.5))
+				o.SeeLease(l, at(now))
 			}
-			if protocol.HolderOf(l) != "a" && tt.holder == "a" && o.Claim.End().After(at(5+2*15)) {
+			if protocol.HolderOf(l) != "a" && tt.holder == "a" && o.Claim.End().After(at(5+15)) {
 				t.Errorf("overwritten again and again, the claim of a, who is dead, ends at %s", o.Claim.End())
 			}
 		})
@@ -184,39 +183,6 @@ func TestTakenUpClaim(t *testing.T) {
 	o.SeeLease(leaseOf("a", at(0), at(3), 15), at(3))
 	if end := o.Claim.End(); !end.Equal(at(18)) {
 		t.Errorf("its claim ends at %s, not 15 s after its renewal", end)
-	}
-}
-
-// A coordinator that has just begun to watch cannot know whether the holder has taken over a moment before, so that a release may be the
-// former holder's.
-func TestReleaseSoonAfterTheStart(t *testing.T) {
-	for _, test := range []struct {
-		name        string
-		found, gone float64
-		// ours says that this coordinator has appointed the holder.
-		ours    bool
-		doubted bool
-	}{
-		{"found at the start, released soon after", 1, 10, false, true},
-		{"found at the start, released later", 1, 17, false, false},
-		{"held since later on", 60, 65, false, false},
-		{"appointed by this coordinator", 1, 10, true, false},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			o := &Observations{Since: at(0)}
-			held := leaseOf("a", at(-600), at(test.found), 15)
-			if test.ours {
-				o.Wrote(Decision{Action: Appoint, Candidate: "a", TakeUp: 5 * time.Second}, held, at(test.found))
-			}
-			o.SeeLease(held, at(test.found))
-			renewed := leaseOf("a", at(-600), at(test.gone-1), 15)
-			o.SeeLease(renewed, at(test.gone-1))
-			released := leaseOf("", at(-600), at(test.gone), 1)
-			o.SeeLease(released, at(test.gone))
-			if doubted := o.Claim.Holder == "a"; doubted != test.doubted {
-				t.Errorf("the claim is %+v", o.Claim)
-			}
-		})
 	}
 }
 

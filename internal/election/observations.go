@@ -15,6 +15,7 @@
 package election
 
 import (
+	"iter"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -53,8 +54,6 @@ type Observations struct {
 	requestedSince time.Time
 	// drainedSince is when the drains that the Lease has now were first seen.
 	drainedSince time.Time
-	// displaced are the former holders that may still release the lease, oldest first.
-	displaced []displaced
 	// ignoredUntil is until when the holder is left alone because it ignored preferredHolder.
 	ignoredUntil time.Time
 	// pingingSince is when candidates were first pinged for the pending decision; zero if there is none. See Decided.
@@ -70,15 +69,38 @@ type Observations struct {
 func (o *Observations) SeeLease(lease *coordinationv1.Lease, now time.Time) {
 	o.seeElectors(lease, now)
 	before := o.Tracker
-	event := o.See(protocol.Read(lease), protocol.Circumstances{
-		JustStarted:         o.Listing || now.Before(o.Since.Add(DefaultElectionDuration)),
-		ExpectsStaleRelease: o.expectsStaleRelease(now),
-	}, now)
+	event := o.See(protocol.Read(lease), o.Listing || now.Before(o.Since.Add(usualWatchLag)), now)
 	if event == protocol.Renewed && before.Claim.Seen.Before(o.Interrupted) {
 		// However late it is seen, the first renewal after an outage may have been written before the outage ended.
 		o.Interrupted = now
 	}
 	o.follow(event, &before, lease, now)
+}
+
+// SeeCandidates records what the LeaseCandidates of the lease say about its holder and about former ones. Call it whenever they or the
+// holder have changed.
+func (o *Observations) SeeCandidates(all iter.Seq[Candidate], now time.Time) {
+	for c := range all {
+		switch {
+		case c.Name == o.Claim.Holder && c.ObeysAnnotations:
+			o.Punctual = c.Name
+		case c.Name == o.Punctual && !c.ObeysAnnotations:
+			o.Punctual = ""
+		}
+	}
+	o.SeeSilence(func(name string) bool {
+		for c := range all {
+			if c.Name == name && c.mayBePaused() {
+				return true
+			}
+		}
+		return false
+	}, now)
+}
+
+// mayBePaused reports whether a process of client-go has left a ping unanswered, and no newer one has registered on its host.
+func (c Candidate) mayBePaused() bool {
+	return !c.ObeysAnnotations && c.PingTime.After(c.Renewed) && c.Observed.succeeded.IsZero()
 }
 
 // Wrote records that the decision was carried out. after is the lease as the server returned it.
@@ -113,7 +135,7 @@ func (o *Observations) Wrote(d Decision, after *coordinationv1.Lease, now time.T
 func (o *Observations) follow(event protocol.Event, before *protocol.Tracker, lease *coordinationv1.Lease, now time.Time) {
 	l, previous := o.Tracker.Last, o.Last
 	o.Last = lease
-	if event != protocol.Unchanged && event != protocol.Unexplained {
+	if event != protocol.Unchanged && event != protocol.Unexplained && event != protocol.Doubted {
 		o.restores = 0
 	}
 	renewedSameTerm := event == protocol.Renewed && l.Token == before.Held.Token
@@ -133,7 +155,6 @@ func (o *Observations) follow(event protocol.Event, before *protocol.Tracker, le
 	if o.Held == l {
 		o.held = lease
 	}
-	o.seeDisplaced(event, before, now)
 	o.seeEndOfTerm(previous, now)
 	o.seeRequest(previous, now)
 	o.seeDrains(previous, now)
@@ -166,7 +187,7 @@ func (o *Observations) seeRequest(previous *coordinationv1.Lease, now time.Time)
 // interruptedSince reports whether the coordinator has been unable to act since it saw something at that time. What happened before an
 // outage may only be seen just after it.
 func (o *Observations) interruptedSince(seen time.Time) bool {
-	return !o.Interrupted.IsZero() && o.Interrupted.Add(DefaultElectionDuration).After(seen)
+	return !o.Interrupted.IsZero() && o.Interrupted.Add(usualWatchLag).After(seen)
 }
 
 func latest(a, b time.Time) time.Time {

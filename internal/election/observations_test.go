@@ -15,6 +15,7 @@
 package election
 
 import (
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -388,34 +389,6 @@ func TestDeletionKeepsTheClaim(t *testing.T) {
 	})
 }
 
-func TestReleaseByAFormerHolder(t *testing.T) {
-	renewedUntil := func(last float64) *Observations {
-		o := &Observations{}
-		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
-		o.SeeLease(leaseOf("b", at(15), at(15), 15), at(15)) // b took the lease of a, whose claim has run out
-		for second := 17.0; second <= last; second += 2 {
-			o.SeeLease(leaseOf("b", at(15), at(second), 15), at(second))
-		}
-		return o
-	}
-	released := leaseOf("", at(29), at(29), 1)
-	o := renewedUntil(27)
-	o.SeeLease(released, at(30).Add(-1))
-	if o.Claim.Holder != "b" {
-		t.Error("just before the contest is over, the claim of b was given up")
-	}
-	o = renewedUntil(27)
-	o.SeeLease(released, at(30))
-	if o.Claim.Holder != "" {
-		t.Error("when the contest is over, the claim of b was kept")
-	}
-	o = renewedUntil(21)
-	o.SeeLease(released, at(30))
-	if o.Claim.Holder != "b" {
-		t.Error("the claim of b was given up for a release that a late watch shows only after the contest")
-	}
-}
-
 func TestCandidateObservations(t *testing.T) {
 	for _, tt := range []struct {
 		name             string
@@ -497,5 +470,28 @@ func TestPingTime(t *testing.T) {
 				t.Error("client-go does not answer a pingTime that is not after its renewTime")
 			}
 		})
+	}
+}
+
+// a lost the lease a minute ago. What its LeaseCandidate showed then decides whether it may still release.
+func TestSuspectByItsLeaseCandidate(t *testing.T) {
+	for name, test := range map[string]struct {
+		change func(*Candidate)
+		want   bool
+	}{
+		"a ping is unanswered":           {func(*Candidate) {}, true},
+		"it has answered":                {func(c *Candidate) { c.Renewed = at(11) }, false},
+		"it uses the library":            {func(c *Candidate) { c.ObeysAnnotations = true }, false},
+		"a newer process is on its host": {func(c *Candidate) { c.Observed = c.Observed.Succeeded(&strategy.Candidate{Name: "a2"}, at(12)) }, false},
+		"it has none":                    {func(c *Candidate) { c.Name = "other" }, false},
+	} {
+		var o Observations
+		o.SeeLease(leaseOf("a", at(-60), at(0), 15), at(0))
+		o.SeeLease(leaseOf("b", at(15), at(15), 15), at(15))
+		a := Candidate{Candidate: &strategy.Candidate{Name: "a", Renewed: at(-60), PingTime: at(10)}}
+		test.change(&a)
+		if o.SeeCandidates(slices.Values([]Candidate{a}), at(15)); len(o.Suspects(at(75))) > 0 != test.want {
+			t.Errorf("%s: the suspects are %q", name, o.Suspects(at(75)))
+		}
 	}
 }

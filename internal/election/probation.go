@@ -104,7 +104,7 @@ func (e *evaluation) pingOnProbation() Decision {
 		if !mustStayAlive || !outranks(c, holder) || !c.Observed.Pinged.IsZero() {
 			continue
 		}
-		if due := c.Observed.lastSign().Add(DefaultElectionDuration); e.Now.Before(due) {
+		if due := c.Observed.lastSign().Add(probationPingPeriod); e.Now.Before(due) {
 			d.noLaterThan(due)
 		} else {
 			d.Action, d.Pings, d.Detail = Ping, append(d.Pings, c.Name), cmp.Or(d.Detail, heldOff(c, p.why(), p.until))

@@ -43,7 +43,7 @@ type record struct {
 	Trial trial `json:"trial,omitzero"`
 	// Absences are the Pods of an adopted lease that did not compete when they should have.
 	Absences []absence `json:"absences,omitempty"`
-	// RevokedFor is the Pod for which the holder was revoked, until the lease has a new holder.
+	// RevokedFor is the Pod for which the holder was revoked. It becomes an absence unless that Pod, or one as good, acquires the lease.
 	RevokedFor absence `json:"revokedFor,omitzero"`
 	// ObserveOnly is why an adopted lease is left to plain election from now on.
 	ObserveOnly misfit `json:"observeOnly,omitempty"`
@@ -118,7 +118,7 @@ func recordOf(l *coordinationv1.Lease, now time.Time) record {
 // bounded returns a copy without the failures that are too old or too many, or that a wrong clock has put in the future.
 func (r record) bounded(now time.Time) record {
 	kept := slices.DeleteFunc(slices.Clone(r.Failures), func(f failure) bool {
-		return f.Count < 1 || now.Sub(f.At) >= failureMemory || f.At.Sub(now) > DefaultElectionDuration
+		return f.Count < 1 || now.Sub(f.At) >= failureMemory || f.At.Sub(now) > clockTolerance
 	})
 	r.Failures = kept[max(0, len(kept)-maxFailures):]
 	return r

@@ -102,6 +102,15 @@ const (
 )
 
 const (
+	// usualWatchLag is how late a watch may show a change after a start or an outage, and clockTolerance by how much clocks may differ
+	// before a stamp is no longer taken for recent. Safety depends on neither.
+	usualWatchLag  = 5 * time.Second
+	clockTolerance = 5 * time.Second
+	// promptAnswer is the time in which a running candidate answers a ping, whatever election duration the operator has set.
+	promptAnswer = 5 * time.Second
+	// probationPingPeriod is how often a candidate on probation is pinged.
+	probationPingPeriod = 5 * time.Second
+
 	// MaxTakeUp bounds the take-up limit, which grows for a candidate that did not take up in time.
 	MaxTakeUp = 2 * time.Minute
 

@@ -60,7 +60,7 @@ func FromStamps(lease *coordinationv1.Lease, candidates []*strategy.Candidate, n
 	for i := range list {
 		o.inferProbation(&list[i], now)
 	}
-	o.SeeCandidates(slices.Values(list))
+	o.SeeCandidates(slices.Values(list), now)
 	return o, list
 }
 
@@ -70,7 +70,7 @@ func (o *Observations) inferProbation(c *Candidate, now time.Time) {
 	until := o.probationOf(c).until
 	seemsOver := !until.IsZero() && !now.Before(until)
 	anotherLeads := o.Claim.Holder != c.Name && o.Appointment == nil && o.preferred == "" && now.Before(o.Claim.End())
-	if seemsOver && anotherLeads && now.Sub(c.PingTime) < 2*DefaultElectionDuration {
+	if seemsOver && anotherLeads && now.Sub(c.PingTime) < 2*probationPingPeriod {
 		c.Observed.aliveSince = c.Observed.lastSign()
 	}
 }
@@ -120,7 +120,7 @@ func observationsOf(c *strategy.Candidate, now time.Time) CandidateObservations 
 	o := CandidateObservations{Seen: earliest(seen, now), uid: c.UID, renewed: c.Renewed}
 	o.aliveSince, o.instance = o.Seen, c.Annotations[v1alpha1.InstanceAnnotation]
 	// A stamp from well before the creation of the object was restored with it from a backup: nobody saw that renewal.
-	if !c.Renewed.IsZero() && o.Seen.Sub(c.Renewed) <= DefaultElectionDuration {
+	if !c.Renewed.IsZero() && o.Seen.Sub(c.Renewed) <= clockTolerance {
 		o.Moved = latest(o.Seen, earliest(c.Renewed, now))
 	}
 	if c.PingTime.After(c.Renewed) {

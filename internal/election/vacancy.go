@@ -69,7 +69,7 @@ func (e *evaluation) chooseWinner(v vacancy) Decision {
 }
 
 func (e *evaluation) electAfterRelease() Decision {
-	// The Lease still names the holder if its release was disputed.
+	// The Lease still names the holder if its release was doubted.
 	v := vacancy{reason: ReasonReleased, leaving: cmp.Or(e.holder, e.Observed.ReleasedBy()), overdue: e.holder}
 	if v.leaving == "" {
 		v.detail = "nobody holds the lease"

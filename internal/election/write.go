@@ -150,7 +150,7 @@ func (e *evaluation) writeOffer(d Decision, l *coordinationv1.Lease) {
 	l.Spec.Strategy, l.Spec.PreferredHolder = &d.Strategy, nil
 	if e.Lease == nil {
 		// As the in-tree coordinator does.
-		l.Spec.RenewTime, l.Spec.LeaseDurationSeconds = new(metav1.NewMicroTime(e.Now)), new(wholeSeconds(DefaultElectionDuration))
+		l.Spec.RenewTime, l.Spec.LeaseDurationSeconds = new(metav1.NewMicroTime(e.Now)), new(wholeSeconds(protocol.InTreeTakeUp))
 	}
 }
 

@@ -57,7 +57,7 @@ type CandidateTracker struct {
 
 // NewCandidateTracker returns a tracker that takes every holder to rely on at least the candidate's own lease duration.
 func NewCandidateTracker(leaseDuration, now time.Duration) CandidateTracker {
-	return CandidateTracker{Tracker: Tracker{MinClaim: leaseDuration, TrustStamps: true}, Expiry: now}
+	return CandidateTracker{Tracker: Tracker{MinClaim: leaseDuration, IgnoresOverrun: true}, Expiry: now}
 }
 
 // See records that the Lease is now l, and reports whether that has begun, extended or ended a claim.

@@ -66,9 +66,8 @@ func (l Lease) Renewal() bool {
 // InTree reports whether the in-tree coordinator has named the holder.
 func (l Lease) InTree() bool { return l.Holder != "" && l.Acquired == 0 && l.Duration == InTreeTakeUp }
 
-// Releases reports whether this is the lease of before after its holder has released it: nobody else empties it in this
-// way (rule 18). A lease that already had a release's duration was shortened by hand, so its end shows nothing. Somebody who has just lost the lease may still do so in its successor's name, so the caller must rule
-// out a change of hands within the former holder's claim.
+// Releases reports whether this is the lease of before after an elector has released it: no other client empties it in this way
+// (rule 18). A lease that already had a release's duration was shortened by hand, so its end shows nothing.
 func (l Lease) Releases(before Lease) bool {
 	return l.Exists && l.Holder == "" && before.Exists && before.Holder != "" && l.UID == before.UID &&
 		l.Renewed > before.Renewed && l.Transitions == before.Transitions && l.Duration == releaseMark && before.Duration != releaseMark

@@ -73,14 +73,6 @@ const (
 	uncertain
 )
 
-// Circumstances are what a coordinator knows about a change, apart from the Lease.
-type Circumstances struct {
-	// JustStarted is set if it has only just begun to watch.
-	JustStarted bool
-	// ExpectsStaleRelease is set while a holder that lost the lease by force may still release it.
-	ExpectsStaleRelease bool
-}
-
 // Certain reports whether Claim.Holder is the only process that may be working. Only then may a Lease be restored for it.
 func (t *CoordinatorTracker) Certain() bool { return t.certainty == certain }
 
@@ -92,21 +84,18 @@ func (t *CoordinatorTracker) ReleasedBy() string {
 	return t.LastRelease.By
 }
 
-// See records that the Lease is now l, whoever wrote it, and returns what that means (rule 18).
-func (t *CoordinatorTracker) See(l Lease, c Circumstances, now time.Time) Event {
+// See records that the Lease is now l, whoever wrote it, and returns what that means (rule 18). justStarted says that the coordinator has
+// only just begun to watch.
+func (t *CoordinatorTracker) See(l Lease, justStarted bool, now time.Time) Event {
 	event, before := t.Classify(l, now), t.Tracker
-	if c.JustStarted && !t.Held.Exists && l.Holder != "" {
+	if justStarted && !t.Held.Exists && l.Holder != "" {
 		event = Found
 	}
 	if event == Unexplained && t.mayHaveChangedHands(l, now) {
 		t.certainty = uncertain
 	}
-	if event == Released && c.ExpectsStaleRelease && !l.keepsTerm(t.Held) {
-		event = Unexplained
-		t.dispute(l, now)
-	} else {
-		t.Record(event, l, now)
-	}
+	t.Record(event, l, now)
+	t.probe(now)
 	t.follow(event, &before, now)
 	return event
 }
@@ -156,7 +145,9 @@ func (t *CoordinatorTracker) Revoked(l Lease, now time.Time) Event {
 	before := t.Tracker
 	t.Record(Acquired, l, now)
 	t.Claim.Seen, t.Claim.Duration = before.Claim.Seen, before.NotBeforeIfRevoked().Sub(before.Claim.Seen)
-	t.revokedRenewal = before.Basis == Renewed
+	if before.Basis == Renewed {
+		t.Basis = Revoked
+	}
 	t.follow(Acquired, &before, now)
 	return Acquired
 }
@@ -186,7 +177,7 @@ func (t *CoordinatorTracker) follow(event Event, before *Tracker, now time.Time)
 	}
 	switch event {
 	case Unchanged:
-	case Unexplained:
+	case Unexplained, Doubted:
 		t.Appointment = nil
 	case Appointed:
 		t.Appointment, t.certainty = &Appointment{Holder: t.Last.Holder, Count: 1, Foreign: true}, certain

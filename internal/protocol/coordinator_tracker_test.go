@@ -38,7 +38,7 @@ func TestAppointmentOverwrittenByAnotherHolder(t *testing.T) {
 			tracker.Appointed(l, now)
 			l.Holder, l.Renewed = "b", l.Renewed+test.stampedLater
 			l.Duration = DefaultClaim
-			tracker.See(l, Circumstances{}, now)
+			tracker.See(l, false, now)
 			if got := tracker.Status(l, Unseen{}, now).Phase; got != test.want {
 				t.Errorf("phase %d, want %d", got, test.want)
 			}
@@ -55,7 +55,7 @@ func TestLeaseRecreatedFromABackup(t *testing.T) {
 			tracker.SeeDeleted(false, w.now)
 		}
 		backup := Lease{Exists: true, UID: "new", Holder: "former", Acquired: 1, Renewed: 2, Duration: DefaultClaim}
-		tracker.See(backup, Circumstances{}, w.now)
+		tracker.See(backup, false, w.now)
 		if got := tracker.Status(backup, Unseen{}, w.now).Phase; got != want {
 			t.Errorf("deletion seen: %t: phase %d, want %d", sawDeletion, got, want)
 		}
@@ -83,5 +83,16 @@ func TestRevocationOfAnUnseenHolder(t *testing.T) {
 				t.Errorf("after the exit of a, the claim lasts %s, want %s", w.left(), DefaultClaim)
 			}
 		})
+	}
+}
+
+// The last coordinator may have created a Lease and appointed a holder, and the Lease may have been deleted before the watch showed any of it.
+func TestMissingLeaseAfterBecomingActive(t *testing.T) {
+	active := time.Unix(1e9, 0)
+	for after, want := range map[time.Duration]Phase{DefaultClaim - 1: PhaseUnknown, DefaultClaim: PhaseVacant} {
+		var tracker CoordinatorTracker
+		if got := tracker.Status(Lease{}, Unseen{Watching: active.Add(-time.Hour), Active: active}, active.Add(after)).Phase; got != want {
+			t.Errorf("%s after it became active: phase %d, want %d", after, got, want)
+		}
 	}
 }

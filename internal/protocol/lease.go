@@ -61,6 +61,8 @@ type Lease struct {
 	// Holder and Preferred are "" for none.
 	Holder, Preferred string
 	Acquired, Renewed Stamp
+	// Revoked is the holder that was revoked, while Holder is v1alpha1.RevokedHolder.
+	Revoked string
 	// Duration is what the holder, or whoever appointed it, wrote; 0 for none.
 	Duration    time.Duration
 	Transitions int32
@@ -98,6 +100,9 @@ func Read(l *coordinationv1.Lease) Lease {
 		// Without decoding, since this is read at every renewal. Within JSON strings, quotes are escaped.
 		SelfClaimed: strings.Contains(notes[v1alpha1.LastChangeAnnotation], `"why":"`+ChangeSelfClaimed+`"`),
 	}
+	if lease.Holder == v1alpha1.RevokedHolder {
+		lease.Revoked = notes[v1alpha1.RevokedHolderAnnotation]
+	}
 	if lease.Preferred == "" {
 		lease.Preferred = notes[v1alpha1.PreferredHolderAnnotation]
 	}
@@ -108,6 +113,14 @@ func Read(l *coordinationv1.Lease) Lease {
 		lease.HandedOver, lease.Taken = ok && change.Why == ChangeHandedOver, !ok && change.Why != ""
 	}
 	return lease
+}
+
+// worker returns the identity that may be working by this Lease; "" for none.
+func (l Lease) worker() string {
+	if l.Holder == v1alpha1.RevokedHolder {
+		return l.Revoked
+	}
+	return l.Holder
 }
 
 // Apply writes what this one says about its holder to a Lease, and leaves the rest as it is. It removes the preferred

@@ -92,7 +92,7 @@ func (t *Tracker) overrun() time.Duration {
 
 // observedOverrun is that of a holder whose term was not ended: one interval between its renewals, if that is known.
 func (t *Tracker) observedOverrun() time.Duration {
-	if t.TrustStamps || !t.mayOverrun() {
+	if t.IgnoresOverrun || !t.mayOverrun() {
 		return 0
 	}
 	if t.pace().interval() == 0 {
@@ -119,7 +119,7 @@ func (t *Tracker) mayOverrun() bool {
 	case "", v1alpha1.RevokedHolder, t.Punctual:
 		return false
 	}
-	return t.Basis != Appointed && t.Basis != Exited && t.Dispute != Probing
+	return t.Basis != Appointed && t.Basis != Exited && t.Basis != Probed
 }
 
 func (t *Tracker) pace() Pace {

@@ -98,25 +98,3 @@ func TestOverrunOfARestartedHolder(t *testing.T) {
 		t.Errorf("the holder may overrun its claim by %s, want its retry period and a second", got)
 	}
 }
-
-// A coordinator that has just started does not believe a release. It waits for the slowest client-go, and for a renewal that it may
-// have missed, whichever takes longer.
-func TestContestedReleaseAfterEndOfTerm(t *testing.T) {
-	for released, want := range map[time.Duration]time.Duration{
-		time.Second:      29 * time.Second,
-		12 * time.Second: 29 * time.Second,
-		20 * time.Second: 35 * time.Second,
-	} {
-		w := ledBy("a", DefaultClaim)
-		found := w.now
-		w.Tracker, w.lease.Preferred = Tracker{}, "b"
-		w.Record(Found, w.lease, found)
-		w.now = found.Add(released)
-		release := w.lease.Release(w.stamp())
-		release.Acquired = release.Renewed
-		w.write(release)
-		if got := w.NotBefore().Sub(found).Round(time.Second); got != want {
-			t.Errorf("released after %s: a successor may be named after %s, want %s", released, got, want)
-		}
-	}
-}

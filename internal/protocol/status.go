@@ -107,10 +107,10 @@ func (t *CoordinatorTracker) Status(l Lease, unseen Unseen, now time.Time) Statu
 	case expired:
 		return s.in(PhaseVacant, t.causeOfExpiry(l))
 	case t.overwritten(l):
-		return t.afterOverwrite(s, l, now)
+		return t.afterOverwrite(s, l)
 	case t.Appointment != nil:
 		return s.in(PhaseAppointed, NoCause)
-	case t.Dispute == Probing:
+	case t.Basis == Probed:
 		return s.in(PhaseProbing, NoCause)
 	case l.Holder == v1alpha1.RevokedHolder:
 		return s.in(PhaseRevoked, NoCause)
@@ -150,7 +150,7 @@ func (t *CoordinatorTracker) including(l Lease, now time.Time) *CoordinatorTrack
 		return t
 	}
 	updated := *t
-	updated.See(l, Circumstances{}, now)
+	updated.See(l, false, now)
 	return &updated
 }
 
@@ -159,13 +159,13 @@ func (t *CoordinatorTracker) overwritten(l Lease) bool {
 	return !l.Exists || !t.Certain() || l.Holder != t.Claim.Holder
 }
 
-func (t *CoordinatorTracker) afterOverwrite(s Status, l Lease, now time.Time) Status {
+func (t *CoordinatorTracker) afterOverwrite(s Status, l Lease) Status {
 	switch {
 	case !t.Certain() || s.Holder == "":
 		return s.in(PhaseUnknown, NoCause)
 	case !l.Exists:
 		return s.in(PhaseOverwritten, CauseDeleted)
-	case l.Holder == "" && (t.Contested(now) || t.Dispute == Disputed):
+	case t.Basis == Doubted:
 		return s.in(PhaseOverwritten, CauseContested)
 	}
 	return s.in(PhaseOverwritten, CauseEdited)
@@ -173,7 +173,7 @@ func (t *CoordinatorTracker) afterOverwrite(s Status, l Lease, now time.Time) St
 
 func (t *CoordinatorTracker) causeOfExpiry(l Lease) Cause {
 	switch {
-	case t.Dispute != Undisputed:
+	case t.Basis == Doubted, t.Basis == Probed:
 		// No renewal has followed, so the release was the holder's own.
 		return CauseReleased
 	case t.overwritten(l):

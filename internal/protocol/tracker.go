@@ -52,8 +52,17 @@ const (
 	Released
 	// Unexplained is everything else: edits, applied manifests, backups.
 	Unexplained
-	// Exited is no change of the Lease: a Witness has proven the holder dead.
+	// Doubted: the Lease was released, but perhaps by a suspect. The claim stands, and gets no longer.
+	Doubted
+
+	// The rest are only a Tracker's Basis.
+
+	// Exited: a Witness has proven the holder dead.
 	Exited
+	// Revoked: the observer has revoked the holder's last renewal.
+	Revoked
+	// Probed: the Lease was restored after a doubted release, and its holder has yet to renew it.
+	Probed
 )
 
 // Tracker follows the claim on one lease, for coordinators and candidates alike. It is a plain value, and the zero value has
@@ -69,48 +78,45 @@ const (
 //     had stopped.
 //
 // The argument assumes that no missed renewal stated more than Wait, and that missed renewals were not hidden by writing back
-// an exact copy of an earlier state. An observer that must expect the latter calls Gap. The three exceptions are Contested,
-// correctMistyped and the cap in doubt.
+// an exact copy of an earlier state. An observer that must expect the latter calls Gap.
+//
+// Each field names the everyday fault that needs it.
 type Tracker struct {
-	// MinClaim is the least that a holder is taken to rely on, whatever the Lease states. Optional.
+	// MinClaim is the least that a holder is taken to rely on. A candidate sets its own lease duration, for a Lease that was deleted
+	// before it could see what the holder stated. Optional.
 	MinClaim time.Duration
-	// TrustStamps lets a found holder's own stamps show that its release will not be contested. Candidates set it, since they must
-	// be as fast as the plain electors that they replace.
-	TrustStamps bool
+	// IgnoresOverrun is set by candidates, which must replace a crashed leader as fast as the plain electors that they replace.
+	IgnoresOverrun bool
 	// Punctual is an identity that is known to stop working before its claim expires, as the library does. Optional.
 	Punctual string
 	// AssumedInterval stands in for the interval between renewals, for an observer that only explains. Optional.
 	AssumedInterval time.Duration
 
+	// Claim ends when a crashed or cut-off holder may be replaced.
 	Claim Claim
 	// Basis is the last event other than Unchanged.
 	Basis Event
-	// Held is the last state that was explained, and Last the last one seen.
+	// Held is the last state that was explained, and Last the last one seen. They differ while the Lease is deleted.
 	Held, Last Lease
-	// HolderDuration is the duration of the last renewal, and HolderRetryPeriod an estimate of the last holder's retry period. Both
-	// outlast the term, and are 0 if unknown.
-	HolderDuration, HolderRetryPeriod time.Duration
-	// Pace is how often the holder renews.
-	Pace Pace
-	// ToldToYield is set if the holder has been told to yield since its last renewal, even if that was taken back.
-	ToldToYield bool
-	// Transitions is the highest leaseTransitions seen.
+	// Transitions is the highest leaseTransitions seen, which a deleted Lease no longer shows.
 	Transitions int32
-	// ContestedUntil and DoubtedSince belong to the exceptions.
-	ContestedUntil, DoubtedSince time.Time
-	Dispute                      Dispute
-
-	// doubtedStamp is the renewTime of the last unexplained state that may have been a renewal.
-	doubtedStamp Stamp
-	// revokedRenewal is set if the last event is the observer's own revocation of a renewal.
-	revokedRenewal bool
-	// justTakenUp is set if the claim rests on nothing but an appointee's first renewal.
-	justTakenUp bool
+	// HolderDuration is the duration of the last renewal, and HolderRetryPeriod an estimate of the last holder's retry period. They
+	// outlast the term, to say how long a claim lasts that a lost watch has missed, and how often standbys poll. 0 is unknown.
+	HolderDuration, HolderRetryPeriod time.Duration
+	// Pace is how often the holder renews, and with it how long it takes to stop in a hand-off.
+	Pace Pace
+	// ToldToYield is set if the holder has been told to yield since its last renewal, even if the successor has died since.
+	ToldToYield bool
+	// suspects may release a lease that they have lost in a partition.
+	suspects suspects
+	// hiddenUntil is when the claim ends that the last unexplained change may hide, such as one after a lost watch.
+	hiddenUntil time.Time
 }
 
 // Classify returns what it means that the Lease is now l.
 func (t *Tracker) Classify(l Lease, now time.Time) Event {
 	held, last := t.Held, t.Last
+	released := l.Releases(held) && l.Releases(last) && last.Holder == held.Holder
 	switch {
 	case l.appointedOn(last):
 		return Appointed
@@ -118,7 +124,9 @@ func (t *Tracker) Classify(l Lease, now time.Time) Event {
 		return Unchanged
 	case l.renews(last), l.renews(held):
 		return Renewed
-	case t.releasedByHolder(l, now):
+	case released && t.mayBeStale(l, now):
+		return Doubted
+	case released:
 		return Released
 	case l.Holder != "" && (!held.Exists || t.beginsTerm(l)), l.repeatsInTree(last):
 		return Acquired
@@ -156,46 +164,26 @@ func (t *Tracker) See(l Lease, now time.Time) Event {
 func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	t.correctMistyped(l, now)
 	asHeld := l.sameClaim(t.Held) || l.staysVacant(t.Held)
-	explained := event != Unexplained && (event != Unchanged || asHeld)
-	replacesHolder := l.Holder != "" && t.Held.Holder != "" && l.Holder != t.Held.Holder
-	handedOver := event == Appointed && l.HandedOver
-	if explained && replacesHolder && !handedOver {
-		t.contest(now.Add(t.formerLeaseDuration()))
-	}
-	if t.Contested(now) && t.beginsWithLongerDuration(event, l) {
-		// The candidates' timings differ, so an earlier holder may take longer to release than the last one.
-		t.contest(now.Add(l.Duration))
-	}
-	switch event {
-	case Unchanged:
-	case Found:
-		// Its duration may just have been shortened, and its holder may just have taken over.
+	explained := event != Unexplained && event != Doubted && (event != Unchanged || asHeld)
+	t.followSuspects(event, l, now)
+	switch {
+	case event == Found:
+		// Its duration may be that of an appointment whose renewals the list does not show yet.
 		t.extend(now, max(l.Claim(), cmp.Or(t.MinClaim, DefaultClaim)))
-		t.contest(now.Add(max(l.restOfFirstClaim(), cmp.Or(t.MinClaim, DefaultClaim))))
-	case Renewed, Acquired:
-		if t.RenewalOverdue(now) && t.Contested(t.Claim.Seen) {
-			// The watch may be catching up, and show a release from the time of the contest next.
-			t.contest(now.Add(t.catchUpTime(l)))
-		}
-		foundHolderRenews := event == Renewed && t.Basis == Found
-		if foundHolderRenews && t.TrustStamps && l.uncontested(t.Wait()) {
-			t.ContestedUntil = time.Time{}
-		}
-		if event == Renewed && t.claimStandsInFor(l) {
-			t.Claim = Claim{}
-		}
-		// A shorter duration counts once the holder repeats it: it may be an edit.
-		t.extend(now, max(l.Claim(), t.HolderDuration))
-		t.justTakenUp = event == Renewed && t.Basis == Appointed
-	case Appointed:
+	case event == Appointed, event == Renewed && t.Basis == Appointed:
 		t.Claim = Claim{}
 		t.extend(now, l.Claim())
-	case Released:
+	case event == Renewed, event == Acquired:
+		if event == Renewed && t.Basis == Found {
+			t.Claim = Claim{}
+		}
+		// A shorter duration counts once the holder repeats it.
+		t.extend(now, max(l.Claim(), t.HolderDuration))
+	case event == Released:
 		t.Claim = Claim{}
-	case Unexplained:
-		t.doubt(l, now)
+	case event == Unexplained:
+		t.expectHiddenClaim(l, now)
 	}
-	t.followDispute(event, l, now)
 	if explained {
 		t.hold(l, event)
 	}
@@ -204,17 +192,10 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	t.Basis, t.Last, t.Transitions = cmp.Or(event, t.Basis), l, max(t.Transitions, l.Transitions)
 }
 
-// claimStandsInFor reports whether the claim was only an estimate of the holder's own, which the renewal replaces. An appointee is given
-// its predecessor's lease duration until it repeats its own.
-func (t *Tracker) claimStandsInFor(renewal Lease) bool {
-	repeatsFirst := t.justTakenUp && renewal.Duration == t.Held.Duration
-	return t.Basis == Appointed || t.Basis == Found || repeatsFirst
-}
-
 // hold makes l the last state that was explained.
 func (t *Tracker) hold(l Lease, event Event) {
 	if event != Unchanged {
-		t.Pace, t.ToldToYield, t.revokedRenewal = t.paceWith(l), false, false
+		t.Pace, t.ToldToYield = t.paceWith(l), false
 		if l.statesHolderDuration() {
 			t.HolderDuration = l.Duration
 		}
@@ -231,12 +212,11 @@ func (l Lease) statesHolderDuration() bool {
 	return l.Renewal() && plausible
 }
 
-// Exit ends the claim of a holder that is proven dead, unless that may also stand for somebody else's.
+// Exit ends the claim of a holder that is proven dead, unless it may also stand for that of another process.
 func (t *Tracker) Exit(now time.Time) bool {
-	restsOnRenewal := t.Basis == Renewed || t.Basis == Acquired && t.revokedRenewal
-	recentlyDoubted := now.Before(t.DoubtedSince.Add(2 * t.Wait()))
+	restsOnRenewal := t.Basis == Renewed || t.Basis == Revoked
 	running := t.Last.Exists && now.Before(t.NotBefore())
-	if !restsOnRenewal || !running || recentlyDoubted {
+	if !restsOnRenewal || !running || now.Before(t.hiddenUntil) {
 		return false
 	}
 	t.Basis, t.Claim.Duration = Exited, now.Sub(t.Claim.Seen)
@@ -253,38 +233,15 @@ func (t *Tracker) Wait() time.Duration {
 
 func (t *Tracker) extend(now time.Time, d time.Duration) {
 	t.Claim.Seen, t.Claim.Duration = now, max(d, t.MinClaim, t.Claim.End().Sub(now))
-	t.justTakenUp = false
 }
 
-// doubt treats an unexplained change as a gap. A series of them does so only for one Wait, or whoever overwrites the Lease
-// again and again would keep it without a leader. What may be a renewal always counts.
-func (t *Tracker) doubt(l Lease, now time.Time) {
-	if t.Basis != Unexplained || !now.Before(t.Claim.End()) {
-		t.DoubtedSince = now
-	}
-	if t.mayBeRenewal(l) {
-		t.doubtedStamp = l.Renewed
-	} else if now.Sub(t.DoubtedSince) >= t.Wait() {
-		return
-	}
-	if t.Held.Preferred != "" && l.Releases(t.Held) {
-		// The holder can only have renewed if its term went on. So the two waits run side by side, and do not add up.
-		t.extend(now, t.Wait()+t.observedOverrun()-t.overrun())
-		return
-	}
+// expectHiddenClaim treats an unexplained change as a gap, and as a claim if it looks like one.
+func (t *Tracker) expectHiddenClaim(l Lease, now time.Time) {
 	t.Gap(now)
 	if l.Holder != "" && l.Renewed != t.Held.Renewed && l.Duration <= MistypedClaim {
 		t.extend(now, l.Claim())
 	}
-}
-
-// mayBeRenewal reports whether l names a holder with a new stamp. After an edit or a restore of etcd, the stamp or the token of a real
-// renewal may seem to go back.
-func (t *Tracker) mayBeRenewal(l Lease) bool {
-	// A later term is stamped by another clock, which may show the same time.
-	differsFromHeld := l.Renewed != t.Held.Renewed || l.TokenNumber() > t.Held.TokenNumber()
-	stampedAnew := l.Renewed != 0 && differsFromHeld && l.Renewed != t.doubtedStamp
-	return l.Holder != "" && stampedAnew
+	t.hiddenUntil = t.Claim.End()
 }
 
 // correctMistyped lets anybody shorten a claim that is longer than any holder means it to be.
@@ -343,10 +300,4 @@ func (l Lease) predates(other Lease) bool {
 		return l.UID == other.UID && l.Transitions < other.Transitions
 	}
 	return l.TokenNumber() < other.TokenNumber()
-}
-
-// keepsTerm reports whether a release names the term that it ends, by its token and acquireTime. The library's does, and is a
-// compare-and-swap on its own claim. client-go's overwrites acquireTime.
-func (l Lease) keepsTerm(held Lease) bool {
-	return l.ReleasedByLibrary() && l.Token == held.Token && l.Acquired == held.Acquired
 }

@@ -61,12 +61,12 @@ func TestReleaseAfterAChangeOfHolder(t *testing.T) {
 		want                 Event
 	}{
 		"the library names its term":   {asIs, asIs, Released},
-		"client-go does not":           {asIs, clientGo, Unexplained},
-		"another term is named":        {asIs, func(l *Lease) { l.Token = "7" }, Unexplained},
+		"client-go does not":           {asIs, clientGo, Doubted},
+		"another term is named":        {asIs, func(l *Lease) { l.Token = "7" }, Doubted},
 		"a has handed over":            {func(l *Lease) { l.HandedOver = true }, clientGo, Released},
-		"handed over without a token":  {func(l *Lease) { l.HandedOver, l.Token = true, "" }, clientGo, Unexplained},
-		"not on the version seen last": {func(l *Lease) { l.HandedOver, l.Token = true, "8" }, clientGo, Unexplained},
-		"taken, not given":             {func(l *Lease) { l.HandedOver, l.Acquired = true, 1 }, clientGo, Unexplained},
+		"handed over without a token":  {func(l *Lease) { l.HandedOver, l.Token = true, "" }, clientGo, Doubted},
+		"not on the version seen last": {func(l *Lease) { l.HandedOver, l.Token = true, "8" }, clientGo, Doubted},
+		"taken, not given":             {func(l *Lease) { l.HandedOver, l.Acquired = true, 1 }, clientGo, Doubted},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := ledBy("a", DefaultClaim)
@@ -143,17 +143,16 @@ func TestEditedDuration(t *testing.T) {
 	}
 }
 
-// b follows a, whose lease duration was a minute. Any of b's renewals may be an edit.
+// b follows a, whose lease duration was a minute. Any of b's later renewals may be an edit.
 func TestSuccessorWithAShorterDuration(t *testing.T) {
 	const own = 20 * time.Second
 	for name, test := range map[string]struct {
 		renewals []time.Duration
 		want     time.Duration
 	}{
-		"stated once":               {[]time.Duration{own}, time.Minute},
-		"repeated":                  {[]time.Duration{own, own}, own},
-		"not repeated":              {[]time.Duration{own, time.Second, time.Second}, time.Minute},
-		"repeated, and then edited": {[]time.Duration{own, own, time.Second, time.Second}, own},
+		"stated once":     {[]time.Duration{own}, own},
+		"repeated":        {[]time.Duration{own, own}, own},
+		"and then edited": {[]time.Duration{own, time.Second, time.Second}, own},
 	} {
 		w := ledBy("a", time.Minute)
 		w.write(w.lease.Appoint("b", w.stamp(), MinTakeUp, 0))
@@ -178,29 +177,6 @@ func TestOldCopyAfterTheTokenWasRemoved(t *testing.T) {
 	}
 }
 
-// A holder that was found renews. Could a predecessor still wipe it out?
-func TestFoundHolder(t *testing.T) {
-	for name, test := range map[string]struct {
-		lease       Lease
-		uncontested bool
-	}{
-		"first holder":                      {Lease{Acquired: 1e6, Renewed: 2e6}, true},
-		"new holder":                        {Lease{Transitions: 1, Acquired: 1e6, Renewed: 16e6}, false},
-		"long term":                         {Lease{Transitions: 1, Acquired: 1e6, Renewed: 17e6}, true},
-		"acquired by a coordinator's clock": {Lease{Token: "1", Acquired: 1e6, Renewed: 17e6}, false},
-		"named by the in-tree coordinator":  {Lease{Renewed: 17e6}, false},
-	} {
-		w, l := &watched{now: time.Unix(1e9, 0)}, test.lease
-		w.TrustStamps, l.Exists, l.Holder, l.Duration = true, true, "a", DefaultClaim
-		found := l
-		found.Renewed--
-		w.Record(Found, found, w.now)
-		if w.write(l); w.Contested(w.now) == test.uncontested {
-			t.Errorf("%s: contested is %t", name, test.uncontested)
-		}
-	}
-}
-
 // Each real renewal goes back from a renewTime that was put ahead, and that a coordinator restores again and again.
 func TestRenewalsBehindAnEditedStamp(t *testing.T) {
 	w := ledBy("a", DefaultClaim)
@@ -212,20 +188,6 @@ func TestRenewalsBehindAnEditedStamp(t *testing.T) {
 		w.renew(DefaultClaim)
 		if w.left() != DefaultClaim {
 			t.Fatalf("renewal %d leaves a claim of %s", i+1, w.left())
-		}
-	}
-}
-
-func TestContestLastsForTheLongerDuration(t *testing.T) {
-	const former = 6 * time.Second
-	for next, want := range map[time.Duration]time.Duration{4 * time.Second: former, former: former, 14 * time.Second: 14 * time.Second} {
-		w := ledBy("a", former)
-		w.now = w.Claim.End()
-		appointed := w.now
-		w.write(w.lease.Appoint("b", w.stamp(), MinTakeUp, 0))
-		w.renew(next)
-		if got := w.ContestedUntil.Sub(appointed); got < want || got > want+time.Second {
-			t.Errorf("with a successor's duration of %s, a release is contested for %s, want %s", next, got, want)
 		}
 	}
 }
@@ -244,22 +206,6 @@ func TestPaceOfRenewalsThatLookLikeAppointments(t *testing.T) {
 	}
 }
 
-// A watch stalls during a contest, and shows the renewals that it owes all at once afterwards.
-func TestContestOutlastsALateWatch(t *testing.T) {
-	w := ledBy("a", DefaultClaim)
-	w.now = w.Claim.End()
-	w.write(w.lease.Appoint("b", w.stamp(), MinTakeUp, 0))
-	for range 4 {
-		w.now = w.now.Add(2 * time.Second)
-		w.renew(DefaultClaim)
-	}
-	w.now = w.now.Add(9 * time.Second)
-	w.renew(DefaultClaim)
-	if !w.Contested(w.now) || w.Contested(w.now.Add(3*time.Second)) {
-		t.Errorf("a release is contested for another %s, want one renewal interval", w.ContestedUntil.Sub(w.now))
-	}
-}
-
 // Four renewals show the holder's pace, also if the first goes back from an edited stamp.
 func TestPaceAfterAnEditedStamp(t *testing.T) {
 	w := ledBy("a", DefaultClaim)
@@ -270,24 +216,6 @@ func TestPaceAfterAnEditedStamp(t *testing.T) {
 		w.now = w.now.Add(2 * time.Second)
 		if w.renew(DefaultClaim); w.KnowsOverrun() != (renewals == 4) {
 			t.Errorf("after %d renewals, the pace is %v", renewals, w.Pace)
-		}
-	}
-}
-
-// One old copy that is written again and again is recognized. Two in turn cannot be told from a holder whose clock jumps.
-func TestOldCopiesWrittenAgainAndAgain(t *testing.T) {
-	for copies, blocksElection := range map[int]bool{1: false, 2: true} {
-		w := ledBy("a", DefaultClaim)
-		held := w.lease
-		for i := 0; i < 100 && w.left() > 0; i++ {
-			old := held
-			old.Renewed -= Stamp(1 + i%copies)
-			w.write(old)
-			w.write(held)
-			w.now = w.now.Add(time.Second)
-		}
-		if left := w.left(); left > 0 != blocksElection || left > DefaultClaim {
-			t.Errorf("with %d copies, the claim lasts for another %s", copies, left)
 		}
 	}
 }
@@ -306,46 +234,18 @@ func TestAcquisitionAfterARestore(t *testing.T) {
 	}
 }
 
-// releaseAsClientGo releases the lease without naming the term.
-func (w *watched) releaseAsClientGo() Event {
-	l := w.lease.Release(w.stamp())
-	l.Acquired = l.Renewed
-	return w.write(l)
-}
-
-// The watch stalls before it has shown how often b renews. After the contest, it shows all that happened during it.
-func TestWatchCatchesUpBeforeThePaceIsKnown(t *testing.T) {
-	for releasedAfter, want := range map[time.Duration]Event{0: Unexplained, 3 * time.Second: Released} {
+// An edit names b while a works. The exit of b then says nothing about a, until the claim that the edit has hidden is over.
+func TestNoProofOfDeathJustAfterAnEdit(t *testing.T) {
+	for after, want := range map[time.Duration]bool{14 * time.Second: false, 16 * time.Second: true} {
 		w := ledBy("a", DefaultClaim)
-		w.write(w.lease.Appoint("b", w.stamp(), MinTakeUp, 0))
-		w.renew(DefaultClaim)
-		w.now = w.now.Add(DefaultClaim + time.Second)
-		for range 3 {
-			l := w.lease
-			l.Renewed += Stamp((2 * time.Second).Microseconds())
-			w.write(l)
+		edited := w.lease
+		edited.Holder = "b"
+		w.write(edited)
+		for until := w.now.Add(after); w.now.Before(until); w.now = w.now.Add(time.Second) {
+			w.renew(DefaultClaim)
 		}
-		w.now = w.now.Add(releasedAfter)
-		if got := w.releaseAsClientGo(); got != want {
-			t.Errorf("a release %s after the watch has caught up: event %d, want %d", releasedAfter, got, want)
-		}
-	}
-}
-
-// A holder that is found may have taken over less than one of its lease durations ago.
-func TestContestOfAFoundHolder(t *testing.T) {
-	for name, test := range map[string]struct{ duration, led, want time.Duration }{
-		"the default duration":               {DefaultClaim, time.Second, DefaultClaim},
-		"a long one, and a new term":         {time.Minute, 10 * time.Second, 50 * time.Second},
-		"a long one, and an old term":        {time.Minute, time.Hour, DefaultClaim},
-		"appointed by a clock that is ahead": {time.Minute, -time.Hour, time.Minute},
-		"a mistyped duration":                {2 * MistypedClaim, time.Second, DefaultClaim},
-	} {
-		w := watched{now: time.Unix(1e9, 0)}
-		acquired := w.stamp() - Stamp(test.led.Microseconds())
-		w.Record(Found, Lease{Exists: true, Holder: "b", Acquired: acquired, Renewed: w.stamp(), Duration: test.duration}, w.now)
-		if got := w.ContestedUntil.Sub(w.now); got != test.want {
-			t.Errorf("%s: releases are contested for %s, want %s", name, got, test.want)
+		if got := w.Exit(w.now); got != want {
+			t.Errorf("%s after the edit, the exit of b ends the claim: %t, want %t", after, got, want)
 		}
 	}
 }

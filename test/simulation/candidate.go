@@ -126,7 +126,7 @@ type Candidate struct {
 	restarts int
 	// interruptions counts the healthy leaders that were stopped in vain for this process.
 	interruptions int
-	// missedTurn is set once a Pod has held the lease, or let a reservation lapse. Only then may it be taken not to compete.
+	// missedTurn is set once a Pod has held the lease, let a reservation lapse, or had a leader revoked for it. Only then may it be taken not to compete.
 	missedTurn bool
 	// releasedAt is when a Lease that named it was last released, by whichever process.
 	releasedAt time.Duration

@@ -72,7 +72,7 @@ var knownFaults = []fault{
 	{
 		name:   "a client-go leader that is cut off outlives its claim",
 		script: "candidate n1" + slowToStop + "; await n1; candidate n2" + quick + "; run 2m; partition n1; run 1m",
-		leader: "n2", caught: "two led",
+		leader: "n2", caught: "while n1 leads",
 		mistake: instead(func(s *election.Snapshot, d election.Decision) election.Decision {
 			if d.Holder == "n1" {
 				if d.RevisitAt = s.Now.Add(time.Second); s.Now.After(s.Observed.Claim.End()) {
@@ -80,6 +80,29 @@ var knownFaults = []fault{
 				}
 			}
 			return d
+		}),
+	},
+	{
+		name: "a slow leader of a reserved, adopted lease is cut off, and outlives its claim",
+		script: "watch-pods; settings adopted; candidate n1 plain emulation=1.36.0" + slowToStop + "; await n1; " +
+			"candidate n2 plain emulation=1.36.0 timing=30s/25s/10s; candidate new plain timing=30s/25s/10s; run 127s; await renewal; run 1s; partition n1; run 1m",
+		leader: "n2", caught: "while n1 leads",
+		mistake: instead(func(s *election.Snapshot, d election.Decision) election.Decision {
+			if d.Reason == election.ReasonAwaitingAcquisition {
+				return election.Decision{Action: election.Vacate, Reason: election.ReasonExpired}
+			}
+			return d
+		}),
+	},
+	{
+		name:   "an edit empties the Lease",
+		script: "candidate n1; await n1; candidate n2 library; run 30s; partition n1; lease holder=; run 40s",
+		leader: "n2", caught: "while n1 leads",
+		mistake: instead(func(s *election.Snapshot, d election.Decision) election.Decision {
+			if d.Reason != election.ReasonOverwritten {
+				return d
+			}
+			return decideAsVacant(without(d.Holder, s))
 		}),
 	},
 	{

@@ -204,6 +204,10 @@ func (l *leadership) endsTerm(holder *Candidate, d election.Decision) {
 	if !holder.ended {
 		l.interrupted(holder, d)
 	}
+	if next := l.w.named(d.Candidate); next != nil {
+		// Rule 28: this is its turn.
+		next.missedTurn = true
+	}
 	if holder.ended = true; d.Action == election.Prefer {
 		holder.preferredAt = l.w.now
 	}

@@ -39,6 +39,8 @@ func TestMutationsAreCaught(t *testing.T) {
 		// want is part of the violation.
 		want   string
 		within uint64
+		// outside is set if it takes a fault outside the model to show it.
+		outside bool
 	}{
 		{
 			// The in-tree coordinator does this (kubernetes/kubernetes#125761 and its kind).
@@ -162,21 +164,7 @@ func TestMutationsAreCaught(t *testing.T) {
 				return d
 			}),
 			want:   "I9",
-			within: 200,
-		},
-		{
-			name:   "takes the release by a former holder for one by its successor",
-			rules:  "18",
-			mutate: believesVacant(election.ReasonContested),
-			want:   "I1",
-			within: 500,
-		},
-		{
-			name:   "takes a lease that somebody else has emptied for released",
-			rules:  "18",
-			mutate: believesVacant(election.ReasonOverwritten),
-			want:   "I1",
-			within: 50,
+			within: 200, outside: true,
 		},
 		{
 			name:  "puts a lease back for the last holder it knows, though it has missed something",
@@ -275,7 +263,7 @@ func TestMutationsAreCaught(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			var other error
 			for s := uint64(1); s <= tt.within; s++ {
-				switch err := RandomRun(s, false, tt.mutate).Violation; {
+				switch err := RandomRun(s, false, tt.mutate, func(o *Options) { o.Outside = tt.outside }).Violation; {
 				case err == nil:
 				case strings.Contains(err.Error(), tt.want):
 					t.Logf("breaks %s: %v", tt.rules, err)
@@ -324,16 +312,6 @@ func TestShrink(t *testing.T) {
 // mutateSnapshot lets the mistake be made on a copy of the observations, as they are shared with later decisions.
 func mutateSnapshot(mistake func(*election.Snapshot)) Mutate {
 	return func(o *Options) { o.Mutation = mistake }
-}
-
-// believesVacant decides as if nobody had a claim where the right decision has that reason.
-func believesVacant(reason election.Reason) Mutate {
-	return instead(func(s *election.Snapshot, d election.Decision) election.Decision {
-		if d.Reason != reason {
-			return d
-		}
-		return decideAsVacant(s)
-	})
 }
 
 func decideAsVacant(s *election.Snapshot) election.Decision {

@@ -322,11 +322,11 @@ func TestFalseExitReportEndsNoAbsence(t *testing.T) {
 	}
 }
 
-// A false exit report during the hand-off lifts the Pod's reservation, so it has not had its turn. It gets one, and no more.
-func TestLiftedReservationIsTriedOnceMore(t *testing.T) {
+// A false exit report during the hand-off lifts the Pod's reservation. The revocation counts against it all the same.
+func TestLiftedReservationEarnsNoSecondRevocation(t *testing.T) {
 	w, err := playScript("watch-pods; settings adopted; candidate n1 plain restart=1s; run 30s; candidate n2 plain; " +
 		"candidate idle plain idle emulation=1.36.0; run 5s; pod idle runtime-unreachable; run 30s; pod idle runtime-reachable; run 1h")
-	if err != nil || w.Interruptions != 2 {
+	if err != nil || w.Interruptions != 1 {
 		t.Errorf("%d healthy leaders were stopped: %v\n%s", w.Interruptions, err, w.Transcript())
 	}
 }

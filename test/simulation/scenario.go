@@ -73,7 +73,7 @@ import (
 //
 // The Lease:
 //
-//	lease holder=n1 renew=-5s|none duration=15|none transitions=3 preferred=n2   as a user would write it; bare: without annotations
+//	lease holder=n1 acquire=|renew=-5s|none duration=15|none transitions=3 preferred=n2   as a user would write it; bare: without annotations
 //	delete-lease
 //	annotate lease key=value
 //	drain n1 [allow-skew]           drain its node
@@ -532,6 +532,8 @@ func (s *Scenario) lease(args []string) error {
 			l.Annotations = nil
 		case "renew":
 			l.Spec.RenewTime, err = stampAt(w, value)
+		case "acquire":
+			l.Spec.AcquireTime, err = stampAt(w, value)
 		case "duration":
 			l.Spec.LeaseDurationSeconds, err = number(value)
 		case "transitions":

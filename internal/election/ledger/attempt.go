@@ -171,7 +171,7 @@ func (l *Ledger) written(a *Attempt, after *coordinationv1.Lease, now time.Time)
 	of := l.of(a.Key())
 	canonical := leaseapi.Decode(after, a.fieldsKept)
 	of.observed.Wrote(a.Decision, canonical, now)
-	of.observed.SeeCandidates(of.facts)
+	of.observed.SeeCandidates(of.facts, now)
 	of.Known = Known{Lease: after, Version: protocol.Version(after.ResourceVersion)}
 	l.newest = max(l.newest, of.Version)
 	of.failureTold = false

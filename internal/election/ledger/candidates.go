@@ -195,7 +195,7 @@ func (l *Ledger) candidateDeleted(id strategy.ID, now time.Time) types.Namespace
 	delete(l.registered, id)
 	of := l.of(key)
 	of.candidates = slices.DeleteFunc(of.candidates, func(c *candidate) bool { return c.candidate.ID() == id })
-	of.observed.SeeCandidates(of.facts)
+	of.observed.SeeCandidates(of.facts, now)
 	l.enqueue(key)
 	l.weigh(key, of, now)
 	l.sweep(now)

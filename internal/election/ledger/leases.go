@@ -166,7 +166,7 @@ func (b blank) shownBy(s sighting) bool {
 
 // onlyPostpones reports whether a renewal has done nothing but extend the claim, so that it needs no decision.
 func onlyPostpones(before, after *protocol.CoordinatorTracker) bool {
-	wasSettled := before.Appointment == nil && before.Basis != protocol.Unexplained
+	wasSettled := before.Appointment == nil && before.Basis != protocol.Unexplained && before.Basis != protocol.Probed
 	endsSooner := after.Claim.End().Before(before.Claim.End()) || after.NotBefore().Before(before.NotBefore())
 	return wasSettled && before.KnowsOverrun() == after.KnowsOverrun() && !endsSooner
 }
@@ -200,7 +200,7 @@ func (l *Ledger) reportTakenUp(key types.NamespacedName, of *lease, awaited *pro
 }
 
 func (l *Ledger) changed(key types.NamespacedName, of *lease, now time.Time) {
-	of.observed.SeeCandidates(of.facts)
+	of.observed.SeeCandidates(of.facts, now)
 	if of.pods != nil {
 		of.observed.SeePods(of.pods.facts, now)
 	}

@@ -1,0 +1,109 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"slices"
+	"time"
+)
+
+// A release is believed at once, unless a suspect may have written it (rule 18).
+//
+// client-go 0.34 to 0.37 decides to release by what it saw last, and then empties the Lease as it is now. So a holder that lost the lease
+// without releasing it can wipe out its successor's claim. Doubt is about that process, and ends with it.
+
+// suspect is such a holder. The zero value is none.
+type suspect struct {
+	name string
+	// until is when it must have given up and released, if it is awake.
+	until time.Time
+	// silent is set while it leaves a ping unanswered. It may be paused, and release whenever it wakes.
+	silent bool
+}
+
+func (s suspect) mayRelease(now time.Time) bool { return s.silent || now.Before(s.until) }
+
+// suspects are the most recent ones, newest first. An array keeps a Tracker a plain value.
+type suspects [4]suspect
+
+func (all *suspects) add(s suspect) {
+	all.remove(s.name)
+	copy(all[1:], all[:])
+	all[0] = s
+}
+
+func (all *suspects) remove(name string) {
+	// This zeroes the end of the array.
+	_ = slices.DeleteFunc(all[:], func(s suspect) bool { return s.name == name })
+}
+
+// Suspects returns the former holders that may still release the lease.
+func (t *Tracker) Suspects(now time.Time) (names []string) {
+	for _, s := range t.suspects {
+		if s.mayRelease(now) {
+			names = append(names, s.name)
+		}
+	}
+	return names
+}
+
+// SeeSilence asks for each suspect whether it has left a ping unanswered. Call it whenever that may have changed.
+func (t *Tracker) SeeSilence(silent func(name string) bool, now time.Time) {
+	for i := range t.suspects {
+		if s := &t.suspects[i]; s.mayRelease(now) {
+			if s.silent {
+				s.until = now.Add(t.Wait())
+			}
+			s.silent = silent(s.name)
+		}
+	}
+}
+
+// followSuspects records who loses the lease by an event that has not been recorded yet, and who turns out to have it.
+func (t *Tracker) followSuspects(event Event, l Lease, now time.Time) {
+	former := t.Held.worker()
+	// A holder that is appointed again counts until it renews, since it may never take up.
+	replaced := event == Appointed && !l.HandedOver || (event == Acquired || event == Renewed) && l.worker() != former
+	neverLed := t.Basis == Appointed
+	stopped := t.Basis == Exited || t.Basis == Doubted || t.Basis == Probed
+	if replaced && former != "" && former != t.Punctual && !neverLed && !stopped {
+		t.suspects.add(suspect{name: former, until: now.Add(t.Wait())})
+	}
+	if event == Renewed {
+		t.suspects.remove(l.Holder)
+	}
+}
+
+// mayBeStale reports whether a suspect may have written the release. The library's release names its term, and is a compare-and-swap on
+// its own claim. client-go's overwrites acquireTime.
+func (t *Tracker) mayBeStale(release Lease, now time.Time) bool {
+	namesItsTerm := release.ReleasedByLibrary() && release.Token == t.Held.Token && release.Acquired == t.Held.Acquired
+	return !namesItsTerm && len(t.Suspects(now)) > 0
+}
+
+// minProbe is the least time that a holder is given to renew a restored Lease.
+const minProbe = 2 * time.Second
+
+// probe shortens a doubted claim to two renewal intervals once the Lease is restored. A holder that still works renews by then, and one
+// that does not has written the release itself.
+func (t *CoordinatorTracker) probe(now time.Time) {
+	interval := max(t.pace().interval(), t.HolderRetryPeriod)
+	restored := t.Basis == Doubted && t.Last.sameClaim(t.Held)
+	// A holder that was told to yield does not renew, and the library's own release would not have been doubted.
+	wouldRenew := t.Last.Renewal() && t.Last.Preferred == "" && t.Last.Holder != t.Punctual
+	if probe := max(2*interval, minProbe); restored && wouldRenew && interval > 0 && now.Add(probe).Before(t.NotBefore()) {
+		t.Basis, t.Claim.Seen, t.Claim.Duration = Probed, now, probe
+	}
+}

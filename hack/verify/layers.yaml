@@ -106,7 +106,15 @@ linters:
         election:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/*.go"]
+          allow: [*api, github.com/lease-coordinator/coordinator/internal/election/policy$, *protocol, *strategy]
+        election-policy:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/election/policy/*.go"]
           allow: [*api, *protocol, *strategy]
+        election-policy-status:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/election/policy/status/**"]
+          allow: [*api, github.com/lease-coordinator/coordinator/internal/election$, github.com/lease-coordinator/coordinator/internal/election/policy$, *protocol, *strategy]
         election-ledger:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/ledger/**"]

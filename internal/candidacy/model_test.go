@@ -1409,9 +1409,9 @@ var breakages = []struct {
 		}
 		return effects
 	}}},
-	{"stopped work is started again after it was revoked", "two writes of the coordinator", mutation{before: func(m *Machine, _ Instant) {
+	{"a revoked term goes on with its token", "two writes of the coordinator", mutation{before: func(m *Machine, _ Instant) {
 		if m.view.lease.Holder == "revoked" && !m.write.inFlight() {
-			m.view.lease.Holder, m.view.standing = m.config.Identity, ours
+			m.view.lease.Holder, m.view.standing, m.term.Token = m.config.Identity, ours, m.view.lease.Token
 		}
 	}}},
 	{"nobody takes a vacant lease", "two writes of the coordinator", mutation{before: func(m *Machine, _ Instant) { m.config.FallbackAfter = -1 }}},

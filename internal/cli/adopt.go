@@ -33,6 +33,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -276,7 +277,7 @@ func (p *adoption) obstacle() error {
 	x := p.after
 	switch {
 	case x.Adoption == nil:
-		return refused("%s", cmp.Or(election.NewPolicy(p.policy).Invalid, "it is never coordinated"))
+		return refused("%s", cmp.Or(policy.Parse(p.policy).Invalid, "it is never coordinated"))
 	case x.Adoption.Problem != "":
 		return refused("%s", x.Adoption.Problem)
 	}

@@ -26,6 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -125,7 +126,7 @@ func policiesWithout(on *objects, lease types.NamespacedName) (policies []*v1alp
 		}
 		rest := on.Policy(p.Key).DeepCopy()
 		rest.Spec.Leases = slices.DeleteFunc(rest.Spec.Leases, func(name string) bool { return name == lease.Name })
-		if election.NewPolicy(rest).Matches(lease) {
+		if policy.Parse(rest).Matches(lease) {
 			return nil, refused("a pattern of LeasePolicy %s matches %s; edit or delete that policy", p.Key, lease.Name)
 		}
 		policies = append(policies, rest)

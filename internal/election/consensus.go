@@ -22,6 +22,8 @@ import (
 	"github.com/blang/semver/v4"
 	coordinationv1 "k8s.io/api/coordination/v1"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -121,4 +123,12 @@ func voteOf(c *Candidate) semver.Version {
 // asksForOurs reports whether the candidate asks for a strategy that this coordinator has.
 func (e *evaluation) asksForOurs(c *Candidate) bool {
 	return e.Settings.Strategies.Get(c.Strategy) != nil
+}
+
+// strategyOfPods lets one Pod that needs the version rule decide for all.
+func strategyOfPods(pods []Candidate) coordinationv1.CoordinatedLeaseStrategy {
+	if slices.ContainsFunc(pods, func(c Candidate) bool { return policy.StrategyOfPod(c.Candidate) == v1alpha1.OldestEmulationVersion }) {
+		return v1alpha1.OldestEmulationVersion
+	}
+	return v1alpha1.Rollout
 }

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -68,7 +69,7 @@ func (e *evaluation) decideByPhase() Decision {
 // evaluation is one run of Decide.
 type evaluation struct {
 	*Snapshot
-	resolved   Resolved
+	resolved   policy.Resolved
 	electorate electorate
 	// members are the candidates, as the electorate presents them.
 	members []Candidate

@@ -23,6 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -47,7 +48,7 @@ type Explanation struct {
 	AwaitingTakeUp bool
 
 	// Resolved has the settings of the lease, each with its source.
-	Resolved Resolved
+	Resolved policy.Resolved
 
 	Decision Decision
 	// Strategy is the one that the election uses, and Source is where it was set; "" if there is none.

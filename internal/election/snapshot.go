@@ -20,6 +20,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -57,7 +58,12 @@ type Snapshot struct {
 	FieldsKept bool
 
 	Settings *Settings
-	Declared Declared
+	Declared policy.Declared
+}
+
+// Resolved returns how the lease is coordinated.
+func (s *Snapshot) Resolved() policy.Resolved {
+	return policy.Resolve(s.Key, s.Lease, s.Settings.OfLeases(), s.Declared)
 }
 
 // Candidate is a candidate and what was observed of it.
@@ -68,7 +74,7 @@ type Candidate struct {
 	Cordoned time.Time
 }
 
-// Settings are the operator's choices. They are read-only. Resolve says what holds for one lease.
+// Settings are the operator's choices. They are read-only. policy.Resolve says what holds for one lease.
 type Settings struct {
 	// Strategies are those that this coordinator knows.
 	Strategies *strategy.Registry
@@ -93,6 +99,14 @@ type Settings struct {
 	TakeUpTimeout time.Duration
 	// MinTerm is how long a healthy holder stays in office before a better candidate is preferred. Default 0.
 	MinTerm time.Duration
+}
+
+// OfLeases returns the settings that policy.Resolve takes; nil if s is.
+func (s *Settings) OfLeases() *policy.Settings {
+	if s == nil {
+		return nil
+	}
+	return &policy.Settings{Strategies: s.Strategies, Overrides: s.Overrides, Adopted: s.Adopted, DrainCordoned: s.DrainCordoned, MinTerm: s.MinTerm}
 }
 
 // Defaults of Settings.

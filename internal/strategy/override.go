@@ -27,7 +27,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Source says where a setting of a lease comes from. election.Resolve has their precedence.
+// Source says where a setting of a lease comes from. policy.Resolve has their precedence.
 type Source string
 
 const (

@@ -35,6 +35,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -67,14 +68,14 @@ type Controller struct {
 
 	mu       sync.Mutex
 	policies map[types.NamespacedName]*stored
-	index    *election.Policies
+	index    *policy.Index
 	// outdated are the policies whose status is to be computed.
 	outdated map[types.NamespacedName]bool
 }
 
 // stored is what the watch has shown of a policy. It is read-only.
 type stored struct {
-	policy  *election.Policy
+	policy  *policy.Policy
 	uid     types.UID
 	version string
 	status  v1alpha1.LeasePolicyStatus
@@ -193,7 +194,7 @@ func parse(object *unstructured.Unstructured) *stored {
 		Namespace: object.GetNamespace(), Name: object.GetName(), Generation: object.GetGeneration(), CreationTimestamp: object.GetCreationTimestamp(),
 	}}
 	unreadable := decode("spec", &typed.Spec)
-	s := &stored{policy: election.NewPolicy(typed), uid: object.GetUID(), version: object.GetResourceVersion()}
+	s := &stored{policy: policy.Parse(typed), uid: object.GetUID(), version: object.GetResourceVersion()}
 	if unreadable != nil {
 		s.policy.Invalid = fmt.Sprintf("reading spec: %v", unreadable)
 	}
@@ -205,11 +206,11 @@ func parse(object *unstructured.Unstructured) *stored {
 
 // show gives the ledger all policies. The index is built before the ledger is locked.
 func (c *Controller) show() {
-	all := make([]*election.Policy, 0, len(c.policies))
+	all := make([]*policy.Policy, 0, len(c.policies))
 	for _, s := range c.policies {
 		all = append(all, s.policy)
 	}
-	index := election.NewPolicies(all)
+	index := policy.NewIndex(all)
 	changed := index.ChangedSince(c.index)
 	c.index = index
 	c.Update(func(l *ledger.Ledger, _ time.Time) { l.SeePolicies(index, changed) })

@@ -33,6 +33,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy/status"
 )
 
 const (
@@ -167,7 +168,7 @@ func (c *Controller) statusOf(s *stored, now time.Time) v1alpha1.LeasePolicyStat
 			}
 		}
 	}
-	return s.policy.Status(election.StatusInput{Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: s.status, Now: now})
+	return status.Of(s.policy, status.Input{Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: s.status, Now: now})
 }
 
 func (w *statusWriter) writeAll(ctx context.Context, writes []*statusWrite) {

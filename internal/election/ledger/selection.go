@@ -21,12 +21,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // declarations is what operators have declared in the cluster.
 type declarations struct {
-	policies *election.Policies
+	policies *policy.Index
 	// admissionUID is that of the binding protocol.AdoptionPolicy.
 	admissionUID types.UID
 	// touched has the leases of policies that have changed or were decided on, until Touched returns them.
@@ -34,7 +35,7 @@ type declarations struct {
 }
 
 // SeePolicies records all LeasePolicies. changed has those that are new or gone, and both versions of each that has changed.
-func (l *Ledger) SeePolicies(all, changed *election.Policies) {
+func (l *Ledger) SeePolicies(all, changed *policy.Index) {
 	l.policies = all
 	var keys []types.NamespacedName
 	for key, of := range l.leases { //ordered: sorted below
@@ -53,8 +54,8 @@ func (l *Ledger) SeePolicies(all, changed *election.Policies) {
 // SeeAdoptionPolicy records the UID of the binding protocol.AdoptionPolicy, or with "" that there is none.
 func (l *Ledger) SeeAdoptionPolicy(uid types.UID) { l.admissionUID = uid }
 
-func (l *Ledger) declared(key types.NamespacedName) election.Declared {
-	return election.Declared{Policy: l.policies.For(key), AdmissionUID: l.admissionUID, Published: l.explains}
+func (l *Ledger) declared(key types.NamespacedName) policy.Declared {
+	return policy.Declared{Policy: l.policies.For(key), AdmissionUID: l.admissionUID, Published: l.explains}
 }
 
 // selection returns the Pods that the operator has named for a lease, whether or not it has LeaseCandidates.
@@ -63,7 +64,7 @@ func (l *Ledger) selection(key types.NamespacedName, settings *election.Settings
 	if lease == nil {
 		return protocol.PodSelection{}
 	}
-	return election.Resolve(key, lease, settings, l.declared(key)).Pods.Value
+	return policy.Resolve(key, lease, settings.OfLeases(), l.declared(key)).Pods.Value
 }
 
 // selected returns the leases that the configuration adopts, in order.
@@ -96,7 +97,7 @@ func (l *Ledger) Touched() []types.NamespacedName {
 }
 
 // LeasesOf returns the leases that a policy names, and those that exist and match one of its patterns, in order.
-func (l *Ledger) LeasesOf(p *election.Policy) []types.NamespacedName {
+func (l *Ledger) LeasesOf(p *policy.Policy) []types.NamespacedName {
 	if p.Invalid != "" {
 		return nil
 	}

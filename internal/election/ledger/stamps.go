@@ -24,6 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -36,7 +37,7 @@ const allAlong = 365 * 24 * time.Hour
 // along and every stamp came from its own clock (see election.FromStamps). Use it to explain saved objects or to
 // predict what follows, never to act. Each object must be given only once. If a coordinator of this project holds the
 // in-tree coordinator's lock, the ledger is that coordinator's.
-func FromStamps(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, policies *election.Policies, fieldsKept bool, settings *election.Settings, now time.Time) *Ledger {
+func FromStamps(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, policies *policy.Index, fieldsKept bool, settings *election.Settings, now time.Time) *Ledger {
 	l := New("", fieldsKept)
 	l.since, l.explains, l.policies = now.Add(-allAlong), true, policies
 	for _, object := range leases {

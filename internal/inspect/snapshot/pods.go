@@ -34,6 +34,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -181,7 +182,7 @@ func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 		}
 		for _, pod := range members {
 			if c.PolicyIndex().For(key) != nil {
-				pod.Strategy = election.StrategyOfPod(pod)
+				pod.Strategy = policy.StrategyOfPod(pod)
 			}
 			if pod.Pod.Unavailable == "" {
 				pod.Namespace, pod.Kind, pod.Renewed = key.Namespace, strategy.Ours, now

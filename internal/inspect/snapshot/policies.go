@@ -30,6 +30,8 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/election/policy/status"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -41,7 +43,7 @@ var PolicyResource = v1alpha1.SchemeGroupVersion.WithResource("leasepolicies")
 type policies struct {
 	objects map[types.NamespacedName]*v1alpha1.LeasePolicy
 	// index is nil until it is needed.
-	index  *election.Policies
+	index  *policy.Index
 	listed bool
 }
 
@@ -109,13 +111,13 @@ func (c *Cluster) WithPolicies(written ...*v1alpha1.LeasePolicy) *Cluster {
 }
 
 // PolicyIndex says which policies match a lease.
-func (c *Cluster) PolicyIndex() *election.Policies {
+func (c *Cluster) PolicyIndex() *policy.Index {
 	if c.policies.index == nil {
-		var parsed []*election.Policy
+		var parsed []*policy.Policy
 		for _, object := range c.policies.objects {
-			parsed = append(parsed, election.NewPolicy(object))
+			parsed = append(parsed, policy.Parse(object))
 		}
-		c.policies.index = election.NewPolicies(parsed)
+		c.policies.index = policy.NewIndex(parsed)
 	}
 	return c.policies.index
 }
@@ -123,12 +125,12 @@ func (c *Cluster) PolicyIndex() *election.Policies {
 // selectionOf returns the zero value unless the lease is adopted, as far as the objects show.
 func (c *Cluster) selectionOf(l *coordinationv1.Lease) protocol.PodSelection {
 	key := client.ObjectKeyFromObject(l)
-	return election.Resolve(key, l, nil, election.Declared{Policy: c.PolicyIndex().For(key), Published: true}).Pods.Value
+	return policy.Resolve(key, l, nil, policy.Declared{Policy: c.PolicyIndex().For(key), Published: true}).Pods.Value
 }
 
 // PolicyStatus returns the status that a coordinator would write. watchesPods says whether it runs with config/pods.
 func (v *View) PolicyStatus(object *v1alpha1.LeasePolicy, watchesPods bool) v1alpha1.LeasePolicyStatus {
-	p := election.NewPolicy(object)
+	p := policy.Parse(object)
 	leases := func(yield func(*election.Explanation) bool) {
 		for _, key := range v.Ledger.LeasesOf(p) {
 			if !yield(v.Explain(key)) {
@@ -136,5 +138,5 @@ func (v *View) PolicyStatus(object *v1alpha1.LeasePolicy, watchesPods bool) v1al
 			}
 		}
 	}
-	return p.Status(election.StatusInput{Leases: leases, Settings: v.Settings, WatchesPods: watchesPods, Stored: object.Status, Now: v.Now})
+	return status.Of(p, status.Input{Leases: leases, Settings: v.Settings, WatchesPods: watchesPods, Stored: object.Status, Now: v.Now})
 }

@@ -12,7 +12,8 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package election
+// Package status computes the status of a LeasePolicy from the explanations of its leases. It is pure.
+package status
 
 import (
 	"cmp"
@@ -26,6 +27,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -33,11 +36,11 @@ import (
 // maxStatusText is how many bytes a text in the status of a LeasePolicy may have.
 const maxStatusText = 1024
 
-// StatusInput is what the status of a policy depends on.
-type StatusInput struct {
+// Input is what the status of a policy depends on.
+type Input struct {
 	// Leases explains those that the policy names or matches, in order of their names.
-	Leases   iter.Seq[*Explanation]
-	Settings *Settings
+	Leases   iter.Seq[*election.Explanation]
+	Settings *election.Settings
 	// WatchesPods is set if the coordinator runs with config/pods.
 	WatchesPods bool
 	// Stored is the status so far. Its condition keeps its time unless it changes, and then gets Now.
@@ -45,12 +48,12 @@ type StatusInput struct {
 	Now    time.Time
 }
 
-// Status returns the status of the policy. It has no time or count that a renewal would change.
-func (p *Policy) Status(in StatusInput) v1alpha1.LeasePolicyStatus {
+// Of returns the status of the policy. It has no time or count that a renewal would change.
+func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 	var ready, unready []v1alpha1.LeaseStatus
 	var leaders []string
 	for x := range in.Leases {
-		lease := p.leaseStatus(x, in)
+		lease := leaseStatus(p, x, in)
 		if lease.Reason == v1alpha1.PolicyCoordinated {
 			ready = append(ready, lease)
 		} else {
@@ -73,7 +76,7 @@ func (p *Policy) Status(in StatusInput) v1alpha1.LeasePolicyStatus {
 	slices.SortFunc(status.Leases, func(a, b v1alpha1.LeaseStatus) int { return cmp.Compare(a.Name, b.Name) })
 
 	condition := metav1.Condition{Type: v1alpha1.LeasePolicyReady, Status: metav1.ConditionFalse, ObservedGeneration: p.Generation, LastTransitionTime: metav1.NewTime(in.Now)}
-	condition.Reason, condition.Message = p.readiness(ready, unready, in.Settings)
+	condition.Reason, condition.Message = readiness(p, ready, unready, in.Settings)
 	switch condition.Reason {
 	case v1alpha1.PolicyCoordinated:
 		condition.Status = metav1.ConditionTrue
@@ -93,8 +96,8 @@ func pendingLast(lease v1alpha1.LeaseStatus) int {
 }
 
 // readiness returns the reason and the message of the condition Ready.
-func (p *Policy) readiness(ready, unready []v1alpha1.LeaseStatus, settings *Settings) (reason, message string) {
-	switch unknown := p.unknownStrategy(settings); {
+func readiness(p *policy.Policy, ready, unready []v1alpha1.LeaseStatus, settings *election.Settings) (reason, message string) {
+	switch unknown := unknownStrategy(p, settings); {
 	case p.Invalid != "":
 		return v1alpha1.PolicyInvalid, "The policy has no effect: " + p.Invalid
 	case unknown != "":
@@ -112,16 +115,16 @@ func (p *Policy) readiness(ready, unready []v1alpha1.LeaseStatus, settings *Sett
 }
 
 // unknownStrategy returns a sentence if the coordinator does not have the policy's strategy.
-func (p *Policy) unknownStrategy(settings *Settings) string {
-	if p.Strategy == settings.ifKnown(p.Strategy) {
+func unknownStrategy(p *policy.Policy, settings *election.Settings) string {
+	if p.Strategy == settings.OfLeases().IfKnown(p.Strategy) {
 		return ""
 	}
 	return fmt.Sprintf("The coordinator has no strategy %q, so spec.strategy is ignored. It has %q.", p.Strategy, settings.Strategies.Names())
 }
 
-func (p *Policy) leaseStatus(x *Explanation, in StatusInput) v1alpha1.LeaseStatus {
+func leaseStatus(p *policy.Policy, x *election.Explanation, in Input) v1alpha1.LeaseStatus {
 	status := v1alpha1.LeaseStatus{Name: x.Key.Name, Strategy: string(x.Strategy), Leader: x.Leader(), Standbys: int32(x.Standbys()), VersionSkew: x.Skew()}
-	status.Reason, status.Message = p.leaseReadiness(x, in)
+	status.Reason, status.Message = leaseReadiness(p, x, in)
 	if leader := x.Leading(); leader != nil {
 		status.Node, status.Pod = leader.Node, x.Failover.Pod
 		if leader.Pod != nil {
@@ -155,13 +158,13 @@ func fastFailover(outlook protocol.Outlook, watchesPods bool) (applies bool, why
 }
 
 // leaseReadiness returns the first thing that keeps the policy from working for a lease, in the order in which they have to be fixed.
-func (p *Policy) leaseReadiness(x *Explanation, in StatusInput) (reason, message string) {
+func leaseReadiness(p *policy.Policy, x *election.Explanation, in Input) (reason, message string) {
 	registered := x.Adoption == nil && len(x.Ranking) > 0
 	adopts := !registered && x.Resolved.Pods.Value.Selector != ""
-	switch unknown, overridden := p.unknownStrategy(in.Settings), p.overridden(x.Resolved); {
+	switch unknown, overridden := unknownStrategy(p, in.Settings), overriddenBy(p, x.Resolved); {
 	case unknown != "":
 		return v1alpha1.PolicyUnknownStrategy, unknown
-	case x.Decision.Reason == ReasonExcluded, x.Lease != nil && !protocol.IsElection(x.Lease):
+	case x.Decision.Reason == election.ReasonExcluded, x.Lease != nil && !protocol.IsElection(x.Lease):
 		return v1alpha1.PolicyOnlyObserved, "It is a heartbeat or a coordinator's lock, and is never coordinated."
 	case overridden != "":
 		return v1alpha1.PolicyOverridden, overridden
@@ -177,8 +180,8 @@ func (p *Policy) leaseReadiness(x *Explanation, in StatusInput) (reason, message
 	return electionReadiness(x)
 }
 
-// overridden returns a sentence on what takes precedence over the policy; "" if nothing does.
-func (p *Policy) overridden(r Resolved) string {
+// overriddenBy returns a sentence on what takes precedence over the policy; "" if nothing does.
+func overriddenBy(p *policy.Policy, r policy.Resolved) string {
 	switch {
 	case r.Policy != nil && r.Policy.Key != p.Key:
 		return fmt.Sprintf("LeasePolicy %s takes precedence, because it matches more specifically or is older.", r.Policy.Key.Name)
@@ -196,7 +199,7 @@ func (p *Policy) overridden(r Resolved) string {
 	return ""
 }
 
-func adoptedReadiness(x *Explanation) (reason, message string) {
+func adoptedReadiness(x *election.Explanation) (reason, message string) {
 	pods := x.Resolved.Pods.Value
 	where := fmt.Sprintf("selector %s in namespace %s", pods.Selector, cmp.Or(pods.Namespace, x.Key.Namespace))
 	switch {
@@ -219,15 +222,15 @@ func adoptedReadiness(x *Explanation) (reason, message string) {
 }
 
 // electionReadiness judges a lease that has candidates or Pods.
-func electionReadiness(x *Explanation) (reason, message string) {
+func electionReadiness(x *election.Explanation) (reason, message string) {
 	switch x.Decision.Reason {
-	case ReasonPaused, ReasonInTree, ReasonUnsteerable, ReasonStrategyConflict:
+	case election.ReasonPaused, election.ReasonInTree, election.ReasonUnsteerable, election.ReasonStrategyConflict:
 		return v1alpha1.PolicyOnlyObserved, sentence(x.Decision.Why())
-	case ReasonForeignStrategy:
+	case election.ReasonForeignStrategy:
 		return v1alpha1.PolicyUnknownStrategy, fmt.Sprintf("The coordinator has no strategy %q. Name another in spec.strategy.", x.Strategy)
-	case ReasonNoAdmissibleCandidate:
+	case election.ReasonNoAdmissibleCandidate:
 		return v1alpha1.PolicyNoCandidates, sentence(x.Decision.Why())
-	case ReasonHolderNotCoordinated:
+	case election.ReasonHolderNotCoordinated:
 		return v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("Holder %q is none of the registered candidates.", x.Identity)
 	}
 	return v1alpha1.PolicyCoordinated, ""

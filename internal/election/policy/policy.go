@@ -12,7 +12,9 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package election
+// Package policy resolves how each lease is coordinated, from the coordinator's settings, the LeasePolicies and the Lease's annotations.
+// It is pure, and decides no election.
+package policy
 
 import (
 	"cmp"
@@ -31,7 +33,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Policy is the spec of a LeasePolicy, parsed once. It is read-only after NewPolicy.
+// Policy is the spec of a LeasePolicy, parsed once. It is read-only after Parse.
 type Policy struct {
 	Key        types.NamespacedName
 	Generation int64
@@ -49,8 +51,8 @@ type Policy struct {
 	IgnoreCordons *bool
 }
 
-// NewPolicy parses a LeasePolicy. It never fails: see Policy.Invalid.
-func NewPolicy(object *v1alpha1.LeasePolicy) *Policy {
+// Parse parses a LeasePolicy. It never fails: see Policy.Invalid.
+func Parse(object *v1alpha1.LeasePolicy) *Policy {
 	spec := object.Spec
 	p := &Policy{
 		Key: types.NamespacedName{Namespace: object.Namespace, Name: object.Name}, Generation: object.Generation, Created: object.CreationTimestamp.Time,
@@ -103,8 +105,8 @@ func (p *Policy) Matches(lease types.NamespacedName) bool {
 	return lease.Namespace == p.Key.Namespace && slices.ContainsFunc(p.Leases, matches)
 }
 
-// Policies finds the policies of a lease. It never changes, and is safe for concurrent use. nil has none.
-type Policies struct {
+// Index finds the policies of a lease. It never changes, and is safe for concurrent use. nil has none.
+type Index struct {
 	all []*Policy
 	// named has the entries that are names, by lease, and patterns all others, by namespace. Both are in order of precedence.
 	named    map[types.NamespacedName][]policyEntry
@@ -117,8 +119,8 @@ type policyEntry struct {
 	policy  *Policy
 }
 
-// NewPolicies indexes the valid policies, which may be in any order.
-func NewPolicies(policies []*Policy) *Policies {
+// NewIndex indexes the valid policies, which may be in any order.
+func NewIndex(policies []*Policy) *Index {
 	var entries []policyEntry
 	for _, p := range policies {
 		for _, pattern := range p.Leases {
@@ -131,7 +133,7 @@ func NewPolicies(policies []*Policy) *Policies {
 	slices.SortFunc(entries, func(a, b policyEntry) int {
 		return cmp.Or(b.pattern.CompareSpecificity(a.pattern), a.policy.Created.Compare(b.policy.Created), cmp.Compare(a.policy.Key.Name, b.policy.Key.Name))
 	})
-	index := &Policies{all: policies, named: map[types.NamespacedName][]policyEntry{}, patterns: map[string][]policyEntry{}}
+	index := &Index{all: policies, named: map[types.NamespacedName][]policyEntry{}, patterns: map[string][]policyEntry{}}
 	for _, entry := range entries {
 		if namespace := entry.policy.Key.Namespace; entry.pattern.IsName() {
 			lease := types.NamespacedName{Namespace: namespace, Name: string(entry.pattern)}
@@ -144,7 +146,7 @@ func NewPolicies(policies []*Policy) *Policies {
 }
 
 // ChangedSince returns the policies that only one of the two has. A policy is the same if it has the same address.
-func (ps *Policies) ChangedSince(before *Policies) *Policies {
+func (ps *Index) ChangedSince(before *Index) *Index {
 	if before == nil {
 		return ps
 	}
@@ -153,11 +155,11 @@ func (ps *Policies) ChangedSince(before *Policies) *Policies {
 	for _, p := range both {
 		count[p]++
 	}
-	return NewPolicies(slices.DeleteFunc(both, func(p *Policy) bool { return count[p] > 1 }))
+	return NewIndex(slices.DeleteFunc(both, func(p *Policy) bool { return count[p] > 1 }))
 }
 
 // Matching yields the policies that match a lease, in order of precedence. One that matches in several ways is repeated.
-func (ps *Policies) Matching(lease types.NamespacedName) iter.Seq[*Policy] {
+func (ps *Index) Matching(lease types.NamespacedName) iter.Seq[*Policy] {
 	return func(yield func(*Policy) bool) {
 		if ps == nil {
 			return
@@ -173,7 +175,7 @@ func (ps *Policies) Matching(lease types.NamespacedName) iter.Seq[*Policy] {
 }
 
 // For returns the one policy that counts for a lease; nil if none matches.
-func (ps *Policies) For(lease types.NamespacedName) *Policy {
+func (ps *Index) For(lease types.NamespacedName) *Policy {
 	for p := range ps.Matching(lease) {
 		return p
 	}

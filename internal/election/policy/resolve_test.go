@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package election
+package policy
 
 import (
 	"reflect"
@@ -38,7 +38,7 @@ func parsedPolicy(t *testing.T, name string, created int64, spec string) *Policy
 	if err := yaml.UnmarshalStrict([]byte("{"+spec+"}"), &object.Spec); err != nil {
 		t.Fatal(err)
 	}
-	return NewPolicy(object)
+	return Parse(object)
 }
 
 func TestResolve(t *testing.T) {
@@ -141,7 +141,7 @@ func TestWhichPolicyCounts(t *testing.T) {
 		parsedPolicy(t, "invalid", 0, `leases: [web-1], pods: {selector: {matchLabels: {a: "not a value"}}}`),
 	}
 	for range 2 {
-		index := NewPolicies(all)
+		index := NewIndex(all)
 		for lease, want := range map[string]string{"web-1": "name", "web-2": "prefix", "db-1": "prefix", "db-10": "any", "job": "a-later-name"} {
 			if got := index.For(types.NamespacedName{Namespace: "shop", Name: lease}).Key.Name; got != want {
 				t.Errorf("%s: got %s, want %s", lease, got, want)

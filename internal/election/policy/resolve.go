@@ -12,11 +12,10 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package election
+package policy
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -27,6 +26,15 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
+
+// Settings are those of the coordinator's flags and configuration file that say how single leases are coordinated. See election.Settings.
+type Settings struct {
+	Strategies    *strategy.Registry
+	Overrides     *strategy.Overrides
+	Adopted       map[types.NamespacedName]protocol.PodSelection
+	DrainCordoned bool
+	MinTerm       time.Duration
+}
 
 // Declared is what says how one lease is coordinated, besides the coordinator's settings and the Lease itself.
 type Declared struct {
@@ -87,8 +95,8 @@ func Resolve(key types.NamespacedName, lease *coordinationv1.Lease, settings *Se
 	override, source, _ := settings.Overrides.For(key.Namespace, key.Name)
 	r.Strategy = cmp.Or(
 		ifSet(override.Strategy, source),
-		ifSet(settings.ifKnown(policy.Strategy), byPolicy),
-		ifSet(settings.ifKnown(protocol.StrategyName(notes[v1alpha1.StrategyOverrideAnnotation])), byAnnotation),
+		ifSet(settings.IfKnown(policy.Strategy), byPolicy),
+		ifSet(settings.IfKnown(protocol.StrategyName(notes[v1alpha1.StrategyOverrideAnnotation])), byAnnotation),
 	)
 	r.MinTerm = cmp.Or(
 		ifSet(settings.MinTerm, strategy.SourceCoordinator),
@@ -125,8 +133,8 @@ func setIf[T comparable](set bool, value T, source strategy.Source) Setting[T] {
 	return Setting[T]{value, source}
 }
 
-// ifKnown returns the name if this coordinator has that strategy, and else "".
-func (s *Settings) ifKnown(name coordinationv1.CoordinatedLeaseStrategy) coordinationv1.CoordinatedLeaseStrategy {
+// IfKnown returns the name if this coordinator has that strategy, and else "".
+func (s *Settings) IfKnown(name coordinationv1.CoordinatedLeaseStrategy) coordinationv1.CoordinatedLeaseStrategy {
 	if s.Strategies.Get(name) == nil {
 		return ""
 	}
@@ -141,14 +149,3 @@ func StrategyOfPod(c *strategy.Candidate) coordinationv1.CoordinatedLeaseStrateg
 	}
 	return v1alpha1.Rollout
 }
-
-// strategyOfPods lets one Pod that needs the version rule decide for all.
-func strategyOfPods(pods []Candidate) coordinationv1.CoordinatedLeaseStrategy {
-	if slices.ContainsFunc(pods, func(c Candidate) bool { return StrategyOfPod(c.Candidate) == v1alpha1.OldestEmulationVersion }) {
-		return v1alpha1.OldestEmulationVersion
-	}
-	return v1alpha1.Rollout
-}
-
-// Resolved returns how the lease is coordinated.
-func (s *Snapshot) Resolved() Resolved { return Resolve(s.Key, s.Lease, s.Settings, s.Declared) }

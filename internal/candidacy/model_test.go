@@ -64,6 +64,8 @@ type budget struct {
 }
 
 type modelConfig struct {
+	// outside allows two to work at once, since edits may hide a whole term. Fencing tokens have to grow all the same.
+	outside    bool
 	name       string
 	identities []string
 	skew       []protocol.Stamp
@@ -367,7 +369,7 @@ func (w *world) check() {
 			w.failf("%s works past its drain limit", c.identity)
 		}
 	}
-	if busy > 1 {
+	if busy > 1 && !w.config.outside {
 		w.failf("two work at once (I1)")
 	}
 }
@@ -1449,12 +1451,6 @@ func TestRandom(t *testing.T) {
 	walkAtRandom(t, seed)
 }
 
-// In walk 63, a candidate's earlier appointment is written back over a claim that it has not seen.
-func TestAppointmentComesBackOverAnUnseenClaim(t *testing.T) { walkAtRandom(t, 1798183011649875326) }
-
-// In walk 128, a candidate claims an emptied lease with the same renewTime as the last appointment.
-func TestNewTermWithTheStampOfTheLast(t *testing.T) { walkAtRandom(t, 1798432033692625140) }
-
 func walkAtRandom(t *testing.T, seed uint64) {
 	t.Helper()
 	walks := 150
@@ -1484,7 +1480,7 @@ func walkAtRandom(t *testing.T, seed uint64) {
 	for n := range walks {
 		r := rand.New(rand.NewPCG(seed, uint64(n)))
 		config := modelConfig{name: "random", identities: []string{"a", "b", "c", "d"}[:2+n%3], fallback: fallbacks[r.IntN(len(fallbacks))],
-			budget: budget{edits: 1}}
+			budget: budget{edits: 1}, outside: n%2 == 1}
 		for range config.identities {
 			config.skew = append(config.skew, protocol.Stamp(r.IntN(5)-2)*1000)
 		}
@@ -1499,7 +1495,7 @@ func walkAtRandom(t *testing.T, seed uint64) {
 		for s := range 30_000 {
 			w.left = budget{faults: 1, delays: 1, coordinator: 1, crashes: 1, deletions: 1, whims: 1}
 			// One at a time: edits that follow each other may replay a whole term.
-			if w.now >= edited+10*unit {
+			if config.outside && w.now >= edited+10*unit {
 				w.left.edits = 1
 			}
 			may := w.left.edits

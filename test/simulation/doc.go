@@ -39,13 +39,13 @@
 //
 // # What the model does not show
 //
-// Only at the start of a process is its clock set, and for a plain elector not while its last exit is unreported. Every selector
+// Only at the start of a process does its clock jump. Every selector
 // matches all Pods, which are in the Lease's namespace. No Lease is deleted or edited while plain electors wait for it: they take a
 // missing or empty Lease, whoever is working. The same goes for a Lease whose holder has a claim of more than 15 s,
 // which a coordinator that has just started does not know about. API servers differ only in how late they list
 // and show Leases. A standby coordinator polls its lock as a plain elector does, and a blind one does not step aside.
 //
-// # What no coordinator can prevent
+// # Two tiers
 //
-// See docs/concepts/overlaps.md. Such overlaps are counted, and any other is a violation.
+// Inside the fault model of docs/concepts/overlaps.md, any overlap is a violation. With Options.Outside, overlaps are only a Cost.
 package simulation

@@ -41,18 +41,21 @@ const (
 	gateOn  = "client-go, gate on"
 	gateOff = "client-go, gate off"
 	adopted = "plain, adopted"
-	inTree  = "in-tree"
-	plain   = "plain"
+	// These have config/pods, as adopted does, and their exits are reported.
+	libraryInPods = "library, with Pods"
+	gateOnInPods  = "client-go, with Pods"
+	inTree        = "in-tree"
+	plain         = "plain"
 )
 
 var (
-	ours  = []string{library, gateOn, gateOff, alone, adopted}
+	ours  = []string{library, gateOn, gateOff, libraryInPods, gateOnInPods, alone, adopted}
 	peers = []string{inTree, plain}
 )
 
 // target is what is aimed at, in milliseconds, as a median.
 var target = map[[2]string]float64{
-	{library, first}: 50, {library, released}: 50, {library, crash}: 15_200,
+	{library, first}: 50, {library, released}: 50, {library, crash}: 15_200, {libraryInPods, crash}: 1500,
 	{gateOn, first}: 2500, {gateOff, first}: 2500, {gateOn, exit}: 17_500, {gateOff, exit}: 17_500,
 	{gateOn, plannedTotal}: 15_000, {gateOff, plannedTotal}: 15_000, {gateOn, planned}: 4000, {gateOff, planned}: 4000,
 	{gateOn, released}: 1500, {gateOff, released}: 1500, {gateOn, crash}: 17_500, {gateOff, crash}: 17_500,
@@ -157,6 +160,7 @@ func startSystems(ctx context.Context) (systems []*system, stop func() error, er
 	return []*system{
 		{coordinatedOff, library, true, false}, {coordinatedOn, gateOn, false, false}, {coordinatedOff, gateOff, false, false},
 		{foreign, inTree, false, false}, {foreign, plain, false, true}, {bare, alone, true, false}, {coordinatedOff, adopted, false, true},
+		{coordinatedOff, libraryInPods, true, false}, {coordinatedOn, gateOnInPods, false, false},
 	}, stop, nil
 }
 

@@ -16,6 +16,7 @@ package handoffs
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -23,6 +24,10 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
@@ -45,7 +50,7 @@ func (s *site) startCoordinator(ctx context.Context, binary string, gateOn bool)
 	if gateOn {
 		args = append(args, "--in-tree=replace")
 	}
-	if err := s.cluster.InstallPods(ctx); err != nil {
+	if err := errors.Join(s.cluster.ApplyKustomization(ctx, "config/crd"), s.cluster.InstallPods(ctx)); err != nil {
 		return err
 	}
 	return s.cluster.Nodes[0].Coordinate(ctx, framework.CoordinatorOptions{Binary: binary, Args: args})
@@ -68,7 +73,7 @@ type system struct {
 
 // lane names the i-th group of a system, as an object may be named.
 func (s *system) lane(i int) string {
-	return fmt.Sprintf("%s-%02d", strings.NewReplacer(", ", "-", " ", "-").Replace(s.name), i)
+	return fmt.Sprintf("%s-%02d", strings.NewReplacer(", ", "-", " ", "-").Replace(strings.ToLower(s.name)), i)
 }
 
 // group is the candidates for one lease.
@@ -93,7 +98,16 @@ func (s *system) newGroup(ctx context.Context, name string) (*group, error) {
 			return nil, err
 		}
 	}
-	return &group{system: s, name: name, namespace: namespace}, nil
+	if s.name == gateOnInPods {
+		// The coordinator finds the Pods of a control plane by itself. Others have to be named.
+		err = s.cluster.Client().Create(ctx, &v1alpha1.LeasePolicy{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "l"},
+			Spec: v1alpha1.LeasePolicySpec{
+				Leases: []string{"l"}, Pods: &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: framework.NewPod(namespace, "", "").Labels}},
+			},
+		})
+	}
+	return &group{system: s, name: name, namespace: namespace}, err
 }
 
 // candidateStarted is a program's word that it begins to compete.
@@ -103,40 +117,61 @@ const candidateStarted framework.EventKind = "candidate-started"
 // that nothing is measured meanwhile that takes milliseconds.
 func (g *group) start(ctx context.Context, emulation string, clock time.Duration) (*framework.Candidate, error) {
 	node, name := g.cluster.Nodes[0], fmt.Sprintf("%s-%02d", g.name, len(g.all)+1)
+	pod, err := g.newPod(ctx, name, emulation)
+	if err != nil {
+		return nil, err
+	}
 	var c *framework.Candidate
-	var err error
 	if g.library {
-		c, err = node.StartWorker(ctx, framework.WorkerOptions{
-			Namespace: g.namespace, Lease: "l", Name: name, EmulationVersion: emulation + ".0", Drain: g.drain, Binary: g.worker,
-		})
+		o := framework.WorkerOptions{Namespace: g.namespace, Lease: "l", Name: name, EmulationVersion: emulation + ".0", Drain: g.drain, Binary: g.worker}
+		if pod != nil {
+			o.Env = []string{"POD_NAME=" + pod.Name, "POD_UID=" + string(pod.UID)}
+		}
+		c, err = node.StartWorker(ctx, o)
 	} else {
 		c, err = node.StartCandidate(ctx, framework.CandidateOptions{
 			Namespace: g.namespace, Lease: "l", Name: name, EmulationVersion: emulation + ".0", Plain: g.plain, ReleaseOnCancel: g.releases, ClockOffset: clock,
 			RetryPeriod: g.retry,
 		})
 	}
-	if err == nil && g.system.name == adopted {
-		err = g.inPod(ctx, c, emulation)
-	}
 	if err != nil {
 		return nil, err
+	}
+	if pod != nil {
+		go g.reportExit(ctx, c, pod)
 	}
 	g.all = append(g.all, c)
 	return c, waitFor(ctx, c.Name()+" to compete", func() bool { return len(c.Said(candidateStarted)) > 0 })
 }
 
-// inPod gives the candidate a Pod for as long as it runs.
-func (g *group) inPod(ctx context.Context, c *framework.Candidate, version string) error {
-	pod := framework.NewPod(g.namespace, c.Identity, version)
-	if err := g.cluster.ReportStarted(ctx, pod); err != nil {
-		return err
+// inPods reports whether the candidates have Pods, whose exits are reported.
+func (s *system) inPods() bool {
+	return s.name == adopted || s.name == libraryInPods || s.name == gateOnInPods
+}
+
+// newPod creates the running Pod of a candidate; nil if the system has none.
+func (g *group) newPod(ctx context.Context, name, version string) (*corev1.Pod, error) {
+	if !g.inPods() {
+		return nil, nil
 	}
-	go func() {
-		<-c.Exited()
-		// The cluster may have stopped as well.
+	pod := framework.NewPod(g.namespace, name, version)
+	if g.library {
+		pod.Labels[v1alpha1.CandidateLabel] = "true"
+	}
+	return pod, g.cluster.ReportStarted(ctx, pod)
+}
+
+// relistPeriod is how often a kubelet looks for containers that have exited.
+const relistPeriod = time.Second
+
+// reportExit imitates the kubelet: it reports the candidate's exit at its next relist, and removes the Pod. Errors are ignored, because the
+// cluster may have stopped as well.
+func (g *group) reportExit(ctx context.Context, c *framework.Candidate, pod *corev1.Pod) {
+	<-c.Exited()
+	if framework.Pause(ctx, rand.N(relistPeriod)) == nil {
+		_ = g.cluster.ReportExited(ctx, pod)
 		_ = g.cluster.Client().Delete(ctx, pod)
-	}()
-	return nil
+	}
 }
 
 // same is the version that candidates emulate, and older the one of those that are better.

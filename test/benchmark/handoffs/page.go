@@ -119,7 +119,8 @@ func (r result) write(name string) error {
 }
 
 var headings = map[string]string{
-	library: "[library](../tasks/library.md)", gateOn: "client-go, gate on", gateOff: "client-go, gate off", alone: alone, adopted: "[adopted](../tasks/adopt.md)", inTree: "in-tree coordinator", plain: "plain client-go",
+	library: "[library](../tasks/library.md)", gateOn: "client-go, gate on", gateOff: "client-go, gate off", libraryInPods: libraryInPods,
+	gateOnInPods: "client-go, gate on, with Pods", alone: alone, adopted: "[adopted](../tasks/adopt.md)", inTree: "in-tree coordinator", plain: "plain client-go",
 }
 
 // page is the table in Markdown.
@@ -162,7 +163,8 @@ Leases last 15 s, which is client-go's usual setting. The table has medians; [%s
 	}
 	b.WriteString(row + "\n")
 	fmt.Fprintf(&b, `
-The first three columns and the column "adopted" use this project's coordinator. "Gate on" and "gate off" refer to kube-apiserver's
+The first five columns and the column "adopted" use this project's coordinator. In the columns "with Pods" and "adopted", it is installed
+with config/pods, and an imitated kubelet reports each exit within a second. "Gate on" and "gate off" refer to kube-apiserver's
 feature gate CoordinatedLeaderElection. The "in-tree coordinator" is the one inside kube-apiserver. A cell is empty if the scenario does
 not apply. For example, plain election does not rank its candidates, so it has no "better candidate".
 
@@ -176,8 +178,8 @@ leader's work to the start of the next leader's work.
 | first election | The first candidate starts, and the time is measured from its start. In the column "adopted", the lease is adopted only after this first election. Without a coordinator, the library first waits for one lease duration, in case a running leader's Lease was deleted |
 | better candidate | A candidate with an older version starts, and replaces the leader. "Until it leads" is measured from the start of that candidate |
 | exit | The leader gets SIGTERM and releases its lease, after it has led for more than 15 s |
-| exit, soon after a crash | The leader gets SIGTERM and releases its lease, only 6 to 10 s after it took over from a crashed leader. With client-go, this project's coordinator cannot tell whether the current or the former leader wrote that release. To be safe, the coordinator waits for the lease to expire |
-| crash | The leader gets SIGKILL. These tests have no kubelet to report the exit, so every system waits for the lease to expire. The page on performance has [the figures with kubelets](performance.md#failover) |
+| exit, soon after a crash | The leader gets SIGTERM and releases its lease, only 6 to 10 s after it took over from a crashed leader. Unless the crash was reported, the former leader may have written that release if it uses client-go. So this project's coordinator first gives the leader two renewal intervals to renew |
+| crash | The leader gets SIGKILL. Unless the exit is reported, every system waits for the lease to expire. The page on performance has [the figures with real kubelets](performance.md#failover) |
 | rolling restart | The replicas are replaced one by one, oldest first. The figure is the total time without a leader. With client-go candidates, leadership moves several times, because KEP-4355 gives the lease to the oldest replica, which is the next to be replaced |
 | two leaders at once | How often two programs worked at the same time. The count covers all scenarios above, and one more in which the Lease is deleted |
 
@@ -193,11 +195,11 @@ no further requests, because its leader already knows its successor when it stop
 	return b.String()
 }
 
-var colours = map[string]string{library: "#0b6e4f", gateOn: "#3a9d78", gateOff: "#8ccbb0", alone: "#4a78b0", adopted: "#8a6bb8", inTree: "#c8553d", plain: "#e0a458"}
+var colours = map[string]string{library: "#0b6e4f", gateOn: "#3a9d78", gateOff: "#8ccbb0", libraryInPods: "#0a9396", gateOnInPods: "#6a994e", alone: "#4a78b0", adopted: "#8a6bb8", inTree: "#c8553d", plain: "#e0a458"}
 
 // picture draws the medians as bars, on a logarithmic scale from 1 ms to 100 s.
 func (r result) picture() string {
-	const width, left, bar, decades = 900, 270, 12, 5
+	const width, left, bar, decades = 1200, 270, 12, 5
 	length := func(ms float64) float64 { return max(1, math.Log10(max(ms, 1))/decades*(width-left-70)) }
 	var bars strings.Builder
 	y := 50

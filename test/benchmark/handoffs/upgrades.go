@@ -63,7 +63,7 @@ func measureUpgrades(ctx context.Context, cycles int) (err error) {
 	if err != nil {
 		return err
 	}
-	systems = slices.DeleteFunc(systems, func(s *system) bool { return s.name == alone })
+	systems = slices.DeleteFunc(systems, func(s *system) bool { return s.name == alone || s.name == libraryInPods || s.name == gateOnInPods })
 	say("upgrading")
 	results := make([][][phases]upgraded, len(systems))
 	var mu sync.Mutex

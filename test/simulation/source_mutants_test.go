@@ -1,0 +1,117 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package simulation
+
+import (
+	"encoding/json"
+	"errors"
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+var compileMutants = flag.Bool("source-mutants", false, "compile each source mutant, and run the test that has to catch it")
+
+// sourceMutant removes one safety rule from the code that ships. Paths are relative to internal.
+type sourceMutant struct {
+	rule, file, old, replacement string
+	// The test that matches catchBy in that package has to fail.
+	pkg, catchBy string
+}
+
+const (
+	inProtocol   = "./internal/protocol"
+	inElection   = "./internal/election"
+	inSimulation = "./test/simulation"
+)
+
+var sourceMutants = []sourceMutant{
+	{"a slow holder of an adopted lease is waited for", "election/adopted.go",
+		"a.status.NotBefore.Add(a.awaitedOverrun())", "a.status.NotBefore", inSimulation, "TestKnownFaults"},
+	{"a slow registered holder is waited for", "protocol/overrun.go",
+		"return min(t.pace().interval(), t.longestRetryPeriod())\n", "return 0\n", inSimulation, "TestKnownFaults"},
+	{"a hand-off waits for any timings", "protocol/overrun.go",
+		"return min(t.pace().interval(), t.longestRetryPeriod()) + truncation", "return 0", inSimulation, "TestKnownFaults"},
+	{"there is no proof of death just after an edit", "protocol/tracker.go",
+		" || now.Before(t.hiddenUntil)", "", inProtocol, "TestNoProofOfDeathJustAfterAnEdit"},
+	{"a proof of death is about the holder that renewed last", "protocol/tracker.go",
+		"t.Basis == Renewed || t.Basis == Revoked", "true", inProtocol, "TestRevocationOfAnUnseenHolder"},
+	{"a newly active coordinator waits for a missing Lease", "protocol/status.go",
+		"unseen.Active.Add(DefaultClaim)", "unseen.Active", inProtocol, "TestMissingLeaseAfterBecomingActive"},
+	{"a coordinator that has just started waits for a missing Lease", "protocol/status.go",
+		"unseen.Watching.Add(max(DefaultClaim, l.Claim()))", "unseen.Watching", inElection, "TestBoundaries"},
+	{"a deletion after missed events starts a wait", "protocol/coordinator_tracker.go",
+		"		t.Gap(now)\n", "", inElection, "."},
+	{"an unexplained change starts a wait", "protocol/tracker.go",
+		"		t.expectHiddenClaim(l, now)\n", "", inElection, "TestOnlyItsHolderEndsAClaim"},
+	{"no renewal shortens a running claim", "protocol/tracker.go",
+		"max(d, t.MinClaim, t.Claim.End().Sub(now))", "max(d, t.MinClaim)", inProtocol, "TestSuccessorWithAShorterDuration"},
+	{"a suspect's release is doubted", "protocol/suspects.go",
+		"len(t.Suspects(now)) > 0", "false", inProtocol, "TestSuspects"},
+	{"a silent suspect stays one", "protocol/suspects.go",
+		"s.silent || now.Before(s.until)", "now.Before(s.until)", inProtocol, "TestSuspects"},
+	{"only a holder that would renew is probed", "protocol/suspects.go",
+		` && t.Last.Preferred == "" && t.Last.Holder != t.Punctual`, "", inProtocol, "TestCostOfADoubtedRelease"},
+	{"a Lease is restored only for a certain holder", "protocol/coordinator_tracker.go",
+		"return mayHaveMissedTerms || showsNewTerm || wasOpen", "return false && (mayHaveMissedTerms || showsNewTerm || wasOpen)",
+		inProtocol, "TestLeaseRecreatedFromABackup"},
+	{"an unconfirmed exit is no proof", "protocol/exit.go",
+		`return exit.ContainerID == "" || !ordinaryReason || !ordinaryCode`, "return false && ordinaryReason && ordinaryCode", inProtocol, "TestPlainWitness"},
+	{"a new term has a token of its own", "candidacy/leases.go",
+		"	next.Token = lease.NextToken()\n", "", "./internal/candidacy", "TestScenarios"},
+}
+
+// TestSourceMutants checks that each mutant still fits the code. With -source-mutants, it also checks that each is caught.
+func TestSourceMutants(t *testing.T) {
+	root, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range sourceMutants {
+		t.Run(m.rule, func(t *testing.T) {
+			path := filepath.Join(root, "internal", m.file)
+			source, err := os.ReadFile(path)
+			if n := strings.Count(string(source), m.old); err != nil || n != 1 {
+				t.Fatalf("%s has %q %d times, want once: %v", m.file, m.old, n, err)
+			}
+			if !*compileMutants {
+				return
+			}
+			test := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-run", m.catchBy, m.pkg,
+				"-overlay", overlay(t, path, strings.Replace(string(source), m.old, m.replacement, 1)))
+			test.Dir = root
+			if out, _ := test.CombinedOutput(); !strings.Contains(string(out), "--- FAIL") {
+				t.Errorf("%s does not catch it:\n%s", m.catchBy, out)
+			}
+		})
+	}
+}
+
+// overlay returns a file for go's flag -overlay that gives path that content.
+func overlay(t *testing.T, path, content string) string {
+	t.Helper()
+	mutant, index := filepath.Join(t.TempDir(), "mutant.go"), filepath.Join(t.TempDir(), "overlay.json")
+	text, err := json.Marshal(map[string]map[string]string{"Replace": {path: mutant}})
+	if err == nil {
+		err = errors.Join(os.WriteFile(mutant, []byte(content), 0o600), os.WriteFile(index, text, 0o600))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return index
+}

@@ -25,13 +25,15 @@ import (
 // condaVersions are the releases of conda-forge's kubernetes-server, newest first.
 var condaVersions = []string{"v1.34.3", "v1.33.4", "v1.32.3", "v1.31.4", "v1.30.3"}
 
+// installWithConda installs both sets, since kubernetes-server depends on kubernetes-node.
 func installWithConda(ctx context.Context, version, prefix string) error {
 	for _, name := range []string{"micromamba", "mamba", "conda"} {
 		if _, err := exec.LookPath(name); err != nil {
 			continue
 		}
 		cmd := exec.CommandContext(ctx, name, "create", "--quiet", "--yes", "--prefix", prefix, "--override-channels",
-			"--channel", "conda-forge", "kubernetes-server="+strings.TrimPrefix(version, "v"), "etcd")
+			"--channel", "conda-forge", "kubernetes-server="+strings.TrimPrefix(version, "v"),
+			"kubernetes-client="+strings.TrimPrefix(version, "v"), "etcd")
 		if out, err := cmd.CombinedOutput(); err != nil {
 			return fmt.Errorf("%s: %w\n%s", cmd, err, indent(string(out)))
 		}

@@ -44,6 +44,7 @@ type downloader struct {
 	kubernetesURL, etcdURL string
 	etcd                   string // its version
 	platform               string // linux-amd64
+	set                    set
 }
 
 func (d downloader) install(ctx context.Context, version, prefix string) error {
@@ -55,7 +56,7 @@ func (d downloader) install(ctx context.Context, version, prefix string) error {
 	if err := os.MkdirAll(bin, 0o755); err != nil {
 		return err
 	}
-	for _, c := range controlPlane.components {
+	for _, c := range d.set.components {
 		var binary []byte
 		var err error
 		if c.pkg == etcdModule {

@@ -60,8 +60,8 @@ type getter struct {
 	report  *reporter
 }
 
-func newGetter(ctx context.Context, goCommand, root string, wanted []component, report *reporter) (*getter, error) {
-	pinned, err := readRecipe(ctx, goCommand, "", controlPlane)
+func newGetter(ctx context.Context, goCommand, root string, s set, wanted []component, report *reporter) (*getter, error) {
+	pinned, err := readRecipe(ctx, goCommand, "", s)
 	if err != nil {
 		return nil, err
 	}
@@ -87,10 +87,10 @@ func newGetter(ctx context.Context, goCommand, root string, wanted []component, 
 		planes[r.kubernetes].wanted = wanted
 		compiler.versions = append(compiler.versions, r.kubernetes)
 	}
-	official := downloader{kubernetesURL: kubernetesReleases, etcdURL: etcdReleases, etcd: pinned.etcd, platform: pinned.platform}
+	official := downloader{kubernetesURL: kubernetesReleases, etcdURL: etcdReleases, etcd: pinned.etcd, platform: pinned.platform, set: s}
 	return &getter{wanted: wanted, report: report, sources: []source{
-		prebuilt(root, "conda", "from conda-forge", condaVersions, installWithConda),
-		prebuilt(root, "download", "the official release", slices.Concat(compiler.versions, condaVersions), official.install),
+		s.prebuilt(root, "conda", "from conda-forge", condaVersions, installWithConda),
+		s.prebuilt(root, "download", "the official release", slices.Concat(compiler.versions, condaVersions), official.install),
 		compiler,
 	}}, nil
 }
@@ -181,10 +181,12 @@ func (g *getter) complete(folder string) bool {
 	return len((&plane{wanted: g.wanted, home: folder}).missing()) == 0
 }
 
-// prebuilt returns a source whose install puts a whole control plane into prefix/bin. The folder appears in the cache by a
+// prebuilt returns a source whose install puts the whole set into prefix/bin. The folder appears in the cache by a
 // rename, and only if every binary runs.
-func prebuilt(root, name, origin string, versions []string, install func(ctx context.Context, version, prefix string) error) source {
-	home := func(version string) string { return filepath.Join(root, "kubernetes-"+version+"_"+name) }
+func (s set) prebuilt(root, name, origin string, versions []string, install func(ctx context.Context, version, prefix string) error) source {
+	home := func(version string) string {
+		return filepath.Join(root, "kubernetes-"+version+"_"+strings.TrimPrefix(s.name+"_"+name, "_"))
+	}
 	return source{
 		name: name, origin: origin, versions: versions,
 		folder: func(version string) string { return filepath.Join(home(version), "bin") },
@@ -201,10 +203,10 @@ func prebuilt(root, name, origin string, versions []string, install func(ctx con
 			if err := install(ctx, version, prefix); err != nil {
 				return err
 			}
-			if err := checkPrefix(ctx, prefix, version); err != nil {
+			if err := s.checkPrefix(ctx, prefix, version); err != nil {
 				return err
 			}
-			if checkPrefix(ctx, home(version), version) == nil {
+			if s.checkPrefix(ctx, home(version), version) == nil {
 				return nil // Another process was faster.
 			}
 			if err := os.RemoveAll(home(version)); err != nil {
@@ -215,8 +217,8 @@ func prebuilt(root, name, origin string, versions []string, install func(ctx con
 	}
 }
 
-func checkPrefix(ctx context.Context, prefix, version string) error {
-	for _, c := range controlPlane.components {
+func (s set) checkPrefix(ctx context.Context, prefix, version string) error {
+	for _, c := range s.components {
 		said, err := askVersion(ctx, c, filepath.Join(prefix, "bin", c.name))
 		if err != nil {
 			return err

@@ -67,7 +67,7 @@ func TestGetTriesSourcesInOrder(t *testing.T) {
 			g := getter{wanted: controlPlane.components, report: newReporter(&said)}
 			for _, offer := range [][]string{{"conda", "v1.34.3"}, {"download", "v1.37.2"}, {"compile", "v1.37.2"}} {
 				name := offer[0]
-				s := prebuilt(t.TempDir(), name, name, offer[1:], func(ctx context.Context, version, prefix string) error {
+				s := controlPlane.prebuilt(t.TempDir(), name, name, offer[1:], func(ctx context.Context, version, prefix string) error {
 					tried = append(tried, name)
 					if slices.Contains(tt.failing, name) {
 						return errors.New("broken")
@@ -101,7 +101,7 @@ func TestGivenBinariesAreCompleted(t *testing.T) {
 		t.Fatal(err)
 	}
 	g := getter{wanted: controlPlane.components, report: newReporter(io.Discard),
-		sources: []source{prebuilt(t.TempDir(), "conda", "", condaVersions, installPrograms)}}
+		sources: []source{controlPlane.prebuilt(t.TempDir(), "conda", "", condaVersions, installPrograms)}}
 	folder, err := g.given(t.Context(), assets)
 	if err != nil {
 		t.Fatal(err)
@@ -148,9 +148,9 @@ func TestDownload(t *testing.T) {
 			tt.change(site)
 			server := httptest.NewServer(http.FileServerFS(site))
 			defer server.Close()
-			d := downloader{kubernetesURL: server.URL + "/k8s", etcdURL: server.URL + "/etcd", etcd: "v3.7.0", platform: "linux-arm64"}
+			d := downloader{set: controlPlane, kubernetesURL: server.URL + "/k8s", etcdURL: server.URL + "/etcd", etcd: "v3.7.0", platform: "linux-arm64"}
 			root := t.TempDir()
-			err := prebuilt(root, "download", "", nil, d.install).fetch(t.Context(), "v1.37.2")
+			err := controlPlane.prebuilt(root, "download", "", nil, d.install).fetch(t.Context(), "v1.37.2")
 			if (err == nil) != (tt.err == "") || !strings.Contains(fmt.Sprint(err), tt.err) {
 				t.Fatalf("error %v, want %q", err, tt.err)
 			}

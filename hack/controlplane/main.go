@@ -116,8 +116,10 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 		return fmt.Errorf("%w: %w", errUsage, err)
 	}
 	switch {
-	case command == "get" && (*node || *output != "dir"):
-		return fmt.Errorf("%w: get takes neither -node nor -o", errUsage)
+	case command == "get" && *output != "dir":
+		return fmt.Errorf("%w: get does not take -o", errUsage)
+	case command == "get" && *node && *version == "":
+		return fmt.Errorf("%w: get -node needs a -version", errUsage)
 	case command != "get" && command != "build" && command != "path":
 		return fmt.Errorf("%w: unknown command %q", errUsage, command)
 	case *output != "dir" && *output != "json":
@@ -142,15 +144,21 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 		return err
 	}
 	if command == "get" {
-		g, err := newGetter(ctx, goCommand, root, wanted[0], newReporter(stderr))
-		if err != nil {
-			return err
+		for i, s := range sets {
+			g, err := newGetter(ctx, goCommand, root, s, wanted[i], newReporter(stderr))
+			if err != nil {
+				return err
+			}
+			if err := errors.Join(g.only(*from), g.only(getenv(sourcesVariable))); err != nil {
+				return err
+			}
+			if err := g.print(ctx, stdout, *version, getenv(assetsVariable)); err != nil {
+				return err
+			}
 		}
-		if err := errors.Join(g.only(*from), g.only(getenv(sourcesVariable))); err != nil {
-			return err
-		}
-		return g.print(ctx, stdout, *version, getenv(assetsVariable))
+		return nil
 	}
+
 	var planes []*plane
 	for i, s := range sets {
 		recipe, err := readRecipe(ctx, goCommand, *version, s)

@@ -46,36 +46,61 @@ var nodePackages = []string{
 	"containerd", "runc", "containernetworking-plugins",
 }
 
-// binaries is what hack/controlplane prints: where the parts of one version of Kubernetes are.
+// binaries says where the parts of one version of Kubernetes are.
 type binaries struct {
-	Version           string `json:"kubernetesVersion"`
-	Etcd              string `json:"etcd"`
-	APIServer         string `json:"kube-apiserver"`
-	ControllerManager string `json:"kube-controller-manager"`
-	Scheduler         string `json:"kube-scheduler"`
-	Proxy             string `json:"kube-proxy"`
-	Kubeadm           string `json:"kubeadm"`
-	Kubelet           string `json:"kubelet"`
-	Kubectl           string `json:"kubectl"`
+	Version                                              string
+	Etcd, APIServer, ControllerManager, Scheduler, Proxy string
+	Kubeadm, Kubelet, Kubectl                            string
 }
 
-// buildBinaries has hack/controlplane build all of a version, or only say what it would build.
-func buildBinaries(ctx context.Context, command, version string, progress io.Writer) (binaries, error) {
-	args := []string{"run", "-C", "../controlplane", ".", command, "-node", "-o", "json"}
-	if version != "" {
-		args = append(args, "-version", version)
-	}
+// controlplane runs hack/controlplane, and returns what it prints.
+func controlplane(ctx context.Context, progress io.Writer, args ...string) (string, error) {
+	args = append([]string{"run", "-C", "../controlplane", "."}, args...)
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Stderr = progress
 	out, err := cmd.Output()
 	if err != nil {
-		return binaries{}, fmt.Errorf("go %s: %w", strings.Join(args, " "), err)
+		return "", fmt.Errorf("go %s: %w", strings.Join(args, " "), err)
 	}
-	var built binaries
-	if err := json.Unmarshal(out, &built); err != nil {
-		return binaries{}, fmt.Errorf("reading what hack/controlplane printed: %w", err)
+	return strings.TrimSpace(string(out)), nil
+}
+
+// pinnedVersion returns the release that hack/controlplane compiles by default.
+func pinnedVersion(ctx context.Context) (string, error) {
+	printed, err := controlplane(ctx, io.Discard, "path", "-o", "json")
+	if err != nil {
+		return "", err
 	}
-	return built, nil
+	var pinned struct{ KubernetesVersion string }
+	if err := json.Unmarshal([]byte(printed), &pinned); err != nil {
+		return "", fmt.Errorf("reading what hack/controlplane printed: %w", err)
+	}
+	return pinned.KubernetesVersion, nil
+}
+
+// etcdRelease is a release of Kubernetes whose etcd accepts the flags of kubeadm 1.33 and later.
+const etcdRelease = "v1.36"
+
+// getBinaries has hack/controlplane get all of a version, from the quickest source.
+func getBinaries(ctx context.Context, version string, progress io.Writer) (binaries, error) {
+	printed, err := controlplane(ctx, progress, "get", "-node", "-version", version)
+	if err != nil {
+		return binaries{}, err
+	}
+	plane, node, _ := strings.Cut(printed, "\n")
+	b := binaries{
+		Version: version, Etcd: filepath.Join(plane, "etcd"), APIServer: filepath.Join(plane, "kube-apiserver"),
+		ControllerManager: filepath.Join(plane, "kube-controller-manager"), Scheduler: filepath.Join(plane, "kube-scheduler"),
+		Proxy: filepath.Join(node, "kube-proxy"), Kubeadm: filepath.Join(node, "kubeadm"), Kubelet: filepath.Join(node, "kubelet"),
+		Kubectl: filepath.Join(node, "kubectl"),
+	}
+	said, err := exec.CommandContext(ctx, b.Etcd, "--version").Output()
+	if err == nil && strings.Contains(string(said), "Version: 3.4.") {
+		// conda-forge's etcd lacks the endpoints that kubeadm's probes ask.
+		plane, err = controlplane(ctx, progress, "get", "-version", etcdRelease, "etcd")
+		b.Etcd = filepath.Join(plane, "etcd")
+	}
+	return b, err
 }
 
 // moduleDir is where the go command keeps a module that the go.mod in a folder requires.
@@ -222,7 +247,8 @@ func (i *images) packComponents(ctx context.Context, b binaries, names []string,
 		if err != nil {
 			return err
 		}
-		program, config, layers := "", v1.Config{}, []v1.Layer(nil)
+		// Prebuilt programs may need the C library, which that layer has too.
+		program, config, layers := "", v1.Config{}, []v1.Layer{firewall}
 		switch component := full[strings.LastIndex(full, "/")+1 : strings.LastIndex(full, ":")]; component {
 		case "kube-apiserver":
 			program = b.APIServer
@@ -233,9 +259,9 @@ func (i *images) packComponents(ctx context.Context, b binaries, names []string,
 		case "etcd":
 			program = b.Etcd
 		case "kube-proxy":
-			program, layers = b.Proxy, []v1.Layer{firewall}
+			program = b.Proxy
 		case "pause":
-			program, config.Entrypoint = pause, []string{"pause"}
+			program, config.Entrypoint, layers = pause, []string{"pause"}, nil
 		case "coredns":
 			continue // Clusters here have no DNS.
 		default:

@@ -236,8 +236,7 @@ func (s *site) defaultVersion(ctx context.Context) (string, error) {
 	if !s.local {
 		return preferredVersion(), nil
 	}
-	planned, err := buildBinaries(ctx, "path", "", io.Discard)
-	return planned.Version, err
+	return pinnedVersion(ctx)
 }
 
 // publicFails says why the machine's own engine will not do, if it will not.
@@ -257,7 +256,7 @@ func (s *site) publicFails(ctx context.Context, version string, onlyLocal bool) 
 
 // build returns the image for nodes of a version, and the archive of its components' images.
 func (s *site) build(ctx context.Context, version string) (image, archive string, err error) {
-	built, err := buildBinaries(ctx, "build", version, s.cache.progress)
+	built, err := getBinaries(ctx, version, s.cache.progress)
 	if err != nil {
 		return "", "", err
 	}
@@ -277,7 +276,7 @@ func (s *site) stage(ctx context.Context, want shape) error {
 	if err != nil {
 		return err
 	}
-	built, err := buildBinaries(ctx, "build", want.version, s.cache.progress)
+	built, err := getBinaries(ctx, want.version, s.cache.progress)
 	if err != nil {
 		return err
 	}

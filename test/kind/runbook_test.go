@@ -125,6 +125,10 @@ func (h *hosts) checkAllWereRun(t *testing.T) {
 	}
 }
 
+// preflightFlags turn off a check of the machine, which is not the nodes'; kind makes them without it, too. The other checks miss CoreDNS,
+// which clusters of local images do without.
+const preflightFlags = " --ignore-preflight-errors=SystemVerification,CoreDNSUnsupportedPlugins,CoreDNSMigration"
+
 // upgradeNode takes the runbook's steps on a node. left counts the nodes of the old version, including this one.
 func (h *hosts) upgradeNode(t *testing.T, node string, left int) {
 	t.Helper()
@@ -152,14 +156,11 @@ func (h *hosts) upgradeNode(t *testing.T, node string, left int) {
 		h.step(t, node, "kube-apiserver first", h.runbook(t, apiServerFirst), newVersion, framework.APIServerKind)
 	}
 
-	// The first check is of the machine, which is not the nodes'; kind makes them without it, too. The others miss CoreDNS,
-	// which clusters of local images do without.
-	const flags = " --ignore-preflight-errors=SystemVerification,CoreDNSUnsupportedPlugins,CoreDNSMigration"
 	sentence, command := "On each of the others:", "kubeadm upgrade node"
 	if left == len(h.Nodes) {
 		sentence, command = "On the first node:", "kubeadm upgrade apply"
 	}
-	h.step(t, node, command, h.runbook(t, sentence, command, command+flags), newVersion,
+	h.step(t, node, command, h.runbook(t, sentence, command, command+preflightFlags), newVersion,
 		framework.APIServerKind, framework.ControllerManagerKind, framework.SchedulerKind)
 	for _, sum := range certificates() {
 		if slices.Contains(before, sum) {

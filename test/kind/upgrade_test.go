@@ -144,44 +144,10 @@ func startHosts(t *testing.T, s system) *hosts {
 	t.Helper()
 	page, err := guide.Read("docs/tasks/upgrade-runbook.md")
 	must(t, err)
-	plugin, err := framework.BuildShippedLeasectl(t.Context())
-	must(t, err)
 	h := &hosts{system: s, page: page, unused: page.Scripts(), drained: map[string]time.Time{}}
 	h.topology, h.order = choice(t, "TOPOLOGY", balanced, ownNode), choice(t, "ORDER", leaderFirst, leaderLast)
-	for _, kind := range []framework.ProcessKind{framework.ControllerManagerKind, framework.SchedulerKind} {
-		h.components = append(h.components, &upgrade.Component{Kind: kind, Election: s.election, Lease: "kube-system/" + string(kind)})
-	}
 	began := time.Now()
-	folder := t.TempDir()
-	var image cluster.Image
-	options := cluster.Options{Name: "upgrade-" + s.name, Nodes: 3, Version: oldVersion, AuditPolicy: record.AuditPolicy}
-	group, ctx := errgroup.WithContext(t.Context())
-	group.Go(func() (err error) {
-		h.Cluster, err = cluster.Up(ctx, options)
-		return err
-	})
-	group.Go(func() (err error) {
-		image, err = cluster.CoordinatorImage(ctx, folder, "v0.0.0-kind")
-		return err
-	})
-	err = group.Wait()
-	if h.Cluster != nil {
-		t.Cleanup(func() { h.end(t) })
-	}
-	must(t, err)
-	must(t, h.Load(t.Context(), image.Archive))
-	must(t, h.Stage(t.Context(), newVersion))
-	t.Logf("%s: three control planes at %s (%s images) after %s", s.name, h.Version, h.Images, since(began))
-
-	for _, node := range h.Nodes {
-		must(t, h.copyConfig(t.Context(), node))
-		_, err := h.Docker(t.Context(), nil, "cp", plugin, node+":/usr/local/bin/kubectl-lease_coordinator")
-		must(t, err)
-	}
-	h.recorder, err = record.Start(t.Context(), h.Cluster)
-	must(t, err)
-	t.Cleanup(h.recorder.Stop)
-	must(t, h.settle(t.Context(), began))
+	image := h.up(t, oldVersion, newVersion)
 	if h.topology == balanced {
 		h.useLoadBalancer(t)
 	}
@@ -200,6 +166,46 @@ func startHosts(t *testing.T, s system) *hosts {
 	}
 	t.Logf("%s: everything runs and is led after %s", s.name, since(began))
 	return h
+}
+
+// up makes the cluster at one version, stages another on its nodes, and returns the coordinator's image.
+func (h *hosts) up(t *testing.T, from, to string) (image cluster.Image) {
+	t.Helper()
+	plugin, err := framework.BuildShippedLeasectl(t.Context())
+	must(t, err)
+	for _, kind := range []framework.ProcessKind{framework.ControllerManagerKind, framework.SchedulerKind} {
+		h.components = append(h.components, &upgrade.Component{Kind: kind, Election: h.election, Lease: "kube-system/" + string(kind)})
+	}
+	began, folder := time.Now(), t.TempDir()
+	options := cluster.Options{Name: "upgrade-" + h.name, Nodes: 3, Version: from, AuditPolicy: record.AuditPolicy}
+	group, ctx := errgroup.WithContext(t.Context())
+	group.Go(func() (err error) {
+		h.Cluster, err = cluster.Up(ctx, options)
+		return err
+	})
+	group.Go(func() (err error) {
+		image, err = cluster.CoordinatorImage(ctx, folder, "v0.0.0-kind")
+		return err
+	})
+	err = group.Wait()
+	if h.Cluster != nil {
+		t.Cleanup(func() { h.end(t) })
+	}
+	must(t, err)
+	must(t, h.Load(t.Context(), image.Archive))
+	must(t, h.Stage(t.Context(), to))
+	t.Logf("%s: three control planes at %s (%s images) after %s", h.name, h.Version, h.Images, since(began))
+
+	for _, node := range h.Nodes {
+		must(t, h.copyConfig(t.Context(), node))
+		_, err := h.Docker(t.Context(), nil, "cp", plugin, node+":/usr/local/bin/kubectl-lease_coordinator")
+		must(t, err)
+	}
+	h.recorder, err = record.Start(t.Context(), h.Cluster)
+	must(t, err)
+	t.Cleanup(h.recorder.Stop)
+	must(t, h.settle(t.Context(), began))
+	return image
 }
 
 func since(t time.Time) time.Duration { return time.Since(t).Round(time.Second) }

@@ -68,8 +68,8 @@ type LeasePolicySpec struct {
 	// +optional
 	Pods *LeasePolicyPods `json:"pods,omitempty"`
 
-	// strategy ranks the candidates: OldestEmulationVersion, NewestBinaryVersion, Rollout, Spread, Sticky, or the full name of a
-	// custom strategy. By default, adopted static Pods get OldestEmulationVersion, other adopted Pods get Rollout, and registered
+	// strategy ranks the candidates: OldestEmulationVersion, OldestMinorVersion, NewestBinaryVersion, Rollout, Spread, Sticky, or the
+	// full name of a custom strategy. By default, adopted static Pods get OldestEmulationVersion, other adopted Pods get Rollout, and registered
 	// candidates get the strategy that they ask for.
 	// +optional
 	// +kubebuilder:validation:MinLength=1

@@ -106,5 +106,9 @@ func comparePeers(a, b Peer, strategy coordinationv1.CoordinatedLeaseStrategy) i
 	if strategy == v1alpha1.NewestBinaryVersion {
 		return cmp.Or(priority, drain, older(b.Binary, a.Binary))
 	}
+	if strategy == v1alpha1.OldestMinorVersion {
+		minor := func(p Peer) *version.Version { return version.MajorMinor(p.Emulation.Major(), p.Emulation.Minor()) }
+		return cmp.Or(priority, older(minor(a), minor(b)), drain, older(b.Binary, a.Binary))
+	}
 	return cmp.Or(priority, older(a.Emulation, b.Emulation), drain, older(a.Binary, b.Binary))
 }

@@ -88,7 +88,7 @@ leaders in place, except in the control plane, where a leader yields to an older
 	fs.StringVarP(&a.pods.Selector, "selector", "l", "", "Label selector of the competing Pods. Default: the selector of the current leader's Deployment or other workload.")
 	fs.StringVar(&a.pods.Namespace, "pods-namespace", "", "Namespace of the competing Pods. Default: the current leader's namespace.")
 	fs.StringVarP(&a.pods.Container, "container", "c", "", "Container that holds the lease and does the leader's work. If you name no container, the leader counts as dead only when all containers of its Pod have exited.")
-	fs.StringVar(&a.strategy, "strategy", "", "Strategy that ranks the Pods. Default: OldestEmulationVersion. With --all, the default for Pods outside the control plane is Rollout.")
+	fs.StringVar(&a.strategy, "strategy", "", "Strategy that ranks the Pods. Default: OldestEmulationVersion. With --all, it is OldestMinorVersion for the control plane, and else Rollout.")
 	fs.StringVarP(&a.output, "output", "o", "", "With --dry-run, print the LeasePolicies as yaml or json. Everything else goes to standard error.")
 	a.addFlags(command)
 	return command
@@ -340,6 +340,8 @@ func (p *adoption) interruptions() string {
 	}
 	switch {
 	case !preempts, x.Strategy == v1alpha1.Rollout, x.Strategy == v1alpha1.Sticky:
+	case x.Strategy == v1alpha1.OldestMinorVersion:
+		causes = append(causes, "a Pod of an older minor release")
 	case x.Strategy == v1alpha1.OldestEmulationVersion:
 		causes = append(causes, "a Pod with an older version")
 	default:

@@ -112,7 +112,7 @@ func (a *adopter) planPlain(ctx context.Context, x *election.Explanation) (*adop
 	case err != nil:
 		return nil, err
 	case w.controlPlane:
-		return a.plan(x, w, v1alpha1.OldestEmulationVersion)
+		return a.plan(x, w, v1alpha1.OldestMinorVersion)
 	}
 	return a.plan(x, w, v1alpha1.Rollout)
 }

@@ -167,7 +167,8 @@ func (a adopted) endTerm(holder, next *Verdict) Decision {
 	revoke := a.replace(Revoke, holder, next)
 	holder = a.withKeys(holder)
 	var graceEnds, rolloutSettles time.Time
-	if !next.Requested && !emulatesOlder(next, holder) {
+	// No drain or rollout evicts a static Pod.
+	if !next.Requested && !emulatesOlder(next, holder) && !holder.Pod.Static {
 		graceEnds = latest(next.Observed.aliveSince, holder.Cordoned).Add(evictionGrace)
 	}
 	if revoke.byStrategy && revoke.interrupts {

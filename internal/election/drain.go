@@ -47,7 +47,7 @@ func (v *Verdict) applyDrains(drains []protocol.Drain) {
 }
 
 // byDrains compares candidates whose drains do not allow skew. An operator's drain counts after the version rule. A cordon counts after
-// every version that the strategy ranks by: whoever cordons a node has not asked for a downgrade.
+// every version for which the strategy replaces a holder: whoever cordons a node has not asked for a downgrade.
 func byDrains(a, b *Verdict) int {
 	switch {
 	case emulatesOlder(a, b):
@@ -62,8 +62,11 @@ func byDrains(a, b *Verdict) int {
 	)
 }
 
-// versionKeys returns the keys up to the last one that is a version.
+// versionKeys returns the keys up to the last version that can replace a holder.
 func versionKeys(keys []strategy.Key) []strategy.Key {
+	if i := slices.IndexFunc(keys, func(k strategy.Key) bool { return k.Name == strategy.IsHolder }); i >= 0 {
+		keys = keys[:i]
+	}
 	for i, key := range slices.Backward(keys) {
 		if _, isVersion := key.Value.(*semver.Version); isVersion {
 			return keys[:i+1]

@@ -170,6 +170,9 @@ func (o *Observations) SeePods(pods iter.Seq[Candidate], now time.Time) {
 		pod := best[0]
 		e.holder.name, e.holder.uid, e.holder.fit = pod.Name, pod.UID, fit
 		e.holder.perProcess = protocol.PerProcess(e.holder.identity, pod.Pod.Hosts, pod.UID)
+		if protocol.Steered(o.Last) {
+			o.origins.see(e.holder.identity, pod)
+		}
 	}
 	if identity == "" || e.cleared.IsZero() {
 		return

@@ -59,6 +59,7 @@ type Observations struct {
 	// pingingSince is when candidates were first pinged for the pending decision; zero if there is none. See Decided.
 	pingingSince time.Time
 	electors     electors
+	origins      origins
 
 	// recordText is the annotation from which the record was read.
 	recordText string
@@ -81,6 +82,9 @@ func (o *Observations) SeeLease(lease *coordinationv1.Lease, now time.Time) {
 // holder have changed.
 func (o *Observations) SeeCandidates(all iter.Seq[Candidate], now time.Time) {
 	for c := range all {
+		if c.Name == o.Claim.Holder && o.Appointment == nil {
+			o.origins.see(c.Name, c.Candidate)
+		}
 		switch {
 		case c.Name == o.Claim.Holder && c.ObeysAnnotations:
 			o.Punctual = c.Name

@@ -36,8 +36,8 @@ import (
 //
 // An appointment that has not been taken up looks like a lease that a candidate has just taken by itself: both have
 // equal stamps. It counts as the first appointment in a row, since coordinated electors never take a lease by
-// themselves. Probation follows from the record in the Lease. What leaves no stamp is unknown: who released the lease,
-// and that a holder does not obey, and since when an operator has asked for a hand-off.
+// themselves. Probation follows from the record in the Lease. What leaves no stamp is unknown: who released the lease, the
+// version of the former holder, that a holder does not obey, and since when an operator has asked for a hand-off.
 func FromStamps(lease *coordinationv1.Lease, candidates []*strategy.Candidate, now time.Time) (*Observations, []Candidate) {
 	o := &Observations{}
 	o.AssumedInterval = protocol.DefaultRetryPeriod

@@ -101,7 +101,7 @@ func TestFromStampsOfLease(t *testing.T) {
 			got, candidates := FromStamps(tt.lease, []*strategy.Candidate{candidate}, at(0))
 			want := &Observations{Last: tt.lease, held: tt.lease, preferred: tt.preferred, yieldsBy: tt.yieldsBy}
 			want.Tracker, want.HolderSince, want.Appointment = got.Tracker, tt.since, tt.appointment
-			want.Claim, want.HolderDuration = tt.claim, tt.duration
+			want.Claim, want.HolderDuration, want.origins = tt.claim, tt.duration, got.origins
 			if !reflect.DeepEqual(got, want) {
 				t.Errorf("got  %+v\nwant %+v", got, want)
 			}

@@ -46,7 +46,7 @@ func (a adopted) successors(d Decision) string {
 		switch c := &a.ranking.verdicts[i]; {
 		case c.Pod.State == strategy.PodNotElecting, c.Pod.State == strategy.PodTerminating && c.Name == a.lastHolder():
 			// It will not try.
-		case a.asGood(c, next):
+		case a.asGood(c, next) && !a.mayReturnNewer(c, next):
 			admitted = append(admitted, c.Pod.Hosts...)
 		default:
 			refused = append(refused, c.Pod.Hosts...)
@@ -64,6 +64,13 @@ func (a adopted) successors(d Decision) string {
 	}
 	slices.Sort(hosts)
 	return strings.Join(slices.Compact(hosts), ",")
+}
+
+// mayReturnNewer reports whether c is the holder's static Pod, and the version rule is as safe with next. When that Pod is upgraded, its
+// replacement has the same names, and may poll before its mirror Pod shows the new version.
+func (a adopted) mayReturnNewer(c, next *Verdict) bool {
+	byVersion := len(next.Keys) > 0 && next.Keys[0].Name == strategy.EmulationVersion
+	return c.Pod.Static && c.Name == a.lastHolder() && c != next && byVersion && !emulatesOlder(a.withKeys(c), next)
 }
 
 // asGood reports whether c has as much merit as next, or will have once its container runs. An elector's first poll comes before

@@ -24,7 +24,7 @@ import (
 // returned as it is. Only full names are written to Leases and LeaseCandidates.
 func StrategyName(text string) coordinationv1.CoordinatedLeaseStrategy {
 	switch full := coordinationv1.CoordinatedLeaseStrategy(v1alpha1.Group + "/" + text); full {
-	case v1alpha1.NewestBinaryVersion, v1alpha1.Rollout, v1alpha1.Spread, v1alpha1.Sticky:
+	case v1alpha1.NewestBinaryVersion, v1alpha1.OldestMinorVersion, v1alpha1.Rollout, v1alpha1.Spread, v1alpha1.Sticky:
 		return full
 	}
 	return coordinationv1.CoordinatedLeaseStrategy(text)

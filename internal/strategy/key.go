@@ -29,6 +29,9 @@ import (
 // kube-apiserver (the version rule of KEP-4355).
 const EmulationVersion = "emulationVersion"
 
+// IsHolder is the name of a key that keeps the holder in office. The keys after it only choose among the others.
+const IsHolder = "isHolder"
+
 // Key is one thing that a candidate is ranked by: the smaller value is better, or the larger if Descending.
 type Key struct {
 	// Name says, for people, what is compared.

@@ -39,6 +39,6 @@ func (Rollout) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {
 		rolledOut = c.Pod.Revision.RolledOut
 	}
 	return append(keys,
-		Key{Name: "isHolder", Value: c.Name == e.Holder, Descending: true},
+		Key{Name: IsHolder, Value: c.Name == e.Holder, Descending: true},
 		Key{Name: "rolledOut", Value: rolledOut, Descending: true}), nil
 }

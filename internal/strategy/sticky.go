@@ -32,5 +32,5 @@ func (Sticky) Name() coordinationv1.CoordinatedLeaseStrategy { return v1alpha1.S
 
 // Keys implements Strategy. Every candidate can be ranked.
 func (Sticky) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {
-	return append(keys, Key{Name: "isHolder", Value: c.Name == e.Holder, Descending: true}), nil
+	return append(keys, Key{Name: IsHolder, Value: c.Name == e.Holder, Descending: true}), nil
 }

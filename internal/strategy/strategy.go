@@ -24,6 +24,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 )
@@ -56,6 +57,13 @@ type Versionless interface {
 	Strategy
 	// IgnoresVersions is a marker and does nothing.
 	IgnoresVersions()
+}
+
+// Patient is implemented by strategies under which no leader is replaced at once by the replica that has just lost the lease to it.
+type Patient interface {
+	Strategy
+	// ReturnAfter is how long that replica waits, unless its version changes.
+	ReturnAfter() time.Duration
 }
 
 // Failure is the error of a strategy that has itself failed, as opposed to one that refuses a candidate.
@@ -132,6 +140,7 @@ func (r *Registry) Names() []coordinationv1.CoordinatedLeaseStrategy {
 func BuiltIn() []Strategy {
 	return []Strategy{
 		OldestEmulationVersion{},
+		OldestMinorVersion{},
 		NewestBinaryVersion{},
 		Spread{},
 		Sticky{},

@@ -297,6 +297,24 @@ func TestNewestBinaryVersion(t *testing.T) {
 	}
 }
 
+func TestOldestMinorVersion(t *testing.T) {
+	for _, test := range []struct{ name, holder, better, worse string }{
+		{"an older minor release replaces the holder", "1.34.3", "1.33.4", "1.34.3"},
+		{"the holder stays against an older patch release", "1.34.3", "1.34.3", "1.34.2"},
+		{"the holder stays against a newer patch release", "1.34.2", "1.34.2", "1.34.3"},
+		{"a vacancy goes to the newest patch release", "", "1.34.3", "1.34.2"},
+		{"a vacancy goes to the oldest minor release", "", "1.33.4", "1.34.3"},
+		{"a vendor's suffix is no other minor release", "1.34.3", "1.34.3", "1.34.3-rke2r1"},
+	} {
+		replica := func(version string) *Candidate {
+			return NewCandidate(&metav1.ObjectMeta{Name: version}, Spec{BinaryVersion: version, EmulationVersion: version})
+		}
+		if compare(OldestMinorVersion{}, replica(test.better), replica(test.worse), &Election{Holder: test.holder}) >= 0 {
+			t.Errorf("%s: %s does not come before %s", test.name, test.better, test.worse)
+		}
+	}
+}
+
 func TestSticky(t *testing.T) {
 	holder, other, third := &Candidate{Name: "holder"}, &Candidate{Name: "other"}, &Candidate{Name: "third"}
 	e := &Election{Holder: "holder"}

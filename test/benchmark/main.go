@@ -44,6 +44,7 @@ var verbs = []struct {
 }{
 	{"bench", "how long leadership takes to move, beside the in-tree coordinator and plain leader election", handoffs.Bench},
 	{"upgrades", "what upgrades and rollbacks of a control plane do to a component, with each way of electing", handoffs.Upgrades},
+	{"upgrade-tools", "what the steps of real upgrade tools do to a component, beside plain leader election", handoffs.Tools},
 	{"candidates", "what a candidate costs its process and the API server", handoffs.Candidates},
 	{"flavours", "the library's hand-offs on API servers of every flavour", handoffs.Flavours},
 	{"programs", "hand-offs of a wrapped shell script; memory and clients of a sidecar", programs.Programs},
@@ -60,7 +61,7 @@ func main() {
 	}
 	fmt.Fprintln(os.Stderr, "usage: benchmark VERB [flags]")
 	for _, v := range verbs {
-		fmt.Fprintf(os.Stderr, "  %-10s %s\n", v.name, v.about)
+		fmt.Fprintf(os.Stderr, "  %-13s %s\n", v.name, v.about)
 	}
 	os.Exit(2)
 }

@@ -399,7 +399,7 @@ func adoptsAll(a *arena) {
 	code, stdout, stderr := a.runsAs(framework.AdminUser, "adopt", "--all", "--yes")
 	a.Log(stdout, stderr)
 	for _, want := range []string{
-		"/l deployment/shop Rollout over 600s one retry period", "/issuer deployment/issuer in " + other.ns + " Rollout", "/kube-scheduler static Pods OldestEmulationVersion",
+		"/l deployment/shop Rollout over 600s one retry period", "/issuer deployment/issuer in " + other.ns + " Rollout", "/kube-scheduler static Pods OldestMinorVersion",
 		"/opaque cannot be adopted", "/of-a-host cannot be adopted", "created: 3. Ready: 3.",
 	} {
 		if code != 0 || !strings.Contains(strings.Join(strings.Fields(stdout), " "), want) {

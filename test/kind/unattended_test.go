@@ -79,5 +79,8 @@ kubectl drain ` + node + ` --ignore-daemonsets
 install ` + binaries + `kubelet ` + binaries + `kubectl /usr/bin/
 systemctl daemon-reload
 systemctl restart kubelet
+# A new kubelet may recreate the static Pods.
+sleep 30
+until kubectl -n kube-system wait pod --for=condition=Ready -l 'component in (etcd,kube-apiserver)'; do sleep 5; done
 kubectl uncordon ` + node}, unattendedTo)
 }

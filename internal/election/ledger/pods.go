@@ -50,6 +50,8 @@ type selectedPods struct {
 	witness  protocol.PlainWitness
 	// aftermath checks the last proof of death.
 	aftermath protocol.Aftermath
+	// holder had the claim when the Pods were last shown.
+	holder string
 	// shared is protocol.Evidence.SharedPod.
 	shared bool
 }
@@ -87,19 +89,37 @@ var controlPlane = []types.NamespacedName{
 	{Namespace: metav1.NamespaceSystem, Name: "kube-controller-manager"}, {Namespace: metav1.NamespaceSystem, Name: "kube-scheduler"},
 }
 
-// ControlPlanePods returns the selection of the static Pods that kubeadm makes for the lease; the zero value for any other lease.
-func ControlPlanePods(key types.NamespacedName) protocol.PodSelection {
+// ControlPlanePods returns the selections that may have the static Pods of the lease: by kubeadm's label, and by that of kOps. Any other
+// lease has none.
+func ControlPlanePods(key types.NamespacedName) []protocol.PodSelection {
 	if !slices.Contains(controlPlane, key) {
-		return protocol.PodSelection{}
+		return nil
 	}
-	return protocol.PodSelection{Selector: "component=" + key.Name}
+	return []protocol.PodSelection{{Selector: "component=" + key.Name}, {Selector: "k8s-app=" + key.Name}}
+}
+
+// firstWithPods returns the first of the selections that is not known to be empty. If all are, they are tried again under the next holder.
+func (of *lease) firstWithPods(selections []protocol.PodSelection) protocol.PodSelection {
+	shown := cmp.Or(of.pods, &selectedPods{})
+	switch i := slices.Index(selections, shown.PodSelection); {
+	case len(selections) == 0:
+		return protocol.PodSelection{}
+	case i < 0:
+	case len(shown.objects) > 0:
+		return selections[i]
+	case i+1 < len(selections):
+		return selections[i+1]
+	case shown.holder == of.observed.Claim.Holder:
+		return selections[i]
+	}
+	return selections[0]
 }
 
 // watched returns which Pods are to be watched for the lease.
 func (l *Ledger) watched(key types.NamespacedName, of *lease, settings *election.Settings) protocol.PodSelection {
 	selection := l.selection(key, settings)
 	if selection.Selector == "" && len(of.candidates) > 0 {
-		return ControlPlanePods(key)
+		return of.firstWithPods(ControlPlanePods(key))
 	}
 	return selection
 }
@@ -169,7 +189,7 @@ func (l *Ledger) SeePods(key types.NamespacedName, a election.Adoption, objects 
 		a.Problem = fmt.Sprintf("selector %s matches more than %d Pods", a.Selector, protocol.MaxAdoptedPods)
 	}
 	of := l.of(key)
-	before, next := cmp.Or(of.pods, &selectedPods{}), &selectedPods{Adoption: a, objects: objects, vanished: map[types.UID]time.Time{}}
+	before, next := cmp.Or(of.pods, &selectedPods{}), &selectedPods{Adoption: a, objects: objects, holder: of.observed.Claim.Holder, vanished: map[types.UID]time.Time{}}
 	if before.PodSelection == a.PodSelection {
 		next.witness, next.aftermath = before.witness, before.aftermath
 		next.keepVanished(before, now)

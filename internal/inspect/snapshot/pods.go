@@ -78,8 +78,11 @@ func (c *Cluster) showWitnessed(l *ledger.Ledger, now time.Time) {
 		if lease == nil || c.selectionOf(lease).Selector != "" {
 			continue
 		}
-		if a, pods := c.selected(key.Namespace, ledger.ControlPlanePods(key)); len(pods) > 0 {
-			l.SeePods(key, a, pods, now)
+		for _, s := range ledger.ControlPlanePods(key) {
+			if a, pods := c.selected(key.Namespace, s); len(pods) > 0 {
+				l.SeePods(key, a, pods, now)
+				break
+			}
 		}
 		if pod := c.pods[key.Namespace][protocol.Read(lease).Pod().Name]; pod != nil {
 			l.SeeLabelledPod(types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}, pod, now)
@@ -145,7 +148,9 @@ func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Inte
 				c.podsUnread[key] = err.Error()
 				c.read.unusable = append(c.read.unusable, fmt.Sprintf("adopted lease %s: %v", key, err))
 			}
-		} else if s := ledger.ControlPlanePods(key); s.Selector != "" {
+			continue
+		}
+		for _, s := range ledger.ControlPlanePods(key) {
 			// They only tell about proof of death.
 			_ = c.FetchPods(ctx, core, l.Namespace, metav1.ListOptions{LabelSelector: s.Selector})
 		}

@@ -1,0 +1,50 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package ledger
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// Registered components are found by the label of whichever tool has made their static Pods. If they have none, the search comes to rest.
+func TestPodsOfRegisteredComponents(t *testing.T) {
+	key := types.NamespacedName{Namespace: metav1.NamespaceSystem, Name: "kube-scheduler"}
+	for labelled, want := range map[string]string{
+		"component=kube-scheduler": "component=kube-scheduler", "k8s-app=kube-scheduler": "k8s-app=kube-scheduler", "": "k8s-app=kube-scheduler",
+	} {
+		f := newFixture(t)
+		c := f.candidate("cp-1", "1.37.0")
+		c.Namespace, c.LeaseName = key.Namespace, key.Name
+		f.SeeCandidate(c, false, f.clock)
+		var watched protocol.PodSelection
+		for range 3 {
+			var pods []*corev1.Pod
+			if watched = f.Adoptions(f.settings)[key]; watched.Selector == labelled {
+				pods = append(pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "kube-scheduler-cp-1"}})
+			}
+			f.SeePods(key, election.Adoption{PodSelection: watched}, pods, f.clock)
+		}
+		if watched.Selector != want {
+			t.Errorf("with Pods of %q, the coordinator watches %q, want %q", labelled, watched.Selector, want)
+		}
+	}
+}

@@ -1,0 +1,58 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package strategy
+
+import (
+	"time"
+
+	"github.com/blang/semver/v4"
+	coordinationv1 "k8s.io/api/coordination/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+// OldestMinorVersion is for control planes that a tool upgrades while nobody watches. Kubernetes' skew policy is about minor releases, so
+// only an older minor release replaces a healthy leader. A vacancy goes to a replica that already has the newest patch release, and will
+// not be restarted again.
+type OldestMinorVersion struct{}
+
+var _ Patient = OldestMinorVersion{}
+
+// Name implements Strategy.
+func (OldestMinorVersion) Name() coordinationv1.CoordinatedLeaseStrategy {
+	return v1alpha1.OldestMinorVersion
+}
+
+// ReturnAfter implements Patient. A replica that loses the lease in an upgrade is usually about to be replaced, and kubeadm allows five
+// minutes for a step.
+func (OldestMinorVersion) ReturnAfter() time.Duration { return 5 * time.Minute }
+
+// Keys implements Strategy: both versions must parse.
+func (OldestMinorVersion) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {
+	if err := c.Emulation.valid("emulationVersion"); err != nil {
+		return keys, err
+	}
+	if err := c.Binary.valid("binaryVersion"); err != nil {
+		return keys, err
+	}
+	minor := &c.Emulation.Semver
+	if !c.Emulation.Unreleased() {
+		minor = &semver.Version{Major: minor.Major, Minor: minor.Minor}
+	}
+	return append(keys,
+		Key{Name: EmulationVersion, Value: minor},
+		Key{Name: IsHolder, Value: c.Name == e.Holder, Descending: true},
+		Key{Name: "binaryVersion", Value: &c.Binary.Semver, Descending: true}), nil
+}

@@ -1,0 +1,199 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package simulation
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
+)
+
+// setup is how a component elects.
+type setup struct {
+	// strategy is "" for plain election.
+	strategy coordinationv1.CoordinatedLeaseStrategy
+	gates    bool
+	// releases is set for kube-scheduler, and not for kube-controller-manager.
+	releases bool
+	// processFirst starts a replacement before its mirror Pod shows. A kubelet normally does the reverse.
+	processFirst bool
+}
+
+// controlPlane is a tools.Cluster.
+type controlPlane struct {
+	*World
+	setup
+	replicas map[string]*Candidate
+}
+
+func (s setup) play(t *testing.T, tool tools.Tool, change tools.Change, seed uint64) tools.Result {
+	t.Helper()
+	o := Options{Phases: seed, Locking: true, WatchPods: true, FieldsKept: s.gates, Trace: true}
+	o.Settings.Adopted = map[types.NamespacedName]protocol.PodSelection{{Namespace: namespace, Name: leaseName}: {Selector: "app=x"}}
+	p := &controlPlane{World: New(o), setup: s, replicas: map[string]*Candidate{}}
+	if s.strategy != "" {
+		p.AddCoordinator("coordinator", 0)
+	}
+	for _, node := range tools.Nodes {
+		p.Replace(node, change.From)
+		p.Run(20*time.Second + between(p.phase(node), 0, 2*time.Second))
+	}
+	if err := p.annotateLease(leaseName, protocol.Notes{v1alpha1.StrategyOverrideAnnotation: string(s.strategy)}); err != nil {
+		t.Fatal(err)
+	}
+	result := tool.Play(p, change)
+	if p.Violation() != nil {
+		t.Fatalf("%v\n%s", p.Violation(), p.Transcript())
+	}
+	return result
+}
+
+func (p *controlPlane) Wait(d time.Duration) { p.Run(d) }
+
+func (p *controlPlane) Cordon(node string, cordoned bool) {
+	if cordoned {
+		p.cordon(node)
+	} else {
+		p.cordon()
+	}
+}
+
+func (p *controlPlane) Connect(node string, connected bool) {
+	c := p.replicas[node]
+	if c.kubelet.stopped = !connected; connected {
+		c.heal()
+	} else {
+		c.partition()
+	}
+}
+
+func (p *controlPlane) Replace(node, version string) {
+	const mirrorTime = 2 * time.Second
+	old := p.replicas[node]
+	if old != nil {
+		old.Restart, old.kubelet.stopped = Never, p.processFirst
+		old.shutDown()
+		if p.Run(100 * time.Millisecond); !p.processFirst {
+			p.Run(mirrorTime)
+		}
+	}
+	c := p.AddCandidate(CandidateSpec{
+		Name: "component-" + node, Host: node, Identity: NodeAndRandom, InPod: true, Static: true, Plain: !p.gates, Releases: p.releases,
+		Careful: true, Binary: version, Emulation: version, Restart: SameName, RestartAfter: time.Second,
+	})
+	if p.replicas[node] = c; old != nil && p.processFirst {
+		old.kubelet.replaced, c.kubelet.stopped = false, true
+		p.Run(mirrorTime)
+		old.kubelet.replaced, c.kubelet.stopped = true, false
+	}
+}
+
+func (p *controlPlane) Remove(node string) {
+	c := p.replicas[node]
+	c.Restart = Never
+	c.kill()
+	c.kubelet.remove()
+	p.cordon()
+}
+
+func (p *controlPlane) Terms() (terms []tools.Span) {
+	for _, t := range p.leaderships[0].tenures {
+		leader := p.candidates[slices.IndexFunc(p.candidates, func(c *Candidate) bool { return &c.process == t.of })]
+		terms = append(terms, tools.Span{Version: leader.Binary, Start: t.began, End: cmp.Or(t.ended, p.now)})
+	}
+	return terms
+}
+
+func (s setup) median(t *testing.T, tool tools.Tool, change tools.Change) tools.Result {
+	t.Helper()
+	var results []tools.Result
+	for seed := range uint64(5) {
+		results = append(results, s.play(t, tool, change, seed+1))
+	}
+	return tools.Median(results)
+}
+
+// missedTargets compares an upgrade under OldestMinorVersion with its targets, and with plain election. A lease without a leader is never
+// too new, so plain election gets no credit for that time.
+func missedTargets(tool tools.Tool, change tools.Change, got, plain tools.Result) (missed []string) {
+	// A standby sees the last renewal one poll late, and the expiry another.
+	expiry := defaultTiming.lease + 2*defaultTiming.poll()
+	for what, misses := range map[string]bool{
+		"two leaders":                       got.Overlap > 0,
+		"a leader that is too new":          got.TooNew > 0 && change == tools.Minor && tool.Name != "kubeadm",
+		"too new for longer than plain":     got.TooNew > plain.TooNew && got.TooNew+got.Leaderless > plain.TooNew+plain.Leaderless,
+		"more than one expiry and 4 s each": tool.Cordons && change == tools.Minor && got.Leaderless > expiry+time.Duration(got.Changes-1)*4*time.Second,
+		"more than 8 s in a patch upgrade":  tool.Cordons && change == tools.Patch && got.Leaderless > 8*time.Second,
+		"a node cost more than one leader":  change != tools.Rollback && got.Changes > len(tools.Nodes),
+	} {
+		if misses {
+			missed = append(missed, what)
+		}
+	}
+	slices.Sort(missed)
+	return missed
+}
+
+// Each tool upgrades each component, adopted and with gates, beside plain election. -v prints the table.
+func TestUpgradeTools(t *testing.T) {
+	for _, tool := range tools.All {
+		for _, change := range tools.Changes {
+			for component, releases := range map[string]bool{"kube-controller-manager": false, "kube-scheduler": true} {
+				t.Run(fmt.Sprintf("%s/%s/%s", tool.Name, change.Name, component), func(t *testing.T) {
+					t.Parallel()
+					plain := setup{releases: releases}.median(t, tool, change)
+					for _, gates := range []bool{false, true} {
+						got := setup{strategy: v1alpha1.OldestMinorVersion, gates: gates, releases: releases}.median(t, tool, change)
+						t.Logf("gates %t: %+v; plain: %+v", gates, got, plain)
+						if missed := missedTargets(tool, change, got, plain); len(missed) > 0 {
+							t.Errorf("gates %t: %s", gates, strings.Join(missed, "; "))
+						}
+					}
+				})
+			}
+		}
+	}
+}
+
+// The leader's static Pod releases the lease, and returns newer under the same names while old replicas remain.
+func TestUpgradedStaticPodLosesTheRace(t *testing.T) {
+	for _, processFirst := range []bool{false, true} {
+		for seed := range uint64(10) {
+			s := setup{strategy: v1alpha1.OldestEmulationVersion, releases: true, processFirst: processFirst}
+			if got := s.play(t, tools.ComponentFirst, tools.Minor, seed+1); got.TooNew > 0 {
+				t.Errorf("%+v, seed %d: too new for %s", s, seed+1, got.TooNew)
+			}
+		}
+	}
+}
+
+// The default strategy shows that the steps have what OldestMinorVersion is for.
+func TestDefaultStrategyBouncesOnTheLastNode(t *testing.T) {
+	kubeadm := tools.All[0]
+	patient, eager := setup{strategy: v1alpha1.OldestMinorVersion}, setup{strategy: v1alpha1.OldestEmulationVersion}
+	if with, without := patient.median(t, kubeadm, tools.Minor), eager.median(t, kubeadm, tools.Minor); with.Changes >= without.Changes {
+		t.Errorf("%d changes of leader, and %d with the default strategy", with.Changes, without.Changes)
+	}
+}

@@ -22,7 +22,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-const builtIn = `"OldestEmulationVersion", "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"`
+const builtIn = `"OldestEmulationVersion", "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/OldestMinorVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"`
 
 // Complete messages for faults in strategies.
 func TestStrategiesThatAreRefused(t *testing.T) {
@@ -46,7 +46,7 @@ func TestStrategiesThatAreRefused(t *testing.T) {
 			file + `leaseStrategies[1].strategy: no strategy is called "x/A": there are ` + builtIn,
 		}},
 		"the file names one that the flag leaves out": {"leaseStrategies: [{lease: l, strategy: OldestEmulationVersion}]", []string{"--strategies=*,-OldestEmulationVersion"}, []string{
-			file + `leaseStrategies[0].strategy: strategy "OldestEmulationVersion" is not enabled: enabled are "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"`,
+			file + `leaseStrategies[0].strategy: strategy "OldestEmulationVersion" is not enabled: enabled are "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/OldestMinorVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"`,
 		}},
 		"entries that are not complete": {"leaseStrategies: [{lease: l}, {strategy: x/A}, {}]", nil, []string{
 			file + `leaseStrategies[0].strategy: Required value: must be the name of a strategy`,
@@ -234,7 +234,7 @@ func electionSettings(c *Configuration, err error) (*election.Settings, error) {
 
 // There are settings without a file, too.
 func TestElectionSettings(t *testing.T) {
-	if settings, err := electionSettings(NewFlags().Load()); err != nil || len(settings.Strategies.Names()) != 5 {
+	if settings, err := electionSettings(NewFlags().Load()); err != nil || len(settings.Strategies.Names()) != 6 {
 		t.Error(settings, err)
 	}
 	if settings, err := electionSettings(load(t, header+"strategies: [OldestEmulationVersion]")); err != nil || len(settings.Strategies.Names()) != 1 {

@@ -208,7 +208,7 @@ var rules = map[string]struct {
 	"strategies": {
 		[]string{"strategies=*,-OldestEmulationVersion"}, []string{"strategies=*,Newest"},
 		`--strategies=*,Newest: no strategy is called "Newest": there are "OldestEmulationVersion", ` +
-			`"lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"`,
+			`"lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/OldestMinorVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"`,
 	},
 	"every fault": {
 		nil, []string{"in-tree=no", "log-format=no", "min-term=-1s"},

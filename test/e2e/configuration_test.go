@@ -243,7 +243,7 @@ configuration file "config.yaml": customStrategies[1].prefer[0]: Invalid value: 
 			args: []string{"--min-term=-1s"},
 			want: `error: configuration file "config.yaml": election.candidateTTL=30m0s must be at least twice election.electionDuration=1h0m0s
 --min-term=-1s: must not be negative
-configuration file "config.yaml": leaseStrategies[0].strategy: no strategy is called "Newest": there are "OldestEmulationVersion", "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"
+configuration file "config.yaml": leaseStrategies[0].strategy: no strategy is called "Newest": there are "OldestEmulationVersion", "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/OldestMinorVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"
 `,
 		},
 		"no file": {
@@ -253,7 +253,7 @@ configuration file "config.yaml": leaseStrategies[0].strategy: no strategy is ca
 		"flag": {
 			file: "dryRun: true\n",
 			args: []string{"--lease-strategy=kube-system/x=Newest"},
-			want: `error: --lease-strategy="kube-system/x=Newest": no strategy is called "Newest": there are "OldestEmulationVersion", "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"
+			want: `error: --lease-strategy="kube-system/x=Newest": no strategy is called "Newest": there are "OldestEmulationVersion", "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/OldestMinorVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"
 `,
 		},
 	} {

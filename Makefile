@@ -224,7 +224,7 @@ e2e-programs: controlplane ## Compile everything that the end-to-end tests run, 
 	released=$$(hack/released.sh 2828494b913cf832b00a37a6ab546062a5d9b812) && $(GO) build -C "$$released" -o /dev/null ./cmd/coordinator
 	$(GO) build ./hack/chart ./hack/render
 	for tool in crane cyclonedx-gomod; do $(GO) tool -C hack/release -n $$tool >/dev/null; done
-	for tool in goreleaser helm; do hack/tool.sh $$tool >/dev/null; done
+	for tool in goreleaser helm helm3; do hack/tool.sh $$tool >/dev/null; done
 
 test-e2e: $(if $(RUN),controlplane,e2e-programs) ## Run the end-to-end tests: all, or those that match RUN=regexp, within E2E_TIMEOUT=60m. RACE=1 adds the race detector.
 ifdef RUN

@@ -17,14 +17,15 @@
 # otherwise compiles the same version. hack/tools/go.mod pins the tools that are always compiled.
 set -euo pipefail
 name=${1:-}
-main=/cmd/$name
+program=$name main=/cmd/$name
 case $name in
   actionlint) version=1.7.12 conda=actionlint module=github.com/rhysd/actionlint ;;
   golangci-lint) version=2.12.2 conda=golangci-lint module=github.com/golangci/golangci-lint/v2 ;;
   goreleaser) version=2.11.2 conda=goreleaser module=github.com/goreleaser/goreleaser/v2 main= ;;
   helm) version=4.2.0 conda=kubernetes-helm module=helm.sh/helm/v4 ;;
+  helm3) version=3.19.0 conda=kubernetes-helm module=helm.sh/helm/v3 program=helm main=/cmd/helm ;;
   kubebuilder) version=4.16.0 conda='' module=sigs.k8s.io/kubebuilder/v4 main= ;;
-  *) echo "usage: $0 actionlint|golangci-lint|goreleaser|helm|kubebuilder" >&2 && exit 2 ;;
+  *) echo "usage: $0 actionlint|golangci-lint|goreleaser|helm|helm3|kubebuilder" >&2 && exit 2 ;;
 esac
 tools=${LEASE_COORDINATOR_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/lease-coordinator}/tools
 tool=$tools/$name-$version
@@ -40,7 +41,7 @@ if [[ ! -x $tool ]]; then
     GOBIN=$scratch/env/bin "${GO:-go}" install "$module$main@v$version"
   fi
   # conda makes hard links, and mv refuses to replace a file by itself if another process was faster.
-  cp "$scratch/env/bin/$name" "$scratch/"
-  mv "$scratch/$name" "$tool"
+  cp "$scratch/env/bin/$program" "$scratch/"
+  mv "$scratch/$program" "$tool"
 fi
 echo "$tool"

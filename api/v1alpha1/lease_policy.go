@@ -26,9 +26,9 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:path=leasepolicies,scope=Namespaced,shortName=lpol,categories=lease-coordinator
 // +kubebuilder:subresource:status
-// +kubebuilder:printcolumn:name=Ready,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`,description="Whether the policy is in effect for all its leases"
+// +kubebuilder:printcolumn:name=Ready,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`,description="Whether the policy is valid and in force"
 // +kubebuilder:printcolumn:name=Reason,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`,description="Why it is, or is not"
-// +kubebuilder:printcolumn:name=Leases,type=string,JSONPath=`.status.readyLeases`,description="How many of its leases are ready"
+// +kubebuilder:printcolumn:name=Leases,type=string,JSONPath=`.status.readyLeases`,description="How many of its leases are being coordinated"
 // +kubebuilder:printcolumn:name=Leader,type=string,JSONPath=`.status.leaders`,description="Who leads"
 // +kubebuilder:printcolumn:name=Node,type=string,JSONPath=`.status.leases[0].node`,priority=1,description="The node of the first lease's leader"
 // +kubebuilder:printcolumn:name=Version,type=string,JSONPath=`.status.leases[0].version`,priority=1,description="The version of the first lease's leader"
@@ -133,14 +133,20 @@ const MaxLeaseStatuses = 100
 
 // LeasePolicyStatus says whether a policy is in effect, and who leads.
 type LeasePolicyStatus struct {
-	// conditions has the type Ready, which is true if the policy is in effect for all its leases.
+	// observedGeneration is the generation of the spec that this status describes.
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+
+	// conditions has two types. Ready is true if the policy is valid and in force, even while its leases are idle or paused.
+	// HasLeader is true if every lease of the policy has a leader.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
 	// +kubebuilder:validation:MaxItems=8
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 
-	// readyLeases is how many of the policy's leases are ready, such as "2/3".
+	// readyLeases is how many of the policy's leases have the reason Coordinated, such as "2/3".
 	// +optional
 	// +kubebuilder:validation:MaxLength=32
 	ReadyLeases string `json:"readyLeases,omitempty"`
@@ -150,7 +156,7 @@ type LeasePolicyStatus struct {
 	// +kubebuilder:validation:MaxLength=1024
 	Leaders string `json:"leaders,omitempty"`
 
-	// leases are the Leases that the policy matches or names, by name. Of more than 100, those that are not ready are preferred.
+	// leases are the Leases that the policy matches or names, by name. Of more than 100, those that are not coordinated are preferred.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
@@ -165,7 +171,7 @@ type LeaseStatus struct {
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name"`
 
-	// reason is Coordinated, or else why the policy is not in effect for this Lease.
+	// reason is Coordinated, or else why the coordinator does not choose the leader of this Lease now.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	Reason string `json:"reason,omitempty"`
@@ -212,18 +218,32 @@ type LeaseStatus struct {
 	FastFailoverMessage string `json:"fastFailoverMessage,omitempty"`
 }
 
-// LeasePolicyReady is the type of the condition that says whether a policy is in effect for all its leases.
-const LeasePolicyReady = "Ready"
-
-// Reasons of the condition LeasePolicyReady, and of a LeaseStatus.
+// Types of the conditions of a LeasePolicy.
 const (
-	// PolicyCoordinated is the only reason of a policy that is ready.
+	// LeasePolicyReady says whether the policy is valid and in force. Deploy tools wait for it, so it is also true while a lease is
+	// idle, paused or between two leaders.
+	LeasePolicyReady = "Ready"
+	// LeasePolicyHasLeader says whether every lease of the policy has a leader.
+	LeasePolicyHasLeader = "HasLeader"
+)
+
+// Reasons of the condition LeasePolicyHasLeader. It is Unknown for PolicyInvalid.
+const (
+	// PolicyLeaderElected says that every lease has a leader.
+	PolicyLeaderElected = "LeaderElected"
+	// PolicyNoLeader says that a lease has no leader, or does not exist.
+	PolicyNoLeader = "NoLeader"
+)
+
+// Reasons of the condition LeasePolicyReady, and of a LeaseStatus. Ready is false unless a reason says otherwise.
+const (
+	// PolicyCoordinated says that the coordinator chooses the leader. Ready is true.
 	PolicyCoordinated = "Coordinated"
 	// PolicyPending says that the coordinator has not taken the lease up yet. Ready is then Unknown.
 	PolicyPending = "Pending"
 	// PolicyInvalid says that the selector or a pattern cannot be used. Such a policy has no effect.
 	PolicyInvalid = "InvalidSpec"
-	// PolicyLeaseNotFound says that a named Lease does not exist, or that the policy matches no Lease.
+	// PolicyLeaseNotFound says that a named Lease does not exist, or that a pattern matches no Lease. Ready is true.
 	PolicyLeaseNotFound = "LeaseNotFound"
 	// PolicyOverridden says that another policy, the coordinator's own settings or registered candidates take precedence.
 	PolicyOverridden = "Overridden"
@@ -231,13 +251,16 @@ const (
 	PolicyUnknownStrategy = "UnknownStrategy"
 	// PolicyPodsNotWatched says that the coordinator runs without config/pods, or cannot watch these Pods.
 	PolicyPodsNotWatched = "PodsNotWatched"
-	// PolicyNoMatchingPods says that the selector matches no Pod.
+	// PolicyNoMatchingPods says that the selector matches no Pod. Ready is true unless an unknown process holds the Lease.
 	PolicyNoMatchingPods = "NoMatchingPods"
 	// PolicyHolderNotMatched says that the holder is none of the selected Pods or registered candidates.
 	PolicyHolderNotMatched = "HolderNotMatched"
-	// PolicyNoCandidates says that the Lease has no registered candidates, and that the policy names no Pods.
+	// PolicyContainerNotFound says that no selected Pod has a long-running container with the name in spec.pods.container.
+	PolicyContainerNotFound = "ContainerNotFound"
+	// PolicyNoCandidates says that no candidate can lead. Ready is true unless the policy names no Pods and a plain elector leads.
 	PolicyNoCandidates = "NoCandidates"
 	// PolicyOnlyObserved says that the coordinator leaves the Lease alone, for example because its elector cannot be steered.
+	// Ready is true if the lease is paused.
 	PolicyOnlyObserved = "OnlyObserved"
 )
 

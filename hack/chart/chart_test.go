@@ -141,6 +141,30 @@ func TestNamespacesHaveRoles(t *testing.T) {
 	}
 }
 
+// The kinds outlast the release, and with them the tenants' roles and the admission check of those.
+func TestWhatUninstallKeeps(t *testing.T) {
+	stream, err := helmTemplate(t, committed, "--set=pods.enabled=true,admissionPolicy.enabled=true,nameOverride=mine")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var kept []string
+	for document := range strings.SplitSeq(string(stream), "\n---\n") {
+		if strings.Contains(document, resourcePolicy+": keep") {
+			kept = slices.AppendSeq(kept, maps.Keys(read(t, []byte(document), nil)))
+		}
+	}
+	slices.Sort(kept)
+	want := []string{
+		"ClusterRole /mine-tenant-edit", "ClusterRole /mine-tenant-view",
+		"CustomResourceDefinition /leasecandidates.lease-coordinator.dev", "CustomResourceDefinition /leasehistories.lease-coordinator.dev",
+		"CustomResourceDefinition /leasepolicies.lease-coordinator.dev",
+		"ValidatingAdmissionPolicy /mine-tenant-policies", "ValidatingAdmissionPolicyBinding /mine-tenant-policies",
+	}
+	if !slices.Equal(kept, want) {
+		t.Errorf("got  %q\nwant %q", kept, want)
+	}
+}
+
 func TestNoQuotaInKubeSystem(t *testing.T) {
 	got, err := helmTemplate(t, writeChart(t), "--namespace=kube-system")
 	if err != nil {

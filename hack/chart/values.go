@@ -86,6 +86,9 @@ func (d defaults) value(name string, of fields, field string) {
 	d[name], of[field] = of[field], optional(".Values.%s", name)
 }
 
+// resourcePolicy is the annotation that makes helm uninstall keep an object.
+const resourcePolicy = "helm.sh/resource-policy"
+
 // replace puts values in the place of an object's fields, and keeps these.
 func (d defaults) replace(object *unstructured.Unstructured) error {
 	metadata, labels := object.Object["metadata"].(fields), "(dict)"
@@ -95,7 +98,7 @@ func (d defaults) replace(object *unstructured.Unstructured) error {
 	switch object.GetKind() {
 	case "CustomResourceDefinition":
 		// With the definition, all objects of its kind would go.
-		metadata["annotations"].(fields)["helm.sh/resource-policy"] = "keep"
+		metadata["annotations"].(fields)[resourcePolicy] = "keep"
 	case "ConfigMap":
 		data := object.Object["data"].(fields)
 		var file fields
@@ -117,6 +120,11 @@ func (d defaults) replace(object *unstructured.Unstructured) error {
 		replaceInRole(object)
 	case "PodMonitor", "PrometheusRule", "ServiceMonitor":
 		d["prometheus.labels"], labels = metadata["labels"], "(dict) .Values.prometheus.labels"
+	}
+	if strings.HasPrefix(object.GetName(), chartName+"-tenant-") {
+		// Helm must read and write every object of a tenant's chart, so the roles last as long as the kinds do. So does their
+		// admission check: a LeasePolicy that was stored unchecked would take effect with the next installation.
+		metadata["annotations"] = fields{resourcePolicy: "keep"}
 	}
 	if object.GetName() == chartName+"-lock" {
 		metadata["namespace"] = action(`dig "leaderElection" "resourceNamespace" "" .Values.config | default .Release.Namespace`)

@@ -16,6 +16,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -23,6 +24,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -32,54 +34,115 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
+// unadopter is the command unadopt.
+type unadopter struct {
+	*operation
+	all bool
+}
+
 // NewUnadopt returns the command unadopt.
 func NewUnadopt(streams Streams, cluster Cluster) *cobra.Command {
-	o := newOperation(streams, cluster)
+	u := &unadopter{operation: newOperation(streams, cluster)}
 	command := &cobra.Command{
-		Use:   "unadopt LEASE",
+		Use:   "unadopt [LEASE]",
 		Short: "Return a lease to plain leader election",
 		Long: `Undo 'adopt', so that a lease uses plain (uncoordinated) leader election again. unadopt removes the lease from its
 LeasePolicy, and deletes the policy if no other lease is left in it. unadopt also removes everything that
 lease-coordinator has written on the Lease. The current leader keeps leading. The command works even if no coordinator is
-running.` + operationCodes,
-		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			on, x, err := o.leaseOf(cmd.Context(), args)
-			if err != nil {
-				return err
-			}
-			return o.unadopt(cmd.Context(), on, x)
-		},
+running.
+
+With --all, unadopt does this for every adopted lease, and deletes every LeasePolicy that has spec.pods.` + operationCodes,
+		Example: `  coordinator unadopt kube-system/kube-scheduler
+  coordinator unadopt --all -A`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return u.run(cmd.Context(), args) },
 	}
-	command.ValidArgsFunction = o.completeLease
-	o.addFlags(command)
+	fs := command.Flags()
+	fs.BoolVar(&u.all, "all", false, "Return every adopted lease in the namespace to plain leader election.")
+	fs.BoolVarP(&u.allNamespaces, "all-namespaces", "A", false, "With --all, do so in all namespaces.")
+	command.ValidArgsFunction = u.completeLease
+	u.addFlags(command)
 	return command
 }
 
-func (o *operation) unadopt(ctx context.Context, on *objects, x *election.Explanation) error {
+func (u *unadopter) run(ctx context.Context, args []string) error {
+	switch {
+	case u.all == (len(args) > 0):
+		return errors.New("name one LEASE, or pass --all")
+	case u.allNamespaces && !u.all:
+		return errors.New("--all-namespaces needs --all")
+	case u.all:
+		return u.unadoptAll(ctx)
+	}
+	on, x, err := u.leaseOf(ctx, args)
+	if err != nil {
+		return err
+	}
 	policies, err := policiesWithout(on, x.Key)
 	if err != nil {
 		return err
 	}
-	if x.Adoption == nil && len(policies) == 0 && (x.Lease == nil || x.Lease.Annotations[v1alpha1.AdoptAnnotation] == "") {
-		o.say("%s is not adopted.", x.Key)
+	if !isAdopted(x) && len(policies) == 0 {
+		u.say("%s is not adopted.", x.Key)
 		return nil
 	}
-	if x.Resolved.Pods.Source == strategy.SourceCoordinator && x.Lease.Annotations[v1alpha1.AdoptAnnotation] == "" {
-		warn(o.streams, "a coordinator adopts it again while its configuration has it in adoptedLeases, or a LeasePolicy that you may not read names it")
-	}
-	o.say("Returning %s to plain leader election.", x.Key)
+	u.announce(x)
 	for _, p := range policies {
 		if len(p.Spec.Leases) == 0 {
-			o.say("This deletes LeasePolicy %s.", p.Name)
+			u.say("This deletes LeasePolicy %s.", p.Name)
 		} else {
-			o.say("This removes it from LeasePolicy %s.", p.Name)
+			u.say("This removes it from LeasePolicy %s.", p.Name)
 		}
 	}
-	if o.dryRun == "client" || on.config == nil {
+	return u.undo(ctx, on, policies, adoptionRemoval(x))
+}
+
+// unadoptAll also deletes the policies that adopt nothing yet, since they would as soon as their Leases exist.
+func (u *unadopter) unadoptAll(ctx context.Context) error {
+	on, err := u.read(ctx, "")
+	if err != nil {
+		return err
+	}
+	var edits []snapshot.Edit
+	for _, l := range on.Leases(on.namespace) {
+		if x := on.of(client.ObjectKeyFromObject(l)); isAdopted(x) {
+			u.announce(x)
+			edits = append(edits, adoptionRemoval(x)...)
+		}
+	}
+	var emptied []*v1alpha1.LeasePolicy
+	for _, p := range on.Policies(on.namespace) {
+		if p.Spec.Pods != nil {
+			u.say("This deletes LeasePolicy %s.", client.ObjectKeyFromObject(p))
+			emptied = append(emptied, &v1alpha1.LeasePolicy{ObjectMeta: p.ObjectMeta})
+		}
+	}
+	if len(edits)+len(emptied) == 0 {
+		u.say("No lease is adopted%s.", where(on.namespace))
 		return nil
 	}
-	if err := o.agreed(); err != nil {
+	return u.undo(ctx, on, emptied, edits)
+}
+
+// isAdopted includes a lease that only asks to be.
+func isAdopted(x *election.Explanation) bool {
+	return x.Adoption != nil || x.Lease != nil && x.Lease.Annotations[v1alpha1.AdoptAnnotation] != ""
+}
+
+func (u *unadopter) announce(x *election.Explanation) {
+	if x.Resolved.Pods.Source == strategy.SourceCoordinator && x.Lease.Annotations[v1alpha1.AdoptAnnotation] == "" {
+		warn(u.streams, "a coordinator adopts %s again while its configuration has it in adoptedLeases, or a LeasePolicy that you may not read names it", x.Key)
+	}
+	u.say("Returning %s to plain leader election.", x.Key)
+}
+
+// undo asks, writes the policies or deletes those without leases, and then edits the Leases. If it fails halfway, the Leases still
+// show that they were adopted, so the command can be repeated.
+func (u *unadopter) undo(ctx context.Context, on *objects, policies []*v1alpha1.LeasePolicy, edits []snapshot.Edit) error {
+	if u.dryRun == "client" || on.config == nil {
+		return nil
+	}
+	if err := u.agreed(); err != nil {
 		return err
 	}
 	api, err := dynamic.NewForConfig(on.config)
@@ -88,17 +151,22 @@ func (o *operation) unadopt(ctx context.Context, on *objects, x *election.Explan
 	}
 	for _, p := range policies {
 		if len(p.Spec.Leases) == 0 {
-			err = deletePolicy(ctx, api, p, o.serverDryRun())
+			err = deletePolicy(ctx, api, p, u.serverDryRun())
 		} else {
-			_, err = writePolicy(ctx, api, p, o.serverDryRun())
+			_, err = writePolicy(ctx, api, p, u.serverDryRun())
 		}
 		if err != nil {
 			return asOutcome(err)
 		}
 	}
+	return u.write(ctx, on.config, edits, u.serverDryRun()...)
+}
+
+// adoptionRemoval returns the edit that removes all that an adoption has left on the Lease.
+func adoptionRemoval(x *election.Explanation) []snapshot.Edit {
 	if x.Adoption == nil && len(x.Ranking) > 0 || x.Lease == nil {
 		// What is on the Lease belongs to its registered candidates.
-		return o.write(ctx, on.config, requestRemoval(x), o.serverDryRun()...)
+		return requestRemoval(x)
 	}
 	edit := snapshot.Edit{Lease: x.Key, Annotations: map[string]*string{}, Labels: map[string]*string{v1alpha1.SteeredLabel: nil}}
 	// The coordinator may have written more since the Lease was read.
@@ -107,7 +175,7 @@ func (o *operation) unadopt(ctx context.Context, on *objects, x *election.Explan
 			edit.Annotations[name] = nil
 		}
 	}
-	return o.write(ctx, on.config, []snapshot.Edit{edit}, o.serverDryRun()...)
+	return []snapshot.Edit{edit}
 }
 
 // requestRemoval returns the edit that removes only the annotations that ask for an adoption, if the Lease has them.

@@ -157,7 +157,7 @@ func awaitReady(ctx context.Context, api dynamic.Interface, written *unstructure
 		if c := meta.FindStatusCondition(policy.Status.Conditions, v1alpha1.LeasePolicyReady); c != nil && c.ObservedGeneration >= written.GetGeneration() {
 			ready = c
 		}
-		return err != nil || ready != nil && !slices.Contains(passing, ready.Reason), nil
+		return err != nil || ready != nil && (ready.Status == metav1.ConditionTrue || !slices.Contains(passing, ready.Reason)), nil
 	})
 	if err != nil {
 		return nil, failed(fmt.Errorf("reading LeasePolicy %s: %w", client.ObjectKeyFromObject(written), err))
@@ -175,6 +175,9 @@ func (a *adopter) awaitPolicy(ctx context.Context, p *adoption, written *unstruc
 		return cmp.Or(err, ctx.Err())
 	case ready != nil && ready.Status == metav1.ConditionTrue:
 		a.say("%s is adopted, with selector %s, by LeasePolicy %s.", p.before.Key, p.after.Adoption.Selector, p.policy.Name)
+		if ready.Reason != v1alpha1.PolicyCoordinated {
+			a.say("%s", ready.Message)
+		}
 		return nil
 	case p.replaces == nil:
 		err = deletePolicy(ctx, a.api, written, nil)

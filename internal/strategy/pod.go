@@ -50,6 +50,8 @@ type Pod struct {
 	// Program is what its container runs, whatever the version. Pods that compete for one lease run the same.
 	Program  string
 	Revision Revision
+	// OtherContainers is set if none of its long-running containers has the name that the operator gave. It has their names.
+	OtherContainers []string
 }
 
 // PodState says whether a Pod competes for its lease.
@@ -88,6 +90,11 @@ func FromPods(pods []*corev1.Pod, lease, container string) []*Candidate {
 		}
 		c.Binary, c.Emulation = versionsOf(label, containers[i])
 		c.Pod.OneOff, c.Pod.DisruptionMark = runsOnce(pod) || amongReplicas && !isManaged(pod), disruptionMark(pod)
+		if container != "" {
+			if names := protocol.LongRunningNames(pod); !slices.Contains(names, container) {
+				c.Pod.OtherContainers = names
+			}
+		}
 		c.Pod.Revision, candidates[i] = revisions[i], c
 	}
 	return candidates

@@ -15,6 +15,7 @@
 package e2e
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -59,22 +60,41 @@ func newHelm(t *testing.T, cluster *framework.Cluster) *helm {
 		t.Fatal(err)
 	}
 	h := &helm{t: t, cluster: cluster, kubeconfig: kubeconfig, root: root, folder: t.TempDir()}
-	h.program = strings.TrimSpace(h.run(filepath.Join(root, "hack", "tool.sh"), "helm"))
-	return h
+	return h.using(helm4)
+}
+
+// The names of Helm's major versions in hack/tool.sh.
+const helm3, helm4 = "helm3", "helm"
+
+// using returns the same with another version of Helm.
+func (h *helm) using(tool string) *helm {
+	h.t.Helper()
+	other := *h
+	other.program = strings.TrimSpace(h.run(filepath.Join(h.root, "hack", "tool.sh"), tool))
+	return &other
 }
 
 // run runs any program, and returns its standard output.
 func (h *helm) run(program string, args ...string) string {
 	h.t.Helper()
+	out, err := h.try(program, args...)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	return out
+}
+
+// try is run for what may fail.
+func (h *helm) try(program string, args ...string) (string, error) {
 	cmd := exec.CommandContext(h.t.Context(), program, args...)
 	var stderr strings.Builder
 	cmd.Dir, cmd.Stderr = h.root, &stderr
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+h.kubeconfig, "HELM_CACHE_HOME="+h.folder, "HELM_CONFIG_HOME="+h.folder, "HELM_DATA_HOME="+h.folder)
 	out, err := cmd.Output()
 	if err != nil {
-		h.t.Fatalf("%s: %v\n%s%s", cmd, err, out, &stderr)
+		return "", fmt.Errorf("%s: %w\n%s%s", cmd, err, out, &stderr)
 	}
-	return string(out)
+	return string(out), nil
 }
 
 // do runs a command of Helm's on the release lease-coordinator.

@@ -88,8 +88,14 @@ func (a *arena) policy(name, spec string) *unstructured.Unstructured {
 	return object
 }
 
-// waitPolicy waits until the policy's condition has the reason, and a message with that text.
+// waitPolicy waits until the policy's condition Ready has the reason, and a message with that text. It must be false unless the reason
+// is Coordinated.
 func (a *arena) waitPolicy(name, reason, text string) v1alpha1.LeasePolicyStatus {
+	a.Helper()
+	return a.waitReadiness(name, reason == v1alpha1.PolicyCoordinated, reason, text)
+}
+
+func (a *arena) waitReadiness(name string, isReady bool, reason, text string) v1alpha1.LeasePolicyStatus {
 	a.Helper()
 	var policy v1alpha1.LeasePolicy
 	ctx, cancel := context.WithTimeout(a.ctx, patience)
@@ -100,7 +106,7 @@ func (a *arena) waitPolicy(name, reason, text string) v1alpha1.LeasePolicyStatus
 		err := errors.Join(a.cluster.Client().Get(ctx, client.ObjectKeyFromObject(object), object), runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &policy))
 		ready := meta.FindStatusCondition(policy.Status.Conditions, v1alpha1.LeasePolicyReady)
 		return ready != nil && ready.ObservedGeneration == policy.Generation && ready.Reason == reason && strings.Contains(ready.Message, text) &&
-			(ready.Status == metav1.ConditionTrue) == (reason == v1alpha1.PolicyCoordinated), err
+			(ready.Status == metav1.ConditionTrue) == isReady, err
 	}); err != nil {
 		a.Fatalf("%v, with %q: %+v", err, text, policy.Status)
 	}
@@ -237,7 +243,7 @@ func policyStatus(a *arena) {
 	policy := a.policy("web", "leases: [l], "+web)
 	a.createAll(policy, a.policy("invalid", `leases: [l], pods: {selector: {matchLabels: {app: "not a value"}}}`))
 	a.waitPolicy("invalid", v1alpha1.PolicyInvalid, "spec.pods.selector")
-	a.waitPolicy("web", v1alpha1.PolicyLeaseNotFound, "does not exist")
+	a.waitReadiness("web", true, v1alpha1.PolicyLeaseNotFound, `matches ["l"]`)
 	l := a.heldLease("l", "stranger")
 	a.waitPolicy("web", v1alpha1.PolicyNoMatchingPods, "app=web")
 	a.deployed("web")
@@ -258,12 +264,14 @@ func policyStatus(a *arena) {
 	}
 	a.prints(0, "the default of LeasePolicy web", "explain", a.lease)
 
-	a.patch(policy, `{"spec": {"strategy": "Stickie"}}`)
+	a.patch(policy, `{"spec": {"pods": {"container": "mian"}}}`)
+	a.waitPolicy("web", v1alpha1.PolicyContainerNotFound, `"mian"`)
+	a.patch(policy, `{"spec": {"pods": {"container": "main"}, "strategy": "Stickie"}}`)
 	a.waitPolicy("web", v1alpha1.PolicyUnknownStrategy, `"Stickie"`)
 	a.patch(policy, `{"spec": {"strategy": "Sticky"}}`)
 	a.waitPolicy("web", v1alpha1.PolicyCoordinated, string(v1alpha1.Sticky))
 	a.annotateLease(map[string]any{v1alpha1.PausedAnnotation: v1alpha1.PausedTrue})
-	a.waitPolicy("web", v1alpha1.PolicyOnlyObserved, "paused")
+	a.waitReadiness("web", true, v1alpha1.PolicyOnlyObserved, "paused")
 	a.annotateLease(map[string]any{v1alpha1.PausedAnnotation: nil})
 
 	pattern := a.policy("pattern", `leases: ["l*"], `+web)
@@ -412,6 +420,30 @@ func adoptsAll(a *arena) {
 	a.prints(0, "coordinated already: 3", "adopt", "--all", "--yes", "-n", a.ns)
 	a.prints(0, "strategy lease-coordinator.dev/Sticky", "adopt", a.lease, "--strategy=Sticky", "--yes")
 	a.waitPolicy("l", v1alpha1.PolicyCoordinated, "Sticky")
+
+	// A pattern adopts Leases that do not exist yet. A policy without Pods adopts none, and another namespace is not meant.
+	const later = `leases: ["later-*"], pods: {selector: {matchLabels: {app: later}}}`
+	a.createAll(a.policy("pattern", later), a.policy("registered", "leases: [registered]"), other.policy("pattern", later))
+	policies := func(of *arena) (names []string) {
+		var list v1alpha1.LeasePolicyList
+		a.must(a.ownKinds().List(a.ctx, &list, client.InNamespace(of.ns)))
+		for _, p := range list.Items {
+			names = append(names, p.Name)
+		}
+		return names
+	}
+	a.prints(2, "name one LEASE, or pass --all", "unadopt", a.lease, "--all")
+	a.prints(2, "--all-namespaces needs --all", "unadopt", a.lease, "-A")
+	for _, dryRun := range []string{"--dry-run=client", "--dry-run=server"} {
+		if a.prints(0, "This deletes LeasePolicy "+a.ns+"/pattern.", "unadopt", "--all", dryRun, "-n", a.ns); len(policies(a)) != 5 {
+			a.Errorf("%s has left %q", dryRun, policies(a))
+		}
+	}
+	a.prints(0, "Returning "+a.lease+" to plain leader election.", "unadopt", "--all", "--yes", "-n", a.ns)
+	if left := slices.Concat(policies(a), policies(other)); !slices.Equal(left, []string{"registered", "pattern"}) {
+		a.Errorf("unadopt --all has left %q", left)
+	}
+	a.eventually("the Lease to be plain again", func() bool { return !protocol.Steered(a.get()) && protocol.HolderOf(a.get()) == "shop-r1-a"+aUUID })
 }
 
 // Without the CRD, adopt annotates. An annotation that was stored before its admission check reads no other namespace.

@@ -240,7 +240,8 @@ func (a *arena) disagreement(coordinator *framework.Coordinator, leases []troubl
 		expect("the policy's reason, leader, standbys and skew", status, []any{l.ready, l.leader, l.standbys, slices.Contains(l.findings, "leader-too-new")})
 
 		expect("doctor on the Lease", problemsOf("Lease "+a.ns+"/"+l.name), l.findings)
-		expect("whether doctor faults the policy", len(problemsOf("LeasePolicy "+a.ns+"/"+l.name)) > 0, l.ready != v1alpha1.PolicyCoordinated)
+		expect("whether doctor faults the policy", len(problemsOf("LeasePolicy "+a.ns+"/"+l.name)) > 0,
+			l.ready != v1alpha1.PolicyCoordinated && l.annotations[v1alpha1.PausedAnnotation] == "")
 	}
 	return errors.Join(faults...)
 }

@@ -138,7 +138,7 @@ func TestAdoption(t *testing.T) {
 	must(t, d.Apply(t.Context(), together(manifests...)))
 	// Events during the start of all Pods, or all at once, would measure the kubelet's queue.
 	d.kubectl(t, "-n", electorSpace, "wait", "deployment", "--all", "--for=condition=Available", "--timeout=5m")
-	d.kubectl(t, "wait", "leasepolicy", "--all-namespaces", "--all", "--for=condition=Ready", "--timeout="+patience.String())
+	d.kubectl(t, "wait", "leasepolicy", "--all-namespaces", "--all", "--for=jsonpath={.status.conditions[0].reason}=Coordinated", "--timeout="+patience.String())
 	var running sync.WaitGroup
 	for _, l := range lanes {
 		running.Go(func() { t.Run(l.name, l.play) })

@@ -47,6 +47,9 @@ const (
 	resyncPeriod = time.Minute
 	// pendingPatience is how long a status stays as it is while Pods are being listed, so that a restart rewrites none.
 	pendingPatience = 10 * time.Second
+	// restartPatience is how long a new coordinator keeps a status of the present spec while it cannot tell whether a holder is
+	// alive: longer than a usual claim.
+	restartPatience = 30 * time.Second
 	// writeTimeout bounds a write, and is the time until a failed one is repeated.
 	writeTimeout = 5 * time.Second
 	writers      = 4
@@ -60,6 +63,8 @@ type statusWriter struct {
 	// pendingSince and failures have only the policies whose status is being held back, or could not be written.
 	pendingSince map[types.NamespacedName]time.Time
 	failures     map[types.NamespacedName]failure
+	// expiries has the policies whose status changes without an event unless a holder renews, and when.
+	expiries map[types.NamespacedName]time.Time
 }
 
 type failure struct {
@@ -116,7 +121,13 @@ func (w *statusWriter) due(now time.Time) (due []*stored) {
 	}
 	resync := now.Sub(w.resynced) >= resyncPeriod
 	if resync {
-		w.resynced = now
+		w.resynced, w.expiries = now, map[types.NamespacedName]time.Time{}
+	}
+	for key, expiry := range w.expiries {
+		if now.After(expiry) {
+			w.outdated[key] = true
+			delete(w.expiries, key)
+		}
 	}
 	maps.DeleteFunc(w.failures, func(key types.NamespacedName, _ failure) bool { return w.policies[key] == nil })
 	for key, s := range w.policies {
@@ -134,7 +145,11 @@ func (w *statusWriter) due(now time.Time) (due []*stored) {
 func (w *statusWriter) compute(now time.Time) (writes []*statusWrite) {
 	pendingSince := map[types.NamespacedName]time.Time{}
 	for _, s := range w.due(now) {
-		key, next := s.policy.Key, w.statusOf(s, now)
+		key := s.policy.Key
+		next, expiry := w.statusOf(s, now)
+		if !expiry.IsZero() {
+			w.expiries[key] = expiry
+		}
 		if equality.Semantic.DeepEqual(next, s.status) {
 			delete(w.failures, key)
 			continue
@@ -144,7 +159,8 @@ func (w *statusWriter) compute(now time.Time) (writes []*statusWrite) {
 			if !known {
 				since = now
 			}
-			if pendingSince[key] = since; now.Sub(since) < pendingPatience {
+			restarted := s.status.ObservedGeneration == s.policy.Generation && now.Sub(w.activeSince) < restartPatience
+			if pendingSince[key] = since; restarted || now.Sub(since) < pendingPatience {
 				continue
 			}
 		}
@@ -154,8 +170,9 @@ func (w *statusWriter) compute(now time.Time) (writes []*statusWrite) {
 	return writes
 }
 
-// statusOf locks the ledger for one lease at a time, since elections wait meanwhile.
-func (c *Controller) statusOf(s *stored, now time.Time) v1alpha1.LeasePolicyStatus {
+// statusOf locks the ledger for one lease at a time, since elections wait meanwhile. expiry is the first end of a claim that no
+// election waits for, as on a paused lease; zero if there is none.
+func (c *Controller) statusOf(s *stored, now time.Time) (next v1alpha1.LeasePolicyStatus, expiry time.Time) {
 	settings := c.Settings()
 	var keys []types.NamespacedName
 	c.Update(func(l *ledger.Ledger, _ time.Time) { keys = l.LeasesOf(s.policy) })
@@ -163,12 +180,17 @@ func (c *Controller) statusOf(s *stored, now time.Time) v1alpha1.LeasePolicyStat
 		for _, key := range keys {
 			var x *election.Explanation
 			c.Update(func(l *ledger.Ledger, now time.Time) { x = l.Explain(key, settings, now) })
+			unattended := x.Leader() != "" && (x.Decision.RevisitAt.IsZero() || x.Decision.RevisitAt.After(x.NotBefore))
+			if unattended && (expiry.IsZero() || x.NotBefore.Before(expiry)) {
+				expiry = x.NotBefore
+			}
 			if !yield(x) {
 				return
 			}
 		}
 	}
-	return status.Of(s.policy, status.Input{Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: s.status, Now: now})
+	next = status.Of(s.policy, status.Input{Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: s.status, Now: now})
+	return next, expiry
 }
 
 func (w *statusWriter) writeAll(ctx context.Context, writes []*statusWrite) {

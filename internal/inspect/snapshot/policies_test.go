@@ -21,7 +21,11 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -69,19 +73,85 @@ func statusIn(t *testing.T, dump string, watchesPods bool, stored v1alpha1.Lease
 
 const webPods = "pods: {selector: {matchLabels: {app: web}}}"
 
+// deployStatus returns what Helm 4 and Flux make of a policy.
+func deployStatus(t *testing.T, generation int64, status v1alpha1.LeasePolicyStatus) kstatus.Status {
+	t.Helper()
+	policy := &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Generation: generation}, Status: status}
+	policy.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"))
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(policy)
+	if err != nil {
+		t.Fatal(err)
+	}
+	result, err := kstatus.Compute(&unstructured.Unstructured{Object: content})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return result.Status
+}
+
+func TestPolicyDeploysWithoutCoordinator(t *testing.T) {
+	if got := deployStatus(t, 1, v1alpha1.LeasePolicyStatus{}); got != kstatus.CurrentStatus {
+		t.Errorf("kstatus says %s of a policy without a status", got)
+	}
+}
+
+func TestConditionHasLeader(t *testing.T) {
+	led := dumpedLease("l", "a") + dumpedPod("a", "1.2.0", "")
+	for spec, want := range map[string]string{
+		"leases: [l], " + webPods:           "True LeaderElected: Every lease has a leader.",
+		"leases: [l, vacant], " + webPods:   "False NoLeader: There is no leader for lease vacant.",
+		"leases: [l, missing], " + webPods:  `False NoLeader: No Lease in namespace default matches ["missing"].`,
+		"leases: [l], pods: {selector: {}}": "Unknown InvalidSpec: The policy has no effect.",
+	} {
+		c := statusIn(t, dumpedPolicy("p", spec)+led+dumpedLease("vacant", `""`), true, v1alpha1.LeasePolicyStatus{}, 0).Conditions[1]
+		if got := fmt.Sprintf("%s %s: %s", c.Status, c.Reason, c.Message); got != want || c.Type != v1alpha1.LeasePolicyHasLeader {
+			t.Errorf("%s: %s is %s, want %s", spec, c.Type, got, want)
+		}
+	}
+}
+
 func TestReasonsOfPolicies(t *testing.T) {
+	expired := strings.NewReplacer("00:00:59Z", "00:00:35Z").Replace
+	annotated := func(dump, name, value string) string {
+		return strings.Replace(dump, "labels:", fmt.Sprintf("annotations: {%s: %q}, labels:", name, value), 1)
+	}
+	ofContainer := func(name string) string {
+		return dumpedPolicy("p", "leases: [l], pods: {selector: {matchLabels: {app: web}}, container: "+name+"}")
+	}
 	adopting, led := dumpedPolicy("p", "leases: [l], "+webPods), dumpedLease("l", "a")+dumpedPod("a", "1.2.0", "")
 	for name, test := range map[string]struct {
 		dump, reason, says string
-		unwatched          bool
+		// idle is set if the policy is ready for another reason than Coordinated.
+		unwatched, idle bool
 	}{
 		"Pods get Rollout": {dump: adopting + led, reason: v1alpha1.PolicyCoordinated, says: string(v1alpha1.Rollout)},
 		"static Pods get the version rule": {
 			dump:   adopting + dumpedLease("l", "a") + dumpedPod("a", "1.2.0", "annotations: {kubernetes.io/config.mirror: x}"),
 			reason: v1alpha1.PolicyCoordinated, says: "OldestEmulationVersion",
 		},
-		"one of two Leases is missing": {dump: dumpedPolicy("p", "leases: [l, m], "+webPods) + led, reason: v1alpha1.PolicyLeaseNotFound, says: "Lease m:"},
-		"a pattern matches nothing":    {dump: dumpedPolicy("p", `leases: ["x*"]`) + led, reason: v1alpha1.PolicyLeaseNotFound, says: `"x*"`},
+		"one of two Leases is missing":         {dump: dumpedPolicy("p", "leases: [l, m], "+webPods) + led, reason: v1alpha1.PolicyLeaseNotFound, says: `["m"]`, idle: true},
+		"a pattern matches nothing":            {dump: dumpedPolicy("p", `leases: ["x*"]`) + led, reason: v1alpha1.PolicyLeaseNotFound, says: `"x*"`, idle: true},
+		"one of two patterns matches nothing":  {dump: dumpedPolicy("p", `leases: ["l*", "x*"], `+webPods) + led, reason: v1alpha1.PolicyLeaseNotFound, says: `["x*"]`, idle: true},
+		"a mistake outweighs a missing Lease":  {dump: dumpedPolicy("p", "leases: [a, l], "+webPods) + dumpedLease("l", "a"), reason: v1alpha1.PolicyNoMatchingPods, says: "Lease l:"},
+		"scaled to zero":                       {dump: adopting + dumpedLease("l", `""`), reason: v1alpha1.PolicyNoMatchingPods, idle: true},
+		"abandoned":                            {dump: adopting + expired(dumpedLease("l", "a")), reason: v1alpha1.PolicyNoMatchingPods, idle: true},
+		"abandoned by a Pod that was replaced": {dump: adopting + expired(dumpedLease("l", "b")) + dumpedPod("a", "1.2.0", ""), reason: v1alpha1.PolicyCoordinated},
+		"abandoned, and no Pods are named":     {dump: dumpedPolicy("p", "leases: [l]") + expired(led), reason: v1alpha1.PolicyNoCandidates, idle: true},
+		"an appointee's LeaseCandidate is gone": {
+			dump: dumpedPolicy("p", "leases: [l]") + annotated(led, v1alpha1.LastChangeAnnotation, `{"why": "NoLease", "when": "2030-01-01T00:00:30Z"}`), reason: v1alpha1.PolicyNoCandidates, idle: true,
+		},
+		"paused":                    {dump: adopting + annotated(led, v1alpha1.PausedAnnotation, "true"), reason: v1alpha1.PolicyOnlyObserved, says: "paused", idle: true},
+		"the container is misspelt": {dump: ofContainer("mian") + led, reason: v1alpha1.PolicyContainerNotFound, says: `"mian", so failover is not fast. Set spec.pods.container to one of: main.`},
+		"the container is an init container": {
+			dump: ofContainer("setup") + strings.Replace(led, "containers:", "initContainers: [{name: setup}], containers:", 1), reason: v1alpha1.PolicyContainerNotFound,
+		},
+		"the container is a sidecar": {
+			dump: ofContainer("side") + led + strings.Replace(dumpedPod("b", "1.2.0", ""), "containers:", "initContainers: [{name: side, restartPolicy: Always}], containers:", 1), reason: v1alpha1.PolicyCoordinated,
+		},
+		"a rollout renames the container": {dump: ofContainer("next") + led + strings.ReplaceAll(dumpedPod("b", "1.2.0", ""), "main", "next"), reason: v1alpha1.PolicyCoordinated},
+		"only a hook lacks the container": {
+			dump: ofContainer("next") + dumpedLease("l", `""`) + dumpedPod("b", "1.2.0", "annotations: {helm.sh/hook: test}"), reason: v1alpha1.PolicyCoordinated,
+		},
 		"a pattern leaves out a lock": {
 			dump: dumpedPolicy("p", `leases: ["*"], `+webPods) + led + dumpedLease("lock", v1alpha1.CoordinatorIdentityPrefix+"a"), reason: v1alpha1.PolicyCoordinated,
 		},
@@ -98,8 +168,14 @@ func TestReasonsOfPolicies(t *testing.T) {
 			status := statusIn(t, test.dump, !test.unwatched, v1alpha1.LeasePolicyStatus{}, 0)
 			ready := status.Conditions[0]
 			isTrue := ready.Status == "True"
-			if ready.Reason != test.reason || !strings.Contains(ready.Message, test.says) || ready.ObservedGeneration != 3 || isTrue != (test.reason == v1alpha1.PolicyCoordinated) {
+			if ready.Reason != test.reason || !strings.Contains(ready.Message, test.says) || ready.ObservedGeneration != 3 || isTrue != (test.idle || test.reason == v1alpha1.PolicyCoordinated) {
 				t.Errorf("got %+v", ready)
+			}
+			if got := deployStatus(t, 3, status); (got == kstatus.CurrentStatus) != isTrue {
+				t.Errorf("kstatus says %s of %+v", got, ready)
+			}
+			if got := deployStatus(t, 4, status); got != kstatus.InProgressStatus {
+				t.Errorf("kstatus says %s of a spec that no coordinator has seen", got)
 			}
 			if later := statusIn(t, test.dump, !test.unwatched, status, 5*time.Second); !reflect.DeepEqual(later, status) {
 				t.Errorf("time alone has changed\n%+v into\n%+v", status, later)

@@ -43,88 +43,119 @@ type Input struct {
 	Settings *election.Settings
 	// WatchesPods is set if the coordinator runs with config/pods.
 	WatchesPods bool
-	// Stored is the status so far. Its condition keeps its time unless it changes, and then gets Now.
+	// Stored is the status so far. A condition keeps its time unless it changes, and then gets Now.
 	Stored v1alpha1.LeasePolicyStatus
 	Now    time.Time
 }
 
 // Of returns the status of the policy. It has no time or count that a renewal would change.
 func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
-	var ready, unready []v1alpha1.LeaseStatus
+	var all []judgedLease
 	var leaders []string
+	coordinated := 0
 	for x := range in.Leases {
-		lease := leaseStatus(p, x, in)
-		if lease.Reason == v1alpha1.PolicyCoordinated {
-			ready = append(ready, lease)
-		} else {
-			unready = append(unready, lease)
+		v := judge(p, x, in)
+		lease := judgedLease{leaseStatus(x, v, in), v.grade}
+		all = append(all, lease)
+		if v.grade == gradeCoordinated {
+			coordinated++
 		}
 		if lease.Leader != "" {
 			leaders = append(leaders, lease.Leader)
 		}
 	}
-	// What is wrong for certain comes before what is not known yet.
-	slices.SortStableFunc(unready, func(a, b v1alpha1.LeaseStatus) int { return cmp.Compare(pendingLast(a), pendingLast(b)) })
+	missing := unmatched(p, all)
+	hasLeader := leadership(p, all, missing)
+	slices.SortStableFunc(all, func(a, b judgedLease) int { return cmp.Compare(a.grade, b.grade) })
 
-	all := slices.Concat(unready, ready)
 	status := v1alpha1.LeasePolicyStatus{
-		Conditions:  slices.Clone(in.Stored.Conditions),
-		ReadyLeases: fmt.Sprintf("%d/%d", len(ready), len(all)),
-		Leaders:     clip(firstOf(slices.Compact(slices.Sorted(slices.Values(leaders))))),
-		Leases:      all[:min(len(all), v1alpha1.MaxLeaseStatuses)],
+		ObservedGeneration: p.Generation,
+		Conditions:         slices.Clone(in.Stored.Conditions),
+		ReadyLeases:        fmt.Sprintf("%d/%d", coordinated, len(all)),
+		Leaders:            clip(firstOf(slices.Compact(slices.Sorted(slices.Values(leaders))))),
+	}
+	for _, lease := range all[:min(len(all), v1alpha1.MaxLeaseStatuses)] {
+		status.Leases = append(status.Leases, lease.LeaseStatus)
 	}
 	slices.SortFunc(status.Leases, func(a, b v1alpha1.LeaseStatus) int { return cmp.Compare(a.Name, b.Name) })
 
-	condition := metav1.Condition{Type: v1alpha1.LeasePolicyReady, Status: metav1.ConditionFalse, ObservedGeneration: p.Generation, LastTransitionTime: metav1.NewTime(in.Now)}
-	condition.Reason, condition.Message = readiness(p, ready, unready, in.Settings)
-	switch condition.Reason {
-	case v1alpha1.PolicyCoordinated:
-		condition.Status = metav1.ConditionTrue
-	case v1alpha1.PolicyPending:
-		condition.Status = metav1.ConditionUnknown
+	for _, condition := range []metav1.Condition{readiness(p, all, missing, in.Settings).condition(), hasLeader} {
+		condition.ObservedGeneration, condition.LastTransitionTime, condition.Message = p.Generation, metav1.NewTime(in.Now), clip(condition.Message)
+		meta.SetStatusCondition(&status.Conditions, condition)
 	}
-	condition.Message = clip(condition.Message)
-	meta.SetStatusCondition(&status.Conditions, condition)
 	return status
 }
 
-func pendingLast(lease v1alpha1.LeaseStatus) int {
-	if lease.Reason == v1alpha1.PolicyPending {
-		return 1
-	}
-	return 0
+type judgedLease struct {
+	v1alpha1.LeaseStatus
+	grade grade
 }
 
-// readiness returns the reason and the message of the condition Ready.
-func readiness(p *policy.Policy, ready, unready []v1alpha1.LeaseStatus, settings *election.Settings) (reason, message string) {
+// unmatched returns the names and patterns of the policy that no existing Lease has.
+func unmatched(p *policy.Policy, leases []judgedLease) []strategy.Pattern {
+	return slices.DeleteFunc(slices.Clone(p.Leases), func(pattern strategy.Pattern) bool {
+		return slices.ContainsFunc(leases, func(l judgedLease) bool { return l.Reason != v1alpha1.PolicyLeaseNotFound && pattern.Matches(l.Name) })
+	})
+}
+
+// readiness sums the leases up. They are in order of their grades.
+func readiness(p *policy.Policy, leases []judgedLease, missing []strategy.Pattern, settings *election.Settings) verdict {
+	unready := slices.IndexFunc(leases, func(l judgedLease) bool { return l.grade >= gradeIdle })
+	if unready < 0 {
+		unready = len(leases)
+	}
 	switch unknown := unknownStrategy(p, settings); {
 	case p.Invalid != "":
-		return v1alpha1.PolicyInvalid, "The policy has no effect: " + p.Invalid
+		return broken(v1alpha1.PolicyInvalid, "The policy has no effect: "+p.Invalid)
 	case unknown != "":
-		return v1alpha1.PolicyUnknownStrategy, unknown
-	case len(unready) == 1:
-		return unready[0].Reason, fmt.Sprintf("Lease %s: %s", unready[0].Name, unready[0].Message)
-	case len(unready) > 1:
-		return unready[0].Reason, fmt.Sprintf("%d leases are not ready. Lease %s: %s", len(unready), unready[0].Name, unready[0].Message)
-	case len(ready) == 0:
-		return v1alpha1.PolicyLeaseNotFound, fmt.Sprintf("No Lease in namespace %s matches %q.", p.Key.Namespace, p.Leases)
-	case len(ready) == 1:
-		return v1alpha1.PolicyCoordinated, fmt.Sprintf("Lease %s is coordinated by strategy %s.", ready[0].Name, ready[0].Strategy)
+		return broken(v1alpha1.PolicyUnknownStrategy, unknown)
+	case unready == 0 && (len(missing) > 0 || len(leases) == 0):
+		// Of all that leaves a policy ready, only this may be a typo that no later holder reveals.
+		return idle(v1alpha1.PolicyLeaseNotFound, noLease(p, missing)+" Check spec.leases, unless the controller has yet to start.")
 	}
-	return v1alpha1.PolicyCoordinated, fmt.Sprintf("All %d leases are coordinated.", len(ready))
+	first := leases[0]
+	v := verdict{first.grade, first.Reason, fmt.Sprintf("Lease %s: %s", first.Name, first.Message)}
+	switch {
+	case unready > 1:
+		v.message = fmt.Sprintf("%d leases are not ready. %s", unready, v.message)
+	case first.grade != gradeCoordinated:
+	case len(leases) == 1:
+		v.message = fmt.Sprintf("Lease %s is coordinated by strategy %s.", first.Name, first.Strategy)
+	default:
+		v.message = fmt.Sprintf("All %d leases are coordinated.", len(leases))
+	}
+	return v
 }
 
-// unknownStrategy returns a sentence if the coordinator does not have the policy's strategy.
-func unknownStrategy(p *policy.Policy, settings *election.Settings) string {
-	if p.Strategy == settings.OfLeases().IfKnown(p.Strategy) {
-		return ""
-	}
-	return fmt.Sprintf("The coordinator has no strategy %q, so spec.strategy is ignored. It has %q.", p.Strategy, settings.Strategies.Names())
+func noLease(p *policy.Policy, missing []strategy.Pattern) string {
+	return fmt.Sprintf("No Lease in namespace %s matches %q.", p.Key.Namespace, missing)
 }
 
-func leaseStatus(p *policy.Policy, x *election.Explanation, in Input) v1alpha1.LeaseStatus {
+// leadership returns the condition HasLeader.
+func leadership(p *policy.Policy, leases []judgedLease, missing []strategy.Pattern) metav1.Condition {
+	var leaderless []string
+	for _, l := range leases {
+		if l.Leader == "" {
+			leaderless = append(leaderless, l.Name)
+		}
+	}
+	c := metav1.Condition{Type: v1alpha1.LeasePolicyHasLeader, Status: metav1.ConditionFalse, Reason: v1alpha1.PolicyNoLeader}
+	switch {
+	case p.Invalid != "":
+		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, v1alpha1.PolicyInvalid, "The policy has no effect."
+	case len(missing) > 0:
+		c.Message = noLease(p, missing)
+	case len(leaderless) > 0:
+		c.Message = fmt.Sprintf("There is no leader for lease %s.", firstOf(leaderless))
+	default:
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.PolicyLeaderElected, "Every lease has a leader."
+	}
+	return c
+}
+
+func leaseStatus(x *election.Explanation, v verdict, in Input) v1alpha1.LeaseStatus {
 	status := v1alpha1.LeaseStatus{Name: x.Key.Name, Strategy: string(x.Strategy), Leader: x.Leader(), Standbys: int32(x.Standbys()), VersionSkew: x.Skew()}
-	status.Reason, status.Message = leaseReadiness(p, x, in)
+	status.Reason, status.Message = v.reason, v.message
 	if leader := x.Leading(); leader != nil {
 		status.Node, status.Pod = leader.Node, x.Failover.Pod
 		if leader.Pod != nil {
@@ -155,85 +186,6 @@ func fastFailover(outlook protocol.Outlook, watchesPods bool) (applies bool, why
 		return false, fmt.Sprintf("All containers of the Pod must exit (%s). Name the one that leads in spec.pods.container.", strings.Join(outlook.Containers, ", "))
 	}
 	return true, ""
-}
-
-// leaseReadiness returns the first thing that keeps the policy from working for a lease, in the order in which they have to be fixed.
-func leaseReadiness(p *policy.Policy, x *election.Explanation, in Input) (reason, message string) {
-	registered := x.Adoption == nil && len(x.Ranking) > 0
-	adopts := !registered && x.Resolved.Pods.Value.Selector != ""
-	switch unknown, overridden := unknownStrategy(p, in.Settings), overriddenBy(p, x.Resolved); {
-	case unknown != "":
-		return v1alpha1.PolicyUnknownStrategy, unknown
-	case x.Decision.Reason == election.ReasonExcluded, x.Lease != nil && !protocol.IsElection(x.Lease):
-		return v1alpha1.PolicyOnlyObserved, "It is a heartbeat or a coordinator's lock, and is never coordinated."
-	case overridden != "":
-		return v1alpha1.PolicyOverridden, overridden
-	case adopts && !in.WatchesPods:
-		return v1alpha1.PolicyPodsNotWatched, "The coordinator does not watch Pods. Install it with config/pods, or with the chart's pods.enabled=true."
-	case x.Lease == nil:
-		return v1alpha1.PolicyLeaseNotFound, "The Lease does not exist. The policy takes effect when it is created."
-	case adopts:
-		return adoptedReadiness(x)
-	case !registered:
-		return v1alpha1.PolicyNoCandidates, "No candidate is registered for it. If it uses plain leader election, name its Pods in spec.pods."
-	}
-	return electionReadiness(x)
-}
-
-// overriddenBy returns a sentence on what takes precedence over the policy; "" if nothing does.
-func overriddenBy(p *policy.Policy, r policy.Resolved) string {
-	switch {
-	case r.Policy != nil && r.Policy.Key != p.Key:
-		return fmt.Sprintf("LeasePolicy %s takes precedence, because it matches more specifically or is older.", r.Policy.Key.Name)
-	case p.Pods.Selector != "" && p.Pods != r.Pods.Value:
-		return fmt.Sprintf("adoptedLeases in the coordinator's configuration file takes precedence over spec.pods, with selector %s.", r.Pods.Value.Selector)
-	case p.Strategy != "" && p.Strategy != r.Strategy.Value && r.Strategy.Source == strategy.SourceFlag:
-		return fmt.Sprintf("The coordinator's --lease-strategy takes precedence over spec.strategy, with %s.", r.Strategy.Value)
-	case p.Strategy != "" && p.Strategy != r.Strategy.Value:
-		return fmt.Sprintf("leaseStrategies in the coordinator's configuration file takes precedence over spec.strategy, with %s.", r.Strategy.Value)
-	case p.MinTerm != nil && *p.MinTerm != r.MinTerm.Value:
-		return fmt.Sprintf("The coordinator's minimum term of %s takes precedence over spec.minTerm.", r.MinTerm.Value)
-	case p.IgnoreCordons != nil && *p.IgnoreCordons != r.IgnoreCordons.Value:
-		return "The coordinator ignores all cordons, which takes precedence over spec.ignoreCordons."
-	}
-	return ""
-}
-
-func adoptedReadiness(x *election.Explanation) (reason, message string) {
-	pods := x.Resolved.Pods.Value
-	where := fmt.Sprintf("selector %s in namespace %s", pods.Selector, cmp.Or(pods.Namespace, x.Key.Namespace))
-	switch {
-	case x.Adoption == nil || x.Adoption.PodSelection != pods:
-		return v1alpha1.PolicyPending, "The coordinator has not listed its Pods yet."
-	case x.Adoption.Problem != "":
-		return v1alpha1.PolicyPodsNotWatched, sentence("it is only observed: " + x.Adoption.Problem)
-	case len(x.Ranking) == 0:
-		return v1alpha1.PolicyNoMatchingPods, fmt.Sprintf("No Pod matches %s.", where)
-	case x.Leader() != "" && x.Leading() == nil:
-		return v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("Holder %q cannot be matched to one of the Pods of %s.", x.Leader(), where)
-	}
-	if x.ObservedOnly != "" {
-		return v1alpha1.PolicyOnlyObserved, sentence("it is only observed: " + x.ObservedOnly)
-	}
-	if reason, message = electionReadiness(x); reason == v1alpha1.PolicyCoordinated && !protocol.Steered(x.Lease) {
-		return v1alpha1.PolicyPending, "The coordinator has not marked the Lease as adopted yet."
-	}
-	return reason, message
-}
-
-// electionReadiness judges a lease that has candidates or Pods.
-func electionReadiness(x *election.Explanation) (reason, message string) {
-	switch x.Decision.Reason {
-	case election.ReasonPaused, election.ReasonInTree, election.ReasonUnsteerable, election.ReasonStrategyConflict:
-		return v1alpha1.PolicyOnlyObserved, sentence(x.Decision.Why())
-	case election.ReasonForeignStrategy:
-		return v1alpha1.PolicyUnknownStrategy, fmt.Sprintf("The coordinator has no strategy %q. Name another in spec.strategy.", x.Strategy)
-	case election.ReasonNoAdmissibleCandidate:
-		return v1alpha1.PolicyNoCandidates, sentence(x.Decision.Why())
-	case election.ReasonHolderNotCoordinated:
-		return v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("Holder %q is none of the registered candidates.", x.Identity)
-	}
-	return v1alpha1.PolicyCoordinated, ""
 }
 
 // sentence makes one of a phrase that begins with an ordinary word.

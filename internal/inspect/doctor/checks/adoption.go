@@ -16,18 +16,12 @@ package checks
 
 import (
 	"fmt"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
-
-// statusDelay is how long a coordinator may take to report on a new policy: it may have to list Pods first.
-const statusDelay = 15 * time.Second
 
 var (
 	adoptedObserved = &Outcome{
@@ -54,24 +48,11 @@ var (
 		Impact: "After a crash, the lease has no leader until it expires, as with plain election.",
 		Remedy: "See docs/concepts/failover.md. If the Pod has several containers, set the LeasePolicy's spec.pods.container to the container that holds the lease.",
 	}
-
-	policyUnready = &Outcome{
-		ID: "lease-policy-not-ready", Severity: Warning,
-		When:   "The condition Ready of a LeasePolicy is false.",
-		Impact: "The policy does not work for at least one of its leases.",
-		Remedy: "Read the status of each lease: `kubectl -n NAMESPACE describe leasepolicy NAME`.",
-	}
-	policyUnseen = &Outcome{
-		ID: "lease-policy-not-seen", Severity: Warning,
-		When:   "No coordinator has updated a LeasePolicy's status since the policy was last changed.",
-		Impact: "The policy may have no effect.",
-		Remedy: "Check that a coordinator of this release is active and handles the policy's namespace. Also check that the coordinator has the roles in config/rbac.",
-	}
 )
 
 var adoptionChecks = []Check{
 	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedObserved, adoptedDoubtful, adoptedUnmarked, adoptedSlow}, run: checkAdoptions},
-	{ID: "lease-policies", Question: "Is every LeasePolicy ready?", Outcomes: []*Outcome{policyUnready, policyUnseen}, run: checkLeasePolicies},
+	{ID: "lease-policies", Question: "Is every LeasePolicy ready?", Outcomes: []*Outcome{policyUnready, policyUnmatched, policyUnseen}, run: checkLeasePolicies},
 }
 
 func checkAdoptions(x *examination, f *findings) {
@@ -117,37 +98,5 @@ func checkEvidence(c *contest, f *findings) {
 		f.add(adoptedDoubtful, c.about(), fmt.Sprintf("holder %q is taken to run in Pod %s, but does not name that Pod itself", x.Identity, pod.Name))
 	} else if why := protocol.NoElection(c.lease, pod); why != "" {
 		f.add(adoptedDoubtful, c.about(), why)
-	}
-}
-
-// checkLeasePolicies repeats the coordinator's own verdict, so that doctor and kubectl never disagree.
-func checkLeasePolicies(x *examination, f *findings) {
-	if x.LeasePolicies.Unknown != "" {
-		f.unchecked(cluster, x.LeasePolicies.Unknown)
-		return
-	}
-	checked := 0
-	for _, p := range x.LeasePolicies.List {
-		if !x.coordinates(p.Namespace) {
-			continue
-		}
-		checked++
-		about, ready := object{"LeasePolicy", p.Namespace, p.Name}, meta.FindStatusCondition(p.Status.Conditions, v1alpha1.LeasePolicyReady)
-		changed := p.CreationTimestamp.Time
-		if _, at := writer(p.ManagedFields, "spec"); at.After(changed) {
-			changed = at
-		}
-		switch isCurrent := ready != nil && ready.ObservedGeneration == p.Generation; {
-		case isCurrent && ready.Status != metav1.ConditionTrue:
-			f.add(policyUnready, about, ready.Reason+": "+ready.Message)
-		case isCurrent:
-		case x.Now.Sub(changed) > statusDelay:
-			f.add(policyUnseen, about, fmt.Sprintf("was changed %s ago, and has no status for generation %d", seconds(x.Now.Sub(changed)), p.Generation))
-		default:
-			f.unchecked(about, "it was changed just now, and has no status yet")
-		}
-	}
-	if len(f.list) == 0 {
-		f.fine(fmt.Sprintf("%d of %d ready", checked, checked))
 	}
 }

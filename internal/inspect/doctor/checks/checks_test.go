@@ -543,6 +543,10 @@ func TestOutcomes(t *testing.T) {
 		{name: "a policy that locks out its leader", change: fenced(ByUID, "op-1_x", 0), want: []string{"fencing-locks-out-leader"}, says: "earlier release"},
 		{name: "a policy is ready", change: leasePolicy(2, metav1.ConditionTrue)},
 		{name: "a policy is not ready", change: leasePolicy(2, metav1.ConditionFalse), want: []string{"lease-policy-not-ready"}, says: "NoMatchingPods: No Pod matches."},
+		{name: "a ready policy names a Lease that does not exist", want: []string{"lease-policy-lease-not-found"}, says: "wbe", change: all(leasePolicy(2, metav1.ConditionTrue), func(f *Facts) {
+			ready := &f.LeasePolicies.List[0].Status.Conditions[0]
+			ready.Reason, ready.Message = v1alpha1.PolicyLeaseNotFound, `No Lease in namespace apps matches ["wbe"].`
+		})},
 		{name: "a policy's status is outdated", change: leasePolicy(1, metav1.ConditionTrue), want: []string{"lease-policy-not-seen"}, says: "generation 2"},
 		{name: "marked never to lead", change: replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", annotated(v1alpha1.IneligibleAnnotation, "backup"))), want: []string{"candidate-ineligible"}},
 	}

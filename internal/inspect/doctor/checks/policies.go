@@ -1,0 +1,83 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package checks
+
+import (
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+// statusDelay is how long a coordinator may take to report on a new policy: it may have to list Pods first.
+const statusDelay = 15 * time.Second
+
+var (
+	policyUnready = &Outcome{
+		ID: "lease-policy-not-ready", Severity: Warning,
+		When:   "The condition Ready of a LeasePolicy is false.",
+		Impact: "The policy does not work for at least one of its leases.",
+		Remedy: "Read the status of each lease: `kubectl -n NAMESPACE describe leasepolicy NAME`.",
+	}
+	policyUnmatched = &Outcome{
+		ID: "lease-policy-lease-not-found", Severity: Warning,
+		When:   "A LeasePolicy names a Lease that does not exist, or has a pattern that matches no Lease. The policy is ready nevertheless, because its controller may not have started yet.",
+		Impact: "If the name is misspelt, the policy never applies to the lease that was meant.",
+		Remedy: "Compare spec.leases with the output of `kubectl -n NAMESPACE get leases`. If the names are right, start the controller.",
+	}
+	policyUnseen = &Outcome{
+		ID: "lease-policy-not-seen", Severity: Warning,
+		When:   "No coordinator has updated a LeasePolicy's status since the policy was last changed.",
+		Impact: "The policy may have no effect.",
+		Remedy: "Check that a coordinator of this release is active and handles the policy's namespace. Also check that the coordinator has the roles in config/rbac.",
+	}
+)
+
+// checkLeasePolicies repeats the coordinator's own verdict, so that doctor and kubectl never disagree.
+func checkLeasePolicies(x *examination, f *findings) {
+	if x.LeasePolicies.Unknown != "" {
+		f.unchecked(cluster, x.LeasePolicies.Unknown)
+		return
+	}
+	checked := 0
+	for _, p := range x.LeasePolicies.List {
+		if !x.coordinates(p.Namespace) {
+			continue
+		}
+		checked++
+		about, ready := object{"LeasePolicy", p.Namespace, p.Name}, meta.FindStatusCondition(p.Status.Conditions, v1alpha1.LeasePolicyReady)
+		changed := p.CreationTimestamp.Time
+		if _, at := writer(p.ManagedFields, "spec"); at.After(changed) {
+			changed = at
+		}
+		switch isCurrent := ready != nil && ready.ObservedGeneration == p.Generation; {
+		case isCurrent && ready.Status != metav1.ConditionTrue:
+			f.add(policyUnready, about, ready.Reason+": "+ready.Message)
+		case isCurrent && ready.Reason == v1alpha1.PolicyLeaseNotFound:
+			f.add(policyUnmatched, about, ready.Message)
+		case isCurrent:
+		case x.Now.Sub(changed) > statusDelay:
+			f.add(policyUnseen, about, fmt.Sprintf("was changed %s ago, and has no status for generation %d", seconds(x.Now.Sub(changed)), p.Generation))
+		default:
+			f.unchecked(about, "it was changed just now, and has no status yet")
+		}
+	}
+	if len(f.list) == 0 {
+		f.fine(fmt.Sprintf("%d of %d ready", checked, checked))
+	}
+}

@@ -32,6 +32,9 @@ const (
 	wordLost     = "failed to renew lease"
 )
 
+// leaseInText finds the lease in those lines of client-go before 0.35, which have no keys.
+var leaseInText = regexp.MustCompile(` lease ([a-z0-9-]+/[a-z0-9.-]+)`)
+
 // LeadershipWord recognizes what a process says about its own leadership, in a line that it printed at about that time.
 func LeadershipWord(info ProcessInfo, at time.Time, line string) (Event, bool) {
 	e := Event{Time: at, Subject: info.Name, Process: info, Lease: info.Lease}
@@ -50,6 +53,8 @@ func LeadershipWord(info ProcessInfo, at time.Time, line string) (Event, bool) {
 	}
 	if lock, ok := logValue(line, "lock"); ok && strings.Contains(lock, "/") {
 		e.Lease = lock
+	} else if named := leaseInText.FindStringSubmatch(line); named != nil {
+		e.Lease = named[1]
 	}
 	if stamp, ok := ownStamp(at, line); ok {
 		e.Time = stamp

@@ -206,6 +206,10 @@ type LeaseStatus struct {
 	// fastFailover is true if the leader is replaced as soon as its container exits, and not only when the Lease expires.
 	// +optional
 	FastFailover bool `json:"fastFailover"`
+	// fastFailoverReason says in one word why fastFailover is false.
+	// +optional
+	// +kubebuilder:validation:MaxLength=64
+	FastFailoverReason string `json:"fastFailoverReason,omitempty"`
 	// fastFailoverMessage says why fastFailover is false.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024

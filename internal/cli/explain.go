@@ -105,5 +105,8 @@ func (o *objects) fetchLabelledPods(ctx context.Context, keys []types.Namespaced
 			_ = o.FetchLabelledPods(ctx, core, key.Namespace)
 		}
 	}
+	if len(asked) > 0 {
+		o.asSeen = nil
+	}
 	return nil
 }

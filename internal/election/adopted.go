@@ -118,22 +118,28 @@ func (a adopted) outOfScope() (Decision, bool) {
 	return Decision{}, false
 }
 
-// problem returns why the coordinator cannot tell which Pods compete; "" if it can.
+// problem returns why the coordinator cannot tell which Pods compete; "" if it can. Without a live holder, nothing shows that.
 func (a adopted) problem() string {
-	switch holder := a.Observed.electors.holder; {
+	switch {
 	case a.Adoption.Problem != "":
 		return a.Adoption.Problem
-	case a.status.Cause == protocol.CauseExited, a.status.Cause == protocol.CauseTermEnded:
-		// The holder has to be cleared, even if its Pod was the last.
+	case a.status.Phase == protocol.PhaseVacant:
 		return ""
 	case a.Observed.electors.survival == protocol.SurvivalSuspected:
-		return "holder " + holder.identity + " keeps renewing, although the container that it was thought to run in has exited"
+		return "holder " + a.Observed.electors.holder.identity + " keeps renewing, although the container that it was thought to run in has exited"
+	case !a.missesHolder():
+		return ""
 	case len(a.members) == 0:
 		return "no Pod matches selector " + a.Adoption.Selector
-	case holder.identity != "" && holder.name == "":
-		return "holder " + holder.identity + " does not begin with the name of exactly one Pod or node of selector " + a.Adoption.Selector
 	}
-	return ""
+	return "holder " + a.Observed.electors.holder.identity + " does not begin with the name of exactly one Pod or node of selector " + a.Adoption.Selector
+}
+
+// missesHolder reports whether the present or last holder has run outside the selected Pods: none has matched it, or it has outlasted its Pod.
+func (a adopted) missesHolder() bool {
+	holder := a.Observed.electors.holder
+	outlastsPod := !holder.goneSince.IsZero() && a.Observed.Claim.Seen.After(holder.goneSince.Add(usualWatchLag))
+	return holder.identity != "" && (holder.name == "" || outlastsPod && protocol.HeldBy(a.Lease) != "")
 }
 
 // observeOnly removes the reservation and records why. An elector that drops annotations does the former itself.
@@ -150,6 +156,11 @@ func (a adopted) observeOnly() Decision {
 func (a adopted) premature(holder *Verdict) (Decision, bool) {
 	_, recorded := protocol.LastChange(a.Lease)
 	switch {
+	case holder == nil && a.lease.Renewal():
+		return a.awaitVacancy(waiting(ReasonAwaitingExit).because("its Pod is gone")), true
+	case a.ranking.admissible == 0 && holder != nil && a.unavailable(holder.Candidate) != "":
+		// A single replica passes through this state whenever it starts or stops.
+		return a.awaitVacancy(waiting(ReasonAwaitingExit).because("it " + holder.Inadmissible)), true
 	case !a.ranking.ordered():
 		return a.ranking.obstacle, true
 	case !a.lease.Renewal():
@@ -223,19 +234,33 @@ func (a adopted) fillVacancy() Decision {
 	return a.awaitAcquisition()
 }
 
-// afterExpiry clears the holder only if the lease is reserved. Left alone, electors notice an expiry up to two polls apart, which is longer
-// than a reservation lasts.
+// afterExpiry clears a holder that cannot return, since a new elector counts the lease duration from its own first look. It also clears one
+// if the lease is reserved: left alone, electors notice an expiry up to two polls apart, which is longer than a reservation lasts.
 func (a adopted) afterExpiry() Decision {
 	d, stopped := a.awaitAcquisition(), a.status.NotBefore.Add(a.awaitedOverrun())
 	switch {
-	case protocol.ReservationOf(a.Lease).Successors == "":
-		// A holder that has not been replaced may resume.
+	case protocol.ReservationOf(a.Lease).Successors == "" && a.mayResume():
 	case a.Now.Before(stopped):
 		d.noLaterThan(stopped)
 	default:
 		return Decision{Action: Vacate, Reason: ReasonExpired, vacant: true}
 	}
 	return d
+}
+
+// mayResume reports whether the process of an expired holder may still be running, so that it could renew again.
+func (a adopted) mayResume() bool {
+	c := a.member(a.named)
+	return c != nil && c.Pod.State == strategy.PodRunning && !c.Pod.NodeLost && !a.restarted(c)
+}
+
+// restarted reports whether the container of the last holder's Pod has started after the last renewal. Both stamps are by its node's clock.
+func (a adopted) restarted(c *Candidate) bool {
+	renewed := a.lease.Renewed
+	if protocol.HeldBy(a.Lease) == "" {
+		renewed = a.Observed.lastSteeredTerm().Stamp
+	}
+	return c.Renewed.UnixMicro() > int64(renewed)
 }
 
 // awaitedOverrun returns for how long a slow holder may work after its claim has expired; 0 for others.
@@ -249,6 +274,11 @@ func (a adopted) awaitedOverrun() time.Duration {
 // awaitAcquisition warns if a revocation has left the lease vacant although every Pod has had its turn.
 func (a adopted) awaitAcquisition() Decision {
 	d := Decision{Action: None, Reason: ReasonAwaitingAcquisition, RevisitAt: a.Now.Add(a.Settings.ElectionDuration), vacant: true}
+	if len(a.members) == 0 {
+		// The controller is scaled to zero.
+		d.RevisitAt, d.settled = time.Time{}, true
+		return d
+	}
 	cleared, patience := a.Observed.electors.cleared, 2*protocol.ReservationOf(a.Lease).Window
 	revoked := !cleared.IsZero() && a.Observed.LastTerm.Cause == protocol.CauseTermEnded
 	if revoked && !a.Now.Before(cleared.Add(patience)) {

@@ -58,6 +58,8 @@ type holderPod struct {
 	uid            string
 	fit            int
 	perProcess     bool
+	// goneSince is since when that Pod has been missing among the selected ones; zero while it is not.
+	goneSince time.Time
 }
 
 // misfit is how electors have reacted worse to an intervention than client-go does. They are only observed from then on (rule 28).
@@ -157,6 +159,11 @@ func (o *Observations) SeeSurvival(s protocol.Survival) (changed bool) {
 // Unadopted forgets all that was observed of plain electors.
 func (o *Observations) Unadopted() { o.electors = electors{} }
 
+// Reselected forgets to which Pod the holder belongs, since other Pods are selected now.
+func (o *Observations) Reselected() {
+	o.electors.holder = holderPod{identity: o.electors.holder.identity}
+}
+
 // SeePods records to which Pod the holder of an adopted lease belongs. Call it whenever the Pods or the holder have changed.
 func (o *Observations) SeePods(pods iter.Seq[Candidate], now time.Time) {
 	e, identity := &o.electors, protocol.HeldBy(o.Last)
@@ -174,11 +181,15 @@ func (o *Observations) SeePods(pods iter.Seq[Candidate], now time.Time) {
 			o.origins.see(e.holder.identity, pod)
 		}
 	}
+	at := slices.IndexFunc(all, func(c Candidate) bool { return c.Name == e.holder.name })
+	if e.holder.goneSince = cmp.Or(e.holder.goneSince, now); at >= 0 {
+		e.holder.goneSince = time.Time{}
+	}
 	if identity == "" || e.cleared.IsZero() {
 		return
 	}
-	if i := slices.IndexFunc(all, func(c Candidate) bool { return c.Name == e.holder.name }); i >= 0 {
-		o.seeVacancyFilled(&all[i], now)
+	if at >= 0 {
+		o.seeVacancyFilled(&all[at], now)
 	}
 	e.cleared = time.Time{}
 }

@@ -47,6 +47,8 @@ type Explanation struct {
 	// AwaitingTakeUp is set while the holder was appointed and has not taken up.
 	AwaitingTakeUp bool
 
+	// Unconfirmed is set until a coordinator that has just started has seen the holder renew. The holder may be long gone.
+	Unconfirmed bool
 	// Resolved has the settings of the lease, each with its source.
 	Resolved policy.Resolved
 
@@ -152,7 +154,8 @@ func Explain(s *Snapshot) *Explanation {
 	x := &Explanation{
 		Key: s.Key, Now: s.Now, Lease: s.Lease, Adoption: s.Adoption, Identity: e.lease.Holder, Resolved: e.resolved,
 		Claim: s.Observed.Claim, NotBefore: s.Observed.NotBefore(), AwaitingTakeUp: s.Observed.Appointment != nil,
-		Decision: e.complete(e.decide()), Drains: s.drains(), Warnings: LeaseWarnings(s.Lease, s.Settings),
+		Unconfirmed: s.Observed.Basis == protocol.Found,
+		Decision:    e.complete(e.decide()), Drains: s.drains(), Warnings: LeaseWarnings(s.Lease, s.Settings),
 	}
 	if a, isAdopted := e.electorate.(adopted); isAdopted && s.Adoption.Selector != "" {
 		x.ObservedOnly = a.problem()

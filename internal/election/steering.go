@@ -35,7 +35,7 @@ func (a adopted) reservation(d Decision) protocol.Reservation {
 // successors returns the hosts of the first Pod that could follow, and of all that are as good; "" if that refuses no Pod.
 func (a adopted) successors(d Decision) string {
 	next := a.nextInLine()
-	if next == nil || a.problem() != "" {
+	if next == nil || a.problem() != "" || a.missesHolder() {
 		return ""
 	}
 	if d.Action == Revoke {
@@ -103,19 +103,28 @@ func (a adopted) nextInLine() *Verdict {
 	if !a.ranking.ordered() {
 		return nil
 	}
-	renewed := a.status.Since
-	if protocol.HeldBy(a.Lease) == "" {
-		renewed = a.Observed.lastSteeredTerm().Renewed
-	}
 	groups := a.succession(vacancy{}, a.Now)
-	for _, c := range slices.Concat(groups[:]...) {
-		// The last holder's Pod follows itself only once it has restarted.
-		spent := c.Name == a.lastHolder() && !c.Observed.aliveSince.After(renewed)
-		if c.Absent == "" && !spent {
-			return c
-		}
+	line := slices.DeleteFunc(slices.Concat(groups[:]...), func(c *Verdict) bool { return c.Absent != "" })
+	if len(line) > 0 && line[0].Name == a.lastHolder() && !a.followsItself(line[0], line[1:]) {
+		line = line[1:]
 	}
-	return nil
+	if len(line) == 0 {
+		return nil
+	}
+	return line[0]
+}
+
+// followsItself reports whether the lease is to be kept for the last holder's Pod, which ranks first. That shuts out all standbys, so the
+// Pod must have restarted after the end of its term, and be better for another reason than having held the lease.
+func (a adopted) followsItself(last *Verdict, standbys []*Verdict) bool {
+	if a.status.Phase != protocol.PhaseVacant || !a.restarted(last.Candidate) {
+		return false
+	}
+	vacant, asStandby := a.ranking.election, *last
+	vacant.Holder = ""
+	keys, err := a.ranking.strategy.Keys(nil, last.Candidate.Candidate, &vacant)
+	asStandby.Keys = keys
+	return len(standbys) == 0 || err == nil && outranks(&asStandby, standbys[0])
 }
 
 func (a adopted) write(d Decision, l *coordinationv1.Lease) {

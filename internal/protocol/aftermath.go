@@ -48,7 +48,7 @@ type Aftermath struct {
 	first, last time.Time
 }
 
-// Aftermath returns the check of the witness's proof. Call it only if Exited.
+// Aftermath returns the check of the witness's proof. Call it only if there is one.
 func (w *PlainWitness) Aftermath() Aftermath {
 	return Aftermath{holder: w.renewal.Holder, containers: w.containers, exited: w.exit.at}
 }

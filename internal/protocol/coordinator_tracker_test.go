@@ -79,7 +79,7 @@ func TestRevocationOfAnUnseenHolder(t *testing.T) {
 			if event := revoke(1); event != Acquired {
 				t.Errorf("event %d, want %d", event, Acquired)
 			}
-			if w.Exit(w.now) || w.left() != DefaultClaim {
+			if w.Exit(Proven, w.now) || w.left() != DefaultClaim {
 				t.Errorf("after the exit of a, the claim lasts %s, want %s", w.left(), DefaultClaim)
 			}
 		})
@@ -94,5 +94,19 @@ func TestMissingLeaseAfterBecomingActive(t *testing.T) {
 		if got := tracker.Status(Lease{}, Unseen{Watching: active.Add(-time.Hour), Active: active}, active.Add(after)).Phase; got != want {
 			t.Errorf("%s after it became active: phase %d, want %d", after, got, want)
 		}
+	}
+}
+
+func TestProofThatNeedsAMissedRenewal(t *testing.T) {
+	w := afterTermOfA()
+	if !w.Exit(ProvenIfSilent, w.now) || w.NotBefore().Sub(w.now).Round(time.Second) != 3*time.Second {
+		t.Errorf("the claim lasts %s, want one interval and a second", w.NotBefore().Sub(w.now))
+	}
+	if w.leads(1); w.NotBefore().Sub(w.now) < DefaultClaim {
+		t.Errorf("after another renewal, the claim lasts only %s", w.NotBefore().Sub(w.now))
+	}
+	w.lease.Preferred = "b"
+	if w.write(w.lease); w.Exit(ProvenIfSilent, w.now) {
+		t.Error("the silence of a holder that was told to yield counts as proof")
 	}
 }

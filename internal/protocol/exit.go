@@ -24,6 +24,28 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
+// Proof is what the kubelet's reports show about the death of a holder.
+type Proof uint8
+
+// The values of Proof.
+const (
+	// Unproven: the holder may be alive.
+	Unproven Proof = iota
+	// Proven: its container has exited.
+	Proven
+	// ProvenIfSilent: its container has exited, but an earlier one had an unconfirmed exit, as after a reboot. That one may still run, and
+	// may be the real holder. If so, it keeps renewing, so the proof also needs a missed renewal.
+	ProvenIfSilent
+)
+
+// proofOfExit returns the proof that the exit of the holder's container is.
+func proofOfExit(afterLostContainer bool) Proof {
+	if afterLostContainer {
+		return ProvenIfSilent
+	}
+	return Proven
+}
+
 // Witness ties a term to the container that renews it, to recognise proof of its death (rule 29). The zero value knows none.
 //
 // A process cannot know its container's ID, and a status may be late. So the ID is the one that was reported as running during a
@@ -34,26 +56,39 @@ type Witness struct {
 	// firstRenewal is the first one of the term that was seen.
 	firstRenewal Stamp
 	containerID  string
+	// lost is set once an unconfirmed exit was reported during the term, even if later reports hide it.
+	lost bool
 }
 
-// Exited takes the last renewal and the Pod that it names, whenever either changes, and reports whether the holder is proven dead.
-func (w *Witness) Exited(l Lease, pod *corev1.Pod) bool {
+// See takes the last renewal and the Pod that it names, whenever either changes.
+func (w *Witness) See(l Lease, pod *corev1.Pod) Proof {
 	if w.holderPod != l.HolderPod || w.token != l.Token {
 		*w = Witness{holderPod: l.HolderPod, token: l.Token, firstRenewal: l.Renewed}
 	}
 	status, noProof := HolderContainer(l, pod)
 	if noProof != "" {
-		w.containerID = ""
-		return false
+		w.containerID, w.lost = "", w.lost || noProof == ExitUnconfirmed
+		return Unproven
 	}
+	w.lost = w.lost || mayBeLost(*status)
 	exited := w.provenBy(status.State.Terminated, l) || w.provenBy(status.LastTerminationState.Terminated, l)
 	if exited && !w.mayBeHolder(status.State.Running) {
-		return true
+		return proofOfExit(w.lost)
 	}
 	if status.State.Running != nil {
 		w.containerID = status.ContainerID
 	}
-	return false
+	return Unproven
+}
+
+// Outlook returns what would prove the holder dead; see HolderContainer. The witness may be nil.
+func (w *Witness) Outlook(l Lease, pod *corev1.Pod) Outlook {
+	status, noProof := HolderContainer(l, pod)
+	o := Outlook{Pod: l.Pod().Name, NoProof: noProof}
+	if noProof == "" {
+		o.Containers, o.Proof = []string{status.Name}, proofOfExit(mayBeLost(*status) || w != nil && w.lost)
+	}
+	return o
 }
 
 // mayBeHolder reports whether a container, nil for none, was already running at the first renewal. If the node's clock was set back, the
@@ -63,7 +98,7 @@ func (w *Witness) mayBeHolder(running *corev1.ContainerStateRunning) bool {
 }
 
 func (w *Witness) provenBy(exit *corev1.ContainerStateTerminated, l Lease) bool {
-	if exit == nil || exit.ContainerID != w.containerID {
+	if exit == nil || exit.ContainerID != w.containerID || unconfirmed(exit) {
 		return false
 	}
 	// The kubelet's stamps are rounded down to seconds.
@@ -92,10 +127,16 @@ const (
 	ContainerNotAnnotated NoProof = "ContainerNotAnnotated"
 	// ContainerNotReported: the holder runs in an init, sidecar or ephemeral container, or in one that has no status yet.
 	ContainerNotReported NoProof = "ContainerNotReported"
-	// ExitUnconfirmed: the kubelet or the runtime may have made up an exit of the container, which may then still run.
+	// ExitUnconfirmed: the kubelet or the runtime may have made up the exit of the holder's container, which may then still run.
 	ExitUnconfirmed NoProof = "ExitUnconfirmed"
 
-	// NotRenewed: the plain elector that holds the lease has yet to renew it.
+	// ContainerNotFound: the Pod has no container of the name that the operator has given.
+	ContainerNotFound NoProof = "ContainerNotFound"
+	// PodsNotWatched: the coordinator runs without config/pods.
+	PodsNotWatched NoProof = "PodsNotWatched"
+	// LeaseEdited: the Lease has just had a change that may hide another holder.
+	LeaseEdited NoProof = "LeaseEdited"
+	// NotRenewed: the holder has yet to renew the lease, or to show how often it does.
 	NotRenewed NoProof = "NotRenewed"
 	// PodNotFound: none of the selected Pods is certain to have the holder's identity.
 	PodNotFound NoProof = "PodNotFound"
@@ -103,7 +144,7 @@ const (
 	PodAmbiguous NoProof = "PodAmbiguous"
 	// ContainerNotOfTerm: the container that is reported did not run throughout the term.
 	ContainerNotOfTerm NoProof = "ContainerNotOfTerm"
-	// ObservedOnly: the coordinator does not write to the adopted lease.
+	// ObservedOnly: the coordinator does not write to the lease.
 	ObservedOnly NoProof = "ObservedOnly"
 )
 
@@ -134,7 +175,7 @@ func HolderContainer(l Lease, pod *corev1.Pod) (*corev1.ContainerStatus, NoProof
 		return nil, ContainerNotReported
 	}
 	status := &pod.Status.ContainerStatuses[i]
-	if mayBeLost(*status) {
+	if unconfirmed(status.State.Terminated) {
 		return nil, ExitUnconfirmed
 	}
 	return status, ""

@@ -136,8 +136,8 @@ func TestOnlyObservedExitsAreProof(t *testing.T) {
 			exit := exitOf(tt.id, 5, 12, tt.code, tt.reason)
 			for _, report := range []corev1.ContainerStatus{{State: exit}, running("c2", exit)} {
 				var w Witness
-				w.Exited(renewalAt(10, ""), podWith(running("c1", corev1.ContainerState{})))
-				if got := w.Exited(renewalAt(12, ""), podWith(report)); got != tt.proof {
+				w.See(renewalAt(10, ""), podWith(running("c1", corev1.ContainerState{})))
+				if got := w.See(renewalAt(12, ""), podWith(report)) == Proven; got != tt.proof {
 					t.Errorf("proof by %v: %t", &report, got)
 				}
 			}
@@ -155,7 +155,8 @@ func TestExitsBesideALostContainer(t *testing.T) {
 	var fromTheStart, fromSecondContainer Witness
 	for i, report := range reports {
 		renewal := renewalAt(int64(10+2*i), "")
-		if fromTheStart.Exited(renewal, podWith(report)) || i >= 2 && fromSecondContainer.Exited(renewal, podWith(report)) {
+		// One that has not seen the lost container run needs a missed renewal, and the holder misses none.
+		if fromTheStart.See(renewal, podWith(report)) != Unproven || i >= 2 && fromSecondContainer.See(renewal, podWith(report)) == Proven {
 			t.Errorf("report %d is taken for proof", i)
 		}
 	}
@@ -166,11 +167,20 @@ func TestRestartWithAClockThatWasSetBack(t *testing.T) {
 	for restartedAt, want := range map[int64]bool{45: false, 50: false, 55: true, 60: true} {
 		var w Witness
 		renewal := renewalAt(50, "")
-		w.Exited(renewal, podWith(running("1", corev1.ContainerState{})))
+		w.See(renewal, podWith(running("1", corev1.ContainerState{})))
 		restarted := running("2", exitOf("1", 10, 60, 1, "Error"))
 		restarted.State.Running.StartedAt = metav1.Unix(restartedAt, 0)
-		if got := w.Exited(renewal, podWith(restarted)); got != want {
+		if got := w.See(renewal, podWith(restarted)) == Proven; got != want {
 			t.Errorf("the next container started at %d s: proven dead %t, want %t", restartedAt, got, want)
 		}
+	}
+}
+
+func TestExitAfterAReboot(t *testing.T) {
+	var w Witness
+	reboot := exitOf("c1", 1, 5, 255, "Unknown")
+	w.See(renewalAt(10, ""), podWith(running("c2", reboot)))
+	if got := w.See(renewalAt(12, ""), podWith(running("c3", exitOf("c2", 6, 13, 1, "Error")))); got != ProvenIfSilent {
+		t.Errorf("got %v, want a proof that needs a missed renewal", got)
 	}
 }

@@ -18,8 +18,6 @@ import (
 	"fmt"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
@@ -29,23 +27,29 @@ type Outlook struct {
 	Pod        string
 	Containers []string
 	NoProof    NoProof
+	// Proof is what their exit would be.
+	Proof Proof
 }
 
-// OutlookOf returns the outlook for a holder that names its Pod; see HolderContainer.
-func OutlookOf(l Lease, pod *corev1.Pod) Outlook {
-	o := Outlook{Pod: l.Pod().Name}
-	var status *corev1.ContainerStatus
-	if status, o.NoProof = HolderContainer(l, pod); o.NoProof == "" {
-		o.Containers = []string{status.Name}
+// Fast reports whether fast failover is on: whether a crash of the holder ends its term before the Lease expires.
+func (o Outlook) Fast() bool { return o.Obstacle() == "" }
+
+// Obstacle returns why fast failover is off; "" if it is on.
+func (o Outlook) Obstacle() NoProof {
+	if o.NoProof == "" && len(o.Containers) > 1 {
+		return ContainerAmbiguous
 	}
-	return o
+	return o.NoProof
 }
 
 // Sentence says the same for people. It has no time in it, so it stays the same while the holder does.
 func (o Outlook) Sentence() string {
 	switch {
 	case o.NoProof != "":
-		return "no proof of death: " + o.obstacle()
+		return "no proof of death: " + o.whyNoProof()
+	case len(o.Containers) == 1 && o.Proof == ProvenIfSilent:
+		return fmt.Sprintf("on proof of death, when container %s of Pod %s exits and a renewal is missed, since an earlier exit was not confirmed",
+			o.Containers[0], o.Pod)
 	case len(o.Containers) == 1:
 		return fmt.Sprintf("on proof of death, when container %s of Pod %s exits", o.Containers[0], o.Pod)
 	}
@@ -53,7 +57,7 @@ func (o Outlook) Sentence() string {
 		o.Pod, strings.Join(o.Containers, ", "))
 }
 
-func (o Outlook) obstacle() string {
+func (o Outlook) whyNoProof() string {
 	switch o.NoProof {
 	case PodNotNamed:
 		return "the holder does not name its Pod"
@@ -71,8 +75,14 @@ func (o Outlook) obstacle() string {
 		return fmt.Sprintf("the holder does not run in a regular container of Pod %s that the kubelet has reported", o.Pod)
 	case ExitUnconfirmed:
 		return fmt.Sprintf("the container's last exit in Pod %s may have been made up by the kubelet or the runtime, so that container may still run", o.Pod)
+	case ContainerNotFound:
+		return fmt.Sprintf("Pod %s has no container %q", o.Pod, strings.Join(o.Containers, ", "))
+	case PodsNotWatched:
+		return "the coordinator does not watch Pods"
+	case LeaseEdited:
+		return "another client has just changed the Lease, which may hide a holder"
 	case NotRenewed:
-		return "the holder has not renewed the lease yet"
+		return "the holder has not renewed the lease often enough yet"
 	case PodNotFound:
 		return "the holder's identity does not name any of the selected Pods or its node"
 	case PodAmbiguous:
@@ -80,7 +90,7 @@ func (o Outlook) obstacle() string {
 	case ContainerNotOfTerm:
 		return fmt.Sprintf("the container of Pod %s has not run since the term began, so the holder may be an earlier one", o.Pod)
 	case ObservedOnly:
-		return "the lease is left to plain election"
+		return "the coordinator only observes the lease"
 	}
 	return string(o.NoProof)
 }

@@ -61,7 +61,7 @@ func TestOverrun(t *testing.T) {
 		"even if that is taken back":            {[]func(*watched){prefer("b"), prefer("")}, 3 * time.Second},
 		"even if the Lease was edited before":   {[]func(*watched){backdate, prefer("b")}, 3 * time.Second},
 		"none for the library":                  {[]func(*watched){prefer("b"), func(w *watched) { w.Punctual = "a" }}, 0},
-		"none for a holder that is proven dead": {[]func(*watched){func(w *watched) { w.Exit(w.now) }}, 0},
+		"none for a holder that is proven dead": {[]func(*watched){func(w *watched) { w.Exit(Proven, w.now) }}, 0},
 		"none after a release":                  {[]func(*watched){func(w *watched) { w.write(w.lease.Release(w.stamp())) }}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -35,7 +35,10 @@ type PlainWitness struct {
 	since time.Time
 
 	podName, podUID string
-	perProcess      bool
+	// namesPod is set if the identity has the name of the Pod itself, and not only that of its node.
+	perProcess, namesPod bool
+	// lost is set once an unconfirmed exit was reported during the term, even if later reports hide it.
+	lost bool
 	// containers are those in which the holder may run, and running the IDs that they were reported to have at the time since.
 	containers, running []string
 
@@ -80,29 +83,42 @@ func (w *PlainWitness) See(s Evidence) {
 	case l.Renewed != last.Renewed:
 		if w.renewal = l; w.exit != nil && !w.perProcess {
 			// It has arrived after the exit was reported. Its stamp may say otherwise, if the node's clock was set back.
-			*w = PlainWitness{renewal: l, since: l.Renewed.time()}
+			w.beginAtRenewal()
 		}
 	}
 	w.seePods(s)
-	if w.renewedAfterExit() && !w.perProcess {
-		// The next process has the same identity, and carries on the term.
-		*w = PlainWitness{renewal: w.renewal, since: w.renewal.Renewed.time()}
+	if w.mayBeCarriedOn() {
+		w.beginAtRenewal()
 		w.seePods(s)
 	}
 }
 
-// Exited reports whether the holder is proven dead.
-func (w *PlainWitness) Exited() bool {
+// mayBeCarriedOn reports whether a later process of the same identity may have carried on the term, as it does after a crash or a reboot.
+func (w *PlainWitness) mayBeCarriedOn() bool {
+	containerGone := w.renewedAfterExit() || w.doubt == ExitUnconfirmed || w.obstacle == ContainerNotOfTerm && w.namesPod
+	return containerGone && !w.perProcess && w.since.Before(w.renewal.Renewed.time())
+}
+
+// beginAtRenewal binds the term anew, to the containers that ran at the last renewal.
+func (w *PlainWitness) beginAtRenewal() {
+	*w = PlainWitness{renewal: w.renewal, since: w.renewal.Renewed.time(), lost: w.lost}
+}
+
+// Proof returns what the reports so far show about the holder's death.
+func (w *PlainWitness) Proof() Proof {
 	if w.exit == nil || !w.exit.sawRunning || w.renewedAfterExit() {
-		return false
+		return Unproven
 	}
 	// A renewal from the second of the exit may be by the next process, if that has the same identity.
-	return w.perProcess || w.renewal.Renewed.time().Before(w.exit.at) || w.exit.notRestarted
+	if w.perProcess || w.renewal.Renewed.time().Before(w.exit.at) || w.exit.notRestarted {
+		return proofOfExit(w.lost)
+	}
+	return Unproven
 }
 
 // Outlook returns what would prove the present holder dead.
 func (w *PlainWitness) Outlook() Outlook {
-	o := Outlook{Pod: w.podName, Containers: w.containers, NoProof: cmp.Or(w.doubt, w.obstacle)}
+	o := Outlook{Pod: w.podName, Containers: w.containers, NoProof: cmp.Or(w.doubt, w.obstacle), Proof: proofOfExit(w.lost)}
 	switch {
 	case w.renewal.Holder == "":
 		o.NoProof = NotRenewed
@@ -151,6 +167,7 @@ func (w *PlainWitness) awaitExit(s Evidence) {
 	if noProof == "" {
 		w.podName, w.podUID, w.containers = pod.Name, string(pod.UID), possibleContainers(pod, s)
 		w.perProcess = PerProcess(w.renewal.Holder, HostsOf(pod), w.podUID)
+		w.namesPod = Fit(w.renewal.Holder, OwnHostsOf(pod)...) > 0
 		noProof = w.seeStatuses(pod)
 	}
 	w.obstacle = noProof
@@ -175,10 +192,13 @@ func (w *PlainWitness) holderPod(pods []*corev1.Pod) (*corev1.Pod, NoProof) {
 // seeStatuses looks for the exit of all containers that ran at the beginning of the term.
 func (w *PlainWitness) seeStatuses(pod *corev1.Pod) NoProof {
 	statuses := statusesOf(pod, w.containers)
+	w.lost = w.lost || slices.ContainsFunc(statuses, mayBeLost)
 	switch {
 	case sharesProcesses(pod):
 		return ProcessesShared
-	case slices.ContainsFunc(statuses, mayBeLost):
+	case !slices.ContainsFunc(mayRunHolder(&pod.Spec), func(c corev1.Container) bool { return slices.Contains(w.containers, c.Name) }):
+		return ContainerNotFound
+	case slices.ContainsFunc(statuses, w.mayHaveLostHolder):
 		return ExitUnconfirmed
 	case len(statuses) != len(w.containers):
 		return ContainerNotReported
@@ -207,6 +227,13 @@ func (w *PlainWitness) seeStatuses(pod *corev1.Pod) NoProof {
 		}
 	}
 	return ""
+}
+
+// mayHaveLostHolder reports whether the status has an unconfirmed exit that is not known to be from before the term.
+func (w *PlainWitness) mayHaveLostHolder(s corev1.ContainerStatus) bool {
+	runsSinceBefore := s.State.Running != nil && !s.State.Running.StartedAt.After(w.since)
+	ranSinceBefore := s.State.Terminated != nil && !s.State.Terminated.StartedAt.After(w.since)
+	return unconfirmed(s.State.Terminated) || unconfirmed(s.LastTerminationState.Terminated) && !runsSinceBefore && !ranSinceBefore
 }
 
 // lastExitAfter returns the last exit of a container that ran at that time; nil if there is none.

@@ -102,61 +102,84 @@ func TestPlainWitness(t *testing.T) {
 	for _, test := range []struct {
 		name, identity string
 		play           func(*plainTerm)
-		proven         bool
+		proof          Proof
 		why            NoProof
 	}{
-		{name: "a crash", identity: perProcess, play: crash, proven: true},
-		{name: "a crash under a reused identity", identity: reused, play: crash, proven: true},
-		{name: "a restart in one report", identity: perProcess, proven: true, play: func(p *plainTerm) {
+		{name: "a crash", identity: perProcess, play: crash, proof: Proven},
+		{name: "a crash under a reused identity", identity: reused, play: crash, proof: Proven},
+		{name: "a restart in one report", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", after(ran("main", 5, 14), runs("main", 14))))
 		}},
-		{name: "the last renewal is seen after the Pod has gone", identity: perProcess, proven: true, play: func(p *plainTerm) {
+		{name: "the last renewal is seen after the Pod has gone", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
 			crash(p)
 			p.reports()
 			p.renews(15.5)
 		}},
-		{name: "a Pod of that node finished long ago", identity: perProcess, proven: true, play: func(p *plainTerm) {
+		{name: "a Pod of that node finished long ago", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
 			evicted := hostPod("b")
 			evicted.Status.Phase = corev1.PodFailed
 			leads(p, alone, evicted)
 			p.reports(hostPod("a", ran("main", 5, 15)), evicted)
 		}},
-		{name: "all containers exit", identity: perProcess, proven: true, play: func(p *plainTerm) {
+		{name: "all containers exit", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
 			leads(p, withSidecar)
 			p.reports(hostPod("a", runs("main", 5), ran("sidecar", 5, 13)))
 			p.reports(hostPod("a", ran("main", 5, 15), ran("sidecar", 5, 13)))
 		}},
-		{name: "the named container exits", identity: perProcess, proven: true, play: func(p *plainTerm) {
+		{name: "the named container exits", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
 			p.Container = "main"
 			leads(p, withSidecar)
 			p.reports(hostPod("a", ran("main", 5, 15), runs("sidecar", 5)))
 		}},
-		{name: "the annotated container exits", identity: perProcess, proven: true, play: annotatedExits(func(*plainTerm, *corev1.Pod) {})},
-		{name: "the second process of a term exits", identity: reused, proven: true, play: func(p *plainTerm) {
+		{name: "the annotated container exits", identity: perProcess, proof: Proven, play: annotatedExits(func(*plainTerm, *corev1.Pod) {})},
+		{name: "the second process of a term exits", identity: reused, proof: Proven, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.renews(16.5, 16.6, 18.6)
 			p.reports(hostPod("a", after(ran("main", 5, 15), runs("main", 16))))
 			p.renews(20.6)
 			p.reports(hostPod("a", after(ran("main", 5, 15), ran("main", 16, 21))))
 		}},
-		{name: "a renewal in the second of the exit, and the Pod ends", identity: reused, proven: true, play: func(p *plainTerm) {
+		{name: "a renewal in the second of the exit, and the Pod ends", identity: reused, proof: Proven, play: func(p *plainTerm) {
 			leads(p, alone)
 			ended := hostPod("a", ran("main", 5, 14))
 			ended.Status.Phase = corev1.PodFailed
 			p.reports(ended)
 		}},
-		{name: "the same, and the container backs off", identity: reused, proven: true, play: func(p *plainTerm) {
+		{name: "the same, and the container backs off", identity: reused, proof: Proven, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", ran("main", 5, 14)))
 			waiting := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 			p.reports(hostPod("a", after(ran("main", 5, 14), corev1.ContainerStatus{Name: "main", State: waiting})))
 		}},
-		{name: "the same, and it starts in the next second", identity: reused, proven: true, play: func(p *plainTerm) {
+		{name: "the same, and it starts in the next second", identity: reused, proof: Proven, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", after(ran("main", 5, 14), runs("main", 15))))
 		}},
 
+		{name: "a crash after a reboot", identity: perProcess, proof: ProvenIfSilent, play: func(p *plainTerm) {
+			leads(p, hostPod("a", after(madeUp(ran("main", 1, 4)), runs("main", 5))))
+			p.reports(hostPod("a", after(ran("main", 5, 15), runs("main", 15))))
+		}},
+		{name: "a crash after a reboot within the term", identity: reused, proof: ProvenIfSilent, play: func(p *plainTerm) {
+			leads(p, alone)
+			p.reports(hostPod("a", after(madeUp(ran("main", 5, 15)), runs("main", 16))))
+			p.renews(16.5, 18.5)
+			p.reports(hostPod("a", after(madeUp(ran("main", 5, 15)), ran("main", 16, 19))))
+		}},
+		{name: "a term that is older than all reported containers", identity: "web", proof: Proven, play: func(p *plainTerm) {
+			leads(p, hostPod("a", runs("main", 11)))
+			p.reports(hostPod("a", ran("main", 11, 15)))
+		}},
+		{name: "the same, but the identity names only the node", identity: reused, why: ContainerNotOfTerm, play: func(p *plainTerm) {
+			leads(p, hostPod("a", runs("main", 11)))
+			p.reports(hostPod("a", ran("main", 11, 15)))
+		}},
+		{name: "an unconfirmed exit after a reboot", identity: perProcess, why: ExitUnconfirmed, play: func(p *plainTerm) {
+			leads(p, hostPod("a", after(madeUp(ran("main", 1, 4)), runs("main", 5))))
+			p.reports(hostPod("a", after(madeUp(ran("main", 5, 15)), runs("main", 16))))
+		}},
+		{name: "a misspelt container", identity: perProcess, why: ContainerNotFound, play: func(p *plainTerm) { p.Container = "mian"; crash(p) }},
 		{name: "a renewal in the second of the exit, and no later report", identity: reused, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", ran("main", 5, 14)))
@@ -221,8 +244,8 @@ func TestPlainWitness(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			p := &plainTerm{Evidence: Evidence{Renewal: Lease{Exists: true, Holder: test.identity, Acquired: 10.2e6}}}
 			test.play(p)
-			if proven := p.Exited(); proven != test.proven || p.Outlook().NoProof != test.why {
-				t.Errorf("proven: %t, %q; want %t, %q", proven, p.Outlook().NoProof, test.proven, test.why)
+			if proof := p.Proof(); proof != test.proof || p.Outlook().NoProof != test.why {
+				t.Errorf("got %v, %q; want %v, %q", proof, p.Outlook().NoProof, test.proof, test.why)
 			}
 		})
 	}

@@ -39,6 +39,8 @@ const (
 	PhaseOverwritten
 	// PhaseProbing: the Lease was restored after a release that may have been stale, and its holder has yet to renew it.
 	PhaseProbing
+	// PhaseExiting: the holder's container has exited, and the claim ends unless another container renews it; see ProvenIfSilent.
+	PhaseExiting
 	// PhaseUnknown: a process may be working, and the observer does not know which.
 	PhaseUnknown
 )
@@ -112,6 +114,8 @@ func (t *CoordinatorTracker) Status(l Lease, unseen Unseen, now time.Time) Statu
 		return s.in(PhaseAppointed, NoCause)
 	case t.Basis == Probed:
 		return s.in(PhaseProbing, NoCause)
+	case t.Basis == Exited:
+		return s.in(PhaseExiting, NoCause)
 	case l.Holder == v1alpha1.RevokedHolder:
 		return s.in(PhaseRevoked, NoCause)
 	case l.Preferred != "":
@@ -121,7 +125,7 @@ func (t *CoordinatorTracker) Status(l Lease, unseen Unseen, now time.Time) Statu
 }
 
 // PlainStatus returns the state of a lease that plain electors acquire. They believe what the Lease says, whoever wrote it, so it is
-// only ever vacant, held or revoked, and they allow for no overrun that it does not state.
+// only ever vacant, held, exiting or revoked, and they allow for no overrun that it does not state.
 func (t *CoordinatorTracker) PlainStatus(l Lease, now time.Time) Status {
 	t = t.including(l, now)
 	s := Status{Holder: l.Holder, Since: t.Claim.Seen, NotBefore: t.Claim.End()}
@@ -139,6 +143,8 @@ func (t *CoordinatorTracker) PlainStatus(l Lease, now time.Time) Status {
 		return s.in(PhaseVacant, CauseExpired)
 	case revoked:
 		return s.in(PhaseRevoked, NoCause)
+	case t.Basis == Exited:
+		return s.in(PhaseExiting, NoCause)
 	}
 	return s.in(PhaseHeld, NoCause)
 }

@@ -84,7 +84,7 @@ func TestSuspects(t *testing.T) {
 		"a stops renewing":             {before: (*terms).expire, want: "a"},
 		"a is revoked":                 {before: func(w *terms) { w.revoke(); w.expire() }, want: "a"},
 		"a releases":                   {before: func(w *terms) { w.release() }},
-		"a is proven dead":             {before: func(w *terms) { w.Exit(w.now) }},
+		"a is proven dead":             {before: func(w *terms) { w.Exit(Proven, w.now) }},
 		"a uses the library":           {before: func(w *terms) { w.Punctual = "a"; w.expire() }},
 		"c never takes up":             {before: func(w *terms) { w.expire(); w.appoint("c"); w.expire() }, want: "a"},
 		"c stops renewing, too":        {before: func(w *terms) { w.expire(); w.appoint("c"); w.silent("a"); w.leads(1); w.expire() }, want: "c a"},
@@ -168,7 +168,7 @@ func TestDoubtedReleaseLeavesProofOfDeathOn(t *testing.T) {
 	taken := w.lease
 	taken.Holder, taken.Acquired, taken.Renewed, taken.Transitions = "c", w.stamp()+2, w.stamp()+2, taken.Transitions+1
 	w.write(taken)
-	if w.leads(1); !w.Exit(w.now) {
+	if w.leads(1); !w.Exit(Proven, w.now) {
 		t.Error("the exit of the next holder does not end its claim")
 	}
 }

@@ -212,15 +212,42 @@ func (l Lease) statesHolderDuration() bool {
 	return l.Renewal() && plausible
 }
 
-// Exit ends the claim of a holder that is proven dead, unless it may also stand for that of another process.
-func (t *Tracker) Exit(now time.Time) bool {
-	restsOnRenewal := t.Basis == Renewed || t.Basis == Revoked
-	running := t.Last.Exists && now.Before(t.NotBefore())
-	if !restsOnRenewal || !running || now.Before(t.hiddenUntil) {
+// renewalLatency is how much later than usual a healthy holder's renewal may be seen.
+const renewalLatency = time.Second
+
+// Refuses returns why Exit would not accept such a proof now; "" if it would.
+func (t *Tracker) Refuses(proof Proof, now time.Time) NoProof {
+	restsOnRenewal := t.Basis == Renewed || t.Basis == Revoked || t.Basis == Found && t.Held.Renewal()
+	wouldRenew := t.Basis != Revoked && !t.ToldToYield
+	switch {
+	case now.Before(t.hiddenUntil):
+		return LeaseEdited
+	case !restsOnRenewal, proof == ProvenIfSilent && t.RenewalInterval() == 0:
+		return NotRenewed
+	case proof == ProvenIfSilent && !wouldRenew:
+		return ExitUnconfirmed
+	}
+	return ""
+}
+
+// Exit ends the claim of a holder that is proven dead, unless it may also stand for that of another process. If the proof needs a missed
+// renewal, the claim ends when that is overdue, and the next renewal restores it.
+func (t *Tracker) Exit(proof Proof, now time.Time) bool {
+	end := now
+	if overdue := t.Claim.Seen.Add(t.RenewalInterval() + renewalLatency); proof == ProvenIfSilent && overdue.After(now) {
+		end = overdue
+	}
+	shortens := t.Last.Exists && end.Before(t.NotBefore())
+	if proof == Unproven || !shortens || t.Refuses(proof, now) != "" {
 		return false
 	}
-	t.Basis, t.Claim.Duration = Exited, now.Sub(t.Claim.Seen)
+	t.Basis, t.Claim.Duration = Exited, end.Sub(t.Claim.Seen)
 	return true
+}
+
+// RenewalInterval returns how often the holder renews or, early in its term, how often the last one did; 0 if that is not known.
+func (t *Tracker) RenewalInterval() time.Duration {
+	return max(t.pace().interval(), t.pace().retryPeriod(), t.HolderRetryPeriod)
 }
 
 // Gap records that anybody may have renewed the lease until now, unseen.

@@ -244,7 +244,7 @@ func TestNoProofOfDeathJustAfterAnEdit(t *testing.T) {
 		for until := w.now.Add(after); w.now.Before(until); w.now = w.now.Add(time.Second) {
 			w.renew(DefaultClaim)
 		}
-		if got := w.Exit(w.now); got != want {
+		if got := w.Exit(Proven, w.now); got != want {
 			t.Errorf("%s after the edit, the exit of b ends the claim: %t, want %t", after, got, want)
 		}
 	}

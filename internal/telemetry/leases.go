@@ -23,6 +23,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // leaseSample is what a scrape keeps of an explanation, which is many times as large.
@@ -31,6 +32,8 @@ type leaseSample struct {
 	leader, strategy string
 	blocked, skewed  bool
 	sinceRenewal     time.Duration
+	// slowFailover is why fast failover is off; "" if it is on.
+	slowFailover protocol.NoProof
 	// candidates counts them in the order of states.
 	candidates []int32
 	// priorities are the ages of endless priorities, and unknownStrategies the names of strategies, by candidate.
@@ -43,7 +46,7 @@ var states = election.States()
 func sampleOf(x *election.Explanation) *leaseSample {
 	s := &leaseSample{
 		namespace: x.Key.Namespace, name: x.Key.Name, leader: x.Leader(), strategy: string(x.Strategy),
-		blocked: x.Decision.Blocks(), skewed: x.Skew() != "", candidates: make([]int32, len(states)),
+		blocked: x.Decision.Blocks(), skewed: x.Skew() != "", slowFailover: x.Failover.Obstacle(), candidates: make([]int32, len(states)),
 	}
 	if !x.Claim.Seen.IsZero() {
 		s.sinceRenewal = x.Now.Sub(x.Claim.Seen)
@@ -116,6 +119,13 @@ var leaseMetrics = []leaseMetric{
 		"1 while the coordinator is not coordinating the lease and an operator may need to act. The event NotCoordinated says why.",
 		nil, func(s *leaseSample, emit func(float64, seriesLabels)) {
 			emit(oneIf(s.blocked), seriesLabels{})
+		}),
+	newLeaseMetric("lease_fast_failover",
+		"1 while a crash of the leader would end its term before the Lease expires, otherwise 0. The label reason says why not. The series is absent while the lease has no leader, and if the coordinator does not watch Pods.",
+		[]string{"reason"}, func(s *leaseSample, emit func(float64, seriesLabels)) {
+			if s.leader != "" && s.slowFailover != protocol.PodsNotWatched {
+				emit(oneIf(s.slowFailover == ""), seriesLabels{string(s.slowFailover)})
+			}
 		}),
 	newLeaseMetric("lease_version_skew",
 		"1 while the leader runs a newer version than another live candidate, although the strategy prefers the oldest version. Otherwise the series is absent.",

@@ -81,6 +81,7 @@ func (c *Coordinator) start() {
 	c.watchCandidates()
 	c.watchInTreeLock()
 	if c.w.WatchPods {
+		c.ledger.WatchPods()
 		c.watchPods(podView{changes: -1})
 	}
 	if c.w.Locking {

@@ -97,6 +97,7 @@ func (w *Watcher) namespaces() []string {
 func (w *Watcher) Await() {
 	watchesNodes := w.Settings().DrainCordoned
 	w.Update(func(l *ledger.Ledger, _ time.Time) {
+		l.WatchPods()
 		if watchesNodes {
 			l.Await(nodeSource)
 		}

@@ -82,7 +82,7 @@ func (l *Ledger) witnessLabelled(key types.NamespacedName, of *lease, now time.T
 	if pod.witnesses[key.Name] == nil {
 		pod.witnesses[key.Name] = &protocol.Witness{}
 	}
-	return pod.witnesses[key.Name].Exited(held, pod.Pod) && of.observed.Exit(now)
+	return of.observed.Exit(pod.witnesses[key.Name].See(held, pod.Pod), now)
 }
 
 // witnessPlain is witness for any other holder.
@@ -100,7 +100,7 @@ func (of *lease) witnessPlain(now time.Time) bool {
 		return false
 	}
 	p.witness.See(protocol.Evidence{Renewal: held, Appointed: len(of.candidates) > 0, Pods: p.objects, Container: p.Container, SharedPod: p.shared})
-	if !p.witness.Exited() || !of.observed.Exit(now) {
+	if !of.observed.Exit(p.witness.Proof(), now) {
 		return false
 	}
 	p.aftermath = p.witness.Aftermath()
@@ -133,17 +133,36 @@ func (of *lease) wasHeldBy(pod *corev1.Pod) bool {
 	return o.Held.Pod().Name == pod.Name || protocol.Fit(o.Held.Holder, hosts...) > 0 || protocol.Fit(o.LastTerm.Holder, hosts...) > 0
 }
 
+// WatchPods records that the ledger will be shown Pods.
+func (l *Ledger) WatchPods() { l.watchesPods = true }
+
+// outlook returns what would prove the holder dead. It asks the witness and the tracker that decide on a reported exit, so statuses,
+// explanations and metrics say what a decision would do.
+func (l *Ledger) outlook(key types.NamespacedName, of *lease, now time.Time) protocol.Outlook {
+	var o protocol.Outlook
+	if held := of.observed.Held; held.Pod() != (protocol.Pod{}) || of.pods == nil || of.pods.Selector == "" {
+		pod := cmp.Or(l.labelled[types.NamespacedName{Namespace: key.Namespace, Name: held.Pod().Name}], &labelledPod{})
+		o = pod.witnesses[key.Name].Outlook(held, pod.Pod)
+	} else {
+		o = of.pods.witness.Outlook()
+	}
+	switch {
+	case l.explains:
+		// Saved objects do not show the renewals that a coordinator has seen.
+	case !l.watchesPods:
+		o.NoProof = protocol.PodsNotWatched
+	case o.NoProof == "" && of.observed.Basis != protocol.Exited:
+		o.NoProof = of.observed.Refuses(o.Proof, now)
+	}
+	return o
+}
+
 // failover returns election.Explanation.Failover.
 func (l *Ledger) failover(x *election.Explanation) protocol.Outlook {
-	of := cmp.Or(l.leases[x.Key], &lease{})
-	held := of.observed.Held
-	if held.Pod() != (protocol.Pod{}) || of.pods == nil || of.pods.Selector == "" {
-		pod := cmp.Or(l.labelled[types.NamespacedName{Namespace: x.Key.Namespace, Name: held.Pod().Name}], &labelledPod{})
-		return protocol.OutlookOf(held, pod.Pod)
+	o := l.outlook(x.Key, cmp.Or(l.leases[x.Key], &lease{}), x.Now)
+	leftAlone := x.ObservedOnly != "" || x.Decision.Reason == election.ReasonPaused || x.Decision.Reason == election.ReasonInTree
+	if leftAlone && o.NoProof == "" {
+		o.NoProof = protocol.ObservedOnly
 	}
-	outlook := of.pods.witness.Outlook()
-	if x.ObservedOnly != "" && outlook.NoProof == "" {
-		outlook.NoProof = protocol.ObservedOnly
-	}
-	return outlook
+	return o
 }

@@ -166,7 +166,7 @@ func (b blank) shownBy(s sighting) bool {
 
 // onlyPostpones reports whether a renewal has done nothing but extend the claim, so that it needs no decision.
 func onlyPostpones(before, after *protocol.CoordinatorTracker) bool {
-	wasSettled := before.Appointment == nil && before.Basis != protocol.Unexplained && before.Basis != protocol.Probed
+	wasSettled := before.Appointment == nil && before.Basis != protocol.Unexplained && before.Basis != protocol.Probed && before.Basis != protocol.Exited
 	endsSooner := after.Claim.End().Before(before.Claim.End()) || after.NotBefore().Before(before.NotBefore())
 	return wasSettled && before.KnowsOverrun() == after.KnowsOverrun() && !endsSooner
 }

@@ -43,6 +43,8 @@ type Ledger struct {
 	identity string
 	// explains is set for a ledger of saved objects. It believes what the real coordinator has published on them.
 	explains bool
+	// watchesPods is set if the coordinator runs with config/pods.
+	watchesPods bool
 	// since is when the watch of Leases had shown all of them; zero before.
 	since time.Time
 	// acting is when this coordinator became active after having stood by; see election.Observations.

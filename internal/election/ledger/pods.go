@@ -193,6 +193,8 @@ func (l *Ledger) SeePods(key types.NamespacedName, a election.Adoption, objects 
 	if before.PodSelection == a.PodSelection {
 		next.witness, next.aftermath = before.witness, before.aftermath
 		next.keepVanished(before, now)
+	} else {
+		of.observed.Reselected()
 	}
 	for _, c := range candidates {
 		known := &candidate{}

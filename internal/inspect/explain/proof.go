@@ -27,6 +27,8 @@ import (
 // ProofOfDeath says whether the exit of the holder's container would end its claim, in a coordinator that watches Pods.
 type ProofOfDeath struct {
 	Available bool `json:"available"`
+	// FastFailover is set if a crash of the holder alone would do, as in the status of its LeasePolicy.
+	FastFailover bool `json:"fastFailover"`
 	// Container is the one whose exit counts, if Available. If several all have to exit, it lists them with commas.
 	Container string `json:"container,omitempty"`
 	// Reason says why there is no proof; absent if Available. Sentence says the same for people.
@@ -47,17 +49,15 @@ func proofOfDeath(x *election.Explanation, lookup PodLookup) *ProofOfDeath {
 		return nil
 	}
 	lease, outlook := protocol.Read(x.Lease), x.Failover
-	if named := lease.Pod().Name; named != "" || outlook.Pod == "" && outlook.NoProof == "" {
-		pod, err := lookup(types.NamespacedName{Namespace: x.Key.Namespace, Name: named})
-		if err != nil && named != "" {
+	if named := lease.Pod().Name; named != "" {
+		if _, err := lookup(types.NamespacedName{Namespace: x.Key.Namespace, Name: named}); err != nil {
 			return &ProofOfDeath{Reason: PodsNotRead, Sentence: "proof of death was not checked: " + err.Error()}
 		}
-		outlook = protocol.OutlookOf(lease, pod)
 	}
 	if outlook.NoProof != "" {
 		return &ProofOfDeath{Reason: outlook.NoProof, Sentence: outlook.Sentence()}
 	}
-	proof := &ProofOfDeath{Available: true, Container: strings.Join(outlook.Containers, ","), Sentence: outlook.Sentence()}
+	proof := &ProofOfDeath{Available: true, FastFailover: outlook.Fast(), Container: strings.Join(outlook.Containers, ","), Sentence: outlook.Sentence()}
 	if x.Adoption == nil {
 		proof.Sentence += "; the coordinator needs --watch-pods"
 	}

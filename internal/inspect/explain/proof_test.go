@@ -57,10 +57,14 @@ func TestProofOfDeath(t *testing.T) {
 		{"Pods cannot be read", "n1 web uid", noPods, PodsNotRead, "not checked: forbidden"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			x := New(&election.Explanation{Key: key, Ranking: election.Explain(&newWorld(t, "1.36.0").Snapshot).Ranking, Lease: &coordinationv1.Lease{
+			f := &election.Explanation{Key: key, Ranking: election.Explain(&newWorld(t, "1.36.0").Snapshot).Ranking, Lease: &coordinationv1.Lease{
 				ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{v1alpha1.HolderPodAnnotation: tt.holderPod}},
 				Spec:       coordinationv1.LeaseSpec{HolderIdentity: new("n1"), AcquireTime: &metav1.MicroTime{Time: t0}, RenewTime: &metav1.MicroTime{Time: t0.Add(time.Second)}},
-			}}, tt.pods)
+			}}
+			held := protocol.Read(f.Lease)
+			pod, _ := tt.pods(types.NamespacedName{Namespace: key.Namespace, Name: held.Pod().Name})
+			f.Failover = new(protocol.Witness).Outlook(held, pod)
+			x := New(f, tt.pods)
 			if got := x.ProofOfDeath; got.Reason != tt.reason || got.Available != (tt.reason == "") {
 				t.Errorf("got %+v, want reason %q", got, tt.reason)
 			}

@@ -133,7 +133,9 @@ func leaseStatus(p *policy.Policy, x *election.Explanation, in Input) v1alpha1.L
 		if !leader.Binary.Unreleased() {
 			status.Version = leader.Binary.Text
 		}
-		status.FastFailover, status.FastFailoverMessage = fastFailover(x.Failover, in.WatchesPods)
+		if status.FastFailover = x.Failover.Fast(); !status.FastFailover {
+			status.FastFailoverReason, status.FastFailoverMessage = string(x.Failover.Obstacle()), sentence(x.Failover.Sentence())
+		}
 	}
 	// Most of these are written by other clients, and the API server would refuse the whole status for one that is too long.
 	for _, text := range []*string{
@@ -142,19 +144,6 @@ func leaseStatus(p *policy.Policy, x *election.Explanation, in Input) v1alpha1.L
 		*text = clip(*text)
 	}
 	return status
-}
-
-// fastFailover reports whether a crash of the leader ends its term at once, and else why not.
-func fastFailover(outlook protocol.Outlook, watchesPods bool) (applies bool, why string) {
-	switch {
-	case !watchesPods:
-		return false, "The coordinator does not watch Pods."
-	case outlook.NoProof != "":
-		return false, sentence(outlook.Sentence())
-	case len(outlook.Containers) > 1:
-		return false, fmt.Sprintf("All containers of the Pod must exit (%s). Name the one that leads in spec.pods.container.", strings.Join(outlook.Containers, ", "))
-	}
-	return true, ""
 }
 
 // leaseReadiness returns the first thing that keeps the policy from working for a lease, in the order in which they have to be fixed.

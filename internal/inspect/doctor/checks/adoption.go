@@ -102,7 +102,7 @@ func checkAdoption(c *contest, f *findings) {
 	case !protocol.Steered(c.lease):
 		f.add(adoptedUnmarked, c.about(), "has no label "+v1alpha1.SteeredLabel)
 	case c.leader == nil || failover.NoProof == protocol.NotRenewed:
-	case failover.NoProof != "" || len(failover.Containers) > 1:
+	case !failover.Fast():
 		f.add(adoptedSlow, c.about(), failover.Sentence())
 	}
 }

@@ -29,7 +29,6 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -164,7 +163,9 @@ func leaseStatus(x *election.Explanation, v verdict, in Input) v1alpha1.LeaseSta
 		if !leader.Binary.Unreleased() {
 			status.Version = leader.Binary.Text
 		}
-		status.FastFailover, status.FastFailoverMessage = fastFailover(x.Failover, in.WatchesPods)
+		if status.FastFailover = x.Failover.Fast(); !status.FastFailover {
+			status.FastFailoverReason, status.FastFailoverMessage = string(x.Failover.Obstacle()), sentence(x.Failover.Sentence())
+		}
 	}
 	// Most of these are written by other clients, and the API server would refuse the whole status for one that is too long.
 	for _, text := range []*string{
@@ -173,19 +174,6 @@ func leaseStatus(x *election.Explanation, v verdict, in Input) v1alpha1.LeaseSta
 		*text = clip(*text)
 	}
 	return status
-}
-
-// fastFailover reports whether a crash of the leader ends its term at once, and else why not.
-func fastFailover(outlook protocol.Outlook, watchesPods bool) (applies bool, why string) {
-	switch {
-	case !watchesPods:
-		return false, "The coordinator does not watch Pods."
-	case outlook.NoProof != "":
-		return false, sentence(outlook.Sentence())
-	case len(outlook.Containers) > 1:
-		return false, fmt.Sprintf("All containers of the Pod must exit (%s). Name the one that leads in spec.pods.container.", strings.Join(outlook.Containers, ", "))
-	}
-	return true, ""
 }
 
 // sentence makes one of a phrase that begins with an ordinary word.

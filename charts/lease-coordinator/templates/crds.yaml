@@ -364,7 +364,7 @@ spec:
   scope: Namespaced
   versions:
   - additionalPrinterColumns:
-    - description: Whether the policy is in effect for all its leases
+    - description: Whether the policy is valid and in force
       jsonPath: .status.conditions[?(@.type=="Ready")].status
       name: Ready
       type: string
@@ -372,7 +372,7 @@ spec:
       jsonPath: .status.conditions[?(@.type=="Ready")].reason
       name: Reason
       type: string
-    - description: How many of its leases are ready
+    - description: How many of its leases are being coordinated
       jsonPath: .status.readyLeases
       name: Leases
       type: string
@@ -544,8 +544,8 @@ spec:
                 type: string
               strategy:
                 description: |-
-                  strategy ranks the candidates: OldestEmulationVersion, NewestBinaryVersion, Rollout, Spread, Sticky, or the full name of a
-                  custom strategy. By default, adopted static Pods get OldestEmulationVersion, other adopted Pods get Rollout, and registered
+                  strategy ranks the candidates: OldestEmulationVersion, OldestMinorVersion, NewestBinaryVersion, Rollout, Spread, Sticky, or the
+                  full name of a custom strategy. By default, adopted static Pods get OldestEmulationVersion, other adopted Pods get Rollout, and registered
                   candidates get the strategy that they ask for.
                 maxLength: 317
                 minLength: 1
@@ -560,7 +560,9 @@ spec:
             description: status is written by the active coordinator when it changes, and never for a renewal.
             properties:
               conditions:
-                description: conditions has the type Ready, which is true if the policy is in effect for all its leases.
+                description: |-
+                  conditions has two types. Ready is true if the policy is valid and in force, even while its leases are idle or paused.
+                  HasLeader is true if every lease of the policy has a leader.
                 items:
                   description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:
@@ -624,7 +626,7 @@ spec:
                 maxLength: 1024
                 type: string
               leases:
-                description: leases are the Leases that the policy matches or names, by name. Of more than 100, those that are not ready are preferred.
+                description: leases are the Leases that the policy matches or names, by name. Of more than 100, those that are not coordinated are preferred.
                 items:
                   description: LeaseStatus is the state of one Lease of a policy.
                   properties:
@@ -634,6 +636,10 @@ spec:
                     fastFailoverMessage:
                       description: fastFailoverMessage says why fastFailover is false.
                       maxLength: 1024
+                      type: string
+                    fastFailoverReason:
+                      description: fastFailoverReason says in one word why fastFailover is false.
+                      maxLength: 64
                       type: string
                     leader:
                       description: leader is the name of the leading candidate or Pod, or else the holder's identity. It is missing while nobody leads.
@@ -656,7 +662,7 @@ spec:
                       maxLength: 1024
                       type: string
                     reason:
-                      description: reason is Coordinated, or else why the policy is not in effect for this Lease.
+                      description: reason is Coordinated, or else why the coordinator does not choose the leader of this Lease now.
                       maxLength: 64
                       type: string
                     standbys:
@@ -684,8 +690,13 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              observedGeneration:
+                description: observedGeneration is the generation of the spec that this status describes.
+                format: int64
+                minimum: 0
+                type: integer
               readyLeases:
-                description: readyLeases is how many of the policy's leases are ready, such as "2/3".
+                description: readyLeases is how many of the policy's leases have the reason Coordinated, such as "2/3".
                 maxLength: 32
                 type: string
             type: object

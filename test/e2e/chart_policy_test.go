@@ -228,11 +228,15 @@ func TestPolicyStaysReady(t *testing.T) {
 		}
 		a.Fatalf("no status shows %s", what)
 	}
-	acquires := func(pod *corev1.Pod) {
+	acquires := func(pod *corev1.Pod, seconds int) {
 		now := time.Now().UTC().Format(metav1.RFC3339Micro)
-		a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": %q, "acquireTime": %[2]q, "renewTime": %[2]q, "leaseDurationSeconds": 600}}`, pod.Name+aUUID, now))
+		a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": %q, "acquireTime": %[2]q, "renewTime": %[2]q, "leaseDurationSeconds": %d}}`, pod.Name+aUUID, now, seconds))
 		a.renew(l)
 		until("the new leader", func(s v1alpha1.LeaseStatus) bool { return s.Pod == pod.Name })
+	}
+	releases := func() {
+		a.patch(l, `{"spec": {"holderIdentity": "", "leaseDurationSeconds": 1}}`)
+		until("a vacancy", func(s v1alpha1.LeaseStatus) bool { return s.Leader == "" })
 	}
 	// RollingUpdate starts the next Pod first, and Recreate last.
 	for _, rolling := range []bool{true, false} {
@@ -242,21 +246,23 @@ func TestPolicyStaysReady(t *testing.T) {
 		}
 		a.must(a.cluster.Client().Delete(a.ctx, leader))
 		until("that the Pod is gone", func(s v1alpha1.LeaseStatus) bool { return s.Node == "" })
-		a.patch(l, `{"spec": {"leaseDurationSeconds": 1}}`)
-		a.patch(l, `{"spec": {"holderIdentity": ""}}`)
-		until("a vacancy", func(s v1alpha1.LeaseStatus) bool { return s.Leader == "" })
+		releases()
 		if !rolling {
 			next = start("recreated")
 			until("a standby", func(s v1alpha1.LeaseStatus) bool { return s.Standbys == 1 })
 		}
-		acquires(next)
+		acquires(next, 600)
 		leader = next
 	}
 
-	// No election notices that the claim on a paused lease expires.
+	// No election notices that the claim on a paused lease expires, and all statuses are computed only once a minute.
+	releases()
 	a.annotateLease(map[string]any{v1alpha1.PausedAnnotation: v1alpha1.PausedTrue})
-	a.patch(l, fmt.Sprintf(`{"spec": {"leaseDurationSeconds": 3, "renewTime": %q}}`, time.Now().UTC().Format(metav1.RFC3339Micro)))
-	until("the expiry", func(s v1alpha1.LeaseStatus) bool { return s.Leader == "" })
+	acquires(leader, 10)
+	acquired := time.Now()
+	if until("the expiry", func(s v1alpha1.LeaseStatus) bool { return s.Leader == "" }); time.Since(acquired) > 35*time.Second {
+		a.Errorf("the status showed the leader for %s", time.Since(acquired))
+	}
 	for _, event := range a.events("NotCoordinated", "l") {
 		if event.Type == corev1.EventTypeWarning && !strings.Contains(event.Note, "paused") {
 			a.Errorf("a warning: %s", event.Note)

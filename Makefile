@@ -12,7 +12,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# make help lists every target; hack/verify fails where it does not.
+# make help-all lists every target; hack/verify fails where it does not.
 
 SHELL := /usr/bin/env bash -o pipefail
 .SHELLFLAGS := -ec
@@ -57,10 +57,20 @@ need-img = @[[ -n '$(IMG)' ]] || { echo "which image? make $@ IMG=registry/name:
 
 ##@ General
 
-help: ## Show this.
-	@awk 'BEGIN {FS = ":.*## "; print "Usage: make <target> [NAME=value ...]"} \
-	  /^##@/ {printf "\n%s\n", substr($$0, 5)} \
-	  /^[A-Za-z0-9_-]+:.*## / {printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+# What a newcomer needs.
+FIRST_TARGETS := demo run build docs docker-build clean test-short test test-e2e fmt generate verify
+
+# Lists the targets $(1), or all, under their headings, with names $(2) wide.
+list-targets = awk -v only='$(1)' 'BEGIN {FS = ":.*\#\# "; print "Usage: make <target> [NAME=value ...]"} \
+  /^\#\#@/ {heading = "\n" substr($$0, 5) "\n"} \
+  /^[A-Za-z0-9_-]+:.*\#\# / && (only == "" || index(" " only " ", " " $$1 " ")) {printf "%s  %-$(2)s %s\n", heading, $$1, $$2; heading = ""}' $(MAKEFILE_LIST)
+
+help: ## Show the targets that a newcomer needs.
+	@$(call list-targets,$(FIRST_TARGETS),13)
+	@printf '\nmake help-all also lists the other demos, tests, measurements and checks.\n'
+
+help-all: ## Show every target.
+	@$(call list-targets,,22)
 
 ##@ Try it
 
@@ -69,9 +79,9 @@ get-servers = $(GO) run -C hack/controlplane . get $(if $(1),-version v$(1)) $(2
 with-servers = folder=$$($(get-servers)) && export LEASE_COORDINATOR_SERVERS="$$folder" &&
 # The same for a demo. The pipe carries nothing: it lets the compiler work during the download, and Ctrl-C stop both.
 # The compiler is a fifth faster if it collects its garbage less often.
-with-servers-and-demo = folder=$$(GOGC=400 GOMEMLIMIT=1GiB $(GO) build ./test/demo ./cmd/coordinator | $(get-servers)) && export LEASE_COORDINATOR_SERVERS="$$folder" &&
+with-servers-and-demo = folder=$$(GOGC=400 GOMEMLIMIT=1GiB $(GO) build ./test/demo ./cmd/coordinator ./test/programs/candidate | $(get-servers)) && export LEASE_COORDINATOR_SERVERS="$$folder" &&
 
-demo: ## Show leadership following the strategy through an upgrade and a rollback of a real control plane; OUT=file.svg draws it.
+demo: ## Show an upgrade, a crash and a hand-off beside plain election; minutes. OUT=file.svg draws the upgrade.
 	@$(call with-servers-and-demo,$(K8S)) $(GO) run ./test/demo $(if $(OUT),-o '$(OUT)')
 
 demo-exec: ## Show three copies of a shell script, of which one runs at a time; a minute.
@@ -80,7 +90,7 @@ demo-exec: ## Show three copies of a shell script, of which one runs at a time; 
 demo-fencing: ## Show a database, a service and kube-apiserver refusing what a suspended leader writes late; a minute, needs PostgreSQL.
 	@$(call with-servers-and-demo,$(K8S),etcd kube-apiserver) $(GO) run ./test/demo fencing
 
-run: ## Leave a control plane with the coordinator and three candidates running, to try kubectl on; Ctrl-C ends it.
+run: ## Run a control plane with the coordinator and three candidates, to try kubectl on; Ctrl-C ends it.
 	@$(GO) build -o bin/demo ./test/demo
 # As a job of its own, it gets Ctrl-C alone. make, and go run as well, would call that an error.
 	@set -m; $(call with-servers,$(K8S),etcd kube-apiserver) bin/demo run; exit
@@ -116,10 +126,10 @@ candidates scale upgrades upgrade-tools flavours programs fencing footprint: ser
 
 ##@ Build
 
-build: ## Build bin/coordinator, bin/candidate and bin/leasectl, static and with their version, for this machine or GOOS= and GOARCH=.
+build: ## Build bin/coordinator, bin/candidate and bin/leasectl, for this machine or GOOS= and GOARCH=.
 	@for program in coordinator candidate leasectl; do GO=$(GO) VERSION=$(VERSION) hack/build.sh bin/$$program$$($(GO) env GOEXE) $$program; done
 
-docs: ## Build the manual's site into bin/docs; its search and diagrams work offline. Needs npm, and micromamba or Python.
+docs: ## Build the manual's site into bin/docs. Needs npm, and micromamba or Python.
 	@hack/mkdocs/build.sh bin/docs && echo "open bin/docs/index.html"
 
 release: ## Build what a release has into bin/release: binaries for ARCHES="amd64 arm64", images, and what installs IMG=.
@@ -159,7 +169,7 @@ docker-push: ## Push the container image IMG=registry/name:tag.
 	$(need-img)
 	$(CONTAINER_TOOL) push $(IMG)
 
-clean: ## Remove bin/ and artifacts/. (hack/controlplane/README.md says how to remove the control plane's binaries.)
+clean: ## Remove bin/ and artifacts/, but not the control plane's binaries (hack/controlplane/README.md).
 	rm -rf bin artifacts
 
 ##@ Test
@@ -184,7 +194,7 @@ test-short: ## Run the quick unit tests of the product, for the edit loop.
 	$(GO) test -vet=off -short $(UNIT_FLAGS) -skip '^($(SLOW))$$' ./api/... ./cmd/... ./internal/... ./pkg/...
 
 # TestLayers needs golangci-lint, and is left to test-all.
-test: ## Run the unit tests, and end-to-end tests of each product on a real control plane (K8S=1.34 chooses one); minutes.
+test: ## Run the unit tests, and end-to-end tests of each product on Kubernetes K8S=1.34; minutes.
 	@echo "make test: 1 of 2, unit tests"
 	@$(MAKE) --no-print-directory test-packages SKIP=TestLayers
 	@echo "make test: 2 of 2, end-to-end tests"
@@ -226,7 +236,7 @@ e2e-programs: controlplane ## Compile everything that the end-to-end tests run, 
 	for tool in crane cyclonedx-gomod; do $(GO) tool -C hack/release -n $$tool >/dev/null; done
 	for tool in goreleaser helm; do hack/tool.sh $$tool >/dev/null; done
 
-test-e2e: $(if $(RUN),controlplane,e2e-programs) ## Run the end-to-end tests: all, or those that match RUN=regexp, within E2E_TIMEOUT=60m. RACE=1 adds the race detector.
+test-e2e: $(if $(RUN),controlplane,e2e-programs) ## Run all end-to-end tests, or RUN=regexp, within E2E_TIMEOUT=60m. RACE=1 adds the race detector.
 ifdef RUN
 	$(if $(RACE),$(E2E),$(GO) test $(E2E_FLAGS)) -v -run '$(RUN)' ./test/e2e/... ./test/framework
 else
@@ -277,7 +287,7 @@ deflake: ## Run the tests of PKG=./folder, all or RUN=regexp, with the race dete
 fmt: ## Format the Go code.
 	gofmt -w $$(git ls-files --cached --others --exclude-standard '*.go')
 
-generate: ## Generate roles, the CustomResourceDefinition, DeepCopy methods, docs/reference/monitoring.md, docs/reference/doctor.md, config/fencing and test/released/surface.txt.
+generate: ## Update all generated files: CRDs, roles, the chart, DeepCopy methods and reference pages.
 	GO=$(GO) hack/generate.sh
 	$(GO) test ./test/released -run TestSurfaceOnlyGrows -update
 
@@ -298,7 +308,7 @@ VERIFY := verify-format verify-lint verify-modules verify-generated verify-rules
 # fresh checkout and must find it clean.
 TREE_AT_START := $(if $(filter verify,$(MAKECMDGOALS)),$(if $(CI),,$(shell git status --porcelain 2>&1 | head -1)))
 
-verify: $(VERIFY) ## Run every check below.
+verify: $(VERIFY) ## Run every check that CI runs besides the tests. It changes nothing.
 	@if [[ -n '$(subst ','\'',$(TREE_AT_START))' ]]; then \
 	  echo "verify: all checks passed; the tree had changes from the start, so whether it stays clean was not checked"; \
 	elif left=$$(git status --porcelain) && [[ -z $$left ]]; then \

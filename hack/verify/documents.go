@@ -31,7 +31,7 @@ func checkMake(t *tree) ([]finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	help, err := output(t.root, "make", "--no-print-directory", "help")
+	help, err := output(t.root, "make", "--no-print-directory", "help-all")
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func unlisted(makefile, help string) []finding {
 	var findings []finding
 	for _, match := range makeTarget.FindAllStringSubmatch(makefile, -1) {
 		if !listed[match[1]] {
-			findings = append(findings, finding{"Makefile", fmt.Sprintf("make help does not list %q; give it a ## comment", match[1])})
+			findings = append(findings, finding{"Makefile", fmt.Sprintf("make help-all does not list %q; give it a ## comment", match[1])})
 		}
 	}
 	return slices.Compact(findings)

@@ -26,6 +26,8 @@ from mkdocs.structure.files import File
 log = logging.getLogger("mkdocs.hooks")
 
 LINK = re.compile(r"\[([^\]]*)\]\(([^)\s]+)\)")
+NAME = re.compile(r"<code>([^<\s]+)</code>")
+LONGEST_NAME = 40
 SCRIPTS = {
     "assets/mermaid.js": "@mermaid-js/tiny/dist/mermaid.tiny.js",
     "assets/iframe-worker.js": "iframe-worker/shim/index.js",
@@ -44,7 +46,8 @@ def on_config(config):
 
 
 def on_files(files, config):
-    """Adds the scripts that build.sh has installed."""
+    """Adds the scripts that build.sh has installed, and the style sheet."""
+    files.append(File.generated(config, "assets/site.css", abs_src_path=str(Path(__file__).with_name("site.css"))))
     for address, source in SCRIPTS.items():
         files.append(File.generated(config, address, abs_src_path=os.path.join(os.environ["NODE_MODULES"], source)))
 
@@ -58,6 +61,18 @@ def on_page_markdown(markdown, page, config, files):
         return f"[{title}]({url})" if url else link.group()
 
     return LINK.sub(relink, markdown)
+
+
+def on_page_content(html, page, config, files):
+    """Marks the names of fields, flags and metrics, which site.css keeps on one line. Very long ones may break between their words."""
+
+    def mark(code):
+        name = code.group(1)
+        if len(name) <= LONGEST_NAME:
+            return f'<code class="name">{name}</code>'
+        return "<code>" + re.sub(r"([_/.])", r"\1<wbr>", name) + "</code>"
+
+    return NAME.sub(mark, html)
 
 
 def source_url(target, config):

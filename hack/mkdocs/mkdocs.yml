@@ -28,7 +28,7 @@ validation:
 theme:
   name: material
   font: false
-  features: [content.code.copy, navigation.footer, navigation.sections, search.highlight]
+  features: [content.code.copy, navigation.footer, navigation.sections, search.highlight, toc.integrate]
   palette:
   - media: "(prefers-color-scheme: light)"
     scheme: default
@@ -37,6 +37,7 @@ theme:
 
 # The site loads nothing from the network, and works from file://.
 plugins: [search, offline]
+extra_css: [assets/site.css]
 extra_javascript: [assets/mermaid.js]
 extra:
   polyfills: [assets/iframe-worker.js]

@@ -100,7 +100,8 @@ func (e *evaluation) change(d Decision) protocol.Change {
 		// The lease was not released, so it does not show when the work stopped.
 		c.Leaderless.Duration, c.Estimated = e.Now.Sub(o.Claim.Seen), true
 		if d.Reason == ReasonTermEnded {
-			c.Leaderless.Duration -= protocol.UsuallyWorksFor(cmp.Or(o.HolderDuration, o.Claim.Duration))
+			// Proof of death shortens the claim of a holder that has stopped sooner.
+			c.Leaderless.Duration -= min(protocol.UsuallyWorksFor(cmp.Or(o.HolderDuration, o.Claim.Duration), o.Pace), o.Claim.End().Sub(o.Claim.Seen))
 		}
 	}
 	if last, ok := protocol.LastChange(e.Lease); ok && o.Appointment != nil {

@@ -197,7 +197,7 @@ func (t *Tracker) endTerm(began time.Time, next string, now time.Time) Term {
 	term := Term{Holder: t.Last.Holder, Cause: CauseExpired, Began: began, Renewed: t.Claim.Seen, Stopped: t.Claim.Seen, Ended: now, Stamp: t.Last.Renewed}
 	switch {
 	case next == v1alpha1.RevokedHolder:
-		term.Cause, term.Stopped = CauseTermEnded, term.Renewed.Add(UsuallyWorksFor(t.Last.Claim()))
+		term.Cause, term.Stopped = CauseTermEnded, term.Renewed.Add(UsuallyWorksFor(t.Last.Claim(), Pace{}))
 	case t.Basis == Exited:
 		term.Cause = CauseExited
 	case next == "" && now.Before(t.Claim.End()):
@@ -206,6 +206,12 @@ func (t *Tracker) endTerm(began time.Time, next string, now time.Time) Term {
 	return term
 }
 
-// UsuallyWorksFor estimates how long client-go works after its last renewal: by default 12 s of its 15 s. It is for figures, never
-// for safety.
-func UsuallyWorksFor(leaseDuration time.Duration) time.Duration { return leaseDuration * 4 / 5 }
+// UsuallyWorksFor estimates how long client-go works after its last renewal: one retry period and the renew deadline. Where they are
+// not known, they are taken to have the default proportions, 2 s and 10 s of 15 s. It is for figures, never for safety.
+func UsuallyWorksFor(leaseDuration time.Duration, pace Pace) time.Duration {
+	// An interval includes the time of a request.
+	if retryPeriod := pace.interval().Round(100 * time.Millisecond); retryPeriod > 0 {
+		return retryPeriod + leaseDuration*2/3
+	}
+	return leaseDuration * 4 / 5
+}

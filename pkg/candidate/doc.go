@@ -29,8 +29,8 @@
 //
 // The leader is chosen by a coordinator: lease-coordinator's, or the one in kube-apiserver. Without any, the candidate
 // takes a vacant lease by itself; see Config.FallbackAfter. Candidates of this package may compete for a lease with client-go's
-// electors, coordinated or not. docs/tasks/library.md describes how to move here from client-go and controller-runtime, the
-// rights that a candidate needs, and what happens when something fails.
+// electors, coordinated or not. docs/tasks/library.md describes how to move here from client-go and controller-runtime, and the
+// rights that a candidate needs. docs/reference/library.md says what happens when something fails.
 //
 // # Guarantees
 //
@@ -48,7 +48,7 @@
 //   - A request that hangs delays nothing else. After a quarter of RenewDeadline it is sent again in parallel, over another
 //     connection, and the first answer counts. No request passes through the caller's rate limiter.
 //   - Whatever others write into the Lease, or put in its place, never makes a second leader (but see
-//     "Without a coordinator" in docs/tasks/library.md for a process that starts just then). It ends the leader's term
+//     "Without a coordinator" in docs/reference/library.md for a process that starts just then). It ends the leader's term
 //     only if it may be the work of a coordinator or of another holder.
 //
 // # Non-guarantees

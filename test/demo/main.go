@@ -14,8 +14,8 @@
 
 // Command demo shows the coordinator at work on a real control plane, which it starts and removes again.
 //
-//	go run ./test/demo          leads a control plane through an upgrade and back, and judges what happened;
-//	                            -o FILE.svg draws it
+//	go run ./test/demo          plays an upgrade, a crash and a hand-off, each beside plain election, and judges them;
+//	                            -o FILE.svg draws the upgrade
 //	go run ./test/demo exec     hands the work of a shell script from one process to the next
 //	go run ./test/demo fencing  suspends a leader, and shows who accepts what it writes late
 //	go run ./test/demo run      leaves one running, with three candidates, to try kubectl on
@@ -45,12 +45,12 @@ var errFaults = errors.New("faults found")
 
 func main() {
 	var show func(context.Context, *screen) error
-	interruptedCode := 130
+	interruptedCode, namesHosts := 130, false
 	switch args := os.Args[1:]; {
 	case len(args) == 0:
-		show = showUpgrade("")
+		show, namesHosts = showActs(""), true
 	case len(args) == 2 && args[0] == "-o":
-		show = showUpgrade(args[1])
+		show, namesHosts = showActs(args[1]), true
 	case len(args) == 1 && args[0] == "exec":
 		show = showScripts
 	case len(args) == 1 && args[0] == "fencing":
@@ -65,6 +65,11 @@ func main() {
 	ctrllog.SetLogger(logr.Discard())
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	if namesHosts {
+		if code, ran := runAsOwnRoot(ctx); ran {
+			os.Exit(code)
+		}
+	}
 	s := newScreen(os.Stdout)
 	err := show(ctx, s)
 	interrupted := ctx.Err() != nil

@@ -23,6 +23,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
 // news is something to tell, once.
@@ -94,6 +95,20 @@ func terms(t framework.Timeline, lease string, name func(framework.Term) string)
 		}
 	}
 	return all
+}
+
+// change tells of a change of leader.
+func change(election upgrade.Election, h framework.Handoff, name func(framework.Term) string) news {
+	style := plain
+	if election == upgrade.Coordinated {
+		style = green
+	}
+	return news{h.To.Start, fmt.Sprint("change ", h.To.Lease, h.To.Start), style, labelled(election, name(h.To)+" leads"+since(h.From, h.To, name))}
+}
+
+// labelled says which of the two elections a line is about.
+func labelled(election upgrade.Election, text string) string {
+	return fmt.Sprintf("%-12s %s", election+":", text)
 }
 
 // since tells what was between two terms.

@@ -25,59 +25,56 @@ import (
 
 // Measures of the picture. It is narrow, so that its letters stay large enough on a phone.
 const (
-	pictureWidth      = 520
-	margins           = 6
-	rowsLeft          = 36
-	rowsRight         = pictureWidth - margins
-	rowHeight         = 34
-	bandHeight        = 30
-	barTop, barHeight = 19, 8 // in a band
-	versionWidth      = 42
+	pictureWidth = 560
+	margins      = 8
+	rowsLeft     = 36
+	rowsRight    = pictureWidth - margins
+	lineHeight   = 24
+	bandHeight   = 22
+	// markHeight is that of the mark below a leader that is too new.
+	markHeight = 9
+	// letterWidth is at least that of a label's average letter.
+	letterWidth = 8.5
+	tickEvery   = 30 * time.Second
 )
 
-// pictureHead has the styles: light or dark, as the reader's browser prefers. What is wrong has a pattern as well as a colour.
+// pictureHead has the styles: light or dark, as the reader's browser prefers. The colours of the versions and of the time without a
+// leader are those of the plugin's timeline.
 const pictureHead = `<svg xmlns="http://www.w3.org/2000/svg" width="%[1]d" height="%[2]d" viewBox="0 0 %[1]d %[2]d">
 <!-- Written by make demo OUT=file.svg. -->
 <style>
-text { font: 17px system-ui, sans-serif; fill: #1f2328 }
+text { font: 16px system-ui, sans-serif; fill: #1f2328 }
 .page { fill: #ffffff }
-.older { fill: #e1e6ec }
-.newer { fill: #a5c8f0 }
-.bar { fill: #1f2328 }
-.bold, .wrong { font-weight: 600 }
-.wrong { fill: #cf222e }
-.end { text-anchor: end }
+.older { fill: #a8d1f7 }
+.newer { fill: #f9d48b }
+.gap { fill: #cf222e }
+.axis { fill: #59636e }
+.bold { font-weight: 600 }
 .stripes { fill: url(#stripes) }
-.stripe { stroke: #cf222e; stroke-width: 5 }
+.stripe { stroke: #1f2328; stroke-width: 5 }
 @media (prefers-color-scheme: dark) {
   text { fill: #f0f6fc }
   .page { fill: #0d1117 }
-  .older { fill: #30363d }
-  .newer { fill: #1f5a99 }
-  .bar { fill: #f0f6fc }
-  .wrong { fill: #ff8182 }
-  .stripe { stroke: #ff8182 }
+  .axis { fill: #9198a1 }
+  .stripe { stroke: #f0f6fc }
 }
+.label { font-size: 14px; fill: #1f2328 }
+.tick { font-size: 14px; text-anchor: middle }
 </style>
-<defs><pattern id="stripes" width="8" height="8" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
-<rect width="8" height="8" class="page"/><line y2="8" class="stripe"/></pattern></defs>
+<defs><pattern id="stripes" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
+<line y2="6" class="stripe"/></pattern></defs>
 <rect class="page" width="%[1]d" height="%[2]d"/>
 `
 
 // picture draws the leaders of kube-controller-manager from that moment on, once for each way of electing them.
 func picture(script *upgrade.Script, began time.Time) string {
-	t := script.Recorder.Timeline()
+	t, verdicts := script.Recorder.Timeline(), script.Judge()
 	var nodes []string
 	for _, node := range script.Cluster.Nodes {
 		nodes = append(nodes, node.Name)
 	}
-	verdicts := map[upgrade.Election]upgrade.Verdict{}
-	for _, v := range script.Judge() {
-		if v.Component.Kind == framework.ControllerManagerKind {
-			verdicts[v.Component.Election] = v
-		}
-	}
-	return draw(t, framework.Interval{Start: began, End: t.End}, script.Older, nodes, verdicts[upgrade.Plain], verdicts[upgrade.Coordinated])
+	return draw(t, framework.Interval{Start: began, End: t.End}, script.Older, nodes,
+		verdictOn(verdicts, framework.ControllerManagerKind, upgrade.Plain), verdictOn(verdicts, framework.ControllerManagerKind, upgrade.Coordinated))
 }
 
 // drawing is a picture in the making.
@@ -93,90 +90,104 @@ type drawing struct {
 
 func draw(t framework.Timeline, span framework.Interval, older string, nodes []string, verdicts ...upgrade.Verdict) string {
 	d := &drawing{timeline: t, Interval: span, older: older, y: 4}
-	for _, v := range verdicts {
-		d.panel(v, nodes)
+	d.line("bold", "Version of each node's kube-apiserver")
+	for _, node := range nodes {
+		d.servers(node)
 	}
-	d.legend(verdicts[0].Component.Kind)
+	for _, v := range verdicts {
+		d.leaders(v)
+	}
+	d.axis()
+	d.legend()
 	return fmt.Sprintf(pictureHead, pictureWidth, d.y) + d.String() + "</svg>\n"
 }
 
-// panel has a row for each node: the version of its kube-apiserver, and when the component led from there.
-func (d *drawing) panel(v upgrade.Verdict, nodes []string) {
-	title := "With lease-coordinator"
+// servers draws the versions of a node's kube-apiserver. The moments between two runs belong to the first.
+func (d *drawing) servers(node string) {
+	starts := d.timeline.Filter(func(e framework.Event) bool {
+		return e.Kind == framework.ProcessStarted && e.Process.Kind == framework.APIServerKind && e.Process.Node == node
+	})
+	d.text(margins, 17, "node", node)
+	for i, e := range starts {
+		run := framework.Interval{Start: e.Time, End: d.End}
+		if i+1 < len(starts) {
+			run.End = starts[i+1].Time
+		}
+		d.band(run, e.Process.Emulation, e.Process.Emulation)
+	}
+	d.y += bandHeight + 3
+}
+
+// leaders draws the terms of one election.
+func (d *drawing) leaders(v upgrade.Verdict) {
+	election := "lease-coordinator"
 	if v.Component.Election == upgrade.Plain {
-		title = "Plain leader election"
-	}
-	d.text(margins, 17, "bold", title)
-	if skewed := v.Skewed(); skewed > 0 {
-		d.text(rowsRight, 17, "wrong end", fmt.Sprintf("leader too new for %.0f s", skewed.Seconds()))
-	} else {
-		d.text(rowsRight, 17, "bold end", "leader never too new")
-	}
-	d.text(rowsRight, 38, "end", fmt.Sprintf("leaderless for %.0f s", v.Leaderless().Seconds()))
-	d.y += 48
-	leaders := d.timeline.Leaders(v.Component.Lease)
-	for _, node := range nodes {
-		d.text(margins, 22, "node", node)
-		for _, s := range d.servers(node) {
-			d.span(s.Interval, 0, bandHeight, s.class)
-			if x := d.x(s.Start); d.x(s.End)-x > versionWidth {
-				d.text(x+4, 14, "version", s.version)
-			}
-		}
-		for _, term := range leaders {
-			if term.Process.Node == node {
-				d.span(term.Interval, barTop, barHeight, "bar")
-			}
-		}
-		for _, violation := range v.Violations {
-			if violation.Leader.Process.Node == node {
-				d.span(violation.Interval, barTop-2, barHeight+4, "stripes")
-			}
-		}
-		d.y += rowHeight
+		election = "plain election"
 	}
 	d.y += 10
-}
-
-// server is a time in which a kube-apiserver had a version.
-type server struct {
-	framework.Interval
-	version, class string
-}
-
-// servers of a node. The moments between two runs belong to the first.
-func (d *drawing) servers(node string) []server {
-	var all []server
-	for _, e := range d.timeline.Events {
-		if e.Kind != framework.ProcessStarted || e.Process.Kind != framework.APIServerKind || e.Process.Node != node {
-			continue
-		}
-		if len(all) > 0 {
-			all[len(all)-1].End = e.Time
-		}
-		class := "newer"
-		if e.Process.Emulation == d.older {
-			class = "older"
-		}
-		all = append(all, server{framework.Interval{Start: e.Time, End: d.End}, e.Process.Emulation, class})
+	d.line("bold", fmt.Sprintf("Leading %s, with %s", v.Component.Kind, election))
+	skew := "never too new"
+	if v.Skewed() > 0 {
+		skew = fmt.Sprintf("too new for %.0f s", v.Skewed().Seconds())
 	}
-	return all
+	d.line("figures", fmt.Sprintf("%s, no leader for %.0f s", skew, v.Leaderless().Seconds()))
+	// The terms cover this, except between them.
+	d.span(d.Interval, 0, bandHeight, "gap")
+	for _, term := range d.timeline.Leaders(v.Component.Lease) {
+		version := term.Process.Emulation
+		d.band(term.Interval, version, version+" on "+term.Process.Node, version)
+	}
+	for _, violation := range v.Violations {
+		d.span(violation.Interval, bandHeight+2, markHeight, "stripes")
+	}
+	d.y += bandHeight + markHeight
 }
 
-func (d *drawing) legend(component framework.ProcessKind) {
-	for _, line := range []struct {
-		top, height    int
+// band draws a time in the colour of a version, with the first of the labels that fits.
+func (d *drawing) band(i framework.Interval, version string, labels ...string) {
+	class := "newer"
+	if version == d.older {
+		class = "older"
+	}
+	d.span(i, 0, bandHeight, class)
+	for _, label := range labels {
+		if x := d.x(i.Start); d.x(i.End)-x > letterWidth*float64(len(label)) {
+			d.text(x+3, 16, "label", label)
+			return
+		}
+	}
+}
+
+func (d *drawing) axis() {
+	d.y += 4
+	d.span(d.Interval, 0, 1, "axis")
+	for since := time.Duration(0); since < d.Duration(); since += tickEvery {
+		// A label at the very end would be cut off.
+		if x := d.x(d.Start.Add(since)); x < rowsRight-2*letterWidth {
+			d.rect(x, 0, 1, 6, "axis")
+			d.text(x, 21, "tick", fmt.Sprintf("%.0f s", since.Seconds()))
+		}
+	}
+	d.y += 36
+}
+
+func (d *drawing) legend() {
+	for _, entry := range []struct {
+		x              float64
 		class, meaning string
 	}{
-		{0, 20, "older", "version of the kube-apiserver there"},
-		{5, barHeight, "bar", string(component) + " leads there"},
-		{3, barHeight + 4, "stripes", "leads, and is newer than a kube-apiserver"},
+		{rowsLeft, "gap", "no leader"},
+		{rowsLeft + 130, "stripes", "too new: newer than some kube-apiserver"},
 	} {
-		d.rect(margins, line.top, versionWidth, line.height, line.class)
-		d.text(margins+versionWidth+8, 15, "meaning", line.meaning)
-		d.y += 25
+		d.rect(entry.x, 4, 24, 14, entry.class)
+		d.text(entry.x+30, 17, "meaning", entry.meaning)
 	}
-	d.text(margins+4, 15-3*25, "version", d.older)
+	d.y += lineHeight + 4
+}
+
+func (d *drawing) line(class, text string) {
+	d.text(margins, 17, class, text)
+	d.y += lineHeight
 }
 
 // x is where a moment is.

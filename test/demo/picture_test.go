@@ -82,17 +82,20 @@ func TestDraw(t *testing.T) {
 		}
 	}
 	wantTexts := []string{
-		"Plain leader election", "leader too new for 40 s", "leaderless for 0 s", "n1", "1.36", "1.37",
-		"With lease-coordinator", "leader never too new", "leaderless for 3 s", "n1", "1.36", "1.37",
-		"version of the kube-apiserver there", "kube-controller-manager leads there", "leads, and is newer than a kube-apiserver", "1.36",
+		"Version of each node's kube-apiserver", "n1", "1.36", "1.37",
+		"Leading kube-controller-manager, with plain election", "too new for 40 s, no leader for 0 s", "1.37 on n1",
+		"Leading kube-controller-manager, with lease-coordinator", "never too new, no leader for 3 s",
+		"0 s", "30 s", "60 s", "90 s", "no leader", "too new: newer than some kube-apiserver",
 	}
 	if !slices.Equal(texts, wantTexts) {
 		t.Errorf("texts are %q\nwant %q", texts, wantTexts)
 	}
 	wantShapes := []string{
-		"older 36.0 239.0", "newer 275.0 239.0", "bar 83.8 430.2", "stripes 83.8 191.2",
-		"older 36.0 239.0", "newer 275.0 239.0",
-		"older 6.0 42.0", "bar 6.0 42.0", "stripes 6.0 42.0",
+		"older 36.0 258.0", "newer 294.0 258.0",
+		"gap 36.0 516.0", "newer 87.6 464.4", "stripes 87.6 206.4",
+		"gap 36.0 516.0",
+		"axis 36.0 516.0", "axis 36.0 1.0", "axis 190.8 1.0", "axis 345.6 1.0", "axis 500.4 1.0",
+		"gap 36.0 24.0", "stripes 166.0 24.0",
 	}
 	if !slices.Equal(shapes, wantShapes) {
 		t.Errorf("shapes are %q\nwant %q", shapes, wantShapes)

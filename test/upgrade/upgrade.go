@@ -64,6 +64,8 @@ type Options struct {
 	Runbook bool
 	// CoordinatorBinary to run. Default: what framework.BuildCoordinator builds.
 	CoordinatorBinary string
+	// CoordinatorArgs are further flags of the coordinators.
+	CoordinatorArgs []string
 	// OnStep, if set, is called when a step begins and again, with Done set, when everything has settled.
 	OnStep func(Step)
 }
@@ -213,7 +215,7 @@ func (s *Script) startCoordinators(ctx context.Context) error {
 	for _, node := range s.Cluster.Nodes {
 		c, err := node.StartCoordinator(ctx, framework.CoordinatorOptions{
 			Name: node.Name + "/coordinator", Binary: s.opts.CoordinatorBinary,
-			Args: []string{"--in-tree=replace"}, Restart: true,
+			Args: append([]string{"--in-tree=replace"}, s.opts.CoordinatorArgs...), Restart: true,
 		})
 		if err != nil {
 			return err

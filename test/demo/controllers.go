@@ -1,0 +1,237 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/upgrade"
+)
+
+// controllerVersion is above those of Kubernetes, so that these keep the timeline's first two colours, as in the picture.
+const controllerVersion = "2.0.0"
+
+// controller is an unmodified client-go program with a replica on each node, in the default namespace.
+type controller struct {
+	// name is that of its Lease, and begins those of its Pods.
+	name     string
+	election upgrade.Election
+	// replicas are the latest processes, by node.
+	replicas map[string]*framework.Candidate
+}
+
+func (c *controller) lease() string { return metav1.NamespaceDefault + "/" + c.name }
+
+// start starts the replica of a node, under an identity like controller-runtime's.
+func (c *controller) start(ctx context.Context, node *framework.Node) (err error) {
+	c.replicas[node.Name], err = node.StartCandidate(ctx, framework.CandidateOptions{
+		Namespace: metav1.NamespaceDefault, Lease: c.name, Name: c.name + "-" + node.Name + "_" + uuid.NewString(),
+		Plain: true, ReleaseOnCancel: true,
+	})
+	return err
+}
+
+// podName is that of the Pod in which a controller's leader runs.
+func podName(term framework.Term) string {
+	name, _, _ := strings.Cut(term.Identity, "_")
+	return name
+}
+
+// controllers plays the second and third act with two copies of one controller.
+type controllers struct {
+	*stage
+	adopted, plain *controller
+}
+
+func newControllers(s *stage) *controllers {
+	return &controllers{
+		stage:   s,
+		adopted: &controller{"orders", upgrade.Coordinated, map[string]*framework.Candidate{}},
+		plain:   &controller{"billing", upgrade.Plain, map[string]*framework.Candidate{}},
+	}
+}
+
+// crash is the second act: both leaders are killed.
+func (c *controllers) crash(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, framework.StartTimeout)
+	defer cancel()
+	c.act("Act 2: a leader crashes",
+		"orders and billing are the same unmodified client-go controller, with three",
+		"replicas and the default lease of 15 s. The coordinator adopts only orders.")
+	if err := c.deploy(ctx); err != nil {
+		return err
+	}
+	if err := c.plugin(ctx, "adopt", c.adopted.name, "--selector=app="+c.adopted.name, "--yes"); err != nil {
+		return err
+	}
+	// Proof of death needs a renewal that the coordinator has seen while it knew the leader's Pod.
+	if err := c.awaitRenewals(ctx, 2); err != nil {
+		return err
+	}
+	without, with := c.leader(c.plain), c.leader(c.adopted)
+	c.sayIn(bold, 0, "kill -KILL the leaders, %s and %s", podName(without), podName(with))
+	if err := errors.Join(c.plain.replicas[without.Process.Node].Kill(ctx), c.adopted.replicas[with.Process.Node].Kill(ctx)); err != nil {
+		return err
+	}
+	fast, err := c.awaitChange(ctx, c.adopted, with)
+	if err != nil {
+		return err
+	}
+	slow, err := c.awaitChange(ctx, c.plain, without)
+	c.add(figure{what: "Crash of an unmodified controller"}, figure{"  without a leader", seconds(slow.Leaderless), seconds(fast.Leaderless)})
+	return err
+}
+
+// move is the third act: an operator wants another leader.
+func (c *controllers) move(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, framework.StartTimeout)
+	defer cancel()
+	c.act("Act 3: see who leads, and move the leader",
+		"With plain election, you can only stop the leader, and the standby that polls",
+		"first takes over. With the coordinator, you name the next leader.")
+	if err := c.startMissing(ctx); err != nil {
+		return err
+	}
+	if err := c.plugin(ctx, "list"); err != nil {
+		return err
+	}
+	without, with := c.leader(c.plain), c.leader(c.adopted)
+	c.sayIn(bold, 0, "kill -TERM %s, which releases its lease", podName(without))
+	if err := c.plain.replicas[without.Process.Node].Stop(ctx); err != nil {
+		return err
+	}
+	stopped, err := c.awaitChange(ctx, c.plain, without)
+	if err != nil {
+		return err
+	}
+	c.lines("")
+	next := c.neverLed(c.adopted)
+	if err := c.plugin(ctx, "handoff", c.adopted.name, "--to="+next, "--yes"); err != nil {
+		return err
+	}
+	moved, err := c.awaitChange(ctx, c.adopted, with)
+	if err != nil {
+		return err
+	}
+	if podName(moved.To) != next {
+		c.wrong(fmt.Errorf("%s leads instead of %s", podName(moved.To), next))
+	}
+	for _, o := range c.recorder.Timeline().Overlaps(c.adopted.lease()) {
+		c.wrong(fmt.Errorf("%s and %s led at once for %s", podName(o.A), podName(o.B), o.Duration()))
+	}
+	c.add(
+		figure{what: "Moving that controller's leader"},
+		figure{"  the next leader", "by chance", "your choice"},
+		figure{"  without a leader", seconds(stopped.Leaderless), seconds(moved.Leaderless)},
+	)
+	return nil
+}
+
+// deploy starts both controllers, and returns when they have leaders, and their Pods are reported as running.
+func (c *controllers) deploy(ctx context.Context) error {
+	// No controller creates it here, and Pods need it.
+	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceDefault, Name: "default"}}
+	if err := c.cluster.Client().Create(ctx, account); err != nil {
+		return err
+	}
+	if err := c.startMissing(ctx); err != nil {
+		return err
+	}
+	return c.recorder.WaitFor(ctx, "both controllers have a leader", func(t framework.Timeline) bool {
+		return len(t.Leaders(c.adopted.lease())) > 0 && len(t.Leaders(c.plain.lease())) > 0
+	})
+}
+
+// startMissing starts the replicas that do not run, and waits for the kubelets to report that.
+func (c *controllers) startMissing(ctx context.Context) error {
+	for _, node := range c.cluster.Nodes {
+		for _, controller := range []*controller{c.plain, c.adopted} {
+			if r := controller.replicas[node.Name]; r != nil && r.Running() {
+				continue
+			}
+			if err := controller.start(ctx, node); err != nil {
+				return err
+			}
+		}
+	}
+	pods := c.cluster.Clientset().CoreV1().Pods(metav1.NamespaceDefault)
+	return framework.WaitFor(ctx, "all Pods to be reported as running", func(ctx context.Context) (bool, error) {
+		list, err := pods.List(ctx, metav1.ListOptions{})
+		if err != nil {
+			return false, err
+		}
+		running := 0
+		for _, pod := range list.Items {
+			if statuses := pod.Status.ContainerStatuses; len(statuses) > 0 && statuses[0].State.Running != nil {
+				running++
+			}
+		}
+		return running == len(c.plain.replicas)+len(c.adopted.replicas), nil
+	})
+}
+
+func (c *controllers) awaitRenewals(ctx context.Context, n int) error {
+	from := time.Now()
+	return c.recorder.WaitFor(ctx, "the adopted leader has renewed", func(t framework.Timeline) bool {
+		renewals := t.Of(c.adopted.lease(), framework.LeaseRenewed)
+		return len(renewals) >= n && renewals[len(renewals)-n].Time.After(from)
+	})
+}
+
+// leader returns the latest term of a controller that has had one.
+func (c *controllers) leader(of *controller) framework.Term {
+	terms := c.recorder.Timeline().Leaders(of.lease())
+	return terms[len(terms)-1]
+}
+
+// neverLed returns the name of a Pod that has not led yet.
+func (c *controllers) neverLed(of *controller) (pod string) {
+	led := map[string]bool{}
+	for _, term := range c.recorder.Timeline().Leaders(of.lease()) {
+		led[term.Process.Node] = true
+	}
+	for _, node := range c.cluster.Nodes {
+		if !led[node.Name] {
+			pod = of.name + "-" + node.Name
+		}
+	}
+	return pod
+}
+
+// awaitChange waits for the leader that follows a term, and tells of it.
+func (c *controllers) awaitChange(ctx context.Context, of *controller, from framework.Term) (h framework.Handoff, err error) {
+	err = c.recorder.WaitFor(ctx, of.name+" has another leader", func(t framework.Timeline) bool {
+		for _, h = range t.Handoffs(of.lease()) {
+			if h.From.Identity == from.Identity {
+				return true
+			}
+		}
+		return false
+	})
+	if err == nil {
+		n := change(of.election, h, podName)
+		c.sayAt(n.at, n.style, 2, "%s", n.text)
+	}
+	return h, err
+}

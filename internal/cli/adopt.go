@@ -87,7 +87,7 @@ leaders in place, except in the control plane, where a leader yields to an older
 	fs.BoolVarP(&a.allNamespaces, "all-namespaces", "A", false, "With --all, do so in all namespaces.")
 	fs.StringVarP(&a.pods.Selector, "selector", "l", "", "Label selector of the competing Pods. Default: the selector of the current leader's Deployment or other workload.")
 	fs.StringVar(&a.pods.Namespace, "pods-namespace", "", "Namespace of the competing Pods. Default: the current leader's namespace.")
-	fs.StringVarP(&a.pods.Container, "container", "c", "", "Container that holds the lease and does the leader's work. If you name no container, the leader counts as dead only when all containers of its Pod have exited.")
+	fs.StringVarP(&a.pods.Container, "container", "c", "", "Container that holds the lease and does the leader's work. Default: the one that evidently does. Without one, the leader counts as dead only when all containers of its Pod have exited.")
 	fs.StringVar(&a.strategy, "strategy", "", "Strategy that ranks the Pods. Default: OldestEmulationVersion. With --all, it is OldestMinorVersion for the control plane, and else Rollout.")
 	fs.StringVarP(&a.output, "output", "o", "", "With --dry-run, print the LeasePolicies as yaml or json. Everything else goes to standard error.")
 	a.addFlags(command)
@@ -188,7 +188,7 @@ func (a *adopter) planOne(ctx context.Context, args []string) ([]*adoption, erro
 	if err := a.prepare(ctx, on); err != nil {
 		return nil, err
 	}
-	w, err := a.finder.find(ctx, x.Lease, x.Identity, a.pods)
+	w, err := a.workloadOf(ctx, x)
 	if err != nil {
 		return nil, err
 	}
@@ -206,6 +206,26 @@ func (a *adopter) planOne(ctx context.Context, args []string) ([]*adoption, erro
 		return nil, err
 	}
 	return []*adoption{planned}, a.preview(planned)
+}
+
+// workloadOf completes what the flags say of the Pods. A lease that is adopted again keeps what they do not change.
+func (a *adopter) workloadOf(ctx context.Context, x *election.Explanation) (workload, error) {
+	given, stored := a.pods, x.Resolved.Pods.Value
+	if stored.Selector == "" {
+		w, err := a.finder.find(ctx, x.Lease, x.Identity, given)
+		a.finder.chooseContainer(ctx, x.Lease, &w)
+		return w, err
+	}
+	given.Selector, given.Namespace = cmp.Or(given.Selector, stored.Selector), cmp.Or(given.Namespace, stored.Namespace)
+	if !a.command.Flags().Changed("container") {
+		given.Container = stored.Container
+	}
+	w, err := a.finder.find(ctx, x.Lease, x.Identity, given)
+	if a.pods.Selector == "" {
+		// Only the user's own choice of Pods confirms a doubtful adoption.
+		w.pods.Container = given.Container
+	}
+	return w, err
 }
 
 // plan returns the policy that adopts a lease. It keeps the other settings of the policy that counts for it now.
@@ -312,9 +332,7 @@ func (a *adopter) preview(p *adoption) error {
 		rows = append(rows, []string{fmt.Sprint(i + 1), c.Name, c.Node, c.Binary.Text, c.Emulation.Text, status})
 	}
 	err := printTable(a.streams.Out, rows)
-	if caveat := p.failoverCaveat(); caveat != "" {
-		a.say("%s.", caveat)
-	}
+	a.sayFailover("", p)
 	for _, doubt := range p.workload.doubts {
 		a.say("%s.", doubt)
 	}
@@ -348,21 +366,4 @@ func (p *adoption) interruptions() string {
 		causes = append(causes, "a Pod that the strategy ranks higher")
 	}
 	return strings.Join(causes, "; ")
-}
-
-// provesDeath reports whether the exit of the holder's containers will end its term. A term that has just begun is no obstacle.
-func (p *adoption) provesDeath() bool {
-	return slices.Contains([]protocol.NoProof{"", protocol.NotRenewed, protocol.ContainerNotOfTerm}, p.after.Failover.NoProof)
-}
-
-// failoverCaveat says when a crash of the leader will still take a whole lease duration; "" if it never will.
-func (p *adoption) failoverCaveat() string {
-	switch failover := p.after.Failover; {
-	case !p.provesDeath():
-		return "A crash will take as long as today, since there is " + failover.Sentence()
-	case len(failover.Containers) > 1:
-		return fmt.Sprintf("Failover is fast only if all containers of the Pod exit (%s); to cover a crash of the one that leads, adopt the lease with --container",
-			strings.Join(failover.Containers, ", "))
-	}
-	return ""
 }

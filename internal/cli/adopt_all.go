@@ -31,7 +31,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -43,12 +42,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-const (
-	// renewalsTimeout is how long to wait for renewals, from which the electors' retry periods are known. It covers 2 s and 5 s.
-	renewalsTimeout = 5500 * time.Millisecond
-	// exitReport is about how long a kubelet takes to report that a container has exited.
-	exitReport = time.Second
-)
+// renewalsTimeout is how long to wait for renewals, from which the electors' retry periods are known. It covers 2 s and 5 s.
+const renewalsTimeout = 5500 * time.Millisecond
 
 // planAll shows every plain election, and how it would be adopted or why it cannot be.
 func (a *adopter) planAll(ctx context.Context) (planned []*adoption, err error) {
@@ -108,6 +103,7 @@ func (a *adopter) planPlain(ctx context.Context, x *election.Explanation) (*adop
 		return nil, refused("it has no leader now, so its Pods are not known")
 	}
 	w, err := a.finder.find(ctx, x.Lease, x.Identity, protocol.PodSelection{})
+	a.finder.chooseContainer(ctx, x.Lease, &w)
 	switch {
 	case err != nil:
 		return nil, err
@@ -170,10 +166,9 @@ func (a *adopter) printPlanned(planned []*adoption, retryPeriods map[types.Names
 	err := printTable(a.streams.Out, rows)
 	a.say("The last two columns estimate how long a lease has no leader after a crash.")
 	a.sayInterruptions(planned)
+	a.sayLimits(planned, retryPeriods)
 	for _, p := range planned {
-		if caveat := p.failoverCaveat(); caveat != "" {
-			a.say("%s: %s.", p.before.Key, caveat)
-		}
+		a.sayFailover(p.before.Key.String()+": ", p)
 		if skew := p.after.Skew(); skew != "" {
 			a.say("%s: the leader will be replaced to keep the version rule, since %s.", p.before.Key, skew)
 		}
@@ -194,20 +189,6 @@ func (a *adopter) sayInterruptions(planned []*adoption) {
 			a.say("For %s: %s.", strings.Join(leases[causes], ", "), causes)
 		}
 	}
-}
-
-// crashCosts estimates for how long nobody leads after the leader's crash. retryPeriod is 0 if it is not known.
-func (p *adoption) crashCosts(retryPeriod time.Duration) (today, adopted string) {
-	seconds := func(d time.Duration) string { return fmt.Sprintf("%.0fs", d.Seconds()) }
-	duration := time.Duration(ptr.Deref(p.before.Lease.Spec.LeaseDurationSeconds, 0)) * time.Second
-	today, adopted = "over "+seconds(duration), "one retry period"
-	if retryPeriod > 0 {
-		today, adopted = seconds(duration+retryPeriod), seconds(exitReport+retryPeriod)
-	}
-	if p.failoverCaveat() != "" {
-		adopted = today
-	}
-	return today, adopted
 }
 
 // printPolicies prints manifests for Git: YAML documents, or a List in JSON.

@@ -45,6 +45,9 @@ type workload struct {
 	pods protocol.PodSelection
 	// rollsOut is set for a Deployment or the like, and controlPlane for a component that the version rule is about.
 	rollsOut, controlPlane bool
+	// holder is the Pod that leads; nil if it is not known. containerEvidence says why the container was chosen; "" if it was not.
+	holder            *corev1.Pod
+	containerEvidence string
 	// doubts are the reasons for which the lease would not have been adopted without the user's selector.
 	doubts []string
 }
@@ -57,6 +60,8 @@ type podFinder struct {
 	api  dynamic.Interface
 	// listed has the result of each list, by namespace; "" stands for all.
 	listed map[string]error
+	// leases are those of all namespaces, once they have been listed.
+	leases []*coordinationv1.Lease
 }
 
 func newPodFinder(on *objects) (f *podFinder, err error) {
@@ -121,7 +126,7 @@ func (f *podFinder) find(ctx context.Context, lease *coordinationv1.Lease, ident
 func (w *workload) complete(lease *coordinationv1.Lease, identity string, holder *corev1.Pod) {
 	owner := cmp.Or(metav1.GetControllerOf(holder), &metav1.OwnerReference{})
 	w.pods.Namespace, w.rollsOut = holder.Namespace, owner.Kind == "ReplicaSet" || owner.Kind == "Deployment"
-	w.controlPlane = protocol.ControlPlaneComponent(holder) != ""
+	w.holder, w.controlPlane = holder, protocol.ControlPlaneComponent(holder) != ""
 	if why := protocol.NoElection(lease, holder); why != "" {
 		w.doubts = append(w.doubts, "The Lease does not look like an election: "+why)
 	}

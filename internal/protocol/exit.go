@@ -167,7 +167,7 @@ func HolderContainer(l Lease, pod *corev1.Pod) (*corev1.ContainerStatus, NoProof
 		return nil, ContainerAmbiguous
 	}
 	// One of several may hold the lease for another, so the Pod has to say that it does not.
-	if len(longRunning(&pod.Spec)) > 1 && pod.Annotations[v1alpha1.ContainerAnnotation] != name {
+	if len(LongRunning(&pod.Spec)) > 1 && pod.Annotations[v1alpha1.ContainerAnnotation] != name {
 		return nil, ContainerNotAnnotated
 	}
 	i := slices.IndexFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.Name == name })
@@ -204,15 +204,15 @@ func sharesProcesses(pod *corev1.Pod) bool {
 
 // mayRunHolder returns the long-running containers and those of kubectl debug.
 func mayRunHolder(spec *corev1.PodSpec) []corev1.Container {
-	containers := longRunning(spec)
+	containers := LongRunning(spec)
 	for _, c := range spec.EphemeralContainers {
 		containers = append(containers, corev1.Container(c.EphemeralContainerCommon))
 	}
 	return containers
 }
 
-// longRunning returns the regular containers and the sidecars.
-func longRunning(spec *corev1.PodSpec) []corev1.Container {
+// LongRunning returns the regular containers and the sidecars.
+func LongRunning(spec *corev1.PodSpec) []corev1.Container {
 	containers := slices.Clone(spec.Containers)
 	for _, c := range spec.InitContainers {
 		if c.RestartPolicy != nil {

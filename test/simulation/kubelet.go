@@ -346,6 +346,9 @@ var podEvents = map[string]podChange{
 	"node-not-ready":      nodeNotReady,
 	"runtime-unreachable": runtimeUnreachable,
 	"runtime-reachable":   runtimeReachable,
+	"rebooted": func(_ *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
+		s.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{Reason: "Unknown", ExitCode: 255, ContainerID: "sim://before-the-reboot"}
+	},
 	"status-unknown": func(_ *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
 		s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "ContainerStatusUnknown", ExitCode: 137}}
 	},

@@ -1,0 +1,88 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// knownProxies are the names of containers and images that only forward traffic, and hold no Lease.
+var knownProxies = []string{"kube-rbac-proxy", "istio-proxy", "linkerd-proxy", "kuma-sidecar", "consul-dataplane", "envoy", "oauth-proxy", "cloud-sql-proxy"}
+
+var (
+	// leaseFlag matches the flags by which controllers are told the name of their Lease.
+	leaseFlag   = regexp.MustCompile(`leader-elect(?:ion)?-(?:id|name|(?:resource|lease|lock)-name)[= ](\S+)`)
+	electionOff = regexp.MustCompile(`(?:^| )--?(?:enable-)?leader-elect(?:ion)?=false(?: |$)`)
+)
+
+// TurnsElectionOff reports whether a flag of the container turns its leader election off.
+func TurnsElectionOff(c corev1.Container) bool { return electionOff.MatchString(CommandLine(c)) }
+
+// EvidentContainer returns the one container of the Pod that evidently holds the lease, and the evidence for people; "" if there is none.
+// onlyLease says that the Pod and its replicas are known to compete for no other Lease. Without that, a flag for leader election may be
+// about another one, while the holder of this one needs no flag.
+func EvidentContainer(pod *corev1.Pod, lease string, onlyLease bool) (name, evidence string) {
+	containers := LongRunning(&pod.Spec)
+	for _, rule := range []struct {
+		evidence string
+		singles  func(corev1.Container) bool
+	}{
+		{"its flags name the Lease", func(c corev1.Container) bool { return namedLease(c) == lease }},
+		{"all others are proxies", func(c corev1.Container) bool { return !isProxy(c) }},
+		{"only it has a flag for leader election", func(c corev1.Container) bool { return onlyLease && Elects(c) && !TurnsElectionOff(c) }},
+	} {
+		found := slices.DeleteFunc(slices.Clone(containers), func(c corev1.Container) bool { return !rule.singles(c) })
+		if len(found) == 1 && !contradicts(pod, found[0], lease) {
+			return found[0].Name, rule.evidence
+		}
+	}
+	return "", ""
+}
+
+// namedLease returns the Lease that the container's flags name; "" if they name none.
+func namedLease(c corev1.Container) string {
+	if flag := leaseFlag.FindStringSubmatch(CommandLine(c)); flag != nil {
+		return flag[1]
+	}
+	return ""
+}
+
+func isProxy(c corev1.Container) bool {
+	image, _, _ := strings.Cut(c.Image, "@")
+	image, _, _ = strings.Cut(path.Base(image), ":")
+	return slices.Contains(knownProxies, c.Name) || slices.Contains(knownProxies, image)
+}
+
+// contradicts reports whether the container competes for another Lease, or may hold this one for a container that does the work.
+func contradicts(pod *corev1.Pod, c corev1.Container, lease string) bool {
+	named, main := namedLease(c), pod.Annotations["kubectl.kubernetes.io/default-container"]
+	electsForAnother := strings.Contains(c.Name, "elect") || main != "" && main != c.Name && named != lease
+	return named != "" && named != lease || electsForAnother
+}
+
+// constantSuffix matches words, which a random part hardly is.
+var constantSuffix = regexp.MustCompile(`^(?:[-_.][a-z]*[aeiou][a-z]*)*$`)
+
+// Resumes reports whether a restarted container probably has the same identity, and so resumes the term at once. It is for estimates,
+// never for safety.
+func Resumes(identity string, pod *corev1.Pod) bool {
+	suffix := identity[Fit(identity, HostsOf(pod)...):]
+	return constantSuffix.MatchString(suffix) || pod.UID != "" && strings.TrimLeft(suffix, "-_") == string(pod.UID)
+}

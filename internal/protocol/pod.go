@@ -69,14 +69,6 @@ func CommandLine(c corev1.Container) string {
 // Elects reports whether the container has a flag for leader election.
 func Elects(c corev1.Container) bool { return strings.Contains(CommandLine(c), "leader-elect") }
 
-// LongRunningNames returns the names of the Pod's containers and sidecars.
-func LongRunningNames(pod *corev1.Pod) (names []string) {
-	for _, c := range longRunning(&pod.Spec) {
-		names = append(names, c.Name)
-	}
-	return names
-}
-
 // Finished reports whether the Pod's phase is final. That alone proves nothing about its processes.
 func Finished(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed

@@ -90,11 +90,7 @@ func FromPods(pods []*corev1.Pod, lease, container string) []*Candidate {
 		}
 		c.Binary, c.Emulation = versionsOf(label, containers[i])
 		c.Pod.OneOff, c.Pod.DisruptionMark = runsOnce(pod) || amongReplicas && !isManaged(pod), disruptionMark(pod)
-		if container != "" {
-			if names := protocol.LongRunningNames(pod); !slices.Contains(names, container) {
-				c.Pod.OtherContainers = names
-			}
-		}
+		c.Pod.OtherContainers = otherContainers(pod, container)
 		c.Pod.Revision, candidates[i] = revisions[i], c
 	}
 	return candidates
@@ -126,6 +122,20 @@ func fromPod(pod *corev1.Pod, lease string, container corev1.Container) *Candida
 	}
 	c.Pod = p
 	return c
+}
+
+// otherContainers returns Pod.OtherContainers.
+func otherContainers(pod *corev1.Pod, named string) (names []string) {
+	if named == "" {
+		return nil
+	}
+	for _, c := range protocol.LongRunning(&pod.Spec) {
+		if c.Name == named {
+			return nil
+		}
+		names = append(names, c.Name)
+	}
+	return names
 }
 
 // runsOnce reports whether the Pod is meant to finish. Those of Jobs always are.

@@ -228,9 +228,9 @@ func TestPolicyStaysReady(t *testing.T) {
 		}
 		a.Fatalf("no status shows %s", what)
 	}
-	acquires := func(pod *corev1.Pod, seconds int) {
+	acquires := func(pod *corev1.Pod) {
 		now := time.Now().UTC().Format(metav1.RFC3339Micro)
-		a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": %q, "acquireTime": %[2]q, "renewTime": %[2]q, "leaseDurationSeconds": %d}}`, pod.Name+aUUID, now, seconds))
+		a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": %q, "acquireTime": %[2]q, "renewTime": %[2]q, "leaseDurationSeconds": 600}}`, pod.Name+aUUID, now))
 		a.renew(l)
 		until("the new leader", func(s v1alpha1.LeaseStatus) bool { return s.Pod == pod.Name })
 	}
@@ -251,21 +251,20 @@ func TestPolicyStaysReady(t *testing.T) {
 			next = start("recreated")
 			until("a standby", func(s v1alpha1.LeaseStatus) bool { return s.Standbys == 1 })
 		}
-		acquires(next, 600)
+		acquires(next)
 		leader = next
+	}
+	for _, event := range a.events("NotCoordinated", "l") {
+		a.Errorf("an event says: %s", event.Note)
 	}
 
 	// No election notices that the claim on a paused lease expires, and all statuses are computed only once a minute.
-	releases()
-	a.annotateLease(map[string]any{v1alpha1.PausedAnnotation: v1alpha1.PausedTrue})
-	acquires(leader, 10)
-	acquired := time.Now()
-	if until("the expiry", func(s v1alpha1.LeaseStatus) bool { return s.Leader == "" }); time.Since(acquired) > 35*time.Second {
-		a.Errorf("the status showed the leader for %s", time.Since(acquired))
-	}
-	for _, event := range a.events("NotCoordinated", "l") {
-		if event.Type == corev1.EventTypeWarning && !strings.Contains(event.Note, "paused") {
-			a.Errorf("a warning: %s", event.Note)
-		}
+	paused, created := l.DeepCopy(), time.Now()
+	paused.ObjectMeta = metav1.ObjectMeta{Namespace: a.ns, Name: "paused", Annotations: map[string]string{v1alpha1.PausedAnnotation: v1alpha1.PausedTrue}}
+	paused.Spec.LeaseDurationSeconds = new(int32(5))
+	a.createAll(a.policy("paused", "leases: [paused], pods: {selector: {matchLabels: {component: l}}}"), paused)
+	a.eventually("the expiry", func() bool { return a.waitReadiness("paused", true, v1alpha1.PolicyOnlyObserved, "paused").Leaders == "" })
+	if took := time.Since(created); took > 40*time.Second {
+		a.Errorf("the status showed the leader for %s", took)
 	}
 }

@@ -245,10 +245,14 @@ func policyStatus(a *arena) {
 	a.waitPolicy("invalid", v1alpha1.PolicyInvalid, "spec.pods.selector")
 	a.waitReadiness("web", true, v1alpha1.PolicyLeaseNotFound, `matches ["l"]`)
 	l := a.heldLease("l", "stranger")
+	a.renew(l)
 	a.waitPolicy("web", v1alpha1.PolicyNoMatchingPods, "app=web")
 	a.deployed("web")
 	a.waitPolicy("web", v1alpha1.PolicyHolderNotMatched, `"stranger"`)
-	a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": "web-r1-a%s", "acquireTime": %q}}`, aUUID, time.Now().UTC().Format(metav1.RFC3339Micro)))
+	// Without a release, the stranger's claim would rule out fast failover until it expires.
+	a.patch(l, `{"spec": {"holderIdentity": "", "leaseDurationSeconds": 1}}`)
+	a.waitPolicy("web", v1alpha1.PolicyCoordinated, "")
+	a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": "web-r1-a%s", "leaseDurationSeconds": 600, "acquireTime": %[2]q, "renewTime": %[2]q}}`, aUUID, time.Now().UTC().Format(metav1.RFC3339Micro)))
 	var got v1alpha1.LeasePolicyStatus
 	a.eventually("fast failover", func() bool {
 		a.renew(l)

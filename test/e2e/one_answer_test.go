@@ -138,6 +138,10 @@ func (a *arena) createTroubled(l troubled) {
 	}
 	l.spec.Leases, l.spec.Pods = []string{l.name}, &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: map[string]string{"app": l.name}}}
 	a.createAll(lease)
+	if l.holder != "" {
+		// Only a renewal shows a coordinator that has just started that the holder is alive.
+		a.renew(lease)
+	}
 	a.must(a.ownKinds().Create(a.ctx, &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: l.name}, Spec: l.spec}))
 }
 

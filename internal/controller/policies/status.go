@@ -47,9 +47,6 @@ const (
 	resyncPeriod = time.Minute
 	// pendingPatience is how long a status stays as it is while Pods are being listed, so that a restart rewrites none.
 	pendingPatience = 10 * time.Second
-	// restartPatience is how long a new coordinator keeps a status of the present spec while it cannot tell whether a holder is
-	// alive: longer than a usual claim.
-	restartPatience = 30 * time.Second
 	// writeTimeout bounds a write, and is the time until a failed one is repeated.
 	writeTimeout = 5 * time.Second
 	writers      = 4
@@ -146,9 +143,9 @@ func (w *statusWriter) compute(now time.Time) (writes []*statusWrite) {
 	pendingSince := map[types.NamespacedName]time.Time{}
 	for _, s := range w.due(now) {
 		key := s.policy.Key
-		next, expiry := w.statusOf(s, now)
-		if !expiry.IsZero() {
-			w.expiries[key] = expiry
+		next, claims := w.statusOf(s, now)
+		if !claims.expiry.IsZero() {
+			w.expiries[key] = claims.expiry
 		}
 		if equality.Semantic.DeepEqual(next, s.status) {
 			delete(w.failures, key)
@@ -159,8 +156,8 @@ func (w *statusWriter) compute(now time.Time) (writes []*statusWrite) {
 			if !known {
 				since = now
 			}
-			restarted := s.status.ObservedGeneration == s.policy.Generation && now.Sub(w.activeSince) < restartPatience
-			if pendingSince[key] = since; restarted || now.Sub(since) < pendingPatience {
+			// A holder that was there before this coordinator renews or expires within its claim, however long that is.
+			if pendingSince[key] = since; claims.unconfirmed || now.Sub(since) < pendingPatience {
 				continue
 			}
 		}
@@ -170,9 +167,27 @@ func (w *statusWriter) compute(now time.Time) (writes []*statusWrite) {
 	return writes
 }
 
-// statusOf locks the ledger for one lease at a time, since elections wait meanwhile. expiry is the first end of a claim that no
-// election waits for, as on a paused lease; zero if there is none.
-func (c *Controller) statusOf(s *stored, now time.Time) (next v1alpha1.LeasePolicyStatus, expiry time.Time) {
+// openClaims is what is still to be learned about the leaders of a policy's leases.
+type openClaims struct {
+	// expiry is the first end of a claim that no election waits for, as on a paused lease; zero if there is none.
+	expiry time.Time
+	// unconfirmed is set if a leader has not renewed since this coordinator started.
+	unconfirmed bool
+}
+
+func (o *openClaims) add(x *election.Explanation) {
+	if x.Leader() == "" {
+		return
+	}
+	o.unconfirmed = o.unconfirmed || x.Unconfirmed
+	unattended := x.Decision.RevisitAt.IsZero() || x.Decision.RevisitAt.After(x.NotBefore)
+	if unattended && (o.expiry.IsZero() || x.NotBefore.Before(o.expiry)) {
+		o.expiry = x.NotBefore
+	}
+}
+
+// statusOf locks the ledger for one lease at a time, since elections wait meanwhile.
+func (c *Controller) statusOf(s *stored, now time.Time) (next v1alpha1.LeasePolicyStatus, claims openClaims) {
 	settings := c.Settings()
 	var keys []types.NamespacedName
 	c.Update(func(l *ledger.Ledger, _ time.Time) { keys = l.LeasesOf(s.policy) })
@@ -180,17 +195,14 @@ func (c *Controller) statusOf(s *stored, now time.Time) (next v1alpha1.LeasePoli
 		for _, key := range keys {
 			var x *election.Explanation
 			c.Update(func(l *ledger.Ledger, now time.Time) { x = l.Explain(key, settings, now) })
-			unattended := x.Leader() != "" && (x.Decision.RevisitAt.IsZero() || x.Decision.RevisitAt.After(x.NotBefore))
-			if unattended && (expiry.IsZero() || x.NotBefore.Before(expiry)) {
-				expiry = x.NotBefore
-			}
+			claims.add(x)
 			if !yield(x) {
 				return
 			}
 		}
 	}
 	next = status.Of(s.policy, status.Input{Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: s.status, Now: now})
-	return next, expiry
+	return next, claims
 }
 
 func (w *statusWriter) writeAll(ctx context.Context, writes []*statusWrite) {

@@ -106,7 +106,60 @@ type LeaseTerm struct {
 	// unobserved is set if there may have been terms between this one and the one that is listed before it.
 	// +optional
 	Unobserved bool `json:"unobserved,omitempty"`
+	// endReason is why the term ended, in one word, as far as a coordinator has seen.
+	// +optional
+	EndReason string `json:"endReason,omitempty"`
+	// endMessage says it for people. It also says why the failover had to wait for the Lease to expire, if it did.
+	// +optional
+	EndMessage string `json:"endMessage,omitempty"`
+	// gaps are the longest times in which the holder did not renew, oldest first. The last one may have ended the term.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=4
+	Gaps []RenewalGap `json:"gaps,omitempty"`
 }
+
+// MaxRenewalGaps is how many gaps a LeaseTerm lists.
+const MaxRenewalGaps = 4
+
+// RenewalGap is a time in which a leader missed renewals.
+type RenewalGap struct {
+	// since is the last renewal before it.
+	// +required
+	Since metav1.MicroTime `json:"since"`
+	// duration is how long it took until the holder renewed, or could have.
+	// +required
+	Duration metav1.Duration `json:"duration"`
+	// reason has the values of endReason.
+	// +required
+	Reason string `json:"reason"`
+}
+
+// Values of LeaseTerm.EndReason and RenewalGap.Reason.
+const (
+	// EndAPIServerUnavailable says that no client could renew a Lease.
+	EndAPIServerUnavailable = "APIServerUnavailable"
+	// EndStoppedRenewing says that only this leader stopped renewing, while the API server answered.
+	EndStoppedRenewing = "StoppedRenewing"
+	// EndOOMKilled says that the leader's container ran out of memory.
+	EndOOMKilled = "OOMKilled"
+	// EndExited says that the leader's container exited while it was renewing.
+	EndExited = "Exited"
+	// EndEvicted says that the leader's Pod was evicted or preempted.
+	EndEvicted = "Evicted"
+	// EndRolledOut says that a rollout replaced the leader's Pod.
+	EndRolledOut = "RolledOut"
+	// EndPodDeleted says that the leader's Pod was deleted for another reason.
+	EndPodDeleted = "PodDeleted"
+	// EndNodeLost says that the leader's node stopped reporting, or restarted.
+	EndNodeLost = "NodeLost"
+	// EndByCoordinator says that the coordinator told the leader to yield, or revoked its lease.
+	EndByCoordinator = "EndedByCoordinator"
+	// EndReleased says that the leader released the lease, and that nothing shows why.
+	EndReleased = "Released"
+	// EndUnknown says that no coordinator saw enough to tell.
+	EndUnknown = "Unknown"
+)
 
 // LeaseHistoryList is a list of LeaseHistories.
 //

@@ -106,7 +106,11 @@ linters:
         election:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/*.go"]
-          allow: [*api, github.com/lease-coordinator/coordinator/internal/election/policy$, *protocol, *strategy]
+          allow: [*api, github.com/lease-coordinator/coordinator/internal/election/loss$, github.com/lease-coordinator/coordinator/internal/election/policy$, *protocol, *strategy]
+        election-loss:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/election/loss/**"]
+          allow: [*api, *protocol]
         election-policy:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/policy/*.go"]

@@ -38,9 +38,16 @@ func (o *operation) await(ctx context.Context, on *objects, moves []*plan.Change
 	if err != nil {
 		return failed(fmt.Errorf("creating the client: %w", err))
 	}
-	begun := time.Now()
+	begun, timeout := time.Now(), o.timeout
+	for _, m := range moves {
+		namespace, name, _ := strings.Cut(m.Lease, "/")
+		timeout = max(timeout, o.timeoutFor(on.of(types.NamespacedName{Namespace: namespace, Name: name})))
+	}
+	for _, key := range c.must {
+		timeout = max(timeout, o.timeoutFor(on.of(key)))
+	}
 	unlimited := ctx
-	ctx, cancel := context.WithTimeout(ctx, o.timeout)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	for _, m := range moves {
 		fmt.Fprintf(o.streams.Out, "%s:\n", console.Clean(m.Lease))
@@ -69,25 +76,26 @@ func (o *operation) await(ctx context.Context, on *objects, moves []*plan.Change
 		case errors.As(err, &ended):
 			return ended
 		case errors.Is(ctx.Err(), context.DeadlineExceeded):
-			return console.Ended{Code: exitUnderWay, Err: fmt.Errorf("the hand-off of %s is still in progress after %s: %s", m.Lease, o.timeout, is)}
+			return console.Ended{Code: exitUnderWay, Err: fmt.Errorf("the hand-off of %s is still in progress after %s: %s", m.Lease, timeout, is)}
 		default:
 			return failed(fmt.Errorf("watching lease %s: %w", m.Lease, err))
 		}
 	}
-	return o.awaitPending(unlimited, begun.Add(o.timeout), c)
+	return o.awaitPending(unlimited, begun, timeout, c)
 }
 
 // pendingPoll is the time between two readings of the cluster while a change is pending.
 const pendingPoll = time.Second
 
 // awaitPending checks the outcome itself, since leaders may have changed in ways that were not predicted.
-func (o *operation) awaitPending(ctx context.Context, deadline time.Time, c change) error {
+func (o *operation) awaitPending(ctx context.Context, begun time.Time, timeout time.Duration, c change) error {
+	deadline := begun.Add(timeout)
 	for c.pending != nil {
 		switch pending, err := c.pending(ctx); {
 		case err != nil, pending == "":
 			return err
 		case !time.Now().Before(deadline):
-			return console.Ended{Code: exitUnderWay, Err: fmt.Errorf("still in progress after %s: %s", o.timeout, pending)}
+			return console.Ended{Code: exitUnderWay, Err: fmt.Errorf("still in progress after %s: %s", timeout, pending)}
 		}
 		select {
 		case <-ctx.Done():

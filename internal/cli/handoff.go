@@ -39,7 +39,7 @@ func (o *operation) request(on *objects, x *election.Explanation, to, by, reason
 		allow = v1alpha1.HandoffAllowSkewTrue
 	}
 	return snapshot.Edit{Lease: x.Key, Annotations: map[string]*string{
-		v1alpha1.HandoffToAnnotation: &to, v1alpha1.HandoffFromAnnotation: orNone(x.Leader()), v1alpha1.HandoffUntilAnnotation: orNone(protocol.Timestamp(on.after(max(o.timeout, requestLasts)))),
+		v1alpha1.HandoffToAnnotation: &to, v1alpha1.HandoffFromAnnotation: orNone(x.Leader()), v1alpha1.HandoffUntilAnnotation: orNone(protocol.Timestamp(on.after(max(o.timeoutFor(x), requestLasts)))),
 		v1alpha1.HandoffHoldUntilAnnotation: orNone(protocol.Timestamp(holdUntil)), v1alpha1.HandoffByAnnotation: orNone(by),
 		v1alpha1.HandoffReasonAnnotation: orNone(reason), v1alpha1.HandoffAllowSkewAnnotation: orNone(allow),
 	}}

@@ -35,6 +35,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/inspect/timeline"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // NewHistory returns the command history.
@@ -48,6 +49,7 @@ func NewHistory(streams Streams, cluster Cluster) *cobra.Command {
 		Long: `List the current and past leaders of a lease, newest first. Each row shows when that leader took over, why, and how long
 it led. The row also shows how long the lease had no leader before that. If the lease has no leader now, the first row
 says so. A '~' marks an estimate. A '?' marks a value that is unknown because no coordinator saw the change.
+A second table says why leaders lost the lease, and when they missed renewals.
 
 Without LEASE, all leases of the namespace are shown. -o html writes a timeline as one self-contained file.`,
 		Example: `  coordinator history -n kube-system kube-scheduler --since 24h
@@ -230,5 +232,33 @@ func printTerms(streams Streams, terms []timeline.Term, now time.Time, out *outp
 		}
 		add(t.Lease, row...)
 	}
+	if err := out.table(streams.Out, rows); err != nil {
+		return err
+	}
+	return printLosses(streams, terms, shown, out, several)
+}
+
+// printLosses says why terms have ended or have had gaps. The reason for which the next term began already tells of a release and a hand-off.
+func printLosses(streams Streams, terms []timeline.Term, shown func(string) string, out *output, several bool) error {
+	rows := [][]string{{"LEASE", "LEADER", "AT", "CAUSE", "DETAIL"}}
+	for _, t := range terms {
+		if !slices.Contains([]string{"", v1alpha1.EndReleased, v1alpha1.EndByCoordinator}, t.EndReason) {
+			at := "?"
+			if !t.Ended.IsZero() {
+				at = protocol.Timestamp(t.Ended.Time)
+			}
+			rows = append(rows, []string{t.Lease, shown(t.Holder), at, t.EndReason, shown(t.EndMessage)})
+		}
+		for _, g := range slices.Backward(history.Survived(t.LeaseTerm)) {
+			rows = append(rows, []string{t.Lease, shown(t.Holder), protocol.Timestamp(g.Since.Time), g.Reason, history.GapSentence(g)})
+		}
+	}
+	if len(rows) == 1 {
+		return nil
+	}
+	for i := 0; !several && i < len(rows); i++ {
+		rows[i] = rows[i][1:]
+	}
+	fmt.Fprintln(streams.Out)
 	return out.table(streams.Out, rows)
 }

@@ -46,6 +46,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -90,9 +91,18 @@ func (o *operation) addFlags(command *cobra.Command) {
 	fs.Lookup("dry-run").NoOptDefVal = "client"
 	fs.BoolVarP(&o.yes, "yes", "y", false, "Do not ask for confirmation.")
 	fs.BoolVar(&o.wait, "wait", true, "Wait until the new leaders have taken over.")
-	fs.DurationVar(&o.timeout, "timeout", time.Minute, "How long to wait for the new leaders. A timeout does not cancel the change.")
+	fs.DurationVar(&o.timeout, "timeout", time.Minute, "How long to wait for the new leaders. By default, four lease durations if that is longer. A timeout does not cancel the change.")
 	fs.BoolVar(&o.allowSkew, "allow-skew", false, "Let a candidate lead even if another candidate runs an older version. The leader might then be newer than a kube-apiserver.")
 	o.reading.addFlags(command)
+}
+
+// timeoutFor returns how long to wait for a change of that lease's leader. By default, that leaves time for the coordinator to learn how often
+// a slow leader renews, and then for the hand-off.
+func (o *operation) timeoutFor(x *election.Explanation) time.Duration {
+	if o.command.Flags().Changed("timeout") {
+		return o.timeout
+	}
+	return max(o.timeout, 4*min(x.Claim.Duration, protocol.MistypedClaim))
 }
 
 // requester returns the user that the API server knows the caller as; "" if the objects are from files.
@@ -184,6 +194,9 @@ func (o *operation) say(format string, args ...any) {
 	}
 }
 
+// slowHandOff is more than a hand-off takes with the default timings.
+const slowHandOff = 30 * time.Second
+
 // predict plays the change and returns the first change of leader of each lease that it leads to.
 func (o *operation) predict(on *objects, c change) ([]*plan.Change, error) {
 	changed := on.seen(on.With(c.edits...).AsRegistered(on.now))
@@ -230,7 +243,11 @@ func (o *operation) predict(on *objects, c change) ([]*plan.Change, error) {
 		}
 		shown, to := explain.Hosts(console.Width, m.From, m.To), cmp.Or(m.To, "nobody")
 		namespace, name, _ := strings.Cut(m.Lease, "/")
-		if m.To != "" && c.to == "" && on.of(types.NamespacedName{Namespace: namespace, Name: name}).Adoption != nil {
+		x := on.of(types.NamespacedName{Namespace: namespace, Name: name})
+		if takes := x.HandOffTime(); takes > slowHandOff {
+			gap += "; the hand-off takes up to " + console.Rounded(takes)
+		}
+		if m.To != "" && c.to == "" && x.Adoption != nil {
 			// The admission policy refuses none of them.
 			to += " or an equal Pod"
 		}

@@ -325,6 +325,8 @@ func (c *coordinator) Reported(ctx context.Context, r ledger.Report) {
 		c.history.Heard(r.Key, o.Decision, cmp.Or(o.Before, &coordinationv1.Lease{}).Annotations)
 	case ledger.Rested:
 		c.history.Rested(r.Key, o.Decision)
+	case ledger.Lost:
+		c.history.Rested(r.Key, o.Attempt.Decision)
 	case ledger.Forgotten:
 		c.history.Forget(r.Key)
 	case ledger.Restored:
@@ -467,8 +469,9 @@ func (c *coordinator) notSeen(kind string, err error) {
 	c.prober.Wake()
 }
 
-// lockFailed probes the API server if a right to the lock is missing.
+// lockFailed tells the ledger of a possible outage, and probes the API server if a right to the lock is missing.
 func (c *coordinator) lockFailed(err error) {
+	c.reconciler.Update(func(l *ledger.Ledger, _ time.Time) { l.SeeFailure(err) })
 	if apierrors.IsForbidden(err) {
 		c.prober.Wake()
 	}

@@ -23,6 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election/loss"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -41,6 +42,8 @@ type Explanation struct {
 	ObservedOnly string
 	// Failover says what would prove the holder dead, by the Pods that the ledger was shown.
 	Failover protocol.Outlook
+	// Loss is the last end of a term, or gap in renewals, that the ledger has seen.
+	Loss loss.Loss
 	// Claim is the claim on it. NotBefore is when its holder must have stopped working, which may be a little later.
 	Claim     protocol.Claim
 	NotBefore time.Time

@@ -19,6 +19,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // Commands, metrics and statuses all take these answers from here, so that they agree.
@@ -60,3 +61,29 @@ func (c *Standing) WhyDrained() string {
 
 // Outranks reports whether the candidate has more merit than the other, and not merely the better place in a tie.
 func (c *Standing) Outranks(other *Standing) bool { return outranks(&c.Verdict, &other.Verdict) }
+
+// MayBeIdle reports whether the candidate is a Pod whose term was revoked, and whose container has not restarted since. Some electors
+// never compete again.
+func (x *Explanation) MayBeIdle(c *Standing) bool {
+	last, noted := protocol.LastChange(x.Lease)
+	revoked := noted && (last.Why == string(ReasonTermEnded) || last.Why == protocol.ChangeRequested)
+	if !revoked || c.Pod == nil || c.Pod.State != strategy.PodRunning || c.Name == x.Leader() || x.NameOf(last.From) != c.Name {
+		return false
+	}
+	return c.Renewed.Before(last.When.Add(-last.Leaderless.Duration - x.Claim.Duration))
+}
+
+// HandOffTime returns how long a hand-off takes at most if it goes as planned, by the timings that the Lease shows. It is 0 for a leader
+// that hands over by itself.
+func (x *Explanation) HandOffTime() time.Duration {
+	if leader := x.Leading(); leader == nil || leader.ObeysAnnotations {
+		return 0
+	}
+	// The leader's claim expires, it stops within one more retry period, and the next one polls.
+	poll := protocol.ReservationOf(x.Lease).Window
+	if x.Adoption == nil || poll == protocol.DefaultWindow {
+		// The Lease may not show a long retry period. Those are rarely more than a quarter of the lease duration.
+		poll = max(poll, x.Claim.Duration*11/20)
+	}
+	return (x.Claim.Duration + poll*3/2 + time.Second).Round(time.Second)
+}

@@ -46,7 +46,7 @@ func (o Outlook) Obstacle() NoProof {
 func (o Outlook) Sentence() string {
 	switch {
 	case o.NoProof != "":
-		return "no proof of death: " + o.whyNoProof()
+		return "no proof of death: " + o.WhyNoProof()
 	case len(o.Containers) == 1 && o.Proof == ProvenIfSilent:
 		return fmt.Sprintf("on proof of death, when container %s of Pod %s exits and a renewal is missed, since an earlier exit was not confirmed",
 			o.Containers[0], o.Pod)
@@ -57,7 +57,8 @@ func (o Outlook) Sentence() string {
 		o.Pod, strings.Join(o.Containers, ", "))
 }
 
-func (o Outlook) whyNoProof() string {
+// WhyNoProof says what NoProof means here, for people.
+func (o Outlook) WhyNoProof() string {
 	switch o.NoProof {
 	case PodNotNamed:
 		return "the holder does not name its Pod"

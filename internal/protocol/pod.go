@@ -79,6 +79,12 @@ func ReportedRunning(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
 }
 
+// ByNodeController reports whether the condition is what the node controller writes on the Pods of a node that is not ready. It leaves
+// the containers' statuses as they are, and unlike the kubelet it gives no reason.
+func ByNodeController(c corev1.PodCondition) bool {
+	return c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue && c.Reason == ""
+}
+
 // IsStatic reports whether the Pod mirrors one that a kubelet runs from a file.
 func IsStatic(pod *corev1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)

@@ -245,6 +245,11 @@ func (t *Tracker) Exit(proof Proof, now time.Time) bool {
 	return true
 }
 
+// UsualInterval is RenewalInterval without the intervals that a missed renewal has made longer.
+func (t *Tracker) UsualInterval() time.Duration {
+	return cmp.Or(t.pace().retryPeriod(), t.HolderRetryPeriod)
+}
+
 // RenewalInterval returns how often the holder renews or, early in its term, how often the last one did; 0 if that is not known.
 func (t *Tracker) RenewalInterval() time.Duration {
 	return max(t.pace().interval(), t.pace().retryPeriod(), t.HolderRetryPeriod)

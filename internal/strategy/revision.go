@@ -35,6 +35,9 @@ type Revision struct {
 // template identifies a revision. workload is "" for Pods that no controller replaces.
 type template struct{ workload, revision string }
 
+// WorkloadOf returns what replaces the Pod, whatever its revision, as "Kind/name"; "" if nothing does.
+func WorkloadOf(pod *corev1.Pod) string { return templateOf(pod).workload }
+
 func templateOf(pod *corev1.Pod) template {
 	owner := metav1.GetControllerOfNoCopy(pod)
 	switch {

@@ -26,6 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/loss"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -61,6 +62,10 @@ const (
 	// EventCandidateHeldOff: a better candidate has to wait, and the current leader stays. Either the better candidate failed
 	// recently, or an administrator has chosen the current leader with a hand-off.
 	EventCandidateHeldOff = "CandidateHeldOff"
+	// EventTermLost: a leader has lost its term unexpectedly, or a failover had to wait for the Lease to expire. The event says why.
+	EventTermLost = "TermLost"
+	// EventRenewalsMissed: a leader has missed renewals, and has then renewed again. The event says for how long, and why.
+	EventRenewalsMissed = "RenewalsMissed"
 	// EventNotCoordinated: the coordinator is not coordinating the lease, and an operator may need to act. The event says why.
 	EventNotCoordinated = "NotCoordinated"
 )
@@ -165,6 +170,20 @@ func (e Events) written(lease *coordinationv1.Lease, d election.Decision) {
 // it once for each such decision.
 func (e Events) blocked(lease runtime.Object, d election.Decision) {
 	e.emit(lease, corev1.EventTypeWarning, EventNotCoordinated, d)
+}
+
+// lost emits the event of a loss, unless it was planned and went as planned.
+func (e Events) lost(lease *coordinationv1.Lease, l loss.Loss) {
+	kind := corev1.EventTypeWarning
+	if loss.Planned(l.Reason) {
+		kind = corev1.EventTypeNormal
+	}
+	switch {
+	case l.Resumed:
+		e.note(lease, kind, EventRenewalsMissed, l.Reason, fmt.Sprintf("leader %s did not renew for %s: %s", l.Holder, l.Gap.Round(time.Second), l.Message))
+	case l.Expired || !loss.Planned(l.Reason):
+		e.note(lease, kind, EventTermLost, l.Reason, "leader "+l.Holder+" lost the lease: "+l.Message)
+	}
 }
 
 // heldOff emits the event of a decision that holds a better candidate off. The caller emits it once for each hold-off.

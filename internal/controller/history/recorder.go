@@ -39,6 +39,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/loss"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -90,6 +91,7 @@ type said struct{ candidate, sentence, byReason string }
 type recorded struct {
 	acquired protocol.Stamp
 	ended    bool
+	loss     loss.Loss
 }
 
 // appointment measures, by this coordinator's clock, how long a holder takes to take up.
@@ -256,7 +258,7 @@ func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (re
 	vacantSince, wait := r.vacancy(x, lease)
 	term, named := Present(lease)
 	named = named && (!protocol.Steered(lease) || term.Reason != "")
-	state := recorded{protocol.StampOf(lease.Spec.AcquireTime), !vacantSince.IsZero()}
+	state := recorded{protocol.StampOf(lease.Spec.AcquireTime), !vacantSince.IsZero(), x.Loss}
 	r.mu.Lock()
 	heard, appointed := r.said[key], r.appointments[key]
 	known, isKnown := r.recorded[key]
@@ -280,7 +282,7 @@ func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (re
 		if named {
 			terms, _ = Add(terms, term, appointed.takeUp)
 		}
-		return Settle(terms, lease, vacantSince)
+		return Attribute(Settle(terms, lease, vacantSince), x.Loss)
 	})
 	switch {
 	case err == nil:

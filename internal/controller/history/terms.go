@@ -90,7 +90,7 @@ func Settle(terms []v1alpha1.LeaseTerm, l *coordinationv1.Lease, vacantSince tim
 	present, named := Present(l)
 	switch {
 	case vacantSince.IsZero() && named && same(*newest, present):
-		newest.Ended = nil
+		newest.Ended, newest.EndReason, newest.EndMessage = nil, "", ""
 	case !vacantSince.IsZero() && newest.Ended.IsZero():
 		newest.Ended = new(metav1.NewMicroTime(vacantSince))
 	}

@@ -15,6 +15,7 @@
 package ledger
 
 import (
+	"cmp"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -73,6 +74,7 @@ func (l *Ledger) decide(key types.NamespacedName, mode Mode, intend bool, now ti
 	a.Snapshot.VacantFor = of.vacancy(a.Vacancy(), now)
 	l.touch(key)
 	l.reportNotices(of, a)
+	l.reportLoss(of, a)
 	l.reportNews(of, a, mode.DryRun)
 	l.enqueueSpread(key)
 	return a
@@ -171,6 +173,7 @@ func (l *Ledger) written(a *Attempt, after *coordinationv1.Lease, now time.Time)
 	of := l.of(a.Key())
 	canonical := leaseapi.Decode(after, a.fieldsKept)
 	of.observed.Wrote(a.Decision, canonical, now)
+	l.followTerm(a.Key(), of, now)
 	of.observed.SeeCandidates(of.facts, now)
 	of.Known = Known{Lease: after, Version: protocol.Version(after.ResourceVersion)}
 	l.newest = max(l.newest, of.Version)
@@ -219,6 +222,6 @@ func (l *Ledger) Explain(key types.NamespacedName, settings *election.Settings, 
 		x = election.Explain(s)
 	})
 	l.awaitInTree(&x.Decision)
-	x.Failover = l.failover(x)
+	x.Failover, x.Loss = l.failover(x), l.lastLoss(cmp.Or(l.leases[key], &lease{}), now)
 	return x
 }

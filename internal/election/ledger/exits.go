@@ -46,7 +46,7 @@ func (l *Ledger) SeeLabelledPod(name types.NamespacedName, pod *corev1.Pod, now 
 		key := types.NamespacedName{Namespace: name.Namespace, Name: lease}
 		if of := l.leases[key]; of == nil {
 			delete(known.witnesses, lease)
-		} else if l.witnessLabelled(key, of, now) {
+		} else if exited, explained := l.witnessLabelled(key, of, now), l.seeHolderPods(key, of, now); exited || explained {
 			l.changed(key, of, now)
 		}
 	}

@@ -99,6 +99,7 @@ func (l *Ledger) writeFailed(r *Request, err error, now time.Time) Step {
 	l.endWrite(key, now)
 	l.report(key, WriteFailed{err})
 	l.of(key).failed(err, now)
+	l.SeeFailure(err)
 	if leaseapi.Conflict(err) {
 		return l.readLease(r.task, &conflict{r, err})
 	}

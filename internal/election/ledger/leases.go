@@ -60,6 +60,7 @@ type lease struct {
 	strategy strategy.Strategy
 
 	told
+	terms
 }
 
 // blank is an empty Lease that the coordinator has created in place of a deleted one, to appoint somebody. A creation is no
@@ -149,11 +150,12 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 		l.reportHolderChanged(key, of, before.Claim.Holder)
 	}
 	l.reportTakenUp(key, of, before.Appointment, now)
+	resumed := l.followTerm(key, of, now)
 	reviewed, exited := of.reviewDeath(), l.witness(key, of, now)
 	// If renewals went on meanwhile, one more does not show that the failed requests would succeed now.
 	endsOutage := of.inOutage && before.RenewalOverdue(now)
 	routine := isRenewal(previous, s.lease) && onlyPostpones(&before, &of.observed.CoordinatorTracker)
-	if reviewed || exited || endsOutage || !routine {
+	if resumed || reviewed || exited || endsOutage || !routine {
 		of.reachable()
 		l.changed(key, of, now)
 	}
@@ -204,6 +206,7 @@ func (l *Ledger) changed(key types.NamespacedName, of *lease, now time.Time) {
 	if of.pods != nil {
 		of.observed.SeePods(of.pods.facts, now)
 	}
+	l.seeHolderPods(key, of, now)
 	l.weigh(key, of, now)
 	l.mark(key, of)
 	l.touch(key)

@@ -26,6 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/loss"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -64,7 +65,8 @@ type Ledger struct {
 	spread      map[types.NamespacedName]bool
 	pods
 	declarations
-	nodes nodes
+	nodes   nodes
+	outages loss.Outages
 	// unread are the sources that have yet to be listed.
 	unread []Source
 	// newest is the highest version seen, or seen since the API server's versions went back.

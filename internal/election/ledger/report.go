@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/loss"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -64,6 +65,11 @@ type (
 		// term was ended; 0 if neither happened.
 		After, Leaderless, HandOff time.Duration
 	}
+	// Lost says why a term has ended or has had a gap, and again if later reports show another cause.
+	Lost struct {
+		Attempt *Attempt
+		loss.Loss
+	}
 	// HolderChanged says that somebody other than this coordinator has named a new holder.
 	HolderChanged struct{ Reason string }
 	// WriteFailed is any failed write.
@@ -88,6 +94,7 @@ func (CarriedOut) outcome()    {}
 func (Rested) outcome()        {}
 func (HeldOff) outcome()       {}
 func (Noticed) outcome()       {}
+func (Lost) outcome()          {}
 func (TakenUp) outcome()       {}
 func (HolderChanged) outcome() {}
 func (WriteFailed) outcome()   {}

@@ -83,6 +83,9 @@ func (w *why) of(i int) string {
 	case w.holder == v1alpha1.RevokedHolder && c.Name == revoked(w.Explanation):
 		return "its term was ended; it may keep working until its claim expires, at " + protocol.Timestamp(w.NotBefore)
 	}
+	if w.MayBeIdle(c) {
+		return "has not restarted since its lease was revoked, so it may have stopped competing; " + w.other(i)
+	}
 	if expired {
 		return "let its claim expire; " + w.other(i)
 	}

@@ -90,6 +90,35 @@ func (b bar) row() string {
 	return start + strings.Join(cells, "") + "\n"
 }
 
+// apiServerLane is the lane above those of the leases. No lease has a name without a namespace.
+const apiServerLane = "API server"
+
+// apiServerOutages returns one bar for each outage that any of the leaders has met.
+func apiServerOutages(terms []Term) []bar {
+	var met []bar
+	for _, t := range terms {
+		for _, g := range t.Gaps {
+			if g.Reason == v1alpha1.EndAPIServerUnavailable {
+				met = append(met, bar{
+					Lease: apiServerLane, Holder: "unavailable", Why: "no leader could renew its Lease", EndKnown: true, Outage: true,
+					Start: g.Since.UnixMilli(), End: g.Since.Add(g.Duration.Duration).UnixMilli(),
+				})
+			}
+		}
+	}
+	slices.SortFunc(met, func(a, b bar) int { return cmp.Compare(a.Start, b.Start) })
+	outages := make([]bar, 0, len(terms))
+	for _, b := range met {
+		if last := len(outages) - 1; last >= 0 && b.Start < outages[last].End {
+			// The outage lies within every gap.
+			outages[last].Start, outages[last].End = b.Start, min(b.End, outages[last].End)
+		} else {
+			outages = append(outages, b)
+		}
+	}
+	return outages
+}
+
 //go:embed timeline.html
 var text string
 
@@ -97,7 +126,7 @@ var text string
 func Write(w io.Writer, terms []Term, now time.Time) error {
 	terms = slices.DeleteFunc(slices.Clone(terms), func(t Term) bool { return t.Acquired.IsZero() })
 	slices.SortStableFunc(terms, func(a, b Term) int { return cmp.Or(cmp.Compare(a.Lease, b.Lease), a.Acquired.Compare(b.Acquired.Time)) })
-	bars := make([]bar, 0, len(terms))
+	bars := apiServerOutages(terms)
 	for i, t := range terms {
 		b := bar{
 			Lease: console.Clean(t.Lease), Holder: holderOf(t), Node: console.Clean(t.Node), Version: console.Clean(t.Version), Why: readable(t.Why),
@@ -110,6 +139,9 @@ func Write(w io.Writer, terms []Term, now time.Time) error {
 		}
 		if t.Leaderless != nil && !t.Unobserved {
 			b.Gap = t.Leaderless.Milliseconds()
+		}
+		if t.EndMessage != "" {
+			b.Why += ". End: " + readable(t.EndMessage)
 		}
 		b.End = max(b.End, b.Start)
 		bars = append(bars, b)

@@ -96,6 +96,8 @@ func checkAdoption(c *contest, f *findings) {
 	switch failover := c.explanation.Failover; {
 	case c.podsUnknown != "":
 		f.unchecked(c.about(), c.podsUnknown)
+	case c.rivalWorkloads() != "":
+		// The check of shared leases has the remedy.
 	case c.explanation.ObservedOnly != "":
 		f.add(adoptedObserved, c.about(), c.explanation.ObservedOnly)
 	case protocol.Read(c.lease).Paused:

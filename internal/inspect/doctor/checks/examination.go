@@ -50,7 +50,10 @@ type contest struct {
 	candidates  []Candidate
 	podsUnknown string
 	// holderPod is the Pod that leads an adopted lease; nil if there is none.
-	holderPod   *corev1.Pod
+	holderPod *corev1.Pod
+	// pods are the selected ones, and strayPod is that of a holder outside them; nil if none is known.
+	pods        []*corev1.Pod
+	strayPod    *corev1.Pod
 	explanation *election.Explanation
 	// claim is the claim on the lease, by the API server's clock.
 	claim protocol.Claim
@@ -239,7 +242,13 @@ func judge(view View, key types.NamespacedName, l *coordinationv1.Lease, registe
 	for _, standing := range c.standings {
 		if c.adopted() {
 			c.candidates = append(c.candidates, Candidate{Candidate: standing.Candidate.Candidate, Resource: "pods"})
+			if pod, _ := view.Pod(types.NamespacedName{Namespace: standing.Namespace, Name: standing.Name}); pod != nil {
+				c.pods = append(c.pods, pod)
+			}
 		}
+	}
+	if host, _, _ := strings.Cut(explanation.Leader(), "_"); c.adopted() && c.leader == nil {
+		c.strayPod, _ = view.Pod(types.NamespacedName{Namespace: key.Namespace, Name: host})
 	}
 	return c
 }

@@ -70,6 +70,7 @@ type Facts struct {
 	// Events are the coordinators' events on Leases.
 	Events        Events
 	LeasePolicies LeasePolicies
+	Histories     Histories
 	// View must be set if there are leases or candidates.
 	View ViewFunc
 }
@@ -94,6 +95,12 @@ type View interface {
 type LeasePolicies struct {
 	Unknown string
 	List    []*v1alpha1.LeasePolicy
+}
+
+// Histories has the terms of each LeaseHistory, newest first.
+type Histories struct {
+	Unknown string
+	Terms   map[types.NamespacedName][]v1alpha1.LeaseTerm
 }
 
 // Answer is what one connection to the API server found. Behind a load balancer, each may reach a different kube-apiserver.

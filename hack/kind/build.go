@@ -260,10 +260,9 @@ func (i *images) packComponents(ctx context.Context, b binaries, names []string,
 			program = b.Etcd
 		case "kube-proxy":
 			program = b.Proxy
-		case "pause":
+		case "pause", "coredns":
+			// Clusters here have no DNS, but an upgrade by kubeadm 1.34 pulls that image unless the node has it.
 			program, config.Entrypoint, layers = pause, []string{"pause"}, nil
-		case "coredns":
-			continue // Clusters here have no DNS.
 		default:
 			return fmt.Errorf("kubeadm %s needs an image %s, and nobody has said what is in it", b.Version, component)
 		}

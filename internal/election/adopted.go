@@ -113,7 +113,12 @@ func (a adopted) outOfScope() (Decision, bool) {
 		return a.observeOnly(), true
 	}
 	if problem := a.problem(); problem != "" {
-		return a.followUp(a.refuseRequest(settled(ReasonUnsteerable).because(problem))), true
+		d := settled(ReasonUnsteerable).because(problem)
+		if a.status.NotBefore.After(a.Now) {
+			// The problem ends with the holder's claim.
+			d.noLaterThan(a.status.NotBefore)
+		}
+		return a.followUp(a.refuseRequest(d)), true
 	}
 	return Decision{}, false
 }

@@ -216,7 +216,7 @@ func (i *images) components(ctx context.Context, b binaries) (string, error) {
 		return "", err
 	}
 	names := append(strings.Fields(string(list)), sandbox)
-	r := append(recipe{i.system, b.APIServer, b.Etcd, b.Proxy}, names...)
+	r := append(recipe{i.system, b.APIServer, b.Etcd, b.Proxy, "CoreDNS is a placeholder"}, names...)
 	return i.cache.file("packing the images of Kubernetes "+b.Version, "images-"+b.Version+".tar", r, func(path string) error {
 		return i.packComponents(ctx, b, names, path)
 	})

@@ -123,12 +123,12 @@ func (a adopted) outOfScope() (Decision, bool) {
 	return Decision{}, false
 }
 
-// problem returns why the coordinator cannot tell which Pods compete; "" if it can. Without a live holder, nothing shows that.
+// problem returns why the coordinator cannot tell which Pods compete; "" if it can. An expired holder shows nothing, and is cleared first.
 func (a adopted) problem() string {
 	switch {
 	case a.Adoption.Problem != "":
 		return a.Adoption.Problem
-	case a.status.Phase == protocol.PhaseVacant:
+	case a.status.Phase == protocol.PhaseVacant && protocol.HeldBy(a.Lease) != "":
 		return ""
 	case a.Observed.electors.survival == protocol.SurvivalSuspected:
 		return "holder " + a.Observed.electors.holder.identity + " keeps renewing, although the container that it was thought to run in has exited"

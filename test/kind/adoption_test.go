@@ -184,6 +184,12 @@ func startForElectors(t *testing.T) *deployment {
 	must(t, err)
 	must(t, d.Load(t.Context(), image.Archive))
 	installWithPods(t, c, image)
+	d.loadElectors(t)
+	return d
+}
+
+// loadElectors gives the node two versions of each program, and their Pods the permissions to elect.
+func (d *deployment) loadElectors(t *testing.T) {
 	for _, program := range []string{"manager", "candidate"} {
 		image, err := cluster.ProgramImage(t.Context(), t.TempDir(), program)
 		must(t, err)
@@ -193,7 +199,6 @@ func startForElectors(t *testing.T) *deployment {
 		must(t, err)
 	}
 	must(t, d.Apply(t.Context(), []byte(electorAccess)))
-	return d
 }
 
 func programImage(program, version string) string { return "test-" + program + ":" + version }

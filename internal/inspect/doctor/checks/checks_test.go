@@ -532,7 +532,7 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted, with a sidecar", change: adoptedBy("web-1_x", time.Second, true, "web-1:2"), want: []string{"adopted-no-fast-failover"}, says: "spec.pods.container"},
 		{name: "adopted, just expired", change: adoptedBy("web-1_x", 25*time.Second, true, "web-1"), want: []string{"lease-electing"}, says: "expired 10s ago"},
 		{name: "adopted, and expired", change: adoptedBy("web-1_x", 26*time.Second, true, "web-1"), want: []string{"lease-vacant"}, says: "the claim of web-1 expired 11s ago"},
-		{name: "adopted, released and without Pods", change: adoptedBy("", time.Minute, true), want: []string{"lease-vacant", "adopted-only-observed"}, says: "became vacant 1m0s ago"},
+		{name: "adopted, released and scaled to zero", change: adoptedBy("", time.Minute, true), want: []string{"lease-vacant"}, says: "became vacant 1m0s ago"},
 		{name: "adopted, with a mistyped strategy", change: all(adoptedBy("web-1_x", time.Second, true, "web-1"), onLease(v1alpha1.StrategyOverrideAnnotation, "Newestt")),
 			want: []string{"lease-annotation-invalid"}, says: "Newestt"},
 		{name: "an adopted Pod has missed its turn", change: all(adoptedBy("web-1_x", time.Second, true, "web-1", "web-2"),
@@ -541,6 +541,22 @@ func TestOutcomes(t *testing.T) {
 		{name: "a leader's clock is behind, and the Lease has no managedFields", want: []string{"clock-candidate"}, change: all(replaceLease("n1", time.Minute), replaceCandidates(
 			newCandidate("apps", "n1", "job", managed(managedBy("n1", now.Add(-time.Minute), `{"f:spec":{"f:renewTime":{}}}`)))))},
 		{name: "a policy that locks out its leader", change: fenced(ByUID, "op-1_x", 0), want: []string{"fencing-locks-out-leader"}, says: "earlier release"},
+		{name: "an outage ended a term", change: hadGap(v1alpha1.EndAPIServerUnavailable, 25*time.Second, time.Hour, true), want: []string{"term-lost-in-outage"},
+			says: "a lease duration of 50s, a renew deadline of 40s"},
+		{name: "an outage of last month", change: hadGap(v1alpha1.EndAPIServerUnavailable, 25*time.Second, 30*24*time.Hour, true)},
+		{name: "an outage before the cure", change: all(hadGap(v1alpha1.EndAPIServerUnavailable, 25*time.Second, time.Hour, true), replaceLease("n1", time.Second, lastsFor(60)))},
+		{name: "a near miss", change: hadGap(v1alpha1.EndStoppedRenewing, 8*time.Second, time.Hour, false), want: []string{"renewals-near-miss"}, says: "did not renew for 8s"},
+		{name: "a short gap", change: hadGap(v1alpha1.EndStoppedRenewing, 7*time.Second, time.Hour, false)},
+		{name: "a leader ran out of memory", change: hadGap(v1alpha1.EndOOMKilled, time.Minute, time.Hour, true), want: []string{"term-lost"}, says: "1 term lost"},
+		{name: "a leader was evicted", change: hadGap(v1alpha1.EndEvicted, time.Minute, time.Hour, true)},
+		{name: "an unready leader beside a ready standby", change: adoptedWith(ready("web-2"), unreadyFor("web-1", time.Minute)),
+			want: []string{"leader-not-ready"}, says: "standby web-2"},
+		{name: "a leader that has just become unready", change: adoptedWith(ready("web-2"), unreadyFor("web-1", time.Second))},
+		{name: "nobody is ready", change: adoptedWith(unreadyFor("web-1", time.Minute), unreadyFor("web-2", time.Minute))},
+		{name: "only the leader is ready", change: adoptedWith(ready("web-1"), unreadyFor("web-2", time.Minute))},
+		{name: "a rollout waits for the leader", want: []string{"rollout-waits-for-leader"}, says: "new Pod web-2", change: adoptedWith(ready("web-1"), unreadyFor("web-2", time.Minute), ofRevision("web-1", "old", 2*time.Hour), ofRevision("web-2", "new", time.Minute))},
+		{name: "a revoked Pod has not restarted", want: []string{"revoked-pod-not-restarted"}, says: "delete pod web-2", change: all(adoptedBy("web-1_x", time.Second, true, "web-1", "web-2"),
+			onLease(v1alpha1.LastChangeAnnotation, `{"from":"web-2_y","why":"Requested","when":"2026-03-02T09:00:00Z"}`))},
 		{name: "a policy is ready", change: leasePolicy(2, metav1.ConditionTrue)},
 		{name: "a policy is not ready", change: leasePolicy(2, metav1.ConditionFalse), want: []string{"lease-policy-not-ready"}, says: "NoMatchingPods: No Pod matches."},
 		{name: "a policy's status is outdated", change: leasePolicy(1, metav1.ConditionTrue), want: []string{"lease-policy-not-seen"}, says: "generation 2"},
@@ -620,7 +636,7 @@ func fencedBy(namespace, name string) func(*Facts) {
 // TestUnknown: facts that could not be read are reported as not checked, and affect no other check.
 func TestUnknown(t *testing.T) {
 	const no = "forbidden: you"
-	leases := []string{"adoptions", "placement", "take-ups", "decisions", "clocks", "candidates", "coordinators", "elections", "holders", "lease-annotations", "lease-names", "leaders", "shared-leases", "strategies", "timing"}
+	leases := []string{"adoptions", "placement", "readiness", "renewals", "take-ups", "decisions", "clocks", "candidates", "coordinators", "elections", "holders", "lease-annotations", "lease-names", "leaders", "shared-leases", "strategies", "timing"}
 	for name, test := range map[string]struct {
 		change func(*Facts)
 		want   []string
@@ -640,6 +656,7 @@ func TestUnknown(t *testing.T) {
 		"leases":           {func(f *Facts) { f.Leases = Leases{Unknown: no} }, leases},
 		"candidates":       {func(f *Facts) { f.Candidates = Candidates{Unknown: no} }, append([]string{"priorities", "candidate-annotations"}, slices.DeleteFunc(slices.Clone(leases), func(c string) bool { return c == "coordinators" })...)},
 		"LeasePolicies":    {func(f *Facts) { f.LeasePolicies.Unknown = no }, []string{"lease-policies"}},
+		"histories":        {func(f *Facts) { f.Histories.Unknown = no }, []string{"renewals"}},
 		"events":           {func(f *Facts) { f.Events.Unknown = no }, []string{"decisions", "take-ups"}},
 		"other namespaces": {func(f *Facts) { f.Leases.Only, f.Candidates.Only = "apps", "apps" }, []string{"elections"}},
 		"nothing is known": {func(f *Facts) { *f = Facts{Now: now, Settings: f.Settings} }, []string{"server", "gate", "candidate-api", "candidate-api-lifetime"}},

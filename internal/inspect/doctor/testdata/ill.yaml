@@ -261,6 +261,24 @@ findings:
   outcome: ""
   remedy: ""
   severity: ok
+- check: renewals
+  follows: ""
+  found: 2 leases
+  impact: ""
+  mend: ""
+  object: ""
+  outcome: ""
+  remedy: ""
+  severity: ok
+- check: readiness
+  follows: ""
+  found: 2 leases
+  impact: ""
+  mend: ""
+  object: ""
+  outcome: ""
+  remedy: ""
+  severity: ok
 - check: candidates
   follows: ""
   found: 4 candidates
@@ -320,7 +338,7 @@ server: https://10.0.0.1:6443
 summary:
   error: 3
   note: 1
-  ok: 24
+  ok: 26
   unchecked: 0
   warning: 3
 version: v1.0.0

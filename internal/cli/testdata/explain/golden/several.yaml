@@ -6,6 +6,7 @@ now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 proofOfDeath:
   available: false
+  fastFailover: false
   reason: PodNotNamed
   sentence: 'no proof of death: the holder does not name its Pod'
 ranking:
@@ -52,6 +53,7 @@ now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 proofOfDeath:
   available: false
+  fastFailover: false
   reason: PodNotNamed
   sentence: 'no proof of death: the holder does not name its Pod'
 ranking:
@@ -101,6 +103,7 @@ now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 proofOfDeath:
   available: false
+  fastFailover: false
   reason: PodNotNamed
   sentence: 'no proof of death: the holder does not name its Pod'
 ranking:

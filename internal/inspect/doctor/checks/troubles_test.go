@@ -1,0 +1,92 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package checks
+
+import (
+	"bytes"
+	"encoding/json"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+)
+
+// hadGap gives apps/job a term with a gap in its renewals, which may have ended it.
+func hadGap(reason string, gap, ago time.Duration, lost bool) func(*Facts) {
+	since := metav1.NewMicroTime(now.Add(-ago))
+	term := v1alpha1.LeaseTerm{Holder: "n1", Gaps: []v1alpha1.RenewalGap{{Since: since, Duration: metav1.Duration{Duration: gap}, Reason: reason}}}
+	if lost {
+		term.Ended, term.EndReason = &since, reason
+	}
+	return func(f *Facts) {
+		f.Histories.Terms = map[types.NamespacedName][]v1alpha1.LeaseTerm{{Namespace: "apps", Name: "job"}: {term}}
+	}
+}
+
+// podChange changes one of the Pods, which are by name.
+type podChange func(map[string]*corev1.Pod)
+
+// adoptedWith makes apps/job an adopted lease with leader web-1 and standby web-2.
+func adoptedWith(changes ...podChange) func(*Facts) {
+	names, pods := []string{"web-1", "web-2"}, map[string]*corev1.Pod{}
+	started := metav1.NewTime(now.Add(-2 * time.Hour))
+	for _, name := range names {
+		pods[name] = &corev1.Pod{
+			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
+			ObjectMeta: metav1.ObjectMeta{Namespace: "apps", Name: name, UID: types.UID(name), CreationTimestamp: started, Labels: map[string]string{"app": "web"}},
+			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "web:1.0.0"}}},
+			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
+				{Name: "main", ContainerID: "c://1", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: started}}},
+			}},
+		}
+	}
+	for _, change := range changes {
+		change(pods)
+	}
+	var dump bytes.Buffer
+	for _, name := range names {
+		if err := json.NewEncoder(&dump).Encode(pods[name]); err != nil {
+			panic(err)
+		}
+	}
+	c, err := snapshot.Read(&dump)
+	if err != nil {
+		panic(err)
+	}
+	return all(adoptedBy("web-1_x", time.Second, true), func(f *Facts) { f.View = viewOf(c) })
+}
+
+func ready(pod string) podChange {
+	return func(pods map[string]*corev1.Pod) {
+		pods[pod].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
+	}
+}
+
+func unreadyFor(pod string, d time.Duration) podChange {
+	return func(pods map[string]*corev1.Pod) {
+		pods[pod].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(now.Add(-d))}}
+	}
+}
+
+func ofRevision(pod, revision string, age time.Duration) podChange {
+	return func(pods map[string]*corev1.Pod) {
+		pods[pod].CreationTimestamp = metav1.NewTime(now.Add(-age))
+		pods[pod].OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "web-" + revision, Controller: new(true)}}
+	}
+}

@@ -216,7 +216,7 @@ func (i *images) components(ctx context.Context, b binaries) (string, error) {
 		return "", err
 	}
 	names := append(strings.Fields(string(list)), sandbox)
-	r := append(recipe{i.system, b.APIServer, b.Etcd, b.Proxy}, names...)
+	r := append(recipe{i.system, b.APIServer, b.Etcd, b.Proxy, "CoreDNS is a placeholder"}, names...)
 	return i.cache.file("packing the images of Kubernetes "+b.Version, "images-"+b.Version+".tar", r, func(path string) error {
 		return i.packComponents(ctx, b, names, path)
 	})
@@ -260,10 +260,9 @@ func (i *images) packComponents(ctx context.Context, b binaries, names []string,
 			program = b.Etcd
 		case "kube-proxy":
 			program = b.Proxy
-		case "pause":
+		case "pause", "coredns":
+			// Clusters here have no DNS, but an upgrade by kubeadm 1.34 pulls that image unless the node has it.
 			program, config.Entrypoint, layers = pause, []string{"pause"}, nil
-		case "coredns":
-			continue // Clusters here have no DNS.
 		default:
 			return fmt.Errorf("kubeadm %s needs an image %s, and nobody has said what is in it", b.Version, component)
 		}

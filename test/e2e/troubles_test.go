@@ -29,6 +29,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/controller/history"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
@@ -40,6 +41,9 @@ type subject struct {
 	// leader and standby are the Pods.
 	leader, standby *corev1.Pod
 }
+
+// gracePeriod keeps a deleted Pod in the API, so that its exit can be reported. It is in seconds.
+const gracePeriod = 600
 
 var troubles = []struct {
 	name   string
@@ -56,12 +60,14 @@ var troubles = []struct {
 	{name: "frozen", happen: func(p *subject) { p.must(p.electors[0].Kill(p.ctx)) }, cause: v1alpha1.EndStoppedRenewing, findings: []string{"term-lost"}},
 	{name: "node", node: scaledInNode, happen: (*subject).losesNode, cause: v1alpha1.EndNodeLost, findings: []string{"term-lost"}},
 	{name: "eviction", cause: v1alpha1.EndEvicted, happen: func(p *subject) {
-		p.must(p.cluster.Client().SubResource("eviction").Create(p.ctx, p.leader, &policyv1.Eviction{}))
+		p.must(p.cluster.Client().SubResource("eviction").Create(p.ctx, p.leader, &policyv1.Eviction{
+			DeleteOptions: &metav1.DeleteOptions{GracePeriodSeconds: new(int64(gracePeriod))},
+		}))
 		p.dies(0, "Completed")
 	}},
 	{name: "rollout", cause: v1alpha1.EndRolledOut, happen: func(p *subject) {
 		p.rollsOut()
-		p.must(p.cluster.Client().Delete(p.ctx, p.leader))
+		p.must(p.cluster.Client().Delete(p.ctx, p.leader, client.GracePeriodSeconds(gracePeriod)))
 		p.dies(0, "Completed")
 	}},
 	{name: "handoff", cause: v1alpha1.EndByCoordinator, findings: []string{"revoked-pod-not-restarted"}, happen: func(p *subject) {
@@ -233,6 +239,8 @@ func (p *subject) awaitRenewal() {
 // awaitCause waits until the history has that cause for the first term, and none for another.
 func (p *subject) awaitCause(want string) {
 	p.Helper()
+	api, err := history.NewClient(p.node.Config())
+	p.must(err)
 	var got []string
 	defer func() {
 		if p.Failed() {
@@ -240,10 +248,10 @@ func (p *subject) awaitCause(want string) {
 		}
 	}()
 	p.eventually(fmt.Sprintf("cause %q in the history of %s", want, p.workload), func() bool {
-		var history v1alpha1.LeaseHistory
-		p.must(client.IgnoreNotFound(p.cluster.Client().Get(p.ctx, client.ObjectKey{Namespace: p.ns, Name: p.workload}, &history)))
+		terms, err := history.Read(p.ctx, api, client.ObjectKey{Namespace: p.ns, Name: p.workload})
+		p.must(err)
 		got = nil
-		for _, term := range history.Status.Terms {
+		for _, term := range terms {
 			got = append(got, term.EndReason)
 		}
 		return len(got) > 0 && got[len(got)-1] == want && strings.Join(got, "") == want

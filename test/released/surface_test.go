@@ -134,6 +134,9 @@ var documents = map[string]string{
 // reason is what the values of reasons, actions and states look like.
 var reason = regexp.MustCompile(`^([A-Z][a-z]+)+[A-Z]*$`)
 
+// exitCode matches the names of exit codes, but not "exited".
+var exitCode = regexp.MustCompile(`^[Ee]xit[A-Z]`)
+
 // addDeclared adds JSON fields, reasons and exit codes.
 func (s surface) addDeclared(t *testing.T) {
 	loaded, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes | packages.NeedSyntax},
@@ -151,7 +154,7 @@ func (s surface) addDeclared(t *testing.T) {
 			case c == nil || p.Name == "simulation" || p.Name == "candidacy": // The last two print none of theirs.
 			case c.Val().Kind() == constant.String && reason.MatchString(constant.StringVal(c.Val())):
 				s.add("reason", constant.StringVal(c.Val()))
-			case c.Val().Kind() == constant.Int && strings.HasPrefix(strings.ToLower(name), "exit"):
+			case c.Val().Kind() == constant.Int && exitCode.MatchString(name) && c.Type().String() != "time.Duration":
 				s.add("exit", name[len("exit"):], c.Val().String())
 			}
 		}

@@ -230,8 +230,8 @@ spec:
                 type: string
               strategy:
                 description: |-
-                  strategy ranks the candidates: OldestEmulationVersion, NewestBinaryVersion, Rollout, Spread, Sticky, or the full name of a
-                  custom strategy. By default, adopted static Pods get OldestEmulationVersion, other adopted Pods get Rollout, and registered
+                  strategy ranks the candidates: OldestEmulationVersion, OldestMinorVersion, NewestBinaryVersion, Rollout, Spread, Sticky, or the
+                  full name of a custom strategy. By default, adopted static Pods get OldestEmulationVersion, other adopted Pods get Rollout, and registered
                   candidates get the strategy that they ask for.
                 maxLength: 317
                 minLength: 1
@@ -327,6 +327,11 @@ spec:
                     fastFailoverMessage:
                       description: fastFailoverMessage says why fastFailover is false.
                       maxLength: 1024
+                      type: string
+                    fastFailoverReason:
+                      description: fastFailoverReason says in one word why fastFailover
+                        is false.
+                      maxLength: 64
                       type: string
                     leader:
                       description: leader is the name of the leading candidate or

@@ -257,7 +257,8 @@ const (
 	PolicyPodsNotWatched = "PodsNotWatched"
 	// PolicyNoMatchingPods says that the selector matches no Pod. Ready is true unless an unknown process holds the Lease.
 	PolicyNoMatchingPods = "NoMatchingPods"
-	// PolicyHolderNotMatched says that the holder is none of the selected Pods or registered candidates.
+	// PolicyHolderNotMatched says that the holder is none of the selected Pods or registered candidates. Ready is true once that
+	// holder has released the Lease or expired.
 	PolicyHolderNotMatched = "HolderNotMatched"
 	// PolicyContainerNotFound says that no selected Pod has a long-running container with the name in spec.pods.container.
 	PolicyContainerNotFound = "ContainerNotFound"

@@ -40,6 +40,8 @@ type Explanation struct {
 	Identity string
 	// ObservedOnly says why an adopted lease is left to plain election; "" if it is steered.
 	ObservedOnly string
+	// MissesHolder is set if the reason is that the present or last holder has run outside the selected Pods.
+	MissesHolder bool
 	// Failover says what would prove the holder dead, by the Pods that the ledger was shown.
 	Failover protocol.Outlook
 	// Loss is the last end of a term, or gap in renewals, that the ledger has seen.
@@ -162,6 +164,7 @@ func Explain(s *Snapshot) *Explanation {
 	}
 	if a, isAdopted := e.electorate.(adopted); isAdopted && s.Adoption.Selector != "" {
 		x.ObservedOnly = a.problem()
+		x.MissesHolder = x.ObservedOnly != "" && a.missesHolder() && a.Observed.misfit() == ""
 		if m := s.Observed.misfit(); m != "" {
 			x.ObservedOnly = m.String()
 		}

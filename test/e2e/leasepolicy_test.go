@@ -102,8 +102,11 @@ func (a *arena) waitReadiness(name string, isReady bool, reason, text string) v1
 	defer cancel()
 	if err := framework.WaitFor(ctx, name+" to be "+reason, func(ctx context.Context) (bool, error) {
 		object := a.policy(name, "")
+		if err := a.cluster.Client().Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
+			return false, err
+		}
 		policy = v1alpha1.LeasePolicy{}
-		err := errors.Join(a.cluster.Client().Get(ctx, client.ObjectKeyFromObject(object), object), runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &policy))
+		err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &policy)
 		ready := meta.FindStatusCondition(policy.Status.Conditions, v1alpha1.LeasePolicyReady)
 		return ready != nil && ready.ObservedGeneration == policy.Generation && ready.Reason == reason && strings.Contains(ready.Message, text) &&
 			(ready.Status == metav1.ConditionTrue) == isReady, err
@@ -251,7 +254,7 @@ func policyStatus(a *arena) {
 	a.waitPolicy("web", v1alpha1.PolicyHolderNotMatched, `"stranger"`)
 	// Without a release, the stranger's claim would rule out fast failover until it expires.
 	a.patch(l, `{"spec": {"holderIdentity": "", "leaseDurationSeconds": 1}}`)
-	a.waitPolicy("web", v1alpha1.PolicyCoordinated, "")
+	a.waitReadiness("web", true, v1alpha1.PolicyHolderNotMatched, "It has no leader.")
 	a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": "web-r1-a%s", "leaseDurationSeconds": 600, "acquireTime": %[2]q, "renewTime": %[2]q}}`, aUUID, time.Now().UTC().Format(metav1.RFC3339Micro)))
 	var got v1alpha1.LeasePolicyStatus
 	a.eventually("fast failover", func() bool {

@@ -138,7 +138,7 @@ func (d *deployment) startTwins(t *testing.T) (twins []*twin) {
 	}
 	must(t, d.Apply(t.Context(), together(manifests...)))
 	d.kubectl(t, "-n", electorSpace, "wait", "deployment", "--all", "--for=condition=Available", "--timeout=5m")
-	d.kubectl(t, "wait", "leasepolicy", "--all-namespaces", "--all", "--for=condition=Ready", "--timeout="+patience.String())
+	d.kubectl(t, "wait", "leasepolicy", "--all-namespaces", "--all", "--for=jsonpath={.status.conditions[0].reason}=Coordinated", "--timeout="+patience.String())
 	return twins
 }
 

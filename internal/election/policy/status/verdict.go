@@ -138,8 +138,7 @@ func judgeAdopted(x *election.Explanation) verdict {
 	pods := x.Resolved.Pods.Value
 	where := fmt.Sprintf("selector %s in namespace %s", pods.Selector, cmp.Or(pods.Namespace, x.Key.Namespace))
 	noPod := fmt.Sprintf("No Pod matches %s.", where)
-	// A holder whose Pod has just gone, as in every rollout, is no reason to only observe.
-	missed := x.ObservedOnly != "" && x.Leader() != "" && x.Leading() == nil
+	missed := x.MissesHolder && x.Leader() != ""
 	switch others := otherContainers(x); {
 	case x.Adoption == nil || x.Adoption.PodSelection != pods:
 		return pending("The coordinator has not listed its Pods yet.")
@@ -154,6 +153,8 @@ func judgeAdopted(x *election.Explanation) verdict {
 			where, pods.Container, strings.Join(others, ", ")))
 	case len(x.Ranking) == 0:
 		return idle(v1alpha1.PolicyNoMatchingPods, noPod)
+	case x.MissesHolder:
+		return idle(v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("It has no leader. Its last holder could not be matched to one of the Pods of %s.", where))
 	case x.ObservedOnly != "":
 		return broken(v1alpha1.PolicyOnlyObserved, sentence("it is only observed: "+x.ObservedOnly))
 	}

@@ -239,7 +239,7 @@ func (p *subject) awaitRenewal() {
 // awaitCause waits until the history has that cause for the first term, and none for another.
 func (p *subject) awaitCause(want string) {
 	p.Helper()
-	api, err := history.NewClient(p.node.Config())
+	api, err := history.NewClient(p.arena.node.Config())
 	p.must(err)
 	var got []string
 	defer func() {

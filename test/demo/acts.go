@@ -133,10 +133,12 @@ func (s *stage) act(title string, introduction ...string) {
 
 // plugin runs a command of the kubectl plugin, and shows it with its output.
 func (s *stage) plugin(ctx context.Context, args ...string) error {
-	command := "kubectl lease-coordinator " + strings.Join(args, " ")
+	const name = "kubectl lease-coordinator "
+	command := name + strings.Join(args, " ")
 	s.lines(s.style(bold, "$ "+command))
 	code, output := s.cluster.Nodes[0].Leasectl(ctx, args...)
-	s.lines(strings.TrimRight(output, "\n"), "")
+	// The plugin calls itself by the name under which it was started.
+	s.lines(strings.TrimRight(strings.ReplaceAll(output, "leasectl ", name), "\n"), "")
 	if code != 0 {
 		return fmt.Errorf("%s ended with exit code %d", command, code)
 	}

@@ -82,7 +82,7 @@ func (c *controllers) crash(ctx context.Context) error {
 	if err := c.deploy(ctx); err != nil {
 		return err
 	}
-	if err := c.plugin(ctx, "adopt", c.adopted.name, "--selector=app="+c.adopted.name, "--yes"); err != nil {
+	if err := c.plugin(ctx, "adopt", c.adopted.name, "--selector=app="+c.adopted.name, "--strategy=Rollout", "--yes"); err != nil {
 		return err
 	}
 	// Proof of death needs a renewal that the coordinator has seen while it knew the leader's Pod.

@@ -84,6 +84,10 @@ func (s *stage) judgeUpgrade(verdicts []upgrade.Verdict) {
 		s.skewed += with.Skewed()
 		s.wrong(with.Err())
 	}
+	if slices.ContainsFunc(verdicts, upgrade.Verdict.LostAPIServer) {
+		s.sayIn(yellow, 0, "A kube-apiserver took so long to restart that the leader on its node lost the lease. "+
+			"A newer replica may then lead for a while, with either election. This happens on a busy machine.")
+	}
 }
 
 func verdictOn(verdicts []upgrade.Verdict, kind framework.ProcessKind, election upgrade.Election) upgrade.Verdict {

@@ -18,6 +18,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -29,6 +30,9 @@ type Change struct {
 	// Because is "" if nothing justifies it.
 	Because string
 }
+
+// becauseAway begins the reason of a change that an absent kube-apiserver justifies.
+const becauseAway = "kube-apiserver of "
 
 // Verdict is what is to be said of one component.
 type Verdict struct {
@@ -108,7 +112,7 @@ func (o Operator) because(t framework.Timeline, h framework.Handoff) string {
 		return fmt.Sprintf("older than %s (%s)", h.From.Process.Node, h.From.Process.Emulation)
 	}
 	if away := o.longestAway(t, h.From); away > o.patience() {
-		return fmt.Sprintf("kube-apiserver of %s away for %.1f s", h.From.Process.Node, away.Seconds())
+		return fmt.Sprintf(becauseAway+"%s away for %.1f s", h.From.Process.Node, away.Seconds())
 	}
 	if older := o.missed(t, h); older != "" {
 		return fmt.Sprintf("%s was older, and the operator restarted it before it led", older)
@@ -171,6 +175,11 @@ func (o Operator) longestAway(t framework.Timeline, term framework.Term) time.Du
 	}
 	end(term.End)
 	return longest
+}
+
+// LostAPIServer reports whether a leader gave up because its kube-apiserver was away for too long.
+func (v Verdict) LostAPIServer() bool {
+	return slices.ContainsFunc(v.Changes, func(c Change) bool { return strings.HasPrefix(c.Because, becauseAway) })
 }
 
 // Skewed is how long the leader was newer than some kube-apiserver.

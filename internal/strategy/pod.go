@@ -50,6 +50,8 @@ type Pod struct {
 	// Program is what its container runs, whatever the version. Pods that compete for one lease run the same.
 	Program  string
 	Revision Revision
+	// OtherContainers is set if none of its long-running containers has the name that the operator gave. It has their names.
+	OtherContainers []string
 }
 
 // PodState says whether a Pod competes for its lease.
@@ -88,6 +90,7 @@ func FromPods(pods []*corev1.Pod, lease, container string) []*Candidate {
 		}
 		c.Binary, c.Emulation = versionsOf(label, containers[i])
 		c.Pod.OneOff, c.Pod.DisruptionMark = runsOnce(pod) || amongReplicas && !isManaged(pod), disruptionMark(pod)
+		c.Pod.OtherContainers = otherContainers(pod, container)
 		c.Pod.Revision, candidates[i] = revisions[i], c
 	}
 	return candidates
@@ -119,6 +122,20 @@ func fromPod(pod *corev1.Pod, lease string, container corev1.Container) *Candida
 	}
 	c.Pod = p
 	return c
+}
+
+// otherContainers returns Pod.OtherContainers.
+func otherContainers(pod *corev1.Pod, named string) (names []string) {
+	if named == "" {
+		return nil
+	}
+	for _, c := range protocol.LongRunning(&pod.Spec) {
+		if c.Name == named {
+			return nil
+		}
+		names = append(names, c.Name)
+	}
+	return names
 }
 
 // runsOnce reports whether the Pod is meant to finish. Those of Jobs always are.

@@ -138,6 +138,10 @@ func (a *arena) createTroubled(l troubled) {
 	}
 	l.spec.Leases, l.spec.Pods = []string{l.name}, &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: map[string]string{"app": l.name}}}
 	a.createAll(lease)
+	if l.holder != "" {
+		// Only a renewal shows a coordinator that has just started that the holder is alive.
+		a.renew(lease)
+	}
 	a.must(a.ownKinds().Create(a.ctx, &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: l.name}, Spec: l.spec}))
 }
 
@@ -240,7 +244,8 @@ func (a *arena) disagreement(coordinator *framework.Coordinator, leases []troubl
 		expect("the policy's reason, leader, standbys and skew", status, []any{l.ready, l.leader, l.standbys, slices.Contains(l.findings, "leader-too-new")})
 
 		expect("doctor on the Lease", problemsOf("Lease "+a.ns+"/"+l.name), l.findings)
-		expect("whether doctor faults the policy", len(problemsOf("LeasePolicy "+a.ns+"/"+l.name)) > 0, l.ready != v1alpha1.PolicyCoordinated)
+		expect("whether doctor faults the policy", len(problemsOf("LeasePolicy "+a.ns+"/"+l.name)) > 0,
+			l.ready != v1alpha1.PolicyCoordinated && l.annotations[v1alpha1.PausedAnnotation] == "")
 	}
 	return errors.Join(faults...)
 }

@@ -60,6 +60,8 @@ type statusWriter struct {
 	// pendingSince and failures have only the policies whose status is being held back, or could not be written.
 	pendingSince map[types.NamespacedName]time.Time
 	failures     map[types.NamespacedName]failure
+	// expiries has the policies whose status changes without an event unless a holder renews, and when.
+	expiries map[types.NamespacedName]time.Time
 }
 
 type failure struct {
@@ -116,7 +118,13 @@ func (w *statusWriter) due(now time.Time) (due []*stored) {
 	}
 	resync := now.Sub(w.resynced) >= resyncPeriod
 	if resync {
-		w.resynced = now
+		w.resynced, w.expiries = now, map[types.NamespacedName]time.Time{}
+	}
+	for key, expiry := range w.expiries {
+		if now.After(expiry) {
+			w.outdated[key] = true
+			delete(w.expiries, key)
+		}
 	}
 	maps.DeleteFunc(w.failures, func(key types.NamespacedName, _ failure) bool { return w.policies[key] == nil })
 	for key, s := range w.policies {
@@ -134,7 +142,11 @@ func (w *statusWriter) due(now time.Time) (due []*stored) {
 func (w *statusWriter) compute(now time.Time) (writes []*statusWrite) {
 	pendingSince := map[types.NamespacedName]time.Time{}
 	for _, s := range w.due(now) {
-		key, next := s.policy.Key, w.statusOf(s, now)
+		key := s.policy.Key
+		next, claims := w.statusOf(s, now)
+		if !claims.expiry.IsZero() {
+			w.expiries[key] = claims.expiry
+		}
 		if equality.Semantic.DeepEqual(next, s.status) {
 			delete(w.failures, key)
 			continue
@@ -144,7 +156,8 @@ func (w *statusWriter) compute(now time.Time) (writes []*statusWrite) {
 			if !known {
 				since = now
 			}
-			if pendingSince[key] = since; now.Sub(since) < pendingPatience {
+			// A holder that was there before this coordinator renews or expires within its claim, however long that is.
+			if pendingSince[key] = since; claims.unconfirmed || now.Sub(since) < pendingPatience {
 				continue
 			}
 		}
@@ -154,8 +167,27 @@ func (w *statusWriter) compute(now time.Time) (writes []*statusWrite) {
 	return writes
 }
 
+// openClaims is what is still to be learned about the leaders of a policy's leases.
+type openClaims struct {
+	// expiry is the first end of a claim that no election waits for, as on a paused lease; zero if there is none.
+	expiry time.Time
+	// unconfirmed is set if a leader has not renewed since this coordinator started.
+	unconfirmed bool
+}
+
+func (o *openClaims) add(x *election.Explanation) {
+	if x.Leader() == "" {
+		return
+	}
+	o.unconfirmed = o.unconfirmed || x.Unconfirmed
+	unattended := x.Decision.RevisitAt.IsZero() || x.Decision.RevisitAt.After(x.NotBefore)
+	if unattended && (o.expiry.IsZero() || x.NotBefore.Before(o.expiry)) {
+		o.expiry = x.NotBefore
+	}
+}
+
 // statusOf locks the ledger for one lease at a time, since elections wait meanwhile.
-func (c *Controller) statusOf(s *stored, now time.Time) v1alpha1.LeasePolicyStatus {
+func (c *Controller) statusOf(s *stored, now time.Time) (next v1alpha1.LeasePolicyStatus, claims openClaims) {
 	settings := c.Settings()
 	var keys []types.NamespacedName
 	c.Update(func(l *ledger.Ledger, _ time.Time) { keys = l.LeasesOf(s.policy) })
@@ -163,12 +195,14 @@ func (c *Controller) statusOf(s *stored, now time.Time) v1alpha1.LeasePolicyStat
 		for _, key := range keys {
 			var x *election.Explanation
 			c.Update(func(l *ledger.Ledger, now time.Time) { x = l.Explain(key, settings, now) })
+			claims.add(x)
 			if !yield(x) {
 				return
 			}
 		}
 	}
-	return status.Of(s.policy, status.Input{Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: s.status, Now: now})
+	next = status.Of(s.policy, status.Input{Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: s.status, Now: now})
+	return next, claims
 }
 
 func (w *statusWriter) writeAll(ctx context.Context, writes []*statusWrite) {

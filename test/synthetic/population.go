@@ -36,6 +36,8 @@ type Size struct {
 	Namespaces, Leases, Candidates int
 	// Misled are how many of them are led by the last candidate instead.
 	Misled int
+	// Adopted makes the candidates Pods that compete by plain leader election. Each lease has a LeasePolicy, and a selector of its own.
+	Adopted bool
 }
 
 const (
@@ -63,6 +65,7 @@ type Population struct {
 	// ended counts the terms that a coordinator has ended.
 	ended   int
 	answers int
+	adopted bool
 }
 
 // election is one lease and its candidates.
@@ -76,12 +79,19 @@ type election struct {
 	renewed time.Time
 	// vacant is since when somebody can be appointed; zero while somebody leads or is appointed.
 	vacant time.Time
+	// crashed is when the exit of its leader was reported; zero once the Lease was cleared.
+	crashed time.Time
 }
 
 // Populate fills the server with leases, and has their candidates live until ctx is done.
 func Populate(ctx context.Context, server *Server, size Size, latency time.Duration) (*Population, error) {
 	p := &Population{server: server, latency: latency, byKey: map[types.NamespacedName]*election{}}
 	server.wrote = p.see
+	create := p.create
+	if p.adopted = size.Adopted; p.adopted {
+		server.serveAdoption()
+		server.wrote, create = p.seeAdopted, p.createAdopted
+	}
 	for i := range size.Leases {
 		e := &election{key: types.NamespacedName{Namespace: fmt.Sprintf("ns-%03d", i%size.Namespaces), Name: fmt.Sprintf("lease-%05d", i)}, dead: map[string]bool{}}
 		for c := range size.Candidates {
@@ -93,7 +103,7 @@ func Populate(ctx context.Context, server *Server, size Size, latency time.Durat
 		}
 		p.elections = append(p.elections, e)
 		p.byKey[e.key] = e
-		if err := p.create(e); err != nil {
+		if err := create(e); err != nil {
 			return nil, err
 		}
 	}
@@ -146,7 +156,7 @@ func (p *Population) live(ctx context.Context) {
 		for ; renewals < due(Renewal); renewals++ {
 			p.renew(p.elections[renewals%len(p.elections)])
 		}
-		for ; registrations < due(registration); registrations++ {
+		for ; !p.adopted && registrations < due(registration); registrations++ {
 			e := p.elections[registrations%len(p.elections)]
 			for _, name := range e.candidates {
 				if p.lives(e, name) {

@@ -17,6 +17,7 @@ package synthetic
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -30,12 +31,17 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/sharding"
 	"k8s.io/apimachinery/pkg/types"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/apimachinery/pkg/version"
 	"k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
 // Server is the API server, as a handler of HTTP requests. Its fields may be set before it serves.
@@ -119,8 +125,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(body)
 }
 
-// path is /apis/GROUP/VERSION/namespaces/NAMESPACE/RESOURCE/NAME, of which the end may be missing, or the namespace.
-var path = regexp.MustCompile(`^/apis/([^/]+)/([^/]+)(?:/namespaces/([^/]+))?/([^/]+)(?:/([^/]+))?$`)
+// path is /apis/GROUP/VERSION/namespaces/NAMESPACE/RESOURCE/NAME/status, of which the end may be missing, or the namespace. The core
+// group is /api.
+var path = regexp.MustCompile(`^/(?:apis/([^/]+)|api)/([^/]+)(?:/namespaces/([^/]+))?/([^/]+)(?:/([^/]+)(?:/status)?)?$`)
 
 func (s *Server) answer(w http.ResponseWriter, r *http.Request, as encoding) (runtime.Object, error) {
 	if raw, known := s.discovery(r.URL.Path); known {
@@ -158,7 +165,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, as encoding) (ru
 	case r.Method == http.MethodGet && key.Name != "":
 		return s.get(of, key)
 	case r.Method == http.MethodGet:
-		selects, err := s.selector(key.Namespace, query.Get("fieldSelector"), query.Get("shardSelector"))
+		selects, err := s.selector(key.Namespace, query.Get("labelSelector"), query.Get("fieldSelector"), query.Get("shardSelector"))
 		if err != nil {
 			return nil, apierrors.NewBadRequest(err.Error())
 		}
@@ -190,7 +197,11 @@ func (s *Server) discovery(path string) (any, bool) {
 var shardRange = regexp.MustCompile(`^shardRange\(([a-z.]+), '(0x[0-9a-f]{16,17})', '(0x[0-9a-f]{16,17})'\)$`)
 
 // selector returns what a list or watch shows.
-func (s *Server) selector(namespace, byField, byShard string) (func(client.Object) bool, error) {
+func (s *Server) selector(namespace, byLabel, byField, byShard string) (func(client.Object) bool, error) {
+	label, err := labels.Parse(byLabel)
+	if err != nil {
+		return nil, err
+	}
 	field, err := fields.ParseSelector(byField)
 	if err != nil {
 		return nil, err
@@ -212,7 +223,7 @@ func (s *Server) selector(namespace, byField, byShard string) (func(client.Objec
 			return false
 		}
 		in, err := shard.Matches(o)
-		return in && err == nil
+		return in && err == nil && label.Matches(labels.Set(o.GetLabels()))
 	}, nil
 }
 
@@ -299,7 +310,7 @@ func (s *Server) write(r *http.Request, of *resource, key types.NamespacedName) 
 			if err != nil {
 				return nil, err
 			}
-			if text, err = jsonpatch.MergePatch(text, body); err != nil {
+			if text, err = patched(text, body, types.PatchType(r.Header.Get("Content-Type"))); err != nil {
 				return nil, apierrors.NewBadRequest(err.Error())
 			}
 			object, err := decode(bytes.NewReader(text))
@@ -330,6 +341,17 @@ func (s *Server) write(r *http.Request, of *resource, key types.NamespacedName) 
 	return after, nil
 }
 
+func patched(object, patch []byte, as types.PatchType) ([]byte, error) {
+	if as != types.JSONPatchType {
+		return jsonpatch.MergePatch(object, patch)
+	}
+	operations, err := jsonpatch.DecodePatch(patch)
+	if err != nil {
+		return nil, err
+	}
+	return operations.Apply(object)
+}
+
 // replace checks that an object is based on the one that is there.
 func (*Server) replace(of *resource, now, sent client.Object, key types.NamespacedName) (client.Object, error) {
 	switch {
@@ -343,12 +365,19 @@ func (*Server) replace(of *resource, now, sent client.Object, key types.Namespac
 	return sent, nil
 }
 
+// decoder knows the built-in kinds and this project's.
+var decoder = func() runtime.Decoder {
+	kinds := runtime.NewScheme()
+	utilruntime.Must(errors.Join(scheme.AddToScheme(kinds), v1alpha1.AddToScheme(kinds)))
+	return serializer.NewCodecFactory(kinds).UniversalDeserializer()
+}()
+
 func decode(body io.Reader) (runtime.Object, error) {
 	text, err := io.ReadAll(body)
 	if err != nil {
 		return nil, err
 	}
-	object, _, err := scheme.Codecs.UniversalDeserializer().Decode(text, nil, nil)
+	object, _, err := decoder.Decode(text, nil, nil)
 	return object, err
 }
 

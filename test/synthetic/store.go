@@ -12,9 +12,10 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package synthetic is an API server for more leases than a real one keeps up with on one machine: it serves Leases and
-// LeaseCandidates from memory, over HTTP/2 and in protobuf as kube-apiserver does, and can be as slow as wanted. A Population of
-// candidates lives in it. It checks no schema and knows no admission, users or other kinds; what is right is shown on real ones.
+// Package synthetic is an API server for more leases than a real one keeps up with on one machine: it serves Leases,
+// LeaseCandidates and what adoption takes from memory, over HTTP/2 and in protobuf as kube-apiserver does, and can be as slow as wanted.
+// A Population of candidates lives in it. It checks no schema and knows no admission, users or other kinds;
+// what is right is shown on real ones.
 package synthetic
 
 import (

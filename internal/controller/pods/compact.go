@@ -31,11 +31,12 @@ func compact(pod *corev1.Pod) *corev1.Pod {
 			HostPID: pod.Spec.HostPID, ShareProcessNamespace: pod.Spec.ShareProcessNamespace, RestartPolicy: pod.Spec.RestartPolicy,
 		},
 		Status: corev1.PodStatus{
-			Phase: pod.Status.Phase, Conditions: pod.Status.Conditions, ContainerStatuses: pod.Status.ContainerStatuses,
+			Phase: pod.Status.Phase, Reason: pod.Status.Reason, Conditions: pod.Status.Conditions, ContainerStatuses: pod.Status.ContainerStatuses,
 			InitContainerStatuses: pod.Status.InitContainerStatuses, EphemeralContainerStatuses: pod.Status.EphemeralContainerStatuses,
 		},
 	}
 	kept.ManagedFields = nil
+	delete(kept.Annotations, corev1.LastAppliedConfigAnnotation)
 	for _, c := range pod.Spec.Containers {
 		kept.Spec.Containers = append(kept.Spec.Containers, compactContainer(c))
 	}

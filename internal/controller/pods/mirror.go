@@ -44,9 +44,14 @@ type mirror[Object client.Object, Kept any] struct {
 }
 
 func (m *mirror[Object, Kept]) run(ctx context.Context, from *cache.ListWatch, kind Object) {
+	follow(ctx, from, kind, m, m.refused)
+}
+
+// follow lists and watches into the store until ctx is done. refused, if set, is called when permissions are missing.
+func follow(ctx context.Context, from cache.ListerWatcher, kind client.Object, into cache.ReflectorStore, refused func(error)) {
 	logged := ""
 	wait.JitterUntilWithContext(ctx, func(ctx context.Context) {
-		r := cache.NewReflectorWithOptions(from, kind, m, cache.ReflectorOptions{Backoff: &wait.Backoff{Duration: retryPeriod, Jitter: 1}})
+		r := cache.NewReflectorWithOptions(from, kind, into, cache.ReflectorOptions{Backoff: &wait.Backoff{Duration: retryPeriod, Jitter: 1}})
 		err := r.ListAndWatchWithContext(ctx)
 		if err == nil || ctx.Err() != nil {
 			logged = ""
@@ -56,8 +61,8 @@ func (m *mirror[Object, Kept]) run(ctx context.Context, from *cache.ListWatch, k
 			logged = err.Error()
 			log.FromContext(ctx).Error(err, "Watch failed; retrying", "kind", r.TypeDescription())
 		}
-		if m.refused != nil && apierrors.IsForbidden(err) {
-			m.refused(err)
+		if refused != nil && apierrors.IsForbidden(err) {
+			refused(err)
 		}
 	}, retryPeriod, 1, false)
 }

@@ -40,7 +40,7 @@ const (
 
 // watchNodes watches all Nodes, since no selector matches taints.
 func (w *Watcher) watchNodes(ctx context.Context) {
-	w.followNodes(ctx, w.selected("nodes", "", "", ""))
+	w.followNodes(ctx, w.selected("nodes", "", ""))
 }
 
 func (w *Watcher) followNodes(ctx context.Context, from *cache.ListWatch) {

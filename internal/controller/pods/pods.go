@@ -12,24 +12,23 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package pods shows a ledger the Pods of adopted leases, those that opt in to proof of death, and cordoned nodes. The API server
-// selects them, so that all others cost nothing.
+// Package pods shows a ledger the Pods of adopted leases, those that opt in to proof of death, and cordoned nodes. It keeps no
+// other Pods, and has the API server leave them out where one label selector can.
 package pods
 
 import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"maps"
-	"slices"
 	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 
@@ -37,14 +36,11 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-const (
-	// syncPeriod is how soon a new adoption takes effect.
-	syncPeriod = 500 * time.Millisecond
-	// maxPerNamespace is how many leases a namespace may have adopted. Each takes a watch.
-	maxPerNamespace = 100
-)
+// syncPeriod is how soon a new adoption takes effect.
+const syncPeriod = 500 * time.Millisecond
 
 // Watcher runs on standbys, too. Its exported fields must be set.
 type Watcher struct {
@@ -72,11 +68,6 @@ func (w *Watcher) Labelled(name types.NamespacedName) (*corev1.Pod, error) {
 
 // NeedLeaderElection implements manager.LeaderElectionRunnable.
 func (*Watcher) NeedLeaderElection() bool { return false }
-
-type adoption struct {
-	key types.NamespacedName
-	election.Adoption
-}
 
 // nodeSource has the cordons, and the names of the candidates' nodes.
 var nodeSource = ledger.Source{Kind: "Nodes"}
@@ -127,64 +118,24 @@ func (w *Watcher) Start(ctx context.Context) error {
 		go w.watchLabelled(ctx, namespace)
 	}
 
-	running := map[adoption]context.CancelFunc{}
+	all := adoptions{
+		source: func(namespace string) cache.ListerWatcherWithContext { return w.selected("pods", namespace, "") },
+		show:   w.show,
+	}
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		wanted := w.adoptions()
-		for a, stop := range running {
-			if !wanted[a] {
-				stop()
-				delete(running, a)
-			}
-		}
-		for a := range wanted {
-			if running[a] == nil {
-				watching, stop := context.WithCancel(ctx)
-				running[a] = stop
-				go w.watchAdopted(watching, a)
-			}
-		}
+		var selections map[types.NamespacedName]protocol.PodSelection
+		settings := w.Settings()
+		w.Update(func(l *ledger.Ledger, _ time.Time) { selections = l.Adoptions(settings) })
+		all.sync(ctx, selections)
 	}, syncPeriod)
 	return nil
 }
 
-func (w *Watcher) adoptions() map[adoption]bool {
-	var selectors map[types.NamespacedName]protocol.PodSelection
-	settings := w.Settings()
-	w.Update(func(l *ledger.Ledger, _ time.Time) { selectors = l.Adoptions(settings) })
-	wanted, count := map[adoption]bool{}, map[string]int{}
-	for _, key := range slices.SortedFunc(maps.Keys(selectors), ledger.CompareKeys) {
-		a := adoption{key, election.Adoption{PodSelection: selectors[key]}}
-		if count[key.Namespace]++; count[key.Namespace] > maxPerNamespace {
-			a.Problem = fmt.Sprintf("its namespace has more than %d adopted leases", maxPerNamespace)
-		} else if _, err := protocol.ParseSelector(a.Selector); err != nil {
-			a.Problem = err.Error()
-		}
-		wanted[a] = true
-	}
-	return wanted
-}
-
-func (w *Watcher) watchAdopted(ctx context.Context, a adoption) {
-	show := func(pods []*corev1.Pod, problem string) {
-		w.Update(func(l *ledger.Ledger, now time.Time) {
-			if ctx.Err() == nil {
-				l.SeePods(a.key, election.Adoption{PodSelection: a.PodSelection, Problem: problem}, pods, now)
-			}
-		})
-	}
-	if a.Problem != "" {
-		show(nil, a.Problem)
-		return
-	}
-	m := mirror[*corev1.Pod, *corev1.Pod]{
-		convert: compact,
-		changed: func(all map[types.NamespacedName]*corev1.Pod, _ []types.NamespacedName) {
-			show(slices.Collect(maps.Values(all)), "")
-		},
-		refused: func(err error) { show(nil, "cannot watch its Pods: "+err.Error()) },
-	}
-	// A finished Pod is watched, too: its last status may prove the holder dead.
-	m.run(ctx, w.selected("pods", cmp.Or(a.Namespace, a.key.Namespace), a.Selector, ""), &corev1.Pod{})
+// show locks the ledger for one lease at a time, since all elections wait meanwhile.
+func (w *Watcher) show(a adoption, pods *strategy.PodSet, problem string) {
+	w.Update(func(l *ledger.Ledger, now time.Time) {
+		l.SeePodSet(a.key, election.Adoption{PodSelection: a.PodSelection, Problem: problem}, pods, now)
+	})
 }
 
 func (w *Watcher) watchLabelled(ctx context.Context, namespace string) {
@@ -205,11 +156,22 @@ func (w *Watcher) watchLabelled(ctx context.Context, namespace string) {
 		})
 	}}
 	m.refused = w.doWithout(podSource(namespace))
-	m.run(ctx, w.selected("pods", namespace, v1alpha1.CandidateLabel+"=true", ""), &corev1.Pod{})
+	m.run(ctx, w.selected("pods", namespace, v1alpha1.CandidateLabel+"=true"), &corev1.Pod{})
 }
 
-func (w *Watcher) selected(resource, namespace, labels, fields string) *cache.ListWatch {
-	return cache.NewFilteredListWatchFromClient(w.Core, resource, namespace, func(o *metav1.ListOptions) {
-		o.LabelSelector, o.FieldSelector = labels, fields
-	})
+// selected lists and watches in protobuf. labels is the label selector of all requests that have none of their own.
+func (w *Watcher) selected(resource, namespace, labels string) *cache.ListWatch {
+	request := func(o metav1.ListOptions) *rest.Request {
+		o.LabelSelector = cmp.Or(o.LabelSelector, labels)
+		return w.Core.Get().UseProtobufAsDefault().Namespace(namespace).Resource(resource).VersionedParams(&o, metav1.ParameterCodec)
+	}
+	return &cache.ListWatch{
+		ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
+			return request(o).Do(ctx).Get()
+		},
+		WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
+			o.Watch = true
+			return request(o).Watch(ctx)
+		},
+	}
 }

@@ -24,7 +24,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -34,18 +33,14 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // A bad selector, or too many adoptions, harm no other lease.
 func TestAdoptions(t *testing.T) {
-	l := ledger.New("coordinator", true)
+	selections := map[types.NamespacedName]protocol.PodSelection{}
 	adopt := func(namespace, name, selector string) {
-		l.SeeLease(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: name, ResourceVersion: "1", Annotations: map[string]string{v1alpha1.AdoptAnnotation: selector},
-		}}, time.Now())
+		selections[types.NamespacedName{Namespace: namespace, Name: name}] = protocol.PodSelection{Selector: selector}
 	}
 	for i := range maxPerNamespace + 1 {
 		adopt("a", fmt.Sprintf("%03d", i), "app=web")
@@ -53,12 +48,8 @@ func TestAdoptions(t *testing.T) {
 	adopt("b", "good", "app=web")
 	adopt("b", "invalid", "app in")
 	adopt("b", "blank", " ")
-	w := &Watcher{
-		Settings: func() *election.Settings { return &election.Settings{} },
-		Update:   func(f func(*ledger.Ledger, time.Time)) { f(l, time.Now()) },
-	}
 	problems := map[string]string{"a/100": "more than 100", "b/invalid": "invalid selector", "b/blank": "is empty"}
-	all := w.adoptions()
+	all := judge(selections)
 	if len(all) != maxPerNamespace+4 {
 		t.Errorf("%d adoptions", len(all))
 	}

@@ -46,8 +46,9 @@ type selectedPods struct {
 	objects []*corev1.Pod
 	// vanished says since when, by UID.
 	vanished map[types.UID]time.Time
-	members  []*candidate
-	witness  protocol.PlainWitness
+	// members are in the order of their names.
+	members []*candidate
+	witness protocol.PlainWitness
 	// aftermath checks the last proof of death.
 	aftermath protocol.Aftermath
 	// holder had the claim when the Pods were last shown.
@@ -64,13 +65,19 @@ func (p *selectedPods) facts(yield func(election.Candidate) bool) {
 	}
 }
 
+func compareName(c *candidate, name string) int { return cmp.Compare(c.candidate.Name, name) }
+
 // vanishedFor is how long a Pod still counts for the witness after it was deleted while it was reported as running. Its process may go on,
 // and even acquire the lease, beside a new Pod of the same name.
 const vanishedFor = time.Hour
 
 func (p *selectedPods) keepVanished(before *selectedPods, now time.Time) {
+	present := make(map[types.UID]bool, len(p.objects))
+	for _, pod := range p.objects {
+		present[pod.UID] = true
+	}
 	for _, pod := range before.objects {
-		exists := slices.ContainsFunc(p.objects, func(other *corev1.Pod) bool { return other.UID == pod.UID })
+		exists := present[pod.UID]
 		since := cmp.Or(before.vanished[pod.UID], now)
 		// A kubelet stops a static Pod before it starts the next of that name.
 		if exists || !protocol.ReportedRunning(pod) || protocol.IsStatic(pod) || now.Sub(since) >= vanishedFor {
@@ -180,13 +187,22 @@ func (l *Ledger) Adoptions(settings *election.Settings) map[types.NamespacedName
 	return selections
 }
 
-// SeePods records all Pods that the selection of a lease matches, including those that have finished. It keeps them, read-only.
+// TooManyPods is the election.Adoption.Problem of a selector that exceeds protocol.MaxAdoptedPods.
+func TooManyPods(selector string) string {
+	return fmt.Sprintf("selector %s matches more than %d Pods", selector, protocol.MaxAdoptedPods)
+}
+
+// SeePods is SeePodSet for Pods that no other lease shares.
 func (l *Ledger) SeePods(key types.NamespacedName, a election.Adoption, objects []*corev1.Pod, now time.Time) {
-	objects = slices.SortedFunc(slices.Values(objects), func(a, b *corev1.Pod) int { return cmp.Compare(a.Name, b.Name) })
-	candidates := strategy.FromPods(objects, key.Name, a.Container)
+	l.SeePodSet(key, a, strategy.NewPodSet(objects), now)
+}
+
+// SeePodSet records all Pods that the selection of a lease matches, including those that have just finished. It keeps them, read-only.
+func (l *Ledger) SeePodSet(key types.NamespacedName, a election.Adoption, set *strategy.PodSet, now time.Time) {
+	objects, candidates := set.Pods(), set.Candidates(key.Name, a.Container)
 	if len(candidates) > protocol.MaxAdoptedPods {
 		objects, candidates = nil, nil
-		a.Problem = fmt.Sprintf("selector %s matches more than %d Pods", a.Selector, protocol.MaxAdoptedPods)
+		a.Problem = TooManyPods(a.Selector)
 	}
 	of := l.of(key)
 	before, next := cmp.Or(of.pods, &selectedPods{}), &selectedPods{Adoption: a, objects: objects, holder: of.observed.Claim.Holder, vanished: map[types.UID]time.Time{}}
@@ -195,9 +211,11 @@ func (l *Ledger) SeePods(key types.NamespacedName, a election.Adoption, objects 
 		next.keepVanished(before, now)
 	}
 	for _, c := range candidates {
-		known := &candidate{}
-		if i := slices.IndexFunc(before.members, func(k *candidate) bool { return k.candidate.Name == c.Name }); i >= 0 {
+		var known *candidate
+		if i, found := slices.BinarySearchFunc(before.members, c.Name, compareName); found {
 			known = before.members[i]
+		} else {
+			known = &candidate{}
 		}
 		known.candidate, known.observed = c, known.observed.See(c, now, before.Adoption != a)
 		next.members = append(next.members, known)

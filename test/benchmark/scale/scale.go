@@ -36,7 +36,7 @@ func Scale(flags *flag.FlagSet) func(context.Context) error {
 	m := &measurement{}
 	flags.IntVar(&m.most, "leases", 10_000, "how many leases there are at most")
 	flags.DurationVar(&m.steady, "steady", 2*scrapeInterval, "for how long each coordinator is measured")
-	flags.StringVar(&m.only, "only", "", "measure only one `part`: load, candidates, failover, shards or levers")
+	flags.StringVar(&m.only, "only", "", "measure only one `part`: load, adopted, candidates, failover, shards or levers")
 	flags.BoolVar(&m.alone, "alone", false, "leave out the in-tree coordinator")
 	flags.IntVar(&m.least, "from", 100, "how many leases there are at least")
 	flags.StringVar(&m.ours, "coordinator", "", "measure this `program` instead of the one that is built here")
@@ -62,13 +62,16 @@ func (m *measurement) run(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if m.inTree, err = framework.BuildInTree(ctx); err != nil {
-		return err
+	// The in-tree coordinator adopts nothing.
+	if m.only != "adopted" {
+		if m.inTree, err = framework.BuildInTree(ctx); err != nil {
+			return err
+		}
 	}
 	for _, part := range []struct {
 		name string
 		do   func(context.Context) error
-	}{{"load", m.load}, {"candidates", m.candidates}, {"failover", m.failover}, {"shards", m.shards}, {"levers", m.levers}} {
+	}{{"load", m.load}, {"adopted", m.adopted}, {"candidates", m.candidates}, {"failover", m.failover}, {"shards", m.shards}, {"levers", m.levers}} {
 		if m.only != "" && m.only != part.name {
 			continue
 		}

@@ -1,0 +1,109 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package pods
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// maxPerNamespace is how many leases a namespace may have adopted. Each is decided on whenever one of its Pods changes.
+const maxPerNamespace = 100
+
+type adoption struct {
+	key types.NamespacedName
+	election.Adoption
+}
+
+func (a adoption) podNamespace() string { return cmp.Or(a.Namespace, a.key.Namespace) }
+
+// adoptions assigns each adopted lease to the watch of the namespace that has its Pods.
+type adoptions struct {
+	source func(namespace string) cache.ListerWatcherWithContext
+	show   func(a adoption, pods *strategy.PodSet, problem string)
+
+	// selections are those of the last sync.
+	selections map[types.NamespacedName]protocol.PodSelection
+	assigned   map[adoption]labels.Selector
+	watches    map[string]*namespaceWatch
+	pages      chan struct{}
+}
+
+// sync makes these the leases whose Pods are shown.
+func (all *adoptions) sync(ctx context.Context, selections map[types.NamespacedName]protocol.PodSelection) {
+	if all.watches == nil {
+		all.watches, all.pages = map[string]*namespaceWatch{}, make(chan struct{}, pagesAtOnce)
+	}
+	if !maps.Equal(selections, all.selections) {
+		all.selections = selections
+		all.assign(judge(selections))
+	}
+	maps.DeleteFunc(all.watches, func(_ string, n *namespaceWatch) bool { return !n.sync(ctx) })
+}
+
+func (all *adoptions) assign(wanted map[adoption]labels.Selector) {
+	// First, so that a lease's former Pods are never shown after its new ones.
+	for a := range all.assigned {
+		if _, stays := wanted[a]; !stays && a.Problem == "" {
+			all.watches[a.podNamespace()].remove(a)
+		}
+	}
+	for a, selector := range wanted {
+		switch known, stays := all.assigned[a]; {
+		case stays:
+			wanted[a] = known
+		case a.Problem != "":
+			all.show(a, strategy.NewPodSet(nil), a.Problem)
+		default:
+			all.watchOf(a.podNamespace()).add(a, selector)
+		}
+	}
+	all.assigned = wanted
+}
+
+func (all *adoptions) watchOf(namespace string) *namespaceWatch {
+	if all.watches[namespace] == nil {
+		all.watches[namespace] = &namespaceWatch{source: all.source(namespace), pages: all.pages, show: all.show, bySelector: map[string]*selected{}}
+	}
+	return all.watches[namespace]
+}
+
+// judge returns each adoption with its parsed selector, or with the problem that keeps its Pods from being watched.
+func judge(selections map[types.NamespacedName]protocol.PodSelection) map[adoption]labels.Selector {
+	wanted, count := make(map[adoption]labels.Selector, len(selections)), map[string]int{}
+	for _, key := range slices.SortedFunc(maps.Keys(selections), ledger.CompareKeys) {
+		a := adoption{key, election.Adoption{PodSelection: selections[key]}}
+		selector, err := protocol.ParseSelector(a.Selector)
+		if count[key.Namespace]++; count[key.Namespace] > maxPerNamespace {
+			a.Problem = fmt.Sprintf("its namespace has more than %d adopted leases", maxPerNamespace)
+		} else if err != nil {
+			a.Problem = err.Error()
+		}
+		wanted[a] = selector
+	}
+	return wanted
+}

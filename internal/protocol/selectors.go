@@ -1,0 +1,59 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/selection"
+)
+
+// CoveringSelector returns a label selector that matches all that any of the selectors matches, so that one request serves them all.
+// It is "", which matches everything, unless all of them require a value of the same label.
+func CoveringSelector(selectors []labels.Selector) string {
+	if len(selectors) == 0 {
+		return ""
+	}
+	if !slices.ContainsFunc(selectors, func(s labels.Selector) bool { return s.String() != selectors[0].String() }) {
+		return selectors[0].String()
+	}
+	var terms []string
+	requirements, _ := selectors[0].Requirements()
+	for _, r := range requirements {
+		if values := valuesOfAll(selectors, r.Key()); values != nil {
+			terms = append(terms, r.Key()+" in ("+strings.Join(values, ",")+")")
+		}
+	}
+	return strings.Join(slices.Compact(terms), ",")
+}
+
+// valuesOfAll returns the values that the selectors allow a label to have; nil if one of them does not list its values.
+func valuesOfAll(selectors []labels.Selector, key string) (values []string) {
+	listsValues := func(r labels.Requirement) bool {
+		return r.Key() == key && slices.Contains([]selection.Operator{selection.Equals, selection.DoubleEquals, selection.In}, r.Operator())
+	}
+	for _, s := range selectors {
+		requirements, _ := s.Requirements()
+		i := slices.IndexFunc(requirements, listsValues)
+		if i < 0 {
+			return nil
+		}
+		values = append(values, requirements[i].ValuesUnsorted()...)
+	}
+	slices.Sort(values)
+	return slices.Compact(values)
+}

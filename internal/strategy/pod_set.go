@@ -1,0 +1,84 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package strategy
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// PodSet has the Pods that one selector matches at one time. All leases with that selector share the Pods, and what is parsed of them.
+// It is not safe for concurrent use.
+type PodSet struct {
+	pods []*corev1.Pod
+	// ambiguous are the Pods whose electing container depends on the name of the lease.
+	ambiguous []*corev1.Pod
+	parsed    []parsedPods
+}
+
+// parsedPods is the result of FromPods for all leases that lead to the same containers.
+type parsedPods struct {
+	containers string
+	candidates []*Candidate
+}
+
+// NewPodSet returns a set of the Pods, which must not change afterwards.
+func NewPodSet(pods []*corev1.Pod) *PodSet {
+	s := &PodSet{pods: slices.Clip(slices.SortedFunc(slices.Values(pods), func(a, b *corev1.Pod) int { return cmp.Compare(a.Name, b.Name) }))}
+	for _, pod := range s.pods {
+		all := pod.Spec.Containers
+		if first := slices.IndexFunc(all, protocol.Elects); first >= 0 && slices.ContainsFunc(all[first+1:], protocol.Elects) {
+			s.ambiguous = append(s.ambiguous, pod)
+		}
+	}
+	return s
+}
+
+// Pods returns the Pods, by name. Read-only, but it may be appended to.
+func (s *PodSet) Pods() []*corev1.Pod { return s.pods }
+
+// Find returns the Pod of that name; nil if there is none.
+func (s *PodSet) Find(name string) *corev1.Pod {
+	if i, found := slices.BinarySearchFunc(s.pods, name, func(p *corev1.Pod, name string) int { return cmp.Compare(p.Name, name) }); found {
+		return s.pods[i]
+	}
+	return nil
+}
+
+// Candidates returns what FromPods does. Read-only.
+func (s *PodSet) Candidates(lease, container string) []*Candidate {
+	names := []string{container}
+	for _, pod := range s.ambiguous {
+		names = append(names, electingContainer(pod, lease, container).Name)
+	}
+	containers := strings.Join(names, " ")
+	i := slices.IndexFunc(s.parsed, func(p parsedPods) bool { return p.containers == containers })
+	if i < 0 {
+		candidates := FromPods(s.pods, lease, container)
+		s.parsed = append(s.parsed, parsedPods{containers, candidates})
+		return candidates
+	}
+	candidates := make([]*Candidate, len(s.parsed[i].candidates))
+	for j, shared := range s.parsed[i].candidates {
+		own := *shared
+		own.LeaseName, candidates[j] = lease, &own
+	}
+	return candidates
+}

@@ -1,0 +1,168 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package synthetic
+
+import (
+	"strings"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	quantity "k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/uuid"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+const (
+	pods     = "pods"
+	nodes    = "nodes"
+	policies = "leasepolicies"
+
+	container = "manager"
+)
+
+func itemsOf[T any](objects []client.Object) []T {
+	items := make([]T, len(objects))
+	for i, object := range objects {
+		items[i] = *any(object).(*T)
+	}
+	return items
+}
+
+// serveAdoption adds the kinds that a coordinator with --watch-pods reads. Call it before the server serves.
+func (s *store) serveAdoption() {
+	s.resources[pods] = newResource(pods, corev1.SchemeGroupVersion.WithKind("Pod"), func(items []client.Object, version string) client.ObjectList {
+		return &corev1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: version}, Items: itemsOf[corev1.Pod](items)}
+	})
+	s.resources[nodes] = newResource(nodes, corev1.SchemeGroupVersion.WithKind("Node"), func(items []client.Object, version string) client.ObjectList {
+		return &corev1.NodeList{ListMeta: metav1.ListMeta{ResourceVersion: version}, Items: itemsOf[corev1.Node](items)}
+	})
+	s.resources[policies] = newResource(policies, v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"), func(items []client.Object, version string) client.ObjectList {
+		return &v1alpha1.LeasePolicyList{ListMeta: metav1.ListMeta{ResourceVersion: version}, Items: itemsOf[v1alpha1.LeasePolicy](items)}
+	})
+}
+
+func identityIn(pod string) string { return pod + "_" + string(uuid.NewUUID()) }
+
+func (p *Population) createAdopted(e *election) error {
+	for _, name := range e.candidates {
+		if err := p.put(pods, types.NamespacedName{Namespace: e.key.Namespace, Name: name}, newPod(e.key.Name, name, e.renewed.Add(-2*time.Hour))); err != nil {
+			return err
+		}
+	}
+	if err := p.put(policies, e.key, &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Generation: 1}, Spec: v1alpha1.LeasePolicySpec{
+		Leases: []string{e.key.Name},
+		Pods:   &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: map[string]string{"app.kubernetes.io/name": e.key.Name}}, Container: container},
+	}}); err != nil {
+		return err
+	}
+	e.leader = identityIn(e.leader)
+	acquired, renewed := metav1.NewMicroTime(e.renewed.Add(-time.Hour)), metav1.NewMicroTime(e.renewed)
+	return p.put(leases, e.key, &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{
+		HolderIdentity: new(e.leader), LeaseDurationSeconds: ptr.To(int32(Claim / time.Second)), AcquireTime: &acquired, RenewTime: &renewed,
+		LeaseTransitions: new(int32(0)),
+	}})
+}
+
+// newPod returns a Pod as the Deployment of an operator's chart makes it, with the status that a kubelet reports.
+func newPod(app, name string, started time.Time) *corev1.Pod {
+	const revision, digest = "7d9f8c6b5d", "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
+	const token = "/var/run/secrets/kubernetes.io/serviceaccount"
+	image, since := "registry.example.com/operators/"+app, metav1.NewTime(started)
+	amounts := corev1.ResourceList{corev1.ResourceCPU: quantity.MustParse("100m"), corev1.ResourceMemory: quantity.MustParse("128Mi")}
+	resources := corev1.ResourceRequirements{Requests: amounts, Limits: amounts}
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{
+			GenerateName: app + "-" + revision + "-",
+			Labels: map[string]string{
+				"app.kubernetes.io/name": app, "app.kubernetes.io/instance": app, "app.kubernetes.io/version": "1.4.0",
+				"app.kubernetes.io/managed-by": "Helm", "pod-template-hash": revision,
+			},
+			Annotations:     map[string]string{"kubectl.kubernetes.io/default-container": container},
+			OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: app + "-" + revision, UID: uuid.NewUUID(), Controller: new(true)}},
+		},
+		Spec: corev1.PodSpec{NodeName: "node-of-" + name, RestartPolicy: corev1.RestartPolicyAlways, Containers: []corev1.Container{{
+			Name: container, Image: image + ":1.4.0", Command: []string{"/manager"}, Args: []string{"--leader-elect", "--health-probe-bind-address=:8081"},
+			Resources: resources, VolumeMounts: []corev1.VolumeMount{{Name: "kube-api-access", MountPath: token}},
+		}}},
+		Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{
+			Name: container, Image: image + ":1.4.0", ImageID: image + "@sha256:" + digest, ContainerID: "containerd://" + strings.Repeat(string(uuid.NewUUID())[4:], 2),
+			Ready: true, Started: new(true), State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: since}},
+			AllocatedResources: amounts, Resources: &resources, VolumeMounts: []corev1.VolumeMountStatus{{Name: "kube-api-access", MountPath: token}},
+		}}},
+	}
+	for _, kind := range []corev1.PodConditionType{corev1.PodReadyToStartContainers, corev1.PodInitialized, corev1.PodReady, corev1.ContainersReady, corev1.PodScheduled} {
+		pod.Status.Conditions = append(pod.Status.Conditions, corev1.PodCondition{Type: kind, Status: corev1.ConditionTrue, LastTransitionTime: since})
+	}
+	return pod
+}
+
+// Crash has the kubelet report that the first Pod of the adopted lease of that number has exited. The last Pod acquires the lease once
+// a coordinator has cleared it, and Decisions has how long that took.
+func (p *Population) Crash(i int) error {
+	e := p.elections[i]
+	p.mu.Lock()
+	e.leader, e.crashed = "", time.Now()
+	p.mu.Unlock()
+	key := types.NamespacedName{Namespace: e.key.Namespace, Name: e.candidates[0]}
+	_, err := p.server.change(p.server.resources[pods], key, func(now client.Object) (client.Object, error) {
+		pod := now.(*corev1.Pod).DeepCopy()
+		s := &pod.Status.ContainerStatuses[0]
+		s.Ready, s.State = false, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
+			ExitCode: 1, Reason: "Error", ContainerID: s.ContainerID, StartedAt: s.State.Running.StartedAt, FinishedAt: metav1.Now(),
+		}}
+		return pod, nil
+	})
+	return err
+}
+
+// seeAdopted is see for plain electors.
+func (p *Population) seeAdopted(_ *resource, _, after client.Object) {
+	lease, _ := after.(*coordinationv1.Lease)
+	if lease == nil || ptr.Deref(lease.Spec.HolderIdentity, "") != "" {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	e := p.byKey[client.ObjectKeyFromObject(lease)]
+	if e == nil || e.crashed.IsZero() {
+		return
+	}
+	p.decisions, e.crashed = append(p.decisions, time.Since(e.crashed)), time.Time{}
+	next := identityIn(e.candidates[len(e.candidates)-1])
+	time.AfterFunc(p.latency, func() {
+		if p.asHolder(e, "", func(s *coordinationv1.LeaseSpec) {
+			s.HolderIdentity, s.AcquireTime, s.LeaseDurationSeconds = &next, s.RenewTime, ptr.To(int32(Claim/time.Second))
+		}) {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			e.leader = next
+		}
+	})
+}
+
+// Ready returns how many LeasePolicies are Ready.
+func (p *Population) Ready() int {
+	ready, _ := p.server.list(p.server.resources[policies], func(o client.Object) bool {
+		return meta.IsStatusConditionTrue(o.(*v1alpha1.LeasePolicy).Status.Conditions, v1alpha1.LeasePolicyReady)
+	})
+	return len(ready)
+}

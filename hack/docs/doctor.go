@@ -60,6 +60,8 @@ Each finding has one of the following states. The worst state in the report dete
 | ` + "`warning`" + ` | leader election works now, but is at risk | 3 |
 | ` + "`error`" + ` | something does not work | 4 |
 
+As text, the report lists what could not be checked in a section of its own, together with the permissions that you lack.
+
 If the API server does not answer at all, doctor prints an error instead of the report, and exits with code 1. Exit code 2 means that
 the flags or the configuration file are invalid.
 

@@ -27,7 +27,7 @@ import (
 
 // offer returns what is found in the cluster that the flags choose; nothing if it cannot be read.
 func (r *reading) offer(cmd *cobra.Command, find func(*objects) []string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	on, err := r.read(cmd.Context(), "")
+	on, err := r.readAll(cmd.Context(), "")
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

@@ -115,7 +115,7 @@ func (o *operation) checkUnplaced(n *node, ignore bool) error {
 
 // stillLed reads the leases again, and describes one that is still held from the node; "" if none is.
 func (o *operation) stillLed(ctx context.Context, n *node) (string, error) {
-	on, err := o.read(ctx, strings.TrimPrefix(n.namespace+"/"+n.name, "/"))
+	on, err := o.readAll(ctx, strings.TrimPrefix(n.namespace+"/"+n.name, "/"))
 	if err != nil {
 		return "", err
 	}

@@ -23,6 +23,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf16"
+
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
 // TestDumpsOfAllSorts: what people save with kubectl and other programs, and where they find it.
@@ -146,7 +148,7 @@ func TestNoDumps(t *testing.T) {
 				if code := run(t.Context(), args, &stdout, &stderr); code != exitFailed || stdout.Len() > 0 {
 					t.Errorf("%s: exit code %d\n%s", args[0], code, &stdout)
 				}
-				for _, want := range append(test.want, "expected what 'kubectl get leases,leasecandidates -o yaml'") {
+				for _, want := range append(test.want, "expected what '"+snapshot.DumpCommand+"'") {
 					if !strings.Contains(stderr.String(), want) {
 						t.Errorf("%s does not say %q:\n%s", args[0], want, &stderr)
 					}

@@ -24,6 +24,7 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -41,7 +42,8 @@ Leases and LeaseCandidates are correct.
 LEASE is NAME or NAMESPACE/NAME. If you omit LEASE, all leases of the namespace are explained.
 
 Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
-		Example: `  kubectl get leases,leasecandidates -A -o yaml | coordinator explain -f -
+		Example: snapshot.DumpExample + `
+  coordinator explain -f dump.yaml
   coordinator explain -n kube-system kube-controller-manager`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -64,12 +66,15 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 			if err := read.fetchLabelledPods(cmd.Context(), keys); err != nil {
 				return err
 			}
-			view := read.view()
+			view, unattended := read.view(), r.lacksCoordinator(cmd.Context(), read)
 			explanations := make([]*explain.Explanation, 0, len(keys))
 			for _, key := range keys {
 				x := explain.Of(view, key)
 				if x.Plain = read.plain(read.of(key)); x.Plain != nil {
 					x.Plain.Adopt = r.asCalled(x.Plain.Adopt)
+				}
+				if unattended && needsCoordinator(read.of(key)) {
+					x.WithoutCoordinator()
 				}
 				explanations = append(explanations, x)
 			}

@@ -59,6 +59,8 @@ type listed struct {
 	OthersUnknown bool `json:"othersUnknown,omitempty"`
 	// Sentence says what the coordinator does next, and why.
 	Sentence string `json:"sentence"`
+	// NoCoordinator is set if no coordinator is active, so that nothing is done next.
+	NoCoordinator bool `json:"noCoordinator,omitempty"`
 	// Drains are those that have not expired.
 	Drains []protocol.Drain `json:"drains,omitempty"`
 	// Warnings say that the leader is newer than a live candidate or drained, or that an adopted lease is not steered.
@@ -172,12 +174,15 @@ func (r *reading) list(ctx context.Context, out *output, name string, shown map[
 	if err != nil {
 		return err
 	}
-	list, again := []listed{}, len(shown) > 0
+	list, again, unattended := []listed{}, len(shown) > 0, r.lacksCoordinator(ctx, read)
 	for _, key := range keys {
 		x := read.of(key)
 		l := newListed(x)
 		if why := read.view().PodsUnknown(key); why != "" {
 			l.OthersUnknown, l.Sentence, l.Warnings = true, "unknown: "+why, nil
+		}
+		if unattended && needsCoordinator(x) {
+			l.NoCoordinator, l.Sentence = true, "nothing, since no coordinator is active"
 		}
 		if l.Plain = read.plain(x); l.Plain != nil {
 			l.Plain.Adopt = r.asCalled(l.Plain.Adopt)
@@ -269,6 +274,9 @@ func printList(streams Streams, list []listed, read *objects, out *output) error
 	err := out.table(streams.Out, rows)
 	if plain >= 0 && !out.noHeaders {
 		fmt.Fprintln(streams.ErrOut, "To coordinate a plain election: "+console.Clean(list[plain].Plain.Adopt))
+	}
+	if slices.ContainsFunc(list, func(l listed) bool { return l.NoCoordinator }) {
+		warn(streams, "%s", noCoordinator)
 	}
 	for _, l := range list {
 		for _, text := range l.Warnings {

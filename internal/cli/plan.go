@@ -56,7 +56,7 @@ leaders release their lease when they stop, as kube-scheduler does, pass --relea
 
 Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 		Example: `  coordinator plan -n kube-system kube-scheduler n1=1.38.0 n2=1.38.0
-  kubectl get leases,leasecandidates -A -o yaml >dump.yaml
+` + snapshot.DumpExample + `
   coordinator plan -f dump.yaml n1=1.38.0`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := out.parse(cluster); err != nil {

@@ -19,17 +19,20 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/types"
+	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
@@ -119,8 +122,26 @@ func (o *objects) of(key types.NamespacedName) *election.Explanation {
 	return o.view().Explain(key)
 }
 
-// read reads the files or the cluster. name is the lease that the command is about; "" for none in particular.
+// read reads the files or the cluster. name is the lease that the command is about; "" for those of the namespace, or with
+// --all-namespaces for all. Other leases may be missing, or lack their Pods.
 func (r *reading) read(ctx context.Context, name string) (*objects, error) {
+	return r.readScope(ctx, name, func(namespace string) (s snapshot.Scope) {
+		s.Namespace, s.Lease = qualified(namespace, name)
+		return s
+	})
+}
+
+// readAll is read for commands that may touch any lease. name only tells which namespace to read if not all may be read.
+func (r *reading) readAll(ctx context.Context, name string) (*objects, error) {
+	return r.readScope(ctx, name, everything)
+}
+
+// scoper returns the scope of a command, given objects.namespace.
+type scoper func(namespace string) snapshot.Scope
+
+func everything(string) snapshot.Scope { return snapshot.Scope{} }
+
+func (r *reading) readScope(ctx context.Context, name string, scopeIn scoper) (*objects, error) {
 	settings, err := r.settings()
 	if err != nil {
 		return nil, err
@@ -137,15 +158,12 @@ func (r *reading) read(ctx context.Context, name string) (*objects, error) {
 	}
 	var read *objects
 	if len(r.files) == 0 {
-		read, err = r.readCluster(ctx, name)
+		read, err = r.readCluster(ctx, name, scopeIn)
 	} else if err = r.onlyFiles(); err == nil {
 		read, err = r.readFiles()
 	}
 	if err != nil {
 		return nil, err
-	}
-	for _, text := range read.Unusable() {
-		fmt.Fprintf(r.streams.ErrOut, "warning: %s\n", console.Clean(text))
 	}
 	if r.command.Flags().Changed("fields-kept") {
 		read.SetFieldsKept(r.fieldsKept)
@@ -153,7 +171,61 @@ func (r *reading) read(ctx context.Context, name string) (*objects, error) {
 	if read.settings = settings; !now.IsZero() {
 		read.now, read.asOf = now, "as --now says"
 	}
+	scope := scopeIn(read.namespace)
+	if read.config != nil && scope != (snapshot.Scope{}) && read.seen(read.Cluster).ReachesBeyond(scope) {
+		return r.readAll(ctx, name)
+	}
+	if r.allNamespaces && read.Only != "" {
+		fmt.Fprintf(r.streams.ErrOut, "warning: only namespace %q could be read\n", read.Only)
+	}
+	for _, text := range read.Unusable() {
+		fmt.Fprintf(r.streams.ErrOut, "warning: %s\n", console.Clean(text))
+	}
+	if read.config == nil {
+		for _, gap := range read.gaps(scope) {
+			warn(r.streams, "%s", gap)
+		}
+	}
 	return read, nil
+}
+
+// gaps says what a dump lacks for the leases in the scope.
+func (o *objects) gaps(scope snapshot.Scope) []string {
+	keys := o.Coordinated("")
+	for _, l := range o.Leases("") {
+		keys = append(keys, types.NamespacedName{Namespace: l.Namespace, Name: l.Name})
+	}
+	keys = slices.DeleteFunc(keys, func(key types.NamespacedName) bool { return !scope.Has(key) })
+	slices.SortFunc(keys, ledger.CompareKeys)
+	gaps := o.seen(o.Cluster).Gaps(slices.Compact(keys), o.settings)
+	if len(gaps) > 0 {
+		gaps = append(gaps, "'explain --help' shows how to make a complete dump")
+	}
+	return gaps
+}
+
+// noCoordinator is the warning of commands that describe what a coordinator would do.
+const noCoordinator = "no coordinator is active, since none holds a leader election Lease of its own. " +
+	"Until one is, no leader is chosen or moved, and there is no fast failover"
+
+// lacksCoordinator reports whether it is certain that no coordinator is active in the cluster.
+func (r *reading) lacksCoordinator(ctx context.Context, on *objects) bool {
+	if on.config == nil {
+		return false
+	}
+	configuration, loadErr := r.options.Load()
+	api, err := coordinationv1client.NewForConfig(on.config)
+	if loadErr != nil || err != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, podsTimeout)
+	defer cancel()
+	return on.NoCoordinator(ctx, api, configuration.LockKey().Name)
+}
+
+// needsCoordinator reports whether it is this project's coordinator that acts on the lease.
+func needsCoordinator(x *election.Explanation) bool {
+	return x.Decision.Reason != election.ReasonNoCandidates && x.Decision.Reason != election.ReasonInTree
 }
 
 // onlyFiles refuses flags that choose a cluster.
@@ -191,22 +263,20 @@ func (r *reading) readFiles() (*objects, error) {
 }
 
 // readCluster reads a cluster. A name without a namespace is in the one that was given, or else in the context's.
-func (r *reading) readCluster(ctx context.Context, name string) (*objects, error) {
+func (r *reading) readCluster(ctx context.Context, name string, scopeIn scoper) (*objects, error) {
 	config, namespace, err := connect(r.cluster, r.command)
 	if err != nil {
 		return nil, failed(err)
 	}
 	readIn, _ := qualified(namespace, name)
+	if r.allNamespaces {
+		namespace = ""
+	}
 	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, config.Timeout))
 	defer cancel()
-	c, now, err := snapshot.Fetch(ctx, config, readIn)
+	c, now, err := snapshot.Fetch(ctx, config, readIn, scopeIn(namespace))
 	if err != nil {
 		return nil, failed(fmt.Errorf("asking %s: %w", config.Host, err))
-	}
-	if r.allNamespaces {
-		if namespace = ""; c.Only != "" {
-			fmt.Fprintf(r.streams.ErrOut, "warning: only namespace %q could be read\n", c.Only)
-		}
 	}
 	return &objects{Cluster: c, config: config, namespace: namespace, now: now}, nil
 }

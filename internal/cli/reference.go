@@ -79,7 +79,7 @@ func (r *reading) readTarget(ctx context.Context, argument string) (*objects, ta
 	if t.namespace, t.name = qualified("", name); t.name == "" {
 		return nil, t, fmt.Errorf("the name in %q is empty", argument)
 	}
-	on, err := r.read(ctx, name)
+	on, err := r.readAll(ctx, name)
 	if err != nil {
 		return nil, t, err
 	}

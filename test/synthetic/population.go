@@ -38,6 +38,8 @@ type Size struct {
 	Misled int
 	// Adopted makes the candidates Pods that compete by plain leader election. Each lease has a LeasePolicy, and a selector of its own.
 	Adopted bool
+	// Slower multiplies Renewal and Claim of adopted leases; 0 means 1.
+	Slower int
 }
 
 const (
@@ -66,6 +68,7 @@ type Population struct {
 	ended   int
 	answers int
 	adopted bool
+	slower  time.Duration
 }
 
 // election is one lease and its candidates.
@@ -85,11 +88,12 @@ type election struct {
 
 // Populate fills the server with leases, and has their candidates live until ctx is done.
 func Populate(ctx context.Context, server *Server, size Size, latency time.Duration) (*Population, error) {
-	p := &Population{server: server, latency: latency, byKey: map[types.NamespacedName]*election{}}
+	p := &Population{server: server, latency: latency, slower: 1, byKey: map[types.NamespacedName]*election{}}
 	server.wrote = p.see
 	create := p.create
 	if p.adopted = size.Adopted; p.adopted {
 		server.serveAdoption()
+		p.slower = time.Duration(max(1, size.Slower))
 		server.wrote, create = p.seeAdopted, p.createAdopted
 	}
 	for i := range size.Leases {
@@ -153,7 +157,7 @@ func (p *Population) live(ctx context.Context) {
 		due := func(every time.Duration) int {
 			return int(float64(len(p.elections)) * float64(time.Since(began)) / float64(every))
 		}
-		for ; renewals < due(Renewal); renewals++ {
+		for ; renewals < due(p.slower*Renewal); renewals++ {
 			p.renew(p.elections[renewals%len(p.elections)])
 		}
 		for ; !p.adopted && registrations < due(registration); registrations++ {

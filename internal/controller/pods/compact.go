@@ -15,6 +15,7 @@
 package pods
 
 import (
+	"reflect"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -31,8 +32,10 @@ func compact(pod *corev1.Pod) *corev1.Pod {
 			HostPID: pod.Spec.HostPID, ShareProcessNamespace: pod.Spec.ShareProcessNamespace, RestartPolicy: pod.Spec.RestartPolicy,
 		},
 		Status: corev1.PodStatus{
-			Phase: pod.Status.Phase, Reason: pod.Status.Reason, Conditions: pod.Status.Conditions, ContainerStatuses: pod.Status.ContainerStatuses,
-			InitContainerStatuses: pod.Status.InitContainerStatuses, EphemeralContainerStatuses: pod.Status.EphemeralContainerStatuses,
+			Phase: pod.Status.Phase, Reason: pod.Status.Reason, Conditions: compactConditions(pod.Status.Conditions),
+			ContainerStatuses:          compactStatuses(pod.Status.ContainerStatuses),
+			InitContainerStatuses:      compactStatuses(pod.Status.InitContainerStatuses),
+			EphemeralContainerStatuses: compactStatuses(pod.Status.EphemeralContainerStatuses),
 		},
 	}
 	kept.ManagedFields = nil
@@ -48,6 +51,44 @@ func compact(pod *corev1.Pod) *corev1.Pod {
 		kept.Spec.EphemeralContainers = append(kept.Spec.EphemeralContainers, corev1.EphemeralContainer{EphemeralContainerCommon: common})
 	}
 	return kept
+}
+
+// compactConditions leaves out those that only say that the Pod has been set up.
+func compactConditions(all []corev1.PodCondition) []corev1.PodCondition {
+	setUp := func(c corev1.PodCondition) bool {
+		return c.Status == corev1.ConditionTrue && (c.Type == corev1.PodScheduled || c.Type == corev1.PodInitialized || c.Type == corev1.PodReadyToStartContainers)
+	}
+	return slices.Clone(slices.DeleteFunc(slices.Clone(all), setUp))
+}
+
+// compactStatuses leaves out what the containers were given to run with, which is most of a status.
+func compactStatuses(all []corev1.ContainerStatus) []corev1.ContainerStatus {
+	kept := slices.Clone(all)
+	for i := range kept {
+		s := &kept[i]
+		s.ImageID, s.Resources, s.AllocatedResources, s.AllocatedResourcesStatus, s.VolumeMounts, s.User = "", nil, nil, nil, nil, nil
+	}
+	return kept
+}
+
+// compactBeside is compact for a Pod that may be a replica of the last of the others. What they have in common is then held once.
+func compactBeside(pod *corev1.Pod, others []*corev1.Pod) *corev1.Pod {
+	kept := compact(pod)
+	if len(others) > 0 {
+		other := others[len(others)-1]
+		share(&kept.Labels, other.Labels)
+		share(&kept.Annotations, other.Annotations)
+		share(&kept.OwnerReferences, other.OwnerReferences)
+		share(&kept.Spec.Containers, other.Spec.Containers)
+		share(&kept.Spec.InitContainers, other.Spec.InitContainers)
+	}
+	return kept
+}
+
+func share[T any](own *T, other T) {
+	if reflect.DeepEqual(*own, other) {
+		*own = other
+	}
 }
 
 func compactContainer(c corev1.Container) corev1.Container {

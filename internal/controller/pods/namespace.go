@@ -200,7 +200,7 @@ func (r *namespaceRun) sift(page []corev1.Pod, found map[*selected][]*corev1.Pod
 				continue
 			}
 			if kept == nil {
-				kept = compact(pod)
+				kept = compactBeside(pod, found[s])
 			}
 			found[s] = append(found[s], kept)
 		}
@@ -234,7 +234,7 @@ func (r *namespaceRun) forbidden(err error) {
 
 // see passes an event on to the leases whose selector matches the Pod, or did before.
 func (r *namespaceRun) see(pod *corev1.Pod, exists bool) {
-	kept := sync.OnceValue(func() *corev1.Pod { return compact(pod) })
+	var kept *corev1.Pod
 	r.locked(func() {
 		for _, s := range r.bySelector {
 			wanted := exists && s.wants(pod)
@@ -242,8 +242,11 @@ func (r *namespaceRun) see(pod *corev1.Pod, exists bool) {
 				continue
 			}
 			pods := s.without(pod.Name)
+			if wanted && kept == nil {
+				kept = compactBeside(pod, pods)
+			}
 			if wanted {
-				pods = append(pods, kept())
+				pods = append(pods, kept)
 			}
 			if s.take(pods) {
 				r.showAll(s)

@@ -22,6 +22,7 @@ import (
 	"net"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -112,7 +113,8 @@ func (t deadlines) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	usage.answers()
 	response.Body = &endingBody{response.Body, usage, cancel}
-	if r.URL.Query().Has("watch") {
+	// There may be a watch of Pods for each of a thousand namespaces, with few events.
+	if r.URL.Query().Has("watch") && !strings.HasSuffix(r.URL.Path, "/pods") {
 		// client-go reads each event by itself, and HTTP/2 acknowledges every 4 KiB that were read in a write of its own.
 		response.Body = struct {
 			io.Reader

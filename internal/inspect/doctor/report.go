@@ -104,14 +104,50 @@ func (r *Report) Print(w io.Writer, format console.Format) error {
 // most is how many rows of one outcome are printed. Programs get them all.
 const most = 10
 
-// text formats the report as a table for people, the worst findings first.
+// unchecked reports whether a finding says what doctor could not find out, rather than what it has found.
+func unchecked(f checks.Finding) bool {
+	return f.Severity == checks.Unchecked || f.Outcome == "your-rights-missing" || f.Outcome == "route-not-read"
+}
+
+// text formats the report for people: a table with the worst findings first, and another of what was not checked.
 func (r *Report) text(limit int) []byte {
-	findings := slices.Clone(r.Findings)
-	slices.SortStableFunc(findings, func(a, b checks.Finding) int {
+	all := slices.Clone(r.Findings)
+	slices.SortStableFunc(all, func(a, b checks.Finding) int {
 		return cmp.Compare(slices.Index(checks.Severities(), a.Severity), slices.Index(checks.Severities(), b.Severity))
 	})
+	var found, unknown []checks.Finding
+	for _, f := range all {
+		if unchecked(f) {
+			unknown = append(unknown, f)
+		} else {
+			found = append(found, f)
+		}
+	}
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%s at %s, by lease-coordinator %s\n\n", console.Clean(r.Server), r.Now.UTC().Format(time.RFC3339), r.Version)
+	if len(found) > 0 {
+		printFindings(&b, limit, "FOUND", found)
+	} else {
+		fmt.Fprintln(&b, "No problems found.")
+	}
+	if len(unknown) > 0 {
+		fmt.Fprint(&b, "\nNot checked, usually for lack of a permission. These are not problems:\n\n")
+		printFindings(&b, limit, "WHY", unknown)
+	}
+	var counts []string
+	for _, s := range checks.Severities() {
+		count := fmt.Sprintf("%d %s", r.Summary[s], s)
+		if isNoun := s != checks.OK && s != checks.Unchecked; isNoun && r.Summary[s] != 1 {
+			count += "s"
+		}
+		counts = append(counts, count)
+	}
+	fmt.Fprintf(&b, "\n%s\n", strings.Join(counts, ", "))
+	return b.Bytes()
+}
+
+// printFindings prints a table whose last column has the heading.
+func printFindings(b *bytes.Buffer, limit int, heading string, findings []checks.Finding) {
 	second := len("CHECK")
 	for _, f := range findings {
 		second = max(second, len(f.Check))
@@ -122,15 +158,11 @@ func (r *Report) text(limit int) []byte {
 	indent := columns("", "")
 	row := func(start, text string) {
 		for _, line := range console.Wrap(console.Clean(text), limit-len(indent)) {
-			fmt.Fprintf(&b, "%s%s\n", start, line)
+			fmt.Fprintf(b, "%s%s\n", start, line)
 			start = indent
 		}
 	}
-	if len(findings) > 0 {
-		row(columns("STATE", "CHECK"), "FOUND")
-	} else {
-		fmt.Fprintln(&b, "No problems found.")
-	}
+	row(columns("STATE", "CHECK"), heading)
 	said := ""
 	for i := 0; i < len(findings); {
 		f := findings[i]
@@ -165,14 +197,4 @@ func (r *Report) text(limit int) []byte {
 		}
 		i = same
 	}
-	var counts []string
-	for _, s := range checks.Severities() {
-		count := fmt.Sprintf("%d %s", r.Summary[s], s)
-		if isNoun := s != checks.OK && s != checks.Unchecked; isNoun && r.Summary[s] != 1 {
-			count += "s"
-		}
-		counts = append(counts, count)
-	}
-	fmt.Fprintf(&b, "\n%s\n", strings.Join(counts, ", "))
-	return b.Bytes()
 }

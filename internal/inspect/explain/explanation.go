@@ -60,6 +60,8 @@ type Explanation struct {
 	// Reason and Sentence say why, for machines and for people.
 	Reason   election.Reason `json:"reason"`
 	Sentence string          `json:"sentence"`
+	// NoCoordinator is set if no coordinator is active. Action, Reason and Sentence then say what one would do.
+	NoCoordinator bool `json:"noCoordinator,omitempty"`
 	// RevisitAt is when the decision may change although nothing happens; null for never.
 	RevisitAt *metav1.MicroTime `json:"revisitAt"`
 	// Deprecated: LookAgainAt is the former name of RevisitAt.
@@ -222,6 +224,16 @@ func revoked(x *election.Explanation) string {
 
 // ReasonPodsNotRead stands for the coordinator's decision about an adopted lease whose Pods could not be read.
 const ReasonPodsNotRead election.Reason = "PodsNotRead"
+
+// NoCoordinator is the reason why there is no proof of death while no coordinator is active.
+const NoCoordinator protocol.NoProof = "NoCoordinator"
+
+// WithoutCoordinator takes back what the explanation promises of a coordinator.
+func (x *Explanation) WithoutCoordinator() {
+	if x.NoCoordinator = true; x.ProofOfDeath != nil && x.ProofOfDeath.Available {
+		x.ProofOfDeath = &ProofOfDeath{Reason: NoCoordinator, Sentence: "no fast failover, since no coordinator is active"}
+	}
+}
 
 // Of explains the coordinator's decision about a lease.
 func Of(v *snapshot.View, key types.NamespacedName) *Explanation {

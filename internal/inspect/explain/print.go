@@ -169,11 +169,12 @@ func (x *Explanation) text(limit int) []byte {
 		console.PrintTable(&b, limit, shown, rows)
 	}
 	fmt.Fprintln(&b)
-	console.PrintLines(&b, limit, "Next: "+shown(x.Sentence))
-	if x.RevisitAt == nil {
-		fmt.Fprintln(&b, "The coordinator decides again when something changes.")
+	if x.NoCoordinator {
+		console.PrintLines(&b, limit, "Next: nothing, since no coordinator is active: none holds a leader election Lease of its own.")
+		console.PrintLines(&b, limit, "With a coordinator: "+shown(x.Sentence))
 	} else {
-		fmt.Fprintf(&b, "The coordinator decides again %s, or when something changes.\n", relative(x.RevisitAt.Sub(x.Now.Time)))
+		console.PrintLines(&b, limit, "Next: "+shown(x.Sentence))
+		fmt.Fprintf(&b, "The coordinator decides again %s something changes.\n", x.revisitText())
 	}
 	for _, caveat := range x.caveats {
 		console.PrintLines(&b, limit, "Note: "+shown(caveat))
@@ -182,6 +183,13 @@ func (x *Explanation) text(limit int) []byte {
 		console.PrintLines(&b, limit, "Warning: "+shown(warning))
 	}
 	return b.Bytes()
+}
+
+func (x *Explanation) revisitText() string {
+	if x.RevisitAt == nil {
+		return "when"
+	}
+	return relative(x.RevisitAt.Sub(x.Now.Time)) + ", or when"
 }
 
 func (x *Explanation) holderText() string {

@@ -53,6 +53,9 @@ type Cluster struct {
 	Terms map[types.NamespacedName][]v1alpha1.LeaseTerm
 	// Only is the namespace that could be read; "" if all could.
 	Only string
+	// fetched is the API server's time of the reading, and allLeases is set if that has had the Leases of all namespaces.
+	fetched   time.Time
+	allLeases bool
 	// fieldsKept is what the API server said; nil if it was not asked.
 	fieldsKept *bool
 	// read describes everything that was read.
@@ -302,11 +305,7 @@ func (c *Cluster) At(now time.Time, settings *election.Settings) *View {
 	}
 	l := ledger.FromStamps(slices.Collect(maps.Values(c.leases)), candidates, c.PolicyIndex(), c.FieldsKept(), &adopting, now)
 	l.SeeNodes(v.Nodes, now.Add(-cordonAge))
-	for key, lease := range c.leases {
-		if a, pods := c.adoption(lease); a.Selector != "" {
-			l.SeePods(key, a, pods, now)
-		}
-	}
+	c.showAdopted(l, now)
 	c.showWitnessed(l, now)
 	v.Ledger = l
 	return v

@@ -16,6 +16,7 @@ package snapshot
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,6 +25,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -39,7 +41,7 @@ import (
 )
 
 // Expected describes a dump, for people.
-const Expected = "expected what 'kubectl get leases,leasecandidates -o yaml' or '-o json' prints"
+const Expected = "expected what '" + DumpCommand + "' or '-o json' prints"
 
 // contents describes a dump, for users who miss something in it.
 type contents struct {
@@ -70,8 +72,8 @@ type list struct {
 	Items           []span `json:"items"`
 }
 
-// Read reads a dump: one or more outputs of "kubectl get leases,leasecandidates -o yaml" or "-o json", or single
-// objects. Objects of other kinds are ignored.
+// Read reads a dump: one or more outputs of DumpCommand, in YAML or JSON, or single objects. Objects that have nothing to do with
+// elections are ignored.
 func Read(r io.Reader) (*Cluster, error) {
 	c := NewCluster()
 	if err := c.Add(r); err != nil {
@@ -80,7 +82,7 @@ func Read(r io.Reader) (*Cluster, error) {
 	return c, nil
 }
 
-// AddFile reads a file into the cluster or, from a folder, all .yaml, .yml and .json files that mention leases.
+// AddFile reads a file into the cluster or, from a folder, all .yaml, .yml and .json files that mention a kind that decides elections.
 func (c *Cluster) AddFile(name string) error {
 	if info, err := os.Stat(name); err != nil || !info.IsDir() {
 		return c.addFile(name, false)
@@ -100,7 +102,11 @@ func (c *Cluster) AddFile(name string) error {
 	})
 }
 
-// addFile reads a file. If it is one of many, it is skipped unless it mentions leases.
+// ofElections matches a text that may have one of the kinds of DumpCommand.
+var ofElections = regexp.MustCompile(regexp.QuoteMeta(coordinationv1.GroupName) + "|" + regexp.QuoteMeta(v1alpha1.Group) +
+	`|kind"?: *"?(Pod|Node|ValidatingAdmissionPolicyBinding)(List)?\b`)
+
+// addFile reads a file. If it is one of many, it is skipped unless it matches ofElections.
 func (c *Cluster) addFile(name string, ofMany bool) error {
 	file, err := os.Open(name)
 	if err != nil {
@@ -112,7 +118,7 @@ func (c *Cluster) addFile(name string, ofMany bool) error {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	content := toUTF8(raw)
-	if ofMany && !bytes.Contains(content, []byte(coordinationv1.GroupName)) && !bytes.Contains(content, []byte(v1alpha1.Group)) {
+	if ofMany && !ofElections.Match(content) {
 		return nil
 	}
 	if err := c.addText(content); err != nil {
@@ -205,12 +211,12 @@ func (c *Cluster) addDocument(d document, implied metav1.TypeMeta, isItem bool) 
 		return nil
 	case kind.GroupVersionKind() == corev1.SchemeGroupVersion.WithKind("Pod"):
 		// Most Pods of a dump have nothing to do with a lease.
-		if pod := (&corev1.Pod{}); decode(raw, kind, pod) == nil {
+		if pod := (&corev1.Pod{}); c.tolerate(decode(raw, kind, pod)) {
 			c.addPod(pod)
 		}
 		return nil
 	case kind.GroupVersionKind() == corev1.SchemeGroupVersion.WithKind("Node"):
-		if node := (&corev1.Node{}); decode(raw, kind, node) == nil {
+		if node := (&corev1.Node{}); c.tolerate(decode(raw, kind, node)) {
 			c.addNode(node)
 		}
 		return nil
@@ -234,9 +240,7 @@ func (c *Cluster) addDocument(d document, implied metav1.TypeMeta, isItem bool) 
 	}
 	candidates := leaseapi.KindOf(kind.GroupVersionKind())
 	if candidates == nil {
-		if kind.Kind == "LeaseCandidate" {
-			c.read.unusable = append(c.read.unusable, fmt.Sprintf("LeaseCandidate %s is of %s, which this program does not understand", nameOf(raw), kind.APIVersion))
-		}
+		c.skip(raw, kind)
 		return nil
 	}
 	object := candidates.New()
@@ -245,6 +249,25 @@ func (c *Cluster) addDocument(d document, implied metav1.TypeMeta, isItem bool) 
 	}
 	c.addCandidate(candidates.Candidate(object))
 	return nil
+}
+
+// tolerate turns an error into a warning, and reports whether there was none.
+func (c *Cluster) tolerate(err error) bool {
+	if err != nil {
+		c.read.unusable = append(c.read.unusable, err.Error())
+	}
+	return err == nil
+}
+
+// skip warns of an object that may decide an election, but is of an unknown kind or version.
+func (c *Cluster) skip(raw []byte, kind metav1.TypeMeta) {
+	group := kind.GroupVersionKind().Group
+	switch {
+	case slices.Contains([]string{"Lease", "LeaseCandidate", "LeasePolicy", "LeaseHistory"}, kind.Kind), group == "" && (kind.Kind == "Pod" || kind.Kind == "Node"):
+		c.read.unusable = append(c.read.unusable, fmt.Sprintf("%s %s is of %s, which this program does not understand", kind.Kind, nameOf(raw), cmp.Or(kind.APIVersion, "no apiVersion")))
+	case (group == coordinationv1.GroupName || group == v1alpha1.Group) && c.read.kinds[kind.Kind] == 1:
+		c.read.unusable = append(c.read.unusable, fmt.Sprintf("the dump has objects of kind %s of %s, which this program does not know and leaves out", kind.Kind, kind.APIVersion))
+	}
 }
 
 func (c *Cluster) addList(d document, kind metav1.TypeMeta) error {

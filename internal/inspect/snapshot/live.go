@@ -19,6 +19,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -36,12 +37,13 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 )
 
-// Fetch reads the Leases, LeaseCandidates and LeasePolicies of all namespaces or, if that is forbidden, of the given one. It stores
-// nothing. The right to list Leases is enough: Unusable names the kinds that are missing. If no Lease shows whether the API server keeps the fields, a dry run finds
+// Fetch reads the Leases, LeaseCandidates and LeasePolicies of all namespaces or, if that is forbidden, of the given one, and the Pods of
+// the leases in the scope. For a scope of one lease that exists, it reads no other namespace. It stores nothing. The right to list Leases
+// is enough: Unusable names the kinds that are missing. If no Lease shows whether the API server keeps the fields, a dry run finds
 // out, provided that the caller may create Leases.
 //
 // It returns the API server's time, which is more likely to agree with the leaders' clocks than the caller's.
-func Fetch(ctx context.Context, config *rest.Config, namespace string) (*Cluster, time.Time, error) {
+func Fetch(ctx context.Context, config *rest.Config, namespace string, scope Scope) (*Cluster, time.Time, error) {
 	config = rest.CopyConfig(config)
 	clock := &discovery.Clock{}
 	config.Wrap(clock.Listen)
@@ -62,20 +64,31 @@ func Fetch(ctx context.Context, config *rest.Config, namespace string) (*Cluster
 	if err != nil && !errors.Is(err, leaseapi.ErrNoCandidates) {
 		return nil, time.Time{}, err
 	}
-	c := NewCluster()
-	// List the candidates first: a leader that is appointed in between is then known as one.
-	for _, kind := range leaseapi.Preferred(kinds) {
-		of := objects.Resource(kind.Resource())
-		add := func(object *unstructured.Unstructured) { c.addListed(object, kind.GroupVersionKind()) }
-		err := listAll(ctx, kind.String(), c, namespace, add, of.List, of.Namespace(namespace).List)
-		if err := c.tolerateForbidden(err, "LeaseCandidates of "+kind.GroupVersionKind().Group); err != nil {
-			return nil, time.Time{}, err
+	list := func(where reach) (*Cluster, error) {
+		c := NewCluster()
+		// List the candidates first: a leader that is appointed in between is then known as one.
+		for _, kind := range leaseapi.Preferred(kinds) {
+			of := objects.Resource(kind.Resource())
+			add := func(object *unstructured.Unstructured) { c.addListed(object, kind.GroupVersionKind()) }
+			err := listAll(ctx, kind.String(), c, where, add, of.List, of.Namespace(where.namespace).List)
+			if err := c.tolerateForbidden(err, "LeaseCandidates of "+kind.GroupVersionKind().Group); err != nil {
+				return nil, err
+			}
 		}
+		if err := c.fetchPolicies(ctx, served, objects, where); err != nil {
+			return nil, err
+		}
+		err := listAll(ctx, "Lease", c, where, c.addLease, api.Leases("").List, api.Leases(where.namespace).List)
+		c.allLeases = !where.alone && c.Only == ""
+		return c, err
 	}
-	if err := c.fetchPolicies(ctx, served, objects, namespace); err != nil {
-		return nil, time.Time{}, err
+	key, alone := scope.one()
+	c, err := list(reach{namespace: namespace, alone: alone})
+	if err == nil && alone && c.leases[key] == nil && !slices.Contains(c.Coordinated(key.Namespace), key) {
+		// The user is told which leases there are instead.
+		c, err = list(reach{namespace: namespace})
 	}
-	if err := listAll(ctx, "Lease", c, namespace, c.addLease, api.Leases("").List, api.Leases(namespace).List); err != nil {
+	if err != nil {
 		return nil, time.Time{}, err
 	}
 	lock := types.NamespacedName{Namespace: v1alpha1.InTreeLockNamespace, Name: v1alpha1.InTreeLockName}
@@ -96,9 +109,9 @@ func Fetch(ctx context.Context, config *rest.Config, namespace string) (*Cluster
 		}
 		// If the caller may only read, the objects have to do.
 	}
-	now := clock.Now()
-	c.fetchWatched(ctx, core, objects)
-	return c, now, nil
+	c.fetched = clock.Now()
+	c.fetchWatched(ctx, core, objects, scope)
+	return c, c.fetched, nil
 }
 
 // addListed decodes one object by itself, so that one that cannot be decoded does not affect the others.
@@ -112,19 +125,29 @@ func (c *Cluster) addListed(object *unstructured.Unstructured, kind schema.Group
 	}
 }
 
-// listAll lists objects of all namespaces or, if that is forbidden, of the given one. The cluster then says so.
-func listAll[L, Item runtime.Object](ctx context.Context, kind string, c *Cluster, namespace string, add func(Item), everywhere, inNamespace discovery.Lister[L]) error {
-	which, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}, add, everywhere, inNamespace)
+// reach says which namespaces are listed: all or, if that is forbidden, the one. With alone set, only the one.
+type reach struct {
+	namespace string
+	alone     bool
+}
+
+// listAll lists objects. If it has to fall back to one namespace, the cluster says so.
+func listAll[L, Item runtime.Object](ctx context.Context, kind string, c *Cluster, where reach, add func(Item), everywhere, inNamespace discovery.Lister[L]) error {
+	lists := []discovery.Lister[L]{everywhere, inNamespace}
+	if where.alone {
+		lists = lists[1:]
+	}
+	which, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}, add, lists...)
 	switch {
 	case err == nil && which == 0:
 		return nil
 	case err == nil:
-		c.Only = namespace
+		c.Only = where.namespace
 		return nil
-	case which == 0:
+	case which == 0 && !where.alone:
 		return fmt.Errorf("listing objects of kind %s of all namespaces: %w", kind, err)
 	}
-	return fmt.Errorf("listing objects of kind %s of namespace %q: %w", kind, namespace, err)
+	return fmt.Errorf("listing objects of kind %s of namespace %q: %w", kind, where.namespace, err)
 }
 
 // FetchSurroundings reads what Fetch reads besides Leases and LeaseCandidates. It returns why the LeasePolicies are not known.
@@ -135,10 +158,10 @@ func (c *Cluster) FetchSurroundings(ctx context.Context, config *rest.Config, na
 		return fmt.Errorf("creating the client: %w", err)
 	}
 	warned := len(c.read.unusable)
-	err = c.fetchPolicies(ctx, discovery.NewDiscovery(discovery.Through(core.RESTClient())), objects, namespace)
+	err = c.fetchPolicies(ctx, discovery.NewDiscovery(discovery.Through(core.RESTClient())), objects, reach{namespace: namespace})
 	if err == nil && len(c.read.unusable) > warned {
 		err = errors.New(c.read.unusable[warned])
 	}
-	c.fetchWatched(ctx, core, objects)
+	c.fetchWatched(ctx, core, objects, Scope{})
 	return err
 }

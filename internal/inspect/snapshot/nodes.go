@@ -22,11 +22,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/util/validation"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -67,6 +69,33 @@ func (c *Cluster) FetchNodes(ctx context.Context, api corev1client.NodesGetter, 
 		}
 	}
 	return nil
+}
+
+// fewNodes are as many as are cheaper to read one by one than by listing all.
+const fewNodes = 5
+
+// fetchCordons reads the Nodes of the candidates in the scope, as far as the user may. Only Pods name their Nodes exactly.
+func (c *Cluster) fetchCordons(ctx context.Context, api corev1client.NodesGetter, scope Scope) {
+	key, one := scope.one()
+	names := map[string]bool{}
+	if lease := c.leases[key]; one && lease != nil && protocol.Steered(lease) {
+		_, pods := c.adoption(lease)
+		for _, pod := range pods {
+			names[pod.Spec.NodeName] = true
+		}
+		delete(names, "")
+	}
+	if len(names) == 0 || len(names) > fewNodes {
+		_ = c.FetchNodes(ctx, api)
+		return
+	}
+	for name := range names {
+		// A list needs no other permission than that of all Nodes does.
+		named := metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector(metav1.ObjectNameField, name).String()}
+		if _, err := discovery.List(ctx, named, c.addNode, api.Nodes().List); err != nil {
+			return
+		}
+	}
 }
 
 func reading(what string, err error) error {

@@ -71,6 +71,27 @@ func (c *Cluster) selected(namespace string, selection protocol.PodSelection) (a
 	return a, pods
 }
 
+// showAdopted shows the ledger the Pods of adopted leases. As in the coordinator, leases with the same selector share them.
+func (c *Cluster) showAdopted(l *ledger.Ledger, now time.Time) {
+	type shared struct {
+		problem string
+		pods    *strategy.PodSet
+	}
+	sets := map[protocol.PodSelection]shared{}
+	for key, lease := range c.leases {
+		selection := c.selectionOf(lease)
+		if selection.Selector == "" {
+			continue
+		}
+		which := protocol.PodSelection{Namespace: cmp.Or(selection.Namespace, key.Namespace), Selector: selection.Selector}
+		if sets[which].pods == nil {
+			a, pods := c.selected(key.Namespace, selection)
+			sets[which] = shared{a.Problem, strategy.NewPodSet(pods)}
+		}
+		l.SeePodSet(key, election.Adoption{PodSelection: selection, Problem: sets[which].problem}, sets[which].pods, now)
+	}
+}
+
 // showWitnessed shows the ledger the Pods that are no candidates, but may prove a holder dead.
 func (c *Cluster) showWitnessed(l *ledger.Ledger, now time.Time) {
 	for _, key := range l.Coordinated() {
@@ -92,7 +113,11 @@ func (c *Cluster) showWitnessed(l *ledger.Ledger, now time.Time) {
 
 // FetchPods reads Pods into the cluster.
 func (c *Cluster) FetchPods(ctx context.Context, api corev1client.PodsGetter, namespace string, which metav1.ListOptions) error {
-	if _, err := discovery.List(ctx, which, c.addPod, api.Pods(namespace).List); err != nil {
+	return listPods(ctx, api, namespace, which, c.addPod)
+}
+
+func listPods(ctx context.Context, api corev1client.PodsGetter, namespace string, which metav1.ListOptions, add func(*corev1.Pod)) error {
+	if _, err := discovery.List(ctx, which, add, api.Pods(namespace).List); err != nil {
 		return fmt.Errorf("listing Pods of namespace %q: %w", namespace, err)
 	}
 	return nil
@@ -136,18 +161,24 @@ func GetSteeringBinding(ctx context.Context, api dynamic.Interface) error {
 	return err
 }
 
-// fetchWatched reads what a coordinator with config/pods knows, as far as the user may.
-func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Interface, objects dynamic.Interface) {
+// fetchWatched reads what a coordinator with config/pods knows of the leases in the scope, as far as the user may.
+func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Interface, objects dynamic.Interface, scope Scope) {
 	c.podsUnread = map[types.NamespacedName]string{}
+	selectors := map[string]map[types.NamespacedName]labels.Selector{}
 	for key, l := range c.leases {
+		if !scope.Has(key) {
+			continue
+		}
 		if s := c.selectionOf(l); s.Selector != "" {
-			if _, err := protocol.ParseSelector(s.Selector); err != nil {
+			selector, err := protocol.ParseSelector(s.Selector)
+			if err != nil {
 				continue
 			}
-			if err := c.FetchPods(ctx, core, cmp.Or(s.Namespace, l.Namespace), metav1.ListOptions{LabelSelector: s.Selector}); err != nil {
-				c.podsUnread[key] = err.Error()
-				c.read.unusable = append(c.read.unusable, fmt.Sprintf("adopted lease %s: %v", key, err))
+			namespace := cmp.Or(s.Namespace, l.Namespace)
+			if selectors[namespace] == nil {
+				selectors[namespace] = map[types.NamespacedName]labels.Selector{}
 			}
+			selectors[namespace][key] = selector
 			continue
 		}
 		for _, s := range ledger.ControlPlanePods(key) {
@@ -155,8 +186,29 @@ func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Inte
 			_ = c.FetchPods(ctx, core, l.Namespace, metav1.ListOptions{LabelSelector: s.Selector})
 		}
 	}
-	if c.podsWatched = GetSteeringBinding(ctx, objects) == nil; c.podsWatched && len(c.Coordinated("")) > 0 {
-		_ = c.FetchNodes(ctx, core)
+	for _, namespace := range slices.Sorted(maps.Keys(selectors)) {
+		c.fetchSelected(ctx, core, namespace, selectors[namespace])
+	}
+	if c.podsWatched = GetSteeringBinding(ctx, objects) == nil; c.podsWatched && slices.ContainsFunc(c.Coordinated(""), scope.Has) {
+		c.fetchCordons(ctx, core, scope)
+	}
+}
+
+// fetchSelected reads the Pods that any number of leases select in one namespace, with one list.
+func (c *Cluster) fetchSelected(ctx context.Context, api corev1client.PodsGetter, namespace string, byLease map[types.NamespacedName]labels.Selector) {
+	selectors := slices.Collect(maps.Values(byLease))
+	err := listPods(ctx, api, namespace, metav1.ListOptions{LabelSelector: protocol.CoveringSelector(selectors)}, func(pod *corev1.Pod) {
+		if slices.ContainsFunc(selectors, func(s labels.Selector) bool { return s.Matches(labels.Set(pod.Labels)) }) {
+			// A copy, since the Pod would keep its whole page in memory.
+			c.addPod(new(*pod))
+		}
+	})
+	if err == nil {
+		return
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(byLease), ledger.CompareKeys) {
+		c.podsUnread[key] = err.Error()
+		c.read.unusable = append(c.read.unusable, fmt.Sprintf("adopted lease %s: %v", key, err))
 	}
 }
 

@@ -59,15 +59,15 @@ func (c *Cluster) addPolicy(p *v1alpha1.LeasePolicy) {
 }
 
 // fetchPolicies reads the LeasePolicies. All commands work without them.
-func (c *Cluster) fetchPolicies(ctx context.Context, served *discovery.Discovery, objects dynamic.Interface, namespace string) error {
+func (c *Cluster) fetchPolicies(ctx context.Context, served *discovery.Discovery, objects dynamic.Interface, where reach) error {
 	// A kind that is not served would be forbidden to most users, and is no reason for a warning.
 	if resource, err := served.Resource(ctx, PolicyResource.GroupResource()); resource == nil {
 		return err
 	}
 	of := objects.Resource(PolicyResource)
-	err := listAll(ctx, "LeasePolicy", c, namespace, func(object *unstructured.Unstructured) {
+	err := listAll(ctx, "LeasePolicy", c, where, func(object *unstructured.Unstructured) {
 		c.addListed(object, v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"))
-	}, of.List, of.Namespace(namespace).List)
+	}, of.List, of.Namespace(where.namespace).List)
 	c.policies.listed = err == nil
 	return c.tolerateForbidden(err, "LeasePolicies")
 }

@@ -34,7 +34,7 @@ const (
 // adopted measures a coordinator whose leases are all adopted, each by a LeasePolicy of its own.
 func (m *measurement) adopted(ctx context.Context) error {
 	t := newTable(fmt.Sprintf("Adopted leases with a LeasePolicy and %d Pods each, in %d namespaces, renewed every %s; %d leaders crash meanwhile; metrics are scraped every %s",
-		podsEach, adoptedNamespaces, synthetic.Renewal, crashes, scrapeInterval),
+		podsEach, adoptedNamespaces, time.Duration(m.slower)*synthetic.Renewal, crashes, scrapeInterval),
 		"leases\tcores\thighest RSS\tstart to all policies Ready\thighest RSS until then\texit to cleared holder p50\tp95")
 	for n := max(m.least, adoptedNamespaces); n <= m.most; n *= 10 {
 		if err := m.adopting(ctx, t, n); err != nil {
@@ -45,7 +45,7 @@ func (m *measurement) adopted(ctx context.Context) error {
 }
 
 func (m *measurement) adopting(ctx context.Context, t table, n int) (err error) {
-	s, err := newSite(ctx, synthetic.Size{Namespaces: adoptedNamespaces, Leases: n, Candidates: podsEach, Adopted: true}, 0)
+	s, err := newSite(ctx, synthetic.Size{Namespaces: adoptedNamespaces, Leases: n, Candidates: podsEach, Adopted: true, Slower: m.slower}, 0)
 	if err != nil {
 		return err
 	}

@@ -39,6 +39,7 @@ func Scale(flags *flag.FlagSet) func(context.Context) error {
 	flags.StringVar(&m.only, "only", "", "measure only one `part`: load, adopted, candidates, failover, shards or levers")
 	flags.BoolVar(&m.alone, "alone", false, "leave out the in-tree coordinator")
 	flags.IntVar(&m.least, "from", 100, "how many leases there are at least")
+	flags.IntVar(&m.slower, "slower", 1, "renew adopted leases so many `times` less often, for a machine that cannot keep up")
 	flags.StringVar(&m.ours, "coordinator", "", "measure this `program` instead of the one that is built here")
 	return m.run
 }
@@ -49,6 +50,7 @@ type measurement struct {
 	steady time.Duration
 	only   string
 	alone  bool
+	slower int
 
 	ours, inTree string
 }

@@ -1,0 +1,125 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package snapshot
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// DumpCommand prints all kinds that decide an election. kubectl fails as a whole on a kind that is not served, so the native
+// LeaseCandidates are not named by their group: "leasecandidates" means them where they are served, and this project's elsewhere. The
+// category lease-coordinator has all of this project's kinds. The bindings show whether the coordinator sees cordons.
+const DumpCommand = "kubectl get " + dumpKinds + dumpEnd
+
+// DumpExample is DumpCommand for a command's help, whose lines are short. It writes dump.yaml.
+const DumpExample = "  kinds=" + dumpKinds + "\n  kubectl get $kinds" + dumpEnd + " >dump.yaml"
+
+const dumpKinds, dumpEnd = "leases,leasecandidates,lease-coordinator,pods,nodes", ",validatingadmissionpolicybindings -A -o yaml"
+
+// gapChecks each return what a dump evidently lacks for a lease, and what follows; "" if it lacks nothing of that kind.
+var gapChecks = []func(*View, *election.Explanation) string{lacksCandidates, lacksPolicy, lacksPods, lacksNodes, lacksBinding}
+
+// Gaps says, for people, what a dump evidently lacks for these leases. settings are those that the user has passed.
+func (v *View) Gaps(keys []types.NamespacedName, settings *election.Settings) (gaps []string) {
+	affected := map[string][]types.NamespacedName{}
+	for _, key := range keys {
+		x := v.Explain(key)
+		if x.Lease == nil {
+			continue
+		}
+		if settings.Adopted[key].Selector != "" {
+			x.Resolved.Pods.Source = strategy.SourceConfigFile
+		}
+		for _, check := range gapChecks {
+			gap := check(v, x)
+			if gap == "" {
+				continue
+			}
+			if affected[gap] = append(affected[gap], key); len(affected[gap]) == 1 {
+				gaps = append(gaps, gap)
+			}
+		}
+	}
+	for i, gap := range gaps {
+		which := "lease " + affected[gap][0].String()
+		if more := len(affected[gap]) - 1; more > 0 {
+			which += fmt.Sprintf(" and %d more", more)
+		}
+		gaps[i] = which + ": " + gap
+	}
+	if len(v.cluster.leases) == 0 && len(keys) > 0 {
+		gaps = append(gaps, "the dump has no Leases, so all leases look vacant")
+	}
+	return gaps
+}
+
+func lacksCandidates(_ *View, x *election.Explanation) string {
+	if x.Adoption == nil && len(x.Ranking) == 0 && protocol.Read(x.Lease).Coordinated && protocol.HeldBy(x.Lease) != "" {
+		return "a coordinator has chosen its leader, but the dump has none of its LeaseCandidates"
+	}
+	return ""
+}
+
+func lacksPolicy(_ *View, x *election.Explanation) string {
+	const remedy = "; if the coordinator's own settings apply to it, pass them with --config"
+	recorded := cmp.Or(string(ptr.Deref(x.Lease.Spec.Strategy, "")), x.Lease.Annotations[v1alpha1.StrategyAnnotation])
+	switch {
+	case x.Resolved.Policy != nil:
+		return ""
+	case x.Source == strategy.SourceCandidates && x.Strategy != "" && recorded != "" && recorded != string(x.Strategy):
+		return fmt.Sprintf("the coordinator last used strategy %s, but the dump has no LeasePolicy for it, so it is ranked by %s here%s", recorded, x.Strategy, remedy)
+	case x.Resolved.Pods.Source == strategy.SourceCoordinator && x.Lease.Annotations[v1alpha1.AdoptAnnotation] == "":
+		return "it is adopted, but the dump has no LeasePolicy for it, so the result may be wrong" + remedy
+	}
+	return ""
+}
+
+func lacksPods(v *View, x *election.Explanation) string {
+	a := x.Adoption
+	if a == nil || a.Selector == "" || protocol.HeldBy(x.Lease) == "" || len(v.pods[cmp.Or(a.Namespace, x.Key.Namespace)]) > 0 {
+		return ""
+	}
+	return "it is adopted, but the dump has none of its Pods"
+}
+
+func lacksNodes(v *View, x *election.Explanation) string {
+	// Only a coordinator that watches Pods steers a lease, and it watches Nodes, too.
+	seesCordons := v.cluster.podsWatched || protocol.Steered(x.Lease)
+	if seesCordons && len(v.cluster.nodes) == 0 && len(x.Ranking) > 0 && !x.Resolved.IgnoreCordons.Value {
+		return "the dump has no Nodes, so cordons are not taken into account"
+	}
+	return ""
+}
+
+func lacksBinding(v *View, x *election.Explanation) string {
+	onCordoned := func(c election.Standing) bool {
+		node := v.cluster.nodes[c.Node]
+		return node != nil && strategy.NodeOf(node, v.Settings.CordonTaints).Cordoned
+	}
+	if !v.cluster.podsWatched && !x.Resolved.IgnoreCordons.Value && slices.ContainsFunc(x.Ranking, onCordoned) {
+		return fmt.Sprintf("a candidate is on a cordoned node, which is not taken into account, since the dump has no ValidatingAdmissionPolicyBinding %s", protocol.SteeringPolicy)
+	}
+	return ""
+}

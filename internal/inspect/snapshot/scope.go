@@ -1,0 +1,50 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package snapshot
+
+import (
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// Scope says which leases a command is about. Only their Pods are read. The zero value is all leases.
+type Scope struct {
+	// Namespace and Lease each narrow it, unless they are "".
+	Namespace, Lease string
+}
+
+// Has reports whether the lease is in the scope.
+func (s Scope) Has(key types.NamespacedName) bool {
+	return (s.Namespace == "" || s.Namespace == key.Namespace) && (s.Lease == "" || s.Lease == key.Name)
+}
+
+// one returns the lease if the scope can have no other.
+func (s Scope) one() (key types.NamespacedName, is bool) {
+	return types.NamespacedName{Namespace: s.Namespace, Name: s.Lease}, s.Namespace != "" && s.Lease != ""
+}
+
+// ReachesBeyond reports whether the strategy of a lease in the scope depends on who leads other leases.
+func (v *View) ReachesBeyond(s Scope) bool {
+	for _, key := range v.Coordinated() {
+		if !s.Has(key) {
+			continue
+		}
+		if _, depends := v.Settings.Strategies.Get(v.Explain(key).Strategy).(strategy.LoadDependent); depends {
+			return true
+		}
+	}
+	return false
+}

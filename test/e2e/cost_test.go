@@ -15,11 +15,10 @@
 package e2e
 
 import (
+	"bytes"
 	"fmt"
 	"maps"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -28,6 +27,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli"
+	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
@@ -145,10 +146,10 @@ func (a *arena) dumpsAreComplete() {
 		folder := a.TempDir()
 		dump, err := exec.CommandContext(a.ctx, kubectl, append(strings.Fields(command)[1:], "--kubeconfig="+kubeconfig, "--cache-dir="+folder)...).Output()
 		a.must(err)
-		file := filepath.Join(folder, "dump.yaml")
-		a.must(os.WriteFile(file, dump, 0o600))
-		_, said := a.node.Leasectl(a.ctx, "explain", "app0", "-f", file)
-		return strings.Join(strings.Fields(said), " ")
+		var said strings.Builder
+		streams := cli.Streams{In: bytes.NewReader(dump), Out: &said, ErrOut: &said}
+		cli.Execute(a.ctx, cli.NewPlugin(streams, "leasectl", cliruntime.New), streams, []string{"explain", "app0", "-f", "-"})
+		return strings.Join(strings.Fields(said.String()), " ")
 	}
 	if said := explain(snapshot.DumpCommand); !strings.Contains(said, "set by LeasePolicy app0") || strings.Contains(said, "warning") {
 		a.Errorf("of a complete dump, explain says: %s", said)

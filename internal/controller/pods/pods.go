@@ -27,7 +27,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
@@ -39,8 +38,9 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// syncPeriod is how soon a new adoption takes effect.
-const syncPeriod = 500 * time.Millisecond
+// syncPeriod is how soon a new adoption takes effect. It is multiplied for every leasesPerPeriod adopted leases, since all elections
+// wait while the ledger goes through them.
+const syncPeriod, leasesPerPeriod = 500 * time.Millisecond, 2000
 
 // Watcher runs on standbys, too. Its exported fields must be set.
 type Watcher struct {
@@ -122,13 +122,17 @@ func (w *Watcher) Start(ctx context.Context) error {
 		source: func(namespace string) cache.ListerWatcherWithContext { return w.selected("pods", namespace, "") },
 		show:   w.show,
 	}
-	wait.UntilWithContext(ctx, func(ctx context.Context) {
+	for {
 		var selections map[types.NamespacedName]protocol.PodSelection
 		settings := w.Settings()
 		w.Update(func(l *ledger.Ledger, _ time.Time) { selections = l.Adoptions(settings) })
 		all.sync(ctx, selections)
-	}, syncPeriod)
-	return nil
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(syncPeriod * time.Duration(max(1, len(selections)/leasesPerPeriod))):
+		}
+	}
 }
 
 // show locks the ledger for one lease at a time, since all elections wait meanwhile.

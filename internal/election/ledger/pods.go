@@ -168,8 +168,10 @@ func (l *Ledger) mark(key types.NamespacedName, of *lease) {
 
 // Adoptions returns the selections of the leases whose Pods are to be shown to SeePods, and forgets the Pods of all others.
 func (l *Ledger) Adoptions(settings *election.Settings) map[types.NamespacedName]protocol.PodSelection {
-	selections := map[types.NamespacedName]protocol.PodSelection{}
-	for _, key := range slices.Concat(slices.SortedFunc(maps.Keys(l.marked), CompareKeys), l.selected(settings), controlPlane) {
+	selections := make(map[types.NamespacedName]protocol.PodSelection, len(l.marked))
+	keys := slices.AppendSeq(make([]types.NamespacedName, 0, len(l.marked)), maps.Keys(l.marked))
+	slices.SortFunc(keys, CompareKeys)
+	for _, key := range slices.Concat(keys, l.selected(settings), controlPlane) {
 		of := cmp.Or(l.leases[key], &lease{})
 		switch selection := l.watched(key, of, settings); {
 		case selection.Selector != "":

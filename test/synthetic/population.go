@@ -36,6 +36,10 @@ type Size struct {
 	Namespaces, Leases, Candidates int
 	// Misled are how many of them are led by the last candidate instead.
 	Misled int
+	// Adopted makes the candidates Pods that compete by plain leader election. Each lease has a LeasePolicy, and a selector of its own.
+	Adopted bool
+	// Slower multiplies Renewal and Claim of adopted leases; 0 means 1.
+	Slower int
 }
 
 const (
@@ -63,6 +67,8 @@ type Population struct {
 	// ended counts the terms that a coordinator has ended.
 	ended   int
 	answers int
+	adopted bool
+	slower  time.Duration
 }
 
 // election is one lease and its candidates.
@@ -76,12 +82,20 @@ type election struct {
 	renewed time.Time
 	// vacant is since when somebody can be appointed; zero while somebody leads or is appointed.
 	vacant time.Time
+	// crashed is when the exit of its leader was reported; zero once the Lease was cleared.
+	crashed time.Time
 }
 
 // Populate fills the server with leases, and has their candidates live until ctx is done.
 func Populate(ctx context.Context, server *Server, size Size, latency time.Duration) (*Population, error) {
-	p := &Population{server: server, latency: latency, byKey: map[types.NamespacedName]*election{}}
+	p := &Population{server: server, latency: latency, slower: 1, byKey: map[types.NamespacedName]*election{}}
 	server.wrote = p.see
+	create := p.create
+	if p.adopted = size.Adopted; p.adopted {
+		server.serveAdoption()
+		p.slower = time.Duration(max(1, size.Slower))
+		server.wrote, create = p.seeAdopted, p.createAdopted
+	}
 	for i := range size.Leases {
 		e := &election{key: types.NamespacedName{Namespace: fmt.Sprintf("ns-%03d", i%size.Namespaces), Name: fmt.Sprintf("lease-%05d", i)}, dead: map[string]bool{}}
 		for c := range size.Candidates {
@@ -93,7 +107,7 @@ func Populate(ctx context.Context, server *Server, size Size, latency time.Durat
 		}
 		p.elections = append(p.elections, e)
 		p.byKey[e.key] = e
-		if err := p.create(e); err != nil {
+		if err := create(e); err != nil {
 			return nil, err
 		}
 	}
@@ -143,10 +157,10 @@ func (p *Population) live(ctx context.Context) {
 		due := func(every time.Duration) int {
 			return int(float64(len(p.elections)) * float64(time.Since(began)) / float64(every))
 		}
-		for ; renewals < due(Renewal); renewals++ {
+		for ; renewals < due(p.slower*Renewal); renewals++ {
 			p.renew(p.elections[renewals%len(p.elections)])
 		}
-		for ; registrations < due(registration); registrations++ {
+		for ; !p.adopted && registrations < due(registration); registrations++ {
 			e := p.elections[registrations%len(p.elections)]
 			for _, name := range e.candidates {
 				if p.lives(e, name) {

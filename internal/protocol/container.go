@@ -32,6 +32,9 @@ var (
 	electionOff = regexp.MustCompile(`(?:^| )--?(?:enable-)?leader-elect(?:ion)?=false(?: |$)`)
 )
 
+// DefaultContainerAnnotation names the container that kubectl takes for a Pod's main one.
+const DefaultContainerAnnotation = "kubectl.kubernetes.io/default-container"
+
 // TurnsElectionOff reports whether a flag of the container turns its leader election off.
 func TurnsElectionOff(c corev1.Container) bool { return electionOff.MatchString(CommandLine(c)) }
 
@@ -72,7 +75,7 @@ func isProxy(c corev1.Container) bool {
 
 // contradicts reports whether the container competes for another Lease, or may hold this one for a container that does the work.
 func contradicts(pod *corev1.Pod, c corev1.Container, lease string) bool {
-	named, main := namedLease(c), pod.Annotations["kubectl.kubernetes.io/default-container"]
+	named, main := namedLease(c), pod.Annotations[DefaultContainerAnnotation]
 	electsForAnother := strings.Contains(c.Name, "elect") || main != "" && main != c.Name && named != lease
 	return named != "" && named != lease || electsForAnother
 }

@@ -17,7 +17,6 @@ package strategy
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -109,7 +108,7 @@ func fromPod(pod *corev1.Pod, lease string, container corev1.Container) *Candida
 		switch state := status.State; {
 		case state.Running != nil:
 			c.Renewed, p.State, p.Unavailable = state.Running.StartedAt.Time, PodRunning, ""
-			p.NodeLost = status.Ready && slices.ContainsFunc(pod.Status.Conditions, byNodeController)
+			p.NodeLost = status.Ready && slices.ContainsFunc(pod.Status.Conditions, protocol.ByNodeController)
 		case state.Waiting != nil && state.Waiting.Reason != "":
 			p.Unavailable += " (" + state.Waiting.Reason + ")"
 		}
@@ -117,7 +116,7 @@ func fromPod(pod *corev1.Pod, lease string, container corev1.Container) *Candida
 	switch {
 	case pod.DeletionTimestamp != nil:
 		p.State, p.Unavailable = PodTerminating, "is terminating"
-	case electionOff.MatchString(protocol.CommandLine(container)):
+	case protocol.TurnsElectionOff(container):
 		p.State, p.Unavailable = PodNotElecting, "has leader election turned off"
 	}
 	c.Pod = p
@@ -164,14 +163,6 @@ func disruptionMark(pod *corev1.Pod) string {
 	return ""
 }
 
-// byNodeController reports whether the condition is what the node controller writes on the Pods of a node that is not ready. It leaves
-// the containers' statuses as they are, and unlike the kubelet it gives no reason.
-func byNodeController(c corev1.PodCondition) bool {
-	return c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue && c.Reason == ""
-}
-
-var electionOff = regexp.MustCompile(`(?:^| )--?(?:enable-)?leader-elect(?:ion)?=false(?: |$)`)
-
 // programOf returns the name of the container's command, or else of its image, with its subcommand.
 func programOf(c corev1.Container) string {
 	words := slices.Concat(c.Command, c.Args)
@@ -196,9 +187,6 @@ func HolderOf(identity string, candidates []*Candidate) (best []*Candidate, fit 
 	})
 }
 
-// defaultContainerAnnotation is kubectl's.
-const defaultContainerAnnotation = "kubectl.kubernetes.io/default-container"
-
 // electingContainer returns the container that is named for the lease, or else the likeliest. A Pod may have one for each of several leases.
 func electingContainer(pod *corev1.Pod, lease, named string) corev1.Container {
 	all := slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers)
@@ -215,7 +203,7 @@ func electingContainer(pod *corev1.Pod, lease, named string) corev1.Container {
 			number(elects && slices.Contains(strings.FieldsFunc(protocol.CommandLine(c), isFlagSeparator), lease)),
 			number(elects) * sharedWords(c.Name, lease),
 			number(elects),
-			number(c.Name == pod.Annotations[defaultContainerAnnotation]),
+			number(c.Name == pod.Annotations[protocol.DefaultContainerAnnotation]),
 		}
 	}
 	return slices.MaxFunc(pod.Spec.Containers, func(a, b corev1.Container) int { return slices.Compare(evidence(a), evidence(b)) })

@@ -16,7 +16,7 @@ version: 2
 updates:
 - package-ecosystem: gomod
   # hack/controlplane pins whole releases of Kubernetes; its README says how they move.
-  directories: [/, /hack/alerts, /hack/kind, /hack/release, /hack/tools]
+  directories: [/, /hack/alerts, /hack/kind, /hack/kstatus, /hack/release, /hack/tools]
   schedule: {interval: weekly}
   groups:
     kubernetes:

@@ -21,11 +21,7 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -72,28 +68,6 @@ func statusIn(t *testing.T, dump string, watchesPods bool, stored v1alpha1.Lease
 }
 
 const webPods = "pods: {selector: {matchLabels: {app: web}}}"
-
-// deployStatus returns what Helm 4 and Flux make of a policy.
-func deployStatus(t *testing.T, generation int64, status v1alpha1.LeasePolicyStatus) kstatus.Status {
-	t.Helper()
-	policy := &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Generation: generation}, Status: status}
-	policy.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"))
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(policy)
-	if err != nil {
-		t.Fatal(err)
-	}
-	result, err := kstatus.Compute(&unstructured.Unstructured{Object: content})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return result.Status
-}
-
-func TestPolicyDeploysWithoutCoordinator(t *testing.T) {
-	if got := deployStatus(t, 1, v1alpha1.LeasePolicyStatus{}); got != kstatus.CurrentStatus {
-		t.Errorf("kstatus says %s of a policy without a status", got)
-	}
-}
 
 func TestConditionHasLeader(t *testing.T) {
 	led := dumpedLease("l", "a") + dumpedPod("a", "1.2.0", "")
@@ -170,12 +144,6 @@ func TestReasonsOfPolicies(t *testing.T) {
 			isTrue := ready.Status == "True"
 			if ready.Reason != test.reason || !strings.Contains(ready.Message, test.says) || ready.ObservedGeneration != 3 || isTrue != (test.idle || test.reason == v1alpha1.PolicyCoordinated) {
 				t.Errorf("got %+v", ready)
-			}
-			if got := deployStatus(t, 3, status); (got == kstatus.CurrentStatus) != isTrue {
-				t.Errorf("kstatus says %s of %+v", got, ready)
-			}
-			if got := deployStatus(t, 4, status); got != kstatus.InProgressStatus {
-				t.Errorf("kstatus says %s of a spec that no coordinator has seen", got)
 			}
 			if later := statusIn(t, test.dump, !test.unwatched, status, 5*time.Second); !reflect.DeepEqual(later, status) {
 				t.Errorf("time alone has changed\n%+v into\n%+v", status, later)

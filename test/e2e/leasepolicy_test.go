@@ -247,19 +247,14 @@ func policyStatus(a *arena) {
 	a.createAll(policy, a.policy("invalid", `leases: [l], pods: {selector: {matchLabels: {app: "not a value"}}}`))
 	a.waitPolicy("invalid", v1alpha1.PolicyInvalid, "spec.pods.selector")
 	a.waitReadiness("web", true, v1alpha1.PolicyLeaseNotFound, `matches ["l"]`)
-	// A Lease that appears as if renewed might hide another holder, which would rule out fast failover for its whole duration.
-	acquired := metav1.NowMicro()
-	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "l"}, Spec: coordinationv1.LeaseSpec{
-		HolderIdentity: new("stranger"), LeaseDurationSeconds: new(int32(600)), AcquireTime: &acquired, RenewTime: &acquired,
-	}}
-	a.createAll(l)
+	l := a.heldLease("l", "stranger")
 	a.renew(l)
 	a.waitPolicy("web", v1alpha1.PolicyNoMatchingPods, "app=web")
 	a.deployed("web")
 	a.waitPolicy("web", v1alpha1.PolicyHolderNotMatched, `"stranger"`)
 	a.patch(l, `{"spec": {"holderIdentity": "", "leaseDurationSeconds": 1}}`)
 	a.waitReadiness("web", true, v1alpha1.PolicyHolderNotMatched, "It has no leader.")
-	a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": "web-r1-a%s", "leaseDurationSeconds": 600, "acquireTime": %[2]q, "renewTime": %[2]q}}`, aUUID, time.Now().UTC().Format(metav1.RFC3339Micro)))
+	a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": "web-r1-a%s", "leaseDurationSeconds": 600, "leaseTransitions": 1, "acquireTime": %[2]q, "renewTime": %[2]q}}`, aUUID, time.Now().UTC().Format(metav1.RFC3339Micro)))
 	var got v1alpha1.LeasePolicyStatus
 	obstacle := ""
 	a.eventually("fast failover", func() bool {

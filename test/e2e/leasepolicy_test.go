@@ -138,6 +138,11 @@ func (a *arena) renew(l *coordinationv1.Lease) {
 	a.patch(l, fmt.Sprintf(`{"spec": {"renewTime": %q}}`, time.Now().UTC().Format(metav1.RFC3339Micro)))
 }
 
+func (a *arena) releaseAsClientGo(l *coordinationv1.Lease) {
+	a.Helper()
+	a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": "", "leaseDurationSeconds": 1, "acquireTime": %[1]q, "renewTime": %[1]q}}`, time.Now().UTC().Format(metav1.RFC3339Micro)))
+}
+
 // deployed creates a Deployment with a ReplicaSet and the running Pods NAME-r1-a and NAME-r1-b.
 func (a *arena) deployed(name string) {
 	a.Helper()
@@ -252,7 +257,7 @@ func policyStatus(a *arena) {
 	a.waitPolicy("web", v1alpha1.PolicyNoMatchingPods, "app=web")
 	a.deployed("web")
 	a.waitPolicy("web", v1alpha1.PolicyHolderNotMatched, `"stranger"`)
-	a.patch(l, `{"spec": {"holderIdentity": "", "leaseDurationSeconds": 1}}`)
+	a.releaseAsClientGo(l)
 	a.waitReadiness("web", true, v1alpha1.PolicyHolderNotMatched, "It has no leader.")
 	a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": "web-r1-a%s", "leaseDurationSeconds": 600, "leaseTransitions": 1, "acquireTime": %[2]q, "renewTime": %[2]q}}`, aUUID, time.Now().UTC().Format(metav1.RFC3339Micro)))
 	var got v1alpha1.LeasePolicyStatus

@@ -51,14 +51,14 @@ var troubles = []struct {
 	// cause is the reason in the first term's history, and findings are doctor's outcomes.
 	cause    string
 	findings []string
-	// node is the leader's. Default: one to which nothing happens.
-	node string
+	// slow is set if it takes a lease duration to happen.
+	slow bool
 }{
 	{name: "healthy", happen: func(*subject) {}},
 	{name: "crash", happen: func(p *subject) { p.dies(1, "Error") }, cause: v1alpha1.EndExited, findings: []string{"term-lost"}},
 	{name: "memory", happen: func(p *subject) { p.dies(137, "OOMKilled") }, cause: v1alpha1.EndOOMKilled, findings: []string{"term-lost"}},
 	{name: "frozen", happen: func(p *subject) { p.must(p.electors[0].Kill(p.ctx)) }, cause: v1alpha1.EndStoppedRenewing, findings: []string{"term-lost"}},
-	{name: "node", node: scaledInNode, happen: (*subject).losesNode, cause: v1alpha1.EndNodeLost, findings: []string{"term-lost"}},
+	{name: "node", slow: true, happen: (*subject).losesNode, cause: v1alpha1.EndNodeLost, findings: []string{"term-lost"}},
 	{name: "eviction", cause: v1alpha1.EndEvicted, happen: func(p *subject) {
 		p.must(p.cluster.Client().SubResource("eviction").Create(p.ctx, p.leader, &policyv1.Eviction{
 			DeleteOptions: &metav1.DeleteOptions{GracePeriodSeconds: new(int64(gracePeriod))},
@@ -70,7 +70,7 @@ var troubles = []struct {
 		p.must(p.cluster.Client().Delete(p.ctx, p.leader, client.GracePeriodSeconds(gracePeriod)))
 		p.dies(0, "Completed")
 	}},
-	{name: "handoff", cause: v1alpha1.EndByCoordinator, findings: []string{"revoked-pod-not-restarted"}, happen: func(p *subject) {
+	{name: "handoff", slow: true, cause: v1alpha1.EndByCoordinator, findings: []string{"revoked-pod-not-restarted"}, happen: func(p *subject) {
 		p.prints(0, "", "handoff", p.arena.lease, "--to="+p.standby.Name, "--yes")
 	}},
 	{name: "unready", findings: []string{"leader-not-ready"}, happen: func(p *subject) {
@@ -96,18 +96,13 @@ func TestTroubles(t *testing.T) {
 	f := newField(t, clusterForPolicies(t))
 	var subjects []*subject
 	for _, trouble := range troubles {
-		node := trouble.node
-		if node == "" {
-			node = drainedNode
-		}
-		subjects = append(subjects, f.admit(form{workload: trouble.name, timings: [3]float64{24, 18, 3}}, node, true))
+		subjects = append(subjects, f.admit(form{workload: trouble.name, timings: [3]float64{24, 18, 3}}, true))
 	}
 	// The Pods of a rollout have to be younger, in whole seconds.
 	f.observe(time.Second)
 	var happening sync.WaitGroup
 	for i, trouble := range troubles {
-		if p := subjects[i]; trouble.cause == v1alpha1.EndByCoordinator {
-			// It takes a lease duration.
+		if p := subjects[i]; trouble.slow {
 			happening.Go(func() { t.Run(trouble.name, func(t *testing.T) { trouble.happen(p.during(t)) }) })
 		} else {
 			trouble.happen(p)
@@ -138,11 +133,11 @@ func TestLeaderElectionLost(t *testing.T) {
 	flags, err := r.page.Block("programs with the same flags", "text")
 	f.must(err)
 	cured := timingsIn(t, flags)
-	usual := f.admit(form{workload: "billing"}, drainedNode, true)
+	usual := f.admit(form{workload: "billing"}, true)
 	systems := []*subject{
-		f.admit(form{workload: "plain-usual"}, drainedNode, false),
-		f.admit(form{workload: "plain-cured", timings: cured}, drainedNode, false),
-		f.admit(form{workload: "cured", timings: cured}, drainedNode, false),
+		f.admit(form{workload: "plain-usual"}, false),
+		f.admit(form{workload: "plain-cured", timings: cured}, false),
+		f.admit(form{workload: "cured", timings: cured}, false),
 	}
 	adopted := systems[2]
 	r.types("Then adopt the Lease", "billing", adopted.workload)
@@ -203,8 +198,9 @@ func timingsIn(t *testing.T, flags string) (timings [3]float64) {
 	return timings
 }
 
-// admit starts a controller with its leader on a node.
-func (f *field) admit(of form, node string, adopt bool) *subject {
+// admit starts a controller with a leader and a standby.
+func (f *field) admit(of form, adopt bool) *subject {
+	const node = drainedNode
 	of.identity = "POD_UUID"
 	p := &subject{contest: &contest{form: of}, field: f}
 	f.join(p.contest, node)
@@ -271,12 +267,14 @@ func (p *subject) dies(code int32, reason string) {
 	})
 }
 
+// losesNode ends the leader without a report. The node controller marks its Pod only after the failover.
 func (p *subject) losesNode() {
 	p.must(p.electors[0].Kill(p.ctx))
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: p.leader.Spec.NodeName}}
-	before := node.DeepCopy()
-	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}}
-	p.must(p.cluster.Client().Status().Patch(p.ctx, node, client.MergeFrom(before)))
+	p.awaitElector(1)
+	p.reports(p.leader, func(s *corev1.PodStatus) {
+		s.ContainerStatuses[0].Ready = true
+		s.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}
+	})
 }
 
 // rollsOut starts a Pod of a new revision.

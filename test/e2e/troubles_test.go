@@ -98,8 +98,8 @@ func TestTroubles(t *testing.T) {
 	for _, trouble := range troubles {
 		subjects = append(subjects, f.admit(form{workload: trouble.name, timings: [3]float64{24, 18, 3}}, true))
 	}
-	// The Pods of a rollout have to be younger, in whole seconds.
-	f.observe(time.Second)
+	// The Pods of a rollout have to be younger, and a revoked Pod clearly older than its revocation.
+	f.observe(10 * time.Second)
 	var happening sync.WaitGroup
 	for i, trouble := range troubles {
 		if p := subjects[i]; trouble.slow {

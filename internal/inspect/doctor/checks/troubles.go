@@ -157,8 +157,11 @@ func (x *examination) checkReadiness(c *contest, f *findings) {
 	case isReady(c.holderPod) && ready < 0 && !c.leader.Pod.Revision.Superseded.IsZero():
 		x.checkRollout(c, standbys, f)
 	}
+	// The last change is tied to the holder's own stamp, not to the one converted to the API server's clock.
+	asStamped := *c.explanation
+	asStamped.Lease = c.lease
 	for i := range c.standings {
-		if s := &c.standings[i]; c.explanation.MayBeIdle(s) {
+		if s := &c.standings[i]; asStamped.MayBeIdle(s) {
 			f.add(mayBeIdle, object{"Pod", s.Namespace, s.Name}, "lost lease "+c.key.Name+" by a revocation, and has not restarted")
 		}
 	}

@@ -77,7 +77,7 @@ func (p *Population) createAdopted(e *election) error {
 	e.leader = identityIn(e.leader)
 	acquired, renewed := metav1.NewMicroTime(e.renewed.Add(-time.Hour)), metav1.NewMicroTime(e.renewed)
 	return p.put(leases, e.key, &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{
-		HolderIdentity: new(e.leader), LeaseDurationSeconds: ptr.To(int32(p.slower * Claim / time.Second)), AcquireTime: &acquired, RenewTime: &renewed,
+		HolderIdentity: new(e.leader), LeaseDurationSeconds: ptr.To(int32(p.claim / time.Second)), AcquireTime: &acquired, RenewTime: &renewed,
 		LeaseTransitions: new(int32(0)),
 	}})
 }
@@ -150,7 +150,7 @@ func (p *Population) seeAdopted(_ *resource, _, after client.Object) {
 	next := identityIn(e.candidates[len(e.candidates)-1])
 	time.AfterFunc(p.latency, func() {
 		if p.asHolder(e, "", func(s *coordinationv1.LeaseSpec) {
-			s.HolderIdentity, s.AcquireTime, s.LeaseDurationSeconds = &next, s.RenewTime, ptr.To(int32(p.slower*Claim/time.Second))
+			s.HolderIdentity, s.AcquireTime, s.LeaseDurationSeconds = &next, s.RenewTime, ptr.To(int32(p.claim/time.Second))
 		}) {
 			p.mu.Lock()
 			defer p.mu.Unlock()

@@ -68,7 +68,8 @@ type Population struct {
 	ended   int
 	answers int
 	adopted bool
-	slower  time.Duration
+	// renewal and claim are Renewal and Claim, or longer for adopted leases.
+	renewal, claim time.Duration
 }
 
 // election is one lease and its candidates.
@@ -88,12 +89,12 @@ type election struct {
 
 // Populate fills the server with leases, and has their candidates live until ctx is done.
 func Populate(ctx context.Context, server *Server, size Size, latency time.Duration) (*Population, error) {
-	p := &Population{server: server, latency: latency, slower: 1, byKey: map[types.NamespacedName]*election{}}
+	p := &Population{server: server, latency: latency, renewal: Renewal, claim: Claim, byKey: map[types.NamespacedName]*election{}}
 	server.wrote = p.see
 	create := p.create
 	if p.adopted = size.Adopted; p.adopted {
 		server.serveAdoption()
-		p.slower = time.Duration(max(1, size.Slower))
+		p.renewal, p.claim = time.Duration(max(1, size.Slower))*Renewal, time.Duration(max(1, size.Slower))*Claim
 		server.wrote, create = p.seeAdopted, p.createAdopted
 	}
 	for i := range size.Leases {
@@ -157,7 +158,7 @@ func (p *Population) live(ctx context.Context) {
 		due := func(every time.Duration) int {
 			return int(float64(len(p.elections)) * float64(time.Since(began)) / float64(every))
 		}
-		for ; renewals < due(p.slower*Renewal); renewals++ {
+		for ; renewals < due(p.renewal); renewals++ {
 			p.renew(p.elections[renewals%len(p.elections)])
 		}
 		for ; !p.adopted && registrations < due(registration); registrations++ {

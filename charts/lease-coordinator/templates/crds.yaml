@@ -286,6 +286,12 @@ spec:
                       type: string
                     byReason:
                       type: string
+                    endMessage:
+                      description: endMessage says it for people. It also says why the failover had to wait for the Lease to expire, if it did.
+                      type: string
+                    endReason:
+                      description: endReason is why the term ended, in one word, as far as a coordinator has seen.
+                      type: string
                     ended:
                       description: ended is when it ended. After a crash, that is the last renewal. It is missing in the present term, and where no coordinator saw the end.
                       format: date-time
@@ -293,6 +299,29 @@ spec:
                     from:
                       description: from is who held the lease before.
                       type: string
+                    gaps:
+                      description: gaps are the longest times in which the holder did not renew, oldest first. The last one may have ended the term.
+                      items:
+                        description: RenewalGap is a time in which a leader missed renewals.
+                        properties:
+                          duration:
+                            description: duration is how long it took until the holder renewed, or could have.
+                            type: string
+                          reason:
+                            description: reason has the values of endReason.
+                            type: string
+                          since:
+                            description: since is the last renewal before it.
+                            format: date-time
+                            type: string
+                        required:
+                        - duration
+                        - reason
+                        - since
+                        type: object
+                      maxItems: 4
+                      type: array
+                      x-kubernetes-list-type: atomic
                     holder:
                       description: holder is the holder identity of who leads.
                       type: string

@@ -19,10 +19,12 @@ import (
 	"errors"
 	"log/slog"
 	"os"
+	"time"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/rest"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
@@ -88,5 +90,19 @@ func ExampleConfig_labels() {
 	_ = func(config *candidate.Config) {
 		config.Labels = map[string]string{corev1.LabelTopologyZone: os.Getenv("ZONE")}
 		config.Logger = logr.FromSlogHandler(slog.Default().Handler())
+	}
+}
+
+// Without this package, a controller survives a stall of the API server by longer timings. Adopted, it still fails over in seconds.
+func Example_longerTimings() {
+	mgr, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
+		LeaderElection:   true,
+		LeaderElectionID: "billing",
+		LeaseDuration:    ptr.To(60 * time.Second),
+		RenewDeadline:    ptr.To(50 * time.Second),
+		RetryPeriod:      ptr.To(2 * time.Second),
+	})
+	if err != nil || mgr.Start(ctrl.SetupSignalHandler()) != nil {
+		os.Exit(1)
 	}
 }

@@ -130,7 +130,7 @@ func TestLeaderElectionLost(t *testing.T) {
 	f := newField(t, clusterForPolicies(t))
 	r := newReader(t, f.node, "docs/tasks/leader-election-lost.md")
 	r.runs("kubectl config set-context --current --namespace=" + f.ns)
-	flags, err := r.page.Block("programs with the same flags", "text")
+	flags, err := r.page.Block("programs with the same flags", "")
 	f.must(err)
 	cured := timingsIn(t, flags)
 	usual := f.admit(form{workload: "billing"}, true)

@@ -169,8 +169,7 @@ func (l *Ledger) mark(key types.NamespacedName, of *lease) {
 // Adoptions returns the selections of the leases whose Pods are to be shown to SeePods, and forgets the Pods of all others.
 func (l *Ledger) Adoptions(settings *election.Settings) map[types.NamespacedName]protocol.PodSelection {
 	selections := make(map[types.NamespacedName]protocol.PodSelection, len(l.marked))
-	keys := slices.AppendSeq(make([]types.NamespacedName, 0, len(l.marked)), maps.Keys(l.marked))
-	slices.SortFunc(keys, CompareKeys)
+	keys := slices.SortedFunc(maps.Keys(l.marked), CompareKeys)
 	for _, key := range slices.Concat(keys, l.selected(settings), controlPlane) {
 		of := cmp.Or(l.leases[key], &lease{})
 		switch selection := l.watched(key, of, settings); {

@@ -263,7 +263,9 @@ func TestPolicyStaysReady(t *testing.T) {
 	paused.ObjectMeta = metav1.ObjectMeta{Namespace: a.ns, Name: "paused", Annotations: map[string]string{v1alpha1.PausedAnnotation: v1alpha1.PausedTrue}}
 	paused.Spec.LeaseDurationSeconds = new(int32(5))
 	a.createAll(a.policy("paused", "leases: [paused], pods: {selector: {matchLabels: {component: l}}}"), paused)
-	a.eventually("the expiry", func() bool { return a.waitReadiness("paused", true, v1alpha1.PolicyOnlyObserved, "paused").Leaders == "" })
+	a.eventually("the expiry", func() bool {
+		return a.waitReadiness("paused", true, v1alpha1.PolicyOnlyObserved, "paused").Leaders == ""
+	})
 	if took := time.Since(created); took > 40*time.Second {
 		a.Errorf("the status showed the leader for %s", took)
 	}

@@ -34,7 +34,7 @@ import (
 
 // Tools replays the steps of real upgrade tools on real processes.
 func Tools(flags *flag.FlagSet) func(context.Context) error {
-	runs := flags.Int("runs", 3, "how often each upgrade is played, side by side")
+	runs := flags.Int("runs", 1, "how often each upgrade is played, side by side; each run needs about a core")
 	return func(ctx context.Context) error { return measureTools(ctx, *runs) }
 }
 

@@ -116,7 +116,15 @@ type LeaseTerm struct {
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=4
-	Gaps []RenewalGap `json:"gaps,omitempty"`
+	Gaps *[]RenewalGap `json:"gaps,omitempty"`
+}
+
+// RenewalGaps returns the term's gaps; nil if it has none. The field is a pointer so that terms stay comparable.
+func (t *LeaseTerm) RenewalGaps() []RenewalGap {
+	if t.Gaps == nil {
+		return nil
+	}
+	return *t.Gaps
 }
 
 // MaxRenewalGaps is how many gaps a LeaseTerm lists.

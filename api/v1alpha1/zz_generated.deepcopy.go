@@ -358,9 +358,13 @@ func (in *LeaseTerm) DeepCopyInto(out *LeaseTerm) {
 	}
 	if in.Gaps != nil {
 		in, out := &in.Gaps, &out.Gaps
-		*out = make([]RenewalGap, len(*in))
-		for i := range *in {
-			(*in)[i].DeepCopyInto(&(*out)[i])
+		*out = new([]RenewalGap)
+		if **in != nil {
+			in, out := *in, *out
+			*out = make([]RenewalGap, len(*in))
+			for i := range *in {
+				(*in)[i].DeepCopyInto(&(*out)[i])
+			}
 		}
 	}
 }

@@ -42,9 +42,10 @@ func Attribute(terms []v1alpha1.LeaseTerm, l loss.Loss) []v1alpha1.LeaseTerm {
 		t.EndReason, t.EndMessage = l.Reason, protocol.Shorten(l.Message, maxText)
 	}
 	if l.Gap > 0 {
-		t.Gaps = withGap(t.Gaps, v1alpha1.RenewalGap{
+		gaps := withGap(t.RenewalGaps(), v1alpha1.RenewalGap{
 			Since: *l.Since.MicroTime(), Duration: metav1.Duration{Duration: l.Gap.Round(100 * time.Millisecond)}, Reason: l.Reason,
 		})
+		t.Gaps = &gaps
 	}
 	return terms
 }
@@ -75,8 +76,9 @@ func GapSentence(g v1alpha1.RenewalGap) string {
 
 // Survived returns the gaps after which the term went on.
 func Survived(t v1alpha1.LeaseTerm) []v1alpha1.RenewalGap {
-	if n := len(t.Gaps); n > 0 && t.Gaps[n-1].Reason == t.EndReason {
-		return t.Gaps[:n-1]
+	gaps := t.RenewalGaps()
+	if n := len(gaps); n > 0 && gaps[n-1].Reason == t.EndReason {
+		return gaps[:n-1]
 	}
-	return t.Gaps
+	return gaps
 }

@@ -97,7 +97,7 @@ const apiServerLane = "API server"
 func apiServerOutages(terms []Term) []bar {
 	var met []bar
 	for _, t := range terms {
-		for _, g := range t.Gaps {
+		for _, g := range t.RenewalGaps() {
 			if g.Reason == v1alpha1.EndAPIServerUnavailable {
 				met = append(met, bar{
 					Lease: apiServerLane, Holder: "unavailable", Why: "no leader could renew its Lease", EndKnown: true, Outage: true,

@@ -102,10 +102,10 @@ func (x *examination) checkGaps(c *contest, f *findings) {
 	var longest v1alpha1.RenewalGap
 	lost := false
 	for _, t := range x.Histories.Terms[c.key] {
-		for i, g := range t.Gaps {
+		for i, g := range t.RenewalGaps() {
 			bridgeable := g.Reason == v1alpha1.EndAPIServerUnavailable || g.Reason == v1alpha1.EndStoppedRenewing
 			if bridgeable && x.Now.Sub(g.Since.Time) < lossesMatterFor && g.Duration.Duration > longest.Duration.Duration {
-				longest, lost = g, i == len(t.Gaps)-1 && t.EndReason == g.Reason
+				longest, lost = g, i == len(t.RenewalGaps())-1 && t.EndReason == g.Reason
 			}
 		}
 	}

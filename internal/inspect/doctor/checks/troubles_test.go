@@ -30,7 +30,7 @@ import (
 // hadGap gives apps/job a term with a gap in its renewals, which may have ended it.
 func hadGap(reason string, gap, ago time.Duration, lost bool) func(*Facts) {
 	since := metav1.NewMicroTime(now.Add(-ago))
-	term := v1alpha1.LeaseTerm{Holder: "n1", Gaps: []v1alpha1.RenewalGap{{Since: since, Duration: metav1.Duration{Duration: gap}, Reason: reason}}}
+	term := v1alpha1.LeaseTerm{Holder: "n1", Gaps: &[]v1alpha1.RenewalGap{{Since: since, Duration: metav1.Duration{Duration: gap}, Reason: reason}}}
 	if lost {
 		term.Ended, term.EndReason = &since, reason
 	}

@@ -32,6 +32,8 @@ jobs:
         - test-kind RUN=TestUpgrade SYSTEMS=adopted E2E_TIMEOUT=150m
         - test-kind RUN='TestFailover|TestGettingStarted|TestKubebuilder'
         - test-kind RUN=TestAdoption
+        - test-kind RUN=TestSoak
+        - test-kind RUN=TestUnattendedUpgrade
         - test-kind RUN='TestInstalling|TestPublished'
         - test-releases RELEASES='1.35 1.36 1.37' UPGRADE_TO=1.37
         # Each run has seeds of its own.

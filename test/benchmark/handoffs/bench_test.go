@@ -66,7 +66,7 @@ func TestPage(t *testing.T) {
 	r.figures, r.overlaps = taken.Figures(measures, []string{library, plain}), taken.Overlaps()
 	page, picture := r.page("benchmarks"), r.picture()
 	for _, scenario := range measures {
-		if row := "| " + scenario + " | 12.0 ms | | | | | | 17.0 s |\n"; !strings.Contains(page, row) {
+		if row := "| " + scenario + " | 12.0 ms | | | | | | | | 17.0 s |\n"; !strings.Contains(page, row) {
 			t.Errorf("the page does not have %q:\n%s", row, page)
 		}
 		if !strings.Contains(picture, ">"+scenario+"</text>") {

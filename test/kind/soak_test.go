@@ -61,7 +61,7 @@ type twin struct {
 
 // Ordinary events follow each other as soon as there is a leader again. Two never work at once, and adoption costs no leader exit.
 func TestSoak(t *testing.T) {
-	c, err := cluster.Up(t.Context(), cluster.Options{Name: "soak", Nodes: 1})
+	c, err := cluster.Up(t.Context(), cluster.Options{Name: "soak", Nodes: 1, Version: unattendedFrom})
 	must(t, err)
 	d := &deployment{Cluster: c, client: c.Clientset()}
 	t.Cleanup(func() { d.end(t) })

@@ -187,7 +187,7 @@ func TestMonitoring(t *testing.T) {
 		n36 := a.candidate("n36", "1.36", brisk, func(o *framework.CandidateOptions) { o.ReleaseOnCancel, o.Rejoin = true, false })
 		a.waitLeader("n36", patience)
 		// A release that comes sooner might be that of n37.
-		a.observe(briskLease)
+		a.observe(2 * briskLease)
 		a.rec.Mark("a graceful exit")
 		a.must(n36.Stop(a.ctx))
 		a.waitLeader("n37", patience)
@@ -479,11 +479,11 @@ func (a *arena) gaugesAgree(scrapes []scrape, terms []leaseTerm) {
 	a.Logf("%d scrapes in %s show the lease", checked, scrapes[len(scrapes)-1].End.Sub(scrapes[0].Start).Round(time.Millisecond))
 }
 
-// eventsAgree asserts that there is one event for each change that the recorder saw, and none besides.
+// eventsAgree asserts that there is one event for each change that the recorder saw and one for the crash, and none besides.
 func (a *arena) eventsAgree(t framework.Timeline) {
 	a.Helper()
 	byKind := framework.Count(slices.DeleteFunc(t.Of(a.lease), func(e framework.Event) bool { return e.WriterKind != framework.CoordinatorKind }))
-	want := map[string]int{}
+	want := map[string]int{telemetry.EventTermLost: 1}
 	for reason, kind := range map[string]framework.EventKind{
 		telemetry.EventLeaderAppointed: framework.LeaseAppointed,
 		telemetry.EventTermEnded:       framework.LeasePreferred,

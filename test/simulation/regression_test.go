@@ -129,7 +129,7 @@ func TestRevocationForAPodThatHasReleasedAndStays(t *testing.T) {
 
 // Other old Pods need not wait for that minute, although the one that has released ranks first.
 func TestPodThatHasJustReleasedDelaysNoOther(t *testing.T) {
-	w, err := playScript("watch-pods; settings adopted; candidate first plain static releases emulation=1.36.0; run 10s; " +
+	w, err := playScript("watch-pods; settings adopted; candidate first plain releases emulation=1.36.0; run 10s; " +
 		"candidate second plain static releases emulation=1.36.0; run 1m; pod first kubelet-stops; stop first; run 50ms; " +
 		"candidate new plain static releases; await new; run 30s")
 	if err != nil || w.Interruptions != 1 || w.Leader() != "second" {

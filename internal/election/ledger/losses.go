@@ -81,7 +81,8 @@ func (l *Ledger) followTerm(key types.NamespacedName, of *lease, now time.Time) 
 			of.lost, resumed = &paused, true
 		}
 	}
-	if !is.Renewal() || !of.coordinated() {
+	// The coordinator itself has restored a probed Lease.
+	if !is.Renewal() || !of.coordinated() || of.observed.Basis == protocol.Probed {
 		return resumed
 	}
 	if t == nil {

@@ -100,3 +100,16 @@ func TestOutages(t *testing.T) {
 		}
 	}
 }
+
+// etcd applies the request that was under way when it stalled.
+func TestRenewalThatLandsAfterAStall(t *testing.T) {
+	var term Term
+	term.SeeRenewal(protocol.Lease{Holder: "a", Renewed: 100e6, Duration: 15 * time.Second}, 2*time.Second, at(100))
+	term.SeeOutage(Outage{From: at(101), To: at(121), Certain: true})
+	term.SeeRenewal(protocol.Lease{Holder: "a", Renewed: 102e6, Duration: 15 * time.Second}, 2*time.Second, at(121))
+	term.SeePod(exited(112, "Error"), false)
+	term.End = protocol.CauseExited
+	if got := term.Loss(); got.Reason != v1alpha1.EndAPIServerUnavailable || got.Gap != 19*time.Second {
+		t.Errorf("got %+v", got)
+	}
+}

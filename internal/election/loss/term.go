@@ -65,8 +65,13 @@ func (t *Term) Misses(gap time.Duration) bool { return t.Interval > 0 && gap > t
 
 // SeeRenewal records a renewal, which refutes every other sign that the holder has stopped. interval is Term.Interval.
 func (t *Term) SeeRenewal(l protocol.Lease, interval time.Duration, now time.Time) {
+	seen, outage := now, Outage{}
+	// One that an outage has held up refutes nothing: its sender may have given up since.
+	if sent := t.Renewed.Add(time.Duration(l.Renewed-t.Stamp) * time.Microsecond); t.outage != outage && now.Sub(sent) > t.due() {
+		seen, outage = sent, t.outage
+	}
 	*t = Term{
-		Holder: l.Holder, Acquired: l.Acquired, Stamp: l.Renewed, Renewed: now, Duration: l.Claim(), Interval: interval,
+		Holder: l.Holder, Acquired: l.Acquired, Stamp: l.Renewed, Renewed: seen, Duration: l.Claim(), Interval: interval, outage: outage,
 		Outlook: t.Outlook, disposal: t.disposal, toldToYield: t.toldToYield && l.Preferred != "",
 	}
 }

@@ -15,6 +15,7 @@
 package protocol
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -27,6 +28,8 @@ import (
 // suspect is such a holder. The zero value is none.
 type suspect struct {
 	name string
+	// leaseDuration is its own. An attempt to release ends at its renew deadline, which is shorter.
+	leaseDuration time.Duration
 	// until is when it must have given up and released, if it is awake.
 	until time.Time
 	// silent is set while it leaves a ping unanswered. It may be paused, and release whenever it wakes.
@@ -64,7 +67,7 @@ func (t *Tracker) SeeSilence(silent func(name string) bool, now time.Time) {
 	for i := range t.suspects {
 		if s := &t.suspects[i]; s.mayRelease(now) {
 			if s.silent {
-				s.until = now.Add(t.Wait())
+				s.until = now.Add(s.leaseDuration)
 			}
 			s.silent = silent(s.name)
 		}
@@ -79,7 +82,8 @@ func (t *Tracker) followSuspects(event Event, l Lease, now time.Time) {
 	neverLed := t.Basis == Appointed
 	stopped := t.Basis == Exited || t.Basis == Doubted || t.Basis == Probed
 	if replaced && former != "" && former != t.Punctual && !neverLed && !stopped {
-		t.suspects.add(suspect{name: former, until: now.Add(t.Wait())})
+		duration := max(cmp.Or(t.HolderDuration, DefaultClaim), t.Claim.Duration)
+		t.suspects.add(suspect{name: former, leaseDuration: duration, until: now.Add(duration)})
 	}
 	if event == Renewed {
 		t.suspects.remove(l.Holder)

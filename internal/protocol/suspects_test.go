@@ -15,6 +15,7 @@
 package protocol
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 	"time"
@@ -27,6 +28,8 @@ type terms struct {
 	CoordinatorTracker
 	lease Lease
 	now   time.Time
+	// duration is the holder's lease duration; 0 is DefaultClaim.
+	duration time.Duration
 }
 
 func (w *terms) stamp() Stamp { return Stamp(w.now.UnixMicro()) }
@@ -44,7 +47,7 @@ func (w *terms) leads(d time.Duration) {
 	for until := w.now.Add(d); w.now.Before(until); {
 		l := w.lease
 		w.now = w.now.Add(2 * time.Second)
-		l.Renewed, l.Duration = w.stamp(), DefaultClaim
+		l.Renewed, l.Duration = w.stamp(), cmp.Or(w.duration, DefaultClaim)
 		w.write(l)
 	}
 }
@@ -105,6 +108,22 @@ func TestSuspects(t *testing.T) {
 		got := strings.Join(w.Suspects(w.now), " ")
 		if event := w.release(); got != test.want || (event == Doubted) != (got != "") {
 			t.Errorf("%s: the suspects are %q, and a release is event %d; want %q", name, got, event, test.want)
+		}
+	}
+}
+
+func TestSuspicionLastsForTheSuspectsLeaseDuration(t *testing.T) {
+	for _, duration := range []time.Duration{6 * time.Second, DefaultClaim, time.Minute} {
+		w := &terms{lease: Lease{Version: 7}, now: time.Unix(1e9, 0), duration: duration}
+		w.appoint("a")
+		w.leads(10 * time.Second)
+		w.expire()
+		w.appoint("b")
+		end := w.now.Add(duration)
+		w.duration = DefaultClaim
+		w.leads(1)
+		if before, after := w.Suspects(end.Add(-time.Millisecond)), w.Suspects(end); len(before) != 1 || len(after) != 0 {
+			t.Errorf("the suspects are %q just before %s have passed, and then %q", before, duration, after)
 		}
 	}
 }

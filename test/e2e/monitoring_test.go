@@ -278,7 +278,7 @@ func (a *arena) startsAtZero(c *framework.Coordinator) {
 	zero("configuration_reloads_total", "result", telemetry.ReloadSuccess, telemetry.ReloadFailure)
 	zero("strategy_failures_total", "strategy",
 		string(v1alpha1.OldestEmulationVersion), string(v1alpha1.NewestBinaryVersion), string(v1alpha1.Spread), string(v1alpha1.Sticky),
-		string(v1alpha1.Rollout))
+		string(v1alpha1.Rollout), string(v1alpha1.OldestMinorVersion))
 	for _, name := range []string{"election", "take_up", "leaderless", "hand_off"} {
 		if n, ok := s.series[name+"_duration_seconds_count"]; !ok || n != 0 {
 			a.Errorf("%s starts with %s_duration_seconds_count %v, %t", c.Name(), name, n, ok)

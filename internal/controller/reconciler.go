@@ -70,6 +70,8 @@ type Reconciler struct {
 	running *running
 	// writes are the tasks for Leases, and asks those for candidates, so that no lease that can be decided waits for pings.
 	writes, asks requests
+	// adoptions are the tasks for Leases that no election waits for.
+	adoptions requests
 	// kinds are the followed kinds, and watches their watches; see Follow.
 	kinds   atomic.Pointer[kinds]
 	watches []*candidateWatch

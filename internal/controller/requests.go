@@ -15,6 +15,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -26,10 +27,17 @@ import (
 // maxRequests bounds the requests of one kind that are under way at a time.
 const maxRequests = 128
 
+// maxAdoptions is the same for the first write to an adopted Lease. Thousands of those may be due at once. At full speed they would
+// leave the watch behind, so that each is based on an outdated renewal, and fails.
+const maxAdoptions = 8
+
 // requests makes requests in the background, each in its turn, so that nobody waits for them. A namespace may have as
 // many under way as there are free places left: however many of its requests hang, half of maxRequests is left for the
 // others, a quarter if two namespaces hang, and so on. The zero value is ready for use.
 type requests struct {
+	// places is how many may be in flight; 0 is maxRequests.
+	places int
+
 	mu sync.Mutex
 	// underWay counts the requests under way by namespace, and total all of them.
 	underWay map[string]int
@@ -94,8 +102,9 @@ func (r *requests) end(namespace string) {
 
 // begin begins all requests that may begin.
 func (r *requests) begin() {
-	may := func(namespace string) bool { return r.underWay[namespace] < maxRequests-r.total }
-	for {
+	places := cmp.Or(r.places, maxRequests)
+	may := func(namespace string) bool { return r.underWay[namespace] < places-r.total }
+	for r.total < places {
 		namespace, request := r.urgent.next(may)
 		if request == nil {
 			if namespace, request = r.others.next(may); request == nil {

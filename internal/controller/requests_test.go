@@ -30,6 +30,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
@@ -104,6 +105,28 @@ func TestRequestsAreMadeInTurn(t *testing.T) {
 			if times != 1 {
 				t.Errorf("%d made %d times", id, times)
 			}
+		}
+	})
+}
+
+func TestFailoverDoesNotWaitForAdoptions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := &Reconciler{Ledger: ledger.New("a", true)}
+		if err := r.run(t.Context(), nil); err != nil {
+			t.Fatal(err)
+		}
+		hang := make(chan struct{})
+		defer close(hang)
+		begin := func(namespace string, task ledger.Task, begun *atomic.Int32) {
+			r.requestsFor(task).do(namespace, task.Urgent, func() time.Duration { begun.Add(1); <-hang; return 0 }, func() {})
+		}
+		var adoptions, failovers atomic.Int32
+		for i := range 1000 {
+			begin(fmt.Sprint(i), ledger.Task{}, &adoptions)
+		}
+		begin("0", ledger.Task{Urgent: true}, &failovers)
+		if synctest.Wait(); adoptions.Load() != maxAdoptions || failovers.Load() != 1 {
+			t.Errorf("%d adoptions and %d failovers have begun, want %d and 1", adoptions.Load(), failovers.Load(), maxAdoptions)
 		}
 	})
 }

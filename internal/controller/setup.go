@@ -118,6 +118,7 @@ func (h leaseEvents) Update(_ context.Context, e event.TypedUpdateEvent[*coordin
 
 // run begins to do what the ledger has ready.
 func (r *Reconciler) run(ctx context.Context, q queue) error {
+	r.adoptions.places = maxAdoptions
 	r.Update(func(*ledger.Ledger, time.Time) { r.running = &running{ctx, q} })
 	return nil
 }

@@ -32,11 +32,7 @@ import (
 
 // start runs a task in the background, in its turn.
 func (r *Reconciler) start(ctx context.Context, t ledger.Task) {
-	turns := &r.writes
-	if t.Candidate != nil {
-		turns = &r.asks
-	}
-	turns.do(t.Key.Namespace, t.Urgent, func() time.Duration {
+	r.requestsFor(t).do(t.Key.Namespace, t.Urgent, func() time.Duration {
 		mode, done := r.mode()
 		defer done()
 		var step ledger.Step
@@ -53,6 +49,16 @@ func (r *Reconciler) start(ctx context.Context, t ledger.Task) {
 	}, func() {
 		r.Update(func(l *ledger.Ledger, now time.Time) { l.Finish(t, now) })
 	})
+}
+
+func (r *Reconciler) requestsFor(t ledger.Task) *requests {
+	switch {
+	case t.Candidate != nil:
+		return &r.asks
+	case t.Urgent:
+		return &r.writes
+	}
+	return &r.adoptions
 }
 
 var errNotFollowed = errors.New("this kind of LeaseCandidate is no longer served")

@@ -88,6 +88,10 @@ func FromPods(pods []*corev1.Pod, lease, container string) []*Candidate {
 			label = ""
 		}
 		c.Binary, c.Emulation = versionsOf(label, containers[i])
+		if i > 0 && candidates[i-1].Binary.Text == c.Binary.Text && candidates[i-1].Emulation.Text == c.Emulation.Text {
+			// Replicas mostly have the same versions, which are then held once.
+			c.Binary, c.Emulation = candidates[i-1].Binary, candidates[i-1].Emulation
+		}
 		c.Pod.OneOff, c.Pod.DisruptionMark = runsOnce(pod) || amongReplicas && !isManaged(pod), disruptionMark(pod)
 		c.Pod.OtherContainers = otherContainers(pod, container)
 		c.Pod.Revision, candidates[i] = revisions[i], c

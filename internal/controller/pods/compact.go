@@ -53,12 +53,14 @@ func compact(pod *corev1.Pod) *corev1.Pod {
 	return kept
 }
 
-// compactConditions leaves out those that only say that the Pod has been set up.
-func compactConditions(all []corev1.PodCondition) []corev1.PodCondition {
-	setUp := func(c corev1.PodCondition) bool {
-		return c.Status == corev1.ConditionTrue && (c.Type == corev1.PodScheduled || c.Type == corev1.PodInitialized || c.Type == corev1.PodReadyToStartContainers)
+// compactConditions keeps those that show a lost node or an eviction.
+func compactConditions(all []corev1.PodCondition) (kept []corev1.PodCondition) {
+	for _, c := range all {
+		if protocol.ByNodeController(c) || c.Type == corev1.DisruptionTarget {
+			kept = append(kept, c)
+		}
 	}
-	return slices.Clone(slices.DeleteFunc(slices.Clone(all), setUp))
+	return kept
 }
 
 // compactStatuses leaves out what the containers were given to run with, which is most of a status.
@@ -66,7 +68,8 @@ func compactStatuses(all []corev1.ContainerStatus) []corev1.ContainerStatus {
 	kept := slices.Clone(all)
 	for i := range kept {
 		s := &kept[i]
-		s.ImageID, s.Resources, s.AllocatedResources, s.AllocatedResourcesStatus, s.VolumeMounts, s.User = "", nil, nil, nil, nil, nil
+		s.Image, s.ImageID = "", ""
+		s.Resources, s.AllocatedResources, s.AllocatedResourcesStatus, s.VolumeMounts, s.User = nil, nil, nil, nil, nil
 	}
 	return kept
 }

@@ -43,6 +43,9 @@ type Attempt struct {
 // Key names the lease.
 func (a *Attempt) Key() types.NamespacedName { return a.Snapshot.Key }
 
+// adopts reports whether the attempt begins to steer a plain election, which goes on by itself until then.
+func (a *Attempt) adopts() bool { return a.Action == election.Steer && !protocol.Steered(a.Before) }
+
 // decide decides on the lease as it is known now. intend says that a write follows at once. Without it, the caller
 // decides again when its turn to write comes.
 func (l *Ledger) decide(key types.NamespacedName, mode Mode, intend bool, now time.Time) *Attempt {

@@ -61,7 +61,7 @@ func (l *Ledger) Reconcile(key types.NamespacedName, mode Mode, now time.Time) t
 		of.blank, of.Outdated = blank{}, true
 	}
 	if of.Outdated {
-		l.addWrite(key, of)
+		l.addWrite(key, of, true)
 		return time.Time{}
 	}
 	a := l.decide(key, mode, false, now)
@@ -83,7 +83,7 @@ func (l *Ledger) Reconcile(key types.NamespacedName, mode Mode, now time.Time) t
 			l.addCandidateTask(CollectTask, &one, dead)
 		}
 	default:
-		l.addWrite(key, of)
+		l.addWrite(key, of, !a.adopts())
 		return time.Time{}
 	}
 	// Pinged candidates have that long to answer, and a task may have to wait for its turn.

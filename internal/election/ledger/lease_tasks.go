@@ -38,9 +38,9 @@ const (
 	writeInFlight
 )
 
-func (l *Ledger) addWrite(key types.NamespacedName, of *lease) {
+func (l *Ledger) addWrite(key types.NamespacedName, of *lease, urgent bool) {
 	of.write = writePending
-	l.ready.Tasks = append(l.ready.Tasks, Task{Kind: WriteTask, Key: key, Urgent: true})
+	l.ready.Tasks = append(l.ready.Tasks, Task{Kind: WriteTask, Key: key, Urgent: urgent})
 }
 
 // startWrite decides again, since the task's turn may have come late.

@@ -48,3 +48,22 @@ func TestPodsOfRegisteredComponents(t *testing.T) {
 		}
 	}
 }
+
+// No election waits for the write that adopts a lease. Every later write may be what a failover waits for.
+func TestOnlyTheAdoptionCanWait(t *testing.T) {
+	f := newFixture(t)
+	selection := protocol.PodSelection{Selector: "app=a"}
+	f.settings.Adopted = map[types.NamespacedName]protocol.PodSelection{leaseKey: selection}
+	f.leads("a")
+	f.SeePods(leaseKey, election.Adoption{PodSelection: selection}, nil, f.clock)
+	for _, step := range []struct {
+		action election.Action
+		urgent bool
+	}{{election.Steer, false}, {election.Vacate, true}} {
+		w := f.writes(step.action, "")
+		if f.done(w, nil); w.task.Urgent != step.urgent {
+			t.Errorf("%s: urgent is %t, want %t", step.action, w.task.Urgent, step.urgent)
+		}
+		f.elapse(2 * protocol.DefaultClaim)
+	}
+}

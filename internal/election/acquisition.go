@@ -135,7 +135,7 @@ func (a adopted) acquisition() acquisition {
 	won.reserved = strings.Split(a.Lease.Annotations[v1alpha1.SuccessorsAnnotation], ",")
 	won.lapsed = !slices.Contains(won.reserved, a.named)
 	// Electors wait for a whole claim. If it seems to have expired sooner, the watch has shown its last renewal late.
-	seenLate := won.last.Cause == protocol.CauseExpired && won.last.Ended.Sub(won.last.Renewed) < a.lease.Claim()-time.Second
+	seenLate := won.last.Cause == protocol.CauseExpired && won.last.Ended.Sub(won.last.Renewed) < won.last.Duration-time.Second
 	won.witnessed = won.former != "" && !seenLate && !a.Observed.interruptedSince(won.last.Renewed)
 	return won
 }
@@ -156,7 +156,7 @@ func (won acquisition) missedTurn(c *Candidate) bool {
 func (a adopted) letExpire(c *Candidate) bool {
 	last := a.Observed.lastSteeredTerm()
 	// Unless it was there at a renewal, it may be a later Pod of the holder's name, on a node with another clock.
-	thereAtRenewal := !c.Observed.Seen.After(last.Ended.Add(-a.lease.Claim()))
+	thereAtRenewal := !c.Observed.Seen.After(last.Ended.Add(-last.Duration))
 	if c.Observed.Initial {
 		thereAtRenewal = last.Renewed.After(last.Began)
 	}

@@ -18,6 +18,8 @@ import (
 	"testing"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -29,7 +31,7 @@ func TestLetExpire(t *testing.T) {
 	seen := &Observations{electors: electors{since: renewed}}
 	seen.LastTerm = protocol.Term{
 		Holder: "web-0", Cause: protocol.CauseExpired, Stamp: protocol.Stamp(renewed.Add(time.Hour).UnixMicro()),
-		Began: renewed.Add(-2 * time.Second), Renewed: renewed, Ended: renewed.Add(15 * time.Second),
+		Began: renewed.Add(-2 * time.Second), Renewed: renewed, Ended: renewed.Add(15 * time.Second), Duration: 15 * time.Second,
 	}
 	a := adopted{&evaluation{Snapshot: &Snapshot{Observed: seen}, lease: protocol.Lease{Exists: true, Duration: 15 * time.Second}}}
 	for _, test := range []struct {
@@ -51,6 +53,27 @@ func TestLetExpire(t *testing.T) {
 		}
 		if got := a.letExpire(pod); got != test.want {
 			t.Errorf("%s: got %t, want %t", test.name, got, test.want)
+		}
+	}
+}
+
+// An expiry counts against its holder only if the coordinator has watched the whole claim: the holder's, not its successor's.
+func TestWitnessedExpiry(t *testing.T) {
+	for _, test := range []struct {
+		own, successors, watched time.Duration
+		want                     bool
+	}{
+		{time.Minute, 15 * time.Second, 20 * time.Second, false},
+		{time.Minute, 15 * time.Second, time.Minute, true},
+		{15 * time.Second, time.Minute, 20 * time.Second, true},
+	} {
+		seen := &Observations{electors: electors{since: at(0)}}
+		seen.LastTerm = protocol.Term{Holder: "web-0", Cause: protocol.CauseExpired, Duration: test.own, Renewed: at(0), Ended: at(0).Add(test.watched)}
+		a := adopted{&evaluation{
+			Snapshot: &Snapshot{Observed: seen, Lease: &coordinationv1.Lease{}}, lease: protocol.Lease{Exists: true, Renewed: 1, Duration: test.successors},
+		}}
+		if got := a.acquisition().witnessed; got != test.want {
+			t.Errorf("%+v: witnessed is %t", test, got)
 		}
 	}
 }

@@ -55,6 +55,8 @@ type Term struct {
 	Began, Renewed, Stopped, Ended time.Time
 	// Stamp is its last renewTime, by the clock of its node.
 	Stamp Stamp
+	// Duration is its lease duration, which may differ from its successor's.
+	Duration time.Duration
 }
 
 // Release says which holder released a lease, and when that was seen.
@@ -194,10 +196,13 @@ func (t *CoordinatorTracker) follow(event Event, before *Tracker, now time.Time)
 
 // endTerm returns the term of the last holder, now that the Lease names the next.
 func (t *Tracker) endTerm(began time.Time, next string, now time.Time) Term {
-	term := Term{Holder: t.Last.Holder, Cause: CauseExpired, Began: began, Renewed: t.Claim.Seen, Stopped: t.Claim.Seen, Ended: now, Stamp: t.Last.Renewed}
+	term := Term{
+		Holder: t.Last.Holder, Cause: CauseExpired, Stamp: t.Last.Renewed, Duration: t.Last.Claim(),
+		Began: began, Renewed: t.Claim.Seen, Stopped: t.Claim.Seen, Ended: now,
+	}
 	switch {
 	case next == v1alpha1.RevokedHolder:
-		term.Cause, term.Stopped = CauseTermEnded, term.Renewed.Add(UsuallyWorksFor(t.Last.Claim(), Pace{}))
+		term.Cause, term.Stopped = CauseTermEnded, term.Renewed.Add(UsuallyWorksFor(term.Duration, Pace{}))
 	case t.Basis == Exited:
 		term.Cause = CauseExited
 	case next == "" && now.Before(t.Claim.End()):

@@ -77,9 +77,9 @@ func (t *Tracker) NotBeforeIfRevoked() time.Time { return t.Claim.End().Add(t.ov
 // KnowsOverrun reports whether the holder's term can be ended without having to assume the worst of its timings.
 func (t *Tracker) KnowsOverrun() bool { return !t.mayOverrun() || t.pace().steady() }
 
-// RenewalOverdue reports whether no renewal was seen for two of the holder's intervals, or its interval is not known.
+// RenewalOverdue reports whether no renewal was seen for two of the holder's retry periods, or these are not known.
 func (t *Tracker) RenewalOverdue(now time.Time) bool {
-	return now.Sub(t.Claim.Seen) > 2*t.pace().interval()
+	return now.Sub(t.Claim.Seen) > 2*t.pace().retryPeriod()
 }
 
 // overrun returns for how long the holder may work after its claim has expired.

@@ -98,3 +98,15 @@ func TestOverrunOfARestartedHolder(t *testing.T) {
 		t.Errorf("the holder may overrun its claim by %s, want its retry period and a second", got)
 	}
 }
+
+// A lost watch makes one interval look long. The holder still renews as often as before.
+func TestRenewalOverdueAfterALostWatch(t *testing.T) {
+	w := afterTermOfA()
+	w.now = w.now.Add(20 * time.Second)
+	w.leads(1)
+	for silence, want := range map[time.Duration]bool{3 * time.Second: false, 5 * time.Second: true} {
+		if got := w.RenewalOverdue(w.now.Add(silence)); got != want {
+			t.Errorf("after %s, overdue is %t", silence, got)
+		}
+	}
+}

@@ -31,8 +31,8 @@ import (
 type PlainWitness struct {
 	// renewal is the last one.
 	renewal Lease
-	// since is a time at which the holder's process was already running, by the clock of its node.
-	since time.Time
+	// since is a time at which the holder's process was already running, by the clock of its node. It is at most startLag after began.
+	since, began time.Time
 
 	podName, podUID string
 	// namesPod is set if the identity has the name of the Pod itself, and not only that of its node.
@@ -80,6 +80,7 @@ func (w *PlainWitness) See(s Evidence) {
 		if s.Appointed || l.Acquired == 0 {
 			w.since = l.Renewed.time()
 		}
+		w.began = w.since
 	case l.Renewed != last.Renewed:
 		if w.renewal = l; w.exit != nil && !w.perProcess {
 			// It has arrived after the exit was reported. Its stamp may say otherwise, if the node's clock was set back.
@@ -87,21 +88,35 @@ func (w *PlainWitness) See(s Evidence) {
 		}
 	}
 	w.seePods(s)
-	if w.mayBeCarriedOn() {
+	switch {
+	case w.mayBeCarriedOn():
 		w.beginAtRenewal()
+		w.seePods(s)
+	case w.mayPrecedeItsStart():
+		w.since = w.began.Add(min(startLag, w.renewal.Renewed.time().Sub(w.began)))
 		w.seePods(s)
 	}
 }
 
+// startLag is how long a process may have run at its container's startedAt. containerd takes that time after it has started the process.
+const startLag = 2 * time.Second
+
+// mayPrecedeItsStart reports whether no container fits the term, perhaps only because the holder acquired the lease within startLag.
+func (w *PlainWitness) mayPrecedeItsStart() bool {
+	noContainerFits := w.obstacle == ContainerNotOfTerm || w.obstacle == ExitUnconfirmed
+	return noContainerFits && w.perProcess && w.namesPod && w.since.Before(w.renewal.Renewed.time())
+}
+
 // mayBeCarriedOn reports whether a later process of the same identity may have carried on the term, as it does after a crash or a reboot.
 func (w *PlainWitness) mayBeCarriedOn() bool {
-	containerGone := w.renewedAfterExit() || w.doubt == ExitUnconfirmed || w.obstacle == ContainerNotOfTerm && w.namesPod
+	containerGone := w.renewedAfterExit() || w.obstacle == ExitUnconfirmed || w.obstacle == ContainerNotOfTerm && w.namesPod
 	return containerGone && !w.perProcess && w.since.Before(w.renewal.Renewed.time())
 }
 
 // beginAtRenewal binds the term anew, to the containers that ran at the last renewal.
 func (w *PlainWitness) beginAtRenewal() {
-	*w = PlainWitness{renewal: w.renewal, since: w.renewal.Renewed.time(), lost: w.lost}
+	renewed := w.renewal.Renewed.time()
+	*w = PlainWitness{renewal: w.renewal, since: renewed, began: renewed, lost: w.lost}
 }
 
 // Proof returns what the reports so far show about the holder's death.
@@ -171,7 +186,9 @@ func (w *PlainWitness) awaitExit(s Evidence) {
 		noProof = w.seeStatuses(pod)
 	}
 	w.obstacle = noProof
-	if noProof == PodAmbiguous || noProof == ExitUnconfirmed {
+	// An earlier exit may be the last report only because the holder has acquired the lease before its own container was reported.
+	lostInTerm := noProof == ExitUnconfirmed && slices.ContainsFunc(statusesOf(pod, w.containers), w.mayBeLostInTerm)
+	if noProof == PodAmbiguous || lostInTerm {
 		w.doubt = noProof
 	}
 }
@@ -229,11 +246,19 @@ func (w *PlainWitness) seeStatuses(pod *corev1.Pod) NoProof {
 	return ""
 }
 
-// mayHaveLostHolder reports whether the status has an unconfirmed exit that is not known to be from before the term.
+// mayHaveLostHolder reports whether the status has an unconfirmed exit, and no later container that ran at the beginning of the term.
 func (w *PlainWitness) mayHaveLostHolder(s corev1.ContainerStatus) bool {
 	runsSinceBefore := s.State.Running != nil && !s.State.Running.StartedAt.After(w.since)
 	ranSinceBefore := s.State.Terminated != nil && !s.State.Terminated.StartedAt.After(w.since)
 	return unconfirmed(s.State.Terminated) || unconfirmed(s.LastTerminationState.Terminated) && !runsSinceBefore && !ranSinceBefore
+}
+
+// mayBeLostInTerm reports whether the status has an unconfirmed exit that is not known to be from before the term.
+func (w *PlainWitness) mayBeLostInTerm(s corev1.ContainerStatus) bool {
+	inTerm := func(exit *corev1.ContainerStateTerminated) bool {
+		return unconfirmed(exit) && (exit.FinishedAt.IsZero() || exit.FinishedAt.Add(time.Second).After(w.began))
+	}
+	return inTerm(s.State.Terminated) || inTerm(s.LastTerminationState.Terminated)
 }
 
 // lastExitAfter returns the last exit of a container that ran at that time; nil if there is none.

@@ -161,6 +161,24 @@ func TestPlainWitness(t *testing.T) {
 			leads(p, hostPod("a", after(madeUp(ran("main", 1, 4)), runs("main", 5))))
 			p.reports(hostPod("a", after(ran("main", 5, 15), runs("main", 15))))
 		}},
+		{name: "the same, and the holder acquired before its container was reported", identity: perProcess, proof: ProvenIfSilent, play: func(p *plainTerm) {
+			leads(p, hostPod("a", madeUp(ran("main", 1, 4))))
+			p.reports(hostPod("a", after(madeUp(ran("main", 1, 4)), runs("main", 10))))
+			p.reports(hostPod("a", after(ran("main", 10, 15), runs("main", 15))))
+		}},
+		{name: "a lost container acquires, and its later replacement exits", identity: "web_" + random, why: ContainerNotOfTerm, play: func(p *plainTerm) {
+			leads(p, hostPod("a", madeUp(ran("main", 1, 4))))
+			p.reports(hostPod("a", after(madeUp(ran("main", 1, 4)), runs("main", 13))))
+			p.reports(hostPod("a", after(ran("main", 13, 15), runs("main", 15))))
+		}},
+		{name: "the runtime stamps the start just after the acquisition", identity: "web_" + random, proof: Proven, play: func(p *plainTerm) {
+			leads(p, hostPod("a", runs("main", 11)))
+			p.reports(hostPod("a", ran("main", 11, 15)))
+		}},
+		{name: "the start is later than that explains", identity: "web_" + random, why: ContainerNotOfTerm, play: func(p *plainTerm) {
+			leads(p, hostPod("a", runs("main", 13)))
+			p.reports(hostPod("a", ran("main", 13, 15)))
+		}},
 		{name: "a crash after a reboot within the term", identity: reused, proof: ProvenIfSilent, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", after(madeUp(ran("main", 5, 15)), runs("main", 16))))

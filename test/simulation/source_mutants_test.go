@@ -76,6 +76,10 @@ var sourceMutants = []sourceMutant{
 		inProtocol, "TestLeaseRecreatedFromABackup"},
 	{"an unconfirmed exit is no proof", "protocol/exit.go",
 		`return exit.ContainerID == "" || !ordinaryReason || !ordinaryCode`, "return false && ordinaryReason && ordinaryCode", inProtocol, "TestPlainWitness"},
+	{"a container that started well into the term is not the holder's", "protocol/plain_exit.go",
+		"startLag = 2 * time.Second", "startLag = time.Hour", inProtocol, "TestPlainWitness"},
+	{"a container that was lost during the term rules out a proof", "protocol/plain_exit.go",
+		"PodAmbiguous || lostInTerm", "PodAmbiguous || lostInTerm && false", inProtocol, "TestPlainWitness"},
 	{"a new term has a token of its own", "candidacy/leases.go",
 		"	next.Token = lease.NextToken()\n", "", "./internal/candidacy", "TestScenarios"},
 }

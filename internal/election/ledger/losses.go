@@ -184,7 +184,10 @@ func (l *Ledger) lastLoss(of *lease, now time.Time) loss.Loss {
 func (l *Ledger) reportLoss(of *lease, a *Attempt) {
 	now := a.Snapshot.Now
 	if t := of.present; t != nil && t.Holder == of.observed.Held.Holder {
-		t.Outlook = l.outlook(a.Key(), of, now)
+		// That its Pod has gone since does not explain why there was no proof.
+		if o := l.outlook(a.Key(), of, now); o.NoProof != protocol.PodNotFound || t.Outlook.Pod == "" {
+			t.Outlook = o
+		}
 	}
 	lost := l.lastLoss(of, now)
 	id := lossID{lost.Since, lost.Reason}

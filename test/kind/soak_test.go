@@ -46,8 +46,9 @@ const (
 	chartUpgrade event = "upgrade of the chart"
 )
 
-// Each of 8 pairs of twins has 4 events in each of 3 rounds. With 2 restarts of the node and 2 upgrades of the chart, that makes 100.
-const soakSeed, soakCopies, soakRounds, eventsPerRound = 1, 2, 3, 4
+// Each of 4 pairs of twins has 8 events in each of 3 rounds. With 2 restarts of the node and 2 upgrades of the chart, that makes 100.
+// More pairs at once would measure the kubelet's queue on two cores.
+const soakSeed, soakRounds, eventsPerRound = 1, 3, 8
 
 var soakEvents = []event{sigkill, outOfMemory, deletion, eviction, rollout}
 
@@ -73,18 +74,21 @@ func TestSoak(t *testing.T) {
 	d.loadElectors(t)
 	twins := d.startTwins(t)
 
+	var lags []time.Duration
 	for round := range soakRounds {
 		if round > 0 {
 			d.restartUnder(t, twins)
 		}
-		var running sync.WaitGroup
-		for _, w := range twins {
-			running.Go(func() { t.Run(w.name, w.playRound) })
-		}
-		if round > 0 {
-			t.Run(string(chartUpgrade), func(t *testing.T) { d.upgradeChart(t, round) })
-		}
-		running.Wait()
+		lags = append(lags, d.timeReactions(t, func() {
+			var running sync.WaitGroup
+			for _, w := range twins {
+				running.Go(func() { t.Run(w.name, w.playRound) })
+			}
+			if round > 0 {
+				t.Run(string(chartUpgrade), func(t *testing.T) { d.upgradeChart(t, round) })
+			}
+			running.Wait()
+		})...)
 	}
 	must(t, framework.Pause(t.Context(), 5*time.Second))
 	for _, w := range twins {
@@ -95,6 +99,22 @@ func TestSoak(t *testing.T) {
 		d.compareTwins(t, twins, ev)
 	}
 	d.compareTwins(t, twins, append(slices.Clone(soakEvents), nodeRestart)...)
+	d.judgeReactions(t, lags)
+}
+
+// slowestReaction allows for the missed renewal that a proof of death needs after a reboot, and is far from an expiry.
+const slowestReaction = 5 * time.Second
+
+func (d *deployment) judgeReactions(t *testing.T, lags []time.Duration) {
+	if len(lags) == 0 {
+		t.Fatal("no exit of a leader was reported")
+	}
+	slices.Sort(lags)
+	prompt, _ := slices.BinarySearch(lags, time.Second)
+	d.measure("from a reported exit to the end of the claim", fmt.Sprintf("%d of %d within 1 s; %s", prompt, len(lags), spread(lags)))
+	if figures.Quantile(lags, 0.95) > slowestReaction {
+		t.Errorf("claims stood for %s after the report, want at most %s in 95 of 100", spread(lags), slowestReaction)
+	}
 }
 
 // upgradeChart installs the chart, or replaces the coordinator's Pods.
@@ -125,13 +145,13 @@ func (d *deployment) startTwins(t *testing.T) (twins []*twin) {
 		{name: "pod", program: "candidate", args: []string{"--coordinated=false", "--name=$(POD_NAME)"}},
 	}
 	var manifests [][]byte
-	for pair := range soakCopies * 2 * len(identities) {
+	for pair := range 2 * len(identities) {
 		e := identities[pair%2]
 		e.leaseSpace, e.replicas, e.leaseDuration, e.renewDeadline, e.retryPeriod = electorSpace, 2, 15*time.Second, 10*time.Second, 2*time.Second
 		for _, system := range []string{"adopted", "plain"} {
 			w := &twin{
 				lane:    &lane{deployment: d, elector: e, name: fmt.Sprintf("%s-%s-%d", e.name, system, pair), adopted: system == "adopted"},
-				sidecar: pair/2%2 == 1, events: rand.New(rand.NewPCG(soakSeed, uint64(pair))), version: oldOperator,
+				sidecar: pair/2 == 1, events: rand.New(rand.NewPCG(soakSeed, uint64(pair))), version: oldOperator,
 			}
 			twins, manifests = append(twins, w), append(manifests, w.manifests())
 		}
@@ -256,7 +276,11 @@ func (o outcome) quantiles() string {
 	if len(o.leaderless) == 0 {
 		return "none"
 	}
-	sorted := slices.Sorted(slices.Values(o.leaderless))
-	return fmt.Sprintf("%d events, %d changes of leader; leaderless for %.1f s (median), %.1f s (95th percentile), %.1f s (worst)",
-		len(sorted), o.changes, figures.Quantile(sorted, 0.5).Seconds(), figures.Quantile(sorted, 0.95).Seconds(), slices.Max(sorted).Seconds())
+	return fmt.Sprintf("%d events, %d changes of leader; leaderless for %s", len(o.leaderless), o.changes, spread(o.leaderless))
+}
+
+func spread(all []time.Duration) string {
+	sorted := slices.Sorted(slices.Values(all))
+	return fmt.Sprintf("%.1f s (median), %.1f s (95th percentile), %.1f s (worst)",
+		figures.Quantile(sorted, 0.5).Seconds(), figures.Quantile(sorted, 0.95).Seconds(), slices.Max(sorted).Seconds())
 }

@@ -67,8 +67,8 @@ const most = 1.5
 // Bench puts all systems through the same scenarios, and prints one table.
 func Bench(flags *flag.FlagSet) func(context.Context) error {
 	b := &bench{}
-	flags.IntVar(&b.swift, "n", 20, "leases of the library")
-	flags.IntVar(&b.slow, "slow", 5, "leases of each other system, nearly all of whose time passes in waiting")
+	flags.IntVar(&b.swift, "n", 20, "samples of the library")
+	flags.IntVar(&b.slow, "slow", 5, "samples of each other system, nearly all of whose time passes in waiting")
 	flags.BoolVar(&b.quick, "quick", false, "leave out the scenarios that take long")
 	flags.StringVar(&b.only, "only", "", "play only scenarios that match this `regexp`, after the first election")
 	flags.StringVar(&b.out, "o", "", "write the table to `NAME`.md and a picture to NAME.svg")
@@ -182,25 +182,31 @@ func (b *bench) courses(ctx context.Context, systems []*system) error {
 			if s.name == library && i >= b.swift || s.name != library && i >= b.slow {
 				continue
 			}
-			after := time.Duration(started) * stagger
-			started++
-			running.Go(func() {
-				name := s.lane(i)
-				err := framework.Pause(ctx, after)
-				var g *group
-				if err == nil {
-					g, err = s.newGroup(ctx, name)
-				}
-				if err == nil {
+			for j, clean := range []bool{false, true} {
+				after := time.Duration(started) * stagger
+				started++
+				own := slices.DeleteFunc(slices.Clone(chosen), func(s scenario) bool {
 					// Ten processes for each lease of the library would saturate two cores.
-					err = g.course(ctx, slices.DeleteFunc(slices.Clone(chosen), func(s scenario) bool { return s.name == rolling9 && i >= b.slow }))
-				}
-				if err != nil {
-					mu.Lock()
-					defer mu.Unlock()
-					errs = append(errs, fmt.Errorf("%s: %w", name, err))
-				}
-			})
+					return s.name != first && s.clean != clean || s.name == rolling9 && i >= b.slow
+				})
+				running.Go(func() {
+					name := s.lane(2*i + j)
+					err := framework.Pause(ctx, after)
+					var g *group
+					if err == nil {
+						g, err = s.newGroup(ctx, name)
+					}
+					if err == nil {
+						g.releases = clean
+						err = g.course(ctx, own)
+					}
+					if err != nil {
+						mu.Lock()
+						defer mu.Unlock()
+						errs = append(errs, fmt.Errorf("%s: %w", name, err))
+					}
+				})
+			}
 		}
 	}
 	running.Wait()

@@ -25,12 +25,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
 )
@@ -73,13 +70,8 @@ func (c *component) setUp(until time.Duration) {
 	c.Wait(rand.N(20 * time.Second))
 	c.do(func() (err error) { c.namespace, err = c.cluster.CreateNamespace(c.ctx, "tools"); return err })
 	if c.election.strategy != "" {
-		c.createPolicy(&v1alpha1.LeasePolicy{
-			TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.SchemeGroupVersion.String(), Kind: "LeasePolicy"},
-			ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "l"},
-			Spec: v1alpha1.LeasePolicySpec{
-				Leases: []string{"l"}, Strategy: string(c.election.strategy),
-				Pods: &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: c.labels()}},
-			},
+		c.do(func() error {
+			return createPolicy(c.ctx, c.cluster, c.namespace, string(c.election.strategy), c.labels())
 		})
 	}
 	for _, node := range tools.Nodes {
@@ -87,17 +79,6 @@ func (c *component) setUp(until time.Duration) {
 		c.do(func() error { return leads(c.ctx, c.started[0]) })
 	}
 	c.Wait(until - c.due)
-}
-
-// createPolicy does without the scheme, in which the cluster's client has only Kubernetes' own kinds.
-func (c *component) createPolicy(policy *v1alpha1.LeasePolicy) {
-	c.do(func() error {
-		object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(policy)
-		if err != nil {
-			return err
-		}
-		return c.cluster.Client().Create(c.ctx, &unstructured.Unstructured{Object: object})
-	})
 }
 
 func (c *component) tearDown() {

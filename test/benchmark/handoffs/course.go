@@ -26,6 +26,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
@@ -100,14 +102,24 @@ func (s *system) newGroup(ctx context.Context, name string) (*group, error) {
 	}
 	if s.name == gateOnInPods {
 		// The coordinator finds the Pods of a control plane by itself. Others have to be named.
-		err = s.cluster.Client().Create(ctx, &v1alpha1.LeasePolicy{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "l"},
-			Spec: v1alpha1.LeasePolicySpec{
-				Leases: []string{"l"}, Pods: &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: framework.NewPod(namespace, "", "").Labels}},
-			},
-		})
+		err = createPolicy(ctx, s.cluster, namespace, "", framework.NewPod(namespace, "", "").Labels)
 	}
 	return &group{system: s, name: name, namespace: namespace}, err
+}
+
+// createPolicy names the Pods of the namespace's lease. The cluster's client has only Kubernetes' own kinds in its scheme.
+func createPolicy(ctx context.Context, cluster *framework.Cluster, namespace, strategy string, podLabels map[string]string) error {
+	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&v1alpha1.LeasePolicy{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.SchemeGroupVersion.String(), Kind: "LeasePolicy"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "l"},
+		Spec: v1alpha1.LeasePolicySpec{
+			Leases: []string{"l"}, Strategy: strategy, Pods: &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: podLabels}},
+		},
+	})
+	if err != nil {
+		return err
+	}
+	return cluster.Client().Create(ctx, &unstructured.Unstructured{Object: object})
 }
 
 // candidateStarted is a program's word that it begins to compete.
@@ -170,6 +182,9 @@ func (g *group) reportExit(ctx context.Context, c *framework.Candidate, pod *cor
 	<-c.Exited()
 	if framework.Pause(ctx, rand.N(relistPeriod)) == nil {
 		_ = g.cluster.ReportExited(ctx, pod)
+		// A kubelet reports a final phase before it lets a Pod go.
+		pod.Status.Phase = corev1.PodFailed
+		_ = g.cluster.Client().Status().Update(ctx, pod)
 		_ = g.cluster.Client().Delete(ctx, pod)
 	}
 }

@@ -36,8 +36,10 @@ const (
 	plannedTotal = "better candidate: until it leads"
 	planned      = "better candidate: leaderless"
 	exit         = "exit without release"
-	// released comes more than a lease duration after the last change of leader, and releasedEarly less than that after a crash.
+	// released is on a lease whose leaders have all released it. releasedLate comes more than a lease duration after a leader has gone
+	// without a release, and releasedEarly less than that.
 	released      = "exit"
+	releasedLate  = "exit, after one without release"
 	releasedEarly = "exit, soon after a crash"
 	// Crashes are measured from the moment at which the leader is killed.
 	crash      = "crash"
@@ -51,7 +53,7 @@ const (
 )
 
 // measures are all of them, in the order of the table.
-var measures = []string{first, plannedTotal, planned, released, releasedEarly, exit, crash, crashDead, crashClock, rolling3, rolling9}
+var measures = []string{first, plannedTotal, planned, released, releasedLate, releasedEarly, exit, crash, crashDead, crashClock, rolling3, rolling9}
 
 // scenario is something that happens to a lease with a leader and no other candidate, after which that is so again.
 type scenario struct {
@@ -60,7 +62,9 @@ type scenario struct {
 	of func(*system) bool
 	// long scenarios are left out when there is little time.
 	long bool
-	play func(*group, context.Context, *framework.Candidate) (*framework.Candidate, error)
+	// clean scenarios have a lease of their own, where no former leader is suspected of a stale release.
+	clean bool
+	play  func(*group, context.Context, *framework.Candidate) (*framework.Candidate, error)
 }
 
 func coordinated(s *system) bool { return !s.plain && s.name != alone }
@@ -74,11 +78,14 @@ var scenarios = []scenario{
 		g.releases = true
 		return g.exit(ctx, leader, exit)
 	}},
-	{name: released, play: func(g *group, ctx context.Context, leader *framework.Candidate) (*framework.Candidate, error) {
+	{name: released, clean: true, play: func(g *group, ctx context.Context, leader *framework.Candidate) (*framework.Candidate, error) {
+		return g.exit(ctx, leader, released)
+	}},
+	{name: releasedLate, of: clientGo, play: func(g *group, ctx context.Context, leader *framework.Candidate) (*framework.Candidate, error) {
 		if err := framework.Pause(ctx, leaseDuration-leastRest); err != nil {
 			return nil, err
 		}
-		return g.exit(ctx, leader, released)
+		return g.exit(ctx, leader, releasedLate)
 	}},
 	{name: crash, play: func(g *group, ctx context.Context, leader *framework.Candidate) (*framework.Candidate, error) {
 		return g.crash(ctx, leader, crash, nil)
@@ -95,10 +102,10 @@ var scenarios = []scenario{
 	}},
 	{name: crashClock, of: clientGo, long: true, play: (*group).crashClock},
 	{name: deleted, long: true, play: (*group).deleted},
-	{name: rolling3, long: true, play: func(g *group, ctx context.Context, leader *framework.Candidate) (*framework.Candidate, error) {
+	{name: rolling3, long: true, clean: true, play: func(g *group, ctx context.Context, leader *framework.Candidate) (*framework.Candidate, error) {
 		return g.rolling(ctx, leader, rolling3, 3)
 	}},
-	{name: rolling9, long: true, play: func(g *group, ctx context.Context, leader *framework.Candidate) (*framework.Candidate, error) {
+	{name: rolling9, long: true, clean: true, play: func(g *group, ctx context.Context, leader *framework.Candidate) (*framework.Candidate, error) {
 		return g.rolling(ctx, leader, rolling9, 9)
 	}},
 }

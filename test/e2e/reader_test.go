@@ -25,6 +25,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
@@ -40,6 +41,8 @@ type reader struct {
 	env []string
 	// done has what the reader has done, in subtests as well.
 	done map[guide.Script]bool
+	// waits is how long a command is meant to wait, on top of the usual patience.
+	waits time.Duration
 }
 
 func newReader(t testing.TB, node *framework.Node, path string) *reader {
@@ -173,7 +176,7 @@ func (r *reader) runs(script string) string {
 
 func (r *reader) shell(script string) (string, error) {
 	r.Helper()
-	ctx, cancel := context.WithTimeout(r.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.Context(), patience+r.waits)
 	defer cancel()
 	said, err := r.command(ctx, script).CombinedOutput()
 	r.Logf("%s\n%s", strings.TrimSpace(script), said)

@@ -48,6 +48,7 @@ func TestRunbook(t *testing.T) {
 		}
 	})
 	r := newReader(t, cluster.Nodes[0], "docs/tasks/upgrade-runbook.md")
+	r.waits = deadline
 	// This coordinator has no Pod that doctor could find.
 	r.types("## Before you begin", "--problems-only", "--problems-only --in-tree=replace --coordinator-user="+framework.CoordinatorUser)
 	r.types("in which order of the nodes leadership changes least", "cp-1", "n1", "cp-2", "n2", "cp-3", "n3")

@@ -39,7 +39,7 @@ in-each-module = $(foreach module,. $(SIDE_MODULES),(cd $(module) && $(1)) &&) t
 # How long make test-e2e and make fuzz may take, and what they run. End-to-end tests mostly wait for leases to run
 # out, so many more of them than there are cores run at once. With the race detector, each takes more CPU.
 E2E_TIMEOUT ?= 60m
-E2E_PARALLEL ?= $(if $(RACE),6,9)
+E2E_PARALLEL ?= $(if $(RACE),6,8)
 FUZZTIME ?= 1m
 E2E_FLAGS = -count=1 -p=1 -parallel=$(E2E_PARALLEL) -timeout=$(E2E_TIMEOUT)
 # These need CGO_ENABLED=1. What the tests build in turn does not.

@@ -150,7 +150,7 @@ func (e *evaluation) applyStrategy() {
 		r.election.Labels, r.election.Annotations = e.Lease.Labels, e.Lease.Annotations
 	}
 	keys := make([]strategy.Key, 0, 2*len(r.verdicts))
-	_, versionless := r.strategy.(strategy.Versionless)
+	_, versionless := strategy.As[strategy.Versionless](r.strategy)
 	for i := range r.verdicts {
 		v := &r.verdicts[i]
 		v.unreleased = !versionless && v.Binary.Unreleased()

@@ -38,7 +38,7 @@ func (o *origins) see(identity string, holder *strategy.Candidate) {
 // returnsAt returns from when c may take the lease back, if it has just lost it and the strategy is patient; zero otherwise. On the last old
 // node of an upgrade, that replica restarts before it is replaced, and would cost two more leaders (rule 23).
 func (e *evaluation) returnsAt(c *Verdict) time.Time {
-	patient, isPatient := e.ranking.strategy.(strategy.Patient)
+	patient, isPatient := strategy.As[strategy.Patient](e.ranking.strategy)
 	former := e.Observed.origins.former
 	if !isPatient || former == (origin{}) || !former.includes(c.Candidate.Candidate) {
 		return time.Time{}

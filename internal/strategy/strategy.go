@@ -66,6 +66,22 @@ type Patient interface {
 	ReturnAfter() time.Duration
 }
 
+// Decorator is implemented by what wraps a strategy, for example to count its failures.
+type Decorator interface {
+	Strategy
+	// Unwrap returns the strategy inside.
+	Unwrap() Strategy
+}
+
+// As returns s as one of the optional interfaces, such as Patient. Unlike a type assertion, it sees through a Decorator. s may be nil.
+func As[Optional Strategy](s Strategy) (Optional, bool) {
+	if decorator, wraps := s.(Decorator); wraps {
+		return As[Optional](decorator.Unwrap())
+	}
+	optional, is := s.(Optional)
+	return optional, is
+}
+
 // Failure is the error of a strategy that has itself failed, as opposed to one that refuses a candidate.
 type Failure struct{ Err error }
 

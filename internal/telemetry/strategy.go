@@ -23,13 +23,9 @@ import (
 )
 
 // Measured returns the strategy with its failures counted, from zero: strategies themselves are pure. The result is a
-// strategy.LoadDependent if s is one.
+// strategy.Decorator.
 func Measured(s strategy.Strategy, m *Metrics) strategy.Strategy {
-	measured := measuredStrategy{s, m.strategies.WithLabelValues(string(s.Name()))}
-	if depends, isLoadDependent := s.(strategy.LoadDependent); isLoadDependent {
-		return measuredLoadDependent{measured, depends}
-	}
-	return measured
+	return measuredStrategy{s, m.strategies.WithLabelValues(string(s.Name()))}
 }
 
 type measuredStrategy struct {
@@ -46,10 +42,5 @@ func (m measuredStrategy) Keys(keys []strategy.Key, c *strategy.Candidate, e *st
 	return keys, err
 }
 
-type measuredLoadDependent struct {
-	measuredStrategy
-	depends strategy.LoadDependent
-}
-
-// DependsOnLoad implements strategy.LoadDependent.
-func (m measuredLoadDependent) DependsOnLoad() { m.depends.DependsOnLoad() }
+// Unwrap implements strategy.Decorator.
+func (m measuredStrategy) Unwrap() strategy.Strategy { return m.Strategy }

@@ -76,14 +76,17 @@ func TestMeasuredStrategyLooksLikeTheStrategy(t *testing.T) {
 		if measured.Name() != s.Name() {
 			t.Errorf("%s is called %s", s.Name(), measured.Name())
 		}
-		_, want := s.(strategy.LoadDependent)
-		depends, got := measured.(strategy.LoadDependent)
-		if got != want {
-			t.Errorf("%s depends on the load: %t, want %t", s.Name(), got, want)
-		}
-		if got {
-			depends.DependsOnLoad()
-		}
+		showsThrough[strategy.LoadDependent](t, s, measured)
+		showsThrough[strategy.Versionless](t, s, measured)
+		showsThrough[strategy.Patient](t, s, measured)
+	}
+}
+
+func showsThrough[Optional strategy.Strategy](t *testing.T, s, measured strategy.Strategy) {
+	t.Helper()
+	_, want := s.(Optional)
+	if _, got := strategy.As[Optional](measured); got != want {
+		t.Errorf("%s implements %T: %t, want %t", s.Name(), new(Optional), got, want)
 	}
 }
 

@@ -250,7 +250,7 @@ func (l *Ledger) weigh(key types.NamespacedName, of *lease, now time.Time) {
 	if c := of.candidate(key.Namespace, cmp.Or(of.intended, election.Heir(canonical, &of.observed, now))); c != nil {
 		leader = c.candidate
 	}
-	_, spreads := of.strategy.(strategy.LoadDependent)
+	_, spreads := strategy.As[strategy.LoadDependent](of.strategy)
 	moving := spreads && (of.intended != "" || election.Moving(canonical, &of.observed, now))
 	if l.loads.Set(key, leader, moving) {
 		l.loadChanged = true

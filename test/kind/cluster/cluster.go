@@ -243,7 +243,9 @@ func (c *Cluster) Save(ctx context.Context, folder string) error {
 	for file, args := range map[string][]string{
 		"events.txt":   {"get", "events", "-A", "--sort-by=.metadata.creationTimestamp"},
 		"pods.txt":     {"describe", "pods", "-A"},
-		"objects.yaml": {"get", "nodes,deployments,pods,leases,leasecandidates.coordination.k8s.io", "-A", "-o", "yaml"},
+		"objects.yaml": {"get", "nodes,deployments,pods,leases", "-A", "-o", "yaml"},
+		// Only a cluster with the feature gate has them.
+		"candidates.yaml": {"get", "leasecandidates.coordination.k8s.io", "-A", "-o", "yaml"},
 	} {
 		out, err := c.Kubectl(ctx, nil, args...)
 		faults = append(faults, err, os.WriteFile(filepath.Join(folder, file), []byte(out), 0o644))

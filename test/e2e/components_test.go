@@ -35,19 +35,17 @@ func TestComponents(t *testing.T) {
 	eachFlavour(t, func(t *testing.T, flavour framework.Flavour) {
 		cluster := framework.New(t, framework.Options{CoordinatedLeaderElection: flavour == framework.GateOn})
 		startCoordinators(t, t.Context(), cluster.Nodes[0], 1, coordinatorArgs(flavour)...)
-		// The group ends when its parallel tests have, and only then the cluster is stopped.
-		t.Run("group", func(t *testing.T) {
-			for name, start := range starters {
-				t.Run(name, func(t *testing.T) {
-					t.Parallel()
-					a := newArenaOn(t, cluster)
-					a.lease = "kube-system/" + name
-					a.record("kube-system")
-					a.componentStory(start(a.node))
-					a.tells(coordinatorOf(flavour), compatibility.Candidates(name))
-				})
-			}
-		})
+		var components together
+		for name, start := range starters {
+			components.run(t, name, func(t *testing.T) {
+				a := newArenaOn(t, cluster)
+				a.lease = "kube-system/" + name
+				a.record("kube-system")
+				a.componentStory(start(a.node))
+				a.tells(coordinatorOf(flavour), compatibility.Candidates(name))
+			})
+		}
+		components.Wait()
 	})
 }
 

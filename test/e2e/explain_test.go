@@ -72,6 +72,7 @@ func newExplainer(t *testing.T, a *arena) *explainer {
 			Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ReaderUser}},
 		},
 	)
+	a.must(a.node.AwaitRoles(a.ctx))
 	return x
 }
 

@@ -232,8 +232,8 @@ func TestInTreeReplace(t *testing.T) {
 	a.rec.Mark("all of ours are killed")
 	killed := time.Now()
 	a.must(standby.Kill(a.ctx))
-	// The claim of ours must run out, and the in-tree coordinator looks every 2 s.
-	waitInTree(a.ctx, t, cluster, 18*time.Second+slack)
+	// The in-tree coordinator counts the claim from the poll that shows it the last renewal, and finds it over at another.
+	waitInTree(a.ctx, t, cluster, poll+leaseDuration+poll+slack)
 	t.Logf("the in-tree coordinator is back %s after ours was killed", time.Since(killed).Round(time.Millisecond))
 	if by := elect(); by != inTree {
 		t.Errorf("after ours are gone, %s elects", by)

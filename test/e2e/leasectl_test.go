@@ -127,18 +127,16 @@ func TestHandoffs(t *testing.T) {
 	eachFlavour(t, func(t *testing.T, flavour framework.Flavour) {
 		cluster := framework.New(t, framework.Options{Nodes: 2, CoordinatedLeaderElection: flavour == framework.GateOn})
 		coordinators := startCoordinators(t, t.Context(), cluster.Nodes[0], 2, coordinatorArgs(flavour)...)
-		// The group ends when its parallel tests have, and only then the cluster is stopped.
-		t.Run("group", func(t *testing.T) {
-			for name, start := range starters {
-				t.Run(name, func(t *testing.T) {
-					t.Parallel()
-					a := newArenaOn(t, cluster)
-					a.lease = "kube-system/" + name
-					a.record("kube-system")
-					a.handoffStory(start, name)
-				})
-			}
-		})
+		var components together
+		for name, start := range starters {
+			components.run(t, name, func(t *testing.T) {
+				a := newArenaOn(t, cluster)
+				a.lease = "kube-system/" + name
+				a.record("kube-system")
+				a.handoffStory(start, name)
+			})
+		}
+		components.Wait()
 		t.Run("coordinator killed", func(t *testing.T) {
 			a := newArenaOn(t, cluster)
 			a.candidate("first", "1.36")
@@ -284,10 +282,12 @@ func (a *arena) operator(verbs ...string) func(verbs ...string) {
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "operator"},
 		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ReaderUser}},
 	})
+	a.must(a.node.AwaitRoles(a.ctx))
 	return func(verbs ...string) {
 		a.Helper()
 		role.Rules[0].Verbs = verbs
 		a.must(a.cluster.Client().Update(a.ctx, role))
+		a.must(a.node.AwaitRoles(a.ctx))
 	}
 }
 

@@ -336,6 +336,7 @@ func (a *arena) tenant(user string, roles ...string) client.Client {
 			}))
 		}
 	}
+	a.must(a.node.AwaitRoles(a.ctx))
 	api, err := client.New(a.node.ConfigFor(user), client.Options{})
 	a.must(err)
 	return api
@@ -351,6 +352,7 @@ func (a *arena) grant(user, group, resource string, verbs ...string) {
 			ObjectMeta: name, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: name.Name},
 			Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
 		})
+	a.must(a.node.AwaitRoles(a.ctx))
 }
 
 func (a *arena) waitForbidden(text string, try func() error) {

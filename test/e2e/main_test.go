@@ -57,6 +57,13 @@ func heavy(t *testing.T) {
 	t.Cleanup(heavyTests.Unlock)
 }
 
+// together runs subtests side by side at once. With t.Parallel they would queue behind all other tests, while their cluster runs on.
+type together struct{ sync.WaitGroup }
+
+func (g *together) run(t *testing.T, name string, test func(*testing.T)) {
+	g.Go(func() { t.Run(name, test) })
+}
+
 // The durations of client-go's candidates, and what follows from them.
 const (
 	leaseDuration = 15 * time.Second
@@ -203,7 +210,10 @@ func (a *arena) record(namespace string) {
 	a.Cleanup(func() {
 		rec.Stop()
 		if a.Failed() {
-			a.Logf("timeline of %s:\n%s", namespace, rec.Timeline())
+			// The artifacts have all of it, which would bury the other failures here.
+			const shown = 30
+			lines := strings.Split(rec.Timeline().String(), "\n")
+			a.Logf("end of the timeline of %s:\n%s", namespace, strings.Join(lines[max(0, len(lines)-shown):], "\n"))
 		}
 	})
 }

@@ -141,6 +141,9 @@ func may(t testing.TB, ctx context.Context, cluster *framework.Cluster, namespac
 			t.Fatal(err)
 		}
 	}
+	if err := cluster.Nodes[0].AwaitRoles(ctx); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // onLeases is a right over Leases: all of them, or those named.
@@ -184,7 +187,7 @@ func TestPolicy(t *testing.T) {
 	cluster := framework.New(t, framework.Options{APIServerArgs: []string{allCandidateVersions}})
 	a := newArenaOn(t, cluster)
 	a.must(cluster.ApplyKustomization(a.ctx, "config/crd"))
-	startCoordinators(t, a.ctx, a.node, 1)
+	coordinator := startCoordinators(t, a.ctx, a.node, 1)[0]
 	a.allowWorkers()
 	a.worker("honest", "1.37")
 	a.waitLeader("honest", patience)
@@ -246,12 +249,11 @@ func TestPolicy(t *testing.T) {
 	}
 	a.safe()
 
-	// Parallel tests on this cluster end before it is stopped.
-	t.Run("with it", func(t *testing.T) {
-		t.Run("candidates", func(t *testing.T) { t.Parallel(); testPolicyOnCandidates(t, cluster) })
-		t.Run("leases", func(t *testing.T) { t.Parallel(); testPolicyOnLeases(t, cluster) })
-		t.Run("components", func(t *testing.T) { t.Parallel(); testPolicyOnComponents(t, cluster) })
-	})
+	t.Run("components", func(t *testing.T) { testPolicyOnComponents(t, cluster) })
+	// The rest is about admission alone, and a ping between a read and an update would be a conflict.
+	a.must(coordinator.Stop(a.ctx))
+	t.Run("candidates", func(t *testing.T) { testPolicyOnCandidates(t, cluster) })
+	t.Run("leases", func(t *testing.T) { testPolicyOnLeases(t, cluster) })
 }
 
 // named returns the writes after that moment that left a Lease with that holder or preferred holder.
@@ -420,6 +422,9 @@ func testPolicyOnCandidates(t *testing.T, cluster *framework.Cluster) {
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "system:aggregate-to-edit"},
 		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: "editor"}},
 	}); err != nil {
+		t.Fatal(err)
+	}
+	if err := node.AwaitRoles(ctx); err != nil {
 		t.Fatal(err)
 	}
 	editor := userOf(t, node, "editor")

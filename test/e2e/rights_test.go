@@ -221,6 +221,8 @@ func TestEachRight(t *testing.T) {
 		}
 	}
 	users := 0
+	var shares together
+	defer shares.Wait()
 	for _, install := range []struct {
 		name  string
 		roles []shippedRole
@@ -247,8 +249,7 @@ func TestEachRight(t *testing.T) {
 		for share := range install.coordinators {
 			copies := roleCopies{cluster, framework.PlainUser(users), install.roles}
 			users++
-			t.Run(fmt.Sprintf("%s %d", install.name, share), func(t *testing.T) {
-				t.Parallel()
+			shares.run(t, fmt.Sprintf("%s %d", install.name, share), func(t *testing.T) {
 				for i, role := range copies.roles {
 					if err := copies.apply(t.Context(), i, role.rules); err != nil {
 						t.Fatal(err)

@@ -392,6 +392,8 @@ type Node struct {
 	APIServer *APIServer
 	cluster   *Cluster
 	bin       *Binaries
+	connect   sync.Once
+	client    client.Client
 }
 
 // Binaries are those of the node: kube-apiserver, kube-controller-manager and kube-scheduler start from them.
@@ -437,12 +439,15 @@ func (n *Node) Clientset() kubernetes.Interface { return kubernetes.NewForConfig
 // Client returns the admin's controller-runtime client, which knows the
 // built-in types, LeaseCandidate of coordination.k8s.io/v1beta1 among them.
 func (n *Node) Client() client.Client {
-	// New fails only for malformed configurations: mapping is lazy.
-	cl, err := client.New(n.Config(), client.Options{})
-	if err != nil {
-		panic(fmt.Sprintf("making a client: %v", err))
-	}
-	return cl
+	// A new client begins with discovery, which costs many times as much as its request.
+	n.connect.Do(func() {
+		var err error
+		// New fails only for malformed configurations: mapping is lazy.
+		if n.client, err = client.New(n.Config(), client.Options{}); err != nil {
+			panic(fmt.Sprintf("making a client: %v", err))
+		}
+	})
+	return n.client
 }
 
 // Kubeconfig writes a kubeconfig file for a user and returns its path. It is

@@ -28,8 +28,6 @@ import (
 	"sync"
 	"syscall"
 	"time"
-
-	"k8s.io/apimachinery/pkg/util/wait"
 )
 
 // sandbox is the one directory in which everything of this operating system
@@ -130,8 +128,12 @@ func (p *ports) take() (int, error) {
 
 const loopback = "127.0.0.1"
 
-// pollInterval is how often conditions are looked at.
-const pollInterval = 20 * time.Millisecond
+// A condition is looked at again after pollRest times as long as the last look took, within these intervals. Many tests wait at once,
+// and requests or processes in a tight loop would take the processors from what they wait for.
+const (
+	pollInterval, longestPollInterval = 20 * time.Millisecond, 300 * time.Millisecond
+	pollRest                          = 40
+)
 
 // Pause lets that much time pass, or less if ctx ends, whose error it returns then.
 func Pause(ctx context.Context, d time.Duration) error {
@@ -148,8 +150,17 @@ func Pause(ctx context.Context, d time.Duration) error {
 // WaitFor waits until cond says yes or returns an error, or ctx ends. An error
 // of WaitFor says what was waited for.
 func WaitFor(ctx context.Context, what string, cond func(context.Context) (bool, error)) error {
-	if err := wait.PollUntilContextCancel(ctx, pollInterval, true, cond); err != nil {
-		return fmt.Errorf("waiting for %s: %w", what, err)
+	for {
+		began := time.Now()
+		done, err := cond(ctx)
+		if err == nil && !done {
+			err = Pause(ctx, min(max(pollInterval, pollRest*time.Since(began)), longestPollInterval))
+		}
+		if err != nil {
+			return fmt.Errorf("waiting for %s: %w", what, err)
+		}
+		if done {
+			return nil
+		}
 	}
-	return nil
 }

@@ -83,21 +83,30 @@ func (r Reservation) Admits(identity string) bool {
 }
 
 // WindowFor returns a window in which every standby polls once, if they have the timings of a holder that renews at this pace. It
-// keeps the present one if the pace is unknown or only jitters.
+// keeps the present one if the pace is unknown, uneven or only jitters: a write costs the holder two more requests for its next renewal,
+// which it cannot afford while the API server is slow.
 func WindowFor(p Pace, present time.Duration) time.Duration {
 	const jitter, tooLong, longest = 300 * time.Millisecond, 2 * time.Second, 10 * time.Minute
 	retryPeriod := p.retryPeriod()
 	needed := longestPoll(min(retryPeriod, longest)) + clockSlack
-	if retryPeriod == 0 || needed-jitter <= present && present <= needed+tooLong {
+	if retryPeriod == 0 || p.uneven() || needed-jitter <= present && present <= needed+tooLong {
 		return present
 	}
 	return max((needed + time.Second - 1).Truncate(time.Second), DefaultWindow)
 }
 
+// uneven reports whether the last three intervals differ by more than a twentieth. Slow requests then set the pace, not the retry period.
+func (p Pace) uneven() bool {
+	shortest := min(p.Last, p.Previous, p.Earliest)
+	return shortest >= atOnce && p.interval()-shortest > shortest/20
+}
+
+// atOnce is less than any retry period.
+const atOnce = 250 * time.Millisecond
+
 // retryPeriod estimates the holder's; 0 if it is unknown. A failed renewal makes one interval longer, and client-go's second renewal
 // follows its first at once.
 func (p Pace) retryPeriod() time.Duration {
-	const atOnce = 250 * time.Millisecond
 	for _, interval := range []time.Duration{min(p.Last, p.Previous), max(p.Last, p.Previous)} {
 		if interval >= atOnce {
 			return interval

@@ -30,6 +30,8 @@ func TestWindowFor(t *testing.T) {
 		"client-go's default":          {Pace{Last: 2010 * ms, Previous: 2005 * ms}, DefaultWindow, DefaultWindow},
 		"slow requests":                {Pace{Last: 2150 * ms, Previous: 2100 * ms}, DefaultWindow, DefaultWindow},
 		"one failed renewal":           {Pace{Last: 4 * s, Previous: 2 * s}, DefaultWindow, DefaultWindow},
+		"an overloaded API server":     {Pace{Last: 4100 * ms, Previous: 5300 * ms, Earliest: 3200 * ms}, DefaultWindow, DefaultWindow},
+		"26 s, with slow requests":     {Pace{Last: 26 * s, Previous: 27 * s, Earliest: 26500 * ms}, DefaultWindow, 58 * s},
 		"faster":                       {Pace{Last: 500 * ms, Previous: 500 * ms}, DefaultWindow, DefaultWindow},
 		"one interval of 15 s":         {Pace{Last: 15 * s, Previous: 4 * ms}, DefaultWindow, 34 * s},
 		"26 s":                         {Pace{Last: 26 * s, Previous: 26 * s}, DefaultWindow, 58 * s},

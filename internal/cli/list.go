@@ -67,6 +67,8 @@ type listed struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Plain is set for a lease that is left to plain election.
 	Plain *explain.Plain `json:"plain,omitempty"`
+	// pod is the leader's, if the lease is adopted.
+	pod string
 }
 
 // States of a lease.
@@ -98,7 +100,9 @@ func newListed(x *election.Explanation) listed {
 	l.Others, l.OthersUnknown = x.Standbys(), isPlain(x) || x.Adoption != nil && x.Leader() != "" && x.Leading() == nil
 	l.Node = strategy.HostOf(l.Leader)
 	if leader := x.Leading(); leader != nil {
-		l.Node = leader.Node
+		if l.Node = leader.Node; leader.Pod != nil {
+			l.pod = leader.Name
+		}
 	}
 	switch {
 	case x.Decision.Reason == election.ReasonPaused:
@@ -258,7 +262,7 @@ func printList(streams Streams, list []listed, read *objects, out *output) error
 	if plain >= 0 {
 		rows[0] = append(rows[0], "ELECTION", "POD", "NODE", "TRANSITIONS")
 		for i, l := range list {
-			cells := []string{"coordinated", "-", cmp.Or(l.Node, "-"), "-"}
+			cells := []string{"coordinated", cmp.Or(l.pod, "-"), cmp.Or(l.Node, "-"), "-"}
 			if l.Plain != nil {
 				cells[0], cells[1], cells[3] = "plain", cmp.Or(l.Plain.Pod, "-"), fmt.Sprint(l.Plain.Transitions)
 			}

@@ -75,7 +75,8 @@ func olderCluster(ctx context.Context, s *screen) (framework.Options, error) {
 	if err != nil {
 		return framework.Options{}, err
 	}
-	previous, err := framework.FetchBinariesOf(ctx, current.Previous(), s.writer())
+	s.sayIn(dim, 0, "looking for prebuilt binaries of %s", current.Previous())
+	previous, err := framework.FetchBinariesOf(ctx, current.Previous())
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		s.sayIn(dim, 0, "using %s, which also emulates %s", current.KubernetesVersion, current.Previous())

@@ -20,7 +20,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -108,16 +107,16 @@ func FindBinaries(ctx context.Context) (*Binaries, error) {
 
 // FindBinariesOf returns the programs of a release, given as "major.minor". The error wraps fs.ErrNotExist if they are not cached.
 func FindBinariesOf(ctx context.Context, version string) (*Binaries, error) {
-	return getBinaries(ctx, version, "cache", io.Discard)
+	return getBinaries(ctx, version, "cache")
 }
 
-// FetchBinariesOf is FindBinariesOf, but installs prebuilt programs that are not cached, and says from where.
-func FetchBinariesOf(ctx context.Context, version string, progress io.Writer) (*Binaries, error) {
-	return getBinaries(ctx, version, "conda,download", progress)
+// FetchBinariesOf is FindBinariesOf, but installs prebuilt programs that are not cached.
+func FetchBinariesOf(ctx context.Context, version string) (*Binaries, error) {
+	return getBinaries(ctx, version, "conda,download")
 }
 
-func getBinaries(ctx context.Context, version, sources string, progress io.Writer) (*Binaries, error) {
-	folder, err := controlplane(ctx, progress, "get", "-version=v"+version, "-from="+sources)
+func getBinaries(ctx context.Context, version, sources string) (*Binaries, error) {
+	folder, err := controlplane(ctx, "get", "-version=v"+version, "-from="+sources)
 	if err != nil && strings.Contains(err.Error(), "no enabled source has") {
 		return nil, fmt.Errorf("binaries of Kubernetes %s: %w", version, fs.ErrNotExist)
 	}
@@ -131,7 +130,7 @@ func defaultBinaries(ctx context.Context) (*Binaries, error) {
 	if folder := os.Getenv(ServersEnv); folder != "" {
 		return binariesIn(ctx, folder)
 	}
-	out, err := controlplane(ctx, io.Discard, "path", "-o", "json")
+	out, err := controlplane(ctx, "path", "-o", "json")
 	if err != nil {
 		return nil, err
 	}
@@ -157,14 +156,14 @@ func binariesIn(ctx context.Context, folder string) (*Binaries, error) {
 }
 
 // controlplane runs hack/controlplane and returns what it prints.
-func controlplane(ctx context.Context, progress io.Writer, args ...string) ([]byte, error) {
+func controlplane(ctx context.Context, args ...string) ([]byte, error) {
 	root, err := RepositoryRoot()
 	if err != nil {
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, "go", append([]string{"run", "-C", filepath.Join(root, "hack", "controlplane"), "."}, args...)...)
 	var said bytes.Buffer
-	cmd.Stderr = io.MultiWriter(&said, progress)
+	cmd.Stderr = &said
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("looking for the control plane's programs (%s): %w\n%s", cmd, err, &said)

@@ -46,8 +46,8 @@ const (
 	chartUpgrade event = "upgrade of the chart"
 )
 
-// Each of 8 pairs of twins has 4 events in each of 3 rounds. With 2 restarts of the node and 2 upgrades of the chart, that makes 100.
-const soakSeed, soakCopies, soakRounds, eventsPerRound = 1, 2, 3, 4
+// Each of 4 pairs of twins has 8 events in each of 3 rounds. With 2 restarts of the node and 2 upgrades of the chart, that makes 100.
+const soakSeed, soakRounds, eventsPerRound = 1, 3, 8
 
 var soakEvents = []event{sigkill, outOfMemory, deletion, eviction, rollout}
 
@@ -144,7 +144,7 @@ func (d *deployment) startTwins(t *testing.T) (twins []*twin) {
 		{name: "pod", program: "candidate", args: []string{"--coordinated=false", "--name=$(POD_NAME)"}},
 	}
 	var manifests [][]byte
-	for pair := range soakCopies * 2 * len(identities) {
+	for pair := range 2 * len(identities) {
 		e := identities[pair%2]
 		e.leaseSpace, e.replicas, e.leaseDuration, e.renewDeadline, e.retryPeriod = electorSpace, 2, 15*time.Second, 10*time.Second, 2*time.Second
 		for _, system := range []string{"adopted", "plain"} {

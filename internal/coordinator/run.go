@@ -151,6 +151,7 @@ func (c *coordinator) wire(o *config.Configuration, server *transport.Server, id
 	scheme := leaseapi.NewScheme()
 	c.watchHealth = transport.NewWatchHealth(scheme, c.notSeen)
 	c.watchHealth.Only, c.watchHealth.SkipsForbidden = selection(o), c.prober.Partial
+	c.watchHealth.ListsLeases = func() { c.reconciler.Update(func(l *ledger.Ledger, _ time.Time) { l.SeeLeasesListed() }) }
 	if c.manager, err = newManager(cfg, scheme, c.logger, metricsOptions(o, telemetry.Handler(metrics.Registry, c.monitored)),
 		cacheOptions(o, c.watchFailed, c.watchHealth)); err != nil {
 		return err

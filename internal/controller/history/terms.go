@@ -25,6 +25,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/loss"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -70,6 +71,9 @@ func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm, takeUp *time.Du
 		if terms[0].Unobserved = present.From != last.Holder; !terms[0].Unobserved && present.Leaderless != nil && !present.Acquired.IsZero() {
 			ended := metav1.NewMicroTime(present.Acquired.Add(-present.Leaderless.Duration))
 			last.Ended = cmp.Or(last.Ended, &ended)
+		}
+		if terms[0].Unobserved && last.EndReason == "" {
+			last.EndReason, last.EndMessage = v1alpha1.EndUnknown, loss.Unseen
 		}
 	}
 	if present.Leaderless != nil {

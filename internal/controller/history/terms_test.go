@@ -115,3 +115,16 @@ func TestNoTerm(t *testing.T) {
 		}
 	}
 }
+
+func TestEndThatNobodySaw(t *testing.T) {
+	for _, test := range []struct{ from, recorded, want string }{
+		{from: "a"},
+		{want: v1alpha1.EndUnknown},
+		{recorded: v1alpha1.EndExited, want: v1alpha1.EndExited},
+	} {
+		terms, _ := Add([]v1alpha1.LeaseTerm{{Holder: "a", EndReason: test.recorded}}, v1alpha1.LeaseTerm{Holder: "b", From: test.from}, nil)
+		if got := terms[1].EndReason; got != test.want {
+			t.Errorf("%+v: the reason is %q", test, got)
+		}
+	}
+}

@@ -68,6 +68,8 @@ type WatchHealth struct {
 	// SkipsForbidden, if set, reports whether a list that has never been allowed counts as empty for now. A cache of several
 	// namespaces shows nothing until each has been listed.
 	SkipsForbidden func() bool
+	// ListsLeases, if set, is called before Leases are listed.
+	ListsLeases func()
 
 	scheme *runtime.Scheme
 	failed func(kind string, err error)
@@ -145,6 +147,7 @@ func (v *view) end() {
 }
 
 func (v *view) list(ctx context.Context, next toolscache.ListerWithContext, options metav1.ListOptions) (list runtime.Object, err error) {
+	v.announceList()
 	err = v.insist(ctx, func() error {
 		ctx, cancel := context.WithTimeout(ctx, listTimeout)
 		defer cancel()
@@ -159,6 +162,12 @@ func (v *view) list(ctx context.Context, next toolscache.ListerWithContext, opti
 		return &metav1.List{}, nil
 	}
 	return list, err
+}
+
+func (v *view) announceList() {
+	if v.kind.Kind == leaseKind && v.health.ListsLeases != nil {
+		v.health.ListsLeases()
+	}
 }
 
 // skip reports whether a forbidden list counts as empty. It never does once objects have been seen, which would count as deleted.
@@ -200,6 +209,9 @@ func (v *view) watch(ctx context.Context, next toolscache.WatcherWithContext, op
 	lists := options.SendInitialEvents != nil && *options.SendInitialEvents
 	if lists && v.mustBePlain() {
 		return nil, errNeverComplete
+	}
+	if lists {
+		v.announceList()
 	}
 	options = v.health.Only.narrow(options)
 	var events watch.Interface

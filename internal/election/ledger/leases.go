@@ -206,6 +206,7 @@ func (l *Ledger) changed(key types.NamespacedName, of *lease, now time.Time) {
 	if of.pods != nil {
 		of.observed.SeePods(of.pods.facts, now)
 	}
+	of.followFoundTerm()
 	l.seeHolderPods(key, of, now)
 	l.weigh(key, of, now)
 	l.mark(key, of)

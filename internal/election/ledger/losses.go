@@ -59,6 +59,15 @@ func (l *Ledger) SeeFailure(err error) {
 	}
 }
 
+// SeeLeasesListed records that the watch of Leases begins anew with a list.
+func (l *Ledger) SeeLeasesListed() {
+	for _, of := range l.leases {
+		if of.present != nil {
+			of.present.Unwatched = true
+		}
+	}
+}
+
 // followTerm takes each state of a Lease after the tracker has. It reports whether a gap in the renewals has just ended.
 func (l *Ledger) followTerm(key types.NamespacedName, of *lease, now time.Time) (resumed bool) {
 	is, t := of.observed.Tracker.Last, of.present
@@ -75,6 +84,8 @@ func (l *Ledger) followTerm(key types.NamespacedName, of *lease, now time.Time) 
 			t = nil
 		case is.Renewed == t.Stamp:
 			return false
+		case t.RenewedInOutage(is):
+			l.outages.Refute()
 		case t.Misses(gap):
 			paused := *t
 			paused.Gap, paused.ended = gap, now
@@ -101,6 +112,14 @@ func (l *Ledger) followTerm(key types.NamespacedName, of *lease, now time.Time) 
 	return resumed
 }
 
+// followFoundTerm begins with a term that was there before its candidates were known. Its holder may never renew again.
+func (of *lease) followFoundTerm() {
+	if is := of.observed.Tracker.Last; of.present == nil && of.coordinated() && of.observed.Basis == protocol.Found && is.Renewal() {
+		of.present = &followedTerm{}
+		of.present.SeeRenewal(is, 0, time.Time{})
+	}
+}
+
 // endTerm closes the present term, now that the Lease is another's.
 func (*Ledger) endTerm(of *lease, next protocol.Lease, now time.Time) {
 	t := of.present
@@ -108,7 +127,7 @@ func (*Ledger) endTerm(of *lease, next protocol.Lease, now time.Time) {
 	if next.HandedOver || next.Holder == "" && of.observed.Basis == protocol.Doubted {
 		t.End = protocol.CauseReleased
 	}
-	if t.End == protocol.CauseReleased && now.Sub(t.Renewed) > t.Duration/2 {
+	if watched := !t.Renewed.IsZero() && !t.Unwatched; watched && t.End == protocol.CauseReleased && now.Sub(t.Renewed) > t.Duration/2 {
 		// client-go also releases a lease that it has failed to renew.
 		t.Gap = now.Sub(t.Renewed)
 	}

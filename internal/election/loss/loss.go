@@ -46,7 +46,8 @@ func Planned(reason string) bool {
 
 // Loss returns the cause that the evidence so far supports.
 func (t *Term) Loss() Loss {
-	if t.Holder == "" {
+	mayHaveRenewed := t.Unwatched && t.End == protocol.NoCause && t.exit == nil
+	if t.Holder == "" || mayHaveRenewed {
 		return Loss{}
 	}
 	l := Loss{Holder: t.Holder, Acquired: t.Acquired, Since: t.Stamp, Gap: t.Gap, Resumed: t.End == protocol.NoCause}
@@ -79,12 +80,15 @@ func (t *Term) cause() (reason, message string) {
 	case t.End == protocol.CauseReleased && t.Gap <= t.due():
 		return v1alpha1.EndReleased, "it released the lease"
 	case t.Renewed.IsZero(), t.outage != Outage{}:
-		return v1alpha1.EndUnknown, "the cause is unknown, because the coordinator did not see it happen"
+		return v1alpha1.EndUnknown, Unseen
 	case t.exit != nil:
 		return v1alpha1.EndStoppedRenewing, stoppedRenewing + ", and then " + t.exitText()
 	}
 	return v1alpha1.EndStoppedRenewing, stoppedRenewing
 }
+
+// Unseen is the message for v1alpha1.EndUnknown.
+const Unseen = "the cause is unknown, because the coordinator did not see it happen"
 
 const stoppedRenewing = "only this leader stopped renewing, while the API server answered"
 

@@ -63,6 +63,7 @@ func TestCauses(t *testing.T) {
 		{name: "a rollout", pods: []*corev1.Pod{deleted(99)}, superseded: true, want: v1alpha1.EndRolledOut},
 		{name: "an eviction", pods: []*corev1.Pod{deleted(99, eviction)}, want: v1alpha1.EndEvicted},
 		{name: "a lost node, whose Pod is deleted later", pods: []*corev1.Pod{onLostNode, deleted(160)}, want: v1alpha1.EndNodeLost},
+		{name: "a crash, on a node that is lost later", pods: []*corev1.Pod{exited(112, "Error"), onLostNode}, want: v1alpha1.EndStoppedRenewing},
 		{name: "a reboot", pods: []*corev1.Pod{exited(140, "Unknown")}, want: v1alpha1.EndNodeLost, says: "restarted"},
 	} {
 		var term Term

@@ -54,9 +54,12 @@ func (o *Outages) SeeFailure() { o.failed = true }
 // has been back, only the coordinator was cut off.
 func (o *Outages) SeeNewTerm(lasted time.Duration, now time.Time) {
 	if lasted > now.Sub(o.last.To)+slack {
-		o.last.Certain = false
+		o.Refute()
 	}
 }
+
+// Refute records that another client has reached the API server in the last outage.
+func (o *Outages) Refute() { o.last.Certain = false }
 
 // Last returns the last outage, which may still last. In a quiet cluster, a silence alone is none.
 func (o *Outages) Last(now time.Time) Outage {

@@ -40,6 +40,8 @@ type Term struct {
 	// End is how the Lease shows the end of the term. It is protocol.NoCause if the holder renewed again after Gap.
 	End protocol.Cause
 	Gap time.Duration
+	// Unwatched is set if the Leases were listed anew since the renewal. A list shows only the last of any renewals in between.
+	Unwatched bool
 
 	// toldToYield is set if the coordinator ended the term before anything else did.
 	toldToYield bool
@@ -67,13 +69,25 @@ func (t *Term) Misses(gap time.Duration) bool { return t.Interval > 0 && gap > t
 func (t *Term) SeeRenewal(l protocol.Lease, interval time.Duration, now time.Time) {
 	seen, outage := now, Outage{}
 	// One that an outage has held up refutes nothing: its sender may have given up since.
-	if sent := t.Renewed.Add(time.Duration(l.Renewed-t.Stamp) * time.Microsecond); t.outage != outage && now.Sub(sent) > t.due() {
+	if sent := t.sent(l); t.outage != outage && now.Sub(sent) > t.due() {
 		seen, outage = sent, t.outage
 	}
 	*t = Term{
 		Holder: l.Holder, Acquired: l.Acquired, Stamp: l.Renewed, Renewed: seen, Duration: l.Claim(), Interval: interval, outage: outage,
 		Outlook: t.Outlook, disposal: t.disposal, toldToYield: t.toldToYield && l.Preferred != "",
 	}
+}
+
+// sent returns when the holder sent its next renewal, by the coordinator's clock.
+func (t *Term) sent(l protocol.Lease) time.Time {
+	return t.Renewed.Add(time.Duration(l.Renewed-t.Stamp) * time.Microsecond)
+}
+
+// RenewedInOutage reports whether the renewal, and the one before, were both sent well within the outage. The first was answered then,
+// so only the coordinator was cut off.
+func (t *Term) RenewedInOutage(l protocol.Lease) bool {
+	middle := t.outage.From.Add(t.outage.To.Sub(t.outage.From) / 2)
+	return t.Renewed.After(t.outage.From.Add(slack)) && t.sent(l).Before(middle.Add(slack))
 }
 
 // SeeToldToYield records that the coordinator has ended the term.
@@ -104,13 +118,14 @@ func (t *Term) SeePod(pod *corev1.Pod, superseded bool) {
 		if len(t.Outlook.Containers) > 0 && !slices.Contains(t.Outlook.Containers, s.Name) {
 			continue
 		}
-		t.nodeLost = t.nodeLost || s.Ready && slices.ContainsFunc(pod.Status.Conditions, protocol.ByNodeController)
 		for _, exit := range []*corev1.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
 			ranAtRenewal := exit != nil && !exit.StartedAt.After(renewed) && exit.FinishedAt.Add(time.Second).After(renewed)
 			if ranAtRenewal && t.exit == nil {
 				t.exit, t.container = exit, s.Name
 			}
 		}
+		// A node that has reported the exit was still there.
+		t.nodeLost = t.nodeLost || t.exit == nil && s.Ready && slices.ContainsFunc(pod.Status.Conditions, protocol.ByNodeController)
 	}
 }
 

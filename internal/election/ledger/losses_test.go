@@ -1,0 +1,118 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package ledger
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/loss"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+func (f *fixture) adopts(pods ...*corev1.Pod) {
+	f.WatchPods()
+	selection := protocol.PodSelection{Selector: "app=a"}
+	f.settings.Adopted = map[types.NamespacedName]protocol.PodSelection{leaseKey: selection}
+	f.SeePods(leaseKey, election.Adoption{PodSelection: selection}, pods, f.clock)
+}
+
+func (f *fixture) loss() loss.Loss { return f.lastLoss(f.leases[leaseKey], f.clock) }
+
+// runningPod returns Pod a, whose container has just started.
+func (f *fixture) runningPod() *corev1.Pod {
+	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(f.clock)}}
+	return &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: leaseKey.Namespace, Name: "a", UID: "a"},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main"}}},
+		Status:     corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{Name: "main", ContainerID: "1", State: running}}},
+	}
+}
+
+// The coordinator's own kube-apiserver may be the only one that is away.
+func TestGapAfterTheCoordinatorWasCutOff(t *testing.T) {
+	for name, test := range map[string]struct {
+		listed, replayed bool
+		want             string
+	}{
+		"the watch goes on, and has no renewal":   {want: v1alpha1.EndAPIServerUnavailable},
+		"the watch goes on, and has all renewals": {replayed: true},
+		"a list has only the last renewal":        {listed: true},
+	} {
+		f := newFixture(t)
+		f.adopts()
+		f.leads("a")
+		f.SeeFailure(io.EOF)
+		var renewals []*coordinationv1.Lease
+		for range 6 {
+			f.elapse(2 * time.Second)
+			renewals = append(renewals, f.lease("a"))
+		}
+		if test.listed {
+			f.SeeLeasesListed()
+		}
+		if !test.replayed {
+			renewals = renewals[len(renewals)-1:]
+		}
+		for _, renewal := range renewals {
+			f.sees(renewal)
+		}
+		if got, outage := f.loss(), f.outages.Last(f.clock); got.Reason != test.want || outage.Certain == test.replayed {
+			t.Errorf("%s: got %+v in %+v, want %q", name, got, outage, test.want)
+		}
+	}
+}
+
+// A coordinator that restarts with the leader's node lists the Leases before the Pods.
+func TestLossBeforeTheCoordinatorStarted(t *testing.T) {
+	for exit, want := range map[string]string{"Unknown": v1alpha1.EndNodeLost, "Error": v1alpha1.EndUnknown} {
+		f := newFixture(t)
+		started, last := metav1.NewTime(f.clock), f.lease("a")
+		f.elapse(time.Minute)
+		pod := f.runningPod()
+		pod.Status.ContainerStatuses[0].LastTerminationState.Terminated = &corev1.ContainerStateTerminated{
+			ExitCode: 255, Reason: exit, StartedAt: started, FinishedAt: metav1.NewTime(f.clock),
+		}
+		f.sees(last)
+		f.adopts(pod)
+		f.leads("b")
+		if got := f.loss(); got.Reason != want || got.Gap != 0 {
+			t.Errorf("after an exit with reason %s: got %+v, want %s", exit, got, want)
+		}
+	}
+}
+
+func TestLossOfAPodThatIsGone(t *testing.T) {
+	f := newFixture(t)
+	f.adopts(f.runningPod())
+	f.leads("a")
+	f.done(f.writes(election.Steer, ""), nil)
+	f.adopts()
+	f.elapse(time.Hour)
+	f.adopts()
+	f.Reconcile(leaseKey, f.mode(), f.clock)
+	if got := f.loss(); got.Reason != v1alpha1.EndPodDeleted || !strings.HasSuffix(got.Message, "the kubelet reported no exit") {
+		t.Errorf("got %+v", got)
+	}
+}

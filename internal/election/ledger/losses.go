@@ -81,6 +81,7 @@ func (l *Ledger) followTerm(key types.NamespacedName, of *lease, now time.Time) 
 		switch sameTerm := is.Holder == t.Holder && is.Acquired == t.Acquired; {
 		case !sameTerm:
 			l.endTerm(of, is, now)
+			l.refuteOutage(of, is, now)
 			t = nil
 		case is.Renewed == t.Stamp:
 			return false
@@ -102,9 +103,6 @@ func (l *Ledger) followTerm(key types.NamespacedName, of *lease, now time.Time) 
 	}
 	if t.SeeRenewal(is, of.observed.UsualInterval(), now); of.observed.Basis == protocol.Found {
 		t.Renewed = time.Time{}
-	}
-	if of.lost != nil && now.Sub(of.lost.ended) < lossOpenFor && !resumed && of.lost.Acquired != is.Acquired {
-		l.refuteOutage(of, is, now)
 	}
 	if l.watchesPods && (t.pod == "" || resumed) {
 		l.seeHolderPods(key, of, now)
@@ -134,10 +132,10 @@ func (*Ledger) endTerm(of *lease, next protocol.Lease, now time.Time) {
 	of.present, of.lost = nil, t
 }
 
-// refuteOutage lets the term that has followed a lost one show whether only the coordinator was cut off.
+// refuteOutage lets a successor that a new list has found show whether only the coordinator was cut off. One that the watch shows does not:
+// client-go takes its acquireTime before a read that a stall may hold up.
 func (l *Ledger) refuteOutage(of *lease, successor protocol.Lease, now time.Time) {
-	o := l.outages.Last(now)
-	if !of.coordinatedByPods() || successor.Acquired == 0 || of.lost.ended.Before(o.To) {
+	if !of.lost.Unwatched || !of.coordinatedByPods() || !successor.Renewal() || successor.Acquired == 0 {
 		return
 	}
 	l.outages.SeeNewTerm(time.Duration(successor.Renewed-successor.Acquired)*time.Microsecond, now)

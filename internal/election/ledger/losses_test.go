@@ -84,6 +84,29 @@ func TestGapAfterTheCoordinatorWasCutOff(t *testing.T) {
 	}
 }
 
+// The successor's acquireTime lies within the outage in both cases.
+func TestSuccessorAfterAnOutage(t *testing.T) {
+	for listed, want := range map[bool]string{false: v1alpha1.EndAPIServerUnavailable, true: v1alpha1.EndUnknown} {
+		f := newFixture(t)
+		f.adopts()
+		f.leads("a")
+		f.SeeFailure(io.EOF)
+		f.elapse(17 * time.Second)
+		acquisition := f.lease("b")
+		f.elapse(8 * time.Second)
+		renewal := f.lease("b")
+		acquisition.Spec.AcquireTime, renewal.Spec.AcquireTime = acquisition.Spec.RenewTime, acquisition.Spec.RenewTime
+		if listed {
+			f.SeeLeasesListed()
+		} else {
+			f.sees(acquisition)
+		}
+		if f.sees(renewal); f.loss().Reason != want {
+			t.Errorf("listed: %t: got %+v, want %s", listed, f.loss(), want)
+		}
+	}
+}
+
 // A coordinator that restarts with the leader's node lists the Leases before the Pods.
 func TestLossBeforeTheCoordinatorStarted(t *testing.T) {
 	for exit, want := range map[string]string{"Unknown": v1alpha1.EndNodeLost, "Error": v1alpha1.EndUnknown} {

@@ -27,15 +27,15 @@ import (
 // Proof is what the kubelet's reports show about the death of a holder.
 type Proof uint8
 
-// The values of Proof.
+// The values of Proof, from the weakest to the strongest.
 const (
 	// Unproven: the holder may be alive.
 	Unproven Proof = iota
+	// ProvenIfSilent: its container has exited, but another one may run unreported, as after a reboot, and may be the real holder. If so,
+	// it keeps renewing, so the proof also needs a missed renewal.
+	ProvenIfSilent
 	// Proven: its container has exited.
 	Proven
-	// ProvenIfSilent: its container has exited, but an earlier one had an unconfirmed exit, as after a reboot. That one may still run, and
-	// may be the real holder. If so, it keeps renewing, so the proof also needs a missed renewal.
-	ProvenIfSilent
 )
 
 // proofOfExit returns the proof that the exit of the holder's container is.

@@ -53,8 +53,8 @@ type plainExit struct {
 	at time.Time
 	// sawRunning is set if the container had been reported as running during the term.
 	sawRunning bool
-	// notRestarted is set once a report has shown that no other process started in the same second.
-	notRestarted bool
+	// notRestarted is how well the reports have shown that no other process started in the same second.
+	notRestarted Proof
 }
 
 // Evidence is what a PlainWitness is shown.
@@ -85,6 +85,8 @@ func (w *PlainWitness) See(s Evidence) {
 		if w.renewal = l; w.exit != nil && !w.perProcess {
 			// It has arrived after the exit was reported. Its stamp may say otherwise, if the node's clock was set back.
 			w.beginAtRenewal()
+		} else if w.exitMayPrecedeTerm() {
+			w.exit = nil
 		}
 	}
 	w.seePods(s)
@@ -124,12 +126,15 @@ func (w *PlainWitness) Proof() Proof {
 	if w.exit == nil || !w.exit.sawRunning || w.renewedAfterExit() {
 		return Unproven
 	}
-	// A renewal from the second of the exit may be by the next process, if that has the same identity.
-	if w.perProcess || w.renewal.Renewed.time().Before(w.exit.at) || w.exit.notRestarted {
-		return proofOfExit(w.lost)
+	// A write from the second of the exit may be by the next process: an acquisition, or a renewal under the same identity.
+	mayBeByNextProcess := w.exitMayPrecedeTerm() || !w.perProcess && !w.renewal.Renewed.time().Before(w.exit.at)
+	if mayBeByNextProcess {
+		return min(proofOfExit(w.lost), w.exit.notRestarted)
 	}
-	return Unproven
+	return proofOfExit(w.lost)
 }
+
+func (w *PlainWitness) exitMayPrecedeTerm() bool { return w.exit != nil && !w.exit.at.After(w.since) }
 
 // Outlook returns what would prove the present holder dead.
 func (w *PlainWitness) Outlook() Outlook {
@@ -152,23 +157,38 @@ func (w *PlainWitness) seePods(s Evidence) {
 		w.awaitExit(s)
 	}
 	isHolders := func(p *corev1.Pod) bool { return string(p.UID) == w.podUID }
-	if i := slices.IndexFunc(s.Pods, isHolders); i >= 0 && w.exit != nil && !w.exit.notRestarted {
-		w.exit.notRestarted = w.rulesOutRestart(s.Pods[i])
+	if i := slices.IndexFunc(s.Pods, isHolders); i >= 0 && w.exit != nil {
+		w.exit.notRestarted = max(w.exit.notRestarted, w.rulesOutRestart(s.Pods[i]))
 	}
 }
 
-// rulesOutRestart reports whether none of the holder's containers can have been started again in the second of the exit. That an exit is
-// the last state to be reported does not show that.
-func (w *PlainWitness) rulesOutRestart(pod *corev1.Pod) bool {
+// rulesOutRestart returns how well the Pod shows that none of the holder's containers was started again in the second of the exit. That
+// an exit is the last state to be reported does not show that.
+func (w *PlainWitness) rulesOutRestart(pod *corev1.Pod) Proof {
 	ofTerm := func(s corev1.ContainerState) bool {
 		return s.Terminated != nil && slices.Contains(w.running, s.Terminated.ContainerID)
 	}
-	return !slices.ContainsFunc(statusesOf(pod, w.containers), func(s corev1.ContainerStatus) bool {
-		endedForGood := Finished(pod) && ofTerm(s.State)
-		backsOff := s.State.Waiting != nil && s.State.Waiting.Reason == "CrashLoopBackOff"
-		startedLater := s.State.Running != nil && s.State.Running.StartedAt.After(w.exit.at)
-		return !endedForGood && !(ofTerm(s.LastTerminationState) && (backsOff || startedLater))
+	// The kubelet stamps that condition before it restarts a container. It may not report a back-off until that is over.
+	noticedLater := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return ContainersUnready(c) && c.LastTransitionTime.After(w.exit.at)
 	})
+	proof := Proven
+	for _, s := range statusesOf(pod, w.containers) {
+		replaced := ofTerm(s.LastTerminationState)
+		startedAfter := func(t time.Time) bool {
+			return replaced && s.State.Running != nil && s.State.Running.StartedAt.After(t)
+		}
+		stayedDown := ofTerm(s.State) && (Finished(pod) || noticedLater)
+		backsOff := replaced && s.State.Waiting != nil && s.State.Waiting.Reason == "CrashLoopBackOff"
+		switch {
+		case stayedDown, backsOff, startedAfter(w.exit.at.Add(startLag)):
+		case startedAfter(w.exit.at) && !w.perProcess:
+			proof = ProvenIfSilent
+		default:
+			return Unproven
+		}
+	}
+	return proof
 }
 
 // statusesOf returns those of the named containers.
@@ -232,7 +252,7 @@ func (w *PlainWitness) seeStatuses(pod *corev1.Pod) NoProof {
 	if stillRuns {
 		return ""
 	}
-	last := lastExitAfter(w.since, statuses)
+	last := w.lastExit(statuses)
 	if last == nil {
 		return ContainerNotOfTerm
 	}
@@ -261,11 +281,16 @@ func (w *PlainWitness) mayBeLostInTerm(s corev1.ContainerStatus) bool {
 	return inTerm(s.State.Terminated) || inTerm(s.LastTerminationState.Terminated)
 }
 
-// lastExitAfter returns the last exit of a container that ran at that time; nil if there is none.
-func lastExitAfter(t time.Time, statuses []corev1.ContainerStatus) (last *corev1.ContainerStateTerminated) {
+// lastExit returns the last exit of a container that may have run at the beginning of the term; nil if there is none.
+func (w *PlainWitness) lastExit(statuses []corev1.ContainerStatus) (last *corev1.ContainerStateTerminated) {
 	for _, s := range statuses {
 		for _, exit := range []*corev1.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
-			ranThen := exit != nil && !exit.StartedAt.After(t) && exit.FinishedAt.After(t)
+			if exit == nil || exit.StartedAt.After(w.since) {
+				continue
+			}
+			// A whole term can fit into the second of the exit.
+			mayHaveRenewed := slices.Contains(w.running, exit.ContainerID) && exit.FinishedAt.Add(time.Second).After(w.renewal.Renewed.time())
+			ranThen := exit.FinishedAt.After(w.since) || mayHaveRenewed
 			if ranThen && (last == nil || exit.FinishedAt.After(last.FinishedAt.Time)) {
 				last = exit
 			}

@@ -76,6 +76,11 @@ func hostPod(uid string, statuses ...corev1.ContainerStatus) *corev1.Pod {
 	return pod
 }
 
+func noticed(second int64, pod *corev1.Pod) *corev1.Pod {
+	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.ContainersReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.Unix(second, 0)}}
+	return pod
+}
+
 func TestPlainWitness(t *testing.T) {
 	const perProcess, reused = "n1_" + random, "n1"
 	// leads has the Pod run and renew at seconds 12 and 14.
@@ -87,6 +92,11 @@ func TestPlainWitness(t *testing.T) {
 	crash := func(p *plainTerm) {
 		leads(p, alone)
 		p.reports(hostPod("a", ran("main", 5, 15)))
+	}
+	exitsAtOnce := func(p *plainTerm) {
+		p.Pods = []*corev1.Pod{alone}
+		p.renews(10.2, 10.3)
+		p.reports(hostPod("a", ran("main", 5, 10)))
 	}
 	annotatedExits := func(change func(*plainTerm, *corev1.Pod)) func(*plainTerm) {
 		return func(p *plainTerm) {
@@ -152,9 +162,39 @@ func TestPlainWitness(t *testing.T) {
 			waiting := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 			p.reports(hostPod("a", after(ran("main", 5, 14), corev1.ContainerStatus{Name: "main", State: waiting})))
 		}},
-		{name: "the same, and it starts in the next second", identity: reused, proof: Proven, play: func(p *plainTerm) {
+		{name: "the same, and it starts in the next second", identity: reused, proof: ProvenIfSilent, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", after(ran("main", 5, 14), runs("main", 15))))
+		}},
+		{name: "the same, and it starts seconds later", identity: reused, proof: Proven, play: func(p *plainTerm) {
+			leads(p, alone)
+			p.reports(hostPod("a", after(ran("main", 5, 14), runs("main", 17))))
+		}},
+		{name: "the same, and the kubelet notices it in the next second", identity: reused, proof: Proven, play: func(p *plainTerm) {
+			leads(p, alone)
+			p.reports(noticed(15, hostPod("a", ran("main", 5, 14))))
+		}},
+		{name: "the same, but it notices it in that second", identity: reused, play: func(p *plainTerm) {
+			leads(p, alone)
+			p.reports(noticed(14, hostPod("a", ran("main", 5, 14))))
+		}},
+		{name: "the same, but the next container has become unready", identity: reused, play: func(p *plainTerm) {
+			leads(p, alone)
+			p.reports(noticed(16, hostPod("a", after(ran("main", 5, 14), runs("main", 14)))))
+		}},
+		{name: "an exit in the second of the acquisition", identity: perProcess, play: exitsAtOnce},
+		{name: "the same, noticed in the next second", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
+			exitsAtOnce(p)
+			p.reports(noticed(11, hostPod("a", ran("main", 5, 10))))
+		}},
+		{name: "the same, and a start that may be stamped late", identity: perProcess, play: func(p *plainTerm) {
+			exitsAtOnce(p)
+			p.reports(hostPod("a", after(ran("main", 5, 10), runs("main", 11))))
+		}},
+		{name: "the same, but the next process has acquired, and exits later", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
+			exitsAtOnce(p)
+			leads(p, hostPod("a", after(ran("main", 5, 10), runs("main", 10))))
+			p.reports(hostPod("a", after(ran("main", 5, 10), ran("main", 10, 15))))
 		}},
 
 		{name: "a crash after a reboot", identity: perProcess, proof: ProvenIfSilent, play: func(p *plainTerm) {

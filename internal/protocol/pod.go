@@ -85,6 +85,11 @@ func ByNodeController(c corev1.PodCondition) bool {
 	return c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue && c.Reason == ""
 }
 
+// ContainersUnready reports whether the condition is the kubelet's for a Pod in which a container is not ready.
+func ContainersUnready(c corev1.PodCondition) bool {
+	return c.Type == corev1.ContainersReady && c.Status == corev1.ConditionFalse
+}
+
 // IsStatic reports whether the Pod mirrors one that a kubelet runs from a file.
 func IsStatic(pod *corev1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)

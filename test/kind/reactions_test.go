@@ -108,6 +108,10 @@ func (r reactions) lagOf(exit reportedExit) (lag time.Duration, led bool) {
 		return strings.HasPrefix(c.holder, exit.pod) && c.renewed.Before(exit.finished.Add(time.Second))
 	}
 	after := slices.IndexFunc(claims, func(c seenClaim) bool { return c.seen.After(exit.finished) })
+	if after >= 0 && ofContainer(claims[after]) && claims[after].seen.Before(exit.seen) {
+		// It may have acquired the lease in the second of its exit.
+		after++
+	}
 	if after < 1 || !ofContainer(claims[after-1]) {
 		return 0, false
 	}

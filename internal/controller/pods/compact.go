@@ -53,10 +53,10 @@ func compact(pod *corev1.Pod) *corev1.Pod {
 	return kept
 }
 
-// compactConditions keeps those that show a lost node or an eviction.
+// compactConditions keeps those that show a lost node, an eviction, or when the kubelet noticed an exit.
 func compactConditions(all []corev1.PodCondition) (kept []corev1.PodCondition) {
 	for _, c := range all {
-		if protocol.ByNodeController(c) || c.Type == corev1.DisruptionTarget {
+		if protocol.ByNodeController(c) || protocol.ContainersUnready(c) || c.Type == corev1.DisruptionTarget {
 			kept = append(kept, c)
 		}
 	}

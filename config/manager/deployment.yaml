@@ -21,6 +21,8 @@ spec:
   # One decides and the other observes. Since the standby has watched all leases, it can take over without waiting for
   # every claim to expire again.
   replicas: 2
+  # A new replica sees a few renewals before an old one goes. Proof of death may need to know how often a leader renews.
+  minReadySeconds: 5
   selector:
     matchLabels:
       app.kubernetes.io/name: lease-coordinator

@@ -26,6 +26,7 @@ metadata:
   name: "{{ include "lease-coordinator.name" $ }}"
   namespace: {{ $.Release.Namespace | toJson }}
 spec:
+  minReadySeconds: 5
   replicas: {{ .Values.replicaCount | toJson }}
   selector:
     matchLabels:

@@ -61,7 +61,7 @@ func (l *Ledger) SeeFailure(err error) {
 
 // SeeLeasesListed records that the watch of Leases begins anew with a list.
 func (l *Ledger) SeeLeasesListed() {
-	for _, of := range l.leases {
+	for _, of := range l.leases { //ordered: each is marked alike
 		if of.present != nil {
 			of.present.Unwatched = true
 		}

@@ -100,7 +100,8 @@ func newListed(x *election.Explanation) listed {
 	l.Others, l.OthersUnknown = x.Standbys(), isPlain(x) || x.Adoption != nil && x.Leader() != "" && x.Leading() == nil
 	l.Node = strategy.HostOf(l.Leader)
 	if leader := x.Leading(); leader != nil {
-		if l.Node = leader.Node; leader.Pod != nil {
+		l.Node = leader.Node
+		if leader.Pod != nil {
 			l.pod = leader.Name
 		}
 	}

@@ -125,7 +125,8 @@ func (*Ledger) endTerm(of *lease, next protocol.Lease, now time.Time) {
 	if next.HandedOver || next.Holder == "" && of.observed.Basis == protocol.Doubted {
 		t.End = protocol.CauseReleased
 	}
-	if watched := !t.Renewed.IsZero() && !t.Unwatched; watched && t.End == protocol.CauseReleased && now.Sub(t.Renewed) > t.Duration/2 {
+	seenSilent := !t.Renewed.IsZero() && !t.Unwatched && now.Sub(t.Renewed) > t.Duration/2
+	if t.End == protocol.CauseReleased && seenSilent {
 		// client-go also releases a lease that it has failed to renew.
 		t.Gap = now.Sub(t.Renewed)
 	}

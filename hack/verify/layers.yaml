@@ -23,9 +23,9 @@ linters:
   enable: [depguard, forbidigo]
   exclusions:
     rules:
-    - {text: now is an argument, path-except: "^internal/(candidacy|election|inspect/doctor/checks|kube/rbac|protocol|strategy)/"}
+    - {text: now is an argument, path-except: "^internal/(candidacy|election|inspect/doctor/checks|kube/rbac|podcandidate|podinfo|protocol|strategy)/"}
     - {text: now is an argument, path: _test\.go$}
-    - {text: wait for the event, path-except: "_test\\.go$|^internal/(candidacy|election|inspect/doctor/checks|kube/rbac|protocol|strategy)/"}
+    - {text: wait for the event, path-except: "_test\\.go$|^internal/(candidacy|election|inspect/doctor/checks|kube/rbac|podcandidate|podinfo|protocol|strategy)/"}
   settings:
     forbidigo:
       analyze-types: true
@@ -35,7 +35,7 @@ linters:
     depguard:
       rules:
         pure:
-          files: ["!$test", "${base-path}/internal/{candidacy,election,inspect/doctor/checks,kube/rbac,protocol,strategy}/**"]
+          files: ["!$test", "${base-path}/internal/{candidacy,election,inspect/doctor/checks,kube/rbac,podcandidate,podinfo,protocol,strategy}/**"]
           deny:
           - {pkg: k8s.io/client-go, desc: pure code has no client}
           - {pkg: sigs.k8s.io/controller-runtime, desc: pure code has no client}
@@ -50,6 +50,9 @@ linters:
           - {pkg: os, desc: pure code has no environment}
           - {pkg: syscall, desc: pure code has no environment}
           - {pkg: sync, desc: pure code has no goroutine}
+        no-pods:
+          files: ["${base-path}/internal/{protocol,strategy}/**", "!$test"]
+          deny: [{pkg: k8s.io/api/core, desc: only podinfo and podcandidate read Pods and Nodes}]
         # Other people's programs inherit the modules of these.
         api-modules:
           files: ["!$test", "${base-path}/api/v1alpha1/**"]
@@ -67,7 +70,7 @@ linters:
           files:
           - "!$test"
           - "!${base-path}/{api,cmd,examples,hack,pkg/candidate,test}/**"
-          - "!${base-path}/internal/{agent,candidacy,cli,config,controller,coordinator,election,inspect,kube,protocol,strategy,telemetry}/**"
+          - "!${base-path}/internal/{agent,candidacy,cli,config,controller,coordinator,election,inspect,kube,podcandidate,podinfo,protocol,strategy,telemetry}/**"
         api:
           <<: *layer
           files: ["!$test", "${base-path}/api/**"]
@@ -92,6 +95,14 @@ linters:
           <<: *layer
           files: ["!$test", "${base-path}/internal/strategy/**"]
           allow: [*api, *protocol, &strategy github.com/lease-coordinator/coordinator/internal/strategy]
+        podinfo:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/podinfo/**"]
+          allow: [*api, *protocol]
+        podcandidate:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/podcandidate/**"]
+          allow: [*api, &podinfo github.com/lease-coordinator/coordinator/internal/podinfo, *protocol, *strategy]
         kube:
           <<: *layer
           files: ["!$test", "${base-path}/internal/kube/**"]
@@ -106,11 +117,11 @@ linters:
         election:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/*.go"]
-          allow: [*api, github.com/lease-coordinator/coordinator/internal/election/loss$, github.com/lease-coordinator/coordinator/internal/election/policy$, *protocol, *strategy]
+          allow: [*api, github.com/lease-coordinator/coordinator/internal/election/loss$, github.com/lease-coordinator/coordinator/internal/election/policy$, &podcandidate github.com/lease-coordinator/coordinator/internal/podcandidate, *podinfo, *protocol, *strategy]
         election-loss:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/loss/**"]
-          allow: [*api, *protocol]
+          allow: [*api, *podinfo, *protocol]
         election-policy:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/policy/*.go"]
@@ -118,11 +129,11 @@ linters:
         election-policy-status:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/policy/status/**"]
-          allow: [*api, github.com/lease-coordinator/coordinator/internal/election$, github.com/lease-coordinator/coordinator/internal/election/policy$, *protocol, *strategy]
+          allow: [*api, github.com/lease-coordinator/coordinator/internal/election$, github.com/lease-coordinator/coordinator/internal/election/policy$, *podcandidate, *podinfo, *protocol, *strategy]
         election-ledger:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/ledger/**"]
-          allow: [*api, &election github.com/lease-coordinator/coordinator/internal/election, *kube, *protocol, *strategy]
+          allow: [*api, &election github.com/lease-coordinator/coordinator/internal/election, *kube, *podcandidate, *podinfo, *protocol, *strategy]
         telemetry:
           <<: *layer
           files: ["!$test", "${base-path}/internal/telemetry/**"]
@@ -134,15 +145,15 @@ linters:
         inspect:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/**"]
-          allow: [*api, *console, *election, &inspect github.com/lease-coordinator/coordinator/internal/inspect, *kube, *protocol, *strategy]
+          allow: [*api, *console, *election, &inspect github.com/lease-coordinator/coordinator/internal/inspect, *kube, *podcandidate, *podinfo, *protocol, *strategy]
         inspect-doctor-checks:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/doctor/checks/**"]
-          allow: [*api, *election, *kube, *protocol, *strategy]
+          allow: [*api, *election, *kube, *podcandidate, *podinfo, *protocol, *strategy]
         controller:
           <<: *layer
           files: ["!$test", "${base-path}/internal/controller/**"]
-          allow: [*api, &controller github.com/lease-coordinator/coordinator/internal/controller, *election, *kube, *protocol, *strategy, *telemetry]
+          allow: [*api, &controller github.com/lease-coordinator/coordinator/internal/controller, *election, *kube, *podcandidate, *podinfo, *protocol, *strategy, *telemetry]
         controller-history:
           <<: *layer
           files: ["!$test", "${base-path}/internal/controller/history/**"]
@@ -166,7 +177,7 @@ linters:
         cli:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/**"]
-          allow: [*api, &cli github.com/lease-coordinator/coordinator/internal/cli, *config, *console, *controller, *election, *inspect, *kube, *protocol, *strategy, *version]
+          allow: [*api, &cli github.com/lease-coordinator/coordinator/internal/cli, *config, *console, *controller, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *strategy, *version]
         cli-fencingpolicy:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/fencingpolicy/**"]
@@ -178,7 +189,7 @@ linters:
         agent:
           <<: *layer
           files: ["!$test", "${base-path}/internal/agent/**"]
-          allow: [&agent github.com/lease-coordinator/coordinator/internal/agent, *api, *console, *httpclient, *pkg, *protocol, *version]
+          allow: [&agent github.com/lease-coordinator/coordinator/internal/agent, *api, *console, *httpclient, *pkg, *podinfo, *protocol, *version]
         cmd:
           <<: *layer
           files: ["!$test", "${base-path}/cmd/**"]

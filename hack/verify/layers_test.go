@@ -31,6 +31,8 @@ func TestLayers(t *testing.T) {
 		"internal/election/up.go":           own + `/internal/kube"`,
 		"internal/election/ledger/clock.go": "import clock \"time\"\nvar _ = clock.Now",
 		"internal/strategy/cel/random.go":   `import _ "math/rand/v2"`,
+		"internal/protocol/pod.go":          `import _ "k8s.io/api/core/v1"`,
+		"internal/strategy/node.go":         `import _ "k8s.io/api/core/v1"`,
 		"internal/newcomer/x.go":            own + `/internal/kube"`,
 		"pkg/candidate/x.go":                own + `/internal/election"`,
 		"hack/render/x.go":                  own + `/internal/kube"`,
@@ -40,7 +42,11 @@ func TestLayers(t *testing.T) {
 		"internal/kube/x.go":               "import \"time\"\nvar _, _ = time.Now, time.Sleep",
 		"internal/election/ledger/down.go": own + `/internal/kube"`,
 	}
-	files := fstest.MapFS{"go.mod": {Data: []byte("module " + modulePath + "\ngo 1.26")}}
+	files := fstest.MapFS{
+		"go.mod":           {Data: []byte("module " + modulePath + "\ngo 1.26\nrequire k8s.io/api v0.0.0\nreplace k8s.io/api => ./api")},
+		"api/go.mod":       {Data: []byte("module k8s.io/api\ngo 1.26")},
+		"api/core/v1/x.go": {Data: []byte("package v1\n")},
+	}
 	for _, sources := range []map[string]string{bad, good} {
 		for name, source := range sources {
 			files[name] = &fstest.MapFile{Data: []byte("package x\n" + source + "\n")}

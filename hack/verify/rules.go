@@ -66,6 +66,8 @@ var purePackages = []string{
 	"internal/candidacy",
 	"internal/inspect/doctor/checks",
 	"internal/election",
+	"internal/podcandidate",
+	"internal/podinfo",
 	"internal/protocol",
 	"internal/strategy",
 }

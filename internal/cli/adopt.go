@@ -35,6 +35,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -305,7 +306,7 @@ func (p *adoption) obstacle() error {
 	for _, c := range x.Ranking {
 		pods = append(pods, c.Candidate.Candidate)
 	}
-	switch holders, _ := strategy.HolderOf(x.Identity, pods); {
+	switch holders, _ := podcandidate.HolderOf(x.Identity, pods); {
 	case len(holders) == 0:
 		return refused("selector %s misses holder %q: it matches %s, and %s", x.Adoption.Selector, x.Identity, names(x.Ranking), identities)
 	case len(holders) > 1:

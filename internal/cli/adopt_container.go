@@ -28,6 +28,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -37,8 +38,8 @@ func (f *podFinder) chooseContainer(ctx context.Context, lease *coordinationv1.L
 	if pod == nil || w.pods.Container != "" || len(w.doubts) > 0 || pod.Annotations[v1alpha1.ContainerAnnotation] != "" {
 		return
 	}
-	if len(protocol.LongRunning(&pod.Spec)) > 1 {
-		w.pods.Container, w.containerEvidence = protocol.EvidentContainer(pod, lease.Name, f.holdsNoOther(ctx, lease, w))
+	if len(podinfo.LongRunning(&pod.Spec)) > 1 {
+		w.pods.Container, w.containerEvidence = podinfo.EvidentContainer(pod, lease.Name, f.holdsNoOther(ctx, lease, w))
 	}
 }
 
@@ -53,7 +54,7 @@ func (f *podFinder) holdsNoOther(ctx context.Context, lease *coordinationv1.Leas
 	all, err := f.allLeases(ctx)
 	replicas := f.replicas(w)
 	return err == nil && !slices.ContainsFunc(all, func(other *coordinationv1.Lease) bool {
-		holders, _ := protocol.BestFits(protocol.HolderOf(other), replicas, protocol.HostsOf)
+		holders, _ := podinfo.BestFits(protocol.HolderOf(other), replicas, podinfo.HostsOf)
 		// A Lease beside this one whose holder is not known may be theirs, too.
 		unplaced := other.Namespace == lease.Namespace && protocol.HolderOf(other) == ""
 		return client.ObjectKeyFromObject(other) != client.ObjectKeyFromObject(lease) && protocol.IsElection(other) && (len(holders) > 0 || unplaced)

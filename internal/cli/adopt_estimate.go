@@ -23,6 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -35,12 +36,12 @@ const (
 
 // provesDeath reports whether the exit of the holder's containers will end its term. A term that has just begun is no obstacle.
 func (p *adoption) provesDeath() bool {
-	return slices.Contains([]protocol.NoProof{"", protocol.NotRenewed, protocol.ContainerNotOfTerm}, p.after.Failover.NoProof)
+	return slices.Contains([]protocol.NoProof{"", protocol.NotRenewed, podinfo.ContainerNotOfTerm}, p.after.Failover.NoProof)
 }
 
 // resumes reports whether the leader's container resumes its term after a crash, with or without a coordinator.
 func (p *adoption) resumes() bool {
-	return p.workload.holder != nil && protocol.Resumes(p.before.Identity, p.workload.holder)
+	return p.workload.holder != nil && podinfo.Resumes(p.before.Identity, p.workload.holder)
 }
 
 // crashCosts estimates for how long nobody leads after the leader's crash. retryPeriod is 0 if it is not known.

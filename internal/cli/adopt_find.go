@@ -35,6 +35,7 @@ import (
 	"k8s.io/client-go/dynamic"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -101,8 +102,8 @@ func (f *podFinder) find(ctx context.Context, lease *coordinationv1.Lease, ident
 		w.pods = given
 	case holder == nil:
 		return w, f.unmatched(identity)
-	case protocol.NoElection(lease, holder) != "":
-		return w, refused("it does not look like an election: %s", protocol.NoElection(lease, holder))
+	case podinfo.NoElection(lease, holder) != "":
+		return w, refused("it does not look like an election: %s", podinfo.NoElection(lease, holder))
 	default:
 		if w, err = f.workloadOf(ctx, holder); err != nil {
 			return w, err
@@ -126,11 +127,11 @@ func (f *podFinder) find(ctx context.Context, lease *coordinationv1.Lease, ident
 func (w *workload) complete(lease *coordinationv1.Lease, identity string, holder *corev1.Pod) {
 	owner := cmp.Or(metav1.GetControllerOf(holder), &metav1.OwnerReference{})
 	w.pods.Namespace, w.rollsOut = holder.Namespace, owner.Kind == "ReplicaSet" || owner.Kind == "Deployment"
-	w.holder, w.controlPlane = holder, protocol.ControlPlaneComponent(holder) != ""
-	if why := protocol.NoElection(lease, holder); why != "" {
+	w.holder, w.controlPlane = holder, podinfo.ControlPlaneComponent(holder) != ""
+	if why := podinfo.NoElection(lease, holder); why != "" {
 		w.doubts = append(w.doubts, "The Lease does not look like an election: "+why)
 	}
-	if evident, _ := protocol.EvidentHolders(lease, identity, []*corev1.Pod{holder}); len(evident) > 0 {
+	if evident, _ := podinfo.EvidentHolders(lease, identity, []*corev1.Pod{holder}); len(evident) > 0 {
 		return
 	}
 	w.doubts = append(w.doubts, fmt.Sprintf("Holder %q does not name Pod %s itself. If it runs elsewhere, an exit of that Pod can cause two leaders", identity, holder.Name))
@@ -143,7 +144,7 @@ func (w *workload) complete(lease *coordinationv1.Lease, identity string, holder
 // unmatched says why no Pod is evidently the holder.
 func (f *podFinder) unmatched(identity string) error {
 	for _, pod := range f.on.Pods(metav1.NamespaceAll) {
-		if protocol.Fit(identity, protocol.NodeHosts(pod.Spec.NodeName)...) > 0 {
+		if protocol.Fit(identity, podinfo.NodeHosts(pod.Spec.NodeName)...) > 0 {
 			return refused("holder %q names only node %s, so it could be any process there. To adopt it anyway, %s", identity, pod.Spec.NodeName, selectorRisk)
 		}
 	}
@@ -179,7 +180,7 @@ func (f *podFinder) holder(ctx context.Context, lease *coordinationv1.Lease, ide
 		}
 	}
 	// The Pods of other namespaces may show that the identity is the name of a node.
-	evident, _ := protocol.EvidentHolders(lease, identity, f.on.Pods(metav1.NamespaceAll))
+	evident, _ := podinfo.EvidentHolders(lease, identity, f.on.Pods(metav1.NamespaceAll))
 	if len(found) != 1 || given.Selector == "" && len(evident) == 0 {
 		return nil, nil
 	}
@@ -190,10 +191,10 @@ func (f *podFinder) holder(ctx context.Context, lease *coordinationv1.Lease, ide
 func fitting(pods []*corev1.Pod, lease *coordinationv1.Lease, identity string, given protocol.PodSelection) ([]*corev1.Pod, int) {
 	selector, err := protocol.ParseSelector(given.Selector)
 	if err != nil {
-		return protocol.EvidentHolders(lease, identity, pods)
+		return podinfo.EvidentHolders(lease, identity, pods)
 	}
 	selected := slices.DeleteFunc(slices.Clone(pods), func(pod *corev1.Pod) bool { return !selector.Matches(labels.Set(pod.Labels)) })
-	return protocol.BestFits(identity, selected, protocol.HostsOf)
+	return podinfo.BestFits(identity, selected, podinfo.HostsOf)
 }
 
 // maxOwners ends a cycle of owner references.
@@ -231,7 +232,7 @@ func (f *podFinder) workloadOf(ctx context.Context, pod *corev1.Pod) (w workload
 // staticWorkload selects the replicas of a Pod without an owner by the label that names its program.
 func staticWorkload(pod *corev1.Pod) (workload, error) {
 	keys := []string{"component"}
-	if protocol.IsStatic(pod) || protocol.ControlPlaneComponent(pod) != "" {
+	if podinfo.IsStatic(pod) || podinfo.ControlPlaneComponent(pod) != "" {
 		keys = append(keys, "app.kubernetes.io/name", "k8s-app", "app")
 	}
 	for _, key := range keys {

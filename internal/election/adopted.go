@@ -20,6 +20,8 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -77,7 +79,7 @@ func (a adopted) nameOf(identity string) string {
 
 // podOf returns the name of the one Pod that has a holderIdentity, or else the identity.
 func podOf(candidates []*strategy.Candidate, identity string) string {
-	if best, _ := strategy.HolderOf(identity, candidates); len(best) == 1 {
+	if best, _ := podcandidate.HolderOf(identity, candidates); len(best) == 1 {
 		return best[0].Name
 	}
 	return identity
@@ -130,7 +132,7 @@ func (a adopted) problem() string {
 		return a.Adoption.Problem
 	case a.status.Phase == protocol.PhaseVacant && protocol.HeldBy(a.Lease) != "":
 		return ""
-	case a.Observed.electors.survival == protocol.SurvivalSuspected:
+	case a.Observed.electors.survival == podinfo.SurvivalSuspected:
 		return "holder " + a.Observed.electors.holder.identity + " keeps renewing, although the container that it was thought to run in has exited"
 	case !a.missesHolder():
 		return ""

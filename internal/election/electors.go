@@ -23,6 +23,8 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -47,7 +49,7 @@ type electors struct {
 	// dropped counts how often in a row their renewal has removed the coordinator's annotations.
 	dropped int
 	// survival is the verdict on the last proof of death.
-	survival protocol.Survival
+	survival podinfo.Survival
 	// misfit is kept here until the record has it.
 	misfit misfit
 }
@@ -148,9 +150,9 @@ func acquiredNoLaterThan(l protocol.Lease, now time.Time) time.Time {
 }
 
 // SeeSurvival records whether a holder has outlived its container, and reports whether that is news.
-func (o *Observations) SeeSurvival(s protocol.Survival) (changed bool) {
+func (o *Observations) SeeSurvival(s podinfo.Survival) (changed bool) {
 	changed, o.electors.survival = s != o.electors.survival, s
-	if s == protocol.SurvivalProven {
+	if s == podinfo.SurvivalProven {
 		o.electors.misfit = outlivesContainer
 	}
 	return changed
@@ -171,12 +173,12 @@ func (o *Observations) SeePods(pods iter.Seq[Candidate], now time.Time) {
 	if identity != "" && identity != e.holder.identity {
 		e.former, e.holder = e.holder, holderPod{identity: identity}
 	}
-	best, fit := strategy.HolderOf(e.holder.identity, slices.Collect(candidatesOf(all)))
+	best, fit := podcandidate.HolderOf(e.holder.identity, slices.Collect(candidatesOf(all)))
 	// Another Pod of the same host may take over an identity, unless that has a random part.
 	if len(best) == 1 && (fit > e.holder.fit || fit == e.holder.fit && !e.holder.perProcess) {
 		pod := best[0]
 		e.holder.name, e.holder.uid, e.holder.fit = pod.Name, pod.UID, fit
-		e.holder.perProcess = protocol.PerProcess(e.holder.identity, pod.Pod.Hosts, pod.UID)
+		e.holder.perProcess = podinfo.PerProcess(e.holder.identity, pod.Pod.Hosts, pod.UID)
 		if protocol.Steered(o.Last) {
 			o.origins.see(e.holder.identity, pod)
 		}

@@ -25,6 +25,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election/loss"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -43,7 +44,7 @@ type Explanation struct {
 	// MissesHolder is set if the reason is that the present or last holder has run outside the selected Pods.
 	MissesHolder bool
 	// Failover says what would prove the holder dead, by the Pods that the ledger was shown.
-	Failover protocol.Outlook
+	Failover podinfo.Outlook
 	// Loss is the last end of a term, or gap in renewals, that the ledger has seen.
 	Loss loss.Loss
 	// Claim is the claim on it. NotBefore is when its holder must have stopped working, which may be a little later.

@@ -14,53 +14,7 @@
 
 package protocol
 
-import (
-	"cmp"
-	"regexp"
-	"slices"
-	"strings"
-
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
-
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-)
-
-// OwnHostsOf returns the names that stand for the Pod itself, and not for its node. The first is its name.
-func OwnHostsOf(pod *corev1.Pod) []string {
-	if pod.Spec.HostNetwork {
-		return []string{pod.Name}
-	}
-	// The kubelet shortens a host name like this.
-	short := strings.TrimRight(pod.Name[:min(len(pod.Name), validation.DNS1123LabelMaxLength)], "-.")
-	return []string{pod.Name, cmp.Or(pod.Spec.Hostname, short)}
-}
-
-// NodeHosts returns the names by which a process may know the node; none for "".
-func NodeHosts(node string) []string {
-	if node == "" {
-		return nil
-	}
-	unqualified, _, _ := strings.Cut(node, ".")
-	return []string{node, unqualified}
-}
-
-// HostsOf returns the names with which the holderIdentity of a plain elector in the Pod may begin. The first is the Pod's own.
-func HostsOf(pod *corev1.Pod) []string {
-	hosts := OwnHostsOf(pod)
-	knowsNode := pod.Spec.HostNetwork || slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
-		return slices.ContainsFunc(c.Env, IsNodeName)
-	})
-	if knowsNode {
-		hosts = append(hosts, NodeHosts(pod.Spec.NodeName)...)
-	}
-	return slices.Compact(hosts)
-}
-
-// IsNodeName reports whether the variable tells a container the name of its node.
-func IsNodeName(v corev1.EnvVar) bool {
-	return v.ValueFrom != nil && v.ValueFrom.FieldRef != nil && v.ValueFrom.FieldRef.FieldPath == "spec.nodeName"
-}
+import "github.com/lease-coordinator/coordinator/api/v1alpha1"
 
 // Fit returns the length of the longest host that begins the identity and ends at a separator; 0 if none does. Case is ignored, and
 // dots and dashes are alike. config/pods does the same.
@@ -100,33 +54,4 @@ func fold(c byte) byte {
 		return c - 'A' + 'a'
 	}
 	return c
-}
-
-// BestFits returns the Pods whose hosts fit the identity best, and that Fit. It returns several if the identity does not tell them apart.
-func BestFits[P any](identity string, pods []P, hostsOf func(P) []string) (best []P, fit int) {
-	for _, pod := range pods {
-		switch own := Fit(identity, hostsOf(pod)...); {
-		case own > fit:
-			best, fit = []P{pod}, own
-		case own == fit && own > 0:
-			best = append(best, pod)
-		}
-	}
-	return best, fit
-}
-
-// namesLongerHost reports whether the identity has the usual form HOST_SUFFIX, and HOST goes on after the part that fits by more than
-// a domain. It may then belong to a Pod that is not known.
-func namesLongerHost(identity string, fit int) bool {
-	rest := identity[fit:]
-	return strings.Index(rest, "_") > 0 && rest[0] != '.'
-}
-
-var anyUUID = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
-
-// PerProcess reports whether the identity has a random part after its host, so that a restarted process has another identity. If not,
-// the next process in the Pod may carry on the term.
-func PerProcess(identity string, hosts []string, podUID string) bool {
-	random := anyUUID.FindString(identity[Fit(identity, hosts...):])
-	return random != "" && random != podUID
 }

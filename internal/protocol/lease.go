@@ -40,7 +40,8 @@ func StampOf(t *metav1.MicroTime) Stamp {
 	return Stamp(t.UnixMicro())
 }
 
-func (s Stamp) time() time.Time { return time.UnixMicro(int64(s)) }
+// Time returns the stamp as a time by its writer's clock.
+func (s Stamp) Time() time.Time { return time.UnixMicro(int64(s)) }
 
 // MicroTime returns the stamp as a Lease or LeaseCandidate has it; nil for none.
 func (s Stamp) MicroTime() *metav1.MicroTime {

@@ -15,12 +15,8 @@
 package protocol
 
 import (
-	"maps"
-	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
@@ -59,52 +55,4 @@ func (l Lease) Pod() Pod {
 		return Pod{}
 	}
 	return p
-}
-
-// CommandLine returns the command and the arguments of a container, with spaces.
-func CommandLine(c corev1.Container) string {
-	return strings.Join(slices.Concat(c.Command, c.Args), " ")
-}
-
-// Elects reports whether the container has a flag for leader election.
-func Elects(c corev1.Container) bool { return strings.Contains(CommandLine(c), "leader-elect") }
-
-// Finished reports whether the Pod's phase is final. That alone proves nothing about its processes.
-func Finished(pod *corev1.Pod) bool {
-	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
-}
-
-// ReportedRunning reports whether the status of the Pod has a running container.
-func ReportedRunning(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
-}
-
-// ByNodeController reports whether the condition is what the node controller writes on the Pods of a node that is not ready. It leaves
-// the containers' statuses as they are, and unlike the kubelet it gives no reason.
-func ByNodeController(c corev1.PodCondition) bool {
-	return c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue && c.Reason == ""
-}
-
-// ContainersUnready reports whether the condition is the kubelet's for a Pod in which a container is not ready.
-func ContainersUnready(c corev1.PodCondition) bool {
-	return c.Type == corev1.ContainersReady && c.Status == corev1.ConditionFalse
-}
-
-// IsStatic reports whether the Pod mirrors one that a kubelet runs from a file.
-func IsStatic(pod *corev1.Pod) bool {
-	owner := metav1.GetControllerOfNoCopy(pod)
-	return pod.Annotations[corev1.MirrorPodAnnotationKey] != "" || owner != nil && owner.Kind == "Node"
-}
-
-// Replicas reports whether two Pods have the same labels, apart from those by which controllers tell revisions and Pods apart.
-func Replicas(a, b map[string]string) bool {
-	a, b = maps.Clone(a), maps.Clone(b)
-	for _, key := range []string{
-		"pod-template-hash", "pod-template-generation", "controller-revision-hash", "statefulset.kubernetes.io/pod-name",
-		"apps.kubernetes.io/pod-index", "app.kubernetes.io/version", "helm.sh/chart", "topology.kubernetes.io/zone", "topology.kubernetes.io/region",
-	} {
-		delete(a, key)
-		delete(b, key)
-	}
-	return maps.Equal(a, b)
 }

@@ -18,7 +18,6 @@ import (
 	"strings"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -52,7 +51,7 @@ func (s PodSelection) Request(binding types.UID) Notes {
 
 // IsElection reports whether a Lease is neither a heartbeat nor the lock of a coordinator.
 func IsElection(l *coordinationv1.Lease) bool {
-	return l.Namespace != corev1.NamespaceNodeLease && l.Labels["apiserver.kubernetes.io/identity"] == "" &&
+	return l.Namespace != "kube-node-lease" && l.Labels["apiserver.kubernetes.io/identity"] == "" &&
 		(l.Namespace != v1alpha1.InTreeLockNamespace || l.Name != v1alpha1.InTreeLockName) &&
 		!strings.HasPrefix(HolderOf(l), v1alpha1.CoordinatorIdentityPrefix)
 }

@@ -57,7 +57,7 @@ const (
 
 	// The rest are only a Tracker's Basis.
 
-	// Exited: a Witness has proven the holder dead.
+	// Exited: the holder is proven dead; see Exit.
 	Exited
 	// Revoked: the observer has revoked the holder's last renewal.
 	Revoked

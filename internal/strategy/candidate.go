@@ -22,7 +22,6 @@ import (
 
 	"github.com/google/uuid"
 	coordinationv1 "k8s.io/api/coordination/v1"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -55,9 +54,9 @@ type Candidate struct {
 	Namespace, Name, UID, ResourceVersion string
 	// Labels and Annotations are the object's. Read-only.
 	Labels, Annotations map[string]string
-	// Node and Zone are where the candidate runs; "" if unknown. See NewCandidate and Nodes.Place.
+	// Node and Zone are where the candidate runs; "" if unknown. See NewCandidate and PlacedOn.
 	Node, Zone string
-	// host is what Node was before Nodes.Place changed it; nil if it has not.
+	// host is what Node was before PlacedOn changed it; nil if it has not.
 	host *string
 	Kind Kind
 	// LeaseName is the Lease that the candidate wants to lead, in its own namespace.
@@ -100,6 +99,9 @@ type Spec struct {
 	Strategy                        coordinationv1.CoordinatedLeaseStrategy
 }
 
+// The well-known labels by which a candidate says where it runs.
+const hostnameLabel, zoneLabel = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
+
 // NewCandidate parses a LeaseCandidate. It never fails: what cannot be parsed is left for the strategy to refuse, or
 // reported in Warnings and ignored.
 //
@@ -114,8 +116,8 @@ func NewCandidate(meta metav1.Object, spec Spec) *Candidate {
 		ResourceVersion: meta.GetResourceVersion(),
 		Labels:          meta.GetLabels(),
 		Annotations:     meta.GetAnnotations(),
-		Node:            meta.GetLabels()[corev1.LabelHostname],
-		Zone:            meta.GetLabels()[corev1.LabelTopologyZone],
+		Node:            meta.GetLabels()[hostnameLabel],
+		Zone:            meta.GetLabels()[zoneLabel],
 		LeaseName:       spec.LeaseName,
 		Strategy:        spec.Strategy,
 		Created:         meta.GetCreationTimestamp().Time,
@@ -225,4 +227,22 @@ func (c *Candidate) PriorityAt(now time.Time) int32 {
 		return 0
 	}
 	return c.Priority
+}
+
+// Host returns what the candidate itself calls its node; "" if it does not say. Unlike Node, it does not depend on PlacedOn.
+func (c *Candidate) Host() string {
+	if c.host != nil {
+		return *c.host
+	}
+	return c.Node
+}
+
+// IsOn reports whether the candidate runs on the node of that name, in either spelling.
+func (c *Candidate) IsOn(node string) bool { return node != "" && (node == c.Node || node == c.Host()) }
+
+// PlacedOn returns a copy of the candidate that runs on the Node of that name.
+func (c *Candidate) PlacedOn(node string) *Candidate {
+	placed := *c
+	placed.Node, placed.host = node, new(c.Host())
+	return &placed
 }

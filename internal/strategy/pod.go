@@ -14,20 +14,7 @@
 
 package strategy
 
-import (
-	"cmp"
-	"path"
-	"slices"
-	"strings"
-	"time"
-
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
-
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
-)
+import "time"
 
 // Pod is what is known of a candidate that cannot be pinged. Readiness is left out, since some controllers tie it to leading.
 type Pod struct {
@@ -68,158 +55,11 @@ const (
 	PodNotElecting
 )
 
-// briefly is less than a leader takes to start and be revoked.
-const briefly = 10 * time.Second
-
-// FromPods returns the candidates that all the Pods of a lease are, leaving out those that have finished. container is the one that the
-// operator has named; "" if none. Candidate.Renewed is when the container started.
-func FromPods(pods []*corev1.Pod, lease, container string) []*Candidate {
-	pods = slices.DeleteFunc(slices.Clone(pods), protocol.Finished)
-	containers := make([]corev1.Container, len(pods))
-	for i, pod := range pods {
-		containers[i] = electingContainer(pod, lease, container)
-	}
-	tagsDecide, revisions := labelIsStale(pods, containers), revisionsOf(pods)
-	amongReplicas := slices.ContainsFunc(pods, func(p *corev1.Pod) bool { return !runsOnce(p) && isManaged(p) })
-	candidates := make([]*Candidate, len(pods))
-	for i, pod := range pods {
-		c, label := fromPod(pod, lease, containers[i]), pod.Labels[versionLabel]
-		if tagsDecide {
-			label = ""
-		}
-		c.Binary, c.Emulation = versionsOf(label, containers[i])
-		if i > 0 && candidates[i-1].Binary.Text == c.Binary.Text && candidates[i-1].Emulation.Text == c.Emulation.Text {
-			// Replicas mostly have the same versions, which are then held once.
-			c.Binary, c.Emulation = candidates[i-1].Binary, candidates[i-1].Emulation
-		}
-		c.Pod.OneOff, c.Pod.DisruptionMark = runsOnce(pod) || amongReplicas && !isManaged(pod), disruptionMark(pod)
-		c.Pod.OtherContainers = otherContainers(pod, container)
-		c.Pod.Revision, candidates[i] = revisions[i], c
-	}
-	return candidates
-}
-
-func fromPod(pod *corev1.Pod, lease string, container corev1.Container) *Candidate {
-	c := NewCandidate(pod, Spec{LeaseName: lease, Strategy: v1alpha1.OldestEmulationVersion})
-	c.Kind, c.Node, c.ObeysAnnotations = Adopted, pod.Spec.NodeName, false
-	p := &Pod{Hosts: protocol.HostsOf(pod), State: PodStarting, Unavailable: "is not running", Static: protocol.IsStatic(pod), Program: programOf(container)}
-	for _, status := range slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses) {
-		if status.Name != container.Name {
-			continue
-		}
-		last := cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated)
-		p.Flapping = status.RestartCount > 1 && last != nil && last.FinishedAt.Sub(last.StartedAt.Time) < briefly
-		switch state := status.State; {
-		case state.Running != nil:
-			c.Renewed, p.State, p.Unavailable = state.Running.StartedAt.Time, PodRunning, ""
-			p.NodeLost = status.Ready && slices.ContainsFunc(pod.Status.Conditions, protocol.ByNodeController)
-		case state.Waiting != nil && state.Waiting.Reason != "":
-			p.Unavailable += " (" + state.Waiting.Reason + ")"
-		}
-	}
-	switch {
-	case pod.DeletionTimestamp != nil:
-		p.State, p.Unavailable = PodTerminating, "is terminating"
-	case protocol.TurnsElectionOff(container):
-		p.State, p.Unavailable = PodNotElecting, "has leader election turned off"
-	}
-	c.Pod = p
-	return c
-}
-
-// otherContainers returns Pod.OtherContainers.
-func otherContainers(pod *corev1.Pod, named string) (names []string) {
-	if named == "" {
-		return nil
-	}
-	for _, c := range protocol.LongRunning(&pod.Spec) {
-		if c.Name == named {
-			return nil
-		}
-		names = append(names, c.Name)
-	}
-	return names
-}
-
-// runsOnce reports whether the Pod is meant to finish. Those of Jobs always are.
-func runsOnce(pod *corev1.Pod) bool {
-	restart := pod.Spec.RestartPolicy
-	return restart == corev1.RestartPolicyNever || restart == corev1.RestartPolicyOnFailure ||
-		pod.Annotations["helm.sh/hook"] != "" || pod.Annotations["argocd.argoproj.io/hook"] != ""
-}
-
-// isManaged reports whether a controller or a kubelet keeps the Pod in being.
-func isManaged(pod *corev1.Pod) bool {
-	return metav1.GetControllerOfNoCopy(pod) != nil || protocol.IsStatic(pod)
-}
-
-func disruptionMark(pod *corev1.Pod) string {
-	const safeToEvict = "cluster-autoscaler.kubernetes.io/safe-to-evict"
-	if pod.Annotations[safeToEvict] == "false" {
-		return safeToEvict
-	}
-	for _, mark := range []string{"karpenter.sh/do-not-disrupt", "karpenter.sh/do-not-evict"} {
-		// A value that is not understood errs on the side of the leader.
-		if value := pod.Annotations[mark]; value != "" && value != "false" {
-			return mark
-		}
-	}
-	return ""
-}
-
-// programOf returns the name of the container's command, or else of its image, with its subcommand.
-func programOf(c corev1.Container) string {
-	words := slices.Concat(c.Command, c.Args)
-	if len(c.Command) == 0 {
-		image, _, _ := strings.Cut(c.Image, "@")
-		image, _, _ = strings.Cut(path.Base(image), ":")
-		words = slices.Insert(words, 0, image)
-	}
-	if len(words) > 1 && len(validation.IsDNS1123Label(words[1])) == 0 {
-		return path.Base(words[0]) + " " + words[1]
-	}
-	return path.Base(words[0])
-}
-
-// HolderOf returns the Pods among the candidates to which a holderIdentity belongs, and how well it fits them; see protocol.BestFits.
-func HolderOf(identity string, candidates []*Candidate) (best []*Candidate, fit int) {
-	return protocol.BestFits(identity, candidates, func(c *Candidate) []string {
-		if c.Pod == nil {
-			return nil
-		}
-		return c.Pod.Hosts
-	})
-}
-
-// electingContainer returns the container that is named for the lease, or else the likeliest. A Pod may have one for each of several leases.
-func electingContainer(pod *corev1.Pod, lease, named string) corev1.Container {
-	all := slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers)
-	if i := slices.IndexFunc(all, func(c corev1.Container) bool { return c.Name == named }); i >= 0 && named != "" {
-		return all[i]
-	}
-	if len(pod.Spec.Containers) == 0 {
-		return corev1.Container{}
-	}
-	evidence := func(c corev1.Container) []int {
-		elects := protocol.Elects(c)
-		return []int{
-			number(c.Name == pod.Annotations[v1alpha1.ContainerAnnotation]),
-			number(elects && slices.Contains(strings.FieldsFunc(protocol.CommandLine(c), isFlagSeparator), lease)),
-			number(elects) * sharedWords(c.Name, lease),
-			number(elects),
-			number(c.Name == pod.Annotations[protocol.DefaultContainerAnnotation]),
-		}
-	}
-	return slices.MaxFunc(pod.Spec.Containers, func(a, b corev1.Container) int { return slices.Compare(evidence(a), evidence(b)) })
-}
-
-func isFlagSeparator(r rune) bool { return r == ' ' || r == '=' }
-
-// sharedWords counts the words of a container's name that the lease's name has, too, as "csi-attacher" and "external-attacher-leader" do.
-func sharedWords(container, lease string) (count int) {
-	words := strings.Split(lease, "-")
-	for word := range strings.SplitSeq(container, "-") {
-		count += number(slices.Contains(words, word))
-	}
-	return count
+// Revision is where the Pods of one template stand in a rollout. Pods alone show that, so it works with any rollout controller, and
+// needs no permission to read it. Both times are by the API server's clock.
+type Revision struct {
+	// RolledOut is when its youngest Pod was created.
+	RolledOut time.Time
+	// Superseded is when a younger Pod of another revision of the same workload was last created; zero if there is none.
+	Superseded time.Time
 }

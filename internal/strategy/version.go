@@ -58,11 +58,11 @@ func ParseVersion(text string) *Version {
 // none is what people read in place of a version.
 const none = "none"
 
-// noVersion is that of a Pod whose label and tag are no versions. It ranks as a build without a version does.
-var noVersion = &Version{Text: none, Semver: semver.MustParse(protocol.Unreleased(v1alpha1.OldestEmulationVersion))}
+// NoVersion is that of a Pod whose label and tag are no versions. It ranks as a build without a version does.
+var NoVersion = &Version{Text: none, Semver: semver.MustParse(protocol.Unreleased(v1alpha1.OldestEmulationVersion))}
 
 // Unreleased reports whether the candidate has no version. Such candidates are equals, and rank below every release.
-func (v *Version) Unreleased() bool { return v == noVersion || protocol.IsUnreleased(v.Text) }
+func (v *Version) Unreleased() bool { return v == NoVersion || protocol.IsUnreleased(v.Text) }
 
 func compareVersions(a, b *semver.Version) int {
 	sameRelease := a.Major == b.Major && a.Minor == b.Minor && a.Patch == b.Patch

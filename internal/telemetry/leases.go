@@ -23,6 +23,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -123,7 +124,7 @@ var leaseMetrics = []leaseMetric{
 	newLeaseMetric("lease_fast_failover",
 		"1 while a crash of the leader would end its term before the Lease expires, otherwise 0. The label reason says why not. The series is absent while the lease has no leader, and if the coordinator does not watch Pods.",
 		[]string{"reason"}, func(s *leaseSample, emit func(float64, seriesLabels)) {
-			if s.leader != "" && s.slowFailover != protocol.PodsNotWatched {
+			if s.leader != "" && s.slowFailover != podinfo.PodsNotWatched {
 				emit(oneIf(s.slowFailover == ""), seriesLabels{string(s.slowFailover)})
 			}
 		}),

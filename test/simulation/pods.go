@@ -27,8 +27,8 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // podView is what a coordinator has seen of Pods and nodes.
@@ -60,11 +60,11 @@ func (c *Coordinator) watchPods(shown podView) {
 	}
 	shown = view
 	var pods []*corev1.Pod
-	var nodes []strategy.Node
+	var nodes []podcandidate.Node
 	for _, name := range c.w.cordoned {
-		nodes = append(nodes, strategy.Node{Name: name, Cordoned: true})
+		nodes = append(nodes, podcandidate.Node{Name: name, Cordoned: true})
 	}
-	c.ledger.SeeNodes(strategy.NewNodes(nodes), c.clock())
+	c.ledger.SeeNodes(podcandidate.NewNodes(nodes), c.clock())
 	for _, of := range c.w.candidates {
 		if !of.InPod || of.kubelet.replaced {
 			continue

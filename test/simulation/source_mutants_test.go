@@ -36,6 +36,7 @@ type sourceMutant struct {
 
 const (
 	inProtocol   = "./internal/protocol"
+	inPodinfo    = "./internal/podinfo"
 	inElection   = "./internal/election"
 	inSimulation = "./test/simulation"
 )
@@ -74,16 +75,16 @@ var sourceMutants = []sourceMutant{
 	{"a Lease is restored only for a certain holder", "protocol/coordinator_tracker.go",
 		"return mayHaveMissedTerms || showsNewTerm || wasOpen", "return false && (mayHaveMissedTerms || showsNewTerm || wasOpen)",
 		inProtocol, "TestLeaseRecreatedFromABackup"},
-	{"an unconfirmed exit is no proof", "protocol/exit.go",
-		`return exit.ContainerID == "" || !ordinaryReason || !ordinaryCode`, "return false && ordinaryReason && ordinaryCode", inProtocol, "TestPlainWitness"},
-	{"a container that started well into the term is not the holder's", "protocol/plain_exit.go",
-		"startLag = 2 * time.Second", "startLag = time.Hour", inProtocol, "TestPlainWitness"},
-	{"an exit that was noticed in its own second does not rule out a restart", "protocol/plain_exit.go",
-		" && c.LastTransitionTime.After(w.exit.at)", "", inProtocol, "TestPlainWitness"},
-	{"an acquisition in the second of an exit may be by the next process", "protocol/plain_exit.go",
-		"w.exitMayPrecedeTerm() || ", "", inProtocol, "TestPlainWitness"},
-	{"a container that was lost during the term rules out a proof", "protocol/plain_exit.go",
-		"PodAmbiguous || lostInTerm", "PodAmbiguous || lostInTerm && false", inProtocol, "TestPlainWitness"},
+	{"an unconfirmed exit is no proof", "podinfo/exit.go",
+		`return exit.ContainerID == "" || !ordinaryReason || !ordinaryCode`, "return false && ordinaryReason && ordinaryCode", inPodinfo, "TestPlainWitness"},
+	{"a container that started well into the term is not the holder's", "podinfo/plain_exit.go",
+		"startLag = 2 * time.Second", "startLag = time.Hour", inPodinfo, "TestPlainWitness"},
+	{"an exit that was noticed in its own second does not rule out a restart", "podinfo/plain_exit.go",
+		" && c.LastTransitionTime.After(w.exit.at)", "", inPodinfo, "TestPlainWitness"},
+	{"an acquisition in the second of an exit may be by the next process", "podinfo/plain_exit.go",
+		"w.exitMayPrecedeTerm() || ", "", inPodinfo, "TestPlainWitness"},
+	{"a container that was lost during the term rules out a proof", "podinfo/plain_exit.go",
+		"PodAmbiguous || lostInTerm", "PodAmbiguous || lostInTerm && false", inPodinfo, "TestPlainWitness"},
 	{"a new term has a token of its own", "candidacy/leases.go",
 		"	next.Token = lease.NextToken()\n", "", "./internal/candidacy", "TestScenarios"},
 }

@@ -17,7 +17,7 @@ package options
 import (
 	"strings"
 
-	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
 // Unversioned is the version of a program that was given none. It is older than any release: among replicas without a
@@ -49,8 +49,8 @@ func (o *Options) rank(d *draft, getenv func(string) string) {
 			d.fault("BinaryVersion", "%s: the variable is not set, or empty; %s", given[0], remedy)
 		}
 	case o.given("version-from-image"):
-		tag := protocol.TagOf(o.versionFromImage)
-		d.BinaryVersion, d.by["BinaryVersion"] = protocol.VersionOfTag(tag), given[0]+": the tag"
+		tag := podinfo.TagOf(o.versionFromImage)
+		d.BinaryVersion, d.by["BinaryVersion"] = podinfo.VersionOfTag(tag), given[0]+": the tag"
 		if tag == "" {
 			d.fault("BinaryVersion", "%s: the image has no tag; %s", given[0], remedy)
 		}

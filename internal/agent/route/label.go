@@ -22,7 +22,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 )
 
@@ -53,7 +53,7 @@ func (l *label) formerOf(pods []corev1.Pod) []corev1.Pod {
 	var former []corev1.Pod
 	own := slices.IndexFunc(pods, func(p corev1.Pod) bool { return p.UID == l.pod.uid })
 	for _, p := range pods {
-		stray := own >= 0 && p.Annotations[l.key] == "" && protocol.Replicas(p.Labels, pods[own].Labels)
+		stray := own >= 0 && p.Annotations[l.key] == "" && podinfo.Replicas(p.Labels, pods[own].Labels)
 		if p.UID != l.pod.uid && (l.token(&p) != "" || stray) {
 			former = append(former, p)
 		}

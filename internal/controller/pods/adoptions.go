@@ -27,8 +27,8 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // maxPerNamespace is how many leases a namespace may have adopted. Each is decided on whenever one of its Pods changes.
@@ -44,7 +44,7 @@ func (a adoption) podNamespace() string { return cmp.Or(a.Namespace, a.key.Names
 // adoptions assigns each adopted lease to the watch of the namespace that has its Pods.
 type adoptions struct {
 	source func(namespace string) cache.ListerWatcherWithContext
-	show   func(a adoption, pods *strategy.PodSet, problem string)
+	show   func(a adoption, pods *podcandidate.PodSet, problem string)
 
 	// selections are those of the last sync.
 	selections map[types.NamespacedName]protocol.PodSelection
@@ -77,7 +77,7 @@ func (all *adoptions) assign(wanted map[adoption]labels.Selector) {
 		case stays:
 			wanted[a] = known
 		case a.Problem != "":
-			all.show(a, strategy.NewPodSet(nil), a.Problem)
+			all.show(a, podcandidate.NewPodSet(nil), a.Problem)
 		default:
 			all.watchOf(a.podNamespace()).add(a, selector)
 		}

@@ -20,10 +20,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// compact keeps what the witnesses of package protocol and strategy.FromPods read.
+// compact keeps what the witnesses of package protocol and podcandidate.FromPods read.
 func compact(pod *corev1.Pod) *corev1.Pod {
 	kept := &corev1.Pod{
 		ObjectMeta: pod.ObjectMeta,
@@ -56,7 +57,7 @@ func compact(pod *corev1.Pod) *corev1.Pod {
 // compactConditions keeps those that show a lost node, an eviction, or when the kubelet noticed an exit.
 func compactConditions(all []corev1.PodCondition) (kept []corev1.PodCondition) {
 	for _, c := range all {
-		if protocol.ByNodeController(c) || protocol.ContainersUnready(c) || c.Type == corev1.DisruptionTarget {
+		if podinfo.ByNodeController(c) || podinfo.ContainersUnready(c) || c.Type == corev1.DisruptionTarget {
 			kept = append(kept, c)
 		}
 	}
@@ -95,7 +96,7 @@ func share[T any](own *T, other T) {
 }
 
 func compactContainer(c corev1.Container) corev1.Container {
-	unread := func(v corev1.EnvVar) bool { return v.Name != protocol.ContainerVariable && !protocol.IsNodeName(v) }
+	unread := func(v corev1.EnvVar) bool { return v.Name != protocol.ContainerVariable && !podinfo.IsNodeName(v) }
 	env := slices.Clone(slices.DeleteFunc(slices.Clone(c.Env), unread))
 	return corev1.Container{Name: c.Name, Image: c.Image, Command: c.Command, Args: c.Args, RestartPolicy: c.RestartPolicy, Env: env}
 }

@@ -28,8 +28,9 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 const (
@@ -45,7 +46,7 @@ type namespaceWatch struct {
 	source cache.ListerWatcherWithContext
 	// pages has an element for each page that is being read.
 	pages chan struct{}
-	show  func(a adoption, pods *strategy.PodSet, problem string)
+	show  func(a adoption, pods *podcandidate.PodSet, problem string)
 
 	mu         sync.Mutex
 	bySelector map[string]*selected
@@ -144,7 +145,7 @@ func (r *namespaceRun) list(ctx context.Context, _ metav1.ListOptions) (runtime.
 			found[s], selectors = nil, append(selectors, s.selector)
 		}
 	})
-	r.covering = protocol.CoveringSelector(selectors)
+	r.covering = podinfo.CoveringSelector(selectors)
 	// Without a resourceVersion, the API server obeys the limit, and the list is no older than what the leases have been shown.
 	options, version := metav1.ListOptions{LabelSelector: r.covering, Limit: podsPerPage}, ""
 	for more := true; more && len(found) > 0; more = options.Continue != "" {

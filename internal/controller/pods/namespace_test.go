@@ -34,8 +34,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // sharing is one namespace, whose API server ignores label selectors. It records the requests, and what each lease is shown.
@@ -49,15 +49,15 @@ type sharing struct {
 	forbidden bool
 	events    *watch.FakeWatcher
 	log       []string
-	last      map[string]*strategy.PodSet
+	last      map[string]*podcandidate.PodSet
 }
 
 func newSharing(t *testing.T, pods ...corev1.Pod) *sharing {
-	s := &sharing{T: t, pods: pods, selectors: map[types.NamespacedName]protocol.PodSelection{}, last: map[string]*strategy.PodSet{}}
+	s := &sharing{T: t, pods: pods, selectors: map[types.NamespacedName]protocol.PodSelection{}, last: map[string]*podcandidate.PodSet{}}
 	s.source = func(string) cache.ListerWatcherWithContext {
 		return &cache.ListWatch{ListWithContextFunc: s.list, WatchFuncWithContext: s.watch}
 	}
-	s.show = func(a adoption, pods *strategy.PodSet, problem string) {
+	s.show = func(a adoption, pods *podcandidate.PodSet, problem string) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		var names []string

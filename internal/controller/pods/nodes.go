@@ -28,7 +28,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 )
 
 const (
@@ -45,11 +45,11 @@ func (w *Watcher) watchNodes(ctx context.Context) {
 
 func (w *Watcher) followNodes(ctx context.Context, from *cache.ListWatch) {
 	var mu sync.Mutex
-	known, changed := map[string]strategy.Node{}, make(chan struct{}, 1)
+	known, changed := map[string]podcandidate.Node{}, make(chan struct{}, 1)
 	taints := w.Settings().CordonTaints
-	m := mirror[*corev1.Node, strategy.Node]{
-		convert: func(n *corev1.Node) strategy.Node { return strategy.NodeOf(n, taints) },
-		changed: func(all map[types.NamespacedName]strategy.Node, names []types.NamespacedName) {
+	m := mirror[*corev1.Node, podcandidate.Node]{
+		convert: func(n *corev1.Node) podcandidate.Node { return podcandidate.NodeOf(n, taints) },
+		changed: func(all map[types.NamespacedName]podcandidate.Node, names []types.NamespacedName) {
 			mu.Lock()
 			defer mu.Unlock()
 			// Even a cluster without Nodes has to be shown once.
@@ -76,12 +76,12 @@ func (w *Watcher) followNodes(ctx context.Context, from *cache.ListWatch) {
 		case <-changed:
 		}
 		mu.Lock()
-		all := make([]strategy.Node, 0, len(known))
+		all := make([]podcandidate.Node, 0, len(known))
 		for _, node := range known {
 			all = append(all, node)
 		}
 		mu.Unlock()
-		nodes := strategy.NewNodes(all)
+		nodes := podcandidate.NewNodes(all)
 		w.Update(func(l *ledger.Ledger, now time.Time) {
 			l.SeeNodes(nodes, now)
 			l.Listed(nodeSource)
@@ -103,7 +103,7 @@ func trimmed(from *cache.ListWatch) *cache.ListWatch {
 			page, err := from.ListWithContext(ctx, o)
 			if list, ok := page.(*corev1.NodeList); ok && err == nil {
 				for i := range list.Items {
-					list.Items[i] = *strategy.TrimNode(&list.Items[i])
+					list.Items[i] = *podcandidate.TrimNode(&list.Items[i])
 				}
 			}
 			return page, err
@@ -136,7 +136,7 @@ func trimEvents(from watch.Interface) watch.Interface {
 				return
 			}
 			if node, ok := e.Object.(*corev1.Node); ok && e.Type != watch.Bookmark {
-				e.Object = strategy.TrimNode(node)
+				e.Object = podcandidate.TrimNode(node)
 			}
 			select {
 			case events <- e:

@@ -34,8 +34,8 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // syncPeriod is how soon a new adoption takes effect. It is multiplied for every leasesPerPeriod adopted leases, since all elections
@@ -137,7 +137,7 @@ func (w *Watcher) Start(ctx context.Context) error {
 }
 
 // show locks the ledger for one lease at a time, since all elections wait meanwhile.
-func (w *Watcher) show(a adoption, pods *strategy.PodSet, problem string) {
+func (w *Watcher) show(a adoption, pods *podcandidate.PodSet, problem string) {
 	w.Update(func(l *ledger.Ledger, now time.Time) {
 		l.SeePodSet(a.key, election.Adoption{PodSelection: a.PodSelection, Problem: problem}, pods, now)
 	})

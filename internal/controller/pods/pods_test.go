@@ -33,6 +33,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -70,7 +71,7 @@ func TestCompactKeepsAmbiguity(t *testing.T) {
 	} {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "uid", Labels: map[string]string{v1alpha1.CandidateLabel: "true"}}, Spec: spec}
 		lease := protocol.Lease{Holder: "a", Acquired: 1, Renewed: 2, HolderPod: "a web uid main"}
-		if _, got := protocol.HolderContainer(lease, compact(pod)); got != protocol.ContainerAmbiguous {
+		if _, got := podinfo.HolderContainer(lease, compact(pod)); got != podinfo.ContainerAmbiguous {
 			t.Errorf("%s: got %q", name, got)
 		}
 	}

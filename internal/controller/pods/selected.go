@@ -22,8 +22,9 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // refusedFor is how long a selector that matches too many Pods is left out, before its Pods are counted again.
@@ -36,7 +37,7 @@ type selected struct {
 	leases   []adoption
 
 	// pods is nil until the API server has answered, and empty while there is a problem.
-	pods    *strategy.PodSet
+	pods    *podcandidate.PodSet
 	problem string
 	// watched is set while the namespace's watch keeps pods up to date.
 	watched      bool
@@ -44,7 +45,7 @@ type selected struct {
 }
 
 // ended reports whether nothing runs in the Pod any more, or ever will.
-func ended(pod *corev1.Pod) bool { return protocol.Finished(pod) && !protocol.ReportedRunning(pod) }
+func ended(pod *corev1.Pod) bool { return podinfo.Finished(pod) && !podinfo.ReportedRunning(pod) }
 
 // held returns the Pod of that name as the leases were shown it; nil if they were not.
 func (s *selected) held(name string) *corev1.Pod {
@@ -86,7 +87,7 @@ func (s *selected) take(pods []*corev1.Pod) (changed bool) {
 		return s.fail(ledger.TooManyPods(s.text))
 	}
 	s.watched = true
-	next := strategy.NewPodSet(pods)
+	next := podcandidate.NewPodSet(pods)
 	if s.pods != nil && s.problem == "" && slices.Equal(s.pods.Pods(), next.Pods()) {
 		return false
 	}
@@ -97,6 +98,6 @@ func (s *selected) take(pods []*corev1.Pod) (changed bool) {
 // fail drops the Pods. It reports whether the problem is a new one.
 func (s *selected) fail(problem string) (changed bool) {
 	changed = s.problem != problem
-	s.pods, s.problem, s.watched = strategy.NewPodSet(nil), problem, false
+	s.pods, s.problem, s.watched = podcandidate.NewPodSet(nil), problem, false
 	return changed
 }

@@ -25,13 +25,14 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 type labelledPod struct {
 	*corev1.Pod
 	// witnesses has one for each lease that the Pod has renewed, by name.
-	witnesses map[string]*protocol.Witness
+	witnesses map[string]*podinfo.Witness
 }
 
 // SeeLabelledPod records a Pod with v1alpha1.CandidateLabel, or with nil that it is gone, which proves nothing.
@@ -40,7 +41,7 @@ func (l *Ledger) SeeLabelledPod(name types.NamespacedName, pod *corev1.Pod, now 
 		delete(l.labelled, name)
 		return
 	}
-	known := cmp.Or(l.labelled[name], &labelledPod{witnesses: map[string]*protocol.Witness{}})
+	known := cmp.Or(l.labelled[name], &labelledPod{witnesses: map[string]*podinfo.Witness{}})
 	known.Pod, l.labelled[name] = pod, known
 	for _, lease := range slices.Sorted(maps.Keys(known.witnesses)) {
 		key := types.NamespacedName{Namespace: name.Namespace, Name: lease}
@@ -80,7 +81,7 @@ func (l *Ledger) witnessLabelled(key types.NamespacedName, of *lease, now time.T
 		return false
 	}
 	if pod.witnesses[key.Name] == nil {
-		pod.witnesses[key.Name] = &protocol.Witness{}
+		pod.witnesses[key.Name] = &podinfo.Witness{}
 	}
 	return of.observed.Exit(pod.witnesses[key.Name].See(held, pod.Pod), now)
 }
@@ -96,10 +97,10 @@ func (of *lease) witnessPlain(now time.Time) bool {
 		// The holder that was revoked is still at work.
 		held = protocol.Lease{}
 	case !held.Renewal(), held.Pod() != protocol.Pod{}:
-		p.witness = protocol.PlainWitness{}
+		p.witness = podinfo.PlainWitness{}
 		return false
 	}
-	p.witness.See(protocol.Evidence{Renewal: held, Appointed: len(of.candidates) > 0, Pods: p.objects, Container: p.Container, SharedPod: p.shared})
+	p.witness.See(podinfo.Evidence{Renewal: held, Appointed: len(of.candidates) > 0, Pods: p.objects, Container: p.Container, SharedPod: p.shared})
 	if !of.observed.Exit(p.witness.Proof(), now) {
 		return false
 	}
@@ -109,7 +110,7 @@ func (of *lease) witnessPlain(now time.Time) bool {
 
 // sharesPod reports whether the holder's Pod names a container, and also competes for another lease or has held one.
 func (l *Ledger) sharesPod(key types.NamespacedName, of *lease) bool {
-	fitting, _ := protocol.BestFits(cmp.Or(protocol.HeldBy(of.Lease), of.observed.LastTerm.Holder), of.pods.objects, protocol.HostsOf)
+	fitting, _ := podinfo.BestFits(cmp.Or(protocol.HeldBy(of.Lease), of.observed.LastTerm.Holder), of.pods.objects, podinfo.HostsOf)
 	for _, pod := range fitting {
 		if pod.Annotations[v1alpha1.ContainerAnnotation] == "" {
 			continue
@@ -129,7 +130,7 @@ func (of *lease) selects(pod *corev1.Pod) bool {
 }
 
 func (of *lease) wasHeldBy(pod *corev1.Pod) bool {
-	o, hosts := &of.observed, protocol.HostsOf(pod)
+	o, hosts := &of.observed, podinfo.HostsOf(pod)
 	return o.Held.Pod().Name == pod.Name || protocol.Fit(o.Held.Holder, hosts...) > 0 || protocol.Fit(o.LastTerm.Holder, hosts...) > 0
 }
 
@@ -138,8 +139,8 @@ func (l *Ledger) WatchPods() { l.watchesPods = true }
 
 // outlook returns what would prove the holder dead. It asks the witness and the tracker that decide on a reported exit, so statuses,
 // explanations and metrics say what a decision would do.
-func (l *Ledger) outlook(key types.NamespacedName, of *lease, now time.Time) protocol.Outlook {
-	var o protocol.Outlook
+func (l *Ledger) outlook(key types.NamespacedName, of *lease, now time.Time) podinfo.Outlook {
+	var o podinfo.Outlook
 	if held := of.observed.Held; held.Pod() != (protocol.Pod{}) || of.pods == nil || of.pods.Selector == "" {
 		pod := cmp.Or(l.labelled[types.NamespacedName{Namespace: key.Namespace, Name: held.Pod().Name}], &labelledPod{})
 		o = pod.witnesses[key.Name].Outlook(held, pod.Pod)
@@ -150,7 +151,7 @@ func (l *Ledger) outlook(key types.NamespacedName, of *lease, now time.Time) pro
 	case l.explains:
 		// Saved objects do not show the renewals that a coordinator has seen.
 	case !l.watchesPods:
-		o.NoProof = protocol.PodsNotWatched
+		o.NoProof = podinfo.PodsNotWatched
 	case o.NoProof == "" && of.observed.Basis != protocol.Exited:
 		o.NoProof = of.observed.Refuses(o.Proof, now)
 	}
@@ -158,11 +159,11 @@ func (l *Ledger) outlook(key types.NamespacedName, of *lease, now time.Time) pro
 }
 
 // failover returns election.Explanation.Failover.
-func (l *Ledger) failover(x *election.Explanation) protocol.Outlook {
+func (l *Ledger) failover(x *election.Explanation) podinfo.Outlook {
 	o := l.outlook(x.Key, cmp.Or(l.leases[x.Key], &lease{}), x.Now)
 	leftAlone := x.ObservedOnly != "" || x.Decision.Reason == election.ReasonPaused || x.Decision.Reason == election.ReasonInTree
 	if leftAlone && o.NoProof == "" {
-		o.NoProof = protocol.ObservedOnly
+		o.NoProof = podinfo.ObservedOnly
 	}
 	return o
 }

@@ -24,6 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election/loss"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -168,7 +169,7 @@ func (l *Ledger) seeHolderPod(key types.NamespacedName, of *lease, t *followedTe
 		}
 	}
 	if t.pod == "" {
-		if fitting, _ := protocol.BestFits(t.Holder, pods, protocol.HostsOf); len(fitting) == 1 {
+		if fitting, _ := podinfo.BestFits(t.Holder, pods, podinfo.HostsOf); len(fitting) == 1 {
 			t.pod = fitting[0].UID
 		}
 	}
@@ -203,7 +204,7 @@ func (l *Ledger) reportLoss(of *lease, a *Attempt) {
 	now := a.Snapshot.Now
 	if t := of.present; t != nil && t.Holder == of.observed.Held.Holder {
 		// That its Pod has gone since does not explain why there was no proof.
-		if o := l.outlook(a.Key(), of, now); o.NoProof != protocol.PodNotFound || t.Outlook.Pod == "" {
+		if o := l.outlook(a.Key(), of, now); o.NoProof != podinfo.PodNotFound || t.Outlook.Pod == "" {
 			t.Outlook = o
 		}
 	}

@@ -21,19 +21,19 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/lease-coordinator/coordinator/internal/strategy"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 )
 
 // nodes is what a coordinator knows if it watches Nodes.
 type nodes struct {
-	index *strategy.Nodes
+	index *podcandidate.Nodes
 	// cordoned says since when, by name of the Node. lastCordon is the latest of those times.
 	cordoned   map[string]time.Time
 	lastCordon time.Time
 }
 
 // SeeNodes records all Nodes, and asks for a decision on each lease whose candidates that affects.
-func (l *Ledger) SeeNodes(all *strategy.Nodes, now time.Time) {
+func (l *Ledger) SeeNodes(all *podcandidate.Nodes, now time.Time) {
 	before := l.nodes.cordoned
 	l.nodes = nodes{index: all, cordoned: map[string]time.Time{}}
 	for _, node := range all.Cordoned() {

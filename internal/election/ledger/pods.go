@@ -27,8 +27,9 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // pods is what a coordinator knows if it watches Pods.
@@ -48,12 +49,12 @@ type selectedPods struct {
 	vanished map[types.UID]time.Time
 	// members are in the order of their names.
 	members []*candidate
-	witness protocol.PlainWitness
+	witness podinfo.PlainWitness
 	// aftermath checks the last proof of death.
-	aftermath protocol.Aftermath
+	aftermath podinfo.Aftermath
 	// holder had the claim when the Pods were last shown.
 	holder string
-	// shared is protocol.Evidence.SharedPod.
+	// shared is podinfo.Evidence.SharedPod.
 	shared bool
 }
 
@@ -80,7 +81,7 @@ func (p *selectedPods) keepVanished(before *selectedPods, now time.Time) {
 		exists := present[pod.UID]
 		since := cmp.Or(before.vanished[pod.UID], now)
 		// A kubelet stops a static Pod before it starts the next of that name.
-		if exists || !protocol.ReportedRunning(pod) || protocol.IsStatic(pod) || now.Sub(since) >= vanishedFor {
+		if exists || !podinfo.ReportedRunning(pod) || podinfo.IsStatic(pod) || now.Sub(since) >= vanishedFor {
 			continue
 		}
 		if len(p.vanished) < protocol.MaxAdoptedPods {
@@ -151,7 +152,7 @@ func (of *lease) pod(identity string) *candidate {
 	if of.pods == nil || len(of.candidates) > 0 {
 		return nil
 	}
-	if best, _ := protocol.BestFits(identity, of.pods.members, func(c *candidate) []string { return c.candidate.Pod.Hosts }); len(best) > 0 {
+	if best, _ := podinfo.BestFits(identity, of.pods.members, func(c *candidate) []string { return c.candidate.Pod.Hosts }); len(best) > 0 {
 		return best[0]
 	}
 	return nil
@@ -195,11 +196,11 @@ func TooManyPods(selector string) string {
 
 // SeePods is SeePodSet for Pods that no other lease shares.
 func (l *Ledger) SeePods(key types.NamespacedName, a election.Adoption, objects []*corev1.Pod, now time.Time) {
-	l.SeePodSet(key, a, strategy.NewPodSet(objects), now)
+	l.SeePodSet(key, a, podcandidate.NewPodSet(objects), now)
 }
 
 // SeePodSet records all Pods that the selection of a lease matches, including those that have just finished. It keeps them, read-only.
-func (l *Ledger) SeePodSet(key types.NamespacedName, a election.Adoption, set *strategy.PodSet, now time.Time) {
+func (l *Ledger) SeePodSet(key types.NamespacedName, a election.Adoption, set *podcandidate.PodSet, now time.Time) {
 	objects, candidates := set.Pods(), set.Candidates(key.Name, a.Container)
 	if len(candidates) > protocol.MaxAdoptedPods {
 		objects, candidates = nil, nil

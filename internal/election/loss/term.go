@@ -23,6 +23,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -36,7 +37,7 @@ type Term struct {
 	// Duration is the Lease's, and Interval the usual time between two renewals; 0 if that is not known.
 	Duration, Interval time.Duration
 	// Outlook is what would have proven the holder dead.
-	Outlook protocol.Outlook
+	Outlook podinfo.Outlook
 	// End is how the Lease shows the end of the term. It is protocol.NoCause if the holder renewed again after Gap.
 	End protocol.Cause
 	Gap time.Duration
@@ -125,7 +126,7 @@ func (t *Term) SeePod(pod *corev1.Pod, superseded bool) {
 			}
 		}
 		// A node that has reported the exit was still there.
-		t.nodeLost = t.nodeLost || t.exit == nil && s.Ready && slices.ContainsFunc(pod.Status.Conditions, protocol.ByNodeController)
+		t.nodeLost = t.nodeLost || t.exit == nil && s.Ready && slices.ContainsFunc(pod.Status.Conditions, podinfo.ByNodeController)
 	}
 }
 

@@ -27,7 +27,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
 // noteFence notes a policy that a binding enforces for a Lease, if coordinator fencing-policy has generated it.
@@ -61,7 +61,7 @@ func (g *gatherer) readFencedPods(ctx context.Context) {
 	for i := range g.facts.Policies.Fences {
 		fence := &g.facts.Policies.Fences[i]
 		if fence.By != checks.ByUIDOrName || !slices.ContainsFunc(g.facts.Leases.List, func(l *coordinationv1.Lease) bool {
-			return l.Namespace == fence.Lease.Namespace && l.Name == fence.Lease.Name && protocol.FencedByName(l)
+			return l.Namespace == fence.Lease.Namespace && l.Name == fence.Lease.Name && podinfo.FencedByName(l)
 		}) {
 			continue
 		}

@@ -28,6 +28,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -50,10 +51,10 @@ func TestProofOfDeath(t *testing.T) {
 		says            string
 	}{
 		{"one container", "n1 web uid blobs", webWith("main"), "", "when container main of Pod web exits"},
-		{"an unrelated variable", "n1 web uid blobs", webWith("main", "proxy"), protocol.ContainerAmbiguous, "CONTAINER_NAME is missing, names none"},
-		{"no annotation", "n1 web uid main", webWith("main", "proxy"), protocol.ContainerNotAnnotated, v1alpha1.ContainerAnnotation},
-		{"an unknown Pod", "n1 other uid", webWith("main"), protocol.PodNotLabelled, "no Pod other with the label"},
-		{"no Pod is named, whether or not Pods can be read", "", noPods, protocol.PodNotNamed, "does not name its Pod"},
+		{"an unrelated variable", "n1 web uid blobs", webWith("main", "proxy"), podinfo.ContainerAmbiguous, "CONTAINER_NAME is missing, names none"},
+		{"no annotation", "n1 web uid main", webWith("main", "proxy"), podinfo.ContainerNotAnnotated, v1alpha1.ContainerAnnotation},
+		{"an unknown Pod", "n1 other uid", webWith("main"), podinfo.PodNotLabelled, "no Pod other with the label"},
+		{"no Pod is named, whether or not Pods can be read", "", noPods, podinfo.PodNotNamed, "does not name its Pod"},
 		{"Pods cannot be read", "n1 web uid", noPods, PodsNotRead, "not checked: forbidden"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -63,7 +64,7 @@ func TestProofOfDeath(t *testing.T) {
 			}}
 			held := protocol.Read(f.Lease)
 			pod, _ := tt.pods(types.NamespacedName{Namespace: key.Namespace, Name: held.Pod().Name})
-			f.Failover = new(protocol.Witness).Outlook(held, pod)
+			f.Failover = new(podinfo.Witness).Outlook(held, pod)
 			x := New(f, tt.pods)
 			if got := x.ProofOfDeath; got.Reason != tt.reason || got.Available != (tt.reason == "") {
 				t.Errorf("got %+v, want reason %q", got, tt.reason)

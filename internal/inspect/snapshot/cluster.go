@@ -29,6 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -287,7 +288,7 @@ type View struct {
 	// Ledger is what a coordinator would know of the cluster.
 	Ledger *ledger.Ledger
 	// Nodes are those that were read.
-	Nodes *strategy.Nodes
+	Nodes *podcandidate.Nodes
 
 	pods    map[string]map[string]*corev1.Pod
 	cluster *Cluster

@@ -24,6 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -116,7 +117,7 @@ func lacksNodes(v *View, x *election.Explanation) string {
 func lacksBinding(v *View, x *election.Explanation) string {
 	onCordoned := func(c election.Standing) bool {
 		node := v.cluster.nodes[c.Node]
-		return node != nil && strategy.NodeOf(node, v.Settings.CordonTaints).Cordoned
+		return node != nil && podcandidate.NodeOf(node, v.Settings.CordonTaints).Cordoned
 	}
 	if !v.cluster.podsWatched && !x.Resolved.IgnoreCordons.Value && slices.ContainsFunc(x.Ranking, onCordoned) {
 		return fmt.Sprintf("a candidate is on a cordoned node, which is not taken into account, since the dump has no ValidatingAdmissionPolicyBinding %s", protocol.SteeringPolicy)

@@ -25,6 +25,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -50,7 +51,7 @@ func (c *Cluster) HolderPod(l *coordinationv1.Lease) *corev1.Pod {
 	if pod := c.pods[l.Namespace][host]; pod != nil {
 		return pod
 	}
-	found, _ := protocol.EvidentHolders(l, protocol.HolderOf(l), c.Pods(l.Namespace))
+	found, _ := podinfo.EvidentHolders(l, protocol.HolderOf(l), c.Pods(l.Namespace))
 	if len(found) != 1 {
 		return nil
 	}

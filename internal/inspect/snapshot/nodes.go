@@ -28,6 +28,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -35,17 +36,17 @@ import (
 // cordonAge is how old a cordon is taken to be, since a Node does not say. Every wait that follows a cordon is over by then.
 const cordonAge = time.Minute
 
-func (c *Cluster) addNode(n *corev1.Node) { c.nodes[n.Name] = strategy.TrimNode(n) }
+func (c *Cluster) addNode(n *corev1.Node) { c.nodes[n.Name] = podcandidate.TrimNode(n) }
 
 // indexNodes leaves out the cordons unless the coordinator sees them.
-func (c *Cluster) indexNodes(settings *election.Settings) *strategy.Nodes {
-	all := make([]strategy.Node, 0, len(c.nodes))
+func (c *Cluster) indexNodes(settings *election.Settings) *podcandidate.Nodes {
+	all := make([]podcandidate.Node, 0, len(c.nodes))
 	for _, object := range c.nodes {
-		node := strategy.NodeOf(object, settings.CordonTaints)
+		node := podcandidate.NodeOf(object, settings.CordonTaints)
 		node.Cordoned = node.Cordoned && c.podsWatched
 		all = append(all, node)
 	}
-	return strategy.NewNodes(all)
+	return podcandidate.NewNodes(all)
 }
 
 // FetchNodes reads all Nodes. If listing them is forbidden, it reads those of the given names that exist.

@@ -36,12 +36,14 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 func (c *Cluster) addPod(pod *corev1.Pod) {
-	if protocol.Finished(pod) {
+	if podinfo.Finished(pod) {
 		return
 	}
 	if c.pods[pod.Namespace] == nil {
@@ -75,7 +77,7 @@ func (c *Cluster) selected(namespace string, selection protocol.PodSelection) (a
 func (c *Cluster) showAdopted(l *ledger.Ledger, now time.Time) {
 	type shared struct {
 		problem string
-		pods    *strategy.PodSet
+		pods    *podcandidate.PodSet
 	}
 	sets := map[protocol.PodSelection]shared{}
 	for key, lease := range c.leases {
@@ -86,7 +88,7 @@ func (c *Cluster) showAdopted(l *ledger.Ledger, now time.Time) {
 		which := protocol.PodSelection{Namespace: cmp.Or(selection.Namespace, key.Namespace), Selector: selection.Selector}
 		if sets[which].pods == nil {
 			a, pods := c.selected(key.Namespace, selection)
-			sets[which] = shared{a.Problem, strategy.NewPodSet(pods)}
+			sets[which] = shared{a.Problem, podcandidate.NewPodSet(pods)}
 		}
 		l.SeePodSet(key, election.Adoption{PodSelection: selection, Problem: sets[which].problem}, sets[which].pods, now)
 	}
@@ -197,7 +199,7 @@ func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Inte
 // fetchSelected reads the Pods that any number of leases select in one namespace, with one list.
 func (c *Cluster) fetchSelected(ctx context.Context, api corev1client.PodsGetter, namespace string, byLease map[types.NamespacedName]labels.Selector) {
 	selectors := slices.Collect(maps.Values(byLease))
-	err := listPods(ctx, api, namespace, metav1.ListOptions{LabelSelector: protocol.CoveringSelector(selectors)}, func(pod *corev1.Pod) {
+	err := listPods(ctx, api, namespace, metav1.ListOptions{LabelSelector: podinfo.CoveringSelector(selectors)}, func(pod *corev1.Pod) {
 		if slices.ContainsFunc(selectors, func(s labels.Selector) bool { return s.Matches(labels.Set(pod.Labels)) }) {
 			// A copy, since the Pod would keep its whole page in memory.
 			c.addPod(new(*pod))
@@ -233,8 +235,8 @@ func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 		l = l.DeepCopy()
 		delete(l.Labels, v1alpha1.SteeredLabel)
 		protocol.Notes{v1alpha1.AdoptAnnotation: "", v1alpha1.SelectorAnnotation: ""}.Annotate(l)
-		members := strategy.FromPods(pods, l.Name, a.Container)
-		if holders, _ := strategy.HolderOf(protocol.HolderOf(l), members); len(holders) == 1 {
+		members := podcandidate.FromPods(pods, l.Name, a.Container)
+		if holders, _ := podcandidate.HolderOf(protocol.HolderOf(l), members); len(holders) == 1 {
 			l.Spec.HolderIdentity = &holders[0].Name
 		}
 		for _, pod := range members {

@@ -20,6 +20,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -96,9 +97,9 @@ func checkEvidence(c *contest, f *findings) {
 	if pod == nil || x.Adoption.Container != "" {
 		return
 	}
-	if evident, _ := protocol.EvidentHolders(c.lease, x.Identity, []*corev1.Pod{pod}); len(evident) == 0 {
+	if evident, _ := podinfo.EvidentHolders(c.lease, x.Identity, []*corev1.Pod{pod}); len(evident) == 0 {
 		f.add(adoptedDoubtful, c.about(), fmt.Sprintf("holder %q is taken to run in Pod %s, but does not name that Pod itself", x.Identity, pod.Name))
-	} else if why := protocol.NoElection(c.lease, pod); why != "" {
+	} else if why := podinfo.NoElection(c.lease, pod); why != "" {
 		f.add(adoptedDoubtful, c.about(), why)
 	}
 }

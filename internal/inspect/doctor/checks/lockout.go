@@ -21,6 +21,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -83,7 +84,7 @@ func (x *examination) renews(l *coordinationv1.Lease) bool {
 
 // locksOut returns why the policy refuses the Lease's holder; "" if it does not.
 func (fence Fence) locksOut(l *coordinationv1.Lease) string {
-	lease, byName := protocol.Read(l), protocol.FencedByName(l)
+	lease, byName := protocol.Read(l), podinfo.FencedByName(l)
 	switch {
 	case fence.By == ByToken && (byName || lease.Token == ""):
 		return "plain leader election has no fencing token"
@@ -93,7 +94,7 @@ func (fence Fence) locksOut(l *coordinationv1.Lease) string {
 		return "the leader has not recorded its Pod in the Lease"
 	case fence.By == ByUID:
 		return "the policy is from an earlier release, which does not support plain leader election"
-	case slices.ContainsFunc(fence.Pods, func(p PlacedPod) bool { return protocol.PassesByName(l, p.Name, p.Node) }):
+	case slices.ContainsFunc(fence.Pods, func(p PlacedPod) bool { return podinfo.PassesByName(l, p.Name, p.Node) }):
 		return ""
 	}
 	return "its identity names neither a Pod of the application nor such a Pod's node"

@@ -27,7 +27,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
 // Routes are the objects by which traffic reaches leaders.
@@ -155,7 +155,7 @@ func checkLeaderLabels(x *examination, f *findings) {
 			for _, p := range x.Routes.Pods {
 				of, _, _ := strings.Cut(p.Annotations[key], " ")
 				if p.Namespace == leader.Namespace && p.Name != leader.Name && p.Labels[key] == leader.Labels[key] &&
-					(of == lease || of == "" && protocol.Replicas(p.Labels, leader.Labels)) {
+					(of == lease || of == "" && podinfo.Replicas(p.Labels, leader.Labels)) {
 					f.add(routeStray, object{"Pod", p.Namespace, p.Name}, fmt.Sprintf("has label %s=%s, but %s leads", key, p.Labels[key], leader.Name))
 				}
 			}

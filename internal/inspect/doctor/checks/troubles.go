@@ -24,6 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -199,17 +200,17 @@ func (x *examination) unreadySince(pod *corev1.Pod) (since string, unready bool)
 
 // rivalWorkloads describes a holder that belongs to another workload than all selected Pods; "" if there is none.
 func (c *contest) rivalWorkloads() string {
-	if c.strayPod == nil || len(c.pods) == 0 || strategy.WorkloadOf(c.strayPod) == "" {
+	if c.strayPod == nil || len(c.pods) == 0 || podcandidate.WorkloadOf(c.strayPod) == "" {
 		return ""
 	}
 	var selected []string
 	for _, pod := range c.pods {
-		selected = append(selected, strategy.WorkloadOf(pod))
+		selected = append(selected, podcandidate.WorkloadOf(pod))
 	}
-	if slices.Contains(selected, strategy.WorkloadOf(c.strayPod)) || slices.Contains(selected, "") {
+	if slices.Contains(selected, podcandidate.WorkloadOf(c.strayPod)) || slices.Contains(selected, "") {
 		return ""
 	}
-	_, holder, _ := strings.Cut(strategy.WorkloadOf(c.strayPod), "/")
+	_, holder, _ := strings.Cut(podcandidate.WorkloadOf(c.strayPod), "/")
 	_, other, _ := strings.Cut(selected[0], "/")
 	return fmt.Sprintf("Pod %s of workload %s holds it, but its selector is about the Pods of %s", c.strayPod.Name, holder, other)
 }

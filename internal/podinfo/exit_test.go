@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package protocol
+package podinfo
 
 import (
 	"testing"
@@ -22,11 +22,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // renewalAt is a renewal by a holder in Pod web that states that container.
-func renewalAt(seconds int64, container string) Lease {
-	return Lease{Exists: true, Holder: "a", Token: "1", Acquired: 1, Renewed: Stamp(seconds*1e6 + 500), HolderPod: Pod{"web", "uid", container}.Of("a")}
+func renewalAt(seconds int64, container string) protocol.Lease {
+	return protocol.Lease{Exists: true, Holder: "a", Token: "1", Acquired: 1, Renewed: protocol.Stamp(seconds*1e6 + 500), HolderPod: protocol.Pod{"web", "uid", container}.Of("a")}
 }
 
 // podWith is Pod web, whose container main has that status.
@@ -41,7 +42,7 @@ func podWith(status corev1.ContainerStatus) *corev1.Pod {
 
 func TestHolderContainer(t *testing.T) {
 	type edits = []func(*corev1.Pod)
-	statesMain := []corev1.EnvVar{{Name: ContainerVariable, Value: "main"}}
+	statesMain := []corev1.EnvVar{{Name: protocol.ContainerVariable, Value: "main"}}
 	second := func(p *corev1.Pod) {
 		p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: "reports"})
 		p.Status.ContainerStatuses = append(p.Status.ContainerStatuses, corev1.ContainerStatus{Name: "reports"})
@@ -60,7 +61,7 @@ func TestHolderContainer(t *testing.T) {
 	for _, tt := range []struct {
 		name, stated string
 		edits        edits
-		want         NoProof
+		want         protocol.NoProof
 	}{
 		{"the only container", "", nil, ""},
 		{"the only container, stated", "main", nil, ""},
@@ -137,7 +138,7 @@ func TestOnlyObservedExitsAreProof(t *testing.T) {
 			for _, report := range []corev1.ContainerStatus{{State: exit}, running("c2", exit)} {
 				var w Witness
 				w.See(renewalAt(10, ""), podWith(running("c1", corev1.ContainerState{})))
-				if got := w.See(renewalAt(12, ""), podWith(report)) == Proven; got != tt.proof {
+				if got := w.See(renewalAt(12, ""), podWith(report)) == protocol.Proven; got != tt.proof {
 					t.Errorf("proof by %v: %t", &report, got)
 				}
 			}
@@ -156,7 +157,7 @@ func TestExitsBesideALostContainer(t *testing.T) {
 	for i, report := range reports {
 		renewal := renewalAt(int64(10+2*i), "")
 		// One that has not seen the lost container run needs a missed renewal, and the holder misses none.
-		if fromTheStart.See(renewal, podWith(report)) != Unproven || i >= 2 && fromSecondContainer.See(renewal, podWith(report)) == Proven {
+		if fromTheStart.See(renewal, podWith(report)) != protocol.Unproven || i >= 2 && fromSecondContainer.See(renewal, podWith(report)) == protocol.Proven {
 			t.Errorf("report %d is taken for proof", i)
 		}
 	}
@@ -170,7 +171,7 @@ func TestRestartWithAClockThatWasSetBack(t *testing.T) {
 		w.See(renewal, podWith(running("1", corev1.ContainerState{})))
 		restarted := running("2", exitOf("1", 10, 60, 1, "Error"))
 		restarted.State.Running.StartedAt = metav1.Unix(restartedAt, 0)
-		if got := w.See(renewal, podWith(restarted)) == Proven; got != want {
+		if got := w.See(renewal, podWith(restarted)) == protocol.Proven; got != want {
 			t.Errorf("the next container started at %d s: proven dead %t, want %t", restartedAt, got, want)
 		}
 	}
@@ -180,7 +181,7 @@ func TestExitAfterAReboot(t *testing.T) {
 	var w Witness
 	reboot := exitOf("c1", 1, 5, 255, "Unknown")
 	w.See(renewalAt(10, ""), podWith(running("c2", reboot)))
-	if got := w.See(renewalAt(12, ""), podWith(running("c3", exitOf("c2", 6, 13, 1, "Error")))); got != ProvenIfSilent {
+	if got := w.See(renewalAt(12, ""), podWith(running("c3", exitOf("c2", 6, 13, 1, "Error")))); got != protocol.ProvenIfSilent {
 		t.Errorf("got %v, want a proof that needs a missed renewal", got)
 	}
 }

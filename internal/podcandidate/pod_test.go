@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package strategy
+package podcandidate
 
 import (
 	"fmt"
@@ -23,6 +23,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 func versionedPod(image, label, args string) *corev1.Pod {
@@ -67,7 +69,7 @@ func TestOrderOfTags(t *testing.T) {
 		{"7.2-alpine", "7.10-alpine", -1},
 	} {
 		a, b := versionOfTag(test.a), versionOfTag(test.b)
-		if got := compareVersions(&a.Semver, &b.Semver); got != test.want || a.Unreleased() || b.Unreleased() {
+		if got := strategy.Compare([]strategy.Key{{Value: &a.Semver}}, []strategy.Key{{Value: &b.Semver}}); got != test.want || a.Unreleased() || b.Unreleased() {
 			t.Errorf("%+v: got %d, as %s and %s", test, got, a.Text, b.Text)
 		}
 	}
@@ -145,15 +147,15 @@ func TestPodsThatMayNotCompete(t *testing.T) {
 		name, command, args string
 		conditions          []corev1.PodCondition
 		unready             bool
-		want                Pod
+		want                strategy.Pod
 	}{
-		{name: "an image's own command", args: "--v=2", want: Pod{Program: "app"}},
-		{name: "a subcommand", args: "webhook --v=2", want: Pod{Program: "app webhook"}},
-		{name: "another command", command: "/bin/sleep", args: "1.5", want: Pod{Program: "sleep"}},
-		{name: "no election", args: "--leader-elect=false", want: Pod{Program: "app", State: PodNotElecting, Unavailable: "has leader election turned off"}},
-		{name: "a lost node", conditions: notReady(""), want: Pod{Program: "app", NodeLost: true}},
-		{name: "a readiness gate", conditions: notReady("ReadinessGatesNotReady"), want: Pod{Program: "app"}},
-		{name: "ready only as the leader", conditions: notReady(""), unready: true, want: Pod{Program: "app"}},
+		{name: "an image's own command", args: "--v=2", want: strategy.Pod{Program: "app"}},
+		{name: "a subcommand", args: "webhook --v=2", want: strategy.Pod{Program: "app webhook"}},
+		{name: "another command", command: "/bin/sleep", args: "1.5", want: strategy.Pod{Program: "sleep"}},
+		{name: "no election", args: "--leader-elect=false", want: strategy.Pod{Program: "app", State: strategy.PodNotElecting, Unavailable: "has leader election turned off"}},
+		{name: "a lost node", conditions: notReady(""), want: strategy.Pod{Program: "app", NodeLost: true}},
+		{name: "a readiness gate", conditions: notReady("ReadinessGatesNotReady"), want: strategy.Pod{Program: "app"}},
+		{name: "ready only as the leader", conditions: notReady(""), unready: true, want: strategy.Pod{Program: "app"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			pod := &corev1.Pod{}

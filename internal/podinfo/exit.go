@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package protocol
+package podinfo
 
 import (
 	"slices"
@@ -22,28 +22,15 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-)
-
-// Proof is what the kubelet's reports show about the death of a holder.
-type Proof uint8
-
-// The values of Proof, from the weakest to the strongest.
-const (
-	// Unproven: the holder may be alive.
-	Unproven Proof = iota
-	// ProvenIfSilent: its container has exited, but another one may run unreported, as after a reboot, and may be the real holder. If so,
-	// it keeps renewing, so the proof also needs a missed renewal.
-	ProvenIfSilent
-	// Proven: its container has exited.
-	Proven
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // proofOfExit returns the proof that the exit of the holder's container is.
-func proofOfExit(afterLostContainer bool) Proof {
+func proofOfExit(afterLostContainer bool) protocol.Proof {
 	if afterLostContainer {
-		return ProvenIfSilent
+		return protocol.ProvenIfSilent
 	}
-	return Proven
+	return protocol.Proven
 }
 
 // Witness ties a term to the container that renews it, to recognise proof of its death (rule 29). The zero value knows none.
@@ -54,21 +41,21 @@ func proofOfExit(afterLostContainer bool) Proof {
 type Witness struct {
 	holderPod, token string
 	// firstRenewal is the first one of the term that was seen.
-	firstRenewal Stamp
+	firstRenewal protocol.Stamp
 	containerID  string
 	// lost is set once an unconfirmed exit was reported during the term, even if later reports hide it.
 	lost bool
 }
 
 // See takes the last renewal and the Pod that it names, whenever either changes.
-func (w *Witness) See(l Lease, pod *corev1.Pod) Proof {
+func (w *Witness) See(l protocol.Lease, pod *corev1.Pod) protocol.Proof {
 	if w.holderPod != l.HolderPod || w.token != l.Token {
 		*w = Witness{holderPod: l.HolderPod, token: l.Token, firstRenewal: l.Renewed}
 	}
 	status, noProof := HolderContainer(l, pod)
 	if noProof != "" {
-		w.containerID, w.lost = "", w.lost || noProof == ExitUnconfirmed
-		return Unproven
+		w.containerID, w.lost = "", w.lost || noProof == protocol.ExitUnconfirmed
+		return protocol.Unproven
 	}
 	w.lost = w.lost || mayBeLost(*status)
 	exited := w.provenBy(status.State.Terminated, l) || w.provenBy(status.LastTerminationState.Terminated, l)
@@ -78,11 +65,11 @@ func (w *Witness) See(l Lease, pod *corev1.Pod) Proof {
 	if status.State.Running != nil {
 		w.containerID = status.ContainerID
 	}
-	return Unproven
+	return protocol.Unproven
 }
 
 // Outlook returns what would prove the holder dead; see HolderContainer. The witness may be nil.
-func (w *Witness) Outlook(l Lease, pod *corev1.Pod) Outlook {
+func (w *Witness) Outlook(l protocol.Lease, pod *corev1.Pod) Outlook {
 	status, noProof := HolderContainer(l, pod)
 	o := Outlook{Pod: l.Pod().Name, NoProof: noProof}
 	if noProof == "" {
@@ -94,66 +81,57 @@ func (w *Witness) Outlook(l Lease, pod *corev1.Pod) Outlook {
 // mayBeHolder reports whether a container, nil for none, was already running at the first renewal. If the node's clock was set back, the
 // stamps of an earlier container enclose that renewal too.
 func (w *Witness) mayBeHolder(running *corev1.ContainerStateRunning) bool {
-	return running != nil && !running.StartedAt.IsZero() && !running.StartedAt.After(w.firstRenewal.time())
+	return running != nil && !running.StartedAt.IsZero() && !running.StartedAt.After(w.firstRenewal.Time())
 }
 
-func (w *Witness) provenBy(exit *corev1.ContainerStateTerminated, l Lease) bool {
+func (w *Witness) provenBy(exit *corev1.ContainerStateTerminated, l protocol.Lease) bool {
 	if exit == nil || exit.ContainerID != w.containerID || unconfirmed(exit) {
 		return false
 	}
 	// The kubelet's stamps are rounded down to seconds.
-	first, last := w.firstRenewal.time(), l.Renewed.time()
+	first, last := w.firstRenewal.Time(), l.Renewed.Time()
 	ranAtFirst := first.After(exit.StartedAt.Time) && first.Before(exit.FinishedAt.Time)
 	ranAtLast := last.After(exit.StartedAt.Time) && last.Before(exit.FinishedAt.Add(time.Second))
 	return ranAtFirst && ranAtLast
 }
 
-// NoProof is why no report of the kubelet can prove a holder dead; "" if one can. Programs read the values.
-type NoProof string
-
-// The values of NoProof.
+// The values of protocol.NoProof that depend on Pods.
 const (
 	// PodNotNamed: the Lease does not say in which Pod its holder runs.
-	PodNotNamed NoProof = "PodNotNamed"
+	PodNotNamed protocol.NoProof = "PodNotNamed"
 	// PodNotLabelled: no Pod of that name in the Lease's namespace has v1alpha1.CandidateLabel.
-	PodNotLabelled NoProof = "PodNotLabelled"
+	PodNotLabelled protocol.NoProof = "PodNotLabelled"
 	// PodUIDDiffers: the Pod was replaced, or is the mirror of a static Pod.
-	PodUIDDiffers NoProof = "PodUIDDiffers"
+	PodUIDDiffers protocol.NoProof = "PodUIDDiffers"
 	// ProcessesShared: the Pod shares a process namespace, so the holder's children may outlive its container.
-	ProcessesShared NoProof = "ProcessesShared"
+	ProcessesShared protocol.NoProof = "ProcessesShared"
 	// ContainerAmbiguous: the holder may run in more than one of the Pod's containers.
-	ContainerAmbiguous NoProof = "ContainerAmbiguous"
+	ContainerAmbiguous protocol.NoProof = "ContainerAmbiguous"
 	// ContainerNotAnnotated: the Pod has several containers, and v1alpha1.ContainerAnnotation does not name the holder's.
-	ContainerNotAnnotated NoProof = "ContainerNotAnnotated"
+	ContainerNotAnnotated protocol.NoProof = "ContainerNotAnnotated"
 	// ContainerNotReported: the holder runs in an init, sidecar or ephemeral container, or in one that has no status yet.
-	ContainerNotReported NoProof = "ContainerNotReported"
-	// ExitUnconfirmed: the kubelet or the runtime may have made up the exit of the holder's container, which may then still run.
-	ExitUnconfirmed NoProof = "ExitUnconfirmed"
+	ContainerNotReported protocol.NoProof = "ContainerNotReported"
 
 	// ContainerNotFound: the Pod has no container of the name that the operator has given.
-	ContainerNotFound NoProof = "ContainerNotFound"
+	ContainerNotFound protocol.NoProof = "ContainerNotFound"
 	// PodsNotWatched: the coordinator runs without config/pods.
-	PodsNotWatched NoProof = "PodsNotWatched"
-	// LeaseEdited: the Lease has just had a change that may hide another holder.
-	LeaseEdited NoProof = "LeaseEdited"
-	// NotRenewed: the holder has yet to renew the lease, or to show how often it does.
-	NotRenewed NoProof = "NotRenewed"
+	PodsNotWatched protocol.NoProof = "PodsNotWatched"
 	// PodNotFound: none of the selected Pods is certain to have the holder's identity.
-	PodNotFound NoProof = "PodNotFound"
+	PodNotFound protocol.NoProof = "PodNotFound"
 	// PodAmbiguous: more than one Pod has fitted the holder's identity during this term.
-	PodAmbiguous NoProof = "PodAmbiguous"
+	PodAmbiguous protocol.NoProof = "PodAmbiguous"
 	// ContainerNotOfTerm: the container that is reported did not run throughout the term.
-	ContainerNotOfTerm NoProof = "ContainerNotOfTerm"
+	ContainerNotOfTerm protocol.NoProof = "ContainerNotOfTerm"
 	// ObservedOnly: the coordinator does not write to the lease.
-	ObservedOnly NoProof = "ObservedOnly"
+	ObservedOnly protocol.NoProof = "ObservedOnly"
 )
 
 // HolderContainer returns the status of the container with which all of the holder's work ends, or else why none is certain.
 // pod is the one that the Lease names; nil if there is none.
-func HolderContainer(l Lease, pod *corev1.Pod) (*corev1.ContainerStatus, NoProof) {
+func HolderContainer(l protocol.Lease, pod *corev1.Pod) (*corev1.ContainerStatus, protocol.NoProof) {
 	holder := l.Pod()
 	switch {
-	case holder == Pod{}:
+	case holder == protocol.Pod{}:
 		return nil, PodNotNamed
 	case pod == nil || pod.Labels[v1alpha1.CandidateLabel] != "true":
 		return nil, PodNotLabelled
@@ -176,19 +154,19 @@ func HolderContainer(l Lease, pod *corev1.Pod) (*corev1.ContainerStatus, NoProof
 	}
 	status := &pod.Status.ContainerStatuses[i]
 	if unconfirmed(status.State.Terminated) {
-		return nil, ExitUnconfirmed
+		return nil, protocol.ExitUnconfirmed
 	}
 	return status, ""
 }
 
 // containerOf returns the name of the container in which the holder runs.
-func containerOf(holder Pod, spec *corev1.PodSpec) (name string, certain bool) {
+func containerOf(holder protocol.Pod, spec *corev1.PodSpec) (name string, certain bool) {
 	possible := mayRunHolder(spec)
 	isNamed := func(c corev1.Container) bool { return c.Name == holder.Container }
 	// A name that the Pod does not have means something else to the program.
 	if slices.ContainsFunc(possible, isNamed) || slices.ContainsFunc(spec.InitContainers, isNamed) {
 		// Copied variables make a container state the name of another.
-		stated := corev1.EnvVar{Name: ContainerVariable, Value: holder.Container}
+		stated := corev1.EnvVar{Name: protocol.ContainerVariable, Value: holder.Container}
 		posesAsNamed := func(c corev1.Container) bool { return !isNamed(c) && slices.Contains(c.Env, stated) }
 		return holder.Container, !slices.ContainsFunc(possible, posesAsNamed)
 	}

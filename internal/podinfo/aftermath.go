@@ -12,13 +12,15 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package protocol
+package podinfo
 
 import (
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Survival says whether a holder has outlived the container that it was thought to run in.
@@ -54,10 +56,10 @@ func (w *PlainWitness) Aftermath() Aftermath {
 }
 
 // See takes the Lease and all its Pods, whenever either changes. It returns SurvivalProven only once.
-func (a *Aftermath) See(l Lease, pods []*corev1.Pod) Survival {
+func (a *Aftermath) See(l protocol.Lease, pods []*corev1.Pod) Survival {
 	// The kubelet's stamps are rounded down to seconds.
-	if a.holder != "" && l.Holder == a.holder && l.Renewed.time().After(a.exited.Add(time.Second)) {
-		if a.last = l.Renewed.time(); a.first.IsZero() {
+	if a.holder != "" && l.Holder == a.holder && l.Renewed.Time().After(a.exited.Add(time.Second)) {
+		if a.last = l.Renewed.Time(); a.first.IsZero() {
 			a.first = a.last
 		}
 	}

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package protocol
+package podinfo
 
 import (
 	"cmp"
@@ -22,6 +22,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // PlainWitness is a Witness for a holder that does not say where it runs (rule 29). The zero value has seen nothing.
@@ -30,7 +31,7 @@ import (
 // holder is dead once all of them have exited. Any doubt about that binding lasts until the term ends.
 type PlainWitness struct {
 	// renewal is the last one.
-	renewal Lease
+	renewal protocol.Lease
 	// since is a time at which the holder's process was already running, by the clock of its node. It is at most startLag after began.
 	since, began time.Time
 
@@ -43,7 +44,7 @@ type PlainWitness struct {
 	containers, running []string
 
 	// doubt holds for the rest of the term, and obstacle for the last report.
-	doubt, obstacle NoProof
+	doubt, obstacle protocol.NoProof
 	// exit is set once all of the containers have exited.
 	exit *plainExit
 }
@@ -54,13 +55,13 @@ type plainExit struct {
 	// sawRunning is set if the container had been reported as running during the term.
 	sawRunning bool
 	// notRestarted is how well the reports have shown that no other process started in the same second.
-	notRestarted Proof
+	notRestarted protocol.Proof
 }
 
 // Evidence is what a PlainWitness is shown.
 type Evidence struct {
 	// Renewal is the holder's last.
-	Renewal Lease
+	Renewal protocol.Lease
 	// Appointed is set if a coordinator wrote the acquireTime, by a clock of its own.
 	Appointed bool
 	// Pods are all that compete for the lease, including those that have finished.
@@ -76,9 +77,9 @@ func (w *PlainWitness) See(s Evidence) {
 	switch l, last := s.Renewal, w.renewal; {
 	case !l.Renewal():
 	case l.Holder != last.Holder || l.Acquired != last.Acquired:
-		*w = PlainWitness{renewal: l, since: l.Acquired.time()}
+		*w = PlainWitness{renewal: l, since: l.Acquired.Time()}
 		if s.Appointed || l.Acquired == 0 {
-			w.since = l.Renewed.time()
+			w.since = l.Renewed.Time()
 		}
 		w.began = w.since
 	case l.Renewed != last.Renewed:
@@ -95,7 +96,7 @@ func (w *PlainWitness) See(s Evidence) {
 		w.beginAtRenewal()
 		w.seePods(s)
 	case w.mayPrecedeItsStart():
-		w.since = w.began.Add(min(startLag, w.renewal.Renewed.time().Sub(w.began)))
+		w.since = w.began.Add(min(startLag, w.renewal.Renewed.Time().Sub(w.began)))
 		w.seePods(s)
 	}
 }
@@ -105,29 +106,29 @@ const startLag = 2 * time.Second
 
 // mayPrecedeItsStart reports whether no container fits the term, perhaps only because the holder acquired the lease within startLag.
 func (w *PlainWitness) mayPrecedeItsStart() bool {
-	noContainerFits := w.obstacle == ContainerNotOfTerm || w.obstacle == ExitUnconfirmed
-	return noContainerFits && w.perProcess && w.namesPod && w.since.Before(w.renewal.Renewed.time())
+	noContainerFits := w.obstacle == ContainerNotOfTerm || w.obstacle == protocol.ExitUnconfirmed
+	return noContainerFits && w.perProcess && w.namesPod && w.since.Before(w.renewal.Renewed.Time())
 }
 
 // mayBeCarriedOn reports whether a later process of the same identity may have carried on the term, as it does after a crash or a reboot.
 func (w *PlainWitness) mayBeCarriedOn() bool {
-	containerGone := w.renewedAfterExit() || w.obstacle == ExitUnconfirmed || w.obstacle == ContainerNotOfTerm && w.namesPod
-	return containerGone && !w.perProcess && w.since.Before(w.renewal.Renewed.time())
+	containerGone := w.renewedAfterExit() || w.obstacle == protocol.ExitUnconfirmed || w.obstacle == ContainerNotOfTerm && w.namesPod
+	return containerGone && !w.perProcess && w.since.Before(w.renewal.Renewed.Time())
 }
 
 // beginAtRenewal binds the term anew, to the containers that ran at the last renewal.
 func (w *PlainWitness) beginAtRenewal() {
-	renewed := w.renewal.Renewed.time()
+	renewed := w.renewal.Renewed.Time()
 	*w = PlainWitness{renewal: w.renewal, since: renewed, began: renewed, lost: w.lost}
 }
 
 // Proof returns what the reports so far show about the holder's death.
-func (w *PlainWitness) Proof() Proof {
+func (w *PlainWitness) Proof() protocol.Proof {
 	if w.exit == nil || !w.exit.sawRunning || w.renewedAfterExit() {
-		return Unproven
+		return protocol.Unproven
 	}
 	// A write from the second of the exit may be by the next process: an acquisition, or a renewal under the same identity.
-	mayBeByNextProcess := w.exitMayPrecedeTerm() || !w.perProcess && !w.renewal.Renewed.time().Before(w.exit.at)
+	mayBeByNextProcess := w.exitMayPrecedeTerm() || !w.perProcess && !w.renewal.Renewed.Time().Before(w.exit.at)
 	if mayBeByNextProcess {
 		return min(proofOfExit(w.lost), w.exit.notRestarted)
 	}
@@ -141,7 +142,7 @@ func (w *PlainWitness) Outlook() Outlook {
 	o := Outlook{Pod: w.podName, Containers: w.containers, NoProof: cmp.Or(w.doubt, w.obstacle), Proof: proofOfExit(w.lost)}
 	switch {
 	case w.renewal.Holder == "":
-		o.NoProof = NotRenewed
+		o.NoProof = protocol.NotRenewed
 	case w.renewedAfterExit():
 		o.NoProof = ContainerNotOfTerm
 	}
@@ -149,7 +150,7 @@ func (w *PlainWitness) Outlook() Outlook {
 }
 
 func (w *PlainWitness) renewedAfterExit() bool {
-	return w.exit != nil && !w.renewal.Renewed.time().Before(w.exit.at.Add(time.Second))
+	return w.exit != nil && !w.renewal.Renewed.Time().Before(w.exit.at.Add(time.Second))
 }
 
 func (w *PlainWitness) seePods(s Evidence) {
@@ -164,7 +165,7 @@ func (w *PlainWitness) seePods(s Evidence) {
 
 // rulesOutRestart returns how well the Pod shows that none of the holder's containers was started again in the second of the exit. That
 // an exit is the last state to be reported does not show that.
-func (w *PlainWitness) rulesOutRestart(pod *corev1.Pod) Proof {
+func (w *PlainWitness) rulesOutRestart(pod *corev1.Pod) protocol.Proof {
 	ofTerm := func(s corev1.ContainerState) bool {
 		return s.Terminated != nil && slices.Contains(w.running, s.Terminated.ContainerID)
 	}
@@ -172,7 +173,7 @@ func (w *PlainWitness) rulesOutRestart(pod *corev1.Pod) Proof {
 	noticedLater := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return ContainersUnready(c) && c.LastTransitionTime.After(w.exit.at)
 	})
-	proof := Proven
+	proof := protocol.Proven
 	for _, s := range statusesOf(pod, w.containers) {
 		replaced := ofTerm(s.LastTerminationState)
 		startedAfter := func(t time.Time) bool {
@@ -183,9 +184,9 @@ func (w *PlainWitness) rulesOutRestart(pod *corev1.Pod) Proof {
 		switch {
 		case stayedDown, backsOff, startedAfter(w.exit.at.Add(startLag)):
 		case startedAfter(w.exit.at) && !w.perProcess:
-			proof = ProvenIfSilent
+			proof = protocol.ProvenIfSilent
 		default:
-			return Unproven
+			return protocol.Unproven
 		}
 	}
 	return proof
@@ -202,19 +203,19 @@ func (w *PlainWitness) awaitExit(s Evidence) {
 	if noProof == "" {
 		w.podName, w.podUID, w.containers = pod.Name, string(pod.UID), possibleContainers(pod, s)
 		w.perProcess = PerProcess(w.renewal.Holder, HostsOf(pod), w.podUID)
-		w.namesPod = Fit(w.renewal.Holder, OwnHostsOf(pod)...) > 0
+		w.namesPod = protocol.Fit(w.renewal.Holder, OwnHostsOf(pod)...) > 0
 		noProof = w.seeStatuses(pod)
 	}
 	w.obstacle = noProof
 	// An earlier exit may be the last report only because the holder has acquired the lease before its own container was reported.
-	lostInTerm := noProof == ExitUnconfirmed && slices.ContainsFunc(statusesOf(pod, w.containers), w.mayBeLostInTerm)
+	lostInTerm := noProof == protocol.ExitUnconfirmed && slices.ContainsFunc(statusesOf(pod, w.containers), w.mayBeLostInTerm)
 	if noProof == PodAmbiguous || lostInTerm {
 		w.doubt = noProof
 	}
 }
 
 // holderPod returns the only Pod that has fitted the identity during this term.
-func (w *PlainWitness) holderPod(pods []*corev1.Pod) (*corev1.Pod, NoProof) {
+func (w *PlainWitness) holderPod(pods []*corev1.Pod) (*corev1.Pod, protocol.NoProof) {
 	irrelevant := func(p *corev1.Pod) bool { return string(p.UID) != w.podUID && Finished(p) && !ReportedRunning(p) }
 	fitting, fit := BestFits(w.renewal.Holder, slices.DeleteFunc(slices.Clone(pods), irrelevant), HostsOf)
 	switch {
@@ -227,7 +228,7 @@ func (w *PlainWitness) holderPod(pods []*corev1.Pod) (*corev1.Pod, NoProof) {
 }
 
 // seeStatuses looks for the exit of all containers that ran at the beginning of the term.
-func (w *PlainWitness) seeStatuses(pod *corev1.Pod) NoProof {
+func (w *PlainWitness) seeStatuses(pod *corev1.Pod) protocol.NoProof {
 	statuses := statusesOf(pod, w.containers)
 	w.lost = w.lost || slices.ContainsFunc(statuses, mayBeLost)
 	switch {
@@ -236,7 +237,7 @@ func (w *PlainWitness) seeStatuses(pod *corev1.Pod) NoProof {
 	case !slices.ContainsFunc(mayRunHolder(&pod.Spec), func(c corev1.Container) bool { return slices.Contains(w.containers, c.Name) }):
 		return ContainerNotFound
 	case slices.ContainsFunc(statuses, w.mayHaveLostHolder):
-		return ExitUnconfirmed
+		return protocol.ExitUnconfirmed
 	case len(statuses) != len(w.containers):
 		return ContainerNotReported
 	}
@@ -289,7 +290,7 @@ func (w *PlainWitness) lastExit(statuses []corev1.ContainerStatus) (last *corev1
 				continue
 			}
 			// A whole term can fit into the second of the exit.
-			mayHaveRenewed := slices.Contains(w.running, exit.ContainerID) && exit.FinishedAt.Add(time.Second).After(w.renewal.Renewed.time())
+			mayHaveRenewed := slices.Contains(w.running, exit.ContainerID) && exit.FinishedAt.Add(time.Second).After(w.renewal.Renewed.Time())
 			ranThen := exit.FinishedAt.After(w.since) || mayHaveRenewed
 			if ranThen && (last == nil || exit.FinishedAt.After(last.FinishedAt.Time)) {
 				last = exit

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package strategy
+package podcandidate
 
 import (
 	"fmt"
@@ -22,7 +22,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 const versionLabel = "app.kubernetes.io/version"
@@ -31,32 +32,32 @@ const versionLabel = "app.kubernetes.io/version"
 // containers has the electing container of each Pod.
 func labelIsStale(pods []*corev1.Pod, containers []corev1.Container) bool {
 	otherLabel := func(p *corev1.Pod) bool { return p.Labels[versionLabel] != pods[0].Labels[versionLabel] }
-	otherTag := func(c corev1.Container) bool { return protocol.TagOf(c.Image) != protocol.TagOf(containers[0].Image) }
-	hasVersion := func(c corev1.Container) bool { return versionOfTag(protocol.TagOf(c.Image)) != noVersion }
+	otherTag := func(c corev1.Container) bool { return podinfo.TagOf(c.Image) != podinfo.TagOf(containers[0].Image) }
+	hasVersion := func(c corev1.Container) bool { return versionOfTag(podinfo.TagOf(c.Image)) != strategy.NoVersion }
 	return !slices.ContainsFunc(pods, otherLabel) && slices.ContainsFunc(containers, otherTag) && slices.ContainsFunc(containers, hasVersion)
 }
 
 var emulatedVersion = regexp.MustCompile(`--emulated-version[= ](?:(?:\S*,)?kube=)?v?([0-9]+\.[0-9]+)`)
 
 // versionsOf takes the version from the label, which may be "", or else from the container's tag.
-func versionsOf(label string, c corev1.Container) (binary, emulation *Version) {
-	if binary = versionOfTag(label); binary == noVersion {
-		binary = versionOfTag(protocol.TagOf(c.Image))
+func versionsOf(label string, c corev1.Container) (binary, emulation *strategy.Version) {
+	if binary = versionOfTag(label); binary == strategy.NoVersion {
+		binary = versionOfTag(podinfo.TagOf(c.Image))
 	}
-	if flag := emulatedVersion.FindStringSubmatch(protocol.CommandLine(c)); flag != nil {
-		return binary, ParseVersion(flag[1] + ".0")
+	if flag := emulatedVersion.FindStringSubmatch(podinfo.CommandLine(c)); flag != nil {
+		return binary, strategy.ParseVersion(flag[1] + ".0")
 	}
-	if binary == noVersion {
-		return noVersion, noVersion
+	if binary == strategy.NoVersion {
+		return strategy.NoVersion, strategy.NoVersion
 	}
-	return binary, ParseVersion(fmt.Sprintf("%d.%d.0", binary.Semver.Major, binary.Semver.Minor))
+	return binary, strategy.ParseVersion(fmt.Sprintf("%d.%d.0", binary.Semver.Major, binary.Semver.Minor))
 }
 
-func versionOfTag(tag string) *Version {
-	v := ParseVersion(protocol.VersionOfTag(tag))
+func versionOfTag(tag string) *strategy.Version {
+	v := strategy.ParseVersion(podinfo.VersionOfTag(tag))
 	// Without a dot, it may be a date or a commit.
 	if v.Err != nil || !strings.Contains(tag, ".") {
-		return noVersion
+		return strategy.NoVersion
 	}
 	v.Text = v.Semver.String()
 	return v

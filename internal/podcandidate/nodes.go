@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package strategy
+package podcandidate
 
 import (
 	"cmp"
@@ -20,6 +20,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // Node is what elections need of a Node object.
@@ -147,7 +149,7 @@ func (n *Nodes) Cordoned() (names []string) {
 // Place returns the candidate with the name of its Node; c itself if it has that name already, or if its Node is not known. A
 // candidate that does not state its node is usually named after its Pod: nodeOfPod returns the node of a Pod in the candidate's
 // namespace, or "".
-func (n *Nodes) Place(c *Candidate, nodeOfPod func(name string) string) *Candidate {
+func (n *Nodes) Place(c *strategy.Candidate, nodeOfPod func(name string) string) *strategy.Candidate {
 	if c.Pod != nil {
 		return c
 	}
@@ -159,18 +161,5 @@ func (n *Nodes) Place(c *Candidate, nodeOfPod func(name string) string) *Candida
 	if node == "" || node == c.Node {
 		return c
 	}
-	placed := *c
-	placed.Node, placed.host = node, new(c.Host())
-	return &placed
+	return c.PlacedOn(node)
 }
-
-// Host returns what the candidate itself calls its node; "" if it does not say. Unlike Node, it does not depend on Nodes.Place.
-func (c *Candidate) Host() string {
-	if c.host != nil {
-		return *c.host
-	}
-	return c.Node
-}
-
-// IsOn reports whether the candidate runs on the node of that name, in either spelling.
-func (c *Candidate) IsOn(node string) bool { return node != "" && (node == c.Node || node == c.Host()) }

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package protocol
+package podinfo
 
 import (
 	"slices"
@@ -20,6 +20,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // ControlPlaneComponent returns which elected component of a control plane the Pod is; "" for any other Pod.
@@ -43,13 +45,13 @@ func ControlPlaneComponent(pod *corev1.Pod) string {
 func EvidentHolders(lease metav1.Object, identity string, pods []*corev1.Pod) (best []*corev1.Pod, fit int) {
 	ofNode := 0
 	for _, pod := range pods {
-		ofNode = max(ofNode, Fit(identity, NodeHosts(pod.Spec.NodeName)...))
+		ofNode = max(ofNode, protocol.Fit(identity, NodeHosts(pod.Spec.NodeName)...))
 	}
 	best, fit = BestFits(identity, pods, func(pod *corev1.Pod) []string {
 		switch own := OwnHostsOf(pod); {
 		case pod.Namespace == lease.GetNamespace() && ControlPlaneComponent(pod) == lease.GetName():
 			return HostsOf(pod)
-		case Fit(identity, own...) > ofNode:
+		case protocol.Fit(identity, own...) > ofNode:
 			return own
 		}
 		return nil
@@ -81,7 +83,7 @@ func NoElection(lease metav1.Object, holder *corev1.Pod) string {
 // mentions reports whether one of the hosts is among the words of a name.
 func mentions(name string, hosts []string) bool {
 	for i := range len(name) {
-		if (i == 0 || fold(name[i-1]) == '-') && Fit(name[i:], hosts...) > 0 {
+		if (i == 0 || name[i-1] == '-' || name[i-1] == '.') && protocol.Fit(name[i:], hosts...) > 0 {
 			return true
 		}
 	}

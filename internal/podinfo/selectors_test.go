@@ -12,13 +12,15 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package protocol
+package podinfo
 
 import (
 	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 func TestCoveringSelector(t *testing.T) {
@@ -34,7 +36,7 @@ func TestCoveringSelector(t *testing.T) {
 	} {
 		var selectors []labels.Selector
 		for text := range strings.SplitSeq(given, ";") {
-			selector, err := ParseSelector(text)
+			selector, err := protocol.ParseSelector(text)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -12,12 +12,14 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package protocol
+package podinfo
 
 import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // TestAftermath: the container of holder n1 is reported to have exited at second 15.
@@ -38,9 +40,9 @@ func TestAftermath(t *testing.T) {
 		"a restart after them":                    {"n1", []float64{17}, after(exited, runs("main", 18)), SurvivalProven},
 		"two restarts, which hide the first":      {"n1", []float64{17}, after(ran("main", 19, 20), runs("main", 30)), NoSurvival},
 	} {
-		a, l := Aftermath{holder: "n1", containers: []string{"main"}, exited: exited.State.Terminated.FinishedAt.Time}, Lease{Holder: test.holder}
+		a, l := Aftermath{holder: "n1", containers: []string{"main"}, exited: exited.State.Terminated.FinishedAt.Time}, protocol.Lease{Holder: test.holder}
 		for _, at := range test.renewals {
-			l.Renewed = Stamp(at * 1e6)
+			l.Renewed = protocol.Stamp(at * 1e6)
 			a.See(l, []*corev1.Pod{hostPod("a", exited)})
 		}
 		if got := a.See(l, []*corev1.Pod{hostPod("a", test.then)}); got != test.want {

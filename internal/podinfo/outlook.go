@@ -12,13 +12,14 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package protocol
+package podinfo
 
 import (
 	"fmt"
 	"strings"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Outlook says what would prove a holder dead, or else why nothing can.
@@ -26,16 +27,16 @@ type Outlook struct {
 	// Pod is the holder's; "" if it is not known. Containers are those that all have to exit, unless NoProof is set.
 	Pod        string
 	Containers []string
-	NoProof    NoProof
+	NoProof    protocol.NoProof
 	// Proof is what their exit would be.
-	Proof Proof
+	Proof protocol.Proof
 }
 
 // Fast reports whether fast failover is on: whether a crash of the holder ends its term before the Lease expires.
 func (o Outlook) Fast() bool { return o.Obstacle() == "" }
 
 // Obstacle returns why fast failover is off; "" if it is on.
-func (o Outlook) Obstacle() NoProof {
+func (o Outlook) Obstacle() protocol.NoProof {
 	if o.NoProof == "" && len(o.Containers) > 1 {
 		return ContainerAmbiguous
 	}
@@ -47,7 +48,7 @@ func (o Outlook) Sentence() string {
 	switch {
 	case o.NoProof != "":
 		return "no proof of death: " + o.WhyNoProof()
-	case len(o.Containers) == 1 && o.Proof == ProvenIfSilent:
+	case len(o.Containers) == 1 && o.Proof == protocol.ProvenIfSilent:
 		return fmt.Sprintf("on proof of death, when container %s of Pod %s exits and a renewal is missed, since an earlier exit was not confirmed",
 			o.Containers[0], o.Pod)
 	case len(o.Containers) == 1:
@@ -69,20 +70,20 @@ func (o Outlook) WhyNoProof() string {
 	case ProcessesShared:
 		return fmt.Sprintf("Pod %s has shareProcessNamespace or hostPID, so processes may outlive their container", o.Pod)
 	case ContainerAmbiguous:
-		return fmt.Sprintf("Pod %s has several containers, and the holder's %s is missing, names none of them, or is the same in two", o.Pod, ContainerVariable)
+		return fmt.Sprintf("Pod %s has several containers, and the holder's %s is missing, names none of them, or is the same in two", o.Pod, protocol.ContainerVariable)
 	case ContainerNotAnnotated:
 		return fmt.Sprintf("Pod %s has several containers, and its annotation %s does not name the holder's", o.Pod, v1alpha1.ContainerAnnotation)
 	case ContainerNotReported:
 		return fmt.Sprintf("the holder does not run in a regular container of Pod %s that the kubelet has reported", o.Pod)
-	case ExitUnconfirmed:
+	case protocol.ExitUnconfirmed:
 		return fmt.Sprintf("the container's last exit in Pod %s may have been made up by the kubelet or the runtime, so that container may still run", o.Pod)
 	case ContainerNotFound:
 		return fmt.Sprintf("Pod %s has no container %q", o.Pod, strings.Join(o.Containers, ", "))
 	case PodsNotWatched:
 		return "the coordinator does not watch Pods"
-	case LeaseEdited:
+	case protocol.LeaseEdited:
 		return "another client has just changed the Lease, which may hide a holder"
-	case NotRenewed:
+	case protocol.NotRenewed:
 		return "the holder has not renewed the lease often enough yet"
 	case PodNotFound:
 		return "the holder's identity does not name any of the selected Pods or its node"

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package strategy
+package podcandidate
 
 import (
 	"cmp"
@@ -21,7 +21,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // PodSet has the Pods that one selector matches at one time. All leases with that selector share the Pods, and what is parsed of them.
@@ -36,7 +37,7 @@ type PodSet struct {
 // parsedPods is the result of FromPods for all leases that lead to the same containers.
 type parsedPods struct {
 	containers string
-	candidates []*Candidate
+	candidates []*strategy.Candidate
 }
 
 // NewPodSet returns a set of the Pods, which must not change afterwards.
@@ -44,7 +45,7 @@ func NewPodSet(pods []*corev1.Pod) *PodSet {
 	s := &PodSet{pods: slices.Clip(slices.SortedFunc(slices.Values(pods), func(a, b *corev1.Pod) int { return cmp.Compare(a.Name, b.Name) }))}
 	for _, pod := range s.pods {
 		all := pod.Spec.Containers
-		if first := slices.IndexFunc(all, protocol.Elects); first >= 0 && slices.ContainsFunc(all[first+1:], protocol.Elects) {
+		if first := slices.IndexFunc(all, podinfo.Elects); first >= 0 && slices.ContainsFunc(all[first+1:], podinfo.Elects) {
 			s.ambiguous = append(s.ambiguous, pod)
 		}
 	}
@@ -63,7 +64,7 @@ func (s *PodSet) Find(name string) *corev1.Pod {
 }
 
 // Candidates returns what FromPods does. Read-only.
-func (s *PodSet) Candidates(lease, container string) []*Candidate {
+func (s *PodSet) Candidates(lease, container string) []*strategy.Candidate {
 	names := []string{container}
 	for _, pod := range s.ambiguous {
 		names = append(names, electingContainer(pod, lease, container).Name)
@@ -75,7 +76,7 @@ func (s *PodSet) Candidates(lease, container string) []*Candidate {
 		s.parsed = append(s.parsed, parsedPods{containers, candidates})
 		return candidates
 	}
-	candidates := make([]*Candidate, len(s.parsed[i].candidates))
+	candidates := make([]*strategy.Candidate, len(s.parsed[i].candidates))
 	for j, shared := range s.parsed[i].candidates {
 		own := *shared
 		own.LeaseName, candidates[j] = lease, &own

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package protocol
+package podinfo
 
 import (
 	"slices"
@@ -23,18 +23,19 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // FencedByName reports whether the policy fencing-pods recognizes the Lease's holder by name, since a plain elector records no Pod.
 func FencedByName(l *coordinationv1.Lease) bool {
-	lease := Read(l)
-	return lease.Pod() == Pod{} && (Steered(l) || lease.Token == "")
+	lease := protocol.Read(l)
+	return lease.Pod() == protocol.Pod{} && (protocol.Steered(l) || lease.Token == "")
 }
 
 // PassesByName reports whether fencing-pods takes the Pod on that node for the holder's. It repeats the policy's expression for
 // doctor; a test keeps the two equal.
 func PassesByName(l *coordinationv1.Lease, pod, node string) bool {
-	identity := HolderOf(l)
+	identity := protocol.HolderOf(l)
 	switch identity {
 	case "":
 		return false
@@ -43,7 +44,7 @@ func PassesByName(l *coordinationv1.Lease, pod, node string) bool {
 	}
 	// A token has the two names, and nothing of the Pod's spec.
 	hosts := append(OwnHostsOf(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: pod}}), NodeHosts(node)...)
-	hosts = slices.DeleteFunc(hosts, func(host string) bool { return Fit(identity, host) == 0 })
+	hosts = slices.DeleteFunc(hosts, func(host string) bool { return protocol.Fit(identity, host) == 0 })
 	if slices.ContainsFunc(hosts, func(host string) bool { return len(host) == len(identity) || identity[len(host)] == '_' }) {
 		return true
 	}

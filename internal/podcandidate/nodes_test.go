@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package strategy_test
+package podcandidate_test
 
 import (
 	"slices"
@@ -21,16 +21,17 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-func someNodes() *strategy.Nodes {
-	node := func(name, label string, addresses ...corev1.NodeAddress) strategy.Node {
+func someNodes() *podcandidate.Nodes {
+	node := func(name, label string, addresses ...corev1.NodeAddress) podcandidate.Node {
 		object := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: label}}}
 		object.Status.Addresses = addresses
-		return strategy.NodeOf(strategy.TrimNode(object), nil)
+		return podcandidate.NodeOf(podcandidate.TrimNode(object), nil)
 	}
-	return strategy.NewNodes([]strategy.Node{
+	return podcandidate.NewNodes([]podcandidate.Node{
 		node("n1", "n1"),
 		node("ip-10-0-0-1.ec2.internal", "ip-10-0-0-1.ec2.internal"),
 		node("i-0abc", "", corev1.NodeAddress{Type: corev1.NodeInternalDNS, Address: "ip-10-0-0-2.ec2.internal"}, corev1.NodeAddress{Type: corev1.NodeInternalIP, Address: "10.0.0.2"}),
@@ -101,7 +102,7 @@ func TestCordonTaints(t *testing.T) {
 		"a listed taint": {corev1.NodeSpec{Taints: []corev1.Taint{{Key: "gpu"}, {Key: "leaving"}}}, true},
 		"another taint":  {corev1.NodeSpec{Taints: []corev1.Taint{{Key: "gpu"}}}, false},
 	} {
-		if got := strategy.NodeOf(strategy.TrimNode(&corev1.Node{Spec: test.spec}), []string{"leaving"}).Cordoned; got != test.want {
+		if got := podcandidate.NodeOf(podcandidate.TrimNode(&corev1.Node{Spec: test.spec}), []string{"leaving"}).Cordoned; got != test.want {
 			t.Errorf("%s: cordoned is %t", name, got)
 		}
 	}

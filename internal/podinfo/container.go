@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package protocol
+package podinfo
 
 import (
 	"path"
@@ -21,6 +21,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // knownProxies are the names of containers and images that only forward traffic, and hold no Lease.
@@ -86,6 +88,6 @@ var constantSuffix = regexp.MustCompile(`^(?:[-_.][a-z]*[aeiou][a-z]*)*$`)
 // Resumes reports whether a restarted container probably has the same identity, and so resumes the term at once. It is for estimates,
 // never for safety.
 func Resumes(identity string, pod *corev1.Pod) bool {
-	suffix := identity[Fit(identity, HostsOf(pod)...):]
+	suffix := identity[protocol.Fit(identity, HostsOf(pod)...):]
 	return constantSuffix.MatchString(suffix) || pod.UID != "" && strings.TrimLeft(suffix, "-_") == string(pod.UID)
 }

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package protocol
+package podinfo
 
 import (
 	"fmt"
@@ -23,6 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // plainTerm shows a PlainWitness a term that began at second 10.
@@ -33,7 +34,7 @@ type plainTerm struct {
 
 func (p *plainTerm) renews(seconds ...float64) {
 	for _, at := range seconds {
-		p.Renewal.Renewed = Stamp(at * 1e6)
+		p.Renewal.Renewed = protocol.Stamp(at * 1e6)
 		p.See(p.Evidence)
 	}
 }
@@ -112,65 +113,65 @@ func TestPlainWitness(t *testing.T) {
 	for _, test := range []struct {
 		name, identity string
 		play           func(*plainTerm)
-		proof          Proof
-		why            NoProof
+		proof          protocol.Proof
+		why            protocol.NoProof
 	}{
-		{name: "a crash", identity: perProcess, play: crash, proof: Proven},
-		{name: "a crash under a reused identity", identity: reused, play: crash, proof: Proven},
-		{name: "a restart in one report", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
+		{name: "a crash", identity: perProcess, play: crash, proof: protocol.Proven},
+		{name: "a crash under a reused identity", identity: reused, play: crash, proof: protocol.Proven},
+		{name: "a restart in one report", identity: perProcess, proof: protocol.Proven, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", after(ran("main", 5, 14), runs("main", 14))))
 		}},
-		{name: "the last renewal is seen after the Pod has gone", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
+		{name: "the last renewal is seen after the Pod has gone", identity: perProcess, proof: protocol.Proven, play: func(p *plainTerm) {
 			crash(p)
 			p.reports()
 			p.renews(15.5)
 		}},
-		{name: "a Pod of that node finished long ago", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
+		{name: "a Pod of that node finished long ago", identity: perProcess, proof: protocol.Proven, play: func(p *plainTerm) {
 			evicted := hostPod("b")
 			evicted.Status.Phase = corev1.PodFailed
 			leads(p, alone, evicted)
 			p.reports(hostPod("a", ran("main", 5, 15)), evicted)
 		}},
-		{name: "all containers exit", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
+		{name: "all containers exit", identity: perProcess, proof: protocol.Proven, play: func(p *plainTerm) {
 			leads(p, withSidecar)
 			p.reports(hostPod("a", runs("main", 5), ran("sidecar", 5, 13)))
 			p.reports(hostPod("a", ran("main", 5, 15), ran("sidecar", 5, 13)))
 		}},
-		{name: "the named container exits", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
+		{name: "the named container exits", identity: perProcess, proof: protocol.Proven, play: func(p *plainTerm) {
 			p.Container = "main"
 			leads(p, withSidecar)
 			p.reports(hostPod("a", ran("main", 5, 15), runs("sidecar", 5)))
 		}},
-		{name: "the annotated container exits", identity: perProcess, proof: Proven, play: annotatedExits(func(*plainTerm, *corev1.Pod) {})},
-		{name: "the second process of a term exits", identity: reused, proof: Proven, play: func(p *plainTerm) {
+		{name: "the annotated container exits", identity: perProcess, proof: protocol.Proven, play: annotatedExits(func(*plainTerm, *corev1.Pod) {})},
+		{name: "the second process of a term exits", identity: reused, proof: protocol.Proven, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.renews(16.5, 16.6, 18.6)
 			p.reports(hostPod("a", after(ran("main", 5, 15), runs("main", 16))))
 			p.renews(20.6)
 			p.reports(hostPod("a", after(ran("main", 5, 15), ran("main", 16, 21))))
 		}},
-		{name: "a renewal in the second of the exit, and the Pod ends", identity: reused, proof: Proven, play: func(p *plainTerm) {
+		{name: "a renewal in the second of the exit, and the Pod ends", identity: reused, proof: protocol.Proven, play: func(p *plainTerm) {
 			leads(p, alone)
 			ended := hostPod("a", ran("main", 5, 14))
 			ended.Status.Phase = corev1.PodFailed
 			p.reports(ended)
 		}},
-		{name: "the same, and the container backs off", identity: reused, proof: Proven, play: func(p *plainTerm) {
+		{name: "the same, and the container backs off", identity: reused, proof: protocol.Proven, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", ran("main", 5, 14)))
 			waiting := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 			p.reports(hostPod("a", after(ran("main", 5, 14), corev1.ContainerStatus{Name: "main", State: waiting})))
 		}},
-		{name: "the same, and it starts in the next second", identity: reused, proof: ProvenIfSilent, play: func(p *plainTerm) {
+		{name: "the same, and it starts in the next second", identity: reused, proof: protocol.ProvenIfSilent, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", after(ran("main", 5, 14), runs("main", 15))))
 		}},
-		{name: "the same, and it starts seconds later", identity: reused, proof: Proven, play: func(p *plainTerm) {
+		{name: "the same, and it starts seconds later", identity: reused, proof: protocol.Proven, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", after(ran("main", 5, 14), runs("main", 17))))
 		}},
-		{name: "the same, and the kubelet notices it in the next second", identity: reused, proof: Proven, play: func(p *plainTerm) {
+		{name: "the same, and the kubelet notices it in the next second", identity: reused, proof: protocol.Proven, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(noticed(15, hostPod("a", ran("main", 5, 14))))
 		}},
@@ -183,7 +184,7 @@ func TestPlainWitness(t *testing.T) {
 			p.reports(noticed(16, hostPod("a", after(ran("main", 5, 14), runs("main", 14)))))
 		}},
 		{name: "an exit in the second of the acquisition", identity: perProcess, play: exitsAtOnce},
-		{name: "the same, noticed in the next second", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
+		{name: "the same, noticed in the next second", identity: perProcess, proof: protocol.Proven, play: func(p *plainTerm) {
 			exitsAtOnce(p)
 			p.reports(noticed(11, hostPod("a", ran("main", 5, 10))))
 		}},
@@ -191,17 +192,17 @@ func TestPlainWitness(t *testing.T) {
 			exitsAtOnce(p)
 			p.reports(hostPod("a", after(ran("main", 5, 10), runs("main", 11))))
 		}},
-		{name: "the same, but the next process has acquired, and exits later", identity: perProcess, proof: Proven, play: func(p *plainTerm) {
+		{name: "the same, but the next process has acquired, and exits later", identity: perProcess, proof: protocol.Proven, play: func(p *plainTerm) {
 			exitsAtOnce(p)
 			leads(p, hostPod("a", after(ran("main", 5, 10), runs("main", 10))))
 			p.reports(hostPod("a", after(ran("main", 5, 10), ran("main", 10, 15))))
 		}},
 
-		{name: "a crash after a reboot", identity: perProcess, proof: ProvenIfSilent, play: func(p *plainTerm) {
+		{name: "a crash after a reboot", identity: perProcess, proof: protocol.ProvenIfSilent, play: func(p *plainTerm) {
 			leads(p, hostPod("a", after(madeUp(ran("main", 1, 4)), runs("main", 5))))
 			p.reports(hostPod("a", after(ran("main", 5, 15), runs("main", 15))))
 		}},
-		{name: "the same, and the holder acquired before its container was reported", identity: perProcess, proof: ProvenIfSilent, play: func(p *plainTerm) {
+		{name: "the same, and the holder acquired before its container was reported", identity: perProcess, proof: protocol.ProvenIfSilent, play: func(p *plainTerm) {
 			leads(p, hostPod("a", madeUp(ran("main", 1, 4))))
 			p.reports(hostPod("a", after(madeUp(ran("main", 1, 4)), runs("main", 10))))
 			p.reports(hostPod("a", after(ran("main", 10, 15), runs("main", 15))))
@@ -211,7 +212,7 @@ func TestPlainWitness(t *testing.T) {
 			p.reports(hostPod("a", after(madeUp(ran("main", 1, 4)), runs("main", 13))))
 			p.reports(hostPod("a", after(ran("main", 13, 15), runs("main", 15))))
 		}},
-		{name: "the runtime stamps the start just after the acquisition", identity: "web_" + random, proof: Proven, play: func(p *plainTerm) {
+		{name: "the runtime stamps the start just after the acquisition", identity: "web_" + random, proof: protocol.Proven, play: func(p *plainTerm) {
 			leads(p, hostPod("a", runs("main", 11)))
 			p.reports(hostPod("a", ran("main", 11, 15)))
 		}},
@@ -219,13 +220,13 @@ func TestPlainWitness(t *testing.T) {
 			leads(p, hostPod("a", runs("main", 13)))
 			p.reports(hostPod("a", ran("main", 13, 15)))
 		}},
-		{name: "a crash after a reboot within the term", identity: reused, proof: ProvenIfSilent, play: func(p *plainTerm) {
+		{name: "a crash after a reboot within the term", identity: reused, proof: protocol.ProvenIfSilent, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", after(madeUp(ran("main", 5, 15)), runs("main", 16))))
 			p.renews(16.5, 18.5)
 			p.reports(hostPod("a", after(madeUp(ran("main", 5, 15)), ran("main", 16, 19))))
 		}},
-		{name: "a term that is older than all reported containers", identity: "web", proof: Proven, play: func(p *plainTerm) {
+		{name: "a term that is older than all reported containers", identity: "web", proof: protocol.Proven, play: func(p *plainTerm) {
 			leads(p, hostPod("a", runs("main", 11)))
 			p.reports(hostPod("a", ran("main", 11, 15)))
 		}},
@@ -233,7 +234,7 @@ func TestPlainWitness(t *testing.T) {
 			leads(p, hostPod("a", runs("main", 11)))
 			p.reports(hostPod("a", ran("main", 11, 15)))
 		}},
-		{name: "an unconfirmed exit after a reboot", identity: perProcess, why: ExitUnconfirmed, play: func(p *plainTerm) {
+		{name: "an unconfirmed exit after a reboot", identity: perProcess, why: protocol.ExitUnconfirmed, play: func(p *plainTerm) {
 			leads(p, hostPod("a", after(madeUp(ran("main", 1, 4)), runs("main", 5))))
 			p.reports(hostPod("a", after(madeUp(ran("main", 5, 15)), runs("main", 16))))
 		}},
@@ -293,14 +294,14 @@ func TestPlainWitness(t *testing.T) {
 			p.reports(hostPod("a", ran("main", 5, 15)))
 		}},
 		{name: "a node with a longer name", identity: "n1-b_" + random, why: PodNotFound, play: crash},
-		{name: "a made-up exit that later reports hide", identity: perProcess, why: ExitUnconfirmed, play: func(p *plainTerm) {
+		{name: "a made-up exit that later reports hide", identity: perProcess, why: protocol.ExitUnconfirmed, play: func(p *plainTerm) {
 			leads(p, withSidecar)
 			p.reports(hostPod("a", madeUp(ran("main", 5, 13)), runs("sidecar", 5)))
 			p.reports(hostPod("a", ran("main", 14, 15), ran("sidecar", 5, 15)))
 		}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			p := &plainTerm{Evidence: Evidence{Renewal: Lease{Exists: true, Holder: test.identity, Acquired: 10.2e6}}}
+			p := &plainTerm{Evidence: Evidence{Renewal: protocol.Lease{Exists: true, Holder: test.identity, Acquired: 10.2e6}}}
 			test.play(p)
 			if proof := p.Proof(); proof != test.proof || p.Outlook().NoProof != test.why {
 				t.Errorf("got %v, %q; want %v, %q", proof, p.Outlook().NoProof, test.proof, test.why)

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package strategy
+package podcandidate
 
 import (
 	"strings"
@@ -21,16 +21,9 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-)
 
-// Revision is where the Pods of one template stand in a rollout. Pods alone show that, so it works with any rollout controller, and
-// needs no permission to read it. Both times are by the API server's clock.
-type Revision struct {
-	// RolledOut is when its youngest Pod was created.
-	RolledOut time.Time
-	// Superseded is when a younger Pod of another revision of the same workload was last created; zero if there is none.
-	Superseded time.Time
-}
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
 
 // template identifies a revision. workload is "" for Pods that no controller replaces.
 type template struct{ workload, revision string }
@@ -55,7 +48,7 @@ func templateOf(pod *corev1.Pod) template {
 }
 
 // revisionsOf returns the revision of each Pod. Terminating Pods do not count: a rollout may have been undone.
-func revisionsOf(pods []*corev1.Pod) []Revision {
+func revisionsOf(pods []*corev1.Pod) []strategy.Revision {
 	templates, ofTemplate, ofWorkload := make([]template, len(pods)), map[template]time.Time{}, map[string]time.Time{}
 	for i, pod := range pods {
 		t, created := templateOf(pod), pod.CreationTimestamp.Time
@@ -70,7 +63,7 @@ func revisionsOf(pods []*corev1.Pod) []Revision {
 			ofWorkload[t.workload] = created
 		}
 	}
-	revisions := make([]Revision, len(pods))
+	revisions := make([]strategy.Revision, len(pods))
 	for i, t := range templates {
 		revisions[i].RolledOut = ofTemplate[t]
 		if youngest := ofWorkload[t.workload]; youngest.After(ofTemplate[t]) {

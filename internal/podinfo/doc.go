@@ -1,0 +1,17 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Package podinfo reads Pods. It says which Pod and container a holder runs in, and whether the kubelet's reports prove that it has
+// died (rule 29). It is pure, and knows nothing of claims: protocol.Tracker takes its verdict as a protocol.Proof.
+package podinfo

@@ -36,14 +36,16 @@ type absence struct {
 }
 
 func absenceOf(c *Candidate, now time.Time) absence {
-	return absence{Pod: c.Name, Started: c.Renewed.UTC(), At: second(now)}
+	return absence{Pod: c.Name, Started: c.Pod.Started.UTC(), At: second(now)}
 }
 
 // of reports whether it is about the present container of the Pod.
-func (a absence) of(c *Candidate) bool { return a.Pod == c.Name && a.Started.Equal(c.Renewed) }
+func (a absence) of(c *Candidate) bool { return a.Pod == c.Name && a.Started.Equal(c.Pod.Started) }
 
 // mayBeOf also holds while the Pod has no running container, since the report of an exit may be taken back.
-func (a absence) mayBeOf(c *Candidate) bool { return a.of(c) || a.Pod == c.Name && c.Renewed.IsZero() }
+func (a absence) mayBeOf(c *Candidate) bool {
+	return a.of(c) || a.Pod == c.Name && c.Pod.Started.IsZero()
+}
 
 // precedes reports whether it came before an operator's action, if there is one.
 func (a absence) precedes(action time.Time) bool {
@@ -114,7 +116,7 @@ func (a adopted) heldLast(c *Candidate) bool {
 	// The next Pod of a StatefulSet has the name of the last.
 	replacesFormer := former.name == c.Name && former.uid != c.UID
 	// Both stamps are by the clock of its node.
-	startedBeforeRenewal := c.Renewed.UnixMicro() < int64(a.Observed.lastSteeredTerm().Stamp)
+	startedBeforeRenewal := c.Pod.Started.UnixMicro() < int64(a.Observed.lastSteeredTerm().Stamp)
 	return c.Name == a.formerHolder() && !replacesFormer && startedBeforeRenewal
 }
 
@@ -148,7 +150,7 @@ func (a adopted) wentToPeerOf(c *Candidate, won acquisition) bool {
 
 // missedTurn reports whether the Pod was seen to let its reservation lapse.
 func (won acquisition) missedTurn(c *Candidate) bool {
-	hadTurn := c.Name != won.former && !c.Renewed.IsZero() && slices.Contains(won.reserved, c.Name)
+	hadTurn := c.Name != won.former && !c.Pod.Started.IsZero() && slices.Contains(won.reserved, c.Name)
 	return won.witnessed && won.lapsed && hadTurn
 }
 
@@ -161,7 +163,7 @@ func (a adopted) letExpire(c *Candidate) bool {
 		thereAtRenewal = last.Renewed.After(last.Began)
 	}
 	// The kubelet rounds a container's start down to the second.
-	mayHaveStartedLater := c.Renewed.Add(time.Second).UnixMicro() > int64(last.Stamp)
+	mayHaveStartedLater := c.Pod.Started.Add(time.Second).UnixMicro() > int64(last.Stamp)
 	ranAtRenewal := thereAtRenewal && !mayHaveStartedLater
 	return last.Cause == protocol.CauseExpired && a.heldLast(c) && ranAtRenewal
 }
@@ -174,7 +176,7 @@ func (a adopted) judgeAbsences(won acquisition, r *record) {
 		earlier := slices.IndexFunc(r.Absences, func(known absence) bool { return known.mayBeOf(c) })
 		letLapse := won.missedTurn(c) && !c.Observed.aliveSince.After(won.last.Stopped)
 		revokedInVain := r.RevokedFor.mayBeOf(c) && !a.wentToPeerOf(c, won)
-		switch running := !c.Renewed.IsZero(); {
+		switch running := !c.Pod.Started.IsZero(); {
 		case c.Name == a.named:
 		case revokedInVain:
 			absences = append(absences, absence{Pod: c.Name, Started: r.RevokedFor.Started, At: second(a.Now)})

@@ -48,7 +48,7 @@ func TestLetExpire(t *testing.T) {
 		{"another Pod", "web-1", -time.Minute, -time.Minute, false, false},
 	} {
 		pod := &Candidate{
-			Candidate: &strategy.Candidate{Name: test.pod, Renewed: renewed.Add(test.started)},
+			Candidate: &strategy.Candidate{Name: test.pod, Pod: &strategy.Pod{Started: renewed.Add(test.started)}},
 			Observed:  CandidateObservations{Seen: renewed.Add(test.seen), Initial: test.initial},
 		}
 		if got := a.letExpire(pod); got != test.want {

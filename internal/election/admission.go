@@ -40,7 +40,7 @@ func (e *evaluation) inadmissible(c *Candidate) string {
 		return "cannot be read: " + c.Unreadable
 	case e.electorate.unavailable(c) != "":
 		return e.electorate.unavailable(c)
-	case c.Renewed.IsZero():
+	case signOfLife(c.Candidate).IsZero():
 		return "never renewed"
 	case !e.fresh(c):
 		return fmt.Sprintf("has not renewed for %s", e.Settings.CandidateTTL)

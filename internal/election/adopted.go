@@ -267,7 +267,7 @@ func (a adopted) restarted(c *Candidate) bool {
 	if protocol.HeldBy(a.Lease) == "" {
 		renewed = a.Observed.lastSteeredTerm().Stamp
 	}
-	return c.Renewed.UnixMicro() > int64(renewed)
+	return c.Pod.Started.UnixMicro() > int64(renewed)
 }
 
 // awaitedOverrun returns for how long a slow holder may work after its claim has expired; 0 for others.

@@ -54,8 +54,17 @@ type CandidateObservations struct {
 	aliveSince time.Time
 
 	uid, instance string
-	renewed       time.Time
-	priority      int32
+	// stamp is its last signOfLife.
+	stamp    time.Time
+	priority int32
+}
+
+// signOfLife returns the stamp that moves when a candidate shows that it runs: its renewal, or the start of a Pod's container.
+func signOfLife(c *strategy.Candidate) time.Time {
+	if c.Kind == strategy.Adopted {
+		return c.Pod.Started
+	}
+	return c.Renewed
 }
 
 // IsNew reports whether this LeaseCandidate was not seen before.
@@ -66,27 +75,27 @@ func (o CandidateObservations) IsNew(c *strategy.Candidate) bool {
 // See records the candidate as it is now. initial says that it comes from the list with which the coordinator began to
 // watch: such a candidate may have died long ago.
 func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial bool) CandidateObservations {
-	asked, instance := now, c.Annotations[v1alpha1.InstanceAnnotation]
-	if o.uid == c.UID && c.Renewed.Equal(o.renewed) && !o.asked.IsZero() {
+	asked, instance, stamp := now, c.Annotations[v1alpha1.InstanceAnnotation], signOfLife(c)
+	if o.uid == c.UID && stamp.Equal(o.stamp) && !o.asked.IsZero() {
 		asked = o.asked
 	}
 	switch {
 	case o.IsNew(c):
-		o = CandidateObservations{Seen: now, Initial: initial, uid: c.UID, renewed: c.Renewed, aliveSince: now}
+		o = CandidateObservations{Seen: now, Initial: initial, uid: c.UID, stamp: stamp, aliveSince: now}
 		if initial {
 			o.aliveSince = earliest(c.Created, now)
 		}
 		if !initial && justCreated(c, now) {
 			o.Moved = now
 		}
-	case c.Pod != nil && c.Renewed.IsZero():
+	case c.Pod != nil && stamp.IsZero():
 		// Its container is not running. That report may be taken back, which is no new start.
-	case !c.Renewed.Equal(o.renewed):
+	case !stamp.Equal(o.stamp):
 		answeredLate := !o.asked.IsZero() && now.Sub(o.asked) > promptAnswer
 		if instance != o.instance || answeredLate {
 			o.aliveSince = now
 		}
-		o.Moved, o.renewed = now, c.Renewed
+		o.Moved, o.stamp = now, stamp
 		o.Pinged, o.pingedBefore, o.Unanswered = time.Time{}, time.Time{}, 0
 		o.failures, o.failed = 0, time.Time{}
 		o.Successor, o.succeeded = "", time.Time{}
@@ -106,7 +115,7 @@ func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial
 // events, it may have died since. A wrong clock only costs a ping here.
 func justCreated(c *strategy.Candidate, now time.Time) bool {
 	recent := func(t time.Time) bool { return now.Sub(t).Abs() <= clockTolerance }
-	return recent(c.Renewed) && (c.Created.IsZero() || recent(c.Created))
+	return recent(signOfLife(c)) && (c.Created.IsZero() || recent(c.Created))
 }
 
 // lastSign returns when the candidate last gave a sign of life, or was first seen.

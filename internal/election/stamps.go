@@ -117,7 +117,7 @@ func observationsOf(c *strategy.Candidate, now time.Time) CandidateObservations 
 	if seen.IsZero() {
 		seen = now
 	}
-	o := CandidateObservations{Seen: earliest(seen, now), uid: c.UID, renewed: c.Renewed}
+	o := CandidateObservations{Seen: earliest(seen, now), uid: c.UID, stamp: c.Renewed}
 	o.aliveSince, o.instance = o.Seen, c.Annotations[v1alpha1.InstanceAnnotation]
 	// A stamp from well before the creation of the object was restored with it from a backup: nobody saw that renewal.
 	if !c.Renewed.IsZero() && o.Seen.Sub(c.Renewed) <= clockTolerance {

@@ -118,18 +118,18 @@ func TestFromStampsOfCandidates(t *testing.T) {
 		created, renewed, pinged float64 // none for no stamp
 		want                     CandidateObservations
 	}{
-		{"renewed", -600, -60, none, CandidateObservations{Seen: at(-600), Moved: at(-60), renewed: at(-60)}},
-		{"renewed in the future", -600, 60, none, CandidateObservations{Seen: at(-600), Moved: at(0), renewed: at(60)}},
-		{"created in the future", 60, 60, none, CandidateObservations{Seen: at(0), Moved: at(0), renewed: at(60)}},
+		{"renewed", -600, -60, none, CandidateObservations{Seen: at(-600), Moved: at(-60), stamp: at(-60)}},
+		{"renewed in the future", -600, 60, none, CandidateObservations{Seen: at(-600), Moved: at(0), stamp: at(60)}},
+		{"created in the future", 60, 60, none, CandidateObservations{Seen: at(0), Moved: at(0), stamp: at(60)}},
 		{"never renewed", -600, none, none, CandidateObservations{Seen: at(-600)}},
 		{"no stamp", none, none, none, CandidateObservations{Seen: at(0)}},
-		{"no creation", none, -60, none, CandidateObservations{Seen: at(-60), Moved: at(-60), renewed: at(-60)}},
-		{"created just after its stamp", -60, -65, none, CandidateObservations{Seen: at(-60), Moved: at(-60), renewed: at(-65)}},
-		{"stamp from before it was created", -60, -65.000001, none, CandidateObservations{Seen: at(-60), renewed: at(-65.000001)}},
-		{"pinged", -600, -60, -3, CandidateObservations{Seen: at(-600), Moved: at(-60), Pinged: at(-3), Unanswered: 1, renewed: at(-60)}},
-		{"acked", -600, -2.9, -3, CandidateObservations{Seen: at(-600), Moved: at(-2.9), renewed: at(-2.9)}},
-		{"acked with the very stamp", -600, -3, -3, CandidateObservations{Seen: at(-600), Moved: at(-3), renewed: at(-3)}},
-		{"pinged in the future", -600, -60, 60, CandidateObservations{Seen: at(-600), Moved: at(-60), Pinged: at(0), Unanswered: 1, renewed: at(-60)}},
+		{"no creation", none, -60, none, CandidateObservations{Seen: at(-60), Moved: at(-60), stamp: at(-60)}},
+		{"created just after its stamp", -60, -65, none, CandidateObservations{Seen: at(-60), Moved: at(-60), stamp: at(-65)}},
+		{"stamp from before it was created", -60, -65.000001, none, CandidateObservations{Seen: at(-60), stamp: at(-65.000001)}},
+		{"pinged", -600, -60, -3, CandidateObservations{Seen: at(-600), Moved: at(-60), Pinged: at(-3), Unanswered: 1, stamp: at(-60)}},
+		{"acked", -600, -2.9, -3, CandidateObservations{Seen: at(-600), Moved: at(-2.9), stamp: at(-2.9)}},
+		{"acked with the very stamp", -600, -3, -3, CandidateObservations{Seen: at(-600), Moved: at(-3), stamp: at(-3)}},
+		{"pinged in the future", -600, -60, 60, CandidateObservations{Seen: at(-600), Moved: at(-60), Pinged: at(0), Unanswered: 1, stamp: at(-60)}},
 		{"pinged before it renewed at all", -600, none, -3, CandidateObservations{Seen: at(-600), Pinged: at(-3), Unanswered: 1}},
 	}
 	for _, tt := range tests {

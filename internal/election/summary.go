@@ -70,7 +70,7 @@ func (x *Explanation) MayBeIdle(c *Standing) bool {
 	if !revoked || c.Pod == nil || c.Pod.State != strategy.PodRunning || c.Name == x.Leader() || x.NameOf(last.From) != c.Name {
 		return false
 	}
-	return c.Renewed.Before(last.When.Add(-last.Leaderless.Duration - x.Claim.Duration))
+	return c.Pod.Started.Before(last.When.Add(-last.Leaderless.Duration - x.Claim.Duration))
 }
 
 // HandOffTime returns how long a hand-off takes at most if it goes as planned, by the timings that the Lease shows. It is 0 for a leader

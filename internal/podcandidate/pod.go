@@ -34,7 +34,7 @@ import (
 const briefly = 10 * time.Second
 
 // FromPods returns the candidates that all the Pods of a lease are, leaving out those that have finished. container is the one that the
-// operator has named; "" if none. Candidate.Renewed is when the container started.
+// operator has named; "" if none.
 func FromPods(pods []*corev1.Pod, lease, container string) []*strategy.Candidate {
 	pods = slices.DeleteFunc(slices.Clone(pods), podinfo.Finished)
 	containers := make([]corev1.Container, len(pods))
@@ -73,7 +73,7 @@ func fromPod(pod *corev1.Pod, lease string, container corev1.Container) *strateg
 		p.Flapping = status.RestartCount > 1 && last != nil && last.FinishedAt.Sub(last.StartedAt.Time) < briefly
 		switch state := status.State; {
 		case state.Running != nil:
-			c.Renewed, p.State, p.Unavailable = state.Running.StartedAt.Time, strategy.PodRunning, ""
+			p.Started, p.State, p.Unavailable = state.Running.StartedAt.Time, strategy.PodRunning, ""
 			p.NodeLost = status.Ready && slices.ContainsFunc(pod.Status.Conditions, podinfo.ByNodeController)
 		case state.Waiting != nil && state.Waiting.Reason != "":
 			p.Unavailable += " (" + state.Waiting.Reason + ")"

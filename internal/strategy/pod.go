@@ -21,6 +21,8 @@ type Pod struct {
 	// Hosts are the names with which its holderIdentity may begin.
 	Hosts []string
 	State PodState
+	// Started is when its container started, by the clock of its node; zero unless it runs.
+	Started time.Time
 	// Unavailable completes a sentence on why it cannot be chosen; "" in PodRunning.
 	Unavailable string
 	// Flapping is set if its container has restarted repeatedly, and last ran only briefly.

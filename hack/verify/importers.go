@@ -93,7 +93,8 @@ func inheritanceOf(t *tree, imports []string) (*inheritance, error) {
 func inherited(without, with *inheritance) []finding {
 	var findings []finding
 	for _, module := range with.required {
-		if module != modulePath && !slices.Contains(without.required, module) {
+		excepted := module == alsoRequired && slices.Contains(without.graph, module)
+		if module != modulePath && !excepted && !slices.Contains(without.required, module) {
 			findings = append(findings, finding{"go.mod", fmt.Sprintf("who imports %s has to require %s as well", library, module)})
 		}
 	}

@@ -87,14 +87,14 @@ linters:
           <<: *layer
           files: ["!$test", "${base-path}/internal/protocol/**"]
           allow: [&api github.com/lease-coordinator/coordinator/api]
-        candidacy:
-          <<: *layer
-          files: ["!$test", "${base-path}/internal/candidacy/**"]
-          allow: [*api, &protocol github.com/lease-coordinator/coordinator/internal/protocol]
         strategy:
           <<: *layer
           files: ["!$test", "${base-path}/internal/strategy/**"]
-          allow: [*api, *protocol, &strategy github.com/lease-coordinator/coordinator/internal/strategy]
+          allow: [*api, &protocol github.com/lease-coordinator/coordinator/internal/protocol, &strategy github.com/lease-coordinator/coordinator/internal/strategy]
+        candidacy:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/candidacy/**"]
+          allow: [*api, *protocol, *strategy]
         podinfo:
           <<: *layer
           files: ["!$test", "${base-path}/internal/podinfo/**"]
@@ -185,11 +185,11 @@ linters:
         pkg-candidate:
           <<: *layer
           files: ["!$test", "${base-path}/pkg/candidate/**"]
-          allow: [*api, &candidacy github.com/lease-coordinator/coordinator/internal/candidacy, &discovery github.com/lease-coordinator/coordinator/internal/kube/discovery, &httpclient github.com/lease-coordinator/coordinator/internal/kube/httpclient, &pkg github.com/lease-coordinator/coordinator/pkg, *protocol]
+          allow: [*api, &candidacy github.com/lease-coordinator/coordinator/internal/candidacy, &discovery github.com/lease-coordinator/coordinator/internal/kube/discovery, &httpclient github.com/lease-coordinator/coordinator/internal/kube/httpclient, &pkg github.com/lease-coordinator/coordinator/pkg, *protocol, *strategy]
         agent:
           <<: *layer
           files: ["!$test", "${base-path}/internal/agent/**"]
-          allow: [&agent github.com/lease-coordinator/coordinator/internal/agent, *api, *console, *httpclient, *pkg, *podinfo, *protocol, *version]
+          allow: [&agent github.com/lease-coordinator/coordinator/internal/agent, *api, *console, *httpclient, *pkg, *podinfo, *protocol, *strategy, *version]
         cmd:
           <<: *layer
           files: ["!$test", "${base-path}/cmd/**"]

@@ -42,6 +42,10 @@ var (
 	controllerModules = []string{"k8s.io/api", "k8s.io/client-go", "sigs.k8s.io/controller-runtime"}
 )
 
+// alsoRequired is the exception. The library ranks candidates with the coordinator's own code, which compares versions with this
+// module. It must be one that controller-runtime brings into the program's module graph anyway.
+const alsoRequired = "github.com/blang/semver/v4"
+
 // graphOnly are modules that our go.mod names and an importer's never does, and why they are there.
 var graphOnly = map[string]string{
 	"github.com/cockroachdb/datadriven":      "scenario files of the tests",

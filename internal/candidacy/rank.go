@@ -20,22 +20,48 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	"k8s.io/apimachinery/pkg/util/version"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // Peer is a candidate for the same lease that may lead, this one included.
 type Peer struct {
-	Name              string
-	Priority          int32
-	Drained           bool
-	Strategy          coordinationv1.CoordinatedLeaseStrategy
-	Binary, Emulation *version.Version
+	Name  string
+	Merit strategy.Merit
 	// These are the stamps of its LeaseCandidate.
 	Created, Pinged, Renewed protocol.Stamp
 }
+
+// Peers returns the candidates of a lease that may lead, with the merit that a coordinator would give them. It knows no cordons,
+// LeasePolicies or flags. lease may be nil.
+func Peers(candidates []*strategy.Candidate, lease *coordinationv1.Lease, now time.Time) (peers []Peer) {
+	candidates = slices.DeleteFunc(slices.Clone(candidates), func(c *strategy.Candidate) bool { return c.IneligibleAt(now) != "" })
+	drains, _ := protocol.Drains(lease)
+	by := strategyOf(candidates, lease)
+	for _, c := range candidates {
+		p := Peer{Name: c.Name, Merit: strategy.MeritOf(c, false, drains, now), Created: stampOf(c.Created), Pinged: stampOf(c.PingTime), Renewed: stampOf(c.Renewed)}
+		if p.Merit.Rank(by, c, &strategy.Election{}) == nil {
+			peers = append(peers, p)
+		}
+	}
+	return peers
+}
+
+// strategyOf returns the strategy that the Lease's annotation sets, or else the one that the candidates ask for (rule 3).
+func strategyOf(candidates []*strategy.Candidate, lease *coordinationv1.Lease) strategy.Strategy {
+	var set string
+	if lease != nil {
+		set = lease.Annotations[v1alpha1.StrategyOverrideAnnotation]
+	}
+	asked, _ := strategy.AskedFor(candidates)
+	// Only a coordinator knows other strategies. Without a load, Spread is the version rule, and needs no emulation version.
+	return cmp.Or(strategy.BuiltInNamed(strategy.FullName(set)), strategy.BuiltInNamed(asked), strategy.Strategy(strategy.Spread{}))
+}
+
+func stampOf(t time.Time) protocol.Stamp { return protocol.StampOf(&metav1.MicroTime{Time: t}) }
 
 // rank is a candidate's place among its peers.
 type rank struct {
@@ -51,8 +77,8 @@ func rankAmong(peers []Peer, self Peer, lastHolder string) rank {
 	var better []Peer
 	var hasYounger bool
 	for _, p := range peers {
-		sameRank := func(other Peer) bool { return comparePeers(other, p, self.Strategy) == 0 }
-		switch order := comparePeers(p, self, self.Strategy); {
+		sameRank := func(other Peer) bool { return other.Merit.Compare(&p.Merit) == 0 }
+		switch order := p.Merit.Compare(&self.Merit); {
 		case order == 0 && p.Created > self.Created && p.Name != lastHolder:
 			hasYounger = true
 		case order < 0 && !slices.ContainsFunc(better, sameRank):
@@ -76,7 +102,7 @@ func betterActiveSince(since protocol.Stamp, peers []Peer, self Peer) bool {
 	return slices.ContainsFunc(peers, func(p Peer) bool {
 		// A process that restarts under its name first pings its predecessor, with a stamp just after that one's last.
 		pingsTwin := p.Pinged == p.Renewed+1
-		return (p.Renewed > since || pingsTwin) && comparePeers(p, self, self.Strategy) < 0
+		return (p.Renewed > since || pingsTwin) && p.Merit.Compare(&self.Merit) < 0
 	})
 }
 
@@ -88,27 +114,4 @@ func pingDelay(peers []Peer, now protocol.Stamp) (delay time.Duration) {
 		}
 	}
 	return delay
-}
-
-// comparePeers is negative if a goes first. Only a coordinator knows other strategies, so they go by the version rule.
-func comparePeers(a, b Peer, strategy coordinationv1.CoordinatedLeaseStrategy) int {
-	first := func(a, b bool) int {
-		switch {
-		case a == b:
-			return 0
-		case a:
-			return -1
-		}
-		return 1
-	}
-	older := func(a, b *version.Version) int { return first(a.LessThan(b), b.LessThan(a)) }
-	priority, drain := cmp.Compare(b.Priority, a.Priority), first(!a.Drained, !b.Drained)
-	if strategy == v1alpha1.NewestBinaryVersion {
-		return cmp.Or(priority, drain, older(b.Binary, a.Binary))
-	}
-	if strategy == v1alpha1.OldestMinorVersion {
-		minor := func(p Peer) *version.Version { return version.MajorMinor(p.Emulation.Major(), p.Emulation.Minor()) }
-		return cmp.Or(priority, older(minor(a), minor(b)), drain, older(b.Binary, a.Binary))
-	}
-	return cmp.Or(priority, older(a.Emulation, b.Emulation), drain, older(a.Binary, b.Binary))
 }

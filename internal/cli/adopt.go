@@ -157,7 +157,7 @@ func (a *adopter) checkFlags(args []string) error {
 
 // prepare checks what depends on the objects that were read, and creates the clients.
 func (a *adopter) prepare(ctx context.Context, on *objects) (err error) {
-	if names := on.settings.Strategies.Names(); a.strategy != "" && !slices.Contains(names, protocol.StrategyName(a.strategy)) {
+	if names := on.settings.Strategies.Names(); a.strategy != "" && !slices.Contains(names, strategy.FullName(a.strategy)) {
 		return fmt.Errorf("--strategy=%q is not one of %q; for a custom one, pass the coordinator's --config", a.strategy, names)
 	}
 	a.on = on
@@ -255,7 +255,7 @@ func (a *adopter) plan(x *election.Explanation, w workload, byDefault coordinati
 	policy.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"))
 	policy.Spec.Leases = []string{x.Key.Name}
 	policy.Spec.Pods = &v1alpha1.LeasePolicyPods{Namespace: w.pods.Namespace, Selector: *selector, Container: w.pods.Container}
-	policy.Spec.Strategy = shortName(cmp.Or(protocol.StrategyName(a.strategy), byDefault))
+	policy.Spec.Strategy = shortName(cmp.Or(strategy.FullName(a.strategy), byDefault))
 	// A lease that is adopted already keeps its meaning.
 	if firstAdoption := x.Adoption == nil; firstAdoption && !w.controlPlane && policy.Spec.IgnoreCordons == nil {
 		policy.Spec.IgnoreCordons = new(true)
@@ -273,7 +273,7 @@ func namesOnly(p *v1alpha1.LeasePolicy, lease string) bool {
 }
 
 func shortName(name coordinationv1.CoordinatedLeaseStrategy) string {
-	if short := strings.TrimPrefix(string(name), v1alpha1.Group+"/"); protocol.StrategyName(short) == name {
+	if short := strings.TrimPrefix(string(name), v1alpha1.Group+"/"); strategy.FullName(short) == name {
 		return short
 	}
 	return string(name)
@@ -357,14 +357,8 @@ func (p *adoption) interruptions() string {
 	if !x.Resolved.IgnoreCordons.Value {
 		causes = append(causes, "a cordon of its node")
 	}
-	switch {
-	case !preempts, x.Strategy == v1alpha1.Rollout, x.Strategy == v1alpha1.Sticky:
-	case x.Strategy == v1alpha1.OldestMinorVersion:
-		causes = append(causes, "a Pod of an older minor release")
-	case x.Strategy == v1alpha1.OldestEmulationVersion:
-		causes = append(causes, "a Pod with an older version")
-	default:
-		causes = append(causes, "a Pod that the strategy ranks higher")
+	if traits := strategy.TraitsOf(strategy.BuiltInNamed(x.Strategy)); preempts && !traits.KeepsHolder {
+		causes = append(causes, "a Pod "+cmp.Or(traits.YieldsTo, "that the strategy ranks higher"))
 	}
 	return strings.Join(causes, "; ")
 }

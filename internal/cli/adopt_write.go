@@ -41,6 +41,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 const (
@@ -216,7 +217,7 @@ func (a *adopter) annotate(ctx context.Context, p *adoption) error {
 	// The coordinator confirms by writing it again.
 	notes[v1alpha1.SelectorAnnotation] = ""
 	if a.strategy != "" {
-		notes[v1alpha1.StrategyOverrideAnnotation] = string(protocol.StrategyName(a.strategy))
+		notes[v1alpha1.StrategyOverrideAnnotation] = string(strategy.FullName(a.strategy))
 	}
 	if ptr.Deref(p.policy.Spec.IgnoreCordons, false) {
 		notes[v1alpha1.IgnoreCordonsAnnotation] = "true"

@@ -84,7 +84,7 @@ version, and refuses if one is too old. Pass --allow-skew to drain anyway.` + op
 			return o.carryOut(cmd.Context(), n.on, c)
 		},
 	}
-	command.ValidArgsFunction = o.completeNode(func(c election.Standing) bool { return c.Inadmissible == "" && !c.Drained })
+	command.ValidArgsFunction = o.completeNode(func(c election.Standing) bool { return c.Inadmissible == "" && !c.Drained() })
 	command.Flags().StringVar(&reason, "reason", "", "Reason to record in the lease's history.")
 	command.Flags().DurationVar(&lasts, "for", time.Hour, "How long the drain lasts unless 'undrain' ends it first; 0 means no limit.")
 	command.Flags().DurationVar(&patience, "wait-for-apiservers", 0, "If a kube-apiserver is older than the next leader, wait this long for the kube-apiserver to be upgraded before refusing to drain.")
@@ -204,7 +204,7 @@ func NewUndrain(streams Streams, cluster Cluster) *cobra.Command {
 			return o.carryOut(cmd.Context(), n.on, c)
 		},
 	}
-	command.ValidArgsFunction = o.completeNode(func(c election.Standing) bool { return c.Drained || strings.HasPrefix(c.Ineligible, drained) })
+	command.ValidArgsFunction = o.completeNode(func(c election.Standing) bool { return c.Drained() || strings.HasPrefix(c.Ineligible, drained) })
 	o.addFlags(command)
 	return command
 }

@@ -84,7 +84,7 @@ func newListed(x *election.Explanation) listed {
 	if skew := x.Skew(); skew != "" {
 		l.Warnings = append(l.Warnings, "version skew: "+skew)
 	}
-	if leader := x.Leading(); leader != nil && leader.Drained {
+	if leader := x.Leading(); leader != nil && leader.Drained() {
 		l.Warnings = append(l.Warnings, "leader "+leader.Name+" "+leader.WhyDrained())
 	}
 	if x.ObservedOnly != "" {
@@ -118,7 +118,7 @@ func newListed(x *election.Explanation) listed {
 
 // canLead reports whether a candidate could be appointed, as far as is known.
 func canLead(c election.Standing) bool {
-	return c.Inadmissible == "" && !c.Drained && c.State != election.StateSuspect
+	return c.Inadmissible == "" && !c.Drained() && c.State != election.StateSuspect
 }
 
 // host returns where a process is, if its name says it, for people who know the hosts and not the processes.

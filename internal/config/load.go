@@ -146,7 +146,7 @@ func (c *Configuration) chooseStrategies(f *faults) {
 	}
 	if c.file != nil {
 		for i, entry := range c.file.says.LeaseStrategies {
-			name := protocol.StrategyName(entry.Strategy)
+			name := strategy.FullName(entry.Strategy)
 			if err := isEnabled(name, known, enabled); name != "" && err != nil {
 				f.inFile(fmt.Errorf("%s: %w", leaseStrategiesField.Index(i).Child("strategy"), err))
 			}

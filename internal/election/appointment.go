@@ -57,7 +57,7 @@ func (e *evaluation) appoint(c *Verdict, why Reason) Decision {
 	}
 	return Decision{
 		Action: Appoint, Reason: why, Candidate: c.Name, Strategy: e.ranking.name, TakeUp: e.takeUp(c.Name),
-		SkewPrevented: e.newerThan(c.Candidate), Drained: c.Drained && !c.Requested,
+		SkewPrevented: e.newerThan(c.Candidate), Drained: c.Drained() && !c.Requested,
 	}
 }
 

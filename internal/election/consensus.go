@@ -15,11 +15,8 @@
 package election
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 
-	"github.com/blang/semver/v4"
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -86,19 +83,11 @@ func (e *evaluation) consensus(counts func(*Candidate) bool) (coordinationv1.Coo
 	if slices.ContainsFunc(voters, e.votes) {
 		voters = slices.DeleteFunc(voters, func(c *Candidate) bool { return !e.votes(c) })
 	}
-	if len(voters) == 0 {
-		return "", ""
+	asking := make([]*strategy.Candidate, len(voters))
+	for i, c := range voters {
+		asking[i] = c.Candidate
 	}
-	slices.SortFunc(voters, func(a, b *Candidate) int {
-		return cmp.Or(voteOf(b).Compare(voteOf(a)), cmp.Compare(a.Name, b.Name))
-	})
-	first := voters[0]
-	for _, c := range voters {
-		if c.Strategy != first.Strategy && voteOf(c).EQ(voteOf(first)) {
-			return "", fmt.Sprintf("%s: %s, %s: %s", first.Name, first.Strategy, c.Name, c.Strategy)
-		}
-	}
-	return first.Strategy, ""
+	return strategy.AskedFor(asking)
 }
 
 // votes reports whether the candidate has a vote in the choice of strategy: not if it is probably dead. A wrong clock
@@ -109,15 +98,6 @@ func (s *Snapshot) votes(c *Candidate) bool {
 		return false
 	}
 	return !o.Moved.IsZero() || s.Now.Sub(c.Renewed) <= s.Settings.CandidateTTL
-}
-
-// voteOf returns the version that gives the candidate's vote its weight. As in-tree, one that does not parse counts as
-// the lowest here; whether such a candidate can be ranked is up to the strategy.
-func voteOf(c *Candidate) semver.Version {
-	if c.Binary.Err != nil {
-		return semver.Version{}
-	}
-	return c.Binary.Semver
 }
 
 // asksForOurs reports whether the candidate asks for a strategy that this coordinator has.

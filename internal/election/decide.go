@@ -161,7 +161,7 @@ func (e *evaluation) nextDeadline() time.Time {
 		consider(d.Until)
 	}
 	consider(e.requestDeadline())
-	if _, spreads := strategy.As[strategy.LoadDependent](e.ranking.strategy); spreads {
+	if strategy.TraitsOf(e.ranking.strategy).DependsOnLoad {
 		// Other leases wait until this one has changed hands, and must hear of it if that does not happen.
 		consider(MovingUntil(e.Lease, e.Observed))
 	}

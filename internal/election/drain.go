@@ -20,7 +20,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/blang/semver/v4"
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -34,47 +33,6 @@ func (s *Snapshot) drains() []protocol.Drain {
 	return slices.DeleteFunc(all, func(d protocol.Drain) bool { return d.Expired(s.Now) })
 }
 
-// applyDrains marks a candidate that is drained or on a cordoned node; see merit. Its priority does not count meanwhile.
-func (v *Verdict) applyDrains(drains []protocol.Drain) {
-	if !v.Cordoned.IsZero() {
-		v.Drained, v.Priority = true, 0
-	}
-	for _, d := range drains {
-		if d.Covers(v.Name, v.Host(), v.Node) {
-			v.Drained, v.drainedByOperator, v.skewAllowed, v.Priority = true, true, v.skewAllowed || d.AllowSkew, 0
-		}
-	}
-}
-
-// byDrains compares candidates whose drains do not allow skew. An operator's drain counts after the version rule. A cordon counts after
-// every version for which the strategy replaces a holder: whoever cordons a node has not asked for a downgrade.
-func byDrains(a, b *Verdict) int {
-	switch {
-	case emulatesOlder(a, b):
-		return -1
-	case emulatesOlder(b, a):
-		return 1
-	}
-	return cmp.Or(
-		trueFirst(!a.drainedByOperator, !b.drainedByOperator),
-		strategy.Compare(versionKeys(a.Keys), versionKeys(b.Keys)),
-		trueFirst(!a.Drained, !b.Drained),
-	)
-}
-
-// versionKeys returns the keys up to the last version that can replace a holder.
-func versionKeys(keys []strategy.Key) []strategy.Key {
-	if i := slices.IndexFunc(keys, func(k strategy.Key) bool { return k.Name == strategy.IsHolder }); i >= 0 {
-		keys = keys[:i]
-	}
-	for i, key := range slices.Backward(keys) {
-		if _, isVersion := key.Value.(*semver.Version); isVersion {
-			return keys[:i+1]
-		}
-	}
-	return nil
-}
-
 const (
 	// cordonQuiet is how long no further node must have been cordoned before a leader yields to a cordon. Node pools are cordoned
 	// one node after the other, and the successor's may be next.
@@ -85,7 +43,7 @@ const (
 
 // cordonsSettle returns when the holder may yield to a cordon; zero if it is not cordoned, or if an operator wants it replaced.
 func (e *evaluation) cordonsSettle(holder, better *Verdict) time.Time {
-	if holder.Cordoned.IsZero() || holder.drainedByOperator || holder.Inadmissible != "" || better.Requested {
+	if holder.Cordoned.IsZero() || holder.Drain >= strategy.Drained || holder.Inadmissible != "" || better.Requested {
 		return time.Time{}
 	}
 	return earliest(e.LastCordon.Add(cordonQuiet), holder.Cordoned.Add(cordonPatience))
@@ -111,7 +69,7 @@ func (o *Observations) seeDrains(previous *coordinationv1.Lease, now time.Time) 
 // drainedSince returns when the operator last asked to keep leadership off the candidate; zero if it is not drained.
 func (e *evaluation) drainedSince(v *Verdict) time.Time {
 	switch {
-	case v == nil || !v.Drained:
+	case v == nil || !v.Drained():
 		return time.Time{}
 	case len(e.drains()) == 0:
 		return v.Cordoned
@@ -122,7 +80,7 @@ func (e *evaluation) drainedSince(v *Verdict) time.Time {
 // drainOverridesProbation reports whether c may take over from the drained v although it is on probation. That is so until c fails
 // again, or a candidate that keeps crashing would interrupt v for as long as the drain lasts.
 func (e *evaluation) drainOverridesProbation(c, v *Verdict) bool {
-	return !c.Drained && precedes(e.Observed.probationOf(c.Candidate).At, e.drainedSince(v))
+	return !c.Drained() && precedes(e.Observed.probationOf(c.Candidate).At, e.drainedSince(v))
 }
 
 // precedes reports whether a time of the record, which is rounded up to seconds, is before that of an operator's action, if there is one.
@@ -136,7 +94,7 @@ func operatorPrefers(c, holder *Verdict) bool {
 	if c == nil {
 		return false
 	}
-	return c.Requested || holder.Drained && !c.Drained
+	return c.Requested || holder.Drained() && !c.Drained()
 }
 
 // removeExpiredDrains tidies a Lease that is written anyway.

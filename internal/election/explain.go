@@ -215,7 +215,7 @@ func LeaseWarnings(l *coordinationv1.Lease, settings *Settings) []string {
 		invalid(v1alpha1.IgnoreCordonsAnnotation, `"true"`)
 	}
 	if v, set := l.Annotations[v1alpha1.StrategyOverrideAnnotation]; set {
-		if settings.Strategies.Get(protocol.StrategyName(v)) == nil {
+		if settings.Strategies.Get(strategy.FullName(v)) == nil {
 			invalid(v1alpha1.StrategyOverrideAnnotation, fmt.Sprintf("one of %q", settings.Strategies.Names()))
 		}
 	}

@@ -153,7 +153,7 @@ func (e *evaluation) operatorEndsTerm(c, holder *Verdict) bool {
 		return c != nil
 	}
 	for other := range e.ranking.admitted {
-		if holder.Drained && !other.Drained && outranks(other, holder) && e.state(other, e.Now) != StateSuspect {
+		if holder.Drained() && !other.Drained() && outranks(other, holder) && e.state(other, e.Now) != StateSuspect {
 			return true
 		}
 	}

@@ -106,12 +106,12 @@ func (e *evaluation) comparedWithHolder(d Decision) Decision {
 		return d
 	case !holder.Cordoned.IsZero():
 		d.Unfit = "is on a cordoned node"
-		couldRelieve := func(v Verdict) bool { return !v.Drained && e.present(&v) }
+		couldRelieve := func(v Verdict) bool { return !v.Drained() && e.present(&v) }
 		if d.Reason == ReasonOptimal && slices.ContainsFunc(e.ranking.best(), couldRelieve) {
 			d.Detail = "the strategy prefers its version to those on other nodes"
 		}
 		return d
-	case holder.Drained:
+	case holder.Drained():
 		d.Unfit = "is drained"
 		return d
 	}

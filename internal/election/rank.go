@@ -31,24 +31,14 @@ type Verdict struct {
 	*Candidate
 	// Superseded is set if another LeaseCandidate of the same process, of the other kind, counts instead.
 	Superseded bool
-	// Requested is set if an operator asks for the candidate. It takes precedence over the priority.
-	Requested bool
-	// Priority is the one that counts now, 0 for none. It takes precedence over the keys.
-	Priority int32
-	// Drained is set if an operator keeps leadership off the candidate or its node, and skewAllowed if newer ones may lead instead.
-	Drained, skewAllowed bool
-	// unreleased is set if the candidate has no version, and the strategy cares.
-	unreleased bool
-	// drainedByOperator is set unless a cordon alone makes it Drained.
-	drainedByOperator bool
+	// Merit has no keys if the candidate is inadmissible.
+	strategy.Merit
 	// stays is set for the candidate that a rolling update is least likely to replace next.
 	stays bool
 	// Inadmissible says why the candidate does not count; "" if it does.
 	Inadmissible string
 	// Absent says why no leader is interrupted for a Pod that may not compete; "" if that is not so.
 	Absent string
-	// Keys are what the strategy ranks the candidate by; nil if it is inadmissible.
-	Keys []strategy.Key
 }
 
 // ranking is the outcome of rules 2 to 4.
@@ -126,8 +116,8 @@ func (e *evaluation) admit() {
 	possible := e.Lease != nil || CanExist(e.Key.Name)
 	for i := range e.members {
 		c, v := &e.members[i], &r.verdicts[i]
-		*v = Verdict{Candidate: c, Inadmissible: e.inadmissible(c), Priority: c.PriorityAt(e.Now), Superseded: superseded[c]}
-		v.applyDrains(drains)
+		*v = Verdict{Candidate: c, Inadmissible: e.inadmissible(c), Superseded: superseded[c]}
+		v.Merit = strategy.MeritOf(c.Candidate, !c.Cordoned.IsZero(), drains, e.Now)
 		switch {
 		case v.Superseded:
 			v.Inadmissible = "has moved to the other kind of LeaseCandidate"
@@ -149,23 +139,13 @@ func (e *evaluation) applyStrategy() {
 	if e.Lease != nil {
 		r.election.Labels, r.election.Annotations = e.Lease.Labels, e.Lease.Annotations
 	}
-	keys := make([]strategy.Key, 0, 2*len(r.verdicts))
-	_, versionless := strategy.As[strategy.Versionless](r.strategy)
 	for i := range r.verdicts {
-		v := &r.verdicts[i]
-		v.unreleased = !versionless && v.Binary.Unreleased()
-		if v.Inadmissible != "" {
-			continue
+		if v := &r.verdicts[i]; v.Inadmissible == "" {
+			if err := v.Rank(r.strategy, v.Candidate.Candidate, &r.election); err != nil {
+				v.Inadmissible = err.Error()
+				r.admissible--
+			}
 		}
-		first := len(keys)
-		all, err := r.strategy.Keys(keys, v.Candidate.Candidate, &r.election)
-		if err != nil {
-			v.Inadmissible = err.Error()
-			r.admissible--
-			continue
-		}
-		keys = all
-		v.Keys = keys[first:len(keys):len(keys)]
 	}
 }
 
@@ -207,20 +187,9 @@ func byNameThenKind(a, b *Verdict) int {
 	return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind))
 }
 
-// merit is negative if a makes the better leader: by request (rule 26), then by priority, then releases first, then by the strategy's keys (rule
-// 4). A drain counts after the version, or before it if it allows skew (rule 27). Only merit preempts a healthy holder.
-func merit(a, b *Verdict) int {
-	if d := cmp.Or(trueFirst(a.Requested, b.Requested), trueFirst(!a.skewAllowed, !b.skewAllowed), cmp.Compare(b.Priority, a.Priority)); d != 0 {
-		return d
-	}
-	if d := trueFirst(!a.unreleased, !b.unreleased); d != 0 {
-		return d
-	}
-	if a.Drained || b.Drained {
-		return cmp.Or(byDrains(a, b), strategy.Compare(a.Keys, b.Keys))
-	}
-	return strategy.Compare(a.Keys, b.Keys)
-}
+func merit(a, b *Verdict) int { return a.Compare(&b.Merit) }
+
+func emulatesOlder(a, b *Verdict) bool { return a.EmulatesOlder(&b.Merit) }
 
 func trueFirst(a, b bool) int {
 	switch {

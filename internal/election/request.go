@@ -96,7 +96,7 @@ func (e *evaluation) asksFor(c, oldest *Verdict) bool {
 	if !r.FulfilledBy(c.Name) || !open || tooNew {
 		return false
 	}
-	return r.To == c.Name || !c.Drained && !e.returned(c)
+	return r.To == c.Name || !c.Drained() && !e.returned(c)
 }
 
 // returned reports whether the candidate is what the leader that is to yield has come back as: kube-controller-manager exits when
@@ -110,18 +110,12 @@ func (e *evaluation) returned(c *Verdict) bool {
 	return c.IsOn(host) && joinedSince
 }
 
-// emulatesOlder reports whether a emulates an older version than b, if the strategy goes by that.
-func emulatesOlder(a, b *Verdict) bool {
-	byVersion := len(a.Keys) > 0 && len(b.Keys) > 0 && a.Keys[0].Name == strategy.EmulationVersion
-	return byVersion && strategy.Compare(a.Keys[:1], b.Keys[:1]) < 0
-}
-
 // oldest returns the candidate that emulates the oldest version of all that may lead and answer; nil if there is none.
 func (e *evaluation) oldest() *Verdict {
 	var oldest *Verdict
 	for i := range e.ranking.verdicts {
 		v := &e.ranking.verdicts[i]
-		counts := e.present(v) && !v.skewAllowed
+		counts := e.present(v) && v.Drain != strategy.DrainedWithSkew
 		if counts && (oldest == nil || emulatesOlder(v, oldest)) {
 			oldest = v
 		}

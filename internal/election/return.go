@@ -38,9 +38,8 @@ func (o *origins) see(identity string, holder *strategy.Candidate) {
 // returnsAt returns from when c may take the lease back, if it has just lost it and the strategy is patient; zero otherwise. On the last old
 // node of an upgrade, that replica restarts before it is replaced, and would cost two more leaders (rule 23).
 func (e *evaluation) returnsAt(c *Verdict) time.Time {
-	patient, isPatient := strategy.As[strategy.Patient](e.ranking.strategy)
-	former := e.Observed.origins.former
-	if !isPatient || former == (origin{}) || !former.includes(c.Candidate.Candidate) {
+	wait, former := strategy.TraitsOf(e.ranking.strategy).ReturnAfter, e.Observed.origins.former
+	if wait == 0 || former == (origin{}) || !former.includes(c.Candidate.Candidate) {
 		return time.Time{}
 	}
 	switch change, _ := protocol.LastChange(e.Lease); change.Why {
@@ -48,5 +47,5 @@ func (e *evaluation) returnsAt(c *Verdict) time.Time {
 		// It was asked to go.
 		return time.Time{}
 	}
-	return e.Observed.HolderSince.Add(patient.ReturnAfter())
+	return e.Observed.HolderSince.Add(wait)
 }

@@ -34,7 +34,7 @@ type rivals struct {
 // rivalsOf returns the rivals of v. Those on probation count if v is drained, and no other can take over.
 func (e *evaluation) rivalsOf(v *Verdict) rivals {
 	r := e.findRivals(v, false)
-	if v.Drained && r.allHeldOff() {
+	if v.Drained() && r.allHeldOff() {
 		return e.findRivals(v, true)
 	}
 	return r
@@ -145,7 +145,7 @@ func (e *evaluation) holdOffFrom(c, v *Verdict, lastResort bool) (until time.Tim
 		p := e.Observed.probationOf(c.Candidate)
 		until, why = p.until, p.why()
 	}
-	if back := e.returnsAt(c); leads && !v.Drained && c.Priority <= v.Priority && back.After(until) {
+	if back := e.returnsAt(c); leads && !v.Drained() && c.Priority <= v.Priority && back.After(until) {
 		until, why = back, "has just lost the lease, so it may be about to be upgraded"
 	}
 	if held := e.holdUntil(c, v); held.After(until) {

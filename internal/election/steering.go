@@ -69,8 +69,7 @@ func (a adopted) successors(d Decision) string {
 // mayReturnNewer reports whether c is the holder's static Pod, and the version rule is as safe with next. When that Pod is upgraded, its
 // replacement has the same names, and may poll before its mirror Pod shows the new version.
 func (a adopted) mayReturnNewer(c, next *Verdict) bool {
-	byVersion := len(next.Keys) > 0 && next.Keys[0].Name == strategy.EmulationVersion
-	return c.Pod.Static && c.Name == a.lastHolder() && c != next && byVersion && !emulatesOlder(a.withKeys(c), next)
+	return c.Pod.Static && c.Name == a.lastHolder() && c != next && next.KeepsVersionRule() && !emulatesOlder(a.withKeys(c), next)
 }
 
 // asGood reports whether c has as much merit as next, or will have once its container runs. An elector's first poll comes before
@@ -92,9 +91,7 @@ func (a adopted) withKeys(c *Verdict) *Verdict {
 		return c
 	}
 	ranked := *c
-	if keys, err := a.ranking.strategy.Keys(nil, c.Candidate.Candidate, &a.ranking.election); err == nil {
-		ranked.Keys = keys
-	}
+	_ = ranked.Rank(a.ranking.strategy, c.Candidate.Candidate, &a.ranking.election)
 	return &ranked
 }
 
@@ -122,8 +119,7 @@ func (a adopted) followsItself(last *Verdict, standbys []*Verdict) bool {
 	}
 	vacant, asStandby := a.ranking.election, *last
 	vacant.Holder = ""
-	keys, err := a.ranking.strategy.Keys(nil, last.Candidate.Candidate, &vacant)
-	asStandby.Keys = keys
+	err := asStandby.Rank(a.ranking.strategy, last.Candidate.Candidate, &vacant)
 	return len(standbys) == 0 || err == nil && outranks(&asStandby, standbys[0])
 }
 

@@ -28,7 +28,7 @@ import (
 func (x *Explanation) Standbys() int {
 	n, leader := 0, x.Leader()
 	for i := range x.Ranking {
-		if c := &x.Ranking[i]; c.Name != leader && !c.Drained && x.Live(c) {
+		if c := &x.Ranking[i]; c.Name != leader && !c.Drained() && x.Live(c) {
 			n++
 		}
 	}
@@ -53,7 +53,7 @@ func (x *Explanation) VacantSince() time.Time {
 
 // WhyDrained completes a sentence about a drained candidate.
 func (c *Standing) WhyDrained() string {
-	if c.drainedByOperator {
+	if c.Drain >= strategy.Drained {
 		return "is drained"
 	}
 	return "is on a cordoned node"

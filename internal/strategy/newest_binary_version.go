@@ -31,6 +31,9 @@ func (NewestBinaryVersion) Name() coordinationv1.CoordinatedLeaseStrategy {
 	return v1alpha1.NewestBinaryVersion
 }
 
+// Traits implements Strategy.
+func (NewestBinaryVersion) Traits() Traits { return Traits{YieldsTo: "with a newer version"} }
+
 // Keys implements Strategy: the binary version must parse. The emulation version does not matter.
 func (NewestBinaryVersion) Keys(keys []Key, c *Candidate, _ *Election) ([]Key, error) {
 	if err := c.Binary.valid("binaryVersion"); err != nil {

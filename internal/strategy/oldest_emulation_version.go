@@ -34,6 +34,9 @@ func (OldestEmulationVersion) Name() coordinationv1.CoordinatedLeaseStrategy {
 	return v1alpha1.OldestEmulationVersion
 }
 
+// Traits implements Strategy.
+func (OldestEmulationVersion) Traits() Traits { return Traits{YieldsTo: "with an older version"} }
+
 // Keys implements Strategy: both versions must parse.
 func (OldestEmulationVersion) Keys(keys []Key, c *Candidate, _ *Election) ([]Key, error) {
 	if err := c.Emulation.valid("emulationVersion"); err != nil {

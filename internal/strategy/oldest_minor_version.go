@@ -28,16 +28,18 @@ import (
 // not be restarted again.
 type OldestMinorVersion struct{}
 
-var _ Patient = OldestMinorVersion{}
+var _ Strategy = OldestMinorVersion{}
 
 // Name implements Strategy.
 func (OldestMinorVersion) Name() coordinationv1.CoordinatedLeaseStrategy {
 	return v1alpha1.OldestMinorVersion
 }
 
-// ReturnAfter implements Patient. A replica that loses the lease in an upgrade is usually about to be replaced, and kubeadm allows five
+// Traits implements Strategy. A replica that loses the lease in an upgrade is usually about to be replaced, and kubeadm allows five
 // minutes for a step.
-func (OldestMinorVersion) ReturnAfter() time.Duration { return 5 * time.Minute }
+func (OldestMinorVersion) Traits() Traits {
+	return Traits{ReturnAfter: 5 * time.Minute, YieldsTo: "of an older minor release"}
+}
 
 // Keys implements Strategy: both versions must parse.
 func (OldestMinorVersion) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {

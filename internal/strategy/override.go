@@ -23,8 +23,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
-
-	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Source says where a setting of a lease comes from. policy.Resolve has their precedence.
@@ -66,7 +64,7 @@ func ParseOverride(text string) (Override, error) {
 
 // NewOverride returns the override of the leases that match "[namespace/]lease". The strategy may have its short name.
 func NewOverride(pattern string, strategy coordinationv1.CoordinatedLeaseStrategy) (Override, error) {
-	o := Override{Lease: pattern, Strategy: protocol.StrategyName(string(strategy))}
+	o := Override{Lease: pattern, Strategy: FullName(string(strategy))}
 	if namespace, lease, found := strings.Cut(pattern, "/"); found {
 		if namespace == "" {
 			return Override{}, fmt.Errorf("%q has nothing before its \"/\": leave the \"/\" out for any namespace", pattern)

@@ -24,13 +24,13 @@ import (
 // Pod. So leadership changes once in a rollout or a rollback, whatever the tags say. A LeaseCandidate is a revision of its own.
 type Rollout struct{}
 
-var _ Versionless = Rollout{}
+var _ Strategy = Rollout{}
 
 // Name implements Strategy.
 func (Rollout) Name() coordinationv1.CoordinatedLeaseStrategy { return v1alpha1.Rollout }
 
-// IgnoresVersions implements Versionless.
-func (Rollout) IgnoresVersions() {}
+// Traits implements Strategy.
+func (Rollout) Traits() Traits { return Traits{IgnoresVersions: true, KeepsHolder: true} }
 
 // Keys implements Strategy. Every candidate can be ranked.
 func (Rollout) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {

@@ -21,8 +21,6 @@ import (
 	"strings"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-
-	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Select returns, in their order, the known strategies that the patterns enable, as kube-controller-manager's
@@ -44,7 +42,7 @@ func Select(known []Strategy, patterns []string) ([]Strategy, error) {
 			continue
 		}
 		text, leftOut := strings.CutPrefix(pattern, "-")
-		name := protocol.StrategyName(text)
+		name := FullName(text)
 		if !slices.ContainsFunc(known, func(s Strategy) bool { return s.Name() == name }) {
 			errs = append(errs, fmt.Errorf("no strategy is called %q: there are %s", text, Names(known)))
 			continue

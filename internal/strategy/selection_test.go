@@ -64,3 +64,5 @@ func (s selectable) Name() coordinationv1.CoordinatedLeaseStrategy {
 }
 
 func (selectable) Keys(keys []Key, _ *Candidate, _ *Election) ([]Key, error) { return keys, nil }
+
+func (selectable) Traits() Traits { return Traits{} }

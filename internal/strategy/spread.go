@@ -32,13 +32,13 @@ import (
 // time, and no more of them than necessary. A move that does not finish is not waited for (election.MovingUntil).
 type Spread struct{}
 
-var _ LoadDependent = Spread{}
+var _ Strategy = Spread{}
 
 // Name implements Strategy.
 func (Spread) Name() coordinationv1.CoordinatedLeaseStrategy { return v1alpha1.Spread }
 
-// DependsOnLoad implements LoadDependent.
-func (Spread) DependsOnLoad() {}
+// Traits implements Strategy.
+func (Spread) Traits() Traits { return Traits{DependsOnLoad: true} }
 
 // Keys implements Strategy: the binary version must parse, and the emulation version if there is one.
 func (Spread) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {

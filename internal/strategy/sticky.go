@@ -30,6 +30,9 @@ var _ Strategy = Sticky{}
 // Name implements Strategy.
 func (Sticky) Name() coordinationv1.CoordinatedLeaseStrategy { return v1alpha1.Sticky }
 
+// Traits implements Strategy.
+func (Sticky) Traits() Traits { return Traits{KeepsHolder: true} }
+
 // Keys implements Strategy. Every candidate can be ranked.
 func (Sticky) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {
 	return append(keys, Key{Name: IsHolder, Value: c.Name == e.Holder, Descending: true}), nil

@@ -27,6 +27,8 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
 // Strategy says which candidates may lead, and which of them is better. Implementations are safe for concurrent use and
@@ -36,6 +38,9 @@ type Strategy interface {
 	// domain-qualified name such as "example.com/Nearest".
 	Name() coordinationv1.CoordinatedLeaseStrategy
 
+	// Traits returns what else the election has to know. It always returns the same.
+	Traits() Traits
+
 	// Keys appends to keys what the candidate is ranked by, the most important first, and returns the result; or
 	// it returns why the candidate cannot be ranked: a *Failure if the strategy could not find that out. It
 	// appends the same number of keys, of the same names and types, for every candidate, and one candidate's
@@ -44,42 +49,26 @@ type Strategy interface {
 	Keys(keys []Key, c *Candidate, e *Election) ([]Key, error)
 }
 
-// LoadDependent is implemented by strategies whose keys depend on Election.Load. Their leases are decided on again
-// whenever it changes.
-type LoadDependent interface {
-	Strategy
-	// DependsOnLoad is a marker and does nothing.
-	DependsOnLoad()
+// Traits is what a strategy declares about itself, so that no other package has to know it by name. The zero value is the usual.
+type Traits struct {
+	// DependsOnLoad is set if the keys depend on Election.Load. Its leases are decided on again whenever that changes.
+	DependsOnLoad bool
+	// IgnoresVersions is set if a candidate without a version does not rank below releases.
+	IgnoresVersions bool
+	// ReturnAfter is how long a replica that has just lost the lease waits before it may replace a leader, unless its version changes.
+	ReturnAfter time.Duration
+	// KeepsHolder is set if no candidate ranks above a healthy holder.
+	KeepsHolder bool
+	// YieldsTo completes "A healthy leader yields to a Pod", for people. Optional.
+	YieldsTo string
 }
 
-// Versionless is implemented by strategies under which a candidate without a version does not rank below releases.
-type Versionless interface {
-	Strategy
-	// IgnoresVersions is a marker and does nothing.
-	IgnoresVersions()
-}
-
-// Patient is implemented by strategies under which no leader is replaced at once by the replica that has just lost the lease to it.
-type Patient interface {
-	Strategy
-	// ReturnAfter is how long that replica waits, unless its version changes.
-	ReturnAfter() time.Duration
-}
-
-// Decorator is implemented by what wraps a strategy, for example to count its failures.
-type Decorator interface {
-	Strategy
-	// Unwrap returns the strategy inside.
-	Unwrap() Strategy
-}
-
-// As returns s as one of the optional interfaces, such as Patient. Unlike a type assertion, it sees through a Decorator. s may be nil.
-func As[Optional Strategy](s Strategy) (Optional, bool) {
-	if decorator, wraps := s.(Decorator); wraps {
-		return As[Optional](decorator.Unwrap())
+// TraitsOf returns the traits of a strategy; the usual ones for nil.
+func TraitsOf(s Strategy) Traits {
+	if s == nil {
+		return Traits{}
 	}
-	optional, is := s.(Optional)
-	return optional, is
+	return s.Traits()
 }
 
 // Failure is the error of a strategy that has itself failed, as opposed to one that refuses a candidate.
@@ -162,4 +151,25 @@ func BuiltIn() []Strategy {
 		Sticky{},
 		Rollout{},
 	}
+}
+
+// BuiltInNamed returns the built-in strategy of that full name; nil if there is none.
+func BuiltInNamed(name coordinationv1.CoordinatedLeaseStrategy) Strategy {
+	for _, s := range BuiltIn() {
+		if s.Name() == name {
+			return s
+		}
+	}
+	return nil
+}
+
+// FullName returns the full name of a built-in strategy that is given by its short name, such as "Sticky". Any other text is
+// returned as it is. Only full names are written to Leases and LeaseCandidates.
+func FullName(text string) coordinationv1.CoordinatedLeaseStrategy {
+	if text != "" {
+		if s := BuiltInNamed(coordinationv1.CoordinatedLeaseStrategy(v1alpha1.Group + "/" + text)); s != nil {
+			return s.Name()
+		}
+	}
+	return coordinationv1.CoordinatedLeaseStrategy(text)
 }

@@ -22,8 +22,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Measured returns the strategy with its failures counted, from zero: strategies themselves are pure. The result is a
-// strategy.Decorator.
+// Measured returns the strategy with its failures counted, from zero: strategies themselves are pure.
 func Measured(s strategy.Strategy, m *Metrics) strategy.Strategy {
 	return measuredStrategy{s, m.strategies.WithLabelValues(string(s.Name()))}
 }
@@ -41,6 +40,3 @@ func (m measuredStrategy) Keys(keys []strategy.Key, c *strategy.Candidate, e *st
 	}
 	return keys, err
 }
-
-// Unwrap implements strategy.Decorator.
-func (m measuredStrategy) Unwrap() strategy.Strategy { return m.Strategy }

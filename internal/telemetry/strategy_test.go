@@ -33,6 +33,8 @@ type failing struct{ err error }
 
 func (failing) Name() coordinationv1.CoordinatedLeaseStrategy { return "example.com/Failing" }
 
+func (failing) Traits() strategy.Traits { return strategy.Traits{} }
+
 func (f failing) Keys(keys []strategy.Key, _ *strategy.Candidate, _ *strategy.Election) ([]strategy.Key, error) {
 	return append(keys, strategy.Key{Name: "k", Value: int64(1)}), f.err
 }
@@ -76,17 +78,9 @@ func TestMeasuredStrategyLooksLikeTheStrategy(t *testing.T) {
 		if measured.Name() != s.Name() {
 			t.Errorf("%s is called %s", s.Name(), measured.Name())
 		}
-		showsThrough[strategy.LoadDependent](t, s, measured)
-		showsThrough[strategy.Versionless](t, s, measured)
-		showsThrough[strategy.Patient](t, s, measured)
-	}
-}
-
-func showsThrough[Optional strategy.Strategy](t *testing.T, s, measured strategy.Strategy) {
-	t.Helper()
-	_, want := s.(Optional)
-	if _, got := strategy.As[Optional](measured); got != want {
-		t.Errorf("%s implements %T: %t, want %t", s.Name(), new(Optional), got, want)
+		if measured.Traits() != s.Traits() {
+			t.Errorf("%s has the traits %+v", s.Name(), measured.Traits())
+		}
 	}
 }
 

@@ -170,7 +170,7 @@ func TestMetricsOfCandidates(t *testing.T) {
 	}
 	registry.MustRegister(leaseCollector(slices.Values([]*election.Explanation{{
 		Key: types.NamespacedName{Namespace: "ns", Name: "l"}, Now: now,
-		Ranking:   []election.Standing{{Verdict: election.Verdict{Candidate: &prioritized, Priority: 1}}},
+		Ranking:   []election.Standing{{Verdict: election.Verdict{Candidate: &prioritized, Merit: strategy.Merit{Priority: 1}}}},
 		Strangers: []election.Stranger{{Candidate: &strategy.Candidate{Name: "b", Strategy: "example.com/foo"}}},
 	}})))
 	values := gather(t, registry)

@@ -17,19 +17,17 @@ package simulation
 import (
 	"errors"
 	"maps"
-	"slices"
 	"strconv"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	utilversion "k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // library is what a candidate of pkg/candidate runs: the real core, candidacy.Machine, and a thin copy of the shell.
@@ -264,12 +262,13 @@ func (l *library) outrunsAnnotation(read *coordinationv1.Lease) bool {
 func (l *library) readPeers(e candidacy.ReadPeers) {
 	var peers []candidacy.Peer
 	l.c.call(l.requestTimeout(), func() error {
+		var candidates []*strategy.Candidate
 		for _, lc := range l.c.w.server.listCandidates(l.c.For) {
-			_, barred := lc.Annotations[v1alpha1.IneligibleAnnotation]
-			if ignored := l.c.w.LibraryMistake == IgnoresPeers && lc.Name != l.c.name; !barred && !ignored {
-				peers = append(peers, l.peer(lc))
+			if ignored := l.c.w.LibraryMistake == IgnoresPeers && lc.Name != l.c.name; !ignored {
+				candidates = append(candidates, strategy.NewCandidate(lc, strategy.Spec(lc.Spec)))
 			}
 		}
+		peers = candidacy.Peers(candidates, l.lease, l.c.clock())
 		return nil
 	}, func(err error) {
 		if err != nil {
@@ -277,16 +276,6 @@ func (l *library) readPeers(e candidacy.ReadPeers) {
 		}
 		l.feed(func(at candidacy.Instant) []candidacy.Effect { return l.machine.PeersRead(e, peers, at) })
 	})
-}
-
-func (l *library) peer(lc *coordinationv1beta1.LeaseCandidate) candidacy.Peer {
-	drains, _ := protocol.Drains(l.lease)
-	return candidacy.Peer{
-		Name: lc.Name, Strategy: lc.Spec.Strategy, Priority: int32(protocol.Number(lc.Annotations[v1alpha1.PriorityAnnotation])),
-		Drained: slices.ContainsFunc(drains, func(d protocol.Drain) bool { return d.Node == lc.Labels[corev1.LabelHostname] }),
-		Created: protocol.Stamp(lc.CreationTimestamp.UnixMicro()), Pinged: protocol.StampOf(lc.Spec.PingTime), Renewed: protocol.StampOf(lc.Spec.RenewTime),
-		Binary: utilversion.MustParse(lc.Spec.BinaryVersion), Emulation: utilversion.MustParse(lc.Spec.EmulationVersion),
-	}
 }
 
 func (l *library) writeLease(e candidacy.WriteLease) {

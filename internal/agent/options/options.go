@@ -25,7 +25,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/agent/health"
 	"github.com/lease-coordinator/coordinator/internal/agent/route"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
@@ -89,7 +89,7 @@ func (o *Options) given(flag string) bool { return o.set.Changed(flag) }
 // of its own. getenv is os.Getenv.
 func (o *Options) Config(getenv func(string) string) (candidate.Config, error) {
 	d := newDraft(o.config)
-	d.Strategy = protocol.StrategyName(string(d.Strategy))
+	d.Strategy = strategy.FullName(string(d.Strategy))
 	o.set.VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed && flag.Value.Type() == "duration" && flag.Value.String() == "0s" {
 			d.fault("", "--%s=0s: must not be zero; leave it out for the default", flag.Name)

@@ -119,7 +119,7 @@ func (of *lease) vacancy(vacant bool, now time.Time) time.Duration {
 // ledBy records the strategy of the last decision, and whether to decide on the lease when others change hands.
 func (l *Ledger) ledBy(key types.NamespacedName, of *lease, name coordinationv1.CoordinatedLeaseStrategy, settings *election.Settings) {
 	of.strategy = settings.Strategies.Get(name)
-	if _, spreads := strategy.As[strategy.LoadDependent](of.strategy); spreads {
+	if strategy.TraitsOf(of.strategy).DependsOnLoad {
 		l.spread[key] = true
 	} else {
 		delete(l.spread, key)

@@ -251,7 +251,7 @@ func (l *Ledger) weigh(key types.NamespacedName, of *lease, now time.Time) {
 	if c := of.candidate(key.Namespace, cmp.Or(of.intended, election.Heir(canonical, &of.observed, now))); c != nil {
 		leader = c.candidate
 	}
-	_, spreads := strategy.As[strategy.LoadDependent](of.strategy)
+	spreads := strategy.TraitsOf(of.strategy).DependsOnLoad
 	moving := spreads && (of.intended != "" || election.Moving(canonical, &of.observed, now))
 	if l.loads.Set(key, leader, moving) {
 		l.loadChanged = true

@@ -56,7 +56,7 @@ func Parse(object *v1alpha1.LeasePolicy) *Policy {
 	spec := object.Spec
 	p := &Policy{
 		Key: types.NamespacedName{Namespace: object.Namespace, Name: object.Name}, Generation: object.Generation, Created: object.CreationTimestamp.Time,
-		Strategy: protocol.StrategyName(spec.Strategy), Preemption: spec.Preemption, IgnoreCordons: spec.IgnoreCordons,
+		Strategy: strategy.FullName(spec.Strategy), Preemption: spec.Preemption, IgnoreCordons: spec.IgnoreCordons,
 	}
 	if spec.MinTerm != nil {
 		p.MinTerm = &spec.MinTerm.Duration

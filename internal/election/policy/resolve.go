@@ -96,7 +96,7 @@ func Resolve(key types.NamespacedName, lease *coordinationv1.Lease, settings *Se
 	r.Strategy = cmp.Or(
 		ifSet(override.Strategy, source),
 		ifSet(settings.IfKnown(policy.Strategy), byPolicy),
-		ifSet(settings.IfKnown(protocol.StrategyName(notes[v1alpha1.StrategyOverrideAnnotation])), byAnnotation),
+		ifSet(settings.IfKnown(strategy.FullName(notes[v1alpha1.StrategyOverrideAnnotation])), byAnnotation),
 	)
 	r.MinTerm = cmp.Or(
 		ifSet(settings.MinTerm, strategy.SourceCoordinator),

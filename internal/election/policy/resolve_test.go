@@ -171,7 +171,7 @@ func TestInvalidPolicies(t *testing.T) {
 func TestEachBuiltInStrategyHasAShortName(t *testing.T) {
 	for _, s := range strategy.BuiltIn() {
 		short := strings.TrimPrefix(string(s.Name()), v1alpha1.Group+"/")
-		if got := protocol.StrategyName(short); got != s.Name() || protocol.StrategyName(string(got)) != got {
+		if got := strategy.FullName(short); got != s.Name() || strategy.FullName(string(got)) != got {
 			t.Errorf("%s stands for %s", short, got)
 		}
 	}

@@ -241,7 +241,7 @@ func (w *why) difference(a, b int) string {
 	if x.Requested != y.Requested {
 		return "an operator has asked for that one"
 	}
-	if y.Drained && !x.Drained {
+	if y.Drained() && !x.Drained() {
 		if !y.Cordoned.IsZero() {
 			return "its node is cordoned"
 		}

@@ -42,7 +42,7 @@ func (v *View) ReachesBeyond(s Scope) bool {
 		if !s.Has(key) {
 			continue
 		}
-		if _, depends := strategy.As[strategy.LoadDependent](v.Settings.Strategies.Get(v.Explain(key).Strategy)); depends {
+		if strategy.TraitsOf(v.Settings.Strategies.Get(v.Explain(key).Strategy)).DependsOnLoad {
 			return true
 		}
 	}

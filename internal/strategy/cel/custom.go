@@ -43,6 +43,9 @@ var _ strategy.Strategy = (*custom)(nil)
 // Name implements strategy.Strategy.
 func (s *custom) Name() coordinationv1.CoordinatedLeaseStrategy { return s.name }
 
+// Traits implements strategy.Strategy.
+func (*custom) Traits() strategy.Traits { return strategy.Traits{} }
+
 // Keys implements strategy.Strategy. An expression that cannot be evaluated is a *strategy.Failure: a default value
 // would rank the candidate by something that nobody wrote.
 func (s *custom) Keys(keys []strategy.Key, c *strategy.Candidate, e *strategy.Election) ([]strategy.Key, error) {

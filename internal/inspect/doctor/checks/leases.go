@@ -28,7 +28,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // longClaim is a lease duration that makes failovers long.
@@ -483,7 +483,7 @@ func (x *examination) checkLeaseAnnotations(c *contest, f *findings) {
 	for _, warning := range c.warnings {
 		f.add(leaseAnnotation, c.about(), warning)
 	}
-	if s := c.annotation(v1alpha1.StrategyOverrideAnnotation); s != "" && x.Settings.Strategies.Get(protocol.StrategyName(s)) != nil {
+	if s := c.annotation(v1alpha1.StrategyOverrideAnnotation); s != "" && x.Settings.Strategies.Get(strategy.FullName(s)) != nil {
 		f.add(leaseOverride, c.about(), s)
 	}
 }

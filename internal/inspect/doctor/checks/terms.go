@@ -76,7 +76,7 @@ func checkPlacement(x *examination, f *findings) {
 		if c.skew != "" {
 			f.add(leaderTooNew, c.about(), "version skew: "+c.skew)
 		}
-		if c.leader != nil && c.leader.Drained {
+		if c.leader != nil && c.leader.Drained() {
 			f.add(leaderDrained, c.about(), "leader "+c.leader.Name+" "+c.leader.WhyDrained())
 		}
 	}

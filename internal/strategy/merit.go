@@ -1,0 +1,135 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package strategy
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/blang/semver/v4"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// Merit is what makes one candidate a better leader than another. Coordinators rank by it, and so do candidates that have no coordinator.
+// Only more merit preempts a healthy holder.
+type Merit struct {
+	// Requested is set if an operator asks for the candidate. It takes precedence over the priority.
+	Requested bool
+	// Priority is the one that counts now, 0 for none. It takes precedence over the keys.
+	Priority int32
+	Drain    Drain
+	// Keys are what the strategy ranks the candidate by; nil until Rank has succeeded.
+	Keys []Key
+	// unreleased is set if the candidate has no version, and the strategy cares.
+	unreleased bool
+}
+
+// Drain says how firmly leadership is kept off a candidate (rule 27).
+type Drain uint8
+
+// The values of Drain, from the weakest to the strongest.
+const (
+	NotDrained Drain = iota
+	// Cordoned: its node is cordoned.
+	Cordoned
+	// Drained: an operator has drained it or its node.
+	Drained
+	// DrainedWithSkew: and newer candidates may lead instead.
+	DrainedWithSkew
+)
+
+// MeritOf returns the part of a candidate's merit that does not depend on the strategy. A drained candidate has no priority.
+func MeritOf(c *Candidate, cordoned bool, drains []protocol.Drain, now time.Time) Merit {
+	var m Merit
+	if cordoned {
+		m.Drain = Cordoned
+	}
+	for _, d := range drains {
+		switch {
+		case d.Expired(now) || !d.Covers(c.Name, c.Host(), c.Node):
+		case d.AllowSkew:
+			m.Drain = DrainedWithSkew
+		default:
+			m.Drain = max(m.Drain, Drained)
+		}
+	}
+	if !m.Drained() {
+		m.Priority = c.PriorityAt(now)
+	}
+	return m
+}
+
+// Rank adds the part that depends on the strategy. It returns the error of Strategy.Keys, and then sets no keys.
+func (m *Merit) Rank(s Strategy, c *Candidate, e *Election) error {
+	m.unreleased = !s.Traits().IgnoresVersions && c.Binary.Unreleased()
+	keys, err := s.Keys(nil, c, e)
+	if err == nil {
+		m.Keys = keys
+	}
+	return err
+}
+
+// Drained reports whether a cordon or an operator keeps leadership off the candidate.
+func (m *Merit) Drained() bool { return m.Drain != NotDrained }
+
+// Compare is negative if m makes the better leader: by request (rule 26), then by priority, then releases first, then by the
+// strategy's keys (rule 4). A drain counts after the version, or before it if it allows skew (rule 27).
+func (m *Merit) Compare(other *Merit) int {
+	byOperator := cmp.Or(
+		falseFirst(!m.Requested, !other.Requested),
+		falseFirst(m.Drain == DrainedWithSkew, other.Drain == DrainedWithSkew),
+		cmp.Compare(other.Priority, m.Priority),
+	)
+	return cmp.Or(byOperator, falseFirst(m.unreleased, other.unreleased), m.compareDrains(other), Compare(m.Keys, other.Keys))
+}
+
+// compareDrains lets an operator's drain count after the version rule. A cordon counts after every version for which the strategy
+// replaces a holder: whoever cordons a node has not asked for a downgrade.
+func (m *Merit) compareDrains(other *Merit) int {
+	if !m.Drained() && !other.Drained() {
+		return 0
+	}
+	return cmp.Or(
+		falseFirst(other.EmulatesOlder(m), m.EmulatesOlder(other)),
+		falseFirst(m.Drain >= Drained, other.Drain >= Drained),
+		Compare(versionKeys(m.Keys), versionKeys(other.Keys)),
+		falseFirst(m.Drained(), other.Drained()),
+	)
+}
+
+// KeepsVersionRule reports whether the strategy puts the oldest emulation version first.
+func (m *Merit) KeepsVersionRule() bool { return len(m.Keys) > 0 && m.Keys[0].Name == EmulationVersion }
+
+// EmulatesOlder reports whether m emulates an older version than the other, if the strategy goes by that.
+func (m *Merit) EmulatesOlder(other *Merit) bool {
+	return m.KeepsVersionRule() && len(other.Keys) > 0 && Compare(m.Keys[:1], other.Keys[:1]) < 0
+}
+
+// versionKeys returns the keys up to the last version that can replace a holder.
+func versionKeys(keys []Key) []Key {
+	if i := slices.IndexFunc(keys, func(k Key) bool { return k.Name == IsHolder }); i >= 0 {
+		keys = keys[:i]
+	}
+	for i, key := range slices.Backward(keys) {
+		if _, isVersion := key.Value.(*semver.Version); isVersion {
+			return keys[:i+1]
+		}
+	}
+	return nil
+}
+
+func falseFirst(a, b bool) int { return cmp.Compare(number(a), number(b)) }

@@ -78,7 +78,7 @@ func judged(t *testing.T, objects []string) *v1alpha1.LeasePolicy {
 	if err != nil {
 		t.Fatal(err)
 	}
-	settings := &election.Settings{Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL}
+	settings := &policy.Settings{Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL}
 	p := cluster.Policies("")[0].DeepCopy()
 	p.Status = cluster.At(time.Date(2030, 1, 1, 0, 1, 0, 0, time.UTC), settings).PolicyStatus(p, true)
 	return p

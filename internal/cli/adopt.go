@@ -198,7 +198,7 @@ func (a *adopter) planOne(ctx context.Context, args []string) ([]*adoption, erro
 	if x.Source == strategy.SourcePolicyDefault {
 		keep = x.Strategy
 	}
-	planned, err := a.plan(x, w, cmp.Or(keep, v1alpha1.OldestEmulationVersion))
+	planned, err := a.plan(x, w, cmp.Or(keep, policy.NamedLeaseStrategy))
 	if err != nil {
 		return nil, err
 	}

@@ -38,6 +38,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -108,9 +109,9 @@ func (a *adopter) planPlain(ctx context.Context, x *election.Explanation) (*adop
 	case err != nil:
 		return nil, err
 	case w.controlPlane:
-		return a.plan(x, w, v1alpha1.OldestMinorVersion)
+		return a.plan(x, w, policy.ControlPlaneStrategy)
 	}
-	return a.plan(x, w, v1alpha1.Rollout)
+	return a.plan(x, w, policy.WorkloadStrategy)
 }
 
 // retryPeriods waits for the next renewal of each lease: a plain elector renews as often as its standbys poll. Leases that are not

@@ -33,6 +33,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
@@ -80,7 +81,7 @@ func (r *reading) addAllNamespaces(fs *pflag.FlagSet) {
 
 func (r *reading) namespace() string { return given(r.command.Flags(), "namespace") }
 
-func (r *reading) settings() (*election.Settings, error) {
+func (r *reading) settings() (*policy.Settings, error) {
 	configuration, err := r.options.Load()
 	if err != nil {
 		return nil, err
@@ -98,7 +99,7 @@ type objects struct {
 	// now is the time as of which they are judged, and asOf says where that comes from.
 	now      time.Time
 	asOf     string
-	settings *election.Settings
+	settings *policy.Settings
 	// asSeen is what view returns.
 	asSeen *snapshot.View
 }

@@ -23,7 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/strategy/cel"
@@ -97,7 +97,7 @@ func (f *Flags) with(file *file) (*Configuration, error) {
 
 // ElectionSettings returns the part of the configuration that decisions depend on. Unless it is nil, decorate is applied to
 // each strategy.
-func (c *Configuration) ElectionSettings(decorate func(strategy.Strategy) strategy.Strategy) (*election.Settings, error) {
+func (c *Configuration) ElectionSettings(decorate func(strategy.Strategy) strategy.Strategy) (*policy.Settings, error) {
 	strategies := slices.Clone(c.strategies)
 	for i, s := range strategies {
 		if decorate != nil {
@@ -108,7 +108,7 @@ func (c *Configuration) ElectionSettings(decorate func(strategy.Strategy) strate
 	if err != nil {
 		return nil, err
 	}
-	return &election.Settings{
+	return &policy.Settings{
 		Strategies:       registry,
 		Overrides:        c.overrides,
 		Adopted:          c.adopted,

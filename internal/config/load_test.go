@@ -18,7 +18,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -225,7 +225,7 @@ func TestChosenStrategies(t *testing.T) {
 }
 
 // electionSettings returns the settings of what was loaded.
-func electionSettings(c *Configuration, err error) (*election.Settings, error) {
+func electionSettings(c *Configuration, err error) (*policy.Settings, error) {
 	if err != nil {
 		return nil, err
 	}

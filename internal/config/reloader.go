@@ -24,7 +24,7 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
@@ -63,7 +63,7 @@ type Reloader struct {
 // inForce is immutable.
 type inForce struct {
 	configuration *Configuration
-	settings      *election.Settings
+	settings      *policy.Settings
 }
 
 // sighting is the result of reading the file.
@@ -86,7 +86,7 @@ func NewReloader(c *Configuration, metrics *telemetry.Metrics, logger logr.Logge
 func (f *Reloader) Configuration() *Configuration { return f.current.Load().configuration }
 
 // Settings returns the part of it that decisions depend on.
-func (f *Reloader) Settings() *election.Settings { return f.current.Load().settings }
+func (f *Reloader) Settings() *policy.Settings { return f.current.Load().settings }
 
 func (f *Reloader) enforce(c *Configuration) error {
 	settings, err := c.ElectionSettings(func(s strategy.Strategy) strategy.Strategy { return telemetry.Measured(s, f.metrics) })

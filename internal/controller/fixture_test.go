@@ -22,6 +22,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -29,11 +30,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
@@ -46,13 +46,13 @@ type fixture struct {
 	r                *Reconciler
 	registry         *prometheus.Registry
 	version          int
-	settings         *election.Settings
+	settings         *policy.Settings
 	standby, dryRun  atomic.Bool
 	probes, restored atomic.Int32
 }
 
 func (f *fixture) Act() (func(), bool)                     { return func() {}, !f.standby.Load() }
-func (f *fixture) Settings() *election.Settings            { return f.settings }
+func (f *fixture) Settings() *policy.Settings              { return f.settings }
 func (f *fixture) DryRun() bool                            { return f.dryRun.Load() }
 func (f *fixture) Reprobe()                                { f.probes.Add(1) }
 func (f *fixture) LeaseChanged(_, _ *coordinationv1.Lease) {}
@@ -80,7 +80,7 @@ func newFixture(t *testing.T, api client.Client, recorder events.EventRecorder) 
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := &fixture{T: t, registry: prometheus.NewRegistry(), settings: &election.Settings{
+	f := &fixture{T: t, registry: prometheus.NewRegistry(), settings: &policy.Settings{
 		Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL,
 	}}
 	f.r = &Reconciler{

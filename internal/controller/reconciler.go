@@ -32,6 +32,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
@@ -46,7 +47,7 @@ type Process interface {
 	// Act reports whether this coordinator is the active one. If so, it remains active until done is called.
 	Act() (done func(), active bool)
 	// Settings and DryRun return the operator's choices, which may change at any time.
-	Settings() *election.Settings
+	Settings() *policy.Settings
 	DryRun() bool
 	// Reported is called with each report, and LeaseChanged with each change that the watch shows.
 	Reported(context.Context, ledger.Report)

@@ -61,6 +61,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/coordinator/transport"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
@@ -314,7 +315,7 @@ func (c *coordinator) probe(o *config.Configuration, config *rest.Config) error 
 // These implement controller.Process.
 
 func (c *coordinator) Act() (done func(), active bool) { return c.leadership.Act() }
-func (c *coordinator) Settings() *election.Settings    { return c.configuration.Settings() }
+func (c *coordinator) Settings() *policy.Settings      { return c.configuration.Settings() }
 func (c *coordinator) DryRun() bool                    { return c.configuration.Configuration().DryRun }
 func (c *coordinator) Reprobe()                        { c.prober.Wake() }
 

@@ -19,7 +19,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -33,7 +32,7 @@ func (e *evaluation) chooseStrategy() (obstacle Decision) {
 	case set.Value != "":
 		r.name, r.source = set.Value, set.Source
 	case e.resolved.Policy != nil && e.Adoption != nil:
-		r.name, r.source = strategyOfPods(e.members), strategy.SourcePolicyDefault
+		r.name, r.source = policy.StrategyOfPods(slices.Collect(candidatesOf(e.members))), strategy.SourcePolicyDefault
 	case conflict != "":
 		// Another implementation acts only on a Lease that names its strategy. So the lease can safely use one of ours
 		// until none of the candidates that decide asks for it any more.
@@ -103,12 +102,4 @@ func (s *Snapshot) votes(c *Candidate) bool {
 // asksForOurs reports whether the candidate asks for a strategy that this coordinator has.
 func (e *evaluation) asksForOurs(c *Candidate) bool {
 	return e.Settings.Strategies.Get(c.Strategy) != nil
-}
-
-// strategyOfPods lets one Pod that needs the version rule decide for all.
-func strategyOfPods(pods []Candidate) coordinationv1.CoordinatedLeaseStrategy {
-	if slices.ContainsFunc(pods, func(c Candidate) bool { return policy.StrategyOfPod(c.Candidate) == v1alpha1.OldestEmulationVersion }) {
-		return v1alpha1.OldestEmulationVersion
-	}
-	return v1alpha1.Rollout
 }

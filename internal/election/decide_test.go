@@ -31,17 +31,18 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-func settings(tb testing.TB) *Settings {
+func settings(tb testing.TB) *policy.Settings {
 	tb.Helper()
 	registry, err := strategy.NewRegistry(strategy.BuiltIn()...)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	return &Settings{Strategies: registry, ElectionDuration: DefaultElectionDuration, CandidateTTL: DefaultCandidateTTL}
+	return &policy.Settings{Strategies: registry, ElectionDuration: DefaultElectionDuration, CandidateTTL: DefaultCandidateTTL}
 }
 
 // candidateOf returns a candidate that renewed and was seen to, that many seconds after t0.
@@ -477,7 +478,7 @@ var anySnapshot = rapid.Custom(func(t *rapid.T) *Snapshot {
 	s := &Snapshot{
 		Now: at(0), Key: key, FieldsKept: rapid.Bool().Draw(t, "fields kept"),
 		InTreeActive: rapid.IntRange(0, 3).Draw(t, "in-tree") == 0,
-		Settings: &Settings{
+		Settings: &policy.Settings{
 			Strategies: registry, ElectionDuration: DefaultElectionDuration, CandidateTTL: DefaultCandidateTTL,
 			MinTerm:       time.Duration(rapid.SampledFrom([]int{0, 0, 30}).Draw(t, "min term")) * time.Second,
 			TakeUpTimeout: time.Duration(rapid.SampledFrom([]int{0, 0, 7}).Draw(t, "take-up")) * time.Second,

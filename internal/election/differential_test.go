@@ -28,6 +28,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -69,7 +70,7 @@ func TestLibraryRanksAsTheCoordinator(t *testing.T) {
 				BinaryVersion: versions.Draw(t, "binary"), EmulationVersion: versions.Draw(t, "emulation"),
 			}))
 		}
-		s := &Snapshot{Now: now, Key: key, Lease: lease, Settings: &Settings{Strategies: registry, CandidateTTL: time.Hour}}
+		s := &Snapshot{Now: now, Key: key, Lease: lease, Settings: &policy.Settings{Strategies: registry, CandidateTTL: time.Hour}}
 		s.Observed, s.Candidates = FromStamps(lease, candidates, now)
 		verdicts, _, _ := Rank(s)
 		verdicts = slices.DeleteFunc(verdicts, func(v Verdict) bool { return v.Inadmissible != "" })

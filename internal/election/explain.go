@@ -197,7 +197,7 @@ func Explain(s *Snapshot) *Explanation {
 
 // LeaseWarnings describes, for people, the annotations of a Lease that are ignored because their name or value is
 // invalid.
-func LeaseWarnings(l *coordinationv1.Lease, settings *Settings) []string {
+func LeaseWarnings(l *coordinationv1.Lease, settings *policy.Settings) []string {
 	if l == nil {
 		return nil
 	}

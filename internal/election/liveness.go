@@ -17,6 +17,7 @@ package election
 import (
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -124,7 +125,7 @@ func (e *evaluation) onlyStale(v *Verdict) bool {
 }
 
 // rePingDelay returns how long to wait before a suspect is pinged again (rule 12).
-func rePingDelay(settings *Settings, o CandidateObservations) time.Duration {
+func rePingDelay(settings *policy.Settings, o CandidateObservations) time.Duration {
 	return backoff(settings.ElectionDuration, rePingMax, o.Unanswered-1)
 }
 

@@ -21,7 +21,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -57,13 +56,13 @@ type Snapshot struct {
 	// FieldsKept is set if the API server keeps spec.strategy and spec.preferredHolder.
 	FieldsKept bool
 
-	Settings *Settings
+	Settings *policy.Settings
 	Declared policy.Declared
 }
 
 // Resolved returns how the lease is coordinated.
 func (s *Snapshot) Resolved() policy.Resolved {
-	return policy.Resolve(s.Key, s.Lease, s.Settings.OfLeases(), s.Declared)
+	return policy.Resolve(s.Key, s.Lease, s.Settings, s.Declared)
 }
 
 // Candidate is a candidate and what was observed of it.
@@ -72,41 +71,6 @@ type Candidate struct {
 	Observed CandidateObservations
 	// Cordoned is since when its node is; zero if it is not.
 	Cordoned time.Time
-}
-
-// Settings are the operator's choices. They are read-only. policy.Resolve says what holds for one lease.
-type Settings struct {
-	// Strategies are those that this coordinator knows.
-	Strategies *strategy.Registry
-	// Overrides are the strategies that the operator has set for certain leases. May be nil.
-	Overrides *strategy.Overrides
-	// Adopted has the Pods of the leases that the configuration adopts.
-	Adopted map[types.NamespacedName]protocol.PodSelection
-	// DrainCordoned lets a cordoned node count as drained.
-	DrainCordoned bool
-	// CordonTaints are the keys of the taints that count as a cordon.
-	CordonTaints []string
-	// Excluded leases, such as the coordinator's own lock, are never coordinated, whoever names them.
-	Excluded []types.NamespacedName
-	// ElectionDuration is how long a pinged candidate has to ack. It must be at least one candidate's round
-	// trip. Default 5 s, as in-tree.
-	ElectionDuration time.Duration
-	// CandidateTTL is how long a candidate counts without renewing. Default 30 min, as in-tree; client-go's
-	// candidates renew every 5 min.
-	CandidateTTL time.Duration
-	// TakeUpTimeout is how long an appointee has to take up its lease. 0, the default, means protocol.TakeUp of the
-	// last holder's timings. Never below protocol.MinTakeUp.
-	TakeUpTimeout time.Duration
-	// MinTerm is how long a healthy holder stays in office before a better candidate is preferred. Default 0.
-	MinTerm time.Duration
-}
-
-// OfLeases returns the settings that policy.Resolve takes; nil if s is.
-func (s *Settings) OfLeases() *policy.Settings {
-	if s == nil {
-		return nil
-	}
-	return &policy.Settings{Strategies: s.Strategies, Overrides: s.Overrides, Adopted: s.Adopted, DrainCordoned: s.DrainCordoned, MinTerm: s.MinTerm}
 }
 
 // Defaults of Settings.

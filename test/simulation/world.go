@@ -26,6 +26,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -75,7 +76,7 @@ type Options struct {
 	// Locking makes coordinators compete for a lock. Without it, the only coordinator is active from the start.
 	Locking bool
 	// Settings are the coordinators'; zero durations mean the defaults.
-	Settings election.Settings
+	Settings policy.Settings
 	// Bounded asserts how long a lease may be without a leader, or with the wrong one.
 	Bounded bool
 	// Trace records a transcript.

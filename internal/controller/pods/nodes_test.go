@@ -33,8 +33,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
 
-	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -82,10 +82,10 @@ func TestWatchNodes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var mu sync.Mutex
 		l, updates := ledger.New("coordinator", true), 0
-		settings := &election.Settings{DrainCordoned: true, CordonTaints: []string{"karpenter.sh/disrupted"}}
+		settings := &policy.Settings{DrainCordoned: true, CordonTaints: []string{"karpenter.sh/disrupted"}}
 		meta := &metav1.ObjectMeta{Namespace: "ns", Name: "ip-10-0-1-7_0b1c2d3e-0000-4000-8000-000000000000", ResourceVersion: "1"}
 		l.SeeCandidate(strategy.NewCandidate(meta, strategy.Spec{LeaseName: "l"}), true, time.Now())
-		w := &Watcher{Settings: func() *election.Settings { return settings }, Update: func(f func(*ledger.Ledger, time.Time)) {
+		w := &Watcher{Settings: func() *policy.Settings { return settings }, Update: func(f func(*ledger.Ledger, time.Time)) {
 			mu.Lock()
 			defer mu.Unlock()
 			updates++
@@ -132,7 +132,7 @@ func BenchmarkWatchNodes(b *testing.B) {
 	for b.Loop() {
 		var peak, whole atomic.Int64
 		before, l, seen := live(), ledger.New("coordinator", true), make(chan struct{})
-		w := &Watcher{Settings: func() *election.Settings { return &election.Settings{} }, Update: func(f func(*ledger.Ledger, time.Time)) {
+		w := &Watcher{Settings: func() *policy.Settings { return &policy.Settings{} }, Update: func(f func(*ledger.Ledger, time.Time)) {
 			f(l, time.Now())
 			close(seen)
 		}}

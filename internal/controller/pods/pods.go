@@ -34,6 +34,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -48,7 +49,7 @@ type Watcher struct {
 	Core rest.Interface
 	// Namespaces are those that are coordinated; none means all.
 	Namespaces []string
-	Settings   func() *election.Settings
+	Settings   func() *policy.Settings
 	Update     func(func(*ledger.Ledger, time.Time))
 
 	// labelled has a *corev1.Pod for each types.NamespacedName, and listed a key for each watched namespace that has been read.

@@ -33,7 +33,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -60,7 +59,7 @@ type Controller struct {
 	WatchesPods bool
 	// Active reports whether this coordinator may write.
 	Active   func() bool
-	Settings func() *election.Settings
+	Settings func() *policy.Settings
 	Update   func(func(*ledger.Ledger, time.Time))
 
 	// watches does not change after Watch.

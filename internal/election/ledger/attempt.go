@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -117,7 +118,7 @@ func (of *lease) vacancy(vacant bool, now time.Time) time.Duration {
 }
 
 // ledBy records the strategy of the last decision, and whether to decide on the lease when others change hands.
-func (l *Ledger) ledBy(key types.NamespacedName, of *lease, name coordinationv1.CoordinatedLeaseStrategy, settings *election.Settings) {
+func (l *Ledger) ledBy(key types.NamespacedName, of *lease, name coordinationv1.CoordinatedLeaseStrategy, settings *policy.Settings) {
 	of.strategy = settings.Strategies.Get(name)
 	if strategy.TraitsOf(of.strategy).DependsOnLoad {
 		l.spread[key] = true
@@ -128,7 +129,7 @@ func (l *Ledger) ledBy(key types.NamespacedName, of *lease, name coordinationv1.
 
 // Snapshot returns everything that a decision about the lease depends on, except the load. It shares its observations
 // with the ledger.
-func (l *Ledger) Snapshot(key types.NamespacedName, settings *election.Settings, now time.Time) *election.Snapshot {
+func (l *Ledger) Snapshot(key types.NamespacedName, settings *policy.Settings, now time.Time) *election.Snapshot {
 	of := l.leases[key]
 	if of == nil {
 		of = &lease{}
@@ -218,7 +219,7 @@ func (l *Ledger) endWrite(key types.NamespacedName, now time.Time) {
 }
 
 // Explain decides on the lease as it is known now, changes nothing, and returns what led to the decision.
-func (l *Ledger) Explain(key types.NamespacedName, settings *election.Settings, now time.Time) (x *election.Explanation) {
+func (l *Ledger) Explain(key types.NamespacedName, settings *policy.Settings, now time.Time) (x *election.Explanation) {
 	s := l.Snapshot(key, settings, now)
 	l.loads.Without(key, func(load strategy.Load) {
 		s.Load = load

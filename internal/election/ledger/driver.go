@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -39,7 +40,7 @@ const (
 
 // Mode is what the coordinator may do at one moment.
 type Mode struct {
-	Settings *election.Settings
+	Settings *policy.Settings
 	// Active is false on a standby, which only observes. In a DryRun, decisions are reported, and nothing is written.
 	Active, DryRun bool
 }

@@ -27,6 +27,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -39,7 +40,7 @@ type fixture struct {
 	*Ledger
 	clock    time.Time
 	version  int
-	settings *election.Settings
+	settings *policy.Settings
 }
 
 const identity = v1alpha1.CoordinatorIdentityPrefix + "a"
@@ -50,7 +51,7 @@ func newFixture(t *testing.T) *fixture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := &fixture{T: t, clock: time.Unix(1_700_000_000, 0), settings: &election.Settings{
+	f := &fixture{T: t, clock: time.Unix(1_700_000_000, 0), settings: &policy.Settings{
 		Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL,
 	}}
 	f.Ledger = New(identity, true)
@@ -585,7 +586,7 @@ func TestLedgerCountsFromTheFirstList(t *testing.T) {
 	began := now
 	now = now.Add(time.Second)
 	o.Watching(now)
-	d := o.decide(types.NamespacedName{Namespace: "ns", Name: "l"}, Mode{Settings: &election.Settings{}}, true, now)
+	d := o.decide(types.NamespacedName{Namespace: "ns", Name: "l"}, Mode{Settings: &policy.Settings{}}, true, now)
 	if got := d.Snapshot.Observed.Since; !got.Equal(began) {
 		t.Errorf("observed since %v, want %v", got, began)
 	}

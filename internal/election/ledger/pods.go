@@ -27,6 +27,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -124,7 +125,7 @@ func (of *lease) firstWithPods(selections []protocol.PodSelection) protocol.PodS
 }
 
 // watched returns which Pods are to be watched for the lease.
-func (l *Ledger) watched(key types.NamespacedName, of *lease, settings *election.Settings) protocol.PodSelection {
+func (l *Ledger) watched(key types.NamespacedName, of *lease, settings *policy.Settings) protocol.PodSelection {
 	selection := l.selection(key, settings)
 	if selection.Selector == "" && len(of.candidates) > 0 {
 		return of.firstWithPods(ControlPlanePods(key))
@@ -133,7 +134,7 @@ func (l *Ledger) watched(key types.NamespacedName, of *lease, settings *election
 }
 
 // adoption returns how the lease is adopted, if it is, and the candidates that count. LeaseCandidates take precedence over Pods.
-func (l *Ledger) adoption(key types.NamespacedName, of *lease, settings *election.Settings) (*election.Adoption, []*candidate) {
+func (l *Ledger) adoption(key types.NamespacedName, of *lease, settings *policy.Settings) (*election.Adoption, []*candidate) {
 	registered := len(of.candidates) > 0
 	if of.pods == nil || registered && !protocol.Steered(of.Lease) {
 		return nil, of.candidates
@@ -168,7 +169,7 @@ func (l *Ledger) mark(key types.NamespacedName, of *lease) {
 }
 
 // Adoptions returns the selections of the leases whose Pods are to be shown to SeePods, and forgets the Pods of all others.
-func (l *Ledger) Adoptions(settings *election.Settings) map[types.NamespacedName]protocol.PodSelection {
+func (l *Ledger) Adoptions(settings *policy.Settings) map[types.NamespacedName]protocol.PodSelection {
 	selections := make(map[types.NamespacedName]protocol.PodSelection, len(l.marked))
 	keys := slices.SortedFunc(maps.Keys(l.marked), CompareKeys)
 	for _, key := range slices.Concat(keys, l.selected(settings), controlPlane) {

@@ -20,7 +20,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -59,16 +58,16 @@ func (l *Ledger) declared(key types.NamespacedName) policy.Declared {
 }
 
 // selection returns the Pods that the operator has named for a lease, whether or not it has LeaseCandidates.
-func (l *Ledger) selection(key types.NamespacedName, settings *election.Settings) protocol.PodSelection {
+func (l *Ledger) selection(key types.NamespacedName, settings *policy.Settings) protocol.PodSelection {
 	lease := l.Known(key).Lease
 	if lease == nil {
 		return protocol.PodSelection{}
 	}
-	return policy.Resolve(key, lease, settings.OfLeases(), l.declared(key)).Pods.Value
+	return policy.Resolve(key, lease, settings, l.declared(key)).Pods.Value
 }
 
 // selected returns the leases that the configuration adopts, in order.
-func (*Ledger) selected(settings *election.Settings) []types.NamespacedName {
+func (*Ledger) selected(settings *policy.Settings) []types.NamespacedName {
 	return slices.SortedFunc(maps.Keys(settings.Adopted), CompareKeys)
 }
 

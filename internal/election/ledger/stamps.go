@@ -37,7 +37,7 @@ const allAlong = 365 * 24 * time.Hour
 // along and every stamp came from its own clock (see election.FromStamps). Use it to explain saved objects or to
 // predict what follows, never to act. Each object must be given only once. If a coordinator of this project holds the
 // in-tree coordinator's lock, the ledger is that coordinator's.
-func FromStamps(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, policies *policy.Index, fieldsKept bool, settings *election.Settings, now time.Time) *Ledger {
+func FromStamps(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, policies *policy.Index, fieldsKept bool, settings *policy.Settings, now time.Time) *Ledger {
 	l := New("", fieldsKept)
 	l.since, l.explains, l.policies = now.Add(-allAlong), true, policies
 	for _, object := range leases {

@@ -27,15 +27,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Settings are those of the coordinator's flags and configuration file that say how single leases are coordinated. See election.Settings.
-type Settings struct {
-	Strategies    *strategy.Registry
-	Overrides     *strategy.Overrides
-	Adopted       map[types.NamespacedName]protocol.PodSelection
-	DrainCordoned bool
-	MinTerm       time.Duration
-}
-
 // Declared is what says how one lease is coordinated, besides the coordinator's settings and the Lease itself.
 type Declared struct {
 	// Policy is the one that counts for the lease; nil if none matches.
@@ -131,21 +122,4 @@ func setIf[T comparable](set bool, value T, source strategy.Source) Setting[T] {
 		return Setting[T]{}
 	}
 	return Setting[T]{value, source}
-}
-
-// IfKnown returns the name if this coordinator has that strategy, and else "".
-func (s *Settings) IfKnown(name coordinationv1.CoordinatedLeaseStrategy) coordinationv1.CoordinatedLeaseStrategy {
-	if s.Strategies.Get(name) == nil {
-		return ""
-	}
-	return name
-}
-
-// StrategyOfPod returns the strategy for an adopted Pod whose policy names none. Only the static Pods of a control plane need the
-// version rule, which may interrupt a healthy leader.
-func StrategyOfPod(c *strategy.Candidate) coordinationv1.CoordinatedLeaseStrategy {
-	if c.Pod != nil && c.Pod.Static {
-		return v1alpha1.OldestEmulationVersion
-	}
-	return v1alpha1.Rollout
 }

@@ -24,7 +24,7 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -73,7 +73,7 @@ func (g *gatherer) readHistories(ctx context.Context) {
 
 // ViewOf returns checks.Facts.View for a cluster.
 func ViewOf(c *snapshot.Cluster) checks.ViewFunc {
-	return func(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, fieldsKept bool, settings *election.Settings, now time.Time) checks.View {
+	return func(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, fieldsKept bool, settings *policy.Settings, now time.Time) checks.View {
 		clocked := c.WithElections(leases, candidates)
 		clocked.SetFieldsKept(fieldsKept)
 		return clocked.At(now, settings)

@@ -43,7 +43,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
@@ -54,7 +54,7 @@ import (
 // Options say what to examine.
 type Options struct {
 	// Settings are the coordinator's, Lock is its own lock, and Replace is set if that is the in-tree coordinator's.
-	Settings *election.Settings
+	Settings *policy.Settings
 	Lock     types.NamespacedName
 	Replace  bool
 	// Namespace is where Leases are created by dry run, and the only one that is examined where reading all is forbidden.

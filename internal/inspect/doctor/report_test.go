@@ -32,6 +32,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
@@ -59,13 +60,13 @@ func golden(t *testing.T, name string, got []byte) {
 
 var now = time.Date(2026, 3, 2, 10, 0, 0, 250_000_000, time.UTC)
 
-func settings(t *testing.T) *election.Settings {
+func settings(t *testing.T) *policy.Settings {
 	t.Helper()
 	registry, err := strategy.NewRegistry(strategy.BuiltIn()...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &election.Settings{Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL}
+	return &policy.Settings{Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL}
 }
 
 func lease(namespace, name, holder string) *coordinationv1.Lease {

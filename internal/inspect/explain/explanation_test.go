@@ -31,6 +31,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -40,13 +41,13 @@ var (
 	key = types.NamespacedName{Namespace: "ns", Name: "lease"}
 )
 
-func settings(t testing.TB) *election.Settings {
+func settings(t testing.TB) *policy.Settings {
 	t.Helper()
 	registry, err := strategy.NewRegistry(strategy.BuiltIn()...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &election.Settings{
+	return &policy.Settings{
 		Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL,
 	}
 }

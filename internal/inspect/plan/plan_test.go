@@ -27,6 +27,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -59,13 +60,13 @@ func TestParseStep(t *testing.T) {
 	}
 }
 
-func settings(t testing.TB) *election.Settings {
+func settings(t testing.TB) *policy.Settings {
 	t.Helper()
 	registry, err := strategy.NewRegistry(strategy.BuiltIn()...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &election.Settings{
+	return &policy.Settings{
 		Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL,
 	}
 }

@@ -29,6 +29,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -51,7 +52,7 @@ const (
 // world plays the processes of all candidates, the API server, and one coordinator with its ledger.
 type world struct {
 	ledger   *ledger.Ledger
-	settings *election.Settings
+	settings *policy.Settings
 	options  Options
 	now      time.Time
 	leases   []*lease // those that are planned, in order

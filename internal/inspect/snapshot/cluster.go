@@ -29,6 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -282,7 +283,7 @@ func (c *Cluster) Find(namespace, name string) (types.NamespacedName, error) {
 // View is a cluster at one time, under one coordinator's settings.
 type View struct {
 	Now      time.Time
-	Settings *election.Settings
+	Settings *policy.Settings
 	// AsOf says where Now comes from, for people; "" if that is obvious.
 	AsOf string
 	// Ledger is what a coordinator would know of the cluster.
@@ -295,7 +296,7 @@ type View struct {
 }
 
 // At returns the cluster as it is at that time.
-func (c *Cluster) At(now time.Time, settings *election.Settings) *View {
+func (c *Cluster) At(now time.Time, settings *policy.Settings) *View {
 	adopting := *settings
 	// What the configuration adopts counts once the coordinator has published it on the Lease.
 	adopting.Adopted = nil

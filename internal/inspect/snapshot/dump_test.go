@@ -15,12 +15,6 @@
 package snapshot_test
 
 import (
-	"github.com/lease-coordinator/coordinator/internal/console"
-	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
-	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
-
 	"bytes"
 	"io"
 	"os"
@@ -29,6 +23,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 const leaseJSON = `{"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"namespace":"ns","name":"l","resourceVersion":"%"},"spec":{"holderIdentity":"%"}}`
@@ -177,13 +178,13 @@ func FuzzDump(f *testing.F) {
 
 var t0 = time.Date(2026, 3, 2, 10, 0, 0, 0, time.UTC)
 
-func settings(t testing.TB) *election.Settings {
+func settings(t testing.TB) *policy.Settings {
 	t.Helper()
 	registry, err := strategy.NewRegistry(strategy.BuiltIn()...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &election.Settings{
+	return &policy.Settings{
 		Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL,
 	}
 }

@@ -24,6 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -43,7 +44,7 @@ const dumpKinds, dumpEnd = "leases,leasecandidates,lease-coordinator,pods,nodes"
 var gapChecks = []func(*View, *election.Explanation) string{lacksCandidates, lacksPolicy, lacksPods, lacksNodes, lacksBinding}
 
 // Gaps says, for people, what a dump evidently lacks for these leases. settings are those that the user has passed.
-func (v *View) Gaps(keys []types.NamespacedName, settings *election.Settings) (gaps []string) {
+func (v *View) Gaps(keys []types.NamespacedName, settings *policy.Settings) (gaps []string) {
 	affected := map[string][]types.NamespacedName{}
 	for _, key := range keys {
 		x := v.Explain(key)

@@ -26,7 +26,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
-	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -39,7 +39,7 @@ const cordonAge = time.Minute
 func (c *Cluster) addNode(n *corev1.Node) { c.nodes[n.Name] = podcandidate.TrimNode(n) }
 
 // indexNodes leaves out the cordons unless the coordinator sees them.
-func (c *Cluster) indexNodes(settings *election.Settings) *podcandidate.Nodes {
+func (c *Cluster) indexNodes(settings *policy.Settings) *podcandidate.Nodes {
 	all := make([]podcandidate.Node, 0, len(c.nodes))
 	for _, object := range c.nodes {
 		node := podcandidate.NodeOf(object, settings.CordonTaints)

@@ -241,7 +241,7 @@ func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 		}
 		for _, pod := range members {
 			if c.PolicyIndex().For(key) != nil {
-				pod.Strategy = policy.StrategyOfPod(pod)
+				pod.Strategy = policy.StrategyOfPods(members)
 			}
 			if pod.Pod.Unavailable == "" {
 				pod.Namespace, pod.Kind, pod.Renewed = key.Namespace, strategy.Ours, now

@@ -25,6 +25,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -61,7 +62,7 @@ func statusIn(t *testing.T, dump string, watchesPods bool, stored v1alpha1.Lease
 	if err != nil {
 		t.Fatal(err)
 	}
-	settings := &election.Settings{Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL}
+	settings := &policy.Settings{Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL}
 	policy := c.Policy(types.NamespacedName{Namespace: "default", Name: "p"}).DeepCopy()
 	policy.Status = stored
 	return c.At(policyTime.Add(after), settings).PolicyStatus(policy, watchesPods)

@@ -39,7 +39,7 @@ const maxStatusText = 1024
 type Input struct {
 	// Leases explains those that the policy names or matches, in order of their names.
 	Leases   iter.Seq[*election.Explanation]
-	Settings *election.Settings
+	Settings *policy.Settings
 	// WatchesPods is set if the coordinator runs with config/pods.
 	WatchesPods bool
 	// Stored is the status so far. A condition keeps its time unless it changes, and then gets Now.
@@ -98,7 +98,7 @@ func unmatched(p *policy.Policy, leases []judgedLease) []strategy.Pattern {
 }
 
 // readiness sums the leases up. They are in order of their grades.
-func readiness(p *policy.Policy, leases []judgedLease, missing []strategy.Pattern, settings *election.Settings) verdict {
+func readiness(p *policy.Policy, leases []judgedLease, missing []strategy.Pattern, settings *policy.Settings) verdict {
 	unready := slices.IndexFunc(leases, func(l judgedLease) bool { return l.grade >= gradeIdle })
 	if unready < 0 {
 		unready = len(leases)

@@ -108,8 +108,8 @@ func unknownHolder(x *election.Explanation, reason, message string) verdict {
 }
 
 // unknownStrategy returns a sentence if the coordinator does not have the policy's strategy.
-func unknownStrategy(p *policy.Policy, settings *election.Settings) string {
-	if p.Strategy == settings.OfLeases().IfKnown(p.Strategy) {
+func unknownStrategy(p *policy.Policy, settings *policy.Settings) string {
+	if p.Strategy == settings.IfKnown(p.Strategy) {
 		return ""
 	}
 	return fmt.Sprintf("The coordinator has no strategy %q, so spec.strategy is ignored. It has %q.", p.Strategy, settings.Strategies.Names())

@@ -31,6 +31,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -132,7 +133,7 @@ func healthy() *Facts {
 	answer := Answer{Version: "v1.37.2", Native: []string{"v1beta1"}, FieldsKept: true}
 	return &Facts{
 		Now: now,
-		Settings: &election.Settings{
+		Settings: &policy.Settings{
 			Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL,
 			Excluded: []types.NamespacedName{ownKey},
 		},
@@ -154,7 +155,7 @@ func healthy() *Facts {
 }
 
 func viewOf(c *snapshot.Cluster) ViewFunc {
-	return func(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, fieldsKept bool, settings *election.Settings, now time.Time) View {
+	return func(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, fieldsKept bool, settings *policy.Settings, now time.Time) View {
 		clocked := c.WithElections(leases, candidates)
 		clocked.SetFieldsKept(fieldsKept)
 		return clocked.At(now, settings)

@@ -24,6 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -37,7 +38,7 @@ type Facts struct {
 	Ahead time.Duration
 
 	// Settings are the coordinator's, and Replace is set if it is meant to hold the in-tree coordinator's lock.
-	Settings *election.Settings
+	Settings *policy.Settings
 	Replace  bool
 	// Namespaces are the ones that it coordinates; none stands for all.
 	Namespaces []string
@@ -77,7 +78,7 @@ type Facts struct {
 
 // ViewFunc judges Leases and candidates together with the cluster's LeasePolicies, Pods and Nodes. It is pure. Since it is the code
 // behind list and explain, doctor gives the same answers.
-type ViewFunc func(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, fieldsKept bool, settings *election.Settings, now time.Time) View
+type ViewFunc func(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, fieldsKept bool, settings *policy.Settings, now time.Time) View
 
 // View is what a coordinator would know of a cluster.
 type View interface {

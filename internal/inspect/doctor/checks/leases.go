@@ -28,6 +28,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -332,7 +333,7 @@ func (x *examination) checkStrategy(c *contest, f *findings) {
 	}
 }
 
-func strategyNames(s *election.Settings) []string {
+func strategyNames(s *policy.Settings) []string {
 	var list []string
 	for _, name := range s.Strategies.Names() {
 		list = append(list, string(name))

@@ -36,7 +36,12 @@ import (
 )
 
 // releasedCharts are the commits whose charts users may have installed.
-var releasedCharts = []string{"9c37711", "2828494b913cf832b00a37a6ab546062a5d9b812", "7bc5adba303f41873f5a9cea5347431bcfe4da1c"}
+var releasedCharts = []string{
+	"9c37711",
+	"2828494b913cf832b00a37a6ab546062a5d9b812",
+	"7bc5adba303f41873f5a9cea5347431bcfe4da1c",
+	"00088dfab6d8f0dca54e21eb0e39ba21efdb5d08",
+}
 
 // helm upgrade --reuse-values from each released chart installs the same as the current chart does with these values.
 func TestChartUpgrades(t *testing.T) {

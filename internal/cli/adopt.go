@@ -155,15 +155,12 @@ func (a *adopter) checkFlags(args []string) error {
 	return nil
 }
 
-// prepare checks what depends on the objects that were read, and creates the clients.
-func (a *adopter) prepare(ctx context.Context, on *objects) (err error) {
+// prepare checks what depends on the objects that were read, and keeps them.
+func (a *adopter) prepare(ctx context.Context, on *objects) error {
 	if names := on.settings.Strategies.Names(); a.strategy != "" && !slices.Contains(names, strategy.FullName(a.strategy)) {
 		return fmt.Errorf("--strategy=%q is not one of %q; for a custom one, pass the coordinator's --config", a.strategy, names)
 	}
-	a.on = on
-	if a.finder, err = newPodFinder(on); err != nil {
-		return failed(fmt.Errorf("creating the client: %w", err))
-	}
+	a.on, a.finder = on, newPodFinder(on)
 	// Policies can be previewed and printed before anything is installed.
 	onlyShows := a.dryRun == "client" && (a.all || a.output != "")
 	if a.api = a.finder.api; a.api == nil || onlyShows {

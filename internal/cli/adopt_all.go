@@ -30,7 +30,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
-	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -122,14 +121,13 @@ func (a *adopter) retryPeriods(ctx context.Context, planned []*adoption) map[typ
 	for _, p := range planned {
 		awaited[p.before.Key], newest = protocol.Read(p.before.Lease), max(newest, protocol.Number(p.before.Lease.ResourceVersion))
 	}
-	api, err := coordinationv1client.NewForConfig(a.on.config)
-	if err != nil || len(awaited) == 0 {
+	if len(awaited) == 0 {
 		return periods
 	}
 	ctx, cancel := context.WithTimeout(ctx, renewalsTimeout)
 	defer cancel()
 	options := metav1.ListOptions{ResourceVersion: strconv.FormatUint(newest, 10), FieldSelector: leaseapi.NotOfNodes.String()}
-	changes, err := api.Leases(cmp.Or(a.on.namespace, a.on.Only)).Watch(ctx, options)
+	changes, err := a.on.api.Coordination.Leases(cmp.Or(a.on.namespace, a.on.Only)).Watch(ctx, options)
 	if err != nil {
 		return periods
 	}

@@ -22,7 +22,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -63,19 +62,15 @@ func (f *podFinder) holdsNoOther(ctx context.Context, lease *coordinationv1.Leas
 
 // allLeases lists those of all namespaces, once.
 func (f *podFinder) allLeases(ctx context.Context) ([]*coordinationv1.Lease, error) {
-	if f.on.config == nil {
+	if f.on.api == nil {
 		return f.on.Leases(metav1.NamespaceAll), nil
 	}
 	if f.leases != nil {
 		return f.leases, nil
 	}
-	api, err := coordinationv1client.NewForConfig(f.on.config)
-	if err != nil {
-		return nil, err
-	}
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
-	_, err = discovery.List(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()},
-		func(l *coordinationv1.Lease) { f.leases = append(f.leases, l) }, api.Leases(metav1.NamespaceAll).List)
+	_, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()},
+		func(l *coordinationv1.Lease) { f.leases = append(f.leases, l) }, f.on.api.Coordination.Leases(metav1.NamespaceAll).List)
 	return f.leases, err
 }

@@ -65,23 +65,19 @@ type podFinder struct {
 	leases []*coordinationv1.Lease
 }
 
-func newPodFinder(on *objects) (f *podFinder, err error) {
-	f = &podFinder{on: on, listed: map[string]error{}}
-	if on.config == nil {
-		return f, nil
+func newPodFinder(on *objects) *podFinder {
+	f := &podFinder{on: on, listed: map[string]error{}}
+	if on.api != nil {
+		f.core, f.api = on.api.Core, on.api.Dynamic
 	}
-	if f.core, err = corev1client.NewForConfig(on.config); err != nil {
-		return nil, err
-	}
-	f.api, err = dynamic.NewForConfig(on.config)
-	return f, err
+	return f
 }
 
 func (f *podFinder) pods(ctx context.Context, namespace string) ([]*corev1.Pod, error) {
 	errOfAll, triedAll := f.listed[metav1.NamespaceAll]
 	if _, tried := f.listed[namespace]; f.core != nil && !tried && (!triedAll || errOfAll != nil) {
 		// A large cluster has many pages of Pods.
-		ctx, cancel := context.WithTimeout(ctx, max(6*answerTimeout, f.on.config.Timeout))
+		ctx, cancel := context.WithTimeout(ctx, max(6*answerTimeout, f.on.api.Config.Timeout))
 		defer cancel()
 		f.listed[namespace] = f.on.FetchPods(ctx, f.core, namespace, metav1.ListOptions{})
 	}

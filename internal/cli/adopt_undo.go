@@ -23,7 +23,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/dynamic"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -139,27 +138,24 @@ func (u *unadopter) announce(x *election.Explanation) {
 // undo asks, writes the policies or deletes those without leases, and then edits the Leases. If it fails halfway, the Leases still
 // show that they were adopted, so the command can be repeated.
 func (u *unadopter) undo(ctx context.Context, on *objects, policies []*v1alpha1.LeasePolicy, edits []snapshot.Edit) error {
-	if u.dryRun == "client" || on.config == nil {
+	if u.dryRun == "client" || on.api == nil {
 		return nil
 	}
 	if err := u.agreed(); err != nil {
 		return err
 	}
-	api, err := dynamic.NewForConfig(on.config)
-	if err != nil {
-		return failed(err)
-	}
 	for _, p := range policies {
+		var err error
 		if len(p.Spec.Leases) == 0 {
-			err = deletePolicy(ctx, api, p, u.serverDryRun())
+			err = deletePolicy(ctx, on.api.Dynamic, p, u.serverDryRun())
 		} else {
-			_, err = writePolicy(ctx, api, p, u.serverDryRun())
+			_, err = writePolicy(ctx, on.api.Dynamic, p, u.serverDryRun())
 		}
 		if err != nil {
 			return asOutcome(err)
 		}
 	}
-	return u.write(ctx, on.config, edits, u.serverDryRun()...)
+	return u.write(ctx, on, edits, u.serverDryRun()...)
 }
 
 // adoptionRemoval returns the edit that removes all that an adoption has left on the Lease.

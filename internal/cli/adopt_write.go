@@ -34,7 +34,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/dynamic"
-	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -75,7 +74,7 @@ func (a *adopter) adoptOne(ctx context.Context, p *adoption) error {
 		return asOutcome(err)
 	}
 	// Annotations of an earlier adoption would keep the lease adopted when the policy is deleted.
-	return a.write(ctx, a.on.config, requestRemoval(p.before), a.serverDryRun()...)
+	return a.write(ctx, a.on, requestRemoval(p.before), a.serverDryRun()...)
 }
 
 // agreed asks, unless this is a dry run.
@@ -87,7 +86,7 @@ func (o *operation) agreed() error {
 		return err
 	}
 	// The operator's credentials may have expired while the question was open.
-	if _, _, err := connect(o.cluster, o.command); err != nil {
+	if _, _, err := loggedIn(o.cluster, o.command); err != nil {
 		return failed(err)
 	}
 	return nil
@@ -223,7 +222,7 @@ func (a *adopter) annotate(ctx context.Context, p *adoption) error {
 		notes[v1alpha1.IgnoreCordonsAnnotation] = "true"
 	}
 	edit := annotating(p.before.Key, notes)
-	if err := a.write(ctx, a.on.config, []snapshot.Edit{edit}, a.serverDryRun()...); err != nil || a.dryRun != "none" || !a.wait {
+	if err := a.write(ctx, a.on, []snapshot.Edit{edit}, a.serverDryRun()...); err != nil || a.dryRun != "none" || !a.wait {
 		return err
 	}
 	return a.awaitAnnotations(ctx, p.before.Lease, edit)
@@ -248,14 +247,10 @@ func (a *adopter) adoptionBinding(ctx context.Context, pods protocol.PodSelectio
 
 // awaitAnnotations takes the edit back unless a coordinator confirms it.
 func (a *adopter) awaitAnnotations(ctx context.Context, before *coordinationv1.Lease, edit snapshot.Edit) error {
-	api, err := coordinationv1client.NewForConfig(a.on.config)
-	if err != nil {
-		return failed(err)
-	}
 	waiting, cancel := context.WithTimeout(ctx, min(a.timeout, adoptTimeout))
 	defer cancel()
 	var confirmed *coordinationv1.Lease
-	err = follow(waiting, api.Leases(before.Namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, before.Name), func(l *coordinationv1.Lease) (bool, error) {
+	err := follow(waiting, a.on.api.Coordination.Leases(before.Namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, before.Name), func(l *coordinationv1.Lease) (bool, error) {
 		if l.Annotations[v1alpha1.AdoptAnnotation] == "" {
 			return false, refused("the elector of %s drops annotations, so it cannot be steered", edit.Lease)
 		}
@@ -276,6 +271,6 @@ func (a *adopter) awaitAnnotations(ctx context.Context, before *coordinationv1.L
 	for name := range edit.Annotations {
 		edit.Annotations[name] = orNone(before.Annotations[name])
 	}
-	return cmp.Or(a.write(ctx, a.on.config, []snapshot.Edit{edit}),
+	return cmp.Or(a.write(ctx, a.on, []snapshot.Edit{edit}),
 		refused("no coordinator has adopted %s, so the change was taken back: does one run with --watch-pods (config/pods), and is the lease not paused?", edit.Lease))
 }

@@ -25,7 +25,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
-	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
@@ -34,10 +33,6 @@ import (
 
 // await follows the leases until each of them is led by somebody else, who has renewed it, and shows how far they are.
 func (o *operation) await(ctx context.Context, on *objects, moves []*plan.Change, c change) error {
-	api, err := coordinationv1client.NewForConfig(on.config)
-	if err != nil {
-		return failed(fmt.Errorf("creating the client: %w", err))
-	}
 	begun, timeout := time.Now(), o.timeout
 	for _, m := range moves {
 		namespace, name, _ := strings.Cut(m.Lease, "/")
@@ -53,7 +48,7 @@ func (o *operation) await(ctx context.Context, on *objects, moves []*plan.Change
 		fmt.Fprintf(o.streams.Out, "%s:\n", console.Clean(m.Lease))
 		namespace, name, _ := strings.Cut(m.Lease, "/")
 		is, x := "", on.of(types.NamespacedName{Namespace: namespace, Name: name})
-		err := follow(ctx, api.Leases(namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, name), func(object *coordinationv1.Lease) (bool, error) {
+		err := follow(ctx, on.api.Coordination.Leases(namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, name), func(object *coordinationv1.Lease) (bool, error) {
 			l := readLease(object)
 			l.Holder = x.NameOf(l.Holder)
 			if now := phase(l); now != is {

@@ -28,6 +28,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
@@ -86,9 +87,21 @@ func addConnection(fs *pflag.FlagSet, c Cluster) *pflag.FlagSet {
 	return own
 }
 
-// connect returns how to reach the API server, and the namespace that was given, or else the context's.
+// connect returns the clients of a command, and the namespace that was given, or else the context's.
 // It logs in first, so call it before starting a timeout.
-func connect(c Cluster, command *cobra.Command) (config *rest.Config, namespace string, err error) {
+func connect(c Cluster, command *cobra.Command) (api *clients.Set, namespace string, err error) {
+	config, namespace, err := loggedIn(c, command)
+	if err != nil {
+		return nil, "", err
+	}
+	if api, err = clients.New(config); err != nil {
+		return nil, "", fmt.Errorf("asking %s: %w", config.Host, err)
+	}
+	return api, namespace, nil
+}
+
+// loggedIn returns how to reach the API server, once there are credentials that have not expired.
+func loggedIn(c Cluster, command *cobra.Command) (config *rest.Config, namespace string, err error) {
 	flags := command.Flags()
 	doing := func(what string, err error) error {
 		return fmt.Errorf("%s (--kubeconfig=%q, --context=%q): %w", what, given(flags, "kubeconfig"), given(flags, "context"), err)

@@ -66,14 +66,14 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 			if err != nil {
 				return err
 			}
-			config, namespace, err := connect(cluster, cmd)
+			api, namespace, err := connect(cluster, cmd)
 			if err != nil {
 				return failed(err)
 			}
-			ctx, cancel := context.WithTimeout(cmd.Context(), watch+max(answerTimeout, config.Timeout))
+			ctx, cancel := context.WithTimeout(cmd.Context(), watch+max(answerTimeout, api.Config.Timeout))
 			defer cancel()
 			if flags.ConfigFile == "" && !slices.ContainsFunc(installationFlags, cmd.Flags().Changed) {
-				found := doctor.Locate(ctx, config, namespace)
+				found := doctor.Locate(ctx, api, namespace)
 				if installed, err := configurationOf(found, flags, cmd.Flags()); err == nil {
 					configuration, user = installed, cmp.Or(user, found.User)
 				} else {
@@ -92,11 +92,11 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 				CoordinatorUser: cmp.Or(user, "system:serviceaccount:"+configuration.LockNamespace+":lease-coordinator"),
 				Rights:          append(scope.Wanted(), scope.WantedForLocks()...),
 			}
-			facts, err := doctor.Gather(ctx, config, o)
+			facts, err := doctor.Gather(ctx, api.Config, o)
 			if err != nil {
-				return failed(fmt.Errorf("asking %s: %w", config.Host, err))
+				return failed(fmt.Errorf("asking %s: %w", api.Config.Host, err))
 			}
-			report := doctor.NewReport(config.Host, version.String(), facts)
+			report := doctor.NewReport(api.Config.Host, version.String(), facts)
 			if problemsOnly {
 				report = report.Problems()
 			}

@@ -134,7 +134,7 @@ func (o *operation) nodeToDrain(ctx context.Context, name string, patience time.
 			}
 			verdict := n.askAPIServers(ctx).Judge(newer.newest, newer.nodes)
 			awaitsUpgrade := verdict.Outcome != apiservers.Safe && newer.role != notLastOld && !o.allowSkew
-			if !awaitsUpgrade || !mayWait || n.on.config == nil {
+			if !awaitsUpgrade || !mayWait || n.on.api == nil {
 				return n, o.admitNewer(newer, verdict)
 			}
 			if verdict.Reason != said {
@@ -151,10 +151,10 @@ func (o *operation) nodeToDrain(ctx context.Context, name string, patience time.
 }
 
 func (n *node) askAPIServers(ctx context.Context) apiservers.Survey {
-	if n.on.config == nil {
+	if n.on.api == nil {
 		return apiservers.Survey{Err: errors.New("the objects are from files")}
 	}
-	return apiservers.Ask(ctx, n.on.config, n.on.now)
+	return apiservers.Ask(ctx, n.on.api.Config, n.on.now)
 }
 
 // admitNewer acts on the verdict: it lets the newer candidates lead, or refuses the drain.

@@ -17,11 +17,9 @@ package cli
 import (
 	"cmp"
 	"context"
-	"fmt"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
-	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
@@ -63,9 +61,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 				none(streams.ErrOut, read, "there is no election to explain")
 				return nil
 			}
-			if err := read.fetchLabelledPods(cmd.Context(), keys); err != nil {
-				return err
-			}
+			read.fetchLabelledPods(cmd.Context(), keys)
 			view, unattended := read.view(), r.lacksCoordinator(cmd.Context(), read)
 			explanations := make([]*explain.Explanation, 0, len(keys))
 			for _, key := range keys {
@@ -91,13 +87,9 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 }
 
 // fetchLabelledPods reads the Pods that decide whether the leases have proof of death, as far as the user may.
-func (o *objects) fetchLabelledPods(ctx context.Context, keys []types.NamespacedName) error {
-	if o.config == nil {
-		return nil
-	}
-	core, err := corev1client.NewForConfig(o.config)
-	if err != nil {
-		return failed(fmt.Errorf("creating the client: %w", err))
+func (o *objects) fetchLabelledPods(ctx context.Context, keys []types.NamespacedName) {
+	if o.api == nil {
+		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, podsTimeout)
 	defer cancel()
@@ -107,11 +99,10 @@ func (o *objects) fetchLabelledPods(ctx context.Context, keys []types.Namespaced
 		if lease != nil && protocol.Read(lease).Pod().Name != "" && !asked[key.Namespace] {
 			asked[key.Namespace] = true
 			// The explanation says so if they could not be read.
-			_ = o.FetchLabelledPods(ctx, core, key.Namespace)
+			_ = o.FetchLabelledPods(ctx, o.api.Core, key.Namespace)
 		}
 	}
 	if len(asked) > 0 {
 		o.asSeen = nil
 	}
-	return nil
 }

@@ -137,7 +137,7 @@ func (r *reading) histories(ctx context.Context, on *objects, name string) (keys
 			return nil, err
 		}
 	}
-	if on.config != nil {
+	if on.api != nil {
 		switch err := fetchTerms(ctx, on, keys); {
 		case leaseapi.NotServed(err):
 			fmt.Fprintln(r.streams.ErrOut, "warning: the LeaseHistory CRD is not installed, so only the last term is known; install it with 'kubectl apply -k config/crd'")
@@ -159,11 +159,11 @@ func (r *reading) histories(ctx context.Context, on *objects, name string) (keys
 }
 
 func fetchTerms(ctx context.Context, on *objects, only []types.NamespacedName) error {
-	api, err := history.NewClient(on.config)
+	api, err := history.NewClient(on.api.Config)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, on.config.Timeout))
+	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, on.api.Config.Timeout))
 	defer cancel()
 	if len(only) == 1 {
 		on.Terms[only[0]], err = history.Read(ctx, api, only[0])

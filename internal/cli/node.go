@@ -26,7 +26,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
-	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -51,14 +50,10 @@ type node struct {
 // locate reads what shows where the candidates of a namespace ("" for all) run: the Nodes, the Pods on the named node, and the Pods of
 // namespaces whose candidates are named after no Node. It returns why Nodes could not be read. No command requires these permissions.
 func (o *objects) locate(ctx context.Context, namespace, node string) error {
-	if o.config == nil {
+	if o.api == nil {
 		return nil
 	}
-	core, err := corev1client.NewForConfig(o.config)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, o.config.Timeout))
+	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, o.api.Config.Timeout))
 	defer cancel()
 	candidates := slices.DeleteFunc(o.Candidates(), func(c *strategy.Candidate) bool { return namespace != "" && c.Namespace != namespace })
 	hosts := []string{node}
@@ -66,16 +61,16 @@ func (o *objects) locate(ctx context.Context, namespace, node string) error {
 		hosts = append(hosts, c.Node)
 	}
 	slices.Sort(hosts)
-	err = o.FetchNodes(ctx, core, slices.Compact(hosts)...)
+	err := o.FetchNodes(ctx, o.api.Core, slices.Compact(hosts)...)
 	view, asked := o.seen(o.Cluster), map[string]bool{}
 	if node != "" {
 		onNode := fields.OneTermEqualSelector("spec.nodeName", cmp.Or(view.Nodes.Find(node), node))
-		_ = o.FetchPods(ctx, core, namespace, metav1.ListOptions{FieldSelector: onNode.String()})
+		_ = o.FetchPods(ctx, o.api.Core, namespace, metav1.ListOptions{FieldSelector: onNode.String()})
 	}
 	for _, c := range candidates {
 		if !asked[c.Namespace] && !view.Located(view.Place(c)) {
 			asked[c.Namespace] = true
-			_ = o.FetchPods(ctx, core, c.Namespace, metav1.ListOptions{})
+			_ = o.FetchPods(ctx, o.api.Core, c.Namespace, metav1.ListOptions{})
 		}
 	}
 	o.asSeen = nil

@@ -34,17 +34,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/dynamic"
-	authenticationv1client "k8s.io/client-go/kubernetes/typed/authentication/v1"
-	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
-	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
-	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -107,16 +102,12 @@ func (o *operation) timeoutFor(x *election.Explanation) time.Duration {
 
 // requester returns the user that the API server knows the caller as; "" if the objects are from files.
 func (o *operation) requester(ctx context.Context, on *objects) (string, error) {
-	if on.config == nil {
+	if on.api == nil {
 		return "", nil
-	}
-	api, err := authenticationv1client.NewForConfig(on.config)
-	if err != nil {
-		return "", failed(fmt.Errorf("creating the client: %w", err))
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
-	review, err := api.SelfSubjectReviews().Create(ctx, &authenticationv1.SelfSubjectReview{}, metav1.CreateOptions{})
+	review, err := on.api.Authentication.SelfSubjectReviews().Create(ctx, &authenticationv1.SelfSubjectReview{}, metav1.CreateOptions{})
 	if err != nil {
 		return "", failed(fmt.Errorf("asking the API server who you are: %w", err))
 	}
@@ -169,21 +160,21 @@ func (o *operation) carryOut(ctx context.Context, on *objects, c change) error {
 // apply asks and writes, unless this is a dry run.
 func (o *operation) apply(ctx context.Context, on *objects, edits []snapshot.Edit) (written bool, err error) {
 	switch {
-	case o.dryRun == "client" || on.config == nil:
+	case o.dryRun == "client" || on.api == nil:
 		return false, nil
 	case o.dryRun == "server":
-		return false, o.write(ctx, on.config, edits, metav1.DryRunAll)
+		return false, o.write(ctx, on, edits, metav1.DryRunAll)
 	}
 	if err := o.confirm(); err != nil {
 		return false, err
 	}
 	if len(edits) > 1 {
 		// What may not be written in full is not begun. Other errors are those of an API server that cannot try it out.
-		if err := o.write(ctx, on.config, edits, metav1.DryRunAll); isRefusal(err) {
+		if err := o.write(ctx, on, edits, metav1.DryRunAll); isRefusal(err) {
 			return false, err
 		}
 	}
-	err = o.write(ctx, on.config, edits)
+	err = o.write(ctx, on, edits)
 	return err == nil, err
 }
 
@@ -323,26 +314,18 @@ func (o *operation) confirm() error {
 }
 
 // write writes the edits, one by one.
-func (o *operation) write(ctx context.Context, config *rest.Config, edits []snapshot.Edit, dryRun ...string) error {
+func (o *operation) write(ctx context.Context, on *objects, edits []snapshot.Edit, dryRun ...string) error {
 	// The operator's credentials may have expired while the question was open.
-	if _, _, err := connect(o.cluster, o.command); err != nil {
+	if _, _, err := loggedIn(o.cluster, o.command); err != nil {
 		return failed(err)
 	}
 	// A drain may write thousands of Leases.
 	const perEdit = 100 * time.Millisecond
-	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, config.Timeout)+time.Duration(len(edits))*perEdit)
+	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, on.api.Config.Timeout)+time.Duration(len(edits))*perEdit)
 	defer cancel()
-	api, err := coordinationv1client.NewForConfig(config)
-	if err != nil {
-		return failed(fmt.Errorf("creating the client: %w", err))
-	}
-	objects, err := dynamic.NewForConfig(config)
-	if err != nil {
-		return failed(fmt.Errorf("creating the client: %w", err))
-	}
 	resources := map[strategy.Kind]schema.GroupVersionResource{strategy.Adopted: corev1.SchemeGroupVersion.WithResource("pods")}
 	if slices.ContainsFunc(edits, func(e snapshot.Edit) bool { return e.Candidate != nil }) {
-		kinds, err := leaseapi.Candidates(ctx, discovery.NewDiscovery(discovery.Through(api.RESTClient())))
+		kinds, err := leaseapi.Candidates(ctx, on.api.Discovery())
 		if err != nil {
 			return failed(err)
 		}
@@ -363,7 +346,7 @@ func (o *operation) write(ctx context.Context, config *rest.Config, edits []snap
 		if err != nil {
 			return failed(fmt.Errorf("annotating %s %s: %w", resource.Resource, key, err))
 		}
-		_, err = objects.Resource(resource).Namespace(key.Namespace).Patch(ctx, key.Name, types.MergePatchType, patch, metav1.PatchOptions{DryRun: dryRun})
+		_, err = on.api.Dynamic.Resource(resource).Namespace(key.Namespace).Patch(ctx, key.Name, types.MergePatchType, patch, metav1.PatchOptions{DryRun: dryRun})
 		switch {
 		case apierrors.IsNotFound(err) && e.Candidate != nil && len(edits) > 1:
 			// Its process has ended, and leads nothing.

@@ -36,7 +36,7 @@ func (o *operation) readAfterPings(ctx context.Context, read readMoving) error {
 			return err
 		}
 		switch pinged := pingedStandby(leases); {
-		case pinged == "" || on.config == nil:
+		case pinged == "" || on.api == nil:
 			return nil
 		case deadline.IsZero():
 			// The cluster's time is known only to the second.

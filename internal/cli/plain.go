@@ -23,7 +23,6 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
-	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
@@ -55,19 +54,15 @@ func (r *reading) elections(ctx context.Context, on *objects, name string, text 
 		slices.SortFunc(keys, ledger.CompareKeys)
 		keys, err = r.selected(on, slices.Compact(keys))
 	}
-	if err != nil || on.config == nil {
+	if err != nil || on.api == nil {
 		return keys, err
-	}
-	core, err := corev1client.NewForConfig(on.config)
-	if err != nil {
-		return nil, failed(fmt.Errorf("creating the client: %w", err))
 	}
 	ctx, cancel := context.WithTimeout(ctx, podsTimeout)
 	defer cancel()
 	unreadable := map[string]bool{}
 	for _, key := range keys {
 		if x := on.of(key); isPlain(x) && !unreadable[key.Namespace] {
-			unreadable[key.Namespace] = on.FetchHolderPod(ctx, core, x.Lease) != nil
+			unreadable[key.Namespace] = on.FetchHolderPod(ctx, on.api.Core, x.Lease) != nil
 		}
 	}
 	return keys, nil

@@ -26,8 +26,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/types"
-	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
-	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/console"
@@ -35,6 +33,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 )
 
 // reading is what the commands that judge Leases and LeaseCandidates have in common: where these come from, and how a coordinator
@@ -92,8 +91,8 @@ func (r *reading) settings() (*policy.Settings, error) {
 // objects are those that were read.
 type objects struct {
 	*snapshot.Cluster
-	// config is of the cluster that they are from; nil if they are from files.
-	config *rest.Config
+	// api reaches the cluster that they are from; nil if they are from files.
+	api *clients.Set
 	// namespace is that of leases that are named without one; "" stands for all.
 	namespace string
 	// now is the time as of which they are judged, and asOf says where that comes from.
@@ -173,7 +172,7 @@ func (r *reading) readScope(ctx context.Context, name string, scopeIn scoper) (*
 		read.now, read.asOf = now, "as --now says"
 	}
 	scope := scopeIn(read.namespace)
-	if read.config != nil && scope != (snapshot.Scope{}) && read.seen(read.Cluster).ReachesBeyond(scope) {
+	if read.api != nil && scope != (snapshot.Scope{}) && read.seen(read.Cluster).ReachesBeyond(scope) {
 		return r.readAll(ctx, name)
 	}
 	if r.allNamespaces && read.Only != "" {
@@ -182,7 +181,7 @@ func (r *reading) readScope(ctx context.Context, name string, scopeIn scoper) (*
 	for _, text := range read.Unusable() {
 		fmt.Fprintf(r.streams.ErrOut, "warning: %s\n", console.Clean(text))
 	}
-	if read.config == nil {
+	if read.api == nil {
 		for _, gap := range read.gaps(scope) {
 			warn(r.streams, "%s", gap)
 		}
@@ -211,17 +210,16 @@ const noCoordinator = "no coordinator is active, since none holds a leader elect
 
 // lacksCoordinator reports whether it is certain that no coordinator is active in the cluster.
 func (r *reading) lacksCoordinator(ctx context.Context, on *objects) bool {
-	if on.config == nil {
+	if on.api == nil {
 		return false
 	}
-	configuration, loadErr := r.options.Load()
-	api, err := coordinationv1client.NewForConfig(on.config)
-	if loadErr != nil || err != nil {
+	configuration, err := r.options.Load()
+	if err != nil {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, podsTimeout)
 	defer cancel()
-	return on.NoCoordinator(ctx, api, configuration.LockKey().Name)
+	return on.NoCoordinator(ctx, on.api.Coordination, configuration.LockKey().Name)
 }
 
 // needsCoordinator reports whether it is this project's coordinator that acts on the lease.
@@ -265,7 +263,7 @@ func (r *reading) readFiles() (*objects, error) {
 
 // readCluster reads a cluster. A name without a namespace is in the one that was given, or else in the context's.
 func (r *reading) readCluster(ctx context.Context, name string, scopeIn scoper) (*objects, error) {
-	config, namespace, err := connect(r.cluster, r.command)
+	api, namespace, err := connect(r.cluster, r.command)
 	if err != nil {
 		return nil, failed(err)
 	}
@@ -273,13 +271,13 @@ func (r *reading) readCluster(ctx context.Context, name string, scopeIn scoper) 
 	if r.allNamespaces {
 		namespace = ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, config.Timeout))
+	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, api.Config.Timeout))
 	defer cancel()
-	c, now, err := snapshot.Fetch(ctx, config, readIn, scopeIn(namespace))
+	c, now, err := snapshot.Fetch(ctx, api, readIn, scopeIn(namespace))
 	if err != nil {
-		return nil, failed(fmt.Errorf("asking %s: %w", config.Host, err))
+		return nil, failed(fmt.Errorf("asking %s: %w", api.Config.Host, err))
 	}
-	return &objects{Cluster: c, config: config, namespace: namespace, now: now}, nil
+	return &objects{Cluster: c, api: api, namespace: namespace, now: now}, nil
 }
 
 func (r *reading) givenTime() (time.Time, error) {

@@ -24,7 +24,6 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
-	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -65,10 +64,6 @@ func (o *operation) whyRefused(ctx context.Context, on *objects, key types.Names
 
 // refusalEvent returns the reason in an event that is newer than the objects; "" if there is none.
 func refusalEvent(ctx context.Context, on *objects, key types.NamespacedName) (why string) {
-	core, err := corev1client.NewForConfig(on.config)
-	if err != nil {
-		return ""
-	}
 	before := on.view().Ledger.Known(key).Version
 	ofLease := fields.SelectorFromSet(fields.Set{"involvedObject.kind": "Lease", "involvedObject.name": key.Name})
 	ends := func(e *corev1.Event) bool {
@@ -76,7 +71,7 @@ func refusalEvent(ctx context.Context, on *objects, key types.NamespacedName) (w
 		return reason == election.ReasonRequestRefused || reason == election.ReasonRequestLapsed
 	}
 	_ = wait.PollUntilContextTimeout(ctx, eventPoll, eventDelay, true, func(ctx context.Context) (bool, error) {
-		events, err := core.Events(key.Namespace).List(ctx, metav1.ListOptions{FieldSelector: ofLease.String()})
+		events, err := on.api.Core.Events(key.Namespace).List(ctx, metav1.ListOptions{FieldSelector: ofLease.String()})
 		if err != nil {
 			return false, err
 		}

@@ -20,9 +20,7 @@ import (
 	"runtime"
 
 	"github.com/spf13/cobra"
-	clientdiscovery "k8s.io/client-go/discovery"
 
-	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
 
@@ -40,19 +38,15 @@ Exit codes: 0, or 1 if the API server does not answer.`,
 			if _, err := fmt.Fprintf(streams.Out, "Client Version: %s (%s, %s/%s)\n", version.String(), runtime.Version(), runtime.GOOS, runtime.GOARCH); err != nil || client {
 				return printed(err)
 			}
-			config, _, err := connect(of, cmd)
-			if err != nil {
-				return failed(err)
-			}
-			asking, err := clientdiscovery.NewDiscoveryClientForConfig(config)
+			api, _, err := connect(of, cmd)
 			if err != nil {
 				return failed(err)
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), answerTimeout)
 			defer cancel()
-			server, err := discovery.NewDiscovery(discovery.Through(asking.RESTClient())).ServerVersion(ctx)
+			server, err := api.Discovery().ServerVersion(ctx)
 			if err != nil {
-				return failed(fmt.Errorf("asking %s for its version: %w", config.Host, err))
+				return failed(fmt.Errorf("asking %s for its version: %w", api.Config.Host, err))
 			}
 			_, err = fmt.Fprintf(streams.Out, "Server Version: %s\n", server)
 			return printed(err)

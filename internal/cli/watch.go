@@ -143,13 +143,9 @@ func (r *reading) watch(ctx context.Context, name string, see func(types.Namespa
 	if err != nil {
 		return fmt.Errorf("--selector: %w", err)
 	}
-	config, namespace, err := connect(r.cluster, r.command)
+	api, namespace, err := connect(r.cluster, r.command)
 	if err != nil {
 		return failed(err)
-	}
-	api, err := coordinationv1client.NewForConfig(config)
-	if err != nil {
-		return failed(fmt.Errorf("creating the client: %w", err))
 	}
 	if r.allNamespaces {
 		namespace = ""
@@ -159,7 +155,7 @@ func (r *reading) watch(ctx context.Context, name string, see func(types.Namespa
 		which = fields.OneTermEqualSelector(metav1.ObjectNameField, name)
 	}
 	last := map[types.NamespacedName]string{}
-	err = follow(ctx, api.Leases(namespace), which, func(object *coordinationv1.Lease) (bool, error) {
+	err = follow(ctx, api.Coordination.Leases(namespace), which, func(object *coordinationv1.Lease) (bool, error) {
 		key, l := types.NamespacedName{Namespace: object.Namespace, Name: object.Name}, readLease(object)
 		chosen := l.Exists && selector.Matches(labels.Set(object.Labels)) && (l.Coordinated || r.showsPlain(true) && protocol.IsElection(object))
 		now := phase(l)

@@ -35,6 +35,8 @@ import (
 	discoveryv1client "k8s.io/client-go/kubernetes/typed/discovery/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
+
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 )
 
 const (
@@ -51,13 +53,17 @@ const (
 func Ask(ctx context.Context, config *rest.Config, now time.Time) Survey {
 	config = rest.CopyConfig(config)
 	config.Timeout = requestTimeout
-	leases, err := identityLeases(ctx, config, now)
+	api, err := clients.New(config)
+	if err != nil {
+		return Survey{Err: err}
+	}
+	leases, err := identityLeases(ctx, api.Coordination, now)
 	if err != nil {
 		return Survey{Err: fmt.Errorf("listing the kube-apiservers' Leases: %w", err)}
 	}
 	located := advertised(leases)
 	if len(located) < len(leases) {
-		if located, err = endpoints(ctx, config); err != nil {
+		if located, err = endpoints(ctx, api.Endpoints); err != nil {
 			return Survey{Err: fmt.Errorf("reading the kube-apiservers' addresses: %w", err)}
 		}
 	}
@@ -77,11 +83,7 @@ func Ask(ctx context.Context, config *rest.Config, now time.Time) Survey {
 }
 
 // identityLeases returns those that have not expired.
-func identityLeases(ctx context.Context, config *rest.Config, now time.Time) ([]coordinationv1.Lease, error) {
-	api, err := coordinationv1client.NewForConfig(config)
-	if err != nil {
-		return nil, err
-	}
+func identityLeases(ctx context.Context, api coordinationv1client.LeasesGetter, now time.Time) ([]coordinationv1.Lease, error) {
 	list, err := api.Leases(metav1.NamespaceSystem).List(ctx, metav1.ListOptions{LabelSelector: identityLabel})
 	if err != nil {
 		return nil, err
@@ -105,11 +107,7 @@ func advertised(leases []coordinationv1.Lease) (located []location) {
 }
 
 // endpoints returns the addresses of the kube-apiservers that are ready.
-func endpoints(ctx context.Context, config *rest.Config) (located []location, err error) {
-	api, err := discoveryv1client.NewForConfig(config)
-	if err != nil {
-		return nil, err
-	}
+func endpoints(ctx context.Context, api discoveryv1client.EndpointSlicesGetter) (located []location, err error) {
 	slice, err := api.EndpointSlices(metav1.NamespaceDefault).Get(ctx, "kubernetes", metav1.GetOptions{})
 	if err != nil {
 		return nil, err
@@ -138,11 +136,11 @@ func versionAt(ctx context.Context, config *rest.Config, address string) (*versi
 		direct = rest.AnonymousClientConfig(config)
 	}
 	direct.Host, direct.ServerName = "https://"+address, serverName
-	api, err := coordinationv1client.NewForConfig(direct)
+	api, err := clients.New(direct)
 	if err != nil {
 		return nil, err
 	}
-	body, err := api.RESTClient().Get().AbsPath("/version").MaxRetries(0).DoRaw(ctx)
+	body, err := api.Coordination.RESTClient().Get().AbsPath("/version").MaxRetries(0).DoRaw(ctx)
 	if err != nil {
 		return nil, err
 	}

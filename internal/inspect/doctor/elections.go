@@ -21,7 +21,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
@@ -39,7 +38,7 @@ func (g *gatherer) readElections(ctx context.Context) {
 		candidates = append(candidates, candidate.Candidate)
 	}
 	c := snapshot.NewCluster().WithElections(f.Leases.List, candidates)
-	if err := c.FetchSurroundings(ctx, g.config, g.Namespace); err != nil {
+	if err := c.FetchSurroundings(ctx, g.api, g.Namespace); err != nil {
 		f.LeasePolicies.Unknown = why(err)
 	}
 	g.readStrayHolders(ctx, c)
@@ -49,11 +48,10 @@ func (g *gatherer) readElections(ctx context.Context) {
 
 // readStrayHolders looks for the Pods of holders that the selector of their lease misses.
 func (g *gatherer) readStrayHolders(ctx context.Context, c *snapshot.Cluster) {
-	core, err := corev1client.NewForConfig(g.config)
 	for _, l := range g.facts.Leases.List {
-		if err == nil && protocol.Steered(l) && protocol.SelectionOf(l).Namespace == "" && protocol.HeldBy(l) != "" && c.HolderPod(l) == nil {
+		if protocol.Steered(l) && protocol.SelectionOf(l).Namespace == "" && protocol.HeldBy(l) != "" && c.HolderPod(l) == nil {
 			// Without its Pod, the holder is merely reported as not matched.
-			_ = c.FetchHolderPod(ctx, core, l)
+			_ = c.FetchHolderPod(ctx, g.api.Core, l)
 		}
 	}
 }
@@ -61,11 +59,11 @@ func (g *gatherer) readStrayHolders(ctx context.Context, c *snapshot.Cluster) {
 // readHistories reads the LeaseHistories. A cluster need not have that kind.
 func (g *gatherer) readHistories(ctx context.Context) {
 	h, resource := &g.facts.Histories, v1alpha1.SchemeGroupVersion.WithResource("leasehistories")
-	if served, _ := discoveryOf(g.leases).Resource(ctx, resource.GroupResource()); served == nil {
+	if served, _ := g.api.Discovery().Resource(ctx, resource.GroupResource()); served == nil {
 		return
 	}
 	h.Terms = map[types.NamespacedName][]v1alpha1.LeaseTerm{}
-	of := g.objects.Resource(resource)
+	of := g.api.Dynamic.Resource(resource)
 	_, h.Unknown = listAll(ctx, metav1.ListOptions{}, as(func(history *v1alpha1.LeaseHistory) {
 		h.Terms[types.NamespacedName{Namespace: history.Namespace, Name: history.Name}] = history.Status.Terms
 	}), of.List, g.Namespace, of.Namespace(g.Namespace).List)

@@ -28,7 +28,7 @@ import (
 
 // readEvents reads the coordinators' events on Leases.
 func (g *gatherer) readEvents(ctx context.Context) {
-	events, of := &g.facts.Events, g.objects.Resource(corev1.SchemeGroupVersion.WithResource("events"))
+	events, of := &g.facts.Events, g.api.Dynamic.Resource(corev1.SchemeGroupVersion.WithResource("events"))
 	_, events.Unknown = listAll(ctx, metav1.ListOptions{FieldSelector: "involvedObject.kind=Lease"}, as(func(e *corev1.Event) {
 		if e.InvolvedObject.Kind == "Lease" && e.ReportingController == coordinatorName {
 			events.List = append(events.List, eventOf(e))

@@ -72,7 +72,7 @@ func (g *gatherer) readFencedPods(ctx context.Context) {
 		read[fence.Namespace] = fence
 		if _, err := discovery.List(ctx, metav1.ListOptions{}, as(func(p *corev1.Pod) {
 			fence.Pods = append(fence.Pods, checks.PlacedPod{Name: p.Name, Node: p.Spec.NodeName})
-		}), g.objects.Resource(corev1.SchemeGroupVersion.WithResource("pods")).Namespace(fence.Namespace).List); err != nil {
+		}), g.api.Dynamic.Resource(corev1.SchemeGroupVersion.WithResource("pods")).Namespace(fence.Namespace).List); err != nil {
 			fence.PodsUnknown = why(err)
 		}
 	}

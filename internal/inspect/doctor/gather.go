@@ -37,14 +37,13 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/client-go/dynamic"
-	authorizationv1client "k8s.io/client-go/kubernetes/typed/authorization/v1"
-	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
@@ -77,13 +76,8 @@ var crds = schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "
 // gatherer reads the facts from an API server.
 type gatherer struct {
 	Options
-	config  *rest.Config
-	leases  coordinationv1client.CoordinationV1Interface
-	reviews authorizationv1client.AuthorizationV1Interface
-	// objects reads all other kinds: typed clients for them would make the program a sixth larger.
-	objects dynamic.Interface
-	clock   *discovery.Clock
-	facts   *checks.Facts
+	api   *clients.Set
+	facts *checks.Facts
 }
 
 // Gather reads everything it can. The facts say what it may not read; an error means that the API server does not answer.
@@ -92,25 +86,14 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 	config.QPS = -1
 	warnings := &warningCollector{}
 	config.WarningHandlerWithContext = warnings
-	g := &gatherer{Options: o, config: config, clock: &discovery.Clock{}}
-	g.facts = &checks.Facts{Settings: o.Settings, Replace: o.Replace, Removals: map[string]checks.Release{}}
-	listening := rest.CopyConfig(config)
-	listening.Wrap(g.clock.Listen)
-	httpClient, err := rest.HTTPClientFor(listening)
+	api, err := clients.New(config)
 	if err != nil {
-		return nil, fmt.Errorf("creating the client: %w", err)
+		return nil, err
 	}
-	if g.leases, err = coordinationv1client.NewForConfigAndClient(listening, httpClient); err != nil {
-		return nil, fmt.Errorf("creating the client: %w", err)
-	}
-	if g.reviews, err = authorizationv1client.NewForConfigAndClient(listening, httpClient); err != nil {
-		return nil, fmt.Errorf("creating the client: %w", err)
-	}
-	if g.objects, err = dynamic.NewForConfigAndClient(listening, httpClient); err != nil {
-		return nil, fmt.Errorf("creating the client: %w", err)
-	}
+	g := &gatherer{Options: o, api: api}
+	g.facts = &checks.Facts{Settings: o.Settings, Replace: o.Replace, Removals: map[string]checks.Release{}}
 	// Even a user without any rights may ask for the version, so an error here means that nothing else will be answered.
-	if _, err := discoveryOf(g.leases).ServerVersion(ctx); err != nil && !apierrors.IsForbidden(err) {
+	if _, err := g.api.Discovery().ServerVersion(ctx); err != nil && !apierrors.IsForbidden(err) {
 		return nil, fmt.Errorf("asking for its version: %w", err)
 	}
 	// The locks are watched while the rest is read.
@@ -140,7 +123,7 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 	g.readRoutes(ctx)
 	f.APIServers = apiServers(f.Leases.List)
 	f.ServerWarnings = warnings.texts()
-	f.Now, f.Ahead = g.clock.Now(), g.clock.Ahead()
+	f.Now, f.Ahead = g.api.Clock.Now(), g.api.Clock.Ahead()
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("no answer in time: %w", err)
 	}
@@ -158,11 +141,6 @@ func why(err error) string {
 		return "forbidden: " + text
 	}
 	return err.Error()
-}
-
-// discoveryOf returns discovery through the given client.
-func discoveryOf(api coordinationv1client.CoordinationV1Interface) *discovery.Discovery {
-	return discovery.NewDiscovery(discovery.Through(api.RESTClient()))
 }
 
 // as returns a function that converts listed objects to their Go type and adds them.
@@ -191,7 +169,7 @@ func listAll[L, Item runtime.Object](ctx context.Context, options metav1.ListOpt
 }
 
 func (g *gatherer) readLeases(ctx context.Context) {
-	l, api := &g.facts.Leases, g.leases
+	l, api := &g.facts.Leases, g.api.Coordination
 	l.Only, l.Unknown = listAll(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()},
 		func(lease *coordinationv1.Lease) { l.List = append(l.List, lease) }, api.Leases("").List, g.Namespace, api.Leases(g.Namespace).List)
 }
@@ -215,7 +193,7 @@ func (g *gatherer) readCandidates(ctx context.Context) {
 		if kind == nil {
 			continue
 		}
-		resource, of := candidateResource+"."+group, g.objects.Resource(kind.Resource())
+		resource, of := candidateResource+"."+group, g.api.Dynamic.Resource(kind.Resource())
 		only, unknown := listAll(ctx, metav1.ListOptions{}, func(u *unstructured.Unstructured) {
 			if candidate := kind.Candidate(u); candidate == nil || candidate.LeaseName == "" {
 				c.Unreadable = append(c.Unreadable, checks.Unreadable{Namespace: u.GetNamespace(), Name: u.GetName(), Resource: resource})
@@ -235,7 +213,7 @@ func (g *gatherer) readCandidates(ctx context.Context) {
 func (g *gatherer) readCRD(ctx context.Context) {
 	crd := &g.facts.CRD
 	crd.Shipped = shippedCRD()
-	switch installed, err := g.objects.Resource(crds).Get(ctx, crdName, metav1.GetOptions{}); {
+	switch installed, err := g.api.Dynamic.Resource(crds).Get(ctx, crdName, metav1.GetOptions{}); {
 	case err == nil:
 		crd.Installed = installed.Object
 	case !apierrors.IsNotFound(err):
@@ -250,7 +228,7 @@ const coordinatorName = "lease-coordinator"
 const nameLabel = "app.kubernetes.io/name"
 
 func (g *gatherer) readPods(ctx context.Context) {
-	pods, of := &g.facts.Pods, g.objects.Resource(corev1.SchemeGroupVersion.WithResource("pods"))
+	pods, of := &g.facts.Pods, g.api.Dynamic.Resource(corev1.SchemeGroupVersion.WithResource("pods"))
 	_, pods.Unknown = listAll(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=lease-coordinator"}, as(func(p *corev1.Pod) {
 		pod := checks.Pod{Namespace: p.Namespace, Name: p.Name}
 		for i, c := range p.Spec.Containers {
@@ -267,7 +245,7 @@ const policyPrefix = "lease-coordinator-"
 
 func (g *gatherer) readPolicies(ctx context.Context) {
 	p, of := &g.facts.Policies, func(resource string) dynamic.ResourceInterface {
-		return g.objects.Resource(admissionregistrationv1.SchemeGroupVersion.WithResource(resource))
+		return g.api.Dynamic.Resource(admissionregistrationv1.SchemeGroupVersion.WithResource(resource))
 	}
 	byLease := map[string]*admissionregistrationv1.ValidatingAdmissionPolicy{}
 	_, err := discovery.List(ctx, metav1.ListOptions{}, as(func(policy *admissionregistrationv1.ValidatingAdmissionPolicy) {
@@ -309,7 +287,7 @@ func (g *gatherer) watchLock(ctx context.Context, key types.NamespacedName) chec
 	ticker := time.NewTicker(pollPeriod)
 	defer ticker.Stop()
 	for {
-		l, err := g.leases.Leases(key.Namespace).Get(ctx, key.Name, metav1.GetOptions{})
+		l, err := g.api.Coordination.Leases(key.Namespace).Get(ctx, key.Name, metav1.GetOptions{})
 		switch {
 		case apierrors.IsNotFound(err):
 			lock.Lease = nil

@@ -22,11 +22,10 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -43,14 +42,10 @@ type Installation struct {
 
 // Locate finds a coordinator by its Pods and by its lock, in all namespaces or, if that is forbidden, in the given one. That one also
 // takes precedence among several.
-func Locate(ctx context.Context, config *rest.Config, namespace string) Installation {
+func Locate(ctx context.Context, from *clients.Set, namespace string) Installation {
 	const lockNamespace = "leader-elect-resource-namespace"
 	found := Installation{Flags: map[string]string{}}
-	core, coreErr := corev1client.NewForConfig(config)
-	api, err := coordinationv1client.NewForConfig(config)
-	if err != nil || coreErr != nil {
-		return found
-	}
+	core, api := from.Core, from.Coordination
 	var pod *corev1.Pod
 	listAll(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}, func(p *corev1.Pod) {
 		if pod == nil || p.Namespace == namespace {

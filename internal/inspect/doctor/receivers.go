@@ -35,7 +35,7 @@ import (
 func (g *gatherer) readRoutes(ctx context.Context) {
 	r := &g.facts.Routes
 	read := func(resource schema.GroupVersionResource, add func(*unstructured.Unstructured)) {
-		if of := g.objects.Resource(resource); r.Unknown == "" {
+		if of := g.api.Dynamic.Resource(resource); r.Unknown == "" {
 			_, r.Unknown = listAll(ctx, metav1.ListOptions{}, add, of.List, g.Namespace, of.Namespace(g.Namespace).List)
 		}
 	}
@@ -61,7 +61,7 @@ func (g *gatherer) unmatched(ctx context.Context, policy *admissionregistrationv
 				continue
 			}
 			resource := schema.GroupResource{Group: rule.APIGroups[0], Resource: name}
-			served, err := discoveryOf(g.leases).Resource(ctx, resource)
+			served, err := g.api.Discovery().Resource(ctx, resource)
 			if err == nil && (served == nil || !served.Namespaced && ptr.Deref(rule.Scope, "") == admissionregistrationv1.NamespacedScope) {
 				found = append(found, checks.Unmatched{Policy: policy.Name, Resource: resource.String()})
 			}

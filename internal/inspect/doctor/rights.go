@@ -21,11 +21,11 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	authorizationv1client "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 )
@@ -33,7 +33,7 @@ import (
 // readRights checks the coordinator's rights by SubjectAccessReviews, or else by impersonating it, and the user's own.
 func (g *gatherer) readRights(ctx context.Context) {
 	f := g.facts
-	mine := discovery.Reviews{Client: g.reviews}
+	mine := discovery.Reviews{Client: g.api.Authorization}
 	for _, own := range g.ownRights() {
 		r := review(ctx, mine, own.Right)
 		r.For = own.For
@@ -46,11 +46,11 @@ func (g *gatherer) readRights(ctx context.Context) {
 	if len(g.Rights) > 0 {
 		if _, err := its.Allowed(ctx, g.Rights[0].Attributes()); apierrors.IsForbidden(err) {
 			r.How = "checked by impersonation"
-			impersonating := rest.CopyConfig(g.config)
+			impersonating := rest.CopyConfig(g.api.Config)
 			impersonating.Impersonate = rest.ImpersonationConfig{UserName: g.CoordinatorUser}
-			api, failed := authorizationv1client.NewForConfig(impersonating)
+			api, failed := clients.New(impersonating)
 			if failed == nil {
-				its = discovery.Reviews{Client: api}
+				its = discovery.Reviews{Client: api.Authorization}
 				_, failed = its.Allowed(ctx, g.Rights[0].Attributes())
 			}
 			if failed != nil {

@@ -29,6 +29,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 )
@@ -73,28 +74,22 @@ func (g *gatherer) readServers(ctx context.Context) {
 
 // ask asks on a connection of its own.
 func (g *gatherer) ask(ctx context.Context) checks.Answer {
-	clock := &discovery.Clock{}
-	config := rest.CopyConfig(g.config)
+	config := rest.CopyConfig(g.api.Config)
 	if config.Dial == nil {
 		// client-go shares connections between equal configurations, and one with a dialer equals no other.
 		config.Dial = (&net.Dialer{Timeout: 10 * time.Second, KeepAlive: 30 * time.Second}).DialContext
 	}
-	config.Wrap(clock.Listen)
-	httpClient, err := rest.HTTPClientFor(config)
+	api, err := clients.New(config)
 	if err != nil {
 		return checks.Answer{FieldsUnknown: err.Error(), KindsUnknown: err.Error()}
 	}
-	defer httpClient.CloseIdleConnections()
-	api, err := coordinationv1client.NewForConfigAndClient(config, httpClient)
-	if err != nil {
-		return checks.Answer{FieldsUnknown: err.Error(), KindsUnknown: err.Error()}
-	}
+	defer api.CloseIdleConnections()
 	var a checks.Answer
-	d := discoveryOf(api)
+	d := api.Discovery()
 	// This request opens the connection, so that the time of the dry run below does not include that.
 	a.Version, _ = d.ServerVersion(ctx)
 	began := time.Now()
-	if a.FieldsKept, a.FieldsUnknown = g.askFields(ctx, api); a.FieldsUnknown == "" {
+	if a.FieldsKept, a.FieldsUnknown = g.askFields(ctx, api.Coordination); a.FieldsUnknown == "" {
 		a.WriteTook = time.Since(began)
 	}
 	if a.Native, err = servedVersions(ctx, d, coordinationv1.GroupName); err == nil {
@@ -103,7 +98,7 @@ func (g *gatherer) ask(ctx context.Context) checks.Answer {
 	if err != nil {
 		a.KindsUnknown = why(err)
 	}
-	a.Ahead = clock.Ahead()
+	a.Ahead = api.Clock.Ahead()
 	return a
 }
 

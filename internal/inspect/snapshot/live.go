@@ -27,12 +27,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/dynamic"
-	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
-	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 )
@@ -43,23 +40,8 @@ import (
 // out, provided that the caller may create Leases.
 //
 // It returns the API server's time, which is more likely to agree with the leaders' clocks than the caller's.
-func Fetch(ctx context.Context, config *rest.Config, namespace string, scope Scope) (*Cluster, time.Time, error) {
-	config = rest.CopyConfig(config)
-	clock := &discovery.Clock{}
-	config.Wrap(clock.Listen)
-	api, err := coordinationv1client.NewForConfig(config)
-	if err != nil {
-		return nil, time.Time{}, fmt.Errorf("creating the client: %w", err)
-	}
-	objects, err := dynamic.NewForConfig(config)
-	if err != nil {
-		return nil, time.Time{}, fmt.Errorf("creating the client: %w", err)
-	}
-	core, err := corev1client.NewForConfig(config)
-	if err != nil {
-		return nil, time.Time{}, fmt.Errorf("creating the client: %w", err)
-	}
-	served := discovery.NewDiscovery(discovery.Through(api.RESTClient()))
+func Fetch(ctx context.Context, from *clients.Set, namespace string, scope Scope) (*Cluster, time.Time, error) {
+	api, objects, served := from.Coordination, from.Dynamic, from.Discovery()
 	kinds, err := leaseapi.Candidates(ctx, served)
 	if err != nil && !errors.Is(err, leaseapi.ErrNoCandidates) {
 		return nil, time.Time{}, err
@@ -109,8 +91,8 @@ func Fetch(ctx context.Context, config *rest.Config, namespace string, scope Sco
 		}
 		// If the caller may only read, the objects have to do.
 	}
-	c.fetched = clock.Now()
-	c.fetchWatched(ctx, core, objects, scope)
+	c.fetched = from.Clock.Now()
+	c.fetchWatched(ctx, from.Core, objects, scope)
 	return c, c.fetched, nil
 }
 
@@ -151,17 +133,12 @@ func listAll[L, Item runtime.Object](ctx context.Context, kind string, c *Cluste
 }
 
 // FetchSurroundings reads what Fetch reads besides Leases and LeaseCandidates. It returns why the LeasePolicies are not known.
-func (c *Cluster) FetchSurroundings(ctx context.Context, config *rest.Config, namespace string) error {
-	objects, dynamicErr := dynamic.NewForConfig(config)
-	core, err := corev1client.NewForConfig(config)
-	if err := errors.Join(dynamicErr, err); err != nil {
-		return fmt.Errorf("creating the client: %w", err)
-	}
+func (c *Cluster) FetchSurroundings(ctx context.Context, from *clients.Set, namespace string) error {
 	warned := len(c.read.unusable)
-	err = c.fetchPolicies(ctx, discovery.NewDiscovery(discovery.Through(core.RESTClient())), objects, reach{namespace: namespace})
+	err := c.fetchPolicies(ctx, from.Discovery(), from.Dynamic, reach{namespace: namespace})
 	if err == nil && len(c.read.unusable) > warned {
 		err = errors.New(c.read.unusable[warned])
 	}
-	c.fetchWatched(ctx, core, objects, Scope{})
+	c.fetchWatched(ctx, from.Core, from.Dynamic, Scope{})
 	return err
 }

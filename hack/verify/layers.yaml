@@ -178,6 +178,14 @@ linters:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/**"]
           allow: [*api, &cli github.com/lease-coordinator/coordinator/internal/cli, *config, *console, *controller, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *strategy, *version]
+        cli-cmdbase:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/cli/cmdbase/**"]
+          allow: [*api, *config, *console, *election, *inspect, *kube, *protocol, *strategy, *version]
+        cli-adopt:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/cli/adopt/**"]
+          allow: [*api, github.com/lease-coordinator/coordinator/internal/cli/cmdbase, *console, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *strategy]
         cli-fencingpolicy:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/fencingpolicy/**"]

@@ -27,41 +27,42 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
 )
 
 // await follows the leases until each of them is led by somebody else, who has renewed it, and shows how far they are.
-func (o *operation) await(ctx context.Context, on *objects, moves []*plan.Change, c change) error {
-	begun, timeout := time.Now(), o.timeout
+func (o *operation) await(ctx context.Context, on *cmdbase.Objects, moves []*plan.Change, c change) error {
+	begun, timeout := time.Now(), o.Timeout
 	for _, m := range moves {
 		namespace, name, _ := strings.Cut(m.Lease, "/")
-		timeout = max(timeout, o.timeoutFor(on.of(types.NamespacedName{Namespace: namespace, Name: name})))
+		timeout = max(timeout, o.timeoutFor(on.Of(types.NamespacedName{Namespace: namespace, Name: name})))
 	}
 	for _, key := range c.must {
-		timeout = max(timeout, o.timeoutFor(on.of(key)))
+		timeout = max(timeout, o.timeoutFor(on.Of(key)))
 	}
 	unlimited := ctx
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	for _, m := range moves {
-		fmt.Fprintf(o.streams.Out, "%s:\n", console.Clean(m.Lease))
+		fmt.Fprintf(o.Streams.Out, "%s:\n", console.Clean(m.Lease))
 		namespace, name, _ := strings.Cut(m.Lease, "/")
-		is, x := "", on.of(types.NamespacedName{Namespace: namespace, Name: name})
-		err := follow(ctx, on.api.Coordination.Leases(namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, name), func(object *coordinationv1.Lease) (bool, error) {
+		is, x := "", on.Of(types.NamespacedName{Namespace: namespace, Name: name})
+		err := cmdbase.Follow(ctx, on.API.Coordination.Leases(namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, name), func(object *coordinationv1.Lease) (bool, error) {
 			l := readLease(object)
 			l.Holder = x.NameOf(l.Holder)
 			if now := phase(l); now != is {
-				fmt.Fprintf(o.streams.Out, "%6.1fs  %s\n", time.Since(begun).Seconds(), now)
+				fmt.Fprintf(o.Streams.Out, "%6.1fs  %s\n", time.Since(begun).Seconds(), now)
 				is = now
 			}
 			switch _, open := object.Annotations[v1alpha1.HandoffToAnnotation]; {
 			case len(c.must) > 0 && !open && l.Holder == m.From && l.Preferred == "":
-				return false, refused("cannot hand off %s: %s", m.Lease, o.whyRefused(unlimited, on, x.Key, c))
+				return false, cmdbase.Refused("cannot hand off %s: %s", m.Lease, o.whyRefused(unlimited, on, x.Key, c))
 			case !l.Renewal() || l.Holder == m.From:
 				return false, nil
 			case c.to != "" && l.Holder != c.to:
-				return false, console.Ended{Code: exitAnother, Err: fmt.Errorf("%s leads %s, not %s", l.Holder, m.Lease, c.to)}
+				return false, console.Ended{Code: cmdbase.ExitAnother, Err: fmt.Errorf("%s leads %s, not %s", l.Holder, m.Lease, c.to)}
 			}
 			return true, nil
 		})
@@ -71,9 +72,9 @@ func (o *operation) await(ctx context.Context, on *objects, moves []*plan.Change
 		case errors.As(err, &ended):
 			return ended
 		case errors.Is(ctx.Err(), context.DeadlineExceeded):
-			return console.Ended{Code: exitUnderWay, Err: fmt.Errorf("the hand-off of %s is still in progress after %s: %s", m.Lease, timeout, is)}
+			return console.Ended{Code: cmdbase.ExitUnderWay, Err: fmt.Errorf("the hand-off of %s is still in progress after %s: %s", m.Lease, timeout, is)}
 		default:
-			return failed(fmt.Errorf("watching lease %s: %w", m.Lease, err))
+			return cmdbase.Failed(fmt.Errorf("watching lease %s: %w", m.Lease, err))
 		}
 	}
 	return o.awaitPending(unlimited, begun, timeout, c)
@@ -90,11 +91,11 @@ func (o *operation) awaitPending(ctx context.Context, begun time.Time, timeout t
 		case err != nil, pending == "":
 			return err
 		case !time.Now().Before(deadline):
-			return console.Ended{Code: exitUnderWay, Err: fmt.Errorf("still in progress after %s: %s", timeout, pending)}
+			return console.Ended{Code: cmdbase.ExitUnderWay, Err: fmt.Errorf("still in progress after %s: %s", timeout, pending)}
 		}
 		select {
 		case <-ctx.Done():
-			return failed(ctx.Err())
+			return cmdbase.Failed(ctx.Err())
 		case <-time.After(min(pendingPoll, time.Until(deadline))):
 		}
 	}

@@ -21,26 +21,18 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
-
-// orNone returns the value of an annotation; nil, which removes it, if that is "".
-func orNone(value string) *string {
-	if value == "" {
-		return nil
-	}
-	return &value
-}
 
 // candidateCalled returns the only candidate that has the name, or is on the node of that name.
 func candidateCalled(name string, among []election.Standing) (*election.Standing, error) {
@@ -62,29 +54,19 @@ func candidateCalled(name string, among []election.Standing) (*election.Standing
 	found = slices.CompactFunc(found, func(a, b election.Standing) bool { return a.Pod != nil && a.UID == b.UID })
 	switch len(found) {
 	case 0:
-		return nil, fmt.Errorf("there is no candidate %q; the candidates are: %s", name, names(among))
+		return nil, fmt.Errorf("there is no candidate %q; the candidates are: %s", name, cmdbase.Names(among))
 	case 1:
 		return &found[0], nil
 	}
-	return nil, fmt.Errorf("%q matches several candidates; name one of %s, or pass --namespace", name, names(found))
-}
-
-// names lists candidates for people.
-func names(of []election.Standing) string {
-	var all []string
-	for _, c := range of {
-		all = append(all, c.Name)
-	}
-	slices.Sort(all)
-	return cmp.Or(strings.Join(slices.Compact(all), ", "), "none")
+	return nil, fmt.Errorf("%q matches several candidates; name one of %s, or pass --namespace", name, cmdbase.Names(found))
 }
 
 // findCandidate returns the candidate of the leases that has the name, or is on the node of that name.
-func (o *objects) findCandidate(ctx context.Context, name string, leases ...types.NamespacedName) (*election.Standing, error) {
+func findCandidate(ctx context.Context, on *cmdbase.Objects, name string, leases ...types.NamespacedName) (*election.Standing, error) {
 	find := func(name string) (*election.Standing, error) {
 		var all []election.Standing
 		for _, key := range leases {
-			all = append(all, o.of(key).Ranking...)
+			all = append(all, on.Of(key).Ranking...)
 		}
 		return candidateCalled(name, all)
 	}
@@ -92,24 +74,24 @@ func (o *objects) findCandidate(ctx context.Context, name string, leases ...type
 		return c, err
 	}
 	// Without Nodes, the name is simply not found.
-	_ = o.locate(ctx, leases[0].Namespace, name)
-	return find(cmp.Or(o.view().Nodes.Find(name), name))
+	_ = locate(ctx, on, leases[0].Namespace, name)
+	return find(cmp.Or(on.View().Nodes.Find(name), name))
 }
 
 // candidateOf reads the objects, and returns the candidate that the first argument names, whatever its lease.
-func (o *operation) candidateOf(ctx context.Context, args []string) (*objects, *election.Standing, error) {
+func (o *operation) candidateOf(ctx context.Context, args []string) (*cmdbase.Objects, *election.Standing, error) {
 	on, t, err := o.readTarget(ctx, args[0])
 	if err != nil {
 		return nil, nil, err
 	}
-	c, err := on.findCandidate(ctx, t.name, on.Coordinated(cmp.Or(t.namespace, on.namespace))...)
+	c, err := findCandidate(ctx, on, t.name, on.Coordinated(cmp.Or(t.namespace, on.Namespace))...)
 	return on, c, err
 }
 
 // bar returns the edit that keeps a candidate from leading until then, or for good if that is zero.
 func bar(c *election.Standing, why string, until time.Time) snapshot.Edit {
 	return snapshot.Edit{Candidate: c.Candidate.Candidate, Annotations: map[string]*string{
-		v1alpha1.IneligibleAnnotation: &why, v1alpha1.IneligibleUntilAnnotation: orNone(protocol.Timestamp(until)),
+		v1alpha1.IneligibleAnnotation: &why, v1alpha1.IneligibleUntilAnnotation: cmdbase.OrNone(protocol.Timestamp(until)),
 	}}
 }
 
@@ -129,11 +111,11 @@ func untilThen(t time.Time) string {
 }
 
 // after returns the time that long after the objects were read; zero if there is no end.
-func (o *objects) after(d time.Duration) time.Time {
+func after(on *cmdbase.Objects, d time.Duration) time.Time {
 	if d <= 0 {
 		return time.Time{}
 	}
-	return o.now.Add(d)
+	return on.Now.Add(d)
 }
 
 // NewBar returns the command bar.
@@ -147,7 +129,7 @@ func NewBar(streams Streams, cluster Cluster) *cobra.Command {
 		Long: `Keep a candidate from leading, even if it is the only candidate. If it leads now, another candidate takes over.
 
 CANDIDATE is the name of a candidate or of its Pod. If a node has only one candidate, you can also give the node's name.
-If the process restarts under a new candidate name, it is no longer barred. To cover such restarts, use 'drain' instead.` + operationCodes,
+If the process restarts under a new candidate name, it is no longer barred. To cover such restarts, use 'drain' instead.` + cmdbase.OperationCodes,
 		Example: `  coordinator bar n2 -n team --for 2h --reason 'its disk is slow'`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -159,7 +141,7 @@ If the process restarts under a new candidate name, it is no longer barred. To c
 			if err != nil {
 				return err
 			}
-			until := on.after(lasts)
+			until := after(on, lasts)
 			return o.carryOut(cmd.Context(), on, change{
 				says:  fmt.Sprintf("Keep %s from leading %s%s", c.Name, c.LeaseName, untilThen(until)),
 				edits: []snapshot.Edit{bar(c, cmp.Or(reason, "barred by "+cmp.Or(by, "an operator")), until)},
@@ -169,7 +151,7 @@ If the process restarts under a new candidate name, it is no longer barred. To c
 	command.ValidArgsFunction = o.completeCandidate(func(c election.Standing) bool { return c.Inadmissible == "" })
 	command.Flags().StringVar(&reason, "reason", "", "Reason to record for barring the candidate.")
 	command.Flags().DurationVar(&lasts, "for", 0, "How long to keep the candidate from leading. Default: until you run 'unbar'.")
-	o.addFlags(command)
+	o.AddFlags(command)
 	return command
 }
 
@@ -179,7 +161,7 @@ func NewUnbar(streams Streams, cluster Cluster) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "unbar CANDIDATE",
 		Short: "Let a candidate lead again",
-		Long:  `Let a candidate lead again after 'bar'. The lease's strategy then decides who leads.` + operationCodes,
+		Long:  `Let a candidate lead again after 'bar'. The lease's strategy then decides who leads.` + cmdbase.OperationCodes,
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			on, c, err := o.candidateAfterPings(cmd.Context(), args)
@@ -192,7 +174,7 @@ func NewUnbar(streams Streams, cluster Cluster) *cobra.Command {
 		},
 	}
 	command.ValidArgsFunction = o.completeCandidate(func(c election.Standing) bool { return c.Ineligible != "" })
-	o.addFlags(command)
+	o.AddFlags(command)
 	return command
 }
 
@@ -205,7 +187,7 @@ func NewPriority(streams Streams, cluster Cluster) *cobra.Command {
 		Use:   "priority CANDIDATE {N | --clear}",
 		Short: "Set the priority of a candidate",
 		Long: `Give a candidate a priority. The candidate with the highest priority leads, and the lease's strategy decides only between
-candidates of equal priority. Candidates without a priority rank last.` + operationCodes,
+candidates of equal priority. Candidates without a priority rank last.` + cmdbase.OperationCodes,
 		Example: `  coordinator priority n2 100 -n kube-system --for 2h
   coordinator priority n2 --clear -n kube-system`,
 		Args: cobra.RangeArgs(1, 2),
@@ -225,8 +207,8 @@ candidates of equal priority. Candidates without a priority rank last.` + operat
 			annotations := map[string]*string{v1alpha1.PriorityAnnotation: nil, v1alpha1.PriorityUntilAnnotation: nil}
 			says := fmt.Sprintf("Remove the priority of %s for %s", c.Name, c.LeaseName)
 			if !remove {
-				until := on.after(lasts)
-				annotations[v1alpha1.PriorityAnnotation], annotations[v1alpha1.PriorityUntilAnnotation] = &args[1], orNone(protocol.Timestamp(until))
+				until := after(on, lasts)
+				annotations[v1alpha1.PriorityAnnotation], annotations[v1alpha1.PriorityUntilAnnotation] = &args[1], cmdbase.OrNone(protocol.Timestamp(until))
 				says = fmt.Sprintf("Give %s priority %s for %s%s", c.Name, args[1], c.LeaseName, untilThen(until))
 			}
 			return o.carryOut(cmd.Context(), on, change{says: says, edits: []snapshot.Edit{{Candidate: c.Candidate.Candidate, Annotations: annotations}}})
@@ -235,6 +217,6 @@ candidates of equal priority. Candidates without a priority rank last.` + operat
 	command.ValidArgsFunction = o.completeCandidate(func(c election.Standing) bool { return c.Inadmissible == "" })
 	command.Flags().DurationVar(&lasts, "for", 0, "How long the priority lasts. Default: until you remove it with --clear.")
 	command.Flags().BoolVar(&remove, "clear", false, "Remove the priority.")
-	o.addFlags(command)
+	o.AddFlags(command)
 	return command
 }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/config"
 )
 
@@ -40,7 +41,7 @@ Exit codes: 0 if the file is valid, 2 if it is not.`,
 				return err
 			}
 			_, err := fmt.Fprintf(streams.Out, "%s is valid\n", args[0])
-			return printed(err)
+			return cmdbase.Printed(err)
 		},
 	}
 }

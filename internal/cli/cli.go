@@ -21,7 +21,8 @@
 //   - It changes nothing in a cluster, except for an operation, which sets annotations after having said what will happen.
 //   - Results go to Out, warnings and errors to ErrOut.
 //
-// The results themselves come from the packages that the commands call. A new command is a new file here.
+// The results themselves come from the packages that the commands call. A new command is a new file here or, like adopt, a
+// package below. Package cmdbase has what they share.
 package cli
 
 import (
@@ -30,6 +31,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
@@ -45,26 +47,16 @@ func Commands(streams Streams) []*cobra.Command {
 	return commands
 }
 
-// Exit codes that all commands share, and those of operations.
-const (
-	exitFailed = 1
-	exitUsage  = 2
-
-	exitRefused  = 3
-	exitUnderWay = 4
-	exitAnother  = 5
-)
-
 // Streams are what a command reads and writes.
 type Streams = console.Streams
 
-// failed marks an error that is not caused by invalid flags or arguments.
-func failed(err error) error { return console.Ended{Code: exitFailed, Err: err} }
+// Cluster finds a cluster by flags.
+type Cluster = cmdbase.Cluster
 
 // Execute runs a command, or the subcommand that args name, and returns the exit code: that of the error, if it has an
 // ExitCode, and otherwise 2.
 func Execute(ctx context.Context, command *cobra.Command, streams Streams, args []string) int {
-	return console.Execute(ctx, command, streams, args, exitUsage)
+	return console.Execute(ctx, command, streams, args, cmdbase.ExitUsage)
 }
 
 // OnInterrupt calls exit with 130, as a shell reports Ctrl-C, shortly after ctx is done. Not all that a command does can be cancelled,

@@ -23,6 +23,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 )
 
 // A login that takes longer than --request-timeout succeeds, and runs once. So does one that fails.
@@ -38,7 +40,7 @@ func TestLoginCountsAgainstNoTimeout(t *testing.T) {
 		code         int
 	}{
 		"slow":    {"sleep 3; echo '" + credential + "'", "Server Version: Bearer jane", 0},
-		"failing": {"exit 7", "logging in to " + server.URL, exitFailed},
+		"failing": {"exit 7", "logging in to " + server.URL, cmdbase.ExitFailed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			folder := t.TempDir()

@@ -22,49 +22,28 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
 )
 
-// offer returns what is found in the cluster that the flags choose; nothing if it cannot be read.
-func (r *reading) offer(cmd *cobra.Command, find func(*objects) []string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	on, err := r.readAll(cmd.Context(), "")
-	if err != nil {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	return find(on), cobra.ShellCompDirectiveNoFileComp
-}
-
-// completeLease offers the leases that have candidates.
-func (r *reading) completeLease(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	if len(args) > 0 {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	return r.offer(cmd, func(on *objects) (names []string) {
-		for _, key := range on.Coordinated(on.namespace) {
-			names = append(names, key.Name)
-		}
-		return names
-	})
-}
-
 // completeCandidate returns a function that offers the candidates that fit.
-func (r *reading) completeCandidate(fits func(election.Standing) bool) cobra.CompletionFunc {
+func (o *operation) completeCandidate(fits func(election.Standing) bool) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return r.offer(cmd, func(on *objects) (names []string) {
-			for _, key := range on.Coordinated(on.namespace) {
-				names = append(names, on.candidates(key, func(_ *election.Explanation, c election.Standing) bool { return fits(c) })...)
+		return o.Offer(cmd, func(on *cmdbase.Objects) (names []string) {
+			for _, key := range on.Coordinated(on.Namespace) {
+				names = append(names, offeredCandidates(on, key, func(_ *election.Explanation, c election.Standing) bool { return fits(c) })...)
 			}
 			return names
 		})
 	}
 }
 
-// candidates returns those of a lease that fit, for a shell to offer.
-func (o *objects) candidates(key types.NamespacedName, fits func(*election.Explanation, election.Standing) bool) (names []cobra.Completion) {
-	x := o.of(key)
+// offeredCandidates returns those of a lease that fit, for a shell to offer.
+func offeredCandidates(on *cmdbase.Objects, key types.NamespacedName, fits func(*election.Explanation, election.Standing) bool) (names []cobra.Completion) {
+	x := on.Of(key)
 	for _, c := range x.Ranking {
 		if fits(x, c) {
 			names = append(names, describe(c))
@@ -74,14 +53,14 @@ func (o *objects) candidates(key types.NamespacedName, fits func(*election.Expla
 }
 
 // completeNode returns a function that offers the nodes of the candidates that fit.
-func (r *reading) completeNode(fits func(election.Standing) bool) cobra.CompletionFunc {
+func (o *operation) completeNode(fits func(election.Standing) bool) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
-		return r.offer(cmd, func(on *objects) (nodes []string) {
-			for _, key := range on.Coordinated(r.namespace()) {
-				for _, c := range on.of(key).Ranking {
+		return o.Offer(cmd, func(on *cmdbase.Objects) (nodes []string) {
+			for _, key := range on.Coordinated(o.Namespace()) {
+				for _, c := range on.Of(key).Ranking {
 					if fits(c) && !c.Superseded {
 						nodes = append(nodes, cmp.Or(c.Node, c.Name))
 					}
@@ -111,11 +90,11 @@ func newCompletion(streams Streams) *cobra.Command {
 			root := cmd.Root()
 			switch args[0] {
 			case "bash":
-				return printed(root.GenBashCompletionV2(streams.Out, true))
+				return cmdbase.Printed(root.GenBashCompletionV2(streams.Out, true))
 			case "zsh":
-				return printed(root.GenZshCompletion(streams.Out))
+				return cmdbase.Printed(root.GenZshCompletion(streams.Out))
 			}
-			return printed(root.GenFishCompletion(streams.Out, true))
+			return cmdbase.Printed(root.GenFishCompletion(streams.Out, true))
 		},
 	}
 }

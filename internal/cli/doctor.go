@@ -26,6 +26,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
@@ -66,18 +67,18 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 			if err != nil {
 				return err
 			}
-			api, namespace, err := connect(cluster, cmd)
+			api, namespace, err := cmdbase.Connect(cluster, cmd)
 			if err != nil {
-				return failed(err)
+				return cmdbase.Failed(err)
 			}
-			ctx, cancel := context.WithTimeout(cmd.Context(), watch+max(answerTimeout, api.Config.Timeout))
+			ctx, cancel := context.WithTimeout(cmd.Context(), watch+max(cmdbase.AnswerTimeout, api.Config.Timeout))
 			defer cancel()
 			if flags.ConfigFile == "" && !slices.ContainsFunc(installationFlags, cmd.Flags().Changed) {
 				found := doctor.Locate(ctx, api, namespace)
 				if installed, err := configurationOf(found, flags, cmd.Flags()); err == nil {
 					configuration, user = installed, cmp.Or(user, found.User)
 				} else {
-					warn(streams, "ignoring the installed coordinator's settings: %v", err)
+					cmdbase.Warn(streams, "ignoring the installed coordinator's settings: %v", err)
 				}
 			}
 			settings, err := configuration.ElectionSettings(nil)
@@ -94,7 +95,7 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 			}
 			facts, err := doctor.Gather(ctx, api.Config, o)
 			if err != nil {
-				return failed(fmt.Errorf("asking %s: %w", api.Config.Host, err))
+				return cmdbase.Failed(fmt.Errorf("asking %s: %w", api.Config.Host, err))
 			}
 			report := doctor.NewReport(api.Config.Host, version.String(), facts)
 			if problemsOnly {
@@ -117,8 +118,8 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 	fs.StringVar(&user, "coordinator-user", "", "Username the coordinator authenticates as. Default: service account lease-coordinator in the namespace given by --leader-elect-resource-namespace. If the coordinator runs as a static Pod, pass 'lease-coordinator'.")
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.Add(all)
-	addConnection(fs, cluster)
-	console.Share(fs, coordinatorFlags, func() {
+	cmdbase.AddConnection(fs, cluster)
+	console.Share(fs, cmdbase.CoordinatorFlags, func() {
 		for _, name := range installationFlags {
 			fs.AddFlag(all.Lookup(name))
 		}

@@ -26,6 +26,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -54,7 +55,7 @@ only warns about them.
 
 During an upgrade, draining the last node of the old version makes a newer kube-controller-manager or kube-scheduler the
 leader. These components must not be newer than any kube-apiserver. So drain first asks every kube-apiserver for its
-version, and refuses if one is too old. Pass --allow-skew to drain anyway.` + operationCodes,
+version, and refuses if one is too old. Pass --allow-skew to drain anyway.` + cmdbase.OperationCodes,
 		Example: `  coordinator drain cp-1 --reason 'upgrade to 1.38'
   coordinator drain node/worker-3 --yes`,
 		Args: cobra.ExactArgs(1),
@@ -71,11 +72,11 @@ version, and refuses if one is too old. Pass --allow-skew to drain anyway.` + op
 				return err
 			}
 			for _, l := range n.plainLeases() {
-				warn(streams, "cannot move %s/%s: its leader on %s uses plain leader election; see 'adopt'", l.Namespace, l.Name, n.name)
+				cmdbase.Warn(streams, "cannot move %s/%s: its leader on %s uses plain leader election; see 'adopt'", l.Namespace, l.Name, n.name)
 			}
 			c, err := o.drain(n, by, protocol.Drain{
 				Node: n.name, Reason: reason,
-				Since: n.on.now.UTC().Truncate(time.Second), Until: n.on.after(lasts).UTC().Truncate(time.Second),
+				Since: n.on.Now.UTC().Truncate(time.Second), Until: after(n.on, lasts).UTC().Truncate(time.Second),
 			})
 			if err != nil {
 				return err
@@ -89,7 +90,7 @@ version, and refuses if one is too old. Pass --allow-skew to drain anyway.` + op
 	command.Flags().DurationVar(&lasts, "for", time.Hour, "How long the drain lasts unless 'undrain' ends it first; 0 means no limit.")
 	command.Flags().DurationVar(&patience, "wait-for-apiservers", 0, "If a kube-apiserver is older than the next leader, wait this long for the kube-apiserver to be upgraded before refusing to drain.")
 	command.Flags().BoolVar(&ignoreUnplaced, "ignore-unplaced", false, "Drain even if the node of some leaders is unknown. Those leaders might stay on the drained node.")
-	o.addFlags(command)
+	o.AddFlags(command)
 	command.Flag("namespace").Usage = "Drain only the leases of this namespace. Default: all namespaces."
 	return command
 }
@@ -107,15 +108,15 @@ func (o *operation) checkUnplaced(n *node, ignore bool) error {
 	}
 	problem := fmt.Sprintf("cannot tell whether these run on %s: %s", n.name, strings.Join(leaders, ", "))
 	if ignore || n.object == "" {
-		warn(o.streams, "%s", problem)
+		cmdbase.Warn(o.Streams, "%s", problem)
 		return nil
 	}
-	return refused("%s. Their names match no Node or Pod that you may list. Set NODE_NAME in their environment, or pass --ignore-unplaced", problem)
+	return cmdbase.Refused("%s. Their names match no Node or Pod that you may list. Set NODE_NAME in their environment, or pass --ignore-unplaced", problem)
 }
 
 // stillLed reads the leases again, and describes one that is still held from the node; "" if none is.
 func (o *operation) stillLed(ctx context.Context, n *node) (string, error) {
-	on, err := o.readAll(ctx, strings.TrimPrefix(n.namespace+"/"+n.name, "/"))
+	on, err := o.ReadAll(ctx, strings.TrimPrefix(n.namespace+"/"+n.name, "/"))
 	if err != nil {
 		return "", err
 	}
@@ -123,8 +124,8 @@ func (o *operation) stillLed(ctx context.Context, n *node) (string, error) {
 	now := *n
 	now.on = on
 	for _, key := range on.Coordinated(n.namespace) {
-		if x := on.of(key); now.holds(x) {
-			return fmt.Sprintf("%s is held by %s on %s (%s)", key, on.holderOf(x).Name, n.name, x.Decision.Sentence()), nil
+		if x := on.Of(key); now.holds(x) {
+			return fmt.Sprintf("%s is held by %s on %s (%s)", key, holderOf(on, x).Name, n.name, x.Decision.Sentence()), nil
 		}
 	}
 	return "", nil
@@ -145,17 +146,17 @@ func (o *operation) drain(n *node, by string, wanted protocol.Drain) (change, er
 		switch {
 		case x.Lease == nil:
 			if !edit.Optional {
-				warn(o.streams, "%s has no Lease yet, so the drain does not apply to it", x.Key)
+				cmdbase.Warn(o.Streams, "%s has no Lease yet, so the drain does not apply to it", x.Key)
 			}
 			continue
 		case !n.leads(x):
 		case x.Leading() == nil:
-			return change{}, refused("cannot drain %s: %s leads %s but is not a candidate, so it cannot be told to yield", n.name, x.Leader(), x.Key)
+			return change{}, cmdbase.Refused("cannot drain %s: %s leads %s but is not a candidate, so it cannot be told to yield", n.name, x.Leader(), x.Key)
 		case next < 0:
 			alone = append(alone, x.Key.String())
 		default:
 			if from, to := x.Leading(), x.Ranking[next]; x.Strategy == v1alpha1.NewestBinaryVersion && strategy.Compare(from.Keys, to.Keys) < 0 {
-				warn(o.streams, "%s goes back from version %s to %s, although its strategy prefers the newest", x.Key, from.Binary.Text, to.Binary.Text)
+				cmdbase.Warn(o.Streams, "%s goes back from version %s to %s, although its strategy prefers the newest", x.Key, from.Binary.Text, to.Binary.Text)
 			}
 			// The request puts who asked into the history.
 			edit = o.request(n.on, x, v1alpha1.HandoffToAnyone, by, cmp.Or(d.Reason, drained), holdOf(d))
@@ -169,7 +170,7 @@ func (o *operation) drain(n *node, by string, wanted protocol.Drain) (change, er
 		c.edits = append(c.edits, edit)
 	}
 	if len(alone) > 0 {
-		return change{}, refused("cannot drain %s: no candidate on another node can lead %s", n.name, strings.Join(alone, ", "))
+		return change{}, cmdbase.Refused("cannot drain %s: no candidate on another node can lead %s", n.name, strings.Join(alone, ", "))
 	}
 	return c, nil
 }
@@ -189,7 +190,7 @@ func NewUndrain(streams Streams, cluster Cluster) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "undrain {NODE | CANDIDATE}",
 		Short: "Let a drained node lead again",
-		Long:  `End the drain of a node. The candidates on that node can then lead again, if their lease's strategy chooses them.` + operationCodes,
+		Long:  `End the drain of a node. The candidates on that node can then lead again, if their lease's strategy chooses them.` + cmdbase.OperationCodes,
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			n, err := o.nodeCalled(cmd.Context(), args[0])
@@ -198,14 +199,14 @@ func NewUndrain(streams Streams, cluster Cluster) *cobra.Command {
 			}
 			c := change{says: fmt.Sprintf("Let %s lead again", n.name), edits: n.undrain(), lifts: true}
 			if len(c.edits) == 0 {
-				o.say("%s is not drained.", n.name)
+				o.Say("%s is not drained.", n.name)
 				return nil
 			}
 			return o.carryOut(cmd.Context(), n.on, c)
 		},
 	}
 	command.ValidArgsFunction = o.completeNode(func(c election.Standing) bool { return c.Drained() || strings.HasPrefix(c.Ineligible, drained) })
-	o.addFlags(command)
+	o.AddFlags(command)
 	return command
 }
 

@@ -24,6 +24,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/version"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/apiservers"
@@ -122,9 +123,9 @@ func (o *operation) nodeToDrain(ctx context.Context, name string, patience time.
 		mayWait := time.Now().Before(deadline)
 		var ended console.Ended
 		switch {
-		case mayWait && errors.As(err, &ended) && ended.Code == exitFailed:
+		case mayWait && errors.As(err, &ended) && ended.Code == cmdbase.ExitFailed:
 			// The kube-apiserver that is being replaced may be the one that was asked.
-			warn(o.streams, "%v", err)
+			cmdbase.Warn(o.Streams, "%v", err)
 		case err != nil:
 			return nil, err
 		default:
@@ -133,28 +134,28 @@ func (o *operation) nodeToDrain(ctx context.Context, name string, patience time.
 				return n, nil
 			}
 			verdict := n.askAPIServers(ctx).Judge(newer.newest, newer.nodes)
-			awaitsUpgrade := verdict.Outcome != apiservers.Safe && newer.role != notLastOld && !o.allowSkew
-			if !awaitsUpgrade || !mayWait || n.on.api == nil {
+			awaitsUpgrade := verdict.Outcome != apiservers.Safe && newer.role != notLastOld && !o.AllowSkew
+			if !awaitsUpgrade || !mayWait || n.on.API == nil {
 				return n, o.admitNewer(newer, verdict)
 			}
 			if verdict.Reason != said {
 				said = verdict.Reason
-				o.say("Waiting: %s.", said)
+				o.Say("Waiting: %s.", said)
 			}
 		}
 		select {
 		case <-ctx.Done():
-			return nil, failed(ctx.Err())
+			return nil, cmdbase.Failed(ctx.Err())
 		case <-time.After(apiServerPoll):
 		}
 	}
 }
 
 func (n *node) askAPIServers(ctx context.Context) apiservers.Survey {
-	if n.on.api == nil {
+	if n.on.API == nil {
 		return apiservers.Survey{Err: errors.New("the objects are from files")}
 	}
-	return apiservers.Ask(ctx, n.on.api.Config, n.on.now)
+	return apiservers.Ask(ctx, n.on.API.Config, n.on.Now)
 }
 
 // admitNewer acts on the verdict: it lets the newer candidates lead, or refuses the drain.
@@ -162,12 +163,12 @@ func (o *operation) admitNewer(newer newerCandidates, verdict apiservers.Verdict
 	switch {
 	case verdict.Outcome == apiservers.Safe:
 		o.newerIsSafe = newer.leases
-		o.say("Version %s may lead: %s.", newer.newest, verdict.Reason)
+		o.Say("Version %s may lead: %s.", newer.newest, verdict.Reason)
 	case newer.role == notLastOld:
-	case o.allowSkew:
-		warn(o.streams, "--allow-skew lets version %s lead although %s", newer.newest, verdict.Reason)
+	case o.AllowSkew:
+		cmdbase.Warn(o.Streams, "--allow-skew lets version %s lead although %s", newer.newest, verdict.Reason)
 	case newer.role == lastOldLeader:
-		return refused("version %s would lead, but %s; upgrade every kube-apiserver first, or pass --allow-skew", newer.newest, verdict.Reason)
+		return cmdbase.Refused("version %s would lead, but %s; upgrade every kube-apiserver first, or pass --allow-skew", newer.newest, verdict.Reason)
 	}
 	return nil
 }

@@ -24,6 +24,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
@@ -145,7 +146,7 @@ func TestNoDumps(t *testing.T) {
 			}
 			for _, args := range [][]string{{"explain", "-f", file}, {"plan", "-f", file, "n1=1.38.0"}} {
 				var stdout, stderr bytes.Buffer
-				if code := run(t.Context(), args, &stdout, &stderr); code != exitFailed || stdout.Len() > 0 {
+				if code := run(t.Context(), args, &stdout, &stderr); code != cmdbase.ExitFailed || stdout.Len() > 0 {
 					t.Errorf("%s: exit code %d\n%s", args[0], code, &stdout)
 				}
 				for _, want := range append(test.want, "expected what '"+snapshot.DumpCommand+"'") {

@@ -17,10 +17,14 @@ package cli
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
+	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -45,11 +49,11 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
   coordinator explain -n kube-system kube-controller-manager`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := leaseIn(args)
+			name, err := cmdbase.LeaseIn(args)
 			if err := cmp.Or(err, out.parse(cluster)); err != nil {
 				return err
 			}
-			read, err := r.read(cmd.Context(), name)
+			read, err := r.Read(cmd.Context(), name)
 			if err != nil {
 				return err
 			}
@@ -61,15 +65,15 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 				none(streams.ErrOut, read, "there is no election to explain")
 				return nil
 			}
-			read.fetchLabelledPods(cmd.Context(), keys)
-			view, unattended := read.view(), r.lacksCoordinator(cmd.Context(), read)
+			fetchLabelledPods(cmd.Context(), read, keys)
+			view, unattended := read.View(), r.LacksCoordinator(cmd.Context(), read)
 			explanations := make([]*explain.Explanation, 0, len(keys))
 			for _, key := range keys {
 				x := explain.Of(view, key)
-				if x.Plain = read.plain(read.of(key)); x.Plain != nil {
+				if x.Plain = plainOf(read, read.Of(key)); x.Plain != nil {
 					x.Plain.Adopt = r.asCalled(x.Plain.Adopt)
 				}
-				if unattended && needsCoordinator(read.of(key)) {
+				if unattended && needsCoordinator(read.Of(key)) {
 					x.WithoutCoordinator()
 				}
 				explanations = append(explanations, x)
@@ -77,32 +81,46 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 			return printItems(streams.Out, &out, explanations, name != "", func() error { return explain.Print(streams.Out, out.format, explanations...) })
 		},
 	}
-	command.ValidArgsFunction = r.completeLease
+	command.ValidArgsFunction = r.CompleteLease
 	fs := command.Flags()
 	out.addFlags(fs, "")
 	r.addIncludePlain(fs)
-	r.addAllNamespaces(fs)
-	r.addFlags(command)
+	r.AddAllNamespaces(fs)
+	r.AddFlags(command)
 	return command
 }
 
 // fetchLabelledPods reads the Pods that decide whether the leases have proof of death, as far as the user may.
-func (o *objects) fetchLabelledPods(ctx context.Context, keys []types.NamespacedName) {
-	if o.api == nil {
+func fetchLabelledPods(ctx context.Context, on *cmdbase.Objects, keys []types.NamespacedName) {
+	if on.API == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, podsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cmdbase.PodsTimeout)
 	defer cancel()
 	asked := map[string]bool{}
 	for _, key := range keys {
-		lease := o.view().Ledger.Known(key).Lease
+		lease := on.View().Ledger.Known(key).Lease
 		if lease != nil && protocol.Read(lease).Pod().Name != "" && !asked[key.Namespace] {
 			asked[key.Namespace] = true
 			// The explanation says so if they could not be read.
-			_ = o.FetchLabelledPods(ctx, o.api.Core, key.Namespace)
+			_ = on.FetchLabelledPods(ctx, on.API.Core, key.Namespace)
 		}
 	}
 	if len(asked) > 0 {
-		o.asSeen = nil
+		on.Forget()
 	}
+}
+
+// noCoordinator is the warning of commands that describe what a coordinator would do.
+const noCoordinator = "no coordinator is active, since none holds a leader election Lease of its own. " +
+	"Until one is, no leader is chosen or moved, and there is no fast failover"
+
+// needsCoordinator reports whether it is this project's coordinator that acts on the lease.
+func needsCoordinator(x *election.Explanation) bool {
+	return x.Decision.Reason != election.ReasonNoCandidates && x.Decision.Reason != election.ReasonInTree
+}
+
+// none says that there is nothing for a command to tell.
+func none(w io.Writer, of *cmdbase.Objects, so string) {
+	fmt.Fprintln(w, "No coordinated lease found"+cmdbase.Where(of.Namespace)+": "+so+".")
 }

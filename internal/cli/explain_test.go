@@ -31,6 +31,8 @@ import (
 	"time"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files; read the diff and commit only what you understand")
@@ -458,7 +460,7 @@ func TestExplainClusterFaults(t *testing.T) {
 	steady := "testdata/explain/steady.yaml"
 	without := newAPIServer(t, steady, false, false)
 	var stdout, stderr bytes.Buffer
-	if code := run(t.Context(), []string{"explain", "x", "--kubeconfig=" + without.kubeconfig(t, "")}, &stdout, &stderr); code != exitFailed ||
+	if code := run(t.Context(), []string{"explain", "x", "--kubeconfig=" + without.kubeconfig(t, "")}, &stdout, &stderr); code != cmdbase.ExitFailed ||
 		!strings.Contains(stderr.String(), `there is no lease "default/x"`) {
 		t.Errorf("exit code %d: %s", code, &stderr)
 	}

@@ -28,6 +28,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/cli/fencingpolicy"
 )
 
@@ -66,7 +67,7 @@ Exit codes: 0 done, 1 failed, 2 invalid flags.`,
 				return err
 			}
 			if err := fencingpolicy.Write(streams.Out, application); err != nil {
-				return failed(err)
+				return cmdbase.Failed(err)
 			}
 			return nil
 		},

@@ -18,6 +18,8 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 )
 
 func TestFencingPolicy(t *testing.T) {
@@ -56,7 +58,7 @@ func TestFencingPolicyFaults(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var stdout, stderr bytes.Buffer
-			if code := run(t.Context(), append([]string{"fencing-policy"}, test.args...), &stdout, &stderr); code != exitUsage || stdout.Len() > 0 {
+			if code := run(t.Context(), append([]string{"fencing-policy"}, test.args...), &stdout, &stderr); code != cmdbase.ExitUsage || stdout.Len() > 0 {
 				t.Errorf("exit code %d, stdout %q", code, &stdout)
 			}
 			for _, part := range test.stderr {

@@ -24,6 +24,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -33,15 +34,15 @@ import (
 const requestLasts = 5 * time.Minute
 
 // request returns the edit that asks for a hand-off (rule 26), and leaves nothing of an earlier request.
-func (o *operation) request(on *objects, x *election.Explanation, to, by, reason string, holdUntil time.Time) snapshot.Edit {
+func (o *operation) request(on *cmdbase.Objects, x *election.Explanation, to, by, reason string, holdUntil time.Time) snapshot.Edit {
 	allow := ""
 	if o.mayBeNewer(x.Key) {
 		allow = v1alpha1.HandoffAllowSkewTrue
 	}
 	return snapshot.Edit{Lease: x.Key, Annotations: map[string]*string{
-		v1alpha1.HandoffToAnnotation: &to, v1alpha1.HandoffFromAnnotation: orNone(x.Leader()), v1alpha1.HandoffUntilAnnotation: orNone(protocol.Timestamp(on.after(max(o.timeoutFor(x), requestLasts)))),
-		v1alpha1.HandoffHoldUntilAnnotation: orNone(protocol.Timestamp(holdUntil)), v1alpha1.HandoffByAnnotation: orNone(by),
-		v1alpha1.HandoffReasonAnnotation: orNone(reason), v1alpha1.HandoffAllowSkewAnnotation: orNone(allow),
+		v1alpha1.HandoffToAnnotation: &to, v1alpha1.HandoffFromAnnotation: cmdbase.OrNone(x.Leader()), v1alpha1.HandoffUntilAnnotation: cmdbase.OrNone(protocol.Timestamp(after(on, max(o.timeoutFor(x), requestLasts)))),
+		v1alpha1.HandoffHoldUntilAnnotation: cmdbase.OrNone(protocol.Timestamp(holdUntil)), v1alpha1.HandoffByAnnotation: cmdbase.OrNone(by),
+		v1alpha1.HandoffReasonAnnotation: cmdbase.OrNone(reason), v1alpha1.HandoffAllowSkewAnnotation: cmdbase.OrNone(allow),
 	}}
 }
 
@@ -54,7 +55,7 @@ func NewHandoff(streams Streams, cluster Cluster) *cobra.Command {
 		Use:   "handoff LEASE [--to CANDIDATE | --away]",
 		Short: "Transfer leadership to another candidate",
 		Long: `Transfer leadership of a lease to another candidate. The new leader keeps the lease for five minutes, even if other
-candidates rank above it. Use --hold to change that time. Afterwards, the lease's strategy decides again who leads.` + operationCodes,
+candidates rank above it. Use --hold to change that time. Afterwards, the lease's strategy decides again who leads.` + cmdbase.OperationCodes,
 		Example: `  coordinator handoff kube-scheduler -n kube-system --to n2 --hold 2h
   coordinator handoff kube-scheduler -n kube-system --away --reason 'new kernel'`,
 		Args: cobra.ExactArgs(1),
@@ -65,17 +66,17 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
 			}
 			c := change{must: []types.NamespacedName{x.Key}}
 			if to != "" {
-				name, _ := cutType(to, slices.Concat(nodeTypes, candidateTypes))
-				target, err := on.findCandidate(cmd.Context(), name, x.Key)
+				name, _ := cmdbase.CutType(to, slices.Concat(nodeTypes, candidateTypes))
+				target, err := findCandidate(cmd.Context(), on, name, x.Key)
 				if err != nil {
 					return fmt.Errorf("--to: %w", err)
 				}
 				c.to = target.Name
 			}
-			until := on.after(hold)
+			until := after(on, hold)
 			if l := newListed(x); c.to != "" && l.Leader == c.to && l.State == stateLed {
 				if c.must = nil; hold <= 0 {
-					o.say("%s already leads %s.", c.to, x.Key)
+					o.Say("%s already leads %s.", c.to, x.Key)
 					return nil
 				}
 			}
@@ -91,19 +92,19 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
 			return o.carryOut(cmd.Context(), on, c)
 		},
 	}
-	command.ValidArgsFunction = o.completeLease
+	command.ValidArgsFunction = o.CompleteLease
 	fs := command.Flags()
 	fs.StringVar(&to, "to", "", "The new leader: the name of a candidate, of its Pod or of its node.")
 	fs.Bool("away", true, "Transfer leadership to the best-ranked of the other candidates. Default: true, unless you pass --to.")
 	fs.DurationVar(&hold, "hold", 0, "How long the new leader keeps the lease. Default: 5m.")
 	fs.StringVar(&reason, "reason", "", "Reason to record in the lease's history.")
 	command.MarkFlagsMutuallyExclusive("to", "away")
-	o.addFlags(command)
+	o.AddFlags(command)
 	_ = command.RegisterFlagCompletionFunc("to", func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		return o.offer(cmd, func(on *objects) (names []string) {
-			if name, err := leaseIn(args); err == nil && name != "" {
-				if key, err := on.Find(on.namespace, name); err == nil {
-					names = on.candidates(key, func(x *election.Explanation, c election.Standing) bool { return canLead(c) && c.Name != x.Leader() })
+		return o.Offer(cmd, func(on *cmdbase.Objects) (names []string) {
+			if name, err := cmdbase.LeaseIn(args); err == nil && name != "" {
+				if key, err := on.Find(on.Namespace, name); err == nil {
+					names = offeredCandidates(on, key, func(x *election.Explanation, c election.Standing) bool { return canLead(c) && c.Name != x.Leader() })
 				}
 			}
 			return names

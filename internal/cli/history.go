@@ -28,6 +28,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/controller/history"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -56,11 +57,11 @@ Without LEASE, all leases of the namespace are shown. -o html writes a timeline 
   coordinator history -A -o html >timeline.html`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := leaseIn(args)
+			name, err := cmdbase.LeaseIn(args)
 			if err := cmp.Or(err, out.parse(cluster, "html")); err != nil {
 				return err
 			}
-			read, err := r.read(cmd.Context(), name)
+			read, err := r.Read(cmd.Context(), name)
 			if err != nil {
 				return err
 			}
@@ -71,36 +72,36 @@ Without LEASE, all leases of the namespace are shown. -o html writes a timeline 
 			return printItems(streams.Out, &out, terms, false, func() error {
 				switch {
 				case out.name == "html":
-					return timeline.Write(streams.Out, terms, read.now)
+					return timeline.Write(streams.Out, terms, read.Now)
 				case !out.text():
 					return encode(streams.Out, out.format, terms)
 				case len(terms) == 0:
-					fmt.Fprintf(streams.ErrOut, "No history found for %s.\n", cmp.Or(name, "any lease"+where(read.namespace)))
+					fmt.Fprintf(streams.ErrOut, "No history found for %s.\n", cmp.Or(name, "any lease"+cmdbase.Where(read.Namespace)))
 					return nil
 				}
-				return printTerms(streams, terms, read.now, &out, name == "")
+				return printTerms(streams, terms, read.Now, &out, name == "")
 			})
 		},
 	}
-	command.ValidArgsFunction = r.completeLease
+	command.ValidArgsFunction = r.CompleteLease
 	fs := command.Flags()
 	fs.DurationVar(&since, "since", 0, "Show only the current leader, and the leaders that stopped leading within this time, such as the last 24h.")
 	out.addFlags(fs, "html, ")
-	r.addAllNamespaces(fs)
-	r.addFlags(command)
+	r.AddAllNamespaces(fs)
+	r.AddFlags(command)
 	return command
 }
 
 // terms returns the terms of a lease or of all, newest first. The present one is in the Lease, even if nobody keeps a history.
-func (r *reading) terms(ctx context.Context, on *objects, name string, since time.Duration) ([]timeline.Term, error) {
+func (r *reading) terms(ctx context.Context, on *cmdbase.Objects, name string, since time.Duration) ([]timeline.Term, error) {
 	keys, err := r.histories(ctx, on, name)
 	if err != nil {
 		return nil, err
 	}
 	var terms []timeline.Term
-	from := metav1.NewMicroTime(on.now.Add(-since))
+	from := metav1.NewMicroTime(on.Now.Add(-since))
 	for _, key := range keys {
-		x, known, lease := on.of(key), on.Terms[key], on.view().Ledger.Known(key).Lease
+		x, known, lease := on.Of(key), on.Terms[key], on.View().Ledger.Known(key).Lease
 		if present, ok := history.Present(lease); ok {
 			known, _ = history.Add(known, history.Place(present, x), nil)
 		}
@@ -131,46 +132,46 @@ func whyVacant(x *election.Explanation) string {
 }
 
 // histories reads the LeaseHistories of a cluster into the objects, and returns the leases to show.
-func (r *reading) histories(ctx context.Context, on *objects, name string) (keys []types.NamespacedName, err error) {
+func (r *reading) histories(ctx context.Context, on *cmdbase.Objects, name string) (keys []types.NamespacedName, err error) {
 	if name != "" {
-		if keys, err = r.leases(on, name); err != nil {
+		if keys, err = r.Leases(on, name); err != nil {
 			return nil, err
 		}
 	}
-	if on.api != nil {
+	if on.API != nil {
 		switch err := fetchTerms(ctx, on, keys); {
 		case leaseapi.NotServed(err):
-			fmt.Fprintln(r.streams.ErrOut, "warning: the LeaseHistory CRD is not installed, so only the last term is known; install it with 'kubectl apply -k config/crd'")
+			fmt.Fprintln(r.Streams.ErrOut, "warning: the LeaseHistory CRD is not installed, so only the last term is known; install it with 'kubectl apply -k config/crd'")
 		case err != nil:
-			return nil, failed(err)
+			return nil, cmdbase.Failed(err)
 		}
 	}
 	if name != "" {
 		return keys, nil
 	}
-	keys = on.Coordinated(on.namespace)
+	keys = on.Coordinated(on.Namespace)
 	for key := range on.Terms {
-		if on.namespace == "" || key.Namespace == on.namespace {
+		if on.Namespace == "" || key.Namespace == on.Namespace {
 			keys = append(keys, key)
 		}
 	}
 	slices.SortFunc(keys, ledger.CompareKeys)
-	return r.selected(on, slices.Compact(keys))
+	return r.Selected(on, slices.Compact(keys))
 }
 
-func fetchTerms(ctx context.Context, on *objects, only []types.NamespacedName) error {
-	api, err := history.NewClient(on.api.Config)
+func fetchTerms(ctx context.Context, on *cmdbase.Objects, only []types.NamespacedName) error {
+	api, err := history.NewClient(on.API.Config)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, on.api.Config.Timeout))
+	ctx, cancel := context.WithTimeout(ctx, max(cmdbase.AnswerTimeout, on.API.Config.Timeout))
 	defer cancel()
 	if len(only) == 1 {
 		on.Terms[only[0]], err = history.Read(ctx, api, only[0])
 		return err
 	}
 	var list v1alpha1.LeaseHistoryList
-	if err := api.List(ctx, &list, client.InNamespace(cmp.Or(on.namespace, on.Only))); err != nil {
+	if err := api.List(ctx, &list, client.InNamespace(cmp.Or(on.Namespace, on.Only))); err != nil {
 		return fmt.Errorf("listing LeaseHistories: %w", err)
 	}
 	for _, h := range list.Items {

@@ -29,6 +29,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
@@ -97,7 +98,7 @@ func newListed(x *election.Explanation) listed {
 		l.VacantSince = new(metav1.NewMicroTime(since))
 	}
 	// Plain electors leave no trace until they lead.
-	l.Others, l.OthersUnknown = x.Standbys(), isPlain(x) || x.Adoption != nil && x.Leader() != "" && x.Leading() == nil
+	l.Others, l.OthersUnknown = x.Standbys(), cmdbase.IsPlain(x) || x.Adoption != nil && x.Leader() != "" && x.Leading() == nil
 	l.Node = strategy.HostOf(l.Leader)
 	if leader := x.Leading(); leader != nil {
 		l.Node = leader.Node
@@ -147,7 +148,7 @@ election. The column LEADER shows the leader's host or Pod; -o wide shows its fu
   coordinator list -A -o json | jq -r '.[] | select(.state != "Led") | .sentence'`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := leaseIn(args)
+			name, err := cmdbase.LeaseIn(args)
 			if err := cmp.Or(err, out.parse(cluster, "name")); err != nil {
 				return err
 			}
@@ -159,19 +160,19 @@ election. The column LEADER shows the leader's host or Pod; -o wide shows its fu
 			return list()
 		},
 	}
-	command.ValidArgsFunction = r.completeLease
+	command.ValidArgsFunction = r.CompleteLease
 	fs := command.Flags()
 	out.addFlags(fs, "name, ")
 	fs.BoolVarP(&watch, "watch", "w", false, "After listing, print a lease again whenever its leader or state changes.")
 	r.addIncludePlain(fs)
-	r.addAllNamespaces(fs)
-	r.addFlags(command)
+	r.AddAllNamespaces(fs)
+	r.AddFlags(command)
 	return command
 }
 
 // list prints the leases that differ from what was shown.
 func (r *reading) list(ctx context.Context, out *output, name string, shown map[types.NamespacedName]string) error {
-	read, err := r.read(ctx, name)
+	read, err := r.Read(ctx, name)
 	if err != nil {
 		return err
 	}
@@ -179,17 +180,17 @@ func (r *reading) list(ctx context.Context, out *output, name string, shown map[
 	if err != nil {
 		return err
 	}
-	list, again, unattended := []listed{}, len(shown) > 0, r.lacksCoordinator(ctx, read)
+	list, again, unattended := []listed{}, len(shown) > 0, r.LacksCoordinator(ctx, read)
 	for _, key := range keys {
-		x := read.of(key)
+		x := read.Of(key)
 		l := newListed(x)
-		if why := read.view().PodsUnknown(key); why != "" {
+		if why := read.View().PodsUnknown(key); why != "" {
 			l.OthersUnknown, l.Sentence, l.Warnings = true, "unknown: "+why, nil
 		}
 		if unattended && needsCoordinator(x) {
 			l.NoCoordinator, l.Sentence = true, "nothing, since no coordinator is active"
 		}
-		if l.Plain = read.plain(x); l.Plain != nil {
+		if l.Plain = plainOf(read, x); l.Plain != nil {
 			l.Plain.Adopt = r.asCalled(l.Plain.Adopt)
 			l.Node, l.Sentence = l.Plain.Node, "to coordinate it: "+l.Plain.Adopt
 		}
@@ -200,28 +201,28 @@ func (r *reading) list(ctx context.Context, out *output, name string, shown map[
 	if out.noHeaders = out.noHeaders || again; again && len(list) == 0 {
 		return nil
 	}
-	return printItems(r.streams.Out, out, list, name != "", func() error {
+	return printItems(r.Streams.Out, out, list, name != "", func() error {
 		switch {
 		case out.name != "name" && !out.text():
-			return encode(r.streams.Out, out.format, list)
+			return encode(r.Streams.Out, out.format, list)
 		case len(list) == 0:
-			none(r.streams.ErrOut, read, "there is nothing to list")
+			none(r.Streams.ErrOut, read, "there is nothing to list")
 		case out.text():
-			return printList(r.streams, list, read, out)
+			return printList(r.Streams, list, read, out)
 		}
 		for _, l := range list {
-			fmt.Fprintf(r.streams.Out, "lease.coordination.k8s.io/%s\n", console.Clean(l.Name))
+			fmt.Fprintf(r.Streams.Out, "lease.coordination.k8s.io/%s\n", console.Clean(l.Name))
 		}
 		return nil
 	})
 }
 
-func printList(streams Streams, list []listed, read *objects, out *output) error {
+func printList(streams Streams, list []listed, read *cmdbase.Objects, out *output) error {
 	ago := func(t *metav1.MicroTime) string {
 		if t.IsZero() {
 			return "-"
 		}
-		return duration.HumanDuration(max(read.now.Sub(t.Time), 0).Truncate(time.Second))
+		return duration.HumanDuration(max(read.Now.Sub(t.Time), 0).Truncate(time.Second))
 	}
 	head := []string{"LEASE", "LEADER", "FOR", "OTHERS", "STATE"}
 	wide := out.format == console.Wide
@@ -243,7 +244,7 @@ func printList(streams Streams, list []listed, read *objects, out *output) error
 		}
 		rows = append(rows, row)
 	}
-	if read.namespace == "" {
+	if read.Namespace == "" {
 		rows[0] = append([]string{"NAMESPACE"}, rows[0]...)
 		for i, l := range list {
 			rows[i+1] = append([]string{l.Namespace}, rows[i+1]...)
@@ -281,11 +282,11 @@ func printList(streams Streams, list []listed, read *objects, out *output) error
 		fmt.Fprintln(streams.ErrOut, "To coordinate a plain election: "+console.Clean(list[plain].Plain.Adopt))
 	}
 	if slices.ContainsFunc(list, func(l listed) bool { return l.NoCoordinator }) {
-		warn(streams, "%s", noCoordinator)
+		cmdbase.Warn(streams, "%s", noCoordinator)
 	}
 	for _, l := range list {
 		for _, text := range l.Warnings {
-			warn(streams, "%s/%s: %s", l.Namespace, l.Name, text)
+			cmdbase.Warn(streams, "%s/%s: %s", l.Namespace, l.Name, text)
 		}
 	}
 	return err

@@ -28,6 +28,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -39,7 +40,7 @@ type node struct {
 	name, object string
 	// spellings are the names that mean the same.
 	spellings []string
-	on        *objects
+	on        *cmdbase.Objects
 	// leases are the coordinated ones of the namespace, which is "" for all.
 	namespace string
 	leases    []*election.Explanation
@@ -49,31 +50,31 @@ type node struct {
 
 // locate reads what shows where the candidates of a namespace ("" for all) run: the Nodes, the Pods on the named node, and the Pods of
 // namespaces whose candidates are named after no Node. It returns why Nodes could not be read. No command requires these permissions.
-func (o *objects) locate(ctx context.Context, namespace, node string) error {
-	if o.api == nil {
+func locate(ctx context.Context, on *cmdbase.Objects, namespace, node string) error {
+	if on.API == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, max(answerTimeout, o.api.Config.Timeout))
+	ctx, cancel := context.WithTimeout(ctx, max(cmdbase.AnswerTimeout, on.API.Config.Timeout))
 	defer cancel()
-	candidates := slices.DeleteFunc(o.Candidates(), func(c *strategy.Candidate) bool { return namespace != "" && c.Namespace != namespace })
+	candidates := slices.DeleteFunc(on.Candidates(), func(c *strategy.Candidate) bool { return namespace != "" && c.Namespace != namespace })
 	hosts := []string{node}
 	for _, c := range candidates {
 		hosts = append(hosts, c.Node)
 	}
 	slices.Sort(hosts)
-	err := o.FetchNodes(ctx, o.api.Core, slices.Compact(hosts)...)
-	view, asked := o.seen(o.Cluster), map[string]bool{}
+	err := on.FetchNodes(ctx, on.API.Core, slices.Compact(hosts)...)
+	view, asked := on.Seen(on.Cluster), map[string]bool{}
 	if node != "" {
 		onNode := fields.OneTermEqualSelector("spec.nodeName", cmp.Or(view.Nodes.Find(node), node))
-		_ = o.FetchPods(ctx, o.api.Core, namespace, metav1.ListOptions{FieldSelector: onNode.String()})
+		_ = on.FetchPods(ctx, on.API.Core, namespace, metav1.ListOptions{FieldSelector: onNode.String()})
 	}
 	for _, c := range candidates {
 		if !asked[c.Namespace] && !view.Located(view.Place(c)) {
 			asked[c.Namespace] = true
-			_ = o.FetchPods(ctx, o.api.Core, c.Namespace, metav1.ListOptions{})
+			_ = on.FetchPods(ctx, on.API.Core, c.Namespace, metav1.ListOptions{})
 		}
 	}
-	o.asSeen = nil
+	on.Forget()
 	return err
 }
 
@@ -83,23 +84,23 @@ func (o *operation) nodeCalled(ctx context.Context, argument string) (*node, err
 	if err != nil {
 		return nil, err
 	}
-	n := &node{name: t.name, on: on, namespace: cmp.Or(t.namespace, o.namespace())}
+	n := &node{name: t.name, on: on, namespace: cmp.Or(t.namespace, o.Namespace())}
 	if on.Only != "" && n.namespace == "" {
-		return nil, refused("you may not list the leases of all namespaces; pass --namespace=%s to act on that namespace alone", on.Only)
+		return nil, cmdbase.Refused("you may not list the leases of all namespaces; pass --namespace=%s to act on that namespace alone", on.Only)
 	}
-	n.nodesErr = on.locate(ctx, n.namespace, n.name)
+	n.nodesErr = locate(ctx, on, n.namespace, n.name)
 	var candidates []election.Standing
 	for _, key := range on.Coordinated(n.namespace) {
-		x := on.of(key)
+		x := on.Of(key)
 		n.leases, candidates = append(n.leases, x), append(candidates, x.Ranking...)
 	}
 	if !t.isCandidate {
-		n.object = on.view().Nodes.Find(n.name)
+		n.object = on.View().Nodes.Find(n.name)
 	} else if c, err := candidateCalled(n.name, candidates); err == nil {
 		n.name = c.Name
 	}
 	if n.spellings = []string{n.name}; n.object != "" {
-		n.spellings = append(n.spellings, on.view().Nodes.Spellings(n.object)...)
+		n.spellings = append(n.spellings, on.View().Nodes.Spellings(n.object)...)
 	}
 	if n.object != "" || slices.ContainsFunc(candidates, n.has) || slices.ContainsFunc(n.leases, n.leads) || len(n.undrain())+len(n.plainLeases()) > 0 {
 		return n, nil
@@ -137,7 +138,7 @@ func (n *node) otherNames(x *election.Explanation) []string {
 }
 
 // holderOf returns the process that leads the lease or is appointed to it, whether or not it is a candidate; nil if there is none.
-func (o *objects) holderOf(x *election.Explanation) *strategy.Candidate {
+func holderOf(on *cmdbase.Objects, x *election.Explanation) *strategy.Candidate {
 	name := cmp.Or(x.Leader(), x.Holder())
 	if name == "" || name == v1alpha1.RevokedHolder {
 		return nil
@@ -145,16 +146,16 @@ func (o *objects) holderOf(x *election.Explanation) *strategy.Candidate {
 	if i := slices.IndexFunc(x.Ranking, func(c election.Standing) bool { return c.Name == name && !c.Superseded }); i >= 0 {
 		return x.Ranking[i].Candidate.Candidate
 	}
-	if pod := o.HolderPod(x.Lease); pod != nil {
+	if pod := on.HolderPod(x.Lease); pod != nil {
 		return &strategy.Candidate{Namespace: x.Key.Namespace, Name: name, Node: pod.Spec.NodeName, Pod: &strategy.Pod{}}
 	}
 	host, _, _ := strings.Cut(name, "_")
-	return o.view().Place(&strategy.Candidate{Namespace: x.Key.Namespace, Name: name, Node: cmp.Or(strategy.HostOf(name), host)})
+	return on.View().Place(&strategy.Candidate{Namespace: x.Key.Namespace, Name: name, Node: cmp.Or(strategy.HostOf(name), host)})
 }
 
 // holds reports whether the lease is led from the node, or is about to be.
 func (n *node) holds(x *election.Explanation) bool {
-	holder := n.on.holderOf(x)
+	holder := holderOf(n.on, x)
 	return holder != nil && n.includes(holder)
 }
 
@@ -169,8 +170,8 @@ func (n *node) unplaced() (leaders []string) {
 		return nil
 	}
 	for _, x := range n.leases {
-		holder := n.on.holderOf(x)
-		if holder == nil || n.includes(holder) || n.on.view().Located(holder) {
+		holder := holderOf(n.on, x)
+		if holder == nil || n.includes(holder) || n.on.View().Located(holder) {
 			continue
 		}
 		// Without Node objects, a label is believed, and so are host names if one of them is this node's.
@@ -185,7 +186,7 @@ func (n *node) unplaced() (leaders []string) {
 // plainLeases returns the Leases with plain election that are led from the node.
 func (n *node) plainLeases() []*coordinationv1.Lease {
 	return slices.DeleteFunc(n.on.Leases(n.namespace), func(l *coordinationv1.Lease) bool {
-		x := n.on.of(types.NamespacedName{Namespace: l.Namespace, Name: l.Name})
-		return !isPlain(x) || !n.holds(x)
+		x := n.on.Of(types.NamespacedName{Namespace: l.Namespace, Name: l.Name})
+		return !cmdbase.IsPlain(x) || !n.holds(x)
 	})
 }

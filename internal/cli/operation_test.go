@@ -39,6 +39,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
 )
 
@@ -136,14 +137,14 @@ func TestOperations(t *testing.T) {
 	}{
 		"done":             {"bar n1 --yes", "", done, false, 0, []string{"n1 was told to yield to n2", "n2 was appointed", "n2 leads"}, []string{" " + bars}},
 		"asked":            {"bar n1", "y\n", done, false, 0, []string{asks, "n2 leads"}, []string{" " + bars}},
-		"declined":         {"bar n1", "n\n", nil, false, exitRefused, []string{asks, "nothing was changed"}, nil},
-		"nobody answers":   {"bar n1", "", nil, false, exitUsage, []string{asks, "--yes"}, nil},
-		"in progress":      {"bar n1 --yes --timeout=300ms", "", done[:1], false, exitUnderWay, []string{"still in progress after 300ms: n1 was told to yield to n2"}, []string{" " + bars}},
+		"declined":         {"bar n1", "n\n", nil, false, cmdbase.ExitRefused, []string{asks, "nothing was changed"}, nil},
+		"nobody answers":   {"bar n1", "", nil, false, cmdbase.ExitUsage, []string{asks, "--yes"}, nil},
+		"in progress":      {"bar n1 --yes --timeout=300ms", "", done[:1], false, cmdbase.ExitUnderWay, []string{"still in progress after 300ms: n1 was told to yield to n2"}, []string{" " + bars}},
 		"not waited for":   {"bar n1 --yes --wait=false", "", nil, false, 0, []string{"n1 -> n2"}, []string{" " + bars}},
 		"client's dry run": {"bar n1 --dry-run=client", "", nil, false, 0, []string{"n1 -> n2"}, nil},
 		"server's dry run": {"bar n1 --dry-run=server", "", nil, false, 0, []string{"n1 -> n2"}, []string{"dryRun=All " + bars}},
-		"unknown dry run":  {"bar n1 --dry-run=maybe", "", nil, false, exitUsage, []string{`--dry-run="maybe" must be`}, nil},
-		"no right":         {"bar n1 --yes", "", nil, true, exitRefused, []string{`cannot patch resource "leases"`}, nil},
+		"unknown dry run":  {"bar n1 --dry-run=maybe", "", nil, false, cmdbase.ExitUsage, []string{`--dry-run="maybe" must be`}, nil},
+		"no right":         {"bar n1 --yes", "", nil, true, cmdbase.ExitRefused, []string{`cannot patch resource "leases"`}, nil},
 		"no leader moves":  {"pause kube-controller-manager --yes", "", nil, false, 0, []string{"No leader changes."}, []string{` {"metadata":{"annotations":{"lease-coordinator.dev/paused":"true"}}}`}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -189,8 +190,8 @@ func TestRefusalPrintsItsReason(t *testing.T) {
 	}
 	s.events = []corev1.Event{event(s.lease.ResourceVersion+"0", "n2 does not answer pings"), event("1", "an earlier refusal")}
 	code, said := s.operate(t, "handoff kube-controller-manager --to n2 --allow-skew")
-	if want := "cannot hand off kube-system/kube-controller-manager: n2 does not answer pings"; code != exitRefused || !strings.Contains(said, want) {
-		t.Errorf("exit code %d, want %d and %q:\n%s", code, exitRefused, want, said)
+	if want := "cannot hand off kube-system/kube-controller-manager: n2 does not answer pings"; code != cmdbase.ExitRefused || !strings.Contains(said, want) {
+		t.Errorf("exit code %d, want %d and %q:\n%s", code, cmdbase.ExitRefused, want, said)
 	}
 }
 
@@ -199,8 +200,8 @@ func TestDrainChecksItsOutcome(t *testing.T) {
 	s := newLiveServer(t, toldToYield, appointed("n2"), renewed)
 	s.lease.Annotations = map[string]string{v1alpha1.HandoffToAnnotation: v1alpha1.HandoffToAnyone}
 	code, said := s.operate(t, "drain n1 --allow-skew --timeout=1s")
-	if want := "kube-system/kube-controller-manager is held by n1"; code != exitUnderWay || !strings.Contains(said, "n2 leads") || !strings.Contains(said, want) {
-		t.Errorf("exit code %d, want %d and %q:\n%s", code, exitUnderWay, want, said)
+	if want := "kube-system/kube-controller-manager is held by n1"; code != cmdbase.ExitUnderWay || !strings.Contains(said, "n2 leads") || !strings.Contains(said, want) {
+		t.Errorf("exit code %d, want %d and %q:\n%s", code, cmdbase.ExitUnderWay, want, said)
 	}
 }
 
@@ -216,7 +217,7 @@ func TestOperationWithoutTerminal(t *testing.T) {
 	var said bytes.Buffer
 	streams := Streams{In: in, Out: &said, ErrOut: &said}
 	args := []string{"pause", "kube-controller-manager", "--kubeconfig=" + s.kubeconfig(t, "kube-system")}
-	if code := Execute(t.Context(), NewPlugin(streams, pluginName, cliruntime.New), streams, args); code != exitUsage || !strings.Contains(said.String(), "--yes") || s.patches != nil {
+	if code := Execute(t.Context(), NewPlugin(streams, pluginName, cliruntime.New), streams, args); code != cmdbase.ExitUsage || !strings.Contains(said.String(), "--yes") || s.patches != nil {
 		t.Errorf("exit code %d, %q written: %s", code, s.patches, &said)
 	}
 }

@@ -22,7 +22,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -30,6 +29,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/client-go/util/jsonpath"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
@@ -172,15 +172,15 @@ func printItems[T any](w io.Writer, o *output, items []T, single bool, print fun
 	}
 	switch {
 	case o.template != nil && single:
-		return printed(o.template(&unstructured.Unstructured{Object: fieldsOf(items[0])}, w))
+		return cmdbase.Printed(o.template(&unstructured.Unstructured{Object: fieldsOf(items[0])}, w))
 	case o.template != nil:
 		list := make([]any, len(items))
 		for i, item := range items {
 			list[i] = fieldsOf(item)
 		}
-		return printed(o.template(&unstructured.Unstructured{Object: map[string]any{"items": list}}, w))
+		return cmdbase.Printed(o.template(&unstructured.Unstructured{Object: map[string]any{"items": list}}, w))
 	case o.columns == nil:
-		return printed(print())
+		return cmdbase.Printed(print())
 	}
 	rows := make([][]string, len(items)+1)
 	for _, c := range o.columns {
@@ -189,7 +189,7 @@ func printItems[T any](w io.Writer, o *output, items []T, single bool, print fun
 			rows[i+1] = append(rows[i+1], cellOf(c.path, fieldsOf(item)).text)
 		}
 	}
-	return printed(o.table(w, rows))
+	return cmdbase.Printed(o.table(w, rows))
 }
 
 func encode[T any](w io.Writer, format console.Format, items []T) error {
@@ -204,25 +204,5 @@ func (o *output) table(w io.Writer, rows [][]string) error {
 	if o.noHeaders {
 		rows = rows[1:]
 	}
-	return printTable(w, rows)
-}
-
-// printTable prints rows in columns. Like kubectl, it cuts nothing.
-func printTable(w io.Writer, rows [][]string) error {
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	for _, row := range rows {
-		for i := range row {
-			row[i] = console.Clean(row[i])
-		}
-		fmt.Fprintln(table, strings.Join(row, "\t"))
-	}
-	return table.Flush()
-}
-
-// printed marks an error of printing.
-func printed(err error) error {
-	if err != nil {
-		return failed(fmt.Errorf("printing: %w", err))
-	}
-	return nil
+	return cmdbase.PrintTable(w, rows)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
@@ -29,7 +30,7 @@ func NewPause(streams Streams, cluster Cluster) *cobra.Command {
 		Use:   "pause LEASE",
 		Short: "Pause coordination of a lease",
 		Long: `Stop coordinating a lease until you run 'resume'. The current leader keeps leading. If that leader stops, the coordinator
-does not choose a new one.` + operationCodes,
+does not choose a new one.` + cmdbase.OperationCodes,
 	})
 }
 
@@ -38,25 +39,25 @@ func NewResume(streams Streams, cluster Cluster) *cobra.Command {
 	return newPausing(streams, cluster, "", "Resume %s", &cobra.Command{
 		Use:   "resume LEASE",
 		Short: "Resume coordination of a lease",
-		Long:  `Coordinate a lease again after 'pause'.` + operationCodes,
+		Long:  `Coordinate a lease again after 'pause'.` + cmdbase.OperationCodes,
 	})
 }
 
 func newPausing(streams Streams, cluster Cluster, paused, says string, command *cobra.Command) *cobra.Command {
 	o := newOperation(streams, cluster)
 	command.Args = cobra.ExactArgs(1)
-	command.ValidArgsFunction = o.completeLease
+	command.ValidArgsFunction = o.CompleteLease
 	command.RunE = func(cmd *cobra.Command, args []string) error {
-		on, x, err := o.leaseOf(cmd.Context(), args)
+		on, x, err := o.LeaseOf(cmd.Context(), args)
 		if err != nil {
 			return err
 		}
 		return o.carryOut(cmd.Context(), on, change{
 			says:  fmt.Sprintf(says, x.Key),
-			edits: []snapshot.Edit{{Lease: x.Key, Annotations: map[string]*string{v1alpha1.PausedAnnotation: orNone(paused)}}},
+			edits: []snapshot.Edit{{Lease: x.Key, Annotations: map[string]*string{v1alpha1.PausedAnnotation: cmdbase.OrNone(paused)}}},
 			lifts: paused == "",
 		})
 	}
-	o.addFlags(command)
+	o.AddFlags(command)
 	return command
 }

@@ -20,11 +20,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
 )
 
 // readMoving reads the cluster, and returns the leases that a command may move.
-type readMoving func() (*objects, []*election.Explanation, error)
+type readMoving func() (*cmdbase.Objects, []*election.Explanation, error)
 
 // readAfterPings repeats read while a standby of one of its leases has yet to answer a ping: until then, nobody can predict who takes
 // over. It waits only as long as one ping may take, since the coordinator may keep sending new ones.
@@ -36,18 +37,18 @@ func (o *operation) readAfterPings(ctx context.Context, read readMoving) error {
 			return err
 		}
 		switch pinged := pingedStandby(leases); {
-		case pinged == "" || on.api == nil:
+		case pinged == "" || on.API == nil:
 			return nil
 		case deadline.IsZero():
 			// The cluster's time is known only to the second.
-			deadline = time.Now().Add(on.settings.ElectionDuration + time.Second)
-			o.say("Waiting for %s to answer a ping.", host(pinged))
+			deadline = time.Now().Add(on.Settings.ElectionDuration + time.Second)
+			o.Say("Waiting for %s to answer a ping.", host(pinged))
 		case time.Now().After(deadline):
 			return nil
 		}
 		select {
 		case <-ctx.Done():
-			return failed(ctx.Err())
+			return cmdbase.Failed(ctx.Err())
 		case <-time.After(pendingPoll):
 		}
 	}
@@ -66,28 +67,28 @@ func pingedStandby(leases []*election.Explanation) string {
 }
 
 // leaseAfterPings reads the lease that the arguments name; see readAfterPings.
-func (o *operation) leaseAfterPings(ctx context.Context, args []string) (on *objects, x *election.Explanation, err error) {
-	err = o.readAfterPings(ctx, func() (_ *objects, _ []*election.Explanation, err error) {
-		on, x, err = o.leaseOf(ctx, args)
+func (o *operation) leaseAfterPings(ctx context.Context, args []string) (on *cmdbase.Objects, x *election.Explanation, err error) {
+	err = o.readAfterPings(ctx, func() (_ *cmdbase.Objects, _ []*election.Explanation, err error) {
+		on, x, err = o.LeaseOf(ctx, args)
 		return on, []*election.Explanation{x}, err
 	})
 	return on, x, err
 }
 
 // candidateAfterPings reads the candidate that the first argument names; see readAfterPings.
-func (o *operation) candidateAfterPings(ctx context.Context, args []string) (on *objects, c *election.Standing, err error) {
-	err = o.readAfterPings(ctx, func() (_ *objects, _ []*election.Explanation, err error) {
+func (o *operation) candidateAfterPings(ctx context.Context, args []string) (on *cmdbase.Objects, c *election.Standing, err error) {
+	err = o.readAfterPings(ctx, func() (_ *cmdbase.Objects, _ []*election.Explanation, err error) {
 		if on, c, err = o.candidateOf(ctx, args); err != nil {
 			return nil, nil, err
 		}
-		return on, []*election.Explanation{on.of(types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName})}, nil
+		return on, []*election.Explanation{on.Of(types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName})}, nil
 	})
 	return on, c, err
 }
 
 // nodeAfterPings reads the node of that name; see readAfterPings. Only the leases that it leads are waited for.
 func (o *operation) nodeAfterPings(ctx context.Context, name string) (n *node, err error) {
-	err = o.readAfterPings(ctx, func() (_ *objects, led []*election.Explanation, err error) {
+	err = o.readAfterPings(ctx, func() (_ *cmdbase.Objects, led []*election.Explanation, err error) {
 		if n, err = o.nodeCalled(ctx, name); err != nil {
 			return nil, nil, err
 		}

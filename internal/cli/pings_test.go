@@ -23,6 +23,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 )
 
 // serverWithPing serves a lease that n1 leads. n2 is as old as n1, and was last pinged at that time of day. n3 is newer.
@@ -51,9 +53,9 @@ func TestOperationsWaitForAnOpenPing(t *testing.T) {
 		waits              bool
 	}{
 		"handoff, answered":   {handoff, open, answered, 0, "n1 -> n2", true},
-		"handoff, missed":     {handoff, open, missed, exitRefused, "n2 does not answer pings", true},
+		"handoff, missed":     {handoff, open, missed, cmdbase.ExitRefused, "n2 does not answer pings", true},
 		"drain, answered":     {drain, open, answered, 0, "n1 -> n2", true},
-		"drain, missed":       {drain, open, missed, exitRefused, "version 1.37.0 would lead", true},
+		"drain, missed":       {drain, open, missed, cmdbase.ExitRefused, "version 1.37.0 would lead", true},
 		"bar, answered":       {"bar n1", open, answered, 0, "n1 -> n2", true},
 		"priority, answered":  {"priority n2 1", open, answered, 0, "n1 -> n2", true},
 		"pinged all the time": {drain + " --allow-skew", open, open, 0, "n1 -> n3", true},

@@ -16,84 +16,70 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"time"
 
 	"github.com/spf13/pflag"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// podsTimeout limits the search for the Pods of plain electors, which are only shown.
-const podsTimeout = 5 * time.Second
+// reading adds to cmdbase.Reading what the commands need that only show leases, which may be those of plain election.
+type reading struct {
+	*cmdbase.Reading
+	includePlain bool
+}
+
+func newReading(streams Streams, cluster Cluster) *reading {
+	return &reading{Reading: cmdbase.NewReading(streams, cluster)}
+}
 
 func (r *reading) addIncludePlain(fs *pflag.FlagSet) {
 	fs.BoolVar(&r.includePlain, "include-plain", false, "Also show leases that use plain (uncoordinated) leader election. Default: true when the command reads a live cluster and prints text, and false otherwise.")
 }
 
 func (r *reading) showsPlain(text bool) bool {
-	return r.includePlain || text && len(r.files) == 0 && !r.command.Flags().Changed("include-plain")
+	return r.includePlain || text && len(r.Files) == 0 && !r.Command.Flags().Changed("include-plain")
 }
 
 // elections is leases, with those of plain election if they are to be shown.
-func (r *reading) elections(ctx context.Context, on *objects, name string, text bool) ([]types.NamespacedName, error) {
-	keys, err := r.leases(on, name)
+func (r *reading) elections(ctx context.Context, on *cmdbase.Objects, name string, text bool) ([]types.NamespacedName, error) {
+	keys, err := r.Leases(on, name)
 	if name == "" && r.showsPlain(text) {
-		keys = on.Coordinated(on.namespace)
-		for _, l := range on.Leases(on.namespace) {
+		keys = on.Coordinated(on.Namespace)
+		for _, l := range on.Leases(on.Namespace) {
 			if protocol.IsElection(l) {
 				keys = append(keys, types.NamespacedName{Namespace: l.Namespace, Name: l.Name})
 			}
 		}
 		slices.SortFunc(keys, ledger.CompareKeys)
-		keys, err = r.selected(on, slices.Compact(keys))
+		keys, err = r.Selected(on, slices.Compact(keys))
 	}
-	if err != nil || on.api == nil {
+	if err != nil || on.API == nil {
 		return keys, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, podsTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cmdbase.PodsTimeout)
 	defer cancel()
 	unreadable := map[string]bool{}
 	for _, key := range keys {
-		if x := on.of(key); isPlain(x) && !unreadable[key.Namespace] {
-			unreadable[key.Namespace] = on.FetchHolderPod(ctx, on.api.Core, x.Lease) != nil
+		if x := on.Of(key); cmdbase.IsPlain(x) && !unreadable[key.Namespace] {
+			unreadable[key.Namespace] = on.FetchHolderPod(ctx, on.API.Core, x.Lease) != nil
 		}
 	}
 	return keys, nil
 }
 
-// selected returns the leases that --selector matches.
-func (r *reading) selected(on *objects, keys []types.NamespacedName) ([]types.NamespacedName, error) {
-	if r.selector == "" {
-		return keys, nil
-	}
-	selector, err := labels.Parse(r.selector)
-	if err != nil {
-		return nil, fmt.Errorf("--selector: %w", err)
-	}
-	return slices.DeleteFunc(keys, func(key types.NamespacedName) bool {
-		l := on.view().Ledger.Known(key).Lease
-		return l == nil || !selector.Matches(labels.Set(l.Labels))
-	}), nil
-}
-
-func isPlain(x *election.Explanation) bool {
-	return x.Lease != nil && x.Decision.Reason == election.ReasonNoCandidates && protocol.IsElection(x.Lease)
-}
-
-// plain returns nil for a lease that is coordinated.
-func (o *objects) plain(x *election.Explanation) *explain.Plain {
-	if !isPlain(x) {
+// plainOf returns nil for a lease that is coordinated.
+func plainOf(on *cmdbase.Objects, x *election.Explanation) *explain.Plain {
+	if !cmdbase.IsPlain(x) {
 		return nil
 	}
 	p := &explain.Plain{Since: x.Lease.Spec.AcquireTime, Transitions: protocol.Read(x.Lease).Transitions, Adopt: pluginName + " adopt " + x.Key.String()}
-	if pod := o.HolderPod(x.Lease); pod != nil {
+	if pod := on.HolderPod(x.Lease); pod != nil {
 		p.Pod, p.Node = pod.Name, pod.Spec.NodeName
 	}
 	return p

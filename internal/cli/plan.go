@@ -24,6 +24,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
@@ -80,27 +81,27 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 			if len(steps) == 0 {
 				return errors.New("missing argument: STEP, such as NODE=VERSION")
 			}
-			read, err := r.read(cmd.Context(), name)
+			read, err := r.Read(cmd.Context(), name)
 			if err != nil {
 				return err
 			}
-			keys, err := r.leases(read, name)
+			keys, err := r.Leases(read, name)
 			if err != nil {
 				return err
 			}
 			if len(keys) == 0 {
-				return failed(fmt.Errorf("no coordinated lease%s: there is nothing to simulate", where(read.namespace)))
+				return cmdbase.Failed(fmt.Errorf("no coordinated lease%s: there is nothing to simulate", cmdbase.Where(read.Namespace)))
 			}
 			// Without Nodes, steps name the candidates' hosts.
-			_ = read.locate(cmd.Context(), read.namespace, "")
+			_ = locate(cmd.Context(), read, read.Namespace, "")
 			for i := range steps {
-				name, _ := cutType(steps[i].Node, slices.Concat(nodeTypes, candidateTypes))
-				steps[i].Node = cmp.Or(read.view().Nodes.Find(name), name)
+				name, _ := cmdbase.CutType(steps[i].Node, slices.Concat(nodeTypes, candidateTypes))
+				steps[i].Node = cmp.Or(read.View().Nodes.Find(name), name)
 			}
-			view := func() *snapshot.View { return read.seen(read.AsRegistered(read.now)) }
+			view := func() *snapshot.View { return read.Seen(read.AsRegistered(read.Now)) }
 			p, err := plan.Make(view(), keys, steps, course)
 			if err != nil {
-				return failed(err)
+				return cmdbase.Failed(err)
 			}
 			p.Improve(view, keys, steps, course)
 			return printItems(streams.Out, &out, []*plan.Plan{p}, true, func() error { return plan.Print(streams.Out, out.format, p) })
@@ -112,8 +113,8 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 	fs.BoolVar(&course.Release, "release", false, "Assume that leaders release their lease when they stop.")
 	fs.DurationVar(&course.Down, "down", 10*time.Second, "How long a process takes to restart.")
 	fs.DurationVar(&course.Within, "within", time.Hour, "How much time to simulate after each step, at most. A step can change a leader much later, for example because of --min-term.")
-	r.addAllNamespaces(fs)
-	r.addFlags(command)
+	r.AddAllNamespaces(fs)
+	r.AddFlags(command)
 	return command
 }
 
@@ -121,7 +122,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 func arguments(args []string) (name string, steps []plan.Step, err error) {
 	for i, arg := range args {
 		if i == 0 && arg != "" && !plan.IsStep(arg) {
-			if name, err = leaseIn(args); err != nil {
+			if name, err = cmdbase.LeaseIn(args); err != nil {
 				return "", nil, err
 			}
 			continue
@@ -138,7 +139,7 @@ func arguments(args []string) (name string, steps []plan.Step, err error) {
 func readSteps(name string) ([]plan.Step, error) {
 	file, err := os.Open(name)
 	if err != nil {
-		return nil, failed(fmt.Errorf("opening the steps: %w", err))
+		return nil, cmdbase.Failed(fmt.Errorf("opening the steps: %w", err))
 	}
 	defer file.Close()
 	steps, err := plan.ReadSteps(file)

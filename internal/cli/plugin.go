@@ -21,6 +21,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/adopt"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
@@ -43,7 +45,7 @@ var suggestions = map[string][]string{
 // its own.
 func Called(args []string) (name string, rest []string) {
 	// Since --dry-run may stand alone, pflag would take its value for an argument.
-	if i := slices.Index(args, "--dry-run"); i > 0 && i+1 < len(args) && slices.Contains(dryRuns, args[i+1]) {
+	if i := slices.Index(args, "--dry-run"); i > 0 && i+1 < len(args) && slices.Contains(cmdbase.DryRuns, args[i+1]) {
 		args = slices.Concat(args[:i], []string{"--dry-run=" + args[i+1]}, args[i+2:])
 	}
 	switch strings.TrimSuffix(filepath.Base(args[0]), ".exe") {
@@ -70,7 +72,7 @@ something first prints what will happen, and asks you to confirm.`,
 		commands []func(Streams, Cluster) *cobra.Command
 	}{
 		{"See who leads:", []func(Streams, Cluster) *cobra.Command{NewList, NewWatch, NewHistory, NewExplain, NewPlan, NewDoctor}},
-		{"Change who leads:", []func(Streams, Cluster) *cobra.Command{NewAdopt, NewUnadopt, NewHandoff, NewDrain, NewUndrain, NewBar, NewUnbar, NewPriority, NewPause, NewResume}},
+		{"Change who leads:", []func(Streams, Cluster) *cobra.Command{adopt.NewCommand, adopt.NewUndoCommand, NewHandoff, NewDrain, NewUndrain, NewBar, NewUnbar, NewPriority, NewPause, NewResume}},
 	}
 	for _, group := range groups {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
@@ -91,7 +93,7 @@ something first prints what will happen, and asks you to confirm.`,
 
 // asCalled rewrites a command line of the plugin for the name by which the user has called it.
 func (r *reading) asCalled(line string) string {
-	if rest, found := strings.CutPrefix(line, pluginName+" "); found && r.command.Root().DisplayName() == kubectlName {
+	if rest, found := strings.CutPrefix(line, pluginName+" "); found && r.Command.Root().DisplayName() == kubectlName {
 		return kubectlName + " " + rest
 	}
 	return line

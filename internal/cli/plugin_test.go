@@ -25,6 +25,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
@@ -228,7 +229,7 @@ func TestHelpFits(t *testing.T) {
 
 func TestOptions(t *testing.T) {
 	options := string(told(t, []string{"options"}))
-	for _, want := range []string{connectionFlags, "--kubeconfig", coordinatorFlags, "--config", "--in-tree", "--now"} {
+	for _, want := range []string{cmdbase.ConnectionFlags, "--kubeconfig", cmdbase.CoordinatorFlags, "--config", "--in-tree", "--now"} {
 		if !strings.Contains(options, want) {
 			t.Errorf("%q is missing from:\n%s", want, options)
 		}

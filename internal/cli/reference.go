@@ -16,49 +16,17 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 	"strings"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 )
 
 // The words that kubectl accepts as the TYPE of TYPE/NAME.
 var (
-	leaseTypes     = []string{"lease", "leases", "leasehistory", "leasehistories", "lhist"}
 	nodeTypes      = []string{"node", "nodes", "no"}
 	candidateTypes = []string{"pod", "pods", "po", "leasecandidate", "leasecandidates"}
 )
-
-// cutType returns the NAME of TYPE/NAME if TYPE is one of the types, and otherwise the argument. As in kubectl, case does not matter,
-// and a version and group may follow.
-func cutType(argument string, types []string) (name string, found bool) {
-	prefix, name, qualified := strings.Cut(argument, "/")
-	resource, _, _ := strings.Cut(strings.ToLower(prefix), ".")
-	if qualified && slices.Contains(types, resource) {
-		return name, true
-	}
-	return argument, false
-}
-
-// leaseIn returns the lease that the first argument names, as NAME or NAMESPACE/NAME; "" if there is no argument.
-func leaseIn(args []string) (string, error) {
-	if len(args) == 0 {
-		return "", nil
-	}
-	name, _ := cutType(args[0], leaseTypes)
-	if name == "" {
-		return "", errors.New("the lease's name is empty")
-	}
-	return name, nil
-}
-
-// qualified splits NAMESPACE/NAME. A bare name is in the given namespace.
-func qualified(namespace, name string) (string, string) {
-	if of, rest, found := strings.Cut(name, "/"); found {
-		return of, rest
-	}
-	return namespace, name
-}
 
 // target is the node or candidate that an argument names.
 type target struct {
@@ -70,24 +38,24 @@ type target struct {
 
 // readTarget reads the objects for an argument of the form NAME, NAMESPACE/NAME or TYPE/NAME. A prefix that could be either is a
 // namespace if that has coordinated leases.
-func (r *reading) readTarget(ctx context.Context, argument string) (*objects, target, error) {
-	name, isCandidate := cutType(argument, candidateTypes)
+func (o *operation) readTarget(ctx context.Context, argument string) (*cmdbase.Objects, target, error) {
+	name, isCandidate := cmdbase.CutType(argument, candidateTypes)
 	if !isCandidate {
-		name, _ = cutType(argument, nodeTypes)
+		name, _ = cmdbase.CutType(argument, nodeTypes)
 	}
 	t := target{isCandidate: isCandidate}
-	if t.namespace, t.name = qualified("", name); t.name == "" {
+	if t.namespace, t.name = cmdbase.Qualified("", name); t.name == "" {
 		return nil, t, fmt.Errorf("the name in %q is empty", argument)
 	}
-	on, err := r.readAll(ctx, name)
+	on, err := o.ReadAll(ctx, name)
 	if err != nil {
 		return nil, t, err
 	}
 	prefix, _, _ := strings.Cut(argument, "/")
-	mayBeNamespace := name != argument && t.namespace == "" && (r.namespace() == "" || r.namespace() == prefix)
+	mayBeNamespace := name != argument && t.namespace == "" && (o.Namespace() == "" || o.Namespace() == prefix)
 	switch {
 	case mayBeNamespace && len(on.Coordinated(prefix)) > 0:
-		warn(r.streams, "%q means %s in namespace %s, since that namespace has coordinated leases", argument, t.name, prefix)
+		cmdbase.Warn(o.Streams, "%q means %s in namespace %s, since that namespace has coordinated leases", argument, t.name, prefix)
 		return on, target{namespace: prefix, name: t.name}, nil
 	case t.namespace != "" && len(on.Leases(t.namespace))+len(on.Coordinated(t.namespace)) == 0:
 		return nil, t, fmt.Errorf("in %q, %q is neither node, pod, leasecandidate, nor a namespace that has leases", argument, t.namespace)

@@ -26,6 +26,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -50,12 +51,12 @@ func whyKept(x *election.Explanation) string {
 
 // whyRefused returns the reason why the coordinator removed a request without fulfilling it. That is in its event on the Lease. Without
 // the event, the request is judged again by the objects as they are now.
-func (o *operation) whyRefused(ctx context.Context, on *objects, key types.NamespacedName, c change) string {
+func (o *operation) whyRefused(ctx context.Context, on *cmdbase.Objects, key types.NamespacedName, c change) string {
 	if why := refusalEvent(ctx, on, key); why != "" {
 		return why
 	}
-	if now, err := o.read(ctx, key.String()); err == nil {
-		if x := now.seen(now.With(c.edits...)).Explain(key); x.Decision.Reason == election.ReasonRequestRefused {
+	if now, err := o.Read(ctx, key.String()); err == nil {
+		if x := now.Seen(now.With(c.edits...)).Explain(key); x.Decision.Reason == election.ReasonRequestRefused {
 			return whyKept(x)
 		}
 	}
@@ -63,15 +64,15 @@ func (o *operation) whyRefused(ctx context.Context, on *objects, key types.Names
 }
 
 // refusalEvent returns the reason in an event that is newer than the objects; "" if there is none.
-func refusalEvent(ctx context.Context, on *objects, key types.NamespacedName) (why string) {
-	before := on.view().Ledger.Known(key).Version
+func refusalEvent(ctx context.Context, on *cmdbase.Objects, key types.NamespacedName) (why string) {
+	before := on.View().Ledger.Known(key).Version
 	ofLease := fields.SelectorFromSet(fields.Set{"involvedObject.kind": "Lease", "involvedObject.name": key.Name})
 	ends := func(e *corev1.Event) bool {
 		reason := election.Reason(e.Annotations[v1alpha1.EventReasonAnnotation])
 		return reason == election.ReasonRequestRefused || reason == election.ReasonRequestLapsed
 	}
 	_ = wait.PollUntilContextTimeout(ctx, eventPoll, eventDelay, true, func(ctx context.Context) (bool, error) {
-		events, err := on.api.Core.Events(key.Namespace).List(ctx, metav1.ListOptions{FieldSelector: ofLease.String()})
+		events, err := on.API.Core.Events(key.Namespace).List(ctx, metav1.ListOptions{FieldSelector: ofLease.String()})
 		if err != nil {
 			return false, err
 		}

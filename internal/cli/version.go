@@ -21,6 +21,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
 
@@ -36,23 +37,23 @@ Exit codes: 0, or 1 if the API server does not answer.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if _, err := fmt.Fprintf(streams.Out, "Client Version: %s (%s, %s/%s)\n", version.String(), runtime.Version(), runtime.GOOS, runtime.GOARCH); err != nil || client {
-				return printed(err)
+				return cmdbase.Printed(err)
 			}
-			api, _, err := connect(of, cmd)
+			api, _, err := cmdbase.Connect(of, cmd)
 			if err != nil {
-				return failed(err)
+				return cmdbase.Failed(err)
 			}
-			ctx, cancel := context.WithTimeout(cmd.Context(), answerTimeout)
+			ctx, cancel := context.WithTimeout(cmd.Context(), cmdbase.AnswerTimeout)
 			defer cancel()
 			server, err := api.Discovery().ServerVersion(ctx)
 			if err != nil {
-				return failed(fmt.Errorf("asking %s for its version: %w", api.Config.Host, err))
+				return cmdbase.Failed(fmt.Errorf("asking %s for its version: %w", api.Config.Host, err))
 			}
 			_, err = fmt.Fprintf(streams.Out, "Server Version: %s\n", server)
-			return printed(err)
+			return cmdbase.Printed(err)
 		},
 	}
 	command.Flags().BoolVar(&client, "client", false, "Print the version of this program only.")
-	addConnection(command.Flags(), of)
+	cmdbase.AddConnection(command.Flags(), of)
 	return command
 }

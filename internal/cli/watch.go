@@ -23,17 +23,13 @@ import (
 
 	"github.com/spf13/cobra"
 	coordinationv1 "k8s.io/api/coordination/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/watch"
-	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
-	"k8s.io/client-go/tools/cache"
-	watchtools "k8s.io/client-go/tools/watch"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
@@ -55,42 +51,6 @@ func phase(l protocol.Lease) string {
 		return explain.Hosts(console.Width, l.Holder, l.Preferred)(l.Holder + " was told to yield to " + l.Preferred)
 	}
 	return host(l.Holder) + " leads"
-}
-
-// follow calls see with the Leases as they are and with each change, until that returns true, an error, or ctx is done. A Lease
-// that was deleted has no UID.
-func follow(ctx context.Context, leases coordinationv1client.LeaseInterface, which fields.Selector, see func(*coordinationv1.Lease) (done bool, err error)) error {
-	changes := &cache.ListWatch{WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
-		o.FieldSelector = which.String()
-		return leases.Watch(ctx, o)
-	}}
-	for {
-		list, err := leases.List(ctx, metav1.ListOptions{FieldSelector: which.String()})
-		if err != nil {
-			return err
-		}
-		for i := range list.Items {
-			if done, err := see(&list.Items[i]); done || err != nil {
-				return err
-			}
-		}
-		_, err = watchtools.Until(ctx, list.ResourceVersion, changes, func(e watch.Event) (bool, error) {
-			lease, ok := e.Object.(*coordinationv1.Lease)
-			if !ok {
-				return false, apierrors.FromObject(e.Object)
-			}
-			if e.Type == watch.Deleted {
-				lease = &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: lease.Namespace, Name: lease.Name}}
-			}
-			return see(lease)
-		})
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if !errors.Is(err, watchtools.ErrWatchClosed) && !apierrors.IsResourceExpired(err) && !apierrors.IsGone(err) {
-			return err
-		}
-	}
 }
 
 // readLease returns what a Lease says, that of a deleted one being that there is none.
@@ -117,7 +77,7 @@ LEASE, all leases of the namespace are watched.`,
 		Example: `  coordinator watch -n kube-system kube-scheduler`,
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := leaseIn(args)
+			name, err := cmdbase.LeaseIn(args)
 			if err != nil {
 				return err
 			}
@@ -127,35 +87,35 @@ LEASE, all leases of the namespace are watched.`,
 			})
 		},
 	}
-	command.ValidArgsFunction = r.completeLease
+	command.ValidArgsFunction = r.CompleteLease
 	r.addIncludePlain(command.Flags())
-	r.addAllNamespaces(command.Flags())
-	r.addFlags(command)
+	r.AddAllNamespaces(command.Flags())
+	r.AddFlags(command)
 	return command
 }
 
 // watch calls see with each new phase of the chosen leases, until ctx is done.
 func (r *reading) watch(ctx context.Context, name string, see func(types.NamespacedName, string) error) error {
-	if len(r.files) > 0 {
+	if len(r.Files) > 0 {
 		return errors.New("--filename: a file cannot be watched")
 	}
-	selector, err := labels.Parse(r.selector)
+	selector, err := labels.Parse(r.Selector)
 	if err != nil {
 		return fmt.Errorf("--selector: %w", err)
 	}
-	api, namespace, err := connect(r.cluster, r.command)
+	api, namespace, err := cmdbase.Connect(r.Cluster, r.Command)
 	if err != nil {
-		return failed(err)
+		return cmdbase.Failed(err)
 	}
-	if r.allNamespaces {
+	if r.AllNamespaces {
 		namespace = ""
 	}
 	which := leaseapi.NotOfNodes
-	if namespace, name = qualified(namespace, name); name != "" {
+	if namespace, name = cmdbase.Qualified(namespace, name); name != "" {
 		which = fields.OneTermEqualSelector(metav1.ObjectNameField, name)
 	}
 	last := map[types.NamespacedName]string{}
-	err = follow(ctx, api.Coordination.Leases(namespace), which, func(object *coordinationv1.Lease) (bool, error) {
+	err = cmdbase.Follow(ctx, api.Coordination.Leases(namespace), which, func(object *coordinationv1.Lease) (bool, error) {
 		key, l := types.NamespacedName{Namespace: object.Namespace, Name: object.Name}, readLease(object)
 		chosen := l.Exists && selector.Matches(labels.Set(object.Labels)) && (l.Coordinated || r.showsPlain(true) && protocol.IsElection(object))
 		now := phase(l)
@@ -171,7 +131,7 @@ func (r *reading) watch(ctx context.Context, name string, see func(types.Namespa
 	if ctx.Err() != nil {
 		return nil
 	}
-	return failed(fmt.Errorf("watching leases: %w", err))
+	return cmdbase.Failed(fmt.Errorf("watching leases: %w", err))
 }
 
 // onChanges calls f at once, and then after changes of phase: at most once a second, since f may read the whole cluster.

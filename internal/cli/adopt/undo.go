@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package cli
+package adopt
 
 import (
 	"context"
@@ -26,6 +26,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
@@ -35,13 +37,13 @@ import (
 
 // unadopter is the command unadopt.
 type unadopter struct {
-	*operation
+	*cmdbase.Operation
 	all bool
 }
 
-// NewUnadopt returns the command unadopt.
-func NewUnadopt(streams Streams, cluster Cluster) *cobra.Command {
-	u := &unadopter{operation: newOperation(streams, cluster)}
+// NewUndoCommand returns the command unadopt.
+func NewUndoCommand(streams console.Streams, cluster cmdbase.Cluster) *cobra.Command {
+	u := &unadopter{Operation: cmdbase.NewOperation(streams, cluster)}
 	command := &cobra.Command{
 		Use:   "unadopt [LEASE]",
 		Short: "Return a lease to plain leader election",
@@ -50,7 +52,7 @@ LeasePolicy, and deletes the policy if no other lease is left in it. unadopt als
 lease-coordinator has written on the Lease. The current leader keeps leading. The command works even if no coordinator is
 running.
 
-With --all, unadopt does this for every adopted lease, and deletes every LeasePolicy that has spec.pods.` + operationCodes,
+With --all, unadopt does this for every adopted lease, and deletes every LeasePolicy that has spec.pods.` + cmdbase.OperationCodes,
 		Example: `  coordinator unadopt kube-system/kube-scheduler
   coordinator unadopt --all -A`,
 		Args: cobra.MaximumNArgs(1),
@@ -58,9 +60,9 @@ With --all, unadopt does this for every adopted lease, and deletes every LeasePo
 	}
 	fs := command.Flags()
 	fs.BoolVar(&u.all, "all", false, "Return every adopted lease in the namespace to plain leader election.")
-	fs.BoolVarP(&u.allNamespaces, "all-namespaces", "A", false, "With --all, do so in all namespaces.")
-	command.ValidArgsFunction = u.completeLease
-	u.addFlags(command)
+	fs.BoolVarP(&u.AllNamespaces, "all-namespaces", "A", false, "With --all, do so in all namespaces.")
+	command.ValidArgsFunction = u.CompleteLease
+	u.AddFlags(command)
 	return command
 }
 
@@ -68,12 +70,12 @@ func (u *unadopter) run(ctx context.Context, args []string) error {
 	switch {
 	case u.all == (len(args) > 0):
 		return errors.New("name one LEASE, or pass --all")
-	case u.allNamespaces && !u.all:
+	case u.AllNamespaces && !u.all:
 		return errors.New("--all-namespaces needs --all")
 	case u.all:
 		return u.unadoptAll(ctx)
 	}
-	on, x, err := u.leaseOf(ctx, args)
+	on, x, err := u.LeaseOf(ctx, args)
 	if err != nil {
 		return err
 	}
@@ -82,15 +84,15 @@ func (u *unadopter) run(ctx context.Context, args []string) error {
 		return err
 	}
 	if !isAdopted(x) && len(policies) == 0 {
-		u.say("%s is not adopted.", x.Key)
+		u.Say("%s is not adopted.", x.Key)
 		return nil
 	}
 	u.announce(x)
 	for _, p := range policies {
 		if len(p.Spec.Leases) == 0 {
-			u.say("This deletes LeasePolicy %s.", p.Name)
+			u.Say("This deletes LeasePolicy %s.", p.Name)
 		} else {
-			u.say("This removes it from LeasePolicy %s.", p.Name)
+			u.Say("This removes it from LeasePolicy %s.", p.Name)
 		}
 	}
 	return u.undo(ctx, on, policies, adoptionRemoval(x))
@@ -98,26 +100,26 @@ func (u *unadopter) run(ctx context.Context, args []string) error {
 
 // unadoptAll also deletes the policies that adopt nothing yet, since they would as soon as their Leases exist.
 func (u *unadopter) unadoptAll(ctx context.Context) error {
-	on, err := u.read(ctx, "")
+	on, err := u.Read(ctx, "")
 	if err != nil {
 		return err
 	}
 	var edits []snapshot.Edit
-	for _, l := range on.Leases(on.namespace) {
-		if x := on.of(client.ObjectKeyFromObject(l)); isAdopted(x) {
+	for _, l := range on.Leases(on.Namespace) {
+		if x := on.Of(client.ObjectKeyFromObject(l)); isAdopted(x) {
 			u.announce(x)
 			edits = append(edits, adoptionRemoval(x)...)
 		}
 	}
 	var emptied []*v1alpha1.LeasePolicy
-	for _, p := range on.Policies(on.namespace) {
+	for _, p := range on.Policies(on.Namespace) {
 		if p.Spec.Pods != nil {
-			u.say("This deletes LeasePolicy %s.", client.ObjectKeyFromObject(p))
+			u.Say("This deletes LeasePolicy %s.", client.ObjectKeyFromObject(p))
 			emptied = append(emptied, &v1alpha1.LeasePolicy{ObjectMeta: p.ObjectMeta})
 		}
 	}
 	if len(edits)+len(emptied) == 0 {
-		u.say("No lease is adopted%s.", where(on.namespace))
+		u.Say("No lease is adopted%s.", cmdbase.Where(on.Namespace))
 		return nil
 	}
 	return u.undo(ctx, on, emptied, edits)
@@ -130,32 +132,32 @@ func isAdopted(x *election.Explanation) bool {
 
 func (u *unadopter) announce(x *election.Explanation) {
 	if x.Resolved.Pods.Source == strategy.SourceCoordinator && x.Lease.Annotations[v1alpha1.AdoptAnnotation] == "" {
-		warn(u.streams, "a coordinator adopts %s again while its configuration has it in adoptedLeases, or a LeasePolicy that you may not read names it", x.Key)
+		cmdbase.Warn(u.Streams, "a coordinator adopts %s again while its configuration has it in adoptedLeases, or a LeasePolicy that you may not read names it", x.Key)
 	}
-	u.say("Returning %s to plain leader election.", x.Key)
+	u.Say("Returning %s to plain leader election.", x.Key)
 }
 
 // undo asks, writes the policies or deletes those without leases, and then edits the Leases. If it fails halfway, the Leases still
 // show that they were adopted, so the command can be repeated.
-func (u *unadopter) undo(ctx context.Context, on *objects, policies []*v1alpha1.LeasePolicy, edits []snapshot.Edit) error {
-	if u.dryRun == "client" || on.api == nil {
+func (u *unadopter) undo(ctx context.Context, on *cmdbase.Objects, policies []*v1alpha1.LeasePolicy, edits []snapshot.Edit) error {
+	if u.DryRun == "client" || on.API == nil {
 		return nil
 	}
-	if err := u.agreed(); err != nil {
+	if err := u.Agreed(); err != nil {
 		return err
 	}
 	for _, p := range policies {
 		var err error
 		if len(p.Spec.Leases) == 0 {
-			err = deletePolicy(ctx, on.api.Dynamic, p, u.serverDryRun())
+			err = deletePolicy(ctx, on.API.Dynamic, p, u.ServerDryRun())
 		} else {
-			_, err = writePolicy(ctx, on.api.Dynamic, p, u.serverDryRun())
+			_, err = writePolicy(ctx, on.API.Dynamic, p, u.ServerDryRun())
 		}
 		if err != nil {
 			return asOutcome(err)
 		}
 	}
-	return u.write(ctx, on, edits, u.serverDryRun()...)
+	return u.Write(ctx, on, edits, u.ServerDryRun()...)
 }
 
 // adoptionRemoval returns the edit that removes all that an adoption has left on the Lease.
@@ -183,7 +185,7 @@ func requestRemoval(x *election.Explanation) []snapshot.Edit {
 }
 
 // policiesWithout returns the policies that adopt the lease, as they are to be without it. Each would take the place of the one before.
-func policiesWithout(on *objects, lease types.NamespacedName) (policies []*v1alpha1.LeasePolicy, _ error) {
+func policiesWithout(on *cmdbase.Objects, lease types.NamespacedName) (policies []*v1alpha1.LeasePolicy, _ error) {
 	for p := range on.PolicyIndex().Matching(lease) {
 		if p.Pods.Selector == "" {
 			break
@@ -191,7 +193,7 @@ func policiesWithout(on *objects, lease types.NamespacedName) (policies []*v1alp
 		rest := on.Policy(p.Key).DeepCopy()
 		rest.Spec.Leases = slices.DeleteFunc(rest.Spec.Leases, func(name string) bool { return name == lease.Name })
 		if policy.Parse(rest).Matches(lease) {
-			return nil, refused("a pattern of LeasePolicy %s matches %s; edit or delete that policy", p.Key, lease.Name)
+			return nil, cmdbase.Refused("a pattern of LeasePolicy %s matches %s; edit or delete that policy", p.Key, lease.Name)
 		}
 		policies = append(policies, rest)
 	}

@@ -12,7 +12,8 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package cli
+// Package adopt has the commands adopt and unadopt, which put the Lease of an unmodified controller under the coordinator, and take it back.
+package adopt
 
 import (
 	"cmp"
@@ -32,6 +33,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
@@ -42,13 +45,13 @@ import (
 
 // adopter is the command adopt.
 type adopter struct {
-	*operation
+	*cmdbase.Operation
 	all bool
 	// pods is what the flags say of the Pods. Each part may be missing.
 	pods             protocol.PodSelection
 	strategy, output string
 
-	on *objects
+	on *cmdbase.Objects
 	// api is nil if the objects are from files.
 	api    dynamic.Interface
 	finder *podFinder
@@ -64,9 +67,9 @@ type adoption struct {
 	replaces *v1alpha1.LeasePolicy
 }
 
-// NewAdopt returns the command adopt.
-func NewAdopt(streams Streams, cluster Cluster) *cobra.Command {
-	a := &adopter{operation: newOperation(streams, cluster)}
+// NewCommand returns the command adopt.
+func NewCommand(streams console.Streams, cluster cmdbase.Cluster) *cobra.Command {
+	a := &adopter{Operation: cmdbase.NewOperation(streams, cluster)}
 	command := &cobra.Command{
 		Use:   "adopt [LEASE]",
 		Short: "Coordinate a controller that uses plain leader election",
@@ -75,7 +78,7 @@ replaces a crashed leader within seconds. adopt creates a LeasePolicy object. If
 Lease. The coordinator must be installed with the manifests in config/pods, or with the Helm value pods.enabled.
 
 With --all, adopt handles every evident election among known Pods, and says why it skips other Leases. It leaves healthy
-leaders in place, except in the control plane, where a leader yields to an older version or a cordon.` + operationCodes,
+leaders in place, except in the control plane, where a leader yields to an older version or a cordon.` + cmdbase.OperationCodes,
 		Example: `  coordinator adopt --all -A
   coordinator adopt --all -A --dry-run -o yaml >lease-policies.yaml
   coordinator adopt kube-system/kube-scheduler
@@ -85,13 +88,13 @@ leaders in place, except in the control plane, where a leader yields to an older
 	}
 	fs := command.Flags()
 	fs.BoolVar(&a.all, "all", false, "Adopt every lease with plain leader election in the namespace.")
-	fs.BoolVarP(&a.allNamespaces, "all-namespaces", "A", false, "With --all, do so in all namespaces.")
+	fs.BoolVarP(&a.AllNamespaces, "all-namespaces", "A", false, "With --all, do so in all namespaces.")
 	fs.StringVarP(&a.pods.Selector, "selector", "l", "", "Label selector of the competing Pods. Default: the selector of the current leader's Deployment or other workload.")
 	fs.StringVar(&a.pods.Namespace, "pods-namespace", "", "Namespace of the competing Pods. Default: the current leader's namespace.")
 	fs.StringVarP(&a.pods.Container, "container", "c", "", "Container that holds the lease and does the leader's work. Default: the one that evidently does. Without one, the leader counts as dead only when all containers of its Pod have exited.")
 	fs.StringVar(&a.strategy, "strategy", "", "Strategy that ranks the Pods. Default: OldestEmulationVersion. With --all, it is OldestMinorVersion for the control plane, and else Rollout.")
 	fs.StringVarP(&a.output, "output", "o", "", "With --dry-run, print the LeasePolicies as yaml or json. Everything else goes to standard error.")
-	a.addFlags(command)
+	a.AddFlags(command)
 	return command
 }
 
@@ -99,9 +102,9 @@ func (a *adopter) run(ctx context.Context, args []string) (err error) {
 	if err := a.checkFlags(args); err != nil {
 		return err
 	}
-	manifests := a.streams.Out
+	manifests := a.Streams.Out
 	if a.output != "" {
-		a.streams.Out = a.streams.ErrOut
+		a.Streams.Out = a.Streams.ErrOut
 	}
 	var planned []*adoption
 	if a.all {
@@ -112,14 +115,14 @@ func (a *adopter) run(ctx context.Context, args []string) (err error) {
 	switch {
 	case err != nil:
 		return err
-	case a.output != "" && a.dryRun == "server":
+	case a.output != "" && a.DryRun == "server":
 		if _, err := a.createAll(ctx, planned); err != nil {
 			return err
 		}
 		fallthrough
 	case a.output != "":
-		return printed(printPolicies(manifests, a.output, planned))
-	case a.dryRun == "client" || a.api == nil || len(planned) == 0:
+		return cmdbase.Printed(printPolicies(manifests, a.output, planned))
+	case a.DryRun == "client" || a.api == nil || len(planned) == 0:
 		return nil
 	case a.all:
 		return a.adoptAll(ctx, planned)
@@ -131,15 +134,15 @@ func (a *adopter) checkFlags(args []string) error {
 	switch {
 	case a.all == (len(args) > 0):
 		return errors.New("name one LEASE, or pass --all")
-	case a.allNamespaces && !a.all:
+	case a.AllNamespaces && !a.all:
 		return errors.New("--all-namespaces needs --all")
 	case a.all && a.pods != protocol.PodSelection{}:
 		return errors.New("--selector, --pods-namespace and --container are about one lease, and cannot be used with --all")
-	case a.all && len(a.files) > 0:
+	case a.all && len(a.Files) > 0:
 		return errors.New("--all needs a cluster, to find the workloads of the Pods; it cannot be used with --filename")
 	case !slices.Contains([]string{"", "yaml", "json"}, a.output):
 		return fmt.Errorf("--output=%q must be yaml or json", a.output)
-	case a.output != "" && a.dryRun == "none":
+	case a.output != "" && a.DryRun == "none":
 		return errors.New("--output needs --dry-run")
 	}
 	for _, flag := range [][2]string{{"pods-namespace", a.pods.Namespace}, {"container", a.pods.Container}} {
@@ -147,7 +150,7 @@ func (a *adopter) checkFlags(args []string) error {
 			return fmt.Errorf("--%s=%q: %s", flag[0], flag[1], strings.Join(problems, "; "))
 		}
 	}
-	if a.pods.Selector != "" || len(a.files) > 0 {
+	if a.pods.Selector != "" || len(a.Files) > 0 {
 		if _, err := protocol.ParseSelector(a.pods.Selector); err != nil {
 			return fmt.Errorf("--selector: %w", err)
 		}
@@ -156,32 +159,32 @@ func (a *adopter) checkFlags(args []string) error {
 }
 
 // prepare checks what depends on the objects that were read, and keeps them.
-func (a *adopter) prepare(ctx context.Context, on *objects) error {
-	if names := on.settings.Strategies.Names(); a.strategy != "" && !slices.Contains(names, strategy.FullName(a.strategy)) {
+func (a *adopter) prepare(ctx context.Context, on *cmdbase.Objects) error {
+	if names := on.Settings.Strategies.Names(); a.strategy != "" && !slices.Contains(names, strategy.FullName(a.strategy)) {
 		return fmt.Errorf("--strategy=%q is not one of %q; for a custom one, pass the coordinator's --config", a.strategy, names)
 	}
 	a.on, a.finder = on, newPodFinder(on)
 	// Policies can be previewed and printed before anything is installed.
-	onlyShows := a.dryRun == "client" && (a.all || a.output != "")
+	onlyShows := a.DryRun == "client" && (a.all || a.output != "")
 	if a.api = a.finder.api; a.api == nil || onlyShows {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
 	if apierrors.IsNotFound(snapshot.GetSteeringBinding(ctx, a.api)) {
-		return refused("admission policy %s is missing: install the coordinator with config/pods, or with the chart's pods.enabled=true", protocol.SteeringPolicy)
+		return cmdbase.Refused("admission policy %s is missing: install the coordinator with config/pods, or with the chart's pods.enabled=true", protocol.SteeringPolicy)
 	}
 	return nil
 }
 
 // planOne shows how the lease in the arguments would be adopted.
 func (a *adopter) planOne(ctx context.Context, args []string) ([]*adoption, error) {
-	on, x, err := a.leaseOf(ctx, args)
+	on, x, err := a.LeaseOf(ctx, args)
 	if err != nil {
 		return nil, err
 	}
-	if !isPlain(x) && x.Adoption == nil {
-		return nil, refused("%s cannot be adopted: it has LeaseCandidates, or is a heartbeat or a coordinator's lock", x.Key)
+	if !cmdbase.IsPlain(x) && x.Adoption == nil {
+		return nil, cmdbase.Refused("%s cannot be adopted: it has LeaseCandidates, or is a heartbeat or a coordinator's lock", x.Key)
 	}
 	if err := a.prepare(ctx, on); err != nil {
 		return nil, err
@@ -215,7 +218,7 @@ func (a *adopter) workloadOf(ctx context.Context, x *election.Explanation) (work
 		return w, err
 	}
 	given.Selector, given.Namespace = cmp.Or(given.Selector, stored.Selector), cmp.Or(given.Namespace, stored.Namespace)
-	if !a.command.Flags().Changed("container") {
+	if !a.Command.Flags().Changed("container") {
 		given.Container = stored.Container
 	}
 	w, err := a.finder.find(ctx, x.Lease, x.Identity, given)
@@ -230,7 +233,7 @@ func (a *adopter) workloadOf(ctx context.Context, x *election.Explanation) (work
 func (a *adopter) plan(x *election.Explanation, w workload, byDefault coordinationv1.CoordinatedLeaseStrategy) (*adoption, error) {
 	selector, err := metav1.ParseToLabelSelector(asSetBased(w.pods.Selector))
 	if err != nil {
-		return nil, refused("selector %s cannot be written in a LeasePolicy: %w", w.pods.Selector, err)
+		return nil, cmdbase.Refused("selector %s cannot be written in a LeasePolicy: %w", w.pods.Selector, err)
 	}
 	policy := &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Namespace: x.Key.Namespace, Name: x.Key.Name}}
 	if current := x.Resolved.Policy; current != nil {
@@ -238,14 +241,14 @@ func (a *adopter) plan(x *election.Explanation, w workload, byDefault coordinati
 		case namesOnly(stored, x.Key.Name):
 			policy = stored.DeepCopy()
 		case slices.Contains(stored.Spec.Leases, x.Key.Name):
-			return nil, refused("LeasePolicy %s names %s among other leases; edit that policy instead", current.Key, x.Key.Name)
+			return nil, cmdbase.Refused("LeasePolicy %s names %s among other leases; edit that policy instead", current.Key, x.Key.Name)
 		default:
 			policy.Spec = *stored.Spec.DeepCopy()
 		}
 	}
 	replaces := a.on.Policy(client.ObjectKeyFromObject(policy))
 	if replaces != nil && policy.ResourceVersion == "" && !namesOnly(replaces, x.Key.Name) {
-		return nil, refused("a LeasePolicy called %s exists already, and is about other leases", x.Key)
+		return nil, cmdbase.Refused("a LeasePolicy called %s exists already, and is about other leases", x.Key)
 	} else if replaces != nil {
 		policy.ObjectMeta = *replaces.ObjectMeta.DeepCopy()
 	}
@@ -284,7 +287,7 @@ func (a *adopter) explainAfter(planned []*adoption) {
 		// What a coordinator has published would take precedence.
 		edits, policies = append(edits, annotating(p.before.Key, protocol.PodSelection{}.Notes())), append(policies, p.policy)
 	}
-	view := a.on.seen(a.on.With(edits...).WithPolicies(policies...))
+	view := a.on.Seen(a.on.With(edits...).WithPolicies(policies...))
 	for _, p := range planned {
 		p.after = view.Explain(p.before.Key)
 	}
@@ -295,9 +298,9 @@ func (p *adoption) obstacle() error {
 	x := p.after
 	switch {
 	case x.Adoption == nil:
-		return refused("%s", cmp.Or(policy.Parse(p.policy).Invalid, "it is never coordinated"))
+		return cmdbase.Refused("%s", cmp.Or(policy.Parse(p.policy).Invalid, "it is never coordinated"))
 	case x.Adoption.Problem != "":
-		return refused("%s", x.Adoption.Problem)
+		return cmdbase.Refused("%s", x.Adoption.Problem)
 	}
 	var pods []*strategy.Candidate
 	for _, c := range x.Ranking {
@@ -305,9 +308,9 @@ func (p *adoption) obstacle() error {
 	}
 	switch holders, _ := podcandidate.HolderOf(x.Identity, pods); {
 	case len(holders) == 0:
-		return refused("selector %s misses holder %q: it matches %s, and %s", x.Adoption.Selector, x.Identity, names(x.Ranking), identities)
+		return cmdbase.Refused("selector %s misses holder %q: it matches %s, and %s", x.Adoption.Selector, x.Identity, cmdbase.Names(x.Ranking), identities)
 	case len(holders) > 1:
-		return refused("selector %s matches %d Pods that could be holder %q; narrow it", x.Adoption.Selector, len(holders), x.Identity)
+		return cmdbase.Refused("selector %s matches %d Pods that could be holder %q; narrow it", x.Adoption.Selector, len(holders), x.Identity)
 	}
 	return nil
 }
@@ -320,7 +323,7 @@ func (a *adopter) preview(p *adoption) error {
 	if namespace := x.Adoption.Namespace; namespace != "" {
 		where = " in namespace " + namespace
 	}
-	a.say("Adopting %s with selector %s%s and strategy %s.", x.Key, x.Adoption.Selector, where, x.Strategy)
+	a.Say("Adopting %s with selector %s%s and strategy %s.", x.Key, x.Adoption.Selector, where, x.Strategy)
 	rows := [][]string{{"RANK", "POD", "NODE", "VERSION", "EMULATES", "STATUS"}}
 	for i, c := range x.Ranking {
 		status := cmp.Or(c.Inadmissible, "standby")
@@ -329,17 +332,17 @@ func (a *adopter) preview(p *adoption) error {
 		}
 		rows = append(rows, []string{fmt.Sprint(i + 1), c.Name, c.Node, c.Binary.Text, c.Emulation.Text, status})
 	}
-	err := printTable(a.streams.Out, rows)
+	err := cmdbase.PrintTable(a.Streams.Out, rows)
 	a.sayFailover("", p)
 	for _, doubt := range p.workload.doubts {
-		a.say("%s.", doubt)
+		a.Say("%s.", doubt)
 	}
-	a.say("What can end a healthy leader: %s.", p.interruptions())
-	a.say("%s", costOfInterruption)
+	a.Say("What can end a healthy leader: %s.", p.interruptions())
+	a.Say("%s", costOfInterruption)
 	if a.strategy == "" && x.Strategy == v1alpha1.OldestEmulationVersion && p.workload.rollsOut {
-		a.say("For a Deployment, --strategy Rollout is recommended: it never interrupts a healthy leader.")
+		a.Say("For a Deployment, --strategy Rollout is recommended: it never interrupts a healthy leader.")
 	}
-	return printed(err)
+	return cmdbase.Printed(err)
 }
 
 const costOfInterruption = "A leader that is ended usually exits, and its container restarts."

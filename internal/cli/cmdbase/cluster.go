@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package cli
+package cmdbase
 
 import (
 	"context"
@@ -33,8 +33,11 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
 
-// answerTimeout limits the time for all requests of a command together, unless --request-timeout allows more for a single one.
-const answerTimeout = 30 * time.Second
+// AnswerTimeout limits the time for all requests of a command together, unless --request-timeout allows more for a single one.
+const AnswerTimeout = 30 * time.Second
+
+// PodsTimeout limits a search for what is only shown, such as the Pods of plain electors.
+const PodsTimeout = 5 * time.Second
 
 // Cluster finds a cluster by flags. *genericclioptions.ConfigFlags of k8s.io/cli-runtime implements it, too.
 type Cluster interface {
@@ -44,52 +47,26 @@ type Cluster interface {
 	ToRawKubeConfigLoader() clientcmd.ClientConfig
 }
 
-// kubeconfig has kubectl's flags, and finds the cluster as kubectl or a Pod does. ConfigFlags would bring kustomize along.
-type kubeconfig struct {
-	path      string
-	overrides clientcmd.ConfigOverrides
-}
-
-// Kubeconfig returns a Cluster with the flags that kubectl has.
-func Kubeconfig() Cluster { return &kubeconfig{} }
-
-// AddFlags implements Cluster.
-func (k *kubeconfig) AddFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&k.path, "kubeconfig", "", "Path to a kubeconfig file. Default: $KUBECONFIG, ~/.kube/config, or the Pod's service account.")
-	flags := clientcmd.RecommendedConfigOverrideFlags("")
-	flags.CurrentContext.Description = "Context of the kubeconfig file."
-	// As in kubectl, there are no flags for passwords, which lists of processes would show.
-	flags.AuthOverrideFlags.Username, flags.AuthOverrideFlags.Password = clientcmd.FlagInfo{}, clientcmd.FlagInfo{}
-	clientcmd.BindOverrideFlags(&k.overrides, fs, flags)
-}
-
-// ToRawKubeConfigLoader implements Cluster.
-func (k *kubeconfig) ToRawKubeConfigLoader() clientcmd.ClientConfig {
-	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath = k.path
-	return clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &k.overrides)
-}
-
 // Titles of the flags that the command options lists.
 const (
-	connectionFlags  = "Connecting to the cluster:"
-	coordinatorFlags = "The coordinator's settings, for predictions that match its decisions:"
+	ConnectionFlags  = "Connecting to the cluster:"
+	CoordinatorFlags = "The coordinator's settings, for predictions that match its decisions:"
 	assumptionFlags  = "Assumptions about the objects:"
 )
 
-// addConnection adds the flags of a Cluster, and returns them. Of those, only --namespace appears in a command's own help.
-func addConnection(fs *pflag.FlagSet, c Cluster) *pflag.FlagSet {
+// AddConnection adds the flags of a Cluster, and returns them. Of those, only --namespace appears in a command's own help.
+func AddConnection(fs *pflag.FlagSet, c Cluster) *pflag.FlagSet {
 	own := pflag.NewFlagSet("", pflag.ContinueOnError)
 	own.SortFlags = false
 	c.AddFlags(own)
 	fs.AddFlag(own.Lookup("namespace"))
-	console.Share(fs, connectionFlags, func() { fs.AddFlagSet(own) })
+	console.Share(fs, ConnectionFlags, func() { fs.AddFlagSet(own) })
 	return own
 }
 
-// connect returns the clients of a command, and the namespace that was given, or else the context's.
+// Connect returns the clients of a command, and the namespace that was given, or else the context's.
 // It logs in first, so call it before starting a timeout.
-func connect(c Cluster, command *cobra.Command) (api *clients.Set, namespace string, err error) {
+func Connect(c Cluster, command *cobra.Command) (api *clients.Set, namespace string, err error) {
 	config, namespace, err := loggedIn(c, command)
 	if err != nil {
 		return nil, "", err
@@ -142,7 +119,7 @@ func logIn(ctx context.Context, config *rest.Config, notices io.Writer) error {
 		}
 		done <- err
 	}()
-	for slow := time.After(answerTimeout); ; {
+	for slow := time.After(AnswerTimeout); ; {
 		select {
 		case err := <-done:
 			return err

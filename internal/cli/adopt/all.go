@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package cli
+package adopt
 
 import (
 	"cmp"
@@ -34,6 +34,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
@@ -47,22 +48,22 @@ const renewalsTimeout = 5500 * time.Millisecond
 
 // planAll shows every plain election, and how it would be adopted or why it cannot be.
 func (a *adopter) planAll(ctx context.Context) (planned []*adoption, err error) {
-	on, err := a.read(ctx, "")
+	on, err := a.Read(ctx, "")
 	if err != nil {
 		return nil, err
 	}
 	if err := a.prepare(ctx, on); err != nil {
 		return nil, err
 	}
-	if a.dryRun != "client" && !on.PoliciesListed() {
-		return nil, refused("--all needs LeasePolicies, which this cluster does not serve, or which you may not list; install this release's config/crd and config/rbac, or its chart")
+	if a.DryRun != "client" && !on.PoliciesListed() {
+		return nil, cmdbase.Refused("--all needs LeasePolicies, which this cluster does not serve, or which you may not list; install this release's config/crd and config/rbac, or its chart")
 	}
 	obstacles, coordinated := map[types.NamespacedName]error{}, 0
-	for _, l := range on.Leases(on.namespace) {
+	for _, l := range on.Leases(on.Namespace) {
 		key := client.ObjectKeyFromObject(l)
-		switch x := on.of(key); {
+		switch x := on.Of(key); {
 		case !protocol.IsElection(l) || x.Decision.Reason == election.ReasonExcluded:
-		case !isPlain(x):
+		case !cmdbase.IsPlain(x):
 			coordinated++
 		default:
 			if p, err := a.planPlain(ctx, x); err != nil {
@@ -73,7 +74,7 @@ func (a *adopter) planAll(ctx context.Context) (planned []*adoption, err error) 
 		}
 	}
 	if ctx.Err() != nil {
-		return nil, failed(ctx.Err())
+		return nil, cmdbase.Failed(ctx.Err())
 	}
 	a.explainAfter(planned)
 	planned = slices.DeleteFunc(planned, func(p *adoption) bool {
@@ -84,13 +85,13 @@ func (a *adopter) planAll(ctx context.Context) (planned []*adoption, err error) 
 		return err != nil
 	})
 	if err := a.printPlanned(planned, a.retryPeriods(ctx, planned)); err != nil {
-		return nil, printed(err)
+		return nil, cmdbase.Printed(err)
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(obstacles), ledger.CompareKeys) {
-		a.say("%s cannot be adopted: %v.", key, obstacles[key])
+		a.Say("%s cannot be adopted: %v.", key, obstacles[key])
 	}
 	if coordinated > 0 {
-		a.say("Leases that are coordinated already: %d.", coordinated)
+		a.Say("Leases that are coordinated already: %d.", coordinated)
 	}
 	return planned, nil
 }
@@ -98,9 +99,9 @@ func (a *adopter) planAll(ctx context.Context) (planned []*adoption, err error) 
 func (a *adopter) planPlain(ctx context.Context, x *election.Explanation) (*adoption, error) {
 	switch {
 	case x.Resolved.Policy != nil:
-		return nil, refused("its LeasePolicy %s names no Pods; add spec.pods there", x.Resolved.Policy.Key.Name)
+		return nil, cmdbase.Refused("its LeasePolicy %s names no Pods; add spec.pods there", x.Resolved.Policy.Key.Name)
 	case x.Holder() == "":
-		return nil, refused("it has no leader now, so its Pods are not known")
+		return nil, cmdbase.Refused("it has no leader now, so its Pods are not known")
 	}
 	w, err := a.finder.find(ctx, x.Lease, x.Identity, protocol.PodSelection{})
 	a.finder.chooseContainer(ctx, x.Lease, &w)
@@ -127,7 +128,7 @@ func (a *adopter) retryPeriods(ctx context.Context, planned []*adoption) map[typ
 	ctx, cancel := context.WithTimeout(ctx, renewalsTimeout)
 	defer cancel()
 	options := metav1.ListOptions{ResourceVersion: strconv.FormatUint(newest, 10), FieldSelector: leaseapi.NotOfNodes.String()}
-	changes, err := a.on.api.Coordination.Leases(cmp.Or(a.on.namespace, a.on.Only)).Watch(ctx, options)
+	changes, err := a.on.API.Coordination.Leases(cmp.Or(a.on.Namespace, a.on.Only)).Watch(ctx, options)
 	if err != nil {
 		return periods
 	}
@@ -150,7 +151,7 @@ func (a *adopter) retryPeriods(ctx context.Context, planned []*adoption) map[typ
 
 func (a *adopter) printPlanned(planned []*adoption, retryPeriods map[types.NamespacedName]time.Duration) error {
 	if len(planned) == 0 {
-		a.say("No lease to adopt%s.", where(a.on.namespace))
+		a.Say("No lease to adopt%s.", cmdbase.Where(a.on.Namespace))
 		return nil
 	}
 	rows := [][]string{{"LEASE", "WORKLOAD", "STRATEGY", "CRASH TODAY", "ADOPTED"}}
@@ -162,14 +163,14 @@ func (a *adopter) printPlanned(planned []*adoption, retryPeriods map[types.Names
 		today, adopted := p.crashCosts(retryPeriods[p.before.Key])
 		rows = append(rows, []string{p.before.Key.String(), name, shortName(p.after.Strategy), today, adopted})
 	}
-	err := printTable(a.streams.Out, rows)
-	a.say("The last two columns estimate how long a lease has no leader after a crash.")
+	err := cmdbase.PrintTable(a.Streams.Out, rows)
+	a.Say("The last two columns estimate how long a lease has no leader after a crash.")
 	a.sayInterruptions(planned)
 	a.sayLimits(planned, retryPeriods)
 	for _, p := range planned {
 		a.sayFailover(p.before.Key.String()+": ", p)
 		if skew := p.after.Skew(); skew != "" {
-			a.say("%s: the leader will be replaced to keep the version rule, since %s.", p.before.Key, skew)
+			a.Say("%s: the leader will be replaced to keep the version rule, since %s.", p.before.Key, skew)
 		}
 	}
 	return err
@@ -183,9 +184,9 @@ func (a *adopter) sayInterruptions(planned []*adoption) {
 	}
 	for i, causes := range slices.SortedFunc(maps.Keys(leases), func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }) {
 		if i == 0 {
-			a.say("What can end a healthy leader: %s.", causes)
+			a.Say("What can end a healthy leader: %s.", causes)
 		} else {
-			a.say("For %s: %s.", strings.Join(leases[causes], ", "), causes)
+			a.Say("For %s: %s.", strings.Join(leases[causes], ", "), causes)
 		}
 	}
 }
@@ -218,13 +219,13 @@ func printPolicies(w io.Writer, format string, planned []*adoption) error {
 // createAll writes as many of the policies as it can. The error says how many it could not.
 func (a *adopter) createAll(ctx context.Context, planned []*adoption) (written []*unstructured.Unstructured, err error) {
 	for _, p := range planned {
-		object, failure := writePolicy(ctx, a.api, p.policy, a.serverDryRun())
+		object, failure := writePolicy(ctx, a.api, p.policy, a.ServerDryRun())
 		switch outcome := asOutcome(failure); {
 		case outcome == nil:
 			written = append(written, object)
-		case isRefusal(outcome):
-			warn(a.streams, "%v", failure)
-			err = refused("the API server refused some of the %d LeasePolicies", len(planned))
+		case cmdbase.IsRefusal(outcome):
+			cmdbase.Warn(a.Streams, "%v", failure)
+			err = cmdbase.Refused("the API server refused some of the %d LeasePolicies", len(planned))
 		default:
 			return written, outcome
 		}
@@ -234,33 +235,33 @@ func (a *adopter) createAll(ctx context.Context, planned []*adoption) (written [
 
 // adoptAll asks once, creates the policies, and says which are not ready. Those stay, since they do no harm and show why.
 func (a *adopter) adoptAll(ctx context.Context, planned []*adoption) error {
-	if err := a.agreed(); err != nil {
+	if err := a.Agreed(); err != nil {
 		return err
 	}
 	written, outcome := a.createAll(ctx, planned)
-	if a.dryRun != "none" {
+	if a.DryRun != "none" {
 		return outcome
 	}
-	if !a.wait {
-		a.say("LeasePolicies created: %d.", len(written))
+	if !a.Wait {
+		a.Say("LeasePolicies created: %d.", len(written))
 		return outcome
 	}
-	waiting, cancel := context.WithTimeout(ctx, min(a.timeout, adoptTimeout))
+	waiting, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
 	defer cancel()
 	count := 0
 	for _, object := range written {
 		switch ready, err := awaitReady(waiting, a.api, object); {
 		case err != nil || ctx.Err() != nil:
-			return cmp.Or(err, failed(ctx.Err()))
+			return cmp.Or(err, cmdbase.Failed(ctx.Err()))
 		case ready == nil:
-			outcome = cmp.Or(outcome, error(console.Ended{Code: exitUnderWay, Err: fmt.Errorf("LeasePolicy %s: %w; is the coordinator running?", client.ObjectKeyFromObject(object), errNoStatus)}))
+			outcome = cmp.Or(outcome, error(console.Ended{Code: cmdbase.ExitUnderWay, Err: fmt.Errorf("LeasePolicy %s: %w; is the coordinator running?", client.ObjectKeyFromObject(object), errNoStatus)}))
 		case ready.Status != metav1.ConditionTrue:
-			a.say("LeasePolicy %s is not ready. %s", client.ObjectKeyFromObject(object), ready.Message)
-			outcome = cmp.Or(outcome, refused("not all LeasePolicies are ready"))
+			a.Say("LeasePolicy %s is not ready. %s", client.ObjectKeyFromObject(object), ready.Message)
+			outcome = cmp.Or(outcome, cmdbase.Refused("not all LeasePolicies are ready"))
 		default:
 			count++
 		}
 	}
-	a.say("LeasePolicies created: %d. Ready: %d.", len(written), count)
+	a.Say("LeasePolicies created: %d. Ready: %d.", len(written), count)
 	return outcome
 }

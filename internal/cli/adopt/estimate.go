@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package cli
+package adopt
 
 import (
 	"fmt"
@@ -65,13 +65,13 @@ func (p *adoption) crashCosts(retryPeriod time.Duration) (today, adopted string)
 func (a *adopter) sayFailover(prefix string, p *adoption) {
 	switch failover, w := p.after.Failover, p.workload; {
 	case !p.provesDeath():
-		a.say("%sA crash will take as long as today, since there is %s.", prefix, failover.Sentence())
+		a.Say("%sA crash will take as long as today, since there is %s.", prefix, failover.Sentence())
 	case w.containerEvidence != "":
-		a.say("%sContainer %s counts as the leader, since %s.", prefix, w.pods.Container, w.containerEvidence)
+		a.Say("%sContainer %s counts as the leader, since %s.", prefix, w.pods.Container, w.containerEvidence)
 	case len(failover.Containers) > 1:
-		a.say("%sFailover is fast only if all containers of the Pod exit (%s). To cover a crash of the one that leads, name it:",
+		a.Say("%sFailover is fast only if all containers of the Pod exit (%s). To cover a crash of the one that leads, name it:",
 			prefix, strings.Join(failover.Containers, ", "))
-		fmt.Fprintf(a.streams.Out, "  kubectl lease-coordinator adopt %s --container NAME  # %s\n", p.before.Key, console.Clean(strings.Join(failover.Containers, " or ")))
+		fmt.Fprintf(a.Streams.Out, "  kubectl lease-coordinator adopt %s --container NAME  # %s\n", p.before.Key, console.Clean(strings.Join(failover.Containers, " or ")))
 	}
 }
 
@@ -98,7 +98,7 @@ func (a *adopter) sayLimits(planned []*adoption, retryPeriods map[types.Namespac
 			}
 		}
 		if len(leases) > 0 {
-			a.say("%s: %s.", strings.Join(leases, ", "), limit.text)
+			a.Say("%s: %s.", strings.Join(leases, ", "), limit.text)
 		}
 	}
 }

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package cli
+package adopt
 
 import (
 	"cmp"
@@ -35,6 +35,7 @@ import (
 	"k8s.io/client-go/dynamic"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -55,7 +56,7 @@ type workload struct {
 
 // podFinder finds the workloads of plain electors. It reads each namespace's Pods once, into the objects.
 type podFinder struct {
-	on *objects
+	on *cmdbase.Objects
 	// core and api are nil if the objects are from files.
 	core corev1client.PodsGetter
 	api  dynamic.Interface
@@ -65,10 +66,10 @@ type podFinder struct {
 	leases []*coordinationv1.Lease
 }
 
-func newPodFinder(on *objects) *podFinder {
+func newPodFinder(on *cmdbase.Objects) *podFinder {
 	f := &podFinder{on: on, listed: map[string]error{}}
-	if on.api != nil {
-		f.core, f.api = on.api.Core, on.api.Dynamic
+	if on.API != nil {
+		f.core, f.api = on.API.Core, on.API.Dynamic
 	}
 	return f
 }
@@ -77,7 +78,7 @@ func (f *podFinder) pods(ctx context.Context, namespace string) ([]*corev1.Pod, 
 	errOfAll, triedAll := f.listed[metav1.NamespaceAll]
 	if _, tried := f.listed[namespace]; f.core != nil && !tried && (!triedAll || errOfAll != nil) {
 		// A large cluster has many pages of Pods.
-		ctx, cancel := context.WithTimeout(ctx, max(6*answerTimeout, f.on.api.Config.Timeout))
+		ctx, cancel := context.WithTimeout(ctx, max(6*cmdbase.AnswerTimeout, f.on.API.Config.Timeout))
 		defer cancel()
 		f.listed[namespace] = f.on.FetchPods(ctx, f.core, namespace, metav1.ListOptions{})
 	}
@@ -99,7 +100,7 @@ func (f *podFinder) find(ctx context.Context, lease *coordinationv1.Lease, ident
 	case holder == nil:
 		return w, f.unmatched(identity)
 	case podinfo.NoElection(lease, holder) != "":
-		return w, refused("it does not look like an election: %s", podinfo.NoElection(lease, holder))
+		return w, cmdbase.Refused("it does not look like an election: %s", podinfo.NoElection(lease, holder))
 	default:
 		if w, err = f.workloadOf(ctx, holder); err != nil {
 			return w, err
@@ -108,7 +109,7 @@ func (f *podFinder) find(ctx context.Context, lease *coordinationv1.Lease, ident
 	if holder != nil {
 		isNamed := func(c corev1.Container) bool { return c.Name == given.Container }
 		if given.Container != "" && !slices.ContainsFunc(slices.Concat(holder.Spec.Containers, holder.Spec.InitContainers), isNamed) {
-			return w, refused("Pod %s has no container %q", holder.Name, given.Container)
+			return w, cmdbase.Refused("Pod %s has no container %q", holder.Name, given.Container)
 		}
 		w.pods.Container = given.Container
 		w.complete(lease, identity, holder)
@@ -141,10 +142,10 @@ func (w *workload) complete(lease *coordinationv1.Lease, identity string, holder
 func (f *podFinder) unmatched(identity string) error {
 	for _, pod := range f.on.Pods(metav1.NamespaceAll) {
 		if protocol.Fit(identity, podinfo.NodeHosts(pod.Spec.NodeName)...) > 0 {
-			return refused("holder %q names only node %s, so it could be any process there. To adopt it anyway, %s", identity, pod.Spec.NodeName, selectorRisk)
+			return cmdbase.Refused("holder %q names only node %s, so it could be any process there. To adopt it anyway, %s", identity, pod.Spec.NodeName, selectorRisk)
 		}
 	}
-	return refused("holder %q cannot be matched to one Pod; %s", identity, identities)
+	return cmdbase.Refused("holder %q cannot be matched to one Pod; %s", identity, identities)
 }
 
 // holder returns the Pod of an identity; nil if there is none, or several in one namespace.
@@ -153,13 +154,13 @@ func (f *podFinder) unmatched(identity string) error {
 func (f *podFinder) holder(ctx context.Context, lease *coordinationv1.Lease, identity string, given protocol.PodSelection) (*corev1.Pod, error) {
 	pods, err := f.pods(ctx, cmp.Or(given.Namespace, lease.Namespace))
 	if err != nil {
-		return nil, failed(err)
+		return nil, cmdbase.Failed(err)
 	}
 	found, fit := fitting(pods, lease, identity, given)
 	wholeHost := fit > 0 && (fit == len(identity) || identity[fit] == '_')
 	if given.Namespace == "" && !wholeHost {
 		if pods, err = f.pods(ctx, metav1.NamespaceAll); err != nil && !apierrors.IsForbidden(err) {
-			return nil, failed(err)
+			return nil, cmdbase.Failed(err)
 		}
 		byNamespace := map[string][]*corev1.Pod{}
 		for _, pod := range pods {
@@ -169,7 +170,7 @@ func (f *podFinder) holder(ctx context.Context, lease *coordinationv1.Lease, ide
 			switch others, better := fitting(byNamespace[namespace], lease, identity, given); {
 			case better <= fit:
 			case len(found) > 0:
-				return nil, refused("holder %q could be Pod %s/%s or %s/%s; pass --pods-namespace", identity, found[0].Namespace, found[0].Name, namespace, others[0].Name)
+				return nil, cmdbase.Refused("holder %q could be Pod %s/%s or %s/%s; pass --pods-namespace", identity, found[0].Namespace, found[0].Name, namespace, others[0].Name)
 			default:
 				found = others
 			}
@@ -202,7 +203,7 @@ func (f *podFinder) workloadOf(ctx context.Context, pod *corev1.Pod) (w workload
 	if owner == nil || owner.Kind == "Node" {
 		return staticWorkload(pod)
 	}
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
 	for range maxOwners {
 		resource, _ := meta.UnsafeGuessKindToResource(schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind))
@@ -210,7 +211,7 @@ func (f *podFinder) workloadOf(ctx context.Context, pod *corev1.Pod) (w workload
 		if w.name != "" && (apierrors.IsForbidden(err) || apierrors.IsNotFound(err)) {
 			break
 		} else if err != nil {
-			return w, failed(fmt.Errorf("reading the owner of Pod %s: %w", pod.Name, err))
+			return w, cmdbase.Failed(fmt.Errorf("reading the owner of Pod %s: %w", pod.Name, err))
 		}
 		if selector := selectorOfAllRevisions(object); !selector.Empty() && selector.Matches(labels.Set(pod.Labels)) {
 			w = workload{name: strings.ToLower(owner.Kind) + "/" + owner.Name, pods: protocol.PodSelection{Selector: selector.String()}}
@@ -220,7 +221,7 @@ func (f *podFinder) workloadOf(ctx context.Context, pod *corev1.Pod) (w workload
 		}
 	}
 	if w.name == "" {
-		return w, refused("no owner of Pod %s has a selector of its Pods, so an operator may decide who holds the Lease. To adopt it anyway, %s", pod.Name, selectorRisk)
+		return w, cmdbase.Refused("no owner of Pod %s has a selector of its Pods, so an operator may decide who holds the Lease. To adopt it anyway, %s", pod.Name, selectorRisk)
 	}
 	return w, nil
 }
@@ -236,7 +237,7 @@ func staticWorkload(pod *corev1.Pod) (workload, error) {
 			return workload{name: "static Pods", pods: protocol.PodSelection{Selector: key + "=" + program}}, nil
 		}
 	}
-	return workload{}, refused("Pod %s belongs to no Deployment or other workload. To adopt its Lease anyway, %s", pod.Name, selectorRisk)
+	return workload{}, cmdbase.Refused("Pod %s belongs to no Deployment or other workload. To adopt its Lease anyway, %s", pod.Name, selectorRisk)
 }
 
 // selectorOfAllRevisions returns a workload's spec.selector without the labels of one revision. It is empty if there is none.

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package cli
+package adopt
 
 import (
 	"cmp"
@@ -38,6 +38,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -55,64 +56,42 @@ var errNoStatus = errors.New("no coordinator has written its status")
 
 // adoptOne writes the policy where it may, and else annotates the Lease.
 func (a *adopter) adoptOne(ctx context.Context, p *adoption) error {
-	if err := a.agreed(); err != nil {
+	if err := a.Agreed(); err != nil {
 		return err
 	}
 	if !a.on.PoliciesListed() {
 		return a.annotate(ctx, p)
 	}
-	written, err := writePolicy(ctx, a.api, p.policy, a.serverDryRun())
-	if err == nil && a.dryRun == "none" && a.wait {
+	written, err := writePolicy(ctx, a.api, p.policy, a.ServerDryRun())
+	if err == nil && a.DryRun == "none" && a.Wait {
 		err = a.awaitPolicy(ctx, p, written)
 	}
 	// Annotations cannot override a policy.
 	if cannot := apierrors.IsForbidden(err) || errors.Is(err, errNoStatus); cannot && p.before.Resolved.Policy == nil {
-		a.say("Annotating the Lease, since a LeasePolicy cannot be used: %v.", err)
+		a.Say("Annotating the Lease, since a LeasePolicy cannot be used: %v.", err)
 		return a.annotate(ctx, p)
 	}
 	if err != nil {
 		return asOutcome(err)
 	}
 	// Annotations of an earlier adoption would keep the lease adopted when the policy is deleted.
-	return a.write(ctx, a.on, requestRemoval(p.before), a.serverDryRun()...)
-}
-
-// agreed asks, unless this is a dry run.
-func (o *operation) agreed() error {
-	if o.dryRun != "none" {
-		return nil
-	}
-	if err := o.confirm(); err != nil {
-		return err
-	}
-	// The operator's credentials may have expired while the question was open.
-	if _, _, err := loggedIn(o.cluster, o.command); err != nil {
-		return failed(err)
-	}
-	return nil
-}
-
-func (o *operation) serverDryRun() []string {
-	if o.dryRun == "server" {
-		return []string{metav1.DryRunAll}
-	}
-	return nil
+	return a.Write(ctx, a.on, requestRemoval(p.before), a.ServerDryRun()...)
 }
 
 // asOutcome gives an error of the API server its exit code.
 func asOutcome(err error) error {
 	switch {
-	case err == nil, isRefusal(err):
+	case err == nil, cmdbase.IsRefusal(err):
 		return err
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err), apierrors.IsAlreadyExists(err), errors.Is(err, errNoStatus):
-		return refused("%w", err)
+		return cmdbase.Refused("%w", err)
 	}
-	return failed(err)
+	return cmdbase.Failed(err)
 }
 
 // writePolicy creates the policy or, if it has been read from the API server, replaces its spec.
 func writePolicy(ctx context.Context, api dynamic.Interface, policy *v1alpha1.LeasePolicy, dryRun []string) (written *unstructured.Unstructured, err error) {
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
 	policies := api.Resource(snapshot.PolicyResource).Namespace(policy.Namespace)
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(policy)
@@ -132,7 +111,7 @@ func writePolicy(ctx context.Context, api dynamic.Interface, policy *v1alpha1.Le
 }
 
 func deletePolicy(ctx context.Context, api dynamic.Interface, policy metav1.Object, dryRun []string) error {
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
 	options := metav1.DeleteOptions{DryRun: dryRun, Preconditions: metav1.NewUIDPreconditions(string(policy.GetUID()))}
 	if err := api.Resource(snapshot.PolicyResource).Namespace(policy.GetNamespace()).Delete(ctx, policy.GetName(), options); client.IgnoreNotFound(err) != nil {
@@ -147,7 +126,7 @@ func awaitReady(ctx context.Context, api dynamic.Interface, written *unstructure
 	passing := []string{v1alpha1.PolicyPending, v1alpha1.PolicyHolderNotMatched, v1alpha1.PolicyNoMatchingPods}
 	_ = wait.PollUntilContextCancel(ctx, statusPoll, true, func(ctx context.Context) (bool, error) {
 		// Another policy may have used up the time, and this one is still read once.
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerTimeout)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cmdbase.AnswerTimeout)
 		defer cancel()
 		var object *unstructured.Unstructured
 		var policy v1alpha1.LeasePolicy
@@ -160,23 +139,23 @@ func awaitReady(ctx context.Context, api dynamic.Interface, written *unstructure
 		return err != nil || ready != nil && (ready.Status == metav1.ConditionTrue || !slices.Contains(passing, ready.Reason)), nil
 	})
 	if err != nil {
-		return nil, failed(fmt.Errorf("reading LeasePolicy %s: %w", client.ObjectKeyFromObject(written), err))
+		return nil, cmdbase.Failed(fmt.Errorf("reading LeasePolicy %s: %w", client.ObjectKeyFromObject(written), err))
 	}
 	return ready, nil
 }
 
 // awaitPolicy takes the policy back unless it becomes ready.
 func (a *adopter) awaitPolicy(ctx context.Context, p *adoption, written *unstructured.Unstructured) error {
-	waiting, cancel := context.WithTimeout(ctx, min(a.timeout, adoptTimeout))
+	waiting, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
 	defer cancel()
 	ready, err := awaitReady(waiting, a.api, written)
 	switch {
 	case err != nil || ctx.Err() != nil:
 		return cmp.Or(err, ctx.Err())
 	case ready != nil && ready.Status == metav1.ConditionTrue:
-		a.say("%s is adopted, with selector %s, by LeasePolicy %s.", p.before.Key, p.after.Adoption.Selector, p.policy.Name)
+		a.Say("%s is adopted, with selector %s, by LeasePolicy %s.", p.before.Key, p.after.Adoption.Selector, p.policy.Name)
 		if ready.Reason != v1alpha1.PolicyCoordinated {
-			a.say("%s", ready.Message)
+			a.Say("%s", ready.Message)
 		}
 		return nil
 	case p.replaces == nil:
@@ -193,14 +172,14 @@ func (a *adopter) awaitPolicy(ctx context.Context, p *adoption, written *unstruc
 	case ready == nil:
 		return errNoStatus
 	}
-	return refused("LeasePolicy %s did not become ready, so the change was taken back. %s", p.policy.Name, ready.Message)
+	return cmdbase.Refused("LeasePolicy %s did not become ready, so the change was taken back. %s", p.policy.Name, ready.Message)
 }
 
 // annotating returns the edit that writes the notes, and removes those that are empty.
 func annotating(lease types.NamespacedName, notes protocol.Notes) snapshot.Edit {
 	edit := snapshot.Edit{Lease: lease, Annotations: map[string]*string{}}
 	for name, value := range notes {
-		edit.Annotations[name] = orNone(value)
+		edit.Annotations[name] = cmdbase.OrNone(value)
 	}
 	return edit
 }
@@ -222,7 +201,7 @@ func (a *adopter) annotate(ctx context.Context, p *adoption) error {
 		notes[v1alpha1.IgnoreCordonsAnnotation] = "true"
 	}
 	edit := annotating(p.before.Key, notes)
-	if err := a.write(ctx, a.on, []snapshot.Edit{edit}, a.serverDryRun()...); err != nil || a.dryRun != "none" || !a.wait {
+	if err := a.Write(ctx, a.on, []snapshot.Edit{edit}, a.ServerDryRun()...); err != nil || a.DryRun != "none" || !a.Wait {
 		return err
 	}
 	return a.awaitAnnotations(ctx, p.before.Lease, edit)
@@ -233,26 +212,26 @@ func (a *adopter) adoptionBinding(ctx context.Context, pods protocol.PodSelectio
 	if pods.Namespace == "" {
 		return "", nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
 	bindings := admissionregistrationv1.SchemeGroupVersion.WithResource("validatingadmissionpolicybindings")
 	binding, err := a.api.Resource(bindings).Get(ctx, protocol.AdoptionPolicy, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
-		return "", refused("without a LeasePolicy, Pods of another namespace need the admission policy of this release's config/pods, and permission to read it: %w", err)
+		return "", cmdbase.Refused("without a LeasePolicy, Pods of another namespace need the admission policy of this release's config/pods, and permission to read it: %w", err)
 	} else if err != nil {
-		return "", failed(err)
+		return "", cmdbase.Failed(err)
 	}
 	return binding.GetUID(), nil
 }
 
 // awaitAnnotations takes the edit back unless a coordinator confirms it.
 func (a *adopter) awaitAnnotations(ctx context.Context, before *coordinationv1.Lease, edit snapshot.Edit) error {
-	waiting, cancel := context.WithTimeout(ctx, min(a.timeout, adoptTimeout))
+	waiting, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
 	defer cancel()
 	var confirmed *coordinationv1.Lease
-	err := follow(waiting, a.on.api.Coordination.Leases(before.Namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, before.Name), func(l *coordinationv1.Lease) (bool, error) {
+	err := cmdbase.Follow(waiting, a.on.API.Coordination.Leases(before.Namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, before.Name), func(l *coordinationv1.Lease) (bool, error) {
 		if l.Annotations[v1alpha1.AdoptAnnotation] == "" {
-			return false, refused("the elector of %s drops annotations, so it cannot be steered", edit.Lease)
+			return false, cmdbase.Refused("the elector of %s drops annotations, so it cannot be steered", edit.Lease)
 		}
 		if l.Annotations[v1alpha1.SelectorAnnotation] != "" {
 			confirmed = l
@@ -261,16 +240,16 @@ func (a *adopter) awaitAnnotations(ctx context.Context, before *coordinationv1.L
 	})
 	switch {
 	case err == nil:
-		a.say("%s is adopted, with selector %s.", edit.Lease, confirmed.Annotations[v1alpha1.SelectorAnnotation])
+		a.Say("%s is adopted, with selector %s.", edit.Lease, confirmed.Annotations[v1alpha1.SelectorAnnotation])
 		return nil
-	case isRefusal(err):
+	case cmdbase.IsRefusal(err):
 		return err
 	case waiting.Err() == nil || ctx.Err() != nil:
-		return failed(fmt.Errorf("watching lease %s: %w", edit.Lease, err))
+		return cmdbase.Failed(fmt.Errorf("watching lease %s: %w", edit.Lease, err))
 	}
 	for name := range edit.Annotations {
-		edit.Annotations[name] = orNone(before.Annotations[name])
+		edit.Annotations[name] = cmdbase.OrNone(before.Annotations[name])
 	}
-	return cmp.Or(a.write(ctx, a.on, []snapshot.Edit{edit}),
-		refused("no coordinator has adopted %s, so the change was taken back: does one run with --watch-pods (config/pods), and is the lease not paused?", edit.Lease))
+	return cmp.Or(a.Write(ctx, a.on, []snapshot.Edit{edit}),
+		cmdbase.Refused("no coordinator has adopted %s, so the change was taken back: does one run with --watch-pods (config/pods), and is the lease not paused?", edit.Lease))
 }

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package cli
+package adopt
 
 import (
 	"context"
@@ -25,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
@@ -62,15 +63,15 @@ func (f *podFinder) holdsNoOther(ctx context.Context, lease *coordinationv1.Leas
 
 // allLeases lists those of all namespaces, once.
 func (f *podFinder) allLeases(ctx context.Context) ([]*coordinationv1.Lease, error) {
-	if f.on.api == nil {
+	if f.on.API == nil {
 		return f.on.Leases(metav1.NamespaceAll), nil
 	}
 	if f.leases != nil {
 		return f.leases, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
 	_, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()},
-		func(l *coordinationv1.Lease) { f.leases = append(f.leases, l) }, f.on.api.Coordination.Leases(metav1.NamespaceAll).List)
+		func(l *coordinationv1.Lease) { f.leases = append(f.leases, l) }, f.on.API.Coordination.Leases(metav1.NamespaceAll).List)
 	return f.leases, err
 }

@@ -1,0 +1,65 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package cmdbase
+
+import (
+	"context"
+	"errors"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/watch"
+	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/client-go/tools/cache"
+	watchtools "k8s.io/client-go/tools/watch"
+)
+
+// Follow calls see with the Leases as they are and with each change, until that returns true, an error, or ctx is done. A Lease
+// that was deleted has no UID.
+func Follow(ctx context.Context, leases coordinationv1client.LeaseInterface, which fields.Selector, see func(*coordinationv1.Lease) (done bool, err error)) error {
+	changes := &cache.ListWatch{WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
+		o.FieldSelector = which.String()
+		return leases.Watch(ctx, o)
+	}}
+	for {
+		list, err := leases.List(ctx, metav1.ListOptions{FieldSelector: which.String()})
+		if err != nil {
+			return err
+		}
+		for i := range list.Items {
+			if done, err := see(&list.Items[i]); done || err != nil {
+				return err
+			}
+		}
+		_, err = watchtools.Until(ctx, list.ResourceVersion, changes, func(e watch.Event) (bool, error) {
+			lease, ok := e.Object.(*coordinationv1.Lease)
+			if !ok {
+				return false, apierrors.FromObject(e.Object)
+			}
+			if e.Type == watch.Deleted {
+				lease = &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: lease.Namespace, Name: lease.Name}}
+			}
+			return see(lease)
+		})
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		if !errors.Is(err, watchtools.ErrWatchClosed) && !apierrors.IsResourceExpired(err) && !apierrors.IsGone(err) {
+			return err
+		}
+	}
+}

@@ -1,0 +1,313 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package cmdbase
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/internal/config"
+	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+)
+
+// Reading is what the commands that judge Leases and LeaseCandidates have in common: where these come from, and how a coordinator
+// would judge them.
+type Reading struct {
+	Streams console.Streams
+	Cluster Cluster
+	// Command is set by AddFlags.
+	Command *cobra.Command
+	// These are the values of --filename, --all-namespaces and --selector.
+	Files         []string
+	AllNamespaces bool
+	Selector      string
+
+	now         string
+	fieldsKept  bool
+	options     *config.Flags
+	fromCluster *pflag.FlagSet
+}
+
+// NewReading returns a reading that has no flags yet.
+func NewReading(streams console.Streams, cluster Cluster) *Reading {
+	return &Reading{Streams: streams, Cluster: cluster, options: config.NewFlags()}
+}
+
+// AddFlags adds the flags to the command. They follow its own.
+func (r *Reading) AddFlags(command *cobra.Command) {
+	r.Command = command
+	fs := command.Flags()
+	fs.SortFlags = false
+	fs.StringArrayVarP(&r.Files, "filename", "f", nil, "Read saved objects instead of the cluster, and change nothing. Pass a file from 'kubectl get -o yaml' or '-o json', a directory, or '-' for standard input. May be repeated.")
+	r.fromCluster = AddConnection(fs, r.Cluster)
+	r.fromCluster.Lookup("namespace").Usage = "Namespace of the lease."
+	console.Share(fs, CoordinatorFlags, func() { r.options.AddElection(fs) })
+	console.Share(fs, assumptionFlags, func() {
+		fs.StringVar(&r.now, "now", "", "The time to treat as the current time, in RFC 3339 format. Default: the real time, or with --filename the newest timestamp in the files.")
+		fs.BoolVar(&r.fieldsKept, "fields-kept", true, "Whether the API server stores spec.strategy and spec.preferredHolder on Leases. Default: detected from the Leases.")
+	})
+}
+
+// AddAllNamespaces adds the flag for commands that are about one lease or about all.
+func (r *Reading) AddAllNamespaces(fs *pflag.FlagSet) {
+	fs.BoolVarP(&r.AllNamespaces, "all-namespaces", "A", false, "Include the leases of all namespaces. This is the default with --filename.")
+	fs.StringVarP(&r.Selector, "selector", "l", "", "Include only Leases that match this label selector.")
+}
+
+// Namespace returns the value of --namespace.
+func (r *Reading) Namespace() string { return given(r.Command.Flags(), "namespace") }
+
+func (r *Reading) loadSettings() (*policy.Settings, error) {
+	configuration, err := r.options.Load()
+	if err != nil {
+		return nil, err
+	}
+	return configuration.ElectionSettings(nil)
+}
+
+// Read reads the files or the cluster. name is the lease that the command is about; "" for those of the namespace, or with
+// --all-namespaces for all. Other leases may be missing, or lack their Pods.
+func (r *Reading) Read(ctx context.Context, name string) (*Objects, error) {
+	return r.readScope(ctx, name, func(namespace string) (s snapshot.Scope) {
+		s.Namespace, s.Lease = Qualified(namespace, name)
+		return s
+	})
+}
+
+// ReadAll is Read for commands that may touch any lease. name only tells which namespace to read if not all may be read.
+func (r *Reading) ReadAll(ctx context.Context, name string) (*Objects, error) {
+	return r.readScope(ctx, name, everything)
+}
+
+// scoper returns the scope of a command, given Objects.Namespace.
+type scoper func(namespace string) snapshot.Scope
+
+func everything(string) snapshot.Scope { return snapshot.Scope{} }
+
+func (r *Reading) readScope(ctx context.Context, name string, scopeIn scoper) (*Objects, error) {
+	settings, err := r.loadSettings()
+	if err != nil {
+		return nil, err
+	}
+	if namespace, _, found := strings.Cut(name, "/"); found && r.Namespace() != "" && r.Namespace() != namespace {
+		return nil, fmt.Errorf("lease %q is not in --namespace=%q", name, r.Namespace())
+	}
+	if name != "" && r.Selector != "" {
+		return nil, fmt.Errorf("lease %q and --selector are mutually exclusive", name)
+	}
+	now, err := r.givenTime()
+	if err != nil {
+		return nil, err
+	}
+	var read *Objects
+	if len(r.Files) == 0 {
+		read, err = r.readCluster(ctx, name, scopeIn)
+	} else if err = r.onlyFiles(); err == nil {
+		read, err = r.readFiles()
+	}
+	if err != nil {
+		return nil, err
+	}
+	if r.Command.Flags().Changed("fields-kept") {
+		read.SetFieldsKept(r.fieldsKept)
+	}
+	if read.Settings = settings; !now.IsZero() {
+		read.Now, read.asOf = now, "as --now says"
+	}
+	scope := scopeIn(read.Namespace)
+	if read.API != nil && scope != (snapshot.Scope{}) && read.Seen(read.Cluster).ReachesBeyond(scope) {
+		return r.ReadAll(ctx, name)
+	}
+	if r.AllNamespaces && read.Only != "" {
+		fmt.Fprintf(r.Streams.ErrOut, "warning: only namespace %q could be read\n", read.Only)
+	}
+	for _, text := range read.Unusable() {
+		fmt.Fprintf(r.Streams.ErrOut, "warning: %s\n", console.Clean(text))
+	}
+	if read.API == nil {
+		for _, gap := range read.gaps(scope) {
+			Warn(r.Streams, "%s", gap)
+		}
+	}
+	return read, nil
+}
+
+// LacksCoordinator reports whether it is certain that no coordinator is active in the cluster.
+func (r *Reading) LacksCoordinator(ctx context.Context, on *Objects) bool {
+	if on.API == nil {
+		return false
+	}
+	configuration, err := r.options.Load()
+	if err != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, PodsTimeout)
+	defer cancel()
+	return on.NoCoordinator(ctx, on.API.Coordination, configuration.LockKey().Name)
+}
+
+// onlyFiles refuses flags that choose a cluster.
+func (r *Reading) onlyFiles() (err error) {
+	r.fromCluster.VisitAll(func(f *pflag.Flag) {
+		which := "--" + f.Name
+		switch {
+		case !f.Changed || f.Name == "namespace" || err != nil:
+			return
+		case f.Name == "kubeconfig" || f.Name == "context":
+			which = "--kubeconfig or --context"
+		}
+		err = fmt.Errorf("--filename and %s are mutually exclusive: objects come from a file or from a cluster", which)
+	})
+	return err
+}
+
+func (r *Reading) readFiles() (*Objects, error) {
+	c := snapshot.NewCluster()
+	for _, file := range r.Files {
+		if file != "-" {
+			if err := c.AddFile(file); err != nil {
+				return nil, Failed(err)
+			}
+		} else if err := c.Add(r.Streams.In); err != nil {
+			return nil, Failed(fmt.Errorf("standard input: %w", err))
+		}
+	}
+	read := &Objects{Cluster: c, Namespace: r.Namespace(), Now: c.Newest(), asOf: "the newest timestamp in the dump"}
+	if read.Now.IsZero() {
+		// Without any stamp, no time fits better than another.
+		read.Now, read.asOf = time.Now(), "since the dump has no timestamp"
+	}
+	return read, nil
+}
+
+// readCluster reads a cluster. A name without a namespace is in the one that was given, or else in the context's.
+func (r *Reading) readCluster(ctx context.Context, name string, scopeIn scoper) (*Objects, error) {
+	api, namespace, err := Connect(r.Cluster, r.Command)
+	if err != nil {
+		return nil, Failed(err)
+	}
+	readIn, _ := Qualified(namespace, name)
+	if r.AllNamespaces {
+		namespace = ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, max(AnswerTimeout, api.Config.Timeout))
+	defer cancel()
+	c, now, err := snapshot.Fetch(ctx, api, readIn, scopeIn(namespace))
+	if err != nil {
+		return nil, Failed(fmt.Errorf("asking %s: %w", api.Config.Host, err))
+	}
+	return &Objects{Cluster: c, API: api, Namespace: namespace, Now: now}, nil
+}
+
+func (r *Reading) givenTime() (time.Time, error) {
+	if r.now == "" {
+		return time.Time{}, nil
+	}
+	now, err := time.Parse(time.RFC3339, r.now)
+	if err != nil {
+		return time.Time{}, fmt.Errorf("--now=%q is not an RFC 3339 time such as 2030-01-02T03:04:05Z", r.now)
+	}
+	return now, nil
+}
+
+// Leases returns the lease of that name, or all that have candidates if it is "". Several leases of that name are a mistake in
+// the arguments, and a lease that there is not is a failure.
+func (r *Reading) Leases(of *Objects, name string) ([]types.NamespacedName, error) {
+	nothing := fmt.Errorf("the dump has no usable LeaseCandidate or adopted Lease: it holds %s; %s", of.Contents(), snapshot.Expected)
+	if name == "" {
+		if len(r.Files) > 0 && len(of.Coordinated("")) == 0 {
+			return nil, Failed(nothing)
+		}
+		return r.Selected(of, of.Coordinated(of.Namespace))
+	}
+	key, err := of.Find(of.Namespace, name)
+	var unknown *snapshot.UnknownError
+	if errors.As(err, &unknown) {
+		if len(r.Files) > 0 && len(unknown.Known) == 0 {
+			err = fmt.Errorf("%w: %w", err, nothing)
+		}
+		return nil, Failed(err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return []types.NamespacedName{key}, nil
+}
+
+// LeaseOf reads the objects, and returns what is known of the lease that the first argument names.
+func (r *Reading) LeaseOf(ctx context.Context, args []string) (*Objects, *election.Explanation, error) {
+	name, err := LeaseIn(args)
+	if err != nil {
+		return nil, nil, err
+	}
+	on, err := r.Read(ctx, name)
+	if err != nil {
+		return nil, nil, err
+	}
+	keys, err := r.Leases(on, name)
+	if err != nil {
+		return nil, nil, err
+	}
+	return on, on.Of(keys[0]), nil
+}
+
+// Selected returns the leases that --selector matches.
+func (r *Reading) Selected(on *Objects, keys []types.NamespacedName) ([]types.NamespacedName, error) {
+	if r.Selector == "" {
+		return keys, nil
+	}
+	selector, err := labels.Parse(r.Selector)
+	if err != nil {
+		return nil, fmt.Errorf("--selector: %w", err)
+	}
+	return slices.DeleteFunc(keys, func(key types.NamespacedName) bool {
+		l := on.View().Ledger.Known(key).Lease
+		return l == nil || !selector.Matches(labels.Set(l.Labels))
+	}), nil
+}
+
+// Offer returns what is found in the cluster that the flags choose; nothing if it cannot be read.
+func (r *Reading) Offer(cmd *cobra.Command, find func(*Objects) []string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	on, err := r.ReadAll(cmd.Context(), "")
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	return find(on), cobra.ShellCompDirectiveNoFileComp
+}
+
+// CompleteLease offers the leases that have candidates.
+func (r *Reading) CompleteLease(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	if len(args) > 0 {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	return r.Offer(cmd, func(on *Objects) (names []string) {
+		for _, key := range on.Coordinated(on.Namespace) {
+			names = append(names, key.Name)
+		}
+		return names
+	})
+}

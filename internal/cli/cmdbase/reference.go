@@ -1,0 +1,55 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package cmdbase
+
+import (
+	"errors"
+	"slices"
+	"strings"
+)
+
+// leaseTypes are the words that kubectl accepts as the TYPE of TYPE/NAME.
+var leaseTypes = []string{"lease", "leases", "leasehistory", "leasehistories", "lhist"}
+
+// CutType returns the NAME of TYPE/NAME if TYPE is one of the types, and otherwise the argument. As in kubectl, case does not matter,
+// and a version and group may follow.
+func CutType(argument string, types []string) (name string, found bool) {
+	prefix, name, qualified := strings.Cut(argument, "/")
+	resource, _, _ := strings.Cut(strings.ToLower(prefix), ".")
+	if qualified && slices.Contains(types, resource) {
+		return name, true
+	}
+	return argument, false
+}
+
+// LeaseIn returns the lease that the first argument names, as NAME or NAMESPACE/NAME; "" if there is no argument.
+func LeaseIn(args []string) (string, error) {
+	if len(args) == 0 {
+		return "", nil
+	}
+	name, _ := CutType(args[0], leaseTypes)
+	if name == "" {
+		return "", errors.New("the lease's name is empty")
+	}
+	return name, nil
+}
+
+// Qualified splits NAMESPACE/NAME. A bare name is in the given namespace.
+func Qualified(namespace, name string) (string, string) {
+	if of, rest, found := strings.Cut(name, "/"); found {
+		return of, rest
+	}
+	return namespace, name
+}

@@ -122,6 +122,8 @@ func holdersFirst(all []explain.Explanation) []explain.Explanation {
 }
 
 func objectsMeanTheSame(t *testing.T, r release) {
+	// The releases before 00088df printed no proof of death, or one without this field.
+	printedWholeProofs := bytes.Contains(r.read(t, "explain.json"), []byte(`"fastFailover"`))
 	decisions := func(text []byte) []explain.Explanation {
 		var all []explain.Explanation
 		for documents := json.NewDecoder(bytes.NewReader(text)); documents.More(); {
@@ -131,8 +133,11 @@ func objectsMeanTheSame(t *testing.T, r release) {
 			}
 			// Texts for people and the length of waits may change.
 			x.Sentence, x.RevisitAt = "", nil
-			// Earlier releases did not print it.
-			x.ProofOfDeath = nil
+			if !printedWholeProofs {
+				x.ProofOfDeath = nil
+			} else if x.ProofOfDeath != nil {
+				x.ProofOfDeath.Sentence = ""
+			}
 			//lint:ignore SA1019 it is still printed
 			x.LookAgainAt = nil
 			for j := range x.Ranking {

@@ -16,16 +16,16 @@ package controller
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
-	"sync"
+	"sync/atomic"
 	"time"
 
-	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -60,24 +60,23 @@ func (r *Reconciler) Kinds() kinds {
 	return nil
 }
 
-// Follow watches the candidates of the given kinds, at most one of each group, instead of those that were followed
-// before. Candidates of a kind that is no longer followed count as gone, unless another version of it is. It returns
-// when all have been seen or have taken too long. Call it from one goroutine, after SetupWithManager.
-func (r *Reconciler) Follow(ctx context.Context, informers cache.Informers, follow []leaseapi.CandidateKind) error {
-	var watches []*candidateWatch
+// Follow watches the candidates of the given kinds, at most one of each group, instead of those that were followed before, until ctx is
+// done. Candidates of a kind that is no longer followed count as gone, unless another version of it is. It returns when all have been
+// seen or have taken too long, with the kinds that are not listed yet. Elections go on without those. Call it from one goroutine.
+func (r *Reconciler) Follow(ctx context.Context, follow []leaseapi.CandidateKind) (late []leaseapi.CandidateKind) {
+	former, followed := r.following(), kinds(follow)
+	first := firstLists{lists: make(chan firstList), shown: make(chan struct{})}
+	var next []*kindWatch
+	awaited := 0
 	for _, kind := range follow {
-		w := r.watchOf(kind)
-		if w == nil {
-			var err error
-			if w, err = r.watchCandidates(ctx, informers, kind); err != nil {
-				return err
-			}
+		i := slices.IndexFunc(former, func(w *kindWatch) bool { return w.kind.GroupVersionKind() == kind.GroupVersionKind() })
+		if i >= 0 {
+			next = append(next, former[i])
+			continue
 		}
-		watches = append(watches, w)
+		next = append(next, r.watchCandidates(ctx, kind, first))
+		awaited += len(r.Scope.Watched())
 	}
-	former := r.watches
-	r.watches = watches
-	followed := kinds(follow)
 	// Dropped kinds stay known until the others are shown. Writes to their candidates fail meanwhile, as they should: a
 	// ping that is skipped would be decided on again and again.
 	meanwhile := slices.Clone(followed)
@@ -87,146 +86,140 @@ func (r *Reconciler) Follow(ctx context.Context, informers cache.Informers, foll
 		}
 	}
 	r.kinds.Store(&meanwhile)
-
-	waiting, cancel := context.WithTimeout(ctx, kindsSyncTimeout)
-	defer cancel()
-	var synced []*candidateWatch
-	for _, w := range watches {
-		// A kind that was late once is not waited for again.
-		if w.registration.HasSynced() || w.stopAwaiting == nil && toolscache.WaitForCacheSync(waiting.Done(), w.registration.HasSynced) {
-			synced = append(synced, w)
-		} else if w.stopAwaiting == nil {
-			var awaiting context.Context
-			awaiting, w.stopAwaiting = context.WithCancel(ctx)
-			go func() {
-				if toolscache.WaitForCacheSync(awaiting.Done(), w.registration.HasSynced) {
-					r.show(w)
-				}
-			}()
-		}
-	}
-	r.show(synced...)
+	r.showTogether(ctx, first, awaited)
 	r.kinds.Store(&followed)
+	r.kindWatches.Store(&next)
 	for _, w := range former {
-		if slices.Contains(watches, w) {
-			continue
-		}
-		w.end()
-		if err := informers.RemoveInformer(ctx, w.kind.New()); err != nil {
-			return fmt.Errorf("ending the watch of %s: %w", w.kind, err)
+		if !slices.Contains(next, w) {
+			w.end()
 		}
 		if followed.of(w.kind.Kind()) == nil {
 			r.Update(func(l *ledger.Ledger, now time.Time) { l.DropCandidates(w.kind.Kind(), now) })
 		}
 	}
-	return nil
-}
-
-// Late returns the followed kinds whose candidates have not been seen yet because the API server does not list them.
-// Elections go on without them. Call it from the goroutine that calls Follow.
-func (r *Reconciler) Late() []leaseapi.CandidateKind {
-	var late []leaseapi.CandidateKind
-	for _, w := range r.watches {
-		if !w.registration.HasSynced() {
+	for _, w := range next {
+		if !w.listed.Load() {
 			late = append(late, w.kind)
 		}
 	}
 	return late
 }
 
-func (r *Reconciler) watchOf(kind leaseapi.CandidateKind) *candidateWatch {
-	for _, w := range r.watches {
-		if w.kind.GroupVersionKind() == kind.GroupVersionKind() {
-			return w
-		}
-	}
-	return nil
+func (r *Reconciler) following() []*kindWatch { return ptr.Deref(r.kindWatches.Load(), nil) }
+
+// kindWatch follows the candidates of one kind, with a watch for each namespace of the scope.
+type kindWatch struct {
+	kind    leaseapi.CandidateKind
+	watches []*listwatch.Watch
+	stop    context.CancelFunc
+	// listed is set once the ledger has been shown a list.
+	listed atomic.Bool
 }
 
-// candidateWatch follows the candidates of one kind. It shows them to the ledger only when all of them have been
-// listed: a decision based on half of them would appoint somebody for a moment.
-type candidateWatch struct {
-	reconciler   *Reconciler
-	kind         leaseapi.CandidateKind
-	registration toolscache.ResourceEventHandlerRegistration
-	// stopAwaiting is set once the list has taken too long and is awaited in the background. Only Follow uses it.
-	stopAwaiting context.CancelFunc
-
-	mu sync.Mutex
-	// shown is set once the candidates have been shown to the ledger, and ended once they are no longer shown.
-	shown, ended bool
-	// listed are those seen before that.
-	listed map[strategy.ID]*strategy.Candidate
+func (w *kindWatch) end() {
+	w.stop()
+	for _, watch := range w.watches {
+		<-watch.Ended()
+	}
 }
 
-func (r *Reconciler) watchCandidates(ctx context.Context, informers cache.Informers, kind leaseapi.CandidateKind) (*candidateWatch, error) {
-	informer, err := informers.GetInformer(ctx, kind.New(), cache.BlockUntilSynced(false))
-	if err != nil {
-		return nil, fmt.Errorf("watching %s: %w", kind, err)
-	}
-	w := &candidateWatch{reconciler: r, kind: kind, listed: map[strategy.ID]*strategy.Candidate{}}
-	if w.registration, err = informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{
-		AddFunc:    func(object any) { w.see(object, false) },
-		UpdateFunc: func(_, object any) { w.see(object, false) },
-		DeleteFunc: func(object any) { w.see(object, true) },
-	}); err != nil {
-		return nil, fmt.Errorf("watching %s: %w", kind, err)
-	}
-	return w, nil
+// firstLists collects the first list of each new watch. A decision that is based on half of them would appoint a candidate for a moment.
+type firstLists struct {
+	lists chan firstList
+	// shown is closed once the ledger has those that came in time.
+	shown chan struct{}
 }
 
-// show shows the ledger all candidates of those watches at once, and from then on each one that changes. Between one
-// kind and the next, a decision would be based on half of them.
-func (r *Reconciler) show(watches ...*candidateWatch) {
+type firstList struct {
+	of         *kindWatch
+	candidates []*strategy.Candidate
+}
+
+// showTogether shows the ledger that many lists at once, or those that come in time.
+func (r *Reconciler) showTogether(ctx context.Context, first firstLists, awaited int) {
+	defer close(first.shown)
+	ctx, cancel := context.WithTimeout(ctx, kindsSyncTimeout)
+	defer cancel()
 	all := map[strategy.Kind][]*strategy.Candidate{}
-	for _, w := range watches {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		if w.shown || w.ended {
-			continue
+	for ; awaited > 0 && ctx.Err() == nil; awaited-- {
+		select {
+		case list := <-first.lists:
+			kind := list.of.kind.Kind()
+			all[kind] = append(all[kind], list.candidates...)
+			list.of.listed.Store(true)
+		case <-ctx.Done():
 		}
-		all[w.kind.Kind()] = slices.Collect(maps.Values(w.listed))
-		w.shown, w.listed = true, nil
 	}
 	r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeCandidates(all, now) })
 }
 
-// end stops showing the ledger anything from this watch.
-func (w *candidateWatch) end() {
-	if w.stopAwaiting != nil {
-		w.stopAwaiting()
+func (r *Reconciler) watchCandidates(ctx context.Context, kind leaseapi.CandidateKind, first firstLists) *kindWatch {
+	w := &kindWatch{kind: kind}
+	ctx, w.stop = context.WithCancel(ctx)
+	candidates := func() *listwatch.Mirror[strategy.Candidate] {
+		return &listwatch.Mirror[strategy.Candidate]{
+			Keep: func(object client.Object) *strategy.Candidate {
+				if !r.Scope.has(object) {
+					return nil
+				}
+				return leaseapi.Compact(kind.Candidate(object))
+			},
+			Listed: func(before, after map[types.NamespacedName]*strategy.Candidate) {
+				if before == nil {
+					r.seeFirstList(first, firstList{w, slices.Collect(maps.Values(after))})
+				} else {
+					r.seeCandidates(before, after)
+				}
+			},
+			Changed: func(_, c *strategy.Candidate, deleted bool) { r.seeCandidate(c, deleted) },
+		}
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.ended = true
+	for _, namespace := range r.Scope.Watched() {
+		source := r.Scope.source(kind.String()+"s", kind.NewList(), namespace)
+		source.Store = candidates()
+		watch := r.Watches.Add(source)
+		w.watches = append(w.watches, watch)
+		go watch.Run(ctx)
+	}
+	return w
 }
 
-// see shows the ledger a candidate as it is now, or that it is gone.
-func (w *candidateWatch) see(object any, gone bool) {
-	if unknown, ok := object.(toolscache.DeletedFinalStateUnknown); ok {
-		object = unknown.Obj
-	}
-	var c *strategy.Candidate
-	switch object := object.(type) {
-	case leaseapi.Parsed:
-		c = object.Candidate
-	case client.Object:
-		c = w.kind.Candidate(object)
-	}
-	if c == nil {
+// seeFirstList returns once the ledger has the list: together with the others, or by itself if it is late.
+func (r *Reconciler) seeFirstList(first firstLists, list firstList) {
+	select {
+	case first.lists <- list:
+		<-first.shown
 		return
+	case <-first.shown:
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	switch {
-	case w.ended:
-	case w.shown && gone:
-		w.reconciler.Update(func(l *ledger.Ledger, now time.Time) { l.SeeCandidateDeleted(c, now) })
-	case w.shown:
-		w.reconciler.Update(func(l *ledger.Ledger, now time.Time) { l.SeeCandidate(c, false, now) })
-	case gone:
-		delete(w.listed, c.ID())
-	default:
-		w.listed[c.ID()] = c
+	r.Update(func(l *ledger.Ledger, now time.Time) {
+		if firstOfKind := !list.of.listed.Swap(true); firstOfKind {
+			l.SeeCandidates(map[strategy.Kind][]*strategy.Candidate{list.of.kind.Kind(): list.candidates}, now)
+			return
+		}
+		for _, c := range list.candidates {
+			l.SeeCandidate(c, true, now)
+		}
+	})
+}
+
+func (r *Reconciler) seeCandidates(before, after map[types.NamespacedName]*strategy.Candidate) {
+	for _, c := range after {
+		r.seeCandidate(c, false)
 	}
+	for key, c := range before {
+		if after[key] == nil {
+			r.seeCandidate(c, true)
+		}
+	}
+}
+
+func (r *Reconciler) seeCandidate(c *strategy.Candidate, deleted bool) {
+	r.Update(func(l *ledger.Ledger, now time.Time) {
+		if deleted {
+			l.SeeCandidateDeleted(c, now)
+		} else {
+			l.SeeCandidate(c, false, now)
+		}
+	})
 }

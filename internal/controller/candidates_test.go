@@ -15,55 +15,52 @@
 package controller
 
 import (
-	"runtime"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/cache/informertest"
-	"sigs.k8s.io/controller-runtime/pkg/controller/controllertest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
+	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
+	"github.com/lease-coordinator/coordinator/test/fakelist"
 )
 
-// watched is an API server's candidates as informers show them.
-type watched struct {
-	informertest.FakeInformers
-	native, custom *controllertest.FakeInformer
+// watched gives the reconciler an API server to watch, which has the candidates a and b, one of each kind.
+func (s *server) watched() *fakelist.Server {
+	w := &fakelist.Server{}
+	w.Put(nativeObject("a"), customObject("b"))
+	s.r.Watches = listwatch.NewSet(w, listwatch.Hooks{})
+	return w
 }
 
-func newWatched() *watched {
-	w := &watched{native: controllertest.NewFakeInformer(), custom: controllertest.NewFakeInformer()}
-	w.Scheme = leaseapi.NewScheme()
-	w.InformersByGVK = map[schema.GroupVersionKind]toolscache.SharedIndexInformer{
-		native.GroupVersionKind(): w.native,
-		custom.GroupVersionKind(): w.custom,
-	}
-	return w
+var errWebhook = apierrors.NewInternalError(errors.New("conversion webhook failed"))
+
+func customObject(name string) client.Object {
+	object := custom.New().(*unstructured.Unstructured)
+	object.Object["spec"] = map[string]any{"leaseName": leaseKey.Name}
+	object.SetNamespace(leaseKey.Namespace)
+	object.SetName(name)
+	object.SetUID(types.UID(name))
+	return object
 }
 
 func nativeObject(name string) *coordinationv1beta1.LeaseCandidate {
 	return &coordinationv1beta1.LeaseCandidate{
 		ObjectMeta: metav1.ObjectMeta{Namespace: leaseKey.Namespace, Name: name, UID: types.UID(name), ResourceVersion: "5"},
 		Spec:       coordinationv1beta1.LeaseCandidateSpec{LeaseName: leaseKey.Name},
-	}
-}
-
-func customObject(name string) *v1alpha1.LeaseCandidate {
-	return &v1alpha1.LeaseCandidate{
-		ObjectMeta: metav1.ObjectMeta{Namespace: leaseKey.Namespace, Name: name, UID: types.UID(name), ResourceVersion: "6"},
-		Spec:       v1alpha1.LeaseCandidateSpec{LeaseName: leaseKey.Name},
 	}
 }
 
@@ -94,23 +91,14 @@ func (q askedQueue) Add(reconcile.Request) { q.asked() }
 
 // A lease with candidates of both kinds is decided on only once both have been listed.
 func TestFollowShowsAllKindsAtOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s, w := newServer(t), newWatched()
+	withServer(t, func(t *testing.T, s *server) {
 		var asked [][]string
+		w := s.watched()
 		s.r.running.queue = askedQueue{asked: func() { asked = append(asked, s.known()) }}
-		done := make(chan error, 1)
-		go func() {
-			done <- s.r.Follow(t.Context(), w, kinds{native, custom})
-		}()
-		synctest.Wait()
-		w.native.Add(nativeObject("a"))
-		w.native.Synced()
-		synctest.Wait()
-		w.custom.Add(customObject("b"))
-		w.custom.Synced()
-		s.must(<-done)
-		if len(asked) == 0 {
-			t.Fatal("no decision was asked for")
+		w.Fail(custom.New(), errWebhook)
+		time.AfterFunc(2*time.Second, func() { w.Fail(custom.New(), nil) })
+		if late := s.r.Follow(t.Context(), kinds{native, custom}); len(asked) == 0 || late != nil {
+			t.Fatalf("%d decisions were asked for, and %v are late", len(asked), late)
 		}
 		for _, names := range asked {
 			if !slices.Equal(names, []string{"a", "b"}) {
@@ -120,77 +108,79 @@ func TestFollowShowsAllKindsAtOnce(t *testing.T) {
 	})
 }
 
-// A kind whose list fails again and again is awaited once, however often the API server is looked at, until it is
-// dropped.
+// A kind that cannot be listed is awaited once, keeps the coordinator from no other, and joins when it can.
 func TestFollowAwaitsLateKindOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s, w := newServer(t), newWatched()
-		w.native.Synced()
-		before := runtime.NumGoroutine()
+	withServer(t, func(t *testing.T, s *server) {
+		w, began := s.watched(), time.Now()
+		go s.r.watchLeases()[0].Run(t.Context())
+		if synctest.Wait(); s.r.Ready() == nil {
+			t.Error("it is ready without any candidates")
+		}
+		w.Fail(custom.New(), errWebhook)
 		for range 20 {
-			s.must(s.r.Follow(t.Context(), w, kinds{native, custom}))
+			if late := s.r.Follow(t.Context(), kinds{native, custom}); len(late) != 1 || late[0].Kind() != strategy.Ours {
+				t.Errorf("late: %v", late)
+			}
 		}
 		synctest.Wait()
-		if n := runtime.NumGoroutine() - before; n > 3 {
-			t.Errorf("%d goroutines wait for one kind", n)
+		if blind, _ := s.r.Watches.Faults(); time.Since(began) != kindsSyncTimeout || s.r.Ready() != nil || !errors.Is(blind, errWebhook) {
+			t.Errorf("after %s: ready %v, faults %v", time.Since(began), s.r.Ready(), blind)
 		}
-		if late := s.r.Late(); len(late) != 1 || late[0].GroupVersionKind() != custom.GroupVersionKind() {
-			t.Errorf("late: %v", late)
-		}
-		w.native.Add(nativeObject("a"))
 		s.expectKnown("a")
-		w.custom.Add(customObject("b"))
-		s.expectKnown("a")
-		late := s.r.watches[1]
-		s.must(s.r.Follow(t.Context(), w, kinds{native}))
-		w.custom.Synced()
-		s.must(s.r.Follow(t.Context(), w, kinds{native}))
-		if s.expectKnown("a"); !late.ended || late.shown {
-			t.Error("a kind that was dropped was shown")
+		w.Fail(custom.New(), nil)
+		s.elapse(2 * time.Second)
+		s.expectKnown("a", "b")
+		w.Fail(&coordinationv1.Lease{}, errWebhook)
+		if s.elapse(blindness); s.r.Ready() == nil {
+			t.Error("it sees no Lease, and is ready")
 		}
 	})
 }
 
+// Whether or not the API server selects by shard, only the shard is seen.
+func TestFollowKeepsToItsShard(t *testing.T) {
+	for number := 1; number <= 2; number++ {
+		withServer(t, func(t *testing.T, s *server) {
+			s.watched()
+			s.r.Scope.Shard = sharding.Shard{Number: number, Of: 2}
+			if s.r.Follow(t.Context(), kinds{native}); (len(s.known()) > 0) != s.r.Scope.Shard.Has(leaseKey.Namespace) {
+				t.Errorf("shard %d knows %q", number, s.known())
+			}
+		})
+	}
+}
+
 // A kind that is dropped takes its candidates along, also one that was being read at that time, and brings them back.
 func TestFollowDropsKind(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s, w := newServer(t), newWatched()
-		w.native.Synced()
-		w.custom.Synced()
-		s.must(s.r.Follow(t.Context(), w, kinds{native, custom}))
-		w.native.Add(nativeObject("a"))
-		w.custom.Add(customObject("b"))
+	withServer(t, func(t *testing.T, s *server) {
+		w := s.watched()
+		s.r.Follow(t.Context(), kinds{native, custom})
 		s.expectKnown("a", "b")
-		former := w.custom
-		s.must(s.r.Follow(t.Context(), w, kinds{native}))
+		s.r.Follow(t.Context(), kinds{native})
 		s.expectKnown("a")
-		former.Add(customObject("c"))
+		w.Put(customObject("c"))
 		s.seeCandidate(custom.Candidate(customObject("b")))
+		synctest.Wait()
 		s.expectKnown("a")
-		s.must(s.r.Follow(t.Context(), w, kinds{native, custom}))
-		w.InformersByGVK[custom.GroupVersionKind()].(*controllertest.FakeInformer).Add(customObject("b"))
-		s.expectKnown("a", "b")
+		s.r.Follow(t.Context(), kinds{native, custom})
+		s.expectKnown("a", "b", "c")
 	})
 }
 
 // While the candidates of a kind that is being dropped are still known, a ping to them fails and is not left out: it
 // would be decided on again at once.
 func TestFollowWritesToKindUntilDropped(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s, w := newServer(t), newWatched()
-		w.custom.Synced()
-		s.must(s.r.Follow(t.Context(), w, kinds{custom}))
-		done := make(chan error, 1)
-		go func() {
-			done <- s.r.Follow(t.Context(), w, kinds{native})
-		}()
+	withServer(t, func(t *testing.T, s *server) {
+		w := s.watched()
+		s.r.Follow(t.Context(), kinds{custom})
+		w.Fail(native.New(), errWebhook)
+		go s.r.Follow(t.Context(), kinds{native})
 		synctest.Wait()
 		if s.r.Kinds().of(strategy.Ours) == nil || s.r.Kinds().of(strategy.Native) == nil {
 			t.Errorf("kinds %v while the other is awaited", s.r.Kinds())
 		}
-		w.native.Synced()
-		s.must(<-done)
-		if s.r.Kinds().of(strategy.Ours) != nil {
+		w.Fail(native.New(), nil)
+		if s.elapse(2 * time.Second); s.r.Kinds().of(strategy.Ours) != nil {
 			t.Error("the kind was not dropped")
 		}
 	})

@@ -28,7 +28,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -55,6 +54,8 @@ func (f *fixture) Act() (func(), bool)                     { return func() {}, !
 func (f *fixture) Settings() *policy.Settings              { return f.settings }
 func (f *fixture) DryRun() bool                            { return f.dryRun.Load() }
 func (f *fixture) Reprobe()                                { f.probes.Add(1) }
+func (f *fixture) LacksSomeNamespaces() bool               { return false }
+func (f *fixture) PoliciesTouched([]types.NamespacedName)  {}
 func (f *fixture) LeaseChanged(_, _ *coordinationv1.Lease) {}
 
 func (f *fixture) Reported(_ context.Context, r ledger.Report) {
@@ -69,7 +70,7 @@ func (f *fixture) seeCandidate(c *strategy.Candidate) {
 
 // show has the watch show the lease.
 func (f *fixture) show(lease *coordinationv1.Lease) {
-	f.r.leaseEvents().Update(f.Context(), event.TypedUpdateEvent[*coordinationv1.Lease]{ObjectNew: lease}, nil)
+	f.r.seeLease(nil, lease, false)
 }
 
 const identity = v1alpha1.CoordinatorIdentityPrefix + "a"
@@ -84,7 +85,7 @@ func newFixture(t *testing.T, api client.Client, recorder events.EventRecorder) 
 		Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL,
 	}}
 	f.r = &Reconciler{
-		Client: api, Reader: api, Ledger: ledger.New(identity, true), Process: f,
+		Client: api, Ledger: ledger.New(identity, true), Process: f,
 		Outcomes: &telemetry.Sink{Events: telemetry.Events{Recorder: recorder}, Metrics: telemetry.NewMetrics(f.registry)},
 	}
 	f.r.kinds.Store(&kinds{native, custom})

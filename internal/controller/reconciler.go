@@ -30,6 +30,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
@@ -52,15 +53,20 @@ type Process interface {
 	// Reported is called with each report, and LeaseChanged with each change that the watch shows.
 	Reported(context.Context, ledger.Report)
 	LeaseChanged(before, after *coordinationv1.Lease)
+	// PoliciesTouched is called with the LeasePolicies whose status may have changed.
+	PoliciesTouched([]types.NamespacedName)
+	// LacksSomeNamespaces reports whether permissions are known to be missing in some of the coordinated namespaces, and only there.
+	LacksSomeNamespaces() bool
 	// Reprobe is called when what was found out about the API server may no longer hold.
 	Reprobe()
 }
 
 // Reconciler gives a ledger a mutex, a clock, a queue and a client.
 type Reconciler struct {
-	// Client writes, and Reader reads from the API server, past the cache.
+	// Client has no cache.
 	Client   client.Client
-	Reader   client.Reader
+	Watches  *listwatch.Set
+	Scope    Scope
 	Outcomes *telemetry.Sink
 	Process  Process
 	// Ledger must only be used through Update.
@@ -73,9 +79,11 @@ type Reconciler struct {
 	writes, asks requests
 	// adoptions are the tasks for Leases that no election waits for.
 	adoptions requests
-	// kinds are the followed kinds, and watches their watches; see Follow.
-	kinds   atomic.Pointer[kinds]
-	watches []*candidateWatch
+	// leaseWatches does not change after SetupWithManager.
+	leaseWatches []leaseWatch
+	// kinds are the followed kinds, and kindWatches their watches; see Follow.
+	kinds       atomic.Pointer[kinds]
+	kindWatches atomic.Pointer[[]*kindWatch]
 }
 
 type running struct {
@@ -91,6 +99,9 @@ func (r *Reconciler) Update(f func(*ledger.Ledger, time.Time)) {
 	}
 	for _, t := range ready.Tasks {
 		r.start(run.ctx, t)
+	}
+	if len(ready.Policies) > 0 {
+		r.Process.PoliciesTouched(ready.Policies)
 	}
 	for _, report := range ready.Reports {
 		r.Outcomes.Record(log.FromContext(run.ctx), report, r.object)

@@ -80,7 +80,7 @@ func (r *Reconciler) send(ctx context.Context, key types.NamespacedName, request
 		response.Lease, response.Err = leaseapi.WriteLease(ctx, r.Client, request.Before, request.Lease)
 	case ledger.GetCandidate:
 		object := kind.New()
-		if err := r.Reader.Get(ctx, types.NamespacedName{Namespace: c.Namespace, Name: c.Name}, object); err == nil {
+		if err := r.Client.Get(ctx, types.NamespacedName{Namespace: c.Namespace, Name: c.Name}, object); err == nil {
 			response.Candidate = kind.Candidate(object)
 		} else if !missing(err) {
 			response.Err = fmt.Errorf("reading candidate %s/%s after a conflict: %w", c.Namespace, c.Name, err)
@@ -95,11 +95,11 @@ func (r *Reconciler) send(ctx context.Context, key types.NamespacedName, request
 
 func (r *Reconciler) getLease(ctx context.Context, key types.NamespacedName) ledger.Response {
 	lease := &coordinationv1.Lease{}
-	err := r.Reader.Get(ctx, key, lease)
+	err := r.Client.Get(ctx, key, lease)
 	if missing(err) {
 		// A list has a version even if it is empty. But where little is written, kube-apiserver takes 100 ms for it.
 		var leases coordinationv1.LeaseList
-		if err = r.Reader.List(ctx, &leases, client.InNamespace(key.Namespace), client.MatchingFields{"metadata.name": key.Name}); err == nil {
+		if err = r.Client.List(ctx, &leases, client.InNamespace(key.Namespace), client.MatchingFields{"metadata.name": key.Name}); err == nil {
 			if len(leases.Items) == 0 {
 				return ledger.Response{Version: protocol.Version(leases.ResourceVersion)}
 			}

@@ -64,8 +64,8 @@ const (
 // Recorder writes the LeaseHistories. Its fields must be set.
 type Recorder struct {
 	Client client.Client
-	// Leases reads Leases from the cache that Saw hears from. What Explain knows may be older.
-	Leases client.Reader
+	// Lease returns a Lease from the watch that Saw hears from; nil if there is none. What Explain knows may be older.
+	Lease func(types.NamespacedName) *coordinationv1.Lease
 	// Active reports whether this coordinator is the active one.
 	Active func() bool
 	// Coordinated returns the leases that have candidates, and Explain says what is known of one.
@@ -249,10 +249,10 @@ func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (re
 	if r.paused(key.Namespace) {
 		return reconcile.Result{RequeueAfter: pause}, nil
 	}
-	lease := &coordinationv1.Lease{}
-	if err := r.Leases.Get(ctx, key, lease); err != nil {
+	lease := r.Lease(key)
+	if lease == nil {
 		// It is gone, and takes its history along.
-		return reconcile.Result{}, client.IgnoreNotFound(err)
+		return reconcile.Result{}, nil
 	}
 	x := r.Explain(key)
 	vacantSince, wait := r.vacancy(x, lease)

@@ -75,7 +75,7 @@ func TestRecorder(t *testing.T) {
 	}}
 	record := func(want int) []v1alpha1.LeaseTerm {
 		t.Helper()
-		writes, r.Leases = 0, leases
+		writes, r.Lease = 0, readingFrom(leases)
 		if _, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: key}); err != nil {
 			t.Fatal(err)
 		}
@@ -122,7 +122,7 @@ func recorderOn(funcs interceptor.Funcs, l *coordinationv1.Lease, namespaces ...
 		objects.WithObjects(l.DeepCopy())
 	}
 	api := objects.Build()
-	return &Recorder{Client: interceptor.NewClient(api, funcs), Leases: api, Active: func() bool { return true },
+	return &Recorder{Client: interceptor.NewClient(api, funcs), Lease: readingFrom(api), Active: func() bool { return true },
 		Explain: func(types.NamespacedName) *election.Explanation { return &election.Explanation{} }}
 }
 
@@ -182,9 +182,7 @@ func TestOutage(t *testing.T) {
 			return c.Update(ctx, o)
 		}}, lease, "ns")
 		key := client.ObjectKeyFromObject(lease)
-		if err := r.Leases.Get(t.Context(), key, lease); err != nil {
-			t.Fatal(err)
-		}
+		lease = r.Lease(key)
 		claimEnds := time.Now().Add(15 * time.Second)
 		r.Explain = func(types.NamespacedName) *election.Explanation {
 			return &election.Explanation{Key: key, Now: time.Now(), Lease: lease, NotBefore: claimEnds, Adoption: &election.Adoption{}}
@@ -211,4 +209,13 @@ func TestOutage(t *testing.T) {
 		claimEnds = time.Now().Add(15 * time.Second)
 		step("renewed", "a", lease.Spec.AcquireTime, 2)
 	})
+}
+
+func readingFrom(api client.Reader) func(types.NamespacedName) *coordinationv1.Lease {
+	return func(key types.NamespacedName) *coordinationv1.Lease {
+		if l := new(coordinationv1.Lease); api.Get(context.Background(), key, l) == nil {
+			return l
+		}
+		return nil
+	}
 }

@@ -23,8 +23,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/tools/cache"
 
+	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
@@ -43,20 +43,19 @@ func (a adoption) podNamespace() string { return cmp.Or(a.Namespace, a.key.Names
 
 // adoptions assigns each adopted lease to the watch of the namespace that has its Pods.
 type adoptions struct {
-	source func(namespace string) cache.ListerWatcherWithContext
-	show   func(a adoption, pods *podcandidate.PodSet, problem string)
+	set  *listwatch.Set
+	show func(a adoption, pods *podcandidate.PodSet, problem string)
 
 	// selections are those of the last sync.
 	selections map[types.NamespacedName]protocol.PodSelection
 	assigned   map[adoption]labels.Selector
 	watches    map[string]*namespaceWatch
-	pages      chan struct{}
 }
 
 // sync makes these the leases whose Pods are shown.
 func (all *adoptions) sync(ctx context.Context, selections map[types.NamespacedName]protocol.PodSelection) {
 	if all.watches == nil {
-		all.watches, all.pages = map[string]*namespaceWatch{}, make(chan struct{}, pagesAtOnce)
+		all.watches = map[string]*namespaceWatch{}
 	}
 	if !maps.Equal(selections, all.selections) {
 		all.selections = selections
@@ -87,7 +86,7 @@ func (all *adoptions) assign(wanted map[adoption]labels.Selector) {
 
 func (all *adoptions) watchOf(namespace string) *namespaceWatch {
 	if all.watches[namespace] == nil {
-		all.watches[namespace] = &namespaceWatch{source: all.source(namespace), pages: all.pages, show: all.show, bySelector: map[string]*selected{}}
+		all.watches[namespace] = &namespaceWatch{set: all.set, namespace: namespace, show: all.show, bySelector: map[string]*selected{}}
 	}
 	return all.watches[namespace]
 }

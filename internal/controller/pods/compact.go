@@ -24,7 +24,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// compact keeps what the witnesses of package protocol and podcandidate.FromPods read.
+// compact keeps what the witnesses of package podinfo and podcandidate.FromPods read.
 func compact(pod *corev1.Pod) *corev1.Pod {
 	kept := &corev1.Pod{
 		ObjectMeta: pod.ObjectMeta,

@@ -15,45 +15,33 @@
 package pods
 
 import (
+	"cmp"
 	"context"
+	"iter"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
-)
-
-const (
-	// podsPerPage and pagesAtOnce bound how many whole Pods are in memory at once, over all namespaces.
-	podsPerPage, pagesAtOnce = protocol.MaxAdoptedPods + 1, 16
-	// pageTimeout keeps a request that hangs from holding up the lists of other namespaces.
-	pageTimeout = 30 * time.Second
 )
 
 // namespaceWatch is the one watch that all selectors of a namespace share. It keeps only the Pods that they match, each of them once.
 type namespaceWatch struct {
-	// source lists and watches the namespace's Pods.
-	source cache.ListerWatcherWithContext
-	// pages has an element for each page that is being read.
-	pages chan struct{}
-	show  func(a adoption, pods *podcandidate.PodSet, problem string)
+	set       *listwatch.Set
+	namespace string
+	show      func(a adoption, pods *podcandidate.PodSet, problem string)
 
 	mu         sync.Mutex
 	bySelector map[string]*selected
-	// stop is nil while nothing is watched.
-	stop context.CancelFunc
-	// listing is set until a list has been answered.
-	listing bool
+	// run is nil while nothing is watched.
+	run *namespaceRun
 }
 
 // add takes effect at once if another lease has the same selector, and otherwise after sync.
@@ -90,20 +78,28 @@ func (n *namespaceWatch) sync(ctx context.Context) (inUse bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	due := n.due()
-	// A list is never interrupted, so that a stream of new selectors cannot starve the others.
-	incomplete := !n.listing && slices.ContainsFunc(due, func(s *selected) bool { return !s.watched })
-	if n.stop != nil && (incomplete || len(due) == 0) {
-		n.stop()
-		n.stop = nil
+	if n.run != nil && (len(due) == 0 || n.run.lacksAnyOf(due)) {
+		n.run.stop()
+		n.run = nil
 	}
-	if n.stop == nil && len(due) > 0 {
-		ctx, n.stop = context.WithCancel(ctx)
-		n.listing = true
-		r := &namespaceRun{namespaceWatch: n, stopped: ctx.Err}
-		from := plainLists{&cache.ListWatch{ListWithContextFunc: r.list, WatchFuncWithContext: r.watch}}
-		go follow(ctx, from, &corev1.Pod{}, r, r.forbidden)
+	if n.run == nil && len(due) > 0 {
+		n.start(ctx, due)
 	}
 	return len(n.bySelector) > 0
+}
+
+func (n *namespaceWatch) start(ctx context.Context, covered []*selected) {
+	r := &namespaceRun{namespaceWatch: n, covered: covered}
+	ctx, r.stop = context.WithCancel(ctx)
+	var selectors []labels.Selector
+	for _, s := range covered {
+		selectors = append(selectors, s.selector)
+	}
+	r.watch = n.set.Add(listwatch.Source{
+		Kind: "Pods", List: &corev1.PodList{}, Namespace: n.namespace, Labels: podinfo.CoveringSelector(selectors), Store: r, Refused: r.refused,
+	})
+	n.run = r
+	go r.watch.Run(ctx)
 }
 
 func (n *namespaceWatch) showAll(s *selected) {
@@ -112,134 +108,111 @@ func (n *namespaceWatch) showAll(s *selected) {
 	}
 }
 
-// plainLists keeps a reflector from streaming a list, all of which it would hold before it shows any.
-type plainLists struct{ *cache.ListWatch }
-
-// IsWatchListSemanticsUnSupported is what cache.Reflector asks.
-func (plainLists) IsWatchListSemanticsUnSupported() bool { return true }
-
-// namespaceRun is the cache.ReflectorStore of a namespaceWatch, from one start to the next.
+// namespaceRun is the listwatch.Store of a namespaceWatch, from one start to the next.
 type namespaceRun struct {
 	*namespaceWatch
-	stopped func() error
-	// covering is the label selector of the last list.
-	covering string
+	watch *listwatch.Watch
+	stop  context.CancelFunc
+	// covered are the selectors whose Pods it keeps up to date.
+	covered []*selected
+}
+
+// lacksAnyOf reports whether another run is needed for these selectors. A first list is not interrupted, so that a stream of new selectors
+// cannot starve the others.
+func (r *namespaceRun) lacksAnyOf(due []*selected) bool {
+	health := r.watch.Health()
+	listing := !health.Listed && health.Err == nil
+	return !listing && slices.ContainsFunc(due, func(s *selected) bool { return !slices.Contains(r.covered, s) })
 }
 
 // locked does nothing once the run was stopped, since the next one may have shown newer Pods.
 func (r *namespaceRun) locked(do func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.stopped() == nil {
+	if r.run == r {
 		do()
 	}
 }
 
-// list shows the leases their Pods. The reflector gets only the version from which to watch.
-func (r *namespaceRun) list(ctx context.Context, _ metav1.ListOptions) (runtime.Object, error) {
+// Replace implements listwatch.Store. It refuses a selector as soon as that has too many Pods.
+func (r *namespaceRun) Replace(list iter.Seq2[client.Object, error]) error {
 	found := map[*selected][]*corev1.Pod{}
-	var selectors []labels.Selector
 	r.locked(func() {
-		r.listing = true
-		for _, s := range r.due() {
-			found[s], selectors = nil, append(selectors, s.selector)
+		for _, s := range r.covered {
+			found[s] = nil
 		}
 	})
-	r.covering = podinfo.CoveringSelector(selectors)
-	// Without a resourceVersion, the API server obeys the limit, and the list is no older than what the leases have been shown.
-	options, version := metav1.ListOptions{LabelSelector: r.covering, Limit: podsPerPage}, ""
-	for more := true; more && len(found) > 0; more = options.Continue != "" {
-		page, err := r.page(ctx, options)
+	for object, err := range list {
 		if err != nil {
-			return nil, err
+			return err
 		}
-		options.Continue, version = page.Continue, page.ResourceVersion
-		r.locked(func() { r.sift(page.Items, found) })
+		if r.locked(func() { r.sift(object.(*corev1.Pod), found) }); len(found) == 0 {
+			break
+		}
 	}
 	r.locked(func() {
 		for s, pods := range found {
-			if s.take(pods) {
-				r.showAll(s)
-			}
-		}
-		if r.listing = false; len(found) == 0 {
-			r.stop()
-			r.stop = nil
+			r.take(s, pods)
 		}
 	})
-	return &corev1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: version}}, r.stopped()
+	return nil
 }
 
-func (r *namespaceRun) page(ctx context.Context, options metav1.ListOptions) (*corev1.PodList, error) {
-	select {
-	case r.pages <- struct{}{}:
-		defer func() { <-r.pages }()
-	case <-ctx.Done():
-		return nil, ctx.Err()
+// take shows the leases of a selector their Pods, if they would see a difference. It ends the run once all selectors have too many.
+func (r *namespaceRun) take(s *selected, pods []*corev1.Pod) {
+	if s.take(pods) {
+		r.showAll(s)
 	}
-	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
-	defer cancel()
-	page, err := r.source.ListWithContext(ctx, options)
-	if err != nil {
-		return nil, err
+	if !tooMany(pods) {
+		return
 	}
-	return page.(*corev1.PodList), nil
+	if r.covered = slices.DeleteFunc(slices.Clone(r.covered), func(other *selected) bool { return other == s }); len(r.covered) == 0 {
+		r.stop()
+		r.run = nil
+	}
 }
 
-// sift adds the Pods of a page to the selectors that want them. It refuses a selector as soon as that has too many.
-func (r *namespaceRun) sift(page []corev1.Pod, found map[*selected][]*corev1.Pod) {
-	for i := range page {
-		pod := &page[i]
-		var kept *corev1.Pod
-		for s := range found {
-			if held := s.held(pod.Name); held != nil && held.UID == pod.UID && held.ResourceVersion == pod.ResourceVersion {
-				kept = held
-			}
-		}
-		for s := range found {
-			if !s.wants(pod) {
-				continue
-			}
-			if kept == nil {
-				kept = compactBeside(pod, found[s])
-			}
-			found[s] = append(found[s], kept)
+// sift adds a Pod of a list to the selectors that want it.
+func (r *namespaceRun) sift(pod *corev1.Pod, found map[*selected][]*corev1.Pod) {
+	var kept *corev1.Pod
+	for s := range found {
+		if held := s.held(pod.Name); held != nil && held.UID == pod.UID && held.ResourceVersion == pod.ResourceVersion {
+			kept = held
 		}
 	}
-	for s, pods := range found {
-		if !tooMany(pods) {
+	for s := range found {
+		if !s.wants(pod) {
 			continue
 		}
-		if delete(found, s); s.take(pods) {
-			r.showAll(s)
+		if kept == nil {
+			kept = compactBeside(pod, found[s])
+		}
+		if found[s] = append(found[s], kept); tooMany(found[s]) {
+			r.take(s, found[s])
+			delete(found, s)
 		}
 	}
 }
 
-func (r *namespaceRun) watch(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
-	options.LabelSelector = r.covering
-	return r.source.WatchWithContext(ctx, options)
-}
-
-func (r *namespaceRun) forbidden(err error) {
+// refused leaves the leases the Pods that they know, and tells them that these are out of date.
+func (r *namespaceRun) refused(err error) {
 	r.locked(func() {
-		// The reflector lists again by itself.
-		r.listing = true
-		for _, s := range r.due() {
-			if s.fail("cannot watch its Pods: " + err.Error()) {
+		for _, s := range r.covered {
+			if s.fail(cmp.Or(s.pods, podcandidate.NewPodSet(nil)), "cannot watch its Pods: "+err.Error()) {
 				r.showAll(s)
 			}
 		}
 	})
 }
 
-// see passes an event on to the leases whose selector matches the Pod, or did before.
-func (r *namespaceRun) see(pod *corev1.Pod, exists bool) {
+// See implements listwatch.Store: it passes an event on to the leases whose selector matches the Pod, or did before.
+func (r *namespaceRun) See(object client.Object, deleted bool) {
+	pod := object.(*corev1.Pod)
 	var kept *corev1.Pod
 	r.locked(func() {
-		for _, s := range r.bySelector {
-			wanted := exists && s.wants(pod)
-			if !s.watched || !wanted && s.held(pod.Name) == nil {
+		for _, s := range r.covered {
+			wanted := !deleted && s.wants(pod)
+			if !wanted && s.held(pod.Name) == nil {
 				continue
 			}
 			pods := s.without(pod.Name)
@@ -249,26 +222,7 @@ func (r *namespaceRun) see(pod *corev1.Pod, exists bool) {
 			if wanted {
 				pods = append(pods, kept)
 			}
-			if s.take(pods) {
-				r.showAll(s)
-			}
+			r.take(s, pods)
 		}
 	})
 }
-
-func (r *namespaceRun) Add(object any) error { return r.Update(object) }
-
-func (r *namespaceRun) Update(object any) error {
-	r.see(object.(*corev1.Pod), true)
-	return nil
-}
-
-func (r *namespaceRun) Delete(object any) error {
-	r.see(object.(*corev1.Pod), false)
-	return nil
-}
-
-// Replace has nothing to do: see list.
-func (*namespaceRun) Replace([]any, string) error { return nil }
-
-func (*namespaceRun) Resync() error { return nil }

@@ -15,7 +15,7 @@
 package pods
 
 import (
-	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -29,34 +29,32 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/test/fakelist"
 )
 
 // sharing is one namespace, whose API server ignores label selectors. It records the requests, and what each lease is shown.
 type sharing struct {
 	*testing.T
 	adoptions
+	fakelist.Server
 	selectors map[types.NamespacedName]protocol.PodSelection
 
-	mu        sync.Mutex
-	pods      []corev1.Pod
-	forbidden bool
-	events    *watch.FakeWatcher
-	log       []string
-	last      map[string]*podcandidate.PodSet
+	mu   sync.Mutex
+	log  []string
+	last map[string]*podcandidate.PodSet
 }
 
-func newSharing(t *testing.T, pods ...corev1.Pod) *sharing {
-	s := &sharing{T: t, pods: pods, selectors: map[types.NamespacedName]protocol.PodSelection{}, last: map[string]*podcandidate.PodSet{}}
-	s.source = func(string) cache.ListerWatcherWithContext {
-		return &cache.ListWatch{ListWithContextFunc: s.list, WatchFuncWithContext: s.watch}
-	}
+func newSharing(t *testing.T, pods ...client.Object) *sharing {
+	s := &sharing{T: t, selectors: map[types.NamespacedName]protocol.PodSelection{}, last: map[string]*podcandidate.PodSet{}}
+	s.Put(pods...)
+	s.Server.Log = func(request string) { s.locked(func() { s.log = append(s.log, request) }) }
+	s.set = listwatch.NewSet(&s.Server, listwatch.Hooks{})
 	s.show = func(a adoption, pods *podcandidate.PodSet, problem string) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -70,29 +68,6 @@ func newSharing(t *testing.T, pods ...corev1.Pod) *sharing {
 		s.log, s.last[a.key.Name] = append(s.log, a.key.Name+": "+strings.Join(names, " ")+problem), pods
 	}
 	return s
-}
-
-func (s *sharing) list(_ context.Context, o metav1.ListOptions) (runtime.Object, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.forbidden {
-		return nil, &apierrors.StatusError{ErrStatus: metav1.Status{Reason: metav1.StatusReasonForbidden, Message: "no"}}
-	}
-	s.log = append(s.log, "list "+o.LabelSelector)
-	from, _ := strconv.Atoi(o.Continue)
-	to := min(from+int(o.Limit), len(s.pods))
-	page := &corev1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: "1"}, Items: s.pods[from:to]}
-	if to < len(s.pods) {
-		page.Continue = strconv.Itoa(to)
-	}
-	return page.DeepCopy(), nil
-}
-
-func (s *sharing) watch(_ context.Context, o metav1.ListOptions) (watch.Interface, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.log, s.events = append(s.log, "watch "+o.LabelSelector), watch.NewFake()
-	return s.events, nil
 }
 
 func (s *sharing) locked(do func()) {
@@ -124,14 +99,14 @@ func (s *sharing) expect(want ...string) {
 	s.log = nil
 }
 
-func podOf(app, name string, phase corev1.PodPhase) corev1.Pod {
-	return corev1.Pod{
+func podOf(app, name string, phase corev1.PodPhase) *corev1.Pod {
+	return &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name), ResourceVersion: "1", Labels: map[string]string{"app": app}},
 		Status:     corev1.PodStatus{Phase: phase},
 	}
 }
 
-func podsOf(app string, n int, phase corev1.PodPhase) (pods []corev1.Pod) {
+func podsOf(app string, n int, phase corev1.PodPhase) (pods []client.Object) {
 	for i := range n {
 		pods = append(pods, podOf(app, fmt.Sprint(app, phase, i), phase))
 	}
@@ -151,18 +126,18 @@ func TestLeasesShareAWatch(t *testing.T) {
 			t.Error("a Pod is held twice")
 		}
 
-		s.events.Add(new(podOf("other", "o2", "")))
-		s.events.Add(new(podOf("db", "d2", "")))
+		s.Put(podOf("other", "o2", ""))
+		s.Put(podOf("db", "d2", ""))
 		s.expect("d: d1 d2 w1")
 		s.adopt("", "b", "c")
 		s.expect()
-		s.events.Modify(new(podOf("db", "w1", "")))
+		s.Put(podOf("db", "w1", ""))
 		s.expect("a: ", "d: d1 d2 w1")
-		s.events.Delete(new(podOf("db", "w1", "")))
+		s.Delete(podOf("db", "w1", ""))
 		s.expect("d: d1 d2")
 
 		s.adopt("", "a", "d")
-		if s.expect(); !s.events.IsStopped() || len(s.watches) > 0 {
+		if s.expect(); s.Watching() > 0 || len(s.watches) > 0 {
 			t.Error("the watch has outlived its leases")
 		}
 	})
@@ -174,18 +149,20 @@ func TestEndedPodsAreShownOnce(t *testing.T) {
 		s := newSharing(t, append(podsOf("web", 300, corev1.PodSucceeded), podOf("web", "w1", ""), podOf("web", "w2", ""))...)
 		s.adopt("app=web", "a")
 		s.expect("list app=web", "list app=web", "watch app=web", "a: w1 w2")
-		s.events.Modify(new(podOf("web", "w1", corev1.PodFailed)))
+		s.Put(podOf("web", "w1", corev1.PodFailed))
 		s.expect("a: w1Failed w2")
-		s.events.Add(new(podOf("web", "w3", "")))
+		s.Put(podOf("web", "w3", ""))
 		s.expect("a: w2 w3")
 
 		ended, lost := podOf("web", "w2", corev1.PodFailed), podOf("web", "w4", corev1.PodFailed)
-		ended.ResourceVersion = "2"
 		// Its process may still run, and have the holder's identity.
 		lost.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
-		s.locked(func() { s.pods = []corev1.Pod{podOf("web", "w1", corev1.PodFailed), ended, lost} })
+		s.Server.Fail(&corev1.Pod{}, errors.New("away"))
+		s.Put(ended, lost)
+		s.Delete(podOf("web", "w3", ""))
+		s.Server.Fail(&corev1.Pod{}, nil)
 		s.adopt("name=db", "b")
-		s.expect("list ", "watch ", "a: w2Failed w4Failed", "b: ")
+		s.expect("list ", "list ", "watch ", "a: w2Failed w4Failed", "b: ")
 	})
 }
 
@@ -194,32 +171,38 @@ func TestTooManyPodsAreRefused(t *testing.T) {
 		const refused = "a: selector app=web matches more than 250 Pods"
 		s := newSharing(t, podsOf("web", 4*protocol.MaxAdoptedPods, "")...)
 		s.adopt("app=web", "a")
-		s.expect("list app=web", refused)
-		s.locked(func() { s.pods = append(s.pods[:protocol.MaxAdoptedPods], podOf("db", "d1", "")) })
+		s.expect("list app=web", "list app=web", refused)
+		for _, pod := range podsOf("web", 4*protocol.MaxAdoptedPods, "")[protocol.MaxAdoptedPods:] {
+			s.Delete(pod)
+		}
+		s.Put(podOf("db", "d1", ""))
 		s.adopt("app=db", "b")
-		s.expect("list app=db", "watch app=db", "b: d1")
+		s.expect("list app=db", "list app=db", "watch app=db", "b: d1")
 
 		<-time.After(refusedFor - time.Nanosecond)
 		s.expect()
 		<-time.After(time.Nanosecond)
-		s.expect("list app in (db,web)", "watch app in (db,web)", "a: 250")
-		s.events.Add(new(podOf("web", "one-more", "")))
-		s.events.Add(new(podOf("web", "two-more", "")))
-		s.events.Add(new(podOf("db", "d2", "")))
+		s.expect("list app in (db,web)", "list app in (db,web)", "watch app in (db,web)", "a: 250")
+		s.Put(podOf("web", "one-more", ""))
+		s.Put(podOf("web", "two-more", ""))
+		s.Put(podOf("db", "d2", ""))
 		s.expect(refused, "b: d1 d2")
 	})
 }
 
-func TestForbiddenPodsAreRetried(t *testing.T) {
+// The leases hear of a refusal only once it has lasted, and keep their Pods even then.
+func TestForbiddenPodsAreKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSharing(t, podOf("web", "w1", ""))
-		s.forbidden = true
 		s.adopt("app=web", "a")
-		s.expect("a: cannot watch its Pods: failed to list *v1.Pod: no")
-		s.adopt("app=db", "b")
+		s.expect("list app=web", "watch app=web", "a: w1")
+		s.Server.Fail(&corev1.Pod{}, &apierrors.StatusError{ErrStatus: metav1.Status{Reason: metav1.StatusReasonForbidden, Message: "no"}})
+		<-time.After(listwatch.RefusalLasts)
 		s.expect()
-		s.locked(func() { s.forbidden = false })
-		<-time.After(2 * retryPeriod)
+		<-time.After(3 * time.Second)
+		s.expect("a: w1cannot watch its Pods: no")
+		s.Server.Fail(&corev1.Pod{}, nil)
+		s.adopt("app=db", "b")
 		s.expect("list app in (db,web)", "watch app in (db,web)", "a: w1", "b: ")
 	})
 }

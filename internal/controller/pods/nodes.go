@@ -16,76 +16,54 @@ package pods
 
 import (
 	"context"
+	"maps"
 	"reflect"
+	"slices"
 	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 )
 
-const (
-	// nodesPerPage bounds how many whole Node objects are in memory at once.
-	nodesPerPage = 250
-	// nodesPeriod is the least time between two updates of the ledger, each of which visits every candidate.
-	nodesPeriod = 200 * time.Millisecond
-)
+// nodesPeriod is the least time between two updates of the ledger, each of which visits every candidate.
+const nodesPeriod = 200 * time.Millisecond
 
-// watchNodes watches all Nodes, since no selector matches taints.
-func (w *Watcher) watchNodes(ctx context.Context) {
-	w.followNodes(ctx, w.selected("nodes", "", ""))
+// nodeSource has the cordons, and the names of the candidates' nodes.
+var nodeSource = ledger.Source{Kind: "Nodes"}
+
+// nodeWatch shows the ledger all Nodes, since no selector matches taints.
+type nodeWatch struct {
+	*Watcher
+	mu  sync.Mutex
+	all map[string]podcandidate.Node
+	// changed has an element while the ledger is out of date.
+	changed chan struct{}
 }
 
-func (w *Watcher) followNodes(ctx context.Context, from *cache.ListWatch) {
-	var mu sync.Mutex
-	known, changed := map[string]podcandidate.Node{}, make(chan struct{}, 1)
-	taints := w.Settings().CordonTaints
-	m := mirror[*corev1.Node, podcandidate.Node]{
-		convert: func(n *corev1.Node) podcandidate.Node { return podcandidate.NodeOf(n, taints) },
-		changed: func(all map[types.NamespacedName]podcandidate.Node, names []types.NamespacedName) {
-			mu.Lock()
-			defer mu.Unlock()
-			// Even a cluster without Nodes has to be shown once.
-			differs := len(known) == 0
-			for _, name := range names {
-				node, exists := all[name]
-				// Most events are a kubelet's status reports.
-				differs = differs || !reflect.DeepEqual(node, known[name.Name])
-				if known[name.Name] = node; !exists {
-					delete(known, name.Name)
-				}
-			}
-			if differs && len(changed) == 0 {
-				changed <- struct{}{}
-			}
+func (w *Watcher) watchNodes(ctx context.Context) {
+	n, taints := &nodeWatch{Watcher: w, changed: make(chan struct{}, 1)}, w.Settings().CordonTaints
+	go w.Watches.Add(listwatch.Source{
+		Kind: nodeSource.Kind, List: &corev1.NodeList{}, Refused: w.refused(nodeSource),
+		Store: &listwatch.Mirror[podcandidate.Node]{
+			Keep: func(object client.Object) *podcandidate.Node {
+				return new(podcandidate.NodeOf(object.(*corev1.Node), taints))
+			},
+			Listed: n.listed, Changed: n.see,
 		},
-		refused: w.doWithout(nodeSource),
-	}
-	go m.run(ctx, trimmed(from), &corev1.Node{})
+	}).Run(ctx)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-changed:
+		case <-n.changed:
 		}
-		mu.Lock()
-		all := make([]podcandidate.Node, 0, len(known))
-		for _, node := range known {
-			all = append(all, node)
-		}
-		mu.Unlock()
-		nodes := podcandidate.NewNodes(all)
-		w.Update(func(l *ledger.Ledger, now time.Time) {
-			l.SeeNodes(nodes, now)
-			l.Listed(nodeSource)
-		})
+		n.show()
 		select {
 		case <-ctx.Done():
 		case <-time.After(nodesPeriod):
@@ -93,56 +71,40 @@ func (w *Watcher) followNodes(ctx context.Context, from *cache.ListWatch) {
 	}
 }
 
-// trimmed trims each Node as it arrives. A reflector holds the whole list before it hands it on, and a Node has some 10 KiB of
-// images, conditions and managed fields.
-func trimmed(from *cache.ListWatch) *cache.ListWatch {
-	return &cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
-			// With resourceVersion 0, the API server ignores the limit.
-			o.ResourceVersion, o.ResourceVersionMatch, o.Limit = "", "", nodesPerPage
-			page, err := from.ListWithContext(ctx, o)
-			if list, ok := page.(*corev1.NodeList); ok && err == nil {
-				for i := range list.Items {
-					list.Items[i] = *podcandidate.TrimNode(&list.Items[i])
-				}
-			}
-			return page, err
-		},
-		WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
-			events, err := from.WatchWithContext(ctx, o)
-			if err != nil {
-				return nil, err
-			}
-			return trimEvents(events), nil
-		},
+func (n *nodeWatch) listed(_, after map[types.NamespacedName]*podcandidate.Node) {
+	n.change(func() {
+		n.all = make(map[string]podcandidate.Node, len(after))
+		for _, node := range after {
+			n.all[node.Name] = *node
+		}
+	})
+}
+
+func (n *nodeWatch) see(before, after *podcandidate.Node, deleted bool) {
+	switch {
+	case deleted:
+		n.change(func() { delete(n.all, after.Name) })
+	// Most events are a kubelet's status reports.
+	case !reflect.DeepEqual(before, after):
+		n.change(func() { n.all[after.Name] = *after })
 	}
 }
 
-// trimEvents is like watch.Filter, whose goroutine stays behind if the watch is stopped while an event is pending.
-func trimEvents(from watch.Interface) watch.Interface {
-	events := make(chan watch.Event)
-	to := watch.NewProxyWatcher(events)
-	go func() {
-		defer close(events)
-		defer from.Stop()
-		for {
-			var e watch.Event
-			var open bool
-			select {
-			case e, open = <-from.ResultChan():
-			case <-to.StopChan():
-			}
-			if !open {
-				return
-			}
-			if node, ok := e.Object.(*corev1.Node); ok && e.Type != watch.Bookmark {
-				e.Object = podcandidate.TrimNode(node)
-			}
-			select {
-			case events <- e:
-			case <-to.StopChan():
-			}
-		}
-	}()
-	return to
+func (n *nodeWatch) change(do func()) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if do(); len(n.changed) == 0 {
+		n.changed <- struct{}{}
+	}
+}
+
+func (n *nodeWatch) show() {
+	n.mu.Lock()
+	all := slices.Collect(maps.Values(n.all))
+	n.mu.Unlock()
+	nodes := podcandidate.NewNodes(all)
+	n.Update(func(l *ledger.Ledger, now time.Time) {
+		l.SeeNodes(nodes, now)
+		l.Listed(nodeSource)
+	})
 }

@@ -18,7 +18,6 @@ import (
 	"context"
 	"fmt"
 	goruntime "runtime"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -28,14 +27,13 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/tools/cache"
 
+	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
+	"github.com/lease-coordinator/coordinator/test/fakelist"
 )
 
 // fullNode has the 50 images that a kubelet reports at most.
@@ -51,30 +49,12 @@ func fullNode(i int) corev1.Node {
 	return n
 }
 
-// servedNodes lists that many Nodes, in pages unless the API server would ignore the limit. afterPage is called before each answer.
-func servedNodes(count int, events chan watch.Event, afterPage func()) *cache.ListWatch {
-	return &cache.ListWatch{
-		ListWithContextFunc: func(_ context.Context, o metav1.ListOptions) (runtime.Object, error) {
-			first, _ := strconv.Atoi(o.Continue)
-			list, end := &corev1.NodeList{}, count
-			if o.ResourceVersion != "0" && first+int(o.Limit) < count {
-				end = first + int(o.Limit)
-				list.Continue = strconv.Itoa(end)
-			}
-			for i := first; i < end; i++ {
-				list.Items = append(list.Items, fullNode(i))
-			}
-			afterPage()
-			goruntime.KeepAlive(list)
-			return list, nil
-		},
-		WatchFuncWithContext: func(_ context.Context, o metav1.ListOptions) (watch.Interface, error) {
-			if o.SendInitialEvents != nil {
-				return nil, fmt.Errorf("this server does not stream lists")
-			}
-			return watch.NewProxyWatcher(events), nil
-		},
+func servedNodes(count int) *fakelist.Server {
+	server := &fakelist.Server{}
+	for i := range count {
+		server.Put(new(fullNode(i)))
 	}
+	return server
 }
 
 // A taint cordons the Node of a candidate that knows only its host name. Status reports cost the ledger nothing.
@@ -91,8 +71,9 @@ func TestWatchNodes(t *testing.T) {
 			updates++
 			f(l, time.Now())
 		}}
-		events := make(chan watch.Event)
-		go w.followNodes(t.Context(), servedNodes(600, events, func() {}))
+		server := servedNodes(600)
+		w.Watches = listwatch.NewSet(server, listwatch.Hooks{})
+		go w.watchNodes(t.Context())
 		expect := func(what string, wantUpdates, wantDecisions int, cordoned bool) {
 			t.Helper()
 			<-time.After(time.Second)
@@ -106,7 +87,7 @@ func TestWatchNodes(t *testing.T) {
 		send := func(i int, taints ...corev1.Taint) {
 			n := fullNode(i)
 			n.Spec.Taints = taints
-			events <- watch.Event{Type: watch.Modified, Object: &n}
+			server.Put(&n)
 		}
 		expect("listed", 1, 2, false)
 		send(257, corev1.Taint{Key: "gpu"})
@@ -130,20 +111,22 @@ func BenchmarkWatchNodes(b *testing.B) {
 		return int64(m.HeapAlloc)
 	}
 	for b.Loop() {
-		var peak, whole atomic.Int64
+		var peak atomic.Int64
+		empty, server := live(), servedNodes(count)
+		server.Log = func(string) { peak.Store(max(peak.Load(), live())) }
 		before, l, seen := live(), ledger.New("coordinator", true), make(chan struct{})
 		w := &Watcher{Settings: func() *policy.Settings { return &policy.Settings{} }, Update: func(f func(*ledger.Ledger, time.Time)) {
 			f(l, time.Now())
 			close(seen)
 		}}
 		ctx, cancel := context.WithCancel(b.Context())
-		go w.followNodes(ctx, servedNodes(count, nil, func() { peak.Store(max(peak.Load(), live())) }))
+		w.Watches = listwatch.NewSet(server, listwatch.Hooks{})
+		go w.watchNodes(ctx)
 		<-seen
 		kept := live()
-		_, _ = servedNodes(count, nil, func() { whole.Store(live()) }).ListWithContext(ctx, metav1.ListOptions{ResourceVersion: "0"})
 		cancel()
 		b.ReportMetric(float64(peak.Load()-before)/(1<<20), "MiB-listing")
 		b.ReportMetric(float64(kept-before)/(1<<20), "MiB-kept")
-		b.ReportMetric(float64(whole.Load()-kept)/(1<<20), "MiB-whole")
+		b.ReportMetric(float64(before-empty)/(1<<20), "MiB-whole")
 	}
 }

@@ -20,18 +20,17 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/controller"
+	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
@@ -45,70 +44,49 @@ const syncPeriod, leasesPerPeriod = 500 * time.Millisecond, 2000
 
 // Watcher runs on standbys, too. Its exported fields must be set.
 type Watcher struct {
-	// Core is a client of the core API group.
-	Core rest.Interface
-	// Namespaces are those that are coordinated; none means all.
-	Namespaces []string
-	Settings   func() *policy.Settings
-	Update     func(func(*ledger.Ledger, time.Time))
+	Watches  *listwatch.Set
+	Scope    controller.Scope
+	Settings func() *policy.Settings
+	Update   func(func(*ledger.Ledger, time.Time))
 
-	// labelled has a *corev1.Pod for each types.NamespacedName, and listed a key for each watched namespace that has been read.
-	labelled, listed sync.Map
+	// labelled has the Pods with v1alpha1.CandidateLabel, by watched namespace. The map does not change after SetupWithManager.
+	labelled map[string]*listwatch.Mirror[corev1.Pod]
 }
 
 // Labelled returns a Pod with v1alpha1.CandidateLabel, or nil. It returns an error until those Pods have been listed.
 func (w *Watcher) Labelled(name types.NamespacedName) (*corev1.Pod, error) {
-	_, all := w.listed.Load(metav1.NamespaceAll)
-	if _, own := w.listed.Load(name.Namespace); !all && !own {
-		return nil, errors.New("the coordinator has not listed Pods; it needs --watch-pods and the permissions of config/pods")
+	if pods := cmp.Or(w.labelled[metav1.NamespaceAll], w.labelled[name.Namespace]); pods != nil {
+		if pod, listed := pods.Get(name); listed {
+			return pod, nil
+		}
 	}
-	found, _ := w.labelled.Load(name)
-	pod, _ := found.(*corev1.Pod)
-	return pod, nil
+	return nil, errors.New("the coordinator has not listed Pods; it needs --watch-pods and the permissions of config/pods")
 }
 
-// NeedLeaderElection implements manager.LeaderElectionRunnable.
-func (*Watcher) NeedLeaderElection() bool { return false }
-
-// nodeSource has the cordons, and the names of the candidates' nodes.
-var nodeSource = ledger.Source{Kind: "Nodes"}
-
-// podSource says on which nodes the candidates of a namespace run.
-func podSource(namespace string) ledger.Source {
-	return ledger.Source{Kind: "Pods", Namespace: namespace}
+// SetupWithManager adds the watches to a manager, and makes the ledger wait for their lists.
+func (w *Watcher) SetupWithManager(mgr manager.Manager) error {
+	w.await()
+	return mgr.Add(w)
 }
 
-func (w *Watcher) namespaces() []string {
-	if len(w.Namespaces) == 0 {
-		return []string{metav1.NamespaceAll}
-	}
-	return w.Namespaces
-}
-
-// Await makes the ledger wait for the lists that Start will show it. Call it before the ledger decides anything.
-func (w *Watcher) Await() {
+func (w *Watcher) await() {
 	watchesNodes := w.Settings().DrainCordoned
+	w.labelled = map[string]*listwatch.Mirror[corev1.Pod]{}
 	w.Update(func(l *ledger.Ledger, _ time.Time) {
 		l.WatchPods()
 		if watchesNodes {
 			l.Await(nodeSource)
 		}
-		for _, namespace := range w.namespaces() {
-			l.Await(podSource(namespace))
+		for _, namespace := range w.Scope.Watched() {
+			l.Await(ledger.LabelledPods(namespace))
+			w.labelled[namespace] = w.labelledPods(namespace)
 		}
 	})
 }
 
-// doWithout returns a mirror's refused, which stops the ledger from waiting for a source that stays forbidden.
-func (w *Watcher) doWithout(source ledger.Source) func(error) {
-	var since time.Time
-	return func(error) {
-		w.Update(func(l *ledger.Ledger, now time.Time) {
-			if since = cmp.Or(since, now); now.Sub(since) >= ledger.ForbiddenAfter {
-				l.Listed(source)
-			}
-		})
-	}
+// refused returns a listwatch.Source.Refused that tells the ledger.
+func (w *Watcher) refused(source ledger.Source) func(error) {
+	return func(error) { w.Update(func(l *ledger.Ledger, _ time.Time) { l.Refused(source) }) }
 }
 
 // Start implements manager.Runnable.
@@ -116,14 +94,14 @@ func (w *Watcher) Start(ctx context.Context) error {
 	if w.Settings().DrainCordoned {
 		go w.watchNodes(ctx)
 	}
-	for _, namespace := range w.namespaces() {
-		go w.watchLabelled(ctx, namespace)
+	for namespace, pods := range w.labelled {
+		go w.Watches.Add(listwatch.Source{
+			Kind: "Pods", List: &corev1.PodList{}, Namespace: namespace, Labels: v1alpha1.CandidateLabel + "=true",
+			Store: pods, Refused: w.refused(ledger.LabelledPods(namespace)),
+		}).Run(ctx)
 	}
 
-	all := adoptions{
-		source: func(namespace string) cache.ListerWatcherWithContext { return w.selected("pods", namespace, "") },
-		show:   w.show,
-	}
+	all := adoptions{set: w.Watches, show: w.show}
 	for {
 		var selections map[types.NamespacedName]protocol.PodSelection
 		settings := w.Settings()
@@ -144,40 +122,28 @@ func (w *Watcher) show(a adoption, pods *podcandidate.PodSet, problem string) {
 	})
 }
 
-func (w *Watcher) watchLabelled(ctx context.Context, namespace string) {
-	m := mirror[*corev1.Pod, *corev1.Pod]{convert: compact, changed: func(all map[types.NamespacedName]*corev1.Pod, names []types.NamespacedName) {
-		for _, name := range names {
-			if pod := all[name]; pod != nil {
-				w.labelled.Store(name, pod)
-			} else {
-				w.labelled.Delete(name)
-			}
-		}
-		w.listed.Store(namespace, true)
-		w.Update(func(l *ledger.Ledger, now time.Time) {
-			for _, name := range names {
-				l.SeeLabelledPod(name, all[name], now)
-			}
-			l.Listed(podSource(namespace))
-		})
-	}}
-	m.refused = w.doWithout(podSource(namespace))
-	m.run(ctx, w.selected("pods", namespace, v1alpha1.CandidateLabel+"=true"), &corev1.Pod{})
-}
-
-// selected lists and watches in protobuf. labels is the label selector of all requests that have none of their own.
-func (w *Watcher) selected(resource, namespace, labels string) *cache.ListWatch {
-	request := func(o metav1.ListOptions) *rest.Request {
-		o.LabelSelector = cmp.Or(o.LabelSelector, labels)
-		return w.Core.Get().UseProtobufAsDefault().Namespace(namespace).Resource(resource).VersionedParams(&o, metav1.ParameterCodec)
-	}
-	return &cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
-			return request(o).Do(ctx).Get()
+func (w *Watcher) labelledPods(namespace string) *listwatch.Mirror[corev1.Pod] {
+	return &listwatch.Mirror[corev1.Pod]{
+		Keep: func(object client.Object) *corev1.Pod { return compact(object.(*corev1.Pod)) },
+		Listed: func(before, after map[types.NamespacedName]*corev1.Pod) {
+			w.Update(func(l *ledger.Ledger, now time.Time) {
+				for name := range before {
+					if after[name] == nil {
+						l.SeeLabelledPod(name, nil, now)
+					}
+				}
+				for name, pod := range after {
+					l.SeeLabelledPod(name, pod, now)
+				}
+				l.Listed(ledger.LabelledPods(namespace))
+			})
 		},
-		WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
-			o.Watch = true
-			return request(o).Watch(ctx)
+		Changed: func(_, pod *corev1.Pod, deleted bool) {
+			name := client.ObjectKeyFromObject(pod)
+			if deleted {
+				pod = nil
+			}
+			w.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLabelledPod(name, pod, now) })
 		},
 	}
 }

@@ -15,22 +15,13 @@
 package pods
 
 import (
-	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/tools/cache"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
@@ -75,48 +66,4 @@ func TestCompactKeepsAmbiguity(t *testing.T) {
 			t.Errorf("%s: got %q", name, got)
 		}
 	}
-}
-
-func TestMirrorRecovers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		pod := func(name string) corev1.Pod {
-			return corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: "1"}}
-		}
-		lists, events, shown := [][]corev1.Pod{nil, {pod("a"), pod("b")}, {pod("c")}}, make(chan watch.Event), make(chan string)
-		m := mirror[*corev1.Pod, string]{
-			convert: (*corev1.Pod).GetName,
-			changed: func(all map[types.NamespacedName]string, names []types.NamespacedName) {
-				shown <- fmt.Sprint(slices.Sorted(maps.Values(all)), names)
-			},
-			refused: func(error) { shown <- "refused" },
-		}
-		go m.run(t.Context(), &cache.ListWatch{
-			ListWithContextFunc: func(context.Context, metav1.ListOptions) (runtime.Object, error) {
-				list := &corev1.PodList{Items: lists[0]}
-				if lists = lists[1:]; list.Items == nil {
-					return nil, apierrors.NewForbidden(corev1.Resource("pods"), "", nil)
-				}
-				return list, nil
-			},
-			WatchFuncWithContext: func(_ context.Context, o metav1.ListOptions) (watch.Interface, error) {
-				if o.SendInitialEvents != nil {
-					return nil, apierrors.NewBadRequest("no streaming lists")
-				}
-				return watch.NewProxyWatcher(events), nil
-			},
-		}, &corev1.Pod{})
-		expect := func(want string) {
-			t.Helper()
-			began := time.Now()
-			if got := <-shown; got != want || time.Since(began) > 2*retryPeriod {
-				t.Errorf("shown %s after %s, want %s", got, time.Since(began), want)
-			}
-		}
-		expect("refused")
-		expect("[a b] [/a /b]")
-		events <- watch.Event{Type: watch.Deleted, Object: new(pod("a"))}
-		expect("[b] [/a]")
-		events <- watch.Event{Type: watch.Error, Object: &apierrors.NewResourceExpired("too old").ErrStatus}
-		expect("[c] [/b /c]")
-	})
 }

@@ -36,11 +36,9 @@ type selected struct {
 	selector labels.Selector
 	leases   []adoption
 
-	// pods is nil until the API server has answered, and empty while there is a problem.
-	pods    *podcandidate.PodSet
-	problem string
-	// watched is set while the namespace's watch keeps pods up to date.
-	watched      bool
+	// pods is nil until the API server has answered. While there is a problem, it is out of date or empty.
+	pods         *podcandidate.PodSet
+	problem      string
 	refusedUntil time.Time
 }
 
@@ -84,9 +82,8 @@ func tooMany(pods []*corev1.Pod) bool {
 func (s *selected) take(pods []*corev1.Pod) (changed bool) {
 	if tooMany(pods) {
 		s.refusedUntil = time.Now().Add(refusedFor)
-		return s.fail(ledger.TooManyPods(s.text))
+		return s.fail(podcandidate.NewPodSet(nil), ledger.TooManyPods(s.text))
 	}
-	s.watched = true
 	next := podcandidate.NewPodSet(pods)
 	if s.pods != nil && s.problem == "" && slices.Equal(s.pods.Pods(), next.Pods()) {
 		return false
@@ -95,9 +92,9 @@ func (s *selected) take(pods []*corev1.Pod) (changed bool) {
 	return true
 }
 
-// fail drops the Pods. It reports whether the problem is a new one.
-func (s *selected) fail(problem string) (changed bool) {
+// fail records a problem, and the Pods that the leases are left with. It reports whether the problem is a new one.
+func (s *selected) fail(pods *podcandidate.PodSet, problem string) (changed bool) {
 	changed = s.problem != problem
-	s.pods, s.problem, s.watched = podcandidate.NewPodSet(nil), problem, false
+	s.pods, s.problem = pods, problem
 	return changed
 }

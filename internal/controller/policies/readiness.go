@@ -15,8 +15,6 @@
 package policies
 
 import (
-	"maps"
-
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -30,10 +28,7 @@ func (c *Controller) Readiness(yield func(types.NamespacedName, metav1.Condition
 	if !c.Active() {
 		return
 	}
-	c.mu.Lock()
-	all := maps.Clone(c.policies)
-	c.mu.Unlock()
-	for key, s := range all {
+	for key, s := range c.all() {
 		ready := meta.FindStatusCondition(s.status.Conditions, v1alpha1.LeasePolicyReady)
 		if ready == nil || ready.ObservedGeneration != s.policy.Generation {
 			ready = &metav1.Condition{Status: metav1.ConditionUnknown, Reason: v1alpha1.PolicyPending}

@@ -20,15 +20,17 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -37,134 +39,103 @@ import (
 )
 
 const (
-	// roundPeriod is the time between rounds. All that has changed in between takes one write.
-	roundPeriod = 500 * time.Millisecond
-	// restFactor keeps the computing of statuses to a tenth of the time, however many leases a pattern matches.
-	restFactor = 9
-	// settling gives the ledger of a coordinator that has just started the time to see all that has been listed.
-	settling = time.Second
-	// resyncPeriod is how often all statuses are computed, since a candidate that falls silent causes no event.
+	// batchPeriod is how long after a change a status is computed. All that changes meanwhile takes the same write.
+	batchPeriod = 500 * time.Millisecond
+	// resyncPeriod is how often each status is computed, since a candidate that falls silent causes no event.
 	resyncPeriod = time.Minute
 	// pendingPatience is how long a status stays as it is while Pods are being listed, so that a restart rewrites none.
 	pendingPatience = 10 * time.Second
 	// writeTimeout bounds a write, and is the time until a failed one is repeated.
 	writeTimeout = 5 * time.Second
-	writers      = 4
+	workers      = 4
 )
 
-// statusWriter is the state of Controller.Start.
-type statusWriter struct {
-	*Controller
-	// activeSince and resynced are zero while the coordinator is not active.
-	activeSince, resynced time.Time
-	// pendingSince and failures have only the policies whose status is being held back, or could not be written.
-	pendingSince map[types.NamespacedName]time.Time
-	failures     map[types.NamespacedName]failure
-	// expiries has the policies whose status changes without an event unless a holder renews, and when.
-	expiries map[types.NamespacedName]time.Time
-}
-
-type failure struct {
-	text    string
+// progress is what Reconcile remembers of a policy.
+type progress struct {
+	// pendingSince is zero unless the status is being held back.
+	pendingSince time.Time
+	// sent is the last status that was written, and version the resourceVersion that resulted. An older CRD stores only a part of it.
+	sent    v1alpha1.LeasePolicyStatus
+	version string
+	// failure is the error of the last write, and retryAt when to try again; both zero if it succeeded.
+	failure string
 	retryAt time.Time
 }
 
-// statusWrite is a status that differs from the stored one, and the result of writing it.
-type statusWrite struct {
-	*stored
-	next v1alpha1.LeasePolicyStatus
-	err  error
-}
-
-// NeedLeaderElection implements manager.LeaderElectionRunnable.
-func (*Controller) NeedLeaderElection() bool { return false }
-
-// Start implements manager.Runnable: it writes statuses until ctx is done. Call it after Watch.
-func (c *Controller) Start(ctx context.Context) error {
-	w := &statusWriter{Controller: c}
-	for pause := roundPeriod; ; {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(pause):
+// Touch has the status of the policies computed again soon.
+func (c *Controller) Touch(keys ...types.NamespacedName) {
+	if queue := c.queue.Load(); queue != nil {
+		for _, key := range keys {
+			(*queue).AddAfter(reconcile.Request{NamespacedName: key}, batchPeriod)
 		}
-		began := time.Now()
-		writes := w.compute(began)
-		pause = max(roundPeriod, restFactor*time.Since(began))
-		w.writeAll(ctx, writes)
 	}
 }
 
-// due returns the policies whose status may have changed since the last round; none unless the coordinator is active.
-func (w *statusWriter) due(now time.Time) (due []*stored) {
-	var touched []types.NamespacedName
-	w.Update(func(l *ledger.Ledger, _ time.Time) { touched = l.Touched() })
-	active := w.Active()
+// TouchAll is Touch for every policy, after the coordinator has become active or its settings have changed.
+func (c *Controller) TouchAll() { c.Touch(slices.Collect(maps.Keys(c.all()))...) }
 
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	defer clear(w.outdated)
-	if !active {
-		*w = statusWriter{Controller: w.Controller}
-		return nil
+// Reconcile implements reconcile.Reconciler: it writes the status of a policy if that differs from the stored one.
+func (c *Controller) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+	c.mu.Lock()
+	s := c.policies[request.NamespacedName]
+	c.mu.Unlock()
+	now := time.Now()
+	switch {
+	case s == nil:
+		return reconcile.Result{}, nil
+	case !c.Active():
+		*s.progress = progress{}
+		return reconcile.Result{RequeueAfter: resyncPeriod}, nil
+	case now.Before(s.progress.retryAt):
+		return reconcile.Result{RequeueAfter: s.progress.retryAt.Sub(now)}, nil
 	}
-	if w.activeSince = cmp.Or(w.activeSince, now); now.Sub(w.activeSince) < settling {
-		return nil
+	// The API server stores whole seconds.
+	next, claims := c.statusOf(s, now.Truncate(time.Second))
+	again := resyncPeriod
+	if !claims.expiry.IsZero() {
+		again = min(again, max(claims.expiry.Sub(now), batchPeriod))
 	}
-	for _, lease := range touched {
-		for p := range w.index.Matching(lease) {
-			w.outdated[p.Key] = true
+	switch p := s.progress; {
+	case s.hasStatus(next):
+		p.pendingSince = time.Time{}
+	case p.holdsBack(next, claims, now):
+		again = time.Second
+	default:
+		if p.noteWrite(ctx, s, c.write(ctx, s, next)); p.failure != "" {
+			again = writeTimeout
 		}
 	}
-	resync := now.Sub(w.resynced) >= resyncPeriod
-	if resync {
-		w.resynced, w.expiries = now, map[types.NamespacedName]time.Time{}
-	}
-	for key, expiry := range w.expiries {
-		if now.After(expiry) {
-			w.outdated[key] = true
-			delete(w.expiries, key)
-		}
-	}
-	maps.DeleteFunc(w.failures, func(key types.NamespacedName, _ failure) bool { return w.policies[key] == nil })
-	for key, s := range w.policies {
-		_, pending := w.pendingSince[key]
-		if f, failed := w.failures[key]; failed && now.Before(f.retryAt) {
-			continue
-		} else if resync || w.outdated[key] || pending || failed {
-			due = append(due, s)
-		}
-	}
-	return due
+	return reconcile.Result{RequeueAfter: again}, nil
 }
 
-// compute returns the statuses that have to be written.
-func (w *statusWriter) compute(now time.Time) (writes []*statusWrite) {
-	pendingSince := map[types.NamespacedName]time.Time{}
-	for _, s := range w.due(now) {
-		key := s.policy.Key
-		next, claims := w.statusOf(s, now)
-		if !claims.expiry.IsZero() {
-			w.expiries[key] = claims.expiry
-		}
-		if equality.Semantic.DeepEqual(next, s.status) {
-			delete(w.failures, key)
-			continue
-		}
-		if meta.FindStatusCondition(next.Conditions, v1alpha1.LeasePolicyReady).Reason == v1alpha1.PolicyPending {
-			since, known := w.pendingSince[key]
-			if !known {
-				since = now
-			}
-			// A holder that was there before this coordinator renews or expires within its claim, however long that is.
-			if pendingSince[key] = since; claims.unconfirmed || now.Sub(since) < pendingPatience {
-				continue
-			}
-		}
-		writes = append(writes, &statusWrite{stored: s, next: next})
+// hasStatus reports whether writing the status would change nothing.
+func (s *stored) hasStatus(status v1alpha1.LeasePolicyStatus) bool {
+	justWritten := s.version == s.progress.version && equality.Semantic.DeepEqual(status, s.progress.sent)
+	return justWritten || equality.Semantic.DeepEqual(status, s.status)
+}
+
+// holdsBack records since when the status has been pending, and reports whether it is too early to say so.
+func (p *progress) holdsBack(next v1alpha1.LeasePolicyStatus, claims openClaims, now time.Time) bool {
+	if meta.FindStatusCondition(next.Conditions, v1alpha1.LeasePolicyReady).Reason != v1alpha1.PolicyPending {
+		p.pendingSince = time.Time{}
+		return false
 	}
-	w.pendingSince = pendingSince
-	return writes
+	p.pendingSince = cmp.Or(p.pendingSince, now)
+	// A holder that was there before this coordinator renews or expires within its claim, however long that is.
+	return claims.unconfirmed || now.Sub(p.pendingSince) < pendingPatience
+}
+
+// noteWrite records the result of a write, and logs an error once.
+func (p *progress) noteWrite(ctx context.Context, s *stored, err error) {
+	// After a conflict, the watch shows the policy as it is now.
+	if err == nil || apierrors.IsConflict(err) || ctx.Err() != nil {
+		p.failure, p.retryAt = "", time.Time{}
+		return
+	}
+	if err.Error() != p.failure && !apierrors.IsNotFound(err) {
+		log.FromContext(ctx).Error(err, "Status of a LeasePolicy not written; retrying", "policy", s.policy.Key.String())
+	}
+	p.failure, p.retryAt = err.Error(), time.Now().Add(writeTimeout)
 }
 
 // openClaims is what is still to be learned about the leaders of a policy's leases.
@@ -205,43 +176,22 @@ func (c *Controller) statusOf(s *stored, now time.Time) (next v1alpha1.LeasePoli
 	return next, claims
 }
 
-func (w *statusWriter) writeAll(ctx context.Context, writes []*statusWrite) {
-	workqueue.ParallelizeUntil(ctx, writers, len(writes), func(i int) {
-		if w.Active() {
-			writes[i].err = w.write(ctx, writes[i])
-		}
-	})
-	if w.failures == nil {
-		w.failures = map[types.NamespacedName]failure{}
-	}
-	for _, write := range writes {
-		key, err := write.policy.Key, write.err
-		// After a conflict, the watch shows the policy as it is now.
-		if err == nil || apierrors.IsConflict(err) || ctx.Err() != nil {
-			delete(w.failures, key)
-			continue
-		}
-		if err.Error() != w.failures[key].text && !apierrors.IsNotFound(err) {
-			log.FromContext(ctx).Error(err, "Status of a LeasePolicy not written; retrying", "policy", key.String())
-		}
-		w.failures[key] = failure{text: err.Error(), retryAt: time.Now().Add(writeTimeout)}
-	}
-}
-
 // write replaces the status, provided that the policy is as it was seen.
-func (c *Controller) write(ctx context.Context, w *statusWrite) error {
-	type operation struct {
-		Op    string `json:"op"`
-		Path  string `json:"path"`
-		Value any    `json:"value"`
-	}
-	patch, err := json.Marshal([]operation{{"replace", "/metadata/resourceVersion", w.version}, {"add", "/status", w.next}})
+func (c *Controller) write(ctx context.Context, s *stored, status v1alpha1.LeasePolicyStatus) error {
+	encoded, err := json.Marshal(status)
 	if err != nil {
 		return fmt.Errorf("encoding the status: %w", err)
 	}
+	patch := fmt.Appendf(nil, `[{"op":"replace","path":"/metadata/resourceVersion","value":%q},{"op":"add","path":"/status","value":%s}]`, s.version, encoded)
+	object := &unstructured.Unstructured{}
+	object.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"))
+	object.SetNamespace(s.policy.Key.Namespace)
+	object.SetName(s.policy.Key.Name)
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
-	key := w.policy.Key
-	_, err = c.API.Resource(policyResource).Namespace(key.Namespace).Patch(ctx, key.Name, types.JSONPatchType, patch, metav1.PatchOptions{}, "status")
-	return err
+	if err := c.Client.Status().Patch(ctx, object, client.RawPatch(types.JSONPatchType, patch)); err != nil {
+		return err
+	}
+	s.progress.sent, s.progress.version = status, object.GetResourceVersion()
+	return nil
 }

@@ -51,13 +51,11 @@ const (
 
 // Worker is the work that depends on what the API server does.
 type Worker interface {
-	// Begin is called once, when the coordinator can work, which it then does until ctx is done. If it fails, the coordinator cannot run at all.
-	Begin(ctx context.Context) error
 	// KeepFields is told whether the API server keeps the fields of Leases. It returns what is in force, since a write may have
 	// proved otherwise.
 	KeepFields(kept bool) bool
 	// Follow makes the candidates of these kinds count, and no others, until ctx is done. It returns the kinds that are not listed yet.
-	Follow(ctx context.Context, kinds []leaseapi.CandidateKind) (late []leaseapi.CandidateKind, err error)
+	Follow(ctx context.Context, kinds []leaseapi.CandidateKind) (late []leaseapi.CandidateKind)
 	// Changed is called with a note for people when the API server supports something else than before, or than is usual.
 	Changed(ctx context.Context, note string)
 }
@@ -80,7 +78,9 @@ type Prober struct {
 	// wake requests a probe before the next one is due.
 	wake chan struct{}
 
-	// The rest belongs to Start. running is done when the coordinator ends, and begun set once the work has begun.
+	// usable is closed when the coordinator can first work.
+	usable chan struct{}
+	// The rest belongs to Start. running is done when the coordinator ends, and begun set once usable is closed.
 	running context.Context
 	begun   bool
 	kinds   kindChoice
@@ -90,13 +90,16 @@ var errStarting = errors.New("starting")
 
 // NewProber returns a Prober that has found out nothing yet.
 func NewProber() *Prober {
-	p := &Prober{wake: make(chan struct{}, 1)}
+	p := &Prober{wake: make(chan struct{}, 1), usable: make(chan struct{})}
 	p.problem.Store(&errStarting)
 	return p
 }
 
 // Problem returns why the coordinator cannot work at present; nil if it can.
 func (p *Prober) Problem() error { return *p.problem.Load() }
+
+// Usable is closed once the API server has first served a kind of LeaseCandidate, and granted the permissions that elections need.
+func (p *Prober) Usable() <-chan struct{} { return p.usable }
 
 // Found returns what the API server was last found to support; nil if that is not known yet.
 func (p *Prober) Found() *Capabilities { return p.found.Load() }
@@ -129,10 +132,6 @@ func (p *Prober) Start(ctx context.Context) error {
 			problem = p.check(asking, p.kinds.following, p.Scope().Lock.Namespace)
 		}
 		cancel()
-		var cannotRun cannotRunError
-		if errors.As(problem, &cannotRun) {
-			return cannotRun.error
-		}
 		p.setProblem(problem)
 		if problem != nil {
 			wait = retryPeriod
@@ -156,9 +155,6 @@ func (p *Prober) Start(ctx context.Context) error {
 		}
 	}
 }
-
-// cannotRunError is an error that no change in the API server can fix.
-type cannotRunError struct{ error }
 
 // pause waits that long, or until woken. ok is false if ctx is done.
 func pause(ctx context.Context, d time.Duration, wake <-chan struct{}) (woken, ok bool) {
@@ -211,9 +207,7 @@ func (p *Prober) probe(ctx context.Context) (wait time.Duration, problem error) 
 	}
 	if len(follow) == 0 {
 		if p.begun {
-			if _, err := p.Worker.Follow(p.running, nil); err != nil {
-				return retryPeriod, err
-			}
+			p.Worker.Follow(p.running, nil)
 			p.found.Store(&Capabilities{fieldsKept: p.found.Load().fieldsKept})
 		}
 		// Missing rights can be reported now, whichever kind will be served later.
@@ -228,17 +222,11 @@ func (p *Prober) probe(ctx context.Context) (wait time.Duration, problem error) 
 	found := p.findFields(ctx)
 	found.kinds = follow
 	if !p.begun {
-		if err := p.Worker.Begin(p.running); err != nil {
-			return retryPeriod, cannotRunError{err}
-		}
+		close(p.usable)
 		p.begun = true
 	}
 	p.settle(ctx, found)
-	late, err := p.Worker.Follow(p.running, allowed(follow, problem, p.Scope().Namespaces))
-	if err != nil {
-		return retryPeriod, errors.Join(problem, err)
-	}
-	for _, kind := range late {
+	for _, kind := range p.Worker.Follow(p.running, allowed(follow, problem, p.Scope().Namespaces)) {
 		// The log has the API server's answers.
 		problem = errors.Join(problem, fmt.Errorf("the API server does not list %s: its candidates do not count yet", kind))
 	}

@@ -50,8 +50,6 @@ type server struct {
 	// probes counts the requests for versions.
 	probes int
 
-	begun     int
-	failure   error
 	following string
 	notes     []string
 }
@@ -93,23 +91,15 @@ func (s *server) Allowed(_ context.Context, what authorizationv1.ResourceAttribu
 	return what.Verb != s.denied, nil
 }
 
-// Begin implements Worker.
-func (s *server) Begin(context.Context) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.begun++
-	return s.failure
-}
-
 // KeepFields implements Worker.
 func (s *server) KeepFields(kept bool) bool { return kept }
 
 // Follow implements Worker.
-func (s *server) Follow(_ context.Context, kinds []leaseapi.CandidateKind) ([]leaseapi.CandidateKind, error) {
+func (s *server) Follow(_ context.Context, kinds []leaseapi.CandidateKind) []leaseapi.CandidateKind {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.following = namesOf(kinds)
-	return nil, nil
+	return nil
 }
 
 // Changed implements Worker.
@@ -154,33 +144,39 @@ func TestProber(t *testing.T) {
 		if !errors.Is(p.Problem(), errStarting) || p.Found() != nil {
 			t.Errorf("before it has asked: %v, %v", p.Problem(), p.Found())
 		}
-		expect := func(when string, begun int, following, problem string) {
+		expect := func(when string, usable bool, following, problem string) {
 			t.Helper()
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			if s.begun != begun || s.following != following {
-				t.Errorf("%s: work began %d times and follows %q", when, s.begun, s.following)
+			isUsable := false
+			select {
+			case <-p.Usable():
+				isUsable = true
+			default:
+			}
+			if isUsable != usable || s.following != following {
+				t.Errorf("%s: usable %t, follows %q", when, isUsable, s.following)
 			}
 			if err := p.Problem(); (err != nil) != (problem != "") || err != nil && !strings.Contains(err.Error(), problem) {
 				t.Errorf("%s: problem %v", when, err)
 			}
 		}
 		pass(time.Minute)
-		expect("no candidates", 0, "", "serves no LeaseCandidate")
+		expect("no candidates", false, "", "serves no LeaseCandidate")
 		s.set(func() { s.versions, s.denied = []string{"v1beta1"}, "patch" })
 		pass(retryPeriod)
-		expect("no right to write", 0, "", "patch leases.coordination.k8s.io")
+		expect("no right to write", false, "", "patch leases.coordination.k8s.io")
 		s.set(func() { s.denied = "" })
 		pass(retryPeriod)
-		expect("all is there", 1, "v1beta1", "")
+		expect("all is there", true, "v1beta1", "")
 
 		// A check notices that a right was lost, and the work goes on, even with only one of two kinds.
 		s.set(func() { s.denied = "delete" })
 		pass(checkPeriod)
-		expect("a permission is lost", 1, "v1beta1", "delete leasecandidates")
+		expect("a permission is lost", true, "v1beta1", "delete leasecandidates")
 		s.set(func() { s.denied = "" })
 		pass(retryPeriod)
-		expect("it is back", 1, "v1beta1", "")
+		expect("it is back", true, "v1beta1", "")
 
 		// In a quiet cluster, only one check in several is a probe. A requested probe comes at once.
 		s.set(func() { s.probes = 0 })
@@ -193,21 +189,10 @@ func TestProber(t *testing.T) {
 		})
 		p.Wake()
 		pass(shortestPause)
-		expect("another version", 1, "v1", "")
+		expect("another version", true, "v1", "")
 		// Only changes are reported, not the usual state.
 		if len(s.notes) != 1 || !strings.HasSuffix(s.notes[0], "candidates: coordination.k8s.io/v1 LeaseCandidate") {
 			t.Errorf("told %q", s.notes)
-		}
-	})
-}
-
-// An error that no change in the API server can fix ends the coordinator.
-func TestProberCannotBegin(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := &server{versions: []string{"v1beta1"}, failure: errors.New("no controller")}
-		_, ended := s.probe(t)
-		if err := <-ended; !errors.Is(err, s.failure) {
-			t.Errorf("it ended with %v", err)
 		}
 	})
 }

@@ -47,8 +47,8 @@ type Config struct {
 // Leadership is the coordinator's own leader election. Unlike the manager's it survives the loss of the lock: the
 // coordinator goes back to observing and competes again, in the same process and with what it has observed.
 type Leadership struct {
-	// Useless returns why this coordinator could not coordinate even if it were active; nil if it could.
-	Useless func() error
+	// Ready returns an error if this coordinator could not coordinate even if it were active.
+	Ready func() error
 	// Elected is called each time this coordinator becomes the active one.
 	Elected func()
 
@@ -84,7 +84,7 @@ func NewIdentity() (string, error) {
 // Alone returns the leadership of a single coordinator, which needs no lock.
 func Alone(metrics *telemetry.Metrics, logger logr.Logger) *Leadership {
 	return &Leadership{
-		Useless: func() error { return nil }, Elected: func() {},
+		Ready: func() error { return nil }, Elected: func() {},
 		metrics: metrics, logger: logger.WithName("leadership"),
 	}
 }
@@ -172,8 +172,10 @@ func (l *Leadership) setActive(active bool) {
 // Start competes for the lock until ctx is done, then releases it once no decision is being carried out.
 func (l *Leadership) Start(ctx context.Context) error {
 	if l.lock == nil {
-		l.setActive(true)
-		l.Elected()
+		if l.await(ctx, true) {
+			l.setActive(true)
+			l.Elected()
+		}
 		<-ctx.Done()
 		l.setActive(false)
 		return nil
@@ -211,14 +213,14 @@ func (l *Leadership) await(ctx context.Context, useful bool) bool {
 		if l.writes != nil {
 			l.writes.look(l.config.Lock)
 		}
-		why := l.Useless()
+		why := l.Ready()
 		if (why == nil) == useful {
 			if why != nil {
 				l.logger.Error(why, "Leaving the lock to other coordinators, since this one cannot see the cluster", "lock", l.lock.Describe())
 			}
 			return ctx.Err() == nil
 		}
-		if useful && !said && time.Since(began) >= l.config.RetryPeriod {
+		if useful && !said && l.lock != nil && time.Since(began) >= l.config.RetryPeriod {
 			said = true
 			l.logger.Info("Not competing for the lock until Leases and LeaseCandidates can be listed", "lock", l.lock.Describe(), "why", why.Error())
 		}
@@ -230,7 +232,7 @@ func (l *Leadership) await(ctx context.Context, useful bool) bool {
 	}
 }
 
-// usefulPeriod is the time between two calls of Useless.
+// usefulPeriod is the time between two calls of Ready.
 const usefulPeriod = 200 * time.Millisecond
 
 // Refused returns an error if the lock cannot be written. In a quiet cluster nothing else is written, and whatever refuses

@@ -344,7 +344,7 @@ func TestBlindCoordinatorLetsGo(t *testing.T) {
 		own.renewedLock, own.beforeRelease = l.renewed, func() { l.setActive(false) }
 		var mu sync.Mutex
 		blind := errors.New("waiting for the list of leases")
-		l.Useless = func() error {
+		l.Ready = func() error {
 			mu.Lock()
 			defer mu.Unlock()
 			return blind

@@ -22,9 +22,7 @@
 //   - A connection to a server that answers nothing any more, although it is there, is given up with the first request that
 //     runs out of time on it.
 //   - That also holds while there is nothing to request, and replaced credentials are used within seconds: see Watchdog.
-//   - Lists and watches that get no answer are retried every second, for as long as it takes.
 //   - A restart of the API server is noticed when it ends a watch before its time, or a request without an answer.
-//   - WatchHealth knows at any time which lists and watches are missing.
 //
 // It does not know what the requests are for.
 package transport

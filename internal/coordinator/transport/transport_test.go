@@ -401,3 +401,9 @@ func TestImpatientClient(t *testing.T) {
 		}
 	})
 }
+
+// elapse lets that much virtual time pass.
+func elapse(d time.Duration) {
+	<-time.After(d)
+	synctest.Wait()
+}

@@ -76,7 +76,7 @@ func (l *Ledger) decide(key types.NamespacedName, mode Mode, intend bool, now ti
 	l.weigh(key, of, now)
 	l.awaitInTree(&a.Decision)
 	a.Snapshot.VacantFor = of.vacancy(a.Vacancy(), now)
-	l.touch(key)
+	l.touchIfNews(of, a)
 	l.reportNotices(of, a)
 	l.reportLoss(of, a)
 	l.reportNews(of, a, mode.DryRun)

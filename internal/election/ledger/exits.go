@@ -141,16 +141,18 @@ func (l *Ledger) WatchPods() { l.watchesPods = true }
 // explanations and metrics say what a decision would do.
 func (l *Ledger) outlook(key types.NamespacedName, of *lease, now time.Time) podinfo.Outlook {
 	var o podinfo.Outlook
+	watched := l.watchesPods
 	if held := of.observed.Held; held.Pod() != (protocol.Pod{}) || of.pods == nil || of.pods.Selector == "" {
 		pod := cmp.Or(l.labelled[types.NamespacedName{Namespace: key.Namespace, Name: held.Pod().Name}], &labelledPod{})
 		o = pod.witnesses[key.Name].Outlook(held, pod.Pod)
+		watched = watched && !slices.Contains(l.refused, LabelledPods("")) && !slices.Contains(l.refused, LabelledPods(key.Namespace))
 	} else {
-		o = of.pods.witness.Outlook()
+		o, watched = of.pods.witness.Outlook(), watched && of.pods.Problem == ""
 	}
 	switch {
 	case l.explains:
 		// Saved objects do not show the renewals that a coordinator has seen.
-	case !l.watchesPods:
+	case !watched:
 		o.NoProof = podinfo.PodsNotWatched
 	case o.NoProof == "" && of.observed.Basis != protocol.Exited:
 		o.NoProof = of.observed.Refuses(o.Proof, now)

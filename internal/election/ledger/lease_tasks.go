@@ -134,6 +134,13 @@ func (l *Ledger) verify(key types.NamespacedName) {
 	}
 }
 
+// SeeConflict records a conflict on a Lease that the coordinator writes by itself: its own lock. That may be all that it writes for months.
+func (l *Ledger) SeeConflict(key types.NamespacedName) {
+	if l.Known(key).Version > 0 {
+		l.verify(key)
+	}
+}
+
 func (l *Ledger) readLease(t Task, after *conflict) Step {
 	known := l.Known(t.Key)
 	return Step{Request: &Request{Verb: GetLease, Timeout: timeout(known.Failures > 0), task: t, known: known, conflict: after}}

@@ -58,6 +58,7 @@ type lease struct {
 	intended string
 	// strategy is the one that the last decision used.
 	strategy strategy.Strategy
+	gist     gist
 
 	told
 	terms
@@ -210,9 +211,15 @@ func (l *Ledger) changed(key types.NamespacedName, of *lease, now time.Time) {
 	l.seeHolderPods(key, of, now)
 	l.weigh(key, of, now)
 	l.mark(key, of)
-	l.touch(key)
+	l.reconsider(key, of)
+}
+
+// reconsider asks for a decision on a lease if it has candidates. Its policies may have another status in any case.
+func (l *Ledger) reconsider(key types.NamespacedName, of *lease) {
 	if of.coordinated() {
 		l.enqueue(key)
+	} else {
+		l.touch(key)
 	}
 }
 

@@ -67,8 +67,8 @@ type Ledger struct {
 	declarations
 	nodes   nodes
 	outages loss.Outages
-	// unread are the sources that have yet to be listed.
-	unread []Source
+	// unread are the sources that have yet to be listed, and refused those that cannot be.
+	unread, refused []Source
 	// newest is the highest version seen, or seen since the API server's versions went back.
 	newest uint64
 	// gone counts what was deleted since the last sweep.
@@ -178,13 +178,17 @@ func (l *Ledger) Known(key types.NamespacedName) Known {
 }
 
 // compare compares the version of an object that a quorum read has shown with the one that was known before the read. If it
-// is lower, the API server went back in time, as when etcd is restored from a backup. Everything is then observed afresh, as
-// after a restart: known versions mean nothing, and each lease is read before it is decided on. Claims continue, and whoever
-// is found to hold a lease has a new one.
+// is lower, the API server went back in time, as when etcd is restored from a backup.
 func (l *Ledger) compare(key types.NamespacedName, known, shown uint64, now time.Time) {
-	if shown >= known || l.newest < known {
-		return
+	if shown < known && known <= l.newest {
+		l.SeeRestore(key, Restored{known, shown}, now)
 	}
+}
+
+// SeeRestore records that the API server's versions went back, and reports it for that lease. Everything is then observed
+// afresh, as after a restart: known versions mean nothing, and each lease is read before it is decided on. Claims continue, and whoever
+// is found to hold a lease has a new one.
+func (l *Ledger) SeeRestore(key types.NamespacedName, evidence Restored, now time.Time) {
 	l.newest = 0
 	for _, of := range l.leases { //ordered: each by itself
 		of.Version, of.Outdated = 0, true
@@ -194,7 +198,7 @@ func (l *Ledger) compare(key types.NamespacedName, known, shown uint64, now time
 			c.observed = election.CandidateObservations{}.See(c.candidate, now, true)
 		}
 	}
-	l.report(key, Restored{known, shown})
+	l.report(key, evidence)
 	l.DecideAll()
 }
 

@@ -53,7 +53,8 @@ type selectedPods struct {
 	witness podinfo.PlainWitness
 	// aftermath checks the last proof of death.
 	aftermath podinfo.Aftermath
-	// holder had the claim when the Pods were last shown.
+	// at is when the Pods were last shown, and holder had the claim then.
+	at     time.Time
 	holder string
 	// shared is podinfo.Evidence.SharedPod.
 	shared bool
@@ -107,18 +108,22 @@ func ControlPlanePods(key types.NamespacedName) []protocol.PodSelection {
 	return []protocol.PodSelection{{Selector: "component=" + key.Name}, {Selector: "k8s-app=" + key.Name}}
 }
 
-// firstWithPods returns the first of the selections that is not known to be empty. If all are, they are tried again under the next holder.
+// emptyFor is how long the last selection of a control plane stays in use without a Pod. A holder may lead before its mirror Pod exists.
+const emptyFor = time.Minute
+
+// firstWithPods returns the first of the selections that is not known to be empty. If all are, they are tried again under the next holder,
+// or once this one has renewed for a while.
 func (of *lease) firstWithPods(selections []protocol.PodSelection) protocol.PodSelection {
-	shown := cmp.Or(of.pods, &selectedPods{})
+	shown, claim := cmp.Or(of.pods, &selectedPods{}), of.observed.Claim
 	switch i := slices.Index(selections, shown.PodSelection); {
 	case len(selections) == 0:
 		return protocol.PodSelection{}
 	case i < 0:
-	case len(shown.objects) > 0:
+	case len(shown.objects) > 0, shown.Problem != "":
 		return selections[i]
 	case i+1 < len(selections):
 		return selections[i+1]
-	case shown.holder == of.observed.Claim.Holder:
+	case shown.holder == claim.Holder && claim.Seen.Before(shown.at.Add(emptyFor)):
 		return selections[i]
 	}
 	return selections[0]
@@ -208,7 +213,7 @@ func (l *Ledger) SeePodSet(key types.NamespacedName, a election.Adoption, set *p
 		a.Problem = TooManyPods(a.Selector)
 	}
 	of := l.of(key)
-	before, next := cmp.Or(of.pods, &selectedPods{}), &selectedPods{Adoption: a, objects: objects, holder: of.observed.Claim.Holder, vanished: map[types.UID]time.Time{}}
+	before, next := cmp.Or(of.pods, &selectedPods{}), &selectedPods{Adoption: a, objects: objects, at: now, holder: of.observed.Claim.Holder, vanished: map[types.UID]time.Time{}}
 	if before.PodSelection == a.PodSelection {
 		next.witness, next.aftermath = before.witness, before.aftermath
 		next.keepVanished(before, now)

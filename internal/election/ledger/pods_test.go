@@ -15,8 +15,11 @@
 package ledger
 
 import (
+	"fmt"
 	"testing"
+	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -66,4 +69,34 @@ func TestOnlyTheAdoptionCanWait(t *testing.T) {
 		}
 		f.elapse(2 * protocol.DefaultClaim)
 	}
+}
+
+// Neither a refusal nor a time without mirror Pods ends the search for the rest of the term.
+func TestSearchForStaticPodsGoesOn(t *testing.T) {
+	key := types.NamespacedName{Namespace: metav1.NamespaceSystem, Name: "kube-scheduler"}
+	kubeadm, kOps := ControlPlanePods(key)[0], ControlPlanePods(key)[1]
+	f := newFixture(t)
+	c := f.candidate("cp-1", "1.37.0")
+	c.Namespace, c.LeaseName = key.Namespace, key.Name
+	f.SeeCandidate(c, false, f.clock)
+	renewals := 0
+	watchesAfter := func(d time.Duration, want protocol.PodSelection) {
+		t.Helper()
+		f.elapse(d)
+		renewals++
+		f.SeeLease(&coordinationv1.Lease{
+			ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, ResourceVersion: fmt.Sprint(renewals)},
+			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &c.Name, RenewTime: &metav1.MicroTime{Time: f.clock}},
+		}, f.clock)
+		if got := f.Adoptions(f.settings)[key]; got != want {
+			t.Fatalf("at renewal %d, the coordinator watches %q, want %q", renewals, got.Selector, want.Selector)
+		}
+	}
+	f.SeePods(key, election.Adoption{PodSelection: kubeadm, Problem: "forbidden"}, nil, f.clock)
+	watchesAfter(time.Hour, kubeadm)
+	f.SeePods(key, election.Adoption{PodSelection: kubeadm}, nil, f.clock)
+	watchesAfter(0, kOps)
+	f.SeePods(key, election.Adoption{PodSelection: kOps}, nil, f.clock)
+	watchesAfter(emptyFor-time.Second, kOps)
+	watchesAfter(time.Second, kubeadm)
 }

@@ -29,6 +29,8 @@ type Ready struct {
 	Decide []types.NamespacedName
 	// Tasks are to be run, each without waiting for another.
 	Tasks []Task
+	// Policies are those whose status may have changed. A renewal changes none.
+	Policies []types.NamespacedName
 	// Reports are for logs, events and metrics.
 	Reports []Report
 }
@@ -42,6 +44,9 @@ func (l *Ledger) Ready() Ready {
 
 func (l *Ledger) enqueue(keys ...types.NamespacedName) {
 	l.ready.Decide = append(l.ready.Decide, keys...)
+	for _, key := range keys {
+		l.touch(key)
+	}
 }
 
 func (l *Ledger) report(key types.NamespacedName, o Outcome) {

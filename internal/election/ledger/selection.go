@@ -20,6 +20,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -29,8 +30,6 @@ type declarations struct {
 	policies *policy.Index
 	// admissionUID is that of the binding protocol.AdoptionPolicy.
 	admissionUID types.UID
-	// touched has the leases of policies that have changed or were decided on, until Touched returns them.
-	touched map[types.NamespacedName]bool
 }
 
 // SeePolicies records all LeasePolicies. changed has those that are new or gone, and both versions of each that has changed.
@@ -42,12 +41,12 @@ func (l *Ledger) SeePolicies(all, changed *policy.Index) {
 			continue
 		}
 		l.mark(key, of)
-		if l.touch(key); of.coordinated() {
-			keys = append(keys, key)
-		}
+		keys = append(keys, key)
 	}
 	slices.SortFunc(keys, CompareKeys)
-	l.enqueue(keys...)
+	for _, key := range keys {
+		l.reconsider(key, l.leases[key])
+	}
 }
 
 // SeeAdoptionPolicy records the UID of the binding protocol.AdoptionPolicy, or with "" that there is none.
@@ -77,22 +76,28 @@ func (l *Ledger) adoptedByPolicy(key types.NamespacedName) bool {
 	return p != nil && p.Pods.Selector != ""
 }
 
-// touch records that the status of a lease's policies may have changed.
+// touch reports that the status of a lease's policies may have changed.
 func (l *Ledger) touch(key types.NamespacedName) {
-	if l.policies.For(key) == nil {
-		return
+	for p := range l.policies.Matching(key) {
+		l.ready.Policies = append(l.ready.Policies, p.Key)
 	}
-	if l.touched == nil {
-		l.touched = map[types.NamespacedName]bool{}
-	}
-	l.touched[key] = true
 }
 
-// Touched returns the leases whose policies may have another status than at its last call. A renewal touches none.
-func (l *Ledger) Touched() []types.NamespacedName {
-	keys := slices.SortedFunc(maps.Keys(l.touched), CompareKeys)
-	l.touched = nil
-	return keys
+// gist is what a decision may change about a status without any event.
+type gist struct {
+	reason   election.Reason
+	obstacle protocol.NoProof
+}
+
+// touchIfNews is touch after a decision. Most decisions only confirm, when a deadline has come, that a holder has renewed.
+func (l *Ledger) touchIfNews(of *lease, a *Attempt) {
+	if a.Snapshot.Declared.Policy == nil {
+		return
+	}
+	if now := (gist{a.Reason, l.outlook(a.Key(), of, a.Snapshot.Now).Obstacle()}); now != of.gist {
+		of.gist = now
+		l.touch(a.Key())
+	}
 }
 
 // LeasesOf returns the leases that a policy names, and those that exist and match one of its patterns, in order.

@@ -16,7 +16,6 @@ package ledger
 
 import (
 	"slices"
-	"time"
 )
 
 // Source is a list of objects, besides Leases and LeaseCandidates, that decisions depend on.
@@ -27,20 +26,28 @@ type Source struct {
 	Namespace string
 }
 
-// ForbiddenAfter is for how long the API server must have forbidden a list before the coordinator does without it. An API server that is
-// starting forbids requests, too.
-const ForbiddenAfter = 30 * time.Second
-
 // Await records that a source has yet to be listed. Until Listed is called, its leases only have their vacancies filled.
 func (l *Ledger) Await(s Source) { l.unread = append(l.unread, s) }
 
-// Listed records that the ledger has been shown all objects of a source, or that there will be none.
+// Listed records that the ledger has been shown all objects of a source.
 func (l *Ledger) Listed(s Source) {
-	if i := slices.Index(l.unread, s); i >= 0 {
-		l.unread = slices.Delete(l.unread, i, i+1)
+	if isIt := func(other Source) bool { return other == s }; slices.Contains(l.unread, s) || slices.Contains(l.refused, s) {
+		l.unread, l.refused = slices.DeleteFunc(l.unread, isIt), slices.DeleteFunc(l.refused, isIt)
 		l.DecideAll()
 	}
 }
+
+// Refused records that the API server keeps refusing a source. Until Listed is called, the ledger makes do with what it knows of it.
+func (l *Ledger) Refused(s Source) {
+	if !slices.Contains(l.refused, s) {
+		l.Listed(s)
+		l.refused = append(l.refused, s)
+		l.DecideAll()
+	}
+}
+
+// LabelledPods is the source of the Pods that SeeLabelledPod takes.
+func LabelledPods(namespace string) Source { return Source{Kind: "Pods", Namespace: namespace} }
 
 // unreadFor returns election.Snapshot.Unread.
 func (l *Ledger) unreadFor(namespace string) string {

@@ -21,9 +21,11 @@ import (
 	"strings"
 	"time"
 
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1alpha2 "k8s.io/api/coordination/v1alpha2"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -140,35 +142,12 @@ func piecemeal(k kind) kind {
 	return k
 }
 
-// Parsed stands for a LeaseCandidate in an informer, which would otherwise keep each a second time.
-type Parsed struct{ *strategy.Candidate }
-
-// GetObjectMeta implements metav1.ObjectMetaAccessor, as far as informers need it.
-func (p Parsed) GetObjectMeta() metav1.Object {
-	return &metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name, UID: types.UID(p.UID), ResourceVersion: p.ResourceVersion}
-}
-
-// Compact is a transform for informers. It turns a LeaseCandidate of any kind into Parsed, and drops managedFields of other objects.
-func Compact(object any) (any, error) {
-	obj, ok := object.(client.Object)
-	if !ok {
-		return object, nil
+// Compact lets a new candidate share its versions with others, and returns it. It returns nil for nil.
+func Compact(c *strategy.Candidate) *strategy.Candidate {
+	if c != nil {
+		c.Binary, c.Emulation = shared(c.Binary), shared(c.Emulation)
 	}
-	if _, isLease := obj.(*coordinationv1.Lease); !isLease {
-		for _, k := range []CandidateKind{KindOf(obj.GetObjectKind().GroupVersionKind()), typedKinds[0], typedKinds[1]} {
-			if k == nil {
-				continue
-			}
-			if c := k.Candidate(obj); c != nil {
-				c.Binary, c.Emulation = shared(c.Binary), shared(c.Emulation)
-				return Parsed{c}, nil
-			}
-		}
-	}
-	if obj.GetManagedFields() != nil {
-		obj.SetManagedFields(nil)
-	}
-	return obj, nil
+	return c
 }
 
 var versions = lru.New(256)
@@ -315,7 +294,7 @@ func NewScheme() *runtime.Scheme {
 	return scheme
 }
 
-// NewMapper maps Leases, LeaseHistories and every kind of LeaseCandidate to their resources without asking the API server, which may be
+// NewMapper maps all kinds that the coordinator reads to their resources without asking the API server, which may be
 // unavailable.
 func NewMapper() meta.RESTMapper {
 	mapper := meta.NewDefaultRESTMapper(nil)
@@ -324,6 +303,10 @@ func NewMapper() meta.RESTMapper {
 		mapper.Add(k.gvk, meta.RESTScopeNamespace)
 	}
 	mapper.Add(v1alpha1.SchemeGroupVersion.WithKind("LeaseHistory"), meta.RESTScopeNamespace)
+	mapper.Add(v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"), meta.RESTScopeNamespace)
+	mapper.Add(corev1.SchemeGroupVersion.WithKind("Pod"), meta.RESTScopeNamespace)
+	mapper.Add(corev1.SchemeGroupVersion.WithKind("Node"), meta.RESTScopeRoot)
+	mapper.Add(admissionregistrationv1.SchemeGroupVersion.WithKind("ValidatingAdmissionPolicyBinding"), meta.RESTScopeRoot)
 	return candidateMapper{mapper}
 }
 

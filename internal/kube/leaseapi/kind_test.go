@@ -80,11 +80,7 @@ func TestUnreadableCandidate(t *testing.T) {
 			if _, untyped := list.(*unstructured.UnstructuredList); !untyped {
 				t.Fatalf("it is listed as %T, which has either all objects or none", list)
 			}
-			compact, err := Compact(object("c", test.renewTime))
-			if err != nil {
-				t.Fatal(err)
-			}
-			candidate := compact.(Parsed).Candidate
+			candidate := Compact(kind.Candidate(object("c", test.renewTime)))
 			if candidate == nil || candidate.LeaseName != "l" || candidate.Binary.Text != "1.37.0" || !candidate.Renewed.Equal(test.renewed) ||
 				!strings.HasPrefix(candidate.Unreadable, test.unreadable) || (test.unreadable == "") != (candidate.Unreadable == "") {
 				t.Errorf("%+v", candidate)

@@ -1,0 +1,98 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package controller
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+)
+
+// leaseWatch follows the Leases of one namespace, or of all.
+type leaseWatch struct {
+	*listwatch.Watch
+	leases *listwatch.Mirror[coordinationv1.Lease]
+}
+
+// watchLeases returns the watches that show the ledger each Lease.
+func (r *Reconciler) watchLeases() []leaseWatch {
+	sources := r.Scope.leaseSources()
+	var settled atomic.Int32
+	for _, source := range sources {
+		settle := sync.OnceFunc(func() {
+			if int(settled.Add(1)) == len(sources) {
+				r.Update((*ledger.Ledger).Watching)
+			}
+		})
+		leases := &listwatch.Mirror[coordinationv1.Lease]{Keep: r.keepLease, Changed: r.seeLease}
+		leases.Listed = func(before, after map[types.NamespacedName]*coordinationv1.Lease) {
+			r.seeLeases(before, after)
+			settle()
+		}
+		source.Store, source.Refused = leases, func(error) { settle() }
+		r.leaseWatches = append(r.leaseWatches, leaseWatch{r.Watches.Add(source), leases})
+	}
+	return r.leaseWatches
+}
+
+func (r *Reconciler) keepLease(object client.Object) *coordinationv1.Lease {
+	if !r.Scope.has(object) {
+		return nil
+	}
+	object.SetManagedFields(nil)
+	return object.(*coordinationv1.Lease)
+}
+
+// seeLease shows the ledger a Lease as it is now. Nearly all are renewals, thousands a second in a large cluster.
+func (r *Reconciler) seeLease(before, after *coordinationv1.Lease, deleted bool) {
+	if deleted {
+		r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLeaseDeleted(after, false, now) })
+		return
+	}
+	r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLease(after, now) })
+	if before != nil {
+		r.Process.LeaseChanged(before, after)
+	}
+}
+
+// seeLeases shows the ledger a list, one Lease at a time, since elections wait meanwhile.
+func (r *Reconciler) seeLeases(before, after map[types.NamespacedName]*coordinationv1.Lease) {
+	r.Update(func(l *ledger.Ledger, _ time.Time) { l.SeeLeasesListed() })
+	for key, lease := range after {
+		r.seeLease(before[key], lease, false)
+	}
+	for key, lease := range before {
+		if after[key] == nil {
+			r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLeaseDeleted(lease, true, now) })
+		}
+	}
+}
+
+// Watched returns the Lease as the watch has last shown it; nil if there is none. Read-only.
+func (r *Reconciler) Watched(key types.NamespacedName) *coordinationv1.Lease {
+	for _, w := range r.leaseWatches {
+		if lease, _ := w.leases.Get(key); lease != nil {
+			return lease
+		}
+	}
+	return nil
+}

@@ -1,0 +1,152 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package e2e
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/test/framework"
+)
+
+// After each fault, an active coordinator, a standby and one without a lock all see a change of every kind that they watch.
+func TestWatchesRecover(t *testing.T) {
+	t.Parallel()
+	cluster := framework.New(t, framework.Options{NoAudit: true})
+	a, server := newArenaOn(t, cluster), cluster.Nodes[0].APIServer
+	a.must(errors.Join(cluster.ApplyKustomization(a.ctx, "config/crd"), cluster.InstallPods(a.ctx)))
+	proxy, err := framework.StartProxy(a.node, nil)
+	a.must(err)
+	t.Cleanup(proxy.Close)
+	coordinators := startCoordinators(t, a.ctx, proxy.Node(), 2, "--watch-pods")
+	coordinators = append(coordinators, startCoordinators(t, a.ctx, proxy.Node(), 1, "--watch-pods", "--leader-elect=false", "--dry-run")...)
+	a.createAll(a.policy("adopted", "leases: [adopted], pods: {selector: {matchLabels: {component: l}}}"))
+	a.heldLease("adopted", "start"+aUUID)
+	restart := func() { a.must(errors.Join(server.Kill(a.ctx), server.StartAgain(a.ctx))) }
+	for _, fault := range []struct {
+		name string
+		play func()
+	}{
+		{"start", func() {}},
+		{"restart", restart},
+		{"forbidden", func() {
+			a.must(cluster.Client().DeleteAllOf(a.ctx, &rbacv1.ClusterRoleBinding{}))
+			restart()
+			waitLogged(a.ctx, t, coordinators[0], "Not allowed to watch", "Pods")
+			a.must(errors.Join(cluster.ApplyKustomization(a.ctx, "config/rbac"), cluster.InstallPods(a.ctx)))
+		}},
+		{"gone", func() {
+			proxy.Cut()
+			a.changeEveryKind("unseen")
+			restart()
+			proxy.Restore()
+		}},
+		{"silent", proxy.Lose},
+		{"restored", func() {
+			a.must(cluster.BackUp(a.ctx))
+			var others []client.Object
+			for i := range 1000 {
+				others = append(others, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: fmt.Sprint("other-", i)}})
+			}
+			a.createAll(others...)
+			a.changeEveryKind("lost")
+			a.awaitEveryKind("lost", coordinators)
+			a.must(cluster.Restore(a.ctx))
+		}},
+	} {
+		fault.play()
+		a.changeEveryKind(fault.name)
+		a.awaitEveryKind(fault.name, coordinators)
+	}
+}
+
+// changeEveryKind creates a Lease with a LeasePolicy, two LeaseCandidates, a cordoned Node for the first, and a Pod for the holder.
+// The Pod is also one of the lease "adopted".
+func (a *arena) changeEveryKind(name string) {
+	a.Helper()
+	pod := framework.NewPod(a.ns, name, "1.0.0")
+	pod.Labels[v1alpha1.CandidateLabel] = "true"
+	a.must(a.cluster.ReportStarted(a.ctx, pod))
+	a.patch(a.heldLease(name, "holder"), fmt.Sprintf(`{"metadata": {"annotations": {%q: "holder %s %s"}}}`, v1alpha1.HolderPodAnnotation, name, pod.UID))
+	a.createAll(a.unmanned(name+"-a", name, v1alpha1.OldestEmulationVersion, nil))
+	a.createAll(a.unmanned(name+"-b", name, v1alpha1.OldestEmulationVersion, nil), a.policy(name, "leases: ["+name+"]"),
+		&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name + "-a"}, Spec: corev1.NodeSpec{Unschedulable: true}})
+}
+
+func (a *arena) awaitEveryKind(name string, coordinators []*framework.Coordinator) {
+	a.Helper()
+	for _, c := range coordinators {
+		explained := func(lease string) (x explain.Explanation) {
+			_, body := fetch(a.ctx, a, strings.TrimSuffix(c.MetricsURL(false), "/metrics")+explain.HandlerPath+"/"+a.ns+"/"+lease+"?o=json", "")
+			// The body is no JSON until the coordinator knows the lease.
+			_ = json.Unmarshal([]byte(body), &x)
+			return x
+		}
+		sees := func(kind, lease string, shows func(explain.Explanation) bool) {
+			a.eventually(fmt.Sprintf("%s to see the %s of %q", c.Name(), kind, name), func() bool { return shows(explained(lease)) })
+		}
+		sees("LeaseCandidates", name, func(x explain.Explanation) bool { return len(x.Ranking) == 2 })
+		sees("Lease", name, func(x explain.Explanation) bool { return x.Holder == "holder" })
+		sees("LeasePolicy", name, func(x explain.Explanation) bool { return x.Policy == name })
+		sees("Node", name, func(x explain.Explanation) bool { return x.Ranking[0].Name == name+"-b" })
+		sees("labelled Pod", name, func(x explain.Explanation) bool {
+			return x.ProofOfDeath != nil && !slices.Contains([]protocol.NoProof{podinfo.PodNotNamed, podinfo.PodNotLabelled, explain.PodsNotRead}, x.ProofOfDeath.Reason)
+		})
+		sees("selected Pod", "adopted", func(x explain.Explanation) bool {
+			return slices.ContainsFunc(x.Ranking, func(c explain.Standing) bool { return c.Name == name })
+		})
+	}
+}
+
+// An older CRD drops fields of today's status.
+func TestIdleStatusUnderAnOlderCRD(t *testing.T) {
+	t.Parallel()
+	a := newArenaOn(t, framework.New(t, framework.Options{NoAudit: true}))
+	text, err := exec.CommandContext(a.ctx, "git", "show", "7bc5adb:config/crd/bases/lease-coordinator.dev_leasepolicies.yaml").Output()
+	a.must(err)
+	crd, err := framework.ReadObjects(bytes.NewReader(text))
+	a.must(errors.Join(err, a.cluster.Apply(a.ctx, crd...)))
+	a.eventually("the policy to be created", func() bool { return a.cluster.Client().Create(a.ctx, a.policy("p", "leases: [l]")) == nil })
+	startCoordinators(t, a.ctx, a.node, 1)
+	a.candidate("n36", "1.36")
+	a.waitLeader("n36", patience)
+	a.waitPolicy("p", v1alpha1.PolicyCoordinated, "")
+	a.observe(2 * poll)
+	before := a.statusWrites()
+	for i := range 4 {
+		// Each has the status computed again.
+		a.annotateLease(map[string]any{"example.com/round": fmt.Sprint(i)})
+		a.observe(time.Second)
+	}
+	if writes := a.statusWrites() - before; writes > 0 {
+		t.Errorf("%d writes of a status that has not changed", writes)
+	}
+}

@@ -47,8 +47,6 @@ const (
 	longestStatusLag = time.Minute
 	// rolloutDeadline is how long after its last new Pod a rollout counts as settled: a Deployment's default progress deadline.
 	rolloutDeadline = 10 * time.Minute
-	// usualOverrun is that of client-go's default retry period, and a slow request. Such electors stop well within their claim.
-	usualOverrun = 2500 * time.Millisecond
 )
 
 // candidates lets the kubelet's report stand in for the answer to a ping, and hides a cordon from a holder that must not be disrupted.
@@ -244,7 +242,7 @@ func (a adopted) fillVacancy() Decision {
 // afterExpiry clears a holder that cannot return, since a new elector counts the lease duration from its own first look. It also clears one
 // if the lease is reserved: left alone, electors notice an expiry up to two polls apart, which is longer than a reservation lasts.
 func (a adopted) afterExpiry() Decision {
-	d, stopped := a.awaitAcquisition(), a.status.NotBefore.Add(a.awaitedOverrun())
+	d, stopped := a.awaitAcquisition(), a.status.NotBefore.Add(a.overrun())
 	switch {
 	case protocol.ReservationOf(a.Lease).Successors == "" && a.mayResume():
 	case a.Now.Before(stopped):
@@ -270,13 +268,9 @@ func (a adopted) restarted(c *Candidate) bool {
 	return c.Pod.Started.UnixMicro() > int64(renewed)
 }
 
-// awaitedOverrun returns for how long a slow holder may work after its claim has expired; 0 for others.
-func (a adopted) awaitedOverrun() time.Duration {
-	if overrun := a.Observed.NotBefore().Sub(a.Observed.Claim.End()); overrun > usualOverrun {
-		return overrun
-	}
-	return 0
-}
+// overrun returns for how long the holder may work after its claim has expired. A standby sees the last renewal up to one poll late, so
+// plain election often waits that long by chance. Clearing the holder any sooner would make two leaders more likely.
+func (a adopted) overrun() time.Duration { return a.Observed.NotBefore().Sub(a.Observed.Claim.End()) }
 
 // awaitAcquisition warns if a revocation has left the lease vacant although every Pod has had its turn.
 func (a adopted) awaitAcquisition() Decision {

@@ -139,7 +139,7 @@ func (a adopted) write(d Decision, l *coordinationv1.Lease) {
 		l.Spec.Strategy, l.Spec.PreferredHolder = nil, nil
 	case d.Action == Vacate:
 		// The reservation counts from this stamp, and must not begin anew if the write is late.
-		vacantSince := earliest(a.Now, renewTimeOf(l).Add(a.lease.Claim()+a.awaitedOverrun()))
+		vacantSince := earliest(a.Now, renewTimeOf(l).Add(a.lease.Claim()+a.overrun()))
 		a.lease.Release(protocol.Stamp(vacantSince.UnixMicro())).Apply(l)
 	case d.Reason == ReasonAcquired:
 		a.noteAcquisition(l)

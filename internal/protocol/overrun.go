@@ -22,6 +22,9 @@ import (
 
 // client-go works for RetryPeriod + RenewDeadline after its last renewal. It only checks that RenewDeadline is below LeaseDuration,
 // and that RetryPeriod times its jitter factor is below RenewDeadline. So it can overrun its lease duration by one retry period.
+//
+// With ReleaseOnCancel, it then works on while it tries to release. If its API server hangs, that request times out after half of
+// RenewDeadline. With the usual RenewDeadline, two thirds of LeaseDuration, that is again an overrun of one retry period.
 const (
 	clientGoJitter = 1.2
 	// truncation is what a Lease can hide of a LeaseDuration, since it states whole seconds.
@@ -64,6 +67,16 @@ func (p Pace) interval() time.Duration {
 	return max(p.Last, p.Previous, p.Earliest)
 }
 
+// withoutGap is interval without one that failed renewals have made longer: the middle one of three. A renewal that follows another
+// at once shows a start, and then only the longest may be a retry period.
+func (p Pace) withoutGap() time.Duration {
+	shortest := min(p.Last, p.Previous, p.Earliest)
+	if shortest < atOnce {
+		return p.interval()
+	}
+	return p.Last + p.Previous + p.Earliest - shortest - p.interval()
+}
+
 // steady reports whether the interval is certain to cover the retry period. That takes three, since a restart under the same identity
 // makes two that have nothing to do with it. After a sudden short one, such a process may have other timings.
 func (p Pace) steady() bool { return p.Earliest > 0 && p.Last >= p.Previous/2 }
@@ -90,16 +103,17 @@ func (t *Tracker) overrun() time.Duration {
 	return t.observedOverrun()
 }
 
-// observedOverrun is that of a holder whose term was not ended: one interval between its renewals, if that is known.
+// observedOverrun is that of a holder whose term was not ended: one interval between its renewals or, early in its term, between
+// those of the last holder.
 func (t *Tracker) observedOverrun() time.Duration {
 	if t.IgnoresOverrun || !t.mayOverrun() {
 		return 0
 	}
 	if t.pace().interval() == 0 {
 		// A Lease rounds its duration down, so a very short one may expire before the next renewal is due.
-		return max(0, t.longestRetryPeriod()-max(t.Claim.Duration, t.Held.Claim()))
+		return max(min(t.UsualInterval(), t.longestRetryPeriod()), t.longestRetryPeriod()-max(t.Claim.Duration, t.Held.Claim()))
 	}
-	return min(t.pace().interval(), t.longestRetryPeriod())
+	return min(t.pace().withoutGap(), t.longestRetryPeriod())
 }
 
 // overrunAfterEndOfTerm assumes the worst of all that was not observed: a planned hand-off must not overlap with any timings.

@@ -110,3 +110,36 @@ func TestRenewalOverdueAfterALostWatch(t *testing.T) {
 		}
 	}
 }
+
+func TestOverrunIsOneRetryPeriod(t *testing.T) {
+	const s = time.Second
+	for name, test := range map[string]struct {
+		intervals []time.Duration
+		want      time.Duration
+	}{
+		"an outage has just ended":            {[]time.Duration{2 * s, 2 * s, 2 * s, 8 * s}, 2 * s},
+		"an outage was one renewal ago":       {[]time.Duration{2 * s, 2 * s, 8 * s, 2 * s}, 2 * s},
+		"the retry period is long":            {[]time.Duration{8 * s, 8 * s, 8 * s, 8 * s}, 8 * s},
+		"the holder has restarted":            {[]time.Duration{8 * s, 8 * s, 8 * s, s}, 8 * s},
+		"it has restarted, and renewed again": {[]time.Duration{8 * s, 8 * s, s, s / 100}, 8 * s},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := ledBy("a", DefaultClaim)
+			for _, interval := range test.intervals {
+				w.now = w.now.Add(interval)
+				w.renew(DefaultClaim)
+			}
+			if got := w.NotBefore().Sub(w.Claim.End()).Round(s); got != test.want {
+				t.Errorf("the holder may overrun its claim by %s, want %s", got, test.want)
+			}
+		})
+	}
+}
+
+func TestOverrunEarlyInATerm(t *testing.T) {
+	w := ledBy("a", DefaultClaim)
+	w.HolderRetryPeriod = 2 * time.Second
+	if got := w.NotBefore().Sub(w.Claim.End()); got != 2*time.Second {
+		t.Errorf("the holder may overrun its claim by %s, want the retry period of the last holder", got)
+	}
+}

@@ -43,9 +43,9 @@ const (
 
 var sourceMutants = []sourceMutant{
 	{"a slow holder of an adopted lease is waited for", "election/adopted.go",
-		"a.status.NotBefore.Add(a.awaitedOverrun())", "a.status.NotBefore", inSimulation, "TestKnownFaults"},
+		"a.status.NotBefore.Add(a.overrun())", "a.status.NotBefore", inSimulation, "TestKnownFaults"},
 	{"a slow registered holder is waited for", "protocol/overrun.go",
-		"return min(t.pace().interval(), t.longestRetryPeriod())\n", "return 0\n", inSimulation, "TestKnownFaults"},
+		"return min(t.pace().withoutGap(), t.longestRetryPeriod())\n", "return 0\n", inSimulation, "TestKnownFaults"},
 	{"a hand-off waits for any timings", "protocol/overrun.go",
 		"return min(t.pace().interval(), t.longestRetryPeriod()) + truncation", "return 0", inSimulation, "TestKnownFaults"},
 	{"there is no proof of death just after an edit", "protocol/tracker.go",

@@ -121,7 +121,7 @@ func (p *controlPlane) Remove(node string) {
 func (p *controlPlane) Terms() (terms []tools.Span) {
 	for _, t := range p.leaderships[0].tenures {
 		leader := p.candidates[slices.IndexFunc(p.candidates, func(c *Candidate) bool { return &c.process == t.of })]
-		terms = append(terms, tools.Span{Version: leader.Binary, Start: t.began, End: cmp.Or(t.ended, p.now)})
+		terms = append(terms, tools.Span{Node: leader.Host, Version: leader.Binary, Start: t.began, End: cmp.Or(t.ended, p.now)})
 	}
 	return terms
 }

@@ -25,7 +25,17 @@ type Tool struct {
 	Label, TagSuffix string
 	// Cordons is set if it cordons a node before it touches it.
 	Cordons bool
-	steps   func(*replay)
+	// DrainsQuickly is set if its nodes have next to nothing to evict.
+	DrainsQuickly bool
+	steps         func(*replay)
+}
+
+// Drain returns the assumed time from a cordon to the next step.
+func (t Tool) Drain() time.Duration {
+	if t.DrainsQuickly {
+		return shortDrainTime
+	}
+	return drainTime
 }
 
 // All are the tools whose control planes can be adopted.
@@ -60,8 +70,10 @@ const (
 	restartTime = 20 * time.Second
 	// stepTime is the pause after a step, in which a tool waits for it to be healthy.
 	stepTime = 15 * time.Second
-	// drainTime is from a cordon to the next step, and bootTime how long a new machine takes.
-	drainTime, bootTime = 25 * time.Second, 30 * time.Second
+	// drainTime is from a cordon to the next step. shortDrainTime is less than the 15 s that a hand-off takes.
+	drainTime, shortDrainTime = 25 * time.Second, 10 * time.Second
+	// bootTime is how long a new machine takes.
+	bootTime = 30 * time.Second
 )
 
 // kubeadm restarts etcd, kube-apiserver and the component. Only then does the operator drain the node, for its kubelet.
@@ -71,7 +83,7 @@ func kubeadm(r *replay) {
 		r.restartAPIServer(node, r.change.To)
 		r.replaceComponent(node)
 		r.Cordon(node, true)
-		r.Wait(drainTime)
+		r.Wait(r.drainTime)
 		r.Cordon(node, false)
 	}
 }
@@ -80,7 +92,7 @@ func kubeadm(r *replay) {
 func kubespray(r *replay) {
 	for _, node := range Nodes {
 		r.Cordon(node, true)
-		r.Wait(drainTime)
+		r.Wait(r.drainTime)
 		r.restartAPIServer(node, r.change.To)
 		r.replaceComponent(node)
 		r.Cordon(node, false)
@@ -92,7 +104,7 @@ func clusterAPI(r *replay) {
 	for _, node := range Nodes {
 		r.join("new-" + node)
 		r.Cordon(node, true)
-		r.Wait(drainTime)
+		r.Wait(r.drainTime)
 		r.stopAPIServer(node)
 		r.Wait(stepTime)
 		r.Remove(node)
@@ -103,7 +115,7 @@ func clusterAPI(r *replay) {
 func kOps(r *replay) {
 	for _, node := range Nodes {
 		r.Cordon(node, true)
-		r.Wait(drainTime)
+		r.Wait(r.drainTime)
 		r.stopAPIServer(node)
 		r.Remove(node)
 		r.Wait(bootTime)

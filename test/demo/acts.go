@@ -45,8 +45,8 @@ func showActs(file string) func(context.Context, *screen) error {
 		s.lines(
 			"Three acts on a real Kubernetes control plane: an upgrade, a crash, and moving",
 			"a leader. In each, plain leader election runs beside lease-coordinator, with",
-			"the same flags. There are no kubelets: the demo imitates their reports of",
-			"started and exited containers, once a second. Ctrl-C leaves nothing behind.",
+			"the same flags. There are no kubelets: a model of one starts, restarts and",
+			"reports the containers, with the same delays. Ctrl-C leaves nothing behind.",
 			"")
 		opts, err := olderCluster(ctx, s)
 		if err != nil {
@@ -100,9 +100,6 @@ func (s *stage) play(ctx context.Context, coordinator, pictureFile string) (err 
 	}
 	if s.recorder, err = s.cluster.Record(ctx, framework.RecorderOptions{Namespaces: []string{metav1.NamespaceDefault}}); err != nil {
 		return err
-	}
-	for _, node := range s.cluster.Nodes {
-		background.Go(func() { imitateKubelet(ctx, node, s.recorder) })
 	}
 	// The second act's program is built while the coordinators wait for kube-apiserver's own to give way. That act reports an error.
 	background.Go(func() { _, _ = framework.BuildCandidate(ctx) })

@@ -37,19 +37,31 @@ type controller struct {
 	// name is that of its Lease, and begins those of its Pods.
 	name     string
 	election upgrade.Election
-	// replicas are the latest processes, by node.
-	replicas map[string]*framework.Candidate
+	// replicas are by node.
+	replicas map[string]*framework.RunningPod
 }
 
 func (c *controller) lease() string { return metav1.NamespaceDefault + "/" + c.name }
 
-// start starts the replica of a node, under an identity like controller-runtime's.
+// start runs the Pod of a node. Each of its containers has an identity like controller-runtime's.
 func (c *controller) start(ctx context.Context, node *framework.Node) (err error) {
-	c.replicas[node.Name], err = node.StartCandidate(ctx, framework.CandidateOptions{
-		Namespace: metav1.NamespaceDefault, Lease: c.name, Name: c.name + "-" + node.Name + "_" + uuid.NewString(),
-		Plain: true, ReleaseOnCancel: true,
-	})
+	pod := framework.NewPod(metav1.NamespaceDefault, c.name+"-"+node.Name, controllerVersion)
+	pod.Labels, pod.Spec.NodeName = map[string]string{"app": c.name}, node.Name
+	c.replicas[node.Name], err = node.RunPod(ctx, framework.Manifest{Pod: pod, Start: func(ctx context.Context, _ *corev1.Pod) (*framework.Process, error) {
+		candidate, err := node.StartCandidate(ctx, framework.CandidateOptions{
+			Namespace: pod.Namespace, Lease: c.name, Name: pod.Name + "_" + uuid.NewString(), Plain: true, ReleaseOnCancel: true,
+		})
+		if err != nil {
+			return nil, err
+		}
+		return candidate.Process, nil
+	}})
 	return err
+}
+
+// process returns that of a leader.
+func (c *controller) process(leader framework.Term) *framework.Process {
+	return c.replicas[leader.Process.Node].Process()
 }
 
 // podName is that of the Pod in which a controller's leader runs.
@@ -67,8 +79,8 @@ type controllers struct {
 func newControllers(s *stage) *controllers {
 	return &controllers{
 		stage:   s,
-		adopted: &controller{"orders", upgrade.Coordinated, map[string]*framework.Candidate{}},
-		plain:   &controller{"billing", upgrade.Plain, map[string]*framework.Candidate{}},
+		adopted: &controller{"orders", upgrade.Coordinated, map[string]*framework.RunningPod{}},
+		plain:   &controller{"billing", upgrade.Plain, map[string]*framework.RunningPod{}},
 	}
 }
 
@@ -91,7 +103,7 @@ func (c *controllers) crash(ctx context.Context) error {
 	}
 	without, with := c.leader(c.plain), c.leader(c.adopted)
 	c.sayIn(bold, 0, "kill -KILL the leaders, %s and %s", podName(without), podName(with))
-	if err := errors.Join(c.plain.replicas[without.Process.Node].Kill(ctx), c.adopted.replicas[with.Process.Node].Kill(ctx)); err != nil {
+	if err := errors.Join(c.plain.process(without).Kill(ctx), c.adopted.process(with).Kill(ctx)); err != nil {
 		return err
 	}
 	fast, err := c.awaitChange(ctx, c.adopted, with)
@@ -108,9 +120,9 @@ func (c *controllers) move(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, framework.StartTimeout)
 	defer cancel()
 	c.act("Act 3: see who leads, and move the leader",
-		"With plain election, you can only stop the leader, and the standby that polls",
+		"With plain election, you can only stop the leader, and the replica that polls",
 		"first takes over. With the coordinator, you name the next leader.")
-	if err := c.startMissing(ctx); err != nil {
+	if err := c.awaitRunning(ctx); err != nil {
 		return err
 	}
 	if err := c.plugin(ctx, "list"); err != nil {
@@ -118,7 +130,7 @@ func (c *controllers) move(ctx context.Context) error {
 	}
 	without, with := c.leader(c.plain), c.leader(c.adopted)
 	c.sayIn(bold, 0, "kill -TERM %s, which releases its lease", podName(without))
-	if err := c.plain.replicas[without.Process.Node].Stop(ctx); err != nil {
+	if err := c.plain.process(without).Stop(ctx); err != nil {
 		return err
 	}
 	stopped, err := c.awaitChange(ctx, c.plain, without)
@@ -155,7 +167,12 @@ func (c *controllers) deploy(ctx context.Context) error {
 	if err := c.cluster.Client().Create(ctx, account); err != nil {
 		return err
 	}
-	if err := c.startMissing(ctx); err != nil {
+	for _, node := range c.cluster.Nodes {
+		if err := errors.Join(c.plain.start(ctx, node), c.adopted.start(ctx, node)); err != nil {
+			return err
+		}
+	}
+	if err := c.awaitRunning(ctx); err != nil {
 		return err
 	}
 	return c.recorder.WaitFor(ctx, "both controllers have a leader", func(t framework.Timeline) bool {
@@ -163,18 +180,8 @@ func (c *controllers) deploy(ctx context.Context) error {
 	})
 }
 
-// startMissing starts the replicas that do not run, and waits for the kubelets to report that.
-func (c *controllers) startMissing(ctx context.Context) error {
-	for _, node := range c.cluster.Nodes {
-		for _, controller := range []*controller{c.plain, c.adopted} {
-			if r := controller.replicas[node.Name]; r != nil && r.Running() {
-				continue
-			}
-			if err := controller.start(ctx, node); err != nil {
-				return err
-			}
-		}
-	}
+// awaitRunning waits for the kubelets to report that all replicas run.
+func (c *controllers) awaitRunning(ctx context.Context) error {
 	pods := c.cluster.Clientset().CoreV1().Pods(metav1.NamespaceDefault)
 	return framework.WaitFor(ctx, "all Pods to be reported as running", func(ctx context.Context) (bool, error) {
 		list, err := pods.List(ctx, metav1.ListOptions{})

@@ -38,6 +38,7 @@ func (s *stage) upgrade(ctx context.Context, coordinator, pictureFile string) er
 		CoordinatorBinary: coordinator,
 		CoordinatorArgs:   []string{"--watch-pods"},
 		Runbook:           true,
+		StaticPods:        true,
 		OnStep:            v.step,
 	})
 	if err != nil {
@@ -48,10 +49,11 @@ func (s *stage) upgrade(ctx context.Context, coordinator, pictureFile string) er
 		"A leader must not be newer than a kube-apiserver that it can reach: behind a",
 		"load balancer, any of them. The coordinator lets the oldest version lead.",
 		"The lines below follow kube-controller-manager, with the runbook's flags and",
-		"feature gates. kube-scheduler goes through the same steps.")
+		"feature gates. kube-scheduler goes through the same steps. A kubelet takes",
+		"10 to 17 s to replace a static Pod, and does not report the old one's exit.")
 	if !framework.CanNameHosts() {
 		s.lines("This system does not let the demo give each node a host name, so in this act",
-			"the coordinator cannot find a leader's Pod, and waits for its lease to expire.", "")
+			"the coordinator cannot find a leader's Pod, so it cannot see a leader's exit.", "")
 	}
 	s.lines(append(v.table(script.Recorder.Timeline()), "")...)
 

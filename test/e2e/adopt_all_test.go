@@ -41,6 +41,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/kubelet"
 )
 
 // Standbys are on quietNode, and leaders begin on the others.
@@ -211,10 +212,11 @@ func (f *field) pod(of form, node string) *corev1.Pod {
 // endPod reports that the workload's Pod on a node has ended for good. It returns what then deletes the Pod and starts the next.
 func (f *field) endPod(of form, node string) (replace func()) {
 	pod := f.pod(of, node)
-	f.must(f.cluster.ReportExited(f.ctx, pod))
-	before := pod.DeepCopy()
-	pod.Status.Phase = corev1.PodFailed
-	f.must(f.cluster.Client().Status().Patch(f.ctx, pod, client.MergeFrom(before)))
+	f.must(f.cluster.Report(f.ctx, pod, func(model *kubelet.Pod, now time.Time) {
+		// That is how a kubelet ends a Pod that nobody has deleted.
+		model.RemoveManifest(now)
+		model.Exit(pod.Spec.Containers[0].Name, kubelet.Killed, now)
+	}))
 	return func() {
 		f.must(f.cluster.Client().Delete(f.ctx, pod))
 		delete(f.pods, [2]string{of.workload, node})

@@ -66,10 +66,6 @@ func (f *field) twoContainers(workload string, second corev1.Container) *corev1.
 	pod.Labels, pod.Spec.NodeName, pod.Spec.Containers = map[string]string{"app": workload}, quietNode, append(pod.Spec.Containers, second)
 	pod.OwnerReferences = []metav1.OwnerReference{f.own("ReplicaSet", workload+"-r1", pod, f.own("Deployment", workload, pod))}
 	f.must(f.cluster.ReportStarted(f.ctx, pod))
-	before, status := pod.DeepCopy(), pod.Status.ContainerStatuses[0]
-	status.Name, status.ContainerID = second.Name, "test://second"
-	pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, status)
-	f.must(f.cluster.Client().Status().Patch(f.ctx, pod, client.MergeFrom(before)))
 	return pod
 }
 

@@ -147,8 +147,9 @@ func steers(a *arena, kind string) {
 		}
 		a.prints(0, "", "priority", a.ns+"/"+next.pod.Name, "--clear", "--yes")
 		a.eventually("the former leader to exit", func() bool { return !leader.Running() })
-		a.must(leader.start(a.ctx))
+		a.must(a.cluster.ReportExited(a.ctx, leader.pod))
 		a.must(a.cluster.ReportStarted(a.ctx, leader.pod))
+		a.must(leader.start(a.ctx))
 	}
 	a.prints(0, "requested by", "history", a.lease)
 	work, err := framework.Work(managers...)

@@ -216,8 +216,6 @@ func (w *workload) deletePod(pod *workloadPod) {
 	w.must(w.cluster.Client().Delete(w.ctx, pod.Pod, client.GracePeriodSeconds(30)))
 	w.must(pod.process.Stop(w.ctx))
 	w.must(w.cluster.ReportExited(w.ctx, pod.Pod))
-	finished := client.RawPatch(types.MergePatchType, []byte(`{"status": {"phase": "Failed"}}`))
-	w.must(w.cluster.Client().Status().Patch(w.ctx, pod.Pod, finished))
 	w.must(w.cluster.Client().Delete(w.ctx, pod.Pod, client.GracePeriodSeconds(0)))
 	w.pods = slices.DeleteFunc(w.pods, func(p *workloadPod) bool { return p == pod })
 }

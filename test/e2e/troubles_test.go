@@ -32,6 +32,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/controller/history"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
 	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/kubelet"
 )
 
 // subject is a controller with a leader and a standby, to which something happens.
@@ -55,20 +56,20 @@ var troubles = []struct {
 	slow bool
 }{
 	{name: "healthy", happen: func(*subject) {}},
-	{name: "crash", happen: func(p *subject) { p.dies(1, "Error") }, cause: v1alpha1.EndExited, findings: []string{"term-lost"}},
-	{name: "memory", happen: func(p *subject) { p.dies(137, "OOMKilled") }, cause: v1alpha1.EndOOMKilled, findings: []string{"term-lost"}},
+	{name: "crash", happen: func(p *subject) { p.dies(kubelet.Failed) }, cause: v1alpha1.EndExited, findings: []string{"term-lost"}},
+	{name: "memory", happen: func(p *subject) { p.dies(kubelet.OOMKilled) }, cause: v1alpha1.EndOOMKilled, findings: []string{"term-lost"}},
 	{name: "frozen", happen: func(p *subject) { p.must(p.electors[0].Kill(p.ctx)) }, cause: v1alpha1.EndStoppedRenewing, findings: []string{"term-lost"}},
 	{name: "node", slow: true, happen: (*subject).losesNode, cause: v1alpha1.EndNodeLost, findings: []string{"term-lost"}},
 	{name: "eviction", cause: v1alpha1.EndEvicted, happen: func(p *subject) {
 		p.must(p.cluster.Client().SubResource("eviction").Create(p.ctx, p.leader, &policyv1.Eviction{
 			DeleteOptions: &metav1.DeleteOptions{GracePeriodSeconds: new(int64(gracePeriod))},
 		}))
-		p.dies(0, "Completed")
+		p.dies(kubelet.Completed)
 	}},
 	{name: "rollout", cause: v1alpha1.EndRolledOut, happen: func(p *subject) {
 		p.rollsOut()
 		p.must(p.cluster.Client().Delete(p.ctx, p.leader, client.GracePeriodSeconds(gracePeriod)))
-		p.dies(0, "Completed")
+		p.dies(kubelet.Completed)
 	}},
 	{name: "handoff", slow: true, cause: v1alpha1.EndByCoordinator, findings: []string{"revoked-pod-not-restarted"}, happen: func(p *subject) {
 		p.prints(0, "", "handoff", p.arena.lease, "--to="+p.standby.Name, "--yes")
@@ -255,26 +256,18 @@ func (p *subject) awaitCause(want string) {
 }
 
 // dies ends the leader just after a renewal, and reports that as its kubelet would.
-func (p *subject) dies(code int32, reason string) {
+func (p *subject) dies(how kubelet.Exit) {
 	p.awaitRenewal()
-	finished := metav1.Now()
+	finished := time.Now()
 	p.must(p.electors[0].Kill(p.ctx))
-	p.reports(p.leader, func(s *corev1.PodStatus) {
-		c := &s.ContainerStatuses[0]
-		c.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
-			ExitCode: code, Reason: reason, ContainerID: c.ContainerID, StartedAt: c.State.Running.StartedAt, FinishedAt: finished,
-		}}
-	})
+	p.must(p.cluster.Report(p.ctx, p.leader, func(model *kubelet.Pod, _ time.Time) { model.Exit(p.leader.Spec.Containers[0].Name, how, finished) }))
 }
 
 // losesNode ends the leader without a report. The node controller marks its Pod only after the failover.
 func (p *subject) losesNode() {
 	p.must(p.electors[0].Kill(p.ctx))
 	p.awaitElector(1)
-	p.reports(p.leader, func(s *corev1.PodStatus) {
-		s.ContainerStatuses[0].Ready = true
-		s.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}
-	})
+	p.edits(p.leader, func(pod *corev1.Pod) { kubelet.MarkNodeNotReady(pod, time.Now()) })
 }
 
 // rollsOut starts a Pod of a new revision.
@@ -287,15 +280,16 @@ func (p *subject) rollsOut() *corev1.Pod {
 
 // isReady reports that a Pod has been ready, or not, for a minute.
 func (p *subject) isReady(pod *corev1.Pod, status corev1.ConditionStatus) {
-	p.reports(pod, func(s *corev1.PodStatus) {
-		s.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: status, LastTransitionTime: metav1.NewTime(time.Now().Add(-time.Minute))}}
+	p.edits(pod, func(pod *corev1.Pod) { pod.Status.ContainerStatuses[0].Ready = status == corev1.ConditionTrue })
+	p.edits(pod, func(pod *corev1.Pod) {
+		for i := range pod.Status.Conditions {
+			pod.Status.Conditions[i].LastTransitionTime = metav1.NewTime(time.Now().Add(-time.Minute))
+		}
 	})
 }
 
-func (p *subject) reports(pod *corev1.Pod, change func(*corev1.PodStatus)) {
-	before := pod.DeepCopy()
-	change(&pod.Status)
-	p.must(p.cluster.Client().Status().Patch(p.ctx, pod, client.MergeFrom(before)))
+func (p *subject) edits(pod *corev1.Pod, change func(*corev1.Pod)) {
+	p.must(p.cluster.Report(p.ctx, pod, func(model *kubelet.Pod, _ time.Time) { model.Edit(change) }))
 }
 
 // troubleFindings returns the outcomes of doctor's trouble checks, by workload.

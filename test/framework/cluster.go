@@ -36,6 +36,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -98,7 +99,10 @@ type Cluster struct {
 	names     map[string]int
 	roles     map[string]bool
 	recorders []*Recorder
-	stopped   bool
+	pods      []*RunningPod
+	// reports are those of Report, by the UID that the API server has.
+	reports map[types.UID]*podReport
+	stopped bool
 }
 
 // Start starts a cluster and returns when all of its kube-apiservers are
@@ -145,7 +149,7 @@ func newCluster(opts Options) (*Cluster, error) {
 	if err != nil {
 		return nil, fmt.Errorf("making the cluster's directory: %w", err)
 	}
-	c := &Cluster{opts: opts, sandbox: sb, dir: dir, bus: &bus{}, names: map[string]int{}, roles: map[string]bool{}}
+	c := &Cluster{opts: opts, sandbox: sb, dir: dir, bus: &bus{}, names: map[string]int{}, roles: map[string]bool{}, reports: map[types.UID]*podReport{}}
 	if err := c.prepare(); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
@@ -226,12 +230,21 @@ func (c *Cluster) Stop(ctx context.Context) error {
 		return nil
 	}
 	c.stopped = true
+	pods := slices.Clone(c.pods)
+	c.mu.Unlock()
+
+	var errs []error
+	// Their kubelets would start them again.
+	for _, p := range pods {
+		errs = append(errs, p.Abandon())
+	}
+
+	c.mu.Lock()
 	processes := slices.Clone(c.processes)
 	recorders := slices.Clone(c.recorders)
 	c.mu.Unlock()
 
 	c.progress("stopping the control plane")
-	var errs []error
 	// Components cannot release their leases without a kube-apiserver, which
 	// cannot end without its etcd.
 	for _, tier := range [][]ProcessKind{

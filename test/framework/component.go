@@ -25,6 +25,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -49,6 +50,8 @@ type ComponentOptions struct {
 	// NoRestart leaves the component exited when it exits. The default is to
 	// start it again, as a kubelet would: it exits whenever it loses its lease.
 	NoRestart bool
+	// StaticPod runs it in a static Pod that is named after its lease, with the reports and the delays of a kubelet. See Node.RunPod.
+	StaticPod bool
 	// Args are further flags.
 	Args []string
 }
@@ -60,6 +63,8 @@ type Component struct {
 	kind ProcessKind
 	port int
 	cred credential
+	// pod is nil without StaticPod.
+	pod *RunningPod
 
 	mu   sync.Mutex
 	opts ComponentOptions
@@ -114,8 +119,29 @@ func (n *Node) startComponent(ctx context.Context, kind ProcessKind, user string
 	if err != nil {
 		return nil, err
 	}
+	if opts.StaticPod {
+		c.pod, err = n.RunPod(ctx, c.manifest(opts, func() error { return nil }))
+		return c, err
+	}
 	c.SetRestart(!opts.NoRestart)
 	return c, nil
+}
+
+// manifest is that of the component's static Pod. prepare is called before each start.
+func (c *Component) manifest(opts ComponentOptions, prepare func() error) Manifest {
+	return Manifest{
+		Pod: NewStaticPod(opts.LeaseNamespace, opts.LeaseName, c.node.Name, "v"+c.node.emulationOrDefault(opts.EmulationVersion)+".0"),
+		Start: func(ctx context.Context, _ *corev1.Pod) (*Process, error) {
+			// The first run precedes its Pod, because it may need several attempts to find a port.
+			if c.Running() {
+				return c.Process, nil
+			}
+			if err := cmp.Or(c.Stop(ctx), prepare()); err != nil {
+				return nil, err
+			}
+			return c.Process, c.Start()
+		},
+	}
 }
 
 func defaultDurations(lease, renew, retry *time.Duration) {
@@ -184,12 +210,19 @@ func (c *Component) configure() error {
 // for none, as an upgrade or rollback of it would, and waits until it is
 // healthy. Its holder identity is a new one.
 func (c *Component) Restart(ctx context.Context, emulation string) error {
+	c.mu.Lock()
+	c.opts.EmulationVersion = emulation
+	opts := c.opts
+	c.mu.Unlock()
+	if c.pod != nil {
+		if err := c.pod.Replace(ctx, c.manifest(opts, sync.OnceValue(c.configure))); err != nil {
+			return err
+		}
+		return c.WaitHealthy(ctx)
+	}
 	if err := c.Stop(ctx); err != nil {
 		return err
 	}
-	c.mu.Lock()
-	c.opts.EmulationVersion = emulation
-	c.mu.Unlock()
 	if err := c.configure(); err != nil {
 		return err
 	}

@@ -75,6 +75,10 @@
 // program in test/programs/candidate, built on unmodified client-go; it can have a wrong
 // clock, be a plain elector, and stamp its work.
 //
+// These clusters have no kubelets. Node.RunPod runs a process as the container
+// of a Pod under the model in test/kubelet, in real time. Cluster.Report writes
+// that model's report at a moment that the test chooses.
+//
 // Nothing outlives the test: its end, however violent, ends all processes and
 // removes all files. If a test fails, the logs and timelines are first copied
 // to the folder artifacts, or LEASE_COORDINATOR_ARTIFACTS, and the log says where.

@@ -26,6 +26,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lease-coordinator/coordinator/test/kubelet"
 )
 
 // PodSelector selects the Pods of NewPod.
@@ -63,37 +65,71 @@ func NewPod(namespace, name, version string) *corev1.Pod {
 	}
 }
 
-// ReportStarted creates the Pod unless it exists, and reports a new container as a kubelet would. These clusters have none.
-func (c *Cluster) ReportStarted(ctx context.Context, pod *corev1.Pod) error {
+// NewStaticPod returns the mirror Pod of a component on a node, as kubeadm has it.
+func NewStaticPod(namespace, component, node, version string) *corev1.Pod {
+	pod := NewPod(namespace, component+"-"+node, version)
+	pod.Labels = map[string]string{"component": component, "tier": "control-plane"}
+	pod.Annotations = map[string]string{corev1.MirrorPodAnnotationKey: version}
+	pod.Spec.NodeName, pod.Spec.HostNetwork = node, true
+	return pod
+}
+
+// Report tells the model of the Pod's kubelet what has happened, writes its report at once, and updates pod. It creates a Pod that has no
+// UID. It is for tests that run the processes and choose the moments themselves; Node.RunPod does both as a kubelet does.
+func (c *Cluster) Report(ctx context.Context, pod *corev1.Pod, happen func(model *kubelet.Pod, now time.Time)) error {
+	r, err := c.reportOf(ctx, pod)
+	if err != nil {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.stored, err = r.api.Get(ctx, pod.Name, metav1.GetOptions{}); err != nil {
+		return err
+	}
+	if r.stored.DeletionTimestamp != nil {
+		r.model.Delete(time.Now())
+	}
+	happen(r.model, time.Now())
+	if err := r.relist(ctx); err != nil {
+		return err
+	}
+	if r.stored != nil {
+		r.stored.DeepCopyInto(pod)
+	}
+	return nil
+}
+
+func (c *Cluster) reportOf(ctx context.Context, pod *corev1.Pod) (*podReport, error) {
 	if pod.UID == "" {
 		account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: "default"}}
 		if err := cmp.Or(client.IgnoreAlreadyExists(c.Client().Create(ctx, account)), c.Client().Create(ctx, pod)); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return c.report(ctx, pod, func() {
-		pod.Status.Phase = corev1.PodRunning
-		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-			Name: pod.Spec.Containers[0].Name, ContainerID: "test://" + pod.ResourceVersion,
-			State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}},
-		}}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.reports[pod.UID] == nil {
+		r := c.Nodes[0].newPodReport(pod)
+		r.written = &corev1.Pod{ObjectMeta: r.model.Known().ObjectMeta}
+		c.reports[pod.UID] = r
+	}
+	return c.reports[pod.UID], nil
+}
+
+// ReportStarted reports the start of those of the Pod's containers that do not run, without a back-off.
+func (c *Cluster) ReportStarted(ctx context.Context, pod *corev1.Pod) error {
+	return c.Report(ctx, pod, func(model *kubelet.Pod, now time.Time) {
+		for _, container := range pod.Spec.Containers {
+			if _, due := model.StartsAt(container.Name); due {
+				model.Start(container.Name, now)
+			}
+		}
 	})
 }
 
-// ReportExited reports that the Pod's container was killed.
+// ReportExited reports that the Pod's first container was killed. If the Pod is being deleted, that ends it.
 func (c *Cluster) ReportExited(ctx context.Context, pod *corev1.Pod) error {
-	return c.report(ctx, pod, func() {
-		s := &pod.Status.ContainerStatuses[0]
-		s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
-			ExitCode: 137, Reason: "Error", ContainerID: s.ContainerID, StartedAt: s.State.Running.StartedAt, FinishedAt: metav1.Now(),
-		}}
-	})
-}
-
-func (c *Cluster) report(ctx context.Context, pod *corev1.Pod, change func()) error {
-	before := pod.DeepCopy()
-	change()
-	return c.Client().Status().Patch(ctx, pod, client.MergeFrom(before))
+	return c.Report(ctx, pod, func(model *kubelet.Pod, now time.Time) { model.Exit(pod.Spec.Containers[0].Name, kubelet.Killed, now) })
 }
 
 // StartManager runs test/programs/manager under a host name. It competes for the lease "l".

@@ -88,6 +88,7 @@ type processRun struct {
 	asked  bool
 	exited chan struct{} // closed when gone, its output read, the event published
 	err    error         // valid once exited: nil for exit status 0
+	ended  time.Time     // valid once exited
 }
 
 func (r *processRun) alive() bool {
@@ -286,7 +287,7 @@ func (p *Process) spawnLocked() (*processRun, error) {
 		fmt.Fprintf(log, logRule+"%s run %d ended: %s\n", at.Format(time.RFC3339Nano), r.info.Run, cmd.ProcessState)
 		_ = logFile.Close()
 		p.bus.publish(Event{Time: at, Kind: ProcessExited, Subject: r.info.Name, Process: r.info, Detail: cmd.ProcessState.String()})
-		r.err = err
+		r.err, r.ended = err, at
 		close(r.exited)
 	}()
 	return r, nil

@@ -15,7 +15,6 @@
 package synthetic
 
 import (
-	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -29,6 +28,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/test/kubelet"
 )
 
 const (
@@ -86,12 +86,12 @@ func (p *Population) createAdopted(e *election) error {
 func newPod(app, name string, started time.Time) *corev1.Pod {
 	const revision, digest = "7d9f8c6b5d", "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
 	const token = "/var/run/secrets/kubernetes.io/serviceaccount"
-	image, since := "registry.example.com/operators/"+app, metav1.NewTime(started)
+	image := "registry.example.com/operators/" + app
 	amounts := corev1.ResourceList{corev1.ResourceCPU: quantity.MustParse("100m"), corev1.ResourceMemory: quantity.MustParse("128Mi")}
 	resources := corev1.ResourceRequirements{Requests: amounts, Limits: amounts}
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
-			GenerateName: app + "-" + revision + "-",
+			UID: uuid.NewUUID(), GenerateName: app + "-" + revision + "-",
 			Labels: map[string]string{
 				"app.kubernetes.io/name": app, "app.kubernetes.io/instance": app, "app.kubernetes.io/version": "1.4.0",
 				"app.kubernetes.io/managed-by": "Helm", "pod-template-hash": revision,
@@ -103,16 +103,19 @@ func newPod(app, name string, started time.Time) *corev1.Pod {
 			Name: container, Image: image + ":1.4.0", Command: []string{"/manager"}, Args: []string{"--leader-elect", "--health-probe-bind-address=:8081"},
 			Resources: resources, VolumeMounts: []corev1.VolumeMount{{Name: "kube-api-access", MountPath: token}},
 		}}},
-		Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{
-			Name: container, Image: image + ":1.4.0", ImageID: image + "@sha256:" + digest, ContainerID: "containerd://" + strings.Repeat(string(uuid.NewUUID())[4:], 2),
-			Ready: true, Started: new(true), State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: since}},
-			AllocatedResources: amounts, Resources: &resources, VolumeMounts: []corev1.VolumeMountStatus{{Name: "kube-api-access", MountPath: token}},
-		}}},
 	}
-	for _, kind := range []corev1.PodConditionType{corev1.PodReadyToStartContainers, corev1.PodInitialized, corev1.PodReady, corev1.ContainersReady, corev1.PodScheduled} {
-		pod.Status.Conditions = append(pod.Status.Conditions, corev1.PodCondition{Type: kind, Status: corev1.ConditionTrue, LastTransitionTime: since})
-	}
-	return pod
+	model := kubelet.New(pod)
+	model.Start(container, started)
+	// The model leaves out what no rule reads. Here it counts, for its size.
+	model.Edit(func(pod *corev1.Pod) {
+		s := &pod.Status.ContainerStatuses[0]
+		s.ImageID, s.AllocatedResources, s.Resources = image+"@sha256:"+digest, amounts, &resources
+		s.VolumeMounts = []corev1.VolumeMountStatus{{Name: "kube-api-access", MountPath: token}}
+		for _, kind := range []corev1.PodConditionType{corev1.PodReadyToStartContainers, corev1.PodInitialized, corev1.PodScheduled} {
+			pod.Status.Conditions = append(pod.Status.Conditions, corev1.PodCondition{Type: kind, Status: corev1.ConditionTrue, LastTransitionTime: metav1.NewTime(started)})
+		}
+	})
+	return model.Relist(true, started)
 }
 
 // Crash has the kubelet report that the first Pod of the adopted lease of that number has exited. The last Pod acquires the lease once
@@ -124,12 +127,12 @@ func (p *Population) Crash(i int) error {
 	p.mu.Unlock()
 	key := types.NamespacedName{Namespace: e.key.Namespace, Name: e.candidates[0]}
 	_, err := p.server.change(p.server.resources[pods], key, func(now client.Object) (client.Object, error) {
-		pod := now.(*corev1.Pod).DeepCopy()
-		s := &pod.Status.ContainerStatuses[0]
-		s.Ready, s.State = false, corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
-			ExitCode: 1, Reason: "Error", ContainerID: s.ContainerID, StartedAt: s.State.Running.StartedAt, FinishedAt: metav1.Now(),
-		}}
-		return pod, nil
+		pod, exited := now.(*corev1.Pod), time.Now()
+		// No model is kept, as there are tens of thousands of Pods.
+		model := kubelet.New(pod)
+		model.Edit(func(known *corev1.Pod) { pod.Status.DeepCopyInto(&known.Status) })
+		model.Exit(container, kubelet.Failed, exited)
+		return model.Relist(true, exited), nil
 	})
 	return err
 }

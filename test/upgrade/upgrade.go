@@ -62,6 +62,8 @@ type Options struct {
 	RenewDeadline time.Duration
 	// Runbook gives all components the retry period of docs/tasks/upgrade-runbook.md and, where they have it, its alpha gate.
 	Runbook bool
+	// StaticPods runs the components in static Pods, which take as long to replace as under a kubelet.
+	StaticPods bool
 	// CoordinatorBinary to run. Default: what framework.BuildCoordinator builds.
 	CoordinatorBinary string
 	// CoordinatorArgs are further flags of the coordinators.
@@ -247,7 +249,7 @@ func (s *Script) startComponents(ctx context.Context, election Election, i int) 
 			start = node.StartScheduler
 		}
 		opts := framework.ComponentOptions{
-			EmulationVersion: s.emulation(s.Older), Plain: c.Election == Plain,
+			EmulationVersion: s.emulation(s.Older), Plain: c.Election == Plain, StaticPod: s.opts.StaticPods,
 			LeaseDuration: s.opts.RenewDeadline + 5*time.Second, RenewDeadline: s.opts.RenewDeadline,
 		}
 		if s.opts.Runbook {

@@ -19,11 +19,11 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -33,7 +33,7 @@ import (
 )
 
 // component is a tools.Cluster of client-go processes that elect as kube-controller-manager does: with the default timings, and without
-// releasing the lease. It imitates their kubelets. After the first error, its steps do nothing.
+// releasing the lease. After the first error, its steps do nothing.
 type component struct {
 	*site
 	*replay
@@ -43,19 +43,17 @@ type component struct {
 	// due is the time that the steps have reached, so that slow requests do not add up.
 	due      time.Duration
 	replicas map[string]*replica
+
+	// mu guards what the kubelets add to.
+	mu       sync.Mutex
 	started  []*framework.Candidate
 	versions map[string]string
 }
 
 // replica is a static Pod. Its proxy stands for the kube-apiserver of its node.
 type replica struct {
-	node, version string
-	proxy         *framework.Proxy
-	pod           *corev1.Pod
-	process       *framework.Candidate
-	// reported is the status that the API server has.
-	status, reported corev1.ContainerStatus
-	cutOff           bool
+	proxy *framework.Proxy
+	pod   *framework.RunningPod
 }
 
 func (c *component) do(step func() error) {
@@ -76,7 +74,7 @@ func (c *component) setUp(until time.Duration) {
 	}
 	for _, node := range tools.Nodes {
 		c.Replace(node, c.change.From)
-		c.do(func() error { return leads(c.ctx, c.started[0]) })
+		c.do(func() error { return leads(c.ctx, c.first()) })
 	}
 	c.Wait(until - c.due)
 }
@@ -93,28 +91,15 @@ func (c *component) create(object client.Object) {
 	c.do(func() error { return c.cluster.Client().Create(c.ctx, object) })
 }
 
-func (c *component) delete(object client.Object) {
-	c.do(func() error { return c.cluster.Client().Delete(c.ctx, object) })
-}
-
 func (c *component) node(name string) *corev1.Node {
 	return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: c.name + "-" + name}}
 }
 
 func (c *component) Now() time.Duration { return framework.Monotonic() }
 
-// Wait lets the kubelets restart what has exited, and report that if they can.
 func (c *component) Wait(d time.Duration) {
-	for c.due += d; c.err == nil && c.Now() < c.due; {
-		c.do(func() error { return framework.Pause(c.ctx, min(relistPeriod, c.due-c.Now())) })
-		for _, r := range c.replicas {
-			if c.err == nil && !r.process.Running() {
-				r.exited()
-				c.run(r)
-			}
-			c.report(r)
-		}
-	}
+	c.due += d
+	c.do(func() error { return framework.Pause(c.ctx, c.due-c.Now()) })
 }
 
 func (c *component) Cordon(node string, cordoned bool) {
@@ -125,7 +110,7 @@ func (c *component) Cordon(node string, cordoned bool) {
 func (c *component) Connect(node string, connected bool) {
 	c.do(func() error {
 		r := c.replicas[node]
-		if r.cutOff = !connected; connected {
+		if connected {
 			r.proxy.Restore()
 		} else {
 			r.proxy.Cut()
@@ -134,24 +119,21 @@ func (c *component) Connect(node string, connected bool) {
 	})
 }
 
-// Replace replaces the mirror Pod before it starts the process, as a kubelet does.
+// Replace returns when the new container has started.
 func (c *component) Replace(node, version string) {
-	r := c.replicas[node]
-	if r == nil {
-		r = &replica{node: c.node(node).Name}
-		c.create(c.node(node))
-		c.do(func() (err error) { r.proxy, err = framework.StartProxy(c.cluster.Nodes[0], nil); return err })
-	} else if c.do(func() error { return r.process.Stop(c.ctx) }); c.err == nil {
-		r.exited()
-		c.report(r)
-		c.delete(r.pod)
+	if r := c.replicas[node]; r != nil {
+		c.do(func() error { return r.pod.Replace(c.ctx, c.manifest(r.proxy, node, version)) })
+		c.due = c.Now()
+		return
 	}
-	r.version, r.status = version, corev1.ContainerStatus{Name: "main"}
-	r.pod = framework.NewPod(c.namespace, "l-"+r.node, "v"+version+c.tool.TagSuffix)
-	r.pod.Labels, r.pod.Annotations = c.labels(), map[string]string{corev1.MirrorPodAnnotationKey: version}
-	r.pod.Spec.NodeName, r.pod.Spec.HostNetwork = r.node, true
-	c.create(r.pod)
-	if c.run(r); c.err == nil {
+	r := &replica{}
+	c.create(c.node(node))
+	c.do(func() (err error) { r.proxy, err = framework.StartProxy(c.cluster.Nodes[0], nil); return err })
+	c.do(func() (err error) {
+		r.pod, err = r.proxy.Node().RunPod(c.ctx, c.manifest(r.proxy, node, version))
+		return err
+	})
+	if c.err == nil {
 		c.replicas[node] = r
 	}
 }
@@ -161,11 +143,19 @@ func (c *component) Remove(node string) {
 		r := c.replicas[node]
 		delete(c.replicas, node)
 		defer r.proxy.Close()
-		return cmp.Or(r.process.Kill(c.ctx), c.cluster.Client().Delete(c.ctx, r.pod), c.cluster.Client().Delete(c.ctx, c.node(node)))
+		return cmp.Or(r.pod.Abandon(), r.pod.Process().Kill(c.ctx), c.cluster.Client().Delete(c.ctx, c.pod(node, "")), c.cluster.Client().Delete(c.ctx, c.node(node)))
 	})
 }
 
+func (c *component) first() *framework.Candidate {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.started[0]
+}
+
 func (c *component) Terms() (terms []tools.Span) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	c.do(func() error {
 		work, err := framework.Work(c.started...)
 		once := map[string]int{}
@@ -180,36 +170,24 @@ func (c *component) Terms() (terms []tools.Span) {
 	return terms
 }
 
-// run starts the replica's next container.
-func (c *component) run(r *replica) {
-	c.do(func() (err error) {
-		identity := r.node + "_" + uuid.NewString()
-		r.status.ContainerID, r.status.State = "test://"+identity, corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}}
-		r.process, err = r.proxy.Node().StartCandidate(c.ctx, framework.CandidateOptions{
-			Namespace: c.namespace, Lease: "l", Name: identity, BinaryVersion: r.version, EmulationVersion: r.version, Plain: !c.election.gates,
+func (c *component) pod(node, version string) *corev1.Pod {
+	pod := framework.NewStaticPod(c.namespace, "l", c.node(node).Name, "v"+version+c.tool.TagSuffix)
+	pod.Labels = c.labels()
+	return pod
+}
+
+func (c *component) manifest(proxy *framework.Proxy, node, version string) framework.Manifest {
+	return framework.Manifest{Pod: c.pod(node, version), Start: func(ctx context.Context, _ *corev1.Pod) (*framework.Process, error) {
+		identity := c.node(node).Name + "_" + uuid.NewString()
+		candidate, err := proxy.Node().StartCandidate(ctx, framework.CandidateOptions{
+			Namespace: c.namespace, Lease: "l", Name: identity, BinaryVersion: version, EmulationVersion: version, Plain: !c.election.gates,
 		})
-		c.started, c.versions[identity] = append(c.started, r.process), r.version
-		return err
-	})
-}
-
-// exited records the end of the replica's container, as its last state.
-func (r *replica) exited() {
-	s := &r.status
-	s.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{
-		ExitCode: 1, Reason: "Error", ContainerID: s.ContainerID, StartedAt: s.State.Running.StartedAt, FinishedAt: metav1.Now(),
-	}
-	s.RestartCount++
-	s.State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{}}
-}
-
-func (c *component) report(r *replica) {
-	if r.cutOff || equality.Semantic.DeepEqual(r.status, r.reported) {
-		return
-	}
-	c.do(func() error {
-		before := r.pod.DeepCopy()
-		r.pod.Status.Phase, r.pod.Status.ContainerStatuses, r.reported = corev1.PodRunning, []corev1.ContainerStatus{*r.status.DeepCopy()}, r.status
-		return c.cluster.Client().Status().Patch(c.ctx, r.pod, client.MergeFrom(before))
-	})
+		if err != nil {
+			return nil, err
+		}
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.started, c.versions[identity] = append(c.started, candidate), version
+		return candidate.Process, nil
+	}}
 }

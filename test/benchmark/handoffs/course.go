@@ -127,66 +127,50 @@ const candidateStarted framework.EventKind = "candidate-started"
 
 // start starts a candidate that emulates a version, with a clock that is off, and returns when it competes. The caller sees to it
 // that nothing is measured meanwhile that takes milliseconds.
-func (g *group) start(ctx context.Context, emulation string, clock time.Duration) (*framework.Candidate, error) {
+func (g *group) start(ctx context.Context, emulation string, clock time.Duration) (c *framework.Candidate, err error) {
 	node, name := g.cluster.Nodes[0], fmt.Sprintf("%s-%02d", g.name, len(g.all)+1)
-	pod, err := g.newPod(ctx, name, emulation)
-	if err != nil {
-		return nil, err
-	}
-	var c *framework.Candidate
-	if g.library {
-		o := framework.WorkerOptions{Namespace: g.namespace, Lease: "l", Name: name, EmulationVersion: emulation + ".0", Drain: g.drain, Binary: g.worker}
-		if pod != nil {
-			o.Env = []string{"POD_NAME=" + pod.Name, "POD_UID=" + string(pod.UID)}
+	// pod is nil if the system has none.
+	run := func(ctx context.Context, pod *corev1.Pod) (_ *framework.Process, err error) {
+		if g.library {
+			o := framework.WorkerOptions{Namespace: g.namespace, Lease: "l", Name: name, EmulationVersion: emulation + ".0", Drain: g.drain, Binary: g.worker}
+			if pod != nil {
+				o.Env = []string{"POD_NAME=" + pod.Name, "POD_UID=" + string(pod.UID)}
+			}
+			c, err = node.StartWorker(ctx, o)
+		} else {
+			c, err = node.StartCandidate(ctx, framework.CandidateOptions{
+				Namespace: g.namespace, Lease: "l", Name: name, EmulationVersion: emulation + ".0", Plain: g.plain, ReleaseOnCancel: g.releases, ClockOffset: clock,
+				RetryPeriod: g.retry,
+			})
 		}
-		c, err = node.StartWorker(ctx, o)
+		if err != nil {
+			return nil, err
+		}
+		return c.Process, nil
+	}
+	if g.inPods() {
+		_, err = node.RunPod(ctx, framework.Manifest{Pod: g.newPod(name, emulation), Start: run, Once: true})
 	} else {
-		c, err = node.StartCandidate(ctx, framework.CandidateOptions{
-			Namespace: g.namespace, Lease: "l", Name: name, EmulationVersion: emulation + ".0", Plain: g.plain, ReleaseOnCancel: g.releases, ClockOffset: clock,
-			RetryPeriod: g.retry,
-		})
+		_, err = run(ctx, nil)
 	}
 	if err != nil {
 		return nil, err
-	}
-	if pod != nil {
-		go g.reportExit(ctx, c, pod)
 	}
 	g.all = append(g.all, c)
 	return c, waitFor(ctx, c.Name()+" to compete", func() bool { return len(c.Said(candidateStarted)) > 0 })
 }
 
-// inPods reports whether the candidates have Pods, whose exits are reported.
-func (s *system) inPods() bool {
-	return s.name == adopted || s.name == libraryInPods || s.name == gateOnInPods
-}
-
-// newPod creates the running Pod of a candidate; nil if the system has none.
-func (g *group) newPod(ctx context.Context, name, version string) (*corev1.Pod, error) {
-	if !g.inPods() {
-		return nil, nil
-	}
+func (g *group) newPod(name, version string) *corev1.Pod {
 	pod := framework.NewPod(g.namespace, name, version)
 	if g.library {
 		pod.Labels[v1alpha1.CandidateLabel] = "true"
 	}
-	return pod, g.cluster.ReportStarted(ctx, pod)
+	return pod
 }
 
-// relistPeriod is how often a kubelet looks for containers that have exited.
-const relistPeriod = time.Second
-
-// reportExit imitates the kubelet: it reports the candidate's exit at its next relist, and removes the Pod. Errors are ignored, because the
-// cluster may have stopped as well.
-func (g *group) reportExit(ctx context.Context, c *framework.Candidate, pod *corev1.Pod) {
-	<-c.Exited()
-	if framework.Pause(ctx, rand.N(relistPeriod)) == nil {
-		_ = g.cluster.ReportExited(ctx, pod)
-		// A kubelet reports a final phase before it lets a Pod go.
-		pod.Status.Phase = corev1.PodFailed
-		_ = g.cluster.Client().Status().Update(ctx, pod)
-		_ = g.cluster.Client().Delete(ctx, pod)
-	}
+// inPods reports whether the candidates have Pods, whose exits are reported.
+func (s *system) inPods() bool {
+	return s.name == adopted || s.name == libraryInPods || s.name == gateOnInPods
 }
 
 // same is the version that candidates emulate, and older the one of those that are better.

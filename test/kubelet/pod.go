@@ -42,6 +42,8 @@ type Timings struct {
 	StartLag time.Duration
 	// ReplaceAfter is how long it takes from a static Pod's new manifest to its new mirror Pod; 0 means MinReplaceAfter.
 	ReplaceAfter time.Duration
+	// LateLastStatus makes the kubelet delete the mirror Pod of a removed manifest before it has written the exits, as on a busy node.
+	LateLastStatus bool
 }
 
 // Pod is what a kubelet knows of the Pods of one name. It is not safe for concurrent use.
@@ -57,6 +59,8 @@ type Pod struct {
 	// replaced is set while the API server has the mirror Pod of an earlier manifest.
 	replaced *replacement
 	mirrors  int
+	// mirrorDeleted is set until the API server has shown that.
+	mirrorDeleted bool
 }
 
 // New returns a Pod whose containers have yet to start. object must have a UID. It is copied.
@@ -114,14 +118,17 @@ func (p *Pod) Delete(now time.Time) {
 		return
 	}
 	p.stoppingSince = now
-	p.Edit(func(pod *corev1.Pod) {
-		pod.DeletionTimestamp, pod.DeletionGracePeriodSeconds = new(stamp(now.Add(GracePeriod))), new(int64(GracePeriod/time.Second))
-	})
+	p.Edit(func(pod *corev1.Pod) { markDeleted(pod, now) })
 }
 
 // Evict records that the Pod was deleted through the eviction API.
 func (p *Pod) Evict(now time.Time) {
+	p.AdmitEviction(now)
 	p.Delete(now)
+}
+
+// AdmitEviction is the first half of Evict: the API server writes the condition a moment before it deletes the Pod.
+func (p *Pod) AdmitEviction(now time.Time) {
 	p.Edit(func(pod *corev1.Pod) {
 		setCondition(pod, corev1.DisruptionTarget, corev1.ConditionTrue, "EvictionByEvictionAPI", now)
 	})
@@ -147,7 +154,7 @@ func (p *Pod) StartsAt(container string) (at time.Time, due bool) {
 
 // Relist lets the kubelet notice what has happened, and returns the Pod that the API server has afterwards; nil for none. connected says
 // whether the kubelet reaches the API server. The result is read-only, and is the same pointer for as long as nothing changes. If its UID is
-// a new one, the earlier Pod was deleted without another status.
+// a new one, the earlier Pod was deleted without another status, and this one has no status yet.
 func (p *Pod) Relist(connected bool, now time.Time) *corev1.Pod {
 	if now.Before(p.startingUntil) {
 		return p.reported
@@ -159,8 +166,13 @@ func (p *Pod) Relist(connected bool, now time.Time) *corev1.Pod {
 	case !connected:
 	case !p.endedAt.IsZero() && !now.Before(p.endedAt.Add(RemovalTime)):
 		p.ForceDelete()
+	case p.known == nil:
+	case p.reported != nil && p.reported.UID != p.known.UID:
+		p.reportNextMirror(now)
+	case p.LateLastStatus && p.manifestRemoved() && finished(p.known):
+		p.ForceDelete()
 	default:
-		if p.reported = p.known; p.endedAt.IsZero() && p.known != nil && p.Stopping() && finished(p.known) {
+		if p.reported = p.known; p.endedAt.IsZero() && p.Stopping() && finished(p.known) {
 			p.endedAt = now
 		}
 	}

@@ -21,8 +21,8 @@ import (
 const (
 	// firstBackOff doubles with each exit, up to longestBackOff. The count begins anew after a container has run for backOffReset.
 	firstBackOff, longestBackOff, backOffReset = 10 * time.Second, 5 * time.Minute, 10 * time.Minute
-	// backOffShownAfter is how long an exit is the container's state, at least, before the back-off is.
-	backOffShownAfter = 2 * time.Second
+	// syncPeriod is how often a kubelet syncs a Pod to which nothing happens.
+	syncPeriod = time.Minute
 )
 
 // restart says when a container that has exited is started again. The zero value is for one that never has.
@@ -40,6 +40,8 @@ func (r restart) after(exit time.Time) restart {
 	return restart{exited: exit, at: exit.Add(r.next), next: min(max(2*r.next, firstBackOff), longestBackOff)}
 }
 
+// showsBackOff reports whether a back-off is in the status. The kubelet writes it in its next sync, which for a short one is when it is over.
 func (r restart) showsBackOff(now time.Time) bool {
-	return !now.Before(r.exited.Add(backOffShownAfter)) && now.Before(r.at)
+	backOff := r.at.Sub(r.exited)
+	return backOff > 0 && now.Sub(r.exited) >= min(backOff, syncPeriod)
 }

@@ -56,13 +56,28 @@ func (p *Pod) replace(next *corev1.Pod, at time.Time) {
 	p.known, p.replaced = pending(next), &replacement{until: at}
 }
 
-// RemoveManifest records that a static Pod's manifest is gone. Unlike after a replacement, the exits are reported.
+// RemoveManifest records that a static Pod's manifest is gone. Unlike after a replacement, the exits are reported, except with LateLastStatus.
 func (p *Pod) RemoveManifest(now time.Time) { p.stoppingSince = cmp.Or(p.stoppingSince, now) }
+
+func (p *Pod) manifestRemoved() bool { return p.Stopping() && p.known.DeletionTimestamp == nil }
 
 // DeleteMirror records that the mirror Pod was deleted. The containers keep running, and the kubelet creates another.
 func (p *Pod) DeleteMirror() {
 	p.mirrors++
+	p.mirrorDeleted = true
 	p.Edit(func(pod *corev1.Pod) { pod.UID = types.UID(fmt.Sprint(pod.UID, "-", p.mirrors)) })
+}
+
+// reportNextMirror takes one step from the reported mirror Pod to the known one. A kubelet creates a mirror Pod, and writes its status later.
+func (p *Pod) reportNextMirror(now time.Time) {
+	if p.mirrorDeleted && p.reported != nil {
+		p.reported = p.reported.DeepCopy()
+		markDeleted(p.reported, now)
+	} else {
+		p.reported = p.known.DeepCopy()
+		p.reported.Status = corev1.PodStatus{Phase: corev1.PodPending}
+	}
+	p.mirrorDeleted = false
 }
 
 // reportReplaced is Relist while the API server has the mirror Pod of an earlier manifest.
@@ -79,7 +94,8 @@ func (p *Pod) reportReplaced(connected bool, now time.Time) {
 	}
 	switch {
 	case p.reported == nil || !now.Before(r.retryAt):
-		p.reported, p.replaced = p.known, nil
+		p.replaced = nil
+		p.reportNextMirror(now)
 	case r.shown != p.known:
 		// The status of the new containers lands on the old mirror Pod.
 		old := *p.reported

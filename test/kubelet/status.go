@@ -141,6 +141,10 @@ func MarkExited(s *corev1.ContainerStatus, how Exit, at time.Time) {
 	}}, false, new(false)
 }
 
+func markDeleted(pod *corev1.Pod, now time.Time) {
+	pod.DeletionTimestamp, pod.DeletionGracePeriodSeconds = new(stamp(now.Add(GracePeriod))), new(int64(GracePeriod/time.Second))
+}
+
 func markWaiting(s *corev1.ContainerStatus, reason string) {
 	s.LastTerminationState, s.State = s.State, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}
 }

@@ -33,6 +33,7 @@ jobs:
         - test-kind RUN='TestFailover|TestGettingStarted|TestKubebuilder'
         - test-kind RUN=TestAdoption
         - test-kind RUN=TestSoak
+        - test-kind RUN=TestKubeletModel
         - test-kind RUN=TestUnattendedUpgrade
         - test-kind RUN='TestInstalling|TestPublished'
         - test-releases RELEASES='1.35 1.36 1.37' UPGRADE_TO=1.37

@@ -70,12 +70,13 @@ spec:
       volumes: [{name: work, hostPath: {path: /var/work, type: DirectoryOrCreate}}]
 `
 
-// Both kill process $0 of container $1. The second joins its cgroup, and takes more memory than is left there.
+// Both kill process $0 of container $1. The second joins its cgroup, and takes more memory than is left there. The
+// ballast keeps any one process from filling the cgroup, or the kernel would kill that instead of a small container.
 var deaths = map[string]string{
 	"SIGKILL": `kill -9 $0`,
 	"OOM": `echo 1000 >/proc/$0/oom_score_adj
 limit=$(find /sys/fs/cgroup -path "*$1*" \( -name memory.limit_in_bytes -o -name memory.max \) | head -1)
-sh -ec 'echo $$ >$0/cgroup.procs; head -c 300m /dev/zero | tail >/dev/null' "$(dirname "$limit")" || true`,
+sh -ec 'echo $$ >$0/cgroup.procs; ballast=$(yes | head -c 4m); head -c 300m /dev/zero | tail >/dev/null' "$(dirname "$limit")" || true`,
 }
 
 // Real kubelets report deaths, of the library's leaders and beside them of plain electors. All is judged by the workers' own journals.

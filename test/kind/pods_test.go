@@ -48,17 +48,7 @@ const (
 // So they need no image but the one that is on every node.
 func (d *deployment) clients(t *testing.T) []byte {
 	t.Helper()
-	images, err := d.Exec(t.Context(), d.Nodes[0], "ctr", "-n", "k8s.io", "images", "ls", "-q")
-	must(t, err)
-	pause := ""
-	for image := range strings.Lines(images) {
-		if strings.Contains(image, "/pause:") {
-			pause = strings.TrimSpace(image)
-		}
-	}
-	if pause == "" {
-		t.Fatalf("the node has no image called pause, but\n%s", images)
-	}
+	pause := d.pauseImage(t)
 	var all strings.Builder
 	for namespace, labels := range map[string]string{monitoringSpace: "{metrics: enabled}", elsewhereSpace: "{}"} {
 		fmt.Fprintf(&all, `
@@ -102,6 +92,23 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: client}
 subjects: [{kind: ServiceAccount, name: client, namespace: elsewhere}]
 `)
 	return []byte(all.String())
+}
+
+// pauseImage returns the image that is on every node. Its process does nothing, and completes at SIGTERM.
+func (d *deployment) pauseImage(t *testing.T) string {
+	t.Helper()
+	images, err := d.Exec(t.Context(), d.Nodes[0], "ctr", "-n", "k8s.io", "images", "ls", "-q")
+	must(t, err)
+	pause := ""
+	for image := range strings.Lines(images) {
+		if strings.Contains(image, "/pause:") {
+			pause = strings.TrimSpace(image)
+		}
+	}
+	if pause == "" {
+		t.Fatalf("the node has no image called pause, but\n%s", images)
+	}
+	return pause
 }
 
 // token returns one of a service account.

@@ -79,7 +79,8 @@ var troubles = []struct {
 		p.isReady(p.leader, corev1.ConditionFalse)
 	}},
 	{name: "waiting", findings: []string{"rollout-waits-for-leader"}, happen: func(p *subject) {
-		p.isReady(p.leader, corev1.ConditionTrue)
+		// This controller is ready only while it leads.
+		p.isReady(p.standby, corev1.ConditionFalse)
 		p.isReady(p.rollsOut(), corev1.ConditionFalse)
 	}},
 	{name: "rivals", findings: []string{"lease-shared"}, happen: func(p *subject) {

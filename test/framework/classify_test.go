@@ -183,7 +183,16 @@ func TestLeadershipWord(t *testing.T) {
 	}, {
 		name: "lost, klog",
 		line: `I1130 23:13:14.000001    6636 leaderelection.go:310] "Failed to renew lease" lock="kube-system/kube-controller-manager" err="context \"deadline\" exceeded"`,
-		info: component, want: StoppedLeading, lease: "kube-system/kube-controller-manager", detail: `context "deadline" exceeded`,
+		info: ProcessInfo{Kind: APIServerKind}, want: StoppedLeading, lease: "kube-system/kube-controller-manager", detail: `context "deadline" exceeded`,
+		at: time.Date(2026, 11, 30, 23, 13, 14, 1000, time.Local),
+	}, {
+		name: "a component works on after a failed renewal",
+		line: `I1130 23:13:14.000001    6636 leaderelection.go:310] "Failed to renew lease" lock="kube-system/kube-controller-manager"`,
+		info: component,
+	}, {
+		name: "a component stops when it exits",
+		line: `E1130 23:13:14.000001    6636 server.go:337] "Leaderelection lost"`,
+		info: component, want: StoppedLeading, lease: "kube-system/kube-controller-manager", detail: "leaderelection lost",
 		at: time.Date(2026, 11, 30, 23, 13, 14, 1000, time.Local),
 	}, {
 		name: "the lease is that of the line: a kube-apiserver has several",

@@ -91,7 +91,7 @@ func startProxy(n *Node, to string, sabotage Sabotage) (*Proxy, error) {
 
 // Node is the node as it is seen through the proxy: what is started on it goes this way.
 func (p *Proxy) Node() *Node {
-	return &Node{Name: p.node.Name, cluster: p.node.cluster, APIServer: &APIServer{
+	return &Node{Name: p.node.Name, cluster: p.node.cluster, bin: p.node.bin, APIServer: &APIServer{
 		Process: p.node.APIServer.Process, node: p.node, port: p.listener.Addr().(*net.TCPAddr).Port,
 	}}
 }

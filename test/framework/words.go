@@ -15,6 +15,7 @@
 package framework
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"regexp"
@@ -25,12 +26,17 @@ import (
 
 // The words of client-go's elector (tools/leaderelection), which every
 // component and the coordinator log whatever they do besides. A start is logged
-// just before the callback that does the work; a failed renewal just before the
-// leading context is cancelled and, where configured, the lease is released.
+// just before the callback that does the work. After a failed renewal, the
+// elector first tries to release the lease, where configured, and only then
+// cancels the leading context.
 const (
 	wordAcquired = "successfully acquired lease"
 	wordLost     = "failed to renew lease"
 )
+
+// wordExiting is what kube-scheduler and kube-controller-manager log when they exit for a lost lease. They work until then, which is
+// seconds after the failed renewal if their kube-apiserver hangs.
+const wordExiting = "leaderelection lost"
 
 // leaseInText finds the lease in those lines of client-go before 0.35, which have no keys.
 var leaseInText = regexp.MustCompile(` lease ([a-z0-9-]+/[a-z0-9.-]+)`)
@@ -42,10 +48,14 @@ func LeadershipWord(info ProcessInfo, at time.Time, line string) (Event, bool) {
 		return candidateWord(e, line)
 	}
 	lower := strings.ToLower(line)
+	isComponent := info.Kind == SchedulerKind || info.Kind == ControllerManagerKind
 	switch {
 	case strings.Contains(lower, wordAcquired):
 		e.Kind = StartedLeading
-	case strings.Contains(lower, wordLost):
+	case isComponent && strings.Contains(lower, wordExiting):
+		// The line names no lease.
+		e.Kind, e.Detail, e.Lease = StoppedLeading, wordExiting, cmp.Or(info.Lease, "kube-system/"+string(info.Kind))
+	case !isComponent && strings.Contains(lower, wordLost):
 		e.Kind = StoppedLeading
 		e.Detail = lossReason(line)
 	default:

@@ -47,7 +47,7 @@ const (
 	apiServer = "kube-apiserver"
 	scheduler = "kube-scheduler"
 	acquired  = `"Successfully acquired lease" lock="kube-system/kube-scheduler"`
-	lost      = `"Failed to renew lease" lock="kube-system/kube-scheduler" err="timeout"`
+	lost      = `"Leaderelection lost"`
 	old       = `"Starting Kubernetes Scheduler" version="v1.36.3"`
 	recent    = `"Starting Kubernetes Scheduler" version="v1.37.2"`
 )

@@ -15,179 +15,101 @@
 package handoffs
 
 import (
-	"cmp"
 	"context"
-	"fmt"
-	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/google/uuid"
-	corev1 "k8s.io/api/core/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/leaderelection"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
 )
 
-// component is a tools.Cluster of client-go processes that elect as kube-controller-manager does: with the default timings, and without
-// releasing the lease. After the first error, its steps do nothing.
+// renewDeadline is that of a component.
+const renewDeadline = 10 * time.Second
+
+// component is one lease of a control plane. Its replicas are client-go's electors, set up as in kube-controller-manager: with the default
+// timings, and without releasing the lease.
 type component struct {
-	*site
-	*replay
-	ctx             context.Context
-	name, namespace string
-	err             error
-	// due is the time that the steps have reached, so that slow requests do not add up.
-	due      time.Duration
-	replicas map[string]*replica
+	election  election
+	namespace string
 
-	// mu guards what the kubelets add to.
-	mu       sync.Mutex
-	started  []*framework.Candidate
-	versions map[string]string
+	mu sync.Mutex
+	// terms has no End for one that still lasts.
+	terms []tools.Span
 }
 
-// replica is a static Pod. Its proxy stands for the kube-apiserver of its node.
+// replica is one container of a component.
 type replica struct {
-	proxy *framework.Proxy
-	pod   *framework.RunningPod
+	node, host, version string
+	api                 *rest.Config
 }
 
-func (c *component) do(step func() error) {
-	if c.err == nil {
-		c.err = step()
-	}
-}
-
-// setUp starts the replicas, the leader first, and returns at that time.
-func (c *component) setUp(until time.Duration) {
-	c.versions, c.due = map[string]string{}, framework.Monotonic()
-	c.Wait(rand.N(20 * time.Second))
-	c.do(func() (err error) { c.namespace, err = c.cluster.CreateNamespace(c.ctx, "tools"); return err })
-	if c.election.strategy != "" {
-		c.do(func() error {
-			return createPolicy(c.ctx, c.cluster, c.namespace, string(c.election.strategy), c.labels())
-		})
-	}
-	for _, node := range tools.Nodes {
-		c.Replace(node, c.change.From)
-		c.do(func() error { return leads(c.ctx, c.first()) })
-	}
-	c.Wait(until - c.due)
-}
-
-func (c *component) tearDown() {
-	for node := range c.replicas {
-		c.Remove(node)
-	}
-}
-
-func (c *component) labels() map[string]string { return map[string]string{c.tool.Label: "l"} }
-
-func (c *component) create(object client.Object) {
-	c.do(func() error { return c.cluster.Client().Create(c.ctx, object) })
-}
-
-func (c *component) node(name string) *corev1.Node {
-	return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: c.name + "-" + name}}
-}
-
-func (c *component) Now() time.Duration { return framework.Monotonic() }
-
-func (c *component) Wait(d time.Duration) {
-	c.due += d
-	c.do(func() error { return framework.Pause(c.ctx, c.due-c.Now()) })
-}
-
-func (c *component) Cordon(node string, cordoned bool) {
-	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"unschedulable":%t}}`, cordoned))
-	c.do(func() error { return c.cluster.Client().Patch(c.ctx, c.node(node), patch) })
-}
-
-func (c *component) Connect(node string, connected bool) {
-	c.do(func() error {
-		r := c.replicas[node]
-		if connected {
-			r.proxy.Restore()
-		} else {
-			r.proxy.Cut()
-		}
-		return nil
-	})
-}
-
-// Replace returns when the new container has started.
-func (c *component) Replace(node, version string) {
-	if r := c.replicas[node]; r != nil {
-		c.do(func() error { return r.pod.Replace(c.ctx, c.manifest(r.proxy, node, version)) })
-		c.due = c.Now()
-		return
-	}
-	r := &replica{}
-	c.create(c.node(node))
-	c.do(func() (err error) { r.proxy, err = framework.StartProxy(c.cluster.Nodes[0], nil); return err })
-	c.do(func() (err error) {
-		r.pod, err = r.proxy.Node().RunPod(c.ctx, c.manifest(r.proxy, node, version))
-		return err
-	})
-	if c.err == nil {
-		c.replicas[node] = r
-	}
-}
-
-func (c *component) Remove(node string) {
-	c.do(func() error {
-		r := c.replicas[node]
-		delete(c.replicas, node)
-		defer r.proxy.Close()
-		return cmp.Or(r.pod.Abandon(), r.pod.Process().Kill(c.ctx), c.cluster.Client().Delete(c.ctx, c.pod(node, "")), c.cluster.Client().Delete(c.ctx, c.node(node)))
-	})
-}
-
-func (c *component) first() *framework.Candidate {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.started[0]
-}
-
-func (c *component) Terms() (terms []tools.Span) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.do(func() error {
-		work, err := framework.Work(c.started...)
-		once := map[string]int{}
-		for identity := range c.versions {
-			once[identity] = 1
-		}
-		for _, w := range unstalled(work, once) {
-			terms = append(terms, tools.Span{Version: c.versions[w.Identity], Start: w.Start, End: w.End})
-		}
-		return err
-	})
-	return terms
-}
-
-func (c *component) pod(node, version string) *corev1.Pod {
-	pod := framework.NewStaticPod(c.namespace, "l", c.node(node).Name, "v"+version+c.tool.TagSuffix)
-	pod.Labels = c.labels()
-	return pod
-}
-
-func (c *component) manifest(proxy *framework.Proxy, node, version string) framework.Manifest {
-	return framework.Manifest{Pod: c.pod(node, version), Start: func(ctx context.Context, _ *corev1.Pod) (*framework.Process, error) {
-		identity := c.node(node).Name + "_" + uuid.NewString()
-		candidate, err := proxy.Node().StartCandidate(ctx, framework.CandidateOptions{
-			Namespace: c.namespace, Lease: "l", Name: identity, BinaryVersion: version, EmulationVersion: version, Plain: !c.election.gates,
-		})
+// compete is the life of a replica: until it loses the lease, or the context ends.
+func (c *component) compete(ctx context.Context, r replica) error {
+	ctx, exit := context.WithCancel(ctx)
+	defer exit()
+	identity := r.host + "_" + uuid.NewString()
+	if c.election.gates {
+		client, err := kubernetes.NewForConfig(r.api)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.started, c.versions[identity] = append(c.started, candidate), version
-		return candidate.Process, nil
-	}}
+		candidate, _, err := leaderelection.NewCandidate(client, c.namespace, identity, "l", r.version, r.version, coordinationv1.OldestEmulationVersion)
+		if err != nil {
+			return err
+		}
+		go candidate.Run(ctx)
+	}
+	api := rest.CopyConfig(r.api)
+	api.Timeout = renewDeadline / 2
+	client, err := kubernetes.NewForConfig(api)
+	if err != nil {
+		return err
+	}
+	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
+		Lock: &resourcelock.LeaseLock{
+			LeaseMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "l"}, Client: client.CoordinationV1(),
+			LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
+		},
+		LeaseDuration: leaseDuration, RenewDeadline: renewDeadline, RetryPeriod: retryPeriod, Coordinated: c.election.gates,
+		Callbacks: leaderelection.LeaderCallbacks{OnStartedLeading: func(ctx context.Context) { c.lead(ctx, r) }, OnStoppedLeading: func() {}},
+	})
+	if err != nil {
+		return err
+	}
+	elector.Run(ctx)
+	return nil
+}
+
+// lead records a term that lasts until the context ends.
+func (c *component) lead(ctx context.Context, r replica) {
+	c.mu.Lock()
+	i := len(c.terms)
+	c.terms = append(c.terms, tools.Span{Node: r.node, Version: r.version, Start: framework.Monotonic()})
+	c.mu.Unlock()
+	<-ctx.Done()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.terms[i].End = framework.Monotonic()
+}
+
+// termsUntilNow returns all times in which a replica has led, in order.
+func (c *component) termsUntilNow() []tools.Span {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	terms := slices.Clone(c.terms)
+	for i := range terms {
+		if terms[i].End == 0 {
+			terms[i].End = framework.Monotonic()
+		}
+	}
+	return terms
 }

@@ -20,11 +20,14 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
+	"github.com/go-logr/logr"
 	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/klog/v2"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
@@ -32,10 +35,20 @@ import (
 	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
 )
 
-// Tools replays the steps of real upgrade tools on real processes.
+// Tools replays the steps of real upgrade tools on a real API server.
 func Tools(flags *flag.FlagSet) func(context.Context) error {
-	runs := flags.Int("runs", 1, "how often each upgrade is played, side by side; each run needs about a core")
-	return func(ctx context.Context) error { return measureTools(ctx, *runs) }
+	leases := flags.Int("runs", 5, "how many leases of each way of electing undergo each upgrade, side by side")
+	only := flags.String("only", "", "play only the upgrades whose name contains this, such as 'minor, Cluster API'")
+	return func(ctx context.Context) error {
+		upgrades := slices.DeleteFunc(allToolUpgrades(), func(u toolUpgrade) bool { return !strings.Contains(u.String(), *only) })
+		switch {
+		case *leases < 1:
+			return fmt.Errorf("-runs is %d, and must be at least 1", *leases)
+		case len(upgrades) == 0:
+			return fmt.Errorf("-only: no upgrade has %q in its name", *only)
+		}
+		return measureTools(ctx, upgrades, *leases)
+	}
 }
 
 // election is how the component of a replay elects. The zero strategy is plain election.
@@ -52,29 +65,50 @@ var elections = []election{
 	{name: "adopted, NewestBinaryVersion", strategy: v1alpha1.NewestBinaryVersion},
 }
 
-// replay is one cell of the table.
-type replay struct {
-	tool     tools.Tool
-	change   tools.Change
-	election election
-	results  []tools.Result
+// toolUpgrade is one upgrade by one tool.
+type toolUpgrade struct {
+	tool   tools.Tool
+	change tools.Change
 }
 
-func allReplays(runs int) (replays []*replay) {
+func (u toolUpgrade) String() string {
+	if !u.tool.Cordons {
+		return u.change.Name + ", " + u.tool.Name
+	}
+	return fmt.Sprintf("%s, %s, drain of %.0f s", u.change.Name, u.tool.Name, u.tool.Drain().Seconds())
+}
+
+func allToolUpgrades() (upgrades []toolUpgrade) {
 	for _, change := range tools.Changes {
 		for _, tool := range tools.All {
-			for _, e := range elections {
-				if e.strategy != v1alpha1.NewestBinaryVersion || change == tools.Minor {
-					replays = append(replays, &replay{tool, change, e, make([]tools.Result, runs)})
-				}
+			upgrades = append(upgrades, toolUpgrade{tool, change})
+			if tool.Cordons && change == tools.Minor {
+				tool.DrainsQuickly = true
+				upgrades = append(upgrades, toolUpgrade{tool, change})
 			}
 		}
 	}
-	return replays
+	return upgrades
 }
 
-func measureTools(ctx context.Context, runs int) (err error) {
-	binaries, err := build(ctx)
+// components returns that many leases for each way of electing.
+func (u toolUpgrade) components(leases int) (components []*component) {
+	for _, e := range elections {
+		if e.strategy == v1alpha1.NewestBinaryVersion && (u.change != tools.Minor || u.tool.DrainsQuickly) {
+			continue
+		}
+		for range leases {
+			components = append(components, &component{election: e})
+		}
+	}
+	return components
+}
+
+// settleTime is from the last set-up to the first step. The coordinator learns the holders' pace meanwhile, and new Pods cease to be new.
+const settleTime = 35 * time.Second
+
+func measureTools(ctx context.Context, upgrades []toolUpgrade, leases int) (err error) {
+	coordinator, err := framework.BuildShippedCoordinator(ctx, framework.ShippedVersion)
 	if err != nil {
 		return err
 	}
@@ -83,36 +117,65 @@ func measureTools(ctx context.Context, runs int) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, framework.StopAll(ctx, s.cluster)) }()
-	if err := s.startCoordinator(ctx, binaries.coordinator, true); err != nil {
+	if err := s.startCoordinator(ctx, coordinator, true); err != nil {
 		return err
 	}
+	// The electors run in this process, and each would report every outage.
+	klog.SetLogger(logr.Discard())
+	measuring, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+
+	var all sync.WaitGroup
+	planes := make([]*controlPlane, len(upgrades))
+	for i, u := range upgrades {
+		planes[i] = &controlPlane{
+			cluster: s.cluster, ctx: measuring, fail: fail, name: fmt.Sprint("c", i), tool: u.tool,
+			components: u.components(leases), machines: map[string]*machine{},
+		}
+		all.Go(func() { planes[i].setUp(u.change.From) })
+	}
+	all.Wait()
 
 	// All begin together: the coordinator waits while nodes keep being cordoned, and does not know that these are many clusters.
-	const setUpTime, betweenRuns = 75 * time.Second, 7 * time.Second
-	begin, replays := framework.Monotonic()+setUpTime, allReplays(runs)
 	say("upgrading")
-	running, measuring := errgroup.WithContext(ctx)
-	for run := range runs {
-		for i, r := range replays {
-			running.Go(func() error {
-				c := &component{site: s, replay: r, ctx: measuring, name: fmt.Sprintf("c%d-%d", i, run), replicas: map[string]*replica{}}
-				c.setUp(begin + time.Duration(run)*betweenRuns)
-				r.results[run] = r.tool.Play(c, r.change)
-				c.tearDown()
-				return c.err
-			})
-		}
+	begin, results := framework.Monotonic(), make([]map[election][]tools.Result, len(upgrades))
+	for i, p := range planes {
+		all.Go(func() {
+			defer p.tearDown()
+			p.due = begin
+			p.Wait(settleTime)
+			course := p.tool.Upgrade(p, upgrades[i].change)
+			results[i] = map[election][]tools.Result{}
+			for _, c := range p.components {
+				results[i][c.election] = append(results[i][c.election], course.Judge(c.termsUntilNow()))
+			}
+		})
 	}
-	if err := running.Wait(); err != nil {
+	all.Wait()
+	if err := context.Cause(measuring); err != nil {
 		return err
 	}
-	fmt.Printf("Medians of %d runs, and the longest overlap. Too new is a leader of a newer minor release than a kube-apiserver in service.\n", runs)
+	return printTools(upgrades, results, leases)
+}
+
+func printTools(upgrades []toolUpgrade, results []map[election][]tools.Result, leases int) error {
+	fmt.Printf("The median and range of %d leases, and the longest overlap. Leaderless is the time without a leader that can reach a kube-apiserver.\n", leases)
+	fmt.Println("Too new is such a leader of a newer minor release than a kube-apiserver in service.")
 	t := figures.NewTable(os.Stdout)
 	fmt.Fprintln(t, "\ttoo new\tleaderless\tchanges of leader\ttwo leaders")
-	for _, r := range replays {
-		m := tools.Median(r.results)
-		fmt.Fprintf(t, "%s, %s: %s\t%.0f s\t%.1f s\t%d\t%.1f s\n",
-			r.change.Name, r.tool.Name, r.election.name, m.TooNew.Seconds(), m.Leaderless.Seconds(), m.Changes, m.Overlap.Seconds())
+	for i, u := range upgrades {
+		for _, e := range elections {
+			cell, played := results[i][e]
+			if !played {
+				continue
+			}
+			median := tools.Median(cell)
+			least, most := tools.Range(cell)
+			fmt.Fprintf(t, "%s: %s\t%.0f s (%.0f to %.0f)\t%.1f s (%.1f to %.1f)\t%d (%d to %d)\t%.1f s\n", u, e.name,
+				median.TooNew.Seconds(), least.TooNew.Seconds(), most.TooNew.Seconds(),
+				median.Leaderless.Seconds(), least.Leaderless.Seconds(), most.Leaderless.Seconds(),
+				median.Changes, least.Changes, most.Changes, median.Overlap.Seconds())
+		}
 	}
 	return t.Flush()
 }

@@ -166,6 +166,10 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 	asHeld := l.sameClaim(t.Held) || l.staysVacant(t.Held)
 	explained := event != Unexplained && event != Doubted && (event != Unchanged || asHeld)
 	t.followSuspects(event, l, now)
+	if event == Renewed && t.Basis == Unexplained && l.Holder == t.Held.Holder && l.Acquired == t.Held.Acquired {
+		// The term has gone on, so the change hid no other.
+		t.hiddenUntil = time.Time{}
+	}
 	switch {
 	case event == Found:
 		// Its duration may be that of an appointment whose renewals the list does not show yet.

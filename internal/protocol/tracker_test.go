@@ -249,3 +249,19 @@ func TestNoProofOfDeathJustAfterAnEdit(t *testing.T) {
 		}
 	}
 }
+
+// A restore of etcd takes the Lease back to an earlier renewal. The doubt ends when the same term goes on.
+func TestProofOfDeathAfterARestore(t *testing.T) {
+	w := ledBy("a", DefaultClaim)
+	backup := w.lease
+	w.now = w.now.Add(time.Second)
+	w.renew(DefaultClaim)
+	w.write(backup)
+	if got := w.Refuses(Proven, w.now); got != LeaseEdited {
+		t.Errorf("before the next renewal: got %q, want %q", got, LeaseEdited)
+	}
+	w.now = w.now.Add(time.Second)
+	if w.renew(DefaultClaim); !w.Exit(Proven, w.now) {
+		t.Errorf("after the next renewal, the exit is refused: %s", w.Refuses(Proven, w.now))
+	}
+}

@@ -1034,7 +1034,7 @@ func (e *encoder) tracker(t *protocol.CandidateTracker) {
 	e.bits(t.Tracker.ToldToYield, t.Tracker.Pace.Last > 0, t.Tracker.Pace.Previous > 0)
 	e.trans(t.Tracker.Transitions)
 	for later := time.Duration(0); later <= t.Wait(); later += unit {
-		e.bits(len(t.Tracker.Suspects(time.Time{}.Add(e.base+later))) > 0)
+		e.bits(t.Tracker.Suspect(time.Time{}.Add(e.base+later)) != "")
 	}
 }
 

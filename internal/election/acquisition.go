@@ -142,10 +142,10 @@ func (a adopted) acquisition() acquisition {
 	return won
 }
 
-// wentToPeerOf reports whether the lease has a new holder that is as good as c, so that c has merely lost a fair race.
-func (a adopted) wentToPeerOf(c *Candidate, won acquisition) bool {
-	holder := a.member(a.named)
-	return holder != nil && holder.Name != won.former && versionOf(holder.Candidate) == versionOf(c.Candidate) && holder.Priority == c.Priority
+// wentToPeerOf reports whether the new holder is as good as c, so that a revocation for c has served its purpose.
+func (a adopted) wentToPeerOf(c *Candidate) bool {
+	holder, intended := a.candidate(a.named), a.candidate(c.Name)
+	return holder != nil && intended != nil && a.asGood(holder, a.withKeys(intended))
 }
 
 // missedTurn reports whether the Pod was seen to let its reservation lapse.
@@ -175,7 +175,7 @@ func (a adopted) judgeAbsences(won acquisition, r *record) {
 		c := &a.members[i]
 		earlier := slices.IndexFunc(r.Absences, func(known absence) bool { return known.mayBeOf(c) })
 		letLapse := won.missedTurn(c) && !c.Observed.aliveSince.After(won.last.Stopped)
-		revokedInVain := r.RevokedFor.mayBeOf(c) && !a.wentToPeerOf(c, won)
+		revokedInVain := r.RevokedFor.mayBeOf(c) && !a.wentToPeerOf(c)
 		switch running := !c.Pod.Started.IsZero(); {
 		case c.Name == a.named:
 		case revokedInVain:

@@ -26,7 +26,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // electors is what was observed of the plain electors of a lease.
@@ -88,12 +87,28 @@ func (m misfit) String() string {
 	return "its elector cannot be steered"
 }
 
+// misfit returns why the lease is only observed; "" if it is not. Many passing faults make a vacancy long, so that counts only together
+// with the stamps of Java's client, whichever coordinator has recorded it.
 func (o *Observations) misfit() misfit {
+	since, java := o.electors.ignoredSince, stampedInMillis(o.Held)
 	// That an outage was to blame for a vacancy may only show after it was filled, when the coordinator becomes active again.
-	if since := o.electors.ignoredSince; !since.IsZero() && !o.interruptedSince(since) {
+	ignoredVacancy := !since.IsZero() && !o.interruptedSince(since)
+	switch {
+	case ignoredVacancy && java && o.Held.Renewed != o.Held.Acquired:
 		return ignoresVacancy
+	case o.ObserveOnly == ignoresVacancy && !java:
+		return o.electors.misfit
 	}
 	return cmp.Or(o.electors.misfit, o.ObserveOnly)
+}
+
+// OnlyObserved reports whether the electors have shown that they cannot be steered.
+func (o *Observations) OnlyObserved() bool { return o.misfit() != "" }
+
+// stampedInMillis reports whether the Lease has whole milliseconds, as Java's official client writes. client-go writes microseconds.
+func stampedInMillis(l protocol.Lease) bool {
+	const milli = protocol.Stamp(time.Millisecond / time.Microsecond)
+	return l.Acquired%milli == 0 && l.Renewed%milli == 0
 }
 
 // seeElectors looks for electors that cannot be steered. Call it before the tracker sees the change.
@@ -106,14 +121,14 @@ func (o *Observations) seeElectors(lease *coordinationv1.Lease, now time.Time) {
 	if protocol.ReservationOf(o.Last).Successors != "" {
 		e.reservedUntil = now
 	}
-	if o.ObserveOnly != "" {
+	if o.ObserveOnly != "" && o.ObserveOnly == o.misfit() {
 		// An operator who removes the record gives them another chance.
 		e.misfit, e.ignoredSince = "", time.Time{}
 		return
 	}
 	was, is, last := o.Tracker.Last, protocol.Read(lease), o.lastSteeredTerm()
-	if is.Holder != "" && acquiredNoLaterThan(is, now).Before(e.ignoredSince.Add(is.Claim())) {
-		// Only the watch was late.
+	watchWasLate := is.Holder != "" && acquiredNoLaterThan(is, now).Before(e.ignoredSince.Add(is.Claim()))
+	if watchWasLate || !stampedInMillis(is) {
 		e.ignoredSince = time.Time{}
 	}
 	lastHolderIsBack := is.Holder == last.Holder && is.Holder != was.Holder
@@ -196,11 +211,8 @@ func (o *Observations) SeePods(pods iter.Seq[Candidate], now time.Time) {
 	e.cleared = time.Time{}
 }
 
-// onClientGo are programs whose electors are known. When one of them is late, its kube-apiserver was away.
-var onClientGo = []string{"kube-controller-manager", "kube-scheduler"}
-
 // seeVacancyFilled judges how long the electors took to acquire a lease that this coordinator had cleared. Java's official client waits a
-// whole lease duration for an empty holder, and some others never poll again.
+// whole lease duration for an empty holder.
 func (o *Observations) seeVacancyFilled(winner *Candidate, now time.Time) {
 	e, duration, reservation := &o.electors, o.Held.Claim(), protocol.ReservationOf(o.Last)
 	vacancy, patience := now.Sub(e.cleared), max(duration, reservation.Window)
@@ -214,17 +226,12 @@ func (o *Observations) seeVacancyFilled(winner *Candidate, now time.Time) {
 	// The watch may have shown the acquisition late, or have missed a whole term.
 	vacancy = min(vacancy, time.UnixMicro(int64(o.Held.Acquired)).Sub(e.cleared), acquiredNoLaterThan(o.Held, now).Sub(e.cleared))
 	missedTerm := o.Held.Transitions != e.clearedAfter+1
-	// A Pod that had only just started may not have begun to compete, unless whole milliseconds give away Java's client.
-	stoodBy := winner.Pod.State == strategy.PodRunning && winner.Name != e.former.name && runsSince(winner).Add(duration).Before(e.cleared)
-	waitedLikeJava := o.Held.Acquired%microsPerMilli == 0 && now.Sub(runsSince(winner)) > duration/2
-	switch {
-	case e.takeVacancies, missedTerm, slices.Contains(onClientGo, winner.Pod.Program):
-	case (stoodBy || waitedLikeJava) && vacancy >= patience, o.LastTerm.Cause == protocol.CauseTermEnded && vacancy >= patience+reservation.Window:
+	// A Pod that had only just started may not have begun to compete.
+	waited := now.Sub(runsSince(winner)) > duration/2 && vacancy >= patience
+	if waited && !e.takeVacancies && !missedTerm {
 		e.ignoredSince = e.cleared
 	}
 }
-
-const microsPerMilli = protocol.Stamp(time.Millisecond / time.Microsecond)
 
 // runsSince returns when the Pod's container was seen to start.
 func runsSince(c *Candidate) time.Time { return latest(c.Observed.aliveSince, c.Observed.Moved) }

@@ -490,8 +490,8 @@ func TestSuspectByItsLeaseCandidate(t *testing.T) {
 		o.SeeLease(leaseOf("b", at(15), at(15), 15), at(15))
 		a := Candidate{Candidate: &strategy.Candidate{Name: "a", Renewed: at(-60), PingTime: at(10)}}
 		test.change(&a)
-		if o.SeeCandidates(slices.Values([]Candidate{a}), at(15)); len(o.Suspects(at(75))) > 0 != test.want {
-			t.Errorf("%s: the suspects are %q", name, o.Suspects(at(75)))
+		if o.SeeCandidates(slices.Values([]Candidate{a}), at(15)); (o.Suspect(at(75)) != "") != test.want {
+			t.Errorf("%s: the suspect is %q", name, o.Suspect(at(75)))
 		}
 	}
 }

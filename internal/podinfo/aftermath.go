@@ -86,7 +86,7 @@ func (a *Aftermath) See(l protocol.Lease, pods []*corev1.Pod) Survival {
 // mayHaveRenewed reports whether a container of that status may have run at the first renewal. One that has exited since counts
 // whenever it started, because the status does not show its predecessors.
 func (a *Aftermath) mayHaveRenewed(s corev1.ContainerStatus) bool {
-	startedBefore := s.State.Running != nil && !s.State.Running.StartedAt.After(a.first)
+	startedBefore := s.State.Running != nil && !s.State.Running.StartedAt.After(a.first.Add(startLag))
 	exitedSince := func(exit *corev1.ContainerStateTerminated) bool {
 		return exit != nil && exit.FinishedAt.Add(time.Second).After(a.first)
 	}

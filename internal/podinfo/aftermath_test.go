@@ -37,7 +37,8 @@ func TestAftermath(t *testing.T) {
 		"renewals, and a report that may be late": {"n1", []float64{17, 21}, exited, NoSurvival},
 		"renewals for longer than that":           {"n1", []float64{17, 22}, exited, SurvivalSuspected},
 		"a restart that explains them":            {"n1", []float64{17, 25}, after(exited, runs("main", 17)), NoSurvival},
-		"a restart after them":                    {"n1", []float64{17}, after(exited, runs("main", 18)), SurvivalProven},
+		"a restart after them":                    {"n1", []float64{17}, after(exited, runs("main", 20)), SurvivalProven},
+		"a start that is stamped late":            {"n1", []float64{17}, after(exited, runs("main", 18)), NoSurvival},
 		"two restarts, which hide the first":      {"n1", []float64{17}, after(ran("main", 19, 20), runs("main", 30)), NoSurvival},
 	} {
 		a, l := Aftermath{holder: "n1", containers: []string{"main"}, exited: exited.State.Terminated.FinishedAt.Time}, protocol.Lease{Holder: test.holder}

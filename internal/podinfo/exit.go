@@ -26,8 +26,8 @@ import (
 )
 
 // proofOfExit returns the proof that the exit of the holder's container is.
-func proofOfExit(afterLostContainer bool) protocol.Proof {
-	if afterLostContainer {
+func proofOfExit(doubted bool) protocol.Proof {
+	if doubted {
 		return protocol.ProvenIfSilent
 	}
 	return protocol.Proven
@@ -118,7 +118,7 @@ const (
 	PodsNotWatched protocol.NoProof = "PodsNotWatched"
 	// PodNotFound: none of the selected Pods is certain to have the holder's identity.
 	PodNotFound protocol.NoProof = "PodNotFound"
-	// PodAmbiguous: more than one Pod has fitted the holder's identity during this term.
+	// PodAmbiguous: more than one Pod fits the holder's identity.
 	PodAmbiguous protocol.NoProof = "PodAmbiguous"
 	// ContainerNotOfTerm: the container that is reported did not run throughout the term.
 	ContainerNotOfTerm protocol.NoProof = "ContainerNotOfTerm"

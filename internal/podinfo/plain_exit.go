@@ -15,7 +15,6 @@
 package podinfo
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -28,7 +27,7 @@ import (
 // PlainWitness is a Witness for a holder that does not say where it runs (rule 29). The zero value has seen nothing.
 //
 // It binds the term to the only Pod that fits the holder's identity, and to the containers that ran there when the term began. The
-// holder is dead once all of them have exited. Any doubt about that binding lasts until the term ends.
+// holder is dead once all of them have exited. After a doubt about that binding, the holder must also have missed a renewal.
 type PlainWitness struct {
 	// renewal is the last one.
 	renewal protocol.Lease
@@ -38,13 +37,14 @@ type PlainWitness struct {
 	podName, podUID string
 	// namesPod is set if the identity has the name of the Pod itself, and not only that of its node.
 	perProcess, namesPod bool
-	// lost is set once an unconfirmed exit was reported during the term, even if later reports hide it.
-	lost bool
+	// doubted is set once the reports of this term have shown a process that may be the holder, and whose exit will not be reported: a
+	// container that was lost, or another Pod that fits.
+	doubted bool
 	// containers are those in which the holder may run, and running the IDs that they were reported to have at the time since.
 	containers, running []string
 
-	// doubt holds for the rest of the term, and obstacle for the last report.
-	doubt, obstacle protocol.NoProof
+	// obstacle is why the last report allows no proof.
+	obstacle protocol.NoProof
 	// exit is set once all of the containers have exited.
 	exit *plainExit
 }
@@ -107,7 +107,7 @@ const startLag = 2 * time.Second
 // mayPrecedeItsStart reports whether no container fits the term, perhaps only because the holder acquired the lease within startLag.
 func (w *PlainWitness) mayPrecedeItsStart() bool {
 	noContainerFits := w.obstacle == ContainerNotOfTerm || w.obstacle == protocol.ExitUnconfirmed
-	return noContainerFits && w.perProcess && w.namesPod && w.since.Before(w.renewal.Renewed.Time())
+	return noContainerFits && w.perProcess && w.since.Before(w.renewal.Renewed.Time())
 }
 
 // mayBeCarriedOn reports whether a later process of the same identity may have carried on the term, as it does after a crash or a reboot.
@@ -119,7 +119,7 @@ func (w *PlainWitness) mayBeCarriedOn() bool {
 // beginAtRenewal binds the term anew, to the containers that ran at the last renewal.
 func (w *PlainWitness) beginAtRenewal() {
 	renewed := w.renewal.Renewed.Time()
-	*w = PlainWitness{renewal: w.renewal, since: renewed, began: renewed, lost: w.lost}
+	*w = PlainWitness{renewal: w.renewal, since: renewed, began: renewed, doubted: w.doubted}
 }
 
 // Proof returns what the reports so far show about the holder's death.
@@ -130,16 +130,16 @@ func (w *PlainWitness) Proof() protocol.Proof {
 	// A write from the second of the exit may be by the next process: an acquisition, or a renewal under the same identity.
 	mayBeByNextProcess := w.exitMayPrecedeTerm() || !w.perProcess && !w.renewal.Renewed.Time().Before(w.exit.at)
 	if mayBeByNextProcess {
-		return min(proofOfExit(w.lost), w.exit.notRestarted)
+		return min(proofOfExit(w.doubted), w.exit.notRestarted)
 	}
-	return proofOfExit(w.lost)
+	return proofOfExit(w.doubted)
 }
 
 func (w *PlainWitness) exitMayPrecedeTerm() bool { return w.exit != nil && !w.exit.at.After(w.since) }
 
 // Outlook returns what would prove the present holder dead.
 func (w *PlainWitness) Outlook() Outlook {
-	o := Outlook{Pod: w.podName, Containers: w.containers, NoProof: cmp.Or(w.doubt, w.obstacle), Proof: proofOfExit(w.lost)}
+	o := Outlook{Pod: w.podName, Containers: w.containers, NoProof: w.obstacle, Proof: proofOfExit(w.doubted)}
 	switch {
 	case w.renewal.Holder == "":
 		o.NoProof = protocol.NotRenewed
@@ -154,7 +154,7 @@ func (w *PlainWitness) renewedAfterExit() bool {
 }
 
 func (w *PlainWitness) seePods(s Evidence) {
-	if w.exit == nil && w.doubt == "" {
+	if w.exit == nil {
 		w.awaitExit(s)
 	}
 	isHolders := func(p *corev1.Pod) bool { return string(p.UID) == w.podUID }
@@ -200,28 +200,24 @@ func statusesOf(pod *corev1.Pod, containers []string) []corev1.ContainerStatus {
 
 func (w *PlainWitness) awaitExit(s Evidence) {
 	pod, noProof := w.holderPod(s.Pods)
-	if noProof == "" {
+	anotherPodFits := noProof == PodAmbiguous || noProof == "" && w.podUID != "" && string(pod.UID) != w.podUID
+	if w.doubted = w.doubted || anotherPodFits; noProof == "" {
 		w.podName, w.podUID, w.containers = pod.Name, string(pod.UID), possibleContainers(pod, s)
 		w.perProcess = PerProcess(w.renewal.Holder, HostsOf(pod), w.podUID)
 		w.namesPod = protocol.Fit(w.renewal.Holder, OwnHostsOf(pod)...) > 0
 		noProof = w.seeStatuses(pod)
 	}
 	w.obstacle = noProof
-	// An earlier exit may be the last report only because the holder has acquired the lease before its own container was reported.
-	lostInTerm := noProof == protocol.ExitUnconfirmed && slices.ContainsFunc(statusesOf(pod, w.containers), w.mayBeLostInTerm)
-	if noProof == PodAmbiguous || lostInTerm {
-		w.doubt = noProof
-	}
 }
 
-// holderPod returns the only Pod that has fitted the identity during this term.
+// holderPod returns the only Pod that fits the identity.
 func (w *PlainWitness) holderPod(pods []*corev1.Pod) (*corev1.Pod, protocol.NoProof) {
 	irrelevant := func(p *corev1.Pod) bool { return string(p.UID) != w.podUID && Finished(p) && !ReportedRunning(p) }
 	fitting, fit := BestFits(w.renewal.Holder, slices.DeleteFunc(slices.Clone(pods), irrelevant), HostsOf)
 	switch {
 	case len(fitting) == 0, namesLongerHost(w.renewal.Holder, fit):
 		return nil, PodNotFound
-	case len(fitting) > 1, w.podName != "" && string(fitting[0].UID) != w.podUID:
+	case len(fitting) > 1:
 		return nil, PodAmbiguous
 	}
 	return fitting[0], ""
@@ -230,7 +226,7 @@ func (w *PlainWitness) holderPod(pods []*corev1.Pod) (*corev1.Pod, protocol.NoPr
 // seeStatuses looks for the exit of all containers that ran at the beginning of the term.
 func (w *PlainWitness) seeStatuses(pod *corev1.Pod) protocol.NoProof {
 	statuses := statusesOf(pod, w.containers)
-	w.lost = w.lost || slices.ContainsFunc(statuses, mayBeLost)
+	w.doubted = w.doubted || slices.ContainsFunc(statuses, mayBeLost)
 	switch {
 	case sharesProcesses(pod):
 		return ProcessesShared
@@ -272,14 +268,6 @@ func (w *PlainWitness) mayHaveLostHolder(s corev1.ContainerStatus) bool {
 	runsSinceBefore := s.State.Running != nil && !s.State.Running.StartedAt.After(w.since)
 	ranSinceBefore := s.State.Terminated != nil && !s.State.Terminated.StartedAt.After(w.since)
 	return unconfirmed(s.State.Terminated) || unconfirmed(s.LastTerminationState.Terminated) && !runsSinceBefore && !ranSinceBefore
-}
-
-// mayBeLostInTerm reports whether the status has an unconfirmed exit that is not known to be from before the term.
-func (w *PlainWitness) mayBeLostInTerm(s corev1.ContainerStatus) bool {
-	inTerm := func(exit *corev1.ContainerStateTerminated) bool {
-		return unconfirmed(exit) && (exit.FinishedAt.IsZero() || exit.FinishedAt.Add(time.Second).After(w.began))
-	}
-	return inTerm(s.State.Terminated) || inTerm(s.LastTerminationState.Terminated)
 }
 
 // lastExit returns the last exit of a container that may have run at the beginning of the term; nil if there is none.

@@ -266,6 +266,10 @@ func TestPlainWitness(t *testing.T) {
 			p.reports(hostPod("a", ran("main", 5, 10)))
 		}},
 		{name: "a container that started after the term", identity: perProcess, why: ContainerNotOfTerm, play: func(p *plainTerm) {
+			leads(p, hostPod("a", runs("main", 13)))
+			p.reports(hostPod("a", ran("main", 13, 15)))
+		}},
+		{name: "a static Pod that acquires before its startedAt", identity: perProcess, proof: protocol.Proven, play: func(p *plainTerm) {
 			leads(p, hostPod("a", runs("main", 11)))
 			p.reports(hostPod("a", ran("main", 11, 15)))
 		}},
@@ -284,17 +288,18 @@ func TestPlainWitness(t *testing.T) {
 			pod.Spec.Containers[1].Args = []string{"--leader-election"}
 		})},
 		{name: "shared processes", identity: perProcess, why: ProcessesShared, play: annotatedExits(func(_ *plainTerm, pod *corev1.Pod) { pod.Spec.HostPID = true })},
-		{name: "a reused Pod name", identity: perProcess, why: PodAmbiguous, play: func(p *plainTerm) {
+		{name: "a reused Pod name", identity: perProcess, proof: protocol.ProvenIfSilent, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("b", runs("main", 6)))
 			p.reports(hostPod("b", ran("main", 6, 15)))
 		}},
-		{name: "two Pods of one node, of which one goes", identity: perProcess, why: PodAmbiguous, play: func(p *plainTerm) {
+		{name: "two Pods of one node, of which one goes", identity: perProcess, proof: protocol.ProvenIfSilent, play: func(p *plainTerm) {
 			leads(p, alone, hostPod("b", runs("main", 6)))
+			p.reports(alone)
 			p.reports(hostPod("a", ran("main", 5, 15)))
 		}},
 		{name: "a node with a longer name", identity: "n1-b_" + random, why: PodNotFound, play: crash},
-		{name: "a made-up exit that later reports hide", identity: perProcess, why: protocol.ExitUnconfirmed, play: func(p *plainTerm) {
+		{name: "a made-up exit that later reports hide", identity: perProcess, proof: protocol.ProvenIfSilent, play: func(p *plainTerm) {
 			leads(p, withSidecar)
 			p.reports(hostPod("a", madeUp(ran("main", 5, 13)), runs("sidecar", 5)))
 			p.reports(hostPod("a", ran("main", 14, 15), ran("sidecar", 5, 15)))

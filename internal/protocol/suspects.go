@@ -16,7 +16,6 @@ package protocol
 
 import (
 	"cmp"
-	"slices"
 	"time"
 )
 
@@ -38,39 +37,21 @@ type suspect struct {
 
 func (s suspect) mayRelease(now time.Time) bool { return s.silent || now.Before(s.until) }
 
-// suspects are the most recent ones, newest first. An array keeps a Tracker a plain value.
-type suspects [4]suspect
-
-func (all *suspects) add(s suspect) {
-	all.remove(s.name)
-	copy(all[1:], all[:])
-	all[0] = s
-}
-
-func (all *suspects) remove(name string) {
-	// This zeroes the end of the array.
-	_ = slices.DeleteFunc(all[:], func(s suspect) bool { return s.name == name })
-}
-
-// Suspects returns the former holders that may still release the lease.
-func (t *Tracker) Suspects(now time.Time) (names []string) {
-	for _, s := range t.suspects {
-		if s.mayRelease(now) {
-			names = append(names, s.name)
-		}
+// Suspect returns the last former holder that may still release the lease; "" if there is none.
+func (t *Tracker) Suspect(now time.Time) string {
+	if !t.suspect.mayRelease(now) {
+		return ""
 	}
-	return names
+	return t.suspect.name
 }
 
-// SeeSilence asks for each suspect whether it has left a ping unanswered. Call it whenever that may have changed.
+// SeeSilence asks whether the suspect has left a ping unanswered. Call it whenever that may have changed.
 func (t *Tracker) SeeSilence(silent func(name string) bool, now time.Time) {
-	for i := range t.suspects {
-		if s := &t.suspects[i]; s.mayRelease(now) {
-			if s.silent {
-				s.until = now.Add(s.leaseDuration)
-			}
-			s.silent = silent(s.name)
+	if s := &t.suspect; s.mayRelease(now) {
+		if s.silent {
+			s.until = now.Add(s.leaseDuration)
 		}
+		s.silent = silent(s.name)
 	}
 }
 
@@ -83,10 +64,10 @@ func (t *Tracker) followSuspects(event Event, l Lease, now time.Time) {
 	stopped := t.Basis == Exited || t.Basis == Doubted || t.Basis == Probed
 	if replaced && former != "" && former != t.Punctual && !neverLed && !stopped {
 		duration := max(cmp.Or(t.HolderDuration, DefaultClaim), t.Claim.Duration)
-		t.suspects.add(suspect{name: former, leaseDuration: duration, until: now.Add(duration)})
+		t.suspect = suspect{name: former, leaseDuration: duration, until: now.Add(duration)}
 	}
-	if event == Renewed {
-		t.suspects.remove(l.Holder)
+	if event == Renewed && l.Holder == t.suspect.name {
+		t.suspect = suspect{}
 	}
 }
 
@@ -94,7 +75,7 @@ func (t *Tracker) followSuspects(event Event, l Lease, now time.Time) {
 // its own claim. client-go's overwrites acquireTime.
 func (t *Tracker) mayBeStale(release Lease, now time.Time) bool {
 	namesItsTerm := release.ReleasedByLibrary() && release.Token == t.Held.Token && release.Acquired == t.Held.Acquired
-	return !namesItsTerm && len(t.Suspects(now)) > 0
+	return !namesItsTerm && t.Suspect(now) != ""
 }
 
 // minProbe is the least time that a holder is given to renew a restored Lease.

@@ -16,7 +16,6 @@ package protocol
 
 import (
 	"cmp"
-	"strings"
 	"testing"
 	"time"
 
@@ -90,7 +89,7 @@ func TestSuspects(t *testing.T) {
 		"a is proven dead":             {before: func(w *terms) { w.Exit(Proven, w.now) }},
 		"a uses the library":           {before: func(w *terms) { w.Punctual = "a"; w.expire() }},
 		"c never takes up":             {before: func(w *terms) { w.expire(); w.appoint("c"); w.expire() }, want: "a"},
-		"c stops renewing, too":        {before: func(w *terms) { w.expire(); w.appoint("c"); w.silent("a"); w.leads(1); w.expire() }, want: "c a"},
+		"c stops renewing, too":        {before: func(w *terms) { w.expire(); w.appoint("c"); w.silent("a"); w.leads(1); w.expire() }, want: "c"},
 		"the release of c was doubted": {before: func(w *terms) { w.expire(); w.appoint("c"); w.leads(1); w.release(); w.expire() }},
 		"a leads again, and releases":  {before: func(w *terms) { w.expire(); w.appoint("a"); w.leads(1); w.release() }},
 		"a has had time to give up":    {before: (*terms).expire, after: func(w *terms) { w.leads(DefaultClaim) }},
@@ -105,9 +104,9 @@ func TestSuspects(t *testing.T) {
 		if w.leads(1); test.after != nil {
 			test.after(w)
 		}
-		got := strings.Join(w.Suspects(w.now), " ")
+		got := w.Suspect(w.now)
 		if event := w.release(); got != test.want || (event == Doubted) != (got != "") {
-			t.Errorf("%s: the suspects are %q, and a release is event %d; want %q", name, got, event, test.want)
+			t.Errorf("%s: the suspect is %q, and a release is event %d; want %q", name, got, event, test.want)
 		}
 	}
 }
@@ -122,8 +121,8 @@ func TestSuspicionLastsForTheSuspectsLeaseDuration(t *testing.T) {
 		end := w.now.Add(duration)
 		w.duration = DefaultClaim
 		w.leads(1)
-		if before, after := w.Suspects(end.Add(-time.Millisecond)), w.Suspects(end); len(before) != 1 || len(after) != 0 {
-			t.Errorf("the suspects are %q just before %s have passed, and then %q", before, duration, after)
+		if before, after := w.Suspect(end.Add(-time.Millisecond)), w.Suspect(end); before == "" || after != "" {
+			t.Errorf("the suspect is %q just before %s have passed, and then %q", before, duration, after)
 		}
 	}
 }

@@ -107,8 +107,8 @@ type Tracker struct {
 	Pace Pace
 	// ToldToYield is set if the holder has been told to yield since its last renewal, even if the successor has died since.
 	ToldToYield bool
-	// suspects may release a lease that they have lost in a partition.
-	suspects suspects
+	// suspect may release a lease that it has lost in a partition.
+	suspect suspect
 	// hiddenUntil is when the claim ends that the last unexplained change may hide, such as one after a lost watch.
 	hiddenUntil time.Time
 }

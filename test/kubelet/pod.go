@@ -83,7 +83,7 @@ func (p *Pod) Edit(change func(*corev1.Pod)) {
 func (p *Pod) Start(container string, now time.Time) {
 	// A kubelet restarts only what it has seen exit.
 	p.notice(now)
-	p.startingUntil = now.Add(p.StartLag)
+	p.startingUntil, p.restarts[container] = now.Add(p.StartLag), p.restarts[container].done()
 	p.Edit(func(pod *corev1.Pod) {
 		pod.Status.Phase = corev1.PodRunning
 		MarkStarted(pod, statusOf(pod, container), p.startingUntil)

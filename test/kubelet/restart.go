@@ -45,3 +45,6 @@ func (r restart) showsBackOff(now time.Time) bool {
 	backOff := r.at.Sub(r.exited)
 	return backOff > 0 && now.Sub(r.exited) >= min(backOff, syncPeriod)
 }
+
+// done returns the restart once the container runs again, when it no longer backs off.
+func (r restart) done() restart { return restart{exited: r.at, at: r.at, next: r.next} }

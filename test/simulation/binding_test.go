@@ -144,7 +144,7 @@ func believes(signal func(*corev1.Pod) bool) func() podMutation {
 				pod.Spec.HostPID, pod.Spec.ShareProcessNamespace = false, nil
 				shown[name] = pod
 			case first != nil && !hasExited(first) && signal(pod):
-				containerExited(first, &first.Status.ContainerStatuses[0], now)
+				containerExited(first, &first.Status.ContainerStatuses[0], now.Time)
 			}
 			return shown[name].DeepCopy()
 		}

@@ -444,7 +444,7 @@ func (l *leadership) interrupted(holder *Candidate, d election.Decision) {
 	switch {
 	case l.adopted() && c.interruptions > 0 && !l.drainSeemsNew(holder):
 		w.violated("rule 28: a healthy leader is stopped for %s, which has let a reservation lapse: %s", d.Candidate, d.Sentence())
-	case l.adopted() && containerOf(w.writer.shownPods[c.Name]) != containerOf(c.kubelet.known):
+	case l.adopted() && containerOf(w.writer.shownPods[c.Name]) != containerOf(c.kubelet.pod.Known()):
 		// The revocation is for an earlier container, and the report of the present one allows another.
 	case l.adopted():
 		l.revokedFor, l.revokedForLife = c, c.life
@@ -461,6 +461,12 @@ func (l *leadership) interrupted(holder *Candidate, d election.Decision) {
 func (l *leadership) drainSeemsNew(holder *Candidate) bool {
 	w := l.w
 	return holder.isDrained() && w.writer.troubledAt >= holder.drainedAt && (!w.SteadyClocks || slices.Contains(w.cordoned, holder.host()))
+}
+
+// isAsGoodAs reports whether a revocation for the other has served its purpose if this one acquires the lease.
+func (c *Candidate) isAsGoodAs(other *Candidate) bool {
+	fit := (!c.isDrained() || other.isDrained()) && c.annotations()[v1alpha1.IneligibleAnnotation] == ""
+	return fit && (c.priority() > other.priority() || c.priority() == other.priority() && c.Emulation <= other.Emulation)
 }
 
 // acquired records who has missed its turn when by acquires an adopted lease.
@@ -483,7 +489,7 @@ func (l *leadership) acquired(by *Candidate, old *coordinationv1.Lease) {
 	l.lapsedUnseen = nil
 	for _, c := range l.w.candidates {
 		lapsed := slices.Contains(reserved, c.Name) && !slices.Contains(reserved, by.Name)
-		if c.missedTurn = c.missedTurn || lapsed; lapsed && c == l.revokedFor && c.life == l.revokedForLife {
+		if c.missedTurn = c.missedTurn || lapsed; lapsed && c == l.revokedFor && c.life == l.revokedForLife && !by.isAsGoodAs(c) {
 			c.interruptions++
 			if watching := l.w.calm.inCharge; watching == nil || !watching.sees() {
 				l.lapsedUnseen = c

@@ -26,6 +26,8 @@ import (
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	model "github.com/lease-coordinator/coordinator/test/kubelet"
 )
 
 // Restart says what happens after a candidate's process has ended.
@@ -60,6 +62,10 @@ type CandidateSpec struct {
 	InPod bool
 	// Static makes that a static Pod: the API server has only its mirror, and its requests name no Pod.
 	Static bool
+	// AcrossRestart says that a kubelet finds this static Pod's manifest, which replaces another of its name, when it starts.
+	AcrossRestart bool
+	// StartLag is how long its process has run at its container's startedAt; by default it is drawn for each start.
+	StartLag time.Duration
 	// Sidecars is how many other containers the Pod has.
 	Sidecars int
 	// Identity is the form of a plain elector's identity; by default it is Name, and Restart says whether it changes.
@@ -76,8 +82,6 @@ type CandidateSpec struct {
 	UnnamedContainer bool
 	// Prompt makes its work always stop in time, if it is of the library.
 	Prompt bool
-	// Careful frees client-go of its flaws, as the fault model assumes: it stops within its lease duration, and before it releases.
-	Careful bool
 	// Disobedient registers a candidate, but elects like a plain elector.
 	Disobedient bool
 	// Idle makes it a Pod that runs and never competes.
@@ -85,7 +89,7 @@ type CandidateSpec struct {
 	// Releases is client-go's ReleaseOnCancel.
 	Releases bool
 	Restart  Restart
-	// RestartAfter is how long a restart takes.
+	// RestartAfter is how long a restart takes, unless a kubelet backs off for longer.
 	RestartAfter time.Duration
 	// ClockAhead is how far its clock is ahead.
 	ClockAhead time.Duration
@@ -117,8 +121,6 @@ type Candidate struct {
 	client  *candidateClient
 	library *library
 	kubelet *kubelet
-	// claimEnds stops a careful elector.
-	claimEnds *timer
 	// namesakes is how many Pods have had its name before. startedAt is when its container last started.
 	namesakes int
 	startedAt time.Duration
@@ -139,7 +141,7 @@ type Candidate struct {
 	overdue   overdue
 }
 
-// AddCandidate starts a candidate.
+// AddCandidate starts a candidate. A static Pod replaces the manifest of the last one of its name.
 func (w *World) AddCandidate(spec CandidateSpec) *Candidate {
 	if spec.Strategy == "" {
 		spec.Strategy = coordinationv1.OldestEmulationVersion
@@ -149,10 +151,11 @@ func (w *World) AddCandidate(spec CandidateSpec) *Candidate {
 	}
 	c := &Candidate{CandidateSpec: spec}
 	c.process = process{w: w, name: spec.Name, offset: spec.ClockAhead, leads: w.leadership(spec.For)}
+	var namesake *Candidate
 	for _, earlier := range w.candidates {
 		if earlier.InPod && earlier.Name == c.Name {
 			c.namesakes++
-			earlier.kubelet.replaced = true
+			namesake, earlier.kubelet.replaced = earlier, true
 		}
 	}
 	w.candidates = append(w.candidates, c)
@@ -160,10 +163,13 @@ func (w *World) AddCandidate(spec CandidateSpec) *Candidate {
 	if spec.InPod {
 		c.kubelet = newKubelet(c)
 	}
-	switch {
+	if namesake != nil && c.Static && !namesake.kubelet.lost && !namesake.kubelet.deleted() {
+		c.kubelet.succeed(namesake.kubelet)
+	}
+	switch wait := max(spec.Pull, c.kubelet.startsIn(containerName)); {
 	case spec.revision.unpullable:
-	case spec.Pull > 0:
-		w.after(spec.Pull, func() {
+	case wait > 0:
+		w.after(wait, func() {
 			if c.life == 0 {
 				c.start()
 			}
@@ -205,7 +211,7 @@ func (c *Candidate) start() {
 	if c.Identity != "" {
 		c.name = c.Identity.of(c)
 	}
-	c.kubelet.change(podStarted)
+	c.kubelet.started()
 	if c.Idle {
 		return
 	}
@@ -218,19 +224,13 @@ func (c *Candidate) start() {
 		p: &c.process, lease: c.For, identity: c.name, coordinated: !c.Plain && !c.Disobedient, releases: c.Releases, timing: c.timing(),
 		client: c.Client, random: c.w.phase(c.name), since: c.w.now + c.Startup,
 		started: func() { c.leads.startsWork(&c.process) },
-		renewed: c.stopInTime,
-		givesUp: func() {
-			if c.Careful {
-				c.leads.stopsWork(&c.process, "gives up")
-			}
-		},
 		stopped: func() {
 			c.leads.stopsWork(&c.process, "gives up")
 			if c.StaysUp {
 				c.elector.acquire()
 				return
 			}
-			c.exit()
+			c.exit(model.Failed)
 		},
 	}
 	if !c.Plain {
@@ -244,33 +244,20 @@ func (c *Candidate) start() {
 	c.elector.acquire()
 }
 
-// stopInTime makes a careful elector give up a second before the claim ends that it sent at that time. Plain standbys compare whole seconds.
-func (c *Candidate) stopInTime(sent time.Duration) {
-	if !c.Careful {
-		return
-	}
-	c.claimEnds.stop()
-	c.claimEnds = c.after(sent+c.timing().lease.Truncate(time.Second)-time.Second-c.w.now, func() {
-		if c.elector.leading {
-			c.elector.giveUp()
-		}
-	})
-}
-
 // exit ends the process voluntarily.
-func (c *Candidate) exit() {
+func (c *Candidate) exit(how model.Exit) {
 	c.leads.stopsWork(&c.process, "exits")
 	c.end()
-	c.comeBack()
+	c.comeBack(how)
 }
 
-func (c *Candidate) comeBack() {
-	c.kubelet.exited()
+func (c *Candidate) comeBack(how model.Exit) {
+	c.kubelet.exited(how)
 	if c.Restart == Never {
 		return
 	}
 	life := c.life
-	c.w.after(c.RestartAfter, func() {
+	c.w.after(max(c.RestartAfter, c.kubelet.startsIn(containerName)), func() {
 		if c.life == life && c.Restart != Never {
 			c.restart()
 		}
@@ -293,7 +280,7 @@ func (c *Candidate) kill() {
 	}
 	c.leads.stopsWork(&c.process, "dies")
 	c.end()
-	c.comeBack()
+	c.comeBack(model.Killed)
 }
 
 // lose ends the process and its node for good. Nobody reports the exit.
@@ -310,13 +297,13 @@ func (c *Candidate) shutDown() {
 	switch {
 	case !c.running || c.paused:
 	case c.Idle:
-		c.exit()
+		c.exit(model.Completed)
 	case c.Library:
 		c.library.leaving = true
 		c.library.feed(c.library.machine.Shutdown)
 	default:
 		c.leads.stopsWork(&c.process, "shuts down")
-		c.elector.cancel(c.exit)
+		c.elector.cancel(func() { c.exit(model.Completed) })
 	}
 }
 

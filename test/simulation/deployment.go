@@ -19,6 +19,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	model "github.com/lease-coordinator/coordinator/test/kubelet"
 )
 
 // revision is a Pod template of a Deployment, and with it a ReplicaSet.
@@ -69,7 +71,7 @@ func (d *deployment) sync() {
 	var current, old []*Candidate
 	available, starting := 0, 0
 	for _, c := range d.pods {
-		if c.kubelet.lost && !c.Static && d.w.now >= c.kubelet.lostAt+nodeGracePeriod+tolerated {
+		if c.kubelet.lost && !c.Static && d.w.now >= c.kubelet.lostAt+model.NodeGracePeriod+tolerated {
 			d.delete(c)
 			return
 		}

@@ -99,9 +99,7 @@ type elector struct {
 
 	started func()
 	stopped func()
-	// givesUp, if set, is called before the release that follows a failed renewal.
-	givesUp func()
-	// renewed is called after each success with the time at which the successful request was sent.
+	// renewed, if set, is called after each success with the time at which the successful request was sent.
 	renewed func(sent time.Duration)
 
 	observed    record
@@ -137,8 +135,7 @@ func (e *elector) later(d time.Duration, step func()) {
 
 // acquire starts the elector.
 func (e *elector) acquire() {
-	round := e.round
-	sent := e.p.w.now
+	round, sent := e.round, e.p.w.now
 	e.attempt(round, func(ok bool) {
 		if e.round != round {
 			return
@@ -150,7 +147,7 @@ func (e *elector) acquire() {
 		e.onAcquired(func() {
 			e.leading = true
 			e.started()
-			e.renewed(sent)
+			e.succeeded(sent)
 			e.renew()
 		})
 	})
@@ -177,7 +174,7 @@ func (e *elector) renew() {
 			case ok:
 				deadline.stop()
 				e.round++
-				e.renewed(began)
+				e.succeeded(began)
 				e.later(e.retry, e.renew)
 			default:
 				e.p.after(began+e.retry-e.p.w.now, try)
@@ -187,11 +184,14 @@ func (e *elector) renew() {
 	try()
 }
 
+func (e *elector) succeeded(sent time.Duration) {
+	if e.renewed != nil {
+		e.renewed(sent)
+	}
+}
+
 // giveUp ends leading after the renew deadline. Run cancels the work's context only once the release has returned.
 func (e *elector) giveUp() {
-	if e.givesUp != nil {
-		e.givesUp()
-	}
 	e.cancel(e.stopped)
 }
 

@@ -22,6 +22,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	model "github.com/lease-coordinator/coordinator/test/kubelet"
 )
 
 // form is how some real controllers elect.
@@ -91,7 +92,7 @@ type occasion struct {
 
 // crash kills the leader, whose container then backs off.
 func crash(s *stage) {
-	s.leader().RestartAfter = crashLoopBackOff
+	s.leader().RestartAfter = 10 * time.Second
 	s.leader().kill()
 }
 
@@ -142,7 +143,7 @@ var occasions = []occasion{
 	}},
 	{name: "lost node", oneChange: true, play: func(s *stage) {
 		s.leader().lose()
-		s.Run(nodeGracePeriod + tolerated)
+		s.Run(model.NodeGracePeriod + tolerated)
 	}},
 	{name: "short outage", play: outageOf(func(t timing) time.Duration { return t.renewDeadline / 3 })},
 	{name: "long outage", play: outageOf(func(t timing) time.Duration { return 2 * t.lease })},

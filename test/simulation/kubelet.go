@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -28,19 +29,20 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	model "github.com/lease-coordinator/coordinator/test/kubelet"
 )
 
-// kubelet reports on the Pod of one candidate: late, and not at all while it is stopped.
+// kubelet connects the model of a kubelet to one candidate's process, and to the API server. Its reports may be late, and it makes none
+// while it is stopped.
 type kubelet struct {
-	c *Candidate
-	// known is what the kubelet knows, and reported what the API server has; nil for nothing.
-	known, reported *corev1.Pod
-	// sent is the last of its reports, each of which takes lag to arrive.
-	sent         *corev1.Pod
-	lag, arrives time.Duration
+	c   *Candidate
+	pod *model.Pod
+	// reported is what the API server has; nil for nothing. sent is the last report, which takes lag to arrive.
+	reported, sent *corev1.Pod
+	lag, arrives   time.Duration
 	// replaced is set once another Pod has the name.
 	stopped, lost, replaced bool
-	lostAt, storedAt        time.Duration
+	lostAt                  time.Duration
 	// startReportedAt is when the API server learned of the present container.
 	startReportedAt time.Duration
 	random          *rand.Rand
@@ -52,32 +54,46 @@ const containerName = "main"
 const podLag = time.Second
 
 func newKubelet(c *Candidate) *kubelet {
-	k := &kubelet{c: c, known: newPod(c), random: c.w.phase(c.podUID())}
+	k := &kubelet{c: c, pod: model.New(newPod(c)), random: c.w.phase(c.podUID())}
+	if c.revision.unpullable {
+		k.change(func(_ *corev1.Pod, s *corev1.ContainerStatus, _ time.Time) {
+			s.State.Waiting.Reason = "ImagePullBackOff"
+		})
+	}
 	c.w.after(0, k.relist)
 	return k
 }
 
-// newPod returns the candidate's Pod before any container has started.
+// succeed makes the candidate's Pod the one of a new manifest in place of the old static Pod, which is told to stop.
+func (k *kubelet) succeed(old *kubelet) {
+	next := k.pod.Known()
+	k.pod, old.pod = old.pod, k.pod
+	k.reported, k.stopped = old.reported, old.stopped
+	old.pod.ForceDelete()
+	old.c.Restart, k.pod.ReplaceAfter = Never, between(k.random, model.MinReplaceAfter, model.MaxReplaceAfter)
+	if k.c.AcrossRestart {
+		k.pod.ReplaceManifestAcrossRestart(next, k.c.clock())
+		k.c.w.after(model.RestartOverlap, old.c.shutDown)
+	} else {
+		k.pod.ReplaceManifest(next, k.c.clock())
+		old.c.shutDown()
+	}
+	k.c.w.after(model.GracePeriod, old.c.kill)
+}
+
+// newPod returns the candidate's Pod without a status.
 func newPod(c *Candidate) *corev1.Pod {
 	p := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: namespace, Name: c.Name, UID: types.UID(c.podUID()), CreationTimestamp: metav1.NewTime(epoch.Add(c.w.now).Truncate(time.Second)),
 			Labels: map[string]string{v1alpha1.CandidateLabel: "true"}, Annotations: maps.Clone(c.Annotations),
 		},
-		Spec:   corev1.PodSpec{NodeName: c.host(), HostNetwork: c.Identity.onHostNetwork()},
-		Status: corev1.PodStatus{Phase: corev1.PodPending},
+		Spec: corev1.PodSpec{
+			NodeName: c.host(), HostNetwork: c.Identity.onHostNetwork(), Containers: []corev1.Container{{Name: containerName, Image: "app:" + c.Emulation}},
+		},
 	}
-	waiting := &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}
-	if c.revision.unpullable {
-		waiting.Reason = "ImagePullBackOff"
-	}
-	add := func(name, image string) {
-		p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: name, Image: image})
-		p.Status.ContainerStatuses = append(p.Status.ContainerStatuses, corev1.ContainerStatus{Name: name, State: corev1.ContainerState{Waiting: waiting}})
-	}
-	add(containerName, "app:"+c.Emulation)
 	for i := range c.Sidecars {
-		add(fmt.Sprint("sidecar-", i+1), "sidecar:9.0.0")
+		p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: fmt.Sprint("sidecar-", i+1), Image: "sidecar:9.0.0"})
 	}
 	switch {
 	case c.Static:
@@ -99,17 +115,20 @@ func (c *Candidate) podUID() string {
 }
 
 func (k *kubelet) relist() {
-	if k.lost || k.known == nil && k.reported == nil {
+	if k.lost || k.replaced || k.pod.Known() == nil && k.reported == nil {
 		return
 	}
-	if !k.stopped {
-		k.report()
+	connected := !k.stopped && !k.c.w.server.away()
+	if pod := k.pod.Relist(connected, k.c.clock()); connected && pod != k.reported {
+		k.report(pod)
 	}
-	k.c.w.after(between(k.random, time.Second, 1200*time.Millisecond), k.relist)
+	k.c.w.after(between(k.random, model.RelistPeriod, model.RelistPeriod*6/5), k.relist)
 }
 
 // lags reports whether the kubelet, which may be nil, has something to report.
-func (k *kubelet) lags() bool { return k != nil && !k.lost && k.reported != k.known }
+func (k *kubelet) lags() bool {
+	return k != nil && !k.lost && !k.replaced && k.reported != k.pod.Known()
+}
 
 // mayBeChosen reports whether the candidate's Pod, as reported, is ready, stays, and is not crash-looping.
 func (c *Candidate) mayBeChosen() bool {
@@ -118,54 +137,55 @@ func (c *Candidate) mayBeChosen() bool {
 
 // flaps reports whether the candidate's Pod counts as crash-looping, or did when it started.
 func (c *Candidate) flaps() bool {
-	status := c.kubelet.reported.Status.ContainerStatuses[0]
+	status := statusOf(c.kubelet.reported)
 	last := status.LastTerminationState.Terminated
 	ranBriefly := last != nil && last.FinishedAt.Sub(last.StartedAt.Time) < 10*time.Second
 	return status.RestartCount > 1 && ranBriefly && c.w.now < max(c.well, c.kubelet.startReportedAt)+time.Minute
 }
 
-func (k *kubelet) report() {
-	w, pod := k.c.w, k.known
-	switch {
-	case k.reported == pod, w.server.away():
+func (k *kubelet) report(pod *corev1.Pod) {
+	switch w := k.c.w; {
 	case k.lag == 0 && k.arrives < w.now:
-		k.store(pod)
-	case k.sent != pod:
+		k.deliver(pod)
+	case k.sent != pod || pod == nil:
 		k.sent, k.arrives = pod, max(k.arrives, w.now+k.lag)
 		w.after(k.arrives-w.now, func() { k.deliver(pod) })
 	}
 }
 
-// deliver stores a late report, which does not undo a deletion.
+// deliver stores a report, which does not undo a deletion.
 func (k *kubelet) deliver(pod *corev1.Pod) {
 	if k.sent == pod {
 		k.sent = nil
 	}
-	if !k.lost && !k.c.w.server.away() && (!k.deleted() || k.known != nil && pod.DeletionTimestamp != nil) {
+	undoesDeletion := pod != nil && k.deleted() && (k.reported == nil || k.reported.DeletionTimestamp != nil && pod.DeletionTimestamp == nil)
+	if !k.lost && !k.c.w.server.away() && !undoesDeletion && pod != k.reported {
 		k.store(pod)
 	}
 }
 
-// store writes the Pod to the API server. The kubelet removes a deleted Pod soon after it has reported its end.
+// store writes the Pod to the API server.
 func (k *kubelet) store(pod *corev1.Pod) {
 	w := k.c.w
 	if containerOf(pod) != containerOf(k.reported) {
 		k.startReportedAt = w.now
 	}
-	k.reported, k.storedAt = pod, w.now
+	k.reported = pod
 	w.podChanges++
 	w.disturb(podLag)
-	if pod != nil && pod.DeletionTimestamp != nil && pod.Status.Phase == corev1.PodSucceeded {
-		w.after(removalTime, k.remove)
+}
+
+// overwrite is a write to the Pod by another client than the kubelet.
+func (k *kubelet) overwrite(change func(*corev1.Pod, time.Time)) {
+	if pod := k.reported.DeepCopy(); pod != nil {
+		change(pod, epoch.Add(k.c.w.now))
+		k.store(pod)
 	}
 }
 
-// removalTime is how long the last status of a deleted Pod can be seen.
-const removalTime = 300 * time.Millisecond
-
 // remove deletes the Pod from the API server, whatever still runs.
 func (k *kubelet) remove() {
-	k.known, k.lag = nil, 0
+	k.pod.ForceDelete()
 	k.store(nil)
 }
 
@@ -174,234 +194,143 @@ func (k *kubelet) terminate() {
 	c := k.c
 	c.w.logf("the Pod %s is deleted", c.Name)
 	c.Restart = Never
-	k.change(podEvents["deleted"])
-	if pod := k.reported.DeepCopy(); pod != nil {
-		pod.DeletionTimestamp = k.known.DeletionTimestamp
-		k.store(pod)
-	}
+	k.pod.Delete(c.clock())
+	k.overwrite(func(pod *corev1.Pod, _ time.Time) { pod.DeletionTimestamp = k.pod.Known().DeletionTimestamp })
 	c.w.after(signalTime, func() { k.signal(c.shutDown) })
-	c.w.after(terminationGracePeriod, func() { k.signal(c.kill) })
+	c.w.after(model.GracePeriod, func() { k.signal(c.kill) })
 }
+
+// signalTime is how long after a Pod's deletion its containers get SIGTERM.
+const signalTime = 100 * time.Millisecond
 
 // signal stops the containers of a deleted Pod in that way, as soon as the kubelet is not silent.
 func (k *kubelet) signal(stop func()) {
 	switch c := k.c; {
-	case k.lost, k.known == nil || k.known.Status.Phase == corev1.PodSucceeded:
+	case k.lost, k.pod.Known() == nil:
 	case k.stopped:
 		c.w.after(time.Second, func() { k.signal(stop) })
 	case c.running:
 		stop()
 	default:
 		c.end()
-		k.change(podEnded)
+		k.exited(model.Completed)
 	}
 }
-
-// signalTime is how long after a Pod's deletion its containers get SIGTERM, and terminationGracePeriod SIGKILL.
-const signalTime, terminationGracePeriod = 100 * time.Millisecond, 30 * time.Second
 
 // deleted reports whether the Pod is terminating or gone. The kubelet may be nil.
-func (k *kubelet) deleted() bool {
-	return k != nil && (k.known == nil || k.known.DeletionTimestamp != nil)
-}
+func (k *kubelet) deleted() bool { return k != nil && k.pod.Stopping() }
 
-// exited records the exit of the candidate's container. After a long wait for its restart, the status no longer has that as its state.
-func (k *kubelet) exited() {
-	if k == nil || k.known == nil {
+// started records the start of the candidate's container, and of the others unless they have run and exited. The kubelet may be nil.
+func (k *kubelet) started() {
+	if k == nil || k.pod.Known() == nil {
 		return
 	}
-	k.change(containerExited)
-	c, life := k.c, k.c.life
-	switch {
-	case k.known.DeletionTimestamp != nil:
-		k.change(podEnded)
-	case c.revision != revision{} && c.RestartAfter >= crashLoopBackOff:
-		c.w.after(2*time.Second, func() {
-			if c.life == life && c.Restart != Never {
-				k.change(backsOff)
-			}
-		})
-	}
-}
-
-// crashLoopBackOff is the kubelet's shortest.
-const crashLoopBackOff = 10 * time.Second
-
-func backsOff(_ *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
-	s.LastTerminationState, s.State = s.State, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
-}
-
-// podEnded is the last status of a deleted Pod.
-func podEnded(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) {
-	p.Status.Phase = corev1.PodSucceeded
-	for i := range p.Status.ContainerStatuses {
-		if s := &p.Status.ContainerStatuses[i]; s.State.Running != nil {
-			containerExited(p, s, now)
+	k.pod.StartLag = cmp.Or(k.c.StartLag, between(k.random, 0, model.MaxStartLag))
+	for _, s := range k.pod.Known().Status.ContainerStatuses {
+		if s.Name == containerName || s.ContainerID == "" {
+			k.pod.Start(s.Name, k.c.clock())
 		}
 	}
 }
 
-// change gives f a copy of the Pod to change, and the node's time in whole seconds.
-func (k *kubelet) change(f podChange) {
-	if k != nil && k.known != nil {
-		k.known = k.known.DeepCopy()
-		f(k.known, &k.known.Status.ContainerStatuses[0], metav1.NewTime(k.c.clock().Truncate(time.Second)))
+// exited records the exit of the candidate's container. In a deleted Pod, the others exit with it. The kubelet may be nil.
+func (k *kubelet) exited(how model.Exit) {
+	if k == nil || k.pod.Known() == nil {
+		return
 	}
-}
-
-type podChange func(*corev1.Pod, *corev1.ContainerStatus, metav1.Time)
-
-// podStarted starts the candidate's container, and the first time the others too.
-func podStarted(p *corev1.Pod, own *corev1.ContainerStatus, now metav1.Time) {
-	p.Status.Phase = corev1.PodRunning
-	for i := range p.Status.ContainerStatuses {
-		if s := &p.Status.ContainerStatuses[i]; s == own || s.ContainerID == "" {
-			containerStarted(p, s, now)
+	k.pod.Exit(containerName, how, k.c.clock())
+	for _, s := range k.pod.Known().Status.ContainerStatuses {
+		if k.deleted() {
+			k.pod.Exit(s.Name, model.Completed, k.c.clock())
 		}
 	}
 }
 
-func containerStarted(p *corev1.Pod, s *corev1.ContainerStatus, now metav1.Time) {
-	if s.ContainerID != "" {
-		s.RestartCount++
-	}
-	if s.State.Terminated != nil {
-		s.LastTerminationState = s.State
-	}
-	s.ContainerID = fmt.Sprintf("sim://%s-%s-%d", p.UID, s.Name, s.RestartCount)
-	s.State = corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: now}}
-	setReady(p, s, true)
-}
-
-func setReady(p *corev1.Pod, s *corev1.ContainerStatus, ready bool) {
-	condition := corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionFalse}
-	if ready {
-		condition.Status = corev1.ConditionTrue
-	}
-	if s.Ready = ready; s.Name == containerName {
-		p.Status.Conditions = []corev1.PodCondition{condition}
-	}
-}
-
-// containerOf returns the ID of the candidate's container in the Pod, which may be nil.
-func containerOf(p *corev1.Pod) string {
-	if p == nil {
-		return ""
-	}
-	return p.Status.ContainerStatuses[0].ContainerID
-}
-
-func isReady(p *corev1.Pod) bool {
-	return p != nil && len(p.Status.Conditions) > 0 && p.Status.Conditions[0].Status == corev1.ConditionTrue
-}
-
-// nodeNotReady is all that the node controller writes about a Pod whose kubelet is silent. The container's status stays as it was.
-func nodeNotReady(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
-	p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionFalse}}
-}
-
-// nodeGracePeriod is the default of kube-controller-manager's --node-monitor-grace-period.
-const nodeGracePeriod = 50 * time.Second
-
-// lose ends the kubelet for good. Nothing evicts the Pod, as is the case with a static one.
-func (k *kubelet) lose() {
+// startsIn returns how long the kubelet, which may be nil, waits at least before it starts that container.
+func (k *kubelet) startsIn(container string) time.Duration {
 	if k == nil {
-		return
+		return 0
 	}
-	k.lost, k.lostAt = true, k.c.w.now
-	k.c.w.after(nodeGracePeriod, func() {
-		k.known = k.reported
-		k.change(nodeNotReady)
-		k.reported = k.known
-		k.c.w.podChanges++
+	at, _ := k.pod.StartsAt(container)
+	return max(0, at.Sub(k.c.clock()))
+}
+
+// goSilent has the node controller mark the Pod as not ready, unless the kubelet is back in time.
+func (k *kubelet) goSilent(isBack func() bool) {
+	k.c.w.after(model.NodeGracePeriod, func() {
+		if !isBack() {
+			k.overwrite(model.MarkNodeNotReady)
+		}
 	})
 }
 
-func containerExited(p *corev1.Pod, s *corev1.ContainerStatus, now metav1.Time) {
-	setReady(p, s, false)
-	started := cmp.Or(s.State.Running, &corev1.ContainerStateRunning{}).StartedAt
-	s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Error", ContainerID: s.ContainerID, StartedAt: started, FinishedAt: now}}
-}
-
-// runtimeUnreachable is what CRI-O makes up for a live container whenever it cannot ask its runtime.
-func runtimeUnreachable(p *corev1.Pod, s *corev1.ContainerStatus, now metav1.Time) {
-	containerExited(p, s, now)
-	s.State.Terminated.ExitCode = 255
-}
-
-// runtimeReachable takes that report back.
-func runtimeReachable(p *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
-	if exit := s.State.Terminated; exit != nil {
-		s.State = corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: exit.StartedAt}}
+// lose ends the kubelet for good. Nothing evicts the Pod, as is the case with a static one.
+func (k *kubelet) lose() {
+	if k != nil {
+		k.lost, k.lostAt = true, k.c.w.now
+		k.goSilent(func() bool { return false })
 	}
-	setReady(p, s, true)
 }
 
-// podEvents are what can be said of a Pod whose work goes on.
-var podEvents = map[string]podChange{
-	"exited":              containerExited,
-	"restarted":           containerStarted,
-	"deleted":             func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) { p.DeletionTimestamp = &now },
-	"failed":              func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) { p.Status.Phase = corev1.PodFailed },
-	"node-not-ready":      nodeNotReady,
-	"runtime-unreachable": runtimeUnreachable,
-	"runtime-reachable":   runtimeReachable,
-	"rebooted": func(_ *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
-		s.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{Reason: "Unknown", ExitCode: 255, ContainerID: "sim://before-the-reboot"}
-	},
-	"status-unknown": func(_ *corev1.Pod, s *corev1.ContainerStatus, _ metav1.Time) {
-		s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "ContainerStatusUnknown", ExitCode: 137}}
-	},
-	"is-sidecar": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
-		p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: "program"})
-	},
-	// The neighbour is a container that holds another lease, for which the Pod's annotation names it.
-	"has-neighbour": func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) {
-		metav1.SetMetaDataAnnotation(&p.ObjectMeta, v1alpha1.ContainerAnnotation, "neighbour")
-		addNeighbour(p, nil, now)
-	},
-	"has-sidecar": addNeighbour,
-	"neighbour-exited": func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) {
-		containerExited(p, &p.Status.ContainerStatuses[1], now)
-	},
-	"shares-processes": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
-		p.Spec.ShareProcessNamespace = new(true)
-	},
-	"has-host-pid": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) { p.Spec.HostPID = true },
-	"is-one-off": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
-		p.Spec.RestartPolicy = corev1.RestartPolicyNever
-	},
-	"must-not-be-disrupted": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
-		metav1.SetMetaDataAnnotation(&p.ObjectMeta, "karpenter.sh/do-not-disrupt", "true")
-	},
+// deleteNode has the garbage collector remove the Pod of a lost node.
+func (k *kubelet) deleteNode() {
+	k.overwrite(model.MarkOrphaned)
+	k.c.w.after(podLag, k.remove)
 }
 
-func addNeighbour(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) {
-	p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: "neighbour"})
-	p.Status.ContainerStatuses = append(p.Status.ContainerStatuses, corev1.ContainerStatus{Name: "neighbour"})
-	containerStarted(p, &p.Status.ContainerStatuses[1], now)
-}
-
-// longLag is longer than an election takes.
-const longLag = 40 * time.Second
-
-func (k *kubelet) befall(event string) error {
-	switch event {
-	case "kubelet-stops", "kubelet-starts":
-		k.stopped = event == "kubelet-stops"
-	case "kubelet-lags":
-		k.lag = longLag
-	case "terminated":
-		k.terminate()
-	case "force-deleted":
-		k.known = nil
-	default:
-		if podEvents[event] == nil {
-			return fmt.Errorf("unknown event %q", event)
+// reboot ends all processes of the node, which is back after that time.
+func (k *kubelet) reboot(runtime model.Runtime, down time.Duration) {
+	c := k.c
+	c.w.logf("the node of %s reboots", c.name)
+	c.leads.stopsWork(&c.process, "dies")
+	c.end()
+	life := c.life
+	k.stopped = true
+	k.goSilent(func() bool { return down < model.NodeGracePeriod })
+	c.w.after(down, func() {
+		if k.stopped = false; c.life != life || k.lost || k.pod.Known() == nil {
+			return
 		}
-		k.change(podEvents[event])
+		k.pod.Reboot(runtime, c.clock())
+		c.w.after(between(k.random, time.Second, 5*time.Second), func() { k.startAll(life) })
+	})
+}
+
+// startAll starts the Pod's containers after a reboot, unless the candidate has had another life meanwhile.
+func (k *kubelet) startAll(life int) {
+	if k.c.life != life || k.deleted() || k.lost {
+		return
 	}
-	return nil
+	for _, s := range k.pod.Known().Status.ContainerStatuses[1:] {
+		k.startSidecar(s.Name)
+	}
+	k.c.restart()
+}
+
+// startSidecar starts another container than the candidate's, if that is down.
+func (k *kubelet) startSidecar(name string) {
+	if _, due := k.pod.StartsAt(name); due {
+		k.pod.Start(name, k.c.clock())
+	}
+}
+
+// statusOf returns that of the candidate's container in the Pod, which may be nil. A new mirror Pod has none.
+func statusOf(p *corev1.Pod) corev1.ContainerStatus {
+	if p == nil || len(p.Status.ContainerStatuses) == 0 {
+		return corev1.ContainerStatus{}
+	}
+	return p.Status.ContainerStatuses[0]
+}
+
+func containerOf(p *corev1.Pod) string { return statusOf(p).ContainerID }
+
+// isReady reports whether the candidate's container is reported as ready, on a node that is. The Pod may be nil.
+func isReady(p *corev1.Pod) bool {
+	// Unlike a kubelet, the node controller gives no reason.
+	byNodeController := func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionFalse && c.Reason == ""
+	}
+	return statusOf(p).Ready && !slices.ContainsFunc(p.Status.Conditions, byNodeController)
 }
 
 // pod returns what the candidate says about where it runs.

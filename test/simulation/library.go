@@ -28,6 +28,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
+	model "github.com/lease-coordinator/coordinator/test/kubelet"
 )
 
 // library is what a candidate of pkg/candidate runs: the real core, candidacy.Machine, and a thin copy of the shell.
@@ -155,7 +156,7 @@ func (l *library) carryOut(e candidacy.Effect) {
 	case candidacy.Done:
 		w.detailf("%s is done", c.name)
 		l.over = true
-		c.exit()
+		c.exit(model.Completed)
 	}
 }
 

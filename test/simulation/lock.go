@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -44,8 +45,8 @@ type Coordinator struct {
 	shownLeases     map[string]*coordinationv1.Lease
 	shownCandidates map[string]*strategy.Candidate
 	shownPods       map[string]*corev1.Pod
-	// selector is that of the Pods to watch, as the ledger said when it knew that state of the Lease.
-	selector   string
+	// selection is that of the Pods to watch, as the ledger said when it knew that state of the Lease.
+	selection  protocol.PodSelection
 	selectedBy *coordinationv1.Lease
 
 	// parallel is how many writes it sends at a time, not counting those of its lock; 0 for any number. The others are

@@ -17,8 +17,7 @@ package simulation
 import (
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	model "github.com/lease-coordinator/coordinator/test/kubelet"
 )
 
 // drawPods chooses the form of an adopted lease's Pods, and what may happen to them.
@@ -27,6 +26,9 @@ func (f *faults) drawPods() {
 	f.pods.Static, f.pods.StaysUp = f.pods.Identity == NodeAndRandom && f.chance(0.5), f.chance(0.15)
 	if f.chance(0.2) {
 		f.pods.Sidecars = 1
+	}
+	if f.chance(0.5) {
+		f.w.Settings.Adopted = adoption(containerName)
 	}
 	if !f.w.calm.blameless && !f.onlyPlanned {
 		f.strikes = append(f.strikes, delayKubelet, restartSidecar, replacePod, forceDeletePod, killAndRestartAtOnce)
@@ -44,22 +46,14 @@ func delayKubelet(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 }
 
 func restartSidecar(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
+	const name = "sidecar-1"
+	k := c.kubelet
 	if c.Sidecars == 0 || !c.running {
 		return
 	}
 	f.w.detailf("the sidecar of %s is down for %s", c.Name, d)
-	c.kubelet.change(func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) {
-		if s := &p.Status.ContainerStatuses[1]; s.State.Running != nil {
-			containerExited(p, s, now)
-		}
-	})
-	f.w.after(d, func() {
-		c.kubelet.change(func(p *corev1.Pod, _ *corev1.ContainerStatus, now metav1.Time) {
-			if s := &p.Status.ContainerStatuses[1]; s.State.Running == nil && p.DeletionTimestamp == nil {
-				containerStarted(p, s, now)
-			}
-		})
-	})
+	k.pod.Exit(name, model.Failed, c.clock())
+	f.w.after(max(d, k.startsIn(name)), func() { k.startSidecar(name) })
 }
 
 // killAndRestartAtOnce has the next process start within the second of the exit.
@@ -70,12 +64,18 @@ func killAndRestartAtOnce(f *faults, c *Candidate, _ *Coordinator, _ time.Durati
 	c.RestartAfter = usual
 }
 
+// replacePod rolls a Pod out. A static Pod gets a new manifest.
 func replacePod(f *faults, c *Candidate, _ *Coordinator, _ time.Duration) {
-	if c.kubelet.deleted() || c.Static {
-		return
+	spec := f.spec()
+	switch {
+	case c.kubelet.deleted(), c.Static && c.kubelet.lost:
+	case c.Static:
+		spec.Name, spec.Host, spec.ClockAhead, spec.AcrossRestart = c.Name, c.Host, c.offset, f.chance(0.2)
+		f.w.AddCandidate(spec)
+	default:
+		c.kubelet.terminate()
+		f.start(spec)
 	}
-	c.kubelet.terminate()
-	f.start(f.spec())
 }
 
 // forceDeletePod removes a Pod whose process goes on for a while. A StatefulSet then starts another of its name on another node.

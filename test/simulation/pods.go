@@ -33,8 +33,8 @@ import (
 
 // podView is what a coordinator has seen of Pods and nodes.
 type podView struct {
-	changes  int
-	selector string
+	changes   int
+	selection protocol.PodSelection
 }
 
 // cordon makes these the cordoned nodes.
@@ -51,10 +51,10 @@ func (c *Coordinator) watchPods(shown podView) {
 	}()
 	key := c.leases[0].key
 	if lease := c.ledger.Known(key).Lease; lease != c.selectedBy || shown.changes != c.w.podChanges {
-		c.selectedBy, c.selector = lease, c.ledger.Adoptions(&c.w.Settings)[key].Selector
+		c.selectedBy, c.selection = lease, c.ledger.Adoptions(&c.w.Settings)[key]
 		c.advance()
 	}
-	view := podView{c.w.podChanges, c.selector}
+	view := podView{c.w.podChanges, c.selection}
 	if !c.connected() || c.w.server.away() || !c.candidatesListed || shown == view {
 		return
 	}
@@ -77,8 +77,8 @@ func (c *Coordinator) watchPods(shown podView) {
 			pods = append(pods, pod)
 		}
 	}
-	if view.selector != "" {
-		c.ledger.SeePods(key, election.Adoption{PodSelection: protocol.PodSelection{Selector: view.selector}}, pods, c.clock())
+	if view.selection.Selector != "" {
+		c.ledger.SeePods(key, election.Adoption{PodSelection: view.selection}, pods, c.clock())
 	}
 	c.advance()
 }
@@ -103,13 +103,6 @@ func (w *World) reserved(by *process, old, next *coordinationv1.Lease) bool {
 	return reservation.Refuses(protocol.Read(old), acquisition)
 }
 
-// looksLikeMisfit reports whether the electors have given a coordinator cause to only observe them. A Pod that was paused, cut off or
-// slow throughout a vacancy cannot be told from one that ignores it.
-func (l *leadership) looksLikeMisfit(reason string) bool {
-	troubled := func(c *Candidate) bool { return c.Client == Java || c.troubledAt >= l.clearedAt }
-	return !l.w.Bounded || reason == "IgnoresVacancy" && slices.ContainsFunc(l.w.candidates, troubled)
-}
-
 // noteVacancy records that the Pods for which the lease is reserved have missed their turn, if it has stayed vacant for so long since a
 // coordinator cleared it.
 func (l *leadership) noteVacancy(lease *coordinationv1.Lease) {
@@ -129,7 +122,7 @@ func (l *leadership) noteVacancy(lease *coordinationv1.Lease) {
 func (l *leadership) steered(by *process, old, lease *coordinationv1.Lease, d election.Decision) {
 	var was, is history
 	was.read(old, l.w.now)
-	if is.read(lease, l.w.now); is.ObserveOnly != was.ObserveOnly && is.ObserveOnly != "" && !l.looksLikeMisfit(is.ObserveOnly) {
+	if is.read(lease, l.w.now); is.ObserveOnly != was.ObserveOnly && is.ObserveOnly != "" && l.w.Bounded {
 		l.w.violated("rule 28: %s gives up on client-go's electors: %s", by.name, d.Sentence())
 	}
 	l.noteVacancy(old)
@@ -143,4 +136,9 @@ func (l *leadership) steered(by *process, old, lease *coordinationv1.Lease, d el
 	default:
 		l.w.violated("%s appointed %s, which is a plain elector", by.name, holder)
 	}
+}
+
+// adoption returns the setting that adopts the first lease, and names that container; "" for none.
+func adoption(container string) map[types.NamespacedName]protocol.PodSelection {
+	return map[types.NamespacedName]protocol.PodSelection{{Namespace: namespace, Name: leaseName}: {Selector: "app=x", Container: container}}
 }

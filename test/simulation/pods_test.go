@@ -25,7 +25,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -49,7 +48,7 @@ func TestFalseProofsAreCaught(t *testing.T) {
 				if first[name] == nil {
 					first[name] = pod
 				} else if believes(pod) {
-					containerExited(first[name], &first[name].Status.ContainerStatuses[0], now)
+					containerExited(first[name], &first[name].Status.ContainerStatuses[0], now.Time)
 				}
 				return first[name]
 			}
@@ -71,7 +70,7 @@ func TestFalseProofsAreCaught(t *testing.T) {
 // inPods starts n1, n2 and n3, of which n1 leads and each is older than the next.
 func inPods(o Options, spec CandidateSpec, clocks [3]time.Duration) *World {
 	o.WatchPods, o.Trace = true, true
-	o.Settings.Adopted = map[types.NamespacedName]protocol.PodSelection{{Namespace: namespace, Name: leaseName}: {Selector: "app=x"}}
+	o.Settings.Adopted = adoption("")
 	w := New(o)
 	w.AddCoordinator("coordinator", 0)
 	for i, ahead := range clocks {
@@ -128,7 +127,7 @@ func TestSteering(t *testing.T) {
 			mutate(&o)
 			w := inPods(o, plainElector, [3]time.Duration{})
 			succeed(w, []func(*Candidate){(*Candidate).shutDown, (*Candidate).kill, func(c *Candidate) {
-				c.kubelet.change(func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
+				c.kubelet.change(func(p *corev1.Pod, _ *corev1.ContainerStatus, _ time.Time) {
 					metav1.SetMetaDataAnnotation(&p.ObjectMeta, v1alpha1.IneligibleAnnotation, "barred")
 				})
 			}}[seed%3])

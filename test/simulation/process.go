@@ -111,8 +111,10 @@ func (w *World) after(d time.Duration, do func()) {
 // process is a program on a machine of its own. It can be killed, paused and cut off from the API server, and its clock
 // may be wrong.
 type process struct {
-	w    *World
-	name string
+	// stalledUntil is when a partition ends in which TCP keeps sending its requests again.
+	stalledUntil time.Duration
+	w            *World
+	name         string
 	// life grows with every start and every end, so that nothing scheduled in one life happens in the next.
 	life    int
 	running bool
@@ -305,7 +307,7 @@ func (p *process) request(admission, timeout time.Duration, op func() error, don
 		lost()
 		return
 	}
-	request, life := w.requestDelay()+admission, p.life
+	request, life := w.requestDelay()+admission+max(0, p.stalledUntil-w.now), p.life
 	w.after(request, func() {
 		if p.mute || w.server.away() && w.server.hangs {
 			if p.life == life {

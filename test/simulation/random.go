@@ -21,8 +21,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -148,7 +146,7 @@ func prepare(seed uint64, trace bool, skip map[int]bool) (*faults, Options) {
 	switch kind := rng.Float64(); {
 	case kind < 0.2:
 		f.adopted, o.WatchPods = true, true
-		o.Settings.Adopted = map[types.NamespacedName]protocol.PodSelection{{Namespace: namespace, Name: leaseName}: {Selector: "app=x"}}
+		o.Settings.Adopted = adoption("")
 	case kind < 0.3:
 		o.WatchPods = true
 	case kind < 0.4:
@@ -265,7 +263,7 @@ func (f *faults) draw() {
 	some(0.4, drainNode, drainNode, drainNode)
 	some(0.2, annotateLease)
 	if f.w.WatchPods {
-		f.strikes = append(f.strikes, cordonNode, stopKubelet, misreportExit)
+		f.strikes = append(f.strikes, cordonNode, stopKubelet, misreportExit, rebootNode)
 	}
 }
 
@@ -287,7 +285,7 @@ func (f *faults) anyTiming() (t timing) {
 	if f.chance(0.8) || !f.w.Outside {
 		t.lease = t.lease.Truncate(time.Second)
 	}
-	if f.careful() {
+	if stopsInTime := !f.w.Outside && !f.onlyPlanned; stopsInTime {
 		t.lease = max(t.lease, 6*time.Second)
 		worksOn := t.lease - 2*time.Second
 		t.retry = within(500*time.Millisecond, worksOn*2/5)
@@ -299,18 +297,16 @@ func (f *faults) anyTiming() (t timing) {
 	return t
 }
 
-// careful reports whether the electors of this run are as the fault model assumes.
-func (f *faults) careful() bool { return !f.w.Outside && !f.onlyPlanned }
-
 func (f *faults) spec() CandidateSpec {
 	f.added++
 	spec := CandidateSpec{
-		Name:         fmt.Sprintf("n%d", f.added),
-		For:          f.w.Leases[f.added%len(f.w.Leases)],
-		Library:      f.chance(f.library) || f.w.NoCoordinator,
-		Binary:       pick(f, []string{"1.37.0", "1.37.0", "1.38.0"}),
-		Emulation:    pick(f, []string{"1.35.0", "1.36.0", "1.37.0"}),
-		Releases:     f.chance(0.3),
+		Name:      fmt.Sprintf("n%d", f.added),
+		For:       f.w.Leases[f.added%len(f.w.Leases)],
+		Library:   f.chance(f.library) || f.w.NoCoordinator,
+		Binary:    pick(f, []string{"1.37.0", "1.37.0", "1.38.0"}),
+		Emulation: pick(f, []string{"1.35.0", "1.36.0", "1.37.0"}),
+		// client-go works on while it releases, which is outside the fault model.
+		Releases:     f.chance(0.3) && f.w.Outside,
 		Restart:      pick(f, []Restart{Never, SameName, NewName, NewName}),
 		RestartAfter: 100*time.Millisecond + f.upTo(20*time.Second),
 		ClockAhead:   f.clockError(),
@@ -321,11 +317,10 @@ func (f *faults) spec() CandidateSpec {
 	if f.w.calm.blameless {
 		spec.RestartAfter, spec.Restart, spec.Prompt = time.Second, pick(f, []Restart{SameName, NewName}), true
 	}
-	spec.InPod, spec.Careful = f.w.WatchPods, f.careful()
+	spec.InPod = f.w.WatchPods
 	spec.Disobedient = !f.exposed && !f.onlyPlanned && !spec.Library && f.chance(0.1)
 	if f.onlyPlanned {
-		// client-go would work on while it releases.
-		spec.Releases, spec.Restart = false, pick(f, []Restart{SameName, NewName})
+		spec.Restart = pick(f, []Restart{SameName, NewName})
 	}
 	if f.adopted {
 		spec.Plain, spec.Library, spec.Disobedient, spec.Binary = true, false, false, spec.Emulation

@@ -96,7 +96,7 @@ const (
 	tolerance   = 1.15
 )
 
-var baseline = Cost{Overlap: 864 * time.Second, Leaderless: 40577 * time.Second}
+var baseline = Cost{Overlap: 800 * time.Second, Leaderless: 41518 * time.Second}
 
 // TestOutsideTheModel adds pauses, slow responses, clocks that jump, edits, restores and client-go's flaws. It compares what they cost with
 // the same faults under plain election, and with the baseline.
@@ -122,7 +122,7 @@ func TestOutsideTheModel(t *testing.T) {
 const enough = 500
 
 var elsewhere = []election.Reason{
-	election.ReasonUnsteerable, election.ReasonUnadopted, election.ReasonAwaitingConfiguration, election.ReasonOverwritten,
+	election.ReasonContested, election.ReasonUnsteerable, election.ReasonUnadopted, election.ReasonAwaitingConfiguration, election.ReasonOverwritten,
 	election.ReasonExcluded, election.ReasonForeignStrategy, election.ReasonInTree, election.ReasonPaused, election.ReasonStrategyConflict,
 }
 

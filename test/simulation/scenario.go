@@ -44,7 +44,7 @@ import (
 //
 //	fields kept|dropped             does the API server keep spec.strategy and spec.preferredHolder? (kept)
 //	in-tree active|gone             does a kube-apiserver hold the in-tree coordinator's lock? (gone); at any time
-//	settings min-term=60s ...       also take-up=, election=, ttl=; excluded: the lease is never coordinated; adopted: by the configuration
+//	settings min-term=60s ...       also take-up=, election=, ttl=; excluded: the lease is never coordinated; adopted[=CONTAINER]: by the configuration
 //	watch-pods                      config/pods, and a Pod for each candidate
 //	default-fallback                candidates of the library take turns, as they do by default, instead of waiting 30 s
 //	outside-model                   two leaders at once are no violation
@@ -54,13 +54,16 @@ import (
 //
 //	candidate n1 emulation=1.36.0 binary=1.37.0 strategy=... priority=... priority-until=10m ineligible="why"
 //	             plain library disobedient idle releases clock=-60s timing=137s/107s/26s restart=5s host= unnamed-container
-//	             identity={pod}_{uuid} static java   a second candidate of a name is another Pod, and the name then means that one
+//	             identity={pod}_{uuid} static java start-lag=1s
+//	             a second candidate of a name is another Pod, and the name then means that one
 //	kill|stop|start n1              SIGKILL; an orderly end; start again
 //	sicken|recover n1               the library's health check fails, and passes again
 //	lose n1                         its node is lost for good
 //	freeze|thaw n1                  SIGSTOP and SIGCONT
 //	partition|heal n1               cut off from the API server
-//	pod n1 kubelet-stops            also kubelet-starts, kubelet-lags, terminated, force-deleted, and those of podEvents
+//	stall n1 20s                    its requests arrive only after that time
+//	clock n1 -5m                    set its node's clock, while it does not run
+//	pod n1 kubelet-stops            also kubelet-starts, kubelet-lags, terminated, deleted, force-deleted, reboots[-with-cri-o], and podEvents
 //	cordoned n1 n2                  all nodes that are
 //	remove n1                       delete its LeaseCandidate
 //	annotate n1 key=value           key- removes; the prefix of our annotations may be left out
@@ -223,6 +226,8 @@ func (s *Scenario) do(command string, args []string) error {
 		return nil
 	case "drain":
 		return s.start().drain(leaseName, protocol.Drain{Node: args[0], AllowSkew: slices.Contains(args, "allow-skew")})
+	case "stall", "clock":
+		return s.shift(command, args)
 	case "deployment":
 		return s.deployment(args)
 	case "cordoned":
@@ -319,11 +324,11 @@ func (s *Scenario) settings(args []string) error {
 			s.options.Settings.Excluded = []types.NamespacedName{{Namespace: namespace, Name: leaseName}}
 			continue
 		}
-		if arg == "adopted" {
-			s.options.Settings.Adopted = map[types.NamespacedName]protocol.PodSelection{{Namespace: namespace, Name: leaseName}: {Selector: "app=x"}}
+		key, value, _ := strings.Cut(arg, "=")
+		if key == "adopted" {
+			s.options.Settings.Adopted = adoption(value)
 			continue
 		}
-		key, value, _ := strings.Cut(arg, "=")
 		d, err := time.ParseDuration(value)
 		if err != nil {
 			return err
@@ -396,6 +401,8 @@ func (s *Scenario) spec(args []string) (CandidateSpec, error) {
 			spec.Identity = Identity(value)
 		case "java":
 			spec.Client = Java
+		case "start-lag":
+			spec.StartLag, err = time.ParseDuration(value)
 		case "static":
 			spec.Static = true
 		case "library":
@@ -431,6 +438,18 @@ func (s *Scenario) spec(args []string) (CandidateSpec, error) {
 		}
 	}
 	return spec, nil
+}
+
+// shift does to a candidate's process what takes a duration.
+func (s *Scenario) shift(command string, args []string) error {
+	c := s.start().named(args[0])
+	d, err := time.ParseDuration(args[1])
+	if command == "stall" {
+		c.stalledUntil = c.w.now + c.w.disturb(d)
+	} else {
+		c.offset = d
+	}
+	return err
 }
 
 // process does what can be done to a candidate's process.

@@ -26,6 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	model "github.com/lease-coordinator/coordinator/test/kubelet"
 )
 
 // strike breaks something for a while: a candidate, a coordinator, or the network between them.
@@ -171,6 +172,7 @@ func (f *faults) annotateFor(c *Candidate, key, value string, d time.Duration) {
 	name := c.name
 	set := func(value string) {
 		c.leads.rankChangedAt = f.w.now
+		f.w.operated()
 		f.annotate(name, key, value)
 	}
 	set(value)
@@ -179,8 +181,8 @@ func (f *faults) annotateFor(c *Candidate, key, value string, d time.Duration) {
 
 // annotate sets a candidate's annotation, or removes it if the value is "".
 func (f *faults) annotate(name, key, value string) {
-	if c := f.w.candidate(name); f.adopted && c != nil && !c.kubelet.deleted() && c.kubelet.known.Annotations[key] != value {
-		c.kubelet.change(func(p *corev1.Pod, _ *corev1.ContainerStatus, _ metav1.Time) {
+	if c := f.w.candidate(name); f.adopted && c != nil && !c.kubelet.deleted() && c.kubelet.pod.Known().Annotations[key] != value {
+		c.kubelet.change(func(p *corev1.Pod, _ *corev1.ContainerStatus, _ time.Time) {
 			if metav1.SetMetaDataAnnotation(&p.ObjectMeta, key, value); value == "" {
 				delete(p.Annotations, key)
 			}
@@ -266,7 +268,18 @@ func outage(f *faults, _ *Candidate, _ *Coordinator, d time.Duration) {
 	f.w.server.goAway(d, f.chance(0.3))
 }
 
-func loseNode(_ *faults, c *Candidate, _ *Coordinator, _ time.Duration) { c.lose() }
+// loseNode ends a node for good. Half of the time, its Node is deleted later.
+func loseNode(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
+	if c.lose(); c.InPod && f.chance(0.5) {
+		f.w.after(2*d, c.kubelet.deleteNode)
+	}
+}
+
+func rebootNode(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
+	if !c.kubelet.lost && !c.kubelet.replaced && !c.kubelet.deleted() {
+		c.kubelet.reboot(pick(f, []model.Runtime{model.Containerd, model.CRIO}), d)
+	}
+}
 
 func drainNode(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 	if err := f.w.drain(c.For, protocol.Drain{Node: c.host(), Since: epoch.Add(f.w.now).Truncate(time.Second), AllowSkew: f.chance(0.3)}); err != nil && !errors.Is(err, errNotFound) {
@@ -290,7 +303,7 @@ func stopKubelet(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 // misreportExit has CRI-O report a live container as exited for a while.
 func misreportExit(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 	k, life := c.kubelet, c.life
-	if !c.running || !isReady(k.known) {
+	if !c.running || !isReady(k.pod.Known()) {
 		return
 	}
 	f.w.detailf("the container of %s is reported as exited for %s", c.name, d)

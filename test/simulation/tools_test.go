@@ -23,7 +23,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -37,8 +36,8 @@ type setup struct {
 	gates    bool
 	// releases is set for kube-scheduler, and not for kube-controller-manager.
 	releases bool
-	// processFirst starts a replacement before its mirror Pod shows. A kubelet normally does the reverse.
-	processFirst bool
+	// acrossRestart replaces manifests while the kubelet is down, so that a replacement starts before its mirror Pod shows.
+	acrossRestart bool
 }
 
 // controlPlane is a tools.Cluster.
@@ -50,8 +49,9 @@ type controlPlane struct {
 
 func (s setup) play(t *testing.T, tool tools.Tool, change tools.Change, seed uint64) tools.Result {
 	t.Helper()
-	o := Options{Phases: seed, Locking: true, WatchPods: true, FieldsKept: s.gates, Trace: true}
-	o.Settings.Adopted = map[types.NamespacedName]protocol.PodSelection{{Namespace: namespace, Name: leaseName}: {Selector: "app=x"}}
+	// client-go works on while it releases, so its overlaps are compared with those of plain election.
+	o := Options{Outside: s.releases, Phases: seed, Locking: true, WatchPods: true, FieldsKept: s.gates, Trace: true}
+	o.Settings.Adopted = adoption("")
 	p := &controlPlane{World: New(o), setup: s, replicas: map[string]*Candidate{}}
 	if s.strategy != "" {
 		p.AddCoordinator("coordinator", 0)
@@ -90,24 +90,12 @@ func (p *controlPlane) Connect(node string, connected bool) {
 }
 
 func (p *controlPlane) Replace(node, version string) {
-	const mirrorTime = 2 * time.Second
-	old := p.replicas[node]
-	if old != nil {
-		old.Restart, old.kubelet.stopped = Never, p.processFirst
-		old.shutDown()
-		if p.Run(100 * time.Millisecond); !p.processFirst {
-			p.Run(mirrorTime)
-		}
-	}
 	c := p.AddCandidate(CandidateSpec{
 		Name: "component-" + node, Host: node, Identity: NodeAndRandom, InPod: true, Static: true, Plain: !p.gates, Releases: p.releases,
-		Careful: true, Binary: version, Emulation: version, Restart: SameName, RestartAfter: time.Second,
+		AcrossRestart: p.acrossRestart, Binary: version, Emulation: version, Restart: SameName, RestartAfter: time.Second,
 	})
-	if p.replicas[node] = c; old != nil && p.processFirst {
-		old.kubelet.replaced, c.kubelet.stopped = false, true
-		p.Run(mirrorTime)
-		old.kubelet.replaced, c.kubelet.stopped = true, false
-	}
+	p.replicas[node] = c
+	p.Run(c.kubelet.startsIn(containerName))
 }
 
 func (p *controlPlane) Remove(node string) {
@@ -141,7 +129,7 @@ func missedTargets(tool tools.Tool, change tools.Change, got, plain tools.Result
 	// A standby sees the last renewal one poll late, and the expiry another.
 	expiry := defaultTiming.lease + 2*defaultTiming.poll()
 	for what, misses := range map[string]bool{
-		"two leaders":                       got.Overlap > 0,
+		"two leaders, unlike plain":         got.Overlap > 0 && plain.Overlap == 0,
 		"a leader that is too new":          got.TooNew > 0 && change == tools.Minor && tool.Name != "kubeadm",
 		"too new for longer than plain":     got.TooNew > plain.TooNew && got.TooNew+got.Leaderless > plain.TooNew+plain.Leaderless,
 		"more than one expiry and 4 s each": tool.Cordons && change == tools.Minor && got.Leaderless > expiry+time.Duration(got.Changes-1)*4*time.Second,
@@ -179,9 +167,9 @@ func TestUpgradeTools(t *testing.T) {
 
 // The leader's static Pod releases the lease, and returns newer under the same names while old replicas remain.
 func TestUpgradedStaticPodLosesTheRace(t *testing.T) {
-	for _, processFirst := range []bool{false, true} {
+	for _, acrossRestart := range []bool{false, true} {
 		for seed := range uint64(10) {
-			s := setup{strategy: v1alpha1.OldestEmulationVersion, releases: true, processFirst: processFirst}
+			s := setup{strategy: v1alpha1.OldestEmulationVersion, releases: true, acrossRestart: acrossRestart}
 			if got := s.play(t, tools.ComponentFirst, tools.Minor, seed+1); got.TooNew > 0 {
 				t.Errorf("%+v, seed %d: too new for %s", s, seed+1, got.TooNew)
 			}

@@ -30,8 +30,9 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// epoch is when virtual time starts. It is a whole second, so that transcripts are easy to read.
-var epoch = time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)
+// epoch is when virtual time starts. It is just after a whole second: transcripts are easy to read, and client-go's stamps have
+// microseconds.
+var epoch = time.Date(2030, time.January, 1, 0, 0, 0, 7000, time.UTC)
 
 const (
 	namespace = "default"

@@ -144,7 +144,7 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 		l.sweep(now)
 		return
 	}
-	previous, before := of.Lease, of.observed.CoordinatorTracker
+	previous, before, onlyObserved := of.Lease, of.observed.CoordinatorTracker, of.observed.OnlyObserved()
 	of.Lease, of.observed.Since, of.observed.Listing = s.lease, l.since, l.since.IsZero()
 	of.observed.SeeLease(leaseapi.Decode(s.lease, l.fieldsKept), now)
 	if previous != nil && of.coordinated() {
@@ -155,7 +155,7 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 	reviewed, exited := of.reviewDeath(), l.witness(key, of, now)
 	// If renewals went on meanwhile, one more does not show that the failed requests would succeed now.
 	endsOutage := of.inOutage && before.RenewalOverdue(now)
-	routine := isRenewal(previous, s.lease) && onlyPostpones(&before, &of.observed.CoordinatorTracker)
+	routine := isRenewal(previous, s.lease) && onlyPostpones(&before, &of.observed.CoordinatorTracker) && onlyObserved == of.observed.OnlyObserved()
 	if resumed || reviewed || exited || endsOutage || !routine {
 		of.reachable()
 		l.changed(key, of, now)

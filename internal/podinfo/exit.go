@@ -90,7 +90,7 @@ func (w *Witness) provenBy(exit *corev1.ContainerStateTerminated, l protocol.Lea
 	}
 	// The kubelet's stamps are rounded down to seconds.
 	first, last := w.firstRenewal.Time(), l.Renewed.Time()
-	ranAtFirst := first.After(exit.StartedAt.Time) && first.Before(exit.FinishedAt.Time)
+	ranAtFirst := first.Add(startLag).After(exit.StartedAt.Time) && first.Before(exit.FinishedAt.Time)
 	ranAtLast := last.After(exit.StartedAt.Time) && last.Before(exit.FinishedAt.Add(time.Second))
 	return ranAtFirst && ranAtLast
 }

@@ -185,3 +185,14 @@ func TestExitAfterAReboot(t *testing.T) {
 		t.Errorf("got %v, want a proof that needs a missed renewal", got)
 	}
 }
+
+// containerd takes startedAt after it has started the process, which may lead by then.
+func TestHolderThatLeadsBeforeItsStartedAt(t *testing.T) {
+	for started, want := range map[int64]protocol.Proof{11: protocol.Proven, 13: protocol.Unproven} {
+		var w Witness
+		w.See(renewalAt(10, ""), podWith(running("c1", corev1.ContainerState{})))
+		if got := w.See(renewalAt(20, ""), podWith(corev1.ContainerStatus{State: exitOf("c1", started, 21, 1, "Error")})); got != want {
+			t.Errorf("started at %d s: got %v, want %v", started, got, want)
+		}
+	}
+}

@@ -109,6 +109,9 @@ func (t *Tracker) observedOverrun() time.Duration {
 	if t.IgnoresOverrun || !t.mayOverrun() {
 		return 0
 	}
+	if t.annotated && t.UsualInterval() == 0 {
+		return t.longestRetryPeriod()
+	}
 	if t.pace().interval() == 0 {
 		// A Lease rounds its duration down, so a very short one may expire before the next renewal is due.
 		return max(min(t.UsualInterval(), t.longestRetryPeriod()), t.longestRetryPeriod()-max(t.Claim.Duration, t.Held.Claim()))

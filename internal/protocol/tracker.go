@@ -107,6 +107,9 @@ type Tracker struct {
 	Pace Pace
 	// ToldToYield is set if the holder has been told to yield since its last renewal, even if the successor has died since.
 	ToldToYield bool
+	// annotated is set if another client has written the Lease since its last renewal, as an operator's drain does. The holder's next
+	// renewal may have failed on the conflict.
+	annotated bool
 	// suspect may release a lease that it has lost in a partition.
 	suspect suspect
 	// hiddenUntil is when the claim ends that the last unexplained change may hide, such as one after a lost watch.
@@ -198,6 +201,7 @@ func (t *Tracker) Record(event Event, l Lease, now time.Time) {
 
 // hold makes l the last state that was explained.
 func (t *Tracker) hold(l Lease, event Event) {
+	t.annotated = event == Unchanged && (t.annotated || l.Version != t.Held.Version)
 	if event != Unchanged {
 		t.Pace, t.ToldToYield = t.paceWith(l), false
 		if l.statesHolderDuration() {

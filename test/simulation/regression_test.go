@@ -26,6 +26,18 @@ import (
 // Each of these once broke a bound.
 var regressions = []fault{
 	{
+		name: "a drain costs the first leader a renewal, before anything is known of its timings",
+		script: "candidate n1 timing=9s/7s/5800ms; await n1; candidate n2 timing=9s/7s/500ms; run 5s; refuse lease; run 1s; admit lease; " +
+			"drain n1; run 1m",
+		leader: "n2",
+	},
+	{
+		name: "a leader restarts under its identity in the second of its exit, and startedAt is late",
+		script: "watch-pods; settings adopted; candidate n1 plain identity={pod} timing=50s/29s/18s restart=400ms start-lag=900ms; " +
+			"candidate n2 plain identity={pod}; run 6s; kill n1; run 1m",
+		leader: "n1", never: "n2",
+	},
+	{
 		name: "a newer candidate starts just after a release, and there is no coordinator",
 		script: "coordinator absent; default-fallback; candidate first library emulation=1.36.0; await first; " +
 			"candidate old library emulation=1.36.0; run 30s; stop first; run 50ms; candidate new library; run 30s",

@@ -244,7 +244,8 @@ const (
 	Spread coordinationv1.CoordinatedLeaseStrategy = Group + "/Spread"
 	// Sticky keeps the present leader.
 	Sticky coordinationv1.CoordinatedLeaseStrategy = Group + "/Sticky"
-	// OldestMinorVersion lets the oldest emulated minor release lead. Within it the leader stays, and a vacancy goes to the newest patch.
+	// OldestMinorVersion lets the oldest emulated minor release lead. Within it the leader stays, and a vacancy goes to the newest patch,
+	// and then to the youngest replica on another node.
 	OldestMinorVersion coordinationv1.CoordinatedLeaseStrategy = Group + "/OldestMinorVersion"
 	// Rollout keeps the present leader, and gives a vacant lease to the revision that is being rolled out.
 	Rollout coordinationv1.CoordinatedLeaseStrategy = Group + "/Rollout"

@@ -22,6 +22,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // absence is a Pod that let its own claim expire, or a reservation lapse. It lasts until the Pod acquires the lease or its container
@@ -190,6 +191,12 @@ func (a adopted) judgeAbsences(won acquisition, r *record) {
 	r.Absences, r.RevokedFor = absences, absence{}
 }
 
+// wasDeleted reports whether the former holder's Pod, which had that name, was deleted or replaced. Its end was planned then.
+func (a adopted) wasDeleted(name string) bool {
+	c := a.member(name)
+	return c == nil || c.Pod.State == strategy.PodTerminating || c.UID != a.Observed.electors.former.uid
+}
+
 // judgeTerms enters how the last term has ended, and who has let a reservation lapse (rule 23).
 func (a adopted) judgeTerms(won acquisition, r *record) {
 	t, last := r.Trial, won.last
@@ -197,7 +204,8 @@ func (a adopted) judgeTerms(won acquisition, r *record) {
 	if !won.witnessed {
 		return
 	}
-	served, failed := last.Stopped.Sub(last.Began), last.Cause == protocol.CauseExpired || last.Cause == protocol.CauseExited
+	served := last.Stopped.Sub(last.Began)
+	failed := (last.Cause == protocol.CauseExpired || last.Cause == protocol.CauseExited) && !a.wasDeleted(won.former)
 	if served >= longTerm || served >= fullTerm && !failed {
 		r.clear(a.originOf(won.former))
 	}

@@ -31,6 +31,8 @@ type electorate interface {
 	nameOf(identity string) string
 	// formerHolder returns the name of the candidate that held the lease before it became vacant; "" if that is not known.
 	formerHolder() string
+	// restarted reports whether a candidate in the place of the present or last holder is a later process.
+	restarted(*Candidate) bool
 	// unavailable returns why a candidate cannot lead; "" if it can.
 	unavailable(*Candidate) string
 	// absent returns why a candidate that has not been pinged may not compete; "" if nothing suggests that.

@@ -185,6 +185,7 @@ func (o *Observations) Reselected() {
 func (o *Observations) SeePods(pods iter.Seq[Candidate], now time.Time) {
 	e, identity := &o.electors, protocol.HeldBy(o.Last)
 	all := slices.Collect(pods)
+	o.forgetReplaced(pods)
 	if identity != "" && identity != e.holder.identity {
 		e.former, e.holder = e.holder, holderPod{identity: identity}
 	}
@@ -194,9 +195,7 @@ func (o *Observations) SeePods(pods iter.Seq[Candidate], now time.Time) {
 		pod := best[0]
 		e.holder.name, e.holder.uid, e.holder.fit = pod.Name, pod.UID, fit
 		e.holder.perProcess = podinfo.PerProcess(e.holder.identity, pod.Pod.Hosts, pod.UID)
-		if protocol.Steered(o.Last) {
-			o.origins.see(e.holder.identity, pod)
-		}
+		o.origins.see(e.holder.identity, pod)
 	}
 	at := slices.IndexFunc(all, func(c Candidate) bool { return c.Name == e.holder.name })
 	if e.holder.goneSince = cmp.Or(e.holder.goneSince, now); at >= 0 {

@@ -81,6 +81,7 @@ func (o *Observations) SeeLease(lease *coordinationv1.Lease, now time.Time) {
 // SeeCandidates records what the LeaseCandidates of the lease say about its holder and about former ones. Call it whenever they or the
 // holder have changed.
 func (o *Observations) SeeCandidates(all iter.Seq[Candidate], now time.Time) {
+	o.forgetReplaced(all)
 	for c := range all {
 		if c.Name == o.Claim.Holder && o.Appointment == nil {
 			o.origins.see(c.Name, c.Candidate)

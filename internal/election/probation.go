@@ -80,14 +80,13 @@ func (o *Observations) doubted(c *Candidate, at time.Time) bool {
 	return at.Before(p.until) && (p.Candidate == c.Name || p.Count > 1)
 }
 
-// doubted is Observations.doubted, unless the lease would go to a drained candidate instead.
+// doubted reports whether a vacancy at that time goes to others first, unless it would go to a drained candidate.
 func (e *evaluation) doubted(c *Verdict, at time.Time) bool {
-	if !e.Observed.doubted(c.Candidate, at) {
+	waits := func(v *Verdict) bool { return e.Observed.doubted(v.Candidate, at) || at.Before(e.returnsAt(v)) }
+	if !waits(c) {
 		return false
 	}
-	instead := slices.IndexFunc(e.ranking.best(), func(v Verdict) bool {
-		return !e.Observed.doubted(v.Candidate, at) && e.state(&v, at) != StateSuspect
-	})
+	instead := slices.IndexFunc(e.ranking.best(), func(v Verdict) bool { return !waits(&v) && e.state(&v, at) != StateSuspect })
 	return instead < 0 || !e.drainOverridesProbation(c, &e.ranking.verdicts[instead])
 }
 

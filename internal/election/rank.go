@@ -135,7 +135,7 @@ func (e *evaluation) admit() {
 // applyStrategy gives the admissible candidates their keys. One that the strategy cannot rank is no longer admissible.
 func (e *evaluation) applyStrategy() {
 	r := &e.ranking
-	r.election = strategy.Election{Namespace: e.Key.Namespace, Lease: e.Key.Name, Holder: e.named, Load: e.Load}
+	r.election = strategy.Election{Namespace: e.Key.Namespace, Lease: e.Key.Name, Holder: e.named, HolderNode: e.Observed.origins.present.Host, Load: e.Load}
 	if e.Lease != nil {
 		r.election.Labels, r.election.Annotations = e.Lease.Labels, e.Lease.Annotations
 	}

@@ -17,6 +17,7 @@ package election
 import (
 	"cmp"
 	"encoding/json"
+	"iter"
 	"slices"
 	"time"
 
@@ -171,3 +172,21 @@ func hostOf(c *strategy.Candidate) string { return cmp.Or(c.Node, c.Name) }
 
 // versionOf distinguishes a process that was upgraded or rolled back from one that was only restarted.
 func versionOf(c *strategy.Candidate) string { return c.Binary.Text + "/" + c.Emulation.Text }
+
+// forgetReplaced ends the failures of each origin whose place has another version now. It was stopped for an upgrade, which a static Pod
+// cannot tell from a crash, and a rollback should not find it on probation.
+func (r *record) forgetReplaced(all iter.Seq[Candidate]) {
+	replaced := func(f failure) bool {
+		place := origin{Candidate: f.Candidate, Host: f.Host}
+		var youngest *strategy.Candidate
+		for c := range all {
+			if place.includes(c.Candidate) && (youngest == nil || c.Created.After(youngest.Created)) {
+				youngest = c.Candidate
+			}
+		}
+		return youngest != nil && !f.includes(youngest)
+	}
+	if slices.ContainsFunc(r.Failures, replaced) {
+		r.Failures = slices.DeleteFunc(slices.Clone(r.Failures), replaced)
+	}
+}

@@ -122,3 +122,6 @@ func (e *evaluation) maintain(d Decision, rules []maintenanceRule) Decision {
 	}
 	return d
 }
+
+// restarted goes by the name, since a process of client-go registers under a new one.
+func (r registered) restarted(c *Candidate) bool { return c.Name != r.Observed.origins.identity }

@@ -15,6 +15,7 @@
 package election
 
 import (
+	"slices"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -38,14 +39,21 @@ func (o *origins) see(identity string, holder *strategy.Candidate) {
 // returnsAt returns from when c may take the lease back, if it has just lost it and the strategy is patient; zero otherwise. On the last old
 // node of an upgrade, that replica restarts before it is replaced, and would cost two more leaders (rule 23).
 func (e *evaluation) returnsAt(c *Verdict) time.Time {
-	wait, former := strategy.TraitsOf(e.ranking.strategy).ReturnAfter, e.Observed.origins.former
-	if wait == 0 || former == (origin{}) || !former.includes(c.Candidate.Candidate) {
+	wait, origins := strategy.TraitsOf(e.ranking.strategy).ReturnAfter, e.Observed.origins
+	isFrom := func(o origin) bool { return o != (origin{}) && o.includes(c.Candidate.Candidate) }
+	switch {
+	case wait == 0:
 		return time.Time{}
-	}
-	switch change, _ := protocol.LastChange(e.Lease); change.Why {
-	case string(ReasonTermEnded), protocol.ChangeRequested, protocol.ChangeHandedOver:
-		// It was asked to go.
+	case isFrom(origins.present) && e.electorate.restarted(c.Candidate):
+		// No other has led since.
+		return latest(e.Observed.Claim.Seen, e.Observed.LastTerm.Ended).Add(wait)
+	case !isFrom(origins.former) || e.formerWasAskedToGo():
 		return time.Time{}
 	}
 	return e.Observed.HolderSince.Add(wait)
+}
+
+func (e *evaluation) formerWasAskedToGo() bool {
+	change, _ := protocol.LastChange(e.Lease)
+	return slices.Contains([]string{string(ReasonTermEnded), protocol.ChangeRequested, protocol.ChangeHandedOver}, change.Why)
 }

@@ -145,7 +145,7 @@ func (e *evaluation) holdOffFrom(c, v *Verdict, lastResort bool) (until time.Tim
 		p := e.Observed.probationOf(c.Candidate)
 		until, why = p.until, p.why()
 	}
-	if back := e.returnsAt(c); leads && !v.Drained() && c.Priority <= v.Priority && back.After(until) {
+	if back := e.returnsAt(c); !v.Drained() && c.Priority <= v.Priority && back.After(until) {
 		until, why = back, "has just lost the lease, so it may be about to be upgraded"
 	}
 	if held := e.holdUntil(c, v); held.After(until) {

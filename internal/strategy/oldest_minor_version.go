@@ -25,7 +25,8 @@ import (
 
 // OldestMinorVersion is for control planes that a tool upgrades while nobody watches. Kubernetes' skew policy is about minor releases, so
 // only an older minor release replaces a healthy leader. A vacancy goes to a replica that already has the newest patch release, and will
-// not be restarted again.
+// not be restarted again. Among those it goes to the youngest that is not on the holder's node: tools upgrade the oldest node first, and
+// a replica that has restarted beside the holder is on the node that they are working on.
 type OldestMinorVersion struct{}
 
 var _ Strategy = OldestMinorVersion{}
@@ -56,5 +57,7 @@ func (OldestMinorVersion) Keys(keys []Key, c *Candidate, e *Election) ([]Key, er
 	return append(keys,
 		Key{Name: EmulationVersion, Value: minor},
 		Key{Name: IsHolder, Value: c.Name == e.Holder, Descending: true},
-		Key{Name: "binaryVersion", Value: &c.Binary.Semver, Descending: true}), nil
+		Key{Name: "binaryVersion", Value: &c.Binary.Semver, Descending: true},
+		Key{Name: "onHoldersNode", Value: c.IsOn(e.HolderNode)},
+		Key{Name: "created", Value: c.Created, Descending: true}), nil
 }

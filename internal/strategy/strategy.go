@@ -88,6 +88,8 @@ type Election struct {
 	Labels, Annotations map[string]string
 	// Holder is the current holder's identity; "" if there is none.
 	Holder string
+	// HolderNode is where the current or last holder has run; "" if that is not known.
+	HolderNode string
 	// Load is where the other leases are led.
 	Load Load
 }

@@ -134,7 +134,7 @@ func missedTargets(tool tools.Tool, change tools.Change, got, plain tools.Result
 		"too new for longer than plain":     got.TooNew > plain.TooNew && got.TooNew+got.Leaderless > plain.TooNew+plain.Leaderless,
 		"more than one expiry and 4 s each": tool.Cordons && change == tools.Minor && got.Leaderless > expiry+time.Duration(got.Changes-1)*4*time.Second,
 		"more than 8 s in a patch upgrade":  tool.Cordons && change == tools.Patch && got.Leaderless > 8*time.Second,
-		"a node cost more than one leader":  change != tools.Rollback && got.Changes > len(tools.Nodes),
+		"a successor that did not stay":     change != tools.Rollback && got.Changes > 2,
 	} {
 		if misses {
 			missed = append(missed, what)

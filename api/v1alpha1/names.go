@@ -198,7 +198,7 @@ func LeaseAnnotations() []string {
 		HandoffToAnnotation, HandoffFromAnnotation, HandoffUntilAnnotation, HandoffHoldUntilAnnotation, HandoffByAnnotation,
 		HandoffReasonAnnotation, HandoffAllowSkewAnnotation, AdoptAnnotation, SelectorAnnotation, SuccessorsAnnotation,
 		SelectorNamespaceAnnotation, SelectorContainerAnnotation, ReservationAnnotation,
-		AdoptContainerAnnotation, AdoptNamespaceAnnotation, IgnoreCordonsAnnotation, MatchedPodAnnotation,
+		AdoptContainerAnnotation, AdoptNamespaceAnnotation, IgnoreCordonsAnnotation, MatchedPodAnnotation, SettingsAnnotation,
 	}
 }
 
@@ -226,6 +226,10 @@ const RevokedHolder = Group + "/revoked"
 // CoordinatorIdentityPrefix starts the identity of every coordinator of this project in its own leader-election lock. It
 // distinguishes ours from a kube-apiserver's in the in-tree coordinator's lock.
 const CoordinatorIdentityPrefix = "lease-coordinator_"
+
+// SettingsAnnotation is on the coordinator's own lock. The active coordinator records there, as JSON, the settings that its
+// decisions depend on, for the kubectl plugin. No coordinator reads it.
+const SettingsAnnotation = Group + "/settings"
 
 // InTreeLockNamespace and InTreeLockName name the Lease by which the kube-apiservers elect the one whose
 // built-in coordinator is active (k8s.io/kubernetes pkg/controlplane/controller/leaderelection).

@@ -24,6 +24,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
@@ -49,7 +50,7 @@ impact, and the remedy.
 
 doctor changes nothing. It only reads objects, checks permissions, and creates one Lease as a server-side dry run. If you
 lack the permission for a check, doctor reports it as not checked. doctor reads the coordinator's settings from the
-coordinator's Pods. You can pass the settings as flags or with --config instead.
+coordinator's own Lease, or else from its Pods. You can pass the settings as flags or with --config instead.
 
 Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 invalid flags, 3 a warning, 4 an error.`,
 		Example: `  coordinator doctor
@@ -73,13 +74,15 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 			}
 			ctx, cancel := context.WithTimeout(cmd.Context(), watch+max(cmdbase.AnswerTimeout, api.Config.Timeout))
 			defer cancel()
-			if flags.ConfigFile == "" && !slices.ContainsFunc(installationFlags, cmd.Flags().Changed) {
-				found := doctor.Locate(ctx, api, namespace)
-				if installed, err := configurationOf(found, flags, cmd.Flags()); err == nil {
-					configuration, user = installed, cmp.Or(user, found.User)
-				} else {
-					cmdbase.Warn(streams, "ignoring the installed coordinator's settings: %v", err)
-				}
+			found := doctor.Locate(ctx, api, namespace)
+			if cmd.Flags().Changed("leader-elect-resource-namespace") && found.PodNamespace != configuration.LockNamespace {
+				// Those Pods may belong to another installation.
+				found.User = ""
+			}
+			if installed, err := configurationOf(found, flags, cmd.Flags()); err == nil {
+				configuration = installed
+			} else {
+				cmdbase.Warn(streams, "ignoring the installed coordinator's settings: %v", err)
 			}
 			settings, err := configuration.ElectionSettings(nil)
 			if err != nil {
@@ -90,8 +93,8 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 			}
 			o := doctor.Options{
 				Namespace: namespace, Settings: settings, Watch: watch, Lock: scope.Lock, Replace: configuration.Replaces(),
-				CoordinatorUser: cmp.Or(user, "system:serviceaccount:"+configuration.LockNamespace+":lease-coordinator"),
-				Rights:          append(scope.Wanted(), scope.WantedForLocks()...),
+				CoordinatorUser: cmp.Or(user, found.User), InstalledIn: configuration.LockNamespace,
+				Rights: append(scope.Wanted(), scope.WantedForLocks()...),
 			}
 			facts, err := doctor.Gather(ctx, api.Config, o)
 			if err != nil {
@@ -115,7 +118,7 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 	out.addFormat(fs, "")
 	fs.BoolVar(&problemsOnly, "problems-only", false, "Print only problems. Leave out informational notes and the checks that passed.")
 	fs.DurationVar(&watch, "watch", 15*time.Second, "How long to wait for the coordinator to renew its own Lease, which shows that it is running. With 0, doctor does not wait, and relies on that Lease's last renewal time.")
-	fs.StringVar(&user, "coordinator-user", "", "Username the coordinator authenticates as. Default: service account lease-coordinator in the namespace given by --leader-elect-resource-namespace. If the coordinator runs as a static Pod, pass 'lease-coordinator'.")
+	fs.StringVar(&user, "coordinator-user", "", "Username the coordinator authenticates as. Default: the user of the coordinator's Pods. If doctor finds no Pod, it tries the service account lease-coordinator, then the user lease-coordinator.")
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.Add(all)
 	cmdbase.AddConnection(fs, cluster)
@@ -132,7 +135,22 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 // installationFlags are the coordinator's flags that decide which lock is its own, and which permissions it needs.
 var installationFlags = []string{"namespaces", "shard", "in-tree", "leader-elect-resource-namespace", "leader-elect-resource-name"}
 
+// configurationOf returns the user's --config, or else what the coordinator has recorded, or else what its Pods show. The user's flags
+// take precedence.
 func configurationOf(found doctor.Installation, flags *config.Flags, fs *pflag.FlagSet) (*config.Configuration, error) {
+	if flags.ConfigFile != "" {
+		return flags.Load()
+	}
+	if len(found.Locks) == 1 {
+		lock := types.NamespacedName{Namespace: found.Locks[0].Namespace, Name: found.Locks[0].Name}
+		// Flags that name another lock describe another installation.
+		if recorded, err := flags.LoadRecorded(found.Locks, ""); err == nil && recorded.LockKey() == lock {
+			return recorded, nil
+		}
+	}
+	if slices.ContainsFunc(installationFlags, fs.Changed) {
+		return flags.Load()
+	}
 	for _, name := range installationFlags {
 		if value := found.Flags[name]; value != "" {
 			if err := fs.Set(name, value); err != nil {

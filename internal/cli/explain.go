@@ -66,7 +66,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 				return nil
 			}
 			fetchLabelledPods(cmd.Context(), read, keys)
-			view, unattended := read.View(), r.LacksCoordinator(cmd.Context(), read)
+			view, unattended := read.View(), read.NoCoordinator()
 			explanations := make([]*explain.Explanation, 0, len(keys))
 			for _, key := range keys {
 				x := explain.Of(view, key)

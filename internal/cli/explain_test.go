@@ -24,6 +24,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -323,7 +324,8 @@ func newAPIServer(t *testing.T, dump string, restricted, candidates bool) *apiSe
 		lists[resource] = append(lists[resource], item)
 		lists[head.Metadata.Namespace+"/"+resource] = append(lists[head.Metadata.Namespace+"/"+resource], item)
 	}
-	lists["leases"] = append(lists["leases"], json.RawMessage(`{"metadata":{"namespace":"lease-coordinator-system","name":"lease-coordinator"},`+
+	lists["leases"] = append(lists["leases"], json.RawMessage(`{"metadata":{"namespace":"lease-coordinator-system","name":"lease-coordinator",`+
+		`"annotations":{"lease-coordinator.dev/settings":"{\"holder\":\"lease-coordinator_a\",\"configuration\":{}}"}},`+
 		`"spec":{"holderIdentity":"lease-coordinator_a","leaseDurationSeconds":600,"renewTime":"2026-03-02T10:00:00.000000Z"}}`))
 	s := &apiServer{}
 	answer := func(w http.ResponseWriter, code int, body any) {
@@ -428,7 +430,9 @@ func TestExplainCluster(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if !bytes.Equal(stdout.Bytes(), want) {
+			// A user who may not read the coordinator's lock gets the same answer, and is told what it assumes.
+			assumed := regexp.MustCompile(`(?m)^ *"assumed": ".*could not be read",\n`)
+			if assumed.Match(stdout.Bytes()) != test.restricted || !bytes.Equal(assumed.ReplaceAll(stdout.Bytes(), nil), want) {
 				t.Errorf("it prints:\n%s", &stdout)
 			}
 			for _, request := range server.requests {

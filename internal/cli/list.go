@@ -180,7 +180,15 @@ func (r *reading) list(ctx context.Context, out *output, name string, shown map[
 	if err != nil {
 		return err
 	}
-	list, again, unattended := []listed{}, len(shown) > 0, r.LacksCoordinator(ctx, read)
+	list, again, unattended := []listed{}, len(shown) > 0, read.NoCoordinator()
+	// A tenant can never read the coordinator's settings, and is told so only if a Lease shows that they matter.
+	ledOtherwise := func(key types.NamespacedName) bool {
+		x := read.Of(key)
+		return x.Lease != nil && x.Lease.Spec.Strategy != nil && x.Strategy != "" && *x.Lease.Spec.Strategy != x.Strategy
+	}
+	if !again && (len(read.Locks(read.Now)) > 0 || slices.ContainsFunc(keys, ledOtherwise)) {
+		r.WarnIfAssumed(read)
+	}
 	for _, key := range keys {
 		x := read.Of(key)
 		l := newListed(x)

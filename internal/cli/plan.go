@@ -85,6 +85,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 			if err != nil {
 				return err
 			}
+			r.WarnIfAssumed(read)
 			keys, err := r.Leases(read, name)
 			if err != nil {
 				return err

@@ -15,9 +15,11 @@
 package election
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -37,8 +39,22 @@ func (e *evaluation) leftToInTree() bool {
 
 func (e *evaluation) leaveToInTree() Decision {
 	d := settled(ReasonInTree)
-	d.RevisitAt = e.inTreeAtALoss()
+	d.RevisitAt, d.Detail = e.inTreeAtALoss(), e.ignoredStrategy()
 	return d
+}
+
+// ignoredStrategy gives the cause and the remedy if the operator has set a strategy that the in-tree coordinator does not use; else "".
+func (e *evaluation) ignoredStrategy() string {
+	set := e.resolved.Strategy
+	if set.Value == "" || set.Value == v1alpha1.OldestEmulationVersion {
+		return ""
+	}
+	var policyName string
+	if p := e.resolved.Policy; p != nil {
+		policyName = p.Key.Name
+	}
+	return fmt.Sprintf("strategy %s (%s) is ignored; to apply it, run lease-coordinator with --in-tree=replace (Helm value config.inTree=replace)",
+		set.Value, policy.Origin(set.Source, policyName))
 }
 
 // inTreeAtALoss returns from when on the in-tree coordinator appoints nobody because all the candidates that it sees
@@ -66,3 +82,6 @@ func (e *evaluation) inTreeAtALoss() (from time.Time) {
 	}
 	return from
 }
+
+// IgnoresStrategy reports whether the lease is left to the in-tree coordinator although an operator has set another strategy.
+func (d Decision) IgnoresStrategy() bool { return d.Reason == ReasonInTree && d.Detail != "" }

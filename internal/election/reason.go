@@ -116,9 +116,15 @@ var reasons = []reason{
 		phrase: func(Decision) string {
 			return "this lease is paused until its annotation " + v1alpha1.PausedAnnotation + " is removed"
 		}},
-	{Reason: ReasonInTree, rule: 25,
+	{Reason: ReasonInTree, rule: 25, blocks: Decision.IgnoresStrategy,
 		meaning: "kube-apiserver's built-in coordinator handles this lease",
-		phrase:  func(Decision) string { return "the in-tree coordinator is active and coordinates this lease" }},
+		phrase: func(d Decision) string {
+			const cause = "the in-tree coordinator is active and coordinates this lease"
+			if d.Detail == "" {
+				return cause
+			}
+			return cause + ", so " + d.Detail
+		}},
 	{Reason: ReasonHolderNotCoordinated, rule: 5, blocks: always,
 		meaning: "the holder is not a registered candidate, so the coordinator leaves it alone until it stops renewing the Lease",
 		phrase: func(d Decision) string {

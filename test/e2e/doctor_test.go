@@ -312,7 +312,8 @@ func TestDoctorFlavours(t *testing.T) {
 		d.has("in-tree", "", checks.OK, "replaced by lease-coordinator")
 		// Not told so, it finds it.
 		d = p.examine()
-		d.has("coordinator", "", checks.OK, "in the in-tree coordinator's place")
+		d.has("coordinator", "", checks.OK, "active: "+v1alpha1.CoordinatorIdentityPrefix)
+		d.has("in-tree", "", checks.OK, "replaced by lease-coordinator")
 	})
 }
 

@@ -18,15 +18,21 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli"
+	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -304,6 +310,48 @@ func (a *arena) oneCoordinatorAtATime(lock *framework.Recorder, inTree string, c
 		}
 		if e.Time.Sub(renewed) > leaseDuration {
 			a.Errorf("the in-tree coordinator wrote %s after it last held its lock: %s %s", e.Time.Sub(renewed), e.Kind, e.Detail)
+		}
+	}
+}
+
+// A strategy that the in-tree coordinator ignores is reported everywhere. The plugin knows the flag only from the coordinator's lock.
+func TestStrategyBesideInTree(t *testing.T) {
+	t.Parallel()
+	cluster := framework.New(t, framework.Options{CoordinatedLeaderElection: true})
+	waitInTree(t.Context(), t, cluster, patience)
+	flags := slices.Concat(patientLock(cluster), []string{"--in-tree=yield", "--lease-strategy=ignored=Sticky"})
+	coordinator := startCoordinators(t, t.Context(), cluster.Nodes[0], 1, flags...)[0]
+	a := newArenaOn(t, cluster)
+	a.lease = a.ns + "/ignored"
+	a.candidate("n36", "1.36", rejoin)
+	a.waitLeader("n36", patience)
+
+	const sentence = "Sticky (set by --lease-strategy) is ignored; to apply it, run lease-coordinator with --in-tree=replace (Helm value config.inTree=replace)"
+	a.waitEventOf("NotCoordinated", "ignored", sentence)
+	if len(coordinator.LogLines(sentence)) == 0 {
+		t.Error("the log does not say that the strategy is ignored")
+	}
+	_, leases, _ := a.runsAs(framework.AdminUser, "list", "-o", "json")
+	var all coordinationv1.LeaseList
+	a.must(cluster.Client().List(a.ctx, &all))
+	var native coordinationv1beta1.LeaseCandidateList
+	a.must(cluster.Client().List(a.ctx, &native))
+	all.SetGroupVersionKind(coordinationv1.SchemeGroupVersion.WithKind("LeaseList"))
+	native.SetGroupVersionKind(coordinationv1beta1.SchemeGroupVersion.WithKind("LeaseCandidateList"))
+	dump := t.TempDir()
+	for name, list := range map[string]runtime.Object{"leases.json": &all, "candidates.json": &native} {
+		content, err := json.Marshal(list)
+		a.must(err)
+		a.must(os.WriteFile(filepath.Join(dump, name), content, 0o600))
+	}
+	var ofDump strings.Builder
+	streams := cli.Streams{Out: &ofDump, ErrOut: &ofDump}
+	cli.Execute(a.ctx, cli.NewPlugin(streams, "leasectl", cliruntime.New), streams, []string{"explain", "ignored", "-o=json", "-f", dump})
+	_, explanation, _ := a.runsAs(framework.AdminUser, "explain", "ignored", "-o", "json")
+	_, report, _ := a.runsAs(framework.AdminUser, "doctor", "-o", "json")
+	for command, said := range map[string]string{"list": leases, "explain": explanation, "explain -f": ofDump.String(), "doctor": report} {
+		if !strings.Contains(said, sentence) || strings.Contains(said, "assuming") {
+			t.Errorf("%s prints:\n%s", command, said)
 		}
 	}
 }

@@ -39,6 +39,8 @@ type Objects struct {
 	Now      time.Time
 	asOf     string
 	Settings *policy.Settings
+	// assumed is snapshot.View.Assumed.
+	assumed string
 	// asSeen is what View returns.
 	asSeen *snapshot.View
 }
@@ -57,7 +59,7 @@ func (o *Objects) Forget() { o.asSeen = nil }
 // Seen returns other objects, such as these after an edit, as a coordinator would see them at the same time.
 func (o *Objects) Seen(c *snapshot.Cluster) *snapshot.View {
 	view := c.At(o.Now, o.Settings)
-	view.AsOf = o.asOf
+	view.AsOf, view.Assumed = o.asOf, o.assumed
 	return view
 }
 

@@ -30,7 +30,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
@@ -81,14 +80,6 @@ func (r *Reading) AddAllNamespaces(fs *pflag.FlagSet) {
 // Namespace returns the value of --namespace.
 func (r *Reading) Namespace() string { return given(r.Command.Flags(), "namespace") }
 
-func (r *Reading) loadSettings() (*policy.Settings, error) {
-	configuration, err := r.options.Load()
-	if err != nil {
-		return nil, err
-	}
-	return configuration.ElectionSettings(nil)
-}
-
 // Read reads the files or the cluster. name is the lease that the command is about; "" for those of the namespace, or with
 // --all-namespaces for all. Other leases may be missing, or lack their Pods.
 func (r *Reading) Read(ctx context.Context, name string) (*Objects, error) {
@@ -109,7 +100,7 @@ type scoper func(namespace string) snapshot.Scope
 func everything(string) snapshot.Scope { return snapshot.Scope{} }
 
 func (r *Reading) readScope(ctx context.Context, name string, scopeIn scoper) (*Objects, error) {
-	settings, err := r.loadSettings()
+	configuration, err := r.options.Load()
 	if err != nil {
 		return nil, err
 	}
@@ -135,10 +126,13 @@ func (r *Reading) readScope(ctx context.Context, name string, scopeIn scoper) (*
 	if r.Command.Flags().Changed("fields-kept") {
 		read.SetFieldsKept(r.fieldsKept)
 	}
-	if read.Settings = settings; !now.IsZero() {
+	scope := scopeIn(read.Namespace)
+	if err := r.chooseSettings(ctx, read, configuration, scope.Namespace); err != nil {
+		return nil, err
+	}
+	if !now.IsZero() {
 		read.Now, read.asOf = now, "as --now says"
 	}
-	scope := scopeIn(read.Namespace)
 	if read.API != nil && scope != (snapshot.Scope{}) && read.Seen(read.Cluster).ReachesBeyond(scope) {
 		return r.ReadAll(ctx, name)
 	}
@@ -154,20 +148,6 @@ func (r *Reading) readScope(ctx context.Context, name string, scopeIn scoper) (*
 		}
 	}
 	return read, nil
-}
-
-// LacksCoordinator reports whether it is certain that no coordinator is active in the cluster.
-func (r *Reading) LacksCoordinator(ctx context.Context, on *Objects) bool {
-	if on.API == nil {
-		return false
-	}
-	configuration, err := r.options.Load()
-	if err != nil {
-		return false
-	}
-	ctx, cancel := context.WithTimeout(ctx, PodsTimeout)
-	defer cancel()
-	return on.NoCoordinator(ctx, on.API.Coordination, configuration.LockKey().Name)
 }
 
 // onlyFiles refuses flags that choose a cluster.

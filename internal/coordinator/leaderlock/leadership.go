@@ -42,6 +42,8 @@ type Config struct {
 	// Replace says that the lock is the in-tree coordinator's, and is taken from it.
 	Replace                                   bool
 	LeaseDuration, RenewDeadline, RetryPeriod time.Duration
+	// Settings returns the value of v1alpha1.SettingsAnnotation, for each write of the lock. May be nil.
+	Settings func(holder string) (string, error)
 }
 
 // Leadership is the coordinator's own leader election. Unlike the manager's it survives the loss of the lock: the
@@ -104,7 +106,7 @@ func New(c Config, api *rest.Config, watch Watch, metrics *telemetry.Metrics, lo
 // by is New with the client to use for the lock.
 func by(c Config, client coordinationv1client.LeasesGetter, watch Watch, metrics *telemetry.Metrics, logger logr.Logger) *Leadership {
 	l := Alone(metrics, logger)
-	l.config, l.writes = c, &watchedLeases{LeasesGetter: client, watch: watch}
+	l.config, l.writes = c, &watchedLeases{LeasesGetter: client, watch: watch, settings: c.Settings}
 	metrics.ActiveWhile(l.inTerm)
 	lock := &ownLock{
 		Interface: &resourcelock.LeaseLock{

@@ -26,6 +26,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -44,7 +45,9 @@ type Watch struct {
 type watchedLeases struct {
 	coordinationv1client.LeasesGetter
 	watch Watch
-	ask   bool
+	// settings is Config.Settings.
+	settings func(holder string) (string, error)
+	ask      bool
 	// read is the Lease's version when it was last read, from the watch or from the API server.
 	read string
 
@@ -127,6 +130,19 @@ func (w *watchedLeases) refused() (since time.Time, err error) {
 	return w.refusedSince, w.refusal
 }
 
+// recordSettings puts the settings on a lock that is taken or renewed, and removes them from one that is released.
+func (w *watchedLeases) recordSettings(lock *coordinationv1.Lease) {
+	delete(lock.Annotations, v1alpha1.SettingsAnnotation)
+	holder := protocol.HolderOf(lock)
+	if holder == "" || w.settings == nil {
+		return
+	}
+	// The lock matters more than the record, whose absence the plugin reports.
+	if settings, err := w.settings(holder); err == nil {
+		metav1.SetMetaDataAnnotation(&lock.ObjectMeta, v1alpha1.SettingsAnnotation, settings)
+	}
+}
+
 // Leases implements coordinationv1client.LeasesGetter.
 func (w *watchedLeases) Leases(namespace string) coordinationv1client.LeaseInterface {
 	return watchedLease{w.LeasesGetter.Leases(namespace), w, namespace}
@@ -159,11 +175,13 @@ func (w watchedLease) Get(ctx context.Context, name string, options metav1.GetOp
 
 // Create implements coordinationv1client.LeaseInterface.
 func (w watchedLease) Create(ctx context.Context, lease *coordinationv1.Lease, options metav1.CreateOptions) (*coordinationv1.Lease, error) {
+	w.leases.recordSettings(lease)
 	return w.write(lease.Name, func() (*coordinationv1.Lease, error) { return w.LeaseInterface.Create(ctx, lease, options) })
 }
 
 // Update implements coordinationv1client.LeaseInterface.
 func (w watchedLease) Update(ctx context.Context, lease *coordinationv1.Lease, options metav1.UpdateOptions) (*coordinationv1.Lease, error) {
+	w.leases.recordSettings(lease)
 	return w.write(lease.Name, func() (*coordinationv1.Lease, error) { return w.LeaseInterface.Update(ctx, lease, options) })
 }
 

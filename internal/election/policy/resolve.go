@@ -123,3 +123,22 @@ func setIf[T comparable](set bool, value T, source strategy.Source) Setting[T] {
 	}
 	return Setting[T]{value, source}
 }
+
+// Origin says, for people, where a strategy was set.
+func Origin(s strategy.Source, policyName string) string {
+	switch s {
+	case strategy.SourceFlag:
+		return "set by --lease-strategy"
+	case strategy.SourceConfigFile:
+		return "set by the configuration file"
+	case strategy.SourceLeaseAnnotation:
+		return "set by the Lease's annotation " + v1alpha1.StrategyOverrideAnnotation
+	case strategy.SourceLeasePolicy:
+		return "set by LeasePolicy " + policyName
+	case strategy.SourcePolicyDefault:
+		return "the default of LeasePolicy " + policyName
+	case strategy.SourceCandidates:
+		return "requested by its candidates"
+	}
+	return string(s)
+}

@@ -61,6 +61,8 @@ type Options struct {
 	// CoordinatorUser is the username that the coordinator authenticates as, and Rights are those that it needs.
 	CoordinatorUser string
 	Rights          []rbac.Right
+	// InstalledIn is the namespace of its service account, for a guess if CoordinatorUser is "".
+	InstalledIn string
 	// Watch limits how long locks are watched.
 	Watch time.Duration
 }

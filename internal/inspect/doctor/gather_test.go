@@ -18,6 +18,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -28,14 +29,17 @@ import (
 	"testing"
 	"time"
 
+	authorizationv1 "k8s.io/api/authorization/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	apiversion "k8s.io/apimachinery/pkg/version"
+	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 )
@@ -58,6 +62,8 @@ type server struct {
 	reads    int
 	// probed are the connections on which a Lease was created by dry run.
 	probed map[int]bool
+	// permitted is the only user whom a SubjectAccessReview allows anything; "" for everybody.
+	permitted string
 }
 
 type connectionKey struct{}
@@ -126,7 +132,14 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if strings.Contains(path, "self") {
 			kind = "SelfSubjectAccessReview"
 		}
-		answer(201, map[string]any{"apiVersion": "authorization.k8s.io/v1", "kind": kind, "status": map[string]any{"allowed": true}})
+		allowed := true
+		if s.permitted != "" && kind == "SubjectAccessReview" {
+			body, _ := io.ReadAll(r.Body)
+			var review authorizationv1.SubjectAccessReview
+			_, _, err := scheme.Codecs.UniversalDeserializer().Decode(body, nil, &review)
+			allowed = err == nil && review.Spec.User == s.permitted
+		}
+		answer(201, map[string]any{"apiVersion": "authorization.k8s.io/v1", "kind": kind, "status": map[string]any{"allowed": allowed}})
 	case path == "/api/v1/events":
 		told := metav1.NewMicroTime(now)
 		answer(200, corev1.EventList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "EventList"}, Items: []corev1.Event{
@@ -338,5 +351,35 @@ func TestGatherNoAnswer(t *testing.T) {
 	s.Close()
 	if _, err := s.gather(t, time.Minute); err == nil || strings.Count(err.Error(), "asking") != 1 {
 		t.Errorf("%v", err)
+	}
+}
+
+// Without a Pod to tell, the coordinator's user is the one of the shipped installations that has permissions.
+func TestGuessedUser(t *testing.T) {
+	const account = "system:serviceaccount:kube-system:lease-coordinator"
+	for runsAs, want := range map[string]string{account: account, "lease-coordinator": "lease-coordinator", "somebody-else": account} {
+		t.Run(runsAs, func(t *testing.T) {
+			s := newServer(t)
+			s.permitted = runsAs
+			f, err := Gather(t.Context(), &rest.Config{Host: s.URL}, Options{
+				Settings: settings(t), Lock: types.NamespacedName{Namespace: "lease-coordinator-system", Name: "lease-coordinator"},
+				Namespace: "default", InstalledIn: "kube-system", Watch: time.Minute,
+				Rights: []rbac.Right{{Verb: "patch", Group: "coordination.k8s.io", Resource: "leases"}},
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if f.Rights.Subject != want {
+				t.Errorf("checked %s, want %s", f.Rights.Subject, want)
+			}
+			var report strings.Builder
+			if err := NewReport("", "", f).Print(&report, console.JSON); err != nil {
+				t.Fatal(err)
+			}
+			asks := strings.Contains(report.String(), "pass its username with --coordinator-user")
+			if strings.Contains(report.String(), `"rights-missing"`) || asks != (runsAs != want) {
+				t.Errorf("report:\n%s", &report)
+			}
+		})
 	}
 }

@@ -25,6 +25,7 @@ import (
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
@@ -38,6 +39,10 @@ type Installation struct {
 	Config string
 	// User is who it authenticates as.
 	User string
+	// PodNamespace is that of its Pods.
+	PodNamespace string
+	// Locks are those of the active coordinators.
+	Locks []*coordinationv1.Lease
 }
 
 // Locate finds a coordinator by its Pods and by its lock, in all namespaces or, if that is forbidden, in the given one. That one also
@@ -53,15 +58,19 @@ func Locate(ctx context.Context, from *clients.Set, namespace string) Installati
 		}
 	}, core.Pods("").List, namespace, core.Pods(namespace).List)
 	if pod != nil {
-		found.Flags[lockNamespace] = pod.Namespace
+		found.Flags[lockNamespace], found.PodNamespace = pod.Namespace, pod.Namespace
 		found.readPod(ctx, core, pod)
 	}
-	var locks []*coordinationv1.Lease
+	var held, locks []*coordinationv1.Lease
 	listAll(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}, func(l *coordinationv1.Lease) {
-		if strings.HasPrefix(protocol.HolderOf(l), v1alpha1.CoordinatorIdentityPrefix) && l.Name != v1alpha1.InTreeLockName {
+		if !strings.HasPrefix(protocol.HolderOf(l), v1alpha1.CoordinatorIdentityPrefix) {
+			return
+		}
+		if held = append(held, l); l.Name != v1alpha1.InTreeLockName {
 			locks = append(locks, l)
 		}
 	}, api.Leases("").List, namespace, api.Leases(namespace).List)
+	found.Locks = snapshot.NewCluster().WithElections(held, nil).Locks(from.Clock.Now())
 	if len(locks) == 1 {
 		found.Flags[lockNamespace] = locks[0].Namespace
 		if _, shard := sharding.OfLock(locks[0].Name); shard.Of == 0 {

@@ -40,28 +40,44 @@ func (g *gatherer) readRights(ctx context.Context) {
 		f.OwnRights = append(f.OwnRights, r)
 	}
 
-	r := &f.Rights
-	r.Subject, r.How = g.CoordinatorUser, "checked by SubjectAccessReview"
-	its := discovery.Reviews{Client: mine.Client, User: g.CoordinatorUser}
+	if g.CoordinatorUser != "" {
+		f.Rights = g.rightsOf(ctx, g.CoordinatorUser)
+		return
+	}
+	// These are the users of the Deployment and of the static Pod.
+	f.Rights = g.rightsOf(ctx, "system:serviceaccount:"+g.InstalledIn+":"+coordinatorName)
+	if f.Rights.Granted() == 0 {
+		if other := g.rightsOf(ctx, coordinatorName); other.Granted() > 0 {
+			f.Rights = other
+		}
+	}
+	f.Rights.Guessed = true
+}
+
+// rightsOf checks whether a user has the rights that the coordinator needs.
+func (g *gatherer) rightsOf(ctx context.Context, user string) (r checks.Rights) {
+	r.Subject, r.How = user, "checked by SubjectAccessReview"
+	its := discovery.Reviews{Client: g.api.Authorization, User: user}
 	if len(g.Rights) > 0 {
 		if _, err := its.Allowed(ctx, g.Rights[0].Attributes()); apierrors.IsForbidden(err) {
 			r.How = "checked by impersonation"
 			impersonating := rest.CopyConfig(g.api.Config)
-			impersonating.Impersonate = rest.ImpersonationConfig{UserName: g.CoordinatorUser}
+			impersonating.Impersonate = rest.ImpersonationConfig{UserName: user}
 			api, failed := clients.New(impersonating)
 			if failed == nil {
 				its = discovery.Reviews{Client: api.Authorization}
 				_, failed = its.Allowed(ctx, g.Rights[0].Attributes())
 			}
 			if failed != nil {
-				r.Unknown = fmt.Sprintf("you may neither create SubjectAccessReviews (%s) nor impersonate %s (%s)", why(err), g.CoordinatorUser, why(failed))
-				return
+				r.Unknown = fmt.Sprintf("you may neither create SubjectAccessReviews (%s) nor impersonate %s (%s)", why(err), user, why(failed))
+				return r
 			}
 		}
 	}
 	for _, right := range g.Rights {
 		r.Reviews = append(r.Reviews, review(ctx, its, right))
 	}
+	return r
 }
 
 func review(ctx context.Context, by discovery.Reviews, right rbac.Right) checks.Review {

@@ -62,6 +62,8 @@ type Explanation struct {
 	Sentence string          `json:"sentence"`
 	// NoCoordinator is set if no coordinator is active. Action, Reason and Sentence then say what one would do.
 	NoCoordinator bool `json:"noCoordinator,omitempty"`
+	// Assumed says why the explanation is not based on the active coordinator's settings; "" if it is, or if none is active.
+	Assumed string `json:"assumed,omitempty"`
 	// RevisitAt is when the decision may change although nothing happens; null for never.
 	RevisitAt *metav1.MicroTime `json:"revisitAt"`
 	// Deprecated: LookAgainAt is the former name of RevisitAt.
@@ -72,6 +74,8 @@ type Explanation struct {
 	Now metav1.MicroTime `json:"now"`
 
 	claim protocol.Claim
+	// strategyIgnored is set if the lease is not led by Strategy.
+	strategyIgnored bool
 	// ranked is set if the ranking has an order.
 	ranked bool
 	// asOf says where Now comes from, for people.
@@ -125,6 +129,8 @@ func New(f *election.Explanation, pods PodLookup) *Explanation {
 		Now:          metav1.NewMicroTime(f.Now.UTC()),
 		claim:        f.Claim,
 		ranked:       ranked(f),
+
+		strategyIgnored: d.IgnoresStrategy(),
 	}
 	if f.Lease != nil {
 		x.Holder, x.PreferredHolder = ptr.Deref(f.Lease.Spec.HolderIdentity, ""), ptr.Deref(f.Lease.Spec.PreferredHolder, "")
@@ -240,6 +246,9 @@ func Of(v *snapshot.View, key types.NamespacedName) *Explanation {
 	f := v.Explain(key)
 	x := New(f, v.Pod)
 	x.asOf = v.AsOf
+	if x.Assumed = v.Assumed; x.Assumed != "" {
+		x.caveats = append(x.caveats, x.Assumed)
+	}
 	if why := v.PodsUnknown(key); why != "" {
 		x.Reason, x.Action, x.Sentence = ReasonPodsNotRead, election.None, "unknown: "+why
 	}

@@ -27,6 +27,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -51,25 +52,6 @@ func Print(w io.Writer, format console.Format, explanations ...*Explanation) err
 		}
 	}
 	return nil
-}
-
-// sourceText says, for people, where a strategy was set.
-func sourceText(s strategy.Source, policy string) string {
-	switch s {
-	case strategy.SourceFlag:
-		return "set by --lease-strategy"
-	case strategy.SourceConfigFile:
-		return "set by the configuration file"
-	case strategy.SourceLeaseAnnotation:
-		return "set by the Lease's annotation " + v1alpha1.StrategyOverrideAnnotation
-	case strategy.SourceLeasePolicy:
-		return "set by LeasePolicy " + policy
-	case strategy.SourcePolicyDefault:
-		return "the default of LeasePolicy " + policy
-	case strategy.SourceCandidates:
-		return "requested by its candidates"
-	}
-	return string(s)
 }
 
 // Hosts returns a function that prepares a text for people. If there is a limit to the length of lines, it calls processes by their
@@ -103,7 +85,10 @@ func (x *Explanation) text(limit int) []byte {
 	shown := Hosts(limit, names...)
 	head := [][]string{{"Lease:", x.Lease}, {"Strategy:", "none"}, {"Holder:", x.holderText()}}
 	if x.Strategy != "" {
-		head[1][1] = fmt.Sprintf("%s (%s)", x.Strategy, sourceText(x.StrategySource, x.Policy))
+		head[1][1] = fmt.Sprintf("%s (%s)", x.Strategy, policy.Origin(x.StrategySource, x.Policy))
+	}
+	if x.strategyIgnored {
+		head[1][1] += ", not in effect"
 	}
 	if x.Reason == ReasonPodsNotRead {
 		head[1][1] = "unknown"
@@ -115,7 +100,7 @@ func (x *Explanation) text(limit int) []byte {
 		head = append(head, []string{"Failover:", x.ProofOfDeath.Sentence})
 	}
 	if x.Selector != "" {
-		head[1][1] = strings.Replace(head[1][1], sourceText(strategy.SourceCandidates, ""), "the default", 1)
+		head[1][1] = strings.Replace(head[1][1], policy.Origin(strategy.SourceCandidates, ""), "the default", 1)
 		head = append(head, []string{"Pods:", x.Selector})
 	}
 	if p := x.Plain; p != nil {

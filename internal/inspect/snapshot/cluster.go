@@ -58,6 +58,9 @@ type Cluster struct {
 	// fetched is the API server's time of the reading, and allLeases is set if that has had the Leases of all namespaces.
 	fetched   time.Time
 	allLeases bool
+	// locks are the coordinators' locks that FetchLocks has found, and locksSearched is set if it could look in all namespaces.
+	locks         []*coordinationv1.Lease
+	locksSearched bool
 	// fieldsKept is what the API server said; nil if it was not asked.
 	fieldsKept *bool
 	// read describes everything that was read.
@@ -286,6 +289,8 @@ type View struct {
 	Settings *policy.Settings
 	// AsOf says where Now comes from, for people; "" if that is obvious.
 	AsOf string
+	// Assumed says, for people, why Settings may not be the coordinator's; "" if nothing suggests that.
+	Assumed string
 	// Ledger is what a coordinator would know of the cluster.
 	Ledger *ledger.Ledger
 	// Nodes are those that were read.

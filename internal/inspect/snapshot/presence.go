@@ -16,38 +16,67 @@ package snapshot
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/types"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// NoCoordinator reports whether it is certain that no coordinator of this project held a lock when the cluster was fetched. That takes
-// the permission to list the Leases of all namespaces. lockName is the likeliest name of the lock, which saves listing them all.
-func (c *Cluster) NoCoordinator(ctx context.Context, api coordinationv1client.LeasesGetter, lockName string) bool {
-	found := false
-	see := func(l *coordinationv1.Lease) { found = found || heldByCoordinator(l, c.fetched) }
-	for _, l := range c.leases {
-		see(l)
+// FetchLocks looks for the coordinators' locks, as far as the user may. likeliest is the likeliest lock, which saves listing all Leases.
+func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.LeasesGetter, likeliest types.NamespacedName) {
+	if c.locksSearched = c.allLeases; c.allLeases {
+		return
 	}
-	if found || c.allLeases {
-		return !found
-	}
-	for _, only := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, lockName), leaseapi.NotOfNodes} {
-		if _, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: only.String()}, see, api.Leases("").List); err != nil || found {
-			return false
+	see := func(l *coordinationv1.Lease) {
+		if heldByCoordinator(l, c.fetched) {
+			c.locks = append(c.locks, l)
 		}
 	}
-	return true
+	for _, only := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, likeliest.Name), leaseapi.NotOfNodes} {
+		if _, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: only.String()}, see, api.Leases("").List); err != nil {
+			// It may be readable although it cannot be listed.
+			if l, err := api.Leases(likeliest.Namespace).Get(ctx, likeliest.Name, metav1.GetOptions{}); err == nil {
+				see(l)
+			}
+			return
+		}
+		if len(c.Locks(c.fetched)) > 0 {
+			break
+		}
+	}
+	c.locksSearched = true
 }
+
+// Locks returns the known Leases that a coordinator of this project held as its lock at that time, in order.
+func (c *Cluster) Locks(now time.Time) []*coordinationv1.Lease {
+	locks := map[types.NamespacedName]*coordinationv1.Lease{}
+	for _, l := range slices.AppendSeq(slices.Clone(c.locks), maps.Values(c.leases)) {
+		if heldByCoordinator(l, now) {
+			locks[types.NamespacedName{Namespace: l.Namespace, Name: l.Name}] = l
+		}
+	}
+	var ordered []*coordinationv1.Lease
+	for _, key := range slices.SortedFunc(maps.Keys(locks), ledger.CompareKeys) {
+		ordered = append(ordered, locks[key])
+	}
+	return ordered
+}
+
+// NoCoordinator reports whether FetchLocks has made certain that no coordinator of this project held a lock when the cluster was
+// fetched. That takes the permission to list the Leases of all namespaces.
+func (c *Cluster) NoCoordinator() bool { return c.locksSearched && len(c.Locks(c.fetched)) == 0 }
 
 func heldByCoordinator(l *coordinationv1.Lease, now time.Time) bool {
 	return strings.HasPrefix(protocol.HolderOf(l), v1alpha1.CoordinatorIdentityPrefix) &&

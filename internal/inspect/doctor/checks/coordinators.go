@@ -127,7 +127,7 @@ func (x *examination) ours() string {
 // notInstalled reports whether there is no lock, Pod or permission of a coordinator.
 func (x *examination) notInstalled() bool {
 	return x.OwnLock.Lease == nil && x.OwnLock.Unknown == "" && len(x.Pods.List) == 0 && len(x.activeLocks()) == 0 &&
-		x.Rights.Unknown == "" && !slices.ContainsFunc(x.Rights.Reviews, func(r Review) bool { return r.Allowed })
+		x.Rights.Unknown == "" && x.Rights.Granted() == 0
 }
 
 func (l Lock) about() object { return object{"Lease", l.Key.Namespace, l.Key.Name} }

@@ -179,6 +179,18 @@ type Rights struct {
 	// Subject is whose rights they are, and How says how they were checked.
 	Subject, How string
 	Reviews      []Review
+	// Guessed is set if neither the user nor a Pod has named the subject.
+	Guessed bool
+}
+
+// Granted counts the rights that the subject has.
+func (r Rights) Granted() (n int) {
+	for _, review := range r.Reviews {
+		if review.Allowed {
+			n++
+		}
+	}
+	return n
 }
 
 // Review is whether a right is granted.

@@ -88,6 +88,12 @@ var (
 		Impact: "The coordinator does not coordinate the lease, and assumes that another program implements that strategy.",
 		Remedy: "If the strategy's name is misspelled, correct it in the candidates' configuration. If the strategy is turned off, enable it with `--strategies`. If the strategy is defined in the coordinator's configuration file, pass that file to doctor with `--config`.",
 	}
+	strategyIgnored = &Outcome{
+		ID: "strategy-ignored", Severity: Warning,
+		When:   "An operator has set a strategy for the lease, but kube-apiserver's built-in coordinator handles that lease.",
+		Impact: "The strategy has no effect. The built-in coordinator always uses OldestEmulationVersion.",
+		Remedy: "Start lease-coordinator with `--in-tree=replace` (Helm value `config.inTree=replace`), or remove the setting.",
+	}
 	strategyUnknown = &Outcome{
 		ID: "strategy-unknown", Severity: Warning,
 		When:   "One candidate asks for a strategy that this coordinator does not know, while other candidates ask for a known strategy.",
@@ -177,7 +183,7 @@ var leaseChecks = []Check{
 	{ID: "elections", Question: "Which leases are coordinated, and could all their candidates be read?", Outcomes: []*Outcome{candidateUnreadable}, run: checkElections},
 	{ID: "lease-names", Question: "Can the coordinator manage the Lease that each candidate names in `spec.leaseName`?", Outcomes: []*Outcome{leaseExcluded, leaseNameInvalid}, run: eachContest((*examination).checkName)},
 	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseElecting, heldOff}, run: eachContest((*examination).checkLeader)},
-	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown}, run: eachContest((*examination).checkStrategy)},
+	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored}, run: eachContest((*examination).checkStrategy)},
 	{ID: "shared-leases", Question: "Do all candidates of a lease use the same LeaseCandidate API, and do they all belong to the same workload?", Outcomes: []*Outcome{kindsMixed, leaseShared}, run: eachContest((*examination).checkShared)},
 	{ID: "holders", Question: "Is the holder of a lease one of its candidates?", Outcomes: []*Outcome{holderUncoordinated}, run: eachContest((*examination).checkHolder)},
 	{ID: "timing", Question: "Does each lease's duration suit the coordinator's timeouts? doctor cannot check the holder's renew deadline and retry period, because they are not stored in the cluster.", Outcomes: []*Outcome{timingNone, timingShort, timingLong, timingTakeUp}, run: eachContest((*examination).checkTiming)},
@@ -316,6 +322,9 @@ func (x *examination) checkStrategy(c *contest, f *findings) {
 	}
 	for _, stranger := range c.strangers {
 		f.add(strategyUnknown, c.about(), stranger.Name+" "+stranger.Warning, values{"SUBJECT": stranger.Name})
+	}
+	if c.decision.IgnoresStrategy() {
+		f.add(strategyIgnored, c.about(), c.decision.Why())
 	}
 	switch c.stop {
 	case election.ReasonStrategyConflict:

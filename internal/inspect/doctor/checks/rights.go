@@ -27,7 +27,7 @@ var (
 		ID: "rights-missing", Severity: Error,
 		When:   "The coordinator lacks a permission that it needs. doctor prints one row for each missing permission.",
 		Impact: "The coordinator keeps doing the work that does not need this permission. Its endpoint /readyz/coordinating reports the problem.",
-		Remedy: "Apply the roles of this release: `kubectl apply -k config/rbac`. If you maintain your own roles, add the permission to them. No restart is needed. By default, doctor checks the coordinator's service account. If the coordinator runs as another user, as it does in a static Pod, pass that user to doctor with `--coordinator-user`.",
+		Remedy: "Apply the roles of this release: `kubectl apply -k config/rbac`. If you maintain your own roles, add the permission to them. No restart is needed. If the coordinator runs as another user than the one that doctor names, pass that user to doctor with `--coordinator-user`.",
 	}
 	rightsSpare = &Outcome{
 		ID: "rights-spare", Severity: Note,
@@ -55,6 +55,11 @@ func checkRights(x *examination, f *findings) {
 	}
 	if x.notInstalled() {
 		f.fine("none are needed until a coordinator is installed")
+		return
+	}
+	if x.Rights.Guessed && x.Rights.Granted() == 0 && len(x.activeLocks()) > 0 {
+		// A user without any permission renews no lock.
+		f.unchecked(cluster, fmt.Sprintf("the active coordinator does not run as %s; pass its username with --coordinator-user", x.Rights.Subject))
 		return
 	}
 	granted, lacking := 0, 0

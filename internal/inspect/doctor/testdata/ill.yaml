@@ -114,16 +114,15 @@ findings:
   impact: The coordinator keeps doing the work that does not need this permission.
     Its endpoint /readyz/coordinating reports the problem.
   mend: 'Apply the roles of this release: `kubectl apply -k config/rbac`. If you maintain
-    your own roles, add the permission to them. No restart is needed. By default,
-    doctor checks the coordinator''s service account. If the coordinator runs as another
-    user, as it does in a static Pod, pass that user to doctor with `--coordinator-user`.'
+    your own roles, add the permission to them. No restart is needed. If the coordinator
+    runs as another user than the one that doctor names, pass that user to doctor
+    with `--coordinator-user`.'
   object: ""
   outcome: rights-missing
   remedy: 'Apply the roles of this release: `kubectl apply -k config/rbac`. If you
-    maintain your own roles, add the permission to them. No restart is needed. By
-    default, doctor checks the coordinator''s service account. If the coordinator
-    runs as another user, as it does in a static Pod, pass that user to doctor with
-    `--coordinator-user`.'
+    maintain your own roles, add the permission to them. No restart is needed. If
+    the coordinator runs as another user than the one that doctor names, pass that
+    user to doctor with `--coordinator-user`.'
   severity: error
 - check: your-rights
   follows: ""

@@ -1,0 +1,145 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package config
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	configv1alpha1 "github.com/lease-coordinator/coordinator/api/config/v1alpha1"
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// maxRecord limits a record, in bytes, since it is sent with each renewal of the lock.
+const maxRecord = 16 << 10
+
+// record is the value of v1alpha1.SettingsAnnotation. Other releases read it, so fields are only ever added.
+type record struct {
+	// Holder wrote the record. An earlier release or a kube-apiserver that takes the lock leaves the annotation in place.
+	Holder string `json:"holder"`
+	// Configuration combines the flags and the file; nil if that is too large.
+	Configuration *configv1alpha1.CoordinatorConfiguration `json:"configuration,omitempty"`
+	// LeaseStrategyFlags are the values of --lease-strategy, which are a layer above the file's.
+	LeaseStrategyFlags []string `json:"leaseStrategyFlags,omitempty"`
+}
+
+// Record returns the settings that decisions depend on, for the lock of the given holder. It has no path and no address.
+func (c *Configuration) Record(holder string) (string, error) {
+	recorded := configv1alpha1.CoordinatorConfiguration{
+		LeaderElection: configv1alpha1.LeaderElectionConfiguration{ResourceNamespace: c.LockNamespace, ResourceName: c.LockName},
+		Namespaces:     c.Namespaces, Shard: c.ShardText, InTree: c.InTree, DryRun: c.DryRun, Strategies: c.Strategies,
+		WatchPods: c.WatchPods, IgnoreCordons: c.IgnoreCordons, CordonTaints: append([]string{}, c.CordonTaints...),
+		Election: configv1alpha1.ElectionConfiguration{
+			ElectionDuration: &metav1.Duration{Duration: c.ElectionDuration}, CandidateTTL: &metav1.Duration{Duration: c.CandidateTTL},
+			TakeUpTimeout: metav1.Duration{Duration: c.TakeUpTimeout}, MinTerm: metav1.Duration{Duration: c.MinTerm},
+		},
+	}
+	if c.file != nil {
+		says := c.file.says
+		recorded.LeaseStrategies, recorded.CustomStrategies, recorded.AdoptedLeases = says.LeaseStrategies, says.CustomStrategies, says.AdoptedLeases
+	}
+	// Adopted leases are the first to be left out, since each of those Leases names its Pods, too.
+	shorter := recorded
+	shorter.AdoptedLeases = nil
+	for _, configuration := range []*configv1alpha1.CoordinatorConfiguration{&recorded, &shorter} {
+		text, err := json.Marshal(record{Holder: holder, Configuration: configuration, LeaseStrategyFlags: c.flags.LeaseStrategies})
+		if err != nil || len(text) <= maxRecord {
+			return string(text), err
+		}
+	}
+	text, err := json.Marshal(record{Holder: holder})
+	return string(text), err
+}
+
+// LoadRecorded is Load with what the active coordinators have recorded on their locks in place of the configuration file. It uses
+// the coordinators that handle the namespace, or all if that is "". It fails unless they rank candidates alike.
+func (f *Flags) LoadRecorded(locks []*coordinationv1.Lease, namespace string) (*Configuration, error) {
+	var records []record
+	for _, lock := range locks {
+		r, err := recordOn(lock)
+		if err != nil {
+			return nil, fmt.Errorf("the coordinator that holds Lease %s/%s %w", lock.Namespace, lock.Name, err)
+		}
+		if namespace == "" || r.handles(namespace) {
+			records = append(records, r)
+		}
+	}
+	if acting := slices.DeleteFunc(slices.Clone(records), func(r record) bool { return r.Configuration.DryRun }); len(acting) > 0 {
+		records = acting
+	}
+	switch {
+	case len(records) == 0:
+		return nil, fmt.Errorf("no active coordinator handles namespace %q", namespace)
+	case slices.ContainsFunc(records, func(r record) bool { return !reflect.DeepEqual(r.rules(), records[0].rules()) }):
+		return nil, errors.New("several coordinators are active, with different settings")
+	}
+	c, err := f.loadRecord(records[0])
+	if err != nil {
+		return nil, fmt.Errorf("the settings that the coordinator has recorded cannot be used: %w", err)
+	}
+	return c, nil
+}
+
+// recordOn ignores fields that a later release has added.
+func recordOn(lock *coordinationv1.Lease) (r record, _ error) {
+	text, recorded := lock.Annotations[v1alpha1.SettingsAnnotation]
+	if recorded {
+		if err := json.Unmarshal([]byte(text), &r); err != nil {
+			return r, fmt.Errorf("has an invalid annotation %s: %w", v1alpha1.SettingsAnnotation, err)
+		}
+	}
+	switch {
+	case !recorded || r.Holder != protocol.HolderOf(lock):
+		return r, errors.New("has not recorded its settings")
+	case r.Configuration == nil:
+		return r, fmt.Errorf("has more settings than the %d KiB that it records", maxRecord>>10)
+	}
+	return r, nil
+}
+
+func (r record) handles(namespace string) bool {
+	// loadRecord reports an invalid shard.
+	shard, _ := sharding.Parse(r.Configuration.Shard)
+	return shard.Has(namespace) && (len(r.Configuration.Namespaces) == 0 || slices.Contains(r.Configuration.Namespaces, namespace))
+}
+
+// rules returns the record without what tells the coordinators of one cluster apart.
+func (r record) rules() record {
+	c := *r.Configuration
+	c.LeaderElection, c.Namespaces, c.Shard, c.AdoptedLeases = configv1alpha1.LeaderElectionConfiguration{}, nil, "", nil
+	return record{Configuration: &c, LeaseStrategyFlags: r.LeaseStrategyFlags}
+}
+
+func (f *Flags) loadRecord(r record) (*Configuration, error) {
+	r.Configuration.SetGroupVersionKind(configv1alpha1.SchemeGroupVersion.WithKind("CoordinatorConfiguration"))
+	content, err := json.Marshal(r.Configuration)
+	if err != nil {
+		return nil, err
+	}
+	flags := *f
+	flags.ConfigFile = v1alpha1.SettingsAnnotation
+	if !f.given("lease-strategy") {
+		flags.LeaseStrategies = r.LeaseStrategyFlags
+	}
+	return flags.LoadContent(content)
+}

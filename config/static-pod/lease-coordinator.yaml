@@ -12,7 +12,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# For /etc/kubernetes/manifests of every control-plane host; docs/tasks/static-pod.md says how.
+# For /etc/kubernetes/manifests of every control-plane host; docs/tasks/feature-gates.md says how.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -43,6 +43,8 @@ spec:
     # Takes the in-tree coordinator's place: its own lock is used, so exactly one of them is ever active, and
     # kube-apiserver's takes over when all of ours are gone.
     - --in-tree=replace
+    # Moves leaders off a cordoned node, and replaces a leader that has exited without waiting for its lease to expire.
+    - --watch-pods
     # If this node is lost along with the leaders on it, another coordinator is active before their leases expire.
     - --leader-elect-lease-duration=6s
     - --leader-elect-renew-deadline=4s

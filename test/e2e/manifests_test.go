@@ -339,6 +339,14 @@ func (r manifestRun) args(t *testing.T) []string {
 	return args
 }
 
+// withoutPlaces leaves out the arguments that say where the API server is and where the coordinator serves: the framework sets those.
+func withoutPlaces(args []string) []string {
+	return slices.DeleteFunc(slices.Clone(args), func(arg string) bool {
+		flag, _, _ := strings.Cut(arg, "=")
+		return slices.Contains([]string{"--kubeconfig", "--health-probe-bind-address", "--metrics-bind-address"}, flag)
+	})
+}
+
 // The coordinator starts with the arguments and the configuration file of each manifest, and works with the rights that
 // come with it.
 func TestManifestsStartTheCoordinator(t *testing.T) {
@@ -380,14 +388,7 @@ func TestManifestsStartTheCoordinator(t *testing.T) {
 			if err := cluster.ApplyKustomization(t.Context(), test.rights); err != nil {
 				t.Fatal(err)
 			}
-			// Where it is and where it serves is another on this machine: the framework's flags say so, but come first.
-			var others []string
-			for _, arg := range args {
-				if flag, _, _ := strings.Cut(arg, "="); !slices.Contains([]string{"--kubeconfig", "--health-probe-bind-address", "--metrics-bind-address"}, flag) {
-					others = append(others, arg)
-				}
-			}
-			c, err := cluster.Nodes[0].StartCoordinator(t.Context(), framework.CoordinatorOptions{User: test.user, Args: others})
+			c, err := cluster.Nodes[0].StartCoordinator(t.Context(), framework.CoordinatorOptions{User: test.user, Args: withoutPlaces(args)})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -12,12 +12,14 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# The rules of config/rbac for a user instead of a ServiceAccount: a static Pod has none. The bindings have names
+# The rules of config/rbac and config/pods for a user instead of a ServiceAccount: a static Pod has none. The bindings have names
 # of their own, so that a Deployment and static Pods can be in one cluster while you move from one to the other.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - ../../rbac
+components:
+- ../../pods
 labels:
 - pairs:
     app.kubernetes.io/name: lease-coordinator
@@ -81,6 +83,15 @@ patches:
     - op: replace
       path: /metadata/name
       value: lease-coordinator-static-pod-metrics-auth
+- target:
+    kind: ClusterRoleBinding
+    name: lease-coordinator-pods
+  options:
+    allowNameChange: true
+  patch: |-
+    - op: replace
+      path: /metadata/name
+      value: lease-coordinator-static-pod-pods
 - target:
     kind: RoleBinding
     name: lease-coordinator-in-tree-lock

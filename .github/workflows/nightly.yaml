@@ -34,7 +34,8 @@ jobs:
         - test-kind RUN=TestAdoption
         - test-kind RUN=TestSoak
         - test-kind RUN=TestKubeletModel
-        - test-kind RUN=TestUnattendedUpgrade
+        - test-upgrade
+        - test-upgrade INSTALLATION=adopted
         - test-kind RUN='TestInstalling|TestPublished'
         - test-releases RELEASES='1.35 1.36 1.37' UPGRADE_TO=1.37
         # Each run has seeds of its own.

@@ -89,33 +89,29 @@ func TestRunbook(t *testing.T) {
 	}
 }
 
-// TestRunbookFlags: the ClusterConfiguration of docs/tasks/upgrade-runbook.md has the flags of config/samples/kubeadm.
+// TestRunbookFlags: the gates and the runbook's optional settings are the flags of config/samples/kubeadm.
 func TestRunbookFlags(t *testing.T) {
 	t.Parallel()
-	page, err := guide.Read("docs/tasks/upgrade-runbook.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	type component struct {
-		ExtraArgs []struct{ Name, Value string }
-	}
-	var configuration struct {
-		APIServer, ControllerManager, Scheduler component
-	}
-	for _, sentence := range []string{"Begin with kube-apiserver:", "Do the same for the other components last"} {
-		block, err := page.Block(sentence, "yaml")
+	var configuration guide.Flags
+	for _, block := range []struct{ path, sentence string }{
+		{"docs/tasks/feature-gates.md", "## Turn on the gates"},
+		{"docs/tasks/upgrade-runbook.md", "Two more settings are optional"},
+	} {
+		page, err := guide.Read(block.path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := yaml.Unmarshal([]byte(block), &configuration); err != nil {
+		flags, err := page.FlagsAfter(block.sentence)
+		if err != nil {
 			t.Fatal(err)
 		}
+		configuration = configuration.With(flags)
 	}
 	root, err := framework.RepositoryRoot()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, component := range map[framework.ProcessKind]component{
+	for name, component := range map[framework.ProcessKind]guide.ComponentFlags{
 		framework.APIServerKind: configuration.APIServer, framework.ControllerManagerKind: configuration.ControllerManager, framework.SchedulerKind: configuration.Scheduler,
 	} {
 		content, err := os.ReadFile(filepath.Join(root, "config", "samples", "kubeadm", string(name)+"0+json.yaml"))

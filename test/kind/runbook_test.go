@@ -21,24 +21,10 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/kind/guide"
 	"github.com/lease-coordinator/coordinator/test/kind/record"
 )
 
 const staged = "/kind/versions/" + newVersion + "/"
-
-// runbook returns the commands that follow a sentence of docs/tasks/upgrade-runbook.md, with each text in pairs replaced by the next.
-func (h *hosts) runbook(t *testing.T, sentence string, pairs ...string) guide.Script {
-	t.Helper()
-	script, err := h.page.After(sentence)
-	must(t, err)
-	h.unused = slices.DeleteFunc(h.unused, func(s guide.Script) bool { return s == script })
-	for pair := range slices.Chunk(pairs, 2) {
-		script, err = script.With(pair[0], pair[1])
-		must(t, err)
-	}
-	return script
-}
 
 // plugin runs commands of the kubectl plugin on a node, and returns what they print.
 func (h *hosts) plugin(t *testing.T, node, script string) string {
@@ -54,7 +40,7 @@ func (h *hosts) plugin(t *testing.T, node, script string) string {
 // planned returns the nodes in the order that plan recommends.
 func (h *hosts) planned(t *testing.T) []string {
 	t.Helper()
-	plan := h.runbook(t, "leadership changes least", "cp-1", h.Nodes[0], "cp-2", h.Nodes[1], "cp-3", h.Nodes[2])
+	plan := h.runbook.script(t, "leadership changes least", "cp-1", h.Nodes[0], "cp-2", h.Nodes[1], "cp-3", h.Nodes[2])
 	_, better, _ := strings.Cut(h.plugin(t, h.Nodes[0], plan.Text), "Better, with ")
 	return slices.SortedStableFunc(slices.Values(h.Nodes), func(a, b string) int {
 		return strings.Index(better, a+"=") - strings.Index(better, b+"=")
@@ -76,7 +62,7 @@ const (
 func (h *hosts) upgrade(t *testing.T) (result record.Result) {
 	t.Helper()
 	if h.drains {
-		h.plugin(t, h.Nodes[0], h.runbook(t, "## Before you begin").Text)
+		h.plugin(t, h.Nodes[0], h.runbook.script(t, "## Before you begin").Text)
 		if planned, leader := h.planned(t), h.leadingNode(t); planned[len(planned)-1] != leader {
 			t.Errorf("plan recommends the order %v, although %s leads", planned, leader)
 		}
@@ -118,11 +104,9 @@ func (h *hosts) checkAllWereRun(t *testing.T) {
 		elsewhere = append(elsewhere, "## Without feature gates")
 	}
 	for _, sentence := range elsewhere {
-		h.runbook(t, sentence)
+		h.runbook.script(t, sentence)
 	}
-	if len(h.unused) > 0 {
-		t.Errorf("commands of the runbook were not run: %v", h.unused)
-	}
+	h.runbook.checkAllWereRun(t)
 }
 
 // preflightFlags turn off a check of the machine, which is not the nodes'; kind makes them without it, too. The other checks miss CoreDNS,
@@ -148,29 +132,29 @@ func (h *hosts) upgradeNode(t *testing.T, node string, left int) {
 	case h.drains:
 		// It is the drain that waits for the new kube-apiserver.
 		must(t, h.recorder.Step(node, "kube-apiserver first", func() error {
-			_, err := h.run(t.Context(), node, "", h.runbook(t, apiServerFirst).Text)
+			_, err := h.run(t.Context(), node, "", h.runbook.script(t, apiServerFirst).Text)
 			h.drain(t, node, lastDrain, "cp-3")
 			return err
 		}))
 	default:
-		h.step(t, node, "kube-apiserver first", h.runbook(t, apiServerFirst), newVersion, framework.APIServerKind)
+		h.step(t, node, "kube-apiserver first", h.runbook.script(t, apiServerFirst), newVersion, framework.APIServerKind)
 	}
 
 	sentence, command := "On each of the others:", "kubeadm upgrade node"
 	if left == len(h.Nodes) {
 		sentence, command = "On the first node:", "kubeadm upgrade apply"
 	}
-	h.step(t, node, command, h.runbook(t, sentence, command, command+preflightFlags), newVersion,
+	h.step(t, node, command, h.runbook.script(t, sentence, command, command+preflightFlags), newVersion,
 		framework.APIServerKind, framework.ControllerManagerKind, framework.SchedulerKind)
 	for _, sum := range certificates() {
 		if slices.Contains(before, sum) {
 			t.Errorf("%s: a certificate was not renewed: %s", node, sum)
 		}
 	}
-	h.step(t, node, "drain, new kubelet, uncordon", h.runbook(t, "Upgrade the kubelet:", "cp-1", node,
+	h.step(t, node, "drain, new kubelet, uncordon", h.runbook.script(t, "Upgrade the kubelet:", "cp-1", node,
 		"# Install the new kubelet and kubectl here.", "install "+staged+"kubelet "+staged+"kubectl /usr/bin/"), newVersion)
 	if h.drains {
-		h.plugin(t, node, h.runbook(t, "Let the node lead again", "cp-1", node).Text)
+		h.plugin(t, node, h.runbook.script(t, "Let the node lead again", "cp-1", node).Text)
 	}
 }
 
@@ -179,6 +163,6 @@ func (h *hosts) drain(t *testing.T, node, sentence, name string) {
 	t.Helper()
 	if h.drains {
 		h.drained[node] = time.Now()
-		h.plugin(t, node, h.runbook(t, sentence, name, node).Text)
+		h.plugin(t, node, h.runbook.script(t, sentence, name, node).Text)
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/kind/cluster"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
 	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
@@ -28,23 +29,67 @@ import (
 // conda-forge has both, so nothing of Kubernetes is compiled.
 const unattendedFrom, unattendedTo = "v1.33.4", "v1.34.3"
 
-// The control plane is adopted once, as docs/tasks/upgrade-tools.md says. Then kubeadm upgrades it with its own defaults and in the worst
+// installation is how the coordinator comes to choose the control plane's leaders.
+type installation string
+
+const (
+	// withGates follows docs/tasks/feature-gates.md from its first command to its last.
+	withGates installation = "gates"
+	// byAdoption adopts the control plane once, as docs/tasks/upgrade-tools.md says.
+	byAdoption installation = "adopted"
+)
+
+// The coordinator is installed as INSTALLATION says. Then kubeadm upgrades the control plane with its own defaults and in the worst
 // order, and no command of the plugin is run. Two never lead, and the coordinator does not stop a leader for a replica that is about to go.
 func TestUnattendedUpgrade(t *testing.T) {
-	page, err := guide.Read("docs/tasks/upgrade-tools.md")
-	must(t, err)
-	adopt, err := page.After("Then adopt the control plane")
-	must(t, err)
-	h := &hosts{
-		system: system{name: adoptedUndrained, election: upgrade.Coordinated, ours: true}, topology: ownNode, order: leaderFirst,
-		drained: map[string]time.Time{},
+	switch choice(t, "INSTALLATION", withGates, byAdoption) {
+	case withGates:
+		upgradeWithGates(t)
+	case byAdoption:
+		upgradeAdopted(t)
 	}
-	image := h.up(t, unattendedFrom, unattendedTo)
+}
+
+func upgradeWithGates(t *testing.T) {
+	h, image := startUnattended(t, "undrained")
+	began := time.Now()
+	h.installCoordinators(t, image.Name)
+	flags := h.addFlags(t, h.gates.flags(t, turnOn))
+	h.seeElection(t)
+	h.chooseStrategy(t)
+	h.upgradeAllUnattended(t)
+	h.shows(t, "Each Lease names the strategy")
+	h.turnOff(t, flags)
+	h.gates.checkAllWereRun(t)
+	// Replicas with and without the gate have shared each Lease, twice.
+	all := h.recorder.Since(began)
+	for _, c := range h.components {
+		for _, o := range all.Overlaps(c.Lease) {
+			t.Errorf("%s: %s and %s led at once for %s", c, o.A, o.B, o.Duration())
+		}
+	}
+}
+
+func upgradeAdopted(t *testing.T) {
+	adopt := openManual(t, "docs/tasks/upgrade-tools.md").script(t, "Then adopt the control plane")
+	h, image := startUnattended(t, adoptedUndrained)
 	installWithPods(t, h.Cluster, image)
 	if said := h.plugin(t, h.Nodes[0], adopt.Text); strings.Count(said, "OldestMinorVersion") != len(h.components) {
 		t.Fatal("the components were not adopted with OldestMinorVersion")
 	}
+	h.upgradeAllUnattended(t)
+	h.plugin(t, h.Nodes[0], "kubectl -n kube-system wait --for=condition=Ready --timeout=2m leasepolicy --all")
+}
 
+func startUnattended(t *testing.T, name string) (*hosts, cluster.Image) {
+	t.Helper()
+	h := newHosts(t, system{name: name, election: upgrade.Coordinated, ours: true})
+	h.topology, h.order = ownNode, leaderFirst
+	return h, h.up(t, unattendedFrom, unattendedTo)
+}
+
+func (h *hosts) upgradeAllUnattended(t *testing.T) {
+	t.Helper()
 	began := time.Now()
 	for left := slices.Clone(h.Nodes); len(left) > 0; {
 		node := h.order.next(left, h.leadingNode(t))
@@ -59,18 +104,18 @@ func TestUnattendedUpgrade(t *testing.T) {
 			}
 		}
 	}
-	h.plugin(t, h.Nodes[0], "kubectl -n kube-system wait --for=condition=Ready --timeout=2m leasepolicy --all")
 }
 
 // upgradeUnattended takes the steps of kubeadm's own manual on a node.
 func (h *hosts) upgradeUnattended(t *testing.T, node string, first bool) {
 	t.Helper()
 	const binaries = "/kind/versions/" + unattendedTo + "/"
-	command := "kubeadm upgrade node"
+	sentence, command := "On each of the others:", "kubeadm upgrade node"
 	if first {
-		command = "kubeadm upgrade apply --yes " + unattendedTo
+		sentence, command = "run this on the first node:", "kubeadm upgrade apply"
 	}
-	h.step(t, node, command, guide.Script{Text: "install " + binaries + "kubeadm /usr/bin/\n" + command + preflightFlags}, unattendedTo,
+	h.do(t, node, "", guide.Script{Text: "install " + binaries + "kubeadm /usr/bin/"})
+	h.step(t, node, command, h.gates.script(t, sentence, command, command+preflightFlags), unattendedTo,
 		framework.APIServerKind, framework.ControllerManagerKind, framework.SchedulerKind)
 	// The cordon may move a leader.
 	h.drained[node] = time.Now()

@@ -27,9 +27,6 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/yaml"
 
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -133,36 +130,44 @@ type hosts struct {
 	components []*upgrade.Component
 	// coordinators is set once there is one on every node.
 	coordinators bool
-	// page is the runbook, and unused has its commands that were not run yet.
-	page   guide.Page
-	unused []guide.Script
+	// runbook and gates are the pages that the operator follows.
+	runbook, gates *manual
 	// drained has when each node was drained in this upgrade.
 	drained map[string]time.Time
 }
 
+func newHosts(t *testing.T, s system) *hosts {
+	t.Helper()
+	return &hosts{
+		system: s, drained: map[string]time.Time{},
+		runbook: openManual(t, "docs/tasks/upgrade-runbook.md"), gates: openManual(t, "docs/tasks/feature-gates.md"),
+	}
+}
+
 func startHosts(t *testing.T, s system) *hosts {
 	t.Helper()
-	page, err := guide.Read("docs/tasks/upgrade-runbook.md")
-	must(t, err)
-	h := &hosts{system: s, page: page, unused: page.Scripts(), drained: map[string]time.Time{}}
+	h := newHosts(t, s)
 	h.topology, h.order = choice(t, "TOPOLOGY", balanced, ownNode), choice(t, "ORDER", leaderFirst, leaderLast)
 	began := time.Now()
 	image := h.up(t, oldVersion, newVersion)
 	if h.topology == balanced {
 		h.useLoadBalancer(t)
 	}
-	if h.gated() {
-		h.setFlags(t, "Begin with kube-apiserver:")
-		h.checkGates(t)
-	}
 	if s.ours && h.gated() {
 		h.installCoordinators(t, image.Name)
 	}
-	h.setFlags(t, "Do the same for the other components last")
+	flags := []guide.Flags{h.runbook.flags(t, "Two more settings are optional")}
+	if h.gated() {
+		flags = append(flags, h.gates.flags(t, turnOn))
+	}
+	h.addFlags(t, flags...)
+	if h.gated() {
+		h.checkGates(t)
+	}
 	h.gatherLeaders(t)
 	if s.adopted() {
 		installWithPods(t, h.Cluster, image)
-		h.plugin(t, h.Nodes[0], h.runbook(t, "## Without feature gates").Text)
+		h.plugin(t, h.Nodes[0], h.runbook.script(t, "## Without feature gates").Text)
 	}
 	t.Logf("%s: everything runs and is led after %s", s.name, since(began))
 	return h
@@ -249,69 +254,6 @@ func (h *hosts) run(ctx context.Context, node, folder, script string) (string, e
 		"bash", "-euo", "pipefail", "-c", script)
 }
 
-// setFlags does what docs/tasks/upgrade-runbook.md says once: it adds the flags that follow the sentence to the ClusterConfiguration, and
-// has kubeadm write each node's manifests anew.
-func (h *hosts) setFlags(t *testing.T, sentence string) {
-	t.Helper()
-	block, err := h.page.Block(sentence, "yaml")
-	must(t, err)
-	if !h.gated() {
-		block = strings.ReplaceAll(block, "CoordinatedLeaderElection=true", "CoordinatedLeaderElection=false")
-	}
-	write := h.runbook(t, "Then run this on one node after another")
-
-	maps := h.Clientset().CoreV1().ConfigMaps(metav1.NamespaceSystem)
-	config, err := maps.Get(t.Context(), "kubeadm-config", metav1.GetOptions{})
-	must(t, err)
-	config.Data["ClusterConfiguration"], err = withFlags(config.Data["ClusterConfiguration"], block)
-	must(t, err)
-	_, err = maps.Update(t.Context(), config, metav1.UpdateOptions{})
-	must(t, err)
-	for _, node := range h.Nodes {
-		began := time.Now()
-		if said, err := h.run(t.Context(), node, "", write.Text); err != nil {
-			t.Fatalf("%v\n%s", err, said)
-		}
-		must(t, h.settle(t.Context(), began))
-		t.Logf("%s: new flags after %s", node, since(began))
-	}
-}
-
-// withFlags adds a component's extraArgs to those that a ClusterConfiguration has. If a flag is there already, its value is extended.
-func withFlags(configuration, more string) (string, error) {
-	var all, added map[string]any
-	if err := errors.Join(yaml.Unmarshal([]byte(configuration), &all), yaml.Unmarshal([]byte(more), &added)); err != nil {
-		return "", fmt.Errorf("reading a ClusterConfiguration: %w", err)
-	}
-	for _, component := range []string{"apiServer", "controllerManager", "scheduler"} {
-		flags, _, err := unstructured.NestedSlice(all, component, "extraArgs")
-		if err != nil {
-			return "", err
-		}
-		extra, _, err := unstructured.NestedSlice(added, component, "extraArgs")
-		if err != nil {
-			return "", err
-		}
-		for _, e := range extra {
-			flag := e.(map[string]any)
-			i := slices.IndexFunc(flags, func(f any) bool { return f.(map[string]any)["name"] == flag["name"] })
-			if i < 0 {
-				flags = append(flags, flag)
-				continue
-			}
-			there := flags[i].(map[string]any)
-			there["value"] = strings.TrimPrefix(there["value"].(string)+","+flag["value"].(string), ",")
-		}
-		if len(flags) > 0 {
-			if err := unstructured.SetNestedSlice(all, flags, component, "extraArgs"); err != nil {
-				return "", err
-			}
-		}
-	}
-	out, err := yaml.Marshal(all)
-	return string(out), err
-}
-
 // checkGates does what docs/tasks/deploy.md says to see what kube-apiserver serves.
 func (h *hosts) checkGates(t *testing.T) {
 	t.Helper()
@@ -326,42 +268,6 @@ func (h *hosts) checkGates(t *testing.T) {
 			t.Errorf("docs/tasks/deploy.md promises\n%sfor\n%sand what comes is\n%s", want, script.Text, got)
 		}
 	}
-}
-
-// installCoordinators does what docs/tasks/static-pod.md says.
-func (h *hosts) installCoordinators(t *testing.T, image string) {
-	t.Helper()
-	page, err := guide.Read("docs/tasks/static-pod.md")
-	must(t, err)
-	once, err := page.After("Once for the cluster")
-	must(t, err)
-	// The image is on the nodes already.
-	once, err = once.Without("make")
-	must(t, err)
-	_, err = h.run(t.Context(), h.Nodes[0], "", once.Text)
-	must(t, err)
-
-	each, err := page.After("On each control-plane host")
-	must(t, err)
-	each, err = each.With("registry.example.com/lease-coordinator:dev", image)
-	must(t, err)
-	began := time.Now()
-	for _, node := range h.Nodes {
-		_, err := h.run(t.Context(), node, "config/static-pod", each.Text)
-		must(t, err)
-	}
-	h.coordinators = true
-	ctx, cancel := context.WithTimeout(t.Context(), settleLimit)
-	defer cancel()
-	must(t, h.recorder.WaitFor(ctx, "a lease-coordinator to be active", began, func(r record.Recording) bool {
-		active, ok := r.Leader(coordinatorLock)
-		return ok && active.Process.Kind == framework.CoordinatorKind
-	}))
-	check, err := page.After("Then check the result")
-	must(t, err)
-	said, err := h.run(t.Context(), h.Nodes[0], "", check.Text)
-	must(t, err)
-	t.Logf("coordinators as static Pods, one of them active, after %s\n%s", since(began), said)
 }
 
 // settle waits until every program runs on every node, and until every component has a leader, which is of the oldest version
@@ -490,12 +396,8 @@ func (h *hosts) judge(t *testing.T, began time.Time, asserted rule) record.Resul
 
 func (h *hosts) rollBack(t *testing.T) record.Result {
 	t.Helper()
-	page, err := guide.Read("docs/tasks/upgrade-runbook.md")
-	must(t, err)
-	components, err := page.After("kubeadm does not downgrade Kubernetes.")
-	must(t, err)
-	server, err := page.After("Then return each kube-apiserver in the same way:")
-	must(t, err)
+	components := h.runbook.script(t, "kubeadm does not downgrade Kubernetes.")
+	server := h.runbook.script(t, "Then return each kube-apiserver in the same way:")
 	began := time.Now()
 	for _, node := range slices.Backward(h.Nodes) {
 		h.step(t, node, "components back", components, oldVersion, framework.ControllerManagerKind, framework.SchedulerKind)

@@ -137,7 +137,7 @@ linters:
         telemetry:
           <<: *layer
           files: ["!$test", "${base-path}/internal/telemetry/**"]
-          allow: [*api, *election, *kube, *protocol, *strategy]
+          allow: [*api, *election, *kube, *podinfo, *protocol, *strategy]
         config:
           <<: *layer
           files: ["!$test", "${base-path}/internal/config/**"]

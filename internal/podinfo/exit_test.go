@@ -27,7 +27,7 @@ import (
 
 // renewalAt is a renewal by a holder in Pod web that states that container.
 func renewalAt(seconds int64, container string) protocol.Lease {
-	return protocol.Lease{Exists: true, Holder: "a", Token: "1", Acquired: 1, Renewed: protocol.Stamp(seconds*1e6 + 500), HolderPod: protocol.Pod{"web", "uid", container}.Of("a")}
+	return protocol.Lease{Exists: true, Holder: "a", Token: "1", Acquired: 1, Renewed: protocol.Stamp(seconds*1e6 + 500), HolderPod: protocol.Pod{Name: "web", UID: "uid", Container: container}.Of("a")}
 }
 
 // podWith is Pod web, whose container main has that status.

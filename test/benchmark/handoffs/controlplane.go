@@ -69,8 +69,13 @@ func (p *controlPlane) do(step func() error) {
 // setUp starts the replicas, the leaders first.
 func (p *controlPlane) setUp(version string) {
 	for _, c := range p.components {
-		p.do(func() (err error) { c.namespace, err = p.cluster.CreateNamespace(p.ctx, "tools"); return err })
-		if c.election.strategy != "" {
+		prefix := "tools"
+		if c.election.gates {
+			prefix = gatesPrefix
+		}
+		p.do(func() (err error) { c.namespace, err = p.cluster.CreateNamespace(p.ctx, prefix); return err })
+		// With gates, the policy only names the Pods. The coordinator finds them by itself only for the two leases in kube-system.
+		if c.election.gates || c.election.strategy != "" {
 			p.do(func() error {
 				return createPolicy(p.ctx, p.cluster, c.namespace, string(c.election.strategy), p.labels())
 			})

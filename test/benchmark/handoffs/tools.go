@@ -51,17 +51,34 @@ func Tools(flags *flag.FlagSet) func(context.Context) error {
 	}
 }
 
-// election is how the component of a replay elects. The zero strategy is plain election.
+// election is how the component of a replay elects: as docs/tasks/upgrade-tools.md adopts it, or as docs/tasks/feature-gates.md sets it up.
 type election struct {
-	name     string
+	name string
+	// strategy is that of the LeasePolicy that adopts it, if one does.
 	strategy coordinationv1.CoordinatedLeaseStrategy
 	gates    bool
+}
+
+// gatesPrefix begins the namespaces of the components with gates.
+const gatesPrefix = "gates"
+
+// startAsStaticPod starts a coordinator with the flags of config/static-pod, and the strategy for an unattended upgrade with gates.
+func startAsStaticPod(ctx context.Context, cluster *framework.Cluster, binary string) error {
+	args, err := framework.StaticPodArgs()
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(cluster.ApplyKustomization(ctx, "config/crd"), cluster.InstallPods(ctx)); err != nil {
+		return err
+	}
+	args = append(args, "--lease-strategy="+gatesPrefix+"-*/l=OldestMinorVersion")
+	return cluster.Nodes[0].Coordinate(ctx, framework.CoordinatorOptions{Binary: binary, Args: args, Restart: true})
 }
 
 var elections = []election{
 	{name: "plain"},
 	{name: "adopted", strategy: v1alpha1.OldestMinorVersion},
-	{name: "with gates", strategy: v1alpha1.OldestMinorVersion, gates: true},
+	{name: "with gates", gates: true},
 	{name: "adopted, NewestBinaryVersion", strategy: v1alpha1.NewestBinaryVersion},
 }
 
@@ -112,12 +129,12 @@ func measureTools(ctx context.Context, upgrades []toolUpgrade, leases int) (err 
 	if err != nil {
 		return err
 	}
-	s := &site{quiet: &sync.Mutex{}}
-	if s.cluster, err = framework.Start(ctx, framework.Options{CoordinatedLeaderElection: true, NoAudit: true}); err != nil {
+	cluster, err := framework.Start(ctx, framework.Options{CoordinatedLeaderElection: true, NoAudit: true})
+	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, framework.StopAll(ctx, s.cluster)) }()
-	if err := s.startCoordinator(ctx, coordinator, true); err != nil {
+	defer func() { err = errors.Join(err, framework.StopAll(ctx, cluster)) }()
+	if err := startAsStaticPod(ctx, cluster, coordinator); err != nil {
 		return err
 	}
 	// The electors run in this process, and each would report every outage.
@@ -129,7 +146,7 @@ func measureTools(ctx context.Context, upgrades []toolUpgrade, leases int) (err 
 	planes := make([]*controlPlane, len(upgrades))
 	for i, u := range upgrades {
 		planes[i] = &controlPlane{
-			cluster: s.cluster, ctx: measuring, fail: fail, name: fmt.Sprint("c", i), tool: u.tool,
+			cluster: cluster, ctx: measuring, fail: fail, name: fmt.Sprint("c", i), tool: u.tool,
 			components: u.components(leases), machines: map[string]*machine{},
 		}
 		all.Go(func() { planes[i].setUp(u.change.From) })

@@ -18,12 +18,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math/rand/v2"
 	"syscall"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/lease-coordinator/coordinator/test/kubelet"
 )
@@ -37,8 +35,6 @@ type Manifest struct {
 	// Once has the Pod deleted when its container has exited. The default is to start the container again.
 	Once bool
 }
-
-func (m Manifest) container() string { return m.Pod.Spec.Containers[0].Name }
 
 // RunningPod is a Pod under the model of a kubelet, in real time: its container is started, restarted and reported when test/kubelet says so.
 type RunningPod struct {
@@ -62,7 +58,7 @@ func (n *Node) RunPod(ctx context.Context, m Manifest) (*RunningPod, error) {
 	if err := p.relist(ctx); err != nil {
 		return nil, err
 	}
-	if err := p.startIfDue(ctx); err != nil {
+	if err := p.startIfDue(ctx, p); err != nil {
 		return nil, err
 	}
 	ctx, p.cancel = context.WithCancel(context.WithoutCancel(ctx))
@@ -71,7 +67,7 @@ func (n *Node) RunPod(ctx context.Context, m Manifest) (*RunningPod, error) {
 	n.cluster.pods = append(n.cluster.pods, p)
 	go func() {
 		defer close(p.done)
-		if err := p.keep(ctx); ctx.Err() == nil {
+		if err := p.keep(ctx, p); ctx.Err() == nil {
 			p.err = err
 		}
 	}()
@@ -92,9 +88,7 @@ func (p *RunningPod) Replace(ctx context.Context, next Manifest) error {
 	p.mu.Lock()
 	old := p.process
 	p.manifest, p.run, p.started = next, nil, started
-	// The wait for the next relist is part of it.
-	p.model.ReplaceAfter = kubelet.MinReplaceAfter + rand.N(kubelet.MaxReplaceAfter-kubelet.MinReplaceAfter-kubelet.RelistPeriod)
-	p.model.ReplaceManifest(withNewUID(next.Pod), time.Now())
+	p.replaceManifest(next.Pod)
 	err := old.Stop(ctx)
 	p.mu.Unlock()
 	if err != nil {
@@ -117,57 +111,34 @@ func (p *RunningPod) Abandon() error {
 	return p.err
 }
 
-// keep syncs the Pod until it is gone.
-func (p *RunningPod) keep(ctx context.Context) error {
-	ticker := time.NewTicker(kubelet.RelistPeriod)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-		}
-		if gone, err := p.sync(ctx); gone || err != nil {
-			return err
-		}
+func (p *RunningPod) container() string { return p.manifest.Pod.Spec.Containers[0].Name }
+
+func (p *RunningPod) observe() {
+	if p.run != nil && !p.run.alive() {
+		p.model.Exit(p.container(), exitOf(p.run), p.run.ended)
+		p.run = nil
 	}
 }
 
-func (p *RunningPod) sync(ctx context.Context) (gone bool, _ error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.run != nil && !p.run.alive() {
-		p.model.Exit(p.manifest.container(), exitOf(p.run), p.run.ended)
-		p.run = nil
-	}
-	// A kubelet outlasts its kube-apiserver. A report that is refused for what it says is a mistake of ours.
-	if err := p.relist(ctx); apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) {
-		return false, err
-	}
+func (p *RunningPod) reported() {
 	if p.manifest.Once && !p.process.Running() {
 		p.model.Delete(time.Now())
 	}
-	return p.model.Known() == nil && p.stored == nil, p.startIfDue(ctx)
 }
 
-func (p *RunningPod) startIfDue(ctx context.Context) error {
-	if at, due := p.model.StartsAt(p.manifest.container()); !due || time.Now().Before(at) || ctx.Err() != nil {
-		return nil
-	}
+func (p *RunningPod) start(ctx context.Context) (time.Time, error) {
 	process, err := p.manifest.Start(ctx, p.stored)
 	if err != nil {
-		return err
+		return time.Time{}, err
 	}
 	process.mu.Lock()
 	p.process, p.run = process, process.run
 	process.mu.Unlock()
-	p.model.StartLag = rand.N(kubelet.MaxStartLag)
-	p.model.Start(p.manifest.container(), p.run.started)
 	if p.started != nil {
 		close(p.started)
 		p.started = nil
 	}
-	return nil
+	return p.run.started, nil
 }
 
 // exitOf says how a run has ended, in a container runtime's words.

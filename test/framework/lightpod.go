@@ -16,11 +16,9 @@ package framework
 
 import (
 	"context"
-	"math/rand/v2"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/lease-coordinator/coordinator/test/kubelet"
 )
@@ -46,18 +44,7 @@ func (n *Node) NewLightPod(m LightManifest) *LightPod {
 }
 
 // Run is the Pod's kubelet, until the context ends. That ends the container too, without a report.
-func (p *LightPod) Run(ctx context.Context) error {
-	for {
-		if err := p.sync(ctx); err != nil {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(kubelet.RelistPeriod):
-		}
-	}
-}
+func (p *LightPod) Run(ctx context.Context) error { return p.keep(ctx, p) }
 
 // Replace gives a static Pod a new manifest, and stops the old container. The next one starts within kubelet.MaxReplaceAfter.
 func (p *LightPod) Replace(next LightManifest) {
@@ -67,27 +54,21 @@ func (p *LightPod) Replace(next LightManifest) {
 		p.stopContainer()
 	}
 	p.manifest, p.stopContainer = next, nil
-	// The wait for the next relist is part of it.
-	p.model.ReplaceAfter = kubelet.MinReplaceAfter + rand.N(kubelet.MaxReplaceAfter-kubelet.MinReplaceAfter-kubelet.RelistPeriod)
-	p.model.ReplaceManifest(withNewUID(next.Pod), time.Now())
+	p.replaceManifest(next.Pod)
 }
 
-func (p *LightPod) sync(ctx context.Context) error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	// A kubelet outlasts its kube-apiserver. A report that is refused for what it says is a mistake of ours.
-	if err := p.relist(ctx); apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) {
-		return err
-	}
-	name := p.manifest.Pod.Spec.Containers[0].Name
-	if at, due := p.model.StartsAt(name); due && !time.Now().Before(at) && ctx.Err() == nil {
-		p.model.StartLag = rand.N(kubelet.MaxStartLag)
-		p.model.Start(name, time.Now())
-		running, stop := context.WithCancel(ctx)
-		p.stopContainer = stop
-		go p.runContainer(running, name, p.manifest.Main)
-	}
-	return nil
+func (p *LightPod) container() string { return p.manifest.Pod.Spec.Containers[0].Name }
+
+// observe has nothing to do: runContainer tells the model of an exit.
+func (*LightPod) observe() {}
+
+func (*LightPod) reported() {}
+
+func (p *LightPod) start(ctx context.Context) (time.Time, error) {
+	running, stop := context.WithCancel(ctx)
+	p.stopContainer = stop
+	go p.runContainer(running, p.container(), p.manifest.Main)
+	return time.Now(), nil
 }
 
 func (p *LightPod) runContainer(ctx context.Context, name string, main func(context.Context)) {

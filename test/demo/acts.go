@@ -24,6 +24,7 @@ import (
 	"sync"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -85,7 +86,10 @@ func olderCluster(ctx context.Context, s *screen) (framework.Options, error) {
 	default:
 		s.sayIn(dim, 0, "using the binaries of %s and %s", previous.KubernetesVersion, current.KubernetesVersion)
 	}
-	return upgrade.ClusterOptions(ctx, previous)
+	opts, err := upgrade.ClusterOptions(ctx, previous)
+	// By their identities, a drain finds the kube-apiservers to ask for their versions.
+	opts.APIServerIdentity = framework.CanNameHosts()
+	return opts, err
 }
 
 func (s *stage) play(ctx context.Context, coordinator, pictureFile string) (err error) {
@@ -94,9 +98,14 @@ func (s *stage) play(ctx context.Context, coordinator, pictureFile string) (err 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	s.sayIn(dim, 0, "installing the coordinator, with pods.enabled=true")
+	s.sayIn(dim, 0, "installing the coordinator, with the flags of config/static-pod")
 	if err := errors.Join(s.cluster.ApplyKustomization(ctx, "config/crd"), s.cluster.InstallPods(ctx)); err != nil {
 		return err
+	}
+	for _, node := range s.cluster.Nodes {
+		if err := s.cluster.Client().Create(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node.Name}}); err != nil {
+			return err
+		}
 	}
 	if s.recorder, err = s.cluster.Record(ctx, framework.RecorderOptions{Namespaces: []string{metav1.NamespaceDefault}}); err != nil {
 		return err
@@ -131,16 +140,30 @@ func (s *stage) act(title string, introduction ...string) {
 
 // plugin runs a command of the kubectl plugin, and shows it with its output.
 func (s *stage) plugin(ctx context.Context, args ...string) error {
+	output, err := s.runPlugin(ctx, args)
+	if err == nil {
+		s.lines(output, "")
+	}
+	return err
+}
+
+// quietPlugin shows only the command, where other lines tell what it does.
+func (s *stage) quietPlugin(ctx context.Context, args ...string) error {
+	_, err := s.runPlugin(ctx, args)
+	return err
+}
+
+func (s *stage) runPlugin(ctx context.Context, args []string) (string, error) {
 	const name = "kubectl lease-coordinator "
 	command := name + strings.Join(args, " ")
 	s.lines(s.style(bold, "$ "+command))
 	code, output := s.cluster.Nodes[0].Leasectl(ctx, args...)
 	// The plugin calls itself by the name under which it was started.
-	s.lines(strings.TrimRight(strings.ReplaceAll(output, "leasectl ", name), "\n"), "")
+	output = strings.TrimRight(strings.ReplaceAll(output, "leasectl ", name), "\n")
 	if code != 0 {
-		return fmt.Errorf("%s ended with exit code %d", command, code)
+		return "", fmt.Errorf("%s ended with exit code %d:\n%s", command, code, output)
 	}
-	return nil
+	return output, nil
 }
 
 // wrong reports what must not happen to a coordinated lease. The demo goes on, and fails at its end.

@@ -31,15 +31,15 @@ const (
 	rowsRight    = pictureWidth - margins
 	lineHeight   = 24
 	bandHeight   = 22
-	// markHeight is that of the mark below a leader that is too new.
-	markHeight = 9
+	// leaderHeight is that of a row of leaders.
+	leaderHeight = 40
 	// letterWidth is at least that of a label's average letter.
 	letterWidth = 8.5
-	tickEvery   = 30 * time.Second
+	tickEvery   = time.Minute
 )
 
-// pictureHead has the styles: light or dark, as the reader's browser prefers. The colours of the versions and of the time without a
-// leader are those of the plugin's timeline.
+// pictureHead has the styles: light or dark, as the reader's browser prefers. The colours of the versions are those of the plugin's
+// timeline.
 const pictureHead = `<svg xmlns="http://www.w3.org/2000/svg" width="%[1]d" height="%[2]d" viewBox="0 0 %[1]d %[2]d">
 <!-- Written by make demo OUT=file.svg. -->
 <style>
@@ -47,22 +47,20 @@ text { font: 16px system-ui, sans-serif; fill: #1f2328 }
 .page { fill: #ffffff }
 .older { fill: #a8d1f7 }
 .newer { fill: #f9d48b }
-.gap { fill: #cf222e }
+.gap { fill: none; stroke: #59636e }
+.skew { fill: #cf222e }
 .axis { fill: #59636e }
 .bold { font-weight: 600 }
-.stripes { fill: url(#stripes) }
-.stripe { stroke: #1f2328; stroke-width: 5 }
 @media (prefers-color-scheme: dark) {
   text { fill: #f0f6fc }
   .page { fill: #0d1117 }
   .axis { fill: #9198a1 }
-  .stripe { stroke: #f0f6fc }
+  .gap { stroke: #9198a1 }
 }
 .label { font-size: 14px; fill: #1f2328 }
+.alarm { font-weight: 600; fill: #ffffff }
 .tick { font-size: 14px; text-anchor: middle }
 </style>
-<defs><pattern id="stripes" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
-<line y2="6" class="stripe"/></pattern></defs>
 <rect class="page" width="%[1]d" height="%[2]d"/>
 `
 
@@ -113,7 +111,8 @@ func (d *drawing) servers(node string) {
 		if i+1 < len(starts) {
 			run.End = starts[i+1].Time
 		}
-		d.band(run, e.Process.Emulation, e.Process.Emulation)
+		d.span(run, 0, bandHeight, d.colour(e.Process.Emulation))
+		d.label(run, bandHeight, "label", e.Process.Emulation)
 	}
 	d.y += bandHeight + 3
 }
@@ -131,28 +130,40 @@ func (d *drawing) leaders(v upgrade.Verdict) {
 		skew = fmt.Sprintf("too new for %.0f s", v.Skewed().Seconds())
 	}
 	d.line("figures", fmt.Sprintf("%s, no leader for %.0f s", skew, v.Leaderless().Seconds()))
-	// The terms cover this, except between them.
-	d.span(d.Interval, 0, bandHeight, "gap")
 	for _, term := range d.timeline.Leaders(v.Component.Lease) {
 		version := term.Process.Emulation
-		d.band(term.Interval, version, version+" on "+term.Process.Node, version)
+		// A label ends where the leader becomes too new.
+		shown := term.Interval
+		for _, skewed := range v.SkewedTimes() {
+			if !skewed.Start.Before(shown.Start) && skewed.Start.Before(shown.End) {
+				shown.End = skewed.Start
+			}
+		}
+		d.span(term.Interval, 0, leaderHeight, d.colour(version))
+		d.label(shown, leaderHeight, "label", version+" on "+term.Process.Node, version)
 	}
-	for _, violation := range v.Violations {
-		d.span(violation.Interval, bandHeight+2, markHeight, "stripes")
+	for _, skewed := range v.SkewedTimes() {
+		d.span(skewed, 0, leaderHeight, "skew")
+		d.label(skewed, leaderHeight, "alarm", "too new")
 	}
-	d.y += bandHeight + markHeight
+	// Where no term fills this frame, nobody leads.
+	d.span(d.Interval, 0, leaderHeight, "gap")
+	d.y += leaderHeight + 2
 }
 
-// band draws a time in the colour of a version, with the first of the labels that fits.
-func (d *drawing) band(i framework.Interval, version string, labels ...string) {
-	class := "newer"
+// colour returns the class of a version.
+func (d *drawing) colour(version string) string {
 	if version == d.older {
-		class = "older"
+		return "older"
 	}
-	d.span(i, 0, bandHeight, class)
+	return "newer"
+}
+
+// label writes the first of the labels that fits into a time, in a row of that height.
+func (d *drawing) label(i framework.Interval, height int, class string, labels ...string) {
 	for _, label := range labels {
 		if x := d.x(i.Start); d.x(i.End)-x > letterWidth*float64(len(label)) {
-			d.text(x+3, 16, "label", label)
+			d.text(x+3, height/2+5, class, label)
 			return
 		}
 	}
@@ -176,8 +187,8 @@ func (d *drawing) legend() {
 		x              float64
 		class, meaning string
 	}{
-		{rowsLeft, "gap", "no leader"},
-		{rowsLeft + 130, "stripes", "too new: newer than some kube-apiserver"},
+		{rowsLeft, "skew", "too new: newer than some kube-apiserver"},
+		{rowsRight - 110, "gap", "no leader"},
 	} {
 		d.rect(entry.x, 4, 24, 14, entry.class)
 		d.text(entry.x+30, 17, "meaning", entry.meaning)

@@ -42,8 +42,10 @@ func TestDraw(t *testing.T) {
 	}}
 	drawn := draw(timeline, framework.Interval{Start: noon, End: at(100)}, "1.36", []string{"n1"},
 		upgrade.Verdict{
-			Component:  &upgrade.Component{Kind: framework.ControllerManagerKind, Election: upgrade.Plain, Lease: "plain"},
-			Violations: []framework.SkewViolation{{Interval: framework.Interval{Start: at(10), End: at(50)}, Leader: framework.Term{Process: leader}}},
+			Component: &upgrade.Component{Kind: framework.ControllerManagerKind, Election: upgrade.Plain, Lease: "plain"},
+			Violations: []framework.SkewViolation{
+				{Interval: framework.Interval{Start: at(20), End: at(40)}}, {Interval: framework.Interval{Start: at(30), End: at(50)}},
+			},
 		},
 		upgrade.Verdict{
 			Component: &upgrade.Component{Kind: framework.ControllerManagerKind, Election: upgrade.Coordinated, Lease: "ours"},
@@ -83,19 +85,19 @@ func TestDraw(t *testing.T) {
 	}
 	wantTexts := []string{
 		"Version of each node's kube-apiserver", "n1", "1.36", "1.37",
-		"Leading kube-controller-manager, with plain election", "too new for 40 s, no leader for 0 s", "1.37 on n1",
+		"Leading kube-controller-manager, with plain election", "too new for 30 s, no leader for 0 s", "1.37", "too new",
 		"Leading kube-controller-manager, with lease-coordinator", "never too new, no leader for 3 s",
-		"0 s", "30 s", "60 s", "90 s", "no leader", "too new: newer than some kube-apiserver",
+		"0 s", "60 s", "too new: newer than some kube-apiserver", "no leader",
 	}
 	if !slices.Equal(texts, wantTexts) {
 		t.Errorf("texts are %q\nwant %q", texts, wantTexts)
 	}
 	wantShapes := []string{
 		"older 36.0 258.0", "newer 294.0 258.0",
-		"gap 36.0 516.0", "newer 87.6 464.4", "stripes 87.6 206.4",
+		"newer 87.6 464.4", "skew 139.2 154.8", "gap 36.0 516.0",
 		"gap 36.0 516.0",
-		"axis 36.0 516.0", "axis 36.0 1.0", "axis 190.8 1.0", "axis 345.6 1.0", "axis 500.4 1.0",
-		"gap 36.0 24.0", "stripes 166.0 24.0",
+		"axis 36.0 516.0", "axis 36.0 1.0", "axis 345.6 1.0",
+		"skew 36.0 24.0", "gap 442.0 24.0",
 	}
 	if !slices.Equal(shapes, wantShapes) {
 		t.Errorf("shapes are %q\nwant %q", shapes, wantShapes)

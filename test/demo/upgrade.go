@@ -32,12 +32,16 @@ import (
 // upgrade is the first act: a control plane is upgraded and rolled back.
 func (s *stage) upgrade(ctx context.Context, coordinator, pictureFile string) error {
 	s.sayIn(dim, 0, "starting the components, once kube-apiserver's own coordinator has given way (15 s)")
+	args, err := framework.StaticPodArgs()
+	if err != nil {
+		return err
+	}
 	v := &view{teller: newTeller(s.screen)}
 	script, err := upgrade.New(ctx, s.cluster, upgrade.Options{
 		Elections:         []upgrade.Election{upgrade.Coordinated, upgrade.Plain},
 		CoordinatorBinary: coordinator,
-		CoordinatorArgs:   []string{"--watch-pods"},
-		Runbook:           true,
+		CoordinatorArgs:   args,
+		LoadBalancer:      true,
 		StaticPods:        true,
 		OnStep:            v.step,
 	})
@@ -46,20 +50,25 @@ func (s *stage) upgrade(ctx context.Context, coordinator, pictureFile string) er
 	}
 	v.script, v.began = script, time.Now()
 	s.act(fmt.Sprintf("Act 1: upgrade three nodes from %s to %s, and roll them back", script.Older, script.Newer),
-		"A leader must not be newer than a kube-apiserver that it can reach: behind a",
-		"load balancer, any of them. The coordinator lets the oldest version lead.",
-		"The lines below follow kube-controller-manager, with the runbook's flags and",
-		"feature gates. kube-scheduler goes through the same steps. A kubelet takes",
-		"10 to 17 s to replace a static Pod, and does not report the old one's exit.")
-	if !framework.CanNameHosts() {
-		s.lines("This system does not let the demo give each node a host name, so in this act",
-			"the coordinator cannot find a leader's Pod, so it cannot see a leader's exit.", "")
+		"These components are behind a load balancer, so a leader must not be newer",
+		"than any kube-apiserver. With the gate CoordinatedLeaderElection, the",
+		"coordinator lets the oldest version lead. The lines below follow",
+		"kube-controller-manager; kube-scheduler goes through the same steps. A kubelet",
+		"takes 10 to 17 s to replace a static Pod, and never reports the old one's exit.")
+	var around upgrade.Around
+	if framework.CanNameHosts() {
+		s.lines("So the upgrade first moves leadership off each node, as the runbook does.",
+			"Plain election has no command for that.", "")
+		around = s.byRunbook(script)
+	} else {
+		s.lines("This system does not let the demo give each node a host name. So in this act,",
+			"no node can be drained, and the coordinator cannot see a leader's exit.", "")
 	}
 	s.lines(append(v.table(script.Recorder.Timeline()), "")...)
 
 	stop := v.watch(ctx)
 	defer stop()
-	if err := script.Upgrade(ctx, nil); err != nil {
+	if err := script.Upgrade(ctx, around); err != nil {
 		return err
 	}
 	if err := script.Rollback(ctx); err != nil {
@@ -73,22 +82,41 @@ func (s *stage) upgrade(ctx context.Context, coordinator, pictureFile string) er
 	return os.WriteFile(pictureFile, []byte(picture(script, v.began)), 0o644)
 }
 
+// byRunbook upgrades a node in the order of docs/tasks/upgrade-runbook.md.
+func (s *stage) byRunbook(script *upgrade.Script) upgrade.Around {
+	return func(ctx context.Context, i int, apiServer, components func(context.Context) error) error {
+		node := s.cluster.Nodes[i].Name
+		drain := func(flags ...string) func(context.Context) error {
+			return func(ctx context.Context) error {
+				script.Draining(i)
+				return s.quietPlugin(ctx, append([]string{"drain", node, "--yes"}, flags...)...)
+			}
+		}
+		steps := []func(context.Context) error{drain(), apiServer, components}
+		if i == upgrade.Nodes-1 {
+			// The next leaders are new, so no kube-apiserver may be old any more.
+			steps[0], steps[1] = apiServer, drain("--wait-for-apiservers=5m")
+		}
+		for _, step := range steps {
+			if err := step(ctx); err != nil {
+				return err
+			}
+		}
+		return s.quietPlugin(ctx, "undrain", node, "--yes")
+	}
+}
+
 func (s *stage) judgeUpgrade(verdicts []upgrade.Verdict) {
 	for _, kind := range []framework.ProcessKind{framework.ControllerManagerKind, framework.SchedulerKind} {
 		without, with := verdictOn(verdicts, kind, upgrade.Plain), verdictOn(verdicts, kind, upgrade.Coordinated)
 		s.add(
 			figure{what: "Upgrade and rollback of " + string(kind)},
 			figure{"  leader newer than some kube-apiserver", seconds(without.Skewed()), seconds(with.Skewed())},
-			figure{"  leader newer than that of its own node", seconds(without.LocallySkewed()), seconds(with.LocallySkewed())},
 			figure{"  without a leader", seconds(without.Leaderless()), seconds(with.Leaderless())},
 		)
 		s.handOffs += len(with.Changes)
 		s.skewed += with.Skewed()
 		s.wrong(with.Err())
-	}
-	if slices.ContainsFunc(verdicts, upgrade.Verdict.LostAPIServer) {
-		s.sayIn(yellow, 0, "A kube-apiserver took so long to restart that the leader on its node lost the lease. "+
-			"A newer replica may then lead for a while, with either election. This happens on a busy machine.")
 	}
 }
 
@@ -152,7 +180,7 @@ func preferences(t framework.Timeline, lease string) []news {
 	for _, e := range t.Of(lease, framework.LeasePreferred) {
 		spec, names := e.LeaseAfter.Spec, places(t)
 		for _, text := range []string{
-			"spec.strategy is " + string(ptr.Deref(spec.Strategy, "")) + ", so",
+			"spec.strategy is " + string(ptr.Deref(spec.Strategy, "")) + ", and",
 			"spec.preferredHolder is set to " + names.Replace(ptr.Deref(spec.PreferredHolder, "")),
 		} {
 			all = append(all, news{e.Time, e.ResourceVersion + text, yellow, labelled(upgrade.Coordinated, text)})

@@ -52,6 +52,8 @@ type ComponentOptions struct {
 	NoRestart bool
 	// StaticPod runs it in a static Pod that is named after its lease, with the reports and the delays of a kubelet. See Node.RunPod.
 	StaticPod bool
+	// Via is its way to a kube-apiserver. Default: straight to that of its node.
+	Via *Proxy
 	// Args are further flags.
 	Args []string
 }
@@ -157,13 +159,17 @@ func defaultDurations(lease, renew, retry *time.Duration) {
 
 func (c *Component) configure() error {
 	cl := c.node.cluster
-	kubeconfig, err := c.node.kubeconfig(c.cred, c.Name())
-	if err != nil {
-		return err
-	}
 	c.mu.Lock()
 	opts := c.opts
 	c.mu.Unlock()
+	way := c.node
+	if opts.Via != nil {
+		way = opts.Via.Node()
+	}
+	kubeconfig, err := way.kubeconfig(c.cred, c.Name())
+	if err != nil {
+		return err
+	}
 	args := []string{
 		"--kubeconfig=" + kubeconfig,
 		"--bind-address=" + loopback,

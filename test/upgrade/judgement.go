@@ -18,7 +18,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -30,9 +29,6 @@ type Change struct {
 	// Because is "" if nothing justifies it.
 	Because string
 }
-
-// becauseAway begins the reason of a change that an absent kube-apiserver justifies.
-const becauseAway = "kube-apiserver of "
 
 // Verdict is what is to be said of one component.
 type Verdict struct {
@@ -112,7 +108,7 @@ func (o Operator) because(t framework.Timeline, h framework.Handoff) string {
 		return fmt.Sprintf("older than %s (%s)", h.From.Process.Node, h.From.Process.Emulation)
 	}
 	if away := o.longestAway(t, h.From); away > o.patience() {
-		return fmt.Sprintf(becauseAway+"%s away for %.1f s", h.From.Process.Node, away.Seconds())
+		return fmt.Sprintf("kube-apiserver of %s away for %.1f s", h.From.Process.Node, away.Seconds())
 	}
 	if older := o.missed(t, h); older != "" {
 		return fmt.Sprintf("%s was older, and the operator restarted it before it led", older)
@@ -177,13 +173,11 @@ func (o Operator) longestAway(t framework.Timeline, term framework.Term) time.Du
 	return longest
 }
 
-// LostAPIServer reports whether a leader gave up because its kube-apiserver was away for too long.
-func (v Verdict) LostAPIServer() bool {
-	return slices.ContainsFunc(v.Changes, func(c Change) bool { return strings.HasPrefix(c.Because, becauseAway) })
-}
-
 // Skewed is how long the leader was newer than some kube-apiserver.
 func (v Verdict) Skewed() time.Duration { return covered(v.Violations) }
+
+// SkewedTimes are the times that Skewed adds up, in order.
+func (v Verdict) SkewedTimes() []framework.Interval { return merged(v.Violations) }
 
 // LocallySkewed is how long the leader was newer than a kube-apiserver that served it.
 func (v Verdict) LocallySkewed() time.Duration { return covered(v.Local) }
@@ -196,21 +190,26 @@ func (v Verdict) Leaderless() (sum time.Duration) {
 	return sum
 }
 
-// covered is the time that violations take. Several old kube-apiservers at once are several violations of one moment.
-func covered(violations []framework.SkewViolation) time.Duration {
-	var sum time.Duration
-	var until time.Time
-	byStart := func(a, b framework.SkewViolation) int { return a.Start.Compare(b.Start) }
-	for _, violation := range slices.SortedFunc(slices.Values(violations), byStart) {
-		if until.Before(violation.Start) {
-			until = violation.Start
-		}
-		if violation.End.After(until) {
-			sum += violation.End.Sub(until)
-			until = violation.End
-		}
+// covered is the time that violations take.
+func covered(violations []framework.SkewViolation) (sum time.Duration) {
+	for _, i := range merged(violations) {
+		sum += i.Duration()
 	}
 	return sum
+}
+
+// merged joins violations that touch. Several old kube-apiservers at once are several violations of one moment.
+func merged(violations []framework.SkewViolation) (times []framework.Interval) {
+	byStart := func(a, b framework.SkewViolation) int { return a.Start.Compare(b.Start) }
+	for _, violation := range slices.SortedFunc(slices.Values(violations), byStart) {
+		switch last := len(times) - 1; {
+		case last < 0 || times[last].End.Before(violation.Start):
+			times = append(times, violation.Interval)
+		case violation.End.After(times[last].End):
+			times[last].End = violation.End
+		}
+	}
+	return times
 }
 
 // Err returns all that is wrong, or nil.

@@ -64,6 +64,9 @@ type Options struct {
 	Runbook bool
 	// StaticPods runs the components in static Pods, which take as long to replace as under a kubelet.
 	StaticPods bool
+	// LoadBalancer sends a node's components to another kube-apiserver while their own restarts, so that it does not matter how long
+	// that takes. It lasts as long as the context of New.
+	LoadBalancer bool
 	// CoordinatorBinary to run. Default: what framework.BuildCoordinator builds.
 	CoordinatorBinary string
 	// CoordinatorArgs are further flags of the coordinators.
@@ -136,6 +139,8 @@ type Script struct {
 	opts Options
 	// previous and current are the binaries of the two versions. They are the same if the older one is emulated.
 	previous, current *framework.Binaries
+	// balancers are by node, with Options.LoadBalancer.
+	balancers map[*framework.Node]*framework.Proxy
 
 	done int
 	// away is the node that is drained, "" for none.
@@ -177,6 +182,11 @@ func New(ctx context.Context, cluster *framework.Cluster, opts Options) (*Script
 			})
 		}
 	}
+	if opts.LoadBalancer {
+		if err := s.startBalancers(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if slices.Contains(opts.Elections, Coordinated) {
 		if err := s.startCoordinators(ctx); err != nil {
 			return nil, err
@@ -206,6 +216,19 @@ func leaseName(kind framework.ProcessKind, election Election) string {
 		return "plain-" + string(kind)
 	}
 	return string(kind)
+}
+
+func (s *Script) startBalancers(ctx context.Context) error {
+	s.balancers = map[*framework.Node]*framework.Proxy{}
+	for _, node := range s.Cluster.Nodes {
+		balancer, err := framework.StartProxy(node, nil)
+		if err != nil {
+			return err
+		}
+		context.AfterFunc(ctx, balancer.Close)
+		s.balancers[node] = balancer
+	}
+	return nil
 }
 
 // startCoordinators starts one beside each kube-apiserver, as static Pods would, and waits until one of them is
@@ -249,7 +272,7 @@ func (s *Script) startComponents(ctx context.Context, election Election, i int) 
 			start = node.StartScheduler
 		}
 		opts := framework.ComponentOptions{
-			EmulationVersion: s.emulation(s.Older), Plain: c.Election == Plain, StaticPod: s.opts.StaticPods,
+			EmulationVersion: s.emulation(s.Older), Plain: c.Election == Plain, StaticPod: s.opts.StaticPods, Via: s.balancers[node],
 			LeaseDuration: s.opts.RenewDeadline + 5*time.Second, RenewDeadline: s.opts.RenewDeadline,
 		}
 		if s.opts.Runbook {
@@ -329,28 +352,8 @@ func (s *Script) Upgrade(ctx context.Context, around Around) error {
 	return nil
 }
 
-// Drained is an Around that has others lead what is led from the node by the decision of a coordinator, before its components are
-// restarted. It names the leaders, since only root can give each node a host name of its own.
-func (s *Script) Drained(ctx context.Context, i int, apiServer, components func(context.Context) error) error {
-	if err := apiServer(ctx); err != nil {
-		return err
-	}
-	led := s.Draining(i)
-	// There may be no others left that are as old. By then, no kube-apiserver is older than they are.
-	if err := each(led, func(identity string) error {
-		return s.leasectl(ctx, i, "drain", identity, "--reason=upgrade", "--allow-skew")
-	}); err != nil {
-		return err
-	}
-	if err := components(ctx); err != nil {
-		return err
-	}
-	return each(led, func(identity string) error { return s.leasectl(ctx, i, "undrain", identity) })
-}
-
-// Draining says that the operator is about to have others lead what is led from a node, by the decision of a coordinator. It returns
-// by whom.
-func (s *Script) Draining(i int) (identities []string) {
+// Draining says that the operator is about to have others lead what is led from a node, by the decision of a coordinator.
+func (s *Script) Draining(i int) {
 	t := s.Recorder.Timeline()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -358,18 +361,8 @@ func (s *Script) Draining(i int) (identities []string) {
 	for _, c := range s.electing(Coordinated) {
 		if leader, ok := t.Leader(c.Lease); ok && leader.Process.Name == c.Instances[i].Name() {
 			s.drained[processRun{leader.Process.Name, leader.Process.Run}] = true
-			identities = append(identities, leader.Identity)
 		}
 	}
-	return identities
-}
-
-// leasectl runs a command of the kubectl plugin as the administrator.
-func (s *Script) leasectl(ctx context.Context, i int, args ...string) error {
-	if code, said := s.Cluster.Nodes[i].Leasectl(ctx, append(args, "--yes", "--timeout=2m", "--namespace="+metav1.NamespaceSystem)...); code != 0 {
-		return fmt.Errorf("leasectl %s ended with exit code %d: %s", args[:2], code, said)
-	}
-	return nil
 }
 
 // Rollback goes back, the node that was upgraded last first: on each node the components, then its kube-apiserver.
@@ -424,13 +417,21 @@ func (s *Script) tell(step Step) {
 }
 
 func (s *Script) restartAPIServer(ctx context.Context, i int, emulation string) error {
-	if err := s.Cluster.Nodes[i].APIServer.Restart(ctx, emulation); err != nil {
+	node := s.Cluster.Nodes[i]
+	if balancer := s.balancers[node]; balancer != nil {
+		balancer.Redirect(s.Cluster.Nodes[(i+1)%Nodes])
+		defer balancer.Redirect(node)
+	}
+	if err := node.APIServer.Restart(ctx, emulation); err != nil {
 		return err
 	}
 	if len(s.Coordinators) == 0 {
 		return nil
 	}
-	return s.Coordinators[i].WaitReady(ctx)
+	// It exits if it has lost its lock meanwhile, and is started again.
+	return framework.WaitFor(ctx, s.Coordinators[i].Name()+" to be ready", func(ctx context.Context) (bool, error) {
+		return s.Coordinators[i].Passes(ctx, "/readyz"), nil
+	})
 }
 
 func (s *Script) restartComponents(ctx context.Context, i int, emulation string) error {

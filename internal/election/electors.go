@@ -185,7 +185,6 @@ func (o *Observations) Reselected() {
 func (o *Observations) SeePods(pods iter.Seq[Candidate], now time.Time) {
 	e, identity := &o.electors, protocol.HeldBy(o.Last)
 	all := slices.Collect(pods)
-	o.forgetReplaced(pods)
 	if identity != "" && identity != e.holder.identity {
 		e.former, e.holder = e.holder, holderPod{identity: identity}
 	}
@@ -195,7 +194,6 @@ func (o *Observations) SeePods(pods iter.Seq[Candidate], now time.Time) {
 		pod := best[0]
 		e.holder.name, e.holder.uid, e.holder.fit = pod.Name, pod.UID, fit
 		e.holder.perProcess = podinfo.PerProcess(e.holder.identity, pod.Pod.Hosts, pod.UID)
-		o.origins.see(e.holder.identity, pod)
 	}
 	at := slices.IndexFunc(all, func(c Candidate) bool { return c.Name == e.holder.name })
 	if e.holder.goneSince = cmp.Or(e.holder.goneSince, now); at >= 0 {
@@ -208,6 +206,17 @@ func (o *Observations) SeePods(pods iter.Seq[Candidate], now time.Time) {
 		o.seeVacancyFilled(&all[at], now)
 	}
 	e.cleared = time.Time{}
+}
+
+// SeePodsAsCandidates is SeeCandidates for a lease without LeaseCandidates. Call it after SeePods. An image's tag is not the version that
+// a process registers, so the origins of one lease are never taken from both.
+func (o *Observations) SeePodsAsCandidates(pods iter.Seq[Candidate]) {
+	o.forgetReplaced(pods)
+	for c := range pods {
+		if holder := o.electors.holder; c.Name == holder.name && c.UID == holder.uid {
+			o.origins.see(holder.identity, c.Candidate)
+		}
+	}
 }
 
 // seeVacancyFilled judges how long the electors took to acquire a lease that this coordinator had cleared. Java's official client waits a

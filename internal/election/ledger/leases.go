@@ -207,6 +207,9 @@ func (l *Ledger) changed(key types.NamespacedName, of *lease, now time.Time) {
 	if of.pods != nil {
 		of.observed.SeePods(of.pods.facts, now)
 	}
+	if of.pods != nil && len(of.candidates) == 0 {
+		of.observed.SeePodsAsCandidates(of.pods.facts)
+	}
 	of.followFoundTerm()
 	l.seeHolderPods(key, of, now)
 	l.weigh(key, of, now)

@@ -90,6 +90,8 @@ func (p *controlPlane) setUp(version string) {
 				return !slices.ContainsFunc(p.components, func(c *component) bool { return len(c.termsUntilNow()) == 0 })
 			})
 		})
+		// Control-plane nodes join one after another, so no replica is older than one of an earlier node.
+		p.do(func() error { return framework.Pause(p.ctx, 2*spread) })
 	}
 }
 

@@ -54,8 +54,8 @@ type plainExit struct {
 	at time.Time
 	// sawRunning is set if the container had been reported as running during the term.
 	sawRunning bool
-	// notRestarted is set once a report has shown that no other process started in the same second.
-	notRestarted bool
+	// notRestarted is how well the reports have shown that no other process started in the same second.
+	notRestarted protocol.Proof
 }
 
 // Evidence is what a PlainWitness is shown.
@@ -129,8 +129,8 @@ func (w *PlainWitness) Proof() protocol.Proof {
 	}
 	// A write from the second of the exit may be by the next process: an acquisition, or a renewal under the same identity.
 	mayBeByNextProcess := w.exitMayPrecedeTerm() || !w.perProcess && !w.renewal.Renewed.Time().Before(w.exit.at)
-	if mayBeByNextProcess && !w.exit.notRestarted {
-		return protocol.Unproven
+	if mayBeByNextProcess {
+		return min(proofOfExit(w.doubted), w.exit.notRestarted)
 	}
 	return proofOfExit(w.doubted)
 }
@@ -159,13 +159,13 @@ func (w *PlainWitness) seePods(s Evidence) {
 	}
 	isHolders := func(p *corev1.Pod) bool { return string(p.UID) == w.podUID }
 	if i := slices.IndexFunc(s.Pods, isHolders); i >= 0 && w.exit != nil {
-		w.exit.notRestarted = w.exit.notRestarted || w.rulesOutRestart(s.Pods[i])
+		w.exit.notRestarted = max(w.exit.notRestarted, w.rulesOutRestart(s.Pods[i]))
 	}
 }
 
-// rulesOutRestart reports whether the Pod shows that none of the holder's containers was started again in the second of the exit. That
+// rulesOutRestart returns how well the Pod shows that none of the holder's containers was started again in the second of the exit. That
 // an exit is the last state to be reported does not show that.
-func (w *PlainWitness) rulesOutRestart(pod *corev1.Pod) bool {
+func (w *PlainWitness) rulesOutRestart(pod *corev1.Pod) protocol.Proof {
 	ofTerm := func(s corev1.ContainerState) bool {
 		return s.Terminated != nil && slices.Contains(w.running, s.Terminated.ContainerID)
 	}
@@ -173,16 +173,23 @@ func (w *PlainWitness) rulesOutRestart(pod *corev1.Pod) bool {
 	noticedLater := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return ContainersUnready(c) && c.LastTransitionTime.After(w.exit.at)
 	})
+	proof := protocol.Proven
 	for _, s := range statusesOf(pod, w.containers) {
 		replaced := ofTerm(s.LastTerminationState)
+		startedAfter := func(t time.Time) bool {
+			return replaced && s.State.Running != nil && s.State.Running.StartedAt.After(t)
+		}
 		stayedDown := ofTerm(s.State) && (Finished(pod) || noticedLater)
 		backsOff := replaced && s.State.Waiting != nil && s.State.Waiting.Reason == "CrashLoopBackOff"
-		startedLater := replaced && s.State.Running != nil && s.State.Running.StartedAt.After(w.exit.at.Add(startLag))
-		if !stayedDown && !backsOff && !startedLater {
-			return false
+		switch {
+		case stayedDown, backsOff, startedAfter(w.exit.at.Add(startLag)):
+		case startedAfter(w.exit.at) && !w.perProcess:
+			proof = protocol.ProvenIfSilent
+		default:
+			return protocol.Unproven
 		}
 	}
-	return true
+	return proof
 }
 
 // statusesOf returns those of the named containers.

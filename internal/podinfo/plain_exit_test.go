@@ -163,7 +163,7 @@ func TestPlainWitness(t *testing.T) {
 			waiting := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 			p.reports(hostPod("a", after(ran("main", 5, 14), corev1.ContainerStatus{Name: "main", State: waiting})))
 		}},
-		{name: "the same, and it starts in the next second", identity: reused, play: func(p *plainTerm) {
+		{name: "the same, and it starts in the next second", identity: reused, proof: protocol.ProvenIfSilent, play: func(p *plainTerm) {
 			leads(p, alone)
 			p.reports(hostPod("a", after(ran("main", 5, 14), runs("main", 15))))
 		}},

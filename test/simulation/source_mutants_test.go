@@ -89,6 +89,8 @@ var sourceMutants = []sourceMutant{
 		"		next.keepVanished(before, now)\n", "", inSimulation, "TestNeededRules/force-deleted_Pod_acquires"},
 	{"after two Pods have fitted, a proof needs a missed renewal", "podinfo/plain_exit.go",
 		"w.doubted || anotherPodFits", "w.doubted || anotherPodFits && false", inSimulation, "TestNeededRules/hours_later"},
+	{"a process that has just restarted cannot miss a renewal", "protocol/tracker.go",
+		" || t.Pace.justRestarted()", "", inSimulation, "TestRegressions/second_of_its_exit"},
 	{"a proof of death is checked against later renewals", "election/ledger/exits.go",
 		"	p.aftermath = p.witness.Aftermath()\n", "", inElection, "TestScenarios/adopted_wrong_container"},
 	{"an expired holder that cannot return is cleared", "election/adopted.go",

@@ -67,6 +67,9 @@ func TestWorkflowsHaveAGoForEveryModule(t *testing.T) {
 
 func TestWorkflowsRunEverySuiteOnKind(t *testing.T) {
 	run := strings.Split(strings.Join(matches(t, workflows, `test-kind RUN='?([\w|]+)`), "|"), "|")
+	for _, target := range matches(t, workflows, `^\s*- (test-upgrade)$`) {
+		run = append(run, matches(t, "Makefile", target+`:.*\n.*-run '\^(\w+)`)...)
+	}
 	for _, suite := range matches(t, "test/kind/*_test.go", `^func (Test\w+)\(t \*testing\.T`) {
 		if !slices.ContainsFunc(run, func(prefix string) bool { return strings.HasPrefix(suite, prefix) }) {
 			t.Errorf("no workflow runs %s", suite)

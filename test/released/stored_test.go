@@ -23,6 +23,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -121,6 +122,16 @@ func holdersFirst(all []explain.Explanation) []explain.Explanation {
 	return all
 }
 
+// markedByMistake has client-go's stamps, and 00088df only observed it after one slow vacancy.
+const markedByMistake = "default/legacy"
+
+func TestLeaseThatWasMarkedByMistakeRecovers(t *testing.T) {
+	x := decode[explain.Explanation](t, run(t, "explain", markedByMistake, "-f", release("00088df").file("objects.yaml"), "-o", "json"))
+	if x.ProofOfDeath == nil || !x.ProofOfDeath.FastFailover {
+		t.Errorf("fast failover is off: %s", x.Sentence)
+	}
+}
+
 func objectsMeanTheSame(t *testing.T, r release) {
 	// The releases before 00088df printed no proof of death, or one without this field.
 	printedWholeProofs := bytes.Contains(r.read(t, "explain.json"), []byte(`"fastFailover"`))
@@ -142,8 +153,12 @@ func objectsMeanTheSame(t *testing.T, r release) {
 			x.LookAgainAt = nil
 			for j := range x.Ranking {
 				x.Ranking[j].Reason = ""
+				// These only break the ties of OldestMinorVersion.
+				x.Ranking[j].Keys = slices.DeleteFunc(x.Ranking[j].Keys, func(k explain.Key) bool { return k.Name == "onHoldersNode" || k.Name == "created" })
 			}
-			all = append(all, x)
+			if x.Lease != markedByMistake {
+				all = append(all, x)
+			}
 		}
 		return all
 	}

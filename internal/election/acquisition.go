@@ -96,9 +96,10 @@ func (a adopted) absent(v *Verdict) string {
 
 func (a adopted) judge(d Decision, r *record) {
 	r.ObserveOnly = a.Observed.misfit()
-	if d.Reason == ReasonUnadopted {
+	if d.Reason == ReasonUnadopted || a.reselected() {
 		r.ObserveOnly = ""
 	}
+	r.AllowsForStartLag = r.ObserveOnly == outlivesContainer
 	if d.Reason == ReasonAcquired {
 		won := a.acquisition()
 		a.judgeAbsences(won, r)

@@ -109,7 +109,9 @@ func (a adopted) outOfScope() (Decision, bool) {
 		return Decision{Action: Steer, Reason: ReasonUnadopted}, true
 	case a.Adoption.Selector == "":
 		return settled(ReasonNoCandidates), true
-	case a.Observed.misfit() != "":
+	case a.lease.Exists && !a.lease.Expires():
+		return a.refuseRequest(settled(ReasonUnsteerable).because("it states no duration or no renewTime, as an election does")), true
+	case a.Observed.misfit() != "" && !a.reselected():
 		return a.observeOnly(), true
 	}
 	if problem := a.problem(); problem != "" {
@@ -123,12 +125,21 @@ func (a adopted) outOfScope() (Decision, bool) {
 	return Decision{}, false
 }
 
-// problem returns why the coordinator cannot tell which Pods compete; "" if it can. An expired holder shows nothing, and is cleared first.
+// reselected reports whether the operator has named other Pods or another container since the Lease was marked. All that was concluded
+// about the former ones ends then.
+func (a adopted) reselected() bool {
+	marked := protocol.SelectionOf(a.Lease)
+	return marked.Selector != "" && marked != a.Adoption.PodSelection
+}
+
+// problem returns why the coordinator cannot tell which Pods compete; "" if it can. An expired holder shows nothing, and is cleared first,
+// if the selected Pods are known to compete for the lease.
 func (a adopted) problem() string {
+	_, wasAcquired := protocol.LastChange(a.Lease)
 	switch {
 	case a.Adoption.Problem != "":
 		return a.Adoption.Problem
-	case a.status.Phase == protocol.PhaseVacant && protocol.HeldBy(a.Lease) != "":
+	case a.status.Phase == protocol.PhaseVacant && protocol.HeldBy(a.Lease) != "" && wasAcquired:
 		return ""
 	case a.Observed.electors.survival == podinfo.SurvivalSuspected:
 		return "holder " + a.Observed.electors.holder.identity + " keeps renewing, although the container that it was thought to run in has exited"
@@ -297,10 +308,10 @@ func (a adopted) followUp(d Decision) Decision {
 	d.Successors = a.successors(d)
 	marked := protocol.Steered(a.Lease) && protocol.SelectionOf(a.Lease) == a.Adoption.PodSelection
 	// The reservation shows which Pods have missed their turn, so it stays as it was until the acquisition is noted.
-	outdated := d.Action == None && d.Reason != ReasonAcquired && protocol.ReservationOf(a.Lease) != a.reservation(d)
+	outdated := d.Action == None && d.Reason != ReasonAcquired && a.needsReservation(a.reservation(d))
 	// The next Pod of a node may have the identity of the last.
 	rematched := d.Action == None && a.matchedPod() != "" && a.matchedPod() != a.Lease.Annotations[v1alpha1.MatchedPodAnnotation]
-	if !marked || outdated || rematched && d.Reason != ReasonAcquired {
+	if !marked || !a.holderIsLeaving() && (outdated || rematched && d.Reason != ReasonAcquired) {
 		d = Decision{Action: Steer, Reason: ReasonReserved, Successors: d.Successors}
 		if window := a.reservation(d).Window; window != protocol.ReservationOf(a.Lease).Window {
 			d.Detail = "; its electors poll at least every " + window.String()

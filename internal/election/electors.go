@@ -93,10 +93,12 @@ func (o *Observations) misfit() misfit {
 	since, java := o.electors.ignoredSince, stampedInMillis(o.Held)
 	// That an outage was to blame for a vacancy may only show after it was filled, when the coordinator becomes active again.
 	ignoredVacancy := !since.IsZero() && !o.interruptedSince(since)
+	// Only a process that restarts under its identity can be mistaken for one that has survived.
+	mayHaveRestarted := !o.AllowsForStartLag && o.electors.holder.name != "" && !o.electors.holder.perProcess
 	switch {
 	case ignoredVacancy && java && o.Held.Renewed != o.Held.Acquired:
 		return ignoresVacancy
-	case o.ObserveOnly == ignoresVacancy && !java:
+	case o.ObserveOnly == ignoresVacancy && !java, o.ObserveOnly == outlivesContainer && mayHaveRestarted:
 		return o.electors.misfit
 	}
 	return cmp.Or(o.electors.misfit, o.ObserveOnly)
@@ -176,9 +178,10 @@ func (o *Observations) SeeSurvival(s podinfo.Survival) (changed bool) {
 // Unadopted forgets all that was observed of plain electors.
 func (o *Observations) Unadopted() { o.electors = electors{} }
 
-// Reselected forgets to which Pod the holder belongs, since other Pods are selected now.
+// Reselected forgets to which Pod the holder belongs, and what was concluded about its electors, since other Pods are selected now.
 func (o *Observations) Reselected() {
-	o.electors.holder = holderPod{identity: o.electors.holder.identity}
+	e := &o.electors
+	e.holder, e.misfit, e.ignoredSince = holderPod{identity: e.holder.identity}, "", time.Time{}
 }
 
 // SeePods records to which Pod the holder of an adopted lease belongs. Call it whenever the Pods or the holder have changed.

@@ -48,6 +48,8 @@ type record struct {
 	RevokedFor absence `json:"revokedFor,omitzero"`
 	// ObserveOnly is why an adopted lease is left to plain election from now on.
 	ObserveOnly misfit `json:"observeOnly,omitempty"`
+	// AllowsForStartLag is set along with outlivesContainer. Older coordinators took a restart with a late startedAt for that.
+	AllowsForStartLag bool `json:"allowsForStartLag,omitempty"`
 }
 
 // origin is a candidate, and what stays the same when its process restarts under a new name.

@@ -32,6 +32,29 @@ func (a adopted) reservation(d Decision) protocol.Reservation {
 	return protocol.Reservation{Successors: d.Successors, Window: protocol.WindowFor(a.Observed.Pace, protocol.ReservationOf(a.Lease).Window)}
 }
 
+// needsReservation reports whether the Lease has to be written to state that one. A write costs a holder a conflict, and client-go before
+// 0.34 does not retry its release. So a held Lease is left alone unless another standby could then acquire it.
+func (a adopted) needsReservation(wanted protocol.Reservation) bool {
+	stated := protocol.ReservationOf(a.Lease)
+	if a.status.Phase != protocol.PhaseHeld || stated.Window != wanted.Window || len(a.drains()) > 0 {
+		return stated != wanted
+	}
+	admits := func(r protocol.Reservation, c Candidate) bool {
+		return r.Successors == "" || slices.ContainsFunc(c.Pod.Hosts, r.Admits)
+	}
+	return slices.ContainsFunc(a.members, func(c Candidate) bool {
+		// The next static Pod has the names of the holder's.
+		mayTry := c.Pod.State != strategy.PodNotElecting && (c.Name != a.named || c.Pod.Static)
+		return mayTry && admits(stated, c) != admits(wanted, c)
+	})
+}
+
+// holderIsLeaving reports whether the holder's Pod was deleted while it leads, so that it is about to release the lease.
+func (a adopted) holderIsLeaving() bool {
+	holder := a.member(a.named)
+	return a.status.Phase == protocol.PhaseHeld && holder != nil && holder.Pod.State == strategy.PodTerminating
+}
+
 // successors returns the hosts of the first Pod that could follow, and of all that are as good; "" if that refuses no Pod.
 func (a adopted) successors(d Decision) string {
 	next := a.nextInLine()

@@ -66,6 +66,8 @@ type Evidence struct {
 	Appointed bool
 	// Pods are all that compete for the lease, including those that have finished.
 	Pods []*corev1.Pod
+	// Vanished reports whether one of them no longer exists. Optional.
+	Vanished func(*corev1.Pod) bool
 	// Container is the one that the operator has named for this lease; "" if none.
 	Container string
 	// SharedPod is set if the holder's Pod has another lease, too. Its ContainerAnnotation may then be about that one.
@@ -93,6 +95,8 @@ func (w *PlainWitness) See(s Evidence) {
 	w.seePods(s)
 	switch {
 	case w.mayBeCarriedOn():
+		// Any process of the host may use a node's name.
+		w.doubted = w.doubted || w.obstacle == ContainerNotOfTerm && !w.namesPod
 		w.beginAtRenewal()
 		w.seePods(s)
 	case w.mayPrecedeItsStart():
@@ -112,7 +116,7 @@ func (w *PlainWitness) mayPrecedeItsStart() bool {
 
 // mayBeCarriedOn reports whether a later process of the same identity may have carried on the term, as it does after a crash or a reboot.
 func (w *PlainWitness) mayBeCarriedOn() bool {
-	containerGone := w.renewedAfterExit() || w.obstacle == protocol.ExitUnconfirmed || w.obstacle == ContainerNotOfTerm && w.namesPod
+	containerGone := w.renewedAfterExit() || w.obstacle == protocol.ExitUnconfirmed || w.obstacle == ContainerNotOfTerm
 	return containerGone && !w.perProcess && w.since.Before(w.renewal.Renewed.Time())
 }
 
@@ -200,7 +204,13 @@ func statusesOf(pod *corev1.Pod, containers []string) []corev1.ContainerStatus {
 
 func (w *PlainWitness) awaitExit(s Evidence) {
 	pod, noProof := w.holderPod(s.Pods)
-	anotherPodFits := noProof == PodAmbiguous || noProof == "" && w.podUID != "" && string(pod.UID) != w.podUID
+	ambiguous := noProof == PodAmbiguous
+	if ambiguous && s.Vanished != nil {
+		if existing, obstacle := w.holderPod(slices.DeleteFunc(slices.Clone(s.Pods), s.Vanished)); obstacle == "" {
+			pod, noProof = existing, ""
+		}
+	}
+	anotherPodFits := ambiguous || noProof == "" && w.podUID != "" && string(pod.UID) != w.podUID
 	if w.doubted = w.doubted || anotherPodFits; noProof == "" {
 		w.podName, w.podUID, w.containers = pod.Name, string(pod.UID), possibleContainers(pod, s)
 		w.perProcess = PerProcess(w.renewal.Holder, HostsOf(pod), w.podUID)

@@ -47,6 +47,9 @@ func (l Lease) Claim() time.Duration {
 	return l.Duration
 }
 
+// Expires reports whether the Lease states a duration and a renewTime, as an election's does. Programs also use Leases as plain locks.
+func (l Lease) Expires() bool { return l.Renewed != 0 && l.Duration > 0 }
+
 // Appointment reports whether the holder was named and has not renewed since. A Lease without a holder or renewTime is
 // neither an appointment nor a renewal (rule 22).
 //

@@ -43,6 +43,8 @@ type coordination struct {
 	// better candidate.
 	resting string
 	heldOff bool
+	// last is its last decision.
+	last election.Decision
 	// streak counts the decisions carried out since the last one that left the Lease and its live candidates alone.
 	streak int
 	// lastWords are, by name, the pings delivered to candidates since they last answered.
@@ -78,6 +80,7 @@ func (c *Coordinator) elect(s *election.Snapshot) election.Decision {
 		// Collecting is decided only when nothing else is to be done, and all through the minute after a deletion has failed.
 		of.streak = 0
 	}
+	of.last = d
 	if d.Action != election.None {
 		of.resting = ""
 	} else if c.w.Trace && d.Sentence() != of.resting {

@@ -68,7 +68,7 @@ func killAndRestartAtOnce(f *faults, c *Candidate, _ *Coordinator, _ time.Durati
 func replacePod(f *faults, c *Candidate, _ *Coordinator, _ time.Duration) {
 	spec := f.spec()
 	switch {
-	case c.kubelet.deleted(), c.Static && c.kubelet.lost:
+	case c.kubelet.deleted(), c.Static && (c.kubelet.lost || c.kubelet.stopped):
 	case c.Static:
 		spec.Name, spec.Host, spec.ClockAhead, spec.AcrossRestart = c.Name, c.Host, c.offset, f.chance(0.2)
 		f.w.AddCandidate(spec)

@@ -437,6 +437,9 @@ func (f *faults) play() {
 	for _, l := range w.leaderships {
 		f.settled(l)
 	}
+	if f.adopted && w.violation == nil {
+		f.leftNoMark()
+	}
 }
 
 // handOffTime is enough for any hand-off: an election, the longest wait for a leader to stop, and the successor's poll.

@@ -26,6 +26,19 @@ import (
 // Each of these once broke a bound.
 var regressions = []fault{
 	{
+		name: "an older coordinator has taken a restart with a late startedAt for a holder that outlived its container",
+		script: "watch-pods; settings adopted; candidate n1 plain identity={pod}; run 1s; candidate n2 plain identity={pod}; run 10s; " +
+			`annotate lease record={"observeOnly":"OutlivesContainer"}; run 11s; kill n1; run 7s`,
+		leader: "n2",
+	},
+	{
+		name: "the operator corrects a wrong container",
+		script: "watch-pods; outside-model; candidate n1 plain identity={pod}_{uuid}; run 1s; candidate n2 plain; annotate lease adopt=app=x; " +
+			`run 10s; annotate lease record={"observeOnly":"OutlivesContainer","allowsForStartLag":true}; run 10s; ` +
+			"annotate lease adopt=app=y; run 11s; kill n1; run 7s",
+		leader: "n2",
+	},
+	{
 		name: "a drain costs the first leader a renewal, before anything is known of its timings",
 		script: "candidate n1 timing=9s/7s/5800ms; await n1; candidate n2 timing=9s/7s/500ms; run 5s; refuse lease; run 1s; admit lease; " +
 			"drain n1; run 1m",

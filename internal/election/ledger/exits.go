@@ -100,7 +100,7 @@ func (of *lease) witnessPlain(now time.Time) bool {
 		p.witness = podinfo.PlainWitness{}
 		return false
 	}
-	p.witness.See(podinfo.Evidence{Renewal: held, Appointed: len(of.candidates) > 0, Pods: p.objects, Container: p.Container, SharedPod: p.shared})
+	p.witness.See(podinfo.Evidence{Renewal: held, Appointed: len(of.candidates) > 0, Pods: p.objects, Vanished: p.hasVanished, Container: p.Container, SharedPod: p.shared})
 	if !of.observed.Exit(p.witness.Proof(), now) {
 		return false
 	}

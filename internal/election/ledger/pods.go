@@ -92,6 +92,11 @@ func (p *selectedPods) keepVanished(before *selectedPods, now time.Time) {
 	}
 }
 
+func (p *selectedPods) hasVanished(pod *corev1.Pod) bool {
+	_, vanished := p.vanished[pod.UID]
+	return vanished
+}
+
 func (of *lease) coordinated() bool { return len(of.candidates) > 0 || of.pods != nil }
 
 // controlPlane are the leases of components that register by a feature gate, and cannot say in which Pod they run.

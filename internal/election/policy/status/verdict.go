@@ -144,6 +144,9 @@ func judgeAdopted(x *election.Explanation) verdict {
 		return pending("The coordinator has not listed its Pods yet.")
 	case x.Adoption.Problem != "":
 		return broken(v1alpha1.PolicyPodsNotWatched, sentence("it is only observed: "+x.Adoption.Problem))
+	case !protocol.Read(x.Lease).Expires():
+		// It is a plain lock that a pattern matches, or was created for an elector that has yet to start.
+		return idle(v1alpha1.PolicyOnlyObserved, sentence(x.Decision.Why()))
 	case missed && len(x.Ranking) == 0:
 		return unknownHolder(x, v1alpha1.PolicyNoMatchingPods, fmt.Sprintf("No Pod matches %s, although %q holds the Lease.", where, x.Identity))
 	case missed:

@@ -20,6 +20,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
@@ -48,8 +49,35 @@ type adoptions struct {
 
 	// selections are those of the last sync.
 	selections map[types.NamespacedName]protocol.PodSelection
-	assigned   map[adoption]labels.Selector
-	watches    map[string]*namespaceWatch
+	// since has when each lease was adopted. The places of a namespace go to the oldest.
+	since    map[types.NamespacedName]time.Time
+	assigned map[adoption]labels.Selector
+	watches  map[string]*namespaceWatch
+}
+
+// date notes when the leases that are new among the selections were adopted, and forgets those that have left.
+func (all *adoptions) date(selections map[types.NamespacedName]protocol.PodSelection, snapshot func(types.NamespacedName) *election.Snapshot) {
+	if all.since == nil {
+		all.since = map[types.NamespacedName]time.Time{}
+	}
+	maps.DeleteFunc(all.since, func(key types.NamespacedName, _ time.Time) bool { return selections[key].Selector == "" })
+	for key := range selections {
+		if _, dated := all.since[key]; !dated {
+			all.since[key] = adoptedAt(snapshot(key))
+		}
+	}
+}
+
+// adoptedAt dates an adoption at first sight. One that a coordinator has marked already, as after a restart, began when both the Lease
+// and its policy existed.
+func adoptedAt(s *election.Snapshot) time.Time {
+	if !protocol.Steered(s.Lease) {
+		return s.Now
+	}
+	if p := s.Declared.Policy; p != nil && p.Created.After(s.Lease.CreationTimestamp.Time) {
+		return p.Created
+	}
+	return s.Lease.CreationTimestamp.Time
 }
 
 // sync makes these the leases whose Pods are shown.
@@ -59,7 +87,7 @@ func (all *adoptions) sync(ctx context.Context, selections map[types.NamespacedN
 	}
 	if !maps.Equal(selections, all.selections) {
 		all.selections = selections
-		all.assign(judge(selections))
+		all.assign(judge(selections, all.since))
 	}
 	maps.DeleteFunc(all.watches, func(_ string, n *namespaceWatch) bool { return !n.sync(ctx) })
 }
@@ -92,9 +120,12 @@ func (all *adoptions) watchOf(namespace string) *namespaceWatch {
 }
 
 // judge returns each adoption with its parsed selector, or with the problem that keeps its Pods from being watched.
-func judge(selections map[types.NamespacedName]protocol.PodSelection) map[adoption]labels.Selector {
+func judge(selections map[types.NamespacedName]protocol.PodSelection, since map[types.NamespacedName]time.Time) map[adoption]labels.Selector {
 	wanted, count := make(map[adoption]labels.Selector, len(selections)), map[string]int{}
-	for _, key := range slices.SortedFunc(maps.Keys(selections), ledger.CompareKeys) {
+	oldestFirst := func(a, b types.NamespacedName) int {
+		return cmp.Or(since[a].Compare(since[b]), ledger.CompareKeys(a, b))
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(selections), oldestFirst) {
 		a := adoption{key, election.Adoption{PodSelection: selections[key]}}
 		selector, err := protocol.ParseSelector(a.Selector)
 		if count[key.Namespace]++; count[key.Namespace] > maxPerNamespace {

@@ -105,7 +105,10 @@ func (w *Watcher) Start(ctx context.Context) error {
 	for {
 		var selections map[types.NamespacedName]protocol.PodSelection
 		settings := w.Settings()
-		w.Update(func(l *ledger.Ledger, _ time.Time) { selections = l.Adoptions(settings) })
+		w.Update(func(l *ledger.Ledger, now time.Time) {
+			selections = l.Adoptions(settings)
+			all.date(selections, func(key types.NamespacedName) *election.Snapshot { return l.Snapshot(key, settings, now) })
+		})
 		all.sync(ctx, selections)
 		select {
 		case <-ctx.Done():

@@ -18,12 +18,16 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -41,13 +45,47 @@ func TestAdoptions(t *testing.T) {
 	adopt("b", "invalid", "app in")
 	adopt("b", "blank", " ")
 	problems := map[string]string{"a/100": "more than 100", "b/invalid": "invalid selector", "b/blank": "is empty"}
-	all := judge(selections)
+	all := judge(selections, nil)
 	if len(all) != maxPerNamespace+4 {
 		t.Errorf("%d adoptions", len(all))
 	}
 	for a := range all {
 		if want := problems[a.key.String()]; (a.Problem == "") != (want == "") || !strings.Contains(a.Problem, want) {
 			t.Errorf("%s: problem %q, want %q", a.key, a.Problem, want)
+		}
+	}
+}
+
+// The new leases come first by name, and their Lease objects are older.
+func TestNewAdoptionsDisplaceNone(t *testing.T) {
+	scheduler, start := types.NamespacedName{Namespace: "ns", Name: "kube-scheduler"}, time.Unix(1e9, 0)
+	selections := map[types.NamespacedName]protocol.PodSelection{scheduler: {Selector: "app=scheduler"}}
+	seen := func(after time.Duration, steered string) func(types.NamespacedName) *election.Snapshot {
+		return func(key types.NamespacedName) *election.Snapshot {
+			s := &election.Snapshot{Now: start.Add(after), Lease: &coordinationv1.Lease{}}
+			s.Lease.Labels, s.Declared.Policy = map[string]string{v1alpha1.SteeredLabel: steered}, &policy.Policy{Created: start.Add(time.Minute)}
+			if key == scheduler {
+				s.Lease.CreationTimestamp, s.Declared.Policy = metav1.NewTime(start), nil
+			}
+			return s
+		}
+	}
+	var running, restarted adoptions
+	running.date(selections, seen(0, ""))
+	for i := range maxPerNamespace {
+		selections[types.NamespacedName{Namespace: "ns", Name: fmt.Sprintf("%03d", i)}] = protocol.PodSelection{Selector: "app=agent"}
+	}
+	running.date(selections, seen(time.Minute, ""))
+	restarted.date(selections, seen(time.Hour, "true"))
+	for name, all := range map[string]adoptions{"while running": running, "after a restart": restarted} {
+		var refused []string
+		for a := range judge(selections, all.since) {
+			if a.Problem != "" {
+				refused = append(refused, a.key.Name)
+			}
+		}
+		if got := strings.Join(refused, " "); got != "099" {
+			t.Errorf("%s: refused %q", name, got)
 		}
 	}
 }

@@ -22,6 +22,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -41,9 +42,8 @@ const DefaultContainerAnnotation = "kubectl.kubernetes.io/default-container"
 func TurnsElectionOff(c corev1.Container) bool { return electionOff.MatchString(CommandLine(c)) }
 
 // EvidentContainer returns the one container of the Pod that evidently holds the lease, and the evidence for people; "" if there is none.
-// onlyLease says that the Pod and its replicas are known to compete for no other Lease. Without that, a flag for leader election may be
-// about another one, while the holder of this one needs no flag.
-func EvidentContainer(pod *corev1.Pod, lease string, onlyLease bool) (name, evidence string) {
+// A flag for leader election that does not name the Lease is none: it may be about another one, while this one's holder needs no flag.
+func EvidentContainer(pod *corev1.Pod, lease string) (name, evidence string) {
 	containers := LongRunning(&pod.Spec)
 	for _, rule := range []struct {
 		evidence string
@@ -51,7 +51,6 @@ func EvidentContainer(pod *corev1.Pod, lease string, onlyLease bool) (name, evid
 	}{
 		{"its flags name the Lease", func(c corev1.Container) bool { return namedLease(c) == lease }},
 		{"all others are proxies", func(c corev1.Container) bool { return !isProxy(c) }},
-		{"only it has a flag for leader election", func(c corev1.Container) bool { return onlyLease && Elects(c) && !TurnsElectionOff(c) }},
 	} {
 		found := slices.DeleteFunc(slices.Clone(containers), func(c corev1.Container) bool { return !rule.singles(c) })
 		if len(found) == 1 && !contradicts(pod, found[0], lease) {
@@ -59,6 +58,18 @@ func EvidentContainer(pod *corev1.Pod, lease string, onlyLease bool) (name, evid
 		}
 	}
 	return "", ""
+}
+
+// OnlyFlagSuggests reports whether the container is the only one of several with a flag for leader election, and nothing else says that
+// it holds the lease. An earlier adopt took that for evidence.
+func OnlyFlagSuggests(pod *corev1.Pod, lease, container string) bool {
+	containers := LongRunning(&pod.Spec)
+	evident, _ := EvidentContainer(pod, lease)
+	if len(containers) == 1 || container == evident || container == pod.Annotations[v1alpha1.ContainerAnnotation] {
+		return false
+	}
+	flagged := slices.DeleteFunc(containers, func(c corev1.Container) bool { return !Elects(c) || TurnsElectionOff(c) })
+	return len(flagged) == 1 && flagged[0].Name == container
 }
 
 // namedLease returns the Lease that the container's flags name; "" if they name none.

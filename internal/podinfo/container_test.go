@@ -21,30 +21,57 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
+// podRunning returns a Pod with these containers: each is a name, and then flags.
+func podRunning(containers []string) *corev1.Pod {
+	pod := &corev1.Pod{}
+	for _, text := range containers {
+		words := strings.Fields(text)
+		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: words[0], Args: words[1:]})
+	}
+	return pod
+}
+
 func TestEvidentContainer(t *testing.T) {
 	for _, test := range []struct {
-		name string
-		// containers are a name, and then flags.
+		name       string
 		containers []string
-		onlyLease  bool
 		want       string
 	}{
-		{"a flag beside a log shipper", []string{"manager --leader-elect", "logs"}, true, "manager"},
-		{"no flag beside proxies", []string{"manager", "istio-proxy", "kube-rbac-proxy"}, false, "manager"},
-		{"two elect, and only one has a flag", []string{"manager --leader-elect", "reloader"}, false, ""},
-		{"the flag names this Lease", []string{"manager --leader-election-id=l", "other --leader-elect"}, false, "manager"},
-		{"the flag names another Lease", []string{"manager --leader-election-id=other", "reloader"}, true, ""},
-		{"the flag turns the election off", []string{"manager --leader-elect=false", "reloader"}, true, ""},
-		{"two flags", []string{"attacher --leader-election", "resizer --leader-election"}, true, ""},
-		{"a sidecar elects for the program", []string{"program", "leader-elector --leader-election-id=l"}, true, ""},
+		{"a flag beside a log shipper", []string{"manager --leader-elect", "logs"}, ""},
+		{"no flag beside proxies", []string{"manager", "istio-proxy", "kube-rbac-proxy"}, "manager"},
+		{"only a sidecar has a flag", []string{"controller --config=op.yaml", "csi-provisioner --leader-election"}, ""},
+		{"the flag names this Lease", []string{"manager --leader-election-id=l", "other --leader-elect"}, "manager"},
+		{"the flag names another Lease", []string{"manager --leader-election-id=other", "reloader"}, ""},
+		{"the flag turns the election off", []string{"manager --leader-elect=false", "reloader"}, ""},
+		{"two flags", []string{"attacher --leader-election", "resizer --leader-election"}, ""},
+		{"a sidecar elects for the program", []string{"program", "leader-elector --leader-election-id=l"}, ""},
 	} {
-		pod := &corev1.Pod{}
-		for _, text := range test.containers {
-			words := strings.Fields(text)
-			pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: words[0], Args: words[1:]})
-		}
-		if got, _ := EvidentContainer(pod, "l", test.onlyLease); got != test.want {
+		if got, _ := EvidentContainer(podRunning(test.containers), "l"); got != test.want {
 			t.Errorf("%s: got %q, want %q", test.name, got, test.want)
+		}
+	}
+}
+
+func TestOnlyFlagSuggests(t *testing.T) {
+	for containers, want := range map[string]bool{
+		"named --leader-elect, other":                      true,
+		"named --leader-elect, other --leader-elect=false": true,
+		"named --leader-elect":                             false,
+		"named --leader-elect, istio-proxy":                false,
+		"named --leader-election-id=l, other":              false,
+		"named --leader-elect, other --leader-elect":       false,
+		"named, other --leader-elect":                      false,
+	} {
+		if got := OnlyFlagSuggests(podRunning(strings.Split(containers, ",")), "l", "named"); got != want {
+			t.Errorf("%s: got %t", containers, got)
+		}
+	}
+}
+
+func TestOnlyAlwaysMakesASidecar(t *testing.T) {
+	for policy, want := range map[corev1.ContainerRestartPolicy]int{"Always": 1, "OnFailure": 0, "Never": 0} {
+		if got := LongRunning(&corev1.PodSpec{InitContainers: []corev1.Container{{RestartPolicy: &policy}}}); len(got) != want {
+			t.Errorf("%s: %d long-running containers", policy, len(got))
 		}
 	}
 }

@@ -189,11 +189,11 @@ func mayRunHolder(spec *corev1.PodSpec) []corev1.Container {
 	return containers
 }
 
-// LongRunning returns the regular containers and the sidecars.
+// LongRunning returns the regular containers and the sidecars. An init container with any other restart policy ends first.
 func LongRunning(spec *corev1.PodSpec) []corev1.Container {
 	containers := slices.Clone(spec.Containers)
 	for _, c := range spec.InitContainers {
-		if c.RestartPolicy != nil {
+		if ptr.Deref(c.RestartPolicy, "") == corev1.ContainerRestartPolicyAlways {
 			containers = append(containers, c)
 		}
 	}

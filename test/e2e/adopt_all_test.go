@@ -31,6 +31,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/rand"
@@ -293,8 +294,9 @@ func TestAdoptAllIsSafe(t *testing.T) {
 		f.pod(u, cordonedNode)
 		f.pod(u, quietNode)
 	}
-	contests := f.startForms()
-	f.adoptsEvidentElections(contests)
+	contests, locks := f.startForms(), f.takeLocks()
+	f.adoptsEvidentElections(contests, locks)
+	f.createAll(f.policy("locks", `leases: ["lock-*"], pods: {selector: {matchLabels: {app: migrator}}}`))
 
 	f.patch(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: cordonedNode}}, `{"spec": {"unschedulable": true}}`)
 	for node, taint := range map[string]string{karpenterNode: "karpenter.sh/disrupted", scaledInNode: "ToBeDeletedByClusterAutoscaler"} {
@@ -339,6 +341,28 @@ func TestAdoptAllIsSafe(t *testing.T) {
 			t.Errorf("%s has labels %v and annotations %v", c.arena.lease, l.Labels, l.Annotations)
 		}
 	}
+	for _, lock := range locks {
+		if now := f.about(f.ns, lock.Name).get(); !equality.Semantic.DeepEqual(now.Spec, lock.Spec) {
+			t.Errorf("%s was %v, and is %v", lock.Name, &lock.Spec, &now.Spec)
+		}
+	}
+}
+
+// takeLocks returns Leases that a replica holds as plain locks, which never expire.
+func (f *field) takeLocks() (locks []*coordinationv1.Lease) {
+	migrator := form{workload: "migrator"}
+	f.pod(migrator, quietNode)
+	for name, spec := range map[string]coordinationv1.LeaseSpec{
+		"lock-bare":             {},
+		"lock-without-renewal":  {LeaseDurationSeconds: new(int32(1))},
+		"lock-without-duration": {RenewTime: new(metav1.NowMicro())},
+	} {
+		spec.HolderIdentity = new(f.pod(migrator, cordonedNode).Name)
+		lock := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: name}, Spec: spec}
+		f.createAll(lock)
+		locks = append(locks, lock)
+	}
+	return locks
 }
 
 // startForms returns a contest of each form, by the name of its Lease.
@@ -362,12 +386,15 @@ func (f *field) startForms() map[string]*contest {
 }
 
 // adoptsEvidentElections runs adopt --all, and checks its verdict on each Lease.
-func (f *field) adoptsEvidentElections(contests map[string]*contest) {
+func (f *field) adoptsEvidentElections(contests map[string]*contest, locks []*coordinationv1.Lease) {
 	// Former buckets stay behind with their last holder, whose Pod has gone.
 	abandoned := f.heldLease("tekton.taskrun.00-of-01", "tekton-gone"+aUUID)
 	verdicts := map[string]string{f.ns + "/" + abandoned.Name: noSuchPod}
 	for _, c := range contests {
 		verdicts[c.arena.lease] = c.skipped
+	}
+	for _, lock := range locks {
+		verdicts[f.ns+"/"+lock.Name] = "a lock that never expires"
 	}
 	code, output := f.node.Leasectl(f.ctx, "adopt", "--all", "-A", "--yes")
 	f.Log(output)

@@ -30,26 +30,23 @@ func TestAdoptChoosesContainer(t *testing.T) {
 	t.Parallel()
 	f := newField(t, clusterForPolicies(t))
 	flagged := corev1.Container{Name: "second", Image: "second:1.0.0", Args: []string{"--leader-elect"}}
+	naming := corev1.Container{Name: "second", Image: "second:1.0.0", Args: []string{"--leader-election-id=b"}}
 	for _, test := range []struct {
-		workload string
-		second   corev1.Container
-		// leases are those that the Pod holds. The first is adopted.
-		leases     []string
-		says, want string
+		workload          string
+		second            corev1.Container
+		lease, says, want string
 	}{
-		{"proxied", corev1.Container{Name: "kube-rbac-proxy", Image: "proxy:1.0.0"}, []string{"a"}, "all others are proxies", "main"},
-		{"flagged", flagged, []string{"b"}, "only it has a flag", "second"},
-		// Both containers elect, and the flag may be about the other Lease.
-		{"both", flagged, []string{"c", "d"}, "--container NAME", ""},
+		{"proxied", corev1.Container{Name: "kube-rbac-proxy", Image: "proxy:1.0.0"}, "a", "all others are proxies", "main"},
+		{"named", naming, "b", "its flags name the Lease", "second"},
+		// The flag may be about another Lease, even if the Pod is not seen to hold one.
+		{"flagged", flagged, "c", "--container NAME", ""},
 	} {
 		pod := f.twoContainers(test.workload, test.second)
-		for _, name := range test.leases {
-			c := &contest{arena: f.about(f.ns, name), form: form{workload: test.workload, identity: pod.Name + "_UUID", kind: noPods}}
-			f.join(c, quietNode)
-			c.awaitElector(0)
-		}
-		f.prints(0, test.says, "adopt", f.ns+"/"+test.leases[0], "--yes")
-		if got := f.namedContainer(test.leases[0]); got != test.want {
+		c := &contest{arena: f.about(f.ns, test.lease), form: form{workload: test.workload, identity: pod.Name + "_UUID", kind: noPods}}
+		f.join(c, quietNode)
+		c.awaitElector(0)
+		f.prints(0, test.says, "adopt", f.ns+"/"+test.lease, "--yes")
+		if got := f.namedContainer(test.lease); got != test.want {
 			t.Errorf("%s: the policy names container %q, want %q", test.workload, got, test.want)
 		}
 	}

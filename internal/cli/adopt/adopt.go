@@ -214,7 +214,7 @@ func (a *adopter) workloadOf(ctx context.Context, x *election.Explanation) (work
 	given, stored := a.pods, x.Resolved.Pods.Value
 	if stored.Selector == "" {
 		w, err := a.finder.find(ctx, x.Lease, x.Identity, given)
-		a.finder.chooseContainer(ctx, x.Lease, &w)
+		w.chooseContainer(x.Key.Name)
 		return w, err
 	}
 	given.Selector, given.Namespace = cmp.Or(given.Selector, stored.Selector), cmp.Or(given.Namespace, stored.Namespace)

@@ -104,7 +104,7 @@ func (a *adopter) planPlain(ctx context.Context, x *election.Explanation) (*adop
 		return nil, cmdbase.Refused("it has no leader now, so its Pods are not known")
 	}
 	w, err := a.finder.find(ctx, x.Lease, x.Identity, protocol.PodSelection{})
-	a.finder.chooseContainer(ctx, x.Lease, &w)
+	w.chooseContainer(x.Key.Name)
 	switch {
 	case err != nil:
 		return nil, err

@@ -35,6 +35,7 @@ import (
 	"k8s.io/client-go/dynamic"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -62,8 +63,6 @@ type podFinder struct {
 	api  dynamic.Interface
 	// listed has the result of each list, by namespace; "" stands for all.
 	listed map[string]error
-	// leases are those of all namespaces, once they have been listed.
-	leases []*coordinationv1.Lease
 }
 
 func newPodFinder(on *cmdbase.Objects) *podFinder {
@@ -99,8 +98,8 @@ func (f *podFinder) find(ctx context.Context, lease *coordinationv1.Lease, ident
 		w.pods = given
 	case holder == nil:
 		return w, f.unmatched(identity)
-	case podinfo.NoElection(lease, holder) != "":
-		return w, cmdbase.Refused("it does not look like an election: %s", podinfo.NoElection(lease, holder))
+	case noElection(lease, holder) != "":
+		return w, cmdbase.Refused("it does not look like an election: %s", noElection(lease, holder))
 	default:
 		if w, err = f.workloadOf(ctx, holder); err != nil {
 			return w, err
@@ -125,7 +124,7 @@ func (w *workload) complete(lease *coordinationv1.Lease, identity string, holder
 	owner := cmp.Or(metav1.GetControllerOf(holder), &metav1.OwnerReference{})
 	w.pods.Namespace, w.rollsOut = holder.Namespace, owner.Kind == "ReplicaSet" || owner.Kind == "Deployment"
 	w.holder, w.controlPlane = holder, podinfo.ControlPlaneComponent(holder) != ""
-	if why := podinfo.NoElection(lease, holder); why != "" {
+	if why := noElection(lease, holder); why != "" {
 		w.doubts = append(w.doubts, "The Lease does not look like an election: "+why)
 	}
 	if evident, _ := podinfo.EvidentHolders(lease, identity, []*corev1.Pod{holder}); len(evident) > 0 {
@@ -135,6 +134,25 @@ func (w *workload) complete(lease *coordinationv1.Lease, identity string, holder
 	if len(holder.Spec.Containers) == 1 {
 		// It tells doctor that the user has chosen these Pods, and that they are no guess.
 		w.pods.Container = cmp.Or(w.pods.Container, holder.Spec.Containers[0].Name)
+	}
+}
+
+// noElection says why the Lease is probably no election; "" if nothing suggests that.
+func noElection(lease *coordinationv1.Lease, holder *corev1.Pod) string {
+	if l := protocol.Read(lease); l.Duration <= 0 || l.Renewed == 0 {
+		return "it lacks leaseDurationSeconds or renewTime, so it is a lock that never expires"
+	}
+	return podinfo.NoElection(lease, holder)
+}
+
+// chooseContainer names the container that holds the lease, if the holder's Pod has several and the evidence singles one out.
+func (w *workload) chooseContainer(lease string) {
+	pod := w.holder
+	if pod == nil || w.pods.Container != "" || len(w.doubts) > 0 || pod.Annotations[v1alpha1.ContainerAnnotation] != "" {
+		return
+	}
+	if len(podinfo.LongRunning(&pod.Spec)) > 1 {
+		w.pods.Container, w.containerEvidence = podinfo.EvidentContainer(pod, lease)
 	}
 }
 

@@ -16,6 +16,7 @@ package checks
 
 import (
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -27,15 +28,21 @@ import (
 var (
 	adoptedObserved = &Outcome{
 		ID: "adopted-only-observed", Severity: Warning,
-		When:   "The coordinator cannot influence which Pod leads an adopted (unmodified) controller. There are three possible causes: the Pod selector matches no Pod, the Lease's holder is not one of the selected Pods, or the controller's leader election library is not compatible.",
+		When:   "The coordinator cannot influence which Pod leads an adopted (unmodified) controller. The finding gives the cause.",
 		Impact: "The Pods elect their leader by plain election. No strategy, drain or fast failover applies.",
-		Remedy: "Correct the Pod selector, which is in the LeasePolicy or in an annotation on the Lease. To stop coordinating this lease instead, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
+		Remedy: "Remove the cause that the finding gives. `kubectl lease-coordinator explain NAMESPACE/NAME` has the details. To stop coordinating this lease instead, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
 	adoptedDoubtful = &Outcome{
 		ID: "adopted-doubtful", Severity: Warning,
 		When:   "An adopted Lease may be bound to the wrong Pods, or may be no election. Either the holder's identity names only a node, or the Lease has an owner, or it is named after its holder's Pod or node. The check is skipped if the policy names a container.",
 		Impact: "If the holder does not run in that Pod, the Pod's exit can cause two leaders. If no other Pod competes, the coordinator may stop the holder in vain.",
 		Remedy: "If the selected Pods do compete for the Lease, confirm that by naming the container that holds it in the LeasePolicy's spec.pods.container. Otherwise run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
+	}
+	adoptedGuessed = &Outcome{
+		ID: "adopted-container-guessed", Severity: Warning,
+		When:   "The LeasePolicy or an annotation on the Lease names a container, and the only sign that it holds the Lease is that no other container has a flag for leader election. An earlier `adopt` chose containers that way.",
+		Impact: "If another container holds the Lease, a crash of the named one can cause two leaders.",
+		Remedy: "Find out from the containers' logs which one holds the Lease. If it is another, name it: `kubectl lease-coordinator adopt NAMESPACE/NAME --container CONTAINER`. If it is the named one, confirm that with the annotation lease-coordinator.dev/container=CONTAINER in the workload's Pod template, or pass the Lease's name in that container's flags.",
 	}
 	adoptedUnmarked = &Outcome{
 		ID: "adopted-not-steered", Severity: Warning,
@@ -52,7 +59,7 @@ var (
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedObserved, adoptedDoubtful, adoptedUnmarked, adoptedSlow}, run: checkAdoptions},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedObserved, adoptedDoubtful, adoptedGuessed, adoptedUnmarked, adoptedSlow}, run: checkAdoptions},
 	{ID: "lease-policies", Question: "Is every LeasePolicy ready?", Outcomes: []*Outcome{policyUnready, policyUnmatched, policyUnseen}, run: checkLeasePolicies},
 }
 
@@ -67,6 +74,7 @@ func checkAdoptions(x *examination, f *findings) {
 			adopted++
 			checkAdoption(c, f)
 			checkEvidence(c, f)
+			checkContainer(c, f)
 		}
 	}
 	if len(f.list) == 0 {
@@ -80,6 +88,8 @@ func checkAdoption(c *contest, f *findings) {
 		f.unchecked(c.about(), c.podsUnknown)
 	case c.rivalWorkloads() != "":
 		// The check of shared leases has the remedy.
+	case c.explanation.MissesHolder:
+		f.add(adoptedObserved, c.about(), c.explanation.ObservedOnly+"; check the selector in the LeasePolicy or in the Lease's annotation")
 	case c.explanation.ObservedOnly != "":
 		f.add(adoptedObserved, c.about(), c.explanation.ObservedOnly)
 	case protocol.Read(c.lease).Paused:
@@ -101,5 +111,19 @@ func checkEvidence(c *contest, f *findings) {
 		f.add(adoptedDoubtful, c.about(), fmt.Sprintf("holder %q is taken to run in Pod %s, but does not name that Pod itself", x.Identity, pod.Name))
 	} else if why := podinfo.NoElection(c.lease, pod); why != "" {
 		f.add(adoptedDoubtful, c.about(), why)
+	}
+}
+
+// checkContainer finds the containers that an earlier adopt may have named for their flag alone.
+func checkContainer(c *contest, f *findings) {
+	named := c.explanation.Adoption.Container
+	if i := slices.IndexFunc(c.pods, func(pod *corev1.Pod) bool { return podinfo.OnlyFlagSuggests(pod, c.key.Name, named) }); i >= 0 {
+		source := "its adoption"
+		if p := c.explanation.Resolved.Policy; p != nil && p.Pods.Container == named {
+			source = "LeasePolicy " + p.Key.Name
+		} else if c.lease != nil && c.lease.Annotations[v1alpha1.AdoptContainerAnnotation] == named {
+			source = "annotation " + v1alpha1.AdoptContainerAnnotation
+		}
+		f.add(adoptedGuessed, c.about(), fmt.Sprintf("%s names container %s, whose flag in Pod %s may be about another Lease", source, named, c.pods[i].Name))
 	}
 }

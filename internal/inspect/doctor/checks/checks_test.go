@@ -533,6 +533,8 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted by a similar name", change: adoptedBy("web-1-b_x", time.Second, true, "web-1"), want: []string{"adopted-doubtful", "adopted-no-fast-failover"}, says: "does not name that Pod itself"},
 		{name: "adopted, and named after its holder", change: adoptedBy("web-job_x", time.Second, true, "web-job"), want: []string{"adopted-doubtful"}, says: "each Pod probably has a Lease of its own"},
 		{name: "adopted, with a sidecar", change: adoptedBy("web-1_x", time.Second, true, "web-1:2"), want: []string{"adopted-no-fast-failover"}, says: "spec.pods.container"},
+		{name: "adopted, with a container named for its flag", change: namingFlagged(""), want: []string{"adopted-container-guessed"}, says: "adopt-container names container main"},
+		{name: "adopted, and the Pod confirms that container", change: namingFlagged("main")},
 		{name: "adopted, just expired", change: adoptedBy("web-1_x", 25*time.Second, true, "web-1"), want: []string{"lease-electing"}, says: "expired 10s ago"},
 		{name: "adopted, and expired", change: adoptedBy("web-1_x", 26*time.Second, true, "web-1"), want: []string{"lease-vacant"}, says: "the claim of web-1 expired 11s ago"},
 		{name: "adopted, released and scaled to zero", change: adoptedBy("", time.Minute, true), want: []string{"lease-vacant"}, says: "became vacant 1m0s ago"},

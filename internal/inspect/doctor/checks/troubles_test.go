@@ -72,6 +72,17 @@ func adoptedWith(changes ...podChange) func(*Facts) {
 	return all(adoptedBy("web-1_x", time.Second, true), func(f *Facts) { f.View = viewOf(c) })
 }
 
+// namingFlagged names the one of two containers that has a flag. The Pods' annotation names the confirmed one.
+func namingFlagged(confirmed string) func(*Facts) {
+	return all(adoptedWith(func(pods map[string]*corev1.Pod) {
+		for _, pod := range pods {
+			pod.Annotations = map[string]string{v1alpha1.ContainerAnnotation: confirmed}
+			pod.Spec.Containers[0].Args = []string{"--leader-elect"}
+			pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: "other"})
+		}
+	}), onLease(v1alpha1.AdoptContainerAnnotation, "main"), onLease(v1alpha1.SelectorContainerAnnotation, "main"))
+}
+
 func ready(pod string) podChange {
 	return func(pods map[string]*corev1.Pod) {
 		pods[pod].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}

@@ -139,7 +139,7 @@ func (w *workload) complete(lease *coordinationv1.Lease, identity string, holder
 
 // noElection says why the Lease is probably no election; "" if nothing suggests that.
 func noElection(lease *coordinationv1.Lease, holder *corev1.Pod) string {
-	if l := protocol.Read(lease); l.Duration <= 0 || l.Renewed == 0 {
+	if !protocol.Read(lease).Expires() {
 		return "it lacks leaseDurationSeconds or renewTime, so it is a lock that never expires"
 	}
 	return podinfo.NoElection(lease, holder)

@@ -230,7 +230,7 @@ func TestPlainWitness(t *testing.T) {
 			leads(p, hostPod("a", runs("main", 11)))
 			p.reports(hostPod("a", ran("main", 11, 15)))
 		}},
-		{name: "the same, but the identity names only the node", identity: reused, why: ContainerNotOfTerm, play: func(p *plainTerm) {
+		{name: "the same, but the identity names only the node", identity: reused, proof: protocol.ProvenIfSilent, play: func(p *plainTerm) {
 			leads(p, hostPod("a", runs("main", 11)))
 			p.reports(hostPod("a", ran("main", 11, 15)))
 		}},

@@ -191,21 +191,28 @@ func (w *workload) leader() *workloadPod {
 	return w.pods[i]
 }
 
-func (w *workload) addPod(version string) {
+func (w *workload) addPod(version string) { w.startContainer(w.newPod(version)) }
+
+// newPod returns a Pod that its first report will create.
+func (w *workload) newPod(version string) *workloadPod {
 	hash := "v" + strings.ReplaceAll(version, ".", "")
 	pod := &workloadPod{Pod: framework.NewPod(w.ns, fmt.Sprintf("web-%s-%d", hash, len(w.processes)), version)}
 	pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey] = hash
 	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: "web-" + hash, UID: types.UID(hash), Controller: new(true)}}
 	w.pods = append(w.pods, pod)
-	w.startContainer(pod)
+	return pod
 }
 
 func (w *workload) startContainer(pod *workloadPod) {
 	w.observe(containerStart)
 	w.must(w.cluster.ReportStarted(w.ctx, pod.Pod))
+	w.startProcess(pod)
+}
+
+func (w *workload) startProcess(pod *workloadPod) {
 	pod.process = w.candidate(pod.Name+"_"+uuid.NewString(), "1.37", func(o *framework.CandidateOptions) {
 		form := w.form.options
-		o.Plain, o.ReleaseOnCancel = true, form.ReleaseOnCancel
+		o.Plain, o.ReleaseOnCancel, o.Rejoin, o.Args = true, form.ReleaseOnCancel, form.Rejoin, form.Args
 		o.LeaseDuration, o.RenewDeadline, o.RetryPeriod = form.LeaseDuration, form.RenewDeadline, form.RetryPeriod
 	})
 	w.processes = append(w.processes, pod.process)

@@ -145,15 +145,20 @@ func (w *workload) report(pod *workloadPod, happen func(*kubelet.Pod, time.Time)
 // The controller is configured by a file. The flag is about the sidecar's own Lease, whose holder names no Pod.
 func sidecarCrashes(w *workload) {
 	const sidecar = "csi-provisioner"
+	f, template := &field{arena: w.arena}, framework.NewPod(w.ns, "", firstRevision)
+	owner := f.own("ReplicaSet", "web-r1", template, f.own("Deployment", "web", template))
 	for range 2 {
 		pod := w.newPod(firstRevision)
+		pod.OwnerReferences = []metav1.OwnerReference{owner}
 		pod.Spec.Containers[0].Args = []string{"--config=/etc/controller.yaml"}
 		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: sidecar, Image: sidecar + ":v5.3.0", Args: []string{"--leader-election"}})
 		w.startContainer(pod)
 	}
 	leader := w.leader()
 	w.heldLease("driver-example-com", "1766000000000-8081-driver-example-com")
-	w.adopt().awaitRenewals(3)
+	w.prints(0, "", "adopt", "--all", "--yes", "-n", w.ns)
+	w.waitPolicy("l", v1alpha1.PolicyCoordinated, "")
+	w.awaitRenewals(3)
 	if named := protocol.SelectionOf(w.get()).Container; named == sidecar {
 		w.Errorf("adopt has named container %s", named)
 	}
@@ -163,7 +168,7 @@ func sidecarCrashes(w *workload) {
 		w.must(w.cluster.ReportStarted(w.ctx, leader.Pod))
 	})
 	// Only the user knows which container elects.
-	w.prints(0, "", "adopt", w.lease, "--selector="+framework.PodSelector, "--container=main", "--yes")
+	w.prints(0, "", "adopt", w.lease, "--container=main", "--yes")
 }
 
 // A replica holds a Lease with no duration and no renewals. Not even the end of its Pod makes that an election.

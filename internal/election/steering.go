@@ -43,9 +43,10 @@ func (a adopted) needsReservation(wanted protocol.Reservation) bool {
 		return r.Successors == "" || slices.ContainsFunc(c.Pod.Hosts, r.Admits)
 	}
 	return slices.ContainsFunc(a.members, func(c Candidate) bool {
+		competes := c.Pod.State != strategy.PodNotElecting && c.Pod.State != strategy.PodTerminating
 		// The next static Pod has the names of the holder's.
-		mayTry := c.Pod.State != strategy.PodNotElecting && (c.Name != a.named || c.Pod.Static)
-		return mayTry && admits(stated, c) != admits(wanted, c)
+		standsBy := c.Name != a.named || c.Pod.Static
+		return competes && standsBy && admits(stated, c) != admits(wanted, c)
 	})
 }
 

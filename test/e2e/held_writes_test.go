@@ -136,7 +136,8 @@ func (w *workload) endureChurn(pause time.Duration) strain {
 	w.observe(pause)
 
 	got := strain{Writes: w.judgeWrites(began), Lost: len(leader.process.Said(framework.StoppedLeading))}
-	if n := got.Writes[toChangeStandbys]; n > len(changes) {
+	// All Pods are equally good, so only a new term is a reason to write.
+	if n := got.Writes[toChangeStandbys]; n > len(changes)*got.Lost {
 		w.Errorf("%d changes of Pods took %d writes", len(changes), n)
 	}
 	for _, e := range w.rec.Timeline().Of(w.lease, framework.LeaseRenewed, framework.WriteRefused) {

@@ -26,6 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	electionpolicy "github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -78,7 +79,7 @@ func judged(t *testing.T, objects []string) *v1alpha1.LeasePolicy {
 	if err != nil {
 		t.Fatal(err)
 	}
-	settings := &policy.Settings{Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL}
+	settings := &electionpolicy.Settings{Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL}
 	p := cluster.Policies("")[0].DeepCopy()
 	p.Status = cluster.At(time.Date(2030, 1, 1, 0, 1, 0, 0, time.UTC), settings).PolicyStatus(p, true)
 	return p

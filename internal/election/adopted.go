@@ -135,7 +135,7 @@ func (a adopted) reselected() bool {
 // problem returns why the coordinator cannot tell which Pods compete; "" if it can. An expired holder shows nothing, and is cleared first,
 // if the selected Pods are known to compete for the lease.
 func (a adopted) problem() string {
-	_, wasAcquired := protocol.LastChange(a.Lease)
+	wasAcquired := a.Lease != nil && a.Lease.Annotations[v1alpha1.LastChangeAnnotation] != ""
 	switch {
 	case a.Adoption.Problem != "":
 		return a.Adoption.Problem

@@ -24,6 +24,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -58,6 +59,10 @@ func TestOnlyTheAdoptionCanWait(t *testing.T) {
 	selection := protocol.PodSelection{Selector: "app=a"}
 	f.settings.Adopted = map[types.NamespacedName]protocol.PodSelection{leaseKey: selection}
 	f.leads("a")
+	// Only the holder of a lease that the Pods are known to compete for is cleared.
+	acquired := f.lease("a")
+	acquired.Annotations = map[string]string{v1alpha1.LastChangeAnnotation: `{"why":"Acquired"}`}
+	f.SeeLease(acquired, f.clock)
 	f.SeePods(leaseKey, election.Adoption{PodSelection: selection}, nil, f.clock)
 	for _, step := range []struct {
 		action election.Action

@@ -260,7 +260,11 @@ func (w *PlainWitness) seeStatuses(pod *corev1.Pod) protocol.NoProof {
 		return ""
 	}
 	last := w.lastExit(statuses)
-	if last == nil {
+	// Another container may have acquired the lease before its startedAt.
+	mayHaveAcquired := func(s corev1.ContainerStatus) bool {
+		return s.State.Running != nil && s.LastTerminationState.Terminated != last && !s.State.Running.StartedAt.After(w.began.Add(startLag))
+	}
+	if last == nil || slices.ContainsFunc(statuses, mayHaveAcquired) {
 		return ContainerNotOfTerm
 	}
 	w.exit = &plainExit{at: last.FinishedAt.Time, sawRunning: slices.Contains(w.running, last.ContainerID)}

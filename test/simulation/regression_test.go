@@ -26,6 +26,12 @@ import (
 // Each of these once broke a bound.
 var regressions = []fault{
 	{
+		name: "a restarted container acquires before its startedAt, and then a sidecar exits that has run all along",
+		script: "watch-pods; settings adopted; candidate n1 plain releases identity={pod}_{uuid} start-lag=900ms; pod n1 has-sidecar; run 10500ms; " +
+			"stop n1; run 5s; start n1; run 30s; await renewal; run 100ms; pod n1 neighbour-exited; run 10s",
+		leader: "n1_ae9fb70f-0000-4000-8000-000000000000",
+	},
+	{
 		name: "an older coordinator has taken a restart with a late startedAt for a holder that outlived its container",
 		script: "watch-pods; settings adopted; candidate n1 plain identity={pod}; run 1s; candidate n2 plain identity={pod}; run 10s; " +
 			`annotate lease record={"observeOnly":"OutlivesContainer"}; run 11s; kill n1; run 7s`,

@@ -49,7 +49,7 @@ func (o Outlook) Sentence() string {
 	case o.NoProof != "":
 		return "no proof of death: " + o.WhyNoProof()
 	case len(o.Containers) == 1 && o.Proof == protocol.ProvenIfSilent:
-		return fmt.Sprintf("on proof of death, when container %s of Pod %s exits and a renewal is missed, since an earlier exit was not confirmed",
+		return fmt.Sprintf("on proof of death, when container %s of Pod %s exits and a renewal is missed, since the holder may be another process",
 			o.Containers[0], o.Pod)
 	case len(o.Containers) == 1:
 		return fmt.Sprintf("on proof of death, when container %s of Pod %s exits", o.Containers[0], o.Pod)

@@ -19,7 +19,7 @@
 // Guarantees:
 //   - A command writes to its streams and nowhere else, and never ends the process: Execute returns the exit code.
 //   - It changes nothing in a cluster, except for an operation, which sets annotations after having said what will happen.
-//   - Results go to Out, warnings and errors to ErrOut.
+//   - Results go to Out, warnings and errors to ErrOut. Only the log that -v turns on is the process's, as in kubectl.
 //
 // The results themselves come from the packages that the commands call. A new command is a new file here or, like adopt, a
 // package below. Package cmdbase has what they share.

@@ -24,6 +24,9 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/klog/v2"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 )
 
@@ -58,5 +61,43 @@ func TestLoginCountsAgainstNoTimeout(t *testing.T) {
 				t.Errorf("exit code %d after %q:\n%s", code, ran, &said)
 			}
 		})
+	}
+}
+
+// As in kubectl, -v 6 logs each request, and no level logs the token.
+func TestVerbosityLogsRequests(t *testing.T) {
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		fmt.Fprint(w, `{"gitVersion":"v1.37.0"}`)
+	}))
+	defer server.Close()
+	defer klog.CaptureState().Restore()
+	klog.LogToStderr(false)
+	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
+	if err := os.WriteFile(kubeconfig, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for flags, logs := range map[string]bool{"-v 0": false, "-v 6": true, "-v6": true, "--v=9": true} {
+		var log, said bytes.Buffer
+		klog.SetOutput(&log)
+		args := append(strings.Fields(flags), "version", "--kubeconfig="+kubeconfig, "--server="+server.URL, "--insecure-skip-tls-verify", "--token=hush")
+		code := runPlugin(t.Context(), args, &said, &said)
+		if code != 0 || strings.Contains(log.String(), server.URL+"/version") != logs || strings.Contains(log.String(), "hush") {
+			t.Errorf("%s: exit code %d:\n%s\nThe log:\n%s", flags, code, &said, &log)
+		}
+	}
+}
+
+// Every command that reads a cluster has the flags that kubectl's users type everywhere.
+func TestUsualFlags(t *testing.T) {
+	for _, command := range NewPlugin(Streams{}, pluginName, cliruntime.New).Commands() {
+		if command.GroupID == "" {
+			continue
+		}
+		for _, name := range []string{"namespace", "context", "kubeconfig", "as", "as-group", "request-timeout", "v"} {
+			if command.Flags().Lookup(name) == nil {
+				t.Errorf("%s lacks --%s", command.Name(), name)
+			}
+		}
 	}
 }

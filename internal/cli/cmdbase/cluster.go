@@ -26,6 +26,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/klog/v2"
 
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
@@ -60,9 +61,17 @@ func AddConnection(fs *pflag.FlagSet, c Cluster) *pflag.FlagSet {
 	own.SortFlags = false
 	c.AddFlags(own)
 	fs.AddFlag(own.Lookup("namespace"))
-	console.Share(fs, ConnectionFlags, func() { fs.AddFlagSet(own) })
+	console.Share(fs, ConnectionFlags, func() {
+		fs.AddFlagSet(own)
+		fs.VarP(new(verbosity), "v", "v", "Verbosity of the log on standard error, as in kubectl: 6 logs each request, and 8 also its content.")
+	})
 	return own
 }
+
+// verbosity is the value of -v. Setting it sets the level of the process's log, by which client-go decides whether to log requests.
+type verbosity struct{ klog.Level }
+
+func (*verbosity) Type() string { return "int" }
 
 // Connect returns the clients of a command, and the namespace that was given, or else the context's.
 // It logs in first, so call it before starting a timeout.

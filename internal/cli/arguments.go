@@ -20,18 +20,28 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 )
 
 // requiredArgument matches the first argument in a usage line, unless that is optional: NAME, or {A | B}.
 var requiredArgument = regexp.MustCompile(`^\S+ \[?([A-Z]+|\{[^}]+\})`)
 
-// nameArguments makes the errors about a command's arguments name them, as its usage line does.
+// nameArguments makes the errors about a command's arguments name them, as its usage line does. It also lets a lease be named by
+// kubectl's TYPE NAME.
 func nameArguments(command *cobra.Command) {
 	validate := command.Args
 	if validate == nil {
 		return
 	}
+	// Only a command whose sole argument is a lease can tell TYPE NAME from two arguments.
+	joined := func(args []string) []string { return args }
+	if run := command.RunE; strings.Contains(command.Use, "LEASE") && validate(command, []string{"TYPE", "NAME"}) != nil {
+		joined = cmdbase.JoinType
+		command.RunE = func(cmd *cobra.Command, args []string) error { return run(cmd, joined(args)) }
+	}
 	command.Args = func(cmd *cobra.Command, args []string) error {
+		args = joined(args)
 		err := validate(cmd, args)
 		if err == nil {
 			return nil

@@ -49,7 +49,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
   coordinator explain -n kube-system kube-controller-manager`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := cmdbase.LeaseIn(args)
+			name, err := r.LeaseIn(cmd.Context(), args)
 			if err := cmp.Or(err, out.parse(cluster)); err != nil {
 				return err
 			}
@@ -67,11 +67,12 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 			}
 			fetchLabelledPods(cmd.Context(), read, keys)
 			view, unattended := read.View(), read.NoCoordinator()
+			advise := r.advisor(read)
 			explanations := make([]*explain.Explanation, 0, len(keys))
 			for _, key := range keys {
 				x := explain.Of(view, key)
 				if x.Plain = plainOf(read, read.Of(key)); x.Plain != nil {
-					x.Plain.Adopt = r.asCalled(x.Plain.Adopt)
+					advise(cmd.Context(), key, x.Plain)
 				}
 				if unattended && needsCoordinator(read.Of(key)) {
 					x.WithoutCoordinator()

@@ -33,7 +33,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/controller/history"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
-	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/inspect/timeline"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -50,14 +49,14 @@ func NewHistory(streams Streams, cluster Cluster) *cobra.Command {
 		Long: `List the current and past leaders of a lease, newest first. Each row shows when that leader took over, why, and how long
 it led. The row also shows how long the lease had no leader before that. If the lease has no leader now, the first row
 says so. A '~' marks an estimate. A '?' marks a value that is unknown because no coordinator saw the change.
-A second table says why leaders lost the lease, and when they missed renewals.
+Long names are shortened; -o wide shows them whole. A second table says why leaders lost the lease, and when they missed renewals.
 
 Without LEASE, all leases of the namespace are shown. -o html writes a timeline as one self-contained file.`,
 		Example: `  coordinator history -n kube-system kube-scheduler --since 24h
   coordinator history -A -o html >timeline.html`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := cmdbase.LeaseIn(args)
+			name, err := r.LeaseIn(cmd.Context(), args)
 			if err := cmp.Or(err, out.parse(cluster, "html")); err != nil {
 				return err
 			}
@@ -181,13 +180,15 @@ func fetchTerms(ctx context.Context, on *cmdbase.Objects, only []types.Namespace
 }
 
 func printTerms(streams Streams, terms []timeline.Term, now time.Time, out *output, several bool) error {
-	limit, _ := out.format.Columns()
 	wide := out.format == console.Wide
 	names := make([]string, len(terms))
 	for i, t := range terms {
 		names[i] = t.Holder
 	}
-	shown := explain.Hosts(limit, names...)
+	shown := console.Clean
+	if !wide {
+		shown = withoutUUIDs(names)
+	}
 	rows := [][]string{{"LEADER", "SINCE", "FOR", "LEADERLESS", "WHY"}}
 	if wide {
 		rows = [][]string{{"LEADER", "NODE", "POD", "VERSION", "TOKEN", "SINCE", "FOR", "LEADERLESS", "REASON", "WHY"}}
@@ -233,7 +234,7 @@ func printTerms(streams Streams, terms []timeline.Term, now time.Time, out *outp
 		}
 		add(t.Lease, row...)
 	}
-	if err := out.table(streams.Out, rows); err != nil {
+	if err := out.fitted(streams.Out, rows); err != nil {
 		return err
 	}
 	return printLosses(streams, terms, shown, out, several)
@@ -251,7 +252,7 @@ func printLosses(streams Streams, terms []timeline.Term, shown func(string) stri
 			rows = append(rows, []string{t.Lease, shown(t.Holder), at, t.EndReason, shown(t.EndMessage)})
 		}
 		for _, g := range slices.Backward(history.Survived(t.LeaseTerm)) {
-			rows = append(rows, []string{t.Lease, shown(t.Holder), protocol.Timestamp(g.Since.Time), g.Reason, history.GapSentence(g)})
+			rows = append(rows, []string{t.Lease, shown(t.Holder), protocol.Timestamp(g.Since.Time), g.Reason, shown(history.GapSentence(g))})
 		}
 	}
 	if len(rows) == 1 {
@@ -261,5 +262,5 @@ func printLosses(streams Streams, terms []timeline.Term, shown func(string) stri
 		rows[i] = rows[i][1:]
 	}
 	fmt.Fprintln(streams.Out)
-	return out.table(streams.Out, rows)
+	return out.fitted(streams.Out, rows)
 }

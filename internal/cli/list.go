@@ -148,7 +148,7 @@ election. The column LEADER shows the leader's host or Pod; -o wide shows its fu
   coordinator list -A -o json | jq -r '.[] | select(.state != "Led") | .sentence'`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := cmdbase.LeaseIn(args)
+			name, err := r.LeaseIn(cmd.Context(), args)
 			if err := cmp.Or(err, out.parse(cluster, "name")); err != nil {
 				return err
 			}
@@ -199,8 +199,7 @@ func (r *reading) list(ctx context.Context, out *output, name string, shown map[
 			l.NoCoordinator, l.Sentence = true, "nothing, since no coordinator is active"
 		}
 		if l.Plain = plainOf(read, x); l.Plain != nil {
-			l.Plain.Adopt = r.asCalled(l.Plain.Adopt)
-			l.Node, l.Sentence = l.Plain.Node, "to coordinate it: "+l.Plain.Adopt
+			l.Node = l.Plain.Node
 		}
 		if state := l.State + " " + l.Leader; shown[key] != state {
 			list, shown[key] = append(list, l), state
@@ -209,6 +208,7 @@ func (r *reading) list(ctx context.Context, out *output, name string, shown map[
 	if out.noHeaders = out.noHeaders || again; again && len(list) == 0 {
 		return nil
 	}
+	r.adviseOn(ctx, read, list, out)
 	return printItems(r.Streams.Out, out, list, name != "", func() error {
 		switch {
 		case out.name != "name" && !out.text():
@@ -223,6 +223,29 @@ func (r *reading) list(ctx context.Context, out *output, name string, shown map[
 		}
 		return nil
 	})
+}
+
+func (l listed) adoptable() bool { return l.Plain != nil && l.Plain.Adopt != "" }
+
+// adviseOn says how to adopt the plain elections, as far as the output shows it: a narrow table has one example, below its headers.
+func (r *reading) adviseOn(ctx context.Context, read *cmdbase.Objects, list []listed, out *output) {
+	narrow := out.format == console.Text && out.sortBy == ""
+	if out.name == "name" || narrow && out.noHeaders {
+		return
+	}
+	advise := r.advisor(read)
+	// Those whose Pod is known come first, since the others take a search of all namespaces.
+	for _, podKnown := range []bool{true, false} {
+		for i, l := range list {
+			if l.Plain == nil || (l.Plain.Pod != "") != podKnown {
+				continue
+			}
+			advise(ctx, types.NamespacedName{Namespace: l.Namespace, Name: l.Name}, l.Plain)
+			if list[i].Sentence = cmp.Or(l.Plain.WhyNotAdopt, "to coordinate it: "+l.Plain.Adopt); narrow && l.adoptable() {
+				return
+			}
+		}
+	}
 }
 
 func printList(streams Streams, list []listed, read *cmdbase.Objects, out *output) error {
@@ -268,8 +291,7 @@ func printList(streams Streams, list []listed, read *cmdbase.Objects, out *outpu
 			rows[i+1] = append(rows[i+1], cmp.Or(strings.Join(nodes, ","), "-"))
 		}
 	}
-	plain := slices.IndexFunc(list, func(l listed) bool { return l.Plain != nil })
-	if plain >= 0 {
+	if slices.ContainsFunc(list, func(l listed) bool { return l.Plain != nil }) {
 		rows[0] = append(rows[0], "ELECTION", "POD", "NODE", "TRANSITIONS")
 		for i, l := range list {
 			cells := []string{"coordinated", cmp.Or(l.pod, "-"), cmp.Or(l.Node, "-"), "-"}
@@ -286,8 +308,8 @@ func printList(streams Streams, list []listed, read *cmdbase.Objects, out *outpu
 		}
 	}
 	err := out.table(streams.Out, rows)
-	if plain >= 0 && !out.noHeaders {
-		fmt.Fprintln(streams.ErrOut, "To coordinate a plain election: "+console.Clean(list[plain].Plain.Adopt))
+	if i := slices.IndexFunc(list, listed.adoptable); i >= 0 && !out.noHeaders {
+		fmt.Fprintln(streams.ErrOut, "To coordinate a plain election: "+console.Clean(list[i].Plain.Adopt))
 	}
 	if slices.ContainsFunc(list, func(l listed) bool { return l.NoCoordinator }) {
 		cmdbase.Warn(streams, "%s", noCoordinator)

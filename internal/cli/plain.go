@@ -17,10 +17,12 @@ package cli
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/cli/adopt"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
@@ -78,9 +80,26 @@ func plainOf(on *cmdbase.Objects, x *election.Explanation) *explain.Plain {
 	if !cmdbase.IsPlain(x) {
 		return nil
 	}
-	p := &explain.Plain{Since: x.Lease.Spec.AcquireTime, Transitions: protocol.Read(x.Lease).Transitions, Adopt: pluginName + " adopt " + x.Key.String()}
+	p := &explain.Plain{Since: x.Lease.Spec.AcquireTime, Transitions: protocol.Read(x.Lease).Transitions}
 	if pod := on.HolderPod(x.Lease); pod != nil {
 		p.Pod, p.Node = pod.Name, pod.Spec.NodeName
 	}
 	return p
+}
+
+// advisor returns a function that adds to a plain election the command that adopts it, or else why there is none. All its calls
+// together take at most PodsTimeout.
+func (r *reading) advisor(on *cmdbase.Objects) func(context.Context, types.NamespacedName, *explain.Plain) {
+	advisor, deadline := adopt.NewAdvisor(r.Reading, on), time.Now().Add(cmdbase.PodsTimeout)
+	return func(ctx context.Context, key types.NamespacedName, p *explain.Plain) {
+		ctx, cancel := context.WithDeadline(ctx, deadline)
+		defer cancel()
+		var err error
+		switch p.Adopt, err = advisor.Command(ctx, on.Of(key)); {
+		case cmdbase.IsRefusal(err):
+			p.WhyNotAdopt = "adopt refuses it: " + err.Error()
+		case err != nil:
+			p.WhyNotAdopt = "whether it can be adopted is unknown: " + err.Error()
+		}
+	}
 }

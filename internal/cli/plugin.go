@@ -29,8 +29,8 @@ import (
 
 // Names of the plugin: its own, and those under which kubectl finds it.
 const (
-	pluginName   = "leasectl"
-	kubectlName  = "kubectl lease-coordinator"
+	pluginName   = cmdbase.PluginName
+	kubectlName  = cmdbase.KubectlName
 	kubectlFile  = "kubectl-lease_coordinator"
 	completeFile = "kubectl_complete-lease_coordinator"
 )
@@ -89,12 +89,4 @@ something first prints what will happen, and asks you to confirm.`,
 		command.Example = strings.ReplaceAll(command.Example, "coordinator "+command.Name(), name+" "+command.Name())
 	}
 	return root
-}
-
-// asCalled rewrites a command line of the plugin for the name by which the user has called it.
-func (r *reading) asCalled(line string) string {
-	if rest, found := strings.CutPrefix(line, pluginName+" "); found && r.Command.Root().DisplayName() == kubectlName {
-		return kubectlName + " " + rest
-	}
-	return line
 }

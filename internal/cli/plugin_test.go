@@ -53,6 +53,9 @@ func TestPluginOnDumps(t *testing.T) {
 		{"list_plain.txt", "../plugin/plain", "list --include-plain"},
 		{"explain_plain.txt", "../plugin/plain", "explain shop/web"},
 		{"adopt.txt", "../plugin/plain", "adopt shop/web -l app=web --strategy NewestBinaryVersion --dry-run"},
+		{"adopt_default.txt", "../plugin/plain", "adopt lease shop/web -l app=web --dry-run"},
+		{"list_provider.txt", "../plugin/provider", "list --include-plain"},
+		{"explain_provider.txt", "../plugin/provider", "explain lease/cloud-provider"},
 		{"adopt_misses.txt", "../plugin/plain", "adopt shop/web -l app=db"},
 		{"handoff_adopted.txt", "../plugin/adopted", "handoff shop/web"},
 		{"handoff_adopted_to.txt", "../plugin/adopted", "handoff shop/web --to web-3"},
@@ -145,9 +148,10 @@ func TestPluginOnDumps(t *testing.T) {
 			if !bytes.Equal(got, want) {
 				t.Errorf("%s does not print %s. It prints:\n%s", test.args, file, got)
 			}
-			// Tables are never cut.
+			// Tables and commands are never cut.
 			for line := range strings.Lines(string(got)) {
-				if !strings.HasPrefix(test.args, "list") && !strings.HasPrefix(test.args, "history") && len([]rune(line)) > console.Width+1 && !strings.Contains(test.args, "-o ") && !strings.HasPrefix(line, "error: ") {
+				isCommand := strings.Contains(line, kubectlName+" adopt ")
+				if !isCommand && !strings.HasPrefix(test.args, "list") && !strings.HasPrefix(test.args, "history") && len([]rune(line)) > console.Width+1 && !strings.Contains(test.args, "-o ") && !strings.HasPrefix(line, "error: ") {
 					t.Errorf("a line has more than %d columns: %s", console.Width, line)
 				}
 			}

@@ -77,7 +77,7 @@ LEASE, all leases of the namespace are watched.`,
 		Example: `  coordinator watch -n kube-system kube-scheduler`,
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := cmdbase.LeaseIn(args)
+			name, err := r.LeaseIn(cmd.Context(), args)
 			if err != nil {
 				return err
 			}

@@ -71,17 +71,19 @@ type adoption struct {
 func NewCommand(streams console.Streams, cluster cmdbase.Cluster) *cobra.Command {
 	a := &adopter{Operation: cmdbase.NewOperation(streams, cluster)}
 	command := &cobra.Command{
-		Use:   "adopt [LEASE]",
+		Use:   "adopt [LEASE | WORKLOAD]",
 		Short: "Coordinate a controller that uses plain leader election",
 		Long: `Let the coordinator manage the Lease of an unmodified controller. The coordinator then chooses which Pod leads, and
 replaces a crashed leader within seconds. adopt creates a LeasePolicy object. If that is not possible, it annotates the
 Lease. The coordinator must be installed with the manifests in config/pods, or with the Helm value pods.enabled.
 
+For a WORKLOAD, such as deployment/web, adopt handles the Leases that its Pods hold.
 With --all, adopt handles every evident election among known Pods, and says why it skips other Leases. It leaves healthy
 leaders in place, except in the control plane, where a leader yields to an older version or a cordon.` + cmdbase.OperationCodes,
 		Example: `  coordinator adopt --all -A
   coordinator adopt --all -A --dry-run -o yaml >lease-policies.yaml
-  coordinator adopt kube-system/kube-scheduler
+  coordinator adopt deployment/web
+  coordinator adopt kube-system/kube-scheduler --strategy OldestMinorVersion
   coordinator adopt web --selector app=web --strategy Rollout`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.run(cmd.Context(), args) },
@@ -92,7 +94,7 @@ leaders in place, except in the control plane, where a leader yields to an older
 	fs.StringVarP(&a.pods.Selector, "selector", "l", "", "Label selector of the competing Pods. Default: the selector of the current leader's Deployment or other workload.")
 	fs.StringVar(&a.pods.Namespace, "pods-namespace", "", "Namespace of the competing Pods. Default: the current leader's namespace.")
 	fs.StringVarP(&a.pods.Container, "container", "c", "", "Container that holds the lease and does the leader's work. Default: the one that evidently does. Without one, the leader counts as dead only when all containers of its Pod have exited.")
-	fs.StringVar(&a.strategy, "strategy", "", "Strategy that ranks the Pods. Default: OldestEmulationVersion. With --all, it is OldestMinorVersion for the control plane, and else Rollout.")
+	fs.StringVar(&a.strategy, "strategy", "", "Strategy that ranks the Pods. Default: OldestEmulationVersion for a LEASE. For a WORKLOAD and with --all, it is the recommended one: Rollout, or OldestMinorVersion for the control plane.")
 	fs.StringVarP(&a.output, "output", "o", "", "With --dry-run, print the LeasePolicies as yaml or json. Everything else goes to standard error.")
 	a.AddFlags(command)
 	return command
@@ -110,7 +112,7 @@ func (a *adopter) run(ctx context.Context, args []string) (err error) {
 	if a.all {
 		planned, err = a.planAll(ctx)
 	} else {
-		planned, err = a.planOne(ctx, args)
+		planned, err = a.planNamed(ctx, args)
 	}
 	switch {
 	case err != nil:
@@ -127,7 +129,15 @@ func (a *adopter) run(ctx context.Context, args []string) (err error) {
 	case a.all:
 		return a.adoptAll(ctx, planned)
 	}
-	return a.adoptOne(ctx, planned[0])
+	if err := a.Agreed(); err != nil {
+		return err
+	}
+	for _, p := range planned {
+		if err := a.adoptOne(ctx, p); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (a *adopter) checkFlags(args []string) error {
@@ -169,17 +179,50 @@ func (a *adopter) prepare(ctx context.Context, on *cmdbase.Objects) error {
 	if a.api = a.finder.api; a.api == nil || onlyShows {
 		return nil
 	}
+	return a.checkInstalled(ctx)
+}
+
+// checkInstalled refuses a cluster whose coordinator may not adopt anything.
+func (a *adopter) checkInstalled(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
-	if apierrors.IsNotFound(snapshot.GetSteeringBinding(ctx, a.api)) {
+	if a.api != nil && apierrors.IsNotFound(snapshot.GetSteeringBinding(ctx, a.api)) {
 		return cmdbase.Refused("admission policy %s is missing: install the coordinator with config/pods, or with the chart's pods.enabled=true", protocol.SteeringPolicy)
 	}
 	return nil
 }
 
-// planOne shows how the lease in the arguments would be adopted.
-func (a *adopter) planOne(ctx context.Context, args []string) ([]*adoption, error) {
-	on, x, err := a.LeaseOf(ctx, args)
+// planNamed shows how the lease in the arguments would be adopted, or those of the workload. Of several, it skips the refused ones.
+func (a *adopter) planNamed(ctx context.Context, args []string) (planned []*adoption, err error) {
+	names, ofWorkload, err := a.LeasesIn(ctx, args[0])
+	if err != nil {
+		return nil, err
+	}
+	defaults := policy.ForNamedLease
+	if ofWorkload {
+		defaults = policy.Recommended
+	}
+	for _, name := range names {
+		p, err := a.planByName(ctx, name, defaults)
+		switch {
+		case err == nil:
+			planned, err = append(planned, p), a.preview(p)
+		case cmdbase.IsRefusal(err) && len(names) > 1:
+			a.Say("%s cannot be adopted: %v.", name, err)
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if len(planned) == 0 {
+		return nil, cmdbase.Refused("no Lease of %s can be adopted", args[0])
+	}
+	return planned, nil
+}
+
+func (a *adopter) planByName(ctx context.Context, name string, defaults policy.Defaults) (*adoption, error) {
+	on, x, err := a.ReadLease(ctx, name)
 	if err != nil {
 		return nil, err
 	}
@@ -189,6 +232,11 @@ func (a *adopter) planOne(ctx context.Context, args []string) ([]*adoption, erro
 	if err := a.prepare(ctx, on); err != nil {
 		return nil, err
 	}
+	return a.planLease(ctx, x, defaults)
+}
+
+// planLease returns how an election would be adopted, or refuses it. It decides for adopt, and for every hint to run adopt.
+func (a *adopter) planLease(ctx context.Context, x *election.Explanation, defaults policy.Defaults) (*adoption, error) {
 	w, err := a.workloadOf(ctx, x)
 	if err != nil {
 		return nil, err
@@ -198,15 +246,12 @@ func (a *adopter) planOne(ctx context.Context, args []string) ([]*adoption, erro
 	if x.Source == strategy.SourcePolicyDefault {
 		keep = x.Strategy
 	}
-	planned, err := a.plan(x, w, cmp.Or(keep, policy.NamedLeaseStrategy))
+	planned, err := a.plan(x, w, cmp.Or(keep, defaults.For(w.controlPlane)))
 	if err != nil {
 		return nil, err
 	}
 	a.explainAfter([]*adoption{planned})
-	if err := planned.obstacle(); err != nil {
-		return nil, err
-	}
-	return []*adoption{planned}, a.preview(planned)
+	return planned, planned.obstacle()
 }
 
 // workloadOf completes what the flags say of the Pods. A lease that is adopted again keeps what they do not change.
@@ -339,8 +384,13 @@ func (a *adopter) preview(p *adoption) error {
 	}
 	a.Say("What can end a healthy leader: %s.", p.interruptions())
 	a.Say("%s", costOfInterruption)
-	if a.strategy == "" && x.Strategy == v1alpha1.OldestEmulationVersion && p.workload.rollsOut {
-		a.Say("For a Deployment, --strategy Rollout is recommended: it never interrupts a healthy leader.")
+	if advised := a.advised(p); advised != x.Strategy {
+		why := "it never interrupts a healthy leader"
+		if p.workload.controlPlane {
+			why = "it interrupts no leader for a patch release"
+		}
+		a.Say("Strategy %s is recommended, since %s:", shortName(advised), why)
+		a.suggest(p, "")
 	}
 	return cmdbase.Printed(err)
 }

@@ -105,13 +105,10 @@ func (a *adopter) planPlain(ctx context.Context, x *election.Explanation) (*adop
 	}
 	w, err := a.finder.find(ctx, x.Lease, x.Identity, protocol.PodSelection{})
 	w.chooseContainer(x.Key.Name)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case w.controlPlane:
-		return a.plan(x, w, policy.ControlPlaneStrategy)
 	}
-	return a.plan(x, w, policy.WorkloadStrategy)
+	return a.plan(x, w, policy.Recommended.For(w.controlPlane))
 }
 
 // retryPeriods waits for the next renewal of each lease: a plain elector renews as often as its standbys poll. Leases that are not

@@ -22,7 +22,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -71,7 +70,7 @@ func (a *adopter) sayFailover(prefix string, p *adoption) {
 	case len(failover.Containers) > 1:
 		a.Say("%sFailover is fast only if all containers of the Pod exit (%s). To cover a crash of the one that leads, name it:",
 			prefix, strings.Join(failover.Containers, ", "))
-		fmt.Fprintf(a.Streams.Out, "  kubectl lease-coordinator adopt %s --container NAME  # %s\n", p.before.Key, console.Clean(strings.Join(failover.Containers, " or ")))
+		a.suggest(p, " --container NAME  # "+strings.Join(failover.Containers, " or "))
 	}
 }
 

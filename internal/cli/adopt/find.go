@@ -221,6 +221,9 @@ func (f *podFinder) workloadOf(ctx context.Context, pod *corev1.Pod) (w workload
 	if owner == nil || owner.Kind == "Node" {
 		return staticWorkload(pod)
 	}
+	if f.api == nil {
+		return savedWorkload(pod, owner)
+	}
 	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
 	for range maxOwners {
@@ -242,6 +245,15 @@ func (f *podFinder) workloadOf(ctx context.Context, pod *corev1.Pod) (w workload
 		return w, cmdbase.Refused("no owner of Pod %s has a selector of its Pods, so an operator may decide who holds the Lease. To adopt it anyway, %s", pod.Name, selectorRisk)
 	}
 	return w, nil
+}
+
+// savedWorkload judges by a saved Pod, whose owners cannot be read. It is for hints only: adopt takes no files without a selector. Every
+// kind of apps/v1 has a selector, for which the Pod's labels stand in.
+func savedWorkload(pod *corev1.Pod, owner *metav1.OwnerReference) (workload, error) {
+	if owner.APIVersion != appsv1.SchemeGroupVersion.String() {
+		return workload{}, fmt.Errorf("saved objects do not show whether %s %s has a selector of its Pods", owner.Kind, owner.Name)
+	}
+	return workload{pods: protocol.PodSelection{Selector: labels.FormatLabels(pod.Labels)}}, nil
 }
 
 // staticWorkload selects the replicas of a Pod without an owner by the label that names its program.

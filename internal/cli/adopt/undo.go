@@ -45,7 +45,7 @@ type unadopter struct {
 func NewUndoCommand(streams console.Streams, cluster cmdbase.Cluster) *cobra.Command {
 	u := &unadopter{Operation: cmdbase.NewOperation(streams, cluster)}
 	command := &cobra.Command{
-		Use:   "unadopt [LEASE]",
+		Use:   "unadopt [LEASE | WORKLOAD]",
 		Short: "Return a lease to plain leader election",
 		Long: `Undo 'adopt', so that a lease uses plain (uncoordinated) leader election again. unadopt removes the lease from its
 LeasePolicy, and deletes the policy if no other lease is left in it. unadopt also removes everything that
@@ -75,7 +75,17 @@ func (u *unadopter) run(ctx context.Context, args []string) error {
 	case u.all:
 		return u.unadoptAll(ctx)
 	}
-	on, x, err := u.LeaseOf(ctx, args)
+	names, _, err := u.LeasesIn(ctx, args[0])
+	for _, name := range names {
+		if err := u.unadoptOne(ctx, name); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+func (u *unadopter) unadoptOne(ctx context.Context, name string) error {
+	on, x, err := u.ReadLease(ctx, name)
 	if err != nil {
 		return err
 	}

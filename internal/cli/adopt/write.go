@@ -39,6 +39,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -56,9 +57,6 @@ var errNoStatus = errors.New("no coordinator has written its status")
 
 // adoptOne writes the policy where it may, and else annotates the Lease.
 func (a *adopter) adoptOne(ctx context.Context, p *adoption) error {
-	if err := a.Agreed(); err != nil {
-		return err
-	}
 	if !a.on.PoliciesListed() {
 		return a.annotate(ctx, p)
 	}
@@ -194,8 +192,10 @@ func (a *adopter) annotate(ctx context.Context, p *adoption) error {
 	notes := pods.Request(binding)
 	// The coordinator confirms by writing it again.
 	notes[v1alpha1.SelectorAnnotation] = ""
-	if a.strategy != "" {
-		notes[v1alpha1.StrategyOverrideAnnotation] = string(strategy.FullName(a.strategy))
+	// Without the annotation, the lease would have the strategy that is set for it now, or else the one that its Pods ask for.
+	implied := cmp.Or(p.before.Resolved.Strategy.Value, policy.ForNamedLease.For(p.workload.controlPlane))
+	if planned := strategy.FullName(p.policy.Spec.Strategy); a.strategy != "" || planned != implied {
+		notes[v1alpha1.StrategyOverrideAnnotation] = string(planned)
 	}
 	if ptr.Deref(p.policy.Spec.IgnoreCordons, false) {
 		notes[v1alpha1.IgnoreCordonsAnnotation] = "true"

@@ -49,6 +49,8 @@ type Reading struct {
 	fieldsKept  bool
 	options     *config.Flags
 	fromCluster *pflag.FlagSet
+	// byWorkload is set if the argument was a workload. --namespace is then that of the workload, whose Leases may be elsewhere.
+	byWorkload bool
 }
 
 // NewReading returns a reading that has no flags yet.
@@ -104,7 +106,7 @@ func (r *Reading) readScope(ctx context.Context, name string, scopeIn scoper) (*
 	if err != nil {
 		return nil, err
 	}
-	if namespace, _, found := strings.Cut(name, "/"); found && r.Namespace() != "" && r.Namespace() != namespace {
+	if namespace, _, found := strings.Cut(name, "/"); found && !r.byWorkload && r.Namespace() != "" && r.Namespace() != namespace {
 		return nil, fmt.Errorf("lease %q is not in --namespace=%q", name, r.Namespace())
 	}
 	if name != "" && r.Selector != "" {
@@ -240,10 +242,15 @@ func (r *Reading) Leases(of *Objects, name string) ([]types.NamespacedName, erro
 
 // LeaseOf reads the objects, and returns what is known of the lease that the first argument names.
 func (r *Reading) LeaseOf(ctx context.Context, args []string) (*Objects, *election.Explanation, error) {
-	name, err := LeaseIn(args)
+	name, err := r.LeaseIn(ctx, args)
 	if err != nil {
 		return nil, nil, err
 	}
+	return r.ReadLease(ctx, name)
+}
+
+// ReadLease reads the objects, and returns what is known of the lease with that name.
+func (r *Reading) ReadLease(ctx context.Context, name string) (*Objects, *election.Explanation, error) {
 	on, err := r.Read(ctx, name)
 	if err != nil {
 		return nil, nil, err

@@ -18,6 +18,8 @@ import (
 	"errors"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/types"
 )
 
 // leaseTypes are the words that kubectl accepts as the TYPE of TYPE/NAME.
@@ -52,4 +54,36 @@ func Qualified(namespace, name string) (string, string) {
 		return of, rest
 	}
 	return namespace, name
+}
+
+// Reference returns the argument that names a lease, even if its namespace is called like a TYPE.
+func Reference(key types.NamespacedName) string {
+	if _, ambiguous := CutType(key.String(), leaseTypes); ambiguous {
+		return leaseTypes[0] + "/" + key.String()
+	}
+	return key.String()
+}
+
+// JoinType turns kubectl's two arguments TYPE NAME into TYPE/NAME, for a lease or a workload. It leaves other arguments as they are.
+func JoinType(args []string) []string {
+	joined := strings.Join(args, "/")
+	_, isLease := CutType(joined, leaseTypes)
+	if _, _, isWorkload := cutWorkload(joined); len(args) == 2 && !strings.Contains(args[0], "/") && (isLease || isWorkload) {
+		return []string{joined}
+	}
+	return args
+}
+
+// Names of the plugin: its own, and that under which kubectl's users call it.
+const (
+	PluginName  = "leasectl"
+	KubectlName = "kubectl lease-coordinator"
+)
+
+// Plugin returns the name by which hints call the plugin: kubectl's if the user has used that.
+func (r *Reading) Plugin() string {
+	if r.Command.Root().DisplayName() == KubectlName {
+		return KubectlName
+	}
+	return PluginName
 }

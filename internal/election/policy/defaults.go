@@ -23,23 +23,32 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// The strategies of adopted leases for which the operator names none. They differ because a stored policy keeps its meaning, and
-// scripts may rely on a command's default.
-const (
-	// ControlPlaneStrategy and WorkloadStrategy are the recommended ones, which adopt --all writes.
-	ControlPlaneStrategy = v1alpha1.OldestMinorVersion
-	WorkloadStrategy     = v1alpha1.Rollout
-	// NamedLeaseStrategy is what adopt writes for a single lease, and what counts for a lease that is adopted without a LeasePolicy.
-	NamedLeaseStrategy = v1alpha1.OldestEmulationVersion
-	// staticPodStrategy counts for static Pods whose LeasePolicy names none. For other Pods, WorkloadStrategy does.
-	staticPodStrategy = v1alpha1.OldestEmulationVersion
+// Defaults are the strategies of adopted leases for which the operator names none.
+type Defaults struct {
+	controlPlane, workload coordinationv1.CoordinatedLeaseStrategy
+}
+
+// The defaults of each way to adopt a lease. They differ because a stored policy keeps its meaning, and scripts may rely on a command's
+// default.
+var (
+	// Recommended is what adopt writes with --all or for a workload, and what every hint names.
+	Recommended = Defaults{controlPlane: v1alpha1.OldestMinorVersion, workload: v1alpha1.Rollout}
+	// ForNamedLease is what adopt writes for a lease that it is given by name. It equals what Pods ask for without a LeasePolicy.
+	ForNamedLease = Defaults{controlPlane: v1alpha1.OldestEmulationVersion, workload: v1alpha1.OldestEmulationVersion}
+	// forPolicy counts for a LeasePolicy that names no strategy.
+	forPolicy = Defaults{controlPlane: v1alpha1.OldestEmulationVersion, workload: v1alpha1.Rollout}
 )
+
+// For returns the strategy for the Pods of a control plane, or for any others.
+func (d Defaults) For(controlPlane bool) coordinationv1.CoordinatedLeaseStrategy {
+	if controlPlane {
+		return d.controlPlane
+	}
+	return d.workload
+}
 
 // StrategyOfPods returns the strategy for adopted Pods whose LeasePolicy names none. Only the static Pods of a control plane need the
 // version rule, which may interrupt a healthy leader.
 func StrategyOfPods(pods []*strategy.Candidate) coordinationv1.CoordinatedLeaseStrategy {
-	if slices.ContainsFunc(pods, func(c *strategy.Candidate) bool { return c.Pod != nil && c.Pod.Static }) {
-		return staticPodStrategy
-	}
-	return WorkloadStrategy
+	return forPolicy.For(slices.ContainsFunc(pods, func(c *strategy.Candidate) bool { return c.Pod != nil && c.Pod.Static }))
 }

@@ -92,8 +92,9 @@ type Plain struct {
 	// Since is when the holder acquired the lease.
 	Since       *metav1.MicroTime `json:"since"`
 	Transitions int32             `json:"transitions"`
-	// Adopt is the command that puts the lease under a strategy.
-	Adopt string `json:"adopt"`
+	// Adopt is the command that puts the lease under a strategy. If it is "", WhyNotAdopt says why.
+	Adopt       string `json:"adopt"`
+	WhyNotAdopt string `json:"whyNotAdopt,omitempty"`
 }
 
 // Standing is what is shown of a candidate.

@@ -111,7 +111,7 @@ func (x *Explanation) text(limit int) []byte {
 		if !p.Since.IsZero() {
 			head = append(head, []string{"Acquired:", console.Rounded(x.Now.Sub(p.Since.Time)) + " ago"})
 		}
-		head = append(head, []string{"Transitions:", fmt.Sprint(p.Transitions)}, []string{"To adopt:", p.Adopt})
+		head = append(head, []string{"Transitions:", fmt.Sprint(p.Transitions)})
 	}
 	if x.asOf != "" {
 		head = append(head, []string{"As of:", fmt.Sprintf("%s, %s", protocol.Timestamp(x.Now.Time), x.asOf)})
@@ -160,6 +160,12 @@ func (x *Explanation) text(limit int) []byte {
 	} else {
 		console.PrintLines(&b, limit, "Next: "+shown(x.Sentence))
 		fmt.Fprintf(&b, "The coordinator decides again %s something changes.\n", x.revisitText())
+	}
+	if p := x.Plain; p != nil && p.Adopt != "" {
+		// It stays on one line, so that it can be copied.
+		fmt.Fprintln(&b, "To adopt: "+console.Clean(p.Adopt))
+	} else if p != nil {
+		console.PrintLines(&b, limit, "Note: "+shown(p.WhyNotAdopt))
 	}
 	for _, caveat := range x.caveats {
 		console.PrintLines(&b, limit, "Note: "+shown(caveat))

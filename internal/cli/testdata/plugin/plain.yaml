@@ -10,7 +10,7 @@ items:
   metadata: {namespace: kube-system, name: apiserver-x, labels: {apiserver.kubernetes.io/identity: kube-apiserver}}
 - apiVersion: v1
   kind: Pod
-  metadata: {namespace: shop, name: web-1, labels: {app: web}}
+  metadata: {namespace: shop, name: web-1, labels: {app: web}, ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web, uid: u, controller: true}]}
   spec: {nodeName: n1, containers: [{name: web, image: "web:1.1.0"}]}
   status: {containerStatuses: [{name: web, state: {running: {startedAt: "2026-03-02T08:00:00Z"}}}]}
 - apiVersion: v1

@@ -1,0 +1,190 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package cmdbase
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// workloadTypes are the words that kubectl accepts for each resource of apps/v1. The first is the resource.
+var workloadTypes = [][]string{
+	{"deployments", "deployment", "deploy"}, {"statefulsets", "statefulset", "sts"}, {"daemonsets", "daemonset", "ds"}, {"replicasets", "replicaset", "rs"},
+}
+
+// cutWorkload splits an argument such as deploy/web.
+func cutWorkload(argument string) (resource, name string, found bool) {
+	for _, words := range workloadTypes {
+		if name, found := CutType(argument, words); found {
+			return words[0], name, true
+		}
+	}
+	return "", "", false
+}
+
+// LeaseIn is the function LeaseIn, but the argument may also be a workload that holds one Lease.
+func (r *Reading) LeaseIn(ctx context.Context, args []string) (string, error) {
+	if len(args) == 0 {
+		return "", nil
+	}
+	names, _, err := r.LeasesIn(ctx, args[0])
+	switch {
+	case err != nil:
+		return "", err
+	case len(names) > 1:
+		return "", fmt.Errorf("%s holds several Leases; name one of %s", args[0], strings.Join(names, ", "))
+	}
+	return names[0], nil
+}
+
+// LeasesIn returns the lease that an argument names or, for a workload such as deployment/web, those that its Pods hold. Without an error
+// there is at least one. An argument that is also the NAMESPACE/NAME of a Lease means that Lease, and in files it always does.
+func (r *Reading) LeasesIn(ctx context.Context, argument string) (names []string, ofWorkload bool, err error) {
+	resource, name, isWorkload := cutWorkload(argument)
+	if !isWorkload || len(r.Files) > 0 {
+		name, err := LeaseIn([]string{argument})
+		if err != nil {
+			return nil, false, err
+		}
+		return []string{name}, false, nil
+	}
+	if name == "" || strings.Contains(name, "/") {
+		return nil, false, fmt.Errorf("%q is not TYPE/NAME; a workload's namespace goes into --namespace", argument)
+	}
+	api, namespace, err := Connect(r.Cluster, r.Command)
+	if err != nil {
+		return nil, false, Failed(err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, max(AnswerTimeout, api.Config.Timeout))
+	defer cancel()
+	if prefix, _ := Qualified("", argument); r.Namespace() == "" || r.Namespace() == prefix {
+		// Whoever may list a namespace's Leases need not be allowed to get them.
+		if found, err := api.Coordination.Leases(prefix).List(ctx, named(name)); err == nil && len(found.Items) > 0 {
+			return []string{argument}, false, nil
+		}
+	}
+	w, err := readWorkload(ctx, api, resource, namespace, name)
+	if err == nil {
+		names, err = w.leases(ctx, api)
+	}
+	switch {
+	case err != nil:
+		return nil, false, Failed(fmt.Errorf("finding the Leases of %s%s: %w", argument, Where(namespace), err))
+	case len(names) == 0:
+		return nil, false, Failed(fmt.Errorf("no Lease names a Pod of %s%s as its holder; `%s list -A` shows the Leases", argument, Where(namespace), r.Plugin()))
+	}
+	r.byWorkload = true
+	return names, true, nil
+}
+
+func named(name string) metav1.ListOptions {
+	return metav1.SingleObject(metav1.ObjectMeta{Name: name})
+}
+
+// workload is a Deployment or the like, with its Pods.
+type workload struct {
+	namespace string
+	selector  labels.Selector
+	pods      []*corev1.Pod
+}
+
+func readWorkload(ctx context.Context, api *clients.Set, resource, namespace, name string) (*workload, error) {
+	object, err := api.Dynamic.Resource(appsv1.SchemeGroupVersion.WithResource(resource)).Namespace(namespace).Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
+		return nil, err
+	}
+	var read struct {
+		Spec struct {
+			Selector metav1.LabelSelector `json:"selector"`
+		} `json:"spec"`
+	}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &read); err != nil {
+		return nil, err
+	}
+	w := &workload{namespace: namespace}
+	if w.selector, err = metav1.LabelSelectorAsSelector(&read.Spec.Selector); err != nil {
+		return nil, err
+	}
+	add := func(pod *corev1.Pod) { w.pods = append(w.pods, pod) }
+	_, err = discovery.List(ctx, metav1.ListOptions{LabelSelector: w.selector.String()}, add, api.Core.Pods(namespace).List)
+	return w, err
+}
+
+// leases returns the workload's Leases in its own namespace or, if there are none, in the others.
+func (w *workload) leases(ctx context.Context, api *clients.Set) ([]string, error) {
+	names, err := w.leasesIn(ctx, api, w.namespace)
+	if err != nil || len(names) > 0 {
+		return names, err
+	}
+	if names, err = w.leasesIn(ctx, api, metav1.NamespaceAll); apierrors.IsForbidden(err) {
+		return nil, fmt.Errorf("its Pods hold none there, and other namespaces cannot be searched: %w", err)
+	}
+	return names, err
+}
+
+func (w *workload) leasesIn(ctx context.Context, api *clients.Set, namespace string) (names []string, _ error) {
+	var elections []*coordinationv1.Lease
+	add := func(l *coordinationv1.Lease) {
+		if protocol.IsElection(l) {
+			elections = append(elections, l)
+		}
+	}
+	if _, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}, add, api.Coordination.Leases(namespace).List); err != nil {
+		return nil, err
+	}
+	for _, l := range elections {
+		held, err := w.holds(ctx, api, l)
+		if err != nil {
+			return nil, err
+		}
+		if held {
+			names = append(names, l.Namespace+"/"+l.Name)
+		}
+	}
+	slices.Sort(names)
+	return names, nil
+}
+
+// holds reports whether one of the Pods holds the Lease. An adopted one next to them counts even while it has no holder.
+func (w *workload) holds(ctx context.Context, api *clients.Set, l *coordinationv1.Lease) (bool, error) {
+	holders, _ := podinfo.EvidentHolders(l, protocol.HolderOf(l), w.pods)
+	if l.Namespace == w.namespace {
+		adopted := l.Annotations[v1alpha1.SelectorAnnotation] == w.selector.String() && l.Annotations[v1alpha1.SelectorNamespaceAnnotation] == ""
+		return adopted || len(holders) > 0, nil
+	}
+	if len(holders) == 0 {
+		return false, nil
+	}
+	// The Pods of StatefulSets have the same names in many namespaces.
+	namesakes, err := api.Core.Pods(l.Namespace).List(ctx, named(holders[0].Name))
+	return err == nil && len(namesakes.Items) == 0, err
+}

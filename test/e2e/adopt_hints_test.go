@@ -58,7 +58,7 @@ func TestAdoptAsTyped(t *testing.T) {
 		lease := l.Namespace + "/" + l.Name
 		if l.Plain.Adopt == "" {
 			f.prints(3, strings.TrimPrefix(l.Plain.WhyNotAdopt, "adopt refuses it: "), "adopt", lease, "--dry-run")
-			f.prints(0, l.Plain.WhyNotAdopt, "explain", lease)
+			f.prints(0, l.Plain.WhyNotAdopt, "explain", lease, "-o=wide")
 			continue
 		}
 		suggested = append(suggested, l.Name)

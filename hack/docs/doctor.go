@@ -31,13 +31,13 @@ server, the coordinator and its permissions, and every coordinated lease with it
 found, the impact, and the remedy.
 
 ` + "```sh" + `
-coordinator doctor                                     # the current context
-coordinator doctor --problems-only                     # without what is well
-coordinator doctor --context staging -o json           # for programs; -o yaml as well
+coordinator doctor                                     # the problems, and a count of the rest
+coordinator doctor --problems-only=false               # also the notes and the checks that passed; -o wide as well
+coordinator doctor --context staging -o json           # all findings, for programs; -o yaml as well
 coordinator doctor --in-tree=replace --config=f.yaml   # the flags, or the configuration file, that the coordinator runs with
 ` + "```" + `
 
-doctor changes nothing in the cluster. Apart from reads, it sends only access reviews and dry-run requests to create a Lease.
+doctor changes nothing in the cluster. Apart from reads, it sends only access reviews and dry-run writes to Leases.
 
 You can run doctor with any permissions. If you may not read something, doctor reports it as not checked, and the check ` + "`your-rights`" + `
 lists the permissions that you lack. If you may not read all namespaces, doctor examines only the namespace that you give with ` + "`-n`" + `,

@@ -48,7 +48,7 @@ func NewDoctor(streams Streams, cluster Cluster) *cobra.Command {
 		Long: `Check the API server, the coordinator and its permissions, and every coordinated lease. For each problem, print what was found, its
 impact, and the remedy.
 
-doctor changes nothing. It only reads objects, checks permissions, and creates one Lease as a server-side dry run. If you
+doctor changes nothing. It only reads objects, checks permissions, and writes Leases as server-side dry runs. If you
 lack the permission for a check, doctor reports it as not checked. doctor reads the coordinator's settings from the
 coordinator's own Lease, or else from its Pods. You can pass the settings as flags or with --config instead.
 
@@ -92,7 +92,7 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 				Lock: configuration.LockKey(), Namespaces: configuration.Namespaces, CandidateGroups: []string{coordinationv1.GroupName, v1alpha1.Group},
 			}
 			o := doctor.Options{
-				Namespace: namespace, Settings: settings, Watch: watch, Lock: scope.Lock, Replace: configuration.Replaces(),
+				Namespace: namespace, Settings: settings, Watch: watch, Sample: found.Sample, Lock: scope.Lock, Replace: configuration.Replaces(),
 				CoordinatorUser: cmp.Or(user, found.User), InstalledIn: configuration.LockNamespace,
 				Rights: append(scope.Wanted(), scope.WantedForLocks()...),
 			}
@@ -101,7 +101,7 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 				return cmdbase.Failed(fmt.Errorf("asking %s: %w", api.Config.Host, err))
 			}
 			report := doctor.NewReport(api.Config.Host, version.String(), facts)
-			if problemsOnly {
+			if byDefault := out.format == console.Text && !cmd.Flags().Changed("problems-only"); problemsOnly || byDefault {
 				report = report.Problems()
 			}
 			if err := printItems(streams.Out, &out, []*doctor.Report{report}, true, func() error { return report.Print(streams.Out, out.format) }); err != nil {
@@ -116,7 +116,8 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 	fs := command.Flags()
 	fs.SortFlags = false
 	out.addFormat(fs, "")
-	fs.BoolVar(&problemsOnly, "problems-only", false, "Print only problems. Leave out informational notes and the checks that passed.")
+	fs.BoolVar(&problemsOnly, "problems-only", false, "Print only problems. Leave out informational notes and the checks that passed. This is the default for -o text; other formats have all findings.")
+	fs.BoolP("all-namespaces", "A", false, "Has no effect: doctor always checks all namespaces that you may read.")
 	fs.DurationVar(&watch, "watch", 15*time.Second, "How long to wait for the coordinator to renew its own Lease, which shows that it is running. With 0, doctor does not wait, and relies on that Lease's last renewal time.")
 	fs.StringVar(&user, "coordinator-user", "", "Username the coordinator authenticates as. Default: the user of the coordinator's Pods. If doctor finds no Pod, it tries the service account lease-coordinator, then the user lease-coordinator.")
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)

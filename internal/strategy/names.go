@@ -33,11 +33,23 @@ func candidateNameWarnings(annotations, labels map[string]string) []string {
 	return nameWarnings(annotations, labels, v1alpha1.CandidateAnnotations(), v1alpha1.LeaseAnnotations(), "Lease")
 }
 
+// longestTypo is by how many letters a misspelt name may differ from the one that was meant.
+const longestTypo = 2
+
+const ofLaterRelease = " is unknown to this release; a later one may have written it"
+
+// IsAboutLaterRelease reports whether a warning is about a name that resembles no known one, and so need not be a mistake.
+func IsAboutLaterRelease(warning string) bool { return strings.HasSuffix(warning, ofLaterRelease) }
+
 // nameWarnings knows the names that count here, and those that count on objects of the other kind.
 func nameWarnings(annotations, labels map[string]string, here, there []string, otherKind string) []string {
 	var warnings []string
 	warn := func(what, name string) {
 		known := nearest(name, slices.Concat(here, there))
+		if isTypo := distance(name, known) <= longestTypo || strings.HasPrefix(known, name); !isTypo {
+			warnings = append(warnings, what+" "+name+ofLaterRelease)
+			return
+		}
 		var why []string
 		if known != name {
 			why = append(why, "there is none of that name; the nearest is annotation "+known)

@@ -121,7 +121,7 @@ func TestManyAdoptedLeases(t *testing.T) {
 	owner := framework.PlainUser(0)
 	a.tenant(owner, "admin", "edit", "view")
 	a.eventually("a tenant's doctor to set apart what it may not check", func() bool {
-		_, report, _ := a.runsAs(owner, "doctor", "--watch=0")
+		_, report, _ := a.runsAs(owner, "doctor", "--watch=0", "--problems-only=false")
 		found, unchecked, _ := strings.Cut(report, "\nNot checked")
 		return strings.Contains(found, "lease-policies") && !strings.Contains(found, "forbidden") && strings.Contains(unchecked, "forbidden")
 	})

@@ -198,7 +198,10 @@ func TestDoctor(t *testing.T) {
 	if d.code != 0 {
 		t.Errorf("where all is well, doctor ends with %d: %v", d.code, d.Summary)
 	}
-	if code, stdout, stderr := p.run("--watch=0"); code != 0 || !strings.Contains(stdout, "STATE") || !strings.Contains(stdout, "according to its timestamp") || stderr != "" {
+	if code, stdout, stderr := p.run("-A"); code != 0 || !strings.Contains(stdout, "No problems found.") || strings.Contains(stdout, "STATE") {
+		t.Errorf("doctor -A ends with %d: %s%s", code, stdout, stderr)
+	}
+	if code, stdout, stderr := p.run("--watch=0", "--problems-only=false"); code != 0 || !strings.Contains(stdout, "STATE") || !strings.Contains(stdout, "according to its timestamp") || stderr != "" {
 		t.Errorf("doctor --watch=0 ends with %d: %s%s", code, stdout, stderr)
 	}
 
@@ -326,7 +329,7 @@ func TestDoctorWithoutAPI(t *testing.T) {
 	p := newExaminee(a, framework.AdminUser)
 	d := p.examine()
 	d.has("gate", "gate-off", checks.Note)
-	d.has("candidate-api", "candidate-api-none", checks.Error, "kubectl apply -k config/crd")
+	d.has("candidate-api", "candidate-api-none", checks.Error, "crds.enabled=true")
 	d.has("coordinator", "coordinator-none", checks.Error)
 	d.has("candidate-api-lifetime", "", checks.OK)
 	d.has("crd", "", checks.OK, "not installed")

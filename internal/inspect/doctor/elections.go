@@ -16,9 +16,12 @@ package doctor
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -26,6 +29,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -75,5 +80,35 @@ func ViewOf(c *snapshot.Cluster) checks.ViewFunc {
 		clocked := c.WithElections(leases, candidates)
 		clocked.SetFieldsKept(fieldsKept)
 		return clocked.At(now, settings)
+	}
+}
+
+// readCandidatePods looks for the Pods of the registered candidates whose lease nobody renews. Without Pods, their workload has stopped
+// on purpose. Call it after readLeases.
+func (g *gatherer) readCandidatePods(ctx context.Context) {
+	renewed := map[types.NamespacedName]bool{}
+	for _, l := range g.facts.Leases.List {
+		renewed[types.NamespacedName{Namespace: l.Namespace, Name: l.Name}] = checks.Renews(l, g.api.Clock.Now())
+	}
+	hosts, unknown := map[string][]string{}, map[string]string{}
+	for i := range g.facts.Candidates.List {
+		c := &g.facts.Candidates.List[i]
+		if renewed[types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName}] {
+			continue
+		}
+		if _, read := unknown[c.Namespace]; !read {
+			unknown[c.Namespace] = ""
+			if _, err := discovery.List(ctx, metav1.ListOptions{}, func(pod *corev1.Pod) {
+				if !checks.HasLeft(pod) {
+					hosts[pod.Namespace] = append(hosts[pod.Namespace], podinfo.HostsOf(pod)...)
+				}
+			}, g.api.Core.Pods(c.Namespace).List); err != nil {
+				unknown[c.Namespace] = why(err)
+			}
+		}
+		c.PodUnknown = unknown[c.Namespace]
+		c.HasPod = slices.ContainsFunc(hosts[c.Namespace], func(host string) bool {
+			return c.Name == host || strings.HasPrefix(c.Name, host+"_") || strings.HasPrefix(c.Name, host+"-")
+		})
 	}
 }

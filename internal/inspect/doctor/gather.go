@@ -14,7 +14,7 @@
 
 // Package doctor examines whether the coordinator can work in a cluster, and what stands in its way: it gathers facts with a
 // client, passes them to package checks, and prints the findings. It stores nothing in the cluster: besides
-// reading, it creates Leases by dry run, and access reviews.
+// reading, it writes Leases by dry run, and creates access reviews.
 package doctor
 
 import (
@@ -63,6 +63,8 @@ type Options struct {
 	Rights          []rbac.Right
 	// InstalledIn is the namespace of its service account, for a guess if CoordinatorUser is "".
 	InstalledIn string
+	// Sample has the Leases that are updated by dry run.
+	Sample []types.NamespacedName
 	// Watch limits how long locks are watched.
 	Watch time.Duration
 }
@@ -101,16 +103,25 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 	// The locks are watched while the rest is read.
 	var watching sync.WaitGroup
 	f := g.facts
-	watching.Go(func() { f.OwnLock = g.watchLock(ctx, o.Lock) })
+	watch, endWatch := context.WithCancel(ctx)
+	defer endWatch()
+	watching.Go(func() { f.OwnLock = g.watchLock(watch, o.Lock) })
 	inTree := types.NamespacedName{Namespace: v1alpha1.InTreeLockNamespace, Name: v1alpha1.InTreeLockName}
 	if o.Lock != inTree {
-		watching.Go(func() { f.InTreeLock = g.watchLock(ctx, inTree) })
+		watching.Go(func() { f.InTreeLock = g.watchLock(watch, inTree) })
 	}
+	var updating sync.WaitGroup
+	updating.Go(func() { g.timeUpdates(ctx) })
 	g.readServers(ctx)
+	updating.Wait()
+	if answered := g.readRightsUnlessHung(ctx); !answered || f.SlowWrites() != "" {
+		// The coordinator's renewals are held up too, and the report is needed now.
+		endWatch()
+		g.readWebhooks(ctx)
+	}
 	g.readCRD(ctx)
 	g.readPods(ctx)
 	g.readPolicies(ctx)
-	g.readRights(ctx)
 	watching.Wait()
 	if o.Lock == inTree {
 		f.InTreeLock = f.OwnLock
@@ -119,6 +130,7 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 	// candidate.
 	g.readCandidates(ctx)
 	g.readLeases(ctx)
+	g.readCandidatePods(ctx)
 	g.readFencedPods(ctx)
 	g.readElections(ctx)
 	g.readEvents(ctx)
@@ -282,7 +294,7 @@ func (g *gatherer) readPolicies(ctx context.Context) {
 // pollPeriod is the time between two reads of a lock that is watched.
 const pollPeriod = 500 * time.Millisecond
 
-// watchLock polls a lock until it is renewed, is not held, or has been watched for long enough.
+// watchLock polls a lock until it is renewed, has long been vacant, or has been watched for long enough.
 func (g *gatherer) watchLock(ctx context.Context, key types.NamespacedName) checks.Lock {
 	lock := checks.Lock{Key: key}
 	began := time.Now()
@@ -306,7 +318,9 @@ func (g *gatherer) watchLock(ctx context.Context, key types.NamespacedName) chec
 			lock.Lease = l
 		}
 		lock.Watched = time.Since(began)
-		if lock.Renewed || !held(lock.Lease) || lock.Watched >= g.Watch {
+		// In a rollout of the coordinator, its lock is vacant for a moment.
+		longVacant := !held(lock.Lease) && (lock.Lease.Spec.RenewTime == nil || g.api.Clock.Now().Sub(lock.Lease.Spec.RenewTime.Time) > g.Watch)
+		if lock.Renewed || longVacant || lock.Watched >= g.Watch {
 			return lock
 		}
 		select {

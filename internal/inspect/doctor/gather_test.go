@@ -64,6 +64,8 @@ type server struct {
 	probed map[int]bool
 	// permitted is the only user whom a SubjectAccessReview allows anything; "" for everybody.
 	permitted string
+	// hangs is the method whose requests are never answered.
+	hangs string
 }
 
 type connectionKey struct{}
@@ -91,6 +93,11 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	refuse := func(code int32, reason metav1.StatusReason, message string) {
 		answer(int(code), metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: "Failure", Code: code, Reason: reason, Message: message})
+	}
+	if r.Method == s.hangs {
+		_, _ = io.Copy(io.Discard, r.Body)
+		<-r.Context().Done()
+		return
 	}
 	if !s.allowed(r) {
 		refuse(403, metav1.StatusReasonForbidden, `things are forbidden: User "jane" cannot`)
@@ -140,6 +147,10 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			allowed = err == nil && review.Spec.User == s.permitted
 		}
 		answer(201, map[string]any{"apiVersion": "authorization.k8s.io/v1", "kind": kind, "status": map[string]any{"allowed": allowed}})
+	case strings.HasSuffix(path, "/validatingwebhookconfigurations"):
+		answer(200, json.RawMessage(`{"apiVersion": "admissionregistration.k8s.io/v1", "kind": "ValidatingWebhookConfigurationList", "items": [{"metadata": {"name": "guard"}, "webhooks": [
+			{"name": "all.example.com", "rules": [{"apiGroups": ["*"], "apiVersions": ["*"], "resources": ["*"], "operations": ["CREATE", "UPDATE"]}]},
+			{"name": "pods.example.com", "rules": [{"apiGroups": ["*"], "apiVersions": ["*"], "resources": ["pods"], "operations": ["*"]}]}]}]}`))
 	case path == "/api/v1/events":
 		told := metav1.NewMicroTime(now)
 		answer(200, corev1.EventList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "EventList"}, Items: []corev1.Event{
@@ -203,7 +214,7 @@ func (s *server) gather(t *testing.T, watch time.Duration) (*checks.Facts, error
 	defer cancel()
 	return Gather(ctx, &rest.Config{Host: s.URL}, Options{
 		Settings: settings(t), Lock: types.NamespacedName{Namespace: "lease-coordinator-system", Name: "lease-coordinator"},
-		Namespace: "default", CoordinatorUser: "system:serviceaccount:a:b", Watch: watch,
+		Namespace: "default", CoordinatorUser: "system:serviceaccount:a:b", Watch: watch, Sample: []types.NamespacedName{{Namespace: "apps", Name: "a"}},
 		Rights: []rbac.Right{{Verb: "patch", Group: "coordination.k8s.io", Resource: "leases"}},
 	})
 }
@@ -380,6 +391,22 @@ func TestGuessedUser(t *testing.T) {
 			if strings.Contains(report.String(), `"rights-missing"`) || asks != (runsAs != want) {
 				t.Errorf("report:\n%s", &report)
 			}
+		})
+	}
+}
+
+// While creations or updates hang, doctor waits neither for them, nor for access reviews, nor for the coordinator's renewal.
+func TestGatherWhileWritesHang(t *testing.T) {
+	for _, method := range []string{http.MethodPost, http.MethodPatch} {
+		t.Run(method, func(t *testing.T) {
+			t.Parallel()
+			s := newServer(t)
+			s.hangs, s.renew = method, false
+			found := outcomes(s.must(t, time.Hour))["writes-slow"]
+			if !strings.Contains(found, "all.example.com (ValidatingWebhookConfiguration guard)") || strings.Contains(found, "pods.example.com") {
+				t.Errorf("found %q", found)
+			}
+			s.wroteNothing(t)
 		})
 	}
 }

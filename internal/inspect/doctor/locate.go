@@ -22,6 +22,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -43,6 +44,8 @@ type Installation struct {
 	PodNamespace string
 	// Locks are those of the active coordinators.
 	Locks []*coordinationv1.Lease
+	// Sample has one coordinated Lease from each of a few namespaces, and from the given namespace if that has one.
+	Sample []types.NamespacedName
 }
 
 // Locate finds a coordinator by its Pods and by its lock, in all namespaces or, if that is forbidden, in the given one. That one also
@@ -63,6 +66,7 @@ func Locate(ctx context.Context, from *clients.Set, namespace string) Installati
 	}
 	var held, locks []*coordinationv1.Lease
 	listAll(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}, func(l *coordinationv1.Lease) {
+		found.sample(l, namespace)
 		if !strings.HasPrefix(protocol.HolderOf(l), v1alpha1.CoordinatorIdentityPrefix) {
 			return
 		}
@@ -78,6 +82,17 @@ func Locate(ctx context.Context, from *clients.Set, namespace string) Installati
 		}
 	}
 	return found
+}
+
+// sampleSize limits the dry runs in a large cluster.
+const sampleSize = 20
+
+func (i *Installation) sample(l *coordinationv1.Lease, namespace string) {
+	coordinated := protocol.Steered(l) || l.Spec.Strategy != nil || l.Annotations[v1alpha1.StrategyAnnotation] != "" || l.Annotations[v1alpha1.SettingsAnnotation] != ""
+	hasRoom := len(i.Sample) < sampleSize || l.Namespace == namespace
+	if coordinated && hasRoom && !slices.ContainsFunc(i.Sample, func(key types.NamespacedName) bool { return key.Namespace == l.Namespace }) {
+		i.Sample = append(i.Sample, types.NamespacedName{Namespace: l.Namespace, Name: l.Name})
+	}
 }
 
 func (i *Installation) readPod(ctx context.Context, core corev1client.ConfigMapsGetter, pod *corev1.Pod) {

@@ -115,6 +115,10 @@ func (r *Report) text(limit int) []byte {
 	slices.SortStableFunc(all, func(a, b checks.Finding) int {
 		return cmp.Compare(slices.Index(checks.Severities(), a.Severity), slices.Index(checks.Severities(), b.Severity))
 	})
+	// Slow writes come first, since they may be the cause of every error.
+	if i := slices.IndexFunc(all, func(f checks.Finding) bool { return f.Outcome == "writes-slow" }); i > 0 {
+		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
+	}
 	var found, unknown []checks.Finding
 	for _, f := range all {
 		if unchecked(f) {
@@ -143,6 +147,9 @@ func (r *Report) text(limit int) []byte {
 		counts = append(counts, count)
 	}
 	fmt.Fprintf(&b, "\n%s\n", strings.Join(counts, ", "))
+	if isShortened := r.Summary[checks.OK] > 0 && !slices.ContainsFunc(all, func(f checks.Finding) bool { return f.Severity == checks.OK }); isShortened {
+		fmt.Fprintln(&b, "To see the notes and the checks that passed, use --problems-only=false.")
+	}
 	return b.Bytes()
 }
 

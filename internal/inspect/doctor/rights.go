@@ -30,6 +30,22 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 )
 
+// readRightsUnlessHung reports whether access reviews are answered. Webhooks see them too, and everything else must still be reported.
+func (g *gatherer) readRightsUnlessHung(ctx context.Context) (answered bool) {
+	first := g.ownRights()[0]
+	took, _ := timeWrite(ctx, func(ctx context.Context) error {
+		_, err := discovery.Reviews{Client: g.api.Authorization}.Allowed(ctx, first.Right.Attributes())
+		return err
+	})
+	if hung := took >= writePatience || took >= checks.SlowWrite && g.facts.SlowWrites() != ""; hung {
+		first.Unknown = "the API server answers access reviews too slowly; an admission webhook that hangs does that, and delays Leases too if it covers them"
+		g.facts.Rights, g.facts.OwnRights = checks.Rights{Unknown: first.Unknown}, []checks.Review{first}
+		return false
+	}
+	g.readRights(ctx)
+	return true
+}
+
 // readRights checks the coordinator's rights by SubjectAccessReviews, or else by impersonating it, and the user's own.
 func (g *gatherer) readRights(ctx context.Context) {
 	f := g.facts

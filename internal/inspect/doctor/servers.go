@@ -18,9 +18,9 @@ import (
 	"context"
 	"net"
 	"slices"
+	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -34,28 +34,19 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 )
 
-const (
-	// connections is how many connections are opened. If a load balancer spreads them over three kube-apiservers, one that
-	// differs is missed in one examination out of eleven.
-	connections = 6
-	// atOnce limits how many of them are open at a time.
-	atOnce = 3
-)
+// connections is how many connections are opened. If a load balancer spreads them over three kube-apiservers, one that
+// differs is missed in one examination out of eleven.
+const connections = 6
 
 // readServers asks on several connections what is served, since each may reach a different kube-apiserver.
 func (g *gatherer) readServers(ctx context.Context) {
 	f := g.facts
 	f.Answers = make([]checks.Answer, connections)
-	var group errgroup.Group
-	group.SetLimit(atOnce)
+	var asking sync.WaitGroup
 	for i := range f.Answers {
-		group.Go(func() error {
-			f.Answers[i] = g.ask(ctx)
-			return nil
-		})
+		asking.Go(func() { f.Answers[i] = g.ask(ctx) })
 	}
-	// Errors are part of the answers.
-	_ = group.Wait()
+	asking.Wait()
 	for _, a := range f.Answers {
 		for _, v := range a.Native {
 			kind := leaseapi.KindOf(schema.GroupVersionKind{Group: coordinationv1.GroupName, Version: v, Kind: candidateKind})
@@ -88,9 +79,12 @@ func (g *gatherer) ask(ctx context.Context) checks.Answer {
 	d := api.Discovery()
 	// This request opens the connection, so that the time of the dry run below does not include that.
 	a.Version, _ = d.ServerVersion(ctx)
-	began := time.Now()
-	if a.FieldsKept, a.FieldsUnknown = g.askFields(ctx, api.Coordination); a.FieldsUnknown == "" {
-		a.WriteTook = time.Since(began)
+	a.WriteTook, a.FieldsUnknown = timeWrite(ctx, func(ctx context.Context) (err error) {
+		a.FieldsKept, err = g.askFields(ctx, api.Coordination)
+		return err
+	})
+	if a.FieldsUnknown != "" && a.WriteTook < checks.SlowWrite {
+		a.WriteTook = 0
 	}
 	if a.Native, err = servedVersions(ctx, d, coordinationv1.GroupName); err == nil {
 		a.Custom, err = servedVersions(ctx, d, v1alpha1.Group)
@@ -102,17 +96,14 @@ func (g *gatherer) ask(ctx context.Context) checks.Answer {
 	return a
 }
 
-func (g *gatherer) askFields(ctx context.Context, api coordinationv1client.LeasesGetter) (kept bool, unknown string) {
+func (g *gatherer) askFields(ctx context.Context, api coordinationv1client.LeasesGetter) (bool, error) {
 	kept, err := leaseapi.FieldsKept(ctx, api, g.Namespace)
 	if apierrors.IsForbidden(err) && g.Lock.Namespace != g.Namespace {
 		if kept, elsewhere := leaseapi.FieldsKept(ctx, api, g.Lock.Namespace); elsewhere == nil {
-			return kept, ""
+			return kept, nil
 		}
 	}
-	if err != nil {
-		return false, why(err)
-	}
-	return kept, ""
+	return kept, err
 }
 
 // servedVersions returns the versions of a group that have LeaseCandidates, the most stable and newest first.

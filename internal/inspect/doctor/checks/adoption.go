@@ -19,6 +19,8 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
@@ -48,13 +50,13 @@ var (
 		ID: "adopted-not-steered", Severity: Warning,
 		When:   "A Lease is configured for adoption, but no coordinator has started to manage it: the Lease lacks the label lease-coordinator.dev/steered.",
 		Impact: "The Pods elect their leader by plain election. No strategy, drain or fast failover applies.",
-		Remedy: "Let the coordinator watch Pods: install it with the kustomize component config/pods, or with the chart's value pods.enabled=true.",
+		Remedy: "Let the coordinator watch Pods: set the Helm value `pods.enabled=true`.",
 	}
 	adoptedSlow = &Outcome{
 		ID: "adopted-no-fast-failover", Severity: Note,
 		When:   "If the leader of an adopted (unmodified) controller crashes, the coordinator will not be able to detect the crash from the Pod's status.",
 		Impact: "After a crash, the lease has no leader until it expires, as with plain election.",
-		Remedy: "See docs/concepts/failover.md. If the Pod has several containers, set the LeasePolicy's spec.pods.container to the container that holds the lease.",
+		Remedy: "See " + manual + "concepts/failover.md. If the Pod has several containers, set the LeasePolicy's spec.pods.container to the container that holds the lease.",
 	}
 )
 
@@ -72,7 +74,7 @@ func checkAdoptions(x *examination, f *findings) {
 	for i := range x.contests {
 		if c := &x.contests[i]; c.adopted() {
 			adopted++
-			checkAdoption(c, f)
+			x.checkAdoption(c, f)
 			checkEvidence(c, f)
 			checkContainer(c, f)
 		}
@@ -82,23 +84,39 @@ func checkAdoptions(x *examination, f *findings) {
 	}
 }
 
-func checkAdoption(c *contest, f *findings) {
+func (x *examination) checkAdoption(c *contest, f *findings) {
 	switch failover := c.explanation.Failover; {
 	case c.podsUnknown != "":
 		f.unchecked(c.about(), c.podsUnknown)
 	case c.rivalWorkloads() != "":
 		// The check of shared leases has the remedy.
+	case c.explanation.MissesHolder && x.holderHasLeft(c):
 	case c.explanation.MissesHolder:
 		f.add(adoptedObserved, c.about(), c.explanation.ObservedOnly+"; check the selector in the LeasePolicy or in the Lease's annotation")
 	case c.explanation.ObservedOnly != "":
 		f.add(adoptedObserved, c.about(), c.explanation.ObservedOnly)
-	case protocol.Read(c.lease).Paused:
+	case protocol.Read(c.lease).Paused || x.idle(c):
 	case !protocol.Steered(c.lease):
 		f.add(adoptedUnmarked, c.about(), "has no label "+v1alpha1.SteeredLabel)
 	case c.leader == nil || failover.NoProof == protocol.NotRenewed:
 	case !failover.Fast():
 		f.add(adoptedSlow, c.about(), failover.Sentence())
 	}
+}
+
+// holderHasLeft tells a holder whose Pod is gone, and whose claim remains, from one that the selector misses.
+func (x *examination) holderHasLeft(c *contest) bool {
+	if c.strayPod != nil {
+		return HasLeft(c.strayPod)
+	}
+	// The coordinator has seen whether the holder renewed after its Pod had gone.
+	applied := c.explanation.Resolved.Policy
+	vouched := applied != nil && slices.ContainsFunc(x.LeasePolicies.List, func(p *v1alpha1.LeasePolicy) bool {
+		ready := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.LeasePolicyReady)
+		return p.Namespace == applied.Key.Namespace && p.Name == applied.Key.Name &&
+			ready != nil && ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == p.Generation
+	})
+	return vouched || !x.renews(c.lease)
 }
 
 // checkEvidence finds the adoptions that adopt would refuse. An earlier release chose Pods by similar names, and never named a container.

@@ -19,7 +19,9 @@ import (
 	"slices"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -93,15 +95,16 @@ var (
 		ID: "candidate-annotation-invalid", Severity: Warning,
 		When:   "A LeaseCandidate or a candidate's Pod has a lease-coordinator.dev annotation or label whose value is invalid, or whose name is not supported on that object.",
 		Impact: "The coordinator ignores that annotation or label. The exception is lease-coordinator.dev/ineligible: even with an invalid value, it keeps the candidate from leading.",
-		Remedy: "Correct it, or remove it: `kubectl -n NAMESPACE annotate RESOURCE NAME ANNOTATION-`.",
+		Remedy: "If you have set it, correct it: `kubectl -n NAMESPACE edit RESOURCE NAME`." + leaveToLaterRelease,
 	}
+	candidateAnnotationUnknown = unknownName("candidate-annotation-unknown", "A LeaseCandidate or a candidate's Pod")
 )
 
 var candidateChecks = []Check{
 	{ID: "candidates", Question: "Do candidates answer the pings by which the coordinator checks that they are alive? If a controller is adopted (coordinated without changes to its code), do all of its Pods compete for the lease?", Outcomes: []*Outcome{candidateSilent, candidateGone, podAbsent}, run: checkSilent},
 	{ID: "clocks", Question: "Do the clocks agree? Clients write timestamps into Leases and LeaseCandidates. doctor compares each timestamp with the time that the API server recorded for that write in managedFields.", Outcomes: []*Outcome{clockCandidate, clockLocal}, run: checkClocks},
 	{ID: "priorities", Question: "Which candidates has an operator given a priority, and have any of these priorities been forgotten?", Outcomes: []*Outcome{priorityOver, priorityRunning, priorityLasting}, run: eachCandidate((*examination).checkPriority)},
-	{ID: "candidate-annotations", Question: "Are any candidates barred from leading, and are the candidates' lease-coordinator.dev annotations valid?", Outcomes: []*Outcome{candidateIneligible, candidateAnnotation}, run: eachCandidate((*examination).checkCandidateAnnotations)},
+	{ID: "candidate-annotations", Question: "Are any candidates barred from leading, and are the candidates' lease-coordinator.dev annotations valid?", Outcomes: []*Outcome{candidateIneligible, candidateAnnotation, candidateAnnotationUnknown}, run: eachCandidate((*examination).checkCandidateAnnotations)},
 }
 
 func (c Candidate) about() object {
@@ -182,53 +185,59 @@ func checkClocks(x *examination, f *findings) {
 		f.unchecked(cluster, x.unread())
 		return
 	}
-	known := 0
 	var largest time.Duration
-	told := map[string]bool{}
-	compare := func(about object, who string, managed []metav1.ManagedFieldsEntry, stamp time.Time) {
-		ahead, ok := offset(managed, stamp, "spec", "renewTime")
-		if !ok {
-			return
+	readings := x.clockReadings()
+	for _, r := range readings {
+		largest = max(largest, r.ahead.Abs())
+		switch {
+		case r.ahead > clockTolerance:
+			f.add(clockCandidate, r.about, fmt.Sprintf("the clock of %s is %s ahead of the API server's", r.who, seconds(r.ahead)))
+		case r.ahead < -clockTolerance && x.SlowWrites() == "":
+			// A write that was held up looks the same.
+			f.add(clockCandidate, r.about, fmt.Sprintf("the clock of %s is %s behind the API server's, unless its last write took that long", r.who, seconds(-r.ahead)))
 		}
-		known++
-		by, direction := ahead, "ahead of"
-		if ahead < 0 {
-			by, direction = -ahead, "behind"
-		}
-		largest = max(largest, by)
-		// A candidate that leads writes both.
-		if key := about.namespace + "/" + who; by > clockTolerance && !told[key] {
-			told[key] = true
-			f.add(clockCandidate, about, fmt.Sprintf("the clock of %s is %s %s the API server's", who, seconds(by), direction))
+	}
+	if len(f.list) == 0 {
+		f.fine(fmt.Sprintf("%s compared; the largest offset seen is %s", plural(len(readings), "clock"), seconds(largest)))
+	}
+}
+
+// clockReading is how far the clock of a process is ahead of the API server's.
+type clockReading struct {
+	about object
+	who   string
+	ahead time.Duration
+}
+
+// clockReadings has one reading for each candidate and leader. Only its own renewals show a process's clock.
+func (x *examination) clockReadings() []clockReading {
+	var readings []clockReading
+	index := map[types.NamespacedName]int{}
+	read := func(about object, who string, managed []metav1.ManagedFieldsEntry, stamp time.Time) {
+		ahead, known := offset(managed, stamp, "spec", "renewTime")
+		key := types.NamespacedName{Namespace: about.namespace, Name: who}
+		switch i, seen := index[key]; {
+		case !known:
+		case !seen:
+			index[key], readings = len(readings), append(readings, clockReading{about, who, ahead})
+		case ahead.Abs() < readings[i].ahead.Abs():
+			// A wrong clock shows in every stamp, and a slow write in one.
+			readings[i].ahead = ahead
 		}
 	}
 	for _, c := range x.Candidates.List {
-		compare(c.about(), c.Name, c.Managed, c.Renewed)
+		read(c.about(), c.Name, c.Managed, c.Renewed)
 	}
-	coordinated := map[object]bool{x.InTreeLock.about(): true, x.OwnLock.about(): true}
+	leases := []*coordinationv1.Lease{x.InTreeLock.Lease, x.OwnLock.Lease}
 	for _, c := range x.contests {
-		coordinated[c.about()] = true
+		leases = append(leases, c.lease)
 	}
-	seen := map[object]bool{}
-	for _, l := range append(slices.Clone(x.Leases.List), x.InTreeLock.Lease, x.OwnLock.Lease) {
-		if l == nil {
-			continue
+	for _, l := range leases {
+		if x.renews(l) {
+			read(object{"Lease", l.Namespace, l.Name}, protocol.HolderOf(l), l.ManagedFields, l.Spec.RenewTime.Time)
 		}
-		about := object{"Lease", l.Namespace, l.Name}
-		if !coordinated[about] || seen[about] || l.Spec.RenewTime == nil || l.Spec.HolderIdentity == nil {
-			continue
-		}
-		seen[about] = true
-		holder := *l.Spec.HolderIdentity
-		if protocol.Read(l).Appointment() || holder == v1alpha1.RevokedHolder {
-			// The stamp is from whoever appointed or revoked.
-			holder = "the last writer"
-		}
-		compare(about, holder, l.ManagedFields, l.Spec.RenewTime.Time)
 	}
-	if len(f.list) == 0 {
-		f.fine(fmt.Sprintf("%s compared; the largest offset seen is %s", plural(known, "timestamp"), seconds(largest)))
-	}
+	return readings
 }
 
 func (x *examination) checkPriority(c Candidate, f *findings) {
@@ -257,6 +266,6 @@ func (x *examination) checkCandidateAnnotations(c Candidate, f *findings) {
 		f.add(candidateIneligible, c.about(), fmt.Sprintf("marked not to lead until %s: %s", c.IneligibleUntil.UTC().Format(time.RFC3339), c.Ineligible), resource)
 	}
 	for _, warning := range c.Warnings {
-		f.add(candidateAnnotation, c.about(), warning, resource)
+		f.add(outcomeOfWarning(warning, candidateAnnotation, candidateAnnotationUnknown), c.about(), warning, resource)
 	}
 }

@@ -529,7 +529,7 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted", change: adoptedBy("web-1_x", time.Second, true, "web-1", "web-2")},
 		{name: "adopted, and no Pod matches", change: adoptedBy("web-1_x", time.Second, true), want: []string{"adopted-only-observed"}, says: "no Pod matches selector app=web"},
 		{name: "adopted, and the holder is no Pod", change: adoptedBy("vm_x", time.Second, true, "web-1"), want: []string{"adopted-only-observed"}, says: "holder vm_x"},
-		{name: "adopted, and no coordinator watches Pods", change: adoptedBy("web-1_x", time.Second, false, "web-1"), want: []string{"adopted-not-steered"}, says: "config/pods"},
+		{name: "adopted, and no coordinator watches Pods", change: adoptedBy("web-1_x", time.Second, false, "web-1"), want: []string{"adopted-not-steered"}, says: "pods.enabled=true"},
 		{name: "adopted by a similar name", change: adoptedBy("web-1-b_x", time.Second, true, "web-1"), want: []string{"adopted-doubtful", "adopted-no-fast-failover"}, says: "does not name that Pod itself"},
 		{name: "adopted, and named after its holder", change: adoptedBy("web-job_x", time.Second, true, "web-job"), want: []string{"adopted-doubtful"}, says: "each Pod probably has a Lease of its own"},
 		{name: "adopted, with a sidecar", change: adoptedBy("web-1_x", time.Second, true, "web-1:2"), want: []string{"adopted-no-fast-failover"}, says: "spec.pods.container"},
@@ -537,7 +537,42 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted, and the Pod confirms that container", change: namingFlagged("main")},
 		{name: "adopted, just expired", change: adoptedBy("web-1_x", 25*time.Second, true, "web-1"), want: []string{"lease-electing"}, says: "expired 10s ago"},
 		{name: "adopted, and expired", change: adoptedBy("web-1_x", 26*time.Second, true, "web-1"), want: []string{"lease-vacant"}, says: "the claim of web-1 expired 11s ago"},
-		{name: "adopted, released and scaled to zero", change: adoptedBy("", time.Minute, true), want: []string{"lease-vacant"}, says: "became vacant 1m0s ago"},
+		{name: "adopted, released and scaled to zero", change: adoptedBy("", time.Minute, true), want: []string{"lease-idle"}, says: "no replica runs"},
+		{name: "adopted, and scaled to zero without a release", change: adoptedBy("web-1_x", time.Minute, true), want: []string{"lease-idle"}},
+		{name: "adopted, and the claim of a deleted Pod still runs", change: adoptedBy("web-1_x", 8*time.Second, true, "web-2")},
+		{name: "adopted, and the coordinator has marked the Lease of no Pod yet", change: adoptedBy("", time.Minute, false), want: []string{"lease-idle"}},
+		{name: "the last Pods are stopping", change: adoptedWith(eachPod(func(p *corev1.Pod) { p.DeletionTimestamp = new(metav1.NewTime(now)) }))},
+		{name: "all Pods have finished", change: vacantWith(func(p *corev1.Pod) { p.Status.Phase = corev1.PodSucceeded }), want: []string{"lease-idle"}},
+		{name: "new Pods pull their image", change: vacantWith(waiting("ContainerCreating", longestStart-time.Second)), want: []string{"lease-electing"}, says: "Pod web-1 is starting"},
+		{name: "new Pods take too long", change: vacantWith(waiting("ContainerCreating", longestStart)), want: []string{"lease-vacant", "lease-no-live-candidate"}},
+		{name: "new Pods have no image", change: vacantWith(waiting("ImagePullBackOff", time.Minute)), want: []string{"lease-vacant", "lease-no-live-candidate"}},
+		{name: "containers have just started", change: vacantWith(func(p *corev1.Pod) {
+			p.Status.ContainerStatuses[0].State.Running.StartedAt = metav1.NewTime(now.Add(-time.Second))
+		}), want: []string{"lease-electing"}},
+		{name: "registered, and scaled to zero", change: stopped(false), want: []string{"lease-idle", "candidate-silent"}},
+		{name: "registered, and silent in a Pod", change: stopped(true), want: []string{"lease-vacant", "lease-no-live-candidate", "candidate-silent"}},
+		{name: "a holder that is none has stopped", change: replaceLease("legacy", 8*time.Second)},
+		{name: "the coordinator's write to a vacant lease was slow", want: []string{"lease-electing"}, change: replaceLease("", time.Minute, func(l *coordinationv1.Lease) {
+			l.ManagedFields = []metav1.ManagedFieldsEntry{managedBy("coordinator", now.Add(-time.Second), `{"f:spec":{"f:renewTime":{}}}`)}
+		})},
+		{name: "slow writes look like a clock that is behind", want: []string{"writes-slow"}, says: "no admission webhook covers Leases", change: all(slowUpdate, replaceLease("n1", 11*time.Second, func(l *coordinationv1.Lease) {
+			l.ManagedFields = []metav1.ManagedFieldsEntry{managedBy("app", now.Add(-time.Second), `{"f:spec":{"f:renewTime":{}}}`)}
+		}))},
+		{name: "webhooks cannot be read", change: all(slowUpdate, func(f *Facts) { f.Webhooks.Unknown = "forbidden" }), want: []string{"writes-slow"}, says: "could not read the webhook configurations"},
+		{name: "a webhook cannot be called", change: func(f *Facts) { f.Updates = []Update{{Failure: `failed calling webhook "guard"`}} }, want: []string{"writes-fail"}, says: "guard"},
+		{name: "a leader survived an outage", change: hadGap(v1alpha1.EndAPIServerUnavailable, 25*time.Second, time.Hour, false), want: []string{"renewals-resumed"}},
+		{name: "a leader restarted in an outage, and kept its identity", want: []string{"term-lost-in-outage"}, change: all(hadGap(v1alpha1.EndAPIServerUnavailable, 25*time.Second, time.Hour, false),
+			adoptedWith(eachPod(func(p *corev1.Pod) {
+				p.Status.ContainerStatuses[0].LastTerminationState.Terminated = &corev1.ContainerStateTerminated{FinishedAt: metav1.NewTime(now.Add(12*time.Second - time.Hour))}
+			})))},
+		{name: "a new Pod's startup probe has not passed yet", change: adoptedWith(ready("web-1"), unreadyFor("web-2", time.Minute), ofRevision("web-1", "old", 2*time.Hour), ofRevision("web-2", "new", time.Minute),
+			eachPod(func(p *corev1.Pod) {
+				p.Spec.Containers[0].StartupProbe, p.Status.ContainerStatuses[0].Started = &corev1.Probe{}, new(p.Name == "web-1")
+			}))},
+		{name: "a later release's name on a Lease", change: onLease(v1alpha1.Group+"/term-budget", "3"), want: []string{"lease-annotation-unknown"}, says: "None needed"},
+		{name: "a later release's name on a candidate", change: replaceCandidates(newCandidate("apps", "n1", "job", annotated(v1alpha1.Group+"/capabilities", "x"))), want: []string{"candidate-annotation-unknown"}},
+		{name: "a leader that is too new is being replaced", want: []string{"leader-changing", "gate-off"}, but: []string{inTreeNote}, change: all(gateOffFacts, replaceCandidates(newCandidate("apps", "n1", "job"),
+			newCandidate("apps", "n2", "job", func(_ *metav1.ObjectMeta, s *strategy.Spec) { s.EmulationVersion = "1.36.0" })))},
 		{name: "adopted, with a mistyped strategy", change: all(adoptedBy("web-1_x", time.Second, true, "web-1"), onLease(v1alpha1.StrategyOverrideAnnotation, "Newestt")),
 			want: []string{"lease-annotation-invalid"}, says: "Newestt"},
 		{name: "an adopted Pod has missed its turn", change: all(adoptedBy("web-1_x", time.Second, true, "web-1", "web-2"),
@@ -650,7 +685,7 @@ func TestUnknown(t *testing.T) {
 		change func(*Facts)
 		want   []string
 	}{
-		"fields":           {answers(func(_ int, a *Answer) { a.FieldsUnknown = no }), []string{"gate"}},
+		"fields":           {answers(func(_ int, a *Answer) { a.FieldsUnknown = no }), []string{"gate", "server"}},
 		"kinds":            {answers(func(_ int, a *Answer) { a.KindsUnknown = no }), []string{"candidate-api", "candidate-api-lifetime"}},
 		"one answer":       {answers(func(i int, a *Answer) { a.FieldsUnknown, a.KindsUnknown = strings.Repeat(no, i), strings.Repeat(no, i) }), nil},
 		"versions":         {answers(func(_ int, a *Answer) { a.Version = "" }), []string{"server"}},
@@ -729,6 +764,9 @@ func TestTable(t *testing.T) {
 				if text == "" || strings.ContainsAny(text, "|\n") || !strings.HasSuffix(text, ".") {
 					t.Errorf("%s: %s is no sentence that fits into a table: %q", o.ID, name, text)
 				}
+			}
+			if needsCheckout := strings.Contains(o.Remedy, "config/") || strings.Contains(strings.ReplaceAll(o.Remedy, manual, ""), "docs/"); needsCheckout {
+				t.Errorf("%s: the remedy needs a checkout: %s", o.ID, o.Remedy)
 			}
 			if !slices.Contains(Severities(), o.Severity) || o.Severity == OK || o.Severity == Unchecked {
 				t.Errorf("%s: severity %q", o.ID, o.Severity)

@@ -29,13 +29,13 @@ var (
 		ID: "in-tree-yield", Severity: Note,
 		When:   "kube-apiserver's built-in coordinator is active, and lease-coordinator leaves some leases to it.",
 		Impact: "kube-apiserver coordinates a lease if the candidates use Kubernetes' own LeaseCandidate API and ask for the strategy OldestEmulationVersion. For those leases, a planned change of leader takes 15 to 20 s. lease-coordinator coordinates the other leases.",
-		Remedy: "None needed. To let lease-coordinator coordinate all leases, start it with `--in-tree=replace`.",
+		Remedy: "None needed. To let lease-coordinator coordinate all leases, start it with `--in-tree=replace` (Helm value `config.inTree=replace`).",
 	}
 	inTreeNotReplaced = &Outcome{
 		ID: "in-tree-not-replaced", Severity: Warning,
 		When:   "lease-coordinator is configured to replace kube-apiserver's built-in coordinator, but the built-in coordinator is still active.",
 		Impact: "lease-coordinator is not active. Only leases with the strategy OldestEmulationVersion are coordinated, by kube-apiserver.",
-		Remedy: "Check that lease-coordinator is running with `--in-tree=replace`. If it is, its log and its endpoint /readyz/coordinating say why it is not active.",
+		Remedy: "Check that lease-coordinator is running with `--in-tree=replace` (Helm value `config.inTree=replace`). If it is, its log and its endpoint /readyz/coordinating say why it is not active.",
 	}
 	inTreeSilent = &Outcome{
 		ID: "in-tree-silent", Severity: Warning,
@@ -54,7 +54,7 @@ var (
 		ID: "coordinator-none", Severity: Error,
 		When:   "Neither lease-coordinator nor kube-apiserver's built-in coordinator is active.",
 		Impact: "No strategy applies, and requests to move leadership are not carried out. Current leaders keep leading. When a leader stops, replicas that use plain leader election or this project's library elect a successor themselves. Replicas that use client-go's coordinated leader election stay without a leader.",
-		Remedy: "Start the coordinator (docs/tasks/deploy.md). If it is already running, doctor may be looking at the wrong Lease. In that case, give doctor the coordinator's values of `--leader-elect-resource-namespace`, `--leader-elect-resource-name` and `--in-tree`.",
+		Remedy: "Start the coordinator (" + manual + "tasks/deploy.md). If it is already running, doctor may be looking at the wrong Lease. In that case, give doctor the coordinator's values of `--leader-elect-resource-namespace`, `--leader-elect-resource-name` and `--in-tree`.",
 	}
 	coordinatorSilent = &Outcome{
 		ID: "coordinator-silent", Severity: Error,
@@ -66,7 +66,7 @@ var (
 		ID: "coordinator-in-tree", Severity: Note,
 		When:   "kube-apiserver's built-in coordinator is active, and lease-coordinator is not.",
 		Impact: "kube-apiserver coordinates the leases that use the strategy OldestEmulationVersion. No other lease is coordinated.",
-		Remedy: "If lease-coordinator is meant to run in this cluster, start it (docs/tasks/deploy.md).",
+		Remedy: "If lease-coordinator is meant to run in this cluster, start it (" + manual + "tasks/deploy.md).",
 	}
 	coordinatorForeign = &Outcome{
 		ID: "coordinator-foreign", Severity: Error,
@@ -92,13 +92,13 @@ var (
 		ID: "policy-none", Severity: Note,
 		When:   "This project's admission policies for LeaseCandidates are not installed.",
 		Impact: "Any user who may create a LeaseCandidate can become the holder of a Lease, even without permission to write that Lease.",
-		Remedy: "Install the policies: `kubectl apply -k config/policy` (see docs/concepts/trust-model.md).",
+		Remedy: "Install the policies, with the Helm value `admissionPolicy.enabled=true` (see " + manual + "concepts/trust-model.md).",
 	}
 	policyUnbound = &Outcome{
 		ID: "policy-unbound", Severity: Warning,
 		When:   "An admission policy of this project is installed, but no binding enforces it.",
 		Impact: "The policy has no effect.",
-		Remedy: "Run `kubectl apply -k config/policy`, which also creates the bindings.",
+		Remedy: "Run `helm upgrade` with the Helm value `admissionPolicy.enabled=true`, which also creates the bindings.",
 	}
 )
 

@@ -45,6 +45,9 @@ type Facts struct {
 
 	// Answers has one entry for each connection to the API server.
 	Answers []Answer
+	// Updates are the dry runs of renewals, and Webhooks those that writes to Leases may pass through.
+	Updates  []Update
+	Webhooks Webhooks
 	// APIServers is how many kube-apiservers have a Lease of their own; 0 if that is not known.
 	APIServers int
 	// Understood are the served native versions of LeaseCandidate that this program understands. Removals has the first release
@@ -113,7 +116,7 @@ type Answer struct {
 	// FieldsKept reports whether it keeps spec.strategy and spec.preferredHolder on a Lease.
 	FieldsKept    bool
 	FieldsUnknown string
-	// WriteTook is how long the dry run took that found this out.
+	// WriteTook is how long the dry run took that found this out, or was waited for; 0 if it failed at once.
 	WriteTook time.Duration
 	// Native and Custom are the versions of coordination.k8s.io and of lease-coordinator.dev that have LeaseCandidates.
 	Native, Custom []string
@@ -247,4 +250,7 @@ type Candidate struct {
 	Resource string
 	// Managed says who wrote which fields and when, by the API server's clock.
 	Managed []metav1.ManagedFieldsEntry
+	// HasPod is set if its name names a Pod that is meant to run. That is only looked up for a lease that nobody renews.
+	HasPod     bool
+	PodUnknown string
 }

@@ -69,6 +69,9 @@ type Outcome struct {
 	Impact, Remedy string
 }
 
+// manual is where remedies link to, since their reader may have no checkout.
+const manual = "https://github.com/lease-coordinator/coordinator/blob/main/docs/"
+
 // placeholders are the words in Outcome.Impact and Outcome.Remedy that are replaced by what was found.
 var placeholders = []string{"NAMESPACE", "NAME", "RESOURCE", "SUBJECT", "VERSION"}
 

@@ -29,6 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -56,26 +57,6 @@ var (
 		Remedy: "Correct the lease's name in the candidates' configuration. Then delete their LeaseCandidates, because spec.leaseName cannot be changed: `kubectl -n NAMESPACE delete RESOURCE SUBJECT`.",
 	}
 
-	leaseNobody = &Outcome{
-		ID: "lease-no-live-candidate", Severity: Warning,
-		When:   "None of a lease's candidates can lead. A candidate cannot lead if its LeaseCandidate has expired, it does not answer pings, an operator has barred it, the strategy fails to rank it, or its Pod is not running.",
-		Impact: "If the leader stops, no successor can be appointed.",
-		Remedy: "See why each candidate cannot lead: `kubectl lease-coordinator explain NAMESPACE/NAME`. Start the candidates' processes. If a process is gone for good, delete its LeaseCandidate.",
-	}
-	leaseVacant = &Outcome{
-		ID: "lease-vacant", Severity: Error,
-		When:   "A coordinated lease has had no leader for longer than an election takes.",
-		Impact: "No replica is doing the leader's work.",
-		Remedy: "See in the result of the check `coordinator` whether a coordinator is active. Then find out why the lease has no leader: `kubectl lease-coordinator explain NAMESPACE/NAME`.",
-	}
-
-	leaseElecting = &Outcome{
-		ID: "lease-electing", Severity: Note,
-		When:   "A coordinated lease has no leader, but an election may still be in progress.",
-		Impact: "The leader's work is paused until the election ends.",
-		Remedy: "Follow the election: `kubectl lease-coordinator watch NAMESPACE/NAME`.",
-	}
-
 	strategyConflict = &Outcome{
 		ID: "strategy-conflict", Severity: Error,
 		When:   "The candidates with the highest binary version choose the strategy, but they ask for different strategies.",
@@ -86,7 +67,7 @@ var (
 		ID: "strategy-foreign", Severity: Warning,
 		When:   "The candidates ask for a strategy that is unknown to this coordinator, or is turned off.",
 		Impact: "The coordinator does not coordinate the lease, and assumes that another program implements that strategy.",
-		Remedy: "If the strategy's name is misspelled, correct it in the candidates' configuration. If the strategy is turned off, enable it with `--strategies`. If the strategy is defined in the coordinator's configuration file, pass that file to doctor with `--config`.",
+		Remedy: "If the strategy's name is misspelled, correct it in the candidates' configuration. If the strategy is turned off, enable it with `--strategies` (Helm value `config.strategies`). If the strategy is defined in the coordinator's configuration file, pass that file to doctor with `--config`.",
 	}
 	strategyIgnored = &Outcome{
 		ID: "strategy-ignored", Severity: Warning,
@@ -99,13 +80,6 @@ var (
 		When:   "One candidate asks for a strategy that this coordinator does not know, while other candidates ask for a known strategy.",
 		Impact: "The candidates with the highest binary version choose the strategy. If any of them asks for a known strategy, that strategy applies. If none of them does, the coordinator stops coordinating the lease.",
 		Remedy: "Correct the strategy's name in the configuration of SUBJECT. Do not edit the LeaseCandidate by hand, because the candidate's process will overwrite your change.",
-	}
-
-	heldOff = &Outcome{
-		ID: "candidate-held-off", Severity: Warning,
-		When:   "A candidate ranks above the leader, but is on probation: it must wait because of a recent failure. The failure was a crash, a stop soon after becoming leader, or not starting to lead when chosen. A failure of an earlier process on the same node counts too.",
-		Impact: "The current leader stays until the time that doctor prints in this finding.",
-		Remedy: "Read the logs of the candidates that doctor names, and check how often they were restarted. Once the cause is fixed, clear the record of failures: `kubectl -n NAMESPACE annotate lease NAME lease-coordinator.dev/record-`.",
 	}
 
 	kindsMixed = &Outcome{
@@ -138,7 +112,7 @@ var (
 		ID: "timing-short", Severity: Warning,
 		When:   "The holder's lease duration is at most `--election-duration`, the time that candidates have to answer the coordinator's pings.",
 		Impact: "The lease may expire while the coordinator is still waiting for candidates to answer. Failovers then take longer than necessary. Also, a single slow request can cost the leader its lease.",
-		Remedy: "Lengthen the candidates' lease duration (15 s is usual). Alternatively, shorten `--election-duration`, but keep it slightly above the time that the slowest candidate needs to answer.",
+		Remedy: "Lengthen the candidates' lease duration (15 s is usual). Alternatively, shorten `--election-duration` (Helm value `config.election.electionDuration`), but keep it slightly above the time that the slowest candidate needs to answer.",
 	}
 	timingLong = &Outcome{
 		ID: "timing-long", Severity: Note,
@@ -150,7 +124,7 @@ var (
 		ID: "timing-take-up", Severity: Warning,
 		When:   "`--take-up-timeout`, the time that a newly chosen leader has for its first renewal, is less than a third of the lease duration.",
 		Impact: "A candidate that polls the Lease may notice too late that it was chosen. The coordinator then chooses another candidate.",
-		Remedy: "Remove `--take-up-timeout`: the default follows the candidates' timings.",
+		Remedy: "Remove `--take-up-timeout` (Helm value `config.election.takeUpTimeout`): the default follows the candidates' timings.",
 	}
 
 	leasePaused = &Outcome{
@@ -175,19 +149,20 @@ var (
 		ID: "lease-annotation-invalid", Severity: Warning,
 		When:   "A Lease has a lease-coordinator.dev annotation or label whose value is invalid, or whose name is not supported on Leases.",
 		Impact: "The coordinator ignores that annotation or label.",
-		Remedy: "Correct it, or remove it: `kubectl -n NAMESPACE annotate lease NAME ANNOTATION-`.",
+		Remedy: "If you have set it, correct it: `kubectl -n NAMESPACE edit lease NAME`." + leaveToLaterRelease,
 	}
+	leaseAnnotationUnknown = unknownName("lease-annotation-unknown", "A Lease")
 )
 
 var leaseChecks = []Check{
 	{ID: "elections", Question: "Which leases are coordinated, and could all their candidates be read?", Outcomes: []*Outcome{candidateUnreadable}, run: checkElections},
 	{ID: "lease-names", Question: "Can the coordinator manage the Lease that each candidate names in `spec.leaseName`?", Outcomes: []*Outcome{leaseExcluded, leaseNameInvalid}, run: eachContest((*examination).checkName)},
-	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseElecting, heldOff}, run: eachContest((*examination).checkLeader)},
+	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseElecting, leaseIdle, heldOff}, run: eachContest((*examination).checkLeader)},
 	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored}, run: eachContest((*examination).checkStrategy)},
 	{ID: "shared-leases", Question: "Do all candidates of a lease use the same LeaseCandidate API, and do they all belong to the same workload?", Outcomes: []*Outcome{kindsMixed, leaseShared}, run: eachContest((*examination).checkShared)},
 	{ID: "holders", Question: "Is the holder of a lease one of its candidates?", Outcomes: []*Outcome{holderUncoordinated}, run: eachContest((*examination).checkHolder)},
 	{ID: "timing", Question: "Does each lease's duration suit the coordinator's timeouts? doctor cannot check the holder's renew deadline and retry period, because they are not stored in the cluster.", Outcomes: []*Outcome{timingNone, timingShort, timingLong, timingTakeUp}, run: eachContest((*examination).checkTiming)},
-	{ID: "lease-annotations", Question: "Which annotations of lease-coordinator.dev are set on Leases, and are they valid?", Outcomes: []*Outcome{leasePaused, leasePreemption, leaseOverride, leaseAnnotation}, run: eachContest((*examination).checkLeaseAnnotations)},
+	{ID: "lease-annotations", Question: "Which annotations of lease-coordinator.dev are set on Leases, and are they valid?", Outcomes: []*Outcome{leasePaused, leasePreemption, leaseOverride, leaseAnnotation, leaseAnnotationUnknown}, run: eachContest((*examination).checkLeaseAnnotations)},
 }
 
 // unread returns why leases and candidates could not be read; "" if they could.
@@ -266,54 +241,6 @@ func (c *contest) annotation(name string) string {
 		return ""
 	}
 	return c.lease.Annotations[name]
-}
-
-func (x *examination) checkLeader(c *contest, f *findings) {
-	if !c.coordinable() {
-		return
-	}
-	if c.decision.Reason == election.ReasonHoldOff || c.decision.Reason == election.ReasonProbation {
-		f.add(heldOff, c.about(), c.decision.Sentence())
-	}
-	live := c.live()
-	if live == 0 && len(c.standings) > 0 {
-		var why []string
-		for _, s := range c.standings {
-			why = append(why, s.Name+" "+cmp.Or(s.Inadmissible, s.Absent, "did not answer a ping"))
-		}
-		f.add(leaseNobody, c.about(), few(why))
-	}
-	if c.explanation.Leader() != "" || c.stop == election.ReasonForeignStrategy {
-		return
-	}
-	// An election, and its appointee's time to take up. Plain electors need two polls, which are at most half of their lease duration.
-	patience := x.Settings.ElectionDuration + election.MaxTakeUp
-	if c.adopted() || live == 0 {
-		patience = max(2*x.Settings.ElectionDuration, c.holderDuration/2)
-	}
-	since, found := c.claim.End(), fmt.Sprintf("the claim of %s expired", c.claim.Holder)
-	if c.claim.Holder == "" || c.claim.Holder == v1alpha1.RevokedHolder {
-		since, found = c.explanation.VacantSince(), "it became vacant"
-		// An election begins when there are candidates.
-		if len(c.candidates) > 0 {
-			if first := slices.MinFunc(c.candidates, func(a, b Candidate) int { return a.Created.Compare(b.Created) }).Created; first.After(since) {
-				since, found = first, "its first candidate appeared"
-			}
-		}
-	}
-	outcome := leaseVacant
-	switch {
-	case since.IsZero():
-		found = "it has never had a leader"
-	case c.explanation.AwaitingTakeUp && x.Now.Before(since):
-		outcome, found = leaseElecting, c.appointee+" was appointed, and has not taken over yet"
-	case x.Now.Sub(since) <= patience:
-		outcome = leaseElecting
-		fallthrough
-	default:
-		found += " " + seconds(x.Now.Sub(since)) + " ago"
-	}
-	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; waiting: %s", found, plural(live, "candidate")))
 }
 
 func (x *examination) checkStrategy(c *contest, f *findings) {
@@ -451,7 +378,10 @@ func (x *examination) checkHolder(c *contest, f *findings) {
 	if !c.coordinable() || c.adopted() || holder == "" || holder == v1alpha1.RevokedHolder || !x.Now.Before(c.claim.End()) {
 		return
 	}
-	if slices.ContainsFunc(c.candidates, func(candidate Candidate) bool { return candidate.Name == holder }) {
+	// A candidate's LeaseCandidate may go with its Pod, before its claim expires.
+	change, noted := protocol.LastChange(c.lease)
+	wasAppointed := noted && change.Term == 0
+	if wasAppointed || !x.renews(c.lease) || len(c.candidates) == 0 || slices.Contains(names(c.candidates), holder) {
 		return
 	}
 	f.add(holderUncoordinated, c.about(), fmt.Sprintf("held by %s, which is not among %s; unless renewed, its claim expires at %s",
@@ -491,9 +421,28 @@ func (x *examination) checkLeaseAnnotations(c *contest, f *findings) {
 		f.add(leasePreemption, c.about(), "preemption never")
 	}
 	for _, warning := range c.warnings {
-		f.add(leaseAnnotation, c.about(), warning)
+		f.add(outcomeOfWarning(warning, leaseAnnotation, leaseAnnotationUnknown), c.about(), warning)
 	}
 	if s := c.annotation(v1alpha1.StrategyOverrideAnnotation); s != "" && x.Settings.Strategies.Get(strategy.FullName(s)) != nil {
 		f.add(leaseOverride, c.about(), s)
 	}
+}
+
+const leaveToLaterRelease = " Otherwise leave it, since a later release of lease-coordinator may have written it."
+
+// unknownName returns the outcome for a name that resembles none of this release.
+func unknownName(id, subject string) *Outcome {
+	return &Outcome{
+		ID: id, Severity: Note,
+		When:   subject + " has a lease-coordinator.dev annotation or label that this release does not know, and that resembles no known one.",
+		Impact: "This release ignores it. A later release may have written it, and may need it.",
+		Remedy: "None needed. To have it checked, run the doctor of the newest release in your cluster.",
+	}
+}
+
+func outcomeOfWarning(warning string, invalid, unknown *Outcome) *Outcome {
+	if strategy.IsAboutLaterRelease(warning) {
+		return unknown
+	}
+	return invalid
 }

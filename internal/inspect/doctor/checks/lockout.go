@@ -17,6 +17,7 @@ package checks
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -76,10 +77,15 @@ func checkLockouts(x *examination, f *findings) {
 	}
 }
 
-// renews reports whether a leader has renewed the Lease lately. A holder whose Pod is gone stays on the Lease for its whole duration.
-func (x *examination) renews(l *coordinationv1.Lease) bool {
+func (x *examination) renews(l *coordinationv1.Lease) bool { return Renews(l, x.Now) }
+
+// Renews reports whether a leader has renewed the Lease lately. A holder whose Pod is gone stays on the Lease for its whole duration.
+func Renews(l *coordinationv1.Lease, now time.Time) bool {
+	if l == nil {
+		return false
+	}
 	lease := protocol.Read(leaseByServerClock(l))
-	return lease.Renewal() && x.Now.Sub(lease.Renewed.MicroTime().Time) <= lease.Duration/2
+	return lease.Renewal() && now.Sub(lease.Renewed.MicroTime().Time) <= lease.Duration/2
 }
 
 // locksOut returns why the policy refuses the Lease's holder; "" if it does not.

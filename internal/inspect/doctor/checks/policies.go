@@ -44,7 +44,7 @@ var (
 		ID: "lease-policy-not-seen", Severity: Warning,
 		When:   "No coordinator has updated a LeasePolicy's status since the policy was last changed.",
 		Impact: "The policy may have no effect.",
-		Remedy: "Check that a coordinator of this release is active and handles the policy's namespace. Also check that the coordinator has the roles in config/rbac.",
+		Remedy: "Check that a coordinator of this release is active and handles the policy's namespace. The check `rights` says whether it lacks a permission.",
 	}
 )
 
@@ -66,6 +66,8 @@ func checkLeasePolicies(x *examination, f *findings) {
 			changed = at
 		}
 		switch isCurrent := ready != nil && ready.ObservedGeneration == p.Generation; {
+		case isCurrent && ready.Status == metav1.ConditionUnknown && x.Now.Sub(ready.LastTransitionTime.Time) <= statusDelay:
+			f.unchecked(about, ready.Message)
 		case isCurrent && ready.Status != metav1.ConditionTrue:
 			f.add(policyUnready, about, ready.Reason+": "+ready.Message)
 		case isCurrent && ready.Reason == v1alpha1.PolicyLeaseNotFound:

@@ -49,7 +49,7 @@ var (
 		ID: "route-slice-missing", Severity: Warning,
 		When:   "In a namespace that has candidates, a Service has neither a selector nor an EndpointSlice.",
 		Impact: "If the candidates name this Service in their flag `--service`, no traffic reaches the leader.",
-		Remedy: "Create the EndpointSlices as in config/samples/route, or permit the candidates to create endpointslices.",
+		Remedy: "Create the EndpointSlices as in " + manual + "tasks/route-traffic.md, or permit the candidates to create endpointslices.",
 	}
 	routeRestored = &Outcome{
 		ID: "route-foreign-token", Severity: Warning,

@@ -32,9 +32,6 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// slowWrite is how long a write may take before it is reported.
-const slowWrite = time.Second
-
 // clockTolerance is how far clocks may be apart before it is reported: stamps have whole seconds, and requests take time.
 const clockTolerance = 2 * time.Second
 
@@ -60,12 +57,6 @@ var (
 		Impact: "lease-coordinator uses its own clock and stays safe. kube-apiserver's built-in coordinator may act too early or too late. Among equally good candidates, the wrong one may be chosen.",
 		Remedy: "Check time synchronization (NTP) on the control-plane hosts.",
 	}
-	writesSlow = &Outcome{
-		ID: "writes-slow", Severity: Warning,
-		When:   "On each of doctor's connections, a dry-run request to create a Lease took a second or more.",
-		Impact: "Lease renewals are just as slow, and so are changes of leader. If a write takes as long as a leader's renew deadline, that leader loses its lease.",
-		Remedy: "The usual cause is an admission webhook that does not answer, so that each write waits for the webhook's timeout. List the webhooks: `kubectl get validatingwebhookconfigurations,mutatingwebhookconfigurations`. If no webhook is at fault, check kube-apiserver's load and etcd's disk.",
-	}
 
 	gateOffOutcome = &Outcome{
 		ID: "gate-off", Severity: Note,
@@ -84,7 +75,7 @@ var (
 		ID: "candidate-api-none", Severity: Error,
 		When:   "The API server serves neither Kubernetes' own LeaseCandidate API nor this project's LeaseCandidate CRD.",
 		Impact: "No process can register as a candidate.",
-		Remedy: "Install the CRDs: `kubectl apply -k config/crd`. If your candidates use client-go's leader election, start kube-apiserver with `--runtime-config=coordination.k8s.io/v1beta1=true` instead.",
+		Remedy: "Install the CRDs, with the Helm value `crds.enabled=true`. If your candidates use client-go's leader election, start kube-apiserver with `--runtime-config=coordination.k8s.io/v1beta1=true` instead.",
 	}
 	apiMissing = &Outcome{
 		ID: "candidate-api-missing", Severity: Error,
@@ -109,13 +100,13 @@ var (
 		ID: "candidate-api-limited", Severity: Note,
 		When:   "This cluster serves a version of Kubernetes' LeaseCandidate API that is scheduled for removal.",
 		Impact: "kube-apiserver VERSION and later will not serve that API version. After that upgrade, current leaders keep leading, but candidates that depend on the removed version can no longer register.",
-		Remedy: "Before upgrading to VERSION, install the CRDs (`kubectl apply -k config/crd`) and deploy candidates that use them. Alternatively, switch the components back to plain leader election.",
+		Remedy: "Before upgrading to VERSION, install the CRDs (Helm value `crds.enabled=true`) and deploy candidates that use them. Alternatively, switch the components back to plain leader election.",
 	}
 	lifetimeEnding = &Outcome{
 		ID: "candidate-api-ending", Severity: Warning,
 		When:   "The next minor release of Kubernetes removes the LeaseCandidate API version that this cluster serves. This project's CRD could replace that API, but is not installed.",
 		Impact: "After the upgrade to VERSION, no process can register as a candidate, so the coordinator cannot replace a leader that stops.",
-		Remedy: "Before that upgrade, install the CRDs (`kubectl apply -k config/crd`) and deploy candidates that use them. Alternatively, switch the components back to plain leader election.",
+		Remedy: "Before that upgrade, install the CRDs (Helm value `crds.enabled=true`) and deploy candidates that use them. Alternatively, switch the components back to plain leader election.",
 	}
 
 	crdNotEstablished = &Outcome{
@@ -128,18 +119,18 @@ var (
 		ID: "crd-version", Severity: Error,
 		When:   "The installed CustomResourceDefinition does not serve the API version that this coordinator uses.",
 		Impact: "The coordinator does not see candidates that register through this CRD.",
-		Remedy: "Apply the CRD from this release: `kubectl apply -k config/crd`.",
+		Remedy: "Upgrade to this release's chart with the Helm value `crds.enabled=true`, or apply this release's install.yaml.",
 	}
 	crdDrift = &Outcome{
 		ID: "crd-drift", Severity: Warning,
 		When:   "The installed CustomResourceDefinition is not the one that this release ships.",
 		Impact: "Objects are not validated as this release expects, and fields may be dropped.",
-		Remedy: "Apply the CRD from this release: `kubectl apply -k config/crd`. If the installed CRD comes from a newer release, keep it, and run that release's doctor instead.",
+		Remedy: "Upgrade to this release's chart with the Helm value `crds.enabled=true`, or apply this release's install.yaml. If the installed CRD comes from a newer release, keep it, and run that release's doctor instead.",
 	}
 )
 
 var serverChecks = []Check{
-	{ID: "server", Question: "Which kube-apiservers answer? How fast do they answer, and do their clocks agree?", Outcomes: []*Outcome{serverTooOld, serverMixed, serverClocks, writesSlow}, run: checkServer},
+	{ID: "server", Question: "Which kube-apiservers answer? How fast do they answer, and do their clocks agree?", Outcomes: []*Outcome{serverTooOld, serverMixed, serverClocks, writesSlow, writesFail}, run: checkServer},
 	{ID: "gate", Question: "Does the API server store the fields `spec.strategy` and `spec.preferredHolder` of a Lease? To find out, doctor creates a Lease as a dry run. It repeats the request on several connections, because the kube-apiservers behind a load balancer may be configured differently.", Outcomes: []*Outcome{gateOffOutcome, gateMixedOutcome}, run: checkGate},
 	{ID: "candidate-api", Question: "Which kinds of LeaseCandidate does the API server serve? There are two kinds: Kubernetes' own, in coordination.k8s.io, and this project's custom resource, in lease-coordinator.dev.", Outcomes: []*Outcome{apiNone, apiMissing, apiUnknown, apiMixed}, run: checkCandidateAPI},
 	{ID: "candidate-api-lifetime", Question: "Which Kubernetes release will remove the version of the LeaseCandidate API (coordination.k8s.io) that this cluster serves?", Outcomes: []*Outcome{lifetimeLimited, lifetimeEnding}, run: checkLifetime},
@@ -167,9 +158,7 @@ func checkServer(x *examination, f *findings) {
 	if spread := latest - earliest; spread > clockTolerance {
 		f.add(serverClocks, cluster, "the clocks of those that answered differ by "+seconds(spread))
 	}
-	if fastest := x.fastestWrite(); fastest >= slowWrite {
-		f.add(writesSlow, cluster, fmt.Sprintf("the fastest of %s took %s", plural(len(x.Answers), "write"), seconds(fastest)))
-	}
+	x.checkWrites(f)
 	versions := slices.Sorted(maps.Keys(counts))
 	for _, text := range versions {
 		if v, err := version.ParseGeneric(text); err == nil && v.LessThan(oldestSupported) {
@@ -188,17 +177,6 @@ func checkServer(x *examination, f *findings) {
 		}
 		f.add(serverMixed, cluster, "kube-apiserver "+strings.Join(parts, ", ")+known)
 	}
-}
-
-// fastestWrite returns how long the fastest write took; 0 if none succeeded.
-func (x *examination) fastestWrite() time.Duration {
-	var fastest time.Duration
-	for _, a := range x.Answers {
-		if a.WriteTook > 0 && (fastest == 0 || a.WriteTook < fastest) {
-			fastest = a.WriteTook
-		}
-	}
-	return fastest
 }
 
 func checkGate(x *examination, f *findings) {

@@ -44,16 +44,22 @@ var (
 		Impact: "Restarting that node will interrupt the leader's work, because no other candidate with the same version has taken over.",
 		Remedy: "Start a candidate on another node, or end the drain with `kubectl lease-coordinator undrain` or `kubectl uncordon`.",
 	}
+	leaderChanging = &Outcome{
+		ID: "leader-changing", Severity: Note,
+		When:   "The leader is too new or on a drained node, and is being replaced.",
+		Impact: "Another candidate is about to take over.",
+		Remedy: "Follow the change: `kubectl lease-coordinator watch NAMESPACE/NAME`.",
+	}
 	leaseContended = &Outcome{
 		ID: "lease-contended", Severity: Error,
 		When:   "Several coordinators are active at once, and more than one of them made decisions for the same lease in the last ten minutes.",
 		Impact: "If their settings differ, the coordinators undo each other's decisions, and leadership moves back and forth.",
-		Remedy: "Keep only one installation, or give each installation its own namespaces with `--namespaces`. Until then, give all of them the same `--config`.",
+		Remedy: "Keep only one installation, or give each installation its own namespaces with `--namespaces` (Helm value `config.namespaces`). Until then, give all of them the same `--config`.",
 	}
 )
 
 var termChecks = []Check{
-	{ID: "placement", Question: "Does any leader run a newer version than its strategy allows? Is any leader on a drained node?", Outcomes: []*Outcome{leaderTooNew, leaderDrained}, run: checkPlacement},
+	{ID: "placement", Question: "Does any leader run a newer version than its strategy allows? Is any leader on a drained node?", Outcomes: []*Outcome{leaderTooNew, leaderDrained, leaderChanging}, run: checkPlacement},
 	{ID: "take-ups", Question: "When the coordinator appoints a candidate as leader, does that candidate start to renew the Lease? doctor finds the answer in the Leases' events, which Kubernetes keeps for an hour.", Outcomes: []*Outcome{candidateAbsent}, run: checkTakeUps},
 	{ID: "decisions", Question: "Does each lease have only one coordinator? doctor checks which coordinators have recorded events on each Lease.", Outcomes: []*Outcome{leaseContended}, run: checkDecisions},
 }
@@ -73,16 +79,27 @@ func checkPlacement(x *examination, f *findings) {
 	}
 	for i := range x.contests {
 		c := &x.contests[i]
+		drained := c.leader != nil && c.leader.Drained()
+		if (drained || c.skew != "") && x.isBeingReplaced(c) {
+			f.add(leaderChanging, c.about(), c.decision.Sentence())
+			continue
+		}
 		if c.skew != "" {
 			f.add(leaderTooNew, c.about(), "version skew: "+c.skew)
 		}
-		if c.leader != nil && c.leader.Drained() {
+		if drained {
 			f.add(leaderDrained, c.about(), "leader "+c.leader.Name+" "+c.leader.WhyDrained())
 		}
 	}
 	if len(f.list) == 0 {
 		f.fine(plural(len(x.contests), "lease"))
 	}
+}
+
+// isBeingReplaced reports whether the leader is stopping, or an active coordinator is moving its lease.
+func (x *examination) isBeingReplaced(c *contest) bool {
+	moving := []election.Reason{election.ReasonBetterCandidate, election.ReasonBetterPinged, election.ReasonEndOfTerm, election.ReasonAwaitingRenewals}
+	return c.holderPod != nil && HasLeft(c.holderPod) || x.ours() != "" && slices.Contains(moving, c.decision.Reason)
 }
 
 func checkTakeUps(x *examination, f *findings) {

@@ -24,6 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/loss"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -35,13 +36,13 @@ const (
 	unreadyForLong = 30 * time.Second
 )
 
-const timingsPrice = " With proof of death, a crash still fails over in seconds. The price: a lost node or a frozen leader waits out the longer lease, and a hand-off takes longer. See docs/tasks/leader-election-lost.md."
+const timingsPrice = " With proof of death, a crash still fails over in seconds. The price: a lost node or a frozen leader waits out the longer lease, and a hand-off takes longer. See " + manual + "tasks/leader-election-lost.md."
 
 var (
 	lostInOutage = &Outcome{
 		ID: "term-lost-in-outage", Severity: Warning,
 		When:   "In the last week, a leader lost its lease because the API server was unavailable, and its timings are still too short for that outage.",
-		Impact: `The controller logs "leader election lost" and restarts, and will do so again in the next outage of that length.`,
+		Impact: `Most controllers then log "leader election lost" and restart. The next outage of that length will end the term again.`,
 		Remedy: "Find out why kube-apiserver or etcd stalled. To survive such a stall, give the controller SUBJECT." + timingsPrice,
 	}
 	nearMiss = &Outcome{
@@ -50,11 +51,17 @@ var (
 		Impact: "A slightly longer gap ends the term. By default, a leader gives up after two thirds of its lease duration.",
 		Remedy: "Give the controller SUBJECT." + timingsPrice,
 	}
+	resumed = &Outcome{
+		ID: "renewals-resumed", Severity: Note,
+		When:   "In the last week, a leader did not renew for longer than its lease duration, and then went on in the same term.",
+		Impact: "The lease had no leader for that long. The controller has either survived, as with client-go's `Recovery`, or restarted under the same identity.",
+		Remedy: "None needed if the controller did not restart. Otherwise give it SUBJECT.",
+	}
 	lostAlone = &Outcome{
 		ID: "term-lost", Severity: Note,
-		When:   "In the last week, a leader crashed, ran out of memory, stopped renewing or lost its node, while the API server answered.",
+		When:   "In the last week, a leader crashed, ran out of memory, lost its node, or stopped renewing for another or an unknown reason.",
 		Impact: "The lease had no leader until another replica took over.",
-		Remedy: "See all causes with `kubectl lease-coordinator history NAMESPACE/NAME`, and their remedies in docs/tasks/leader-election-lost.md.",
+		Remedy: "See all causes with `kubectl lease-coordinator history NAMESPACE/NAME`, and their remedies in " + manual + "tasks/leader-election-lost.md.",
 	}
 	leaderUnready = &Outcome{
 		ID: "leader-not-ready", Severity: Warning,
@@ -79,7 +86,7 @@ var (
 var troubleChecks = []Check{
 	{
 		ID: "renewals", Question: "Have leaders lost their leases, or nearly so? doctor finds the answer in the LeaseHistories.",
-		Outcomes: []*Outcome{lostInOutage, nearMiss, lostAlone}, run: checkRenewals,
+		Outcomes: []*Outcome{lostInOutage, nearMiss, resumed, lostAlone}, run: checkRenewals,
 	},
 	{
 		ID: "readiness", Question: "Does an adopted controller have trouble that its renewals hide?",
@@ -98,34 +105,55 @@ func checkRenewals(x *examination, f *findings) {
 	})(x, f)
 }
 
-// checkGaps recommends timings from the longest gap that longer timings would have bridged.
+// checkGaps recommends timings from the longest gap of each kind that longer timings would have bridged.
 func (x *examination) checkGaps(c *contest, f *findings) {
-	var longest v1alpha1.RenewalGap
-	lost := false
+	longest := map[*Outcome]v1alpha1.RenewalGap{}
 	for _, t := range x.Histories.Terms[c.key] {
 		for i, g := range t.RenewalGaps() {
-			bridgeable := g.Reason == v1alpha1.EndAPIServerUnavailable || g.Reason == v1alpha1.EndStoppedRenewing
-			if bridgeable && x.Now.Sub(g.Since.Time) < lossesMatterFor && g.Duration.Duration > longest.Duration.Duration {
-				longest, lost = g, i == len(t.RenewalGaps())-1 && t.EndReason == g.Reason
+			ended := i == len(t.RenewalGaps())-1 && t.EndReason == g.Reason
+			if o := c.outcomeOfGap(g, ended); o != nil && x.Now.Sub(g.Since.Time) < lossesMatterFor && g.Duration.Duration > longest[o].Duration.Duration {
+				longest[o] = g
 			}
 		}
 	}
-	gap := longest.Duration.Duration
-	lease, deadline := timingsFor(gap)
-	if c.holderDuration == 0 || gap < c.holderDuration/2 || c.holderDuration >= lease {
+	for _, outcome := range []*Outcome{lostInOutage, nearMiss, resumed} {
+		g, happened := longest[outcome]
+		if !happened {
+			continue
+		}
+		lease, deadline := timingsFor(g.Duration.Duration)
+		found := fmt.Sprintf("its leader did not renew for %s, %s ago, with a lease duration of %s", seconds(g.Duration.Duration), seconds(x.Now.Sub(g.Since.Time)), seconds(c.holderDuration))
+		if g.Reason == v1alpha1.EndAPIServerUnavailable {
+			found = "the API server was unavailable: " + found
+		}
+		f.add(outcome, c.about(), found, values{"SUBJECT": fmt.Sprintf("a lease duration of %.0fs, a renew deadline of %.0fs and a retry period of 2s", lease.Seconds(), deadline.Seconds())})
 		return
 	}
-	cure := values{"SUBJECT": fmt.Sprintf("a lease duration of %.0fs, a renew deadline of %.0fs and a retry period of 2s", lease.Seconds(), deadline.Seconds())}
-	found := fmt.Sprintf("its leader did not renew for %s, %s ago, with a lease duration of %s", seconds(gap), seconds(x.Now.Sub(longest.Since.Time)), seconds(c.holderDuration))
-	// A leader that keeps its identity resumes the same term after its restart.
-	switch outage := longest.Reason == v1alpha1.EndAPIServerUnavailable; {
-	case outage && (lost || gap >= c.holderDuration):
-		f.add(lostInOutage, c.about(), "the API server was unavailable: "+found, cure)
-	case outage:
-		f.add(nearMiss, c.about(), "the API server was unavailable: "+found, cure)
-	case !lost:
-		f.add(nearMiss, c.about(), found, cure)
+}
+
+// outcomeOfGap judges a gap, which may have ended its term. It returns nil if longer timings are not the answer.
+func (c *contest) outcomeOfGap(g v1alpha1.RenewalGap, ended bool) *Outcome {
+	gap, outage := g.Duration.Duration, g.Reason == v1alpha1.EndAPIServerUnavailable
+	cure, _ := timingsFor(gap)
+	switch lost := ended || c.exitedIn(g); {
+	case c.holderDuration == 0 || gap < c.holderDuration/2 || c.holderDuration >= cure:
+		return nil
+	case outage && lost:
+		return lostInOutage
+	case lost || !outage && g.Reason != v1alpha1.EndStoppedRenewing:
+		return nil
+	case gap >= c.holderDuration:
+		return resumed
 	}
+	return nearMiss
+}
+
+// exitedIn reports whether the leader's Pod shows an exit in the gap. A leader that keeps its identity resumes its term after a restart.
+func (c *contest) exitedIn(g v1alpha1.RenewalGap) bool {
+	return c.holderPod != nil && slices.ContainsFunc(c.holderPod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
+		exit := s.LastTerminationState.Terminated
+		return exit != nil && exit.FinishedAt.After(g.Since.Time) && exit.FinishedAt.Time.Before(g.Since.Add(g.Duration.Duration))
+	})
 }
 
 // timingsFor returns timings that survive half as much again as the gap.
@@ -135,11 +163,12 @@ func timingsFor(gap time.Duration) (leaseDuration, renewDeadline time.Duration) 
 	return renewDeadline + step, renewDeadline
 }
 
-// checkLosses reports the newest loss that was the leader's own.
+// checkLosses reports the newest loss that is not known to be due to an outage.
 func (x *examination) checkLosses(c *contest, f *findings) {
-	own := []string{v1alpha1.EndExited, v1alpha1.EndOOMKilled, v1alpha1.EndStoppedRenewing, v1alpha1.EndNodeLost}
+	own := []string{v1alpha1.EndExited, v1alpha1.EndOOMKilled, v1alpha1.EndStoppedRenewing, v1alpha1.EndNodeLost, v1alpha1.EndUnknown}
 	lost := slices.DeleteFunc(slices.Clone(x.Histories.Terms[c.key]), func(t v1alpha1.LeaseTerm) bool {
-		return t.Ended.IsZero() || x.Now.Sub(t.Ended.Time) >= lossesMatterFor || !slices.Contains(own, t.EndReason)
+		// An end that no coordinator saw may have been planned.
+		return t.Ended.IsZero() || x.Now.Sub(t.Ended.Time) >= lossesMatterFor || !slices.Contains(own, t.EndReason) || t.EndMessage == loss.Unseen
 	})
 	if len(lost) > 0 {
 		f.add(lostAlone, c.about(), fmt.Sprintf("%s lost, the last %s ago: %s", plural(len(lost), "term"), seconds(x.Now.Sub(lost[0].Ended.Time)), lost[0].EndMessage))
@@ -192,7 +221,7 @@ func (x *examination) unreadySince(pod *corev1.Pod) (since string, unready bool)
 		case c.LastTransitionTime.IsZero():
 			return "", true
 		default:
-			return " (for " + seconds(lasts) + ")", lasts >= unreadyForLong
+			return " (for " + seconds(lasts) + ")", lasts >= unreadyForLong && !x.probesPending(pod)
 		}
 	}
 	return "", false
@@ -213,4 +242,19 @@ func (c *contest) rivalWorkloads() string {
 	_, holder, _ := strings.Cut(podcandidate.WorkloadOf(c.strayPod), "/")
 	_, other, _ := strings.Cut(selected[0], "/")
 	return fmt.Sprintf("Pod %s of workload %s holds it, but its selector is about the Pods of %s", c.strayPod.Name, holder, other)
+}
+
+// probesPending reports whether a Pod cannot be ready yet: a startup probe has not passed, or readiness has not been probed for long.
+func (x *examination) probesPending(pod *corev1.Pod) bool {
+	return !hasFailed(pod) && slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
+		i := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == s.Name })
+		if i < 0 || s.State.Running == nil || pod.Spec.Containers[i].ReadinessProbe == nil && pod.Spec.Containers[i].StartupProbe == nil {
+			return false
+		}
+		due := s.State.Running.StartedAt.Add(unreadyForLong)
+		if probe := pod.Spec.Containers[i].ReadinessProbe; probe != nil {
+			due = due.Add(time.Duration(probe.InitialDelaySeconds) * time.Second)
+		}
+		return x.Now.Before(due) || s.Started != nil && !*s.Started
+	})
 }

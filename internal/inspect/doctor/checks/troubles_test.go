@@ -101,3 +101,39 @@ func ofRevision(pod, revision string, age time.Duration) podChange {
 		pods[pod].OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "web-" + revision, Controller: new(true)}}
 	}
 }
+
+func eachPod(change func(*corev1.Pod)) podChange {
+	return func(pods map[string]*corev1.Pod) {
+		for _, pod := range pods {
+			change(pod)
+		}
+	}
+}
+
+// vacantWith makes apps/job an adopted lease that was released an hour ago.
+func vacantWith(change func(*corev1.Pod)) func(*Facts) {
+	return all(adoptedWith(eachPod(change)), func(f *Facts) {
+		l := f.Leases.List[0]
+		l.Spec.HolderIdentity, l.Spec.RenewTime = new(""), l.Spec.AcquireTime
+	})
+}
+
+func waiting(reason string, age time.Duration) func(*corev1.Pod) {
+	return func(p *corev1.Pod) {
+		p.CreationTimestamp = metav1.NewTime(now.Add(-age))
+		p.Status.ContainerStatuses[0].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}
+	}
+}
+
+// stopped leaves apps/job with an expired claim, and candidates that do not answer.
+func stopped(hasPod bool) func(*Facts) {
+	return all(replaceLease("n1", time.Minute), func(f *Facts) {
+		for i := range f.Candidates.List {
+			f.Candidates.List[i].PingTime, f.Candidates.List[i].HasPod = now.Add(-30*time.Second), hasPod
+		}
+	})
+}
+
+func slowUpdate(f *Facts) {
+	f.Updates = []Update{{Lease: types.NamespacedName{Namespace: "apps", Name: "job"}, Took: SlowWrite}}
+}

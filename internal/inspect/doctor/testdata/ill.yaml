@@ -41,12 +41,12 @@ findings:
   impact: kube-apiserver v1.39 and later will not serve that API version. After that
     upgrade, current leaders keep leading, but candidates that depend on the removed
     version can no longer register.
-  mend: Before upgrading to v1.39, install the CRDs (`kubectl apply -k config/crd`)
+  mend: Before upgrading to v1.39, install the CRDs (Helm value `crds.enabled=true`)
     and deploy candidates that use them. Alternatively, switch the components back
     to plain leader election.
   object: ""
   outcome: candidate-api-limited
-  remedy: Before upgrading to v1.39, install the CRDs (`kubectl apply -k config/crd`)
+  remedy: Before upgrading to v1.39, install the CRDs (Helm value `crds.enabled=true`)
     and deploy candidates that use them. Alternatively, switch the components back
     to plain leader election.
   severity: note
@@ -113,16 +113,16 @@ findings:
     patch leasecandidates.coordination.k8s.io in all namespaces
   impact: The coordinator keeps doing the work that does not need this permission.
     Its endpoint /readyz/coordinating reports the problem.
-  mend: 'Apply the roles of this release: `kubectl apply -k config/rbac`. If you maintain
-    your own roles, add the permission to them. No restart is needed. If the coordinator
-    runs as another user than the one that doctor names, pass that user to doctor
-    with `--coordinator-user`.'
+  mend: 'Restore the roles of this release: run `helm upgrade` with its chart, or
+    apply its install.yaml. If you maintain your own roles, add the permission to
+    them. No restart is needed. If the coordinator runs as another user than the one
+    that doctor names, pass that user to doctor with `--coordinator-user`.'
   object: ""
   outcome: rights-missing
-  remedy: 'Apply the roles of this release: `kubectl apply -k config/rbac`. If you
-    maintain your own roles, add the permission to them. No restart is needed. If
-    the coordinator runs as another user than the one that doctor names, pass that
-    user to doctor with `--coordinator-user`.'
+  remedy: 'Restore the roles of this release: run `helm upgrade` with its chart, or
+    apply its install.yaml. If you maintain your own roles, add the permission to
+    them. No restart is needed. If the coordinator runs as another user than the one
+    that doctor names, pass that user to doctor with `--coordinator-user`.'
   severity: error
 - check: your-rights
   follows: ""
@@ -289,7 +289,7 @@ findings:
   severity: ok
 - check: clocks
   follows: ""
-  found: 0 timestamps compared; the largest offset seen is 0s
+  found: 0 clocks compared; the largest offset seen is 0s
   impact: ""
   mend: ""
   object: ""

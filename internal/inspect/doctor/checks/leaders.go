@@ -1,0 +1,199 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package checks
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+)
+
+// longestStart is how long a new Pod may take to be scheduled, to pull its image and to become ready.
+const longestStart = 5 * time.Minute
+
+var (
+	leaseNobody = &Outcome{
+		ID: "lease-no-live-candidate", Severity: Warning,
+		When:   "None of a lease's candidates can lead. A candidate cannot lead if its LeaseCandidate has expired, it does not answer pings, an operator has barred it, the strategy fails to rank it, or its Pod is not running.",
+		Impact: "If the leader stops, no successor can be appointed.",
+		Remedy: "See why each candidate cannot lead: `kubectl lease-coordinator explain NAMESPACE/NAME`. Start the candidates' processes. If a process is gone for good, delete its LeaseCandidate.",
+	}
+	leaseVacant = &Outcome{
+		ID: "lease-vacant", Severity: Error,
+		When:   "A coordinated lease has had no leader for longer than an election takes.",
+		Impact: "No replica is doing the leader's work.",
+		Remedy: "See in the result of the check `coordinator` whether a coordinator is active. Then find out why the lease has no leader: `kubectl lease-coordinator explain NAMESPACE/NAME`.",
+	}
+	leaseElecting = &Outcome{
+		ID: "lease-electing", Severity: Note,
+		When:   "A coordinated lease has no leader, but an election may still be in progress.",
+		Impact: "The leader's work is paused until the election ends.",
+		Remedy: "Follow the election: `kubectl lease-coordinator watch NAMESPACE/NAME`.",
+	}
+	heldOff = &Outcome{
+		ID: "candidate-held-off", Severity: Warning,
+		When:   "A candidate ranks above the leader, but is on probation: it must wait because of a recent failure. The failure was a crash, a stop soon after becoming leader, or not starting to lead when chosen. A failure of an earlier process on the same node counts too.",
+		Impact: "The current leader stays until the time that doctor prints in this finding.",
+		Remedy: "Read the logs of the candidates that doctor names, and check how often they were restarted. Once the cause is fixed, clear the record of failures: `kubectl -n NAMESPACE annotate lease NAME lease-coordinator.dev/record-`.",
+	}
+	leaseIdle = &Outcome{
+		ID: "lease-idle", Severity: Note,
+		When:   "A lease has no leader, and no replica runs or is starting. Its workload is scaled to zero, suspended, finished or deleted. Candidates that were stopped outside Pods look the same.",
+		Impact: "No replica is doing the leader's work. The next replica that starts will lead.",
+		Remedy: "None needed, unless the workload is meant to run.",
+	}
+)
+
+func (x *examination) checkLeader(c *contest, f *findings) {
+	if !c.coordinable() {
+		return
+	}
+	leaderless := c.explanation.Leader() == "" && c.stop != election.ReasonForeignStrategy
+	if x.idle(c) {
+		if unknown := c.replicasUnknown(); leaderless && unknown != "" {
+			f.unchecked(c.about(), "it has no leader, and whether it has Pods is unknown: "+unknown)
+		} else if leaderless {
+			f.add(leaseIdle, c.about(), "no leader, and no replica runs")
+		}
+		return
+	}
+	if c.decision.Reason == election.ReasonHoldOff || c.decision.Reason == election.ReasonProbation {
+		f.add(heldOff, c.about(), c.decision.Sentence())
+	}
+	starting := slices.IndexFunc(c.pods, x.isStarting)
+	if c.live() == 0 && len(c.standings) > 0 && starting < 0 {
+		var why []string
+		for _, s := range c.standings {
+			why = append(why, s.Name+" "+cmp.Or(s.Inadmissible, s.Absent, "did not answer a ping"))
+		}
+		f.add(leaseNobody, c.about(), few(why))
+	}
+	if !leaderless {
+		return
+	}
+	outcome, found := x.judgeVacancy(c)
+	// A replica that has started, and does not take the lease, is not excused by another that is starting.
+	if starting >= 0 && !slices.ContainsFunc(c.pods, func(pod *corev1.Pod) bool { return !HasLeft(pod) && !x.isStarting(pod) }) {
+		outcome, found = leaseElecting, "Pod "+c.pods[starting].Name+" is starting"
+	}
+	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; waiting: %s", found, plural(c.live(), "candidate")))
+}
+
+// judgeVacancy says whether a lease has had no leader for longer than an election takes, and since when.
+func (x *examination) judgeVacancy(c *contest) (outcome *Outcome, found string) {
+	// An election, and its appointee's time to take up. Plain electors need two polls, which are at most half of their lease duration.
+	patience := x.Settings.ElectionDuration + election.MaxTakeUp
+	if c.adopted() || c.live() == 0 {
+		patience = max(2*x.Settings.ElectionDuration, c.holderDuration/2)
+	}
+	since, found := c.claim.End(), fmt.Sprintf("the claim of %s expired", c.claim.Holder)
+	if c.claim.Holder == "" || c.claim.Holder == v1alpha1.RevokedHolder {
+		since, found = c.explanation.VacantSince(), "it became vacant"
+	}
+	// A plain elector waits out any claim that it finds, however old that is.
+	var wait time.Duration
+	if c.adopted() && c.claim.Holder != "" {
+		wait = c.claim.Duration
+	}
+	if first := x.firstAppeared(c); first.Add(wait).After(since) && !first.IsZero() {
+		since, found, patience = first, "its first candidate appeared", patience+wait
+	}
+	switch lasts := x.Now.Sub(since); {
+	case since.IsZero():
+		return leaseVacant, "it has never had a leader"
+	case c.explanation.AwaitingTakeUp && lasts < 0:
+		return leaseElecting, c.appointee + " was appointed, and has not taken over yet"
+	case lasts <= patience:
+		return leaseElecting, found + " " + seconds(lasts) + " ago"
+	default:
+		return leaseVacant, found + " " + seconds(lasts) + " ago"
+	}
+}
+
+// firstAppeared returns since when one of the present candidates could have led; zero if there is none.
+func (x *examination) firstAppeared(c *contest) time.Time {
+	var times []time.Time
+	for _, s := range c.standings {
+		i := slices.IndexFunc(c.pods, func(pod *corev1.Pod) bool { return pod.Name == s.Name })
+		switch {
+		case x.isGone(c, s):
+		case i >= 0 && s.Pod.Started.After(s.Created) && !hasFailed(c.pods[i]):
+			times = append(times, s.Pod.Started)
+		default:
+			times = append(times, s.Created)
+		}
+	}
+	if len(times) == 0 {
+		return time.Time{}
+	}
+	return slices.MinFunc(times, time.Time.Compare)
+}
+
+// idle reports whether no replica is meant to lead, as far as Pods and candidates show. A last Pod may still be stopping.
+func (x *examination) idle(c *contest) bool {
+	// A registered leader that renews is there, whatever has become of its LeaseCandidate.
+	return (c.adopted() || !x.renews(c.lease)) && !slices.ContainsFunc(c.standings, func(s election.Standing) bool { return !x.isGone(c, s) })
+}
+
+// isGone reports whether a candidate is only what a replica has left behind, or is no replica.
+func (x *examination) isGone(c *contest, s election.Standing) bool {
+	if c.adopted() {
+		return slices.ContainsFunc(c.pods, func(pod *corev1.Pod) bool {
+			// A hook or a copy for debugging may have the labels of the replicas.
+			return pod.Name == s.Name && (HasLeft(pod) || s.Pod.OneOff && !hasFailed(pod) && !x.isStarting(pod))
+		})
+	}
+	// A candidate that is barred, or has expired, has no state that says whether it answers.
+	unanswered := s.PingTime.After(s.Renewed) && x.Now.Sub(s.PingTime) > x.Settings.ElectionDuration
+	silent := s.State == election.StateSuspect || unanswered || x.Now.Sub(s.Renewed) > x.Settings.CandidateTTL
+	return silent && !slices.ContainsFunc(c.candidates, func(candidate Candidate) bool { return candidate.Name == s.Name && candidate.HasPod })
+}
+
+// replicasUnknown says why the Pods behind a lease could not be read; "" if they could.
+func (c *contest) replicasUnknown() string {
+	unknown := c.podsUnknown
+	for _, candidate := range c.candidates {
+		unknown = cmp.Or(unknown, candidate.PodUnknown)
+	}
+	return unknown
+}
+
+// HasLeft reports whether a Pod is being deleted, or has run to its end.
+func HasLeft(pod *corev1.Pod) bool {
+	return pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
+}
+
+// isStarting reports whether a new Pod is on its way up, and nothing has gone wrong so far.
+func (x *examination) isStarting(pod *corev1.Pod) bool {
+	runs := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
+	unready := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionFalse
+	})
+	return (!runs || unready) && !HasLeft(pod) && !hasFailed(pod) && x.Now.Sub(pod.CreationTimestamp.Time) < longestStart
+}
+
+// hasFailed reports whether a container has exited, or cannot be started.
+func hasFailed(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
+		stuck := s.State.Waiting != nil && !slices.Contains([]string{"", "ContainerCreating", "PodInitializing"}, s.State.Waiting.Reason)
+		return stuck || s.RestartCount > 0 || s.State.Terminated != nil && s.State.Terminated.ExitCode != 0
+	})
+}

@@ -1,0 +1,141 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package checks
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// SlowWrite is how long a write may take before it is reported.
+const SlowWrite = time.Second
+
+// Update is a dry-run update of a Lease, which passes through the same admission as its renewals.
+type Update struct {
+	Lease types.NamespacedName
+	// Took is how long it took, or was waited for, and Failure why it failed; "" if it did not.
+	Took    time.Duration
+	Failure string
+}
+
+// Webhooks are the cluster's admission webhooks.
+type Webhooks struct {
+	Unknown string
+	List    []Webhook
+}
+
+// Webhook is one entry of a configuration of the given kind.
+type Webhook struct {
+	Kind, Configuration, Name string
+	Rules                     []admissionregistrationv1.RuleWithOperations
+}
+
+const excludeLeases = "Repair the webhook, or take the API group coordination.k8s.io out of its rules."
+
+var (
+	writesSlow = &Outcome{
+		ID: "writes-slow", Severity: Warning,
+		When:   "Dry-run requests to create or update a Lease took a second or more, each time. doctor names the admission webhooks whose rules cover Leases.",
+		Impact: "Lease renewals are just as slow, and so are changes of leader. If a write takes as long as a leader's renew deadline, that leader loses its lease.",
+		Remedy: "A webhook that does not answer delays each write by its timeout, even with `failurePolicy: Ignore`. " + excludeLeases + " If no webhook is at fault, check kube-apiserver's load and etcd's disk.",
+	}
+	writesFail = &Outcome{
+		ID: "writes-fail", Severity: Error,
+		When:   "A dry-run request to write a Lease failed, because kube-apiserver could not call an admission webhook.",
+		Impact: "Leases that this webhook covers cannot be written, so their leaders lose them.",
+		Remedy: excludeLeases,
+	}
+)
+
+func (x *examination) checkWrites(f *findings) {
+	var failures []string
+	timed := x.gate != gateUnknown
+	for _, a := range x.Answers {
+		failures = append(failures, a.FieldsUnknown)
+	}
+	for _, u := range x.Updates {
+		failures, timed = append(failures, u.Failure), timed || u.Failure == ""
+	}
+	slow := x.SlowWrites()
+	if slow != "" {
+		f.add(writesSlow, cluster, slow+"; "+x.Webhooks.suspects())
+	}
+	// The API server has no reason code for this.
+	if i := slices.IndexFunc(failures, func(text string) bool { return strings.Contains(text, "failed calling webhook") }); i >= 0 {
+		f.add(writesFail, cluster, failures[i])
+	} else if failure := cmp.Or(failures...); !timed && slow == "" && failure != "" {
+		f.unchecked(cluster, "how long writes take, because doctor could not write a Lease even as a dry run: "+failure)
+	}
+}
+
+// SlowWrites describes the dry runs that were slow; "" if writes are not.
+func (f *Facts) SlowWrites() string {
+	if fastest := f.fastestCreate(); fastest >= SlowWrite {
+		return fmt.Sprintf("the fastest of %s took %s or more", plural(len(f.Answers), "write"), seconds(fastest))
+	}
+	var slow []string
+	for _, u := range f.Updates {
+		if u.Took >= SlowWrite {
+			slow = append(slow, fmt.Sprintf("a write to Lease %s took %s or more", u.Lease, seconds(u.Took)))
+		}
+	}
+	return few(slow)
+}
+
+// fastestCreate returns how long the fastest dry run of a creation took; 0 if all failed at once.
+func (f *Facts) fastestCreate() time.Duration {
+	var fastest time.Duration
+	for _, a := range f.Answers {
+		if a.WriteTook > 0 && (fastest == 0 || a.WriteTook < fastest) {
+			fastest = a.WriteTook
+		}
+	}
+	return fastest
+}
+
+// suspects names the webhooks that cover Leases. It does not evaluate their selectors and conditions.
+func (w Webhooks) suspects() string {
+	var names []string
+	for _, hook := range w.List {
+		if slices.ContainsFunc(hook.Rules, coversLeases) {
+			names = append(names, fmt.Sprintf("%s (%s %s)", hook.Name, hook.Kind, hook.Configuration))
+		}
+	}
+	var parts []string
+	if len(names) > 0 {
+		parts = append(parts, "the rules of these webhooks cover Leases: "+strings.Join(names, ", "))
+	}
+	if w.Unknown != "" {
+		parts = append(parts, "doctor could not read the webhook configurations, so ask an administrator which of them cover Leases: "+w.Unknown)
+	}
+	return cmp.Or(strings.Join(parts, "; "), "no admission webhook covers Leases")
+}
+
+func coversLeases(r admissionregistrationv1.RuleWithOperations) bool {
+	return hasAny(r.APIGroups, "*", coordinationv1.GroupName) && hasAny(r.APIVersions, "*", "v1") && hasAny(r.Resources, "*", "*/*", "leases", "leases/*") &&
+		hasAny(r.Operations, admissionregistrationv1.OperationAll, admissionregistrationv1.Create, admissionregistrationv1.Update) &&
+		(r.Scope == nil || *r.Scope != admissionregistrationv1.ClusterScope)
+}
+
+func hasAny[T comparable](list []T, wanted ...T) bool {
+	return slices.ContainsFunc(wanted, func(w T) bool { return slices.Contains(list, w) })
+}

@@ -1,0 +1,81 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package doctor
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
+)
+
+// writePatience is how long a dry run is waited for. A webhook that hangs takes ten seconds by default.
+const writePatience = 4 * time.Second
+
+// timeWrite returns how long a dry run took, or was waited for, and why it failed.
+func timeWrite(ctx context.Context, write func(context.Context) error) (took time.Duration, failure string) {
+	ctx, cancel := context.WithTimeout(ctx, writePatience)
+	defer cancel()
+	began := time.Now()
+	switch err := write(ctx); {
+	case errors.Is(err, context.DeadlineExceeded):
+		failure = "the API server did not answer a dry run in time"
+	case err != nil:
+		failure = why(err)
+	}
+	return time.Since(began), failure
+}
+
+// timeUpdates updates Leases by dry run. A webhook may cover only updates, or only some namespaces.
+func (g *gatherer) timeUpdates(ctx context.Context) {
+	g.facts.Updates = make([]checks.Update, len(g.Sample))
+	var updating sync.WaitGroup
+	for i, key := range g.Sample {
+		updating.Go(func() {
+			update := func(ctx context.Context) error {
+				_, err := g.api.Coordination.Leases(key.Namespace).Patch(ctx, key.Name, types.MergePatchType, []byte("{}"), metav1.PatchOptions{DryRun: []string{metav1.DryRunAll}})
+				return err
+			}
+			took, failure := timeWrite(ctx, update)
+			if took >= checks.SlowWrite {
+				// Once may be chance.
+				took, failure = timeWrite(ctx, update)
+			}
+			g.facts.Updates[i] = checks.Update{Lease: key, Took: took, Failure: failure}
+		})
+	}
+	updating.Wait()
+}
+
+func (g *gatherer) readWebhooks(ctx context.Context) {
+	w := &g.facts.Webhooks
+	for _, resource := range []string{"mutatingwebhookconfigurations", "validatingwebhookconfigurations"} {
+		// Both kinds have the fields that matter here.
+		if _, err := discovery.List(ctx, metav1.ListOptions{}, as(func(c *admissionregistrationv1.ValidatingWebhookConfiguration) {
+			for _, hook := range c.Webhooks {
+				w.List = append(w.List, checks.Webhook{Kind: c.Kind, Configuration: c.Name, Name: hook.Name, Rules: hook.Rules})
+			}
+		}), g.api.Dynamic.Resource(admissionregistrationv1.SchemeGroupVersion.WithResource(resource)).List); err != nil {
+			w.Unknown = why(err)
+		}
+	}
+}

@@ -52,6 +52,9 @@ func newPausing(streams Streams, cluster Cluster, paused, says string, command *
 		if err != nil {
 			return err
 		}
+		if paused != "" && cmdbase.IsPlain(x) {
+			cmdbase.Warn(streams, "%s uses plain leader election, which a pause does not affect", x.Key)
+		}
 		return o.carryOut(cmd.Context(), on, change{
 			says:  fmt.Sprintf(says, x.Key),
 			edits: []snapshot.Edit{{Lease: x.Key, Annotations: map[string]*string{v1alpha1.PausedAnnotation: cmdbase.OrNone(paused)}}},

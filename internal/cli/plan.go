@@ -81,6 +81,11 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 			if len(steps) == 0 {
 				return errors.New("missing argument: STEP, such as NODE=VERSION")
 			}
+			if name != "" {
+				if name, err = r.LeaseIn(cmd.Context(), args); err != nil {
+					return err
+				}
+			}
 			read, err := r.Read(cmd.Context(), name)
 			if err != nil {
 				return err
@@ -123,9 +128,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 func arguments(args []string) (name string, steps []plan.Step, err error) {
 	for i, arg := range args {
 		if i == 0 && arg != "" && !plan.IsStep(arg) {
-			if name, err = cmdbase.LeaseIn(args); err != nil {
-				return "", nil, err
-			}
+			name = arg
 			continue
 		}
 		step, err := plan.ParseStep(arg)

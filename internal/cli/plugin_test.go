@@ -54,6 +54,7 @@ func TestPluginOnDumps(t *testing.T) {
 		{"explain_plain.txt", "../plugin/plain", "explain shop/web"},
 		{"adopt.txt", "../plugin/plain", "adopt shop/web -l app=web --strategy NewestBinaryVersion --dry-run"},
 		{"adopt_default.txt", "../plugin/plain", "adopt lease shop/web -l app=web --dry-run"},
+		{"pause_plain.txt", "../plugin/plain", "pause shop/web"},
 		{"list_provider.txt", "../plugin/provider", "list --include-plain"},
 		{"explain_provider.txt", "../plugin/provider", "explain lease/cloud-provider"},
 		{"adopt_misses.txt", "../plugin/plain", "adopt shop/web -l app=db"},

@@ -91,6 +91,8 @@ func TestAdoptAsTyped(t *testing.T) {
 		in(0, "web-r1-", command+" lease web-lock")
 	}
 
+	in(0, f.ns+"/web-lock", "plan deploy/web node-web-r1-a-")
+
 	// NAMESPACE/NAME keeps its meaning.
 	f.createAll(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "deploy"}})
 	f.inNamespace("deploy").heldLease("web", "somebody")

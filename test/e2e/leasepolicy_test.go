@@ -487,6 +487,12 @@ func TestAdoptionWithoutLeasePolicy(t *testing.T) {
 		a.Errorf("the planted annotation counts: %v", planted.Annotations)
 	}
 
+	// The annotations also carry the default strategy of a workload.
+	other.deployed("web")
+	other.heldLease("web", "web-r1-a"+aUUID)
+	a.prints(0, "is adopted, with selector app=web.", "adopt", "deployment/web", "-n", other.ns, "--yes")
+	a.prints(0, "Strategy: "+string(v1alpha1.Rollout), "explain", other.ns+"/web")
+
 	// The coordinator finds the kind without a restart, and the policy takes the place of the annotations.
 	a.must(a.cluster.Apply(a.ctx, definitions[slices.IndexFunc(definitions, isOfPolicies)]))
 	a.eventually("the kind to be discovered", func() bool {

@@ -151,9 +151,9 @@ func (o *operation) drain(n *node, by string, wanted protocol.Drain) (change, er
 			continue
 		case !n.leads(x):
 		case x.Leading() == nil:
-			return change{}, cmdbase.Refused("cannot drain %s: %s leads %s but is not a candidate, so it cannot be told to yield", n.name, x.Leader(), x.Key)
+			return change{}, cmdbase.Refused("cannot drain %s: %s leads %s but is not a candidate, so it cannot be told to yield; stop that process instead", n.name, x.Leader(), x.Key)
 		case next < 0:
-			alone = append(alone, x.Key.String())
+			alone = append(alone, x.Key.String()+n.obstacles(x))
 		default:
 			if from, to := x.Leading(), x.Ranking[next]; x.Strategy == v1alpha1.NewestBinaryVersion && strategy.Compare(from.Keys, to.Keys) < 0 {
 				cmdbase.Warn(o.Streams, "%s goes back from version %s to %s, although its strategy prefers the newest", x.Key, from.Binary.Text, to.Binary.Text)
@@ -173,6 +173,26 @@ func (o *operation) drain(n *node, by string, wanted protocol.Drain) (change, er
 		return change{}, cmdbase.Refused("cannot drain %s: no candidate on another node can lead %s", n.name, strings.Join(alone, ", "))
 	}
 	return c, nil
+}
+
+// obstacles says, in parentheses, why the best candidate on another node cannot lead, and what would let it.
+func (n *node) obstacles(x *election.Explanation) string {
+	i := slices.IndexFunc(x.Ranking, func(c election.Standing) bool { return !n.has(c) && !c.Superseded })
+	if i < 0 {
+		return " (it has none there; start one first)"
+	}
+	c, why := &x.Ranking[i], "does not answer pings"
+	switch {
+	case c.Inadmissible != "":
+		why = c.WhyInadmissible(x.Now)
+	case c.State == election.StateSuspect:
+		why = cmp.Or(c.Absent, why)
+	case c.Drain >= strategy.Drained:
+		why = c.WhyDrained() + "; 'undrain' ends that"
+	default:
+		why = c.WhyDrained() + "; uncordon " + c.Node + " first"
+	}
+	return " (" + c.Name + " " + why + ")"
 }
 
 // holdOf returns until when the next leader is held in office. A drain needs no hold, unless it names a process that gets another

@@ -171,10 +171,7 @@ func TestUnreadableCandidate(t *testing.T) {
 	if err := os.WriteFile(dump, bytes.Replace(steady, []byte("items:\n"), []byte(broken), 1), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	want, err := os.ReadFile("testdata/explain/golden/steady.json")
-	if err != nil {
-		t.Fatal(err)
-	}
+	want := goldenWithLock(t, "steady.json")
 	server := newAPIServer(t, dump, false, true)
 	var stdout, stderr bytes.Buffer
 	code := run(t.Context(), []string{"explain", "-o=json", "--now=2026-03-02T10:00:00Z", "--kubeconfig=" + server.kubeconfig(t, "kube-system")}, &stdout, &stderr)

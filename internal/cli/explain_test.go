@@ -150,6 +150,7 @@ func TestExplainFields(t *testing.T) {
 			want := []string{"action", "holder", "lease", "lookAgainAt", "now", "preferredHolder", "ranking", "reason", "revisitAt", "sentence", "strategy", "strategySource", "subject", "warnings"}
 			delete(document, "revokedHolder") // Only while there is one.
 			delete(document, "proofOfDeath")  // Only while there is a leader.
+			delete(document, "assumed")       // Only without the coordinator's settings.
 			if got := fields(document); !slices.Equal(got, want) {
 				t.Errorf("%s has fields %q, want %q", file, got, want)
 			}
@@ -325,7 +326,7 @@ func newAPIServer(t *testing.T, dump string, restricted, candidates bool) *apiSe
 		lists[head.Metadata.Namespace+"/"+resource] = append(lists[head.Metadata.Namespace+"/"+resource], item)
 	}
 	lists["leases"] = append(lists["leases"], json.RawMessage(`{"metadata":{"namespace":"lease-coordinator-system","name":"lease-coordinator",`+
-		`"annotations":{"lease-coordinator.dev/settings":"{\"holder\":\"lease-coordinator_a\",\"configuration\":{}}"}},`+
+		`"annotations":{"lease-coordinator.dev/settings":"{\"holder\":\"lease-coordinator_a\",\"configuration\":{\"watchPods\":true,\"ignoreCordons\":true}}"}},`+
 		`"spec":{"holderIdentity":"lease-coordinator_a","leaseDurationSeconds":600,"renewTime":"2026-03-02T10:00:00.000000Z"}}`))
 	s := &apiServer{}
 	answer := func(w http.ResponseWriter, code int, body any) {
@@ -400,6 +401,16 @@ func (s *apiServer) kubeconfig(t *testing.T, namespace string) string {
 	return file
 }
 
+// goldenWithLock returns the JSON that explains a dump, without the note that the dump lacks the coordinator's lock.
+func goldenWithLock(t *testing.T, name string) []byte {
+	t.Helper()
+	content, err := os.ReadFile("testdata/explain/golden/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return regexp.MustCompile(`(?m)^ *"assumed": ".*the dump has no Lease.*",\n`).ReplaceAll(content, nil)
+}
+
 // TestExplainCluster: for a cluster, it prints the same as for a dump of it, and needs only the right to read.
 func TestExplainCluster(t *testing.T) {
 	for name, test := range map[string]struct {
@@ -426,10 +437,7 @@ func TestExplainCluster(t *testing.T) {
 			if code := run(t.Context(), args, &stdout, &stderr); code != 0 {
 				t.Fatalf("exit code %d: %s", code, &stderr)
 			}
-			want, err := os.ReadFile("testdata/explain/golden/" + test.want)
-			if err != nil {
-				t.Fatal(err)
-			}
+			want := goldenWithLock(t, test.want)
 			// A user who may not read the coordinator's lock gets the same answer, and is told what it assumes.
 			assumed := regexp.MustCompile(`(?m)^ *"assumed": ".*could not be read",\n`)
 			if assumed.Match(stdout.Bytes()) != test.restricted || !bytes.Equal(assumed.ReplaceAll(stdout.Bytes(), nil), want) {

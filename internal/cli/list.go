@@ -184,7 +184,7 @@ func (r *reading) list(ctx context.Context, out *output, name string, shown map[
 	// A tenant can never read the coordinator's settings, and is told so only if a Lease shows that they matter.
 	ledOtherwise := func(key types.NamespacedName) bool {
 		x := read.Of(key)
-		return x.Lease != nil && x.Lease.Spec.Strategy != nil && x.Strategy != "" && *x.Lease.Spec.Strategy != x.Strategy
+		return x.Source == strategy.SourceRecorded || x.Lease != nil && x.Lease.Spec.Strategy != nil && x.Strategy != "" && *x.Lease.Spec.Strategy != x.Strategy
 	}
 	if !again && (len(read.Locks(read.Now)) > 0 || slices.ContainsFunc(keys, ledOtherwise)) {
 		r.WarnIfAssumed(read)
@@ -192,6 +192,9 @@ func (r *reading) list(ctx context.Context, out *output, name string, shown map[
 	for _, key := range keys {
 		x := read.Of(key)
 		l := newListed(x)
+		if why := read.View().StrategyUnknown(key); why != "" {
+			l.Sentence = "unknown: " + why
+		}
 		if why := read.View().PodsUnknown(key); why != "" {
 			l.OthersUnknown, l.Sentence, l.Warnings = true, "unknown: "+why, nil
 		}

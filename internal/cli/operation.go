@@ -33,6 +33,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // operation adds to cmdbase.Operation what the commands need that move leaders: they predict the outcome, and wait for it.
@@ -90,9 +91,32 @@ type change struct {
 	pending func(context.Context) (string, error)
 }
 
+// leases returns those whose ranking the change affects.
+func (c change) leases() (keys []types.NamespacedName) {
+	for _, e := range c.edits {
+		key := e.Lease
+		if e.Candidate != nil {
+			key = types.NamespacedName{Namespace: e.Candidate.Namespace, Name: e.Candidate.LeaseName}
+		}
+		if !e.Optional && !slices.Contains(keys, key) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
 // carryOut says what will come of the change, asks, writes it, and waits for that.
 func (o *operation) carryOut(ctx context.Context, on *cmdbase.Objects, c change) error {
-	moves, err := o.predict(on, c)
+	keys := c.leases()
+	fetchLabelledPods(ctx, on, keys)
+	if on.API != nil {
+		// Saved objects are only for a preview.
+		o.WarnIfAssumed(on)
+	}
+	if err := foreseeRefusal(on, c); err != nil {
+		return err
+	}
+	moves, err := o.predict(on, keys, c)
 	if err != nil {
 		return err
 	}
@@ -112,25 +136,15 @@ func (o *operation) carryOut(ctx context.Context, on *cmdbase.Objects, c change)
 const slowHandOff = 30 * time.Second
 
 // predict plays the change and returns the first change of leader of each lease that it leads to.
-func (o *operation) predict(on *cmdbase.Objects, c change) ([]*plan.Change, error) {
+func (o *operation) predict(on *cmdbase.Objects, keys []types.NamespacedName, c change) ([]*plan.Change, error) {
 	changed := on.Seen(on.With(c.edits...).AsRegistered(on.Now))
-	var keys []types.NamespacedName
-	for _, e := range c.edits {
-		key := e.Lease
-		if e.Candidate != nil {
-			key = types.NamespacedName{Namespace: e.Candidate.Namespace, Name: e.Candidate.LeaseName}
-		}
-		if !e.Optional && !slices.Contains(keys, key) {
-			keys = append(keys, key)
-		}
-	}
 	touched := len(keys)
 	keys = slices.DeleteFunc(keys, func(key types.NamespacedName) bool { return !predictable(on.Of(key)) })
 	kept := map[types.NamespacedName]string{}
 	for _, key := range c.must {
 		kept[key] = whyKept(changed.Explain(key))
 	}
-	p, err := plan.Make(changed, keys, nil, plan.Options{Down: 10 * time.Second, Within: 10 * time.Minute})
+	p, err := plan.Make(changed, keys, nil, plan.Options{Down: 10 * time.Second, Within: 10 * time.Minute, ProofOfExit: on.View().ProofOfExit})
 	if err != nil {
 		return nil, cmdbase.Failed(err)
 	}
@@ -146,7 +160,7 @@ func (o *operation) predict(on *cmdbase.Objects, c change) ([]*plan.Change, erro
 		if !slices.Contains(keys, key) {
 			expected = append(expected, &plan.Change{Lease: key.String(), From: on.Of(key).Leader()})
 		} else if !slices.ContainsFunc(moves, func(m *plan.Change) bool { return m.Lease == key.String() && (c.to == "" || m.To == c.to) }) {
-			return nil, cmdbase.Refused("cannot hand off %s: %s", key, kept[key])
+			return nil, cmdbase.Refused("cannot hand off %s: %s", key, cmp.Or(p.Refusal(key), kept[key]))
 		}
 	}
 	o.Say("%s.", c.says)
@@ -201,5 +215,5 @@ func predictable(x *election.Explanation) bool {
 	case election.ReasonPaused, election.ReasonInTree, election.ReasonNoAdmissibleCandidate:
 		return true
 	}
-	return x.Lease == nil || x.Lease.Spec.Strategy == nil || *x.Lease.Spec.Strategy == x.Strategy
+	return x.Source == strategy.SourceRecorded || x.Lease == nil || x.Lease.Spec.Strategy == nil || *x.Lease.Spec.Strategy == x.Strategy
 }

@@ -23,6 +23,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
@@ -52,8 +53,8 @@ A STEP is one of:
 NODE is the name of a node or a candidate. EMULATION defaults to VERSION. Each step begins when the previous step causes
 no more changes of leader. Without LEASE, all coordinated leases are simulated together.
 
-By default, plan assumes that a leader lets its lease expire when it stops, as kube-controller-manager does. If your
-leaders release their lease when they stop, as kube-scheduler does, pass --release.
+By default, plan assumes that a leader does not release its lease when it stops, like kube-controller-manager. The lease
+then has to expire, unless it has fast failover. If your leaders release their lease, as kube-scheduler does, pass --release.
 
 Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 		Example: `  coordinator plan -n kube-system kube-scheduler n1=1.38.0 n2=1.38.0
@@ -90,7 +91,9 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 			if err != nil {
 				return err
 			}
-			r.WarnIfAssumed(read)
+			if read.Coordinator.DryRun {
+				cmdbase.Warn(streams, "the coordinator runs with --dry-run; this is what it would do without that")
+			}
 			keys, err := r.Leases(read, name)
 			if err != nil {
 				return err
@@ -103,6 +106,11 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 			for i := range steps {
 				name, _ := cmdbase.CutType(steps[i].Node, slices.Concat(nodeTypes, candidateTypes))
 				steps[i].Node = cmp.Or(read.View().Nodes.Find(name), name)
+			}
+			fetchLabelledPods(cmd.Context(), read, keys)
+			course.ProofOfExit = read.View().ProofOfExit
+			if keys = steerable(streams, read, keys); len(keys) == 0 {
+				return cmdbase.Failed(errors.New("there is nothing to simulate"))
 			}
 			view := func() *snapshot.View { return read.Seen(read.AsRegistered(read.Now)) }
 			p, err := plan.Make(view(), keys, steps, course)
@@ -122,6 +130,17 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 	r.AddAllNamespaces(fs)
 	r.AddFlags(command)
 	return command
+}
+
+// steerable leaves out, with a warning, the leases whose next leader cannot be predicted.
+func steerable(streams Streams, on *cmdbase.Objects, keys []types.NamespacedName) []types.NamespacedName {
+	return slices.DeleteFunc(keys, func(key types.NamespacedName) bool {
+		why := cmp.Or(on.View().PodsUnknown(key), on.View().StrategyUnknown(key), onlyObserved(on.Of(key)))
+		if why != "" {
+			cmdbase.Warn(streams, "%s is left out: %s", key, why)
+		}
+		return why != ""
+	})
 }
 
 // arguments separates the lease's name from the steps.

@@ -49,6 +49,36 @@ func whyKept(x *election.Explanation) string {
 	}
 }
 
+// onlyObserved says why the coordinator does not choose the leader of an adopted lease; "" if it does.
+func onlyObserved(x *election.Explanation) string {
+	if x.ObservedOnly == "" {
+		return ""
+	}
+	return "it is only observed: " + x.ObservedOnly
+}
+
+// foreseeRefusal returns an error if the coordinator would not carry out a hand-off that the change needs. A prediction cannot tell, since
+// it treats the Pods of adopted leases as registered candidates, and plays a coordinator that acts.
+func foreseeRefusal(on *cmdbase.Objects, c change) error {
+	changed := on.Seen(on.With(c.edits...))
+	for _, key := range c.must {
+		why := ""
+		switch x := changed.Explain(key); {
+		case on.Coordinator.DryRun:
+			why = "the coordinator runs with --dry-run, so it changes no leader"
+		case changed.PodsUnknown(key) != "":
+		case x.ObservedOnly != "":
+			why = onlyObserved(x) + ". To move its leader, delete the leader's Pod"
+		case x.Decision.Reason == election.ReasonRequestRefused && predictable(on.Of(key)):
+			why = whyKept(x)
+		}
+		if why != "" {
+			return cmdbase.Refused("cannot hand off %s: %s", key, why)
+		}
+	}
+	return nil
+}
+
 // whyRefused returns the reason why the coordinator removed a request without fulfilling it. That is in its event on the Lease. Without
 // the event, the request is judged again by the objects as they are now.
 func (o *operation) whyRefused(ctx context.Context, on *cmdbase.Objects, key types.NamespacedName, c change) string {

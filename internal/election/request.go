@@ -18,6 +18,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -173,18 +174,58 @@ func (e *evaluation) requestRefused() string {
 		return e.holder + " does not yield when it is told to"
 	case r.To == v1alpha1.HandoffToAnyone:
 		if !slices.ContainsFunc(e.ranking.best(), func(v Verdict) bool { return mayLead(&v) }) {
-			return "no other candidate can take over"
+			return "no other candidate can take over" + e.obstacles()
 		}
 	case c == nil:
 		return r.To + " is not a candidate"
 	case c.Inadmissible == "" && !c.Requested:
-		older := e.oldest()
-		return fmt.Sprintf("%s emulates %s, which is newer than %s of %s; --allow-skew permits that",
-			c.Name, c.Keys[0].Text(), older.Keys[0].Text(), older.Name)
+		return c.Name + " " + newerThan(c, e.oldest())
 	case !mayLead(c):
-		return c.Name + " " + e.gone(c)
+		return c.Name + " " + e.obstacle(c)
 	}
 	return ""
+}
+
+// mostObstacles bounds the candidates that a refusal names.
+const mostObstacles = 3
+
+// obstacles continues the refusal of a request for any candidate: why each of the best standbys cannot take over.
+func (e *evaluation) obstacles() string {
+	var all []string
+	for i := range e.ranking.verdicts {
+		if c := &e.ranking.verdicts[i]; c.Name != e.holder && !c.Superseded {
+			all = append(all, c.Name+" "+e.obstacle(c))
+		}
+	}
+	if more := len(all) - mostObstacles; more > 0 {
+		all = append(all[:mostObstacles], fmt.Sprintf("'explain' lists %d more", more))
+	}
+	if len(all) == 0 {
+		return ": " + e.holder + " is the only one"
+	}
+	return ": " + strings.Join(all, ". ")
+}
+
+// obstacle completes a sentence about a candidate that cannot fulfil the request, with the way round it if there is one.
+func (e *evaluation) obstacle(c *Verdict) string {
+	byName := "; 'handoff --to=" + c.Name + "' chooses it anyway"
+	switch oldest, p := e.oldest(), e.Observed.probationOf(c.Candidate); {
+	case c.Inadmissible != "":
+		return c.WhyInadmissible(e.Now)
+	case !e.present(c), e.benched(c, e.Now):
+		return e.gone(c)
+	case !e.request.AllowSkew && oldest != nil && emulatesOlder(oldest, c):
+		return newerThan(c, oldest)
+	case c.Drained():
+		return c.WhyDrained() + byName
+	case e.Observed.doubted(c.Candidate, e.Now):
+		return p.why() + ", until " + protocol.Timestamp(p.until) + byName
+	}
+	return "has started on the leader's node since the request" + byName
+}
+
+func newerThan(c, older *Verdict) string {
+	return fmt.Sprintf("emulates %s, which is newer than %s of %s; --allow-skew permits that", c.Keys[0].Text(), older.Keys[0].Text(), older.Name)
 }
 
 // requestText says, for people, whose request it is.

@@ -15,6 +15,7 @@
 package election
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -32,7 +33,7 @@ type origins struct {
 // see records the candidate that holds the lease. Only its first sighting in a term counts: a static Pod keeps its name when it is upgraded.
 func (o *origins) see(identity string, holder *strategy.Candidate) {
 	if identity != o.identity {
-		*o = origins{identity: identity, present: origin{Candidate: holder.Name, Host: hostOf(holder), Version: versionOf(holder)}, former: o.present}
+		*o = origins{identity: identity, present: origin{Candidate: holder.Name, Host: hostOf(holder), Version: versionOf(holder)}, former: cmp.Or(o.present, o.former)}
 	}
 }
 

@@ -15,6 +15,7 @@
 package election
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -104,6 +105,10 @@ func (o *Observations) seeStamps(lease *coordinationv1.Lease, now time.Time) {
 		return
 	}
 	o.HolderSince = earliest(acquired, renewed)
+	if change, noted := protocol.LastChange(lease); noted && change.From != "" {
+		host := cmp.Or(strategy.HostOf(change.From), change.From)
+		o.origins.former = origin{Candidate: host, Host: host}
+	}
 	if o.Claim.Holder != v1alpha1.RevokedHolder {
 		o.preferred = protocol.PreferredOf(lease)
 	}

@@ -52,11 +52,19 @@ func (x *Explanation) VacantSince() time.Time {
 }
 
 // WhyDrained completes a sentence about a drained candidate.
-func (c *Standing) WhyDrained() string {
+func (c *Verdict) WhyDrained() string {
 	if c.Drain >= strategy.Drained {
 		return "is drained"
 	}
 	return "is on a cordoned node"
+}
+
+// WhyInadmissible completes a sentence about an inadmissible candidate, with the command that lifts a bar.
+func (c *Verdict) WhyInadmissible(now time.Time) string {
+	if why := c.IneligibleAt(now); why != "" && why != protocol.Resigning && c.Annotations[v1alpha1.IneligibleAnnotation] != "" {
+		return c.Inadmissible + "; 'unbar " + c.Name + "' lifts that"
+	}
+	return c.Inadmissible
 }
 
 // Outranks reports whether the candidate has more merit than the other, and not merely the better place in a tie.

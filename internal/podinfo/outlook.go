@@ -48,6 +48,8 @@ func (o Outlook) Sentence() string {
 	switch {
 	case o.NoProof != "":
 		return "no proof of death: " + o.WhyNoProof()
+	case len(o.Containers) == 0:
+		return fmt.Sprintf("on proof of death, when the holder's container of Pod %s exits", o.Pod)
 	case len(o.Containers) == 1 && o.Proof == protocol.ProvenIfSilent:
 		return fmt.Sprintf("on proof of death, when container %s of Pod %s exits and a renewal is missed, since the holder may be another process",
 			o.Containers[0], o.Pod)

@@ -43,6 +43,8 @@ const (
 	SourcePolicyDefault Source = "LeasePolicyDefault"
 	// SourceCoordinator: a setting of the coordinator for all leases, from a flag or the configuration file.
 	SourceCoordinator Source = "Coordinator"
+	// SourceRecorded: what the coordinator has written to the Lease or to the status of its LeasePolicy. Only tools use it.
+	SourceRecorded Source = "Recorded"
 )
 
 // Override sets the strategy of the leases that match, whatever their candidates ask for.

@@ -19,6 +19,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -30,6 +32,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	configv1alpha1 "github.com/lease-coordinator/coordinator/api/config/v1alpha1"
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
@@ -248,4 +251,106 @@ func (a *arena) disagreement(coordinator *framework.Coordinator, leases []troubl
 			l.ready != v1alpha1.PolicyCoordinated && l.annotations[v1alpha1.PausedAnnotation] == "")
 	}
 	return errors.Join(faults...)
+}
+
+// answer is what a source says of a lease.
+type answer struct {
+	leader, strategy string
+	fastFailover     bool
+}
+
+// TestOneAnswerUnderSettings compares list, explain, the policy's status and the metrics where the coordinator's flags, its configuration
+// file and a policy each set a strategy. By default settings, every leader would have to yield to its older standby.
+func TestOneAnswerUnderSettings(t *testing.T) {
+	t.Parallel()
+	cluster := framework.New(t, framework.Options{NoLeaseCandidateAPI: true})
+	if err := errors.Join(cluster.ApplyKustomization(t.Context(), "config/crd"), cluster.InstallPods(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	a := newArenaOn(t, cluster)
+	file := filepath.Join(t.TempDir(), "config.yaml")
+	a.must(os.WriteFile(file, []byte(`apiVersion: `+configv1alpha1.SchemeGroupVersion.String()+`
+kind: CoordinatorConfiguration
+leaseStrategies: [{lease: by-file, strategy: Sticky}]
+`), 0o600))
+	flags := []string{"--config=" + file, "--lease-strategy=by-flag=NewestBinaryVersion"}
+	const sticky, newest, tenant = "lease-coordinator.dev/Sticky", string(v1alpha1.NewestBinaryVersion), "tenant"
+	a.grant(tenant, coordinationv1.GroupName, "leases", "list")
+	a.grant(tenant, v1alpha1.Group, "leasepolicies", "list")
+	a.grant(tenant, corev1.GroupName, "pods", "list")
+	agree := func(coordinator *framework.Coordinator, want map[string]answer) {
+		t.Helper()
+		ctx, cancel := context.WithTimeout(a.ctx, patience)
+		defer cancel()
+		var faults []error
+		if framework.WaitFor(ctx, "one answer", func(context.Context) (bool, error) {
+			faults = nil
+			for name, want := range want {
+				faults = append(faults, a.statusDiffers(name, want), a.metricsDiffer(coordinator, name, want),
+					a.pluginDiffers(name, want, false), a.pluginDiffers(name, want, true, "--as="+tenant))
+			}
+			return errors.Join(faults...) == nil, nil
+		}) != nil {
+			t.Fatal(errors.Join(faults...))
+		}
+	}
+
+	blind := startCoordinators(t, t.Context(), cluster.Nodes[0], 1, flags...)[0]
+	for name, strategy := range map[string]string{"by-flag": "OldestEmulationVersion", "by-file": "", "by-policy": "NewestBinaryVersion"} {
+		a.createTroubled(troubled{name: name, versions: []string{"2.0.0", "1.0.0"}, holder: name + "-0", spec: v1alpha1.LeasePolicySpec{Strategy: strategy}})
+	}
+	agree(blind, map[string]answer{"by-flag": {leader: "by-flag-0_x"}, "by-policy": {leader: "by-policy-0_x"}})
+
+	a.must(blind.Stop(a.ctx))
+	agree(startCoordinators(t, t.Context(), cluster.Nodes[0], 1, append(flags, "--watch-pods")...)[0], map[string]answer{
+		"by-flag": {"by-flag-0", newest, true}, "by-file": {"by-file-0", sticky, true}, "by-policy": {"by-policy-0", newest, true},
+	})
+}
+
+func differs(source, lease string, got, want answer) error {
+	if got == want {
+		return nil
+	}
+	return fmt.Errorf("%s: %s says %+v, want %+v", lease, source, got, want)
+}
+
+func (a *arena) statusDiffers(lease string, want answer) error {
+	var policy v1alpha1.LeasePolicy
+	a.must(a.ownKinds().Get(a.ctx, client.ObjectKey{Namespace: a.ns, Name: lease}, &policy))
+	var got answer
+	for _, s := range policy.Status.Leases {
+		got = answer{s.Leader, s.Strategy, s.FastFailover}
+	}
+	return differs("the status", lease, got, want)
+}
+
+func (a *arena) metricsDiffer(coordinator *framework.Coordinator, lease string, want answer) error {
+	const prefix = "coordinated_leader_election_lease_"
+	_, held, heldErr := coordinator.Metric(a.ctx, prefix+"holder_info", map[string]string{"lease": lease, "holder": want.leader, "strategy": want.strategy})
+	fast, _, err := coordinator.Metric(a.ctx, prefix+"fast_failover", map[string]string{"lease": lease})
+	// A lease that is not coordinated has no series.
+	if coordinated := want.strategy != ""; coordinated && !held || want.fastFailover != (fast == 1) {
+		err = errors.Join(err, fmt.Errorf("%s: holder_info matches: %t, and fast_failover is %v; want %+v", lease, held, fast, want))
+	}
+	return errors.Join(heldErr, err)
+}
+
+// pluginDiffers runs list and explain. Neither may predict a change of leader.
+func (a *arena) pluginDiffers(lease string, want answer, assumes bool, flags ...string) error {
+	run := func(command string) *json.Decoder {
+		_, said := a.node.Leasectl(a.ctx, append([]string{command, lease, "--namespace=" + a.ns, "-o=json"}, flags...)...)
+		// Warnings may precede the document.
+		return json.NewDecoder(strings.NewReader(said[max(0, strings.IndexAny(said, "[{")):]))
+	}
+	var x explain.Explanation
+	var list []struct{ Leader, Sentence string }
+	source := fmt.Sprint("the plugin with flags ", flags)
+	if err := errors.Join(run("explain").Decode(&x), run("list").Decode(&list)); err != nil {
+		return fmt.Errorf("%s: %s: %w", lease, source, err)
+	}
+	stays := x.Reason == election.ReasonOptimal || want.strategy == "" && x.Reason == election.ReasonUnsteerable
+	if !stays || (x.Assumed != "") != assumes || len(list) != 1 || list[0].Leader != x.Holder || list[0].Sentence != x.Sentence {
+		return fmt.Errorf("%s: %s explains %q, assumes %q and lists %+v", lease, source, x.Sentence, x.Assumed, list)
+	}
+	return differs(source, lease, answer{x.Holder, x.Strategy, x.ProofOfDeath != nil && x.ProofOfDeath.FastFailover}, want)
 }

@@ -39,8 +39,6 @@ type Objects struct {
 	Now      time.Time
 	asOf     string
 	Settings *policy.Settings
-	// assumed is snapshot.View.Assumed.
-	assumed string
 	// asSeen is what View returns.
 	asSeen *snapshot.View
 }
@@ -59,7 +57,7 @@ func (o *Objects) Forget() { o.asSeen = nil }
 // Seen returns other objects, such as these after an edit, as a coordinator would see them at the same time.
 func (o *Objects) Seen(c *snapshot.Cluster) *snapshot.View {
 	view := c.At(o.Now, o.Settings)
-	view.AsOf, view.Assumed = o.asOf, o.assumed
+	view.AsOf = o.asOf
 	return view
 }
 

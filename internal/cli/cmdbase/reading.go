@@ -129,7 +129,7 @@ func (r *Reading) readScope(ctx context.Context, name string, scopeIn scoper) (*
 		read.SetFieldsKept(r.fieldsKept)
 	}
 	scope := scopeIn(read.Namespace)
-	if err := r.chooseSettings(ctx, read, configuration, scope.Namespace); err != nil {
+	if err := r.chooseSettings(ctx, read, configuration, scope); err != nil {
 		return nil, err
 	}
 	if !now.IsZero() {

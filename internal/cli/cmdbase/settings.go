@@ -18,35 +18,55 @@ import (
 	"context"
 
 	"github.com/lease-coordinator/coordinator/internal/config"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
-// chooseSettings gives the objects the settings that the coordinator of the namespace has recorded, beneath the user's flags. With
+// chooseSettings gives the objects the settings that the coordinator of the scope has recorded, beneath the user's flags. With
 // --config, or without a record, it uses the given configuration.
-func (r *Reading) chooseSettings(ctx context.Context, on *Objects, configuration *config.Configuration, namespace string) (err error) {
+func (r *Reading) chooseSettings(ctx context.Context, on *Objects, configuration *config.Configuration, scope snapshot.Scope) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, PodsTimeout)
+	defer cancel()
 	if on.API != nil {
-		ctx, cancel := context.WithTimeout(ctx, PodsTimeout)
-		defer cancel()
 		on.FetchLocks(ctx, on.API.Coordination, configuration.LockKey())
 	}
-	const assuming = "assuming default settings for the coordinator (pass its own as flags, or with --config): "
-	switch locks := on.Locks(on.Now); {
+	recorded, whyNot := r.recordedSettings(on, scope.Namespace)
+	if recorded != nil {
+		on.Coordinator = snapshot.Coordinator{Recorded: true, WatchesPods: recorded.WatchPods, DryRun: recorded.DryRun}
+	}
+	switch {
 	case r.options.ConfigFile != "":
-	case len(locks) > 0:
-		if recorded, err := r.options.LoadRecorded(locks, namespace); err == nil {
-			configuration = recorded
-		} else {
-			on.assumed = assuming + err.Error()
-		}
-	case on.API != nil && !on.NoCoordinator():
-		on.assumed = assuming + "its own Lease, on which it records them, could not be read"
+	case recorded != nil:
+		configuration = recorded
+	case whyNot != "":
+		on.Coordinator.Assumed = "assuming default settings for the coordinator (pass its own as flags, or with --config): " + whyNot
+	}
+	if on.API != nil {
+		on.FetchCordons(ctx, on.API.Core, scope)
 	}
 	on.Settings, err = configuration.ElectionSettings(nil)
 	return err
 }
 
+// recordedSettings returns the active coordinator's settings, or else why they are not known. It returns neither if none is active.
+func (r *Reading) recordedSettings(on *Objects, namespace string) (_ *config.Configuration, whyNot string) {
+	switch locks := on.Locks(on.Now); {
+	case len(locks) > 0:
+		recorded, err := r.options.LoadRecorded(locks, namespace)
+		if err != nil {
+			return nil, err.Error()
+		}
+		return recorded, ""
+	case on.API == nil:
+		return nil, "the dump has no Lease of an active coordinator"
+	case !on.NoCoordinator():
+		return nil, "its own Lease, on which it records them, could not be read"
+	}
+	return nil, ""
+}
+
 // WarnIfAssumed tells the user if predictions are not based on the coordinator's settings.
 func (r *Reading) WarnIfAssumed(on *Objects) {
-	if on.assumed != "" {
-		Warn(r.Streams, "%s", on.assumed)
+	if on.Coordinator.Assumed != "" {
+		Warn(r.Streams, "%s", on.Coordinator.Assumed)
 	}
 }

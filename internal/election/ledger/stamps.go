@@ -76,3 +76,18 @@ func FromStamps(leases []*coordinationv1.Lease, candidates []*strategy.Candidate
 	l.loadChanged = false
 	return l
 }
+
+// AssumeExit lets a prediction say that the exit of the holder's container was reported. It has no effect on a ledger that acts.
+func (l *Ledger) AssumeExit(key types.NamespacedName, proof protocol.Proof, now time.Time) {
+	of := l.leases[key]
+	if !l.explains || of == nil {
+		return
+	}
+	if of.observed.Basis == protocol.Acquired && of.observed.Held.Renewal() {
+		// A coordinator that had watched all along would have seen that renewal.
+		of.observed.Basis = protocol.Renewed
+	}
+	if of.observed.Exit(proof, now) {
+		l.changed(key, of, now)
+	}
+}

@@ -86,6 +86,7 @@ func Resolve(key types.NamespacedName, lease *coordinationv1.Lease, settings *Se
 	override, source, _ := settings.Overrides.For(key.Namespace, key.Name)
 	r.Strategy = cmp.Or(
 		ifSet(override.Strategy, source),
+		ifSet(settings.Recorded[key], strategy.SourceRecorded),
 		ifSet(settings.IfKnown(policy.Strategy), byPolicy),
 		ifSet(settings.IfKnown(strategy.FullName(notes[v1alpha1.StrategyOverrideAnnotation])), byAnnotation),
 	)
@@ -137,6 +138,8 @@ func Origin(s strategy.Source, policyName string) string {
 		return "set by LeasePolicy " + policyName
 	case strategy.SourcePolicyDefault:
 		return "the default of LeasePolicy " + policyName
+	case strategy.SourceRecorded:
+		return "as recorded by the coordinator"
 	case strategy.SourceCandidates:
 		return "requested by its candidates"
 	}

@@ -30,6 +30,8 @@ type Settings struct {
 	Strategies *strategy.Registry
 	// Overrides are the strategies that the operator has set for certain leases. May be nil.
 	Overrides *strategy.Overrides
+	// Recorded is set by tools that do not know the coordinator's Overrides. It has the strategies that the coordinator is seen to use.
+	Recorded map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy
 	// Adopted has the Pods of the leases that the configuration adopts.
 	Adopted map[types.NamespacedName]protocol.PodSelection
 	// DrainCordoned lets a cordoned node count as drained.

@@ -62,7 +62,9 @@ type Explanation struct {
 	Sentence string          `json:"sentence"`
 	// NoCoordinator is set if no coordinator is active. Action, Reason and Sentence then say what one would do.
 	NoCoordinator bool `json:"noCoordinator,omitempty"`
-	// Assumed says why the explanation is not based on the active coordinator's settings; "" if it is, or if none is active.
+	// DryRun is set if the coordinator is known to carry out none of its decisions.
+	DryRun bool `json:"dryRun,omitempty"`
+	// Assumed says what the explanation assumes in place of what the coordinator knows, and why; "" if nothing.
 	Assumed string `json:"assumed,omitempty"`
 	// RevisitAt is when the decision may change although nothing happens; null for never.
 	RevisitAt *metav1.MicroTime `json:"revisitAt"`
@@ -109,6 +111,8 @@ type Standing struct {
 	Keys []Key `json:"keys"`
 	// PriorityUntil is when the candidate's priority ends; absent if it does not.
 	PriorityUntil *metav1.MicroTime `json:"priorityUntil,omitempty"`
+	// ProbationUntil is when the candidate's probation ends; absent if it is not on probation.
+	ProbationUntil *metav1.MicroTime `json:"probationUntil,omitempty"`
 }
 
 // Key is one thing that a candidate is ranked by.
@@ -160,6 +164,9 @@ func New(f *election.Explanation, pods PodLookup) *Explanation {
 		if c.Priority > 0 && !c.PriorityUntil.IsZero() {
 			until := metav1.NewMicroTime(c.PriorityUntil.UTC())
 			standing.PriorityUntil = &until
+		}
+		if why.onProbation(i) {
+			standing.ProbationUntil = new(metav1.NewMicroTime(c.HeldOffUntil.UTC()))
 		}
 		x.Ranking = append(x.Ranking, standing)
 	}
@@ -232,6 +239,9 @@ func revoked(x *election.Explanation) string {
 // ReasonPodsNotRead stands for the coordinator's decision about an adopted lease whose Pods could not be read.
 const ReasonPodsNotRead election.Reason = "PodsNotRead"
 
+// ReasonStrategyNotRead stands for the coordinator's decision by a custom strategy whose definition could not be read.
+const ReasonStrategyNotRead election.Reason = "StrategyNotRead"
+
 // NoCoordinator is the reason why there is no proof of death while no coordinator is active.
 const NoCoordinator protocol.NoProof = "NoCoordinator"
 
@@ -244,11 +254,24 @@ func (x *Explanation) WithoutCoordinator() {
 
 // Of explains the coordinator's decision about a lease.
 func Of(v *snapshot.View, key types.NamespacedName) *Explanation {
-	f := v.Explain(key)
-	x := New(f, v.Pod)
+	f, pods := v.Explain(key), v.Pod
+	if v.FailoverRecorded(f) {
+		pods = nil
+	}
+	x := New(f, pods)
 	x.asOf = v.AsOf
-	if x.Assumed = v.Assumed; x.Assumed != "" {
-		x.caveats = append(x.caveats, x.Assumed)
+	if p := x.ProofOfDeath; p != nil && p.Available && v.PodWatch(key) == snapshot.MayWatchPods {
+		p.Sentence += ", if the coordinator runs with --watch-pods"
+	}
+	if f.Decision.Reason != election.ReasonNoCandidates {
+		x.caveats = v.Assumptions(f)
+		x.Assumed = strings.Join(x.caveats, "; ")
+	}
+	if x.DryRun = v.Coordinator.DryRun; x.DryRun {
+		x.caveats = append(x.caveats, "the coordinator runs with --dry-run, so it decides but changes nothing")
+	}
+	if why := v.StrategyUnknown(key); why != "" {
+		x.Reason, x.Action, x.Sentence, x.strategyIgnored = ReasonStrategyNotRead, election.None, "unknown: "+why, false
 	}
 	if why := v.PodsUnknown(key); why != "" {
 		x.Reason, x.Action, x.Sentence = ReasonPodsNotRead, election.None, "unknown: "+why

@@ -90,7 +90,7 @@ func (x *Explanation) text(limit int) []byte {
 	if x.strategyIgnored {
 		head[1][1] += ", not in effect"
 	}
-	if x.Reason == ReasonPodsNotRead {
+	if x.Reason == ReasonPodsNotRead && x.Strategy == "" {
 		head[1][1] = "unknown"
 	}
 	if x.PreferredHolder != "" {

@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -40,7 +41,7 @@ type ProofOfDeath struct {
 const PodsNotRead protocol.NoProof = "PodsNotRead"
 
 // PodLookup returns a Pod, which may be left out unless it has v1alpha1.CandidateLabel; nil if there is none. The error says, for
-// people, why Pods were not read.
+// people, why Pods were not read. A nil PodLookup says that the explanation does not depend on them.
 type PodLookup func(types.NamespacedName) (*corev1.Pod, error)
 
 // proofOfDeath returns nil unless the lease is coordinated and has a leader.
@@ -49,7 +50,7 @@ func proofOfDeath(x *election.Explanation, lookup PodLookup) *ProofOfDeath {
 		return nil
 	}
 	lease, outlook := protocol.Read(x.Lease), x.Failover
-	if named := lease.Pod().Name; named != "" {
+	if named := lease.Pod().Name; named != "" && lookup != nil && outlook.NoProof != podinfo.PodsNotWatched {
 		if _, err := lookup(types.NamespacedName{Namespace: x.Key.Namespace, Name: named}); err != nil {
 			return &ProofOfDeath{Reason: PodsNotRead, Sentence: "proof of death was not checked: " + err.Error()}
 		}
@@ -57,9 +58,5 @@ func proofOfDeath(x *election.Explanation, lookup PodLookup) *ProofOfDeath {
 	if outlook.NoProof != "" {
 		return &ProofOfDeath{Reason: outlook.NoProof, Sentence: outlook.Sentence()}
 	}
-	proof := &ProofOfDeath{Available: true, FastFailover: outlook.Fast(), Container: strings.Join(outlook.Containers, ","), Sentence: outlook.Sentence()}
-	if x.Adoption == nil {
-		proof.Sentence += "; the coordinator needs --watch-pods"
-	}
-	return proof
+	return &ProofOfDeath{Available: true, FastFailover: outlook.Fast(), Container: strings.Join(outlook.Containers, ","), Sentence: outlook.Sentence()}
 }

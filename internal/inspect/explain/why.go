@@ -106,13 +106,26 @@ func (w *why) other(i int) string {
 		return suspect(&w.Ranking[i])
 	case w.next >= 0 && i > w.next:
 		if w.holderAt >= 0 && w.holderAt < i {
-			return w.below(i, w.holderAt)
+			return w.below(i, w.holderAt) + w.probation(i)
 		}
-		return w.below(i, w.next)
+		return w.below(i, w.next) + w.probation(i)
 	case w.holderAt >= 0 && (i > w.holderAt || !w.moreMerit(i, w.holderAt)):
-		return w.below(i, w.holderAt)
+		return w.below(i, w.holderAt) + w.probation(i)
 	}
 	return w.above(i)
+}
+
+func (w *why) onProbation(i int) bool {
+	c := &w.Ranking[i]
+	return c.Name != w.holder && c.HeldOffUntil.After(w.Now)
+}
+
+// probation continues the phrase for a candidate whose rank keeps it from leading, since a hand-off may pass over it, too.
+func (w *why) probation(i int) string {
+	if !w.onProbation(i) {
+		return ""
+	}
+	return fmt.Sprintf("; %s, until %s", w.Ranking[i].HeldOff, protocol.Timestamp(w.Ranking[i].HeldOffUntil))
 }
 
 func suspect(c *election.Standing) string {
@@ -149,6 +162,9 @@ func (w *why) unranked(c *election.Standing) string {
 	case election.ReasonStrategyConflict:
 		return fmt.Sprintf("not ranked while the candidates disagree: it asks for %s", c.Strategy)
 	case election.ReasonForeignStrategy:
+		if w.Source == strategy.SourceRecorded {
+			return "its rank is not known"
+		}
 		return fmt.Sprintf("not ranked: strategy %s is not one of this coordinator's", w.Strategy)
 	}
 	if !ranked(w.Explanation) {

@@ -24,6 +24,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -35,6 +36,8 @@ type Options struct {
 	Down time.Duration
 	// Within bounds how long the effects of a step are followed.
 	Within time.Duration
+	// ProofOfExit returns what the exit of a leader proves to the coordinator. Without it, every claim has to expire.
+	ProofOfExit func(types.NamespacedName) protocol.Proof
 }
 
 // Plan is a prediction. Programs read it, so fields are only ever added.
@@ -51,9 +54,16 @@ type Plan struct {
 	Skews []*Skew `json:"skews"`
 	// Better is an order of the steps with fewer changes; nil if none is known.
 	Better *Order `json:"better,omitempty"`
+	// Assumed says why the coordinator's settings were assumed; "" if they were not.
+	Assumed string `json:"assumed,omitempty"`
 
 	asOf string
+	// refusals say, by lease, why the coordinator gave up an operator's request.
+	refusals map[types.NamespacedName]string
 }
+
+// Refusal returns why the coordinator gives up the operator's request for a lease; "" if it does not.
+func (p *Plan) Refusal(key types.NamespacedName) string { return p.refusals[key] }
 
 // StepResult is the effect of one step.
 type StepResult struct {
@@ -139,7 +149,7 @@ func (e *UnknownNodeError) Error() string {
 // Make plays the steps for the leases of a view.
 func Make(view *snapshot.View, keys []types.NamespacedName, steps []Step, o Options) (*Plan, error) {
 	w := newWorld(view, keys, o)
-	p := &Plan{Now: metav1.NewMicroTime(view.Now.UTC()), Steps: []*StepResult{}, Leaders: []Leader{}, Skews: []*Skew{}, asOf: view.AsOf}
+	p := &Plan{Now: metav1.NewMicroTime(view.Now.UTC()), Steps: []*StepResult{}, Leaders: []Leader{}, Skews: []*Skew{}, asOf: view.AsOf, Assumed: view.Coordinator.Assumed}
 	play := func(name string, act func() error) error {
 		w.step = &StepResult{Step: name, At: metav1.NewMicroTime(w.now.UTC()), Changes: []*Change{}, Leaderless: []string{}, Waiting: []string{}}
 		p.Steps = append(p.Steps, w.step)
@@ -162,7 +172,7 @@ func Make(view *snapshot.View, keys []types.NamespacedName, steps []Step, o Opti
 		}
 		return nil
 	}
-	w.plan = p
+	w.plan, p.refusals = p, map[types.NamespacedName]string{}
 	if err := play("", func() error { w.checkAllSkews(); return nil }); err != nil {
 		return nil, err
 	}

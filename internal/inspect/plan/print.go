@@ -108,6 +108,9 @@ func (p *Plan) text(limit int) []byte {
 			line("Version skew in step %d: the next leader is newer than the kube-apiserver of %s, unless you upgrade that first.", i, s.APIServerFirst)
 		}
 	}
+	if p.Assumed != "" {
+		line("Note: %s", p.Assumed)
+	}
 	return b.Bytes()
 }
 

@@ -205,6 +205,13 @@ func (w *world) exit(l *lease, p *process) {
 		released.Spec.AcquireTime, released.Spec.RenewTime = &stamp, &stamp
 		released.Spec.PreferredHolder = nil
 		w.write(l, released, w.now)
+	} else if l.proof != protocol.Unproven && l.last == p.name {
+		w.after(exitReport, func() {
+			if l.last == p.name {
+				w.ledger.AssumeExit(l.key, l.proof, w.now)
+				w.touch(l)
+			}
+		})
 	}
 	w.touch(l)
 	w.checkSkew(l)

@@ -45,6 +45,8 @@ const (
 	// time after which silent candidates with conflicting strategies are pinged.
 	quiet = 2 * time.Minute
 
+	// exitReport is about how long a kubelet takes to report that a container has exited.
+	exitReport = time.Second
 	// mostDecisions bounds the decisions at one instant. No rule needs that many for one candidate.
 	mostDecisions = 50
 )
@@ -108,6 +110,8 @@ type lease struct {
 	next      time.Time // when the coordinator decides again; zero for never
 	dirty     bool
 	decision  election.Decision
+	// proof is what the exit of a leader proves. Later leaders are taken to run as the present one does.
+	proof protocol.Proof
 	// leader is the process that leads; nil for none.
 	leader *process
 	// last is the name of the last leader or appointee; "" for none.
@@ -128,6 +132,9 @@ func newWorld(view *snapshot.View, keys []types.NamespacedName, o Options) *worl
 			return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind))
 		})
 		l := &lease{key: key, name: key.String(), object: s.Lease, endedAt: w.now}
+		if o.ProofOfExit != nil {
+			l.proof = o.ProofOfExit(key)
+		}
 		w.version = max(w.version, w.ledger.Known(key).Version)
 		for i := range s.Candidates {
 			c := &s.Candidates[i]
@@ -354,6 +361,10 @@ func (w *world) carriedOut(l *lease, a *ledger.Attempt) {
 	case election.Prefer, election.Revoke:
 		if old := l.leader; old != nil {
 			w.yield(l, old, a.Sentence())
+		}
+	case election.EndRequest:
+		if a.Reason != election.ReasonRequestOver {
+			w.plan.refusals[l.key] = a.Detail
 		}
 	case election.ClearPreferred:
 		if p := l.leader; p != nil && p.name == protocol.HeldBy(l.object) {

@@ -46,9 +46,13 @@ type Cluster struct {
 	// nodes are some of the Nodes, or all if nodesListed.
 	nodes       map[string]*corev1.Node
 	nodesListed bool
-	// podsWatched is set if config/pods is known to be installed, so that the coordinator sees cordons.
-	podsWatched bool
+	// hasBinding is set if config/pods is known to be installed, and cordonsRead if the API server has answered for the candidates' Nodes.
+	hasBinding, cordonsRead bool
+	// Coordinator is set by the reader of its lock.
+	Coordinator Coordinator
 	policies    policies
+	// hypothetical is set if the policies have yet to be written. Their Pods count then, whether or not a coordinator watches them.
+	hypothetical bool
 	// podsUnread says why the Pods of an adopted lease could not be listed. It is nil unless the cluster was fetched.
 	podsUnread map[types.NamespacedName]string
 	// Terms are those of the LeaseHistories in a dump.
@@ -289,8 +293,8 @@ type View struct {
 	Settings *policy.Settings
 	// AsOf says where Now comes from, for people; "" if that is obvious.
 	AsOf string
-	// Assumed says, for people, why Settings may not be the coordinator's; "" if nothing suggests that.
-	Assumed string
+	// Coordinator is that of the Cluster.
+	Coordinator Coordinator
 	// Ledger is what a coordinator would know of the cluster.
 	Ledger *ledger.Ledger
 	// Nodes are those that were read.
@@ -305,22 +309,34 @@ func (c *Cluster) At(now time.Time, settings *policy.Settings) *View {
 	adopting := *settings
 	// What the configuration adopts counts once the coordinator has published it on the Lease.
 	adopting.Adopted = nil
-	v := &View{Now: now, Settings: &adopting, Nodes: c.indexNodes(settings), pods: c.pods, cluster: c}
+	v := &View{Now: now, Settings: &adopting, Coordinator: c.Coordinator, Nodes: c.indexNodes(settings), pods: c.pods, cluster: c}
+	v.Ledger = v.newLedger()
+	if c.Coordinator.Assumed != "" {
+		if adopting.Recorded = v.recordedStrategies(); len(adopting.Recorded) > 0 {
+			v.Ledger = v.newLedger()
+		}
+	}
+	return v
+}
+
+func (v *View) newLedger() *ledger.Ledger {
+	c := v.cluster
 	candidates := c.Candidates()
 	for i, candidate := range candidates {
 		candidates[i] = v.Place(candidate)
 	}
-	l := ledger.FromStamps(slices.Collect(maps.Values(c.leases)), candidates, c.PolicyIndex(), c.FieldsKept(), &adopting, now)
-	l.SeeNodes(v.Nodes, now.Add(-cordonAge))
-	c.showAdopted(l, now)
-	c.showWitnessed(l, now)
-	v.Ledger = l
-	return v
+	l := ledger.FromStamps(slices.Collect(maps.Values(c.leases)), candidates, c.PolicyIndex(), c.FieldsKept(), v.Settings, v.Now)
+	l.SeeNodes(v.Nodes, v.Now.Add(-cordonAge))
+	c.showAdopted(l, v.Now)
+	c.showWitnessed(l, v.Now)
+	return l
 }
 
 // Explain returns what is known of a lease, and what a coordinator would do.
 func (v *View) Explain(key types.NamespacedName) *election.Explanation {
-	return v.Ledger.Explain(key, v.Settings, v.Now)
+	x := v.Ledger.Explain(key, v.Settings, v.Now)
+	x.Failover = v.failover(x)
+	return x
 }
 
 // Coordinated returns the leases that have candidates or are adopted, in order.
@@ -336,7 +352,7 @@ func (v *View) Snapshot(key types.NamespacedName) *election.Snapshot {
 func (v *View) PodsUnknown(key types.NamespacedName) string {
 	c := v.cluster
 	switch a := v.Snapshot(key).Adoption; {
-	case a == nil || a.Selector == "":
+	case a == nil || a.Selector == "" || c.whyNoPods(key) != "":
 		return ""
 	case c.podsUnread == nil && c.read.kinds["Pod"] == 0:
 		return "the dump has no Pods"

@@ -221,7 +221,7 @@ func (c *Cluster) addDocument(d document, implied metav1.TypeMeta, isItem bool) 
 		}
 		return nil
 	case kind.Kind == "ValidatingAdmissionPolicyBinding":
-		c.podsWatched = c.podsWatched || nameOf(raw) == protocol.SteeringPolicy
+		c.hasBinding = c.hasBinding || nameOf(raw) == protocol.SteeringPolicy
 		return nil
 	case kind.GroupVersionKind() == v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"):
 		policy := &v1alpha1.LeasePolicy{}

@@ -20,7 +20,6 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -86,11 +85,11 @@ func lacksCandidates(_ *View, x *election.Explanation) string {
 
 func lacksPolicy(_ *View, x *election.Explanation) string {
 	const remedy = "; if the coordinator's own settings apply to it, pass them with --config"
-	recorded := cmp.Or(string(ptr.Deref(x.Lease.Spec.Strategy, "")), x.Lease.Annotations[v1alpha1.StrategyAnnotation])
+	recorded := strategyOnLease(x.Lease)
 	switch {
 	case x.Resolved.Policy != nil:
 		return ""
-	case x.Source == strategy.SourceCandidates && x.Strategy != "" && recorded != "" && recorded != string(x.Strategy):
+	case x.Source == strategy.SourceCandidates && x.Strategy != "" && recorded != "" && recorded != x.Strategy:
 		return fmt.Sprintf("the coordinator last used strategy %s, but the dump has no LeasePolicy for it, so it is ranked by %s here%s", recorded, x.Strategy, remedy)
 	case x.Resolved.Pods.Source == strategy.SourceCoordinator && x.Lease.Annotations[v1alpha1.AdoptAnnotation] == "":
 		return "it is adopted, but the dump has no LeasePolicy for it, so the result may be wrong" + remedy
@@ -108,7 +107,7 @@ func lacksPods(v *View, x *election.Explanation) string {
 
 func lacksNodes(v *View, x *election.Explanation) string {
 	// Only a coordinator that watches Pods steers a lease, and it watches Nodes, too.
-	seesCordons := v.cluster.podsWatched || protocol.Steered(x.Lease)
+	seesCordons := v.PodWatch(x.Key) == WatchesPods
 	if seesCordons && len(v.cluster.nodes) == 0 && len(x.Ranking) > 0 && !x.Resolved.IgnoreCordons.Value {
 		return "the dump has no Nodes, so cordons are not taken into account"
 	}
@@ -120,7 +119,7 @@ func lacksBinding(v *View, x *election.Explanation) string {
 		node := v.cluster.nodes[c.Node]
 		return node != nil && podcandidate.NodeOf(node, v.Settings.CordonTaints).Cordoned
 	}
-	if !v.cluster.podsWatched && !x.Resolved.IgnoreCordons.Value && slices.ContainsFunc(x.Ranking, onCordoned) {
+	if !v.cluster.hasBinding && !v.Coordinator.Recorded && !x.Resolved.IgnoreCordons.Value && slices.ContainsFunc(x.Ranking, onCordoned) {
 		return fmt.Sprintf("a candidate is on a cordoned node, which is not taken into account, since the dump has no ValidatingAdmissionPolicyBinding %s", protocol.SteeringPolicy)
 	}
 	return ""

@@ -17,6 +17,7 @@ package snapshot
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -43,7 +44,7 @@ func (c *Cluster) indexNodes(settings *policy.Settings) *podcandidate.Nodes {
 	all := make([]podcandidate.Node, 0, len(c.nodes))
 	for _, object := range c.nodes {
 		node := podcandidate.NodeOf(object, settings.CordonTaints)
-		node.Cordoned = node.Cordoned && c.podsWatched
+		node.Cordoned = node.Cordoned && c.seesCordons()
 		all = append(all, node)
 	}
 	return podcandidate.NewNodes(all)
@@ -75,8 +76,15 @@ func (c *Cluster) FetchNodes(ctx context.Context, api corev1client.NodesGetter, 
 // fewNodes are as many as are cheaper to read one by one than by listing all.
 const fewNodes = 5
 
-// fetchCordons reads the Nodes of the candidates in the scope, as far as the user may. Only Pods name their Nodes exactly.
-func (c *Cluster) fetchCordons(ctx context.Context, api corev1client.NodesGetter, scope Scope) {
+// FetchCordons reads the Nodes of the candidates in the scope, if the coordinator sees cordons, and as far as the user may.
+func (c *Cluster) FetchCordons(ctx context.Context, api corev1client.NodesGetter, scope Scope) {
+	if !c.cordonsRead && c.seesCordons() && slices.ContainsFunc(c.Coordinated(""), scope.Has) {
+		c.cordonsRead = c.fetchNodesOf(ctx, api, scope) == nil
+	}
+}
+
+// fetchNodesOf reads all Nodes, or a few if Pods name them.
+func (c *Cluster) fetchNodesOf(ctx context.Context, api corev1client.NodesGetter, scope Scope) error {
 	key, one := scope.one()
 	names := map[string]bool{}
 	if lease := c.leases[key]; one && lease != nil && protocol.Steered(lease) {
@@ -87,16 +95,16 @@ func (c *Cluster) fetchCordons(ctx context.Context, api corev1client.NodesGetter
 		delete(names, "")
 	}
 	if len(names) == 0 || len(names) > fewNodes {
-		_ = c.FetchNodes(ctx, api)
-		return
+		return c.FetchNodes(ctx, api)
 	}
 	for name := range names {
 		// A list needs no other permission than that of all Nodes does.
 		named := metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector(metav1.ObjectNameField, name).String()}
 		if _, err := discovery.List(ctx, named, c.addNode, api.Nodes().List); err != nil {
-			return
+			return err
 		}
 	}
+	return nil
 }
 
 func reading(what string, err error) error {

@@ -35,6 +35,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/election/policy/status"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
@@ -85,12 +86,18 @@ func (c *Cluster) showAdopted(l *ledger.Ledger, now time.Time) {
 		if selection.Selector == "" {
 			continue
 		}
+		if why := c.whyNoPods(key); why != "" {
+			l.SeePodSet(key, election.Adoption{PodSelection: selection, Problem: why}, podcandidate.NewPodSet(nil), now)
+			continue
+		}
 		which := protocol.PodSelection{Namespace: cmp.Or(selection.Namespace, key.Namespace), Selector: selection.Selector}
 		if sets[which].pods == nil {
 			a, pods := c.selected(key.Namespace, selection)
 			sets[which] = shared{a.Problem, podcandidate.NewPodSet(pods)}
 		}
-		l.SeePodSet(key, election.Adoption{PodSelection: selection, Problem: sets[which].problem}, sets[which].pods, now)
+		// The coordinator may have seen a holder outlive its container, which leaves no trace in the objects.
+		problem := cmp.Or(sets[which].problem, status.WhyOnlyObserved(c.statusOf(key)))
+		l.SeePodSet(key, election.Adoption{PodSelection: selection, Problem: problem}, sets[which].pods, now)
 	}
 }
 
@@ -191,9 +198,8 @@ func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Inte
 	for _, namespace := range slices.Sorted(maps.Keys(selectors)) {
 		c.fetchSelected(ctx, core, namespace, selectors[namespace])
 	}
-	if c.podsWatched = GetSteeringBinding(ctx, objects) == nil; c.podsWatched && slices.ContainsFunc(c.Coordinated(""), scope.Has) {
-		c.fetchCordons(ctx, core, scope)
-	}
+	c.hasBinding = GetSteeringBinding(ctx, objects) == nil
+	c.FetchCordons(ctx, core, scope)
 }
 
 // fetchSelected reads the Pods that any number of leases select in one namespace, with one list.

@@ -103,9 +103,11 @@ func (c *Cluster) Policy(key types.NamespacedName) *v1alpha1.LeasePolicy {
 // WithPolicies returns the cluster as it will be once the policies are written.
 func (c *Cluster) WithPolicies(written ...*v1alpha1.LeasePolicy) *Cluster {
 	next := c.With()
-	next.policies.objects = maps.Clone(c.policies.objects)
+	next.policies.objects, next.hypothetical = maps.Clone(c.policies.objects), true
 	for _, p := range written {
-		next.addPolicy(p)
+		unjudged := *p
+		unjudged.Status = v1alpha1.LeasePolicyStatus{}
+		next.addPolicy(&unjudged)
 	}
 	return next
 }
@@ -133,7 +135,7 @@ func (v *View) PolicyStatus(object *v1alpha1.LeasePolicy, watchesPods bool) v1al
 	p := policy.Parse(object)
 	leases := func(yield func(*election.Explanation) bool) {
 		for _, key := range v.Ledger.LeasesOf(p) {
-			if !yield(v.Explain(key)) {
+			if !yield(v.Ledger.Explain(key, v.Settings, v.Now)) {
 				return
 			}
 		}

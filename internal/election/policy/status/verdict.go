@@ -134,6 +134,17 @@ func overriddenBy(p *policy.Policy, r policy.Resolved) string {
 	return ""
 }
 
+const onlyObserved = "It is only observed: "
+
+// WhyOnlyObserved returns the election.Explanation.ObservedOnly that the status of a lease reports; "" if it reports none.
+func WhyOnlyObserved(s v1alpha1.LeaseStatus) string {
+	why, found := strings.CutPrefix(s.Message, onlyObserved)
+	if !found {
+		return ""
+	}
+	return strings.TrimSuffix(why, ".")
+}
+
 func judgeAdopted(x *election.Explanation) verdict {
 	pods := x.Resolved.Pods.Value
 	where := fmt.Sprintf("selector %s in namespace %s", pods.Selector, cmp.Or(pods.Namespace, x.Key.Namespace))
@@ -143,7 +154,7 @@ func judgeAdopted(x *election.Explanation) verdict {
 	case x.Adoption == nil || x.Adoption.PodSelection != pods:
 		return pending("The coordinator has not listed its Pods yet.")
 	case x.Adoption.Problem != "":
-		return broken(v1alpha1.PolicyPodsNotWatched, sentence("it is only observed: "+x.Adoption.Problem))
+		return broken(v1alpha1.PolicyPodsNotWatched, sentence(onlyObserved+x.Adoption.Problem))
 	case !protocol.Read(x.Lease).Expires():
 		// It is a plain lock that a pattern matches, or was created for an elector that has yet to start.
 		return idle(v1alpha1.PolicyOnlyObserved, sentence(x.Decision.Why()))
@@ -159,7 +170,7 @@ func judgeAdopted(x *election.Explanation) verdict {
 	case x.MissesHolder:
 		return idle(v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("It has no leader. Its last holder could not be matched to one of the Pods of %s.", where))
 	case x.ObservedOnly != "":
-		return broken(v1alpha1.PolicyOnlyObserved, sentence("it is only observed: "+x.ObservedOnly))
+		return broken(v1alpha1.PolicyOnlyObserved, sentence(onlyObserved+x.ObservedOnly))
 	}
 	v := judgeElection(x)
 	if v.grade == gradeCoordinated && !protocol.Steered(x.Lease) {

@@ -1,4 +1,6 @@
 action: None
+assumed: 'assuming default settings for the coordinator (pass its own as flags, or
+  with --config): the dump has no Lease of an active coordinator'
 holder: n1
 lease: kube-system/kube-controller-manager
 lookAgainAt: "2026-03-02T10:00:12.000000Z"
@@ -46,6 +48,8 @@ subject: ""
 warnings: []
 ---
 action: None
+assumed: 'assuming default settings for the coordinator (pass its own as flags, or
+  with --config): the dump has no Lease of an active coordinator'
 holder: n2
 lease: kube-system/kube-scheduler
 lookAgainAt: "2026-03-02T10:00:12.000000Z"
@@ -96,6 +100,8 @@ subject: ""
 warnings: []
 ---
 action: None
+assumed: 'assuming default settings for the coordinator (pass its own as flags, or
+  with --config): the dump has no Lease of an active coordinator'
 holder: m1
 lease: other/kube-scheduler
 lookAgainAt: "2026-03-02T10:00:12.000000Z"

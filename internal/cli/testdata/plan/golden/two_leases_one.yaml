@@ -1,3 +1,5 @@
+assumed: 'assuming default settings for the coordinator (pass its own as flags, or
+  with --config): the dump has no Lease of an active coordinator'
 leaders:
 - emulationVersion: 1.37.0
   leader: s-n2

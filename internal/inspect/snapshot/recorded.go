@@ -1,0 +1,189 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package snapshot
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/policy/status"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// Coordinator is what is known of the active coordinator, besides the settings by which it ranks candidates.
+type Coordinator struct {
+	// Recorded is set if its lock says how it runs. WatchesPods and DryRun mean nothing otherwise.
+	Recorded, WatchesPods, DryRun bool
+	// Assumed says, for people, why the settings in use may not be the coordinator's; "" if nothing suggests that.
+	Assumed string
+}
+
+// PodWatch says whether the coordinator watches the Pods of a lease.
+type PodWatch uint8
+
+// The values of PodWatch.
+const (
+	MayWatchPods PodWatch = iota
+	WatchesPods
+	WatchesNoPods
+)
+
+// seesCordons reports whether the coordinator is known to watch Nodes. Without its own word, the installation of config/pods counts.
+func (c *Cluster) seesCordons() bool {
+	if c.Coordinator.Recorded {
+		return c.Coordinator.WatchesPods
+	}
+	return c.hasBinding
+}
+
+// podWatch goes by the coordinator's lock, or else by what only a coordinator with or without Pods writes.
+func (c *Cluster) podWatch(key types.NamespacedName) PodWatch {
+	said, lease := c.statusOf(key), c.leases[key]
+	switch {
+	case c.Coordinator.Recorded && !c.Coordinator.WatchesPods:
+		return WatchesNoPods
+	case c.Coordinator.Recorded:
+		return WatchesPods
+	case said.Reason == v1alpha1.PolicyPodsNotWatched, said.FastFailoverReason == string(podinfo.PodsNotWatched):
+		return WatchesNoPods
+	case c.hasBinding, said.FastFailover, lease != nil && protocol.Steered(lease):
+		return WatchesPods
+	}
+	return MayWatchPods
+}
+
+// whyNoPods says why the coordinator does not know the Pods of an adopted lease; "" if nothing suggests that.
+func (c *Cluster) whyNoPods(key types.NamespacedName) string {
+	switch said := c.statusOf(key); {
+	case said.Reason == v1alpha1.PolicyPodsNotWatched && status.WhyOnlyObserved(said) != "":
+		return status.WhyOnlyObserved(said)
+	case c.podWatch(key) == WatchesNoPods && !c.hypothetical:
+		return "the coordinator does not watch Pods; install it with config/pods, or with the chart's pods.enabled=true"
+	}
+	return ""
+}
+
+// statusOf returns what the coordinator says of a lease in the status of its LeasePolicy. It is zero unless the status is about the
+// policy as it is now.
+func (c *Cluster) statusOf(key types.NamespacedName) v1alpha1.LeaseStatus {
+	counts := c.PolicyIndex().For(key)
+	if counts == nil {
+		return v1alpha1.LeaseStatus{}
+	}
+	p := c.policies.objects[counts.Key]
+	i := slices.IndexFunc(p.Status.Leases, func(s v1alpha1.LeaseStatus) bool { return s.Name == key.Name })
+	if i < 0 || p.Status.ObservedGeneration != p.Generation {
+		return v1alpha1.LeaseStatus{}
+	}
+	return p.Status.Leases[i]
+}
+
+// strategyOnLease returns the strategy that a coordinator used when it last wrote the Lease; "" if none has.
+func strategyOnLease(l *coordinationv1.Lease) coordinationv1.CoordinatedLeaseStrategy {
+	if l == nil {
+		return ""
+	}
+	return cmp.Or(ptr.Deref(l.Spec.Strategy, ""), coordinationv1.CoordinatedLeaseStrategy(l.Annotations[v1alpha1.StrategyAnnotation]))
+}
+
+// recordedStrategies returns the strategies that the coordinator has recorded, where the assumed settings lead to another. A held Lease
+// is not written for a change of strategy, so what the operator has visibly set counts for more than the Lease, but not than a status.
+func (v *View) recordedStrategies() map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy {
+	differing := map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy{}
+	for _, key := range v.Coordinated() {
+		x := v.Ledger.Explain(key, v.Settings, v.Now)
+		recorded := coordinationv1.CoordinatedLeaseStrategy(v.cluster.statusOf(key).Strategy)
+		if x.Resolved.Strategy.Value == "" && x.Strategy != "" && x.Decision.Reason != election.ReasonForeignStrategy {
+			recorded = cmp.Or(recorded, strategyOnLease(x.Lease))
+		}
+		if recorded != "" && recorded != x.Strategy {
+			differing[key] = recorded
+		}
+	}
+	return differing
+}
+
+// statusOfTerm returns the status of a lease if that says whether its present leader has fast failover.
+func (v *View) statusOfTerm(x *election.Explanation) (said v1alpha1.LeaseStatus, found bool) {
+	said = v.cluster.statusOf(x.Key)
+	return said, said.Leader != "" && said.Leader == x.Leader() && (said.FastFailover || said.FastFailoverReason != "")
+}
+
+// failover prefers the coordinator's word to what the Pods suggest. Only the coordinator remembers its doubts about a term.
+func (v *View) failover(x *election.Explanation) podinfo.Outlook {
+	o := x.Failover
+	switch said, found := v.statusOfTerm(x); {
+	case v.cluster.podWatch(x.Key) == WatchesNoPods:
+		o.NoProof = podinfo.PodsNotWatched
+	case v.Coordinator.DryRun:
+		o.NoProof = podinfo.ObservedOnly
+	case !found, o.NoProof == podinfo.ObservedOnly, string(o.Obstacle()) == said.FastFailoverReason:
+	case said.FastFailover:
+		return podinfo.Outlook{Pod: said.Pod, Proof: protocol.Proven}
+	default:
+		o.Pod, o.NoProof = cmp.Or(said.Pod, o.Pod), protocol.NoProof(said.FastFailoverReason)
+	}
+	return o
+}
+
+// FailoverRecorded reports whether x.Failover is the coordinator's word, so that it holds although the Pods were not read.
+func (v *View) FailoverRecorded(x *election.Explanation) bool {
+	_, found := v.statusOfTerm(x)
+	return found || v.Coordinator.DryRun || v.PodWatch(x.Key) == WatchesNoPods
+}
+
+// PodWatch says whether the coordinator watches the Pods of the lease.
+func (v *View) PodWatch(key types.NamespacedName) PodWatch { return v.cluster.podWatch(key) }
+
+// ProofOfExit returns what the exit of a leader is known to prove to the coordinator.
+func (v *View) ProofOfExit(key types.NamespacedName) protocol.Proof {
+	if o := v.Explain(key).Failover; o.Fast() && v.PodWatch(key) == WatchesPods {
+		return o.Proof
+	}
+	return protocol.Unproven
+}
+
+// StrategyUnknown says, for people, that the coordinator ranks by a strategy that this program does not have; "" if it does not.
+func (v *View) StrategyUnknown(key types.NamespacedName) string {
+	if name := v.Settings.Recorded[key]; name != "" && v.Explain(key).Decision.Reason == election.ReasonForeignStrategy {
+		return fmt.Sprintf("the coordinator uses strategy %s, whose definition was not read; pass its configuration file with --config", name)
+	}
+	return ""
+}
+
+// Assumptions says, for people, where the explanation of a lease may differ from the coordinator's own.
+func (v *View) Assumptions(x *election.Explanation) (assumed []string) {
+	if why := v.Coordinator.Assumed; why != "" {
+		assumed = append(assumed, why)
+		if last := strategyOnLease(x.Lease); last != "" && x.Strategy != "" && last != x.Strategy && v.cluster.statusOf(x.Key).Strategy == "" {
+			assumed = append(assumed, fmt.Sprintf("assuming that strategy %s applies, although the coordinator used %s when it last wrote the Lease", x.Strategy, last))
+		}
+	}
+	// Gaps says the same of a dump.
+	c := v.cluster
+	cordonsCount := c.podWatch(x.Key) == WatchesPods && len(x.Ranking) > 0 && !x.Resolved.IgnoreCordons.Value
+	if cordonsCount && !c.fetched.IsZero() && !c.cordonsRead {
+		assumed = append(assumed, "assuming that no candidate's node is cordoned: Nodes were not read")
+	}
+	return assumed
+}

@@ -299,7 +299,7 @@ leaseStrategies: [{lease: by-file, strategy: Sticky}]
 	for name, strategy := range map[string]string{"by-flag": "OldestEmulationVersion", "by-file": "", "by-policy": "NewestBinaryVersion"} {
 		a.createTroubled(troubled{name: name, versions: []string{"2.0.0", "1.0.0"}, holder: name + "-0", spec: v1alpha1.LeasePolicySpec{Strategy: strategy}})
 	}
-	agree(blind, map[string]answer{"by-flag": {leader: "by-flag-0_x"}, "by-policy": {leader: "by-policy-0_x"}})
+	agree(blind, map[string]answer{"by-file": {leader: "by-file-0_x"}, "by-policy": {leader: "by-policy-0_x"}})
 
 	a.must(blind.Stop(a.ctx))
 	agree(startCoordinators(t, t.Context(), cluster.Nodes[0], 1, append(flags, "--watch-pods")...)[0], map[string]answer{

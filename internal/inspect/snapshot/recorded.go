@@ -179,6 +179,9 @@ func (v *View) Assumptions(x *election.Explanation) (assumed []string) {
 			assumed = append(assumed, fmt.Sprintf("assuming that strategy %s applies, although the coordinator used %s when it last wrote the Lease", x.Strategy, last))
 		}
 	}
+	if x.Adoption != nil && v.PodWatch(x.Key) == MayWatchPods {
+		assumed = append(assumed, "assuming that the coordinator watches Pods, although it has not marked the Lease as adopted")
+	}
 	// Gaps says the same of a dump.
 	c := v.cluster
 	cordonsCount := c.podWatch(x.Key) == WatchesPods && len(x.Ranking) > 0 && !x.Resolved.IgnoreCordons.Value

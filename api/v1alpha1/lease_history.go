@@ -145,9 +145,9 @@ type RenewalGap struct {
 
 // Values of LeaseTerm.EndReason and RenewalGap.Reason.
 const (
-	// EndAPIServerUnavailable says that no client could renew a Lease.
+	// EndAPIServerUnavailable says that writes to Leases failed or were slow, for all leaders and for the coordinator.
 	EndAPIServerUnavailable = "APIServerUnavailable"
-	// EndStoppedRenewing says that only this leader stopped renewing, while the API server answered.
+	// EndStoppedRenewing says that this leader stopped renewing while other leaders went on. Why it did is not known.
 	EndStoppedRenewing = "StoppedRenewing"
 	// EndOOMKilled says that the leader's container ran out of memory.
 	EndOOMKilled = "OOMKilled"
@@ -165,6 +165,8 @@ const (
 	EndByCoordinator = "EndedByCoordinator"
 	// EndReleased says that the leader released the lease, and that nothing shows why.
 	EndReleased = "Released"
+	// EndShutDown says that the leader shut down in an orderly way, but did not release the lease.
+	EndShutDown = "ShutDown"
 	// EndUnknown says that no coordinator saw enough to tell.
 	EndUnknown = "Unknown"
 )

@@ -117,11 +117,11 @@ linters:
         election:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/*.go"]
-          allow: [*api, github.com/lease-coordinator/coordinator/internal/election/loss$, github.com/lease-coordinator/coordinator/internal/election/policy$, &podcandidate github.com/lease-coordinator/coordinator/internal/podcandidate, *podinfo, *protocol, *strategy]
-        election-loss:
+          allow: [*api, github.com/lease-coordinator/coordinator/internal/election/policy$, &podcandidate github.com/lease-coordinator/coordinator/internal/podcandidate, *podinfo, *protocol, *strategy]
+        election-term:
           <<: *layer
-          files: ["!$test", "${base-path}/internal/election/loss/**"]
-          allow: [*api, *podinfo, *protocol]
+          files: ["!$test", "${base-path}/internal/election/term/**"]
+          allow: [*api, *podcandidate, *podinfo, *protocol, *strategy]
         election-policy:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/policy/*.go"]

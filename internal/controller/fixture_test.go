@@ -50,13 +50,12 @@ type fixture struct {
 	probes, restored atomic.Int32
 }
 
-func (f *fixture) Act() (func(), bool)                     { return func() {}, !f.standby.Load() }
-func (f *fixture) Settings() *policy.Settings              { return f.settings }
-func (f *fixture) DryRun() bool                            { return f.dryRun.Load() }
-func (f *fixture) Reprobe()                                { f.probes.Add(1) }
-func (f *fixture) LacksSomeNamespaces() bool               { return false }
-func (f *fixture) PoliciesTouched([]types.NamespacedName)  {}
-func (f *fixture) LeaseChanged(_, _ *coordinationv1.Lease) {}
+func (f *fixture) Act() (func(), bool)                    { return func() {}, !f.standby.Load() }
+func (f *fixture) Settings() *policy.Settings             { return f.settings }
+func (f *fixture) DryRun() bool                           { return f.dryRun.Load() }
+func (f *fixture) Reprobe()                               { f.probes.Add(1) }
+func (f *fixture) LacksSomeNamespaces() bool              { return false }
+func (f *fixture) PoliciesTouched([]types.NamespacedName) {}
 
 func (f *fixture) Reported(_ context.Context, r ledger.Report) {
 	if _, ok := r.Outcome.(ledger.Restored); ok {

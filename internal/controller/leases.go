@@ -27,14 +27,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 )
 
-// leaseWatch follows the Leases of one namespace, or of all.
-type leaseWatch struct {
-	*listwatch.Watch
-	leases *listwatch.Mirror[coordinationv1.Lease]
-}
-
 // watchLeases returns the watches that show the ledger each Lease.
-func (r *Reconciler) watchLeases() []leaseWatch {
+func (r *Reconciler) watchLeases() []*listwatch.Watch {
 	sources := r.Scope.leaseSources()
 	var settled atomic.Int32
 	for _, source := range sources {
@@ -49,7 +43,7 @@ func (r *Reconciler) watchLeases() []leaseWatch {
 			settle()
 		}
 		source.Store, source.Refused = leases, func(error) { settle() }
-		r.leaseWatches = append(r.leaseWatches, leaseWatch{r.Watches.Add(source), leases})
+		r.leaseWatches = append(r.leaseWatches, r.Watches.Add(source))
 	}
 	return r.leaseWatches
 }
@@ -63,15 +57,12 @@ func (r *Reconciler) keepLease(object client.Object) *coordinationv1.Lease {
 }
 
 // seeLease shows the ledger a Lease as it is now. Nearly all are renewals, thousands a second in a large cluster.
-func (r *Reconciler) seeLease(before, after *coordinationv1.Lease, deleted bool) {
+func (r *Reconciler) seeLease(_, after *coordinationv1.Lease, deleted bool) {
 	if deleted {
 		r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLeaseDeleted(after, false, now) })
 		return
 	}
 	r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLease(after, now) })
-	if before != nil {
-		r.Process.LeaseChanged(before, after)
-	}
 }
 
 // seeLeases shows the ledger a list, one Lease at a time, since elections wait meanwhile.
@@ -85,14 +76,4 @@ func (r *Reconciler) seeLeases(before, after map[types.NamespacedName]*coordinat
 			r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLeaseDeleted(lease, true, now) })
 		}
 	}
-}
-
-// Watched returns the Lease as the watch has last shown it; nil if there is none. Read-only.
-func (r *Reconciler) Watched(key types.NamespacedName) *coordinationv1.Lease {
-	for _, w := range r.leaseWatches {
-		if lease, _ := w.leases.Get(key); lease != nil {
-			return lease
-		}
-	}
-	return nil
 }

@@ -34,6 +34,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
@@ -50,9 +51,8 @@ type Process interface {
 	// Settings and DryRun return the operator's choices, which may change at any time.
 	Settings() *policy.Settings
 	DryRun() bool
-	// Reported is called with each report, and LeaseChanged with each change that the watch shows.
+	// Reported is called with each report.
 	Reported(context.Context, ledger.Report)
-	LeaseChanged(before, after *coordinationv1.Lease)
 	// PoliciesTouched is called with the LeasePolicies whose status may have changed.
 	PoliciesTouched([]types.NamespacedName)
 	// LacksSomeNamespaces reports whether permissions are known to be missing in some of the coordinated namespaces, and only there.
@@ -80,7 +80,7 @@ type Reconciler struct {
 	// adoptions are the tasks for Leases that no election waits for.
 	adoptions requests
 	// leaseWatches does not change after SetupWithManager.
-	leaseWatches []leaseWatch
+	leaseWatches []*listwatch.Watch
 	// kinds are the followed kinds, and kindWatches their watches; see Follow.
 	kinds       atomic.Pointer[kinds]
 	kindWatches atomic.Pointer[[]*kindWatch]
@@ -191,6 +191,13 @@ func (r *Reconciler) Explain(key types.NamespacedName) (x *election.Explanation)
 	settings := r.Process.Settings()
 	r.Update(func(l *ledger.Ledger, now time.Time) { x = l.Explain(key, settings, now) })
 	return x
+}
+
+// Terms returns the recent terms of a lease, and its explanation at the same moment.
+func (r *Reconciler) Terms(key types.NamespacedName) (terms term.Summary, x *election.Explanation) {
+	settings := r.Process.Settings()
+	r.Update(func(l *ledger.Ledger, now time.Time) { terms, x = l.Terms(key, now), l.Explain(key, settings, now) })
+	return terms, x
 }
 
 // Explanations explains each coordinated lease: one at a time, since observations wait meanwhile, and all together are large.

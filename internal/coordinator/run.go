@@ -133,7 +133,7 @@ func run(ctx context.Context, o *config.Configuration, logger logr.Logger, setVe
 		Outcomes: &telemetry.Sink{Events: telemetry.Events{Recorder: telemetry.Unhurried(mgr.GetEventRecorder("lease-coordinator"))}, Metrics: c.metrics},
 	}
 	c.history = &history.Recorder{
-		Client: api.histories, Lease: c.reconciler.Watched, Active: c.mayWrite, Coordinated: c.reconciler.Coordinated, Explain: c.reconciler.Explain,
+		Client: api.histories, Active: c.mayWrite, Coordinated: c.reconciler.Coordinated, Terms: c.reconciler.Terms,
 	}
 	c.policies = &policies.Controller{
 		Client: api.objects, Watches: c.watches, Scope: scope, WatchesPods: o.WatchPods, Settings: c.Settings, Update: c.reconciler.Update,
@@ -184,7 +184,7 @@ func (c *coordinator) newLeadership(o *config.Configuration, api *rest.Config, i
 		Lock: c.lock, Identity: identity, Replace: o.Replaces(),
 		LeaseDuration: o.LeaseDuration, RenewDeadline: o.RenewDeadline, RetryPeriod: o.RetryPeriod,
 		Settings: func(holder string) (string, error) { return c.configuration.Configuration().Record(holder) },
-	}, api, leaderlock.Watch{Seen: c.reconciler.Seen, Failed: c.lockFailed}, c.metrics, c.logger)
+	}, api, leaderlock.Watch{Seen: c.reconciler.Seen, Failed: c.lockFailed, Written: c.lockWritten}, c.metrics, c.logger)
 }
 
 func newManager(config *rest.Config, logger logr.Logger, metrics metricsserver.Options) (manager.Manager, error) {

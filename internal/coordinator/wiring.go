@@ -15,7 +15,6 @@
 package coordinator
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"strconv"
@@ -78,17 +77,19 @@ func (c *coordinator) DryRun() bool                    { return c.configuration.
 func (c *coordinator) LacksSomeNamespaces() bool       { return c.prober.Partial() }
 func (c *coordinator) Reprobe()                        { c.prober.Wake() }
 
-func (c *coordinator) PoliciesTouched(keys []types.NamespacedName)      { c.policies.Touch(keys...) }
-func (c *coordinator) LeaseChanged(before, after *coordinationv1.Lease) { c.history.Saw(before, after) }
+func (c *coordinator) PoliciesTouched(keys []types.NamespacedName) { c.policies.Touch(keys...) }
 
 func (c *coordinator) Reported(ctx context.Context, r ledger.Report) {
 	switch o := r.Outcome.(type) {
+	case ledger.Began, ledger.Lost:
+		c.history.Changed(r.Key)
 	case ledger.Written:
-		c.history.Heard(r.Key, o.Decision, cmp.Or(o.Before, &coordinationv1.Lease{}).Annotations)
+		// The coordinator says only afterwards how the holder of an adopted lease came to lead.
+		if o.Reason == election.ReasonAcquired {
+			c.history.Changed(r.Key)
+		}
 	case ledger.Rested:
 		c.history.Rested(r.Key, o.Decision)
-	case ledger.Lost:
-		c.history.Rested(r.Key, o.Attempt.Decision)
 	case ledger.Forgotten:
 		c.history.Forget(r.Key)
 	case ledger.Restored:
@@ -179,14 +180,19 @@ func (c *coordinator) tell(ctx context.Context, emit func(*coordinationv1.Lease)
 
 // lockFailed tells the ledger of a possible outage or restore, and probes the API server if a right to the lock is missing.
 func (c *coordinator) lockFailed(err error) {
-	c.reconciler.Update(func(l *ledger.Ledger, _ time.Time) {
-		if l.SeeFailure(err); leaseapi.Conflict(err) {
+	c.reconciler.Update(func(l *ledger.Ledger, now time.Time) {
+		if l.SeeFailure(err, now); leaseapi.Conflict(err) {
 			l.SeeConflict(c.lock)
 		}
 	})
 	if apierrors.IsForbidden(err) {
 		c.prober.Wake()
 	}
+}
+
+// lockWritten tells the ledger how fast the API server is.
+func (c *coordinator) lockWritten(took time.Duration) {
+	c.reconciler.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLockWritten(took, now) })
 }
 
 // problem returns what keeps the coordinator from its work, on standbys too: missing rights, failing reads and watches, or a

@@ -23,7 +23,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/election/loss"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -45,8 +44,6 @@ type Explanation struct {
 	MissesHolder bool
 	// Failover says what would prove the holder dead, by the Pods that the ledger was shown.
 	Failover podinfo.Outlook
-	// Loss is the last end of a term, or gap in renewals, that the ledger has seen.
-	Loss loss.Loss
 	// Claim is the claim on it. NotBefore is when its holder must have stopped working, which may be a little later.
 	Claim     protocol.Claim
 	NotBefore time.Time

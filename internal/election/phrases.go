@@ -98,6 +98,9 @@ func (e *evaluation) comparedWithHolder(d Decision) Decision {
 	case better != nil && better.Requested && !holder.Requested:
 		d.Request = e.requestText()
 		return d
+	case holder.IneligibleAt(e.Now) == protocol.Resigning:
+		d.Unfit = "is stepping down"
+		return d
 	case holder.IneligibleAt(e.Now) != "":
 		d.Unfit = "is ineligible (" + holder.Ineligible + ")"
 		return d

@@ -15,6 +15,7 @@
 package podcandidate
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -71,4 +72,18 @@ func revisionsOf(pods []*corev1.Pod) []strategy.Revision {
 		}
 	}
 	return revisions
+}
+
+// SameRevision reports whether two Pods were made from one template.
+func SameRevision(a, b *corev1.Pod) bool { return templateOf(a) == templateOf(b) }
+
+// YoungerSiblings returns the Pods of the same workload that were created after that one and are not terminating, oldest first.
+func YoungerSiblings(pod *corev1.Pod, pods []*corev1.Pod) []*corev1.Pod {
+	workload := WorkloadOf(pod)
+	siblings := slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool {
+		younger := p.CreationTimestamp.After(pod.CreationTimestamp.Time)
+		return workload == "" || WorkloadOf(p) != workload || !younger || p.DeletionTimestamp != nil
+	})
+	slices.SortStableFunc(siblings, func(a, b *corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
+	return siblings
 }

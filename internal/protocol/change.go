@@ -58,6 +58,8 @@ const (
 	ChangeSelfClaimed = "SelfClaimed"
 	// ChangeAcquired is never written. It stands for a change by plain election, or by another coordinator.
 	ChangeAcquired = "Acquired"
+	// ChangeInTree is never written to a Lease either. It stands for an appointment by the in-tree coordinator in a history.
+	ChangeInTree = "AppointedInTree"
 )
 
 // maxChange is how many bytes a Change may have in its annotation.

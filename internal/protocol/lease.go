@@ -91,7 +91,7 @@ func Read(l *coordinationv1.Lease) Lease {
 	spec, notes := &l.Spec, l.Annotations
 	lease := Lease{
 		Exists: true, Version: Number(l.ResourceVersion), UID: string(l.UID),
-		Holder: ptr.Deref(spec.HolderIdentity, ""), Preferred: ptr.Deref(spec.PreferredHolder, ""),
+		Holder: HolderOf(l), Preferred: ptr.Deref(spec.PreferredHolder, ""),
 		Acquired: StampOf(spec.AcquireTime), Renewed: StampOf(spec.RenewTime),
 		Duration: time.Duration(ptr.Deref(spec.LeaseDurationSeconds, 0)) * time.Second, Transitions: ptr.Deref(spec.LeaseTransitions, 0),
 		Token:       notes[v1alpha1.FencingTokenAnnotation],
@@ -161,12 +161,22 @@ func Number(text string) uint64 {
 // Version is Number for ordering objects: one without a numeric resourceVersion (KEP-5504) counts as the newest.
 func Version(resourceVersion string) uint64 { return cmp.Or(Number(resourceVersion), math.MaxUint64) }
 
-// HolderOf returns spec.holderIdentity; "" if that or the Lease is missing.
+// HolderOf returns spec.holderIdentity; "" if that or the Lease is missing, or if that holder has released the lease.
 func HolderOf(l *coordinationv1.Lease) string {
-	if l == nil {
+	if l == nil || releasedByName(l) {
 		return ""
 	}
 	return ptr.Deref(l.Spec.HolderIdentity, "")
+}
+
+// releasedByName reports whether an adopted Lease is as fabric8's elector releases it: with a release's duration and a new acquireTime,
+// but with the holder's name, which its merge patch cannot remove. An acquisition would have counted a transition.
+func releasedByName(l *coordinationv1.Lease) bool {
+	if time.Duration(ptr.Deref(l.Spec.LeaseDurationSeconds, 0))*time.Second != releaseMark || l.Spec.AcquireTime.IsZero() {
+		return false
+	}
+	noted, _ := LastChange(l)
+	return noted.Term == int64(ptr.Deref(l.Spec.LeaseTransitions, 0))+1 && l.Spec.AcquireTime.Unix() > noted.When.Unix()
 }
 
 // HeldBy is HolderOf, but "" for a revoked lease.

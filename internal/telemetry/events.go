@@ -26,7 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/loss"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -173,15 +173,15 @@ func (e Events) blocked(lease runtime.Object, d election.Decision) {
 }
 
 // lost emits the event of a loss, unless it was planned and went as planned.
-func (e Events) lost(lease *coordinationv1.Lease, l loss.Loss) {
+func (e Events) lost(lease *coordinationv1.Lease, l term.Loss) {
 	kind := corev1.EventTypeWarning
-	if loss.Planned(l.Reason) {
+	if term.Planned(l.Reason) {
 		kind = corev1.EventTypeNormal
 	}
 	switch {
 	case l.Resumed:
 		e.note(lease, kind, EventRenewalsMissed, l.Reason, fmt.Sprintf("leader %s did not renew for %s: %s", l.Holder, l.Gap.Round(time.Second), l.Message))
-	case l.Expired || !loss.Planned(l.Reason):
+	case l.Expired || !term.Planned(l.Reason):
 		e.note(lease, kind, EventTermLost, l.Reason, "leader "+l.Holder+" lost the lease: "+l.Message)
 	}
 }

@@ -22,7 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 )
 
 // Metrics are the coordinator's own. Their names follow KEP-4355 where it gives them. Labels that name a lease have as
@@ -146,9 +146,12 @@ func (m *Metrics) Forget(key types.NamespacedName) {
 	}
 }
 
-func (m *Metrics) takenUp(o ledger.TakenUp) {
-	m.takeUp.Observe(o.After.Seconds())
-	if o.Leaderless > 0 {
+func (m *Metrics) began(o term.Began) {
+	if o.Appointed {
+		m.takeUp.Observe(o.TakeUp.Seconds())
+	}
+	// Standbys see the terms of adopted leases, too.
+	if o.Leaderless > 0 && (o.Appointed || m.active.Load()) {
 		m.leaderless.Observe(o.Leaderless.Seconds())
 	}
 	if o.HandOff > 0 {

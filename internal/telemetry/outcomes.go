@@ -52,10 +52,6 @@ func (s *Sink) Record(logger logr.Logger, r ledger.Report, object func(*strategy
 		if o.Action == election.Appoint {
 			s.Metrics.election.Observe(o.Snapshot.VacantFor.Seconds())
 		}
-		if change, noted := protocol.LastChange(o.After); noted && o.Reason == election.ReasonAcquired && change.Leaderless.Duration > 0 {
-			// The coordinator appoints no Pod, so it only notes afterwards how an adopted lease changed hands.
-			s.Metrics.leaderless.Observe(change.Leaderless.Seconds())
-		}
 		s.Events.written(o.After, o.Decision)
 	case ledger.CarriedOut:
 		switch {
@@ -80,9 +76,11 @@ func (s *Sink) Record(logger logr.Logger, r ledger.Report, object func(*strategy
 		} else if of := object(o.Candidate); of != nil {
 			s.noticed(o, of)
 		}
-	case ledger.TakenUp:
-		logger.Info("Appointment taken up", "holder", o.Holder, "after", o.After.String())
-		s.Metrics.takenUp(o)
+	case ledger.Began:
+		if o.Appointed {
+			logger.Info("Appointment taken up", "holder", o.Holder, "after", o.TakeUp.String())
+		}
+		s.Metrics.began(o.Began)
 	case ledger.HolderChanged:
 		// Standbys see it, too.
 		if s.Metrics.active.Load() {

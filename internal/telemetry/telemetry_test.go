@@ -32,6 +32,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -132,8 +133,8 @@ func TestMetricsOfDecisions(t *testing.T) {
 	m.written(key, election.Decision{Action: election.Revoke, Holder: "b", Candidate: "c"})
 	(&Sink{Metrics: m}).Record(logr.Discard(), ledger.Report{Outcome: ledger.WriteFailed{Err: apierrors.NewForbidden(coordinationv1.Resource("leases"), "l", nil)}}, nil)
 	m.election.Observe(1)
-	m.takenUp(ledger.TakenUp{After: time.Second, Leaderless: 2 * time.Second})
-	m.takenUp(ledger.TakenUp{After: time.Second, HandOff: 3 * time.Second})
+	m.began(term.Began{Appointed: true, TakeUp: time.Second, Leaderless: 2 * time.Second})
+	m.began(term.Began{Appointed: true, TakeUp: time.Second, HandOff: 3 * time.Second})
 	m.Active(true)
 	m.FieldsKept(true)
 	m.FieldsKept(false)

@@ -15,6 +15,7 @@
 package e2e
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -23,9 +24,11 @@ import (
 	"testing"
 	"time"
 
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -71,6 +74,13 @@ var troubles = []struct {
 		p.must(p.cluster.Client().Delete(p.ctx, p.leader, client.GracePeriodSeconds(gracePeriod)))
 		p.dies(kubelet.Completed)
 	}},
+	{name: "recreate", cause: v1alpha1.EndRolledOut, happen: func(p *subject) {
+		p.must(p.cluster.Client().Delete(p.ctx, p.leader, client.GracePeriodSeconds(gracePeriod)))
+		p.dies(kubelet.Completed)
+		p.awaitCause(v1alpha1.EndPodDeleted)
+		p.rollsOut()
+	}},
+	{name: "stop", happen: func(p *subject) { p.dies(kubelet.Completed) }, cause: v1alpha1.EndShutDown},
 	{name: "handoff", slow: true, cause: v1alpha1.EndByCoordinator, findings: []string{"revoked-pod-not-restarted"}, happen: func(p *subject) {
 		p.prints(0, "", "handoff", p.arena.lease, "--to="+p.standby.Name, "--yes")
 	}},
@@ -121,6 +131,55 @@ func TestTroubles(t *testing.T) {
 	for _, trouble := range troubles {
 		if !slices.Equal(found[trouble.name], trouble.findings) {
 			t.Errorf("%s: doctor finds %q, want %q", trouble.name, found[trouble.name], trouble.findings)
+		}
+	}
+}
+
+// A trouble of the API server is named as that in the history of each lease, also if it follows another at once, or sets in slowly.
+func TestTroublesOfAllLeases(t *testing.T) {
+	t.Parallel()
+	const hang, timeout = 18 * time.Second, 10 * time.Second
+	f := newField(t, clusterForPolicies(t))
+	subjects := []*subject{f.admit(form{workload: "billing", rejoins: true}, true), f.admit(form{workload: "shipping", rejoins: true}, true)}
+	webhook := &admissionregistrationv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "policy-engine"}}
+	var midst []time.Time
+	for _, steps := range [][]time.Duration{{timeout}, {timeout}, {2 * time.Second, 3 * time.Second, timeout}} {
+		f.silentWebhook(steps[0])
+		for _, wait := range steps[1:] {
+			f.observe(hang / 3)
+			slower := fmt.Appendf(nil, `[{"op": "replace", "path": "/webhooks/0/timeoutSeconds", "value": %.0f}]`, wait.Seconds())
+			f.must(f.cluster.Client().Patch(f.ctx, webhook, client.RawPatch(types.JSONPatchType, slower)))
+		}
+		midst = append(midst, time.Now().Add(hang/2))
+		f.observe(hang)
+		f.must(f.cluster.Client().Delete(f.ctx, webhook))
+		for _, p := range subjects {
+			p.awaitRenewal()
+			p.awaitRenewal()
+		}
+	}
+	api, err := history.NewClient(f.node.Config())
+	f.must(err)
+	for _, p := range subjects {
+		var causes []string
+		p.eventually("each outage in the history of "+p.workload, func() bool {
+			terms, err := history.Read(p.ctx, api, client.ObjectKey{Namespace: p.ns, Name: p.workload})
+			p.must(err)
+			missing := slices.Clone(midst)
+			causes = nil
+			for _, term := range terms {
+				causes = append(causes, cmp.Or(term.EndReason, v1alpha1.EndAPIServerUnavailable))
+				for _, gap := range term.RenewalGaps() {
+					causes = append(causes, gap.Reason)
+					missing = slices.DeleteFunc(missing, func(t time.Time) bool {
+						return t.After(gap.Since.Time) && t.Sub(gap.Since.Time) < gap.Duration.Duration
+					})
+				}
+			}
+			return len(missing) == 0
+		})
+		if !slices.Equal(slices.Compact(causes), []string{v1alpha1.EndAPIServerUnavailable}) {
+			t.Errorf("%s: the causes are %q", p.workload, causes)
 		}
 	}
 }

@@ -17,34 +17,41 @@ package history
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/election/loss"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Attribute returns the terms with the loss entered in the one that it is about.
-func Attribute(terms []v1alpha1.LeaseTerm, l loss.Loss) []v1alpha1.LeaseTerm {
+func Attribute(terms []v1alpha1.LeaseTerm, l term.Loss) []v1alpha1.LeaseTerm {
+	lost := v1alpha1.LeaseTerm{Holder: l.Holder, Acquired: l.Acquired.MicroTime()}
 	i := slices.IndexFunc(terms, func(t v1alpha1.LeaseTerm) bool {
-		return t.Holder == l.Holder && protocol.StampOf(t.Acquired) == l.Acquired
+		return same(t, lost) && protocol.StampOf(t.Acquired) <= cmp.Or(l.Acquired, l.Since)
 	})
 	if i < 0 || l.Reason == "" {
 		return terms
 	}
 	terms = slices.Clone(terms)
 	t := &terms[i]
-	// Another coordinator may have seen more.
-	knowsLess := l.Reason == v1alpha1.EndUnknown && t.EndReason != ""
-	if over := i > 0 || !t.Ended.IsZero(); over && !l.Resumed && !knowsLess {
-		t.EndReason, t.EndMessage = l.Reason, protocol.Shorten(l.Message, maxText)
+	if anotherSawMore := strings.HasPrefix(l.Message, term.Unseen) && t.EndReason != ""; anotherSawMore {
+		return terms
 	}
+	if over := i > 0 || !t.Ended.IsZero(); over && !l.Resumed {
+		t.EndReason, t.EndMessage = l.Reason, protocol.Shorten(l.Message, maxMessage)
+	}
+	// An earlier cause may have come with a gap.
+	gaps := slices.DeleteFunc(slices.Clone(t.RenewalGaps()), func(g v1alpha1.RenewalGap) bool { return g.Since.Equal(l.Since.MicroTime()) })
 	if l.Gap > 0 {
-		gaps := withGap(t.RenewalGaps(), v1alpha1.RenewalGap{
+		gaps = withGap(gaps, v1alpha1.RenewalGap{
 			Since: *l.Since.MicroTime(), Duration: metav1.Duration{Duration: l.Gap.Round(100 * time.Millisecond)}, Reason: l.Reason,
 		})
+	}
+	if t.Gaps = nil; len(gaps) > 0 {
 		t.Gaps = &gaps
 	}
 	return terms
@@ -52,18 +59,21 @@ func Attribute(terms []v1alpha1.LeaseTerm, l loss.Loss) []v1alpha1.LeaseTerm {
 
 // withGap returns the longest gaps, and the newest one in any case.
 func withGap(gaps []v1alpha1.RenewalGap, newest v1alpha1.RenewalGap) []v1alpha1.RenewalGap {
-	gaps = slices.DeleteFunc(slices.Clone(gaps), func(g v1alpha1.RenewalGap) bool { return g.Since.Equal(&newest.Since) })
 	if len(gaps) >= v1alpha1.MaxRenewalGaps {
 		shortest := slices.MinFunc(gaps, func(a, b v1alpha1.RenewalGap) int { return cmp.Compare(a.Duration.Duration, b.Duration.Duration) })
 		gaps = slices.DeleteFunc(gaps, func(g v1alpha1.RenewalGap) bool { return g == shortest })
 	}
-	return append(gaps, newest)
+	gaps = append(gaps, newest)
+	slices.SortFunc(gaps, func(a, b v1alpha1.RenewalGap) int { return a.Since.Compare(b.Since.Time) })
+	return gaps
 }
 
 // gapCauses complete a sentence about a leader that did not renew.
 var gapCauses = map[string]string{
 	v1alpha1.EndAPIServerUnavailable: "the API server was unavailable to all leaders",
-	v1alpha1.EndStoppedRenewing:      "only this leader stopped renewing, while the API server answered",
+	v1alpha1.EndStoppedRenewing:      term.StoppedAlone,
+	v1alpha1.EndUnknown:              "the cause is unknown",
+	v1alpha1.EndShutDown:             "it shut down",
 	v1alpha1.EndOOMKilled:            "its container was killed for running out of memory",
 	v1alpha1.EndExited:               "its container exited",
 	v1alpha1.EndNodeLost:             "its node stopped reporting, or restarted",

@@ -15,9 +15,9 @@
 package history
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -39,7 +39,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/loss"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -64,41 +64,32 @@ const (
 // Recorder writes the LeaseHistories. Its fields must be set.
 type Recorder struct {
 	Client client.Client
-	// Lease returns a Lease from the watch that Saw hears from; nil if there is none. What Explain knows may be older.
-	Lease func(types.NamespacedName) *coordinationv1.Lease
 	// Active reports whether this coordinator is the active one.
 	Active func() bool
-	// Coordinated returns the leases that have candidates, and Explain says what is known of one.
+	// Coordinated returns the leases that have candidates, and Terms what is known of one.
 	Coordinated func() []types.NamespacedName
-	Explain     func(types.NamespacedName) *election.Explanation
+	Terms       func(types.NamespacedName) (term.Summary, *election.Explanation)
 
 	mu sync.Mutex
-	// said has, for each lease, why its next leader was chosen.
-	said map[types.NamespacedName]said
-	// appointments has the last one of each lease.
-	appointments map[types.NamespacedName]appointment
-	// recorded has what each history is known to say, and vacant since when this coordinator has found a lease without a leader.
+	// recorded has what each history is known to say.
 	recorded map[types.NamespacedName]recorded
-	vacant   map[types.NamespacedName]time.Time
 	// resume is when to go on after a pause, by namespace; "" stands for all.
 	resume map[string]time.Time
 	queue  workqueue.TypedRateLimitingInterface[reconcile.Request]
 }
 
-type said struct{ candidate, sentence, byReason string }
-
-// recorded identifies the state of a Lease that its history reflects.
+// recorded identifies what a history reflects.
 type recorded struct {
+	holder   string
 	acquired protocol.Stamp
 	ended    bool
-	loss     loss.Loss
+	losses   []term.Loss
 }
 
-// appointment measures, by this coordinator's clock, how long a holder takes to take up.
-type appointment struct {
-	acquired protocol.Stamp
-	seen     time.Time
-	takeUp   *time.Duration
+// covers reports whether the other has no news. Old losses are forgotten, which is none.
+func (r recorded) covers(other recorded) bool {
+	isNew := func(l term.Loss) bool { return !slices.Contains(r.losses, l) }
+	return r.holder == other.holder && r.acquired == other.acquired && r.ended == other.ended && !slices.ContainsFunc(other.losses, isNew)
 }
 
 // NewClient returns a client for the histories alone, so that they never delay an election.
@@ -122,7 +113,7 @@ func Read(ctx context.Context, c client.Client, key types.NamespacedName) ([]v1a
 	return history.Status.Terms, nil
 }
 
-// SetupWithManager adds the recorder to a manager. Saw tells it of each term that begins.
+// SetupWithManager adds the recorder to a manager.
 func (r *Recorder) SetupWithManager(mgr manager.Manager) error {
 	c, err := controller.New("history", mgr, controller.Options{
 		Reconciler:         r,
@@ -145,51 +136,12 @@ func (r *Recorder) SetupWithManager(mgr manager.Manager) error {
 	return nil
 }
 
-// Saw takes note of a change of a Lease, which may begin a term.
-func (r *Recorder) Saw(before, after *coordinationv1.Lease) {
-	is, key := protocol.Read(after), client.ObjectKeyFromObject(after)
-	appointed := is.Coordinated && is.Appointment()
-	if !appointed && !began(before, after) {
-		return
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.appointments == nil {
-		r.appointments = map[types.NamespacedName]appointment{}
-	}
-	switch a, known := r.appointments[key]; {
-	case appointed && a.acquired != is.Acquired:
-		r.appointments[key] = appointment{acquired: is.Acquired, seen: time.Now()}
-	case !appointed && known && a.acquired == is.Acquired:
-		a.takeUp = new(time.Since(a.seen))
-		r.appointments[key] = a
-	}
-	if !appointed && r.queue != nil {
-		r.queue.Add(reconcile.Request{NamespacedName: key})
-	}
-}
-
-// began reports whether a coordinated term has begun between two states of a Lease.
-func began(before, after *coordinationv1.Lease) bool {
-	is := protocol.Read(after)
-	if !is.Coordinated || !is.Renewal() {
-		return false
-	}
-	if protocol.Steered(after) {
-		// The coordinator says only afterwards how the holder came to lead.
-		return before.Annotations[v1alpha1.LastChangeAnnotation] != after.Annotations[v1alpha1.LastChangeAnnotation]
-	}
-	was := protocol.Read(before)
-	return !was.Renewal() || was.Holder != is.Holder || was.Acquired != is.Acquired
-}
-
 // CatchUp records, when there is nothing else to do, the present terms that may have begun while no coordinator was active.
 func (r *Recorder) CatchUp() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	// Another coordinator may have written meanwhile.
 	clear(r.recorded)
-	clear(r.vacant)
 	if q, ok := r.queue.(priorityqueue.PriorityQueue[reconcile.Request]); ok {
 		for _, key := range r.Coordinated() {
 			q.AddWithOpts(priorityqueue.AddOpts{Priority: ptr.To(missed)}, reconcile.Request{NamespacedName: key})
@@ -197,47 +149,31 @@ func (r *Recorder) CatchUp() {
 	}
 }
 
+// Changed takes note that a term has begun or ended.
+func (r *Recorder) Changed(key types.NamespacedName) { r.enqueue(key, 0) }
+
 // Rested takes note of a new reason to leave a lease as it is. The lease may have lost its leader, or have it back.
 func (r *Recorder) Rested(key types.NamespacedName, d election.Decision) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if q, ok := r.queue.(priorityqueue.PriorityQueue[reconcile.Request]); ok {
-		priority := missed
-		if d.Vacancy() {
-			priority = 0
-		}
-		q.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reconcile.Request{NamespacedName: key})
+	if d.Vacancy() {
+		r.enqueue(key, 0)
+	} else {
+		r.enqueue(key, missed)
 	}
 }
 
-// Heard remembers why a candidate is to lead, and the reason of an operator who asked for it in the annotations that the Lease had.
-func (r *Recorder) Heard(key types.NamespacedName, d election.Decision, annotations map[string]string) {
+func (r *Recorder) enqueue(key types.NamespacedName, priority int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	switch d.Action {
-	case election.Prefer, election.Revoke:
-	case election.Appoint:
-		if r.said[key].candidate == d.Candidate {
-			// That its predecessor has yielded is no news.
-			return
-		}
-	default:
-		return
+	if q, ok := r.queue.(priorityqueue.PriorityQueue[reconcile.Request]); ok {
+		q.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reconcile.Request{NamespacedName: key})
 	}
-	if r.said == nil {
-		r.said = map[types.NamespacedName]said{}
-	}
-	r.said[key] = said{candidate: d.Candidate, sentence: d.Why(), byReason: protocol.RequestOf(annotations).Reason}
 }
 
 // Forget forgets a lease.
 func (r *Recorder) Forget(key types.NamespacedName) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	delete(r.said, key)
-	delete(r.appointments, key)
 	delete(r.recorded, key)
-	delete(r.vacant, key)
 }
 
 // Reconcile implements reconcile.Reconciler: it writes down the present term of a lease, or the end of the last one.
@@ -249,44 +185,22 @@ func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (re
 	if r.paused(key.Namespace) {
 		return reconcile.Result{RequeueAfter: pause}, nil
 	}
-	lease := r.Lease(key)
-	if lease == nil {
+	seen, x := r.Terms(key)
+	if x.Lease == nil {
 		// It is gone, and takes its history along.
 		return reconcile.Result{}, nil
 	}
-	x := r.Explain(key)
-	vacantSince, wait := r.vacancy(x, lease)
-	term, named := Present(lease)
-	named = named && (!protocol.Steered(lease) || term.Reason != "")
-	state := recorded{protocol.StampOf(lease.Spec.AcquireTime), !vacantSince.IsZero(), x.Loss}
-	r.mu.Lock()
-	heard, appointed := r.said[key], r.appointments[key]
-	known, isKnown := r.recorded[key]
-	r.mu.Unlock()
-	// What Explain knows may be older than a new term.
-	brieflyVacant := !state.ended && !x.VacantSince().IsZero() && x.Lease.ResourceVersion == lease.ResourceVersion
-	if isKnown && known == state || brieflyVacant || !named && !state.ended {
+	state, settled := stateOf(seen, x)
+	wait := nextLook(seen, x)
+	if !settled || r.has(key, state) {
 		return reconcile.Result{RequeueAfter: wait}, nil
-	}
-	if appointed.acquired != state.acquired {
-		appointed.takeUp = nil
-	}
-	if term = Place(term, x); heard.candidate == x.NameOf(term.Holder) {
-		if term.Sentence = heard.sentence; term.Reason == protocol.ChangeRequested {
-			term.ByReason = heard.byReason
-		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	err := r.record(ctx, lease, func(terms []v1alpha1.LeaseTerm) []v1alpha1.LeaseTerm {
-		if named {
-			terms, _ = Add(terms, term, appointed.takeUp)
-		}
-		return Attribute(Settle(terms, lease, vacantSince), x.Loss)
-	})
+	err := r.record(ctx, x.Lease, func(known []v1alpha1.LeaseTerm) []v1alpha1.LeaseTerm { return merge(known, seen, x) })
 	switch {
 	case err == nil:
-		r.wrote(key, state, heard, appointed)
+		r.wrote(key, state)
 		return reconcile.Result{RequeueAfter: wait}, nil
 	case apierrors.IsForbidden(err):
 		log.FromContext(ctx).V(1).Info("May not write a history; retrying", "lease", key.String(), "error", err.Error())
@@ -300,53 +214,55 @@ func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (re
 	return reconcile.Result{RequeueAfter: retryPeriod}, nil
 }
 
-// vacancy returns since when the lease has had no leader, once that has lasted; otherwise zero. wait is when to ask again; 0 if a
-// decision of the coordinator will show the next change.
-func (r *Recorder) vacancy(x *election.Explanation, lease *coordinationv1.Lease) (since time.Time, wait time.Duration) {
-	if x.Lease == nil {
-		return time.Time{}, 0
+// stateOf returns what the history should reflect. settled is false if more is about to follow, so that one write will do.
+func stateOf(seen term.Summary, x *election.Explanation) (state recorded, settled bool) {
+	state = recorded{ended: !x.VacantSince().IsZero(), losses: seen.Losses}
+	if len(seen.Terms) == 0 {
+		return state, state.ended
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	coordinated := len(x.Ranking) > 0 || x.Adoption != nil
-	// The coordinator does not follow the claim on a lease that it leaves alone.
-	unattended := x.Decision.RevisitAt.IsZero() || x.Decision.RevisitAt.After(x.NotBefore)
-	if since = x.VacantSince(); since.IsZero() {
-		if delete(r.vacant, x.Key); unattended && coordinated {
-			wait = max(x.NotBefore.Sub(x.Now), briefVacancy)
-		}
-		return time.Time{}, wait
+	newest := seen.Terms[len(seen.Terms)-1]
+	state.holder, state.acquired = protocol.HolderOf(newest.Lease), newest.Acquired
+	if state.ended {
+		return state, !brieflyVacant(seen, x)
 	}
-	if r.vacant == nil {
-		r.vacant = map[types.NamespacedName]time.Time{}
-	}
-	r.vacant[x.Key] = cmp.Or(r.vacant[x.Key], time.Now())
-	if time.Since(r.vacant[x.Key]) < briefVacancy || x.Lease.ResourceVersion != lease.ResourceVersion {
-		return time.Time{}, briefVacancy
-	}
-	if x.Decision.Vacancy() || !coordinated {
-		return since, 0
-	}
-	return since, retryPeriod
+	_, noted := protocol.LastChange(newest.Lease)
+	return state, !newest.Over && (noted || !protocol.Steered(newest.Lease))
 }
 
-// wrote forgets what the history now says, but not what was heard meanwhile of the next term.
-func (r *Recorder) wrote(key types.NamespacedName, state recorded, heard said, appointed appointment) {
+func brieflyVacant(seen term.Summary, x *election.Explanation) bool {
+	return !seen.Leaderless.IsZero() && x.Now.Sub(seen.Leaderless) < briefVacancy
+}
+
+// nextLook returns when to look at the lease again; 0 if a decision of the coordinator will show the next change.
+func nextLook(seen term.Summary, x *election.Explanation) time.Duration {
+	coordinated, vacant := len(x.Ranking) > 0 || x.Adoption != nil, !x.VacantSince().IsZero()
+	// The coordinator does not follow the claim on a lease that it leaves alone.
+	unattended := x.Decision.RevisitAt.IsZero() || x.Decision.RevisitAt.After(x.NotBefore)
+	switch {
+	case vacant && brieflyVacant(seen, x):
+		return briefVacancy
+	case vacant && coordinated && !x.Decision.Vacancy():
+		return retryPeriod
+	case !vacant && coordinated && unattended:
+		return max(x.NotBefore.Sub(x.Now), briefVacancy)
+	}
+	return 0
+}
+
+func (r *Recorder) has(key types.NamespacedName, state recorded) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	known, isKnown := r.recorded[key]
+	return isKnown && known.covers(state)
+}
+
+func (r *Recorder) wrote(key types.NamespacedName, state recorded) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.recorded == nil {
 		r.recorded = map[types.NamespacedName]recorded{}
 	}
 	r.recorded[key] = state
-	if state.ended {
-		return
-	}
-	if r.said[key] == heard {
-		delete(r.said, key)
-	}
-	if r.appointments[key].acquired == appointed.acquired {
-		delete(r.appointments, key)
-	}
 }
 
 func (r *Recorder) pause(namespace string) {

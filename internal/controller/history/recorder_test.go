@@ -17,9 +17,10 @@ package history
 import (
 	"context"
 	"errors"
-	"strings"
+	"fmt"
+	"slices"
+	"strconv"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -33,189 +34,236 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// TestRecorder: one object is written for each term, with what only the coordinator knows, and none if that is refused.
-func TestRecorder(t *testing.T) {
-	key := types.NamespacedName{Namespace: "ns", Name: "l"}
-	var refuse error
-	var leases client.Reader
-	writes, active := 0, true
+var leaseKey = types.NamespacedName{Namespace: "ns", Name: "l"}
+
+// fixture is an active recorder, and the record of one lease that it reads.
+type fixture struct {
+	*testing.T
+	*Recorder
+	terms   term.Record
+	server  term.Server
+	tracker protocol.CoordinatorTracker
+	lease   *coordinationv1.Lease
+	now     time.Time
+
+	version, writes, reads int
+	standsBy               bool
+	// refusal is the error of each write. Reads are forbidden in the namespace "closed".
+	refusal error
+}
+
+func newFixture(t *testing.T) *fixture {
+	t.Helper()
+	f := &fixture{T: t}
 	write := func(do func() error) error {
-		if writes++; refuse != nil {
-			return refuse
+		if f.writes++; f.refusal != nil {
+			return f.refusal
 		}
 		return do()
 	}
 	api := interceptor.NewClient(fake.NewClientBuilder().WithScheme(leaseapi.NewScheme()).Build(), interceptor.Funcs{
-		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
-			return write(func() error { return c.Create(ctx, o, opts...) })
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+			if f.reads++; key.Namespace == "closed" {
+				return apierrors.NewForbidden(v1alpha1.Resource("leasehistories"), key.Name, nil)
+			}
+			return c.Get(ctx, key, o)
 		},
-		Update: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.UpdateOption) error {
-			return write(func() error { return c.Update(ctx, o, opts...) })
+		Create: func(ctx context.Context, c client.WithWatch, o client.Object, _ ...client.CreateOption) error {
+			return write(func() error { return c.Create(ctx, o) })
+		},
+		Update: func(ctx context.Context, c client.WithWatch, o client.Object, _ ...client.UpdateOption) error {
+			return write(func() error { return c.Update(ctx, o) })
 		},
 	})
-	see := func(l *coordinationv1.Lease) {
-		t.Helper()
-		l.Namespace, l.Name, l.UID = key.Namespace, key.Name, "u"
-		leases = fake.NewClientBuilder().WithScheme(leaseapi.NewScheme()).WithObjects(l).Build()
-	}
-	see(led(0, "a", "", "NoLease"))
-	r := &Recorder{Client: api, Active: func() bool { return active }, Explain: func(types.NamespacedName) *election.Explanation {
-		x := &election.Explanation{}
-		for _, name := range []string{"a", "b"} {
-			standing := election.Standing{}
-			standing.Candidate = &election.Candidate{Candidate: &strategy.Candidate{Name: name, Node: "node-" + name, Binary: strategy.ParseVersion("1.37.0")}}
-			x.Ranking = append(x.Ranking, standing)
-		}
-		return x
-	}}
-	record := func(want int) []v1alpha1.LeaseTerm {
-		t.Helper()
-		writes, r.Lease = 0, readingFrom(leases)
-		if _, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: key}); err != nil {
-			t.Fatal(err)
-		}
-		terms, err := Read(t.Context(), api, key)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if writes != want {
-			t.Errorf("%d writes, want %d", writes, want)
-		}
-		return terms
-	}
-	record(1)
-	record(0)
+	f.Recorder = &Recorder{Client: api, Active: func() bool { return !f.standsBy }, Terms: f.known}
+	return f
+}
 
-	see(led(60, "b", "a", protocol.ChangeRequested))
-	r.Heard(key, election.Decision{Action: election.Appoint, Candidate: "b", Reason: election.ReasonReleased}, map[string]string{
-		v1alpha1.HandoffToAnnotation: "b", v1alpha1.HandoffReasonAnnotation: "new kernel",
-	})
-	terms := record(1)
-	if len(terms) != 2 || terms[0].Holder != "b" || terms[0].Node != "node-b" || terms[0].Version != "1.37.0" || terms[0].ByReason != "new kernel" ||
-		!strings.Contains(terms[0].Sentence, "released") {
-		t.Errorf("the history is %+v", terms)
+func (f *fixture) known(key types.NamespacedName) (term.Summary, *election.Explanation) {
+	x := &election.Explanation{Key: key, Now: f.now, Lease: f.lease.DeepCopy(), NotBefore: f.tracker.Claim.End()}
+	x.Lease.Namespace, x.Lease.Name = key.Namespace, key.Name
+	for _, name := range []string{"a", "b"} {
+		standing := election.Standing{}
+		standing.Candidate = &election.Candidate{Candidate: &strategy.Candidate{Name: name, Node: "node-" + name, Binary: strategy.ParseVersion("1.37.0")}}
+		x.Ranking = append(x.Ranking, standing)
 	}
+	return f.terms.Summary(&f.tracker, &f.server, f.now), x
+}
 
-	see(led(120, "a", "b", "Expired"))
-	refuse = errors.New("busy")
-	record(1)
-	refuse = apierrors.NewForbidden(v1alpha1.Resource("leasehistories"), "l", nil)
-	record(1)
-	refuse, active = nil, false
-	record(0)
-	active = true
-	if terms := record(1); len(terms) != 3 {
-		t.Errorf("the history is %+v", terms)
+// see shows each Lease at its renewTime.
+func (f *fixture) see(leases ...*coordinationv1.Lease) {
+	for _, l := range leases {
+		f.version++
+		l.UID, l.ResourceVersion = "u", strconv.Itoa(1000+f.version)
+		f.lease, f.now = l, l.Spec.RenewTime.Time
+		f.tracker.See(protocol.Read(l), false, f.now)
+		f.terms.See(term.Sighting{Lease: l, Tracker: &f.tracker, HasCandidates: true}, &f.server, f.now)
 	}
 }
 
-// recorderOn returns an active recorder, for which each namespace has the Lease "l".
-func recorderOn(funcs interceptor.Funcs, l *coordinationv1.Lease, namespaces ...string) *Recorder {
-	objects := fake.NewClientBuilder().WithScheme(leaseapi.NewScheme())
-	for _, namespace := range namespaces {
-		l.Namespace, l.Name = namespace, "l"
-		objects.WithObjects(l.DeepCopy())
+// record runs the recorder, which has to write that often. It returns the history, and when the recorder wants to run again.
+func (f *fixture) record(writes int) ([]v1alpha1.LeaseTerm, time.Duration) {
+	f.Helper()
+	f.writes = 0
+	result, err := f.Reconcile(f.Context(), reconcile.Request{NamespacedName: leaseKey})
+	terms, readErr := Read(f.Context(), f.Client, leaseKey)
+	if err := errors.Join(err, readErr); err != nil {
+		f.Fatal(err)
 	}
-	api := objects.Build()
-	return &Recorder{Client: interceptor.NewClient(api, funcs), Lease: readingFrom(api), Active: func() bool { return true },
-		Explain: func(types.NamespacedName) *election.Explanation { return &election.Explanation{} }}
+	if f.writes != writes {
+		f.Errorf("%d writes, want %d", f.writes, writes)
+	}
+	return terms, result.RequeueAfter
+}
+
+// shows runs the recorder, which has to write once, and compares the history with one line for each term.
+func (f *fixture) shows(want ...string) {
+	f.Helper()
+	terms, _ := f.record(1)
+	var got []string
+	for _, t := range terms {
+		got = append(got, fmt.Sprintf("%s: %s; %s", t.Holder, Sentence(t), t.EndReason))
+	}
+	if !slices.Equal(got, want) {
+		f.Errorf("the history is %q, want %q", got, want)
+	}
+}
+
+func stamp(second int) *metav1.MicroTime {
+	return new(metav1.NewMicroTime(start.Add(time.Duration(second) * time.Second)))
+}
+
+// renewed returns the Lease with another renewTime.
+func renewed(l *coordinationv1.Lease, second int) *coordinationv1.Lease {
+	l = l.DeepCopy()
+	l.Spec.RenewTime = stamp(second)
+	return l
+}
+
+// One object is written for each term, with what only the coordinator knows, and none if that is refused.
+func TestRecorder(t *testing.T) {
+	f := newFixture(t)
+	f.see(led(0, "a", "", "NoLease"))
+	f.record(1)
+	f.record(0)
+
+	requested := led(60, "b", "a", protocol.ChangeRequested)
+	f.see(renewed(requested, 60))
+	f.terms.Appointed(term.Choice{Candidate: "b", Sentence: "a has released", ByReason: "new kernel"})
+	f.record(0)
+	f.see(requested)
+	terms, _ := f.record(1)
+	if b := terms[0]; len(terms) != 2 || b.Node != "node-b" || b.Version != "1.37.0" || b.ByReason != "new kernel" || b.Sentence != "a has released" {
+		t.Errorf("the history is %+v", terms)
+	}
+
+	// Terms that pass while nothing can be written are not lost.
+	f.see(led(120, "a", "b", "Expired"))
+	f.refusal = errors.New("busy")
+	f.record(1)
+	f.see(led(180, "b", "a", "Expired"))
+	f.refusal = apierrors.NewForbidden(v1alpha1.Resource("leasehistories"), "l", nil)
+	f.record(1)
+	f.refusal, f.standsBy = nil, true
+	f.record(0)
+	f.standsBy = false
+	if terms, _ := f.record(1); len(terms) != 4 || terms[1].EndReason == "" || terms[2].EndReason == "" {
+		t.Errorf("the history is %+v", terms)
+	}
+	f.CatchUp()
+	f.record(0)
 }
 
 func TestRefusalConcernsOneNamespace(t *testing.T) {
-	refusals := 0
-	r := recorderOn(interceptor.Funcs{Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
-		if key.Namespace == "closed" {
-			refusals++
-			return apierrors.NewForbidden(v1alpha1.Resource("leasehistories"), key.Name, nil)
-		}
-		return c.Get(ctx, key, o)
-	}}, led(0, "a", "", "NoLease"), "closed", "open")
-	for _, namespace := range []string{"closed", "closed", "open"} {
-		result, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Namespace: namespace, Name: "l"}})
-		if err != nil || (result.RequeueAfter > 0) != (namespace == "closed") {
-			t.Errorf("%s: %+v, %v", namespace, result, err)
+	f := newFixture(t)
+	f.see(led(0, "a", "", "NoLease"))
+	for range 2 {
+		result, err := f.Reconcile(t.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Namespace: "closed", Name: "l"}})
+		if err != nil || result.RequeueAfter != pause || f.reads != 1 {
+			t.Errorf("after %d requests: %+v, %v", f.reads, result, err)
 		}
 	}
-	if terms, err := Read(t.Context(), r.Client, types.NamespacedName{Namespace: "open", Name: "l"}); len(terms) != 1 || refusals != 1 {
-		t.Errorf("%d refused requests, and the other namespace has %v, %v", refusals, terms, err)
-	}
+	f.record(1)
 }
 
 func TestLeaderlessUntilTakeUp(t *testing.T) {
-	for _, seen := range []bool{true, false} {
-		synctest.Test(t, func(t *testing.T) {
-			taken := led(0, "b", "a", "Released")
-			taken.Spec.Strategy = new(v1alpha1.Sticky)
-			r := recorderOn(interceptor.Funcs{}, taken, "ns")
-			change, _ := protocol.LastChange(taken)
-			want := change.Leaderless.Duration
-			appointed := taken.DeepCopy()
-			if appointed.Spec.RenewTime = appointed.Spec.AcquireTime; seen {
-				r.Saw(nil, appointed)
-				want += 700 * time.Millisecond
-			}
-			<-time.After(700 * time.Millisecond)
-			r.Saw(appointed, taken)
-			key := client.ObjectKeyFromObject(taken)
-			if _, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: key}); err != nil {
-				t.Fatal(err)
-			}
-			terms, err := Read(t.Context(), r.Client, key)
-			if len(terms) != 1 || terms[0].Leaderless.Duration != want || terms[0].LeaderlessEstimated == seen {
-				t.Errorf("appointment seen: %t; terms %+v, %v; want leaderless for %s", seen, terms, err, want)
-			}
-		})
+	for seen, want := range map[bool]time.Duration{true: 4 * time.Second, false: 3 * time.Second} {
+		f, taken := newFixture(t), led(0, "b", "a", "Released")
+		if seen {
+			f.see(renewed(taken, 0))
+		}
+		f.see(taken)
+		if terms, _ := f.record(1); terms[0].Leaderless.Duration != want || terms[0].LeaderlessEstimated == seen {
+			t.Errorf("appointment seen: %t; terms %+v; want leaderless for %s", seen, terms, want)
+		}
 	}
 }
 
 // An outage is written down once it has lasted, and taken back if the same term goes on.
 func TestOutage(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		lease, writes := led(0, "a", "", "NoLease"), 0
-		r := recorderOn(interceptor.Funcs{Update: func(ctx context.Context, c client.WithWatch, o client.Object, _ ...client.UpdateOption) error {
-			writes++
-			return c.Update(ctx, o)
-		}}, lease, "ns")
-		key := client.ObjectKeyFromObject(lease)
-		lease = r.Lease(key)
-		claimEnds := time.Now().Add(15 * time.Second)
-		r.Explain = func(types.NamespacedName) *election.Explanation {
-			return &election.Explanation{Key: key, Now: time.Now(), Lease: lease, NotBefore: claimEnds, Adoption: &election.Adoption{}}
+	f, lease := newFixture(t), led(0, "a", "", "NoLease")
+	f.see(lease)
+	// The decision never changes, as for a paused lease, so the recorder has to say when it wants to run again.
+	step := func(what string, ended *metav1.MicroTime, writes int) {
+		t.Helper()
+		terms, wait := f.record(writes)
+		if f.now = f.now.Add(wait); len(terms) != 1 || !terms[0].Ended.Equal(ended) {
+			t.Errorf("%s: %+v", what, terms)
 		}
-		// The decision never changes, as for a paused lease, so the recorder has to say when it wants to run again.
-		step := func(what, leader string, since *metav1.MicroTime, wantWrites int) time.Duration {
-			t.Helper()
-			result, err := r.Reconcile(t.Context(), reconcile.Request{NamespacedName: key})
-			var h v1alpha1.LeaseHistory
-			if err := errors.Join(err, r.Client.Get(t.Context(), key, &h)); err != nil {
-				t.Fatal(err)
-			}
-			if s := h.Status; s.Leader != leader || !s.Since.Equal(since) || len(s.Terms) != 1 || s.Terms[0].Ended.IsZero() != (leader != "") || writes != wantWrites {
-				t.Errorf("%s: %+v after %d updates", what, s, writes)
-			}
-			return result.RequeueAfter
-		}
-		<-time.After(step("led", "a", lease.Spec.AcquireTime, 0))
-		<-time.After(step("just expired", "a", lease.Spec.AcquireTime, 0))
-		<-time.After(step("vacant", "", lease.Spec.RenewTime, 1))
-		step("still vacant", "", lease.Spec.RenewTime, 1)
-		r.CatchUp()
-		step("another coordinator", "", lease.Spec.RenewTime, 1)
-		claimEnds = time.Now().Add(15 * time.Second)
-		step("renewed", "a", lease.Spec.AcquireTime, 2)
-	})
+	}
+	step("led", nil, 1)
+	step("just expired", nil, 0)
+	step("vacant", lease.Spec.RenewTime, 1)
+	step("still vacant", lease.Spec.RenewTime, 0)
+	f.CatchUp()
+	step("another coordinator", lease.Spec.RenewTime, 0)
+	f.see(renewed(lease, 100))
+	step("renewed", nil, 1)
 }
 
-func readingFrom(api client.Reader) func(types.NamespacedName) *coordinationv1.Lease {
-	return func(key types.NamespacedName) *coordinationv1.Lease {
-		if l := new(coordinationv1.Lease); api.Get(context.Background(), key, l) == nil {
-			return l
-		}
-		return nil
+// The in-tree coordinator writes no acquireTime, and protobuf shows that as a zero time.
+func TestTermsOfTheInTreeCoordinator(t *testing.T) {
+	f := newFixture(t)
+	appoints := func(second int, holder string) {
+		taken := led(second, holder, "", "")
+		taken.Spec.AcquireTime, taken.Annotations = &metav1.MicroTime{}, nil
+		appointment := renewed(taken, second)
+		appointment.Spec.LeaseDurationSeconds = new(int32(5))
+		f.see(appointment, taken)
 	}
+	const why = ": appointed by the in-tree coordinator; "
+	appoints(0, "a")
+	f.shows("a" + why)
+	appoints(60, "b")
+	appoints(120, "a")
+	f.shows("a"+why, "b"+why+v1alpha1.EndUnknown, "a"+why+v1alpha1.EndUnknown)
+
+	// The plugin, and a coordinator that has restarted, find the last term.
+	terms, _ := f.record(0)
+	found, _ := Present(f.lease)
+	if _, added := Add(terms, found, nil); added || !terms[0].Acquired.Equal(stamp(120)) || terms[0].Unobserved {
+		t.Errorf("added: %t; the history is %+v", added, terms)
+	}
+}
+
+// fabric8's elector releases with a new acquireTime, and leaves its name in the Lease.
+func TestReleaseThatKeepsTheName(t *testing.T) {
+	f := newFixture(t)
+	acquires := func(second int, holder, from, why string, transitions int32) *coordinationv1.Lease {
+		l := led(second, holder, "", "")
+		l.Labels, l.Spec.LeaseTransitions = map[string]string{v1alpha1.SteeredLabel: "true"}, &transitions
+		protocol.Change{From: from, Why: why, When: metav1.Time(*stamp(second)), Term: int64(transitions) + 1}.Notes(holder, protocol.Request{}).Annotate(l)
+		return l
+	}
+	first := acquires(0, "a", "", protocol.ChangeAcquired, 0)
+	release := renewed(first, 3)
+	release.Spec.AcquireTime, release.Spec.LeaseDurationSeconds = &metav1.MicroTime{Time: stamp(3).Add(-time.Microsecond)}, new(int32(1))
+	f.see(first, release, acquires(5, "b", "a", protocol.ChangeAcquired, 1))
+	f.shows("b: acquired by plain election; ", "a: acquired by plain election; "+v1alpha1.EndReleased)
 }

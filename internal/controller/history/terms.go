@@ -25,15 +25,15 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/loss"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 const (
 	// maxTerms is how many terms a LeaseHistory has at most. Its schema says so, too.
 	maxTerms = 50
-	// maxText is how many bytes a text in it has at most, so that 50 terms take less than 50 KiB.
-	maxText = 300
+	// maxText and maxMessage are how many bytes a term's texts and its endMessage have at most, so that those of 50 terms fit in 50 KiB.
+	maxText, maxMessage = 300, 400
 )
 
 // Present returns the term that a Lease shows, with whatever the Lease itself says about it. ok is false while nobody leads: a term
@@ -44,23 +44,29 @@ func Present(l *coordinationv1.Lease) (t v1alpha1.LeaseTerm, ok bool) {
 		return v1alpha1.LeaseTerm{}, false
 	}
 	t = v1alpha1.LeaseTerm{
-		Holder: says.Holder, Pod: says.Pod().Name, Acquired: l.Spec.AcquireTime.DeepCopy(),
+		Holder: says.Holder, Pod: says.Pod().Name, Acquired: says.Acquired.MicroTime(),
 		Strategy: cmp.Or(string(ptr.Deref(l.Spec.Strategy, "")), l.Annotations[v1alpha1.StrategyAnnotation]),
 	}
 	if c, ok := protocol.LastChange(l); ok {
 		t.Token, t.From, t.Reason, t.By = says.Token, c.From, c.Why, c.By
 		t.Leaderless, t.LeaderlessEstimated = &metav1.Duration{Duration: c.Leaderless.Duration}, c.Estimated
 	}
+	if says.Acquired == 0 && l.Spec.Strategy != nil && !protocol.Steered(l) {
+		t.Reason = protocol.ChangeInTree
+	}
 	return t, true
 }
 
-// same reports whether that is one term, as seen twice.
-func same(a, b v1alpha1.LeaseTerm) bool { return a.Holder == b.Holder && a.Acquired.Equal(b.Acquired) }
+// same reports whether a known term is the one that is seen. The Lease does not date a term that the in-tree coordinator began, so that
+// may be any of its holder.
+func same(known, seen v1alpha1.LeaseTerm) bool {
+	return known.Holder == seen.Holder && (seen.Acquired.IsZero() || known.Acquired.Equal(seen.Acquired))
+}
 
 // Add returns the terms of a lease, newest first, given those that were known and the present one. added is false if that was known.
 // takeUp is the time from the appointment to the first renewal, which the Lease does not show; nil if nobody saw it.
 func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm, takeUp *time.Duration) (terms []v1alpha1.LeaseTerm, added bool) {
-	if slices.ContainsFunc(known, func(t v1alpha1.LeaseTerm) bool { return same(t, present) }) {
+	if i := slices.IndexFunc(known, func(t v1alpha1.LeaseTerm) bool { return same(t, present) }); i == 0 || i > 0 && !present.Acquired.IsZero() {
 		return known, false
 	}
 	present.Sentence, present.ByReason = protocol.Shorten(present.Sentence, maxText), protocol.Shorten(present.ByReason, maxText)
@@ -73,7 +79,7 @@ func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm, takeUp *time.Du
 			last.Ended = cmp.Or(last.Ended, &ended)
 		}
 		if terms[0].Unobserved && last.EndReason == "" {
-			last.EndReason, last.EndMessage = v1alpha1.EndUnknown, loss.Unseen
+			last.EndReason, last.EndMessage = v1alpha1.EndUnknown, term.Unseen
 		}
 	}
 	if present.Leaderless != nil {
@@ -144,6 +150,8 @@ func Sentence(t v1alpha1.LeaseTerm) string {
 		return "acquired without a coordinator"
 	case protocol.ChangeHandedOver:
 		return "the former leader was told to yield"
+	case protocol.ChangeInTree:
+		return "appointed by the in-tree coordinator"
 	case "", protocol.ChangeAcquired:
 		return "acquired by plain election"
 	}

@@ -36,6 +36,8 @@ type Watch struct {
 	Seen func(types.NamespacedName) *coordinationv1.Lease
 	// Failed is called with each error.
 	Failed func(error)
+	// Written is called with the duration of each successful write.
+	Written func(took time.Duration)
 }
 
 // watchedLeases reads a Lease from the watch of Leases, so that a standby costs no requests. It asks the API server only
@@ -191,8 +193,10 @@ func (w watchedLease) write(name string, write func() (*coordinationv1.Lease, er
 	if seen := w.leases.watch.Seen(last.lease); seen != nil {
 		last.shown = seen.ResourceVersion
 	}
+	sent := time.Now()
 	lease, err := write()
 	if w.leases.wrote(err); err == nil {
+		w.leases.watch.Written(time.Since(sent))
 		last.holder, last.version = protocol.HolderOf(lease), lease.ResourceVersion
 		w.leases.mu.Lock()
 		w.leases.last = last

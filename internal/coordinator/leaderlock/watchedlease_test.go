@@ -109,7 +109,7 @@ func (s *lockServer) compete(t *testing.T, replace bool) (*Leadership, context.C
 	t.Helper()
 	config := testConfig
 	config.Replace = replace
-	l := by(config, s, Watch{Seen: s.seen, Failed: func(error) {}}, telemetry.NewMetrics(prometheus.NewRegistry()), logr.Discard())
+	l := by(config, s, Watch{Seen: s.seen, Failed: func(error) {}, Written: func(time.Duration) {}}, telemetry.NewMetrics(prometheus.NewRegistry()), logr.Discard())
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- l.Start(ctx) }()

@@ -15,7 +15,6 @@
 package ledger
 
 import (
-	"cmp"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -78,7 +77,7 @@ func (l *Ledger) decide(key types.NamespacedName, mode Mode, intend bool, now ti
 	a.Snapshot.VacantFor = of.vacancy(a.Vacancy(), now)
 	l.touchIfNews(of, a)
 	l.reportNotices(of, a)
-	l.reportLoss(of, a)
+	l.reportLosses(of, a)
 	l.reportNews(of, a, mode.DryRun)
 	l.enqueueSpread(key)
 	return a
@@ -99,9 +98,7 @@ func (l *Ledger) awaitInTree(d *election.Decision) {
 func (of *lease) vacancy(vacant bool, now time.Time) time.Duration {
 	if vacant && of.vacantSince.IsZero() {
 		of.vacantSince = now
-		if of.leaderlessSince.IsZero() {
-			of.leaderlessSince = now
-		}
+		of.terms.SeeVacant(now)
 	}
 	if of.vacantSince.IsZero() {
 		return 0
@@ -109,10 +106,6 @@ func (of *lease) vacancy(vacant bool, now time.Time) time.Duration {
 	lasted := now.Sub(of.vacantSince)
 	if !vacant {
 		of.vacantSince = time.Time{}
-		if of.observed.Appointment == nil {
-			// Somebody took the lease without being appointed.
-			of.leaderlessSince = time.Time{}
-		}
 	}
 	return lasted
 }
@@ -178,19 +171,13 @@ func (l *Ledger) written(a *Attempt, after *coordinationv1.Lease, now time.Time)
 	canonical := leaseapi.Decode(after, a.fieldsKept)
 	of.observed.Wrote(a.Decision, canonical, now)
 	l.followTerm(a.Key(), of, now)
+	of.followChoice(a, now)
 	of.observed.SeeCandidates(of.facts, now)
 	of.Known = Known{Lease: after, Version: protocol.Version(after.ResourceVersion)}
 	l.newest = max(l.newest, of.Version)
 	of.failureTold = false
-	switch a.Action {
-	case election.Appoint:
-		of.appointedAt, of.vacantSince = now, time.Time{}
-	case election.Prefer, election.Revoke:
-		if of.termEndedAt.IsZero() {
-			of.termEndedAt = now
-		}
-	case election.ClearPreferred:
-		of.termEndedAt = time.Time{}
+	if a.Action == election.Appoint {
+		of.vacantSince = time.Time{}
 	}
 	l.report(a.Key(), Written{a, after})
 	if lostFields(&a.written.Spec, &after.Spec) {
@@ -226,6 +213,6 @@ func (l *Ledger) Explain(key types.NamespacedName, settings *policy.Settings, no
 		x = election.Explain(s)
 	})
 	l.awaitInTree(&x.Decision)
-	x.Failover, x.Loss = l.failover(x), l.lastLoss(cmp.Or(l.leases[key], &lease{}), now)
+	x.Failover = l.failover(x)
 	return x
 }

@@ -45,9 +45,13 @@ func (l *Ledger) SeeLabelledPod(name types.NamespacedName, pod *corev1.Pod, now 
 	known.Pod, l.labelled[name] = pod, known
 	for _, lease := range slices.Sorted(maps.Keys(known.witnesses)) {
 		key := types.NamespacedName{Namespace: name.Namespace, Name: lease}
-		if of := l.leases[key]; of == nil {
+		of := l.leases[key]
+		if of == nil {
 			delete(known.witnesses, lease)
-		} else if exited, explained := l.witnessLabelled(key, of, now), l.seeHolderPods(key, of, now); exited || explained {
+			continue
+		}
+		exited := l.witnessLabelled(key, of, now)
+		if l.showHolders(key, of, now); exited || of.terms.HasUntold(now) {
 			l.changed(key, of, now)
 		}
 	}

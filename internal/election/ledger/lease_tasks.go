@@ -99,7 +99,10 @@ func (l *Ledger) writeFailed(r *Request, err error, now time.Time) Step {
 	l.endWrite(key, now)
 	l.report(key, WriteFailed{err})
 	l.of(key).failed(err, now)
-	l.SeeFailure(err)
+	if serversFault(err) {
+		l.server.SeeFailure(now)
+		l.of(key).terms.SeeUnwritable()
+	}
 	if leaseapi.Conflict(err) {
 		return l.readLease(r.task, &conflict{r, err})
 	}

@@ -26,6 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -48,20 +49,14 @@ type lease struct {
 
 	// vacantSince is when the lease was first found vacant; zero while it is not.
 	vacantSince time.Time
-	// leaderlessSince is the same, but lasts until somebody leads again.
-	leaderlessSince time.Time
-	// termEndedAt is when this coordinator ended a term; zero once its successor leads.
-	termEndedAt time.Time
-	// appointedAt is when this coordinator last appointed a holder that has not taken up.
-	appointedAt time.Time
 	// intended is the candidate that the decision being carried out will name.
 	intended string
 	// strategy is the one that the last decision used.
 	strategy strategy.Strategy
 	gist     gist
 
+	terms term.Record
 	told
-	terms
 }
 
 // blank is an empty Lease that the coordinator has created in place of a deleted one, to appoint somebody. A creation is no
@@ -150,7 +145,6 @@ func (l *Ledger) apply(key types.NamespacedName, of *lease, s sighting, now time
 	if previous != nil && of.coordinated() {
 		l.reportHolderChanged(key, of, before.Claim.Holder)
 	}
-	l.reportTakenUp(key, of, before.Appointment, now)
 	resumed := l.followTerm(key, of, now)
 	reviewed, exited := of.reviewDeath(), l.witness(key, of, now)
 	// If renewals went on meanwhile, one more does not show that the failed requests would succeed now.
@@ -181,25 +175,6 @@ func (l *Ledger) reportHolderChanged(key types.NamespacedName, of *lease, former
 		return
 	}
 	l.report(key, HolderChanged{changeReason(of.Lease)})
-	// Otherwise they would count towards the next appointment.
-	of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
-}
-
-// reportTakenUp reports if the appointment, which may be nil, was this coordinator's and has just been taken up.
-func (l *Ledger) reportTakenUp(key types.NamespacedName, of *lease, awaited *protocol.Appointment, now time.Time) {
-	own := awaited != nil && !awaited.Foreign
-	if !own || of.observed.Basis != protocol.Renewed || of.observed.Claim.Holder != awaited.Holder {
-		return
-	}
-	seen := TakenUp{Holder: awaited.Holder, After: now.Sub(of.appointedAt)}
-	if !of.leaderlessSince.IsZero() {
-		seen.Leaderless = now.Sub(of.leaderlessSince)
-	}
-	if !of.termEndedAt.IsZero() {
-		seen.HandOff = now.Sub(of.termEndedAt)
-	}
-	l.report(key, seen)
-	of.leaderlessSince, of.termEndedAt = time.Time{}, time.Time{}
 }
 
 func (l *Ledger) changed(key types.NamespacedName, of *lease, now time.Time) {
@@ -210,8 +185,8 @@ func (l *Ledger) changed(key types.NamespacedName, of *lease, now time.Time) {
 	if of.pods != nil && len(of.candidates) == 0 {
 		of.observed.SeePodsAsCandidates(of.pods.facts)
 	}
-	of.followFoundTerm()
-	l.seeHolderPods(key, of, now)
+	of.terms.Follow(of.sighting(), now)
+	l.showHolders(key, of, now)
 	l.weigh(key, of, now)
 	l.mark(key, of)
 	l.reconsider(key, of)

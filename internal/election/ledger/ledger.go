@@ -26,7 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/loss"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -65,8 +65,8 @@ type Ledger struct {
 	spread      map[types.NamespacedName]bool
 	pods
 	declarations
-	nodes   nodes
-	outages loss.Outages
+	nodes  nodes
+	server term.Server
 	// unread are the sources that have yet to be listed, and refused those that cannot be.
 	unread, refused []Source
 	// newest is the highest version seen, or seen since the API server's versions went back.

@@ -28,6 +28,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -142,7 +143,7 @@ func (f *fixture) done(w write, err error) result {
 type result struct {
 	Decide bool
 	keys   []types.NamespacedName
-	TakenUp
+	term.Began
 }
 
 // after returns what a call leads to.
@@ -152,8 +153,8 @@ func (f *fixture) after(call func()) result {
 	ready := f.Ready()
 	r := result{Decide: slices.Contains(ready.Decide, leaseKey), keys: ready.Decide}
 	for _, report := range ready.Reports {
-		if o, ok := report.Outcome.(TakenUp); ok {
-			r.TakenUp = o
+		if o, ok := report.Outcome.(Began); ok {
+			r.Began = o.Began
 		}
 	}
 	return r
@@ -335,11 +336,11 @@ func TestTakeUpIsReportedOnce(t *testing.T) {
 	d := f.writes(election.Appoint, "a")
 	f.done(d, nil)
 	f.elapse(1500 * time.Millisecond)
-	if seen := f.sees(f.lease("a")); seen.Holder != "a" || seen.After != 1500*time.Millisecond || !seen.Decide {
+	if seen := f.sees(f.lease("a")); seen.Holder != "a" || seen.TakeUp != 1500*time.Millisecond || !seen.Decide {
 		t.Errorf("take-up: %+v", seen)
 	}
 	f.elapse(2 * time.Second)
-	if seen := f.sees(f.lease("a")); seen.Holder != "" || seen.After != 0 {
+	if seen := f.sees(f.lease("a")); seen.Holder != "" || seen.TakeUp != 0 {
 		t.Errorf("a renewal was reported as take-up: %+v", seen)
 	}
 }

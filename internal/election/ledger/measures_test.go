@@ -43,7 +43,7 @@ func TestExplain(t *testing.T) {
 	}
 	f.elapse(time.Second)
 	seen := f.sees(f.lease("a"))
-	if seen.Leaderless != time.Second || seen.HandOff != 0 || seen.After != time.Second {
+	if seen.Leaderless != time.Second || seen.HandOff != 0 || seen.TakeUp != time.Second {
 		t.Errorf("taken up: %+v", seen)
 	}
 	f.elapse(9 * time.Second)

@@ -15,13 +15,11 @@
 package ledger
 
 import (
-	"time"
-
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/loss"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -58,17 +56,12 @@ type (
 		// candidate's priority has ended.
 		Warning, Stranger string
 	}
-	// TakenUp says that an appointee of this coordinator leads now.
-	TakenUp struct {
-		Holder string
-		// After is how long it took, Leaderless how long nobody had led before that, and HandOff how long ago the previous
-		// term was ended; 0 if neither happened.
-		After, Leaderless, HandOff time.Duration
-	}
+	// Began says that a term has begun.
+	Began struct{ term.Began }
 	// Lost says why a term has ended or has had a gap, and again if later reports show another cause.
 	Lost struct {
 		Attempt *Attempt
-		loss.Loss
+		term.Loss
 	}
 	// HolderChanged says that somebody other than this coordinator has named a new holder.
 	HolderChanged struct{ Reason string }
@@ -95,7 +88,7 @@ func (Rested) outcome()        {}
 func (HeldOff) outcome()       {}
 func (Noticed) outcome()       {}
 func (Lost) outcome()          {}
-func (TakenUp) outcome()       {}
+func (Began) outcome()         {}
 func (HolderChanged) outcome() {}
 func (WriteFailed) outcome()   {}
 func (Retrying) outcome()      {}

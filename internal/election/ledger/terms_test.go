@@ -27,7 +27,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/loss"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -38,7 +38,13 @@ func (f *fixture) adopts(pods ...*corev1.Pod) {
 	f.SeePods(leaseKey, election.Adoption{PodSelection: selection}, pods, f.clock)
 }
 
-func (f *fixture) loss() loss.Loss { return f.lastLoss(f.leases[leaseKey], f.clock) }
+// loss returns the last one.
+func (f *fixture) loss() term.Loss {
+	if losses := f.Terms(leaseKey, f.clock).Losses; len(losses) > 0 {
+		return losses[len(losses)-1]
+	}
+	return term.Loss{}
+}
 
 // runningPod returns Pod a, whose container has just started.
 func (f *fixture) runningPod() *corev1.Pod {
@@ -63,7 +69,7 @@ func TestGapAfterTheCoordinatorWasCutOff(t *testing.T) {
 		f := newFixture(t)
 		f.adopts()
 		f.leads("a")
-		f.SeeFailure(io.EOF)
+		f.SeeFailure(io.EOF, f.clock)
 		var renewals []*coordinationv1.Lease
 		for range 6 {
 			f.elapse(2 * time.Second)
@@ -78,8 +84,8 @@ func TestGapAfterTheCoordinatorWasCutOff(t *testing.T) {
 		for _, renewal := range renewals {
 			f.sees(renewal)
 		}
-		if got, outage := f.loss(), f.outages.Last(f.clock); got.Reason != test.want || outage.Certain == test.replayed {
-			t.Errorf("%s: got %+v in %+v, want %q", name, got, outage, test.want)
+		if got := f.loss(); got.Reason != test.want {
+			t.Errorf("%s: got %+v, want %q", name, got, test.want)
 		}
 	}
 }
@@ -90,7 +96,7 @@ func TestSuccessorAfterAnOutage(t *testing.T) {
 		f := newFixture(t)
 		f.adopts()
 		f.leads("a")
-		f.SeeFailure(io.EOF)
+		f.SeeFailure(io.EOF, f.clock)
 		f.elapse(17 * time.Second)
 		acquisition := f.lease("b")
 		f.elapse(8 * time.Second)

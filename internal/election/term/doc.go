@@ -1,0 +1,19 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Package term is a coordinator's one record of who has led a lease: when each term began, when and why it ended, and which gaps it
+// survived. Histories, events and metrics all read it. It is pure, and no election depends on it.
+//
+// A cause is stated only with evidence: the kubelet's report, the coordinator's own requests, or the renewals of other leases.
+package term

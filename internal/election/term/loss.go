@@ -1,0 +1,173 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package term
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// Loss is the end of a term, or a gap in its renewals. The zero value is none.
+type Loss struct {
+	// Holder and Acquired identify the term, and Since is its last renewal before the loss.
+	Holder          string
+	Acquired, Since protocol.Stamp
+	// Reason is a value of v1alpha1.LeaseTerm.EndReason, and Message says the same for people.
+	Reason, Message string
+	// Gap is how long it took until the holder renewed again, or could have; 0 if that is not known.
+	Gap time.Duration
+	// Resumed is set if the term has gone on, and Expired if the failover had to wait for the Lease to expire.
+	Resumed, Expired bool
+}
+
+// Planned reports whether a person, a rollout or the coordinator has wanted a term to end for that reason.
+func Planned(reason string) bool {
+	switch reason {
+	case v1alpha1.EndByCoordinator, v1alpha1.EndReleased, v1alpha1.EndShutDown, v1alpha1.EndRolledOut, v1alpha1.EndEvicted, v1alpha1.EndPodDeleted:
+		return true
+	}
+	return false
+}
+
+// Messages that need no evidence besides their reason.
+const (
+	// Unseen is the message for v1alpha1.EndUnknown that has no evidence at all.
+	Unseen = "the cause is unknown, because the coordinator did not see it happen; " + checkHolder
+	// StoppedAlone is the message for v1alpha1.EndStoppedRenewing.
+	StoppedAlone = "it stopped renewing while other leaders went on; the cause is unknown: " + checkHolder
+
+	checkHolder = "check its Pod's log, its credentials and roles, and its CPU"
+)
+
+var disposals = map[string]string{
+	v1alpha1.EndEvicted: "its Pod was evicted", v1alpha1.EndRolledOut: "a rollout replaced its Pod", v1alpha1.EndPodDeleted: "its Pod was deleted",
+}
+
+// Loss returns the cause that the evidence so far supports. The term must have ended, or have had a gap.
+func (t *Term) Loss() Loss {
+	resumed := t.Cause == protocol.NoCause
+	if mayHaveRenewed := t.unwatched && resumed && t.exit == nil; mayHaveRenewed {
+		return Loss{}
+	}
+	l := Loss{Holder: t.Holder, Acquired: t.Acquired, Since: t.Stamp, Gap: t.gap, Resumed: resumed}
+	if l.Reason, l.Message = t.ownCause(); l.Reason == "" {
+		l.Reason, l.Message = t.causeAround()
+	}
+	switch {
+	case l.Reason == v1alpha1.EndAPIServerUnavailable && !resumed:
+		l.Gap = t.outage.to.Sub(t.Renewed)
+	case t.Cause == protocol.CauseExpired && !t.toldToYield:
+		l.Expired, l.Message = true, l.Message+"; the failover waited for the Lease to expire, since "+t.whyNoProof()
+	}
+	return l
+}
+
+// ownCause returns a cause that concerns only this holder; "" if there is no evidence of one.
+func (t *Term) ownCause() (reason, message string) {
+	switch {
+	case t.toldToYield:
+		return v1alpha1.EndByCoordinator, "the coordinator ended its term"
+	case t.exit != nil && t.exit.Reason == "OOMKilled":
+		return v1alpha1.EndOOMKilled, "container " + t.container + " was killed for running out of memory"
+	case t.pod.disposal != "":
+		return t.pod.disposal, disposals[t.pod.disposal]
+	case t.exit != nil && t.exit.Reason == "Unknown":
+		return v1alpha1.EndNodeLost, "its node or container runtime restarted"
+	case t.replaced:
+		return v1alpha1.EndRolledOut, "it was stopped, and another version or manifest started in its place"
+	case t.Cause == protocol.CauseReleased && t.gap == 0:
+		return v1alpha1.EndReleased, "it released the lease"
+	case t.exitedWithin(t.Duration/2) && t.exitedCleanly(), t.exit == nil && t.resigns():
+		return v1alpha1.EndShutDown, "it shut down without releasing the lease"
+	case t.exitedWithin(t.due()):
+		return v1alpha1.EndExited, t.exitText()
+	case t.nodeLost && !t.outageExplains():
+		return v1alpha1.EndNodeLost, "its node stopped reporting"
+	}
+	return "", ""
+}
+
+// causeAround compares the holder with the other leaders, and with the coordinator itself.
+func (t *Term) causeAround() (reason, message string) {
+	// Among thousands of leases, a few stop at any time.
+	together := t.stopped > 0 && t.stopped*10 >= t.renewing
+	switch {
+	case t.outageExplains():
+		return v1alpha1.EndAPIServerUnavailable, "the API server was unavailable to all leaders for " + seconds(t.outage.to.Sub(t.outage.from)) +
+			": writes to Leases failed or were slow"
+	case t.Renewed.IsZero(), t.unwatched:
+		return v1alpha1.EndUnknown, Unseen
+	case together:
+		reason, message = v1alpha1.EndUnknown, fmt.Sprintf("the cause is unknown, but %d of the other leaders stopped renewing at the same time; "+
+			"check what they share: webhooks, rate limits, roles, a node", t.stopped)
+	case t.unwritable:
+		reason, message = v1alpha1.EndUnknown, "the cause is unknown, but the coordinator could not write the Lease either; check the webhooks that cover it"
+	case t.renewing > 0:
+		reason, message = v1alpha1.EndStoppedRenewing, StoppedAlone
+	default:
+		reason, message = v1alpha1.EndUnknown, "the cause is unknown; "+checkHolder
+	}
+	if t.exit != nil {
+		message += "; later " + t.exitText()
+	}
+	return reason, message
+}
+
+// exitedWithin reports whether the holder exited so soon after its last renewal, and before an outage could have used up its renew
+// deadline. Those are at least a third of the lease duration.
+func (t *Term) exitedWithin(d time.Duration) bool {
+	if t.exit == nil {
+		return false
+	}
+	after := t.exit.FinishedAt.Sub(t.Stamp.Time())
+	worn := t.outageExplains() && t.Renewed.Add(after).Sub(t.outage.from) >= t.Duration/3
+	return after < d && !worn
+}
+
+// exitedCleanly also holds for a program that leaves SIGTERM to end it.
+func (t *Term) exitedCleanly() bool {
+	const terminated = 128 + 15
+	return t.exit.ExitCode == 0 || t.exit.ExitCode == terminated
+}
+
+// outageExplains reports whether nobody could write, and for long enough.
+func (t *Term) outageExplains() bool {
+	if t.outage == (outage{}) || t.outage.ownOnly || t.renewing > 0 {
+		return false
+	}
+	lasted := t.outage.to.Sub(t.Renewed)
+	return lasted >= t.Duration/3 || t.Cause == protocol.NoCause && lasted+t.due() >= t.gap
+}
+
+func (t *Term) exitText() string {
+	return fmt.Sprintf("container %s exited with code %d", t.container, t.exit.ExitCode)
+}
+
+func (t *Term) whyNoProof() string {
+	switch {
+	case t.Outlook.NoProof != "":
+		return t.Outlook.WhyNoProof()
+	case t.exit == nil:
+		return "the kubelet reported no exit"
+	case len(t.Outlook.Containers) > 1:
+		return "other containers of its Pod kept running, and the policy names none"
+	}
+	return "the exit was not reported in time"
+}
+
+func seconds(d time.Duration) string { return d.Round(time.Second).String() }

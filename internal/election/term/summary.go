@@ -1,0 +1,66 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package term
+
+import (
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// Summary is a copy of what a Record knows, for a history.
+type Summary struct {
+	// Terms are the recent ones, oldest first. Losses are their ends and gaps, in the same order.
+	Terms  []Seen
+	Losses []Loss
+	// Leaderless is since when nobody has led; zero while somebody does, or if the lease was found that way.
+	Leaderless time.Time
+}
+
+// Seen is one term of a Summary.
+type Seen struct {
+	// Lease is its last state in that term. Read-only.
+	Lease *coordinationv1.Lease
+	Beginning
+	// Over is set once the Lease has left the term behind.
+	Over bool
+}
+
+// Summary returns what is known now.
+func (r *Record) Summary(tracker *protocol.CoordinatorTracker, server *Server, now time.Time) (s Summary) {
+	r.review(server, now)
+	add := func(t *Term) {
+		if over := t.Cause != protocol.NoCause; over || t == r.present {
+			s.Terms = append(s.Terms, Seen{t.lease, t.Beginning, over})
+		}
+		if l := r.lossOf(t, tracker, server, now); l.Reason != "" {
+			s.Losses = append(s.Losses, l)
+		}
+	}
+	for _, t := range r.past {
+		add(t)
+	}
+	switch last := r.lastEnded(); {
+	case r.present != nil:
+		if add(r.present); !now.Before(tracker.NotBefore()) {
+			s.Leaderless = tracker.NotBefore()
+		}
+	case last != nil:
+		s.Leaderless = last.Ended
+	}
+	return s
+}

@@ -140,7 +140,7 @@ func TestCausesAround(t *testing.T) {
 			w.server = Server{}
 			w.now = 120
 		}},
-		"only the coordinator is cut off, and its watch catches up": {want: v1alpha1.EndStoppedRenewing, happen: func(w *world) {
+		"the coordinator is cut off with it, and its watch catches up": {want: v1alpha1.EndUnknown, happen: func(w *world) {
 			w.hangUntil(120)
 			for sent := int64(102); sent <= 120; sent += 2 {
 				w.show(w.second, sent, 15)
@@ -161,7 +161,7 @@ func TestCausesAround(t *testing.T) {
 
 func TestGradualSlowdown(t *testing.T) {
 	w := newWorld()
-	for _, latency := range []int64{1, 2, 3, 4, 5} {
+	for _, latency := range []int64{1, 2, 3, 4, 5, 6} {
 		sent := w.now + 2
 		w.now = sent + latency
 		w.server.SeeWrite(time.Duration(latency)*time.Second, at(w.now))
@@ -169,7 +169,7 @@ func TestGradualSlowdown(t *testing.T) {
 			w.show(l, sent, 15)
 		}
 	}
-	// The last renewal took so long that the exit follows it closely.
+	// The last two renewals have landed after their sender gave up, so its exit follows the last one closely.
 	exit := exited(w.subject.Present().Stamp.Time().Unix()+3, 1, "Error")
 	w.subject.Present().SeePod(exit)
 	w.hangUntil(w.now + 30)

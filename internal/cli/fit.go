@@ -15,7 +15,6 @@
 package cli
 
 import (
-	"bytes"
 	"io"
 	"regexp"
 	"slices"
@@ -29,8 +28,8 @@ import (
 const (
 	// tableWidth is how long the lines of a table may be whose rows end in a sentence.
 	tableWidth = 120
-	// longestWord fits into a line below a row.
-	longestWord = 100
+	// sentenceWidth is how much of that is left for the sentence at least.
+	sentenceWidth = 30
 )
 
 // processName matches HOST_UUID and HOST-UUID in a text. Its groups are the host, and the separator with the beginning of the UUID.
@@ -54,7 +53,7 @@ func withoutUUIDs(holders []string) func(string) string {
 	}
 }
 
-// fitted prints a table whose rows end in a sentence, within tableWidth. If need be, the sentences go below their rows, and the longest
+// fitted prints a table whose rows end in a sentence, within tableWidth. If need be, the sentences are wrapped in their column, and the longest
 // names lose their middle. With -o wide or --no-headers, each row stays one whole line.
 func (o *output) fitted(w io.Writer, rows [][]string) error {
 	if o.format == console.Wide || o.noHeaders {
@@ -68,27 +67,28 @@ func (o *output) fitted(w io.Writer, rows [][]string) error {
 		}
 	}
 	const gap = 2
-	excess := gap*(last-1) - tableWidth
+	excess := gap*last + sentenceWidth - tableWidth
 	for _, width := range widths {
 		excess += width
 	}
 	for range excess {
 		widths[slices.Index(widths, slices.Max(widths))]--
 	}
+	room := sentenceWidth + max(0, -excess)
+	var lines [][]string
 	for _, row := range rows {
 		for i, width := range widths {
 			row[i] = elided(row[i], width)
 		}
 		words := strings.Split(row[last], " ")
 		for i, word := range words {
-			words[i] = elided(word, longestWord)
+			words[i] = elided(word, room)
 		}
-		row[last] = strings.Join(words, " ")
+		for _, part := range console.Wrap(strings.Join(words, " "), room) {
+			lines, row = append(lines, append(row[:last:last], part)), make([]string, last)
+		}
 	}
-	var b bytes.Buffer
-	console.PrintTable(&b, tableWidth, console.Clean, rows)
-	_, err := b.WriteTo(w)
-	return err
+	return o.table(w, lines)
 }
 
 // elided leaves out the middle of a name that is too long: replicas differ at the end.

@@ -17,7 +17,6 @@ package history
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -38,7 +37,7 @@ func Attribute(terms []v1alpha1.LeaseTerm, l term.Loss) []v1alpha1.LeaseTerm {
 	}
 	terms = slices.Clone(terms)
 	t := &terms[i]
-	if anotherSawMore := strings.HasPrefix(l.Message, term.Unseen) && t.EndReason != ""; anotherSawMore {
+	if anotherSawMore := term.IsUnseen(l.Message) && t.EndReason != ""; anotherSawMore {
 		return terms
 	}
 	if over := i > 0 || !t.Ended.IsZero(); over && !l.Resumed {

@@ -16,6 +16,7 @@ package term
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -47,12 +48,16 @@ func Planned(reason string) bool {
 // Messages that need no evidence besides their reason.
 const (
 	// Unseen is the message for v1alpha1.EndUnknown that has no evidence at all.
-	Unseen = "the cause is unknown, because the coordinator did not see it happen; " + checkHolder
+	Unseen = unseen + "; " + checkHolder
 	// StoppedAlone is the message for v1alpha1.EndStoppedRenewing.
 	StoppedAlone = "it stopped renewing while other leaders went on; the cause is unknown: " + checkHolder
 
+	unseen      = "the cause is unknown, because the coordinator did not see it happen"
 	checkHolder = "check its Pod's log, its credentials and roles, and its CPU"
 )
+
+// IsUnseen reports whether the message of a loss, by this release or an earlier one, says that there is no evidence at all.
+func IsUnseen(message string) bool { return strings.HasPrefix(message, unseen) }
 
 var disposals = map[string]string{
 	v1alpha1.EndEvicted: "its Pod was evicted", v1alpha1.EndRolledOut: "a rollout replaced its Pod", v1alpha1.EndPodDeleted: "its Pod was deleted",

@@ -24,7 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/loss"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -140,7 +140,7 @@ func (c *contest) outcomeOfGap(g v1alpha1.RenewalGap, ended bool) *Outcome {
 		return nil
 	case outage && lost:
 		return lostInOutage
-	case lost || !outage && g.Reason != v1alpha1.EndStoppedRenewing:
+	case lost || !outage && g.Reason != v1alpha1.EndStoppedRenewing && g.Reason != v1alpha1.EndUnknown:
 		return nil
 	case gap >= c.holderDuration:
 		return resumed
@@ -168,7 +168,7 @@ func (x *examination) checkLosses(c *contest, f *findings) {
 	own := []string{v1alpha1.EndExited, v1alpha1.EndOOMKilled, v1alpha1.EndStoppedRenewing, v1alpha1.EndNodeLost, v1alpha1.EndUnknown}
 	lost := slices.DeleteFunc(slices.Clone(x.Histories.Terms[c.key]), func(t v1alpha1.LeaseTerm) bool {
 		// An end that no coordinator saw may have been planned.
-		return t.Ended.IsZero() || x.Now.Sub(t.Ended.Time) >= lossesMatterFor || !slices.Contains(own, t.EndReason) || t.EndMessage == loss.Unseen
+		return t.Ended.IsZero() || x.Now.Sub(t.Ended.Time) >= lossesMatterFor || !slices.Contains(own, t.EndReason) || term.IsUnseen(t.EndMessage)
 	})
 	if len(lost) > 0 {
 		f.add(lostAlone, c.about(), fmt.Sprintf("%s lost, the last %s ago: %s", plural(len(lost), "term"), seconds(x.Now.Sub(lost[0].Ended.Time)), lost[0].EndMessage))

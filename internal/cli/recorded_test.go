@@ -95,7 +95,7 @@ func TestCommandsPreferWhatTheCoordinatorRecorded(t *testing.T) {
 		"explain in doubt": {observed, "explain web", []string{"its holder keeps renewing"}, []string{"on proof of death"}},
 		"handoff in doubt": {observed, "handoff web", []string{"only observed: its holder keeps renewing", "exit code 3"}, nil},
 
-		"explain on probation": {savedCluster{annotations: crashed}, "explain web", []string{"on probation after its lease expired, until 2026-03-02T10:00:20Z"}, nil},
+		"explain on probation": {savedCluster{annotations: crashed}, "explain web", []string{"on probation after it lost the lease, until 2026-03-02T10:00:20Z"}, nil},
 		"handoff on probation": {savedCluster{annotations: crashed}, "handoff web", []string{"web-2 is on probation", "'handoff --to=web-2'", "exit code 3"}, nil},
 		"the way round it":     {savedCluster{annotations: crashed}, "handoff web --to=web-2", []string{"web-1 -> web-2"}, []string{"exit code"}},
 		"handoff to a bar":     {savedCluster{standby: "lease-coordinator.dev/ineligible: slow"}, "handoff web", []string{"slow", "'unbar web-2'", "exit code 3"}, nil},

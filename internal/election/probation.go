@@ -70,7 +70,7 @@ func (p probation) why() string {
 	case reversed:
 		return "is on probation after a hand-off was reversed"
 	}
-	return "is on probation after its lease expired"
+	return "is on probation after it lost the lease"
 }
 
 // doubted reports whether others take precedence over the candidate for a lease that is vacant at that time. No leader is

@@ -165,7 +165,7 @@ func TestReasonsOfTheRemembered(t *testing.T) {
 		w.Candidates[0].Observed = election.CandidateObservations{Seen: t0, Moved: w.Now}
 		until := protocol.Timestamp(lost.Add(30 * time.Second))
 		w.wantReasons(map[string]string{
-			"n1": "held off until " + until + ": it is on probation after its lease expired",
+			"n1": "held off until " + until + ": it is on probation after it lost the lease",
 			"n2": "leads",
 		})
 	})

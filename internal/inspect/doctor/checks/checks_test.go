@@ -457,7 +457,7 @@ func TestOutcomes(t *testing.T) {
 		{name: "a better candidate does not last", but: []string{inTreeNote}, change: all(gateOffFacts,
 			replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", func(_ *metav1.ObjectMeta, s *strategy.Spec) { s.EmulationVersion = "1.30.0" })),
 			replaceLease("n1", time.Second, withAnnotation(v1alpha1.RecordAnnotation, fmt.Sprintf(`{"losses":[{"candidate":"n2","host":"n2","at":%q,"count":4}]}`, now.Add(-time.Minute).UTC().Format(time.RFC3339))))),
-			want: []string{"candidate-held-off", "leader-too-new", "gate-off"}, says: "n2 is on probation after its lease expired, and is held off until"},
+			want: []string{"candidate-held-off", "leader-too-new", "gate-off"}, says: "n2 is on probation after it lost the lease, and is held off until"},
 
 		{name: "two kinds", change: func(f *Facts) { f.Candidates.List[1].Resource = custom }, want: []string{"kinds-mixed"}, says: "1 " + native + ", 1 " + custom},
 		{name: "two workloads by label", change: replaceCandidates(newCandidate("apps", "n1", "job", labelled("a", "x")), newCandidate("apps", "n2", "job", labelled("a", "y"))), want: []string{"lease-shared"}, says: "by label a (instance x): n1; a (instance y): n2"},

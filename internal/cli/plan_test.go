@@ -104,3 +104,20 @@ func TestPlanFaults(t *testing.T) {
 		})
 	}
 }
+
+// A step is not over while the claim of a leader that has stopped still runs.
+func TestPlanOfALongLease(t *testing.T) {
+	dump, err := os.ReadFile("testdata/plugin/adopted.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	long := filepath.Join(t.TempDir(), "long.yaml")
+	if err := os.WriteFile(long, bytes.ReplaceAll(dump, []byte("leaseDurationSeconds: 15"), []byte("leaseDurationSeconds: 600")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	var stdout, stderr bytes.Buffer
+	code := run(t.Context(), []string{"plan", "shop/web", "n1-", "-f", long}, &stdout, &stderr)
+	if code != 0 || !strings.Contains(stdout.String(), "web-1 -> ") {
+		t.Errorf("exit code %d:\n%s%s", code, &stdout, &stderr)
+	}
+}

@@ -64,6 +64,8 @@ type world struct {
 	// dirty are the leases to decide on, and restless those whose last decision does not rest.
 	dirty    []*lease
 	restless map[*lease]bool
+	// longestClaim is for how long the coordinator may take a leader that has stopped for a live one.
+	longestClaim time.Duration
 	// names are those of all processes, and numbered has the last number given to each base of a name.
 	names    map[types.NamespacedName]bool
 	numbered map[types.NamespacedName]int
@@ -148,7 +150,7 @@ func newWorld(view *snapshot.View, keys []types.NamespacedName, o Options) *worl
 			w.names[types.NamespacedName{Namespace: key.Namespace, Name: p.name}] = true
 		}
 		w.touch(l)
-		w.restless[l] = true
+		w.restless[l], w.longestClaim = true, max(w.longestClaim, s.Observed.Claim.Duration)
 		w.leases, w.byKey[key] = append(w.leases, l), l
 	}
 	return w
@@ -219,7 +221,7 @@ func (w *world) run() (settled bool, err error) {
 		}
 		next, due := w.nextEvent()
 		resting := len(w.timers) == 0 && len(w.restless) == 0
-		if end := w.active.Add(quiet); resting && (!due || !next.Before(end)) {
+		if end := w.active.Add(max(quiet, 2*w.longestClaim)); resting && (!due || !next.Before(end)) {
 			w.now = latest(w.now, end)
 			return true, nil
 		}

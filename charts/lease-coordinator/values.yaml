@@ -113,9 +113,7 @@ podDisruptionBudget:
 
 # The Pods' security context. The default meets the restricted Pod Security Standard.
 podSecurityContext:
-  runAsGroup: 65532
   runAsNonRoot: true
-  runAsUser: 65532
   seccompProfile:
     type: RuntimeDefault
 # The container's security context.

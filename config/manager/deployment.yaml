@@ -70,10 +70,9 @@ spec:
       - key: node-role.kubernetes.io/control-plane
         operator: Exists
         effect: NoSchedule
+      # No user or group: the image names its own, and OpenShift admits only those that it assigns.
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -97,19 +96,29 @@ spec:
         - name: probes
           containerPort: 8081
           protocol: TCP
-        # Both probes are about this process, not about leadership: a standby is alive and ready.
+        # The probes are about this process, not about leadership: a standby is alive and ready. They are patient, since a
+        # restart does not help on a slow node, and a replica that hangs loses its lock without one.
+        startupProbe:
+          httpGet:
+            path: /healthz/ping
+            port: probes
+          periodSeconds: 2
+          timeoutSeconds: 15
+          failureThreshold: 150
         livenessProbe:
           httpGet:
             path: /healthz
             port: probes
-          initialDelaySeconds: 15
           periodSeconds: 20
+          timeoutSeconds: 15
+          failureThreshold: 5
         readinessProbe:
           httpGet:
             path: /readyz
             port: probes
           initialDelaySeconds: 2
           periodSeconds: 10
+          timeoutSeconds: 15
         resources:
           requests:
             cpu: 10m

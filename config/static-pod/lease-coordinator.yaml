@@ -29,6 +29,7 @@ spec:
   priorityClassName: system-node-critical
   securityContext:
     runAsNonRoot: true
+    # The owner of the kubeconfig. The kubelet runs a static Pod without asking admission.
     runAsUser: 65532
     runAsGroup: 65532
     seccompProfile:
@@ -52,14 +53,22 @@ spec:
     # Loopback and free ports: this Pod shares the host's network.
     - --health-probe-bind-address=127.0.0.1:10271
     - --metrics-bind-address=127.0.0.1:10272
+    # Patient, since a restart does not help on a slow node.
+    startupProbe:
+      httpGet:
+        host: 127.0.0.1
+        path: /healthz/ping
+        port: 10271
+      periodSeconds: 2
+      timeoutSeconds: 15
+      failureThreshold: 150
     livenessProbe:
       httpGet:
         host: 127.0.0.1
         path: /healthz
         port: 10271
-      initialDelaySeconds: 15
       periodSeconds: 5
-      timeoutSeconds: 5
+      timeoutSeconds: 15
       failureThreshold: 4
     readinessProbe:
       httpGet:
@@ -67,6 +76,7 @@ spec:
         path: /readyz
         port: 10271
       periodSeconds: 10
+      timeoutSeconds: 15
     resources:
       requests:
         cpu: 10m

@@ -59,14 +59,23 @@ func TestChartUpgrades(t *testing.T) {
 				values += ",podSecurityContext.runAsUser=null"
 			}
 			h.do("install", released, "--create-namespace", values)
+			// --reuse-values keeps a default that the current chart has dropped.
+			kept := ""
+			if commit != releasedCharts[0] {
+				kept = "podSecurityContext.runAsGroup=65532"
+			}
 
 			for _, more := range []string{"", "pods.enabled=true,podDisruptionBudget.enabled=false,serviceAccount.annotations.a=b"} {
 				h.do("upgrade", committedChart, "--reuse-values", "--set="+more)
-				want := h.objects(h.do("template", committedChart, values, "--set="+more))
+				want := h.objects(h.do("template", committedChart, values, "--set="+kept, "--set="+more))
 				got := h.objects(h.run(h.program, "get", "manifest", "lease-coordinator", helmNamespace))
 				if !reflect.DeepEqual(got, want) {
 					t.Errorf("after an upgrade with %q (-want +got):\n%s", more, diff.Diff(want, got))
 				}
+			}
+			h.do("upgrade", committedChart, "--reset-then-reuse-values")
+			if manifest := h.run(h.program, "get", "manifest", "lease-coordinator", helmNamespace); strings.Contains(manifest, "65532") {
+				t.Error("--reset-then-reuse-values keeps the former user or group, which OpenShift refuses")
 			}
 			var quota corev1.ResourceQuota
 			if err := h.cluster.Client().Get(t.Context(), criticalQuota, &quota); err != nil || len(quota.Spec.Hard) > 0 {

@@ -51,11 +51,12 @@ spec:
         imagePullPolicy: {{ toJson . }}
         {{- end }}
         livenessProbe:
+          failureThreshold: 5
           httpGet:
             path: /healthz
             port: probes
-          initialDelaySeconds: 15
           periodSeconds: 20
+          timeoutSeconds: 15
         name: coordinator
         ports:
         - containerPort: {{ splitList ":" .Values.config.metrics.bindAddress | last | int | default 8443 | toJson }}
@@ -70,12 +71,20 @@ spec:
             port: probes
           initialDelaySeconds: 2
           periodSeconds: 10
+          timeoutSeconds: 15
         {{- with .Values.resources }}
         resources: {{ toJson . }}
         {{- end }}
         {{- with .Values.securityContext }}
         securityContext: {{ toJson . }}
         {{- end }}
+        startupProbe:
+          failureThreshold: 150
+          httpGet:
+            path: /healthz/ping
+            port: probes
+          periodSeconds: 2
+          timeoutSeconds: 15
         volumeMounts: {{ concat (fromJsonArray `[{"mountPath":"/etc/lease-coordinator","name":"config","readOnly":true}]`) .Values.extraVolumeMounts | toJson }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{ toJson . }}

@@ -28,6 +28,8 @@ spec:
       serviceAccountName: example-exec
       securityContext:
         runAsNonRoot: true
+        # Only because the image of "work" would run as root. Remove both lines on OpenShift, which assigns a user, or if your
+        # image has a numeric USER.
         runAsUser: 65532
         runAsGroup: 65532
         seccompProfile:

@@ -16,9 +16,16 @@ package e2e
 
 import (
 	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"syscall"
+	"testing"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -174,4 +181,82 @@ func (a *arena) outages(proxy *framework.Proxy, workers []*framework.Candidate) 
 	proxy.Restore()
 	next := a.waitWork(patience, workers...)
 	a.Logf("%s works %s after the API is back", next.Name(), (framework.Monotonic() - began - time.Minute).Round(time.Millisecond))
+}
+
+// The test serves the checks of the wrapped programs, and sends the kubelet's probes.
+func TestExecAnswersProbes(t *testing.T) {
+	t.Parallel()
+	a := newArena(t, framework.GateOff)
+	a.lease = a.ns + "/example-exec"
+	a.must(a.cluster.AllowWorkersAs(a.ctx, "config/samples/exec", a.ns))
+	proxy, err := framework.StartProxy(a.node, nil)
+	a.must(err)
+	a.Cleanup(proxy.Close)
+	var hangs atomic.Bool
+	program := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if hangs.Load() {
+			<-r.Context().Done()
+			panic(http.ErrAbortHandler)
+		}
+	}))
+	a.Cleanup(program.Close)
+	readyFile := filepath.Join(t.TempDir(), "ready")
+	addresses := map[*framework.Candidate]string{}
+	start := func(name, address string) *framework.Candidate {
+		w, err := proxy.Node().StartExec(a.ctx, framework.ProgramOptions{
+			Namespace: a.ns, Lease: "example-exec", Name: name, Args: append([]string{
+				"--http=" + address, "--liveness-check=" + program.URL, "--readiness-check=exec:test -e " + readyFile,
+			}, shortDurations...),
+		}, "sh", "-c", `exec "$JOURNAL"`)
+		a.must(err)
+		a.endWithTest(w)
+		addresses[w] = address
+		return w
+	}
+	passes := func(w *framework.Candidate, path string) bool {
+		response, err := (&http.Client{Timeout: 2 * time.Second}).Get("http://" + addresses[w] + path)
+		if err != nil {
+			return false
+		}
+		_ = response.Body.Close()
+		return response.StatusCode == http.StatusOK
+	}
+	becomes := func(w *framework.Candidate, live, ready bool) {
+		a.Helper()
+		ctx, cancel := context.WithTimeout(a.ctx, patience)
+		defer cancel()
+		a.must(framework.WaitFor(ctx, fmt.Sprintf("%s to be live: %t, ready: %t", w.Name(), live, ready), func(context.Context) (bool, error) {
+			return passes(w, "/healthz") == live && passes(w, "/readyz") == ready, nil
+		}))
+	}
+	var replicas []*framework.Candidate
+	for _, name := range []string{"ann", "ben"} {
+		port, err := framework.FreePort()
+		a.must(err)
+		replicas = append(replicas, start(name, fmt.Sprint("127.0.0.1:", port)))
+	}
+	leader := a.waitWork(patience, replicas...)
+	standby := others(replicas, leader)[0]
+	becomes(standby, true, true)
+	becomes(leader, true, false)
+	a.must(os.WriteFile(readyFile, nil, 0o600))
+	becomes(leader, true, true)
+	hangs.Store(true)
+	becomes(leader, false, true)
+	becomes(standby, true, true)
+
+	a.waitEnded(start("cat", addresses[leader]), "exit status 125")
+
+	// Without the API server, the term ends, and both are healthy standbys for longer than any claim lasts.
+	proxy.Hold()
+	becomes(leader, true, true)
+	for end := time.Now().Add(shortLease); time.Now().Before(end); a.observe(100 * time.Millisecond) {
+		for _, w := range replicas {
+			if !passes(w, "/healthz") || !passes(w, "/readyz") {
+				a.Fatalf("%s fails a probe without the API server", w.Name())
+			}
+		}
+	}
+	proxy.Restore()
+	a.finish(replicas)
 }

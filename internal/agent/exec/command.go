@@ -28,6 +28,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/agent/child"
 	"github.com/lease-coordinator/coordinator/internal/agent/once"
 	"github.com/lease-coordinator/coordinator/internal/agent/options"
+	"github.com/lease-coordinator/coordinator/internal/agent/probe"
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
@@ -45,6 +46,7 @@ func NewCommand(streams console.Streams) *cobra.Command {
 	var (
 		common                       options.Options
 		single                       once.Flags
+		probeFlags                   probe.Flags
 		onLoss, stopSignal, killMode string
 		wait                         time.Duration
 	)
@@ -58,6 +60,9 @@ When leadership ends, exec sends --stop-signal to the command and its descendant
 
 exec leaves the election when the command exits, or when exec receives SIGTERM or --stop-signal. exec forwards other
 signals to the command. If the command exits and leaves background processes behind, exec kills them.
+
+A standby does not run the command, so it would fail probes that ask the command. Pass --http, and point the probes at
+/healthz and /readyz on that address. A standby passes both. The leader answers by --liveness-check and --readiness-check.
 
 The command gets these environment variables:
   LEASE_NAMESPACE, LEASE_NAME  the Lease
@@ -111,16 +116,20 @@ exec also has exit codes of its own:
 			if err != nil {
 				return err
 			}
+			probes, err := probeFlags.Probes(config.Logger)
+			if err != nil {
+				return err
+			}
 			path, err := find(args[0])
 			if err != nil {
 				return cannotRun(err)
 			}
 			r := &runner{
-				streams: streams, once: once, exitOnLoss: onLoss == exit, waitLimit: wait,
+				streams: streams, once: once, probes: probes, exitOnLoss: onLoss == exit, waitLimit: wait,
 				command: child.Command{Path: path, Args: args, StopSignal: stop, Mixed: killMode == mixed},
 				drain:   cmp.Or(config.DrainLimit, config.LeaseDuration-config.RenewDeadline), period: config.RetryPeriod / 2,
 			}
-			config.Lead = once.During(router.During(r.lead))
+			config.Lead = probes.During(once.During(router.During(r.lead)))
 			return r.run(cmd.Context(), config)
 		},
 	}
@@ -130,6 +139,7 @@ exec also has exit codes of its own:
 	flags.SetInterspersed(false)
 	common.AddFlags(flags)
 	single.AddFlags(flags)
+	probeFlags.AddFlags(flags)
 	flags.StringVar(&onLoss, "on-loss", standby, "What to do when this replica stops leading: `standby|exit`. With standby, exec keeps running and waits to lead again.")
 	flags.StringVar(&stopSignal, "stop-signal", "SIGTERM", "The `signal` that stops the command gracefully, as in the image's STOPSIGNAL. If exec receives this signal, it leaves the election, as it does on SIGTERM.")
 	flags.StringVar(&killMode, "kill-mode", controlGroup, "Which processes get the stop signal, as in systemd: `control-group|mixed`. With control-group, the command and all its descendants get the signal. With mixed, only the command gets it, and the descendants are killed once the command has exited.")

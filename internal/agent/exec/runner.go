@@ -30,6 +30,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/agent/child"
 	"github.com/lease-coordinator/coordinator/internal/agent/once"
+	"github.com/lease-coordinator/coordinator/internal/agent/probe"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
@@ -42,6 +43,7 @@ const lastPatience = 2 * time.Second
 type runner struct {
 	streams    console.Streams
 	once       *once.Once
+	probes     *probe.Probes
 	command    child.Command
 	exitOnLoss bool
 	waitLimit  time.Duration
@@ -74,6 +76,11 @@ func (r *runner) run(ctx context.Context, config candidate.Config) error {
 	if r.candidate, err = candidate.New(config); err != nil {
 		return err
 	}
+	stopProbes, err := r.probes.Serve(r.candidate)
+	if err != nil {
+		return console.Ended{Code: exitFailed, Err: err}
+	}
+	defer stopProbes()
 	told := ctx
 	ctx, r.leave = context.WithCancel(context.WithoutCancel(ctx))
 	defer r.finish(console.Ended{})
@@ -224,6 +231,7 @@ func (r *runner) start(term candidate.Term) (*child.Child, error) {
 
 // attend prolongs the life of the command as long as the claim holds, and tells it to end with the term.
 func (r *runner) attend(ctx context.Context, term candidate.Term, c *child.Child) {
+	defer r.probes.Started(ctx)()
 	tick := time.NewTicker(r.period)
 	defer tick.Stop()
 	var told time.Time

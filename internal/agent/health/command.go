@@ -19,12 +19,19 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"os/exec"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/internal/agent/child"
 )
 
 var shell = "/bin/sh"
+
+// FindShell returns an error if there is no shell to run a Command.
+func FindShell() error {
+	_, err := exec.LookPath(shell)
+	return err
+}
 
 // Command returns a check that succeeds if a shell command does. When its time is up, it is killed with everything that it has
 // started.

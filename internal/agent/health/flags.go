@@ -16,7 +16,6 @@ package health
 
 import (
 	"fmt"
-	"os/exec"
 
 	"github.com/spf13/pflag"
 )
@@ -29,7 +28,7 @@ type Flags struct {
 // AddFlags adds the flags, with their defaults.
 func (f *Flags) AddFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Command, "health-cmd", "", "A shell `command` that checks the program's health. The replica joins the election after one success, and leaves it after three failures in a row. The check also runs on standbys.")
-	flags.StringVar(&f.URL, "health-url", "", "Like --health-cmd, but the check is a GET request to this `URL`, which must return a 2xx status.")
+	flags.StringVar(&f.URL, "health-url", "", "Like --health-cmd, but the check is a GET request to this `URL`, which must return a 2xx status. With tcp://HOST:PORT, the port must accept a connection.")
 }
 
 // Check returns the check that the flags ask for, or nil.
@@ -38,7 +37,7 @@ func (f *Flags) Check() (Check, error) {
 	case f.Command != "" && f.URL != "":
 		return nil, fmt.Errorf("--health-cmd=%s and --health-url=%s: use only one of these flags", f.Command, f.URL)
 	case f.Command != "":
-		if _, err := exec.LookPath(shell); err != nil {
+		if err := FindShell(); err != nil {
 			return nil, fmt.Errorf("--health-cmd needs a shell in this image, or use --health-url: %w", err)
 		}
 		return Command(f.Command), nil

@@ -22,6 +22,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -30,10 +31,13 @@ import (
 // Check returns why a program is unfit to lead, or nil. It fits candidate.Config.Healthy.
 type Check func(ctx context.Context) error
 
-// URL returns a check that succeeds if a GET of the address is answered with a status of 200 to 299. It asks as a kubelet does:
-// directly, over a new connection each time, and whoever's certificate it is.
+// URL returns a check that succeeds if a GET of the address is answered with a status of 200 to 299, or if a tcp:// address accepts
+// a connection. It asks as a kubelet does: directly, over a new connection each time, and whoever's certificate it is.
 func URL(address string) (Check, error) {
 	parsed, err := url.Parse(address)
+	if err == nil && parsed.Scheme == "tcp" {
+		return tcp(parsed)
+	}
 	if err != nil || parsed.Scheme != "http" && parsed.Scheme != "https" || parsed.Hostname() == "" {
 		return nil, errors.New("must be a URL such as http://localhost:8080/healthz")
 	}
@@ -49,6 +53,20 @@ func URL(address string) (Check, error) {
 		},
 	}
 	return func(ctx context.Context) error { return get(ctx, client, address) }, nil
+}
+
+func tcp(address *url.URL) (Check, error) {
+	if address.Hostname() == "" || address.Port() == "" || address.String() != "tcp://"+address.Host {
+		return nil, errors.New("must have a host and a port and nothing else, such as tcp://localhost:5432")
+	}
+	return func(ctx context.Context) error {
+		connection, err := new(net.Dialer).DialContext(ctx, "tcp", address.Host)
+		if err != nil {
+			return fmt.Errorf("checking health: %w", err)
+		}
+		_ = connection.Close()
+		return nil
+	}, nil
 }
 
 func get(ctx context.Context, client *http.Client, address string) error {

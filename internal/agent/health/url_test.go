@@ -16,6 +16,7 @@ package health
 
 import (
 	"context"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -83,9 +84,28 @@ func TestURL(t *testing.T) {
 }
 
 func TestNoURL(t *testing.T) {
-	for _, address := range []string{"", "localhost:8080", "/healthz", "http://", "http://:8080", "ftp://localhost", "http://a b", ":"} {
+	for _, address := range []string{"", "localhost:8080", "/healthz", "http://", "http://:8080", "ftp://localhost", "http://a b", ":",
+		"tcp://localhost", "tcp://:80", "tcp://localhost:80/healthz"} {
 		if _, err := URL(address); err == nil {
 			t.Errorf("%q is accepted", address)
 		}
+	}
+}
+
+func TestTCP(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	check, err := URL("tcp://" + listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := check(t.Context()); err != nil {
+		t.Errorf("an open port fails the check: %v", err)
+	}
+	_ = listener.Close()
+	if check(t.Context()) == nil {
+		t.Error("a closed port passes the check")
 	}
 }

@@ -1,0 +1,106 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package probe
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/spf13/pflag"
+
+	"github.com/lease-coordinator/coordinator/internal/agent/health"
+)
+
+const defaultStartupLimit = time.Minute
+
+// Flags say where to answer probes, and how to check the command.
+type Flags struct {
+	address, liveness, readiness string
+	startupLimit                 time.Duration
+}
+
+// AddFlags adds the flags, with their defaults.
+func (f *Flags) AddFlags(flags *pflag.FlagSet) {
+	flags.StringVar(&f.address, "http", "", "The `address` on which to answer the kubelet's probes, such as :4040. Use /healthz for liveness, and /readyz for readiness. Default: do not listen.")
+	flags.StringVar(&f.liveness, "liveness-check", "", "The `check` that /healthz runs while this replica leads: an http:// or https:// URL that must return a 2xx status, tcp://HOST:PORT, or exec:SHELL-COMMAND.")
+	flags.StringVar(&f.readiness, "readiness-check", "", "The `check` that /readyz runs while this replica leads, written like --liveness-check.")
+	flags.DurationVar(&f.startupLimit, "startup-limit", defaultStartupLimit, "How long the command may take to pass --liveness-check for the first time, after each start. Until then, /healthz succeeds. Use this instead of a startup probe or initialDelaySeconds.")
+}
+
+// Probes returns what the flags ask for. The error has all faults.
+func (f *Flags) Probes(log logr.Logger) (*Probes, error) {
+	var faults []error
+	parse := func(flag, value string) *check {
+		if value == "" {
+			return nil
+		}
+		run, err := f.parse(value)
+		if err != nil {
+			faults = append(faults, fmt.Errorf("%s=%s: %w", flag, value, err))
+		}
+		return newCheck(run, log.WithValues("check", flag))
+	}
+	p := &Probes{
+		address: f.address, startupLimit: f.startupLimit, log: log,
+		liveness: parse("--liveness-check", f.liveness), readiness: parse("--readiness-check", f.readiness),
+	}
+	if _, _, err := net.SplitHostPort(f.address); f.address != "" && err != nil {
+		faults = append(faults, fmt.Errorf("--http=%s: must be an address such as :4040", f.address))
+	}
+	switch {
+	case f.startupLimit < 0:
+		faults = append(faults, fmt.Errorf("--startup-limit=%s: must not be negative", f.startupLimit))
+	case f.startupLimit != defaultStartupLimit && f.liveness == "":
+		faults = append(faults, fmt.Errorf("--startup-limit=%s: needs --liveness-check", f.startupLimit))
+	}
+	return p, errors.Join(faults...)
+}
+
+func (f *Flags) parse(value string) (health.Check, error) {
+	if f.address == "" {
+		return nil, errors.New("needs --http, the address on which to answer probes")
+	}
+	if line, ok := strings.CutPrefix(value, "exec:"); ok {
+		if strings.TrimSpace(line) == "" {
+			return nil, errors.New("needs a command after exec")
+		}
+		if err := health.FindShell(); err != nil {
+			return nil, fmt.Errorf("needs a shell in this image, or use a URL: %w", err)
+		}
+		return health.Command(line), nil
+	}
+	if f.hasPortOf(value) {
+		return nil, fmt.Errorf("has the same port as --http=%s; give --http a port that the command does not use", f.address)
+	}
+	run, err := health.URL(value)
+	if err != nil {
+		return nil, fmt.Errorf("%w, or exec:SHELL-COMMAND", err)
+	}
+	return run, nil
+}
+
+// hasPortOf reports whether probes are answered on the URL's port. The command could not listen there, and would never be checked.
+func (f *Flags) hasPortOf(address string) bool {
+	parsed, err := url.Parse(address)
+	return err == nil && strings.HasSuffix(f.address, ":"+cmp.Or(parsed.Port(), defaultPorts[parsed.Scheme]))
+}
+
+var defaultPorts = map[string]string{"http": "80", "https": "443"}

@@ -1,0 +1,164 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package kind
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/kustomize/api/types"
+	"sigs.k8s.io/kustomize/kyaml/resid"
+	"sigs.k8s.io/yaml"
+
+	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/kind/cluster"
+	"github.com/lease-coordinator/coordinator/test/kind/guide"
+)
+
+const (
+	wrappedName  = "example-exec"
+	wrappedLease = "default/" + wrappedName
+	// anyUser is one that OpenShift might assign, together with group 0.
+	anyUser = "1000570000"
+	// asAnyUser patches the Deployment of a name.
+	asAnyUser = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: %s},
+  spec: {template: {spec: {securityContext: {runAsUser: ` + anyUser + `, runAsGroup: 0}}}}}`
+	// withContainer patches the sample with a container.
+	withContainer = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: example-exec},
+  spec: {replicas: 2, template: {spec: {containers: [%s]}}}}`
+)
+
+// A real kubelet probes the Pod that the manual prints for `candidate exec`. Both of our images run as a user that they do not know.
+func TestWrappedProbes(t *testing.T) {
+	coordinator, wrapper, server := probedImages(t)
+	c, err := cluster.Up(t.Context(), cluster.Options{Name: "probes", Nodes: 1, Version: unattendedTo})
+	must(t, err)
+	d := &deployment{Cluster: c, client: c.Clientset(), image: coordinator}
+	t.Cleanup(func() { d.end(t) })
+	must(t, d.Load(t.Context(), coordinator.Archive, wrapper.Archive, server.Archive))
+	d.leaders = followLeaders(t, d.client)
+
+	must(t, d.Apply(t.Context(), render(t, types.Kustomization{
+		Resources: []string{"config/default"}, Images: []types.Image{d.instead(coordinatorName)},
+		Patches: []types.Patch{patchOf(coordinatorName, fmt.Sprintf(asAnyUser, coordinatorName))},
+	})))
+	d.rolledOut(t, coordinatorSpace, coordinatorName)
+	must(t, d.Apply(t.Context(), wrappedSample(t, wrapper, server)))
+
+	first := d.leaders.wait(t, wrappedLease, 0, patience).holder
+	d.appointed(t, wrappedLease)
+	d.awaitWrapped(t, "the standby to be ready while the leader's program starts", first, podHealth{}, podHealth{ready: true})
+	leader, standby := d.awaitWrapped(t, "both to be ready", first, podHealth{ready: true}, podHealth{ready: true})
+	for _, pod := range append(d.pods(t, coordinatorSpace, coordinatorName), leader, standby) {
+		owner, err := d.Exec(t.Context(), d.Nodes[0], "awk", `/^[UG]id:/ {print $2}`, "/proc/"+d.process(t, pod)+"/status")
+		must(t, err)
+		if got := strings.Fields(owner); !slices.Equal(got, []string{anyUser, "0"}) {
+			t.Errorf("%s runs with user and group %v", pod.Name, got)
+		}
+	}
+
+	_, err = d.Exec(t.Context(), d.Nodes[0], "sh", "-c", `kill -STOP $(cat /proc/[0-9]*/stat 2>/dev/null | grep -F '(server)' | cut -d' ' -f1)`)
+	must(t, err)
+	if next := d.leaders.wait(t, wrappedLease, 1, patience).holder; next != standby.Name {
+		t.Fatalf("%s leads after the program of %s hung, want %s", next, leader.Name, standby.Name)
+	}
+	restarted := podHealth{ready: true, restarts: 1}
+	d.awaitWrapped(t, "the former leader to be a standby while the next program starts", standby.Name, podHealth{}, restarted)
+	d.awaitWrapped(t, "the next leader to be ready", standby.Name, podHealth{ready: true}, restarted)
+	if terms := d.leaders.of(wrappedLease); len(terms) != 2 {
+		t.Errorf("terms %v, want two", terms)
+	}
+}
+
+func probedImages(t *testing.T) (coordinator, wrapper, server cluster.Image) {
+	ctx, folder := t.Context(), t.TempDir()
+	root, err := framework.RepositoryRoot()
+	must(t, err)
+	coordinator, err = cluster.CoordinatorImage(ctx, folder, "v0.0.0-kind")
+	must(t, err)
+	build := func(dockerfile, name, binary string, command ...string) cluster.Image {
+		cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+		cmd.Env = append(os.Environ(), "GOOS=linux", "CGO_ENABLED=0", "VERSION=v0.0.0-kind")
+		cmd.Dir = root
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("building %s: %v\n%s", name, err, out)
+		}
+		image, err := cluster.Pack(ctx, binary, dockerfile, name, "v0.0.0-kind")
+		must(t, err)
+		return image
+	}
+	binary := filepath.Join(folder, "candidate")
+	wrapper = build(filepath.Join(root, "Dockerfile"), "lease-candidate", binary, filepath.Join(root, "hack", "build.sh"), binary, "candidate")
+	binary = filepath.Join(folder, "server")
+	dockerfile := binary + ".Dockerfile"
+	must(t, os.WriteFile(dockerfile, []byte("FROM scratch\nCOPY --from=build /server /server\nUSER 65532:65532\nENTRYPOINT [\"/server\"]\n"), 0o644))
+	return coordinator, wrapper, build(dockerfile, "test-server", binary, "go", "build", "-o", binary, "./test/kind/testdata/server")
+}
+
+// wrappedSample returns the sample, with the container that the manual prints.
+func wrappedSample(t *testing.T, wrapper, server cluster.Image) []byte {
+	page, err := guide.Read("docs/tasks/any-program.md")
+	must(t, err)
+	printed, err := page.Block("### In a Pod", "yaml")
+	must(t, err)
+	container, err := yaml.YAMLToJSON([]byte(printed + "name: work\nimage: " + server.Name))
+	must(t, err)
+	name, tag, _ := strings.Cut(wrapper.Name, ":")
+	return render(t, types.Kustomization{
+		Resources: []string{"config/samples/exec"},
+		Images:    []types.Image{{Name: "registry.example.com/lease-candidate", NewName: name, NewTag: tag}},
+		Patches: []types.Patch{
+			patchOf(wrappedName, fmt.Sprintf(withContainer, container)), patchOf(wrappedName, fmt.Sprintf(asAnyUser, wrappedName)),
+		},
+	})
+}
+
+func patchOf(deployment, patch string) types.Patch {
+	return types.Patch{Target: &types.Selector{ResId: resid.ResId{Gvk: resid.Gvk{Kind: "Deployment"}, Name: deployment}}, Patch: "---\n" + patch}
+}
+
+// podHealth is what the kubelet reports of a Pod's only container.
+type podHealth struct {
+	ready    bool
+	restarts int32
+}
+
+// awaitWrapped waits until the Pod of that holder, and the other Pod, run with that health.
+func (d *deployment) awaitWrapped(t *testing.T, what, holder string, ofLeader, ofStandby podHealth) (leader, standby corev1.Pod) {
+	t.Helper()
+	has := func(pod corev1.Pod, want podHealth) bool {
+		s := pod.Status.ContainerStatuses
+		return len(s) == 1 && s[0].State.Running != nil && want == podHealth{s[0].Ready, s[0].RestartCount}
+	}
+	d.wait(t, what, func(context.Context) (bool, error) {
+		for _, pod := range d.pods(t, "default", wrappedName) {
+			if pod.Name == holder {
+				leader = pod
+			} else {
+				standby = pod
+			}
+		}
+		return has(leader, ofLeader) && has(standby, ofStandby), nil
+	})
+	t.Log("saw:", what)
+	return leader, standby
+}

@@ -38,6 +38,7 @@ jobs:
         - test-upgrade INSTALLATION=adopted
         - test-kind RUN='TestInstalling|TestPublished'
         - test-releases RELEASES='1.35 1.36 1.37' UPGRADE_TO=1.37
+        - test-releases RELEASES=1.38 UPGRADE_TO=1.38
         # Each run has seeds of its own.
         - simulate FIRST=${{ github.run_number }}00000
         - vulncheck

@@ -49,9 +49,9 @@ func (r recipe) compile(ctx context.Context, c component, out string, log *compi
 	return nil
 }
 
-var versionPattern = regexp.MustCompile(`\bv?(\d+\.\d+\.\d+)`)
+var versionPattern = regexp.MustCompile(`\bv?(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?)`)
 
-// askVersion asks a binary for its version, in the form v1.37.2.
+// askVersion asks a binary for its version, in the form v1.37.2 or v1.38.0-rc.0.
 func askVersion(ctx context.Context, c component, path string) (string, error) {
 	asked := c.asked
 	if asked == nil {

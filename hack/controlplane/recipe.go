@@ -16,6 +16,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -134,7 +135,7 @@ func (r *recipe) seal(gosum []byte) error {
 		}
 		fmt.Fprintf(h, "%s %q %q\n", c.name, args, r.buildEnv())
 	}
-	fmt.Fprintf(h, "%s %s\n", r.goVersion, r.platform)
+	fmt.Fprintf(h, "%s %s\n", cmp.Or(r.toolchain, r.goVersion), r.platform)
 	fmt.Fprintf(h, "go.mod %d\n%s\ngo.sum %d\n%s", len(r.gomod), r.gomod, len(gosum), gosum)
 	r.hash = hex.EncodeToString(h.Sum(nil))[:10]
 	return nil
@@ -170,7 +171,11 @@ func (r *recipe) buildArgs(c component, out string) ([]string, error) {
 
 // buildEnv is set on top of the caller's environment, which is kept.
 func (r *recipe) buildEnv() []string {
-	return []string{"CGO_ENABLED=0", "GOWORK=off"}
+	env := []string{"CGO_ENABLED=0", "GOWORK=off"}
+	if r.toolchain != "" {
+		env = append(env, "GOTOOLCHAIN="+r.toolchain)
+	}
+	return env
 }
 
 // versionOf is that of the release which a component belongs to.

@@ -32,17 +32,22 @@ const defaultFile = "go.mod"
 // one place that names the versions: to add a release is to add a file.
 type release struct {
 	file       string // its name, such as go.mod
-	kubernetes string // version with its v: v1.37.2
+	kubernetes string // version with its v: v1.37.2 or v1.38.0-rc.0
 	etcd       string
+	// toolchain is the Go that compiles it, such as go1.27.3; "" for the one that is installed.
+	toolchain string
 
 	// gomod is the file in its parsed form, so that a comment changes no hash and rebuilds nothing.
 	gomod []byte
 }
 
-// minor is the version without its patch number: v1.37.
+// minor is the version without its patch number and pre-release: v1.37.
 func (r release) minor() string { return minorOf(r.kubernetes) }
 
-func minorOf(version string) string { return version[:max(0, strings.LastIndex(version, "."))] }
+func minorOf(version string) string {
+	version, _, _ = strings.Cut(version, "-")
+	return version[:max(0, strings.LastIndex(version, "."))]
+}
 
 // findRelease returns the release of a version, of which the patch number may be left out, or that of go.mod
 // if version is "".
@@ -96,8 +101,9 @@ func readRelease(ctx context.Context, goCommand, dir, file string) (release, err
 // parseRelease takes the versions from what `go mod edit -json` prints.
 func parseRelease(file string, gomod []byte) (release, error) {
 	var module struct {
-		Module  struct{ Path string }
-		Require []struct{ Path, Version string }
+		Module    struct{ Path string }
+		Toolchain string
+		Require   []struct{ Path, Version string }
 	}
 	if err := json.Unmarshal(gomod, &module); err != nil {
 		return release{}, err
@@ -106,7 +112,7 @@ func parseRelease(file string, gomod []byte) (release, error) {
 		return release{}, fmt.Errorf("this is module %q; run it as: go run -C hack/controlplane . (wanted module %q)",
 			module.Module.Path, modulePath)
 	}
-	r := release{file: file, gomod: gomod}
+	r := release{file: file, toolchain: module.Toolchain, gomod: gomod}
 	for _, require := range module.Require {
 		switch require.Path {
 		case kubernetesModule:

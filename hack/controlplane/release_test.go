@@ -169,3 +169,18 @@ func TestNodeProgramsHaveAFolderOfTheirOwn(t *testing.T) {
 		}
 	}
 }
+
+func TestReleaseCandidateWithItsOwnToolchain(t *testing.T) {
+	chosen, err := parseRelease("v1.38.mod", []byte(`{"Module": {"Path": "`+modulePath+`"}, "Toolchain": "go1.27.3",
+		"Require": [{"Path": "`+kubernetesModule+`", "Version": "v1.38.0-rc.0"}, {"Path": "`+etcdModule+`", "Version": "v3.7.0"}]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, usual := recipe{release: chosen}, testRecipe(t)
+	if r.minor() != "v1.38" || !slices.Contains(r.buildEnv(), "GOTOOLCHAIN=go1.27.3") || len(usual.buildEnv()) != len(r.buildEnv())-1 {
+		t.Errorf("%s is built with %q, and another release with %q", r.minor(), r.buildEnv(), usual.buildEnv())
+	}
+	if said := versionPattern.FindString("Kubernetes v1.38.0-rc.0\n"); said != chosen.kubernetes {
+		t.Errorf("its binaries seem to be %s", said)
+	}
+}

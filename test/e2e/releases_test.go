@@ -31,7 +31,7 @@ import (
 	"github.com/lease-coordinator/coordinator/test/prerequisite"
 )
 
-const supportedReleases = "1.30 1.31 1.32 1.33 1.34 1.35 1.36 1.37"
+const supportedReleases = "1.30 1.31 1.32 1.33 1.34 1.35 1.36 1.37 1.38"
 
 var releases = flag.String("releases", supportedReleases, "the releases of Kubernetes that TestReleases runs on")
 

@@ -198,6 +198,22 @@ func TestSecondOutageSoonAfterTheFirst(t *testing.T) {
 	}
 }
 
+// The holder survives two outages before its pace is known.
+func TestGapsEarlyInATerm(t *testing.T) {
+	w := newWorld()
+	fresh := &lease{holder: "a"}
+	w.show(fresh, w.now, 15)
+	for range 2 {
+		w.hangUntil(w.now + 24)
+		w.show(fresh, w.now, 15)
+		w.renewUntil(w.now+2, append(w.all(), fresh)...)
+	}
+	losses := w.losses(fresh)
+	if len(losses) != 2 || slices.ContainsFunc(losses, func(l Loss) bool { return !l.Resumed || l.Reason != v1alpha1.EndAPIServerUnavailable }) {
+		t.Errorf("got %+v", losses)
+	}
+}
+
 // etcd applies the request that was in flight when it stalled.
 func TestRenewalThatLandsAfterAStall(t *testing.T) {
 	w := newWorld()

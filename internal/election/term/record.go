@@ -187,6 +187,10 @@ func (r *Record) seeRenewal(s Sighting, now time.Time) (resumed bool) {
 func (r *Record) renewed(s Sighting) {
 	t, is := r.present, s.Tracker.Last
 	t.lease, t.Stamp, t.Renewed, t.Duration, t.interval = s.Lease, is.Renewed, r.pulse.sent, is.Claim(), s.Tracker.UsualInterval()
+	if t.interval > t.Duration {
+		// Early in a term, the tracker has nothing to tell a gap from.
+		t.interval = 0
+	}
 	t.sinceRenewal = sinceRenewal{countedStopped: r.pulse.lastPrompt}
 }
 

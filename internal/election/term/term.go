@@ -91,7 +91,9 @@ func (t *Term) due() time.Duration {
 }
 
 // misses reports whether a holder that renews after so long has missed a renewal.
-func (t *Term) misses(gap time.Duration) bool { return t.interval > 0 && gap > t.interval+t.due() }
+func (t *Term) misses(gap time.Duration) bool {
+	return gap > t.Duration || t.interval > 0 && gap > t.interval+t.due()
+}
 
 // resigns reports whether the holder has said that it is stepping down, as the library does when it stops.
 func (t *Term) resigns() bool {

@@ -107,17 +107,23 @@ func (w *Watchdog) read(ctx context.Context) {
 		// A load balancer takes a server out only for new connections.
 		w.Server.open.CloseAll()
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if err != nil && w.failure == nil {
+	if began := w.record(err); began {
 		w.Logger.Error(err, "Could not read from the API server; retrying")
 	}
-	w.failure = err
+}
+
+// record keeps the result of a read, and reports whether it is the first failure in a row. The liveness probe takes the same
+// lock, so nothing that can wait belongs here, not even the log.
+func (w *Watchdog) record(err error) (began bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	began, w.failure = err != nil && w.failure == nil, err
 	if !errors.Is(err, httpclient.ErrNoCredentials) {
 		w.blockedSince = time.Time{}
 	} else if w.blockedSince.IsZero() {
 		w.blockedSince = time.Now()
 	}
+	return began
 }
 
 func (w *Watchdog) expired() bool {
@@ -139,12 +145,12 @@ func (w *Watchdog) Problem() error {
 // another, and a container does not see that a file which is mounted by itself was replaced.
 func (w *Watchdog) NeedsRestart() error {
 	w.mu.Lock()
-	since := w.blockedSince
+	since, failure := w.blockedSince, w.failure
 	w.mu.Unlock()
 	if !since.IsZero() && time.Since(since) >= pluginPatience {
-		return fmt.Errorf("%w for %s", httpclient.ErrNoCredentials, time.Since(since).Round(time.Second))
+		return fmt.Errorf("no read could be sent for %s: %w", time.Since(since).Round(time.Second), failure)
 	}
-	if w.expired() && apierrors.IsUnauthorized(w.Problem()) {
+	if w.expired() && apierrors.IsUnauthorized(failure) {
 		return fmt.Errorf("the client certificate expired at %s", w.Server.CertificateExpiry().UTC().Format(time.RFC3339))
 	}
 	return nil

@@ -16,6 +16,7 @@ package transport
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net/http"
@@ -24,6 +25,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/go-logr/logr/funcr"
 	"k8s.io/client-go/rest"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
@@ -34,15 +36,14 @@ import (
 func TestBlockedCredentials(t *testing.T) {
 	for _, query := range []string{"", "?watch=true"} {
 		synctest.Test(t, func(t *testing.T) {
-			blocked := roundTrip(func(*http.Request) (*http.Response, error) {
-				<-t.Context().Done()
-				return nil, errors.New("too late")
-			})
+			provider := rand.Text()
+			if err := rest.RegisterAuthProviderPlugin(provider, func(string, map[string]string, rest.AuthProviderConfigPersister) (rest.AuthProvider, error) {
+				return hangingProvider{t.Context().Done()}, nil
+			}); err != nil {
+				t.Fatal(err)
+			}
 			server, err := NewServer(func() (*rest.Config, error) {
-				return &rest.Config{
-					Host: "https://127.0.0.1:1", BearerToken: "secret", BearerTokenFile: "watchdog_test.go",
-					WrapTransport: func(http.RoundTripper) http.RoundTripper { return blocked },
-				}, nil
+				return &rest.Config{Host: "https://127.0.0.1:1", AuthProvider: &clientcmdapi.AuthProviderConfig{Name: provider}}, nil
 			}, func() {})
 			if err != nil {
 				t.Fatal(err)
@@ -110,6 +111,46 @@ func TestWatchdogNoticesAHangingPlugin(t *testing.T) {
 		stop()
 		if err := <-stopped; err != nil {
 			t.Error(err)
+		}
+	})
+}
+
+// hangingProvider has no credentials until the test ends.
+type hangingProvider struct{ ended <-chan struct{} }
+
+func (hangingProvider) Login() error { return nil }
+
+func (p hangingProvider) WrapTransport(http.RoundTripper) http.RoundTripper {
+	return roundTrip(func(*http.Request) (*http.Response, error) {
+		<-p.ended
+		return nil, errors.New("too late")
+	})
+}
+
+// Liveness waits neither for the API server nor for the log, and a slow server is no reason for a restart.
+func TestLivenessWaitsForNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server, err := NewServer(func() (*rest.Config, error) { return &rest.Config{}, nil }, func() {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		w := &Watchdog{Server: server, Events: func() uint64 { return 0 }, Read: func(ctx context.Context) error {
+			<-ctx.Done()
+			return ctx.Err()
+		}}
+		logged := 0
+		w.Logger = funcr.New(func(string, string) {
+			logged++
+			if !w.mu.TryLock() {
+				t.Error("liveness waits while the log is written")
+				return
+			}
+			w.mu.Unlock()
+		}, funcr.Options{})
+		go func() { _ = w.Start(t.Context()) }()
+		elapse(10 * pluginPatience)
+		if w.Problem() == nil || w.NeedsRestart() != nil || logged != 1 {
+			t.Errorf("problem: %v; needs a restart: %v; %d lines in the log", w.Problem(), w.NeedsRestart(), logged)
 		}
 	})
 }

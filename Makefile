@@ -32,8 +32,8 @@ VERSION ?= $(shell git describe --tags --match 'v*' --dirty 2>/dev/null || echo 
 
 # ./... reaches no other module than the one it is said in.
 SIDE_MODULES := $(patsubst %/go.mod,%,$(wildcard hack/*/go.mod))
-# hack/controlplane has a go.mod for each release of Kubernetes that it builds.
-MODULE_FILES := go.mod $(wildcard hack/*/*.mod)
+# hack/controlplane has a go.mod for each release of Kubernetes that it builds. This Go cannot read one that names a newer toolchain.
+MODULE_FILES = go.mod $(shell grep -L '^toolchain ' hack/*/*.mod)
 in-each-module = $(foreach module,. $(SIDE_MODULES),(cd $(module) && $(1)) &&) true
 
 # How long make test-e2e and make fuzz may take, and what they run. End-to-end tests mostly wait for leases to run

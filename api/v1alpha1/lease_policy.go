@@ -138,8 +138,8 @@ type LeasePolicyStatus struct {
 	// +kubebuilder:validation:Minimum=0
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// conditions has two types. Ready is true if the policy is valid and in force, even while its leases are idle or paused.
-	// HasLeader is true if every lease of the policy has a leader.
+	// conditions has three types. Ready is true if the policy is valid and in force, even while its leases are idle or paused.
+	// HasLeader is true if every lease of the policy has a leader. Stalled is present only while the spec has to be corrected.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -229,6 +229,9 @@ const (
 	LeasePolicyReady = "Ready"
 	// LeasePolicyHasLeader says whether every lease of the policy has a leader.
 	LeasePolicyHasLeader = "HasLeader"
+	// LeasePolicyStalled is true if only a change of the spec can make the policy ready, and is absent otherwise. Deploy tools then
+	// fail without waiting for their timeout. Its reasons are among those of LeasePolicyReady.
+	LeasePolicyStalled = "Stalled"
 )
 
 // Reasons of the condition LeasePolicyHasLeader. It is Unknown for PolicyInvalid.

@@ -590,8 +590,8 @@ spec:
             properties:
               conditions:
                 description: |-
-                  conditions has two types. Ready is true if the policy is valid and in force, even while its leases are idle or paused.
-                  HasLeader is true if every lease of the policy has a leader.
+                  conditions has three types. Ready is true if the policy is valid and in force, even while its leases are idle or paused.
+                  HasLeader is true if every lease of the policy has a leader. Stalled is present only while the spec has to be corrected.
                 items:
                   description: Condition contains details for one aspect of the current state of this API Resource.
                   properties:

@@ -35,6 +35,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/election/policy/status"
 )
 
@@ -54,6 +55,9 @@ const (
 type progress struct {
 	// pendingSince is zero unless the status is being held back.
 	pendingSince time.Time
+	// missed has the leases whose holder the spec misses, and since when. spec is the one that it is about.
+	missed map[types.NamespacedName]time.Time
+	spec   *policy.Policy
 	// sent is the last status that was written, and version the resourceVersion that resulted. An older CRD stores only a part of it.
 	sent    v1alpha1.LeasePolicyStatus
 	version string
@@ -94,6 +98,10 @@ func (c *Controller) Reconcile(ctx context.Context, request reconcile.Request) (
 	again := resyncPeriod
 	if !claims.expiry.IsZero() {
 		again = min(again, max(claims.expiry.Sub(now), batchPeriod))
+	}
+	// The renewal that proves a selector wrong causes no event. It is expected soon, and then less and less.
+	for _, since := range s.progress.missed {
+		again = min(again, max(now.Sub(since)/4, time.Second))
 	}
 	switch p := s.progress; {
 	case s.hasStatus(next):
@@ -162,17 +170,28 @@ func (c *Controller) statusOf(s *stored, now time.Time) (next v1alpha1.LeasePoli
 	settings := c.Settings()
 	var keys []types.NamespacedName
 	c.Update(func(l *ledger.Ledger, _ time.Time) { keys = l.LeasesOf(s.policy) })
+	missed := map[types.NamespacedName]time.Time{}
+	if s.progress.spec != s.policy {
+		s.progress.spec, s.progress.missed = s.policy, nil
+	}
 	leases := func(yield func(*election.Explanation) bool) {
 		for _, key := range keys {
 			var x *election.Explanation
 			c.Update(func(l *ledger.Ledger, now time.Time) { x = l.Explain(key, settings, now) })
 			claims.add(x)
+			if x.MissesHolder && x.Leader() != "" {
+				missed[key] = cmp.Or(s.progress.missed[key], x.Now)
+			}
 			if !yield(x) {
 				return
 			}
 		}
 	}
-	next = status.Of(s.policy, status.Input{Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: s.status, Now: now})
+	next = status.Of(s.policy, status.Input{
+		Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: s.status, Now: now,
+		MissedSince: func(key types.NamespacedName) time.Time { return missed[key] },
+	})
+	s.progress.missed = missed
 	return next, claims
 }
 

@@ -25,6 +25,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -42,6 +43,8 @@ type Input struct {
 	Settings *policy.Settings
 	// WatchesPods is set if the coordinator runs with config/pods.
 	WatchesPods bool
+	// MissedSince returns since when this spec has missed the holder of a lease that Leases has yielded. Without it, that has been long.
+	MissedSince func(types.NamespacedName) time.Time
 	// Stored is the status so far. A condition keeps its time unless it changes, and then gets Now.
 	Stored v1alpha1.LeasePolicyStatus
 	Now    time.Time
@@ -51,6 +54,7 @@ type Input struct {
 func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 	var all []judgedLease
 	var leaders []string
+	var stalled []verdict
 	coordinated := 0
 	for x := range in.Leases {
 		v := judge(p, x, in)
@@ -58,6 +62,9 @@ func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 		all = append(all, lease)
 		if v.grade == gradeCoordinated {
 			coordinated++
+		}
+		if v.stallsOn(p, x, in) {
+			stalled = append(stalled, verdict{v.grade, v.reason, lease.summary()})
 		}
 		if lease.Leader != "" {
 			leaders = append(leaders, lease.Leader)
@@ -78,7 +85,19 @@ func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 	}
 	slices.SortFunc(status.Leases, func(a, b v1alpha1.LeaseStatus) int { return cmp.Compare(a.Name, b.Name) })
 
-	for _, condition := range []metav1.Condition{readiness(p, all, missing, in.Settings).condition(), hasLeader} {
+	ready := readiness(p, all, missing, in.Settings)
+	if p.Invalid != "" && ready.stallsOn(p, nil, in) {
+		stalled = []verdict{ready}
+	}
+	conditions := []metav1.Condition{ready.condition(), hasLeader}
+	if len(stalled) > 0 {
+		conditions = append(conditions, metav1.Condition{
+			Type: v1alpha1.LeasePolicyStalled, Status: metav1.ConditionTrue, Reason: stalled[0].reason, Message: stalled[0].message,
+		})
+	} else {
+		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.LeasePolicyStalled)
+	}
+	for _, condition := range conditions {
 		condition.ObservedGeneration, condition.LastTransitionTime, condition.Message = p.Generation, metav1.NewTime(in.Now), clip(condition.Message)
 		meta.SetStatusCondition(&status.Conditions, condition)
 	}
@@ -89,6 +108,8 @@ type judgedLease struct {
 	v1alpha1.LeaseStatus
 	grade grade
 }
+
+func (l judgedLease) summary() string { return fmt.Sprintf("Lease %s: %s", l.Name, l.Message) }
 
 // unmatched returns the names and patterns of the policy that no existing Lease has.
 func unmatched(p *policy.Policy, leases []judgedLease) []strategy.Pattern {
@@ -113,7 +134,7 @@ func readiness(p *policy.Policy, leases []judgedLease, missing []strategy.Patter
 		return idle(v1alpha1.PolicyLeaseNotFound, noLease(p, missing)+" Check spec.leases, unless the controller has yet to start.")
 	}
 	first := leases[0]
-	v := verdict{first.grade, first.Reason, fmt.Sprintf("Lease %s: %s", first.Name, first.Message)}
+	v := verdict{first.grade, first.Reason, first.summary()}
 	switch {
 	case unready > 1:
 		v.message = fmt.Sprintf("%d leases are not ready. %s", unready, v.message)

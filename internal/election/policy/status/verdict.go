@@ -72,7 +72,7 @@ func judge(p *policy.Policy, x *election.Explanation, in Input) verdict {
 	switch unknown, overridden := unknownStrategy(p, in.Settings), overriddenBy(p, x.Resolved); {
 	case unknown != "":
 		return broken(v1alpha1.PolicyUnknownStrategy, unknown)
-	case x.Decision.Reason == election.ReasonExcluded, x.Lease != nil && !protocol.IsElection(x.Lease):
+	case isNoElection(x):
 		return broken(v1alpha1.PolicyOnlyObserved, "It is a heartbeat or a coordinator's lock, and is never coordinated.")
 	case overridden != "":
 		return broken(v1alpha1.PolicyOverridden, overridden)
@@ -88,6 +88,10 @@ func judge(p *policy.Policy, x *election.Explanation, in Input) verdict {
 		return idle(v1alpha1.PolicyNoCandidates, noCandidates)
 	}
 	return unknownHolder(x, v1alpha1.PolicyNoCandidates, noCandidates)
+}
+
+func isNoElection(x *election.Explanation) bool {
+	return x.Decision.Reason == election.ReasonExcluded || x.Lease != nil && !protocol.IsElection(x.Lease)
 }
 
 const noCandidates = "No candidate is registered for it. If it uses plain leader election, name its Pods in spec.pods."

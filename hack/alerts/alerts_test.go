@@ -276,6 +276,12 @@ func TestAlertsFire(t *testing.T) {
 		"policy not ready, for changing reasons": {active + `coordinated_leader_election_policy_ready{job="lc",pod="a",namespace="n",policy="p",reason="LeaseNotFound"} 0x10 stale
 		  coordinated_leader_election_policy_ready{job="lc",pod="a",namespace="n",policy="p",reason="NoMatchingPods"} _x11 0x20`, 30,
 			map[string]int{"LeasePolicyNotReady": 15}},
+		"misspelt Lease": {active + `coordinated_leader_election_policy_ready{job="lc",pod="a",namespace="n",policy="p",reason="LeaseNotFound"} 1x30`, 30,
+			map[string]int{"LeasePolicyNotReady": 15}},
+		"policy before its workload": {active + `coordinated_leader_election_policy_ready{job="lc",pod="a",namespace="n",policy="p",reason="LeaseNotFound"} 1x13 stale
+		  coordinated_leader_election_policy_ready{job="lc",pod="a",namespace="n",policy="p",reason="Coordinated"} _x14 1x20`, 30, nil},
+		"scaled to zero": {active + `coordinated_leader_election_policy_ready{job="lc",pod="a",namespace="n",policy="p",reason="NoMatchingPods"} 1x30
+		  coordinated_leader_election_policy_ready{job="lc",pod="a",namespace="n",policy="q",reason="NoCandidates"} 1x30`, 30, nil},
 		"leader too new": {active + `coordinated_leader_election_lease_version_skew{job="lc",pod="a",namespace="n",lease="l"} 1x20`, 20,
 			map[string]int{"LeaseLeaderTooNew": 6}},
 		"certificate": {active + `coordinated_leader_election_client_certificate_expiration_timestamp_seconds{job="lc",pod="a"} 605370x20`, 20,

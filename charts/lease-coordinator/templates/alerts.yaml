@@ -131,10 +131,10 @@ spec:
         severity: warning
     - alert: LeasePolicyNotReady
       annotations:
-        description: The condition Ready of LeasePolicy {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.policy }} is not true. Its message says why.
+        description: LeasePolicy {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.policy }} is not ready, or names a Lease that does not exist. The message of its condition Ready says why.
         runbook_url: https://github.com/lease-coordinator/coordinator/blob/main/docs/reference/alerts.md#leasepolicynotready
         summary: A LeasePolicy does not work.
-      expr: max by (job, namespace, policy) (coordinated_leader_election_policy_ready) == 0
+      expr: max by (job, namespace, policy) (coordinated_leader_election_policy_ready == 0 or coordinated_leader_election_policy_ready{reason="LeaseNotFound"})
       for: 15m
       labels:
         severity: warning

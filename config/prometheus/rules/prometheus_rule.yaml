@@ -130,14 +130,15 @@ spec:
         description: The events of Lease {{ $labels.namespace }}/{{ $labels.lease }} with reason NotCoordinated say why.
         runbook_url: https://github.com/lease-coordinator/coordinator/blob/main/docs/reference/alerts.md#leasenotcoordinated
     - alert: LeasePolicyNotReady
-      # Without the reason, so that a change of reason does not start the wait again.
-      expr: max by (job, namespace, policy) (coordinated_leader_election_policy_ready) == 0
+      # Without the reason, so that a change of reason does not start the wait again. A policy may be deployed before its Lease
+      # exists, so it is ready then. If the Lease never comes, its name is probably misspelt.
+      expr: max by (job, namespace, policy) (coordinated_leader_election_policy_ready == 0 or coordinated_leader_election_policy_ready{reason="LeaseNotFound"})
       for: 15m
       labels:
         severity: warning
       annotations:
         summary: A LeasePolicy does not work.
-        description: The condition Ready of LeasePolicy {{ $labels.namespace }}/{{ $labels.policy }} is not true. Its message says why.
+        description: LeasePolicy {{ $labels.namespace }}/{{ $labels.policy }} is not ready, or names a Lease that does not exist. The message of its condition Ready says why.
         runbook_url: https://github.com/lease-coordinator/coordinator/blob/main/docs/reference/alerts.md#leasepolicynotready
     - alert: LeaseLeadershipUnstable
       expr: sum by (job, namespace, lease) (increase(coordinated_leader_election_leader_changes_total[30m])) > 6

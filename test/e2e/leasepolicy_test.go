@@ -18,6 +18,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -38,6 +40,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	configv1alpha1 "github.com/lease-coordinator/coordinator/api/config/v1alpha1"
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli"
 	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
@@ -255,8 +258,17 @@ func policyStatus(a *arena) {
 	l := a.heldLease("l", "stranger")
 	a.renew(l)
 	a.waitPolicy("web", v1alpha1.PolicyNoMatchingPods, "app=web")
+	stalled := func(s v1alpha1.LeasePolicyStatus) bool {
+		return meta.IsStatusConditionTrue(s.Conditions, v1alpha1.LeasePolicyStalled)
+	}
+	a.eventually("renewals to prove the selector wrong", func() bool {
+		a.renew(l)
+		return stalled(a.waitPolicy("web", v1alpha1.PolicyNoMatchingPods, ""))
+	})
 	a.deployed("web")
-	a.waitPolicy("web", v1alpha1.PolicyHolderNotMatched, `"stranger"`)
+	if status := a.waitPolicy("web", v1alpha1.PolicyHolderNotMatched, `"stranger"`); stalled(status) {
+		a.Errorf("new Pods may replace the holder, but the policy is stalled: %+v", status)
+	}
 	a.releaseAsClientGo(l)
 	a.waitReadiness("web", true, v1alpha1.PolicyHolderNotMatched, "It has no leader.")
 	a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": "web-r1-a%s", "leaseDurationSeconds": 600, "leaseTransitions": 1, "acquireTime": %[2]q, "renewTime": %[2]q}}`, aUUID, time.Now().UTC().Format(metav1.RFC3339Micro)))
@@ -614,4 +626,35 @@ func TestOneNamespaceIsGone(t *testing.T) {
 	a.createAll(binding)
 	// client-go's back-off has grown meanwhile.
 	waitReady(a.ctx, t, c, 2*time.Minute)
+}
+
+// The coordinator lacks the recommended strategy, and has one set for a lease. A user who may not read its lock learns that from the status.
+func TestAdoptWritesAStrategyThatTheCoordinatorUses(t *testing.T) {
+	t.Parallel()
+	cluster := clusterForPolicies(t)
+	first := newArenaOn(t, cluster)
+	startCoordinators(t, first.ctx, first.node, 1, "--watch-pods", "--strategies=OldestEmulationVersion,Spread", "--lease-strategy=pinned=Spread")
+	// It replaces what the coordinator has recorded, so that adopt assumes the defaults.
+	defaults := filepath.Join(t.TempDir(), "config.yaml")
+	first.must(os.WriteFile(defaults, []byte("{apiVersion: "+configv1alpha1.SchemeGroupVersion.String()+", kind: CoordinatorConfiguration}"), 0o600))
+	for name, flags := range map[string][]string{"by its lock": nil, "by the status": {"--config=" + defaults}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newArenaOn(t, cluster)
+			a.deployed("web")
+			a.renew(a.heldLease("l", "web-r1-a"+aUUID))
+			a.renew(a.heldLease("pinned", "web-r1-a"+aUUID))
+			a.prints(0, "Ready: 2.", append([]string{"adopt", "--all", "--yes", "-n", a.ns}, flags...)...)
+			a.waitPolicy("pinned", v1alpha1.PolicyCoordinated, string(v1alpha1.Spread))
+			a.waitPolicy("l", v1alpha1.PolicyCoordinated, "OldestEmulationVersion")
+			policy := a.policy("l", "")
+			a.must(cluster.Client().Get(a.ctx, client.ObjectKeyFromObject(policy), policy))
+			if got, _, _ := unstructured.NestedString(policy.Object, "spec", "preemption"); got != string(v1alpha1.LeasePreemptionNever) {
+				t.Errorf("preemption is %q, so the version rule could end a healthy leader", got)
+			}
+			if rewritten := policy.GetGeneration() > 1; rewritten != (flags != nil) {
+				t.Errorf("the policy has generation %d", policy.GetGeneration())
+			}
+		})
+	}
 }

@@ -28,6 +28,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/dynamic"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -65,6 +66,11 @@ type adoption struct {
 	policy        *v1alpha1.LeasePolicy
 	// replaces is the stored policy of the same name; nil if there is none.
 	replaces *v1alpha1.LeasePolicy
+	// choice is nil unless the strategy is a default.
+	choice *choice
+	// written is the policy as the API server has accepted it, and ready the last condition Ready about that spec. Each is nil until then.
+	written *unstructured.Unstructured
+	ready   *metav1.Condition
 }
 
 // NewCommand returns the command adopt.
@@ -174,6 +180,10 @@ func (a *adopter) prepare(ctx context.Context, on *cmdbase.Objects) error {
 		return fmt.Errorf("--strategy=%q is not one of %q; for a custom one, pass the coordinator's --config", a.strategy, names)
 	}
 	a.on, a.finder = on, newPodFinder(on)
+	if unchecked := a.DryRun != "none" || !a.Wait; unchecked && on.API != nil {
+		// No status will tell whether the coordinator has the strategy.
+		a.WarnIfAssumed(on)
+	}
 	// Policies can be previewed and printed before anything is installed.
 	onlyShows := a.DryRun == "client" && (a.all || a.output != "")
 	if a.api = a.finder.api; a.api == nil || onlyShows {
@@ -241,12 +251,7 @@ func (a *adopter) planLease(ctx context.Context, x *election.Explanation, defaul
 	if err != nil {
 		return nil, err
 	}
-	// A lease that is adopted again keeps its strategy.
-	keep := x.Resolved.Strategy.Value
-	if x.Source == strategy.SourcePolicyDefault {
-		keep = x.Strategy
-	}
-	planned, err := a.plan(x, w, cmp.Or(keep, defaults.For(w.controlPlane)))
+	planned, err := a.plan(x, w, defaults)
 	if err != nil {
 		return nil, err
 	}
@@ -275,7 +280,7 @@ func (a *adopter) workloadOf(ctx context.Context, x *election.Explanation) (work
 }
 
 // plan returns the policy that adopts a lease. It keeps the other settings of the policy that counts for it now.
-func (a *adopter) plan(x *election.Explanation, w workload, byDefault coordinationv1.CoordinatedLeaseStrategy) (*adoption, error) {
+func (a *adopter) plan(x *election.Explanation, w workload, defaults policy.Defaults) (*adoption, error) {
 	selector, err := metav1.ParseToLabelSelector(asSetBased(w.pods.Selector))
 	if err != nil {
 		return nil, cmdbase.Refused("selector %s cannot be written in a LeasePolicy: %w", w.pods.Selector, err)
@@ -300,12 +305,12 @@ func (a *adopter) plan(x *election.Explanation, w workload, byDefault coordinati
 	policy.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"))
 	policy.Spec.Leases = []string{x.Key.Name}
 	policy.Spec.Pods = &v1alpha1.LeasePolicyPods{Namespace: w.pods.Namespace, Selector: *selector, Container: w.pods.Container}
-	policy.Spec.Strategy = shortName(cmp.Or(strategy.FullName(a.strategy), byDefault))
 	// A lease that is adopted already keeps its meaning.
 	if firstAdoption := x.Adoption == nil; firstAdoption && !w.controlPlane && policy.Spec.IgnoreCordons == nil {
 		policy.Spec.IgnoreCordons = new(true)
 	}
-	return &adoption{before: x, workload: w, policy: policy, replaces: replaces}, nil
+	planned := &adoption{before: x, workload: w, policy: policy, replaces: replaces}
+	return planned, a.chooseStrategy(planned, defaults)
 }
 
 // asSetBased writes "a!=b" as "a notin (b)", which means the same, and which a LeasePolicy can hold.

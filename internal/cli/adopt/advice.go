@@ -25,6 +25,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // Advisor tells other commands what adopt would say of a plain election.
@@ -58,8 +59,10 @@ func (v *Advisor) Command(ctx context.Context, x *election.Explanation) (string,
 
 // advised returns the strategy that hints name: the recommended one, unless somebody has chosen another.
 func (a *adopter) advised(p *adoption) coordinationv1.CoordinatedLeaseStrategy {
-	if a.strategy == "" && p.after.Strategy == policy.ForNamedLease.For(p.workload.controlPlane) {
-		return policy.Recommended.For(p.workload.controlPlane)
+	source := p.before.Resolved.Strategy.Source
+	chosen := a.strategy != "" || source == strategy.SourceFlag || source == strategy.SourceConfigFile || p.after.Strategy != policy.AskedByPods
+	if recommended := policy.Recommended.For(p.workload.controlPlane, a.on.Settings); !chosen && len(recommended) > 0 {
+		return recommended[0]
 	}
 	return p.after.Strategy
 }

@@ -28,7 +28,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -108,7 +107,7 @@ func (a *adopter) planPlain(ctx context.Context, x *election.Explanation) (*adop
 	if err != nil {
 		return nil, err
 	}
-	return a.plan(x, w, policy.Recommended.For(w.controlPlane))
+	return a.plan(x, w, policy.Recommended)
 }
 
 // retryPeriods waits for the next renewal of each lease: a plain elector renews as often as its standbys poll. Leases that are not
@@ -214,12 +213,12 @@ func printPolicies(w io.Writer, format string, planned []*adoption) error {
 }
 
 // createAll writes as many of the policies as it can. The error says how many it could not.
-func (a *adopter) createAll(ctx context.Context, planned []*adoption) (written []*unstructured.Unstructured, err error) {
+func (a *adopter) createAll(ctx context.Context, planned []*adoption) (written []*adoption, err error) {
 	for _, p := range planned {
 		object, failure := writePolicy(ctx, a.api, p.policy, a.ServerDryRun())
 		switch outcome := asOutcome(failure); {
 		case outcome == nil:
-			written = append(written, object)
+			p.written, written = object, append(written, p)
 		case cmdbase.IsRefusal(outcome):
 			cmdbase.Warn(a.Streams, "%v", failure)
 			err = cmdbase.Refused("the API server refused some of the %d LeasePolicies", len(planned))
@@ -245,11 +244,12 @@ func (a *adopter) adoptAll(ctx context.Context, planned []*adoption) error {
 	}
 	waiting, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
 	defer cancel()
+	if err := a.awaitVerdicts(waiting, written); err != nil || ctx.Err() != nil {
+		return cmp.Or(err, cmdbase.Failed(ctx.Err()))
+	}
 	count := 0
-	for _, object := range written {
-		switch ready, err := awaitReady(waiting, a.api, object); {
-		case err != nil || ctx.Err() != nil:
-			return cmp.Or(err, cmdbase.Failed(ctx.Err()))
+	for _, p := range written {
+		switch object, ready := p.written, p.ready; {
 		case ready == nil:
 			outcome = cmp.Or(outcome, error(console.Ended{Code: cmdbase.ExitUnderWay, Err: fmt.Errorf("LeasePolicy %s: %w; is the coordinator running?", client.ObjectKeyFromObject(object), errNoStatus)}))
 		case ready.Status != metav1.ConditionTrue:

@@ -60,9 +60,10 @@ func (a *adopter) adoptOne(ctx context.Context, p *adoption) error {
 	if !a.on.PoliciesListed() {
 		return a.annotate(ctx, p)
 	}
-	written, err := writePolicy(ctx, a.api, p.policy, a.ServerDryRun())
+	var err error
+	p.written, err = writePolicy(ctx, a.api, p.policy, a.ServerDryRun())
 	if err == nil && a.DryRun == "none" && a.Wait {
-		err = a.awaitPolicy(ctx, p, written)
+		err = a.awaitPolicy(ctx, p)
 	}
 	// Annotations cannot override a policy.
 	if cannot := apierrors.IsForbidden(err) || errors.Is(err, errNoStatus); cannot && p.before.Resolved.Policy == nil {
@@ -119,8 +120,9 @@ func deletePolicy(ctx context.Context, api dynamic.Interface, policy metav1.Obje
 }
 
 // awaitReady reads a policy until it is ready, or is not for a reason that will not pass by itself, or ctx is done. It returns the
-// last condition Ready about its present spec; nil if there was none.
-func awaitReady(ctx context.Context, api dynamic.Interface, written *unstructured.Unstructured) (ready *metav1.Condition, err error) {
+// last status about its present spec, which is zero if there was none.
+func awaitReady(ctx context.Context, api dynamic.Interface, written *unstructured.Unstructured) (status v1alpha1.LeasePolicyStatus, err error) {
+	var ready *metav1.Condition
 	passing := []string{v1alpha1.PolicyPending, v1alpha1.PolicyHolderNotMatched, v1alpha1.PolicyNoMatchingPods}
 	_ = wait.PollUntilContextCancel(ctx, statusPoll, true, func(ctx context.Context) (bool, error) {
 		// Another policy may have used up the time, and this one is still read once.
@@ -132,21 +134,49 @@ func awaitReady(ctx context.Context, api dynamic.Interface, written *unstructure
 			err = runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &policy)
 		}
 		if c := meta.FindStatusCondition(policy.Status.Conditions, v1alpha1.LeasePolicyReady); c != nil && c.ObservedGeneration >= written.GetGeneration() {
-			ready = c
+			ready, status = c, policy.Status
 		}
 		return err != nil || ready != nil && (ready.Status == metav1.ConditionTrue || !slices.Contains(passing, ready.Reason)), nil
 	})
 	if err != nil {
-		return nil, cmdbase.Failed(fmt.Errorf("reading LeasePolicy %s: %w", client.ObjectKeyFromObject(written), err))
+		return status, cmdbase.Failed(fmt.Errorf("reading LeasePolicy %s: %w", client.ObjectKeyFromObject(written), err))
 	}
-	return ready, nil
+	return status, nil
+}
+
+// awaitVerdicts sets ready for the written policies. It rewrites those whose default strategy the coordinator does not use.
+func (a *adopter) awaitVerdicts(ctx context.Context, open []*adoption) error {
+	// Rewritten policies go to the end of the queue, so that the coordinator judges them together.
+	for open = slices.Clone(open); len(open) > 0; open = open[1:] {
+		p := open[0]
+		status, err := awaitReady(ctx, a.api, p.written)
+		if err != nil {
+			return err
+		}
+		p.ready = meta.FindStatusCondition(status.Conditions, v1alpha1.LeasePolicyReady)
+		tried := p.policy.Spec.Strategy
+		if ctx.Err() != nil || !p.chooseAgain(status) {
+			continue
+		}
+		a.Say("%s: the coordinator does not use strategy %s, so the policy gets %s.", p.before.Key, tried, p.policy.Spec.Strategy)
+		again := p.policy.DeepCopy()
+		again.UID, again.Generation = p.written.GetUID(), p.written.GetGeneration()
+		if written, err := writePolicy(context.WithoutCancel(ctx), a.api, again, nil); err != nil {
+			// The policy stays as it was, and is reported as not ready.
+			cmdbase.Warn(a.Streams, "%v", err)
+		} else {
+			p.written, open = written, append(open, p)
+		}
+	}
+	return nil
 }
 
 // awaitPolicy takes the policy back unless it becomes ready.
-func (a *adopter) awaitPolicy(ctx context.Context, p *adoption, written *unstructured.Unstructured) error {
+func (a *adopter) awaitPolicy(ctx context.Context, p *adoption) error {
 	waiting, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
 	defer cancel()
-	ready, err := awaitReady(waiting, a.api, written)
+	err := a.awaitVerdicts(waiting, []*adoption{p})
+	written, ready := p.written, p.ready
 	switch {
 	case err != nil || ctx.Err() != nil:
 		return cmp.Or(err, ctx.Err())
@@ -193,9 +223,12 @@ func (a *adopter) annotate(ctx context.Context, p *adoption) error {
 	// The coordinator confirms by writing it again.
 	notes[v1alpha1.SelectorAnnotation] = ""
 	// Without the annotation, the lease would have the strategy that is set for it now, or else the one that its Pods ask for.
-	implied := cmp.Or(p.before.Resolved.Strategy.Value, policy.ForNamedLease.For(p.workload.controlPlane))
+	implied := cmp.Or(p.before.Resolved.Strategy.Value, policy.AskedByPods)
 	if planned := strategy.FullName(p.policy.Spec.Strategy); a.strategy != "" || planned != implied {
 		notes[v1alpha1.StrategyOverrideAnnotation] = string(planned)
+	}
+	if p.policy.Spec.Preemption == v1alpha1.LeasePreemptionNever {
+		notes[v1alpha1.PreemptionAnnotation] = v1alpha1.PreemptionNever
 	}
 	if ptr.Deref(p.policy.Spec.IgnoreCordons, false) {
 		notes[v1alpha1.IgnoreCordonsAnnotation] = "true"

@@ -348,7 +348,7 @@ func TestNullRemovesADefault(t *testing.T) {
 	const deployment = "Deployment " + namespace + "/lease-coordinator"
 	before := rendered(t, committed)[deployment]
 	for value, field := range map[string]string{
-		"affinity": "affinity:", "podSecurityContext.runAsUser": "runAsUser:", "resources": "memory:", "securityContext": "capabilities:",
+		"affinity": "affinity:", "podSecurityContext.runAsNonRoot": "runAsNonRoot:", "resources": "memory:", "securityContext": "capabilities:",
 		"tolerations": "tolerations:", "topologySpreadConstraints": "topologySpreadConstraints:",
 	} {
 		if after := rendered(t, committed, "--set="+value+"=null")[deployment]; !strings.Contains(before, field) || strings.Contains(after, field) {

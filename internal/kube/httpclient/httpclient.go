@@ -22,31 +22,52 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"net/http/httptrace"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"k8s.io/client-go/rest"
 )
 
-// ErrNoCredentials is in the error of a request that ended before its credentials were there.
-var ErrNoCredentials = errors.New("the credential plugin or the token file has not answered")
+// ErrNoCredentials is in the error of a request that was never sent, because the source of its credentials hangs.
+var ErrNoCredentials = errors.New("no credentials")
+
+// hangsAfter is how long no request must have got its credentials before their source is blamed. Less proves nothing: a request
+// may have been nearly out of time when it began.
+const hangsAfter = time.Second
 
 // maxAbandoned bounds the goroutines that a hanging plugin can hold. Further requests fail at once.
 const maxAbandoned = 64
 
 // MayBlock reports whether requests may have to wait for their credentials.
-func MayBlock(config *rest.Config) bool {
-	return config.ExecProvider != nil || config.AuthProvider != nil || config.BearerTokenFile != ""
+func MayBlock(config *rest.Config) bool { return blockingSource(config) != "" }
+
+// blockingSource names what requests may have to wait for, in client-go's order of precedence; "" if there is nothing.
+func blockingSource(config *rest.Config) string {
+	switch {
+	case config.BearerTokenFile != "":
+		return "the token file " + config.BearerTokenFile
+	case config.ExecProvider != nil:
+		return "the credential plugin " + config.ExecProvider.Command
+	case config.AuthProvider != nil:
+		return "the auth provider " + config.AuthProvider.Name
+	}
+	return ""
 }
 
 // TransportFor is rest.TransportFor.
 func TransportFor(config *rest.Config) (http.RoundTripper, error) {
-	next, err := rest.TransportFor(config)
-	if err != nil || !MayBlock(config) {
-		return next, err
+	if !MayBlock(config) {
+		return rest.TransportFor(config)
 	}
-	return &cancellable{next: next}, nil
+	observed := *config
+	// client-go puts this below the wrappers that add credentials.
+	observed.Wrap(func(next http.RoundTripper) http.RoundTripper { return authenticated{next} })
+	next, err := rest.TransportFor(&observed)
+	if err != nil {
+		return nil, err
+	}
+	return &cancellable{next: next, blame: fmt.Errorf("%w: %s has not answered", ErrNoCredentials, blockingSource(config))}, nil
 }
 
 // For is rest.HTTPClientFor.
@@ -84,42 +105,93 @@ type failing struct{ err error }
 
 func (f failing) RoundTrip(*http.Request) (*http.Response, error) { return nil, f.err }
 
+// authenticated tells cancellable that a request has its credentials. httptrace cannot: HTTP/2 omits GetConn for some requests.
+type authenticated struct{ next http.RoundTripper }
+
+// leaveKey is the key, in a request's context, of the function that takes the request out of its queue.
+type leaveKey struct{}
+
+func (a authenticated) RoundTrip(r *http.Request) (*http.Response, error) {
+	if leave, ok := r.Context().Value(leaveKey{}).(func()); ok {
+		leave()
+	}
+	return a.next.RoundTrip(r)
+}
+
+// WrappedRoundTripper lets client-go find the transport below.
+func (a authenticated) WrappedRoundTripper() http.RoundTripper { return a.next }
+
+// queue counts the requests that wait for credentials.
+type queue struct {
+	mu      sync.Mutex
+	waiting int
+	// moved is when a request last left the queue, or entered the empty one.
+	moved time.Time
+}
+
+func (q *queue) enter() (leave func()) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.waiting++; q.waiting == 1 {
+		q.moved = time.Now()
+	}
+	return sync.OnceFunc(func() {
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		q.waiting, q.moved = q.waiting-1, time.Now()
+	})
+}
+
+// stuck returns how many requests wait for a source that hangs.
+func (q *queue) stuck() int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if time.Since(q.moved) < hangsAfter {
+		return 0
+	}
+	return q.waiting
+}
+
 type cancellable struct {
-	next      http.RoundTripper
-	abandoned atomic.Int32
+	next  http.RoundTripper
+	blame error
+	queue queue
 }
 
 func (c *cancellable) RoundTrip(r *http.Request) (*http.Response, error) {
-	if c.abandoned.Load() >= maxAbandoned {
-		return nil, ErrNoCredentials
+	if c.queue.stuck() >= maxAbandoned {
+		return nil, c.blame
 	}
 	type result struct {
 		response *http.Response
 		err      error
 	}
-	var authenticated atomic.Bool
-	ctx := httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{GetConn: func(string) { authenticated.Store(true) }})
+	var passed atomic.Bool
+	ctx := r.Context()
 	// client-go adds its header to the request that it is given, perhaps after the caller has taken it back.
 	r = r.Clone(ctx)
-	results := make(chan result, 1)
+	results := make(chan result)
 	go func() {
-		response, err := c.next.RoundTrip(r) //nolint:bodyclose // It is passed on to the caller.
-		results <- result{response, err}
+		// Only now: on a slow node, a goroutine can wait long for its turn, which is not the fault of the credentials.
+		leave := c.queue.enter()
+		pass := func() { passed.Store(true); leave() }
+		response, err := c.next.RoundTrip(r.WithContext(context.WithValue(ctx, leaveKey{}, pass)))
+		leave()
+		select {
+		case results <- result{response, err}:
+		case <-ctx.Done():
+			if err == nil {
+				_ = response.Body.Close()
+			}
+		}
 	}()
 	select {
 	case got := <-results:
 		return got.response, got.err
 	case <-ctx.Done():
 	}
-	c.abandoned.Add(1)
-	go func() {
-		defer c.abandoned.Add(-1)
-		if got := <-results; got.err == nil {
-			_ = got.response.Body.Close()
-		}
-	}()
-	if !authenticated.Load() && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
-		return nil, fmt.Errorf("%w: %w", ErrNoCredentials, context.DeadlineExceeded)
+	if !passed.Load() && c.queue.stuck() > 0 && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
+		return nil, fmt.Errorf("%w: %w", c.blame, context.DeadlineExceeded)
 	}
 	return nil, ctx.Err()
 }

@@ -21,8 +21,10 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -75,10 +77,14 @@ func TestHangingPlugin(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for range maxAbandoned {
-				if err := get(t.Context(), client, config.Host+"/late", time.Millisecond); !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, ErrNoCredentials) {
+			for range maxAbandoned - 1 {
+				if err := get(t.Context(), client, config.Host+"/late", time.Millisecond); !errors.Is(err, context.DeadlineExceeded) {
 					t.Fatalf("the request ended with %v", err)
 				}
+			}
+			err = get(t.Context(), client, config.Host+"/late", 2*hangsAfter)
+			if !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, ErrNoCredentials) || !strings.Contains(err.Error(), "the credential plugin sh has") {
+				t.Fatalf("the request that waited long ended with %v", err)
 			}
 			if err := get(t.Context(), client, config.Host+"/late", time.Hour); !errors.Is(err, ErrNoCredentials) {
 				t.Fatalf("one request too many ended with %v", err)
@@ -122,4 +128,35 @@ func TestSlowServer(t *testing.T) {
 	}
 	end(context.DeadlineExceeded)
 	requests.Wait()
+}
+
+// slowNetwork ends no request in time, and calls no hook of httptrace, as HTTP/2 may on a new connection.
+type slowNetwork struct{}
+
+func (slowNetwork) RoundTrip(*http.Request) (*http.Response, error) {
+	<-time.After(time.Hour)
+	return nil, errors.New("too late")
+}
+
+// A token file that answers is not blamed, however many requests run out of time, and however early.
+func TestTokenFileIsNotBlamed(t *testing.T) {
+	for _, timeout := range []time.Duration{0, time.Millisecond, 10 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			file := filepath.Join(t.TempDir(), "token")
+			if err := os.WriteFile(file, []byte("secret"), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			client, err := For(&rest.Config{BearerTokenFile: file, Transport: slowNetwork{}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for i := range 2 * maxAbandoned {
+				if err := get(t.Context(), client, "https://server", timeout); !errors.Is(err, context.DeadlineExceeded) || errors.Is(err, ErrNoCredentials) {
+					t.Errorf("request %d with a timeout of %s ended with %v", i, timeout, err)
+					break
+				}
+			}
+			<-time.After(2 * time.Hour)
+		})
+	}
 }

@@ -303,12 +303,18 @@ func (r *Recorder) record(ctx context.Context, lease *coordinationv1.Lease, upda
 	}
 	history.Status = status
 	history.Namespace, history.Name = key.Namespace, key.Name
+	formerOwners := history.OwnerReferences
 	// It goes with the Lease. After somebody has deleted that, and it was created anew, the history has a new owner.
 	history.OwnerReferences = []metav1.OwnerReference{{APIVersion: coordinationv1.SchemeGroupVersion.String(), Kind: "Lease", Name: key.Name, UID: lease.UID}}
 	if missing {
 		err = r.Client.Create(ctx, history)
 	} else {
 		err = r.Client.Update(ctx, history)
+		if apierrors.IsForbidden(err) && !equality.Semantic.DeepEqual(formerOwners, history.OwnerReferences) {
+			// Under OwnerReferencesPermissionEnforcement, as on OpenShift, only a client that may delete an object can change its owners.
+			history.OwnerReferences = formerOwners
+			err = r.Client.Update(ctx, history)
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("writing the history of lease %s: %w", key, err)

@@ -25,6 +25,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -66,6 +67,37 @@ func TestOnlyALiveHolderProvesASelectorWrong(t *testing.T) {
 		}
 		if got := selectorIsWrong(&policy.Policy{Generation: 2}, x, in); got != test.want {
 			t.Errorf("%s: stalled is %t", name, got)
+		}
+	}
+}
+
+func TestWhichReasonsStall(t *testing.T) {
+	// Whether the reason stalls an ordinary lease, one with a live holder outside its Pods, and one that is no election.
+	type outcome [3]bool
+	leases := [3]*election.Explanation{
+		{}, {MissesHolder: true, Claim: protocol.Claim{Seen: time.Unix(1, 0)}}, {Decision: election.Decision{Reason: election.ReasonExcluded}},
+	}
+	for reason, want := range map[string]outcome{
+		v1alpha1.PolicyInvalid:           {true, true, true},
+		v1alpha1.PolicyNoMatchingPods:    {false, true, false},
+		v1alpha1.PolicyHolderNotMatched:  {false, true, false},
+		v1alpha1.PolicyOnlyObserved:      {false, false, true},
+		v1alpha1.PolicyContainerNotFound: {},
+		v1alpha1.PolicyNoCandidates:      {},
+		v1alpha1.PolicyUnknownStrategy:   {},
+		v1alpha1.PolicyPodsNotWatched:    {},
+		v1alpha1.PolicyOverridden:        {},
+		v1alpha1.PolicyLeaseNotFound:     {},
+		v1alpha1.PolicyPending:           {},
+		v1alpha1.PolicyCoordinated:       {},
+	} {
+		for i, x := range leases {
+			if got := broken(reason, "").stallsOn(&policy.Policy{}, x, Input{}); got != want[i] {
+				t.Errorf("%s, lease %d: stalled is %t", reason, i, got)
+			}
+			if idle(reason, "").stallsOn(&policy.Policy{}, x, Input{}) {
+				t.Errorf("%s, lease %d: a ready policy is stalled", reason, i)
+			}
 		}
 	}
 }

@@ -91,7 +91,7 @@ func monitoring(w io.Writer) error {
 	}
 	fmt.Fprint(w, reasons)
 	for _, r := range election.Reasons() {
-		fmt.Fprintf(w, "| `%s` | %s. | [%d](rules.md#rule-%[3]d) |\n", r, r.Meaning(), r.Rule())
+		fmt.Fprintf(w, "| `%s` | %s. | [%d](../contributing/rules.md#rule-%[3]d) |\n", r, r.Meaning(), r.Rule())
 	}
 	return nil
 }
@@ -101,7 +101,7 @@ const reasons = `
 
 A reason says why the coordinator made a decision. Reasons appear in the log, in the output of ` + "`coordinator explain`" + `, and in the
 label ` + "`reason`" + ` of the metric ` + "`coordinated_leader_election_leader_changes_total`" + `. The last column links to the
-[rule](rules.md#rules) of the protocol that the coordinator applied.
+[rule](../contributing/rules.md#rules) of the protocol that the coordinator applied.
 
 | reason | meaning | rule |
 |---|---|---|

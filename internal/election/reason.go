@@ -82,7 +82,7 @@ const (
 // reason describes a Reason.
 type reason struct {
 	Reason
-	// rule is the number of its rule in docs/reference/rules.md.
+	// rule is the number of its rule in docs/contributing/rules.md.
 	rule int
 	// meaning is for the documentation, phrase for the sentences of decisions.
 	meaning string
@@ -329,5 +329,5 @@ func Reasons() []Reason {
 // Meaning says what the reason means.
 func (r Reason) Meaning() string { return r.known().meaning }
 
-// Rule returns the number of its rule in docs/reference/rules.md.
+// Rule returns the number of its rule in docs/contributing/rules.md.
 func (r Reason) Rule() int { return r.known().rule }

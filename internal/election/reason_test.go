@@ -21,9 +21,9 @@ import (
 	"testing"
 )
 
-// TestRulesAreDocumented: whoever reads of a rule by its number finds it in docs/reference/rules.md.
+// TestRulesAreDocumented: whoever reads of a rule by its number finds it in docs/contributing/rules.md.
 func TestRulesAreDocumented(t *testing.T) {
-	text, err := os.ReadFile("../../docs/reference/rules.md")
+	text, err := os.ReadFile("../../docs/contributing/rules.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +37,7 @@ func TestRulesAreDocumented(t *testing.T) {
 	}
 	for _, reason := range reasons {
 		if !documented[reason.rule] {
-			t.Errorf("%s is by rule %d, which docs/reference/rules.md does not have", reason.Reason, reason.rule)
+			t.Errorf("%s is by rule %d, which docs/contributing/rules.md does not have", reason.Reason, reason.rule)
 		}
 		if reason.meaning == "" || reason.phrase == nil {
 			t.Errorf("nobody can read what %s means", reason.Reason)

@@ -17,5 +17,5 @@
 // internal/election and internal/candidacy, decide by it, so that neither can read a Lease in a way of its own.
 //
 // It decides nothing. Its trackers are the only code that computes when a claim ends, and which phase a lease is in. The rules that
-// it cites are those of docs/reference/rules.md.
+// it cites are those of docs/contributing/rules.md.
 package protocol

@@ -41,6 +41,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
+	"github.com/lease-coordinator/coordinator/pkg/candidate/ctrlmanager"
 )
 
 // version is set by -ldflags "-X main.version=1.2.3".
@@ -81,12 +82,7 @@ func main() {
 	flag.Parse()
 	ctrl.SetLogger(zap.New(zap.UseFlagOptions(&o.logging)))
 
-	err := o.run(ctrl.SetupSignalHandler())
-	switch {
-	case errors.Is(err, candidate.ErrEndOfTerm):
-		// As planned. In a Deployment the kubelet restarts the process, which becomes a standby.
-		ctrl.Log.Info("Exiting, since another replica is to lead", "reason", err.Error())
-	case err != nil:
+	if err := o.run(ctrl.SetupSignalHandler()); err != nil {
 		ctrl.Log.Error(err, "Exiting")
 		os.Exit(1)
 	}
@@ -108,11 +104,8 @@ func (o *operator) run(ctx context.Context) error {
 	return o.runManager(ctx, restConfig)
 }
 
-func (o *operator) candidate(restConfig *rest.Config) candidate.Config {
+func (o *operator) candidate() candidate.Config {
 	return candidate.Config{
-		RestConfig:    restConfig,
-		Namespace:     o.namespace,
-		LeaseName:     o.lease,
 		Identity:      o.identity,
 		BinaryVersion: o.version,
 		// Moves leadership once in a rolling update.
@@ -124,32 +117,23 @@ func (o *operator) candidate(restConfig *rest.Config) candidate.Config {
 // runManager runs one manager with leader election. A standby keeps its caches warm, so that it can begin at once when it
 // leads.
 func (o *operator) runManager(ctx context.Context, restConfig *rest.Config) error {
-	lock, err := candidate.NewResourceLock(o.candidate(restConfig))
-	if err != nil {
-		return err
-	}
-	mgr, err := manager.New(restConfig, manager.Options{
-		LeaderElection:                      true,
-		LeaderElectionReleaseOnCancel:       true,
-		LeaderElectionResourceLockInterface: lock,
-
-		GracefulShutdownTimeout: ptr.To(untilStopped),
+	mgr, err := ctrlmanager.New(o.candidate(), restConfig, manager.Options{
+		LeaderElection:          true,
+		LeaderElectionID:        o.lease,
+		LeaderElectionNamespace: o.namespace,
 		Cache:                   o.cache(),
 		Controller:              ctrlconfig.Controller{EnableWarmup: ptr.To(true)},
 		HealthProbeBindAddress:  o.probes,
 		Metrics:                 server.Options{BindAddress: o.metrics},
 	})
 	if err != nil {
-		return fmt.Errorf("making the manager: %w", err)
-	}
-	if err := mgr.Add(lock.Runnable()); err != nil {
-		return fmt.Errorf("adding the candidate: %w", err)
+		return err
 	}
 	// Readiness must not depend on leadership, or a rolling update would never finish.
-	if err := errors.Join(mgr.AddHealthzCheck("candidate", lock.Check), mgr.AddReadyzCheck("ping", healthz.Ping)); err != nil {
+	if err := errors.Join(mgr.AddHealthzCheck("candidate", mgr.Check), mgr.AddReadyzCheck("ping", healthz.Ping)); err != nil {
 		return fmt.Errorf("adding the probes: %w", err)
 	}
-	term := func(context.Context) (candidate.Term, bool) { return lock.Term() }
+	term := func(context.Context) (candidate.Term, bool) { return mgr.Term() }
 	if err := o.setUp(mgr, term); err != nil {
 		return err
 	}
@@ -189,8 +173,10 @@ func (o *operator) runManagerPerTerm(ctx context.Context, restConfig *rest.Confi
 			return term, ok && term.Valid()
 		})
 	}
+	config := o.candidate()
+	config.RestConfig, config.Namespace, config.LeaseName = restConfig, o.namespace, o.lease
 	err = always.Add(manager.RunnableFunc(func(ctx context.Context) error {
-		return candidate.RunManager(ctx, o.candidate(restConfig), newManager)
+		return candidate.RunManager(ctx, config, newManager)
 	}))
 	if err != nil {
 		return fmt.Errorf("adding the candidate: %w", err)

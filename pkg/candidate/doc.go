@@ -27,6 +27,8 @@
 //	}
 //	return c.Run(ctx)
 //
+// For a controller-runtime manager, use package ctrlmanager.
+//
 // The leader is chosen by a coordinator: lease-coordinator's, or the one in kube-apiserver. Without any, the candidate
 // takes a vacant lease by itself; see Config.FallbackAfter. Candidates of this package may compete for a lease with client-go's
 // electors, coordinated or not. docs/tasks/library.md describes how to move here from client-go and controller-runtime, and the

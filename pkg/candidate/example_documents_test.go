@@ -16,7 +16,6 @@ package candidate_test
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"os"
 	"time"
@@ -28,6 +27,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
+	"github.com/lease-coordinator/coordinator/pkg/candidate/ctrlmanager"
 )
 
 // The code in docs/tasks/library.md is repeated here, so that it compiles: hack/verify compares them. Names that the reader has are
@@ -49,32 +49,13 @@ func ExampleNew_fromClientGo() {
 }
 
 // An operator's manager.
-func ExampleNewResourceLock_fromControllerRuntime() {
-	_ = func(setupLog logr.Logger, version string, enableLeaderElection bool) error {
-		lock, err := candidate.NewResourceLock(candidate.Config{
-			RestConfig: ctrl.GetConfigOrDie(), LeaseName: "my-operator", BinaryVersion: version,
-			Logger: ctrl.Log.WithName("candidate"),
-		})
-		if err != nil {
-			return err
-		}
-		mgr, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
-			LeaderElection:                      enableLeaderElection,
-			LeaderElectionReleaseOnCancel:       true,
-			LeaderElectionResourceLockInterface: lock,
-		})
-		if err != nil {
-			return err
-		}
-		err = mgr.Add(lock.Runnable())
-		if err := errors.Join(err, mgr.AddHealthzCheck("candidate", lock.Check)); err != nil {
-			return err
-		}
-		if err := mgr.Start(ctrl.SetupSignalHandler()); err != nil && !errors.Is(err, candidate.ErrEndOfTerm) {
-			setupLog.Error(err, "Failed to run manager")
-			os.Exit(1)
-		}
-		return nil
+func Example_fromControllerRuntime() {
+	mgr, err := ctrlmanager.New(candidate.Config{BinaryVersion: "1.0.0"}, ctrl.GetConfigOrDie(), ctrl.Options{
+		LeaderElection:   true,
+		LeaderElectionID: "my-operator",
+	})
+	if err != nil || mgr.Start(ctrl.SetupSignalHandler()) != nil {
+		os.Exit(1)
 	}
 }
 

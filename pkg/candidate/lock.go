@@ -83,7 +83,8 @@ type ResourceLock struct {
 	taken, gone bool
 }
 
-// NewResourceLock validates a configuration, whose Lead must not be set, and returns a lock for one manager:
+// NewResourceLock validates a configuration, whose Lead must not be set, and returns a lock for one manager. Prefer
+// ctrlmanager.New, which does all of the following, unless the manager's own client is to have a WriteGate.
 //
 //	lock, err := candidate.NewResourceLock(config)
 //	...
@@ -101,6 +102,10 @@ type ResourceLock struct {
 // the lease has been handed over or released, and the LeaseCandidate is gone, unless the API server has not answered for
 // RenewDeadline. Like any manager with leader election, it cannot be started again, and its process must end. For a process
 // that lives on, use RunManager.
+//
+// A manager with this lock silently ignores its options LeaderElectionNamespace, LeaderElectionID and LeaderElectionConfig. Copy
+// them to Namespace, LeaseName and RestConfig. Otherwise old and new replicas use different Leases, and both lead. Copy its
+// three durations too.
 //
 // With LeaderElection off, no elector asks the lock, and it makes no request at all.
 //

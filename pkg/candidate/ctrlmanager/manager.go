@@ -1,0 +1,119 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Package ctrlmanager makes a controller-runtime manager that is a candidate of package candidate. An operator changes one call:
+//
+//	mgr, err := ctrl.NewManager(restConfig, options)
+//
+// becomes
+//
+//	mgr, err := ctrlmanager.New(candidate.Config{BinaryVersion: version}, restConfig, options)
+//
+// Replicas with either call compete for the same Lease, so the change can be rolled out, and rolled back, as usual.
+//
+// It is not for a process that is to outlive its term: see candidate.RunManager. It is a package of its own so that other
+// candidates do not link controller-runtime.
+package ctrlmanager
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	utilerrors "k8s.io/apimachinery/pkg/util/errors"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"github.com/lease-coordinator/coordinator/pkg/candidate"
+)
+
+// Manager is a controller-runtime manager whose leader election is that of package candidate. Create it with New.
+type Manager struct {
+	manager.Manager
+	// lock is nil without leader election.
+	lock *candidate.ResourceLock
+}
+
+// New is ctrl.NewManager for a candidate. The manager registers once its caches have synced, and starts its controllers when it leads.
+//
+// The options say which Lease to lead and how, as they did before:
+//
+//   - Without LeaderElection, the manager is an ordinary one, and config is not used.
+//   - LeaderElectionID and LeaderElectionNamespace name the Lease. The namespace defaults to the Pod's.
+//   - LeaderElectionConfig, or else restConfig, says how to reach the Lease.
+//   - LeaseDuration, RenewDeadline and RetryPeriod are the candidate's. LeaseDuration must be whole seconds.
+//   - GracefulShutdownTimeout, 30s by default, is the candidate's DrainLimit. A leader whose runnables have not stopped by then
+//     exits without releasing the lease. It must not be zero. If it is negative, config must have a DrainLimit, since no kubelet
+//     ends a process that hangs in a hand-off.
+//   - LeaderElectionReleaseOnCancel is always on. So nothing that needs leadership may be done after Start has returned.
+//   - LeaderElectionResourceLockInterface and LeaderElectionLabels are refused: the candidate is the lock, and it writes no labels
+//     on the Lease.
+//
+// config has the rest, of which only BinaryVersion is required. Its Logger defaults to the manager's. Its RestConfig, Namespace,
+// LeaseName, LeaseDuration, RenewDeadline, RetryPeriod and Lead must not be set.
+func New(config candidate.Config, restConfig *rest.Config, options manager.Options) (*Manager, error) {
+	var lock *candidate.ResourceLock
+	if options.LeaderElection {
+		config, err := candidateConfig(config, restConfig, options)
+		if err != nil {
+			return nil, fmt.Errorf("validating the manager's leader election: %w", err)
+		}
+		if lock, err = candidate.NewResourceLock(config); err != nil {
+			return nil, err
+		}
+		options.LeaderElectionResourceLockInterface = lock
+		options.LeaderElectionReleaseOnCancel = true
+		options.GracefulShutdownTimeout = new(shutdownTimeout(config))
+	}
+	mgr, err := manager.New(restConfig, options)
+	if err != nil {
+		return nil, fmt.Errorf("making the manager: %w", err)
+	}
+	if lock != nil {
+		if err := mgr.Add(lock.Runnable()); err != nil {
+			return nil, fmt.Errorf("adding the candidate to the manager: %w", err)
+		}
+	}
+	return &Manager{mgr, lock}, nil
+}
+
+// Start runs the manager until ctx is done or its term ends as planned, and then returns nil. If leadership is lost, it returns an
+// error, as with plain leader election. Either way the process must exit. In a Deployment, it is restarted as a standby.
+func (m *Manager) Start(ctx context.Context) error {
+	err := m.Manager.Start(ctx)
+	// A manager aggregates why it stopped with a failure to stop.
+	_, failedToStop := errors.AsType[utilerrors.Aggregate](err)
+	if errors.Is(err, candidate.ErrEndOfTerm) && !failedToStop {
+		m.GetLogger().Info("The manager has stopped, since another replica is to lead", "reason", err.Error())
+		return nil
+	}
+	return err
+}
+
+// Term is Candidate.Term. It has the fencing token for what controllers write. Without leader election there is no term.
+func (m *Manager) Term() (candidate.Term, bool) {
+	if m.lock == nil {
+		return candidate.Term{}, false
+	}
+	return m.lock.Term()
+}
+
+// Check is Candidate.Check, for AddHealthzCheck. Without leader election it always passes.
+func (m *Manager) Check(r *http.Request) error {
+	if m.lock == nil {
+		return nil
+	}
+	return m.lock.Check(r)
+}

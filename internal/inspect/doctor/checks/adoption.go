@@ -56,7 +56,7 @@ var (
 		ID: "adopted-no-fast-failover", Severity: Note,
 		When:   "If the leader of an adopted (unmodified) controller crashes, the coordinator will not be able to detect the crash from the Pod's status.",
 		Impact: "After a crash, the lease has no leader until it expires, as with plain election.",
-		Remedy: "See " + manual + "concepts/failover.md. If the Pod has several containers, set the LeasePolicy's spec.pods.container to the container that holds the lease.",
+		Remedy: "See " + manual + "tasks/adopt.md#fast-failover. If the Pod has several containers, set the LeasePolicy's spec.pods.container to the container that holds the lease.",
 	}
 )
 

@@ -51,7 +51,6 @@ const (
 	zonePage    = "docs/tasks/prefer-a-zone.md"
 	trafficPage = "docs/tasks/route-traffic.md"
 	movePage    = "docs/tasks/move-a-leader.md"
-	drainPage   = "docs/tasks/drain-a-node.md"
 	managedPage = "docs/tasks/managed-clusters.md"
 	troublePage = "docs/tasks/troubleshooting.md"
 	programPage = "docs/tasks/any-program.md"
@@ -161,12 +160,12 @@ func TestTasks(t *testing.T) {
 		r.follows("## The wrong replica leads")
 		r.runs("kubectl annotate leasecandidate reports-1 lease-coordinator.dev/priority-")
 	})
-	task("a node", drainPage, func(a *arena, r *reader) {
+	task("a node", movePage, func(a *arena, r *reader) {
 		a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-1"}})
-		r.follows("## See what would move")
-		r.follows("## Move the leaders, and then the Pods")
+		r.follows("First see what would move")
+		r.follows("Move the leaders, and then the Pods")
 		a.waitLeader("reports-0", moments)
-		r.follows("## Put the node back into service")
+		r.follows("put the node back into service")
 	})
 	task("other troubles", troublePage, func(a *arena, r *reader) {
 		r.types("# Troubleshooting")
@@ -198,7 +197,7 @@ func TestTasks(t *testing.T) {
 		}
 	})
 
-	for _, page := range []string{zonePage, trafficPage, movePage, drainPage, managedPage, troublePage} {
+	for _, page := range []string{zonePage, trafficPage, movePage, managedPage, troublePage} {
 		if left := all.on(page).left(); len(left) > 0 && !skipped {
 			t.Errorf("nothing tests %q", left)
 		}

@@ -81,9 +81,9 @@ func TestKubebuilder(t *testing.T) {
 	d.kubectl(t, "-n", namespace, "delete", "pod", leader)
 	next(protocol.ChangeSelfClaimed)
 
-	marker, err := page.Block("The scaffolded Role covers the Lease.", "")
+	grant, err := page.After("A coordinator sees only replicas that register")
 	must(t, err)
-	rewrite(t, filepath.Join(project, "internal/controller/order_controller.go"), `/finalizers,verbs=update\n`, "${0}"+marker)
+	run(grant.Text)
 	deploy()
 	installWithPods(t, c, coordinator)
 	candidates := func() int { return len(strings.Fields(d.kubectl(t, "get", "lcand", "-A", "-o=name"))) }
@@ -98,18 +98,15 @@ func TestKubebuilder(t *testing.T) {
 	}
 }
 
-// useLibrary puts the parts of the documented block into a scaffolded main.go.
+// useLibrary puts the documented call into a scaffolded main.go, and gives the Lease a name that the test knows.
 func useLibrary(t *testing.T, page guide.Page, file string) {
-	block, err := page.Block("## From controller-runtime", "go")
+	call, err := page.Block("## From controller-runtime", "go")
 	must(t, err)
-	parts := strings.Split(block, "...\n")
-	const check = "utilruntime.Must(err)\n"
+	const library = "github.com/lease-coordinator/coordinator/pkg/candidate"
 	rewrite(t, file,
-		`"flag"`, `"errors"; "flag"; "github.com/lease-coordinator/coordinator/pkg/candidate"`,
-		`func main`, "var version = \"dev\"\nfunc main",
-		`LeaderElection: .*`, "",
-		`mgr, err := ctrl.NewManager.*`, parts[0]+check+strings.TrimSuffix(parts[1], "})\n"),
-		`(?s)if err := mgr.Start.*`, parts[2]+check+parts[3]+"}\n")
+		`"flag"`, `"flag"; "`+library+`"; "`+library+`/ctrlmanager"`,
+		`LeaderElectionID: .*`, `LeaderElectionID: "my-operator",`,
+		`mgr, err := ctrl.NewManager.*\n`, call)
 }
 
 // rewrite replaces each regular expression in pairs, which must match, by the text after it.

@@ -59,7 +59,8 @@ const maxLeaseDuration = math.MaxInt32 * time.Second
 //
 //	LeaseDuration > RenewDeadline > 1.2 x RetryPeriod
 //
-// The zero value of a duration stands for its default.
+// The zero value of a duration stands for its default. Give all candidates of a lease the same durations. If a standby and the
+// leader differ in LeaseDuration, the standby waits for the longer one.
 type Config struct {
 	// RestConfig says how to reach the API server, and how to authenticate. Required. It is copied. Its rate limiter, QPS,
 	// burst, user agent, timeout, content type and warning handler are not used: the limits of a controller's own requests
@@ -110,6 +111,9 @@ type Config struct {
 	// FallbackAfter is how long the lease must be without a valid holder before the candidate takes it by itself, whatever
 	// a coordinator or other candidates do. Negative: never. By default there is no fixed time: a coordinator has a head start
 	// of 1s, or of 6s after its last ping, and then the best candidate by priority and version takes the lease.
+	//
+	// With FallbackAfter, a candidate also trusts only a release that it has watched. By default, a process that starts just
+	// after the Lease was overwritten with an old, released copy may work beside the leader until that notices.
 	FallbackAfter time.Duration
 	// SkipInitialWait is for development. Without a coordinator, a candidate that finds no Lease waits for 15s or LeaseDuration,
 	// whichever is longer, since it may have been deleted under a leader. With this set, and FallbackAfter not, it leads at once.

@@ -32,7 +32,26 @@
 // The leader is chosen by a coordinator: lease-coordinator's, or the one in kube-apiserver. Without any, the candidate
 // takes a vacant lease by itself; see Config.FallbackAfter. Candidates of this package may compete for a lease with client-go's
 // electors, coordinated or not. docs/tasks/library.md describes how to move here from client-go and controller-runtime, and the
-// rights that a candidate needs. docs/reference/library.md says what happens when something fails.
+// permissions that a candidate needs.
+//
+// # Registration
+//
+// A candidate registers by creating a LeaseCandidate: Kubernetes' own kind if the cluster serves it in v1alpha2 or later, and
+// otherwise that of lease-coordinator.dev. It follows a change of the served kinds without a restart, and restores the object if
+// another client deletes it. With the environment variables POD_NAME, POD_UID and POD_NAMESPACE, the Pod owns the object, which is
+// then deleted with the Pod. Without an owner, as for a static Pod or a Pod in another namespace than the Lease, the object
+// remains for 30 minutes after its process was killed.
+//
+// # Without a coordinator
+//
+// Neither the coordinator nor its CRDs need to be installed; the Role that kubebuilder scaffolds is then enough. When the lease
+// is vacant, the candidates give a coordinator a head start, and then try to take the lease, best first. They see no cordons,
+// LeasePolicies or flags of the coordinator, and use OldestEmulationVersion in place of a custom strategy. A fault can make the
+// best candidate lose. The winner then keeps leading, since only a coordinator replaces a leader by a better candidate. If it
+// matters that the coordinator chooses, set [Config.FallbackAfter].
+//
+// After an outage of the API server, the other candidates wait for the best one to reconnect: the second best for 3 x RetryPeriod,
+// and the rest for twice as long. If a better candidate has restarted meanwhile, they wait for up to one LeaseDuration more.
 //
 // # Guarantees
 //
@@ -49,9 +68,8 @@
 //   - Losing leadership is no error: the candidate goes on, in the same process and under the same identity.
 //   - A request that hangs delays nothing else. After a quarter of RenewDeadline it is sent again in parallel, over another
 //     connection, and the first answer counts. No request passes through the caller's rate limiter.
-//   - Whatever others write into the Lease, or put in its place, never makes a second leader (but see
-//     "Without a coordinator" in docs/reference/library.md for a process that starts just then). It ends the leader's term
-//     only if it may be the work of a coordinator or of another holder.
+//   - A leader keeps working, and restores its Lease, if that is deleted, emptied or replaced by an older copy. A write by
+//     another client ends the term only if it may be the work of a coordinator or of another holder.
 //
 // # Non-guarantees
 //
@@ -63,6 +81,10 @@
 //   - A virtual machine that is paused by its hypervisor or restored from a snapshot may not notice, since all of its
 //     clocks may stop meanwhile. Its leader may then believe in its claim while another candidate leads already, until its
 //     next renewal is refused, at most RetryPeriod later. The same holds when a virtual machine moves to another host.
+//   - An edit of the Lease can let another process lead early. It can look exactly like a release, and a standby that uses
+//     client-go's plain election takes an emptied or deleted Lease at once.
+//   - A candidate relies on the releases of client-go's electors. With ReleaseOnCancel, those can release before their work has
+//     stopped, and in client-go 0.34 to 0.37 a former leader that was paused can release its successor's lease.
 //   - Restoring etcd can erase renewals that a standby never saw. If it is back within LeaseDuration, that standby may take
 //     over before the leader has noticed.
 //   - If a clock runs at another rate than those of the other candidates and the coordinator, claims are off by that rate

@@ -30,7 +30,7 @@ import (
 	"github.com/lease-coordinator/coordinator/pkg/candidate/ctrlmanager"
 )
 
-// The code in docs/tasks/library.md is repeated here, so that it compiles: hack/verify compares them. Names that the reader has are
+// Code that the manual prints is repeated here, so that it compiles: hack/verify compares them. Names that the reader has are
 // parameters.
 
 // What replaces leaderelection.RunOrDie.

@@ -41,7 +41,7 @@ const (
 	releaseHoldOff  = time.Minute
 	evictionGrace   = 20 * time.Second
 	failsOpenWithin = 10 * time.Second
-	// longestTurn is from docs/reference/library.md: a coordinator's head start of 1 s and 6 s, and 2 s for the better candidates.
+	// longestTurn is from candidate.Config.FallbackAfter: a coordinator's head start of 1 s and 6 s, and 2 s for the better candidates.
 	longestTurn = 9 * time.Second
 
 	// checkPeriod is how often the bounds are checked, and roundTrips what a punctual network adds to each.

@@ -27,5 +27,5 @@
 // Registered candidates and the Pods of an adopted lease differ only behind the interface electorate. Decision.Write turns a decision
 // into a Lease.
 //
-// docs/contributing/rules.md has the rules by number, and docs/concepts/protocol.md what they guarantee (I1 to I9).
+// docs/contributing/rules.md has the rules by number, and what they guarantee (I1 to I9).
 package election

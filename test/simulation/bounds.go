@@ -29,7 +29,7 @@ import (
 
 // The bounds are those of the documentation, not the constants of the code that they check.
 const (
-	// electionDuration and defaultWait are from docs/concepts/protocol.md.
+	// electionDuration and defaultWait are from docs/contributing/rules.md.
 	electionDuration = 5 * time.Second
 	defaultWait      = 15 * time.Second
 	// longestProbation is from rule 23: an older candidate leads within five minutes after crashes.

@@ -47,5 +47,5 @@
 //
 // # Two tiers
 //
-// Inside the fault model of docs/concepts/overlaps.md, any overlap is a violation. With Options.Outside, overlaps are only a Cost.
+// Inside the fault model of docs/concepts/protocol.md, any overlap is a violation. With Options.Outside, overlaps are only a Cost.
 package simulation

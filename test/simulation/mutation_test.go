@@ -33,7 +33,7 @@ import (
 func TestMutationsAreCaught(t *testing.T) {
 	tests := []struct {
 		name string
-		// rules are those of docs/concepts/protocol.md that it breaks.
+		// rules are those of docs/contributing/rules.md that it breaks.
 		rules  string
 		mutate Mutate
 		// want is part of the violation.

@@ -48,7 +48,7 @@ rules:
 
 // The pages that TestTasks follows.
 const (
-	zonePage    = "docs/tasks/prefer-a-zone.md"
+	zonePage    = "docs/concepts/strategies.md"
 	trafficPage = "docs/tasks/route-traffic.md"
 	movePage    = "docs/tasks/move-a-leader.md"
 	managedPage = "docs/tasks/managed-clusters.md"
@@ -85,7 +85,7 @@ func TestTasks(t *testing.T) {
 	}
 
 	task("a program in a test", "docs/tasks/library.md", documentedTest)
-	strategies, err := all.page.Block("## Define the strategy", "yaml")
+	strategies, err := all.page.Block("## Prefer a zone", "yaml")
 	a.must(err)
 	startCoordinators(t, a.ctx, a.node, 1, "--config="+all.has("config.yaml",
 		"apiVersion: config.lease-coordinator.dev/v1alpha1\nkind: CoordinatorConfiguration\n"+strategies))
@@ -185,7 +185,7 @@ func TestTasks(t *testing.T) {
 			r.starts(replica.name+".log", "put the zone on")
 			r.awaits(replica.name+".log", replica.name+" leads")
 		}
-		r.follows("## Check the result")
+		r.follows("Check the result with a copy")
 
 		a.lease = "kube-system/kube-scheduler"
 		a.record("kube-system")
@@ -251,7 +251,7 @@ func documentedTest(a *arena, t *reader) {
 	}
 }
 
-// zoneOfPod returns what the variable in docs/tasks/prefer-a-zone.md says in a Pod of a node in that zone.
+// zoneOfPod returns what the variable in docs/concepts/strategies.md says in a Pod of a node in that zone.
 func zoneOfPod(a *arena, page guide.Page) string {
 	a.Helper()
 	text, err := page.Block("a Pod has the zone of its node as a label", "yaml")

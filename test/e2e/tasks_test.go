@@ -51,7 +51,6 @@ const (
 	zonePage    = "docs/concepts/strategies.md"
 	trafficPage = "docs/tasks/route-traffic.md"
 	movePage    = "docs/tasks/move-a-leader.md"
-	managedPage = "docs/tasks/managed-clusters.md"
 	troublePage = "docs/tasks/troubleshooting.md"
 	programPage = "docs/tasks/any-program.md"
 	fencingPage = "docs/tasks/fencing.md"
@@ -90,7 +89,7 @@ func TestTasks(t *testing.T) {
 	startCoordinators(t, a.ctx, a.node, 1, "--config="+all.has("config.yaml",
 		"apiVersion: config.lease-coordinator.dev/v1alpha1\nkind: CoordinatorConfiguration\n"+strategies))
 
-	task("a managed cluster", managedPage, func(_ *arena, r *reader) { r.follows("# Use a managed cluster") })
+	task("a managed cluster", "docs/tasks/deploy.md", func(_ *arena, r *reader) { r.follows("## Managed clusters") })
 	task("a Go program", "docs/tasks/library.md", func(_ *arena, r *reader) {
 		program, err := framework.BuildDocumented(r.Context())
 		if err != nil {
@@ -197,7 +196,7 @@ func TestTasks(t *testing.T) {
 		}
 	})
 
-	for _, page := range []string{zonePage, trafficPage, movePage, managedPage, troublePage} {
+	for _, page := range []string{zonePage, trafficPage, movePage, troublePage} {
 		if left := all.on(page).left(); len(left) > 0 && !skipped {
 			t.Errorf("nothing tests %q", left)
 		}

@@ -175,6 +175,7 @@ func NewUnbar(streams Streams, cluster Cluster) *cobra.Command {
 	}
 	command.ValidArgsFunction = o.completeCandidate(func(c election.Standing) bool { return c.Ineligible != "" })
 	o.AddFlags(command)
+	sayNoWait(command)
 	return command
 }
 

@@ -227,6 +227,7 @@ func NewUndrain(streams Streams, cluster Cluster) *cobra.Command {
 	}
 	command.ValidArgsFunction = o.completeNode(func(c election.Standing) bool { return c.Drained() || strings.HasPrefix(c.Ineligible, drained) })
 	o.AddFlags(command)
+	sayNoWait(command)
 	return command
 }
 

@@ -22,6 +22,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -45,6 +46,13 @@ type operation struct {
 
 func newOperation(streams Streams, cluster Cluster) *operation {
 	return &operation{Operation: cmdbase.NewOperation(streams, cluster)}
+}
+
+// sayNoWait corrects the help of a command whose change only lifts something, and is not waited for.
+func sayNoWait(command *cobra.Command) {
+	for _, name := range []string{"wait", "timeout"} {
+		command.Flags().Lookup(name).Usage = "Has no effect: this command does not wait for a new leader."
+	}
 }
 
 // mayBeNewer reports whether the next leader of a lease may be newer than another candidate.

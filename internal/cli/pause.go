@@ -62,5 +62,8 @@ func newPausing(streams Streams, cluster Cluster, paused, says string, command *
 		})
 	}
 	o.AddFlags(command)
+	if paused == "" {
+		sayNoWait(command)
+	}
 	return command
 }

@@ -18,11 +18,16 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 go=${GO:-go}
 out=$(mktemp -d)
-trap 'rm -rf "$out"' EXIT
+bin=$(mktemp -d)
+trap 'rm -rf "$out" "$bin"' EXIT
 
 controller-gen() {
   "$go" tool -modfile=hack/tools/go.mod controller-gen "$@"
 }
+
+"$go" build -o "$bin/" ./cmd/... ./hack/docs
+# Under this name, the plugin's help shows it as a command of kubectl.
+mv "$bin/leasectl" "$bin/kubectl-lease_coordinator"
 
 mkdir -p "$out"/{config/fencing,docs/reference,internal/inspect/doctor}
 controller-gen rbac:roleName=lease-coordinator,headerFile=hack/boilerplate.yaml.txt paths=./internal/... output:rbac:dir="$out/config/rbac"
@@ -34,13 +39,14 @@ done
 {
   cat hack/boilerplate.yaml.txt
   echo
-  "$go" run ./cmd/coordinator fencing-policy --lease=example-operator/example-operator --service-account=example-operator/example-operator \
+  "$bin/coordinator" fencing-policy --lease=example-operator/example-operator --service-account=example-operator/example-operator \
     --resources=configmaps --selector=operator.example.com/stamp=true --by=token,pod
 } >"$out/config/fencing/example-operator.yaml"
 "$go" run ./hack/chart -version v0.1.0 -image lease-coordinator:latest "$out/charts/lease-coordinator/"
-for page in monitoring doctor; do
-  "$go" run ./hack/docs "$page" >"$out/docs/reference/$page.md"
+for page in monitoring doctor leasepolicy; do
+  "$bin/docs" "$page" >"$out/docs/reference/$page.md"
 done
+"$bin/docs" commands "$bin" >"$out/docs/reference/commands.md"
 
 if [[ ${1:-} != -check ]]; then
   cp -r "$out/." .

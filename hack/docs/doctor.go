@@ -17,7 +17,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 )
@@ -86,25 +85,4 @@ func doctor(w io.Writer) {
 			fmt.Fprintf(w, "| `%s` | %s | %s | %s | %s |\n", o.ID, o.Severity, o.When, o.Impact, o.Remedy)
 		}
 	}
-}
-
-// wrap breaks a paragraph into lines, as those of the other documents.
-func wrap(text string) string {
-	const width = 125
-	var b strings.Builder
-	length := 0
-	for i, word := range strings.Fields(text) {
-		switch {
-		case i == 0:
-		case length+1+len(word) > width:
-			b.WriteByte('\n')
-			length = 0
-		default:
-			b.WriteByte(' ')
-			length++
-		}
-		b.WriteString(word)
-		length += len(word)
-	}
-	return b.String()
 }

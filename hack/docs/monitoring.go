@@ -19,6 +19,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io"
 	"strings"
 
@@ -51,7 +52,7 @@ are measured by the coordinator's own clock.
 
 A metric with the label ` + "`lease`" + ` has series for each lease that has candidates. When a lease is gone, its series disappear. The gauges
 with that label are computed at each scrape. Only the active coordinator serves these gauges, so a sum over all coordinators counts
-each lease once.
+each lease once. The label ` + "`state`" + ` of a lease's candidates has one of [the candidates' states](kubectl.md#states).
 
 | metric | type | labels | meaning |
 |---|---|---|---|
@@ -74,8 +75,6 @@ func monitoring(w io.Writer) error {
 			"internal/telemetry/configuration.go", "Event", "reason"},
 		{"Actions", "An action is what the coordinator does to carry out a decision. Actions appear in the metric label `action`, in the field `action` of\nevents, and in the log key `action`.",
 			"internal/election/decision.go", "", "action"},
-		{"States of candidates", "These are the values of the label `state` in the metric `coordinated_leader_election_lease_candidates`.",
-			"internal/election/liveness.go", "State", "state"},
 	} {
 		constants, err := constantsOf(section.file, section.prefix)
 		if err != nil {
@@ -107,7 +106,11 @@ label ` + "`reason`" + ` of the metric ` + "`coordinated_leader_election_leader_
 |---|---|---|
 `
 
-type constant struct{ value, meaning string }
+type constant struct {
+	name, typeName, value, meaning string
+	// block is the declaration that it shares with its like.
+	block *ast.GenDecl
+}
 
 // constantsOf returns the exported string constants of a file whose names start with the prefix, each with its comment.
 func constantsOf(file, prefix string) ([]constant, error) {
@@ -137,7 +140,7 @@ func constantsOf(file, prefix string) ([]constant, error) {
 			// "StateX: it ..." or "Appoint names ...".
 			text := strings.Join(strings.Fields(value.Doc.Text()), " ")
 			meaning := strings.TrimLeft(strings.TrimPrefix(text, name), ": ")
-			list = append(list, constant{strings.Trim(literal.Value, `"`), meaning})
+			list = append(list, constant{name, types.ExprString(value.Type), strings.Trim(literal.Value, `"`), meaning, general})
 		}
 	}
 	return list, nil

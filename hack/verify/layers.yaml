@@ -209,7 +209,7 @@ linters:
         hack-docs:
           <<: *layer
           files: ["!$test", "${base-path}/hack/docs/**"]
-          allow: [&compatibility github.com/lease-coordinator/coordinator/test/e2e/compatibility, *election, *inspect, *telemetry]
+          allow: [*api, &compatibility github.com/lease-coordinator/coordinator/test/e2e/compatibility, *election, *inspect, *telemetry]
         hack-verify:
           <<: *layer
           files: ["!$test", "${base-path}/hack/verify/**"]

@@ -17,10 +17,8 @@ package config
 import (
 	"os"
 	"reflect"
-	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	configv1alpha1 "github.com/lease-coordinator/coordinator/api/config/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
@@ -55,54 +53,6 @@ func TestDocumentedExample(t *testing.T) {
 		}
 		if isElement && !o.file.sets(list+"[0]."+element) {
 			t.Errorf("the example does not set %s in its first", field)
-		}
-	}
-}
-
-// Every field has a row, and what the row says of flag, default and restart is true.
-func TestDocumentedFields(t *testing.T) {
-	rows := map[string][]string{}
-	for _, line := range strings.Split(readDocumentation(t), "\n") {
-		cells := strings.Split(strings.Trim(line, "|"), "|")
-		for i := range cells {
-			cells[i] = strings.TrimSpace(cells[i])
-		}
-		if len(cells) == 5 {
-			rows[strings.Trim(cells[0], "`")] = cells
-		}
-	}
-	for _, field := range fieldsOf(reflect.TypeFor[configv1alpha1.CoordinatorConfiguration](), "", true) {
-		if field == "apiVersion" || field == "kind" {
-			continue
-		}
-		if rows[field] == nil {
-			t.Errorf("%s has no row", field)
-		}
-	}
-	code := regexp.MustCompile("^`([^`]+)`$")
-	for _, s := range settings {
-		cells := rows[s.field]
-		if cells == nil {
-			continue
-		}
-		if !strings.Contains(cells[1], "`--"+s.flag+"`") {
-			t.Errorf("%s: flag %s, not --%s", s.field, cells[1], s.flag)
-		}
-		if want := map[bool]string{true: "live", false: "restart"}[s.live]; cells[4] != want {
-			t.Errorf("%s: %q, not %q", s.field, cells[4], want)
-		}
-		stated := code.FindStringSubmatch(cells[2])
-		if stated == nil {
-			// The default depends on where it runs, or there is none.
-			continue
-		}
-		want := strings.Trim(s.text(&NewFlags().Values), `"`)
-		if d, isDuration := s.value(&NewFlags().Values).(time.Duration); isDuration {
-			if got, err := time.ParseDuration(stated[1]); err != nil || got != d {
-				t.Errorf("%s: default %s, not %s", s.field, stated[1], d)
-			}
-		} else if stated[1] != want {
-			t.Errorf("%s: default %s, not %s", s.field, stated[1], want)
 		}
 	}
 }

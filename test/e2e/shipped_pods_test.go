@@ -109,13 +109,9 @@ func TestShippedPods(t *testing.T) {
 		return err != nil && strings.Contains(err.Error(), "outside the range")
 	})
 	for source, pod := range pods {
-		folder, _, _ := strings.Cut(source, " ")
-		switch folder {
-		case "config/samples/exec", "config/samples/sidecar":
+		if folder, _, _ := strings.Cut(source, " "); folder == "config/samples/exec" || folder == "config/samples/sidecar" {
 			// Their stand-ins for the user's image would run as root elsewhere. The manual says to remove these.
 			pod.SecurityContext.RunAsUser, pod.SecurityContext.RunAsGroup = nil, nil
-		case "examples/operator/config":
-			continue
 		}
 		if err := admit(a.ctx, pod); err != nil {
 			t.Errorf("%s: %v", source, err)

@@ -38,13 +38,11 @@ spec:
       terminationGracePeriodSeconds: 20
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
       containers:
       - name: operator
-        # Yours: built with -ldflags "-X main.version=1.0.0".
+        # Yours: built with -ldflags "-X main.version=1.0.0", and with a numeric USER that is not root.
         image: example-operator:1.0.0
         args:
         - --per-term-manager
@@ -77,11 +75,13 @@ spec:
             port: probes
           initialDelaySeconds: 15
           periodSeconds: 20
+          timeoutSeconds: 15
         readinessProbe:
           httpGet:
             path: /readyz
             port: probes
           periodSeconds: 5
+          timeoutSeconds: 5
         resources:
           requests:
             cpu: 10m

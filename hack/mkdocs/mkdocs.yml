@@ -18,8 +18,14 @@ docs_dir: ../../docs
 site_dir: ../../bin/docs
 strict: true
 hooks: [hooks.py]
-# It only forwards the runbook_url of alert rules that are already installed.
-not_in_nav: /alerts.md
+# These only forward the paths that earlier releases and their alert rules print.
+not_in_nav: |
+  /alerts.md
+  /deploy.md
+  /fencing.md
+  /monitoring.md
+  /trust-model.md
+  /concepts/failover.md
 
 validation:
   nav: {omitted_files: warn}

@@ -1,0 +1,70 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package released
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+var (
+	manualPath     = regexp.MustCompile(`(docs/[a-z/-]+\.md)(?:#([a-z0-9-]+))?`)
+	commentLine    = regexp.MustCompile(`(?m)^\s*(//|#).*$`)
+	releaseHeading = regexp.MustCompile(`(?m)^## (\S+) - `)
+	heading        = regexp.MustCompile(`(?m)^#+ (.+)$`)
+)
+
+// Installed programs, charts and alert rules name pages of the manual, and cannot be told that one has moved.
+func TestPrintedPathsOfTheManualStay(t *testing.T) {
+	changelog, err := os.ReadFile("../../CHANGELOG.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	commits := []string{"HEAD"}
+	for _, release := range releaseHeading.FindAllSubmatch(changelog, -1) {
+		commits = append(commits, string(release[1]))
+	}
+	if len(commits) == 1 {
+		t.Fatal("the changelog names no release")
+	}
+	for _, commit := range commits {
+		grep := exec.CommandContext(t.Context(), "git", "grep", "-h", "docs/", commit, "--",
+			"cmd", "internal", "pkg", "api", "config/prometheus", "config/crd", "charts/*/templates/*", ":!*_test.go", ":!*/testdata/*")
+		grep.Dir = "../.."
+		lines, err := grep.Output()
+		if err != nil {
+			t.Fatalf("searching %s, which needs a clone with its history: %v", commit, err)
+		}
+		for _, printed := range manualPath.FindAllStringSubmatch(commentLine.ReplaceAllString(string(lines), ""), -1) {
+			page, err := os.ReadFile(filepath.Join("../..", printed[1]))
+			if err != nil || printed[2] != "" && !hasAnchor(string(page), printed[2]) {
+				t.Errorf("%s prints %s, which the manual lacks", commit, printed[0])
+			}
+		}
+	}
+}
+
+func hasAnchor(page, anchor string) bool {
+	for _, title := range heading.FindAllStringSubmatch(page, -1) {
+		if strings.ReplaceAll(strings.ToLower(title[1]), " ", "-") == anchor {
+			return true
+		}
+	}
+	return false
+}

@@ -15,6 +15,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -65,7 +66,7 @@ type commandsPage struct {
 
 // ask runs a program without the caller's environment, from which some flags take their defaults.
 func (c commandsPage) ask(p program, args ...string) (string, error) {
-	command := exec.Command(filepath.Join(c.folder, p.file), args...)
+	command := exec.CommandContext(context.Background(), filepath.Join(c.folder, p.file), args...)
 	command.Env, command.Stderr = []string{}, os.Stderr
 	if p.name == "coordinator" {
 		// Where this runs in a Pod, the default would be that Pod's namespace.

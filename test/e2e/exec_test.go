@@ -214,7 +214,9 @@ func TestExecAnswersProbes(t *testing.T) {
 		return w
 	}
 	passes := func(w *framework.Candidate, path string) bool {
-		response, err := (&http.Client{Timeout: 2 * time.Second}).Get("http://" + addresses[w] + path)
+		request, err := http.NewRequestWithContext(a.ctx, http.MethodGet, "http://"+addresses[w]+path, nil)
+		a.must(err)
+		response, err := (&http.Client{Timeout: 2 * time.Second}).Do(request)
 		if err != nil {
 			return false
 		}

@@ -76,7 +76,7 @@ func (r *runner) run(ctx context.Context, config candidate.Config) error {
 	if r.candidate, err = candidate.New(config); err != nil {
 		return err
 	}
-	stopProbes, err := r.probes.Serve(r.candidate)
+	stopProbes, err := r.probes.Serve(ctx, r.candidate)
 	if err != nil {
 		return console.Ended{Code: exitFailed, Err: err}
 	}

@@ -137,11 +137,11 @@ func (p *Probes) handler(c Candidate) http.Handler {
 }
 
 // Serve answers probes until stop is called, if there is an address for them.
-func (p *Probes) Serve(c Candidate) (stop func(), err error) {
+func (p *Probes) Serve(ctx context.Context, c Candidate) (stop func(), err error) {
 	if p.address == "" {
 		return func() {}, nil
 	}
-	listener, err := net.Listen("tcp", p.address)
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", p.address)
 	if err != nil {
 		return nil, fmt.Errorf("listening on --http=%s: %w", p.address, err)
 	}

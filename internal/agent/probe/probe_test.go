@@ -236,7 +236,7 @@ func TestFlags(t *testing.T) {
 }
 
 func TestAddressInUse(t *testing.T) {
-	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	taken, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -246,7 +246,7 @@ func TestAddressInUse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.Serve(&replica{}); err == nil || !strings.Contains(err.Error(), flag) {
+	if _, err := p.Serve(t.Context(), &replica{}); err == nil || !strings.Contains(err.Error(), flag) {
 		t.Errorf("got %v, want an error about %s", err, flag)
 	}
 }

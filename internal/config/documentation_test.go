@@ -17,8 +17,10 @@ package config
 import (
 	"os"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	configv1alpha1 "github.com/lease-coordinator/coordinator/api/config/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
@@ -68,5 +70,33 @@ func TestDocumentedNames(t *testing.T) {
 		if strings.Contains(d.Name, "configuration") && !strings.Contains(text, d.Name) {
 			t.Errorf("metric %s is not documented", d.Name)
 		}
+	}
+}
+
+// The reference takes each default from the field's comment.
+func TestDocumentedDefaults(t *testing.T) {
+	reference, err := os.ReadFile("../../docs/reference/commands.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	compared := 0
+	for _, s := range settings {
+		row := regexp.MustCompile("(?m)^\\| `" + regexp.QuoteMeta(s.field) + "` \\|.*$").Find(reference)
+		if row == nil {
+			t.Errorf("%s has no row", s.field)
+		}
+		stated := regexp.MustCompile(`Default "?([\w:-]+)"?\. \|$`).FindSubmatch(row)
+		if stated == nil || string(stated[1]) == "none" {
+			// The default depends on where it runs, or there is none.
+			continue
+		}
+		compared++
+		got, want := string(stated[1]), strings.Trim(s.text(&NewFlags().Values), `"`)
+		if d, err := time.ParseDuration(got); got != want && (err != nil || s.value(&NewFlags().Values) != d) {
+			t.Errorf("%s: default %s, not %s", s.field, got, want)
+		}
+	}
+	if compared < len(settings)/2 {
+		t.Errorf("only %d of %d defaults were found", compared, len(settings))
 	}
 }

@@ -125,10 +125,17 @@ func holdersFirst(all []explain.Explanation) []explain.Explanation {
 // markedByMistake has client-go's stamps, and 00088df only observed it after one slow vacancy.
 const markedByMistake = "default/legacy"
 
+// The plugin repeats the verdict in the old coordinator's status. Without that status, it decides as today's coordinator does.
 func TestLeaseThatWasMarkedByMistakeRecovers(t *testing.T) {
-	x := decode[explain.Explanation](t, run(t, "explain", markedByMistake, "-f", release("00088df").file("objects.yaml"), "-o", "json"))
-	if x.ProofOfDeath == nil || !x.ProofOfDeath.FastFailover {
-		t.Errorf("fast failover is off: %s", x.Sentence)
+	r, outdated := release("00088df"), filepath.Join(t.TempDir(), "objects.yaml")
+	if err := os.WriteFile(outdated, bytes.ReplaceAll(r.read(t, "objects.yaml"), []byte("observedGeneration: 1"), []byte("observedGeneration: 0")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for dump, want := range map[string]bool{r.file("objects.yaml"): false, outdated: true} {
+		x := decode[explain.Explanation](t, run(t, "explain", markedByMistake, "-f", dump, "-o", "json"))
+		if x.ProofOfDeath == nil || x.ProofOfDeath.FastFailover != want {
+			t.Errorf("%s: fast failover is not %t: %s", dump, want, x.Sentence)
+		}
 	}
 }
 
@@ -143,7 +150,7 @@ func objectsMeanTheSame(t *testing.T, r release) {
 				t.Fatal(err)
 			}
 			// Texts for people and the length of waits may change.
-			x.Sentence, x.RevisitAt = "", nil
+			x.Sentence, x.Assumed, x.RevisitAt = "", "", nil
 			if !printedWholeProofs {
 				x.ProofOfDeath = nil
 			} else if x.ProofOfDeath != nil {
@@ -152,7 +159,8 @@ func objectsMeanTheSame(t *testing.T, r release) {
 			//lint:ignore SA1019 it is still printed
 			x.LookAgainAt = nil
 			for j := range x.Ranking {
-				x.Ranking[j].Reason = ""
+				// No release has printed the end of a probation in a field.
+				x.Ranking[j].Reason, x.Ranking[j].ProbationUntil = "", nil
 				// These only break the ties of OldestMinorVersion.
 				x.Ranking[j].Keys = slices.DeleteFunc(x.Ranking[j].Keys, func(k explain.Key) bool { return k.Name == "onHoldersNode" || k.Name == "created" })
 			}

@@ -181,7 +181,7 @@ linters:
         cli-cmdbase:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/cmdbase/**"]
-          allow: [*api, *config, *console, *election, *inspect, *kube, *protocol, *strategy, *version]
+          allow: [*api, *config, *console, *election, *inspect, *kube, *podinfo, *protocol, *strategy, *version]
         cli-adopt:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/adopt/**"]

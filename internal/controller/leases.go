@@ -68,8 +68,8 @@ func (r *Reconciler) seeLease(_, after *coordinationv1.Lease, deleted bool) {
 // seeLeases shows the ledger a list, one Lease at a time, since elections wait meanwhile.
 func (r *Reconciler) seeLeases(before, after map[types.NamespacedName]*coordinationv1.Lease) {
 	r.Update(func(l *ledger.Ledger, _ time.Time) { l.SeeLeasesListed() })
-	for key, lease := range after {
-		r.seeLease(before[key], lease, false)
+	for _, lease := range after {
+		r.seeLease(nil, lease, false)
 	}
 	for key, lease := range before {
 		if after[key] == nil {

@@ -15,12 +15,15 @@
 package released
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/lease-coordinator/coordinator/test/prerequisite"
 )
 
 var (
@@ -49,7 +52,7 @@ func TestPrintedPathsOfTheManualStay(t *testing.T) {
 		grep.Dir = "../.."
 		lines, err := grep.Output()
 		if err != nil {
-			t.Fatalf("searching %s, which needs a clone with its history: %v", commit, err)
+			prerequisite.Missing(t, fmt.Errorf("searching %s, which needs git and a clone with its history: %w", commit, err))
 		}
 		for _, printed := range manualPath.FindAllStringSubmatch(commentLine.ReplaceAllString(string(lines), ""), -1) {
 			page, err := os.ReadFile(filepath.Join("../..", printed[1]))

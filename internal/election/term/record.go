@@ -131,7 +131,7 @@ func (r *Record) Follow(s Sighting, now time.Time) *Began {
 	if r.next = (interregnum{}); !s.HasCandidates && !is.Coordinated {
 		return nil
 	}
-	t := &Term{Term: protocol.Term{Holder: is.Holder, Began: now}, Beginning: Beginning{Acquired: is.Acquired, Choice: next.choice}}
+	t := &Term{Term: protocol.Term{Holder: is.Holder}, Beginning: Beginning{Acquired: is.Acquired, Choice: next.choice}}
 	r.present = t
 	r.renewed(s)
 	if s.Tracker.Basis == protocol.Found {

@@ -85,6 +85,8 @@
 //     client-go's plain election takes an emptied or deleted Lease at once.
 //   - A candidate relies on the releases of client-go's electors. With ReleaseOnCancel, those can release before their work has
 //     stopped, and in client-go 0.34 to 0.37 a former leader that was paused can release its successor's lease.
+//   - kube-apiserver's own coordinator compares clocks, and may appoint a successor to a live leader whose clock is behind. A
+//     candidate of this package waits out that leader's claim only if it has seen it begin; client-go's elector never does.
 //   - Restoring etcd can erase renewals that a standby never saw. If it is back within LeaseDuration, that standby may take
 //     over before the leader has noticed.
 //   - If a clock runs at another rate than those of the other candidates and the coordinator, claims are off by that rate

@@ -36,34 +36,36 @@ import (
 )
 
 // releasedCharts are the commits whose charts users may have installed.
-var releasedCharts = []string{
-	"9c37711",
-	"2828494b913cf832b00a37a6ab546062a5d9b812",
-	"7bc5adba303f41873f5a9cea5347431bcfe4da1c",
-	"00088dfab6d8f0dca54e21eb0e39ba21efdb5d08",
+var releasedCharts = []struct {
+	commit string
+	// setsUser says that the chart's default values have a user and a group.
+	setsUser bool
+}{
+	{commit: "9c37711"},
+	{commit: "2828494b913cf832b00a37a6ab546062a5d9b812", setsUser: true},
+	{commit: "7bc5adba303f41873f5a9cea5347431bcfe4da1c", setsUser: true},
+	{commit: "00088dfab6d8f0dca54e21eb0e39ba21efdb5d08", setsUser: true},
+	{commit: "55acd8ff03744b0a2967cfd46e4bf37ff0c6137c"},
 }
 
 // helm upgrade --reuse-values from each released chart installs the same as the current chart does with these values.
 func TestChartUpgrades(t *testing.T) {
 	t.Parallel()
 	heavy(t)
-	for _, commit := range releasedCharts {
-		t.Run(commit[:7], func(t *testing.T) {
+	for _, chart := range releasedCharts {
+		t.Run(chart.commit[:7], func(t *testing.T) {
 			h := newHelm(t, framework.New(t, framework.Options{NoAudit: true}))
 			released := filepath.Join(h.folder, "released.tgz")
 			h.run("sh", "-ec", `sources=$(hack/released.sh "$0"); go run -C "$sources" ./hack/chart -version=v0.0.1 -image=lease-coordinator:v0.0.1 "$1"`,
-				commit, released)
+				chart.commit, released)
 			values := "--set=replicaCount=3,admissionPolicy.enabled=true,config.inTree=replace,tolerations=null,resources.limits.memory=null"
-			// In later charts, the user has removed a default that the first one did not have.
-			if commit != releasedCharts[0] {
-				values += ",podSecurityContext.runAsUser=null"
-			}
-			h.do("install", released, "--create-namespace", values)
-			// --reuse-values keeps a default that the current chart has dropped.
 			kept := ""
-			if commit != releasedCharts[0] {
+			if chart.setsUser {
+				// The user has removed one default. --reuse-values keeps the other, although the current chart has dropped it.
+				values += ",podSecurityContext.runAsUser=null"
 				kept = "podSecurityContext.runAsGroup=65532"
 			}
+			h.do("install", released, "--create-namespace", values)
 
 			for _, more := range []string{"", "pods.enabled=true,podDisruptionBudget.enabled=false,serviceAccount.annotations.a=b"} {
 				h.do("upgrade", committedChart, "--reuse-values", "--set="+more)

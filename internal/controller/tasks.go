@@ -21,7 +21,10 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -55,6 +58,8 @@ func (r *Reconciler) requestsFor(t ledger.Task) *requests {
 	switch {
 	case t.Candidate != nil:
 		return &r.asks
+	case t.Kind == ledger.ConfirmTask:
+		return &r.confirmations
 	case t.Urgent:
 		return &r.writes
 	}
@@ -85,6 +90,8 @@ func (r *Reconciler) send(ctx context.Context, key types.NamespacedName, request
 		} else if !missing(err) {
 			response.Err = fmt.Errorf("reading candidate %s/%s after a conflict: %w", c.Namespace, c.Name, err)
 		}
+	case ledger.ListPods:
+		response.Pods, response.Err = r.listPods(ctx, request.Pods)
 	case ledger.PingCandidate:
 		_, response.Err = kind.Ping(ctx, r.Client, c, request.PingTime)
 	case ledger.DeleteCandidate:
@@ -110,6 +117,23 @@ func (r *Reconciler) getLease(ctx context.Context, key types.NamespacedName) led
 		return ledger.Response{Err: fmt.Errorf("reading lease %s: %w", key, err)}
 	}
 	return ledger.Response{Lease: lease}
+}
+
+// listPods is a consistent read. It is a list even for one name, since config/pods does not allow get.
+func (r *Reconciler) listPods(ctx context.Context, query ledger.PodQuery) ([]*corev1.Pod, error) {
+	options := metav1.ListOptions{LabelSelector: query.Selector}
+	if query.Name != "" {
+		options.FieldSelector = fields.OneTermEqualSelector(metav1.ObjectNameField, query.Name).String()
+	}
+	var list corev1.PodList
+	if err := r.Client.List(ctx, &list, &client.ListOptions{Namespace: query.Namespace, Raw: &options}); err != nil {
+		return nil, fmt.Errorf("reading the holder's Pod in namespace %s: %w", query.Namespace, err)
+	}
+	pods := make([]*corev1.Pod, len(list.Items))
+	for i := range list.Items {
+		pods[i] = &list.Items[i]
+	}
+	return pods, nil
 }
 
 func missing(err error) bool { return apierrors.IsNotFound(err) && !leaseapi.NotServed(err) }

@@ -122,6 +122,10 @@ const (
 	PodAmbiguous protocol.NoProof = "PodAmbiguous"
 	// ContainerNotOfTerm: the container that is reported did not run throughout the term.
 	ContainerNotOfTerm protocol.NoProof = "ContainerNotOfTerm"
+	// PodReadFailed: the coordinator could not read the holder's Pod, which it does before it believes an exit.
+	PodReadFailed protocol.NoProof = "PodReadFailed"
+	// PodNotConfirmed: when the coordinator read the holder's Pod, it was gone, or another Pod fitted the holder's identity.
+	PodNotConfirmed protocol.NoProof = "PodNotConfirmed"
 	// ObservedOnly: the coordinator does not write to the lease.
 	ObservedOnly protocol.NoProof = "ObservedOnly"
 )

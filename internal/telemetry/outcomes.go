@@ -90,6 +90,8 @@ func (s *Sink) Record(logger logr.Logger, r ledger.Report, object func(*strategy
 		s.Metrics.failures.WithLabelValues(failureReason(o.Err)).Inc()
 	case ledger.Retrying:
 		s.retrying(logger, o, object)
+	case ledger.PodReadFailed:
+		logger.Error(o.Err, "Cannot read the holder's Pod; until that succeeds, a failover waits for the Lease to expire")
 	case ledger.FieldsDropped:
 		logger.Info("API server dropped fields of a Lease that it used to keep; using annotations", "for", ledger.DroppedFor.String())
 	case ledger.Restored:

@@ -156,7 +156,7 @@ func (c *coordination) run(t ledger.Task, step ledger.Step, end func()) {
 		c.run(t, c.ledger.Done(r, response, c.clock()), end)
 	}
 	switch c.sends(r); r.Verb {
-	case ledger.GetLease, ledger.GetCandidate:
+	case ledger.GetLease, ledger.GetCandidate, ledger.ListPods:
 		c.call(r.Timeout, serve, done)
 	case ledger.WriteLease:
 		c.write(c.key.Name, r.Timeout, serve, done)
@@ -230,6 +230,8 @@ func (c *coordination) serve(r *ledger.Request) (response ledger.Response) {
 		if got := server.candidates[r.Candidate.Name]; got != nil {
 			response.Candidate = candidateKind.Candidate(got)
 		}
+	case ledger.ListPods:
+		response.Pods = c.listPods(r.Pods)
 	case ledger.PingCandidate:
 		response.Err = c.ping(r.Candidate, r.PingTime)
 	case ledger.DeleteCandidate:

@@ -67,6 +67,8 @@ type (
 	HolderChanged struct{ Reason string }
 	// WriteFailed is any failed write.
 	WriteFailed struct{ Err error }
+	// PodReadFailed is the first of a series of failed reads of the holder's Pod.
+	PodReadFailed struct{ Err error }
 	// Retrying is a failure that lasts. It is reported once, however many attempts fail.
 	Retrying struct {
 		// Attempt is nil if the Lease could not even be read, and Candidate if the failure concerns the Lease.
@@ -91,6 +93,7 @@ func (Lost) outcome()          {}
 func (Began) outcome()         {}
 func (HolderChanged) outcome() {}
 func (WriteFailed) outcome()   {}
+func (PodReadFailed) outcome() {}
 func (Retrying) outcome()      {}
 func (FieldsDropped) outcome() {}
 func (Restored) outcome()      {}

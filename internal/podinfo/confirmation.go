@@ -1,0 +1,62 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package podinfo
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// PodUID returns the UID of the Pod to which the witness has bound the term; "" if there is none.
+func (w *PlainWitness) PodUID() types.UID { return types.UID(w.podUID) }
+
+// NamesPod reports whether the identity is the Pod's name, alone or as NAME_SUFFIX. Only a Pod of that name can then have the identity.
+func NamesPod(identity string, pod *corev1.Pod) bool {
+	return identity == pod.Name || strings.HasPrefix(identity, pod.Name+"_")
+}
+
+// Confirms reports whether a renewal under that identity came from the Pod, which a late watch may show long after another Pod has taken
+// its place (rule 29). current are the Pods that may have the identity, from a consistent read that began after the renewal was seen.
+func Confirms(identity string, pod *corev1.Pod, current []*corev1.Pod) bool {
+	fit := protocol.Fit(identity, HostsOf(pod)...)
+	isSame := func(p *corev1.Pod) bool { return p.UID == pod.UID }
+	isRival := func(p *corev1.Pod) bool {
+		ended := Finished(p) && !ReportedRunning(p)
+		return !isSame(p) && !ended && protocol.Fit(identity, HostsOf(p)...) >= fit
+	}
+	if slices.ContainsFunc(current, isRival) {
+		return false
+	}
+	// If the Pod is gone, its successor may be gone too, deleted by force and still at work.
+	return slices.ContainsFunc(current, isSame) || !mayChangeNodes(identity, pod)
+}
+
+// mayChangeNodes reports whether a later Pod on another node, with another clock, may have the identity.
+func mayChangeNodes(identity string, pod *corev1.Pod) bool {
+	namesNode := protocol.Fit(identity, OwnHostsOf(pod)...) < protocol.Fit(identity, HostsOf(pod)...)
+	return !namesNode && !IsStatic(pod) && !hasRandomHostName(pod)
+}
+
+func hasRandomHostName(pod *corev1.Pod) bool {
+	owner := metav1.GetControllerOfNoCopy(pod)
+	generated := owner != nil && slices.Contains([]string{"ReplicaSet", "ReplicationController", "DaemonSet", "Job"}, owner.Kind)
+	return generated && pod.Spec.Hostname == ""
+}

@@ -38,7 +38,7 @@ func Finished(pod *corev1.Pod) bool {
 
 // ReportedRunning reports whether the status of the Pod has a running container.
 func ReportedRunning(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
+	return slices.ContainsFunc(pod.Status.ContainerStatuses, isRunning)
 }
 
 // ByNodeController reports whether the condition is what the node controller writes on the Pods of a node that is not ready. It leaves

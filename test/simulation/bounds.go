@@ -219,7 +219,7 @@ func (c *Candidate) takesUpWithin(limit time.Duration) bool {
 }
 
 func (l *leadership) adopted() bool {
-	return len(l.w.Settings.Adopted) > 0 || protocol.Steered(l.w.server.leases[l.lease])
+	return len(l.w.Settings.Adopted) > 0 && !l.w.Registered || protocol.Steered(l.w.server.leases[l.lease])
 }
 
 // canLead reports whether the candidate is live and admissible. client-go registers again only minutes after its registration was deleted,

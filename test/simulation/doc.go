@@ -21,14 +21,14 @@
 // production is HTTP and whatever makes requests: the informers, the controller's queue,
 // and the library's loop. The World has short replacements for them. It also models:
 //
-//   - an API server with resourceVersions, compare-and-swap, watches that lag or break, one-second creation stamps and
+//   - an API server with resourceVersions, compare-and-swap, watches that are late or break, one-second creation stamps and
 //     microsecond renewals. Whether it keeps spec.strategy and spec.preferredHolder may change at any time. It may be
 //     slow to admit writes to one object, or refuse them. It may be away for everyone, and it may be restored from a
 //     backup, so that its versions go back;
 //   - coordinators, which compete for a lock again and again, send one write at a time for each lease, and read again what has changed;
 //   - candidates of client-go v0.37, coordinated and plain, with all their flaws, and of the library, for one or more
 //     leases, and the electors of the official Java and .NET clients;
-//   - Deployments, the kubelets of test/kubelet, whose reports may be late or wrong, nodes that reboot or are lost, and the admission policy of adopted leases;
+//   - Deployments, StatefulSets, sidecars, the kubelets of test/kubelet, whose reports may be late or wrong, nodes that reboot or are lost, and the admission policy of adopted leases;
 //   - somebody who edits Leases by hand, in every way (see edits);
 //   - crashes, pauses, partitions (also of requests, responses or watches alone), slow and lost responses, and wrong
 //     clocks, which also run at different rates.

@@ -46,6 +46,9 @@ const (
 // onHostNetwork reports whether the process takes its node's name for its own.
 func (i Identity) onHostNetwork() bool { return strings.Contains(string(i), "node}") }
 
+// outlivesNode reports whether a process on another node can have the same identity, as in a StatefulSet.
+func (i Identity) outlivesNode() bool { return i == "" || i == PodName || i == PodAndSuffix }
+
 // of returns the identity of the candidate's present process.
 func (i Identity) of(c *Candidate) string {
 	n := hash(fmt.Sprint(c.life, "/", c.podUID()))

@@ -56,6 +56,8 @@ type invariants struct {
 	lapsedAt time.Duration
 	// Reasons count the coordinators' decisions.
 	Reasons map[election.Reason]int
+	// Faults count those that have had an effect.
+	Faults map[FaultKind]int
 }
 
 // Violation returns the first invariant that broke, or nil.
@@ -165,7 +167,7 @@ func (p *process) answerTime() time.Duration {
 
 // couldHaveAnswered reports whether the process has reached the API server for long enough to answer a ping.
 func (p *process) couldHaveAnswered() bool {
-	reaches := p.running && !p.paused && p.connected()
+	reaches := p.running && !p.paused && p.connected() && !slices.ContainsFunc(p.watches, (*watch).isLate)
 	// A slow network loses requests too, and the next one waits for the timeout.
 	justLostRequest := p.w.now < p.waitsUntil+electionDuration
 	return reaches && !justLostRequest && p.w.now-max(p.well, p.w.server.awayUntil) > p.answerTime()

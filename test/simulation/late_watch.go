@@ -23,6 +23,9 @@ type lateness struct {
 	// pending are the events in flight, oldest first. The last of them arrives at lastArrival.
 	pending     []func()
 	lastArrival time.Duration
+	// lostUntil is when a lost watch lists again, and missed shows what has last changed since it was lost.
+	lostUntil time.Duration
+	missed    func()
 }
 
 // delayPodWatch makes the events of Pods that happen during lasting arrive lag late, in order.
@@ -41,8 +44,26 @@ func (c *Coordinator) delay(watch *lateness, lag, lasting time.Duration) {
 	c.w.disturb(lasting + lag + podLag)
 }
 
-// deliver shows an event at once, unless the watch is late or still has earlier events in flight.
+// loseFor drops the events of that time. The list that follows shows only the last state. It counts as that fault if it shows a change.
+func (c *Coordinator) loseFor(watch *lateness, gap time.Duration, kind FaultKind) {
+	watch.lostUntil = max(watch.lostUntil, c.w.now+gap)
+	c.w.disturb(gap + podLag)
+	c.arrives(gap, func() {
+		if list := watch.missed; list != nil && c.w.now >= watch.lostUntil {
+			c.w.count(kind)
+			c.deliver(watch, list)
+			c.advance()
+		}
+	})
+}
+
+// deliver shows an event at once, unless the watch is lost, late or still has earlier events in flight.
 func (c *Coordinator) deliver(watch *lateness, show func()) {
+	if c.w.now < watch.lostUntil {
+		watch.missed = show
+		return
+	}
+	watch.missed = nil
 	due := c.w.now
 	if c.w.now < watch.until {
 		due += watch.lag

@@ -100,6 +100,7 @@ func (l *leadership) startsWork(p *process) {
 	if other := l.rival(p.name); other != nil {
 		w.violated("%s starts leading while %s leads", p.name, other.name)
 	}
+	w.countClocks(l.last, w.candidate(p.name))
 	if l.last == w.candidate(p.name) {
 		// A holder that has not been replaced resumes without an election.
 		l.judged = w.now
@@ -127,6 +128,9 @@ func (l *leadership) writtenByCandidate(by *process, old, lease *coordinationv1.
 	case holder == by.name:
 		l.renewed(by, old, lease)
 	case holder == "" && former != nil:
+		if c := l.w.candidate(by.name); c != nil && c.StopsFirst && !c.Library {
+			l.w.count(releaseAfterStop)
+		}
 		if former.releasedAt = l.w.now; former.name != by.name {
 			l.w.logf("%s releases the lease of %s", by.name, former.name)
 		}
@@ -203,6 +207,12 @@ func (l *leadership) writtenByCoordinator(by *process, old, lease *coordinationv
 func (l *leadership) endsTerm(holder *Candidate, d election.Decision) {
 	if !holder.ended {
 		l.interrupted(holder, d)
+	}
+	if holder.isDrained() {
+		holder.countIfLeading(leaderDrained)
+	}
+	if d.Request != "" {
+		holder.countIfLeading(handOffRequested)
 	}
 	if next := l.w.named(d.Candidate); next != nil {
 		// Rule 28: this is its turn.

@@ -293,7 +293,7 @@ func TestShrink(t *testing.T) {
 		}
 		shrunk := Shrink(seed, mistake)
 		left := 0
-		for _, n := range shrunk.Faults {
+		for _, n := range shrunk.strokes {
 			left += n
 		}
 		t.Logf("seed %d: %d faults instead of %d: %v", seed, left, r.struck, shrunk.Violation)

@@ -227,8 +227,11 @@ func (p *process) partition() { p.mute, p.deaf, p.blind = true, true, true }
 // isWell reports whether the process runs and reaches the API server, and has caught up with whatever went wrong before.
 func (p *process) isWell() bool {
 	return p.running && !p.paused && p.connected() && p.w.now >= p.waitsUntil &&
-		!slices.ContainsFunc(p.watches, func(s *watch) bool { return s.broken && !s.closed })
+		!slices.ContainsFunc(p.watches, func(s *watch) bool { return s.broken && !s.closed || s.isLate() })
 }
+
+// works reports whether the process works as a leader.
+func (p *process) works() bool { return p.leads != nil && slices.Contains(p.leads.working, p) }
 
 // isGone reports whether nothing that the process does has any effect.
 func (p *process) isGone() bool { return !p.running || p.paused || p.mute && p.deaf && p.blind }
@@ -304,11 +307,15 @@ func (p *process) request(admission, timeout time.Duration, op func() error, don
 		p.after(sent+timeout-w.now, func() { done(errTimeout) })
 	}
 	if p.mute {
+		p.countLostRequest()
 		lost()
 		return
 	}
 	request, life := w.requestDelay()+admission+max(0, p.stalledUntil-w.now), p.life
 	w.after(request, func() {
+		if w.server.away() {
+			w.count(serverAway)
+		}
 		if p.mute || w.server.away() && w.server.hangs {
 			if p.life == life {
 				lost()

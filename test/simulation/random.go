@@ -64,6 +64,10 @@ type faults struct {
 	// flips says that the feature gate is switched during the run.
 	flips bool
 	added int
+	// startsWithin is the longest time until a new Pod starts.
+	startsWithin time.Duration
+	// workload is that of a dense run; "" in any other.
+	workload workload
 	// adopted says that the candidates are the Pods of an adopted lease.
 	adopted bool
 	// pods has the form that they all share.
@@ -88,14 +92,16 @@ type Result struct {
 	Collections int
 	// Adopted counts the runs of an adopted lease, and ObservedOnly those in which a coordinator has given up steering it.
 	Adopted, ObservedOnly int
-	// Faults are what was broken, by kind, and Reasons those of the coordinators' decisions.
-	Faults     map[string]int
+	// Faults are those that have had an effect, and Reasons those of the coordinators' decisions.
+	Faults     map[FaultKind]int
 	Reasons    map[election.Reason]int
 	Transcript string
 	// Scenario plays the run in a scenario file. Only Shrink sets it.
 	Scenario string
-	// struck is how often something was to be broken.
-	struck int
+	// struck is how often something was to be broken, and strokes are the strikes that were not left out, by name.
+	struck   int
+	strokes  map[string]int
+	workload workload
 }
 
 // Mutate changes the options of a random run: to leave the fault model, or to show that its invariants can fail.
@@ -109,6 +115,20 @@ func RandomRun(seed uint64, trace bool, mutate ...Mutate) Result {
 // Shrink plays the run of a seed that violates something with only those faults that it takes, and returns that with its transcript
 // and scenario.
 func Shrink(seed uint64, mutate ...Mutate) Result {
+	skip := player(play).needless(seed, mutate...)
+	r := play(seed, true, skip, mutate...)
+	r.Scenario = fmt.Sprintf("random seed=%d", seed)
+	for _, n := range slices.Sorted(maps.Keys(skip)) {
+		r.Scenario += fmt.Sprintf(" without=%d", n)
+	}
+	return r
+}
+
+// player plays the run of the seed without the strikes of some numbers.
+type player func(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Result
+
+// needless returns the numbers of the strikes without which the run of the seed still violates something.
+func (play player) needless(seed uint64, mutate ...Mutate) map[int]bool {
 	skip := map[int]bool{}
 	// Many at once first: what comes after a fault is another run without it, and may need others.
 	for size := play(seed, false, nil, mutate...).struck / 2; size > 0; {
@@ -127,18 +147,13 @@ func Shrink(seed uint64, mutate ...Mutate) Result {
 			size = size * 3 / 4
 		}
 	}
-	r := play(seed, true, skip, mutate...)
-	r.Scenario = fmt.Sprintf("random seed=%d", seed)
-	for _, n := range slices.Sorted(maps.Keys(skip)) {
-		r.Scenario += fmt.Sprintf(" without=%d", n)
-	}
-	return r
+	return skip
 }
 
 // prepare draws the kind of cluster that the run of the seed has.
 func prepare(seed uint64, trace bool, skip map[int]bool) (*faults, Options) {
 	rng := rand.New(rand.NewPCG(seed, 0x1ea5e))
-	f := &faults{seed: seed, rng: rng, skip: skip, strokes: map[string]int{}}
+	f := &faults{seed: seed, rng: rng, skip: skip, strokes: map[string]int{}, startsWithin: 20 * time.Second}
 	o := Options{
 		Random: rand.New(rand.NewPCG(seed, 0xde1a7)), Oddities: seed, FieldsKept: f.chance(0.5), Locking: true, Trace: trace, Details: trace,
 	}
@@ -187,11 +202,19 @@ func play(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Result {
 		f.requests(asking)
 	}
 	f.play()
+	return f.result()
+}
+
+func (f *faults) result() Result {
 	w := f.w
+	if overlap := w.Cost().Overlap; overlap > 0 && !w.Outside {
+		// Two processes of one identity are no rivals to the invariants.
+		w.violated("two processes have led for %s", overlap)
+	}
 	r := Result{
 		Violation: w.Violation(), Leaderless: w.Leaderless, Interruptions: w.Interruptions,
 		Appointments: w.Appointments, LeaseWrites: w.LeaseWrites, Pings: w.Pings, Cost: w.Cost(), Collections: w.Collections,
-		Faults: f.strokes, Reasons: w.Reasons, Transcript: w.Transcript(), struck: f.struck,
+		Faults: w.Faults, Reasons: w.Reasons, Transcript: w.Transcript(), struck: f.struck, strokes: f.strokes, workload: f.workload,
 	}
 	if f.adopted {
 		r.Adopted = 1
@@ -263,7 +286,7 @@ func (f *faults) draw() {
 	some(0.4, drainNode, drainNode, drainNode)
 	some(0.2, annotateLease)
 	if f.w.WatchPods {
-		f.strikes = append(f.strikes, cordonNode, stopKubelet, misreportExit, rebootNode)
+		f.strikes = append(f.strikes, cordonNode, stopKubelet, misreportExit, rebootNode, delayPodWatch, delayNodeWatch, losePodWatch, loseNodeWatch)
 	}
 }
 
@@ -299,14 +322,18 @@ func (f *faults) anyTiming() (t timing) {
 
 func (f *faults) spec() CandidateSpec {
 	f.added++
+	if f.workload != "" {
+		return f.denseSpec()
+	}
 	spec := CandidateSpec{
 		Name:      fmt.Sprintf("n%d", f.added),
 		For:       f.w.Leases[f.added%len(f.w.Leases)],
 		Library:   f.chance(f.library) || f.w.NoCoordinator,
 		Binary:    pick(f, []string{"1.37.0", "1.37.0", "1.38.0"}),
 		Emulation: pick(f, []string{"1.35.0", "1.36.0", "1.37.0"}),
-		// client-go works on while it releases, which is outside the fault model.
-		Releases:     f.chance(0.3) && f.w.Outside,
+		Releases:  f.chance(0.3),
+		// By itself, client-go works on while it releases, which is outside the fault model.
+		StopsFirst:   !f.w.Outside,
 		Restart:      pick(f, []Restart{Never, SameName, NewName, NewName}),
 		RestartAfter: 100*time.Millisecond + f.upTo(20*time.Second),
 		ClockAhead:   f.clockError(),
@@ -326,6 +353,7 @@ func (f *faults) spec() CandidateSpec {
 		spec.Plain, spec.Library, spec.Disobedient, spec.Binary = true, false, false, spec.Emulation
 		spec.Identity, spec.Static, spec.Sidecars, spec.StaysUp = f.pods.Identity, f.pods.Static, f.pods.Sidecars, f.pods.StaysUp
 		spec.Host = fmt.Sprintf("node-%d.example.com", f.added)
+		spec.ExactStamps = spec.Identity.outlivesNode() && !f.w.Outside
 	}
 	t := f.timing
 	if f.mixed && f.chance(0.5) {
@@ -396,9 +424,9 @@ func (f *faults) silences() {
 	}
 }
 
-// start starts a candidate within the first minute, or soon.
+// start starts a candidate soon.
 func (f *faults) start(spec CandidateSpec) {
-	f.w.after(f.upTo(20*time.Second), func() { f.w.AddCandidate(spec) })
+	f.w.after(f.upTo(f.startsWithin), func() { f.w.AddCandidate(spec) })
 }
 
 func (f *faults) play() {

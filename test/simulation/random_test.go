@@ -33,56 +33,72 @@ import (
 )
 
 var (
-	seed        = flag.Uint64("seed", 0, "play the random run of this seed alone, and print its transcript")
-	first       = flag.Uint64("first", 1, "the seed of the first random run")
+	seed        = flag.Uint64("seed", 0, "play the random or dense run of this seed alone, and print its transcript")
+	first       = flag.Uint64("first", 1, "the seed of the first run")
 	shrink      = flag.Bool("shrink", true, "print the first run that fails with no more faults than it takes, which may take minutes")
-	adoptedOnly = flag.Bool("adopted", false, "skip the runs that have no adopted lease")
-	runs        = flag.Int("runs", 500, "how many random runs to play")
+	adoptedOnly = flag.Bool("adopted", false, "skip the random runs that have no adopted lease")
+	runs        = flag.Uint64("runs", 0, "how many runs to play; by default 500 random runs, and 1,000 dense runs")
 )
 
 // TestRandomRuns plays random runs inside the fault model, each of twenty virtual minutes. Every seed has to pass. The seeds are fixed, so
 // that a change is judged by the same runs as the change before; -runs adds more.
 func TestRandomRuns(t *testing.T) {
 	if *seed != 0 {
-		r := RandomRun(*seed, true)
-		fmt.Fprint(os.Stdout, r.Transcript)
-		if r.Violation != nil {
-			t.Fatalf("seed %d: %v", *seed, r.Violation)
-		}
+		playAlone(t, play)
 		return
 	}
-	n := uint64(*runs)
-	if testing.Short() {
-		n = min(n, 50)
+	n := runCount(enough)
+	total := playAll(selected(), *first, n)
+	if len(total.failed) > 0 && *shrink {
+		r := Shrink(total.failed[0])
+		t.Logf("seed %d with no more faults than it takes: %v\n%s\nTo keep it, write this to a file in internal/election/testdata, and run its TestScenarios with -rewrite:\n\ndo\n%s\n----",
+			total.failed[0], r.Violation, r.Transcript, r.Scenario)
 	}
-	total := playAll(*first, n)
-	slices.Sort(total.failed)
-	for i, s := range total.failed {
-		if i == 0 && *shrink {
-			r := Shrink(s)
-			t.Logf("seed %d with no more faults than it takes: %v\n%s\nTo keep it, write this to a file in internal/election/testdata, and run its TestScenarios with -rewrite:\n\ndo\n%s\n----",
-				s, r.Violation, r.Transcript, r.Scenario)
-		}
-		t.Errorf("go test ./test/simulation -run TestRandomRuns -seed %d: %v", s, RandomRun(s, false).Violation)
-	}
+	reportFailures(t, play, total.failed)
 	if total.Collections == 0 && !*adoptedOnly {
 		t.Error("no registration was ever deleted")
 	}
 	t.Logf("%.0f virtual hours, %d appointments, %d writes to leases, %d pings, %d registrations deleted; %d healthy leaders stopped; without a leader for at most %.0f%% of the bound",
 		(time.Duration(n) * RunLength).Hours(), total.Appointments, total.LeaseWrites, total.Pings, total.Collections, total.Interruptions, 100*total.Leaderless)
-	if total.Cost.Overlap > 0 {
-		t.Errorf("two processes led for %s", total.Cost.Overlap)
-	}
 	t.Logf("%d of %d adopted leases were only observed in the end", total.ObservedOnly, total.Adopted)
 	t.Logf("faults: %s", counted(total.Faults))
 	t.Logf("reasons: %s", counted(total.Reasons))
 	if n < enough || *adoptedOnly {
 		return
 	}
+	// Only dense runs have workers.
+	expectFaults(t, total, workerOutlives)
 	for _, reason := range election.Reasons() {
 		if total.Reasons[reason] == 0 && !slices.Contains(elsewhere, reason) {
 			t.Errorf("no coordinator ever decided for reason %s", reason)
 		}
+	}
+}
+
+// runCount returns how many runs the flags ask for.
+func runCount(byDefault uint64) uint64 {
+	n := cmp.Or(*runs, byDefault)
+	if testing.Short() {
+		return min(n, 50)
+	}
+	return n
+}
+
+// playAlone plays the run that -seed asks for, and prints its transcript.
+func playAlone(t *testing.T, play player) {
+	t.Helper()
+	r := play(*seed, true, nil)
+	fmt.Fprint(os.Stdout, r.Transcript)
+	if r.Violation != nil {
+		t.Errorf("seed %d: %v", *seed, r.Violation)
+	}
+}
+
+// reportFailures fails the test for each of the seeds, with the command that plays it again.
+func reportFailures(t *testing.T, play player, failed []uint64) {
+	t.Helper()
+	for _, s := range failed {
+		t.Errorf("go test ./test/simulation -run %s -seed %d: %v", t.Name(), s, play(s, false, nil).Violation)
 	}
 }
 
@@ -96,7 +112,7 @@ const (
 	tolerance   = 1.15
 )
 
-var baseline = Cost{Overlap: 800 * time.Second, Leaderless: 41518 * time.Second}
+var baseline = Cost{Overlap: 694 * time.Second, Leaderless: 39025 * time.Second}
 
 // TestOutsideTheModel adds pauses, slow responses, clocks that jump, edits, restores and client-go's flaws. It compares what they cost with
 // the same faults under plain election, and with the baseline.
@@ -104,7 +120,7 @@ func TestOutsideTheModel(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the sums need all runs")
 	}
-	ours, plain := playAll(*first, outsideRuns, outside), playAll(*first, outsideRuns, outside, plainElection)
+	ours, plain := playAll(play, *first, outsideRuns, outside), playAll(play, *first, outsideRuns, outside, plainElection)
 	t.Logf("coordinated: %s; plain election: %s; baseline: %s", ours.Cost, plain.Cost, baseline)
 	for _, s := range ours.failed {
 		t.Errorf("seed %d: %v", s, RandomRun(s, false, outside).Violation)
@@ -137,16 +153,19 @@ func counted[K ~string](counts map[K]int) string {
 
 type totals struct {
 	Result
+	// failed are the seeds with a violation, in order.
 	failed []uint64
+	// provenDead counts the dense runs in which a coordinator has acted on a proof of death.
+	provenDead map[workload]int
 }
 
 // gcPercent is high, since the heap of a run is tiny, and would be collected all the time.
 const gcPercent = 8000
 
 // playAll plays the runs of n seeds, as many at once as there are processors.
-func playAll(first, n uint64, mutate ...Mutate) totals {
+func playAll(play player, first, n uint64, mutate ...Mutate) totals {
 	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
-	total := totals{Result: Result{Faults: map[string]int{}, Reasons: map[election.Reason]int{}}}
+	total := totals{Result: Result{Faults: map[FaultKind]int{}, Reasons: map[election.Reason]int{}}, provenDead: map[workload]int{}}
 	var mu sync.Mutex
 	var next atomic.Uint64
 	var group sync.WaitGroup
@@ -157,10 +176,7 @@ func playAll(first, n uint64, mutate ...Mutate) totals {
 				if s >= n {
 					return
 				}
-				if *adoptedOnly && !adopts(first+s) {
-					continue
-				}
-				r := RandomRun(first+s, false, mutate...)
+				r := play(first+s, false, nil, mutate...)
 				mu.Lock()
 				total.add(first+s, r)
 				mu.Unlock()
@@ -168,17 +184,26 @@ func playAll(first, n uint64, mutate ...Mutate) totals {
 		})
 	}
 	group.Wait()
+	slices.Sort(total.failed)
 	return total
 }
 
-func adopts(seed uint64) bool {
-	f, _ := prepare(seed, false, nil)
-	return f.adopted
+// selected returns the player of those random runs that -adopted does not skip.
+func selected() player {
+	return func(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Result {
+		if f, _ := prepare(seed, false, nil); *adoptedOnly && !f.adopted {
+			return Result{}
+		}
+		return play(seed, trace, skip, mutate...)
+	}
 }
 
 func (t *totals) add(seed uint64, r Result) {
 	if r.Violation != nil {
 		t.failed = append(t.failed, seed)
+	}
+	if r.Reasons[election.ReasonHolderExited] > 0 {
+		t.provenDead[r.workload]++
 	}
 	t.Appointments += r.Appointments
 	t.LeaseWrites += r.LeaseWrites

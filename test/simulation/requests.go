@@ -61,6 +61,13 @@ func (w *World) drain(lease string, d protocol.Drain) error {
 	return w.annotateLease(lease, protocol.Notes{protocol.DrainAnnotation(d.Node): text})
 }
 
+// requestHandOff has an operator ask for any other leader.
+func requestHandOff(f *faults, c *Candidate, _ *Coordinator, _ time.Duration) {
+	f.w.detailf("an operator asks for another leader of %s", c.For)
+	f.w.operated()
+	f.note(c.For, v1alpha1.HandoffToAnnotation, v1alpha1.HandoffToAnyone)
+}
+
 // requests has operators ask for hand-offs, sometimes for another one before the last is done. All of them, and the terms that
 // they protect, are over before the run goes quiet.
 func (f *faults) requests(asking *rand.Rand) {

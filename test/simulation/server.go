@@ -161,6 +161,9 @@ func (s *server) put(l *coordinationv1.Lease) {
 
 func (s *server) deleteLease(name string) {
 	if l := s.leases[name]; l != nil {
+		if recordOf(l).holder != "" {
+			s.w.count(leaseDeleted)
+		}
 		s.next()
 		delete(s.leases, name)
 		s.w.disturb(0)
@@ -326,6 +329,14 @@ type change struct {
 	version   uint64
 }
 
+// lateKind returns the fault that it is if the change arrives late.
+func (c change) lateKind() FaultKind {
+	if c.lease != nil {
+		return leaseWatchLate
+	}
+	return candidateWatchLate
+}
+
 // watch delivers changes to a process, in order, each after a delay.
 type watch struct {
 	p     *process
@@ -344,7 +355,23 @@ type watch struct {
 	// list lists the objects, and watches from there. Changes that were sent in an earlier round no longer arrive.
 	list  func()
 	round int
+	// lag is how much later the changes arrive that happen before lagsUntil.
+	lag, lagsUntil time.Duration
+	// lateUntil is when the last of those changes arrives, at the latest.
+	lateUntil time.Duration
 }
+
+// delay makes the changes of the time to come arrive that much later.
+func (s *watch) delay(lag, lasting time.Duration) {
+	p := s.p
+	s.lag = lag
+	s.lagsUntil = p.w.now + lasting
+	s.lateUntil = max(s.lateUntil, s.lagsUntil+lag)
+	p.arrives(lasting+lag, func() { p.well = p.w.now })
+}
+
+// isLate reports whether the watch is delayed, or has yet to catch up.
+func (s *watch) isLate() bool { return !s.closed && s.p.w.now < s.lateUntil }
 
 func (s *watch) close() { s.closed = true }
 
@@ -371,10 +398,18 @@ func (s *watch) listAgain(shortestPause time.Duration) {
 func (s *watch) send(c change) {
 	w, round := s.p.w, s.round
 	s.last = max(s.last, w.now+w.watchDelay())
+	late := w.now < s.lagsUntil
+	if late {
+		s.last = max(s.last, w.now+s.lag)
+	}
 	s.p.arrives(s.last-w.now, func() {
-		if s.round == round {
-			s.receive(c)
+		if s.round != round {
+			return
 		}
+		if late && !s.closed {
+			w.count(c.lateKind())
+		}
+		s.receive(c)
 	})
 }
 

@@ -38,7 +38,7 @@ var (
 	everyday = []strike{
 		killCandidate, killCandidate, shutDownCandidate, shutDownCandidate, cutOff, cutOff, cutOneWay, cutOneWay,
 		addCandidate, deleteCandidate, bar, prioritize, sicken,
-		killCoordinator, shutDownCoordinator, cutOffCoordinator, loseWatch, loseWatch, forbidPreemption,
+		killCoordinator, shutDownCoordinator, cutOffCoordinator, loseWatch, loseWatch, delayWatch, delayWatch, forbidPreemption,
 	}
 	exotic = []strike{freeze, freeze, freezeInRenewal, freezeCoordinator, releaseLate, slowDown}
 	// planned are the only strikes of a run whose electors have any timings.
@@ -55,7 +55,11 @@ func (f *faults) strike() {
 	if f.chance(0.5) {
 		d = f.upTo(20 * time.Second)
 	}
-	strike, c, k := pick(f, f.strikes), f.victim(), pick(f, w.coordinators)
+	f.inflict(pick(f, f.strikes), f.victim(), pick(f, w.coordinators), d)
+}
+
+// inflict carries out a strike, unless it is left out.
+func (f *faults) inflict(strike strike, c *Candidate, k *Coordinator, d time.Duration) {
 	f.struck++
 	if f.skip[f.struck] {
 		return
@@ -64,7 +68,7 @@ func (f *faults) strike() {
 	name := runtime.FuncForPC(reflect.ValueOf(strike).Pointer()).Name()
 	if !f.adopted {
 		// The fault may excuse the next one.
-		for _, c := range w.candidates {
+		for _, c := range f.w.candidates {
 			c.interruptions = 0
 		}
 	}
@@ -206,12 +210,15 @@ func (f *faults) annotate(name, key, value string) {
 
 func killCoordinator(f *faults, _ *Candidate, k *Coordinator, _ time.Duration) {
 	f.w.detailf("%s is killed", k.name)
-	k.kill(f.upTo(40*time.Second) + time.Second)
+	if k.inCharge() {
+		f.w.count(coordinatorCrashes)
+	}
+	k.kill(f.upTo(2*f.startsWithin) + time.Second)
 }
 
 func shutDownCoordinator(f *faults, _ *Candidate, k *Coordinator, _ time.Duration) {
 	f.w.detailf("%s is shut down", k.name)
-	k.shutDown(f.upTo(40*time.Second) + time.Second)
+	k.shutDown(f.upTo(2*f.startsWithin) + time.Second)
 }
 
 func freezeCoordinator(f *faults, _ *Candidate, k *Coordinator, d time.Duration) {
@@ -224,12 +231,6 @@ func cutOffCoordinator(f *faults, _ *Candidate, k *Coordinator, d time.Duration)
 	f.w.detailf("%s is cut off for %s", k.name, d)
 	k.partition()
 	f.w.after(d, k.heal)
-}
-
-func loseWatch(f *faults, _ *Candidate, k *Coordinator, d time.Duration) {
-	leases := f.chance(0.6)
-	f.w.detailf("%s loses a watch (leases: %t) for %s", k.name, leases, d)
-	k.loseWatch(leases, d)
 }
 
 func forbidPreemption(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {

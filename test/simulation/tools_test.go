@@ -130,6 +130,7 @@ func missedTargets(tool tools.Tool, change tools.Change, got, plain tools.Result
 	expiry := defaultTiming.lease + 2*defaultTiming.poll()
 	for what, misses := range map[string]bool{
 		"two leaders, unlike plain":         got.Overlap > 0 && plain.Overlap == 0,
+		"two leaders for longer than plain": got.Overlap > plain.Overlap+tools.Resolution,
 		"a leader that is too new":          got.TooNew > 0 && change == tools.Minor && tool.Name != "kubeadm",
 		"too new for longer than plain":     got.TooNew > plain.TooNew && got.TooNew+got.Leaderless > plain.TooNew+plain.Leaderless,
 		"more than one expiry and 4 s each": tool.Cordons && change == tools.Minor && got.Leaderless > expiry+time.Duration(got.Changes-1)*4*time.Second,

@@ -59,25 +59,27 @@ type Result struct {
 	Changes int
 }
 
+// Resolution is the step of the times in a Result. Two that differ by no more may be the same.
+const Resolution = 10 * time.Millisecond
+
 // Judge looks at every moment of the upgrade. terms are the times in which a replica has worked as the leader of one lease.
 func (c Course) Judge(terms []Span) (result Result) {
-	const step = 10 * time.Millisecond
 	for _, t := range terms {
 		if c.from < t.Start && t.Start < c.to {
 			result.Changes++
 		}
 	}
-	for at := c.from; at < c.to; at += step {
+	for at := c.from; at < c.to; at += Resolution {
 		leaders := spansAt(terms, at)
 		if len(leaders) > 1 {
-			result.Overlap += step
+			result.Overlap += Resolution
 		}
 		connected := slices.DeleteFunc(leaders, func(leader Span) bool { return c.cutOff(leader.Node, at) })
 		switch {
 		case len(connected) == 0:
-			result.Leaderless += step
+			result.Leaderless += Resolution
 		case slices.ContainsFunc(connected, func(leader Span) bool { return c.tooNew(leader, at) }):
-			result.TooNew += step
+			result.TooNew += Resolution
 		}
 	}
 	return result

@@ -41,13 +41,26 @@ func TestAftermath(t *testing.T) {
 		"a start that is stamped late":            {"n1", []float64{17}, after(exited, runs("main", 18)), NoSurvival},
 		"two restarts, which hide the first":      {"n1", []float64{17}, after(ran("main", 19, 20), runs("main", 30)), NoSurvival},
 	} {
-		a, l := Aftermath{holder: "n1", containers: []string{"main"}, exited: exited.State.Terminated.FinishedAt.Time}, protocol.Lease{Holder: test.holder}
+		a, l := Aftermath{holder: "n1", podUID: string(hostPod("a").UID), containers: []string{"main"}, exited: exited.State.Terminated.FinishedAt.Time}, protocol.Lease{Holder: test.holder}
 		for _, at := range test.renewals {
 			l.Renewed = protocol.Stamp(at * 1e6)
 			a.See(l, []*corev1.Pod{hostPod("a", exited)})
 		}
 		if got := a.See(l, []*corev1.Pod{hostPod("a", test.then)}); got != test.want {
 			t.Errorf("%s: got %d, want %d", name, got, test.want)
+		}
+	}
+}
+
+// Only the Pod of the proof can refute it. Another one may be on a lost node, or have replaced the Pod that renewed.
+func TestAftermathIgnoresOtherPods(t *testing.T) {
+	exited := ran("main", 5, 15)
+	own, other := hostPod("a", exited), hostPod("a", runs("main", 30))
+	other.UID = "another"
+	for name, pods := range map[string][]*corev1.Pod{"beside its Pod": {other, own}, "in place of its Pod": {other}} {
+		a := Aftermath{holder: "n1", podUID: string(own.UID), containers: []string{"main"}, exited: exited.State.Terminated.FinishedAt.Time}
+		if got := a.See(protocol.Lease{Holder: "n1", Renewed: protocol.Stamp(17e6)}, pods); got != NoSurvival {
+			t.Errorf("%s: got %d, want %d", name, got, NoSurvival)
 		}
 	}
 }

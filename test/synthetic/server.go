@@ -16,6 +16,7 @@ package synthetic
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -48,6 +49,8 @@ import (
 type Server struct {
 	// Latency is how long a client's write to a namespace takes; nil means no time.
 	Latency func(namespace string) time.Duration
+	// PodLatency is how long a list of one Pod takes.
+	PodLatency time.Duration
 	// Unsharded makes the server ignore shard selectors, as kube-apiserver does unless ShardedListAndWatch is on.
 	Unsharded bool
 
@@ -172,10 +175,24 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, as encoding) (ru
 		if query.Get("watch") == "true" || query.Get("watch") == "1" {
 			return nil, s.watch(w, r, of, as, selects)
 		}
+		if name, one := strings.CutPrefix(query.Get("fieldSelector"), "metadata.name="); one && of.plural == pods {
+			return s.listPod(r.Context(), types.NamespacedName{Namespace: key.Namespace, Name: name}, selects)
+		}
 		items, version := s.list(of, selects)
 		return of.newList(items, version), nil
 	}
 	return s.write(r, of, key)
+}
+
+// listPod looks at one key, as kube-apiserver does for a list by name.
+func (s *Server) listPod(ctx context.Context, key types.NamespacedName, selects func(client.Object) bool) (runtime.Object, error) {
+	select {
+	case <-time.After(s.PodLatency):
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	of := s.resources[pods]
+	return of.newList(s.listOne(of, key, selects)), nil
 }
 
 func (s *Server) discovery(path string) (any, bool) {

@@ -168,6 +168,16 @@ func (s *store) list(r *resource, selects func(client.Object) bool) ([]client.Ob
 	return r.selected(selects), strconv.FormatUint(s.version, 10)
 }
 
+// listOne is list for the object of one name.
+func (s *store) listOne(r *resource, key types.NamespacedName, selects func(client.Object) bool) (items []client.Object, version string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if object := r.objects[key]; object != nil && selects(object) {
+		items = append(items, object)
+	}
+	return items, strconv.FormatUint(s.version, 10)
+}
+
 func (r *resource) selected(selects func(client.Object) bool) []client.Object {
 	var all []client.Object
 	for _, object := range r.objects {

@@ -54,11 +54,7 @@ func (m *measurement) adopting(ctx context.Context, t table, n int) (err error) 
 	if err != nil {
 		return err
 	}
-	starting, err := measureScraped(ctx, c, func() error {
-		ctx, cancel := context.WithTimeout(ctx, readyTimeout)
-		defer cancel()
-		return framework.WaitFor(ctx, "all LeasePolicies to be Ready", func(context.Context) (bool, error) { return s.population.Ready() == n, nil })
-	})
+	starting, err := measureScraped(ctx, c, func() error { return s.waitReady(ctx, n) })
 	if err != nil {
 		return err
 	}
@@ -83,4 +79,11 @@ func (m *measurement) adopting(ctx context.Context, t table, n int) (err error) 
 	t.row("%d\t%.3f\t%.0f MiB\t%s\t%.0f MiB\t%s\t%s", n, u.cores(), float64(u.rss)/(1<<20), round(starting.took), float64(starting.rss)/(1<<20),
 		quantile(cleared, 0.5), quantile(cleared, 0.95))
 	return nil
+}
+
+// waitReady waits until that many LeasePolicies are Ready.
+func (s *site) waitReady(ctx context.Context, n int) error {
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
+	defer cancel()
+	return framework.WaitFor(ctx, "all LeasePolicies to be Ready", func(context.Context) (bool, error) { return s.population.Ready() == n, nil })
 }

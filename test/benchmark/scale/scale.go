@@ -36,7 +36,7 @@ func Scale(flags *flag.FlagSet) func(context.Context) error {
 	m := &measurement{}
 	flags.IntVar(&m.most, "leases", 10_000, "how many leases there are at most")
 	flags.DurationVar(&m.steady, "steady", 2*scrapeInterval, "for how long each coordinator is measured")
-	flags.StringVar(&m.only, "only", "", "measure only one `part`: load, adopted, candidates, failover, shards or levers")
+	flags.StringVar(&m.only, "only", "", "measure only one `part`: load, adopted, candidates, failover, exits, shards or levers")
 	flags.BoolVar(&m.alone, "alone", false, "leave out the in-tree coordinator")
 	flags.IntVar(&m.least, "from", 100, "how many leases there are at least")
 	flags.IntVar(&m.slower, "slower", 1, "renew adopted leases so many `times` less often, for a machine that cannot keep up")
@@ -65,7 +65,7 @@ func (m *measurement) run(ctx context.Context) (err error) {
 		}
 	}
 	// The in-tree coordinator adopts nothing.
-	if m.only != "adopted" {
+	if m.only != "adopted" && m.only != "exits" {
 		if m.inTree, err = framework.BuildInTree(ctx); err != nil {
 			return err
 		}
@@ -73,7 +73,10 @@ func (m *measurement) run(ctx context.Context) (err error) {
 	for _, part := range []struct {
 		name string
 		do   func(context.Context) error
-	}{{"load", m.load}, {"adopted", m.adopted}, {"candidates", m.candidates}, {"failover", m.failover}, {"shards", m.shards}, {"levers", m.levers}} {
+	}{
+		{"load", m.load}, {"adopted", m.adopted}, {"candidates", m.candidates}, {"failover", m.failover}, {"exits", m.exits},
+		{"shards", m.shards}, {"levers", m.levers},
+	} {
 		if m.only != "" && m.only != part.name {
 			continue
 		}
@@ -107,6 +110,7 @@ type site struct {
 func newSite(ctx context.Context, size synthetic.Size, latency time.Duration) (*site, error) {
 	s := &site{server: synthetic.NewServer()}
 	s.server.Latency = func(string) time.Duration { return latency }
+	s.server.PodLatency = latency
 	ctx, s.end = context.WithCancel(ctx)
 	var err error
 	if s.population, err = synthetic.Populate(ctx, s.server, size, latency); err == nil {

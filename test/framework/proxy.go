@@ -291,6 +291,8 @@ type Fault struct {
 	Stall time.Duration
 	// Done says that the kube-apiserver gets the request all the same, at once, and that only its answer is lost.
 	Done bool
+	// Gate is locked and unlocked before each part of the answer passes. While a test holds it, the events of a watch wait, in order. Optional.
+	Gate sync.Locker
 }
 
 // Sabotage chooses what becomes of a request. It may be called at any time and from any goroutine.
@@ -353,6 +355,8 @@ func (p *Proxy) serve(sabotage Sabotage) error {
 		case fault.Done:
 			// Twice would be another fault.
 			panic(http.ErrAbortHandler)
+		case fault.Gate != nil:
+			pass.ServeHTTP(gatedWriter{w, fault.Gate}, r)
 		default:
 			pass.ServeHTTP(w, r)
 		}
@@ -363,6 +367,21 @@ func (p *Proxy) serve(sabotage Sabotage) error {
 	})
 	return nil
 }
+
+// gatedWriter is an answer with a Fault.Gate.
+type gatedWriter struct {
+	http.ResponseWriter
+	gate sync.Locker
+}
+
+func (w gatedWriter) Write(part []byte) (int, error) {
+	w.gate.Lock()
+	defer w.gate.Unlock()
+	return w.ResponseWriter.Write(part)
+}
+
+// Unwrap lets an http.ResponseController flush the answer.
+func (w gatedWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // carryOut sends a request on and throws the answer away.
 func carryOut(transport http.RoundTripper, target *url.URL, r *http.Request, body []byte) bool {

@@ -112,7 +112,7 @@ const (
 	tolerance   = 1.15
 )
 
-var baseline = Cost{Overlap: 694 * time.Second, Leaderless: 39025 * time.Second}
+var baseline = Cost{Overlap: 705 * time.Second, Leaderless: 38931 * time.Second}
 
 // TestOutsideTheModel adds pauses, slow responses, clocks that jump, edits, restores and client-go's flaws. It compares what they cost with
 // the same faults under plain election, and with the baseline.

@@ -67,7 +67,8 @@ func (l *library) registration(object *coordinationv1beta1.LeaseCandidate, versi
 	r.Resigned, r.Ineligible = marked && why == libraryResigning, marked && why != libraryResigning
 	want, is := l.spec(0), object.Spec
 	is.PingTime, is.RenewTime = nil, nil
-	r.Current = is == want && object.Annotations[v1alpha1.SignalAnnotation] == v1alpha1.SignalByAnnotations
+	labelled := maps.Equal(object.Labels, l.c.onHost())
+	r.Current = is == want && labelled && object.Annotations[v1alpha1.SignalAnnotation] == v1alpha1.SignalByAnnotations
 	return r
 }
 
@@ -119,6 +120,7 @@ func (l *library) changeObject(e candidacy.WriteRegistration, seen *coordination
 	switch e.Why {
 	case candidacy.Update:
 		ping := object.Spec.PingTime
+		object.Labels = l.c.onHost()
 		object.Spec = l.spec(e.Renewed)
 		object.Spec.PingTime = ping
 		object.Annotations[v1alpha1.SignalAnnotation] = v1alpha1.SignalByAnnotations

@@ -108,14 +108,12 @@ func (o *operator) candidate() candidate.Config {
 	return candidate.Config{
 		Identity:      o.identity,
 		BinaryVersion: o.version,
-		// Moves leadership once in a rolling update.
-		Strategy: v1alpha1.NewestBinaryVersion,
-		Logger:   ctrl.Log.WithName("candidate"),
+		Logger:        ctrl.Log.WithName("candidate"),
 	}
 }
 
 // runManager runs one manager with leader election. A standby keeps its caches warm, so that it can begin at once when it
-// leads.
+// leads. The default strategy leaves the leader's manager running until its Pod is stopped.
 func (o *operator) runManager(ctx context.Context, restConfig *rest.Config) error {
 	mgr, err := ctrlmanager.New(o.candidate(), restConfig, manager.Options{
 		LeaderElection:          true,
@@ -175,6 +173,8 @@ func (o *operator) runManagerPerTerm(ctx context.Context, restConfig *rest.Confi
 	}
 	config := o.candidate()
 	config.RestConfig, config.Namespace, config.LeaseName = restConfig, o.namespace, o.lease
+	// A new version may take over at once, since the end of a term stops nothing that serves requests.
+	config.Strategy = v1alpha1.NewestBinaryVersion
 	err = always.Add(manager.RunnableFunc(func(ctx context.Context) error {
 		return candidate.RunManager(ctx, config, newManager)
 	}))

@@ -30,6 +30,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
 )
@@ -111,8 +112,8 @@ func TestKubebuilderMovesOver(t *testing.T) {
 			t.Fatalf("%s works after the hand-off to %s", next.Identity, standby.Identity)
 		}
 		a.eventually("the former leader exits", func() bool { return !leader.Running() })
-		if err := leader.ExitError(); err != nil {
-			t.Errorf("at the end of its term, %s ended with %v", leader.Identity, err)
+		if err := leader.ExitError(); err == nil || len(leader.LogLines(candidate.ErrEndOfTerm.Error())) == 0 {
+			t.Errorf("%s ended with %v, want an error that names the end of its term", leader.Identity, err)
 		}
 		stop(standby)
 		firstToWork(old2)

@@ -187,33 +187,41 @@ func TestOperatorRollout(t *testing.T) {
 		o.waitStamp("old-0")
 		before := *o.get().Spec.LeaseTransitions
 
+		// One manager leads until it is stopped, and then the youngest replica follows. A manager per term yields to a new version at once.
+		successors := []string{"new-2", "new-1", "new-0"}
+		meanwhile := "old-0"
+		if o.perTerm {
+			successors = []string{"new-0", "new-2", "new-1"}
+			meanwhile = "new-0"
+		}
 		// Its leader is the last of the old ones to go.
 		for i, old := range []*framework.Operator{replicas[1], replicas[2], replicas[0]} {
 			name := fmt.Sprintf("new-%d", i)
 			replicas = append(replicas, o.start(name, "1.1.0"))
-			o.waitStamp("new-0")
+			o.waitStamp(meanwhile)
 			o.must(old.Stop(o.ctx))
 		}
+		o.waitStamp(successors[0])
 		o.observe(5 * time.Second)
 		if n := o.changes(before); n != 1 {
 			t.Errorf("leadership changed %d times in the rollout, want once", n)
 		}
 		terms := o.terms()
-		if len(terms) != 2 || terms[0].by != "old-0" || terms[0].version != "1.0.0" || terms[1].by != "new-0" || terms[1].version != "1.1.0" {
+		if len(terms) != 2 || terms[0].by != "old-0" || terms[0].version != "1.0.0" || terms[1].by != successors[0] || terms[1].version != "1.1.0" {
 			t.Errorf("stamps %+v", terms)
 		}
-		change := o.handedOff("new-0")
+		change := o.handedOff(successors[0])
 		t.Logf("planned: nobody worked for %s", change.Leaderless.Round(100*time.Microsecond))
 		if change.Leaderless > operatorHandOff {
 			t.Errorf("planned hand-off with a gap of %s", change.Leaderless)
 		}
-		if restarted := replicas[0].Info().Run > 1; restarted == o.perTerm {
-			t.Errorf("the process whose term has ended was restarted: %t", restarted)
+		if replicas[0].Info().Run > 1 {
+			t.Error("the rollout restarted the old leader")
 		}
 
 		// The leader is told to end, as its Pod is when a node is drained. The youngest of equals follows.
 		var gaps, exits []string
-		for _, round := range []struct{ leader, next string }{{"new-0", "new-2"}, {"new-2", "new-1"}} {
+		for _, round := range []struct{ leader, next string }{{successors[0], successors[1]}, {successors[1], successors[2]}} {
 			i := slices.IndexFunc(replicas, func(r *framework.Operator) bool { return r.Identity == round.leader })
 			told := time.Now()
 			o.must(replicas[i].Stop(o.ctx))

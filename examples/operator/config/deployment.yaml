@@ -32,6 +32,8 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: example-operator
+        # With POD_NAME and POD_UID, so that a leader that has crashed is replaced at once.
+        lease-coordinator.dev/candidate: "true"
     spec:
       serviceAccountName: example-operator
       # The controllers have 5 s to stop, and the hand-over takes what the API server takes.

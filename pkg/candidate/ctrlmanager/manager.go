@@ -63,6 +63,10 @@ type Manager struct {
 //
 // config has the rest, of which only BinaryVersion is required. Its Logger defaults to the manager's. Its RestConfig, Namespace,
 // LeaseName, LeaseDuration, RenewDeadline, RetryPeriod and Lead must not be set.
+//
+// Its Strategy defaults to v1alpha1.Rollout, under which a new replica never replaces a running leader. A strategy that prefers a
+// version stops the leader's manager, and with it the webhook server, before the replica that replaces it is ready. With a negative
+// FallbackAfter, the default is OldestEmulationVersion, the only strategy that kube-apiserver's own coordinator has.
 func New(config candidate.Config, restConfig *rest.Config, options manager.Options) (*Manager, error) {
 	var lock *candidate.ResourceLock
 	if options.LeaderElection {
@@ -89,14 +93,15 @@ func New(config candidate.Config, restConfig *rest.Config, options manager.Optio
 	return &Manager{mgr, lock}, nil
 }
 
-// Start runs the manager until ctx is done or its term ends as planned, and then returns nil. If leadership is lost, it returns an
-// error, as with plain leader election. Either way the process must exit. In a Deployment, it is restarted as a standby.
+// Start runs the manager until ctx is done, and then returns nil. If leadership ends before that, it returns an error, as with plain
+// leader election. After a hand-off, that error wraps candidate.ErrEndOfTerm. Either way the process must exit. In a Deployment, it is
+// restarted as a standby.
 func (m *Manager) Start(ctx context.Context) error {
 	err := m.Manager.Start(ctx)
 	// A manager aggregates why it stopped with a failure to stop.
 	_, failedToStop := errors.AsType[utilerrors.Aggregate](err)
-	if errors.Is(err, candidate.ErrEndOfTerm) && !failedToStop {
-		m.GetLogger().Info("The manager has stopped, since another replica is to lead", "reason", err.Error())
+	if ctx.Err() != nil && errors.Is(err, candidate.ErrEndOfTerm) && !failedToStop {
+		// The hand-off coincided with a shutdown.
 		return nil
 	}
 	return err

@@ -29,6 +29,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/test/fakeapi"
 )
@@ -58,6 +59,13 @@ func TestOptionsConfigureTheCandidate(t *testing.T) {
 		{"the defaults are controller-runtime's", func(*candidate.Config, *manager.Options) {}, func(*candidate.Config) {}},
 		{"the Lease may be in another cluster", func(_ *candidate.Config, o *manager.Options) { o.LeaderElectionConfig = hub },
 			func(c *candidate.Config) { c.RestConfig = hub }},
+		{"a strategy that is named stays", func(c *candidate.Config, _ *manager.Options) { c.Strategy = v1alpha1.OldestEmulationVersion },
+			func(c *candidate.Config) { c.Strategy = v1alpha1.OldestEmulationVersion }},
+		{"kube-apiserver can appoint a candidate that never falls back", func(c *candidate.Config, _ *manager.Options) { c.FallbackAfter = -1 },
+			func(c *candidate.Config) {
+				c.FallbackAfter = -1
+				c.Strategy = v1alpha1.OldestEmulationVersion
+			}},
 		{"the timings are taken over", func(_ *candidate.Config, o *manager.Options) {
 			o.LeaseDuration, o.RenewDeadline, o.RetryPeriod = new(time.Minute), new(50*time.Second), new(time.Second)
 		}, func(c *candidate.Config) {
@@ -71,7 +79,7 @@ func TestOptionsConfigureTheCandidate(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			want := candidate.Config{
-				RestConfig: own, Namespace: "ns", LeaseName: "l", BinaryVersion: "1.0.0",
+				RestConfig: own, Namespace: "ns", LeaseName: "l", BinaryVersion: "1.0.0", Strategy: v1alpha1.Rollout,
 				LeaseDuration: 15 * time.Second, RenewDeadline: 10 * time.Second, RetryPeriod: 2 * time.Second, DrainLimit: 30 * time.Second,
 			}
 			test.want(&want)
@@ -157,7 +165,7 @@ func (r *replica) end(t *testing.T) {
 	}
 }
 
-func TestHandOffEndsCleanlyOnceTheControllersHaveStopped(t *testing.T) {
+func TestHandOffIsAnErrorOnceTheControllersHaveStopped(t *testing.T) {
 	t.Parallel()
 	const drain = time.Second
 	api := fakeapi.New()
@@ -173,9 +181,33 @@ func TestHandOffEndsCleanlyOnceTheControllersHaveStopped(t *testing.T) {
 	if took := time.Since(began); took < drain || took > candidate.DefaultRenewDeadline {
 		t.Errorf("the successor started after %s, want just over %s", took, drain)
 	}
+	if err := <-b.result; !errors.Is(err, candidate.ErrEndOfTerm) {
+		t.Errorf("Start returned %v", err)
+	}
+	a.end(t)
+}
+
+func TestShutdownDuringAHandOffIsNoError(t *testing.T) {
+	t.Parallel()
+	api := fakeapi.New()
+	api.Coordinate(t.Context())
+	b := start(t, api, "b", 0)
+	<-b.working
+	running := make(chan struct{})
+	if err := b.Add(manager.RunnableFunc(func(ctx context.Context) error {
+		close(running)
+		<-ctx.Done()
+		b.cancel()
+		return nil
+	})); err != nil {
+		t.Fatal(err)
+	}
+	<-running
+	a := start(t, api, "a", 0)
 	if err := <-b.result; err != nil {
 		t.Errorf("Start returned %v", err)
 	}
+	<-a.working
 	a.end(t)
 }
 

@@ -21,6 +21,7 @@ import (
 	"strings"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/record"
 	"sigs.k8s.io/controller-runtime/pkg/leaderelection"
@@ -28,6 +29,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
@@ -39,6 +41,7 @@ func candidateConfig(c candidate.Config, restConfig *rest.Config, o manager.Opti
 	faults := conflicts(c, o)
 
 	c.RestConfig = cmp.Or(o.LeaderElectionConfig, restConfig)
+	c.Strategy = cmp.Or(c.Strategy, defaultStrategy(c))
 	var leaseErr, drainErr error
 	c.Namespace, c.LeaseName, leaseErr = plainLease(c.RestConfig, o)
 	c.DrainLimit, drainErr = drainLimit(c.DrainLimit, o.GracefulShutdownTimeout)
@@ -64,6 +67,16 @@ func candidateConfig(c candidate.Config, restConfig *rest.Config, o manager.Opti
 		c.Logger = o.Logger.WithName("candidate")
 	}
 	return c, errors.Join(faults...)
+}
+
+// defaultStrategy leaves a running leader alone, since its manager stops with its term. Sticky would not: it lets a release replace a
+// build without a version.
+func defaultStrategy(c candidate.Config) coordinationv1.CoordinatedLeaseStrategy {
+	if c.FallbackAfter < 0 {
+		// This candidate leads only if it is appointed, and kube-apiserver appoints by no other strategy.
+		return v1alpha1.OldestEmulationVersion
+	}
+	return v1alpha1.Rollout
 }
 
 // conflicts returns the settings that would have no effect. Replicas that still call ctrl.NewManager know only the options, so those

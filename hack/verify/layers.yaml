@@ -193,7 +193,7 @@ linters:
         pkg-candidate:
           <<: *layer
           files: ["!$test", "${base-path}/pkg/candidate/**"]
-          allow: [*api, &candidacy github.com/lease-coordinator/coordinator/internal/candidacy, &discovery github.com/lease-coordinator/coordinator/internal/kube/discovery, &httpclient github.com/lease-coordinator/coordinator/internal/kube/httpclient, &pkg github.com/lease-coordinator/coordinator/pkg, *protocol, *strategy]
+          allow: [*api, &candidacy github.com/lease-coordinator/coordinator/internal/candidacy, &discovery github.com/lease-coordinator/coordinator/internal/kube/discovery, &httpclient github.com/lease-coordinator/coordinator/internal/kube/httpclient, &pkg github.com/lease-coordinator/coordinator/pkg, *protocol, github.com/lease-coordinator/coordinator/internal/kube/rbac, *strategy]
         agent:
           <<: *layer
           files: ["!$test", "${base-path}/internal/agent/**"]

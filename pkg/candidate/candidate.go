@@ -74,6 +74,8 @@ type Candidate struct {
 	// claim is that of the work that runs or is stopping, and nil if there is none.
 	claim    atomic.Pointer[claim]
 	sighting atomic.Pointer[sighting]
+	// obstacle is what keeps the candidate from leading, or a nil error. It is set once the event loop has run.
+	obstacle atomic.Pointer[error]
 	// beat is when the event loop last ran.
 	beat atomic.Int64
 }
@@ -172,7 +174,7 @@ func (c *Candidate) Leader() string {
 // Check returns an error if this process should be restarted: the candidate's event loop is stuck or has ended, or Lead is
 // still running although the claim has run out. It is no error to be a standby, not to have been started yet, or that the
 // API server is unavailable. Check fits controller-runtime's healthz.Checker, for use as a liveness probe, and ignores the
-// request.
+// request. For a readiness probe, see CanLead.
 func (c *Candidate) Check(*http.Request) error {
 	if !c.started.Load() {
 		return nil

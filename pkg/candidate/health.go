@@ -75,27 +75,40 @@ func (l *loop) watchHealth() {
 			l.report("proving healthy before the candidacy begins", err)
 			if proven = err == nil; proven {
 				l.post(l.proveHealthy)
+			} else {
+				l.post(func(candidacy.Instant) []candidacy.Effect {
+					l.healthErr = err
+					return nil
+				})
 			}
 		case err == nil:
 			if failures >= unhealthyAfter {
 				l.log.Info("Healthy again")
-				l.post(func(at candidacy.Instant) []candidacy.Effect { return l.machine.Health(true, at) })
+				l.post(l.health(nil))
 			}
 			failures = 0
 		default:
 			if failures++; failures == unhealthyAfter {
 				l.log.Error(err, "Withdrawing, since the process is unhealthy", "failures", failures)
-				l.post(func(at candidacy.Instant) []candidacy.Effect { return l.machine.Health(false, at) })
+				l.post(l.health(err))
 			}
 		}
 	}
 }
 
+// health returns the input that the process has become unhealthy for that reason, or healthy again for nil.
+func (l *loop) health(err error) input {
+	return func(at candidacy.Instant) []candidacy.Effect {
+		l.healthErr = err
+		return l.machine.Health(err == nil, at)
+	}
+}
+
 // stands reports whether the candidate is to stand for election.
-func (l *loop) stands() bool { return l.proven && !l.c.withdrawn.Load() }
+func (l *loop) stands() bool { return l.fitness.WasHealthy && !l.c.withdrawn.Load() }
 
 func (l *loop) proveHealthy(at candidacy.Instant) []candidacy.Effect {
-	l.proven = true
+	l.fitness.WasHealthy = true
 	return l.machine.Stand(l.stands(), at)
 }
 

@@ -23,9 +23,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/candidacy"
 )
 
-const candidateResource = "leasecandidates"
+const candidateResource = candidacy.LeaseCandidates
 
 // otherForm is the one of the API server's own kinds that has different fields.
 var otherForm = schema.GroupVersionResource{Group: coordinationv1.GroupName, Version: "v1alpha1", Resource: candidateResource}
@@ -53,7 +54,7 @@ func (a *api) candidateKind(ctx context.Context) (schema.GroupVersionResource, e
 		of := schema.GroupResource{Group: group, Resource: candidateResource}
 		for version, err := range a.discovery.Versions(ctx, of) {
 			if err != nil {
-				return of.WithVersion(version), err
+				return schema.GroupVersionResource{}, err
 			}
 			if kind := of.WithVersion(version); kind != otherForm {
 				a.progress.reset()

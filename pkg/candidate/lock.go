@@ -45,6 +45,9 @@ var (
 // startPatience is how long an elector waits for the Runnable to be started. A manager starts it before the elector.
 const startPatience = 10 * time.Second
 
+// syncPatience is how long a manager whose caches have not synced is kept from being ready.
+const syncPatience = 10 * time.Second
+
 // nobody is the holder that an elector is shown while the lease has none, since it would take an empty lease.
 const nobody = v1alpha1.Group + "/nobody"
 
@@ -58,6 +61,7 @@ const nobody = v1alpha1.Group + "/nobody"
 type ResourceLock struct {
 	candidate *Candidate
 	runnable  *Runnable
+	createdAt time.Time
 	// released is closed when the elector has released the lease, and ended when the candidate's Run has returned.
 	released, ended chan struct{}
 	// asked is closed when an elector first reads the lock. unusable is why the candidacy cannot begin then.
@@ -121,7 +125,7 @@ type ResourceLock struct {
 // Do not use the lock for an elector of your own whose context ends before the work has: it would release at once. Use New.
 func NewResourceLock(config Config) (*ResourceLock, error) {
 	l := &ResourceLock{
-		asked:    make(chan struct{}),
+		createdAt: time.Now(), asked: make(chan struct{}),
 		released: make(chan struct{}), ended: make(chan struct{}), changed: make(chan struct{}), told: make(chan error, 1),
 	}
 	l.runnable = &Runnable{l}
@@ -163,6 +167,19 @@ func (l *ResourceLock) Holder() Holder { return l.candidate.Holder() }
 
 // Check is Candidate.Check, for mgr.AddHealthzCheck.
 func (l *ResourceLock) Check(r *http.Request) error { return l.candidate.Check(r) }
+
+// CanLead is Candidate.CanLead, for mgr.AddReadyzCheck. The candidacy begins only when the manager's caches have synced, and they may be
+// waiting for a conversion webhook in this very Pod. So if it has not begun 10s after NewResourceLock, CanLead returns nil until it does.
+func (l *ResourceLock) CanLead() error {
+	select {
+	case <-l.asked:
+	default:
+		if time.Since(l.createdAt) > syncPatience {
+			return nil
+		}
+	}
+	return l.candidate.CanLead()
+}
 
 // Identity returns the holder identity.
 func (l *ResourceLock) Identity() string { return l.candidate.Identity() }

@@ -55,13 +55,34 @@ type Manager interface {
 // A manager that gives up waiting for its runnables returns an error that wraps context.DeadlineExceeded. They may still be
 // at work, so the lease is not handed over: the process ends at DrainLimit, or when the claim has run out.
 func RunManager(ctx context.Context, config Config, newManager func(ctx context.Context) (Manager, error)) error {
-	r := managerRunner{newManager: newManager}
-	candidate, err := r.candidate(config)
+	r, err := NewManagerRunner(config, newManager)
 	if err != nil {
 		return err
 	}
-	return r.run(ctx, candidate)
+	return r.Start(ctx)
 }
+
+// ManagerRunner is RunManager for a program that answers a readiness probe. Create it with NewManagerRunner.
+type ManagerRunner struct {
+	work      managerRunner
+	candidate *Candidate
+}
+
+// NewManagerRunner validates a configuration, and returns a runner for it. The arguments are those of RunManager.
+func NewManagerRunner(config Config, newManager func(ctx context.Context) (Manager, error)) (*ManagerRunner, error) {
+	r := &ManagerRunner{work: managerRunner{newManager: newManager}}
+	var err error
+	if r.candidate, err = r.work.candidate(config); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// Start does what RunManager does. It may be called only once, and implements manager.Runnable of controller-runtime.
+func (r *ManagerRunner) Start(ctx context.Context) error { return r.work.run(ctx, r.candidate) }
+
+// CanLead is Candidate.CanLead.
+func (r *ManagerRunner) CanLead() error { return r.candidate.CanLead() }
 
 // managerRunner is the work of a candidate that runs managers.
 type managerRunner struct {

@@ -43,6 +43,8 @@ type registration struct {
 	version uint64
 	written types.UID
 	kind    schema.GroupVersionResource
+	// offered is the group of the kind to use, even if the candidate cannot use it; "" for none.
+	offered string
 	// former is an object of another kind that this process wrote earlier. removing is set while it is being deleted.
 	former   leftover
 	removing bool
@@ -86,11 +88,11 @@ func (r *registration) follow() {
 			r.c.api.progress.reset()
 		case errors.Is(err, errUnserved), errors.Is(err, errUnfit):
 			r.complain(err)
-			r.seeUnserved()
+			r.seeUnserved(kind)
 		case apierrors.IsForbidden(err):
 			// Without the right, the kind might as well not be served.
 			r.complain(err)
-			r.seeUnserved()
+			r.seeUnserved(kind)
 			pause = min(recheck, 5*retry)
 		default:
 			r.complain(err)
@@ -106,7 +108,7 @@ func (r *registration) follow() {
 	}
 }
 
-func (r *registration) complain(err error) { r.report("watching the LeaseCandidate", err) }
+func (r *registration) complain(err error) { r.report(watchingCandidate, err) }
 
 // followKind follows the object of that kind for as long as it is the one to use.
 func (r *registration) followKind(kind schema.GroupVersionResource) error {
@@ -136,7 +138,7 @@ func (r *registration) followKind(kind schema.GroupVersionResource) error {
 
 func (r *registration) see(kind schema.GroupVersionResource, obj *unstructured.Unstructured, version uint64) {
 	seen, err := r.c.entry.from(kind, obj, version)
-	r.report("reading the LeaseCandidate", err)
+	r.report(readingCandidate, err)
 	if err != nil {
 		return
 	}
@@ -145,6 +147,7 @@ func (r *registration) see(kind schema.GroupVersionResource, obj *unstructured.U
 			// It belongs to a twin, and this candidate has a new name by now.
 			return nil
 		}
+		r.offered = kind.Group
 		r.switchTo(kind)
 		r.sight.show(version, at.Mono)
 		r.remember(obj, version)
@@ -152,9 +155,10 @@ func (r *registration) see(kind schema.GroupVersionResource, obj *unstructured.U
 	})
 }
 
-func (r *registration) seeUnserved() {
+func (r *registration) seeUnserved(offered schema.GroupVersionResource) {
 	r.post(func(at candidacy.Instant) []candidacy.Effect {
 		r.object = nil
+		r.offered = offered.Group
 		return r.machine.SeeRegistration(candidacy.Registration{Unserved: true, Kind: r.kind.Group, Version: r.version}, at)
 	})
 }
@@ -198,7 +202,7 @@ func (r *registration) write(w candidacy.WriteRegistration) {
 		}
 		// An operator's mark counts, too.
 		after.Resigned = after.Resigned || w.Why == candidacy.Resign
-		r.report("writing the LeaseCandidate", err)
+		r.report(writingCandidate, err)
 		turnedDown := refused(err)
 		if turnedDown {
 			r.hold(jitter(pause))

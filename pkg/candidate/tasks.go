@@ -61,6 +61,16 @@ func (t *tasks) post(in input) {
 	}
 }
 
+// The attempts whose failures CanLead names.
+const (
+	watchingLease     = "watching the lease"
+	readingLease      = "reading the lease"
+	watchingCandidate = "watching the LeaseCandidate"
+	readingCandidate  = "reading the LeaseCandidate"
+	writingCandidate  = "writing the LeaseCandidate"
+	reviewingRights   = "reviewing the permissions"
+)
+
 // report logs how an attempt went: an error once, until it changes or is over. Errors caused by the end of the candidacy
 // are ignored.
 func (t *tasks) report(attempt string, err error) {
@@ -81,6 +91,18 @@ func (t *tasks) report(attempt string, err error) {
 			t.log.Error(err, "Retrying", "attempt", attempt)
 		}
 	}
+}
+
+// failure returns the error of the first of these attempts that currently fails; nil if none does.
+func (t *tasks) failure(attempts ...string) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, attempt := range attempts {
+		if err := t.failing[attempt]; err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // failures returns the errors of everything that currently fails.

@@ -29,6 +29,7 @@ import (
 	"sync"
 	"time"
 
+	authorizationv1 "k8s.io/api/authorization/v1"
 	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -53,6 +54,8 @@ type Server struct {
 	requests []Request
 	// fault, if set, says what goes wrong with a request.
 	Fault func(Request) Fault
+	// Denies, if set, says which rights a review denies. It is up to Fault to refuse the requests.
+	Denies func(authorizationv1.ResourceAttributes) bool
 	// Changed, if set, is told each change, by the server's goroutine.
 	Changed func(Change)
 }
@@ -67,6 +70,8 @@ const OurResource = candidateResource + "." + v1alpha1.Group
 // resourceOf is what the resource of a request's path is called here.
 func resourceOf(path []string) string {
 	switch {
+	case len(path) == 4 && path[1] == authorizationv1.GroupName:
+		return Reviews
 	case len(path) < 6:
 		return ""
 	case path[1] == v1alpha1.Group:
@@ -206,6 +211,9 @@ func (a *Server) serve(r *http.Request, path []string, body []byte) *http.Respon
 		return answer(r, 200, Object{"kind": "APIResourceList", "apiVersion": "v1", "groupVersion": gv, "resources": resources})
 	}
 	resource, name := resourceOf(path), ""
+	if resource == Reviews {
+		return a.review(r, body)
+	}
 	if len(path) > 6 {
 		name = path[6]
 	}

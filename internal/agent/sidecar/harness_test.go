@@ -51,6 +51,7 @@ type election struct {
 	holder  candidate.Holder
 	version int
 	broken  error
+	unfit   error
 	news    chan struct{}
 	// moved is when the lease was last given up.
 	moved time.Time
@@ -163,6 +164,12 @@ func (e *election) Check(*http.Request) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.broken
+}
+
+func (e *election) CanLead() error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.unfit
 }
 
 // pipes is a network in memory, for virtual time.

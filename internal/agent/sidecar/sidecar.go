@@ -42,6 +42,7 @@ type elector interface {
 	Withdraw()
 	Return()
 	Check(*http.Request) error
+	CanLead() error
 }
 
 // settings are what a sidecar is told.

@@ -1,0 +1,101 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package candidate
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/candidacy"
+)
+
+// CanLead returns nil if this candidate could lead if it were its turn, and otherwise an error that names the cause. Use it to answer a
+// readiness probe, so that a release which cannot lead stops its rollout while the old leader still works.
+//
+// It returns an error before and after Run, and until the candidate has either led, or shown all of this:
+//
+//   - Healthy has succeeded.
+//   - It has read the Lease.
+//   - It has every permission that it needs, used yet or not. Run asks the API server at its start, and again while one is missing. The
+//     permission to create Leases counts only while the Lease does not exist.
+//   - The API server has accepted its LeaseCandidate. A withdrawn candidate needs none. Neither does one that may take the lease by
+//     itself, if the cluster serves no LeaseCandidates, or its Role grants nothing at all on them.
+//
+// From then on, nothing that can strike all replicas at once is an error: not an API server that is unavailable or refuses requests, and
+// not a failure of Healthy, unless another candidate leads meanwhile. An absent coordinator, and an operator's drain, bar or pause, never
+// are.
+func (c *Candidate) CanLead() error {
+	var cause error
+	switch obstacle := c.obstacle.Load(); {
+	case c.ended.Load():
+		cause = errors.New("its candidacy has ended")
+	case obstacle == nil:
+		cause = errors.New("its candidacy has not begun")
+	case *obstacle == nil:
+		return nil
+	default:
+		cause = *obstacle
+	}
+	return fmt.Errorf("candidate %s cannot lead %s/%s: %w", c.Identity(), c.config.Namespace, c.config.LeaseName, cause)
+}
+
+// judgeFitness updates what CanLead returns, and has the rights reviewed while that depends on them.
+func (l *loop) judgeFitness(now time.Duration) {
+	l.fitness.Kind = l.registration.offered
+	obstacle := l.fitness.Judge(&l.machine, now)
+	if obstacle == candidacy.RightsUnreviewed || obstacle == candidacy.RightsMissing {
+		l.reviewRights()
+	}
+	cause := l.explain(obstacle)
+	if obstacle == candidacy.RightsMissing {
+		// The other causes are logged where they occur. The kubelet does not show a probe's answer.
+		l.report("checking the permissions", cause)
+	} else {
+		l.report("checking the permissions", nil)
+	}
+	l.c.obstacle.Store(&cause)
+}
+
+// explain returns an obstacle as an error, with the failures behind it; nil for none.
+func (l *loop) explain(obstacle candidacy.Obstacle) error {
+	switch obstacle {
+	case candidacy.NoObstacle:
+	case candidacy.NeverHealthy, candidacy.Unhealthy:
+		return because("its health check does not pass", l.healthErr)
+	case candidacy.LeaseUnread:
+		return because("the Lease has not been read yet", l.failure(watchingLease, readingLease))
+	case candidacy.RightsUnreviewed:
+		return because("its permissions have not been checked yet", l.failure(reviewingRights))
+	case candidacy.RightsMissing:
+		var missing []string
+		for _, r := range l.fitness.Missing(&l.machine) {
+			missing = append(missing, l.c.right(r).String())
+		}
+		return errors.New("the API server does not allow it to " + strings.Join(missing, "; "))
+	case candidacy.Unregistered:
+		return because("it has not registered yet", l.failure(writingCandidate, watchingCandidate, readingCandidate))
+	}
+	return nil
+}
+
+// because returns an error with that text, which wraps the cause if there is one.
+func because(text string, cause error) error {
+	if cause == nil {
+		return errors.New(text)
+	}
+	return fmt.Errorf("%s: %w", text, cause)
+}

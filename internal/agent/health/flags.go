@@ -28,7 +28,7 @@ type Flags struct {
 // AddFlags adds the flags, with their defaults.
 func (f *Flags) AddFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Command, "health-cmd", "", "A shell `command` that checks the program's health. The replica joins the election after one success, and leaves it after three failures in a row. The check also runs on standbys.")
-	flags.StringVar(&f.URL, "health-url", "", "Like --health-cmd, but the check is a GET request to this `URL`, which must return a 2xx status. With tcp://HOST:PORT, the port must accept a connection.")
+	flags.StringVar(&f.URL, "health-url", "", "Like --health-cmd, but the check is a GET request to this `URL`, which must return a status from 200 to 399. With tcp://HOST:PORT, the port must accept a connection.")
 }
 
 // Check returns the check that the flags ask for, or nil.

@@ -17,6 +17,7 @@
 package health
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -31,8 +32,9 @@ import (
 // Check returns why a program is unfit to lead, or nil. It fits candidate.Config.Healthy.
 type Check func(ctx context.Context) error
 
-// URL returns a check that succeeds if a GET of the address is answered with a status of 200 to 299, or if a tcp:// address accepts
-// a connection. It asks as a kubelet does: directly, over a new connection each time, and whoever's certificate it is.
+// URL returns a check that succeeds if a GET of the address is answered with a status of 200 to 399, or if a tcp:// address accepts
+// a connection. It asks and judges as the kubelet does (pkg/probe/http in Kubernetes): directly, over a new connection each time, and
+// without verifying certificates.
 func URL(address string) (Check, error) {
 	parsed, err := url.Parse(address)
 	if err == nil && parsed.Scheme == "tcp" {
@@ -43,16 +45,29 @@ func URL(address string) (Check, error) {
 	}
 	client := &http.Client{
 		// No proxy of the environment: a program is asked for its own health.
-		Transport: &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}},
-		// Whatever is elsewhere cannot tell, such as a page to log in.
-		CheckRedirect: func(next *http.Request, former []*http.Request) error {
-			if next.URL.Host != parsed.Host || len(former) >= 10 {
-				return http.ErrUseLastResponse
-			}
-			return nil
+		Transport: &http.Transport{
+			DisableKeepAlives: true, DisableCompression: true, ForceAttemptHTTP2: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true},
 		},
+		CheckRedirect: followOnSameHost,
 	}
 	return func(ctx context.Context) error { return get(ctx, client, address) }, nil
+}
+
+// The kubelet's limits: the requests of one check, and the bytes that it reads of a response.
+const maxRequests, maxBody = 10, 10 << 10
+
+// userAgent begins as the kubelet's does, by which servers exempt probes from logins and from their access logs.
+const userAgent = "kube-probe/1.37 lease-coordinator-candidate"
+
+// followOnSameHost follows redirects to any port of the same host. A redirect to another host is itself the answer.
+func followOnSameHost(next *http.Request, former []*http.Request) error {
+	switch {
+	case next.URL.Hostname() != former[0].URL.Hostname():
+		return http.ErrUseLastResponse
+	case len(former) >= maxRequests:
+		return fmt.Errorf("stopped after %d redirects", maxRequests)
+	}
+	return nil
 }
 
 func tcp(address *url.URL) (Check, error) {
@@ -74,16 +89,21 @@ func get(ctx context.Context, client *http.Client, address string) error {
 	if err != nil {
 		return fmt.Errorf("checking health: %w", err)
 	}
-	request.Header.Set("User-Agent", "lease-coordinator-candidate")
+	request.Header.Set("User-Agent", userAgent)
+	request.Header.Set("Accept", "*/*")
 	response, err := client.Do(request)
 	if err != nil {
 		return fmt.Errorf("checking health: %w", err)
 	}
 	defer response.Body.Close()
-	if response.StatusCode/100 == 2 {
-		return nil
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxBody))
+	switch {
+	case response.StatusCode < http.StatusOK, response.StatusCode >= http.StatusBadRequest:
+		return fmt.Errorf("%s answers %s%s", address, response.Status, said(bytes.NewReader(body)))
+	case err != nil:
+		return fmt.Errorf("checking health: reading the response of %s: %w", address, err)
 	}
-	return fmt.Errorf("%s answers %s%s", address, response.Status, said(response.Body))
+	return nil
 }
 
 // longest is how much of what a check says is worth reading.

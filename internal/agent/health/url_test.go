@@ -25,10 +25,10 @@ import (
 )
 
 func TestURL(t *testing.T) {
-	elsewhere := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
-	defer elsewhere.Close()
+	otherPort := httptest.NewServer(http.NotFoundHandler())
+	defer otherPort.Close()
 	mux := http.NewServeMux()
-	for path, status := range map[string]int{"/200": 200, "/204": 204, "/304": 304, "/404": 404} {
+	for path, status := range map[string]int{"/200": 200, "/204": 204, "/304": 304, "/399": 399, "/400": 400, "/404": 404} {
 		mux.HandleFunc(path, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) })
 	}
 	mux.HandleFunc("/says", func(w http.ResponseWriter, _ *http.Request) {
@@ -43,7 +43,14 @@ func TestURL(t *testing.T) {
 	})
 	mux.Handle("/here", http.RedirectHandler("/200", http.StatusFound))
 	mux.Handle("/round", http.RedirectHandler("/round", http.StatusFound))
-	mux.Handle("/elsewhere", http.RedirectHandler(elsewhere.URL, http.StatusFound))
+	mux.Handle("/other-port", http.RedirectHandler(otherPort.URL, http.StatusFound))
+	mux.Handle("/other-host", http.RedirectHandler(strings.Replace(otherPort.URL, "127.0.0.1", "localhost", 1), http.StatusFound))
+	mux.HandleFunc("/cut-short", func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Content-Length", "10") })
+	mux.HandleFunc("/for-probes", func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasPrefix(r.UserAgent(), "kube-probe/") || r.Header.Get("Accept") != "*/*" {
+			w.WriteHeader(http.StatusForbidden)
+		}
+	})
 	mux.HandleFunc("/hangs", func(_ http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 		// Whoever hangs up may still receive what is answered to that.
@@ -57,12 +64,14 @@ func TestURL(t *testing.T) {
 			t.Setenv("HTTPS_PROXY", "http://127.0.0.1:1")
 			for path, want := range map[string]string{
 				"/200": "", "/204": "", "/here": "", "/endless": "",
-				"/304":       "answers 304 Not Modified",
-				"/404":       "answers 404 Not Found",
-				"/says":      `answers 503 Service Unavailable: "no database"`,
-				"/round":     "answers 302 Found",
-				"/elsewhere": "answers 302 Found",
-				"/hangs":     "context deadline exceeded",
+				"/304": "", "/399": "", "/other-host": "", "/for-probes": "",
+				"/400":        "answers 400 Bad Request",
+				"/404":        "answers 404 Not Found",
+				"/says":       `answers 503 Service Unavailable: "no database"`,
+				"/round":      "stopped after 10 redirects",
+				"/other-port": "answers 404 Not Found",
+				"/cut-short":  "unexpected EOF",
+				"/hangs":      "context deadline exceeded",
 			} {
 				check, err := URL(server.URL + path)
 				if err != nil {

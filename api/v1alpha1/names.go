@@ -62,6 +62,10 @@ const (
 	// to have them run again.
 	OnceAnnotation = Group + "/once"
 
+	// ReleasesAnnotation holds, as JSON, which release of a wrapped command has last worked, and which releases were tried in
+	// vain. Remove it to have a failed release tried again at once.
+	ReleasesAnnotation = Group + "/releases"
+
 	// LastChangeAnnotation says, as JSON of at most 250 bytes, how the present holder came to lead: from whom, why, by whose
 	// request, when, and for how long nobody had led. It is written along with the appointment.
 	LastChangeAnnotation = Group + "/last-change"
@@ -194,7 +198,7 @@ const (
 func LeaseAnnotations() []string {
 	return []string{
 		FencingTokenAnnotation, HolderPodAnnotation, StrategyAnnotation, PreferredHolderAnnotation, PreemptionAnnotation, StrategyOverrideAnnotation,
-		PausedAnnotation, RevokedHolderAnnotation, RecordAnnotation, OnceAnnotation, LastChangeAnnotation,
+		PausedAnnotation, RevokedHolderAnnotation, RecordAnnotation, OnceAnnotation, ReleasesAnnotation, LastChangeAnnotation,
 		HandoffToAnnotation, HandoffFromAnnotation, HandoffUntilAnnotation, HandoffHoldUntilAnnotation, HandoffByAnnotation,
 		HandoffReasonAnnotation, HandoffAllowSkewAnnotation, AdoptAnnotation, SelectorAnnotation, SuccessorsAnnotation,
 		SelectorNamespaceAnnotation, SelectorContainerAnnotation, ReservationAnnotation,

@@ -24,6 +24,10 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: example-exec
+        # With the annotation and the variables below, a crashed leader is replaced as soon as the kubelet reports its exit.
+        lease-coordinator.dev/candidate: "true"
+      annotations:
+        lease-coordinator.dev/container: work
     spec:
       serviceAccountName: example-exec
       securityContext:
@@ -50,14 +54,17 @@ spec:
       containers:
       - name: work
         image: busybox:1.37 # yours
-        command: ["/program/candidate", "exec", "--election=example-exec", "--", "sh", "/scripts/work.sh"]
+        command: ["/program/candidate", "exec", "--election=example-exec", "--release=$(RELEASE)", "--http=:4040", "--", "sh", "/scripts/work.sh"]
         env: # Says who leads and where, and lets the LeaseCandidate go with its Pod.
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
         - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
         - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
         - {name: CONTAINER_NAME, value: work}
-        # No probe asks who leads: a standby is as ready as the leader, or else no rolling update would end.
+        - {name: RELEASE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['pod-template-hash']"}}}
+        # A standby is ready once the script of its release has worked on a leader, so a broken release stops its rollout.
+        livenessProbe: {httpGet: {path: /healthz, port: 4040}, periodSeconds: 5, timeoutSeconds: 5}
+        readinessProbe: {httpGet: {path: /readyz, port: 4040}, periodSeconds: 5, timeoutSeconds: 5}
         volumeMounts:
         - name: program
           mountPath: /program

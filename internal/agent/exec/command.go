@@ -29,6 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/agent/once"
 	"github.com/lease-coordinator/coordinator/internal/agent/options"
 	"github.com/lease-coordinator/coordinator/internal/agent/probe"
+	"github.com/lease-coordinator/coordinator/internal/agent/release"
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
@@ -62,7 +63,8 @@ exec leaves the election when the command exits, or when exec receives SIGTERM o
 signals to the command. If the command exits and leaves background processes behind, exec kills them.
 
 A standby does not run the command, so it would fail probes that ask the command. Pass --http, and point the probes at
-/healthz and /readyz on that address. A standby passes both. The leader answers by --liveness-check and --readiness-check.
+/healthz and /readyz on that address. A standby is live, and is ready if it can lead. The leader answers by
+--liveness-check and --readiness-check. Also pass --release, or a release whose command is broken replaces all replicas.
 
 The command gets these environment variables:
   LEASE_NAMESPACE, LEASE_NAME  the Lease
@@ -120,16 +122,24 @@ exec also has exit codes of its own:
 			if err != nil {
 				return err
 			}
+			trial := probes.Trial()
+			if trial.Release != "" && once.Wanted() {
+				return errors.New("--release and --once: use only one of these flags")
+			}
+			release, err := release.New(trial, config)
+			if err != nil {
+				return err
+			}
 			path, err := find(args[0])
 			if err != nil {
 				return cannotRun(err)
 			}
 			r := &runner{
-				streams: streams, once: once, probes: probes, exitOnLoss: onLoss == exit, waitLimit: wait,
+				streams: streams, once: once, probes: probes, release: release, exitOnLoss: onLoss == exit, waitLimit: wait,
 				command: child.Command{Path: path, Args: args, StopSignal: stop, Mixed: killMode == mixed},
 				drain:   cmp.Or(config.DrainLimit, config.LeaseDuration-config.RenewDeadline), period: config.RetryPeriod / 2,
 			}
-			config.Lead = probes.During(once.During(router.During(r.lead)))
+			config.Lead = probes.During(release.During(once.During(router.During(r.lead))))
 			return r.run(cmd.Context(), config)
 		},
 	}

@@ -77,9 +77,14 @@ func (c *check) passes(request, running context.Context) bool {
 // await returns when the check has passed, or ctx is done.
 func (c *check) await(ctx context.Context) {
 	for ctx.Err() == nil && c.try(ctx) != nil {
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Second):
-		}
+		sleep(ctx, time.Second)
+	}
+}
+
+// sleep returns after that time, or when ctx is done.
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
 	}
 }

@@ -25,6 +25,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/lease-coordinator/coordinator/internal/agent/health"
 )
@@ -35,14 +36,19 @@ const defaultStartupLimit = time.Minute
 type Flags struct {
 	address, liveness, readiness string
 	startupLimit                 time.Duration
+	release                      string
+	// set tells which flags were given.
+	set *pflag.FlagSet
 }
 
 // AddFlags adds the flags, with their defaults.
 func (f *Flags) AddFlags(flags *pflag.FlagSet) {
+	f.set = flags
 	flags.StringVar(&f.address, "http", "", "The `address` on which to answer the kubelet's probes, such as :4040. Use /healthz for liveness, and /readyz for readiness. Default: do not listen.")
-	flags.StringVar(&f.liveness, "liveness-check", "", "The `check` that /healthz runs while this replica leads: an http:// or https:// URL that must return a 2xx status, tcp://HOST:PORT, or exec:SHELL-COMMAND.")
+	flags.StringVar(&f.liveness, "liveness-check", "", "The `check` that /healthz runs while this replica leads: an http:// or https:// URL that must return a status from 200 to 399, tcp://HOST:PORT, or exec:SHELL-COMMAND.")
 	flags.StringVar(&f.readiness, "readiness-check", "", "The `check` that /readyz runs while this replica leads, written like --liveness-check.")
-	flags.DurationVar(&f.startupLimit, "startup-limit", defaultStartupLimit, "How long the command may take to pass --liveness-check for the first time, after each start. Until then, /healthz succeeds. Use this instead of a startup probe or initialDelaySeconds.")
+	flags.DurationVar(&f.startupLimit, "startup-limit", defaultStartupLimit, "How long the command may take to pass --liveness-check for the first time, after each start. Until then, /healthz succeeds. Use this instead of a startup probe or initialDelaySeconds. With --release, also how long a new release may take to pass its trial.")
+	flags.StringVar(&f.release, "release", "", "The `name` of this replica's release, such as the Pod's label pod-template-hash. One replica of a new release asks the coordinator for the lease, whatever its version, and tries the command. /readyz fails on all replicas of the release until the command has passed --readiness-check, so a broken release stops its rollout. Default: a standby is ready without a trial.")
 }
 
 // Probes returns what the flags ask for. The error has all faults.
@@ -59,19 +65,37 @@ func (f *Flags) Probes(log logr.Logger) (*Probes, error) {
 		return newCheck(run, log.WithValues("check", flag))
 	}
 	p := &Probes{
-		address: f.address, startupLimit: f.startupLimit, log: log,
+		address: f.address, startupLimit: f.startupLimit, release: f.release, log: log,
 		liveness: parse("--liveness-check", f.liveness), readiness: parse("--readiness-check", f.readiness),
 	}
 	if _, _, err := net.SplitHostPort(f.address); f.address != "" && err != nil {
 		faults = append(faults, fmt.Errorf("--http=%s: must be an address such as :4040", f.address))
 	}
+	limitsACheck := f.liveness != "" || f.release != "" && f.readiness != ""
 	switch {
 	case f.startupLimit < 0:
 		faults = append(faults, fmt.Errorf("--startup-limit=%s: must not be negative", f.startupLimit))
-	case f.startupLimit != defaultStartupLimit && f.liveness == "":
-		faults = append(faults, fmt.Errorf("--startup-limit=%s: needs --liveness-check", f.startupLimit))
+	case f.startupLimit != defaultStartupLimit && !limitsACheck:
+		faults = append(faults, fmt.Errorf("--startup-limit=%s: needs --liveness-check, or --release and --readiness-check", f.startupLimit))
 	}
-	return p, errors.Join(faults...)
+	return p, errors.Join(append(faults, f.releaseFault())...)
+}
+
+func (f *Flags) releaseFault() error {
+	invalid := validation.IsValidLabelValue(f.release)
+	switch {
+	case !f.set.Changed("release"):
+		return nil
+	case f.release == "":
+		return errors.New("--release: must not be empty; the Pods of a Deployment have the label pod-template-hash, and those of a StatefulSet or DaemonSet controller-revision-hash")
+	case len(invalid) > 0:
+		return fmt.Errorf("--release=%s: %s", f.release, strings.Join(invalid, "; "))
+	case f.address == "":
+		return fmt.Errorf("--release=%s: needs --http, the address on which to answer probes", f.release)
+	case f.startupLimit <= checkedAfter:
+		return fmt.Errorf("--release=%s: needs a --startup-limit of more than %s", f.release, checkedAfter)
+	}
+	return nil
 }
 
 func (f *Flags) parse(value string) (health.Check, error) {

@@ -17,6 +17,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,7 +30,7 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/lease-coordinator/coordinator/pkg/candidate"
+	"github.com/lease-coordinator/coordinator/internal/agent/release"
 )
 
 // patience is how long a client may take to send a request.
@@ -38,7 +39,12 @@ const patience = 10 * time.Second
 // Candidate is the part of a candidate.Candidate that probes ask.
 type Candidate interface {
 	Check(*http.Request) error
-	Holder() candidate.Holder
+	CanLead() error
+}
+
+// Release is the part of a release.Release that probes ask.
+type Release interface {
+	Ready() error
 }
 
 // Probes answers /healthz and /readyz.
@@ -47,6 +53,7 @@ type Probes struct {
 	// liveness and readiness may each be nil.
 	liveness, readiness *check
 	startupLimit        time.Duration
+	release             string
 	log                 logr.Logger
 	// latest is nil before the command's first start.
 	latest atomic.Pointer[command]
@@ -85,8 +92,28 @@ func (p *Probes) Started(ctx context.Context) (exited func()) {
 	return exited
 }
 
+// How long a command must have run before it can pass a trial, with a check and without one. A command that exits at its start
+// must not pass, even if its check does.
+const checkedAfter, uncheckedAfter = time.Second, 5 * time.Second
+
+// Trial returns how to find out whether the release works: by the readiness check, or else by the liveness check.
+func (p *Probes) Trial() release.Trial {
+	return release.Trial{Release: p.release, Limit: p.startupLimit, Await: func(ctx context.Context) {
+		by := cmp.Or(p.readiness, p.liveness)
+		if by == nil {
+			sleep(ctx, uncheckedAfter)
+			return
+		}
+		sleep(ctx, checkedAfter)
+		by.await(ctx)
+	}}
+}
+
 // errCheck leaves the reason to the log: it may quote a password, and anyone who can reach the Pod can send a probe.
 var errCheck = errors.New("this replica leads, and its command fails the check; the log says why")
+
+// errCannotLead does so too: the reason may quote the health check.
+var errCannotLead = errors.New("this replica cannot lead; the log says why")
 
 // live returns an error if a restart would help.
 func (p *Probes) live(r *http.Request, c Candidate) error {
@@ -102,10 +129,13 @@ func (p *Probes) live(r *http.Request, c Candidate) error {
 	return nil
 }
 
-// ready lets a rolling update go on once a standby has shown that it can take part in the election.
-func (p *Probes) ready(r *http.Request, c Candidate) error {
-	if c.Holder().Seen.IsZero() {
-		return errors.New("the Lease has not been read yet")
+// ready lets a rolling update go on once a standby has shown that it can lead, and its release that it works.
+func (p *Probes) ready(r *http.Request, c Candidate, of Release) error {
+	if err := of.Ready(); err != nil {
+		return err
+	}
+	if c.CanLead() != nil {
+		return errCannotLead
 	}
 	if now := p.latest.Load(); now != nil {
 		return now.check(r, p.readiness)
@@ -120,10 +150,10 @@ func (c *command) check(r *http.Request, by *check) error {
 	return errCheck
 }
 
-func (p *Probes) handler(c Candidate) http.Handler {
-	answer := func(ask func(*http.Request, Candidate) error) http.HandlerFunc {
+func (p *Probes) handler(c Candidate, of Release) http.Handler {
+	answer := func(ask func(*http.Request) error) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
-			if err := ask(r, c); err != nil {
+			if err := ask(r); err != nil {
 				http.Error(w, err.Error(), http.StatusServiceUnavailable)
 				return
 			}
@@ -131,13 +161,13 @@ func (p *Probes) handler(c Candidate) http.Handler {
 		}
 	}
 	mux := http.NewServeMux()
-	mux.Handle("GET /healthz", answer(p.live))
-	mux.Handle("GET /readyz", answer(p.ready))
+	mux.Handle("GET /healthz", answer(func(r *http.Request) error { return p.live(r, c) }))
+	mux.Handle("GET /readyz", answer(func(r *http.Request) error { return p.ready(r, c, of) }))
 	return mux
 }
 
 // Serve answers probes until stop is called, if there is an address for them.
-func (p *Probes) Serve(ctx context.Context, c Candidate) (stop func(), err error) {
+func (p *Probes) Serve(ctx context.Context, c Candidate, of Release) (stop func(), err error) {
 	if p.address == "" {
 		return func() {}, nil
 	}
@@ -146,7 +176,7 @@ func (p *Probes) Serve(ctx context.Context, c Candidate) (stop func(), err error
 		return nil, fmt.Errorf("listening on --http=%s: %w", p.address, err)
 	}
 	server := &http.Server{
-		Handler: p.handler(c), ReadHeaderTimeout: patience, IdleTimeout: patience, MaxHeaderBytes: 8 << 10,
+		Handler: p.handler(c, of), ReadHeaderTimeout: patience, IdleTimeout: patience, MaxHeaderBytes: 8 << 10,
 		ErrorLog: slog.NewLogLogger(logr.ToSlogHandler(p.log.V(1)), slog.LevelInfo),
 	}
 	go func() {

@@ -28,8 +28,6 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/pflag"
-
-	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
 // behaviour is what a command does when it is checked.
@@ -47,15 +45,16 @@ const timeout = 3 * time.Second
 // replica is a candidate and its command, as probes see them.
 type replica struct {
 	*Probes
-	t      *testing.T
-	stuck  error
-	seen   time.Time
-	does   atomic.Int32
-	checks atomic.Int32
+	t                   *testing.T
+	stuck               error
+	cannotLead, untried error
+	does                atomic.Int32
+	checks              atomic.Int32
 }
 
 func (r *replica) Check(*http.Request) error { return r.stuck }
-func (r *replica) Holder() candidate.Holder  { return candidate.Holder{Seen: r.seen, Stale: true} }
+func (r *replica) CanLead() error            { return r.cannotLead }
+func (r *replica) Ready() error              { return r.untried }
 
 func (r *replica) check(ctx context.Context) error {
 	r.checks.Add(1)
@@ -82,7 +81,7 @@ func (r *replica) probe(path string) bool {
 	ctx, cancel := context.WithTimeout(r.t.Context(), timeout)
 	defer cancel()
 	response := httptest.NewRecorder()
-	r.handler(r).ServeHTTP(response, httptest.NewRequestWithContext(ctx, http.MethodGet, path, nil))
+	r.handler(r, r).ServeHTTP(response, httptest.NewRequestWithContext(ctx, http.MethodGet, path, nil))
 	if strings.Contains(response.Body.String(), "secret") {
 		r.t.Errorf("%s tells the check's output: %s", path, response.Body)
 	}
@@ -102,15 +101,37 @@ func (r *replica) is(want state) {
 
 func TestProbes(t *testing.T) {
 	for name, play := range map[string]func(*testing.T, *replica){
-		"a standby is healthy without a check, even if its view of the Lease is stale": func(t *testing.T, r *replica) {
+		"a standby is healthy without a check": func(t *testing.T, r *replica) {
 			r.is(healthy)
 			if r.checks.Load() != 0 {
 				t.Error("a check has run")
 			}
 		},
-		"a standby is not ready before it has read the Lease": func(_ *testing.T, r *replica) {
-			r.seen = time.Time{}
+		"a standby is not ready if it cannot lead": func(_ *testing.T, r *replica) {
+			r.cannotLead = errors.New("the password is secret")
 			r.is(onlyLive)
+		},
+		"a standby is not ready before its release has passed": func(_ *testing.T, r *replica) {
+			r.untried = errors.New("untried")
+			r.is(onlyLive)
+		},
+		"a trial waits for the readiness check, or else the liveness check, or else five seconds": func(t *testing.T, r *replica) {
+			lasts := func(want time.Duration) {
+				t.Helper()
+				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+				defer cancel()
+				start := time.Now()
+				r.Trial().Await(ctx)
+				if got := time.Since(start); got != want {
+					t.Errorf("the trial took %s, want %s", got, want)
+				}
+			}
+			r.liveness = newCheck(func(context.Context) error { return nil }, logr.Discard())
+			lasts(time.Minute)
+			r.readiness = nil
+			lasts(time.Second)
+			r.liveness = nil
+			lasts(5 * time.Second)
 		},
 		"a stuck candidate is not live": func(_ *testing.T, r *replica) {
 			r.stuck = errors.New("stuck")
@@ -193,7 +214,7 @@ func TestProbes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				r := &replica{t: t, seen: time.Now()}
+				r := &replica{t: t}
 				r.command(fails)
 				r.Probes = &Probes{
 					liveness: newCheck(r.check, logr.Discard()), readiness: newCheck(r.check, logr.Discard()), startupLimit: defaultStartupLimit,
@@ -220,14 +241,19 @@ func TestFlags(t *testing.T) {
 		"":             "",
 		"--http=:4040": "",
 		"--http=:4040 --liveness-check=https://localhost/ --readiness-check=tcp://localhost:40 --startup-limit=0": "",
-		"--http=4040":                                         "--http=4040: must be an address",
-		"--liveness-check=http://localhost/":                  "--liveness-check=http://localhost/: needs --http",
-		"--http=:4040 --readiness-check=localhost:80":         "--readiness-check=localhost:80: must be a URL",
-		"--http=:4040 --liveness-check=exec:":                 "needs a command",
-		"--http=:8080 --liveness-check=http://localhost:8080": "has the same port as --http=:8080",
-		"--http=:80 --liveness-check=http://localhost":        "has the same port as --http=:80",
-		"--http=:4040 --startup-limit=5m":                     "--startup-limit=5m0s: needs --liveness-check",
-		"--startup-limit=-1s":                                 "must not be negative",
+		"--http=4040":                                                                          "--http=4040: must be an address",
+		"--liveness-check=http://localhost/":                                                   "--liveness-check=http://localhost/: needs --http",
+		"--http=:4040 --readiness-check=localhost:80":                                          "--readiness-check=localhost:80: must be a URL",
+		"--http=:4040 --liveness-check=exec:":                                                  "needs a command",
+		"--http=:8080 --liveness-check=http://localhost:8080":                                  "has the same port as --http=:8080",
+		"--http=:80 --liveness-check=http://localhost":                                         "has the same port as --http=:80",
+		"--http=:4040 --startup-limit=5m":                                                      "--startup-limit=5m0s: needs --liveness-check",
+		"--http=:4040 --release=7d4b9 --readiness-check=tcp://localhost:40 --startup-limit=5m": "",
+		"--http=:4040 --release=":                                                              "--release: must not be empty",
+		"--http=:4040 --release=$(RELEASE)":                                                    "--release=$(RELEASE): a valid label",
+		"--release=7d4b9":                                                                      "--release=7d4b9: needs --http",
+		"--http=:4040 --release=7d4b9 --liveness-check=tcp://localhost:40 --startup-limit=0":   "needs a --startup-limit of more than 1s",
+		"--startup-limit=-1s":                                                                  "must not be negative",
 	} {
 		if _, err := parse(t, strings.Fields(args)...); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", args, err, want)
@@ -246,7 +272,7 @@ func TestAddressInUse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.Serve(t.Context(), &replica{}); err == nil || !strings.Contains(err.Error(), flag) {
+	if _, err := p.Serve(t.Context(), &replica{}, &replica{}); err == nil || !strings.Contains(err.Error(), flag) {
 		t.Errorf("got %v, want an error about %s", err, flag)
 	}
 }

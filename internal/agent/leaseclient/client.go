@@ -1,0 +1,106 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Package leaseclient reads and annotates a candidate's Lease, with no permission beyond those that a candidate has.
+package leaseclient
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
+	typedcoordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/client-go/rest"
+
+	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// Client is the client of one Lease. Its requests end only with their contexts.
+type Client struct {
+	leases typedcoordinationv1.LeaseInterface
+	name   string
+}
+
+// New returns a client for the Lease. It makes no request.
+func New(config *rest.Config, userAgent, namespace, name string) (*Client, error) {
+	config = rest.CopyConfig(config)
+	config.QPS, config.RateLimiter = -1, nil
+	config.UserAgent = userAgent
+	if config.Transport == nil {
+		// With HTTP/2, whatever comes after a request that hangs would hang with it.
+		config.NextProtos = []string{"http/1.1"}
+	}
+	httpClient, err := httpclient.For(config)
+	if err != nil {
+		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
+	}
+	client, err := typedcoordinationv1.NewForConfigAndClient(config, httpClient)
+	if err != nil {
+		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
+	}
+	return &Client{client.Leases(namespace), name}, nil
+}
+
+func (c *Client) selector() string {
+	return fields.OneTermEqualSelector("metadata.name", c.name).String()
+}
+
+// Read returns the Lease. If there is none, it returns an empty one, without a resourceVersion.
+func (c *Client) Read(ctx context.Context) (*coordinationv1.Lease, error) {
+	list, err := c.leases.List(ctx, metav1.ListOptions{FieldSelector: c.selector()})
+	if err != nil {
+		return nil, fmt.Errorf("reading lease %s: %w", c.name, err)
+	}
+	if len(list.Items) == 0 {
+		return &coordinationv1.Lease{}, nil
+	}
+	return &list.Items[0], nil
+}
+
+// Annotate changes annotations if the Lease still has that resourceVersion. Otherwise the error is a conflict.
+func (c *Client) Annotate(ctx context.Context, version string, notes protocol.Notes) error {
+	if version == "" {
+		return fmt.Errorf("lease %s is gone", c.name)
+	}
+	annotations := map[string]*string{}
+	for name, value := range notes {
+		annotations[name] = nil
+		if value != "" {
+			annotations[name] = &value
+		}
+	}
+	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"resourceVersion": version, "annotations": annotations}})
+	if err != nil {
+		return err
+	}
+	if _, err = c.leases.Patch(ctx, c.name, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+		return fmt.Errorf("writing lease %s: %w", c.name, err)
+	}
+	return nil
+}
+
+// Watch watches the Lease for that many seconds. It begins with the Lease as it is.
+func (c *Client) Watch(ctx context.Context, seconds int64) (watch.Interface, error) {
+	events, err := c.leases.Watch(ctx, metav1.ListOptions{FieldSelector: c.selector(), TimeoutSeconds: &seconds})
+	if err != nil {
+		return nil, fmt.Errorf("watching lease %s: %w", c.name, err)
+	}
+	return events, nil
+}

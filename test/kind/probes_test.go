@@ -42,15 +42,45 @@ const (
 	// asAnyUser patches the Deployment of a name.
 	asAnyUser = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: %s},
   spec: {template: {spec: {securityContext: {runAsUser: ` + anyUser + `, runAsGroup: 0}}}}}`
-	// withContainer patches the sample with a container.
-	withContainer = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: example-exec},
-  spec: {replicas: 2, template: {spec: {containers: [%s]}}}}`
+	// withTemplate patches the sample with a Pod template, and withImage with the image of its container.
+	withTemplate = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: example-exec}, spec: {replicas: 2, template: %s}}`
+	withImage    = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: example-exec},
+  spec: {template: {spec: {containers: [{name: work, image: %q}]}}}}`
+	wrappedPage = "docs/tasks/any-program.md"
 )
 
 // A real kubelet probes the Pod that the manual prints for `candidate exec`. Both of our images run as a user that they do not know.
 func TestWrappedProbes(t *testing.T) {
+	d := startWrapped(t, "probes")
+	first := d.leaders.wait(t, wrappedLease, 0, patience).holder
+	d.appointed(t, wrappedLease)
+	d.awaitWrapped(t, "neither to be ready while the release's program starts for the first time", first, podHealth{}, podHealth{})
+	leader, standby := d.awaitWrapped(t, "both to be ready", first, podHealth{ready: true}, podHealth{ready: true})
+	for _, pod := range append(d.pods(t, coordinatorSpace, coordinatorName), leader, standby) {
+		owner, err := d.Exec(t.Context(), d.Nodes[0], "awk", `/^[UG]id:/ {print $2}`, "/proc/"+d.process(t, pod)+"/status")
+		must(t, err)
+		if got := strings.Fields(owner); !slices.Equal(got, []string{anyUser, "0"}) {
+			t.Errorf("%s runs with user and group %v", pod.Name, got)
+		}
+	}
+
+	_, err := d.Exec(t.Context(), d.Nodes[0], "sh", "-c", `kill -STOP $(cat /proc/[0-9]*/stat 2>/dev/null | grep -F '(server)' | cut -d' ' -f1)`)
+	must(t, err)
+	if next := d.leaders.wait(t, wrappedLease, 1, patience).holder; next != standby.Name {
+		t.Fatalf("%s leads after the program of %s hung, want %s", next, leader.Name, standby.Name)
+	}
+	restarted := podHealth{ready: true, restarts: 1}
+	d.awaitWrapped(t, "the former leader to be a standby while the next program starts", standby.Name, podHealth{}, restarted)
+	d.awaitWrapped(t, "the next leader to be ready", standby.Name, podHealth{ready: true}, restarted)
+	if terms := d.leaders.of(wrappedLease); len(terms) != 2 {
+		t.Errorf("terms %v, want two", terms)
+	}
+}
+
+// startWrapped starts a cluster of that name with a coordinator, and applies the sample with two replicas of a server.
+func startWrapped(t *testing.T, name string) *deployment {
 	coordinator, wrapper, server := probedImages(t)
-	c, err := cluster.Up(t.Context(), cluster.Options{Name: "probes", Nodes: 1, Version: unattendedTo})
+	c, err := cluster.Up(t.Context(), cluster.Options{Name: name, Nodes: 1, Version: unattendedTo})
 	must(t, err)
 	d := &deployment{Cluster: c, client: c.Clientset(), image: coordinator}
 	t.Cleanup(func() { d.end(t) })
@@ -63,30 +93,7 @@ func TestWrappedProbes(t *testing.T) {
 	})))
 	d.rolledOut(t, coordinatorSpace, coordinatorName)
 	must(t, d.Apply(t.Context(), wrappedSample(t, wrapper, server)))
-
-	first := d.leaders.wait(t, wrappedLease, 0, patience).holder
-	d.appointed(t, wrappedLease)
-	d.awaitWrapped(t, "the standby to be ready while the leader's program starts", first, podHealth{}, podHealth{ready: true})
-	leader, standby := d.awaitWrapped(t, "both to be ready", first, podHealth{ready: true}, podHealth{ready: true})
-	for _, pod := range append(d.pods(t, coordinatorSpace, coordinatorName), leader, standby) {
-		owner, err := d.Exec(t.Context(), d.Nodes[0], "awk", `/^[UG]id:/ {print $2}`, "/proc/"+d.process(t, pod)+"/status")
-		must(t, err)
-		if got := strings.Fields(owner); !slices.Equal(got, []string{anyUser, "0"}) {
-			t.Errorf("%s runs with user and group %v", pod.Name, got)
-		}
-	}
-
-	_, err = d.Exec(t.Context(), d.Nodes[0], "sh", "-c", `kill -STOP $(cat /proc/[0-9]*/stat 2>/dev/null | grep -F '(server)' | cut -d' ' -f1)`)
-	must(t, err)
-	if next := d.leaders.wait(t, wrappedLease, 1, patience).holder; next != standby.Name {
-		t.Fatalf("%s leads after the program of %s hung, want %s", next, leader.Name, standby.Name)
-	}
-	restarted := podHealth{ready: true, restarts: 1}
-	d.awaitWrapped(t, "the former leader to be a standby while the next program starts", standby.Name, podHealth{}, restarted)
-	d.awaitWrapped(t, "the next leader to be ready", standby.Name, podHealth{ready: true}, restarted)
-	if terms := d.leaders.of(wrappedLease); len(terms) != 2 {
-		t.Errorf("terms %v, want two", terms)
-	}
+	return d
 }
 
 func probedImages(t *testing.T) (coordinator, wrapper, server cluster.Image) {
@@ -114,20 +121,22 @@ func probedImages(t *testing.T) (coordinator, wrapper, server cluster.Image) {
 	return coordinator, wrapper, build(dockerfile, "test-server", binary, "go", "build", "-o", binary, "./test/kind/testdata/server")
 }
 
-// wrappedSample returns the sample, with the container that the manual prints.
+// wrappedSample returns the sample, with the Pod template that the manual prints.
 func wrappedSample(t *testing.T, wrapper, server cluster.Image) []byte {
-	page, err := guide.Read("docs/tasks/any-program.md")
+	page, err := guide.Read(wrappedPage)
 	must(t, err)
 	printed, err := page.Block("### In a Pod", "yaml")
 	must(t, err)
-	container, err := yaml.YAMLToJSON([]byte(printed + "name: work\nimage: " + server.Name))
+	template, err := yaml.YAMLToJSON([]byte(printed))
 	must(t, err)
 	name, tag, _ := strings.Cut(wrapper.Name, ":")
 	return render(t, types.Kustomization{
 		Resources: []string{"config/samples/exec"},
 		Images:    []types.Image{{Name: "registry.example.com/lease-candidate", NewName: name, NewTag: tag}},
 		Patches: []types.Patch{
-			patchOf(wrappedName, fmt.Sprintf(withContainer, container)), patchOf(wrappedName, fmt.Sprintf(asAnyUser, wrappedName)),
+			patchOf(wrappedName, fmt.Sprintf(withTemplate, template)),
+			patchOf(wrappedName, fmt.Sprintf(withImage, server.Name)),
+			patchOf(wrappedName, fmt.Sprintf(asAnyUser, wrappedName)),
 		},
 	})
 }

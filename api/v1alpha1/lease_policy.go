@@ -229,8 +229,8 @@ const (
 	LeasePolicyReady = "Ready"
 	// LeasePolicyHasLeader says whether every lease of the policy has a leader.
 	LeasePolicyHasLeader = "HasLeader"
-	// LeasePolicyStalled is true if only a change of the spec can make the policy ready, and is absent otherwise. Deploy tools then
-	// fail without waiting for their timeout. Its reasons are among those of LeasePolicyReady.
+	// LeasePolicyStalled is true if the spec is invalid or covers a Lease that is no election, and is absent otherwise. Deploy tools
+	// then fail without waiting for their timeout. It never depends on Pods. Its reasons are among those of LeasePolicyReady.
 	LeasePolicyStalled = "Stalled"
 )
 
@@ -246,7 +246,8 @@ const (
 const (
 	// PolicyCoordinated says that the coordinator chooses the leader. Ready is true.
 	PolicyCoordinated = "Coordinated"
-	// PolicyPending says that the coordinator has not taken the lease up yet. Ready is then Unknown.
+	// PolicyPending says that the coordinator has not taken the lease up yet, or that its view of the Pods is not current.
+	// Ready is then Unknown.
 	PolicyPending = "Pending"
 	// PolicyInvalid says that the selector or a pattern cannot be used. Such a policy has no effect.
 	PolicyInvalid = "InvalidSpec"

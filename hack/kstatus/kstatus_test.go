@@ -54,17 +54,18 @@ func TestDeployToolsAcceptWhatWorks(t *testing.T) {
 		"the lease is paused":               {[]string{policy, paused, pod}, status.CurrentStatus},
 		"the lease is released":             {[]string{policy, with(lease, "web-0", `""`)}, status.CurrentStatus},
 		"the lease is abandoned":            {[]string{policy, abandoned}, status.CurrentStatus},
-		"the selector matches no Pod":       {[]string{with(policy, "app: web", "app: wbe"), lease, pod}, status.FailedStatus},
-		"the selector misses the holder":    {[]string{policy, with(lease, "web-0", "other-0"), pod}, status.FailedStatus},
+		"the selector matches no Pod":       {[]string{with(policy, "app: web", "app: wbe"), lease, pod}, status.InProgressStatus},
+		"the selector misses the holder":    {[]string{policy, with(lease, "web-0", "other-0"), pod}, status.InProgressStatus},
 		"the container is misspelt":         {[]string{with(policy, "main", "mian"), lease, pod}, status.InProgressStatus},
 		"the selector is invalid":           {[]string{with(policy, "app: web", "app: not valid")}, status.FailedStatus},
 		"the lease is a coordinator's lock": {[]string{policy, with(lease, "web-0", v1alpha1.CoordinatorIdentityPrefix+"a")}, status.FailedStatus},
 		"a rollout brings the labels": {
 			[]string{policy, with(lease, "web-0", "old-0"), with(pod, "uid: u", `uid: u, creationTimestamp: "2030-01-01T00:00:50Z"`)}, status.InProgressStatus,
 		},
-		"a rollout may register candidates":    {[]string{with(policy, ", pods: {selector: {matchLabels: {app: web}}, container: main}", ""), lease}, status.InProgressStatus},
-		"the coordinator may get the strategy": {[]string{with(policy, "[l]", "[l], strategy: example.com/Own"), lease, pod}, status.InProgressStatus},
-		"another policy may be pruned":         {[]string{with(policy, "[l]", `["l*"]`), with(policy, "name: p", "name: q"), lease, pod}, status.InProgressStatus},
+		"an old Pod leads until its StatefulSet replaces it": {[]string{policy, lease, with(pod, "app: web", "app: old")}, status.InProgressStatus},
+		"a rollout may register candidates":                  {[]string{with(policy, ", pods: {selector: {matchLabels: {app: web}}, container: main}", ""), lease}, status.InProgressStatus},
+		"the coordinator may get the strategy":               {[]string{with(policy, "[l]", "[l], strategy: example.com/Own"), lease, pod}, status.InProgressStatus},
+		"another policy may be pruned":                       {[]string{with(policy, "[l]", `["l*"]`), with(policy, "name: p", "name: q"), lease, pod}, status.InProgressStatus},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := judged(t, test.objects)

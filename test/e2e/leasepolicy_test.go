@@ -37,6 +37,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -72,6 +73,7 @@ func TestLeasePolicy(t *testing.T) {
 	})
 	for name, story := range map[string]func(*arena){
 		"validation": policyValidation, "status": policyStatus, "tenants": policyTenants, "adopt --all": adoptsAll, "registered candidates": policyOfCandidates,
+		"a StatefulSet gets the label": policyInARollout,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -253,22 +255,15 @@ func policyStatus(a *arena) {
 	const web = "pods: {selector: {matchLabels: {app: web}}}"
 	policy := a.policy("web", "leases: [l], "+web)
 	a.createAll(policy, a.policy("invalid", `leases: [l], pods: {selector: {matchLabels: {app: "not a value"}}}`))
-	a.waitPolicy("invalid", v1alpha1.PolicyInvalid, "spec.pods.selector")
+	if status := a.waitPolicy("invalid", v1alpha1.PolicyInvalid, "spec.pods.selector"); !isStalled(status) {
+		a.Errorf("an invalid policy is not stalled: %+v", status)
+	}
 	a.waitReadiness("web", true, v1alpha1.PolicyLeaseNotFound, `matches ["l"]`)
 	l := a.heldLease("l", "stranger")
 	a.renew(l)
 	a.waitPolicy("web", v1alpha1.PolicyNoMatchingPods, "app=web")
-	stalled := func(s v1alpha1.LeasePolicyStatus) bool {
-		return meta.IsStatusConditionTrue(s.Conditions, v1alpha1.LeasePolicyStalled)
-	}
-	a.eventually("renewals to prove the selector wrong", func() bool {
-		a.renew(l)
-		return stalled(a.waitPolicy("web", v1alpha1.PolicyNoMatchingPods, ""))
-	})
 	a.deployed("web")
-	if status := a.waitPolicy("web", v1alpha1.PolicyHolderNotMatched, `"stranger"`); stalled(status) {
-		a.Errorf("new Pods may replace the holder, but the policy is stalled: %+v", status)
-	}
+	a.waitPolicy("web", v1alpha1.PolicyHolderNotMatched, `"stranger"`)
 	a.releaseAsClientGo(l)
 	a.waitReadiness("web", true, v1alpha1.PolicyHolderNotMatched, "It has no leader.")
 	a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": "web-r1-a%s", "leaseDurationSeconds": 600, "leaseTransitions": 1, "acquireTime": %[2]q, "renewTime": %[2]q}}`, aUUID, time.Now().UTC().Format(metav1.RFC3339Micro)))
@@ -315,6 +310,64 @@ func policyStatus(a *arena) {
 	if holder := protocol.HolderOf(a.get()); holder != "web-r1-a"+aUUID {
 		a.Errorf("%q leads", holder)
 	}
+}
+
+func isStalled(s v1alpha1.LeasePolicyStatus) bool {
+	return meta.FindStatusCondition(s.Conditions, v1alpha1.LeasePolicyStalled) != nil
+}
+
+// startsReplica reports a running Pod with the label app.
+func (a *arena) startsReplica(name, app string) *corev1.Pod {
+	a.Helper()
+	pod := framework.NewPod(a.ns, name, "1.2.3")
+	pod.Labels = map[string]string{"app": app}
+	a.must(a.cluster.ReportStarted(a.ctx, pod))
+	return pod
+}
+
+// acquires takes the Lease over, as the plain elector of a Pod does.
+func (a *arena) acquires(l *coordinationv1.Lease, pod string) {
+	a.Helper()
+	a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": %q, "leaseDurationSeconds": 600, "leaseTransitions": %d, "acquireTime": %[3]q, "renewTime": %[3]q}}`,
+		pod+aUUID, ptr.Deref(l.Spec.LeaseTransitions, 0)+1, time.Now().UTC().Format(metav1.RFC3339Micro)))
+	a.renew(l)
+}
+
+// policyInARollout applies a label and its policy at once. A StatefulSet stops a Pod before it creates the next, so the old leader renews
+// while no Pod has the label, and then while only its standby has it.
+func policyInARollout(a *arena) {
+	leader, standby := a.startsReplica("db-0", "old"), a.startsReplica("db-1", "old")
+	l := a.heldLease("l", leader.Name+aUUID)
+	policy := a.policy("db", "leases: [l], pods: {selector: {matchLabels: {app: new}}}")
+	a.createAll(policy)
+	waits := func(reason string, renewals int) {
+		a.Helper()
+		for range renewals {
+			a.renew(l)
+			if status := a.waitPolicy("db", reason, "app=new"); isStalled(status) {
+				a.Fatalf("a good rollout is stalled: %+v", status)
+			}
+			a.observe(time.Second)
+		}
+	}
+	replace := func(pod *corev1.Pod) {
+		a.Helper()
+		a.must(a.cluster.Client().Delete(a.ctx, pod))
+		a.startsReplica(pod.Name, "new")
+	}
+	waits(v1alpha1.PolicyNoMatchingPods, 10)
+	replace(standby)
+	waits(v1alpha1.PolicyHolderNotMatched, 2)
+
+	// Older coordinators stalled on such a holder, and one may be replaced at this moment.
+	a.must(a.cluster.Client().Status().Patch(a.ctx, policy, client.RawPatch(types.JSONPatchType, []byte(`[{"op": "add", "path": "/status/conditions/-", "value":
+		{"type": "Stalled", "status": "True", "reason": "HolderNotMatched", "message": "", "observedGeneration": 1, "lastTransitionTime": "2020-01-01T00:00:00Z"}}]`))))
+	a.eventually("the stored condition to be removed", func() bool { return !isStalled(a.waitPolicy("db", v1alpha1.PolicyHolderNotMatched, "")) })
+
+	a.releaseAsClientGo(l)
+	replace(leader)
+	a.acquires(l, standby.Name)
+	a.waitPolicy("db", v1alpha1.PolicyCoordinated, "")
 }
 
 func policyOfCandidates(a *arena) {

@@ -18,10 +18,16 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
@@ -119,4 +125,54 @@ func TestThrottled(t *testing.T) {
 	a.paired(n37, n36)
 	a.safe()
 	a.alternated(n37, n36)
+}
+
+// A new Pod takes the lease while the coordinator's watch of Pods is throttled. The policy is correct, and nothing says otherwise.
+func TestThrottledWatchOfPodsBlamesNoSelector(t *testing.T) {
+	t.Parallel()
+	a := newArenaOn(t, framework.New(t, framework.Options{NoLeaseCandidateAPI: true, NoAudit: true}))
+	newHelm(t, a.cluster).do("install", committedChart, "--create-namespace", "--set=pods.enabled=true")
+	var throttling atomic.Bool
+	proxy, err := framework.StartProxy(a.node, func(c framework.Call) framework.Fault {
+		if throttling.Load() && c.Resource == "pods" {
+			return framework.Fault{Code: http.StatusTooManyRequests}
+		}
+		return framework.Fault{}
+	})
+	a.must(err)
+	t.Cleanup(proxy.Close)
+	c, err := proxy.Node().StartCoordinator(a.ctx, framework.CoordinatorOptions{Args: []string{"--watch-pods"}})
+	a.must(err)
+	waitActive(t, a.ctx, c)
+	a.startsReplica("web-a", "web")
+	l := a.heldLease("l", "web-a"+aUUID)
+	a.renew(l)
+	a.createAll(a.policy("web", "leases: [l], pods: {selector: {matchLabels: {app: web}}}"))
+	a.waitPolicy("web", v1alpha1.PolicyCoordinated, "")
+
+	// An open watch is not throttled.
+	throttling.Store(true)
+	proxy.Cut()
+	proxy.Restore()
+	a.observe(4 * time.Second)
+	a.startsReplica("web-b", "web")
+	a.releaseAsClientGo(l)
+	a.acquires(l, "web-b")
+	status := a.waitPolicy("web", v1alpha1.PolicyPending, "watch of Pods is interrupted")
+	if isStalled(status) || strings.Contains(fmt.Sprint(status), "select") {
+		t.Errorf("the status blames the policy: %+v", status)
+	}
+
+	throttling.Store(false)
+	a.eventually("the policy to be coordinated again", func() bool {
+		a.renew(l)
+		return a.waitPolicy("web", v1alpha1.PolicyCoordinated, "").Leaders == "web-b"
+	})
+	var events corev1.EventList
+	a.must(a.cluster.Client().List(a.ctx, &events, client.InNamespace(a.ns)))
+	for _, e := range events.Items {
+		if e.Type == corev1.EventTypeWarning && strings.Contains(e.Message, "selector") {
+			t.Errorf("an Event blames the selector: %s", e.Message)
+		}
+	}
 }

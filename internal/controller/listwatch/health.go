@@ -19,8 +19,14 @@ import (
 	"time"
 )
 
-// briefly is how long a watch may be missing before that is a fault.
-const briefly = 10 * time.Second
+const (
+	// briefly is how long a watch may be missing before that is a fault.
+	briefly = 10 * time.Second
+	// usualGap is how long it may take to begin a watch after a list or after the last watch, if nothing is amiss.
+	usualGap = 500 * time.Millisecond
+	// catchUp is how long a watch takes to show what has changed in a longer gap. The API server does not say when it is done.
+	catchUp = time.Second
+)
 
 // Health is the state of one watch at one time.
 type Health struct {
@@ -32,6 +38,33 @@ type Health struct {
 	kind string
 	// blindSince is zero while the watch is open.
 	blindSince time.Time
+	// gapBegan is when the last list or watch ended, and caughtUp when the last long gap was made up for.
+	gapBegan, caughtUp time.Time
+}
+
+// Current reports whether the Store has the objects as they are now, as far as that can be known. Only then does it mean anything that
+// the Store lacks one.
+func (h Health) Current() bool {
+	watching := h.blindSince.IsZero() || time.Since(h.gapBegan) < usualGap
+	return h.Listed && h.Err == nil && watching && !time.Now().Before(h.caughtUp)
+}
+
+func (h *Health) noteList() {
+	h.Listed = true
+	h.gapBegan = time.Now()
+}
+
+func (h *Health) noteWatchBegan() {
+	if time.Since(h.gapBegan) >= usualGap {
+		h.caughtUp = time.Now().Add(catchUp)
+	}
+	h.Err = nil
+	h.blindSince = time.Time{}
+}
+
+func (h *Health) noteWatchEnded() {
+	h.blindSince = time.Now()
+	h.gapBegan = h.blindSince
 }
 
 // SeesWithin reports whether the Store was up to date less than that long ago.

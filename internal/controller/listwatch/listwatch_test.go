@@ -181,6 +181,37 @@ func TestRequiredWatchIsMissed(t *testing.T) {
 	})
 }
 
+func TestCurrent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t)
+		expect := func(when string, want bool) {
+			t.Helper()
+			if got := f.watch.Health().Current(); got != want {
+				t.Errorf("%s: current is %t", when, got)
+			}
+		}
+		throttled := apierrors.NewTooManyRequests("busy", 1)
+		untilAnswered := func() {
+			for f.server.Fail(&corev1.Pod{}, nil); f.watch.Health().Err != nil; {
+				elapse(catchUp / 10)
+			}
+		}
+		f.server.Fail(&corev1.Pod{}, throttled)
+		f.start(false)
+		expect("before the list", false)
+		untilAnswered()
+		expect("after the list", true)
+		elapse(time.Minute)
+		f.server.Fail(&corev1.Pod{}, throttled)
+		elapse(usualGap)
+		expect("while the watch is throttled", false)
+		untilAnswered()
+		expect("while the watch catches up", false)
+		elapse(catchUp)
+		expect("afterwards", true)
+	})
+}
+
 func TestListThatFailsHalfway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t)

@@ -25,6 +25,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
@@ -34,9 +35,10 @@ import (
 
 // namespaceWatch is the one watch that all selectors of a namespace share. It keeps only the Pods that they match, each of them once.
 type namespaceWatch struct {
-	set       *listwatch.Set
-	namespace string
-	show      func(a adoption, pods *podcandidate.PodSet, problem string)
+	set         *listwatch.Set
+	namespace   string
+	show        func(a adoption, pods *podcandidate.PodSet, problem string)
+	showCurrent func(a adoption, current bool)
 
 	mu         sync.Mutex
 	bySelector map[string]*selected
@@ -53,6 +55,7 @@ func (n *namespaceWatch) add(a adoption, selector labels.Selector) {
 		s = &selected{text: a.Selector, selector: selector}
 		n.bySelector[a.Selector] = s
 	}
+	s.shownCurrent = nil
 	if s.leases = append(s.leases, a); s.pods != nil {
 		n.show(a, s.pods, s.problem)
 	}
@@ -77,6 +80,8 @@ func (n *namespaceWatch) due() []*selected {
 func (n *namespaceWatch) sync(ctx context.Context) (inUse bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	// First, since a run that has only just started is never current.
+	n.showWhichAreCurrent()
 	due := n.due()
 	if n.run != nil && (len(due) == 0 || n.run.lacksAnyOf(due)) {
 		n.run.stop()
@@ -86,6 +91,21 @@ func (n *namespaceWatch) sync(ctx context.Context) (inUse bool) {
 		n.start(ctx, due)
 	}
 	return len(n.bySelector) > 0
+}
+
+// showWhichAreCurrent tells the leases that have been shown Pods when the watch ceases or begins to keep those up to date.
+func (n *namespaceWatch) showWhichAreCurrent() {
+	watching := n.run != nil && n.run.watch.Health().Current()
+	for _, s := range n.bySelector {
+		current := watching && slices.Contains(n.run.covered, s)
+		if s.pods == nil || ptr.Equal(s.shownCurrent, &current) {
+			continue
+		}
+		s.shownCurrent = new(current)
+		for _, a := range s.leases {
+			n.showCurrent(a, current)
+		}
+	}
 }
 
 func (n *namespaceWatch) start(ctx context.Context, covered []*selected) {

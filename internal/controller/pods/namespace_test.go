@@ -44,6 +44,7 @@ type sharing struct {
 	adoptions
 	fakelist.Server
 	selectors map[types.NamespacedName]protocol.PodSelection
+	outdated  map[string]bool
 
 	mu   sync.Mutex
 	log  []string
@@ -51,7 +52,7 @@ type sharing struct {
 }
 
 func newSharing(t *testing.T, pods ...client.Object) *sharing {
-	s := &sharing{T: t, selectors: map[types.NamespacedName]protocol.PodSelection{}, last: map[string]*podcandidate.PodSet{}}
+	s := &sharing{T: t, selectors: map[types.NamespacedName]protocol.PodSelection{}, outdated: map[string]bool{}, last: map[string]*podcandidate.PodSet{}}
 	s.Put(pods...)
 	s.Server.Log = func(request string) { s.locked(func() { s.log = append(s.log, request) }) }
 	s.set = listwatch.NewSet(&s.Server, listwatch.Hooks{})
@@ -67,6 +68,7 @@ func newSharing(t *testing.T, pods ...client.Object) *sharing {
 		}
 		s.log, s.last[a.key.Name] = append(s.log, a.key.Name+": "+strings.Join(names, " ")+problem), pods
 	}
+	s.showCurrent = func(a adoption, current bool) { s.outdated[a.key.Name] = !current }
 	return s
 }
 
@@ -204,5 +206,28 @@ func TestForbiddenPodsAreKept(t *testing.T) {
 		s.Server.Fail(&corev1.Pod{}, nil)
 		s.adopt("app=db", "b")
 		s.expect("list app in (db,web)", "watch app in (db,web)", "a: w1", "b: ")
+	})
+}
+
+func TestLeasesLearnThatTheirPodsAreOutdated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSharing(t, podOf("web", "w1", ""))
+		after := func(d time.Duration, want map[string]bool) {
+			t.Helper()
+			s.sync(t.Context(), maps.Clone(s.selectors))
+			<-time.After(d)
+			if s.sync(t.Context(), maps.Clone(s.selectors)); !maps.Equal(s.outdated, want) {
+				t.Fatalf("outdated: %v, want %v", s.outdated, want)
+			}
+		}
+		s.adopt("app=web", "a")
+		after(time.Minute, map[string]bool{"a": false})
+		s.Server.Fail(&corev1.Pod{}, apierrors.NewTooManyRequests("busy", 1))
+		after(time.Second, map[string]bool{"a": true})
+		s.adopt("app=web", "b")
+		s.adopt("app=db", "c")
+		after(time.Minute, map[string]bool{"a": true, "b": true})
+		s.Server.Fail(&corev1.Pod{}, nil)
+		after(time.Minute, map[string]bool{"a": false, "b": false, "c": false})
 	})
 }

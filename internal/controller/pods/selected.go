@@ -40,6 +40,8 @@ type selected struct {
 	pods         *podcandidate.PodSet
 	problem      string
 	refusedUntil time.Time
+	// shownCurrent is whether the leases were last told that pods is up to date; nil if one has yet to be told.
+	shownCurrent *bool
 }
 
 // ended reports whether nothing runs in the Pod any more, or ever will.

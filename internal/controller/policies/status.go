@@ -35,7 +35,6 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
-	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/election/policy/status"
 )
 
@@ -55,9 +54,6 @@ const (
 type progress struct {
 	// pendingSince is zero unless the status is being held back.
 	pendingSince time.Time
-	// missed has the leases whose holder the spec misses, and since when. spec is the one that it is about.
-	missed map[types.NamespacedName]time.Time
-	spec   *policy.Policy
 	// sent is the last status that was written, and version the resourceVersion that resulted. An older CRD stores only a part of it.
 	sent    v1alpha1.LeasePolicyStatus
 	version string
@@ -99,14 +95,10 @@ func (c *Controller) Reconcile(ctx context.Context, request reconcile.Request) (
 	if !claims.expiry.IsZero() {
 		again = min(again, max(claims.expiry.Sub(now), batchPeriod))
 	}
-	// The renewal that proves a selector wrong causes no event. It is expected soon, and then less and less.
-	for _, since := range s.progress.missed {
-		again = min(again, max(now.Sub(since)/4, time.Second))
-	}
 	switch p := s.progress; {
 	case s.hasStatus(next):
 		p.pendingSince = time.Time{}
-	case p.holdsBack(next, claims, now):
+	case p.holdsBack(s.status, next, claims, now):
 		again = time.Second
 	default:
 		if p.noteWrite(ctx, s, c.write(ctx, s, next)); p.failure != "" {
@@ -123,12 +115,16 @@ func (s *stored) hasStatus(status v1alpha1.LeasePolicyStatus) bool {
 }
 
 // holdsBack records since when the status has been pending, and reports whether it is too early to say so.
-func (p *progress) holdsBack(next v1alpha1.LeasePolicyStatus, claims openClaims, now time.Time) bool {
+func (p *progress) holdsBack(before, next v1alpha1.LeasePolicyStatus, claims openClaims, now time.Time) bool {
 	if meta.FindStatusCondition(next.Conditions, v1alpha1.LeasePolicyReady).Reason != v1alpha1.PolicyPending {
 		p.pendingSince = time.Time{}
 		return false
 	}
 	p.pendingSince = cmp.Or(p.pendingSince, now)
+	if meta.IsStatusConditionTrue(before.Conditions, v1alpha1.LeasePolicyStalled) {
+		// A pending policy is not stalled, and the condition fails every deploy until it is removed.
+		return false
+	}
 	// A holder that was there before this coordinator renews or expires within its claim, however long that is.
 	return claims.unconfirmed || now.Sub(p.pendingSince) < pendingPatience
 }
@@ -170,18 +166,15 @@ func (c *Controller) statusOf(s *stored, now time.Time) (next v1alpha1.LeasePoli
 	settings := c.Settings()
 	var keys []types.NamespacedName
 	c.Update(func(l *ledger.Ledger, _ time.Time) { keys = l.LeasesOf(s.policy) })
-	missed := map[types.NamespacedName]time.Time{}
-	if s.progress.spec != s.policy {
-		s.progress.spec, s.progress.missed = s.policy, nil
-	}
+	outdated := map[types.NamespacedName]bool{}
 	leases := func(yield func(*election.Explanation) bool) {
 		for _, key := range keys {
 			var x *election.Explanation
-			c.Update(func(l *ledger.Ledger, now time.Time) { x = l.Explain(key, settings, now) })
+			c.Update(func(l *ledger.Ledger, now time.Time) {
+				x = l.Explain(key, settings, now)
+				outdated[key] = l.PodsOutdated(key)
+			})
 			claims.add(x)
-			if x.MissesHolder && x.Leader() != "" {
-				missed[key] = cmp.Or(s.progress.missed[key], x.Now)
-			}
 			if !yield(x) {
 				return
 			}
@@ -189,9 +182,8 @@ func (c *Controller) statusOf(s *stored, now time.Time) (next v1alpha1.LeasePoli
 	}
 	next = status.Of(s.policy, status.Input{
 		Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: s.status, Now: now,
-		MissedSince: func(key types.NamespacedName) time.Time { return missed[key] },
+		PodsOutdated: func(key types.NamespacedName) bool { return outdated[key] },
 	})
-	s.progress.missed = missed
 	return next, claims
 }
 

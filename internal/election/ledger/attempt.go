@@ -155,6 +155,7 @@ func (l *Ledger) Snapshot(key types.NamespacedName, settings *policy.Settings, n
 		}
 		s.Candidates = append(s.Candidates, facts)
 	}
+	l.excuseSelector(s)
 	return s
 }
 

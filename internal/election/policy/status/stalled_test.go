@@ -15,10 +15,13 @@
 package status
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -29,75 +32,73 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-func TestOnlyALiveHolderProvesASelectorWrong(t *testing.T) {
-	applied := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
-	podOf := func(age time.Duration) *strategy.Pod {
-		return &strategy.Pod{Revision: strategy.Revision{RolledOut: applied.Add(-age)}}
+// Each case begins with a live holder outside the selected Pods, and with the condition Stalled that an older coordinator stored for that.
+func TestOnlyTheSpecAndTheLeaseStall(t *testing.T) {
+	type facts struct {
+		policy   *policy.Policy
+		lease    *election.Explanation
+		outdated bool
 	}
-	const proof = podsPatience + 1
+	withPod := func(f *facts, pod *strategy.Pod) {
+		f.lease.Ranking = []election.Standing{{Verdict: election.Verdict{Candidate: &election.Candidate{Candidate: &strategy.Candidate{Pod: pod}}}}}
+	}
 	for name, test := range map[string]struct {
-		// acquired, renewed and now count from when the policy was applied.
-		acquired, renewed, now time.Duration
-		pod                    *strategy.Pod
-		// stalledAt is the generation of the stored condition; 0 if there is none.
-		stalledAt int64
-		want      bool
+		change          func(*facts)
+		ready           metav1.ConditionStatus
+		reason          string
+		stalled, blames bool
 	}{
-		"the holder may be dead":                {now: time.Minute},
-		"the workload may yet create a Pod":     {renewed: podsPatience},
-		"the holder lives on":                   {renewed: proof, want: true},
-		"the coordinator has restarted":         {stalledAt: 2, want: true},
-		"the spec has changed since":            {stalledAt: 1},
-		"the Pods are older than the term":      {renewed: proof, pod: podOf(time.Minute), want: true},
-		"a rollout began before the policy":     {acquired: -time.Hour, renewed: proof, pod: podOf(time.Minute)},
-		"an old Pod took over during a rollout": {acquired: 2 * time.Second, renewed: proof, pod: podOf(-time.Second)},
-		"a rollout is slow":                     {acquired: -time.Hour, renewed: proof, now: rolloutPatience - 1, pod: podOf(0)},
-		"a rollout is over":                     {acquired: -time.Hour, renewed: proof, now: rolloutPatience, pod: podOf(0), want: true},
-		"a rollout begins after the stall":      {stalledAt: 2, pod: podOf(-time.Second)},
-		"a mirror Pod may be missing":           {renewed: proof, pod: &strategy.Pod{Static: true}},
+		"no Pod matches": {change: func(*facts) {}, ready: metav1.ConditionFalse, reason: v1alpha1.PolicyNoMatchingPods, blames: true},
+		"other Pods match": {
+			change: func(f *facts) { withPod(f, &strategy.Pod{}) }, ready: metav1.ConditionFalse, reason: v1alpha1.PolicyHolderNotMatched, blames: true,
+		},
+		"the spec is invalid": {
+			change: func(f *facts) { f.policy.Invalid = "spec.leases" }, ready: metav1.ConditionFalse, reason: v1alpha1.PolicyInvalid, stalled: true,
+		},
+		"the Lease is a coordinator's lock": {
+			change: func(f *facts) { f.lease.Lease.Spec.HolderIdentity = new(v1alpha1.CoordinatorIdentityPrefix + "a") },
+			ready:  metav1.ConditionFalse, reason: v1alpha1.PolicyOnlyObserved, stalled: true,
+		},
+		"the Pods are not listed": {change: func(f *facts) { f.lease.Adoption = nil }, ready: metav1.ConditionUnknown, reason: v1alpha1.PolicyPending},
+		"the Pods are outdated":   {change: func(f *facts) { f.outdated = true }, ready: metav1.ConditionUnknown, reason: v1alpha1.PolicyPending},
+		"outdated Pods lack the container": {change: func(f *facts) {
+			f.outdated = true
+			f.lease.MissesHolder = false
+			withPod(f, &strategy.Pod{OtherContainers: []string{"old"}})
+		}, ready: metav1.ConditionUnknown, reason: v1alpha1.PolicyPending},
+		"the Pods are outdated, and nobody leads": {change: func(f *facts) {
+			f.outdated = true
+			f.lease.NotBefore = f.lease.Now
+		}, ready: metav1.ConditionTrue, reason: v1alpha1.PolicyNoCandidates},
 	} {
-		x := &election.Explanation{Now: applied.Add(max(test.now, test.renewed)), MissesHolder: true, Lease: &coordinationv1.Lease{}}
-		x.Lease.Spec.AcquireTime, x.Claim.Seen = new(metav1.NewMicroTime(applied.Add(test.acquired))), applied.Add(test.renewed)
-		if test.pod != nil {
-			x.Ranking = []election.Standing{{Verdict: election.Verdict{Candidate: &election.Candidate{Candidate: &strategy.Candidate{Pod: test.pod}}}}}
-		}
-		in := Input{MissedSince: func(types.NamespacedName) time.Time { return applied }}
-		if test.stalledAt != 0 {
-			in.Stored.Conditions = []metav1.Condition{{Type: v1alpha1.LeasePolicyStalled, ObservedGeneration: test.stalledAt}}
-		}
-		if got := selectorIsWrong(&policy.Policy{Generation: 2}, x, in); got != test.want {
-			t.Errorf("%s: stalled is %t", name, got)
-		}
-	}
-}
-
-func TestWhichReasonsStall(t *testing.T) {
-	// Whether the reason stalls an ordinary lease, one with a live holder outside its Pods, and one that is no election.
-	type outcome [3]bool
-	leases := [3]*election.Explanation{
-		{}, {MissesHolder: true, Claim: protocol.Claim{Seen: time.Unix(1, 0)}}, {Decision: election.Decision{Reason: election.ReasonExcluded}},
-	}
-	for reason, want := range map[string]outcome{
-		v1alpha1.PolicyInvalid:           {true, true, true},
-		v1alpha1.PolicyNoMatchingPods:    {false, true, false},
-		v1alpha1.PolicyHolderNotMatched:  {false, true, false},
-		v1alpha1.PolicyOnlyObserved:      {false, false, true},
-		v1alpha1.PolicyContainerNotFound: {},
-		v1alpha1.PolicyNoCandidates:      {},
-		v1alpha1.PolicyUnknownStrategy:   {},
-		v1alpha1.PolicyPodsNotWatched:    {},
-		v1alpha1.PolicyOverridden:        {},
-		v1alpha1.PolicyLeaseNotFound:     {},
-		v1alpha1.PolicyPending:           {},
-		v1alpha1.PolicyCoordinated:       {},
-	} {
-		for i, x := range leases {
-			if got := broken(reason, "").stallsOn(&policy.Policy{}, x, Input{}); got != want[i] {
-				t.Errorf("%s, lease %d: stalled is %t", reason, i, got)
+		t.Run(name, func(t *testing.T) {
+			now, selection := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC), protocol.PodSelection{Selector: "app=web"}
+			f := facts{policy: &policy.Policy{Generation: 2, Pods: selection}, lease: &election.Explanation{
+				Now: now, NotBefore: now.Add(time.Minute), Adoption: &election.Adoption{PodSelection: selection}, MissesHolder: true,
+				Lease: &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{
+					HolderIdentity: new("web-0"), LeaseDurationSeconds: new(int32(60)), RenewTime: new(metav1.NewMicroTime(now)),
+				}},
+			}}
+			f.lease.Resolved.Pods.Value = selection
+			test.change(&f)
+			registry, err := strategy.NewRegistry(strategy.BuiltIn()...)
+			if err != nil {
+				t.Fatal(err)
 			}
-			if idle(reason, "").stallsOn(&policy.Policy{}, x, Input{}) {
-				t.Errorf("%s, lease %d: a ready policy is stalled", reason, i)
+			got := Of(f.policy, Input{
+				Leases: slices.Values([]*election.Explanation{f.lease}), Settings: &policy.Settings{Strategies: registry}, WatchesPods: true, Now: now,
+				PodsOutdated: func(types.NamespacedName) bool { return f.outdated },
+				Stored: v1alpha1.LeasePolicyStatus{Conditions: []metav1.Condition{
+					{Type: v1alpha1.LeasePolicyStalled, Status: metav1.ConditionTrue, Reason: v1alpha1.PolicyNoMatchingPods, ObservedGeneration: 2},
+				}},
+			}).Conditions
+			ready := meta.FindStatusCondition(got, v1alpha1.LeasePolicyReady)
+			if ready.Status != test.ready || ready.Reason != test.reason || strings.Contains(ready.Message, selection.Selector) != test.blames {
+				t.Errorf("got %+v", ready)
 			}
-		}
+			if c := meta.FindStatusCondition(got, v1alpha1.LeasePolicyStalled); (c != nil) != test.stalled || c != nil && c.Reason != test.reason {
+				t.Errorf("Stalled is %+v", c)
+			}
+		})
 	}
 }

@@ -43,8 +43,8 @@ type Input struct {
 	Settings *policy.Settings
 	// WatchesPods is set if the coordinator runs with config/pods.
 	WatchesPods bool
-	// MissedSince returns since when this spec has missed the holder of a lease that Leases has yielded. Without it, that has been long.
-	MissedSince func(types.NamespacedName) time.Time
+	// PodsOutdated reports whether the Pods of the lease that Leases has just yielded may have changed unseen. Without it, none have.
+	PodsOutdated func(types.NamespacedName) bool
 	// Stored is the status so far. A condition keeps its time unless it changes, and then gets Now.
 	Stored v1alpha1.LeasePolicyStatus
 	Now    time.Time
@@ -54,7 +54,6 @@ type Input struct {
 func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 	var all []judgedLease
 	var leaders []string
-	var stalled []verdict
 	coordinated := 0
 	for x := range in.Leases {
 		v := judge(p, x, in)
@@ -62,9 +61,6 @@ func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 		all = append(all, lease)
 		if v.grade == gradeCoordinated {
 			coordinated++
-		}
-		if v.stallsOn(p, x, in) {
-			stalled = append(stalled, verdict{v.grade, v.reason, lease.summary()})
 		}
 		if lease.Leader != "" {
 			leaders = append(leaders, lease.Leader)
@@ -86,13 +82,10 @@ func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 	slices.SortFunc(status.Leases, func(a, b v1alpha1.LeaseStatus) int { return cmp.Compare(a.Name, b.Name) })
 
 	ready := readiness(p, all, missing, in.Settings)
-	if p.Invalid != "" && ready.stallsOn(p, nil, in) {
-		stalled = []verdict{ready}
-	}
 	conditions := []metav1.Condition{ready.condition(), hasLeader}
-	if len(stalled) > 0 {
+	if ready.grade == gradeStalled {
 		conditions = append(conditions, metav1.Condition{
-			Type: v1alpha1.LeasePolicyStalled, Status: metav1.ConditionTrue, Reason: stalled[0].reason, Message: stalled[0].message,
+			Type: v1alpha1.LeasePolicyStalled, Status: metav1.ConditionTrue, Reason: ready.reason, Message: ready.message,
 		})
 	} else {
 		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.LeasePolicyStalled)
@@ -126,7 +119,7 @@ func readiness(p *policy.Policy, leases []judgedLease, missing []strategy.Patter
 	}
 	switch unknown := unknownStrategy(p, settings); {
 	case p.Invalid != "":
-		return broken(v1alpha1.PolicyInvalid, "The policy has no effect: "+p.Invalid)
+		return stalled(v1alpha1.PolicyInvalid, "The policy has no effect: "+p.Invalid)
 	case unknown != "":
 		return broken(v1alpha1.PolicyUnknownStrategy, unknown)
 	case unready == 0 && (len(missing) > 0 || len(leases) == 0):

@@ -33,8 +33,11 @@ import (
 type grade uint8
 
 const (
-	// gradeBroken needs a correction, and should fail a deploy.
-	gradeBroken grade = iota
+	// gradeStalled fails a deploy at once, so it rests only on the spec and the Lease. Whatever else is amiss, a rollout that is under
+	// way may mend it: one of the workload, of the coordinator or of another policy.
+	gradeStalled grade = iota
+	// gradeBroken keeps a deploy waiting, and fails it if it lasts.
+	gradeBroken
 	// gradePending is not known yet.
 	gradePending
 	// gradeIdle leaves the coordinator nothing to do, through no fault of the policy.
@@ -48,15 +51,16 @@ type verdict struct {
 	reason, message string
 }
 
-func broken(reason, message string) verdict { return verdict{gradeBroken, reason, message} }
-func pending(message string) verdict        { return verdict{gradePending, v1alpha1.PolicyPending, message} }
-func idle(reason, message string) verdict   { return verdict{gradeIdle, reason, message} }
+func stalled(reason, message string) verdict { return verdict{gradeStalled, reason, message} }
+func broken(reason, message string) verdict  { return verdict{gradeBroken, reason, message} }
+func pending(message string) verdict         { return verdict{gradePending, v1alpha1.PolicyPending, message} }
+func idle(reason, message string) verdict    { return verdict{gradeIdle, reason, message} }
 
 // condition returns the condition Ready.
 func (v verdict) condition() metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.LeasePolicyReady, Status: metav1.ConditionTrue, Reason: v.reason, Message: v.message}
 	switch v.grade {
-	case gradeBroken:
+	case gradeStalled, gradeBroken:
 		c.Status = metav1.ConditionFalse
 	case gradePending:
 		c.Status = metav1.ConditionUnknown
@@ -73,7 +77,7 @@ func judge(p *policy.Policy, x *election.Explanation, in Input) verdict {
 	case unknown != "":
 		return broken(v1alpha1.PolicyUnknownStrategy, unknown)
 	case isNoElection(x):
-		return broken(v1alpha1.PolicyOnlyObserved, "It is a heartbeat or a coordinator's lock, and is never coordinated.")
+		return stalled(v1alpha1.PolicyOnlyObserved, "It is a heartbeat or a coordinator's lock, and is never coordinated.")
 	case overridden != "":
 		return broken(v1alpha1.PolicyOverridden, overridden)
 	case adopts && !in.WatchesPods:
@@ -81,7 +85,7 @@ func judge(p *policy.Policy, x *election.Explanation, in Input) verdict {
 	case x.Lease == nil:
 		return idle(v1alpha1.PolicyLeaseNotFound, "The Lease does not exist. The policy takes effect when it is created.")
 	case adopts:
-		return judgeAdopted(x)
+		return judgeAdopted(x, in.PodsOutdated != nil && in.PodsOutdated(x.Key))
 	case registered:
 		return judgeElection(x)
 	case x.Leader() == "" || wasAppointed(x):
@@ -149,14 +153,23 @@ func WhyOnlyObserved(s v1alpha1.LeaseStatus) string {
 	return strings.TrimSuffix(why, ".")
 }
 
-func judgeAdopted(x *election.Explanation) verdict {
+const outdatedPods = "The coordinator's watch of Pods is interrupted, so it does not know which Pods there are now."
+
+// judgeAdopted judges a lease whose candidates are Pods. If they are outdated, it concludes nothing from what they lack.
+func judgeAdopted(x *election.Explanation, outdated bool) verdict {
 	pods := x.Resolved.Pods.Value
 	where := fmt.Sprintf("selector %s in namespace %s", pods.Selector, cmp.Or(pods.Namespace, x.Key.Namespace))
 	noPod := fmt.Sprintf("No Pod matches %s.", where)
 	missed := x.MissesHolder && x.Leader() != ""
-	switch others := otherContainers(x); {
+	others := otherContainers(x)
+	lacksPod := x.MissesHolder || len(x.Ranking) == 0 || len(others) > 0
+	switch {
 	case x.Adoption == nil || x.Adoption.PodSelection != pods:
 		return pending("The coordinator has not listed its Pods yet.")
+	case outdated && lacksPod && x.Leader() == "":
+		return idle(v1alpha1.PolicyNoCandidates, "It has no leader. "+outdatedPods)
+	case outdated && lacksPod:
+		return pending(outdatedPods)
 	case x.Adoption.Problem != "":
 		return broken(v1alpha1.PolicyPodsNotWatched, sentence(onlyObserved+x.Adoption.Problem))
 	case !protocol.Read(x.Lease).Expires():

@@ -33,6 +33,8 @@
 // A follower that takes a vacant lease by itself leads as soon as that write has succeeded. Every role without work goes back
 // to following when the lease is lost, and ends in done after Shutdown.
 //
+// Fitness reads the machine, and says whether the candidate can lead at all.
+//
 // Guarantees, whatever is delivered late, twice or never:
 //
 //   - The work runs only within a claim made by a successful write of this process. By this process's own clock, the

@@ -39,10 +39,16 @@ const (
 	RightsMissing
 	// Unregistered means that the API server has not accepted its LeaseCandidate yet.
 	Unregistered
+	// RegistrationUntried means the same of a withdrawn candidate, which does not register. A dry run has to tell.
+	RegistrationUntried
 )
 
 // Right is a verb on the candidate's Lease or on its LeaseCandidate.
 type Right struct{ Verb, Group, Resource string }
+
+func (r Right) writesCandidates() bool {
+	return r.Resource == LeaseCandidates && r.Verb != "list" && r.Verb != "watch"
+}
 
 // The resources that a candidate uses, and Kubernetes' group of them.
 const (
@@ -88,9 +94,11 @@ type Fitness struct {
 	WasHealthy bool
 	// Kind is the group of the kind of LeaseCandidate to use; "" if the API server shows none.
 	Kind string
-	// Denied are the Rights that the last review has denied.
+	// Review says whether Denied is known: the Rights that the last review has denied.
 	Review Review
 	Denied []Right
+	// PassedDryRun is set once the API server has accepted the LeaseCandidate in a dry run.
+	PassedDryRun bool
 
 	// shown is set once the candidate has shown that it can lead.
 	shown bool
@@ -125,11 +133,10 @@ func (f *Fitness) firstObstacle(m *Machine) Obstacle {
 		return Unregistered
 	case len(f.Missing(m)) > 0:
 		return RightsMissing
-	case m.registration.ownership != neverRenewed, f.leadsUnregistered(m):
+	case m.registration.ownership != neverRenewed, f.PassedDryRun, f.leadsUnregistered(m):
 		return NoObstacle
 	case m.intent.aside && m.registration.served():
-		// It registers only when it stands.
-		return NoObstacle
+		return RegistrationUntried
 	}
 	return Unregistered
 }
@@ -146,11 +153,15 @@ func (f *Fitness) Missing(m *Machine) []Right {
 }
 
 // leadsUnregistered reports whether the candidate is installed to do without a LeaseCandidate: it may take the lease by itself, and the
-// cluster has no such kind, or its Role, like one for plain election, grants nothing on either kind.
+// cluster has no such kind, or its Role, like one for plain election, lets it write neither kind.
 func (f *Fitness) leadsUnregistered(m *Machine) bool {
-	if m.config.FallbackAfter < 0 || !m.registration.object.Unserved {
+	switch {
+	case m.config.FallbackAfter < 0:
 		return false
+	case f.Kind == "":
+		return true
+	case f.Review == Unreviewable:
+		return m.registration.object.Unserved
 	}
-	granted := func(r Right) bool { return r.Resource == LeaseCandidates && !slices.Contains(f.Denied, r) }
-	return f.Kind == "" || f.Review == Unreviewable || !slices.ContainsFunc(Rights(), granted)
+	return !slices.ContainsFunc(Rights(), func(r Right) bool { return r.writesCandidates() && !slices.Contains(f.Denied, r) })
 }

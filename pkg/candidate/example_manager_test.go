@@ -18,6 +18,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -27,6 +28,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
@@ -49,7 +51,7 @@ func ExampleNewResourceLock() {
 
 	lock, err := candidate.NewResourceLock(candidate.Config{
 		RestConfig: config, Namespace: "default", LeaseName: "my-operator", BinaryVersion: "v1.4.2",
-		Logger: log.Log.WithName("candidate"),
+		Strategy: v1alpha1.Rollout, Logger: log.Log.WithName("candidate"),
 	})
 	if err != nil {
 		fmt.Println(err)
@@ -65,16 +67,14 @@ func ExampleNewResourceLock() {
 		fmt.Println(err)
 		return
 	}
-	if err := errors.Join(mgr.Add(lock.Runnable()), mgr.AddHealthzCheck("candidate", lock.Check), mgr.Add(controllers)); err != nil {
+	ready := func(*http.Request) error { return lock.CanLead() }
+	if err := errors.Join(mgr.Add(lock.Runnable()), mgr.Add(controllers),
+		mgr.AddHealthzCheck("candidate", lock.Check), mgr.AddReadyzCheck("candidate", ready)); err != nil {
 		fmt.Println(err)
 		return
 	}
-	err = mgr.Start(ctx)
-	// Another one leads, as planned: no failure.
-	if errors.Is(err, candidate.ErrEndOfTerm) {
-		err = nil
-	}
-	fmt.Println("ended:", err)
+	// Whatever Start returns, the process has to end.
+	fmt.Println("ended:", mgr.Start(ctx))
 	// Output:
 	// reconciling
 	// stopped

@@ -15,10 +15,15 @@
 package candidate
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
 	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
 )
@@ -32,8 +37,8 @@ import (
 //   - It has read the Lease.
 //   - It has every permission that it needs, used yet or not. Run asks the API server at its start, and again while one is missing. The
 //     permission to create Leases counts only while the Lease does not exist.
-//   - The API server has accepted its LeaseCandidate. A withdrawn candidate needs none. Neither does one that may take the lease by
-//     itself, if the cluster serves no LeaseCandidates, or its Role grants nothing at all on them.
+//   - The API server has accepted its LeaseCandidate, in a dry run if it is withdrawn. A candidate that may take the lease by itself
+//     needs none if the cluster serves no LeaseCandidates, or if its Role allows no write of either kind.
 //
 // From then on, nothing that can strike all replicas at once is an error: not an API server that is unavailable or refuses requests, and
 // not a failure of Healthy, unless another candidate leads meanwhile. An absent coordinator, and an operator's drain, bar or pause, never
@@ -53,12 +58,15 @@ func (c *Candidate) CanLead() error {
 	return fmt.Errorf("candidate %s cannot lead %s/%s: %w", c.Identity(), c.config.Namespace, c.config.LeaseName, cause)
 }
 
-// judgeFitness updates what CanLead returns, and has the rights reviewed while that depends on them.
+// judgeFitness updates what CanLead returns, and asks the API server what that is waiting for.
 func (l *loop) judgeFitness(now time.Duration) {
 	l.fitness.Kind = l.registration.offered
 	obstacle := l.fitness.Judge(&l.machine, now)
-	if obstacle == candidacy.RightsUnreviewed || obstacle == candidacy.RightsMissing {
+	switch obstacle {
+	case candidacy.RightsUnreviewed, candidacy.RightsMissing:
 		l.reviewRights()
+	case candidacy.RegistrationUntried:
+		l.tryRegistration()
 	}
 	cause := l.explain(obstacle)
 	if obstacle == candidacy.RightsMissing {
@@ -68,6 +76,45 @@ func (l *loop) judgeFitness(now time.Duration) {
 		l.report("checking the permissions", nil)
 	}
 	l.c.obstacle.Store(&cause)
+}
+
+// inquiry is a question to the API server that is repeated, ever more slowly, while its answer keeps the candidate from leading.
+type inquiry struct {
+	asked int
+	// busy is set while it is being asked, and in the pause after that.
+	busy bool
+}
+
+// inquire runs ask as a task, unless the inquiry is busy, and then what it returns in the loop's goroutine.
+func (l *loop) inquire(q *inquiry, ask func() (record func())) {
+	if q.busy {
+		return
+	}
+	pause := min(l.c.config.RetryPeriod<<min(q.asked, 10), maxPause)
+	q.asked++
+	q.busy = true
+	l.Go(func() {
+		l.note(ask())
+		if sleep(l.base, jitter(pause)) == nil {
+			l.note(func() { q.busy = false })
+		}
+	})
+}
+
+// tryRegistration creates the LeaseCandidate in a dry run.
+func (l *loop) tryRegistration() {
+	kind := l.registration.kind
+	l.inquire(&l.dryRuns, func() (record func()) {
+		_, err := persist(l.base, l.c.api, func(ctx context.Context) (*unstructured.Unstructured, error) {
+			return l.c.api.candidates(kind).Create(ctx, l.c.entry.object(kind, 0), metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
+		})
+		if apierrors.IsAlreadyExists(err) {
+			// That is found out after validation and admission.
+			err = nil
+		}
+		l.report(tryingCandidate, err)
+		return func() { l.fitness.PassedDryRun = err == nil }
+	})
 }
 
 // explain returns an obstacle as an error, with the failures behind it; nil for none.
@@ -88,6 +135,8 @@ func (l *loop) explain(obstacle candidacy.Obstacle) error {
 		return errors.New("the API server does not allow it to " + strings.Join(missing, "; "))
 	case candidacy.Unregistered:
 		return because("it has not registered yet", l.failure(writingCandidate, watchingCandidate, readingCandidate))
+	case candidacy.RegistrationUntried:
+		return because("its LeaseCandidate has not been accepted yet", l.failure(tryingCandidate))
 	}
 	return nil
 }

@@ -76,10 +76,7 @@ func (l *loop) watchHealth() {
 			if proven = err == nil; proven {
 				l.post(l.proveHealthy)
 			} else {
-				l.post(func(candidacy.Instant) []candidacy.Effect {
-					l.healthErr = err
-					return nil
-				})
+				l.note(func() { l.healthErr = err })
 			}
 		case err == nil:
 			if failures >= unhealthyAfter {

@@ -111,6 +111,9 @@ type ResourceLock struct {
 // them to Namespace, LeaseName and RestConfig. Otherwise old and new replicas use different Leases, and both lead. Copy its
 // three durations too.
 //
+// Set Strategy to v1alpha1.Rollout. Under the default, a replica of a lower version stops the leader's manager, and with it the
+// webhook server, before that replica is ready. Add CanLead to the readiness checks.
+//
 // With LeaderElection off, no elector asks the lock, and it makes no request at all.
 //
 // Handing over too early would make two leaders. So the lock accepts a release only from a manager that was stopping, and

@@ -29,15 +29,9 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 )
 
-// reviewRights asks the API server which rights the candidate has, unless it has just done so.
+// reviewRights asks the API server which rights the candidate has.
 func (l *loop) reviewRights() {
-	if l.reviewing {
-		return
-	}
-	l.reviewing = true
-	pause := min(l.c.config.RetryPeriod<<min(l.reviews, 10), maxPause)
-	l.reviews++
-	l.Go(func() {
+	l.inquire(&l.reviews, func() (record func()) {
 		denied, err := l.c.deniedRights(l.base)
 		review := candidacy.Reviewed
 		// Rejected credentials say nothing about reviews.
@@ -47,19 +41,12 @@ func (l *loop) reviewRights() {
 			err = nil
 		}
 		l.report(reviewingRights, err)
-		l.post(func(candidacy.Instant) []candidacy.Effect {
+		return func() {
 			// An API server that has answered before refuses only while it starts.
 			if err == nil && (review == candidacy.Reviewed || l.fitness.Review == candidacy.Unreviewed) {
 				l.fitness.Review = review
 				l.fitness.Denied = denied
 			}
-			return nil
-		})
-		if sleep(l.base, jitter(pause)) == nil {
-			l.post(func(candidacy.Instant) []candidacy.Effect {
-				l.reviewing = false
-				return nil
-			})
 		}
 	})
 }

@@ -61,6 +61,14 @@ func (t *tasks) post(in input) {
 	}
 }
 
+// note has the loop record something that is no input of the state machine.
+func (t *tasks) note(record func()) {
+	t.post(func(candidacy.Instant) []candidacy.Effect {
+		record()
+		return nil
+	})
+}
+
 // The attempts whose failures CanLead names.
 const (
 	watchingLease     = "watching the lease"
@@ -68,6 +76,7 @@ const (
 	watchingCandidate = "watching the LeaseCandidate"
 	readingCandidate  = "reading the LeaseCandidate"
 	writingCandidate  = "writing the LeaseCandidate"
+	tryingCandidate   = "creating the LeaseCandidate in a dry run"
 	reviewingRights   = "reviewing the permissions"
 )
 

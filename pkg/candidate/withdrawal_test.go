@@ -87,8 +87,14 @@ func TestWithdrawnFromTheStart(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		a.cancel = cancel
 		go func() { a.result <- a.Run(ctx) }()
+		// At its start it finds out whether it can lead, which stores nothing.
+		pass(time.Second)
+		if stored := api.Get(candidateResource, "a"); stored != nil {
+			t.Errorf("a withdrawn candidate has registered: %v", stored)
+		}
+		settled := time.Now()
 		pass(2 * time.Minute)
-		for _, r := range api.Asked(begun) {
+		for _, r := range api.Asked(settled) {
 			if r.Verb != "GET" && r.Verb != "LIST" && r.Verb != "WATCH" {
 				t.Errorf("a withdrawn candidate asks the API server to %s", r)
 			}

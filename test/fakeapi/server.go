@@ -258,6 +258,9 @@ func (a *Server) serve(r *http.Request, path []string, body []byte) *http.Respon
 		if a.Objects[resource][name] != nil {
 			return refusal(r, 409, "AlreadyExists")
 		}
+		if r.URL.Query().Has("dryRun") {
+			return answer(r, 201, obj)
+		}
 		Meta(obj)["uid"] = fmt.Sprintf("uid-%d", a.version+1)
 		Meta(obj)["creationTimestamp"] = time.Now().UTC().Format(time.RFC3339)
 		obj["kind"], obj["apiVersion"] = kind, gv

@@ -61,7 +61,8 @@ func NewCommand() *cobra.Command {
   POST /resign  Gives up the lease, and responds when that is done. With ?for=1m, the Pod stays out of the election
                 for one minute.
   GET /healthz, /readyz, /metrics
-                Probes and metrics. The probes do not depend on which Pod leads.
+                Probes and metrics. A standby passes both probes. /readyz fails, and says why, until this Pod has
+                shown that it can lead. That includes the health check, so do not use /readyz as a startup probe.
 
 If your program only polls the GET endpoints, it must stop its work by itself when its Pod stops leading. The flag
 --notice sets how much time it has. The sidecar cannot force such a program to stop. To have your program stopped by

@@ -1,0 +1,59 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package candidacy
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// Each right counts if it is on the kind in use, and that to create the Lease only while there is none.
+func TestFitnessNeedsEachRight(t *testing.T) {
+	for _, lease := range []protocol.Lease{held("n2"), {Version: 10}} {
+		for _, kind := range []string{kubernetesGroup, v1alpha1.Group} {
+			for _, right := range Rights() {
+				m := newFollower(lease)
+				f := Fitness{WasHealthy: true, Kind: kind, Review: Reviewed, Denied: []Right{right}}
+				otherKind := right.Resource == LeaseCandidates && right.Group != kind
+				want, missing := RightsMissing, f.Denied
+				if otherKind || lease.Exists && right == (Right{"create", kubernetesGroup, Leases}) {
+					want, missing = NoObstacle, nil
+				}
+				if got := f.Judge(&m, 0); got != want || !slices.Equal(f.Missing(&m), missing) {
+					t.Errorf("without %v, on %s, Lease exists %t: obstacle %d, missing %v", right, kind, lease.Exists, got, f.Missing(&m))
+				}
+			}
+		}
+	}
+}
+
+// A candidate that has become unhealthy is unfit for as long as another's claim lasts.
+func TestFitnessWhileUnhealthy(t *testing.T) {
+	m := newFollower(held("n2"))
+	f := Fitness{WasHealthy: true, Kind: kubernetesGroup, Review: Reviewed}
+	if got := f.Judge(&m, 0); got != NoObstacle {
+		t.Fatalf("obstacle %d while it is healthy", got)
+	}
+	m.Health(false, instant(0))
+	for now, want := range map[time.Duration]Obstacle{m.ClaimEnd() - 1: Unhealthy, m.ClaimEnd(): NoObstacle} {
+		if got := f.Judge(&m, now); got != want {
+			t.Errorf("obstacle %d at %s, want %d", got, now, want)
+		}
+	}
+}

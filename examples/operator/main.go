@@ -23,6 +23,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"net/http"
 	"os"
 	"time"
 
@@ -127,9 +128,9 @@ func (o *operator) runManager(ctx context.Context, restConfig *rest.Config) erro
 	if err != nil {
 		return err
 	}
-	// Readiness must not depend on leadership, or a rolling update would never finish.
-	if err := errors.Join(mgr.AddHealthzCheck("candidate", mgr.Check), mgr.AddReadyzCheck("ping", healthz.Ping)); err != nil {
-		return fmt.Errorf("adding the probes: %w", err)
+	// The manager has a readiness check already, which passes once this replica has shown that it can lead.
+	if err := mgr.AddHealthzCheck("candidate", mgr.Check); err != nil {
+		return fmt.Errorf("adding the liveness check: %w", err)
 	}
 	term := func(context.Context) (candidate.Term, bool) { return mgr.Term() }
 	if err := o.setUp(mgr, term); err != nil {
@@ -149,8 +150,8 @@ func (o *operator) runManagerPerTerm(ctx context.Context, restConfig *rest.Confi
 	if err != nil {
 		return fmt.Errorf("making the manager: %w", err)
 	}
-	if err := errors.Join(always.AddHealthzCheck("ping", healthz.Ping), always.AddReadyzCheck("ping", healthz.Ping)); err != nil {
-		return fmt.Errorf("adding the probes: %w", err)
+	if err := always.AddHealthzCheck("ping", healthz.Ping); err != nil {
+		return fmt.Errorf("adding the liveness check: %w", err)
 	}
 	newManager := func(ctx context.Context) (candidate.Manager, error) {
 		mgr, err := manager.New(restConfig, manager.Options{
@@ -175,10 +176,12 @@ func (o *operator) runManagerPerTerm(ctx context.Context, restConfig *rest.Confi
 	config.RestConfig, config.Namespace, config.LeaseName = restConfig, o.namespace, o.lease
 	// A new version may take over at once, since the end of a term stops nothing that serves requests.
 	config.Strategy = v1alpha1.NewestBinaryVersion
-	err = always.Add(manager.RunnableFunc(func(ctx context.Context) error {
-		return candidate.RunManager(ctx, config, newManager)
-	}))
+	runner, err := candidate.NewManagerRunner(config, newManager)
 	if err != nil {
+		return err
+	}
+	canLead := func(*http.Request) error { return runner.CanLead() }
+	if err := errors.Join(always.Add(runner), always.AddReadyzCheck("can-lead", canLead)); err != nil {
 		return fmt.Errorf("adding the candidate: %w", err)
 	}
 	return always.Start(ctx)

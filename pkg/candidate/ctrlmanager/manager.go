@@ -47,6 +47,7 @@ type Manager struct {
 }
 
 // New is ctrl.NewManager for a candidate. The manager registers once its caches have synced, and starts its controllers when it leads.
+// With LeaderElection, it has the readiness check "can-lead", which is candidate.ResourceLock.CanLead.
 //
 // The options say which Lease to lead and how, as they did before:
 //
@@ -88,6 +89,9 @@ func New(config candidate.Config, restConfig *rest.Config, options manager.Optio
 	if lock != nil {
 		if err := mgr.Add(lock.Runnable()); err != nil {
 			return nil, fmt.Errorf("adding the candidate to the manager: %w", err)
+		}
+		if err := mgr.AddReadyzCheck("can-lead", func(*http.Request) error { return lock.CanLead() }); err != nil {
+			return nil, fmt.Errorf("adding the candidate's readiness check to the manager: %w", err)
 		}
 	}
 	return &Manager{mgr, lock}, nil

@@ -17,6 +17,9 @@ package ctrlmanager
 import (
 	"context"
 	"errors"
+	"io"
+	"net"
+	"net/http"
 	"reflect"
 	"strings"
 	"testing"
@@ -24,6 +27,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/go-logr/logr/funcr"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
@@ -251,6 +255,47 @@ func TestLostLeaseIsAnError(t *testing.T) {
 	if err := <-a.result; !errors.Is(err, candidate.ErrLostLease) {
 		t.Errorf("Start returned %v", err)
 	}
+}
+
+func TestReadinessSaysWhetherTheReplicaCanLead(t *testing.T) {
+	t.Parallel()
+	api := fakeapi.New()
+	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	address := listener.Addr().String()
+	if err := listener.Close(); err != nil {
+		t.Fatal(err)
+	}
+	api.SetFault(func(fakeapi.Request) fakeapi.Fault { return fakeapi.Fault{Status: http.StatusForbidden} })
+	a := start(t, api, "a", 0, func(_ *candidate.Config, o *manager.Options) {
+		o.HealthProbeBindAddress = address
+		o.RetryPeriod = new(200 * time.Millisecond)
+	})
+	defer a.end(t)
+	awaitAnswer := func(want string) {
+		t.Helper()
+		var body []byte
+		err := wait.PollUntilContextTimeout(t.Context(), 20*time.Millisecond, 30*time.Second, true, func(ctx context.Context) (bool, error) {
+			request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/readyz?verbose", nil)
+			if err != nil {
+				return false, err
+			}
+			response, err := http.DefaultClient.Do(request)
+			if err != nil {
+				return false, err
+			}
+			body, err = io.ReadAll(response.Body)
+			return strings.Contains(string(body), want), errors.Join(err, response.Body.Close())
+		})
+		if err != nil {
+			t.Fatalf("/readyz says %q, want %q: %v", body, want, err)
+		}
+	}
+	awaitAnswer("[-]can-lead failed")
+	api.SetFault(nil)
+	awaitAnswer("[+]can-lead ok")
 }
 
 func TestWithoutLeaderElectionTheManagerIsOrdinary(t *testing.T) {

@@ -122,7 +122,8 @@ func (l *loop) explain(obstacle candidacy.Obstacle) error {
 	switch obstacle {
 	case candidacy.NoObstacle:
 	case candidacy.NeverHealthy, candidacy.Unhealthy:
-		return because("its health check does not pass", l.healthErr)
+		// The check's own error may quote a password, and whoever reaches the Pod can send a probe.
+		return errors.New("its health check does not pass; the log says why")
 	case candidacy.LeaseUnread:
 		return because("the Lease has not been read yet", l.failure(watchingLease, readingLease))
 	case candidacy.RightsUnreviewed:

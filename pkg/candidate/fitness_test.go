@@ -17,6 +17,7 @@ package candidate
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -103,7 +104,7 @@ func TestCanLeadAtTheStart(t *testing.T) {
 	}{
 		{name: "nothing is wrong", server: denying()},
 		{name: "it is withdrawn", server: denying(), withdrawn: true},
-		{name: "its health check fails", server: denying(), want: "health check does not pass: wrong password", config: func(p *player, c *Config) {
+		{name: "its health check fails", server: denying(), want: "health check does not pass", config: func(p *player, c *Config) {
 			p.healthErr = errors.New("wrong password")
 			withHealth(p, c)
 		}},
@@ -203,7 +204,10 @@ func TestCanLeadWhileUnhealthy(t *testing.T) {
 		pass(2 * DefaultHealthPeriod)
 		canLead(t, b, "")
 		pass(DefaultHealthPeriod)
-		canLead(t, b, down.Error())
+		canLead(t, b, "health check does not pass")
+		if err := b.CanLead(); strings.Contains(fmt.Sprint(err), down.Error()) {
+			t.Errorf("the answer to a probe quotes the health check: %v", err)
+		}
 		a.setHealth(down)
 		for range 30 {
 			pass(time.Second)

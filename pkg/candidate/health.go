@@ -75,29 +75,19 @@ func (l *loop) watchHealth() {
 			l.report("proving healthy before the candidacy begins", err)
 			if proven = err == nil; proven {
 				l.post(l.proveHealthy)
-			} else {
-				l.note(func() { l.healthErr = err })
 			}
 		case err == nil:
 			if failures >= unhealthyAfter {
 				l.log.Info("Healthy again")
-				l.post(l.health(nil))
+				l.post(func(at candidacy.Instant) []candidacy.Effect { return l.machine.Health(true, at) })
 			}
 			failures = 0
 		default:
 			if failures++; failures == unhealthyAfter {
 				l.log.Error(err, "Withdrawing, since the process is unhealthy", "failures", failures)
-				l.post(l.health(err))
+				l.post(func(at candidacy.Instant) []candidacy.Effect { return l.machine.Health(false, at) })
 			}
 		}
-	}
-}
-
-// health returns the input that the process has become unhealthy for that reason, or healthy again for nil.
-func (l *loop) health(err error) input {
-	return func(at candidacy.Instant) []candidacy.Effect {
-		l.healthErr = err
-		return l.machine.Health(err == nil, at)
 	}
 }
 

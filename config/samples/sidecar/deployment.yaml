@@ -24,6 +24,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: example-sidecar
+        # No label for fast failover: the sidecar's exit does not prove that the work has stopped.
     spec:
       serviceAccountName: example-sidecar
       securityContext:

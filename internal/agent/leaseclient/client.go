@@ -74,11 +74,11 @@ func (c *Client) Read(ctx context.Context) (*coordinationv1.Lease, error) {
 	return &list.Items[0], nil
 }
 
+// AnyVersion lets Annotate write whatever has become of the Lease.
+const AnyVersion = ""
+
 // Annotate changes annotations if the Lease still has that resourceVersion. Otherwise the error is a conflict.
 func (c *Client) Annotate(ctx context.Context, version string, notes protocol.Notes) error {
-	if version == "" {
-		return fmt.Errorf("lease %s is gone", c.name)
-	}
 	annotations := map[string]*string{}
 	for name, value := range notes {
 		annotations[name] = nil
@@ -86,7 +86,11 @@ func (c *Client) Annotate(ctx context.Context, version string, notes protocol.No
 			annotations[name] = &value
 		}
 	}
-	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"resourceVersion": version, "annotations": annotations}})
+	metadata := map[string]any{"annotations": annotations}
+	if version != AnyVersion {
+		metadata["resourceVersion"] = version
+	}
+	patch, err := json.Marshal(map[string]any{"metadata": metadata})
 	if err != nil {
 		return err
 	}

@@ -21,6 +21,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/lease-coordinator/coordinator/internal/agent/leaseclient"
 )
 
 // During wraps the candidate's work, which runs the command. It records whether the release works. If the release has never
@@ -95,7 +97,8 @@ func (r *Release) conclude(works bool) {
 	}
 }
 
-// change changes the record by compare-and-swap. It tries until ctx is done.
+// change changes the record, and tries until ctx is done. Only the leader writes the record, so it needs no compare-and-swap, which
+// would lose against every renewal while the API server is slow.
 func (r *Release) change(ctx context.Context, next func(record) record) {
 	var last error
 	err := wait.PollUntilContextCancel(ctx, retryPause, true, func(ctx context.Context) (bool, error) {
@@ -119,5 +122,5 @@ func (r *Release) tryChange(ctx context.Context, next func(record) record) error
 	if maps.Equal(notes, known.notes()) {
 		return nil
 	}
-	return r.lease.Annotate(ctx, lease.ResourceVersion, notes)
+	return r.lease.Annotate(ctx, leaseclient.AnyVersion, notes)
 }

@@ -25,6 +25,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // watchLeases returns the watches that show the ledger each Lease.
@@ -52,8 +53,9 @@ func (r *Reconciler) keepLease(object client.Object) *coordinationv1.Lease {
 	if !r.Scope.has(object) {
 		return nil
 	}
-	object.SetManagedFields(nil)
-	return object.(*coordinationv1.Lease)
+	lease := object.(*coordinationv1.Lease)
+	protocol.TrimManagedFields(lease)
+	return lease
 }
 
 // seeLease shows the ledger a Lease as it is now. Nearly all are renewals, thousands a second in a large cluster.

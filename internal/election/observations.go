@@ -130,7 +130,7 @@ func (o *Observations) Wrote(d Decision, after *coordinationv1.Lease, now time.T
 		o.electors.revoked = now
 	case Vacate:
 		o.follow(o.Vacated(l, now), &before, after, now)
-		o.electors.cleared, o.electors.clearedAfter = now, l.Transitions
+		o.electors.cleared = now
 	default:
 		o.SeeLease(after, now)
 	}

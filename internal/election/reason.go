@@ -268,7 +268,7 @@ var reasons = []reason{
 	{Reason: ReasonReserved, rule: 28,
 		meaning: "the coordinator changed the list of Pods that may become the next leader of an adopted (unmodified) controller",
 		phrase: func(d Decision) string {
-			return "the next term is open to " + cmp.Or(d.Successors, "every Pod") + d.Detail
+			return "the next term is open to " + cmp.Or(d.Successors, d.Candidate, "every Pod") + d.Detail
 		}},
 	{Reason: ReasonAcquired, rule: 28,
 		meaning: "a Pod of an adopted (unmodified) controller has acquired the lease",

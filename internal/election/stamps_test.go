@@ -102,6 +102,7 @@ func TestFromStampsOfLease(t *testing.T) {
 			want := &Observations{Last: tt.lease, held: tt.lease, preferred: tt.preferred, yieldsBy: tt.yieldsBy}
 			want.Tracker, want.HolderSince, want.Appointment = got.Tracker, tt.since, tt.appointment
 			want.Claim, want.HolderDuration, want.origins = tt.claim, tt.duration, got.origins
+			want.electors = electors{client: got.electors.client, clientTerm: got.electors.clientTerm}
 			if !reflect.DeepEqual(got, want) {
 				t.Errorf("got  %+v\nwant %+v", got, want)
 			}

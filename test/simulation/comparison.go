@@ -42,9 +42,8 @@ type trial struct {
 	template CandidateSpec
 	replicas int
 	strategy coordinationv1.CoordinatedLeaseStrategy
-	// rehearsal, if set, happens first. All Pods are then replaced, and only the Lease and the coordinator remember it.
-	rehearsal, event func(*stage)
-	trace            bool
+	event    func(*stage)
+	trace    bool
 }
 
 // stage is the cluster of a trial.
@@ -77,14 +76,6 @@ func (t trial) play(adopt bool) outcome {
 		return outcome{violation: err}
 	}
 	s.settle()
-	if t.rehearsal != nil {
-		t.rehearsal(s)
-		s.settle()
-		s.app.replicas = 0
-		s.settle()
-		s.app.replicas = t.replicas
-		s.settle()
-	}
 	s.Run(between(s.phase("event"), 0, s.timing().retry))
 	if s.Leader() == "" {
 		s.violated("nobody leads before the event")

@@ -38,11 +38,7 @@ type cell struct {
 }
 
 func (c *cell) trial(i int) trial {
-	t := trial{seed: uint64(i + 1), template: c.spec, replicas: c.replicas, strategy: cmp.Or(c.strategy, v1alpha1.Rollout), event: c.play}
-	if c.learned {
-		t.rehearsal = crash
-	}
-	return t
+	return trial{seed: uint64(i + 1), template: c.spec, replicas: c.replicas, strategy: cmp.Or(c.strategy, v1alpha1.Rollout), event: c.play}
 }
 
 // noise is what some requests more or less add to a time.
@@ -54,10 +50,15 @@ func (c *cell) failsOpenWithin() time.Duration {
 	return min(t.poll()+500*time.Millisecond, t.lease) + t.poll()
 }
 
+// isReserved reports whether a vacancy may be kept from a Pod. Java and Rust are never refused.
+func (c *cell) isReserved() bool { return c.reserves && c.spec.Client != Java && c.spec.Client != Rust }
+
 // losses returns how adoption was worse than plain election, and the trial that shows it best.
 func (c *cell) losses() (lost []string, worst int) {
 	var extra []time.Duration
 	var moreExits int
+	// A rollout without reservations may change the leader as often as in plain election.
+	promisesOneChange := c.oneChange && !c.unprovable && (!c.reserves || c.isReserved())
 	for i, adopted := range c.adopted {
 		plain := c.plain[i]
 		extra, moreExits = append(extra, adopted.leaderless-plain.leaderless), moreExits+adopted.exits-plain.exits
@@ -66,22 +67,18 @@ func (c *cell) losses() (lost []string, worst int) {
 			return []string{cmp.Or(plain.violation, adopted.violation).Error()}, i
 		case adopted.overlaps > plain.overlaps:
 			return []string{"two leaders"}, i
-		case c.oneChange && !c.unprovable && adopted.exits > 1:
+		case promisesOneChange && adopted.exits > 1:
 			return []string{fmt.Sprintf("%d changes of leader", adopted.exits)}, i
 		}
 	}
 	var allowed time.Duration
-	if c.reserves && c.replicas > 1 {
+	if c.isReserved() && c.replicas > 1 {
 		allowed = c.failsOpenWithin()
-	}
-	if c.firstTime {
-		// It waits for its lease duration from the poll that shows the holder cleared.
-		allowed += c.spec.Lease + c.spec.timing().poll()
 	}
 	if most := slices.Max(extra); most > allowed+noise {
 		lost = append(lost, fmt.Sprintf("%s longer without a leader, of which %s are allowed", most.Round(time.Millisecond), allowed))
 	}
-	if moreExits > 0 && !c.firstTime {
+	if moreExits > 0 {
 		lost = append(lost, fmt.Sprintf("%d more exits of leaders", moreExits))
 	}
 	return append(lost, c.missedTargets()...), slices.Index(extra, slices.Max(extra))

@@ -31,8 +31,6 @@ type form struct {
 	spec CandidateSpec
 	// unprovable says that no exit can be tied to the holder, and that adoption can only do no harm.
 	unprovable bool
-	// learned says that the elector has already reacted badly to the coordinator once, and firstTime that it is about to.
-	learned, firstTime bool
 }
 
 func electing(identity Identity, lease, renewDeadline, retry float64, traits ...func(*CandidateSpec)) CandidateSpec {
@@ -52,6 +50,7 @@ func staysUp(s *CandidateSpec)  { s.StaysUp = true }
 func static(s *CandidateSpec)   { s.Static = true }
 func sidecars(s *CandidateSpec) { s.Sidecars = 3 }
 func java(s *CandidateSpec)     { s.Client = Java }
+func rust(s *CandidateSpec)     { s.Client = Rust }
 func dotNet(s *CandidateSpec)   { s.Client = DotNet }
 
 var forms = []form{
@@ -72,8 +71,10 @@ var forms = []form{
 	{name: "CSI sidecar", spec: electing(DashedNode, 15, 10, 5, sidecars)},
 	{name: "csi-provisioner 5", spec: electing(Opaque, 15, 10, 5, sidecars), unprovable: true},
 	{name: "dotNET", spec: electing(PodAndRandom, 15, 10, 2, dotNet)},
-	{name: "Java at first", spec: electing(PodAndRandom, 15, 10, 2, java), unprovable: true, firstTime: true},
-	{name: "Java later", spec: electing(PodAndRandom, 15, 10, 2, java), unprovable: true, learned: true},
+	{name: "Java", spec: electing(PodAndRandom, 15, 10, 2, java), unprovable: true},
+	{name: "Spring", spec: electing(PodName, 15, 10, 2, java, staysUp), unprovable: true},
+	{name: "Rust", spec: electing(PodName, 15, 9, 5, rust)},
+	{name: "Rust with a random identity", spec: electing(PodAndRandom, 15, 9, 5, rust)},
 }
 
 // occasion is an ordinary event in the life of a controller.
@@ -173,7 +174,7 @@ func TestModelsOfPlainElection(t *testing.T) {
 		{"cainjector", "restart in place", 1, time.Minute, 95 * time.Second},
 		{"Karpenter", "rollout", 3, 0, 5 * time.Second},
 		{"Kyverno", "restart in place", 1, time.Second, 3 * time.Second},
-		{"Java at first", "crash", 3, 15 * time.Second, 23 * time.Second},
+		{"Java", "crash", 3, 15 * time.Second, 23 * time.Second},
 		{"dotNET", "crash", 3, 13 * time.Second, 19 * time.Second},
 	} {
 		f := forms[slices.IndexFunc(forms, func(f form) bool { return f.name == test.form })]

@@ -30,6 +30,8 @@ type history struct {
 	Absences []struct{ Pod string }
 	// ObserveOnly says why the lease is left to plain election.
 	ObserveOnly string
+	// MayNotRetry says that no Pod is refused.
+	MayNotRetry bool
 
 	text string
 	// failedAt is when Losses last changed.

@@ -163,6 +163,11 @@ func BuildFootprint(ctx context.Context) (string, error) {
 	return build(ctx, "test/programs/footprint", false)
 }
 
+// BuildServer builds test/programs/server, once per test run, and returns its path.
+func BuildServer(ctx context.Context) (string, error) {
+	return build(ctx, "test/programs/server", false)
+}
+
 // raceDetector reports whether this process has the race detector. Programs get it only then, so that they share their compiled
 // dependencies with it.
 func raceDetector() bool {

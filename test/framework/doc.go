@@ -77,7 +77,8 @@
 //
 // These clusters have no kubelets. Node.RunPod runs a process as the container
 // of a Pod under the model in test/kubelet, in real time. Cluster.Report writes
-// that model's report at a moment that the test chooses.
+// that model's report at a moment that the test chooses. Node.StartKubelets runs
+// every Pod that is scheduled, with its probes and a network of its own.
 //
 // Nothing outlives the test: its end, however violent, ends all processes and
 // removes all files. If a test fails, the logs and timelines are first copied

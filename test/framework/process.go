@@ -62,6 +62,8 @@ type Process struct {
 	host string
 	// container, if set, is what path is looked up in, and what the environment comes from.
 	container *container
+	// pod, if set, has the namespaces that it runs in.
+	pod *podSandbox
 	// stdout, if set, receives the lines of standard output, which then do not
 	// go to the log. line receives each line of the log.
 	stdout func(line string)
@@ -238,7 +240,11 @@ func (p *Process) spawnLocked() (*processRun, error) {
 		p.container.enter(cmd)
 	}
 	started := now()
-	err = spawn(cmd, p.host)
+	if p.pod != nil {
+		err = p.pod.do(cmd.Start)
+	} else {
+		err = spawn(cmd, p.host)
+	}
 	_, _ = outW.Close(), errW.Close()
 	if err != nil {
 		_, _, _ = logFile.Close(), outR.Close(), errR.Close()

@@ -61,6 +61,8 @@ type Pod struct {
 	mirrors  int
 	// mirrorDeleted is set until the API server has shown that.
 	mirrorDeleted bool
+	// probers is empty unless the Pod is from NewProbed.
+	probers []*prober
 }
 
 // New returns a Pod whose containers have yet to start. object must have a UID. It is copied.
@@ -87,6 +89,7 @@ func (p *Pod) Start(container string, now time.Time) {
 	p.Edit(func(pod *corev1.Pod) {
 		pod.Status.Phase = corev1.PodRunning
 		MarkStarted(pod, statusOf(pod, container), p.startingUntil)
+		p.setStarted(statusOf(pod, container), p.proberOf(container, Startup) == nil, p.startingUntil)
 	})
 }
 

@@ -1,0 +1,92 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Command server answers every request on port 8080, and knows nothing of elections. With --sidecar, it listens only while its Pod leads.
+// If the variable BROKEN is set, it is a broken release, and exits at its start.
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"log"
+	"net/http"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+)
+
+func main() {
+	sidecar := flag.String("sidecar", "", "address of `candidate sidecar`")
+	flag.Parse()
+	if os.Getenv("BROKEN") != "" {
+		log.Fatal("this release is broken")
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	if *sidecar == "" {
+		if err := serve(ctx); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
+	for ctx.Err() == nil {
+		if err := serveOneTerm(ctx, *sidecar); err != nil {
+			log.Print(err)
+			select {
+			case <-ctx.Done():
+			case <-time.After(time.Second):
+			}
+		}
+	}
+}
+
+// serve answers until the context ends.
+func serve(ctx context.Context) error {
+	server := &http.Server{Addr: ":8080", ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
+	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
+	if err := server.ListenAndServe(); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}
+
+// serveOneTerm waits until the Pod leads, and answers until the term or the context ends.
+func serveOneTerm(ctx context.Context, sidecar string) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+sidecar+"/lead", nil)
+	if err != nil {
+		return err
+	}
+	term, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer term.Body.Close()
+	if term.StatusCode != http.StatusOK {
+		return fmt.Errorf("the sidecar answers %s", term.Status)
+	}
+	leading, end := context.WithCancel(ctx)
+	go func() {
+		defer end()
+		for lines := bufio.NewScanner(term.Body); lines.Scan(); {
+			if lines.Text() == "event: end" {
+				return
+			}
+		}
+	}()
+	return serve(leading)
+}

@@ -1,0 +1,226 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package e2e
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/strategicpatch"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/util/cert"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/pkg/candidate"
+	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/kind/guide"
+)
+
+// twinRow is a way to use this project, and what a team would run without it.
+type twinRow struct {
+	name        string
+	ours, plain installation
+	// polls says that a standby learns of a free lease only at its next poll.
+	polls bool
+	cost  twinCost
+}
+
+// installation is a workload whose first container runs the team's program, and what is applied with it. It has one Service.
+type installation struct {
+	deployment *appsv1.Deployment
+	// statefulSet runs the Deployment's Pods in a StatefulSet instead.
+	statefulSet bool
+	objects     []client.Object
+}
+
+func (i installation) program() *corev1.Container {
+	return &i.deployment.Spec.Template.Spec.Containers[0]
+}
+
+func (i installation) readinessPeriod() time.Duration {
+	return time.Duration(i.program().ReadinessProbe.PeriodSeconds) * time.Second
+}
+
+func (i installation) asStatefulSet() installation {
+	i.statefulSet = true
+	return i
+}
+
+// withPolicy adds a policy that changes nothing, for its status.
+func (i installation) withPolicy(lease string) installation {
+	i.objects = append(i.objects, &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Name: "status"}, Spec: v1alpha1.LeasePolicySpec{Leases: []string{lease}}})
+	return i
+}
+
+// twinPrograms is what the rows run.
+type twinPrograms struct {
+	images framework.Images
+	// certificate is that of every webhook, for webhookHost.
+	certificate []byte
+}
+
+const webhookHost = "webhook.example.com"
+
+// oneLeaderServes is what a server pays for an election: its twin has every replica listening. A change of the leader is a few writes
+// and the start of a light program, and takes a retry period only if a write fails.
+var oneLeaderServes = twinCost{page: "docs/tasks/route-traffic.md", sentence: "Connections are refused until your program listens", perChange: candidate.DefaultRetryPeriod}
+
+func twinRows(t *testing.T) ([]twinRow, twinPrograms) {
+	m := twinManual{t}
+	certificate, key, err := cert.GenerateSelfSignedCertKey(webhookHost, nil, nil)
+	m.must(err)
+	wrapper, err := framework.BuildProgram(t.Context())
+	m.must(err)
+	server, err := framework.BuildServer(t.Context())
+	m.must(err)
+	files := map[string]string{"/program/candidate": wrapper, "/server": server}
+
+	project := m.operatorProject()
+	// operator installs the project as it is at that moment.
+	operator := func(path string) installation {
+		if files[path] == "" {
+			files[path] = project.build(filepath.Base(path))
+		}
+		i := m.install(readObjects(t, "testdata/twins/operator.yaml"), readObjects(t, filepath.Join(project.folder, "config/rbac/leader_election_role.yaml")))
+		i.program().Command = []string{path}
+		i.program().Env = []corev1.EnvVar{{Name: "CERTIFICATE", Value: string(certificate) + string(key)}}
+		return i
+	}
+	plainOperator := operator("/manager")
+	adopted := m.adopt(operator("/manager"), project.leaseName())
+	project.moveOver()
+	project.replace(`"1.0.0"`, `os.Getenv("VERSION")`)
+	moved := operator("/moved").withPolicy(project.leaseName())
+	m.merge(&moved.deployment.Spec.Template, m.block("docs/tasks/library.md", "## Describe the Pod", "yaml"))
+	plainServer := m.install(readObjects(t, "testdata/twins/server.yaml"))
+
+	rows := []twinRow{
+		{name: "operator", ours: moved, plain: plainOperator},
+		{name: "wrapped server", ours: m.wrappedServer(), plain: plainServer, cost: oneLeaderServes},
+		{name: "sidecar", ours: m.sidecar(), plain: plainServer, cost: oneLeaderServes},
+		{name: "adopted Deployment", ours: adopted, plain: plainOperator, polls: true},
+		{name: "adopted StatefulSet", ours: adopted.asStatefulSet(), plain: plainOperator.asStatefulSet(), polls: true},
+	}
+	return rows, twinPrograms{framework.Images{Entrypoints: map[string]string{"lease-candidate": wrapper}, Files: files}, certificate}
+}
+
+// twinManual makes installations from the manual's pages and samples.
+type twinManual struct{ *testing.T }
+
+// operatorProject returns a kubebuilder project with a webhook.
+func (m twinManual) operatorProject() *kubebuilderProject {
+	project := scaffold(m.T)
+	work, err := os.ReadFile("testdata/twins/work.go")
+	m.must(err)
+	m.must(os.WriteFile(filepath.Join(project.folder, "cmd/work.go"), work, 0o644))
+	project.replace("mgr.Add(work)", "setUp(mgr)")
+	project.replace("var tlsOpts []func(*tls.Config)", "tlsOpts := []func(*tls.Config){useCertificate}")
+	return project
+}
+
+// adopt adds the page's LeasePolicy, with the names of the operator's Lease and container.
+func (m twinManual) adopt(i installation, lease string) installation {
+	policy := &v1alpha1.LeasePolicy{}
+	m.must(yaml.UnmarshalStrict([]byte(m.block("docs/tasks/adopt.md", "## Write a LeasePolicy", "yaml")), policy))
+	policy.Spec.Leases = []string{lease}
+	policy.Spec.Pods.Container = i.program().Name
+	i.objects = append(i.objects, policy)
+	return i
+}
+
+// wrappedServer is the sample of exec with the page's container, and with a Service that points to the leader.
+func (m twinManual) wrappedServer() installation {
+	i := m.install(m.sample("exec"), m.sample("route")).withPolicy("example-exec")
+	pod := &i.deployment.Spec.Template
+	// The image has the binary, as the page allows.
+	pod.Spec.InitContainers = nil
+	m.merge(pod, m.block("docs/tasks/any-program.md", "### In a Pod", "yaml"))
+
+	const route = "docs/tasks/route-traffic.md"
+	m.merge(pod, m.block(route, "## Run the program", "yaml"))
+	service := regexp.MustCompile(`--service=\S+`).FindString(m.block(route, "Use this as the container's command", "sh"))
+	program := i.program()
+	program.Command = slices.Insert(program.Command, slices.Index(program.Command, "--"), service)
+	return i
+}
+
+// sidecar is the sample of the sidecar, with a server that needs no Python.
+func (m twinManual) sidecar() installation {
+	i := m.install(m.sample("sidecar")).withPolicy("example-sidecar")
+	i.program().Command = []string{"/server", "--sidecar=localhost:4040"}
+	return i
+}
+
+func (m twinManual) sample(name string) []*unstructured.Unstructured {
+	objects, err := framework.BuildKustomization("config/samples/" + name)
+	m.must(err)
+	return objects
+}
+
+func (m twinManual) install(manifests ...[]*unstructured.Unstructured) installation {
+	var i installation
+	for _, u := range slices.Concat(manifests...) {
+		object, err := clientgoscheme.Scheme.New(u.GroupVersionKind())
+		m.must(err)
+		m.must(runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, object))
+		if deployment, ok := object.(*appsv1.Deployment); ok {
+			i.deployment = deployment
+		} else {
+			i.objects = append(i.objects, object.(client.Object))
+		}
+	}
+	return i
+}
+
+func (m twinManual) block(path, sentence, language string) string {
+	page, err := guide.Read(path)
+	m.must(err)
+	block, err := page.Block(sentence, language)
+	m.must(err)
+	return strings.TrimSpace(block)
+}
+
+// merge merges a page's snippet into a Pod template, as kubectl patch does.
+func (m twinManual) merge(into *corev1.PodTemplateSpec, snippet string) {
+	original, err := json.Marshal(into)
+	m.must(err)
+	patch, err := yaml.YAMLToJSON([]byte(snippet))
+	m.must(err)
+	merged, err := strategicpatch.StrategicMergePatch(original, patch, into)
+	m.must(err)
+	var result corev1.PodTemplateSpec
+	m.must(yaml.UnmarshalStrict(merged, &result))
+	*into = result
+}
+
+func (m twinManual) must(err error) {
+	m.Helper()
+	if err != nil {
+		m.Fatal(err)
+	}
+}

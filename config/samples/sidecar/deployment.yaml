@@ -17,6 +17,8 @@ metadata:
   name: example-sidecar
 spec:
   replicas: 3
+  # A program that exits at its start can be ready for a moment. That must not count, or a broken release replaces the working Pods.
+  minReadySeconds: 10
   selector:
     matchLabels:
       app.kubernetes.io/name: example-sidecar
@@ -40,7 +42,7 @@ spec:
         image: lease-candidate
         # Makes it a sidecar, which is told to end after all other containers have ended: the lease moves when the work has stopped.
         restartPolicy: Always
-        args: ["sidecar", "--election=example-sidecar", "--lead-on-request", "--service=example-sidecar:8080"]
+        args: ["sidecar", "--election=example-sidecar", "--lead-on-request", "--http=:4040", "--service=example-sidecar:8080"]
         env: # Says who leads and where, and lets the LeaseCandidate go with its Pod.
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
@@ -48,6 +50,8 @@ spec:
         - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
         - {name: POD_IPS, valueFrom: {fieldRef: {fieldPath: status.podIPs}}}
         - {name: CONTAINER_NAME, value: candidate}
+        # Stops the rollout of a release that cannot lead. Other Pods can read this port, but cannot lead or resign through it.
+        readinessProbe: {httpGet: {path: /readyz, port: 4040}, periodSeconds: 5, timeoutSeconds: 5}
         resources:
           requests:
             cpu: 10m

@@ -107,9 +107,10 @@ const inTreeUser = "system:apiserver"
 
 // auditRecord is the part of an audit.k8s.io/v1 Event that is read.
 type auditRecord struct {
-	Stage string `json:"stage"`
-	Verb  string `json:"verb"`
-	User  struct {
+	Stage      string `json:"stage"`
+	RequestURI string `json:"requestURI"`
+	Verb       string `json:"verb"`
+	User       struct {
 		Username string `json:"username"`
 		UID      string `json:"uid"`
 	} `json:"user"`
@@ -142,6 +143,10 @@ type auditedObject struct {
 func (f *auditFeed) line(apiServer, line string) {
 	var rec auditRecord
 	if err := json.Unmarshal([]byte(line), &rec); err != nil || rec.Stage != "ResponseComplete" {
+		return
+	}
+	if strings.Contains(rec.RequestURI, "dryRun=") {
+		// It has stored nothing.
 		return
 	}
 	w := auditedWrite{

@@ -147,6 +147,10 @@ type RenewalGap struct {
 const (
 	// EndAPIServerUnavailable says that writes to Leases failed or were slow, for all leaders and for the coordinator.
 	EndAPIServerUnavailable = "APIServerUnavailable"
+	// EndAPIServerRestarted says that the leader ran in a static Pod, and that the kube-apiserver on its node restarted.
+	EndAPIServerRestarted = "APIServerRestarted"
+	// EndEtcdRestarted says the same of the etcd on its node.
+	EndEtcdRestarted = "EtcdRestarted"
 	// EndStoppedRenewing says that this leader stopped renewing while other leaders went on. Why it did is not known.
 	EndStoppedRenewing = "StoppedRenewing"
 	// EndOOMKilled says that the leader's container ran out of memory.
@@ -155,7 +159,7 @@ const (
 	EndExited = "Exited"
 	// EndEvicted says that the leader's Pod was evicted or preempted.
 	EndEvicted = "Evicted"
-	// EndRolledOut says that a rollout replaced the leader's Pod.
+	// EndRolledOut says that a rollout replaced the leader's Pod, or that the manifest of its static Pod was changed.
 	EndRolledOut = "RolledOut"
 	// EndPodDeleted says that the leader's Pod was deleted for another reason.
 	EndPodDeleted = "PodDeleted"

@@ -51,7 +51,7 @@ func TestCausesOfOneHolder(t *testing.T) {
 		candidates  candidates
 		want, says  string
 	}{
-		"silence":                       {want: v1alpha1.EndStoppedRenewing, says: "the cause is unknown: check its Pod's log, its credentials and roles, and its CPU"},
+		"silence":                       {want: v1alpha1.EndStoppedRenewing, says: "the cause is unknown: check its Pod's log, its credentials and roles, its CPU, and API Priority and Fairness"},
 		"an exit at the renew deadline": {own: pods{exited(112, 1, "Error")}, want: v1alpha1.EndStoppedRenewing, says: "later container main exited"},
 		"the same with code 0":          {own: pods{exited(112, 0, "Completed")}, want: v1alpha1.EndStoppedRenewing},
 		"a crash":                       {own: pods{exited(101, 1, "Error")}, want: v1alpha1.EndExited, says: "with code 1"},

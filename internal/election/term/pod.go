@@ -42,8 +42,9 @@ type podEvidence struct {
 	exit      *corev1.ContainerStateTerminated
 	container string
 	nodeLost  bool
-	// replaced is set if another static Pod, or another version, has started in its place.
+	// replaced is set if another version has registered in its place.
 	replaced bool
+	mirrorEvidence
 }
 
 // Pod returns the holder's Pod as it was last seen; nil if it never was. Read-only.
@@ -89,7 +90,9 @@ func (t *Term) SeeOtherPods(pods []*corev1.Pod) {
 	switch {
 	case own == nil:
 	case podinfo.IsStatic(own):
-		t.replaced = t.replaced || slices.ContainsFunc(pods, t.replacesStaticPod)
+		if i := slices.IndexFunc(pods, func(p *corev1.Pod) bool { return p.Name == own.Name && p.UID != own.UID }); i >= 0 {
+			t.seeNextMirror(pods[i])
+		}
 	case t.pod.disposal == v1alpha1.EndPodDeleted && !t.pod.refilled:
 		for _, sibling := range podcandidate.YoungerSiblings(own, pods) {
 			if !podcandidate.SameRevision(own, sibling) {
@@ -101,14 +104,6 @@ func (t *Term) SeeOtherPods(pods []*corev1.Pod) {
 			}
 		}
 	}
-}
-
-// replacesStaticPod reports whether the Pod mirrors a changed manifest of the holder's, and has started as soon as the holder stopped.
-func (t *Term) replacesStaticPod(pod *corev1.Pod) bool {
-	startedAtOnce := func(s corev1.ContainerStatus) bool {
-		return s.State.Running != nil && t.followedAtOnce(s.State.Running.StartedAt.Time)
-	}
-	return pod.Name == t.pod.last.Name && pod.UID != t.pod.last.UID && slices.ContainsFunc(t.holderContainers(pod), startedAtOnce)
 }
 
 // disposalOf returns why the Pod is being stopped, and since when; "" if it is not.

@@ -83,8 +83,8 @@ func ViewOf(c *snapshot.Cluster) checks.ViewFunc {
 	}
 }
 
-// readCandidatePods looks for the Pods of the registered candidates whose lease nobody renews. Without Pods, their workload has stopped
-// on purpose. Call it after readLeases.
+// readCandidatePods looks for the Pods of the registered candidates whose lease nobody renews.
+// Call it after readLeases.
 func (g *gatherer) readCandidatePods(ctx context.Context) {
 	renewed := map[types.NamespacedName]bool{}
 	for _, l := range g.facts.Leases.List {

@@ -138,6 +138,7 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 	f.APIServers = apiServers(f.Leases.List)
 	f.ServerWarnings = warnings.texts()
 	f.Now, f.Ahead = g.api.Clock.Now(), g.api.Clock.Ahead()
+	g.readWorkloads(ctx)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("no answer in time: %w", err)
 	}

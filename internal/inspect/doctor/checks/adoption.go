@@ -95,7 +95,7 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 		f.add(adoptedObserved, c.about(), c.explanation.ObservedOnly+"; check the selector in the LeasePolicy or in the Lease's annotation")
 	case c.explanation.ObservedOnly != "":
 		f.add(adoptedObserved, c.about(), c.explanation.ObservedOnly)
-	case protocol.Read(c.lease).Paused || x.idle(c):
+	case protocol.Read(c.lease).Paused || x.unattended(c):
 	case !protocol.Steered(c.lease):
 		f.add(adoptedUnmarked, c.about(), "has no label "+v1alpha1.SteeredLabel)
 	case c.leader == nil || failover.NoProof == protocol.NotRenewed:

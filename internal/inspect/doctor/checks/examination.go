@@ -39,6 +39,8 @@ type examination struct {
 	inTree, own lockState
 	// contests are the leases that have candidates or are adopted, by name.
 	contests []contest
+	// deserted are the leases that once had candidates, and that nobody renews. A candidate that exits takes its LeaseCandidate along.
+	deserted []contest
 }
 
 // contest is a lease with its candidates.
@@ -94,7 +96,7 @@ func newExamination(f *Facts) *examination {
 	x := &examination{Facts: f}
 	x.gate = x.whichGate()
 	x.inTree, x.own = f.InTreeLock.state(f.Now), f.OwnLock.state(f.Now)
-	x.contests = x.contest()
+	x.contests, x.deserted = x.contest()
 	return x
 }
 
@@ -191,9 +193,9 @@ func (x *examination) coordinates(namespace string) bool {
 }
 
 // contest asks the election about each coordinated lease, with all stamps converted to the API server's clock.
-func (x *examination) contest() []contest {
+func (x *examination) contest() (contests, deserted []contest) {
 	if x.View == nil {
-		return nil
+		return nil, nil
 	}
 	registered := map[types.NamespacedName][]Candidate{}
 	var clockedCandidates []*strategy.Candidate
@@ -212,13 +214,20 @@ func (x *examination) contest() []contest {
 		}
 	}
 	view := x.View(clockedLeases, clockedCandidates, x.fieldsKept(), x.Settings, x.Now)
-	var contests []contest
+	coordinated := map[types.NamespacedName]bool{}
 	for _, key := range view.Coordinated() {
+		coordinated[key] = true
 		if x.coordinates(key.Namespace) {
 			contests = append(contests, judge(view, key, leases[key], registered[key]))
 		}
 	}
-	return contests
+	for _, l := range x.Leases.List {
+		key := types.NamespacedName{Namespace: l.Namespace, Name: l.Name}
+		if !coordinated[key] && x.coordinates(key.Namespace) && wasCoordinated(l) && !x.renews(l) {
+			deserted = append(deserted, judge(view, key, l, nil))
+		}
+	}
+	return contests, deserted
 }
 
 func judge(view View, key types.NamespacedName, l *coordinationv1.Lease, registered []Candidate) contest {

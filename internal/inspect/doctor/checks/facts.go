@@ -75,6 +75,8 @@ type Facts struct {
 	Events        Events
 	LeasePolicies LeasePolicies
 	Histories     Histories
+	// Workloads has those of NamespacesInDoubt, by namespace.
+	Workloads map[string]Workloads
 	// View must be set if there are leases or candidates.
 	View ViewFunc
 }

@@ -38,9 +38,9 @@ var (
 	}
 	leaseVacant = &Outcome{
 		ID: "lease-vacant", Severity: Error,
-		When:   "A coordinated lease has had no leader for longer than an election takes.",
+		When:   "A coordinated lease has had no leader for longer than an election takes, or has none while every replica is in a crash loop.",
 		Impact: "No replica is doing the leader's work.",
-		Remedy: "See in the result of the check `coordinator` whether a coordinator is active. Then find out why the lease has no leader: `kubectl lease-coordinator explain NAMESPACE/NAME`.",
+		Remedy: "See in the result of the check `coordinator` whether a coordinator is active. Then find out why the lease has no leader: `kubectl lease-coordinator explain NAMESPACE/NAME`. If no candidate runs, read the workload's events and the logs of its Pods. If the workload no longer uses the Lease, delete the Lease.",
 	}
 	leaseElecting = &Outcome{
 		ID: "lease-electing", Severity: Note,
@@ -56,22 +56,72 @@ var (
 	}
 	leaseIdle = &Outcome{
 		ID: "lease-idle", Severity: Note,
-		When:   "A lease has no leader, and no replica runs or is starting. Its workload is scaled to zero, suspended, finished or deleted. Candidates that were stopped outside Pods look the same.",
+		When:   "A lease has no leader, and its workload wants no replica or is gone. doctor looks for a Deployment, StatefulSet, DaemonSet or ReplicaSet by the selector of an adopted lease, by the names of the last Pods, and by the flag `--election`. Registered candidates that ran outside Pods, or in another namespace than the Lease, look the same. The leases of kube-controller-manager and kube-scheduler are never idle.",
 		Impact: "No replica is doing the leader's work. The next replica that starts will lead.",
 		Remedy: "None needed, unless the workload is meant to run.",
 	}
 )
+
+func checkLeaders(x *examination, f *findings) {
+	if x.unread() == "" {
+		for i := range x.deserted {
+			x.checkDeserted(&x.deserted[i], f)
+		}
+	}
+	eachContest((*examination).checkLeader)(x, f)
+}
+
+// checkDeserted says nothing of an idle lease, since every workload that was ever removed has left one behind.
+func (x *examination) checkDeserted(c *contest, f *findings) {
+	isHeld := c.claim.Holder != "" && x.Now.Before(c.claim.End())
+	if d := x.demandFor(c); c.coordinable() && !isHeld && !x.competesElsewhere(c, d) {
+		x.checkDemand(c, d, f)
+	}
+}
+
+// checkDemand judges a lease that has neither a leader nor a candidate. It adds no finding if the lease is idle.
+func (x *examination) checkDemand(c *contest, d demand, f *findings) (idle bool) {
+	if d.wanted == "" {
+		unknown := cmp.Or(c.replicasUnknown(), x.Workloads[c.podNamespace()].Unknown)
+		if unknown != "" {
+			f.unchecked(c.about(), "it has no leader, and whether its workload wants a replica is unknown: "+unknown)
+		}
+		return unknown == ""
+	}
+	outcome, found := x.judgeVacancy(c)
+	switch i := slices.IndexFunc(d.pods, x.isUnderWay); {
+	case allCrashLoop(d.pods):
+		outcome, found = leaseVacant, crashLooping
+	case i >= 0 && !slices.ContainsFunc(d.pods, func(pod *corev1.Pod) bool { return !HasLeft(pod) && !x.isUnderWay(pod) }):
+		outcome, found = leaseElecting, "Pod "+d.pods[i].Name+" is starting, or is being replaced"
+	}
+	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; %s, but no candidate runs", found, d.wanted))
+	return false
+}
+
+const crashLooping = "every replica is in a crash loop"
+
+// isUnderWay reports whether a Pod is stopping within its grace period, is starting, or has had no time to register yet.
+func (x *examination) isUnderWay(pod *corev1.Pod) bool {
+	if pod.DeletionTimestamp != nil {
+		return x.Now.Before(pod.DeletionTimestamp.Time)
+	}
+	return x.isStarting(pod) || !hasFailed(pod) && slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
+		return s.State.Running != nil && x.Now.Sub(s.State.Running.StartedAt.Time) <= 2*x.Settings.ElectionDuration
+	})
+}
 
 func (x *examination) checkLeader(c *contest, f *findings) {
 	if !c.coordinable() {
 		return
 	}
 	leaderless := c.explanation.Leader() == "" && c.stop != election.ReasonForeignStrategy
-	if x.idle(c) {
-		if unknown := c.replicasUnknown(); leaderless && unknown != "" {
-			f.unchecked(c.about(), "it has no leader, and whether it has Pods is unknown: "+unknown)
-		} else if leaderless {
-			f.add(leaseIdle, c.about(), "no leader, and no replica runs")
+	if x.unattended(c) {
+		if !leaderless {
+			return
+		}
+		if idle := x.checkDemand(c, x.demandFor(c), f); idle {
+			f.add(leaseIdle, c.about(), "no leader, and no replica runs or is wanted")
 		}
 		return
 	}
@@ -93,6 +143,9 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 	// A replica that has started, and does not take the lease, is not excused by another that is starting.
 	if starting >= 0 && !slices.ContainsFunc(c.pods, func(pod *corev1.Pod) bool { return !HasLeft(pod) && !x.isStarting(pod) }) {
 		outcome, found = leaseElecting, "Pod "+c.pods[starting].Name+" is starting"
+	}
+	if allCrashLoop(slices.Concat(c.pods, x.demandFor(c).pods)) {
+		outcome, found = leaseVacant, crashLooping
 	}
 	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; waiting: %s", found, plural(c.live(), "candidate")))
 }
@@ -147,8 +200,8 @@ func (x *examination) firstAppeared(c *contest) time.Time {
 	return slices.MinFunc(times, time.Time.Compare)
 }
 
-// idle reports whether no replica is meant to lead, as far as Pods and candidates show. A last Pod may still be stopping.
-func (x *examination) idle(c *contest) bool {
+// unattended reports whether no replica competes for the lease. A last Pod may still be stopping.
+func (x *examination) unattended(c *contest) bool {
 	// A registered leader that renews is there, whatever has become of its LeaseCandidate.
 	return (c.adopted() || !x.renews(c.lease)) && !slices.ContainsFunc(c.standings, func(s election.Standing) bool { return !x.isGone(c, s) })
 }

@@ -157,7 +157,7 @@ var (
 var leaseChecks = []Check{
 	{ID: "elections", Question: "Which leases are coordinated, and could all their candidates be read?", Outcomes: []*Outcome{candidateUnreadable}, run: checkElections},
 	{ID: "lease-names", Question: "Can the coordinator manage the Lease that each candidate names in `spec.leaseName`?", Outcomes: []*Outcome{leaseExcluded, leaseNameInvalid}, run: eachContest((*examination).checkName)},
-	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseElecting, leaseIdle, heldOff}, run: eachContest((*examination).checkLeader)},
+	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseElecting, leaseIdle, heldOff}, run: checkLeaders},
 	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored}, run: eachContest((*examination).checkStrategy)},
 	{ID: "shared-leases", Question: "Do all candidates of a lease use the same LeaseCandidate API, and do they all belong to the same workload?", Outcomes: []*Outcome{kindsMixed, leaseShared}, run: eachContest((*examination).checkShared)},
 	{ID: "holders", Question: "Is the holder of a lease one of its candidates?", Outcomes: []*Outcome{holderUncoordinated}, run: eachContest((*examination).checkHolder)},

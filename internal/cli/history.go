@@ -100,11 +100,8 @@ func (r *reading) terms(ctx context.Context, on *cmdbase.Objects, name string, s
 	var terms []timeline.Term
 	from := metav1.NewMicroTime(on.Now.Add(-since))
 	for _, key := range keys {
-		x, known, lease := on.Of(key), on.Terms[key], on.View().Ledger.Known(key).Lease
-		if present, ok := history.Present(lease); ok {
-			known, _ = history.Add(known, history.Place(present, x), nil)
-		}
-		for i, t := range history.Settle(known, lease, x.VacantSince()) {
+		x, lease := on.Of(key), on.View().Ledger.Known(key).Lease
+		for i, t := range history.UpToDate(on.Terms[key], lease, x) {
 			term := timeline.Term{Lease: key.String(), LeaseTerm: t, Why: history.Sentence(t)}
 			if i == 0 {
 				term.Current = t.Ended.IsZero() && (x.Leader() != "" || lease == nil)

@@ -59,6 +59,9 @@ const (
 	// briefVacancy is how long a lease may be without a leader before that is written down by itself. So an ordinary change of leader
 	// costs one write.
 	briefVacancy = 3 * time.Second
+	// noteDelay is how long a new term of an adopted lease waits for the coordinator to note on the Lease how it began, for the same reason.
+	// Some Leases never get that note.
+	noteDelay = 2 * time.Second
 )
 
 // Recorder writes the LeaseHistories. Its fields must be set.
@@ -83,13 +86,16 @@ type recorded struct {
 	holder   string
 	acquired protocol.Stamp
 	ended    bool
-	losses   []term.Loss
+	// noted is set if the Lease says how the term began.
+	noted  bool
+	losses []term.Loss
 }
 
 // covers reports whether the other has no news. Old losses are forgotten, which is none.
 func (r recorded) covers(other recorded) bool {
 	isNew := func(l term.Loss) bool { return !slices.Contains(r.losses, l) }
-	return r.holder == other.holder && r.acquired == other.acquired && r.ended == other.ended && !slices.ContainsFunc(other.losses, isNew)
+	sameTerm := r.holder == other.holder && r.acquired == other.acquired && r.ended == other.ended
+	return sameTerm && (r.noted || !other.noted) && !slices.ContainsFunc(other.losses, isNew)
 }
 
 // NewClient returns a client for the histories alone, so that they never delay an election.
@@ -197,7 +203,9 @@ func (r *Recorder) Reconcile(ctx context.Context, request reconcile.Request) (re
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	err := r.record(ctx, x.Lease, func(known []v1alpha1.LeaseTerm) []v1alpha1.LeaseTerm { return merge(known, seen, x) })
+	err := r.record(ctx, x.Lease, func(known []v1alpha1.LeaseTerm) []v1alpha1.LeaseTerm {
+		return seen.Merge(known, x.VacantSince(), describer(x))
+	})
 	switch {
 	case err == nil:
 		r.wrote(key, state)
@@ -222,11 +230,20 @@ func stateOf(seen term.Summary, x *election.Explanation) (state recorded, settle
 	}
 	newest := seen.Terms[len(seen.Terms)-1]
 	state.holder, state.acquired = protocol.HolderOf(newest.Lease), newest.Acquired
+	_, state.noted = protocol.LastChange(newest.Lease)
 	if state.ended {
 		return state, !brieflyVacant(seen, x)
 	}
+	return state, !newest.Over && !awaitsNote(seen, x)
+}
+
+func awaitsNote(seen term.Summary, x *election.Explanation) bool {
+	if len(seen.Terms) == 0 {
+		return false
+	}
+	newest := seen.Terms[len(seen.Terms)-1]
 	_, noted := protocol.LastChange(newest.Lease)
-	return state, !newest.Over && (noted || !protocol.Steered(newest.Lease))
+	return !noted && protocol.Steered(newest.Lease) && x.Now.Sub(newest.Began) < noteDelay
 }
 
 func brieflyVacant(seen term.Summary, x *election.Explanation) bool {
@@ -239,6 +256,8 @@ func nextLook(seen term.Summary, x *election.Explanation) time.Duration {
 	// The coordinator does not follow the claim on a lease that it leaves alone.
 	unattended := x.Decision.RevisitAt.IsZero() || x.Decision.RevisitAt.After(x.NotBefore)
 	switch {
+	case !vacant && awaitsNote(seen, x):
+		return noteDelay
 	case vacant && brieflyVacant(seen, x):
 		return briefVacancy
 	case vacant && coordinated && !x.Decision.Vacancy():

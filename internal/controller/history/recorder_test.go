@@ -135,6 +135,23 @@ func (f *fixture) shows(want ...string) {
 	}
 }
 
+var start = time.Date(2030, 1, 2, 3, 4, 0, 0, time.UTC)
+
+// led returns a Lease whose holder was named at that second, and how; "" for somebody who did not say it.
+func led(second int, holder, from, why string) *coordinationv1.Lease {
+	acquired := metav1.NewMicroTime(start.Add(time.Duration(second) * time.Second))
+	renewed := metav1.NewMicroTime(acquired.Add(time.Second))
+	l := &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{
+		HolderIdentity: &holder, LeaseDurationSeconds: new(int32(15)), AcquireTime: &acquired, RenewTime: &renewed, Strategy: new(v1alpha1.Sticky),
+	}}
+	l.Annotations = map[string]string{v1alpha1.FencingTokenAnnotation: fmt.Sprint(100 + second)}
+	if why != "" {
+		change := protocol.Change{From: from, Why: why, When: metav1.Time(acquired), Leaderless: metav1.Duration{Duration: 3 * time.Second}}
+		change.Notes(holder, protocol.Request{}).Annotate(l)
+	}
+	return l
+}
+
 func stamp(second int) *metav1.MicroTime {
 	return new(metav1.NewMicroTime(start.Add(time.Duration(second) * time.Second)))
 }
@@ -246,8 +263,8 @@ func TestTermsOfTheInTreeCoordinator(t *testing.T) {
 
 	// The plugin, and a coordinator that has restarted, find the last term.
 	terms, _ := f.record(0)
-	found, _ := Present(f.lease)
-	if _, added := Add(terms, found, nil); added || !terms[0].Acquired.Equal(stamp(120)) || terms[0].Unobserved {
+	_, x := f.known(leaseKey)
+	if added := len(UpToDate(terms, f.lease, x)) > len(terms); added || !terms[0].Acquired.Equal(stamp(120)) || terms[0].Unobserved {
 		t.Errorf("added: %t; the history is %+v", added, terms)
 	}
 }
@@ -266,4 +283,35 @@ func TestReleaseThatKeepsTheName(t *testing.T) {
 	release.Spec.AcquireTime, release.Spec.LeaseDurationSeconds = &metav1.MicroTime{Time: stamp(3).Add(-time.Microsecond)}, new(int32(1))
 	f.see(first, release, acquires(5, "b", "a", protocol.ChangeAcquired, 1))
 	f.shows("b: acquired by plain election; ", "a: acquired by plain election; "+v1alpha1.EndReleased)
+}
+
+// The coordinator notes nothing on a Lease that it only observes, or whose elector writes no acquireTime.
+func TestTermsThatAreNeverNoted(t *testing.T) {
+	for _, dated := range []bool{true, false} {
+		f := newFixture(t)
+		for i, holder := range []string{"a", "b", "a"} {
+			l := led(60*i, holder, "", "")
+			l.Labels = map[string]string{v1alpha1.SteeredLabel: "true"}
+			if !dated {
+				l.Spec.AcquireTime = nil
+			}
+			f.see(l)
+			_, wait := f.record(0)
+			f.now = f.now.Add(wait)
+			terms, _ := f.record(1)
+			if len(terms) != i+1 || statusOf(terms).Leader != holder || i > 0 && terms[1].Ended.IsZero() {
+				t.Fatalf("dated: %t: %s leads, and the history is %+v", dated, holder, terms)
+			}
+		}
+	}
+}
+
+func TestNoteThatComesLate(t *testing.T) {
+	f := newFixture(t)
+	f.see(led(0, "a", "", ""))
+	f.record(1)
+	f.see(renewed(led(0, "a", "", protocol.ChangeRequested), 3))
+	if terms, _ := f.record(1); len(terms) != 1 || terms[0].Reason != protocol.ChangeRequested {
+		t.Errorf("the history is %+v", terms)
+	}
 }

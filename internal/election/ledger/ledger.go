@@ -107,6 +107,7 @@ func (l *Ledger) Activated(now time.Time) {
 	for _, of := range l.leases { //ordered: each by itself
 		of.observed.Interrupted, of.inOutage = now, true
 		of.reachable()
+		of.terms.SeeUnattended()
 	}
 	l.DecideAll()
 }

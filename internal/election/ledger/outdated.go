@@ -29,6 +29,7 @@ func (l *Ledger) SeePodsCurrent(key types.NamespacedName, selection protocol.Pod
 	}
 	of.pods.outdated = !current
 	if current {
+		of.terms.SeeUnattended()
 		l.reconsider(key, of)
 	} else {
 		// The last decision had its evidence.

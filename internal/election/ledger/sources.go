@@ -33,6 +33,9 @@ func (l *Ledger) Await(s Source) { l.unread = append(l.unread, s) }
 func (l *Ledger) Listed(s Source) {
 	if isIt := func(other Source) bool { return other == s }; slices.Contains(l.unread, s) || slices.Contains(l.refused, s) {
 		l.unread, l.refused = slices.DeleteFunc(l.unread, isIt), slices.DeleteFunc(l.refused, isIt)
+		if s == LabelledPods(s.Namespace) {
+			l.seePodsListed(s.Namespace)
+		}
 		l.DecideAll()
 	}
 }

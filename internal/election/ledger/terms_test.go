@@ -59,12 +59,13 @@ func (f *fixture) runningPod() *corev1.Pod {
 // The coordinator's own kube-apiserver may be the only one that is away.
 func TestGapAfterTheCoordinatorWasCutOff(t *testing.T) {
 	for name, test := range map[string]struct {
-		listed, replayed bool
-		want             string
+		listed, read, replayed bool
+		want                   string
 	}{
 		"the watch goes on, and has no renewal":   {want: v1alpha1.EndAPIServerUnavailable},
 		"the watch goes on, and has all renewals": {replayed: true},
 		"a list has only the last renewal":        {listed: true},
+		"a read overtakes the watch":              {read: true},
 	} {
 		f := newFixture(t)
 		f.adopts()
@@ -80,6 +81,9 @@ func TestGapAfterTheCoordinatorWasCutOff(t *testing.T) {
 		}
 		if !test.replayed {
 			renewals = renewals[len(renewals)-1:]
+		}
+		if test.read {
+			f.see(sighting{lease: renewals[0]}, f.clock)
 		}
 		for _, renewal := range renewals {
 			f.sees(renewal)
@@ -143,5 +147,20 @@ func TestLossOfAPodThatIsGone(t *testing.T) {
 	f.Reconcile(leaseKey, f.mode(), f.clock)
 	if got := f.loss(); got.Reason != v1alpha1.EndPodDeleted || !strings.HasSuffix(got.Message, "the kubelet reported no exit") {
 		t.Errorf("got %+v", got)
+	}
+}
+
+func TestFailoverThatWaitedForTheCoordinator(t *testing.T) {
+	for _, stoodBy := range []bool{false, true} {
+		f := newFixture(t)
+		f.adopts(f.runningPod())
+		f.leads("a")
+		f.elapse(20 * time.Second)
+		if stoodBy {
+			f.Activated(f.clock)
+		}
+		if got := f.loss(); got.Reason == "" || strings.Contains(got.Message, "the failover waited") == stoodBy {
+			t.Errorf("stood by: %t: got %+v", stoodBy, got)
+		}
 	}
 }

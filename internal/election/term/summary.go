@@ -36,6 +36,8 @@ type Seen struct {
 	// Lease is its last state in that term. Read-only.
 	Lease *coordinationv1.Lease
 	Beginning
+	// Began is when the coordinator first saw it.
+	Began time.Time
 	// Over is set once the Lease has left the term behind.
 	Over bool
 }
@@ -45,7 +47,7 @@ func (r *Record) Summary(tracker *protocol.CoordinatorTracker, server *Server, n
 	r.review(server, now)
 	add := func(t *Term) {
 		if over := t.Cause != protocol.NoCause; over || t == r.present {
-			s.Terms = append(s.Terms, Seen{t.lease, t.Beginning, over})
+			s.Terms = append(s.Terms, Seen{t.lease, t.Beginning, t.Began, over})
 		}
 		if l := r.lossOf(t, tracker, server, now); l.Reason != "" {
 			s.Losses = append(s.Losses, l)

@@ -53,8 +53,10 @@ type sinceRenewal struct {
 	podEvidence
 	// countedStopped is when the Server counts this very Lease as having stopped; zero if it does not.
 	countedStopped time.Time
-	// unwatched is set if the Leases were listed anew. A list shows only the last of any renewals in between.
+	// unwatched is set if a list or a read has overtaken the watch. Those show only the last of any renewals in between.
 	unwatched bool
+	// unattended is set if the coordinator could not have acted on an exit throughout: it stood by, or did not see the Pods.
+	unattended bool
 	// unwritable is set if the API server has not dealt with the coordinator's own write to the Lease.
 	unwritable bool
 	// told is the reason that was last reported.
@@ -63,8 +65,8 @@ type sinceRenewal struct {
 
 // Beginning is how a term began.
 type Beginning struct {
-	// Acquired is the Lease's acquireTime. The in-tree coordinator writes none, so it is the renewTime of its appointment; 0 if that was
-	// not seen.
+	// Acquired is the Lease's acquireTime. The in-tree coordinator writes none, so it is the renewTime of its appointment, or the
+	// first one of an elector that writes none either; 0 if that was not seen.
 	Acquired protocol.Stamp
 	// From is the holder before, and Vacancy how long after its probable stop this one was named; "" and 0 if that was not seen.
 	From    string
@@ -81,6 +83,9 @@ type Choice struct {
 	// ByReason is what an operator has given as the reason for a request.
 	ByReason string
 }
+
+// watched reports whether the coordinator has seen the last renewal happen, and every change of the Lease since.
+func (t *Term) watched() bool { return !t.Renewed.IsZero() && !t.unwatched }
 
 // due returns how long after a renewal a healthy holder has renewed again at the latest.
 func (t *Term) due() time.Duration {

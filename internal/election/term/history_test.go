@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package history
+package term
 
 import (
 	"fmt"
@@ -49,13 +49,13 @@ func TestTerms(t *testing.T) {
 	var terms []v1alpha1.LeaseTerm
 	see := func(l *coordinationv1.Lease) bool {
 		t.Helper()
-		present, ok := Present(l)
+		present, ok := Shown(l)
 		if !ok {
 			t.Fatalf("%v shows no term", l)
 		}
-		var added bool
-		terms, added = Add(terms, present, new(time.Duration))
-		return added
+		before := len(terms)
+		terms = Add(terms, present, new(time.Duration))
+		return len(terms) > before
 	}
 	want := func(lines ...string) {
 		t.Helper()
@@ -94,9 +94,9 @@ func TestTerms(t *testing.T) {
 
 	for i := range 2 * maxTerms {
 		long := led(300+60*i, "a", "a", "Expired")
-		present, _ := Present(long)
+		present, _ := Shown(long)
 		present.Sentence = strings.Repeat("ä", 1000)
-		terms, _ = Add(terms, present, new(time.Duration))
+		terms = Add(terms, present, new(time.Duration))
 	}
 	if len(terms) != maxTerms || len(terms[0].Sentence) > maxText {
 		t.Errorf("there are %d terms with sentences of %d bytes", len(terms), len(terms[0].Sentence))
@@ -110,7 +110,7 @@ func TestNoTerm(t *testing.T) {
 	for name, l := range map[string]*coordinationv1.Lease{
 		"no lease": nil, "appointed": appointed, "revoked": led(0, v1alpha1.RevokedHolder, "a", "Preempted"), "released": led(0, "", "", ""), "empty": {},
 	} {
-		if term, ok := Present(l); ok {
+		if term, ok := Shown(l); ok {
 			t.Errorf("%s: %+v", name, term)
 		}
 	}
@@ -122,7 +122,7 @@ func TestEndThatNobodySaw(t *testing.T) {
 		{want: v1alpha1.EndUnknown},
 		{recorded: v1alpha1.EndExited, want: v1alpha1.EndExited},
 	} {
-		terms, _ := Add([]v1alpha1.LeaseTerm{{Holder: "a", EndReason: test.recorded}}, v1alpha1.LeaseTerm{Holder: "b", From: test.from}, nil)
+		terms := Add([]v1alpha1.LeaseTerm{{Holder: "a", EndReason: test.recorded}}, v1alpha1.LeaseTerm{Holder: "b", From: test.from}, nil)
 		if got := terms[1].EndReason; got != test.want {
 			t.Errorf("%+v: the reason is %q", test, got)
 		}

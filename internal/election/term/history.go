@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-package history
+package term
 
 import (
 	"cmp"
@@ -24,8 +24,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -36,9 +34,9 @@ const (
 	maxText, maxMessage = 300, 400
 )
 
-// Present returns the term that a Lease shows, with whatever the Lease itself says about it. ok is false while nobody leads: a term
+// Shown returns the term that a Lease shows, with whatever the Lease itself says about it. ok is false while nobody leads: a term
 // begins when its holder has renewed.
-func Present(l *coordinationv1.Lease) (t v1alpha1.LeaseTerm, ok bool) {
+func Shown(l *coordinationv1.Lease) (t v1alpha1.LeaseTerm, ok bool) {
 	says := protocol.Read(l)
 	if !says.Renewal() {
 		return v1alpha1.LeaseTerm{}, false
@@ -63,14 +61,14 @@ func same(known, seen v1alpha1.LeaseTerm) bool {
 	return known.Holder == seen.Holder && (seen.Acquired.IsZero() || known.Acquired.Equal(seen.Acquired))
 }
 
-// Add returns the terms of a lease, newest first, given those that were known and the present one. added is false if that was known.
+// Add returns the terms of a lease, newest first, given those that were known and the present one.
 // takeUp is the time from the appointment to the first renewal, which the Lease does not show; nil if nobody saw it.
-func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm, takeUp *time.Duration) (terms []v1alpha1.LeaseTerm, added bool) {
+func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm, takeUp *time.Duration) []v1alpha1.LeaseTerm {
 	if i := slices.IndexFunc(known, func(t v1alpha1.LeaseTerm) bool { return same(t, present) }); i == 0 || i > 0 && !present.Acquired.IsZero() {
-		return known, false
+		return known
 	}
 	present.Sentence, present.ByReason = protocol.Shorten(present.Sentence, maxText), protocol.Shorten(present.ByReason, maxText)
-	terms = append([]v1alpha1.LeaseTerm{present}, known...)
+	terms := append([]v1alpha1.LeaseTerm{present}, known...)
 	if len(known) > 0 {
 		// Only who has named the holder knows whom it succeeds, and since when nobody had led.
 		last := &terms[1]
@@ -79,14 +77,14 @@ func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm, takeUp *time.Du
 			last.Ended = cmp.Or(last.Ended, &ended)
 		}
 		if terms[0].Unobserved && last.EndReason == "" {
-			last.EndReason, last.EndMessage = v1alpha1.EndUnknown, term.Unseen
+			last.EndReason, last.EndMessage = v1alpha1.EndUnknown, Unseen
 		}
 	}
 	if present.Leaderless != nil {
 		terms[0].Leaderless = &metav1.Duration{Duration: present.Leaderless.Duration + ptr.Deref(takeUp, 0).Round(time.Millisecond)}
 		terms[0].LeaderlessEstimated = present.LeaderlessEstimated || takeUp == nil
 	}
-	return terms[:min(len(terms), maxTerms)], true
+	return terms[:min(len(terms), maxTerms)]
 }
 
 // Settle returns the terms with the newest one ended or in progress, as the Lease shows it. vacantSince is zero while the lease has a
@@ -97,63 +95,16 @@ func Settle(terms []v1alpha1.LeaseTerm, l *coordinationv1.Lease, vacantSince tim
 	}
 	terms = slices.Clone(terms)
 	newest := &terms[0]
-	present, named := Present(l)
+	present, named := Shown(l)
 	switch {
 	case vacantSince.IsZero() && named && same(*newest, present):
+		// The silence that seemed to end it is a gap only if a Loss says so.
+		if !newest.Ended.IsZero() {
+			setGaps(newest, gapsBut(*newest, newest.Ended))
+		}
 		newest.Ended, newest.EndReason, newest.EndMessage = nil, "", ""
 	case !vacantSince.IsZero() && newest.Ended.IsZero():
 		newest.Ended = new(metav1.NewMicroTime(vacantSince))
 	}
 	return terms
-}
-
-// statusOf summarizes terms for kubectl's columns.
-func statusOf(terms []v1alpha1.LeaseTerm) v1alpha1.LeaseHistoryStatus {
-	switch {
-	case len(terms) == 0:
-		return v1alpha1.LeaseHistoryStatus{}
-	case terms[0].Ended.IsZero():
-		return v1alpha1.LeaseHistoryStatus{Leader: terms[0].Holder, Since: terms[0].Acquired, Terms: terms}
-	}
-	return v1alpha1.LeaseHistoryStatus{Since: terms[0].Ended, Terms: terms}
-}
-
-// Place adds what only the candidate knows to its term.
-func Place(t v1alpha1.LeaseTerm, x *election.Explanation) v1alpha1.LeaseTerm {
-	name := x.NameOf(t.Holder)
-	for _, c := range x.Ranking {
-		if c.Name != name {
-			continue
-		}
-		if c.Pod != nil {
-			t.Pod = name
-		}
-		if t.Node = c.Node; !c.Binary.Unreleased() {
-			t.Version = c.Binary.Text
-		}
-	}
-	return t
-}
-
-// Sentence says why a term began, for people.
-func Sentence(t v1alpha1.LeaseTerm) string {
-	switch {
-	case t.By != "" && t.ByReason != "":
-		return "requested by " + t.By + ": " + t.ByReason
-	case t.By != "":
-		return "requested by " + t.By
-	case t.Sentence != "":
-		return t.Sentence
-	}
-	switch t.Reason {
-	case protocol.ChangeSelfClaimed:
-		return "acquired without a coordinator"
-	case protocol.ChangeHandedOver:
-		return "the former leader was told to yield"
-	case protocol.ChangeInTree:
-		return "appointed by the in-tree coordinator"
-	case "", protocol.ChangeAcquired:
-		return "acquired by plain election"
-	}
-	return cmp.Or(election.Reason(t.Reason).Meaning(), t.Reason)
 }

@@ -1,0 +1,105 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package term
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+// store returns the stored terms of the subject with what the world's coordinator has seen.
+func (w *world) store(stored []v1alpha1.LeaseTerm, vacantSince time.Time) []v1alpha1.LeaseTerm {
+	asIs := func(t v1alpha1.LeaseTerm, _ Choice) v1alpha1.LeaseTerm { return t }
+	return w.subject.Summary(&w.subject.tracker, &w.server, at(w.now)).Merge(stored, vacantSince, asIs)
+}
+
+// The coordinator's requests fail for 20 s, and the holder's container exits well after that.
+func TestOnlyAWatchedOutageIsStored(t *testing.T) {
+	for name, test := range map[string]struct {
+		reconnect func(*world)
+		gaps      int
+	}{
+		"the watch has no renewal": {gaps: 1, reconnect: func(*world) {}},
+		"a list":                   {reconnect: func(w *world) { w.subject.SeeUnwatched() }},
+		"the watch catches up": {reconnect: func(w *world) {
+			for sent := int64(102); sent <= 120; sent += 2 {
+				w.show(w.subject, sent, 15)
+			}
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld()
+			w.hangUntil(120)
+			early := w.store(nil, at(100))
+			test.reconnect(w)
+			w.renewUntil(140, w.all()...)
+			for term := range w.subject.Open(at(w.now)) {
+				term.SeePod(exited(141, 1, "Error"))
+			}
+			for _, stored := range [][]v1alpha1.LeaseTerm{nil, early} {
+				got := w.store(stored, time.Time{})[0]
+				if len(got.RenewalGaps()) != test.gaps || got.EndReason != "" {
+					t.Errorf("got %+v with gaps %+v, want %d", got, got.RenewalGaps(), test.gaps)
+				}
+			}
+		})
+	}
+}
+
+func TestReleaseThatTheWatchShowsLate(t *testing.T) {
+	w := newWorld()
+	w.now = 112
+	w.subject.holder, w.subject.acquired = "", 101
+	w.show(w.subject, 101, 1)
+	if losses := w.losses(w.subject); len(losses) != 1 || losses[0].Reason != v1alpha1.EndReleased || losses[0].Gap != 0 {
+		t.Errorf("got %+v", losses)
+	}
+}
+
+func TestWhoWasCutOffKeepsTheStoredCause(t *testing.T) {
+	w := newWorld()
+	stored := w.store(nil, at(100))
+	stored[0].EndReason, stored[0].EndMessage = v1alpha1.EndReleased, "it released the lease"
+	w.hangUntil(120)
+	w.subject.SeeUnwatched()
+	w.passOn("b", w.subject)
+	if a := w.store(stored, time.Time{})[1]; a.EndReason != v1alpha1.EndReleased || a.Gaps != nil {
+		t.Errorf("got %+v", a)
+	}
+}
+
+func TestOnlyWhoAttendedSaysWhyTheFailoverWaited(t *testing.T) {
+	const why = "the exit was not reported in time"
+	play := func(meanwhile func(*Record), stored []v1alpha1.LeaseTerm) []v1alpha1.LeaseTerm {
+		w := newWorld()
+		w.renewUntil(116, w.second, w.lock)
+		meanwhile(&w.subject.Record)
+		w.passOn("b", w.subject)
+		w.report(exited(101, 1, "Error"))
+		return w.store(stored, time.Time{})
+	}
+	attended := play(func(*Record) {}, nil)
+	for name, absence := range map[string]func(*Record){"unattended": (*Record).SeeUnattended, "unwatched": (*Record).SeeUnwatched} {
+		if a := play(absence, nil)[1]; a.EndReason != v1alpha1.EndExited || strings.Contains(a.EndMessage, why) {
+			t.Errorf("%s: got %+v", name, a)
+		}
+		if a := play(absence, attended)[1]; !strings.Contains(a.EndMessage, why) {
+			t.Errorf("%s, after one that attended: got %+v", name, a)
+		}
+	}
+}

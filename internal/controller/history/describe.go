@@ -100,6 +100,8 @@ func Sentence(t v1alpha1.LeaseTerm) string {
 // gapCauses complete a sentence about a leader that did not renew.
 var gapCauses = map[string]string{
 	v1alpha1.EndAPIServerUnavailable: "the API server was unavailable to all leaders",
+	v1alpha1.EndAPIServerRestarted:   "kube-apiserver restarted on its node",
+	v1alpha1.EndEtcdRestarted:        "etcd restarted on its node",
 	v1alpha1.EndStoppedRenewing:      term.StoppedAlone,
 	v1alpha1.EndUnknown:              "the cause is unknown",
 	v1alpha1.EndShutDown:             "it shut down",

@@ -15,6 +15,7 @@
 package term
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -49,11 +50,12 @@ func TestOnlyAWatchedOutageIsStored(t *testing.T) {
 			test.reconnect(w)
 			w.renewUntil(140, w.all()...)
 			for term := range w.subject.Open(at(w.now)) {
-				term.SeePod(exited(141, 1, "Error"))
+				term.SeePod(exited(141, 137, "OOMKilled"))
 			}
 			for _, stored := range [][]v1alpha1.LeaseTerm{nil, early} {
 				got := w.store(stored, time.Time{})[0]
-				if len(got.RenewalGaps()) != test.gaps || got.EndReason != "" {
+				misnamed := slices.ContainsFunc(got.RenewalGaps(), func(g v1alpha1.RenewalGap) bool { return g.Reason != v1alpha1.EndAPIServerUnavailable })
+				if len(got.RenewalGaps()) != test.gaps || misnamed || got.EndReason != "" {
 					t.Errorf("got %+v with gaps %+v, want %d", got, got.RenewalGaps(), test.gaps)
 				}
 			}

@@ -61,7 +61,7 @@ func (t *Term) SeePod(pod *corev1.Pod) {
 	for _, s := range t.holderContainers(pod) {
 		for _, exit := range []*corev1.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
 			ranAtRenewal := exit != nil && !exit.StartedAt.After(renewed) && exit.FinishedAt.Add(time.Second).After(renewed)
-			if ranAtRenewal && t.exit == nil {
+			if ranAtRenewal && t.exit == nil && !t.resumedBefore(exit.FinishedAt.Time) {
 				t.exit, t.container = exit, s.Name
 			}
 		}

@@ -87,6 +87,11 @@ type Choice struct {
 // watched reports whether the coordinator has seen the last renewal happen, and every change of the Lease since.
 func (t *Term) watched() bool { return !t.Renewed.IsZero() && !t.unwatched }
 
+// resumedBefore reports whether this is a gap that had ended by then, by the clock of the holder's node.
+func (t *Term) resumedBefore(at time.Time) bool {
+	return t.Cause == protocol.NoCause && t.gap > 0 && at.After(t.Stamp.Time().Add(t.gap))
+}
+
 // due returns how long after a renewal a healthy holder has renewed again at the latest.
 func (t *Term) due() time.Duration {
 	if t.interval == 0 {

@@ -16,7 +16,7 @@ package checks
 
 import (
 	"maps"
-	"strings"
+	"regexp"
 )
 
 // Severity says how much a finding matters.
@@ -72,21 +72,21 @@ type Outcome struct {
 // manual is where remedies link to, since their reader may have no checkout.
 const manual = "https://github.com/lease-coordinator/coordinator/blob/main/docs/"
 
-// placeholders are the words in Outcome.Impact and Outcome.Remedy that are replaced by what was found.
-var placeholders = []string{"NAMESPACE", "NAME", "RESOURCE", "SUBJECT", "VERSION"}
+// placeholder matches the words in Outcome.Impact and Outcome.Remedy that are replaced by what was found. Part of a longer word, as in
+// POD_NAME, is none.
+var placeholder = regexp.MustCompile(`\b(NAMESPACE|NAME|RESOURCE|SUBJECT|VERSION)\b`)
 
 // values are what placeholders stand for.
 type values map[string]string
 
 // fill replaces the placeholders of a text.
 func (v values) fill(text string) string {
-	var pairs []string
-	for _, p := range placeholders {
-		if value, set := v[p]; set {
-			pairs = append(pairs, p, value)
+	return placeholder.ReplaceAllStringFunc(text, func(word string) string {
+		if value, set := v[word]; set {
+			return value
 		}
-	}
-	return strings.NewReplacer(pairs...).Replace(text)
+		return word
+	})
 }
 
 // object is what a finding is about.

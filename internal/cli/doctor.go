@@ -119,7 +119,7 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 	fs.BoolVar(&problemsOnly, "problems-only", false, "Print only problems. Leave out informational notes and the checks that passed. This is the default for -o text; other formats have all findings.")
 	fs.BoolP("all-namespaces", "A", false, "Has no effect: doctor always checks all namespaces that you may read.")
 	fs.DurationVar(&watch, "watch", 15*time.Second, "How long to wait for the coordinator to renew its own Lease, which shows that it is running. With 0, doctor does not wait, and relies on that Lease's last renewal time.")
-	fs.StringVar(&user, "coordinator-user", "", "Username the coordinator authenticates as. Default: the user of the coordinator's Pods. If doctor finds no Pod, it tries the service account lease-coordinator, then the user lease-coordinator.")
+	fs.StringVar(&user, "coordinator-user", "", "Username the coordinator authenticates as. Default: the user of the coordinator's Pods, or of its roles if it is down. If doctor finds neither, it tries the service account lease-coordinator, then the user lease-coordinator.")
 	all := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.Add(all)
 	cmdbase.AddConnection(fs, cluster)

@@ -21,6 +21,7 @@ import (
 
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/internal/cli/adopt"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
@@ -75,9 +76,10 @@ func (r *reading) elections(ctx context.Context, on *cmdbase.Objects, name strin
 	return keys, nil
 }
 
-// plainOf returns nil for a lease that is coordinated.
+// plainOf returns nil for a lease that is coordinated. Plain electors drop spec.strategy, so that shows coordination even if the
+// kube-apiserver that answers does not serve the candidates, as while the gates are turned off.
 func plainOf(on *cmdbase.Objects, x *election.Explanation) *explain.Plain {
-	if !cmdbase.IsPlain(x) {
+	if !cmdbase.IsPlain(x) || ptr.Deref(x.Lease.Spec.Strategy, "") != "" {
 		return nil
 	}
 	p := &explain.Plain{Since: x.Lease.Spec.AcquireTime, Transitions: protocol.Read(x.Lease).Transitions}

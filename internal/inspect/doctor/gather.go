@@ -82,6 +82,8 @@ type gatherer struct {
 	Options
 	api   *clients.Set
 	facts *checks.Facts
+	// asked has the clients behind each of facts.Answers.
+	asked []*clients.Set
 }
 
 // Gather reads everything it can. The facts say what it may not read; an error means that the API server does not answer.
@@ -113,6 +115,7 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 	var updating sync.WaitGroup
 	updating.Go(func() { g.timeUpdates(ctx) })
 	g.readServers(ctx)
+	defer g.disconnect()
 	updating.Wait()
 	if answered := g.readRightsUnlessHung(ctx); !answered || f.SlowWrites() != "" {
 		// The coordinator's renewals are held up too, and the report is needed now.
@@ -204,11 +207,11 @@ func apiServers(leases []*coordinationv1.Lease) int {
 func (g *gatherer) readCandidates(ctx context.Context) {
 	c := &g.facts.Candidates
 	for _, group := range []string{coordinationv1.GroupName, v1alpha1.Group} {
-		kind := g.kindOf(group)
+		kind, api := g.kindOf(group)
 		if kind == nil {
 			continue
 		}
-		resource, of := candidateResource+"."+group, g.api.Dynamic.Resource(kind.Resource())
+		resource, of := candidateResource+"."+group, api.Dynamic.Resource(kind.Resource())
 		only, unknown := listAll(ctx, metav1.ListOptions{}, func(u *unstructured.Unstructured) {
 			if candidate := kind.Candidate(u); candidate == nil || candidate.LeaseName == "" {
 				c.Unreadable = append(c.Unreadable, checks.Unreadable{Namespace: u.GetNamespace(), Name: u.GetName(), Resource: resource})

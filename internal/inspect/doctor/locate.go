@@ -48,10 +48,9 @@ type Installation struct {
 	Sample []types.NamespacedName
 }
 
-// Locate finds a coordinator by its Pods and by its lock, in all namespaces or, if that is forbidden, in the given one. That one also
-// takes precedence among several.
+// Locate finds a coordinator by its Pods and by its lock, or else by its roles, in all namespaces or, if that is forbidden, in the
+// given one. That one also takes precedence among several.
 func Locate(ctx context.Context, from *clients.Set, namespace string) Installation {
-	const lockNamespace = "leader-elect-resource-namespace"
 	found := Installation{Flags: map[string]string{}}
 	core, api := from.Core, from.Coordination
 	var pod *corev1.Pod
@@ -75,13 +74,23 @@ func Locate(ctx context.Context, from *clients.Set, namespace string) Installati
 		}
 	}, api.Leases("").List, namespace, api.Leases(namespace).List)
 	found.Locks = snapshot.NewCluster().WithElections(held, nil).Locks(from.Clock.Now())
+	if pod == nil && len(found.Locks) == 0 {
+		found.readRoles(ctx, from, namespace)
+	}
 	if len(locks) == 1 {
-		found.Flags[lockNamespace] = locks[0].Namespace
-		if _, shard := sharding.OfLock(locks[0].Name); shard.Of == 0 {
-			found.Flags["leader-elect-resource-name"] = locks[0].Name
-		}
+		found.setLock(types.NamespacedName{Namespace: locks[0].Namespace, Name: locks[0].Name})
 	}
 	return found
+}
+
+const lockNamespace = "leader-elect-resource-namespace"
+
+// setLock sets the flags that name the coordinator's own lock.
+func (i *Installation) setLock(lock types.NamespacedName) {
+	i.Flags[lockNamespace] = lock.Namespace
+	if _, shard := sharding.OfLock(lock.Name); shard.Of == 0 {
+		i.Flags["leader-elect-resource-name"] = lock.Name
+	}
 }
 
 // sampleSize limits the dry runs in a large cluster.

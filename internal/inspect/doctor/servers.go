@@ -42,11 +42,16 @@ const connections = 6
 func (g *gatherer) readServers(ctx context.Context) {
 	f := g.facts
 	f.Answers = make([]checks.Answer, connections)
+	g.asked = make([]*clients.Set, connections)
 	var asking sync.WaitGroup
 	for i := range f.Answers {
-		asking.Go(func() { f.Answers[i] = g.ask(ctx) })
+		asking.Go(func() { f.Answers[i], g.asked[i] = g.ask(ctx) })
 	}
 	asking.Wait()
+	if kind, api := g.kindOf(coordinationv1.GroupName); kind != nil {
+		listed, err := api.Discovery().Resource(ctx, kind.Resource().GroupResource())
+		f.NativeUnlisted = listed == nil && err == nil
+	}
 	for _, a := range f.Answers {
 		for _, v := range a.Native {
 			kind := leaseapi.KindOf(schema.GroupVersionKind{Group: coordinationv1.GroupName, Version: v, Kind: candidateKind})
@@ -63,8 +68,17 @@ func (g *gatherer) readServers(ctx context.Context) {
 	}
 }
 
-// ask asks on a connection of its own.
-func (g *gatherer) ask(ctx context.Context) checks.Answer {
+// disconnect closes the connections of readServers.
+func (g *gatherer) disconnect() {
+	for _, api := range g.asked {
+		if api != nil {
+			api.CloseIdleConnections()
+		}
+	}
+}
+
+// ask asks on a connection of its own, and returns the clients that use it.
+func (g *gatherer) ask(ctx context.Context) (checks.Answer, *clients.Set) {
 	config := rest.CopyConfig(g.api.Config)
 	if config.Dial == nil {
 		// client-go shares connections between equal configurations, and one with a dialer equals no other.
@@ -72,9 +86,8 @@ func (g *gatherer) ask(ctx context.Context) checks.Answer {
 	}
 	api, err := clients.New(config)
 	if err != nil {
-		return checks.Answer{FieldsUnknown: err.Error(), KindsUnknown: err.Error()}
+		return checks.Answer{FieldsUnknown: err.Error(), KindsUnknown: err.Error()}, nil
 	}
-	defer api.CloseIdleConnections()
 	var a checks.Answer
 	d := api.Discovery()
 	// This request opens the connection, so that the time of the dry run below does not include that.
@@ -93,7 +106,7 @@ func (g *gatherer) ask(ctx context.Context) checks.Answer {
 		a.KindsUnknown = why(err)
 	}
 	a.Ahead = api.Clock.Ahead()
-	return a
+	return a, api
 }
 
 func (g *gatherer) askFields(ctx context.Context, api coordinationv1client.LeasesGetter) (bool, error) {
@@ -119,17 +132,18 @@ func servedVersions(ctx context.Context, d *discovery.Discovery, group string) (
 }
 
 // kindOf returns the best version of LeaseCandidate that a group serves and this program understands; nil if there is none.
-func (g *gatherer) kindOf(group string) leaseapi.CandidateKind {
-	for _, a := range g.facts.Answers {
+// The clients reach a kube-apiserver that serves it, which others may not.
+func (g *gatherer) kindOf(group string) (leaseapi.CandidateKind, *clients.Set) {
+	for i, a := range g.facts.Answers {
 		versions := a.Native
 		if group == v1alpha1.Group {
 			versions = a.Custom
 		}
 		for _, v := range versions {
 			if kind := leaseapi.KindOf(schema.GroupVersionKind{Group: group, Version: v, Kind: candidateKind}); kind != nil {
-				return kind
+				return kind, g.asked[i]
 			}
 		}
 	}
-	return nil
+	return nil, nil
 }

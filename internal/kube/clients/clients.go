@@ -20,6 +20,7 @@ import (
 	"fmt"
 	"net/http"
 
+	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 	"k8s.io/client-go/dynamic"
 	authenticationv1client "k8s.io/client-go/kubernetes/typed/authentication/v1"
 	authorizationv1client "k8s.io/client-go/kubernetes/typed/authorization/v1"
@@ -73,7 +74,7 @@ func New(config *rest.Config) (*Set, error) {
 
 // Discovery returns a new way to ask what the API server serves.
 func (s *Set) Discovery() *discovery.Discovery {
-	return discovery.NewDiscovery(discovery.Through(s.Coordination.RESTClient()))
+	return discovery.NewDiscovery(discovery.Through(s.Coordination.RESTClient())).OrUnlisted(coordinationv1beta1.SchemeGroupVersion)
 }
 
 // CloseIdleConnections is for a set whose connections no other shares.

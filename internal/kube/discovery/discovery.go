@@ -49,11 +49,20 @@ func Through(client rest.Interface) Get {
 type Discovery struct {
 	get    Get
 	serves map[schema.GroupVersionResource]bool
+	// unlisted are the versions that are asked for by name if no listed version serves a resource.
+	unlisted []schema.GroupVersion
 }
 
 // NewDiscovery returns a Discovery that knows nothing yet.
 func NewDiscovery(get Get) *Discovery {
 	return &Discovery{get: get, serves: map[schema.GroupVersionResource]bool{}}
+}
+
+// OrUnlisted makes Versions try these versions, in order, if no listed one serves the resource. All kube-apiservers of a cluster list
+// the same versions, those with an APIService. One that starts without a version deletes that object, while the others still serve it.
+func (d *Discovery) OrUnlisted(versions ...schema.GroupVersion) *Discovery {
+	d.unlisted = versions
+	return d
 }
 
 // Versions iterates over the versions that serve the resource, the most stable and newest first, and requests only as many
@@ -70,13 +79,28 @@ func (d *Discovery) Versions(ctx context.Context, of schema.GroupResource) iter.
 				delete(d.serves, served)
 			}
 		}
-		for _, v := range listed {
+		found := false
+		for i, v := range slices.Concat(listed, d.missingFrom(listed, of.Group)) {
+			if found && i == len(listed) {
+				return
+			}
 			served, err := d.has(ctx, of.WithVersion(v))
 			if (served || err != nil) && !yield(v, err) || err != nil {
 				return
 			}
+			found = found || served
 		}
 	}
+}
+
+// missingFrom returns the versions of OrUnlisted that a group does not list.
+func (d *Discovery) missingFrom(listed []string, group string) (missing []string) {
+	for _, v := range d.unlisted {
+		if v.Group == group && !slices.Contains(listed, v.Version) {
+			missing = append(missing, v.Version)
+		}
+	}
+	return missing
 }
 
 // Resource describes a resource of any group, the core group included; nil if it is not served.

@@ -285,7 +285,7 @@ func TestOutcomes(t *testing.T) {
 			if i > 0 {
 				a.Native = nil
 			}
-		}), want: []string{"candidate-api-mixed"}, says: "coordination.k8s.io/v1beta1 (1 of 3 answers)"},
+		}), want: []string{"candidate-api-mixed", "candidate-api-missing"}, says: "coordination.k8s.io/v1beta1 (1 of 3 answers)"},
 
 		{name: "the next release ends it", change: answers(func(_ int, a *Answer) { a.Version = "v1.38.1" }), want: []string{"candidate-api-ending"}, but: []string{lifetimeNote}, says: "upgrade to v1.39"},
 		{name: "the next release ends it, but ours is there", change: answers(func(_ int, a *Answer) { a.Version, a.Custom = "v1.38.1", []string{"v1alpha1"} })},
@@ -630,10 +630,8 @@ func TestOutcomes(t *testing.T) {
 				if len(test.want) > 0 && f.Outcome == test.want[0] && !strings.Contains(f.Found+" "+f.Impact+" "+f.Remedy, test.says) {
 					t.Errorf("%s does not say %q: %+v", f.Outcome, test.says, f)
 				}
-				for _, p := range placeholders {
-					if f.Outcome != "lease-strategy-override" && (strings.Contains(f.Remedy, p) || strings.Contains(f.Impact, p)) {
-						t.Errorf("%s leaves %s: %s %s", f.Outcome, p, f.Impact, f.Remedy)
-					}
+				if p := placeholder.FindString(f.Impact + " " + f.Remedy); p != "" && f.Outcome != "lease-strategy-override" {
+					t.Errorf("%s leaves %s: %s %s", f.Outcome, p, f.Impact, f.Remedy)
 				}
 			}
 			slices.Sort(got)

@@ -33,9 +33,9 @@ var (
 	}
 	inTreeNotReplaced = &Outcome{
 		ID: "in-tree-not-replaced", Severity: Warning,
-		When:   "lease-coordinator is configured to replace kube-apiserver's built-in coordinator, but the built-in coordinator is still active.",
-		Impact: "lease-coordinator is not active. Only leases with the strategy OldestEmulationVersion are coordinated, by kube-apiserver.",
-		Remedy: "Check that lease-coordinator is running with `--in-tree=replace` (Helm value `config.inTree=replace`). If it is, its log and its endpoint /readyz/coordinating say why it is not active.",
+		When:   "lease-coordinator is configured to replace kube-apiserver's built-in coordinator, but the built-in coordinator is active. It takes over when all replicas of lease-coordinator are down.",
+		Impact: "lease-coordinator is not active, and kube-apiserver's coordinator has taken over. It elects leaders by OldestEmulationVersion only. Other strategies, fast failover, moves off cordoned nodes, hand-offs, drains and pauses have stopped. Two replicas can lead at once if the nodes' clocks differ.",
+		Remedy: "Start one replica of lease-coordinator with `--in-tree=replace`; it takes over by itself. A static Pod needs its manifest in /etc/kubernetes/manifests. If a replica is running, its log and its endpoint /readyz/coordinating say why it is not active.",
 	}
 	inTreeSilent = &Outcome{
 		ID: "in-tree-silent", Severity: Warning,

@@ -54,6 +54,8 @@ type Facts struct {
 	// without a version, where Kubernetes has announced one.
 	Understood []string
 	Removals   map[string]Release
+	// NativeUnlisted is set if the native LeaseCandidate is served, but no longer listed: some kube-apiserver has started without it.
+	NativeUnlisted bool
 	// ServerWarnings are the texts of the API server's warning headers.
 	ServerWarnings []string
 

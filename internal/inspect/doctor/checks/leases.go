@@ -378,6 +378,10 @@ func (x *examination) checkHolder(c *contest, f *findings) {
 	if !c.coordinable() || c.adopted() || holder == "" || holder == v1alpha1.RevokedHolder || !x.Now.Before(c.claim.End()) {
 		return
 	}
+	if x.gatesChanging() {
+		// Replicas with and without the gate share the Lease until the last node is done.
+		return
+	}
 	// A candidate's LeaseCandidate may go with its Pod, before its claim expires.
 	change, noted := protocol.LastChange(c.lease)
 	wasAppointed := noted && change.Term == 0

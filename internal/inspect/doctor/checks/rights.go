@@ -27,7 +27,7 @@ var (
 		ID: "rights-missing", Severity: Error,
 		When:   "The coordinator lacks a permission that it needs. doctor prints one row for each missing permission.",
 		Impact: "The coordinator keeps doing the work that does not need this permission. Its endpoint /readyz/coordinating reports the problem.",
-		Remedy: "Restore the roles of this release: run `helm upgrade` with its chart, or apply its install.yaml. If you maintain your own roles, add the permission to them. No restart is needed. If the coordinator runs as another user than the one that doctor names, pass that user to doctor with `--coordinator-user`.",
+		Remedy: "Restore the roles of this release: run `helm upgrade` with its chart, or apply its install.yaml. For static Pods, apply the roles as in " + manual + "tasks/feature-gates.md. If you maintain your own roles, add the permission to them. No restart is needed. If the coordinator runs as another user than the one that doctor names, pass that user to doctor with `--coordinator-user`.",
 	}
 	rightsSpare = &Outcome{
 		ID: "rights-spare", Severity: Note,

@@ -65,10 +65,10 @@ var (
 		Remedy: "None needed. If you want kube-apiserver's built-in coordinator as a fallback, start kube-apiserver with `--feature-gates=CoordinatedLeaderElection=true`.",
 	}
 	gateMixedOutcome = &Outcome{
-		ID: "gate-mixed", Severity: Warning,
+		ID: "gate-mixed", Severity: Note,
 		When:   "The feature gate CoordinatedLeaderElection is on in some of the cluster's kube-apiservers, and off in others.",
 		Impact: "A kube-apiserver with the gate off drops spec.preferredHolder whenever it updates a Lease. Planned changes of leader then take one lease duration longer, or have to start over.",
-		Remedy: "Give all kube-apiservers the same `--feature-gates=CoordinatedLeaderElection=...`.",
+		Remedy: "None needed while you turn the gate on or off, one node after another. Otherwise give all kube-apiservers the same `--feature-gates=CoordinatedLeaderElection=...`.",
 	}
 
 	apiNone = &Outcome{
@@ -79,7 +79,7 @@ var (
 	}
 	apiMissing = &Outcome{
 		ID: "candidate-api-missing", Severity: Error,
-		When:   "The feature gate CoordinatedLeaderElection is on, but the LeaseCandidate API of coordination.k8s.io is not enabled.",
+		When:   "A kube-apiserver has the feature gate CoordinatedLeaderElection on, but does not serve the LeaseCandidate API of coordination.k8s.io.",
 		Impact: "kube-apiserver waits for that API and never becomes ready. Its built-in coordinator cannot work. Candidates that use client-go, such as kube-controller-manager and kube-scheduler, cannot register, so they wait forever to be elected.",
 		Remedy: "Add `--runtime-config=coordination.k8s.io/v1beta1=true` to kube-apiserver's flags, or turn the feature gate off.",
 	}
@@ -90,10 +90,10 @@ var (
 		Remedy: "Upgrade lease-coordinator.",
 	}
 	apiMixed = &Outcome{
-		ID: "candidate-api-mixed", Severity: Warning,
+		ID: "candidate-api-mixed", Severity: Note,
 		When:   "The kube-apiservers do not all serve the same kinds of LeaseCandidate.",
 		Impact: "A coordinator may not see a candidate if the two are connected to different kube-apiservers.",
-		Remedy: "Give all kube-apiservers the same `--runtime-config`. During an upgrade this resolves itself.",
+		Remedy: "None needed during an upgrade, or while you turn the API on or off. Otherwise give all kube-apiservers the same `--runtime-config`.",
 	}
 
 	lifetimeLimited = &Outcome{
@@ -244,6 +244,15 @@ func (x *examination) known(s served) []string {
 	return known
 }
 
+// waitsForAPI reports whether one and the same kube-apiserver has the gate on and serves no native LeaseCandidate.
+func (a Answer) waitsForAPI() bool {
+	return a.FieldsUnknown == "" && a.FieldsKept && a.KindsUnknown == "" && len(a.Native) == 0
+}
+
+// gatesChanging reports whether some kube-apiservers support coordinated leader election and others do not, as while the gates are
+// turned on or off.
+func (x *examination) gatesChanging() bool { return x.gate == gateMixed || x.NativeUnlisted }
+
 func checkCandidateAPI(x *examination, f *findings) {
 	s := x.served()
 	if s.answers == 0 {
@@ -252,7 +261,7 @@ func checkCandidateAPI(x *examination, f *findings) {
 	}
 	known, ours := x.known(s), s.custom[customVersion] > 0
 	var names []string
-	mixed := false
+	mixed := x.NativeUnlisted
 	count := func(group string, versions map[string]int) {
 		for _, v := range slices.Sorted(maps.Keys(versions)) {
 			name := group + "/" + v
@@ -266,9 +275,12 @@ func checkCandidateAPI(x *examination, f *findings) {
 	count(coordinationv1.GroupName, s.native)
 	count(v1alpha1.Group, s.custom)
 	all := "served: " + strings.Join(names, ", ")
+	if x.NativeUnlisted {
+		all += "; a kube-apiserver has started without the LeaseCandidate API of " + coordinationv1.GroupName
+	}
 	before := len(f.list)
 	switch {
-	case len(s.native) == 0 && (x.gate == gateOn || x.gate == gateMixed):
+	case slices.ContainsFunc(x.Answers, Answer.waitsForAPI):
 		f.add(apiMissing, cluster, "the gate is on, but "+coordinationv1.GroupName+" serves no LeaseCandidate")
 	case len(s.native) > 0 && len(known) == 0:
 		f.add(apiUnknown, cluster, all)

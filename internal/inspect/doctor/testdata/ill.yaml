@@ -18,11 +18,13 @@ findings:
   impact: A kube-apiserver with the gate off drops spec.preferredHolder whenever it
     updates a Lease. Planned changes of leader then take one lease duration longer,
     or have to start over.
-  mend: Give all kube-apiservers the same `--feature-gates=CoordinatedLeaderElection=...`.
+  mend: None needed while you turn the gate on or off, one node after another. Otherwise
+    give all kube-apiservers the same `--feature-gates=CoordinatedLeaderElection=...`.
   object: ""
   outcome: gate-mixed
-  remedy: Give all kube-apiservers the same `--feature-gates=CoordinatedLeaderElection=...`.
-  severity: warning
+  remedy: None needed while you turn the gate on or off, one node after another. Otherwise
+    give all kube-apiservers the same `--feature-gates=CoordinatedLeaderElection=...`.
+  severity: note
 - check: candidate-api
   follows: ""
   found: 'served: coordination.k8s.io/v1beta1'
@@ -114,15 +116,17 @@ findings:
   impact: The coordinator keeps doing the work that does not need this permission.
     Its endpoint /readyz/coordinating reports the problem.
   mend: 'Restore the roles of this release: run `helm upgrade` with its chart, or
-    apply its install.yaml. If you maintain your own roles, add the permission to
-    them. No restart is needed. If the coordinator runs as another user than the one
-    that doctor names, pass that user to doctor with `--coordinator-user`.'
+    apply its install.yaml. For static Pods, apply the roles as in https://github.com/lease-coordinator/coordinator/blob/main/docs/tasks/feature-gates.md.
+    If you maintain your own roles, add the permission to them. No restart is needed.
+    If the coordinator runs as another user than the one that doctor names, pass that
+    user to doctor with `--coordinator-user`.'
   object: ""
   outcome: rights-missing
   remedy: 'Restore the roles of this release: run `helm upgrade` with its chart, or
-    apply its install.yaml. If you maintain your own roles, add the permission to
-    them. No restart is needed. If the coordinator runs as another user than the one
-    that doctor names, pass that user to doctor with `--coordinator-user`.'
+    apply its install.yaml. For static Pods, apply the roles as in https://github.com/lease-coordinator/coordinator/blob/main/docs/tasks/feature-gates.md.
+    If you maintain your own roles, add the permission to them. No restart is needed.
+    If the coordinator runs as another user than the one that doctor names, pass that
+    user to doctor with `--coordinator-user`.'
   severity: error
 - check: your-rights
   follows: ""
@@ -336,8 +340,8 @@ now: "2026-03-02T10:00:00Z"
 server: https://10.0.0.1:6443
 summary:
   error: 3
-  note: 1
+  note: 2
   ok: 26
   unchecked: 0
-  warning: 3
+  warning: 2
 version: v1.0.0

@@ -33,12 +33,12 @@ import (
 
 // TestTwins installs each kind of workload as its page prints it, beside a twin without this project, and does the same to both. A team
 // must lose nothing that Kubernetes gave it. Each pair goes through the columns in turn, and all pairs run side by side.
+//
+// It compares timings, so it does not run in parallel with other tests.
 func TestTwins(t *testing.T) {
-	t.Parallel()
 	if why := framework.NoPodSandboxes(t.Context()); why != nil {
 		t.Skipf("only root can give each Pod a network of its own: %v", why)
 	}
-	heavy(t)
 	rows, programs := twinRows(t)
 	site := newTwinSite(t, programs)
 	var pairs []*twinPair

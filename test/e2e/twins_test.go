@@ -84,10 +84,12 @@ type twinCell struct {
 	*twinPair
 	column      twinColumn
 	ours, plain twinOutcome
+	// verdict is about ours, at the end of the column.
+	verdict twinVerdict
 }
 
 // twinChecks judge every cell. To compare something else, observe it in twin.sample, and add its check here.
-var twinChecks = []func(*testing.T, twinCell){sameRolloutResult, noMoreRefusals, noMoreIdleness, noMoreRestarts, policyStaysReady}
+var twinChecks = []func(*testing.T, twinCell){sameRolloutResult, noMoreRefusals, noMoreIdleness, noMoreRestarts, policyStaysReady, doctorFailsExactlyWhenDown}
 
 func (p *twinPair) run(t *testing.T, site *twinSite) {
 	p.row.cost.isDocumented(t)
@@ -105,6 +107,10 @@ func (p *twinPair) run(t *testing.T, site *twinSite) {
 			})
 		}
 		if err := both.Wait(); err != nil {
+			t.Fatalf("%s: %v", column.name, err)
+		}
+		var err error
+		if c.verdict, err = ours.examine(t.Context()); err != nil {
 			t.Fatalf("%s: %v", column.name, err)
 		}
 		c.ours = ours.takeOutcome(results[0])
@@ -211,12 +217,12 @@ func twinTable(pairs []*twinPair) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "ours / the twin's (our limit), with a sample every %s:\n", samplePeriod)
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "WORKLOAD\tREPLICAS\tEVENT\tREFUSED\tIDLE\tRESTARTS\tROLLOUT\tGOOD PODS\tPOLICY")
+	fmt.Fprintln(table, "WORKLOAD\tREPLICAS\tEVENT\tREFUSED\tIDLE\tRESTARTS\tROLLOUT\tGOOD PODS\tPOLICY\tDOWN\tDOCTOR FAILS")
 	for _, p := range pairs {
 		for _, c := range p.cells {
-			fmt.Fprintf(table, "%s\t%d\t%s\t%d / %d (%d)\t%d / %d (%d)\t%d / %d\t%s / %s\t%d / %d\t%s\n", p.row.name, p.replicas, c.column.name,
+			fmt.Fprintf(table, "%s\t%d\t%s\t%d / %d (%d)\t%d / %d (%d)\t%d / %d\t%s / %s\t%d / %d\t%s\t%t\t%t\n", p.row.name, p.replicas, c.column.name,
 				c.ours.refused, c.plain.refused, c.refusalLimit(), c.ours.idle, c.plain.idle, c.idleLimit(), c.ours.restarts, c.plain.restarts,
-				c.ours.result, c.plain.result, c.ours.goodPods, c.plain.goodPods, strings.Join(c.ours.policy, ", "))
+				c.ours.result, c.plain.result, c.ours.goodPods, c.plain.goodPods, strings.Join(c.ours.policy, ", "), c.verdict.down, c.verdict.fails())
 		}
 	}
 	// A strings.Builder takes every write.

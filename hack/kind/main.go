@@ -51,6 +51,7 @@ Flags, after the command:
   -version VERSION   up, stage: of Kubernetes (default: the latest there is)
   -patches FOLDER    up: kubeadm's patches, which nodes have in /kind/patches and are made with
   -audit FILE        up: an audit policy, by which each node logs to /var/log/audit/kube-apiserver.log
+  -keep-taints       up: three nodes keep kubeadm's taint, and run only Pods that tolerate a control plane
 
 Environment:
   DOCKERD=1   start a Docker engine, for these clusters alone, if none answers or if it can pull no image
@@ -91,6 +92,7 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 	flags.StringVar(&s.version, "version", "", "")
 	flags.StringVar(&s.patches, "patches", "", "")
 	flags.StringVar(&s.audit, "audit", "", "")
+	flags.BoolVar(&s.keepTaints, "keep-taints", false, "")
 	if err := flags.Parse(args[1:]); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
 			return err
@@ -219,6 +221,12 @@ func (s *site) up(ctx context.Context, want shape, onlyLocal, mayStart bool, std
 		}
 		if list, err = all.running(want.name); err != nil {
 			return err
+		}
+		if !want.keepTaints {
+			if err := untaint(list); err != nil {
+				// The next up would take the cluster for a finished one.
+				return errors.Join(err, all.delete(want.name))
+			}
 		}
 	}
 	d := description{Name: want.name, Version: want.version, Kubeconfig: all.kubeconfig(want.name), Images: "public"}

@@ -144,7 +144,7 @@ podLabels: {}
 # Annotations to add to the Pods.
 podAnnotations: {}
 
-# Further flags of the coordinator. Prefer `config`, since the chart derives permissions and ports only from that.
+# Further flags of the coordinator. Prefer `config`, since the chart derives ports and most permissions only from that.
 extraArgs: []
 # Further environment variables of the container.
 extraEnv: []

@@ -101,6 +101,16 @@ func TestTemplatesAreWhatKustomizeBuilds(t *testing.T) {
 		"a PodMonitor":     {value: "prometheus.monitor=PodMonitor", same: []kustomization{{"default", []string{"prometheus/pod-monitor"}}}},
 		"Pods":             {value: "pods.enabled=true", same: []kustomization{{"default", []string{"pods"}}}},
 		"admission policy": {value: "admissionPolicy.enabled=true", same: []kustomization{base, {folder: "policy"}}},
+		"in-tree replaced": {
+			value: "extraArgs={--in-tree=replace}", same: []kustomization{base},
+			but: func(object runtime.Object) bool {
+				if deployment, ok := object.(*appsv1.Deployment); ok {
+					container := &deployment.Spec.Template.Spec.Containers[0]
+					container.Args = append(container.Args, "--in-tree=replace")
+				}
+				return true
+			},
+		},
 		"no definitions": {
 			value: "crds.enabled=false", same: []kustomization{base},
 			but: func(object runtime.Object) bool { return kindOf(object) != "CustomResourceDefinition" },
@@ -120,8 +130,49 @@ func TestTemplatesAreWhatKustomizeBuilds(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			compare(t, read(t, got, nil), build(t, test.same, test.but))
+			want := build(t, test.same, test.but)
+			// An overlay may add --in-tree=replace, so a kustomization always has the permissions for it.
+			if !strings.Contains(test.value, "replace") {
+				maps.DeleteFunc(want, func(id, _ string) bool { return slices.Contains(inTreeLockObjects, id) })
+			}
+			compare(t, read(t, got, nil), want)
 		})
+	}
+}
+
+var inTreeLockObjects = []string{"Role kube-system/lease-coordinator-in-tree-lock", "RoleBinding kube-system/lease-coordinator-in-tree-lock"}
+
+func TestOtherNamespacesOnlyIfNeeded(t *testing.T) {
+	for values, needed := range map[string]bool{
+		"pods.enabled=true,admissionPolicy.enabled=true,prometheus.monitor=PodMonitor": false,
+
+		"extraArgs={--in-tree=yield,--kubeconfig=/a,--shard=$(SHARD)}": false,
+
+		"extraVolumeMounts[0].name=a,extraVolumeMounts[0].mountPath=/etc/a":                             false,
+		"extraVolumeMounts[0].name=a,extraVolumeMounts[0].mountPath=/etc/lease-coordinator/config.yaml": true,
+
+		"config.inTree=null":                    false,
+		"config.inTree=replace":                 true,
+		"config.namespaces={" + namespace + "}": true,
+		"extraArgs={--in-tree=replace}":         true,
+		"extraArgs={-v=2,--in-tree,replace}":    true,
+		"extraArgs={--in-tree=$(MODE)}":         true,
+		"extraArgs={--in-tree,$(MODE)}":         true,
+		"extraArgs={--config=/etc/mine.yaml}":   true,
+		"extraArgs={--config,/etc/mine.yaml}":   true,
+	} {
+		var got, want []string
+		if needed {
+			want = inTreeLockObjects
+		}
+		for _, id := range slices.Sorted(maps.Keys(rendered(t, committed, "--set="+values))) {
+			if !strings.Contains(id, " /") && !strings.Contains(id, " "+namespace+"/") {
+				got = append(got, id)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: other namespaces have %q, want %q", values, got, want)
+		}
 	}
 }
 
@@ -305,6 +356,7 @@ func TestValuesTakeEffect(t *testing.T) {
 		{"--set-string=config.namespaces={true}", "Role true/lease-coordinator", "leases"},
 		{"--set=config.shard=1/2,config.leaderElection.resourceNamespace=a", "Role a/lease-coordinator-lock", "- lease-coordinator-1-of-2"},
 		{"--set=config.namespaces={a},config.inTree=replace", "Role kube-system/lease-coordinator-in-tree-lock", "- update"},
+		{"--set=config.namespaces={a},extraArgs={--in-tree=replace}", "Role kube-system/lease-coordinator-in-tree-lock", "- update"},
 		{"--set=config.metrics.secure=false,prometheus.monitor=PodMonitor", "PodMonitor elsewhere/lease-coordinator", "scheme: http\n"},
 		{"--set=replicaCount=1", "PodDisruptionBudget elsewhere/lease-coordinator", ""},
 	} {

@@ -58,8 +58,23 @@ does not render without them.
 {{ omit .Values.config "dryRun" "election" "strategies" "leaseStrategies" "customStrategies" "adoptedLeases" | toJson | sha256sum }}
 {{- end }}
 
+{{- /* Not empty if the values ask for --in-tree=replace. */}}
+{{- define "lease-coordinator.replaces" -}}
+{{- $byFlag := regexMatch `(^| )--in[-_]tree[= ]replace( |$)` (join " " .Values.extraArgs) }}
+{{- if or $byFlag (eq (.Values.config.inTree | default "") "replace") }}true{{ end }}
+{{- end }}
+
+{{- /* Also not empty if the mode comes from where the chart cannot see it: a variable, or another configuration file. */}}
+{{- define "lease-coordinator.mayReplace" -}}
+{{- include "lease-coordinator.replaces" . }}
+{{- if regexMatch `(^| )(--config[= ]|(--in[-_]tree=)?\$\()` (join " " .Values.extraArgs) }}true{{ end }}
+{{- range .Values.extraVolumeMounts }}
+{{- if eq (clean (.mountPath | default "")) "/etc/lease-coordinator/config.yaml" }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{- define "lease-coordinator.replaceRules" -}}
-{{- if eq (.Values.config.inTree | default "") "replace" }}
+{{- if include "lease-coordinator.replaces" . }}
 - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [leader-election-controller], verbs: [update]}
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
 - {apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch]}

@@ -67,9 +67,12 @@ var parts = []part{
 	{name: "quota", action: `if and (eq .Values.priorityClassName "system-cluster-critical") (ne .Release.Namespace "kube-system")`,
 		folder: "default", objects: []string{"ResourceQuota"}},
 	{name: "cluster-roles", action: "if not .Values.config.namespaces", folder: "default", objects: []string{
-		"ClusterRole/lease-coordinator", "ClusterRoleBinding/lease-coordinator", "Role/lease-coordinator-lock", "Role/lease-coordinator-in-tree-lock"}},
+		"ClusterRole/lease-coordinator", "ClusterRoleBinding/lease-coordinator", "Role/lease-coordinator-lock"}},
+	// Some clusters refuse every write to kube-system. The ClusterRole suffices to read the in-tree coordinator's lock.
+	{name: "in-tree-lock", action: "if and (not .Values.config.namespaces) " + helper("mayReplace"), folder: "default", objects: []string{
+		"Role/lease-coordinator-in-tree-lock", "RoleBinding/lease-coordinator-in-tree-lock"}},
 	{name: "roles", action: "if .Values.config.namespaces", folder: "namespaced", objects: []string{
-		"Role/lease-coordinator-lock", "Role/lease-coordinator-in-tree-lock"}},
+		"Role/lease-coordinator-lock", "Role/lease-coordinator-in-tree-lock", "RoleBinding/lease-coordinator-in-tree-lock"}},
 	{name: "roles-in-namespaces", action: "range .Values.config.namespaces", folder: "namespaced/coordinated"},
 	{name: "service-account", action: "if .Values.serviceAccount.create", folder: "default", objects: []string{"ServiceAccount"}},
 	// A single replica could never be evicted.

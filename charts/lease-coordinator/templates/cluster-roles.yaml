@@ -82,24 +82,6 @@ metadata:
   {{- with merge (fromJson `{"app.kubernetes.io/managed-by":"Helm","app.kubernetes.io/name":"lease-coordinator","app.kubernetes.io/part-of":"lease-coordinator"}`) $.Values.commonLabels }}
   labels: {{ toJson . }}
   {{- end }}
-  name: "{{ include "lease-coordinator.name" $ }}-in-tree-lock"
-  namespace: kube-system
-rules:
-- apiGroups:
-  - coordination.k8s.io
-  resourceNames:
-  - leader-election-controller
-  resources:
-  - leases
-  verbs:
-  - update
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata:
-  {{- with merge (fromJson `{"app.kubernetes.io/managed-by":"Helm","app.kubernetes.io/name":"lease-coordinator","app.kubernetes.io/part-of":"lease-coordinator"}`) $.Values.commonLabels }}
-  labels: {{ toJson . }}
-  {{- end }}
   name: "{{ include "lease-coordinator.name" $ }}-lock"
   namespace: {{ dig "leaderElection" "resourceNamespace" "" .Values.config | default .Release.Namespace | toJson }}
 rules:

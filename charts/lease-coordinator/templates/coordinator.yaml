@@ -154,23 +154,6 @@ subjects:
   namespace: {{ $.Release.Namespace | toJson }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata:
-  {{- with merge (fromJson `{"app.kubernetes.io/managed-by":"Helm","app.kubernetes.io/name":"lease-coordinator","app.kubernetes.io/part-of":"lease-coordinator"}`) $.Values.commonLabels }}
-  labels: {{ toJson . }}
-  {{- end }}
-  name: "{{ include "lease-coordinator.name" $ }}-in-tree-lock"
-  namespace: kube-system
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: Role
-  name: "{{ include "lease-coordinator.name" $ }}-in-tree-lock"
-subjects:
-- kind: ServiceAccount
-  name: {{ (include "lease-coordinator.serviceAccount" $) | toJson }}
-  namespace: {{ $.Release.Namespace | toJson }}
----
-apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   {{- with merge (fromJson `{"app.kubernetes.io/managed-by":"Helm","app.kubernetes.io/name":"lease-coordinator","app.kubernetes.io/part-of":"lease-coordinator"}`) $.Values.commonLabels }}

@@ -59,4 +59,21 @@ metadata:
   name: "{{ include "lease-coordinator.name" $ }}-in-tree-lock"
   namespace: kube-system
 rules: {{ concat (fromJsonArray `[{"apiGroups":["coordination.k8s.io"],"resourceNames":["leader-election-controller"],"resources":["leases"],"verbs":["get","list","watch"]}]`) (fromYamlArray (include "lease-coordinator.replaceRules" $)) | toJson }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  {{- with merge (fromJson `{"app.kubernetes.io/managed-by":"Helm","app.kubernetes.io/name":"lease-coordinator","app.kubernetes.io/part-of":"lease-coordinator"}`) $.Values.commonLabels }}
+  labels: {{ toJson . }}
+  {{- end }}
+  name: "{{ include "lease-coordinator.name" $ }}-in-tree-lock"
+  namespace: kube-system
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "{{ include "lease-coordinator.name" $ }}-in-tree-lock"
+subjects:
+- kind: ServiceAccount
+  name: {{ (include "lease-coordinator.serviceAccount" $) | toJson }}
+  namespace: {{ $.Release.Namespace | toJson }}
 {{- end }}

@@ -140,8 +140,12 @@ const (
 	ContainerAnnotation = Group + "/container"
 )
 
-// Annotations on an Event about a decision. Programs read them instead of the note, whose wording may change.
+// Annotations on an Event. Programs read them instead of the note, whose wording may change.
 const (
+	// EventCertificateExpiryAnnotation is when the reporting coordinator's client certificate expires, in RFC 3339. Only events
+	// about that certificate have it; the other annotations are on events about a decision.
+	EventCertificateExpiryAnnotation = Group + "/certificate-expiry"
+
 	// EventReasonAnnotation is the reason of the decision, such as "NotTakenUp".
 	EventReasonAnnotation = Group + "/decision-reason"
 
@@ -214,9 +218,9 @@ func CandidateAnnotations() []string {
 // PodAnnotations returns the names of the annotations that have a meaning on a Pod only.
 func PodAnnotations() []string { return []string{ContainerAnnotation} }
 
-// EventAnnotations returns the names of the annotations on an Event about a decision.
+// EventAnnotations returns the names of the annotations on an Event.
 func EventAnnotations() []string {
-	return []string{EventReasonAnnotation, EventHolderAnnotation, EventCandidateAnnotation}
+	return []string{EventReasonAnnotation, EventHolderAnnotation, EventCandidateAnnotation, EventCertificateExpiryAnnotation}
 }
 
 // SignalByAnnotations is the value of SignalAnnotation of a candidate that obeys the annotations on its Lease.

@@ -100,10 +100,12 @@ func run(ctx context.Context, o *config.Configuration, logger logr.Logger, setVe
 	}
 
 	// The connection, the manager and the clients.
-	server, err := transport.NewServer(func() (*rest.Config, error) { return restConfig(o) }, c.prober.Wake)
+	certificate := &certificateMonitor{Tell: c.tellCertificate}
+	server, err := transport.NewServer(certificate.observing(func() (*rest.Config, error) { return restConfig(o) }), c.prober.Wake)
 	if err != nil {
 		return err
 	}
+	certificate.Expiry = server.CertificateExpiry
 	mgr, err := newManager(server.Config(), logger, metricsOptions(o, telemetry.Handler(metrics.Registry, c.monitored)))
 	if err != nil {
 		return err
@@ -157,7 +159,7 @@ func run(ctx context.Context, o *config.Configuration, logger logr.Logger, setVe
 
 	explanations := explain.Handler(c.reconciler.Explanations, podWatcher.Labelled)
 	err = errors.Join(
-		mgr.Add(c.prober), mgr.Add(c.watchdog), mgr.Add(c.configuration), mgr.Add(c.leadership),
+		mgr.Add(c.prober), mgr.Add(c.watchdog), mgr.Add(c.configuration), mgr.Add(c.leadership), mgr.Add(certificate),
 		mgr.AddMetricsServerExtraHandler(explain.HandlerPath, explanations), mgr.AddMetricsServerExtraHandler(explain.HandlerPath+"/", explanations),
 	)
 	if o.HealthAddress != "0" {

@@ -17,6 +17,7 @@ package coordinator
 import (
 	"context"
 	"errors"
+	"os"
 	"strconv"
 	"time"
 
@@ -162,6 +163,16 @@ func (c *coordinator) tellConfiguration(ctx context.Context, inForce bool, note 
 			c.reconciler.Outcomes.Events.ConfigurationRefused(lock, note)
 		}
 	})
+}
+
+// tellCertificate emits the event of when the client certificate expires, and logs it if the certificate is due for renewal.
+func (c *coordinator) tellCertificate(ctx context.Context, expiry time.Time, due bool) {
+	if due {
+		c.logger.Info("Client certificate is due for renewal; generate the kubeconfig again", "expiry", expiry.UTC().Format(time.RFC3339))
+	}
+	// Without a name, the event still has its reporting instance.
+	host, _ := os.Hostname()
+	c.tell(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.Certificate(lock, host, expiry, due) })
 }
 
 // tell emits an event on the coordinator's own lock.

@@ -93,7 +93,26 @@ const (
 	// EventServerRestored: the API server's resourceVersions are lower than before, as happens when etcd is restored from a
 	// backup.
 	EventServerRestored = "ServerRestored"
+	// EventCertificateExpiring: a coordinator's client certificate expires within 30 days, and is in the last quarter of its life.
+	// Each coordinator, active or not, repeats this event on its lock every ten minutes until its certificate is renewed.
+	EventCertificateExpiring = "CertificateExpiring"
+	// EventCertificateValid: a coordinator has started with, or has loaded, a client certificate that is not yet due for renewal.
+	// The event is recorded on its lock.
+	EventCertificateValid = "CertificateValid"
 )
+
+// Certificate emits the event of when the client certificate of the coordinator on that host expires: a warning if it is due for renewal.
+func (e Events) Certificate(lock runtime.Object, host string, expiry time.Time, due bool) {
+	date := expiry.UTC().Format(time.RFC3339)
+	annotations := map[string]string{v1alpha1.EventCertificateExpiryAnnotation: date}
+	note := "the client certificate of the coordinator on " + host + " expires at " + date
+	if !due {
+		e.annotated(lock, annotations, corev1.EventTypeNormal, EventCertificateValid, "Authenticate", note)
+		return
+	}
+	e.annotated(lock, annotations, corev1.EventTypeWarning, EventCertificateExpiring, "Authenticate", note+
+		". kubeadm does not renew it. Generate its kubeconfig again: https://github.com/lease-coordinator/coordinator/blob/main/docs/tasks/static-pod.md#renewing-the-certificate")
+}
 
 // ServerRestored emits the event that the API server's versions have gone back.
 func (e Events) ServerRestored(lock runtime.Object) {
@@ -219,12 +238,16 @@ func (e Events) priorityEnded(about runtime.Object, c *strategy.Candidate) {
 }
 
 func (e Events) emit(lease runtime.Object, eventType, reason string, d election.Decision) {
+	e.annotated(lease, annotationsOf(d), eventType, reason, string(d.Action), d.Sentence())
+}
+
+func (e Events) annotated(about runtime.Object, annotations map[string]string, eventType, reason, action, note string) {
 	recorder, annotates := e.Recorder.(events.AnnotatedEventRecorder)
 	if !annotates {
-		e.note(lease, eventType, reason, string(d.Action), d.Sentence())
+		e.note(about, eventType, reason, action, note)
 		return
 	}
-	recorder.AnnotatedEventf(lease, nil, annotationsOf(d), eventType, reason, string(d.Action), "%s", protocol.Shorten(d.Sentence(), maxNote))
+	recorder.AnnotatedEventf(about, nil, annotations, eventType, reason, action, "%s", protocol.Shorten(note, maxNote))
 }
 
 func annotationsOf(d election.Decision) map[string]string {

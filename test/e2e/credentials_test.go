@@ -24,19 +24,22 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // recovery is how soon a coordinator works again after its kube-apiserver or its credentials have stopped working.
 const recovery = 30 * time.Second
 
-// authority issues client certificates of an administrator.
+// authority issues client certificates.
 type authority struct {
 	*testing.T
 	root *x509.Certificate
@@ -61,14 +64,20 @@ func (ca *authority) sign(certificate *x509.Certificate) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
 }
 
+// issue returns the credentials of an administrator.
 func (ca *authority) issue(expiry time.Time) *clientcmdapi.AuthInfo {
+	return ca.issueTo(pkix.Name{CommonName: "c", Organization: []string{"system:masters"}}, expiry)
+}
+
+// issueTo returns credentials that are valid for a year, as kubeadm's are.
+func (ca *authority) issueTo(subject pkix.Name, expiry time.Time) *clientcmdapi.AuthInfo {
 	key, err := x509.MarshalPKCS8PrivateKey(ca.key)
 	if err != nil {
 		ca.Fatal(err)
 	}
 	return &clientcmdapi.AuthInfo{
 		ClientKeyData:         pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}),
-		ClientCertificateData: ca.sign(&x509.Certificate{Subject: pkix.Name{CommonName: "c", Organization: []string{"system:masters"}}, NotAfter: expiry}),
+		ClientCertificateData: ca.sign(&x509.Certificate{Subject: subject, NotBefore: expiry.AddDate(-1, 0, 0), NotAfter: expiry}),
 	}
 }
 
@@ -190,4 +199,41 @@ func TestCertificateReplaced(t *testing.T) {
 	a.eventually("the candidate is rejected", func() bool { return len(w.LogLines("Unauthorized")) > 0 })
 	a.must(os.WriteFile(files.ClientCertificate, ca.issue(time.Now().Add(time.Hour)).ClientCertificateData, 0o600))
 	a.waitLeader("w", recovery+failover)
+}
+
+// A standby with the static Pod's permissions warns of its certificate's expiry, in an event and in doctor, until the certificate is renewed.
+func TestCertificateAboutToExpire(t *testing.T) {
+	t.Parallel()
+	ca := newAuthority(t)
+	a := newArenaOn(t, framework.New(t, framework.Options{NoAudit: true, APIServerArgs: []string{ca.flag}}))
+	a.must(a.cluster.ApplyKustomization(a.ctx, "config/static-pod/rbac"))
+	const replace = "--in-tree=replace"
+	flags := append(patientLock(a.cluster), replace)
+	_, err := a.node.StartCoordinator(a.ctx, framework.CoordinatorOptions{User: framework.StaticPodUser, Args: flags})
+	a.must(err)
+	examinee := newExaminee(a, framework.AdminUser)
+	a.eventually("the first coordinator is active", func() bool {
+		found := examinee.examine(replace).of("coordinator")
+		return len(found) == 1 && found[0].Severity == checks.OK
+	})
+	examinee.examine(replace, "--watch=0").has("certificates", "", checks.OK)
+
+	path, user, expiry := ca.file(nil), pkix.Name{CommonName: "lease-coordinator"}, time.Now().AddDate(0, 0, 29)
+	_, err = a.node.StartCoordinator(a.ctx, framework.CoordinatorOptions{Args: slices.Concat(flags, []string{ca.kubeconfig(path, a.node, ca.issueTo(user, expiry))})})
+	a.must(err)
+	host, err := os.Hostname()
+	a.must(err)
+	date := expiry.UTC().Format(time.RFC3339)
+	const remedy = "static-pod.md#renewing-the-certificate"
+	examinee.eventually("certificates", "certificate-expiring", replace, "--watch=0").has("certificates", "certificate-expiring", checks.Warning, host, date, remedy)
+	var events corev1.EventList
+	a.must(a.cluster.Client().List(a.ctx, &events))
+	if !slices.ContainsFunc(events.Items, func(e corev1.Event) bool {
+		return e.Type == corev1.EventTypeWarning && e.Reason == "CertificateExpiring" && strings.Contains(e.Message, host+" expires at "+date) && strings.Contains(e.Message, remedy)
+	}) {
+		t.Errorf("no event warns: %+v", events.Items)
+	}
+
+	ca.kubeconfig(path, a.node, ca.issueTo(user, time.Now().AddDate(0, 0, 364)))
+	examinee.eventually("certificates", "", replace, "--watch=0").has("certificates", "", checks.OK)
 }

@@ -57,6 +57,7 @@ var installs = []struct {
 	{"config/samples/namespaces", nil},
 	{"config/samples/shards", nil},
 	{"config/static-pod/rbac", nil},
+	{"config/prometheus/static-pod", nil},
 	{"config/static-pod/rbac", []string{"config/flow-control"}},
 	{"config/samples/exec", nil},
 	{"config/samples/sidecar", nil},

@@ -17,6 +17,7 @@ package doctor
 import (
 	"context"
 	"regexp"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -29,7 +30,7 @@ import (
 // readEvents reads the coordinators' events on Leases.
 func (g *gatherer) readEvents(ctx context.Context) {
 	events, of := &g.facts.Events, g.api.Dynamic.Resource(corev1.SchemeGroupVersion.WithResource("events"))
-	_, events.Unknown = listAll(ctx, metav1.ListOptions{FieldSelector: "involvedObject.kind=Lease"}, as(func(e *corev1.Event) {
+	events.Only, events.Unknown = listAll(ctx, metav1.ListOptions{FieldSelector: "involvedObject.kind=Lease"}, as(func(e *corev1.Event) {
 		if e.InvolvedObject.Kind == "Lease" && e.ReportingController == coordinatorName {
 			events.List = append(events.List, eventOf(e))
 		}
@@ -40,6 +41,9 @@ func eventOf(e *corev1.Event) checks.Event {
 	event := checks.Event{
 		Namespace: e.InvolvedObject.Namespace, Lease: e.InvolvedObject.Name, By: e.ReportingInstance,
 		MissedTakeUp: missedTakeUp(e), Count: 1, Last: e.EventTime.Time,
+	}
+	if expiry, err := time.Parse(time.RFC3339, e.Annotations[v1alpha1.EventCertificateExpiryAnnotation]); err == nil {
+		event.Certificate = &checks.Certificate{Expiry: expiry, Due: e.Type == corev1.EventTypeWarning}
 	}
 	if e.Series != nil {
 		event.Count, event.Last = int(e.Series.Count), e.Series.LastObservedTime.Time

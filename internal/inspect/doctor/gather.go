@@ -255,6 +255,11 @@ func (g *gatherer) readPods(ctx context.Context) {
 			}
 		}
 		pods.List = append(pods.List, pod)
+		for _, c := range p.Status.Conditions {
+			if unready := c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue; unready && p.Annotations[corev1.MirrorPodAnnotationKey] != "" {
+				pods.UnreadyStatic = append(pods.UnreadyStatic, checks.UnreadyPod{Namespace: p.Namespace, Name: p.Name, Since: c.LastTransitionTime.Time})
+			}
+		}
 	}), of.List, g.Lock.Namespace, of.Namespace(g.Lock.Namespace).List)
 }
 

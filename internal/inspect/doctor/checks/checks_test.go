@@ -261,6 +261,12 @@ func TestOutcomes(t *testing.T) {
 		// says is part of the texts of the first of want.
 		says string
 	}{
+		{name: "one node's certificate is due", change: all(certified("n1", 9*time.Minute, time.Hour, true), certified("n2", 0, 9000*time.Hour, false)), want: []string{"certificate-expiring"}, says: "n1 expires at 2026-03-02T11:00:00Z"},
+		{name: "a certificate was renewed", change: all(certified("n1", time.Minute, 9000*time.Hour, false), certified("n1", 2*time.Minute, time.Hour, true))},
+		{name: "a coordinator that warned is gone", change: all(certified("n1", 40*time.Minute, time.Hour, true), certified("n2", 50*time.Minute, -time.Minute, true))},
+		{name: "a certificate has expired", change: certified("n1", 50*time.Minute, -45*time.Minute, true), want: []string{"certificate-expired"}, says: "n1 expired at"},
+		{name: "a static Pod restarts", change: staticPodUnreadyFor(time.Minute)},
+		{name: "a static Pod stays unready", change: staticPodUnreadyFor(time.Hour), want: []string{"static-pod-unready"}, says: "-n kube-system logs lease-coordinator-n1"},
 		{name: "all is well", change: func(*Facts) {}},
 		{name: "versions of kube-apiserver differ", change: answers(func(i int, a *Answer) {
 			if i == 1 {
@@ -650,6 +656,22 @@ func TestOutcomes(t *testing.T) {
 	}
 }
 
+// certified adds an event that a coordinator recorded that long ago, about a certificate that has that much time left now.
+func certified(by string, ago, left time.Duration, due bool) func(*Facts) {
+	return func(f *Facts) {
+		f.Events.List = append(f.Events.List, Event{
+			Namespace: ownKey.Namespace, Lease: ownKey.Name, By: by, Last: now.Add(-ago), Certificate: &Certificate{Expiry: now.Add(left), Due: due},
+		})
+	}
+}
+
+// staticPodUnreadyFor adds a static Pod that has not been ready for that long.
+func staticPodUnreadyFor(d time.Duration) func(*Facts) {
+	return func(f *Facts) {
+		f.Pods.UnreadyStatic = []UnreadyPod{{"kube-system", "lease-coordinator-n1", now.Add(-d)}}
+	}
+}
+
 // told adds events of coordinators on apps/job.
 func told(events ...Event) func(*Facts) {
 	return func(f *Facts) {
@@ -690,7 +712,7 @@ func TestUnknown(t *testing.T) {
 		"crd":              {func(f *Facts) { f.CRD.Unknown = no }, []string{"crd"}},
 		"in-tree lock":     {func(f *Facts) { f.InTreeLock = Lock{Key: inTreeKey, Unknown: no} }, []string{"in-tree"}},
 		"own lock":         {func(f *Facts) { f.OwnLock = Lock{Key: ownKey, Unknown: no} }, []string{"coordinator"}},
-		"pods":             {func(f *Facts) { f.Pods = Pods{Unknown: no} }, []string{"coordinator-version"}},
+		"pods":             {func(f *Facts) { f.Pods = Pods{Unknown: no} }, []string{"certificates", "coordinator-version"}},
 		"policies":         {func(f *Facts) { f.Policies = Policies{Unknown: no} }, []string{"policy", "fencing"}},
 		"rights":           {func(f *Facts) { f.Rights = Rights{Unknown: no} }, []string{"rights"}},
 		"one right":        {func(f *Facts) { f.Rights.Reviews[1].Unknown = no }, []string{"rights"}},
@@ -699,7 +721,7 @@ func TestUnknown(t *testing.T) {
 		"candidates":       {func(f *Facts) { f.Candidates = Candidates{Unknown: no} }, append([]string{"priorities", "candidate-annotations"}, slices.DeleteFunc(slices.Clone(leases), func(c string) bool { return c == "coordinators" })...)},
 		"LeasePolicies":    {func(f *Facts) { f.LeasePolicies.Unknown = no }, []string{"lease-policies"}},
 		"histories":        {func(f *Facts) { f.Histories.Unknown = no }, []string{"renewals"}},
-		"events":           {func(f *Facts) { f.Events.Unknown = no }, []string{"decisions", "take-ups"}},
+		"events":           {func(f *Facts) { f.Events.Unknown = no }, []string{"certificates", "decisions", "take-ups"}},
 		"other namespaces": {func(f *Facts) { f.Leases.Only, f.Candidates.Only = "apps", "apps" }, []string{"elections"}},
 		"nothing is known": {func(f *Facts) { *f = Facts{Now: now, Settings: f.Settings} }, []string{"server", "gate", "candidate-api", "candidate-api-lifetime"}},
 	} {

@@ -150,8 +150,10 @@ type Lock struct {
 
 // Pods are the coordinator's.
 type Pods struct {
-	Unknown string
-	List    []Pod
+	// UnreadyStatic are the static Pods that are not ready.
+	UnreadyStatic []UnreadyPod
+	Unknown       string
+	List          []Pod
 }
 
 // Pod is one of the coordinator's.
@@ -231,17 +233,34 @@ type Unreadable struct{ Namespace, Name, Resource string }
 
 // Events are those about Leases.
 type Events struct {
+	// Only is the one namespace that was read, if reading all is forbidden.
+	Only    string
 	Unknown string
 	List    []Event
 }
 
-// Event is what a coordinator decided about a Lease.
+// Certificate is what a coordinator says about its client certificate.
+type Certificate struct {
+	Expiry time.Time
+	// Due is set if the coordinator asks for its renewal.
+	Due bool
+}
+
+// UnreadyPod is a Pod that has not been ready since some time.
+type UnreadyPod struct {
+	Namespace, Name string
+	Since           time.Time
+}
+
+// Event is what a coordinator recorded on a Lease.
 type Event struct {
 	Namespace, Lease string
 	// By is the coordinator's instance.
 	By string
 	// MissedTakeUp is the appointee that did not take up, if that was the reason for the decision.
 	MissedTakeUp string
+	// Certificate is nil unless the event is about the coordinator's client certificate.
+	Certificate *Certificate
 	// Count is how often it was emitted, and Last when it was emitted last.
 	Count int
 	Last  time.Time

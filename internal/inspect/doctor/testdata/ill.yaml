@@ -108,6 +108,15 @@ findings:
   outcome: ""
   remedy: ""
   severity: ok
+- check: certificates
+  follows: ""
+  found: no coordinator warns of an expiry
+  impact: ""
+  mend: ""
+  object: ""
+  outcome: ""
+  remedy: ""
+  severity: ok
 - check: rights
   follows: The coordinator keeps doing the work that does not need this permission.
     Its endpoint /readyz/coordinating reports the problem.
@@ -341,7 +350,7 @@ server: https://10.0.0.1:6443
 summary:
   error: 3
   note: 2
-  ok: 26
+  ok: 27
   unchecked: 0
   warning: 2
 version: v1.0.0

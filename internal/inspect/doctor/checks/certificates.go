@@ -1,0 +1,100 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package checks
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+const renewCertificate = "Generate that coordinator's kubeconfig again (" + manual + "tasks/static-pod.md#renewing-the-certificate). `kubeadm certs renew` does not renew it."
+
+var (
+	certificateExpiring = &Outcome{
+		ID: "certificate-expiring", Severity: Warning,
+		When:   "A coordinator's client certificate expires within 30 days, and is in the last quarter of its life.",
+		Impact: "Once the certificate has expired, that coordinator can neither coordinate nor take over from another.",
+		Remedy: renewCertificate,
+	}
+	certificateExpired = &Outcome{
+		ID: "certificate-expired", Severity: Error,
+		When:   "A coordinator warned about its client certificate until that expired, and has reported no new one.",
+		Impact: "That coordinator can neither coordinate nor take over from another.",
+		Remedy: renewCertificate,
+	}
+	staticPodUnready = &Outcome{
+		ID: "static-pod-unready", Severity: Warning,
+		When:   "A coordinator's static Pod has not been ready for ten minutes.",
+		Impact: "That coordinator may be unable to take over from another. One possible cause is an expired client certificate, with which it cannot record a warning.",
+		Remedy: "Read its log: `kubectl -n NAMESPACE logs NAME`. If its requests are Unauthorized, renew its certificate (" + manual + "tasks/static-pod.md#renewing-the-certificate).",
+	}
+)
+
+var certificateChecks = []Check{
+	{ID: "certificates", Question: "Is the client certificate of any coordinator about to expire? Each coordinator that has one, active or not, says so in events on its lock. An expired certificate cannot record events, so doctor also looks for static Pods that are not ready.", Outcomes: []*Outcome{certificateExpiring, certificateExpired, staticPodUnready}, run: checkCertificates},
+}
+
+const (
+	// warningLasts is how long a warning about a certificate counts. A coordinator that runs repeats it every ten minutes.
+	warningLasts = 30 * time.Minute
+	// unreadyPatience is longer than the restart of a node or of its kube-apiserver takes.
+	unreadyPatience = 10 * time.Minute
+)
+
+func checkCertificates(x *examination, f *findings) {
+	for _, e := range latestCertificates(x.Events.List) {
+		lock, expiry := object{"Lease", e.Namespace, e.Lease}, e.Certificate.Expiry
+		date := expiry.UTC().Format(time.RFC3339)
+		switch {
+		case !e.Certificate.Due:
+		case expiry.After(x.Now) && x.Now.Sub(e.Last) < warningLasts:
+			f.add(certificateExpiring, lock, fmt.Sprintf("the client certificate of %s expires at %s", e.By, date))
+		case !expiry.After(x.Now) && expiry.Sub(e.Last) < warningLasts:
+			f.add(certificateExpired, lock, fmt.Sprintf("the client certificate of %s expired at %s", e.By, date))
+		}
+	}
+	for _, p := range x.Pods.UnreadyStatic {
+		if x.Now.Sub(p.Since) >= unreadyPatience {
+			f.add(staticPodUnready, object{"Pod", p.Namespace, p.Name}, "not ready since "+p.Since.UTC().Format(time.RFC3339))
+		}
+	}
+	switch why := cmp.Or(x.Events.Unknown, x.Pods.Unknown); {
+	case why != "":
+		f.unchecked(cluster, why)
+	case len(f.list) > 0:
+	case x.Events.Only != "" && x.Events.Only != x.OwnLock.Key.Namespace:
+		f.fine("no warning in namespace " + x.Events.Only + "; you may not list the events of the coordinator's lock")
+	default:
+		f.fine("no coordinator warns of an expiry")
+	}
+}
+
+// latestCertificates returns each coordinator's last event about its certificate, in the order of their names.
+func latestCertificates(events []Event) []Event {
+	latest := map[string]Event{}
+	for _, e := range events {
+		if key := e.By + "/" + e.Namespace + "/" + e.Lease; e.Certificate != nil && e.Last.After(latest[key].Last) {
+			latest[key] = e
+		}
+	}
+	var list []Event
+	for _, key := range slices.Sorted(maps.Keys(latest)) {
+		list = append(list, latest[key])
+	}
+	return list
+}

@@ -15,6 +15,7 @@
 package e2e
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,6 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
@@ -61,6 +63,11 @@ func TestChartWithProtectedKubeSystem(t *testing.T) {
 		return a.cluster.Client().Create(a.ctx, object, client.DryRunAll)
 	}
 	a.waitForbidden(managedNamespace, probe)
+	missedByDoctor := func(flags ...string) []checks.Finding {
+		return slices.DeleteFunc(newExaminee(a, framework.AdminUser).examine(flags...).Findings, func(f checks.Finding) bool {
+			return f.Outcome != "rights-missing"
+		})
+	}
 	coordinates := func(flag string) {
 		t.Helper()
 		// This waits for readiness, which needs every permission.
@@ -70,11 +77,17 @@ func TestChartWithProtectedKubeSystem(t *testing.T) {
 		if lines := coordinator.LogLines("forbidden", metav1.NamespaceSystem); len(lines) > 0 {
 			t.Errorf("with %s, the coordinator logs %q", flag, lines)
 		}
+		if missed := missedByDoctor(); len(missed) > 0 {
+			t.Errorf("with %s, doctor finds %+v", flag, missed)
+		}
 		a.must(coordinator.Stop(a.ctx))
 	}
 
 	h.do("install", committedChart, "--create-namespace", "--set=pods.enabled=true,admissionPolicy.enabled=true")
 	coordinates("--in-tree=yield")
+	if len(missedByDoctor("--in-tree=replace")) == 0 {
+		t.Error("doctor misses no permission for --in-tree=replace")
+	}
 
 	replace := []string{"upgrade", "lease-coordinator", committedChart, helmNamespace, "--reuse-values", "--set=extraArgs={--in-tree=replace}"}
 	if _, err := h.try(h.program, replace...); err == nil || !strings.Contains(err.Error(), managedNamespace) {

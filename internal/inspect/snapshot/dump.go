@@ -49,6 +49,8 @@ type contents struct {
 	kinds map[string]int
 	// unusable are the LeaseCandidates that count for no lease, with the reasons.
 	unusable []string
+	// unknownFields has a sentence for each field of a LeasePolicy that was left out.
+	unknownFields []string
 }
 
 // Contents says, for people, what was read: "1 LeaseList, 6 Lease".
@@ -65,6 +67,9 @@ func (c *Cluster) Contents() string {
 
 // Unusable returns the LeaseCandidates that were read but count for no lease, each with the reason.
 func (c *Cluster) Unusable() []string { return c.read.unusable }
+
+// UnknownFields names, for people, each field of a LeasePolicy that this program does not know.
+func (c *Cluster) UnknownFields() []string { return c.read.unknownFields }
 
 // list is a v1 List, as kubectl prints it, or a list of one kind, as the API server returns it.
 type list struct {
@@ -224,12 +229,7 @@ func (c *Cluster) addDocument(d document, implied metav1.TypeMeta, isItem bool) 
 		c.hasBinding = c.hasBinding || nameOf(raw) == protocol.SteeringPolicy
 		return nil
 	case kind.GroupVersionKind() == v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"):
-		policy := &v1alpha1.LeasePolicy{}
-		if err := decode(raw, kind, policy); err != nil {
-			return err
-		}
-		c.addPolicy(policy)
-		return nil
+		return c.readPolicy(raw, kind)
 	case kind.GroupVersionKind() == v1alpha1.SchemeGroupVersion.WithKind("LeaseHistory"):
 		history := &v1alpha1.LeaseHistory{}
 		if err := decode(raw, kind, history); err != nil {
@@ -248,6 +248,32 @@ func (c *Cluster) addDocument(d document, implied metav1.TypeMeta, isItem bool) 
 		return err
 	}
 	c.addCandidate(candidates.Candidate(object))
+	return nil
+}
+
+// readPolicy adds a LeasePolicy, and notes its unknown fields. People write policies by hand, so such a field may be misspelt. It
+// is no error, because it may also belong to a newer API.
+func (c *Cluster) readPolicy(raw []byte, kind metav1.TypeMeta) error {
+	policy := &v1alpha1.LeasePolicy{}
+	if err := decode(raw, kind, policy); err != nil {
+		return err
+	}
+	content, err := normal(raw, kind)
+	if err != nil {
+		return fmt.Errorf("%s %s: %w", kind.Kind, nameOf(raw), err)
+	}
+	var exact v1alpha1.LeasePolicy
+	unknown, err := strictjson.UnmarshalStrict(content, &exact, strictjson.DisallowUnknownFields)
+	if err != nil {
+		return fmt.Errorf("%s %s: %w", kind.Kind, nameOf(raw), err)
+	}
+	for _, field := range unknown {
+		c.read.unknownFields = append(c.read.unknownFields,
+			fmt.Sprintf("LeasePolicy %s: %v is ignored; it is misspelt, or newer than this program", client.ObjectKeyFromObject(policy), field))
+	}
+	// Case matters to the API server, but not to decode.
+	policy.Spec = exact.Spec
+	c.addPolicy(policy)
 	return nil
 }
 

@@ -19,6 +19,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -186,5 +187,30 @@ func settings(t testing.TB) *policy.Settings {
 	}
 	return &policy.Settings{
 		Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL,
+	}
+}
+
+func TestUnknownFieldsOfAPolicy(t *testing.T) {
+	const head = "apiVersion: lease-coordinator.dev/v1alpha1\nkind: LeasePolicy\nmetadata: {name: p}\n"
+	for body, field := range map[string]string{
+		"spec: {strategy: OldestEmulationVersion}": "",
+		"spec: {stratgy: OldestEmulationVersion}":  "spec.stratgy",
+		"spec: {Strategy: OldestEmulationVersion}": "spec.Strategy",
+		"spce: {strategy: OldestEmulationVersion}": "spce",
+	} {
+		c, err := snapshot.Read(strings.NewReader(head + body))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var want []string
+		if field != "" {
+			want = []string{`LeasePolicy default/p: unknown field "` + field + `" is ignored; it is misspelt, or newer than this program`}
+		}
+		if got := c.UnknownFields(); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", body, got, want)
+		}
+		if spec := c.Policies("")[0].Spec; reflect.ValueOf(spec).IsZero() != (field != "") {
+			t.Errorf("%s: read as %+v", body, spec)
+		}
 	}
 }

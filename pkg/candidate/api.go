@@ -33,6 +33,7 @@ import (
 	clientdiscovery "k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/transport"
 
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
@@ -71,16 +72,14 @@ func connect(config *rest.Config, namespace string, timeout time.Duration) (*api
 		config.NextProtos = []string{"http/1.1"}
 		if config.Dial == nil {
 			// The kernel tells a quiet watch from a dead one.
-			config.Dial = (&net.Dialer{
-				Timeout:         timeout,
-				KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: max(2*timeout, time.Second), Interval: max(timeout, time.Second), Count: 3},
-			}).DialContext
+			config.Dial = httpclient.Dialer(net.KeepAliveConfig{Enable: true, Idle: max(2*timeout, time.Second), Interval: max(timeout, time.Second), Count: 3})
 		}
 		if config.Proxy == nil {
 			// This is the default, set explicitly: client-go shares transports that have no such function, and keeps them
 			// for ever.
 			config.Proxy = http.ProxyFromEnvironment
 		}
+		config.WrapTransport = transport.Wrappers(awaitHandshakes, config.WrapTransport)
 	}
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return impatient{next} })
 	client, err := httpclient.For(config)
@@ -104,18 +103,26 @@ func connect(config *rest.Config, namespace string, timeout time.Duration) (*api
 	return a, nil
 }
 
+// awaitHandshakes lets a TLS handshake outlast the request that began it.
+func awaitHandshakes(next http.RoundTripper) http.RoundTripper {
+	if connections := httpclient.OwnerOfConnections(next); connections != nil {
+		connections.TLSHandshakeTimeout = httpclient.SetupTimeout
+	}
+	return next
+}
+
 // close closes idle connections, unless the caller has provided the transport.
 func (a *api) close() {
 	if a.borrowed {
 		return
 	}
 	for next := a.http.Transport; next != nil; {
-		switch transport := next.(type) {
+		switch t := next.(type) {
 		case interface{ CloseIdleConnections() }:
-			transport.CloseIdleConnections()
+			t.CloseIdleConnections()
 			return
 		case utilnet.RoundTripperWrapper:
-			next = transport.WrappedRoundTripper()
+			next = t.WrappedRoundTripper()
 		default:
 			return
 		}
@@ -125,12 +132,23 @@ func (a *api) close() {
 // noted returns the error of a request as it is, and closes idle connections if there was no answer. If one connection is
 // dead, the idle ones most likely are too, and each would cost a timeout to find out. The same goes for a server that fails, which a
 // load balancer avoids only for new connections, and for a rejected certificate, which only a new connection reads again.
-func (a *api) noted(err error) error {
+func (a *api) noted(err error, setup *httpclient.Setup) error {
 	var answered apierrors.APIStatus
-	if err != nil && (!errors.As(err, &answered) || answered.Status().Code >= http.StatusInternalServerError || apierrors.IsUnauthorized(err)) {
+	switch {
+	case err == nil:
+	case !errors.As(err, &answered):
+		a.unanswered(setup)
+	case answered.Status().Code >= http.StatusInternalServerError, apierrors.IsUnauthorized(err):
 		a.close()
 	}
 	return err
+}
+
+// unanswered closes idle connections, unless the request lacked a connection rather than an answer.
+func (a *api) unanswered(setup *httpclient.Setup) {
+	if !setup.TookMostTime() {
+		a.close()
+	}
 }
 
 // impatient is a transport that drops the header by which client-go is told to repeat a request. If a write was carried out

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
+	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
 )
 
 // errUnsure says that a request was sent more than once, so that it may have conflicted with itself.
@@ -42,16 +43,18 @@ func persist[T any](ctx context.Context, a *api, do func(context.Context) (T, er
 	ctx, cancel := context.WithTimeout(ctx, a.patience)
 	defer cancel()
 	answers := make(chan answer)
-	attempt := func() {
+	attempt := func() *httpclient.Setup {
+		observed, setup := httpclient.ObserveSetup(ctx)
 		attempts.Go(func() {
-			value, err := do(ctx)
+			value, err := do(observed)
 			select {
 			case answers <- answer{value, err}:
 			case <-ctx.Done():
 			}
 		})
+		return setup
 	}
-	attempt()
+	latest := attempt()
 	again := time.NewTicker(a.timeout)
 	defer again.Stop()
 	for open, repeated := 1, false; ; {
@@ -64,16 +67,16 @@ func persist[T any](ctx context.Context, a *api, do func(context.Context) (T, er
 			case repeated && outcomeOf(got.err, candidacy.Conflicted) == candidacy.Conflicted:
 				return got.value, errors.Join(errUnsure, got.err)
 			case open == 0:
-				return got.value, a.noted(got.err)
+				return got.value, a.noted(got.err, latest)
 			}
 		case <-again.C:
 			// Idle connections are most likely dead, too.
-			a.close()
-			attempt()
+			a.unanswered(latest)
+			latest = attempt()
 			open, repeated = open+1, true
 		case <-ctx.Done():
 			var none T
-			return none, a.noted(ctx.Err())
+			return none, a.noted(ctx.Err(), latest)
 		}
 	}
 }

@@ -25,6 +25,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/dynamic"
+
+	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
 )
 
 // watchFor is the shortest life of a watch. Up to as much again is added at random, so that candidates which were started
@@ -111,6 +113,7 @@ func (f *follower) watch(ctx context.Context, name string, version uint64) error
 	options.TimeoutSeconds = &seconds
 
 	f.patience = max(f.patience, f.api.timeout)
+	ctx, setup := httpclient.ObserveSetup(ctx)
 	established := time.AfterFunc(f.patience, cancel)
 	w, err := f.of.Watch(ctx, options)
 	if !established.Stop() {
@@ -120,7 +123,7 @@ func (f *follower) watch(ctx context.Context, name string, version uint64) error
 			err = context.DeadlineExceeded
 		}
 	}
-	if f.api.noted(err) != nil {
+	if f.api.noted(err, setup) != nil {
 		return fmt.Errorf("watching %s: %w", name, err)
 	}
 	defer w.Stop()

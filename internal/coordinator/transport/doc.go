@@ -22,6 +22,7 @@
 //   - A connection to a server that answers nothing any more, although it is there, is given up with the first request that
 //     runs out of time on it.
 //   - That also holds while there is nothing to request, and replaced credentials are used within seconds: see Watchdog.
+//   - A connection that takes longer to set up than a request may last still comes about, and serves the next request.
 //   - A restart of the API server is noticed when it ends a watch before its time, or a request without an answer.
 //
 // It does not know what the requests are for.

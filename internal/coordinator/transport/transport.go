@@ -26,7 +26,6 @@ import (
 	"sync"
 	"time"
 
-	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/connrotation"
 
@@ -45,19 +44,19 @@ const RequestTimeout = 10 * time.Second
 // would wait for minutes on a silently lost connection. Its connections are added to open.
 func newTransport(config *rest.Config, open *connrotation.ConnectionTracker) (http.RoundTripper, error) {
 	config = rest.CopyConfig(config)
-	config.Dial = connrotation.NewDialerWithTracker(linking((&net.Dialer{
-		Timeout: 2 * silence,
+	if config.Dial == nil {
 		// For HTTP/1.1, where only the kernel can tell a quiet watch from a dead one.
-		KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: silence, Interval: silence, Count: 2},
-	}).DialContext), open).DialContext
+		config.Dial = httpclient.Dialer(net.KeepAliveConfig{Enable: true, Idle: silence, Interval: silence, Count: 2})
+	}
+	config.Dial = connrotation.NewDialerWithTracker(linking(config.Dial), open).DialContext
 	if config.Proxy == nil {
 		// This is the default. Setting it keeps client-go from sharing the transport with other clients of this process.
 		config.Proxy = http.ProxyFromEnvironment
 	}
 	var connections *http.Transport
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper {
-		if connections = ownerOfConnections(next); connections != nil {
-			connections.TLSHandshakeTimeout = 2 * silence
+		if connections = httpclient.OwnerOfConnections(next); connections != nil {
+			connections.TLSHandshakeTimeout = httpclient.SetupTimeout
 			connections.HTTP2 = &http.HTTP2Config{SendPingTimeout: silence, PingTimeout: silence}
 		}
 		return next
@@ -68,17 +67,6 @@ func newTransport(config *rest.Config, open *connrotation.ConnectionTracker) (ht
 		return nil, err
 	}
 	return deadlines{next, connections}, nil
-}
-
-// ownerOfConnections returns the transport below all wrappers; nil if it is not known.
-func ownerOfConnections(wrapped http.RoundTripper) *http.Transport {
-	switch t := wrapped.(type) {
-	case *http.Transport:
-		return t
-	case utilnet.RoundTripperWrapper:
-		return ownerOfConnections(t.WrappedRoundTripper())
-	}
-	return nil
 }
 
 // deadlines is a transport that gives a deadline to each request without one. A watch only has to begin in time.
@@ -98,13 +86,17 @@ func (t deadlines) RoundTrip(r *http.Request) (*http.Response, error) {
 	} else if _, has := ctx.Deadline(); !has {
 		ctx, cancel = context.WithTimeout(ctx, RequestTimeout)
 	}
+	ctx, setup := httpclient.ObserveSetup(ctx)
 	r, usage := use(r.WithContext(ctx))
 	response, err := t.next.RoundTrip(r)
 	if err != nil {
+		defer cancel()
+		if setup.TookMostTime() {
+			return response, err
+		}
 		if errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
 			usage.ranOut()
 		}
-		cancel()
 		if t.connections != nil {
 			// If one connection is dead, the idle ones most likely are, too, and each would cost a request.
 			t.connections.CloseIdleConnections()

@@ -98,11 +98,14 @@ func nextPeriod(ctx context.Context) bool {
 func (w *Watchdog) read(ctx context.Context) {
 	limited, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
+	limited, setup := httpclient.ObserveSetup(limited)
 	err := w.Read(limited)
 	switch {
 	case apierrors.IsUnauthorized(err):
 	case ctx.Err() != nil, apierrors.IsTooManyRequests(err), !away(err) && !errors.Is(err, context.DeadlineExceeded):
 		err = nil
+	case !errors.As(err, new(apierrors.APIStatus)) && setup.TookMostTime():
+		// The connections that there are may work, and new ones are hard to get.
 	default:
 		// A load balancer takes a server out only for new connections.
 		w.Server.open.CloseAll()

@@ -80,9 +80,10 @@ func serveOneTerm(ctx context.Context, sidecar string) error {
 		return fmt.Errorf("the sidecar answers %s", term.Status)
 	}
 	leading, end := context.WithCancel(ctx)
+	lines := bufio.NewScanner(term.Body)
 	go func() {
 		defer end()
-		for lines := bufio.NewScanner(term.Body); lines.Scan(); {
+		for lines.Scan() {
 			if lines.Text() == "event: end" {
 				return
 			}

@@ -33,7 +33,7 @@ jobs:
         - test-kind RUN='TestFailover|TestGettingStarted|TestKubebuilder'
         - test-kind RUN=TestAdoption
         - test-kind RUN=TestSoak
-        - test-kind RUN='TestKubeletModel|TestWrappedProbes'
+        - test-kind RUN='TestKubeletModel|TestWrappedProbes|TestWrappedBrokenRelease'
         - test-upgrade
         - test-upgrade INSTALLATION=adopted
         - test-kind RUN='TestInstalling|TestPublished'

@@ -27,9 +27,11 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/kind/guide"
 )
 
-// TestAdoptPage follows docs/tasks/adopt.md. Two kube-schedulers stand for the replicas of a Deployment.
+// TestAdoptPage follows docs/tasks/adopt.md, and moves the adopted leader as docs/tasks/move-a-leader.md says.
+// The kube-schedulers stand for the replicas of a Deployment.
 func TestAdoptPage(t *testing.T) {
 	t.Parallel()
 	a := newArenaOn(t, withPods(t))
@@ -79,5 +81,24 @@ func TestAdoptPage(t *testing.T) {
 	a.must(a.cluster.ReportExited(a.ctx, pod))
 	leadsFor(standby.Name, 3*time.Second)
 	types("After the leader has crashed", "has exited")
+
+	// Leadership moves on to a new Pod.
+	_, next := start("orders-5d7f-w7c2n", "n1")
+	moving := r.on(movePage)
+	moving.waits = patience
+	moves := func(sentence string) {
+		t.Helper()
+		command, shown, err := moving.page.SessionAfter(sentence)
+		a.must(err)
+		if missing := guide.Missing(shown, moving.runs(command.Text)); len(missing) > 0 {
+			t.Errorf("after %q, the page shows lines that were not printed: %q", sentence, missing)
+		}
+	}
+	r.runs("until kubectl lease-coordinator explain shop/orders | grep -E '" + next.Name + " +Alive'; do sleep 0.2; done")
+	moves("## With an adopted lease")
+	leadsFor(next.Name, 0)
+	moves("A priority is an annotation on the Pod")
+	r.sees("priority", strings.ToLower(r.runs("kubectl lease-coordinator explain shop/orders")))
+
 	types("## Undo it", "plain leader election")
 }

@@ -140,8 +140,7 @@ func (r *tenantRelease) deploysInEveryState(helmWaits bool) {
 
 // outlivesTheCoordinator uninstalls as the page says.
 func (r *tenantRelease) outlivesTheCoordinator(admin *helm, user *reader) {
-	user.env = append(user.env, "HELM_CACHE_HOME="+admin.folder, "HELM_CONFIG_HOME="+admin.folder)
-	user.types("Then remove the coordinator", "helm ", admin.program+" ")
+	admin.do("uninstall")
 	for _, role := range []string{"lease-coordinator-tenant-view", "lease-coordinator-tenant-edit"} {
 		r.must(r.cluster.Client().Get(r.ctx, client.ObjectKey{Name: role}, &rbacv1.ClusterRole{}))
 	}
@@ -153,17 +152,18 @@ func (r *tenantRelease) outlivesTheCoordinator(admin *helm, user *reader) {
 	r.must(r.api.Delete(r.ctx, r.policy("orders", "")))
 	r.must(r.deploy())
 
-	user.sees("This deletes LeasePolicy "+r.ns+"/orders.", user.types("Return all adopted leases", "-A", "-A --yes"))
+	const unadopt = "kubectl lease-coordinator unadopt --all -A"
+	user.sees("This deletes LeasePolicy "+r.ns+"/orders.", user.runs(unadopt+" --yes"))
 	if l := r.get(); protocol.Steered(l) || len(l.Annotations) > 0 {
 		r.Errorf("unadopt has left %v %v", l.Labels, l.Annotations)
 	}
-	user.sees("No lease is adopted.", user.types("Return all adopted leases"))
+	user.sees("No lease is adopted.", user.runs(unadopt))
 
 	admin.do("install", committedChart)
 	admin.do("uninstall")
 	admin.run(admin.program, "install", "renamed", committedChart, helmNamespace, "--take-ownership")
 	admin.run(admin.program, "uninstall", "renamed", helmNamespace)
-	user.types("Finally, delete the tenants' roles")
+	r.cleansUpAfterProcesses()
 	if left := user.runs("kubectl get clusterroles,validatingadmissionpolicies,validatingadmissionpolicybindings -o name | grep lease-coordinator || true"); left != "" {
 		r.Errorf("left are:\n%s", left)
 	}

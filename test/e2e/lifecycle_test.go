@@ -16,11 +16,7 @@ package e2e
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -29,9 +25,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -320,56 +313,13 @@ func (l *lifecycle) uninstall() {
 // cleanUp does what the documentation says.
 func (l *lifecycle) cleanUp() {
 	l.Helper()
-	root, err := framework.RepositoryRoot()
-	l.must(err)
-	text, err := os.ReadFile(filepath.Join(root, "docs/tasks/deploy.md"))
-	l.must(err)
-	var patches, tokenPatches []string
-	// Without it, commands that have run once would run again.
-	named := map[string]bool{v1alpha1.OnceAnnotation: true}
-	for _, m := range regexp.MustCompile(`(?m)^kubectl -n NAMESPACE annotate lease NAME ([^#\n]*)`).FindAllStringSubmatch(string(text), -1) {
-		annotations := map[string]any{}
-		for word := range strings.FieldsSeq(m[1]) {
-			name := strings.TrimSuffix(word, "-")
-			annotations[name], named[name] = nil, true
-		}
-		patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"annotations": annotations}})
-		l.must(err)
-		if _, ok := annotations[v1alpha1.FencingTokenAnnotation]; ok {
-			tokenPatches = append(tokenPatches, string(patch))
-		} else {
-			patches = append(patches, string(patch))
-		}
-	}
-	m := regexp.MustCompile(`(?m)^kubectl -n NAMESPACE patch lease NAME --type=merge -p '(.*)'$`).FindStringSubmatch(string(text))
-	if len(patches) == 0 || len(tokenPatches) != 1 || m == nil {
-		l.Fatal("docs/tasks/deploy.md does not say how to clean up")
-	}
-	for _, name := range v1alpha1.LeaseAnnotations() {
-		if !named[name] {
-			l.Errorf("docs/tasks/deploy.md does not say how to remove %s", name)
-		}
-	}
-	patches = append(patches, m[1])
-
 	begun := l.mark("the leases are cleaned up")
-	for _, lease := range l.steady() {
-		l.lease = lease
-		left := l.get()
-		l.Logf("left on %s: %v, strategy %v, preferred holder %v", lease, left.Annotations, deref(left.Spec.Strategy), deref(left.Spec.PreferredHolder))
-		todo := slices.Clone(patches)
-		if lease != l.library {
-			todo = append(todo, tokenPatches...)
-		}
-		for _, patch := range todo {
-			l.must(l.cluster.Client().Patch(l.ctx, left, client.RawPatch(types.MergePatchType, []byte(patch))))
-		}
-	}
+	l.cleansUpAfterProcesses()
 	l.stayed(begun)
 	for _, lease := range l.steady() {
 		l.lease = lease
 		for name, value := range l.get().Annotations {
-			if strings.HasPrefix(name, v1alpha1.Group+"/") && (name != v1alpha1.FencingTokenAnnotation || lease != l.library) {
+			if strings.HasPrefix(name, v1alpha1.Group+"/") && name != v1alpha1.FencingTokenAnnotation {
 				l.Errorf("%s has %s=%s again, or still", lease, name, value)
 			}
 		}
@@ -431,18 +381,6 @@ func (l *lifecycle) doWithout() {
 // With the definition of our kind go its candidates. Their leader stays, they do without, and are back when it is.
 func TestUninstallOurKind(t *testing.T) {
 	t.Parallel()
-	root, err := framework.RepositoryRoot()
-	if err != nil {
-		t.Fatal(err)
-	}
-	text, err := os.ReadFile(filepath.Join(root, "docs/tasks/deploy.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	command := regexp.MustCompile(`(?m)^kubectl delete customresourcedefinition (\S+)$`).FindStringSubmatch(string(text))
-	if command == nil {
-		t.Fatal("docs/tasks/deploy.md does not say how to remove our kind")
-	}
 	a := newOurArena(t)
 	a.vacantLease()
 	fallback := func(o *framework.WorkerOptions) { o.Args = []string{"--fallback-after=3s"} }
@@ -452,11 +390,7 @@ func TestUninstallOurKind(t *testing.T) {
 	a.waitKinds("b", patience, ourKind)
 
 	removed := time.Now()
-	definition := &unstructured.Unstructured{}
-	definition.SetAPIVersion("apiextensions.k8s.io/v1")
-	definition.SetKind("CustomResourceDefinition")
-	definition.SetName(command[1])
-	a.must(a.cluster.Client().Delete(a.ctx, definition))
+	a.cleansUpAfterProcesses()
 	ctx, cancel := context.WithTimeout(a.ctx, patience)
 	defer cancel()
 	a.must(framework.WaitFor(ctx, "our kind is not served any more", func(ctx context.Context) (bool, error) {

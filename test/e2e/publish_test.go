@@ -158,7 +158,7 @@ func publishedInstalls(t *testing.T, r *rehearsal.Rehearsal, version string) {
 	user.sees(strings.Replace(shown, "v0.1.0", version, 1), said)
 	user.types("## Upgrading the coordinator", helm...)
 	user.sees("--watch-pods", user.runs("kubectl -n lease-coordinator-system get deployment lease-coordinator -o jsonpath={..args}"))
-	user.types("Then remove the coordinator", "helm ", r.Helm+" ")
+	user.runs(r.Helm + " uninstall lease-coordinator " + helmNamespace)
 
 	user.types("## Without Helm", download...)
 	runsTheImage()

@@ -19,7 +19,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -413,24 +412,26 @@ metadata: {name: team-jobs, labels: {pod-security.kubernetes.io/enforce: restric
 
 // leavesNothing cleans up as docs/tasks/deploy.md says, and then reads every object of the cluster.
 func (d *deployment) leavesNothing(t *testing.T) {
-	leases, err := d.client.CoordinationV1().Leases("").List(t.Context(), metav1.ListOptions{})
+	// Their Leases would vanish under the page's loop.
+	d.wait(t, "the deleted namespaces to be gone", func(ctx context.Context) (bool, error) {
+		list, err := d.client.CoreV1().Namespaces().List(ctx, metav1.ListOptions{})
+		return err == nil && !slices.ContainsFunc(list.Items, func(n corev1.Namespace) bool { return n.DeletionTimestamp != nil }), err
+	})
+	// The manifests are deleted already, and no lease is adopted.
+	script, err := openManual(t, "docs/tasks/deploy.md").script(t, "## Uninstalling").Without("helm")
 	must(t, err)
-	commands := cleanUp(t)
-	for _, lease := range leases.Items {
-		ours := func(key string) bool { return strings.HasPrefix(key, "lease-coordinator.dev/") }
-		if !slices.ContainsFunc(keys(lease.Annotations), ours) {
-			continue
-		}
-		for _, command := range commands {
-			command = strings.NewReplacer("NAMESPACE", lease.Namespace, "NAME", lease.Name).Replace(command)
-			d.kubectl(t, strings.Fields(command)[1:]...)
-		}
-	}
+	script, err = script.Without("kubectl lease-coordinator")
+	must(t, err)
+	_, run := terminal(t, d.Cluster)
+	run("set -o pipefail\n" + script.Text)
+	// The page keeps it on purpose.
+	run("kubectl annotate leases --all -A lease-coordinator.dev/fencing-token-")
+
 	var left []string
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	if err := framework.WaitFor(ctx, "everything to be gone", func(ctx context.Context) (bool, error) {
-		found, err := mentions(ctx, d.Config(), coordinatorName, operatorName)
+		found, err := framework.Mentions(ctx, d.Config(), coordinatorName, operatorName)
 		if err == nil {
 			left = found
 		}
@@ -438,24 +439,4 @@ func (d *deployment) leavesNothing(t *testing.T) {
 	}); err != nil {
 		t.Errorf("%v; left are:\n%s", err, strings.Join(left, "\n"))
 	}
-}
-
-// cleanUp reads from docs/tasks/deploy.md what people are to run for each Lease.
-func cleanUp(t *testing.T) []string {
-	t.Helper()
-	root, err := framework.RepositoryRoot()
-	must(t, err)
-	page, err := os.ReadFile(filepath.Join(root, "docs/tasks/deploy.md"))
-	must(t, err)
-	var commands []string
-	for line := range strings.Lines(string(page)) {
-		if strings.HasPrefix(line, "kubectl -n NAMESPACE annotate lease NAME ") {
-			command, _, _ := strings.Cut(line, "#")
-			commands = append(commands, command)
-		}
-	}
-	if len(commands) == 0 {
-		t.Fatal("docs/tasks/deploy.md does not say how to clean up a Lease")
-	}
-	return commands
 }

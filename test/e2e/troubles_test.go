@@ -243,6 +243,7 @@ func TestLeaderElectionLost(t *testing.T) {
 	if leaderless[2] > leaderless[1]/2 {
 		t.Errorf("adopted, the crash cost %s, and plain %s", leaderless[2], leaderless[1])
 	}
+	r.sees("lease-coordinator-candidates created", r.types("give elections their own level"))
 	if left := r.left(); len(left) > 0 {
 		t.Errorf("commands of the page were not run: %v", left)
 	}

@@ -52,15 +52,16 @@ func TestAftermath(t *testing.T) {
 	}
 }
 
-// Only the Pod of the proof can refute it. Another one may be on a lost node, or have replaced the Pod that renewed.
-func TestAftermathIgnoresOtherPods(t *testing.T) {
+// Another Pod of the name may be on another node, so it refutes nothing. The next Pod of the node that the identity names does.
+func TestAftermathAndOtherPods(t *testing.T) {
 	exited := ran("main", 5, 15)
-	own, other := hostPod("a", exited), hostPod("a", runs("main", 30))
-	other.UID = "another"
+	own, other := hostPod("a", exited), hostPod("another", runs("main", 30))
 	for name, pods := range map[string][]*corev1.Pod{"beside its Pod": {other, own}, "in place of its Pod": {other}} {
-		a := Aftermath{holder: "n1", podUID: string(own.UID), containers: []string{"main"}, exited: exited.State.Terminated.FinishedAt.Time}
-		if got := a.See(protocol.Lease{Holder: "n1", Renewed: protocol.Stamp(17e6)}, pods); got != NoSurvival {
-			t.Errorf("%s: got %d, want %d", name, got, NoSurvival)
+		for holder, want := range map[string]Survival{"web": NoSurvival, "n1": SurvivalProven} {
+			a := Aftermath{holder: holder, podUID: string(own.UID), containers: []string{"main"}, exited: exited.State.Terminated.FinishedAt.Time}
+			if got := a.See(protocol.Lease{Holder: holder, Renewed: protocol.Stamp(17e6)}, pods); got != want {
+				t.Errorf("holder %s, %s: got %d, want %d", holder, name, got, want)
+			}
 		}
 	}
 }

@@ -51,8 +51,12 @@ func Confirms(identity string, pod *corev1.Pod, current []*corev1.Pod) bool {
 
 // mayChangeNodes reports whether a later Pod on another node, with another clock, may have the identity.
 func mayChangeNodes(identity string, pod *corev1.Pod) bool {
-	namesNode := protocol.Fit(identity, OwnHostsOf(pod)...) < protocol.Fit(identity, HostsOf(pod)...)
-	return !namesNode && !IsStatic(pod) && !hasRandomHostName(pod)
+	return !namesNode(identity, pod) && !IsStatic(pod) && !hasRandomHostName(pod)
+}
+
+// namesNode reports whether the identity fits the Pod by the name of its node.
+func namesNode(identity string, pod *corev1.Pod) bool {
+	return protocol.Fit(identity, OwnHostsOf(pod)...) < protocol.Fit(identity, HostsOf(pod)...)
 }
 
 func hasRandomHostName(pod *corev1.Pod) bool {

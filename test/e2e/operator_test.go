@@ -199,6 +199,8 @@ func TestOperatorRollout(t *testing.T) {
 			name := fmt.Sprintf("new-%d", i)
 			replicas = append(replicas, o.start(name, "1.1.0"))
 			o.waitStamp(meanwhile)
+			// Creation times are in whole seconds, and they decide which replica is the youngest.
+			o.observe(time.Second)
 			o.must(old.Stop(o.ctx))
 		}
 		o.waitStamp(successors[0])

@@ -16,7 +16,6 @@ package podinfo
 
 import (
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,7 +29,7 @@ func (w *PlainWitness) PodUID() types.UID { return types.UID(w.podUID) }
 
 // NamesPod reports whether the identity is the Pod's name, alone or as NAME_SUFFIX. Only a Pod of that name can then have the identity.
 func NamesPod(identity string, pod *corev1.Pod) bool {
-	return identity == pod.Name || strings.HasPrefix(identity, pod.Name+"_")
+	return HostPart(identity) == pod.Name
 }
 
 // Confirms reports whether a renewal under that identity came from the Pod, which a late watch may show long after another Pod has taken

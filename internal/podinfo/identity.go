@@ -62,6 +62,22 @@ func IsNodeName(v corev1.EnvVar) bool {
 	return v.ValueFrom != nil && v.ValueFrom.FieldRef != nil && v.ValueFrom.FieldRef.FieldPath == "spec.nodeName"
 }
 
+// HostPart returns HOST of an identity in client-go's usual form, HOST_SUFFIX. An identity without an underscore is all host.
+func HostPart(identity string) string {
+	host, _, _ := strings.Cut(identity, "_")
+	return host
+}
+
+// HasHostAndSuffix reports whether the identity has the form HOST_SUFFIX with exactly this host.
+func HasHostAndSuffix(identity, host string) bool {
+	return identity != host && HostPart(identity) == host
+}
+
+// NamesHost reports whether the name of a LeaseCandidate is the host, alone or followed by an underscore or a dash.
+func NamesHost(name, host string) bool {
+	return HostPart(name) == host || strings.HasPrefix(name, host+"-")
+}
+
 // BestFits returns the Pods whose hosts fit the identity best, and that Fit. It returns several if the identity does not tell them apart.
 func BestFits[P any](identity string, pods []P, hostsOf func(P) []string) (best []P, fit int) {
 	for _, pod := range pods {

@@ -69,3 +69,27 @@ func TestPerProcess(t *testing.T) {
 		}
 	}
 }
+
+func TestSplittingIdentities(t *testing.T) {
+	for _, test := range []struct {
+		identity, hostPart       string
+		hasSuffix, namesHostWeb0 bool
+	}{
+		{"web-0", "web-0", false, true},
+		{"web-0_1f2e", "web-0", true, true},
+		{"web-0_a_b", "web-0", true, true},
+		{"web-0-1f2e", "web-0-1f2e", false, true},
+		{"web-01_1f2e", "web-01", false, false},
+		{"", "", false, false},
+	} {
+		if got := HostPart(test.identity); got != test.hostPart {
+			t.Errorf("HostPart(%q) = %q, want %q", test.identity, got, test.hostPart)
+		}
+		if got := HasHostAndSuffix(test.identity, "web-0"); got != test.hasSuffix {
+			t.Errorf("HasHostAndSuffix(%q, web-0) = %t", test.identity, got)
+		}
+		if got := NamesHost(test.identity, "web-0"); got != test.namesHostWeb0 {
+			t.Errorf("NamesHost(%q, web-0) = %t", test.identity, got)
+		}
+	}
+}

@@ -17,7 +17,6 @@ package doctor
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -107,8 +106,6 @@ func (g *gatherer) readCandidatePods(ctx context.Context) {
 			}
 		}
 		c.PodUnknown = unknown[c.Namespace]
-		c.HasPod = slices.ContainsFunc(hosts[c.Namespace], func(host string) bool {
-			return c.Name == host || strings.HasPrefix(c.Name, host+"_") || strings.HasPrefix(c.Name, host+"-")
-		})
+		c.HasPod = slices.ContainsFunc(hosts[c.Namespace], func(host string) bool { return podinfo.NamesHost(c.Name, host) })
 	}
 }

@@ -17,7 +17,6 @@ package snapshot
 import (
 	"context"
 	"slices"
-	"strings"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -32,7 +31,7 @@ import (
 // FetchHolderPod reads the Pods that HolderPod chooses from. Most identities name a Pod or a node before an underscore, which saves
 // listing the namespace.
 func (c *Cluster) FetchHolderPod(ctx context.Context, api corev1client.PodsGetter, l *coordinationv1.Lease) error {
-	host, _, _ := strings.Cut(protocol.HolderOf(l), "_")
+	host := podinfo.HostPart(protocol.HolderOf(l))
 	for _, only := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, host), fields.OneTermEqualSelector("spec.nodeName", host), fields.Everything()} {
 		if host == "" || slices.Contains(c.searched, l.Namespace) || c.HolderPod(l) != nil {
 			return nil
@@ -47,7 +46,7 @@ func (c *Cluster) FetchHolderPod(ctx context.Context, api corev1client.PodsGette
 
 // HolderPod returns the Pod of a plain elector in the Lease's namespace; nil if it is not known.
 func (c *Cluster) HolderPod(l *coordinationv1.Lease) *corev1.Pod {
-	host, _, _ := strings.Cut(protocol.HolderOf(l), "_")
+	host := podinfo.HostPart(protocol.HolderOf(l))
 	if pod := c.pods[l.Namespace][host]; pod != nil {
 		return pod
 	}

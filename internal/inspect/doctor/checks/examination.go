@@ -27,6 +27,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -256,8 +257,8 @@ func judge(view View, key types.NamespacedName, l *coordinationv1.Lease, registe
 			}
 		}
 	}
-	if host, _, _ := strings.Cut(explanation.Leader(), "_"); c.adopted() && c.leader == nil {
-		c.strayPod, _ = view.Pod(types.NamespacedName{Namespace: key.Namespace, Name: host})
+	if c.adopted() && c.leader == nil {
+		c.strayPod, _ = view.Pod(types.NamespacedName{Namespace: key.Namespace, Name: podinfo.HostPart(explanation.Leader())})
 	}
 	return c
 }

@@ -140,6 +140,7 @@ func (m *Machine) readFailed(now time.Duration) {
 	if m.role.works() || m.Holds() {
 		pause = m.config.shortRetry()
 	}
-	m.read.retryAt, m.read.contact = now+pause, contact{state: cutOff}
+	m.read.retryAt = now + pause
+	m.read.contact = contact{state: cutOff}
 	m.failures++
 }

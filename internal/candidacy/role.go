@@ -133,7 +133,8 @@ func (m *Machine) stepDraining(at Instant) (role, Effect) {
 
 // stepHandingOver transfers the lease to the preferred holder, or else releases it.
 func (m *Machine) stepHandingOver(at Instant) (role, Effect) {
-	now, lease := at.Mono, &m.view.lease
+	now := at.Mono
+	lease := &m.view.lease
 	switch {
 	case !m.Holds():
 		return following, nil

@@ -90,7 +90,8 @@ func (m *Machine) entitled(l *protocol.Lease, now time.Duration) bool {
 // that was kept from taking it up, cannot know that nobody else was named in between.
 func putBack(l, before *protocol.Lease) bool {
 	then := *before
-	then.Version, then.HolderPod = l.Version, l.HolderPod
+	then.Version = l.Version
+	then.HolderPod = l.HolderPod
 	return l.Version > before.Version && *l == then
 }
 
@@ -99,8 +100,10 @@ func putBack(l, before *protocol.Lease) bool {
 // believed it would begin to work.
 func (m *Machine) misstates(l *protocol.Lease, now time.Duration) bool {
 	before := &m.view.lease
-	namesUs, sameToken := l.Holder == m.config.Identity, l.Token == m.term.Token
-	token, ownToken := protocol.Number(l.Token), protocol.Number(m.term.Token)
+	namesUs := l.Holder == m.config.Identity
+	sameToken := l.Token == m.term.Token
+	token := protocol.Number(l.Token)
+	ownToken := protocol.Number(m.term.Token)
 	switch {
 	case l.Holder == "":
 		return true

@@ -131,7 +131,8 @@ func (m *Machine) coordinatorGrace() time.Duration {
 
 // contend returns a follower's next request towards taking a vacant lease; nil while it waits for its turn.
 func (m *Machine) contend(at Instant) Effect {
-	now, lease := at.Mono, &m.view.lease
+	now := at.Mono
+	lease := &m.view.lease
 	m.read.noteIfOverdue(m.config.RetryPeriod, now)
 	if m.named() {
 		return m.writeLease(SelfClaim, m.selfClaimed(at), at)
@@ -228,7 +229,8 @@ func (m *Machine) rankedTurn(version uint64, peers []Peer, self Peer, at Instant
 	// Most programs exit when an outage costs them the lease, and a new process first watches the Lease for a lease duration.
 	postponedAt := m.read.contact.backAt + m.config.LeaseDuration + delay
 	if outageDelay > 0 && postponedAt > t.at {
-		t.state, t.postponedAt = awaitingBetter, postponedAt
+		t.state = awaitingBetter
+		t.postponedAt = postponedAt
 		t.listAgain(m.config.RetryPeriod, at.Mono)
 	}
 	return t

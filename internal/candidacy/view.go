@@ -137,7 +137,9 @@ func (m *Machine) seeAfter(previous uint64, l protocol.Lease, now time.Duration)
 	claimChanged := m.claims.See(l, m.sighting(previous, &l, now), now)
 	m.history.record(&l, &m.view.lease)
 
-	m.view.lease, m.view.standing, m.view.seenAt = l, standing, now
+	m.view.lease = l
+	m.view.standing = standing
+	m.view.seenAt = now
 	m.view.noteAppointment()
 	if l.Exists {
 		sameTenure := standing == misstated || m.named()
@@ -211,7 +213,10 @@ func (m *Machine) noteCreation(now time.Duration) {
 // was restored to an earlier state. The previous leader may still be leading, and what this process knows about its own
 // claim remains true.
 func (m *Machine) beginAnew(now time.Duration) {
-	m.view.standing, m.view.appointedWith, m.history.token, m.turn = unseen, "", 0, turn{}
+	m.view.standing = unseen
+	m.view.appointedWith = ""
+	m.history.token = 0
+	m.turn = turn{}
 	m.claims.Restart(now)
 	m.registration.beginAnew()
 }

@@ -85,7 +85,8 @@ func (o *output) fitted(w io.Writer, rows [][]string) error {
 			words[i] = elided(word, room)
 		}
 		for _, part := range console.Wrap(strings.Join(words, " "), room) {
-			lines, row = append(lines, append(row[:last:last], part)), make([]string, last)
+			lines = append(lines, append(row[:last:last], part))
+			row = make([]string, last)
 		}
 	}
 	return o.table(w, lines)

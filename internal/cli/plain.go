@@ -84,7 +84,8 @@ func plainOf(on *cmdbase.Objects, x *election.Explanation) *explain.Plain {
 	}
 	p := &explain.Plain{Since: x.Lease.Spec.AcquireTime, Transitions: protocol.Read(x.Lease).Transitions}
 	if pod := on.HolderPod(x.Lease); pod != nil {
-		p.Pod, p.Node = pod.Name, pod.Spec.NodeName
+		p.Pod = pod.Name
+		p.Node = pod.Spec.NodeName
 	}
 	return p
 }
@@ -92,7 +93,8 @@ func plainOf(on *cmdbase.Objects, x *election.Explanation) *explain.Plain {
 // advisor returns a function that adds to a plain election the command that adopts it, or else why there is none. All its calls
 // together take at most PodsTimeout.
 func (r *reading) advisor(on *cmdbase.Objects) func(context.Context, types.NamespacedName, *explain.Plain) {
-	advisor, deadline := adopt.NewAdvisor(r.Reading, on), time.Now().Add(cmdbase.PodsTimeout)
+	advisor := adopt.NewAdvisor(r.Reading, on)
+	deadline := time.Now().Add(cmdbase.PodsTimeout)
 	return func(ctx context.Context, key types.NamespacedName, p *explain.Plain) {
 		ctx, cancel := context.WithDeadline(ctx, deadline)
 		defer cancel()

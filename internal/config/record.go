@@ -56,7 +56,9 @@ func (c *Configuration) Record(holder string) (string, error) {
 	}
 	if c.file != nil {
 		says := c.file.says
-		recorded.LeaseStrategies, recorded.CustomStrategies, recorded.AdoptedLeases = says.LeaseStrategies, says.CustomStrategies, says.AdoptedLeases
+		recorded.LeaseStrategies = says.LeaseStrategies
+		recorded.CustomStrategies = says.CustomStrategies
+		recorded.AdoptedLeases = says.AdoptedLeases
 	}
 	// Adopted leases are the first to be left out, since each of those Leases names its Pods, too.
 	shorter := recorded
@@ -126,7 +128,10 @@ func (r record) handles(namespace string) bool {
 // rules returns the record without what tells the coordinators of one cluster apart.
 func (r record) rules() record {
 	c := *r.Configuration
-	c.LeaderElection, c.Namespaces, c.Shard, c.AdoptedLeases = configv1alpha1.LeaderElectionConfiguration{}, nil, "", nil
+	c.LeaderElection = configv1alpha1.LeaderElectionConfiguration{}
+	c.Namespaces = nil
+	c.Shard = ""
+	c.AdoptedLeases = nil
 	return record{Configuration: &c, LeaseStrategyFlags: r.LeaseStrategyFlags}
 }
 

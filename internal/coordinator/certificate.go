@@ -79,7 +79,8 @@ func (m *certificateMonitor) Start(ctx context.Context) error {
 	var current validity
 	var warned time.Time
 	for {
-		expiry, now := m.Expiry(), time.Now()
+		expiry := m.Expiry()
+		now := time.Now()
 		changed := !expiry.Equal(current.until)
 		if changed {
 			current = m.validityUntil(expiry)

@@ -75,7 +75,9 @@ func (o CandidateObservations) IsNew(c *strategy.Candidate) bool {
 // See records the candidate as it is now. initial says that it comes from the list with which the coordinator began to
 // watch: such a candidate may have died long ago.
 func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial bool) CandidateObservations {
-	asked, instance, stamp := now, c.Annotations[v1alpha1.InstanceAnnotation], signOfLife(c)
+	asked := now
+	instance := c.Annotations[v1alpha1.InstanceAnnotation]
+	stamp := signOfLife(c)
 	if o.uid == c.UID && stamp.Equal(o.stamp) && !o.asked.IsZero() {
 		asked = o.asked
 	}
@@ -95,10 +97,15 @@ func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial
 		if instance != o.instance || answeredLate {
 			o.aliveSince = now
 		}
-		o.Moved, o.stamp = now, stamp
-		o.Pinged, o.pingedBefore, o.Unanswered = time.Time{}, time.Time{}, 0
-		o.failures, o.failed = 0, time.Time{}
-		o.Successor, o.succeeded = "", time.Time{}
+		o.Moved = now
+		o.stamp = stamp
+		o.Pinged = time.Time{}
+		o.pingedBefore = time.Time{}
+		o.Unanswered = 0
+		o.failures = 0
+		o.failed = time.Time{}
+		o.Successor = ""
+		o.succeeded = time.Time{}
 	}
 	o.instance = instance
 	o.asked = time.Time{}
@@ -106,7 +113,8 @@ func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial
 		o.asked = asked
 	}
 	if c.Priority != o.priority {
-		o.priority, o.PrioritySince = c.Priority, now
+		o.priority = c.Priority
+		o.PrioritySince = now
 	}
 	return o
 }

@@ -50,18 +50,22 @@ func (e *evaluation) judgeHandOff(d Decision, r *record) {
 
 // judgeHolder enters how the term ends that the decision ends or finds ended.
 func (e *evaluation) judgeHolder(d Decision, r *record) {
-	o, t := e.Observed, r.Trial
-	holder, since := cmp.Or(e.named, e.electorate.formerHolder()), o.HolderSince
+	o := e.Observed
+	t := r.Trial
+	holder := cmp.Or(e.named, e.electorate.formerHolder())
+	since := o.HolderSince
 	if o.Appointment != nil {
 		holder = o.Appointment.Holder
 	} else if holder == "" || e.lease.Preferred != "" {
 		// A holder that was told to yield was judged then.
 		return
 	}
-	origin, onTrial := e.originOf(holder), t.Candidate == holder
+	origin := e.originOf(holder)
+	onTrial := t.Candidate == holder
 	if onTrial {
 		// This coordinator may have started later.
-		since, r.Trial = earliest(since, t.At), trial{}
+		since = earliest(since, t.At)
+		r.Trial = trial{}
 	}
 	switch served := e.Now.Sub(since); {
 	case o.Appointment != nil:
@@ -101,7 +105,8 @@ func (e *evaluation) member(name string) *Candidate {
 func (e *evaluation) originOf(candidate string) origin {
 	o := origin{Candidate: candidate, Host: cmp.Or(strategy.HostOf(candidate), candidate)}
 	if c := e.member(candidate); c != nil {
-		o.Host, o.Version = hostOf(c.Candidate), versionOf(c.Candidate)
+		o.Host = hostOf(c.Candidate)
+		o.Version = versionOf(c.Candidate)
 	} else if e.Observed.Trial.Candidate == candidate {
 		o = e.Observed.Trial.origin
 	}

@@ -51,7 +51,8 @@ func (o *Observations) probationOf(c *Candidate) probation {
 	if i < 0 {
 		return probation{}
 	}
-	f, alive := o.Failures[i], c.Observed.aliveSince
+	f := o.Failures[i]
+	alive := c.Observed.aliveSince
 	sameProcess := f.Candidate == c.Name && !alive.After(f.At)
 	failsWhileAlive := f.Streak > 1 && (f.Cause == notTakenUp || f.Cause == reversed)
 	if sameProcess && failsWhileAlive {
@@ -93,7 +94,8 @@ func (e *evaluation) doubted(c *Verdict, at time.Time) bool {
 // pingOnProbation keeps pinging the candidates that only probation keeps from leading. A process that restarts under the same
 // name shows its break by nothing but a late answer.
 func (e *evaluation) pingOnProbation() Decision {
-	d, holder := waiting(ReasonProbation), e.candidate(e.holder)
+	d := waiting(ReasonProbation)
+	holder := e.candidate(e.holder)
 	if holder == nil || !e.ranking.ordered() {
 		return d
 	}
@@ -121,11 +123,13 @@ func (e *evaluation) benched(c *Verdict, at time.Time) bool {
 func (o *Observations) missed(candidate string) (times int, last time.Time) {
 	for _, f := range o.Failures {
 		if f.Candidate == candidate && f.Cause == notTakenUp {
-			times, last = f.Streak, f.At
+			times = f.Streak
+			last = f.At
 		}
 	}
 	if a := o.Appointment; a != nil && a.Holder == candidate {
-		times, last = times+1, o.Claim.End()
+		times = times + 1
+		last = o.Claim.End()
 	}
 	return times, last
 }

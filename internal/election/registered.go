@@ -116,7 +116,8 @@ func (e *evaluation) maintain(d Decision, rules []maintenanceRule) Decision {
 		maintenance := rule(e)
 		d.noLaterThan(maintenance.RevisitAt)
 		if maintenance.Action != None {
-			maintenance.Undecided, maintenance.RevisitAt = d.Undecided, d.RevisitAt
+			maintenance.Undecided = d.Undecided
+			maintenance.RevisitAt = d.RevisitAt
 			return maintenance
 		}
 	}

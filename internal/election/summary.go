@@ -26,7 +26,8 @@ import (
 
 // Standbys counts the candidates that could take over from the leader: those that are live, and neither drained nor cordoned.
 func (x *Explanation) Standbys() int {
-	n, leader := 0, x.Leader()
+	n := 0
+	leader := x.Leader()
 	for i := range x.Ranking {
 		if c := &x.Ranking[i]; c.Name != leader && !c.Drained() && x.Live(c) {
 			n++

@@ -49,7 +49,8 @@ func (d Decision) Write(s *Snapshot, base string) *coordinationv1.Lease {
 	}
 	switch d.Action {
 	case Prefer:
-		l.Spec.PreferredHolder, l.Spec.Strategy = &d.Candidate, &d.Strategy
+		l.Spec.PreferredHolder = &d.Candidate
+		l.Spec.Strategy = &d.Strategy
 	case ClearPreferred:
 		l.Spec.PreferredHolder = nil
 	case Appoint:
@@ -95,10 +96,12 @@ func (e *evaluation) sameTerm(d Decision) bool {
 func (e *evaluation) change(d Decision) protocol.Change {
 	o := e.Observed
 	c := protocol.Change{From: cmp.Or(d.Holder, o.ReleasedBy()), Why: string(d.Reason)}
-	c.When.Time, c.Leaderless.Duration = e.Now, e.VacantFor
+	c.When.Time = e.Now
+	c.Leaderless.Duration = e.VacantFor
 	if o.Claim.Holder != "" {
 		// The lease was not released, so it does not show when the work stopped.
-		c.Leaderless.Duration, c.Estimated = e.Now.Sub(o.Claim.Seen), true
+		c.Leaderless.Duration = e.Now.Sub(o.Claim.Seen)
+		c.Estimated = true
 		if d.Reason == ReasonTermEnded {
 			// Proof of death shortens the claim of a holder that has stopped sooner.
 			c.Leaderless.Duration -= min(protocol.UsuallyWorksFor(cmp.Or(o.HolderDuration, o.Claim.Duration), o.Pace), o.Claim.End().Sub(o.Claim.Seen))
@@ -106,10 +109,12 @@ func (e *evaluation) change(d Decision) protocol.Change {
 	}
 	if last, ok := protocol.LastChange(e.Lease); ok && o.Appointment != nil {
 		// The last appointee has not led.
-		c.From, c.Estimated = last.From, last.Estimated
+		c.From = last.From
+		c.Estimated = last.Estimated
 		c.Leaderless.Duration = last.Leaderless.Duration + e.Now.Sub(last.When.Time)
 		if e.sameTerm(d) {
-			c.Why, c.By = last.Why, last.By
+			c.Why = last.Why
+			c.By = last.By
 		}
 	}
 	return c
@@ -117,10 +122,12 @@ func (e *evaluation) change(d Decision) protocol.Change {
 
 func (e *evaluation) writeRevocation(d Decision, l *coordinationv1.Lease) {
 	metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.RevokedHolderAnnotation, e.named)
-	l.Spec.HolderIdentity, l.Spec.RenewTime = new(v1alpha1.RevokedHolder), new(metav1.NewMicroTime(e.Now))
+	l.Spec.HolderIdentity = new(v1alpha1.RevokedHolder)
+	l.Spec.RenewTime = new(metav1.NewMicroTime(e.Now))
 	// If this coordinator dies, others wait for what the Lease states: as long as the holder may work, and no longer.
 	l.Spec.LeaseDurationSeconds = new(wholeSeconds(e.Observed.NotBeforeIfRevoked().Sub(e.Now)))
-	l.Spec.PreferredHolder, l.Spec.Strategy = &d.Candidate, &d.Strategy
+	l.Spec.PreferredHolder = &d.Candidate
+	l.Spec.Strategy = &d.Strategy
 }
 
 func wholeSeconds(d time.Duration) int32 { return int32(min(math.Ceil(d.Seconds()), math.MaxInt32)) }
@@ -129,7 +136,8 @@ func (e *evaluation) writeRestored(l *coordinationv1.Lease, base string) {
 	held := e.Observed.held.DeepCopy()
 	l.Spec = held.Spec
 	if e.Lease == nil {
-		l.Annotations, l.Labels = held.Annotations, held.Labels
+		l.Annotations = held.Annotations
+		l.Labels = held.Labels
 		// Only the holder can say where it runs, and does so when it renews.
 		delete(l.Annotations, v1alpha1.HolderPodAnnotation)
 		protocol.Request{}.Withdrawn().Annotate(l)
@@ -148,10 +156,12 @@ func (e *evaluation) writeRestored(l *coordinationv1.Lease, base string) {
 }
 
 func (e *evaluation) writeOffer(d Decision, l *coordinationv1.Lease) {
-	l.Spec.Strategy, l.Spec.PreferredHolder = &d.Strategy, nil
+	l.Spec.Strategy = &d.Strategy
+	l.Spec.PreferredHolder = nil
 	if e.Lease == nil {
 		// As the in-tree coordinator does.
-		l.Spec.RenewTime, l.Spec.LeaseDurationSeconds = new(metav1.NewMicroTime(e.Now)), new(wholeSeconds(protocol.InTreeTakeUp))
+		l.Spec.RenewTime = new(metav1.NewMicroTime(e.Now))
+		l.Spec.LeaseDurationSeconds = new(wholeSeconds(protocol.InTreeTakeUp))
 	}
 }
 

@@ -56,9 +56,12 @@ func NodeOf(object *corev1.Node, cordonTaints []string) Node {
 // TrimNode returns the parts of a Node object that NodeOf reads, and its resourceVersion.
 func TrimNode(object *corev1.Node) *corev1.Node {
 	n := &corev1.Node{}
-	n.Name, n.ResourceVersion = object.Name, object.ResourceVersion
+	n.Name = object.Name
+	n.ResourceVersion = object.ResourceVersion
 	n.Labels = map[string]string{corev1.LabelHostname: object.Labels[corev1.LabelHostname]}
-	n.Spec.Unschedulable, n.Spec.Taints, n.Status.Addresses = object.Spec.Unschedulable, object.Spec.Taints, object.Status.Addresses
+	n.Spec.Unschedulable = object.Spec.Unschedulable
+	n.Spec.Taints = object.Spec.Taints
+	n.Status.Addresses = object.Status.Addresses
 	return n
 }
 

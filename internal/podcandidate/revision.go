@@ -50,9 +50,12 @@ func templateOf(pod *corev1.Pod) template {
 
 // revisionsOf returns the revision of each Pod. Terminating Pods do not count: a rollout may have been undone.
 func revisionsOf(pods []*corev1.Pod) []strategy.Revision {
-	templates, ofTemplate, ofWorkload := make([]template, len(pods)), map[template]time.Time{}, map[string]time.Time{}
+	templates := make([]template, len(pods))
+	ofTemplate := map[template]time.Time{}
+	ofWorkload := map[string]time.Time{}
 	for i, pod := range pods {
-		t, created := templateOf(pod), pod.CreationTimestamp.Time
+		t := templateOf(pod)
+		created := pod.CreationTimestamp.Time
 		templates[i] = t
 		if pod.DeletionTimestamp != nil {
 			continue

@@ -73,7 +73,8 @@ func (w *Witness) Outlook(l protocol.Lease, pod *corev1.Pod) Outlook {
 	status, noProof := HolderContainer(l, pod)
 	o := Outlook{Pod: l.Pod().Name, NoProof: noProof}
 	if noProof == "" {
-		o.Containers, o.Proof = []string{status.Name}, proofOfExit(mayBeLost(*status) || w != nil && w.lost)
+		o.Containers = []string{status.Name}
+		o.Proof = proofOfExit(mayBeLost(*status) || w != nil && w.lost)
 	}
 	return o
 }
@@ -89,7 +90,8 @@ func (w *Witness) provenBy(exit *corev1.ContainerStateTerminated, l protocol.Lea
 		return false
 	}
 	// The kubelet's stamps are rounded down to seconds.
-	first, last := w.firstRenewal.Time(), l.Renewed.Time()
+	first := w.firstRenewal.Time()
+	last := l.Renewed.Time()
 	ranAtFirst := first.Add(startLag).After(exit.StartedAt.Time) && first.Before(exit.FinishedAt.Time)
 	ranAtLast := last.After(exit.StartedAt.Time) && last.Before(exit.FinishedAt.Add(time.Second))
 	return ranAtFirst && ranAtLast

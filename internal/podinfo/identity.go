@@ -83,7 +83,8 @@ func BestFits[P any](identity string, pods []P, hostsOf func(P) []string) (best 
 	for _, pod := range pods {
 		switch own := protocol.Fit(identity, hostsOf(pod)...); {
 		case own > fit:
-			best, fit = []P{pod}, own
+			best = []P{pod}
+			fit = own
 		case own == fit && own > 0:
 			best = append(best, pod)
 		}

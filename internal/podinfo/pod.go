@@ -60,7 +60,8 @@ func IsStatic(pod *corev1.Pod) bool {
 
 // Replicas reports whether two Pods have the same labels, apart from those by which controllers tell revisions and Pods apart.
 func Replicas(a, b map[string]string) bool {
-	a, b = maps.Clone(a), maps.Clone(b)
+	a = maps.Clone(a)
+	b = maps.Clone(b)
 	for _, key := range []string{
 		"pod-template-hash", "pod-template-generation", "controller-revision-hash", "statefulset.kubernetes.io/pod-name",
 		"apps.kubernetes.io/pod-index", "app.kubernetes.io/version", "helm.sh/chart", "topology.kubernetes.io/zone", "topology.kubernetes.io/region",

@@ -46,7 +46,8 @@ func VersionOfTag(tag string) string {
 	if parts == nil {
 		return tag
 	}
-	number, separator := parts[1]+cmp.Or(parts[2], ".0"), parts[3]
+	number := parts[1] + cmp.Or(parts[2], ".0")
+	separator := parts[3]
 	suffix := strings.ReplaceAll(parts[4]+parts[5], "_", "-")
 	counted := separator == "-" && vendorBuild.MatchString(suffix) && !baseImage.MatchString(suffix)
 	if counted || preRelease.MatchString(suffix) {

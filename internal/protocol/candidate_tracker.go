@@ -63,7 +63,8 @@ func NewCandidateTracker(leaseDuration, now time.Duration) CandidateTracker {
 // See records that the Lease is now l, and reports whether that has begun, extended or ended a claim.
 func (t *CandidateTracker) See(l Lease, sighting Sighting, now time.Duration) (claimChanged bool) {
 	event := t.Tracker.Classify(l, timeAt(now))
-	formerHolder, formerNotBefore := t.Tracker.Last.Holder, t.NotBefore()
+	formerHolder := t.Tracker.Last.Holder
+	formerNotBefore := t.NotBefore()
 	if !t.Watching {
 		t.Watching, t.Expiry = true, max(t.Expiry, now)
 		if l.Holder != "" && !t.Tracker.Held.Exists {

@@ -89,7 +89,8 @@ func (t *CoordinatorTracker) ReleasedBy() string {
 // See records that the Lease is now l, whoever wrote it, and returns what that means (rule 18). justStarted says that the coordinator has
 // only just begun to watch.
 func (t *CoordinatorTracker) See(l Lease, justStarted bool, now time.Time) Event {
-	event, before := t.Classify(l, now), t.Tracker
+	event := t.Classify(l, now)
+	before := t.Tracker
 	if justStarted && !t.Held.Exists && l.Holder != "" {
 		event = Found
 	}
@@ -109,7 +110,8 @@ func (t *CoordinatorTracker) SeeDeleted(missed bool, now time.Time) {
 	switch {
 	case missed:
 		t.Gap(now)
-		t.certainty, t.Appointment = uncertain, nil
+		t.certainty = uncertain
+		t.Appointment = nil
 	case t.certainty == pendingDeletion:
 		t.certainty = certain
 	}
@@ -124,7 +126,8 @@ func (t *CoordinatorTracker) SeeMissing(now time.Time) {
 
 // Appointed records the observer's own appointment.
 func (t *CoordinatorTracker) Appointed(l Lease, now time.Time) Event {
-	appointment, before := Appointment{Holder: l.Holder, Count: 1}, t.Tracker
+	appointment := Appointment{Holder: l.Holder, Count: 1}
+	before := t.Tracker
 	if last := t.Appointment; last != nil && last.Holder == l.Holder {
 		appointment.Count += last.Count
 	}
@@ -182,9 +185,11 @@ func (t *CoordinatorTracker) follow(event Event, before *Tracker, now time.Time)
 	case Unexplained, Doubted:
 		t.Appointment = nil
 	case Appointed:
-		t.Appointment, t.certainty = &Appointment{Holder: t.Last.Holder, Count: 1, Foreign: true}, certain
+		t.Appointment = &Appointment{Holder: t.Last.Holder, Count: 1, Foreign: true}
+		t.certainty = certain
 	default:
-		t.Appointment, t.certainty = nil, certain
+		t.Appointment = nil
+		t.certainty = certain
 	}
 	switch {
 	case event == Released:
@@ -206,7 +211,8 @@ func (t *Tracker) endTerm(began time.Time, next string, now time.Time) Term {
 	case t.Basis == Exited:
 		term.Cause = CauseExited
 	case next == "" && now.Before(t.Claim.End()):
-		term.Cause, term.Stopped = CauseReleased, now
+		term.Cause = CauseReleased
+		term.Stopped = now
 	}
 	return term
 }

@@ -71,7 +71,8 @@ func (r Reservation) Refuses(old, next Lease) bool {
 
 // Admits reports whether the identity belongs to one of the successors.
 func (r Reservation) Admits(identity string) bool {
-	admitted, excluded := 0, 0
+	admitted := 0
+	excluded := 0
 	for entry := range strings.SplitSeq(r.Successors, ",") {
 		if host, isExcluded := strings.CutPrefix(entry, ExcludedHost); isExcluded {
 			excluded = max(excluded, Fit(identity, host))

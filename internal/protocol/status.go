@@ -81,7 +81,8 @@ type Status struct {
 }
 
 func (s Status) in(phase Phase, cause Cause) Status {
-	s.Phase, s.Cause = phase, cause
+	s.Phase = phase
+	s.Cause = cause
 	return s
 }
 
@@ -129,7 +130,8 @@ func (t *CoordinatorTracker) Status(l Lease, unseen Unseen, now time.Time) Statu
 func (t *CoordinatorTracker) PlainStatus(l Lease, now time.Time) Status {
 	t = t.including(l, now)
 	s := Status{Holder: l.Holder, Since: t.Claim.Seen, NotBefore: t.Claim.End()}
-	expired, revoked := !now.Before(s.NotBefore), l.Holder == v1alpha1.RevokedHolder
+	expired := !now.Before(s.NotBefore)
+	revoked := l.Holder == v1alpha1.RevokedHolder
 	switch {
 	case l.Holder == "":
 		return s.in(PhaseVacant, CauseReleased)
@@ -198,9 +200,11 @@ func (t *CoordinatorTracker) causeOfExpiry(l Lease) Cause {
 func (t *CoordinatorTracker) unclaimed(s Status, l Lease, unseen Unseen, now time.Time) Status {
 	switch {
 	case !l.Exists && !unseen.Active.IsZero():
-		s.Since, s.NotBefore = unseen.Active, unseen.Active.Add(DefaultClaim)
+		s.Since = unseen.Active
+		s.NotBefore = unseen.Active.Add(DefaultClaim)
 	case t.ReleasedBy() == "" && !unseen.Watching.IsZero():
-		s.Since, s.NotBefore = unseen.Watching, unseen.Watching.Add(max(DefaultClaim, l.Claim()))
+		s.Since = unseen.Watching
+		s.NotBefore = unseen.Watching.Add(max(DefaultClaim, l.Claim()))
 	}
 	switch {
 	case now.Before(s.NotBefore):

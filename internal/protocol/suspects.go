@@ -89,6 +89,8 @@ func (t *CoordinatorTracker) probe(now time.Time) {
 	// A holder that was told to yield does not renew, and the library's own release would not have been doubted.
 	wouldRenew := t.Last.Renewal() && t.Last.Preferred == "" && t.Last.Holder != t.Punctual
 	if probe := max(2*interval, minProbe); restored && wouldRenew && interval > 0 && now.Add(probe).Before(t.NotBefore()) {
-		t.Basis, t.Claim.Seen, t.Claim.Duration = Probed, now, probe
+		t.Basis = Probed
+		t.Claim.Seen = now
+		t.Claim.Duration = probe
 	}
 }

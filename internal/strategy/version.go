@@ -81,10 +81,12 @@ func identifiersOf(v *semver.Version) (identifiers []string) {
 
 // compareIdentifiers orders numbers of any length by value, and before words.
 func compareIdentifiers(a, b string) int {
-	aIsWord, bIsWord := strings.Trim(a, "0123456789") != "", strings.Trim(b, "0123456789") != ""
+	aIsWord := strings.Trim(a, "0123456789") != ""
+	bIsWord := strings.Trim(b, "0123456789") != ""
 	if aIsWord || bIsWord {
 		return cmp.Or(cmp.Compare(number(aIsWord), number(bIsWord)), cmp.Compare(a, b))
 	}
-	a, b = strings.TrimLeft(a, "0"), strings.TrimLeft(b, "0")
+	a = strings.TrimLeft(a, "0")
+	b = strings.TrimLeft(b, "0")
 	return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b))
 }

@@ -99,7 +99,8 @@ func (m *leaseMetric) writeText(w *bufio.Writer, samples []*leaseSample) {
 		for _, i := range order {
 			line = append(append(line, separator), m.Labels[i]...)
 			line = append(append(line, `="`...), labelEscaper.Replace(labels[i])...)
-			line, separator = append(line, '"'), ','
+			line = append(line, '"')
+			separator = ','
 		}
 		line = strconv.AppendFloat(append(line, "} "...), value, 'g', -1, 64)
 		_, _ = w.Write(append(line, '\n'))

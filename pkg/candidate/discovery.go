@@ -45,7 +45,8 @@ func (p *discoveryProgress) get(ctx context.Context, path string) ([]byte, error
 	}
 	response, err := p.request(ctx, path)
 	if err == nil {
-		p.responses[path], p.advancedAt = response, time.Now()
+		p.responses[path] = response
+		p.advancedAt = time.Now()
 	}
 	return response, err
 }

@@ -30,7 +30,8 @@ import (
 
 // readPeers lists the candidates of the lease. That happens only when no coordinator has filled a vacancy.
 func (l *loop) readPeers(e candidacy.ReadPeers) {
-	kind, lease := l.registration.kind, &coordinationv1.Lease{}
+	kind := l.registration.kind
+	lease := &coordinationv1.Lease{}
 	if l.lease != nil {
 		lease.Annotations = l.lease.GetAnnotations()
 	}

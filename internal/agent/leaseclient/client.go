@@ -41,7 +41,8 @@ type Client struct {
 // New returns a client for the Lease. It makes no request.
 func New(config *rest.Config, userAgent, namespace, name string) (*Client, error) {
 	config = rest.CopyConfig(config)
-	config.QPS, config.RateLimiter = -1, nil
+	config.QPS = -1
+	config.RateLimiter = nil
 	config.UserAgent = userAgent
 	if config.Transport == nil {
 		// With HTTP/2, whatever comes after a request that hangs would hang with it.

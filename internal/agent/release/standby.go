@@ -61,7 +61,8 @@ func (s *standby) next(v view, patience time.Duration) action {
 	if leaderIsNew {
 		*s = standby{leader: v.leader, since: v.now}
 	}
-	paused, vacant := v.now.Before(v.nextTrial), v.leader == ""
+	paused := v.now.Before(v.nextTrial)
+	vacant := v.leader == ""
 	// A new leader may be about to record a trial of this release.
 	if paused || vacant || leaderIsNew || !v.canLead {
 		s.askingSince = time.Time{}

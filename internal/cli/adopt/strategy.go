@@ -59,8 +59,10 @@ func (p *adoption) useNextDefault() bool {
 	if len(p.choice.untried) == 0 {
 		return false
 	}
-	name, spec := p.choice.untried[0], &p.policy.Spec
-	spec.Strategy, p.choice.untried = shortName(name), p.choice.untried[1:]
+	name := p.choice.untried[0]
+	spec := &p.policy.Spec
+	spec.Strategy = shortName(name)
+	p.choice.untried = p.choice.untried[1:]
 	if p.choice.sparesLeader && !strategy.TraitsOf(strategy.BuiltInNamed(name)).KeepsHolder && spec.Preemption == "" {
 		spec.Preemption = v1alpha1.LeasePreemptionNever
 	}
@@ -79,7 +81,8 @@ func (p *adoption) chooseAgain(status v1alpha1.LeasePolicyStatus) bool {
 		return p.useNextDefault()
 	case v1alpha1.PolicyOverridden:
 		if used := shortName(strategy.FullName(lease.Strategy)); used != "" && used != p.policy.Spec.Strategy {
-			p.policy.Spec.Strategy, p.choice = used, nil
+			p.policy.Spec.Strategy = used
+			p.choice = nil
 			return true
 		}
 	}

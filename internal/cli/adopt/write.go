@@ -134,7 +134,8 @@ func awaitReady(ctx context.Context, api dynamic.Interface, written *unstructure
 			err = runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &policy)
 		}
 		if c := meta.FindStatusCondition(policy.Status.Conditions, v1alpha1.LeasePolicyReady); c != nil && c.ObservedGeneration >= written.GetGeneration() {
-			ready, status = c, policy.Status
+			ready = c
+			status = policy.Status
 		}
 		return err != nil || ready != nil && (ready.Status == metav1.ConditionTrue || !slices.Contains(passing, ready.Reason)), nil
 	})
@@ -160,7 +161,8 @@ func (a *adopter) awaitVerdicts(ctx context.Context, open []*adoption) error {
 		}
 		a.Say("%s: the coordinator does not use strategy %s, so the policy gets %s.", p.before.Key, tried, p.policy.Spec.Strategy)
 		again := p.policy.DeepCopy()
-		again.UID, again.Generation = p.written.GetUID(), p.written.GetGeneration()
+		again.UID = p.written.GetUID()
+		again.Generation = p.written.GetGeneration()
 		if written, err := writePolicy(context.WithoutCancel(ctx), a.api, again, nil); err != nil {
 			// The policy stays as it was, and is reported as not ready.
 			cmdbase.Warn(a.Streams, "%v", err)
@@ -176,7 +178,8 @@ func (a *adopter) awaitPolicy(ctx context.Context, p *adoption) error {
 	waiting, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
 	defer cancel()
 	err := a.awaitVerdicts(waiting, []*adoption{p})
-	written, ready := p.written, p.ready
+	written := p.written
+	ready := p.ready
 	switch {
 	case err != nil || ctx.Err() != nil:
 		return cmp.Or(err, ctx.Err())

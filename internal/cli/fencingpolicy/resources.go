@@ -28,7 +28,8 @@ var namespaces = schema.GroupResource{Resource: "namespaces"}
 // CheckResource returns why a policy would not fence a built-in resource as asked. Custom resources are not known without a
 // cluster; doctor checks those.
 func CheckResource(r schema.GroupResource, inNamespaces bool) error {
-	knownGroup, hint := !strings.Contains(r.Group, "."), "use the plural name and the group, as 'kubectl api-resources -o name' prints them"
+	knownGroup := !strings.Contains(r.Group, ".")
+	hint := "use the plural name and the group, as 'kubectl api-resources -o name' prints them"
 	for known, namespaced := range builtIn {
 		switch {
 		case known == r && inNamespaces && !namespaced && r != namespaces:

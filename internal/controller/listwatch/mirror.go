@@ -44,7 +44,8 @@ func (m *Mirror[T]) Get(key types.NamespacedName) (_ *T, listed bool) {
 
 // Replace implements Store.
 func (m *Mirror[T]) Replace(list iter.Seq2[client.Object, error]) error {
-	before, after := m.all, make(map[types.NamespacedName]*T, len(m.all))
+	before := m.all
+	after := make(map[types.NamespacedName]*T, len(m.all))
 	for object, err := range list {
 		if err != nil {
 			return err
@@ -62,7 +63,8 @@ func (m *Mirror[T]) Replace(list iter.Seq2[client.Object, error]) error {
 
 // See implements Store.
 func (m *Mirror[T]) See(object client.Object, deleted bool) {
-	key, after := client.ObjectKeyFromObject(object), m.Keep(object)
+	key := client.ObjectKeyFromObject(object)
+	after := m.Keep(object)
 	if after == nil {
 		return
 	}

@@ -116,7 +116,8 @@ type session struct {
 
 // attempt lists if it has to, and watches. It returns how long to wait before the next attempt.
 func (s *session) attempt(ctx context.Context) time.Duration {
-	began, resumes := time.Now(), s.version != ""
+	began := time.Now()
+	resumes := s.version != ""
 	if !resumes {
 		if err := cmp.Or(s.list(ctx), ctx.Err()); err != nil {
 			// A list that took long was costly for the API server, which then gets as much time for other requests.

@@ -69,8 +69,13 @@ func compactStatuses(all []corev1.ContainerStatus) []corev1.ContainerStatus {
 	kept := slices.Clone(all)
 	for i := range kept {
 		s := &kept[i]
-		s.Image, s.ImageID = "", ""
-		s.Resources, s.AllocatedResources, s.AllocatedResourcesStatus, s.VolumeMounts, s.User = nil, nil, nil, nil, nil
+		s.Image = ""
+		s.ImageID = ""
+		s.Resources = nil
+		s.AllocatedResources = nil
+		s.AllocatedResourcesStatus = nil
+		s.VolumeMounts = nil
+		s.User = nil
 	}
 	return kept
 }

@@ -47,7 +47,8 @@ type nodeWatch struct {
 }
 
 func (w *Watcher) watchNodes(ctx context.Context) {
-	n, taints := &nodeWatch{Watcher: w, changed: make(chan struct{}, 1)}, w.Settings().CordonTaints
+	n := &nodeWatch{Watcher: w, changed: make(chan struct{}, 1)}
+	taints := w.Settings().CordonTaints
 	go w.Watches.Add(listwatch.Source{
 		Kind: nodeSource.Kind, List: &corev1.NodeList{}, Refused: w.refused(nodeSource),
 		Store: &listwatch.Mirror[podcandidate.Node]{

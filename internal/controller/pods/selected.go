@@ -90,13 +90,15 @@ func (s *selected) take(pods []*corev1.Pod) (changed bool) {
 	if s.pods != nil && s.problem == "" && slices.Equal(s.pods.Pods(), next.Pods()) {
 		return false
 	}
-	s.pods, s.problem = next, ""
+	s.pods = next
+	s.problem = ""
 	return true
 }
 
 // fail records a problem, and the Pods that the leases are left with. It reports whether the problem is a new one.
 func (s *selected) fail(pods *podcandidate.PodSet, problem string) (changed bool) {
 	changed = s.problem != problem
-	s.pods, s.problem = pods, problem
+	s.pods = pods
+	s.problem = problem
 	return changed
 }

@@ -135,7 +135,8 @@ func (c *Controller) AwaitAnswer(ctx context.Context) {
 
 // watchPolicies reads them unstructured, since a typed list fails as a whole if one of its objects does not fit.
 func (c *Controller) watchPolicies(namespace string) *listwatch.Watch {
-	input, list := ledger.Source{Kind: "LeasePolicies", Namespace: namespace}, &unstructured.UnstructuredList{}
+	input := ledger.Source{Kind: "LeasePolicies", Namespace: namespace}
+	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind("LeasePolicyList"))
 	return c.watch(input, listwatch.Source{List: list, Store: &listwatch.Mirror[stored]{
 		Keep: func(object client.Object) *stored {
@@ -188,7 +189,8 @@ func (c *Controller) watchBinding() *listwatch.Watch {
 // watch completes the source of one of the ledger's inputs.
 func (c *Controller) watch(input ledger.Source, source listwatch.Source) *listwatch.Watch {
 	c.Update(func(l *ledger.Ledger, _ time.Time) { l.Await(input) })
-	source.Kind, source.Namespace = input.Kind, input.Namespace
+	source.Kind = input.Kind
+	source.Namespace = input.Namespace
 	source.Refused = func(error) { c.Update(func(l *ledger.Ledger, _ time.Time) { l.Refused(input) }) }
 	return c.Watches.Add(source)
 }

@@ -133,13 +133,15 @@ func (p *progress) holdsBack(before, next v1alpha1.LeasePolicyStatus, claims ope
 func (p *progress) noteWrite(ctx context.Context, s *stored, err error) {
 	// After a conflict, the watch shows the policy as it is now.
 	if err == nil || apierrors.IsConflict(err) || ctx.Err() != nil {
-		p.failure, p.retryAt = "", time.Time{}
+		p.failure = ""
+		p.retryAt = time.Time{}
 		return
 	}
 	if err.Error() != p.failure && !apierrors.IsNotFound(err) {
 		log.FromContext(ctx).Error(err, "Status of a LeasePolicy not written; retrying", "policy", s.policy.Key.String())
 	}
-	p.failure, p.retryAt = err.Error(), time.Now().Add(writeTimeout)
+	p.failure = err.Error()
+	p.retryAt = time.Now().Add(writeTimeout)
 }
 
 // openClaims is what is still to be learned about the leaders of a policy's leases.
@@ -203,6 +205,7 @@ func (c *Controller) write(ctx context.Context, s *stored, status v1alpha1.Lease
 	if err := c.Client.Status().Patch(ctx, object, client.RawPatch(types.JSONPatchType, patch)); err != nil {
 		return err
 	}
-	s.progress.sent, s.progress.version = status, object.GetResourceVersion()
+	s.progress.sent = status
+	s.progress.version = object.GetResourceVersion()
 	return nil
 }

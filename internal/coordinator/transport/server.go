@@ -60,7 +60,9 @@ func (s *Server) reload() (changed bool, err error) {
 	if err := rest.LoadTLSFiles(next); err != nil {
 		return false, fmt.Errorf("reading certificates: %w", err)
 	}
-	next.CertFile, next.KeyFile, next.CAFile = "", "", ""
+	next.CertFile = ""
+	next.KeyFile = ""
+	next.CAFile = ""
 	if old := s.current.Load(); old != nil {
 		if next.Host != old.Host {
 			return false, fmt.Errorf("the server has changed from %s to %s, which requires a restart", old.Host, next.Host)

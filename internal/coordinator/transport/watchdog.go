@@ -120,7 +120,8 @@ func (w *Watchdog) read(ctx context.Context) {
 func (w *Watchdog) record(err error) (began bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	began, w.failure = err != nil && w.failure == nil, err
+	began = err != nil && w.failure == nil
+	w.failure = err
 	if !errors.Is(err, httpclient.ErrNoCredentials) {
 		w.blockedSince = time.Time{}
 	} else if w.blockedSince.IsZero() {
@@ -148,7 +149,8 @@ func (w *Watchdog) Problem() error {
 // another, and a container does not see that a file which is mounted by itself was replaced.
 func (w *Watchdog) NeedsRestart() error {
 	w.mu.Lock()
-	since, failure := w.blockedSince, w.failure
+	since := w.blockedSince
+	failure := w.failure
 	w.mu.Unlock()
 	if !since.IsZero() && time.Since(since) >= pluginPatience {
 		return fmt.Errorf("no read could be sent for %s: %w", time.Since(since).Round(time.Second), failure)

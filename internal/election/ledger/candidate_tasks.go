@@ -43,7 +43,8 @@ func (l *Ledger) addCandidateTask(kind TaskKind, a *Attempt, c *strategy.Candida
 }
 
 func (l *Ledger) startPing(t Task, now time.Time) Step {
-	of, known := l.of(t.Key), l.same(t.Candidate)
+	of := l.of(t.Key)
+	known := l.same(t.Candidate)
 	decidedMeanwhile := t.attempt.Undecided && (of.write != noWrite || !of.observed.Pinging())
 	if known == nil || decidedMeanwhile {
 		return Step{}
@@ -70,7 +71,8 @@ func (l *Ledger) pingSent(r *Request, err error, now time.Time) Step {
 
 // endPing records whether the ping was delivered.
 func (l *Ledger) endPing(r *Request, err error, now time.Time) Step {
-	a, known := r.Attempt, l.same(r.Candidate)
+	a := r.Attempt
+	known := l.same(r.Candidate)
 	l.of(a.Key()).failed(err, now)
 	if err == nil && !a.reported {
 		a.reported = true
@@ -120,7 +122,8 @@ func (l *Ledger) candidateRead(r *Request, got Response, now time.Time) Step {
 	if got.Err == nil {
 		l.seeCandidateRead(r, got.Candidate, now)
 	}
-	write, known := r.conflict.write, l.same(r.Candidate)
+	write := r.conflict.write
+	known := l.same(r.Candidate)
 	switch {
 	case write.Verb == DeleteCandidate && got.Err != nil:
 		return l.retryDeletion(write, got.Err)
@@ -128,7 +131,8 @@ func (l *Ledger) candidateRead(r *Request, got Response, now time.Time) Step {
 		return Step{}
 	case got.Err == nil && known != nil && write.triesLeft > 0:
 		again := *write
-		again.Candidate, again.triesLeft = known.candidate, write.triesLeft-1
+		again.Candidate = known.candidate
+		again.triesLeft = write.triesLeft - 1
 		return Step{Request: &again}
 	}
 	return l.endPing(write, cmp.Or(got.Err, r.conflict.err), now)

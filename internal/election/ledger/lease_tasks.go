@@ -45,7 +45,8 @@ func (l *Ledger) addWrite(key types.NamespacedName, of *lease, urgent bool) {
 
 // startWrite decides again, since the task's turn may have come late.
 func (l *Ledger) startWrite(t Task, mode Mode, now time.Time) Step {
-	of, a := l.of(t.Key), l.decide(t.Key, mode, true, now)
+	of := l.of(t.Key)
+	a := l.decide(t.Key, mode, true, now)
 	if a.Action == election.None || a.Action == election.Ping || a.Action == election.Collect {
 		return Step{}
 	}
@@ -53,7 +54,8 @@ func (l *Ledger) startWrite(t Task, mode Mode, now time.Time) Step {
 	if a.Action == election.Appoint {
 		before = cmp.Or(before, of.blank.lease)
 	}
-	of.write, of.blank = writeInFlight, blank{}
+	of.write = writeInFlight
+	of.blank = blank{}
 	return l.writeLease(t, a, before)
 }
 
@@ -76,7 +78,8 @@ func (l *Ledger) writeLease(t Task, a *Attempt, before *coordinationv1.Lease) St
 func (r *Request) createsFirst() bool { return r.Before == nil && r.Attempt.Action == election.Appoint }
 
 func (l *Ledger) leaseWritten(r *Request, got Response, now time.Time) Step {
-	key, a := r.task.Key, r.Attempt
+	key := r.task.Key
+	a := r.Attempt
 	switch {
 	case got.Err != nil:
 		return l.writeFailed(r, got.Err, now)
@@ -171,7 +174,8 @@ func (l *Ledger) leaseRead(r *Request, got Response, now time.Time) Step {
 
 // afterLeaseConflict ends a task whose write has met a conflict, once the Lease has been read again.
 func (l *Ledger) afterLeaseConflict(c *conflict, readErr error) Step {
-	key, a := c.write.task.Key, c.write.Attempt
+	key := c.write.task.Key
+	a := c.write.Attempt
 	of := l.of(key)
 	if readErr != nil || of.Lease == a.Before {
 		return l.retryWrite(key, a, cmp.Or(readErr, c.err))

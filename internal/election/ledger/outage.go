@@ -27,7 +27,8 @@ const internalError = 500
 // failed records the error of a request about the lease, which may be nil.
 func (of *lease) failed(err error, now time.Time) {
 	if err != nil && unavailable(err) {
-		of.observed.Interrupted, of.inOutage = now, true
+		of.observed.Interrupted = now
+		of.inOutage = true
 	}
 }
 

@@ -69,7 +69,8 @@ func Resolve(key types.NamespacedName, lease *coordinationv1.Lease, settings *Se
 	}
 	policy := &noPolicy
 	if d.Policy != nil && (lease == nil || protocol.IsElection(lease)) {
-		policy, r.Policy = d.Policy, d.Policy
+		policy = d.Policy
+		r.Policy = d.Policy
 	}
 	const byPolicy, byAnnotation = strategy.SourceLeasePolicy, strategy.SourceLeaseAnnotation
 

@@ -65,7 +65,8 @@ func (s Seen) entry(describe Describer) v1alpha1.LeaseTerm {
 	t.Acquired = s.Acquired.MicroTime()
 	if t.Leaderless == nil && s.From != "" {
 		t.From = s.From
-		t.Leaderless, t.LeaderlessEstimated = &metav1.Duration{Duration: s.Vacancy.Round(time.Millisecond)}, true
+		t.Leaderless = &metav1.Duration{Duration: s.Vacancy.Round(time.Millisecond)}
+		t.LeaderlessEstimated = true
 	}
 	return describe(t, s.Choice)
 }
@@ -74,8 +75,10 @@ func (s Seen) entry(describe Describer) v1alpha1.LeaseTerm {
 func completed(stored, seen v1alpha1.LeaseTerm) v1alpha1.LeaseTerm {
 	if stored.Reason == "" && seen.Reason != "" {
 		stored.Token = seen.Token
-		stored.Reason, stored.Sentence = seen.Reason, protocol.Shorten(seen.Sentence, maxText)
-		stored.By, stored.ByReason = seen.By, protocol.Shorten(seen.ByReason, maxText)
+		stored.Reason = seen.Reason
+		stored.Sentence = protocol.Shorten(seen.Sentence, maxText)
+		stored.By = seen.By
+		stored.ByReason = protocol.Shorten(seen.ByReason, maxText)
 	}
 	return stored
 }
@@ -97,7 +100,8 @@ func attribute(terms []v1alpha1.LeaseTerm, l Loss) []v1alpha1.LeaseTerm {
 	// The coordinator that was active may have added why the failover waited.
 	saysMore := t.EndReason == l.Reason && strings.HasPrefix(t.EndMessage, l.Message)
 	if over := i > 0 || !t.Ended.IsZero(); over && !l.Resumed && !saysMore {
-		t.EndReason, t.EndMessage = l.Reason, protocol.Shorten(l.Message, maxMessage)
+		t.EndReason = l.Reason
+		t.EndMessage = protocol.Shorten(l.Message, maxMessage)
 	}
 	// An earlier cause may have come with a gap.
 	gaps := gapsBut(*t, l.Since.MicroTime())

@@ -56,13 +56,15 @@ func (t *Term) SeePod(pod *corev1.Pod) {
 	renewed := t.Stamp.Time()
 	// What begins after the holder has stopped renewing is not the cause.
 	if reason, began := disposalOf(pod); reason != "" && began.Before(renewed.Add(t.due())) && t.pod.disposal != v1alpha1.EndRolledOut {
-		t.pod.disposal, t.pod.disposed = reason, began
+		t.pod.disposal = reason
+		t.pod.disposed = began
 	}
 	for _, s := range t.holderContainers(pod) {
 		for _, exit := range []*corev1.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
 			ranAtRenewal := exit != nil && !exit.StartedAt.After(renewed) && exit.FinishedAt.Add(time.Second).After(renewed)
 			if ranAtRenewal && t.exit == nil && !t.resumedBefore(exit.FinishedAt.Time) {
-				t.exit, t.container = exit, s.Name
+				t.exit = exit
+				t.container = s.Name
 			}
 		}
 		// A node that has reported the exit was still there.

@@ -75,7 +75,8 @@ func (s *Server) troubled(from, now time.Time) {
 		s.outages = slices.DeleteFunc(s.outages, func(o outage) bool { return !remembered(o.to, now) })
 		s.outages = append(s.outages, outage{from: from})
 	}
-	s.outages[len(s.outages)-1].to, s.ongoing = now, true
+	s.outages[len(s.outages)-1].to = now
+	s.ongoing = true
 }
 
 func (s *Server) troubledSince(t time.Time) bool {
@@ -143,7 +144,8 @@ type pulse struct {
 // seeLease counts a new renewTime, and moves the pulse on. It returns the second in which the Lease goes on counting as stopped because
 // this came late; zero if there is none.
 func (s *Server) seeLease(p *pulse, l protocol.Lease, now time.Time) (stopped time.Time) {
-	gap, waited := l.Renewed.Time().Sub(p.stamp.Time()), now.Sub(p.seen)
+	gap := l.Renewed.Time().Sub(p.stamp.Time())
+	waited := now.Sub(p.seen)
 	next := pulse{stamp: l.Renewed, seen: now, sent: now, promptWithin: min(longestPromptGap, l.Claim()/2)}
 	arrivedAsSent := gap/2 <= waited && waited <= gap+slack
 	if byStamps := p.sent.Add(gap); p.stamp != 0 && gap > 0 && !arrivedAsSent && byStamps.Before(now) {
@@ -182,7 +184,8 @@ type surroundings struct {
 
 // around returns the surroundings of a term that has not been renewed for so long.
 func (s *Server) around(t *Term, silence time.Duration, now time.Time) (found surroundings) {
-	due, middle := t.Renewed.Add(t.due()), t.Renewed.Add(min(silence, t.Duration)/2)
+	due := t.Renewed.Add(t.due())
+	middle := t.Renewed.Add(min(silence, t.Duration) / 2)
 	for i := range s.outages {
 		if o := s.outage(i, now); o.from.Before(due) && o.to.After(due) {
 			found.outage = o
@@ -190,7 +193,8 @@ func (s *Server) around(t *Term, silence time.Duration, now time.Time) (found su
 	}
 	found.renewing = int(s.at(middle.Unix()).renewing)
 	// Later renewals may yet be followed by prompt ones.
-	first, last := t.Renewed.Add(-longestPromptGap).Unix(), min(middle.Unix(), now.Add(-longestPromptGap).Unix()-1)
+	first := t.Renewed.Add(-longestPromptGap).Unix()
+	last := min(middle.Unix(), now.Add(-longestPromptGap).Unix()-1)
 	for unix := first; unix <= last; unix++ {
 		found.stopped += int(s.at(unix).stopped)
 	}

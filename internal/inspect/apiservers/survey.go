@@ -135,7 +135,8 @@ func versionAt(ctx context.Context, config *rest.Config, address string) (*versi
 		// The address is from an object that others can write, and nothing would verify who receives the credentials.
 		direct = rest.AnonymousClientConfig(config)
 	}
-	direct.Host, direct.ServerName = "https://"+address, serverName
+	direct.Host = "https://" + address
+	direct.ServerName = serverName
 	api, err := clients.New(direct)
 	if err != nil {
 		return nil, err

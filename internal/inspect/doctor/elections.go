@@ -46,7 +46,8 @@ func (g *gatherer) readElections(ctx context.Context) {
 		f.LeasePolicies.Unknown = why(err)
 	}
 	g.readStrayHolders(ctx, c)
-	f.LeasePolicies.List, f.View = c.Policies(""), ViewOf(c)
+	f.LeasePolicies.List = c.Policies("")
+	f.View = ViewOf(c)
 	g.readHistories(ctx)
 }
 
@@ -62,7 +63,8 @@ func (g *gatherer) readStrayHolders(ctx context.Context, c *snapshot.Cluster) {
 
 // readHistories reads the LeaseHistories. A cluster need not have that kind.
 func (g *gatherer) readHistories(ctx context.Context) {
-	h, resource := &g.facts.Histories, v1alpha1.SchemeGroupVersion.WithResource("leasehistories")
+	h := &g.facts.Histories
+	resource := v1alpha1.SchemeGroupVersion.WithResource("leasehistories")
 	if served, _ := g.api.Discovery().Resource(ctx, resource.GroupResource()); served == nil {
 		return
 	}
@@ -89,7 +91,8 @@ func (g *gatherer) readCandidatePods(ctx context.Context) {
 	for _, l := range g.facts.Leases.List {
 		renewed[types.NamespacedName{Namespace: l.Namespace, Name: l.Name}] = checks.Renews(l, g.api.Clock.Now())
 	}
-	hosts, unknown := map[string][]string{}, map[string]string{}
+	hosts := map[string][]string{}
+	unknown := map[string]string{}
 	for i := range g.facts.Candidates.List {
 		c := &g.facts.Candidates.List[i]
 		if renewed[types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName}] {

@@ -29,7 +29,8 @@ import (
 
 // readEvents reads the coordinators' events on Leases.
 func (g *gatherer) readEvents(ctx context.Context) {
-	events, of := &g.facts.Events, g.api.Dynamic.Resource(corev1.SchemeGroupVersion.WithResource("events"))
+	events := &g.facts.Events
+	of := g.api.Dynamic.Resource(corev1.SchemeGroupVersion.WithResource("events"))
 	events.Only, events.Unknown = listAll(ctx, metav1.ListOptions{FieldSelector: "involvedObject.kind=Lease"}, as(func(e *corev1.Event) {
 		if e.InvolvedObject.Kind == "Lease" && e.ReportingController == coordinatorName {
 			events.List = append(events.List, eventOf(e))
@@ -46,7 +47,8 @@ func eventOf(e *corev1.Event) checks.Event {
 		event.Certificate = &checks.Certificate{Expiry: expiry, Due: e.Type == corev1.EventTypeWarning}
 	}
 	if e.Series != nil {
-		event.Count, event.Last = int(e.Series.Count), e.Series.LastObservedTime.Time
+		event.Count = int(e.Series.Count)
+		event.Last = e.Series.LastObservedTime.Time
 	}
 	return event
 }

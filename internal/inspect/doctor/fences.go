@@ -66,7 +66,8 @@ func (g *gatherer) readFencedPods(ctx context.Context) {
 			continue
 		}
 		if earlier := read[fence.Namespace]; earlier != nil {
-			fence.Pods, fence.PodsUnknown = earlier.Pods, earlier.PodsUnknown
+			fence.Pods = earlier.Pods
+			fence.PodsUnknown = earlier.PodsUnknown
 			continue
 		}
 		read[fence.Namespace] = fence

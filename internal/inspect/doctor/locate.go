@@ -52,7 +52,8 @@ type Installation struct {
 // given one. That one also takes precedence among several.
 func Locate(ctx context.Context, from *clients.Set, namespace string) Installation {
 	found := Installation{Flags: map[string]string{}}
-	core, api := from.Core, from.Coordination
+	core := from.Core
+	api := from.Coordination
 	var pod *corev1.Pod
 	listAll(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}, func(p *corev1.Pod) {
 		if pod == nil || p.Namespace == namespace {
@@ -60,7 +61,8 @@ func Locate(ctx context.Context, from *clients.Set, namespace string) Installati
 		}
 	}, core.Pods("").List, namespace, core.Pods(namespace).List)
 	if pod != nil {
-		found.Flags[lockNamespace], found.PodNamespace = pod.Namespace, pod.Namespace
+		found.Flags[lockNamespace] = pod.Namespace
+		found.PodNamespace = pod.Namespace
 		found.readPod(ctx, core, pod)
 	}
 	var held, locks []*coordinationv1.Lease

@@ -49,7 +49,8 @@ func proofOfDeath(x *election.Explanation, lookup PodLookup) *ProofOfDeath {
 	if x.Lease == nil || protocol.HeldBy(x.Lease) == "" || x.AwaitingTakeUp || len(x.Ranking) == 0 {
 		return nil
 	}
-	lease, outlook := protocol.Read(x.Lease), x.Failover
+	lease := protocol.Read(x.Lease)
+	outlook := x.Failover
 	if named := lease.Pod().Name; named != "" && lookup != nil && outlook.NoProof != podinfo.PodsNotWatched {
 		if _, err := lookup(types.NamespacedName{Namespace: x.Key.Namespace, Name: named}); err != nil {
 			return &ProofOfDeath{Reason: PodsNotRead, Sentence: "proof of death was not checked: " + err.Error()}

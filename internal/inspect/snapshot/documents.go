@@ -77,7 +77,8 @@ var separator = regexp.MustCompile(`^---(\s*$|\s)`)
 // yamlDocuments yields the texts between separators, but for empty ones.
 func yamlDocuments(content []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
-		start, at := 0, 0
+		start := 0
+		at := 0
 		for line := range bytes.Lines(content) {
 			end := at
 			if at += len(line); line[0] != '-' || !separator.Match(line) {
@@ -102,7 +103,9 @@ func cutJSON(text []byte) (values []span, rest []byte, err error) {
 	// Whatever has been JSON for that many bytes is no YAML in flow style.
 	const surely = 4096
 	// By tokens, since a decoder copies each value that it decodes.
-	decoder, depth, start := json.NewDecoder(bytes.NewReader(text)), 0, int64(0)
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	depth := 0
+	start := int64(0)
 	decoder.UseNumber()
 	for {
 		token, err := decoder.Token()
@@ -121,7 +124,8 @@ func cutJSON(text []byte) (values []span, rest []byte, err error) {
 			depth--
 		}
 		if depth == 0 {
-			values, start = append(values, text[start:decoder.InputOffset()]), decoder.InputOffset()
+			values = append(values, text[start:decoder.InputOffset()])
+			start = decoder.InputOffset()
 		}
 	}
 }
@@ -168,13 +172,18 @@ func cutItems(text []byte) (rest []byte, items []yamlItem) {
 		inBlock
 		inFlow
 	)
-	state, indent := outside, -1
-	start, at, number := 0, 0, 0
+	state := outside
+	indent := -1
+	start := 0
+	at := 0
+	number := 0
 	begin := func(offset int, flow bool) {
-		start, items = offset, append(items, yamlItem{line: number, flow: flow})
+		start = offset
+		items = append(items, yamlItem{line: number, flow: flow})
 	}
 	for line := range bytes.Lines(text) {
-		number, at = number+1, at+len(line)
+		number = number + 1
+		at = at + len(line)
 		bare := bytes.TrimRight(line, " \r\n")
 		content := bytes.TrimLeft(bare, " ")
 		depth := len(bare) - len(content)
@@ -190,17 +199,21 @@ func cutItems(text []byte) (rest []byte, items []yamlItem) {
 		case state == inFlow && string(bare) == "  }, {":
 			begin(at, true)
 		case state == inFlow && string(bare) == "  }],":
-			state, rest = outside, append(rest, "  items: [],\n"...)
+			state = outside
+			rest = append(rest, "  items: [],\n"...)
 			continue
 		case state == inFlow:
 		case string(bare) == "  items: [{" && bytes.HasPrefix(bytes.TrimSpace(rest), []byte("{")):
 			state = inFlow
 			begin(at, true)
 		case string(bare) == "items:":
-			state, indent, rest = inBlock, -1, append(rest, line...)
+			state = inBlock
+			indent = -1
+			rest = append(rest, line...)
 			continue
 		default:
-			state, rest = outside, append(rest, line...)
+			state = outside
+			rest = append(rest, line...)
 			continue
 		}
 		items[len(items)-1].text = text[start:at]

@@ -223,7 +223,8 @@ func (c *Cluster) fetchSelected(ctx context.Context, api corev1client.PodsGetter
 // AsRegistered returns the cluster as if the running Pods of adopted leases had LeaseCandidates. The ranking and the length of a
 // hand-off are the same then, so a prediction needs no model of steering.
 func (c *Cluster) AsRegistered(now time.Time) *Cluster {
-	next, registered := c.With(), map[types.NamespacedName]bool{}
+	next := c.With()
+	registered := map[types.NamespacedName]bool{}
 	for _, candidate := range c.candidates {
 		registered[types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName}] = true
 	}
@@ -250,7 +251,9 @@ func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 				pod.Strategy = policy.StrategyOfPods(members)
 			}
 			if pod.Pod.Unavailable == "" {
-				pod.Namespace, pod.Kind, pod.Renewed = key.Namespace, strategy.Ours, now
+				pod.Namespace = key.Namespace
+				pod.Kind = strategy.Ours
+				pod.Renewed = now
 				next.candidates[pod.ID()] = pod
 			}
 		}

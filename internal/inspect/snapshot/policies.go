@@ -54,7 +54,8 @@ func (c *Cluster) addPolicy(p *v1alpha1.LeasePolicy) {
 		c.policies.objects = map[types.NamespacedName]*v1alpha1.LeasePolicy{}
 	}
 	if old := c.policies.objects[key]; old == nil || !older(p.ResourceVersion, old.ResourceVersion, false) {
-		c.policies.objects[key], c.policies.index = p, nil
+		c.policies.objects[key] = p
+		c.policies.index = nil
 	}
 }
 
@@ -103,7 +104,8 @@ func (c *Cluster) Policy(key types.NamespacedName) *v1alpha1.LeasePolicy {
 // WithPolicies returns the cluster as it will be once the policies are written.
 func (c *Cluster) WithPolicies(written ...*v1alpha1.LeasePolicy) *Cluster {
 	next := c.With()
-	next.policies.objects, next.hypothetical = maps.Clone(c.policies.objects), true
+	next.policies.objects = maps.Clone(c.policies.objects)
+	next.hypothetical = true
 	for _, p := range written {
 		unjudged := *p
 		unjudged.Status = v1alpha1.LeasePolicyStatus{}

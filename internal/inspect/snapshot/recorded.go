@@ -58,7 +58,8 @@ func (c *Cluster) seesCordons() bool {
 
 // podWatch goes by the coordinator's lock, or else by what only a coordinator with or without Pods writes.
 func (c *Cluster) podWatch(key types.NamespacedName) PodWatch {
-	said, lease := c.statusOf(key), c.leases[key]
+	said := c.statusOf(key)
+	lease := c.leases[key]
 	switch {
 	case c.Coordinator.Recorded && !c.Coordinator.WatchesPods:
 		return WatchesNoPods
@@ -141,7 +142,8 @@ func (v *View) failover(x *election.Explanation) podinfo.Outlook {
 	case said.FastFailover:
 		return podinfo.Outlook{Pod: said.Pod, Proof: protocol.Proven}
 	default:
-		o.Pod, o.NoProof = cmp.Or(said.Pod, o.Pod), protocol.NoProof(said.FastFailoverReason)
+		o.Pod = cmp.Or(said.Pod, o.Pod)
+		o.NoProof = protocol.NoProof(said.FastFailoverReason)
 	}
 	return o
 }

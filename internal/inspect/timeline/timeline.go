@@ -70,14 +70,16 @@ func holderOf(t Term) string {
 
 // row returns the bar as a row of the table, which needs no script.
 func (b bar) row() string {
-	lasted, gap := console.Rounded(time.Duration(b.End-b.Start)*time.Millisecond), console.Rounded(time.Duration(b.Gap)*time.Millisecond)
+	lasted := console.Rounded(time.Duration(b.End-b.Start) * time.Millisecond)
+	gap := console.Rounded(time.Duration(b.Gap) * time.Millisecond)
 	if !b.EndKnown {
 		lasted = "at most " + lasted
 	}
 	start := "<tr>"
 	switch {
 	case b.Outage:
-		start, gap = `<tr class="outage">`, ""
+		start = `<tr class="outage">`
+		gap = ""
 	case b.Gap < 0:
 		gap = "unknown"
 	case b.GapEstimated:

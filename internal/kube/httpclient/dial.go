@@ -65,7 +65,8 @@ func (d dialer) race(ctx context.Context, network string, ips []string, port str
 		conn net.Conn
 		err  error
 	}
-	results, over := make(chan result), make(chan struct{})
+	results := make(chan result)
+	over := make(chan struct{})
 	defer close(over)
 	attempt := func(ip string) {
 		conn, err := d.connect(ctx, network, net.JoinHostPort(ip, port))

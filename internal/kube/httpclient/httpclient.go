@@ -85,7 +85,8 @@ func Config(config *rest.Config) *rest.Config {
 	if !MayBlock(config) {
 		return config
 	}
-	inner, outer := rest.CopyConfig(config), rest.AnonymousClientConfig(config)
+	inner := rest.CopyConfig(config)
+	outer := rest.AnonymousClientConfig(config)
 	if inner.Dial == nil {
 		// client-go shares connections between equal configurations, and one with a dialer equals no other.
 		inner.Dial = (&net.Dialer{Timeout: 30 * time.Second, KeepAlive: 30 * time.Second}).DialContext
@@ -138,7 +139,8 @@ func (q *queue) enter() (leave func()) {
 	return sync.OnceFunc(func() {
 		q.mu.Lock()
 		defer q.mu.Unlock()
-		q.waiting, q.moved = q.waiting-1, time.Now()
+		q.waiting = q.waiting - 1
+		q.moved = time.Now()
 	})
 }
 

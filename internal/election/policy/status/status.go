@@ -155,22 +155,28 @@ func leadership(p *policy.Policy, leases []judgedLease, missing []strategy.Patte
 	c := metav1.Condition{Type: v1alpha1.LeasePolicyHasLeader, Status: metav1.ConditionFalse, Reason: v1alpha1.PolicyNoLeader}
 	switch {
 	case p.Invalid != "":
-		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, v1alpha1.PolicyInvalid, "The policy has no effect."
+		c.Status = metav1.ConditionUnknown
+		c.Reason = v1alpha1.PolicyInvalid
+		c.Message = "The policy has no effect."
 	case len(missing) > 0:
 		c.Message = noLease(p, missing)
 	case len(leaderless) > 0:
 		c.Message = fmt.Sprintf("There is no leader for lease %s.", firstOf(leaderless))
 	default:
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.PolicyLeaderElected, "Every lease has a leader."
+		c.Status = metav1.ConditionTrue
+		c.Reason = v1alpha1.PolicyLeaderElected
+		c.Message = "Every lease has a leader."
 	}
 	return c
 }
 
 func leaseStatus(x *election.Explanation, v verdict, in Input) v1alpha1.LeaseStatus {
 	status := v1alpha1.LeaseStatus{Name: x.Key.Name, Strategy: string(x.Strategy), Leader: x.Leader(), Standbys: int32(x.Standbys()), VersionSkew: x.Skew()}
-	status.Reason, status.Message = v.reason, v.message
+	status.Reason = v.reason
+	status.Message = v.message
 	if leader := x.Leading(); leader != nil {
-		status.Node, status.Pod = leader.Node, x.Failover.Pod
+		status.Node = leader.Node
+		status.Pod = x.Failover.Pod
 		if leader.Pod != nil {
 			status.Pod = leader.Name
 		}
@@ -178,7 +184,8 @@ func leaseStatus(x *election.Explanation, v verdict, in Input) v1alpha1.LeaseSta
 			status.Version = leader.Binary.Text
 		}
 		if status.FastFailover = x.Failover.Fast(); !status.FastFailover {
-			status.FastFailoverReason, status.FastFailoverMessage = string(x.Failover.Obstacle()), sentence(x.Failover.Sentence())
+			status.FastFailoverReason = string(x.Failover.Obstacle())
+			status.FastFailoverMessage = sentence(x.Failover.Sentence())
 		}
 	}
 	// Most of these are written by other clients, and the API server would refuse the whole status for one that is too long.

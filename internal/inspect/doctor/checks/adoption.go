@@ -121,7 +121,8 @@ func (x *examination) holderHasLeft(c *contest) bool {
 
 // checkEvidence finds the adoptions that adopt would refuse. An earlier release chose Pods by similar names, and never named a container.
 func checkEvidence(c *contest, f *findings) {
-	pod, x := c.holderPod, c.explanation
+	pod := c.holderPod
+	x := c.explanation
 	if pod == nil || x.Adoption.Container != "" {
 		return
 	}

@@ -58,7 +58,8 @@ const (
 
 func checkCertificates(x *examination, f *findings) {
 	for _, e := range latestCertificates(x.Events.List) {
-		lock, expiry := object{"Lease", e.Namespace, e.Lease}, e.Certificate.Expiry
+		lock := object{"Lease", e.Namespace, e.Lease}
+		expiry := e.Certificate.Expiry
 		date := expiry.UTC().Format(time.RFC3339)
 		switch {
 		case !e.Certificate.Due:

@@ -91,9 +91,11 @@ func (x *examination) checkDemand(c *contest, d demand, f *findings) (idle bool)
 	outcome, found := x.judgeVacancy(c)
 	switch i := slices.IndexFunc(d.pods, x.isUnderWay); {
 	case allCrashLoop(d.pods):
-		outcome, found = leaseVacant, crashLooping
+		outcome = leaseVacant
+		found = crashLooping
 	case i >= 0 && !slices.ContainsFunc(d.pods, func(pod *corev1.Pod) bool { return !HasLeft(pod) && !x.isUnderWay(pod) }):
-		outcome, found = leaseElecting, "Pod "+d.pods[i].Name+" is starting, or is being replaced"
+		outcome = leaseElecting
+		found = "Pod " + d.pods[i].Name + " is starting, or is being replaced"
 	}
 	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; %s, but no candidate runs", found, d.wanted))
 	return false
@@ -142,10 +144,12 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 	outcome, found := x.judgeVacancy(c)
 	// A replica that has started, and does not take the lease, is not excused by another that is starting.
 	if starting >= 0 && !slices.ContainsFunc(c.pods, func(pod *corev1.Pod) bool { return !HasLeft(pod) && !x.isStarting(pod) }) {
-		outcome, found = leaseElecting, "Pod "+c.pods[starting].Name+" is starting"
+		outcome = leaseElecting
+		found = "Pod " + c.pods[starting].Name + " is starting"
 	}
 	if allCrashLoop(slices.Concat(c.pods, x.demandFor(c).pods)) {
-		outcome, found = leaseVacant, crashLooping
+		outcome = leaseVacant
+		found = crashLooping
 	}
 	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; waiting: %s", found, plural(c.live(), "candidate")))
 }
@@ -159,7 +163,8 @@ func (x *examination) judgeVacancy(c *contest) (outcome *Outcome, found string) 
 	}
 	since, found := c.claim.End(), fmt.Sprintf("the claim of %s expired", c.claim.Holder)
 	if c.claim.Holder == "" || c.claim.Holder == v1alpha1.RevokedHolder {
-		since, found = c.explanation.VacantSince(), "it became vacant"
+		since = c.explanation.VacantSince()
+		found = "it became vacant"
 	}
 	// A plain elector waits out any claim that it finds, however old that is.
 	var wait time.Duration
@@ -167,7 +172,9 @@ func (x *examination) judgeVacancy(c *contest) (outcome *Outcome, found string) 
 		wait = c.claim.Duration
 	}
 	if first := x.firstAppeared(c); first.Add(wait).After(since) && !first.IsZero() {
-		since, found, patience = first, "its first candidate appeared", patience+wait
+		since = first
+		found = "its first candidate appeared"
+		patience = patience + wait
 	}
 	switch lasts := x.Now.Sub(since); {
 	case since.IsZero():

@@ -90,7 +90,8 @@ func Renews(l *coordinationv1.Lease, now time.Time) bool {
 
 // locksOut returns why the policy refuses the Lease's holder; "" if it does not.
 func (fence Fence) locksOut(l *coordinationv1.Lease) string {
-	lease, byName := protocol.Read(l), podinfo.FencedByName(l)
+	lease := protocol.Read(l)
+	byName := podinfo.FencedByName(l)
 	switch {
 	case fence.By == ByToken && (byName || lease.Token == ""):
 		return "plain leader election has no fencing token"

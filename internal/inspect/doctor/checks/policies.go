@@ -60,7 +60,8 @@ func checkLeasePolicies(x *examination, f *findings) {
 			continue
 		}
 		checked++
-		about, ready := object{"LeasePolicy", p.Namespace, p.Name}, meta.FindStatusCondition(p.Status.Conditions, v1alpha1.LeasePolicyReady)
+		about := object{"LeasePolicy", p.Namespace, p.Name}
+		ready := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.LeasePolicyReady)
 		changed := p.CreationTimestamp.Time
 		if _, at := writer(p.ManagedFields, "spec"); at.After(changed) {
 			changed = at

@@ -88,7 +88,8 @@ func checkRouting(x *examination, f *findings) {
 		f.add(routeUnread, cluster, x.Routes.Unknown)
 		return
 	}
-	byService, elects := map[object][]*discoveryv1.EndpointSlice{}, map[string]bool{}
+	byService := map[object][]*discoveryv1.EndpointSlice{}
+	elects := map[string]bool{}
 	for _, s := range x.Routes.Slices {
 		service := object{"Service", s.Namespace, s.Labels[discoveryv1.LabelServiceName]}
 		byService[service] = append(byService[service], s)

@@ -83,7 +83,8 @@ type demand struct {
 // demandFor finds the workload of a lease. Nothing records it, so it is told by the selector of an adopted lease, by the names of the
 // last replicas, or by a command that names the lease.
 func (x *examination) demandFor(c *contest) (d demand) {
-	all, replicas := x.Workloads[c.podNamespace()], x.knownReplicas(c)
+	all := x.Workloads[c.podNamespace()]
+	replicas := x.knownReplicas(c)
 	var wanting []Workload
 	for _, w := range all.List {
 		if w.Replicas > 0 && (c.selects(w.Template.Labels) || slices.ContainsFunc(replicas, w.names) || w.campaignsFor(c.key)) {

@@ -73,7 +73,8 @@ func (x *examination) checkWrites(f *findings) {
 		failures = append(failures, a.FieldsUnknown)
 	}
 	for _, u := range x.Updates {
-		failures, timed = append(failures, u.Failure), timed || u.Failure == ""
+		failures = append(failures, u.Failure)
+		timed = timed || u.Failure == ""
 	}
 	slow := x.SlowWrites()
 	if slow != "" {

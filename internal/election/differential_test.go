@@ -41,7 +41,7 @@ func TestLibraryRanksAsTheCoordinator(t *testing.T) {
 		t.Fatal(err)
 	}
 	versions := rapid.SampledFrom([]string{
-		"1.33.0", "1.34.0", "1.34.3", "v1.34", "1.34.3-eks-1-34-9", "1.34.3-eks-1-34-12", "1.34.3+k3s1", "next", protocol.Unreleased(""),
+		"1.33.0", "1.34.0", "1.34.3", "v1.34", "1.34.3-eks-1-34-9", "1.34.3-eks-1-34-12", "1.34.3+k3s1", "next", protocol.HighestUnreleased,
 	})
 	ends := []string{"", "soon", protocol.Timestamp(now.Add(-time.Hour)), protocol.Timestamp(now.Add(time.Hour))}
 	rapid.Check(t, func(t *rapid.T) {

@@ -57,7 +57,7 @@ func TestDrains(t *testing.T) {
 			}
 			x := Explain(s)
 			if (x.Decision.Action == Prefer) != tt.yields || len(x.Warnings) > 0 {
-				t.Errorf("%s; warnings %q", x.Decision.Sentence(), x.Warnings)
+				t.Errorf("%s; warnings %v", x.Decision.Sentence(), x.Warnings)
 			}
 			if (x.Skew() != "") != (tt.other == "1.35.0") {
 				t.Errorf("skew: %q", x.Skew())
@@ -71,7 +71,7 @@ func TestInvalidDrainsAreReported(t *testing.T) {
 		s := steady(t, 2)
 		s.Lease.Annotations = map[string]string{protocol.DrainAnnotation("n1"): text}
 		if x := Explain(s); len(x.Drains) > 0 || len(x.Warnings) != 1 {
-			t.Errorf("%s: drains %v, warnings %q", text, x.Drains, x.Warnings)
+			t.Errorf("%s: drains %v, warnings %v", text, x.Drains, x.Warnings)
 		}
 	}
 }

@@ -130,13 +130,13 @@ func TestLeaseWarnings(t *testing.T) {
 	}
 	for _, tt := range tests {
 		l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{tt.annotation: tt.value}}}
-		got := strings.Join(LeaseWarnings(l, settings(t)), "; ")
+		got := strings.Join(strategy.Messages(LeaseWarnings(l, settings(t))), "; ")
 		if !strings.Contains(got, tt.want) || tt.want == "" && got != "" || tt.want != "" && !strings.Contains(got, tt.annotation) {
 			t.Errorf("%s=%q: %q, want %q", tt.annotation, tt.value, got, tt.want)
 		}
 	}
 	if got := LeaseWarnings(nil, settings(t)); got != nil {
-		t.Errorf("no lease: %q", got)
+		t.Errorf("no lease: %v", got)
 	}
 }
 

@@ -14,25 +14,16 @@
 
 package protocol
 
-import (
-	coordinationv1 "k8s.io/api/coordination/v1"
-
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-)
-
-// Resigning is the value of IneligibleAnnotation that candidates set themselves; any other is an operator's.
+// Resigning is the value of IneligibleAnnotation that a candidate sets on itself. Any other value comes from an operator.
 const Resigning = "resigning"
 
-const lowest, highest = "0.0.1-0.unreleased", "999999999.0.0-unreleased"
+// LowestUnreleased and HighestUnreleased are the placeholder versions with which a build that has no version registers.
+const (
+	LowestUnreleased  = "0.0.1-0.unreleased"
+	HighestUnreleased = "999999999.0.0-unreleased"
+)
 
-// Unreleased returns the version under which a build without one registers. It comes last under the strategy that the build
-// asks for, also for a coordinator that does not know IsUnreleased.
-func Unreleased(strategy coordinationv1.CoordinatedLeaseStrategy) string {
-	if strategy == v1alpha1.NewestBinaryVersion {
-		return lowest
-	}
-	return highest
+// IsUnreleased reports whether the version is one of the two placeholders.
+func IsUnreleased(version string) bool {
+	return version == LowestUnreleased || version == HighestUnreleased
 }
-
-// IsUnreleased reports whether Unreleased has returned the version.
-func IsUnreleased(version string) bool { return version == lowest || version == highest }

@@ -88,7 +88,7 @@ type Candidate struct {
 	// ObeysAnnotations is set for a candidate that, as a holder, reads the annotations on its Lease.
 	ObeysAnnotations bool
 	// Warnings describe, for people, annotations whose name or value is invalid, and how they are treated.
-	Warnings []string
+	Warnings []Warning
 }
 
 // Spec is the part of a LeaseCandidate that all its versions share.
@@ -154,7 +154,7 @@ func (c *Candidate) parseAnnotations() {
 			why = "no reason given"
 		case "false", "no", "0":
 			// Its author may have meant the opposite, but not leading is the safer choice.
-			c.Warnings = append(c.Warnings, fmt.Sprintf("annotation %s: %q keeps the candidate from leading, as any value does; remove the annotation to let it lead", v1alpha1.IneligibleAnnotation, why))
+			c.Warnings = append(c.Warnings, Warning{Message: fmt.Sprintf("annotation %s: %q keeps the candidate from leading, as any value does; remove the annotation to let it lead", v1alpha1.IneligibleAnnotation, why)})
 		}
 		c.Ineligible = why
 		// An end that cannot be read is none: not leading is the safer choice here, too.
@@ -172,7 +172,7 @@ func (c *Candidate) until(annotation string) (time.Time, bool) {
 	}
 	t, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		c.Warnings = append(c.Warnings, fmt.Sprintf("annotation %s: %q is not an RFC 3339 time", annotation, text))
+		c.Warnings = append(c.Warnings, Warning{Message: fmt.Sprintf("annotation %s: %q is not an RFC 3339 time", annotation, text)})
 		return time.Time{}, false
 	}
 	return t, true
@@ -204,7 +204,7 @@ func (c *Candidate) parsePriority() {
 	}
 	priority, err := strconv.ParseInt(text, 10, 32)
 	if err != nil || priority <= 0 {
-		c.Warnings = append(c.Warnings, fmt.Sprintf("annotation %s: %q is not a whole number from 1 to 2147483647", v1alpha1.PriorityAnnotation, text))
+		c.Warnings = append(c.Warnings, Warning{Message: fmt.Sprintf("annotation %s: %q is not a whole number from 1 to 2147483647", v1alpha1.PriorityAnnotation, text)})
 		return
 	}
 	// A priority whose end cannot be read would never end by itself.

@@ -22,32 +22,45 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
+// Warning describes an annotation or a label whose name or value is invalid.
+type Warning struct {
+	// Message is the text for people.
+	Message string
+	// UnknownName is set if the name resembles no known one. It need not be a mistake: a later release may have written it.
+	UnknownName bool
+}
+
+// Messages returns the message of each warning.
+func Messages(warnings []Warning) []string {
+	var messages []string
+	for _, warning := range warnings {
+		messages = append(messages, warning.Message)
+	}
+	return messages
+}
+
 // LeaseNameWarnings returns, for people, the annotations and labels under this project's prefix that mean nothing on a
 // Lease.
-func LeaseNameWarnings(annotations, labels map[string]string) []string {
+func LeaseNameWarnings(annotations, labels map[string]string) []Warning {
 	return nameWarnings(annotations, labels, v1alpha1.LeaseAnnotations(), v1alpha1.CandidateAnnotations(), "LeaseCandidate")
 }
 
 // candidateNameWarnings is LeaseNameWarnings for a LeaseCandidate of either kind.
-func candidateNameWarnings(annotations, labels map[string]string) []string {
+func candidateNameWarnings(annotations, labels map[string]string) []Warning {
 	return nameWarnings(annotations, labels, v1alpha1.CandidateAnnotations(), v1alpha1.LeaseAnnotations(), "Lease")
 }
 
 // longestTypo is by how many letters a misspelt name may differ from the one that was meant.
 const longestTypo = 2
 
-const ofLaterRelease = " is unknown to this release; a later one may have written it"
-
-// IsAboutLaterRelease reports whether a warning is about a name that resembles no known one, and so need not be a mistake.
-func IsAboutLaterRelease(warning string) bool { return strings.HasSuffix(warning, ofLaterRelease) }
-
 // nameWarnings knows the names that count here, and those that count on objects of the other kind.
-func nameWarnings(annotations, labels map[string]string, here, there []string, otherKind string) []string {
-	var warnings []string
+func nameWarnings(annotations, labels map[string]string, here, there []string, otherKind string) []Warning {
+	var warnings []Warning
 	warn := func(what, name string) {
 		known := nearest(name, slices.Concat(here, there))
 		if isTypo := distance(name, known) <= longestTypo || strings.HasPrefix(known, name); !isTypo {
-			warnings = append(warnings, what+" "+name+ofLaterRelease)
+			text := what + " " + name + " is unknown to this release; a later one may have written it"
+			warnings = append(warnings, Warning{Message: text, UnknownName: true})
 			return
 		}
 		var why []string
@@ -62,7 +75,7 @@ func nameWarnings(annotations, labels map[string]string, here, there []string, o
 			why = append(why, "for a "+otherKind)
 		}
 		text := fmt.Sprintf("%s %s does not count: %s", what, name, strings.Join(why, ", "))
-		warnings = append(warnings, text)
+		warnings = append(warnings, Warning{Message: text})
 	}
 	for _, name := range ours(annotations) {
 		if !slices.Contains(here, name) && name != v1alpha1.ContainerAnnotation {

@@ -49,18 +49,28 @@ func TestNames(t *testing.T) {
 			}
 			return map[string]string{ours + name: "1", "example.com/pause": "true"}
 		}
-		var got []string
+		var got []Warning
 		if annotations, labels := set(test.annotation), set(test.label); test.onLease {
 			got = LeaseNameWarnings(annotations, labels)
 		} else {
 			got = NewCandidate(&metav1.ObjectMeta{Annotations: annotations, Labels: labels}, Spec{}).Warnings
 		}
-		var want []string
+		var want []Warning
 		if test.want != "" {
-			want = []string{test.want}
+			want = []Warning{{Message: test.want}}
 		}
 		if !slices.Equal(got, want) {
-			t.Errorf("%q, %q:\n got %q\nwant %q", test.annotation, test.label, got, want)
+			t.Errorf("%q, %q:\n got %+v\nwant %+v", test.annotation, test.label, got, want)
+		}
+	}
+}
+
+// A name that resembles no known one is marked by a field, whatever the message says.
+func TestUnknownName(t *testing.T) {
+	for name, want := range map[string]bool{"term-budget": true, "pause": false, "priority": false} {
+		got := LeaseNameWarnings(map[string]string{"lease-coordinator.dev/" + name: "1"}, nil)
+		if len(got) != 1 || got[0].UnknownName != want {
+			t.Errorf("%s: got %+v, want one warning with UnknownName %v", name, got, want)
 		}
 	}
 }

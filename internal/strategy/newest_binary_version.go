@@ -32,7 +32,9 @@ func (NewestBinaryVersion) Name() coordinationv1.CoordinatedLeaseStrategy {
 }
 
 // Traits implements Strategy.
-func (NewestBinaryVersion) Traits() Traits { return Traits{YieldsTo: "with a newer version"} }
+func (NewestBinaryVersion) Traits() Traits {
+	return Traits{PrefersNewest: true, YieldsTo: "with a newer version"}
+}
 
 // Keys implements Strategy: the binary version must parse. The emulation version does not matter.
 func (NewestBinaryVersion) Keys(keys []Key, c *Candidate, _ *Election) ([]Key, error) {

@@ -55,6 +55,8 @@ type Traits struct {
 	DependsOnLoad bool
 	// IgnoresVersions is set if a candidate without a version does not rank below releases.
 	IgnoresVersions bool
+	// PrefersNewest is set if the highest binary version ranks first.
+	PrefersNewest bool
 	// ReturnAfter is how long a replica that has just lost the lease waits before it may replace a leader, unless its version changes.
 	ReturnAfter time.Duration
 	// KeepsHolder is set if no candidate ranks above a healthy holder.

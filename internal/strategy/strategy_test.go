@@ -419,7 +419,7 @@ func TestCandidateAnnotations(t *testing.T) {
 			if c.Priority != tt.priority {
 				t.Errorf("priority %d, want %d", c.Priority, tt.priority)
 			}
-			if got := strings.Join(c.Warnings, "; "); !strings.Contains(got, tt.warning) || got != "" && tt.warning == "" {
+			if got := strings.Join(Messages(c.Warnings), "; "); !strings.Contains(got, tt.warning) || got != "" && tt.warning == "" {
 				t.Errorf("warnings %q, want one with %q", got, tt.warning)
 			}
 		})
@@ -452,7 +452,7 @@ func TestIneligible(t *testing.T) {
 		if c.Ineligible != want.ineligible {
 			t.Errorf("%q: ineligible because %q, want %q", value, c.Ineligible, want.ineligible)
 		}
-		if got := strings.Join(c.Warnings, ""); !strings.Contains(got, want.warning) || got != "" && want.warning == "" {
+		if got := strings.Join(Messages(c.Warnings), ""); !strings.Contains(got, want.warning) || got != "" && want.warning == "" {
 			t.Errorf("%q: warnings %q, want one with %q", value, got, want.warning)
 		}
 	}
@@ -513,7 +513,7 @@ func FuzzAnnotations(f *testing.F) {
 		}
 		c := NewCandidate(&metav1.ObjectMeta{Name: name, Annotations: annotations}, Spec{})
 		if c.Priority < 0 || c.Priority == 0 && len(c.Warnings) == 0 {
-			t.Errorf("priority %q until %q: %d, warnings %q", priority, until, c.Priority, c.Warnings)
+			t.Errorf("priority %q until %q: %d, warnings %q", priority, until, c.Priority, Messages(c.Warnings))
 		}
 		if c.Priority > 0 && !c.PriorityUntil.IsZero() && (c.PriorityAt(c.PriorityUntil) != 0 || c.PriorityAt(c.PriorityUntil.Add(-1)) != c.Priority) {
 			t.Errorf("priority %d does not end at %s", c.Priority, c.PriorityUntil)

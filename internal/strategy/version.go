@@ -21,8 +21,8 @@ import (
 	"strings"
 
 	"github.com/blang/semver/v4"
+	coordinationv1 "k8s.io/api/coordination/v1"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -59,10 +59,19 @@ func ParseVersion(text string) *Version {
 const none = "none"
 
 // NoVersion is that of a Pod whose label and tag are no versions. It ranks as a build without a version does.
-var NoVersion = &Version{Text: none, Semver: semver.MustParse(protocol.Unreleased(v1alpha1.OldestEmulationVersion))}
+var NoVersion = &Version{Text: none, Semver: semver.MustParse(protocol.HighestUnreleased)}
 
 // Unreleased reports whether the candidate has no version. Such candidates are equals, and rank below every release.
 func (v *Version) Unreleased() bool { return v == NoVersion || protocol.IsUnreleased(v.Text) }
+
+// UnreleasedVersion returns the placeholder version with which a build that has no version registers. The placeholder ranks last
+// under the named strategy, even on an older coordinator that treats it as an ordinary version.
+func UnreleasedVersion(name coordinationv1.CoordinatedLeaseStrategy) string {
+	if TraitsOf(BuiltInNamed(name)).PrefersNewest {
+		return protocol.LowestUnreleased
+	}
+	return protocol.HighestUnreleased
+}
 
 func compareVersions(a, b *semver.Version) int {
 	sameRelease := a.Major == b.Major && a.Minor == b.Minor && a.Patch == b.Patch

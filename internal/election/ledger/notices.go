@@ -76,14 +76,14 @@ func (l *Ledger) reportNotices(of *lease, a *Attempt) {
 		}
 		*told = warnings
 	}
-	tell(&of.warned, election.LeaseWarnings(s.Lease, s.Settings), nil)
+	tell(&of.warned, strategy.Messages(election.LeaseWarnings(s.Lease, s.Settings)), nil)
 	strangers := election.Strangers(s)
 	_, candidates := l.adoption(s.Key, of, s.Settings)
 	for _, known := range candidates {
 		c := known.candidate
-		warnings := c.Warnings
+		warnings := strategy.Messages(c.Warnings)
 		if c.Unreadable != "" {
-			warnings = append(slices.Clip(warnings), c.Unreadable)
+			warnings = append(warnings, c.Unreadable)
 		}
 		tell(&known.warned, warnings, c)
 		warning := ""

@@ -171,10 +171,10 @@ func New(f *election.Explanation, pods PodLookup) *Explanation {
 		x.Ranking = append(x.Ranking, standing)
 	}
 	why.leaderFirst(x.Ranking)
-	x.Warnings = append(x.Warnings, f.Warnings...)
+	x.Warnings = append(x.Warnings, strategy.Messages(f.Warnings)...)
 	for _, c := range f.Ranking {
 		for _, w := range c.Warnings {
-			x.Warnings = append(x.Warnings, "candidate "+c.Name+": "+w)
+			x.Warnings = append(x.Warnings, "candidate "+c.Name+": "+w.Message)
 		}
 	}
 	return x

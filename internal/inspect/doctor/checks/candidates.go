@@ -266,6 +266,6 @@ func (x *examination) checkCandidateAnnotations(c Candidate, f *findings) {
 		f.add(candidateIneligible, c.about(), fmt.Sprintf("marked not to lead until %s: %s", c.IneligibleUntil.UTC().Format(time.RFC3339), c.Ineligible), resource)
 	}
 	for _, warning := range c.Warnings {
-		f.add(outcomeOfWarning(warning, candidateAnnotation, candidateAnnotationUnknown), c.about(), warning, resource)
+		f.add(outcomeOfWarning(warning, candidateAnnotation, candidateAnnotationUnknown), c.about(), warning.Message, resource)
 	}
 }

@@ -69,7 +69,7 @@ type contest struct {
 	strategy  coordinationv1.CoordinatedLeaseStrategy
 	// stop is why the candidates cannot be ranked; "" if they can.
 	stop     election.Reason
-	warnings []string
+	warnings []strategy.Warning
 	// decision is what a coordinator would do, judging by the objects, and strangers are the candidates that ask for an unknown
 	// strategy.
 	decision  election.Decision

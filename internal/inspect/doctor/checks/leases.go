@@ -425,7 +425,7 @@ func (x *examination) checkLeaseAnnotations(c *contest, f *findings) {
 		f.add(leasePreemption, c.about(), "preemption never")
 	}
 	for _, warning := range c.warnings {
-		f.add(outcomeOfWarning(warning, leaseAnnotation, leaseAnnotationUnknown), c.about(), warning)
+		f.add(outcomeOfWarning(warning, leaseAnnotation, leaseAnnotationUnknown), c.about(), warning.Message)
 	}
 	if s := c.annotation(v1alpha1.StrategyOverrideAnnotation); s != "" && x.Settings.Strategies.Get(strategy.FullName(s)) != nil {
 		f.add(leaseOverride, c.about(), s)
@@ -444,8 +444,8 @@ func unknownName(id, subject string) *Outcome {
 	}
 }
 
-func outcomeOfWarning(warning string, invalid, unknown *Outcome) *Outcome {
-	if strategy.IsAboutLaterRelease(warning) {
+func outcomeOfWarning(warning strategy.Warning, invalid, unknown *Outcome) *Outcome {
+	if warning.UnknownName {
 		return unknown
 	}
 	return invalid

@@ -39,6 +39,8 @@ in-each-module = $(foreach module,. $(SIDE_MODULES),(cd $(module) && $(1)) &&) t
 # How long make test-e2e and make fuzz may take, and what they run. End-to-end tests mostly wait for leases to run
 # out, so many more of them than there are cores run at once. With the race detector, each takes more CPU.
 E2E_TIMEOUT ?= 60m
+# How long the tests of one package may take. go test then fails, and names the test that hangs.
+UNIT_TIMEOUT ?= 15m
 E2E_PARALLEL ?= $(if $(RACE),6,8)
 FUZZTIME ?= 1m
 E2E_FLAGS = -count=1 -p=1 -parallel=$(E2E_PARALLEL) -timeout=$(E2E_TIMEOUT)
@@ -203,13 +205,17 @@ test: ## Run the unit tests, and end-to-end tests of each product on Kubernetes 
 
 test-all: ## Run test-unit, test-e2e with the race detector, and test-releases; over an hour, and needs a C compiler.
 	@$(MAKE) --no-print-directory -j1 test-unit test-e2e test-releases RACE=1
-	@$(GO) run ./hack/tally $(RESULTS)/all-*.json
+	@$(GO) run ./hack/tally $(RESULTS)/test-unit.json $(RESULTS)/all-*.json
 
 test-packages: ## Run the unit tests of the main module, except those that match SKIP=regexp.
-	@$(call gotest,test-unit) $(UNIT_FLAGS) -timeout=30m $(if $(SKIP),-skip '$(SKIP)') $(UNIT)
+	@$(call gotest,test-unit) $(UNIT_FLAGS) -timeout=$(UNIT_TIMEOUT) $(if $(SKIP),-skip '$(SKIP)') $(UNIT)
 
-test-race: ## Run the unit tests of the main module with the race detector, and those of SQLite; needs a C compiler.
-	@$(call gotest,all-unit,,race) -timeout=30m $$(grep -v '/test/simulation$$' <<<"$(UNIT)")
+# The packages in which the code or a test starts a goroutine, or uses SQLite. They are found, not listed, so that none is forgotten.
+CONCURRENT = $$(git grep --untracked -lE '^\s*go [a-zA-Z(]|\.Go\(|AfterFunc\(|sqlite' -- '*.go' $(SIDE_MODULES:%=':!%') \
+  | xargs -n1 dirname | sort -u | grep -Ev '^test/(e2e|framework|kind|simulation)$$|testdata' | sed 's,^,./,')
+
+test-race: ## Run the unit tests of the packages that start goroutines with the race detector, and those of SQLite; needs a C compiler.
+	@$(call gotest,all-unit,,race) $(UNIT_FLAGS) -timeout=$(UNIT_TIMEOUT) $(CONCURRENT)
 # A simulated run has one goroutine, and a few runs side by side show whether they share anything.
 	@$(call gotest,all-simulation-race,,race) -short -run '^TestRandomRuns$$' ./test/simulation
 
@@ -219,11 +225,10 @@ CONCURRENT_TOOLS := hack/controlplane hack/kind
 
 test-tools: ## Run the tests of the modules in hack/: alerts, release, control plane and more; needs a C compiler.
 	@$(foreach module,$(SIDE_MODULES),(tested=$$($(GO) list -C $(module) -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...) && \
-	  if [[ -n $$tested ]]; then $(call gotest,all-$(notdir $(module)),$(module),$(filter $(CONCURRENT_TOOLS),$(module))) -count=1 -timeout=30m $$tested; fi) &&) true
+	  if [[ -n $$tested ]]; then $(call gotest,all-$(notdir $(module)),$(module),$(filter $(CONCURRENT_TOOLS),$(module))) -count=1 -timeout=$(UNIT_TIMEOUT) $$tested; fi) &&) true
 
-test-unit: ## Run test-race, the whole simulation and test-tools.
-	@$(MAKE) --no-print-directory -j1 test-race test-tools
-	@$(call gotest,all-simulation) -timeout=30m ./test/simulation
+test-unit: ## Run test-packages, test-race and test-tools.
+	@$(MAKE) --no-print-directory -j1 test-packages test-race test-tools
 
 # Compiling beside the end-to-end tests would take the processors from those that watch the clock.
 e2e-programs: controlplane ## Compile everything that the end-to-end tests run, so that they find it in Go's cache.
@@ -271,7 +276,7 @@ fuzz: ## Run every fuzz target for FUZZTIME=1m.
 	@GO=$(GO) hack/fuzz.sh $(FUZZTIME)
 
 test-mutants: ## Remove each safety rule from the code in turn, and check that a test fails; minutes.
-	$(GO) test ./test/simulation -run TestSourceMutants -count=1 -timeout=30m -source-mutants
+	$(GO) test -vet=off ./test/simulation -run TestSourceMutants -count=1 -timeout=$(UNIT_TIMEOUT) -source-mutants
 
 simulate: ## Play RUNS=10000 long and as many dense random elections inside the fault model, from seed FIRST=1 on; minutes.
 	$(GO) test ./test/simulation -run '^Test(Dense|Random)Runs$$' -v -timeout 0 -first $(or $(FIRST),1) -runs $(or $(RUNS),10000)

@@ -41,6 +41,9 @@ jobs:
         - test-releases RELEASES=1.38 UPGRADE_TO=1.38
         # Each run has seeds of its own.
         - simulate FIRST=${{ github.run_number }}00000
+        - chaos SEED=${{ github.run_number }}
+        - fuzz
+        - test-mutants
         - vulncheck
     steps:
     - uses: actions/checkout@v5

@@ -77,3 +77,20 @@ func TestWorkflowsRunEverySuiteOnKind(t *testing.T) {
 		}
 	}
 }
+
+func TestSafetyChecksAreNeverLeftOut(t *testing.T) {
+	for _, test := range []struct {
+		file, pattern string
+		targets       []string
+	}{
+		{".ci/run", `^always (test-[\w-]+)`, []string{"test-packages", "test-mutants", "test-race", "test-e2e"}},
+		{".github/workflows/nightly.yaml", `^\s+- ([\w-]+)`, []string{"test-mutants", "simulate", "chaos", "fuzz"}},
+	} {
+		run := matches(t, test.file, test.pattern)
+		for _, target := range test.targets {
+			if !slices.Contains(run, target) {
+				t.Errorf("%s does not always run make %s", test.file, target)
+			}
+		}
+	}
+}

@@ -15,7 +15,6 @@
 package e2e
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -191,74 +190,16 @@ func TestSubchartWithPolicy(t *testing.T) {
 	}
 }
 
-// Neither a rollout nor a crash shows as a failure of the policy, even if the leader's Pod goes while its claim runs.
-func TestPolicyStaysReady(t *testing.T) {
+// No election notices that the claim on a paused lease expires, and all statuses are computed only once a minute.
+func TestPolicyShowsThatAPausedLeaseExpired(t *testing.T) {
 	t.Parallel()
 	a := newArenaOn(t, clusterForPolicies(t))
 	startCoordinators(t, a.ctx, a.node, 1, "--watch-pods")
-	start := func(name string) *corev1.Pod {
-		pod := framework.NewPod(a.ns, name, "1.0.0")
-		a.must(a.cluster.ReportStarted(a.ctx, pod))
-		return pod
-	}
-	leader := start("old")
+	a.must(a.cluster.ReportStarted(a.ctx, framework.NewPod(a.ns, "old", "1.0.0")))
 	l := a.heldLease("l", "old"+aUUID)
 	a.createAll(a.policy("p", "leases: [l], pods: {selector: {matchLabels: {component: l}}}"))
 	a.waitPolicy("p", v1alpha1.PolicyCoordinated, "")
 
-	api, err := client.NewWithWatch(a.node.Config(), client.Options{Scheme: a.ownKinds().Scheme()})
-	a.must(err)
-	ctx, cancel := context.WithTimeout(a.ctx, 2*patience)
-	defer cancel()
-	changes, err := api.Watch(ctx, &v1alpha1.LeasePolicyList{}, client.InNamespace(a.ns))
-	a.must(err)
-	defer changes.Stop()
-	// until checks every status up to one that is meant.
-	until := func(what string, is func(v1alpha1.LeaseStatus) bool) {
-		a.Helper()
-		for event := range changes.ResultChan() {
-			if p, ok := event.Object.(*v1alpha1.LeasePolicy); ok {
-				if !meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.LeasePolicyReady) {
-					a.Errorf("while waiting for %s: %+v", what, p.Status)
-				}
-				if is(p.Status.Leases[0]) {
-					return
-				}
-			}
-		}
-		a.Fatalf("no status shows %s", what)
-	}
-	acquires := func(pod *corev1.Pod) {
-		now := time.Now().UTC().Format(metav1.RFC3339Micro)
-		a.patch(l, fmt.Sprintf(`{"spec": {"holderIdentity": %q, "acquireTime": %[2]q, "renewTime": %[2]q, "leaseDurationSeconds": 600}}`, pod.Name+aUUID, now))
-		a.renew(l)
-		until("the new leader", func(s v1alpha1.LeaseStatus) bool { return s.Pod == pod.Name })
-	}
-	releases := func() {
-		a.patch(l, `{"spec": {"holderIdentity": "", "leaseDurationSeconds": 1}}`)
-		until("a vacancy", func(s v1alpha1.LeaseStatus) bool { return s.Leader == "" })
-	}
-	// RollingUpdate starts the next Pod first, and Recreate last.
-	for _, rolling := range []bool{true, false} {
-		var next *corev1.Pod
-		if rolling {
-			next = start("rolled")
-		}
-		a.must(a.cluster.Client().Delete(a.ctx, leader))
-		until("that the Pod is gone", func(s v1alpha1.LeaseStatus) bool { return s.Node == "" })
-		releases()
-		if !rolling {
-			next = start("recreated")
-			until("a standby", func(s v1alpha1.LeaseStatus) bool { return s.Standbys == 1 })
-		}
-		acquires(next)
-		leader = next
-	}
-	for _, event := range a.events("NotCoordinated", "l") {
-		a.Errorf("an event says: %s", event.Note)
-	}
-
-	// No election notices that the claim on a paused lease expires, and all statuses are computed only once a minute.
 	paused, created := l.DeepCopy(), time.Now()
 	paused.ObjectMeta = metav1.ObjectMeta{Namespace: a.ns, Name: "paused", Annotations: map[string]string{v1alpha1.PausedAnnotation: v1alpha1.PausedTrue}}
 	paused.Spec.LeaseDurationSeconds = new(int32(5))

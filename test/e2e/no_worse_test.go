@@ -56,18 +56,24 @@ type ordinaryEvent struct {
 func TestAdoptionIsNoWorseThanPlainElection(t *testing.T) {
 	t.Parallel()
 	heavy(t)
-	forms := []electorForm{
-		{"two replicas that do not release", framework.CandidateOptions{LeaseDuration: leaseDuration, RenewDeadline: renewDeadline, RetryPeriod: 2 * time.Second}, 2},
-		{"one replica with Flux's timings", framework.CandidateOptions{
-			LeaseDuration: 35 * time.Second, RenewDeadline: 30 * time.Second, RetryPeriod: 5 * time.Second, ReleaseOnCancel: true,
-		}, 1},
-	}
-	events := []ordinaryEvent{
-		{name: "crash", play: (*workload).crash},
-		{name: "rollout", play: func(w *workload) { w.roll("1.3.0") }},
-		{name: "rollback", play: func(w *workload) { w.roll("1.1.0") }},
-		{name: "eviction", play: (*workload).evict},
-		{name: "lost node", unreported: true, play: (*workload).loseNode},
+	usual := electorForm{"two replicas that do not release", framework.CandidateOptions{
+		LeaseDuration: leaseDuration, RenewDeadline: renewDeadline, RetryPeriod: 2 * time.Second,
+	}, 2}
+	flux := electorForm{"one replica with Flux's timings", framework.CandidateOptions{
+		LeaseDuration: 35 * time.Second, RenewDeadline: 30 * time.Second, RetryPeriod: 5 * time.Second, ReleaseOnCancel: true,
+	}, 1}
+	lostNode := ordinaryEvent{name: "lost node", unreported: true, play: (*workload).loseNode}
+	// TestTwins has the other events with the usual timings.
+	cases := []struct {
+		form  electorForm
+		event ordinaryEvent
+	}{
+		{usual, lostNode},
+		{flux, ordinaryEvent{name: "crash", play: (*workload).crash}},
+		{flux, ordinaryEvent{name: "rollout", play: func(w *workload) { w.roll("1.3.0") }}},
+		{flux, ordinaryEvent{name: "rollback", play: func(w *workload) { w.roll("1.1.0") }}},
+		{flux, ordinaryEvent{name: "eviction", play: (*workload).evict}},
+		{flux, lostNode},
 	}
 	cluster := withPods(t)
 	_, err := framework.BuildCandidate(t.Context())
@@ -75,12 +81,10 @@ func TestAdoptionIsNoWorseThanPlainElection(t *testing.T) {
 		t.Fatal(err)
 	}
 	var cells sync.WaitGroup
-	for _, form := range forms {
-		for _, event := range events {
-			cells.Go(func() {
-				t.Run(form.name+"/"+event.name, func(t *testing.T) { compareWithPlain(t, cluster, form, event) })
-			})
-		}
+	for _, c := range cases {
+		cells.Go(func() {
+			t.Run(c.form.name+"/"+c.event.name, func(t *testing.T) { compareWithPlain(t, cluster, c.form, c.event) })
+		})
 	}
 	cells.Wait()
 }

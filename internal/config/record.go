@@ -30,11 +30,11 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// maxRecord limits a record, in bytes, since it is sent with each renewal of the lock.
-const maxRecord = 16 << 10
+// maxRecordBytes limits a record, in bytes, since it is sent with each renewal of the lock.
+const maxRecordBytes = 16 << 10
 
-// record is the value of v1alpha1.SettingsAnnotation. Other releases read it, so fields are only ever added.
-type record struct {
+// settingsRecord is the value of v1alpha1.SettingsAnnotation. Other releases read it, so fields are only ever added.
+type settingsRecord struct {
 	// Holder wrote the record. An earlier release or a kube-apiserver that takes the lock leaves the annotation in place.
 	Holder string `json:"holder"`
 	// Configuration combines the flags and the file; nil if that is too large.
@@ -55,44 +55,44 @@ func (c *Configuration) Record(holder string) (string, error) {
 		},
 	}
 	if c.file != nil {
-		says := c.file.says
-		recorded.LeaseStrategies = says.LeaseStrategies
-		recorded.CustomStrategies = says.CustomStrategies
-		recorded.AdoptedLeases = says.AdoptedLeases
+		fromFile := c.file.says
+		recorded.LeaseStrategies = fromFile.LeaseStrategies
+		recorded.CustomStrategies = fromFile.CustomStrategies
+		recorded.AdoptedLeases = fromFile.AdoptedLeases
 	}
 	// Adopted leases are the first to be left out, since each of those Leases names its Pods, too.
-	shorter := recorded
-	shorter.AdoptedLeases = nil
-	for _, configuration := range []*configv1alpha1.CoordinatorConfiguration{&recorded, &shorter} {
-		text, err := json.Marshal(record{Holder: holder, Configuration: configuration, LeaseStrategyFlags: c.flags.LeaseStrategies})
-		if err != nil || len(text) <= maxRecord {
+	withoutAdopted := recorded
+	withoutAdopted.AdoptedLeases = nil
+	for _, configuration := range []*configv1alpha1.CoordinatorConfiguration{&recorded, &withoutAdopted} {
+		text, err := json.Marshal(settingsRecord{Holder: holder, Configuration: configuration, LeaseStrategyFlags: c.flags.LeaseStrategies})
+		if err != nil || len(text) <= maxRecordBytes {
 			return string(text), err
 		}
 	}
-	text, err := json.Marshal(record{Holder: holder})
+	text, err := json.Marshal(settingsRecord{Holder: holder})
 	return string(text), err
 }
 
 // LoadRecorded is Load with what the active coordinators have recorded on their locks in place of the configuration file. It uses
 // the coordinators that handle the namespace, or all if that is "". It fails unless they rank candidates alike.
 func (f *Flags) LoadRecorded(locks []*coordinationv1.Lease, namespace string) (*Configuration, error) {
-	var records []record
+	var records []settingsRecord
 	for _, lock := range locks {
-		r, err := recordOn(lock)
+		r, err := readRecord(lock)
 		if err != nil {
 			return nil, fmt.Errorf("the coordinator that holds Lease %s/%s %w", lock.Namespace, lock.Name, err)
 		}
-		if namespace == "" || r.handles(namespace) {
+		if namespace == "" || r.handlesNamespace(namespace) {
 			records = append(records, r)
 		}
 	}
-	if acting := slices.DeleteFunc(slices.Clone(records), func(r record) bool { return r.Configuration.DryRun }); len(acting) > 0 {
-		records = acting
+	if activeRecords := slices.DeleteFunc(slices.Clone(records), func(r settingsRecord) bool { return r.Configuration.DryRun }); len(activeRecords) > 0 {
+		records = activeRecords
 	}
 	switch {
 	case len(records) == 0:
 		return nil, fmt.Errorf("no active coordinator handles namespace %q", namespace)
-	case slices.ContainsFunc(records, func(r record) bool { return !reflect.DeepEqual(r.rules(), records[0].rules()) }):
+	case slices.ContainsFunc(records, func(r settingsRecord) bool { return !reflect.DeepEqual(r.electionRules(), records[0].electionRules()) }):
 		return nil, errors.New("several coordinators are active, with different settings")
 	}
 	c, err := f.loadRecord(records[0])
@@ -102,40 +102,40 @@ func (f *Flags) LoadRecorded(locks []*coordinationv1.Lease, namespace string) (*
 	return c, nil
 }
 
-// recordOn ignores fields that a later release has added.
-func recordOn(lock *coordinationv1.Lease) (r record, _ error) {
-	text, recorded := lock.Annotations[v1alpha1.SettingsAnnotation]
-	if recorded {
+// readRecord ignores fields that a later release has added.
+func readRecord(lock *coordinationv1.Lease) (r settingsRecord, _ error) {
+	text, found := lock.Annotations[v1alpha1.SettingsAnnotation]
+	if found {
 		if err := json.Unmarshal([]byte(text), &r); err != nil {
 			return r, fmt.Errorf("has an invalid annotation %s: %w", v1alpha1.SettingsAnnotation, err)
 		}
 	}
 	switch {
-	case !recorded || r.Holder != protocol.HolderOf(lock):
+	case !found || r.Holder != protocol.HolderOf(lock):
 		return r, errors.New("has not recorded its settings")
 	case r.Configuration == nil:
-		return r, fmt.Errorf("has more settings than the %d KiB that it records", maxRecord>>10)
+		return r, fmt.Errorf("has more settings than the %d KiB that it records", maxRecordBytes>>10)
 	}
 	return r, nil
 }
 
-func (r record) handles(namespace string) bool {
+func (r settingsRecord) handlesNamespace(namespace string) bool {
 	// loadRecord reports an invalid shard.
 	shard, _ := sharding.Parse(r.Configuration.Shard)
 	return shard.Has(namespace) && (len(r.Configuration.Namespaces) == 0 || slices.Contains(r.Configuration.Namespaces, namespace))
 }
 
-// rules returns the record without what tells the coordinators of one cluster apart.
-func (r record) rules() record {
+// electionRules returns the record without what tells the coordinators of one cluster apart.
+func (r settingsRecord) electionRules() settingsRecord {
 	c := *r.Configuration
 	c.LeaderElection = configv1alpha1.LeaderElectionConfiguration{}
 	c.Namespaces = nil
 	c.Shard = ""
 	c.AdoptedLeases = nil
-	return record{Configuration: &c, LeaseStrategyFlags: r.LeaseStrategyFlags}
+	return settingsRecord{Configuration: &c, LeaseStrategyFlags: r.LeaseStrategyFlags}
 }
 
-func (f *Flags) loadRecord(r record) (*Configuration, error) {
+func (f *Flags) loadRecord(r settingsRecord) (*Configuration, error) {
 	r.Configuration.SetGroupVersionKind(configv1alpha1.SchemeGroupVersion.WithKind("CoordinatorConfiguration"))
 	content, err := json.Marshal(r.Configuration)
 	if err != nil {

@@ -46,7 +46,7 @@ func lockWith(t *testing.T, file string, args ...string) *coordinationv1.Lease {
 		t.Fatal(err)
 	}
 	text, err := c.Record("active")
-	if err != nil || len(text) > maxRecord {
+	if err != nil || len(text) > maxRecordBytes {
 		t.Fatalf("recorded %d bytes: %v", len(text), err)
 	}
 	return &coordinationv1.Lease{

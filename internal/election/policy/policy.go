@@ -85,13 +85,13 @@ func Parse(object *v1alpha1.LeasePolicy) *Policy {
 }
 
 // selectorText returns the selector as kubectl takes it. Labels are checked in order, so that the error is the same each time.
-func selectorText(s *metav1.LabelSelector) (string, error) {
-	for _, key := range slices.Sorted(maps.Keys(s.MatchLabels)) {
-		if _, err := metav1.LabelSelectorAsSelector(&metav1.LabelSelector{MatchLabels: map[string]string{key: s.MatchLabels[key]}}); err != nil {
+func selectorText(labelSelector *metav1.LabelSelector) (string, error) {
+	for _, key := range slices.Sorted(maps.Keys(labelSelector.MatchLabels)) {
+		if _, err := metav1.LabelSelectorAsSelector(&metav1.LabelSelector{MatchLabels: map[string]string{key: labelSelector.MatchLabels[key]}}); err != nil {
 			return "", fmt.Errorf("label %q: %w", key, err)
 		}
 	}
-	selector, err := metav1.LabelSelectorAsSelector(s)
+	selector, err := metav1.LabelSelectorAsSelector(labelSelector)
 	if err != nil {
 		return "", err
 	}
@@ -107,10 +107,10 @@ func (p *Policy) Matches(lease types.NamespacedName) bool {
 
 // Index finds the policies of a lease. It never changes, and is safe for concurrent use. nil has none.
 type Index struct {
-	all []*Policy
-	// named has the entries that are names, by lease, and patterns all others, by namespace. Both are in order of precedence.
-	named    map[types.NamespacedName][]policyEntry
-	patterns map[string][]policyEntry
+	policies []*Policy
+	// byName has the entries that are names, by lease, and patterns all others, by namespace. Both are in order of precedence.
+	byName      map[types.NamespacedName][]policyEntry
+	byNamespace map[string][]policyEntry
 }
 
 // policyEntry is one item of a policy's leases.
@@ -133,38 +133,38 @@ func NewIndex(policies []*Policy) *Index {
 	slices.SortFunc(entries, func(a, b policyEntry) int {
 		return cmp.Or(b.pattern.CompareSpecificity(a.pattern), a.policy.Created.Compare(b.policy.Created), cmp.Compare(a.policy.Key.Name, b.policy.Key.Name))
 	})
-	index := &Index{all: policies, named: map[types.NamespacedName][]policyEntry{}, patterns: map[string][]policyEntry{}}
+	index := &Index{policies: policies, byName: map[types.NamespacedName][]policyEntry{}, byNamespace: map[string][]policyEntry{}}
 	for _, entry := range entries {
 		if namespace := entry.policy.Key.Namespace; entry.pattern.IsName() {
 			lease := types.NamespacedName{Namespace: namespace, Name: string(entry.pattern)}
-			index.named[lease] = append(index.named[lease], entry)
+			index.byName[lease] = append(index.byName[lease], entry)
 		} else {
-			index.patterns[namespace] = append(index.patterns[namespace], entry)
+			index.byNamespace[namespace] = append(index.byNamespace[namespace], entry)
 		}
 	}
 	return index
 }
 
 // ChangedSince returns the policies that only one of the two has. A policy is the same if it has the same address.
-func (ps *Index) ChangedSince(before *Index) *Index {
-	if before == nil {
-		return ps
+func (index *Index) ChangedSince(previous *Index) *Index {
+	if previous == nil {
+		return index
 	}
-	count := map[*Policy]int{}
-	both := slices.Concat(ps.all, before.all)
-	for _, p := range both {
-		count[p]++
+	occurrences := map[*Policy]int{}
+	combined := slices.Concat(index.policies, previous.policies)
+	for _, p := range combined {
+		occurrences[p]++
 	}
-	return NewIndex(slices.DeleteFunc(both, func(p *Policy) bool { return count[p] > 1 }))
+	return NewIndex(slices.DeleteFunc(combined, func(p *Policy) bool { return occurrences[p] > 1 }))
 }
 
 // Matching yields the policies that match a lease, in order of precedence. One that matches in several ways is repeated.
-func (ps *Index) Matching(lease types.NamespacedName) iter.Seq[*Policy] {
+func (index *Index) Matching(lease types.NamespacedName) iter.Seq[*Policy] {
 	return func(yield func(*Policy) bool) {
-		if ps == nil {
+		if index == nil {
 			return
 		}
-		for _, entries := range [...][]policyEntry{ps.named[lease], ps.patterns[lease.Namespace]} {
+		for _, entries := range [...][]policyEntry{index.byName[lease], index.byNamespace[lease.Namespace]} {
 			for _, entry := range entries {
 				if entry.pattern.Matches(lease.Name) && !yield(entry.policy) {
 					return
@@ -175,8 +175,8 @@ func (ps *Index) Matching(lease types.NamespacedName) iter.Seq[*Policy] {
 }
 
 // For returns the one policy that counts for a lease; nil if none matches.
-func (ps *Index) For(lease types.NamespacedName) *Policy {
-	for p := range ps.Matching(lease) {
+func (index *Index) For(lease types.NamespacedName) *Policy {
+	for p := range index.Matching(lease) {
 		return p
 	}
 	return nil

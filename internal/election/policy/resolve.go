@@ -60,51 +60,51 @@ type Resolved struct {
 // Resolve takes each setting from the first source that has it: the coordinator's flags, its configuration file, the LeasePolicy,
 // and the annotations of the Lease. A strategy that this coordinator does not have counts as not set, so that a typo leaves no
 // lease without a leader. lease and settings may be nil.
-func Resolve(key types.NamespacedName, lease *coordinationv1.Lease, settings *Settings, d Declared) Resolved {
+func Resolve(key types.NamespacedName, lease *coordinationv1.Lease, settings *Settings, declared Declared) Resolved {
 	settings = cmp.Or(settings, &noSettings)
-	var r Resolved
-	var notes map[string]string
+	var resolved Resolved
+	var annotations map[string]string
 	if lease != nil {
-		notes = lease.Annotations
+		annotations = lease.Annotations
 	}
 	policy := &noPolicy
-	if d.Policy != nil && (lease == nil || protocol.IsElection(lease)) {
-		policy = d.Policy
-		r.Policy = d.Policy
+	if declared.Policy != nil && (lease == nil || protocol.IsElection(lease)) {
+		policy = declared.Policy
+		resolved.Policy = declared.Policy
 	}
 	const byPolicy, byAnnotation = strategy.SourceLeasePolicy, strategy.SourceLeaseAnnotation
 
-	r.Pods = cmp.Or(
-		ifSet(settings.Adopted[key], strategy.SourceConfigFile),
-		ifSet(policy.Pods, byPolicy),
-		ifSet(protocol.RequestedSelection(notes, d.AdmissionUID), byAnnotation),
+	resolved.Pods = cmp.Or(
+		settingIfNonZero(settings.Adopted[key], strategy.SourceConfigFile),
+		settingIfNonZero(policy.Pods, byPolicy),
+		settingIfNonZero(protocol.RequestedSelection(annotations, declared.AdmissionUID), byAnnotation),
 	)
-	if d.Published && lease != nil {
-		if published := protocol.SelectionOf(lease); published.Selector != "" && published != r.Pods.Value {
-			r.Pods = ifSet(published, strategy.SourceCoordinator)
+	if declared.Published && lease != nil {
+		if published := protocol.SelectionOf(lease); published.Selector != "" && published != resolved.Pods.Value {
+			resolved.Pods = settingIfNonZero(published, strategy.SourceCoordinator)
 		}
 	}
 	override, source, _ := settings.Overrides.For(key.Namespace, key.Name)
-	r.Strategy = cmp.Or(
-		ifSet(override.Strategy, source),
-		ifSet(settings.Recorded[key], strategy.SourceRecorded),
-		ifSet(settings.IfKnown(policy.Strategy), byPolicy),
-		ifSet(settings.IfKnown(strategy.FullName(notes[v1alpha1.StrategyOverrideAnnotation])), byAnnotation),
+	resolved.Strategy = cmp.Or(
+		settingIfNonZero(override.Strategy, source),
+		settingIfNonZero(settings.Recorded[key], strategy.SourceRecorded),
+		settingIfNonZero(settings.IfKnown(policy.Strategy), byPolicy),
+		settingIfNonZero(settings.IfKnown(strategy.FullName(annotations[v1alpha1.StrategyOverrideAnnotation])), byAnnotation),
 	)
-	r.MinTerm = cmp.Or(
-		ifSet(settings.MinTerm, strategy.SourceCoordinator),
-		ifSet(ptr.Deref(policy.MinTerm, 0), byPolicy),
+	resolved.MinTerm = cmp.Or(
+		settingIfNonZero(settings.MinTerm, strategy.SourceCoordinator),
+		settingIfNonZero(ptr.Deref(policy.MinTerm, 0), byPolicy),
 	)
-	r.NeverPreempt = cmp.Or(
-		setIf(policy.Preemption != "", policy.Preemption == v1alpha1.LeasePreemptionNever, byPolicy),
-		ifSet(notes[v1alpha1.PreemptionAnnotation] == v1alpha1.PreemptionNever, byAnnotation),
+	resolved.NeverPreempt = cmp.Or(
+		settingIf(policy.Preemption != "", policy.Preemption == v1alpha1.LeasePreemptionNever, byPolicy),
+		settingIfNonZero(annotations[v1alpha1.PreemptionAnnotation] == v1alpha1.PreemptionNever, byAnnotation),
 	)
-	r.IgnoreCordons = cmp.Or(
-		ifSet(!settings.DrainCordoned, strategy.SourceCoordinator),
-		setIf(policy.IgnoreCordons != nil, ptr.Deref(policy.IgnoreCordons, false), byPolicy),
-		ifSet(notes[v1alpha1.IgnoreCordonsAnnotation] == "true", byAnnotation),
+	resolved.IgnoreCordons = cmp.Or(
+		settingIfNonZero(!settings.DrainCordoned, strategy.SourceCoordinator),
+		settingIf(policy.IgnoreCordons != nil, ptr.Deref(policy.IgnoreCordons, false), byPolicy),
+		settingIfNonZero(annotations[v1alpha1.IgnoreCordonsAnnotation] == "true", byAnnotation),
 	)
-	return r
+	return resolved
 }
 
 // These set nothing. Read-only.
@@ -113,22 +113,22 @@ var (
 	noSettings = Settings{DrainCordoned: true}
 )
 
-// ifSet returns a setting unless the value is zero.
-func ifSet[T comparable](value T, source strategy.Source) Setting[T] {
+// settingIfNonZero returns a setting unless the value is zero.
+func settingIfNonZero[T comparable](value T, source strategy.Source) Setting[T] {
 	var zero T
-	return setIf(value != zero, value, source)
+	return settingIf(value != zero, value, source)
 }
 
-func setIf[T comparable](set bool, value T, source strategy.Source) Setting[T] {
-	if !set {
+func settingIf[T comparable](isSet bool, value T, source strategy.Source) Setting[T] {
+	if !isSet {
 		return Setting[T]{}
 	}
 	return Setting[T]{value, source}
 }
 
 // Origin says, for people, where a strategy was set.
-func Origin(s strategy.Source, policyName string) string {
-	switch s {
+func Origin(source strategy.Source, policyName string) string {
+	switch source {
 	case strategy.SourceFlag:
 		return "set by --lease-strategy"
 	case strategy.SourceConfigFile:
@@ -144,5 +144,5 @@ func Origin(s strategy.Source, policyName string) string {
 	case strategy.SourceCandidates:
 		return "requested by its candidates"
 	}
-	return string(s)
+	return string(source)
 }

@@ -240,7 +240,7 @@ func TestUntold(t *testing.T) {
 	}
 	w.report(exited(101, 137, "OOMKilled"))
 	wantLoss(t, untold(), v1alpha1.EndOOMKilled, "")
-	if w.renewUntil(w.now+int64(keptFor.Seconds())+2, w.all()...); len(w.losses(w.subject)) > 0 {
+	if w.renewUntil(w.now+int64(lossRetention.Seconds())+2, w.all()...); len(w.losses(w.subject)) > 0 {
 		t.Errorf("still there: %+v", w.losses(w.subject))
 	}
 }

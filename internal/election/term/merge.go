@@ -31,36 +31,36 @@ type Describer func(v1alpha1.LeaseTerm, Choice) v1alpha1.LeaseTerm
 
 // Merge returns a stored history, newest term first, with what this coordinator has seen lately. Merging the same again changes nothing.
 // vacantSince is zero while the lease has a leader.
-func (s Summary) Merge(known []v1alpha1.LeaseTerm, vacantSince time.Time, describe Describer) []v1alpha1.LeaseTerm {
-	known = slices.Clone(known)
+func (s Summary) Merge(history []v1alpha1.LeaseTerm, vacantSince time.Time, describe Describer) []v1alpha1.LeaseTerm {
+	history = slices.Clone(history)
 	// Another coordinator may have written later terms, and have missed some before them.
-	unknown := s.Terms
-	for i, seen := range s.Terms {
-		t := seen.entry(describe)
-		if k := slices.IndexFunc(known, func(k v1alpha1.LeaseTerm) bool { return same(k, t) }); k >= 0 && t.Acquired != nil {
-			known[k] = completed(known[k], t)
-			unknown = s.Terms[i+1:]
+	newTerms := s.Terms
+	for i, observed := range s.Terms {
+		t := observed.historyEntry(describe)
+		if k := slices.IndexFunc(history, func(k v1alpha1.LeaseTerm) bool { return same(k, t) }); k >= 0 && t.Acquired != nil {
+			history[k] = withBeginning(history[k], t)
+			newTerms = s.Terms[i+1:]
 		}
 	}
-	for _, seen := range unknown {
+	for _, observed := range newTerms {
 		// Only the present term can be told from others of its holder without a date.
-		if seen.Acquired != 0 || !seen.Over || len(known) == 0 {
-			known = Add(known, seen.entry(describe), seen.TakeUp)
+		if observed.Acquired != 0 || !observed.Over || len(history) == 0 {
+			history = Add(history, observed.historyEntry(describe), observed.TakeUp)
 		}
 	}
 	if last := len(s.Terms) - 1; last >= 0 && !s.Terms[last].Over {
-		known = Settle(known, s.Terms[last].Lease, vacantSince)
+		history = Settle(history, s.Terms[last].Lease, vacantSince)
 	} else {
-		known = Settle(known, nil, vacantSince)
+		history = Settle(history, nil, vacantSince)
 	}
-	for _, l := range s.Losses {
-		known = attribute(known, l)
+	for _, loss := range s.Losses {
+		history = withLoss(history, loss)
 	}
-	return known
+	return history
 }
 
-// entry returns what the Lease says about the term, with what only the coordinator has seen.
-func (s Seen) entry(describe Describer) v1alpha1.LeaseTerm {
+// historyEntry returns what the Lease says about the term, with what only the coordinator has seen.
+func (s Seen) historyEntry(describe Describer) v1alpha1.LeaseTerm {
 	t, _ := Shown(s.Lease)
 	t.Acquired = s.Acquired.MicroTime()
 	if t.Leaderless == nil && s.From != "" {
@@ -71,43 +71,43 @@ func (s Seen) entry(describe Describer) v1alpha1.LeaseTerm {
 	return describe(t, s.Choice)
 }
 
-// completed returns a stored term with how it began, if the Lease has said that only since.
-func completed(stored, seen v1alpha1.LeaseTerm) v1alpha1.LeaseTerm {
-	if stored.Reason == "" && seen.Reason != "" {
-		stored.Token = seen.Token
-		stored.Reason = seen.Reason
-		stored.Sentence = protocol.Shorten(seen.Sentence, maxText)
-		stored.By = seen.By
-		stored.ByReason = protocol.Shorten(seen.ByReason, maxText)
+// withBeginning returns a stored term with how it began, if the Lease has said that only since.
+func withBeginning(stored, observed v1alpha1.LeaseTerm) v1alpha1.LeaseTerm {
+	if stored.Reason == "" && observed.Reason != "" {
+		stored.Token = observed.Token
+		stored.Reason = observed.Reason
+		stored.Sentence = protocol.Shorten(observed.Sentence, maxText)
+		stored.By = observed.By
+		stored.ByReason = protocol.Shorten(observed.ByReason, maxText)
 	}
 	return stored
 }
 
-// attribute returns the terms with the loss entered in the one that it is about.
-func attribute(terms []v1alpha1.LeaseTerm, l Loss) []v1alpha1.LeaseTerm {
-	lost := v1alpha1.LeaseTerm{Holder: l.Holder, Acquired: l.Acquired.MicroTime()}
+// withLoss returns the terms with the loss entered in the one that it is about.
+func withLoss(terms []v1alpha1.LeaseTerm, loss Loss) []v1alpha1.LeaseTerm {
+	lostTerm := v1alpha1.LeaseTerm{Holder: loss.Holder, Acquired: loss.Acquired.MicroTime()}
 	i := slices.IndexFunc(terms, func(t v1alpha1.LeaseTerm) bool {
-		return same(t, lost) && protocol.StampOf(t.Acquired) <= cmp.Or(l.Acquired, l.Since)
+		return same(t, lostTerm) && protocol.StampOf(t.Acquired) <= cmp.Or(loss.Acquired, loss.Since)
 	})
-	if i < 0 || l.Reason == "" {
+	if i < 0 || loss.Reason == "" {
 		return terms
 	}
 	terms = slices.Clone(terms)
 	t := &terms[i]
-	if anotherSawMore := l.Surmised && t.EndReason != "" && !IsUnseen(t.EndMessage); anotherSawMore {
+	if storedHasEvidence := loss.Inferred && t.EndReason != "" && !IsUnseen(t.EndMessage); storedHasEvidence {
 		return terms
 	}
 	// The coordinator that was active may have added why the failover waited.
-	saysMore := t.EndReason == l.Reason && strings.HasPrefix(t.EndMessage, l.Message)
-	if over := i > 0 || !t.Ended.IsZero(); over && !l.Resumed && !saysMore {
-		t.EndReason = l.Reason
-		t.EndMessage = protocol.Shorten(l.Message, maxMessage)
+	storedHasMoreDetail := t.EndReason == loss.Reason && strings.HasPrefix(t.EndMessage, loss.Message)
+	if hasEnded := i > 0 || !t.Ended.IsZero(); hasEnded && !loss.Resumed && !storedHasMoreDetail {
+		t.EndReason = loss.Reason
+		t.EndMessage = protocol.Shorten(loss.Message, maxMessage)
 	}
 	// An earlier cause may have come with a gap.
-	gaps := gapsBut(*t, l.Since.MicroTime())
-	if l.Gap > 0 {
+	gaps := gapsBut(*t, loss.Since.MicroTime())
+	if loss.Gap > 0 {
 		gaps = withGap(gaps, v1alpha1.RenewalGap{
-			Since: *l.Since.MicroTime(), Duration: metav1.Duration{Duration: l.Gap.Round(100 * time.Millisecond)}, Reason: l.Reason,
+			Since: *loss.Since.MicroTime(), Duration: metav1.Duration{Duration: loss.Gap.Round(100 * time.Millisecond)}, Reason: loss.Reason,
 		})
 	}
 	setGaps(t, gaps)

@@ -27,13 +27,13 @@ import (
 
 // holderPod is what is known of the holder's Pod throughout its term.
 type holderPod struct {
-	// last is the Pod as it was last seen; nil if it never was. Read-only.
-	last *corev1.Pod
-	// disposal is the reason for its deletion, which began at disposed; "" if there is none.
-	disposal string
-	disposed time.Time
-	// refilled is set once its workload has made up for it with a Pod of the same revision.
-	refilled bool
+	// latest is the Pod as it was latest seen; nil if it never was. Read-only.
+	latest *corev1.Pod
+	// deletionReason is the reason for its deletion, which began at disposed; "" if there is none.
+	deletionReason string
+	deletedAt      time.Time
+	// recreated is set once its workload has made up for it with a Pod of the same revision.
+	recreated bool
 }
 
 // podEvidence is what has shown since the last renewal that the holder's process is gone.
@@ -42,26 +42,26 @@ type podEvidence struct {
 	exit      *corev1.ContainerStateTerminated
 	container string
 	nodeLost  bool
-	// replaced is set if another version has registered in its place.
-	replaced bool
+	// replacedByOtherVersion is set if another version has registered in its place.
+	replacedByOtherVersion bool
 	mirrorEvidence
 }
 
 // Pod returns the holder's Pod as it was last seen; nil if it never was. Read-only.
-func (t *Term) Pod() *corev1.Pod { return t.pod.last }
+func (t *Term) Pod() *corev1.Pod { return t.pod.latest }
 
 // SeePod records a report on the holder's Pod.
 func (t *Term) SeePod(pod *corev1.Pod) {
-	t.pod.last = pod
-	renewed := t.Stamp.Time()
+	t.pod.latest = pod
+	renewedAt := t.Stamp.Time()
 	// What begins after the holder has stopped renewing is not the cause.
-	if reason, began := disposalOf(pod); reason != "" && began.Before(renewed.Add(t.due())) && t.pod.disposal != v1alpha1.EndRolledOut {
-		t.pod.disposal = reason
-		t.pod.disposed = began
+	if reason, beganAt := podDeletion(pod); reason != "" && beganAt.Before(renewedAt.Add(t.maxRenewalInterval())) && t.pod.deletionReason != v1alpha1.EndRolledOut {
+		t.pod.deletionReason = reason
+		t.pod.deletedAt = beganAt
 	}
 	for _, s := range t.holderContainers(pod) {
 		for _, exit := range []*corev1.ContainerStateTerminated{s.State.Terminated, s.LastTerminationState.Terminated} {
-			ranAtRenewal := exit != nil && !exit.StartedAt.After(renewed) && exit.FinishedAt.Add(time.Second).After(renewed)
+			ranAtRenewal := exit != nil && !exit.StartedAt.After(renewedAt) && exit.FinishedAt.Add(time.Second).After(renewedAt)
 			if ranAtRenewal && t.exit == nil && !t.resumedBefore(exit.FinishedAt.Time) {
 				t.exit = exit
 				t.container = s.Name
@@ -80,46 +80,46 @@ func (t *Term) holderContainers(pod *corev1.Pod) []corev1.ContainerStatus {
 
 // SeePodGone records that the holder's Pod no longer exists.
 func (t *Term) SeePodGone(now time.Time) {
-	if t.pod.disposal == "" && now.Before(t.Renewed.Add(t.due())) {
-		t.pod.disposal, t.pod.disposed = v1alpha1.EndPodDeleted, t.Stamp.Time()
+	if t.pod.deletionReason == "" && now.Before(t.Renewed.Add(t.maxRenewalInterval())) {
+		t.pod.deletionReason, t.pod.deletedAt = v1alpha1.EndPodDeleted, t.Stamp.Time()
 	}
 }
 
 // SeeOtherPods records whether one of them shows that a rollout has replaced the holder's Pod. It may start that one before or after it
 // deletes the old one.
 func (t *Term) SeeOtherPods(pods []*corev1.Pod) {
-	own := t.pod.last
+	leaderPod := t.pod.latest
 	switch {
-	case own == nil:
-	case podinfo.IsStatic(own):
-		if i := slices.IndexFunc(pods, func(p *corev1.Pod) bool { return p.Name == own.Name && p.UID != own.UID }); i >= 0 {
-			t.seeNextMirror(pods[i])
+	case leaderPod == nil:
+	case podinfo.IsStatic(leaderPod):
+		if i := slices.IndexFunc(pods, func(p *corev1.Pod) bool { return p.Name == leaderPod.Name && p.UID != leaderPod.UID }); i >= 0 {
+			t.observeNewMirrorPod(pods[i])
 		}
-	case t.pod.disposal == v1alpha1.EndPodDeleted && !t.pod.refilled:
-		for _, sibling := range podcandidate.YoungerSiblings(own, pods) {
-			if !podcandidate.SameRevision(own, sibling) {
-				t.pod.disposal = v1alpha1.EndRolledOut
+	case t.pod.deletionReason == v1alpha1.EndPodDeleted && !t.pod.recreated:
+		for _, sibling := range podcandidate.YoungerSiblings(leaderPod, pods) {
+			if !podcandidate.SameRevision(leaderPod, sibling) {
+				t.pod.deletionReason = v1alpha1.EndRolledOut
 				return
 			}
-			if t.pod.refilled = sibling.CreationTimestamp.Add(time.Second).After(t.pod.disposed); t.pod.refilled {
+			if t.pod.recreated = sibling.CreationTimestamp.Add(time.Second).After(t.pod.deletedAt); t.pod.recreated {
 				return
 			}
 		}
 	}
 }
 
-// disposalOf returns why the Pod is being stopped, and since when; "" if it is not.
-func disposalOf(pod *corev1.Pod) (reason string, began time.Time) {
+// podDeletion returns why the Pod is being stopped, and since when; "" if it is not.
+func podDeletion(pod *corev1.Pod) (reason string, beganAt time.Time) {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
 			return v1alpha1.EndEvicted, c.LastTransitionTime.Time
 		}
 	}
 	if pod.DeletionTimestamp == nil {
-		return "", began
+		return "", beganAt
 	}
-	if began = pod.DeletionTimestamp.Time; pod.DeletionGracePeriodSeconds != nil {
-		began = began.Add(-time.Duration(*pod.DeletionGracePeriodSeconds) * time.Second)
+	if beganAt = pod.DeletionTimestamp.Time; pod.DeletionGracePeriodSeconds != nil {
+		beganAt = beganAt.Add(-time.Duration(*pod.DeletionGracePeriodSeconds) * time.Second)
 	}
-	return v1alpha1.EndPodDeleted, began
+	return v1alpha1.EndPodDeleted, beganAt
 }

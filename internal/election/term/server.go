@@ -22,155 +22,157 @@ import (
 )
 
 const (
-	// slack covers an ordinary request, and the rounding of the kubelet's stamps. A request that takes longer is slow.
-	slack = 2 * time.Second
-	// longestPromptGap is more than the usual retry periods, and less than one of them and a request that times out.
-	longestPromptGap = 6 * time.Second
-	// serverMemory is for how many seconds a Server remembers.
-	serverMemory = 512
+	// latencyMargin covers an ordinary request, and the rounding of the kubelet's stamps. A request that takes longer is slow.
+	latencyMargin = 2 * time.Second
+	// maxPromptInterval is more than the usual retry periods, and less than one of them and a request that times out.
+	maxPromptInterval = 6 * time.Second
+	// windowSeconds is for how many seconds a Server remembers.
+	windowSeconds = 512
 )
 
 // Server is what the coordinator's own requests, and the renewals of all Leases, have shown of the API server lately. The zero value
 // has seen nothing.
 type Server struct {
-	seconds [serverMemory]second
+	buckets [windowSeconds]secondBucket
 	// outages are in order. ongoing is set until the last one has ended.
-	outages []outage
-	ongoing bool
-	// answered is when a write was last known to be dealt with promptly.
-	answered time.Time
+	outages  []outage
+	inOutage bool
+	// lastPromptWrite is when a write was last known to be dealt with promptly.
+	lastPromptWrite time.Time
 }
 
-// second counts Leases, so that one loss is compared with all others at a constant cost.
-type second struct {
-	unix int64
-	// renewing is how many were between two prompt renewals, and stopped how many had the last of a series of them.
-	renewing, stopped int32
+// secondBucket counts Leases, so that one loss is compared with all others at a constant cost.
+type secondBucket struct {
+	unixSecond int64
+	// renewingLeases is how many were between two prompt renewals, and stoppedLeases how many had the last of a series of them.
+	renewingLeases, stoppedLeases int32
 }
 
 // outage lasts from one prompt write to the next, and has a slow or failed request of the coordinator in between. The zero value is none.
 type outage struct {
 	from, to time.Time
-	// ownOnly is set if another client has reached the API server meanwhile.
-	ownOnly bool
+	// coordinatorOnly is set if another client has reached the API server meanwhile.
+	coordinatorOnly bool
 }
 
 // SeeFailure records that the API server has not dealt with a request of the coordinator.
-func (s *Server) SeeFailure(now time.Time) { s.troubled(now, now) }
+func (s *Server) SeeFailure(now time.Time) { s.extendOutage(now, now) }
 
 // SeeWrite records a successful write of the coordinator, and how long it took.
-func (s *Server) SeeWrite(took time.Duration, now time.Time) {
-	if took < slack {
-		s.prompt(now.Add(-took), now)
+func (s *Server) SeeWrite(latency time.Duration, now time.Time) {
+	if latency < latencyMargin {
+		s.recordPromptWrites(now.Add(-latency), now)
 	} else {
-		s.troubled(now.Add(-took), now)
+		s.extendOutage(now.Add(-latency), now)
 	}
 }
 
-func (s *Server) troubled(from, now time.Time) {
-	if !s.answered.IsZero() && s.answered.Before(from) {
-		from = s.answered
+func (s *Server) extendOutage(from, now time.Time) {
+	if !s.lastPromptWrite.IsZero() && s.lastPromptWrite.Before(from) {
+		from = s.lastPromptWrite
 	}
-	if !s.troubledSince(from) {
-		s.outages = slices.DeleteFunc(s.outages, func(o outage) bool { return !remembered(o.to, now) })
+	if !s.hasOutageAfter(from) {
+		s.outages = slices.DeleteFunc(s.outages, func(o outage) bool { return !withinWindow(o.to, now) })
 		s.outages = append(s.outages, outage{from: from})
 	}
 	s.outages[len(s.outages)-1].to = now
-	s.ongoing = true
+	s.inOutage = true
 }
 
-func (s *Server) troubledSince(t time.Time) bool {
-	return len(s.outages) > 0 && (s.ongoing || s.outages[len(s.outages)-1].to.After(t))
+func (s *Server) hasOutageAfter(t time.Time) bool {
+	return len(s.outages) > 0 && (s.inOutage || s.outages[len(s.outages)-1].to.After(t))
 }
 
-// prompt records that the API server has dealt with writes promptly during that time.
-func (s *Server) prompt(from, to time.Time) {
-	if to.After(s.answered) {
-		s.answered = to
+// recordPromptWrites records that the API server has dealt with writes promptly during that time.
+func (s *Server) recordPromptWrites(from, to time.Time) {
+	if to.After(s.lastPromptWrite) {
+		s.lastPromptWrite = to
 	}
-	if !s.ongoing {
+	if !s.inOutage {
 		return
 	}
 	if last := &s.outages[len(s.outages)-1]; !to.Before(last.to) {
-		if s.ongoing = false; from.After(last.to) {
+		if s.inOutage = false; from.After(last.to) {
 			last.to = from
 		}
 	}
 }
 
-// seeUnwatchedTerm records that a term which has begun unseen has lasted so long by its holder's clock. If that is longer than the API
+// recordUnwatchedTerm records that a term which has begun unseen has lasted so long by its holder's clock. If that is longer than the API
 // server has been back, only the coordinator was cut off.
-func (s *Server) seeUnwatchedTerm(lasted time.Duration, now time.Time) {
-	if last := len(s.outages) - 1; last >= 0 && lasted > now.Sub(s.outage(last, now).to)+slack {
-		s.outages[last].ownOnly = true
+func (s *Server) recordUnwatchedTerm(termAge time.Duration, now time.Time) {
+	if last := len(s.outages) - 1; last >= 0 && termAge > now.Sub(s.outageAsOf(last, now).to)+latencyMargin {
+		s.outages[last].coordinatorOnly = true
 	}
 }
 
-func (s *Server) outage(i int, now time.Time) outage {
+func (s *Server) outageAsOf(i int, now time.Time) outage {
 	o := s.outages[i]
-	if s.ongoing && i == len(s.outages)-1 {
+	if s.inOutage && i == len(s.outages)-1 {
 		o.to = now
 	}
 	return o
 }
 
-func remembered(t, now time.Time) bool { return now.Sub(t) < serverMemory*time.Second-longestPromptGap }
+func withinWindow(t, now time.Time) bool {
+	return now.Sub(t) < windowSeconds*time.Second-maxPromptInterval
+}
 
-// at returns the counts of a second, to be changed.
-func (s *Server) at(unix int64) *second {
-	counts := &s.seconds[(unix%serverMemory+serverMemory)%serverMemory]
+// bucketAt returns the counts of a second, to be changed.
+func (s *Server) bucketAt(unixSecond int64) *secondBucket {
+	counts := &s.buckets[(unixSecond%windowSeconds+windowSeconds)%windowSeconds]
 	switch {
-	case counts.unix == unix:
-	case counts.unix > unix:
+	case counts.unixSecond == unixSecond:
+	case counts.unixSecond > unixSecond:
 		// It is forgotten.
-		return &second{}
+		return &secondBucket{}
 	default:
-		*counts = second{unix: unix}
+		*counts = secondBucket{unixSecond: unixSecond}
 	}
 	return counts
 }
 
-// pulse is when a Lease was last written by its holder.
-type pulse struct {
+// heartbeat is when a Lease was last written by its holder.
+type heartbeat struct {
 	stamp protocol.Stamp
-	// seen is when the coordinator saw that, and sent when the holder sent it. They differ after a stall, and when a watch catches up.
-	seen, sent time.Time
-	// promptWithin is how soon a prompt renewal follows.
-	promptWithin time.Duration
-	// lastPrompt is the second in which the Lease counts as stopped; zero if it does not.
-	lastPrompt time.Time
+	// seenAt is when the coordinator saw that, and sentAt when the holder sentAt it. They differ after a stall, and when a watch catches up.
+	seenAt, sentAt time.Time
+	// promptInterval is how soon a prompt renewal follows.
+	promptInterval time.Duration
+	// countedStoppedAt is the second in which the Lease counts as stopped; zero if it does not.
+	countedStoppedAt time.Time
 }
 
-// seeLease counts a new renewTime, and moves the pulse on. It returns the second in which the Lease goes on counting as stopped because
+// recordHeartbeat counts a new renewTime, and moves the pulse on. It returns the second in which the Lease goes on counting as stopped because
 // this came late; zero if there is none.
-func (s *Server) seeLease(p *pulse, l protocol.Lease, now time.Time) (stopped time.Time) {
-	gap := l.Renewed.Time().Sub(p.stamp.Time())
-	waited := now.Sub(p.seen)
-	next := pulse{stamp: l.Renewed, seen: now, sent: now, promptWithin: min(longestPromptGap, l.Claim()/2)}
-	arrivedAsSent := gap/2 <= waited && waited <= gap+slack
-	if byStamps := p.sent.Add(gap); p.stamp != 0 && gap > 0 && !arrivedAsSent && byStamps.Before(now) {
-		next.sent = byStamps
+func (s *Server) recordHeartbeat(previous *heartbeat, lease protocol.Lease, now time.Time) (stoppedAt time.Time) {
+	gap := lease.Renewed.Time().Sub(previous.stamp.Time())
+	arrivalGap := now.Sub(previous.seenAt)
+	next := heartbeat{stamp: lease.Renewed, seenAt: now, sentAt: now, promptInterval: min(maxPromptInterval, lease.Claim()/2)}
+	arrivedOnTime := gap/2 <= arrivalGap && arrivalGap <= gap+latencyMargin
+	if estimatedSentAt := previous.sentAt.Add(gap); previous.stamp != 0 && gap > 0 && !arrivedOnTime && estimatedSentAt.Before(now) {
+		next.sentAt = estimatedSentAt
 	}
-	if stopped = p.lastPrompt; 0 < gap && gap <= p.promptWithin {
-		s.excuse(&stopped)
-		if l.Renewal() {
-			for unix := max(p.sent.Unix(), next.sent.Add(-longestPromptGap).Unix()) + 1; unix <= next.sent.Unix(); unix++ {
-				s.at(unix).renewing++
+	if stoppedAt = previous.countedStoppedAt; 0 < gap && gap <= previous.promptInterval {
+		s.uncountStopped(&stoppedAt)
+		if lease.Renewal() {
+			for unixSecond := max(previous.sentAt.Unix(), next.sentAt.Add(-maxPromptInterval).Unix()) + 1; unixSecond <= next.sentAt.Unix(); unixSecond++ {
+				s.bucketAt(unixSecond).renewingLeases++
 			}
-			s.prompt(p.sent, next.sent)
-			s.at(next.sent.Unix()).stopped++
-			next.lastPrompt = next.sent
+			s.recordPromptWrites(previous.sentAt, next.sentAt)
+			s.bucketAt(next.sentAt.Unix()).stoppedLeases++
+			next.countedStoppedAt = next.sentAt
 		}
 	}
-	*p = next
-	return stopped
+	*previous = next
+	return stoppedAt
 }
 
-// excuse no longer counts a Lease as having stopped at that time, since it has not, or has for a reason of its own.
-func (s *Server) excuse(stopped *time.Time) {
-	if !stopped.IsZero() {
-		s.at(stopped.Unix()).stopped--
-		*stopped = time.Time{}
+// uncountStopped no longer counts a Lease as having stopped at that time, since it has not, or has for a reason of its own.
+func (s *Server) uncountStopped(stoppedAt *time.Time) {
+	if !stoppedAt.IsZero() {
+		s.bucketAt(stoppedAt.Unix()).stoppedLeases--
+		*stoppedAt = time.Time{}
 	}
 }
 
@@ -178,28 +180,28 @@ func (s *Server) excuse(stopped *time.Time) {
 type surroundings struct {
 	// outage is the one into which its next renewal fell.
 	outage outage
-	// renewing is how many other Leases were renewed promptly meanwhile, and stopped how many stopped along with it for no known reason.
-	renewing, stopped int
+	// renewingLeases is how many other Leases were renewed promptly meanwhile, and stoppedLeases how many stoppedLeases along with it for no known reason.
+	renewingLeases, stoppedLeases int
 }
 
-// around returns the surroundings of a term that has not been renewed for so long.
-func (s *Server) around(t *Term, silence time.Duration, now time.Time) (found surroundings) {
-	due := t.Renewed.Add(t.due())
-	middle := t.Renewed.Add(min(silence, t.Duration) / 2)
+// surroundingsOf returns the surroundings of a term that has not been renewed for so long.
+func (s *Server) surroundingsOf(t *Term, silence time.Duration, now time.Time) (result surroundings) {
+	dueAt := t.Renewed.Add(t.maxRenewalInterval())
+	midpoint := t.Renewed.Add(min(silence, t.Duration) / 2)
 	for i := range s.outages {
-		if o := s.outage(i, now); o.from.Before(due) && o.to.After(due) {
-			found.outage = o
+		if o := s.outageAsOf(i, now); o.from.Before(dueAt) && o.to.After(dueAt) {
+			result.outage = o
 		}
 	}
-	found.renewing = int(s.at(middle.Unix()).renewing)
+	result.renewingLeases = int(s.bucketAt(midpoint.Unix()).renewingLeases)
 	// Later renewals may yet be followed by prompt ones.
-	first := t.Renewed.Add(-longestPromptGap).Unix()
-	last := min(middle.Unix(), now.Add(-longestPromptGap).Unix()-1)
-	for unix := first; unix <= last; unix++ {
-		found.stopped += int(s.at(unix).stopped)
+	first := t.Renewed.Add(-maxPromptInterval).Unix()
+	last := min(midpoint.Unix(), now.Add(-maxPromptInterval).Unix()-1)
+	for unixSecond := first; unixSecond <= last; unixSecond++ {
+		result.stoppedLeases += int(s.bucketAt(unixSecond).stoppedLeases)
 	}
-	if own := t.countedStopped; !own.IsZero() && first <= own.Unix() && own.Unix() <= last {
-		found.stopped--
+	if ownStop := t.countedStoppedAt; !ownStop.IsZero() && first <= ownStop.Unix() && ownStop.Unix() <= last {
+		result.stoppedLeases--
 	}
-	return found
+	return result
 }

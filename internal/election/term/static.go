@@ -25,11 +25,11 @@ import (
 )
 
 const (
-	// manifestStartsWithin is how soon after the last renewal a changed manifest has started. The kubelet stops the old container at
+	// maxManifestStartDelay is how soon after the last renewal a changed manifest has started. The kubelet stops the old container at
 	// once, and takes up to 17 s for the next.
-	manifestStartsWithin = 30 * time.Second
-	// serverRestartsWithin also covers the 30 s that kube-apiserver may take to exit after it has stopped serving.
-	serverRestartsWithin = time.Minute
+	maxManifestStartDelay = 30 * time.Second
+	// maxServerRestartDelay also covers the 30 s that kube-apiserver may take to exit after it has stopped serving.
+	maxServerRestartDelay = time.Minute
 )
 
 // restartReasons are the reasons for a restart of a server, by the name of its container.
@@ -38,65 +38,65 @@ var restartReasons = map[string]string{"kube-apiserver": v1alpha1.EndAPIServerRe
 // mirrorEvidence is what the mirror Pods of the holder's node show. They may do so a minute late, so their stamps count, and not when
 // they were seen. Each time is zero unless that happened soon after the last renewal.
 type mirrorEvidence struct {
-	// manifestStarted is when another manifest took the place of the holder's, and serverRestarted when server exited or started.
-	manifestStarted, serverRestarted time.Time
-	// server is the first of restartReasons that did; "" for none.
-	server string
+	// manifestStartedAt is when another manifest took the place of the holder's, and serverRestartedAt when server exited or started.
+	manifestStartedAt, serverRestartedAt time.Time
+	// restartedServer is the first of restartReasons that did; "" for none.
+	restartedServer string
 }
 
 // manifestChanged reports whether a changed manifest has stopped the holder. kubeadm changes it after those of the servers, whose
 // restart may have ended the term already.
 func (e mirrorEvidence) manifestChanged() bool {
-	serverWasFirst := !e.serverRestarted.IsZero() && e.serverRestarted.Before(e.manifestStarted)
-	return !e.manifestStarted.IsZero() && !serverWasFirst
+	serverWasFirst := !e.serverRestartedAt.IsZero() && e.serverRestartedAt.Before(e.manifestStartedAt)
+	return !e.manifestStartedAt.IsZero() && !serverWasFirst
 }
 
-func (t *Term) inStaticPod() bool { return t.pod.last != nil && podinfo.IsStatic(t.pod.last) }
+func (t *Term) inStaticPod() bool { return t.pod.latest != nil && podinfo.IsStatic(t.pod.latest) }
 
-// seeNextMirror records what another mirror Pod of the holder's name shows.
-func (t *Term) seeNextMirror(pod *corev1.Pod) {
+// observeNewMirrorPod records what another mirror Pod of the holder's name shows.
+func (t *Term) observeNewMirrorPod(pod *corev1.Pod) {
 	statuses := t.holderContainers(pod)
 	ranAtRenewal := func(s corev1.ContainerStatus) bool {
-		return s.State.Running != nil && s.State.Running.StartedAt.Add(slack).Before(t.Stamp.Time())
+		return s.State.Running != nil && s.State.Running.StartedAt.Add(latencyMargin).Before(t.Stamp.Time())
 	}
 	if slices.ContainsFunc(statuses, ranAtRenewal) {
 		// Only the mirror was replaced, which does not stop a container.
-		t.pod = holderPod{last: pod}
-		t.manifestStarted = time.Time{}
+		t.pod = holderPod{latest: pod}
+		t.manifestStartedAt = time.Time{}
 		return
 	}
-	signs := containerChanges(statuses...)
-	if pod.Annotations[corev1.MirrorPodAnnotationKey] != t.pod.last.Annotations[corev1.MirrorPodAnnotationKey] {
+	changeTimes := containerChangeTimes(statuses...)
+	if pod.Annotations[corev1.MirrorPodAnnotationKey] != t.pod.latest.Annotations[corev1.MirrorPodAnnotationKey] {
 		// The hash is that of another manifest, which may never start.
-		signs = append(signs, pod.CreationTimestamp.Time)
+		changeTimes = append(changeTimes, pod.CreationTimestamp.Time)
 	}
-	within := t.Duration
+	window := t.Duration
 	if t.exit == nil {
 		// The kubelet reports every exit but that for a changed manifest.
-		within = max(within, manifestStartsWithin)
+		window = max(window, maxManifestStartDelay)
 	}
-	t.manifestStarted = t.firstInSilence(append(signs, t.manifestStarted), within)
+	t.manifestStartedAt = t.firstAfterRenewal(append(changeTimes, t.manifestStartedAt), window)
 }
 
 // SeeServers records whether the Pods of kube-apiserver and etcd show a restart on the node of a holder in a static Pod. Such a holder
 // talks to its own node's kube-apiserver, and that to its own node's etcd.
 func (t *Term) SeeServers(pods []*corev1.Pod) {
 	for _, pod := range pods {
-		if !t.inStaticPod() || pod.Spec.NodeName != t.pod.last.Spec.NodeName {
+		if !t.inStaticPod() || pod.Spec.NodeName != t.pod.latest.Spec.NodeName {
 			continue
 		}
 		for _, s := range pod.Status.ContainerStatuses {
-			first := t.firstInSilence(append(containerChanges(s), t.serverRestarted), serverRestartsWithin)
-			if restartReasons[s.Name] != "" && !first.Equal(t.serverRestarted) {
-				t.serverRestarted = first
-				t.server = s.Name
+			first := t.firstAfterRenewal(append(containerChangeTimes(s), t.serverRestartedAt), maxServerRestartDelay)
+			if restartReasons[s.Name] != "" && !first.Equal(t.serverRestartedAt) {
+				t.serverRestartedAt = first
+				t.restartedServer = s.Name
 			}
 		}
 	}
 }
 
-// containerChanges returns when the containers have started and exited.
-func containerChanges(statuses ...corev1.ContainerStatus) (times []time.Time) {
+// containerChangeTimes returns when the containers have started and exited.
+func containerChangeTimes(statuses ...corev1.ContainerStatus) (times []time.Time) {
 	for _, s := range statuses {
 		if s.State.Running != nil {
 			times = append(times, s.State.Running.StartedAt.Time)
@@ -110,13 +110,13 @@ func containerChanges(statuses ...corev1.ContainerStatus) (times []time.Time) {
 	return times
 }
 
-// firstInSilence returns the first of the times that is so soon after the last renewal, and before the holder wrote again; zero for none.
-func (t *Term) firstInSilence(times []time.Time, within time.Duration) (first time.Time) {
+// firstAfterRenewal returns the first of the times that is so soon after the last renewal, and before the holder wrote again; zero for none.
+func (t *Term) firstAfterRenewal(times []time.Time, window time.Duration) (first time.Time) {
 	if t.gap > 0 {
-		within = min(within, t.gap)
+		window = min(window, t.gap)
 	}
 	for _, at := range times {
-		if after := at.Sub(t.Stamp.Time()); -slack <= after && after < within && (first.IsZero() || at.Before(first)) {
+		if delay := at.Sub(t.Stamp.Time()); -latencyMargin <= delay && delay < window && (first.IsZero() || at.Before(first)) {
 			first = at
 		}
 	}

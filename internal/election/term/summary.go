@@ -43,26 +43,26 @@ type Seen struct {
 }
 
 // Summary returns what is known now.
-func (r *Record) Summary(tracker *protocol.CoordinatorTracker, server *Server, now time.Time) (s Summary) {
-	r.review(server, now)
-	add := func(t *Term) {
-		if over := t.Cause != protocol.NoCause; over || t == r.present {
-			s.Terms = append(s.Terms, Seen{t.lease, t.Beginning, t.Began, over})
+func (r *Record) Summary(tracker *protocol.CoordinatorTracker, server *Server, now time.Time) (summary Summary) {
+	r.refreshLosses(server, now)
+	addTerm := func(t *Term) {
+		if hasEnded := t.Cause != protocol.NoCause; hasEnded || t == r.current {
+			summary.Terms = append(summary.Terms, Seen{t.lease, t.Beginning, t.Began, hasEnded})
 		}
-		if l := r.lossOf(t, tracker, server, now); l.Reason != "" {
-			s.Losses = append(s.Losses, l)
+		if loss := r.lossOf(t, tracker, server, now); loss.Reason != "" {
+			summary.Losses = append(summary.Losses, loss)
 		}
 	}
 	for _, t := range r.past {
-		add(t)
+		addTerm(t)
 	}
-	switch last := r.lastEnded(); {
-	case r.present != nil:
-		if add(r.present); !now.Before(tracker.NotBefore()) {
-			s.Leaderless = tracker.NotBefore()
+	switch last := r.lastEndedTerm(); {
+	case r.current != nil:
+		if addTerm(r.current); !now.Before(tracker.NotBefore()) {
+			summary.Leaderless = tracker.NotBefore()
 		}
 	case last != nil:
-		s.Leaderless = last.Ended
+		summary.Leaderless = last.Ended
 	}
-	return s
+	return summary
 }

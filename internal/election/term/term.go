@@ -35,32 +35,32 @@ type Term struct {
 
 	// lease is the last state of the Lease in this term. Read-only.
 	lease *coordinationv1.Lease
-	// interval is the usual time between two renewals; 0 if that is not known.
-	interval time.Duration
+	// renewalInterval is the usual time between two renewals; 0 if that is not known.
+	renewalInterval time.Duration
 	// gap is how long it took until the holder wrote again; 0 if it has not, or did so in time.
 	gap time.Duration
 	// candidate is the holder's LeaseCandidate as it was last seen; nil if it has none.
 	candidate *strategy.Candidate
 	pod       holderPod
-	// toldToYield is set if the coordinator ended the term before anything else did.
-	toldToYield bool
-	sinceRenewal
+	// endedByCoordinator is set if the coordinator ended the term before anything else did.
+	endedByCoordinator bool
+	evidenceSinceRenewal
 }
 
-// sinceRenewal is the evidence that a renewal refutes.
-type sinceRenewal struct {
+// evidenceSinceRenewal is the evidence that a renewal refutes.
+type evidenceSinceRenewal struct {
 	surroundings
 	podEvidence
-	// countedStopped is when the Server counts this very Lease as having stopped; zero if it does not.
-	countedStopped time.Time
-	// unwatched is set if a list or a read has overtaken the watch. Those show only the last of any renewals in between.
-	unwatched bool
-	// unattended is set if the coordinator could not have acted on an exit throughout: it stood by, or did not see the Pods.
-	unattended bool
-	// unwritable is set if the API server has not dealt with the coordinator's own write to the Lease.
-	unwritable bool
-	// told is the reason that was last reported.
-	told string
+	// countedStoppedAt is when the Server counts this very Lease as having stopped; zero if it does not.
+	countedStoppedAt time.Time
+	// watchInterrupted is set if a list or a read has overtaken the watch. Those show only the last of any renewals in between.
+	watchInterrupted bool
+	// couldNotAct is set if the coordinator could not have acted on an exit throughout: it stood by, or did not see the Pods.
+	couldNotAct bool
+	// writeFailed is set if the API server has not dealt with the coordinator's own write to the Lease.
+	writeFailed bool
+	// reportedReason is the reason that was last reported.
+	reportedReason string
 }
 
 // Beginning is how a term began.
@@ -84,48 +84,48 @@ type Choice struct {
 	ByReason string
 }
 
-// watched reports whether the coordinator has seen the last renewal happen, and every change of the Lease since.
-func (t *Term) watched() bool { return !t.Renewed.IsZero() && !t.unwatched }
+// fullyWatched reports whether the coordinator has seen the last renewal happen, and every change of the Lease since.
+func (t *Term) fullyWatched() bool { return !t.Renewed.IsZero() && !t.watchInterrupted }
 
 // resumedBefore reports whether this is a gap that had ended by then, by the clock of the holder's node.
 func (t *Term) resumedBefore(at time.Time) bool {
 	return t.Cause == protocol.NoCause && t.gap > 0 && at.After(t.Stamp.Time().Add(t.gap))
 }
 
-// due returns how long after a renewal a healthy holder has renewed again at the latest.
-func (t *Term) due() time.Duration {
-	if t.interval == 0 {
-		return t.Duration/3 + slack
+// maxRenewalInterval returns how long after a renewal a healthy holder has renewed again at the latest.
+func (t *Term) maxRenewalInterval() time.Duration {
+	if t.renewalInterval == 0 {
+		return t.Duration/3 + latencyMargin
 	}
-	return t.interval + slack
+	return t.renewalInterval + latencyMargin
 }
 
-// misses reports whether a holder that renews after so long has missed a renewal.
-func (t *Term) misses(gap time.Duration) bool {
-	return gap > t.Duration || t.interval > 0 && gap > t.interval+t.due()
+// isMissedRenewal reports whether a holder that renews after so long has missed a renewal.
+func (t *Term) isMissedRenewal(gap time.Duration) bool {
+	return gap > t.Duration || t.renewalInterval > 0 && gap > t.renewalInterval+t.maxRenewalInterval()
 }
 
-// resigns reports whether the holder has said that it is stepping down, as the library does when it stops.
-func (t *Term) resigns() bool {
+// isResigning reports whether the holder has said that it is stepping down, as the library does when it stops.
+func (t *Term) isResigning() bool {
 	return t.candidate != nil && t.candidate.Ineligible == protocol.Resigning
 }
 
 // SeeCandidates records what LeaseCandidates show: that the holder is stepping down, or that another version has taken its place.
-func (t *Term) SeeCandidates(all []*strategy.Candidate) {
-	i := slices.IndexFunc(all, func(c *strategy.Candidate) bool { return c.Name == t.Holder })
+func (t *Term) SeeCandidates(candidates []*strategy.Candidate) {
+	i := slices.IndexFunc(candidates, func(c *strategy.Candidate) bool { return c.Name == t.Holder })
 	if i >= 0 && t.Ended.IsZero() {
-		t.candidate = all[i]
+		t.candidate = candidates[i]
 	}
-	if own := t.candidate; own != nil && own.Node != "" {
-		t.replaced = t.replaced || slices.ContainsFunc(all, func(c *strategy.Candidate) bool {
-			otherVersion := c.Binary.Text != own.Binary.Text || c.Emulation.Text != own.Emulation.Text
-			return c.Node == own.Node && otherVersion && t.followedAtOnce(c.Created)
+	if holder := t.candidate; holder != nil && holder.Node != "" {
+		t.replacedByOtherVersion = t.replacedByOtherVersion || slices.ContainsFunc(candidates, func(c *strategy.Candidate) bool {
+			versionDiffers := c.Binary.Text != holder.Binary.Text || c.Emulation.Text != holder.Emulation.Text
+			return c.Node == holder.Node && versionDiffers && t.isImmediateSuccessor(c.Created)
 		})
 	}
 }
 
-// followedAtOnce reports whether a process that started at that time has taken over from the holder's, with no time for another cause.
-func (t *Term) followedAtOnce(started time.Time) bool {
-	after := started.Sub(t.Stamp.Time())
-	return -time.Second < after && after < t.Duration
+// isImmediateSuccessor reports whether a process that started at that time has taken over from the holder's, with no time for another cause.
+func (t *Term) isImmediateSuccessor(startedAt time.Time) bool {
+	delay := startedAt.Sub(t.Stamp.Time())
+	return -time.Second < delay && delay < t.Duration
 }

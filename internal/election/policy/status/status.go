@@ -52,37 +52,37 @@ type Input struct {
 
 // Of returns the status of the policy. It has no time or count that a renewal would change.
 func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
-	var all []judgedLease
+	var leases []gradedLease
 	var leaders []string
-	coordinated := 0
-	for x := range in.Leases {
-		v := judge(p, x, in)
-		lease := judgedLease{leaseStatus(x, v, in), v.grade}
-		all = append(all, lease)
+	coordinatedCount := 0
+	for explanation := range in.Leases {
+		v := leaseVerdict(p, explanation, in)
+		lease := gradedLease{leaseStatus(explanation, v, in), v.grade}
+		leases = append(leases, lease)
 		if v.grade == gradeCoordinated {
-			coordinated++
+			coordinatedCount++
 		}
 		if lease.Leader != "" {
 			leaders = append(leaders, lease.Leader)
 		}
 	}
-	missing := unmatched(p, all)
-	hasLeader := leadership(p, all, missing)
-	slices.SortStableFunc(all, func(a, b judgedLease) int { return cmp.Compare(a.grade, b.grade) })
+	unmatched := unmatchedPatterns(p, leases)
+	leaderCondition := hasLeaderCondition(p, leases, unmatched)
+	slices.SortStableFunc(leases, func(a, b gradedLease) int { return cmp.Compare(a.grade, b.grade) })
 
 	status := v1alpha1.LeasePolicyStatus{
 		ObservedGeneration: p.Generation,
 		Conditions:         slices.Clone(in.Stored.Conditions),
-		ReadyLeases:        fmt.Sprintf("%d/%d", coordinated, len(all)),
-		Leaders:            clip(firstOf(slices.Compact(slices.Sorted(slices.Values(leaders))))),
+		ReadyLeases:        fmt.Sprintf("%d/%d", coordinatedCount, len(leases)),
+		Leaders:            truncate(summarizeNames(slices.Compact(slices.Sorted(slices.Values(leaders))))),
 	}
-	for _, lease := range all[:min(len(all), v1alpha1.MaxLeaseStatuses)] {
+	for _, lease := range leases[:min(len(leases), v1alpha1.MaxLeaseStatuses)] {
 		status.Leases = append(status.Leases, lease.LeaseStatus)
 	}
 	slices.SortFunc(status.Leases, func(a, b v1alpha1.LeaseStatus) int { return cmp.Compare(a.Name, b.Name) })
 
-	ready := readiness(p, all, missing, in.Settings)
-	conditions := []metav1.Condition{ready.condition(), hasLeader}
+	ready := policyVerdict(p, leases, unmatched, in.Settings)
+	conditions := []metav1.Condition{ready.readyCondition(), leaderCondition}
 	if ready.grade == gradeStalled {
 		conditions = append(conditions, metav1.Condition{
 			Type: v1alpha1.LeasePolicyStalled, Status: metav1.ConditionTrue, Reason: ready.reason, Message: ready.message,
@@ -91,125 +91,125 @@ func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.LeasePolicyStalled)
 	}
 	for _, condition := range conditions {
-		condition.ObservedGeneration, condition.LastTransitionTime, condition.Message = p.Generation, metav1.NewTime(in.Now), clip(condition.Message)
+		condition.ObservedGeneration, condition.LastTransitionTime, condition.Message = p.Generation, metav1.NewTime(in.Now), truncate(condition.Message)
 		meta.SetStatusCondition(&status.Conditions, condition)
 	}
 	return status
 }
 
-type judgedLease struct {
+type gradedLease struct {
 	v1alpha1.LeaseStatus
 	grade grade
 }
 
-func (l judgedLease) summary() string { return fmt.Sprintf("Lease %s: %s", l.Name, l.Message) }
+func (l gradedLease) summary() string { return fmt.Sprintf("Lease %s: %s", l.Name, l.Message) }
 
-// unmatched returns the names and patterns of the policy that no existing Lease has.
-func unmatched(p *policy.Policy, leases []judgedLease) []strategy.Pattern {
+// unmatchedPatterns returns the names and patterns of the policy that no existing Lease has.
+func unmatchedPatterns(p *policy.Policy, leases []gradedLease) []strategy.Pattern {
 	return slices.DeleteFunc(slices.Clone(p.Leases), func(pattern strategy.Pattern) bool {
-		return slices.ContainsFunc(leases, func(l judgedLease) bool { return l.Reason != v1alpha1.PolicyLeaseNotFound && pattern.Matches(l.Name) })
+		return slices.ContainsFunc(leases, func(l gradedLease) bool { return l.Reason != v1alpha1.PolicyLeaseNotFound && pattern.Matches(l.Name) })
 	})
 }
 
-// readiness sums the leases up. They are in order of their grades.
-func readiness(p *policy.Policy, leases []judgedLease, missing []strategy.Pattern, settings *policy.Settings) verdict {
-	unready := slices.IndexFunc(leases, func(l judgedLease) bool { return l.grade >= gradeIdle })
-	if unready < 0 {
-		unready = len(leases)
+// policyVerdict sums the leases up. They are in order of their grades.
+func policyVerdict(p *policy.Policy, leases []gradedLease, unmatched []strategy.Pattern, settings *policy.Settings) verdict {
+	unreadyCount := slices.IndexFunc(leases, func(l gradedLease) bool { return l.grade >= gradeIdle })
+	if unreadyCount < 0 {
+		unreadyCount = len(leases)
 	}
-	switch unknown := unknownStrategy(p, settings); {
+	switch unknownMessage := unknownStrategyMessage(p, settings); {
 	case p.Invalid != "":
-		return stalled(v1alpha1.PolicyInvalid, "The policy has no effect: "+p.Invalid)
-	case unknown != "":
-		return broken(v1alpha1.PolicyUnknownStrategy, unknown)
-	case unready == 0 && (len(missing) > 0 || len(leases) == 0):
+		return stalledVerdict(v1alpha1.PolicyInvalid, "The policy has no effect: "+p.Invalid)
+	case unknownMessage != "":
+		return brokenVerdict(v1alpha1.PolicyUnknownStrategy, unknownMessage)
+	case unreadyCount == 0 && (len(unmatched) > 0 || len(leases) == 0):
 		// Of all that leaves a policy ready, only this may be a typo that no later holder reveals.
-		return idle(v1alpha1.PolicyLeaseNotFound, noLease(p, missing)+" Check spec.leases, unless the controller has yet to start.")
+		return idleVerdict(v1alpha1.PolicyLeaseNotFound, noLeaseMessage(p, unmatched)+" Check spec.leases, unless the controller has yet to start.")
 	}
-	first := leases[0]
-	v := verdict{first.grade, first.Reason, first.summary()}
+	worst := leases[0]
+	v := verdict{worst.grade, worst.Reason, worst.summary()}
 	switch {
-	case unready > 1:
-		v.message = fmt.Sprintf("%d leases are not ready. %s", unready, v.message)
-	case first.grade != gradeCoordinated:
+	case unreadyCount > 1:
+		v.message = fmt.Sprintf("%d leases are not ready. %s", unreadyCount, v.message)
+	case worst.grade != gradeCoordinated:
 	case len(leases) == 1:
-		v.message = fmt.Sprintf("Lease %s is coordinated by strategy %s.", first.Name, first.Strategy)
+		v.message = fmt.Sprintf("Lease %s is coordinated by strategy %s.", worst.Name, worst.Strategy)
 	default:
 		v.message = fmt.Sprintf("All %d leases are coordinated.", len(leases))
 	}
 	return v
 }
 
-func noLease(p *policy.Policy, missing []strategy.Pattern) string {
-	return fmt.Sprintf("No Lease in namespace %s matches %q.", p.Key.Namespace, missing)
+func noLeaseMessage(p *policy.Policy, unmatched []strategy.Pattern) string {
+	return fmt.Sprintf("No Lease in namespace %s matches %q.", p.Key.Namespace, unmatched)
 }
 
-// leadership returns the condition HasLeader.
-func leadership(p *policy.Policy, leases []judgedLease, missing []strategy.Pattern) metav1.Condition {
+// hasLeaderCondition returns the condition HasLeader.
+func hasLeaderCondition(p *policy.Policy, leases []gradedLease, unmatched []strategy.Pattern) metav1.Condition {
 	var leaderless []string
 	for _, l := range leases {
 		if l.Leader == "" {
 			leaderless = append(leaderless, l.Name)
 		}
 	}
-	c := metav1.Condition{Type: v1alpha1.LeasePolicyHasLeader, Status: metav1.ConditionFalse, Reason: v1alpha1.PolicyNoLeader}
+	condition := metav1.Condition{Type: v1alpha1.LeasePolicyHasLeader, Status: metav1.ConditionFalse, Reason: v1alpha1.PolicyNoLeader}
 	switch {
 	case p.Invalid != "":
-		c.Status = metav1.ConditionUnknown
-		c.Reason = v1alpha1.PolicyInvalid
-		c.Message = "The policy has no effect."
-	case len(missing) > 0:
-		c.Message = noLease(p, missing)
+		condition.Status = metav1.ConditionUnknown
+		condition.Reason = v1alpha1.PolicyInvalid
+		condition.Message = "The policy has no effect."
+	case len(unmatched) > 0:
+		condition.Message = noLeaseMessage(p, unmatched)
 	case len(leaderless) > 0:
-		c.Message = fmt.Sprintf("There is no leader for lease %s.", firstOf(leaderless))
+		condition.Message = fmt.Sprintf("There is no leader for lease %s.", summarizeNames(leaderless))
 	default:
-		c.Status = metav1.ConditionTrue
-		c.Reason = v1alpha1.PolicyLeaderElected
-		c.Message = "Every lease has a leader."
+		condition.Status = metav1.ConditionTrue
+		condition.Reason = v1alpha1.PolicyLeaderElected
+		condition.Message = "Every lease has a leader."
 	}
-	return c
+	return condition
 }
 
-func leaseStatus(x *election.Explanation, v verdict, in Input) v1alpha1.LeaseStatus {
-	status := v1alpha1.LeaseStatus{Name: x.Key.Name, Strategy: string(x.Strategy), Leader: x.Leader(), Standbys: int32(x.Standbys()), VersionSkew: x.Skew()}
+func leaseStatus(explanation *election.Explanation, v verdict, in Input) v1alpha1.LeaseStatus {
+	status := v1alpha1.LeaseStatus{Name: explanation.Key.Name, Strategy: string(explanation.Strategy), Leader: explanation.Leader(), Standbys: int32(explanation.Standbys()), VersionSkew: explanation.Skew()}
 	status.Reason = v.reason
 	status.Message = v.message
-	if leader := x.Leading(); leader != nil {
+	if leader := explanation.Leading(); leader != nil {
 		status.Node = leader.Node
-		status.Pod = x.Failover.Pod
+		status.Pod = explanation.Failover.Pod
 		if leader.Pod != nil {
 			status.Pod = leader.Name
 		}
 		if !leader.Binary.Unreleased() {
 			status.Version = leader.Binary.Text
 		}
-		if status.FastFailover = x.Failover.Fast(); !status.FastFailover {
-			status.FastFailoverReason = string(x.Failover.Obstacle())
-			status.FastFailoverMessage = sentence(x.Failover.Sentence())
+		if status.FastFailover = explanation.Failover.Fast(); !status.FastFailover {
+			status.FastFailoverReason = string(explanation.Failover.Obstacle())
+			status.FastFailoverMessage = toSentence(explanation.Failover.Sentence())
 		}
 	}
 	// Most of these are written by other clients, and the API server would refuse the whole status for one that is too long.
 	for _, text := range []*string{
 		&status.Message, &status.Strategy, &status.Leader, &status.Pod, &status.Node, &status.Version, &status.VersionSkew, &status.FastFailoverMessage,
 	} {
-		*text = clip(*text)
+		*text = truncate(*text)
 	}
 	return status
 }
 
-// sentence makes one of a phrase that begins with an ordinary word.
-func sentence(phrase string) string { return strings.ToUpper(phrase[:1]) + phrase[1:] + "." }
+// toSentence makes one of a phrase that begins with an ordinary word.
+func toSentence(phrase string) string { return strings.ToUpper(phrase[:1]) + phrase[1:] + "." }
 
-// firstOf returns "a", or "a and 2 more".
-func firstOf(names []string) string {
+// summarizeNames returns "a", or "a and 2 more".
+func summarizeNames(names []string) string {
 	if len(names) > 1 {
 		return fmt.Sprintf("%s and %d more", names[0], len(names)-1)
 	}
 	return strings.Join(names, "")
 }
 
-// clip shortens a text to what a status may hold.
-func clip(text string) string {
+// truncate shortens a text to what a status may hold.
+func truncate(text string) string {
 	if len(text) <= maxStatusText {
 		return text
 	}

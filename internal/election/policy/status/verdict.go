@@ -51,13 +51,15 @@ type verdict struct {
 	reason, message string
 }
 
-func stalled(reason, message string) verdict { return verdict{gradeStalled, reason, message} }
-func broken(reason, message string) verdict  { return verdict{gradeBroken, reason, message} }
-func pending(message string) verdict         { return verdict{gradePending, v1alpha1.PolicyPending, message} }
-func idle(reason, message string) verdict    { return verdict{gradeIdle, reason, message} }
+func stalledVerdict(reason, message string) verdict { return verdict{gradeStalled, reason, message} }
+func brokenVerdict(reason, message string) verdict  { return verdict{gradeBroken, reason, message} }
+func pendingVerdict(message string) verdict {
+	return verdict{gradePending, v1alpha1.PolicyPending, message}
+}
+func idleVerdict(reason, message string) verdict { return verdict{gradeIdle, reason, message} }
 
-// condition returns the condition Ready.
-func (v verdict) condition() metav1.Condition {
+// readyCondition returns the readyCondition Ready.
+func (v verdict) readyCondition() metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.LeasePolicyReady, Status: metav1.ConditionTrue, Reason: v.reason, Message: v.message}
 	switch v.grade {
 	case gradeStalled, gradeBroken:
@@ -69,137 +71,137 @@ func (v verdict) condition() metav1.Condition {
 	return c
 }
 
-// judge returns the first thing that keeps the policy from working for a lease, in the order in which they have to be fixed.
-func judge(p *policy.Policy, x *election.Explanation, in Input) verdict {
-	registered := x.Adoption == nil && len(x.Ranking) > 0
-	adopts := !registered && x.Resolved.Pods.Value.Selector != ""
-	switch unknown, overridden := unknownStrategy(p, in.Settings), overriddenBy(p, x.Resolved); {
-	case unknown != "":
-		return broken(v1alpha1.PolicyUnknownStrategy, unknown)
-	case isNoElection(x):
-		return stalled(v1alpha1.PolicyOnlyObserved, "It is a heartbeat or a coordinator's lock, and is never coordinated.")
-	case overridden != "":
-		return broken(v1alpha1.PolicyOverridden, overridden)
-	case adopts && !in.WatchesPods:
-		return broken(v1alpha1.PolicyPodsNotWatched, "The coordinator does not watch Pods. Install it with config/pods, or with the chart's pods.enabled=true.")
-	case x.Lease == nil:
-		return idle(v1alpha1.PolicyLeaseNotFound, "The Lease does not exist. The policy takes effect when it is created.")
-	case adopts:
-		return judgeAdopted(x, in.PodsOutdated != nil && in.PodsOutdated(x.Key))
-	case registered:
-		return judgeElection(x)
-	case x.Leader() == "" || wasAppointed(x):
-		return idle(v1alpha1.PolicyNoCandidates, noCandidates)
+// leaseVerdict returns the first thing that keeps the policy from working for a lease, in the order in which they have to be fixed.
+func leaseVerdict(p *policy.Policy, explanation *election.Explanation, in Input) verdict {
+	hasRegisteredCandidates := explanation.Adoption == nil && len(explanation.Ranking) > 0
+	adoptsPods := !hasRegisteredCandidates && explanation.Resolved.Pods.Value.Selector != ""
+	switch unknownMessage, overriddenMessage := unknownStrategyMessage(p, in.Settings), overrideMessage(p, explanation.Resolved); {
+	case unknownMessage != "":
+		return brokenVerdict(v1alpha1.PolicyUnknownStrategy, unknownMessage)
+	case isNeverCoordinated(explanation):
+		return stalledVerdict(v1alpha1.PolicyOnlyObserved, "It is a heartbeat or a coordinator's lock, and is never coordinated.")
+	case overriddenMessage != "":
+		return brokenVerdict(v1alpha1.PolicyOverridden, overriddenMessage)
+	case adoptsPods && !in.WatchesPods:
+		return brokenVerdict(v1alpha1.PolicyPodsNotWatched, "The coordinator does not watch Pods. Install it with config/pods, or with the chart's pods.enabled=true.")
+	case explanation.Lease == nil:
+		return idleVerdict(v1alpha1.PolicyLeaseNotFound, "The Lease does not exist. The policy takes effect when it is created.")
+	case adoptsPods:
+		return adoptedLeaseVerdict(explanation, in.PodsOutdated != nil && in.PodsOutdated(explanation.Key))
+	case hasRegisteredCandidates:
+		return electionVerdict(explanation)
+	case explanation.Leader() == "" || wasAppointed(explanation):
+		return idleVerdict(v1alpha1.PolicyNoCandidates, noCandidatesMessage)
 	}
-	return unknownHolder(x, v1alpha1.PolicyNoCandidates, noCandidates)
+	return unknownHolderVerdict(explanation, v1alpha1.PolicyNoCandidates, noCandidatesMessage)
 }
 
-func isNoElection(x *election.Explanation) bool {
-	return x.Decision.Reason == election.ReasonExcluded || x.Lease != nil && !protocol.IsElection(x.Lease)
+func isNeverCoordinated(explanation *election.Explanation) bool {
+	return explanation.Decision.Reason == election.ReasonExcluded || explanation.Lease != nil && !protocol.IsElection(explanation.Lease)
 }
 
-const noCandidates = "No candidate is registered for it. If it uses plain leader election, name its Pods in spec.pods."
+const noCandidatesMessage = "No candidate is registered for it. If it uses plain leader election, name its Pods in spec.pods."
 
 // wasAppointed reports whether the holder was a registered candidate when its term began. Its LeaseCandidate may go with its Pod,
 // before its claim expires.
-func wasAppointed(x *election.Explanation) bool {
-	change, ok := protocol.LastChange(x.Lease)
+func wasAppointed(explanation *election.Explanation) bool {
+	change, ok := protocol.LastChange(explanation.Lease)
 	return ok && change.Term == 0
 }
 
-// unknownHolder judges a holder that the policy does not cover. That is a mistake only if the holder is alive.
-func unknownHolder(x *election.Explanation, reason, message string) verdict {
-	if x.Unconfirmed {
-		return pending(fmt.Sprintf("The coordinator does not know yet whether holder %q is still running. %s", x.Identity, message))
+// unknownHolderVerdict judges a holder that the policy does not cover. That is a mistake only if the holder is alive.
+func unknownHolderVerdict(explanation *election.Explanation, reason, message string) verdict {
+	if explanation.Unconfirmed {
+		return pendingVerdict(fmt.Sprintf("The coordinator does not know yet whether holder %q is still running. %s", explanation.Identity, message))
 	}
-	return broken(reason, message)
+	return brokenVerdict(reason, message)
 }
 
-// unknownStrategy returns a sentence if the coordinator does not have the policy's strategy.
-func unknownStrategy(p *policy.Policy, settings *policy.Settings) string {
+// unknownStrategyMessage returns a sentence if the coordinator does not have the policy's strategy.
+func unknownStrategyMessage(p *policy.Policy, settings *policy.Settings) string {
 	if p.Strategy == settings.IfKnown(p.Strategy) {
 		return ""
 	}
 	return fmt.Sprintf("The coordinator has no strategy %q, so spec.strategy is ignored. It has %q.", p.Strategy, settings.Strategies.Names())
 }
 
-// overriddenBy returns a sentence on what takes precedence over the policy; "" if nothing does.
-func overriddenBy(p *policy.Policy, r policy.Resolved) string {
+// overrideMessage returns a sentence on what takes precedence over the policy; "" if nothing does.
+func overrideMessage(p *policy.Policy, resolved policy.Resolved) string {
 	switch {
-	case r.Policy != nil && r.Policy.Key != p.Key:
-		return fmt.Sprintf("LeasePolicy %s takes precedence, because it matches more specifically or is older.", r.Policy.Key.Name)
-	case p.Pods.Selector != "" && p.Pods != r.Pods.Value:
-		return fmt.Sprintf("adoptedLeases in the coordinator's configuration file takes precedence over spec.pods, with selector %s.", r.Pods.Value.Selector)
-	case p.Strategy != "" && p.Strategy != r.Strategy.Value && r.Strategy.Source == strategy.SourceFlag:
-		return fmt.Sprintf("The coordinator's --lease-strategy takes precedence over spec.strategy, with %s.", r.Strategy.Value)
-	case p.Strategy != "" && p.Strategy != r.Strategy.Value:
-		return fmt.Sprintf("leaseStrategies in the coordinator's configuration file takes precedence over spec.strategy, with %s.", r.Strategy.Value)
-	case p.MinTerm != nil && *p.MinTerm != r.MinTerm.Value:
-		return fmt.Sprintf("The coordinator's minimum term of %s takes precedence over spec.minTerm.", r.MinTerm.Value)
-	case p.IgnoreCordons != nil && *p.IgnoreCordons != r.IgnoreCordons.Value:
+	case resolved.Policy != nil && resolved.Policy.Key != p.Key:
+		return fmt.Sprintf("LeasePolicy %s takes precedence, because it matches more specifically or is older.", resolved.Policy.Key.Name)
+	case p.Pods.Selector != "" && p.Pods != resolved.Pods.Value:
+		return fmt.Sprintf("adoptedLeases in the coordinator's configuration file takes precedence over spec.pods, with selector %s.", resolved.Pods.Value.Selector)
+	case p.Strategy != "" && p.Strategy != resolved.Strategy.Value && resolved.Strategy.Source == strategy.SourceFlag:
+		return fmt.Sprintf("The coordinator's --lease-strategy takes precedence over spec.strategy, with %s.", resolved.Strategy.Value)
+	case p.Strategy != "" && p.Strategy != resolved.Strategy.Value:
+		return fmt.Sprintf("leaseStrategies in the coordinator's configuration file takes precedence over spec.strategy, with %s.", resolved.Strategy.Value)
+	case p.MinTerm != nil && *p.MinTerm != resolved.MinTerm.Value:
+		return fmt.Sprintf("The coordinator's minimum term of %s takes precedence over spec.minTerm.", resolved.MinTerm.Value)
+	case p.IgnoreCordons != nil && *p.IgnoreCordons != resolved.IgnoreCordons.Value:
 		return "The coordinator ignores all cordons, which takes precedence over spec.ignoreCordons."
 	}
 	return ""
 }
 
-const onlyObserved = "It is only observed: "
+const onlyObservedPrefix = "It is only observed: "
 
 // WhyOnlyObserved returns the election.Explanation.ObservedOnly that the status of a lease reports; "" if it reports none.
 func WhyOnlyObserved(s v1alpha1.LeaseStatus) string {
-	why, found := strings.CutPrefix(s.Message, onlyObserved)
+	why, found := strings.CutPrefix(s.Message, onlyObservedPrefix)
 	if !found {
 		return ""
 	}
 	return strings.TrimSuffix(why, ".")
 }
 
-const outdatedPods = "The coordinator's watch of Pods is interrupted, so it does not know which Pods there are now."
+const outdatedPodsMessage = "The coordinator's watch of Pods is interrupted, so it does not know which Pods there are now."
 
-// judgeAdopted judges a lease whose candidates are Pods. If they are outdated, it concludes nothing from what they lack.
-func judgeAdopted(x *election.Explanation, outdated bool) verdict {
-	pods := x.Resolved.Pods.Value
-	where := fmt.Sprintf("selector %s in namespace %s", pods.Selector, cmp.Or(pods.Namespace, x.Key.Namespace))
-	noPod := fmt.Sprintf("No Pod matches %s.", where)
-	missed := x.MissesHolder && x.Leader() != ""
-	others := otherContainers(x)
-	lacksPod := x.MissesHolder || len(x.Ranking) == 0 || len(others) > 0
+// adoptedLeaseVerdict judges a lease whose candidates are Pods. If they are outdated, it concludes nothing from what they lack.
+func adoptedLeaseVerdict(explanation *election.Explanation, podsOutdated bool) verdict {
+	pods := explanation.Resolved.Pods.Value
+	selectorText := fmt.Sprintf("selector %s in namespace %s", pods.Selector, cmp.Or(pods.Namespace, explanation.Key.Namespace))
+	noPodMessage := fmt.Sprintf("No Pod matches %s.", selectorText)
+	leaderUnmatched := explanation.MissesHolder && explanation.Leader() != ""
+	containerNames := availableContainers(explanation)
+	lacksPod := explanation.MissesHolder || len(explanation.Ranking) == 0 || len(containerNames) > 0
 	switch {
-	case x.Adoption == nil || x.Adoption.PodSelection != pods:
-		return pending("The coordinator has not listed its Pods yet.")
-	case outdated && lacksPod && x.Leader() == "":
-		return idle(v1alpha1.PolicyNoCandidates, "It has no leader. "+outdatedPods)
-	case outdated && lacksPod:
-		return pending(outdatedPods)
-	case x.Adoption.Problem != "":
-		return broken(v1alpha1.PolicyPodsNotWatched, sentence(onlyObserved+x.Adoption.Problem))
-	case !protocol.Read(x.Lease).Expires():
+	case explanation.Adoption == nil || explanation.Adoption.PodSelection != pods:
+		return pendingVerdict("The coordinator has not listed its Pods yet.")
+	case podsOutdated && lacksPod && explanation.Leader() == "":
+		return idleVerdict(v1alpha1.PolicyNoCandidates, "It has no leader. "+outdatedPodsMessage)
+	case podsOutdated && lacksPod:
+		return pendingVerdict(outdatedPodsMessage)
+	case explanation.Adoption.Problem != "":
+		return brokenVerdict(v1alpha1.PolicyPodsNotWatched, toSentence(onlyObservedPrefix+explanation.Adoption.Problem))
+	case !protocol.Read(explanation.Lease).Expires():
 		// It is a plain lock that a pattern matches, or was created for an elector that has yet to start.
-		return idle(v1alpha1.PolicyOnlyObserved, sentence(x.Decision.Why()))
-	case missed && len(x.Ranking) == 0:
-		return unknownHolder(x, v1alpha1.PolicyNoMatchingPods, fmt.Sprintf("No Pod matches %s, although %q holds the Lease.", where, x.Identity))
-	case missed:
-		return unknownHolder(x, v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("Holder %q cannot be matched to one of the Pods of %s.", x.Leader(), where))
-	case len(others) > 0:
-		return broken(v1alpha1.PolicyContainerNotFound, fmt.Sprintf("No Pod of %s has a long-running container %q, so failover is not fast. Set spec.pods.container to one of: %s.",
-			where, pods.Container, strings.Join(others, ", ")))
-	case len(x.Ranking) == 0:
-		return idle(v1alpha1.PolicyNoMatchingPods, noPod)
-	case x.MissesHolder:
-		return idle(v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("It has no leader. Its last holder could not be matched to one of the Pods of %s.", where))
-	case x.ObservedOnly != "":
-		return broken(v1alpha1.PolicyOnlyObserved, sentence(onlyObserved+x.ObservedOnly))
+		return idleVerdict(v1alpha1.PolicyOnlyObserved, toSentence(explanation.Decision.Why()))
+	case leaderUnmatched && len(explanation.Ranking) == 0:
+		return unknownHolderVerdict(explanation, v1alpha1.PolicyNoMatchingPods, fmt.Sprintf("No Pod matches %s, although %q holds the Lease.", selectorText, explanation.Identity))
+	case leaderUnmatched:
+		return unknownHolderVerdict(explanation, v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("Holder %q cannot be matched to one of the Pods of %s.", explanation.Leader(), selectorText))
+	case len(containerNames) > 0:
+		return brokenVerdict(v1alpha1.PolicyContainerNotFound, fmt.Sprintf("No Pod of %s has a long-running container %q, so failover is not fast. Set spec.pods.container to one of: %s.",
+			selectorText, pods.Container, strings.Join(containerNames, ", ")))
+	case len(explanation.Ranking) == 0:
+		return idleVerdict(v1alpha1.PolicyNoMatchingPods, noPodMessage)
+	case explanation.MissesHolder:
+		return idleVerdict(v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("It has no leader. Its last holder could not be matched to one of the Pods of %s.", selectorText))
+	case explanation.ObservedOnly != "":
+		return brokenVerdict(v1alpha1.PolicyOnlyObserved, toSentence(onlyObservedPrefix+explanation.ObservedOnly))
 	}
-	v := judgeElection(x)
-	if v.grade == gradeCoordinated && !protocol.Steered(x.Lease) {
-		return pending("The coordinator has not marked the Lease as adopted yet.")
+	v := electionVerdict(explanation)
+	if v.grade == gradeCoordinated && !protocol.Steered(explanation.Lease) {
+		return pendingVerdict("The coordinator has not marked the Lease as adopted yet.")
 	}
 	return v
 }
 
-// otherContainers returns the names to choose from, if no replica has the container that is named. One that has it is enough, so
+// availableContainers returns the names to choose from, if no replica has the container that is named. One that has it is enough, so
 // that a rollout may rename the container.
-func otherContainers(x *election.Explanation) (names []string) {
-	for _, c := range x.Ranking {
+func availableContainers(explanation *election.Explanation) (names []string) {
+	for _, c := range explanation.Ranking {
 		switch {
 		case c.Pod == nil || c.Pod.OneOff:
 		case len(c.Pod.OtherContainers) == 0:
@@ -212,20 +214,20 @@ func otherContainers(x *election.Explanation) (names []string) {
 	return slices.Compact(names)
 }
 
-// judgeElection judges a lease that has candidates or Pods.
-func judgeElection(x *election.Explanation) verdict {
-	switch x.Decision.Reason {
+// electionVerdict judges a lease that has candidates or Pods.
+func electionVerdict(explanation *election.Explanation) verdict {
+	switch explanation.Decision.Reason {
 	case election.ReasonPaused:
-		return idle(v1alpha1.PolicyOnlyObserved, sentence(x.Decision.Why()))
+		return idleVerdict(v1alpha1.PolicyOnlyObserved, toSentence(explanation.Decision.Why()))
 	case election.ReasonInTree, election.ReasonUnsteerable, election.ReasonStrategyConflict:
-		return broken(v1alpha1.PolicyOnlyObserved, sentence(x.Decision.Why()))
+		return brokenVerdict(v1alpha1.PolicyOnlyObserved, toSentence(explanation.Decision.Why()))
 	case election.ReasonForeignStrategy:
-		return broken(v1alpha1.PolicyUnknownStrategy, fmt.Sprintf("The coordinator has no strategy %q. Name another in spec.strategy.", x.Strategy))
+		return brokenVerdict(v1alpha1.PolicyUnknownStrategy, fmt.Sprintf("The coordinator has no strategy %q. Name another in spec.strategy.", explanation.Strategy))
 	case election.ReasonNoAdmissibleCandidate:
-		return idle(v1alpha1.PolicyNoCandidates, sentence(x.Decision.Why()))
+		return idleVerdict(v1alpha1.PolicyNoCandidates, toSentence(explanation.Decision.Why()))
 	case election.ReasonHolderNotCoordinated:
-		if x.Adoption == nil && !wasAppointed(x) {
-			return unknownHolder(x, v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("Holder %q is none of the registered candidates.", x.Identity))
+		if explanation.Adoption == nil && !wasAppointed(explanation) {
+			return unknownHolderVerdict(explanation, v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("Holder %q is none of the registered candidates.", explanation.Identity))
 		}
 	}
 	return verdict{grade: gradeCoordinated, reason: v1alpha1.PolicyCoordinated}

@@ -16,12 +16,12 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// LeasePolicy says how some Leases of its namespace are coordinated, and its status says whether that works. It may exist before
-// the Leases do, and deleting it undoes it.
+// LeasePolicy configures how Leases in its namespace are coordinated, and its status reports whether that works. It may be created before
+// the Leases exist. Deleting the policy reverts its effects.
 //
-// The coordinator's flags and configuration file take precedence over it. It takes precedence over the annotations of a Lease, and
-// over what candidates ask for. Of several policies that match a Lease, only one counts: the one that matches most specifically,
-// and of those the oldest.
+// The coordinator's flags and configuration file take precedence over a policy. A policy takes precedence over the annotations of a Lease,
+// and over the strategy that candidates request. If several policies match a Lease, only the most specific match applies, and the oldest
+// policy wins a tie.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:path=leasepolicies,scope=Namespaced,shortName=lpol,categories=lease-coordinator
@@ -42,19 +42,19 @@ type LeasePolicy struct {
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// spec says which Leases are meant, and how they are coordinated.
+	// spec selects the Leases, and says how they are coordinated.
 	// +required
 	Spec LeasePolicySpec `json:"spec"`
 
-	// status is written by the active coordinator when it changes, and never for a renewal.
+	// status is written by the active coordinator whenever it changes. A renewal of a Lease does not change it.
 	// +optional
 	Status LeasePolicyStatus `json:"status,omitzero"`
 }
 
-// LeasePolicySpec says which Leases are meant, and how they are coordinated.
+// LeasePolicySpec selects Leases, and says how they are coordinated.
 type LeasePolicySpec struct {
-	// leases are names of Leases in the policy's namespace, or patterns: "*" stands for any characters, "?" for one, and "[a-f]"
-	// for one of a set.
+	// leases are names of Leases in the policy's namespace, or patterns: "*" matches any characters, "?" matches one character, and "[a-f]"
+	// matches one character of a set.
 	// +required
 	// +listType=set
 	// +kubebuilder:validation:MinItems=1
@@ -63,8 +63,8 @@ type LeasePolicySpec struct {
 	// +kubebuilder:validation:items:XValidation:rule=`self.matches(r'^([-a-z0-9.*?]|\[\^?([a-z0-9.](-[a-z0-9])?)+\])+$')`,message="must be the name of a Lease in this namespace, or a pattern with *, ? and [a-f]"
 	Leases []string `json:"leases"`
 
-	// pods adopts the Leases: it names the Pods that compete for them by plain leader election. The coordinator must be installed
-	// with config/pods. Leave it out for Leases whose candidates register themselves.
+	// pods selects the Pods that compete for the Leases by plain leader election, so that the coordinator adopts the Leases. The coordinator
+	// must be installed with config/pods. Omit this field for Leases whose candidates register themselves.
 	// +optional
 	Pods *LeasePolicyPods `json:"pods,omitempty"`
 
@@ -77,15 +77,15 @@ type LeasePolicySpec struct {
 	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')`,message="must be the name of a strategy, such as Rollout or example.com/Nearest"
 	Strategy string `json:"strategy,omitempty"`
 
-	// minTerm is how long a healthy leader stays before a better candidate replaces it, such as "10m". Default 0.
+	// minTerm is how long a healthy leader leads before a better candidate may replace it, such as "10m". Default 0.
 	// +optional
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
 	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^(0|([0-9]+([.][0-9]+)?(ns|us|µs|ms|s|m|h))+)$') && duration(self) <= duration('8760h')`,message="must be a duration between 0s and 8760h, such as 90s or 1h30m"
 	MinTerm *metav1.Duration `json:"minTerm,omitempty"`
 
-	// preemption says whether a healthy leader is replaced by a candidate that ranks above it. An operator's hand-off or drain
-	// replaces it in either case. Default Allowed.
+	// preemption says whether a healthy leader is replaced by a candidate that ranks above it. An operator's hand-off or drain replaces the
+	// leader regardless of this field. Default Allowed.
 	// +optional
 	Preemption LeasePreemption `json:"preemption,omitempty"`
 
@@ -107,7 +107,8 @@ const (
 
 // LeasePolicyPods names the Pods that compete for a Lease by plain leader election.
 type LeasePolicyPods struct {
-	// namespace is that of the Pods. Default: the policy's. To name another, you need permission to list Pods there.
+	// namespace is the namespace of the Pods, by default the policy's namespace. To name another namespace, you need permission to list Pods
+	// there.
 	// +optional
 	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
@@ -120,15 +121,15 @@ type LeasePolicyPods struct {
 	// +kubebuilder:validation:XValidation:rule=`!has(self.matchExpressions) || self.matchExpressions.all(e, has(e.values) && size(e.values) > 0 ? e.operator in ['In', 'NotIn'] && size(e.values) <= 64 : e.operator in ['Exists', 'DoesNotExist'])`,message="an expression needs the operator In or NotIn with 1 to 64 values, or Exists or DoesNotExist with none"
 	Selector metav1.LabelSelector `json:"selector"`
 
-	// container is the one that both holds the Lease and does the leader's work. Its exit then ends the term. Without it, all
-	// containers of the Pod must have exited.
+	// container names the container that both holds the Lease and does the leader's work. The term ends when this container exits. If no
+	// container is named, all containers of the Pod must have exited.
 	// +optional
 	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
 	Container string `json:"container,omitempty"`
 }
 
-// MaxLeaseStatuses is how many leases the status of a LeasePolicy lists.
+// MaxLeaseStatuses is the maximum number of leases that the status of a LeasePolicy lists.
 const MaxLeaseStatuses = 100
 
 // LeasePolicyStatus says whether a policy is in effect, and who leads.
@@ -156,7 +157,8 @@ type LeasePolicyStatus struct {
 	// +kubebuilder:validation:MaxLength=1024
 	Leaders string `json:"leaders,omitempty"`
 
-	// leases are the Leases that the policy matches or names, by name. Of more than 100, those that are not coordinated are preferred.
+	// leases lists the Leases that the policy matches or names, sorted by name. If there are more than 100, the list is truncated, and
+	// coordinated Leases are omitted first.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
@@ -166,25 +168,25 @@ type LeasePolicyStatus struct {
 
 // LeaseStatus is the state of one Lease of a policy.
 type LeaseStatus struct {
-	// name is that of the Lease.
+	// name is the name of the Lease.
 	// +required
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name"`
 
-	// reason is Coordinated, or else why the coordinator does not choose the leader of this Lease now.
+	// reason is Coordinated, or else a CamelCase reason why the coordinator does not currently choose the leader of this Lease.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	Reason string `json:"reason,omitempty"`
-	// message says as a sentence why it is not.
+	// message is a human-readable explanation of why the Lease is not coordinated.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	Message string `json:"message,omitempty"`
-	// strategy is the one that is in effect.
+	// strategy is the strategy that is in effect for the Lease.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	Strategy string `json:"strategy,omitempty"`
 
-	// leader is the name of the leading candidate or Pod, or else the holder's identity. It is missing while nobody leads.
+	// leader is the name of the leading candidate or Pod, or else the holder's identity. It is omitted while the Lease has no leader.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	Leader string `json:"leader,omitempty"`
@@ -204,7 +206,7 @@ type LeaseStatus struct {
 	// +optional
 	// +kubebuilder:validation:Minimum=0
 	Standbys int32 `json:"standbys"`
-	// versionSkew is a sentence if the leader is newer than a standby, although the strategy prefers the oldest version.
+	// versionSkew is a warning that is set if the leader is newer than a standby, although the strategy prefers the oldest version.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	VersionSkew string `json:"versionSkew,omitempty"`
@@ -212,11 +214,11 @@ type LeaseStatus struct {
 	// fastFailover is true if the leader is replaced as soon as its container exits, and not only when the Lease expires.
 	// +optional
 	FastFailover bool `json:"fastFailover"`
-	// fastFailoverReason says in one word why fastFailover is false.
+	// fastFailoverReason is a CamelCase reason why fastFailover is false.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	FastFailoverReason string `json:"fastFailoverReason,omitempty"`
-	// fastFailoverMessage says why fastFailover is false.
+	// fastFailoverMessage is a human-readable explanation of why fastFailover is false.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	FastFailoverMessage string `json:"fastFailoverMessage,omitempty"`
@@ -229,8 +231,9 @@ const (
 	LeasePolicyReady = "Ready"
 	// LeasePolicyHasLeader says whether every lease of the policy has a leader.
 	LeasePolicyHasLeader = "HasLeader"
-	// LeasePolicyStalled is true if the spec is invalid or covers a Lease that is no election, and is absent otherwise. Deploy tools
-	// then fail without waiting for their timeout. It never depends on Pods. Its reasons are among those of LeasePolicyReady.
+	// LeasePolicyStalled is true if the spec is invalid or matches a Lease that is not used for an election, and is absent otherwise. Deploy
+	// tools then fail without waiting for their timeout. The condition never depends on Pods. Its reasons are a subset of the reasons of
+	// LeasePolicyReady.
 	LeasePolicyStalled = "Stalled"
 )
 
@@ -246,8 +249,8 @@ const (
 const (
 	// PolicyCoordinated says that the coordinator chooses the leader. Ready is true.
 	PolicyCoordinated = "Coordinated"
-	// PolicyPending says that the coordinator has not taken the lease up yet, or that its view of the Pods is not current.
-	// Ready is then Unknown.
+	// PolicyPending says that the coordinator has not started to coordinate the lease yet, or that its view of the Pods is not current. Ready
+	// is then Unknown.
 	PolicyPending = "Pending"
 	// PolicyInvalid says that the selector or a pattern cannot be used. Such a policy has no effect.
 	PolicyInvalid = "InvalidSpec"
@@ -261,8 +264,8 @@ const (
 	PolicyPodsNotWatched = "PodsNotWatched"
 	// PolicyNoMatchingPods says that the selector matches no Pod. Ready is true unless an unknown process holds the Lease.
 	PolicyNoMatchingPods = "NoMatchingPods"
-	// PolicyHolderNotMatched says that the holder is none of the selected Pods or registered candidates. Ready is true once that
-	// holder has released the Lease or expired.
+	// PolicyHolderNotMatched says that the holder is neither a selected Pod nor a registered candidate. Ready is true once that holder has
+	// released the Lease, or the Lease has expired.
 	PolicyHolderNotMatched = "HolderNotMatched"
 	// PolicyContainerNotFound says that no selected Pod has a long-running container with the name in spec.pods.container.
 	PolicyContainerNotFound = "ContainerNotFound"

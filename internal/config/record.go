@@ -30,20 +30,22 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// maxRecordBytes limits a record, in bytes, since it is sent with each renewal of the lock.
+// maxRecordBytes limits the size of a settingsRecord, because the annotation is sent with each renewal of the coordinator's lock.
 const maxRecordBytes = 16 << 10
 
-// settingsRecord is the value of v1alpha1.SettingsAnnotation. Other releases read it, so fields are only ever added.
+// settingsRecord is the value of v1alpha1.SettingsAnnotation. Other releases read it, so never rename or remove a field.
 type settingsRecord struct {
-	// Holder wrote the record. An earlier release or a kube-apiserver that takes the lock leaves the annotation in place.
+	// Holder is the identity of the coordinator that wrote the record. It reveals a stale record: an earlier release or a kube-apiserver that
+	// takes over the lock leaves the annotation in place.
 	Holder string `json:"holder"`
-	// Configuration combines the flags and the file; nil if that is too large.
+	// Configuration combines the flags and the configuration file; nil if the record would be too large.
 	Configuration *configv1alpha1.CoordinatorConfiguration `json:"configuration,omitempty"`
-	// LeaseStrategyFlags are the values of --lease-strategy, which are a layer above the file's.
+	// LeaseStrategyFlags are the values of --lease-strategy, which take precedence over leaseStrategies in the configuration file.
 	LeaseStrategyFlags []string `json:"leaseStrategyFlags,omitempty"`
 }
 
-// Record returns the settings that decisions depend on, for the lock of the given holder. It has no path and no address.
+// Record returns the value of v1alpha1.SettingsAnnotation for the coordinator's lock with the given holder. The value contains the settings
+// that affect decisions, and no file path or network address.
 func (c *Configuration) Record(holder string) (string, error) {
 	recorded := configv1alpha1.CoordinatorConfiguration{
 		LeaderElection: configv1alpha1.LeaderElectionConfiguration{ResourceNamespace: c.LockNamespace, ResourceName: c.LockName},
@@ -60,7 +62,7 @@ func (c *Configuration) Record(holder string) (string, error) {
 		recorded.CustomStrategies = fromFile.CustomStrategies
 		recorded.AdoptedLeases = fromFile.AdoptedLeases
 	}
-	// Adopted leases are the first to be left out, since each of those Leases names its Pods, too.
+	// If the record is too large, omit the adopted leases first, because each adopted Lease also names its Pods.
 	withoutAdopted := recorded
 	withoutAdopted.AdoptedLeases = nil
 	for _, configuration := range []*configv1alpha1.CoordinatorConfiguration{&recorded, &withoutAdopted} {
@@ -73,8 +75,9 @@ func (c *Configuration) Record(holder string) (string, error) {
 	return string(text), err
 }
 
-// LoadRecorded is Load with what the active coordinators have recorded on their locks in place of the configuration file. It uses
-// the coordinators that handle the namespace, or all if that is "". It fails unless they rank candidates alike.
+// LoadRecorded is like Load, but reads the settings that the active coordinators have recorded on their locks instead of the configuration
+// file. It uses the coordinators that handle the namespace, or all coordinators if namespace is "". It returns an error if their election
+// settings differ.
 func (f *Flags) LoadRecorded(locks []*coordinationv1.Lease, namespace string) (*Configuration, error) {
 	var records []settingsRecord
 	for _, lock := range locks {
@@ -86,8 +89,9 @@ func (f *Flags) LoadRecorded(locks []*coordinationv1.Lease, namespace string) (*
 			records = append(records, r)
 		}
 	}
-	if activeRecords := slices.DeleteFunc(slices.Clone(records), func(r settingsRecord) bool { return r.Configuration.DryRun }); len(activeRecords) > 0 {
-		records = activeRecords
+	withoutDryRuns := slices.DeleteFunc(slices.Clone(records), func(r settingsRecord) bool { return r.Configuration.DryRun })
+	if len(withoutDryRuns) > 0 {
+		records = withoutDryRuns
 	}
 	switch {
 	case len(records) == 0:
@@ -102,7 +106,7 @@ func (f *Flags) LoadRecorded(locks []*coordinationv1.Lease, namespace string) (*
 	return c, nil
 }
 
-// readRecord ignores fields that a later release has added.
+// readRecord returns the settings recorded on a coordinator's lock. It ignores fields that a later release has added.
 func readRecord(lock *coordinationv1.Lease) (r settingsRecord, _ error) {
 	text, found := lock.Annotations[v1alpha1.SettingsAnnotation]
 	if found {
@@ -125,7 +129,7 @@ func (r settingsRecord) handlesNamespace(namespace string) bool {
 	return shard.Has(namespace) && (len(r.Configuration.Namespaces) == 0 || slices.Contains(r.Configuration.Namespaces, namespace))
 }
 
-// electionRules returns the record without what tells the coordinators of one cluster apart.
+// electionRules returns the record without the fields that normally differ between the coordinators of one cluster.
 func (r settingsRecord) electionRules() settingsRecord {
 	c := *r.Configuration
 	c.LeaderElection = configv1alpha1.LeaderElectionConfiguration{}

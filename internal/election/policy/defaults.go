@@ -23,33 +23,33 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Defaults are the strategies of adopted leases for which the operator names none. Each list is in order of preference, since a
-// coordinator may have only some strategies.
+// Defaults lists the default strategies for adopted leases, which apply if the operator names no strategy. Each list is in order of
+// preference, because a coordinator may have only some of the strategies enabled.
 type Defaults struct {
 	controlPlane, workload []coordinationv1.CoordinatedLeaseStrategy
-	// SparesWorkloads is set if no strategy of the list is meant to end a healthy leader outside the control plane.
+	// SparesWorkloads is set if, outside the control plane, the default strategy is not meant to preempt a healthy leader.
 	SparesWorkloads bool
 }
 
-// The defaults of each way to adopt a lease. They differ because scripts may rely on a command's default.
+// The defaults for each form of the adopt command. They differ because scripts may rely on the default of an existing form.
 var (
-	// Recommended is what adopt writes with --all or for a workload, and what every hint names.
+	// Recommended holds the defaults for adopt --all and for adopting a workload. Hints to the user also suggest these strategies.
 	Recommended = Defaults{
 		controlPlane:    []coordinationv1.CoordinatedLeaseStrategy{v1alpha1.OldestMinorVersion, v1alpha1.OldestEmulationVersion},
 		workload:        []coordinationv1.CoordinatedLeaseStrategy{v1alpha1.Rollout, v1alpha1.Sticky, v1alpha1.OldestEmulationVersion, v1alpha1.OldestMinorVersion},
 		SparesWorkloads: true,
 	}
-	// ForNamedLease is what adopt writes for a lease that it is given by name.
+	// ForNamedLease holds the defaults for adopting a single lease by name.
 	ForNamedLease = Defaults{
 		controlPlane: []coordinationv1.CoordinatedLeaseStrategy{AskedByPods, v1alpha1.OldestMinorVersion},
 		workload:     []coordinationv1.CoordinatedLeaseStrategy{AskedByPods, v1alpha1.Rollout, v1alpha1.Sticky, v1alpha1.OldestMinorVersion},
 	}
 )
 
-// AskedByPods is the strategy of adopted Pods without a LeasePolicy.
+// AskedByPods is the strategy that adopted Pods request as candidates. It applies if their lease has no LeasePolicy.
 const AskedByPods = v1alpha1.OldestEmulationVersion
 
-// For returns the strategies for the Pods of a control plane, or for any others, that the coordinator has. The first is the default.
+// For returns the strategies for control plane Pods or for other Pods, without those that the coordinator lacks. The first is the default.
 func (d Defaults) For(controlPlane bool, settings *Settings) []coordinationv1.CoordinatedLeaseStrategy {
 	names := d.workload
 	if controlPlane {
@@ -58,8 +58,8 @@ func (d Defaults) For(controlPlane bool, settings *Settings) []coordinationv1.Co
 	return slices.DeleteFunc(slices.Clone(names), func(name coordinationv1.CoordinatedLeaseStrategy) bool { return settings.IfKnown(name) == "" })
 }
 
-// StrategyOfPods returns the strategy for adopted Pods whose LeasePolicy names none. It is fixed, because a stored policy keeps its
-// meaning. Only the static Pods of a control plane need the version rule, which may interrupt a healthy leader.
+// StrategyOfPods returns the strategy for adopted Pods whose LeasePolicy names none. This default must never change, because stored
+// policies rely on it. Only the static Pods of a control plane need the oldest version to lead, which may preempt a healthy leader.
 func StrategyOfPods(pods []*strategy.Candidate) coordinationv1.CoordinatedLeaseStrategy {
 	if slices.ContainsFunc(pods, func(c *strategy.Candidate) bool { return c.Pod != nil && c.Pod.Static }) {
 		return v1alpha1.OldestEmulationVersion

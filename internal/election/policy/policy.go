@@ -42,16 +42,16 @@ type Policy struct {
 	Invalid string
 
 	Leases []strategy.Pattern
-	// Pods has no selector if the policy adopts nothing.
+	// Pods selects the Pods that compete for the leases. Its selector is empty if the policy adopts no lease.
 	Pods protocol.PodSelection
-	// Strategy is a full name. It and the following are zero if the policy does not set them.
+	// Strategy is the strategy's full name. This field and the fields below are zero if the policy does not set them.
 	Strategy      coordinationv1.CoordinatedLeaseStrategy
 	MinTerm       *time.Duration
 	Preemption    v1alpha1.LeasePreemption
 	IgnoreCordons *bool
 }
 
-// Parse parses a LeasePolicy. It never fails: see Policy.Invalid.
+// Parse parses a LeasePolicy. It reports an invalid spec in Policy.Invalid rather than as an error.
 func Parse(object *v1alpha1.LeasePolicy) *Policy {
 	spec := object.Spec
 	p := &Policy{
@@ -84,7 +84,7 @@ func Parse(object *v1alpha1.LeasePolicy) *Policy {
 	return p
 }
 
-// selectorText returns the selector as kubectl takes it. Labels are checked in order, so that the error is the same each time.
+// selectorText returns the selector in kubectl's syntax. It validates labels in sorted order, so that the error is deterministic.
 func selectorText(labelSelector *metav1.LabelSelector) (string, error) {
 	for _, key := range slices.Sorted(maps.Keys(labelSelector.MatchLabels)) {
 		if _, err := metav1.LabelSelectorAsSelector(&metav1.LabelSelector{MatchLabels: map[string]string{key: labelSelector.MatchLabels[key]}}); err != nil {
@@ -105,15 +105,15 @@ func (p *Policy) Matches(lease types.NamespacedName) bool {
 	return lease.Namespace == p.Key.Namespace && slices.ContainsFunc(p.Leases, matches)
 }
 
-// Index finds the policies of a lease. It never changes, and is safe for concurrent use. nil has none.
+// Index finds the policies that match a lease. It is immutable, and safe for concurrent use. A nil Index has no policies.
 type Index struct {
 	policies []*Policy
-	// byName has the entries that are names, by lease, and patterns all others, by namespace. Both are in order of precedence.
+	// byName holds the entries that name one lease, and byNamespace the entries with wildcards. Each slice is in order of precedence.
 	byName      map[types.NamespacedName][]policyEntry
 	byNamespace map[string][]policyEntry
 }
 
-// policyEntry is one item of a policy's leases.
+// policyEntry is one item of a policy's spec.leases.
 type policyEntry struct {
 	pattern strategy.Pattern
 	policy  *Policy
@@ -129,7 +129,7 @@ func NewIndex(policies []*Policy) *Index {
 			}
 		}
 	}
-	// The older policy wins a tie, so that a new one changes nothing by accident.
+	// The older policy wins a tie, so that a new policy does not take over a lease by accident.
 	slices.SortFunc(entries, func(a, b policyEntry) int {
 		return cmp.Or(b.pattern.CompareSpecificity(a.pattern), a.policy.Created.Compare(b.policy.Created), cmp.Compare(a.policy.Key.Name, b.policy.Key.Name))
 	})
@@ -145,7 +145,7 @@ func NewIndex(policies []*Policy) *Index {
 	return index
 }
 
-// ChangedSince returns the policies that only one of the two has. A policy is the same if it has the same address.
+// ChangedSince returns an Index of the policies that were added or removed since previous. Policies are compared by pointer.
 func (index *Index) ChangedSince(previous *Index) *Index {
 	if previous == nil {
 		return index
@@ -158,7 +158,7 @@ func (index *Index) ChangedSince(previous *Index) *Index {
 	return NewIndex(slices.DeleteFunc(combined, func(p *Policy) bool { return occurrences[p] > 1 }))
 }
 
-// Matching yields the policies that match a lease, in order of precedence. One that matches in several ways is repeated.
+// Matching yields the policies that match a lease, in order of precedence. A policy is yielded once for each of its matching entries.
 func (index *Index) Matching(lease types.NamespacedName) iter.Seq[*Policy] {
 	return func(yield func(*Policy) bool) {
 		if index == nil {
@@ -174,7 +174,7 @@ func (index *Index) Matching(lease types.NamespacedName) iter.Seq[*Policy] {
 	}
 }
 
-// For returns the one policy that counts for a lease; nil if none matches.
+// For returns the policy that applies to a lease, which is the match with the highest precedence; nil if no policy matches.
 func (index *Index) For(lease types.NamespacedName) *Policy {
 	for p := range index.Matching(lease) {
 		return p

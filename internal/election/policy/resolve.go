@@ -27,39 +27,39 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Declared is what says how one lease is coordinated, besides the coordinator's settings and the Lease itself.
+// Declared holds the inputs to Resolve other than the coordinator's settings and the Lease itself.
 type Declared struct {
-	// Policy is the one that counts for the lease; nil if none matches.
+	// Policy is the LeasePolicy that applies to the lease; nil if no policy matches.
 	Policy *Policy
-	// AdmissionUID is that of the binding protocol.AdoptionPolicy; "" if there is none.
+	// AdmissionUID is the UID of the ValidatingAdmissionPolicyBinding named protocol.AdoptionPolicy; "" if the binding does not exist.
 	AdmissionUID types.UID
-	// Published is set by tools, which may not know the coordinator's settings. The Pods that a coordinator has published on the
-	// Lease then count, whatever else is declared.
+	// Published is set if the Pod selection that a coordinator has published on the Lease overrides all other sources. Command-line tools set
+	// it, because they may not know the coordinator's settings.
 	Published bool
 }
 
-// Setting is a value and where it comes from. Both are zero if nothing sets it.
+// Setting is a value with its source. Both are zero if no source sets the value.
 type Setting[T comparable] struct {
 	Value  T
 	Source strategy.Source
 }
 
-// Resolved is how one lease is coordinated.
+// Resolved holds the effective settings for one lease.
 type Resolved struct {
-	// Policy is the one that counts for the lease; nil if there is none.
+	// Policy is the LeasePolicy that applies to the lease; nil if there is none.
 	Policy *Policy
-	// Pods has no selector unless the lease is to be adopted.
+	// Pods selects the Pods that compete for the lease. Its selector is empty unless the lease is to be adopted.
 	Pods Setting[protocol.PodSelection]
-	// Strategy is zero if it depends on the candidates.
+	// Strategy is zero if no source sets a strategy. The strategy then depends on the candidates.
 	Strategy      Setting[coordinationv1.CoordinatedLeaseStrategy]
 	MinTerm       Setting[time.Duration]
 	NeverPreempt  Setting[bool]
 	IgnoreCordons Setting[bool]
 }
 
-// Resolve takes each setting from the first source that has it: the coordinator's flags, its configuration file, the LeasePolicy,
-// and the annotations of the Lease. A strategy that this coordinator does not have counts as not set, so that a typo leaves no
-// lease without a leader. lease and settings may be nil.
+// Resolve returns the effective settings for a lease. It takes each setting from the first source that sets it: the coordinator's flags,
+// the configuration file, the LeasePolicy, and the annotations of the Lease. A strategy that this coordinator lacks counts as not set, so
+// that a typo does not leave a lease without a leader. lease and settings may be nil.
 func Resolve(key types.NamespacedName, lease *coordinationv1.Lease, settings *Settings, declared Declared) Resolved {
 	settings = cmp.Or(settings, &noSettings)
 	var resolved Resolved
@@ -107,13 +107,13 @@ func Resolve(key types.NamespacedName, lease *coordinationv1.Lease, settings *Se
 	return resolved
 }
 
-// These set nothing. Read-only.
+// noPolicy and noSettings stand in for a nil policy and nil settings, and set no value. Read-only.
 var (
 	noPolicy   Policy
 	noSettings = Settings{DrainCordoned: true}
 )
 
-// settingIfNonZero returns a setting unless the value is zero.
+// settingIfNonZero returns a Setting with the value and its source, or the zero Setting if the value is zero.
 func settingIfNonZero[T comparable](value T, source strategy.Source) Setting[T] {
 	var zero T
 	return settingIf(value != zero, value, source)
@@ -126,7 +126,7 @@ func settingIf[T comparable](isSet bool, value T, source strategy.Source) Settin
 	return Setting[T]{value, source}
 }
 
-// Origin says, for people, where a strategy was set.
+// Origin returns a human-readable phrase that says where a strategy was set.
 func Origin(source strategy.Source, policyName string) string {
 	switch source {
 	case strategy.SourceFlag:

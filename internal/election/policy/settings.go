@@ -24,36 +24,37 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Settings are the operator's choices. They are read-only. Resolve says what holds for one lease.
+// Settings holds the coordinator's configuration for elections. It is read-only. Resolve returns the settings that apply to one lease.
 type Settings struct {
-	// Strategies are those that this coordinator knows.
+	// Strategies holds the strategies that are enabled in this coordinator.
 	Strategies *strategy.Registry
 	// Overrides are the strategies that the operator has set for certain leases. May be nil.
 	Overrides *strategy.Overrides
-	// Recorded is set by tools that do not know the coordinator's Overrides. It has the strategies that the coordinator is seen to use.
+	// Recorded maps leases to the strategies that the coordinator has recorded for them in the cluster. Only command-line tools set it, when
+	// they do not know the coordinator's Overrides.
 	Recorded map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy
-	// Adopted has the Pods of the leases that the configuration adopts.
+	// Adopted maps each lease that the configuration file adopts to the selection of its Pods.
 	Adopted map[types.NamespacedName]protocol.PodSelection
-	// DrainCordoned lets a cordoned node count as drained.
+	// DrainCordoned is set if a cordoned node is treated as drained.
 	DrainCordoned bool
 	// CordonTaints are the keys of the taints that count as a cordon.
 	CordonTaints []string
-	// Excluded leases, such as the coordinator's own lock, are never coordinated, whoever names them.
+	// Excluded lists the leases that are never coordinated, even if a candidate or a policy names them, such as the coordinator's own lock.
 	Excluded []types.NamespacedName
-	// ElectionDuration is how long a pinged candidate has to ack. It must be at least one candidate's round
-	// trip. Default 5 s, as in-tree.
+	// ElectionDuration is how long a candidate has to acknowledge a ping. It must be at least one round trip to a candidate. The default is 5
+	// s, as in the in-tree coordinator.
 	ElectionDuration time.Duration
-	// CandidateTTL is how long a candidate counts without renewing. Default 30 min, as in-tree; client-go's
-	// candidates renew every 5 min.
+	// CandidateTTL is how long a LeaseCandidate stays valid without being renewed. The default is 30 min, as in the in-tree coordinator;
+	// client-go's candidates renew every 5 min.
 	CandidateTTL time.Duration
-	// TakeUpTimeout is how long an appointee has to take up its lease. 0, the default, means protocol.TakeUp of the
-	// last holder's timings. Never below protocol.MinTakeUp.
+	// TakeUpTimeout is how long an appointed candidate has to renew the Lease for the first time. If it is 0, the default, protocol.TakeUp
+	// derives the timeout from the last holder's timings. It is never below protocol.MinTakeUp.
 	TakeUpTimeout time.Duration
-	// MinTerm is how long a healthy holder stays in office before a better candidate is preferred. Default 0.
+	// MinTerm is how long a healthy holder leads before a better candidate may preempt it. The default is 0.
 	MinTerm time.Duration
 }
 
-// IfKnown returns the name if this coordinator has that strategy, and else "".
+// IfKnown returns name if this coordinator has a strategy of that name, and "" otherwise.
 func (s *Settings) IfKnown(name coordinationv1.CoordinatedLeaseStrategy) coordinationv1.CoordinatedLeaseStrategy {
 	if s.Strategies.Get(name) == nil {
 		return ""

@@ -12,9 +12,10 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package term is a coordinator's one record of who has led a lease: when each term began, when and why it ended, and which gaps it
-// survived. Histories, events and metrics all read it. It is pure, and no election depends on it.
+// Package term records who has led a lease: when each term (one holder's uninterrupted leadership) began, when and why it ended, and which
+// gaps in its renewals it survived. LeaseHistories, events and metrics all read this record. The package is pure, and no election depends
+// on it.
 //
-// A cause is stated only with evidence: the kubelet's report, the coordinator's own requests, or the renewals of other leases. What the
-// coordinator did not watch is no evidence of a gap, or of why a failover waited.
+// A cause is stated only with evidence: the kubelet's report, the coordinator's own requests, or the renewals of other leases. A period
+// that the coordinator did not watch is no evidence of a gap, or of why a failover waited.
 package term

@@ -26,24 +26,26 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Describer adds to a term what a Record does not know. The choice is the coordinator's last one before that term.
+// Describer returns a history entry with the details added that a Record lacks, such as the holder's node. The Choice is the coordinator's
+// last choice of a leader before the term began.
 type Describer func(v1alpha1.LeaseTerm, Choice) v1alpha1.LeaseTerm
 
-// Merge returns a stored history, newest term first, with what this coordinator has seen lately. Merging the same again changes nothing.
-// vacantSince is zero while the lease has a leader.
+// Merge returns the stored history, newest term first, updated with the terms and losses of the summary. It is idempotent. vacantSince is
+// zero while the lease has a leader.
 func (s Summary) Merge(history []v1alpha1.LeaseTerm, vacantSince time.Time, describe Describer) []v1alpha1.LeaseTerm {
 	history = slices.Clone(history)
-	// Another coordinator may have written later terms, and have missed some before them.
+	// Add only the terms after the last term that is already stored. Another coordinator may have stored later terms, and missed earlier ones.
 	newTerms := s.Terms
 	for i, observed := range s.Terms {
 		t := observed.historyEntry(describe)
-		if k := slices.IndexFunc(history, func(k v1alpha1.LeaseTerm) bool { return same(k, t) }); k >= 0 && t.Acquired != nil {
+		k := slices.IndexFunc(history, func(stored v1alpha1.LeaseTerm) bool { return same(stored, t) })
+		if k >= 0 && t.Acquired != nil {
 			history[k] = withBeginning(history[k], t)
 			newTerms = s.Terms[i+1:]
 		}
 	}
 	for _, observed := range newTerms {
-		// Only the present term can be told from others of its holder without a date.
+		// A term without an acquire time cannot be distinguished from other terms of the same holder, unless it is the current term.
 		if observed.Acquired != 0 || !observed.Over || len(history) == 0 {
 			history = Add(history, observed.historyEntry(describe), observed.TakeUp)
 		}
@@ -59,7 +61,7 @@ func (s Summary) Merge(history []v1alpha1.LeaseTerm, vacantSince time.Time, desc
 	return history
 }
 
-// historyEntry returns what the Lease says about the term, with what only the coordinator has seen.
+// historyEntry returns the term as a LeaseHistory stores it: the data on the Lease, plus what only the coordinator observed.
 func (s Seen) historyEntry(describe Describer) v1alpha1.LeaseTerm {
 	t, _ := Shown(s.Lease)
 	t.Acquired = s.Acquired.MicroTime()
@@ -71,7 +73,7 @@ func (s Seen) historyEntry(describe Describer) v1alpha1.LeaseTerm {
 	return describe(t, s.Choice)
 }
 
-// withBeginning returns a stored term with how it began, if the Lease has said that only since.
+// withBeginning returns the stored term with the details of how it began, if those were written to the Lease after the term was stored.
 func withBeginning(stored, observed v1alpha1.LeaseTerm) v1alpha1.LeaseTerm {
 	if stored.Reason == "" && observed.Reason != "" {
 		stored.Token = observed.Token
@@ -83,7 +85,7 @@ func withBeginning(stored, observed v1alpha1.LeaseTerm) v1alpha1.LeaseTerm {
 	return stored
 }
 
-// withLoss returns the terms with the loss entered in the one that it is about.
+// withLoss returns the terms with the loss recorded in the term to which it belongs.
 func withLoss(terms []v1alpha1.LeaseTerm, loss Loss) []v1alpha1.LeaseTerm {
 	lostTerm := v1alpha1.LeaseTerm{Holder: loss.Holder, Acquired: loss.Acquired.MicroTime()}
 	i := slices.IndexFunc(terms, func(t v1alpha1.LeaseTerm) bool {
@@ -97,13 +99,13 @@ func withLoss(terms []v1alpha1.LeaseTerm, loss Loss) []v1alpha1.LeaseTerm {
 	if storedHasEvidence := loss.Inferred && t.EndReason != "" && !IsUnseen(t.EndMessage); storedHasEvidence {
 		return terms
 	}
-	// The coordinator that was active may have added why the failover waited.
+	// Keep a stored message that extends this message: the coordinator that was active may have appended why the failover waited.
 	storedHasMoreDetail := t.EndReason == loss.Reason && strings.HasPrefix(t.EndMessage, loss.Message)
 	if hasEnded := i > 0 || !t.Ended.IsZero(); hasEnded && !loss.Resumed && !storedHasMoreDetail {
 		t.EndReason = loss.Reason
 		t.EndMessage = protocol.Shorten(loss.Message, maxMessage)
 	}
-	// An earlier cause may have come with a gap.
+	// Replace any gap that was stored for an earlier explanation of the same loss.
 	gaps := gapsBut(*t, loss.Since.MicroTime())
 	if loss.Gap > 0 {
 		gaps = withGap(gaps, v1alpha1.RenewalGap{
@@ -114,18 +116,19 @@ func withLoss(terms []v1alpha1.LeaseTerm, loss Loss) []v1alpha1.LeaseTerm {
 	return terms
 }
 
-// gapsBut returns a copy of the gaps of a term, without the one that follows that renewal.
+// gapsBut returns a copy of the term's gaps, without the gap that began at since.
 func gapsBut(t v1alpha1.LeaseTerm, since *metav1.MicroTime) []v1alpha1.RenewalGap {
 	return slices.DeleteFunc(slices.Clone(t.RenewalGaps()), func(g v1alpha1.RenewalGap) bool { return g.Since.Equal(since) })
 }
 
 func setGaps(t *v1alpha1.LeaseTerm, gaps []v1alpha1.RenewalGap) {
-	if t.Gaps = nil; len(gaps) > 0 {
+	t.Gaps = nil
+	if len(gaps) > 0 {
 		t.Gaps = &gaps
 	}
 }
 
-// withGap returns the longest gaps, and the newest one in any case.
+// withGap returns the gaps with newest added, oldest first. If the list is full, it drops the shortest of the earlier gaps.
 func withGap(gaps []v1alpha1.RenewalGap, newest v1alpha1.RenewalGap) []v1alpha1.RenewalGap {
 	if len(gaps) >= v1alpha1.MaxRenewalGaps {
 		shortest := slices.MinFunc(gaps, func(a, b v1alpha1.RenewalGap) int { return cmp.Compare(a.Duration.Duration, b.Duration.Duration) })

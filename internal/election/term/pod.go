@@ -27,35 +27,37 @@ import (
 
 // holderPod is what is known of the holder's Pod throughout its term.
 type holderPod struct {
-	// latest is the Pod as it was latest seen; nil if it never was. Read-only.
+	// latest is the last observed state of the Pod; nil if the Pod was never observed. Read-only.
 	latest *corev1.Pod
-	// deletionReason is the reason for its deletion, which began at disposed; "" if there is none.
+	// deletionReason is the end reason that says why the Pod is being deleted; "" if it is not. deletedAt is when the deletion began.
 	deletionReason string
 	deletedAt      time.Time
-	// recreated is set once its workload has made up for it with a Pod of the same revision.
+	// recreated is set once the workload has replaced the deleted Pod with a Pod of the same revision.
 	recreated bool
 }
 
-// podEvidence is what has shown since the last renewal that the holder's process is gone.
+// podEvidence is the evidence, observed since the last renewal, that the holder's process is gone.
 type podEvidence struct {
-	// exit is that of the container which wrote the last renewal, and container its name; nil if none was reported.
+	// exit is the termination of the container that was running at the last renewal; nil if none was reported. container is its name.
 	exit      *corev1.ContainerStateTerminated
 	container string
 	nodeLost  bool
-	// replacedByOtherVersion is set if another version has registered in its place.
+	// replacedByOtherVersion is set if a candidate of another version has registered on the holder's node in place of the holder.
 	replacedByOtherVersion bool
 	mirrorEvidence
 }
 
-// Pod returns the holder's Pod as it was last seen; nil if it never was. Read-only.
+// Pod returns the last observed state of the holder's Pod; nil if the Pod was never observed. Read-only.
 func (t *Term) Pod() *corev1.Pod { return t.pod.latest }
 
-// SeePod records a report on the holder's Pod.
+// SeePod records a new state of the holder's Pod.
 func (t *Term) SeePod(pod *corev1.Pod) {
 	t.pod.latest = pod
 	renewedAt := t.Stamp.Time()
-	// What begins after the holder has stopped renewing is not the cause.
-	if reason, beganAt := podDeletion(pod); reason != "" && beganAt.Before(renewedAt.Add(t.maxRenewalInterval())) && t.pod.deletionReason != v1alpha1.EndRolledOut {
+	// A deletion that began after the holder had stopped renewing is not the cause of the loss.
+	reason, beganAt := podDeletion(pod)
+	deletedWhileRenewing := reason != "" && beganAt.Before(renewedAt.Add(t.maxRenewalInterval()))
+	if deletedWhileRenewing && t.pod.deletionReason != v1alpha1.EndRolledOut {
 		t.pod.deletionReason = reason
 		t.pod.deletedAt = beganAt
 	}
@@ -67,7 +69,7 @@ func (t *Term) SeePod(pod *corev1.Pod) {
 				t.container = s.Name
 			}
 		}
-		// A node that has reported the exit was still there.
+		// If the kubelet reported the exit, the node was still alive at that time.
 		t.nodeLost = t.nodeLost || t.exit == nil && s.Ready && slices.ContainsFunc(pod.Status.Conditions, podinfo.ByNodeController)
 	}
 }
@@ -81,12 +83,13 @@ func (t *Term) holderContainers(pod *corev1.Pod) []corev1.ContainerStatus {
 // SeePodGone records that the holder's Pod no longer exists.
 func (t *Term) SeePodGone(now time.Time) {
 	if t.pod.deletionReason == "" && now.Before(t.Renewed.Add(t.maxRenewalInterval())) {
-		t.pod.deletionReason, t.pod.deletedAt = v1alpha1.EndPodDeleted, t.Stamp.Time()
+		t.pod.deletionReason = v1alpha1.EndPodDeleted
+		t.pod.deletedAt = t.Stamp.Time()
 	}
 }
 
-// SeeOtherPods records whether one of them shows that a rollout has replaced the holder's Pod. It may start that one before or after it
-// deletes the old one.
+// SeeOtherPods records whether any of the Pods shows that a rollout has replaced the holder's Pod. A rollout may start the new Pod before
+// or after it deletes the old Pod.
 func (t *Term) SeeOtherPods(pods []*corev1.Pod) {
 	leaderPod := t.pod.latest
 	switch {
@@ -101,14 +104,15 @@ func (t *Term) SeeOtherPods(pods []*corev1.Pod) {
 				t.pod.deletionReason = v1alpha1.EndRolledOut
 				return
 			}
-			if t.pod.recreated = sibling.CreationTimestamp.Add(time.Second).After(t.pod.deletedAt); t.pod.recreated {
+			t.pod.recreated = sibling.CreationTimestamp.Add(time.Second).After(t.pod.deletedAt)
+			if t.pod.recreated {
 				return
 			}
 		}
 	}
 }
 
-// podDeletion returns why the Pod is being stopped, and since when; "" if it is not.
+// podDeletion returns why the Pod is being evicted or deleted, and when that began; "" if neither is happening.
 func podDeletion(pod *corev1.Pod) (reason string, beganAt time.Time) {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
@@ -118,7 +122,8 @@ func podDeletion(pod *corev1.Pod) (reason string, beganAt time.Time) {
 	if pod.DeletionTimestamp == nil {
 		return "", beganAt
 	}
-	if beganAt = pod.DeletionTimestamp.Time; pod.DeletionGracePeriodSeconds != nil {
+	beganAt = pod.DeletionTimestamp.Time
+	if pod.DeletionGracePeriodSeconds != nil {
 		beganAt = beganAt.Add(-time.Duration(*pod.DeletionGracePeriodSeconds) * time.Second)
 	}
 	return v1alpha1.EndPodDeleted, beganAt

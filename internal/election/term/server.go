@@ -22,40 +22,42 @@ import (
 )
 
 const (
-	// latencyMargin covers an ordinary request, and the rounding of the kubelet's stamps. A request that takes longer is slow.
+	// latencyMargin allows for an ordinary request, and for the rounding of the kubelet's timestamps. A longer request counts as slow.
 	latencyMargin = 2 * time.Second
-	// maxPromptInterval is more than the usual retry periods, and less than one of them and a request that times out.
+	// maxPromptInterval is the longest time between two renewals that counts as prompt, that is, not delayed. It is longer than the usual
+	// retry periods, and shorter than a retry period plus a request that times out.
 	maxPromptInterval = 6 * time.Second
-	// windowSeconds is for how many seconds a Server remembers.
+	// windowSeconds is how many seconds of observations a Server keeps.
 	windowSeconds = 512
 )
 
-// Server is what the coordinator's own requests, and the renewals of all Leases, have shown of the API server lately. The zero value
-// has seen nothing.
+// Server tracks the recent availability of the API server, from the coordinator's own requests and the renewals of all Leases. The zero
+// value is ready to use.
 type Server struct {
 	buckets [windowSeconds]secondBucket
-	// outages are in order. ongoing is set until the last one has ended.
+	// outages are ordered oldest first. inOutage is set until the last outage has ended.
 	outages  []outage
 	inOutage bool
-	// lastPromptWrite is when a write was last known to be dealt with promptly.
+	// lastPromptWrite is the last time at which the API server is known to have processed a write without delay.
 	lastPromptWrite time.Time
 }
 
-// secondBucket counts Leases, so that one loss is compared with all others at a constant cost.
+// secondBucket counts Leases for one second, so that a loss can be compared with all other Leases in constant time.
 type secondBucket struct {
 	unixSecond int64
-	// renewingLeases is how many were between two prompt renewals, and stoppedLeases how many had the last of a series of them.
+	// renewingLeases counts the Leases that were between two prompt renewals in this second. stoppedLeases counts the Leases whose series of
+	// prompt renewals ended in this second.
 	renewingLeases, stoppedLeases int32
 }
 
-// outage lasts from one prompt write to the next, and has a slow or failed request of the coordinator in between. The zero value is none.
+// outage is the period between two prompt writes in which a request of the coordinator was slow or failed. The zero value means no outage.
 type outage struct {
 	from, to time.Time
-	// coordinatorOnly is set if another client has reached the API server meanwhile.
+	// coordinatorOnly is set if another client reached the API server during the outage, so only the coordinator was cut off.
 	coordinatorOnly bool
 }
 
-// SeeFailure records that the API server has not dealt with a request of the coordinator.
+// SeeFailure records that the API server failed to process a request of the coordinator.
 func (s *Server) SeeFailure(now time.Time) { s.extendOutage(now, now) }
 
 // SeeWrite records a successful write of the coordinator, and how long it took.
@@ -67,6 +69,7 @@ func (s *Server) SeeWrite(latency time.Duration, now time.Time) {
 	}
 }
 
+// extendOutage records a slow or failed request that was sent at from. It extends the last outage, or else starts a new outage.
 func (s *Server) extendOutage(from, now time.Time) {
 	if !s.lastPromptWrite.IsZero() && s.lastPromptWrite.Before(from) {
 		from = s.lastPromptWrite
@@ -83,7 +86,7 @@ func (s *Server) hasOutageAfter(t time.Time) bool {
 	return len(s.outages) > 0 && (s.inOutage || s.outages[len(s.outages)-1].to.After(t))
 }
 
-// recordPromptWrites records that the API server has dealt with writes promptly during that time.
+// recordPromptWrites records that the API server processed writes without delay between from and to, which may end an outage.
 func (s *Server) recordPromptWrites(from, to time.Time) {
 	if to.After(s.lastPromptWrite) {
 		s.lastPromptWrite = to
@@ -92,14 +95,15 @@ func (s *Server) recordPromptWrites(from, to time.Time) {
 		return
 	}
 	if last := &s.outages[len(s.outages)-1]; !to.Before(last.to) {
-		if s.inOutage = false; from.After(last.to) {
+		s.inOutage = false
+		if from.After(last.to) {
 			last.to = from
 		}
 	}
 }
 
-// recordUnwatchedTerm records that a term which has begun unseen has lasted so long by its holder's clock. If that is longer than the API
-// server has been back, only the coordinator was cut off.
+// recordUnwatchedTerm records the age, by its holder's clock, of a term whose start the watch missed. If the term began before the last
+// outage ended, its holder could write during the outage, so only the coordinator was cut off.
 func (s *Server) recordUnwatchedTerm(termAge time.Duration, now time.Time) {
 	if last := len(s.outages) - 1; last >= 0 && termAge > now.Sub(s.outageAsOf(last, now).to)+latencyMargin {
 		s.outages[last].coordinatorOnly = true
@@ -118,13 +122,13 @@ func withinWindow(t, now time.Time) bool {
 	return now.Sub(t) < windowSeconds*time.Second-maxPromptInterval
 }
 
-// bucketAt returns the counts of a second, to be changed.
+// bucketAt returns the bucket for a second, which the caller may modify.
 func (s *Server) bucketAt(unixSecond int64) *secondBucket {
 	counts := &s.buckets[(unixSecond%windowSeconds+windowSeconds)%windowSeconds]
 	switch {
 	case counts.unixSecond == unixSecond:
 	case counts.unixSecond > unixSecond:
-		// It is forgotten.
+		// The second is older than the window, so changes to its bucket are discarded.
 		return &secondBucket{}
 	default:
 		*counts = secondBucket{unixSecond: unixSecond}
@@ -132,19 +136,20 @@ func (s *Server) bucketAt(unixSecond int64) *secondBucket {
 	return counts
 }
 
-// heartbeat is when a Lease was last written by its holder.
+// heartbeat describes the latest change of a Lease's renewTime.
 type heartbeat struct {
 	stamp protocol.Stamp
-	// seenAt is when the coordinator saw that, and sentAt when the holder sentAt it. They differ after a stall, and when a watch catches up.
+	// seenAt is when the coordinator observed the write, and sentAt is an estimate of when the holder sent it. They differ after a stall of
+	// the API server, and when a watch catches up.
 	seenAt, sentAt time.Time
-	// promptInterval is how soon a prompt renewal follows.
+	// promptInterval is the longest time until the next renewal for that renewal to count as prompt.
 	promptInterval time.Duration
-	// countedStoppedAt is the second in which the Lease counts as stopped; zero if it does not.
+	// countedStoppedAt is the second in which the Lease is counted as stopped; zero if it is not counted.
 	countedStoppedAt time.Time
 }
 
-// recordHeartbeat counts a new renewTime, and moves the pulse on. It returns the second in which the Lease goes on counting as stopped because
-// this came late; zero if there is none.
+// recordHeartbeat counts a new renewTime, and overwrites previous with the new heartbeat. If the write came late, the Lease stays counted
+// as stopped at its last prompt renewal, and the result is that time. Otherwise the result is zero.
 func (s *Server) recordHeartbeat(previous *heartbeat, lease protocol.Lease, now time.Time) (stoppedAt time.Time) {
 	gap := lease.Renewed.Time().Sub(previous.stamp.Time())
 	arrivalGap := now.Sub(previous.seenAt)
@@ -153,10 +158,12 @@ func (s *Server) recordHeartbeat(previous *heartbeat, lease protocol.Lease, now 
 	if estimatedSentAt := previous.sentAt.Add(gap); previous.stamp != 0 && gap > 0 && !arrivedOnTime && estimatedSentAt.Before(now) {
 		next.sentAt = estimatedSentAt
 	}
-	if stoppedAt = previous.countedStoppedAt; 0 < gap && gap <= previous.promptInterval {
+	stoppedAt = previous.countedStoppedAt
+	if 0 < gap && gap <= previous.promptInterval {
 		s.uncountStopped(&stoppedAt)
 		if lease.Renewal() {
-			for unixSecond := max(previous.sentAt.Unix(), next.sentAt.Add(-maxPromptInterval).Unix()) + 1; unixSecond <= next.sentAt.Unix(); unixSecond++ {
+			firstSecond := max(previous.sentAt.Unix(), next.sentAt.Add(-maxPromptInterval).Unix()) + 1
+			for unixSecond := firstSecond; unixSecond <= next.sentAt.Unix(); unixSecond++ {
 				s.bucketAt(unixSecond).renewingLeases++
 			}
 			s.recordPromptWrites(previous.sentAt, next.sentAt)
@@ -168,7 +175,8 @@ func (s *Server) recordHeartbeat(previous *heartbeat, lease protocol.Lease, now 
 	return stoppedAt
 }
 
-// uncountStopped no longer counts a Lease as having stopped at that time, since it has not, or has for a reason of its own.
+// uncountStopped removes a Lease from the count of stopped Leases at *stoppedAt, and clears *stoppedAt. Call it when the Lease has renewed
+// after all, or has stopped for a cause that concerns only its holder.
 func (s *Server) uncountStopped(stoppedAt *time.Time) {
 	if !stoppedAt.IsZero() {
 		s.bucketAt(stoppedAt.Unix()).stoppedLeases--
@@ -176,15 +184,16 @@ func (s *Server) uncountStopped(stoppedAt *time.Time) {
 	}
 }
 
-// surroundings is what else happened while a holder did not renew. The zero value is no evidence.
+// surroundings describes the API server and the other Leases while a holder did not renew. The zero value means no evidence.
 type surroundings struct {
-	// outage is the one into which its next renewal fell.
+	// outage is the outage during which the holder's next renewal was due.
 	outage outage
-	// renewingLeases is how many other Leases were renewed promptly meanwhile, and stoppedLeases how many stoppedLeases along with it for no known reason.
+	// renewingLeases counts the other Leases that were renewed promptly meanwhile. stoppedLeases counts the other Leases that stopped at about
+	// the same time for no known reason.
 	renewingLeases, stoppedLeases int
 }
 
-// surroundingsOf returns the surroundings of a term that has not been renewed for so long.
+// surroundingsOf returns the surroundings of a term whose holder did not renew for the duration silence.
 func (s *Server) surroundingsOf(t *Term, silence time.Duration, now time.Time) (result surroundings) {
 	dueAt := t.Renewed.Add(t.maxRenewalInterval())
 	midpoint := t.Renewed.Add(min(silence, t.Duration) / 2)
@@ -194,13 +203,13 @@ func (s *Server) surroundingsOf(t *Term, silence time.Duration, now time.Time) (
 		}
 	}
 	result.renewingLeases = int(s.bucketAt(midpoint.Unix()).renewingLeases)
-	// Later renewals may yet be followed by prompt ones.
+	// Leave out the most recent seconds: a Lease that was renewed in them may still be renewed again promptly.
 	first := t.Renewed.Add(-maxPromptInterval).Unix()
 	last := min(midpoint.Unix(), now.Add(-maxPromptInterval).Unix()-1)
 	for unixSecond := first; unixSecond <= last; unixSecond++ {
 		result.stoppedLeases += int(s.bucketAt(unixSecond).stoppedLeases)
 	}
-	if ownStop := t.countedStoppedAt; !ownStop.IsZero() && first <= ownStop.Unix() && ownStop.Unix() <= last {
+	if ownStoppedAt := t.countedStoppedAt; !ownStoppedAt.IsZero() && first <= ownStoppedAt.Unix() && ownStoppedAt.Unix() <= last {
 		result.stoppedLeases--
 	}
 	return result

@@ -25,27 +25,28 @@ import (
 )
 
 const (
-	// maxManifestStartDelay is how soon after the last renewal a changed manifest has started. The kubelet stops the old container at
-	// once, and takes up to 17 s for the next.
+	// maxManifestStartDelay is the longest time from the last renewal until the container of a changed manifest starts. The kubelet stops the
+	// old container at once, and takes up to 17 s to start the new container.
 	maxManifestStartDelay = 30 * time.Second
-	// maxServerRestartDelay also covers the 30 s that kube-apiserver may take to exit after it has stopped serving.
+	// maxServerRestartDelay is the longest time from the last renewal until a restart of kube-apiserver or etcd that explains the loss. It
+	// includes the 30 s that kube-apiserver may take to exit after it has stopped serving.
 	maxServerRestartDelay = time.Minute
 )
 
-// restartReasons are the reasons for a restart of a server, by the name of its container.
+// restartReasons maps the container name of a control plane server to the end reason for a restart of that server.
 var restartReasons = map[string]string{"kube-apiserver": v1alpha1.EndAPIServerRestarted, "etcd": v1alpha1.EndEtcdRestarted}
 
-// mirrorEvidence is what the mirror Pods of the holder's node show. They may do so a minute late, so their stamps count, and not when
-// they were seen. Each time is zero unless that happened soon after the last renewal.
+// mirrorEvidence is the evidence from the mirror Pods on the holder's node. Mirror Pods may be updated a minute late, so their own
+// timestamps are used, not the time of observation. Each time is zero unless its event happened soon after the last renewal.
 type mirrorEvidence struct {
-	// manifestStartedAt is when another manifest took the place of the holder's, and serverRestartedAt when server exited or started.
+	// manifestStartedAt is when a new manifest replaced the holder's manifest. serverRestartedAt is when restartedServer exited or started.
 	manifestStartedAt, serverRestartedAt time.Time
-	// restartedServer is the first of restartReasons that did; "" for none.
+	// restartedServer is the key in restartReasons of the server that restarted first; "" if none restarted.
 	restartedServer string
 }
 
-// manifestChanged reports whether a changed manifest has stopped the holder. kubeadm changes it after those of the servers, whose
-// restart may have ended the term already.
+// manifestChanged reports whether a changed manifest stopped the holder. kubeadm changes the manifests of etcd and kube-apiserver first,
+// and their restart may already have ended the term.
 func (e mirrorEvidence) manifestChanged() bool {
 	serverWasFirst := !e.serverRestartedAt.IsZero() && e.serverRestartedAt.Before(e.manifestStartedAt)
 	return !e.manifestStartedAt.IsZero() && !serverWasFirst
@@ -53,33 +54,33 @@ func (e mirrorEvidence) manifestChanged() bool {
 
 func (t *Term) inStaticPod() bool { return t.pod.latest != nil && podinfo.IsStatic(t.pod.latest) }
 
-// observeNewMirrorPod records what another mirror Pod of the holder's name shows.
+// observeNewMirrorPod records the evidence from a mirror Pod that has the same name as the holder's Pod, but a new UID.
 func (t *Term) observeNewMirrorPod(pod *corev1.Pod) {
 	statuses := t.holderContainers(pod)
 	ranAtRenewal := func(s corev1.ContainerStatus) bool {
 		return s.State.Running != nil && s.State.Running.StartedAt.Add(latencyMargin).Before(t.Stamp.Time())
 	}
 	if slices.ContainsFunc(statuses, ranAtRenewal) {
-		// Only the mirror was replaced, which does not stop a container.
+		// Only the mirror Pod was recreated, which does not stop a container.
 		t.pod = holderPod{latest: pod}
 		t.manifestStartedAt = time.Time{}
 		return
 	}
 	changeTimes := containerChangeTimes(statuses...)
 	if pod.Annotations[corev1.MirrorPodAnnotationKey] != t.pod.latest.Annotations[corev1.MirrorPodAnnotationKey] {
-		// The hash is that of another manifest, which may never start.
+		// The manifest's hash has changed. Use the Pod's creation time too, because the new container may never start.
 		changeTimes = append(changeTimes, pod.CreationTimestamp.Time)
 	}
 	window := t.Duration
 	if t.exit == nil {
-		// The kubelet reports every exit but that for a changed manifest.
+		// The kubelet reports every exit except an exit caused by a changed manifest, so wait longer for the new container.
 		window = max(window, maxManifestStartDelay)
 	}
 	t.manifestStartedAt = t.firstAfterRenewal(append(changeTimes, t.manifestStartedAt), window)
 }
 
-// SeeServers records whether the Pods of kube-apiserver and etcd show a restart on the node of a holder in a static Pod. Such a holder
-// talks to its own node's kube-apiserver, and that to its own node's etcd.
+// SeeServers records whether kube-apiserver or etcd restarted on the holder's node, if the holder runs in a static Pod. Such a holder uses
+// the kube-apiserver on its own node, which uses the etcd on the same node.
 func (t *Term) SeeServers(pods []*corev1.Pod) {
 	for _, pod := range pods {
 		if !t.inStaticPod() || pod.Spec.NodeName != t.pod.latest.Spec.NodeName {
@@ -95,7 +96,7 @@ func (t *Term) SeeServers(pods []*corev1.Pod) {
 	}
 }
 
-// containerChangeTimes returns when the containers have started and exited.
+// containerChangeTimes returns the times at which the containers started and exited.
 func containerChangeTimes(statuses ...corev1.ContainerStatus) (times []time.Time) {
 	for _, s := range statuses {
 		if s.State.Running != nil {
@@ -110,7 +111,8 @@ func containerChangeTimes(statuses ...corev1.ContainerStatus) (times []time.Time
 	return times
 }
 
-// firstAfterRenewal returns the first of the times that is so soon after the last renewal, and before the holder wrote again; zero for none.
+// firstAfterRenewal returns the earliest of the times that lies within window after the last renewal, and before the holder's next write;
+// zero if there is no such time.
 func (t *Term) firstAfterRenewal(times []time.Time, window time.Duration) (first time.Time) {
 	if t.gap > 0 {
 		window = min(window, t.gap)

@@ -22,27 +22,27 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Summary is a copy of what a Record knows, for a history.
+// Summary is a copy of the contents of a Record, from which a LeaseHistory is updated.
 type Summary struct {
-	// Terms are the recent ones, oldest first. Losses are their ends and gaps, in the same order.
+	// Terms are the recent terms, oldest first. Losses are the ends and gaps of these terms, in the same order.
 	Terms  []Seen
 	Losses []Loss
-	// Leaderless is since when nobody has led; zero while somebody does, or if the lease was found that way.
+	// Leaderless is when the lease lost its leader; zero while it has a leader, or if it had none when first observed.
 	Leaderless time.Time
 }
 
 // Seen is one term of a Summary.
 type Seen struct {
-	// Lease is its last state in that term. Read-only.
+	// Lease is the last state of the Lease in this term. Read-only.
 	Lease *coordinationv1.Lease
 	Beginning
-	// Began is when the coordinator first saw it.
+	// Began is when the coordinator first observed the term.
 	Began time.Time
-	// Over is set once the Lease has left the term behind.
+	// Over is set once a later state of the Lease has ended the term.
 	Over bool
 }
 
-// Summary returns what is known now.
+// Summary returns the recent terms and losses as of now.
 func (r *Record) Summary(tracker *protocol.CoordinatorTracker, server *Server, now time.Time) (summary Summary) {
 	r.refreshLosses(server, now)
 	addTerm := func(t *Term) {
@@ -58,7 +58,8 @@ func (r *Record) Summary(tracker *protocol.CoordinatorTracker, server *Server, n
 	}
 	switch last := r.lastEndedTerm(); {
 	case r.current != nil:
-		if addTerm(r.current); !now.Before(tracker.NotBefore()) {
+		addTerm(r.current)
+		if !now.Before(tracker.NotBefore()) {
 			summary.Leaderless = tracker.NotBefore()
 		}
 	case last != nil:

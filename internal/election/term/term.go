@@ -25,74 +25,77 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Term is a term as the protocol knows it, with how it began and the evidence of why its holder stopped renewing. Renewed is zero if the
-// last renewal was there before the coordinator. Cause is protocol.NoCause while the term lasts, and for a gap that it has survived.
+// Term is one holder's leadership of a lease. It extends protocol.Term with how the term began, and with the evidence of why the holder
+// stopped renewing. Renewed is zero if the last renewal happened before the coordinator started watching. Cause is protocol.NoCause while
+// the term lasts, and in the copy that records a gap which the term survived.
 type Term struct {
 	protocol.Term
 	Beginning
-	// Outlook is what would have proven the holder dead.
+	// Outlook says which container exits would prove the holder dead, or why no such proof is possible.
 	Outlook podinfo.Outlook
 
 	// lease is the last state of the Lease in this term. Read-only.
 	lease *coordinationv1.Lease
-	// renewalInterval is the usual time between two renewals; 0 if that is not known.
+	// renewalInterval is the usual time between two renewals; 0 if unknown.
 	renewalInterval time.Duration
-	// gap is how long it took until the holder wrote again; 0 if it has not, or did so in time.
+	// gap is the time from the last renewal to the holder's next write; 0 if the holder has not written again, or wrote in time.
 	gap time.Duration
 	// candidate is the holder's LeaseCandidate as it was last seen; nil if it has none.
 	candidate *strategy.Candidate
 	pod       holderPod
-	// endedByCoordinator is set if the coordinator ended the term before anything else did.
+	// endedByCoordinator is set if the coordinator asked the holder to yield or revoked its lease, before the holder began to shut down.
 	endedByCoordinator bool
 	evidenceSinceRenewal
 }
 
-// evidenceSinceRenewal is the evidence that a renewal refutes.
+// evidenceSinceRenewal is what the coordinator has observed since the holder's last renewal. Each renewal resets it.
 type evidenceSinceRenewal struct {
 	surroundings
 	podEvidence
-	// countedStoppedAt is when the Server counts this very Lease as having stopped; zero if it does not.
+	// countedStoppedAt is the second in which Server counts this Lease as having stopped renewing; zero if it is not counted.
 	countedStoppedAt time.Time
-	// watchInterrupted is set if a list or a read has overtaken the watch. Those show only the last of any renewals in between.
+	// watchInterrupted is set if a state of the Lease came from a list or a get rather than from the watch, so renewals may have been missed.
 	watchInterrupted bool
-	// couldNotAct is set if the coordinator could not have acted on an exit throughout: it stood by, or did not see the Pods.
+	// couldNotAct is set if, for some of the time, the coordinator could not have acted on a container exit: it was on standby, or had no
+	// current view of the Pods.
 	couldNotAct bool
-	// writeFailed is set if the API server has not dealt with the coordinator's own write to the Lease.
+	// writeFailed is set if the API server failed to process the coordinator's own write to the Lease.
 	writeFailed bool
-	// reportedReason is the reason that was last reported.
+	// reportedReason is the reason for the loss that was last reported.
 	reportedReason string
 }
 
 // Beginning is how a term began.
 type Beginning struct {
-	// Acquired is the Lease's acquireTime. The in-tree coordinator writes none, so it is the renewTime of its appointment, or the
-	// first one of an elector that writes none either; 0 if that was not seen.
+	// Acquired is the Lease's acquireTime. If the Lease has none, as with the in-tree coordinator, Acquired is the renewTime of the
+	// appointment, or else of the holder's first renewal; 0 if neither was observed.
 	Acquired protocol.Stamp
-	// From is the holder before, and Vacancy how long after its probable stop this one was named; "" and 0 if that was not seen.
+	// From is the previous holder. Vacancy is the time from when that holder probably stopped until the Lease named the new holder. Both are
+	// zero if the change was not observed.
 	From    string
 	Vacancy time.Duration
-	// TakeUp is how long the holder took from then until it led; nil if that was not seen.
+	// TakeUp is the time from when the Lease named the holder until the holder started to lead; nil if that was not observed.
 	TakeUp *time.Duration
-	// Choice is the coordinator's last one before the term. It may have been for another candidate.
+	// Choice is the coordinator's last choice of a leader before the term began. It may name a candidate other than the holder.
 	Choice Choice
 }
 
-// Choice is why the coordinator wants a candidate to lead. The zero value is none.
+// Choice names the candidate that the coordinator wants to lead, with a sentence that explains why. The zero value means no choice.
 type Choice struct {
 	Candidate, Sentence string
-	// ByReason is what an operator has given as the reason for a request.
+	// ByReason is the reason that an operator gave when requesting the change of leader.
 	ByReason string
 }
 
-// fullyWatched reports whether the coordinator has seen the last renewal happen, and every change of the Lease since.
+// fullyWatched reports whether the coordinator's watch delivered the last renewal and every change of the Lease since.
 func (t *Term) fullyWatched() bool { return !t.Renewed.IsZero() && !t.watchInterrupted }
 
-// resumedBefore reports whether this is a gap that had ended by then, by the clock of the holder's node.
+// resumedBefore reports whether t records a gap after which the holder renewed before the given time, by the clock of the holder's node.
 func (t *Term) resumedBefore(at time.Time) bool {
 	return t.Cause == protocol.NoCause && t.gap > 0 && at.After(t.Stamp.Time().Add(t.gap))
 }
 
-// maxRenewalInterval returns how long after a renewal a healthy holder has renewed again at the latest.
+// maxRenewalInterval returns the longest time that a healthy holder takes between two renewals.
 func (t *Term) maxRenewalInterval() time.Duration {
 	if t.renewalInterval == 0 {
 		return t.Duration/3 + latencyMargin
@@ -100,17 +103,18 @@ func (t *Term) maxRenewalInterval() time.Duration {
 	return t.renewalInterval + latencyMargin
 }
 
-// isMissedRenewal reports whether a holder that renews after so long has missed a renewal.
+// isMissedRenewal reports whether a gap of this length between two renewals means that the holder missed a renewal.
 func (t *Term) isMissedRenewal(gap time.Duration) bool {
 	return gap > t.Duration || t.renewalInterval > 0 && gap > t.renewalInterval+t.maxRenewalInterval()
 }
 
-// isResigning reports whether the holder has said that it is stepping down, as the library does when it stops.
+// isResigning reports whether the holder's LeaseCandidate says that it is stepping down, as pkg/candidate does on shutdown.
 func (t *Term) isResigning() bool {
 	return t.candidate != nil && t.candidate.Ineligible == protocol.Resigning
 }
 
-// SeeCandidates records what LeaseCandidates show: that the holder is stepping down, or that another version has taken its place.
+// SeeCandidates records evidence from the LeaseCandidates: that the holder is stepping down, or that another version has replaced the
+// holder on its node.
 func (t *Term) SeeCandidates(candidates []*strategy.Candidate) {
 	i := slices.IndexFunc(candidates, func(c *strategy.Candidate) bool { return c.Name == t.Holder })
 	if i >= 0 && t.Ended.IsZero() {
@@ -124,7 +128,8 @@ func (t *Term) SeeCandidates(candidates []*strategy.Candidate) {
 	}
 }
 
-// isImmediateSuccessor reports whether a process that started at that time has taken over from the holder's, with no time for another cause.
+// isImmediateSuccessor reports whether a process started within one lease duration of the holder's last renewal, and so counts as the
+// holder's replacement.
 func (t *Term) isImmediateSuccessor(startedAt time.Time) bool {
 	delay := startedAt.Sub(t.Stamp.Time())
 	return -time.Second < delay && delay < t.Duration

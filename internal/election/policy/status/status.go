@@ -33,24 +33,25 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// maxStatusText is how many bytes a text in the status of a LeasePolicy may have.
+// maxStatusText is the maximum length, in bytes, of a string in the status of a LeasePolicy.
 const maxStatusText = 1024
 
 // Input is what the status of a policy depends on.
 type Input struct {
-	// Leases explains those that the policy names or matches, in order of their names.
+	// Leases yields an explanation for each lease that the policy names or matches, ordered by name.
 	Leases   iter.Seq[*election.Explanation]
 	Settings *policy.Settings
-	// WatchesPods is set if the coordinator runs with config/pods.
+	// WatchesPods is set if the coordinator watches Pods, as it does when installed with config/pods.
 	WatchesPods bool
-	// PodsOutdated reports whether the Pods of the lease that Leases has just yielded may have changed unseen. Without it, none have.
+	// PodsOutdated reports whether the coordinator's view of a lease's Pods may be stale. It is called for the lease that Leases has just
+	// yielded. If it is nil, the view is current.
 	PodsOutdated func(types.NamespacedName) bool
-	// Stored is the status so far. A condition keeps its time unless it changes, and then gets Now.
+	// Stored is the policy's current status. A condition keeps its lastTransitionTime unless its status changes, and then gets Now.
 	Stored v1alpha1.LeasePolicyStatus
 	Now    time.Time
 }
 
-// Of returns the status of the policy. It has no time or count that a renewal would change.
+// Of returns the status of the policy. The status contains no time or count that a renewal would change.
 func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 	var leases []gradedLease
 	var leaders []string
@@ -91,7 +92,9 @@ func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 		meta.RemoveStatusCondition(&status.Conditions, v1alpha1.LeasePolicyStalled)
 	}
 	for _, condition := range conditions {
-		condition.ObservedGeneration, condition.LastTransitionTime, condition.Message = p.Generation, metav1.NewTime(in.Now), truncate(condition.Message)
+		condition.ObservedGeneration = p.Generation
+		condition.LastTransitionTime = metav1.NewTime(in.Now)
+		condition.Message = truncate(condition.Message)
 		meta.SetStatusCondition(&status.Conditions, condition)
 	}
 	return status
@@ -104,14 +107,14 @@ type gradedLease struct {
 
 func (l gradedLease) summary() string { return fmt.Sprintf("Lease %s: %s", l.Name, l.Message) }
 
-// unmatchedPatterns returns the names and patterns of the policy that no existing Lease has.
+// unmatchedPatterns returns the entries of the policy's spec.leases that match no existing Lease.
 func unmatchedPatterns(p *policy.Policy, leases []gradedLease) []strategy.Pattern {
 	return slices.DeleteFunc(slices.Clone(p.Leases), func(pattern strategy.Pattern) bool {
 		return slices.ContainsFunc(leases, func(l gradedLease) bool { return l.Reason != v1alpha1.PolicyLeaseNotFound && pattern.Matches(l.Name) })
 	})
 }
 
-// policyVerdict sums the leases up. They are in order of their grades.
+// policyVerdict combines the verdicts on the leases into the verdict on the whole policy. leases must be sorted worst grade first.
 func policyVerdict(p *policy.Policy, leases []gradedLease, unmatched []strategy.Pattern, settings *policy.Settings) verdict {
 	unreadyCount := slices.IndexFunc(leases, func(l gradedLease) bool { return l.grade >= gradeIdle })
 	if unreadyCount < 0 {
@@ -123,7 +126,7 @@ func policyVerdict(p *policy.Policy, leases []gradedLease, unmatched []strategy.
 	case unknownMessage != "":
 		return brokenVerdict(v1alpha1.PolicyUnknownStrategy, unknownMessage)
 	case unreadyCount == 0 && (len(unmatched) > 0 || len(leases) == 0):
-		// Of all that leaves a policy ready, only this may be a typo that no later holder reveals.
+		// Report a missing Lease before any other idle state: it may be due to a typo, which no later holder would reveal.
 		return idleVerdict(v1alpha1.PolicyLeaseNotFound, noLeaseMessage(p, unmatched)+" Check spec.leases, unless the controller has yet to start.")
 	}
 	worst := leases[0]
@@ -144,7 +147,7 @@ func noLeaseMessage(p *policy.Policy, unmatched []strategy.Pattern) string {
 	return fmt.Sprintf("No Lease in namespace %s matches %q.", p.Key.Namespace, unmatched)
 }
 
-// hasLeaderCondition returns the condition HasLeader.
+// hasLeaderCondition returns the policy's HasLeader condition.
 func hasLeaderCondition(p *policy.Policy, leases []gradedLease, unmatched []strategy.Pattern) metav1.Condition {
 	var leaderless []string
 	for _, l := range leases {
@@ -171,7 +174,10 @@ func hasLeaderCondition(p *policy.Policy, leases []gradedLease, unmatched []stra
 }
 
 func leaseStatus(explanation *election.Explanation, v verdict, in Input) v1alpha1.LeaseStatus {
-	status := v1alpha1.LeaseStatus{Name: explanation.Key.Name, Strategy: string(explanation.Strategy), Leader: explanation.Leader(), Standbys: int32(explanation.Standbys()), VersionSkew: explanation.Skew()}
+	status := v1alpha1.LeaseStatus{
+		Name: explanation.Key.Name, Strategy: string(explanation.Strategy), Leader: explanation.Leader(),
+		Standbys: int32(explanation.Standbys()), VersionSkew: explanation.Skew(),
+	}
 	status.Reason = v.reason
 	status.Message = v.message
 	if leader := explanation.Leading(); leader != nil {
@@ -183,12 +189,13 @@ func leaseStatus(explanation *election.Explanation, v verdict, in Input) v1alpha
 		if !leader.Binary.Unreleased() {
 			status.Version = leader.Binary.Text
 		}
-		if status.FastFailover = explanation.Failover.Fast(); !status.FastFailover {
+		status.FastFailover = explanation.Failover.Fast()
+		if !status.FastFailover {
 			status.FastFailoverReason = string(explanation.Failover.Obstacle())
 			status.FastFailoverMessage = toSentence(explanation.Failover.Sentence())
 		}
 	}
-	// Most of these are written by other clients, and the API server would refuse the whole status for one that is too long.
+	// Other clients supply most of these strings, and the API server would reject the whole status if any string were too long.
 	for _, text := range []*string{
 		&status.Message, &status.Strategy, &status.Leader, &status.Pod, &status.Node, &status.Version, &status.VersionSkew, &status.FastFailoverMessage,
 	} {
@@ -197,10 +204,10 @@ func leaseStatus(explanation *election.Explanation, v verdict, in Input) v1alpha
 	return status
 }
 
-// toSentence makes one of a phrase that begins with an ordinary word.
+// toSentence capitalizes a phrase and appends a period. The phrase must begin with an ordinary word, not with an object's name.
 func toSentence(phrase string) string { return strings.ToUpper(phrase[:1]) + phrase[1:] + "." }
 
-// summarizeNames returns "a", or "a and 2 more".
+// summarizeNames returns the first name and the number of other names, such as "a" or "a and 2 more".
 func summarizeNames(names []string) string {
 	if len(names) > 1 {
 		return fmt.Sprintf("%s and %d more", names[0], len(names)-1)
@@ -208,7 +215,7 @@ func summarizeNames(names []string) string {
 	return strings.Join(names, "")
 }
 
-// truncate shortens a text to what a status may hold.
+// truncate shortens text to at most maxStatusText bytes.
 func truncate(text string) string {
 	if len(text) <= maxStatusText {
 		return text

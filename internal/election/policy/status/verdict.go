@@ -33,19 +33,19 @@ import (
 type grade uint8
 
 const (
-	// gradeStalled fails a deploy at once, so it rests only on the spec and the Lease. Whatever else is amiss, a rollout that is under
-	// way may mend it: one of the workload, of the coordinator or of another policy.
+	// gradeStalled makes deployment tools fail at once, so it depends only on the spec and the Lease. Any other problem may be fixed by a
+	// rollout in progress, whether of the workload, the coordinator or another policy.
 	gradeStalled grade = iota
-	// gradeBroken keeps a deploy waiting, and fails it if it lasts.
+	// gradeBroken means that the policy does not work. Deployment tools wait, and fail at their timeout.
 	gradeBroken
-	// gradePending is not known yet.
+	// gradePending means that the coordinator does not know yet whether the policy works.
 	gradePending
-	// gradeIdle leaves the coordinator nothing to do, through no fault of the policy.
+	// gradeIdle means that the policy is correct, but the coordinator has nothing to do, for example because the lease is paused.
 	gradeIdle
 	gradeCoordinated
 )
 
-// verdict is how a policy works, for one lease or for all.
+// verdict says whether a policy works and why, for one lease or for all of its leases.
 type verdict struct {
 	grade           grade
 	reason, message string
@@ -58,7 +58,7 @@ func pendingVerdict(message string) verdict {
 }
 func idleVerdict(reason, message string) verdict { return verdict{gradeIdle, reason, message} }
 
-// readyCondition returns the readyCondition Ready.
+// readyCondition returns the verdict as the policy's Ready condition.
 func (v verdict) readyCondition() metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.LeasePolicyReady, Status: metav1.ConditionTrue, Reason: v.reason, Message: v.message}
 	switch v.grade {
@@ -71,11 +71,13 @@ func (v verdict) readyCondition() metav1.Condition {
 	return c
 }
 
-// leaseVerdict returns the first thing that keeps the policy from working for a lease, in the order in which they have to be fixed.
+// leaseVerdict returns the verdict on one lease. Of several problems, it reports the problem that must be fixed first.
 func leaseVerdict(p *policy.Policy, explanation *election.Explanation, in Input) verdict {
 	hasRegisteredCandidates := explanation.Adoption == nil && len(explanation.Ranking) > 0
 	adoptsPods := !hasRegisteredCandidates && explanation.Resolved.Pods.Value.Selector != ""
-	switch unknownMessage, overriddenMessage := unknownStrategyMessage(p, in.Settings), overrideMessage(p, explanation.Resolved); {
+	unknownMessage := unknownStrategyMessage(p, in.Settings)
+	overriddenMessage := overrideMessage(p, explanation.Resolved)
+	switch {
 	case unknownMessage != "":
 		return brokenVerdict(v1alpha1.PolicyUnknownStrategy, unknownMessage)
 	case isNeverCoordinated(explanation):
@@ -83,7 +85,8 @@ func leaseVerdict(p *policy.Policy, explanation *election.Explanation, in Input)
 	case overriddenMessage != "":
 		return brokenVerdict(v1alpha1.PolicyOverridden, overriddenMessage)
 	case adoptsPods && !in.WatchesPods:
-		return brokenVerdict(v1alpha1.PolicyPodsNotWatched, "The coordinator does not watch Pods. Install it with config/pods, or with the chart's pods.enabled=true.")
+		return brokenVerdict(v1alpha1.PolicyPodsNotWatched,
+			"The coordinator does not watch Pods. Install it with config/pods, or with the chart's pods.enabled=true.")
 	case explanation.Lease == nil:
 		return idleVerdict(v1alpha1.PolicyLeaseNotFound, "The Lease does not exist. The policy takes effect when it is created.")
 	case adoptsPods:
@@ -102,14 +105,15 @@ func isNeverCoordinated(explanation *election.Explanation) bool {
 
 const noCandidatesMessage = "No candidate is registered for it. If it uses plain leader election, name its Pods in spec.pods."
 
-// wasAppointed reports whether the holder was a registered candidate when its term began. Its LeaseCandidate may go with its Pod,
-// before its claim expires.
+// wasAppointed reports whether the holder was a registered candidate when its term began. The holder's LeaseCandidate may have been deleted
+// with its Pod while the Lease has not expired yet.
 func wasAppointed(explanation *election.Explanation) bool {
 	change, ok := protocol.LastChange(explanation.Lease)
 	return ok && change.Term == 0
 }
 
-// unknownHolderVerdict judges a holder that the policy does not cover. That is a mistake only if the holder is alive.
+// unknownHolderVerdict returns the verdict on a lease whose holder is neither a selected Pod nor a registered candidate. That is a
+// misconfiguration only if the holder is still running.
 func unknownHolderVerdict(explanation *election.Explanation, reason, message string) verdict {
 	if explanation.Unconfirmed {
 		return pendingVerdict(fmt.Sprintf("The coordinator does not know yet whether holder %q is still running. %s", explanation.Identity, message))
@@ -117,7 +121,7 @@ func unknownHolderVerdict(explanation *election.Explanation, reason, message str
 	return brokenVerdict(reason, message)
 }
 
-// unknownStrategyMessage returns a sentence if the coordinator does not have the policy's strategy.
+// unknownStrategyMessage returns a message if the coordinator lacks the policy's strategy, and "" otherwise.
 func unknownStrategyMessage(p *policy.Policy, settings *policy.Settings) string {
 	if p.Strategy == settings.IfKnown(p.Strategy) {
 		return ""
@@ -125,7 +129,7 @@ func unknownStrategyMessage(p *policy.Policy, settings *policy.Settings) string 
 	return fmt.Sprintf("The coordinator has no strategy %q, so spec.strategy is ignored. It has %q.", p.Strategy, settings.Strategies.Names())
 }
 
-// overrideMessage returns a sentence on what takes precedence over the policy; "" if nothing does.
+// overrideMessage returns a message that says what takes precedence over the policy; "" if nothing does.
 func overrideMessage(p *policy.Policy, resolved policy.Resolved) string {
 	switch {
 	case resolved.Policy != nil && resolved.Policy.Key != p.Key:
@@ -157,7 +161,8 @@ func WhyOnlyObserved(s v1alpha1.LeaseStatus) string {
 
 const outdatedPodsMessage = "The coordinator's watch of Pods is interrupted, so it does not know which Pods there are now."
 
-// adoptedLeaseVerdict judges a lease whose candidates are Pods. If they are outdated, it concludes nothing from what they lack.
+// adoptedLeaseVerdict returns the verdict on a lease whose candidates are Pods. If the coordinator's view of the Pods is outdated, a
+// missing Pod or container is not reported as a problem.
 func adoptedLeaseVerdict(explanation *election.Explanation, podsOutdated bool) verdict {
 	pods := explanation.Resolved.Pods.Value
 	selectorText := fmt.Sprintf("selector %s in namespace %s", pods.Selector, cmp.Or(pods.Namespace, explanation.Key.Namespace))
@@ -175,19 +180,23 @@ func adoptedLeaseVerdict(explanation *election.Explanation, podsOutdated bool) v
 	case explanation.Adoption.Problem != "":
 		return brokenVerdict(v1alpha1.PolicyPodsNotWatched, toSentence(onlyObservedPrefix+explanation.Adoption.Problem))
 	case !protocol.Read(explanation.Lease).Expires():
-		// It is a plain lock that a pattern matches, or was created for an elector that has yet to start.
+		// The Lease never expires: it is a simple lock that a pattern happens to match, or was created for an elector that has not started yet.
 		return idleVerdict(v1alpha1.PolicyOnlyObserved, toSentence(explanation.Decision.Why()))
 	case leaderUnmatched && len(explanation.Ranking) == 0:
-		return unknownHolderVerdict(explanation, v1alpha1.PolicyNoMatchingPods, fmt.Sprintf("No Pod matches %s, although %q holds the Lease.", selectorText, explanation.Identity))
+		return unknownHolderVerdict(explanation, v1alpha1.PolicyNoMatchingPods,
+			fmt.Sprintf("No Pod matches %s, although %q holds the Lease.", selectorText, explanation.Identity))
 	case leaderUnmatched:
-		return unknownHolderVerdict(explanation, v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("Holder %q cannot be matched to one of the Pods of %s.", explanation.Leader(), selectorText))
+		return unknownHolderVerdict(explanation, v1alpha1.PolicyHolderNotMatched,
+			fmt.Sprintf("Holder %q cannot be matched to one of the Pods of %s.", explanation.Leader(), selectorText))
 	case len(containerNames) > 0:
-		return brokenVerdict(v1alpha1.PolicyContainerNotFound, fmt.Sprintf("No Pod of %s has a long-running container %q, so failover is not fast. Set spec.pods.container to one of: %s.",
-			selectorText, pods.Container, strings.Join(containerNames, ", ")))
+		return brokenVerdict(v1alpha1.PolicyContainerNotFound,
+			fmt.Sprintf("No Pod of %s has a long-running container %q, so failover is not fast. Set spec.pods.container to one of: %s.",
+				selectorText, pods.Container, strings.Join(containerNames, ", ")))
 	case len(explanation.Ranking) == 0:
 		return idleVerdict(v1alpha1.PolicyNoMatchingPods, noPodMessage)
 	case explanation.MissesHolder:
-		return idleVerdict(v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("It has no leader. Its last holder could not be matched to one of the Pods of %s.", selectorText))
+		return idleVerdict(v1alpha1.PolicyHolderNotMatched,
+			fmt.Sprintf("It has no leader. Its last holder could not be matched to one of the Pods of %s.", selectorText))
 	case explanation.ObservedOnly != "":
 		return brokenVerdict(v1alpha1.PolicyOnlyObserved, toSentence(onlyObservedPrefix+explanation.ObservedOnly))
 	}
@@ -198,8 +207,8 @@ func adoptedLeaseVerdict(explanation *election.Explanation, podsOutdated bool) v
 	return v
 }
 
-// availableContainers returns the names to choose from, if no replica has the container that is named. One that has it is enough, so
-// that a rollout may rename the container.
+// availableContainers returns the names of the replicas' containers if no replica has the container that the policy names. It returns nil
+// if at least one replica has that container, so that a rollout may rename the container.
 func availableContainers(explanation *election.Explanation) (names []string) {
 	for _, c := range explanation.Ranking {
 		switch {
@@ -214,7 +223,7 @@ func availableContainers(explanation *election.Explanation) (names []string) {
 	return slices.Compact(names)
 }
 
-// electionVerdict judges a lease that has candidates or Pods.
+// electionVerdict returns the verdict on a lease that has candidates or Pods, from the coordinator's current decision.
 func electionVerdict(explanation *election.Explanation) verdict {
 	switch explanation.Decision.Reason {
 	case election.ReasonPaused:
@@ -222,12 +231,14 @@ func electionVerdict(explanation *election.Explanation) verdict {
 	case election.ReasonInTree, election.ReasonUnsteerable, election.ReasonStrategyConflict:
 		return brokenVerdict(v1alpha1.PolicyOnlyObserved, toSentence(explanation.Decision.Why()))
 	case election.ReasonForeignStrategy:
-		return brokenVerdict(v1alpha1.PolicyUnknownStrategy, fmt.Sprintf("The coordinator has no strategy %q. Name another in spec.strategy.", explanation.Strategy))
+		return brokenVerdict(v1alpha1.PolicyUnknownStrategy,
+			fmt.Sprintf("The coordinator has no strategy %q. Name another in spec.strategy.", explanation.Strategy))
 	case election.ReasonNoAdmissibleCandidate:
 		return idleVerdict(v1alpha1.PolicyNoCandidates, toSentence(explanation.Decision.Why()))
 	case election.ReasonHolderNotCoordinated:
 		if explanation.Adoption == nil && !wasAppointed(explanation) {
-			return unknownHolderVerdict(explanation, v1alpha1.PolicyHolderNotMatched, fmt.Sprintf("Holder %q is none of the registered candidates.", explanation.Identity))
+			return unknownHolderVerdict(explanation, v1alpha1.PolicyHolderNotMatched,
+				fmt.Sprintf("Holder %q is none of the registered candidates.", explanation.Identity))
 		}
 	}
 	return verdict{grade: gradeCoordinated, reason: v1alpha1.PolicyCoordinated}

@@ -148,7 +148,7 @@ func (c *Configuration) chooseStrategies(f *faults) {
 		for i, entry := range c.file.says.LeaseStrategies {
 			name := strategy.FullName(entry.Strategy)
 			if err := isEnabled(name, known, enabled); name != "" && err != nil {
-				f.inFile(fmt.Errorf("%s: %w", leaseStrategiesField.Index(i).Child("strategy"), err))
+				f.inField(leaseStrategiesField.Index(i).Child("strategy"), err)
 			}
 		}
 	}
@@ -218,14 +218,14 @@ func (c *Configuration) fileOverrides(f *faults) []strategy.Override {
 		}
 		override, err := strategy.NewOverride(entry.Lease, coordinationv1.CoordinatedLeaseStrategy(entry.Strategy))
 		if err != nil {
-			f.inFile(fmt.Errorf("%s: %w", at.Child("lease"), err))
+			f.inField(at.Child("lease"), err)
 			continue
 		}
 		overrides = append(overrides, override)
 	}
 	_, err := strategy.NewOverrides(nil, overrides)
 	for _, fault := range parts(err) {
-		f.inFile(fmt.Errorf("%s: %w", leaseStrategiesField, fault))
+		f.inField(leaseStrategiesField, fault)
 	}
 	return overrides
 }

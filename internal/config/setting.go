@@ -149,14 +149,21 @@ func (f *faults) unread(s *setting) bool {
 	return s != nil && f.of.file.isUnread(s.field) && !f.of.flags.given(s.flag)
 }
 
-// inFile adds a fault of the configuration file, whose text begins with a field's path. A field that could not be read has
-// been reported already, and does not count as missing.
+// inFile adds a fault of the configuration file. It omits a *field.Error about a field that could not be read: that field has been
+// reported already, and does not count as missing.
 func (f *faults) inFile(err error) {
 	file := f.of.file
-	path, _, _ := strings.Cut(err.Error(), ": ")
-	fault := (*field.Error)(nil)
-	if file.isUnread(path) || errors.As(err, &fault) && fault.Type == field.ErrorTypeRequired && file.incomplete(path) {
-		return
+	if fault, ok := errors.AsType[*field.Error](err); ok {
+		if file.isUnread(fault.Field) || fault.Type == field.ErrorTypeRequired && file.incomplete(fault.Field) {
+			return
+		}
 	}
 	f.list = append(f.list, ofFile(file.name, err))
+}
+
+// inField adds a fault of a field of the configuration file, unless that field could not be read.
+func (f *faults) inField(path *field.Path, err error) {
+	if !f.of.file.isUnread(path.String()) {
+		f.inFile(fmt.Errorf("%s: %w", path, err))
+	}
 }

@@ -112,6 +112,9 @@ type LeaseTerm struct {
 	// endMessage says it for people. It also says why the failover had to wait for the Lease to expire, if it did.
 	// +optional
 	EndMessage string `json:"endMessage,omitempty"`
+	// endUnseen is true if endReason is Unknown because no coordinator watched the term end. The end may have been planned.
+	// +optional
+	EndUnseen bool `json:"endUnseen,omitempty"`
 	// gaps are the longest times in which the holder did not renew, oldest first. The last one may have ended the term.
 	// +optional
 	// +listType=atomic

@@ -181,6 +181,11 @@ type LeaseStatus struct {
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	Message string `json:"message,omitempty"`
+	// onlyObservedCause is the part of message that says why the coordinator only observes an adopted Lease, if the cause lies in
+	// its Pods or its elector.
+	// +optional
+	// +kubebuilder:validation:MaxLength=1024
+	OnlyObservedCause string `json:"onlyObservedCause,omitempty"`
 	// strategy is the strategy that is in effect for the Lease.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024

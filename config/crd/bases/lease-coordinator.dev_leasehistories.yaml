@@ -117,6 +117,11 @@ spec:
                       description: endReason is why the term ended, in one word, as
                         far as a coordinator has seen.
                       type: string
+                    endUnseen:
+                      description: endUnseen is true if endReason is Unknown because
+                        no coordinator watched the term end. The end may have been
+                        planned.
+                      type: boolean
                     ended:
                       description: ended is when it ended. After a crash, that is
                         the last renewal. It is missing in the present term, and where

@@ -81,12 +81,12 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          LeasePolicy says how some Leases of its namespace are coordinated, and its status says whether that works. It may exist before
-          the Leases do, and deleting it undoes it.
+          LeasePolicy configures how Leases in its namespace are coordinated, and its status reports whether that works. It may be created before
+          the Leases exist. Deleting the policy reverts its effects.
 
-          The coordinator's flags and configuration file take precedence over it. It takes precedence over the annotations of a Lease, and
-          over what candidates ask for. Of several policies that match a Lease, only one counts: the one that matches most specifically,
-          and of those the oldest.
+          The coordinator's flags and configuration file take precedence over a policy. A policy takes precedence over the annotations of a Lease,
+          and over the strategy that candidates request. If several policies match a Lease, only the most specific match applies, and the oldest
+          policy wins a tie.
         properties:
           apiVersion:
             description: |-
@@ -106,7 +106,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec says which Leases are meant, and how they are coordinated.
+            description: spec selects the Leases, and says how they are coordinated.
             properties:
               ignoreCordons:
                 description: ignoreCordons keeps leadership on a node that is cordoned.
@@ -114,8 +114,8 @@ spec:
                 type: boolean
               leases:
                 description: |-
-                  leases are names of Leases in the policy's namespace, or patterns: "*" stands for any characters, "?" for one, and "[a-f]"
-                  for one of a set.
+                  leases are names of Leases in the policy's namespace, or patterns: "*" matches any characters, "?" matches one character, and "[a-f]"
+                  matches one character of a set.
                 items:
                   maxLength: 253
                   type: string
@@ -128,8 +128,8 @@ spec:
                 type: array
                 x-kubernetes-list-type: set
               minTerm:
-                description: minTerm is how long a healthy leader stays before a better
-                  candidate replaces it, such as "10m". Default 0.
+                description: minTerm is how long a healthy leader leads before a better
+                  candidate may replace it, such as "10m". Default 0.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -139,19 +139,20 @@ spec:
                     && duration(self) <= duration('8760h')
               pods:
                 description: |-
-                  pods adopts the Leases: it names the Pods that compete for them by plain leader election. The coordinator must be installed
-                  with config/pods. Leave it out for Leases whose candidates register themselves.
+                  pods selects the Pods that compete for the Leases by plain leader election, so that the coordinator adopts the Leases. The coordinator
+                  must be installed with config/pods. Omit this field for Leases whose candidates register themselves.
                 properties:
                   container:
                     description: |-
-                      container is the one that both holds the Lease and does the leader's work. Its exit then ends the term. Without it, all
-                      containers of the Pod must have exited.
+                      container names the container that both holds the Lease and does the leader's work. The term ends when this container exits. If no
+                      container is named, all containers of the Pod must have exited.
                     maxLength: 63
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     type: string
                   namespace:
-                    description: 'namespace is that of the Pods. Default: the policy''s.
-                      To name another, you need permission to list Pods there.'
+                    description: |-
+                      namespace is the namespace of the Pods, by default the policy's namespace. To name another namespace, you need permission to list Pods
+                      there.
                     maxLength: 63
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     type: string
@@ -222,8 +223,8 @@ spec:
                 type: object
               preemption:
                 description: |-
-                  preemption says whether a healthy leader is replaced by a candidate that ranks above it. An operator's hand-off or drain
-                  replaces it in either case. Default Allowed.
+                  preemption says whether a healthy leader is replaced by a candidate that ranks above it. An operator's hand-off or drain replaces the
+                  leader regardless of this field. Default Allowed.
                 enum:
                 - Allowed
                 - Never
@@ -243,8 +244,8 @@ spec:
             - leases
             type: object
           status:
-            description: status is written by the active coordinator when it changes,
-              and never for a renewal.
+            description: status is written by the active coordinator whenever it changes.
+              A renewal of a Lease does not change it.
             properties:
               conditions:
                 description: |-
@@ -315,8 +316,9 @@ spec:
                 maxLength: 1024
                 type: string
               leases:
-                description: leases are the Leases that the policy matches or names,
-                  by name. Of more than 100, those that are not coordinated are preferred.
+                description: |-
+                  leases lists the Leases that the policy matches or names, sorted by name. If there are more than 100, the list is truncated, and
+                  coordinated Leases are omitted first.
                 items:
                   description: LeaseStatus is the state of one Lease of a policy.
                   properties:
@@ -326,30 +328,38 @@ spec:
                         expires.
                       type: boolean
                     fastFailoverMessage:
-                      description: fastFailoverMessage says why fastFailover is false.
+                      description: fastFailoverMessage is a human-readable explanation
+                        of why fastFailover is false.
                       maxLength: 1024
                       type: string
                     fastFailoverReason:
-                      description: fastFailoverReason says in one word why fastFailover
+                      description: fastFailoverReason is a CamelCase reason why fastFailover
                         is false.
                       maxLength: 64
                       type: string
                     leader:
                       description: leader is the name of the leading candidate or
-                        Pod, or else the holder's identity. It is missing while nobody
-                        leads.
+                        Pod, or else the holder's identity. It is omitted while the
+                        Lease has no leader.
                       maxLength: 1024
                       type: string
                     message:
-                      description: message says as a sentence why it is not.
+                      description: message is a human-readable explanation of why
+                        the Lease is not coordinated.
                       maxLength: 1024
                       type: string
                     name:
-                      description: name is that of the Lease.
+                      description: name is the name of the Lease.
                       maxLength: 253
                       type: string
                     node:
                       description: node is the leader's node, if that is known.
+                      maxLength: 1024
+                      type: string
+                    onlyObservedCause:
+                      description: |-
+                        onlyObservedCause is the part of message that says why the coordinator only observes an adopted Lease, if the cause lies in
+                        its Pods or its elector.
                       maxLength: 1024
                       type: string
                     pod:
@@ -357,8 +367,9 @@ spec:
                       maxLength: 1024
                       type: string
                     reason:
-                      description: reason is Coordinated, or else why the coordinator
-                        does not choose the leader of this Lease now.
+                      description: reason is Coordinated, or else a CamelCase reason
+                        why the coordinator does not currently choose the leader of
+                        this Lease.
                       maxLength: 64
                       type: string
                     standbys:
@@ -367,7 +378,8 @@ spec:
                       minimum: 0
                       type: integer
                     strategy:
-                      description: strategy is the one that is in effect.
+                      description: strategy is the strategy that is in effect for
+                        the Lease.
                       maxLength: 1024
                       type: string
                     version:
@@ -375,8 +387,9 @@ spec:
                       maxLength: 1024
                       type: string
                     versionSkew:
-                      description: versionSkew is a sentence if the leader is newer
-                        than a standby, although the strategy prefers the oldest version.
+                      description: versionSkew is a warning that is set if the leader
+                        is newer than a standby, although the strategy prefers the
+                        oldest version.
                       maxLength: 1024
                       type: string
                   required:

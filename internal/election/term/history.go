@@ -78,6 +78,7 @@ func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm, takeUp *time.Du
 		}
 		if terms[0].Unobserved && last.EndReason == "" {
 			last.EndReason, last.EndMessage = v1alpha1.EndUnknown, Unseen
+			last.EndUnseen = true
 		}
 	}
 	if present.Leaderless != nil {
@@ -103,6 +104,7 @@ func Settle(terms []v1alpha1.LeaseTerm, l *coordinationv1.Lease, vacantSince tim
 			setGaps(newest, gapsBut(*newest, newest.Ended))
 		}
 		newest.Ended, newest.EndReason, newest.EndMessage = nil, "", ""
+		newest.EndUnseen = false
 	case !vacantSince.IsZero() && newest.Ended.IsZero():
 		newest.Ended = new(metav1.NewMicroTime(vacantSince))
 	}

@@ -96,7 +96,7 @@ func withLoss(terms []v1alpha1.LeaseTerm, loss Loss) []v1alpha1.LeaseTerm {
 	}
 	terms = slices.Clone(terms)
 	t := &terms[i]
-	if storedHasEvidence := loss.Inferred && t.EndReason != "" && !IsUnseen(t.EndMessage); storedHasEvidence {
+	if storedHasEvidence := loss.Inferred && t.EndReason != "" && !EndedUnseen(*t); storedHasEvidence {
 		return terms
 	}
 	// Keep a stored message that extends this message: the coordinator that was active may have appended why the failover waited.
@@ -104,6 +104,7 @@ func withLoss(terms []v1alpha1.LeaseTerm, loss Loss) []v1alpha1.LeaseTerm {
 	if hasEnded := i > 0 || !t.Ended.IsZero(); hasEnded && !loss.Resumed && !storedHasMoreDetail {
 		t.EndReason = loss.Reason
 		t.EndMessage = protocol.Shorten(loss.Message, maxMessage)
+		t.EndUnseen = loss.Inferred && loss.Reason == v1alpha1.EndUnknown
 	}
 	// Replace any gap that was stored for an earlier explanation of the same loss.
 	gaps := gapsBut(*t, loss.Since.MicroTime())

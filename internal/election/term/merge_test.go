@@ -15,6 +15,7 @@
 package term
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -102,6 +103,52 @@ func TestOnlyWhoAttendedSaysWhyTheFailoverWaited(t *testing.T) {
 		}
 		if a := play(absence, attended)[1]; !strings.Contains(a.EndMessage, why) {
 			t.Errorf("%s, after one that attended: got %+v", name, a)
+		}
+	}
+}
+
+func TestUnseenEnd(t *testing.T) {
+	w := newWorld()
+	w.now = 120
+	w.subject.SeeUnwatched()
+	w.passOn("b", w.subject)
+	written := w.store(nil, time.Time{})
+	for name, change := range map[string]func(*v1alpha1.LeaseTerm){
+		"reworded":               func(t *v1alpha1.LeaseTerm) { t.EndMessage = "other words" },
+		"pruned by an older CRD": func(t *v1alpha1.LeaseTerm) { t.EndUnseen = false },
+		"written by a release": func(t *v1alpha1.LeaseTerm) {
+			t.EndUnseen = false
+			t.EndMessage = "the cause is unknown, because the coordinator did not see it happen; check its Pod's log"
+		},
+	} {
+		stored := slices.Clone(written)
+		change(&stored[1])
+		if !EndedUnseen(stored[1]) {
+			t.Errorf("%s: the end of %+v counts as seen", name, stored[1])
+		}
+		outage := Loss{Holder: stored[1].Holder, Acquired: w.subject.past[0].Acquired, Reason: v1alpha1.EndAPIServerUnavailable, Inferred: true}
+		if got := withLoss(stored, outage)[1]; got.EndReason != outage.Reason || got.EndUnseen {
+			t.Errorf("%s: an inferred outage did not replace the unseen end: %+v", name, got)
+		}
+	}
+
+	pruned := slices.Clone(written)
+	pruned[1].EndUnseen = false
+	if got := w.store(pruned, time.Time{}); !reflect.DeepEqual(got, pruned) {
+		t.Errorf("a pruned history would be written again: %+v", got)
+	}
+	if skipped := Add([]v1alpha1.LeaseTerm{{Holder: "a"}}, v1alpha1.LeaseTerm{Holder: "c", From: "b"}, nil)[1]; !skipped.EndUnseen {
+		t.Errorf("the end before a missed term counts as seen: %+v", skipped)
+	}
+	if resumed := Settle(written[1:], w.subject.past[0].lease, time.Time{})[0]; resumed.EndUnseen {
+		t.Errorf("a term that goes on has an unseen end: %+v", resumed)
+	}
+	for _, seen := range []v1alpha1.LeaseTerm{
+		{EndReason: v1alpha1.EndUnknown, EndMessage: "the cause is unknown; check its Pod's log"},
+		{EndReason: v1alpha1.EndExited, EndUnseen: true},
+	} {
+		if EndedUnseen(seen) {
+			t.Errorf("the end of %+v counts as unseen", seen)
 		}
 	}
 }

@@ -130,7 +130,7 @@ func policyVerdict(p *policy.Policy, leases []gradedLease, unmatched []strategy.
 		return idleVerdict(v1alpha1.PolicyLeaseNotFound, noLeaseMessage(p, unmatched)+" Check spec.leases, unless the controller has yet to start.")
 	}
 	worst := leases[0]
-	v := verdict{worst.grade, worst.Reason, worst.summary()}
+	v := verdict{grade: worst.grade, reason: worst.Reason, message: worst.summary()}
 	switch {
 	case unreadyCount > 1:
 		v.message = fmt.Sprintf("%d leases are not ready. %s", unreadyCount, v.message)
@@ -180,6 +180,7 @@ func leaseStatus(explanation *election.Explanation, v verdict, in Input) v1alpha
 	}
 	status.Reason = v.reason
 	status.Message = v.message
+	status.OnlyObservedCause = v.onlyObservedCause
 	if leader := explanation.Leading(); leader != nil {
 		status.Node = leader.Node
 		status.Pod = explanation.Failover.Pod
@@ -197,7 +198,8 @@ func leaseStatus(explanation *election.Explanation, v verdict, in Input) v1alpha
 	}
 	// Other clients supply most of these strings, and the API server would reject the whole status if any string were too long.
 	for _, text := range []*string{
-		&status.Message, &status.Strategy, &status.Leader, &status.Pod, &status.Node, &status.Version, &status.VersionSkew, &status.FastFailoverMessage,
+		&status.Message, &status.OnlyObservedCause, &status.Strategy, &status.Leader, &status.Pod, &status.Node, &status.Version,
+		&status.VersionSkew, &status.FastFailoverMessage,
 	} {
 		*text = truncate(*text)
 	}

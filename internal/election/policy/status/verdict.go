@@ -49,14 +49,30 @@ const (
 type verdict struct {
 	grade           grade
 	reason, message string
+	// onlyObservedCause is the value for the field of that name in v1alpha1.LeaseStatus.
+	onlyObservedCause string
 }
 
-func stalledVerdict(reason, message string) verdict { return verdict{gradeStalled, reason, message} }
-func brokenVerdict(reason, message string) verdict  { return verdict{gradeBroken, reason, message} }
-func pendingVerdict(message string) verdict {
-	return verdict{gradePending, v1alpha1.PolicyPending, message}
+func stalledVerdict(reason, message string) verdict {
+	return verdict{grade: gradeStalled, reason: reason, message: message}
 }
-func idleVerdict(reason, message string) verdict { return verdict{gradeIdle, reason, message} }
+
+func brokenVerdict(reason, message string) verdict {
+	return verdict{grade: gradeBroken, reason: reason, message: message}
+}
+
+func pendingVerdict(message string) verdict {
+	return verdict{grade: gradePending, reason: v1alpha1.PolicyPending, message: message}
+}
+
+func idleVerdict(reason, message string) verdict {
+	return verdict{grade: gradeIdle, reason: reason, message: message}
+}
+
+// onlyObservedVerdict returns the verdict on an adopted lease that the coordinator cannot steer, for the given cause.
+func onlyObservedVerdict(reason, cause string) verdict {
+	return verdict{grade: gradeBroken, reason: reason, message: "It is only observed: " + cause + ".", onlyObservedCause: cause}
+}
 
 // readyCondition returns the verdict as the policy's Ready condition.
 func (v verdict) readyCondition() metav1.Condition {
@@ -135,7 +151,8 @@ func overrideMessage(p *policy.Policy, resolved policy.Resolved) string {
 	case resolved.Policy != nil && resolved.Policy.Key != p.Key:
 		return fmt.Sprintf("LeasePolicy %s takes precedence, because it matches more specifically or is older.", resolved.Policy.Key.Name)
 	case p.Pods.Selector != "" && p.Pods != resolved.Pods.Value:
-		return fmt.Sprintf("adoptedLeases in the coordinator's configuration file takes precedence over spec.pods, with selector %s.", resolved.Pods.Value.Selector)
+		return fmt.Sprintf("adoptedLeases in the coordinator's configuration file takes precedence over spec.pods, with selector %s.",
+			resolved.Pods.Value.Selector)
 	case p.Strategy != "" && p.Strategy != resolved.Strategy.Value && resolved.Strategy.Source == strategy.SourceFlag:
 		return fmt.Sprintf("The coordinator's --lease-strategy takes precedence over spec.strategy, with %s.", resolved.Strategy.Value)
 	case p.Strategy != "" && p.Strategy != resolved.Strategy.Value:
@@ -148,15 +165,24 @@ func overrideMessage(p *policy.Policy, resolved policy.Resolved) string {
 	return ""
 }
 
-const onlyObservedPrefix = "It is only observed: "
-
 // WhyOnlyObserved returns the election.Explanation.ObservedOnly that the status of a lease reports; "" if it reports none.
-func WhyOnlyObserved(s v1alpha1.LeaseStatus) string {
-	why, found := strings.CutPrefix(s.Message, onlyObservedPrefix)
+func WhyOnlyObserved(status v1alpha1.LeaseStatus) string {
+	if status.Reason != v1alpha1.PolicyOnlyObserved && status.Reason != v1alpha1.PolicyPodsNotWatched {
+		return ""
+	}
+	return cmp.Or(status.OnlyObservedCause, causeInReleasedMessage(status.Message))
+}
+
+// causeInReleasedMessage reads the cause from a status without onlyObservedCause: an earlier release wrote the status, or an older CRD
+// pruned the field.
+func causeInReleasedMessage(message string) string {
+	// Released coordinators have stored this text, so it must never change.
+	const releasedPrefix = "It is only observed: "
+	cause, found := strings.CutPrefix(message, releasedPrefix)
 	if !found {
 		return ""
 	}
-	return strings.TrimSuffix(why, ".")
+	return strings.TrimSuffix(cause, ".")
 }
 
 const outdatedPodsMessage = "The coordinator's watch of Pods is interrupted, so it does not know which Pods there are now."
@@ -178,7 +204,7 @@ func adoptedLeaseVerdict(explanation *election.Explanation, podsOutdated bool) v
 	case podsOutdated && lacksPod:
 		return pendingVerdict(outdatedPodsMessage)
 	case explanation.Adoption.Problem != "":
-		return brokenVerdict(v1alpha1.PolicyPodsNotWatched, toSentence(onlyObservedPrefix+explanation.Adoption.Problem))
+		return onlyObservedVerdict(v1alpha1.PolicyPodsNotWatched, explanation.Adoption.Problem)
 	case !protocol.Read(explanation.Lease).Expires():
 		// The Lease never expires: it is a simple lock that a pattern happens to match, or was created for an elector that has not started yet.
 		return idleVerdict(v1alpha1.PolicyOnlyObserved, toSentence(explanation.Decision.Why()))
@@ -198,7 +224,7 @@ func adoptedLeaseVerdict(explanation *election.Explanation, podsOutdated bool) v
 		return idleVerdict(v1alpha1.PolicyHolderNotMatched,
 			fmt.Sprintf("It has no leader. Its last holder could not be matched to one of the Pods of %s.", selectorText))
 	case explanation.ObservedOnly != "":
-		return brokenVerdict(v1alpha1.PolicyOnlyObserved, toSentence(onlyObservedPrefix+explanation.ObservedOnly))
+		return onlyObservedVerdict(v1alpha1.PolicyOnlyObserved, explanation.ObservedOnly)
 	}
 	v := electionVerdict(explanation)
 	if v.grade == gradeCoordinated && !protocol.Steered(explanation.Lease) {

@@ -28,7 +28,7 @@ import (
 // The Lease's last renewal was by a Pod named web-0, whose node's clock is an hour ahead. It expired a claim later.
 func TestLetExpire(t *testing.T) {
 	renewed := time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)
-	seen := &Observations{electors: electors{since: renewed}}
+	seen := &Observations{electors: electors{steeredSince: renewed}}
 	seen.LastTerm = protocol.Term{
 		Holder: "web-0", Cause: protocol.CauseExpired, Stamp: protocol.Stamp(renewed.Add(time.Hour).UnixMicro()),
 		Began: renewed.Add(-2 * time.Second), Renewed: renewed, Ended: renewed.Add(15 * time.Second), Duration: 15 * time.Second,
@@ -51,7 +51,7 @@ func TestLetExpire(t *testing.T) {
 			Candidate: &strategy.Candidate{Name: test.pod, Pod: &strategy.Pod{Started: renewed.Add(test.started)}},
 			Observed:  CandidateObservations{Seen: renewed.Add(test.seen), Initial: test.initial},
 		}
-		if got := a.letExpire(pod); got != test.want {
+		if got := a.letClaimExpire(pod); got != test.want {
 			t.Errorf("%s: got %t, want %t", test.name, got, test.want)
 		}
 	}
@@ -67,12 +67,12 @@ func TestWitnessedExpiry(t *testing.T) {
 		{time.Minute, 15 * time.Second, time.Minute, true},
 		{15 * time.Second, time.Minute, 20 * time.Second, true},
 	} {
-		seen := &Observations{electors: electors{since: at(0)}}
+		seen := &Observations{electors: electors{steeredSince: at(0)}}
 		seen.LastTerm = protocol.Term{Holder: "web-0", Cause: protocol.CauseExpired, Duration: test.own, Renewed: at(0), Ended: at(0).Add(test.watched)}
 		a := adopted{&evaluation{
 			Snapshot: &Snapshot{Observed: seen, Lease: &coordinationv1.Lease{}}, lease: protocol.Lease{Exists: true, Renewed: 1, Duration: test.successors},
 		}}
-		if got := a.acquisition().witnessed; got != test.want {
+		if got := a.acquisition().fullyObserved; got != test.want {
 			t.Errorf("%+v: witnessed is %t", test, got)
 		}
 	}

@@ -21,45 +21,46 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// CandidateObservations is what one coordinator has seen of one candidate over time, by its own clock.
+// CandidateObservations holds what this coordinator has observed about one candidate. Its times are by the coordinator's clock.
 type CandidateObservations struct {
 	// Seen is when this LeaseCandidate, identified by its UID, was first seen.
 	Seen time.Time
-	// Initial is set if it was already there when the coordinator began to watch.
+	// Initial is true if the candidate already existed when the coordinator began to watch.
 	Initial bool
-	// Moved is when the candidate was last seen to renew, or seen to be created; zero if neither was seen.
+	// Moved is when the coordinator last saw the candidate renew or be created. It is zero if neither was seen.
 	Moved time.Time
-	// Pinged is when it was pinged, if it has not renewed since. For a ping that is not delivered yet, it is the time
-	// of the first attempt.
+	// Pinged is when the candidate was last pinged, or zero if it has renewed since. While a ping is undelivered, Pinged is the time of the
+	// first attempt.
 	Pinged time.Time
-	// Unanswered counts the pings since it last moved.
+	// Unanswered counts the pings since the candidate last renewed.
 	Unanswered int
-	// pingedBefore is when the ping before the last was sent, if it has not renewed since.
+	// pingedBefore is when the second-to-last ping was sent, or zero if the candidate has renewed since.
 	pingedBefore time.Time
-	// failures is how many attempts in a row to deliver the last ping have failed, and failed is when the last one did;
-	// zero while the ping is being retried.
+	// failures counts the consecutive failed attempts to deliver the last ping. failed is when the latest attempt failed, or zero while the
+	// ping is being retried.
 	failures int
 	failed   time.Time
-	// Successor is the candidate that was registered after this one on the same host; "" if there is none, or if this
-	// one has renewed since that was seen. See Succession.
+	// Successor is the name of the candidate that registered later on the same host. It is "" if there is none, or if this candidate has
+	// renewed since. See Succession.
 	Successor string
-	// succeeded is when that was seen.
+	// succeeded is when the Successor was first seen.
 	succeeded time.Time
 	// asked is when a ping by any coordinator was first seen, if the candidate has not renewed since.
 	asked time.Time
-	// PrioritySince is when it was first seen with its current priority; meaningless without one.
+	// PrioritySince is when the candidate was first seen with its current priority. It is meaningless for a candidate without a priority.
 	PrioritySince time.Time
 
-	// aliveSince is when its process last started, or answered after a break.
+	// aliveSince is when the candidate's process last started, or answered a ping late.
 	aliveSince time.Time
 
 	uid, instance string
-	// stamp is its last signOfLife.
+	// stamp is the last timestamp that signOfLife returned for the candidate.
 	stamp    time.Time
 	priority int32
 }
 
-// signOfLife returns the stamp that moves when a candidate shows that it runs: its renewal, or the start of a Pod's container.
+// signOfLife returns the timestamp that advances when a candidate shows that it is running: the renewTime of a LeaseCandidate, or the start
+// time of a Pod's container.
 func signOfLife(c *strategy.Candidate) time.Time {
 	if c.Kind == strategy.Adopted {
 		return c.Pod.Started
@@ -72,14 +73,14 @@ func (o CandidateObservations) IsNew(c *strategy.Candidate) bool {
 	return o.Seen.IsZero() || o.uid != c.UID
 }
 
-// See records the candidate as it is now. initial says that it comes from the list with which the coordinator began to
-// watch: such a candidate may have died long ago.
+// See returns the observations updated with the current state of the candidate. initial is true if the candidate comes from the watch's
+// initial list, in which case it may have died long ago.
 func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial bool) CandidateObservations {
-	asked := now
+	pingSeenAt := now
 	instance := c.Annotations[v1alpha1.InstanceAnnotation]
 	stamp := signOfLife(c)
 	if o.uid == c.UID && stamp.Equal(o.stamp) && !o.asked.IsZero() {
-		asked = o.asked
+		pingSeenAt = o.asked
 	}
 	switch {
 	case o.IsNew(c):
@@ -91,7 +92,7 @@ func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial
 			o.Moved = now
 		}
 	case c.Pod != nil && stamp.IsZero():
-		// Its container is not running. That report may be taken back, which is no new start.
+		// The container is not running. Keep the old timestamp, so that a retracted exit report does not look like a restart.
 	case !stamp.Equal(o.stamp):
 		answeredLate := !o.asked.IsZero() && now.Sub(o.asked) > promptAnswer
 		if instance != o.instance || answeredLate {
@@ -110,7 +111,7 @@ func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial
 	o.instance = instance
 	o.asked = time.Time{}
 	if c.PingTime.After(c.Renewed) {
-		o.asked = asked
+		o.asked = pingSeenAt
 	}
 	if c.Priority != o.priority {
 		o.priority = c.Priority
@@ -119,11 +120,11 @@ func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial
 	return o
 }
 
-// justCreated reports whether the creation of a new candidate is a sign of life. If it was only found after missed
-// events, it may have died since. A wrong clock only costs a ping here.
+// justCreated reports whether a new candidate was created recently enough to count as alive. A candidate that was found only after missed
+// watch events may have died since. Clock skew costs no more than an extra ping here.
 func justCreated(c *strategy.Candidate, now time.Time) bool {
-	recent := func(t time.Time) bool { return now.Sub(t).Abs() <= clockTolerance }
-	return recent(signOfLife(c)) && (c.Created.IsZero() || recent(c.Created))
+	isRecent := func(t time.Time) bool { return now.Sub(t).Abs() <= clockTolerance }
+	return isRecent(signOfLife(c)) && (c.Created.IsZero() || isRecent(c.Created))
 }
 
 // lastSign returns when the candidate last gave a sign of life, or was first seen.

@@ -22,41 +22,42 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// electorate is how the candidates of a lease take part in its election. Registered candidates answer pings and are appointed. The
-// Pods of an adopted lease acquire it themselves, and are only steered. No other rule asks which of the two it deals with.
+// electorate hides the difference between the two kinds of candidates from the election rules. Registered candidates answer pings and are
+// appointed by the coordinator. The Pods of an adopted lease acquire it themselves, and the coordinator only steers them.
 type electorate interface {
-	// candidates returns all that compete, in any order.
+	// candidates returns all candidates for the lease, in any order.
 	candidates() []Candidate
-	// nameOf returns the name of the candidate that has a holderIdentity, or else the identity.
+	// nameOf returns the name of the candidate that uses a holderIdentity, or the identity itself if there is no such candidate.
 	nameOf(identity string) string
 	// formerHolder returns the name of the candidate that held the lease before it became vacant; "" if that is not known.
 	formerHolder() string
-	// restarted reports whether a candidate in the place of the present or last holder is a later process.
+	// restarted reports whether a candidate with the same origin as the current or last holder is a newer process than that holder.
 	restarted(*Candidate) bool
-	// unavailable returns why a candidate cannot lead; "" if it can.
+	// unavailable explains why a candidate cannot lead, or returns "" if it can.
 	unavailable(*Candidate) string
-	// absent returns why a candidate that has not been pinged may not compete; "" if nothing suggests that.
+	// absent explains why a candidate that is never pinged is suspected of not competing, or returns "" if it is not suspected.
 	absent(*Verdict) string
-	// exitReportedBy returns until when a candidate that has released the lease may be reported as running although it has exited; zero
-	// for any other candidate.
+	// exitReportedBy returns the time by which the exit of a candidate that released the lease will have been reported. Until then, the
+	// candidate may wrongly appear to be running. It returns zero for any other candidate.
 	exitReportedBy(*Verdict) time.Time
 
-	// leaseStatus returns the phase of the lease. The candidates have been ranked.
+	// leaseStatus returns the phase of the lease. Call it after the candidates have been ranked.
 	leaseStatus() protocol.Status
-	// outOfScope decides about a lease that is left alone, whatever its phase.
-	outOfScope() (d Decision, out bool)
-	// premature decides if it is too early to compare the holder, which is nil if it is no candidate, with the others.
+	// outOfScope returns a decision and true if the coordinator must not run an election for the lease, whatever its phase.
+	outOfScope() (d Decision, skip bool)
+	// premature returns a decision and true if it is too early to compare the holder with the other candidates. holder is nil if the holder
+	// is not a candidate.
 	premature(holder *Verdict) (d Decision, tooEarly bool)
-	// endTerm tells the holder to yield to a better candidate, in a way that it obeys.
+	// endTerm makes the holder yield to next, using a mechanism that the holder obeys.
 	endTerm(holder, next *Verdict) Decision
-	// fillVacancy decides about a vacant lease.
+	// fillVacancy returns the decision for a vacant lease.
 	fillVacancy() Decision
-	// followUp adds to the decision of a phase what has to be kept up in every phase.
+	// followUp extends a decision with the maintenance that is needed in every phase of the lease.
 	followUp(Decision) Decision
 
-	// judge enters in the record how the term ends that the decision ends, or finds ended.
-	judge(Decision, *record)
-	// write completes the Lease that carries out the decision.
+	// updateRecord records the outcome of the term that the decision ends, or that has already ended.
+	updateRecord(Decision, *record)
+	// write adds the fields that are specific to this electorate to the Lease that is written for the decision.
 	write(Decision, *coordinationv1.Lease)
 }
 

@@ -21,79 +21,78 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// judgeHandOff enters in the record how the holder's term ends, and what becomes of a hand-off, by a decision that changes who is to
-// lead (rule 23).
-func (e *evaluation) judgeHandOff(d Decision, r *record) {
+// recordHandOff records the outcome of the holder's term and of any hand-off in progress, if the decision changes the leader (rule 23).
+func (e *evaluation) recordHandOff(d Decision, r *record) {
 	if !slices.Contains([]Action{Prefer, Revoke, ClearPreferred, Appoint}, d.Action) {
 		return
 	}
-	e.judgeHolder(d, r)
-	if t := r.Trial; t.Candidate != "" && (t.Candidate != d.Candidate || d.Action == ClearPreferred) {
-		// The hand-off is called off before the successor has led.
-		undoesOthers := d.Action == ClearPreferred && e.Observed.preferred == "" && t.From != ""
-		goesBack := d.Action == Appoint && d.Candidate == t.From
+	e.recordHolderOutcome(d, r)
+	if lastTrial := r.Trial; lastTrial.Candidate != "" && (lastTrial.Candidate != d.Candidate || d.Action == ClearPreferred) {
+		// The hand-off is canceled before the successor has led.
+		cancelsForeignHandOff := d.Action == ClearPreferred && e.Observed.preferred == "" && lastTrial.From != ""
+		returnsToFormer := d.Action == Appoint && d.Candidate == lastTrial.From
 		switch {
 		case d.heirGone:
-			r.fail(t.origin, stoppedEarly, e.Now)
-		case undoesOthers, goesBack:
-			r.fail(t.origin, reversed, e.Now)
+			r.fail(lastTrial.origin, stoppedEarly, e.Now)
+		case cancelsForeignHandOff, returnsToFormer:
+			r.fail(lastTrial.origin, reversed, e.Now)
 		}
 		r.Trial = trial{}
 	}
 	if d.interrupts && d.Request == "" {
-		r.Trial = trial{origin: e.originOf(d.Candidate), At: second(e.Now)}
+		r.Trial = trial{origin: e.originOf(d.Candidate), At: roundUpToSecond(e.Now)}
 		if d.byStrategy {
 			r.Trial.From = e.named
 		}
 	}
 }
 
-// judgeHolder enters how the term ends that the decision ends or finds ended.
-func (e *evaluation) judgeHolder(d Decision, r *record) {
-	o := e.Observed
-	t := r.Trial
+// recordHolderOutcome records the outcome of the holder's term, which the decision ends or which has already ended.
+func (e *evaluation) recordHolderOutcome(d Decision, r *record) {
+	observed := e.Observed
+	lastTrial := r.Trial
 	holder := cmp.Or(e.named, e.electorate.formerHolder())
-	since := o.HolderSince
-	if o.Appointment != nil {
-		holder = o.Appointment.Holder
+	termStart := observed.HolderSince
+	if observed.Appointment != nil {
+		holder = observed.Appointment.Holder
 	} else if holder == "" || e.lease.Preferred != "" {
-		// A holder that was told to yield was judged then.
+		// If the holder was asked to yield, its outcome was recorded at that time.
 		return
 	}
 	origin := e.originOf(holder)
-	onTrial := t.Candidate == holder
+	onTrial := lastTrial.Candidate == holder
 	if onTrial {
-		// This coordinator may have started later.
-		since = earliest(since, t.At)
+		// This coordinator may have started after the term began.
+		termStart = earliest(termStart, lastTrial.At)
 		r.Trial = trial{}
 	}
-	switch served := e.Now.Sub(since); {
-	case o.Appointment != nil:
+	switch termLength := e.Now.Sub(termStart); {
+	case observed.Appointment != nil:
 		if d.MissedTakeUp() {
 			r.fail(origin, notTakenUp, e.Now)
 		}
-	case (d.Reason == ReasonExpired || d.Reason == ReasonHolderExited) && o.interruptedSince(o.Claim.Seen):
+	case (d.Reason == ReasonExpired || d.Reason == ReasonHolderExited) && observed.interruptedSince(observed.Claim.Seen):
 		// An outage is not the holder's failure. Most programs exit when they cannot renew.
 	case d.Reason == ReasonExpired && e.lease.Renewal(), d.Reason == ReasonHolderExited:
-		if served >= longTerm {
-			r.clear(origin)
+		if termLength >= longTerm {
+			r.clearFailure(origin)
 		}
 		r.fail(origin, expired, e.Now)
 	case d.Reason == ReasonExpired:
-		// It was named before this coordinator began to watch.
+		// The holder was appointed before this coordinator began to watch.
 		if onTrial {
 			r.fail(origin, notTakenUp, e.Now)
 		}
-	case served >= fullTerm:
-		r.clear(origin)
+	case termLength >= fullTerm:
+		r.clearFailure(origin)
 	case onTrial && !d.interrupts:
 		r.fail(origin, stoppedEarly, e.Now)
-	case onTrial && d.byStrategy && d.Candidate == t.From:
+	case onTrial && d.byStrategy && d.Candidate == lastTrial.From:
 		r.fail(origin, reversed, e.Now)
 	}
 }
 
-// member returns the candidate of that name, whether or not they have been ranked; nil if there is none.
+// member returns the candidate with the given name, or nil. It also works before the candidates have been ranked.
 func (e *evaluation) member(name string) *Candidate {
 	if i := slices.IndexFunc(e.members, func(c Candidate) bool { return c.Name == name }); i >= 0 {
 		return &e.members[i]
@@ -101,7 +100,7 @@ func (e *evaluation) member(name string) *Candidate {
 	return nil
 }
 
-// originOf returns where a candidate comes from, as far as that is known: it may have deleted its registration.
+// originOf returns the origin of the named candidate. The result may be incomplete if the candidate has deleted its LeaseCandidate.
 func (e *evaluation) originOf(candidate string) origin {
 	o := origin{Candidate: candidate, Host: cmp.Or(strategy.HostOf(candidate), candidate)}
 	if c := e.member(candidate); c != nil {
@@ -116,13 +115,13 @@ func (e *evaluation) originOf(candidate string) origin {
 	return o
 }
 
-// sharesHost reports whether another candidate of that host was there at the same time as this one, and still is: the
-// nodes may all be called localhost, or several replicas may run on one. Then the host does not identify an origin. A
-// candidate that came only after this one had gone may be the same process, restarted.
+// sharesHost reports whether another candidate on the host ran at the same time as the named candidate, and is still running. That happens
+// if all nodes are called localhost, or if several replicas run on one node. The host then does not identify an origin. A candidate that
+// appeared only after the named one had gone does not count, because it may be the same replica after a restart.
 func (e *evaluation) sharesHost(candidate, host string) bool {
 	lastSeen := e.Observed.Claim.Seen
 	return slices.ContainsFunc(e.members, func(c Candidate) bool {
-		alongside := c.Observed.Seen.Before(lastSeen) && c.Observed.Moved.After(lastSeen)
-		return c.Name != candidate && hostOf(c.Candidate) == host && alongside
+		ranConcurrently := c.Observed.Seen.Before(lastSeen) && c.Observed.Moved.After(lastSeen)
+		return c.Name != candidate && hostOf(c.Candidate) == host && ranConcurrently
 	})
 }

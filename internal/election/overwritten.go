@@ -19,24 +19,24 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// maxRestores is how many times in a row a lease is restored for a holder that does not renew it. The client that overwrites
-// the lease may do so every time, as may an admission webhook.
+// maxRestores limits how many times in a row a Lease is restored for a holder that does not renew it. Without a limit, the coordinator
+// would fight forever with a client or an admission webhook that overwrites the Lease every time.
 const maxRestores = 3
 
-// overwritten restores a Lease that was deleted or edited under its holder. If that would not help, it waits for the claim to
-// expire (rules 13 and 18).
+// overwritten restores a Lease that was deleted or edited while it was held. If restoring would not help, it waits for the claim to expire
+// (rules 13 and 18).
 func (e *evaluation) overwritten() Decision {
-	why := ReasonOverwritten
+	reason := ReasonOverwritten
 	switch e.status.Cause {
 	case protocol.CauseDeleted:
-		why = ReasonLeaseDeleted
+		reason = ReasonLeaseDeleted
 	case protocol.CauseContested:
-		why = ReasonContested
+		reason = ReasonContested
 	}
 	// A plain elector restores its lease itself at its next renewal.
-	plain := e.candidate(e.holder) == nil && e.holder != v1alpha1.RevokedHolder
-	if plain || e.Observed.restores >= maxRestores {
-		return e.awaitVacancy(waiting(why))
+	isPlainElector := e.candidate(e.holder) == nil && e.holder != v1alpha1.RevokedHolder
+	if isPlainElector || e.Observed.restores >= maxRestores {
+		return e.awaitVacancy(waiting(reason))
 	}
-	return Decision{Action: Restore, Reason: why}
+	return Decision{Action: Restore, Reason: reason}
 }

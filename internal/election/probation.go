@@ -22,28 +22,29 @@ import (
 
 // The durations of probation (rule 23).
 const (
-	// probationBase doubles with each failure, up to probationMax. That leaves a minute for the crashed leader's claim and the
-	// hand-off, so that the version rule holds again within five.
+	// A probation lasts probationBase, and doubles with each failure up to probationMax. That leaves one minute for the crashed leader's
+	// claim and the hand-off, so that the version rule holds again within five minutes.
 	probationBase = 30 * time.Second
 	probationMax  = 4 * time.Minute
 
-	// longProbationBase and longProbationMax are for a process that fails again although it has stayed alive, so that staying
-	// alive proves nothing.
+	// longProbationBase and longProbationMax apply to a process that fails repeatedly without restarting. For such a process, staying alive
+	// is no evidence of recovery.
 	longProbationBase = 10 * time.Minute
 	longProbationMax  = 2 * time.Hour
 
-	// fullTerm is how long a leader must have been in office for a clean end to clear the failures of its origin. After
-	// longTerm, any end does.
+	// A term that lasts fullTerm and ends cleanly clears the failures of the leader's origin. A term that lasts longTerm clears them
+	// however it ends.
 	fullTerm = time.Minute
 	longTerm = 30 * time.Minute
 )
 
-// probation is the time that a candidate must stay alive because a term of its origin has failed.
+// probation is the period for which a candidate must stay alive, after a failed term, before a healthy leader yields to it.
 type probation struct {
 	failure
-	// until is zero or in the past if a healthy leader may yield to the candidate.
+	// until is when the probation ends. It is zero or in the past if the candidate is not on probation.
 	until time.Time
-	long  bool
+	// extended is true for the long probation of a process that fails without restarting.
+	extended bool
 }
 
 func (o *Observations) probationOf(c *Candidate) probation {
@@ -52,16 +53,16 @@ func (o *Observations) probationOf(c *Candidate) probation {
 		return probation{}
 	}
 	f := o.Failures[i]
-	alive := c.Observed.aliveSince
-	sameProcess := f.Candidate == c.Name && !alive.After(f.At)
+	aliveSince := c.Observed.aliveSince
+	sameProcess := f.Candidate == c.Name && !aliveSince.After(f.At)
 	failsWhileAlive := f.Streak > 1 && (f.Cause == notTakenUp || f.Cause == reversed)
 	if sameProcess && failsWhileAlive {
 		return probation{f, f.At.Add(backoff(longProbationBase, longProbationMax, f.Streak-2)), true}
 	}
-	return probation{f, latest(f.At, alive).Add(backoff(probationBase, probationMax, f.Count-1)), false}
+	return probation{f, latest(f.At, aliveSince).Add(backoff(probationBase, probationMax, f.Count-1)), false}
 }
 
-// why completes a sentence that begins with the candidate's name.
+// why describes the probation for users, as the rest of a sentence that begins with the candidate's name.
 func (p probation) why() string {
 	switch p.Cause {
 	case notTakenUp:
@@ -74,25 +75,26 @@ func (p probation) why() string {
 	return "is on probation after it lost the lease"
 }
 
-// doubted reports whether others take precedence over the candidate for a lease that is vacant at that time. No leader is
-// interrupted then, so a process that has restarted after a single failure keeps its rank.
+// doubted reports whether the candidate's probation gives other candidates precedence for a lease that is vacant at the given time. Filling
+// a vacancy interrupts no leader, so a process that has restarted after a single failure keeps its rank.
 func (o *Observations) doubted(c *Candidate, at time.Time) bool {
 	p := o.probationOf(c)
 	return at.Before(p.until) && (p.Candidate == c.Name || p.Count > 1)
 }
 
-// doubted reports whether a vacancy at that time goes to others first, unless it would go to a drained candidate.
+// doubted reports whether other candidates take precedence over c for a lease that is vacant at the given time. A drained candidate takes
+// precedence only if c has failed since the drain began.
 func (e *evaluation) doubted(c *Verdict, at time.Time) bool {
-	waits := func(v *Verdict) bool { return e.Observed.doubted(v.Candidate, at) || at.Before(e.returnsAt(v)) }
-	if !waits(c) {
+	mustWait := func(v *Verdict) bool { return e.Observed.doubted(v.Candidate, at) || at.Before(e.returnsAt(v)) }
+	if !mustWait(c) {
 		return false
 	}
-	instead := slices.IndexFunc(e.ranking.best(), func(v Verdict) bool { return !waits(&v) && e.state(&v, at) != StateSuspect })
-	return instead < 0 || !e.drainOverridesProbation(c, &e.ranking.verdicts[instead])
+	alternative := slices.IndexFunc(e.ranking.best(), func(v Verdict) bool { return !mustWait(&v) && e.state(&v, at) != StateSuspect })
+	return alternative < 0 || !e.drainOverridesProbation(c, &e.ranking.verdicts[alternative])
 }
 
-// pingOnProbation keeps pinging the candidates that only probation keeps from leading. A process that restarts under the same
-// name shows its break by nothing but a late answer.
+// pingOnProbation keeps pinging the candidates that would lead if they were not on probation. A late answer is the only sign that a process
+// has restarted under the same name.
 func (e *evaluation) pingOnProbation() Decision {
 	d := waiting(ReasonProbation)
 	holder := e.candidate(e.holder)
@@ -101,45 +103,47 @@ func (e *evaluation) pingOnProbation() Decision {
 	}
 	for c := range e.ranking.admitted {
 		p := e.Observed.probationOf(c.Candidate)
-		mustStayAlive := !p.long && e.Now.Before(p.until)
+		mustStayAlive := !p.extended && e.Now.Before(p.until)
 		if !mustStayAlive || !outranks(c, holder) || !c.Observed.Pinged.IsZero() {
 			continue
 		}
-		if due := c.Observed.lastSign().Add(probationPingPeriod); e.Now.Before(due) {
-			d.noLaterThan(due)
+		if nextPingAt := c.Observed.lastSign().Add(probationPingPeriod); e.Now.Before(nextPingAt) {
+			d.noLaterThan(nextPingAt)
 		} else {
-			d.Action, d.Pings, d.Detail = Ping, append(d.Pings, c.Name), cmp.Or(d.Detail, heldOff(c, p.why(), p.until))
+			d.Action = Ping
+			d.Pings = append(d.Pings, c.Name)
+			d.Detail = cmp.Or(d.Detail, heldOff(c, p.why(), p.until))
 		}
 	}
 	return d
 }
 
-// benched reports whether the candidate must not be appointed at that time; see Observations.benchedUntil.
+// benched reports whether the candidate must not be appointed at the given time, because it has missed too many appointments.
 func (e *evaluation) benched(c *Verdict, at time.Time) bool {
 	return at.Before(e.Observed.benchedUntil(c.Name))
 }
 
-// missed returns how many times in a row the candidate did not take up an appointment, and when that was last found.
-func (o *Observations) missed(candidate string) (times int, last time.Time) {
+// missed returns how many consecutive appointments the candidate did not take up, and when the last miss was detected.
+func (o *Observations) missed(candidate string) (count int, last time.Time) {
 	for _, f := range o.Failures {
 		if f.Candidate == candidate && f.Cause == notTakenUp {
-			times = f.Streak
+			count = f.Streak
 			last = f.At
 		}
 	}
 	if a := o.Appointment; a != nil && a.Holder == candidate {
-		times = times + 1
+		count = count + 1
 		last = o.Claim.End()
 	}
-	return times, last
+	return count, last
 }
 
-// benchedUntil returns until when the candidate must not be appointed, even if nobody else is available; zero or in the
-// past if it may be (rule 11).
+// benchedUntil returns the time until which the candidate must not be appointed, even if no other candidate is available (rule 11). The
+// time is zero or in the past if the candidate may be appointed.
 func (o *Observations) benchedUntil(candidate string) time.Time {
-	times, last := o.missed(candidate)
-	if times < MaxAppointments {
+	count, last := o.missed(candidate)
+	if count < MaxAppointments {
 		return time.Time{}
 	}
-	return last.Add(backoff(benchBase, benchMax, times-MaxAppointments))
+	return last.Add(backoff(benchBase, benchMax, count-MaxAppointments))
 }

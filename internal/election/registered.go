@@ -25,15 +25,15 @@ import (
 // registered is the electorate of a lease that has LeaseCandidates.
 type registered struct{ *evaluation }
 
-func (r registered) candidates() []Candidate             { return r.Candidates }
-func (r registered) formerHolder() string                { return r.Observed.ReleasedBy() }
-func (registered) nameOf(identity string) string         { return identity }
-func (registered) unavailable(*Candidate) string         { return "" }
-func (registered) absent(*Verdict) string                { return "" }
-func (registered) exitReportedBy(*Verdict) time.Time     { return time.Time{} }
-func (registered) premature(*Verdict) (Decision, bool)   { return Decision{}, false }
-func (r registered) judge(d Decision, record *record)    { r.judgeHandOff(d, record) }
-func (registered) write(Decision, *coordinationv1.Lease) {}
+func (r registered) candidates() []Candidate                 { return r.Candidates }
+func (r registered) formerHolder() string                    { return r.Observed.ReleasedBy() }
+func (registered) nameOf(identity string) string             { return identity }
+func (registered) unavailable(*Candidate) string             { return "" }
+func (registered) absent(*Verdict) string                    { return "" }
+func (registered) exitReportedBy(*Verdict) time.Time         { return time.Time{} }
+func (registered) premature(*Verdict) (Decision, bool)       { return Decision{}, false }
+func (r registered) updateRecord(d Decision, record *record) { r.recordHandOff(d, record) }
+func (registered) write(Decision, *coordinationv1.Lease)     {}
 
 func (r registered) leaseStatus() protocol.Status {
 	var unseen protocol.Unseen
@@ -48,7 +48,7 @@ func (r registered) leaseStatus() protocol.Status {
 	return r.Observed.Status(r.lease, unseen, r.Now)
 }
 
-// outOfScope implements rules 1 to 3, 24 and 25.
+// outOfScope decides on a lease for which this coordinator runs no election (rules 1 to 3, 24 and 25).
 func (r registered) outOfScope() (Decision, bool) {
 	switch obstacle := r.ranking.obstacle; {
 	case obstacle.Reason == ReasonNoCandidates:
@@ -56,7 +56,7 @@ func (r registered) outOfScope() (Decision, bool) {
 	case r.lease.Paused:
 		return r.refuseRequest(settled(ReasonPaused)), true
 	case r.leftToInTree():
-		// It pings its candidates itself.
+		// The in-tree coordinator pings the candidates itself.
 		return r.maintain(r.refuseRequest(r.leaveToInTree()), collectionRules), true
 	case obstacle.Reason == ReasonNoAdmissibleCandidate:
 		return r.followUp(obstacle), true
@@ -75,12 +75,12 @@ func (r registered) endTerm(holder, next *Verdict) Decision {
 	return r.replace(Revoke, holder, next)
 }
 
-// obeysPreferred reports whether preferredHolder can tell the holder to yield.
+// obeysPreferred reports whether the holder steps down when preferredHolder is set.
 func (e *evaluation) obeysPreferred(holder *Verdict) bool {
 	return e.FieldsKept || holder.ObeysAnnotations
 }
 
-// fillVacancy implements rule 9.
+// fillVacancy elects a holder for a vacant lease (rule 9).
 func (r registered) fillVacancy() Decision {
 	switch r.status.Cause {
 	case protocol.CauseDeleted:
@@ -99,7 +99,8 @@ func (r registered) fillVacancy() Decision {
 
 func (r registered) followUp(d Decision) Decision { return r.maintain(d, maintenanceRules) }
 
-// A maintenanceRule is about LeaseCandidates, not the Lease. If it has nothing to do, its decision only says when it may have.
+// A maintenanceRule decides whether to ping or delete LeaseCandidates. If there is nothing to do, the decision only says when to check
+// again.
 type maintenanceRule func(*evaluation) Decision
 
 var (
@@ -107,7 +108,7 @@ var (
 	maintenanceRules = append([]maintenanceRule{(*evaluation).pingSilent, (*evaluation).pingSuccessor, (*evaluation).pingOnProbation}, collectionRules...)
 )
 
-// maintain replaces a decision to do nothing by that of the first rule that has something to do.
+// maintain returns d if it has an action. Otherwise it returns the decision of the first rule that has an action, if there is one.
 func (e *evaluation) maintain(d Decision, rules []maintenanceRule) Decision {
 	if d.Action != None {
 		return d
@@ -124,5 +125,5 @@ func (e *evaluation) maintain(d Decision, rules []maintenanceRule) Decision {
 	return d
 }
 
-// restarted goes by the name, since a process of client-go registers under a new one.
+// restarted compares names, because a client-go process registers under a new name after each restart.
 func (r registered) restarted(c *Candidate) bool { return c.Name != r.Observed.origins.identity }

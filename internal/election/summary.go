@@ -22,7 +22,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Commands, metrics and statuses all take these answers from here, so that they agree.
+// Commands, metrics and statuses all use the methods in this file, so that they agree.
 
 // Standbys counts the candidates that could take over from the leader: those that are live, and neither drained nor cordoned.
 func (x *Explanation) Standbys() int {
@@ -36,23 +36,23 @@ func (x *Explanation) Standbys() int {
 	return n
 }
 
-// VacantSince returns when the last leader stopped, by the timestamps in the Lease. After a crash that is its last renewal. It is
-// zero while the lease has a leader, and if the Lease does not say.
+// VacantSince returns when the last leader stopped, according to the timestamps in the Lease. After a crash, that is the time of the last
+// renewal. It returns zero while the lease has a leader, or if the Lease has no such timestamp.
 func (x *Explanation) VacantSince() time.Time {
 	if x.Lease == nil || x.Leader() != "" {
 		return time.Time{}
 	}
 	if protocol.HolderOf(x.Lease) == v1alpha1.RevokedHolder {
-		// A revoked leader works on until its claim expires.
+		// A revoked leader keeps working until its claim expires.
 		return earliest(x.NotBefore, x.Now)
 	}
-	if change, noted := protocol.LastChange(x.Lease); noted && protocol.Read(x.Lease).Appointment() {
+	if change, found := protocol.LastChange(x.Lease); found && protocol.Read(x.Lease).Appointment() {
 		return x.Lease.Spec.AcquireTime.Add(-change.Leaderless.Duration)
 	}
 	return renewTimeOf(x.Lease)
 }
 
-// WhyDrained completes a sentence about a drained candidate.
+// WhyDrained says whether the candidate is drained or cordoned, as the rest of a sentence that begins with the candidate's name.
 func (c *Verdict) WhyDrained() string {
 	if c.Drain >= strategy.Drained {
 		return "is drained"
@@ -60,39 +60,40 @@ func (c *Verdict) WhyDrained() string {
 	return "is on a cordoned node"
 }
 
-// WhyInadmissible completes a sentence about an inadmissible candidate, with the command that lifts a bar.
+// WhyInadmissible says why the candidate cannot lead, as the rest of a sentence that begins with the candidate's name. For a barred
+// candidate, it adds the command that lifts the bar.
 func (c *Verdict) WhyInadmissible(now time.Time) string {
-	if why := c.IneligibleAt(now); why != "" && why != protocol.Resigning && c.Annotations[v1alpha1.IneligibleAnnotation] != "" {
+	if ineligibility := c.IneligibleAt(now); ineligibility != "" && ineligibility != protocol.Resigning && c.Annotations[v1alpha1.IneligibleAnnotation] != "" {
 		return c.Inadmissible + "; 'unbar " + c.Name + "' lifts that"
 	}
 	return c.Inadmissible
 }
 
-// Outranks reports whether the candidate has more merit than the other, and not merely the better place in a tie.
+// Outranks reports whether c ranks strictly higher than other. Winning a tie-break does not count.
 func (c *Standing) Outranks(other *Standing) bool { return outranks(&c.Verdict, &other.Verdict) }
 
-// MayBeIdle reports whether the candidate is a Pod whose term was revoked, and whose container has not restarted since. Some electors
-// never compete again.
+// MayBeIdle reports whether the candidate is a Pod whose term was revoked, and whose container has not restarted since. Some electors never
+// compete again after they lose the lease.
 func (x *Explanation) MayBeIdle(c *Standing) bool {
-	last, noted := protocol.LastChange(x.Lease)
-	revoked := noted && (last.Why == string(ReasonTermEnded) || last.Why == protocol.ChangeRequested)
+	last, found := protocol.LastChange(x.Lease)
+	revoked := found && (last.Why == string(ReasonTermEnded) || last.Why == protocol.ChangeRequested)
 	if !revoked || c.Pod == nil || c.Pod.State != strategy.PodRunning || c.Name == x.Leader() || x.NameOf(last.From) != c.Name {
 		return false
 	}
 	return c.Pod.Started.Before(last.When.Add(-last.Leaderless.Duration - x.Claim.Duration))
 }
 
-// HandOffTime returns how long a hand-off takes at most if it goes as planned, by the timings that the Lease shows. It is 0 for a leader
-// that hands over by itself.
+// HandOffTime returns the longest time that a successful hand-off takes, according to the timings in the Lease. It returns 0 if there is no
+// leader, or if the leader hands over by itself.
 func (x *Explanation) HandOffTime() time.Duration {
 	if leader := x.Leading(); leader == nil || leader.ObeysAnnotations {
 		return 0
 	}
-	// The leader's claim expires, it stops within one more retry period, and the next one polls.
-	poll := protocol.ReservationOf(x.Lease).Window
-	if x.Adoption == nil || poll == protocol.DefaultWindow {
-		// The Lease may not show a long retry period. Those are rarely more than a quarter of the lease duration.
-		poll = max(poll, x.Claim.Duration*11/20)
+	// A hand-off has three steps: the leader's claim expires, the leader stops within one retry period, and the successor polls.
+	pollInterval := protocol.ReservationOf(x.Lease).Window
+	if x.Adoption == nil || pollInterval == protocol.DefaultWindow {
+		// The Lease may not reveal a long retry period. Retry periods are rarely more than a quarter of the lease duration.
+		pollInterval = max(pollInterval, x.Claim.Duration*11/20)
 	}
-	return (x.Claim.Duration + poll*3/2 + time.Second).Round(time.Second)
+	return (x.Claim.Duration + pollInterval*3/2 + time.Second).Round(time.Second)
 }

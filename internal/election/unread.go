@@ -14,8 +14,8 @@
 
 package election
 
-// deferWhileUnread holds back a decision that the missing part of the configuration might forbid. Until that has been read, no leader
-// is interrupted and nothing is undone. Vacancies are still filled (rule 30).
+// deferWhileUnread postpones a decision that configuration which has not been read yet might forbid. Until all configuration has been read,
+// no leader is interrupted and nothing is undone, but vacancies are still filled (rule 30).
 func (e *evaluation) deferWhileUnread(d Decision) Decision {
 	if e.Unread == "" || !d.needsConfiguration() {
 		return d

@@ -38,10 +38,10 @@ func renewTimeOf(l *coordinationv1.Lease) time.Time {
 	return l.Spec.RenewTime.Time
 }
 
-// Write returns the lease to write for the decision: an update of s.Lease if there is one, otherwise a new Lease. It
-// returns nil for a decision that does not write the lease. base is the resourceVersion that the decision is based on:
-// that of s.Lease, or of one without a holder that was created first.
-func (d Decision) Write(s *Snapshot, base string) *coordinationv1.Lease {
+// Write returns the Lease to write for the decision: an update of s.Lease if there is one, otherwise a new Lease. It returns nil for a
+// decision that does not write the Lease. baseVersion is the resourceVersion that the write is based on: the version of s.Lease, or of an
+// empty Lease that was created first.
+func (d Decision) Write(s *Snapshot, baseVersion string) *coordinationv1.Lease {
 	e := newEvaluation(s)
 	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: s.Key.Namespace, Name: s.Key.Name}}
 	if s.Lease != nil {
@@ -54,11 +54,11 @@ func (d Decision) Write(s *Snapshot, base string) *coordinationv1.Lease {
 	case ClearPreferred:
 		l.Spec.PreferredHolder = nil
 	case Appoint:
-		e.writeAppointment(d, l, base)
+		e.writeAppointment(d, l, baseVersion)
 	case Revoke:
 		e.writeRevocation(d, l)
 	case Restore:
-		e.writeRestored(l, base)
+		e.writeRestored(l, baseVersion)
 	case Offer:
 		e.writeOffer(d, l)
 		return l
@@ -73,46 +73,46 @@ func (d Decision) Write(s *Snapshot, base string) *coordinationv1.Lease {
 	return l
 }
 
-// writeAppointment implements rule 10.
-func (e *evaluation) writeAppointment(d Decision, l *coordinationv1.Lease, base string) {
-	was := e.lease
-	was.Version = protocol.Number(base)
-	next := was.Appoint(d.Candidate, protocol.Stamp(e.Now.UnixMicro()), d.TakeUp, e.Observed.Transitions)
-	if e.sameTerm(d) && was.Token != "" {
-		next.Token = was.Token
+// writeAppointment names the decision's candidate as the holder of l (rule 10).
+func (e *evaluation) writeAppointment(d Decision, l *coordinationv1.Lease, baseVersion string) {
+	previous := e.lease
+	previous.Version = protocol.Number(baseVersion)
+	next := previous.Appoint(d.Candidate, protocol.Stamp(e.Now.UnixMicro()), d.TakeUp, e.Observed.Transitions)
+	if e.repeatsAppointment(d) && previous.Token != "" {
+		next.Token = previous.Token
 	}
 	next.Apply(l)
-	e.change(d).Notes(d.Candidate, e.request).Annotate(l)
+	e.leaderChange(d).Notes(d.Candidate, e.request).Annotate(l)
 	delete(l.Annotations, v1alpha1.RevokedHolderAnnotation)
 	l.Spec.Strategy = &d.Strategy
 }
 
-// sameTerm tells a repeated appointment, which was not taken up, from a new term.
-func (e *evaluation) sameTerm(d Decision) bool {
+// repeatsAppointment reports whether the decision repeats an appointment that was not taken up, as opposed to starting a new term.
+func (e *evaluation) repeatsAppointment(d Decision) bool {
 	return e.Observed.Appointment != nil && e.Lease != nil && e.named == d.Candidate
 }
 
-// change returns how the candidate that the decision appoints comes to lead.
-func (e *evaluation) change(d Decision) protocol.Change {
-	o := e.Observed
-	c := protocol.Change{From: cmp.Or(d.Holder, o.ReleasedBy()), Why: string(d.Reason)}
+// leaderChange describes the change of leader that the appointment d causes.
+func (e *evaluation) leaderChange(d Decision) protocol.Change {
+	observed := e.Observed
+	c := protocol.Change{From: cmp.Or(d.Holder, observed.ReleasedBy()), Why: string(d.Reason)}
 	c.When.Time = e.Now
 	c.Leaderless.Duration = e.VacantFor
-	if o.Claim.Holder != "" {
-		// The lease was not released, so it does not show when the work stopped.
-		c.Leaderless.Duration = e.Now.Sub(o.Claim.Seen)
+	if observed.Claim.Holder != "" {
+		// The lease was not released, so the time at which the holder stopped working can only be estimated.
+		c.Leaderless.Duration = e.Now.Sub(observed.Claim.Seen)
 		c.Estimated = true
 		if d.Reason == ReasonTermEnded {
-			// Proof of death shortens the claim of a holder that has stopped sooner.
-			c.Leaderless.Duration -= min(protocol.UsuallyWorksFor(cmp.Or(o.HolderDuration, o.Claim.Duration), o.Pace), o.Claim.End().Sub(o.Claim.Seen))
+			// A revoked holder keeps working for a while, but not past the end of its claim, which proof of death may shorten.
+			c.Leaderless.Duration -= min(protocol.UsuallyWorksFor(cmp.Or(observed.HolderDuration, observed.Claim.Duration), observed.Pace), observed.Claim.End().Sub(observed.Claim.Seen))
 		}
 	}
-	if last, ok := protocol.LastChange(e.Lease); ok && o.Appointment != nil {
-		// The last appointee has not led.
+	if last, ok := protocol.LastChange(e.Lease); ok && observed.Appointment != nil {
+		// The last appointee never led, so the vacancy continues from the previous change.
 		c.From = last.From
 		c.Estimated = last.Estimated
 		c.Leaderless.Duration = last.Leaderless.Duration + e.Now.Sub(last.When.Time)
-		if e.sameTerm(d) {
+		if e.repeatsAppointment(d) {
 			c.Why = last.Why
 			c.By = last.By
 		}
@@ -124,7 +124,7 @@ func (e *evaluation) writeRevocation(d Decision, l *coordinationv1.Lease) {
 	metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.RevokedHolderAnnotation, e.named)
 	l.Spec.HolderIdentity = new(v1alpha1.RevokedHolder)
 	l.Spec.RenewTime = new(metav1.NewMicroTime(e.Now))
-	// If this coordinator dies, others wait for what the Lease states: as long as the holder may work, and no longer.
+	// If this coordinator dies, other clients wait for this duration. Set it to exactly as long as the holder may keep working.
 	l.Spec.LeaseDurationSeconds = new(wholeSeconds(e.Observed.NotBeforeIfRevoked().Sub(e.Now)))
 	l.Spec.PreferredHolder = &d.Candidate
 	l.Spec.Strategy = &d.Strategy
@@ -132,25 +132,25 @@ func (e *evaluation) writeRevocation(d Decision, l *coordinationv1.Lease) {
 
 func wholeSeconds(d time.Duration) int32 { return int32(min(math.Ceil(d.Seconds()), math.MaxInt32)) }
 
-func (e *evaluation) writeRestored(l *coordinationv1.Lease, base string) {
-	held := e.Observed.held.DeepCopy()
-	l.Spec = held.Spec
+func (e *evaluation) writeRestored(l *coordinationv1.Lease, baseVersion string) {
+	lastHeld := e.Observed.held.DeepCopy()
+	l.Spec = lastHeld.Spec
 	if e.Lease == nil {
-		l.Annotations = held.Annotations
-		l.Labels = held.Labels
-		// Only the holder can say where it runs, and does so when it renews.
+		l.Annotations = lastHeld.Annotations
+		l.Labels = lastHeld.Labels
+		// Only the holder knows which Pod it runs in. It sets the annotation again when it renews.
 		delete(l.Annotations, v1alpha1.HolderPodAnnotation)
 		protocol.Request{}.Withdrawn().Annotate(l)
 		return
 	}
-	// Other annotations that are there now are up to their owner.
-	token, set := held.Annotations[v1alpha1.FencingTokenAnnotation]
-	if !set || token == l.Annotations[v1alpha1.FencingTokenAnnotation] {
+	// Restore only the fencing token. The other annotations belong to the clients that wrote them.
+	token, hasToken := lastHeld.Annotations[v1alpha1.FencingTokenAnnotation]
+	if !hasToken || token == l.Annotations[v1alpha1.FencingTokenAnnotation] {
 		return
 	}
 	if e.Refused {
-		// A policy may only admit this token (config/policy). The holder then begins a new term with it.
-		token = base
+		// The admission policy in config/policy may accept no other token. The holder then begins a new term with this token.
+		token = baseVersion
 	}
 	metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.FencingTokenAnnotation, token)
 }
@@ -159,14 +159,14 @@ func (e *evaluation) writeOffer(d Decision, l *coordinationv1.Lease) {
 	l.Spec.Strategy = &d.Strategy
 	l.Spec.PreferredHolder = nil
 	if e.Lease == nil {
-		// As the in-tree coordinator does.
+		// Set the same fields on a new Lease as the in-tree coordinator does.
 		l.Spec.RenewTime = new(metav1.NewMicroTime(e.Now))
 		l.Spec.LeaseDurationSeconds = new(wholeSeconds(protocol.InTreeTakeUp))
 	}
 }
 
 func (e *evaluation) writeRecord(d Decision, l *coordinationv1.Lease) {
-	r := e.Observed.bounded(e.Now)
-	e.electorate.judge(d, &r)
-	protocol.Notes{v1alpha1.RecordAnnotation: r.bounded(e.Now).text()}.Annotate(l)
+	r := e.Observed.pruned(e.Now)
+	e.electorate.updateRecord(d, &r)
+	protocol.Notes{v1alpha1.RecordAnnotation: r.pruned(e.Now).text()}.Annotate(l)
 }

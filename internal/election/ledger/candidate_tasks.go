@@ -26,73 +26,74 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// candidateTask identifies a task about a candidate. A deletion that rests after a failure must not hold up a ping, for which an election may wait.
+// candidateTask identifies a task about a candidate. It includes the kind, so that a deletion in back-off does not block a ping that an
+// election is waiting for.
 type candidateTask struct {
 	kind      TaskKind
 	candidate strategy.ID
 }
 
-// addCandidateTask adds a task about a candidate, unless there is one of that kind.
-func (l *Ledger) addCandidateTask(kind TaskKind, a *Attempt, c *strategy.Candidate) {
+// addCandidateTask adds a task about a candidate, unless the candidate already has a task of that kind.
+func (l *Ledger) addCandidateTask(kind TaskKind, attempt *Attempt, c *strategy.Candidate) {
 	task := candidateTask{kind, c.ID()}
 	if l.asked[task] {
 		return
 	}
 	l.asked[task] = true
-	l.ready.Tasks = append(l.ready.Tasks, Task{Kind: kind, Key: a.Key(), Candidate: c, Urgent: kind == PingTask && a.Undecided, attempt: a})
+	l.ready.Tasks = append(l.ready.Tasks, Task{Kind: kind, Key: attempt.Key(), Candidate: c, Urgent: kind == PingTask && attempt.Undecided, attempt: attempt})
 }
 
 func (l *Ledger) startPing(t Task, now time.Time) Step {
-	of := l.of(t.Key)
-	known := l.same(t.Candidate)
-	decidedMeanwhile := t.attempt.Undecided && (of.write != noWrite || !of.observed.Pinging())
-	if known == nil || decidedMeanwhile {
+	state := l.of(t.Key)
+	tracked := l.same(t.Candidate)
+	decidedMeanwhile := t.attempt.Undecided && (state.write != noWrite || !state.observed.Pinging())
+	if tracked == nil || decidedMeanwhile {
 		return Step{}
 	}
 	r := &Request{
-		Verb: PingCandidate, Timeout: timeout(known.observed.Undelivered()), Attempt: t.attempt,
-		Candidate: known.candidate, PingTime: election.PingTime(known.facts(), now), task: t, triesLeft: maxPingConflicts - 1,
+		Verb: PingCandidate, Timeout: timeout(tracked.observed.Undelivered()), Attempt: t.attempt,
+		Candidate: tracked.candidate, PingTime: election.PingTime(tracked.facts(), now), task: t, retriesLeft: maxPingConflicts - 1,
 	}
-	// Recorded first, since the candidate may answer before the API server does.
-	known.observed = known.observed.Ping(now)
+	// Record the ping before sending it, because the candidate may answer before the API server responds.
+	tracked.observed = tracked.observed.Ping(now)
 	return Step{Request: r}
 }
 
-func (l *Ledger) pingSent(r *Request, err error, now time.Time) Step {
+func (l *Ledger) handlePingResponse(r *Request, err error, now time.Time) Step {
 	if err != nil {
 		l.report(r.task.Key, WriteFailed{err})
 	}
-	// The UID is invalid if the candidate is another one by now.
+	// The API server rejects the UID as invalid if the LeaseCandidate has been recreated.
 	if leaseapi.Conflict(err) || apierrors.IsInvalid(err) {
-		return readCandidate(r, err)
+		return rereadCandidate(r, err)
 	}
 	return l.endPing(r, err, now)
 }
 
 // endPing records whether the ping was delivered.
 func (l *Ledger) endPing(r *Request, err error, now time.Time) Step {
-	a := r.Attempt
-	known := l.same(r.Candidate)
-	l.of(a.Key()).failed(err, now)
-	if err == nil && !a.reported {
-		a.reported = true
-		l.report(a.Key(), CarriedOut{Decision: a.Decision})
+	attempt := r.Attempt
+	tracked := l.same(r.Candidate)
+	l.of(attempt.Key()).recordRequestError(err, now)
+	if err == nil && !attempt.reported {
+		attempt.reported = true
+		l.report(attempt.Key(), CarriedOut{Decision: attempt.Decision})
 	}
 	switch {
-	case known == nil:
+	case tracked == nil:
 	case err == nil:
-		known.observed = known.observed.PingDelivered(now)
+		tracked.observed = tracked.observed.PingDelivered(now)
 	default:
-		var first bool
-		known.observed, first = known.observed.PingFailed(now)
-		if first {
-			l.report(a.Key(), Retrying{a, r.Candidate, err})
+		var firstFailure bool
+		tracked.observed, firstFailure = tracked.observed.PingFailed(now)
+		if firstFailure {
+			l.report(attempt.Key(), Retrying{attempt, r.Candidate, err})
 		}
 	}
 	return Step{}
 }
 
-func (l *Ledger) deletionSent(r *Request, err error, now time.Time) Step {
+func (l *Ledger) handleDeleteResponse(r *Request, err error, now time.Time) Step {
 	if err == nil {
 		l.SeeCandidateDeleted(r.Candidate, now)
 		l.report(r.task.Key, CarriedOut{Decision: r.Attempt.Decision})
@@ -100,54 +101,54 @@ func (l *Ledger) deletionSent(r *Request, err error, now time.Time) Step {
 	}
 	l.report(r.task.Key, WriteFailed{err})
 	if leaseapi.Conflict(err) {
-		return readCandidate(r, err)
+		return rereadCandidate(r, err)
 	}
-	if known := l.same(r.Candidate); known != nil {
-		known.observed = known.observed.DeletionFailed()
+	if tracked := l.same(r.Candidate); tracked != nil {
+		tracked.observed = tracked.observed.DeletionFailed()
 	}
 	return l.retryDeletion(r, err)
 }
 
 func (l *Ledger) retryDeletion(r *Request, err error) Step {
 	l.report(r.task.Key, Retrying{r.Attempt, r.Candidate, err})
-	return Step{Rest: collectRetry}
+	return Step{Rest: collectRetryInterval}
 }
 
-// readCandidate follows up a write that has met a conflict.
-func readCandidate(write *Request, err error) Step {
+// rereadCandidate returns the step that reads a candidate again after a write to it failed with a conflict.
+func rereadCandidate(write *Request, err error) Step {
 	return Step{Request: &Request{Verb: GetCandidate, Timeout: slowTimeout, Candidate: write.Candidate, task: write.task, conflict: &conflict{write, err}}}
 }
 
-func (l *Ledger) candidateRead(r *Request, got Response, now time.Time) Step {
-	if got.Err == nil {
-		l.seeCandidateRead(r, got.Candidate, now)
+func (l *Ledger) handleCandidateRead(r *Request, response Response, now time.Time) Step {
+	if response.Err == nil {
+		l.applyCandidateRead(r, response.Candidate, now)
 	}
 	write := r.conflict.write
-	known := l.same(r.Candidate)
+	tracked := l.same(r.Candidate)
 	switch {
-	case write.Verb == DeleteCandidate && got.Err != nil:
-		return l.retryDeletion(write, got.Err)
+	case write.Verb == DeleteCandidate && response.Err != nil:
+		return l.retryDeletion(write, response.Err)
 	case write.Verb == DeleteCandidate:
 		return Step{}
-	case got.Err == nil && known != nil && write.triesLeft > 0:
-		again := *write
-		again.Candidate = known.candidate
-		again.triesLeft = write.triesLeft - 1
-		return Step{Request: &again}
+	case response.Err == nil && tracked != nil && write.retriesLeft > 0:
+		retry := *write
+		retry.Candidate = tracked.candidate
+		retry.retriesLeft = write.retriesLeft - 1
+		return Step{Request: &retry}
 	}
-	return l.endPing(write, cmp.Or(got.Err, r.conflict.err), now)
+	return l.endPing(write, cmp.Or(response.Err, r.conflict.err), now)
 }
 
-// seeCandidateRead records what a read has shown; nil if the candidate is gone.
-func (l *Ledger) seeCandidateRead(r *Request, is *strategy.Candidate, now time.Time) {
-	was := r.Candidate
-	if is == nil {
-		l.SeeCandidateDeleted(was, now)
+// applyCandidateRead records the result of reading a candidate. current is nil if the candidate is gone.
+func (l *Ledger) applyCandidateRead(r *Request, current *strategy.Candidate, now time.Time) {
+	previous := r.Candidate
+	if current == nil {
+		l.SeeCandidateDeleted(previous, now)
 		return
 	}
-	// A version that was forgotten after a restore would reveal the same restore again.
-	if known := l.registered[was.ID()]; known != nil && known.version == protocol.Version(was.ResourceVersion) {
-		l.compare(r.task.Key, known.version, protocol.Version(is.ResourceVersion), now)
+	// Skip the comparison if the known version was reset after an etcd restore, or the same restore would be detected again.
+	if tracked := l.registered[previous.ID()]; tracked != nil && tracked.version == protocol.Version(previous.ResourceVersion) {
+		l.compare(r.task.Key, tracked.version, protocol.Version(current.ResourceVersion), now)
 	}
-	l.SeeCandidate(is, false, now)
+	l.SeeCandidate(current, false, now)
 }

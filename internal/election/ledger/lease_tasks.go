@@ -27,82 +27,83 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// writeState is how far the task that writes a Lease has got.
+// writeState is the progress of the task that writes a Lease.
 type writeState uint8
 
 const (
 	noWrite writeState = iota
-	// writePending: the task waits for its turn, reads the Lease, or rests.
+	// writePending means that the task is queued, is reading the Lease, or is backing off.
 	writePending
-	// writeInFlight: what the watch shows is put aside, or the coordinator might take its own write for another's.
+	// writeInFlight means that the write has been sent. Watch events are deferred until the response arrives, so that the coordinator does
+	// not mistake its own write for that of another client.
 	writeInFlight
 )
 
-func (l *Ledger) addWrite(key types.NamespacedName, of *lease, urgent bool) {
-	of.write = writePending
+func (l *Ledger) addWriteTask(key types.NamespacedName, state *lease, urgent bool) {
+	state.write = writePending
 	l.ready.Tasks = append(l.ready.Tasks, Task{Kind: WriteTask, Key: key, Urgent: urgent})
 }
 
-// startWrite decides again, since the task's turn may have come late.
+// startWrite returns the first step of a WriteTask. It decides again, because the lease may have changed while the task was queued.
 func (l *Ledger) startWrite(t Task, mode Mode, now time.Time) Step {
-	of := l.of(t.Key)
-	a := l.decide(t.Key, mode, true, now)
-	if a.Action == election.None || a.Action == election.Ping || a.Action == election.Collect {
+	state := l.of(t.Key)
+	attempt := l.decide(t.Key, mode, true, now)
+	if attempt.Action == election.None || attempt.Action == election.Ping || attempt.Action == election.Collect {
 		return Step{}
 	}
-	before := a.Before
-	if a.Action == election.Appoint {
-		before = cmp.Or(before, of.blank.lease)
+	before := attempt.Before
+	if attempt.Action == election.Appoint {
+		before = cmp.Or(before, state.blank.lease)
 	}
-	of.write = writeInFlight
-	of.blank = blank{}
-	return l.writeLease(t, a, before)
+	state.write = writeInFlight
+	state.blank = blank{}
+	return l.writeLease(t, attempt, before)
 }
 
-func (l *Ledger) writeLease(t Task, a *Attempt, before *coordinationv1.Lease) Step {
-	known := l.Known(t.Key)
-	r := &Request{Verb: WriteLease, Timeout: timeout(known.Failures > 0), Before: before, Attempt: a, task: t, known: known}
+func (l *Ledger) writeLease(t Task, attempt *Attempt, before *coordinationv1.Lease) Step {
+	knownLease := l.Known(t.Key)
+	r := &Request{Verb: WriteLease, Timeout: timeout(knownLease.Failures > 0), Before: before, Attempt: attempt, task: t, knownLease: knownLease}
 	switch {
 	case r.createsFirst():
 		r.Lease = &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: t.Key.Namespace, Name: t.Key.Name}}
 	case before == nil:
-		r.Lease = a.lease("")
+		r.Lease = attempt.lease("")
 	default:
-		r.Lease = a.lease(before.ResourceVersion)
+		r.Lease = attempt.lease(before.ResourceVersion)
 	}
 	return Step{Request: r}
 }
 
-// createsFirst reports whether the request creates an empty Lease for an appointment. A term's fencing token is the version that its
-// first write is based on, so there must be one.
+// createsFirst reports whether the request creates an empty Lease ahead of an appointment. The fencing token of a term is the
+// resourceVersion that its first write is based on, so the Lease must already exist.
 func (r *Request) createsFirst() bool { return r.Before == nil && r.Attempt.Action == election.Appoint }
 
-func (l *Ledger) leaseWritten(r *Request, got Response, now time.Time) Step {
+func (l *Ledger) handleLeaseWrite(r *Request, response Response, now time.Time) Step {
 	key := r.task.Key
-	a := r.Attempt
+	attempt := r.Attempt
 	switch {
-	case got.Err != nil:
-		return l.writeFailed(r, got.Err, now)
-	case r.createsFirst() && a.Snapshot.Observed.Last != nil:
-		l.compare(key, r.known.Version, protocol.Version(got.Lease.ResourceVersion), now)
-		l.of(key).blank = blank{got.Lease, now.Add(retryMax)}
+	case response.Err != nil:
+		return l.handleWriteError(r, response.Err, now)
+	case r.createsFirst() && attempt.Snapshot.Observed.Last != nil:
+		l.compare(key, r.knownLease.Version, protocol.Version(response.Lease.ResourceVersion), now)
+		l.of(key).blank = blank{response.Lease, now.Add(retryMax)}
 		l.endWrite(key, now)
 		return Step{}
 	case r.createsFirst():
-		return l.writeLease(r.task, a, got.Lease)
-	case a.Before == nil:
-		l.compare(key, r.known.Version, protocol.Version(got.Lease.ResourceVersion), now)
+		return l.writeLease(r.task, attempt, response.Lease)
+	case attempt.Before == nil:
+		l.compare(key, r.knownLease.Version, protocol.Version(response.Lease.ResourceVersion), now)
 	}
-	l.written(a, got.Lease, now)
+	l.written(attempt, response.Lease, now)
 	return Step{}
 }
 
-func (l *Ledger) writeFailed(r *Request, err error, now time.Time) Step {
+func (l *Ledger) handleWriteError(r *Request, err error, now time.Time) Step {
 	key := r.task.Key
 	l.endWrite(key, now)
 	l.report(key, WriteFailed{err})
-	l.of(key).failed(err, now)
-	if serversFault(err) {
+	l.of(key).recordRequestError(err, now)
+	if isServerFault(err) {
 		l.server.SeeFailure(now)
 		l.of(key).terms.SeeUnwritable()
 	}
@@ -112,27 +113,27 @@ func (l *Ledger) writeFailed(r *Request, err error, now time.Time) Step {
 	return l.retryWrite(key, r.Attempt, err)
 }
 
-// retryWrite lets the lease rest after an error, and reports the error once if it lasts.
-func (l *Ledger) retryWrite(key types.NamespacedName, a *Attempt, err error) Step {
-	of := l.of(key)
-	of.Failures++
-	// The first may have been momentary.
-	if of.Failures > 1 && !of.failureTold {
-		of.failureTold = true
-		l.report(key, Retrying{Attempt: a, Err: err})
+// retryWrite backs off after an error. If the error persists, it is reported once.
+func (l *Ledger) retryWrite(key types.NamespacedName, attempt *Attempt, err error) Step {
+	state := l.of(key)
+	state.Failures++
+	// Do not report the first failure, which may be transient.
+	if state.Failures > 1 && !state.failureTold {
+		state.failureTold = true
+		l.report(key, Retrying{Attempt: attempt, Err: err})
 	}
-	return restAfter(of.Failures)
+	return backoffStep(state.Failures)
 }
 
-func restAfter(failures int) Step {
+func backoffStep(failures int) Step {
 	if failures == 0 {
 		return Step{}
 	}
 	return Step{Rest: min(retryMin<<min(failures-1, 16), retryMax)}
 }
 
-// verify reads a lease of which the watch has shown an older version than is known. Either the watch lags, or the API server's
-// versions went back. One read at a time is enough to find out.
+// verify adds a task to read a Lease after the watch delivered an older resourceVersion than the ledger knows. Either the watch lags, or
+// etcd was restored from a backup. One read at a time is enough to find out.
 func (l *Ledger) verify(key types.NamespacedName) {
 	if !l.verifying {
 		l.verifying = true
@@ -140,47 +141,48 @@ func (l *Ledger) verify(key types.NamespacedName) {
 	}
 }
 
-// SeeConflict records a conflict on a Lease that the coordinator writes by itself: its own lock. That may be all that it writes for months.
+// SeeConflict records a write conflict on the coordinator's own lock, and checks for an etcd restore. The lock may be the only Lease that
+// the coordinator writes for months.
 func (l *Ledger) SeeConflict(key types.NamespacedName) {
 	if l.Known(key).Version > 0 {
 		l.verify(key)
 	}
 }
 
-func (l *Ledger) readLease(t Task, after *conflict) Step {
-	known := l.Known(t.Key)
-	return Step{Request: &Request{Verb: GetLease, Timeout: timeout(known.Failures > 0), task: t, known: known, conflict: after}}
+func (l *Ledger) readLease(t Task, writeConflict *conflict) Step {
+	knownLease := l.Known(t.Key)
+	return Step{Request: &Request{Verb: GetLease, Timeout: timeout(knownLease.Failures > 0), task: t, knownLease: knownLease, conflict: writeConflict}}
 }
 
-func (l *Ledger) leaseRead(r *Request, got Response, now time.Time) Step {
+func (l *Ledger) handleLeaseRead(r *Request, response Response, now time.Time) Step {
 	key := r.task.Key
 	switch {
-	case got.Err != nil:
-	case got.Lease == nil:
-		l.compare(key, r.known.Version, got.Version, now)
-		l.seeLeaseMissing(key, got.Version, now)
+	case response.Err != nil:
+	case response.Lease == nil:
+		l.compare(key, r.knownLease.Version, response.Version, now)
+		l.seeLeaseMissing(key, response.Version, now)
 	default:
-		l.compare(key, r.known.Version, protocol.Version(got.Lease.ResourceVersion), now)
-		l.see(sighting{lease: got.Lease}, now)
+		l.compare(key, r.knownLease.Version, protocol.Version(response.Lease.ResourceVersion), now)
+		l.see(sighting{lease: response.Lease}, now)
 	}
 	switch {
 	case r.conflict != nil:
-		return l.afterLeaseConflict(r.conflict, got.Err)
-	case r.task.Kind == WriteTask && got.Err != nil:
-		return l.retryWrite(key, nil, got.Err)
+		return l.finishAfterConflict(r.conflict, response.Err)
+	case r.task.Kind == WriteTask && response.Err != nil:
+		return l.retryWrite(key, nil, response.Err)
 	}
 	return Step{}
 }
 
-// afterLeaseConflict ends a task whose write has met a conflict, once the Lease has been read again.
-func (l *Ledger) afterLeaseConflict(c *conflict, readErr error) Step {
+// finishAfterConflict ends a task whose write failed with a conflict, after the Lease has been read again.
+func (l *Ledger) finishAfterConflict(c *conflict, readErr error) Step {
 	key := c.write.task.Key
-	a := c.write.Attempt
-	of := l.of(key)
-	if readErr != nil || of.Lease == a.Before {
-		return l.retryWrite(key, a, cmp.Or(readErr, c.err))
+	attempt := c.write.Attempt
+	state := l.of(key)
+	if readErr != nil || state.Lease == attempt.Before {
+		return l.retryWrite(key, attempt, cmp.Or(readErr, c.err))
 	}
-	// Another client wrote first. That is no failure to report, and the first time it needs no rest.
-	of.Failures++
-	return restAfter(of.Failures - 1)
+	// Another client wrote first. Do not report that as a failure, and retry without back-off the first time.
+	state.Failures++
+	return backoffStep(state.Failures - 1)
 }

@@ -24,34 +24,34 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 )
 
-// nodes is what a coordinator knows if it watches Nodes.
+// nodes holds the ledger's state about Nodes. It is empty unless the coordinator watches Nodes.
 type nodes struct {
 	index *podcandidate.Nodes
-	// cordoned says since when, by name of the Node. lastCordon is the latest of those times.
+	// cordoned maps the name of each cordoned Node to when its cordon was first seen. lastCordon is the latest of those times.
 	cordoned   map[string]time.Time
 	lastCordon time.Time
 }
 
-// SeeNodes records all Nodes, and asks for a decision on each lease whose candidates that affects.
-func (l *Ledger) SeeNodes(all *podcandidate.Nodes, now time.Time) {
-	before := l.nodes.cordoned
-	l.nodes = nodes{index: all, cordoned: map[string]time.Time{}}
-	for _, node := range all.Cordoned() {
-		since := cmp.Or(before[node], now)
+// SeeNodes records all Nodes, and enqueues each lease that has a candidate whose Node or cordon has changed.
+func (l *Ledger) SeeNodes(index *podcandidate.Nodes, now time.Time) {
+	previousCordons := l.nodes.cordoned
+	l.nodes = nodes{index: index, cordoned: map[string]time.Time{}}
+	for _, node := range index.Cordoned() {
+		since := cmp.Or(previousCordons[node], now)
 		if l.nodes.cordoned[node] = since; since.After(l.nodes.lastCordon) {
 			l.nodes.lastCordon = since
 		}
 	}
 	var affected []types.NamespacedName
-	for key, of := range l.leases { //ordered: sorted below
+	for key, state := range l.leases { //ordered: sorted below
 		changed := false
-		for _, c := range slices.Concat(of.candidates, cmp.Or(of.pods, &selectedPods{}).members) {
-			was := c.candidate.Node
+		for _, c := range slices.Concat(state.candidates, cmp.Or(state.pods, &selectedPods{}).members) {
+			previousNode := c.candidate.Node
 			l.place(c)
-			changed = changed || c.candidate.Node != was || !before[was].Equal(l.nodes.cordoned[was])
+			changed = changed || c.candidate.Node != previousNode || !previousCordons[previousNode].Equal(l.nodes.cordoned[previousNode])
 		}
 		if changed {
-			l.weigh(key, of, now)
+			l.weigh(key, state, now)
 			affected = append(affected, key)
 		}
 	}
@@ -60,7 +60,7 @@ func (l *Ledger) SeeNodes(all *podcandidate.Nodes, now time.Time) {
 	l.enqueueSpread(types.NamespacedName{})
 }
 
-// place gives a candidate the name of its Node, as far as that is known.
+// place sets the name of the candidate's Node, if the Node can be determined.
 func (l *Ledger) place(c *candidate) {
 	c.candidate = l.nodes.index.Place(c.candidate, func(name string) string {
 		if pod := l.labelled[types.NamespacedName{Namespace: c.candidate.Namespace, Name: name}]; pod != nil {

@@ -21,32 +21,32 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// internalError is the HTTP status above which a server says that it is unavailable.
-const internalError = 500
+// statusInternalServerError is HTTP status 500. Any higher status means that the server is unavailable.
+const statusInternalServerError = 500
 
-// failed records the error of a request about the lease, which may be nil.
-func (of *lease) failed(err error, now time.Time) {
-	if err != nil && unavailable(err) {
-		of.observed.Interrupted = now
-		of.inOutage = true
+// recordRequestError records an outage if err shows that the API server was unavailable. err may be nil.
+func (state *lease) recordRequestError(err error, now time.Time) {
+	if err != nil && isUnavailable(err) {
+		state.observed.Interrupted = now
+		state.inOutage = true
 	}
 }
 
-// unavailable reports whether the API server has not dealt with a request, as opposed to refusing it.
-func unavailable(err error) bool {
+// isUnavailable reports whether err means that the API server did not process a request, as opposed to rejecting it.
+func isUnavailable(err error) bool {
 	var status apierrors.APIStatus
-	// A webhook that fails for one object gives an internal error.
-	return !errors.As(err, &status) || status.Status().Code > internalError || apierrors.IsTooManyRequests(err)
+	// Status 500 does not count, because a webhook that fails for a single object also causes it.
+	return !errors.As(err, &status) || status.Status().Code > statusInternalServerError || apierrors.IsTooManyRequests(err)
 }
 
-// reachable records that the API server is back. Pings that were lost meanwhile say nothing about their candidates, or the first
-// to answer would win, however it ranks.
-func (of *lease) reachable() {
-	if !of.inOutage {
+// reachable records that the API server is available again. It discards the pings sent during the outage, which may have been lost.
+// Otherwise the first candidate to answer would win, regardless of its rank.
+func (state *lease) reachable() {
+	if !state.inOutage {
 		return
 	}
-	of.inOutage = false
-	for _, c := range of.candidates {
+	state.inOutage = false
+	for _, c := range state.candidates {
 		c.observed = c.observed.PingForgotten()
 	}
 }

@@ -21,29 +21,32 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// SeePodsCurrent records whether the Pods that SeePodSet was shown for the selection are still kept up to date. They are at first.
+// SeePodsCurrent records whether the watch still keeps the Pods of the selection up to date. Pods count as current when they are first
+// passed to SeePodSet.
 func (l *Ledger) SeePodsCurrent(key types.NamespacedName, selection protocol.PodSelection, current bool) {
-	of := l.leases[key]
-	if of == nil || of.pods == nil || of.pods.PodSelection != selection || of.pods.outdated == !current {
+	state := l.leases[key]
+	if state == nil || state.pods == nil || state.pods.PodSelection != selection || state.pods.outdated == !current {
 		return
 	}
-	of.pods.outdated = !current
+	state.pods.outdated = !current
 	if current {
-		of.terms.SeeUnattended()
-		l.reconsider(key, of)
+		state.terms.SeeUnattended()
+		l.reconsider(key, state)
 	} else {
-		// The last decision had its evidence.
+		// Update only the status. The last decision was made with current Pods, and remains valid.
 		l.touch(key)
 	}
 }
 
-// PodsOutdated reports whether the lease has Pods that may have changed unseen, and no other election.Adoption.Problem.
+// PodsOutdated reports whether the watch may have missed changes to the Pods of the lease. It returns false if the Pods already have an
+// election.Adoption.Problem.
 func (l *Ledger) PodsOutdated(key types.NamespacedName) bool {
-	of := l.leases[key]
-	return of != nil && of.pods != nil && of.pods.outdated && of.pods.Problem == ""
+	state := l.leases[key]
+	return state != nil && state.pods != nil && state.pods.outdated && state.pods.Problem == ""
 }
 
-// excuseSelector names the watch as the cause, if the holder is missing among outdated Pods. The lease is only observed either way.
+// excuseSelector reports the interrupted watch, not the selector, as the problem if the holder is missing from outdated Pods. In both cases
+// the lease is only observed.
 func (l *Ledger) excuseSelector(s *election.Snapshot) {
 	if l.PodsOutdated(s.Key) && election.Explain(s).MissesHolder {
 		s.Adoption = &election.Adoption{

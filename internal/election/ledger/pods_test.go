@@ -102,6 +102,6 @@ func TestSearchForStaticPodsGoesOn(t *testing.T) {
 	f.SeePods(key, election.Adoption{PodSelection: kubeadm}, nil, f.clock)
 	watchesAfter(0, kOps)
 	f.SeePods(key, election.Adoption{PodSelection: kOps}, nil, f.clock)
-	watchesAfter(emptyFor-time.Second, kOps)
+	watchesAfter(emptySelectionTimeout-time.Second, kOps)
 	watchesAfter(time.Second, kubeadm)
 }

@@ -33,54 +33,55 @@ type Report struct {
 type Outcome interface{ outcome() }
 
 type (
-	// Written is a decision that has changed the Lease into After.
+	// Written reports that a decision was written to the Lease. After is the stored result.
 	Written struct {
 		*Attempt
 		After *coordinationv1.Lease
 	}
-	// CarriedOut is a decision about candidates that was carried out or, in a dry run, any that would have been.
+	// CarriedOut reports that a ping or a deletion was executed. In a dry run, it reports any decision that would have been executed.
 	CarriedOut struct {
 		election.Decision
 		DryRun bool
 	}
-	// Rested is a decision to do nothing, for another reason than before.
+	// Rested reports a decision to do nothing, if its reason differs from that of the previous decision.
 	Rested struct{ *Attempt }
-	// HeldOff is a decision not to interrupt a leader for a better candidate that is on probation.
+	// HeldOff reports that a leader keeps the lease because the better candidate is on probation.
 	HeldOff struct{ *Attempt }
-	// Noticed is something that the owner of a lease or a candidate should hear of, once.
+	// Noticed is a one-time notice for the owner of a Lease or a LeaseCandidate.
 	Noticed struct {
 		Attempt *Attempt
-		// Candidate is nil for the Lease.
+		// Candidate is nil if the notice is about the Lease.
 		Candidate *strategy.Candidate
-		// Warning describes invalid values, and Stranger a strategy that nobody else seems to mean. If both are "", the
-		// candidate's priority has ended.
+		// Warning describes invalid values. Stranger is a warning that the candidate asks for an unknown, probably mistyped strategy. If
+		// both are "", the notice is that the candidate's priority has expired.
 		Warning, Stranger string
 	}
-	// Began says that a term has begun.
+	// Began reports that a term has begun.
 	Began struct{ term.Began }
-	// Lost says why a term has ended or has had a gap, and again if later reports show another cause.
+	// Lost reports why a term ended or had a gap in its renewals. It is reported again if later evidence shows a different cause.
 	Lost struct {
 		Attempt *Attempt
 		term.Loss
 	}
-	// HolderChanged says that somebody other than this coordinator has named a new holder.
+	// HolderChanged reports that a client other than this coordinator has written a new holder.
 	HolderChanged struct{ Reason string }
-	// WriteFailed is any failed write.
+	// WriteFailed reports each failed write.
 	WriteFailed struct{ Err error }
-	// PodReadFailed is the first of a series of failed reads of the holder's Pod.
+	// PodReadFailed reports the first in a series of failed reads of the holder's Pod.
 	PodReadFailed struct{ Err error }
-	// Retrying is a failure that lasts. It is reported once, however many attempts fail.
+	// Retrying reports a persistent failure. It is reported once, however many attempts fail.
 	Retrying struct {
-		// Attempt is nil if the Lease could not even be read, and Candidate if the failure concerns the Lease.
+		// Attempt is nil if the Lease could not be read. Candidate is nil if the failure concerns the Lease.
 		Attempt   *Attempt
 		Candidate *strategy.Candidate
 		Err       error
 	}
-	// FieldsDropped says that the API server dropped fields of a Lease that it was believed to keep.
+	// FieldsDropped reports that the API server unexpectedly dropped spec.strategy or spec.preferredHolder from a Lease.
 	FieldsDropped struct{}
-	// Restored says that the API server has shown a lower version than was known.
+	// Restored reports that the API server returned a lower resourceVersion (Shown) than the ledger had seen (Known), as after an etcd
+	// restore.
 	Restored struct{ Known, Shown uint64 }
-	// Forgotten says that the lease is gone for good.
+	// Forgotten reports that the ledger has dropped all state about a deleted lease.
 	Forgotten struct{}
 )
 

@@ -26,16 +26,16 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// serversKey stands for the Pods of kube-apiserver and etcd among the selections of leases, so that they share the watch of the control
-// plane's other Pods. No Lease can have this name.
+// serversKey is the key of the selection for the Pods of kube-apiserver and etcd. Treating these Pods like those of a lease lets them share
+// the watch of the other control plane Pods. No Lease can have this name.
 var serversKey = types.NamespacedName{Namespace: metav1.NamespaceSystem, Name: "Pods of the servers"}
 
-// selectServers adds the Pods of kube-apiserver and etcd to the selections while the control plane's leaders run in static Pods, and
-// forgets them otherwise. They only explain lost terms.
-func (l *Ledger) selectServers(selections map[types.NamespacedName]protocol.PodSelection) {
-	for _, key := range controlPlane {
-		of := cmp.Or(l.leases[key], &lease{})
-		for _, pod := range cmp.Or(of.pods, &selectedPods{}).objects {
+// addServerSelection adds a selection for the Pods of kube-apiserver and etcd if the control plane runs in static Pods, and forgets those
+// Pods otherwise. They are used only to explain why a term was lost.
+func (l *Ledger) addServerSelection(selections map[types.NamespacedName]protocol.PodSelection) {
+	for _, key := range controlPlaneLeases {
+		state := cmp.Or(l.leases[key], &lease{})
+		for _, pod := range cmp.Or(state.pods, &selectedPods{}).objects {
 			for _, label := range componentLabels {
 				if podinfo.IsStatic(pod) && pod.Labels[label] == key.Name {
 					selections[serversKey] = protocol.PodSelection{Selector: label + " in (etcd,kube-apiserver)"}
@@ -44,15 +44,15 @@ func (l *Ledger) selectServers(selections map[types.NamespacedName]protocol.PodS
 			}
 		}
 	}
-	l.servers = nil
+	l.serverPods = nil
 }
 
-func (l *Ledger) seeServers(objects []*corev1.Pod, now time.Time) {
-	l.servers = objects
-	for _, key := range controlPlane {
-		if of := l.leases[key]; of != nil {
-			if l.showHolders(key, of, now); of.terms.HasUntold(now) {
-				l.changed(key, of, now)
+func (l *Ledger) observeServerPods(serverPods []*corev1.Pod, now time.Time) {
+	l.serverPods = serverPods
+	for _, key := range controlPlaneLeases {
+		if state := l.leases[key]; state != nil {
+			if l.showHolders(key, state, now); state.terms.HasUntold(now) {
+				l.changed(key, state, now)
 			}
 		}
 	}

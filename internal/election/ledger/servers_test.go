@@ -136,7 +136,7 @@ func TestCausesInStaticPods(t *testing.T) {
 
 func playStatic(t *testing.T, event staticEvent, gates bool) (losses []term.Loss) {
 	t.Helper()
-	key, s := controlPlane[0], &staticPlane{fixture: newFixture(t)}
+	key, s := controlPlaneLeases[0], &staticPlane{fixture: newFixture(t)}
 	start := func(component, node string) staticPod {
 		p := staticPod{component: component, node: node}
 		p.Pod = kubelet.New(p.mirror("old", s.clock))

@@ -18,29 +18,31 @@ import (
 	"slices"
 )
 
-// Source is a list of objects, besides Leases and LeaseCandidates, that decisions depend on.
+// Source is a kind of object, other than Leases and LeaseCandidates, that decisions depend on.
 type Source struct {
-	// Kind is for people, in the plural.
+	// Kind is the plural name of the kind, for use in messages.
 	Kind string
-	// Namespace is that of the leases which it bears on; "" for all.
+	// Namespace is the namespace of the leases that the source affects, or "" for all namespaces.
 	Namespace string
 }
 
-// Await records that a source has yet to be listed. Until Listed is called, its leases only have their vacancies filled.
+// Await records that a source has not been listed yet. Until Listed is called, the coordinator only fills vacancies of the affected leases.
 func (l *Ledger) Await(s Source) { l.unread = append(l.unread, s) }
 
-// Listed records that the ledger has been shown all objects of a source.
+// Listed records that all objects of a source have been passed to the ledger.
 func (l *Ledger) Listed(s Source) {
-	if isIt := func(other Source) bool { return other == s }; slices.Contains(l.unread, s) || slices.Contains(l.refused, s) {
-		l.unread, l.refused = slices.DeleteFunc(l.unread, isIt), slices.DeleteFunc(l.refused, isIt)
+	if slices.Contains(l.unread, s) || slices.Contains(l.refused, s) {
+		isSource := func(other Source) bool { return other == s }
+		l.unread = slices.DeleteFunc(l.unread, isSource)
+		l.refused = slices.DeleteFunc(l.refused, isSource)
 		if s == LabelledPods(s.Namespace) {
-			l.seePodsListed(s.Namespace)
+			l.observePodsListed(s.Namespace)
 		}
 		l.DecideAll()
 	}
 }
 
-// Refused records that the API server keeps refusing a source. Until Listed is called, the ledger makes do with what it knows of it.
+// Refused records that the API server keeps refusing to list a source. Until Listed is called, decisions use the objects already known.
 func (l *Ledger) Refused(s Source) {
 	if !slices.Contains(l.refused, s) {
 		l.Listed(s)
@@ -49,10 +51,10 @@ func (l *Ledger) Refused(s Source) {
 	}
 }
 
-// LabelledPods is the source of the Pods that SeeLabelledPod takes.
+// LabelledPods returns the Source for the Pods that are passed to SeeLabelledPod.
 func LabelledPods(namespace string) Source { return Source{Kind: "Pods", Namespace: namespace} }
 
-// unreadFor returns election.Snapshot.Unread.
+// unreadFor returns the Kind of a source that affects the namespace and has not been listed yet, or "" if there is none.
 func (l *Ledger) unreadFor(namespace string) string {
 	for _, s := range l.unread {
 		if s.Namespace == "" || s.Namespace == namespace {

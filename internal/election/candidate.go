@@ -29,8 +29,7 @@ type CandidateObservations struct {
 	Initial bool
 	// Moved is when the coordinator last saw the candidate renew or be created. It is zero if neither was seen.
 	Moved time.Time
-	// Pinged is when the candidate was last pinged, or zero if it has renewed since. While a ping is undelivered, Pinged is the time of the
-	// first attempt.
+	// Pinged is when the last ping was sent or, while it is undelivered, first attempted. It is zero once the candidate renews.
 	Pinged time.Time
 	// Unanswered counts the pings since the candidate last renewed.
 	Unanswered int
@@ -59,8 +58,7 @@ type CandidateObservations struct {
 	priority int32
 }
 
-// signOfLife returns the timestamp that advances when a candidate shows that it is running: the renewTime of a LeaseCandidate, or the start
-// time of a Pod's container.
+// signOfLife returns the timestamp that shows a candidate to be alive: its renewTime or, for a Pod, its container's start time.
 func signOfLife(c *strategy.Candidate) time.Time {
 	if c.Kind == strategy.Adopted {
 		return c.Pod.Started

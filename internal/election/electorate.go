@@ -45,8 +45,7 @@ type electorate interface {
 	leaseStatus() protocol.Status
 	// outOfScope returns a decision and true if the coordinator must not run an election for the lease, whatever its phase.
 	outOfScope() (d Decision, skip bool)
-	// premature returns a decision and true if it is too early to compare the holder with the other candidates. holder is nil if the holder
-	// is not a candidate.
+	// premature returns a decision and true if it is too early to compare the holder (nil if not a candidate) with its rivals.
 	premature(holder *Verdict) (d Decision, tooEarly bool)
 	// endTerm makes the holder yield to next, using a mechanism that the holder obeys.
 	endTerm(holder, next *Verdict) Decision

@@ -23,8 +23,7 @@ import (
 // would fight forever with a client or an admission webhook that overwrites the Lease every time.
 const maxRestores = 3
 
-// overwritten restores a Lease that was deleted or edited while it was held. If restoring would not help, it waits for the claim to expire
-// (rules 13 and 18).
+// overwritten restores a held Lease that was deleted or edited or, if that would not help, lets the claim expire (rules 13 and 18).
 func (e *evaluation) overwritten() Decision {
 	reason := ReasonOverwritten
 	switch e.status.Cause {

@@ -32,8 +32,7 @@ const (
 	longProbationBase = 10 * time.Minute
 	longProbationMax  = 2 * time.Hour
 
-	// A term that lasts fullTerm and ends cleanly clears the failures of the leader's origin. A term that lasts longTerm clears them
-	// however it ends.
+	// A term clears the failures of the leader's origin if it lasts fullTerm and ends cleanly, or if it lasts longTerm.
 	fullTerm = time.Minute
 	longTerm = 30 * time.Minute
 )

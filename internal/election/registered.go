@@ -99,8 +99,7 @@ func (r registered) fillVacancy() Decision {
 
 func (r registered) followUp(d Decision) Decision { return r.maintain(d, maintenanceRules) }
 
-// A maintenanceRule decides whether to ping or delete LeaseCandidates. If there is nothing to do, the decision only says when to check
-// again.
+// A maintenanceRule decides whether to ping or delete LeaseCandidates. A decision without an action only says when to check again.
 type maintenanceRule func(*evaluation) Decision
 
 var (

@@ -26,8 +26,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// candidateTask identifies a task about a candidate. It includes the kind, so that a deletion in back-off does not block a ping that an
-// election is waiting for.
+// candidateTask identifies a task by candidate and kind, so that a deletion in back-off does not block an urgent ping.
 type candidateTask struct {
 	kind      TaskKind
 	candidate strategy.ID

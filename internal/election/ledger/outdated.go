@@ -21,8 +21,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// SeePodsCurrent records whether the watch still keeps the Pods of the selection up to date. Pods count as current when they are first
-// passed to SeePodSet.
+// SeePodsCurrent records whether the watch still keeps the selected Pods up to date. Pods are initially considered current.
 func (l *Ledger) SeePodsCurrent(key types.NamespacedName, selection protocol.PodSelection, current bool) {
 	state := l.leases[key]
 	if state == nil || state.pods == nil || state.pods.PodSelection != selection || state.pods.outdated == !current {
@@ -38,8 +37,7 @@ func (l *Ledger) SeePodsCurrent(key types.NamespacedName, selection protocol.Pod
 	}
 }
 
-// PodsOutdated reports whether the watch may have missed changes to the Pods of the lease. It returns false if the Pods already have an
-// election.Adoption.Problem.
+// PodsOutdated reports whether the watch may have missed changes to the lease's Pods, and there is no other Adoption.Problem.
 func (l *Ledger) PodsOutdated(key types.NamespacedName) bool {
 	state := l.leases[key]
 	return state != nil && state.pods != nil && state.pods.outdated && state.pods.Problem == ""

@@ -78,8 +78,7 @@ type (
 	}
 	// FieldsDropped reports that the API server unexpectedly dropped spec.strategy or spec.preferredHolder from a Lease.
 	FieldsDropped struct{}
-	// Restored reports that the API server returned a lower resourceVersion (Shown) than the ledger had seen (Known), as after an etcd
-	// restore.
+	// Restored reports that the API server returned a resourceVersion (Shown) below the Known version, as after an etcd restore.
 	Restored struct{ Known, Shown uint64 }
 	// Forgotten reports that the ledger has dropped all state about a deleted lease.
 	Forgotten struct{}

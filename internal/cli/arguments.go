@@ -25,7 +25,7 @@ import (
 )
 
 // requiredArgument matches the first argument in a usage line, unless that is optional: NAME, or {A | B}.
-var requiredArgument = regexp.MustCompile(`^\S+ \[?([A-Z]+|\{[^}]+\})`)
+var requiredArgumentPattern = regexp.MustCompile(`^\S+ \[?([A-Z]+|\{[^}]+\})`)
 
 // nameArguments makes the errors about a command's arguments name them, as its usage line does. It also lets a lease be named by
 // kubectl's TYPE NAME.
@@ -35,18 +35,18 @@ func nameArguments(command *cobra.Command) {
 		return
 	}
 	// Only a command whose sole argument is a lease can tell TYPE NAME from two arguments.
-	joined := func(args []string) []string { return args }
+	normalizeArgs := func(args []string) []string { return args }
 	if run := command.RunE; strings.Contains(command.Use, "LEASE") && validate(command, []string{"TYPE", "NAME"}) != nil {
-		joined = cmdbase.JoinType
-		command.RunE = func(cmd *cobra.Command, args []string) error { return run(cmd, joined(args)) }
+		normalizeArgs = cmdbase.JoinType
+		command.RunE = func(cmd *cobra.Command, args []string) error { return run(cmd, normalizeArgs(args)) }
 	}
 	command.Args = func(cmd *cobra.Command, args []string) error {
-		args = joined(args)
+		args = normalizeArgs(args)
 		err := validate(cmd, args)
 		if err == nil {
 			return nil
 		}
-		if match := requiredArgument.FindStringSubmatch(cmd.Use); len(args) == 0 && match != nil {
+		if match := requiredArgumentPattern.FindStringSubmatch(cmd.Use); len(args) == 0 && match != nil {
 			return fmt.Errorf("missing argument: %s", strings.ReplaceAll(strings.Trim(match[1], "{}"), " | ", " or "))
 		}
 		for n := len(args) - 1; n >= 0; n-- {

@@ -31,14 +31,14 @@ import (
 )
 
 // apiServerPoll is how often the kube-apiservers are asked while a drain waits for them.
-const apiServerPoll = 2 * time.Second
+const apiServerPollInterval = 2 * time.Second
 
 // oldRole is how much a lease depends on a node for having a leader of the old version, from least to most.
-type oldRole int
+type oldVersionRole int
 
 const (
 	// notLastOld: another node seems to have a candidate that is as old. But its process may have exited unnoticed.
-	notLastOld oldRole = iota
+	notLastOld oldVersionRole = iota
 	lastOldStandby
 	lastOldLeader
 )
@@ -47,67 +47,67 @@ const (
 type newerCandidates struct {
 	leases []types.NamespacedName
 	// newest is the highest version that may lead one of them after the drain; nil if there are no such leases.
-	newest *version.Version
+	newestVersion *version.Version
 	// role is the highest that the node has for one of them.
-	role oldRole
+	role oldVersionRole
 	// nodes counts the nodes that have a candidate for one of them, including this one.
-	nodes int
+	nodeCount int
 }
 
 // newerCandidates compares the node's candidates with the others. Its own count even if they are silent, as they are while its
 // kube-apiserver restarts.
-func (n *node) newerCandidates() (newer newerCandidates) {
-	for _, x := range n.leases {
-		if !apiservers.Constrain(x.Key) {
+func (n *node) findNewerCandidates() (newer newerCandidates) {
+	for _, explanation := range n.leases {
+		if !apiservers.Constrain(explanation.Key) {
 			continue
 		}
-		var here, elsewhere []*version.Version
+		var versionsOnNode, versionsElsewhere []*version.Version
 		nodes := map[string]bool{n.name: true}
-		for _, c := range x.Ranking {
-			if !n.has(c) && x.Live(&c) {
-				nodes[cmp.Or(c.Node, c.Name)] = true
+		for _, candidate := range explanation.Ranking {
+			if !n.has(candidate) && explanation.Live(&candidate) {
+				nodes[cmp.Or(candidate.Node, candidate.Name)] = true
 			}
-			switch v := activeVersion(c); {
-			case v == nil:
-			case n.has(c) && c.Inadmissible == "" && c.Observed.Successor == "":
-				here = append(here, v)
-			case canLead(c) && x.Live(&c):
-				elsewhere = append(elsewhere, v)
+			switch candidateVersion := activeVersion(candidate); {
+			case candidateVersion == nil:
+			case n.has(candidate) && candidate.Inadmissible == "" && candidate.Observed.Successor == "":
+				versionsOnNode = append(versionsOnNode, candidateVersion)
+			case canLead(candidate) && explanation.Live(&candidate):
+				versionsElsewhere = append(versionsElsewhere, candidateVersion)
 			}
 		}
-		if len(here) == 0 {
+		if len(versionsOnNode) == 0 {
 			continue
 		}
-		old := slices.MinFunc(here, compareVersions)
+		oldestOnNode := slices.MinFunc(versionsOnNode, compareVersions)
 		switch {
-		case !slices.ContainsFunc(elsewhere, old.LessThan):
+		case !slices.ContainsFunc(versionsElsewhere, oldestOnNode.LessThan):
 			continue
-		case slices.ContainsFunc(elsewhere, old.AtLeast):
-		case n.leads(x):
+		case slices.ContainsFunc(versionsElsewhere, oldestOnNode.AtLeast):
+		case n.leads(explanation):
 			newer.role = lastOldLeader
 		default:
 			newer.role = max(newer.role, lastOldStandby)
 		}
-		if newer.newest != nil {
-			elsewhere = append(elsewhere, newer.newest)
+		if newer.newestVersion != nil {
+			versionsElsewhere = append(versionsElsewhere, newer.newestVersion)
 		}
-		newer.leases = append(newer.leases, x.Key)
-		newer.newest, newer.nodes = slices.MaxFunc(elsewhere, compareVersions), max(newer.nodes, len(nodes))
+		newer.leases = append(newer.leases, explanation.Key)
+		newer.newestVersion, newer.nodeCount = slices.MaxFunc(versionsElsewhere, compareVersions), max(newer.nodeCount, len(nodes))
 	}
 	return newer
 }
 
 // activeVersion returns the version that a candidate emulates, or else its binary's; nil if that is invalid.
-func activeVersion(c election.Standing) *version.Version {
-	text := c.Emulation.Text
+func activeVersion(candidate election.Standing) *version.Version {
+	text := candidate.Emulation.Text
 	if text == "" {
-		text = c.Binary.Text
+		text = candidate.Binary.Text
 	}
-	v, err := version.ParseGeneric(text)
+	candidateVersion, err := version.ParseGeneric(text)
 	if err != nil {
 		return nil
 	}
-	return v
+	return candidateVersion
 }
 
 func compareVersions(a, b *version.Version) int {
@@ -116,42 +116,42 @@ func compareVersions(a, b *version.Version) int {
 
 // nodeToDrain reads the node. Newer candidates may lead in its place when no kube-apiserver is older than they are. If it is the last
 // node of the old version, nodeToDrain waits for that, for patience at most.
-func (o *operation) nodeToDrain(ctx context.Context, name string, patience time.Duration) (*node, error) {
-	deadline := time.Now().Add(patience)
-	for said := ""; ; {
-		n, err := o.nodeAfterPings(ctx, name)
+func (o *operation) nodeToDrain(ctx context.Context, name string, maxWait time.Duration) (*node, error) {
+	deadline := time.Now().Add(maxWait)
+	for lastReported := ""; ; {
+		node, err := o.nodeAfterPings(ctx, name)
 		mayWait := time.Now().Before(deadline)
-		var ended console.Ended
+		var exitErr console.Ended
 		switch {
-		case mayWait && errors.As(err, &ended) && ended.Code == cmdbase.ExitFailed:
+		case mayWait && errors.As(err, &exitErr) && exitErr.Code == cmdbase.ExitFailed:
 			// The kube-apiserver that is being replaced may be the one that was asked.
 			cmdbase.Warn(o.Streams, "%v", err)
 		case err != nil:
 			return nil, err
 		default:
-			newer := n.newerCandidates()
-			if newer.newest == nil {
-				return n, nil
+			newerCandidates := node.findNewerCandidates()
+			if newerCandidates.newestVersion == nil {
+				return node, nil
 			}
-			verdict := n.askAPIServers(ctx).Judge(newer.newest, newer.nodes)
-			awaitsUpgrade := verdict.Outcome != apiservers.Safe && newer.role != notLastOld && !o.AllowSkew
-			if !awaitsUpgrade || !mayWait || n.on.API == nil {
-				return n, o.admitNewer(newer, verdict)
+			verdict := node.surveyAPIServers(ctx).Judge(newerCandidates.newestVersion, newerCandidates.nodeCount)
+			awaitsUpgrade := verdict.Outcome != apiservers.Safe && newerCandidates.role != notLastOld && !o.AllowSkew
+			if !awaitsUpgrade || !mayWait || node.on.API == nil {
+				return node, o.applySkewVerdict(newerCandidates, verdict)
 			}
-			if verdict.Reason != said {
-				said = verdict.Reason
-				o.Say("Waiting: %s.", said)
+			if verdict.Reason != lastReported {
+				lastReported = verdict.Reason
+				o.Say("Waiting: %s.", lastReported)
 			}
 		}
 		select {
 		case <-ctx.Done():
 			return nil, cmdbase.Failed(ctx.Err())
-		case <-time.After(apiServerPoll):
+		case <-time.After(apiServerPollInterval):
 		}
 	}
 }
 
-func (n *node) askAPIServers(ctx context.Context) apiservers.Survey {
+func (n *node) surveyAPIServers(ctx context.Context) apiservers.Survey {
 	if n.on.API == nil {
 		return apiservers.Survey{Err: errors.New("the objects are from files")}
 	}
@@ -159,16 +159,16 @@ func (n *node) askAPIServers(ctx context.Context) apiservers.Survey {
 }
 
 // admitNewer acts on the verdict: it lets the newer candidates lead, or refuses the drain.
-func (o *operation) admitNewer(newer newerCandidates, verdict apiservers.Verdict) error {
+func (o *operation) applySkewVerdict(newer newerCandidates, verdict apiservers.Verdict) error {
 	switch {
 	case verdict.Outcome == apiservers.Safe:
 		o.newerIsSafe = newer.leases
-		o.Say("Version %s may lead: %s.", newer.newest, verdict.Reason)
+		o.Say("Version %s may lead: %s.", newer.newestVersion, verdict.Reason)
 	case newer.role == notLastOld:
 	case o.AllowSkew:
-		cmdbase.Warn(o.Streams, "--allow-skew lets version %s lead although %s", newer.newest, verdict.Reason)
+		cmdbase.Warn(o.Streams, "--allow-skew lets version %s lead although %s", newer.newestVersion, verdict.Reason)
 	case newer.role == lastOldLeader:
-		return cmdbase.Refused("version %s would lead, but %s; upgrade every kube-apiserver first, or pass --allow-skew", newer.newest, verdict.Reason)
+		return cmdbase.Refused("version %s would lead, but %s; upgrade every kube-apiserver first, or pass --allow-skew", newer.newestVersion, verdict.Reason)
 	}
 	return nil
 }

@@ -29,26 +29,26 @@ const (
 	// tableWidth is how long the lines of a table may be whose rows end in a sentence.
 	tableWidth = 120
 	// sentenceWidth is how much of that is left for the sentence at least.
-	sentenceWidth = 30
+	minSentenceWidth = 30
 )
 
 // processName matches HOST_UUID and HOST-UUID in a text. Its groups are the host, and the separator with the beginning of the UUID.
-var processName = regexp.MustCompile(`([\w.-]+?)([_-][0-9a-f]{4})[0-9a-f]{4}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
+var processNamePattern = regexp.MustCompile(`([\w.-]+?)([_-][0-9a-f]{4})[0-9a-f]{4}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 
 // withoutUUIDs returns a function that calls the processes in a text by their hosts. Where several of the holders have the same host,
 // the beginning of the UUID tells them apart.
 func withoutUUIDs(holders []string) func(string) string {
-	on := map[string]int{}
+	holdersPerHost := map[string]int{}
 	for _, holder := range slices.Compact(slices.Sorted(slices.Values(holders))) {
-		on[strategy.HostOf(holder)]++
+		holdersPerHost[strategy.HostOf(holder)]++
 	}
 	return func(text string) string {
-		return processName.ReplaceAllStringFunc(text, func(name string) string {
-			parts := processName.FindStringSubmatch(name)
-			if on[parts[1]] > 1 {
-				return parts[1] + parts[2]
+		return processNamePattern.ReplaceAllStringFunc(text, func(name string) string {
+			groups := processNamePattern.FindStringSubmatch(name)
+			if holdersPerHost[groups[1]] > 1 {
+				return groups[1] + groups[2]
 			}
-			return parts[1]
+			return groups[1]
 		})
 	}
 }
@@ -59,34 +59,34 @@ func (o *output) fitted(w io.Writer, rows [][]string) error {
 	if o.format == console.Wide || o.noHeaders {
 		return o.table(w, rows)
 	}
-	last := len(rows[0]) - 1
-	widths := make([]int, last)
+	lastColumn := len(rows[0]) - 1
+	widths := make([]int, lastColumn)
 	for _, row := range rows {
 		for i := range widths {
 			widths[i] = max(widths[i], utf8.RuneCountInString(row[i]))
 		}
 	}
-	const gap = 2
-	excess := gap*last + sentenceWidth - tableWidth
+	const columnGap = 2
+	excessWidth := columnGap*lastColumn + minSentenceWidth - tableWidth
 	for _, width := range widths {
-		excess += width
+		excessWidth += width
 	}
-	for range excess {
+	for range excessWidth {
 		widths[slices.Index(widths, slices.Max(widths))]--
 	}
-	room := sentenceWidth + max(0, -excess)
+	sentenceWidth := minSentenceWidth + max(0, -excessWidth)
 	var lines [][]string
 	for _, row := range rows {
 		for i, width := range widths {
 			row[i] = elided(row[i], width)
 		}
-		words := strings.Split(row[last], " ")
+		words := strings.Split(row[lastColumn], " ")
 		for i, word := range words {
-			words[i] = elided(word, room)
+			words[i] = elided(word, sentenceWidth)
 		}
-		for _, part := range console.Wrap(strings.Join(words, " "), room) {
-			lines = append(lines, append(row[:last:last], part))
-			row = make([]string, last)
+		for _, part := range console.Wrap(strings.Join(words, " "), sentenceWidth) {
+			lines = append(lines, append(row[:lastColumn:lastColumn], part))
+			row = make([]string, lastColumn)
 		}
 	}
 	return o.table(w, lines)
@@ -94,11 +94,11 @@ func (o *output) fitted(w io.Writer, rows [][]string) error {
 
 // elided leaves out the middle of a name that is too long: replicas differ at the end.
 func elided(name string, width int) string {
-	const dots = "..."
+	const ellipsis = "..."
 	runes := []rune(name)
 	if len(runes) <= width {
 		return name
 	}
-	kept := width - len(dots)
-	return string(runes[:kept/2]) + dots + string(runes[len(runes)-(kept+1)/2:])
+	keptRunes := width - len(ellipsis)
+	return string(runes[:keptRunes/2]) + ellipsis + string(runes[len(runes)-(keptRunes+1)/2:])
 }

@@ -34,7 +34,7 @@ import (
 )
 
 // templates is a Cluster that also has kubectl's template printers.
-type templates interface {
+type templatePrinters interface {
 	Printer(output string) (func(runtime.Object, io.Writer) error, error)
 }
 
@@ -55,19 +55,19 @@ type column struct {
 }
 
 // addFormat adds the only flag that a command needs if it prints a single item.
-func (o *output) addFormat(fs *pflag.FlagSet, own string) {
-	fs.StringVarP(&o.name, "output", "o", string(console.Text), "Output format: text, wide, "+own+"json, yaml or custom-columns=SPEC. The kubectl plugin also accepts jsonpath=TEMPLATE and go-template=TEMPLATE. In a template, the entries of a list are under .items.")
+func (o *output) addFormat(fs *pflag.FlagSet, extraFormats string) {
+	fs.StringVarP(&o.name, "output", "o", string(console.Text), "Output format: text, wide, "+extraFormats+"json, yaml or custom-columns=SPEC. The kubectl plugin also accepts jsonpath=TEMPLATE and go-template=TEMPLATE. In a template, the entries of a list are under .items.")
 }
 
-func (o *output) addFlags(fs *pflag.FlagSet, own string) {
-	o.addFormat(fs, own)
+func (o *output) addFlags(fs *pflag.FlagSet, extraFormats string) {
+	o.addFormat(fs, extraFormats)
 	fs.BoolVar(&o.noHeaders, "no-headers", false, "Do not print the column headers.")
 	fs.StringVar(&o.sortBy, "sort-by", "", "Sort by this field, given as a JSONPath into the output of -o json.")
 }
 
 // parse accepts the command's own formats besides the common ones.
-func (o *output) parse(cluster Cluster, own ...string) (err error) {
-	if specs, custom := strings.CutPrefix(o.name, "custom-columns="); custom {
+func (o *output) parse(cluster Cluster, extraFormats ...string) (err error) {
+	if specs, isCustomColumns := strings.CutPrefix(o.name, "custom-columns="); isCustomColumns {
 		for spec := range strings.SplitSeq(specs, ",") {
 			header, field, _ := strings.Cut(spec, ":")
 			path, err := parsePath(field)
@@ -78,12 +78,12 @@ func (o *output) parse(cluster Cluster, own ...string) (err error) {
 		}
 		return nil
 	}
-	if t, ok := cluster.(templates); ok {
-		o.template, err = t.Printer(o.name)
+	if printers, ok := cluster.(templatePrinters); ok {
+		o.template, err = printers.Printer(o.name)
 	}
-	if err == nil && o.template == nil && !slices.Contains(own, o.name) {
-		if o.format, err = console.ParseFormat(o.name); err != nil && len(own) > 0 {
-			err = fmt.Errorf("%w, or %s", err, strings.Join(own, ", "))
+	if err == nil && o.template == nil && !slices.Contains(extraFormats, o.name) {
+		if o.format, err = console.ParseFormat(o.name); err != nil && len(extraFormats) > 0 {
+			err = fmt.Errorf("%w, or %s", err, strings.Join(extraFormats, ", "))
 		}
 	}
 	if err != nil {
@@ -122,74 +122,74 @@ type cell struct {
 
 const noValue = "<none>"
 
-func cellOf(path *jsonpath.JSONPath, fields map[string]any) (c cell) {
+func evaluatePath(path *jsonpath.JSONPath, fields map[string]any) (result cell) {
 	// A path that does not fit the item finds nothing.
 	results, _ := path.FindResults(fields)
 	var texts []string
-	for _, v := range slices.Concat(results...) {
-		if v.Kind() != reflect.Invalid && v.Interface() != nil {
-			texts = append(texts, fmt.Sprint(v.Interface()))
-			c.number, _ = v.Interface().(int64)
+	for _, value := range slices.Concat(results...) {
+		if value.Kind() != reflect.Invalid && value.Interface() != nil {
+			texts = append(texts, fmt.Sprint(value.Interface()))
+			result.number, _ = value.Interface().(int64)
 		}
 	}
-	if c.text = strings.Join(texts, ","); texts == nil {
-		c.text = noValue
+	if result.text = strings.Join(texts, ","); texts == nil {
+		result.text = noValue
 	}
-	return c
+	return result
 }
 
-func sortItems[T any](items []T, by string) error {
-	if by == "" || len(items) == 0 {
+func sortItems[T any](items []T, fieldPath string) error {
+	if fieldPath == "" || len(items) == 0 {
 		return nil
 	}
-	path, err := parsePath(by)
+	path, err := parsePath(fieldPath)
 	if err != nil {
 		return fmt.Errorf("--sort-by: %w", err)
 	}
-	type keyed struct {
+	type keyedItem struct {
 		cell
 		item T
 	}
-	all := make([]keyed, len(items))
+	keyedItems := make([]keyedItem, len(items))
 	for i, item := range items {
-		all[i] = keyed{cellOf(path, fieldsOf(item)), item}
+		keyedItems[i] = keyedItem{evaluatePath(path, fieldsOf(item)), item}
 	}
-	if !slices.ContainsFunc(all, func(k keyed) bool { return k.text != noValue }) {
-		return fmt.Errorf("--sort-by: no item has field %s", by)
+	if !slices.ContainsFunc(keyedItems, func(k keyedItem) bool { return k.text != noValue }) {
+		return fmt.Errorf("--sort-by: no item has field %s", fieldPath)
 	}
-	slices.SortStableFunc(all, func(a, b keyed) int { return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.text, b.text)) })
-	for i := range all {
-		items[i] = all[i].item
+	slices.SortStableFunc(keyedItems, func(a, b keyedItem) int { return cmp.Or(cmp.Compare(a.number, b.number), cmp.Compare(a.text, b.text)) })
+	for i := range keyedItems {
+		items[i] = keyedItems[i].item
 	}
 	return nil
 }
 
 // printItems sorts the items, and prints them by a template or custom columns, or else by calling print. A template sees a single item
 // by itself.
-func printItems[T any](w io.Writer, o *output, items []T, single bool, print func() error) error {
-	if err := sortItems(items, o.sortBy); err != nil {
+func printItems[T any](w io.Writer, output *output, items []T, isSingleItem bool, printDefault func() error) error {
+	if err := sortItems(items, output.sortBy); err != nil {
 		return err
 	}
 	switch {
-	case o.template != nil && single:
-		return cmdbase.Printed(o.template(&unstructured.Unstructured{Object: fieldsOf(items[0])}, w))
-	case o.template != nil:
+	case output.template != nil && isSingleItem:
+		return cmdbase.Printed(output.template(&unstructured.Unstructured{Object: fieldsOf(items[0])}, w))
+	case output.template != nil:
 		list := make([]any, len(items))
 		for i, item := range items {
 			list[i] = fieldsOf(item)
 		}
-		return cmdbase.Printed(o.template(&unstructured.Unstructured{Object: map[string]any{"items": list}}, w))
-	case o.columns == nil:
-		return cmdbase.Printed(print())
+		return cmdbase.Printed(output.template(&unstructured.Unstructured{Object: map[string]any{"items": list}}, w))
+	case output.columns == nil:
+		return cmdbase.Printed(printDefault())
 	}
 	rows := make([][]string, len(items)+1)
-	for _, c := range o.columns {
-		rows[0] = append(rows[0], c.header)
+	for _, column := range output.columns {
+		rows[0] = append(rows[0], column.header)
 		for i, item := range items {
-			rows[i+1] = append(rows[i+1], cellOf(c.path, fieldsOf(item)).text)
+			rows[i+1] = append(rows[i+1], evaluatePath(column.path, fieldsOf(item)).text)
 		}
 	}
-	return cmdbase.Printed(o.table(w, rows))
+	return cmdbase.Printed(output.table(w, rows))
 }
 
 func encode[T any](w io.Writer, format console.Format, items []T) error {

@@ -25,24 +25,24 @@ import (
 )
 
 // readMoving reads the cluster, and returns the leases that a command may move.
-type readMoving func() (*cmdbase.Objects, []*election.Explanation, error)
+type affectedLeasesReader func() (*cmdbase.Objects, []*election.Explanation, error)
 
 // readAfterPings repeats read while a standby of one of its leases has yet to answer a ping: until then, nobody can predict who takes
 // over. It waits only as long as one ping may take, since the coordinator may keep sending new ones.
-func (o *operation) readAfterPings(ctx context.Context, read readMoving) error {
+func (o *operation) readAfterPings(ctx context.Context, read affectedLeasesReader) error {
 	var deadline time.Time
 	for {
-		on, leases, err := read()
+		objects, leases, err := read()
 		if err != nil {
 			return err
 		}
-		switch pinged := pingedStandby(leases); {
-		case pinged == "" || on.API == nil:
+		switch standby := pingedStandby(leases); {
+		case standby == "" || objects.API == nil:
 			return nil
 		case deadline.IsZero():
 			// The cluster's time is known only to the second.
-			deadline = time.Now().Add(on.Settings.ElectionDuration + time.Second)
-			o.Say("Waiting for %s to answer a ping.", host(pinged))
+			deadline = time.Now().Add(objects.Settings.ElectionDuration + time.Second)
+			o.Say("Waiting for %s to answer a ping.", host(standby))
 		case time.Now().After(deadline):
 			return nil
 		}
@@ -56,10 +56,10 @@ func (o *operation) readAfterPings(ctx context.Context, read readMoving) error {
 
 // pingedStandby returns a candidate that does not lead, seems to be alive, and still has time to answer a ping; "" if there is none.
 func pingedStandby(leases []*election.Explanation) string {
-	for _, x := range leases {
-		for _, c := range x.Ranking {
-			if c.State == election.StateWaiting && c.Name != x.Leader() && x.Live(&c) {
-				return c.Name
+	for _, explanation := range leases {
+		for _, candidate := range explanation.Ranking {
+			if candidate.State == election.StateWaiting && candidate.Name != explanation.Leader() && explanation.Live(&candidate) {
+				return candidate.Name
 			}
 		}
 	}
@@ -67,37 +67,37 @@ func pingedStandby(leases []*election.Explanation) string {
 }
 
 // leaseAfterPings reads the lease that the arguments name; see readAfterPings.
-func (o *operation) leaseAfterPings(ctx context.Context, args []string) (on *cmdbase.Objects, x *election.Explanation, err error) {
+func (o *operation) leaseAfterPings(ctx context.Context, args []string) (objects *cmdbase.Objects, explanation *election.Explanation, err error) {
 	err = o.readAfterPings(ctx, func() (_ *cmdbase.Objects, _ []*election.Explanation, err error) {
-		on, x, err = o.LeaseOf(ctx, args)
-		return on, []*election.Explanation{x}, err
+		objects, explanation, err = o.LeaseOf(ctx, args)
+		return objects, []*election.Explanation{explanation}, err
 	})
-	return on, x, err
+	return objects, explanation, err
 }
 
 // candidateAfterPings reads the candidate that the first argument names; see readAfterPings.
-func (o *operation) candidateAfterPings(ctx context.Context, args []string) (on *cmdbase.Objects, c *election.Standing, err error) {
+func (o *operation) candidateAfterPings(ctx context.Context, args []string) (objects *cmdbase.Objects, candidate *election.Standing, err error) {
 	err = o.readAfterPings(ctx, func() (_ *cmdbase.Objects, _ []*election.Explanation, err error) {
-		if on, c, err = o.candidateOf(ctx, args); err != nil {
+		if objects, candidate, err = o.candidateOf(ctx, args); err != nil {
 			return nil, nil, err
 		}
-		return on, []*election.Explanation{on.Of(types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName})}, nil
+		return objects, []*election.Explanation{objects.Of(types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName})}, nil
 	})
-	return on, c, err
+	return objects, candidate, err
 }
 
 // nodeAfterPings reads the node of that name; see readAfterPings. Only the leases that it leads are waited for.
-func (o *operation) nodeAfterPings(ctx context.Context, name string) (n *node, err error) {
-	err = o.readAfterPings(ctx, func() (_ *cmdbase.Objects, led []*election.Explanation, err error) {
-		if n, err = o.nodeCalled(ctx, name); err != nil {
+func (o *operation) nodeAfterPings(ctx context.Context, name string) (node *node, err error) {
+	err = o.readAfterPings(ctx, func() (_ *cmdbase.Objects, ledLeases []*election.Explanation, err error) {
+		if node, err = o.nodeCalled(ctx, name); err != nil {
 			return nil, nil, err
 		}
-		for _, x := range n.leases {
-			if n.leads(x) {
-				led = append(led, x)
+		for _, explanation := range node.leases {
+			if node.leads(explanation) {
+				ledLeases = append(ledLeases, explanation)
 			}
 		}
-		return n.on, led, nil
+		return node.on, ledLeases, nil
 	})
-	return n, err
+	return node, err
 }

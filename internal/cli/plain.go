@@ -45,32 +45,32 @@ func (r *reading) addIncludePlain(fs *pflag.FlagSet) {
 	fs.BoolVar(&r.includePlain, "include-plain", false, "Also show leases that use plain (uncoordinated) leader election. Default: true when the command reads a live cluster and prints text, and false otherwise.")
 }
 
-func (r *reading) showsPlain(text bool) bool {
-	return r.includePlain || text && len(r.Files) == 0 && !r.Command.Flags().Changed("include-plain")
+func (r *reading) showsPlain(isTextOutput bool) bool {
+	return r.includePlain || isTextOutput && len(r.Files) == 0 && !r.Command.Flags().Changed("include-plain")
 }
 
 // elections is leases, with those of plain election if they are to be shown.
-func (r *reading) elections(ctx context.Context, on *cmdbase.Objects, name string, text bool) ([]types.NamespacedName, error) {
-	keys, err := r.Leases(on, name)
-	if name == "" && r.showsPlain(text) {
-		keys = on.Coordinated(on.Namespace)
-		for _, l := range on.Leases(on.Namespace) {
-			if protocol.IsElection(l) {
-				keys = append(keys, types.NamespacedName{Namespace: l.Namespace, Name: l.Name})
+func (r *reading) elections(ctx context.Context, objects *cmdbase.Objects, name string, isTextOutput bool) ([]types.NamespacedName, error) {
+	keys, err := r.Leases(objects, name)
+	if name == "" && r.showsPlain(isTextOutput) {
+		keys = objects.Coordinated(objects.Namespace)
+		for _, lease := range objects.Leases(objects.Namespace) {
+			if protocol.IsElection(lease) {
+				keys = append(keys, types.NamespacedName{Namespace: lease.Namespace, Name: lease.Name})
 			}
 		}
 		slices.SortFunc(keys, ledger.CompareKeys)
-		keys, err = r.Selected(on, slices.Compact(keys))
+		keys, err = r.Selected(objects, slices.Compact(keys))
 	}
-	if err != nil || on.API == nil {
+	if err != nil || objects.API == nil {
 		return keys, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmdbase.PodsTimeout)
 	defer cancel()
-	unreadable := map[string]bool{}
+	unreadableNamespaces := map[string]bool{}
 	for _, key := range keys {
-		if x := on.Of(key); cmdbase.IsPlain(x) && !unreadable[key.Namespace] {
-			unreadable[key.Namespace] = on.FetchHolderPod(ctx, on.API.Core, x.Lease) != nil
+		if explanation := objects.Of(key); cmdbase.IsPlain(explanation) && !unreadableNamespaces[key.Namespace] {
+			unreadableNamespaces[key.Namespace] = objects.FetchHolderPod(ctx, objects.API.Core, explanation.Lease) != nil
 		}
 	}
 	return keys, nil
@@ -78,32 +78,32 @@ func (r *reading) elections(ctx context.Context, on *cmdbase.Objects, name strin
 
 // plainOf returns nil for a lease that is coordinated. Plain electors drop spec.strategy, so that shows coordination even if the
 // kube-apiserver that answers does not serve the candidates, as while the gates are turned off.
-func plainOf(on *cmdbase.Objects, x *election.Explanation) *explain.Plain {
-	if !cmdbase.IsPlain(x) || ptr.Deref(x.Lease.Spec.Strategy, "") != "" {
+func plainOf(objects *cmdbase.Objects, explanation *election.Explanation) *explain.Plain {
+	if !cmdbase.IsPlain(explanation) || ptr.Deref(explanation.Lease.Spec.Strategy, "") != "" {
 		return nil
 	}
-	p := &explain.Plain{Since: x.Lease.Spec.AcquireTime, Transitions: protocol.Read(x.Lease).Transitions}
-	if pod := on.HolderPod(x.Lease); pod != nil {
-		p.Pod = pod.Name
-		p.Node = pod.Spec.NodeName
+	plain := &explain.Plain{Since: explanation.Lease.Spec.AcquireTime, Transitions: protocol.Read(explanation.Lease).Transitions}
+	if pod := objects.HolderPod(explanation.Lease); pod != nil {
+		plain.Pod = pod.Name
+		plain.Node = pod.Spec.NodeName
 	}
-	return p
+	return plain
 }
 
 // advisor returns a function that adds to a plain election the command that adopts it, or else why there is none. All its calls
 // together take at most PodsTimeout.
-func (r *reading) advisor(on *cmdbase.Objects) func(context.Context, types.NamespacedName, *explain.Plain) {
-	advisor := adopt.NewAdvisor(r.Reading, on)
+func (r *reading) advisor(objects *cmdbase.Objects) func(context.Context, types.NamespacedName, *explain.Plain) {
+	advisor := adopt.NewAdvisor(r.Reading, objects)
 	deadline := time.Now().Add(cmdbase.PodsTimeout)
-	return func(ctx context.Context, key types.NamespacedName, p *explain.Plain) {
+	return func(ctx context.Context, key types.NamespacedName, plain *explain.Plain) {
 		ctx, cancel := context.WithDeadline(ctx, deadline)
 		defer cancel()
 		var err error
-		switch p.Adopt, err = advisor.Command(ctx, on.Of(key)); {
+		switch plain.Adopt, err = advisor.Command(ctx, objects.Of(key)); {
 		case cmdbase.IsRefusal(err):
-			p.WhyNotAdopt = "adopt refuses it: " + err.Error()
+			plain.WhyNotAdopt = "adopt refuses it: " + err.Error()
 		case err != nil:
-			p.WhyNotAdopt = "whether it can be adopted is unknown: " + err.Error()
+			plain.WhyNotAdopt = "whether it can be adopted is unknown: " + err.Error()
 		}
 	}
 }

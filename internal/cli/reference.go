@@ -43,22 +43,22 @@ func (o *operation) readTarget(ctx context.Context, argument string) (*cmdbase.O
 	if !isCandidate {
 		name, _ = cmdbase.CutType(argument, nodeTypes)
 	}
-	t := target{isCandidate: isCandidate}
-	if t.namespace, t.name = cmdbase.Qualified("", name); t.name == "" {
-		return nil, t, fmt.Errorf("the name in %q is empty", argument)
+	parsed := target{isCandidate: isCandidate}
+	if parsed.namespace, parsed.name = cmdbase.Qualified("", name); parsed.name == "" {
+		return nil, parsed, fmt.Errorf("the name in %q is empty", argument)
 	}
-	on, err := o.ReadAll(ctx, name)
+	objects, err := o.ReadAll(ctx, name)
 	if err != nil {
-		return nil, t, err
+		return nil, parsed, err
 	}
 	prefix, _, _ := strings.Cut(argument, "/")
-	mayBeNamespace := name != argument && t.namespace == "" && (o.Namespace() == "" || o.Namespace() == prefix)
+	mayBeNamespace := name != argument && parsed.namespace == "" && (o.Namespace() == "" || o.Namespace() == prefix)
 	switch {
-	case mayBeNamespace && len(on.Coordinated(prefix)) > 0:
-		cmdbase.Warn(o.Streams, "%q means %s in namespace %s, since that namespace has coordinated leases", argument, t.name, prefix)
-		return on, target{namespace: prefix, name: t.name}, nil
-	case t.namespace != "" && len(on.Leases(t.namespace))+len(on.Coordinated(t.namespace)) == 0:
-		return nil, t, fmt.Errorf("in %q, %q is neither node, pod, leasecandidate, nor a namespace that has leases", argument, t.namespace)
+	case mayBeNamespace && len(objects.Coordinated(prefix)) > 0:
+		cmdbase.Warn(o.Streams, "%q means %s in namespace %s, since that namespace has coordinated leases", argument, parsed.name, prefix)
+		return objects, target{namespace: prefix, name: parsed.name}, nil
+	case parsed.namespace != "" && len(objects.Leases(parsed.namespace))+len(objects.Coordinated(parsed.namespace)) == 0:
+		return nil, parsed, fmt.Errorf("in %q, %q is neither node, pod, leasecandidate, nor a namespace that has leases", argument, parsed.namespace)
 	}
-	return on, t, nil
+	return objects, parsed, nil
 }

@@ -33,47 +33,47 @@ import (
 
 // A coordinator emits its event after it has removed the request. It is awaited for eventDelay.
 const (
-	eventDelay = 3 * time.Second
-	eventPoll  = 200 * time.Millisecond
+	eventTimeout      = 3 * time.Second
+	eventPollInterval = 200 * time.Millisecond
 )
 
 // whyKept says why a lease keeps its leader despite a request, given the decision on that request.
-func whyKept(x *election.Explanation) string {
-	switch d := x.Decision; {
-	case x.Lease != nil && protocol.Read(x.Lease).Paused:
+func whyKept(explanation *election.Explanation) string {
+	switch decision := explanation.Decision; {
+	case explanation.Lease != nil && protocol.Read(explanation.Lease).Paused:
 		return "the lease is paused; run 'resume' first"
-	case d.Reason == election.ReasonRequestRefused:
-		return d.Detail
+	case decision.Reason == election.ReasonRequestRefused:
+		return decision.Detail
 	default:
-		return d.Sentence()
+		return decision.Sentence()
 	}
 }
 
 // onlyObserved says why the coordinator does not choose the leader of an adopted lease; "" if it does.
-func onlyObserved(x *election.Explanation) string {
-	if x.ObservedOnly == "" {
+func onlyObserved(explanation *election.Explanation) string {
+	if explanation.ObservedOnly == "" {
 		return ""
 	}
-	return "it is only observed: " + x.ObservedOnly
+	return "it is only observed: " + explanation.ObservedOnly
 }
 
 // foreseeRefusal returns an error if the coordinator would not carry out a hand-off that the change needs. A prediction cannot tell, since
 // it treats the Pods of adopted leases as registered candidates, and plays a coordinator that acts.
-func foreseeRefusal(on *cmdbase.Objects, c change) error {
-	changed := on.Seen(on.With(c.edits...))
-	for _, key := range c.must {
-		why := ""
-		switch x := changed.Explain(key); {
-		case on.Coordinator.DryRun:
-			why = "the coordinator runs with --dry-run, so it changes no leader"
-		case changed.PodsUnknown(key) != "":
-		case x.ObservedOnly != "":
-			why = onlyObserved(x) + ". To move its leader, delete the leader's Pod"
-		case x.Decision.Reason == election.ReasonRequestRefused && predictable(on.Of(key)):
-			why = whyKept(x)
+func foreseeRefusal(objects *cmdbase.Objects, change change) error {
+	viewAfterChange := objects.Seen(objects.With(change.edits...))
+	for _, key := range change.must {
+		cause := ""
+		switch explanation := viewAfterChange.Explain(key); {
+		case objects.Coordinator.DryRun:
+			cause = "the coordinator runs with --dry-run, so it changes no leader"
+		case viewAfterChange.PodsUnknown(key) != "":
+		case explanation.ObservedOnly != "":
+			cause = onlyObserved(explanation) + ". To move its leader, delete the leader's Pod"
+		case explanation.Decision.Reason == election.ReasonRequestRefused && predictable(objects.Of(key)):
+			cause = whyKept(explanation)
 		}
-		if why != "" {
-			return cmdbase.Refused("cannot hand off %s: %s", key, why)
+		if cause != "" {
+			return cmdbase.Refused("cannot hand off %s: %s", key, cause)
 		}
 	}
 	return nil
@@ -81,39 +81,39 @@ func foreseeRefusal(on *cmdbase.Objects, c change) error {
 
 // whyRefused returns the reason why the coordinator removed a request without fulfilling it. That is in its event on the Lease. Without
 // the event, the request is judged again by the objects as they are now.
-func (o *operation) whyRefused(ctx context.Context, on *cmdbase.Objects, key types.NamespacedName, c change) string {
-	if why := refusalEvent(ctx, on, key); why != "" {
-		return why
+func (o *operation) whyRefused(ctx context.Context, objects *cmdbase.Objects, key types.NamespacedName, change change) string {
+	if cause := refusalEventMessage(ctx, objects, key); cause != "" {
+		return cause
 	}
-	if now, err := o.Read(ctx, key.String()); err == nil {
-		if x := now.Seen(now.With(c.edits...)).Explain(key); x.Decision.Reason == election.ReasonRequestRefused {
-			return whyKept(x)
+	if current, err := o.Read(ctx, key.String()); err == nil {
+		if explanation := current.Seen(current.With(change.edits...)).Explain(key); explanation.Decision.Reason == election.ReasonRequestRefused {
+			return whyKept(explanation)
 		}
 	}
 	return "the request was removed before it was fulfilled, and no event that you may read says why"
 }
 
 // refusalEvent returns the reason in an event that is newer than the objects; "" if there is none.
-func refusalEvent(ctx context.Context, on *cmdbase.Objects, key types.NamespacedName) (why string) {
-	before := on.View().Ledger.Known(key).Version
-	ofLease := fields.SelectorFromSet(fields.Set{"involvedObject.kind": "Lease", "involvedObject.name": key.Name})
-	ends := func(e *corev1.Event) bool {
-		reason := election.Reason(e.Annotations[v1alpha1.EventReasonAnnotation])
+func refusalEventMessage(ctx context.Context, objects *cmdbase.Objects, key types.NamespacedName) (cause string) {
+	lastSeenVersion := objects.View().Ledger.Known(key).Version
+	leaseSelector := fields.SelectorFromSet(fields.Set{"involvedObject.kind": "Lease", "involvedObject.name": key.Name})
+	endsRequest := func(event *corev1.Event) bool {
+		reason := election.Reason(event.Annotations[v1alpha1.EventReasonAnnotation])
 		return reason == election.ReasonRequestRefused || reason == election.ReasonRequestLapsed
 	}
-	_ = wait.PollUntilContextTimeout(ctx, eventPoll, eventDelay, true, func(ctx context.Context) (bool, error) {
-		events, err := on.API.Core.Events(key.Namespace).List(ctx, metav1.ListOptions{FieldSelector: ofLease.String()})
+	_ = wait.PollUntilContextTimeout(ctx, eventPollInterval, eventTimeout, true, func(ctx context.Context) (bool, error) {
+		events, err := objects.API.Core.Events(key.Namespace).List(ctx, metav1.ListOptions{FieldSelector: leaseSelector.String()})
 		if err != nil {
 			return false, err
 		}
 		for i := range events.Items {
-			if e := &events.Items[i]; ends(e) && protocol.Number(e.InvolvedObject.ResourceVersion) > before {
-				why = e.Message
+			if event := &events.Items[i]; endsRequest(event) && protocol.Number(event.InvolvedObject.ResourceVersion) > lastSeenVersion {
+				cause = event.Message
 			}
 		}
-		return why != "", nil
+		return cause != "", nil
 	})
 	// Older coordinators name the annotation that the flag sets.
-	byAnnotation := "annotation " + v1alpha1.HandoffAllowSkewAnnotation + "=" + v1alpha1.HandoffAllowSkewTrue + " allows that"
-	return strings.Replace(why, byAnnotation, "--allow-skew permits that", 1)
+	annotationHint := "annotation " + v1alpha1.HandoffAllowSkewAnnotation + "=" + v1alpha1.HandoffAllowSkewTrue + " allows that"
+	return strings.Replace(cause, annotationHint, "--allow-skew permits that", 1)
 }

@@ -66,12 +66,12 @@ func Encode(format Format, value any) ([]byte, error) {
 		document, err := yaml.Marshal(value)
 		return []byte(CleanLines(string(document))), err
 	}
-	var b bytes.Buffer
-	encoder := json.NewEncoder(&b)
+	var buffer bytes.Buffer
+	encoder := json.NewEncoder(&buffer)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
 	err := encoder.Encode(value)
-	return Escaped(b.Bytes()), err
+	return Escaped(buffer.Bytes()), err
 }
 
 // Rounded formats a duration as precisely as people need it.
@@ -118,15 +118,15 @@ func CleanLines(text string) string {
 // Escaped returns JSON, or lines of a log, with invisible characters escaped. Outside strings there are none but tabs
 // and line breaks.
 func Escaped(document []byte) []byte {
-	var b bytes.Buffer
+	var buffer bytes.Buffer
 	for _, r := range string(document) {
 		if r == '\n' || r == '\t' || unicode.IsGraphic(r) {
-			b.WriteRune(r)
+			buffer.WriteRune(r)
 			continue
 		}
-		for _, unit := range utf16.Encode([]rune{r}) {
-			fmt.Fprintf(&b, `\u%04x`, unit)
+		for _, codeUnit := range utf16.Encode([]rune{r}) {
+			fmt.Fprintf(&buffer, `\u%04x`, codeUnit)
 		}
 	}
-	return b.Bytes()
+	return buffer.Bytes()
 }

@@ -24,15 +24,15 @@ import (
 )
 
 // PrintHead prints rows of a label and a text, in lines that are no longer than the limit.
-func PrintHead(b *bytes.Buffer, limit int, shown func(string) string, rows [][]string) {
-	width := 0
+func PrintHead(out *bytes.Buffer, maxWidth int, displayText func(string) string, rows [][]string) {
+	labelWidth := 0
 	for _, row := range rows {
-		width = max(width, len(row[0]))
+		labelWidth = max(labelWidth, len(row[0]))
 	}
 	for _, row := range rows {
 		label := row[0]
-		for _, line := range Wrap(shown(row[1]), limit-width-2) {
-			fmt.Fprintf(b, "%-*s  %s\n", width, label, line)
+		for _, line := range Wrap(displayText(row[1]), maxWidth-labelWidth-2) {
+			fmt.Fprintf(out, "%-*s  %s\n", labelWidth, label, line)
 			label = ""
 		}
 	}
@@ -40,8 +40,8 @@ func PrintHead(b *bytes.Buffer, limit int, shown func(string) string, rows [][]s
 
 // PrintTable prints rows in columns, under a head. If the lines become too long, the last cell of each row is put below it, and then
 // columns are left out that are the same for all, from the right.
-func PrintTable(b *bytes.Buffer, limit int, shown func(string) string, rows [][]string) {
-	lines := func(columns []int) []string {
+func PrintTable(out *bytes.Buffer, maxWidth int, displayText func(string) string, rows [][]string) {
+	renderColumns := func(columns []int) []string {
 		var text bytes.Buffer
 		table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 		for _, row := range rows {
@@ -49,7 +49,7 @@ func PrintTable(b *bytes.Buffer, limit int, shown func(string) string, rows [][]
 				if i > 0 {
 					fmt.Fprint(table, "\t")
 				}
-				fmt.Fprint(table, shown(row[column]))
+				fmt.Fprint(table, displayText(row[column]))
 			}
 			fmt.Fprintln(table)
 		}
@@ -58,39 +58,39 @@ func PrintTable(b *bytes.Buffer, limit int, shown func(string) string, rows [][]
 		return strings.Split(strings.TrimSuffix(text.String(), "\n"), "\n")
 	}
 	fits := func(lines []string) bool {
-		return !slices.ContainsFunc(lines, func(line string) bool { return utf8.RuneCountInString(line) > limit })
+		return !slices.ContainsFunc(lines, func(line string) bool { return utf8.RuneCountInString(line) > maxWidth })
 	}
-	last := len(rows[0]) - 1
-	columns := make([]int, last+1)
+	lastColumn := len(rows[0]) - 1
+	columns := make([]int, lastColumn+1)
 	for i := range columns {
 		columns[i] = i
 	}
-	if all := lines(columns); fits(all) {
-		fmt.Fprintln(b, strings.Join(all, "\n"))
+	if fullLines := renderColumns(columns); fits(fullLines) {
+		fmt.Fprintln(out, strings.Join(fullLines, "\n"))
 		return
 	}
-	columns = columns[:last]
-	for i := last - 1; i >= 0 && !fits(lines(columns)); i-- {
+	columns = columns[:lastColumn]
+	for i := lastColumn - 1; i >= 0 && !fits(renderColumns(columns)); i-- {
 		if len(rows) > 2 && !slices.ContainsFunc(rows[1:], func(row []string) bool { return row[i] != rows[1][i] }) {
 			columns = slices.Delete(columns, i, i+1)
 		}
 	}
-	for i, line := range lines(columns) {
-		fmt.Fprintln(b, line)
+	for i, line := range renderColumns(columns) {
+		fmt.Fprintln(out, line)
 		if i > 0 {
-			PrintLines(b, limit, "      "+shown(rows[i][last]))
+			PrintLines(out, maxWidth, "      "+displayText(rows[i][lastColumn]))
 		}
 	}
 }
 
 // PrintLines prints a text in lines that are no longer than the limit. Those that continue one are indented further.
-func PrintLines(b *bytes.Buffer, limit int, text string) {
-	rest := strings.TrimLeft(text, " ")
-	indent := text[:len(text)-len(rest)]
-	for i, line := range Wrap(rest, limit-len(indent)-2) {
+func PrintLines(out *bytes.Buffer, maxWidth int, text string) {
+	content := strings.TrimLeft(text, " ")
+	indent := text[:len(text)-len(content)]
+	for i, line := range Wrap(content, maxWidth-len(indent)-2) {
 		if i == 1 {
 			indent += "  "
 		}
-		fmt.Fprintln(b, indent+line)
+		fmt.Fprintln(out, indent+line)
 	}
 }

@@ -32,57 +32,57 @@ import (
 type Advisor struct {
 	adopter *adopter
 	// checked is set once notInstalled is known.
-	checked      bool
-	notInstalled error
+	installChecked bool
+	installErr     error
 }
 
 // NewAdvisor returns an advisor for the objects that a command has read. It reads further Pods into them.
-func NewAdvisor(r *cmdbase.Reading, on *cmdbase.Objects) *Advisor {
-	finder := newPodFinder(on)
-	return &Advisor{adopter: &adopter{Operation: &cmdbase.Operation{Reading: r}, on: on, api: finder.api, finder: finder}}
+func NewAdvisor(reading *cmdbase.Reading, objects *cmdbase.Objects) *Advisor {
+	finder := newPodFinder(objects)
+	return &Advisor{adopter: &adopter{Operation: &cmdbase.Operation{Reading: reading}, objects: objects, dynamicClient: finder.dynamicClient, finder: finder}}
 }
 
 // Command returns the command line that adopts a lease as recommended. The error is adopt's refusal, or says why that is not known.
-func (v *Advisor) Command(ctx context.Context, x *election.Explanation) (string, error) {
-	if !v.checked {
-		v.checked, v.notInstalled = true, v.adopter.checkInstalled(ctx)
+func (v *Advisor) Command(ctx context.Context, explanation *election.Explanation) (string, error) {
+	if !v.installChecked {
+		v.installChecked, v.installErr = true, v.adopter.checkInstalled(ctx)
 	}
-	if v.notInstalled != nil {
-		return "", v.notInstalled
+	if v.installErr != nil {
+		return "", v.installErr
 	}
-	p, err := v.adopter.planLease(ctx, x, policy.Recommended)
+	plan, err := v.adopter.planLease(ctx, explanation, policy.Recommended)
 	if err != nil {
 		return "", err
 	}
-	return v.adopter.commandLine(p), nil
+	return v.adopter.commandLine(plan), nil
 }
 
 // advised returns the strategy that hints name: the recommended one, unless somebody has chosen another.
-func (a *adopter) advised(p *adoption) coordinationv1.CoordinatedLeaseStrategy {
-	source := p.before.Resolved.Strategy.Source
-	chosen := a.strategy != "" || source == strategy.SourceFlag || source == strategy.SourceConfigFile || p.after.Strategy != policy.AskedByPods
-	if recommended := policy.Recommended.For(p.workload.controlPlane, a.on.Settings); !chosen && len(recommended) > 0 {
+func (a *adopter) advisedStrategy(plan *adoptionPlan) coordinationv1.CoordinatedLeaseStrategy {
+	source := plan.before.Resolved.Strategy.Source
+	isUserChoice := a.strategy != "" || source == strategy.SourceFlag || source == strategy.SourceConfigFile || plan.after.Strategy != policy.AskedByPods
+	if recommended := policy.Recommended.For(plan.workload.isControlPlane, a.objects.Settings); !isUserChoice && len(recommended) > 0 {
 		return recommended[0]
 	}
-	return p.after.Strategy
+	return plan.after.Strategy
 }
 
 // commandLine returns the command that adopts the lease with the advised strategy, and with what the user has said of its Pods.
-func (a *adopter) commandLine(p *adoption) string {
-	words := []string{a.Plugin(), "adopt", cmdbase.Reference(p.before.Key)}
-	if a.pods.Selector != "" {
-		words = append(words, "--selector", "'"+a.pods.Selector+"'")
+func (a *adopter) commandLine(plan *adoptionPlan) string {
+	args := []string{a.Plugin(), "adopt", cmdbase.Reference(plan.before.Key)}
+	if a.podFlags.Selector != "" {
+		args = append(args, "--selector", "'"+a.podFlags.Selector+"'")
 	}
-	if a.pods.Namespace != "" {
-		words = append(words, "--pods-namespace", a.pods.Namespace)
+	if a.podFlags.Namespace != "" {
+		args = append(args, "--pods-namespace", a.podFlags.Namespace)
 	}
-	if a.pods.Container != "" {
-		words = append(words, "--container", a.pods.Container)
+	if a.podFlags.Container != "" {
+		args = append(args, "--container", a.podFlags.Container)
 	}
-	return strings.Join(append(words, "--strategy", shortName(a.advised(p))), " ")
+	return strings.Join(append(args, "--strategy", shortName(a.advisedStrategy(plan))), " ")
 }
 
 // suggest prints the command line and what follows it. It stays on one line, so that it can be copied.
-func (a *adopter) suggest(p *adoption, more string) {
-	fmt.Fprintln(a.Streams.Out, "  "+console.Clean(a.commandLine(p)+more))
+func (a *adopter) printCommandLine(plan *adoptionPlan, suffix string) {
+	fmt.Fprintln(a.Streams.Out, "  "+console.Clean(a.commandLine(plan)+suffix))
 }

@@ -64,7 +64,7 @@ func TestWorkloadOf(t *testing.T) {
 		{"a top owner that is gone", []owner{ofRevision("rollouts-pod-template-hash"), {kind: "argoproj.io/v1alpha1 Rollout"}}, "replicaset/web app=web"},
 		{"a cycle", []owner{{"apps/v1 StatefulSet", ofApp}, {kind: "apps/v1 StatefulSet"}}, "statefulset/web app=web"},
 		{"no selector at all", []owner{{"example.com/v1 Database", "selector: all"}},
-			"no owner of Pod web-0 has a selector of its Pods, so an operator may decide who holds the Lease. To adopt it anyway, " + selectorRisk},
+			"no owner of Pod web-0 has a selector of its Pods, so an operator may decide who holds the Lease. To adopt it anyway, " + selectorAdvice},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			var objects []runtime.Object
@@ -90,8 +90,8 @@ func TestWorkloadOf(t *testing.T) {
 				Namespace: "ns", Name: "web-0", OwnerReferences: controllerNamed(test.owners[0].kind),
 				Labels: map[string]string{"app": "web", "pod-template-hash": "r1", "rollouts-pod-template-hash": "r1", "deployment": "web-1"},
 			}}
-			finder := &podFinder{api: fake.NewSimpleDynamicClient(runtime.NewScheme(), objects...)}
-			w, err := finder.workloadOf(t.Context(), pod)
+			finder := &podFinder{dynamicClient: fake.NewSimpleDynamicClient(runtime.NewScheme(), objects...)}
+			w, err := finder.workloadOfPod(t.Context(), pod)
 			got := w.name + " " + w.pods.Selector
 			if err != nil {
 				got = err.Error()
@@ -112,7 +112,7 @@ func TestLockIsNoElection(t *testing.T) {
 		"neither":     {},
 	} {
 		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "migration"}, Spec: spec}
-		if why := noElection(lease, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-a"}}); (why == "") != (name == "election") {
+		if why := nonElectionCause(lease, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-a"}}); (why == "") != (name == "election") {
 			t.Errorf("%s: got %q", name, why)
 		}
 	}

@@ -26,44 +26,44 @@ import (
 )
 
 // choice is what adopt may still do about a strategy that the user has not named.
-type choice struct {
+type strategyChoice struct {
 	// untried are the defaults that the coordinator is thought to have, best first.
-	untried []coordinationv1.CoordinatedLeaseStrategy
+	untriedDefaults []coordinationv1.CoordinatedLeaseStrategy
 	// sparesLeader is set if no default may end a healthy leader.
-	sparesLeader bool
+	mustKeepLeader bool
 }
 
 // chooseStrategy gives the policy the user's strategy, or else the one that the lease has, or else a default that the coordinator has.
-func (a *adopter) chooseStrategy(p *adoption, defaults policy.Defaults) error {
-	x := p.before
-	kept := x.Resolved.Strategy.Value
-	if x.Source == strategy.SourcePolicyDefault {
-		kept = a.on.Settings.IfKnown(x.Strategy)
+func (a *adopter) chooseStrategy(plan *adoptionPlan, defaults policy.Defaults) error {
+	explanation := plan.before
+	currentStrategy := explanation.Resolved.Strategy.Value
+	if explanation.Source == strategy.SourcePolicyDefault {
+		currentStrategy = a.objects.Settings.IfKnown(explanation.Strategy)
 	}
 	switch {
 	case a.strategy != "":
-		p.policy.Spec.Strategy = shortName(strategy.FullName(a.strategy))
-	case kept != "":
-		p.policy.Spec.Strategy = shortName(kept)
+		plan.policy.Spec.Strategy = shortName(strategy.FullName(a.strategy))
+	case currentStrategy != "":
+		plan.policy.Spec.Strategy = shortName(currentStrategy)
 	default:
-		p.choice = &choice{untried: defaults.For(p.workload.controlPlane, a.on.Settings), sparesLeader: defaults.SparesWorkloads && !p.workload.controlPlane}
-		if !p.useNextDefault() {
-			return cmdbase.Refused("the coordinator has none of the default strategies; pass one of %q as --strategy", a.on.Settings.Strategies.Names())
+		plan.strategyChoice = &strategyChoice{untriedDefaults: defaults.For(plan.workload.isControlPlane, a.objects.Settings), mustKeepLeader: defaults.SparesWorkloads && !plan.workload.isControlPlane}
+		if !plan.useNextDefault() {
+			return cmdbase.Refused("the coordinator has none of the default strategies; pass one of %q as --strategy", a.objects.Settings.Strategies.Names())
 		}
 	}
 	return nil
 }
 
 // useNextDefault reports whether there was one.
-func (p *adoption) useNextDefault() bool {
-	if len(p.choice.untried) == 0 {
+func (p *adoptionPlan) useNextDefault() bool {
+	if len(p.strategyChoice.untriedDefaults) == 0 {
 		return false
 	}
-	name := p.choice.untried[0]
+	name := p.strategyChoice.untriedDefaults[0]
 	spec := &p.policy.Spec
 	spec.Strategy = shortName(name)
-	p.choice.untried = p.choice.untried[1:]
-	if p.choice.sparesLeader && !strategy.TraitsOf(strategy.BuiltInNamed(name)).KeepsHolder && spec.Preemption == "" {
+	p.strategyChoice.untriedDefaults = p.strategyChoice.untriedDefaults[1:]
+	if p.strategyChoice.mustKeepLeader && !strategy.TraitsOf(strategy.BuiltInNamed(name)).KeepsHolder && spec.Preemption == "" {
 		spec.Preemption = v1alpha1.LeasePreemptionNever
 	}
 	return true
@@ -71,18 +71,18 @@ func (p *adoption) useNextDefault() bool {
 
 // chooseAgain changes a default strategy that the coordinator turns out not to use, and reports whether it did. The status is the only
 // word of a coordinator whose settings cannot be read, or that is too old to record them.
-func (p *adoption) chooseAgain(status v1alpha1.LeasePolicyStatus) bool {
+func (p *adoptionPlan) reviseStrategy(status v1alpha1.LeasePolicyStatus) bool {
 	i := slices.IndexFunc(status.Leases, func(l v1alpha1.LeaseStatus) bool { return l.Name == p.before.Key.Name })
-	if p.choice == nil || i < 0 {
+	if p.strategyChoice == nil || i < 0 {
 		return false
 	}
 	switch lease := status.Leases[i]; lease.Reason {
 	case v1alpha1.PolicyUnknownStrategy:
 		return p.useNextDefault()
 	case v1alpha1.PolicyOverridden:
-		if used := shortName(strategy.FullName(lease.Strategy)); used != "" && used != p.policy.Spec.Strategy {
-			p.policy.Spec.Strategy = used
-			p.choice = nil
+		if usedStrategy := shortName(strategy.FullName(lease.Strategy)); usedStrategy != "" && usedStrategy != p.policy.Spec.Strategy {
+			p.policy.Spec.Strategy = usedStrategy
+			p.strategyChoice = nil
 			return true
 		}
 	}

@@ -49,36 +49,36 @@ const (
 	// adoptTimeout is how long a coordinator has to confirm an adoption: more than it takes to fail over.
 	adoptTimeout = 25 * time.Second
 	// statusPoll is the time between reads of a policy's status.
-	statusPoll = 250 * time.Millisecond
+	statusPollInterval = 250 * time.Millisecond
 )
 
 // errNoStatus says that no coordinator has reacted to a policy. An older one, or one with older roles, knows only annotations.
 var errNoStatus = errors.New("no coordinator has written its status")
 
 // adoptOne writes the policy where it may, and else annotates the Lease.
-func (a *adopter) adoptOne(ctx context.Context, p *adoption) error {
-	if !a.on.PoliciesListed() {
-		return a.annotate(ctx, p)
+func (a *adopter) adoptOne(ctx context.Context, plan *adoptionPlan) error {
+	if !a.objects.PoliciesListed() {
+		return a.annotate(ctx, plan)
 	}
 	var err error
-	p.written, err = writePolicy(ctx, a.api, p.policy, a.ServerDryRun())
+	plan.writtenPolicy, err = writePolicy(ctx, a.dynamicClient, plan.policy, a.ServerDryRun())
 	if err == nil && a.DryRun == "none" && a.Wait {
-		err = a.awaitPolicy(ctx, p)
+		err = a.awaitPolicyOrRevert(ctx, plan)
 	}
 	// Annotations cannot override a policy.
-	if cannot := apierrors.IsForbidden(err) || errors.Is(err, errNoStatus); cannot && p.before.Resolved.Policy == nil {
+	if policyUnusable := apierrors.IsForbidden(err) || errors.Is(err, errNoStatus); policyUnusable && plan.before.Resolved.Policy == nil {
 		a.Say("Annotating the Lease, since a LeasePolicy cannot be used: %v.", err)
-		return a.annotate(ctx, p)
+		return a.annotate(ctx, plan)
 	}
 	if err != nil {
-		return asOutcome(err)
+		return withExitCode(err)
 	}
 	// Annotations of an earlier adoption would keep the lease adopted when the policy is deleted.
-	return a.Write(ctx, a.on, requestRemoval(p.before), a.ServerDryRun()...)
+	return a.Write(ctx, a.objects, editsToRemoveRequest(plan.before), a.ServerDryRun()...)
 }
 
 // asOutcome gives an error of the API server its exit code.
-func asOutcome(err error) error {
+func withExitCode(err error) error {
 	switch {
 	case err == nil, cmdbase.IsRefusal(err):
 		return err
@@ -89,31 +89,31 @@ func asOutcome(err error) error {
 }
 
 // writePolicy creates the policy or, if it has been read from the API server, replaces its spec.
-func writePolicy(ctx context.Context, api dynamic.Interface, policy *v1alpha1.LeasePolicy, dryRun []string) (written *unstructured.Unstructured, err error) {
+func writePolicy(ctx context.Context, dynamicClient dynamic.Interface, policy *v1alpha1.LeasePolicy, dryRun []string) (writtenPolicy *unstructured.Unstructured, err error) {
 	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
-	policies := api.Resource(snapshot.PolicyResource).Namespace(policy.Namespace)
+	policies := dynamicClient.Resource(snapshot.PolicyResource).Namespace(policy.Namespace)
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(policy)
 	if err == nil && policy.UID == "" {
-		written, err = policies.Create(ctx, &unstructured.Unstructured{Object: content}, metav1.CreateOptions{DryRun: dryRun})
+		writtenPolicy, err = policies.Create(ctx, &unstructured.Unstructured{Object: content}, metav1.CreateOptions{DryRun: dryRun})
 	} else if err == nil {
 		// The coordinator writes the status meanwhile, so only a change of the spec is a conflict.
 		patch, _ := json.Marshal([]map[string]any{
 			{"op": "test", "path": "/metadata/generation", "value": policy.Generation}, {"op": "replace", "path": "/spec", "value": content["spec"]},
 		})
-		written, err = policies.Patch(ctx, policy.Name, types.JSONPatchType, patch, metav1.PatchOptions{DryRun: dryRun})
+		writtenPolicy, err = policies.Patch(ctx, policy.Name, types.JSONPatchType, patch, metav1.PatchOptions{DryRun: dryRun})
 	}
 	if err != nil {
 		return nil, fmt.Errorf("writing LeasePolicy %s: %w", client.ObjectKeyFromObject(policy), err)
 	}
-	return written, nil
+	return writtenPolicy, nil
 }
 
-func deletePolicy(ctx context.Context, api dynamic.Interface, policy metav1.Object, dryRun []string) error {
+func deletePolicy(ctx context.Context, dynamicClient dynamic.Interface, policy metav1.Object, dryRun []string) error {
 	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
 	options := metav1.DeleteOptions{DryRun: dryRun, Preconditions: metav1.NewUIDPreconditions(string(policy.GetUID()))}
-	if err := api.Resource(snapshot.PolicyResource).Namespace(policy.GetNamespace()).Delete(ctx, policy.GetName(), options); client.IgnoreNotFound(err) != nil {
+	if err := dynamicClient.Resource(snapshot.PolicyResource).Namespace(policy.GetNamespace()).Delete(ctx, policy.GetName(), options); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("deleting LeasePolicy %s/%s: %w", policy.GetNamespace(), policy.GetName(), err)
 	}
 	return nil
@@ -121,80 +121,80 @@ func deletePolicy(ctx context.Context, api dynamic.Interface, policy metav1.Obje
 
 // awaitReady reads a policy until it is ready, or is not for a reason that will not pass by itself, or ctx is done. It returns the
 // last status about its present spec, which is zero if there was none.
-func awaitReady(ctx context.Context, api dynamic.Interface, written *unstructured.Unstructured) (status v1alpha1.LeasePolicyStatus, err error) {
+func awaitReady(ctx context.Context, dynamicClient dynamic.Interface, writtenPolicy *unstructured.Unstructured) (status v1alpha1.LeasePolicyStatus, err error) {
 	var ready *metav1.Condition
-	passing := []string{v1alpha1.PolicyPending, v1alpha1.PolicyHolderNotMatched, v1alpha1.PolicyNoMatchingPods}
-	_ = wait.PollUntilContextCancel(ctx, statusPoll, true, func(ctx context.Context) (bool, error) {
+	transientReasons := []string{v1alpha1.PolicyPending, v1alpha1.PolicyHolderNotMatched, v1alpha1.PolicyNoMatchingPods}
+	_ = wait.PollUntilContextCancel(ctx, statusPollInterval, true, func(ctx context.Context) (bool, error) {
 		// Another policy may have used up the time, and this one is still read once.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cmdbase.AnswerTimeout)
 		defer cancel()
 		var object *unstructured.Unstructured
 		var policy v1alpha1.LeasePolicy
-		if object, err = api.Resource(snapshot.PolicyResource).Namespace(written.GetNamespace()).Get(ctx, written.GetName(), metav1.GetOptions{}); err == nil {
+		if object, err = dynamicClient.Resource(snapshot.PolicyResource).Namespace(writtenPolicy.GetNamespace()).Get(ctx, writtenPolicy.GetName(), metav1.GetOptions{}); err == nil {
 			err = runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &policy)
 		}
-		if c := meta.FindStatusCondition(policy.Status.Conditions, v1alpha1.LeasePolicyReady); c != nil && c.ObservedGeneration >= written.GetGeneration() {
-			ready = c
+		if condition := meta.FindStatusCondition(policy.Status.Conditions, v1alpha1.LeasePolicyReady); condition != nil && condition.ObservedGeneration >= writtenPolicy.GetGeneration() {
+			ready = condition
 			status = policy.Status
 		}
-		return err != nil || ready != nil && (ready.Status == metav1.ConditionTrue || !slices.Contains(passing, ready.Reason)), nil
+		return err != nil || ready != nil && (ready.Status == metav1.ConditionTrue || !slices.Contains(transientReasons, ready.Reason)), nil
 	})
 	if err != nil {
-		return status, cmdbase.Failed(fmt.Errorf("reading LeasePolicy %s: %w", client.ObjectKeyFromObject(written), err))
+		return status, cmdbase.Failed(fmt.Errorf("reading LeasePolicy %s: %w", client.ObjectKeyFromObject(writtenPolicy), err))
 	}
 	return status, nil
 }
 
 // awaitVerdicts sets ready for the written policies. It rewrites those whose default strategy the coordinator does not use.
-func (a *adopter) awaitVerdicts(ctx context.Context, open []*adoption) error {
+func (a *adopter) awaitReadyConditions(ctx context.Context, queue []*adoptionPlan) error {
 	// Rewritten policies go to the end of the queue, so that the coordinator judges them together.
-	for open = slices.Clone(open); len(open) > 0; open = open[1:] {
-		p := open[0]
-		status, err := awaitReady(ctx, a.api, p.written)
+	for queue = slices.Clone(queue); len(queue) > 0; queue = queue[1:] {
+		plan := queue[0]
+		status, err := awaitReady(ctx, a.dynamicClient, plan.writtenPolicy)
 		if err != nil {
 			return err
 		}
-		p.ready = meta.FindStatusCondition(status.Conditions, v1alpha1.LeasePolicyReady)
-		tried := p.policy.Spec.Strategy
-		if ctx.Err() != nil || !p.chooseAgain(status) {
+		plan.readyCondition = meta.FindStatusCondition(status.Conditions, v1alpha1.LeasePolicyReady)
+		triedStrategy := plan.policy.Spec.Strategy
+		if ctx.Err() != nil || !plan.reviseStrategy(status) {
 			continue
 		}
-		a.Say("%s: the coordinator does not use strategy %s, so the policy gets %s.", p.before.Key, tried, p.policy.Spec.Strategy)
-		again := p.policy.DeepCopy()
-		again.UID = p.written.GetUID()
-		again.Generation = p.written.GetGeneration()
-		if written, err := writePolicy(context.WithoutCancel(ctx), a.api, again, nil); err != nil {
+		a.Say("%s: the coordinator does not use strategy %s, so the policy gets %s.", plan.before.Key, triedStrategy, plan.policy.Spec.Strategy)
+		revisedPolicy := plan.policy.DeepCopy()
+		revisedPolicy.UID = plan.writtenPolicy.GetUID()
+		revisedPolicy.Generation = plan.writtenPolicy.GetGeneration()
+		if writtenPolicy, err := writePolicy(context.WithoutCancel(ctx), a.dynamicClient, revisedPolicy, nil); err != nil {
 			// The policy stays as it was, and is reported as not ready.
 			cmdbase.Warn(a.Streams, "%v", err)
 		} else {
-			p.written, open = written, append(open, p)
+			plan.writtenPolicy, queue = writtenPolicy, append(queue, plan)
 		}
 	}
 	return nil
 }
 
 // awaitPolicy takes the policy back unless it becomes ready.
-func (a *adopter) awaitPolicy(ctx context.Context, p *adoption) error {
-	waiting, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
+func (a *adopter) awaitPolicyOrRevert(ctx context.Context, plan *adoptionPlan) error {
+	waitCtx, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
 	defer cancel()
-	err := a.awaitVerdicts(waiting, []*adoption{p})
-	written := p.written
-	ready := p.ready
+	err := a.awaitReadyConditions(waitCtx, []*adoptionPlan{plan})
+	writtenPolicy := plan.writtenPolicy
+	ready := plan.readyCondition
 	switch {
 	case err != nil || ctx.Err() != nil:
 		return cmp.Or(err, ctx.Err())
 	case ready != nil && ready.Status == metav1.ConditionTrue:
-		a.Say("%s is adopted, with selector %s, by LeasePolicy %s.", p.before.Key, p.after.Adoption.Selector, p.policy.Name)
+		a.Say("%s is adopted, with selector %s, by LeasePolicy %s.", plan.before.Key, plan.after.Adoption.Selector, plan.policy.Name)
 		if ready.Reason != v1alpha1.PolicyCoordinated {
 			a.Say("%s", ready.Message)
 		}
 		return nil
-	case p.replaces == nil:
-		err = deletePolicy(ctx, a.api, written, nil)
+	case plan.replacedPolicy == nil:
+		err = deletePolicy(ctx, a.dynamicClient, writtenPolicy, nil)
 	default:
-		former := p.replaces.DeepCopy()
-		former.Generation = written.GetGeneration()
-		_, err = writePolicy(ctx, a.api, former, nil)
+		previousPolicy := plan.replacedPolicy.DeepCopy()
+		previousPolicy.Generation = writtenPolicy.GetGeneration()
+		_, err = writePolicy(ctx, a.dynamicClient, previousPolicy, nil)
 	}
 	switch {
 	case err != nil:
@@ -203,55 +203,55 @@ func (a *adopter) awaitPolicy(ctx context.Context, p *adoption) error {
 	case ready == nil:
 		return errNoStatus
 	}
-	return cmdbase.Refused("LeasePolicy %s did not become ready, so the change was taken back. %s", p.policy.Name, ready.Message)
+	return cmdbase.Refused("LeasePolicy %s did not become ready, so the change was taken back. %s", plan.policy.Name, ready.Message)
 }
 
 // annotating returns the edit that writes the notes, and removes those that are empty.
-func annotating(lease types.NamespacedName, notes protocol.Notes) snapshot.Edit {
+func annotationEdit(lease types.NamespacedName, annotations protocol.Notes) snapshot.Edit {
 	edit := snapshot.Edit{Lease: lease, Annotations: map[string]*string{}}
-	for name, value := range notes {
+	for name, value := range annotations {
 		edit.Annotations[name] = cmdbase.OrNone(value)
 	}
 	return edit
 }
 
 // annotate adopts the lease by annotations.
-func (a *adopter) annotate(ctx context.Context, p *adoption) error {
-	pods := p.after.Adoption.PodSelection
-	binding, err := a.adoptionBinding(ctx, pods)
+func (a *adopter) annotate(ctx context.Context, plan *adoptionPlan) error {
+	pods := plan.after.Adoption.PodSelection
+	bindingUID, err := a.adoptionBindingUID(ctx, pods)
 	if err != nil {
 		return err
 	}
-	notes := pods.Request(binding)
+	annotations := pods.Request(bindingUID)
 	// The coordinator confirms by writing it again.
-	notes[v1alpha1.SelectorAnnotation] = ""
+	annotations[v1alpha1.SelectorAnnotation] = ""
 	// Without the annotation, the lease would have the strategy that is set for it now, or else the one that its Pods ask for.
-	implied := cmp.Or(p.before.Resolved.Strategy.Value, policy.AskedByPods)
-	if planned := strategy.FullName(p.policy.Spec.Strategy); a.strategy != "" || planned != implied {
-		notes[v1alpha1.StrategyOverrideAnnotation] = string(planned)
+	impliedStrategy := cmp.Or(plan.before.Resolved.Strategy.Value, policy.AskedByPods)
+	if plannedStrategy := strategy.FullName(plan.policy.Spec.Strategy); a.strategy != "" || plannedStrategy != impliedStrategy {
+		annotations[v1alpha1.StrategyOverrideAnnotation] = string(plannedStrategy)
 	}
-	if p.policy.Spec.Preemption == v1alpha1.LeasePreemptionNever {
-		notes[v1alpha1.PreemptionAnnotation] = v1alpha1.PreemptionNever
+	if plan.policy.Spec.Preemption == v1alpha1.LeasePreemptionNever {
+		annotations[v1alpha1.PreemptionAnnotation] = v1alpha1.PreemptionNever
 	}
-	if ptr.Deref(p.policy.Spec.IgnoreCordons, false) {
-		notes[v1alpha1.IgnoreCordonsAnnotation] = "true"
+	if ptr.Deref(plan.policy.Spec.IgnoreCordons, false) {
+		annotations[v1alpha1.IgnoreCordonsAnnotation] = "true"
 	}
-	edit := annotating(p.before.Key, notes)
-	if err := a.Write(ctx, a.on, []snapshot.Edit{edit}, a.ServerDryRun()...); err != nil || a.DryRun != "none" || !a.Wait {
+	edit := annotationEdit(plan.before.Key, annotations)
+	if err := a.Write(ctx, a.objects, []snapshot.Edit{edit}, a.ServerDryRun()...); err != nil || a.DryRun != "none" || !a.Wait {
 		return err
 	}
-	return a.awaitAnnotations(ctx, p.before.Lease, edit)
+	return a.awaitConfirmationOrRevert(ctx, plan.before.Lease, edit)
 }
 
 // adoptionBinding returns the UID that an annotation needs to name Pods of another namespace.
-func (a *adopter) adoptionBinding(ctx context.Context, pods protocol.PodSelection) (types.UID, error) {
+func (a *adopter) adoptionBindingUID(ctx context.Context, pods protocol.PodSelection) (types.UID, error) {
 	if pods.Namespace == "" {
 		return "", nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
 	bindings := admissionregistrationv1.SchemeGroupVersion.WithResource("validatingadmissionpolicybindings")
-	binding, err := a.api.Resource(bindings).Get(ctx, protocol.AdoptionPolicy, metav1.GetOptions{})
+	binding, err := a.dynamicClient.Resource(bindings).Get(ctx, protocol.AdoptionPolicy, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
 		return "", cmdbase.Refused("without a LeasePolicy, Pods of another namespace need the admission policy of this release's config/pods, and permission to read it: %w", err)
 	} else if err != nil {
@@ -261,31 +261,31 @@ func (a *adopter) adoptionBinding(ctx context.Context, pods protocol.PodSelectio
 }
 
 // awaitAnnotations takes the edit back unless a coordinator confirms it.
-func (a *adopter) awaitAnnotations(ctx context.Context, before *coordinationv1.Lease, edit snapshot.Edit) error {
-	waiting, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
+func (a *adopter) awaitConfirmationOrRevert(ctx context.Context, originalLease *coordinationv1.Lease, edit snapshot.Edit) error {
+	waitCtx, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
 	defer cancel()
-	var confirmed *coordinationv1.Lease
-	err := cmdbase.Follow(waiting, a.on.API.Coordination.Leases(before.Namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, before.Name), func(l *coordinationv1.Lease) (bool, error) {
-		if l.Annotations[v1alpha1.AdoptAnnotation] == "" {
+	var confirmedLease *coordinationv1.Lease
+	err := cmdbase.Follow(waitCtx, a.objects.API.Coordination.Leases(originalLease.Namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, originalLease.Name), func(lease *coordinationv1.Lease) (bool, error) {
+		if lease.Annotations[v1alpha1.AdoptAnnotation] == "" {
 			return false, cmdbase.Refused("the elector of %s drops annotations, so it cannot be steered", edit.Lease)
 		}
-		if l.Annotations[v1alpha1.SelectorAnnotation] != "" {
-			confirmed = l
+		if lease.Annotations[v1alpha1.SelectorAnnotation] != "" {
+			confirmedLease = lease
 		}
-		return confirmed != nil, nil
+		return confirmedLease != nil, nil
 	})
 	switch {
 	case err == nil:
-		a.Say("%s is adopted, with selector %s.", edit.Lease, confirmed.Annotations[v1alpha1.SelectorAnnotation])
+		a.Say("%s is adopted, with selector %s.", edit.Lease, confirmedLease.Annotations[v1alpha1.SelectorAnnotation])
 		return nil
 	case cmdbase.IsRefusal(err):
 		return err
-	case waiting.Err() == nil || ctx.Err() != nil:
+	case waitCtx.Err() == nil || ctx.Err() != nil:
 		return cmdbase.Failed(fmt.Errorf("watching lease %s: %w", edit.Lease, err))
 	}
 	for name := range edit.Annotations {
-		edit.Annotations[name] = cmdbase.OrNone(before.Annotations[name])
+		edit.Annotations[name] = cmdbase.OrNone(originalLease.Annotations[name])
 	}
-	return cmp.Or(a.Write(ctx, a.on, []snapshot.Edit{edit}),
+	return cmp.Or(a.Write(ctx, a.objects, []snapshot.Edit{edit}),
 		cmdbase.Refused("no coordinator has adopted %s, so the change was taken back: does one run with --watch-pods (config/pods), and is the lease not paused?", edit.Lease))
 }

@@ -30,30 +30,30 @@ import (
 
 // Follow calls see with the Leases as they are and with each change, until that returns true, an error, or ctx is done. A Lease
 // that was deleted has no UID.
-func Follow(ctx context.Context, leases coordinationv1client.LeaseInterface, which fields.Selector, see func(*coordinationv1.Lease) (done bool, err error)) error {
-	changes := &cache.ListWatch{WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
-		o.FieldSelector = which.String()
-		return leases.Watch(ctx, o)
+func Follow(ctx context.Context, leases coordinationv1client.LeaseInterface, selector fields.Selector, handle func(*coordinationv1.Lease) (done bool, err error)) error {
+	leaseWatcher := &cache.ListWatch{WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+		options.FieldSelector = selector.String()
+		return leases.Watch(ctx, options)
 	}}
 	for {
-		list, err := leases.List(ctx, metav1.ListOptions{FieldSelector: which.String()})
+		list, err := leases.List(ctx, metav1.ListOptions{FieldSelector: selector.String()})
 		if err != nil {
 			return err
 		}
 		for i := range list.Items {
-			if done, err := see(&list.Items[i]); done || err != nil {
+			if done, err := handle(&list.Items[i]); done || err != nil {
 				return err
 			}
 		}
-		_, err = watchtools.Until(ctx, list.ResourceVersion, changes, func(e watch.Event) (bool, error) {
-			lease, ok := e.Object.(*coordinationv1.Lease)
+		_, err = watchtools.Until(ctx, list.ResourceVersion, leaseWatcher, func(event watch.Event) (bool, error) {
+			lease, ok := event.Object.(*coordinationv1.Lease)
 			if !ok {
-				return false, apierrors.FromObject(e.Object)
+				return false, apierrors.FromObject(event.Object)
 			}
-			if e.Type == watch.Deleted {
+			if event.Type == watch.Deleted {
 				lease = &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: lease.Namespace, Name: lease.Name}}
 			}
-			return see(lease)
+			return handle(lease)
 		})
 		if ctx.Err() != nil {
 			return ctx.Err()

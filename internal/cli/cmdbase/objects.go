@@ -40,23 +40,23 @@ type Objects struct {
 	asOf     string
 	Settings *policy.Settings
 	// asSeen is what View returns.
-	asSeen *snapshot.View
+	cachedView *snapshot.View
 }
 
 // View returns them as a coordinator would see them.
 func (o *Objects) View() *snapshot.View {
-	if o.asSeen == nil {
-		o.asSeen = o.Seen(o.Cluster)
+	if o.cachedView == nil {
+		o.cachedView = o.Seen(o.Cluster)
 	}
-	return o.asSeen
+	return o.cachedView
 }
 
 // Forget makes View see objects that were fetched since its last call.
-func (o *Objects) Forget() { o.asSeen = nil }
+func (o *Objects) Forget() { o.cachedView = nil }
 
 // Seen returns other objects, such as these after an edit, as a coordinator would see them at the same time.
-func (o *Objects) Seen(c *snapshot.Cluster) *snapshot.View {
-	view := c.At(o.Now, o.Settings)
+func (o *Objects) Seen(cluster *snapshot.Cluster) *snapshot.View {
+	view := cluster.At(o.Now, o.Settings)
 	view.AsOf = o.asOf
 	return view
 }
@@ -69,8 +69,8 @@ func (o *Objects) Of(key types.NamespacedName) *election.Explanation {
 // gaps says what a dump lacks for the leases in the scope.
 func (o *Objects) gaps(scope snapshot.Scope) []string {
 	keys := o.Coordinated("")
-	for _, l := range o.Leases("") {
-		keys = append(keys, types.NamespacedName{Namespace: l.Namespace, Name: l.Name})
+	for _, lease := range o.Leases("") {
+		keys = append(keys, types.NamespacedName{Namespace: lease.Namespace, Name: lease.Name})
 	}
 	keys = slices.DeleteFunc(keys, func(key types.NamespacedName) bool { return !scope.Has(key) })
 	slices.SortFunc(keys, ledger.CompareKeys)
@@ -82,6 +82,6 @@ func (o *Objects) gaps(scope snapshot.Scope) []string {
 }
 
 // IsPlain reports whether a lease uses plain leader election.
-func IsPlain(x *election.Explanation) bool {
-	return x.Lease != nil && x.Decision.Reason == election.ReasonNoCandidates && protocol.IsElection(x.Lease)
+func IsPlain(explanation *election.Explanation) bool {
+	return explanation.Lease != nil && explanation.Decision.Reason == election.ReasonNoCandidates && protocol.IsElection(explanation.Lease)
 }

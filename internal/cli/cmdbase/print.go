@@ -54,11 +54,11 @@ func Where(namespace string) string {
 }
 
 // Names lists candidates for people.
-func Names(of []election.Standing) string {
-	var all []string
-	for _, c := range of {
-		all = append(all, c.Name)
+func Names(ranking []election.Standing) string {
+	var names []string
+	for _, candidate := range ranking {
+		names = append(names, candidate.Name)
 	}
-	slices.Sort(all)
-	return cmp.Or(strings.Join(slices.Compact(all), ", "), "none")
+	slices.Sort(names)
+	return cmp.Or(strings.Join(slices.Compact(names), ", "), "none")
 }

@@ -27,10 +27,10 @@ var leaseTypes = []string{"lease", "leases", "leasehistory", "leasehistories", "
 
 // CutType returns the NAME of TYPE/NAME if TYPE is one of the types, and otherwise the argument. As in kubectl, case does not matter,
 // and a version and group may follow.
-func CutType(argument string, types []string) (name string, found bool) {
-	prefix, name, qualified := strings.Cut(argument, "/")
+func CutType(argument string, typeNames []string) (name string, found bool) {
+	prefix, name, hasPrefix := strings.Cut(argument, "/")
 	resource, _, _ := strings.Cut(strings.ToLower(prefix), ".")
-	if qualified && slices.Contains(types, resource) {
+	if hasPrefix && slices.Contains(typeNames, resource) {
 		return name, true
 	}
 	return argument, false
@@ -50,8 +50,8 @@ func LeaseIn(args []string) (string, error) {
 
 // Qualified splits NAMESPACE/NAME. A bare name is in the given namespace.
 func Qualified(namespace, name string) (string, string) {
-	if of, rest, found := strings.Cut(name, "/"); found {
-		return of, rest
+	if prefix, rest, found := strings.Cut(name, "/"); found {
+		return prefix, rest
 	}
 	return namespace, name
 }

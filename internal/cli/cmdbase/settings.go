@@ -23,50 +23,50 @@ import (
 
 // chooseSettings gives the objects the settings that the coordinator of the scope has recorded, beneath the user's flags. With
 // --config, or without a record, it uses the given configuration.
-func (r *Reading) chooseSettings(ctx context.Context, on *Objects, configuration *config.Configuration, scope snapshot.Scope) (err error) {
+func (r *Reading) chooseSettings(ctx context.Context, objects *Objects, configuration *config.Configuration, scope snapshot.Scope) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, PodsTimeout)
 	defer cancel()
-	if on.API != nil {
-		on.FetchLocks(ctx, on.API.Coordination, configuration.LockKey())
+	if objects.API != nil {
+		objects.FetchLocks(ctx, objects.API.Coordination, configuration.LockKey())
 	}
-	recorded, whyNot := r.recordedSettings(on, scope.Namespace)
-	if recorded != nil {
-		on.Coordinator = snapshot.Coordinator{Recorded: true, WatchesPods: recorded.WatchPods, DryRun: recorded.DryRun}
+	recordedConfig, unknownCause := r.recordedSettings(objects, scope.Namespace)
+	if recordedConfig != nil {
+		objects.Coordinator = snapshot.Coordinator{Recorded: true, WatchesPods: recordedConfig.WatchPods, DryRun: recordedConfig.DryRun}
 	}
 	switch {
 	case r.options.ConfigFile != "":
-	case recorded != nil:
-		configuration = recorded
-	case whyNot != "":
-		on.Coordinator.Assumed = "assuming default settings for the coordinator (pass its own as flags, or with --config): " + whyNot
+	case recordedConfig != nil:
+		configuration = recordedConfig
+	case unknownCause != "":
+		objects.Coordinator.Assumed = "assuming default settings for the coordinator (pass its own as flags, or with --config): " + unknownCause
 	}
-	if on.API != nil {
-		on.FetchCordons(ctx, on.API.Core, scope)
+	if objects.API != nil {
+		objects.FetchCordons(ctx, objects.API.Core, scope)
 	}
-	on.Settings, err = configuration.ElectionSettings(nil)
+	objects.Settings, err = configuration.ElectionSettings(nil)
 	return err
 }
 
 // recordedSettings returns the active coordinator's settings, or else why they are not known. It returns neither if none is active.
-func (r *Reading) recordedSettings(on *Objects, namespace string) (_ *config.Configuration, whyNot string) {
-	switch locks := on.Locks(on.Now); {
+func (r *Reading) recordedSettings(objects *Objects, namespace string) (_ *config.Configuration, unknownCause string) {
+	switch locks := objects.Locks(objects.Now); {
 	case len(locks) > 0:
-		recorded, err := r.options.LoadRecorded(locks, namespace)
+		recordedConfig, err := r.options.LoadRecorded(locks, namespace)
 		if err != nil {
 			return nil, err.Error()
 		}
-		return recorded, ""
-	case on.API == nil:
+		return recordedConfig, ""
+	case objects.API == nil:
 		return nil, "the dump has no Lease of an active coordinator"
-	case !on.NoCoordinator():
+	case !objects.NoCoordinator():
 		return nil, "its own Lease, on which it records them, could not be read"
 	}
 	return nil, ""
 }
 
 // WarnIfAssumed tells the user if predictions are not based on the coordinator's settings.
-func (r *Reading) WarnIfAssumed(on *Objects) {
-	if on.Coordinator.Assumed != "" {
-		Warn(r.Streams, "%s", on.Coordinator.Assumed)
+func (r *Reading) WarnIfAssumed(objects *Objects) {
+	if objects.Coordinator.Assumed != "" {
+		Warn(r.Streams, "%s", objects.Coordinator.Assumed)
 	}
 }

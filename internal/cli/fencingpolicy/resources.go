@@ -27,25 +27,25 @@ var namespaces = schema.GroupResource{Resource: "namespaces"}
 
 // CheckResource returns why a policy would not fence a built-in resource as asked. Custom resources are not known without a
 // cluster; doctor checks those.
-func CheckResource(r schema.GroupResource, inNamespaces bool) error {
-	knownGroup := !strings.Contains(r.Group, ".")
+func CheckResource(resource schema.GroupResource, restrictedToNamespaces bool) error {
+	isBuiltInGroup := !strings.Contains(resource.Group, ".")
 	hint := "use the plural name and the group, as 'kubectl api-resources -o name' prints them"
-	for known, namespaced := range builtIn {
+	for builtInResource, namespaced := range builtIn {
 		switch {
-		case known == r && inNamespaces && !namespaced && r != namespaces:
-			return fmt.Errorf("%s are cluster-scoped, so --namespaces cannot restrict them: use --selector instead", r)
-		case known == r:
+		case builtInResource == resource && restrictedToNamespaces && !namespaced && resource != namespaces:
+			return fmt.Errorf("%s are cluster-scoped, so --namespaces cannot restrict them: use --selector instead", resource)
+		case builtInResource == resource:
 			return nil
-		case known.Group == r.Group:
-			knownGroup = true
-		case known.Resource == r.Resource:
-			hint = fmt.Sprintf("did you mean %s?", known)
+		case builtInResource.Group == resource.Group:
+			isBuiltInGroup = true
+		case builtInResource.Resource == resource.Resource:
+			hint = fmt.Sprintf("did you mean %s?", builtInResource)
 			// Such as deployments.v1.apps.
-			knownGroup = knownGroup || strings.HasPrefix(r.Group, "v1") && strings.HasSuffix(r.Group, "."+known.Group)
+			isBuiltInGroup = isBuiltInGroup || strings.HasPrefix(resource.Group, "v1") && strings.HasSuffix(resource.Group, "."+builtInResource.Group)
 		}
 	}
-	if knownGroup {
-		return fmt.Errorf("there is no resource %q; %s", r, hint)
+	if isBuiltInGroup {
+		return fmt.Errorf("there is no resource %q; %s", resource, hint)
 	}
 	return nil
 }

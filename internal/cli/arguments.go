@@ -24,17 +24,17 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 )
 
-// requiredArgument matches the first argument in a usage line, unless that is optional: NAME, or {A | B}.
+// requiredArgumentPattern captures the first argument in a usage line, which has the form NAME, [NAME] or {A | B}.
 var requiredArgumentPattern = regexp.MustCompile(`^\S+ \[?([A-Z]+|\{[^}]+\})`)
 
-// nameArguments makes the errors about a command's arguments name them, as its usage line does. It also lets a lease be named by
-// kubectl's TYPE NAME.
+// nameArguments makes a command's argument errors name the missing or unexpected argument. It also lets the command accept a lease as the
+// two arguments TYPE NAME, as kubectl does.
 func nameArguments(command *cobra.Command) {
 	validate := command.Args
 	if validate == nil {
 		return
 	}
-	// Only a command whose sole argument is a lease can tell TYPE NAME from two arguments.
+	// TYPE NAME is unambiguous only if the command does not accept two arguments of its own.
 	normalizeArgs := func(args []string) []string { return args }
 	if run := command.RunE; strings.Contains(command.Use, "LEASE") && validate(command, []string{"TYPE", "NAME"}) != nil {
 		normalizeArgs = cmdbase.JoinType

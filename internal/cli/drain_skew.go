@@ -30,32 +30,34 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/apiservers"
 )
 
-// apiServerPoll is how often the kube-apiservers are asked while a drain waits for them.
+// apiServerPollInterval is how often a drain checks the versions of the kube-apiservers while it waits for their upgrade.
 const apiServerPollInterval = 2 * time.Second
 
-// oldRole is how much a lease depends on a node for having a leader of the old version, from least to most.
+// oldVersionRole describes how much a lease depends on the drained node to keep a leader of the old version. Higher values mean more.
 type oldVersionRole int
 
 const (
-	// notLastOld: another node seems to have a candidate that is as old. But its process may have exited unnoticed.
+	// notLastOld means that another node seems to have a candidate of the old version, although that process may have exited unnoticed.
 	notLastOld oldVersionRole = iota
+	// lastOldStandby means that the node has the last candidate of the old version, and that candidate does not lead.
 	lastOldStandby
+	// lastOldLeader means that the node has the last candidate of the old version, and that candidate leads.
 	lastOldLeader
 )
 
-// newerCandidates describes the leases of the control plane that have a newer candidate elsewhere than on a node.
+// newerCandidates describes the control plane leases for which another node has a newer candidate than the drained node.
 type newerCandidates struct {
 	leases []types.NamespacedName
-	// newest is the highest version that may lead one of them after the drain; nil if there are no such leases.
+	// newestVersion is the highest version that may lead one of the leases after the drain. It is nil if there are no such leases.
 	newestVersion *version.Version
-	// role is the highest that the node has for one of them.
+	// role is the highest oldVersionRole that the drained node has for any of the leases.
 	role oldVersionRole
-	// nodes counts the nodes that have a candidate for one of them, including this one.
+	// nodeCount is the largest number of nodes that have a candidate for any one of the leases, including the drained node.
 	nodeCount int
 }
 
-// newerCandidates compares the node's candidates with the others. Its own count even if they are silent, as they are while its
-// kube-apiserver restarts.
+// findNewerCandidates compares the versions of the node's candidates with those on other nodes. The node's own candidates count even if
+// they do not respond, which happens while the node's kube-apiserver restarts.
 func (n *node) findNewerCandidates() (newer newerCandidates) {
 	for _, explanation := range n.leases {
 		if !apiservers.Constrain(explanation.Key) {
@@ -92,12 +94,13 @@ func (n *node) findNewerCandidates() (newer newerCandidates) {
 			versionsElsewhere = append(versionsElsewhere, newer.newestVersion)
 		}
 		newer.leases = append(newer.leases, explanation.Key)
-		newer.newestVersion, newer.nodeCount = slices.MaxFunc(versionsElsewhere, compareVersions), max(newer.nodeCount, len(nodes))
+		newer.newestVersion = slices.MaxFunc(versionsElsewhere, compareVersions)
+		newer.nodeCount = max(newer.nodeCount, len(nodes))
 	}
 	return newer
 }
 
-// activeVersion returns the version that a candidate emulates, or else its binary's; nil if that is invalid.
+// activeVersion returns a candidate's emulation version, or its binary version if it has none. It returns nil if the version is invalid.
 func activeVersion(candidate election.Standing) *version.Version {
 	text := candidate.Emulation.Text
 	if text == "" {
@@ -114,8 +117,8 @@ func compareVersions(a, b *version.Version) int {
 	return slices.Compare(a.Components(), b.Components())
 }
 
-// nodeToDrain reads the node. Newer candidates may lead in its place when no kube-apiserver is older than they are. If it is the last
-// node of the old version, nodeToDrain waits for that, for patience at most.
+// nodeToDrain reads the node and checks the version skew policy: a newer candidate may take over only if no kube-apiserver is older than
+// that candidate. If the node is the last of the old version, nodeToDrain waits up to maxWait for the kube-apiservers to be upgraded.
 func (o *operation) nodeToDrain(ctx context.Context, name string, maxWait time.Duration) (*node, error) {
 	deadline := time.Now().Add(maxWait)
 	for lastReported := ""; ; {
@@ -124,7 +127,7 @@ func (o *operation) nodeToDrain(ctx context.Context, name string, maxWait time.D
 		var exitErr console.Ended
 		switch {
 		case mayWait && errors.As(err, &exitErr) && exitErr.Code == cmdbase.ExitFailed:
-			// The kube-apiserver that is being replaced may be the one that was asked.
+			// Retry, because the request may have gone to the kube-apiserver that is being upgraded.
 			cmdbase.Warn(o.Streams, "%v", err)
 		case err != nil:
 			return nil, err
@@ -158,7 +161,7 @@ func (n *node) surveyAPIServers(ctx context.Context) apiservers.Survey {
 	return apiservers.Ask(ctx, n.on.API.Config, n.on.Now)
 }
 
-// admitNewer acts on the verdict: it lets the newer candidates lead, or refuses the drain.
+// applySkewVerdict acts on the result of the version skew check: it lets the newer candidates lead, or refuses the drain.
 func (o *operation) applySkewVerdict(newer newerCandidates, verdict apiservers.Verdict) error {
 	switch {
 	case verdict.Outcome == apiservers.Safe:

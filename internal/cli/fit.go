@@ -26,17 +26,18 @@ import (
 )
 
 const (
-	// tableWidth is how long the lines of a table may be whose rows end in a sentence.
+	// tableWidth is the maximum line length of a table whose last column holds a sentence.
 	tableWidth = 120
-	// sentenceWidth is how much of that is left for the sentence at least.
+	// minSentenceWidth is the minimum width of that last column.
 	minSentenceWidth = 30
 )
 
-// processName matches HOST_UUID and HOST-UUID in a text. Its groups are the host, and the separator with the beginning of the UUID.
+// processNamePattern matches holder identities of the form HOST_UUID or HOST-UUID. The first group is the host, and the second is the
+// separator with the first four digits of the UUID.
 var processNamePattern = regexp.MustCompile(`([\w.-]+?)([_-][0-9a-f]{4})[0-9a-f]{4}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 
-// withoutUUIDs returns a function that calls the processes in a text by their hosts. Where several of the holders have the same host,
-// the beginning of the UUID tells them apart.
+// withoutUUIDs returns a function that shortens each holder identity in a text to its host name. If several holders share a host, the start
+// of the UUID is kept to distinguish them.
 func withoutUUIDs(holders []string) func(string) string {
 	holdersPerHost := map[string]int{}
 	for _, holder := range slices.Compact(slices.Sorted(slices.Values(holders))) {
@@ -53,8 +54,8 @@ func withoutUUIDs(holders []string) func(string) string {
 	}
 }
 
-// fitted prints a table whose rows end in a sentence, within tableWidth. If need be, the sentences are wrapped in their column, and the longest
-// names lose their middle. With -o wide or --no-headers, each row stays one whole line.
+// fitted prints a table whose last column holds a sentence, within tableWidth. If necessary, it wraps the sentences and shortens the
+// longest cells of the other columns. With -o wide or --no-headers, each row is printed in full on one line.
 func (o *output) fitted(w io.Writer, rows [][]string) error {
 	if o.format == console.Wide || o.noHeaders {
 		return o.table(w, rows)
@@ -92,7 +93,7 @@ func (o *output) fitted(w io.Writer, rows [][]string) error {
 	return o.table(w, lines)
 }
 
-// elided leaves out the middle of a name that is too long: replicas differ at the end.
+// elided shortens a name to width by replacing its middle with "...". The end is kept because that is where the names of replicas differ.
 func elided(name string, width int) string {
 	const ellipsis = "..."
 	runes := []rune(name)

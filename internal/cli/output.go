@@ -33,17 +33,17 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
-// templates is a Cluster that also has kubectl's template printers.
+// templatePrinters is implemented by a Cluster that also provides kubectl's template printers.
 type templatePrinters interface {
 	Printer(output string) (func(runtime.Object, io.Writer) error, error)
 }
 
-// output is how a list of items is printed.
+// output holds the flags that control how a list of items is printed.
 type output struct {
 	name, sortBy string
 	noHeaders    bool
 
-	// One of these is set, unless the format is the command's own.
+	// parse sets one of these fields, unless --output names a format that is specific to the command.
 	format   console.Format
 	template func(runtime.Object, io.Writer) error
 	columns  []column
@@ -54,7 +54,7 @@ type column struct {
 	path   *jsonpath.JSONPath
 }
 
-// addFormat adds the only flag that a command needs if it prints a single item.
+// addFormat adds --output, which is the only output flag for a command that prints a single item. extraFormats goes into the help text.
 func (o *output) addFormat(fs *pflag.FlagSet, extraFormats string) {
 	fs.StringVarP(&o.name, "output", "o", string(console.Text), "Output format: text, wide, "+extraFormats+"json, yaml or custom-columns=SPEC. The kubectl plugin also accepts jsonpath=TEMPLATE and go-template=TEMPLATE. In a template, the entries of a list are under .items.")
 }
@@ -65,7 +65,7 @@ func (o *output) addFlags(fs *pflag.FlagSet, extraFormats string) {
 	fs.StringVar(&o.sortBy, "sort-by", "", "Sort by this field, given as a JSONPath into the output of -o json.")
 }
 
-// parse accepts the command's own formats besides the common ones.
+// parse parses --output. Besides the common formats, it accepts extraFormats, which the command prints itself.
 func (o *output) parse(cluster Cluster, extraFormats ...string) (err error) {
 	if specs, isCustomColumns := strings.CutPrefix(o.name, "custom-columns="); isCustomColumns {
 		for spec := range strings.SplitSeq(specs, ",") {
@@ -94,7 +94,7 @@ func (o *output) parse(cluster Cluster, extraFormats ...string) (err error) {
 
 func (o *output) text() bool { return o.format == console.Text || o.format == console.Wide }
 
-// parsePath lets the braces and the first dot be left out, as kubectl does.
+// parsePath parses a JSONPath expression. As in kubectl, the braces and the leading dot are optional.
 func parsePath(text string) (*jsonpath.JSONPath, error) {
 	if text = strings.TrimPrefix(strings.Trim(text, "{}"), "."); text == "" {
 		return nil, errors.New("the path is empty")
@@ -103,9 +103,10 @@ func parsePath(text string) (*jsonpath.JSONPath, error) {
 	return path, path.Parse("{." + text + "}")
 }
 
-// fieldsOf returns an item as -o json prints it, with its name also where kubectl's users expect it.
+// fieldsOf returns the fields of an item as -o json prints them. It also copies the name and namespace to metadata, as kubectl users
+// expect.
 func fieldsOf[T any](item T) (fields map[string]any) {
-	// Items are plain data.
+	// Items are plain data, so encoding and decoding them cannot fail.
 	encoded, _ := json.Marshal(item)
 	_ = json.Unmarshal(encoded, &fields)
 	if fields["name"] != nil {
@@ -114,7 +115,7 @@ func fieldsOf[T any](item T) (fields map[string]any) {
 	return fields
 }
 
-// cell is what a path finds in an item; number is 0 unless that is one.
+// cell is the value that a JSONPath selects in an item. number is used for sorting, and is 0 unless the value is an integer.
 type cell struct {
 	text   string
 	number int64
@@ -123,7 +124,7 @@ type cell struct {
 const noValue = "<none>"
 
 func evaluatePath(path *jsonpath.JSONPath, fields map[string]any) (result cell) {
-	// A path that does not fit the item finds nothing.
+	// Ignore the error: a path that does not apply to the item is shown as noValue.
 	results, _ := path.FindResults(fields)
 	var texts []string
 	for _, value := range slices.Concat(results...) {
@@ -164,8 +165,8 @@ func sortItems[T any](items []T, fieldPath string) error {
 	return nil
 }
 
-// printItems sorts the items, and prints them by a template or custom columns, or else by calling print. A template sees a single item
-// by itself.
+// printItems sorts the items, and prints them with the template or the custom columns, or else by calling printDefault. If isSingleItem is
+// true, the template receives the item itself rather than a list.
 func printItems[T any](w io.Writer, output *output, items []T, isSingleItem bool, printDefault func() error) error {
 	if err := sortItems(items, output.sortBy); err != nil {
 		return err

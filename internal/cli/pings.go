@@ -24,11 +24,11 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 )
 
-// readMoving reads the cluster, and returns the leases that a command may move.
+// affectedLeasesReader reads the cluster, and returns the leases whose leader a command may change.
 type affectedLeasesReader func() (*cmdbase.Objects, []*election.Explanation, error)
 
-// readAfterPings repeats read while a standby of one of its leases has yet to answer a ping: until then, nobody can predict who takes
-// over. It waits only as long as one ping may take, since the coordinator may keep sending new ones.
+// readAfterPings calls read repeatedly while a standby of one of the returned leases has an unanswered ping, because the next leader cannot
+// be predicted until the standby answers. It waits no longer than one ping may take, since the coordinator may keep sending new pings.
 func (o *operation) readAfterPings(ctx context.Context, read affectedLeasesReader) error {
 	var deadline time.Time
 	for {
@@ -40,7 +40,7 @@ func (o *operation) readAfterPings(ctx context.Context, read affectedLeasesReade
 		case standby == "" || objects.API == nil:
 			return nil
 		case deadline.IsZero():
-			// The cluster's time is known only to the second.
+			// Add a second, because the cluster's time is known only to the second.
 			deadline = time.Now().Add(objects.Settings.ElectionDuration + time.Second)
 			o.Say("Waiting for %s to answer a ping.", host(standby))
 		case time.Now().After(deadline):
@@ -54,7 +54,7 @@ func (o *operation) readAfterPings(ctx context.Context, read affectedLeasesReade
 	}
 }
 
-// pingedStandby returns a candidate that does not lead, seems to be alive, and still has time to answer a ping; "" if there is none.
+// pingedStandby returns the name of a standby that seems to be alive and still has time to answer a ping, or "" if there is none.
 func pingedStandby(leases []*election.Explanation) string {
 	for _, explanation := range leases {
 		for _, candidate := range explanation.Ranking {
@@ -86,7 +86,7 @@ func (o *operation) candidateAfterPings(ctx context.Context, args []string) (obj
 	return objects, candidate, err
 }
 
-// nodeAfterPings reads the node of that name; see readAfterPings. Only the leases that it leads are waited for.
+// nodeAfterPings reads the named node; see readAfterPings. It waits only for the pings of leases whose leader runs on that node.
 func (o *operation) nodeAfterPings(ctx context.Context, name string) (node *node, err error) {
 	err = o.readAfterPings(ctx, func() (_ *cmdbase.Objects, ledLeases []*election.Explanation, err error) {
 		if node, err = o.nodeCalled(ctx, name); err != nil {

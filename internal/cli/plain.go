@@ -49,7 +49,8 @@ func (r *reading) showsPlain(isTextOutput bool) bool {
 	return r.includePlain || isTextOutput && len(r.Files) == 0 && !r.Command.Flags().Changed("include-plain")
 }
 
-// elections is leases, with those of plain election if they are to be shown.
+// elections returns the leases to show. It is like Reading.Leases, but adds the leases that use plain election if those are to be shown,
+// and fetches the Pods of their holders.
 func (r *reading) elections(ctx context.Context, objects *cmdbase.Objects, name string, isTextOutput bool) ([]types.NamespacedName, error) {
 	keys, err := r.Leases(objects, name)
 	if name == "" && r.showsPlain(isTextOutput) {
@@ -76,8 +77,8 @@ func (r *reading) elections(ctx context.Context, objects *cmdbase.Objects, name 
 	return keys, nil
 }
 
-// plainOf returns nil for a lease that is coordinated. Plain electors drop spec.strategy, so that shows coordination even if the
-// kube-apiserver that answers does not serve the candidates, as while the gates are turned off.
+// plainOf describes a lease that uses plain election, and returns nil for a coordinated lease. Plain election clears spec.strategy, so a
+// Lease with that field counts as coordinated even if no LeaseCandidates are served, as happens while the feature gates are being disabled.
 func plainOf(objects *cmdbase.Objects, explanation *election.Explanation) *explain.Plain {
 	if !cmdbase.IsPlain(explanation) || ptr.Deref(explanation.Lease.Spec.Strategy, "") != "" {
 		return nil
@@ -90,8 +91,8 @@ func plainOf(objects *cmdbase.Objects, explanation *election.Explanation) *expla
 	return plain
 }
 
-// advisor returns a function that adds to a plain election the command that adopts it, or else why there is none. All its calls
-// together take at most PodsTimeout.
+// advisor returns a function that adds to the description of a plain election either the adopt command line, or the reason why the lease
+// cannot be adopted. All calls of that function share one deadline of PodsTimeout.
 func (r *reading) advisor(objects *cmdbase.Objects) func(context.Context, types.NamespacedName, *explain.Plain) {
 	advisor := adopt.NewAdvisor(r.Reading, objects)
 	deadline := time.Now().Add(cmdbase.PodsTimeout)

@@ -30,14 +30,14 @@ var (
 
 // target is the node or candidate that an argument names.
 type target struct {
-	// namespace is "" unless the argument has one.
+	// namespace is empty unless the argument includes a namespace.
 	namespace, name string
-	// isCandidate is set if its TYPE rules out a node.
+	// isCandidate is true if the argument's TYPE is pod or leasecandidate, so that the target cannot be a node.
 	isCandidate bool
 }
 
-// readTarget reads the objects for an argument of the form NAME, NAMESPACE/NAME or TYPE/NAME. A prefix that could be either is a
-// namespace if that has coordinated leases.
+// readTarget parses an argument of the form NAME, NAMESPACE/NAME or TYPE/NAME, and reads the objects. A prefix that is a valid TYPE is
+// taken as a namespace instead if a namespace of that name has coordinated leases.
 func (o *operation) readTarget(ctx context.Context, argument string) (*cmdbase.Objects, target, error) {
 	name, isCandidate := cmdbase.CutType(argument, candidateTypes)
 	if !isCandidate {

@@ -31,13 +31,14 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// A coordinator emits its event after it has removed the request. It is awaited for eventDelay.
+// A coordinator emits the Event about a refused hand-off request only after it has removed the request from the Lease. So the command polls
+// for that Event for up to eventTimeout.
 const (
 	eventTimeout      = 3 * time.Second
 	eventPollInterval = 200 * time.Millisecond
 )
 
-// whyKept says why a lease keeps its leader despite a request, given the decision on that request.
+// whyKept returns a message that explains why a lease keeps its leader. The explanation must already include the hand-off request.
 func whyKept(explanation *election.Explanation) string {
 	switch decision := explanation.Decision; {
 	case explanation.Lease != nil && protocol.Read(explanation.Lease).Paused:
@@ -49,7 +50,7 @@ func whyKept(explanation *election.Explanation) string {
 	}
 }
 
-// onlyObserved says why the coordinator does not choose the leader of an adopted lease; "" if it does.
+// onlyObserved explains why the coordinator only observes an adopted lease. It returns "" if the coordinator chooses the lease's leader.
 func onlyObserved(explanation *election.Explanation) string {
 	if explanation.ObservedOnly == "" {
 		return ""
@@ -57,8 +58,8 @@ func onlyObserved(explanation *election.Explanation) string {
 	return "it is only observed: " + explanation.ObservedOnly
 }
 
-// foreseeRefusal returns an error if the coordinator would not carry out a hand-off that the change needs. A prediction cannot tell, since
-// it treats the Pods of adopted leases as registered candidates, and plays a coordinator that acts.
+// foreseeRefusal returns an error if the coordinator would not execute a hand-off that the change needs. predict cannot detect these cases,
+// because it treats the Pods of adopted leases as registered candidates, and simulates a coordinator without --dry-run.
 func foreseeRefusal(objects *cmdbase.Objects, change change) error {
 	viewAfterChange := objects.Seen(objects.With(change.edits...))
 	for _, key := range change.must {
@@ -79,8 +80,8 @@ func foreseeRefusal(objects *cmdbase.Objects, change change) error {
 	return nil
 }
 
-// whyRefused returns the reason why the coordinator removed a request without fulfilling it. That is in its event on the Lease. Without
-// the event, the request is judged again by the objects as they are now.
+// whyRefused explains why the coordinator removed a hand-off request without fulfilling it. The explanation comes from the coordinator's
+// Event on the Lease. If there is no such Event, whyRefused evaluates the request again against the current objects.
 func (o *operation) whyRefused(ctx context.Context, objects *cmdbase.Objects, key types.NamespacedName, change change) string {
 	if cause := refusalEventMessage(ctx, objects, key); cause != "" {
 		return cause
@@ -93,7 +94,8 @@ func (o *operation) whyRefused(ctx context.Context, objects *cmdbase.Objects, ke
 	return "the request was removed before it was fulfilled, and no event that you may read says why"
 }
 
-// refusalEvent returns the reason in an event that is newer than the objects; "" if there is none.
+// refusalEventMessage returns the message of an Event about a refused or expired request, or "" if there is none. Only Events about a newer
+// version of the Lease than the one in objects count.
 func refusalEventMessage(ctx context.Context, objects *cmdbase.Objects, key types.NamespacedName) (cause string) {
 	lastSeenVersion := objects.View().Ledger.Known(key).Version
 	leaseSelector := fields.SelectorFromSet(fields.Set{"involvedObject.kind": "Lease", "involvedObject.name": key.Name})
@@ -113,7 +115,7 @@ func refusalEventMessage(ctx context.Context, objects *cmdbase.Objects, key type
 		}
 		return cause != "", nil
 	})
-	// Older coordinators name the annotation that the flag sets.
+	// Older coordinators mention the annotation in the message. Mention the flag that sets the annotation instead.
 	annotationHint := "annotation " + v1alpha1.HandoffAllowSkewAnnotation + "=" + v1alpha1.HandoffAllowSkewTrue + " allows that"
 	return strings.Replace(cause, annotationHint, "--allow-skew permits that", 1)
 }

@@ -27,19 +27,19 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Format is how something is printed.
+// Format is an output format, as chosen with --output.
 type Format string
 
-// Formats.
+// The supported output formats.
 const (
 	Text Format = "text"
-	// Wide is Text with whole names, in lines of any length.
+	// Wide is like Text, but does not shorten names or wrap lines.
 	Wide Format = "wide"
 	JSON Format = "json"
 	YAML Format = "yaml"
 )
 
-// Columns returns how long the lines of a text for people may be. ok is false for the formats that programs read.
+// Columns returns the maximum line length of a human-readable format. ok is false for JSON and YAML.
 func (f Format) Columns() (limit int, ok bool) {
 	switch f {
 	case Text:
@@ -50,7 +50,7 @@ func (f Format) Columns() (limit int, ok bool) {
 	return 0, false
 }
 
-// ParseFormat returns the format of that name.
+// ParseFormat returns the format with the given name, or an error that lists the valid names.
 func ParseFormat(name string) (Format, error) {
 	switch f := Format(name); f {
 	case Text, Wide, JSON, YAML:
@@ -59,8 +59,8 @@ func ParseFormat(name string) (Format, error) {
 	return "", fmt.Errorf("%q is not an output format: must be text, wide, json or yaml", name)
 }
 
-// Encode returns a value as an indented JSON or a YAML document, for programs and terminals. Invisible characters are
-// escaped in JSON and replaced in YAML, whose plain strings have no escapes.
+// Encode returns value as a YAML document if format is YAML, or else as indented JSON. To keep terminals safe, non-printable characters are
+// escaped in JSON. In YAML they are replaced, because unquoted YAML strings have no escapes.
 func Encode(format Format, value any) ([]byte, error) {
 	if format == YAML {
 		document, err := yaml.Marshal(value)
@@ -74,7 +74,7 @@ func Encode(format Format, value any) ([]byte, error) {
 	return Escaped(buffer.Bytes()), err
 }
 
-// Rounded formats a duration as precisely as people need it.
+// Rounded formats a duration for display. It rounds to seconds from 10 s, to tenths of a second from 1 s, and otherwise to milliseconds.
 func Rounded(d time.Duration) string {
 	switch {
 	case d >= 10*time.Second:
@@ -85,7 +85,7 @@ func Rounded(d time.Duration) string {
 		d = d.Round(time.Millisecond)
 	}
 	text := d.String()
-	// 15m0s says no more than 15m.
+	// Drop trailing zero units, so that 15m0s becomes 15m.
 	if strings.HasSuffix(text, "m0s") {
 		text = strings.TrimSuffix(text, "0s")
 	}
@@ -95,8 +95,8 @@ func Rounded(d time.Duration) string {
 	return text
 }
 
-// Clean replaces characters in objects that could move the reader's cursor, shift the cells of a table, or reverse the
-// direction of the text that follows.
+// Clean replaces non-printable characters with U+FFFD. Text from API objects could otherwise move the terminal's cursor, shift the cells of
+// a table, or reverse the direction of the text that follows.
 func Clean(text string) string {
 	return strings.Map(func(r rune) rune {
 		if !unicode.IsGraphic(r) {
@@ -106,7 +106,7 @@ func Clean(text string) string {
 	}, text)
 }
 
-// CleanLines is Clean for a text of several lines.
+// CleanLines is like Clean, but keeps line breaks.
 func CleanLines(text string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
@@ -115,8 +115,8 @@ func CleanLines(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Escaped returns JSON, or lines of a log, with invisible characters escaped. Outside strings there are none but tabs
-// and line breaks.
+// Escaped returns a JSON document or log lines with non-printable characters written as \uXXXX. Tabs and line breaks are kept. JSON has no
+// other such characters outside its strings, so the result is still valid.
 func Escaped(document []byte) []byte {
 	var buffer bytes.Buffer
 	for _, r := range string(document) {

@@ -23,7 +23,7 @@ import (
 	"unicode/utf8"
 )
 
-// PrintHead prints rows of a label and a text, in lines that are no longer than the limit.
+// PrintHead prints rows that consist of a label and a text, and wraps each text to fit maxWidth. displayText converts each text first.
 func PrintHead(out *bytes.Buffer, maxWidth int, displayText func(string) string, rows [][]string) {
 	labelWidth := 0
 	for _, row := range rows {
@@ -38,8 +38,9 @@ func PrintHead(out *bytes.Buffer, maxWidth int, displayText func(string) string,
 	}
 }
 
-// PrintTable prints rows in columns, under a head. If the lines become too long, the last cell of each row is put below it, and then
-// columns are left out that are the same for all, from the right.
+// PrintTable prints rows in aligned columns; the first row is the header, and displayText converts each cell. If a line exceeds maxWidth,
+// the last cell of each row moves to a line of its own. If that is not enough, columns with the same value in all rows are dropped,
+// starting from the right.
 func PrintTable(out *bytes.Buffer, maxWidth int, displayText func(string) string, rows [][]string) {
 	renderColumns := func(columns []int) []string {
 		var text bytes.Buffer
@@ -53,7 +54,7 @@ func PrintTable(out *bytes.Buffer, maxWidth int, displayText func(string) string
 			}
 			fmt.Fprintln(table)
 		}
-		// Its writer is a buffer, which takes everything.
+		// Writing to a bytes.Buffer cannot fail.
 		_ = table.Flush()
 		return strings.Split(strings.TrimSuffix(text.String(), "\n"), "\n")
 	}
@@ -83,7 +84,7 @@ func PrintTable(out *bytes.Buffer, maxWidth int, displayText func(string) string
 	}
 }
 
-// PrintLines prints a text in lines that are no longer than the limit. Those that continue one are indented further.
+// PrintLines prints text wrapped to maxWidth. Continuation lines are indented by two more spaces than the first line.
 func PrintLines(out *bytes.Buffer, maxWidth int, text string) {
 	content := strings.TrimLeft(text, " ")
 	indent := text[:len(text)-len(content)]

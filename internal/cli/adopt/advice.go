@@ -28,24 +28,26 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Advisor tells other commands what adopt would say of a plain election.
+// Advisor lets other commands find out whether, and with which arguments, adopt would accept a lease that uses plain election.
 type Advisor struct {
 	adopter *adopter
-	// checked is set once notInstalled is known.
+	// installChecked is true once installErr holds the result of checkInstalled.
 	installChecked bool
 	installErr     error
 }
 
-// NewAdvisor returns an advisor for the objects that a command has read. It reads further Pods into them.
+// NewAdvisor returns an Advisor for the objects that a command has read. The Advisor adds any Pods that it fetches to those objects.
 func NewAdvisor(reading *cmdbase.Reading, objects *cmdbase.Objects) *Advisor {
 	finder := newPodFinder(objects)
 	return &Advisor{adopter: &adopter{Operation: &cmdbase.Operation{Reading: reading}, objects: objects, dynamicClient: finder.dynamicClient, finder: finder}}
 }
 
-// Command returns the command line that adopts a lease as recommended. The error is adopt's refusal, or says why that is not known.
+// Command returns the command line that adopts a lease with the recommended strategy. The error is either the refusal that adopt would
+// give, or the failure that prevented the check.
 func (v *Advisor) Command(ctx context.Context, explanation *election.Explanation) (string, error) {
 	if !v.installChecked {
-		v.installChecked, v.installErr = true, v.adopter.checkInstalled(ctx)
+		v.installChecked = true
+		v.installErr = v.adopter.checkInstalled(ctx)
 	}
 	if v.installErr != nil {
 		return "", v.installErr
@@ -57,7 +59,7 @@ func (v *Advisor) Command(ctx context.Context, explanation *election.Explanation
 	return v.adopter.commandLine(plan), nil
 }
 
-// advised returns the strategy that hints name: the recommended one, unless somebody has chosen another.
+// advisedStrategy returns the strategy to suggest in hints: the recommended strategy, unless a different one was chosen explicitly.
 func (a *adopter) advisedStrategy(plan *adoptionPlan) coordinationv1.CoordinatedLeaseStrategy {
 	source := plan.before.Resolved.Strategy.Source
 	isUserChoice := a.strategy != "" || source == strategy.SourceFlag || source == strategy.SourceConfigFile || plan.after.Strategy != policy.AskedByPods
@@ -67,9 +69,9 @@ func (a *adopter) advisedStrategy(plan *adoptionPlan) coordinationv1.Coordinated
 	return plan.after.Strategy
 }
 
-// commandLine returns the command that adopts the lease with the advised strategy, and with what the user has said of its Pods.
+// commandLine returns the command that adopts the lease with the advised strategy and with the user's Pod selection flags.
 func (a *adopter) commandLine(plan *adoptionPlan) string {
-	args := []string{a.Plugin(), "adopt", cmdbase.Reference(plan.before.Key)}
+	args := []string{a.PluginCommand(), "adopt", cmdbase.LeaseArgument(plan.before.Key)}
 	if a.podFlags.Selector != "" {
 		args = append(args, "--selector", "'"+a.podFlags.Selector+"'")
 	}
@@ -82,7 +84,7 @@ func (a *adopter) commandLine(plan *adoptionPlan) string {
 	return strings.Join(append(args, "--strategy", shortName(a.advisedStrategy(plan))), " ")
 }
 
-// suggest prints the command line and what follows it. It stays on one line, so that it can be copied.
+// printCommandLine prints the adopt command line followed by suffix. The line is never wrapped, so that it can be copied.
 func (a *adopter) printCommandLine(plan *adoptionPlan, suffix string) {
 	fmt.Fprintln(a.Streams.Out, "  "+console.Clean(a.commandLine(plan)+suffix))
 }

@@ -25,15 +25,16 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// choice is what adopt may still do about a strategy that the user has not named.
+// strategyChoice holds the fallbacks that remain when adopt, rather than the user, picks the strategy.
 type strategyChoice struct {
-	// untried are the defaults that the coordinator is thought to have, best first.
+	// untriedDefaults lists the remaining default strategies that the coordinator is expected to support, best first.
 	untriedDefaults []coordinationv1.CoordinatedLeaseStrategy
-	// sparesLeader is set if no default may end a healthy leader.
+	// mustKeepLeader is true if a default strategy must not preempt a healthy leader.
 	mustKeepLeader bool
 }
 
-// chooseStrategy gives the policy the user's strategy, or else the one that the lease has, or else a default that the coordinator has.
+// chooseStrategy sets the strategy of the planned policy. It prefers --strategy, then the lease's current strategy, and then the first
+// default that the coordinator supports.
 func (a *adopter) chooseStrategy(plan *adoptionPlan, defaults policy.Defaults) error {
 	explanation := plan.before
 	currentStrategy := explanation.Resolved.Strategy.Value
@@ -54,7 +55,7 @@ func (a *adopter) chooseStrategy(plan *adoptionPlan, defaults policy.Defaults) e
 	return nil
 }
 
-// useNextDefault reports whether there was one.
+// useNextDefault switches the planned policy to the next default strategy. It returns false if no default is left.
 func (p *adoptionPlan) useNextDefault() bool {
 	if len(p.strategyChoice.untriedDefaults) == 0 {
 		return false
@@ -69,8 +70,8 @@ func (p *adoptionPlan) useNextDefault() bool {
 	return true
 }
 
-// chooseAgain changes a default strategy that the coordinator turns out not to use, and reports whether it did. The status is the only
-// word of a coordinator whose settings cannot be read, or that is too old to record them.
+// reviseStrategy replaces a default strategy if the policy's status shows that the coordinator does not use it, and reports whether the
+// strategy changed. The status is the only source for a coordinator whose settings are unreadable, or that is too old to record them.
 func (p *adoptionPlan) reviseStrategy(status v1alpha1.LeasePolicyStatus) bool {
 	i := slices.IndexFunc(status.Leases, func(l v1alpha1.LeaseStatus) bool { return l.Name == p.before.Key.Name })
 	if p.strategyChoice == nil || i < 0 {

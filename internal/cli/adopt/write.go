@@ -46,16 +46,17 @@ import (
 )
 
 const (
-	// adoptTimeout is how long a coordinator has to confirm an adoption: more than it takes to fail over.
+	// adoptTimeout is how long to wait for a coordinator to confirm an adoption. It is longer than a failover of the coordinator takes.
 	adoptTimeout = 25 * time.Second
-	// statusPoll is the time between reads of a policy's status.
+	// statusPollInterval is the time between reads of a policy's status.
 	statusPollInterval = 250 * time.Millisecond
 )
 
-// errNoStatus says that no coordinator has reacted to a policy. An older one, or one with older roles, knows only annotations.
+// errNoStatus means that no coordinator has written a policy's status. A coordinator from an older release, or with older RBAC roles,
+// supports adoption only through annotations.
 var errNoStatus = errors.New("no coordinator has written its status")
 
-// adoptOne writes the policy where it may, and else annotates the Lease.
+// adoptOne adopts one lease by writing a LeasePolicy. If a LeasePolicy cannot be used, adoptOne annotates the Lease instead.
 func (a *adopter) adoptOne(ctx context.Context, plan *adoptionPlan) error {
 	if !a.objects.PoliciesListed() {
 		return a.annotate(ctx, plan)
@@ -65,7 +66,7 @@ func (a *adopter) adoptOne(ctx context.Context, plan *adoptionPlan) error {
 	if err == nil && a.DryRun == "none" && a.Wait {
 		err = a.awaitPolicyOrRevert(ctx, plan)
 	}
-	// Annotations cannot override a policy.
+	// Fall back to annotations only if no policy applies to the lease, because annotations cannot override a policy.
 	if policyUnusable := apierrors.IsForbidden(err) || errors.Is(err, errNoStatus); policyUnusable && plan.before.Resolved.Policy == nil {
 		a.Say("Annotating the Lease, since a LeasePolicy cannot be used: %v.", err)
 		return a.annotate(ctx, plan)
@@ -73,11 +74,11 @@ func (a *adopter) adoptOne(ctx context.Context, plan *adoptionPlan) error {
 	if err != nil {
 		return withExitCode(err)
 	}
-	// Annotations of an earlier adoption would keep the lease adopted when the policy is deleted.
+	// Remove the annotations of an earlier adoption, which would keep the lease adopted after the policy is deleted.
 	return a.Write(ctx, a.objects, editsToRemoveRequest(plan.before), a.ServerDryRun()...)
 }
 
-// asOutcome gives an error of the API server its exit code.
+// withExitCode wraps an error from the API server with the exit code for a refusal or for a failure.
 func withExitCode(err error) error {
 	switch {
 	case err == nil, cmdbase.IsRefusal(err):
@@ -88,7 +89,7 @@ func withExitCode(err error) error {
 	return cmdbase.Failed(err)
 }
 
-// writePolicy creates the policy or, if it has been read from the API server, replaces its spec.
+// writePolicy creates the policy. If the policy has a UID, and so exists already, writePolicy replaces its spec instead.
 func writePolicy(ctx context.Context, dynamicClient dynamic.Interface, policy *v1alpha1.LeasePolicy, dryRun []string) (writtenPolicy *unstructured.Unstructured, err error) {
 	ctx, cancel := context.WithTimeout(ctx, cmdbase.AnswerTimeout)
 	defer cancel()
@@ -97,7 +98,7 @@ func writePolicy(ctx context.Context, dynamicClient dynamic.Interface, policy *v
 	if err == nil && policy.UID == "" {
 		writtenPolicy, err = policies.Create(ctx, &unstructured.Unstructured{Object: content}, metav1.CreateOptions{DryRun: dryRun})
 	} else if err == nil {
-		// The coordinator writes the status meanwhile, so only a change of the spec is a conflict.
+		// Test the generation rather than the resourceVersion, so that the coordinator's status updates cause no conflict.
 		patch, _ := json.Marshal([]map[string]any{
 			{"op": "test", "path": "/metadata/generation", "value": policy.Generation}, {"op": "replace", "path": "/spec", "value": content["spec"]},
 		})
@@ -119,13 +120,13 @@ func deletePolicy(ctx context.Context, dynamicClient dynamic.Interface, policy m
 	return nil
 }
 
-// awaitReady reads a policy until it is ready, or is not for a reason that will not pass by itself, or ctx is done. It returns the
-// last status about its present spec, which is zero if there was none.
+// awaitReady polls a policy until it is ready, it is unready for a permanent reason, or ctx is done. It returns the last status that
+// describes the written generation, or the zero value if there was no such status.
 func awaitReady(ctx context.Context, dynamicClient dynamic.Interface, writtenPolicy *unstructured.Unstructured) (status v1alpha1.LeasePolicyStatus, err error) {
 	var ready *metav1.Condition
 	transientReasons := []string{v1alpha1.PolicyPending, v1alpha1.PolicyHolderNotMatched, v1alpha1.PolicyNoMatchingPods}
 	_ = wait.PollUntilContextCancel(ctx, statusPollInterval, true, func(ctx context.Context) (bool, error) {
-		// Another policy may have used up the time, and this one is still read once.
+		// Read this policy at least once, even if ctx expired during the wait for an earlier policy.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cmdbase.AnswerTimeout)
 		defer cancel()
 		var object *unstructured.Unstructured
@@ -145,9 +146,10 @@ func awaitReady(ctx context.Context, dynamicClient dynamic.Interface, writtenPol
 	return status, nil
 }
 
-// awaitVerdicts sets ready for the written policies. It rewrites those whose default strategy the coordinator does not use.
+// awaitReadyConditions waits for the status of each written policy, and sets readyCondition in its plan. If the coordinator does not use a
+// policy's default strategy, the policy is rewritten with another strategy.
 func (a *adopter) awaitReadyConditions(ctx context.Context, queue []*adoptionPlan) error {
-	// Rewritten policies go to the end of the queue, so that the coordinator judges them together.
+	// Rewritten policies go to the end of the queue, so that the coordinator can process them while the other policies are awaited.
 	for queue = slices.Clone(queue); len(queue) > 0; queue = queue[1:] {
 		plan := queue[0]
 		status, err := awaitReady(ctx, a.dynamicClient, plan.writtenPolicy)
@@ -167,13 +169,14 @@ func (a *adopter) awaitReadyConditions(ctx context.Context, queue []*adoptionPla
 			// The policy stays as it was, and is reported as not ready.
 			cmdbase.Warn(a.Streams, "%v", err)
 		} else {
-			plan.writtenPolicy, queue = writtenPolicy, append(queue, plan)
+			plan.writtenPolicy = writtenPolicy
+			queue = append(queue, plan)
 		}
 	}
 	return nil
 }
 
-// awaitPolicy takes the policy back unless it becomes ready.
+// awaitPolicyOrRevert waits for the written policy to become ready. If it does not, the policy is deleted or its previous spec is restored.
 func (a *adopter) awaitPolicyOrRevert(ctx context.Context, plan *adoptionPlan) error {
 	waitCtx, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
 	defer cancel()
@@ -198,7 +201,7 @@ func (a *adopter) awaitPolicyOrRevert(ctx context.Context, plan *adoptionPlan) e
 	}
 	switch {
 	case err != nil:
-		// Not wrapped: with the policy left behind, annotations are no way out.
+		// Do not wrap err: adoptOne must not fall back to annotations while the policy still exists.
 		return fmt.Errorf("the policy did not become ready, and could not be taken back: %s", err.Error())
 	case ready == nil:
 		return errNoStatus
@@ -206,7 +209,7 @@ func (a *adopter) awaitPolicyOrRevert(ctx context.Context, plan *adoptionPlan) e
 	return cmdbase.Refused("LeasePolicy %s did not become ready, so the change was taken back. %s", plan.policy.Name, ready.Message)
 }
 
-// annotating returns the edit that writes the notes, and removes those that are empty.
+// annotationEdit returns the edit that sets the annotations on a Lease. An empty value removes its annotation.
 func annotationEdit(lease types.NamespacedName, annotations protocol.Notes) snapshot.Edit {
 	edit := snapshot.Edit{Lease: lease, Annotations: map[string]*string{}}
 	for name, value := range annotations {
@@ -215,7 +218,7 @@ func annotationEdit(lease types.NamespacedName, annotations protocol.Notes) snap
 	return edit
 }
 
-// annotate adopts the lease by annotations.
+// annotate adopts the lease by annotating the Lease, without a LeasePolicy.
 func (a *adopter) annotate(ctx context.Context, plan *adoptionPlan) error {
 	pods := plan.after.Adoption.PodSelection
 	bindingUID, err := a.adoptionBindingUID(ctx, pods)
@@ -223,9 +226,9 @@ func (a *adopter) annotate(ctx context.Context, plan *adoptionPlan) error {
 		return err
 	}
 	annotations := pods.Request(bindingUID)
-	// The coordinator confirms by writing it again.
+	// Remove the selector annotation. The coordinator confirms the adoption by writing that annotation again.
 	annotations[v1alpha1.SelectorAnnotation] = ""
-	// Without the annotation, the lease would have the strategy that is set for it now, or else the one that its Pods ask for.
+	// Without the override annotation, the lease would use its currently configured strategy, or else the default for adopted Pods.
 	impliedStrategy := cmp.Or(plan.before.Resolved.Strategy.Value, policy.AskedByPods)
 	if plannedStrategy := strategy.FullName(plan.policy.Spec.Strategy); a.strategy != "" || plannedStrategy != impliedStrategy {
 		annotations[v1alpha1.StrategyOverrideAnnotation] = string(plannedStrategy)
@@ -243,7 +246,8 @@ func (a *adopter) annotate(ctx context.Context, plan *adoptionPlan) error {
 	return a.awaitConfirmationOrRevert(ctx, plan.before.Lease, edit)
 }
 
-// adoptionBinding returns the UID that an annotation needs to name Pods of another namespace.
+// adoptionBindingUID returns the UID of the binding of the adoption admission policy. The adopt annotation must carry that UID to select
+// Pods in another namespace. The result is empty if the Pods are in the Lease's namespace.
 func (a *adopter) adoptionBindingUID(ctx context.Context, pods protocol.PodSelection) (types.UID, error) {
 	if pods.Namespace == "" {
 		return "", nil
@@ -260,7 +264,7 @@ func (a *adopter) adoptionBindingUID(ctx context.Context, pods protocol.PodSelec
 	return binding.GetUID(), nil
 }
 
-// awaitAnnotations takes the edit back unless a coordinator confirms it.
+// awaitConfirmationOrRevert waits for a coordinator to confirm an adoption by annotations, and reverts the edit if the wait times out.
 func (a *adopter) awaitConfirmationOrRevert(ctx context.Context, originalLease *coordinationv1.Lease, edit snapshot.Edit) error {
 	waitCtx, cancel := context.WithTimeout(ctx, min(a.Timeout, adoptTimeout))
 	defer cancel()

@@ -12,8 +12,8 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package cliruntime gives the plugin kubectl's own flags and template printers. It is apart from package cli so that the
-// coordinator does not link them.
+// Package cliruntime provides kubectl's connection flags and template printers to the kubectl plugin. It is separate from package cli so
+// that the coordinator binary does not link k8s.io/cli-runtime.
 package cliruntime
 
 import (
@@ -26,15 +26,15 @@ import (
 // Kubectl implements cli.Cluster.
 type Kubectl struct{ *genericclioptions.ConfigFlags }
 
-// New returns the flags of one command.
+// New returns a new set of connection flags, for use by one command.
 func New() Kubectl {
 	flags := genericclioptions.NewConfigFlags(false)
-	// Nothing is cached.
+	// Omit the --cache-dir flag, because the plugin caches nothing.
 	flags.CacheDir = nil
 	return Kubectl{flags}
 }
 
-// Printer returns the printer for -o jsonpath=..., go-template=... and their variants; nil for any other format.
+// Printer returns the printer for -o jsonpath=..., go-template=... and their variants. It returns nil for any other format.
 func (Kubectl) Printer(output string) (func(runtime.Object, io.Writer) error, error) {
 	printer, err := genericclioptions.NewKubeTemplatePrintFlags().ToPrinter(output)
 	if genericclioptions.IsNoCompatiblePrinterError(err) {

@@ -12,8 +12,8 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package cmdbase has what the commands of package cli and of the packages below it share: how they reach a cluster, read its objects,
-// ask before they write, print, and end. It has no command of its own.
+// Package cmdbase holds the code that the commands of package cli and its subpackages share: connecting to a cluster, reading its objects,
+// asking for confirmation, printing, and exit codes. It defines no commands.
 package cmdbase
 
 import (
@@ -23,7 +23,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
-// Exit codes that all commands share, and those of operations.
+// Exit codes. All commands use ExitFailed and ExitUsage. Only commands that change a cluster use the others: ExitRefused if the change is
+// refused, ExitUnderWay if the wait for it timed out, and ExitAnother if an unexpected candidate became the leader.
 const (
 	ExitFailed = 1
 	ExitUsage  = 2
@@ -33,21 +34,21 @@ const (
 	ExitAnother  = 5
 )
 
-// Failed marks an error that is not caused by invalid flags or arguments.
+// Failed wraps err with the exit code ExitFailed. Use it for errors that are not caused by invalid flags or arguments.
 func Failed(err error) error { return console.Ended{Code: ExitFailed, Err: err} }
 
-// Refused marks an error by which an operation says that it will not do what was asked.
+// Refused returns a refusal: an error with the exit code ExitRefused, which explains why a command will not make the requested change.
 func Refused(format string, args ...any) error {
 	return console.Ended{Code: ExitRefused, Err: fmt.Errorf(format, args...)}
 }
 
-// IsRefusal reports whether an error is from Refused.
+// IsRefusal reports whether err was created by Refused.
 func IsRefusal(err error) bool {
 	var ended console.Ended
 	return errors.As(err, &ended) && ended.Code == ExitRefused
 }
 
-// Printed marks an error of printing.
+// Printed wraps an error from writing the output with the exit code ExitFailed. It returns nil if err is nil.
 func Printed(err error) error {
 	if err != nil {
 		return Failed(fmt.Errorf("printing: %w", err))

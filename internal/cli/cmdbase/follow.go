@@ -28,8 +28,8 @@ import (
 	watchtools "k8s.io/client-go/tools/watch"
 )
 
-// Follow calls see with the Leases as they are and with each change, until that returns true, an error, or ctx is done. A Lease
-// that was deleted has no UID.
+// Follow lists and watches the selected Leases, and calls handle for each listed Lease and each change. It stops when handle returns true
+// or an error, or when ctx is done. A deleted Lease is passed with only its namespace and name, so its UID is empty.
 func Follow(ctx context.Context, leases coordinationv1client.LeaseInterface, selector fields.Selector, handle func(*coordinationv1.Lease) (done bool, err error)) error {
 	leaseWatcher := &cache.ListWatch{WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
 		options.FieldSelector = selector.String()

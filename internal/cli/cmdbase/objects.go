@@ -28,22 +28,22 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Objects are those that were read.
+// Objects holds the Kubernetes objects that a command has read, with the time and the settings needed to evaluate them.
 type Objects struct {
 	*snapshot.Cluster
-	// API reaches the cluster that they are from; nil if they are from files.
+	// API holds the clients for the cluster that the objects were read from. It is nil if they were read from files.
 	API *clients.Set
-	// Namespace is that of leases that are named without one; "" stands for all.
+	// Namespace is the default namespace for lease names. "" stands for all namespaces.
 	Namespace string
-	// Now is the time as of which they are judged, and asOf says where that comes from.
+	// Now is the time at which the objects are evaluated. asOf tells the user where that time comes from.
 	Now      time.Time
 	asOf     string
 	Settings *policy.Settings
-	// asSeen is what View returns.
+	// cachedView caches the result of View.
 	cachedView *snapshot.View
 }
 
-// View returns them as a coordinator would see them.
+// View returns the objects as a coordinator would see them. The result is cached until Forget is called.
 func (o *Objects) View() *snapshot.View {
 	if o.cachedView == nil {
 		o.cachedView = o.Seen(o.Cluster)
@@ -51,22 +51,22 @@ func (o *Objects) View() *snapshot.View {
 	return o.cachedView
 }
 
-// Forget makes View see objects that were fetched since its last call.
+// Forget drops the cached view, so that the next call of View includes newly fetched objects.
 func (o *Objects) Forget() { o.cachedView = nil }
 
-// Seen returns other objects, such as these after an edit, as a coordinator would see them at the same time.
+// Seen returns a coordinator's view of another set of objects, such as an edited copy, using the time and the settings of o.
 func (o *Objects) Seen(cluster *snapshot.Cluster) *snapshot.View {
 	view := cluster.At(o.Now, o.Settings)
 	view.AsOf = o.asOf
 	return view
 }
 
-// Of returns what is known of a lease, and what a coordinator would do.
+// Of returns the explanation of a lease: its state, and what a coordinator would do with it.
 func (o *Objects) Of(key types.NamespacedName) *election.Explanation {
 	return o.View().Explain(key)
 }
 
-// gaps says what a dump lacks for the leases in the scope.
+// gaps returns warnings about the objects that the saved files lack for the leases in scope.
 func (o *Objects) gaps(scope snapshot.Scope) []string {
 	keys := o.Coordinated("")
 	for _, lease := range o.Leases("") {

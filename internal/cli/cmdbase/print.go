@@ -26,7 +26,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 )
 
-// PrintTable prints rows in columns. Like kubectl, it cuts nothing.
+// PrintTable prints rows in aligned columns. Like kubectl, it never truncates a cell.
 func PrintTable(w io.Writer, rows [][]string) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for _, row := range rows {
@@ -38,14 +38,14 @@ func PrintTable(w io.Writer, rows [][]string) error {
 	return table.Flush()
 }
 
-// Warn prints a warning, in lines that fit.
+// Warn prints a formatted warning to standard error, wrapped to console.Width.
 func Warn(streams console.Streams, format string, args ...any) {
 	for _, line := range console.Wrap("warning: "+console.Clean(fmt.Sprintf(format, args...)), console.Width) {
 		fmt.Fprintln(streams.ErrOut, line)
 	}
 }
 
-// Where ends a sentence about a namespace; "" stands for all.
+// Where returns the phrase ` in namespace "NAME"` for a message. It returns "" if namespace is empty, which stands for all namespaces.
 func Where(namespace string) string {
 	if namespace == "" {
 		return ""
@@ -53,7 +53,7 @@ func Where(namespace string) string {
 	return fmt.Sprintf(" in namespace %q", namespace)
 }
 
-// Names lists candidates for people.
+// Names returns the sorted names of the candidates, separated by commas, or "none".
 func Names(ranking []election.Standing) string {
 	var names []string
 	for _, candidate := range ranking {

@@ -25,8 +25,8 @@ import (
 // leaseTypes are the words that kubectl accepts as the TYPE of TYPE/NAME.
 var leaseTypes = []string{"lease", "leases", "leasehistory", "leasehistories", "lhist"}
 
-// CutType returns the NAME of TYPE/NAME if TYPE is one of the types, and otherwise the argument. As in kubectl, case does not matter,
-// and a version and group may follow.
+// CutType returns the NAME of an argument TYPE/NAME if TYPE is in typeNames. Otherwise it returns the argument unchanged. As in kubectl,
+// TYPE is case-insensitive and may be followed by a version and group.
 func CutType(argument string, typeNames []string) (name string, found bool) {
 	prefix, name, hasPrefix := strings.Cut(argument, "/")
 	resource, _, _ := strings.Cut(strings.ToLower(prefix), ".")
@@ -36,7 +36,7 @@ func CutType(argument string, typeNames []string) (name string, found bool) {
 	return argument, false
 }
 
-// LeaseIn returns the lease that the first argument names, as NAME or NAMESPACE/NAME; "" if there is no argument.
+// LeaseIn returns the lease that the first argument names, as NAME or NAMESPACE/NAME. It returns "" if there is no argument.
 func LeaseIn(args []string) (string, error) {
 	if len(args) == 0 {
 		return "", nil
@@ -48,7 +48,7 @@ func LeaseIn(args []string) (string, error) {
 	return name, nil
 }
 
-// Qualified splits NAMESPACE/NAME. A bare name is in the given namespace.
+// Qualified splits NAMESPACE/NAME into its two parts. For a name without a slash, it returns namespace and name unchanged.
 func Qualified(namespace, name string) (string, string) {
 	if prefix, rest, found := strings.Cut(name, "/"); found {
 		return prefix, rest
@@ -56,8 +56,8 @@ func Qualified(namespace, name string) (string, string) {
 	return namespace, name
 }
 
-// Reference returns the argument that names a lease, even if its namespace is called like a TYPE.
-func Reference(key types.NamespacedName) string {
+// LeaseArgument returns the command-line argument for a lease: NAMESPACE/NAME, prefixed with "lease/" if NAMESPACE looks like a TYPE.
+func LeaseArgument(key types.NamespacedName) string {
 	if _, ambiguous := CutType(key.String(), leaseTypes); ambiguous {
 		return leaseTypes[0] + "/" + key.String()
 	}
@@ -74,14 +74,14 @@ func JoinType(args []string) []string {
 	return args
 }
 
-// Names of the plugin: its own, and that under which kubectl's users call it.
+// PluginName is the name of the standalone plugin binary. KubectlName is how users invoke the plugin through kubectl.
 const (
 	PluginName  = "leasectl"
 	KubectlName = "kubectl lease-coordinator"
 )
 
-// Plugin returns the name by which hints call the plugin: kubectl's if the user has used that.
-func (r *Reading) Plugin() string {
+// PluginCommand returns the command name to print in hints: KubectlName if the user ran the plugin through kubectl, or else PluginName.
+func (r *Reading) PluginCommand() string {
 	if r.Command.Root().DisplayName() == KubectlName {
 		return KubectlName
 	}

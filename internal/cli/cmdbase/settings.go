@@ -21,8 +21,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
-// chooseSettings gives the objects the settings that the coordinator of the scope has recorded, beneath the user's flags. With
-// --config, or without a record, it uses the given configuration.
+// chooseSettings sets objects.Settings. It uses the settings that the coordinator responsible for scope has recorded on its own Lease,
+// overridden by the user's flags. If --config was passed or no settings are recorded, it uses configuration instead.
 func (r *Reading) chooseSettings(ctx context.Context, objects *Objects, configuration *config.Configuration, scope snapshot.Scope) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, PodsTimeout)
 	defer cancel()
@@ -47,7 +47,8 @@ func (r *Reading) chooseSettings(ctx context.Context, objects *Objects, configur
 	return err
 }
 
-// recordedSettings returns the active coordinator's settings, or else why they are not known. It returns neither if none is active.
+// recordedSettings returns the active coordinator's settings, or else a message that explains why they are unknown. Both results are empty
+// if the cluster has no active coordinator.
 func (r *Reading) recordedSettings(objects *Objects, namespace string) (_ *config.Configuration, unknownCause string) {
 	switch locks := objects.Locks(objects.Now); {
 	case len(locks) > 0:
@@ -64,7 +65,7 @@ func (r *Reading) recordedSettings(objects *Objects, namespace string) (_ *confi
 	return nil, ""
 }
 
-// WarnIfAssumed tells the user if predictions are not based on the coordinator's settings.
+// WarnIfAssumed prints a warning if predictions use default settings because the coordinator's settings are unknown.
 func (r *Reading) WarnIfAssumed(objects *Objects) {
 	if objects.Coordinator.Assumed != "" {
 		Warn(r.Streams, "%s", objects.Coordinator.Assumed)

@@ -22,11 +22,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// namespaces is the one cluster-scoped resource that a namespace selector applies to.
+// namespaces is the only cluster-scoped resource that a namespace selector applies to.
 var namespaces = schema.GroupResource{Resource: "namespaces"}
 
-// CheckResource returns why a policy would not fence a built-in resource as asked. Custom resources are not known without a
-// cluster; doctor checks those.
+// CheckResource returns an error if a fencing policy could not match the resource: it is a misspelled built-in resource, or it is
+// cluster-scoped while the policy is restricted to namespaces. Custom resources always pass; the doctor command checks those in a cluster.
 func CheckResource(resource schema.GroupResource, restrictedToNamespaces bool) error {
 	isBuiltInGroup := !strings.Contains(resource.Group, ".")
 	hint := "use the plural name and the group, as 'kubectl api-resources -o name' prints them"
@@ -40,7 +40,7 @@ func CheckResource(resource schema.GroupResource, restrictedToNamespaces bool) e
 			isBuiltInGroup = true
 		case builtInResource.Resource == resource.Resource:
 			hint = fmt.Sprintf("did you mean %s?", builtInResource)
-			// Such as deployments.v1.apps.
+			// Also catch a group that is prefixed with a version, as in deployments.v1.apps.
 			isBuiltInGroup = isBuiltInGroup || strings.HasPrefix(resource.Group, "v1") && strings.HasSuffix(resource.Group, "."+builtInResource.Group)
 		}
 	}
@@ -55,7 +55,7 @@ func CheckResource(resource schema.GroupResource, restrictedToNamespaces bool) e
 //go:embed resources.txt
 var resources string
 
-// builtIn yields them, and whether each is namespaced.
+// builtIn iterates over the built-in resources, and yields whether each is namespaced.
 func builtIn(yield func(schema.GroupResource, bool) bool) {
 	for line := range strings.Lines(resources) {
 		name, scope, _ := strings.Cut(strings.TrimSpace(line), " ")

@@ -33,14 +33,14 @@ import (
 )
 
 // await follows the leases until each of them is led by somebody else, who has renewed it, and shows how far they are.
-func (o *operation) await(ctx context.Context, on *cmdbase.Objects, moves []*plan.Change, c change) error {
+func await(ctx context.Context, o *cmdbase.Operation, on *cmdbase.Objects, moves []*plan.Change, c change) error {
 	begun, timeout := time.Now(), o.Timeout
 	for _, m := range moves {
 		namespace, name, _ := strings.Cut(m.Lease, "/")
-		timeout = max(timeout, o.timeoutFor(on.Of(types.NamespacedName{Namespace: namespace, Name: name})))
+		timeout = max(timeout, timeoutFor(o, on.Of(types.NamespacedName{Namespace: namespace, Name: name})))
 	}
 	for _, key := range c.must {
-		timeout = max(timeout, o.timeoutFor(on.Of(key)))
+		timeout = max(timeout, timeoutFor(o, on.Of(key)))
 	}
 	unlimited := ctx
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -58,7 +58,7 @@ func (o *operation) await(ctx context.Context, on *cmdbase.Objects, moves []*pla
 			}
 			switch _, open := object.Annotations[v1alpha1.HandoffToAnnotation]; {
 			case len(c.must) > 0 && !open && l.Holder == m.From && l.Preferred == "":
-				return false, cmdbase.Refused("cannot hand off %s: %s", m.Lease, o.whyRefused(unlimited, on, x.Key, c))
+				return false, cmdbase.Refused("cannot hand off %s: %s", m.Lease, whyRefused(unlimited, o, on, x.Key, c))
 			case !l.Renewal() || l.Holder == m.From:
 				return false, nil
 			case c.to != "" && l.Holder != c.to:
@@ -77,14 +77,14 @@ func (o *operation) await(ctx context.Context, on *cmdbase.Objects, moves []*pla
 			return cmdbase.Failed(fmt.Errorf("watching lease %s: %w", m.Lease, err))
 		}
 	}
-	return o.awaitPending(unlimited, begun, timeout, c)
+	return awaitPending(unlimited, o, begun, timeout, c)
 }
 
 // pendingPoll is the time between two readings of the cluster while a change is pending.
 const pendingPoll = time.Second
 
 // awaitPending checks the outcome itself, since leaders may have changed in ways that were not predicted.
-func (o *operation) awaitPending(ctx context.Context, begun time.Time, timeout time.Duration, c change) error {
+func awaitPending(ctx context.Context, o *cmdbase.Operation, begun time.Time, timeout time.Duration, c change) error {
 	deadline := begun.Add(timeout)
 	for c.pending != nil {
 		switch pending, err := c.pending(ctx); {

@@ -79,8 +79,8 @@ func findCandidate(ctx context.Context, on *cmdbase.Objects, name string, leases
 }
 
 // candidateOf reads the objects, and returns the candidate that the first argument names, whatever its lease.
-func (o *operation) candidateOf(ctx context.Context, args []string) (*cmdbase.Objects, *election.Standing, error) {
-	on, t, err := o.readTarget(ctx, args[0])
+func candidateOf(ctx context.Context, o *cmdbase.Operation, args []string) (*cmdbase.Objects, *election.Standing, error) {
+	on, t, err := readTarget(ctx, o, args[0])
 	if err != nil {
 		return nil, nil, err
 	}
@@ -120,7 +120,7 @@ func after(on *cmdbase.Objects, d time.Duration) time.Time {
 
 // NewBar returns the command bar.
 func NewBar(streams Streams, cluster Cluster) *cobra.Command {
-	o := newOperation(streams, cluster)
+	o := cmdbase.NewOperation(streams, cluster)
 	var reason string
 	var lasts time.Duration
 	command := &cobra.Command{
@@ -133,22 +133,22 @@ If the process restarts under a new candidate name, it is no longer barred. To c
 		Example: `  coordinator bar n2 -n team --for 2h --reason 'its disk is slow'`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			on, c, err := o.candidateAfterPings(cmd.Context(), args)
+			on, c, err := candidateAfterPings(cmd.Context(), o, args)
 			if err != nil {
 				return err
 			}
-			by, err := o.requester(cmd.Context(), on)
+			by, err := requester(cmd.Context(), o, on)
 			if err != nil {
 				return err
 			}
 			until := after(on, lasts)
-			return o.carryOut(cmd.Context(), on, change{
+			return carryOut(cmd.Context(), o, on, change{
 				says:  fmt.Sprintf("Keep %s from leading %s%s", c.Name, c.LeaseName, untilThen(until)),
 				edits: []snapshot.Edit{bar(c, cmp.Or(reason, "barred by "+cmp.Or(by, "an operator")), until)},
 			})
 		},
 	}
-	command.ValidArgsFunction = o.completeCandidate(func(c election.Standing) bool { return c.Inadmissible == "" })
+	command.ValidArgsFunction = completeCandidate(o, func(c election.Standing) bool { return c.Inadmissible == "" })
 	command.Flags().StringVar(&reason, "reason", "", "Reason to record for barring the candidate.")
 	command.Flags().DurationVar(&lasts, "for", 0, "How long to keep the candidate from leading. Default: until you run 'unbar'.")
 	o.AddFlags(command)
@@ -157,23 +157,23 @@ If the process restarts under a new candidate name, it is no longer barred. To c
 
 // NewUnbar returns the command unbar.
 func NewUnbar(streams Streams, cluster Cluster) *cobra.Command {
-	o := newOperation(streams, cluster)
+	o := cmdbase.NewOperation(streams, cluster)
 	command := &cobra.Command{
 		Use:   "unbar CANDIDATE",
 		Short: "Let a candidate lead again",
 		Long:  `Let a candidate lead again after 'bar'. The lease's strategy then decides who leads.` + cmdbase.OperationCodes,
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			on, c, err := o.candidateAfterPings(cmd.Context(), args)
+			on, c, err := candidateAfterPings(cmd.Context(), o, args)
 			if err != nil {
 				return err
 			}
-			return o.carryOut(cmd.Context(), on, change{
+			return carryOut(cmd.Context(), o, on, change{
 				says: fmt.Sprintf("Let %s lead %s again", c.Name, c.LeaseName), edits: []snapshot.Edit{lift(c)}, lifts: true,
 			})
 		},
 	}
-	command.ValidArgsFunction = o.completeCandidate(func(c election.Standing) bool { return c.Ineligible != "" })
+	command.ValidArgsFunction = completeCandidate(o, func(c election.Standing) bool { return c.Ineligible != "" })
 	o.AddFlags(command)
 	sayNoWait(command)
 	return command
@@ -181,7 +181,7 @@ func NewUnbar(streams Streams, cluster Cluster) *cobra.Command {
 
 // NewPriority returns the command priority.
 func NewPriority(streams Streams, cluster Cluster) *cobra.Command {
-	o := newOperation(streams, cluster)
+	o := cmdbase.NewOperation(streams, cluster)
 	var lasts time.Duration
 	var remove bool
 	command := &cobra.Command{
@@ -201,7 +201,7 @@ candidates of equal priority. Candidates without a priority rank last.` + cmdbas
 					return fmt.Errorf("priority %q is not a whole number from 1 to 2147483647", args[1])
 				}
 			}
-			on, c, err := o.candidateAfterPings(cmd.Context(), args)
+			on, c, err := candidateAfterPings(cmd.Context(), o, args)
 			if err != nil {
 				return err
 			}
@@ -212,10 +212,10 @@ candidates of equal priority. Candidates without a priority rank last.` + cmdbas
 				annotations[v1alpha1.PriorityAnnotation], annotations[v1alpha1.PriorityUntilAnnotation] = &args[1], cmdbase.OrNone(protocol.Timestamp(until))
 				says = fmt.Sprintf("Give %s priority %s for %s%s", c.Name, args[1], c.LeaseName, untilThen(until))
 			}
-			return o.carryOut(cmd.Context(), on, change{says: says, edits: []snapshot.Edit{{Candidate: c.Candidate.Candidate, Annotations: annotations}}})
+			return carryOut(cmd.Context(), o, on, change{says: says, edits: []snapshot.Edit{{Candidate: c.Candidate.Candidate, Annotations: annotations}}})
 		},
 	}
-	command.ValidArgsFunction = o.completeCandidate(func(c election.Standing) bool { return c.Inadmissible == "" })
+	command.ValidArgsFunction = completeCandidate(o, func(c election.Standing) bool { return c.Inadmissible == "" })
 	command.Flags().DurationVar(&lasts, "for", 0, "How long the priority lasts. Default: until you remove it with --clear.")
 	command.Flags().BoolVar(&remove, "clear", false, "Remove the priority.")
 	o.AddFlags(command)

@@ -27,7 +27,7 @@ import (
 )
 
 // completeCandidate returns a function that offers the candidates that fit.
-func (o *operation) completeCandidate(fits func(election.Standing) bool) cobra.CompletionFunc {
+func completeCandidate(o *cmdbase.Operation, fits func(election.Standing) bool) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp
@@ -53,7 +53,7 @@ func offeredCandidates(on *cmdbase.Objects, key types.NamespacedName, fits func(
 }
 
 // completeNode returns a function that offers the nodes of the candidates that fit.
-func (o *operation) completeNode(fits func(election.Standing) bool) cobra.CompletionFunc {
+func completeNode(o *cmdbase.Operation, fits func(election.Standing) bool) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp

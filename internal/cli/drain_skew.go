@@ -119,16 +119,16 @@ func compareVersions(a, b *version.Version) int {
 
 // nodeToDrain reads the node and checks the version skew policy: a newer candidate may take over only if no kube-apiserver is older than
 // that candidate. If the node is the last of the old version, nodeToDrain waits up to maxWait for the kube-apiservers to be upgraded.
-func (o *operation) nodeToDrain(ctx context.Context, name string, maxWait time.Duration) (*node, error) {
+func nodeToDrain(ctx context.Context, operation *cmdbase.Operation, name string, maxWait time.Duration) (*node, error) {
 	deadline := time.Now().Add(maxWait)
 	for lastReported := ""; ; {
-		node, err := o.nodeAfterPings(ctx, name)
+		node, err := nodeAfterPings(ctx, operation, name)
 		mayWait := time.Now().Before(deadline)
 		var exitErr console.Ended
 		switch {
 		case mayWait && errors.As(err, &exitErr) && exitErr.Code == cmdbase.ExitFailed:
 			// Retry, because the request may have gone to the kube-apiserver that is being upgraded.
-			cmdbase.Warn(o.Streams, "%v", err)
+			cmdbase.Warn(operation.Streams, "%v", err)
 		case err != nil:
 			return nil, err
 		default:
@@ -137,13 +137,13 @@ func (o *operation) nodeToDrain(ctx context.Context, name string, maxWait time.D
 				return node, nil
 			}
 			verdict := node.surveyAPIServers(ctx).Judge(newerCandidates.newestVersion, newerCandidates.nodeCount)
-			awaitsUpgrade := verdict.Outcome != apiservers.Safe && newerCandidates.role != notLastOld && !o.AllowSkew
+			awaitsUpgrade := verdict.Outcome != apiservers.Safe && newerCandidates.role != notLastOld && !operation.AllowSkew
 			if !awaitsUpgrade || !mayWait || node.on.API == nil {
-				return node, o.applySkewVerdict(newerCandidates, verdict)
+				return node, applySkewVerdict(operation, newerCandidates, verdict)
 			}
 			if verdict.Reason != lastReported {
 				lastReported = verdict.Reason
-				o.Say("Waiting: %s.", lastReported)
+				operation.Say("Waiting: %s.", lastReported)
 			}
 		}
 		select {
@@ -162,14 +162,14 @@ func (n *node) surveyAPIServers(ctx context.Context) apiservers.Survey {
 }
 
 // applySkewVerdict acts on the result of the version skew check: it lets the newer candidates lead, or refuses the drain.
-func (o *operation) applySkewVerdict(newer newerCandidates, verdict apiservers.Verdict) error {
+func applySkewVerdict(operation *cmdbase.Operation, newer newerCandidates, verdict apiservers.Verdict) error {
 	switch {
 	case verdict.Outcome == apiservers.Safe:
-		o.newerIsSafe = newer.leases
-		o.Say("Version %s may lead: %s.", newer.newestVersion, verdict.Reason)
+		operation.NewerIsSafe = newer.leases
+		operation.Say("Version %s may lead: %s.", newer.newestVersion, verdict.Reason)
 	case newer.role == notLastOld:
-	case o.AllowSkew:
-		cmdbase.Warn(o.Streams, "--allow-skew lets version %s lead although %s", newer.newestVersion, verdict.Reason)
+	case operation.AllowSkew:
+		cmdbase.Warn(operation.Streams, "--allow-skew lets version %s lead although %s", newer.newestVersion, verdict.Reason)
 	case newer.role == lastOldLeader:
 		return cmdbase.Refused("version %s would lead, but %s; upgrade every kube-apiserver first, or pass --allow-skew", newer.newestVersion, verdict.Reason)
 	}

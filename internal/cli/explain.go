@@ -32,7 +32,7 @@ import (
 
 // NewExplain returns the command explain.
 func NewExplain(streams Streams, cluster Cluster) *cobra.Command {
-	r := newReading(streams, cluster)
+	r := cmdbase.NewReading(streams, cluster)
 	var out output
 	command := &cobra.Command{
 		Use:   "explain [LEASE]",
@@ -57,7 +57,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 			if err != nil {
 				return err
 			}
-			keys, err := r.elections(cmd.Context(), read, name, out.text())
+			keys, err := leasesToShow(cmd.Context(), r, read, name, out.text())
 			if err != nil {
 				return err
 			}
@@ -67,7 +67,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 			}
 			fetchLabelledPods(cmd.Context(), read, keys)
 			view, unattended := read.View(), read.NoCoordinator()
-			advise := r.advisor(read)
+			advise := newAdoptionAdvisor(r, read)
 			explanations := make([]*explain.Explanation, 0, len(keys))
 			for _, key := range keys {
 				x := explain.Of(view, key)
@@ -85,7 +85,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 	command.ValidArgsFunction = r.CompleteLease
 	fs := command.Flags()
 	out.addFlags(fs, "")
-	r.addIncludePlain(fs)
+	r.AddIncludePlain(fs)
 	r.AddAllNamespaces(fs)
 	r.AddFlags(command)
 	return command

@@ -33,14 +33,14 @@ import (
 // requestLasts is how long a request stays open at least, if it cannot be fulfilled at once.
 const requestLasts = 5 * time.Minute
 
-// request returns the edit that asks for a hand-off (rule 26), and leaves nothing of an earlier request.
-func (o *operation) request(on *cmdbase.Objects, x *election.Explanation, to, by, reason string, holdUntil time.Time) snapshot.Edit {
+// handoffRequest returns the edit that asks for a hand-off (rule 26), and leaves nothing of an earlier request.
+func handoffRequest(o *cmdbase.Operation, on *cmdbase.Objects, x *election.Explanation, to, by, reason string, holdUntil time.Time) snapshot.Edit {
 	allow := ""
-	if o.mayBeNewer(x.Key) {
+	if o.MayBeNewer(x.Key) {
 		allow = v1alpha1.HandoffAllowSkewTrue
 	}
 	return snapshot.Edit{Lease: x.Key, Annotations: map[string]*string{
-		v1alpha1.HandoffToAnnotation: &to, v1alpha1.HandoffFromAnnotation: cmdbase.OrNone(x.Leader()), v1alpha1.HandoffUntilAnnotation: cmdbase.OrNone(protocol.Timestamp(after(on, max(o.timeoutFor(x), requestLasts)))),
+		v1alpha1.HandoffToAnnotation: &to, v1alpha1.HandoffFromAnnotation: cmdbase.OrNone(x.Leader()), v1alpha1.HandoffUntilAnnotation: cmdbase.OrNone(protocol.Timestamp(after(on, max(timeoutFor(o, x), requestLasts)))),
 		v1alpha1.HandoffHoldUntilAnnotation: cmdbase.OrNone(protocol.Timestamp(holdUntil)), v1alpha1.HandoffByAnnotation: cmdbase.OrNone(by),
 		v1alpha1.HandoffReasonAnnotation: cmdbase.OrNone(reason), v1alpha1.HandoffAllowSkewAnnotation: cmdbase.OrNone(allow),
 	}}
@@ -48,7 +48,7 @@ func (o *operation) request(on *cmdbase.Objects, x *election.Explanation, to, by
 
 // NewHandoff returns the command handoff.
 func NewHandoff(streams Streams, cluster Cluster) *cobra.Command {
-	o := newOperation(streams, cluster)
+	o := cmdbase.NewOperation(streams, cluster)
 	var to, reason string
 	var hold time.Duration
 	command := &cobra.Command{
@@ -60,7 +60,7 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
   coordinator handoff kube-scheduler -n kube-system --away --reason 'new kernel'`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			on, x, err := o.leaseAfterPings(cmd.Context(), args)
+			on, x, err := leaseAfterPings(cmd.Context(), o, args)
 			if err != nil {
 				return err
 			}
@@ -80,7 +80,7 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
 					return nil
 				}
 			}
-			by, err := o.requester(cmd.Context(), on)
+			by, err := requester(cmd.Context(), o, on)
 			if err != nil {
 				return err
 			}
@@ -88,8 +88,8 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
 			if hold > 0 {
 				c.says += ", which keeps it" + untilThen(until)
 			}
-			c.edits = []snapshot.Edit{o.request(on, x, cmp.Or(c.to, v1alpha1.HandoffToAnyone), by, reason, until)}
-			return o.carryOut(cmd.Context(), on, c)
+			c.edits = []snapshot.Edit{handoffRequest(o, on, x, cmp.Or(c.to, v1alpha1.HandoffToAnyone), by, reason, until)}
+			return carryOut(cmd.Context(), o, on, c)
 		},
 	}
 	command.ValidArgsFunction = o.CompleteLease

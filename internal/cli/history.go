@@ -40,7 +40,7 @@ import (
 
 // NewHistory returns the command history.
 func NewHistory(streams Streams, cluster Cluster) *cobra.Command {
-	r := newReading(streams, cluster)
+	r := cmdbase.NewReading(streams, cluster)
 	var out output
 	var since time.Duration
 	command := &cobra.Command{
@@ -64,7 +64,7 @@ Without LEASE, all leases of the namespace are shown. -o html writes a timeline 
 			if err != nil {
 				return err
 			}
-			terms, err := r.terms(cmd.Context(), read, name, since)
+			terms, err := readTerms(cmd.Context(), r, read, name, since)
 			if err != nil {
 				return err
 			}
@@ -91,9 +91,9 @@ Without LEASE, all leases of the namespace are shown. -o html writes a timeline 
 	return command
 }
 
-// terms returns the terms of a lease or of all, newest first. The present one is in the Lease, even if nobody keeps a history.
-func (r *reading) terms(ctx context.Context, on *cmdbase.Objects, name string, since time.Duration) ([]timeline.Term, error) {
-	keys, err := r.histories(ctx, on, name)
+// readTerms returns the terms of a lease or of all, newest first. The present one is in the Lease, even if nobody keeps a history.
+func readTerms(ctx context.Context, r *cmdbase.Reading, on *cmdbase.Objects, name string, since time.Duration) ([]timeline.Term, error) {
+	keys, err := readHistories(ctx, r, on, name)
 	if err != nil {
 		return nil, err
 	}
@@ -127,8 +127,8 @@ func whyVacant(x *election.Explanation) string {
 	return x.Decision.Why()
 }
 
-// histories reads the LeaseHistories of a cluster into the objects, and returns the leases to show.
-func (r *reading) histories(ctx context.Context, on *cmdbase.Objects, name string) (keys []types.NamespacedName, err error) {
+// readHistories reads the LeaseHistories of a cluster into the objects, and returns the leases to show.
+func readHistories(ctx context.Context, r *cmdbase.Reading, on *cmdbase.Objects, name string) (keys []types.NamespacedName, err error) {
 	if name != "" {
 		if keys, err = r.Leases(on, name); err != nil {
 			return nil, err

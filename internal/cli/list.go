@@ -127,7 +127,7 @@ func host(name string) string { return console.Clean(cmp.Or(strategy.HostOf(name
 
 // NewList returns the command list.
 func NewList(streams Streams, cluster Cluster) *cobra.Command {
-	r := newReading(streams, cluster)
+	r := cmdbase.NewReading(streams, cluster)
 	var out output
 	var watch bool
 	command := &cobra.Command{
@@ -153,9 +153,9 @@ election. The column LEADER shows the leader's host or Pod; -o wide shows its fu
 				return err
 			}
 			shown := map[types.NamespacedName]string{}
-			list := func() error { return r.list(cmd.Context(), &out, name, shown) }
+			list := func() error { return printLeaseList(cmd.Context(), r, &out, name, shown) }
 			if watch {
-				return r.onChanges(cmd.Context(), name, list)
+				return onChanges(cmd.Context(), r, name, list)
 			}
 			return list()
 		},
@@ -164,19 +164,19 @@ election. The column LEADER shows the leader's host or Pod; -o wide shows its fu
 	fs := command.Flags()
 	out.addFlags(fs, "name, ")
 	fs.BoolVarP(&watch, "watch", "w", false, "After listing, print a lease again whenever its leader or state changes.")
-	r.addIncludePlain(fs)
+	r.AddIncludePlain(fs)
 	r.AddAllNamespaces(fs)
 	r.AddFlags(command)
 	return command
 }
 
-// list prints the leases that differ from what was shown.
-func (r *reading) list(ctx context.Context, out *output, name string, shown map[types.NamespacedName]string) error {
+// printLeaseList prints the leases that differ from what was shown.
+func printLeaseList(ctx context.Context, r *cmdbase.Reading, out *output, name string, shown map[types.NamespacedName]string) error {
 	read, err := r.Read(ctx, name)
 	if err != nil {
 		return err
 	}
-	keys, err := r.elections(ctx, read, name, out.text())
+	keys, err := leasesToShow(ctx, r, read, name, out.text())
 	if err != nil {
 		return err
 	}
@@ -211,7 +211,7 @@ func (r *reading) list(ctx context.Context, out *output, name string, shown map[
 	if out.noHeaders = out.noHeaders || again; again && len(list) == 0 {
 		return nil
 	}
-	r.adviseOn(ctx, read, list, out)
+	adviseOn(ctx, r, read, list, out)
 	return printItems(r.Streams.Out, out, list, name != "", func() error {
 		switch {
 		case out.name != "name" && !out.text():
@@ -231,12 +231,12 @@ func (r *reading) list(ctx context.Context, out *output, name string, shown map[
 func (l listed) adoptable() bool { return l.Plain != nil && l.Plain.Adopt != "" }
 
 // adviseOn says how to adopt the plain elections, as far as the output shows it: a narrow table has one example, below its headers.
-func (r *reading) adviseOn(ctx context.Context, read *cmdbase.Objects, list []listed, out *output) {
+func adviseOn(ctx context.Context, r *cmdbase.Reading, read *cmdbase.Objects, list []listed, out *output) {
 	narrow := out.format == console.Text && out.sortBy == ""
 	if out.name == "name" || narrow && out.noHeaders {
 		return
 	}
-	advise := r.advisor(read)
+	advise := newAdoptionAdvisor(r, read)
 	// Those whose Pod is known come first, since the others take a search of all namespaces.
 	for _, podKnown := range []bool{true, false} {
 		for i, l := range list {

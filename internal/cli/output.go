@@ -40,6 +40,7 @@ type templatePrinters interface {
 
 // output holds the flags that control how a list of items is printed.
 type output struct {
+	// name is the value of --output, and sortBy is the value of --sort-by.
 	name, sortBy string
 	noHeaders    bool
 
@@ -92,6 +93,7 @@ func (o *output) parse(cluster Cluster, extraFormats ...string) (err error) {
 	return nil
 }
 
+// text reports whether the output is a table or text for people.
 func (o *output) text() bool { return o.format == console.Text || o.format == console.Wide }
 
 // parsePath parses a JSONPath expression. As in kubectl, the braces and the leading dot are optional.

@@ -44,7 +44,7 @@ func NewResume(streams Streams, cluster Cluster) *cobra.Command {
 }
 
 func newPausing(streams Streams, cluster Cluster, paused, says string, command *cobra.Command) *cobra.Command {
-	o := newOperation(streams, cluster)
+	o := cmdbase.NewOperation(streams, cluster)
 	command.Args = cobra.ExactArgs(1)
 	command.ValidArgsFunction = o.CompleteLease
 	command.RunE = func(cmd *cobra.Command, args []string) error {
@@ -55,7 +55,7 @@ func newPausing(streams Streams, cluster Cluster, paused, says string, command *
 		if paused != "" && cmdbase.IsPlain(x) {
 			cmdbase.Warn(streams, "%s uses plain leader election, which a pause does not affect", x.Key)
 		}
-		return o.carryOut(cmd.Context(), on, change{
+		return carryOut(cmd.Context(), o, on, change{
 			says:  fmt.Sprintf(says, x.Key),
 			edits: []snapshot.Edit{{Lease: x.Key, Annotations: map[string]*string{v1alpha1.PausedAnnotation: cmdbase.OrNone(paused)}}},
 			lifts: paused == "",

@@ -29,7 +29,7 @@ type affectedLeasesReader func() (*cmdbase.Objects, []*election.Explanation, err
 
 // readAfterPings calls read repeatedly while a standby of one of the returned leases has an unanswered ping, because the next leader cannot
 // be predicted until the standby answers. It waits no longer than one ping may take, since the coordinator may keep sending new pings.
-func (o *operation) readAfterPings(ctx context.Context, read affectedLeasesReader) error {
+func readAfterPings(ctx context.Context, operation *cmdbase.Operation, read affectedLeasesReader) error {
 	var deadline time.Time
 	for {
 		objects, leases, err := read()
@@ -42,7 +42,7 @@ func (o *operation) readAfterPings(ctx context.Context, read affectedLeasesReade
 		case deadline.IsZero():
 			// Add a second, because the cluster's time is known only to the second.
 			deadline = time.Now().Add(objects.Settings.ElectionDuration + time.Second)
-			o.Say("Waiting for %s to answer a ping.", host(standby))
+			operation.Say("Waiting for %s to answer a ping.", host(standby))
 		case time.Now().After(deadline):
 			return nil
 		}
@@ -67,18 +67,18 @@ func pingedStandby(leases []*election.Explanation) string {
 }
 
 // leaseAfterPings reads the lease that the arguments name; see readAfterPings.
-func (o *operation) leaseAfterPings(ctx context.Context, args []string) (objects *cmdbase.Objects, explanation *election.Explanation, err error) {
-	err = o.readAfterPings(ctx, func() (_ *cmdbase.Objects, _ []*election.Explanation, err error) {
-		objects, explanation, err = o.LeaseOf(ctx, args)
+func leaseAfterPings(ctx context.Context, operation *cmdbase.Operation, args []string) (objects *cmdbase.Objects, explanation *election.Explanation, err error) {
+	err = readAfterPings(ctx, operation, func() (_ *cmdbase.Objects, _ []*election.Explanation, err error) {
+		objects, explanation, err = operation.LeaseOf(ctx, args)
 		return objects, []*election.Explanation{explanation}, err
 	})
 	return objects, explanation, err
 }
 
 // candidateAfterPings reads the candidate that the first argument names; see readAfterPings.
-func (o *operation) candidateAfterPings(ctx context.Context, args []string) (objects *cmdbase.Objects, candidate *election.Standing, err error) {
-	err = o.readAfterPings(ctx, func() (_ *cmdbase.Objects, _ []*election.Explanation, err error) {
-		if objects, candidate, err = o.candidateOf(ctx, args); err != nil {
+func candidateAfterPings(ctx context.Context, operation *cmdbase.Operation, args []string) (objects *cmdbase.Objects, candidate *election.Standing, err error) {
+	err = readAfterPings(ctx, operation, func() (_ *cmdbase.Objects, _ []*election.Explanation, err error) {
+		if objects, candidate, err = candidateOf(ctx, operation, args); err != nil {
 			return nil, nil, err
 		}
 		return objects, []*election.Explanation{objects.Of(types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName})}, nil
@@ -87,9 +87,9 @@ func (o *operation) candidateAfterPings(ctx context.Context, args []string) (obj
 }
 
 // nodeAfterPings reads the named node; see readAfterPings. It waits only for the pings of leases whose leader runs on that node.
-func (o *operation) nodeAfterPings(ctx context.Context, name string) (node *node, err error) {
-	err = o.readAfterPings(ctx, func() (_ *cmdbase.Objects, ledLeases []*election.Explanation, err error) {
-		if node, err = o.nodeCalled(ctx, name); err != nil {
+func nodeAfterPings(ctx context.Context, operation *cmdbase.Operation, name string) (node *node, err error) {
+	err = readAfterPings(ctx, operation, func() (_ *cmdbase.Objects, ledLeases []*election.Explanation, err error) {
+		if node, err = nodeCalled(ctx, operation, name); err != nil {
 			return nil, nil, err
 		}
 		for _, explanation := range node.leases {

@@ -19,7 +19,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
@@ -31,29 +30,11 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// reading adds to cmdbase.Reading what the commands need that only show leases, which may be those of plain election.
-type reading struct {
-	*cmdbase.Reading
-	includePlain bool
-}
-
-func newReading(streams Streams, cluster Cluster) *reading {
-	return &reading{Reading: cmdbase.NewReading(streams, cluster)}
-}
-
-func (r *reading) addIncludePlain(fs *pflag.FlagSet) {
-	fs.BoolVar(&r.includePlain, "include-plain", false, "Also show leases that use plain (uncoordinated) leader election. Default: true when the command reads a live cluster and prints text, and false otherwise.")
-}
-
-func (r *reading) showsPlain(isTextOutput bool) bool {
-	return r.includePlain || isTextOutput && len(r.Files) == 0 && !r.Command.Flags().Changed("include-plain")
-}
-
-// elections returns the leases to show. It is like Reading.Leases, but adds the leases that use plain election if those are to be shown,
-// and fetches the Pods of their holders.
-func (r *reading) elections(ctx context.Context, objects *cmdbase.Objects, name string, isTextOutput bool) ([]types.NamespacedName, error) {
-	keys, err := r.Leases(objects, name)
-	if name == "" && r.showsPlain(isTextOutput) {
+// leasesToShow is like Reading.Leases, but also returns the leases that use plain election if those are to be shown. It fetches the Pods
+// of their holders into objects.
+func leasesToShow(ctx context.Context, reading *cmdbase.Reading, objects *cmdbase.Objects, name string, isTextOutput bool) ([]types.NamespacedName, error) {
+	keys, err := reading.Leases(objects, name)
+	if name == "" && reading.ShowsPlain(isTextOutput) {
 		keys = objects.Coordinated(objects.Namespace)
 		for _, lease := range objects.Leases(objects.Namespace) {
 			if protocol.IsElection(lease) {
@@ -61,7 +42,7 @@ func (r *reading) elections(ctx context.Context, objects *cmdbase.Objects, name 
 			}
 		}
 		slices.SortFunc(keys, ledger.CompareKeys)
-		keys, err = r.Selected(objects, slices.Compact(keys))
+		keys, err = reading.Selected(objects, slices.Compact(keys))
 	}
 	if err != nil || objects.API == nil {
 		return keys, err
@@ -91,10 +72,10 @@ func plainOf(objects *cmdbase.Objects, explanation *election.Explanation) *expla
 	return plain
 }
 
-// advisor returns a function that adds to the description of a plain election either the adopt command line, or the reason why the lease
-// cannot be adopted. All calls of that function share one deadline of PodsTimeout.
-func (r *reading) advisor(objects *cmdbase.Objects) func(context.Context, types.NamespacedName, *explain.Plain) {
-	advisor := adopt.NewAdvisor(r.Reading, objects)
+// newAdoptionAdvisor returns a function that adds to the description of a plain election either the adopt command line, or the reason
+// why the lease cannot be adopted. All calls of that function share one deadline of PodsTimeout.
+func newAdoptionAdvisor(reading *cmdbase.Reading, objects *cmdbase.Objects) func(context.Context, types.NamespacedName, *explain.Plain) {
+	advisor := adopt.NewAdvisor(reading, objects)
 	deadline := time.Now().Add(cmdbase.PodsTimeout)
 	return func(ctx context.Context, key types.NamespacedName, plain *explain.Plain) {
 		ctx, cancel := context.WithDeadline(ctx, deadline)

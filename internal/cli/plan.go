@@ -32,7 +32,7 @@ import (
 
 // NewPlan returns the command plan.
 func NewPlan(streams Streams, cluster Cluster) *cobra.Command {
-	r := newReading(streams, cluster)
+	r := cmdbase.NewReading(streams, cluster)
 	var course plan.Options
 	var out output
 	var stepsFile string

@@ -38,7 +38,7 @@ type target struct {
 
 // readTarget parses an argument of the form NAME, NAMESPACE/NAME or TYPE/NAME, and reads the objects. A prefix that is a valid TYPE is
 // taken as a namespace instead if a namespace of that name has coordinated leases.
-func (o *operation) readTarget(ctx context.Context, argument string) (*cmdbase.Objects, target, error) {
+func readTarget(ctx context.Context, operation *cmdbase.Operation, argument string) (*cmdbase.Objects, target, error) {
 	name, isCandidate := cmdbase.CutType(argument, candidateTypes)
 	if !isCandidate {
 		name, _ = cmdbase.CutType(argument, nodeTypes)
@@ -47,15 +47,15 @@ func (o *operation) readTarget(ctx context.Context, argument string) (*cmdbase.O
 	if parsed.namespace, parsed.name = cmdbase.Qualified("", name); parsed.name == "" {
 		return nil, parsed, fmt.Errorf("the name in %q is empty", argument)
 	}
-	objects, err := o.ReadAll(ctx, name)
+	objects, err := operation.ReadAll(ctx, name)
 	if err != nil {
 		return nil, parsed, err
 	}
 	prefix, _, _ := strings.Cut(argument, "/")
-	mayBeNamespace := name != argument && parsed.namespace == "" && (o.Namespace() == "" || o.Namespace() == prefix)
+	mayBeNamespace := name != argument && parsed.namespace == "" && (operation.Namespace() == "" || operation.Namespace() == prefix)
 	switch {
 	case mayBeNamespace && len(objects.Coordinated(prefix)) > 0:
-		cmdbase.Warn(o.Streams, "%q means %s in namespace %s, since that namespace has coordinated leases", argument, parsed.name, prefix)
+		cmdbase.Warn(operation.Streams, "%q means %s in namespace %s, since that namespace has coordinated leases", argument, parsed.name, prefix)
 		return objects, target{namespace: prefix, name: parsed.name}, nil
 	case parsed.namespace != "" && len(objects.Leases(parsed.namespace))+len(objects.Coordinated(parsed.namespace)) == 0:
 		return nil, parsed, fmt.Errorf("in %q, %q is neither node, pod, leasecandidate, nor a namespace that has leases", argument, parsed.namespace)

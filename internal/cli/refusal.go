@@ -82,11 +82,11 @@ func foreseeRefusal(objects *cmdbase.Objects, change change) error {
 
 // whyRefused explains why the coordinator removed a hand-off request without fulfilling it. The explanation comes from the coordinator's
 // Event on the Lease. If there is no such Event, whyRefused evaluates the request again against the current objects.
-func (o *operation) whyRefused(ctx context.Context, objects *cmdbase.Objects, key types.NamespacedName, change change) string {
+func whyRefused(ctx context.Context, operation *cmdbase.Operation, objects *cmdbase.Objects, key types.NamespacedName, change change) string {
 	if cause := refusalEventMessage(ctx, objects, key); cause != "" {
 		return cause
 	}
-	if current, err := o.Read(ctx, key.String()); err == nil {
+	if current, err := operation.Read(ctx, key.String()); err == nil {
 		if explanation := current.Seen(current.With(change.edits...)).Explain(key); explanation.Decision.Reason == election.ReasonRequestRefused {
 			return whyKept(explanation)
 		}

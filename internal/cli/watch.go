@@ -68,7 +68,7 @@ func readLease(l *coordinationv1.Lease) protocol.Lease {
 
 // NewWatch returns the command watch.
 func NewWatch(streams Streams, cluster Cluster) *cobra.Command {
-	r := newReading(streams, cluster)
+	r := cmdbase.NewReading(streams, cluster)
 	command := &cobra.Command{
 		Use:   "watch [LEASE]",
 		Short: "Show each change of leader as it happens",
@@ -81,21 +81,21 @@ LEASE, all leases of the namespace are watched.`,
 			if err != nil {
 				return err
 			}
-			return r.watch(cmd.Context(), name, func(key types.NamespacedName, phase string) error {
+			return watchPhases(cmd.Context(), r, name, func(key types.NamespacedName, phase string) error {
 				_, err := fmt.Fprintf(streams.Out, "%s  %s: %s\n", time.Now().Format(time.TimeOnly), console.Clean(key.String()), console.Clean(phase))
 				return err
 			})
 		},
 	}
 	command.ValidArgsFunction = r.CompleteLease
-	r.addIncludePlain(command.Flags())
+	r.AddIncludePlain(command.Flags())
 	r.AddAllNamespaces(command.Flags())
 	r.AddFlags(command)
 	return command
 }
 
-// watch calls see with each new phase of the chosen leases, until ctx is done.
-func (r *reading) watch(ctx context.Context, name string, see func(types.NamespacedName, string) error) error {
+// watchPhases calls see with each new phase of the chosen leases, until ctx is done.
+func watchPhases(ctx context.Context, r *cmdbase.Reading, name string, see func(types.NamespacedName, string) error) error {
 	if len(r.Files) > 0 {
 		return errors.New("--filename: a file cannot be watched")
 	}
@@ -117,7 +117,7 @@ func (r *reading) watch(ctx context.Context, name string, see func(types.Namespa
 	last := map[types.NamespacedName]string{}
 	err = cmdbase.Follow(ctx, api.Coordination.Leases(namespace), which, func(object *coordinationv1.Lease) (bool, error) {
 		key, l := types.NamespacedName{Namespace: object.Namespace, Name: object.Name}, readLease(object)
-		chosen := l.Exists && selector.Matches(labels.Set(object.Labels)) && (l.Coordinated || r.showsPlain(true) && protocol.IsElection(object))
+		chosen := l.Exists && selector.Matches(labels.Set(object.Labels)) && (l.Coordinated || r.ShowsPlain(true) && protocol.IsElection(object))
 		now := phase(l)
 		if !l.Coordinated && l.Holder != "" {
 			now = fmt.Sprintf("%s leads (plain election, %d transitions)", host(l.Holder), l.Transitions)
@@ -135,7 +135,7 @@ func (r *reading) watch(ctx context.Context, name string, see func(types.Namespa
 }
 
 // onChanges calls f at once, and then after changes of phase: at most once a second, since f may read the whole cluster.
-func (r *reading) onChanges(ctx context.Context, name string, f func() error) error {
+func onChanges(ctx context.Context, r *cmdbase.Reading, name string, f func() error) error {
 	if err := f(); err != nil {
 		return err
 	}
@@ -144,7 +144,7 @@ func (r *reading) onChanges(ctx context.Context, name string, f func() error) er
 	var changed atomic.Bool
 	ended, ticks := make(chan error, 1), time.Tick(time.Second)
 	go func() {
-		ended <- r.watch(ctx, name, func(types.NamespacedName, string) error { changed.Store(true); return nil })
+		ended <- watchPhases(ctx, r, name, func(types.NamespacedName, string) error { changed.Store(true); return nil })
 	}()
 	for {
 		select {

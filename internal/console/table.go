@@ -23,25 +23,25 @@ import (
 	"unicode/utf8"
 )
 
-// PrintHead prints rows that consist of a label and a text, and wraps each text to fit maxWidth. displayText converts each text first.
-func PrintHead(out *bytes.Buffer, maxWidth int, displayText func(string) string, rows [][]string) {
+// PrintHead prints rows that consist of a label and a text, and wraps each text to fit maxWidth. formatText converts each text first.
+func PrintHead(out *bytes.Buffer, maxWidth int, formatText func(string) string, rows [][]string) {
 	labelWidth := 0
 	for _, row := range rows {
 		labelWidth = max(labelWidth, len(row[0]))
 	}
 	for _, row := range rows {
 		label := row[0]
-		for _, line := range Wrap(displayText(row[1]), maxWidth-labelWidth-2) {
+		for _, line := range Wrap(formatText(row[1]), maxWidth-labelWidth-2) {
 			fmt.Fprintf(out, "%-*s  %s\n", labelWidth, label, line)
 			label = ""
 		}
 	}
 }
 
-// PrintTable prints rows in aligned columns; the first row is the header, and displayText converts each cell. If a line exceeds maxWidth,
+// PrintTable prints rows in aligned columns; the first row is the header, and formatText converts each cell. If a line exceeds maxWidth,
 // the last cell of each row moves to a line of its own. If that is not enough, columns with the same value in all rows are dropped,
 // starting from the right.
-func PrintTable(out *bytes.Buffer, maxWidth int, displayText func(string) string, rows [][]string) {
+func PrintTable(out *bytes.Buffer, maxWidth int, formatText func(string) string, rows [][]string) {
 	renderColumns := func(columns []int) []string {
 		var text bytes.Buffer
 		table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
@@ -50,7 +50,7 @@ func PrintTable(out *bytes.Buffer, maxWidth int, displayText func(string) string
 				if i > 0 {
 					fmt.Fprint(table, "\t")
 				}
-				fmt.Fprint(table, displayText(row[column]))
+				fmt.Fprint(table, formatText(row[column]))
 			}
 			fmt.Fprintln(table)
 		}
@@ -79,7 +79,7 @@ func PrintTable(out *bytes.Buffer, maxWidth int, displayText func(string) string
 	for i, line := range renderColumns(columns) {
 		fmt.Fprintln(out, line)
 		if i > 0 {
-			PrintLines(out, maxWidth, "      "+displayText(rows[i][lastColumn]))
+			PrintLines(out, maxWidth, "      "+formatText(rows[i][lastColumn]))
 		}
 	}
 }

@@ -22,36 +22,37 @@ import (
 
 // Config is a candidate's configuration.
 type Config struct {
-	// Identity is the candidate's name, and its holder identity. No two processes may share it. Spare replaces it if
-	// another live process turns out to use it; "" for none.
+	// Identity is the name of the LeaseCandidate, and the holderIdentity in the Lease. No two processes may share it. Spare is the identity
+	// to switch to if another live process already uses Identity, or "" for none.
 	Identity, Spare string
-	// Pod is where the process runs.
+	// Pod identifies the Pod in which the process runs.
 	Pod protocol.Pod
-	// LeaseDuration is how long a claim lasts without renewal, RenewDeadline how long the work continues without one,
-	// and RetryPeriod the time between renewals. LeaseDuration > RenewDeadline > 1.2 x RetryPeriod.
+	// LeaseDuration is how long a claim lasts without a renewal. RenewDeadline is how long the work continues without a renewal. RetryPeriod
+	// is the time between renewals. LeaseDuration > RenewDeadline > 1.2 x RetryPeriod.
 	LeaseDuration, RenewDeadline, RetryPeriod time.Duration
-	// DrainLimit is how long the work may take to stop. It never outlasts the claim.
+	// DrainLimit is how long the work may take to stop. If the claim expires earlier, the work must stop by then.
 	DrainLimit time.Duration
-	// HandOffWait is how long a candidate that resigns and has stopped its work waits for a coordinator to name its
-	// successor. Then it releases the lease.
+	// HandOffWait is how long a resigning leader waits, after its work has stopped, for a coordinator to name a successor. After that time,
+	// the leader releases the lease.
 	HandOffWait time.Duration
-	// SuccessorWait is how long a leader that shuts down works on until its successor is named, so that nobody leads for
-	// only two writes.
+	// SuccessorWait is how long a leader that is shutting down keeps working while it waits for a coordinator to name a successor. The gap
+	// between the two leaders is then only two writes long.
 	SuccessorWait time.Duration
-	// FallbackAfter is how long a lease must be vacant before the candidate takes it by itself, whether or not a
-	// coordinator pings. Negative: never.
+	// FallbackAfter is how long a lease must be vacant before the candidate takes it without an appointment, even if a coordinator is pinging
+	// candidates. A negative value means never.
 	FallbackAfter time.Duration
-	// TakeTurns replaces FallbackAfter: a vacant lease goes to a coordinator if one acts, and else to the best candidate.
+	// TakeTurns replaces the fixed wait of FallbackAfter: a coordinator gets a head start to fill a vacant lease, and then the candidates try
+	// to take the lease in the order of their rank.
 	TakeTurns bool
-	// SkipInitialWait takes a missing or empty Lease for vacant until a holder has been seen.
+	// SkipInitialWait treats a missing or empty Lease as vacant at once, as long as the candidate has never observed a holder.
 	SkipInitialWait bool
-	// RegistrationPeriod is the longest time between renewals of the candidate's own object.
+	// RegistrationPeriod is the longest time between renewals of the candidate's LeaseCandidate.
 	RegistrationPeriod time.Duration
 }
 
-// shortRetry is the pause before a request is repeated on which a claim may depend.
+// shortRetry returns the delay before the retry of a request on which a claim may depend.
 func (c *Config) shortRetry() time.Duration { return c.RetryPeriod / 4 }
 
-// reconnectTime is how much later than another a candidate may notice that an outage is over: it may pause after a
-// refused request, pause again before it retries, and wait for a dead connection.
+// reconnectTime returns how far apart two candidates may notice the end of an API server outage. A candidate may lose one RetryPeriod each
+// to the pause after a refused request, to the pause before its retry, and to a dead connection.
 func (c *Config) reconnectTime() time.Duration { return 3 * c.RetryPeriod }

@@ -21,98 +21,98 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// Obstacle is what keeps a candidate from leading.
+// Obstacle is the reason why a candidate cannot lead.
 type Obstacle uint8
 
 const (
 	// NoObstacle means that the candidate can lead.
 	NoObstacle Obstacle = iota
-	// NeverHealthy means that its health check has not passed yet.
+	// NeverHealthy means that the candidate's health check has not passed yet.
 	NeverHealthy
-	// Unhealthy means that its health check fails, while another process leads.
+	// Unhealthy means that the candidate's health check fails while another process leads.
 	Unhealthy
-	// LeaseUnread means that it has not read the Lease yet.
-	LeaseUnread
-	// RightsUnreviewed means that the API server has not said yet what the candidate may do.
-	RightsUnreviewed
-	// RightsMissing means that it lacks the rights that Fitness.Missing returns.
-	RightsMissing
-	// Unregistered means that the API server has not accepted its LeaseCandidate yet.
+	// LeaseNotRead means that the candidate has not read the Lease yet.
+	LeaseNotRead
+	// PermissionsUnreviewed means that the API server has not answered the access review of the candidate's permissions yet.
+	PermissionsUnreviewed
+	// PermissionsMissing means that the candidate lacks the permissions that Fitness.MissingPermissions returns.
+	PermissionsMissing
+	// Unregistered means that the API server has not accepted the candidate's LeaseCandidate yet.
 	Unregistered
-	// RegistrationUntried means the same of a withdrawn candidate, which does not register. A dry run has to tell.
-	RegistrationUntried
+	// DryRunPending means that a withdrawn candidate, which does not register, has yet to create its LeaseCandidate in a dry run.
+	DryRunPending
 )
 
-// Right is a verb on the candidate's Lease or on its LeaseCandidate.
-type Right struct{ Verb, Group, Resource string }
+// Permission is an RBAC verb on the candidate's Lease or on its LeaseCandidate.
+type Permission struct{ Verb, Group, Resource string }
 
-func (r Right) writesCandidates() bool {
-	return r.Resource == LeaseCandidates && r.Verb != "list" && r.Verb != "watch"
+func (p Permission) writesCandidates() bool {
+	return p.Resource == LeaseCandidates && p.Verb != "list" && p.Verb != "watch"
 }
 
-// The resources that a candidate uses, and Kubernetes' group of them.
+// The resources that a candidate uses, and the built-in API group that serves them.
 const (
 	Leases          = "leases"
 	LeaseCandidates = "leasecandidates"
 	kubernetesGroup = "coordination.k8s.io"
 )
 
-// verbsOnCandidates are those that a candidate uses on LeaseCandidates.
-var verbsOnCandidates = []string{"create", "list", "watch", "patch", "delete"}
+// candidateVerbs lists the verbs that a candidate uses on LeaseCandidates.
+var candidateVerbs = []string{"create", "list", "watch", "patch", "delete"}
 
-// Rights returns every right that a candidate may come to use.
-func Rights() []Right {
-	var all []Right
+// RequiredPermissions returns every permission that a candidate may need, for both API groups of LeaseCandidate.
+func RequiredPermissions() []Permission {
+	var permissions []Permission
 	for _, verb := range []string{"create", "list", "watch", "patch"} {
-		all = append(all, Right{verb, kubernetesGroup, Leases})
+		permissions = append(permissions, Permission{verb, kubernetesGroup, Leases})
 	}
 	for _, group := range []string{kubernetesGroup, v1alpha1.Group} {
-		for _, verb := range verbsOnCandidates {
-			all = append(all, Right{verb, group, LeaseCandidates})
+		for _, verb := range candidateVerbs {
+			permissions = append(permissions, Permission{verb, group, LeaseCandidates})
 		}
 	}
-	return all
+	return permissions
 }
 
-// Review is how far the API server has said which of the Rights a candidate has.
-type Review uint8
+// ReviewState is the state of the access review, which asks the API server for the candidate's permissions.
+type ReviewState uint8
 
 const (
-	// Unreviewed means that it has not answered yet.
-	Unreviewed Review = iota
-	// Reviewed means that it has answered.
+	// Unreviewed means that the API server has not answered yet.
+	Unreviewed ReviewState = iota
+	// Reviewed means that the API server has answered.
 	Reviewed
-	// Unreviewable means that it refuses to say. That is no evidence against the candidate.
+	// Unreviewable means that the API server refuses access reviews. The candidate may still have all permissions.
 	Unreviewable
 )
 
-// Fitness decides whether a candidate can lead, for a readiness probe. It is strict with a new process, so that a release which cannot
-// lead stops its rollout. Afterwards it ignores whatever can strike all replicas at once, such as an outage or an edit of their Role:
-// taking them all out of their Service would repair nothing.
+// Fitness decides whether a candidate can lead, for a readiness probe. It is strict with a new process, so that a release which cannot lead
+// stops its rollout. Afterwards it ignores failures that can affect all replicas at once, such as an outage or an edit of their Role,
+// because removing all replicas from their Service would repair nothing.
 type Fitness struct {
-	// WasHealthy is set once the health check has passed, or if there is none.
+	// WasHealthy is true once the health check has passed, or if there is no health check.
 	WasHealthy bool
-	// Kind is the group of the kind of LeaseCandidate to use; "" if the API server shows none.
-	Kind string
-	// Review says whether Denied is known: the Rights that the last review has denied.
-	Review Review
-	Denied []Right
-	// PassedDryRun is set once the API server has accepted the LeaseCandidate in a dry run.
+	// CandidateGroup is the API group of the LeaseCandidates to use, or "" if the API server serves none.
+	CandidateGroup string
+	// ReviewState says whether Denied is known. Denied lists the permissions that the last access review denied.
+	ReviewState ReviewState
+	Denied      []Permission
+	// PassedDryRun is true once the API server has accepted the LeaseCandidate in a dry run.
 	PassedDryRun bool
 
-	// shown is set once the candidate has shown that it can lead.
-	shown bool
+	// provenFit is true once the candidate has led, or has passed all startup checks.
+	provenFit bool
 }
 
-// Judge returns what keeps the candidate from leading. Call it after each input to the machine.
-func (f *Fitness) Judge(m *Machine, now time.Duration) Obstacle {
-	if !f.shown && !m.role.works() {
+// Evaluate returns the reason why the candidate cannot lead, or NoObstacle. Call it after each input to the machine.
+func (f *Fitness) Evaluate(m *Machine, now time.Duration) Obstacle {
+	if !f.provenFit && !m.role.works() {
 		if obstacle := f.firstObstacle(m); obstacle != NoObstacle {
 			return obstacle
 		}
 	}
-	f.shown = true
-	// A leader is healthy, so the cause is not one that all replicas share.
+	f.provenFit = true
+	// If another replica leads, that replica is healthy, so the failure does not affect all replicas.
 	anotherLeads := m.view.standing == theirs && now < m.claims.Expiry
 	if m.intent.unhealthy && anotherLeads {
 		return Unhealthy
@@ -120,48 +120,49 @@ func (f *Fitness) Judge(m *Machine, now time.Duration) Obstacle {
 	return NoObstacle
 }
 
-// firstObstacle returns what a new process has yet to show.
+// firstObstacle returns the first startup check that a new process has not passed, or NoObstacle.
 func (f *Fitness) firstObstacle(m *Machine) Obstacle {
 	switch {
 	case !f.WasHealthy, m.intent.unhealthy:
 		return NeverHealthy
 	case !m.view.known():
-		return LeaseUnread
-	case f.Review == Unreviewed:
-		return RightsUnreviewed
+		return LeaseNotRead
+	case f.ReviewState == Unreviewed:
+		return PermissionsUnreviewed
 	case !m.registration.object.Known:
 		return Unregistered
-	case len(f.Missing(m)) > 0:
-		return RightsMissing
-	case m.registration.ownership != neverRenewed, f.PassedDryRun, f.leadsUnregistered(m):
+	case len(f.MissingPermissions(m)) > 0:
+		return PermissionsMissing
+	case m.registration.ownership != neverRenewed, f.PassedDryRun, f.mayLeadUnregistered(m):
 		return NoObstacle
-	case m.intent.aside && m.registration.served():
-		return RegistrationUntried
+	case m.intent.withdrawn && m.registration.served():
+		return DryRunPending
 	}
 	return Unregistered
 }
 
-// Missing returns the denied rights that the candidate needs.
-func (f *Fitness) Missing(m *Machine) []Right {
-	return slices.DeleteFunc(slices.Clone(f.Denied), func(r Right) bool {
-		if r.Resource == Leases {
-			// A strict Role comes with a Lease that was created for it.
-			return r.Verb == "create" && m.view.lease.Exists
+// MissingPermissions returns the denied permissions that the candidate needs.
+func (f *Fitness) MissingPermissions(m *Machine) []Permission {
+	return slices.DeleteFunc(slices.Clone(f.Denied), func(p Permission) bool {
+		if p.Resource == Leases {
+			// A Role may omit "create" if the Lease was created in advance.
+			return p.Verb == "create" && m.view.lease.Exists
 		}
-		return r.Group != f.Kind || f.leadsUnregistered(m)
+		return p.Group != f.CandidateGroup || f.mayLeadUnregistered(m)
 	})
 }
 
-// leadsUnregistered reports whether the candidate is installed to do without a LeaseCandidate: it may take the lease by itself, and the
-// cluster has no such kind, or its Role, like one for plain election, lets it write neither kind.
-func (f *Fitness) leadsUnregistered(m *Machine) bool {
+// mayLeadUnregistered reports whether the candidate is meant to run without a LeaseCandidate. It must be allowed to take the lease without
+// an appointment. In addition, either the cluster serves no LeaseCandidates, or the Role allows no write of a LeaseCandidate, like a Role
+// for plain election.
+func (f *Fitness) mayLeadUnregistered(m *Machine) bool {
 	switch {
 	case m.config.FallbackAfter < 0:
 		return false
-	case f.Kind == "":
+	case f.CandidateGroup == "":
 		return true
-	case f.Review == Unreviewable:
+	case f.ReviewState == Unreviewable:
 		return m.registration.object.Unserved
 	}
-	return !slices.ContainsFunc(Rights(), func(r Right) bool { return r.writesCandidates() && !slices.Contains(f.Denied, r) })
+	return !slices.ContainsFunc(RequiredPermissions(), func(p Permission) bool { return p.writesCandidates() && !slices.Contains(f.Denied, p) })
 }

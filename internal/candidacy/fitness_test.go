@@ -27,16 +27,16 @@ import (
 func TestFitnessNeedsEachRight(t *testing.T) {
 	for _, lease := range []protocol.Lease{held("n2"), {Version: 10}} {
 		for _, kind := range []string{kubernetesGroup, v1alpha1.Group} {
-			for _, right := range Rights() {
+			for _, right := range RequiredPermissions() {
 				m := newFollower(lease)
-				f := Fitness{WasHealthy: true, Kind: kind, Review: Reviewed, Denied: []Right{right}}
+				f := Fitness{WasHealthy: true, CandidateGroup: kind, ReviewState: Reviewed, Denied: []Permission{right}}
 				otherKind := right.Resource == LeaseCandidates && right.Group != kind
-				want, missing := RightsMissing, f.Denied
-				if otherKind || lease.Exists && right == (Right{"create", kubernetesGroup, Leases}) {
+				want, missing := PermissionsMissing, f.Denied
+				if otherKind || lease.Exists && right == (Permission{"create", kubernetesGroup, Leases}) {
 					want, missing = NoObstacle, nil
 				}
-				if got := f.Judge(&m, 0); got != want || !slices.Equal(f.Missing(&m), missing) {
-					t.Errorf("without %v, on %s, Lease exists %t: obstacle %d, missing %v", right, kind, lease.Exists, got, f.Missing(&m))
+				if got := f.Evaluate(&m, 0); got != want || !slices.Equal(f.MissingPermissions(&m), missing) {
+					t.Errorf("without %v, on %s, Lease exists %t: obstacle %d, missing %v", right, kind, lease.Exists, got, f.MissingPermissions(&m))
 				}
 			}
 		}
@@ -46,13 +46,13 @@ func TestFitnessNeedsEachRight(t *testing.T) {
 // A candidate that has become unhealthy is unfit for as long as another's claim lasts.
 func TestFitnessWhileUnhealthy(t *testing.T) {
 	m := newFollower(held("n2"))
-	f := Fitness{WasHealthy: true, Kind: kubernetesGroup, Review: Reviewed}
-	if got := f.Judge(&m, 0); got != NoObstacle {
+	f := Fitness{WasHealthy: true, CandidateGroup: kubernetesGroup, ReviewState: Reviewed}
+	if got := f.Evaluate(&m, 0); got != NoObstacle {
 		t.Fatalf("obstacle %d while it is healthy", got)
 	}
 	m.Health(false, instant(0))
 	for now, want := range map[time.Duration]Obstacle{m.ClaimEnd() - 1: Unhealthy, m.ClaimEnd(): NoObstacle} {
-		if got := f.Judge(&m, now); got != want {
+		if got := f.Evaluate(&m, now); got != want {
 			t.Errorf("obstacle %d at %s, want %d", got, now, want)
 		}
 	}

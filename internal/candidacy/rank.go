@@ -27,90 +27,92 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Peer is a candidate for the same lease that may lead, this one included.
+// Peer is an eligible candidate for the same lease. A list of peers includes this candidate.
 type Peer struct {
 	Name  string
 	Merit strategy.Merit
-	// These are the stamps of its LeaseCandidate.
+	// Created, Pinged and Renewed are the creationTimestamp, pingTime and renewTime of the peer's LeaseCandidate.
 	Created, Pinged, Renewed protocol.Stamp
 }
 
-// Peers returns the candidates of a lease that may lead, with the merit that a coordinator would give them. It knows no cordons,
-// LeasePolicies or flags. lease may be nil.
+// Peers returns the eligible candidates of a lease, with the merit by which a coordinator would rank them. Unlike a coordinator, it ignores
+// cordoned nodes, LeasePolicies and the coordinator's flags. lease may be nil.
 func Peers(candidates []*strategy.Candidate, lease *coordinationv1.Lease, now time.Time) (peers []Peer) {
 	candidates = slices.DeleteFunc(slices.Clone(candidates), func(c *strategy.Candidate) bool { return c.IneligibleAt(now) != "" })
 	drains, _ := protocol.Drains(lease)
-	by := strategyOf(candidates, lease)
+	leaseStrategy := strategyOf(candidates, lease)
 	for _, c := range candidates {
 		p := Peer{Name: c.Name, Merit: strategy.MeritOf(c, false, drains, now), Created: stampOf(c.Created), Pinged: stampOf(c.PingTime), Renewed: stampOf(c.Renewed)}
-		if p.Merit.Rank(by, c, &strategy.Election{}) == nil {
+		if p.Merit.Rank(leaseStrategy, c, &strategy.Election{}) == nil {
 			peers = append(peers, p)
 		}
 	}
 	return peers
 }
 
-// strategyOf returns the strategy that the Lease's annotation sets, or else the one that the candidates ask for (rule 3).
+// strategyOf returns the strategy that the Lease's annotation sets, or else the strategy that the candidates request (rule 3 in
+// docs/contributing/rules.md).
 func strategyOf(candidates []*strategy.Candidate, lease *coordinationv1.Lease) strategy.Strategy {
-	var set string
+	var override string
 	if lease != nil {
-		set = lease.Annotations[v1alpha1.StrategyOverrideAnnotation]
+		override = lease.Annotations[v1alpha1.StrategyOverrideAnnotation]
 	}
-	asked, _ := strategy.AskedFor(candidates)
-	// Only a coordinator knows other strategies. Without a load, Spread is the version rule, and needs no emulation version.
-	return cmp.Or(strategy.BuiltInNamed(strategy.FullName(set)), strategy.BuiltInNamed(asked), strategy.Strategy(strategy.Spread{}))
+	requested, _ := strategy.AskedFor(candidates)
+	// Only a coordinator knows custom strategies, so fall back to Spread. Without data on load, Spread ranks by version alone, and it also
+	// accepts candidates without an emulation version.
+	return cmp.Or(strategy.BuiltInNamed(strategy.FullName(override)), strategy.BuiltInNamed(requested), strategy.Strategy(strategy.Spread{}))
 }
 
 func stampOf(t time.Time) protocol.Stamp { return protocol.StampOf(&metav1.MicroTime{Time: t}) }
 
 // rank is a candidate's place among its peers.
 type rank struct {
-	// better is how many distinct ranks come before it.
-	better int
-	// hasYounger is set if an equal peer was created after it.
-	hasYounger bool
+	// betterRanks is the number of distinct ranks above the candidate's rank.
+	betterRanks int
+	// hasYoungerPeer is true if a peer of equal merit was created after the candidate.
+	hasYoungerPeer bool
 }
 
-// rankAmong returns the rank of self. The last holder keeps its rank, since it may have lost only its connection, or have
-// restarted. But it does not go before its equals.
+// rankAmong returns the rank of self. The last holder still counts as a better peer, since it may only have lost its connection or
+// restarted. But the last holder gets no head start over peers of equal merit.
 func rankAmong(peers []Peer, self Peer, lastHolder string) rank {
-	var better []Peer
-	var hasYounger bool
+	var betterRanks []Peer
+	var hasYoungerPeer bool
 	for _, p := range peers {
 		sameRank := func(other Peer) bool { return other.Merit.Compare(&p.Merit) == 0 }
 		switch order := p.Merit.Compare(&self.Merit); {
 		case order == 0 && p.Created > self.Created && p.Name != lastHolder:
-			hasYounger = true
-		case order < 0 && !slices.ContainsFunc(better, sameRank):
-			better = append(better, p)
+			hasYoungerPeer = true
+		case order < 0 && !slices.ContainsFunc(betterRanks, sameRank):
+			betterRanks = append(betterRanks, p)
 		}
 	}
-	return rank{better: len(better), hasYounger: hasYounger}
+	return rank{betterRanks: len(betterRanks), hasYoungerPeer: hasYoungerPeer}
 }
 
-// delay returns how long to leave a vacant lease to the candidates that come first.
+// delay returns how long the candidate leaves a vacant lease to the peers that rank above it.
 func (r rank) delay() time.Duration {
-	delay := time.Duration(min(r.better, maxSteps)) * rankStep
-	if r.hasYounger {
+	delay := time.Duration(min(r.betterRanks, maxRankSteps)) * rankStep
+	if r.hasYoungerPeer {
 		delay += ageStep
 	}
 	return delay
 }
 
-// betterActiveSince reports whether a better peer has written its LeaseCandidate after that time, as a process does when it starts.
+// betterActiveSince reports whether a better peer has written its LeaseCandidate after the given time, as a starting process does.
 func betterActiveSince(since protocol.Stamp, peers []Peer, self Peer) bool {
 	return slices.ContainsFunc(peers, func(p Peer) bool {
-		// A process that restarts under its name first pings its predecessor, with a stamp just after that one's last.
+		// A process that restarts with the same identity first pings its predecessor, with a pingTime just after the last renewTime.
 		pingsTwin := p.Pinged == p.Renewed+1
 		return (p.Renewed > since || pingsTwin) && p.Merit.Compare(&self.Merit) < 0
 	})
 }
 
-// pingDelay returns how long to leave the lease to a coordinator that is pinging.
+// pingDelay returns how long to leave a vacant lease to a coordinator that has recently pinged a candidate.
 func pingDelay(peers []Peer, now protocol.Stamp) (delay time.Duration) {
 	for _, p := range peers {
-		if age := time.Duration(now-p.Pinged) * time.Microsecond; age > -grace && age < pingGrace {
-			delay = max(delay, pingGrace-age)
+		if age := time.Duration(now-p.Pinged) * time.Microsecond; age > -coordinatorHeadStart && age < pingHeadStart {
+			delay = max(delay, pingHeadStart-age)
 		}
 	}
 	return delay

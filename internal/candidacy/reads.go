@@ -20,12 +20,13 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// reader is the state of the reads of the lease, of which at most one is in flight.
+// reader tracks the reads of the Lease. At most one read is in flight.
 type reader struct {
 	inFlight bool
-	// required is set if the lease has to be read before the next write, since the last write did not show what it is now.
+	// required is true if the Lease must be read before the next write, because the last write failed or conflicted.
 	required bool
-	// The last read was sent at sentAt, when the lease was known to have at least that version. The first is the list that begins the watch.
+	// sentAt is when the last read was sent, and minVersion is the Lease's resourceVersion that was known then. The list that starts the
+	// watch counts as the first read.
 	sentAt     time.Duration
 	minVersion uint64
 	// retryAt is the earliest time for the next read.
@@ -33,18 +34,18 @@ type reader struct {
 	contact contact
 }
 
-// noteIfOverdue counts a read that has been in flight for longer than the limit as an outage.
-func (r *reader) noteIfOverdue(limit, now time.Duration) {
+// recordOutageIfOverdue records an outage if a read has been in flight for longer than limit.
+func (r *reader) recordOutageIfOverdue(limit, now time.Duration) {
 	if r.inFlight && now > r.sentAt+limit {
 		r.contact = contact{state: cutOff}
 	}
 }
 
-// contact is how well this process has reached the API server lately. An outage cuts off the other candidates too, and
-// they come back at different moments. Without a head start for the better ones, the first one back would lead.
+// contact tracks whether this process can reach the API server. After an outage, the candidates reconnect at different times. Better
+// candidates then get a longer head start, or else the first candidate to reconnect would lead.
 type contact struct {
 	state contactState
-	// backAt is when the API server answered again, while recovering.
+	// backAt is when the API server first answered after the outage. It is set only in the state recovering.
 	backAt time.Duration
 }
 
@@ -52,28 +53,29 @@ type contactState uint8
 
 const (
 	connected contactState = iota
-	// cutOff: a read has failed or is overdue.
+	// cutOff means that a read has failed or is overdue.
 	cutOff
-	// recovering: the API server answers again, but the lease has not changed since the others can see it too.
+	// recovering means that the API server answers again, but the Lease has not changed since all candidates had time to reconnect.
 	recovering
 )
 
-// leaseChanged ends the recovery if the other candidates have seen this change at the same moment.
+// leaseChanged ends the recovery if all candidates have had time to reconnect, and so observe this change at the same moment.
 func (c *contact) leaseChanged(reconnectTime, now time.Duration) {
 	if c.state == recovering && now >= c.backAt+reconnectTime {
 		*c = contact{}
 	}
 }
 
-// noteIfStartedInOutage counts a late first sighting of the lease as the end of an outage. Until then, only the watch has tried to read.
-func (m *Machine) noteIfStartedInOutage(now time.Duration) {
+// recordOutageAtStart records an outage if the first observation of the Lease is late. Before that observation, only the watch reads the
+// Lease, and the machine does not learn of its failures.
+func (m *Machine) recordOutageAtStart(now time.Duration) {
 	if m.config.TakeTurns && now > m.read.sentAt+m.config.RetryPeriod {
 		m.read.contact = contact{state: cutOff}
 	}
 }
 
-// noteAnswer records that the API server has answered a read, or has shown a new version of the lease.
-func (m *Machine) noteAnswer(now time.Duration) {
+// recordResponse ends an outage, because the API server has answered a read or sent a new version of the Lease.
+func (m *Machine) recordResponse(now time.Duration) {
 	if m.read.contact.state != cutOff {
 		return
 	}
@@ -83,16 +85,18 @@ func (m *Machine) noteAnswer(now time.Duration) {
 	}
 }
 
-// readLease reads the lease, unless a read is in flight or has just failed.
+// readLease returns a ReadLease effect, or nil if a read is in flight or has just failed.
 func (m *Machine) readLease(now time.Duration) Effect {
 	if m.read.inFlight || now < m.read.retryAt {
 		return nil
 	}
-	m.read.inFlight, m.read.sentAt, m.read.minVersion = true, now, m.view.lease.Version
+	m.read.inFlight = true
+	m.read.sentAt = now
+	m.read.minVersion = m.view.lease.Version
 	return ReadLease{}
 }
 
-// readIfUnsure reads the lease, in any role, to find out what has become of a write.
+// readIfUnsure reads the Lease, in any role, if the outcome of a write is unknown.
 func (m *Machine) readIfUnsure(now time.Duration) Effect {
 	writeIsSlow := m.write.claimsFor(m.config.Identity) && now >= m.checkWriteAt()
 	blocksNextWrite := m.read.required && m.write.ready(now)
@@ -102,16 +106,16 @@ func (m *Machine) readIfUnsure(now time.Duration) Effect {
 	return nil
 }
 
-// checkWriteAt is when to check whether a slow write of a claim has been carried out. If it has not, the server is only slow,
-// and the claim has not started yet.
+// checkWriteAt returns when to read the Lease to check whether a slow write of a claim has been applied. If the write has not been applied,
+// the API server is merely slow, and the claim has not started yet.
 func (m *Machine) checkWriteAt() time.Duration {
 	return max(m.write.sentAt, m.read.sentAt) + m.config.shortRetry()
 }
 
-// LeaseRead records the response to ReadLease, or that there was none (failed).
-func (m *Machine) LeaseRead(l protocol.Lease, failed bool, at Instant) []Effect {
+// LeaseRead records the response to ReadLease. failed is true if the request failed.
+func (m *Machine) LeaseRead(lease protocol.Lease, failed bool, at Instant) []Effect {
 	now := at.Mono
-	m.read.noteIfOverdue(m.config.RetryPeriod, now)
+	m.read.recordOutageIfOverdue(m.config.RetryPeriod, now)
 	m.read.inFlight = false
 	if failed {
 		m.readFailed(now)
@@ -120,17 +124,17 @@ func (m *Machine) LeaseRead(l protocol.Lease, failed bool, at Instant) []Effect 
 
 	var out effects
 	m.read.required = false
-	m.noteAnswer(now)
-	if l.Version < m.read.minVersion {
+	m.recordResponse(now)
+	if lease.Version < m.read.minVersion {
 		m.beginAnew(now)
 		out.add(BeginAnew{})
 	}
-	if m.write.pendingOn(&l) {
-		// No observer can count the claim from before this read was sent.
+	if m.write.pendingOn(&lease) {
+		// The write had not been applied when this read was sent, so no other candidate can time the claim from an earlier moment.
 		m.write.claimStart = max(m.write.claimStart, m.read.sentAt)
-		m.claim.stamps.postpone(m.write.request.Next.Renewed, m.write.claimStart)
+		m.claim.stamps.postponeClaimStart(m.write.request.Next.Renewed, m.write.claimStart)
 	}
-	m.see(l, now)
+	m.see(lease, now)
 	m.view.seenAt = now
 	return append(out, m.advance(at)...)
 }

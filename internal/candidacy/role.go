@@ -21,33 +21,33 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// role is what the candidate is doing. The package comment has the diagram.
+// role is the state of the candidate's state machine. The package comment has the diagram.
 type role uint8
 
 const (
-	// following: this process does not hold the lease.
+	// following means that this process does not hold the lease.
 	following role = iota
-	// takingUp: it holds the lease, and has to renew it before the work may start.
+	// takingUp means that this process holds the lease, and must renew it once before the work may start.
 	takingUp
-	// verifying: it has created the Lease, and waits out the claim of a leader whose Lease may have been deleted unseen.
+	// verifying means that this process created the Lease, and waits until any claim on an earlier, deleted Lease has expired.
 	verifying
-	// leading: the work runs.
+	// leading means that the work runs.
 	leading
-	// draining: the work was told to stop, and has not stopped yet.
+	// draining means that the work was cancelled, and has not stopped yet.
 	draining
-	// overdue: the work has not stopped in time, and the process was told to end.
+	// overdue means that the work did not stop in time, and the process was asked to exit.
 	overdue
-	// handingOver: this process holds the lease without working, and gives it away.
+	// handingOver means that this process holds the lease without working, and is about to transfer or release it.
 	handingOver
-	// done: the candidacy is over.
+	// done means that the candidacy is over.
 	done
 )
 
-// works reports whether the work has started and not stopped.
+// works reports whether the leader's work has started and has not stopped yet.
 func (r role) works() bool { return r == leading || r == draining || r == overdue }
 
-// step returns the next role, and what to do; nil for nothing. Three transitions are made elsewhere: startWork begins leading,
-// WorkStopped begins handingOver, and finishShutdown begins done.
+// step returns the next role, and the effect to execute or nil. Three transitions are made elsewhere: startWork enters leading, WorkStopped
+// enters handingOver, and finishShutdown enters done.
 func (m *Machine) step(at Instant) (role, Effect) {
 	switch m.role {
 	case following:
@@ -63,12 +63,12 @@ func (m *Machine) step(at Instant) (role, Effect) {
 	case handingOver:
 		return m.stepHandingOver(at)
 	case overdue, done:
-		// An overdue leader does not renew: the lease must become free for others.
+		// An overdue leader does not renew, so that the lease expires and another candidate can lead.
 	}
 	return m.role, nil
 }
 
-// stepFollowing waits to be appointed, and takes a vacant lease if nobody is.
+// stepFollowing waits for an appointment, and takes a vacant lease if no candidate is appointed.
 func (m *Machine) stepFollowing(at Instant) (role, Effect) {
 	now := at.Mono
 	switch {
@@ -77,14 +77,14 @@ func (m *Machine) stepFollowing(at Instant) (role, Effect) {
 	case !m.mayWrite(now):
 		return following, nil
 	case m.mayClaim(now) && now >= m.claimAt():
-		return following, m.contend(at)
+		return following, m.tryToClaim(at)
 	case now >= m.pollAt():
 		return following, m.readLease(now)
 	}
 	return following, nil
 }
 
-// stepTakingUp writes this process's own claim. LeaseWritten starts the work when that has succeeded.
+// stepTakingUp writes this process's first renewal of the term. LeaseWritten starts the work when that write has succeeded.
 func (m *Machine) stepTakingUp(at Instant) (role, Effect) {
 	now := at.Mono
 	switch {
@@ -92,15 +92,15 @@ func (m *Machine) stepTakingUp(at Instant) (role, Effect) {
 		return following, nil
 	case m.claim.inDoubt(now):
 		return verifying, nil
-	case m.leaving(now):
+	case m.mustGiveUpLease(now):
 		return handingOver, nil
 	case m.mayWrite(now):
-		return takingUp, m.writeLease(TakeUp, m.takenUp(at), at)
+		return takingUp, m.writeLease(TakeUp, m.takenUpLease(at), at)
 	}
 	return takingUp, nil
 }
 
-// stepVerifying keeps the lease, but neither works nor hands over, since another leader may still be working.
+// stepVerifying renews the lease, but neither starts the work nor hands the lease over, since another leader may still be working.
 func (m *Machine) stepVerifying(at Instant) (role, Effect) {
 	now := at.Mono
 	switch {
@@ -116,14 +116,14 @@ func (m *Machine) stepVerifying(at Instant) (role, Effect) {
 
 // stepLeading keeps the claim until the work has to stop.
 func (m *Machine) stepLeading(at Instant) (role, Effect) {
-	if why := m.stopReason(at.Mono); why != "" {
+	if cause := m.stopReason(at.Mono); cause != "" {
 		m.term.cancelledAt = at.Mono
-		return draining, CancelWork{Why: why, End: m.ending()}
+		return draining, CancelWork{Why: cause, End: m.classifyEnding()}
 	}
 	return leading, m.keepClaim(at)
 }
 
-// stepDraining keeps the claim while the work stops, and ends the process if that takes too long.
+// stepDraining renews the claim while the work stops, and ends the process if the work takes too long to stop.
 func (m *Machine) stepDraining(at Instant) (role, Effect) {
 	if at.Mono >= m.workLimit() {
 		return overdue, EndProcess{Why: fmt.Sprintf("the work has not stopped %s after it was asked to", at.Mono-m.term.cancelledAt)}
@@ -140,13 +140,13 @@ func (m *Machine) stepHandingOver(at Instant) (role, Effect) {
 		return following, nil
 	case m.claim.inDoubt(now):
 		return verifying, nil
-	case !m.leaving(now):
+	case !m.mustGiveUpLease(now):
 		return takingUp, nil
 	case !m.mayWrite(now):
 		return handingOver, nil
 	case m.endOfTerm():
-		takeUp := protocol.TakeUp(m.config.LeaseDuration, m.config.RetryPeriod)
-		next := lease.Appoint(lease.Preferred, m.freshStamp(at.Wall), takeUp, m.history.transitions)
+		takeUpLimit := protocol.TakeUp(m.config.LeaseDuration, m.config.RetryPeriod)
+		next := lease.Appoint(lease.Preferred, m.freshStamp(at.Wall), takeUpLimit, m.history.transitions)
 		return handingOver, m.writeLease(Transfer, next, at)
 	case m.awaitsSuccessor(now), !m.registration.withdrawn():
 		return handingOver, nil
@@ -154,26 +154,26 @@ func (m *Machine) stepHandingOver(at Instant) (role, Effect) {
 	return handingOver, m.writeLease(Release, lease.Release(m.freshStamp(at.Wall)), at)
 }
 
-// keepClaim renews the claim of the work when that is due, or corrects what the lease says about it.
+// keepClaim renews the claim when a renewal is due. If another client has overwritten or deleted the Lease, keepClaim restores it.
 func (m *Machine) keepClaim(at Instant) Effect {
 	now := at.Mono
-	due := now >= m.renewAt() || m.write.conflicts > 0
-	if !due || !m.mayWrite(now) {
+	renewalDue := now >= m.renewAt() || m.write.conflicts > 0
+	if !renewalDue || !m.mayWrite(now) {
 		return nil
 	}
 	needsCorrection := m.view.standing == misstated || !m.view.lease.Exists
 	switch {
 	case m.Holds():
-		return m.writeLease(Renew, m.kept(at), at)
+		return m.writeLease(Renew, m.keptLease(at), at)
 	case needsCorrection && m.claim.valid(now):
 		m.claim.correctedAt = now
-		return m.writeLease(Renew, m.corrected(at), at)
+		return m.writeLease(Renew, m.correctedLease(at), at)
 	}
 	return nil
 }
 
-// renewAt is when to write the lease next. A correction must come before anybody who takes the lease for vacant can
-// take it. Its rate is limited, since somebody may empty the lease again and again.
+// renewAt returns when to write the Lease next. A correction is due sooner than a renewal, so that it comes before another candidate takes
+// the seemingly vacant lease. Corrections are rate-limited, since a client may clear the Lease repeatedly.
 func (m *Machine) renewAt() time.Duration {
 	if m.role.works() && !m.Holds() {
 		return m.claim.correctedAt + m.config.shortRetry()
@@ -181,8 +181,7 @@ func (m *Machine) renewAt() time.Duration {
 	return m.claim.sentAt + m.config.RetryPeriod
 }
 
-// pollAt is when a follower reads the lease. The watch may be broken if it has shown nothing for so long: a holder would
-// have renewed by then.
+// pollAt returns when a standby reads the Lease directly. A holder would have renewed by then, so a silent watch may be broken.
 func (m *Machine) pollAt() time.Duration {
 	return m.view.seenAt + max(m.view.lease.Claim()*2/3, m.config.RetryPeriod)
 }

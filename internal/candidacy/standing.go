@@ -20,108 +20,108 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// standing is what the lease means for this process. Any client that may write Leases may have written it, so it is believed
-// only if a coordinator, its holder or this process did.
+// standing classifies the Lease from the point of view of this process. Any client with write access may have changed the Lease, so its
+// content is trusted only if a coordinator, the holder or this process wrote it.
 type standing uint8
 
 const (
-	// unseen: the lease has not been seen yet.
+	// unseen means that the Lease has not been observed yet.
 	unseen standing = iota
-	// unheld: it is missing, or has no holder.
+	// unheld means that the Lease is missing, or has no holder.
 	unheld
-	// ours: it rightly names this process.
+	// ours means that this process is the legitimate holder.
 	ours
-	// theirs: it names another process, perhaps of the same name, which may be working or about to.
+	// theirs means that the holder is another process, perhaps with the same identity, which may be working or about to start.
 	theirs
-	// misstated: it wrongly contradicts the term in which this process is working.
+	// misstated means that this process is working in a valid term, but another client has cleared or rolled back the Lease.
 	misstated
 )
 
-// judge returns the standing of a lease that follows the one last seen.
-func (m *Machine) judge(l *protocol.Lease, now time.Duration) standing {
+// classifyLease returns the standing of a newly observed Lease. m.view must still hold the previous Lease.
+func (m *Machine) classifyLease(lease *protocol.Lease, now time.Duration) standing {
 	switch {
-	case !l.Exists:
+	case !lease.Exists:
 		return unheld
-	case l.Holder == m.config.Identity && m.entitled(l, now):
+	case lease.Holder == m.config.Identity && m.isOwnLease(lease, now):
 		return ours
-	case m.role.works() && m.claim.valid(now) && m.misstates(l, now):
+	case m.role.works() && m.claim.valid(now) && m.misstatesTerm(lease, now):
 		return misstated
-	case l.Holder == "":
+	case lease.Holder == "":
 		return unheld
 	}
 	return theirs
 }
 
-// entitled reports whether a lease that names this candidate was written by this process, or for it by a coordinator or the
-// previous holder. If another client wrote it, or if an earlier lease has come back, another process may be working.
-func (m *Machine) entitled(l *protocol.Lease, now time.Duration) bool {
-	before := &m.view.lease
-	believedBefore := m.Holds() || m.view.appointedWith != "" || m.claims.Inherited()
-	wasAppointed := m.named() && before.Appointment() && believedBefore
+// isOwnLease reports whether a Lease that names this candidate was written by this process, or for it by a coordinator or the previous
+// holder. If another client wrote the Lease, or restored an earlier copy, another process may be working.
+func (m *Machine) isOwnLease(lease *protocol.Lease, now time.Duration) bool {
+	previous := &m.view.lease
+	previousWasTrusted := m.Holds() || m.view.appointedWith != "" || m.claims.Inherited()
+	wasAppointed := m.named() && previous.Appointment() && previousWasTrusted
 	switch {
-	case m.claim.wrote(l.Renewed, l.Token, now):
+	case m.claim.wrote(lease.Renewed, lease.Token, now):
 		return true
-	case !l.Appointment():
+	case !lease.Appointment():
 		return false
 	case !m.view.known():
-		// A process registers only after it has seen the lease. If it has not registered, another one was meant.
+		// A process registers only after it has observed the Lease. If this process has not registered, another process was meant.
 		return m.registration.ownership == renewedByUs
-	case m.named() && l.Renewed == before.Renewed:
-		// The same appointment, in a later version.
-		mayHaveBeenReplaced := m.write.conflicts > 0 && putBack(l, before)
+	case m.named() && lease.Renewed == previous.Renewed:
+		// This is the same appointment as before, at a later resourceVersion.
+		mayHaveBeenReplaced := m.write.conflicts > 0 && putBack(lease, previous)
 		return m.Holds() && now < m.claims.Expiry && !mayHaveBeenReplaced
-	case l.InTree():
-		return l.Renewed > m.history.renewed && (m.Holds() || m.claims.AdmitsInTree(*l, now))
-	case l.Taken && l.Duration >= m.config.LeaseDuration:
-		// A plain elector of the same name has acquired it, and has kept the token of an appointment. A coordinator that
-		// notes no change differs by its take-up limit.
+	case lease.InTree():
+		return lease.Renewed > m.history.renewed && (m.Holds() || m.claims.AdmitsInTree(*lease, now))
+	case lease.Taken && lease.Duration >= m.config.LeaseDuration:
+		// An ordinary client-go elector with the same identity has acquired the Lease, and left an appointment's token in place. An appointment
+		// by a coordinator that writes no last-change annotation looks similar, but has a shorter lease duration.
 		return false
-	case wasAppointed && l.Token == before.Token:
-		// Appointed again, since it has not taken up.
-		return l.Renewed > before.Renewed
-	case before.Exists:
-		// The token is the version that the appointment was based on. An earlier appointment was based on an earlier one.
-		return l.TokenNumber() >= before.Version
+	case wasAppointed && lease.Token == previous.Token:
+		// The coordinator has repeated the appointment, because this process has not renewed the Lease yet.
+		return lease.Renewed > previous.Renewed
+	case previous.Exists:
+		// An appointment's token is the resourceVersion that it replaced, so a restored older appointment has a lower token.
+		return lease.TokenNumber() >= previous.Version
 	}
-	return l.TokenNumber() > m.history.token
+	return lease.TokenNumber() > m.history.token
 }
 
-// putBack reports whether a lease that was written since says exactly what it said before. A process that it names, and
-// that was kept from taking it up, cannot know that nobody else was named in between.
-func putBack(l, before *protocol.Lease) bool {
-	then := *before
-	then.Version = l.Version
-	then.HolderPod = l.HolderPod
-	return l.Version > before.Version && *l == then
+// putBack reports whether the Lease has a newer resourceVersion than previous, but the same content. If the appointed process could not
+// renew the Lease meanwhile, it cannot rule out that another candidate was the holder in between.
+func putBack(lease, previous *protocol.Lease) bool {
+	expected := *previous
+	expected.Version = lease.Version
+	expected.HolderPod = lease.HolderPod
+	return lease.Version > previous.Version && *lease == expected
 }
 
-// misstates reports whether the lease wrongly contradicts the term in which this process is working: it has no holder, or is
-// back in an earlier state, and no client that may end the term wrote that. The leader corrects it, since any candidate that
-// believed it would begin to work.
-func (m *Machine) misstates(l *protocol.Lease, now time.Duration) bool {
-	before := &m.view.lease
-	namesUs := l.Holder == m.config.Identity
-	sameToken := l.Token == m.term.Token
-	token := protocol.Number(l.Token)
+// misstatesTerm reports whether the Lease wrongly contradicts the term in which this process is working: the Lease has no holder or was
+// rolled back, and the writer was not a client that may end the term. The leader restores such a Lease, since any candidate that trusted it
+// would start to work.
+func (m *Machine) misstatesTerm(lease *protocol.Lease, now time.Duration) bool {
+	previous := &m.view.lease
+	namesUs := lease.Holder == m.config.Identity
+	sameToken := lease.Token == m.term.Token
+	token := protocol.Number(lease.Token)
 	ownToken := protocol.Number(m.term.Token)
 	switch {
-	case l.Holder == "":
+	case lease.Holder == "":
 		return true
-	case l.Renewed == before.Renewed && m.claim.wrote(l.Renewed, m.term.Token, now):
-		// A client that takes or revokes a lease moves its renewTime.
+	case lease.Renewed == previous.Renewed && m.claim.wrote(lease.Renewed, m.term.Token, now):
+		// The renewTime is still the one that this process wrote. A client that takes or revokes a lease changes the renewTime.
 		return true
-	case namesUs && sameToken && l.Appointment():
-		// The appointment that this term began with.
+	case namesUs && sameToken && lease.Appointment():
+		// The Lease was rolled back to the appointment that began this term.
 		return true
-	case token > ownToken || l.Renewed >= m.history.renewed:
+	case token > ownToken || lease.Renewed >= m.history.renewed:
 		return false
 	case namesUs:
 		return true
-	case l.Holder == before.Holder && l.Renewed != before.Renewed:
-		// The process that it names has believed it.
+	case lease.Holder == previous.Holder && lease.Renewed != previous.Renewed:
+		// The holder in the rolled-back Lease has renewed it, and so may be working.
 		return false
 	}
-	earlierToken := l.Token != "" && token < ownToken
-	fewerTransitions := l.Transitions != 0 && l.Transitions < m.term.Transitions
+	earlierToken := lease.Token != "" && token < ownToken
+	fewerTransitions := lease.Transitions != 0 && lease.Transitions < m.term.Transitions
 	return earlierToken || fewerTransitions
 }

@@ -21,34 +21,34 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Candidates take turns at a vacant lease unless they have a fixed Config.FallbackAfter. These durations only decide who
-// gets it: every write still waits for the end of all claims.
+// Unless Config.FallbackAfter sets a fixed wait, candidates try to take a vacant lease in the order of their rank. These durations only
+// decide which candidate wins. Safety does not depend on them: every write still waits until all claims have expired.
 const (
-	// grace is a coordinator's head start, and shortGrace that of one which did not show up for the last election. In that time a
-	// leader also corrects a release that somebody has forged, so it applies even where there can be no coordinator.
-	grace, shortGrace = time.Second, 100 * time.Millisecond
-	// pingGrace is how long a coordinator has after it has pinged: it waits 5 s for an answer.
-	pingGrace = 6 * time.Second
-	// rankStep is the head start of each better rank, up to maxSteps, and ageStep that of the youngest among equals, which a
-	// rolling update replaces last.
+	// coordinatorHeadStart is how long candidates leave a vacant lease to a coordinator. shortHeadStart applies if no coordinator took part
+	// in the last election. It is not zero, because a leader needs that time to correct a forged release.
+	coordinatorHeadStart, shortHeadStart = time.Second, 100 * time.Millisecond
+	// pingHeadStart is how long candidates wait after a coordinator's ping. The coordinator waits 5 s for answers.
+	pingHeadStart = 6 * time.Second
+	// rankStep is the head start of each better rank, for up to maxRankSteps ranks. ageStep is the head start of the youngest among equal
+	// candidates, which a rolling update replaces last.
 	rankStep, ageStep = 250 * time.Millisecond, 50 * time.Millisecond
-	maxSteps          = 8
-	// maxOutageSteps is how many better ranks get time to reconnect after an outage. They may all be dead.
+	maxRankSteps      = 8
+	// maxOutageSteps is how many better ranks get time to reconnect after an outage. It is small because those peers may all be dead.
 	maxOutageSteps = 2
-	// peersTimeout is how long a candidate waits for its registration, and then for a list of the others, which it repeats if it fails.
+	// peersTimeout is how long a candidate waits for its own registration, and then for a list of its peers, including retries.
 	peersTimeout = time.Second
 )
 
-// turn is this candidate's place at one vacancy. It ends when a claim changes.
+// turn schedules this candidate's attempt to take the lease during one vacancy. It is reset when the claim on the Lease changes.
 type turn struct {
 	state turnState
-	// version is that of the lease when the turn began.
+	// version is the Lease's resourceVersion when the turn began.
 	version uint64
 	// at is when the candidate takes the lease.
 	at time.Duration
-	// postponedAt replaces it if a better candidate comes back after an outage.
+	// postponedAt is the later time to use instead of at if a better candidate reconnects after an outage.
 	postponedAt time.Duration
-	// listAt is when to repeat the list of peers; 0 if none is due.
+	// listAt is when to list the peers again, or 0 if no list is due.
 	listAt time.Duration
 }
 
@@ -56,19 +56,19 @@ type turnState uint8
 
 const (
 	noTurn turnState = iota
-	// unranked: the candidate goes after all that know their rank. The turn begins anew when an outage ends.
+	// unranked means that the rank is unknown, so the candidate goes last. The turn restarts when an outage ends.
 	unranked
-	// unrankedAfterOutage: the same, but it does not begin anew, or a slow API server would keep the lease vacant.
+	// unrankedAfterOutage is like unranked, but the turn does not restart again, or a slow API server would keep the lease vacant.
 	unrankedAfterOutage
-	// ranked: a list of the peers has shown the candidate's rank.
+	// ranked means that the candidate has computed its rank from a list of the peers.
 	ranked
-	// awaitingBetter: the same after an outage, while the list is repeated to see whether a better candidate comes back.
-	awaitingBetter
+	// awaitingBetterPeer is like ranked, but after an outage: the candidate keeps listing its peers in case a better peer reconnects.
+	awaitingBetterPeer
 )
 
 func (t *turn) awaitsRank() bool { return t.state == unranked || t.state == unrankedAfterOutage }
 
-// mayClaim reports whether a follower would take the lease by itself if it were vacant for long enough.
+// mayClaim reports whether a standby would take the lease without an appointment if the lease were vacant for long enough.
 func (m *Machine) mayClaim(now time.Duration) bool {
 	switch {
 	case m.role != following, !m.view.known():
@@ -76,69 +76,70 @@ func (m *Machine) mayClaim(now time.Duration) bool {
 	case m.resigning(now), m.registration.ineligibleForGood():
 		return false
 	case m.named():
-		// Most likely it names a former process of the same name.
+		// The Lease most likely names an earlier process with the same identity.
 		return true
 	}
 	return m.config.FallbackAfter >= 0 && !m.view.lease.Paused
 }
 
-// claimAt is when a follower begins to contend for the lease.
+// claimAt returns when a standby begins to compete for the lease.
 func (m *Machine) claimAt() time.Duration {
 	if m.registration.object.Ineligible {
-		return max(m.vacantLongEnoughAt(), m.registration.ineligibleUntil)
+		return max(m.vacancyWaitEnd(), m.registration.ineligibleUntil)
 	}
-	return m.vacantLongEnoughAt()
+	return m.vacancyWaitEnd()
 }
 
-// vacantLongEnoughAt is when no claim can be valid any more, and a coordinator has had its chance.
-func (m *Machine) vacantLongEnoughAt() time.Duration {
+// vacancyWaitEnd returns when all claims have expired, and a coordinator has had time to appoint a candidate.
+func (m *Machine) vacancyWaitEnd() time.Duration {
 	lease := &m.view.lease
-	// A coordinator appoints nobody while nobody stands.
-	vacantSince := max(m.claims.Expiry, m.intent.stoodAt)
+	// A coordinator cannot appoint this candidate before it is eligible, so the wait starts no earlier than that.
+	vacantSince := max(m.claims.Expiry, m.intent.eligibleSince)
 	switch {
 	case m.named() && lease.Appointment() && !m.claims.Inherited():
-		// Whoever wrote it, no claim of another process is valid by then.
+		// By then, no other process has a valid claim, whichever client wrote the appointment.
 		return m.claims.AppointeeNotBefore
 	case m.config.TakeTurns && !lease.Exists:
-		// The wait for a leader whose Lease was deleted counts from the creation of an empty one.
-		return vacantSince + m.coordinatorGrace()
+		// The candidate first creates an empty Lease. The wait for the leader of a deleted Lease starts only then.
+		return vacantSince + m.headStart()
 	case m.config.TakeTurns:
-		return max(vacantSince+m.coordinatorGrace(), m.claims.NotBefore(), m.registeredBy())
+		return max(vacantSince+m.headStart(), m.claims.NotBefore(), m.registrationDeadline())
 	case m.named():
-		// The in-tree coordinator does not appoint a candidate that the lease already names, and pings it for ever. A
-		// coordinator that prefers another one has had time to appoint it.
+		// kube-apiserver's coordinator never appoints a candidate that the Lease already names, and pings it forever. So wait only until a
+		// coordinator that prefers another candidate has had time to appoint that candidate.
 		return max(m.claims.Expiry+protocol.MinTakeUp, m.claims.NotBefore())
 	}
 	return max(vacantSince+m.config.FallbackAfter, m.claims.NotBefore())
 }
 
-// registeredBy is until when the candidate waits for its own LeaseCandidate, without which it has no rank; 0 if it expects none.
-func (m *Machine) registeredBy() time.Duration {
+// registrationDeadline returns until when the candidate waits for its LeaseCandidate, which it needs for a rank. It returns 0 if the
+// LeaseCandidate exists, or if the API server serves none.
+func (m *Machine) registrationDeadline() time.Duration {
 	if object := &m.registration.object; object.Exists || object.Unserved {
 		return 0
 	}
-	return m.intent.stoodAt + peersTimeout
+	return m.intent.eligibleSince + peersTimeout
 }
 
-// coordinatorGrace returns a coordinator's head start.
-func (m *Machine) coordinatorGrace() time.Duration {
+// headStart returns how long the candidate leaves a vacant lease to a coordinator.
+func (m *Machine) headStart() time.Duration {
 	lease := &m.view.lease
 	if lease.SelfClaimed || m.registration.object.Unserved && !lease.Coordinated {
-		return shortGrace
+		return shortHeadStart
 	}
-	return grace
+	return coordinatorHeadStart
 }
 
-// contend returns a follower's next request towards taking a vacant lease; nil while it waits for its turn.
-func (m *Machine) contend(at Instant) Effect {
+// tryToClaim returns a standby's next request towards taking a vacant lease, or nil while the standby waits for its turn.
+func (m *Machine) tryToClaim(at Instant) Effect {
 	now := at.Mono
 	lease := &m.view.lease
-	m.read.noteIfOverdue(m.config.RetryPeriod, now)
+	m.read.recordOutageIfOverdue(m.config.RetryPeriod, now)
 	if m.named() {
-		return m.writeLease(SelfClaim, m.selfClaimed(at), at)
+		return m.writeLease(SelfClaim, m.selfClaimedLease(at), at)
 	}
 	if m.config.TakeTurns && !lease.Exists {
-		// Taking it is then a compare-and-swap, and a coordinator can still appoint a candidate.
+		// Once an empty Lease exists, taking it is a compare-and-swap, and a coordinator can still appoint a candidate.
 		return m.writeLease(CreateEmpty, protocol.Lease{Exists: true, Duration: m.config.LeaseDuration, Transitions: m.history.transitions}, at)
 	}
 
@@ -156,89 +157,89 @@ func (m *Machine) contend(at Instant) Effect {
 	case now < m.turn.at:
 		return nil
 	case m.turn.awaitsRank() && m.view.seenAt < m.turn.at:
-		// If the list has failed because the API server is away, this read fails too, and the turn begins anew afterwards.
+		// If the list of peers failed because of an outage, this read fails too, and the turn restarts after the outage.
 		return m.readLease(now)
 	case !lease.Exists && m.view.seenAt < m.claimAt():
-		// A creation is no compare-and-swap on what was seen; at least it was seen just before.
+		// A create request has no resourceVersion to compare, so confirm just before it that the Lease is still missing.
 		return m.readLease(now)
 	}
-	return m.writeLease(SelfClaim, m.selfClaimed(at), at)
+	return m.writeLease(SelfClaim, m.selfClaimedLease(at), at)
 }
 
-// newTurn puts the candidate last, until a list of its peers shows its rank. It needs no turn if it has nobody to wait for.
+// newTurn schedules the candidate last, until a list of its peers gives its rank. It returns the zero turn if there is no need to wait.
 func (m *Machine) newTurn(now time.Duration) turn {
-	last := turn{state: unranked, version: m.view.lease.Version, at: now + m.outageDelay(maxOutageSteps)}
+	lastTurn := turn{state: unranked, version: m.view.lease.Version, at: now + m.outageDelay(maxOutageSteps)}
 	if m.read.contact.state == recovering {
-		last.state = unrankedAfterOutage
+		lastTurn.state = unrankedAfterOutage
 	}
 	switch {
 	case m.listsPeers():
-		last.at += peersTimeout
-		return last
+		lastTurn.at += peersTimeout
+		return lastTurn
 	case !m.config.TakeTurns && m.read.contact.state != connected:
-		last.at = min(last.at, now+m.config.FallbackAfter)
-		return last
+		lastTurn.at = min(lastTurn.at, now+m.config.FallbackAfter)
+		return lastTurn
 	}
 	return turn{}
 }
 
-// listsPeers reports whether the candidate finds out its rank before it takes the lease.
+// listsPeers reports whether the candidate lists its peers to compute its rank before it takes the lease.
 func (m *Machine) listsPeers() bool {
 	object := &m.registration.object
-	// A kube-apiserver that has just started may deny that it serves LeaseCandidates.
+	// A kube-apiserver that has just started may wrongly report that it serves no LeaseCandidates.
 	served := !object.Unserved || m.read.contact.state != connected
 	expectsRegistration := m.registration.ownership != neverRenewed && served
 	return m.config.TakeTurns && (object.Exists || expectsRegistration)
 }
 
-// outageDelay returns how long to wait for that many better ranks to reconnect.
-func (m *Machine) outageDelay(ranks int) time.Duration {
+// outageDelay returns how long to wait after an outage for the given number of better ranks to reconnect.
+func (m *Machine) outageDelay(betterRanks int) time.Duration {
 	if m.read.contact.state != recovering {
 		return 0
 	}
-	return time.Duration(min(ranks, maxOutageSteps)) * m.config.reconnectTime()
+	return time.Duration(min(betterRanks, maxOutageSteps)) * m.config.reconnectTime()
 }
 
-// PeersRead records the response to ReadPeers; nil if it failed. Peers without this candidate count as a failure.
-func (m *Machine) PeersRead(of ReadPeers, peers []Peer, at Instant) []Effect {
+// PeersRead records the response to ReadPeers. peers is nil if the request failed. A list without this candidate counts as a failure.
+func (m *Machine) PeersRead(request ReadPeers, peers []Peer, at Instant) []Effect {
 	now := at.Mono
-	self := slices.IndexFunc(peers, func(p Peer) bool { return p.Name == m.config.Identity })
+	selfIndex := slices.IndexFunc(peers, func(p Peer) bool { return p.Name == m.config.Identity })
 	switch {
-	case m.turn.state == noTurn, m.turn.state == ranked, m.turn.version != of.Version:
+	case m.turn.state == noTurn, m.turn.state == ranked, m.turn.version != request.Version:
 		// The list belongs to an earlier turn.
-	case m.turn.awaitsRank() && self < 0:
+	case m.turn.awaitsRank() && selfIndex < 0:
 		m.turn.listAt = now + rankStep
 	case m.turn.awaitsRank():
-		m.read.noteIfOverdue(m.config.RetryPeriod, now)
-		m.noteAnswer(now)
-		m.turn = m.rankedTurn(of.Version, peers, peers[self], at)
-	case self >= 0 && betterActiveSince(m.view.lease.Renewed, peers, peers[self]):
-		m.turn = turn{state: ranked, version: of.Version, at: m.turn.postponedAt}
+		m.read.recordOutageIfOverdue(m.config.RetryPeriod, now)
+		m.recordResponse(now)
+		m.turn = m.rankedTurn(request.Version, peers, peers[selfIndex], at)
+	case selfIndex >= 0 && betterActiveSince(m.view.lease.Renewed, peers, peers[selfIndex]):
+		m.turn = turn{state: ranked, version: request.Version, at: m.turn.postponedAt}
 	default:
-		m.turn.listAgain(m.config.RetryPeriod, now)
+		m.turn.scheduleRelist(m.config.RetryPeriod, now)
 	}
 	return m.advance(at)
 }
 
-// rankedTurn returns the turn that the candidate's rank gives it.
+// rankedTurn schedules the candidate's turn according to its rank among the peers.
 func (m *Machine) rankedTurn(version uint64, peers []Peer, self Peer, at Instant) turn {
 	rank := rankAmong(peers, self, m.history.lastHolder)
-	outageDelay := m.outageDelay(rank.better)
+	outageDelay := m.outageDelay(rank.betterRanks)
 	delay := rank.delay() + outageDelay
 	t := turn{state: ranked, version: version, at: at.Mono + pingDelay(peers, at.Wall) + delay}
-	// Most programs exit when an outage costs them the lease, and a new process first watches the Lease for a lease duration.
-	postponedAt := m.read.contact.backAt + m.config.LeaseDuration + delay
-	if outageDelay > 0 && postponedAt > t.at {
-		t.state = awaitingBetter
-		t.postponedAt = postponedAt
-		t.listAgain(m.config.RetryPeriod, at.Mono)
+	// Most programs exit when they lose the lease in an outage, and the restarted process first watches the Lease for a lease duration.
+	postponedClaimAt := m.read.contact.backAt + m.config.LeaseDuration + delay
+	if outageDelay > 0 && postponedClaimAt > t.at {
+		t.state = awaitingBetterPeer
+		t.postponedAt = postponedClaimAt
+		t.scheduleRelist(m.config.RetryPeriod, at.Mono)
 	}
 	return t
 }
 
-// listAgain repeats the list after that pause, and for the last time just before the turn.
-func (t *turn) listAgain(pause, now time.Duration) {
-	if last := t.at - rankStep; now < last {
-		t.listAt = min(now+pause, last)
+// scheduleRelist schedules the next list of peers after pause, but no later than just before the candidate takes the lease.
+func (t *turn) scheduleRelist(pause, now time.Duration) {
+	if lastListAt := t.at - rankStep; now < lastListAt {
+		t.listAt = min(now+pause, lastListAt)
 	}
 }

@@ -20,34 +20,35 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// view is the lease as last seen.
+// view holds the last observed Lease, and what this process has concluded from it.
 type view struct {
 	lease    protocol.Lease
 	standing standing
-	// seenAt is when the lease was last read, or seen to change.
+	// seenAt is when the Lease was last read, or when its last change was observed.
 	seenAt time.Duration
-	// coordinated is set if a coordinator has written the lease under its current holder.
+	// coordinated is true if a coordinator has written the Lease since the current holder acquired it.
 	coordinated bool
-	// appointedWith is the token of an appointment that this process has believed, while the lease shows nothing but that one.
+	// appointedWith is the token of an appointment that this process has accepted. It is cleared when the Lease no longer contains that
+	// appointment.
 	appointedWith string
 }
 
 func (v *view) known() bool { return v.standing != unseen }
 
-// supersededBy reports whether l is newer than what is known.
-func (v *view) supersededBy(l *protocol.Lease) bool {
+// supersededBy reports whether observed is newer than the Lease in the view.
+func (v *view) supersededBy(observed *protocol.Lease) bool {
 	if !v.known() {
 		return true
 	}
-	if l.Version == v.lease.Version {
-		// At the same version, an object existed before it was gone.
-		return v.lease.Exists && !l.Exists
+	if observed.Version == v.lease.Version {
+		// At the same resourceVersion, the deletion of an object is newer than the object.
+		return v.lease.Exists && !observed.Exists
 	}
-	return l.Version > v.lease.Version
+	return observed.Version > v.lease.Version
 }
 
-// noteAppointment follows a new sighting of the lease.
-func (v *view) noteAppointment() {
+// updateAppointmentToken updates appointedWith after a new Lease was observed.
+func (v *view) updateAppointmentToken() {
 	switch {
 	case v.lease.Appointment() && v.standing == ours:
 		v.appointedWith = v.lease.Token
@@ -56,7 +57,7 @@ func (v *view) noteAppointment() {
 	}
 }
 
-// disown records that the lease, if it names this process, turns out to mean another one.
+// disown records that the holder is another process, even though the Lease names this candidate's identity.
 func (v *view) disown() {
 	if v.standing == ours {
 		v.standing = theirs
@@ -65,85 +66,88 @@ func (v *view) disown() {
 
 func (v *view) expectsCoordinator() bool { return v.coordinated && !v.lease.SelfClaimed }
 
-// named reports whether the lease names this candidate. That may mean another process of the same name.
+// named reports whether the Lease's holderIdentity is this candidate's identity. Another process may have the same identity.
 func (m *Machine) named() bool {
 	return m.view.lease.Exists && m.view.lease.Holder == m.config.Identity
 }
 
-// history has the numbers that must grow from term to term, whatever happens to the Lease.
+// history holds the values that must increase from term to term, even if the Lease is overwritten or deleted.
 type history struct {
 	// transitions, token and renewed are the highest leaseTransitions, fencing token and renewTime ever seen.
 	transitions int32
 	token       uint64
 	renewed     protocol.Stamp
-	// A change of holder after lastHolder counts as one transition.
+	// lastHolder is the most recent holder. A change to another holder counts as one transition.
 	lastHolder string
 }
 
-func (h *history) record(l, before *protocol.Lease) {
-	if !l.Exists {
+func (h *history) record(observed, lastSeen *protocol.Lease) {
+	if !observed.Exists {
 		return
 	}
-	newHolder := l.Holder != "" && l.Holder != h.lastHolder
-	newTerm := l.Acquired == 0 || l.Acquired != before.Acquired
+	newHolder := observed.Holder != "" && observed.Holder != h.lastHolder
+	newTerm := observed.Acquired == 0 || observed.Acquired != lastSeen.Acquired
 	if newHolder && newTerm {
-		// The in-tree coordinator does not count, and one of ours that restarted while there was no lease begins at 1.
+		// Count the transition here: kube-apiserver's coordinator does not count transitions, and lease-coordinator starts again at 1 if it
+		// restarted while the Lease was missing.
 		if h.lastHolder != "" {
 			h.transitions = protocol.NextTransitions(h.transitions)
 		}
-		h.lastHolder = l.Holder
+		h.lastHolder = observed.Holder
 	}
-	h.transitions = max(h.transitions, l.Transitions)
-	h.token = max(h.token, l.TokenNumber())
-	h.renewed = max(h.renewed, l.Renewed)
+	h.transitions = max(h.transitions, observed.Transitions)
+	h.token = max(h.token, observed.TokenNumber())
+	h.renewed = max(h.renewed, observed.Renewed)
 }
 
-// SeeLease records the lease as a watch shows it when it starts: writes before it may have been missed. It may be late or
-// repeated: older versions are ignored.
-func (m *Machine) SeeLease(l protocol.Lease, at Instant) []Effect { return m.SeeLeaseAfter(0, l, at) }
+// SeeLease records the Lease with which a watch starts, so earlier writes may have been missed. A call may be late or repeated: older
+// versions are ignored.
+func (m *Machine) SeeLease(observed protocol.Lease, at Instant) []Effect {
+	return m.SeeLeaseAfter(0, observed, at)
+}
 
-// SeeLeaseAfter is SeeLease for an event of a watch that last showed the previous version, so that no write lies between
-// the two. Such a write hides no claim: annotating a Lease again and again delays no election.
-func (m *Machine) SeeLeaseAfter(previous uint64, l protocol.Lease, at Instant) []Effect {
-	if l.Version < m.view.lease.Version && !m.role.works() {
-		// The watch is late, or the server was restored to an earlier state. Polling at once will tell.
+// SeeLeaseAfter is like SeeLease for a watch event that directly follows previousVersion. No write was missed, so none can hide a claim. A
+// client that keeps annotating the Lease therefore delays no election.
+func (m *Machine) SeeLeaseAfter(previousVersion uint64, observed protocol.Lease, at Instant) []Effect {
+	if observed.Version < m.view.lease.Version && !m.role.works() {
+		// Either the watch is late, or the API server's storage was restored from a backup. Read the Lease at once to find out which.
 		m.view.seenAt = at.Mono - m.view.lease.Claim() - m.config.RetryPeriod
 	}
-	m.seeAfter(previous, l, at.Mono)
+	m.observeAfter(previousVersion, observed, at.Mono)
 	return m.advance(at)
 }
 
-// see records the lease as a response has it.
-func (m *Machine) see(l protocol.Lease, now time.Duration) { m.seeAfter(0, l, now) }
+// see records a Lease that the API server returned for a read or a write.
+func (m *Machine) see(observed protocol.Lease, now time.Duration) { m.observeAfter(0, observed, now) }
 
-// seeAfter records the lease, unless something newer is known. previous is the version directly before it; 0 if unknown.
-func (m *Machine) seeAfter(previous uint64, l protocol.Lease, now time.Duration) {
-	if !m.view.supersededBy(&l) {
+// observeAfter records the Lease, unless a newer Lease is known. previousVersion is the version directly before it, or 0 if unknown.
+func (m *Machine) observeAfter(previousVersion uint64, observed protocol.Lease, now time.Duration) {
+	if !m.view.supersededBy(&observed) {
 		return
 	}
 	if !m.view.known() {
-		m.intent.stoodAt = now
-		m.noteIfStartedInOutage(now)
+		m.intent.eligibleSince = now
+		m.recordOutageAtStart(now)
 	}
-	m.noteAnswer(now)
+	m.recordResponse(now)
 	m.read.contact.leaseChanged(m.config.reconnectTime(), now)
 	m.read.required = false
 	if m.claim.mayBeGivenAway {
 		m.claim.giveUp()
 	}
 
-	// These compare the lease with what was known before it.
-	standing := m.judge(&l, now)
-	claimChanged := m.claims.See(l, m.sighting(previous, &l, now), now)
-	m.history.record(&l, &m.view.lease)
+	// These calls compare the new Lease with the previous Lease, so they must run before m.view is updated.
+	standing := m.classifyLease(&observed, now)
+	claimChanged := m.claims.See(observed, m.classifyObservation(previousVersion, &observed, now), now)
+	m.history.record(&observed, &m.view.lease)
 
-	m.view.lease = l
+	m.view.lease = observed
 	m.view.standing = standing
 	m.view.seenAt = now
-	m.view.noteAppointment()
-	if l.Exists {
-		sameTenure := standing == misstated || m.named()
-		m.view.coordinated = l.Coordinated || m.view.coordinated && sameTenure
+	m.view.updateAppointmentToken()
+	if observed.Exists {
+		sameHolder := standing == misstated || m.named()
+		m.view.coordinated = observed.Coordinated || m.view.coordinated && sameHolder
 	}
 	if claimChanged {
 		m.turn = turn{}
@@ -151,42 +155,42 @@ func (m *Machine) seeAfter(previous uint64, l protocol.Lease, now time.Duration)
 	m.reconcileClaim(now)
 }
 
-// sighting says what may have been missed between the last state of the lease and l.
-func (m *Machine) sighting(previous uint64, l *protocol.Lease, now time.Duration) protocol.Sighting {
-	before := &m.view.lease
-	followsDirectly := before.Exists && l.Exists && previous == before.Version
-	// If the poll was overdue, a Lease may have come and gone, and its leader may still be working.
-	stillMissing := !before.Exists && !l.Exists && now <= m.pollAt()+m.config.RenewDeadline
+// classifyObservation returns whether writes may have been missed between the last observed Lease and the new Lease.
+func (m *Machine) classifyObservation(previousVersion uint64, observed *protocol.Lease, now time.Duration) protocol.Sighting {
+	lastSeen := &m.view.lease
+	followsDirectly := lastSeen.Exists && observed.Exists && previousVersion == lastSeen.Version
+	// If the poll was overdue, a Lease may have been created and deleted meanwhile, and its leader may still be working.
+	stillMissing := !lastSeen.Exists && !observed.Exists && now <= m.pollAt()+m.config.RenewDeadline
 	switch {
 	case m.view.known() && (followsDirectly || stillMissing):
 		return protocol.Consecutive
-	case m.presumesVacant(l):
+	case m.presumesVacant(observed):
 		return protocol.PresumedVacant
 	}
 	return protocol.MayHaveSkipped
 }
 
-// presumesVacant reports whether a lease without a holder, of which no holder was ever seen, is taken to hide no claim.
-func (m *Machine) presumesVacant(l *protocol.Lease) bool {
-	if l.Holder != "" || m.history.lastHolder != "" {
+// presumesVacant reports whether the candidate may assume that no leader is working, if it has never observed a holder of the Lease.
+func (m *Machine) presumesVacant(observed *protocol.Lease) bool {
+	if observed.Holder != "" || m.history.lastHolder != "" {
 		return false
 	}
-	// A restart could not be as fast as with plain election if the release of the last process were not believed.
-	foundReleased := !m.view.known() && l.ReleasedByLibrary()
-	return m.config.SkipInitialWait || m.config.TakeTurns && foundReleased
+	// Trust the release by the previous process. Otherwise a restart would be slower than with plain election.
+	releasedAtStart := !m.view.known() && observed.ReleasedByLibrary()
+	return m.config.SkipInitialWait || m.config.TakeTurns && releasedAtStart
 }
 
-// reconcileClaim brings this process's own claim in line with the lease that it has just seen.
+// reconcileClaim updates this process's claim from the Lease that was just observed.
 func (m *Machine) reconcileClaim(now time.Duration) {
 	lease := &m.view.lease
 	if m.view.standing == theirs {
 		m.claim.giveUp()
 	}
-	ofThisTerm := lease.Token == m.term.Token && lease.Acquired == m.term.acquired
-	keepsWork := m.role.works() && m.Holds() && ofThisTerm
-	if own := m.claim.stamps.find(lease.Renewed); own != nil && keepsWork {
-		// The response to this write may be late or lost.
-		m.claim.extend(own.timing)
+	isCurrentTerm := lease.Token == m.term.Token && lease.Acquired == m.term.acquired
+	workContinues := m.role.works() && m.Holds() && isCurrentTerm
+	if ownWrite := m.claim.stamps.find(lease.Renewed); ownWrite != nil && workContinues {
+		// Extend the claim now, because the response to this process's write may be late or lost.
+		m.claim.extend(ownWrite.timing)
 	}
 	if !m.Holds() || lease.Appointment() {
 		m.claim.endDoubt()
@@ -196,9 +200,8 @@ func (m *Machine) reconcileClaim(now time.Duration) {
 	}
 }
 
-// noteCreation puts the claim in doubt if this process has created the Lease. A creation compares only the Lease's absence,
-// so others may have led in between, and their Lease may have been deleted unseen. Only a claim of this process that is still
-// valid rules that out.
+// noteCreation delays the work if this process has created the Lease. A create request checks only that the Lease is absent, so another
+// leader may have had a Lease that was deleted unobserved. The delay is skipped only if this process still has a valid claim.
 func (m *Machine) noteCreation(now time.Duration) {
 	if !m.named() {
 		return
@@ -209,9 +212,8 @@ func (m *Machine) noteCreation(now time.Duration) {
 	}
 }
 
-// beginAnew makes the next sighting of the lease count as the first. Versions only go back if the API server's storage
-// was restored to an earlier state. The previous leader may still be leading, and what this process knows about its own
-// claim remains true.
+// beginAnew makes the next observation of the Lease count as the first. It is called when resourceVersions go back, which happens only if
+// the API server's storage was restored from a backup. The previous leader may still be working, and this process keeps its own claim.
 func (m *Machine) beginAnew(now time.Duration) {
 	m.view.standing = unseen
 	m.view.appointedWith = ""

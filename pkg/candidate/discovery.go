@@ -21,23 +21,23 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 )
 
-// discoveryProgress keeps the responses of an unfinished discovery, so that the next attempt continues at the request that
-// failed. A busy API server may never answer all of them in a row. It is not safe for concurrent use.
+// discoveryProgress caches the responses of an unfinished API discovery, so that the next attempt continues at the request that failed. A
+// busy API server may never answer all requests in a row. It is not safe for concurrent use.
 type discoveryProgress struct {
 	request discovery.Get
-	// responses are by path. The latest arrived at advancedAt.
-	responses  map[string][]byte
-	advancedAt time.Time
+	// responses maps a request path to its response body.
+	responses      map[string][]byte
+	lastResponseAt time.Time
 }
 
 func newDiscoveryProgress(request discovery.Get) *discoveryProgress {
 	return &discoveryProgress{request: request, responses: map[string][]byte{}}
 }
 
-// get is a discovery.Get that requests only what has not been answered yet.
+// get implements discovery.Get. It returns a cached response if there is one, and otherwise sends the request.
 func (p *discoveryProgress) get(ctx context.Context, path string) ([]byte, error) {
-	if time.Since(p.advancedAt) > rediscoverAfter {
-		// The API server may have been restarted with other kinds.
+	if time.Since(p.lastResponseAt) > rediscoverAfter {
+		// The cache is stale: the API server may have restarted, and may serve different resources now.
 		p.reset()
 	}
 	if response, ok := p.responses[path]; ok {
@@ -46,7 +46,7 @@ func (p *discoveryProgress) get(ctx context.Context, path string) ([]byte, error
 	response, err := p.request(ctx, path)
 	if err == nil {
 		p.responses[path] = response
-		p.advancedAt = time.Now()
+		p.lastResponseAt = time.Now()
 	}
 	return response, err
 }

@@ -28,21 +28,21 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
 )
 
-// CanLead returns nil if this candidate could lead if it were its turn, and otherwise an error that names the cause. Use it to answer a
+// CanLead returns nil if this candidate could lead if it were elected, and otherwise an error that names the cause. Use it to answer a
 // readiness probe, so that a release which cannot lead stops its rollout while the old leader still works.
 //
-// It returns an error before and after Run, and until the candidate has either led, or shown all of this:
+// It returns an error before and after Run, and until the candidate has either led, or met all of these conditions:
 //
-//   - Healthy has succeeded.
-//   - It has read the Lease.
-//   - It has every permission that it needs, used yet or not. Run asks the API server at its start, and again while one is missing. The
-//     permission to create Leases counts only while the Lease does not exist.
-//   - The API server has accepted its LeaseCandidate, in a dry run if it is withdrawn. A candidate that may take the lease by itself
-//     needs none if the cluster serves no LeaseCandidates, or if its Role allows no write of either kind.
+//   - Config.Healthy has succeeded.
+//   - The candidate has read the Lease.
+//   - The candidate has every permission that it may need. Run checks the permissions when it starts, and again while any is missing.
+//     The permission to create Leases counts only while the Lease does not exist.
+//   - The API server has accepted the LeaseCandidate, in a dry run if the candidate is withdrawn. A candidate that may take the lease
+//     without a coordinator needs no LeaseCandidate if the cluster serves none, or if its Role allows no write of LeaseCandidates.
 //
-// From then on, nothing that can strike all replicas at once is an error: not an API server that is unavailable or refuses requests, and
-// not a failure of Healthy, unless another candidate leads meanwhile. An absent coordinator, and an operator's drain, bar or pause, never
-// are.
+// From then on, CanLead ignores failures that can affect all replicas at once, such as an API server that is unavailable or refuses
+// requests. A failure of Healthy is an error only while another candidate leads. CanLead never fails because the coordinator is absent,
+// or because an operator has drained the node, barred the candidate or paused the lease.
 func (c *Candidate) CanLead() error {
 	var cause error
 	switch obstacle := c.obstacle.Load(); {
@@ -58,19 +58,19 @@ func (c *Candidate) CanLead() error {
 	return fmt.Errorf("candidate %s cannot lead %s/%s: %w", c.Identity(), c.config.Namespace, c.config.LeaseName, cause)
 }
 
-// judgeFitness updates what CanLead returns, and asks the API server what that is waiting for.
+// judgeFitness updates the result of CanLead, and starts the access review or dry run that the result is waiting for.
 func (l *loop) judgeFitness(now time.Duration) {
-	l.fitness.Kind = l.registration.offered
-	obstacle := l.fitness.Judge(&l.machine, now)
+	l.fitness.CandidateGroup = l.registration.offered
+	obstacle := l.fitness.Evaluate(&l.machine, now)
 	switch obstacle {
-	case candidacy.RightsUnreviewed, candidacy.RightsMissing:
-		l.reviewRights()
-	case candidacy.RegistrationUntried:
-		l.tryRegistration()
+	case candidacy.PermissionsUnreviewed, candidacy.PermissionsMissing:
+		l.reviewPermissions()
+	case candidacy.DryRunPending:
+		l.dryRunRegistration()
 	}
-	cause := l.explain(obstacle)
-	if obstacle == candidacy.RightsMissing {
-		// The other causes are logged where they occur. The kubelet does not show a probe's answer.
+	cause := l.obstacleError(obstacle)
+	if obstacle == candidacy.PermissionsMissing {
+		// Log the cause, because the kubelet does not show a probe's response. The other causes are logged where they occur.
 		l.report("checking the permissions", cause)
 	} else {
 		l.report("checking the permissions", nil)
@@ -78,38 +78,39 @@ func (l *loop) judgeFitness(now time.Duration) {
 	l.c.obstacle.Store(&cause)
 }
 
-// inquiry is a question to the API server that is repeated, ever more slowly, while its answer keeps the candidate from leading.
+// inquiry is the state of an access review or dry run. The request is repeated with backoff while its result keeps the candidate from
+// leading.
 type inquiry struct {
-	asked int
-	// busy is set while it is being asked, and in the pause after that.
+	attempts int
+	// busy is true while the request is in flight, and during the backoff after it.
 	busy bool
 }
 
-// inquire runs ask as a task, unless the inquiry is busy, and then what it returns in the loop's goroutine.
-func (l *loop) inquire(q *inquiry, ask func() (record func())) {
-	if q.busy {
+// runInquiry calls send in a new goroutine, unless the inquiry is busy. The function that send returns runs in the loop's goroutine.
+func (l *loop) runInquiry(state *inquiry, send func() (recordResult func())) {
+	if state.busy {
 		return
 	}
-	pause := min(l.c.config.RetryPeriod<<min(q.asked, 10), maxPause)
-	q.asked++
-	q.busy = true
+	pause := min(l.c.config.RetryPeriod<<min(state.attempts, 10), maxPause)
+	state.attempts++
+	state.busy = true
 	l.Go(func() {
-		l.note(ask())
+		l.note(send())
 		if sleep(l.base, jitter(pause)) == nil {
-			l.note(func() { q.busy = false })
+			l.note(func() { state.busy = false })
 		}
 	})
 }
 
-// tryRegistration creates the LeaseCandidate in a dry run.
-func (l *loop) tryRegistration() {
+// dryRunRegistration creates the LeaseCandidate in a dry run.
+func (l *loop) dryRunRegistration() {
 	kind := l.registration.kind
-	l.inquire(&l.dryRuns, func() (record func()) {
+	l.runInquiry(&l.dryRuns, func() (recordResult func()) {
 		_, err := persist(l.base, l.c.api, func(ctx context.Context) (*unstructured.Unstructured, error) {
 			return l.c.api.candidates(kind).Create(ctx, l.c.entry.object(kind, 0), metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		})
 		if apierrors.IsAlreadyExists(err) {
-			// That is found out after validation and admission.
+			// The API server reports AlreadyExists only after the object has passed validation and admission.
 			err = nil
 		}
 		l.report(tryingCandidate, err)
@@ -117,35 +118,35 @@ func (l *loop) tryRegistration() {
 	})
 }
 
-// explain returns an obstacle as an error, with the failures behind it; nil for none.
-func (l *loop) explain(obstacle candidacy.Obstacle) error {
+// obstacleError describes an obstacle as an error that wraps the failed requests behind it. It returns nil for NoObstacle.
+func (l *loop) obstacleError(obstacle candidacy.Obstacle) error {
 	switch obstacle {
 	case candidacy.NoObstacle:
 	case candidacy.NeverHealthy, candidacy.Unhealthy:
-		// The check's own error may quote a password, and whoever reaches the Pod can send a probe.
+		// Omit the health check's error: it may contain a password, and any client that reaches the Pod can send a probe.
 		return errors.New("its health check does not pass; the log says why")
-	case candidacy.LeaseUnread:
-		return because("the Lease has not been read yet", l.failure(watchingLease, readingLease))
-	case candidacy.RightsUnreviewed:
-		return because("its permissions have not been checked yet", l.failure(reviewingRights))
-	case candidacy.RightsMissing:
+	case candidacy.LeaseNotRead:
+		return errorWithCause("the Lease has not been read yet", l.failure(watchingLease, readingLease))
+	case candidacy.PermissionsUnreviewed:
+		return errorWithCause("its permissions have not been checked yet", l.failure(reviewingRights))
+	case candidacy.PermissionsMissing:
 		var missing []string
-		for _, r := range l.fitness.Missing(&l.machine) {
-			missing = append(missing, l.c.right(r).String())
+		for _, permission := range l.fitness.MissingPermissions(&l.machine) {
+			missing = append(missing, l.c.scopedPermission(permission).String())
 		}
 		return errors.New("the API server does not allow it to " + strings.Join(missing, "; "))
 	case candidacy.Unregistered:
-		return because("it has not registered yet", l.failure(writingCandidate, watchingCandidate, readingCandidate))
-	case candidacy.RegistrationUntried:
-		return because("its LeaseCandidate has not been accepted yet", l.failure(tryingCandidate))
+		return errorWithCause("it has not registered yet", l.failure(writingCandidate, watchingCandidate, readingCandidate))
+	case candidacy.DryRunPending:
+		return errorWithCause("its LeaseCandidate has not been accepted yet", l.failure(tryingCandidate))
 	}
 	return nil
 }
 
-// because returns an error with that text, which wraps the cause if there is one.
-func because(text string, cause error) error {
+// errorWithCause returns an error with the given message, which wraps cause unless cause is nil.
+func errorWithCause(message string, cause error) error {
 	if cause == nil {
-		return errors.New(text)
+		return errors.New(message)
 	}
-	return fmt.Errorf("%s: %w", text, cause)
+	return fmt.Errorf("%s: %w", message, cause)
 }

@@ -28,8 +28,8 @@ import (
 // another UID.
 var staticPodUID = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// podOwner returns a reference to the Pod of this process, if the environment names it and it can own objects in that
-// namespace. The garbage collector deletes an object whose owner it does not find there.
+// podOwner returns an owner reference to this process's Pod. It returns nil unless the environment names a Pod that can own objects in the
+// namespace, because the garbage collector deletes an object whose owner it cannot find.
 func podOwner(getenv func(string) string, namespace string) *metav1.OwnerReference {
 	pod := podOf(getenv)
 	if pod == (protocol.Pod{}) || getenv("POD_NAMESPACE") != namespace || staticPodUID.MatchString(pod.UID) {
@@ -38,16 +38,16 @@ func podOwner(getenv func(string) string, namespace string) *metav1.OwnerReferen
 	return &metav1.OwnerReference{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: types.UID(pod.UID)}
 }
 
-// collectedWithin is how close two deletions of the LeaseCandidate must be to count as the garbage collector's.
-const collectedWithin = 10 * time.Minute
+// garbageCollectionWindow is the time within which a second deletion of the LeaseCandidate is attributed to the garbage collector.
+const garbageCollectionWindow = 10 * time.Minute
 
-// noteDeletion records that another client has deleted the LeaseCandidate, and drops its owner if that keeps happening. A
-// candidate may not read Pods, so it learns in no other way that its Pod is misnamed, gone, or in another cluster.
+// noteDeletion records that another client has deleted the LeaseCandidate, and drops the owner reference after repeated deletions. A
+// candidate has no permission to read Pods, so it cannot otherwise learn that its Pod is misnamed, deleted, or in another cluster.
 func (r *registration) noteDeletion(now time.Duration) {
-	repeated := now < r.collectedUntil
-	r.collectedUntil = now + collectedWithin
+	deletedRecently := now < r.collectedUntil
+	r.collectedUntil = now + garbageCollectionWindow
 	owner := r.c.entry.owner.Load()
-	if !repeated || owner == nil {
+	if !deletedRecently || owner == nil {
 		return
 	}
 	r.c.entry.owner.Store(nil)

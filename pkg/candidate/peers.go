@@ -28,8 +28,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// readPeers lists the candidates of the lease. That happens only when no coordinator has filled a vacancy.
-func (l *loop) readPeers(e candidacy.ReadPeers) {
+// readPeers lists the candidates of the lease. It is called only when the lease is vacant and no coordinator has appointed a holder.
+func (l *loop) readPeers(effect candidacy.ReadPeers) {
 	kind := l.registration.kind
 	lease := &coordinationv1.Lease{}
 	if l.lease != nil {
@@ -37,7 +37,7 @@ func (l *loop) readPeers(e candidacy.ReadPeers) {
 	}
 	l.Go(func() {
 		list, err := persist(l.base, l.c.api, func(ctx context.Context) (*unstructured.UnstructuredList, error) {
-			// From the API server's cache. Not every server can select by spec.leaseName.
+			// Read from the API server's cache, and filter below: not every API server supports a field selector on spec.leaseName.
 			return l.c.api.candidates(kind).List(ctx, metav1.ListOptions{ResourceVersion: "0"})
 		})
 		l.report("listing the other candidates", err)
@@ -50,6 +50,6 @@ func (l *loop) readPeers(e candidacy.ReadPeers) {
 			}
 		}
 		peers := candidacy.Peers(candidates, lease, time.Now())
-		l.post(func(at candidacy.Instant) []candidacy.Effect { return l.machine.PeersRead(e, peers, at) })
+		l.post(func(at candidacy.Instant) []candidacy.Effect { return l.machine.PeersRead(effect, peers, at) })
 	})
 }

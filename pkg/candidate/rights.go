@@ -29,12 +29,12 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 )
 
-// reviewRights asks the API server which rights the candidate has.
-func (l *loop) reviewRights() {
-	l.inquire(&l.reviews, func() (record func()) {
-		denied, err := l.c.deniedRights(l.base)
+// reviewPermissions asks the API server which permissions the candidate has.
+func (l *loop) reviewPermissions() {
+	l.runInquiry(&l.reviews, func() (recordResult func()) {
+		denied, err := l.c.deniedPermissions(l.base)
 		review := candidacy.Reviewed
-		// Rejected credentials say nothing about reviews.
+		// A 401 means that the credentials were rejected, not that the API server refuses access reviews.
 		if apierrors.IsNotFound(err) || refused(err) && !apierrors.IsUnauthorized(err) {
 			l.log.V(1).Info("The API server does not review permissions", "reason", err.Error())
 			review = candidacy.Unreviewable
@@ -42,77 +42,77 @@ func (l *loop) reviewRights() {
 		}
 		l.report(reviewingRights, err)
 		return func() {
-			// An API server that has answered before refuses only while it starts.
-			if err == nil && (review == candidacy.Reviewed || l.fitness.Review == candidacy.Unreviewed) {
-				l.fitness.Review = review
+			// Keep an earlier result if the review is refused now: an API server that has answered before refuses only while it starts.
+			if err == nil && (review == candidacy.Reviewed || l.fitness.ReviewState == candidacy.Unreviewed) {
+				l.fitness.ReviewState = review
 				l.fitness.Denied = denied
 			}
 		}
 	})
 }
 
-// deniedRights returns those of a candidate's rights that the API server does not grant. If it grants all, that takes one request.
-func (c *Candidate) deniedRights(ctx context.Context) ([]candidacy.Right, error) {
-	var wanted []rbac.Right
-	for _, r := range candidacy.Rights() {
-		wanted = append(wanted, c.right(r))
+// deniedPermissions returns the candidate's permissions that the API server denies. If all are granted, it makes only one request.
+func (c *Candidate) deniedPermissions(ctx context.Context) ([]candidacy.Permission, error) {
+	var required []rbac.Right
+	for _, r := range candidacy.RequiredPermissions() {
+		required = append(required, c.scopedPermission(r))
 	}
-	err := rbac.Check(ctx, reviews{c.api}, wanted, c.config.Namespace)
+	err := rbac.Check(ctx, accessReviewer{c.api}, required, c.config.Namespace)
 	var denied rbac.MissingError
 	if !errors.As(err, &denied) {
 		return nil, err
 	}
-	return slices.DeleteFunc(candidacy.Rights(), func(r candidacy.Right) bool {
+	return slices.DeleteFunc(candidacy.RequiredPermissions(), func(r candidacy.Permission) bool {
 		return !slices.ContainsFunc(denied.Missing, func(d rbac.Right) bool {
-			return r == candidacy.Right{Verb: d.Verb, Group: d.Group, Resource: d.Resource}
+			return r == candidacy.Permission{Verb: d.Verb, Group: d.Group, Resource: d.Resource}
 		})
 	}), nil
 }
 
-// right returns a right for this candidate's own objects, to which a Role may restrict it.
-func (c *Candidate) right(r candidacy.Right) rbac.Right {
-	right := rbac.Right{Verb: r.Verb, Group: r.Group, Resource: r.Resource, Namespace: c.config.Namespace}
+// scopedPermission restricts a permission to this candidate's namespace and object name, as a Role may do.
+func (c *Candidate) scopedPermission(permission candidacy.Permission) rbac.Right {
+	scoped := rbac.Right{Verb: permission.Verb, Group: permission.Group, Resource: permission.Resource, Namespace: c.config.Namespace}
 	switch {
-	case r.Verb == "create":
-		// It cannot be restricted to a name.
-	case r.Resource == candidacy.Leases:
-		right.Name = c.config.LeaseName
+	case permission.Verb == "create":
+		// RBAC cannot restrict "create" to a resource name.
+	case permission.Resource == candidacy.Leases:
+		scoped.Name = c.config.LeaseName
 	default:
-		right.Name = c.Identity()
+		scoped.Name = c.Identity()
 	}
-	return right
+	return scoped
 }
 
-// reviews implements rbac.Reviews. Kubernetes lets every authenticated client ask about itself.
-type reviews struct{ api *api }
+// accessReviewer implements rbac.Reviews. Kubernetes lets every authenticated client review its own permissions.
+type accessReviewer struct{ api *api }
 
 // Allowed implements rbac.Reviews.
-func (r reviews) Allowed(ctx context.Context, what authorizationv1.ResourceAttributes) (bool, error) {
-	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &what}}
-	err := r.ask(ctx, "SelfSubjectAccessReview", "selfsubjectaccessreviews", review)
+func (r accessReviewer) Allowed(ctx context.Context, attributes authorizationv1.ResourceAttributes) (bool, error) {
+	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &attributes}}
+	err := r.createReview(ctx, "SelfSubjectAccessReview", "selfsubjectaccessreviews", review)
 	return review.Status.Allowed, err
 }
 
 // Rules implements rbac.Reviews.
-func (r reviews) Rules(ctx context.Context, namespace string) ([]authorizationv1.ResourceRule, error) {
+func (r accessReviewer) Rules(ctx context.Context, namespace string) ([]authorizationv1.ResourceRule, error) {
 	review := &authorizationv1.SelfSubjectRulesReview{Spec: authorizationv1.SelfSubjectRulesReviewSpec{Namespace: namespace}}
-	err := r.ask(ctx, "SelfSubjectRulesReview", "selfsubjectrulesreviews", review)
+	err := r.createReview(ctx, "SelfSubjectRulesReview", "selfsubjectrulesreviews", review)
 	return review.Status.ResourceRules, err
 }
 
-// ask sends a review, and fills in the answer.
-func (r reviews) ask(ctx context.Context, kind, resource string, review runtime.Object) error {
+// createReview sends a review to the API server, and decodes the response into review.
+func (r accessReviewer) createReview(ctx context.Context, kind, resource string, review runtime.Object) error {
 	version := authorizationv1.SchemeGroupVersion
 	review.GetObjectKind().SetGroupVersionKind(version.WithKind(kind))
-	question, err := runtime.DefaultUnstructuredConverter.ToUnstructured(review)
+	body, err := runtime.DefaultUnstructuredConverter.ToUnstructured(review)
 	if err != nil {
 		return err
 	}
-	answer, err := persist(ctx, r.api, func(ctx context.Context) (*unstructured.Unstructured, error) {
-		return r.api.dynamic.Resource(version.WithResource(resource)).Create(ctx, &unstructured.Unstructured{Object: question}, metav1.CreateOptions{})
+	response, err := persist(ctx, r.api, func(ctx context.Context) (*unstructured.Unstructured, error) {
+		return r.api.dynamic.Resource(version.WithResource(resource)).Create(ctx, &unstructured.Unstructured{Object: body}, metav1.CreateOptions{})
 	})
 	if err != nil {
 		return err
 	}
-	return runtime.DefaultUnstructuredConverter.FromUnstructured(answer.Object, review)
+	return runtime.DefaultUnstructuredConverter.FromUnstructured(response.Object, review)
 }

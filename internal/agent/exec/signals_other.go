@@ -18,7 +18,7 @@ package exec
 
 import "syscall"
 
-// No command runs on other systems; child.New says so.
+// exec runs commands only on Linux. On other systems child.New returns an error, so these declarations are placeholders.
 
 var forwarded []syscall.Signal
 

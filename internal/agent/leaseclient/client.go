@@ -32,7 +32,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Client is the client of one Lease. Its requests end only with their contexts.
+// Client reads, watches and annotates one Lease. It sets no timeout of its own, so callers bound each request with its context.
 type Client struct {
 	leases typedcoordinationv1.LeaseInterface
 	name   string
@@ -45,7 +45,7 @@ func New(config *rest.Config, userAgent, namespace, name string) (*Client, error
 	config.RateLimiter = nil
 	config.UserAgent = userAgent
 	if config.Transport == nil {
-		// With HTTP/2, whatever comes after a request that hangs would hang with it.
+		// Avoid HTTP/2, which shares one connection: if that connection hung, all later requests would hang too.
 		config.NextProtos = []string{"http/1.1"}
 	}
 	httpClient, err := httpclient.For(config)
@@ -63,7 +63,7 @@ func (c *Client) selector() string {
 	return fields.OneTermEqualSelector("metadata.name", c.name).String()
 }
 
-// Read returns the Lease. If there is none, it returns an empty one, without a resourceVersion.
+// Read returns the Lease. If the Lease does not exist, Read returns an empty Lease without a resourceVersion.
 func (c *Client) Read(ctx context.Context) (*coordinationv1.Lease, error) {
 	list, err := c.leases.List(ctx, metav1.ListOptions{FieldSelector: c.selector()})
 	if err != nil {
@@ -75,21 +75,21 @@ func (c *Client) Read(ctx context.Context) (*coordinationv1.Lease, error) {
 	return &list.Items[0], nil
 }
 
-// AnyVersion lets Annotate write whatever has become of the Lease.
+// AnyVersion makes Annotate write regardless of the Lease's resourceVersion.
 const AnyVersion = ""
 
-// Annotate changes annotations if the Lease still has that resourceVersion. Otherwise the error is a conflict.
-func (c *Client) Annotate(ctx context.Context, version string, notes protocol.Notes) error {
+// Annotate sets annotations, and removes those with an empty value. It returns a conflict if the Lease has another resourceVersion.
+func (c *Client) Annotate(ctx context.Context, resourceVersion string, changes protocol.Notes) error {
 	annotations := map[string]*string{}
-	for name, value := range notes {
+	for name, value := range changes {
 		annotations[name] = nil
 		if value != "" {
 			annotations[name] = &value
 		}
 	}
 	metadata := map[string]any{"annotations": annotations}
-	if version != AnyVersion {
-		metadata["resourceVersion"] = version
+	if resourceVersion != AnyVersion {
+		metadata["resourceVersion"] = resourceVersion
 	}
 	patch, err := json.Marshal(map[string]any{"metadata": metadata})
 	if err != nil {
@@ -101,9 +101,9 @@ func (c *Client) Annotate(ctx context.Context, version string, notes protocol.No
 	return nil
 }
 
-// Watch watches the Lease for that many seconds. It begins with the Lease as it is.
-func (c *Client) Watch(ctx context.Context, seconds int64) (watch.Interface, error) {
-	events, err := c.leases.Watch(ctx, metav1.ListOptions{FieldSelector: c.selector(), TimeoutSeconds: &seconds})
+// Watch watches the Lease for timeoutSeconds. If the Lease exists, the first event has its current state.
+func (c *Client) Watch(ctx context.Context, timeoutSeconds int64) (watch.Interface, error) {
+	events, err := c.leases.Watch(ctx, metav1.ListOptions{FieldSelector: c.selector(), TimeoutSeconds: &timeoutSeconds})
 	if err != nil {
 		return nil, fmt.Errorf("watching lease %s: %w", c.name, err)
 	}

@@ -25,66 +25,66 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/agent/health"
 )
 
-// checkLimit ends a check that hangs. Usually the kubelet ends it before, by closing its request after timeoutSeconds.
-const checkLimit = time.Minute
+// checkTimeout ends a check that hangs. Usually the kubelet ends the check earlier, by closing its request after timeoutSeconds.
+const checkTimeout = time.Minute
 
-// check is one of the command's own checks.
+// check is the liveness check or the readiness check of the wrapped command.
 type check struct {
 	run health.Check
 	log logr.Logger
-	// turn lets one check run at a time, so that requests cannot fill the container with processes.
-	turn    chan struct{}
-	failing atomic.Bool
+	// semaphore lets one check run at a time, so that probe requests cannot fill the container with processes.
+	semaphore chan struct{}
+	failing   atomic.Bool
 }
 
 func newCheck(run health.Check, log logr.Logger) *check {
-	return &check{run: run, log: log, turn: make(chan struct{}, 1)}
+	return &check{run: run, log: log, semaphore: make(chan struct{}, 1)}
 }
 
-func (c *check) try(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, checkLimit)
+func (c *check) runOnce(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	select {
-	case c.turn <- struct{}{}:
-		defer func() { <-c.turn }()
+	case c.semaphore <- struct{}{}:
+		defer func() { <-c.semaphore }()
 		return c.run(ctx)
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-// passes runs the check for a probe, and logs a change of its result. A command that has been told to stop fails no check.
-func (c *check) passes(request, running context.Context) bool {
-	ctx, cancel := context.WithCancel(request)
+// passes runs the check for a probe request, and logs when the result changes. The check passes if the command is stopping or has exited.
+func (c *check) passes(requestCtx, commandCtx context.Context) bool {
+	ctx, cancel := context.WithCancel(requestCtx)
 	defer cancel()
-	defer context.AfterFunc(running, cancel)()
-	err := c.try(ctx)
-	if running.Err() != nil {
+	defer context.AfterFunc(commandCtx, cancel)()
+	err := c.runOnce(ctx)
+	if commandCtx.Err() != nil {
 		return true
 	}
-	if err != nil && request.Err() != nil {
+	if err != nil && requestCtx.Err() != nil {
 		err = errors.New("no result within the probe's timeout")
 	}
-	switch failed := c.failing.Swap(err != nil); {
-	case err != nil && !failed:
+	switch wasFailing := c.failing.Swap(err != nil); {
+	case err != nil && !wasFailing:
 		c.log.Info("The command fails its check", "reason", err.Error())
-	case err == nil && failed:
+	case err == nil && wasFailing:
 		c.log.Info("The command passes its check again")
 	}
 	return err == nil
 }
 
-// await returns when the check has passed, or ctx is done.
-func (c *check) await(ctx context.Context) {
-	for ctx.Err() == nil && c.try(ctx) != nil {
+// waitUntilPassing repeats the check every second until it passes, or ctx is done.
+func (c *check) waitUntilPassing(ctx context.Context) {
+	for ctx.Err() == nil && c.runOnce(ctx) != nil {
 		sleep(ctx, time.Second)
 	}
 }
 
-// sleep returns after that time, or when ctx is done.
-func sleep(ctx context.Context, d time.Duration) {
+// sleep returns after the given duration, or when ctx is done.
+func sleep(ctx context.Context, duration time.Duration) {
 	select {
 	case <-ctx.Done():
-	case <-time.After(d):
+	case <-time.After(duration):
 	}
 }

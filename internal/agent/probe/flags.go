@@ -32,18 +32,18 @@ import (
 
 const defaultStartupLimit = time.Minute
 
-// Flags say where to answer probes, and how to check the command.
+// Flags holds the command-line flags that configure the probe server and the checks of the wrapped command.
 type Flags struct {
 	address, liveness, readiness string
 	startupLimit                 time.Duration
 	release                      string
-	// set tells which flags were given.
-	set *pflag.FlagSet
+	// flagSet is kept to find out which flags the user has set.
+	flagSet *pflag.FlagSet
 }
 
 // AddFlags adds the flags, with their defaults.
 func (f *Flags) AddFlags(flags *pflag.FlagSet) {
-	f.set = flags
+	f.flagSet = flags
 	flags.StringVar(&f.address, "http", "", "The `address` on which to answer the kubelet's probes, such as :4040. Use /healthz for liveness, and /readyz for readiness. Default: do not listen.")
 	flags.StringVar(&f.liveness, "liveness-check", "", "The `check` that /healthz runs while this replica leads: an http:// or https:// URL that must return a status from 200 to 399, tcp://HOST:PORT, or exec:SHELL-COMMAND.")
 	flags.StringVar(&f.readiness, "readiness-check", "", "The `check` that /readyz runs while this replica leads, written like --liveness-check.")
@@ -51,67 +51,67 @@ func (f *Flags) AddFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.release, "release", "", "The `name` of this replica's release, such as the Pod's label pod-template-hash. One replica of a new release asks the coordinator for the lease, whatever its version, and tries the command. /readyz fails on all replicas of the release until the command has passed --readiness-check, so a broken release stops its rollout. Default: a standby is ready without a trial.")
 }
 
-// Probes returns what the flags ask for. The error has all faults.
+// Probes validates the flags, and returns the Probes that they configure. The error lists every invalid flag.
 func (f *Flags) Probes(log logr.Logger) (*Probes, error) {
-	var faults []error
-	parse := func(flag, value string) *check {
+	var errs []error
+	checkFromFlag := func(flag, value string) *check {
 		if value == "" {
 			return nil
 		}
-		run, err := f.parse(value)
+		run, err := f.parseCheck(value)
 		if err != nil {
-			faults = append(faults, fmt.Errorf("%s=%s: %w", flag, value, err))
+			errs = append(errs, fmt.Errorf("%s=%s: %w", flag, value, err))
 		}
 		return newCheck(run, log.WithValues("check", flag))
 	}
 	p := &Probes{
 		address: f.address, startupLimit: f.startupLimit, release: f.release, log: log,
-		liveness: parse("--liveness-check", f.liveness), readiness: parse("--readiness-check", f.readiness),
+		liveness: checkFromFlag("--liveness-check", f.liveness), readiness: checkFromFlag("--readiness-check", f.readiness),
 	}
 	if _, _, err := net.SplitHostPort(f.address); f.address != "" && err != nil {
-		faults = append(faults, fmt.Errorf("--http=%s: must be an address such as :4040", f.address))
+		errs = append(errs, fmt.Errorf("--http=%s: must be an address such as :4040", f.address))
 	}
-	limitsACheck := f.liveness != "" || f.release != "" && f.readiness != ""
+	startupLimitApplies := f.liveness != "" || f.release != "" && f.readiness != ""
 	switch {
 	case f.startupLimit < 0:
-		faults = append(faults, fmt.Errorf("--startup-limit=%s: must not be negative", f.startupLimit))
-	case f.startupLimit != defaultStartupLimit && !limitsACheck:
-		faults = append(faults, fmt.Errorf("--startup-limit=%s: needs --liveness-check, or --release and --readiness-check", f.startupLimit))
+		errs = append(errs, fmt.Errorf("--startup-limit=%s: must not be negative", f.startupLimit))
+	case f.startupLimit != defaultStartupLimit && !startupLimitApplies:
+		errs = append(errs, fmt.Errorf("--startup-limit=%s: needs --liveness-check, or --release and --readiness-check", f.startupLimit))
 	}
-	return p, errors.Join(append(faults, f.releaseFault())...)
+	return p, errors.Join(append(errs, f.validateRelease())...)
 }
 
-func (f *Flags) releaseFault() error {
-	invalid := validation.IsValidLabelValue(f.release)
+func (f *Flags) validateRelease() error {
+	violations := validation.IsValidLabelValue(f.release)
 	switch {
-	case !f.set.Changed("release"):
+	case !f.flagSet.Changed("release"):
 		return nil
 	case f.release == "":
 		return errors.New("--release: must not be empty; the Pods of a Deployment have the label pod-template-hash, and those of a StatefulSet or DaemonSet controller-revision-hash")
-	case len(invalid) > 0:
-		return fmt.Errorf("--release=%s: %s", f.release, strings.Join(invalid, "; "))
+	case len(violations) > 0:
+		return fmt.Errorf("--release=%s: %s", f.release, strings.Join(violations, "; "))
 	case f.address == "":
 		return fmt.Errorf("--release=%s: needs --http, the address on which to answer probes", f.release)
-	case f.startupLimit <= checkedAfter:
-		return fmt.Errorf("--release=%s: needs a --startup-limit of more than %s", f.release, checkedAfter)
+	case f.startupLimit <= minRunWithCheck:
+		return fmt.Errorf("--release=%s: needs a --startup-limit of more than %s", f.release, minRunWithCheck)
 	}
 	return nil
 }
 
-func (f *Flags) parse(value string) (health.Check, error) {
+func (f *Flags) parseCheck(value string) (health.Check, error) {
 	if f.address == "" {
 		return nil, errors.New("needs --http, the address on which to answer probes")
 	}
-	if line, ok := strings.CutPrefix(value, "exec:"); ok {
-		if strings.TrimSpace(line) == "" {
+	if commandLine, ok := strings.CutPrefix(value, "exec:"); ok {
+		if strings.TrimSpace(commandLine) == "" {
 			return nil, errors.New("needs a command after exec")
 		}
 		if err := health.FindShell(); err != nil {
 			return nil, fmt.Errorf("needs a shell in this image, or use a URL: %w", err)
 		}
-		return health.Command(line), nil
+		return health.Command(commandLine), nil
 	}
-	if f.hasPortOf(value) {
+	if f.usesProbePort(value) {
 		return nil, fmt.Errorf("has the same port as --http=%s; give --http a port that the command does not use", f.address)
 	}
 	run, err := health.URL(value)
@@ -121,9 +121,10 @@ func (f *Flags) parse(value string) (health.Check, error) {
 	return run, nil
 }
 
-// hasPortOf reports whether probes are answered on the URL's port. The command could not listen there, and would never be checked.
-func (f *Flags) hasPortOf(address string) bool {
-	parsed, err := url.Parse(address)
+// usesProbePort reports whether the URL has the port of the probe server. The command could not listen on that port, so the check would
+// never reach the command.
+func (f *Flags) usesProbePort(checkURL string) bool {
+	parsed, err := url.Parse(checkURL)
 	return err == nil && strings.HasSuffix(f.address, ":"+cmp.Or(parsed.Port(), defaultPorts[parsed.Scheme]))
 }
 

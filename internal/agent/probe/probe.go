@@ -12,8 +12,8 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package probe answers the kubelet's probes for a command that runs only on the leader: a standby is healthy, and the leader is
-// as healthy as its command. It does not act on the answers; the kubelet does.
+// Package probe answers the kubelet's probes for a command that runs only on the leader: a standby is healthy, and the leader is as healthy
+// as its command. The package only reports health. Restarting the container is left to the kubelet.
 package probe
 
 import (
@@ -33,16 +33,16 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/agent/release"
 )
 
-// patience is how long a client may take to send a request.
-const patience = 10 * time.Second
+// clientTimeout is how long a client may take to send a request.
+const clientTimeout = 10 * time.Second
 
-// Candidate is the part of a candidate.Candidate that probes ask.
+// Candidate has the methods of candidate.Candidate that the probes call.
 type Candidate interface {
 	Check(*http.Request) error
 	CanLead() error
 }
 
-// Release is the part of a release.Release that probes ask.
+// Release has the method of release.Release that the readiness probe calls.
 type Release interface {
 	Ready() error
 }
@@ -55,105 +55,106 @@ type Probes struct {
 	startupLimit        time.Duration
 	release             string
 	log                 logr.Logger
-	// latest is nil before the command's first start.
-	latest atomic.Pointer[command]
-	// term is set while the candidate's work runs.
-	term atomic.Pointer[context.Context]
+	// latestRun is nil until the command starts for the first time.
+	latestRun atomic.Pointer[commandRun]
+	// termCtx is the context of the current term while the candidate's work runs, and nil otherwise.
+	termCtx atomic.Pointer[context.Context]
 }
 
-// command is one run of the command.
-type command struct {
-	// running ends when the command is told to stop, or exits. starting ends when its liveness begins to count.
-	running, starting context.Context
+// commandRun is one run of the wrapped command.
+type commandRun struct {
+	// runningCtx ends when the command is asked to stop, or exits. startupCtx ends when the liveness check first passes, or at the startup
+	// limit. Only then can the check fail a liveness probe.
+	runningCtx, startupCtx context.Context
 }
 
-// During wraps all of the candidate's work, so that the end of a term fails no probe. Without the API server, tidying up can
-// outlast the claim, which Candidate.Check takes for a fault. If the command itself outlasts the claim, exec exits.
+// During wraps the candidate's work, so that the liveness probe does not fail while a term ends. During an API server outage, the cleanup
+// can outlast the claim, which Candidate.Check reports as a failure. If the command itself outlasts the claim, exec exits.
 func (p *Probes) During(work func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
-		p.term.Store(&ctx)
-		defer p.term.Store(nil)
+		p.termCtx.Store(&ctx)
+		defer p.termCtx.Store(nil)
 		return work(ctx)
 	}
 }
 
-// Started makes probes depend on a command that has just started, until ctx is done or exited is called.
-func (p *Probes) Started(ctx context.Context) (exited func()) {
-	running, exited := context.WithCancel(ctx)
-	starting, started := context.WithTimeout(running, p.startupLimit)
-	p.latest.Store(&command{running, starting})
-	// Probes do not wait for this: a check of a command that is starting may hang for longer than the kubelet waits.
+// Started records that the command has started. Probes run the command's checks until ctx is done or markExited is called.
+func (p *Probes) Started(ctx context.Context) (markExited func()) {
+	runningCtx, markExited := context.WithCancel(ctx)
+	startupCtx, endStartup := context.WithTimeout(runningCtx, p.startupLimit)
+	p.latestRun.Store(&commandRun{runningCtx, startupCtx})
+	// Check in the background, because the check of a starting command may hang for longer than the kubelet's probe timeout.
 	go func() {
-		defer started()
+		defer endStartup()
 		if p.liveness != nil {
-			p.liveness.await(starting)
+			p.liveness.waitUntilPassing(startupCtx)
 		}
 	}()
-	return exited
+	return markExited
 }
 
-// How long a command must have run before it can pass a trial, with a check and without one. A command that exits at its start
-// must not pass, even if its check does.
-const checkedAfter, uncheckedAfter = time.Second, 5 * time.Second
+// minRunWithCheck and minRunWithoutCheck are how long a command must run before it can pass a trial. A command that exits right after it
+// starts must not pass, even if its check succeeds.
+const minRunWithCheck, minRunWithoutCheck = time.Second, 5 * time.Second
 
-// Trial returns how to find out whether the release works: by the readiness check, or else by the liveness check.
+// Trial returns the test of whether a new release works. The test uses the readiness check, or else the liveness check.
 func (p *Probes) Trial() release.Trial {
 	return release.Trial{Release: p.release, Limit: p.startupLimit, Await: func(ctx context.Context) {
-		by := cmp.Or(p.readiness, p.liveness)
-		if by == nil {
-			sleep(ctx, uncheckedAfter)
+		commandCheck := cmp.Or(p.readiness, p.liveness)
+		if commandCheck == nil {
+			sleep(ctx, minRunWithoutCheck)
 			return
 		}
-		sleep(ctx, checkedAfter)
-		by.await(ctx)
+		sleep(ctx, minRunWithCheck)
+		commandCheck.waitUntilPassing(ctx)
 	}}
 }
 
-// errCheck leaves the reason to the log: it may quote a password, and anyone who can reach the Pod can send a probe.
-var errCheck = errors.New("this replica leads, and its command fails the check; the log says why")
+// errCheckFailed omits the cause, which is only logged: it may contain a password, and any client that reaches the Pod can send a probe.
+var errCheckFailed = errors.New("this replica leads, and its command fails the check; the log says why")
 
-// errCannotLead does so too: the reason may quote the health check.
+// errCannotLead omits the cause, because the cause may quote the output of the health check.
 var errCannotLead = errors.New("this replica cannot lead; the log says why")
 
-// live returns an error if a restart would help.
-func (p *Probes) live(r *http.Request, c Candidate) error {
-	if term := p.term.Load(); term != nil && (*term).Err() != nil {
+// checkLiveness returns an error if restarting the container would help.
+func (p *Probes) checkLiveness(r *http.Request, c Candidate) error {
+	if termCtx := p.termCtx.Load(); termCtx != nil && (*termCtx).Err() != nil {
 		return nil
 	}
 	if err := c.Check(r); err != nil {
 		return err
 	}
-	if now := p.latest.Load(); now != nil && now.starting.Err() != nil {
-		return now.check(r, p.liveness)
+	if run := p.latestRun.Load(); run != nil && run.startupCtx.Err() != nil {
+		return run.runCheck(r, p.liveness)
 	}
 	return nil
 }
 
-// ready lets a rolling update go on once a standby has shown that it can lead, and its release that it works.
-func (p *Probes) ready(r *http.Request, c Candidate, of Release) error {
-	if err := of.Ready(); err != nil {
+// checkReadiness returns an error unless the release is known to work, the candidate can lead, and a running command passes its check.
+func (p *Probes) checkReadiness(r *http.Request, c Candidate, rel Release) error {
+	if err := rel.Ready(); err != nil {
 		return err
 	}
 	if c.CanLead() != nil {
 		return errCannotLead
 	}
-	if now := p.latest.Load(); now != nil {
-		return now.check(r, p.readiness)
+	if run := p.latestRun.Load(); run != nil {
+		return run.runCheck(r, p.readiness)
 	}
 	return nil
 }
 
-func (c *command) check(r *http.Request, by *check) error {
-	if by == nil || c.running.Err() != nil || by.passes(r.Context(), c.running) {
+func (c *commandRun) runCheck(r *http.Request, commandCheck *check) error {
+	if commandCheck == nil || c.runningCtx.Err() != nil || commandCheck.passes(r.Context(), c.runningCtx) {
 		return nil
 	}
-	return errCheck
+	return errCheckFailed
 }
 
-func (p *Probes) handler(c Candidate, of Release) http.Handler {
-	answer := func(ask func(*http.Request) error) http.HandlerFunc {
+func (p *Probes) handler(c Candidate, rel Release) http.Handler {
+	probeHandler := func(probe func(*http.Request) error) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
-			if err := ask(r); err != nil {
+			if err := probe(r); err != nil {
 				http.Error(w, err.Error(), http.StatusServiceUnavailable)
 				return
 			}
@@ -161,13 +162,13 @@ func (p *Probes) handler(c Candidate, of Release) http.Handler {
 		}
 	}
 	mux := http.NewServeMux()
-	mux.Handle("GET /healthz", answer(func(r *http.Request) error { return p.live(r, c) }))
-	mux.Handle("GET /readyz", answer(func(r *http.Request) error { return p.ready(r, c, of) }))
+	mux.Handle("GET /healthz", probeHandler(func(r *http.Request) error { return p.checkLiveness(r, c) }))
+	mux.Handle("GET /readyz", probeHandler(func(r *http.Request) error { return p.checkReadiness(r, c, rel) }))
 	return mux
 }
 
-// Serve answers probes until stop is called, if there is an address for them.
-func (p *Probes) Serve(ctx context.Context, c Candidate, of Release) (stop func(), err error) {
+// Serve answers probes until stop is called. Without --http, it does nothing.
+func (p *Probes) Serve(ctx context.Context, c Candidate, rel Release) (stop func(), err error) {
 	if p.address == "" {
 		return func() {}, nil
 	}
@@ -176,11 +177,11 @@ func (p *Probes) Serve(ctx context.Context, c Candidate, of Release) (stop func(
 		return nil, fmt.Errorf("listening on --http=%s: %w", p.address, err)
 	}
 	server := &http.Server{
-		Handler: p.handler(c, of), ReadHeaderTimeout: patience, IdleTimeout: patience, MaxHeaderBytes: 8 << 10,
+		Handler: p.handler(c, rel), ReadHeaderTimeout: clientTimeout, IdleTimeout: clientTimeout, MaxHeaderBytes: 8 << 10,
 		ErrorLog: slog.NewLogLogger(logr.ToSlogHandler(p.log.V(1)), slog.LevelInfo),
 	}
 	go func() {
-		// Probes fail from then on, so the kubelet restarts the container.
+		// If the server stops, probes fail, and the kubelet restarts the container.
 		if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 			p.log.Error(err, "Answering probes")
 		}

@@ -24,31 +24,32 @@ import (
 )
 
 const (
-	// firstPause follows a failed trial. It lets a rollout try twice within a Deployment's default progress deadline. Each trial
-	// interrupts a working leader, so the pause doubles, up to maxDoublings times.
-	firstPause   = 5 * time.Minute
-	maxDoublings = 8
-	// maxTrials bounds the releases whose trials a record has.
+	// initialBackoff is the wait after the first failed trial. It lets a rollout try twice within a Deployment's default progress deadline.
+	// Each trial interrupts a working leader, so the wait doubles, up to maxDoublings times.
+	initialBackoff = 5 * time.Minute
+	maxDoublings   = 8
+	// maxTrials is the maximum number of releases in record.Trials.
 	maxTrials = 8
 )
 
-// record is what the Lease says about releases.
+// record is the content of the Lease's releases annotation.
 type record struct {
-	// Passed is the release that has last worked on a leader.
+	// Passed is the release that most recently worked on a leader.
 	Passed string `json:"passed,omitempty"`
-	// Trials has the releases that were tried and have not passed since, newest last.
+	// Trials lists the releases that were tried and have not passed since, newest last.
 	Trials []trial `json:"trials,omitempty"`
 }
 
-// trial is written before the command starts, so that it also counts if the whole container is killed.
+// trial counts the attempts to run one release. It is written before the command starts, so an attempt counts even if the container is
+// killed.
 type trial struct {
 	Release  string    `json:"release"`
 	Attempts int       `json:"attempts"`
 	At       time.Time `json:"at"`
 }
 
-// recordOf reads a Lease's annotations. A record that does not parse counts as none, which costs one more trial.
-func recordOf(annotations map[string]string) record {
+// parseRecord returns the record in a Lease's annotations. A malformed record counts as empty, which costs one more trial.
+func parseRecord(annotations map[string]string) record {
 	var r record
 	if json.Unmarshal([]byte(annotations[v1alpha1.ReleasesAnnotation]), &r) != nil {
 		return record{}
@@ -56,14 +57,14 @@ func recordOf(annotations map[string]string) record {
 	return r
 }
 
-func (r record) notes() protocol.Notes {
-	// The only error is a year that no clock shows.
-	text, _ := json.Marshal(r)
-	return protocol.Notes{v1alpha1.ReleasesAnnotation: string(text)}
+func (r record) annotations() protocol.Notes {
+	// Marshal fails only for a time whose year is outside 0 to 9999.
+	encoded, _ := json.Marshal(r)
+	return protocol.Notes{v1alpha1.ReleasesAnnotation: string(encoded)}
 }
 
-// trialOf returns the last trial of a release; the zero value if there is none.
-func (r record) trialOf(release string) trial {
+// lastTrial returns the last trial of a release, or the zero value if there is none.
+func (r record) lastTrial(release string) trial {
 	if i := slices.IndexFunc(r.Trials, func(t trial) bool { return t.Release == release }); i >= 0 {
 		return r.Trials[i]
 	}
@@ -74,23 +75,24 @@ func (r record) trialsExcept(release string) []trial {
 	return slices.DeleteFunc(slices.Clone(r.Trials), func(t trial) bool { return t.Release == release })
 }
 
-// begun returns the record once a trial of the release has begun.
-func (r record) begun(release string, now time.Time) record {
-	next := trial{Release: release, Attempts: r.trialOf(release).Attempts + 1, At: now.UTC().Truncate(time.Second)}
+// withTrialStarted returns a copy of the record that counts a new trial of the release.
+func (r record) withTrialStarted(release string, now time.Time) record {
+	next := trial{Release: release, Attempts: r.lastTrial(release).Attempts + 1, At: now.UTC().Truncate(time.Second)}
 	trials := append(r.trialsExcept(release), next)
 	return record{Passed: r.Passed, Trials: trials[max(0, len(trials)-maxTrials):]}
 }
 
-// passed returns the record once the release has worked.
-func (r record) passed(release string) record {
+// withTrialPassed returns a copy of the record in which the release has passed.
+func (r record) withTrialPassed(release string) record {
 	return record{Passed: release, Trials: r.trialsExcept(release)}
 }
 
-// nextTrial returns when the release may be tried again, if a trial takes as long as limit; zero if it was never tried.
-func (r record) nextTrial(release string, limit time.Duration) time.Time {
-	last := r.trialOf(release)
+// nextTrialTime returns when the release may be tried again, assuming that its last trial lasted for limit. It returns the zero time if the
+// release was never tried.
+func (r record) nextTrialTime(release string, limit time.Duration) time.Time {
+	last := r.lastTrial(release)
 	if last.Attempts < 1 {
 		return time.Time{}
 	}
-	return last.At.Add(limit).Add(firstPause << min(last.Attempts-1, maxDoublings))
+	return last.At.Add(limit).Add(initialBackoff << min(last.Attempts-1, maxDoublings))
 }

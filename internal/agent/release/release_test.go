@@ -107,7 +107,7 @@ func (w *world) start(name, release string, worksAfter time.Duration) *replica {
 		}
 	}
 	r := &replica{world: w, name: name, Release: &Release{
-		trial: Trial{Release: release, Await: await, Limit: limit}, patience: coordinatorPatience, lease: w, log: logr.Discard(),
+		trial: Trial{Release: release, Await: await, Limit: limit}, handoffWait: handoffTimeout, lease: w, log: logr.Discard(),
 	}}
 	r.stop = r.Follow(w.t.Context(), r)
 	w.t.Cleanup(r.stop)
@@ -192,7 +192,7 @@ func TestTrials(t *testing.T) {
 			back.is(asking)
 		},
 		"a restarted container stays out of the election until the next trial, and the pause doubles": func(w *world) {
-			for _, pause := range []time.Duration{firstPause, 2 * firstPause} {
+			for _, pause := range []time.Duration{initialBackoff, 2 * initialBackoff} {
 				a := w.crash()
 				w.after(limit + pause - polls)
 				a.is(aside)
@@ -226,7 +226,7 @@ func TestTrials(t *testing.T) {
 			a.is(aside)
 			end()
 			w.appoint("old")
-			w.after(2 * coordinatorPatience)
+			w.after(2 * handoffTimeout)
 			a.is(aside)
 		},
 		"a release that has passed may start slowly later": func(w *world) {
@@ -241,7 +241,7 @@ func TestTrials(t *testing.T) {
 		},
 		"without a coordinator, the rollout goes on and leaves no request": func(w *world) {
 			a := w.start("a", "new", 0)
-			w.after(coordinatorPatience - polls)
+			w.after(handoffTimeout - polls)
 			a.is(asking)
 			w.after(3 * polls)
 			a.is(ready)
@@ -252,7 +252,7 @@ func TestTrials(t *testing.T) {
 			w.set(func() { w.outage = errors.New("unavailable") })
 			w.after(time.Hour)
 			w.set(func() { w.outage = nil })
-			w.after(coordinatorPatience / 2)
+			w.after(handoffTimeout / 2)
 			a.is(asking)
 		},
 		"a replica that cannot lead neither asks nor gives up": func(w *world) {
@@ -264,7 +264,7 @@ func TestTrials(t *testing.T) {
 		"an operator's request comes first": func(w *world) {
 			w.annotations[v1alpha1.HandoffToAnnotation] = "other"
 			a := w.start("a", "new", 0)
-			w.after(coordinatorPatience / 2)
+			w.after(handoffTimeout / 2)
 			a.is(standing)
 		},
 		"a record that does not parse costs a trial": func(w *world) {
@@ -284,12 +284,12 @@ func TestRecordIsBounded(t *testing.T) {
 	var r record
 	now := time.Unix(1e9, 0)
 	for i := range 100 {
-		r = r.begun(fmt.Sprint(i), now).begun("again", now)
+		r = r.withTrialStarted(fmt.Sprint(i), now).withTrialStarted("again", now)
 	}
 	if len(r.Trials) != maxTrials {
 		t.Errorf("the record has %d trials", len(r.Trials))
 	}
-	if pause := r.nextTrial("again", 0).Sub(now); pause != firstPause<<maxDoublings {
+	if pause := r.nextTrialTime("again", 0).Sub(now); pause != initialBackoff<<maxDoublings {
 		t.Errorf("the pause is %s", pause)
 	}
 }

@@ -17,70 +17,70 @@ package release
 import "time"
 
 const (
-	// headStart is how long a vacant lease is left to other releases after a failed trial. It outlasts an election.
+	// headStart is how long a release that failed its trial leaves a vacant lease to other releases. It is longer than an election.
 	headStart = 10 * time.Second
-	// requestPeriod is the time between two requests for the lease, if a coordinator refuses them.
+	// requestPeriod is the time between two hand-off requests, if a coordinator refuses them.
 	requestPeriod = 5 * time.Second
 )
 
-// action is what a standby does whose release has not passed.
+// action is the next step of a standby whose release has not passed.
 type action uint8
 
 const (
-	// stand: be a candidate, and wait.
-	stand action = iota
-	// standAside: be no candidate, because the release is on trial elsewhere, or has failed.
-	standAside
-	// request: ask the coordinator for the lease.
-	request
-	// giveUp: stop asking, and let the rollout go on.
+	// compete means to take part in the election, and wait.
+	compete action = iota
+	// withdraw means to leave the election, because the release is on trial on another replica, or has failed.
+	withdraw
+	// requestHandoff means to ask the coordinator for the lease.
+	requestHandoff
+	// giveUp means to stop asking for the lease, and to let the rollout continue.
 	giveUp
 )
 
-// view is what a standby sees at one moment.
-type view struct {
-	now, nextTrial time.Time
+// observation is the input from which a standby chooses its next action.
+type observation struct {
+	now, nextTrialAt time.Time
 	// leader is "" while the lease is vacant.
 	leader string
-	// requested is set while any request for a hand-off is open.
-	requested bool
-	canLead   bool
+	// handoffRequested is true while the Lease has an open hand-off request from any client.
+	handoffRequested bool
+	canLead          bool
 }
 
-// standby is what a standby remembers from one view to the next. Its zero value has seen nothing.
-type standby struct {
+// standbyState is what a standby remembers between observations. The zero value is the initial state.
+type standbyState struct {
 	leader string
-	// since is when leader was first seen, and askingSince when the lease was first wanted from it.
-	since, askingSince time.Time
-	askedAt            time.Time
+	// leaderSince is when leader was first observed. requestingSince is when this replica began to wait for a hand-off from leader.
+	leaderSince, requestingSince time.Time
+	lastRequestAt                time.Time
 }
 
-// next returns what to do. patience is how long a leader may take to yield.
-func (s *standby) next(v view, patience time.Duration) action {
-	leaderIsNew := s.since.IsZero() || v.leader != s.leader
+// nextAction returns the standby's next action. handoffWait is how long a leader may take to yield.
+func (s *standbyState) nextAction(observed observation, handoffWait time.Duration) action {
+	leaderIsNew := s.leaderSince.IsZero() || observed.leader != s.leader
 	if leaderIsNew {
-		*s = standby{leader: v.leader, since: v.now}
+		*s = standbyState{leader: observed.leader, leaderSince: observed.now}
 	}
-	paused := v.now.Before(v.nextTrial)
-	vacant := v.leader == ""
-	// A new leader may be about to record a trial of this release.
-	if paused || vacant || leaderIsNew || !v.canLead {
-		s.askingSince = time.Time{}
-		nobodyElseLeads := vacant && v.now.Sub(s.since) >= headStart
-		if paused && !nobodyElseLeads {
-			return standAside
+	backingOff := observed.now.Before(observed.nextTrialAt)
+	vacant := observed.leader == ""
+	// Do not ask a new leader to yield at once: it may be about to record a trial of this release.
+	if backingOff || vacant || leaderIsNew || !observed.canLead {
+		s.requestingSince = time.Time{}
+		headStartOver := vacant && observed.now.Sub(s.leaderSince) >= headStart
+		if backingOff && !headStartOver {
+			return withdraw
 		}
-		return stand
+		return compete
 	}
-	if s.askingSince.IsZero() {
-		s.askingSince = v.now
+	if s.requestingSince.IsZero() {
+		s.requestingSince = observed.now
 	}
 	switch {
-	case v.now.Sub(s.askingSince) >= patience:
+	case observed.now.Sub(s.requestingSince) >= handoffWait:
 		return giveUp
-	case v.requested, v.now.Sub(s.askedAt) < requestPeriod:
-		return stand
+	case observed.handoffRequested, observed.now.Sub(s.lastRequestAt) < requestPeriod:
+		return compete
 	}
-	s.askedAt = v.now
-	return request
+	s.lastRequestAt = observed.now
+	return requestHandoff
 }

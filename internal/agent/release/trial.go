@@ -25,31 +25,31 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/agent/leaseclient"
 )
 
-// During wraps the candidate's work, which runs the command. It records whether the release works. If the release has never
+// During wraps the candidate's work, which runs the command, and records on the Lease whether the release works. If the release has never
 // passed and does not work in time, the candidate withdraws.
 func (r *Release) During(work func(context.Context) error) func(context.Context) error {
 	if r.trial.Release == "" {
 		return work
 	}
-	return func(term context.Context) error {
+	return func(termCtx context.Context) error {
 		if r.beginTrial() {
 			defer r.endTrial()
 			r.log.Info("Trying the release", "startupLimit", r.trial.Limit.String())
-			// The command starts even if this fails: somebody has to lead.
-			ctx, cancel := context.WithTimeout(term, answerTimeout)
-			r.change(ctx, func(known record) record { return known.begun(r.trial.Release, time.Now()) })
+			// The command starts even if the record cannot be written, because the lease needs a working leader.
+			ctx, cancel := context.WithTimeout(termCtx, requestTimeout)
+			r.updateRecord(ctx, func(current record) record { return current.withTrialStarted(r.trial.Release, time.Now()) })
 			cancel()
 		}
-		running, exited := context.WithCancel(term)
-		var judge sync.WaitGroup
-		defer judge.Wait()
-		defer exited()
-		judge.Go(func() { r.judge(running) })
-		return work(term)
+		runningCtx, markExited := context.WithCancel(termCtx)
+		var evaluation sync.WaitGroup
+		defer evaluation.Wait()
+		defer markExited()
+		evaluation.Go(func() { r.evaluateTrial(runningCtx) })
+		return work(termCtx)
 	}
 }
 
-// beginTrial reports whether the term that begins is a trial.
+// beginTrial enters the stage onTrial unless the release has passed, and reports whether the new term is a trial.
 func (r *Release) beginTrial() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -67,27 +67,27 @@ func (r *Release) endTrial() {
 	}
 }
 
-// judge waits until the command works, and records that. running ends with the command.
-func (r *Release) judge(running context.Context) {
-	starting, cancel := context.WithTimeout(running, r.trial.Limit)
+// evaluateTrial waits until the command works or the trial times out, and records the result. runningCtx ends with the command.
+func (r *Release) evaluateTrial(runningCtx context.Context) {
+	startupCtx, cancel := context.WithTimeout(runningCtx, r.trial.Limit)
 	defer cancel()
-	r.trial.Await(starting)
-	if running.Err() != nil {
+	r.trial.Await(startupCtx)
+	if runningCtx.Err() != nil {
 		return
 	}
-	works := starting.Err() == nil
-	r.conclude(works)
-	if works {
-		r.change(running, func(known record) record { return known.passed(r.trial.Release) })
+	commandWorks := startupCtx.Err() == nil
+	r.concludeTrial(commandWorks)
+	if commandWorks {
+		r.updateRecord(runningCtx, func(current record) record { return current.withTrialPassed(r.trial.Release) })
 	}
 }
 
-func (r *Release) conclude(works bool) {
+func (r *Release) concludeTrial(commandWorks bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
 	case r.stage != onTrial:
-	case works:
+	case commandWorks:
 		r.log.Info("The release has passed its trial")
 		r.stage = passed
 		r.candidate.Return()
@@ -97,30 +97,30 @@ func (r *Release) conclude(works bool) {
 	}
 }
 
-// change changes the record, and tries until ctx is done. Only the leader writes the record, so it needs no compare-and-swap, which
-// would lose against every renewal while the API server is slow.
-func (r *Release) change(ctx context.Context, next func(record) record) {
-	var last error
-	err := wait.PollUntilContextCancel(ctx, retryPause, true, func(ctx context.Context) (bool, error) {
-		last = r.tryChange(ctx, next)
-		return last == nil, nil
+// updateRecord applies update to the record on the Lease, and retries until ctx is done. Only the leader writes the record, so no
+// compare-and-swap is needed. On a slow API server, a compare-and-swap would conflict with every renewal.
+func (r *Release) updateRecord(ctx context.Context, update func(record) record) {
+	var lastErr error
+	err := wait.PollUntilContextCancel(ctx, retryInterval, true, func(ctx context.Context) (bool, error) {
+		lastErr = r.tryUpdateRecord(ctx, update)
+		return lastErr == nil, nil
 	})
 	if err != nil {
-		r.log.Error(last, "Recording the release on the Lease")
+		r.log.Error(lastErr, "Recording the release on the Lease")
 	}
 }
 
-func (r *Release) tryChange(ctx context.Context, next func(record) record) error {
-	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+func (r *Release) tryUpdateRecord(ctx context.Context, update func(record) record) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	lease, err := r.lease.Read(ctx)
 	if err != nil {
 		return err
 	}
-	known := recordOf(lease.Annotations)
-	notes := next(known).notes()
-	if maps.Equal(notes, known.notes()) {
+	current := parseRecord(lease.Annotations)
+	changes := update(current).annotations()
+	if maps.Equal(changes, current.annotations()) {
 		return nil
 	}
-	return r.lease.Annotate(ctx, leaseclient.AnyVersion, notes)
+	return r.lease.Annotate(ctx, leaseclient.AnyVersion, changes)
 }

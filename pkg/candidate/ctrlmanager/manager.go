@@ -22,8 +22,8 @@
 //
 // Replicas with either call compete for the same Lease, so the change can be rolled out, and rolled back, as usual.
 //
-// It is not for a process that is to outlive its term: see candidate.RunManager. It is a package of its own so that other
-// candidates do not link controller-runtime.
+// The process must exit when its term ends. For a process that keeps running, see candidate.RunManager. This is a separate package
+// so that other users of package candidate do not link controller-runtime.
 package ctrlmanager
 
 import (
@@ -46,26 +46,26 @@ type Manager struct {
 	lock *candidate.ResourceLock
 }
 
-// New is ctrl.NewManager for a candidate. The manager registers once its caches have synced, and starts its controllers when it leads.
-// With LeaderElection, it has the readiness check "can-lead", which is candidate.ResourceLock.CanLead.
+// New replaces ctrl.NewManager. The manager registers as a candidate once its caches have synced, and starts its controllers when it
+// leads. With LeaderElection, New adds the readiness check "can-lead", which calls candidate.ResourceLock.CanLead.
 //
-// The options say which Lease to lead and how, as they did before:
+// The manager's options configure the election, as they do for ctrl.NewManager:
 //
 //   - Without LeaderElection, the manager is an ordinary one, and config is not used.
 //   - LeaderElectionID and LeaderElectionNamespace name the Lease. The namespace defaults to the Pod's.
 //   - LeaderElectionConfig, or else restConfig, says how to reach the Lease.
-//   - LeaseDuration, RenewDeadline and RetryPeriod are the candidate's. LeaseDuration must be whole seconds.
+//   - LeaseDuration, RenewDeadline and RetryPeriod apply to the candidate. LeaseDuration must be whole seconds.
 //   - GracefulShutdownTimeout, 30s by default, is the candidate's DrainLimit. A leader whose runnables have not stopped by then
-//     exits without releasing the lease. It must not be zero. If it is negative, config must have a DrainLimit, since no kubelet
-//     ends a process that hangs in a hand-off.
+//     exits without releasing the lease. The timeout must not be zero. If it is negative, config must have a DrainLimit, since
+//     the kubelet does not end a process that hangs in a hand-off.
 //   - LeaderElectionReleaseOnCancel is always on. So nothing that needs leadership may be done after Start has returned.
 //   - LeaderElectionResourceLockInterface and LeaderElectionLabels are refused: the candidate is the lock, and it writes no labels
 //     on the Lease.
 //
-// config has the rest, of which only BinaryVersion is required. Its Logger defaults to the manager's. Its RestConfig, Namespace,
-// LeaseName, LeaseDuration, RenewDeadline, RetryPeriod and Lead must not be set.
+// config holds the other settings, of which only BinaryVersion is required. Logger defaults to the manager's logger. RestConfig,
+// Namespace, LeaseName, LeaseDuration, RenewDeadline, RetryPeriod and Lead must not be set.
 //
-// Its Strategy defaults to v1alpha1.Rollout, under which a new replica never replaces a running leader. A strategy that prefers a
+// config.Strategy defaults to v1alpha1.Rollout, under which a new replica never replaces a running leader. A strategy that prefers a
 // version stops the leader's manager, and with it the webhook server, before the replica that replaces it is ready. With a negative
 // FallbackAfter, the default is OldestEmulationVersion, the only strategy that kube-apiserver's own coordinator has.
 func New(config candidate.Config, restConfig *rest.Config, options manager.Options) (*Manager, error) {
@@ -98,11 +98,11 @@ func New(config candidate.Config, restConfig *rest.Config, options manager.Optio
 }
 
 // Start runs the manager until ctx is done, and then returns nil. If leadership ends before that, it returns an error, as with plain
-// leader election. After a hand-off, that error wraps candidate.ErrEndOfTerm. Either way the process must exit. In a Deployment, it is
-// restarted as a standby.
+// leader election. After a hand-off, that error wraps candidate.ErrEndOfTerm. Either way the process must exit. In a Deployment, the
+// container is restarted as a standby.
 func (m *Manager) Start(ctx context.Context) error {
 	err := m.Manager.Start(ctx)
-	// A manager aggregates why it stopped with a failure to stop.
+	// The manager returns an Aggregate only if its shutdown failed too.
 	_, failedToStop := errors.AsType[utilerrors.Aggregate](err)
 	if ctx.Err() != nil && errors.Is(err, candidate.ErrEndOfTerm) && !failedToStop {
 		// The hand-off coincided with a shutdown.
@@ -111,7 +111,8 @@ func (m *Manager) Start(ctx context.Context) error {
 	return err
 }
 
-// Term is Candidate.Term. It has the fencing token for what controllers write. Without leader election there is no term.
+// Term returns the current term, like Candidate.Term. The term has the fencing token for the controllers' writes. Without leader election
+// there is no term.
 func (m *Manager) Term() (candidate.Term, bool) {
 	if m.lock == nil {
 		return candidate.Term{}, false
@@ -119,7 +120,7 @@ func (m *Manager) Term() (candidate.Term, bool) {
 	return m.lock.Term()
 }
 
-// Check is Candidate.Check, for AddHealthzCheck. Without leader election it always passes.
+// Check is a liveness check for AddHealthzCheck, like Candidate.Check. Without leader election it always passes.
 func (m *Manager) Check(r *http.Request) error {
 	if m.lock == nil {
 		return nil

@@ -37,99 +37,99 @@ import (
 const defaultShutdownTimeout = 30 * time.Second
 
 // candidateConfig completes a candidate's configuration from the manager's options, and returns all conflicts between the two.
-func candidateConfig(c candidate.Config, restConfig *rest.Config, o manager.Options) (candidate.Config, error) {
-	faults := conflicts(c, o)
+func candidateConfig(config candidate.Config, restConfig *rest.Config, options manager.Options) (candidate.Config, error) {
+	errs := conflictingSettings(config, options)
 
-	c.RestConfig = cmp.Or(o.LeaderElectionConfig, restConfig)
-	c.Strategy = cmp.Or(c.Strategy, defaultStrategy(c))
+	config.RestConfig = cmp.Or(options.LeaderElectionConfig, restConfig)
+	config.Strategy = cmp.Or(config.Strategy, defaultStrategy(config))
 	var leaseErr, drainErr error
-	c.Namespace, c.LeaseName, leaseErr = plainLease(c.RestConfig, o)
-	c.DrainLimit, drainErr = drainLimit(c.DrainLimit, o.GracefulShutdownTimeout)
-	faults = append(faults, leaseErr, drainErr)
+	config.Namespace, config.LeaseName, leaseErr = plainElectionLease(config.RestConfig, options)
+	config.DrainLimit, drainErr = drainLimit(config.DrainLimit, options.GracefulShutdownTimeout)
+	errs = append(errs, leaseErr, drainErr)
 
-	timing := func(name string, option *time.Duration, standard time.Duration) time.Duration {
+	durationOption := func(name string, option *time.Duration, defaultValue time.Duration) time.Duration {
 		if option == nil {
-			return standard
+			return defaultValue
 		}
 		if *option <= 0 {
-			faults = append(faults, fmt.Errorf("option %s %s must be positive", name, *option))
+			errs = append(errs, fmt.Errorf("option %s %s must be positive", name, *option))
 		}
 		return *option
 	}
-	c.LeaseDuration = timing("LeaseDuration", o.LeaseDuration, candidate.DefaultLeaseDuration)
-	c.RenewDeadline = timing("RenewDeadline", o.RenewDeadline, candidate.DefaultRenewDeadline)
-	c.RetryPeriod = timing("RetryPeriod", o.RetryPeriod, candidate.DefaultRetryPeriod)
+	config.LeaseDuration = durationOption("LeaseDuration", options.LeaseDuration, candidate.DefaultLeaseDuration)
+	config.RenewDeadline = durationOption("RenewDeadline", options.RenewDeadline, candidate.DefaultRenewDeadline)
+	config.RetryPeriod = durationOption("RetryPeriod", options.RetryPeriod, candidate.DefaultRetryPeriod)
 
-	if c.Logger.IsZero() {
-		if o.Logger.IsZero() {
-			o.Logger = log.Log
+	if config.Logger.IsZero() {
+		if options.Logger.IsZero() {
+			options.Logger = log.Log
 		}
-		c.Logger = o.Logger.WithName("candidate")
+		config.Logger = options.Logger.WithName("candidate")
 	}
-	return c, errors.Join(faults...)
+	return config, errors.Join(errs...)
 }
 
-// defaultStrategy leaves a running leader alone, since its manager stops with its term. Sticky would not: it lets a release replace a
-// build without a version.
-func defaultStrategy(c candidate.Config) coordinationv1.CoordinatedLeaseStrategy {
-	if c.FallbackAfter < 0 {
-		// This candidate leads only if it is appointed, and kube-apiserver appoints by no other strategy.
+// defaultStrategy returns a strategy that does not replace a running leader, because the manager stops when its term ends. Sticky is not
+// enough: it lets a released version replace a build without a version.
+func defaultStrategy(config candidate.Config) coordinationv1.CoordinatedLeaseStrategy {
+	if config.FallbackAfter < 0 {
+		// This candidate leads only if it is appointed, and kube-apiserver's coordinator supports only this strategy.
 		return v1alpha1.OldestEmulationVersion
 	}
 	return v1alpha1.Rollout
 }
 
-// conflicts returns the settings that would have no effect. Replicas that still call ctrl.NewManager know only the options, so those
-// alone describe the Lease.
-func conflicts(c candidate.Config, o manager.Options) []error {
-	var faults []error
+// conflictingSettings returns an error for each setting that would have no effect. Only the manager's options may describe the Lease,
+// because replicas that still call ctrl.NewManager have no candidate.Config.
+func conflictingSettings(config candidate.Config, options manager.Options) []error {
+	var errs []error
 	for _, field := range []struct {
-		set          bool
+		isSet        bool
 		name, option string
 	}{
-		{c.RestConfig != nil, "RestConfig", "LeaderElectionConfig"},
-		{c.Namespace != "", "Namespace", "LeaderElectionNamespace"},
-		{c.LeaseName != "", "LeaseName", "LeaderElectionID"},
-		{c.LeaseDuration != 0, "LeaseDuration", "LeaseDuration"},
-		{c.RenewDeadline != 0, "RenewDeadline", "RenewDeadline"},
-		{c.RetryPeriod != 0, "RetryPeriod", "RetryPeriod"},
+		{config.RestConfig != nil, "RestConfig", "LeaderElectionConfig"},
+		{config.Namespace != "", "Namespace", "LeaderElectionNamespace"},
+		{config.LeaseName != "", "LeaseName", "LeaderElectionID"},
+		{config.LeaseDuration != 0, "LeaseDuration", "LeaseDuration"},
+		{config.RenewDeadline != 0, "RenewDeadline", "RenewDeadline"},
+		{config.RetryPeriod != 0, "RetryPeriod", "RetryPeriod"},
 	} {
-		if field.set {
-			faults = append(faults, fmt.Errorf("candidate.Config.%s must not be set: use the manager's option %s", field.name, field.option))
+		if field.isSet {
+			errs = append(errs, fmt.Errorf("candidate.Config.%s must not be set: use the manager's option %s", field.name, field.option))
 		}
 	}
-	if o.LeaderElectionResourceLockInterface != nil {
-		faults = append(faults, errors.New("option LeaderElectionResourceLockInterface must not be set: the candidate is the lock"))
+	if options.LeaderElectionResourceLockInterface != nil {
+		errs = append(errs, errors.New("option LeaderElectionResourceLockInterface must not be set: the candidate is the lock"))
 	}
-	if len(o.LeaderElectionLabels) > 0 {
-		faults = append(faults, errors.New("option LeaderElectionLabels must not be set: a candidate writes no labels on the Lease; "+
+	if len(options.LeaderElectionLabels) > 0 {
+		errs = append(errs, errors.New("option LeaderElectionLabels must not be set: a candidate writes no labels on the Lease; "+
 			"candidate.Config.Labels has those of its LeaseCandidate"))
 	}
-	return faults
+	return errs
 }
 
-// plainLease returns the Lease that ctrl.NewManager would use. It asks controller-runtime, so that the two cannot disagree. It makes no
-// request.
-func plainLease(restConfig *rest.Config, o manager.Options) (namespace, name string, err error) {
+// plainElectionLease returns the Lease that ctrl.NewManager would use. It calls controller-runtime's own code, so that the result is always
+// the same. It makes no API request.
+func plainElectionLease(restConfig *rest.Config, options manager.Options) (namespace, name string, err error) {
 	if restConfig == nil {
 		return "", "", errors.New("a rest.Config is required")
 	}
-	lock, err := leaderelection.NewResourceLock(rest.CopyConfig(restConfig), noEvents{}, leaderelection.Options{
+	lock, err := leaderelection.NewResourceLock(rest.CopyConfig(restConfig), noopRecorderProvider{}, leaderelection.Options{
 		LeaderElection:             true,
-		LeaderElectionResourceLock: o.LeaderElectionResourceLock,
-		LeaderElectionNamespace:    o.LeaderElectionNamespace,
-		LeaderElectionID:           o.LeaderElectionID,
+		LeaderElectionResourceLock: options.LeaderElectionResourceLock,
+		LeaderElectionNamespace:    options.LeaderElectionNamespace,
+		LeaderElectionID:           options.LeaderElectionID,
 	})
 	if err != nil {
 		return "", "", fmt.Errorf("finding the Lease by LeaderElectionID, LeaderElectionNamespace and LeaderElectionResourceLock: %w", err)
 	}
-	return strings.TrimSuffix(lock.Describe(), "/"+o.LeaderElectionID), o.LeaderElectionID, nil
+	return strings.TrimSuffix(lock.Describe(), "/"+options.LeaderElectionID), options.LeaderElectionID, nil
 }
 
-// noEvents is the event recorder of a lock that is never used.
-type noEvents struct{ recorder.Provider }
+// noopRecorderProvider provides no event recorder. It is for a lock that is never acquired.
+type noopRecorderProvider struct{ recorder.Provider }
 
-func (noEvents) GetEventRecorderFor(string) record.EventRecorder { return nil }
+func (noopRecorderProvider) GetEventRecorderFor(string) record.EventRecorder { return nil }
 
 // drainLimit returns how long a leader's runnables may take to stop, given candidate.Config.DrainLimit and GracefulShutdownTimeout.
 func drainLimit(limit time.Duration, timeout *time.Duration) (time.Duration, error) {
@@ -148,6 +148,9 @@ func drainLimit(limit time.Duration, timeout *time.Duration) (time.Duration, err
 	return *timeout, nil
 }
 
-// shutdownTimeout returns when the manager may give up waiting for its runnables. It then releases the lease, so the claim must have
-// expired: renewals end at DrainLimit. The limit is for standbys, which DrainLimit does not end.
-func shutdownTimeout(c candidate.Config) time.Duration { return c.DrainLimit + c.LeaseDuration }
+// shutdownTimeout returns how long the manager waits for its runnables to stop. The manager then releases the lease, so the claim must have
+// expired by then: renewals end at DrainLimit, and the last renewal lasts for LeaseDuration. The timeout is finite for the sake of
+// standbys, to which DrainLimit does not apply.
+func shutdownTimeout(config candidate.Config) time.Duration {
+	return config.DrainLimit + config.LeaseDuration
+}

@@ -197,7 +197,7 @@ linters:
         agent:
           <<: *layer
           files: ["!$test", "${base-path}/internal/agent/**"]
-          allow: [&agent github.com/lease-coordinator/coordinator/internal/agent, *api, *console, *httpclient, *pkg, *podinfo, *protocol, *strategy, *version]
+          allow: [&agent github.com/lease-coordinator/coordinator/internal/agent, *api, *candidacy, *console, *httpclient, *pkg, *podinfo, *protocol, *strategy, *version]
         cmd:
           <<: *layer
           files: ["!$test", "${base-path}/cmd/**"]

@@ -15,14 +15,16 @@
 package options
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 
+	validationfield "k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/client-go/rest"
 
+	"github.com/lease-coordinator/coordinator/internal/candidacy"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
@@ -70,7 +72,7 @@ func (d *draft) finish() (candidate.Config, error) {
 	switch {
 	case errors.As(err, &several):
 		for _, fault := range several.Unwrap() {
-			d.judge(fault.Error())
+			d.addLibraryError(fault)
 		}
 	case err != nil:
 		d.faults = append(d.faults, err)
@@ -81,23 +83,31 @@ func (d *draft) finish() (candidate.Config, error) {
 	return d.Config, nil
 }
 
-// word is a name in a message, or text in quotes, which may contain anything.
-var word = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|[A-Za-z]+`)
-
-// judge adds a fault that the library has found. It names fields, and people know flags.
-func (d *draft) judge(fault string) {
-	field := word.FindString(fault)
-	if by, ours := d.by[field]; ours && by == "" {
+// addLibraryError adds an error of candidate.New, with the names of flags in place of the names of fields. It drops the error if the
+// field already has a fault.
+func (d *draft) addLibraryError(err error) {
+	if labelErr, ok := errors.AsType[*validationfield.Error](err); ok {
+		renamed := *labelErr
+		renamed.Field = d.sourceName(labelErr.Field)
+		d.faults = append(d.faults, &renamed)
 		return
 	}
-	fault = word.ReplaceAllStringFunc(fault, func(word string) string {
-		if by := d.by[word]; by != "" {
-			return by
-		}
-		return word
-	})
-	if field == "BinaryVersion" {
-		fault += "; " + remedy
+	fieldErr, ok := errors.AsType[*candidacy.FieldError](err)
+	if !ok {
+		d.faults = append(d.faults, err)
+		return
 	}
-	d.faults = append(d.faults, errors.New(fault))
+	if source, known := d.by[fieldErr.Field]; known && source == "" {
+		return
+	}
+	renamed := *fieldErr
+	renamed.Field = d.sourceName(fieldErr.Field)
+	renamed.OtherField = d.sourceName(fieldErr.OtherField)
+	if fieldErr.Field == "BinaryVersion" {
+		renamed.Problem = fmt.Errorf("%w; %s", fieldErr.Problem, remedy)
+	}
+	d.faults = append(d.faults, &renamed)
 }
+
+// sourceName returns the flag or variable that has set the field, or else the field's own name.
+func (d *draft) sourceName(field string) string { return cmp.Or(d.by[field], field) }

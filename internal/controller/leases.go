@@ -28,27 +28,30 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// watchLeases returns the watches that show the ledger each Lease.
+// watchLeases creates the watches that pass Lease events to the ledger. Once every watch has either listed its Leases or been refused by
+// the API server, the ledger is notified that it has seen all Leases.
 func (r *Reconciler) watchLeases() []*listwatch.Watch {
 	sources := r.Scope.leaseSources()
-	var settled atomic.Int32
+	var settledSources atomic.Int32
 	for _, source := range sources {
-		settle := sync.OnceFunc(func() {
-			if int(settled.Add(1)) == len(sources) {
+		markSettled := sync.OnceFunc(func() {
+			if int(settledSources.Add(1)) == len(sources) {
 				r.Update((*ledger.Ledger).Watching)
 			}
 		})
-		leases := &listwatch.Mirror[coordinationv1.Lease]{Keep: r.keepLease, Changed: r.seeLease}
-		leases.Listed = func(before, after map[types.NamespacedName]*coordinationv1.Lease) {
-			r.seeLeases(before, after)
-			settle()
+		mirror := &listwatch.Mirror[coordinationv1.Lease]{Keep: r.keepLease, Changed: r.seeLease}
+		mirror.Listed = func(before, after map[types.NamespacedName]*coordinationv1.Lease) {
+			r.applyLeaseList(before, after)
+			markSettled()
 		}
-		source.Store, source.Refused = leases, func(error) { settle() }
+		source.Store = mirror
+		source.OnRefused = func(error) { markSettled() }
 		r.leaseWatches = append(r.leaseWatches, r.Watches.Add(source))
 	}
 	return r.leaseWatches
 }
 
+// keepLease returns the Lease in the form in which it is cached, or nil if the Lease is out of scope.
 func (r *Reconciler) keepLease(object client.Object) *coordinationv1.Lease {
 	if !r.Scope.has(object) {
 		return nil
@@ -58,7 +61,7 @@ func (r *Reconciler) keepLease(object client.Object) *coordinationv1.Lease {
 	return lease
 }
 
-// seeLease shows the ledger a Lease as it is now. Nearly all are renewals, thousands a second in a large cluster.
+// seeLease passes a Lease event to the ledger. Nearly all events are renewals: thousands per second in a large cluster.
 func (r *Reconciler) seeLease(_, after *coordinationv1.Lease, deleted bool) {
 	if deleted {
 		r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLeaseDeleted(after, false, now) })
@@ -67,8 +70,8 @@ func (r *Reconciler) seeLease(_, after *coordinationv1.Lease, deleted bool) {
 	r.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLease(after, now) })
 }
 
-// seeLeases shows the ledger a list, one Lease at a time, since elections wait meanwhile.
-func (r *Reconciler) seeLeases(before, after map[types.NamespacedName]*coordinationv1.Lease) {
+// applyLeaseList passes a full list to the ledger. It locks the ledger for one Lease at a time, because the lock blocks all elections.
+func (r *Reconciler) applyLeaseList(before, after map[types.NamespacedName]*coordinationv1.Lease) {
 	r.Update(func(l *ledger.Ledger, _ time.Time) { l.SeeLeasesListed() })
 	for _, lease := range after {
 		r.seeLease(nil, lease, false)

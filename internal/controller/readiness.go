@@ -25,34 +25,37 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 )
 
-// blindness is how long a coordinator whose watches have failed is still useful: it learns from conflicts what it does not see.
+// blindness is how long the coordinator stays ready after its watches have failed. For that long it can still work, because write conflicts
+// reveal the changes that it has missed.
 const blindness = 30 * time.Second
 
-// Ready returns an error unless the coordinator sees enough to coordinate: it has not listed all Leases yet, or has long seen nothing of
-// Leases or of candidates. If only one kind of LeaseCandidate or one namespace cannot be listed, it can still coordinate the others.
+// Ready returns an error if the coordinator has not listed all Leases yet, or if all its watches of Leases, or all its watches of
+// candidates, have been down for too long. If only one kind of LeaseCandidate or one namespace cannot be listed, the coordinator is ready,
+// because it can still coordinate the rest.
 func (r *Reconciler) Ready() error {
-	var leases, candidates []listwatch.Health
+	var leaseHealth, candidateHealth []listwatch.Health
 	for _, w := range r.leaseWatches {
 		health := w.Health()
-		leftOut := apierrors.IsForbidden(health.Err) && r.Process.LacksSomeNamespaces()
-		if !health.Listed && !leftOut {
+		skippedNamespace := apierrors.IsForbidden(health.Err) && r.Process.LacksSomeNamespaces()
+		if !health.Listed && !skippedNamespace {
 			return health.Fault()
 		}
-		leases = append(leases, health)
+		leaseHealth = append(leaseHealth, health)
 	}
 	for _, kind := range r.following() {
 		for _, w := range kind.watches {
-			candidates = append(candidates, w.Health())
+			candidateHealth = append(candidateHealth, w.Health())
 		}
 	}
-	return cmp.Or(seesAny(leases), seesAny(candidates))
+	return cmp.Or(checkAnyFresh(leaseHealth), checkAnyFresh(candidateHealth))
 }
 
-func seesAny(watches []listwatch.Health) error {
+// checkAnyFresh returns an error unless at least one of the watches was recently up to date.
+func checkAnyFresh(watches []listwatch.Health) error {
 	switch {
 	case len(watches) == 0:
 		return errors.New("waiting until both Leases and LeaseCandidates have been listed")
-	case slices.ContainsFunc(watches, func(h listwatch.Health) bool { return h.SeesWithin(blindness) }):
+	case slices.ContainsFunc(watches, func(h listwatch.Health) bool { return h.FreshWithin(blindness) }):
 		return nil
 	}
 	return watches[0].Fault()

@@ -29,19 +29,19 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
 )
 
-// Scope is the part of a cluster that a coordinator is responsible for. The zero value is all of it.
+// Scope is the part of a cluster that a coordinator is responsible for. The zero value is the whole cluster.
 type Scope struct {
-	// Namespaces are those that are coordinated; none means all.
+	// Namespaces lists the coordinated namespaces. Empty means all namespaces.
 	Namespaces []string
-	// Shard narrows them further.
+	// Shard restricts the scope to the namespaces of one shard.
 	Shard sharding.Shard
-	// Lock is the coordinator's own.
+	// Lock names the Lease that the coordinator uses for its own leader election.
 	Lock types.NamespacedName
 }
 
 var inTreeLock = types.NamespacedName{Namespace: v1alpha1.InTreeLockNamespace, Name: v1alpha1.InTreeLockName}
 
-// Watched returns the namespaces to watch each kind in. metav1.NamespaceAll stands for all.
+// Watched returns the namespaces to watch, or only metav1.NamespaceAll if all namespaces are coordinated.
 func (s Scope) Watched() []string {
 	if len(s.Namespaces) == 0 {
 		return []string{metav1.NamespaceAll}
@@ -49,13 +49,14 @@ func (s Scope) Watched() []string {
 	return s.Namespaces
 }
 
-// has reports whether an object is in the shard. Each coordinator also follows its own lock, and the in-tree coordinator's.
+// has reports whether an object is in the shard. The coordinator's own lock and the in-tree coordinator's lock are in every shard.
 func (s Scope) has(object client.Object) bool {
 	key := client.ObjectKeyFromObject(object)
 	return s.Shard.Has(key.Namespace) || key == inTreeLock || key == s.Lock
 }
 
-// source returns one of the sources that elections need. Only some API servers know the selector of a shard, and it may select too much.
+// source returns a required listwatch.Source for the kind. Callers must still filter objects with Scope.has: not every API server supports
+// shard selectors, and the selector may match too many objects.
 func (s Scope) source(kind string, list client.ObjectList, namespace string) listwatch.Source {
 	source := listwatch.Source{Kind: kind, List: list, Namespace: namespace, Required: true}
 	if s.Shard != (sharding.Shard{}) {
@@ -64,20 +65,21 @@ func (s Scope) source(kind string, list client.ObjectList, namespace string) lis
 	return source
 }
 
-// leaseSources returns those of all Leases except the kubelets'. The in-tree coordinator's lock shows whether that is active.
+// leaseSources returns the sources for the Leases in scope, without the kubelets' heartbeats. They always include the in-tree coordinator's
+// lock, which shows whether that coordinator is active.
 func (s Scope) leaseSources() (sources []listwatch.Source) {
-	add := func(namespace string, only fields.Selector) {
+	addSource := func(namespace string, selector fields.Selector) {
 		source := s.source("Leases", &coordinationv1.LeaseList{}, namespace)
-		source.Fields = only.String()
+		source.Fields = selector.String()
 		sources = append(sources, source)
 	}
 	if len(s.Namespaces) == 0 {
-		add(metav1.NamespaceAll, leaseapi.NotOfNodes)
+		addSource(metav1.NamespaceAll, leaseapi.NotOfNodes)
 	} else if !slices.Contains(s.Namespaces, inTreeLock.Namespace) {
-		add(inTreeLock.Namespace, fields.OneTermEqualSelector(metav1.ObjectNameField, inTreeLock.Name))
+		addSource(inTreeLock.Namespace, fields.OneTermEqualSelector(metav1.ObjectNameField, inTreeLock.Name))
 	}
 	for _, namespace := range s.Namespaces {
-		add(namespace, fields.Everything())
+		addSource(namespace, fields.Everything())
 	}
 	return sources
 }

@@ -33,49 +33,51 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// start runs a task in the background, in its turn.
-func (r *Reconciler) start(ctx context.Context, t ledger.Task) {
-	r.requestsFor(t).do(t.Key.Namespace, t.Urgent, func() time.Duration {
-		mode, done := r.mode()
-		defer done()
+// start queues a task to run in the background. The task sends the requests that the ledger returns, until none is left.
+func (r *Reconciler) start(ctx context.Context, task ledger.Task) {
+	r.requestsFor(task).do(task.Key.Namespace, task.Urgent, func() time.Duration {
+		mode, release := r.mode()
+		defer release()
 		var step ledger.Step
-		r.Update(func(l *ledger.Ledger, now time.Time) { step = l.Start(t, mode, now) })
+		r.Update(func(l *ledger.Ledger, now time.Time) { step = l.Start(task, mode, now) })
 		for step.Request != nil {
-			response := r.send(ctx, t.Key, step.Request)
+			response := r.send(ctx, task.Key, step.Request)
 			if response.Err != nil && ctx.Err() != nil {
-				// The coordinator is stopping: that is no failure to report.
+				// The coordinator is shutting down, so the error is not reported as a failure.
 				break
 			}
 			r.Update(func(l *ledger.Ledger, now time.Time) { step = l.Done(step.Request, response, now) })
 		}
 		return step.Rest
 	}, func() {
-		r.Update(func(l *ledger.Ledger, now time.Time) { l.Finish(t, now) })
+		r.Update(func(l *ledger.Ledger, now time.Time) { l.Finish(task, now) })
 	})
 }
 
-func (r *Reconciler) requestsFor(t ledger.Task) *requests {
+// requestsFor returns the request queue for the task. Each queue has its own concurrency limit.
+func (r *Reconciler) requestsFor(task ledger.Task) *requests {
 	switch {
-	case t.Candidate != nil:
+	case task.Candidate != nil:
 		return &r.asks
-	case t.Kind == ledger.ConfirmTask:
+	case task.Kind == ledger.ConfirmTask:
 		return &r.confirmations
-	case t.Urgent:
+	case task.Urgent:
 		return &r.writes
 	}
 	return &r.adoptions
 }
 
-var errNotFollowed = errors.New("this kind of LeaseCandidate is no longer served")
+var errKindNotServed = errors.New("this kind of LeaseCandidate is no longer served")
 
+// send executes one request of the ledger against the API server.
 func (r *Reconciler) send(ctx context.Context, key types.NamespacedName, request *ledger.Request) (response ledger.Response) {
 	ctx, cancel := context.WithTimeout(ctx, request.Timeout)
 	defer cancel()
-	c := request.Candidate
+	candidate := request.Candidate
 	var kind leaseapi.CandidateKind
-	if c != nil {
-		if kind = r.kindOf(c); kind == nil {
-			return ledger.Response{Err: errNotFollowed}
+	if candidate != nil {
+		if kind = r.kindOf(candidate); kind == nil {
+			return ledger.Response{Err: errKindNotServed}
 		}
 	}
 	switch request.Verb {
@@ -85,26 +87,27 @@ func (r *Reconciler) send(ctx context.Context, key types.NamespacedName, request
 		response.Lease, response.Err = leaseapi.WriteLease(ctx, r.Client, request.Before, request.Lease)
 	case ledger.GetCandidate:
 		object := kind.New()
-		if err := r.Client.Get(ctx, types.NamespacedName{Namespace: c.Namespace, Name: c.Name}, object); err == nil {
+		if err := r.Client.Get(ctx, types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.Name}, object); err == nil {
 			response.Candidate = kind.Candidate(object)
-		} else if !missing(err) {
-			response.Err = fmt.Errorf("reading candidate %s/%s after a conflict: %w", c.Namespace, c.Name, err)
+		} else if !isObjectNotFound(err) {
+			response.Err = fmt.Errorf("reading candidate %s/%s after a conflict: %w", candidate.Namespace, candidate.Name, err)
 		}
 	case ledger.ListPods:
 		response.Pods, response.Err = r.listPods(ctx, request.Pods)
 	case ledger.PingCandidate:
-		_, response.Err = kind.Ping(ctx, r.Client, c, request.PingTime)
+		_, response.Err = kind.Ping(ctx, r.Client, candidate, request.PingTime)
 	case ledger.DeleteCandidate:
-		response.Err = kind.Delete(ctx, r.Client, c)
+		response.Err = kind.Delete(ctx, r.Client, candidate)
 	}
 	return response
 }
 
+// getLease reads a Lease. If the Lease does not exist, the response has the API server's current resourceVersion instead.
 func (r *Reconciler) getLease(ctx context.Context, key types.NamespacedName) ledger.Response {
 	lease := &coordinationv1.Lease{}
 	err := r.Client.Get(ctx, key, lease)
-	if missing(err) {
-		// A list has a version even if it is empty. But where little is written, kube-apiserver takes 100 ms for it.
+	if isObjectNotFound(err) {
+		// Even an empty list has a resourceVersion. Get is tried first because a list takes 100 ms in a cluster with few writes.
 		var leases coordinationv1.LeaseList
 		if err = r.Client.List(ctx, &leases, client.InNamespace(key.Namespace), client.MatchingFields{"metadata.name": key.Name}); err == nil {
 			if len(leases.Items) == 0 {
@@ -119,7 +122,7 @@ func (r *Reconciler) getLease(ctx context.Context, key types.NamespacedName) led
 	return ledger.Response{Lease: lease}
 }
 
-// listPods is a consistent read. It is a list even for one name, since config/pods does not allow get.
+// listPods does a consistent read of the matching Pods. It lists even a single Pod, because the role in config/pods does not allow get.
 func (r *Reconciler) listPods(ctx context.Context, query ledger.PodQuery) ([]*corev1.Pod, error) {
 	options := metav1.ListOptions{LabelSelector: query.Selector}
 	if query.Name != "" {
@@ -136,4 +139,5 @@ func (r *Reconciler) listPods(ctx context.Context, query ledger.PodQuery) ([]*co
 	return pods, nil
 }
 
-func missing(err error) bool { return apierrors.IsNotFound(err) && !leaseapi.NotServed(err) }
+// isObjectNotFound reports whether the error means that the object does not exist, rather than that its kind is not served.
+func isObjectNotFound(err error) bool { return apierrors.IsNotFound(err) && !leaseapi.NotServed(err) }

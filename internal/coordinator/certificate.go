@@ -24,45 +24,47 @@ import (
 )
 
 const (
-	// certificateNotice is how long before its expiry a client certificate is due for renewal.
-	certificateNotice = 30 * 24 * time.Hour
-	// certificateReminder is the time between two warnings. Kubernetes keeps an event for an hour, and doctor believes a warning for half that.
-	certificateReminder = 10 * time.Minute
-	// certificatePeriod is the time between two looks at the certificate. A look sends no request.
-	certificatePeriod = 2 * time.Second
+	// certificateRenewalWindow is how long before its expiry a client certificate is due for renewal.
+	certificateRenewalWindow = 30 * 24 * time.Hour
+	// certificateWarningInterval is the time between two warnings. Kubernetes keeps an event for an hour, and the doctor command ignores
+	// warnings older than half an hour.
+	certificateWarningInterval = 10 * time.Minute
+	// certificateCheckInterval is the time between two checks of the certificate. A check sends no request.
+	certificateCheckInterval = 2 * time.Second
 )
 
 // validity is the period in which a certificate is valid.
-type validity struct{ from, until time.Time }
+type validity struct{ notBefore, notAfter time.Time }
 
-// due reports whether the certificate should have been renewed by now. A short-lived one is due only in the last quarter of its life,
-// since tools that rotate certificates, such as cert-manager, do so when a third is left.
-func (v validity) due(now time.Time) bool {
-	return v.until.Sub(now) <= min(certificateNotice, v.until.Sub(v.from)/4)
+// dueForRenewal reports whether the certificate should have been renewed by now. A short-lived certificate is due only in the last quarter
+// of its lifetime, because tools such as cert-manager rotate certificates when a third is left.
+func (v validity) dueForRenewal(now time.Time) bool {
+	return v.notAfter.Sub(now) <= min(certificateRenewalWindow, v.notAfter.Sub(v.notBefore)/4)
 }
 
-// certificateMonitor tells when the client certificate expires: once for each certificate, and repeatedly while it is due for renewal.
-// It runs on standbys too, since each has a certificate of its own. Its exported fields must be set before it starts.
+// certificateMonitor reports when the client certificate expires: once for each certificate, and repeatedly while it is due for renewal. It
+// also runs on standby coordinators, since each has its own certificate. Its exported fields must be set before it starts.
 type certificateMonitor struct {
-	// Expiry returns when the certificate in use expires; zero if there is none.
+	// Expiry returns when the certificate in use expires, or zero if there is no certificate.
 	Expiry func() time.Time
-	Tell   func(ctx context.Context, expiry time.Time, due bool)
+	// Tell is called to report the expiry.
+	Tell func(ctx context.Context, expiry time.Time, dueForRenewal bool)
 
-	// loaded is of the certificate that was read last, which need not be in use.
-	loaded atomic.Pointer[validity]
+	// lastLoaded is the validity of the most recently loaded certificate, which is not necessarily the one in use.
+	lastLoaded atomic.Pointer[validity]
 }
 
-// observing returns a function that loads what load does, and notes the validity of its certificate.
+// observing wraps load so that the monitor records the validity of each certificate that is loaded.
 func (m *certificateMonitor) observing(load func() (*rest.Config, error)) func() (*rest.Config, error) {
 	return func() (*rest.Config, error) {
 		config, err := load()
 		if err != nil {
 			return nil, err
 		}
-		// The transport reports a certificate that cannot be read.
+		// Errors are ignored here, because package transport reports an unreadable certificate.
 		if rest.LoadTLSFiles(config) == nil {
 			if chain, err := cert.ParseCertsPEM(config.CertData); err == nil {
-				m.loaded.Store(&validity{from: chain[0].NotBefore, until: chain[0].NotAfter})
+				m.lastLoaded.Store(&validity{notBefore: chain[0].NotBefore, notAfter: chain[0].NotAfter})
 			}
 		}
 		return config, nil
@@ -74,25 +76,25 @@ func (m *certificateMonitor) NeedLeaderElection() bool { return false }
 
 // Start monitors until ctx is done.
 func (m *certificateMonitor) Start(ctx context.Context) error {
-	ticker := time.NewTicker(certificatePeriod)
+	ticker := time.NewTicker(certificateCheckInterval)
 	defer ticker.Stop()
 	var current validity
-	var warned time.Time
+	var lastWarning time.Time
 	for {
 		expiry := m.Expiry()
 		now := time.Now()
-		changed := !expiry.Equal(current.until)
+		changed := !expiry.Equal(current.notAfter)
 		if changed {
-			current = m.validityUntil(expiry)
-			warned = time.Time{}
+			current = m.validityFor(expiry)
+			lastWarning = time.Time{}
 		}
 		switch {
 		case expiry.IsZero():
-		case current.due(now) && now.Sub(warned) >= certificateReminder:
+		case current.dueForRenewal(now) && now.Sub(lastWarning) >= certificateWarningInterval:
 			m.Tell(ctx, expiry, true)
-			warned = now
+			lastWarning = now
 		case changed:
-			// Also at the start, where it ends the warning of the process before this one.
+			// This also happens at startup, where the event supersedes any warning from the previous process.
 			m.Tell(ctx, expiry, false)
 		}
 		select {
@@ -103,10 +105,10 @@ func (m *certificateMonitor) Start(ctx context.Context) error {
 	}
 }
 
-// validityUntil returns the validity of the certificate with that expiry. If its start is not known, it counts as long-lived.
-func (m *certificateMonitor) validityUntil(expiry time.Time) validity {
-	if loaded := m.loaded.Load(); loaded != nil && loaded.until.Equal(expiry) {
-		return *loaded
+// validityFor returns the validity of the certificate with the given expiry. If notBefore is unknown, the certificate counts as long-lived.
+func (m *certificateMonitor) validityFor(expiry time.Time) validity {
+	if lastLoaded := m.lastLoaded.Load(); lastLoaded != nil && lastLoaded.notAfter.Equal(expiry) {
+		return *lastLoaded
 	}
-	return validity{until: expiry}
+	return validity{notAfter: expiry}
 }

@@ -25,28 +25,29 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/config"
 )
 
-// metricsOptions has the manager's metrics server serve /metrics by that handler. Only a filter can replace its own.
-func metricsOptions(o *config.Configuration, metrics http.Handler) metricsserver.Options {
-	provider := func(api *rest.Config, client *http.Client) (metricsserver.Filter, error) {
-		if !o.MetricsSecure {
-			return func(_ logr.Logger, others http.Handler) (http.Handler, error) {
-				return withMetrics(metrics, others), nil
+// metricsOptions returns options that make the manager's metrics server use the given handler for /metrics. A filter is the only way to
+// replace controller-runtime's built-in handler.
+func metricsOptions(configuration *config.Configuration, metrics http.Handler) metricsserver.Options {
+	filterProvider := func(apiConfig *rest.Config, client *http.Client) (metricsserver.Filter, error) {
+		if !configuration.MetricsSecure {
+			return func(_ logr.Logger, fallback http.Handler) (http.Handler, error) {
+				return withMetrics(metrics, fallback), nil
 			}, nil
 		}
-		authorize, err := filters.WithAuthenticationAndAuthorization(api, client)
+		authorize, err := filters.WithAuthenticationAndAuthorization(apiConfig, client)
 		if err != nil {
 			return nil, err
 		}
-		return func(logger logr.Logger, others http.Handler) (http.Handler, error) {
-			return authorize(logger, withMetrics(metrics, others))
+		return func(logger logr.Logger, fallback http.Handler) (http.Handler, error) {
+			return authorize(logger, withMetrics(metrics, fallback))
 		}, nil
 	}
-	return metricsserver.Options{BindAddress: o.MetricsAddress, SecureServing: o.MetricsSecure, FilterProvider: provider}
+	return metricsserver.Options{BindAddress: configuration.MetricsAddress, SecureServing: configuration.MetricsSecure, FilterProvider: filterProvider}
 }
 
-func withMetrics(metrics, others http.Handler) http.Handler {
+func withMetrics(metrics, fallback http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/metrics", metrics)
-	mux.Handle("/", others)
+	mux.Handle("/", fallback)
 	return mux
 }

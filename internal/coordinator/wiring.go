@@ -43,7 +43,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
-// coordinator has the parts, and connects them: what one reports, it passes on to others.
+// coordinator holds the components of the process, and forwards notifications between them.
 type coordinator struct {
 	lock         types.NamespacedName
 	logger       logr.Logger
@@ -61,7 +61,7 @@ type coordinator struct {
 	metrics       *telemetry.Metrics
 }
 
-// mayWrite reports whether this coordinator writes what no election depends on.
+// mayWrite reports whether this coordinator may write histories and policy statuses: it is active, and not in dry-run mode.
 func (c *coordinator) mayWrite() bool {
 	done, active := c.leadership.Act()
 	if active {
@@ -70,7 +70,7 @@ func (c *coordinator) mayWrite() bool {
 	return active && !c.DryRun()
 }
 
-// These implement controller.Process.
+// The following methods implement controller.Process.
 
 func (c *coordinator) Act() (done func(), active bool) { return c.leadership.Act() }
 func (c *coordinator) Settings() *policy.Settings      { return c.configuration.Settings() }
@@ -80,22 +80,22 @@ func (c *coordinator) Reprobe()                        { c.prober.Wake() }
 
 func (c *coordinator) PoliciesTouched(keys []types.NamespacedName) { c.policies.Touch(keys...) }
 
-func (c *coordinator) Reported(ctx context.Context, r ledger.Report) {
-	switch o := r.Outcome.(type) {
+func (c *coordinator) Reported(ctx context.Context, report ledger.Report) {
+	switch outcome := report.Outcome.(type) {
 	case ledger.Began, ledger.Lost:
-		c.history.Changed(r.Key)
+		c.history.Changed(report.Key)
 	case ledger.Written:
-		// The coordinator says only afterwards how the holder of an adopted lease came to lead.
-		if o.Reason == election.ReasonAcquired {
-			c.history.Changed(r.Key)
+		// For an adopted lease, the coordinator records why the holder leads only after the term has begun.
+		if outcome.Reason == election.ReasonAcquired {
+			c.history.Changed(report.Key)
 		}
 	case ledger.Rested:
-		c.history.Rested(r.Key, o.Decision)
+		c.history.Rested(report.Key, outcome.Decision)
 	case ledger.Forgotten:
-		c.history.Forget(r.Key)
+		c.history.Forget(report.Key)
 	case ledger.Restored:
 		c.watches.Relist()
-		c.tell(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.ServerRestored(lock) })
+		c.emitOnLock(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.ServerRestored(lock) })
 	}
 }
 
@@ -109,23 +109,23 @@ func (c *coordinator) KeepFields(kept bool) bool {
 	return kept
 }
 
-// Follow implements capabilities.Worker. The coordinator competes for its lock only after this, once it has seen candidates.
+// Follow implements capabilities.Worker. The coordinator competes for its lock only after Follow has listed the candidates.
 func (c *coordinator) Follow(ctx context.Context, kinds []leaseapi.CandidateKind) (late []leaseapi.CandidateKind) {
 	c.policies.AwaitAnswer(ctx)
 	return c.reconciler.Follow(ctx, kinds)
 }
 
-// elected catches up with all that a standby leaves undone.
+// elected is called when this coordinator becomes active. It triggers the work that a standby coordinator skips.
 func (c *coordinator) elected() {
 	c.reconciler.Update((*ledger.Ledger).Activated)
 	c.history.CatchUp()
 	c.policies.TouchAll()
 }
 
-// restored tells the ledger what a watch has found.
-func (c *coordinator) restored(known, shown uint64) {
+// restored notifies the ledger that a watch has detected a restore of etcd.
+func (c *coordinator) restored(seenVersion, serverVersion uint64) {
 	c.reconciler.Update(func(l *ledger.Ledger, now time.Time) {
-		l.SeeRestore(c.lock, ledger.Restored{Known: known, Shown: shown}, now)
+		l.SeeRestore(c.lock, ledger.Restored{Known: seenVersion, Shown: serverVersion}, now)
 	})
 }
 
@@ -135,10 +135,10 @@ func (c *coordinator) readLock(ctx context.Context) error {
 
 // Changed implements capabilities.Worker.
 func (c *coordinator) Changed(ctx context.Context, note string) {
-	c.tell(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.ServerChanged(lock, note) })
+	c.emitOnLock(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.ServerChanged(lock, note) })
 }
 
-// monitored yields the explanations that the metrics of single leases are computed from. On a standby there are none.
+// monitored yields the explanations from which the per-lease metrics are computed. It yields nothing on a standby coordinator.
 func (c *coordinator) monitored(yield func(*election.Explanation) bool) {
 	if done, active := c.leadership.Act(); active {
 		done()
@@ -146,18 +146,18 @@ func (c *coordinator) monitored(yield func(*election.Explanation) bool) {
 	}
 }
 
-// configurationChanged enqueues every lease, and probes the API server, since the rights that are needed may have changed.
-func (c *coordinator) configurationChanged(o *config.Configuration) {
-	c.setVerbosity(o.Verbosity)
+// configurationChanged enqueues every lease, and probes the API server, since the required permissions may have changed.
+func (c *coordinator) configurationChanged(configuration *config.Configuration) {
+	c.setVerbosity(configuration.Verbosity)
 	c.reconciler.Update(func(l *ledger.Ledger, _ time.Time) { l.DecideAll() })
 	c.policies.TouchAll()
 	c.prober.Wake()
 }
 
-// tellConfiguration emits the event of a changed configuration file.
-func (c *coordinator) tellConfiguration(ctx context.Context, inForce bool, note string) {
-	c.tell(ctx, func(lock *coordinationv1.Lease) {
-		if inForce {
+// tellConfiguration emits an event that says whether a changed configuration file was applied or rejected.
+func (c *coordinator) tellConfiguration(ctx context.Context, applied bool, note string) {
+	c.emitOnLock(ctx, func(lock *coordinationv1.Lease) {
+		if applied {
 			c.reconciler.Outcomes.Events.ConfigurationReloaded(lock, note)
 		} else {
 			c.reconciler.Outcomes.Events.ConfigurationRefused(lock, note)
@@ -165,31 +165,34 @@ func (c *coordinator) tellConfiguration(ctx context.Context, inForce bool, note 
 	})
 }
 
-// tellCertificate emits the event of when the client certificate expires, and logs it if the certificate is due for renewal.
-func (c *coordinator) tellCertificate(ctx context.Context, expiry time.Time, due bool) {
-	if due {
+// tellCertificate emits an event with the expiry of the client certificate, and also logs the expiry if renewal is due.
+func (c *coordinator) tellCertificate(ctx context.Context, expiry time.Time, dueForRenewal bool) {
+	if dueForRenewal {
 		c.logger.Info("Client certificate is due for renewal; generate the kubeconfig again", "expiry", expiry.UTC().Format(time.RFC3339))
 	}
-	// Without a name, the event still has its reporting instance.
+	// If the host name is unavailable, the event's reportingInstance still identifies this coordinator.
 	host, _ := os.Hostname()
-	c.tell(ctx, func(lock *coordinationv1.Lease) { c.reconciler.Outcomes.Events.Certificate(lock, host, expiry, due) })
+	c.emitOnLock(ctx, func(lock *coordinationv1.Lease) {
+		c.reconciler.Outcomes.Events.Certificate(lock, host, expiry, dueForRenewal)
+	})
 }
 
-// tell emits an event on the coordinator's own lock.
-func (c *coordinator) tell(ctx context.Context, emit func(*coordinationv1.Lease)) {
+// emitOnLock calls emit with the coordinator's own lock, which is the Lease that events about the coordinator refer to.
+func (c *coordinator) emitOnLock(ctx context.Context, emit func(*coordinationv1.Lease)) {
 	ctx, cancel := context.WithTimeout(ctx, transport.RequestTimeout)
 	defer cancel()
 	lock := &coordinationv1.Lease{}
 	if err := c.reader.Get(ctx, c.lock, lock); err != nil {
 		// Without a UID, kubectl describe does not show the event, but kubectl events does.
 		lock = &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: c.lock.Namespace, Name: c.lock.Name}}
-		// Events on the same version of an object are merged into one, with the note of the first.
+		// Make up a unique resourceVersion. Otherwise the recorder merges these events, and keeps only the first note.
 		lock.ResourceVersion = strconv.FormatInt(time.Now().UnixNano(), 10)
 	}
 	emit(lock)
 }
 
-// lockFailed tells the ledger of a possible outage or restore, and probes the API server if a right to the lock is missing.
+// lockFailed handles a failed request for the lock. It notifies the ledger, since the error may indicate an outage or a restore of etcd,
+// and probes the API server if a permission is missing.
 func (c *coordinator) lockFailed(err error) {
 	c.reconciler.Update(func(l *ledger.Ledger, now time.Time) {
 		if l.SeeFailure(err, now); leaseapi.Conflict(err) {
@@ -201,23 +204,23 @@ func (c *coordinator) lockFailed(err error) {
 	}
 }
 
-// lockWritten tells the ledger how fast the API server is.
-func (c *coordinator) lockWritten(took time.Duration) {
-	c.reconciler.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLockWritten(took, now) })
+// lockWritten reports the latency of a write of the lock to the ledger.
+func (c *coordinator) lockWritten(latency time.Duration) {
+	c.reconciler.Update(func(l *ledger.Ledger, now time.Time) { l.SeeLockWritten(latency, now) })
 }
 
-// problem returns what keeps the coordinator from its work, on standbys too: missing rights, failing reads and watches, or a
-// lock that cannot be written.
+// problem returns why the coordinator, active or standby, cannot work: missing permissions, failing reads or watches, or a lock that cannot
+// be written.
 func (c *coordinator) problem() error {
-	blind, _ := c.watches.Faults()
-	return errors.Join(c.prober.Problem(), blind, c.watchdog.Problem(), c.leadership.Refused())
+	watchErr, _ := c.watches.Faults()
+	return errors.Join(c.prober.Problem(), watchErr, c.watchdog.Problem(), c.leadership.Refused())
 }
 
-// conditions says what the API server supports, and which of the optional watches are missing.
+// conditions returns lines that describe what the API server supports, and which optional watches are failing.
 func (c *coordinator) conditions() []string {
 	lines := c.prober.Found().Conditions()
-	if _, optional := c.watches.Faults(); optional != nil && lines != nil {
-		lines = append(lines, "working without: "+optional.Error())
+	if _, optionalErr := c.watches.Faults(); optionalErr != nil && lines != nil {
+		lines = append(lines, "working without: "+optionalErr.Error())
 	}
 	return lines
 }

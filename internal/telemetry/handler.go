@@ -32,19 +32,19 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 )
 
-// Handler serves the metrics of a registry, and those of single leases. explanations is read at each scrape; it is empty on a
-// coordinator that is not the active one, so that sums over all coordinators count each lease once.
+// Handler serves the metrics of a registry, and the per-lease metrics. explanations is read at each scrape. It is empty on a standby
+// coordinator, so that sums over all coordinators count each lease once.
 //
-// promhttp builds, checks and sorts all series in memory before it writes one, which takes about 6 KiB for each lease. So it only
-// serves the protobuf formats, and text is streamed.
+// promhttp builds, checks and sorts all series in memory before it writes any, which takes about 6 KiB per lease. Handler therefore uses
+// promhttp only for the protobuf formats, and streams the text format itself.
 func Handler(registry prometheus.Gatherer, explanations iter.Seq[*election.Explanation]) http.Handler {
-	leases := prometheus.NewRegistry()
-	leases.MustRegister(leaseCollector(explanations))
-	gathering := promhttp.HandlerFor(prometheus.Gatherers{registry, leases}, promhttp.HandlerOpts{})
+	leaseRegistry := prometheus.NewRegistry()
+	leaseRegistry.MustRegister(leaseCollector(explanations))
+	promHandler := promhttp.HandlerFor(prometheus.Gatherers{registry, leaseRegistry}, promhttp.HandlerOpts{})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		format := expfmt.NegotiateAccept(r.Header, expfmt.DefaultAcceptedFormats()...)
 		if format.FormatType() != expfmt.TypeTextPlain {
-			gathering.ServeHTTP(w, r)
+			promHandler.ServeHTTP(w, r)
 			return
 		}
 		families, err := registry.Gather()
@@ -56,14 +56,14 @@ func Handler(registry prometheus.Gatherer, explanations iter.Seq[*election.Expla
 		body := io.Writer(w)
 		if acceptsGzip(r.Header) {
 			w.Header().Set("Content-Encoding", "gzip")
-			// The level is valid. An error in writing means that the client has gone.
-			compressed, _ := gzip.NewWriterLevel(w, gzip.BestSpeed)
-			defer compressed.Close()
-			body = compressed
+			// NewWriterLevel fails only for an invalid level. Write errors are ignored, because they mean that the client has disconnected.
+			gzipWriter, _ := gzip.NewWriterLevel(w, gzip.BestSpeed)
+			defer gzipWriter.Close()
+			body = gzipWriter
 		}
-		text := bufio.NewWriterSize(body, 32<<10)
-		defer text.Flush()
-		encoder := expfmt.NewEncoder(text, format)
+		buffered := bufio.NewWriterSize(body, 32<<10)
+		defer buffered.Flush()
+		encoder := expfmt.NewEncoder(buffered, format)
 		for _, family := range families {
 			if encoder.Encode(family) != nil {
 				return
@@ -71,7 +71,7 @@ func Handler(registry prometheus.Gatherer, explanations iter.Seq[*election.Expla
 		}
 		samples := leaseCollector(explanations).samples()
 		for _, m := range leaseMetrics {
-			m.writeText(text, samples)
+			m.writeText(buffered, samples)
 		}
 	})
 }
@@ -82,21 +82,21 @@ func acceptsGzip(header http.Header) bool {
 
 var labelEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
 
-// writeText writes the metric as expfmt does, with its labels in alphabetical order. A bufio.Writer keeps its first error.
+// writeText writes the metric in expfmt's text format, with its labels in alphabetical order. Write errors stay in the bufio.Writer.
 func (m *leaseMetric) writeText(w *bufio.Writer, samples []*leaseSample) {
-	order := make([]int, len(m.Labels))
+	labelOrder := make([]int, len(m.Labels))
 	for i, name := range slices.Sorted(slices.Values(m.Labels)) {
-		order[i] = slices.Index(m.Labels, name)
+		labelOrder[i] = slices.Index(m.Labels, name)
 	}
-	described := false
+	headerWritten := false
 	m.eachSeries(samples, func(value float64, labels []string) {
-		if !described {
+		if !headerWritten {
 			fmt.Fprintf(w, "# HELP %s %s\n# TYPE %s %s\n", m.Name, m.Help, m.Name, m.Type)
-			described = true
+			headerWritten = true
 		}
 		line := append(w.AvailableBuffer(), m.Name...)
 		separator := byte('{')
-		for _, i := range order {
+		for _, i := range labelOrder {
 			line = append(append(line, separator), m.Labels[i]...)
 			line = append(append(line, `="`...), labelEscaper.Replace(labels[i])...)
 			line = append(line, '"')

@@ -23,7 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// policyCollector computes a series for each LeasePolicy when it is scraped, so that a deleted policy leaves none behind.
+// policyCollector computes a series for each LeasePolicy at scrape time, so that a deleted policy leaves no stale series.
 type policyCollector struct {
 	desc       *prometheus.Desc
 	conditions atomic.Pointer[iter.Seq2[types.NamespacedName, metav1.Condition]]
@@ -37,7 +37,7 @@ func newPolicyCollector(d *definer) *policyCollector {
 	return c
 }
 
-// ShowPolicies sets where the condition Ready of each LeasePolicy comes from. It is read at each scrape.
+// ShowPolicies sets the source of the Ready condition of each LeasePolicy. The source is read at each scrape.
 func (m *Metrics) ShowPolicies(conditions iter.Seq2[types.NamespacedName, metav1.Condition]) {
 	m.policies.conditions.Store(&conditions)
 }

@@ -26,23 +26,23 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// UpToDate returns the stored terms of a lease with what the Lease itself shows now.
-func UpToDate(stored []v1alpha1.LeaseTerm, l *coordinationv1.Lease, x *election.Explanation) []v1alpha1.LeaseTerm {
-	if present, ok := term.Shown(l); ok {
-		stored = term.Add(stored, place(present, x), nil)
+// UpToDate returns the stored terms of a lease, updated with the current state of the Lease object.
+func UpToDate(stored []v1alpha1.LeaseTerm, lease *coordinationv1.Lease, explanation *election.Explanation) []v1alpha1.LeaseTerm {
+	if current, ok := term.Shown(lease); ok {
+		stored = term.Add(stored, withCandidateDetails(current, explanation), nil)
 	}
-	return term.Settle(stored, l, x.VacantSince())
+	return term.Settle(stored, lease, explanation.VacantSince())
 }
 
-// describer adds to a term what only the candidates and the coordinator's choice say about it.
-func describer(x *election.Explanation) term.Describer {
-	return func(t v1alpha1.LeaseTerm, c term.Choice) v1alpha1.LeaseTerm {
-		if c.Candidate == x.NameOf(t.Holder) && t.Reason != protocol.ChangeInTree {
-			if t.Sentence = c.Sentence; t.Reason == protocol.ChangeRequested {
-				t.ByReason = c.ByReason
+// describer returns a term.Describer that adds to a term the candidate's details, and the coordinator's reason for choosing it.
+func describer(explanation *election.Explanation) term.Describer {
+	return func(t v1alpha1.LeaseTerm, choice term.Choice) v1alpha1.LeaseTerm {
+		if choice.Candidate == explanation.NameOf(t.Holder) && t.Reason != protocol.ChangeInTree {
+			if t.Sentence = choice.Sentence; t.Reason == protocol.ChangeRequested {
+				t.ByReason = choice.ByReason
 			}
 		}
-		return place(t, x)
+		return withCandidateDetails(t, explanation)
 	}
 }
 
@@ -57,24 +57,24 @@ func statusOf(terms []v1alpha1.LeaseTerm) v1alpha1.LeaseHistoryStatus {
 	return v1alpha1.LeaseHistoryStatus{Since: terms[0].Ended, Terms: terms}
 }
 
-// place adds what only the candidate knows to its term.
-func place(t v1alpha1.LeaseTerm, x *election.Explanation) v1alpha1.LeaseTerm {
-	name := x.NameOf(t.Holder)
-	for _, c := range x.Ranking {
-		if c.Name != name {
+// withCandidateDetails returns the term with the Pod, node and version of the candidate that holds it.
+func withCandidateDetails(t v1alpha1.LeaseTerm, explanation *election.Explanation) v1alpha1.LeaseTerm {
+	name := explanation.NameOf(t.Holder)
+	for _, candidate := range explanation.Ranking {
+		if candidate.Name != name {
 			continue
 		}
-		if c.Pod != nil {
+		if candidate.Pod != nil {
 			t.Pod = name
 		}
-		if t.Node = c.Node; !c.Binary.Unreleased() {
-			t.Version = c.Binary.Text
+		if t.Node = candidate.Node; !candidate.Binary.Unreleased() {
+			t.Version = candidate.Binary.Text
 		}
 	}
 	return t
 }
 
-// Sentence says why a term began, for people.
+// Sentence returns a human-readable explanation of why a term began.
 func Sentence(t v1alpha1.LeaseTerm) string {
 	switch {
 	case t.By != "" && t.ByReason != "":
@@ -97,7 +97,7 @@ func Sentence(t v1alpha1.LeaseTerm) string {
 	return cmp.Or(election.Reason(t.Reason).Meaning(), t.Reason)
 }
 
-// gapCauses complete a sentence about a leader that did not renew.
+// gapCauses maps the reason for a missed renewal to the clause that ends a GapSentence.
 var gapCauses = map[string]string{
 	v1alpha1.EndAPIServerUnavailable: "the API server was unavailable to all leaders",
 	v1alpha1.EndAPIServerRestarted:   "kube-apiserver restarted on its node",
@@ -110,12 +110,12 @@ var gapCauses = map[string]string{
 	v1alpha1.EndNodeLost:             "its node stopped reporting, or restarted",
 }
 
-// GapSentence says how long a gap was, and why, for people.
-func GapSentence(g v1alpha1.RenewalGap) string {
-	return "did not renew for " + g.Duration.Round(time.Second).String() + ": " + cmp.Or(gapCauses[g.Reason], g.Reason)
+// GapSentence returns a human-readable description of how long a leader did not renew its lease, and why.
+func GapSentence(gap v1alpha1.RenewalGap) string {
+	return "did not renew for " + gap.Duration.Round(time.Second).String() + ": " + cmp.Or(gapCauses[gap.Reason], gap.Reason)
 }
 
-// Survived returns the gaps after which the term went on.
+// Survived returns the renewal gaps that did not end the term.
 func Survived(t v1alpha1.LeaseTerm) []v1alpha1.RenewalGap {
 	gaps := t.RenewalGaps()
 	if n := len(gaps); n > 0 && gaps[n-1].Reason == t.EndReason {

@@ -12,13 +12,13 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package listwatch is how the coordinator lists and watches every kind. It does not know what the objects are for.
+// Package listwatch lists and watches all kinds that the coordinator reads. It is independent of what the objects are used for.
 //
 // Guarantees:
-//   - An error is never an empty list. A Store keeps what it has until a list has succeeded, and takes each list as a whole.
-//   - Whatever has failed is tried again after about a second. An informer's back-off grows to a minute, which is longer than a lease lasts.
-//   - A refusal counts only once it has lasted, because a starting API server refuses everything until it has read its roles.
-//   - A watch that is resumed from a version which the API server no longer has reached, as after a restore of etcd, is noticed. Such a
-//     watch stays open and silent.
-//   - Lists are read in pages, so that only what a Store keeps of each object stays in memory.
+//   - An error never appears as an empty list. A Store keeps its contents until a list succeeds, and applies each list as a whole.
+//   - A failed request is retried after about a second. An informer's back-off grows to a minute, which is longer than a lease lasts.
+//   - A refusal is reported only if it persists, because a starting API server forbids everything until it has loaded its RBAC roles.
+//   - A watch that resumes from a resourceVersion ahead of the API server's, as after a restore of etcd, is detected. Such a watch would
+//     otherwise stay open without delivering events.
+//   - Lists are read in pages, so that only the part of each object that a Store caches stays in memory.
 package listwatch

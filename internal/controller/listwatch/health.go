@@ -20,62 +20,64 @@ import (
 )
 
 const (
-	// briefly is how long a watch may be missing before that is a fault.
-	briefly = 10 * time.Second
-	// usualGap is how long it may take to begin a watch after a list or after the last watch, if nothing is amiss.
-	usualGap = 500 * time.Millisecond
-	// catchUp is how long a watch takes to show what has changed in a longer gap. The API server does not say when it is done.
-	catchUp = time.Second
+	// faultGracePeriod is how long a watch may be down before Fault reports an error.
+	faultGracePeriod = 10 * time.Second
+	// normalWatchGap is the longest normal delay between the end of a list or watch and the start of the next watch.
+	normalWatchGap = 500 * time.Millisecond
+	// catchUpTime is how long a watch is assumed to need to replay the events of a longer gap. The API server does not signal when the replay
+	// is complete.
+	catchUpTime = time.Second
 )
 
 // Health is the state of one watch at one time.
 type Health struct {
-	// Listed is set once the Store has taken a list.
+	// Listed is true once the Store has received a complete list.
 	Listed bool
-	// Err is the last failure since the watch was open; nil if there was none.
+	// Err is the most recent error, or nil if there has been none since a watch request last succeeded.
 	Err error
 
 	kind string
-	// blindSince is zero while the watch is open.
-	blindSince time.Time
-	// gapBegan is when the last list or watch ended, and caughtUp when the last long gap was made up for.
-	gapBegan, caughtUp time.Time
+	// unwatchedSince is when the watch went down. It is zero while the watch is open.
+	unwatchedSince time.Time
+	// gapStart is when the last list or watch ended. caughtUpAt is when the events of the last long gap count as replayed.
+	gapStart, caughtUpAt time.Time
 }
 
-// Current reports whether the Store has the objects as they are now, as far as that can be known. Only then does it mean anything that
-// the Store lacks one.
+// Current reports whether the Store is up to date, as far as the client can know. Only then does an object's absence from the Store mean
+// that the object does not exist.
 func (h Health) Current() bool {
-	watching := h.blindSince.IsZero() || time.Since(h.gapBegan) < usualGap
-	return h.Listed && h.Err == nil && watching && !time.Now().Before(h.caughtUp)
+	watching := h.unwatchedSince.IsZero() || time.Since(h.gapStart) < normalWatchGap
+	return h.Listed && h.Err == nil && watching && !time.Now().Before(h.caughtUpAt)
 }
 
-func (h *Health) noteList() {
+func (h *Health) recordList() {
 	h.Listed = true
-	h.gapBegan = time.Now()
+	h.gapStart = time.Now()
 }
 
-func (h *Health) noteWatchBegan() {
-	if time.Since(h.gapBegan) >= usualGap {
-		h.caughtUp = time.Now().Add(catchUp)
+func (h *Health) recordWatchStart() {
+	if time.Since(h.gapStart) >= normalWatchGap {
+		h.caughtUpAt = time.Now().Add(catchUpTime)
 	}
 	h.Err = nil
-	h.blindSince = time.Time{}
+	h.unwatchedSince = time.Time{}
 }
 
-func (h *Health) noteWatchEnded() {
-	h.blindSince = time.Now()
-	h.gapBegan = h.blindSince
+func (h *Health) recordWatchEnd() {
+	h.unwatchedSince = time.Now()
+	h.gapStart = h.unwatchedSince
 }
 
-// SeesWithin reports whether the Store was up to date less than that long ago.
-func (h Health) SeesWithin(d time.Duration) bool {
-	return h.Listed && (h.blindSince.IsZero() || time.Since(h.blindSince) < d)
+// FreshWithin reports whether the Store was up to date less than maxAge ago.
+func (h Health) FreshWithin(maxAge time.Duration) bool {
+	return h.Listed && (h.unwatchedSince.IsZero() || time.Since(h.unwatchedSince) < maxAge)
 }
 
-// Fault says what is missing, and wraps Err; nil if nothing is, or has only just gone missing.
+// Fault returns an error that describes the missing list or watch, and wraps Err. It returns nil if the objects have been listed and the
+// watch is open, or has been down for less than faultGracePeriod.
 func (h Health) Fault() error {
 	switch {
-	case h.SeesWithin(briefly):
+	case h.FreshWithin(faultGracePeriod):
 		return nil
 	case h.Listed && h.Err == nil:
 		return fmt.Errorf("the watch of %s has ended, and another has not begun", h.kind)

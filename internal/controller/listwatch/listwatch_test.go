@@ -69,7 +69,7 @@ func newFixture(t *testing.T) *fixture {
 }
 
 func (f *fixture) start(required bool) {
-	f.watch = f.set.Add(Source{Kind: "Pods", List: &corev1.PodList{}, Required: required, Store: &f.pods, Refused: func(error) { f.refusals.Add(1) }})
+	f.watch = f.set.Add(Source{Kind: "Pods", List: &corev1.PodList{}, Required: required, Store: &f.pods, OnRefused: func(error) { f.refusals.Add(1) }})
 	go f.watch.Run(f.Context())
 	synctest.Wait()
 }
@@ -124,7 +124,7 @@ func TestRecovery(t *testing.T) {
 				})
 				elapse(2 * retryPeriod)
 				if !f.has("kept") || !f.has("new") || f.has("deleted") || f.watch.Health().Fault() != nil {
-					t.Errorf("it has %v, and the fault %v", slices.Collect(maps.Keys(f.pods.all)), f.watch.Health().Fault())
+					t.Errorf("it has %v, and the fault %v", slices.Collect(maps.Keys(f.pods.objects)), f.watch.Health().Fault())
 				}
 				got, want := [...]int32{f.lists.Load(), f.restores.Load(), f.emptyLists.Load(), f.refusals.Load()}, [...]int32{test.lists, test.restores, 0, 0}
 				if got != want {
@@ -170,13 +170,13 @@ func TestRequiredWatchIsMissed(t *testing.T) {
 		f := newFixture(t)
 		f.start(true)
 		f.server.Fail(&corev1.Pod{}, refusing)
-		elapse(briefly - 1)
+		elapse(faultGracePeriod - 1)
 		if required, _ := f.set.Faults(); required != nil {
 			t.Errorf("after a moment: %v", required)
 		}
 		elapse(1)
-		if required, _ := f.set.Faults(); !errors.Is(required, errUnanswered) {
-			t.Errorf("after %s: %v", briefly, required)
+		if required, _ := f.set.Faults(); !errors.Is(required, errNoResponse) {
+			t.Errorf("after %s: %v", faultGracePeriod, required)
 		}
 	})
 }
@@ -193,7 +193,7 @@ func TestCurrent(t *testing.T) {
 		throttled := apierrors.NewTooManyRequests("busy", 1)
 		untilAnswered := func() {
 			for f.server.Fail(&corev1.Pod{}, nil); f.watch.Health().Err != nil; {
-				elapse(catchUp / 10)
+				elapse(catchUpTime / 10)
 			}
 		}
 		f.server.Fail(&corev1.Pod{}, throttled)
@@ -203,11 +203,11 @@ func TestCurrent(t *testing.T) {
 		expect("after the list", true)
 		elapse(time.Minute)
 		f.server.Fail(&corev1.Pod{}, throttled)
-		elapse(usualGap)
+		elapse(normalWatchGap)
 		expect("while the watch is throttled", false)
 		untilAnswered()
 		expect("while the watch catches up", false)
-		elapse(catchUp)
+		elapse(catchUpTime)
 		expect("afterwards", true)
 	})
 }

@@ -22,30 +22,30 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Mirror is a Store that keeps a T for each object. Its functions must be set, and must not keep or change the maps.
+// Mirror is a Store that caches a T for each object. All callbacks must be set, and must not retain or modify the maps they receive.
 type Mirror[T any] struct {
-	// Keep returns what is kept of an object; nil to leave the object out.
+	// Keep converts an object to the value to cache. It returns nil to skip the object.
 	Keep func(client.Object) *T
-	// Listed is called with what was kept before a list, which is nil the first time, and after it.
+	// Listed is called after each list with the old and the new contents of the cache. before is nil for the first list.
 	Listed func(before, after map[types.NamespacedName]*T)
-	// Changed is called with each change that the watch shows. before is nil for a new object. For a deleted one, after is its last state.
+	// Changed is called for each watch event. before is nil for a new object. For a deleted object, after is its last state.
 	Changed func(before, after *T, deleted bool)
 
-	mu  sync.RWMutex
-	all map[types.NamespacedName]*T
+	mu      sync.RWMutex
+	objects map[types.NamespacedName]*T
 }
 
-// Get returns what is kept of an object; nil if there is none. listed is false until there has been a list. It is safe for concurrent use.
+// Get returns the cached value for the key, or nil. listed is false until the first list has completed. Get is safe for concurrent use.
 func (m *Mirror[T]) Get(key types.NamespacedName) (_ *T, listed bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	return m.all[key], m.all != nil
+	return m.objects[key], m.objects != nil
 }
 
 // Replace implements Store.
 func (m *Mirror[T]) Replace(list iter.Seq2[client.Object, error]) error {
-	before := m.all
-	after := make(map[types.NamespacedName]*T, len(m.all))
+	before := m.objects
+	after := make(map[types.NamespacedName]*T, len(m.objects))
 	for object, err := range list {
 		if err != nil {
 			return err
@@ -55,23 +55,23 @@ func (m *Mirror[T]) Replace(list iter.Seq2[client.Object, error]) error {
 		}
 	}
 	m.mu.Lock()
-	m.all = after
+	m.objects = after
 	m.mu.Unlock()
 	m.Listed(before, after)
 	return nil
 }
 
-// See implements Store.
-func (m *Mirror[T]) See(object client.Object, deleted bool) {
+// Apply implements Store.
+func (m *Mirror[T]) Apply(object client.Object, deleted bool) {
 	key := client.ObjectKeyFromObject(object)
 	after := m.Keep(object)
 	if after == nil {
 		return
 	}
 	m.mu.Lock()
-	before := m.all[key]
-	if m.all[key] = after; deleted {
-		delete(m.all, key)
+	before := m.objects[key]
+	if m.objects[key] = after; deleted {
+		delete(m.objects, key)
 	}
 	m.mu.Unlock()
 	m.Changed(before, after, deleted)

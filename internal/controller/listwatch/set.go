@@ -28,31 +28,33 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// pagesAtOnce bounds how many pages of optional sources are in memory at once. There may be a source for each of a thousand namespaces.
-const pagesAtOnce = 16
+// maxConcurrentPages limits how many list pages of optional sources are in memory at once. There may be a thousand sources, one for each
+// namespace.
+const maxConcurrentPages = 16
 
-// Source is a part of the objects of one kind, and what is done with them.
+// Source describes which objects of one kind to list and watch, and where to deliver them.
 type Source struct {
-	// Kind is for people, in the plural.
+	// Kind is the plural name of the kind, for logs and error messages.
 	Kind string
 	// List is an empty list of the kind.
 	List client.ObjectList
-	// Namespace is "" for all. Labels, Fields and Shard are selectors; "" selects everything.
+	// Namespace is empty for all namespaces. Labels, Fields and Shard are selectors; an empty selector matches everything.
 	Namespace, Labels, Fields, Shard string
-	// Required is set if the coordinator cannot work without it.
+	// Required is true if the coordinator cannot work without these objects.
 	Required bool
 	Store    Store
-	// Refused, if set, is called after each attempt once the API server has forbidden the kind for RefusalLasts, or has not served it. It
-	// is followed by a new list when that ends.
-	Refused func(error)
+	// OnRefused is optional. It is called after each failed attempt once the API server has answered Forbidden or NotFound for RefusalLasts,
+	// or at once if the kind has never been served. When the refusal ends, the Store receives a new list.
+	OnRefused func(error)
 }
 
-// Store takes what a watch shows. Its methods are called from one goroutine.
+// Store receives the lists and events of a watch. Its methods are called from one goroutine.
 type Store interface {
-	// Replace takes a list, and may stop reading it. If the list yields an error, Replace returns that and changes nothing.
+	// Replace replaces the contents of the Store with the list, and may stop iterating early. If the list yields an error, Replace returns
+	// the error and changes nothing.
 	Replace(list iter.Seq2[client.Object, error]) error
-	// See takes an object that has changed, or that is deleted.
-	See(object client.Object, deleted bool)
+	// Apply records that an object was added, modified or deleted.
+	Apply(object client.Object, deleted bool)
 }
 
 // Client is the part of client.WithWatch that a Set uses.
@@ -61,44 +63,45 @@ type Client interface {
 	Watch(context.Context, client.ObjectList, ...client.ListOption) (watch.Interface, error)
 }
 
-// Hooks connect a Set to its process. Each is optional.
+// Hooks connect a Set to the rest of the process. All fields are optional.
 type Hooks struct {
-	// Usable holds back all requests until it is closed.
+	// Usable delays all requests until the channel is closed.
 	Usable <-chan struct{}
-	// Failed is called when a required source fails in a new way.
+	// Failed is called when a required source starts to fail, or fails for a different reason than before.
 	Failed func()
-	// Restored is called when the API server has shown a lower version than a watch has seen, before all watches list again.
-	Restored func(known, shown uint64)
+	// Restored is called when the API server reports a lower resourceVersion than a watch has already seen, as after a restore of etcd.
+	// Afterwards all watches relist.
+	Restored func(seenVersion, serverVersion uint64)
 }
 
-// Set is all the watches of a process. It is safe for concurrent use.
+// Set manages all watches of a process. It is safe for concurrent use.
 type Set struct {
-	client Client
-	hooks  Hooks
-	pages  chan struct{}
-	events atomic.Uint64
+	client     Client
+	hooks      Hooks
+	pageSlots  chan struct{}
+	eventCount atomic.Uint64
 
 	mu      sync.Mutex
 	watches []*Watch
-	// epoch ends when all watches have to list again.
+	// epoch is the period between two calls of Relist. Cancelling this context makes all watches relist.
 	epoch    context.Context
 	endEpoch context.CancelFunc
-	// restoring is set once a watch has found a restore in this epoch.
-	restoring bool
+	// restoreDetected is true once a watch has detected a restore of etcd in this epoch.
+	restoreDetected bool
 }
 
 // NewSet returns a Set without watches.
 func NewSet(c Client, hooks Hooks) *Set {
-	s := &Set{client: c, hooks: hooks, pages: make(chan struct{}, pagesAtOnce)}
+	s := &Set{client: c, hooks: hooks, pageSlots: make(chan struct{}, maxConcurrentPages)}
 	s.epoch, s.endEpoch = context.WithCancel(context.Background())
 	return s
 }
 
-// Add returns a watch of the source, which the caller has to start. It counts towards the health of the set until it has ended.
+// Add returns a new watch of the source, which the caller must start. Faults includes the watch until it has ended.
 func (s *Set) Add(source Source) *Watch {
 	w := &Watch{set: s, source: source, answered: make(chan struct{}), ended: make(chan struct{})}
-	w.health = Health{kind: source.Kind, blindSince: time.Now()}
-	w.answer = sync.OnceFunc(func() { close(w.answered) })
+	w.health = Health{kind: source.Kind, unwatchedSince: time.Now()}
+	w.markAnswered = sync.OnceFunc(func() { close(w.answered) })
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.watches = append(s.watches, w)
@@ -111,58 +114,58 @@ func (s *Set) remove(w *Watch) {
 	s.watches = slices.DeleteFunc(s.watches, func(other *Watch) bool { return other == w })
 }
 
-// Relist makes every watch list again. It does not wait for that.
+// Relist makes every watch list again. It does not wait for the lists.
 func (s *Set) Relist() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.endEpoch()
-	s.restoring = false
+	s.restoreDetected = false
 	s.epoch, s.endEpoch = context.WithCancel(context.Background())
 }
 
-func (s *Set) presentEpoch() context.Context {
+func (s *Set) currentEpoch() context.Context {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.epoch
 }
 
-// restored reports a restore once, however many watches of that epoch find it.
-func (s *Set) restored(epoch context.Context, known, shown uint64) {
+// reportRestore calls Hooks.Restored and relists. It does so once per epoch, even if several watches detect the restore.
+func (s *Set) reportRestore(epoch context.Context, seenVersion, serverVersion uint64) {
 	s.mu.Lock()
-	first := epoch.Err() == nil && !s.restoring
-	s.restoring = s.restoring || first
+	isFirstReport := epoch.Err() == nil && !s.restoreDetected
+	s.restoreDetected = s.restoreDetected || isFirstReport
 	s.mu.Unlock()
-	if !first {
+	if !isFirstReport {
 		return
 	}
 	if s.hooks.Restored != nil {
-		s.hooks.Restored(known, shown)
+		s.hooks.Restored(seenVersion, serverVersion)
 	}
 	if epoch.Err() == nil {
 		s.Relist()
 	}
 }
 
-// Events returns how many changes the watches of required sources have shown.
-func (s *Set) Events() uint64 { return s.events.Load() }
+// Events returns the number of events that the watches of required sources have received.
+func (s *Set) Events() uint64 { return s.eventCount.Load() }
 
-// Faults returns which lists and watches are missing, and why: the first fault of each kind, among the required and among the optional
-// sources. An optional kind that the API server does not serve is no fault.
+// Faults returns the first Health.Fault of each kind, joined into one error for required sources and one for optional sources. An optional
+// kind that the API server does not serve is not a fault.
 func (s *Set) Faults() (required, optional error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	told := map[string]bool{}
+	reportedKinds := map[string]bool{}
 	for _, w := range s.watches {
 		fault := w.Health().Fault()
 		switch {
-		case fault == nil || told[w.source.Kind]:
+		case fault == nil || reportedKinds[w.source.Kind]:
 			continue
 		case w.source.Required:
 			required = errors.Join(required, fault)
 		case !apierrors.IsNotFound(fault):
 			optional = errors.Join(optional, fault)
 		}
-		told[w.source.Kind] = true
+		reportedKinds[w.source.Kind] = true
 	}
 	return required, optional
 }

@@ -27,9 +27,9 @@ import (
 )
 
 const (
-	// RefusalLasts is for how long the API server must have forbidden a kind before the coordinator does without it.
+	// RefusalLasts is how long the API server must keep forbidding a kind before the coordinator continues without that kind.
 	RefusalLasts = 30 * time.Second
-	// retryPeriod is the time between attempts, on average. slowRetryPeriod is that for an optional kind whose refusal has lasted.
+	// retryPeriod is the average time between attempts. slowRetryPeriod applies instead to an optional kind that is persistently refused.
 	retryPeriod, slowRetryPeriod = time.Second, 10 * time.Second
 )
 
@@ -37,36 +37,36 @@ const (
 type Watch struct {
 	set    *Set
 	source Source
-	// answered is closed by answer.
+	// answered and ended are returned by Answered and Ended. markAnswered closes answered.
 	answered, ended chan struct{}
-	answer          func()
-	// refusedSince is zero unless the last attempt was refused. It belongs to Run.
+	markAnswered    func()
+	// refusedSince is when the current series of refusals began, or zero. Only the goroutine of Run accesses it.
 	refusedSince time.Time
 
 	mu     sync.Mutex
 	health Health
 }
 
-// Health returns the present state.
+// Health returns the current state of the watch.
 func (w *Watch) Health() Health {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.health
 }
 
-func (w *Watch) update(change func(*Health)) {
+func (w *Watch) updateHealth(change func(*Health)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	change(&w.health)
 }
 
-// Answered is closed once the objects have been listed, or the API server has refused that.
+// Answered returns a channel that is closed once the first list has succeeded, or the API server has refused it.
 func (w *Watch) Answered() <-chan struct{} { return w.answered }
 
-// Ended is closed once Run has returned, and the Store is no longer called.
+// Ended returns a channel that is closed once Run has returned. The Store is not called after that.
 func (w *Watch) Ended() <-chan struct{} { return w.ended }
 
-// Start implements manager.Runnable by Run.
+// Start implements manager.Runnable.
 func (w *Watch) Start(ctx context.Context) error {
 	w.Run(ctx)
 	return nil
@@ -83,18 +83,18 @@ func (w *Watch) Run(ctx context.Context) {
 		}
 	}
 	for ctx.Err() == nil {
-		s := session{Watch: w, epoch: w.set.presentEpoch()}
-		inEpoch, cancel := context.WithCancel(ctx)
+		s := epochWatch{Watch: w, epoch: w.set.currentEpoch()}
+		epochCtx, cancel := context.WithCancel(ctx)
 		stop := context.AfterFunc(s.epoch, cancel)
-		for inEpoch.Err() == nil {
-			pause(inEpoch, s.attempt(inEpoch))
+		for epochCtx.Err() == nil {
+			sleep(epochCtx, s.listAndWatch(epochCtx))
 		}
 		stop()
 		cancel()
 	}
 }
 
-func pause(ctx context.Context, d time.Duration) {
+func sleep(ctx context.Context, d time.Duration) {
 	if d <= 0 {
 		return
 	}
@@ -104,59 +104,60 @@ func pause(ctx context.Context, d time.Duration) {
 	}
 }
 
-// session is a Watch within one epoch of its Set.
-type session struct {
+// epochWatch is the state of a Watch that is discarded when its Set relists.
+type epochWatch struct {
 	*Watch
 	epoch context.Context
-	// version is the resourceVersion up to which the Store has seen everything; "" if it needs a list.
-	version string
-	// interrupted is set from a watch that has ended before its time, until the API server has shown that it has reached version.
+	// resourceVersion is the version up to which the Store has seen all changes. It is empty if a list is needed.
+	resourceVersion string
+	// interrupted is true if the last watch request failed or ended before its timeout. The API server may have been restored since, so the
+	// next watch calls checkVersion unless it receives an event.
 	interrupted bool
 }
 
-// attempt lists if it has to, and watches. It returns how long to wait before the next attempt.
-func (s *session) attempt(ctx context.Context) time.Duration {
-	began := time.Now()
-	resumes := s.version != ""
-	if !resumes {
+// listAndWatch lists if necessary, and then watches. It returns how long to wait before the next attempt.
+func (s *epochWatch) listAndWatch(ctx context.Context) time.Duration {
+	start := time.Now()
+	resuming := s.resourceVersion != ""
+	if !resuming {
 		if err := cmp.Or(s.list(ctx), ctx.Err()); err != nil {
-			// A list that took long was costly for the API server, which then gets as much time for other requests.
-			return max(s.failed(ctx, err), time.Since(began))
+			// A slow list is expensive for the API server, so wait at least as long as the list took.
+			return max(s.handleError(ctx, err), time.Since(start))
 		}
 	}
 	err := s.watch(ctx)
 	switch {
-	case tooOld(err) && resumes:
-		s.version = ""
+	case isVersionUnavailable(err) && resuming:
+		s.resourceVersion = ""
 		return 0
-	case tooOld(err):
-		s.version = ""
+	case isVersionUnavailable(err):
+		s.resourceVersion = ""
 	case err != nil:
-		return s.failed(ctx, err)
+		return s.handleError(ctx, err)
 	}
-	return retryPeriod - time.Since(began)
+	return retryPeriod - time.Since(start)
 }
 
-// tooOld reports whether the API server cannot watch from the version that it was asked for.
-func tooOld(err error) bool {
+// isVersionUnavailable reports whether the API server cannot watch from the requested resourceVersion, because it is too old or too new.
+func isVersionUnavailable(err error) bool {
 	return apierrors.IsResourceExpired(err) || apierrors.IsGone(err) || apierrors.HasStatusCause(err, metav1.CauseTypeResourceVersionTooLarge)
 }
 
-// failed records an error, and returns how long to wait.
-func (s *session) failed(ctx context.Context, err error) time.Duration {
+// handleError records an error, and returns how long to wait before the next attempt.
+func (s *epochWatch) handleError(ctx context.Context, err error) time.Duration {
 	if ctx.Err() != nil {
 		return 0
 	}
-	before := s.Health()
-	s.update(func(h *Health) { h.Err = err })
-	if before.Err == nil || apierrors.ReasonForError(err) != apierrors.ReasonForError(before.Err) {
-		s.tell(ctx, err)
+	previous := s.Health()
+	s.updateHealth(func(h *Health) { h.Err = err })
+	if previous.Err == nil || apierrors.ReasonForError(err) != apierrors.ReasonForError(previous.Err) {
+		s.reportError(ctx, err)
 	}
 	period := retryPeriod
-	if s.noteRefusal(err, before.Listed) {
-		s.version = ""
-		if s.source.Refused != nil {
-			s.source.Refused(err)
+	if s.recordRefusal(err, previous.Listed) {
+		s.resourceVersion = ""
+		if s.source.OnRefused != nil {
+			s.source.OnRefused(err)
 		}
 		if !s.source.Required {
 			period = slowRetryPeriod
@@ -165,20 +166,21 @@ func (s *session) failed(ctx context.Context, err error) time.Duration {
 	return wait.Jitter(period*3/4, 2.0/3)
 }
 
-// noteRefusal records whether the error is a refusal, and reports whether that has lasted.
-func (w *Watch) noteRefusal(err error, listed bool) (lasting bool) {
+// recordRefusal tracks how long the API server has answered Forbidden or NotFound, and reports whether the refusal is persistent.
+func (w *Watch) recordRefusal(err error, listed bool) (persistent bool) {
 	if !apierrors.IsForbidden(err) && !apierrors.IsNotFound(err) {
 		w.refusedSince = time.Time{}
 		return false
 	}
-	w.answer()
+	w.markAnswered()
 	w.refusedSince = cmp.Or(w.refusedSince, time.Now())
-	// Until it knows its CustomResourceDefinitions, an API server says that it is unavailable, not that a kind is missing.
+	// This NotFound needs no grace period: an API server that has not loaded its CustomResourceDefinitions yet answers Unavailable.
 	neverServed := apierrors.IsNotFound(err) && !listed
 	return neverServed || time.Since(w.refusedSince) >= RefusalLasts
 }
 
-func (w *Watch) tell(ctx context.Context, err error) {
+// reportError logs a failed list or watch, and calls Hooks.Failed if the source is required.
+func (w *Watch) reportError(ctx context.Context, err error) {
 	logger := log.FromContext(ctx).WithValues("kind", w.source.Kind)
 	switch {
 	case w.source.Required:

@@ -24,7 +24,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// compact keeps what the witnesses of package podinfo and podcandidate.FromPods read.
+// compact returns the Pod with only the fields that package podinfo and podcandidate.FromPods read, to save memory.
 func compact(pod *corev1.Pod) *corev1.Pod {
 	kept := &corev1.Pod{
 		ObjectMeta: pod.ObjectMeta,
@@ -54,9 +54,9 @@ func compact(pod *corev1.Pod) *corev1.Pod {
 	return kept
 }
 
-// compactConditions keeps those that show a lost node, an eviction, or when the kubelet noticed an exit.
-func compactConditions(all []corev1.PodCondition) (kept []corev1.PodCondition) {
-	for _, c := range all {
+// compactConditions returns the conditions that indicate a lost node, an eviction, or when the kubelet noticed a container's exit.
+func compactConditions(conditions []corev1.PodCondition) (kept []corev1.PodCondition) {
+	for _, c := range conditions {
 		if podinfo.ByNodeController(c) || podinfo.ContainersUnready(c) || c.Type == corev1.DisruptionTarget {
 			kept = append(kept, c)
 		}
@@ -64,9 +64,9 @@ func compactConditions(all []corev1.PodCondition) (kept []corev1.PodCondition) {
 	return kept
 }
 
-// compactStatuses leaves out what the containers were given to run with, which is most of a status.
-func compactStatuses(all []corev1.ContainerStatus) []corev1.ContainerStatus {
-	kept := slices.Clone(all)
+// compactStatuses returns the statuses without images, resources, mounts and users, which make up most of their size.
+func compactStatuses(statuses []corev1.ContainerStatus) []corev1.ContainerStatus {
+	kept := slices.Clone(statuses)
 	for i := range kept {
 		s := &kept[i]
 		s.Image = ""
@@ -80,28 +80,29 @@ func compactStatuses(all []corev1.ContainerStatus) []corev1.ContainerStatus {
 	return kept
 }
 
-// compactBeside is compact for a Pod that may be a replica of the last of the others. What they have in common is then held once.
-func compactBeside(pod *corev1.Pod, others []*corev1.Pod) *corev1.Pod {
+// compactReplica is like compact, but the result shares the memory of equal fields with the last of siblings. Replicas of one workload have
+// most of their fields in common.
+func compactReplica(pod *corev1.Pod, siblings []*corev1.Pod) *corev1.Pod {
 	kept := compact(pod)
-	if len(others) > 0 {
-		other := others[len(others)-1]
-		share(&kept.Labels, other.Labels)
-		share(&kept.Annotations, other.Annotations)
-		share(&kept.OwnerReferences, other.OwnerReferences)
-		share(&kept.Spec.Containers, other.Spec.Containers)
-		share(&kept.Spec.InitContainers, other.Spec.InitContainers)
+	if len(siblings) > 0 {
+		sibling := siblings[len(siblings)-1]
+		reuseIfEqual(&kept.Labels, sibling.Labels)
+		reuseIfEqual(&kept.Annotations, sibling.Annotations)
+		reuseIfEqual(&kept.OwnerReferences, sibling.OwnerReferences)
+		reuseIfEqual(&kept.Spec.Containers, sibling.Spec.Containers)
+		reuseIfEqual(&kept.Spec.InitContainers, sibling.Spec.InitContainers)
 	}
 	return kept
 }
 
-func share[T any](own *T, other T) {
-	if reflect.DeepEqual(*own, other) {
-		*own = other
+func reuseIfEqual[T any](field *T, existing T) {
+	if reflect.DeepEqual(*field, existing) {
+		*field = existing
 	}
 }
 
 func compactContainer(c corev1.Container) corev1.Container {
-	unread := func(v corev1.EnvVar) bool { return v.Name != protocol.ContainerVariable && !podinfo.IsNodeName(v) }
-	env := slices.Clone(slices.DeleteFunc(slices.Clone(c.Env), unread))
+	isUnused := func(v corev1.EnvVar) bool { return v.Name != protocol.ContainerVariable && !podinfo.IsNodeName(v) }
+	env := slices.Clone(slices.DeleteFunc(slices.Clone(c.Env), isUnused))
 	return corev1.Container{Name: c.Name, Image: c.Image, Command: c.Command, Args: c.Args, RestartPolicy: c.RestartPolicy, Env: env}
 }

@@ -33,216 +33,221 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
-// namespaceWatch is the one watch that all selectors of a namespace share. It keeps only the Pods that they match, each of them once.
+// namespaceWatch is the Pod watch that all selectors of a namespace share. It caches only matching Pods, and each Pod only once.
 type namespaceWatch struct {
-	set         *listwatch.Set
-	namespace   string
-	show        func(a adoption, pods *podcandidate.PodSet, problem string)
-	showCurrent func(a adoption, current bool)
+	watchSet       *listwatch.Set
+	namespace      string
+	reportPods     func(a adoption, pods *podcandidate.PodSet, problem string)
+	reportUpToDate func(a adoption, upToDate bool)
 
-	mu         sync.Mutex
-	bySelector map[string]*selected
-	// run is nil while nothing is watched.
+	mu     sync.Mutex
+	groups map[string]*selectorGroup
+	// run is the running watch, or nil if there is none.
 	run *namespaceRun
 }
 
-// add takes effect at once if another lease has the same selector, and otherwise after sync.
-func (n *namespaceWatch) add(a adoption, selector labels.Selector) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	s := n.bySelector[a.Selector]
-	if s == nil {
-		s = &selected{text: a.Selector, selector: selector}
-		n.bySelector[a.Selector] = s
+// add registers an adopted lease. Its Pods are reported at once if another lease has the same selector, and otherwise after sync.
+func (w *namespaceWatch) add(a adoption, selector labels.Selector) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	group := w.groups[a.Selector]
+	if group == nil {
+		group = &selectorGroup{selectorText: a.Selector, selector: selector}
+		w.groups[a.Selector] = group
 	}
-	s.shownCurrent = nil
-	if s.leases = append(s.leases, a); s.pods != nil {
-		n.show(a, s.pods, s.problem)
-	}
-}
-
-func (n *namespaceWatch) remove(a adoption) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	s := n.bySelector[a.Selector]
-	if s.leases = slices.DeleteFunc(s.leases, func(other adoption) bool { return other == a }); len(s.leases) == 0 {
-		delete(n.bySelector, a.Selector)
+	group.reportedUpToDate = nil
+	if group.leases = append(group.leases, a); group.pods != nil {
+		w.reportPods(a, group.pods, group.problem)
 	}
 }
 
-// due returns the selectors that are not refused at present.
-func (n *namespaceWatch) due() []*selected {
+func (w *namespaceWatch) remove(a adoption) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	group := w.groups[a.Selector]
+	if group.leases = slices.DeleteFunc(group.leases, func(other adoption) bool { return other == a }); len(group.leases) == 0 {
+		delete(w.groups, a.Selector)
+	}
+}
+
+// activeGroups returns the groups that are not backing off after matching too many Pods.
+func (w *namespaceWatch) activeGroups() []*selectorGroup {
 	now := time.Now()
-	return slices.DeleteFunc(slices.Collect(maps.Values(n.bySelector)), func(s *selected) bool { return now.Before(s.refusedUntil) })
+	return slices.DeleteFunc(slices.Collect(maps.Values(w.groups)), func(group *selectorGroup) bool { return now.Before(group.backoffUntil) })
 }
 
-// sync starts the watch anew if it lacks a selector, and stops it if none needs it. It reports whether any lease is left.
-func (n *namespaceWatch) sync(ctx context.Context) (inUse bool) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	// First, since a run that has only just started is never current.
-	n.showWhichAreCurrent()
-	due := n.due()
-	if n.run != nil && (len(due) == 0 || n.run.lacksAnyOf(due)) {
-		n.run.stop()
-		n.run = nil
+// sync restarts the watch if it does not cover every active group, and stops it if no group is active. It reports whether any lease is
+// still registered.
+func (w *namespaceWatch) sync(ctx context.Context) (inUse bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	// Report before restarting, because a watch that has just started is never up to date.
+	w.reportStaleness()
+	groups := w.activeGroups()
+	if w.run != nil && (len(groups) == 0 || w.run.needsRestartFor(groups)) {
+		w.run.stop()
+		w.run = nil
 	}
-	if n.run == nil && len(due) > 0 {
-		n.start(ctx, due)
+	if w.run == nil && len(groups) > 0 {
+		w.start(ctx, groups)
 	}
-	return len(n.bySelector) > 0
+	return len(w.groups) > 0
 }
 
-// showWhichAreCurrent tells the leases that have been shown Pods when the watch ceases or begins to keep those up to date.
-func (n *namespaceWatch) showWhichAreCurrent() {
-	watching := n.run != nil && n.run.watch.Health().Current()
-	for _, s := range n.bySelector {
-		current := watching && slices.Contains(n.run.covered, s)
-		if s.pods == nil || ptr.Equal(s.shownCurrent, &current) {
+// reportStaleness notifies the leases of each group when their reported Pods become stale, or up to date again.
+func (w *namespaceWatch) reportStaleness() {
+	watching := w.run != nil && w.run.watch.Health().Current()
+	for _, group := range w.groups {
+		upToDate := watching && slices.Contains(w.run.coveredGroups, group)
+		if group.pods == nil || ptr.Equal(group.reportedUpToDate, &upToDate) {
 			continue
 		}
-		s.shownCurrent = new(current)
-		for _, a := range s.leases {
-			n.showCurrent(a, current)
+		group.reportedUpToDate = new(upToDate)
+		for _, a := range group.leases {
+			w.reportUpToDate(a, upToDate)
 		}
 	}
 }
 
-func (n *namespaceWatch) start(ctx context.Context, covered []*selected) {
-	r := &namespaceRun{namespaceWatch: n, covered: covered}
+func (w *namespaceWatch) start(ctx context.Context, coveredGroups []*selectorGroup) {
+	r := &namespaceRun{namespaceWatch: w, coveredGroups: coveredGroups}
 	ctx, r.stop = context.WithCancel(ctx)
 	var selectors []labels.Selector
-	for _, s := range covered {
-		selectors = append(selectors, s.selector)
+	for _, group := range coveredGroups {
+		selectors = append(selectors, group.selector)
 	}
-	r.watch = n.set.Add(listwatch.Source{
-		Kind: "Pods", List: &corev1.PodList{}, Namespace: n.namespace, Labels: podinfo.CoveringSelector(selectors), Store: r, Refused: r.refused,
+	r.watch = w.watchSet.Add(listwatch.Source{
+		Kind: "Pods", List: &corev1.PodList{}, Namespace: w.namespace, Labels: podinfo.CoveringSelector(selectors),
+		Store: r, OnRefused: r.handleRefusal,
 	})
-	n.run = r
+	w.run = r
 	go r.watch.Run(ctx)
 }
 
-func (n *namespaceWatch) showAll(s *selected) {
-	for _, a := range s.leases {
-		n.show(a, s.pods, s.problem)
+func (w *namespaceWatch) notifyLeases(group *selectorGroup) {
+	for _, a := range group.leases {
+		w.reportPods(a, group.pods, group.problem)
 	}
 }
 
-// namespaceRun is the listwatch.Store of a namespaceWatch, from one start to the next.
+// namespaceRun is one run of a namespaceWatch, with a fixed label selector. It implements listwatch.Store.
 type namespaceRun struct {
 	*namespaceWatch
 	watch *listwatch.Watch
 	stop  context.CancelFunc
-	// covered are the selectors whose Pods it keeps up to date.
-	covered []*selected
+	// coveredGroups are the groups whose Pods this run keeps up to date.
+	coveredGroups []*selectorGroup
 }
 
-// lacksAnyOf reports whether another run is needed for these selectors. A first list is not interrupted, so that a stream of new selectors
-// cannot starve the others.
-func (r *namespaceRun) lacksAnyOf(due []*selected) bool {
+// needsRestartFor reports whether the watch must restart to cover all of the groups. It returns false during the first list, so that a
+// stream of new selectors cannot starve the existing ones.
+func (r *namespaceRun) needsRestartFor(groups []*selectorGroup) bool {
 	health := r.watch.Health()
 	listing := !health.Listed && health.Err == nil
-	return !listing && slices.ContainsFunc(due, func(s *selected) bool { return !slices.Contains(r.covered, s) })
+	return !listing && slices.ContainsFunc(groups, func(group *selectorGroup) bool { return !slices.Contains(r.coveredGroups, group) })
 }
 
-// locked does nothing once the run was stopped, since the next one may have shown newer Pods.
-func (r *namespaceRun) locked(do func()) {
+// withLockIfActive calls action with the lock held. It does nothing after this run has stopped, because the next run may already have
+// reported newer Pods.
+func (r *namespaceRun) withLockIfActive(action func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.run == r {
-		do()
+		action()
 	}
 }
 
-// Replace implements listwatch.Store. It refuses a selector as soon as that has too many Pods.
+// Replace implements listwatch.Store. It drops a group as soon as its selector has matched too many Pods.
 func (r *namespaceRun) Replace(list iter.Seq2[client.Object, error]) error {
-	found := map[*selected][]*corev1.Pod{}
-	r.locked(func() {
-		for _, s := range r.covered {
-			found[s] = nil
+	podsByGroup := map[*selectorGroup][]*corev1.Pod{}
+	r.withLockIfActive(func() {
+		for _, group := range r.coveredGroups {
+			podsByGroup[group] = nil
 		}
 	})
 	for object, err := range list {
 		if err != nil {
 			return err
 		}
-		if r.locked(func() { r.sift(object.(*corev1.Pod), found) }); len(found) == 0 {
+		if r.withLockIfActive(func() { r.addListedPod(object.(*corev1.Pod), podsByGroup) }); len(podsByGroup) == 0 {
 			break
 		}
 	}
-	r.locked(func() {
-		for s, pods := range found {
-			r.take(s, pods)
+	r.withLockIfActive(func() {
+		for group, pods := range podsByGroup {
+			r.updateGroup(group, pods)
 		}
 	})
 	return nil
 }
 
-// take shows the leases of a selector their Pods, if they would see a difference. It ends the run once all selectors have too many.
-func (r *namespaceRun) take(s *selected, pods []*corev1.Pod) {
-	if s.take(pods) {
-		r.showAll(s)
+// updateGroup sets the Pods of a group, and notifies its leases of any change. A group with too many Pods is dropped from the run, and the
+// run stops when no group is left.
+func (r *namespaceRun) updateGroup(group *selectorGroup, pods []*corev1.Pod) {
+	if group.setPods(pods) {
+		r.notifyLeases(group)
 	}
-	if !tooMany(pods) {
+	if !tooManyPods(pods) {
 		return
 	}
-	if r.covered = slices.DeleteFunc(slices.Clone(r.covered), func(other *selected) bool { return other == s }); len(r.covered) == 0 {
+	r.coveredGroups = slices.DeleteFunc(slices.Clone(r.coveredGroups), func(other *selectorGroup) bool { return other == group })
+	if len(r.coveredGroups) == 0 {
 		r.stop()
 		r.run = nil
 	}
 }
 
-// sift adds a Pod of a list to the selectors that want it.
-func (r *namespaceRun) sift(pod *corev1.Pod, found map[*selected][]*corev1.Pod) {
-	var kept *corev1.Pod
-	for s := range found {
-		if held := s.held(pod.Name); held != nil && held.UID == pod.UID && held.ResourceVersion == pod.ResourceVersion {
-			kept = held
+// addListedPod adds a Pod from a list to each group in podsByGroup that should keep the Pod.
+func (r *namespaceRun) addListedPod(pod *corev1.Pod, podsByGroup map[*selectorGroup][]*corev1.Pod) {
+	var compacted *corev1.Pod
+	for group := range podsByGroup {
+		if cached := group.cachedPod(pod.Name); cached != nil && cached.UID == pod.UID && cached.ResourceVersion == pod.ResourceVersion {
+			compacted = cached
 		}
 	}
-	for s := range found {
-		if !s.wants(pod) {
+	for group := range podsByGroup {
+		if !group.shouldKeep(pod) {
 			continue
 		}
-		if kept == nil {
-			kept = compactBeside(pod, found[s])
+		if compacted == nil {
+			compacted = compactReplica(pod, podsByGroup[group])
 		}
-		if found[s] = append(found[s], kept); tooMany(found[s]) {
-			r.take(s, found[s])
-			delete(found, s)
+		if podsByGroup[group] = append(podsByGroup[group], compacted); tooManyPods(podsByGroup[group]) {
+			r.updateGroup(group, podsByGroup[group])
+			delete(podsByGroup, group)
 		}
 	}
 }
 
-// refused leaves the leases the Pods that they know, and tells them that these are out of date.
-func (r *namespaceRun) refused(err error) {
-	r.locked(func() {
-		for _, s := range r.covered {
-			if s.fail(cmp.Or(s.pods, podcandidate.NewPodSet(nil)), "cannot watch its Pods: "+err.Error()) {
-				r.showAll(s)
+// handleRefusal reports to all covered leases that their Pods cannot be watched. The leases keep their last known Pods.
+func (r *namespaceRun) handleRefusal(err error) {
+	r.withLockIfActive(func() {
+		for _, group := range r.coveredGroups {
+			if group.setProblem(cmp.Or(group.pods, podcandidate.NewPodSet(nil)), "cannot watch its Pods: "+err.Error()) {
+				r.notifyLeases(group)
 			}
 		}
 	})
 }
 
-// See implements listwatch.Store: it passes an event on to the leases whose selector matches the Pod, or did before.
-func (r *namespaceRun) See(object client.Object, deleted bool) {
+// Apply implements listwatch.Store. It updates the groups whose selector matches the Pod, or matched it before.
+func (r *namespaceRun) Apply(object client.Object, deleted bool) {
 	pod := object.(*corev1.Pod)
-	var kept *corev1.Pod
-	r.locked(func() {
-		for _, s := range r.covered {
-			wanted := !deleted && s.wants(pod)
-			if !wanted && s.held(pod.Name) == nil {
+	var compacted *corev1.Pod
+	r.withLockIfActive(func() {
+		for _, group := range r.coveredGroups {
+			wanted := !deleted && group.shouldKeep(pod)
+			if !wanted && group.cachedPod(pod.Name) == nil {
 				continue
 			}
-			pods := s.without(pod.Name)
-			if wanted && kept == nil {
-				kept = compactBeside(pod, pods)
+			pods := group.livePodsExcept(pod.Name)
+			if wanted && compacted == nil {
+				compacted = compactReplica(pod, pods)
 			}
 			if wanted {
-				pods = append(pods, kept)
+				pods = append(pods, compacted)
 			}
-			r.take(s, pods)
+			r.updateGroup(group, pods)
 		}
 	})
 }

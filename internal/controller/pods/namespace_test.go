@@ -41,7 +41,7 @@ import (
 // sharing is one namespace, whose API server ignores label selectors. It records the requests, and what each lease is shown.
 type sharing struct {
 	*testing.T
-	adoptions
+	adoptionTracker
 	fakelist.Server
 	selectors map[types.NamespacedName]protocol.PodSelection
 	outdated  map[string]bool
@@ -55,8 +55,8 @@ func newSharing(t *testing.T, pods ...client.Object) *sharing {
 	s := &sharing{T: t, selectors: map[types.NamespacedName]protocol.PodSelection{}, outdated: map[string]bool{}, last: map[string]*podcandidate.PodSet{}}
 	s.Put(pods...)
 	s.Server.Log = func(request string) { s.locked(func() { s.log = append(s.log, request) }) }
-	s.set = listwatch.NewSet(&s.Server, listwatch.Hooks{})
-	s.show = func(a adoption, pods *podcandidate.PodSet, problem string) {
+	s.watchSet = listwatch.NewSet(&s.Server, listwatch.Hooks{})
+	s.reportPods = func(a adoption, pods *podcandidate.PodSet, problem string) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		var names []string
@@ -68,7 +68,7 @@ func newSharing(t *testing.T, pods ...client.Object) *sharing {
 		}
 		s.log, s.last[a.key.Name] = append(s.log, a.key.Name+": "+strings.Join(names, " ")+problem), pods
 	}
-	s.showCurrent = func(a adoption, current bool) { s.outdated[a.key.Name] = !current }
+	s.reportUpToDate = func(a adoption, current bool) { s.outdated[a.key.Name] = !current }
 	return s
 }
 
@@ -181,7 +181,7 @@ func TestTooManyPodsAreRefused(t *testing.T) {
 		s.adopt("app=db", "b")
 		s.expect("list app=db", "list app=db", "watch app=db", "b: d1")
 
-		<-time.After(refusedFor - time.Nanosecond)
+		<-time.After(tooManyPodsBackoff - time.Nanosecond)
 		s.expect()
 		<-time.After(time.Nanosecond)
 		s.expect("list app in (db,web)", "list app in (db,web)", "watch app in (db,web)", "a: 250")

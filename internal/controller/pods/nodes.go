@@ -31,79 +31,79 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 )
 
-// nodesPeriod is the least time between two updates of the ledger, each of which visits every candidate.
-const nodesPeriod = 200 * time.Millisecond
+// minNodeUpdateInterval is the minimum time between two updates of the ledger's Nodes, because each update visits every candidate.
+const minNodeUpdateInterval = 200 * time.Millisecond
 
-// nodeSource has the cordons, and the names of the candidates' nodes.
+// nodeSource identifies the Node watch to the ledger, which needs the names of the nodes and whether they are cordoned.
 var nodeSource = ledger.Source{Kind: "Nodes"}
 
-// nodeWatch shows the ledger all Nodes, since no selector matches taints.
+// nodeWatch reports Nodes to the ledger. It watches all Nodes, because no selector can match taints.
 type nodeWatch struct {
 	*Watcher
-	mu  sync.Mutex
-	all map[string]podcandidate.Node
-	// changed has an element while the ledger is out of date.
-	changed chan struct{}
+	mu    sync.Mutex
+	nodes map[string]podcandidate.Node
+	// dirty holds one element while there are changes that the ledger has not received.
+	dirty chan struct{}
 }
 
 func (w *Watcher) watchNodes(ctx context.Context) {
-	n := &nodeWatch{Watcher: w, changed: make(chan struct{}, 1)}
+	n := &nodeWatch{Watcher: w, dirty: make(chan struct{}, 1)}
 	taints := w.Settings().CordonTaints
 	go w.Watches.Add(listwatch.Source{
-		Kind: nodeSource.Kind, List: &corev1.NodeList{}, Refused: w.refused(nodeSource),
+		Kind: nodeSource.Kind, List: &corev1.NodeList{}, OnRefused: w.refusalHandler(nodeSource),
 		Store: &listwatch.Mirror[podcandidate.Node]{
 			Keep: func(object client.Object) *podcandidate.Node {
 				return new(podcandidate.NodeOf(object.(*corev1.Node), taints))
 			},
-			Listed: n.listed, Changed: n.see,
+			Listed: n.applyList, Changed: n.applyEvent,
 		},
 	}).Run(ctx)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-n.changed:
+		case <-n.dirty:
 		}
-		n.show()
+		n.updateLedger()
 		select {
 		case <-ctx.Done():
-		case <-time.After(nodesPeriod):
+		case <-time.After(minNodeUpdateInterval):
 		}
 	}
 }
 
-func (n *nodeWatch) listed(_, after map[types.NamespacedName]*podcandidate.Node) {
-	n.change(func() {
-		n.all = make(map[string]podcandidate.Node, len(after))
+func (n *nodeWatch) applyList(_, after map[types.NamespacedName]*podcandidate.Node) {
+	n.modify(func() {
+		n.nodes = make(map[string]podcandidate.Node, len(after))
 		for _, node := range after {
-			n.all[node.Name] = *node
+			n.nodes[node.Name] = *node
 		}
 	})
 }
 
-func (n *nodeWatch) see(before, after *podcandidate.Node, deleted bool) {
+func (n *nodeWatch) applyEvent(before, after *podcandidate.Node, deleted bool) {
 	switch {
 	case deleted:
-		n.change(func() { delete(n.all, after.Name) })
-	// Most events are a kubelet's status reports.
+		n.modify(func() { delete(n.nodes, after.Name) })
+	// Most events are kubelet status updates, which change none of the cached fields.
 	case !reflect.DeepEqual(before, after):
-		n.change(func() { n.all[after.Name] = *after })
+		n.modify(func() { n.nodes[after.Name] = *after })
 	}
 }
 
-func (n *nodeWatch) change(do func()) {
+func (n *nodeWatch) modify(mutate func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if do(); len(n.changed) == 0 {
-		n.changed <- struct{}{}
+	if mutate(); len(n.dirty) == 0 {
+		n.dirty <- struct{}{}
 	}
 }
 
-func (n *nodeWatch) show() {
+func (n *nodeWatch) updateLedger() {
 	n.mu.Lock()
-	all := slices.Collect(maps.Values(n.all))
+	nodeList := slices.Collect(maps.Values(n.nodes))
 	n.mu.Unlock()
-	nodes := podcandidate.NewNodes(all)
+	nodes := podcandidate.NewNodes(nodeList)
 	n.Update(func(l *ledger.Ledger, now time.Time) {
 		l.SeeNodes(nodes, now)
 		l.Listed(nodeSource)

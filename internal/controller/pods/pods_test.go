@@ -38,15 +38,15 @@ func TestAdoptions(t *testing.T) {
 	adopt := func(namespace, name, selector string) {
 		selections[types.NamespacedName{Namespace: namespace, Name: name}] = protocol.PodSelection{Selector: selector}
 	}
-	for i := range maxPerNamespace + 1 {
+	for i := range maxAdoptionsPerNamespace + 1 {
 		adopt("a", fmt.Sprintf("%03d", i), "app=web")
 	}
 	adopt("b", "good", "app=web")
 	adopt("b", "invalid", "app in")
 	adopt("b", "blank", " ")
 	problems := map[string]string{"a/100": "more than 100", "b/invalid": "invalid selector", "b/blank": "is empty"}
-	all := judge(selections, nil)
-	if len(all) != maxPerNamespace+4 {
+	all := validateAdoptions(selections, nil)
+	if len(all) != maxAdoptionsPerNamespace+4 {
 		t.Errorf("%d adoptions", len(all))
 	}
 	for a := range all {
@@ -70,16 +70,16 @@ func TestNewAdoptionsDisplaceNone(t *testing.T) {
 			return s
 		}
 	}
-	var running, restarted adoptions
-	running.date(selections, seen(0, ""))
-	for i := range maxPerNamespace {
+	var running, restarted adoptionTracker
+	running.recordAdoptionTimes(selections, seen(0, ""))
+	for i := range maxAdoptionsPerNamespace {
 		selections[types.NamespacedName{Namespace: "ns", Name: fmt.Sprintf("%03d", i)}] = protocol.PodSelection{Selector: "app=agent"}
 	}
-	running.date(selections, seen(time.Minute, ""))
-	restarted.date(selections, seen(time.Hour, "true"))
-	for name, all := range map[string]adoptions{"while running": running, "after a restart": restarted} {
+	running.recordAdoptionTimes(selections, seen(time.Minute, ""))
+	restarted.recordAdoptionTimes(selections, seen(time.Hour, "true"))
+	for name, all := range map[string]adoptionTracker{"while running": running, "after a restart": restarted} {
 		var refused []string
-		for a := range judge(selections, all.since) {
+		for a := range validateAdoptions(selections, all.adoptionTimes) {
 			if a.Problem != "" {
 				refused = append(refused, a.key.Name)
 			}

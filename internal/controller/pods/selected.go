@@ -27,78 +27,80 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// refusedFor is how long a selector that matches too many Pods is left out, before its Pods are counted again.
-const refusedFor = time.Minute
+// tooManyPodsBackoff is how long a selector that matches too many Pods stays unwatched before its Pods are counted again.
+const tooManyPodsBackoff = time.Minute
 
-// selected are the Pods of one selector in one namespace, and the leases that share them.
-type selected struct {
-	text     string
-	selector labels.Selector
-	leases   []adoption
+// selectorGroup holds the adopted leases that use the same selector in one namespace, and the Pods that the selector matches.
+type selectorGroup struct {
+	selectorText string
+	selector     labels.Selector
+	leases       []adoption
 
-	// pods is nil until the API server has answered. While there is a problem, it is out of date or empty.
+	// pods is nil until the API server has responded. While problem is set, pods is stale or empty.
 	pods         *podcandidate.PodSet
 	problem      string
-	refusedUntil time.Time
-	// shownCurrent is whether the leases were last told that pods is up to date; nil if one has yet to be told.
-	shownCurrent *bool
+	backoffUntil time.Time
+	// reportedUpToDate is the value last passed to reportUpToDate for these leases. It is nil if a lease has not been notified yet.
+	reportedUpToDate *bool
 }
 
-// ended reports whether nothing runs in the Pod any more, or ever will.
-func ended(pod *corev1.Pod) bool { return podinfo.Finished(pod) && !podinfo.ReportedRunning(pod) }
+// hasTerminated reports whether all containers of the Pod have stopped for good.
+func hasTerminated(pod *corev1.Pod) bool {
+	return podinfo.Finished(pod) && !podinfo.ReportedRunning(pod)
+}
 
-// held returns the Pod of that name as the leases were shown it; nil if they were not.
-func (s *selected) held(name string) *corev1.Pod {
-	if s.pods == nil {
+// cachedPod returns the named Pod as it was last reported to the leases, or nil if the group has no such Pod.
+func (g *selectorGroup) cachedPod(name string) *corev1.Pod {
+	if g.pods == nil {
 		return nil
 	}
-	return s.pods.Find(name)
+	return g.pods.Find(name)
 }
 
-// wants reports whether the leases are to be shown the Pod. The last status of a Pod that they know may prove a holder dead. Other Pods
-// that have ended tell nothing, and Jobs leave any number of them behind.
-func (s *selected) wants(pod *corev1.Pod) bool {
-	if !s.selector.Matches(labels.Set(pod.Labels)) {
+// shouldKeep reports whether the Pod belongs in the group. A terminated Pod is kept only if it is already cached, because its final status
+// may prove that a holder is dead. Other terminated Pods are irrelevant, and Jobs can leave any number of them behind.
+func (g *selectorGroup) shouldKeep(pod *corev1.Pod) bool {
+	if !g.selector.Matches(labels.Set(pod.Labels)) {
 		return false
 	}
-	held := s.held(pod.Name)
-	return !ended(pod) || held != nil && held.UID == pod.UID
+	cached := g.cachedPod(pod.Name)
+	return !hasTerminated(pod) || cached != nil && cached.UID == pod.UID
 }
 
-// without returns the Pods but the named one, and but those whose end has been shown.
-func (s *selected) without(name string) []*corev1.Pod {
-	return slices.DeleteFunc(slices.Clone(s.pods.Pods()), func(pod *corev1.Pod) bool { return pod.Name == name || ended(pod) })
+// livePodsExcept returns the cached Pods, without the named Pod and without Pods whose termination has already been reported.
+func (g *selectorGroup) livePodsExcept(name string) []*corev1.Pod {
+	return slices.DeleteFunc(slices.Clone(g.pods.Pods()), func(pod *corev1.Pod) bool { return pod.Name == name || hasTerminated(pod) })
 }
 
-func tooMany(pods []*corev1.Pod) bool {
+func tooManyPods(pods []*corev1.Pod) bool {
 	count := 0
 	for _, pod := range pods {
-		if !ended(pod) {
+		if !hasTerminated(pod) {
 			count++
 		}
 	}
 	return count > protocol.MaxAdoptedPods
 }
 
-// take replaces the Pods, or refuses them if they are too many. It reports whether the leases would see a difference.
-func (s *selected) take(pods []*corev1.Pod) (changed bool) {
-	if tooMany(pods) {
-		s.refusedUntil = time.Now().Add(refusedFor)
-		return s.fail(podcandidate.NewPodSet(nil), ledger.TooManyPods(s.text))
+// setPods replaces the group's Pods. If there are too many, it records a problem and backs off. It reports whether anything changed.
+func (g *selectorGroup) setPods(pods []*corev1.Pod) (changed bool) {
+	if tooManyPods(pods) {
+		g.backoffUntil = time.Now().Add(tooManyPodsBackoff)
+		return g.setProblem(podcandidate.NewPodSet(nil), ledger.TooManyPods(g.selectorText))
 	}
-	next := podcandidate.NewPodSet(pods)
-	if s.pods != nil && s.problem == "" && slices.Equal(s.pods.Pods(), next.Pods()) {
+	podSet := podcandidate.NewPodSet(pods)
+	if g.pods != nil && g.problem == "" && slices.Equal(g.pods.Pods(), podSet.Pods()) {
 		return false
 	}
-	s.pods = next
-	s.problem = ""
+	g.pods = podSet
+	g.problem = ""
 	return true
 }
 
-// fail records a problem, and the Pods that the leases are left with. It reports whether the problem is a new one.
-func (s *selected) fail(pods *podcandidate.PodSet, problem string) (changed bool) {
-	changed = s.problem != problem
-	s.pods = pods
-	s.problem = problem
+// setProblem records a problem, and the Pods that the leases keep meanwhile. It reports whether the problem has changed.
+func (g *selectorGroup) setProblem(pods *podcandidate.PodSet, problem string) (changed bool) {
+	changed = g.problem != problem
+	g.pods = pods
+	g.problem = problem
 	return changed
 }

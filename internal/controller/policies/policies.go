@@ -12,8 +12,8 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package policies shows the ledger the LeasePolicies, and reconciles their status. It decides nothing, and no election waits for a
-// status. Without the CRD, or without permission to read it, the coordinator works without policies.
+// Package policies supplies the ledger with the LeasePolicies, and reconciles their status. It makes no election decisions, and no election
+// waits for a status update. Without the CRD, or without permission to read policies, the coordinator works without them.
 package policies
 
 import (
@@ -56,12 +56,12 @@ import (
 // firstListTimeout is how long the coordinator waits for the policies before it begins to fill vacancies without them.
 const firstListTimeout = 5 * time.Second
 
-// Controller watches on standbys, too. Its exported fields must be set.
+// Controller watches LeasePolicies and writes their status. The watches also run on standby coordinators. Its exported fields must be set.
 type Controller struct {
 	Client  client.Client
 	Watches *listwatch.Set
 	Scope   controller.Scope
-	// WatchesPods is set if the coordinator runs with config/pods.
+	// WatchesPods is true if the coordinator runs with --watch-pods.
 	WatchesPods bool
 	// Active reports whether this coordinator may write.
 	Active   func() bool
@@ -69,32 +69,32 @@ type Controller struct {
 	Update   func(func(*ledger.Ledger, time.Time))
 
 	// watches does not change after SetupWithManager.
-	watches []*listwatch.Watch
-	awaited sync.Once
+	watches   []*listwatch.Watch
+	awaitOnce sync.Once
 	// queue is nil until the reconciler runs.
 	queue atomic.Pointer[workqueue.TypedRateLimitingInterface[reconcile.Request]]
 
-	// showing is held while the ledger is shown policies, so that it gets the indexes in order.
-	showing sync.Mutex
-	index   *policy.Index
+	// publishMu guards index, and ensures that the ledger receives the indexes in the order in which they were built.
+	publishMu sync.Mutex
+	index     *policy.Index
 
 	mu       sync.Mutex
-	policies map[types.NamespacedName]*stored
+	policies map[types.NamespacedName]*cachedPolicy
 }
 
-// stored is what the watch has shown of a policy. It is read-only.
-type stored struct {
-	policy  *policy.Policy
-	uid     types.UID
-	version string
-	status  v1alpha1.LeasePolicyStatus
-	// progress is shared by all versions of the object, and belongs to Reconcile.
-	progress *progress
+// cachedPolicy is one version of a LeasePolicy, as received from the watch. It is read-only once it is in the cache.
+type cachedPolicy struct {
+	policy          *policy.Policy
+	uid             types.UID
+	resourceVersion string
+	status          v1alpha1.LeasePolicyStatus
+	// writeState is shared by all versions of the object. Only Reconcile accesses its contents.
+	writeState *writeState
 }
 
-// SetupWithManager adds the watches and the reconciler of statuses to a manager, and makes the ledger wait for the lists.
+// SetupWithManager adds the watches and the status reconciler to a manager, and makes the ledger wait for the first lists.
 func (c *Controller) SetupWithManager(mgr manager.Manager) error {
-	c.policies = map[types.NamespacedName]*stored{}
+	c.policies = map[types.NamespacedName]*cachedPolicy{}
 	for _, namespace := range c.Scope.Watched() {
 		c.watches = append(c.watches, c.watchPolicies(namespace))
 	}
@@ -107,7 +107,7 @@ func (c *Controller) SetupWithManager(mgr manager.Manager) error {
 		}
 	}
 	return builder.ControllerManagedBy(mgr).Named("leasepolicy").
-		WithOptions(ctrlcontroller.Options{MaxConcurrentReconciles: workers, NeedLeaderElection: new(false), SkipNameValidation: new(true)}).
+		WithOptions(ctrlcontroller.Options{MaxConcurrentReconciles: statusWorkers, NeedLeaderElection: new(false), SkipNameValidation: new(true)}).
 		WatchesRawSource(source.Func(func(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 			c.queue.Store(&q)
 			c.TouchAll()
@@ -116,16 +116,16 @@ func (c *Controller) SetupWithManager(mgr manager.Manager) error {
 		Complete(c)
 }
 
-// AwaitAnswer returns once the API server has answered the first lists, so that even the first vacancy is filled by its policy, or has
-// taken too long. It waits only once.
+// AwaitAnswer blocks until the API server has answered the first lists, so that policies apply even to the first election, or until
+// firstListTimeout. Only the first call waits.
 func (c *Controller) AwaitAnswer(ctx context.Context) {
-	c.awaited.Do(func() {
-		waiting, cancel := context.WithTimeout(ctx, firstListTimeout)
+	c.awaitOnce.Do(func() {
+		waitCtx, cancel := context.WithTimeout(ctx, firstListTimeout)
 		defer cancel()
 		for _, w := range c.watches {
 			select {
 			case <-w.Answered():
-			case <-waiting.Done():
+			case <-waitCtx.Done():
 				log.FromContext(ctx).Info("The API server has not answered yet; only filling vacancies until it does", "kind", "LeasePolicies")
 				return
 			}
@@ -133,140 +133,142 @@ func (c *Controller) AwaitAnswer(ctx context.Context) {
 	})
 }
 
-// watchPolicies reads them unstructured, since a typed list fails as a whole if one of its objects does not fit.
+// watchPolicies returns a watch of the LeasePolicies in a namespace. It reads unstructured objects, because a typed list fails entirely if
+// one item cannot be decoded.
 func (c *Controller) watchPolicies(namespace string) *listwatch.Watch {
-	input := ledger.Source{Kind: "LeasePolicies", Namespace: namespace}
+	ledgerSource := ledger.Source{Kind: "LeasePolicies", Namespace: namespace}
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind("LeasePolicyList"))
-	return c.watch(input, listwatch.Source{List: list, Store: &listwatch.Mirror[stored]{
-		Keep: func(object client.Object) *stored {
+	return c.addWatch(ledgerSource, listwatch.Source{List: list, Store: &listwatch.Mirror[cachedPolicy]{
+		Keep: func(object client.Object) *cachedPolicy {
 			if !c.Scope.Shard.Has(object.GetNamespace()) {
 				return nil
 			}
-			return parse(object.(*unstructured.Unstructured))
+			return parsePolicy(object.(*unstructured.Unstructured))
 		},
-		Listed: func(before, after map[types.NamespacedName]*stored) {
-			c.store(slices.Collect(maps.Values(after)), slices.Collect(maps.Keys(before)))
-			c.Update(func(l *ledger.Ledger, _ time.Time) { l.Listed(input) })
+		Listed: func(before, after map[types.NamespacedName]*cachedPolicy) {
+			c.applyPolicies(slices.Collect(maps.Values(after)), slices.Collect(maps.Keys(before)))
+			c.Update(func(l *ledger.Ledger, _ time.Time) { l.Listed(ledgerSource) })
 		},
-		Changed: func(_, s *stored, deleted bool) {
+		Changed: func(_, cached *cachedPolicy, deleted bool) {
 			if deleted {
-				c.store(nil, []types.NamespacedName{s.policy.Key})
+				c.applyPolicies(nil, []types.NamespacedName{cached.policy.Key})
 			} else {
-				c.store([]*stored{s}, nil)
+				c.applyPolicies([]*cachedPolicy{cached}, nil)
 			}
 		},
 	}})
 }
 
-// watchBinding shows the ledger the UID of the binding protocol.AdoptionPolicy.
+// watchBinding returns a watch that reports to the ledger the UID of the admission policy binding named protocol.AdoptionPolicy.
 func (c *Controller) watchBinding() *listwatch.Watch {
-	input := ledger.Source{Kind: "ValidatingAdmissionPolicyBindings"}
-	see := func(uid types.UID) {
+	ledgerSource := ledger.Source{Kind: "ValidatingAdmissionPolicyBindings"}
+	reportUID := func(uid types.UID) {
 		c.Update(func(l *ledger.Ledger, _ time.Time) {
 			l.SeeAdoptionPolicy(uid)
-			l.Listed(input)
+			l.Listed(ledgerSource)
 		})
 	}
-	return c.watch(input, listwatch.Source{
+	return c.addWatch(ledgerSource, listwatch.Source{
 		List:   &admissionregistrationv1.ValidatingAdmissionPolicyBindingList{},
 		Fields: fields.OneTermEqualSelector(metav1.ObjectNameField, protocol.AdoptionPolicy).String(),
 		Store: &listwatch.Mirror[types.UID]{
 			Keep: func(object client.Object) *types.UID { return new(object.GetUID()) },
 			Listed: func(_, after map[types.NamespacedName]*types.UID) {
-				see(ptr.Deref(after[types.NamespacedName{Name: protocol.AdoptionPolicy}], ""))
+				reportUID(ptr.Deref(after[types.NamespacedName{Name: protocol.AdoptionPolicy}], ""))
 			},
 			Changed: func(_, uid *types.UID, deleted bool) {
 				if deleted {
 					uid = nil
 				}
-				see(ptr.Deref(uid, ""))
+				reportUID(ptr.Deref(uid, ""))
 			},
 		},
 	})
 }
 
-// watch completes the source of one of the ledger's inputs.
-func (c *Controller) watch(input ledger.Source, source listwatch.Source) *listwatch.Watch {
-	c.Update(func(l *ledger.Ledger, _ time.Time) { l.Await(input) })
-	source.Kind = input.Kind
-	source.Namespace = input.Namespace
-	source.Refused = func(error) { c.Update(func(l *ledger.Ledger, _ time.Time) { l.Refused(input) }) }
+// addWatch adds a watch of the source, and makes the ledger wait for its first list under the name ledgerSource.
+func (c *Controller) addWatch(ledgerSource ledger.Source, source listwatch.Source) *listwatch.Watch {
+	c.Update(func(l *ledger.Ledger, _ time.Time) { l.Await(ledgerSource) })
+	source.Kind = ledgerSource.Kind
+	source.Namespace = ledgerSource.Namespace
+	source.OnRefused = func(error) { c.Update(func(l *ledger.Ledger, _ time.Time) { l.Refused(ledgerSource) }) }
 	return c.Watches.Add(source)
 }
 
-// store takes policies as they are now. Those of the former keys that are not among them are gone.
-func (c *Controller) store(present []*stored, former []types.NamespacedName) {
-	c.showing.Lock()
-	defer c.showing.Unlock()
-	if specChanged := c.replace(present, former); specChanged {
-		c.show()
+// applyPolicies caches the current policies, and deletes those in removedKeys that are not among them. It then updates the ledger if a spec
+// has changed, and queues a status update for each current policy.
+func (c *Controller) applyPolicies(current []*cachedPolicy, removedKeys []types.NamespacedName) {
+	c.publishMu.Lock()
+	defer c.publishMu.Unlock()
+	if specChanged := c.updateCache(current, removedKeys); specChanged {
+		c.publishIndex()
 	}
-	for _, s := range present {
-		c.Touch(s.policy.Key)
+	for _, cached := range current {
+		c.Touch(cached.policy.Key)
 	}
 }
 
-func (c *Controller) replace(present []*stored, former []types.NamespacedName) (specChanged bool) {
+func (c *Controller) updateCache(current []*cachedPolicy, removedKeys []types.NamespacedName) (specChanged bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, s := range present {
-		before := c.policies[s.policy.Key]
-		sameObject := before != nil && before.uid == s.uid
-		if s.progress = new(progress); sameObject {
-			s.progress = before.progress
+	for _, cached := range current {
+		before := c.policies[cached.policy.Key]
+		sameObject := before != nil && before.uid == cached.uid
+		if cached.writeState = new(writeState); sameObject {
+			cached.writeState = before.writeState
 		}
-		// After a restore of etcd, a generation may be given to another spec.
-		if sameObject && reflect.DeepEqual(before.policy, s.policy) {
-			// The ledger tells a changed policy by its address.
-			s.policy = before.policy
+		// Compare the contents: after a restore of etcd, the same generation may have a different spec.
+		if sameObject && reflect.DeepEqual(before.policy, cached.policy) {
+			// Keep the pointer, because the ledger detects changed policies by comparing pointers.
+			cached.policy = before.policy
 		} else {
 			specChanged = true
 		}
 	}
-	for _, key := range former {
+	for _, key := range removedKeys {
 		delete(c.policies, key)
 	}
-	for _, s := range present {
-		c.policies[s.policy.Key] = s
+	for _, cached := range current {
+		c.policies[cached.policy.Key] = cached
 	}
-	return specChanged || len(former) > 0
+	return specChanged || len(removedKeys) > 0
 }
 
-// all returns the policies as they are now.
-func (c *Controller) all() map[types.NamespacedName]*stored {
+// snapshot returns a copy of the map of cached policies.
+func (c *Controller) snapshot() map[types.NamespacedName]*cachedPolicy {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return maps.Clone(c.policies)
 }
 
-// parse reads the spec and the status separately, so that a status that cannot be read is just overwritten.
-func parse(object *unstructured.Unstructured) *stored {
-	decode := func(field string, into any) error {
+// parsePolicy decodes the spec and the status separately, so that a malformed status is simply overwritten.
+func parsePolicy(object *unstructured.Unstructured) *cachedPolicy {
+	decode := func(field string, target any) error {
 		content, _ := object.Object[field].(map[string]any)
-		return runtime.DefaultUnstructuredConverter.FromUnstructured(content, into)
+		return runtime.DefaultUnstructuredConverter.FromUnstructured(content, target)
 	}
 	typed := &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{
 		Namespace: object.GetNamespace(), Name: object.GetName(), Generation: object.GetGeneration(), CreationTimestamp: object.GetCreationTimestamp(),
 	}}
-	unreadable := decode("spec", &typed.Spec)
-	s := &stored{policy: policy.Parse(typed), uid: object.GetUID(), version: object.GetResourceVersion()}
-	if unreadable != nil {
-		s.policy.Invalid = fmt.Sprintf("reading spec: %v", unreadable)
+	specErr := decode("spec", &typed.Spec)
+	cached := &cachedPolicy{policy: policy.Parse(typed), uid: object.GetUID(), resourceVersion: object.GetResourceVersion()}
+	if specErr != nil {
+		cached.policy.Invalid = fmt.Sprintf("reading spec: %v", specErr)
 	}
-	if decode("status", &s.status) != nil {
-		s.status = v1alpha1.LeasePolicyStatus{}
+	if decode("status", &cached.status) != nil {
+		cached.status = v1alpha1.LeasePolicyStatus{}
 	}
-	return s
+	return cached
 }
 
-// show gives the ledger all policies. The index is built before the ledger is locked.
-func (c *Controller) show() {
-	var all []*policy.Policy
-	for _, s := range c.all() {
-		all = append(all, s.policy)
+// publishIndex passes an index of all policies to the ledger. It builds the index before locking the ledger.
+func (c *Controller) publishIndex() {
+	var policies []*policy.Policy
+	for _, cached := range c.snapshot() {
+		policies = append(policies, cached.policy)
 	}
-	index := policy.NewIndex(all)
+	index := policy.NewIndex(policies)
 	changed := index.ChangedSince(c.index)
 	c.index = index
 	c.Update(func(l *ledger.Ledger, _ time.Time) { l.SeePolicies(index, changed) })

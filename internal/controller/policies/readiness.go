@@ -22,15 +22,15 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// Readiness yields the stored condition Ready of each policy; none unless the coordinator is active. A policy whose status has
-// not been written for its present generation is pending.
+// Readiness yields the stored Ready condition of each policy, and nothing unless the coordinator is active. A policy whose status has not
+// been written for its current generation is reported as pending.
 func (c *Controller) Readiness(yield func(types.NamespacedName, metav1.Condition) bool) {
 	if !c.Active() {
 		return
 	}
-	for key, s := range c.all() {
-		ready := meta.FindStatusCondition(s.status.Conditions, v1alpha1.LeasePolicyReady)
-		if ready == nil || ready.ObservedGeneration != s.policy.Generation {
+	for key, cached := range c.snapshot() {
+		ready := meta.FindStatusCondition(cached.status.Conditions, v1alpha1.LeasePolicyReady)
+		if ready == nil || ready.ObservedGeneration != cached.policy.Generation {
 			ready = &metav1.Condition{Status: metav1.ConditionUnknown, Reason: v1alpha1.PolicyPending}
 		}
 		if !yield(key, *ready) {

@@ -39,30 +39,31 @@ import (
 )
 
 const (
-	// batchPeriod is how long after a change a status is computed. All that changes meanwhile takes the same write.
+	// batchPeriod is the delay between a change and the status update, so that changes in quick succession share one write.
 	batchPeriod = 500 * time.Millisecond
-	// resyncPeriod is how often each status is computed, since a candidate that falls silent causes no event.
+	// resyncPeriod is how often each status is recomputed, because a candidate that stops responding causes no event.
 	resyncPeriod = time.Minute
-	// pendingPatience is how long a status stays as it is while Pods are being listed, so that a restart rewrites none.
-	pendingPatience = 10 * time.Second
-	// writeTimeout bounds a write, and is the time until a failed one is repeated.
-	writeTimeout = 5 * time.Second
-	workers      = 4
+	// pendingGracePeriod is how long the old status is kept while Pods are being listed, so that a restart does not rewrite every status.
+	pendingGracePeriod = 10 * time.Second
+	// writeTimeout is the time limit for a status write, and also the delay before a failed write is retried.
+	writeTimeout  = 5 * time.Second
+	statusWorkers = 4
 )
 
-// progress is what Reconcile remembers of a policy.
-type progress struct {
-	// pendingSince is zero unless the status is being held back.
+// writeState is what Reconcile remembers about the status writes of one policy.
+type writeState struct {
+	// pendingSince is when the computed status became pending. It is zero if no pending status is waiting to be written.
 	pendingSince time.Time
-	// sent is the last status that was written, and version the resourceVersion that resulted. An older CRD stores only a part of it.
-	sent    v1alpha1.LeasePolicyStatus
-	version string
-	// failure is the error of the last write, and retryAt when to try again; both zero if it succeeded.
-	failure string
-	retryAt time.Time
+	// lastWritten is the last status that was written, and lastWrittenVersion is the resulting resourceVersion. The stored status may differ,
+	// because an older CRD drops the fields that it does not know.
+	lastWritten        v1alpha1.LeasePolicyStatus
+	lastWrittenVersion string
+	// lastError is the error of the last write, and retryAt is when to retry. Both are zero if the write succeeded.
+	lastError string
+	retryAt   time.Time
 }
 
-// Touch has the status of the policies computed again soon.
+// Touch queues a status update for the given policies.
 func (c *Controller) Touch(keys ...types.NamespacedName) {
 	if queue := c.queue.Load(); queue != nil {
 		for _, key := range keys {
@@ -71,141 +72,143 @@ func (c *Controller) Touch(keys ...types.NamespacedName) {
 	}
 }
 
-// TouchAll is Touch for every policy, after the coordinator has become active or its settings have changed.
-func (c *Controller) TouchAll() { c.Touch(slices.Collect(maps.Keys(c.all()))...) }
+// TouchAll queues a status update for every policy. Call it when the coordinator becomes active, or its settings change.
+func (c *Controller) TouchAll() { c.Touch(slices.Collect(maps.Keys(c.snapshot()))...) }
 
-// Reconcile implements reconcile.Reconciler: it writes the status of a policy if that differs from the stored one.
+// Reconcile implements reconcile.Reconciler. It computes the status of a policy, and writes it if it differs from the stored status.
 func (c *Controller) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	c.mu.Lock()
-	s := c.policies[request.NamespacedName]
+	cached := c.policies[request.NamespacedName]
 	c.mu.Unlock()
 	now := time.Now()
 	switch {
-	case s == nil:
+	case cached == nil:
 		return reconcile.Result{}, nil
 	case !c.Active():
-		*s.progress = progress{}
+		*cached.writeState = writeState{}
 		return reconcile.Result{RequeueAfter: resyncPeriod}, nil
-	case now.Before(s.progress.retryAt):
-		return reconcile.Result{RequeueAfter: s.progress.retryAt.Sub(now)}, nil
+	case now.Before(cached.writeState.retryAt):
+		return reconcile.Result{RequeueAfter: cached.writeState.retryAt.Sub(now)}, nil
 	}
 	// The API server stores whole seconds.
-	next, claims := c.statusOf(s, now.Truncate(time.Second))
-	again := resyncPeriod
-	if !claims.expiry.IsZero() {
-		again = min(again, max(claims.expiry.Sub(now), batchPeriod))
+	desired, claims := c.computeStatus(cached, now.Truncate(time.Second))
+	requeueAfter := resyncPeriod
+	if !claims.earliestExpiry.IsZero() {
+		requeueAfter = min(requeueAfter, max(claims.earliestExpiry.Sub(now), batchPeriod))
 	}
-	switch p := s.progress; {
-	case s.hasStatus(next):
-		p.pendingSince = time.Time{}
-	case p.holdsBack(s.status, next, claims, now):
-		again = time.Second
+	switch state := cached.writeState; {
+	case cached.hasStatus(desired):
+		state.pendingSince = time.Time{}
+	case state.delayPending(cached.status, desired, claims, now):
+		requeueAfter = time.Second
 	default:
-		if p.noteWrite(ctx, s, c.write(ctx, s, next)); p.failure != "" {
-			again = writeTimeout
+		if state.recordWrite(ctx, cached, c.writeStatus(ctx, cached, desired)); state.lastError != "" {
+			requeueAfter = writeTimeout
 		}
 	}
-	return reconcile.Result{RequeueAfter: again}, nil
+	return reconcile.Result{RequeueAfter: requeueAfter}, nil
 }
 
 // hasStatus reports whether writing the status would change nothing.
-func (s *stored) hasStatus(status v1alpha1.LeasePolicyStatus) bool {
-	justWritten := s.version == s.progress.version && equality.Semantic.DeepEqual(status, s.progress.sent)
-	return justWritten || equality.Semantic.DeepEqual(status, s.status)
+func (p *cachedPolicy) hasStatus(status v1alpha1.LeasePolicyStatus) bool {
+	justWritten := p.resourceVersion == p.writeState.lastWrittenVersion && equality.Semantic.DeepEqual(status, p.writeState.lastWritten)
+	return justWritten || equality.Semantic.DeepEqual(status, p.status)
 }
 
-// holdsBack records since when the status has been pending, and reports whether it is too early to say so.
-func (p *progress) holdsBack(before, next v1alpha1.LeasePolicyStatus, claims openClaims, now time.Time) bool {
-	if meta.FindStatusCondition(next.Conditions, v1alpha1.LeasePolicyReady).Reason != v1alpha1.PolicyPending {
-		p.pendingSince = time.Time{}
+// delayPending reports whether the desired status is pending and should not be written yet. It also updates pendingSince.
+func (s *writeState) delayPending(current, desired v1alpha1.LeasePolicyStatus, claims claimSummary, now time.Time) bool {
+	if meta.FindStatusCondition(desired.Conditions, v1alpha1.LeasePolicyReady).Reason != v1alpha1.PolicyPending {
+		s.pendingSince = time.Time{}
 		return false
 	}
-	p.pendingSince = cmp.Or(p.pendingSince, now)
-	if meta.IsStatusConditionTrue(before.Conditions, v1alpha1.LeasePolicyStalled) {
-		// A pending policy is not stalled, and the condition fails every deploy until it is removed.
+	s.pendingSince = cmp.Or(s.pendingSince, now)
+	if meta.IsStatusConditionTrue(current.Conditions, v1alpha1.LeasePolicyStalled) {
+		// Write at once: a pending policy is not stalled, and a leftover Stalled condition makes every deployment fail.
 		return false
 	}
-	// A holder that was there before this coordinator renews or expires within its claim, however long that is.
-	return claims.unconfirmed || now.Sub(p.pendingSince) < pendingPatience
+	// Wait for an unconfirmed holder beyond the grace period: within its lease duration, it either renews or expires.
+	return claims.unconfirmed || now.Sub(s.pendingSince) < pendingGracePeriod
 }
 
-// noteWrite records the result of a write, and logs an error once.
-func (p *progress) noteWrite(ctx context.Context, s *stored, err error) {
-	// After a conflict, the watch shows the policy as it is now.
+// recordWrite records the result of a status write. A repeated error is logged only once.
+func (s *writeState) recordWrite(ctx context.Context, cached *cachedPolicy, err error) {
+	// A conflict needs no retry, because the watch will deliver the newer version of the policy.
 	if err == nil || apierrors.IsConflict(err) || ctx.Err() != nil {
-		p.failure = ""
-		p.retryAt = time.Time{}
+		s.lastError = ""
+		s.retryAt = time.Time{}
 		return
 	}
-	if err.Error() != p.failure && !apierrors.IsNotFound(err) {
-		log.FromContext(ctx).Error(err, "Status of a LeasePolicy not written; retrying", "policy", s.policy.Key.String())
+	if err.Error() != s.lastError && !apierrors.IsNotFound(err) {
+		log.FromContext(ctx).Error(err, "Status of a LeasePolicy not written; retrying", "policy", cached.policy.Key.String())
 	}
-	p.failure = err.Error()
-	p.retryAt = time.Now().Add(writeTimeout)
+	s.lastError = err.Error()
+	s.retryAt = time.Now().Add(writeTimeout)
 }
 
-// openClaims is what is still to be learned about the leaders of a policy's leases.
-type openClaims struct {
-	// expiry is the first end of a claim that no election waits for, as on a paused lease; zero if there is none.
-	expiry time.Time
-	// unconfirmed is set if a leader has not renewed since this coordinator started.
+// claimSummary summarizes the leaders' claims on a policy's leases, to decide when the status must be recomputed.
+type claimSummary struct {
+	// earliestExpiry is the earliest time at which a claim expires without triggering an election, as on a paused lease. It is zero if there
+	// is no such claim.
+	earliestExpiry time.Time
+	// unconfirmed is true if any leader has not renewed since this coordinator started.
 	unconfirmed bool
 }
 
-func (o *openClaims) add(x *election.Explanation) {
-	if x.Leader() == "" {
+func (c *claimSummary) add(explanation *election.Explanation) {
+	if explanation.Leader() == "" {
 		return
 	}
-	o.unconfirmed = o.unconfirmed || x.Unconfirmed
-	unattended := x.Decision.RevisitAt.IsZero() || x.Decision.RevisitAt.After(x.NotBefore)
-	if unattended && (o.expiry.IsZero() || x.NotBefore.Before(o.expiry)) {
-		o.expiry = x.NotBefore
+	c.unconfirmed = c.unconfirmed || explanation.Unconfirmed
+	expiresUnnoticed := explanation.Decision.RevisitAt.IsZero() || explanation.Decision.RevisitAt.After(explanation.NotBefore)
+	if expiresUnnoticed && (c.earliestExpiry.IsZero() || explanation.NotBefore.Before(c.earliestExpiry)) {
+		c.earliestExpiry = explanation.NotBefore
 	}
 }
 
-// statusOf locks the ledger for one lease at a time, since elections wait meanwhile.
-func (c *Controller) statusOf(s *stored, now time.Time) (next v1alpha1.LeasePolicyStatus, claims openClaims) {
+// computeStatus returns the desired status of a policy. It locks the ledger for one lease at a time, because the lock blocks all elections.
+func (c *Controller) computeStatus(cached *cachedPolicy, now time.Time) (desired v1alpha1.LeasePolicyStatus, claims claimSummary) {
 	settings := c.Settings()
 	var keys []types.NamespacedName
-	c.Update(func(l *ledger.Ledger, _ time.Time) { keys = l.LeasesOf(s.policy) })
-	outdated := map[types.NamespacedName]bool{}
+	c.Update(func(l *ledger.Ledger, _ time.Time) { keys = l.LeasesOf(cached.policy) })
+	podsOutdated := map[types.NamespacedName]bool{}
 	leases := func(yield func(*election.Explanation) bool) {
 		for _, key := range keys {
-			var x *election.Explanation
+			var explanation *election.Explanation
 			c.Update(func(l *ledger.Ledger, now time.Time) {
-				x = l.Explain(key, settings, now)
-				outdated[key] = l.PodsOutdated(key)
+				explanation = l.Explain(key, settings, now)
+				podsOutdated[key] = l.PodsOutdated(key)
 			})
-			claims.add(x)
-			if !yield(x) {
+			claims.add(explanation)
+			if !yield(explanation) {
 				return
 			}
 		}
 	}
-	next = status.Of(s.policy, status.Input{
-		Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: s.status, Now: now,
-		PodsOutdated: func(key types.NamespacedName) bool { return outdated[key] },
+	desired = status.Of(cached.policy, status.Input{
+		Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: cached.status, Now: now,
+		PodsOutdated: func(key types.NamespacedName) bool { return podsOutdated[key] },
 	})
-	return next, claims
+	return desired, claims
 }
 
-// write replaces the status, provided that the policy is as it was seen.
-func (c *Controller) write(ctx context.Context, s *stored, status v1alpha1.LeasePolicyStatus) error {
+// writeStatus replaces the status, provided that the policy still has the cached resourceVersion.
+func (c *Controller) writeStatus(ctx context.Context, cached *cachedPolicy, status v1alpha1.LeasePolicyStatus) error {
 	encoded, err := json.Marshal(status)
 	if err != nil {
 		return fmt.Errorf("encoding the status: %w", err)
 	}
-	patch := fmt.Appendf(nil, `[{"op":"replace","path":"/metadata/resourceVersion","value":%q},{"op":"add","path":"/status","value":%s}]`, s.version, encoded)
+	patch := fmt.Appendf(nil, `[{"op":"replace","path":"/metadata/resourceVersion","value":%q},{"op":"add","path":"/status","value":%s}]`,
+		cached.resourceVersion, encoded)
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"))
-	object.SetNamespace(s.policy.Key.Namespace)
-	object.SetName(s.policy.Key.Name)
+	object.SetNamespace(cached.policy.Key.Namespace)
+	object.SetName(cached.policy.Key.Name)
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
 	if err := c.Client.Status().Patch(ctx, object, client.RawPatch(types.JSONPatchType, patch)); err != nil {
 		return err
 	}
-	s.progress.sent = status
-	s.progress.version = object.GetResourceVersion()
+	cached.writeState.lastWritten = status
+	cached.writeState.lastWrittenVersion = object.GetResourceVersion()
 	return nil
 }

@@ -28,65 +28,65 @@ import (
 	"k8s.io/client-go/util/connrotation"
 )
 
-// Server gives clients connections to an API server, and can replace their credentials and connections while they run.
+// Server provides connections to an API server, and can replace the credentials and connections of running clients.
 type Server struct {
-	load      func() (*rest.Config, error)
-	restarted func()
-	open      *connrotation.ConnectionTracker
-	current   atomic.Pointer[rest.Config]
+	loadConfig  func() (*rest.Config, error)
+	onRestart   func()
+	connections *connrotation.ConnectionTracker
+	current     atomic.Pointer[rest.Config]
 }
 
-// NewServer calls load for the first time, and returns its error. restarted is called when the API server seems to have restarted.
-func NewServer(load func() (*rest.Config, error), restarted func()) (*Server, error) {
-	s := &Server{load: load, restarted: restarted, open: connrotation.NewConnectionTracker()}
+// NewServer calls loadConfig for the first time, and returns its error. onRestart is called when the API server seems to have restarted.
+func NewServer(loadConfig func() (*rest.Config, error), onRestart func()) (*Server, error) {
+	s := &Server{loadConfig: loadConfig, onRestart: onRestart, connections: connrotation.NewConnectionTracker()}
 	_, err := s.reload()
 	return s, err
 }
 
-// Config returns the configuration for clients. Each gets connections of its own.
+// Config returns the configuration for clients. Each client gets its own connections.
 func (s *Server) Config() *rest.Config {
 	config := rest.AnonymousClientConfig(s.current.Load())
-	config.WrapTransport = func(http.RoundTripper) http.RoundTripper { return &reloading{server: s} }
+	config.WrapTransport = func(http.RoundTripper) http.RoundTripper { return &reloadingTransport{server: s} }
 	return config
 }
 
 // reload reads the credentials again. If they have changed and can be used, all clients reconnect with them.
 func (s *Server) reload() (changed bool, err error) {
-	next, err := s.load()
+	loaded, err := s.loadConfig()
 	if err != nil {
 		return false, err
 	}
-	// By their contents, files are compared like everything else.
-	if err := rest.LoadTLSFiles(next); err != nil {
+	// Load the files, so that sameCredentials compares their contents and not their paths.
+	if err := rest.LoadTLSFiles(loaded); err != nil {
 		return false, fmt.Errorf("reading certificates: %w", err)
 	}
-	next.CertFile = ""
-	next.KeyFile = ""
-	next.CAFile = ""
+	loaded.CertFile = ""
+	loaded.KeyFile = ""
+	loaded.CAFile = ""
 	if old := s.current.Load(); old != nil {
-		if next.Host != old.Host {
-			return false, fmt.Errorf("the server has changed from %s to %s, which requires a restart", old.Host, next.Host)
+		if loaded.Host != old.Host {
+			return false, fmt.Errorf("the server has changed from %s to %s, which requires a restart", old.Host, loaded.Host)
 		}
-		if sameCredentials(old, next) {
+		if sameCredentials(old, loaded) {
 			return false, nil
 		}
 	}
-	if _, err := rest.TLSConfigFor(next); err != nil {
+	if _, err := rest.TLSConfigFor(loaded); err != nil {
 		return false, fmt.Errorf("reading certificates: %w", err)
 	}
-	s.current.Store(next)
-	s.open.CloseAll()
+	s.current.Store(loaded)
+	s.connections.CloseAll()
 	return true, nil
 }
 
 func sameCredentials(a, b *rest.Config) bool {
-	// client-go follows a token file by itself.
+	// client-go reloads a token file by itself.
 	sameToken := a.BearerTokenFile == b.BearerTokenFile && (a.BearerTokenFile != "" || a.BearerToken == b.BearerToken)
 	return sameToken && a.Username == b.Username && a.Password == b.Password &&
 		reflect.DeepEqual(a.TLSClientConfig, b.TLSClientConfig) && reflect.DeepEqual(a.ExecProvider, b.ExecProvider)
 }
 
-// CertificateExpiry returns when the client certificate in use expires; zero if there is none, or if an exec plugin provides it.
+// CertificateExpiry returns when the client certificate in use expires. It returns zero if there is none, or an exec plugin provides it.
 func (s *Server) CertificateExpiry() time.Time {
 	for block, rest := pem.Decode(s.current.Load().CertData); block != nil; block, rest = pem.Decode(rest) {
 		if certificate, err := x509.ParseCertificate(block.Bytes); err == nil {
@@ -96,8 +96,8 @@ func (s *Server) CertificateExpiry() time.Time {
 	return time.Time{}
 }
 
-// reloading is the transport of one client. It is built again when the credentials have changed.
-type reloading struct {
+// reloadingTransport is the transport of one client. It rebuilds the underlying transport when the credentials change.
+type reloadingTransport struct {
 	server *Server
 
 	mu        sync.Mutex
@@ -106,7 +106,7 @@ type reloading struct {
 }
 
 // RoundTrip implements http.RoundTripper.
-func (t *reloading) RoundTrip(r *http.Request) (*http.Response, error) {
+func (t *reloadingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	next, err := t.transport()
 	if err != nil {
 		return nil, fmt.Errorf("creating the transport: %w", err)
@@ -115,21 +115,22 @@ func (t *reloading) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // WrappedRoundTripper implements net.RoundTripperWrapper.
-func (t *reloading) WrappedRoundTripper() http.RoundTripper {
+func (t *reloadingTransport) WrappedRoundTripper() http.RoundTripper {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.next
 }
 
-func (t *reloading) transport() (http.RoundTripper, error) {
+func (t *reloadingTransport) transport() (http.RoundTripper, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if current := t.server.current.Load(); current != t.builtFrom {
-		next, err := newTransport(current, t.server.open)
+		next, err := newTransport(current, t.server.connections)
 		if err != nil {
 			return nil, err
 		}
-		t.builtFrom, t.next = current, newCutOff(impatient{next}, t.server.restarted)
+		t.builtFrom = current
+		t.next = newCutOff(impatient{next}, t.server.onRestart)
 	}
 	return t.next, nil
 }

@@ -99,12 +99,12 @@ func TestSlowSetup(t *testing.T) {
 				}
 				defer func() {
 					elapse(time.Minute)
-					server.open.CloseAll()
+					server.connections.CloseAll()
 					elapse(time.Minute)
 					api.Close()
 				}()
 				client := func() func(context.Context) error {
-					connections := &reloading{server: server}
+					connections := &reloadingTransport{server: server}
 					return func(ctx context.Context) error {
 						r, err := http.NewRequestWithContext(ctx, http.MethodGet, api.URL+test.query, nil)
 						if err != nil {
@@ -125,7 +125,7 @@ func TestSlowSetup(t *testing.T) {
 					t.Fatalf("the second request: %v", err)
 				}
 				watchdog := &Watchdog{Server: server, Read: client(), Logger: logr.Discard()}
-				watchdog.read(t.Context())
+				watchdog.probe(t.Context())
 				if watchdog.Problem() == nil {
 					t.Error("the watchdog's read was answered")
 				}

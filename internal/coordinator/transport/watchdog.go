@@ -29,64 +29,64 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
 )
 
-// checkPeriod is the time between two checks of the watchdog. A stuck server is left after two periods and RequestTimeout at most.
+// checkPeriod is the time between two checks. Connections to a stuck API server are closed within two periods plus RequestTimeout.
 const checkPeriod = 4 * time.Second
 
-// pluginPatience is how long a credential plugin may be slow before it counts as hanging.
-const pluginPatience = time.Minute
+// pluginHangTimeout is how long a credential plugin may block requests before NeedsRestart reports it as hanging.
+const pluginHangTimeout = time.Minute
 
-// Watchdog reloads credentials, and notices an API server that accepts connections but no longer works. Watches on such a server
-// are silent, as they are in an idle cluster, and only a request tells the two apart. Its fields must be set.
+// Watchdog reloads credentials, and detects an API server that accepts connections but no longer responds. Watches on such a server are as
+// silent as in an idle cluster, so the watchdog sends a request to distinguish the two cases. Its exported fields must be set.
 type Watchdog struct {
 	Server *Server
-	// Events counts the changes that the watches have shown. While that grows, the watchdog sends no request, unless it
-	// has to check credentials.
+	// Events returns the number of watch events received so far. While the number grows, the watchdog sends no request, unless it has to
+	// check credentials.
 	Events func() uint64
-	// Read reads an object from the server's storage, on the connection of the watches.
+	// Read reads an object from the API server's storage, over the connection that the watches use.
 	Read   func(context.Context) error
 	Logger logr.Logger
 
 	mu      sync.Mutex
-	failure error
-	// blockedSince is when reads began to fail for want of credentials; zero unless the last one did.
+	lastErr error
+	// blockedSince is when reads began to fail with httpclient.ErrNoCredentials. It is zero if the last read did not fail that way.
 	blockedSince time.Time
 }
 
 // NeedLeaderElection tells the manager to start this runnable at once.
 func (w *Watchdog) NeedLeaderElection() bool { return false }
 
-// Start checks until ctx is done.
+// Start runs the periodic checks until ctx is done.
 func (w *Watchdog) Start(ctx context.Context) error {
-	// Reading a file cannot be cancelled, so neither the checks nor the shutdown wait for it.
+	// Reload in a separate goroutine: reading a file cannot be cancelled, and must not block the checks or the shutdown.
 	go w.reloadCredentials(ctx)
-	var seen uint64
-	for nextPeriod(ctx) {
-		// A watch outlives the credentials that it began with.
-		doubtful := w.expired() || w.Server.current.Load().ExecProvider != nil || w.Problem() != nil
-		events := w.Events()
-		if events == seen || doubtful {
-			w.read(ctx)
+	var lastEventCount uint64
+	for waitForNextCheck(ctx) {
+		// A watch keeps working after its credentials expire, so events do not prove that the credentials are valid.
+		mustCheck := w.certificateExpired() || w.Server.current.Load().ExecProvider != nil || w.Problem() != nil
+		eventCount := w.Events()
+		if eventCount == lastEventCount || mustCheck {
+			w.probe(ctx)
 		}
-		seen = events
+		lastEventCount = eventCount
 	}
 	return nil
 }
 
 func (w *Watchdog) reloadCredentials(ctx context.Context) {
-	var reported string
-	for nextPeriod(ctx) {
+	var lastLoggedErr string
+	for waitForNextCheck(ctx) {
 		changed, err := w.Server.reload()
 		if changed {
 			w.Logger.Info("Credentials reloaded")
-		} else if err != nil && err.Error() != reported {
+		} else if err != nil && err.Error() != lastLoggedErr {
 			w.Logger.Error(err, "Could not reload the credentials; keeping the current ones")
 		}
-		reported = fmt.Sprint(err)
+		lastLoggedErr = fmt.Sprint(err)
 	}
 }
 
-// nextPeriod waits for checkPeriod. It returns false if ctx is done first.
-func nextPeriod(ctx context.Context) bool {
+// waitForNextCheck waits for checkPeriod. It returns false if ctx is done first.
+func waitForNextCheck(ctx context.Context) bool {
 	select {
 	case <-ctx.Done():
 		return false
@@ -95,78 +95,79 @@ func nextPeriod(ctx context.Context) bool {
 	}
 }
 
-func (w *Watchdog) read(ctx context.Context) {
-	limited, cancel := context.WithTimeout(ctx, RequestTimeout)
+// probe sends one read, and closes all connections if the API server appears to be broken.
+func (w *Watchdog) probe(ctx context.Context) {
+	readCtx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
-	limited, setup := httpclient.ObserveSetup(limited)
-	err := w.Read(limited)
+	readCtx, setup := httpclient.ObserveSetup(readCtx)
+	err := w.Read(readCtx)
 	switch {
 	case apierrors.IsUnauthorized(err):
-	case ctx.Err() != nil, apierrors.IsTooManyRequests(err), !away(err) && !errors.Is(err, context.DeadlineExceeded):
+	case ctx.Err() != nil, apierrors.IsTooManyRequests(err), !isServerUnavailable(err) && !errors.Is(err, context.DeadlineExceeded):
 		err = nil
 	case !errors.As(err, new(apierrors.APIStatus)) && setup.TookMostTime():
-		// The connections that there are may work, and new ones are hard to get.
+		// Connecting was the slow part. Keep the existing connections: they may work, and would be slow to replace.
 	default:
-		// A load balancer takes a server out only for new connections.
-		w.Server.open.CloseAll()
+		// Reconnect, because a load balancer avoids an unhealthy server only for new connections.
+		w.Server.connections.CloseAll()
 	}
-	if began := w.record(err); began {
+	if firstFailure := w.recordResult(err); firstFailure {
 		w.Logger.Error(err, "Could not read from the API server; retrying")
 	}
 }
 
-// record keeps the result of a read, and reports whether it is the first failure in a row. The liveness probe takes the same
-// lock, so nothing that can wait belongs here, not even the log.
-func (w *Watchdog) record(err error) (began bool) {
+// recordResult stores the result of a read, and reports whether it is the first of a series of failures. The liveness probe takes the same
+// lock, so this method must not block, not even to log.
+func (w *Watchdog) recordResult(err error) (firstFailure bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	began = err != nil && w.failure == nil
-	w.failure = err
+	firstFailure = err != nil && w.lastErr == nil
+	w.lastErr = err
 	if !errors.Is(err, httpclient.ErrNoCredentials) {
 		w.blockedSince = time.Time{}
 	} else if w.blockedSince.IsZero() {
 		w.blockedSince = time.Now()
 	}
-	return began
+	return firstFailure
 }
 
-func (w *Watchdog) expired() bool {
+func (w *Watchdog) certificateExpired() bool {
 	expiry := w.Server.CertificateExpiry()
 	return !expiry.IsZero() && time.Now().After(expiry)
 }
 
-// Problem returns why the last read has failed; nil if it has not.
+// Problem returns the error of the last read, or nil if the read succeeded.
 func (w *Watchdog) Problem() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.failure != nil {
-		return fmt.Errorf("reading from the API server: %w", w.failure)
+	if w.lastErr != nil {
+		return fmt.Errorf("reading from the API server: %w", w.lastErr)
 	}
 	return nil
 }
 
-// NeedsRestart returns an error while only a restart can bring credentials. client-go neither ends a hanging plugin nor starts
-// another, and a container does not see that a file which is mounted by itself was replaced.
+// NeedsRestart returns an error if only a restart can restore the credentials. client-go neither kills a hanging plugin nor starts another,
+// and a container does not see the replacement of a file that is mounted individually.
 func (w *Watchdog) NeedsRestart() error {
 	w.mu.Lock()
-	since := w.blockedSince
-	failure := w.failure
+	blockedSince := w.blockedSince
+	lastErr := w.lastErr
 	w.mu.Unlock()
-	if !since.IsZero() && time.Since(since) >= pluginPatience {
-		return fmt.Errorf("no read could be sent for %s: %w", time.Since(since).Round(time.Second), failure)
+	if !blockedSince.IsZero() && time.Since(blockedSince) >= pluginHangTimeout {
+		return fmt.Errorf("no read could be sent for %s: %w", time.Since(blockedSince).Round(time.Second), lastErr)
 	}
-	if w.expired() && apierrors.IsUnauthorized(failure) {
+	if w.certificateExpired() && apierrors.IsUnauthorized(lastErr) {
 		return fmt.Errorf("the client certificate expired at %s", w.Server.CertificateExpiry().UTC().Format(time.RFC3339))
 	}
 	return nil
 }
 
-// away reports whether a request failed because the API server is unreachable or broken.
-func away(err error) bool {
-	var answer apierrors.APIStatus
-	if errors.As(err, &answer) {
-		return answer.Status().Code >= http.StatusInternalServerError
+// isServerUnavailable reports whether a request failed because the API server is unreachable or broken.
+func isServerUnavailable(err error) bool {
+	var statusErr apierrors.APIStatus
+	if errors.As(err, &statusErr) {
+		return statusErr.Status().Code >= http.StatusInternalServerError
 	}
-	var unanswered *url.Error
-	return errors.As(err, &unanswered)
+	var urlErr *url.Error
+	return errors.As(err, &urlErr)
 }

@@ -104,7 +104,7 @@ func TestWatchdogNoticesAHangingPlugin(t *testing.T) {
 		expect(2*checkPeriod, false, false)
 		hanging.Store(true)
 		expect(checkPeriod+RequestTimeout, true, false)
-		expect(pluginPatience-time.Second, true, false)
+		expect(pluginHangTimeout-time.Second, true, false)
 		expect(time.Second, true, true)
 		hanging.Store(false)
 		expect(checkPeriod+RequestTimeout, false, false)
@@ -148,7 +148,7 @@ func TestLivenessWaitsForNothing(t *testing.T) {
 			w.mu.Unlock()
 		}, funcr.Options{})
 		go func() { _ = w.Start(t.Context()) }()
-		elapse(10 * pluginPatience)
+		elapse(10 * pluginHangTimeout)
 		if w.Problem() == nil || w.NeedsRestart() != nil || logged != 1 {
 			t.Errorf("problem: %v; needs a restart: %v; %d lines in the log", w.Problem(), w.NeedsRestart(), logged)
 		}

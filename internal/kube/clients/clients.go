@@ -32,11 +32,11 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 )
 
-// Set has the clients for one API server and one user. They share one HTTP client, but each has the configured rate limit to itself.
+// Set holds the clients for one API server and one user. They share one HTTP client, but each has its own rate limiter.
 type Set struct {
-	// Config is what the set was built from. For another user, address or connection, change a copy and call New.
+	// Config is the configuration that the set was built from. For another user, address or connection, modify a copy and call New.
 	Config *rest.Config
-	// Clock has the API server's time, from the answers to these clients.
+	// Clock tracks the API server's time, taken from the responses to these clients.
 	Clock *discovery.Clock
 
 	Authentication authenticationv1client.AuthenticationV1Interface
@@ -47,35 +47,35 @@ type Set struct {
 	// Dynamic is for all other kinds: typed clients for them would make the program a sixth larger.
 	Dynamic dynamic.Interface
 
-	http *http.Client
+	httpClient *http.Client
 }
 
 // New builds the clients. It sends no request.
 func New(config *rest.Config) (*Set, error) {
 	s := &Set{Config: config, Clock: &discovery.Clock{}}
-	listening := rest.CopyConfig(config)
-	listening.Wrap(s.Clock.Listen)
+	clockConfig := rest.CopyConfig(config)
+	clockConfig.Wrap(s.Clock.Listen)
 	var err error
-	if s.http, err = rest.HTTPClientFor(listening); err != nil {
+	if s.httpClient, err = rest.HTTPClientFor(clockConfig); err != nil {
 		return nil, fmt.Errorf("creating the client: %w", err)
 	}
 	var errs [6]error
-	s.Authentication, errs[0] = authenticationv1client.NewForConfigAndClient(config, s.http)
-	s.Authorization, errs[1] = authorizationv1client.NewForConfigAndClient(config, s.http)
-	s.Coordination, errs[2] = coordinationv1client.NewForConfigAndClient(config, s.http)
-	s.Core, errs[3] = corev1client.NewForConfigAndClient(config, s.http)
-	s.Endpoints, errs[4] = discoveryv1client.NewForConfigAndClient(config, s.http)
-	s.Dynamic, errs[5] = dynamic.NewForConfigAndClient(config, s.http)
+	s.Authentication, errs[0] = authenticationv1client.NewForConfigAndClient(config, s.httpClient)
+	s.Authorization, errs[1] = authorizationv1client.NewForConfigAndClient(config, s.httpClient)
+	s.Coordination, errs[2] = coordinationv1client.NewForConfigAndClient(config, s.httpClient)
+	s.Core, errs[3] = corev1client.NewForConfigAndClient(config, s.httpClient)
+	s.Endpoints, errs[4] = discoveryv1client.NewForConfigAndClient(config, s.httpClient)
+	s.Dynamic, errs[5] = dynamic.NewForConfigAndClient(config, s.httpClient)
 	if err := cmp.Or(errs[:]...); err != nil {
 		return nil, fmt.Errorf("creating the client: %w", err)
 	}
 	return s, nil
 }
 
-// Discovery returns a new way to ask what the API server serves.
+// Discovery returns a new client that finds out which APIs the server serves.
 func (s *Set) Discovery() *discovery.Discovery {
 	return discovery.NewDiscovery(discovery.Through(s.Coordination.RESTClient())).OrUnlisted(coordinationv1beta1.SchemeGroupVersion)
 }
 
-// CloseIdleConnections is for a set whose connections no other shares.
-func (s *Set) CloseIdleConnections() { s.http.CloseIdleConnections() }
+// CloseIdleConnections closes the idle connections. Call it only if no other Set shares this set's connections.
+func (s *Set) CloseIdleConnections() { s.httpClient.CloseIdleConnections() }

@@ -24,18 +24,18 @@ import (
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 )
 
-// SetupTimeout limits the lookup and the dial together, as in client-go, and also the TLS handshake. No request waits that long:
-// net/http goes on setting up a connection when its request has ended, and gives it to a later one.
+// SetupTimeout limits the DNS lookup and the dial together, as in client-go, and also the TLS handshake. Requests time out sooner, but
+// net/http continues to set up the connection, and uses it for a later request.
 const SetupTimeout = 30 * time.Second
 
-// headStart is how long an address is tried alone before the next one is tried as well. It is the value of RFC 8305.
-const headStart = 250 * time.Millisecond
+// connectionAttemptDelay is how long one address is tried before the next is tried in parallel. The value is from RFC 8305.
+const connectionAttemptDelay = 250 * time.Millisecond
 
 // DialFunc is the type of rest.Config.Dial.
 type DialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
 
-// Dialer returns a dial that waits for a slow name server or network, but not for a dead address if the name has another.
-// net.Dialer can do only one of the two, since the lookup and all addresses share its timeout.
+// Dialer returns a dial function that tolerates slow DNS or a slow network, but does not wait for a dead address if the host has another.
+// net.Dialer cannot do both, because the lookup and all addresses share one timeout.
 func Dialer(keepAlive net.KeepAliveConfig) DialFunc {
 	return dialer{net.DefaultResolver.LookupHost, (&net.Dialer{KeepAliveConfig: keepAlive}).DialContext}.dial
 }
@@ -56,50 +56,51 @@ func (d dialer) dial(ctx context.Context, network, address string) (net.Conn, er
 	if err != nil {
 		return nil, &net.OpError{Op: "dial", Net: network, Err: err}
 	}
-	return d.race(ctx, network, ips, port)
+	return d.dialFirst(ctx, network, ips, port)
 }
 
-// race returns the first connection to any of the addresses, or else the first error. The other attempts end with ctx.
-func (d dialer) race(ctx context.Context, network string, ips []string, port string) (net.Conn, error) {
+// dialFirst returns the first connection that succeeds to any of the addresses, or else the first error. The other attempts end with ctx.
+func (d dialer) dialFirst(ctx context.Context, network string, ips []string, port string) (net.Conn, error) {
 	type result struct {
 		conn net.Conn
 		err  error
 	}
 	results := make(chan result)
-	over := make(chan struct{})
-	defer close(over)
+	done := make(chan struct{})
+	defer close(done)
 	attempt := func(ip string) {
 		conn, err := d.connect(ctx, network, net.JoinHostPort(ip, port))
 		select {
 		case results <- result{conn, err}:
-		case <-over:
+		case <-done:
 			if err == nil {
 				_ = conn.Close()
 			}
 		}
 	}
-	var failure error
-	for begun, failed := 0, 0; failed < len(ips); {
-		var next <-chan time.Time
-		if begun < len(ips) {
-			go attempt(ips[begun])
-			begun++
-			next = time.After(headStart)
+	var firstErr error
+	var started, failed int
+	for failed < len(ips) {
+		var nextAttempt <-chan time.Time
+		if started < len(ips) {
+			go attempt(ips[started])
+			started++
+			nextAttempt = time.After(connectionAttemptDelay)
 		}
 		select {
-		case got := <-results:
-			if got.err == nil {
-				return got.conn, nil
+		case outcome := <-results:
+			if outcome.err == nil {
+				return outcome.conn, nil
 			}
-			failure = cmp.Or(failure, got.err)
+			firstErr = cmp.Or(firstErr, outcome.err)
 			failed++
-		case <-next:
+		case <-nextAttempt:
 		}
 	}
-	return nil, failure
+	return nil, firstErr
 }
 
-// OwnerOfConnections returns the transport below all wrappers; nil if it is not known.
+// OwnerOfConnections returns the http.Transport below all wrappers, or nil if a wrapper cannot be unwrapped.
 func OwnerOfConnections(wrapped http.RoundTripper) *http.Transport {
 	switch t := wrapped.(type) {
 	case *http.Transport:

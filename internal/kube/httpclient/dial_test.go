@@ -34,7 +34,7 @@ func TestDial(t *testing.T) {
 	}{
 		"a slow name server":        {lookup: 20 * time.Second, addresses: []time.Duration{0}, takes: 20 * time.Second},
 		"a slow network":            {addresses: []time.Duration{20 * time.Second, never}, takes: 20 * time.Second},
-		"the first address is dead": {addresses: []time.Duration{never, 0}, takes: headStart},
+		"the first address is dead": {addresses: []time.Duration{never, 0}, takes: connectionAttemptDelay},
 		"the first address refuses": {addresses: []time.Duration{refuses, 0}},
 		"all refuse":                {addresses: []time.Duration{refuses, refuses}, fails: true},
 		"all are dead":              {addresses: []time.Duration{never, never}, takes: SetupTimeout, fails: true},

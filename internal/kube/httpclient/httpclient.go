@@ -12,8 +12,8 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package httpclient makes clients for the API server whose requests end with their contexts, whatever the credentials. client-go
-// waits for a credential plugin or a token file without looking at the request's context; these clients leave such a request behind.
+// Package httpclient builds API server clients whose requests always return when their context ends. client-go ignores the context while it
+// waits for a credential plugin or a token file; these clients abandon such a request.
 package httpclient
 
 import (
@@ -29,20 +29,20 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// ErrNoCredentials is in the error of a request that was never sent, because the source of its credentials hangs.
+// ErrNoCredentials is wrapped in the error of a request that was never sent, because the source of its credentials hangs.
 var ErrNoCredentials = errors.New("no credentials")
 
-// hangsAfter is how long no request must have got its credentials before their source is blamed. Less proves nothing: a request
-// may have been nearly out of time when it began.
-const hangsAfter = time.Second
+// hangThreshold is how long all requests must have been waiting for credentials before the source counts as hanging. A shorter wait proves
+// nothing, because a request may have started just before its deadline.
+const hangThreshold = time.Second
 
-// maxAbandoned bounds the goroutines that a hanging plugin can hold. Further requests fail at once.
-const maxAbandoned = 64
+// maxAbandonedRequests limits the goroutines that a hanging plugin can block. Further requests fail at once.
+const maxAbandonedRequests = 64
 
 // MayBlock reports whether requests may have to wait for their credentials.
 func MayBlock(config *rest.Config) bool { return blockingSource(config) != "" }
 
-// blockingSource names what requests may have to wait for, in client-go's order of precedence; "" if there is nothing.
+// blockingSource describes the credential source that may block requests, in client-go's order of precedence. It returns "" if none can.
 func blockingSource(config *rest.Config) string {
 	switch {
 	case config.BearerTokenFile != "":
@@ -55,22 +55,22 @@ func blockingSource(config *rest.Config) string {
 	return ""
 }
 
-// TransportFor is rest.TransportFor.
+// TransportFor is like rest.TransportFor, but requests can be cancelled while they wait for credentials.
 func TransportFor(config *rest.Config) (http.RoundTripper, error) {
 	if !MayBlock(config) {
 		return rest.TransportFor(config)
 	}
-	observed := *config
-	// client-go puts this below the wrappers that add credentials.
-	observed.Wrap(func(next http.RoundTripper) http.RoundTripper { return authenticated{next} })
-	next, err := rest.TransportFor(&observed)
+	wrappedConfig := *config
+	// client-go places this wrapper below the wrappers that add credentials.
+	wrappedConfig.Wrap(func(next http.RoundTripper) http.RoundTripper { return authenticatedTransport{next} })
+	next, err := rest.TransportFor(&wrappedConfig)
 	if err != nil {
 		return nil, err
 	}
-	return &cancellable{next: next, blame: fmt.Errorf("%w: %s has not answered", ErrNoCredentials, blockingSource(config))}, nil
+	return &cancellableTransport{next: next, noCredentialsErr: fmt.Errorf("%w: %s has not answered", ErrNoCredentials, blockingSource(config))}, nil
 }
 
-// For is rest.HTTPClientFor.
+// For is like rest.HTTPClientFor, but uses TransportFor.
 func For(config *rest.Config) (*http.Client, error) {
 	transport, err := TransportFor(config)
 	if err != nil {
@@ -79,105 +79,107 @@ func For(config *rest.Config) (*http.Client, error) {
 	return &http.Client{Transport: transport, Timeout: config.Timeout}, nil
 }
 
-// Config returns a configuration for code that makes its own clients. If credentials may block, it hides them in a transport, of
-// which each client gets its own, with its own connections.
+// Config returns a configuration for code that builds its own clients. If the credentials may block, the result applies them through
+// TransportFor, and each client gets its own transport and connections.
 func Config(config *rest.Config) *rest.Config {
 	if !MayBlock(config) {
 		return config
 	}
-	inner := rest.CopyConfig(config)
-	outer := rest.AnonymousClientConfig(config)
-	if inner.Dial == nil {
-		// client-go shares connections between equal configurations, and one with a dialer equals no other.
-		inner.Dial = (&net.Dialer{Timeout: 30 * time.Second, KeepAlive: 30 * time.Second}).DialContext
+	credentialConfig := rest.CopyConfig(config)
+	anonymousConfig := rest.AnonymousClientConfig(config)
+	if credentialConfig.Dial == nil {
+		// client-go shares connections between equal configurations. Setting a dialer makes this configuration unique.
+		credentialConfig.Dial = (&net.Dialer{Timeout: 30 * time.Second, KeepAlive: 30 * time.Second}).DialContext
 	}
-	outer.WrapTransport = func(http.RoundTripper) http.RoundTripper {
-		transport, err := TransportFor(inner)
+	anonymousConfig.WrapTransport = func(http.RoundTripper) http.RoundTripper {
+		transport, err := TransportFor(credentialConfig)
 		if err != nil {
-			return failing{err}
+			return errorTransport{err}
 		}
 		return transport
 	}
-	return outer
+	return anonymousConfig
 }
 
-// failing stands in for a transport that could not be created.
-type failing struct{ err error }
+// errorTransport fails every request. It replaces a transport that could not be created.
+type errorTransport struct{ err error }
 
-func (f failing) RoundTrip(*http.Request) (*http.Response, error) { return nil, f.err }
+func (f errorTransport) RoundTrip(*http.Request) (*http.Response, error) { return nil, f.err }
 
-// authenticated tells cancellable that a request has its credentials. httptrace cannot: HTTP/2 omits GetConn for some requests.
-type authenticated struct{ next http.RoundTripper }
+// authenticatedTransport notifies cancellableTransport that a request has obtained its credentials. httptrace cannot be used for this,
+// because HTTP/2 omits GetConn for some requests.
+type authenticatedTransport struct{ next http.RoundTripper }
 
-// leaveKey is the key, in a request's context, of the function that takes the request out of its queue.
-type leaveKey struct{}
+// leaveQueueKey is the context key of the function that removes the request from the credentialQueue.
+type leaveQueueKey struct{}
 
-func (a authenticated) RoundTrip(r *http.Request) (*http.Response, error) {
-	if leave, ok := r.Context().Value(leaveKey{}).(func()); ok {
+func (a authenticatedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if leave, ok := r.Context().Value(leaveQueueKey{}).(func()); ok {
 		leave()
 	}
 	return a.next.RoundTrip(r)
 }
 
 // WrappedRoundTripper lets client-go find the transport below.
-func (a authenticated) WrappedRoundTripper() http.RoundTripper { return a.next }
+func (a authenticatedTransport) WrappedRoundTripper() http.RoundTripper { return a.next }
 
-// queue counts the requests that wait for credentials.
-type queue struct {
+// credentialQueue counts the requests that are waiting for credentials.
+type credentialQueue struct {
 	mu      sync.Mutex
 	waiting int
-	// moved is when a request last left the queue, or entered the empty one.
-	moved time.Time
+	// lastProgress is when a request last left the queue, or entered it while it was empty.
+	lastProgress time.Time
 }
 
-func (q *queue) enter() (leave func()) {
+func (q *credentialQueue) enter() (leave func()) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.waiting++; q.waiting == 1 {
-		q.moved = time.Now()
+		q.lastProgress = time.Now()
 	}
 	return sync.OnceFunc(func() {
 		q.mu.Lock()
 		defer q.mu.Unlock()
 		q.waiting = q.waiting - 1
-		q.moved = time.Now()
+		q.lastProgress = time.Now()
 	})
 }
 
-// stuck returns how many requests wait for a source that hangs.
-func (q *queue) stuck() int {
+// stuckRequests returns the number of waiting requests if the credential source hangs, and otherwise 0.
+func (q *credentialQueue) stuckRequests() int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if time.Since(q.moved) < hangsAfter {
+	if time.Since(q.lastProgress) < hangThreshold {
 		return 0
 	}
 	return q.waiting
 }
 
-type cancellable struct {
-	next  http.RoundTripper
-	blame error
-	queue queue
+// cancellableTransport runs each request in a goroutine, so that RoundTrip can return while the request still waits for credentials.
+type cancellableTransport struct {
+	next             http.RoundTripper
+	noCredentialsErr error
+	queue            credentialQueue
 }
 
-func (c *cancellable) RoundTrip(r *http.Request) (*http.Response, error) {
-	if c.queue.stuck() >= maxAbandoned {
-		return nil, c.blame
+func (c *cancellableTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if c.queue.stuckRequests() >= maxAbandonedRequests {
+		return nil, c.noCredentialsErr
 	}
 	type result struct {
 		response *http.Response
 		err      error
 	}
-	var passed atomic.Bool
+	var hasCredentials atomic.Bool
 	ctx := r.Context()
-	// client-go adds its header to the request that it is given, perhaps after the caller has taken it back.
+	// Clone the request, because client-go may add its header after RoundTrip has returned.
 	r = r.Clone(ctx)
 	results := make(chan result)
 	go func() {
-		// Only now: on a slow node, a goroutine can wait long for its turn, which is not the fault of the credentials.
+		// Enter the queue inside the goroutine, so that scheduling delays on a slow node do not count as waiting for credentials.
 		leave := c.queue.enter()
-		pass := func() { passed.Store(true); leave() }
-		response, err := c.next.RoundTrip(r.WithContext(context.WithValue(ctx, leaveKey{}, pass)))
+		onAuthenticated := func() { hasCredentials.Store(true); leave() }
+		response, err := c.next.RoundTrip(r.WithContext(context.WithValue(ctx, leaveQueueKey{}, onAuthenticated)))
 		leave()
 		select {
 		case results <- result{response, err}:
@@ -188,15 +190,15 @@ func (c *cancellable) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 	}()
 	select {
-	case got := <-results:
-		return got.response, got.err
+	case outcome := <-results:
+		return outcome.response, outcome.err
 	case <-ctx.Done():
 	}
-	if !passed.Load() && c.queue.stuck() > 0 && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
-		return nil, fmt.Errorf("%w: %w", c.blame, context.DeadlineExceeded)
+	if !hasCredentials.Load() && c.queue.stuckRequests() > 0 && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
+		return nil, fmt.Errorf("%w: %w", c.noCredentialsErr, context.DeadlineExceeded)
 	}
 	return nil, ctx.Err()
 }
 
 // WrappedRoundTripper lets client-go find the transport below.
-func (c *cancellable) WrappedRoundTripper() http.RoundTripper { return c.next }
+func (c *cancellableTransport) WrappedRoundTripper() http.RoundTripper { return c.next }

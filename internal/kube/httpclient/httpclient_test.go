@@ -68,7 +68,7 @@ func TestHangingPlugin(t *testing.T) {
 		"Config": func(c *rest.Config) (*http.Client, error) { return rest.HTTPClientFor(Config(c)) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			served := make(chan string, 2*maxAbandoned)
+			served := make(chan string, 2*maxAbandonedRequests)
 			config, release := withPlugin(t, func(_ http.ResponseWriter, r *http.Request) {
 				served <- r.URL.Path + " " + r.Header.Get("Authorization") + " " + r.Header.Get("Impersonate-User")
 			})
@@ -77,12 +77,12 @@ func TestHangingPlugin(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for range maxAbandoned - 1 {
+			for range maxAbandonedRequests - 1 {
 				if err := get(t.Context(), client, config.Host+"/late", time.Millisecond); !errors.Is(err, context.DeadlineExceeded) {
 					t.Fatalf("the request ended with %v", err)
 				}
 			}
-			err = get(t.Context(), client, config.Host+"/late", 2*hangsAfter)
+			err = get(t.Context(), client, config.Host+"/late", 2*hangThreshold)
 			if !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, ErrNoCredentials) || !strings.Contains(err.Error(), "the credential plugin sh has") {
 				t.Fatalf("the request that waited long ended with %v", err)
 			}
@@ -104,7 +104,7 @@ func TestHangingPlugin(t *testing.T) {
 
 // Requests that wait for the server neither hold up others, nor are blamed on the plugin.
 func TestSlowServer(t *testing.T) {
-	arrived := make(chan struct{}, maxAbandoned+1)
+	arrived := make(chan struct{}, maxAbandonedRequests+1)
 	config, release := withPlugin(t, func(_ http.ResponseWriter, r *http.Request) {
 		arrived <- struct{}{}
 		<-r.Context().Done()
@@ -150,7 +150,7 @@ func TestTokenFileIsNotBlamed(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for i := range 2 * maxAbandoned {
+			for i := range 2 * maxAbandonedRequests {
 				if err := get(t.Context(), client, "https://server", timeout); !errors.Is(err, context.DeadlineExceeded) || errors.Is(err, ErrNoCredentials) {
 					t.Errorf("request %d with a timeout of %s ended with %v", i, timeout, err)
 					break

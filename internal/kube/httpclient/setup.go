@@ -21,43 +21,43 @@ import (
 	"time"
 )
 
-// Setup is a request's wait for its connection.
+// Setup measures how long a request waits for its connection.
 type Setup struct {
 	mu sync.Mutex
-	// began is zero until the request asks for a connection, and ended until it has one.
-	began, ended time.Time
+	// requestedAt is when the request asked for a connection, and connectedAt is when it got one. Each is zero until then.
+	requestedAt, connectedAt time.Time
 }
 
-// ObserveSetup returns the context for a request, and the Setup that observes it.
+// ObserveSetup returns a context to use for one request, and the Setup that measures that request.
 func ObserveSetup(ctx context.Context) (context.Context, *Setup) {
 	s := &Setup{}
-	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GetConn: s.begin, GotConn: s.end}), s
+	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GetConn: s.onGetConn, GotConn: s.onGotConn}), s
 }
 
-func (s *Setup) begin(string) {
+func (s *Setup) onGetConn(string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	// HTTP/2 asks once more when the connection is ready.
-	if s.began.IsZero() || !s.ended.IsZero() {
-		s.began = time.Now()
-		s.ended = time.Time{}
+	// Ignore the second call that HTTP/2 makes when the connection is ready.
+	if s.requestedAt.IsZero() || !s.connectedAt.IsZero() {
+		s.requestedAt = time.Now()
+		s.connectedAt = time.Time{}
 	}
 }
 
-func (s *Setup) end(httptrace.GotConnInfo) {
+func (s *Setup) onGotConn(httptrace.GotConnInfo) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.ended = time.Now()
+	s.connectedAt = time.Now()
 }
 
-// TookMostTime reports whether the request has no connection, or has waited longer for it than on it. The lack of an answer is
-// then no reason to close any connection. Even closing the idle ones would cancel the setup that the next request needs.
+// TookMostTime reports whether the request has no connection yet, or spent more time connecting than waiting for the response. In that case
+// a timeout is no reason to close connections: even closing idle ones would cancel the setup that the next request needs.
 func (s *Setup) TookMostTime() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.ended.IsZero() {
+	if s.connectedAt.IsZero() {
 		return true
 	}
-	// HTTP/2 does not always ask for a connection that it already has.
-	return !s.began.IsZero() && s.ended.Sub(s.began) > time.Since(s.ended)
+	// requestedAt can be zero, because HTTP/2 does not always call GetConn when it reuses a connection.
+	return !s.requestedAt.IsZero() && s.connectedAt.Sub(s.requestedAt) > time.Since(s.connectedAt)
 }

@@ -17,6 +17,7 @@ package main
 import (
 	"fmt"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"slices"
 	"strings"
@@ -25,7 +26,7 @@ import (
 func checkDecisions(t *tree) ([]finding, error) {
 	return t.inspect(func(folder string) bool {
 		return under(folder, "internal") || under(folder, "cmd") || under(folder, "pkg") || under(folder, "test/simulation")
-	}, trespasses)
+	}, func(c *checkedPackage) []finding { return append(trespasses(c), modifiedDecisions(c)...) })
 }
 
 // trespasses returns where a package does what is reserved to others: uses the function, or writes down a value of the type. An
@@ -64,4 +65,75 @@ func trespasses(c *checkedPackage) []finding {
 		})
 	}
 	return findings
+}
+
+// modifiedDecisions returns where a package assigns to a field of one of the decisionTypes, or takes the address of such a field.
+func modifiedDecisions(c *checkedPackage) []finding {
+	var findings []finding
+	for _, file := range c.files {
+		ast.Inspect(file, func(node ast.Node) bool {
+			for _, target := range modifiedBy(node) {
+				field := c.foreignDecisionField(target)
+				if field != "" && !slices.Contains(modifiableFields[c.folder], field) {
+					findings = append(findings, finding{c.where(target), fmt.Sprintf("%s may not modify %s: only the cores decide", c.folder, field)})
+				}
+			}
+			return true
+		})
+	}
+	return findings
+}
+
+// modifiedBy returns the expressions that a node assigns to, or takes the address of. An element may be nil.
+func modifiedBy(node ast.Node) []ast.Expr {
+	switch node := node.(type) {
+	case *ast.AssignStmt:
+		return node.Lhs
+	case *ast.IncDecStmt:
+		return []ast.Expr{node.X}
+	case *ast.RangeStmt:
+		return []ast.Expr{node.Key, node.Value}
+	case *ast.UnaryExpr:
+		if node.Op == token.AND {
+			return []ast.Expr{node.X}
+		}
+	}
+	return nil
+}
+
+// foreignDecisionField returns the field of another package's decision type that target is, or is a part of, such as
+// "internal/election.Decision.Action". It returns "" if there is none.
+func (c *checkedPackage) foreignDecisionField(target ast.Expr) string {
+	switch target := target.(type) {
+	case *ast.ParenExpr:
+		return c.foreignDecisionField(target.X)
+	case *ast.StarExpr:
+		return c.foreignDecisionField(target.X)
+	case *ast.IndexExpr:
+		return c.foreignDecisionField(target.X)
+	case *ast.SelectorExpr:
+		field := c.info.Uses[target.Sel]
+		for _, name := range decisionTypes {
+			folder, typeName, _ := strings.Cut(name, ".")
+			if folder != c.folder && isFieldOf(field, modulePath+"/"+folder, typeName) {
+				return name + "." + field.Name()
+			}
+		}
+		return c.foreignDecisionField(target.X)
+	}
+	return ""
+}
+
+// isFieldOf reports whether the named struct type declares the object. It also recognizes a field that was reached by embedding.
+func isFieldOf(object types.Object, packagePath, typeName string) bool {
+	field, ok := object.(*types.Var)
+	if !ok || field.Pkg() == nil || field.Pkg().Path() != packagePath {
+		return false
+	}
+	declared := field.Pkg().Scope().Lookup(typeName)
+	if declared == nil {
+		return false
+	}
+	structType, ok := declared.Type().Underlying().(*types.Struct)
+	return ok && slices.Contains(slices.Collect(structType.Fields()), field)
 }

@@ -28,12 +28,23 @@ type reservation struct {
 // same code as the coordinator, or they would prove and tell something else.
 var reserved = []reservation{
 	{[]string{"internal/election.Decide"}, []string{"internal/election/ledger", "test/simulation"}, "the ledger asks for decisions"},
-	{[]string{"internal/election.Decision", "internal/candidacy.StartWork", "internal/candidacy.WriteLease", "internal/candidacy.WriteRegistration"},
-		nil, "only the cores decide"},
+	{decisionTypes, nil, "only the cores decide"},
 	{[]string{"internal/election.Snapshot", "internal/election.Candidate", "internal/election.Observations", "internal/election.CandidateObservations"},
 		[]string{"internal/election/ledger"}, "the ledger says what a decision depends on"},
 	{[]string{"internal/protocol.Appointment", "internal/protocol.Status"}, []string{"internal/election"}, "the tracker says which phase a lease is in"},
 }
+
+// Outside the package that declares them, no code may modify a field of the decisionTypes, except for the modifiableFields.
+var (
+	decisionTypes = []string{"internal/election.Decision", "internal/candidacy.StartWork", "internal/candidacy.WriteLease", "internal/candidacy.WriteRegistration"}
+	// modifiableFields lists, by folder, the fields whose modification changes no decision.
+	modifiableFields = map[string][]string{
+		// The ledger schedules the next decision, and splits a decision to collect into one task for each dead candidate.
+		"internal/election/ledger": {"internal/election.Decision.RevisitAt", "internal/election.Decision.Dead"},
+		// The simulation describes the creation of an empty Lease to its invariants as an offer. Nothing executes that copy.
+		"test/simulation": {"internal/election.Decision.Action"},
+	}
+)
 
 // A program that imports the library gets no more modules than one that has the controllerImports alone.
 var (

@@ -122,6 +122,45 @@ func TestDecisions(t *testing.T) {
 	}
 }
 
+func TestModifiedDecisions(t *testing.T) {
+	exports, err := exportsOf(filepath.Join("..", ".."), "./internal/election")
+	if err != nil {
+		t.Fatal(err)
+	}
+	const shell, ledger = "internal/inspect/snapshot", "internal/election/ledger"
+	for _, test := range []struct {
+		name, folder, body string
+		want               []string
+	}{
+		{"assignment", shell, "d.Action = election.None", []string{"x.go:4: " + shell + " may not modify internal/election.Decision.Action"}},
+		{"several fields", shell, "d.Action, d.Reason, d.Detail = ``, ``, ``", []string{"Decision.Action", "Decision.Reason", "Decision.Detail"}},
+		{"in an explanation", shell, "x.Decision.Candidate = `a`", []string{"Decision.Candidate"}},
+		{"embedded", shell, "var a struct{ election.Decision }; a.Candidate = `a`", []string{"Decision.Candidate"}},
+		{"copy", shell, "other := *d; other.Holder += `a`", []string{"Decision.Holder"}},
+		{"element", shell, "(d.Pings)[0] = `a`", []string{"Decision.Pings"}},
+		{"field of an element", shell, "(*d.Dead[0]).Name = `a`", []string{"Decision.Dead"}},
+		{"increment", shell, "d.TakeUp++", []string{"Decision.TakeUp"}},
+		{"range", shell, "for _, d.Candidate = range d.Pings {}", []string{"Decision.Candidate"}},
+		{"address", shell, "action := &d.Action; *action = election.None", []string{"Decision.Action"}},
+		{"reading", shell, "m := map[string]bool{}; m[d.Holder] = !d.Drained; for range d.Pings {}", nil},
+		{"whole decision", shell, "x.Decision = *d", nil},
+		{"same name in another type", shell, "x.Strategy = d.Strategy", nil},
+		{"core", "internal/election", "d.Action = election.None", nil},
+		{"exception", ledger, "d.RevisitAt = x.Now", nil},
+		{"exception for another field", ledger, "d.Action = election.None", []string{"Decision.Action"}},
+		{"exception for another package", shell, "d.RevisitAt = x.Now", []string{"Decision.RevisitAt"}},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			source := "package x\nimport \"" + modulePath + "/internal/election\"\nfunc f(d *election.Decision, x *election.Explanation) {\n" + test.body + "\n}\n"
+			checked, err := newTypeChecker(exports).check(test.folder, map[string][]byte{"x.go": []byte(source)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			expect(t, modifiedDecisions(checked), test.want...)
+		})
+	}
+}
+
 func TestPackages(t *testing.T) {
 	for name, test := range map[string]struct {
 		folder, source string

@@ -336,9 +336,8 @@ func (v *View) newLedger() *ledger.Ledger {
 func (v *View) Explain(key types.NamespacedName) *election.Explanation {
 	x := v.Ledger.Explain(key, v.Settings, v.Now)
 	x.Failover = v.failover(x)
-	if d := &x.Decision; d.Action == election.Steer && x.ObservedOnly != "" && v.PodWatch(key) == WatchesNoPods {
-		// Such a coordinator does not even mark the Lease.
-		d.Action, d.Reason, d.Detail = election.None, election.ReasonUnsteerable, x.ObservedOnly
+	if v.PodWatch(key) == WatchesNoPods {
+		x.ApplyPodsNotWatched()
 	}
 	return x
 }

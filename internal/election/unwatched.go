@@ -1,0 +1,26 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package election
+
+// ApplyPodsNotWatched changes the explanation's decision to that of a coordinator that does not watch Pods. Such a coordinator leaves
+// an adopted lease to plain election, and does not even mark the Lease as adopted.
+func (x *Explanation) ApplyPodsNotWatched() {
+	if x.Decision.Action != Steer || x.ObservedOnly == "" {
+		return
+	}
+	x.Decision.Action = None
+	x.Decision.Reason = ReasonUnsteerable
+	x.Decision.Detail = x.ObservedOnly
+}

@@ -69,30 +69,30 @@ type Verdict struct {
 // Judge compares a leader's minor version with those of the kube-apiservers. Silence proves nothing: a kube-apiserver whose etcd
 // restarts is back a moment later, as old as it was. Nor does absence, since one that shuts down may delete its Lease and still
 // serve. So there must be a kube-apiserver for each of the control plane's nodes, of which there are that many.
-func (s Survey) Judge(leader *version.Version, nodes int) Verdict {
-	var older, unknown []string
-	minor := version.MajorMinor(leader.Major(), leader.Minor())
+func (s Survey) Judge(leaderVersion *version.Version, nodeCount int) Verdict {
+	var olderServers, uncertainties []string
+	leaderMinor := version.MajorMinor(leaderVersion.Major(), leaderVersion.Minor())
 	for _, server := range s.Servers {
 		switch {
 		case server.Version == nil:
-			unknown = append(unknown, fmt.Sprintf("kube-apiserver %s: %v", server.Name, server.Err))
-		case server.Version.LessThan(minor):
-			older = append(older, fmt.Sprintf("kube-apiserver %s is at version %s", server.Name, server.Version))
+			uncertainties = append(uncertainties, fmt.Sprintf("kube-apiserver %s: %v", server.Name, server.Err))
+		case server.Version.LessThan(leaderMinor):
+			olderServers = append(olderServers, fmt.Sprintf("kube-apiserver %s is at version %s", server.Name, server.Version))
 		}
 	}
 	switch {
 	case s.Err != nil:
-		unknown = append(unknown, s.Err.Error())
+		uncertainties = append(uncertainties, s.Err.Error())
 	case len(s.Servers) == 0:
-		unknown = append(unknown, "no kube-apiserver has an identity Lease")
-	case len(s.Servers) < nodes:
-		unknown = append(unknown, fmt.Sprintf("%d nodes have candidates, and the kube-apiservers of only %d have an identity Lease", nodes, len(s.Servers)))
+		uncertainties = append(uncertainties, "no kube-apiserver has an identity Lease")
+	case len(s.Servers) < nodeCount:
+		uncertainties = append(uncertainties, fmt.Sprintf("%d nodes have candidates, and the kube-apiservers of only %d have an identity Lease", nodeCount, len(s.Servers)))
 	}
 	switch {
-	case len(older) > 0:
-		return Verdict{Skewed, strings.Join(older, ", and ")}
-	case len(unknown) > 0:
-		return Verdict{Unknown, "it is unknown whether a kube-apiserver is older (" + strings.Join(unknown, "; ") + ")"}
+	case len(olderServers) > 0:
+		return Verdict{Skewed, strings.Join(olderServers, ", and ")}
+	case len(uncertainties) > 0:
+		return Verdict{Unknown, "it is unknown whether a kube-apiserver is older (" + strings.Join(uncertainties, "; ") + ")"}
 	}
-	return Verdict{Safe, fmt.Sprintf("no kube-apiserver is older than %s (%d of %[2]d answered)", minor, len(s.Servers))}
+	return Verdict{Safe, fmt.Sprintf("no kube-apiserver is older than %s (%d of %[2]d answered)", leaderMinor, len(s.Servers))}
 }

@@ -61,25 +61,25 @@ func Ask(ctx context.Context, config *rest.Config, now time.Time) Survey {
 	if err != nil {
 		return Survey{Err: fmt.Errorf("listing the kube-apiservers' Leases: %w", err)}
 	}
-	located := advertised(leases)
-	if len(located) < len(leases) {
-		if located, err = endpoints(ctx, api.Endpoints); err != nil {
+	locations := advertisedLocations(leases)
+	if len(locations) < len(leases) {
+		if locations, err = endpointLocations(ctx, api.Endpoints); err != nil {
 			return Survey{Err: fmt.Errorf("reading the kube-apiservers' addresses: %w", err)}
 		}
 	}
-	s := Survey{Servers: make([]Server, len(located))}
-	if len(located) < len(leases) {
-		s.Err = fmt.Errorf("%d kube-apiservers have a Lease, but the Service default/kubernetes has the addresses of %d", len(leases), len(located))
+	survey := Survey{Servers: make([]Server, len(locations))}
+	if len(locations) < len(leases) {
+		survey.Err = fmt.Errorf("%d kube-apiservers have a Lease, but the Service default/kubernetes has the addresses of %d", len(leases), len(locations))
 	}
-	var asking sync.WaitGroup
-	for i, l := range located {
-		asking.Go(func() {
-			served, err := versionAt(ctx, config, l.address)
-			s.Servers[i] = Server{Name: cmp.Or(l.host, l.address), Version: served, Err: err}
+	var requests sync.WaitGroup
+	for i, loc := range locations {
+		requests.Go(func() {
+			serverVersion, err := versionAt(ctx, config, loc.address)
+			survey.Servers[i] = Server{Name: cmp.Or(loc.host, loc.address), Version: serverVersion, Err: err}
 		})
 	}
-	asking.Wait()
-	return s
+	requests.Wait()
+	return survey
 }
 
 // identityLeases returns those that have not expired.
@@ -89,25 +89,25 @@ func identityLeases(ctx context.Context, api coordinationv1client.LeasesGetter, 
 		return nil, err
 	}
 	return slices.DeleteFunc(list.Items, func(l coordinationv1.Lease) bool {
-		lasts := time.Duration(ptr.Deref(l.Spec.LeaseDurationSeconds, 0)) * time.Second
-		return l.Spec.RenewTime != nil && l.Spec.RenewTime.Add(lasts).Before(now)
+		leaseDuration := time.Duration(ptr.Deref(l.Spec.LeaseDurationSeconds, 0)) * time.Second
+		return l.Spec.RenewTime != nil && l.Spec.RenewTime.Add(leaseDuration).Before(now)
 	}), nil
 }
 
 // location is where a kube-apiserver serves. host is "" if unknown.
 type location struct{ host, address string }
 
-// advertised returns the distinct addresses that the Leases state, as they do by default since Kubernetes 1.36. An address that
+// advertisedLocations returns the distinct addresses that the Leases state, as they do by default since Kubernetes 1.36. An address that
 // several share is a load balancer's.
-func advertised(leases []coordinationv1.Lease) (located []location) {
+func advertisedLocations(leases []coordinationv1.Lease) (locations []location) {
 	for _, l := range leases {
-		located = withLocation(located, location{l.Labels[corev1.LabelHostname], l.Annotations[corev1.AnnotationPeerAdvertiseAddress]})
+		locations = appendLocation(locations, location{l.Labels[corev1.LabelHostname], l.Annotations[corev1.AnnotationPeerAdvertiseAddress]})
 	}
-	return located
+	return locations
 }
 
-// endpoints returns the addresses of the kube-apiservers that are ready.
-func endpoints(ctx context.Context, api discoveryv1client.EndpointSlicesGetter) (located []location, err error) {
+// endpointLocations returns the addresses of the kube-apiservers that are ready.
+func endpointLocations(ctx context.Context, api discoveryv1client.EndpointSlicesGetter) (locations []location, err error) {
 	slice, err := api.EndpointSlices(metav1.NamespaceDefault).Get(ctx, "kubernetes", metav1.GetOptions{})
 	if err != nil {
 		return nil, err
@@ -115,29 +115,29 @@ func endpoints(ctx context.Context, api discoveryv1client.EndpointSlicesGetter) 
 	for _, e := range slice.Endpoints {
 		if len(e.Addresses) > 0 && len(slice.Ports) > 0 {
 			port := strconv.Itoa(int(ptr.Deref(slice.Ports[0].Port, 0)))
-			located = withLocation(located, location{address: net.JoinHostPort(e.Addresses[0], port)})
+			locations = appendLocation(locations, location{address: net.JoinHostPort(e.Addresses[0], port)})
 		}
 	}
-	return located, nil
+	return locations, nil
 }
 
-// withLocation adds a location unless its address is invalid or already there.
-func withLocation(located []location, l location) []location {
-	if _, _, err := net.SplitHostPort(l.address); err != nil || slices.ContainsFunc(located, func(other location) bool { return other.address == l.address }) {
-		return located
+// appendLocation adds a location unless its address is invalid or already there.
+func appendLocation(locations []location, added location) []location {
+	if _, _, err := net.SplitHostPort(added.address); err != nil || slices.ContainsFunc(locations, func(other location) bool { return other.address == added.address }) {
+		return locations
 	}
-	return append(located, l)
+	return append(locations, added)
 }
 
 func versionAt(ctx context.Context, config *rest.Config, address string) (*version.Version, error) {
-	direct := rest.CopyConfig(config)
+	directConfig := rest.CopyConfig(config)
 	if config.Insecure {
 		// The address is from an object that others can write, and nothing would verify who receives the credentials.
-		direct = rest.AnonymousClientConfig(config)
+		directConfig = rest.AnonymousClientConfig(config)
 	}
-	direct.Host = "https://" + address
-	direct.ServerName = serverName
-	api, err := clients.New(direct)
+	directConfig.Host = "https://" + address
+	directConfig.ServerName = serverName
+	api, err := clients.New(directConfig)
 	if err != nil {
 		return nil, err
 	}

@@ -36,79 +36,79 @@ import (
 
 // readElections reads the LeasePolicies, Pods and Nodes as list and explain do. Call it after readLeases.
 func (g *gatherer) readElections(ctx context.Context) {
-	f := g.facts
+	facts := g.facts
 	var candidates []*strategy.Candidate
-	for _, candidate := range f.Candidates.List {
+	for _, candidate := range facts.Candidates.List {
 		candidates = append(candidates, candidate.Candidate)
 	}
-	c := snapshot.NewCluster().WithElections(f.Leases.List, candidates)
-	if err := c.FetchSurroundings(ctx, g.api, g.Namespace); err != nil {
-		f.LeasePolicies.Unknown = why(err)
+	cluster := snapshot.NewCluster().WithElections(facts.Leases.List, candidates)
+	if err := cluster.FetchSurroundings(ctx, g.api, g.Namespace); err != nil {
+		facts.LeasePolicies.Unknown = why(err)
 	}
-	g.readStrayHolders(ctx, c)
-	f.LeasePolicies.List = c.Policies("")
-	f.View = ViewOf(c)
+	g.readUnmatchedHolderPods(ctx, cluster)
+	facts.LeasePolicies.List = cluster.Policies("")
+	facts.View = ViewOf(cluster)
 	g.readHistories(ctx)
 }
 
-// readStrayHolders looks for the Pods of holders that the selector of their lease misses.
-func (g *gatherer) readStrayHolders(ctx context.Context, c *snapshot.Cluster) {
+// readUnmatchedHolderPods looks for the Pods of holders that the selector of their lease misses.
+func (g *gatherer) readUnmatchedHolderPods(ctx context.Context, cluster *snapshot.Cluster) {
 	for _, l := range g.facts.Leases.List {
-		if protocol.Steered(l) && protocol.SelectionOf(l).Namespace == "" && protocol.HeldBy(l) != "" && c.HolderPod(l) == nil {
+		if protocol.Steered(l) && protocol.SelectionOf(l).Namespace == "" && protocol.HeldBy(l) != "" && cluster.HolderPod(l) == nil {
 			// Without its Pod, the holder is merely reported as not matched.
-			_ = c.FetchHolderPod(ctx, g.api.Core, l)
+			_ = cluster.FetchHolderPod(ctx, g.api.Core, l)
 		}
 	}
 }
 
 // readHistories reads the LeaseHistories. A cluster need not have that kind.
 func (g *gatherer) readHistories(ctx context.Context) {
-	h := &g.facts.Histories
+	histories := &g.facts.Histories
 	resource := v1alpha1.SchemeGroupVersion.WithResource("leasehistories")
 	if served, _ := g.api.Discovery().Resource(ctx, resource.GroupResource()); served == nil {
 		return
 	}
-	h.Terms = map[types.NamespacedName][]v1alpha1.LeaseTerm{}
-	of := g.api.Dynamic.Resource(resource)
-	_, h.Unknown = listAll(ctx, metav1.ListOptions{}, as(func(history *v1alpha1.LeaseHistory) {
-		h.Terms[types.NamespacedName{Namespace: history.Namespace, Name: history.Name}] = history.Status.Terms
-	}), of.List, g.Namespace, of.Namespace(g.Namespace).List)
+	histories.Terms = map[types.NamespacedName][]v1alpha1.LeaseTerm{}
+	client := g.api.Dynamic.Resource(resource)
+	_, histories.Unknown = listAll(ctx, metav1.ListOptions{}, as(func(history *v1alpha1.LeaseHistory) {
+		histories.Terms[types.NamespacedName{Namespace: history.Namespace, Name: history.Name}] = history.Status.Terms
+	}), client.List, g.Namespace, client.Namespace(g.Namespace).List)
 }
 
 // ViewOf returns checks.Facts.View for a cluster.
-func ViewOf(c *snapshot.Cluster) checks.ViewFunc {
+func ViewOf(cluster *snapshot.Cluster) checks.ViewFunc {
 	return func(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, fieldsKept bool, settings *policy.Settings, now time.Time) checks.View {
-		clocked := c.WithElections(leases, candidates)
-		clocked.SetFieldsKept(fieldsKept)
-		return clocked.At(now, settings)
+		withServerTimes := cluster.WithElections(leases, candidates)
+		withServerTimes.SetFieldsKept(fieldsKept)
+		return withServerTimes.At(now, settings)
 	}
 }
 
 // readCandidatePods looks for the Pods of the registered candidates whose lease nobody renews.
 // Call it after readLeases.
 func (g *gatherer) readCandidatePods(ctx context.Context) {
-	renewed := map[types.NamespacedName]bool{}
+	isRenewed := map[types.NamespacedName]bool{}
 	for _, l := range g.facts.Leases.List {
-		renewed[types.NamespacedName{Namespace: l.Namespace, Name: l.Name}] = checks.Renews(l, g.api.Clock.Now())
+		isRenewed[types.NamespacedName{Namespace: l.Namespace, Name: l.Name}] = checks.Renews(l, g.api.Clock.Now())
 	}
-	hosts := map[string][]string{}
-	unknown := map[string]string{}
+	hostsByNamespace := map[string][]string{}
+	listFailures := map[string]string{}
 	for i := range g.facts.Candidates.List {
-		c := &g.facts.Candidates.List[i]
-		if renewed[types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName}] {
+		candidate := &g.facts.Candidates.List[i]
+		if isRenewed[types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName}] {
 			continue
 		}
-		if _, read := unknown[c.Namespace]; !read {
-			unknown[c.Namespace] = ""
+		if _, listed := listFailures[candidate.Namespace]; !listed {
+			listFailures[candidate.Namespace] = ""
 			if _, err := discovery.List(ctx, metav1.ListOptions{}, func(pod *corev1.Pod) {
 				if !checks.HasLeft(pod) {
-					hosts[pod.Namespace] = append(hosts[pod.Namespace], podinfo.HostsOf(pod)...)
+					hostsByNamespace[pod.Namespace] = append(hostsByNamespace[pod.Namespace], podinfo.HostsOf(pod)...)
 				}
-			}, g.api.Core.Pods(c.Namespace).List); err != nil {
-				unknown[c.Namespace] = why(err)
+			}, g.api.Core.Pods(candidate.Namespace).List); err != nil {
+				listFailures[candidate.Namespace] = why(err)
 			}
 		}
-		c.PodUnknown = unknown[c.Namespace]
-		c.HasPod = slices.ContainsFunc(hosts[c.Namespace], func(host string) bool { return podinfo.NamesHost(c.Name, host) })
+		candidate.PodUnknown = listFailures[candidate.Namespace]
+		candidate.HasPod = slices.ContainsFunc(hostsByNamespace[candidate.Namespace], func(host string) bool { return podinfo.NamesHost(candidate.Name, host) })
 	}
 }

@@ -30,18 +30,18 @@ import (
 // readEvents reads the coordinators' events on Leases.
 func (g *gatherer) readEvents(ctx context.Context) {
 	events := &g.facts.Events
-	of := g.api.Dynamic.Resource(corev1.SchemeGroupVersion.WithResource("events"))
+	client := g.api.Dynamic.Resource(corev1.SchemeGroupVersion.WithResource("events"))
 	events.Only, events.Unknown = listAll(ctx, metav1.ListOptions{FieldSelector: "involvedObject.kind=Lease"}, as(func(e *corev1.Event) {
 		if e.InvolvedObject.Kind == "Lease" && e.ReportingController == coordinatorName {
-			events.List = append(events.List, eventOf(e))
+			events.List = append(events.List, convertEvent(e))
 		}
-	}), of.List, g.Namespace, of.Namespace(g.Namespace).List)
+	}), client.List, g.Namespace, client.Namespace(g.Namespace).List)
 }
 
-func eventOf(e *corev1.Event) checks.Event {
+func convertEvent(e *corev1.Event) checks.Event {
 	event := checks.Event{
 		Namespace: e.InvolvedObject.Namespace, Lease: e.InvolvedObject.Name, By: e.ReportingInstance,
-		MissedTakeUp: missedTakeUp(e), Count: 1, Last: e.EventTime.Time,
+		MissedTakeUp: appointeeThatMissedTakeUp(e), Count: 1, Last: e.EventTime.Time,
 	}
 	if expiry, err := time.Parse(time.RFC3339, e.Annotations[v1alpha1.EventCertificateExpiryAnnotation]); err == nil {
 		event.Certificate = &checks.Certificate{Expiry: expiry, Due: e.Type == corev1.EventTypeWarning}
@@ -53,16 +53,16 @@ func eventOf(e *corev1.Event) checks.Event {
 	return event
 }
 
-// unannotatedMissedTakeUp matches the note of coordinators that do not annotate their events. They are released, so it never changes.
-var unannotatedMissedTakeUp = regexp.MustCompile(`^appoint \S+: (.+?) did not take up its appointment in time`)
+// legacyMissedTakeUpPattern matches the note of coordinators that do not annotate their events. They are released, so it never changes.
+var legacyMissedTakeUpPattern = regexp.MustCompile(`^appoint \S+: (.+?) did not take up its appointment in time`)
 
-// missedTakeUp returns the appointee that did not take up, if that is the reason for the event's decision; otherwise "".
-func missedTakeUp(e *corev1.Event) string {
+// appointeeThatMissedTakeUp returns the appointee that did not take up, if that is the reason for the event's decision; otherwise "".
+func appointeeThatMissedTakeUp(e *corev1.Event) string {
 	switch election.Reason(e.Annotations[v1alpha1.EventReasonAnnotation]) {
 	case election.ReasonNotTakenUp:
 		return e.Annotations[v1alpha1.EventHolderAnnotation]
 	case "":
-		if match := unannotatedMissedTakeUp.FindStringSubmatch(e.Message); match != nil {
+		if match := legacyMissedTakeUpPattern.FindStringSubmatch(e.Message); match != nil {
 			return match[1]
 		}
 	}

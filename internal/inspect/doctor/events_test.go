@@ -34,7 +34,7 @@ func TestAnnotationsDecideOverTheNote(t *testing.T) {
 		e := &corev1.Event{Message: tt.note, ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{
 			v1alpha1.EventReasonAnnotation: tt.reason, v1alpha1.EventHolderAnnotation: "n1", v1alpha1.EventCandidateAnnotation: "n2",
 		}}}
-		if got := eventOf(e).MissedTakeUp; got != tt.want {
+		if got := convertEvent(e).MissedTakeUp; got != tt.want {
 			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 		}
 	}
@@ -51,7 +51,7 @@ func TestEventsOfTheRelease(t *testing.T) {
 	}
 	missed := map[string]int{}
 	for i := range stored.Items {
-		if e := eventOf(&stored.Items[i]); e.MissedTakeUp != "" {
+		if e := convertEvent(&stored.Items[i]); e.MissedTakeUp != "" {
 			missed[e.Lease+" "+e.MissedTakeUp] += e.Count
 		}
 	}

@@ -33,15 +33,15 @@ import (
 // noteFence notes a policy that a binding enforces for a Lease, if coordinator fencing-policy has generated it.
 func (g *gatherer) noteFence(policy *admissionregistrationv1.ValidatingAdmissionPolicy, lease types.NamespacedName) {
 	fence := checks.Fence{Policy: policy.Name, Lease: lease}
-	switch kind, _, _ := strings.Cut(policy.Name, "."); {
-	case kind == "fencing-tokens":
-		fence.By = checks.ByToken
-	case kind != "fencing-pods":
+	switch namePrefix, _, _ := strings.Cut(policy.Name, "."); {
+	case namePrefix == "fencing-tokens":
+		fence.Recognition = checks.ByToken
+	case namePrefix != "fencing-pods":
 		return
 	case slices.ContainsFunc(policy.Spec.Variables, func(v admissionregistrationv1.Variable) bool { return v.Name == "byName" }):
-		fence.By = checks.ByUIDOrName
+		fence.Recognition = checks.ByUIDOrName
 	default:
-		fence.By = checks.ByUID
+		fence.Recognition = checks.ByUID
 	}
 	for _, c := range policy.Spec.MatchConditions {
 		if _, account, ok := strings.Cut(c.Expression, "'system:serviceaccount:"); ok {
@@ -57,22 +57,22 @@ func (g *gatherer) noteFence(policy *admissionregistrationv1.ValidatingAdmission
 
 // readFencedPods reads the Pods that a fencing policy compares with a holder's identity, once for each namespace.
 func (g *gatherer) readFencedPods(ctx context.Context) {
-	read := map[string]*checks.Fence{}
+	firstFenceByNamespace := map[string]*checks.Fence{}
 	for i := range g.facts.Policies.Fences {
 		fence := &g.facts.Policies.Fences[i]
-		if fence.By != checks.ByUIDOrName || !slices.ContainsFunc(g.facts.Leases.List, func(l *coordinationv1.Lease) bool {
+		if fence.Recognition != checks.ByUIDOrName || !slices.ContainsFunc(g.facts.Leases.List, func(l *coordinationv1.Lease) bool {
 			return l.Namespace == fence.Lease.Namespace && l.Name == fence.Lease.Name && podinfo.FencedByName(l)
 		}) {
 			continue
 		}
-		if earlier := read[fence.Namespace]; earlier != nil {
+		if earlier := firstFenceByNamespace[fence.Namespace]; earlier != nil {
 			fence.Pods = earlier.Pods
 			fence.PodsUnknown = earlier.PodsUnknown
 			continue
 		}
-		read[fence.Namespace] = fence
+		firstFenceByNamespace[fence.Namespace] = fence
 		if _, err := discovery.List(ctx, metav1.ListOptions{}, as(func(p *corev1.Pod) {
-			fence.Pods = append(fence.Pods, checks.PlacedPod{Name: p.Name, Node: p.Spec.NodeName})
+			fence.Pods = append(fence.Pods, checks.PodPlacement{Name: p.Name, Node: p.Spec.NodeName})
 		}), g.api.Dynamic.Resource(corev1.SchemeGroupVersion.WithResource("pods")).Namespace(fence.Namespace).List); err != nil {
 			fence.PodsUnknown = why(err)
 		}

@@ -39,9 +39,9 @@ func TestNoteFence(t *testing.T) {
 	note("fencing-tokens.t", "token", one)
 	note("handwritten", "holder", one)
 	want := []checks.Fence{
-		{Policy: "fencing-pods.old", Lease: lease, By: checks.ByUID, Namespace: "shop"},
-		{Policy: "fencing-pods.new", Lease: lease, By: checks.ByUIDOrName, Namespace: "apps"},
-		{Policy: "fencing-tokens.t", Lease: lease, By: checks.ByToken, Namespace: "shop"},
+		{Policy: "fencing-pods.old", Lease: lease, Recognition: checks.ByUID, Namespace: "shop"},
+		{Policy: "fencing-pods.new", Lease: lease, Recognition: checks.ByUIDOrName, Namespace: "apps"},
+		{Policy: "fencing-tokens.t", Lease: lease, Recognition: checks.ByToken, Namespace: "shop"},
 	}
 	if got := g.facts.Policies.Fences; !reflect.DeepEqual(got, want) {
 		t.Errorf("noted %+v, want %+v", got, want)

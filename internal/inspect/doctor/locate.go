@@ -50,10 +50,10 @@ type Installation struct {
 
 // Locate finds a coordinator by its Pods and by its lock, or else by its roles, in all namespaces or, if that is forbidden, in the
 // given one. That one also takes precedence among several.
-func Locate(ctx context.Context, from *clients.Set, namespace string) Installation {
-	found := Installation{Flags: map[string]string{}}
-	core := from.Core
-	api := from.Coordination
+func Locate(ctx context.Context, clientSet *clients.Set, namespace string) Installation {
+	installation := Installation{Flags: map[string]string{}}
+	core := clientSet.Core
+	coordination := clientSet.Coordination
 	var pod *corev1.Pod
 	listAll(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}, func(p *corev1.Pod) {
 		if pod == nil || p.Namespace == namespace {
@@ -61,47 +61,47 @@ func Locate(ctx context.Context, from *clients.Set, namespace string) Installati
 		}
 	}, core.Pods("").List, namespace, core.Pods(namespace).List)
 	if pod != nil {
-		found.Flags[lockNamespace] = pod.Namespace
-		found.PodNamespace = pod.Namespace
-		found.readPod(ctx, core, pod)
+		installation.Flags[lockNamespaceFlag] = pod.Namespace
+		installation.PodNamespace = pod.Namespace
+		installation.readPod(ctx, core, pod)
 	}
-	var held, locks []*coordinationv1.Lease
+	var heldLeases, ownLocks []*coordinationv1.Lease
 	listAll(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}, func(l *coordinationv1.Lease) {
-		found.sample(l, namespace)
+		installation.addToSample(l, namespace)
 		if !strings.HasPrefix(protocol.HolderOf(l), v1alpha1.CoordinatorIdentityPrefix) {
 			return
 		}
-		if held = append(held, l); l.Name != v1alpha1.InTreeLockName {
-			locks = append(locks, l)
+		if heldLeases = append(heldLeases, l); l.Name != v1alpha1.InTreeLockName {
+			ownLocks = append(ownLocks, l)
 		}
-	}, api.Leases("").List, namespace, api.Leases(namespace).List)
-	found.Locks = snapshot.NewCluster().WithElections(held, nil).Locks(from.Clock.Now())
-	if pod == nil && len(found.Locks) == 0 {
-		found.readRoles(ctx, from, namespace)
+	}, coordination.Leases("").List, namespace, coordination.Leases(namespace).List)
+	installation.Locks = snapshot.NewCluster().WithElections(heldLeases, nil).Locks(clientSet.Clock.Now())
+	if pod == nil && len(installation.Locks) == 0 {
+		installation.readRoles(ctx, clientSet, namespace)
 	}
-	if len(locks) == 1 {
-		found.setLock(types.NamespacedName{Namespace: locks[0].Namespace, Name: locks[0].Name})
+	if len(ownLocks) == 1 {
+		installation.setLock(types.NamespacedName{Namespace: ownLocks[0].Namespace, Name: ownLocks[0].Name})
 	}
-	return found
+	return installation
 }
 
-const lockNamespace = "leader-elect-resource-namespace"
+const lockNamespaceFlag = "leader-elect-resource-namespace"
 
 // setLock sets the flags that name the coordinator's own lock.
 func (i *Installation) setLock(lock types.NamespacedName) {
-	i.Flags[lockNamespace] = lock.Namespace
+	i.Flags[lockNamespaceFlag] = lock.Namespace
 	if _, shard := sharding.OfLock(lock.Name); shard.Of == 0 {
 		i.Flags["leader-elect-resource-name"] = lock.Name
 	}
 }
 
-// sampleSize limits the dry runs in a large cluster.
-const sampleSize = 20
+// maxSampleSize limits the dry runs in a large cluster.
+const maxSampleSize = 20
 
-func (i *Installation) sample(l *coordinationv1.Lease, namespace string) {
-	coordinated := protocol.Steered(l) || l.Spec.Strategy != nil || l.Annotations[v1alpha1.StrategyAnnotation] != "" || l.Annotations[v1alpha1.SettingsAnnotation] != ""
-	hasRoom := len(i.Sample) < sampleSize || l.Namespace == namespace
-	if coordinated && hasRoom && !slices.ContainsFunc(i.Sample, func(key types.NamespacedName) bool { return key.Namespace == l.Namespace }) {
+func (i *Installation) addToSample(l *coordinationv1.Lease, namespace string) {
+	isCoordinated := protocol.Steered(l) || l.Spec.Strategy != nil || l.Annotations[v1alpha1.StrategyAnnotation] != "" || l.Annotations[v1alpha1.SettingsAnnotation] != ""
+	hasRoom := len(i.Sample) < maxSampleSize || l.Namespace == namespace
+	if isCoordinated && hasRoom && !slices.ContainsFunc(i.Sample, func(key types.NamespacedName) bool { return key.Namespace == l.Namespace }) {
 		i.Sample = append(i.Sample, types.NamespacedName{Namespace: l.Namespace, Name: l.Name})
 	}
 }
@@ -124,8 +124,8 @@ func (i *Installation) readPod(ctx context.Context, core corev1client.ConfigMaps
 		if v.Name != "config" || v.ConfigMap == nil {
 			continue
 		}
-		if m, err := core.ConfigMaps(pod.Namespace).Get(ctx, v.ConfigMap.Name, metav1.GetOptions{}); err == nil {
-			i.Config = m.Data["config.yaml"]
+		if configMap, err := core.ConfigMaps(pod.Namespace).Get(ctx, v.ConfigMap.Name, metav1.GetOptions{}); err == nil {
+			i.Config = configMap.Data["config.yaml"]
 		}
 	}
 }

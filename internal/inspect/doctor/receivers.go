@@ -33,24 +33,24 @@ import (
 )
 
 func (g *gatherer) readRoutes(ctx context.Context) {
-	r := &g.facts.Routes
-	read := func(resource schema.GroupVersionResource, add func(*unstructured.Unstructured)) {
-		if of := g.api.Dynamic.Resource(resource); r.Unknown == "" {
-			_, r.Unknown = listAll(ctx, metav1.ListOptions{}, add, of.List, g.Namespace, of.Namespace(g.Namespace).List)
+	routes := &g.facts.Routes
+	list := func(resource schema.GroupVersionResource, add func(*unstructured.Unstructured)) {
+		if client := g.api.Dynamic.Resource(resource); routes.Unknown == "" {
+			_, routes.Unknown = listAll(ctx, metav1.ListOptions{}, add, client.List, g.Namespace, client.Namespace(g.Namespace).List)
 		}
 	}
-	read(corev1.SchemeGroupVersion.WithResource("services"), as(func(s *corev1.Service) { r.Services = append(r.Services, s) }))
-	read(discoveryv1.SchemeGroupVersion.WithResource("endpointslices"), as(func(s *discoveryv1.EndpointSlice) { r.Slices = append(r.Slices, s) }))
+	list(corev1.SchemeGroupVersion.WithResource("services"), as(func(s *corev1.Service) { routes.Services = append(routes.Services, s) }))
+	list(discoveryv1.SchemeGroupVersion.WithResource("endpointslices"), as(func(s *discoveryv1.EndpointSlice) { routes.Slices = append(routes.Slices, s) }))
 	// Pods are many, and matter only beside a leader that runs in one.
 	if slices.ContainsFunc(g.facts.Leases.List, func(l *coordinationv1.Lease) bool { return l.Annotations[v1alpha1.HolderPodAnnotation] != "" }) {
-		read(corev1.SchemeGroupVersion.WithResource("pods"), func(p *unstructured.Unstructured) {
-			r.Pods = append(r.Pods, metav1.ObjectMeta{Namespace: p.GetNamespace(), Name: p.GetName(), Labels: p.GetLabels(), Annotations: p.GetAnnotations()})
+		list(corev1.SchemeGroupVersion.WithResource("pods"), func(p *unstructured.Unstructured) {
+			routes.Pods = append(routes.Pods, metav1.ObjectMeta{Namespace: p.GetNamespace(), Name: p.GetName(), Labels: p.GetLabels(), Annotations: p.GetAnnotations()})
 		})
 	}
 }
 
 // unmatched returns the resources that a fencing policy names in vain.
-func (g *gatherer) unmatched(ctx context.Context, policy *admissionregistrationv1.ValidatingAdmissionPolicy) (found []checks.Unmatched) {
+func (g *gatherer) unmatched(ctx context.Context, policy *admissionregistrationv1.ValidatingAdmissionPolicy) (unmatched []checks.Unmatched) {
 	if policy.Spec.MatchConstraints == nil {
 		return nil
 	}
@@ -63,9 +63,9 @@ func (g *gatherer) unmatched(ctx context.Context, policy *admissionregistrationv
 			resource := schema.GroupResource{Group: rule.APIGroups[0], Resource: name}
 			served, err := g.api.Discovery().Resource(ctx, resource)
 			if err == nil && (served == nil || !served.Namespaced && ptr.Deref(rule.Scope, "") == admissionregistrationv1.NamespacedScope) {
-				found = append(found, checks.Unmatched{Policy: policy.Name, Resource: resource.String()})
+				unmatched = append(unmatched, checks.Unmatched{Policy: policy.Name, Resource: resource.String()})
 			}
 		}
 	}
-	return found
+	return unmatched
 }

@@ -40,24 +40,24 @@ func (g lockGrant) isInTree() bool {
 // readRoles finds an installation of which nothing runs. A coordinator that stops takes its settings off its lock, and a static Pod
 // leaves no object behind, but the shipped roles still say who may hold which lock.
 func (i *Installation) readRoles(ctx context.Context, api *clients.Set, namespace string) {
-	shipped := metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}
+	shippedOnly := metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}
 	var roles []*rbacv1.Role
 	var bindings []*rbacv1.RoleBinding
-	of := api.Dynamic.Resource(rbacv1.SchemeGroupVersion.WithResource("roles"))
-	listAll(ctx, shipped, as(func(r *rbacv1.Role) { roles = append(roles, r) }), of.List, namespace, of.Namespace(namespace).List)
-	of = api.Dynamic.Resource(rbacv1.SchemeGroupVersion.WithResource("rolebindings"))
-	listAll(ctx, shipped, as(func(b *rbacv1.RoleBinding) { bindings = append(bindings, b) }), of.List, namespace, of.Namespace(namespace).List)
-	i.useGrants(lockGrants(roles, bindings), namespace)
+	client := api.Dynamic.Resource(rbacv1.SchemeGroupVersion.WithResource("roles"))
+	listAll(ctx, shippedOnly, as(func(r *rbacv1.Role) { roles = append(roles, r) }), client.List, namespace, client.Namespace(namespace).List)
+	client = api.Dynamic.Resource(rbacv1.SchemeGroupVersion.WithResource("rolebindings"))
+	listAll(ctx, shippedOnly, as(func(b *rbacv1.RoleBinding) { bindings = append(bindings, b) }), client.List, namespace, client.Namespace(namespace).List)
+	i.applyGrants(lockGrants(roles, bindings), namespace)
 }
 
-// useGrants prefers a lock of the coordinator's own, since every installation may hold the in-tree coordinator's.
-func (i *Installation) useGrants(grants []lockGrant, namespace string) {
-	own := slices.DeleteFunc(slices.Clone(grants), lockGrant.isInTree)
+// applyGrants prefers a lock of the coordinator's own, since every installation may hold the in-tree coordinator's.
+func (i *Installation) applyGrants(grants []lockGrant, namespace string) {
+	ownLockGrants := slices.DeleteFunc(slices.Clone(grants), lockGrant.isInTree)
 	switch {
-	case len(own) > 0:
-		chosen := own[max(0, slices.IndexFunc(own, func(g lockGrant) bool { return g.lock.Namespace == namespace }))]
-		i.User = chosen.user
-		i.setLock(chosen.lock)
+	case len(ownLockGrants) > 0:
+		grant := ownLockGrants[max(0, slices.IndexFunc(ownLockGrants, func(g lockGrant) bool { return g.lock.Namespace == namespace }))]
+		i.User = grant.user
+		i.setLock(grant.lock)
 	case len(grants) > 0:
 		i.User = grants[0].user
 		i.Flags["in-tree"] = "replace"

@@ -50,16 +50,16 @@ func TestInstallationByRoles(t *testing.T) {
 		},
 		"a Deployment": {
 			[]*rbacv1.RoleBinding{bind(v1alpha1.InTreeLockNamespace, account("ops")), bind("ops", account("ops"))},
-			"system:serviceaccount:ops:c", map[string]string{lockNamespace: "ops", "leader-elect-resource-name": "ours"},
+			"system:serviceaccount:ops:c", map[string]string{lockNamespaceFlag: "ops", "leader-elect-resource-name": "ours"},
 		},
 		"one of two is in the given namespace": {
 			[]*rbacv1.RoleBinding{bind("ops", account("ops")), bind("team", account("team"))},
-			"system:serviceaccount:team:c", map[string]string{lockNamespace: "team", "leader-elect-resource-name": "theirs"},
+			"system:serviceaccount:team:c", map[string]string{lockNamespaceFlag: "team", "leader-elect-resource-name": "theirs"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			found := Installation{Flags: map[string]string{}}
-			found.useGrants(lockGrants(roles, test.bindings), "team")
+			found.applyGrants(lockGrants(roles, test.bindings), "team")
 			if found.User != test.user || !maps.Equal(found.Flags, test.flags) {
 				t.Errorf("found %s with %v, want %s with %v", found.User, found.Flags, test.user, test.flags)
 			}

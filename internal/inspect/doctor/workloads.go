@@ -46,27 +46,27 @@ var workloadKinds = []struct{ kind, resource string }{
 // readWorkloads reads what tells an idle lease from an outage. Call it when all other facts are known.
 func (g *gatherer) readWorkloads(ctx context.Context) {
 	g.facts.Workloads = map[string]checks.Workloads{}
-	for _, namespace := range g.facts.NamespacesInDoubt() {
+	for _, namespace := range g.facts.NamespacesWithStaleLeases() {
 		g.facts.Workloads[namespace] = g.workloadsIn(ctx, namespace)
 	}
 }
 
-func (g *gatherer) workloadsIn(ctx context.Context, namespace string) (all checks.Workloads) {
-	_, failed := discovery.List(ctx, metav1.ListOptions{}, func(pod *corev1.Pod) { all.Pods = append(all.Pods, pod) }, g.api.Core.Pods(namespace).List)
-	for _, of := range workloadKinds {
+func (g *gatherer) workloadsIn(ctx context.Context, namespace string) (workloads checks.Workloads) {
+	_, firstErr := discovery.List(ctx, metav1.ListOptions{}, func(pod *corev1.Pod) { workloads.Pods = append(workloads.Pods, pod) }, g.api.Core.Pods(namespace).List)
+	for _, workloadKind := range workloadKinds {
 		_, err := discovery.List(ctx, metav1.ListOptions{}, as(func(w *workloadObject) {
 			owner := metav1.GetControllerOfNoCopy(&w.Metadata)
-			followsDeployment := of.kind == "ReplicaSet" && owner != nil && owner.Kind == "Deployment"
-			if followsDeployment || w.Metadata.DeletionTimestamp != nil {
+			ownedByDeployment := workloadKind.kind == "ReplicaSet" && owner != nil && owner.Kind == "Deployment"
+			if ownedByDeployment || w.Metadata.DeletionTimestamp != nil {
 				return
 			}
 			replicas := ptr.Deref(w.Spec.Replicas, w.Status.DesiredNumberScheduled)
-			all.List = append(all.List, checks.Workload{Kind: of.kind, Name: w.Metadata.Name, Replicas: int(replicas), Template: w.Spec.Template})
-		}), g.api.Dynamic.Resource(appsv1.SchemeGroupVersion.WithResource(of.resource)).Namespace(namespace).List)
-		failed = cmp.Or(failed, err)
+			workloads.List = append(workloads.List, checks.Workload{Kind: workloadKind.kind, Name: w.Metadata.Name, Replicas: int(replicas), Template: w.Spec.Template})
+		}), g.api.Dynamic.Resource(appsv1.SchemeGroupVersion.WithResource(workloadKind.resource)).Namespace(namespace).List)
+		firstErr = cmp.Or(firstErr, err)
 	}
-	if failed != nil {
-		all.Unknown = why(failed)
+	if firstErr != nil {
+		workloads.Unknown = why(firstErr)
 	}
-	return all
+	return workloads
 }

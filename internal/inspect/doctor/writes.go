@@ -32,50 +32,50 @@ import (
 const writePatience = 4 * time.Second
 
 // timeWrite returns how long a dry run took, or was waited for, and why it failed.
-func timeWrite(ctx context.Context, write func(context.Context) error) (took time.Duration, failure string) {
+func timeWrite(ctx context.Context, write func(context.Context) error) (elapsed time.Duration, failure string) {
 	ctx, cancel := context.WithTimeout(ctx, writePatience)
 	defer cancel()
-	began := time.Now()
+	start := time.Now()
 	switch err := write(ctx); {
 	case errors.Is(err, context.DeadlineExceeded):
 		failure = "the API server did not answer a dry run in time"
 	case err != nil:
 		failure = why(err)
 	}
-	return time.Since(began), failure
+	return time.Since(start), failure
 }
 
 // timeUpdates updates Leases by dry run. A webhook may cover only updates, or only some namespaces.
 func (g *gatherer) timeUpdates(ctx context.Context) {
 	g.facts.Updates = make([]checks.Update, len(g.Sample))
-	var updating sync.WaitGroup
+	var requests sync.WaitGroup
 	for i, key := range g.Sample {
-		updating.Go(func() {
+		requests.Go(func() {
 			update := func(ctx context.Context) error {
 				_, err := g.api.Coordination.Leases(key.Namespace).Patch(ctx, key.Name, types.MergePatchType, []byte("{}"), metav1.PatchOptions{DryRun: []string{metav1.DryRunAll}})
 				return err
 			}
-			took, failure := timeWrite(ctx, update)
-			if took >= checks.SlowWrite {
+			elapsed, failure := timeWrite(ctx, update)
+			if elapsed >= checks.SlowWrite {
 				// Once may be chance.
-				took, failure = timeWrite(ctx, update)
+				elapsed, failure = timeWrite(ctx, update)
 			}
-			g.facts.Updates[i] = checks.Update{Lease: key, Took: took, Failure: failure}
+			g.facts.Updates[i] = checks.Update{Lease: key, Took: elapsed, Failure: failure}
 		})
 	}
-	updating.Wait()
+	requests.Wait()
 }
 
 func (g *gatherer) readWebhooks(ctx context.Context) {
-	w := &g.facts.Webhooks
+	webhooks := &g.facts.Webhooks
 	for _, resource := range []string{"mutatingwebhookconfigurations", "validatingwebhookconfigurations"} {
 		// Both kinds have the fields that matter here.
 		if _, err := discovery.List(ctx, metav1.ListOptions{}, as(func(c *admissionregistrationv1.ValidatingWebhookConfiguration) {
 			for _, hook := range c.Webhooks {
-				w.List = append(w.List, checks.Webhook{Kind: c.Kind, Configuration: c.Name, Name: hook.Name, Rules: hook.Rules})
+				webhooks.List = append(webhooks.List, checks.Webhook{Kind: c.Kind, Configuration: c.Name, Name: hook.Name, Rules: hook.Rules})
 			}
 		}), g.api.Dynamic.Resource(admissionregistrationv1.SchemeGroupVersion.WithResource(resource)).List); err != nil {
-			w.Unknown = why(err)
+			webhooks.Unknown = why(err)
 		}
 	}
 }

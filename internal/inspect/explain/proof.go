@@ -45,14 +45,14 @@ const PodsNotRead protocol.NoProof = "PodsNotRead"
 type PodLookup func(types.NamespacedName) (*corev1.Pod, error)
 
 // proofOfDeath returns nil unless the lease is coordinated and has a leader.
-func proofOfDeath(x *election.Explanation, lookup PodLookup) *ProofOfDeath {
-	if x.Lease == nil || protocol.HeldBy(x.Lease) == "" || x.AwaitingTakeUp || len(x.Ranking) == 0 {
+func proofOfDeath(explanation *election.Explanation, lookup PodLookup) *ProofOfDeath {
+	if explanation.Lease == nil || protocol.HeldBy(explanation.Lease) == "" || explanation.AwaitingTakeUp || len(explanation.Ranking) == 0 {
 		return nil
 	}
-	lease := protocol.Read(x.Lease)
-	outlook := x.Failover
-	if named := lease.Pod().Name; named != "" && lookup != nil && outlook.NoProof != podinfo.PodsNotWatched {
-		if _, err := lookup(types.NamespacedName{Namespace: x.Key.Namespace, Name: named}); err != nil {
+	lease := protocol.Read(explanation.Lease)
+	outlook := explanation.Failover
+	if podName := lease.Pod().Name; podName != "" && lookup != nil && outlook.NoProof != podinfo.PodsNotWatched {
+		if _, err := lookup(types.NamespacedName{Namespace: explanation.Key.Namespace, Name: podName}); err != nil {
 			return &ProofOfDeath{Reason: PodsNotRead, Sentence: "proof of death was not checked: " + err.Error()}
 		}
 	}

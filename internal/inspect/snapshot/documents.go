@@ -72,22 +72,22 @@ func documents(content []byte) iter.Seq2[document, error] {
 	}
 }
 
-var separator = regexp.MustCompile(`^---(\s*$|\s)`)
+var documentSeparator = regexp.MustCompile(`^---(\s*$|\s)`)
 
 // yamlDocuments yields the texts between separators, but for empty ones.
 func yamlDocuments(content []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		start := 0
-		at := 0
+		offset := 0
 		for line := range bytes.Lines(content) {
-			end := at
-			if at += len(line); line[0] != '-' || !separator.Match(line) {
+			end := offset
+			if offset += len(line); line[0] != '-' || !documentSeparator.Match(line) {
 				continue
 			}
 			if end > start && !yield(content[start:end]) {
 				return
 			}
-			start = end + len(separator.Find(line))
+			start = end + len(documentSeparator.Find(line))
 		}
 		if start < len(content) {
 			yield(content[start:])
@@ -101,7 +101,7 @@ func cutJSON(text []byte) (values []span, rest []byte, err error) {
 		return nil, text, nil
 	}
 	// Whatever has been JSON for that many bytes is no YAML in flow style.
-	const surely = 4096
+	const minJSONPrefix = 4096
 	// By tokens, since a decoder copies each value that it decodes.
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	depth := 0
@@ -112,7 +112,7 @@ func cutJSON(text []byte) (values []span, rest []byte, err error) {
 		switch {
 		case errors.Is(err, io.EOF) && depth > 0:
 			return values, nil, io.ErrUnexpectedEOF
-		case err != nil && decoder.InputOffset()-start > surely:
+		case err != nil && decoder.InputOffset()-start > minJSONPrefix:
 			return values, nil, err
 		case err != nil:
 			return values, text[start:], nil
@@ -131,33 +131,33 @@ func cutJSON(text []byte) (values []span, rest []byte, err error) {
 }
 
 // fromYAML converts a document. One whose items refer to each other's anchors can only be parsed as a whole.
-func fromYAML(text []byte) (d document, err error) {
+func fromYAML(text []byte) (doc document, err error) {
 	rest, items := cutItems(text)
-	d.json, err = yaml.YAMLToJSON(rest)
+	doc.json, err = yaml.YAMLToJSON(rest)
 	for i := 0; err == nil && i < len(items); i++ {
 		var item []byte
 		if item, err = items[i].toJSON(); err != nil {
 			err = fmt.Errorf("item %d, which begins in line %d: %w", i+1, items[i].line, err)
 		}
-		d.items = append(d.items, item)
+		doc.items = append(doc.items, item)
 	}
 	if err != nil && len(items) > 0 && strings.Contains(err.Error(), "unknown anchor") {
-		d.items = nil
-		d.json, err = yaml.YAMLToJSON(text)
+		doc.items = nil
+		doc.json, err = yaml.YAMLToJSON(text)
 	}
-	return d, err
+	return doc, err
 }
 
 // yamlItem is the text of one item of a list.
 type yamlItem struct {
 	text []byte
 	line int
-	// flow is set if the text is what stands between braces. Otherwise it is a sequence of one entry.
-	flow bool
+	// isFlowStyle is set if the text is what stands between braces. Otherwise it is a sequence of one entry.
+	isFlowStyle bool
 }
 
 func (i yamlItem) toJSON() ([]byte, error) {
-	if i.flow {
+	if i.isFlowStyle {
 		return yaml.YAMLToJSON(fmt.Appendf(nil, "{\n%s}", i.text))
 	}
 	sequence, err := yaml.YAMLToJSON(i.text)
@@ -168,55 +168,55 @@ func (i yamlItem) toJSON() ([]byte, error) {
 // "kubectl get -o kyaml". Whatever has another layout stays in the rest.
 func cutItems(text []byte) (rest []byte, items []yamlItem) {
 	const (
-		outside = iota
-		inBlock
-		inFlow
+		outsideList = iota
+		inBlockList
+		inFlowList
 	)
-	state := outside
-	indent := -1
+	state := outsideList
+	itemIndent := -1
 	start := 0
-	at := 0
-	number := 0
-	begin := func(offset int, flow bool) {
-		start = offset
-		items = append(items, yamlItem{line: number, flow: flow})
+	offset := 0
+	lineNumber := 0
+	beginItem := func(itemStart int, isFlowStyle bool) {
+		start = itemStart
+		items = append(items, yamlItem{line: lineNumber, isFlowStyle: isFlowStyle})
 	}
 	for line := range bytes.Lines(text) {
-		number = number + 1
-		at = at + len(line)
-		bare := bytes.TrimRight(line, " \r\n")
-		content := bytes.TrimLeft(bare, " ")
-		depth := len(bare) - len(content)
+		lineNumber = lineNumber + 1
+		offset = offset + len(line)
+		trimmedLine := bytes.TrimRight(line, " \r\n")
+		content := bytes.TrimLeft(trimmedLine, " ")
+		lineIndent := len(trimmedLine) - len(content)
 		isEntry := string(content) == "-" || bytes.HasPrefix(content, []byte("- "))
 		isBlank := len(content) == 0 || content[0] == '#'
 		switch {
-		case state == inBlock && isEntry && (indent < 0 || depth == indent):
-			indent = depth
-			begin(at-len(line), false)
-		case state == inBlock && indent >= 0 && (depth > indent || isBlank):
-		case state == inBlock && isBlank:
+		case state == inBlockList && isEntry && (itemIndent < 0 || lineIndent == itemIndent):
+			itemIndent = lineIndent
+			beginItem(offset-len(line), false)
+		case state == inBlockList && itemIndent >= 0 && (lineIndent > itemIndent || isBlank):
+		case state == inBlockList && isBlank:
 			continue
-		case state == inFlow && string(bare) == "  }, {":
-			begin(at, true)
-		case state == inFlow && string(bare) == "  }],":
-			state = outside
+		case state == inFlowList && string(trimmedLine) == "  }, {":
+			beginItem(offset, true)
+		case state == inFlowList && string(trimmedLine) == "  }],":
+			state = outsideList
 			rest = append(rest, "  items: [],\n"...)
 			continue
-		case state == inFlow:
-		case string(bare) == "  items: [{" && bytes.HasPrefix(bytes.TrimSpace(rest), []byte("{")):
-			state = inFlow
-			begin(at, true)
-		case string(bare) == "items:":
-			state = inBlock
-			indent = -1
+		case state == inFlowList:
+		case string(trimmedLine) == "  items: [{" && bytes.HasPrefix(bytes.TrimSpace(rest), []byte("{")):
+			state = inFlowList
+			beginItem(offset, true)
+		case string(trimmedLine) == "items:":
+			state = inBlockList
+			itemIndent = -1
 			rest = append(rest, line...)
 			continue
 		default:
-			state = outside
+			state = outsideList
 			rest = append(rest, line...)
 			continue
 		}
-		items[len(items)-1].text = text[start:at]
+		items[len(items)-1].text = text[start:offset]
 	}
 	return rest, items
 }

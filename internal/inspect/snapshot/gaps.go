@@ -32,43 +32,43 @@ import (
 // DumpCommand prints all kinds that decide an election. kubectl fails as a whole on a kind that is not served, so the native
 // LeaseCandidates are not named by their group: "leasecandidates" means them where they are served, and this project's elsewhere. The
 // category lease-coordinator has all of this project's kinds. The bindings show whether the coordinator sees cordons.
-const DumpCommand = "kubectl get " + dumpKinds + dumpEnd
+const DumpCommand = "kubectl get " + dumpKinds + dumpCommandSuffix
 
 // DumpExample is DumpCommand for a command's help, whose lines are short. It writes dump.yaml.
-const DumpExample = "  kinds=" + dumpKinds + "\n  kubectl get $kinds" + dumpEnd + " >dump.yaml"
+const DumpExample = "  kinds=" + dumpKinds + "\n  kubectl get $kinds" + dumpCommandSuffix + " >dump.yaml"
 
-const dumpKinds, dumpEnd = "leases,leasecandidates,lease-coordinator,pods,nodes", ",validatingadmissionpolicybindings -A -o yaml"
+const dumpKinds, dumpCommandSuffix = "leases,leasecandidates,lease-coordinator,pods,nodes", ",validatingadmissionpolicybindings -A -o yaml"
 
 // gapChecks each return what a dump evidently lacks for a lease, and what follows; "" if it lacks nothing of that kind.
-var gapChecks = []func(*View, *election.Explanation) string{lacksCandidates, lacksPolicy, lacksPods, lacksNodes, lacksBinding}
+var gapChecks = []func(*View, *election.Explanation) string{candidatesGap, policyGap, podsGap, nodesGap, bindingGap}
 
 // Gaps says, for people, what a dump evidently lacks for these leases. settings are those that the user has passed.
 func (v *View) Gaps(keys []types.NamespacedName, settings *policy.Settings) (gaps []string) {
-	affected := map[string][]types.NamespacedName{}
+	leasesByGap := map[string][]types.NamespacedName{}
 	for _, key := range keys {
-		x := v.Explain(key)
-		if x.Lease == nil {
+		explanation := v.Explain(key)
+		if explanation.Lease == nil {
 			continue
 		}
 		if settings.Adopted[key].Selector != "" {
-			x.Resolved.Pods.Source = strategy.SourceConfigFile
+			explanation.Resolved.Pods.Source = strategy.SourceConfigFile
 		}
 		for _, check := range gapChecks {
-			gap := check(v, x)
+			gap := check(v, explanation)
 			if gap == "" {
 				continue
 			}
-			if affected[gap] = append(affected[gap], key); len(affected[gap]) == 1 {
+			if leasesByGap[gap] = append(leasesByGap[gap], key); len(leasesByGap[gap]) == 1 {
 				gaps = append(gaps, gap)
 			}
 		}
 	}
 	for i, gap := range gaps {
-		which := "lease " + affected[gap][0].String()
-		if more := len(affected[gap]) - 1; more > 0 {
-			which += fmt.Sprintf(" and %d more", more)
+		subject := "lease " + leasesByGap[gap][0].String()
+		if otherCount := len(leasesByGap[gap]) - 1; otherCount > 0 {
+			subject += fmt.Sprintf(" and %d more", otherCount)
 		}
-		gaps[i] = which + ": " + gap
+		gaps[i] = subject + ": " + gap
 	}
 	if len(v.cluster.leases) == 0 && len(keys) > 0 {
 		gaps = append(gaps, "the dump has no Leases, so all leases look vacant")
@@ -76,50 +76,50 @@ func (v *View) Gaps(keys []types.NamespacedName, settings *policy.Settings) (gap
 	return gaps
 }
 
-func lacksCandidates(_ *View, x *election.Explanation) string {
-	if x.Adoption == nil && len(x.Ranking) == 0 && protocol.Read(x.Lease).Coordinated && protocol.HeldBy(x.Lease) != "" {
+func candidatesGap(_ *View, explanation *election.Explanation) string {
+	if explanation.Adoption == nil && len(explanation.Ranking) == 0 && protocol.Read(explanation.Lease).Coordinated && protocol.HeldBy(explanation.Lease) != "" {
 		return "a coordinator has chosen its leader, but the dump has none of its LeaseCandidates"
 	}
 	return ""
 }
 
-func lacksPolicy(_ *View, x *election.Explanation) string {
+func policyGap(_ *View, explanation *election.Explanation) string {
 	const remedy = "; if the coordinator's own settings apply to it, pass them with --config"
-	recorded := strategyOnLease(x.Lease)
+	recordedStrategy := strategyOnLease(explanation.Lease)
 	switch {
-	case x.Resolved.Policy != nil:
+	case explanation.Resolved.Policy != nil:
 		return ""
-	case x.Source == strategy.SourceCandidates && x.Strategy != "" && recorded != "" && recorded != x.Strategy:
-		return fmt.Sprintf("the coordinator last used strategy %s, but the dump has no LeasePolicy for it, so it is ranked by %s here%s", recorded, x.Strategy, remedy)
-	case x.Resolved.Pods.Source == strategy.SourceCoordinator && x.Lease.Annotations[v1alpha1.AdoptAnnotation] == "":
+	case explanation.Source == strategy.SourceCandidates && explanation.Strategy != "" && recordedStrategy != "" && recordedStrategy != explanation.Strategy:
+		return fmt.Sprintf("the coordinator last used strategy %s, but the dump has no LeasePolicy for it, so it is ranked by %s here%s", recordedStrategy, explanation.Strategy, remedy)
+	case explanation.Resolved.Pods.Source == strategy.SourceCoordinator && explanation.Lease.Annotations[v1alpha1.AdoptAnnotation] == "":
 		return "it is adopted, but the dump has no LeasePolicy for it, so the result may be wrong" + remedy
 	}
 	return ""
 }
 
-func lacksPods(v *View, x *election.Explanation) string {
-	a := x.Adoption
-	if a == nil || a.Selector == "" || protocol.HeldBy(x.Lease) == "" || len(v.pods[cmp.Or(a.Namespace, x.Key.Namespace)]) > 0 {
+func podsGap(v *View, explanation *election.Explanation) string {
+	adoption := explanation.Adoption
+	if adoption == nil || adoption.Selector == "" || protocol.HeldBy(explanation.Lease) == "" || len(v.pods[cmp.Or(adoption.Namespace, explanation.Key.Namespace)]) > 0 {
 		return ""
 	}
 	return "it is adopted, but the dump has none of its Pods"
 }
 
-func lacksNodes(v *View, x *election.Explanation) string {
+func nodesGap(v *View, explanation *election.Explanation) string {
 	// Only a coordinator that watches Pods steers a lease, and it watches Nodes, too.
-	seesCordons := v.PodWatch(x.Key) == WatchesPods
-	if seesCordons && len(v.cluster.nodes) == 0 && len(x.Ranking) > 0 && !x.Resolved.IgnoreCordons.Value {
+	seesCordons := v.PodWatch(explanation.Key) == WatchesPods
+	if seesCordons && len(v.cluster.nodes) == 0 && len(explanation.Ranking) > 0 && !explanation.Resolved.IgnoreCordons.Value {
 		return "the dump has no Nodes, so cordons are not taken into account"
 	}
 	return ""
 }
 
-func lacksBinding(v *View, x *election.Explanation) string {
-	onCordoned := func(c election.Standing) bool {
+func bindingGap(v *View, explanation *election.Explanation) string {
+	isOnCordonedNode := func(c election.Standing) bool {
 		node := v.cluster.nodes[c.Node]
 		return node != nil && podcandidate.NodeOf(node, v.Settings.CordonTaints).Cordoned
 	}
-	if !v.cluster.hasBinding && !v.Coordinator.Recorded && !x.Resolved.IgnoreCordons.Value && slices.ContainsFunc(x.Ranking, onCordoned) {
+	if !v.cluster.hasBinding && !v.Coordinator.Recorded && !explanation.Resolved.IgnoreCordons.Value && slices.ContainsFunc(explanation.Ranking, isOnCordonedNode) {
 		return fmt.Sprintf("a candidate is on a cordoned node, which is not taken into account, since the dump has no ValidatingAdmissionPolicyBinding %s", protocol.SteeringPolicy)
 	}
 	return ""

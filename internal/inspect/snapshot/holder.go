@@ -32,11 +32,11 @@ import (
 // listing the namespace.
 func (c *Cluster) FetchHolderPod(ctx context.Context, api corev1client.PodsGetter, l *coordinationv1.Lease) error {
 	host := podinfo.HostPart(protocol.HolderOf(l))
-	for _, only := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, host), fields.OneTermEqualSelector("spec.nodeName", host), fields.Everything()} {
+	for _, selector := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, host), fields.OneTermEqualSelector("spec.nodeName", host), fields.Everything()} {
 		if host == "" || slices.Contains(c.searched, l.Namespace) || c.HolderPod(l) != nil {
 			return nil
 		}
-		if err := c.FetchPods(ctx, api, l.Namespace, metav1.ListOptions{FieldSelector: only.String()}); err != nil {
+		if err := c.FetchPods(ctx, api, l.Namespace, metav1.ListOptions{FieldSelector: selector.String()}); err != nil {
 			return err
 		}
 	}
@@ -50,9 +50,9 @@ func (c *Cluster) HolderPod(l *coordinationv1.Lease) *corev1.Pod {
 	if pod := c.pods[l.Namespace][host]; pod != nil {
 		return pod
 	}
-	found, _ := podinfo.EvidentHolders(l, protocol.HolderOf(l), c.Pods(l.Namespace))
-	if len(found) != 1 {
+	pods, _ := podinfo.EvidentHolders(l, protocol.HolderOf(l), c.Pods(l.Namespace))
+	if len(pods) != 1 {
 		return nil
 	}
-	return found[0]
+	return pods[0]
 }

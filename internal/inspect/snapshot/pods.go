@@ -54,79 +54,79 @@ func (c *Cluster) addPod(pod *corev1.Pod) {
 }
 
 func (c *Cluster) adoption(l *coordinationv1.Lease) (election.Adoption, []*corev1.Pod) {
-	return c.selected(l.Namespace, c.selectionOf(l))
+	return c.selectPods(l.Namespace, c.selectionOf(l))
 }
 
-func (c *Cluster) selected(namespace string, selection protocol.PodSelection) (a election.Adoption, pods []*corev1.Pod) {
-	if a.PodSelection = selection; a.Selector == "" {
-		return a, nil
+func (c *Cluster) selectPods(namespace string, selection protocol.PodSelection) (adoption election.Adoption, pods []*corev1.Pod) {
+	if adoption.PodSelection = selection; adoption.Selector == "" {
+		return adoption, nil
 	}
-	selector, err := protocol.ParseSelector(a.Selector)
+	selector, err := protocol.ParseSelector(adoption.Selector)
 	if err != nil {
-		a.Problem = err.Error()
-		return a, nil
+		adoption.Problem = err.Error()
+		return adoption, nil
 	}
-	for _, pod := range c.pods[cmp.Or(a.Namespace, namespace)] {
+	for _, pod := range c.pods[cmp.Or(adoption.Namespace, namespace)] {
 		if selector.Matches(labels.Set(pod.Labels)) {
 			pods = append(pods, pod)
 		}
 	}
-	return a, pods
+	return adoption, pods
 }
 
 // showAdopted shows the ledger the Pods of adopted leases. As in the coordinator, leases with the same selector share them.
-func (c *Cluster) showAdopted(l *ledger.Ledger, now time.Time) {
-	type shared struct {
+func (c *Cluster) showAdopted(leaseLedger *ledger.Ledger, now time.Time) {
+	type sharedPodSet struct {
 		problem string
 		pods    *podcandidate.PodSet
 	}
-	sets := map[protocol.PodSelection]shared{}
+	podSets := map[protocol.PodSelection]sharedPodSet{}
 	for key, lease := range c.leases {
 		selection := c.selectionOf(lease)
 		if selection.Selector == "" {
 			continue
 		}
-		if why := c.whyNoPods(key); why != "" {
-			l.SeePodSet(key, election.Adoption{PodSelection: selection, Problem: why}, podcandidate.NewPodSet(nil), now)
+		if cause := c.whyNoPods(key); cause != "" {
+			leaseLedger.SeePodSet(key, election.Adoption{PodSelection: selection, Problem: cause}, podcandidate.NewPodSet(nil), now)
 			continue
 		}
-		which := protocol.PodSelection{Namespace: cmp.Or(selection.Namespace, key.Namespace), Selector: selection.Selector}
-		if sets[which].pods == nil {
-			a, pods := c.selected(key.Namespace, selection)
-			sets[which] = shared{a.Problem, podcandidate.NewPodSet(pods)}
+		setKey := protocol.PodSelection{Namespace: cmp.Or(selection.Namespace, key.Namespace), Selector: selection.Selector}
+		if podSets[setKey].pods == nil {
+			adoption, pods := c.selectPods(key.Namespace, selection)
+			podSets[setKey] = sharedPodSet{adoption.Problem, podcandidate.NewPodSet(pods)}
 		}
 		// The coordinator may have seen a holder outlive its container, which leaves no trace in the objects.
-		problem := cmp.Or(sets[which].problem, status.WhyOnlyObserved(c.statusOf(key)))
-		l.SeePodSet(key, election.Adoption{PodSelection: selection, Problem: problem}, sets[which].pods, now)
+		problem := cmp.Or(podSets[setKey].problem, status.WhyOnlyObserved(c.statusOf(key)))
+		leaseLedger.SeePodSet(key, election.Adoption{PodSelection: selection, Problem: problem}, podSets[setKey].pods, now)
 	}
 }
 
 // showWitnessed shows the ledger the Pods that are no candidates, but may prove a holder dead.
-func (c *Cluster) showWitnessed(l *ledger.Ledger, now time.Time) {
-	for _, key := range l.Coordinated() {
+func (c *Cluster) showWitnessed(leaseLedger *ledger.Ledger, now time.Time) {
+	for _, key := range leaseLedger.Coordinated() {
 		lease := c.leases[key]
 		if lease == nil || c.selectionOf(lease).Selector != "" {
 			continue
 		}
-		for _, s := range ledger.ControlPlanePods(key) {
-			if a, pods := c.selected(key.Namespace, s); len(pods) > 0 {
-				l.SeePods(key, a, pods, now)
+		for _, selection := range ledger.ControlPlanePods(key) {
+			if adoption, pods := c.selectPods(key.Namespace, selection); len(pods) > 0 {
+				leaseLedger.SeePods(key, adoption, pods, now)
 				break
 			}
 		}
 		if pod := c.pods[key.Namespace][protocol.Read(lease).Pod().Name]; pod != nil {
-			l.SeeLabelledPod(types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}, pod, now)
+			leaseLedger.SeeLabelledPod(types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}, pod, now)
 		}
 	}
 }
 
 // FetchPods reads Pods into the cluster.
-func (c *Cluster) FetchPods(ctx context.Context, api corev1client.PodsGetter, namespace string, which metav1.ListOptions) error {
-	return listPods(ctx, api, namespace, which, c.addPod)
+func (c *Cluster) FetchPods(ctx context.Context, api corev1client.PodsGetter, namespace string, options metav1.ListOptions) error {
+	return listPods(ctx, api, namespace, options, c.addPod)
 }
 
-func listPods(ctx context.Context, api corev1client.PodsGetter, namespace string, which metav1.ListOptions, add func(*corev1.Pod)) error {
-	if _, err := discovery.List(ctx, which, add, api.Pods(namespace).List); err != nil {
+func listPods(ctx context.Context, api corev1client.PodsGetter, namespace string, options metav1.ListOptions, add func(*corev1.Pod)) error {
+	if _, err := discovery.List(ctx, options, add, api.Pods(namespace).List); err != nil {
 		return fmt.Errorf("listing Pods of namespace %q: %w", namespace, err)
 	}
 	return nil
@@ -143,8 +143,8 @@ func (c *Cluster) FetchLabelledPods(ctx context.Context, api corev1client.PodsGe
 
 // Pod returns one of the Pods that were read, or nil. It returns an error if those of the namespace were not read.
 func (v *View) Pod(name types.NamespacedName) (*corev1.Pod, error) {
-	pods, read := v.pods[name.Namespace]
-	if !read {
+	pods, wasRead := v.pods[name.Namespace]
+	if !wasRead {
 		return nil, fmt.Errorf("the Pods of namespace %s are not in the dump, or could not be listed", name.Namespace)
 	}
 	return pods[name.Name], nil
@@ -152,12 +152,12 @@ func (v *View) Pod(name types.NamespacedName) (*corev1.Pod, error) {
 
 // Pods returns the Pods of that namespace ("" for all) that were read, in order. Read-only.
 func (c *Cluster) Pods(namespace string) (pods []*corev1.Pod) {
-	for _, in := range slices.Sorted(maps.Keys(c.pods)) {
-		if namespace != "" && in != namespace {
+	for _, podNamespace := range slices.Sorted(maps.Keys(c.pods)) {
+		if namespace != "" && podNamespace != namespace {
 			continue
 		}
-		for _, name := range slices.Sorted(maps.Keys(c.pods[in])) {
-			pods = append(pods, c.pods[in][name])
+		for _, name := range slices.Sorted(maps.Keys(c.pods[podNamespace])) {
+			pods = append(pods, c.pods[podNamespace][name])
 		}
 	}
 	return pods
@@ -171,40 +171,40 @@ func GetSteeringBinding(ctx context.Context, api dynamic.Interface) error {
 }
 
 // fetchWatched reads what a coordinator with config/pods knows of the leases in the scope, as far as the user may.
-func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Interface, objects dynamic.Interface, scope Scope) {
+func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Interface, dynamicClient dynamic.Interface, scope Scope) {
 	c.podsUnread = map[types.NamespacedName]string{}
 	selectors := map[string]map[types.NamespacedName]labels.Selector{}
-	for key, l := range c.leases {
+	for key, lease := range c.leases {
 		if !scope.Has(key) {
 			continue
 		}
-		if s := c.selectionOf(l); s.Selector != "" {
-			selector, err := protocol.ParseSelector(s.Selector)
+		if selection := c.selectionOf(lease); selection.Selector != "" {
+			selector, err := protocol.ParseSelector(selection.Selector)
 			if err != nil {
 				continue
 			}
-			namespace := cmp.Or(s.Namespace, l.Namespace)
+			namespace := cmp.Or(selection.Namespace, lease.Namespace)
 			if selectors[namespace] == nil {
 				selectors[namespace] = map[types.NamespacedName]labels.Selector{}
 			}
 			selectors[namespace][key] = selector
 			continue
 		}
-		for _, s := range ledger.ControlPlanePods(key) {
+		for _, selection := range ledger.ControlPlanePods(key) {
 			// They only tell about proof of death.
-			_ = c.FetchPods(ctx, core, l.Namespace, metav1.ListOptions{LabelSelector: s.Selector})
+			_ = c.FetchPods(ctx, core, lease.Namespace, metav1.ListOptions{LabelSelector: selection.Selector})
 		}
 	}
 	for _, namespace := range slices.Sorted(maps.Keys(selectors)) {
-		c.fetchSelected(ctx, core, namespace, selectors[namespace])
+		c.fetchSelectedPods(ctx, core, namespace, selectors[namespace])
 	}
-	c.hasBinding = GetSteeringBinding(ctx, objects) == nil
+	c.hasBinding = GetSteeringBinding(ctx, dynamicClient) == nil
 	c.FetchCordons(ctx, core, scope)
 }
 
-// fetchSelected reads the Pods that any number of leases select in one namespace, with one list.
-func (c *Cluster) fetchSelected(ctx context.Context, api corev1client.PodsGetter, namespace string, byLease map[types.NamespacedName]labels.Selector) {
-	selectors := slices.Collect(maps.Values(byLease))
+// fetchSelectedPods reads the Pods that any number of leases select in one namespace, with one list.
+func (c *Cluster) fetchSelectedPods(ctx context.Context, api corev1client.PodsGetter, namespace string, selectorsByLease map[types.NamespacedName]labels.Selector) {
+	selectors := slices.Collect(maps.Values(selectorsByLease))
 	err := listPods(ctx, api, namespace, metav1.ListOptions{LabelSelector: podinfo.CoveringSelector(selectors)}, func(pod *corev1.Pod) {
 		if slices.ContainsFunc(selectors, func(s labels.Selector) bool { return s.Matches(labels.Set(pod.Labels)) }) {
 			// A copy, since the Pod would keep its whole page in memory.
@@ -214,7 +214,7 @@ func (c *Cluster) fetchSelected(ctx context.Context, api corev1client.PodsGetter
 	if err == nil {
 		return
 	}
-	for _, key := range slices.SortedFunc(maps.Keys(byLease), ledger.CompareKeys) {
+	for _, key := range slices.SortedFunc(maps.Keys(selectorsByLease), ledger.CompareKeys) {
 		c.podsUnread[key] = err.Error()
 		c.read.unusable = append(c.read.unusable, fmt.Sprintf("adopted lease %s: %v", key, err))
 	}
@@ -224,31 +224,31 @@ func (c *Cluster) fetchSelected(ctx context.Context, api corev1client.PodsGetter
 // hand-off are the same then, so a prediction needs no model of steering.
 func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 	next := c.With()
-	registered := map[types.NamespacedName]bool{}
+	hasLeaseCandidates := map[types.NamespacedName]bool{}
 	for _, candidate := range c.candidates {
-		registered[types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName}] = true
+		hasLeaseCandidates[types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName}] = true
 	}
-	for key, l := range c.leases {
-		a, pods := c.adoption(l)
-		if !protocol.Steered(l) && (a.Selector == "" || registered[key]) {
+	for key, lease := range c.leases {
+		adoption, pods := c.adoption(lease)
+		if !protocol.Steered(lease) && (adoption.Selector == "" || hasLeaseCandidates[key]) {
 			continue
 		}
-		if registered[key] {
+		if hasLeaseCandidates[key] {
 			// The coordinator ignores them for as long as it steers.
 			maps.DeleteFunc(next.candidates, func(id strategy.ID, c *strategy.Candidate) bool {
 				return id.Namespace == key.Namespace && c.LeaseName == key.Name
 			})
 		}
-		l = l.DeepCopy()
-		delete(l.Labels, v1alpha1.SteeredLabel)
-		protocol.Notes{v1alpha1.AdoptAnnotation: "", v1alpha1.SelectorAnnotation: ""}.Annotate(l)
-		members := podcandidate.FromPods(pods, l.Name, a.Container)
-		if holders, _ := podcandidate.HolderOf(protocol.HolderOf(l), members); len(holders) == 1 {
-			l.Spec.HolderIdentity = &holders[0].Name
+		lease = lease.DeepCopy()
+		delete(lease.Labels, v1alpha1.SteeredLabel)
+		protocol.Notes{v1alpha1.AdoptAnnotation: "", v1alpha1.SelectorAnnotation: ""}.Annotate(lease)
+		podCandidates := podcandidate.FromPods(pods, lease.Name, adoption.Container)
+		if holders, _ := podcandidate.HolderOf(protocol.HolderOf(lease), podCandidates); len(holders) == 1 {
+			lease.Spec.HolderIdentity = &holders[0].Name
 		}
-		for _, pod := range members {
+		for _, pod := range podCandidates {
 			if c.PolicyIndex().For(key) != nil {
-				pod.Strategy = policy.StrategyOfPods(members)
+				pod.Strategy = policy.StrategyOfPods(podCandidates)
 			}
 			if pod.Pod.Unavailable == "" {
 				pod.Namespace = key.Namespace
@@ -257,7 +257,7 @@ func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 				next.candidates[pod.ID()] = pod
 			}
 		}
-		next.leases[key] = l
+		next.leases[key] = lease
 	}
 	return next
 }

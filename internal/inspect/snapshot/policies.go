@@ -60,15 +60,15 @@ func (c *Cluster) addPolicy(p *v1alpha1.LeasePolicy) {
 }
 
 // fetchPolicies reads the LeasePolicies. All commands work without them.
-func (c *Cluster) fetchPolicies(ctx context.Context, served *discovery.Discovery, objects dynamic.Interface, where reach) error {
+func (c *Cluster) fetchPolicies(ctx context.Context, apiDiscovery *discovery.Discovery, dynamicClient dynamic.Interface, listScope reach) error {
 	// A kind that is not served would be forbidden to most users, and is no reason for a warning.
-	if resource, err := served.Resource(ctx, PolicyResource.GroupResource()); resource == nil {
+	if resource, err := apiDiscovery.Resource(ctx, PolicyResource.GroupResource()); resource == nil {
 		return err
 	}
-	of := objects.Resource(PolicyResource)
-	err := listAll(ctx, "LeasePolicy", c, where, func(object *unstructured.Unstructured) {
+	policyClient := dynamicClient.Resource(PolicyResource)
+	err := listAll(ctx, "LeasePolicy", c, listScope, func(object *unstructured.Unstructured) {
 		c.addListed(object, v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"))
-	}, of.List, of.Namespace(where.namespace).List)
+	}, policyClient.List, policyClient.Namespace(listScope.namespace).List)
 	c.policies.listed = err == nil
 	return c.tolerateForbidden(err, "LeasePolicies")
 }
@@ -87,13 +87,13 @@ func (c *Cluster) PoliciesListed() bool { return c.policies.listed }
 
 // Policies returns the LeasePolicies of that namespace ("" for all) as they are stored, in order. Read-only.
 func (c *Cluster) Policies(namespace string) []*v1alpha1.LeasePolicy {
-	var found []*v1alpha1.LeasePolicy
+	var matching []*v1alpha1.LeasePolicy
 	for _, key := range slices.SortedFunc(maps.Keys(c.policies.objects), ledger.CompareKeys) {
 		if namespace == "" || key.Namespace == namespace {
-			found = append(found, c.policies.objects[key])
+			matching = append(matching, c.policies.objects[key])
 		}
 	}
-	return found
+	return matching
 }
 
 // Policy returns a LeasePolicy as it is stored; nil if there is none. Read-only.
@@ -102,14 +102,14 @@ func (c *Cluster) Policy(key types.NamespacedName) *v1alpha1.LeasePolicy {
 }
 
 // WithPolicies returns the cluster as it will be once the policies are written.
-func (c *Cluster) WithPolicies(written ...*v1alpha1.LeasePolicy) *Cluster {
+func (c *Cluster) WithPolicies(newPolicies ...*v1alpha1.LeasePolicy) *Cluster {
 	next := c.With()
 	next.policies.objects = maps.Clone(c.policies.objects)
 	next.hypothetical = true
-	for _, p := range written {
-		unjudged := *p
-		unjudged.Status = v1alpha1.LeasePolicyStatus{}
-		next.addPolicy(&unjudged)
+	for _, p := range newPolicies {
+		withoutStatus := *p
+		withoutStatus.Status = v1alpha1.LeasePolicyStatus{}
+		next.addPolicy(&withoutStatus)
 	}
 	return next
 }

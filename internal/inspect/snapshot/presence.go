@@ -35,20 +35,20 @@ import (
 )
 
 // FetchLocks looks for the coordinators' locks, as far as the user may. likeliest is the likeliest lock, which saves listing all Leases.
-func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.LeasesGetter, likeliest types.NamespacedName) {
+func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.LeasesGetter, expectedLock types.NamespacedName) {
 	if c.locksSearched = c.allLeases; c.allLeases {
 		return
 	}
-	see := func(l *coordinationv1.Lease) {
+	recordLock := func(l *coordinationv1.Lease) {
 		if heldByCoordinator(l, c.fetched) {
 			c.locks = append(c.locks, l)
 		}
 	}
-	for _, only := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, likeliest.Name), leaseapi.NotOfNodes} {
-		if _, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: only.String()}, see, api.Leases("").List); err != nil {
+	for _, selector := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, expectedLock.Name), leaseapi.NotOfNodes} {
+		if _, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: selector.String()}, recordLock, api.Leases("").List); err != nil {
 			// It may be readable although it cannot be listed.
-			if l, err := api.Leases(likeliest.Namespace).Get(ctx, likeliest.Name, metav1.GetOptions{}); err == nil {
-				see(l)
+			if l, err := api.Leases(expectedLock.Namespace).Get(ctx, expectedLock.Name, metav1.GetOptions{}); err == nil {
+				recordLock(l)
 			}
 			return
 		}

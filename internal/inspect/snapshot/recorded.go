@@ -58,16 +58,16 @@ func (c *Cluster) seesCordons() bool {
 
 // podWatch goes by the coordinator's lock, or else by what only a coordinator with or without Pods writes.
 func (c *Cluster) podWatch(key types.NamespacedName) PodWatch {
-	said := c.statusOf(key)
+	leaseStatus := c.statusOf(key)
 	lease := c.leases[key]
 	switch {
 	case c.Coordinator.Recorded && !c.Coordinator.WatchesPods:
 		return WatchesNoPods
 	case c.Coordinator.Recorded:
 		return WatchesPods
-	case said.Reason == v1alpha1.PolicyPodsNotWatched, said.FastFailoverReason == string(podinfo.PodsNotWatched):
+	case leaseStatus.Reason == v1alpha1.PolicyPodsNotWatched, leaseStatus.FastFailoverReason == string(podinfo.PodsNotWatched):
 		return WatchesNoPods
-	case c.hasBinding, said.FastFailover, lease != nil && protocol.Steered(lease):
+	case c.hasBinding, leaseStatus.FastFailover, lease != nil && protocol.Steered(lease):
 		return WatchesPods
 	}
 	return MayWatchPods
@@ -75,9 +75,9 @@ func (c *Cluster) podWatch(key types.NamespacedName) PodWatch {
 
 // whyNoPods says why the coordinator does not know the Pods of an adopted lease; "" if nothing suggests that.
 func (c *Cluster) whyNoPods(key types.NamespacedName) string {
-	switch said := c.statusOf(key); {
-	case said.Reason == v1alpha1.PolicyPodsNotWatched && status.WhyOnlyObserved(said) != "":
-		return status.WhyOnlyObserved(said)
+	switch leaseStatus := c.statusOf(key); {
+	case leaseStatus.Reason == v1alpha1.PolicyPodsNotWatched && status.WhyOnlyObserved(leaseStatus) != "":
+		return status.WhyOnlyObserved(leaseStatus)
 	case c.podWatch(key) == WatchesNoPods && !c.hypothetical:
 		return "the coordinator does not watch Pods; install it with config/pods, or with the chart's pods.enabled=true"
 	}
@@ -87,11 +87,11 @@ func (c *Cluster) whyNoPods(key types.NamespacedName) string {
 // statusOf returns what the coordinator says of a lease in the status of its LeasePolicy. It is zero unless the status is about the
 // policy as it is now.
 func (c *Cluster) statusOf(key types.NamespacedName) v1alpha1.LeaseStatus {
-	counts := c.PolicyIndex().For(key)
-	if counts == nil {
+	effectivePolicy := c.PolicyIndex().For(key)
+	if effectivePolicy == nil {
 		return v1alpha1.LeaseStatus{}
 	}
-	p := c.policies.objects[counts.Key]
+	p := c.policies.objects[effectivePolicy.Key]
 	i := slices.IndexFunc(p.Status.Leases, func(s v1alpha1.LeaseStatus) bool { return s.Name == key.Name })
 	if i < 0 || p.Status.ObservedGeneration != p.Generation {
 		return v1alpha1.LeaseStatus{}
@@ -110,48 +110,48 @@ func strategyOnLease(l *coordinationv1.Lease) coordinationv1.CoordinatedLeaseStr
 // recordedStrategies returns the strategies that the coordinator has recorded, where the assumed settings lead to another. A held Lease
 // is not written for a change of strategy, so what the operator has visibly set counts for more than the Lease, but not than a status.
 func (v *View) recordedStrategies() map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy {
-	differing := map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy{}
+	strategies := map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy{}
 	for _, key := range v.Coordinated() {
-		x := v.Ledger.Explain(key, v.Settings, v.Now)
+		explanation := v.Ledger.Explain(key, v.Settings, v.Now)
 		recorded := coordinationv1.CoordinatedLeaseStrategy(v.cluster.statusOf(key).Strategy)
-		if x.Resolved.Strategy.Value == "" && x.Strategy != "" && x.Decision.Reason != election.ReasonForeignStrategy {
-			recorded = cmp.Or(recorded, strategyOnLease(x.Lease))
+		if explanation.Resolved.Strategy.Value == "" && explanation.Strategy != "" && explanation.Decision.Reason != election.ReasonForeignStrategy {
+			recorded = cmp.Or(recorded, strategyOnLease(explanation.Lease))
 		}
-		if recorded != "" && recorded != x.Strategy {
-			differing[key] = recorded
+		if recorded != "" && recorded != explanation.Strategy {
+			strategies[key] = recorded
 		}
 	}
-	return differing
+	return strategies
 }
 
-// statusOfTerm returns the status of a lease if that says whether its present leader has fast failover.
-func (v *View) statusOfTerm(x *election.Explanation) (said v1alpha1.LeaseStatus, found bool) {
-	said = v.cluster.statusOf(x.Key)
-	return said, said.Leader != "" && said.Leader == x.Leader() && (said.FastFailover || said.FastFailoverReason != "")
+// statusOfCurrentTerm returns the status of a lease if that says whether its present leader has fast failover.
+func (v *View) statusOfCurrentTerm(explanation *election.Explanation) (leaseStatus v1alpha1.LeaseStatus, found bool) {
+	leaseStatus = v.cluster.statusOf(explanation.Key)
+	return leaseStatus, leaseStatus.Leader != "" && leaseStatus.Leader == explanation.Leader() && (leaseStatus.FastFailover || leaseStatus.FastFailoverReason != "")
 }
 
 // failover prefers the coordinator's word to what the Pods suggest. Only the coordinator remembers its doubts about a term.
-func (v *View) failover(x *election.Explanation) podinfo.Outlook {
-	o := x.Failover
-	switch said, found := v.statusOfTerm(x); {
-	case v.cluster.podWatch(x.Key) == WatchesNoPods:
-		o.NoProof = podinfo.PodsNotWatched
+func (v *View) failover(explanation *election.Explanation) podinfo.Outlook {
+	outlook := explanation.Failover
+	switch leaseStatus, found := v.statusOfCurrentTerm(explanation); {
+	case v.cluster.podWatch(explanation.Key) == WatchesNoPods:
+		outlook.NoProof = podinfo.PodsNotWatched
 	case v.Coordinator.DryRun:
-		o.NoProof = podinfo.ObservedOnly
-	case !found, o.NoProof == podinfo.ObservedOnly, string(o.Obstacle()) == said.FastFailoverReason:
-	case said.FastFailover:
-		return podinfo.Outlook{Pod: said.Pod, Proof: protocol.Proven}
+		outlook.NoProof = podinfo.ObservedOnly
+	case !found, outlook.NoProof == podinfo.ObservedOnly, string(outlook.Obstacle()) == leaseStatus.FastFailoverReason:
+	case leaseStatus.FastFailover:
+		return podinfo.Outlook{Pod: leaseStatus.Pod, Proof: protocol.Proven}
 	default:
-		o.Pod = cmp.Or(said.Pod, o.Pod)
-		o.NoProof = protocol.NoProof(said.FastFailoverReason)
+		outlook.Pod = cmp.Or(leaseStatus.Pod, outlook.Pod)
+		outlook.NoProof = protocol.NoProof(leaseStatus.FastFailoverReason)
 	}
-	return o
+	return outlook
 }
 
 // FailoverRecorded reports whether x.Failover is the coordinator's word, so that it holds although the Pods were not read.
-func (v *View) FailoverRecorded(x *election.Explanation) bool {
-	_, found := v.statusOfTerm(x)
-	return found || v.Coordinator.DryRun || v.PodWatch(x.Key) == WatchesNoPods
+func (v *View) FailoverRecorded(explanation *election.Explanation) bool {
+	_, found := v.statusOfCurrentTerm(explanation)
+	return found || v.Coordinator.DryRun || v.PodWatch(explanation.Key) == WatchesNoPods
 }
 
 // PodWatch says whether the coordinator watches the Pods of the lease.
@@ -159,8 +159,8 @@ func (v *View) PodWatch(key types.NamespacedName) PodWatch { return v.cluster.po
 
 // ProofOfExit returns what the exit of a leader is known to prove to the coordinator.
 func (v *View) ProofOfExit(key types.NamespacedName) protocol.Proof {
-	if o := v.Explain(key).Failover; o.Fast() && v.PodWatch(key) == WatchesPods {
-		return o.Proof
+	if outlook := v.Explain(key).Failover; outlook.Fast() && v.PodWatch(key) == WatchesPods {
+		return outlook.Proof
 	}
 	return protocol.Unproven
 }
@@ -174,21 +174,21 @@ func (v *View) StrategyUnknown(key types.NamespacedName) string {
 }
 
 // Assumptions says, for people, where the explanation of a lease may differ from the coordinator's own.
-func (v *View) Assumptions(x *election.Explanation) (assumed []string) {
-	if why := v.Coordinator.Assumed; why != "" {
-		assumed = append(assumed, why)
-		if last := strategyOnLease(x.Lease); last != "" && x.Strategy != "" && last != x.Strategy && v.cluster.statusOf(x.Key).Strategy == "" {
-			assumed = append(assumed, fmt.Sprintf("assuming that strategy %s applies, although the coordinator used %s when it last wrote the Lease", x.Strategy, last))
+func (v *View) Assumptions(explanation *election.Explanation) (assumptions []string) {
+	if cause := v.Coordinator.Assumed; cause != "" {
+		assumptions = append(assumptions, cause)
+		if lastStrategy := strategyOnLease(explanation.Lease); lastStrategy != "" && explanation.Strategy != "" && lastStrategy != explanation.Strategy && v.cluster.statusOf(explanation.Key).Strategy == "" {
+			assumptions = append(assumptions, fmt.Sprintf("assuming that strategy %s applies, although the coordinator used %s when it last wrote the Lease", explanation.Strategy, lastStrategy))
 		}
 	}
-	if x.Adoption != nil && v.PodWatch(x.Key) == MayWatchPods {
-		assumed = append(assumed, "assuming that the coordinator watches Pods, although it has not marked the Lease as adopted")
+	if explanation.Adoption != nil && v.PodWatch(explanation.Key) == MayWatchPods {
+		assumptions = append(assumptions, "assuming that the coordinator watches Pods, although it has not marked the Lease as adopted")
 	}
 	// Gaps says the same of a dump.
 	c := v.cluster
-	cordonsCount := c.podWatch(x.Key) == WatchesPods && len(x.Ranking) > 0 && !x.Resolved.IgnoreCordons.Value
-	if cordonsCount && !c.fetched.IsZero() && !c.cordonsRead {
-		assumed = append(assumed, "assuming that no candidate's node is cordoned: Nodes were not read")
+	cordonsApply := c.podWatch(explanation.Key) == WatchesPods && len(explanation.Ranking) > 0 && !explanation.Resolved.IgnoreCordons.Value
+	if cordonsApply && !c.fetched.IsZero() && !c.cordonsRead {
+		assumptions = append(assumptions, "assuming that no candidate's node is cordoned: Nodes were not read")
 	}
-	return assumed
+	return assumptions
 }

@@ -32,7 +32,7 @@ func (s Scope) Has(key types.NamespacedName) bool {
 }
 
 // one returns the lease if the scope can have no other.
-func (s Scope) one() (key types.NamespacedName, is bool) {
+func (s Scope) one() (key types.NamespacedName, ok bool) {
 	return types.NamespacedName{Namespace: s.Namespace, Name: s.Lease}, s.Namespace != "" && s.Lease != ""
 }
 

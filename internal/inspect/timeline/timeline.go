@@ -58,59 +58,59 @@ type bar struct {
 // uniqueSuffix matches what makes an identity unique, and tells people nothing.
 var uniqueSuffix = regexp.MustCompile(`[-_][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`)
 
-func readable(text string) string { return console.Clean(uniqueSuffix.ReplaceAllString(text, "")) }
+func readableText(text string) string { return console.Clean(uniqueSuffix.ReplaceAllString(text, "")) }
 
-// holderOf names a holder by its Pod or host.
-func holderOf(t Term) string {
+// holderName names a holder by its Pod or host.
+func holderName(t Term) string {
 	if t.Pod == "" && t.Node != "" && uuid.Validate(t.Holder) == nil {
-		return readable(t.Node)
+		return readableText(t.Node)
 	}
-	return readable(cmp.Or(t.Pod, t.Holder))
+	return readableText(cmp.Or(t.Pod, t.Holder))
 }
 
 // row returns the bar as a row of the table, which needs no script.
 func (b bar) row() string {
-	lasted := console.Rounded(time.Duration(b.End-b.Start) * time.Millisecond)
+	duration := console.Rounded(time.Duration(b.End-b.Start) * time.Millisecond)
 	gap := console.Rounded(time.Duration(b.Gap) * time.Millisecond)
 	if !b.EndKnown {
-		lasted = "at most " + lasted
+		duration = "at most " + duration
 	}
-	start := "<tr>"
+	rowTag := "<tr>"
 	switch {
 	case b.Outage:
-		start = `<tr class="outage">`
+		rowTag = `<tr class="outage">`
 		gap = ""
 	case b.Gap < 0:
 		gap = "unknown"
 	case b.GapEstimated:
 		gap = "~" + gap
 	}
-	cells := []string{b.Lease, b.Holder, b.Node, b.Version, time.UnixMilli(b.Start).UTC().Format(time.DateTime), lasted, gap, b.Why}
+	cells := []string{b.Lease, b.Holder, b.Node, b.Version, time.UnixMilli(b.Start).UTC().Format(time.DateTime), duration, gap, b.Why}
 	for i := range cells {
 		cells[i] = "<td>" + html.EscapeString(cells[i])
 	}
-	return start + strings.Join(cells, "") + "\n"
+	return rowTag + strings.Join(cells, "") + "\n"
 }
 
-// apiServerLane is the lane above those of the leases. No lease has a name without a namespace.
-const apiServerLane = "API server"
+// apiServerLaneName is the lane above those of the leases. No lease has a name without a namespace.
+const apiServerLaneName = "API server"
 
 // apiServerOutages returns one bar for each outage that any of the leaders has met.
 func apiServerOutages(terms []Term) []bar {
-	var met []bar
+	var gaps []bar
 	for _, t := range terms {
 		for _, g := range t.RenewalGaps() {
 			if g.Reason == v1alpha1.EndAPIServerUnavailable {
-				met = append(met, bar{
-					Lease: apiServerLane, Holder: "unavailable", Why: "no leader could renew its Lease", EndKnown: true, Outage: true,
+				gaps = append(gaps, bar{
+					Lease: apiServerLaneName, Holder: "unavailable", Why: "no leader could renew its Lease", EndKnown: true, Outage: true,
 					Start: g.Since.UnixMilli(), End: g.Since.Add(g.Duration.Duration).UnixMilli(),
 				})
 			}
 		}
 	}
-	slices.SortFunc(met, func(a, b bar) int { return cmp.Compare(a.Start, b.Start) })
+	slices.SortFunc(gaps, func(a, b bar) int { return cmp.Compare(a.Start, b.Start) })
 	outages := make([]bar, 0, len(terms))
-	for _, b := range met {
+	for _, b := range gaps {
 		if last := len(outages) - 1; last >= 0 && b.Start < outages[last].End {
 			// The outage lies within every gap.
 			outages[last].Start, outages[last].End = b.Start, min(b.End, outages[last].End)
@@ -122,7 +122,7 @@ func apiServerOutages(terms []Term) []bar {
 }
 
 //go:embed timeline.html
-var text string
+var pageTemplate string
 
 // Write draws terms, given in any order. Those without a start are left out.
 func Write(w io.Writer, terms []Term, now time.Time) error {
@@ -131,7 +131,7 @@ func Write(w io.Writer, terms []Term, now time.Time) error {
 	bars := apiServerOutages(terms)
 	for i, t := range terms {
 		b := bar{
-			Lease: console.Clean(t.Lease), Holder: holderOf(t), Node: console.Clean(t.Node), Version: console.Clean(t.Version), Why: readable(t.Why),
+			Lease: console.Clean(t.Lease), Holder: holderName(t), Node: console.Clean(t.Node), Version: console.Clean(t.Version), Why: readableText(t.Why),
 			Start: t.Acquired.UnixMilli(), End: now.UnixMilli(), Gap: -1, GapEstimated: t.LeaderlessEstimated, EndKnown: t.Current || !t.Ended.IsZero(),
 		}
 		if !t.Ended.IsZero() {
@@ -143,12 +143,12 @@ func Write(w io.Writer, terms []Term, now time.Time) error {
 			b.Gap = t.Leaderless.Milliseconds()
 		}
 		if t.EndMessage != "" {
-			b.Why += ". End: " + readable(t.EndMessage)
+			b.Why += ". End: " + readableText(t.EndMessage)
 		}
 		b.End = max(b.End, b.Start)
 		bars = append(bars, b)
 		if t.Outage != "" {
-			bars = append(bars, bar{Lease: b.Lease, Holder: "no leader", Why: readable(t.Outage), Start: b.End, End: max(b.End, now.UnixMilli()), EndKnown: true, Outage: true})
+			bars = append(bars, bar{Lease: b.Lease, Holder: "no leader", Why: readableText(t.Outage), Start: b.End, End: max(b.End, now.UnixMilli()), EndKnown: true, Outage: true})
 		}
 	}
 	var rows strings.Builder
@@ -158,7 +158,7 @@ func Write(w io.Writer, terms []Term, now time.Time) error {
 	// Marshal escapes <, > and &, so no text can end the script.
 	data, err := json.Marshal(bars)
 	if err == nil {
-		_, err = strings.NewReplacer("{{terms}}", string(data), "{{rows}}", rows.String()).WriteString(w, text)
+		_, err = strings.NewReplacer("{{terms}}", string(data), "{{rows}}", rows.String()).WriteString(w, pageTemplate)
 	}
 	return err
 }

@@ -28,7 +28,7 @@ import (
 )
 
 var (
-	adoptedObserved = &Outcome{
+	adoptedOnlyObserved = &Outcome{
 		ID: "adopted-only-observed", Severity: Warning,
 		When:   "The coordinator cannot influence which Pod leads an adopted (unmodified) controller. The finding gives the cause.",
 		Impact: "The Pods elect their leader by plain election. No strategy, drain or fast failover applies.",
@@ -40,19 +40,19 @@ var (
 		Impact: "If the holder does not run in that Pod, the Pod's exit can cause two leaders. If no other Pod competes, the coordinator may stop the holder in vain.",
 		Remedy: "If the selected Pods do compete for the Lease, confirm that by naming the container that holds it in the LeasePolicy's spec.pods.container. Otherwise run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
-	adoptedGuessed = &Outcome{
+	adoptedContainerGuessed = &Outcome{
 		ID: "adopted-container-guessed", Severity: Warning,
 		When:   "The LeasePolicy or an annotation on the Lease names a container, and the only sign that it holds the Lease is that no other container has a flag for leader election. An earlier `adopt` chose containers that way.",
 		Impact: "If another container holds the Lease, a crash of the named one can cause two leaders.",
 		Remedy: "Find out from the containers' logs which one holds the Lease. If it is another, name it: `kubectl lease-coordinator adopt NAMESPACE/NAME --container CONTAINER`. If it is the named one, confirm that with the annotation lease-coordinator.dev/container=CONTAINER in the workload's Pod template, or pass the Lease's name in that container's flags.",
 	}
-	adoptedUnmarked = &Outcome{
+	adoptedNotSteered = &Outcome{
 		ID: "adopted-not-steered", Severity: Warning,
 		When:   "A Lease is configured for adoption, but no coordinator has started to manage it: the Lease lacks the label lease-coordinator.dev/steered.",
 		Impact: "The Pods elect their leader by plain election. No strategy, drain or fast failover applies.",
 		Remedy: "Let the coordinator watch Pods: set the Helm value `pods.enabled=true`.",
 	}
-	adoptedSlow = &Outcome{
+	adoptedNoFastFailover = &Outcome{
 		ID: "adopted-no-fast-failover", Severity: Note,
 		When:   "If the leader of an adopted (unmodified) controller crashes, the coordinator will not be able to detect the crash from the Pod's status.",
 		Impact: "After a crash, the lease has no leader until it expires, as with plain election.",
@@ -61,26 +61,26 @@ var (
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedObserved, adoptedDoubtful, adoptedGuessed, adoptedUnmarked, adoptedSlow}, run: checkAdoptions},
-	{ID: "lease-policies", Question: "Is every LeasePolicy ready?", Outcomes: []*Outcome{policyUnready, policyUnmatched, policyUnseen}, run: checkLeasePolicies},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedDoubtful, adoptedContainerGuessed, adoptedNotSteered, adoptedNoFastFailover}, run: checkAdoptions},
+	{ID: "lease-policies", Question: "Is every LeasePolicy ready?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus}, run: checkLeasePolicies},
 }
 
-func checkAdoptions(x *examination, f *findings) {
-	if why := x.unread(); why != "" {
-		f.unchecked(cluster, why)
+func checkAdoptions(exam *examination, f *findings) {
+	if cause := exam.unread(); cause != "" {
+		f.unchecked(cluster, cause)
 		return
 	}
-	adopted := 0
-	for i := range x.contests {
-		if c := &x.contests[i]; c.adopted() {
-			adopted++
-			x.checkAdoption(c, f)
-			checkEvidence(c, f)
-			checkContainer(c, f)
+	adoptedCount := 0
+	for i := range exam.contests {
+		if c := &exam.contests[i]; c.adopted() {
+			adoptedCount++
+			exam.checkAdoption(c, f)
+			checkAdoptionEvidence(c, f)
+			checkGuessedContainer(c, f)
 		}
 	}
 	if len(f.list) == 0 {
-		f.fine(plural(adopted, "adopted lease"))
+		f.fine(plural(adoptedCount, "adopted lease"))
 	}
 }
 
@@ -92,15 +92,15 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 		// The check of shared leases has the remedy.
 	case c.explanation.MissesHolder && x.holderHasLeft(c):
 	case c.explanation.MissesHolder:
-		f.add(adoptedObserved, c.about(), c.explanation.ObservedOnly+"; check the selector in the LeasePolicy or in the Lease's annotation")
+		f.add(adoptedOnlyObserved, c.about(), c.explanation.ObservedOnly+"; check the selector in the LeasePolicy or in the Lease's annotation")
 	case c.explanation.ObservedOnly != "":
-		f.add(adoptedObserved, c.about(), c.explanation.ObservedOnly)
-	case protocol.Read(c.lease).Paused || x.unattended(c):
+		f.add(adoptedOnlyObserved, c.about(), c.explanation.ObservedOnly)
+	case protocol.Read(c.lease).Paused || x.hasNoReplicas(c):
 	case !protocol.Steered(c.lease):
-		f.add(adoptedUnmarked, c.about(), "has no label "+v1alpha1.SteeredLabel)
+		f.add(adoptedNotSteered, c.about(), "has no label "+v1alpha1.SteeredLabel)
 	case c.leader == nil || failover.NoProof == protocol.NotRenewed:
 	case !failover.Fast():
-		f.add(adoptedSlow, c.about(), failover.Sentence())
+		f.add(adoptedNoFastFailover, c.about(), failover.Sentence())
 	}
 }
 
@@ -110,39 +110,39 @@ func (x *examination) holderHasLeft(c *contest) bool {
 		return HasLeft(c.strayPod)
 	}
 	// The coordinator has seen whether the holder renewed after its Pod had gone.
-	applied := c.explanation.Resolved.Policy
-	vouched := applied != nil && slices.ContainsFunc(x.LeasePolicies.List, func(p *v1alpha1.LeasePolicy) bool {
+	appliedPolicy := c.explanation.Resolved.Policy
+	policyIsReady := appliedPolicy != nil && slices.ContainsFunc(x.LeasePolicies.List, func(p *v1alpha1.LeasePolicy) bool {
 		ready := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.LeasePolicyReady)
-		return p.Namespace == applied.Key.Namespace && p.Name == applied.Key.Name &&
+		return p.Namespace == appliedPolicy.Key.Namespace && p.Name == appliedPolicy.Key.Name &&
 			ready != nil && ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == p.Generation
 	})
-	return vouched || !x.renews(c.lease)
+	return policyIsReady || !x.renews(c.lease)
 }
 
-// checkEvidence finds the adoptions that adopt would refuse. An earlier release chose Pods by similar names, and never named a container.
-func checkEvidence(c *contest, f *findings) {
+// checkAdoptionEvidence finds the adoptions that adopt would refuse. An earlier release chose Pods by similar names, and never named a container.
+func checkAdoptionEvidence(c *contest, f *findings) {
 	pod := c.holderPod
-	x := c.explanation
-	if pod == nil || x.Adoption.Container != "" {
+	explanation := c.explanation
+	if pod == nil || explanation.Adoption.Container != "" {
 		return
 	}
-	if evident, _ := podinfo.EvidentHolders(c.lease, x.Identity, []*corev1.Pod{pod}); len(evident) == 0 {
-		f.add(adoptedDoubtful, c.about(), fmt.Sprintf("holder %q is taken to run in Pod %s, but does not name that Pod itself", x.Identity, pod.Name))
-	} else if why := podinfo.NoElection(c.lease, pod); why != "" {
-		f.add(adoptedDoubtful, c.about(), why)
+	if holderPods, _ := podinfo.EvidentHolders(c.lease, explanation.Identity, []*corev1.Pod{pod}); len(holderPods) == 0 {
+		f.add(adoptedDoubtful, c.about(), fmt.Sprintf("holder %q is taken to run in Pod %s, but does not name that Pod itself", explanation.Identity, pod.Name))
+	} else if cause := podinfo.NoElection(c.lease, pod); cause != "" {
+		f.add(adoptedDoubtful, c.about(), cause)
 	}
 }
 
-// checkContainer finds the containers that an earlier adopt may have named for their flag alone.
-func checkContainer(c *contest, f *findings) {
-	named := c.explanation.Adoption.Container
-	if i := slices.IndexFunc(c.pods, func(pod *corev1.Pod) bool { return podinfo.OnlyFlagSuggests(pod, c.key.Name, named) }); i >= 0 {
+// checkGuessedContainer finds the containers that an earlier adopt may have named for their flag alone.
+func checkGuessedContainer(c *contest, f *findings) {
+	container := c.explanation.Adoption.Container
+	if i := slices.IndexFunc(c.pods, func(pod *corev1.Pod) bool { return podinfo.OnlyFlagSuggests(pod, c.key.Name, container) }); i >= 0 {
 		source := "its adoption"
-		if p := c.explanation.Resolved.Policy; p != nil && p.Pods.Container == named {
+		if p := c.explanation.Resolved.Policy; p != nil && p.Pods.Container == container {
 			source = "LeasePolicy " + p.Key.Name
-		} else if c.lease != nil && c.lease.Annotations[v1alpha1.AdoptContainerAnnotation] == named {
+		} else if c.lease != nil && c.lease.Annotations[v1alpha1.AdoptContainerAnnotation] == container {
 			source = "annotation " + v1alpha1.AdoptContainerAnnotation
 		}
-		f.add(adoptedGuessed, c.about(), fmt.Sprintf("%s names container %s, whose flag in Pod %s may be about another Lease", source, named, c.pods[i].Name))
+		f.add(adoptedContainerGuessed, c.about(), fmt.Sprintf("%s names container %s, whose flag in Pod %s may be about another Lease", source, container, c.pods[i].Name))
 	}
 }

@@ -22,20 +22,20 @@ import (
 	"time"
 )
 
-const renewCertificate = "Generate that coordinator's kubeconfig again (" + manual + "tasks/static-pod.md#renewing-the-certificate). `kubeadm certs renew` does not renew it."
+const renewCertificateRemedy = "Generate that coordinator's kubeconfig again (" + manual + "tasks/static-pod.md#renewing-the-certificate). `kubeadm certs renew` does not renew it."
 
 var (
 	certificateExpiring = &Outcome{
 		ID: "certificate-expiring", Severity: Warning,
 		When:   "A coordinator's client certificate expires within 30 days, and is in the last quarter of its life.",
 		Impact: "Once the certificate has expired, that coordinator can neither coordinate nor take over from another.",
-		Remedy: renewCertificate,
+		Remedy: renewCertificateRemedy,
 	}
 	certificateExpired = &Outcome{
 		ID: "certificate-expired", Severity: Error,
 		When:   "A coordinator warned about its client certificate until that expired, and has reported no new one.",
 		Impact: "That coordinator can neither coordinate nor take over from another.",
-		Remedy: renewCertificate,
+		Remedy: renewCertificateRemedy,
 	}
 	staticPodUnready = &Outcome{
 		ID: "static-pod-unready", Severity: Warning,
@@ -50,52 +50,52 @@ var certificateChecks = []Check{
 }
 
 const (
-	// warningLasts is how long a warning about a certificate counts. A coordinator that runs repeats it every ten minutes.
-	warningLasts = 30 * time.Minute
-	// unreadyPatience is longer than the restart of a node or of its kube-apiserver takes.
-	unreadyPatience = 10 * time.Minute
+	// warningValidity is how long a warning about a certificate counts. A coordinator that runs repeats it every ten minutes.
+	warningValidity = 30 * time.Minute
+	// staticPodUnreadyThreshold is longer than the restart of a node or of its kube-apiserver takes.
+	staticPodUnreadyThreshold = 10 * time.Minute
 )
 
-func checkCertificates(x *examination, f *findings) {
-	for _, e := range latestCertificates(x.Events.List) {
+func checkCertificates(exam *examination, f *findings) {
+	for _, e := range latestCertificateEvents(exam.Events.List) {
 		lock := object{"Lease", e.Namespace, e.Lease}
 		expiry := e.Certificate.Expiry
-		date := expiry.UTC().Format(time.RFC3339)
+		expiryText := expiry.UTC().Format(time.RFC3339)
 		switch {
 		case !e.Certificate.Due:
-		case expiry.After(x.Now) && x.Now.Sub(e.Last) < warningLasts:
-			f.add(certificateExpiring, lock, fmt.Sprintf("the client certificate of %s expires at %s", e.By, date))
-		case !expiry.After(x.Now) && expiry.Sub(e.Last) < warningLasts:
-			f.add(certificateExpired, lock, fmt.Sprintf("the client certificate of %s expired at %s", e.By, date))
+		case expiry.After(exam.Now) && exam.Now.Sub(e.Last) < warningValidity:
+			f.add(certificateExpiring, lock, fmt.Sprintf("the client certificate of %s expires at %s", e.By, expiryText))
+		case !expiry.After(exam.Now) && expiry.Sub(e.Last) < warningValidity:
+			f.add(certificateExpired, lock, fmt.Sprintf("the client certificate of %s expired at %s", e.By, expiryText))
 		}
 	}
-	for _, p := range x.Pods.UnreadyStatic {
-		if x.Now.Sub(p.Since) >= unreadyPatience {
+	for _, p := range exam.Pods.UnreadyStatic {
+		if exam.Now.Sub(p.Since) >= staticPodUnreadyThreshold {
 			f.add(staticPodUnready, object{"Pod", p.Namespace, p.Name}, "not ready since "+p.Since.UTC().Format(time.RFC3339))
 		}
 	}
-	switch why := cmp.Or(x.Events.Unknown, x.Pods.Unknown); {
-	case why != "":
-		f.unchecked(cluster, why)
+	switch cause := cmp.Or(exam.Events.Unknown, exam.Pods.Unknown); {
+	case cause != "":
+		f.unchecked(cluster, cause)
 	case len(f.list) > 0:
-	case x.Events.Only != "" && x.Events.Only != x.OwnLock.Key.Namespace:
-		f.fine("no warning in namespace " + x.Events.Only + "; you may not list the events of the coordinator's lock")
+	case exam.Events.Only != "" && exam.Events.Only != exam.OwnLock.Key.Namespace:
+		f.fine("no warning in namespace " + exam.Events.Only + "; you may not list the events of the coordinator's lock")
 	default:
 		f.fine("no coordinator warns of an expiry")
 	}
 }
 
-// latestCertificates returns each coordinator's last event about its certificate, in the order of their names.
-func latestCertificates(events []Event) []Event {
+// latestCertificateEvents returns each coordinator's last event about its certificate, in the order of their names.
+func latestCertificateEvents(events []Event) []Event {
 	latest := map[string]Event{}
 	for _, e := range events {
 		if key := e.By + "/" + e.Namespace + "/" + e.Lease; e.Certificate != nil && e.Last.After(latest[key].Last) {
 			latest[key] = e
 		}
 	}
-	var list []Event
+	var sorted []Event
 	for _, key := range slices.Sorted(maps.Keys(latest)) {
-		list = append(list, latest[key])
+		sorted = append(sorted, latest[key])
 	}
-	return list
+	return sorted
 }

@@ -62,49 +62,49 @@ var (
 	}
 )
 
-func checkLeaders(x *examination, f *findings) {
-	if x.unread() == "" {
-		for i := range x.deserted {
-			x.checkDeserted(&x.deserted[i], f)
+func checkLeaders(exam *examination, f *findings) {
+	if exam.unread() == "" {
+		for i := range exam.deserted {
+			exam.checkLeaseWithoutCandidates(&exam.deserted[i], f)
 		}
 	}
-	eachContest((*examination).checkLeader)(x, f)
+	eachContest((*examination).checkLeader)(exam, f)
 }
 
-// checkDeserted says nothing of an idle lease, since every workload that was ever removed has left one behind.
-func (x *examination) checkDeserted(c *contest, f *findings) {
+// checkLeaseWithoutCandidates says nothing of an idle lease, since every workload that was ever removed has left one behind.
+func (x *examination) checkLeaseWithoutCandidates(c *contest, f *findings) {
 	isHeld := c.claim.Holder != "" && x.Now.Before(c.claim.End())
-	if d := x.demandFor(c); c.coordinable() && !isHeld && !x.competesElsewhere(c, d) {
-		x.checkDemand(c, d, f)
+	if demand := x.replicaDemandFor(c); c.coordinable() && !isHeld && !x.competesElsewhere(c, demand) {
+		x.checkReplicaDemand(c, demand, f)
 	}
 }
 
-// checkDemand judges a lease that has neither a leader nor a candidate. It adds no finding if the lease is idle.
-func (x *examination) checkDemand(c *contest, d demand, f *findings) (idle bool) {
-	if d.wanted == "" {
-		unknown := cmp.Or(c.replicasUnknown(), x.Workloads[c.podNamespace()].Unknown)
-		if unknown != "" {
-			f.unchecked(c.about(), "it has no leader, and whether its workload wants a replica is unknown: "+unknown)
+// checkReplicaDemand judges a lease that has neither a leader nor a candidate. It adds no finding if the lease is idle.
+func (x *examination) checkReplicaDemand(c *contest, demand replicaDemand, f *findings) (idle bool) {
+	if demand.description == "" {
+		readFailure := cmp.Or(c.podReadFailure(), x.Workloads[c.podNamespace()].Unknown)
+		if readFailure != "" {
+			f.unchecked(c.about(), "it has no leader, and whether its workload wants a replica is unknown: "+readFailure)
 		}
-		return unknown == ""
+		return readFailure == ""
 	}
-	outcome, found := x.judgeVacancy(c)
-	switch i := slices.IndexFunc(d.pods, x.isUnderWay); {
-	case allCrashLoop(d.pods):
+	outcome, message := x.classifyVacancy(c)
+	switch i := slices.IndexFunc(demand.pods, x.isInTransition); {
+	case allCrashLooping(demand.pods):
 		outcome = leaseVacant
-		found = crashLooping
-	case i >= 0 && !slices.ContainsFunc(d.pods, func(pod *corev1.Pod) bool { return !HasLeft(pod) && !x.isUnderWay(pod) }):
+		message = crashLoopMessage
+	case i >= 0 && !slices.ContainsFunc(demand.pods, func(pod *corev1.Pod) bool { return !HasLeft(pod) && !x.isInTransition(pod) }):
 		outcome = leaseElecting
-		found = "Pod " + d.pods[i].Name + " is starting, or is being replaced"
+		message = "Pod " + demand.pods[i].Name + " is starting, or is being replaced"
 	}
-	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; %s, but no candidate runs", found, d.wanted))
+	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; %s, but no candidate runs", message, demand.description))
 	return false
 }
 
-const crashLooping = "every replica is in a crash loop"
+const crashLoopMessage = "every replica is in a crash loop"
 
-// isUnderWay reports whether a Pod is stopping within its grace period, is starting, or has had no time to register yet.
-func (x *examination) isUnderWay(pod *corev1.Pod) bool {
+// isInTransition reports whether a Pod is stopping within its grace period, is starting, or has had no time to register yet.
+func (x *examination) isInTransition(pod *corev1.Pod) bool {
 	if pod.DeletionTimestamp != nil {
 		return x.Now.Before(pod.DeletionTimestamp.Time)
 	}
@@ -117,12 +117,12 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 	if !c.coordinable() {
 		return
 	}
-	leaderless := c.explanation.Leader() == "" && c.stop != election.ReasonForeignStrategy
-	if x.unattended(c) {
-		if !leaderless {
+	isLeaderless := c.explanation.Leader() == "" && c.stop != election.ReasonForeignStrategy
+	if x.hasNoReplicas(c) {
+		if !isLeaderless {
 			return
 		}
-		if idle := x.checkDemand(c, x.demandFor(c), f); idle {
+		if idle := x.checkReplicaDemand(c, x.replicaDemandFor(c), f); idle {
 			f.add(leaseIdle, c.about(), "no leader, and no replica runs or is wanted")
 		}
 		return
@@ -130,66 +130,66 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 	if c.decision.Reason == election.ReasonHoldOff || c.decision.Reason == election.ReasonProbation {
 		f.add(heldOff, c.about(), c.decision.Sentence())
 	}
-	starting := slices.IndexFunc(c.pods, x.isStarting)
-	if c.live() == 0 && len(c.standings) > 0 && starting < 0 {
-		var why []string
+	startingIndex := slices.IndexFunc(c.pods, x.isStarting)
+	if c.live() == 0 && len(c.standings) > 0 && startingIndex < 0 {
+		var causes []string
 		for _, s := range c.standings {
-			why = append(why, s.Name+" "+cmp.Or(s.Inadmissible, s.Absent, "did not answer a ping"))
+			causes = append(causes, s.Name+" "+cmp.Or(s.Inadmissible, s.Absent, "did not answer a ping"))
 		}
-		f.add(leaseNobody, c.about(), few(why))
+		f.add(leaseNobody, c.about(), few(causes))
 	}
-	if !leaderless {
+	if !isLeaderless {
 		return
 	}
-	outcome, found := x.judgeVacancy(c)
+	outcome, message := x.classifyVacancy(c)
 	// A replica that has started, and does not take the lease, is not excused by another that is starting.
-	if starting >= 0 && !slices.ContainsFunc(c.pods, func(pod *corev1.Pod) bool { return !HasLeft(pod) && !x.isStarting(pod) }) {
+	if startingIndex >= 0 && !slices.ContainsFunc(c.pods, func(pod *corev1.Pod) bool { return !HasLeft(pod) && !x.isStarting(pod) }) {
 		outcome = leaseElecting
-		found = "Pod " + c.pods[starting].Name + " is starting"
+		message = "Pod " + c.pods[startingIndex].Name + " is starting"
 	}
-	if allCrashLoop(slices.Concat(c.pods, x.demandFor(c).pods)) {
+	if allCrashLooping(slices.Concat(c.pods, x.replicaDemandFor(c).pods)) {
 		outcome = leaseVacant
-		found = crashLooping
+		message = crashLoopMessage
 	}
-	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; waiting: %s", found, plural(c.live(), "candidate")))
+	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; waiting: %s", message, plural(c.live(), "candidate")))
 }
 
-// judgeVacancy says whether a lease has had no leader for longer than an election takes, and since when.
-func (x *examination) judgeVacancy(c *contest) (outcome *Outcome, found string) {
+// classifyVacancy says whether a lease has had no leader for longer than an election takes, and since when.
+func (x *examination) classifyVacancy(c *contest) (outcome *Outcome, message string) {
 	// An election, and its appointee's time to take up. Plain electors need two polls, which are at most half of their lease duration.
-	patience := x.Settings.ElectionDuration + election.MaxTakeUp
+	tolerance := x.Settings.ElectionDuration + election.MaxTakeUp
 	if c.adopted() || c.live() == 0 {
-		patience = max(2*x.Settings.ElectionDuration, c.holderDuration/2)
+		tolerance = max(2*x.Settings.ElectionDuration, c.holderDuration/2)
 	}
-	since, found := c.claim.End(), fmt.Sprintf("the claim of %s expired", c.claim.Holder)
+	vacantSince, message := c.claim.End(), fmt.Sprintf("the claim of %s expired", c.claim.Holder)
 	if c.claim.Holder == "" || c.claim.Holder == v1alpha1.RevokedHolder {
-		since = c.explanation.VacantSince()
-		found = "it became vacant"
+		vacantSince = c.explanation.VacantSince()
+		message = "it became vacant"
 	}
 	// A plain elector waits out any claim that it finds, however old that is.
-	var wait time.Duration
+	var claimWait time.Duration
 	if c.adopted() && c.claim.Holder != "" {
-		wait = c.claim.Duration
+		claimWait = c.claim.Duration
 	}
-	if first := x.firstAppeared(c); first.Add(wait).After(since) && !first.IsZero() {
-		since = first
-		found = "its first candidate appeared"
-		patience = patience + wait
+	if appearedAt := x.firstCandidateTime(c); appearedAt.Add(claimWait).After(vacantSince) && !appearedAt.IsZero() {
+		vacantSince = appearedAt
+		message = "its first candidate appeared"
+		tolerance = tolerance + claimWait
 	}
-	switch lasts := x.Now.Sub(since); {
-	case since.IsZero():
+	switch vacantFor := x.Now.Sub(vacantSince); {
+	case vacantSince.IsZero():
 		return leaseVacant, "it has never had a leader"
-	case c.explanation.AwaitingTakeUp && lasts < 0:
+	case c.explanation.AwaitingTakeUp && vacantFor < 0:
 		return leaseElecting, c.appointee + " was appointed, and has not taken over yet"
-	case lasts <= patience:
-		return leaseElecting, found + " " + seconds(lasts) + " ago"
+	case vacantFor <= tolerance:
+		return leaseElecting, message + " " + seconds(vacantFor) + " ago"
 	default:
-		return leaseVacant, found + " " + seconds(lasts) + " ago"
+		return leaseVacant, message + " " + seconds(vacantFor) + " ago"
 	}
 }
 
-// firstAppeared returns since when one of the present candidates could have led; zero if there is none.
-func (x *examination) firstAppeared(c *contest) time.Time {
+// firstCandidateTime returns since when one of the present candidates could have led; zero if there is none.
+func (x *examination) firstCandidateTime(c *contest) time.Time {
 	var times []time.Time
 	for _, s := range c.standings {
 		i := slices.IndexFunc(c.pods, func(pod *corev1.Pod) bool { return pod.Name == s.Name })
@@ -207,8 +207,8 @@ func (x *examination) firstAppeared(c *contest) time.Time {
 	return slices.MinFunc(times, time.Time.Compare)
 }
 
-// unattended reports whether no replica competes for the lease. A last Pod may still be stopping.
-func (x *examination) unattended(c *contest) bool {
+// hasNoReplicas reports whether no replica competes for the lease. A last Pod may still be stopping.
+func (x *examination) hasNoReplicas(c *contest) bool {
 	// A registered leader that renews is there, whatever has become of its LeaseCandidate.
 	return (c.adopted() || !x.renews(c.lease)) && !slices.ContainsFunc(c.standings, func(s election.Standing) bool { return !x.isGone(c, s) })
 }
@@ -222,18 +222,18 @@ func (x *examination) isGone(c *contest, s election.Standing) bool {
 		})
 	}
 	// A candidate that is barred, or has expired, has no state that says whether it answers.
-	unanswered := s.PingTime.After(s.Renewed) && x.Now.Sub(s.PingTime) > x.Settings.ElectionDuration
-	silent := s.State == election.StateSuspect || unanswered || x.Now.Sub(s.Renewed) > x.Settings.CandidateTTL
-	return silent && !slices.ContainsFunc(c.candidates, func(candidate Candidate) bool { return candidate.Name == s.Name && candidate.HasPod })
+	pingUnanswered := s.PingTime.After(s.Renewed) && x.Now.Sub(s.PingTime) > x.Settings.ElectionDuration
+	isSilent := s.State == election.StateSuspect || pingUnanswered || x.Now.Sub(s.Renewed) > x.Settings.CandidateTTL
+	return isSilent && !slices.ContainsFunc(c.candidates, func(candidate Candidate) bool { return candidate.Name == s.Name && candidate.HasPod })
 }
 
-// replicasUnknown says why the Pods behind a lease could not be read; "" if they could.
-func (c *contest) replicasUnknown() string {
-	unknown := c.podsUnknown
+// podReadFailure says why the Pods behind a lease could not be read; "" if they could.
+func (c *contest) podReadFailure() string {
+	readFailure := c.podsUnknown
 	for _, candidate := range c.candidates {
-		unknown = cmp.Or(unknown, candidate.PodUnknown)
+		readFailure = cmp.Or(readFailure, candidate.PodUnknown)
 	}
-	return unknown
+	return readFailure
 }
 
 // HasLeft reports whether a Pod is being deleted, or has run to its end.
@@ -243,17 +243,17 @@ func HasLeft(pod *corev1.Pod) bool {
 
 // isStarting reports whether a new Pod is on its way up, and nothing has gone wrong so far.
 func (x *examination) isStarting(pod *corev1.Pod) bool {
-	runs := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
-	unready := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+	isRunning := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
+	isUnready := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionFalse
 	})
-	return (!runs || unready) && !HasLeft(pod) && !hasFailed(pod) && x.Now.Sub(pod.CreationTimestamp.Time) < longestStart
+	return (!isRunning || isUnready) && !HasLeft(pod) && !hasFailed(pod) && x.Now.Sub(pod.CreationTimestamp.Time) < longestStart
 }
 
 // hasFailed reports whether a container has exited, or cannot be started.
 func hasFailed(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
-		stuck := s.State.Waiting != nil && !slices.Contains([]string{"", "ContainerCreating", "PodInitializing"}, s.State.Waiting.Reason)
-		return stuck || s.RestartCount > 0 || s.State.Terminated != nil && s.State.Terminated.ExitCode != 0
+		cannotStart := s.State.Waiting != nil && !slices.Contains([]string{"", "ContainerCreating", "PodInitializing"}, s.State.Waiting.Reason)
+		return cannotStart || s.RestartCount > 0 || s.State.Terminated != nil && s.State.Terminated.ExitCode != 0
 	})
 }

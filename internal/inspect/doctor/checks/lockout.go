@@ -28,17 +28,17 @@ import (
 
 // Fence is a policy of coordinator fencing-policy that a binding enforces.
 type Fence struct {
-	Policy string
-	Lease  types.NamespacedName
-	By     Recognition
+	Policy      string
+	Lease       types.NamespacedName
+	Recognition Recognition
 	// Namespace is that of the application's service account. Its Pods are read only if the holder is recognized by name.
 	Namespace   string
-	Pods        []PlacedPod
+	Pods        []PodPlacement
 	PodsUnknown string
 }
 
-// PlacedPod is what the token of a service account says about its Pod.
-type PlacedPod struct{ Name, Node string }
+// PodPlacement is what the token of a service account says about its Pod.
+type PodPlacement struct{ Name, Node string }
 
 // Recognition is how a fencing policy recognizes the leader.
 type Recognition int
@@ -59,20 +59,20 @@ var fencingLockout = &Outcome{
 	Remedy: "For an unmodified controller, delete the binding `fencing-tokens.NAMESPACE.NAME` if there is one, and generate the policy again with `coordinator fencing-policy --by=pod`. For this project's library or `candidate` command, set POD_NAME, POD_UID and POD_NAMESPACE. If the leader is still refused, delete the policy's bindings.",
 }
 
-func checkLockouts(x *examination, f *findings) {
-	for _, fence := range x.Policies.Fences {
-		i := slices.IndexFunc(x.Leases.List, func(l *coordinationv1.Lease) bool {
+func checkLockouts(exam *examination, f *findings) {
+	for _, fence := range exam.Policies.Fences {
+		i := slices.IndexFunc(exam.Leases.List, func(l *coordinationv1.Lease) bool {
 			return l.Namespace == fence.Lease.Namespace && l.Name == fence.Lease.Name
 		})
-		if i < 0 || !x.renews(x.Leases.List[i]) {
+		if i < 0 || !exam.renews(exam.Leases.List[i]) {
 			continue
 		}
-		l := x.Leases.List[i]
-		about := object{"Lease", l.Namespace, l.Name}
+		l := exam.Leases.List[i]
+		leaseObject := object{"Lease", l.Namespace, l.Name}
 		if fence.PodsUnknown != "" {
-			f.unchecked(about, fence.PodsUnknown)
-		} else if why := fence.locksOut(l); why != "" {
-			f.add(fencingLockout, about, fmt.Sprintf("%s refuses the leader %q: %s", fence.Policy, protocol.HolderOf(l), why))
+			f.unchecked(leaseObject, fence.PodsUnknown)
+		} else if cause := fence.lockoutCause(l); cause != "" {
+			f.add(fencingLockout, leaseObject, fmt.Sprintf("%s refuses the leader %q: %s", fence.Policy, protocol.HolderOf(l), cause))
 		}
 	}
 }
@@ -88,20 +88,20 @@ func Renews(l *coordinationv1.Lease, now time.Time) bool {
 	return lease.Renewal() && now.Sub(lease.Renewed.MicroTime().Time) <= lease.Duration/2
 }
 
-// locksOut returns why the policy refuses the Lease's holder; "" if it does not.
-func (fence Fence) locksOut(l *coordinationv1.Lease) string {
+// lockoutCause returns why the policy refuses the Lease's holder; "" if it does not.
+func (fence Fence) lockoutCause(l *coordinationv1.Lease) string {
 	lease := protocol.Read(l)
-	byName := podinfo.FencedByName(l)
+	fencedByName := podinfo.FencedByName(l)
 	switch {
-	case fence.By == ByToken && (byName || lease.Token == ""):
+	case fence.Recognition == ByToken && (fencedByName || lease.Token == ""):
 		return "plain leader election has no fencing token"
-	case fence.By == ByToken || lease.Pod() != protocol.Pod{}:
+	case fence.Recognition == ByToken || lease.Pod() != protocol.Pod{}:
 		return ""
-	case !byName:
+	case !fencedByName:
 		return "the leader has not recorded its Pod in the Lease"
-	case fence.By == ByUID:
+	case fence.Recognition == ByUID:
 		return "the policy is from an earlier release, which does not support plain leader election"
-	case slices.ContainsFunc(fence.Pods, func(p PlacedPod) bool { return podinfo.PassesByName(l, p.Name, p.Node) }):
+	case slices.ContainsFunc(fence.Pods, func(p PodPlacement) bool { return podinfo.PassesByName(l, p.Name, p.Node) }):
 		return ""
 	}
 	return "its identity names neither a Pod of the application nor such a Pod's node"

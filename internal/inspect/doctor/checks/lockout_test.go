@@ -32,7 +32,7 @@ func fenced(by Recognition, holder string, age time.Duration, change ...func(*co
 		key := types.NamespacedName{Namespace: "apps", Name: "op"}
 		f.Leases.List = append(f.Leases.List, newLease(key.Namespace, key.Name, holder, age, change...))
 		f.Policies.Fencing = []Fencing{{"p", key}}
-		f.Policies.Fences = []Fence{{Policy: "p", Lease: key, By: by, Pods: []PlacedPod{{"op-1", "n1"}}}}
+		f.Policies.Fences = []Fence{{Policy: "p", Lease: key, Recognition: by, Pods: []PodPlacement{{"op-1", "n1"}}}}
 	}
 }
 

@@ -24,8 +24,8 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// statusDelay is how long a coordinator may take to report on a new policy: it may have to list Pods first.
-const statusDelay = 15 * time.Second
+// maxStatusDelay is how long a coordinator may take to report on a new policy: it may have to list Pods first.
+const maxStatusDelay = 15 * time.Second
 
 var (
 	policyUnready = &Outcome{
@@ -34,13 +34,13 @@ var (
 		Impact: "The policy does not work for at least one of its leases.",
 		Remedy: "Read the status of each lease: `kubectl -n NAMESPACE describe leasepolicy NAME`.",
 	}
-	policyUnmatched = &Outcome{
+	policyLeaseNotFound = &Outcome{
 		ID: "lease-policy-lease-not-found", Severity: Warning,
 		When:   "A LeasePolicy names a Lease that does not exist, or has a pattern that matches no Lease. The policy is ready nevertheless, because its controller may not have started yet.",
 		Impact: "If the name is misspelt, the policy never applies to the lease that was meant.",
 		Remedy: "Compare spec.leases with the output of `kubectl -n NAMESPACE get leases`. If the names are right, start the controller.",
 	}
-	policyUnseen = &Outcome{
+	policyWithoutStatus = &Outcome{
 		ID: "lease-policy-not-seen", Severity: Warning,
 		When:   "No coordinator has updated a LeasePolicy's status since the policy was last changed.",
 		Impact: "The policy may have no effect.",
@@ -49,38 +49,38 @@ var (
 )
 
 // checkLeasePolicies repeats the coordinator's own verdict, so that doctor and kubectl never disagree.
-func checkLeasePolicies(x *examination, f *findings) {
-	if x.LeasePolicies.Unknown != "" {
-		f.unchecked(cluster, x.LeasePolicies.Unknown)
+func checkLeasePolicies(exam *examination, f *findings) {
+	if exam.LeasePolicies.Unknown != "" {
+		f.unchecked(cluster, exam.LeasePolicies.Unknown)
 		return
 	}
-	checked := 0
-	for _, p := range x.LeasePolicies.List {
-		if !x.coordinates(p.Namespace) {
+	policyCount := 0
+	for _, p := range exam.LeasePolicies.List {
+		if !exam.coordinates(p.Namespace) {
 			continue
 		}
-		checked++
-		about := object{"LeasePolicy", p.Namespace, p.Name}
+		policyCount++
+		policyObject := object{"LeasePolicy", p.Namespace, p.Name}
 		ready := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.LeasePolicyReady)
-		changed := p.CreationTimestamp.Time
-		if _, at := writer(p.ManagedFields, "spec"); at.After(changed) {
-			changed = at
+		changedAt := p.CreationTimestamp.Time
+		if _, specWrittenAt := writer(p.ManagedFields, "spec"); specWrittenAt.After(changedAt) {
+			changedAt = specWrittenAt
 		}
 		switch isCurrent := ready != nil && ready.ObservedGeneration == p.Generation; {
-		case isCurrent && ready.Status == metav1.ConditionUnknown && x.Now.Sub(ready.LastTransitionTime.Time) <= statusDelay:
-			f.unchecked(about, ready.Message)
+		case isCurrent && ready.Status == metav1.ConditionUnknown && exam.Now.Sub(ready.LastTransitionTime.Time) <= maxStatusDelay:
+			f.unchecked(policyObject, ready.Message)
 		case isCurrent && ready.Status != metav1.ConditionTrue:
-			f.add(policyUnready, about, ready.Reason+": "+ready.Message)
+			f.add(policyUnready, policyObject, ready.Reason+": "+ready.Message)
 		case isCurrent && ready.Reason == v1alpha1.PolicyLeaseNotFound:
-			f.add(policyUnmatched, about, ready.Message)
+			f.add(policyLeaseNotFound, policyObject, ready.Message)
 		case isCurrent:
-		case x.Now.Sub(changed) > statusDelay:
-			f.add(policyUnseen, about, fmt.Sprintf("was changed %s ago, and has no status for generation %d", seconds(x.Now.Sub(changed)), p.Generation))
+		case exam.Now.Sub(changedAt) > maxStatusDelay:
+			f.add(policyWithoutStatus, policyObject, fmt.Sprintf("was changed %s ago, and has no status for generation %d", seconds(exam.Now.Sub(changedAt)), p.Generation))
 		default:
-			f.unchecked(about, "it was changed just now, and has no status yet")
+			f.unchecked(policyObject, "it was changed just now, and has no status yet")
 		}
 	}
 	if len(f.list) == 0 {
-		f.fine(fmt.Sprintf("%d of %d ready", checked, checked))
+		f.fine(fmt.Sprintf("%d of %d ready", policyCount, policyCount))
 	}
 }

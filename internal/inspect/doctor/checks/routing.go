@@ -39,37 +39,37 @@ type Routes struct {
 }
 
 var (
-	routeLeftover = &Outcome{
+	routeOtherEndpoints = &Outcome{
 		ID: "route-other-endpoints", Severity: Error,
 		When:   "A Service that should reach only the leader has other ready endpoints too. Usually they are left over from when the Service had a selector.",
 		Impact: "Traffic also goes to replicas that are not the leader, or to Pods that are gone.",
 		Remedy: "Remove the Service's selector, and run `kubectl -n NAMESPACE delete endpoints NAME`. Then delete the EndpointSlice that doctor names.",
 	}
-	routeMissing = &Outcome{
+	routeSliceMissing = &Outcome{
 		ID: "route-slice-missing", Severity: Warning,
 		When:   "In a namespace that has candidates, a Service has neither a selector nor an EndpointSlice.",
 		Impact: "If the candidates name this Service in their flag `--service`, no traffic reaches the leader.",
 		Remedy: "Create the EndpointSlices as in " + manual + "tasks/route-traffic.md, or permit the candidates to create endpointslices.",
 	}
-	routeRestored = &Outcome{
+	routeForeignToken = &Outcome{
 		ID: "route-foreign-token", Severity: Warning,
 		When:   "An EndpointSlice has a fencing token (a number that grows with each new leader) that is higher than any this cluster has issued. This can happen after a restore from a backup.",
 		Impact: "Traffic goes to an outdated address until a leader that uses this release of lease-coordinator rewrites the EndpointSlice.",
 		Remedy: "Run `kubectl -n NAMESPACE annotate endpointslice NAME " + v1alpha1.FencingTokenAnnotation + "-`.",
 	}
-	routePort = &Outcome{
+	routePortMismatch = &Outcome{
 		ID: "route-port-mismatch", Severity: Error,
 		When:   "A Service has a port that the leader's EndpointSlice does not list with the same name and protocol.",
 		Impact: "No traffic reaches the leader on that port.",
 		Remedy: "Give the port's name and protocol in the candidates' flag `--service`, as in `dns:dns=53/UDP`.",
 	}
-	routeUnread = &Outcome{
+	routeNotRead = &Outcome{
 		ID: "route-not-read", Severity: Note,
 		When:   "doctor cannot list Services, EndpointSlices or Pods.",
 		Impact: "Routing was not checked.",
 		Remedy: "If your candidates use `--service` or `--leader-label`, ask for permission to list these resources.",
 	}
-	routeStray = &Outcome{
+	routeLabelOnStandby = &Outcome{
 		ID: "route-stray-label", Severity: Error,
 		When:   "A Pod that is not the leader has the label that marks the leader (`--leader-label`).",
 		Impact: "Traffic that is meant for the leader also reaches that Pod.",
@@ -79,35 +79,35 @@ var (
 
 var routingChecks = []Check{{
 	ID: "routing", Question: "If a Service is meant to send traffic only to the leader, does it do so? The command `candidate` sets up such routing with its flags `--service` and `--leader-label` (docs/tasks/route-traffic.md).",
-	Outcomes: []*Outcome{routeLeftover, routeMissing, routeRestored, routePort, routeStray, routeUnread}, run: checkRouting,
+	Outcomes: []*Outcome{routeOtherEndpoints, routeSliceMissing, routeForeignToken, routePortMismatch, routeLabelOnStandby, routeNotRead}, run: checkRouting,
 }}
 
-func checkRouting(x *examination, f *findings) {
-	if x.Routes.Unknown != "" {
+func checkRouting(exam *examination, f *findings) {
+	if exam.Routes.Unknown != "" {
 		// Most clusters route to no leader, so this does not change the exit code.
-		f.add(routeUnread, cluster, x.Routes.Unknown)
+		f.add(routeNotRead, cluster, exam.Routes.Unknown)
 		return
 	}
-	byService := map[object][]*discoveryv1.EndpointSlice{}
-	elects := map[string]bool{}
-	for _, s := range x.Routes.Slices {
+	slicesByService := map[object][]*discoveryv1.EndpointSlice{}
+	hasCandidates := map[string]bool{}
+	for _, s := range exam.Routes.Slices {
 		service := object{"Service", s.Namespace, s.Labels[discoveryv1.LabelServiceName]}
-		byService[service] = append(byService[service], s)
+		slicesByService[service] = append(slicesByService[service], s)
 	}
-	for _, c := range x.Candidates.List {
-		elects[c.Namespace] = true
+	for _, c := range exam.Candidates.List {
+		hasCandidates[c.Namespace] = true
 	}
-	for _, s := range x.Routes.Services {
-		about := object{"Service", s.Namespace, s.Name}
-		switch all := byService[about]; {
-		case slices.ContainsFunc(all, routesToLeader):
-			checkSlices(f, about, s.Spec.Ports, all)
-		case len(all) == 0 && len(s.Spec.Selector) == 0 && s.Spec.Type != corev1.ServiceTypeExternalName && elects[s.Namespace] &&
+	for _, s := range exam.Routes.Services {
+		service := object{"Service", s.Namespace, s.Name}
+		switch endpointSlices := slicesByService[service]; {
+		case slices.ContainsFunc(endpointSlices, routesToLeader):
+			checkEndpointSlices(f, service, s.Spec.Ports, endpointSlices)
+		case len(endpointSlices) == 0 && len(s.Spec.Selector) == 0 && s.Spec.Type != corev1.ServiceTypeExternalName && hasCandidates[s.Namespace] &&
 			s.Labels["component"] != "apiserver":
-			f.add(routeMissing, about, "has neither a selector nor an EndpointSlice")
+			f.add(routeSliceMissing, service, "has neither a selector nor an EndpointSlice")
 		}
 	}
-	checkLeaderLabels(x, f)
+	checkLeaderLabels(exam, f)
 	if len(f.list) == 0 {
 		f.fine("no Service or leader label is known to be wrong")
 	}
@@ -117,47 +117,47 @@ func routesToLeader(s *discoveryv1.EndpointSlice) bool {
 	return s.Labels[discoveryv1.LabelManagedBy] == v1alpha1.EndpointSliceManager
 }
 
-func checkSlices(f *findings, service object, ports []corev1.ServicePort, all []*discoveryv1.EndpointSlice) {
-	for _, s := range all {
+func checkEndpointSlices(f *findings, service object, ports []corev1.ServicePort, endpointSlices []*discoveryv1.EndpointSlice) {
+	for _, s := range endpointSlices {
 		// A token is a revision from before it was written.
 		token := s.Annotations[v1alpha1.FencingTokenAnnotation]
-		if order, err := resourceversion.CompareResourceVersion(token, s.ResourceVersion); err == nil && order > 0 {
-			f.add(routeRestored, object{"EndpointSlice", s.Namespace, s.Name}, fmt.Sprintf("has fencing token %s at revision %s", token, s.ResourceVersion))
+		if comparison, err := resourceversion.CompareResourceVersion(token, s.ResourceVersion); err == nil && comparison > 0 {
+			f.add(routeForeignToken, object{"EndpointSlice", s.Namespace, s.Name}, fmt.Sprintf("has fencing token %s at revision %s", token, s.ResourceVersion))
 		}
 		if !slices.ContainsFunc(s.Endpoints, func(e discoveryv1.Endpoint) bool { return ptr.Deref(e.Conditions.Ready, true) }) {
 			continue
 		}
 		if !routesToLeader(s) {
-			f.add(routeLeftover, service, "also has ready endpoints in EndpointSlice "+s.Name)
+			f.add(routeOtherEndpoints, service, "also has ready endpoints in EndpointSlice "+s.Name)
 			continue
 		}
-		for _, want := range ports {
+		for _, servicePort := range ports {
 			if !slices.ContainsFunc(s.Ports, func(p discoveryv1.EndpointPort) bool {
-				return ptr.Deref(p.Name, "") == want.Name && ptr.Deref(p.Protocol, corev1.ProtocolTCP) == want.Protocol
+				return ptr.Deref(p.Name, "") == servicePort.Name && ptr.Deref(p.Protocol, corev1.ProtocolTCP) == servicePort.Protocol
 			}) {
-				f.add(routePort, service, fmt.Sprintf("has %s port %q, which EndpointSlice %s lacks", want.Protocol, want.Name, s.Name))
+				f.add(routePortMismatch, service, fmt.Sprintf("has %s port %q, which EndpointSlice %s lacks", servicePort.Protocol, servicePort.Name, s.Name))
 			}
 		}
 	}
 }
 
 // checkLeaderLabels knows a leader's label by the annotation of the same name, which has the lease and its token.
-func checkLeaderLabels(x *examination, f *findings) {
-	terms := map[string]bool{}
-	for _, l := range x.Leases.List {
-		terms[l.Namespace+"/"+l.Name+" "+l.Annotations[v1alpha1.FencingTokenAnnotation]] = true
+func checkLeaderLabels(exam *examination, f *findings) {
+	currentTerms := map[string]bool{}
+	for _, l := range exam.Leases.List {
+		currentTerms[l.Namespace+"/"+l.Name+" "+l.Annotations[v1alpha1.FencingTokenAnnotation]] = true
 	}
-	for _, leader := range x.Routes.Pods {
+	for _, leader := range exam.Routes.Pods {
 		for _, key := range slices.Sorted(maps.Keys(leader.Labels)) {
-			if !terms[leader.Annotations[key]] {
+			if !currentTerms[leader.Annotations[key]] {
 				continue
 			}
-			lease, _, _ := strings.Cut(leader.Annotations[key], " ")
-			for _, p := range x.Routes.Pods {
-				of, _, _ := strings.Cut(p.Annotations[key], " ")
+			leaderLease, _, _ := strings.Cut(leader.Annotations[key], " ")
+			for _, p := range exam.Routes.Pods {
+				podLease, _, _ := strings.Cut(p.Annotations[key], " ")
 				if p.Namespace == leader.Namespace && p.Name != leader.Name && p.Labels[key] == leader.Labels[key] &&
-					(of == lease || of == "" && podinfo.Replicas(p.Labels, leader.Labels)) {
-					f.add(routeStray, object{"Pod", p.Namespace, p.Name}, fmt.Sprintf("has label %s=%s, but %s leads", key, p.Labels[key], leader.Name))
+					(podLease == leaderLease || podLease == "" && podinfo.Replicas(p.Labels, leader.Labels)) {
+					f.add(routeLabelOnStandby, object{"Pod", p.Namespace, p.Name}, fmt.Sprintf("has label %s=%s, but %s leads", key, p.Labels[key], leader.Name))
 				}
 			}
 		}

@@ -46,11 +46,11 @@ type Workload struct {
 	Template corev1.PodTemplateSpec
 }
 
-// NamespacesInDoubt returns the namespaces whose Workloads the checks need: those of the coordinated leases that nobody renews.
-func (f *Facts) NamespacesInDoubt() (namespaces []string) {
-	x := newExamination(f)
-	for _, c := range slices.Concat(x.contests, x.deserted) {
-		if !x.renews(c.lease) {
+// NamespacesWithStaleLeases returns the namespaces whose Workloads the checks need: those of the coordinated leases that nobody renews.
+func (f *Facts) NamespacesWithStaleLeases() (namespaces []string) {
+	exam := newExamination(f)
+	for _, c := range slices.Concat(exam.contests, exam.deserted) {
+		if !exam.renews(c.lease) {
 			namespaces = append(namespaces, c.podNamespace())
 		}
 	}
@@ -61,8 +61,8 @@ func (f *Facts) NamespacesInDoubt() (namespaces []string) {
 // wasCoordinated reports whether a coordinator or a registered candidate has left its mark on a Lease.
 func wasCoordinated(l *coordinationv1.Lease) bool {
 	lease := protocol.Read(l)
-	_, noted := protocol.LastChange(l)
-	return lease.Coordinated || lease.Token != "" || lease.HolderPod != "" || noted
+	_, hasLastChange := protocol.LastChange(l)
+	return lease.Coordinated || lease.Token != "" || lease.HolderPod != "" || hasLastChange
 }
 
 func (c *contest) podNamespace() string {
@@ -72,55 +72,55 @@ func (c *contest) podNamespace() string {
 	return c.key.Namespace
 }
 
-// demand is what is meant to lead a lease.
-type demand struct {
-	// wanted says, for people, what asks for a replica; "" if nothing does.
-	wanted string
+// replicaDemand is what is meant to lead a lease.
+type replicaDemand struct {
+	// description says, for people, what asks for a replica; "" if nothing does.
+	description string
 	// pods are the replicas that exist, whether or not they are candidates.
 	pods []*corev1.Pod
 }
 
-// demandFor finds the workload of a lease. Nothing records it, so it is told by the selector of an adopted lease, by the names of the
+// replicaDemandFor finds the workload of a lease. Nothing records it, so it is told by the selector of an adopted lease, by the names of the
 // last replicas, or by a command that names the lease.
-func (x *examination) demandFor(c *contest) (d demand) {
-	all := x.Workloads[c.podNamespace()]
-	replicas := x.knownReplicas(c)
-	var wanting []Workload
-	for _, w := range all.List {
-		if w.Replicas > 0 && (c.selects(w.Template.Labels) || slices.ContainsFunc(replicas, w.names) || w.campaignsFor(c.key)) {
-			wanting = append(wanting, w)
-			d.wanted = cmp.Or(d.wanted, fmt.Sprintf("%s %s wants %s", w.Kind, w.Name, plural(w.Replicas, "replica")))
+func (x *examination) replicaDemandFor(c *contest) (demand replicaDemand) {
+	workloads := x.Workloads[c.podNamespace()]
+	replicaNames := x.knownReplicaNames(c)
+	var owners []Workload
+	for _, w := range workloads.List {
+		if w.Replicas > 0 && (c.selectsLabels(w.Template.Labels) || slices.ContainsFunc(replicaNames, w.couldOwnPod) || w.campaignsFor(c.key)) {
+			owners = append(owners, w)
+			demand.description = cmp.Or(demand.description, fmt.Sprintf("%s %s wants %s", w.Kind, w.Name, plural(w.Replicas, "replica")))
 		}
 	}
-	ofControlPlane := ledger.ControlPlanePods(c.key) != nil
-	if ofControlPlane {
+	isControlPlaneLease := ledger.ControlPlanePods(c.key) != nil
+	if isControlPlaneLease {
 		// The manifests of static Pods cannot be read, and no cluster does without these.
-		d.wanted = "the cluster needs a " + c.key.Name
+		demand.description = "the cluster needs a " + c.key.Name
 	}
-	for _, pod := range all.Pods {
-		wasReplica := !c.adopted() && slices.Contains(replicas, pod.Name)
+	for _, pod := range workloads.Pods {
+		wasReplica := !c.adopted() && slices.Contains(replicaNames, pod.Name)
 		if wasReplica && !HasLeft(pod) {
-			d.wanted = cmp.Or(d.wanted, "Pod "+pod.Name+" is meant to run")
+			demand.description = cmp.Or(demand.description, "Pod "+pod.Name+" is meant to run")
 		}
-		isOwned := slices.ContainsFunc(wanting, func(w Workload) bool { return w.names(pod.Name) })
-		if wasReplica || isOwned || ofControlPlane && podinfo.ControlPlaneComponent(pod) == c.key.Name {
-			d.pods = append(d.pods, pod)
+		isOwned := slices.ContainsFunc(owners, func(w Workload) bool { return w.couldOwnPod(pod.Name) })
+		if wasReplica || isOwned || isControlPlaneLease && podinfo.ControlPlaneComponent(pod) == c.key.Name {
+			demand.pods = append(demand.pods, pod)
 		}
 	}
-	return d
+	return demand
 }
 
-// selects reports whether Pods with these labels compete for an adopted lease.
-func (c *contest) selects(set labels.Set) bool {
+// selectsLabels reports whether Pods with these labels compete for an adopted lease.
+func (c *contest) selectsLabels(podLabels labels.Set) bool {
 	if !c.adopted() {
 		return false
 	}
 	selector, err := protocol.ParseSelector(c.explanation.Adoption.Selector)
-	return err == nil && selector.Matches(set)
+	return err == nil && selector.Matches(podLabels)
 }
 
-// knownReplicas returns what may be the names of the Pods of a lease's candidates and last leaders.
-func (x *examination) knownReplicas(c *contest) []string {
+// knownReplicaNames returns what may be the names of the Pods of a lease's candidates and last leaders.
+func (x *examination) knownReplicaNames(c *contest) []string {
 	lease := protocol.Read(c.lease)
 	identities := append(names(c.candidates), lease.Holder, lease.Revoked)
 	// The annotation begins with the holder and its Pod, and may outlast the term.
@@ -145,27 +145,27 @@ var processSuffix = regexp.MustCompile(`(_.*|-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a
 
 func podOfIdentity(identity string) string { return processSuffix.ReplaceAllString(identity, "") }
 
-// generated is a character of a hash or a random suffix in the name of a Pod.
-const generated = `[bcdfghjklmnpqrstvwxz2456789]`
+// generatedChar is a character of a hash or a random suffix in the name of a Pod.
+const generatedChar = `[bcdfghjklmnpqrstvwxz2456789]`
 
 // podSuffixes match what each kind of workload appends to its name and a dash, to name a Pod.
 var podSuffixes = map[string]*regexp.Regexp{
-	"Deployment":  regexp.MustCompile(`^` + generated + `{1,10}-` + generated + `{5}$`),
-	"ReplicaSet":  regexp.MustCompile(`^` + generated + `{5}$`),
-	"DaemonSet":   regexp.MustCompile(`^` + generated + `{5}$`),
+	"Deployment":  regexp.MustCompile(`^` + generatedChar + `{1,10}-` + generatedChar + `{5}$`),
+	"ReplicaSet":  regexp.MustCompile(`^` + generatedChar + `{5}$`),
+	"DaemonSet":   regexp.MustCompile(`^` + generatedChar + `{5}$`),
 	"StatefulSet": regexp.MustCompile(`^[0-9]+$`),
 }
 
-// cutSuffix matches what is left of the suffix in a name that the API server has shortened.
-var cutSuffix = regexp.MustCompile(`^` + generated + `{5,15}$`)
+// truncatedSuffix matches what is left of the suffix in a name that the API server has shortened.
+var truncatedSuffix = regexp.MustCompile(`^` + generatedChar + `{5,15}$`)
 
-// names reports whether the workload gives its Pods names like this one.
-func (w Workload) names(pod string) bool {
+// couldOwnPod reports whether the workload gives its Pods couldOwnPod like this one.
+func (w Workload) couldOwnPod(podName string) bool {
 	// The API server keeps this much of metadata.generateName, and appends five characters.
 	const longestPrefix, longestName = 58, 63
 	prefix := w.Name + "-"
-	suffix, found := strings.CutPrefix(pod, prefix[:min(len(prefix), longestPrefix)])
-	return found && (podSuffixes[w.Kind].MatchString(suffix) || len(pod) == longestName && cutSuffix.MatchString(suffix))
+	suffix, found := strings.CutPrefix(podName, prefix[:min(len(prefix), longestPrefix)])
+	return found && (podSuffixes[w.Kind].MatchString(suffix) || len(podName) == longestName && truncatedSuffix.MatchString(suffix))
 }
 
 // campaignsFor reports whether the workload runs the wrapper or the sidecar for that lease.
@@ -178,20 +178,20 @@ func (w Workload) campaignsFor(lease types.NamespacedName) bool {
 }
 
 // competesElsewhere reports whether one of the replicas is a candidate for another lease. Its program runs then, and has given this one up.
-func (x *examination) competesElsewhere(c *contest, d demand) bool {
+func (x *examination) competesElsewhere(c *contest, demand replicaDemand) bool {
 	return slices.ContainsFunc(x.allCandidates(), func(other Candidate) bool {
 		return other.Namespace == c.key.Namespace && other.LeaseName != c.key.Name &&
-			slices.ContainsFunc(d.pods, func(pod *corev1.Pod) bool { return pod.Name == podOfIdentity(other.Name) && !crashLoops(pod) })
+			slices.ContainsFunc(demand.pods, func(pod *corev1.Pod) bool { return pod.Name == podOfIdentity(other.Name) && !isCrashLooping(pod) })
 	})
 }
 
-// allCrashLoop reports whether there are replicas, and each of them waits to be restarted once more.
-func allCrashLoop(pods []*corev1.Pod) bool {
-	present := slices.DeleteFunc(slices.Clone(pods), HasLeft)
-	return len(present) > 0 && !slices.ContainsFunc(present, func(pod *corev1.Pod) bool { return !crashLoops(pod) })
+// allCrashLooping reports whether there are replicas, and each of them waits to be restarted once more.
+func allCrashLooping(pods []*corev1.Pod) bool {
+	remainingPods := slices.DeleteFunc(slices.Clone(pods), HasLeft)
+	return len(remainingPods) > 0 && !slices.ContainsFunc(remainingPods, func(pod *corev1.Pod) bool { return !isCrashLooping(pod) })
 }
 
-func crashLoops(pod *corev1.Pod) bool {
+func isCrashLooping(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
 		failedAgain := s.RestartCount > 0 && s.State.Terminated != nil && s.State.Terminated.ExitCode != 0
 		return failedAgain || s.State.Waiting != nil && s.State.Waiting.Reason == "CrashLoopBackOff"

@@ -49,41 +49,41 @@ type Webhook struct {
 	Rules                     []admissionregistrationv1.RuleWithOperations
 }
 
-const excludeLeases = "Repair the webhook, or take the API group coordination.k8s.io out of its rules."
+const repairWebhookRemedy = "Repair the webhook, or take the API group coordination.k8s.io out of its rules."
 
 var (
 	writesSlow = &Outcome{
 		ID: "writes-slow", Severity: Warning,
 		When:   "Dry-run requests to create or update a Lease took a second or more, each time. doctor names the admission webhooks whose rules cover Leases.",
 		Impact: "Lease renewals are just as slow, and so are changes of leader. If a write takes as long as a leader's renew deadline, that leader loses its lease.",
-		Remedy: "A webhook that does not answer delays each write by its timeout, even with `failurePolicy: Ignore`. " + excludeLeases + " If no webhook is at fault, check kube-apiserver's load and etcd's disk.",
+		Remedy: "A webhook that does not answer delays each write by its timeout, even with `failurePolicy: Ignore`. " + repairWebhookRemedy + " If no webhook is at fault, check kube-apiserver's load and etcd's disk.",
 	}
 	writesFail = &Outcome{
 		ID: "writes-fail", Severity: Error,
 		When:   "A dry-run request to write a Lease failed, because kube-apiserver could not call an admission webhook.",
 		Impact: "Leases that this webhook covers cannot be written, so their leaders lose them.",
-		Remedy: excludeLeases,
+		Remedy: repairWebhookRemedy,
 	}
 )
 
 func (x *examination) checkWrites(f *findings) {
 	var failures []string
-	timed := x.gate != gateUnknown
+	hasTiming := x.gate != gateUnknown
 	for _, a := range x.Answers {
 		failures = append(failures, a.FieldsUnknown)
 	}
 	for _, u := range x.Updates {
 		failures = append(failures, u.Failure)
-		timed = timed || u.Failure == ""
+		hasTiming = hasTiming || u.Failure == ""
 	}
-	slow := x.SlowWrites()
-	if slow != "" {
-		f.add(writesSlow, cluster, slow+"; "+x.Webhooks.suspects())
+	slowMessage := x.SlowWrites()
+	if slowMessage != "" {
+		f.add(writesSlow, cluster, slowMessage+"; "+x.Webhooks.describeLeaseWebhooks())
 	}
 	// The API server has no reason code for this.
 	if i := slices.IndexFunc(failures, func(text string) bool { return strings.Contains(text, "failed calling webhook") }); i >= 0 {
 		f.add(writesFail, cluster, failures[i])
-	} else if failure := cmp.Or(failures...); !timed && slow == "" && failure != "" {
+	} else if failure := cmp.Or(failures...); !hasTiming && slowMessage == "" && failure != "" {
 		f.unchecked(cluster, "how long writes take, because doctor could not write a Lease even as a dry run: "+failure)
 	}
 }
@@ -93,13 +93,13 @@ func (f *Facts) SlowWrites() string {
 	if fastest := f.fastestCreate(); fastest >= SlowWrite {
 		return fmt.Sprintf("the fastest of %s took %s or more", plural(len(f.Answers), "write"), seconds(fastest))
 	}
-	var slow []string
+	var slowUpdates []string
 	for _, u := range f.Updates {
 		if u.Took >= SlowWrite {
-			slow = append(slow, fmt.Sprintf("a write to Lease %s took %s or more", u.Lease, seconds(u.Took)))
+			slowUpdates = append(slowUpdates, fmt.Sprintf("a write to Lease %s took %s or more", u.Lease, seconds(u.Took)))
 		}
 	}
-	return few(slow)
+	return few(slowUpdates)
 }
 
 // fastestCreate returns how long the fastest dry run of a creation took; 0 if all failed at once.
@@ -113,8 +113,8 @@ func (f *Facts) fastestCreate() time.Duration {
 	return fastest
 }
 
-// suspects names the webhooks that cover Leases. It does not evaluate their selectors and conditions.
-func (w Webhooks) suspects() string {
+// describeLeaseWebhooks names the webhooks that cover Leases. It does not evaluate their selectors and conditions.
+func (w Webhooks) describeLeaseWebhooks() string {
 	var names []string
 	for _, hook := range w.List {
 		if slices.ContainsFunc(hook.Rules, coversLeases) {

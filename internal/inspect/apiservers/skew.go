@@ -12,8 +12,8 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package apiservers finds out whether a kube-controller-manager or kube-scheduler of some version may lead: whether no
-// kube-apiserver is older. It is for operators' commands, not for the coordinator, which goes by the candidates alone.
+// Package apiservers finds out whether a kube-controller-manager or kube-scheduler of a given version may lead, which requires that no
+// kube-apiserver is older. Only the commands for operators use this package. The coordinator compares only the candidates' versions.
 package apiservers
 
 import (
@@ -25,50 +25,51 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 )
 
-// Constrain reports whether the version skew policy forbids the leader of a lease to be newer than a kube-apiserver. The versions of
-// other leases' candidates are not those of Kubernetes.
+// Constrain reports whether the Kubernetes version skew policy applies to the lease, so that its leader must not be newer than any
+// kube-apiserver. The candidates of other leases do not have Kubernetes versions.
 func Constrain(lease types.NamespacedName) bool {
 	return lease.Namespace == metav1.NamespaceSystem && (lease.Name == "kube-controller-manager" || lease.Name == "kube-scheduler")
 }
 
 // Server is one kube-apiserver.
 type Server struct {
-	// Name is its host name, or else its address.
+	// Name is the server's host name, or its address if the host name is unknown.
 	Name string
-	// Version is the one that it emulates, or else its binary's; nil if Err says why that is unknown.
+	// Version is the server's emulation version, or else its binary version. It is nil if it could not be read; Err then says why.
 	Version *version.Version
 	Err     error
 }
 
-// Survey is what is known of a cluster's kube-apiservers.
+// Survey holds the versions of a cluster's kube-apiservers.
 type Survey struct {
 	Servers []Server
-	// Err says why there may be others.
+	// Err is set if Servers may be incomplete, and says why.
 	Err error
 }
 
-// Outcome says whether a version may lead.
+// Outcome says whether a leader of a given version complies with the version skew policy.
 type Outcome uint8
 
-// The outcomes.
+// The values of Outcome.
 const (
-	// Unknown means that a kube-apiserver may be older.
+	// Unknown means that a kube-apiserver may be older than the leader.
 	Unknown Outcome = iota
-	// Skewed means that one is.
+	// Skewed means that at least one kube-apiserver is older than the leader.
 	Skewed
-	// Safe means that all have answered, and none is.
+	// Safe means that all kube-apiservers have answered, and none is older than the leader.
 	Safe
 )
 
-// Verdict is an outcome with its reason, a clause for people.
+// Verdict is an Outcome with a human-readable reason.
 type Verdict struct {
 	Outcome Outcome
 	Reason  string
 }
 
-// Judge compares a leader's minor version with those of the kube-apiservers. Silence proves nothing: a kube-apiserver whose etcd
-// restarts is back a moment later, as old as it was. Nor does absence, since one that shuts down may delete its Lease and still
-// serve. So there must be a kube-apiserver for each of the control plane's nodes, of which there are that many.
+// Judge compares a leader's minor version with the versions of the kube-apiservers. A kube-apiserver that does not answer makes the outcome
+// Unknown: if its etcd is restarting, it returns a moment later with its old version. A missing kube-apiserver does too, because a server
+// that is shutting down may delete its Lease and still serve. So the survey must have at least nodeCount servers, one for each control
+// plane node.
 func (s Survey) Judge(leaderVersion *version.Version, nodeCount int) Verdict {
 	var olderServers, uncertainties []string
 	leaderMinor := version.MajorMinor(leaderVersion.Major(), leaderVersion.Minor())

@@ -40,16 +40,17 @@ import (
 )
 
 const (
-	// identityLabel selects the Lease that each kube-apiserver keeps. It lasts an hour, so it outlives a crash.
+	// identityLabel selects the identity Lease of each kube-apiserver. That Lease lasts an hour, so it outlives a crash of the server.
 	identityLabel = "apiserver.kubernetes.io/identity=kube-apiserver"
-	// serverName is in every kube-apiserver's certificate. They call each other by it, too.
+	// serverName is a DNS name in every kube-apiserver's certificate. kube-apiservers also use it to connect to each other.
 	serverName = "kubernetes.default.svc"
-	// requestTimeout bounds each request.
+	// requestTimeout is the time limit for each request to a kube-apiserver.
 	requestTimeout = 5 * time.Second
 )
 
-// Ask asks each kube-apiserver for its version at its own address, since a load balancer hides which one answers. It needs to list
-// the Leases of kube-system and, before Kubernetes 1.36, to get the EndpointSlice default/kubernetes. now is the cluster's time.
+// Ask requests the version of each kube-apiserver at the server's own address, because a load balancer hides which server answers. The
+// caller needs permission to list the Leases of kube-system and, before Kubernetes 1.36, to get the EndpointSlice default/kubernetes. now
+// is the current time by the cluster's clock.
 func Ask(ctx context.Context, config *rest.Config, now time.Time) Survey {
 	config = rest.CopyConfig(config)
 	config.Timeout = requestTimeout
@@ -82,7 +83,7 @@ func Ask(ctx context.Context, config *rest.Config, now time.Time) Survey {
 	return survey
 }
 
-// identityLeases returns those that have not expired.
+// identityLeases returns the kube-apiservers' identity Leases that have not expired.
 func identityLeases(ctx context.Context, api coordinationv1client.LeasesGetter, now time.Time) ([]coordinationv1.Lease, error) {
 	list, err := api.Leases(metav1.NamespaceSystem).List(ctx, metav1.ListOptions{LabelSelector: identityLabel})
 	if err != nil {
@@ -94,11 +95,11 @@ func identityLeases(ctx context.Context, api coordinationv1client.LeasesGetter, 
 	}), nil
 }
 
-// location is where a kube-apiserver serves. host is "" if unknown.
+// location is the host name and address of a kube-apiserver. host is "" if it is unknown.
 type location struct{ host, address string }
 
-// advertisedLocations returns the distinct addresses that the Leases state, as they do by default since Kubernetes 1.36. An address that
-// several share is a load balancer's.
+// advertisedLocations returns the distinct addresses that the identity Leases advertise, which they do by default since Kubernetes 1.36. An
+// address that several Leases share belongs to a load balancer.
 func advertisedLocations(leases []coordinationv1.Lease) (locations []location) {
 	for _, l := range leases {
 		locations = appendLocation(locations, location{l.Labels[corev1.LabelHostname], l.Annotations[corev1.AnnotationPeerAdvertiseAddress]})
@@ -121,7 +122,7 @@ func endpointLocations(ctx context.Context, api discoveryv1client.EndpointSlices
 	return locations, nil
 }
 
-// appendLocation adds a location unless its address is invalid or already there.
+// appendLocation appends a location, unless its address is invalid or already in the list.
 func appendLocation(locations []location, added location) []location {
 	if _, _, err := net.SplitHostPort(added.address); err != nil || slices.ContainsFunc(locations, func(other location) bool { return other.address == added.address }) {
 		return locations
@@ -132,7 +133,7 @@ func appendLocation(locations []location, added location) []location {
 func versionAt(ctx context.Context, config *rest.Config, address string) (*version.Version, error) {
 	directConfig := rest.CopyConfig(config)
 	if config.Insecure {
-		// The address is from an object that others can write, and nothing would verify who receives the credentials.
+		// The address comes from an object that other clients can write. Without TLS verification, credentials must not be sent there.
 		directConfig = rest.AnonymousClientConfig(config)
 	}
 	directConfig.Host = "https://" + address

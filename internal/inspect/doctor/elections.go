@@ -34,7 +34,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// readElections reads the LeasePolicies, Pods and Nodes as list and explain do. Call it after readLeases.
+// readElections reads the LeasePolicies, Pods and Nodes in the same way as the commands list and explain. Call it after readLeases.
 func (g *gatherer) readElections(ctx context.Context) {
 	facts := g.facts
 	var candidates []*strategy.Candidate
@@ -51,17 +51,17 @@ func (g *gatherer) readElections(ctx context.Context) {
 	g.readHistories(ctx)
 }
 
-// readUnmatchedHolderPods looks for the Pods of holders that the selector of their lease misses.
+// readUnmatchedHolderPods reads the Pod of each adopted lease's holder that the lease's selector does not match.
 func (g *gatherer) readUnmatchedHolderPods(ctx context.Context, cluster *snapshot.Cluster) {
 	for _, l := range g.facts.Leases.List {
 		if protocol.Steered(l) && protocol.SelectionOf(l).Namespace == "" && protocol.HeldBy(l) != "" && cluster.HolderPod(l) == nil {
-			// Without its Pod, the holder is merely reported as not matched.
+			// Ignore the error: without the Pod, doctor merely reports that the selector does not match the holder.
 			_ = cluster.FetchHolderPod(ctx, g.api.Core, l)
 		}
 	}
 }
 
-// readHistories reads the LeaseHistories. A cluster need not have that kind.
+// readHistories reads the LeaseHistories, if the cluster serves that kind.
 func (g *gatherer) readHistories(ctx context.Context) {
 	histories := &g.facts.Histories
 	resource := v1alpha1.SchemeGroupVersion.WithResource("leasehistories")
@@ -75,7 +75,7 @@ func (g *gatherer) readHistories(ctx context.Context) {
 	}), client.List, g.Namespace, client.Namespace(g.Namespace).List)
 }
 
-// ViewOf returns checks.Facts.View for a cluster.
+// ViewOf returns the function for checks.Facts.View, backed by the cluster's LeasePolicies, Pods and Nodes.
 func ViewOf(cluster *snapshot.Cluster) checks.ViewFunc {
 	return func(leases []*coordinationv1.Lease, candidates []*strategy.Candidate, fieldsKept bool, settings *policy.Settings, now time.Time) checks.View {
 		withServerTimes := cluster.WithElections(leases, candidates)
@@ -84,8 +84,7 @@ func ViewOf(cluster *snapshot.Cluster) checks.ViewFunc {
 	}
 }
 
-// readCandidatePods looks for the Pods of the registered candidates whose lease nobody renews.
-// Call it after readLeases.
+// readCandidatePods looks up the Pods of the registered candidates of each lease that no leader renews. Call it after readLeases.
 func (g *gatherer) readCandidatePods(ctx context.Context) {
 	isRenewed := map[types.NamespacedName]bool{}
 	for _, l := range g.facts.Leases.List {

@@ -53,10 +53,12 @@ func convertEvent(e *corev1.Event) checks.Event {
 	return event
 }
 
-// legacyMissedTakeUpPattern matches the note of coordinators that do not annotate their events. They are released, so it never changes.
+// legacyMissedTakeUpPattern matches the event message of released coordinators that do not annotate their events. Those releases are fixed,
+// so this pattern never changes.
 var legacyMissedTakeUpPattern = regexp.MustCompile(`^appoint \S+: (.+?) did not take up its appointment in time`)
 
-// appointeeThatMissedTakeUp returns the appointee that did not take up, if that is the reason for the event's decision; otherwise "".
+// appointeeThatMissedTakeUp returns the appointed candidate that did not take over in time, if that is the reason for the event. Otherwise
+// it returns "".
 func appointeeThatMissedTakeUp(e *corev1.Event) string {
 	switch election.Reason(e.Annotations[v1alpha1.EventReasonAnnotation]) {
 	case election.ReasonNotTakenUp:

@@ -30,7 +30,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
-// noteFence notes a policy that a binding enforces for a Lease, if coordinator fencing-policy has generated it.
+// noteFence adds a policy that a binding enforces for a Lease to the facts, if the command "coordinator fencing-policy" generated the
+// policy.
 func (g *gatherer) noteFence(policy *admissionregistrationv1.ValidatingAdmissionPolicy, lease types.NamespacedName) {
 	fence := checks.Fence{Policy: policy.Name, Lease: lease}
 	switch namePrefix, _, _ := strings.Cut(policy.Name, "."); {
@@ -48,7 +49,7 @@ func (g *gatherer) noteFence(policy *admissionregistrationv1.ValidatingAdmission
 			fence.Namespace, _, _ = strings.Cut(account, ":")
 		}
 	}
-	// Deletions have a binding of their own.
+	// A policy has a second binding for deletions, so skip duplicates.
 	fences := &g.facts.Policies.Fences
 	if fence.Namespace != "" && !slices.ContainsFunc(*fences, func(f checks.Fence) bool { return f.Policy == fence.Policy && f.Lease == lease }) {
 		*fences = append(*fences, fence)

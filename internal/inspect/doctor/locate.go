@@ -33,23 +33,23 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Installation is what a cluster shows of its coordinator. Whatever could not be found out is empty.
+// Installation describes how the coordinator is installed in a cluster. A field is empty if its value could not be found.
 type Installation struct {
-	// Flags are by name, without dashes, and Config is the content of the configuration file.
+	// Flags maps the name of each command-line flag, without dashes, to its value. Config is the content of the configuration file.
 	Flags  map[string]string
 	Config string
-	// User is who it authenticates as.
+	// User is the user name that the coordinator authenticates as.
 	User string
-	// PodNamespace is that of its Pods.
+	// PodNamespace is the namespace of the coordinator's Pods.
 	PodNamespace string
-	// Locks are those of the active coordinators.
+	// Locks are the leader election Leases that active coordinators hold.
 	Locks []*coordinationv1.Lease
-	// Sample has one coordinated Lease from each of a few namespaces, and from the given namespace if that has one.
+	// Sample has one coordinated Lease from each of a few namespaces. It includes the namespace passed to Locate, if that has such a Lease.
 	Sample []types.NamespacedName
 }
 
-// Locate finds a coordinator by its Pods and by its lock, or else by its roles, in all namespaces or, if that is forbidden, in the
-// given one. That one also takes precedence among several.
+// Locate finds the coordinator's installation by its Pods and its lock, or else by its Roles. It searches all namespaces or, if that is
+// forbidden, only the given namespace. If there are several installations, it prefers the given namespace.
 func Locate(ctx context.Context, clientSet *clients.Set, namespace string) Installation {
 	installation := Installation{Flags: map[string]string{}}
 	core := clientSet.Core
@@ -95,7 +95,7 @@ func (i *Installation) setLock(lock types.NamespacedName) {
 	}
 }
 
-// maxSampleSize limits the dry runs in a large cluster.
+// maxSampleSize limits Installation.Sample, and thus the number of dry-run writes in a large cluster.
 const maxSampleSize = 20
 
 func (i *Installation) addToSample(l *coordinationv1.Lease, namespace string) {
@@ -110,7 +110,7 @@ func (i *Installation) readPod(ctx context.Context, core corev1client.ConfigMaps
 	if pod.Spec.ServiceAccountName != "" {
 		i.User = "system:serviceaccount:" + pod.Namespace + ":" + pod.Spec.ServiceAccountName
 	} else if pod.Annotations[corev1.MirrorPodAnnotationKey] != "" {
-		// As in config/static-pod.
+		// The static Pod in config/static-pod authenticates with this user name.
 		i.User = coordinatorName
 	}
 	for _, c := range pod.Spec.Containers {

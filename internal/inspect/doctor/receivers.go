@@ -41,7 +41,7 @@ func (g *gatherer) readRoutes(ctx context.Context) {
 	}
 	list(corev1.SchemeGroupVersion.WithResource("services"), as(func(s *corev1.Service) { routes.Services = append(routes.Services, s) }))
 	list(discoveryv1.SchemeGroupVersion.WithResource("endpointslices"), as(func(s *discoveryv1.EndpointSlice) { routes.Slices = append(routes.Slices, s) }))
-	// Pods are many, and matter only beside a leader that runs in one.
+	// Listing Pods is expensive, and is needed only if some leader has recorded its Pod.
 	if slices.ContainsFunc(g.facts.Leases.List, func(l *coordinationv1.Lease) bool { return l.Annotations[v1alpha1.HolderPodAnnotation] != "" }) {
 		list(corev1.SchemeGroupVersion.WithResource("pods"), func(p *unstructured.Unstructured) {
 			routes.Pods = append(routes.Pods, metav1.ObjectMeta{Namespace: p.GetNamespace(), Name: p.GetName(), Labels: p.GetLabels(), Annotations: p.GetAnnotations()})
@@ -49,7 +49,7 @@ func (g *gatherer) readRoutes(ctx context.Context) {
 	}
 }
 
-// unmatched returns the resources that a fencing policy names in vain.
+// unmatched returns the resources that a fencing policy names but can never match: they are not served, or have the wrong scope.
 func (g *gatherer) unmatched(ctx context.Context, policy *admissionregistrationv1.ValidatingAdmissionPolicy) (unmatched []checks.Unmatched) {
 	if policy.Spec.MatchConstraints == nil {
 		return nil

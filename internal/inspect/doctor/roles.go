@@ -27,7 +27,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 )
 
-// lockGrant says that a user may hold a lock.
+// lockGrant records that RBAC permits a user to hold a coordinator's lock.
 type lockGrant struct {
 	user string
 	lock types.NamespacedName
@@ -37,8 +37,8 @@ func (g lockGrant) isInTree() bool {
 	return g.lock == types.NamespacedName{Namespace: v1alpha1.InTreeLockNamespace, Name: v1alpha1.InTreeLockName}
 }
 
-// readRoles finds an installation of which nothing runs. A coordinator that stops takes its settings off its lock, and a static Pod
-// leaves no object behind, but the shipped roles still say who may hold which lock.
+// readRoles finds an installation that has no running coordinator. A coordinator that stops removes its settings from its lock, and a
+// static Pod leaves no object behind, but the shipped Roles still say which user may hold which lock.
 func (i *Installation) readRoles(ctx context.Context, api *clients.Set, namespace string) {
 	shippedOnly := metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}
 	var roles []*rbacv1.Role
@@ -50,7 +50,8 @@ func (i *Installation) readRoles(ctx context.Context, api *clients.Set, namespac
 	i.applyGrants(lockGrants(roles, bindings), namespace)
 }
 
-// applyGrants prefers a lock of the coordinator's own, since every installation may hold the in-tree coordinator's.
+// applyGrants sets the installation's user and lock from the grants. It prefers a grant for the coordinator's own lock, because every
+// installation may also hold the lock of the in-tree coordinator.
 func (i *Installation) applyGrants(grants []lockGrant, namespace string) {
 	ownLockGrants := slices.DeleteFunc(slices.Clone(grants), lockGrant.isInTree)
 	switch {
@@ -64,7 +65,7 @@ func (i *Installation) applyGrants(grants []lockGrant, namespace string) {
 	}
 }
 
-// lockGrants returns the Leases that the roles allow users to update by name.
+// lockGrants returns a grant for each Lease that a bound Role permits a user to update by name.
 func lockGrants(roles []*rbacv1.Role, bindings []*rbacv1.RoleBinding) (grants []lockGrant) {
 	for _, b := range bindings {
 		i := slices.IndexFunc(roles, func(r *rbacv1.Role) bool { return r.Namespace == b.Namespace && r.Name == b.RoleRef.Name })

@@ -27,7 +27,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 )
 
-// workloadObject has the fields of the kinds in apps/v1 that say which Pods they want.
+// workloadObject has the fields of an apps/v1 workload that describe its desired Pods.
 type workloadObject struct {
 	Metadata metav1.ObjectMeta `json:"metadata"`
 	Spec     struct {
@@ -43,7 +43,7 @@ var workloadKinds = []struct{ kind, resource string }{
 	{"Deployment", "deployments"}, {"StatefulSet", "statefulsets"}, {"DaemonSet", "daemonsets"}, {"ReplicaSet", "replicasets"},
 }
 
-// readWorkloads reads what tells an idle lease from an outage. Call it when all other facts are known.
+// readWorkloads reads the workloads and Pods that distinguish an idle lease from an outage. Call it after all other facts are read.
 func (g *gatherer) readWorkloads(ctx context.Context) {
 	g.facts.Workloads = map[string]checks.Workloads{}
 	for _, namespace := range g.facts.NamespacesWithStaleLeases() {

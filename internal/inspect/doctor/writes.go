@@ -28,10 +28,10 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 )
 
-// writePatience is how long a dry run is waited for. A webhook that hangs takes ten seconds by default.
+// writePatience is how long doctor waits for a dry-run write. By default, a webhook that hangs delays a write by ten seconds.
 const writePatience = 4 * time.Second
 
-// timeWrite returns how long a dry run took, or was waited for, and why it failed.
+// timeWrite runs a dry-run write. It returns the time until the answer or the timeout, and the error message if the write failed.
 func timeWrite(ctx context.Context, write func(context.Context) error) (elapsed time.Duration, failure string) {
 	ctx, cancel := context.WithTimeout(ctx, writePatience)
 	defer cancel()
@@ -45,7 +45,7 @@ func timeWrite(ctx context.Context, write func(context.Context) error) (elapsed 
 	return time.Since(start), failure
 }
 
-// timeUpdates updates Leases by dry run. A webhook may cover only updates, or only some namespaces.
+// timeUpdates times a dry-run update of each sampled Lease, because a webhook may cover only updates, or only some namespaces.
 func (g *gatherer) timeUpdates(ctx context.Context) {
 	g.facts.Updates = make([]checks.Update, len(g.Sample))
 	var requests sync.WaitGroup
@@ -57,7 +57,7 @@ func (g *gatherer) timeUpdates(ctx context.Context) {
 			}
 			elapsed, failure := timeWrite(ctx, update)
 			if elapsed >= checks.SlowWrite {
-				// Once may be chance.
+				// One slow request may be a coincidence, so measure again.
 				elapsed, failure = timeWrite(ctx, update)
 			}
 			g.facts.Updates[i] = checks.Update{Lease: key, Took: elapsed, Failure: failure}
@@ -69,7 +69,7 @@ func (g *gatherer) timeUpdates(ctx context.Context) {
 func (g *gatherer) readWebhooks(ctx context.Context) {
 	webhooks := &g.facts.Webhooks
 	for _, resource := range []string{"mutatingwebhookconfigurations", "validatingwebhookconfigurations"} {
-		// Both kinds have the fields that matter here.
+		// Mutating configurations decode into this type too, as both kinds have the fields that are needed here.
 		if _, err := discovery.List(ctx, metav1.ListOptions{}, as(func(c *admissionregistrationv1.ValidatingWebhookConfiguration) {
 			for _, hook := range c.Webhooks {
 				webhooks.List = append(webhooks.List, checks.Webhook{Kind: c.Kind, Configuration: c.Name, Name: hook.Name, Rules: hook.Rules})

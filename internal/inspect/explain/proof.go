@@ -25,23 +25,23 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// ProofOfDeath says whether the exit of the holder's container would end its claim, in a coordinator that watches Pods.
+// ProofOfDeath says whether a coordinator that watches Pods would end the holder's claim as soon as the holder's container exits.
 type ProofOfDeath struct {
 	Available bool `json:"available"`
-	// FastFailover is set if a crash of the holder alone would do, as in the status of its LeasePolicy.
+	// FastFailover is true if a crash of the holder's container alone would end the claim. The LeasePolicy's status has the same field.
 	FastFailover bool `json:"fastFailover"`
-	// Container is the one whose exit counts, if Available. If several all have to exit, it lists them with commas.
+	// Container names the container whose exit ends the claim, if Available. If several must exit, it is a comma-separated list.
 	Container string `json:"container,omitempty"`
-	// Reason says why there is no proof; absent if Available. Sentence says the same for people.
+	// Reason says why no proof is available, and is absent if Available. Sentence is the human-readable form.
 	Reason   protocol.NoProof `json:"reason,omitempty"`
 	Sentence string           `json:"sentence"`
 }
 
-// PodsNotRead is the reason if the holder's Pod could not be looked for.
+// PodsNotRead is the Reason when the holder's Pod could not be looked up.
 const PodsNotRead protocol.NoProof = "PodsNotRead"
 
-// PodLookup returns a Pod, which may be left out unless it has v1alpha1.CandidateLabel; nil if there is none. The error says, for
-// people, why Pods were not read. A nil PodLookup says that the explanation does not depend on them.
+// PodLookup returns the named Pod, or nil if there is none. It may also return nil for a Pod without v1alpha1.CandidateLabel. The error is
+// a human-readable cause of why Pods were not read. A nil PodLookup means that the explanation does not depend on reading Pods.
 type PodLookup func(types.NamespacedName) (*corev1.Pod, error)
 
 // proofOfDeath returns nil unless the lease is coordinated and has a leader.

@@ -22,8 +22,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/apiservers"
 )
 
-// controlPlaneVersion returns the minor version of a node's oldest kube-controller-manager or kube-scheduler; nil if it has none.
-// Its kube-apiserver may be as old.
+// controlPlaneVersion returns the minor version of a node's oldest kube-controller-manager or kube-scheduler, or nil if the node runs
+// neither. The node's kube-apiserver may be just as old.
 func (w *world) controlPlaneVersion(node string) (oldest *semver.Version) {
 	for _, l := range w.leases {
 		for _, p := range l.processes {
@@ -38,7 +38,8 @@ func (w *world) controlPlaneVersion(node string) (oldest *semver.Version) {
 	return oldest
 }
 
-// passedBeyond reports whether the present step has given kube-controller-manager or kube-scheduler a leader of a newer minor version.
+// passedBeyond reports whether the current step gave kube-controller-manager or kube-scheduler a leader whose minor version is newer than
+// the given version.
 func (w *world) passedBeyond(version *semver.Version) bool {
 	return slices.ContainsFunc(w.leases, func(l *lease) bool {
 		return apiservers.Constrain(l.key) && slices.ContainsFunc(w.step.Changes, func(c *Change) bool {
@@ -51,7 +52,8 @@ func (w *world) passedBeyond(version *semver.Version) bool {
 	})
 }
 
-// minor returns the major and minor parts of the version whose features are active; nil if there is no such process or version.
+// minor returns the major and minor parts of the process's emulation version, or else of its binary version. It returns nil if p is nil or
+// has no valid version.
 func (p *process) minor() *semver.Version {
 	if p == nil || p.plain {
 		return nil

@@ -27,10 +27,10 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A YAML parser takes some 30 times the size of its input in memory. So a dump is cut into documents, and a list into its items, by
-// their lines, and each is parsed by itself. JSON is parsed in place.
+// A YAML parser needs about 30 times the size of its input in memory. So this file splits a dump into documents, and a list into items,
+// line by line, and parses each piece separately. JSON is parsed in place.
 
-// span is a JSON value within a text that never changes. Unlike json.RawMessage, it is no copy.
+// span is a JSON value inside a buffer that never changes. Unlike json.RawMessage, it does not copy the bytes when it is decoded.
 type span []byte
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -39,13 +39,13 @@ func (s *span) UnmarshalJSON(value []byte) error {
 	return nil
 }
 
-// document is one document of a dump, as JSON. If it is a YAML list, its items are apart from it.
+// document is one document of a dump, converted to JSON. For a YAML list, the items are in items and not in json.
 type document struct {
 	json  []byte
 	items []span
 }
 
-// documents yields those of a stream of JSON values, of YAML documents, or of both.
+// documents yields each document of a stream of JSON values, YAML documents, or both.
 func documents(content []byte) iter.Seq2[document, error] {
 	return func(yield func(document, error) bool) {
 		for text := range yamlDocuments(content) {
@@ -74,7 +74,7 @@ func documents(content []byte) iter.Seq2[document, error] {
 
 var documentSeparator = regexp.MustCompile(`^---(\s*$|\s)`)
 
-// yamlDocuments yields the texts between separators, but for empty ones.
+// yamlDocuments yields the non-empty texts between "---" separators.
 func yamlDocuments(content []byte) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		start := 0
@@ -95,14 +95,14 @@ func yamlDocuments(content []byte) iter.Seq[[]byte] {
 	}
 }
 
-// cutJSON returns the JSON objects with which a text begins, and the rest, which may be YAML.
+// cutJSON returns the JSON objects at the start of the text, and the remaining text, which may be YAML.
 func cutJSON(text []byte) (values []span, rest []byte, err error) {
 	if !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) {
 		return nil, text, nil
 	}
-	// Whatever has been JSON for that many bytes is no YAML in flow style.
+	// A text that is valid JSON for this many bytes is taken to be JSON, and not YAML in flow style.
 	const minJSONPrefix = 4096
-	// By tokens, since a decoder copies each value that it decodes.
+	// Read token by token, because Decode would copy each value.
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	depth := 0
 	start := int64(0)
@@ -130,7 +130,7 @@ func cutJSON(text []byte) (values []span, rest []byte, err error) {
 	}
 }
 
-// fromYAML converts a document. One whose items refer to each other's anchors can only be parsed as a whole.
+// fromYAML converts a YAML document to JSON, item by item. If items refer to each other's anchors, it parses the document as a whole.
 func fromYAML(text []byte) (doc document, err error) {
 	rest, items := cutItems(text)
 	doc.json, err = yaml.YAMLToJSON(rest)
@@ -152,7 +152,7 @@ func fromYAML(text []byte) (doc document, err error) {
 type yamlItem struct {
 	text []byte
 	line int
-	// isFlowStyle is set if the text is what stands between braces. Otherwise it is a sequence of one entry.
+	// isFlowStyle is true if text is the content between a pair of braces. Otherwise text is a block sequence with one entry.
 	isFlowStyle bool
 }
 
@@ -164,8 +164,8 @@ func (i yamlItem) toJSON() ([]byte, error) {
 	return bytes.TrimSuffix(bytes.TrimPrefix(sequence, []byte("[")), []byte("]")), err
 }
 
-// cutItems separates the items of a list from the rest of its document. It knows the block style, and the flow style of
-// "kubectl get -o kyaml". Whatever has another layout stays in the rest.
+// cutItems separates the items of a list from the rest of its document. It supports the block style, and the flow style of "kubectl get -o
+// kyaml". Items in any other layout stay in rest.
 func cutItems(text []byte) (rest []byte, items []yamlItem) {
 	const (
 		outsideList = iota

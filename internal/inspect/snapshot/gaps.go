@@ -29,20 +29,22 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// DumpCommand prints all kinds that decide an election. kubectl fails as a whole on a kind that is not served, so the native
-// LeaseCandidates are not named by their group: "leasecandidates" means them where they are served, and this project's elsewhere. The
-// category lease-coordinator has all of this project's kinds. The bindings show whether the coordinator sees cordons.
+// DumpCommand is the kubectl command that prints all kinds that affect an election. kubectl fails entirely if one kind is not served, so
+// "leasecandidates" has no API group: it selects the native kind where that is served, and this project's kind elsewhere. The category
+// lease-coordinator selects all of this project's kinds. The bindings show whether the coordinator watches for cordoned nodes.
 const DumpCommand = "kubectl get " + dumpKinds + dumpCommandSuffix
 
-// DumpExample is DumpCommand for a command's help, whose lines are short. It writes dump.yaml.
+// DumpExample is DumpCommand split into short lines for a command's help text. It redirects the output to dump.yaml.
 const DumpExample = "  kinds=" + dumpKinds + "\n  kubectl get $kinds" + dumpCommandSuffix + " >dump.yaml"
 
 const dumpKinds, dumpCommandSuffix = "leases,leasecandidates,lease-coordinator,pods,nodes", ",validatingadmissionpolicybindings -A -o yaml"
 
-// gapChecks each return what a dump evidently lacks for a lease, and what follows; "" if it lacks nothing of that kind.
+// gapChecks each look for one kind of object that a dump evidently lacks for a lease. Each returns a message with the consequence, or "" if
+// nothing is missing.
 var gapChecks = []func(*View, *election.Explanation) string{candidatesGap, policyGap, podsGap, nodesGap, bindingGap}
 
-// Gaps says, for people, what a dump evidently lacks for these leases. settings are those that the user has passed.
+// Gaps returns human-readable messages about the objects that a dump evidently lacks for these leases. settings are the coordinator
+// settings that the user passed.
 func (v *View) Gaps(keys []types.NamespacedName, settings *policy.Settings) (gaps []string) {
 	leasesByGap := map[string][]types.NamespacedName{}
 	for _, key := range keys {
@@ -106,7 +108,7 @@ func podsGap(v *View, explanation *election.Explanation) string {
 }
 
 func nodesGap(v *View, explanation *election.Explanation) string {
-	// Only a coordinator that watches Pods steers a lease, and it watches Nodes, too.
+	// The coordinator watches Nodes if it watches Pods.
 	seesCordons := v.PodWatch(explanation.Key) == WatchesPods
 	if seesCordons && len(v.cluster.nodes) == 0 && len(explanation.Ranking) > 0 && !explanation.Resolved.IgnoreCordons.Value {
 		return "the dump has no Nodes, so cordons are not taken into account"

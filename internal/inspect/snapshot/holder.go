@@ -28,8 +28,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// FetchHolderPod reads the Pods that HolderPod chooses from. Most identities name a Pod or a node before an underscore, which saves
-// listing the namespace.
+// FetchHolderPod reads the Pods that HolderPod chooses from. Most identities begin with the name of a Pod or node, so it tries those two
+// field selectors before it lists the whole namespace.
 func (c *Cluster) FetchHolderPod(ctx context.Context, api corev1client.PodsGetter, l *coordinationv1.Lease) error {
 	host := podinfo.HostPart(protocol.HolderOf(l))
 	for _, selector := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, host), fields.OneTermEqualSelector("spec.nodeName", host), fields.Everything()} {
@@ -44,7 +44,7 @@ func (c *Cluster) FetchHolderPod(ctx context.Context, api corev1client.PodsGette
 	return nil
 }
 
-// HolderPod returns the Pod of a plain elector in the Lease's namespace; nil if it is not known.
+// HolderPod returns the Pod, in the Lease's namespace, of a holder that uses plain election. It returns nil if the Pod is not known.
 func (c *Cluster) HolderPod(l *coordinationv1.Lease) *corev1.Pod {
 	host := podinfo.HostPart(protocol.HolderOf(l))
 	if pod := c.pods[l.Namespace][host]; pod != nil {

@@ -74,7 +74,7 @@ func (c *Cluster) selectPods(namespace string, selection protocol.PodSelection) 
 	return adoption, pods
 }
 
-// showAdopted shows the ledger the Pods of adopted leases. As in the coordinator, leases with the same selector share them.
+// showAdopted passes the Pods of adopted leases to the ledger. As in the coordinator, leases with the same selector share one set of Pods.
 func (c *Cluster) showAdopted(leaseLedger *ledger.Ledger, now time.Time) {
 	type sharedPodSet struct {
 		problem string
@@ -95,13 +95,13 @@ func (c *Cluster) showAdopted(leaseLedger *ledger.Ledger, now time.Time) {
 			adoption, pods := c.selectPods(key.Namespace, selection)
 			podSets[setKey] = sharedPodSet{adoption.Problem, podcandidate.NewPodSet(pods)}
 		}
-		// The coordinator may have seen a holder outlive its container, which leaves no trace in the objects.
+		// Use the LeasePolicy's status too: the coordinator may have seen a holder outlive its container, which no other object records.
 		problem := cmp.Or(podSets[setKey].problem, status.WhyOnlyObserved(c.statusOf(key)))
 		leaseLedger.SeePodSet(key, election.Adoption{PodSelection: selection, Problem: problem}, podSets[setKey].pods, now)
 	}
 }
 
-// showWitnessed shows the ledger the Pods that are no candidates, but may prove a holder dead.
+// showWitnessed passes to the ledger the Pods that are not candidates, but whose status may prove that a holder is dead.
 func (c *Cluster) showWitnessed(leaseLedger *ledger.Ledger, now time.Time) {
 	for _, key := range leaseLedger.Coordinated() {
 		lease := c.leases[key]
@@ -120,7 +120,7 @@ func (c *Cluster) showWitnessed(leaseLedger *ledger.Ledger, now time.Time) {
 	}
 }
 
-// FetchPods reads Pods into the cluster.
+// FetchPods lists the matching Pods of a namespace, and adds them to the snapshot.
 func (c *Cluster) FetchPods(ctx context.Context, api corev1client.PodsGetter, namespace string, options metav1.ListOptions) error {
 	return listPods(ctx, api, namespace, options, c.addPod)
 }
@@ -141,7 +141,7 @@ func (c *Cluster) FetchLabelledPods(ctx context.Context, api corev1client.PodsGe
 	return err
 }
 
-// Pod returns one of the Pods that were read, or nil. It returns an error if those of the namespace were not read.
+// Pod returns the named Pod, or nil if it was not found. It returns an error if the Pods of the namespace were not read.
 func (v *View) Pod(name types.NamespacedName) (*corev1.Pod, error) {
 	pods, wasRead := v.pods[name.Namespace]
 	if !wasRead {
@@ -150,7 +150,7 @@ func (v *View) Pod(name types.NamespacedName) (*corev1.Pod, error) {
 	return pods[name.Name], nil
 }
 
-// Pods returns the Pods of that namespace ("" for all) that were read, in order. Read-only.
+// Pods returns the Pods that were read in a namespace ("" for all), sorted by namespace and name. The caller must not modify them.
 func (c *Cluster) Pods(namespace string) (pods []*corev1.Pod) {
 	for _, podNamespace := range slices.Sorted(maps.Keys(c.pods)) {
 		if namespace != "" && podNamespace != namespace {
@@ -163,14 +163,16 @@ func (c *Cluster) Pods(namespace string) (pods []*corev1.Pod) {
 	return pods
 }
 
-// GetSteeringBinding returns the API server's error if config/pods is not installed, or may not be read.
+// GetSteeringBinding gets the admission policy binding that config/pods installs. It returns the API server's error if the binding does not
+// exist or the user may not read it.
 func GetSteeringBinding(ctx context.Context, api dynamic.Interface) error {
 	bindings := admissionregistrationv1.SchemeGroupVersion.WithResource("validatingadmissionpolicybindings")
 	_, err := api.Resource(bindings).Get(ctx, protocol.SteeringPolicy, metav1.GetOptions{})
 	return err
 }
 
-// fetchWatched reads what a coordinator with config/pods knows of the leases in the scope, as far as the user may.
+// fetchWatched reads the Pods and Nodes that a coordinator installed with config/pods watches for the leases in the scope. It skips the
+// objects that the user may not read.
 func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Interface, dynamicClient dynamic.Interface, scope Scope) {
 	c.podsUnread = map[types.NamespacedName]string{}
 	selectors := map[string]map[types.NamespacedName]labels.Selector{}
@@ -191,7 +193,7 @@ func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Inte
 			continue
 		}
 		for _, selection := range ledger.ControlPlanePods(key) {
-			// They only tell about proof of death.
+			// Ignore the error, because these Pods matter only for proof of death.
 			_ = c.FetchPods(ctx, core, lease.Namespace, metav1.ListOptions{LabelSelector: selection.Selector})
 		}
 	}
@@ -202,12 +204,12 @@ func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Inte
 	c.FetchCordons(ctx, core, scope)
 }
 
-// fetchSelectedPods reads the Pods that any number of leases select in one namespace, with one list.
+// fetchSelectedPods reads the Pods that several leases select in one namespace, with a single list request.
 func (c *Cluster) fetchSelectedPods(ctx context.Context, api corev1client.PodsGetter, namespace string, selectorsByLease map[types.NamespacedName]labels.Selector) {
 	selectors := slices.Collect(maps.Values(selectorsByLease))
 	err := listPods(ctx, api, namespace, metav1.ListOptions{LabelSelector: podinfo.CoveringSelector(selectors)}, func(pod *corev1.Pod) {
 		if slices.ContainsFunc(selectors, func(s labels.Selector) bool { return s.Matches(labels.Set(pod.Labels)) }) {
-			// A copy, since the Pod would keep its whole page in memory.
+			// Store a copy, because a pointer into the list would keep the whole page of results in memory.
 			c.addPod(new(*pod))
 		}
 	})
@@ -220,8 +222,8 @@ func (c *Cluster) fetchSelectedPods(ctx context.Context, api corev1client.PodsGe
 	}
 }
 
-// AsRegistered returns the cluster as if the running Pods of adopted leases had LeaseCandidates. The ranking and the length of a
-// hand-off are the same then, so a prediction needs no model of steering.
+// AsRegistered returns a copy of the cluster in which the running Pods of adopted leases have LeaseCandidates. The ranking and the duration
+// of a hand-off stay the same, so a prediction does not have to model how the coordinator steers an adopted lease.
 func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 	next := c.With()
 	hasLeaseCandidates := map[types.NamespacedName]bool{}
@@ -234,7 +236,7 @@ func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 			continue
 		}
 		if hasLeaseCandidates[key] {
-			// The coordinator ignores them for as long as it steers.
+			// The coordinator ignores the LeaseCandidates of a lease while the lease is adopted.
 			maps.DeleteFunc(next.candidates, func(id strategy.ID, c *strategy.Candidate) bool {
 				return id.Namespace == key.Namespace && c.LeaseName == key.Name
 			})

@@ -36,13 +36,13 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// PolicyResource is that of LeasePolicies.
+// PolicyResource is the API resource of LeasePolicies.
 var PolicyResource = v1alpha1.SchemeGroupVersion.WithResource("leasepolicies")
 
 // policies are the LeasePolicies of a cluster.
 type policies struct {
 	objects map[types.NamespacedName]*v1alpha1.LeasePolicy
-	// index is nil until it is needed.
+	// index is built on first use, and is nil until then.
 	index  *policy.Index
 	listed bool
 }
@@ -59,9 +59,9 @@ func (c *Cluster) addPolicy(p *v1alpha1.LeasePolicy) {
 	}
 }
 
-// fetchPolicies reads the LeasePolicies. All commands work without them.
+// fetchPolicies reads the LeasePolicies. A missing kind or permission is not an error, because all commands work without policies.
 func (c *Cluster) fetchPolicies(ctx context.Context, apiDiscovery *discovery.Discovery, dynamicClient dynamic.Interface, listScope reach) error {
-	// A kind that is not served would be forbidden to most users, and is no reason for a warning.
+	// Check discovery first. Listing a kind that is not served is forbidden to most users, which would cause a needless warning.
 	if resource, err := apiDiscovery.Resource(ctx, PolicyResource.GroupResource()); resource == nil {
 		return err
 	}
@@ -82,10 +82,10 @@ func (c *Cluster) tolerateForbidden(err error, kind string) error {
 	return nil
 }
 
-// PoliciesListed reports whether an API server has listed the LeasePolicies: it serves them, and the user may read them.
+// PoliciesListed reports whether the LeasePolicies were listed, which means that the API server serves them and the user may read them.
 func (c *Cluster) PoliciesListed() bool { return c.policies.listed }
 
-// Policies returns the LeasePolicies of that namespace ("" for all) as they are stored, in order. Read-only.
+// Policies returns the stored LeasePolicies of a namespace ("" for all), sorted by namespace and name. The caller must not modify them.
 func (c *Cluster) Policies(namespace string) []*v1alpha1.LeasePolicy {
 	var matching []*v1alpha1.LeasePolicy
 	for _, key := range slices.SortedFunc(maps.Keys(c.policies.objects), ledger.CompareKeys) {
@@ -96,7 +96,7 @@ func (c *Cluster) Policies(namespace string) []*v1alpha1.LeasePolicy {
 	return matching
 }
 
-// Policy returns a LeasePolicy as it is stored; nil if there is none. Read-only.
+// Policy returns the stored LeasePolicy, or nil if there is none. The caller must not modify it.
 func (c *Cluster) Policy(key types.NamespacedName) *v1alpha1.LeasePolicy {
 	return c.policies.objects[key]
 }
@@ -114,7 +114,7 @@ func (c *Cluster) WithPolicies(newPolicies ...*v1alpha1.LeasePolicy) *Cluster {
 	return next
 }
 
-// PolicyIndex says which policies match a lease.
+// PolicyIndex returns the index that finds the policies that match a lease.
 func (c *Cluster) PolicyIndex() *policy.Index {
 	if c.policies.index == nil {
 		var parsed []*policy.Policy
@@ -126,13 +126,14 @@ func (c *Cluster) PolicyIndex() *policy.Index {
 	return c.policies.index
 }
 
-// selectionOf returns the zero value unless the lease is adopted, as far as the objects show.
+// selectionOf returns the Pod selection of an adopted lease, or the zero value if neither the Lease nor a LeasePolicy shows an adoption.
 func (c *Cluster) selectionOf(l *coordinationv1.Lease) protocol.PodSelection {
 	key := client.ObjectKeyFromObject(l)
 	return policy.Resolve(key, l, nil, policy.Declared{Policy: c.PolicyIndex().For(key), Published: true}).Pods.Value
 }
 
-// PolicyStatus returns the status that a coordinator would write. watchesPods says whether it runs with config/pods.
+// PolicyStatus returns the status that a coordinator would write to the LeasePolicy. watchesPods says whether that coordinator is installed
+// with config/pods.
 func (v *View) PolicyStatus(object *v1alpha1.LeasePolicy, watchesPods bool) v1alpha1.LeasePolicyStatus {
 	p := policy.Parse(object)
 	leases := func(yield func(*election.Explanation) bool) {

@@ -34,7 +34,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// FetchLocks looks for the coordinators' locks, as far as the user may. likeliest is the likeliest lock, which saves listing all Leases.
+// FetchLocks searches for the Leases that coordinators hold as their locks, as far as the user's permissions allow. It first tries the name
+// of expectedLock, which usually avoids listing all Leases.
 func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.LeasesGetter, expectedLock types.NamespacedName) {
 	if c.locksSearched = c.allLeases; c.allLeases {
 		return
@@ -46,7 +47,7 @@ func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.Lease
 	}
 	for _, selector := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, expectedLock.Name), leaseapi.NotOfNodes} {
 		if _, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: selector.String()}, recordLock, api.Leases("").List); err != nil {
-			// It may be readable although it cannot be listed.
+			// The user may have permission to get this Lease without permission to list Leases.
 			if l, err := api.Leases(expectedLock.Namespace).Get(ctx, expectedLock.Name, metav1.GetOptions{}); err == nil {
 				recordLock(l)
 			}
@@ -59,7 +60,7 @@ func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.Lease
 	c.locksSearched = true
 }
 
-// Locks returns the known Leases that a coordinator of this project held as its lock at that time, in order.
+// Locks returns the known Leases that a coordinator of this project holds as its lock at the given time, sorted by namespace and name.
 func (c *Cluster) Locks(now time.Time) []*coordinationv1.Lease {
 	locks := map[types.NamespacedName]*coordinationv1.Lease{}
 	for _, l := range slices.AppendSeq(slices.Clone(c.locks), maps.Values(c.leases)) {
@@ -74,8 +75,8 @@ func (c *Cluster) Locks(now time.Time) []*coordinationv1.Lease {
 	return ordered
 }
 
-// NoCoordinator reports whether FetchLocks has made certain that no coordinator of this project held a lock when the cluster was
-// fetched. That takes the permission to list the Leases of all namespaces.
+// NoCoordinator reports whether FetchLocks has established that no coordinator of this project held a lock when the cluster was fetched.
+// That requires permission to list the Leases of all namespaces.
 func (c *Cluster) NoCoordinator() bool { return c.locksSearched && len(c.Locks(c.fetched)) == 0 }
 
 func heldByCoordinator(l *coordinationv1.Lease, now time.Time) bool {

@@ -30,11 +30,12 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Coordinator is what is known of the active coordinator, besides the settings by which it ranks candidates.
+// Coordinator describes how the active coordinator runs, apart from the settings by which it ranks candidates.
 type Coordinator struct {
-	// Recorded is set if its lock says how it runs. WatchesPods and DryRun mean nothing otherwise.
+	// Recorded is true if the coordinator has recorded its mode in its lock. WatchesPods and DryRun are valid only in that case.
 	Recorded, WatchesPods, DryRun bool
-	// Assumed says, for people, why the settings in use may not be the coordinator's; "" if nothing suggests that.
+	// Assumed is a human-readable message that says why the settings in use may differ from the coordinator's settings. It is "" if nothing
+	// suggests that they differ.
 	Assumed string
 }
 
@@ -48,7 +49,8 @@ const (
 	WatchesNoPods
 )
 
-// seesCordons reports whether the coordinator is known to watch Nodes. Without its own word, the installation of config/pods counts.
+// seesCordons reports whether the coordinator is known to watch Nodes. If its lock does not record that, seesCordons reports whether
+// config/pods is installed.
 func (c *Cluster) seesCordons() bool {
 	if c.Coordinator.Recorded {
 		return c.Coordinator.WatchesPods
@@ -56,7 +58,8 @@ func (c *Cluster) seesCordons() bool {
 	return c.hasBinding
 }
 
-// podWatch goes by the coordinator's lock, or else by what only a coordinator with or without Pods writes.
+// podWatch finds out whether the coordinator watches the Pods of a lease. It uses the coordinator's lock, or else infers the answer from
+// the LeasePolicy's status, the Lease, and the installed binding.
 func (c *Cluster) podWatch(key types.NamespacedName) PodWatch {
 	leaseStatus := c.statusOf(key)
 	lease := c.leases[key]
@@ -73,7 +76,7 @@ func (c *Cluster) podWatch(key types.NamespacedName) PodWatch {
 	return MayWatchPods
 }
 
-// whyNoPods says why the coordinator does not know the Pods of an adopted lease; "" if nothing suggests that.
+// whyNoPods returns why the coordinator does not know the Pods of an adopted lease, or "" if nothing suggests such a problem.
 func (c *Cluster) whyNoPods(key types.NamespacedName) string {
 	switch leaseStatus := c.statusOf(key); {
 	case leaseStatus.Reason == v1alpha1.PolicyPodsNotWatched && status.WhyOnlyObserved(leaseStatus) != "":
@@ -84,8 +87,8 @@ func (c *Cluster) whyNoPods(key types.NamespacedName) string {
 	return ""
 }
 
-// statusOf returns what the coordinator says of a lease in the status of its LeasePolicy. It is zero unless the status is about the
-// policy as it is now.
+// statusOf returns the lease's entry in the status of its LeasePolicy. It returns the zero value if there is no entry, or if the status is
+// for an older generation of the policy.
 func (c *Cluster) statusOf(key types.NamespacedName) v1alpha1.LeaseStatus {
 	effectivePolicy := c.PolicyIndex().For(key)
 	if effectivePolicy == nil {
@@ -99,7 +102,7 @@ func (c *Cluster) statusOf(key types.NamespacedName) v1alpha1.LeaseStatus {
 	return p.Status.Leases[i]
 }
 
-// strategyOnLease returns the strategy that a coordinator used when it last wrote the Lease; "" if none has.
+// strategyOnLease returns the strategy that a coordinator used when it last wrote the Lease, or "" if no coordinator has written it.
 func strategyOnLease(l *coordinationv1.Lease) coordinationv1.CoordinatedLeaseStrategy {
 	if l == nil {
 		return ""
@@ -107,8 +110,9 @@ func strategyOnLease(l *coordinationv1.Lease) coordinationv1.CoordinatedLeaseStr
 	return cmp.Or(ptr.Deref(l.Spec.Strategy, ""), coordinationv1.CoordinatedLeaseStrategy(l.Annotations[v1alpha1.StrategyAnnotation]))
 }
 
-// recordedStrategies returns the strategies that the coordinator has recorded, where the assumed settings lead to another. A held Lease
-// is not written for a change of strategy, so what the operator has visibly set counts for more than the Lease, but not than a status.
+// recordedStrategies returns the strategy that the coordinator recorded, for each lease for which the assumed settings give a different
+// strategy. The LeasePolicy's status takes precedence, then a strategy that the operator has visibly set, and then the Lease. The Lease
+// comes last because the coordinator does not rewrite a held Lease when the strategy changes.
 func (v *View) recordedStrategies() map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy {
 	strategies := map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy{}
 	for _, key := range v.Coordinated() {
@@ -124,13 +128,15 @@ func (v *View) recordedStrategies() map[types.NamespacedName]coordinationv1.Coor
 	return strategies
 }
 
-// statusOfCurrentTerm returns the status of a lease if that says whether its present leader has fast failover.
+// statusOfCurrentTerm returns the lease's entry in the LeasePolicy's status. found is true if the entry says whether the current leader has
+// fast failover.
 func (v *View) statusOfCurrentTerm(explanation *election.Explanation) (leaseStatus v1alpha1.LeaseStatus, found bool) {
 	leaseStatus = v.cluster.statusOf(explanation.Key)
 	return leaseStatus, leaseStatus.Leader != "" && leaseStatus.Leader == explanation.Leader() && (leaseStatus.FastFailover || leaseStatus.FastFailoverReason != "")
 }
 
-// failover prefers the coordinator's word to what the Pods suggest. Only the coordinator remembers its doubts about a term.
+// failover returns whether a crash of the leader would be detected from its Pod. It prefers the status that the coordinator wrote to what
+// the Pods suggest, because only the coordinator remembers its reasons to distrust a Pod's status during a term.
 func (v *View) failover(explanation *election.Explanation) podinfo.Outlook {
 	outlook := explanation.Failover
 	switch leaseStatus, found := v.statusOfCurrentTerm(explanation); {
@@ -148,7 +154,8 @@ func (v *View) failover(explanation *election.Explanation) podinfo.Outlook {
 	return outlook
 }
 
-// FailoverRecorded reports whether x.Failover is the coordinator's word, so that it holds although the Pods were not read.
+// FailoverRecorded reports whether explanation.Failover comes from what the coordinator recorded. If so, it is valid even if the Pods were
+// not read.
 func (v *View) FailoverRecorded(explanation *election.Explanation) bool {
 	_, found := v.statusOfCurrentTerm(explanation)
 	return found || v.Coordinator.DryRun || v.PodWatch(explanation.Key) == WatchesNoPods
@@ -157,7 +164,7 @@ func (v *View) FailoverRecorded(explanation *election.Explanation) bool {
 // PodWatch says whether the coordinator watches the Pods of the lease.
 func (v *View) PodWatch(key types.NamespacedName) PodWatch { return v.cluster.podWatch(key) }
 
-// ProofOfExit returns what the exit of a leader is known to prove to the coordinator.
+// ProofOfExit returns the proof of death that the coordinator is known to get when the lease's leader exits.
 func (v *View) ProofOfExit(key types.NamespacedName) protocol.Proof {
 	if outlook := v.Explain(key).Failover; outlook.Fast() && v.PodWatch(key) == WatchesPods {
 		return outlook.Proof
@@ -165,7 +172,8 @@ func (v *View) ProofOfExit(key types.NamespacedName) protocol.Proof {
 	return protocol.Unproven
 }
 
-// StrategyUnknown says, for people, that the coordinator ranks by a strategy that this program does not have; "" if it does not.
+// StrategyUnknown returns a human-readable message if the coordinator ranks the lease's candidates by a strategy that this program does not
+// have. Otherwise it returns "".
 func (v *View) StrategyUnknown(key types.NamespacedName) string {
 	if name := v.Settings.Recorded[key]; name != "" && v.Explain(key).Decision.Reason == election.ReasonForeignStrategy {
 		return fmt.Sprintf("the coordinator uses strategy %s, whose definition was not read; pass its configuration file with --config", name)
@@ -173,7 +181,8 @@ func (v *View) StrategyUnknown(key types.NamespacedName) string {
 	return ""
 }
 
-// Assumptions says, for people, where the explanation of a lease may differ from the coordinator's own.
+// Assumptions returns a human-readable message for each assumption by which this explanation of a lease may differ from the coordinator's
+// own explanation.
 func (v *View) Assumptions(explanation *election.Explanation) (assumptions []string) {
 	if cause := v.Coordinator.Assumed; cause != "" {
 		assumptions = append(assumptions, cause)
@@ -184,7 +193,7 @@ func (v *View) Assumptions(explanation *election.Explanation) (assumptions []str
 	if explanation.Adoption != nil && v.PodWatch(explanation.Key) == MayWatchPods {
 		assumptions = append(assumptions, "assuming that the coordinator watches Pods, although it has not marked the Lease as adopted")
 	}
-	// Gaps says the same of a dump.
+	// For a dump, Gaps reports the missing Nodes instead.
 	c := v.cluster
 	cordonsApply := c.podWatch(explanation.Key) == WatchesPods && len(explanation.Ranking) > 0 && !explanation.Resolved.IgnoreCordons.Value
 	if cordonsApply && !c.fetched.IsZero() && !c.cordonsRead {

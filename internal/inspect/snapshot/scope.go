@@ -20,9 +20,9 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Scope says which leases a command is about. Only their Pods are read. The zero value is all leases.
+// Scope selects the leases that a command works on. Only the Pods of those leases are read. The zero value selects all leases.
 type Scope struct {
-	// Namespace and Lease each narrow it, unless they are "".
+	// Namespace and Lease restrict the scope to one namespace and to one lease name. An empty value does not restrict it.
 	Namespace, Lease string
 }
 
@@ -31,12 +31,12 @@ func (s Scope) Has(key types.NamespacedName) bool {
 	return (s.Namespace == "" || s.Namespace == key.Namespace) && (s.Lease == "" || s.Lease == key.Name)
 }
 
-// one returns the lease if the scope can have no other.
+// one returns the key of the lease, and true, if the scope names exactly one lease.
 func (s Scope) one() (key types.NamespacedName, ok bool) {
 	return types.NamespacedName{Namespace: s.Namespace, Name: s.Lease}, s.Namespace != "" && s.Lease != ""
 }
 
-// ReachesBeyond reports whether the strategy of a lease in the scope depends on who leads other leases.
+// ReachesBeyond reports whether a lease in the scope has a strategy that depends on the leaders of other leases.
 func (v *View) ReachesBeyond(s Scope) bool {
 	for _, key := range v.Coordinated() {
 		if !s.Has(key) {

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package timeline draws the terms of leases as one HTML file that loads nothing.
+// Package timeline draws the leadership terms of leases as one self-contained HTML file.
 package timeline
 
 import (
@@ -32,30 +32,30 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
-// Term is a term of one of several leases. Programs read it, so fields are only ever added.
+// Term is a leadership term with the name of its lease. Other programs read its JSON form, so fields may only be added.
 type Term struct {
 	// Lease is "namespace/name".
 	Lease string `json:"lease"`
 	v1alpha1.LeaseTerm
-	// Why says why it began, for people, and Current that it has not ended.
+	// Why is the human-readable reason why the term began. Current is true if the term has not ended.
 	Why     string `json:"-"`
 	Current bool   `json:"-"`
-	// Outage says why no term has followed this one, which has ended; "" if one has.
+	// Outage says why the lease has had no leader since this term ended. It is "" if the term is current or has a successor.
 	Outage string `json:"-"`
 }
 
-// bar is a term as the page's script takes it. Times are milliseconds since 1970.
+// bar is one bar of the timeline, in the form that the page's script reads. Times are milliseconds since 1970.
 type bar struct {
 	Lease, Holder, Node, Version, Why string
 	Start, End                        int64
-	// Gap is how long nobody had led; -1 if that is unknown.
+	// Gap is how long the lease had no leader before this term, or -1 if that is unknown.
 	Gap                    int64
 	GapEstimated, EndKnown bool
-	// Outage is set if this is no term, but the time since the last one ended.
+	// Outage is true if the bar shows a period without a leader or without the API server, and not a term.
 	Outage bool `json:",omitempty"`
 }
 
-// uniqueSuffix matches what makes an identity unique, and tells people nothing.
+// uniqueSuffix matches the UUID that makes an identity unique, which is of no use to a human reader.
 var uniqueSuffix = regexp.MustCompile(`[-_][0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b`)
 
 func readableText(text string) string { return console.Clean(uniqueSuffix.ReplaceAllString(text, "")) }
@@ -68,7 +68,7 @@ func holderName(t Term) string {
 	return readableText(cmp.Or(t.Pod, t.Holder))
 }
 
-// row returns the bar as a row of the table, which needs no script.
+// row returns the bar as a row of the HTML table, which is readable without JavaScript.
 func (b bar) row() string {
 	duration := console.Rounded(time.Duration(b.End-b.Start) * time.Millisecond)
 	gap := console.Rounded(time.Duration(b.Gap) * time.Millisecond)
@@ -92,10 +92,10 @@ func (b bar) row() string {
 	return rowTag + strings.Join(cells, "") + "\n"
 }
 
-// apiServerLaneName is the lane above those of the leases. No lease has a name without a namespace.
+// apiServerLaneName labels the lane above the lanes of the leases. It cannot collide with a lease, whose label is "namespace/name".
 const apiServerLaneName = "API server"
 
-// apiServerOutages returns one bar for each outage that any of the leaders has met.
+// apiServerOutages returns one bar for each API server outage that interrupted the renewals of any leader.
 func apiServerOutages(terms []Term) []bar {
 	var gaps []bar
 	for _, t := range terms {
@@ -112,7 +112,7 @@ func apiServerOutages(terms []Term) []bar {
 	outages := make([]bar, 0, len(terms))
 	for _, b := range gaps {
 		if last := len(outages) - 1; last >= 0 && b.Start < outages[last].End {
-			// The outage lies within every gap.
+			// Overlapping gaps have the same outage as their cause, so the outage lies within their intersection.
 			outages[last].Start, outages[last].End = b.Start, min(b.End, outages[last].End)
 		} else {
 			outages = append(outages, b)
@@ -124,7 +124,7 @@ func apiServerOutages(terms []Term) []bar {
 //go:embed timeline.html
 var pageTemplate string
 
-// Write draws terms, given in any order. Those without a start are left out.
+// Write writes the HTML page for the terms, which may be in any order. It omits terms that have no start time.
 func Write(w io.Writer, terms []Term, now time.Time) error {
 	terms = slices.DeleteFunc(slices.Clone(terms), func(t Term) bool { return t.Acquired.IsZero() })
 	slices.SortStableFunc(terms, func(a, b Term) int { return cmp.Or(cmp.Compare(a.Lease, b.Lease), a.Acquired.Compare(b.Acquired.Time)) })
@@ -155,7 +155,7 @@ func Write(w io.Writer, terms []Term, now time.Time) error {
 	for _, b := range bars {
 		rows.WriteString(b.row())
 	}
-	// Marshal escapes <, > and &, so no text can end the script.
+	// Marshal escapes <, > and &, so no user text can close the script element.
 	data, err := json.Marshal(bars)
 	if err == nil {
 		_, err = strings.NewReplacer("{{terms}}", string(data), "{{rows}}", rows.String()).WriteString(w, pageTemplate)

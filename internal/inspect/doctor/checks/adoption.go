@@ -89,7 +89,7 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	case c.podsUnknown != "":
 		f.unchecked(c.about(), c.podsUnknown)
 	case c.rivalWorkloads() != "":
-		// The check of shared leases has the remedy.
+		// The check for shared leases reports this case, with its remedy.
 	case c.explanation.MissesHolder && x.holderHasLeft(c):
 	case c.explanation.MissesHolder:
 		f.add(adoptedOnlyObserved, c.about(), c.explanation.ObservedOnly+"; check the selector in the LeasePolicy or in the Lease's annotation")
@@ -104,12 +104,13 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	}
 }
 
-// holderHasLeft tells a holder whose Pod is gone, and whose claim remains, from one that the selector misses.
+// holderHasLeft reports whether the holder's Pod has terminated and left its claim behind. It returns false if the holder still runs, and
+// the selector merely does not match its Pod.
 func (x *examination) holderHasLeft(c *contest) bool {
 	if c.strayPod != nil {
 		return HasLeft(c.strayPod)
 	}
-	// The coordinator has seen whether the holder renewed after its Pod had gone.
+	// A ready LeasePolicy means that the coordinator has seen no renewal by the holder since the holder's Pod disappeared.
 	appliedPolicy := c.explanation.Resolved.Policy
 	policyIsReady := appliedPolicy != nil && slices.ContainsFunc(x.LeasePolicies.List, func(p *v1alpha1.LeasePolicy) bool {
 		ready := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.LeasePolicyReady)
@@ -119,7 +120,8 @@ func (x *examination) holderHasLeft(c *contest) bool {
 	return policyIsReady || !x.renews(c.lease)
 }
 
-// checkAdoptionEvidence finds the adoptions that adopt would refuse. An earlier release chose Pods by similar names, and never named a container.
+// checkAdoptionEvidence reports an adoption that the adopt command would now refuse. An earlier release chose Pods by similar names, and
+// never named a container.
 func checkAdoptionEvidence(c *contest, f *findings) {
 	pod := c.holderPod
 	explanation := c.explanation
@@ -133,7 +135,7 @@ func checkAdoptionEvidence(c *contest, f *findings) {
 	}
 }
 
-// checkGuessedContainer finds the containers that an earlier adopt may have named for their flag alone.
+// checkGuessedContainer reports a container that an earlier release of adopt may have chosen only because it has a leader election flag.
 func checkGuessedContainer(c *contest, f *findings) {
 	container := c.explanation.Adoption.Container
 	if i := slices.IndexFunc(c.pods, func(pod *corev1.Pod) bool { return podinfo.OnlyFlagSuggests(pod, c.key.Name, container) }); i >= 0 {

@@ -50,9 +50,11 @@ var certificateChecks = []Check{
 }
 
 const (
-	// warningValidity is how long a warning about a certificate counts. A coordinator that runs repeats it every ten minutes.
+	// warningValidity is how long a warning event about a certificate stays relevant. A running coordinator repeats the event every ten
+	// minutes.
 	warningValidity = 30 * time.Minute
-	// staticPodUnreadyThreshold is longer than the restart of a node or of its kube-apiserver takes.
+	// staticPodUnreadyThreshold is how long a static Pod may be unready before doctor warns. It exceeds a restart of the node or its
+	// kube-apiserver.
 	staticPodUnreadyThreshold = 10 * time.Minute
 )
 
@@ -85,7 +87,7 @@ func checkCertificates(exam *examination, f *findings) {
 	}
 }
 
-// latestCertificateEvents returns each coordinator's last event about its certificate, in the order of their names.
+// latestCertificateEvents returns each coordinator's last event about its certificate, sorted by the coordinator's name.
 func latestCertificateEvents(events []Event) []Event {
 	latest := map[string]Event{}
 	for _, e := range events {

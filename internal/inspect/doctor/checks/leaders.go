@@ -71,7 +71,8 @@ func checkLeaders(exam *examination, f *findings) {
 	eachContest((*examination).checkLeader)(exam, f)
 }
 
-// checkLeaseWithoutCandidates says nothing of an idle lease, since every workload that was ever removed has left one behind.
+// checkLeaseWithoutCandidates checks a lease whose candidates are all gone. It does not report an idle lease, because every workload that
+// was ever removed has left its Lease behind.
 func (x *examination) checkLeaseWithoutCandidates(c *contest, f *findings) {
 	isHeld := c.claim.Holder != "" && x.Now.Before(c.claim.End())
 	if demand := x.replicaDemandFor(c); c.coordinable() && !isHeld && !x.competesElsewhere(c, demand) {
@@ -79,7 +80,8 @@ func (x *examination) checkLeaseWithoutCandidates(c *contest, f *findings) {
 	}
 }
 
-// checkReplicaDemand judges a lease that has neither a leader nor a candidate. It adds no finding if the lease is idle.
+// checkReplicaDemand reports a lease that has neither a leader nor a candidate although a workload wants a replica. If no workload wants a
+// replica, it adds no finding and returns true.
 func (x *examination) checkReplicaDemand(c *contest, demand replicaDemand, f *findings) (idle bool) {
 	if demand.description == "" {
 		readFailure := cmp.Or(c.podReadFailure(), x.Workloads[c.podNamespace()].Unknown)
@@ -103,7 +105,7 @@ func (x *examination) checkReplicaDemand(c *contest, demand replicaDemand, f *fi
 
 const crashLoopMessage = "every replica is in a crash loop"
 
-// isInTransition reports whether a Pod is stopping within its grace period, is starting, or has had no time to register yet.
+// isInTransition reports whether a Pod is stopping within its grace period, is starting, or has had no time to register as a candidate.
 func (x *examination) isInTransition(pod *corev1.Pod) bool {
 	if pod.DeletionTimestamp != nil {
 		return x.Now.Before(pod.DeletionTimestamp.Time)
@@ -142,7 +144,7 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 		return
 	}
 	outcome, message := x.classifyVacancy(c)
-	// A replica that has started, and does not take the lease, is not excused by another that is starting.
+	// A starting Pod explains the vacancy only if no other replica has already started and failed to take the lease.
 	if startingIndex >= 0 && !slices.ContainsFunc(c.pods, func(pod *corev1.Pod) bool { return !HasLeft(pod) && !x.isStarting(pod) }) {
 		outcome = leaseElecting
 		message = "Pod " + c.pods[startingIndex].Name + " is starting"
@@ -154,9 +156,11 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; waiting: %s", message, plural(c.live(), "candidate")))
 }
 
-// classifyVacancy says whether a lease has had no leader for longer than an election takes, and since when.
+// classifyVacancy returns leaseVacant if a lease has had no leader for longer than an election takes, and leaseElecting otherwise. The
+// message says when the vacancy began.
 func (x *examination) classifyVacancy(c *contest) (outcome *Outcome, message string) {
-	// An election, and its appointee's time to take up. Plain electors need two polls, which are at most half of their lease duration.
+	// Allow time for an election, and for the appointed candidate to take over. Plain election needs two polls, which take at most half of the
+	// lease duration.
 	tolerance := x.Settings.ElectionDuration + election.MaxTakeUp
 	if c.adopted() || c.live() == 0 {
 		tolerance = max(2*x.Settings.ElectionDuration, c.holderDuration/2)
@@ -166,7 +170,7 @@ func (x *examination) classifyVacancy(c *contest) (outcome *Outcome, message str
 		vacantSince = c.explanation.VacantSince()
 		message = "it became vacant"
 	}
-	// A plain elector waits out any claim that it finds, however old that is.
+	// In plain election, a replica waits a full lease duration after it first sees a holder, however old the last renewal is.
 	var claimWait time.Duration
 	if c.adopted() && c.claim.Holder != "" {
 		claimWait = c.claim.Duration
@@ -188,7 +192,7 @@ func (x *examination) classifyVacancy(c *contest) (outcome *Outcome, message str
 	}
 }
 
-// firstCandidateTime returns since when one of the present candidates could have led; zero if there is none.
+// firstCandidateTime returns the earliest time at which one of the current candidates could have led, or zero if there is no candidate.
 func (x *examination) firstCandidateTime(c *contest) time.Time {
 	var times []time.Time
 	for _, s := range c.standings {
@@ -207,27 +211,27 @@ func (x *examination) firstCandidateTime(c *contest) time.Time {
 	return slices.MinFunc(times, time.Time.Compare)
 }
 
-// hasNoReplicas reports whether no replica competes for the lease. A last Pod may still be stopping.
+// hasNoReplicas reports whether no replica competes for the lease. The last Pod may still be stopping.
 func (x *examination) hasNoReplicas(c *contest) bool {
-	// A registered leader that renews is there, whatever has become of its LeaseCandidate.
+	// A registered leader that renews the Lease counts as a replica, even if its LeaseCandidate is gone.
 	return (c.adopted() || !x.renews(c.lease)) && !slices.ContainsFunc(c.standings, func(s election.Standing) bool { return !x.isGone(c, s) })
 }
 
-// isGone reports whether a candidate is only what a replica has left behind, or is no replica.
+// isGone reports whether a candidate is the leftover of a stopped replica, or is a Pod that is not a replica at all.
 func (x *examination) isGone(c *contest, s election.Standing) bool {
 	if c.adopted() {
 		return slices.ContainsFunc(c.pods, func(pod *corev1.Pod) bool {
-			// A hook or a copy for debugging may have the labels of the replicas.
+			// A one-off Pod, such as a Helm hook or a copy for debugging, may have the same labels as the replicas.
 			return pod.Name == s.Name && (HasLeft(pod) || s.Pod.OneOff && !hasFailed(pod) && !x.isStarting(pod))
 		})
 	}
-	// A candidate that is barred, or has expired, has no state that says whether it answers.
+	// Check the timestamps too, because the State of a barred or expired candidate does not say whether it answers pings.
 	pingUnanswered := s.PingTime.After(s.Renewed) && x.Now.Sub(s.PingTime) > x.Settings.ElectionDuration
 	isSilent := s.State == election.StateSuspect || pingUnanswered || x.Now.Sub(s.Renewed) > x.Settings.CandidateTTL
 	return isSilent && !slices.ContainsFunc(c.candidates, func(candidate Candidate) bool { return candidate.Name == s.Name && candidate.HasPod })
 }
 
-// podReadFailure says why the Pods behind a lease could not be read; "" if they could.
+// podReadFailure returns why the Pods of the lease's candidates could not be read, or "" if they were read.
 func (c *contest) podReadFailure() string {
 	readFailure := c.podsUnknown
 	for _, candidate := range c.candidates {
@@ -236,12 +240,12 @@ func (c *contest) podReadFailure() string {
 	return readFailure
 }
 
-// HasLeft reports whether a Pod is being deleted, or has run to its end.
+// HasLeft reports whether a Pod is being deleted, or has succeeded or failed.
 func HasLeft(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
 }
 
-// isStarting reports whether a new Pod is on its way up, and nothing has gone wrong so far.
+// isStarting reports whether a recently created Pod is not running and ready yet, and has not failed so far.
 func (x *examination) isStarting(pod *corev1.Pod) bool {
 	isRunning := slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return s.State.Running != nil })
 	isUnready := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
@@ -250,7 +254,7 @@ func (x *examination) isStarting(pod *corev1.Pod) bool {
 	return (!isRunning || isUnready) && !HasLeft(pod) && !hasFailed(pod) && x.Now.Sub(pod.CreationTimestamp.Time) < longestStart
 }
 
-// hasFailed reports whether a container has exited, or cannot be started.
+// hasFailed reports whether one of the Pod's containers has restarted, has exited with an error, or cannot be started.
 func hasFailed(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
 		cannotStart := s.State.Waiting != nil && !slices.Contains([]string{"", "ContainerCreating", "PodInitializing"}, s.State.Waiting.Reason)

@@ -26,18 +26,19 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Fence is a policy of coordinator fencing-policy that a binding enforces.
+// Fence describes an admission policy that the command "coordinator fencing-policy" generated, and that a binding enforces for a Lease.
 type Fence struct {
 	Policy      string
 	Lease       types.NamespacedName
 	Recognition Recognition
-	// Namespace is that of the application's service account. Its Pods are read only if the holder is recognized by name.
+	// Namespace is the namespace of the application's service account. Pods lists the Pods of that namespace, and is read only if the policy
+	// recognizes the holder by name. PodsUnknown says why the Pods could not be read.
 	Namespace   string
 	Pods        []PodPlacement
 	PodsUnknown string
 }
 
-// PodPlacement is what the token of a service account says about its Pod.
+// PodPlacement is the name of a Pod and of its node, as a service account token states them.
 type PodPlacement struct{ Name, Node string }
 
 // Recognition is how a fencing policy recognizes the leader.
@@ -46,9 +47,9 @@ type Recognition int
 const (
 	// ByToken compares the fencing tokens of the object and the Lease.
 	ByToken Recognition = iota
-	// ByUID needs the Pod that the holder has recorded. Earlier releases generated this.
+	// ByUID compares the writer's Pod UID with the UID that the holder recorded in the Lease. Earlier releases generated such policies.
 	ByUID
-	// ByUIDOrName also recognizes a plain elector, by its identity.
+	// ByUIDOrName is like ByUID, and also recognizes a holder that uses plain election, by the Pod or node name in its identity.
 	ByUIDOrName
 )
 
@@ -79,7 +80,8 @@ func checkLockouts(exam *examination, f *findings) {
 
 func (x *examination) renews(l *coordinationv1.Lease) bool { return Renews(l, x.Now) }
 
-// Renews reports whether a leader has renewed the Lease lately. A holder whose Pod is gone stays on the Lease for its whole duration.
+// Renews reports whether a leader has renewed the Lease within the last half of the lease duration. The holder field is not enough to tell,
+// because a holder whose Pod is gone stays in the Lease until the Lease expires.
 func Renews(l *coordinationv1.Lease, now time.Time) bool {
 	if l == nil {
 		return false
@@ -88,7 +90,7 @@ func Renews(l *coordinationv1.Lease, now time.Time) bool {
 	return lease.Renewal() && now.Sub(lease.Renewed.MicroTime().Time) <= lease.Duration/2
 }
 
-// lockoutCause returns why the policy refuses the Lease's holder; "" if it does not.
+// lockoutCause returns why the policy refuses the writes of the Lease's holder, or "" if the policy admits them.
 func (fence Fence) lockoutCause(l *coordinationv1.Lease) string {
 	lease := protocol.Read(l)
 	fencedByName := podinfo.FencedByName(l)

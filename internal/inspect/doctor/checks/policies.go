@@ -24,7 +24,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// maxStatusDelay is how long a coordinator may take to report on a new policy: it may have to list Pods first.
+// maxStatusDelay is how long a coordinator may take to write the status of a new LeasePolicy. The coordinator may have to list Pods first.
 const maxStatusDelay = 15 * time.Second
 
 var (
@@ -48,7 +48,7 @@ var (
 	}
 )
 
-// checkLeasePolicies repeats the coordinator's own verdict, so that doctor and kubectl never disagree.
+// checkLeasePolicies reports the Ready condition that the coordinator wrote to each LeasePolicy, so that doctor and kubectl never disagree.
 func checkLeasePolicies(exam *examination, f *findings) {
 	if exam.LeasePolicies.Unknown != "" {
 		f.unchecked(cluster, exam.LeasePolicies.Unknown)

@@ -30,7 +30,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
-// Routes are the objects by which traffic reaches leaders.
+// Routes holds the objects that route traffic to leaders. Unknown says why they could not be read.
 type Routes struct {
 	Unknown  string
 	Services []*corev1.Service
@@ -119,7 +119,7 @@ func routesToLeader(s *discoveryv1.EndpointSlice) bool {
 
 func checkEndpointSlices(f *findings, service object, ports []corev1.ServicePort, endpointSlices []*discoveryv1.EndpointSlice) {
 	for _, s := range endpointSlices {
-		// A token is a revision from before it was written.
+		// A fencing token is a resourceVersion from before the token was written, so it cannot exceed the slice's own resourceVersion.
 		token := s.Annotations[v1alpha1.FencingTokenAnnotation]
 		if comparison, err := resourceversion.CompareResourceVersion(token, s.ResourceVersion); err == nil && comparison > 0 {
 			f.add(routeForeignToken, object{"EndpointSlice", s.Namespace, s.Name}, fmt.Sprintf("has fencing token %s at revision %s", token, s.ResourceVersion))
@@ -141,7 +141,8 @@ func checkEndpointSlices(f *findings, service object, ports []corev1.ServicePort
 	}
 }
 
-// checkLeaderLabels knows a leader's label by the annotation of the same name, which has the lease and its token.
+// checkLeaderLabels reports Pods that have the leader's label but do not lead. It recognizes that label by an annotation with the same key,
+// whose value is the lease and its fencing token.
 func checkLeaderLabels(exam *examination, f *findings) {
 	currentTerms := map[string]bool{}
 	for _, l := range exam.Leases.List {

@@ -31,7 +31,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Workloads are those of one namespace, with all its Pods.
+// Workloads holds the workloads and all Pods of one namespace. Unknown says why they could not be read.
 type Workloads struct {
 	Unknown string
 	List    []Workload
@@ -41,12 +41,13 @@ type Workloads struct {
 // Workload is a Deployment, a StatefulSet, a DaemonSet, or a ReplicaSet that belongs to no Deployment.
 type Workload struct {
 	Kind, Name string
-	// Replicas is how many Pods it wants.
+	// Replicas is the desired number of Pods.
 	Replicas int
 	Template corev1.PodTemplateSpec
 }
 
-// NamespacesWithStaleLeases returns the namespaces whose Workloads the checks need: those of the coordinated leases that nobody renews.
+// NamespacesWithStaleLeases returns the namespaces whose Workloads the checks need: the namespaces of the Pods of coordinated leases that
+// no leader renews.
 func (f *Facts) NamespacesWithStaleLeases() (namespaces []string) {
 	exam := newExamination(f)
 	for _, c := range slices.Concat(exam.contests, exam.deserted) {
@@ -58,7 +59,7 @@ func (f *Facts) NamespacesWithStaleLeases() (namespaces []string) {
 	return slices.Compact(namespaces)
 }
 
-// wasCoordinated reports whether a coordinator or a registered candidate has left its mark on a Lease.
+// wasCoordinated reports whether a Lease has a field or annotation that only a coordinator or a registered candidate writes.
 func wasCoordinated(l *coordinationv1.Lease) bool {
 	lease := protocol.Read(l)
 	_, hasLastChange := protocol.LastChange(l)
@@ -72,16 +73,16 @@ func (c *contest) podNamespace() string {
 	return c.key.Namespace
 }
 
-// replicaDemand is what is meant to lead a lease.
+// replicaDemand describes the replicas that are supposed to compete for a lease.
 type replicaDemand struct {
-	// description says, for people, what asks for a replica; "" if nothing does.
+	// description is a human-readable text that names what wants a replica, such as a Deployment. It is "" if nothing wants a replica.
 	description string
 	// pods are the replicas that exist, whether or not they are candidates.
 	pods []*corev1.Pod
 }
 
-// replicaDemandFor finds the workload of a lease. Nothing records it, so it is told by the selector of an adopted lease, by the names of the
-// last replicas, or by a command that names the lease.
+// replicaDemandFor finds the workloads that want a replica for a lease. No object records this link, so it is inferred from the selector of
+// an adopted lease, from the names of the last replicas, or from a command line that names the lease.
 func (x *examination) replicaDemandFor(c *contest) (demand replicaDemand) {
 	workloads := x.Workloads[c.podNamespace()]
 	replicaNames := x.knownReplicaNames(c)
@@ -94,7 +95,7 @@ func (x *examination) replicaDemandFor(c *contest) (demand replicaDemand) {
 	}
 	isControlPlaneLease := ledger.ControlPlanePods(c.key) != nil
 	if isControlPlaneLease {
-		// The manifests of static Pods cannot be read, and no cluster does without these.
+		// The manifests of static Pods cannot be read through the API, but every cluster needs these components.
 		demand.description = "the cluster needs a " + c.key.Name
 	}
 	for _, pod := range workloads.Pods {
@@ -119,11 +120,11 @@ func (c *contest) selectsLabels(podLabels labels.Set) bool {
 	return err == nil && selector.Matches(podLabels)
 }
 
-// knownReplicaNames returns what may be the names of the Pods of a lease's candidates and last leaders.
+// knownReplicaNames returns the possible Pod names of a lease's candidates and most recent leaders.
 func (x *examination) knownReplicaNames(c *contest) []string {
 	lease := protocol.Read(c.lease)
 	identities := append(names(c.candidates), lease.Holder, lease.Revoked)
-	// The annotation begins with the holder and its Pod, and may outlast the term.
+	// The holder Pod annotation begins with the holder's identity and its Pod's name, and may outlast the holder's term.
 	if words := strings.Fields(lease.HolderPod); len(words) > 1 {
 		identities = append(identities, words[1])
 	}
@@ -140,15 +141,15 @@ func (x *examination) knownReplicaNames(c *contest) []string {
 	return identities
 }
 
-// processSuffix matches what electors append to the name of their host.
+// processSuffix matches the unique suffix that leader election libraries append to the host name to form an identity.
 var processSuffix = regexp.MustCompile(`(_.*|-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})$`)
 
 func podOfIdentity(identity string) string { return processSuffix.ReplaceAllString(identity, "") }
 
-// generatedChar is a character of a hash or a random suffix in the name of a Pod.
+// generatedChar matches one character of a hash or a random suffix in the name of a Pod.
 const generatedChar = `[bcdfghjklmnpqrstvwxz2456789]`
 
-// podSuffixes match what each kind of workload appends to its name and a dash, to name a Pod.
+// podSuffixes has, for each kind of workload, the pattern of what follows "<workload name>-" in the names of its Pods.
 var podSuffixes = map[string]*regexp.Regexp{
 	"Deployment":  regexp.MustCompile(`^` + generatedChar + `{1,10}-` + generatedChar + `{5}$`),
 	"ReplicaSet":  regexp.MustCompile(`^` + generatedChar + `{5}$`),
@@ -156,19 +157,19 @@ var podSuffixes = map[string]*regexp.Regexp{
 	"StatefulSet": regexp.MustCompile(`^[0-9]+$`),
 }
 
-// truncatedSuffix matches what is left of the suffix in a name that the API server has shortened.
+// truncatedSuffix matches what is left of the suffix in a Pod name that the API server has shortened.
 var truncatedSuffix = regexp.MustCompile(`^` + generatedChar + `{5,15}$`)
 
-// couldOwnPod reports whether the workload gives its Pods couldOwnPod like this one.
+// couldOwnPod reports whether the Pod's name has the form that the workload gives to its Pods.
 func (w Workload) couldOwnPod(podName string) bool {
-	// The API server keeps this much of metadata.generateName, and appends five characters.
+	// The API server keeps at most 58 characters of metadata.generateName, and appends five random characters.
 	const longestPrefix, longestName = 58, 63
 	prefix := w.Name + "-"
 	suffix, found := strings.CutPrefix(podName, prefix[:min(len(prefix), longestPrefix)])
 	return found && (podSuffixes[w.Kind].MatchString(suffix) || len(podName) == longestName && truncatedSuffix.MatchString(suffix))
 }
 
-// campaignsFor reports whether the workload runs the wrapper or the sidecar for that lease.
+// campaignsFor reports whether a container of the workload names the lease in --election, as the wrapper and the sidecar do.
 func (w Workload) campaignsFor(lease types.NamespacedName) bool {
 	return slices.ContainsFunc(slices.Concat(w.Template.Spec.InitContainers, w.Template.Spec.Containers), func(c corev1.Container) bool {
 		words := strings.Fields(strings.ReplaceAll(podinfo.CommandLine(c), "=", " "))
@@ -177,7 +178,8 @@ func (w Workload) campaignsFor(lease types.NamespacedName) bool {
 	})
 }
 
-// competesElsewhere reports whether one of the replicas is a candidate for another lease. Its program runs then, and has given this one up.
+// competesElsewhere reports whether one of the replicas is a candidate for another lease. In that case the application is running, and no
+// longer uses this lease.
 func (x *examination) competesElsewhere(c *contest, demand replicaDemand) bool {
 	return slices.ContainsFunc(x.allCandidates(), func(other Candidate) bool {
 		return other.Namespace == c.key.Namespace && other.LeaseName != c.key.Name &&
@@ -185,7 +187,7 @@ func (x *examination) competesElsewhere(c *contest, demand replicaDemand) bool {
 	})
 }
 
-// allCrashLooping reports whether there are replicas, and each of them waits to be restarted once more.
+// allCrashLooping reports whether at least one Pod remains, and every remaining Pod is in a crash loop.
 func allCrashLooping(pods []*corev1.Pod) bool {
 	remainingPods := slices.DeleteFunc(slices.Clone(pods), HasLeft)
 	return len(remainingPods) > 0 && !slices.ContainsFunc(remainingPods, func(pod *corev1.Pod) bool { return !isCrashLooping(pod) })

@@ -26,24 +26,24 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// SlowWrite is how long a write may take before it is reported.
+// SlowWrite is the duration from which doctor reports a write as slow.
 const SlowWrite = time.Second
 
-// Update is a dry-run update of a Lease, which passes through the same admission as its renewals.
+// Update is the result of a dry-run update of a Lease. A dry run passes through the same admission control as a renewal.
 type Update struct {
 	Lease types.NamespacedName
-	// Took is how long it took, or was waited for, and Failure why it failed; "" if it did not.
+	// Took is how long the request took, or how long doctor waited for it. Failure is the error message, or "" on success.
 	Took    time.Duration
 	Failure string
 }
 
-// Webhooks are the cluster's admission webhooks.
+// Webhooks lists the cluster's admission webhooks. Unknown says why they could not be read.
 type Webhooks struct {
 	Unknown string
 	List    []Webhook
 }
 
-// Webhook is one entry of a configuration of the given kind.
+// Webhook is one entry of a MutatingWebhookConfiguration or ValidatingWebhookConfiguration.
 type Webhook struct {
 	Kind, Configuration, Name string
 	Rules                     []admissionregistrationv1.RuleWithOperations
@@ -80,7 +80,7 @@ func (x *examination) checkWrites(f *findings) {
 	if slowMessage != "" {
 		f.add(writesSlow, cluster, slowMessage+"; "+x.Webhooks.describeLeaseWebhooks())
 	}
-	// The API server has no reason code for this.
+	// Match the message, because the API server has no reason code for a failed webhook call.
 	if i := slices.IndexFunc(failures, func(text string) bool { return strings.Contains(text, "failed calling webhook") }); i >= 0 {
 		f.add(writesFail, cluster, failures[i])
 	} else if failure := cmp.Or(failures...); !hasTiming && slowMessage == "" && failure != "" {
@@ -88,7 +88,7 @@ func (x *examination) checkWrites(f *findings) {
 	}
 }
 
-// SlowWrites describes the dry runs that were slow; "" if writes are not.
+// SlowWrites describes the dry-run writes that were slow. It returns "" if writes are not slow.
 func (f *Facts) SlowWrites() string {
 	if fastest := f.fastestCreate(); fastest >= SlowWrite {
 		return fmt.Sprintf("the fastest of %s took %s or more", plural(len(f.Answers), "write"), seconds(fastest))
@@ -102,7 +102,7 @@ func (f *Facts) SlowWrites() string {
 	return few(slowUpdates)
 }
 
-// fastestCreate returns how long the fastest dry run of a creation took; 0 if all failed at once.
+// fastestCreate returns how long the fastest dry-run creation of a Lease took, or 0 if all of them failed immediately.
 func (f *Facts) fastestCreate() time.Duration {
 	var fastest time.Duration
 	for _, a := range f.Answers {
@@ -113,7 +113,7 @@ func (f *Facts) fastestCreate() time.Duration {
 	return fastest
 }
 
-// describeLeaseWebhooks names the webhooks that cover Leases. It does not evaluate their selectors and conditions.
+// describeLeaseWebhooks names the webhooks whose rules cover Leases. It does not evaluate the webhooks' selectors and match conditions.
 func (w Webhooks) describeLeaseWebhooks() string {
 	var names []string
 	for _, hook := range w.List {

@@ -46,7 +46,7 @@ var workloadKinds = []struct{ kind, resource string }{
 // readWorkloads reads the workloads and Pods that distinguish an idle lease from an outage. Call it after all other facts are read.
 func (g *gatherer) readWorkloads(ctx context.Context) {
 	g.facts.Workloads = map[string]checks.Workloads{}
-	for _, namespace := range g.facts.NamespacesWithStaleLeases() {
+	for _, namespace := range g.facts.NamespacesInDoubt() {
 		g.facts.Workloads[namespace] = g.workloadsIn(ctx, namespace)
 	}
 }

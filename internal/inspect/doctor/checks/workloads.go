@@ -46,9 +46,9 @@ type Workload struct {
 	Template corev1.PodTemplateSpec
 }
 
-// NamespacesWithStaleLeases returns the namespaces whose Workloads the checks need: the namespaces of the Pods of coordinated leases that
+// NamespacesInDoubt returns the namespaces whose Workloads the checks need: the namespaces of the Pods of coordinated leases that
 // no leader renews.
-func (f *Facts) NamespacesWithStaleLeases() (namespaces []string) {
+func (f *Facts) NamespacesInDoubt() (namespaces []string) {
 	exam := newExamination(f)
 	for _, c := range slices.Concat(exam.contests, exam.deserted) {
 		if !exam.renews(c.lease) {

@@ -98,7 +98,7 @@ func TestIdleOnlyIfNoReplicaIsWanted(t *testing.T) {
 			facts := healthy()
 			test.change(facts)
 			facts.Workloads = map[string]Workloads{}
-			for _, namespace := range facts.NamespacesWithStaleLeases() {
+			for _, namespace := range facts.NamespacesInDoubt() {
 				facts.Workloads[namespace] = test.workloads
 			}
 			found := slices.DeleteFunc(Examine(facts), func(f Finding) bool { return f.Check != "leaders" })

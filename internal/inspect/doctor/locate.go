@@ -71,7 +71,8 @@ func Locate(ctx context.Context, clientSet *clients.Set, namespace string) Insta
 		if !strings.HasPrefix(protocol.HolderOf(l), v1alpha1.CoordinatorIdentityPrefix) {
 			return
 		}
-		if heldLeases = append(heldLeases, l); l.Name != v1alpha1.InTreeLockName {
+		heldLeases = append(heldLeases, l)
+		if l.Name != v1alpha1.InTreeLockName {
 			ownLocks = append(ownLocks, l)
 		}
 	}, coordination.Leases("").List, namespace, coordination.Leases(namespace).List)

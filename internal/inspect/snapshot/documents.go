@@ -81,7 +81,8 @@ func yamlDocuments(content []byte) iter.Seq[[]byte] {
 		offset := 0
 		for line := range bytes.Lines(content) {
 			end := offset
-			if offset += len(line); line[0] != '-' || !documentSeparator.Match(line) {
+			offset += len(line)
+			if line[0] != '-' || !documentSeparator.Match(line) {
 				continue
 			}
 			if end > start && !yield(content[start:end]) {
@@ -182,8 +183,8 @@ func cutItems(text []byte) (rest []byte, items []yamlItem) {
 		items = append(items, yamlItem{line: lineNumber, isFlowStyle: isFlowStyle})
 	}
 	for line := range bytes.Lines(text) {
-		lineNumber = lineNumber + 1
-		offset = offset + len(line)
+		lineNumber++
+		offset += len(line)
 		trimmedLine := bytes.TrimRight(line, " \r\n")
 		content := bytes.TrimLeft(trimmedLine, " ")
 		lineIndent := len(trimmedLine) - len(content)

@@ -37,7 +37,10 @@ const DumpCommand = "kubectl get " + dumpKinds + dumpCommandSuffix
 // DumpExample is DumpCommand split into short lines for a command's help text. It redirects the output to dump.yaml.
 const DumpExample = "  kinds=" + dumpKinds + "\n  kubectl get $kinds" + dumpCommandSuffix + " >dump.yaml"
 
-const dumpKinds, dumpCommandSuffix = "leases,leasecandidates,lease-coordinator,pods,nodes", ",validatingadmissionpolicybindings -A -o yaml"
+const (
+	dumpKinds         = "leases,leasecandidates,lease-coordinator,pods,nodes"
+	dumpCommandSuffix = ",validatingadmissionpolicybindings -A -o yaml"
+)
 
 // gapChecks each look for one kind of object that a dump evidently lacks for a lease. Each returns a message with the consequence, or "" if
 // nothing is missing.
@@ -60,7 +63,8 @@ func (v *View) Gaps(keys []types.NamespacedName, settings *policy.Settings) (gap
 			if gap == "" {
 				continue
 			}
-			if leasesByGap[gap] = append(leasesByGap[gap], key); len(leasesByGap[gap]) == 1 {
+			leasesByGap[gap] = append(leasesByGap[gap], key)
+			if len(leasesByGap[gap]) == 1 {
 				gaps = append(gaps, gap)
 			}
 		}

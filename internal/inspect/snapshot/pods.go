@@ -58,7 +58,8 @@ func (c *Cluster) adoption(l *coordinationv1.Lease) (election.Adoption, []*corev
 }
 
 func (c *Cluster) selectPods(namespace string, selection protocol.PodSelection) (adoption election.Adoption, pods []*corev1.Pod) {
-	if adoption.PodSelection = selection; adoption.Selector == "" {
+	adoption.PodSelection = selection
+	if adoption.Selector == "" {
 		return adoption, nil
 	}
 	selector, err := protocol.ParseSelector(adoption.Selector)
@@ -268,5 +269,6 @@ func (c *Cluster) editPod(e Edit) {
 	pods := maps.Clone(c.pods[e.Candidate.Namespace])
 	pod := *pods[e.Candidate.Name]
 	pod.Annotations = e.of(pod.Annotations)
-	pods[pod.Name], c.pods[pod.Namespace] = &pod, pods
+	pods[pod.Name] = &pod
+	c.pods[pod.Namespace] = pods
 }

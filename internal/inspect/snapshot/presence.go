@@ -37,7 +37,8 @@ import (
 // FetchLocks searches for the Leases that coordinators hold as their locks, as far as the user's permissions allow. It first tries the name
 // of expectedLock, which usually avoids listing all Leases.
 func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.LeasesGetter, expectedLock types.NamespacedName) {
-	if c.locksSearched = c.allLeases; c.allLeases {
+	c.locksSearched = c.allLeases
+	if c.allLeases {
 		return
 	}
 	recordLock := func(l *coordinationv1.Lease) {

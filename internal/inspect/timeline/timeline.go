@@ -113,7 +113,8 @@ func apiServerOutages(terms []Term) []bar {
 	for _, b := range gaps {
 		if last := len(outages) - 1; last >= 0 && b.Start < outages[last].End {
 			// Overlapping gaps have the same outage as their cause, so the outage lies within their intersection.
-			outages[last].Start, outages[last].End = b.Start, min(b.End, outages[last].End)
+			outages[last].Start = b.Start
+			outages[last].End = min(b.End, outages[last].End)
 		} else {
 			outages = append(outages, b)
 		}

@@ -165,7 +165,8 @@ func (x *examination) classifyVacancy(c *contest) (outcome *Outcome, message str
 	if c.adopted() || c.live() == 0 {
 		tolerance = max(2*x.Settings.ElectionDuration, c.holderDuration/2)
 	}
-	vacantSince, message := c.claim.End(), fmt.Sprintf("the claim of %s expired", c.claim.Holder)
+	vacantSince := c.claim.End()
+	message = fmt.Sprintf("the claim of %s expired", c.claim.Holder)
 	if c.claim.Holder == "" || c.claim.Holder == v1alpha1.RevokedHolder {
 		vacantSince = c.explanation.VacantSince()
 		message = "it became vacant"
@@ -178,7 +179,7 @@ func (x *examination) classifyVacancy(c *contest) (outcome *Outcome, message str
 	if appearedAt := x.firstCandidateTime(c); appearedAt.Add(claimWait).After(vacantSince) && !appearedAt.IsZero() {
 		vacantSince = appearedAt
 		message = "its first candidate appeared"
-		tolerance = tolerance + claimWait
+		tolerance += claimWait
 	}
 	switch vacantFor := x.Now.Sub(vacantSince); {
 	case vacantSince.IsZero():

@@ -163,7 +163,8 @@ var truncatedSuffix = regexp.MustCompile(`^` + generatedChar + `{5,15}$`)
 // couldOwnPod reports whether the Pod's name has the form that the workload gives to its Pods.
 func (w Workload) couldOwnPod(podName string) bool {
 	// The API server keeps at most 58 characters of metadata.generateName, and appends five random characters.
-	const longestPrefix, longestName = 58, 63
+	const longestPrefix = 58
+	const longestName = longestPrefix + 5
 	prefix := w.Name + "-"
 	suffix, found := strings.CutPrefix(podName, prefix[:min(len(prefix), longestPrefix)])
 	return found && (podSuffixes[w.Kind].MatchString(suffix) || len(podName) == longestName && truncatedSuffix.MatchString(suffix))

@@ -72,7 +72,7 @@ func modifiedDecisions(c *checkedPackage) []finding {
 	var findings []finding
 	for _, file := range c.files {
 		ast.Inspect(file, func(node ast.Node) bool {
-			for _, target := range modifiedBy(node) {
+			for _, target := range c.modifiedBy(node) {
 				field := c.foreignDecisionField(target)
 				if field != "" && !slices.Contains(modifiableFields[c.folder], field) {
 					findings = append(findings, finding{c.where(target), fmt.Sprintf("%s may not modify %s: only the cores decide", c.folder, field)})
@@ -84,8 +84,9 @@ func modifiedDecisions(c *checkedPackage) []finding {
 	return findings
 }
 
-// modifiedBy returns the expressions that a node assigns to, or takes the address of. An element may be nil.
-func modifiedBy(node ast.Node) []ast.Expr {
+// modifiedBy returns the expressions that a node assigns to, or takes the address of. An element may be nil. The address of a
+// struct does not count, because that is the usual way to read a struct without copying it.
+func (c *checkedPackage) modifiedBy(node ast.Node) []ast.Expr {
 	switch node := node.(type) {
 	case *ast.AssignStmt:
 		return node.Lhs
@@ -94,7 +95,7 @@ func modifiedBy(node ast.Node) []ast.Expr {
 	case *ast.RangeStmt:
 		return []ast.Expr{node.Key, node.Value}
 	case *ast.UnaryExpr:
-		if node.Op == token.AND {
+		if _, isStruct := c.info.TypeOf(node.X).Underlying().(*types.Struct); node.Op == token.AND && !isStruct {
 			return []ast.Expr{node.X}
 		}
 	}

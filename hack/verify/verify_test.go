@@ -142,6 +142,7 @@ func TestModifiedDecisions(t *testing.T) {
 		{"increment", shell, "d.TakeUp++", []string{"Decision.TakeUp"}},
 		{"range", shell, "for _, d.Candidate = range d.Pings {}", []string{"Decision.Candidate"}},
 		{"address", shell, "action := &d.Action; *action = election.None", []string{"Decision.Action"}},
+		{"address of a struct", shell, "_ = &d.RevisitAt", nil},
 		{"reading", shell, "m := map[string]bool{}; m[d.Holder] = !d.Drained; for range d.Pings {}", nil},
 		{"whole decision", shell, "x.Decision = *d", nil},
 		{"same name in another type", shell, "x.Strategy = d.Strategy", nil},

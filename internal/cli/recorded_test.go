@@ -101,6 +101,9 @@ func TestCommandsPreferWhatTheCoordinatorRecorded(t *testing.T) {
 		"handoff to a bar":     {savedCluster{standby: "lease-coordinator.dev/ineligible: slow"}, "handoff web", []string{"slow", "'unbar web-2'", "exit code 3"}, nil},
 		"drain to a bar":       {savedCluster{standby: "lease-coordinator.dev/ineligible: slow"}, "drain node-web-1", []string{"slow", "'unbar web-2'", "exit code 3"}, nil},
 
+		"drain to an older version":   {savedCluster{}, "drain node-web-1", []string{"goes back from version 2.0.0 to 1.0.0"}, nil},
+		"drain that ignores versions": {savedCluster{strategy: string(v1alpha1.Sticky)}, "drain node-web-1", []string{"web-1 -> web-2"}, []string{"goes back"}},
+
 		"a fast hand-off": {savedCluster{}, "handoff web", []string{"leaderless for about 3s"}, nil},
 		"a slow hand-off": {current, "handoff web", []string{"leaderless for about 8s"}, nil},
 		"a fast failover": {savedCluster{}, "plan web-1-", []string{"after 1s", "has exited"}, nil},

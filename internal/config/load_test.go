@@ -15,6 +15,7 @@
 package config
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,7 +23,20 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-const builtIn = `"OldestEmulationVersion", "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/OldestMinorVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"`
+// builtIn lists the built-in strategies as messages do.
+var builtIn = builtInExcept("")
+
+// builtInExcept returns the quoted and sorted names of the built-in strategies, without the excluded one.
+func builtInExcept(excluded string) string {
+	var names []string
+	for _, s := range strategy.BuiltIn() {
+		if name := string(s.Name()); name != excluded {
+			names = append(names, `"`+name+`"`)
+		}
+	}
+	slices.Sort(names)
+	return strings.Join(names, ", ")
+}
 
 // Complete messages for faults in strategies.
 func TestStrategiesThatAreRefused(t *testing.T) {
@@ -46,7 +60,7 @@ func TestStrategiesThatAreRefused(t *testing.T) {
 			file + `leaseStrategies[1].strategy: no strategy is called "x/A": there are ` + builtIn,
 		}},
 		"the file names one that the flag leaves out": {"leaseStrategies: [{lease: l, strategy: OldestEmulationVersion}]", []string{"--strategies=*,-OldestEmulationVersion"}, []string{
-			file + `leaseStrategies[0].strategy: strategy "OldestEmulationVersion" is not enabled: enabled are "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/OldestMinorVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"`,
+			file + `leaseStrategies[0].strategy: strategy "OldestEmulationVersion" is not enabled: enabled are ` + builtInExcept("OldestEmulationVersion"),
 		}},
 		"entries that are not complete": {"leaseStrategies: [{lease: l}, {strategy: x/A}, {}]", nil, []string{
 			file + `leaseStrategies[0].strategy: Required value: must be the name of a strategy`,

@@ -207,8 +207,7 @@ var rules = map[string]struct {
 	},
 	"strategies": {
 		[]string{"strategies=*,-OldestEmulationVersion"}, []string{"strategies=*,Newest"},
-		`--strategies=*,Newest: no strategy is called "Newest": there are "OldestEmulationVersion", ` +
-			`"lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/OldestMinorVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"`,
+		`--strategies=*,Newest: no strategy is called "Newest": there are ` + builtIn,
 	},
 	"every fault": {
 		nil, []string{"in-tree=no", "log-format=no", "min-term=-1s"},

@@ -122,7 +122,7 @@ func TestLeaseWarnings(t *testing.T) {
 		{v1alpha1.PausedAnnotation, "true", ""},
 		{v1alpha1.PausedAnnotation, "yes", `"yes" is not "true"`},
 		{v1alpha1.StrategyOverrideAnnotation, "OldestEmulationVersion", ""},
-		{v1alpha1.StrategyOverrideAnnotation, "Oldest", `"Oldest" is not one of ["OldestEmulationVersion" "lease-coordinator.dev/NewestBinaryVersion"`},
+		{v1alpha1.StrategyOverrideAnnotation, "Oldest", fmt.Sprintf(`"Oldest" is not one of %q`, settings(t).Strategies.Names())},
 		{v1alpha1.FencingTokenAnnotation, "anything", ""},
 		{v1alpha1.Group + "/pause", "true", "the nearest is annotation " + v1alpha1.PausedAnnotation},
 		{v1alpha1.PriorityAnnotation, "10", "for a LeaseCandidate"},

@@ -22,6 +22,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -29,12 +30,26 @@ import (
 	eventsv1 "k8s.io/api/events/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
 // configurationHeader begins every configuration file.
 const configurationHeader = "apiVersion: config.lease-coordinator.dev/v1alpha1\nkind: CoordinatorConfiguration\n"
+
+// builtInStrategies returns the names of the built-in strategies, sorted.
+func builtInStrategies() []string {
+	var names []string
+	for _, s := range strategy.BuiltIn() {
+		names = append(names, string(s.Name()))
+	}
+	slices.Sort(names)
+	return names
+}
+
+// quotedBuiltInStrategies lists the built-in strategies as messages do.
+func quotedBuiltInStrategies() string { return `"` + strings.Join(builtInStrategies(), `", "`) + `"` }
 
 // configMapVolume is a folder that changes as the kubelet changes the volume of a ConfigMap: the files are links into a
 // folder that is itself behind a link, which is replaced.
@@ -243,7 +258,7 @@ configuration file "config.yaml": customStrategies[1].prefer[0]: Invalid value: 
 			args: []string{"--min-term=-1s"},
 			want: `error: configuration file "config.yaml": election.candidateTTL=30m0s must be at least twice election.electionDuration=1h0m0s
 --min-term=-1s: must not be negative
-configuration file "config.yaml": leaseStrategies[0].strategy: no strategy is called "Newest": there are "OldestEmulationVersion", "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/OldestMinorVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"
+configuration file "config.yaml": leaseStrategies[0].strategy: no strategy is called "Newest": there are ` + quotedBuiltInStrategies() + `
 `,
 		},
 		"no file": {
@@ -253,7 +268,7 @@ configuration file "config.yaml": leaseStrategies[0].strategy: no strategy is ca
 		"flag": {
 			file: "dryRun: true\n",
 			args: []string{"--lease-strategy=kube-system/x=Newest"},
-			want: `error: --lease-strategy="kube-system/x=Newest": no strategy is called "Newest": there are "OldestEmulationVersion", "lease-coordinator.dev/NewestBinaryVersion", "lease-coordinator.dev/OldestMinorVersion", "lease-coordinator.dev/Rollout", "lease-coordinator.dev/Spread", "lease-coordinator.dev/Sticky"
+			want: `error: --lease-strategy="kube-system/x=Newest": no strategy is called "Newest": there are ` + quotedBuiltInStrategies() + `
 `,
 		},
 	} {

@@ -276,9 +276,7 @@ func (a *arena) startsAtZero(c *framework.Coordinator) {
 	zero("decisions_total", "action", "Ping", "Appoint", "Prefer", "ClearPreferred", "Revoke", "Restore", "Offer", "EndRequest", "Collect", "Steer", "Vacate")
 	zero("failures_total", "reason", telemetry.FailureConflict, telemetry.FailureForbidden, telemetry.FailureError)
 	zero("configuration_reloads_total", "result", telemetry.ReloadSuccess, telemetry.ReloadFailure)
-	zero("strategy_failures_total", "strategy",
-		string(v1alpha1.OldestEmulationVersion), string(v1alpha1.NewestBinaryVersion), string(v1alpha1.Spread), string(v1alpha1.Sticky),
-		string(v1alpha1.Rollout), string(v1alpha1.OldestMinorVersion))
+	zero("strategy_failures_total", "strategy", builtInStrategies()...)
 	for _, name := range []string{"election", "take_up", "leaderless", "hand_off"} {
 		if n, ok := s.series[name+"_duration_seconds_count"]; !ok || n != 0 {
 			a.Errorf("%s starts with %s_duration_seconds_count %v, %t", c.Name(), name, n, ok)

@@ -39,15 +39,15 @@ func NodeOf(object *corev1.Node, cordonTaints []string) Node {
 	for _, taint := range object.Spec.Taints {
 		n.Cordoned = n.Cordoned || slices.Contains(cordonTaints, taint.Key)
 	}
-	add := func(host string) {
+	addHost := func(host string) {
 		if host = strings.ToLower(host); host != "" && host != n.Name && !slices.Contains(n.Hosts, host) {
 			n.Hosts = append(n.Hosts, host)
 		}
 	}
-	add(object.Labels[corev1.LabelHostname])
+	addHost(object.Labels[corev1.LabelHostname])
 	for _, address := range object.Status.Addresses {
 		if address.Type == corev1.NodeHostName || address.Type == corev1.NodeInternalDNS {
-			add(address.Address)
+			addHost(address.Address)
 		}
 	}
 	return n
@@ -73,22 +73,22 @@ type Nodes struct {
 }
 
 // NewNodes indexes Nodes, given in any order.
-func NewNodes(all []Node) *Nodes {
-	n := &Nodes{byName: make(map[string]Node, len(all)), byHost: map[string]string{}, byShortName: map[string]string{}}
-	index := func(in map[string]string, key, node string) {
-		if other, taken := in[key]; taken && other != node {
+func NewNodes(nodes []Node) *Nodes {
+	n := &Nodes{byName: make(map[string]Node, len(nodes)), byHost: map[string]string{}, byShortName: map[string]string{}}
+	addToIndex := func(nodeByKey map[string]string, key, node string) {
+		if existing, exists := nodeByKey[key]; exists && existing != node {
 			node = ""
 		}
-		in[key] = node
+		nodeByKey[key] = node
 	}
-	for _, node := range all {
+	for _, node := range nodes {
 		n.byName[node.Name] = node
 		for _, host := range node.Hosts {
-			index(n.byHost, host, node.Name)
+			addToIndex(n.byHost, host, node.Name)
 		}
 		for _, host := range append([]string{node.Name}, node.Hosts...) {
-			if short, _, qualified := strings.Cut(host, "."); qualified {
-				index(n.byShortName, short, node.Name)
+			if shortName, _, hasDomain := strings.Cut(host, "."); hasDomain {
+				addToIndex(n.byShortName, shortName, node.Name)
 			}
 		}
 	}
@@ -102,18 +102,18 @@ func (n *Nodes) Find(host string) string {
 		return ""
 	}
 	host = strings.ToLower(host)
-	if node, known := n.exactly(host); known {
+	if node, known := n.findExact(host); known {
 		return node
 	}
-	short, _, qualified := strings.Cut(host, ".")
-	if !qualified {
+	shortName, _, hasDomain := strings.Cut(host, ".")
+	if !hasDomain {
 		return n.byShortName[host]
 	}
-	node, _ := n.exactly(short)
+	node, _ := n.findExact(shortName)
 	return node
 }
 
-func (n *Nodes) exactly(host string) (node string, known bool) {
+func (n *Nodes) findExact(host string) (node string, known bool) {
 	if _, known = n.byName[host]; known {
 		return host, true
 	}
@@ -128,8 +128,8 @@ func (n *Nodes) Spellings(node string) []string {
 	}
 	var names []string
 	for _, host := range append([]string{node}, n.byName[node].Hosts...) {
-		short, _, _ := strings.Cut(host, ".")
-		names = append(names, host, short)
+		shortName, _, _ := strings.Cut(host, ".")
+		names = append(names, host, shortName)
 	}
 	slices.Sort(names)
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return n.Find(name) != node })

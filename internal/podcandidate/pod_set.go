@@ -29,9 +29,9 @@ import (
 // It is not safe for concurrent use.
 type PodSet struct {
 	pods []*corev1.Pod
-	// ambiguous are the Pods whose electing container depends on the name of the lease.
-	ambiguous []*corev1.Pod
-	parsed    []parsedPods
+	// ambiguousPods are the Pods whose electing container depends on the name of the lease.
+	ambiguousPods []*corev1.Pod
+	parsed        []parsedPods
 }
 
 // parsedPods is the result of FromPods for all leases that lead to the same containers.
@@ -44,9 +44,9 @@ type parsedPods struct {
 func NewPodSet(pods []*corev1.Pod) *PodSet {
 	s := &PodSet{pods: slices.Clip(slices.SortedFunc(slices.Values(pods), func(a, b *corev1.Pod) int { return cmp.Compare(a.Name, b.Name) }))}
 	for _, pod := range s.pods {
-		all := pod.Spec.Containers
-		if first := slices.IndexFunc(all, podinfo.Elects); first >= 0 && slices.ContainsFunc(all[first+1:], podinfo.Elects) {
-			s.ambiguous = append(s.ambiguous, pod)
+		containers := pod.Spec.Containers
+		if first := slices.IndexFunc(containers, podinfo.Elects); first >= 0 && slices.ContainsFunc(containers[first+1:], podinfo.Elects) {
+			s.ambiguousPods = append(s.ambiguousPods, pod)
 		}
 	}
 	return s
@@ -66,7 +66,7 @@ func (s *PodSet) Find(name string) *corev1.Pod {
 // Candidates returns what FromPods does. Read-only.
 func (s *PodSet) Candidates(lease, container string) []*strategy.Candidate {
 	names := []string{container}
-	for _, pod := range s.ambiguous {
+	for _, pod := range s.ambiguousPods {
 		names = append(names, electingContainer(pod, lease, container).Name)
 	}
 	containers := strings.Join(names, " ")
@@ -78,8 +78,8 @@ func (s *PodSet) Candidates(lease, container string) []*strategy.Candidate {
 	}
 	candidates := make([]*strategy.Candidate, len(s.parsed[i].candidates))
 	for j, shared := range s.parsed[i].candidates {
-		own := *shared
-		own.LeaseName, candidates[j] = lease, &own
+		copied := *shared
+		copied.LeaseName, candidates[j] = lease, &copied
 	}
 	return candidates
 }

@@ -31,20 +31,20 @@ const versionLabel = "app.kubernetes.io/version"
 // labelIsStale reports whether all Pods have the same version label although their tags differ, as after kubectl set image.
 // containers has the electing container of each Pod.
 func labelIsStale(pods []*corev1.Pod, containers []corev1.Container) bool {
-	otherLabel := func(p *corev1.Pod) bool { return p.Labels[versionLabel] != pods[0].Labels[versionLabel] }
-	otherTag := func(c corev1.Container) bool { return podinfo.TagOf(c.Image) != podinfo.TagOf(containers[0].Image) }
+	labelDiffers := func(p *corev1.Pod) bool { return p.Labels[versionLabel] != pods[0].Labels[versionLabel] }
+	tagDiffers := func(c corev1.Container) bool { return podinfo.TagOf(c.Image) != podinfo.TagOf(containers[0].Image) }
 	hasVersion := func(c corev1.Container) bool { return versionOfTag(podinfo.TagOf(c.Image)) != strategy.NoVersion }
-	return !slices.ContainsFunc(pods, otherLabel) && slices.ContainsFunc(containers, otherTag) && slices.ContainsFunc(containers, hasVersion)
+	return !slices.ContainsFunc(pods, labelDiffers) && slices.ContainsFunc(containers, tagDiffers) && slices.ContainsFunc(containers, hasVersion)
 }
 
-var emulatedVersion = regexp.MustCompile(`--emulated-version[= ](?:(?:\S*,)?kube=)?v?([0-9]+\.[0-9]+)`)
+var emulatedVersionFlag = regexp.MustCompile(`--emulated-version[= ](?:(?:\S*,)?kube=)?v?([0-9]+\.[0-9]+)`)
 
 // versionsOf takes the version from the label, which may be "", or else from the container's tag.
 func versionsOf(label string, c corev1.Container) (binary, emulation *strategy.Version) {
 	if binary = versionOfTag(label); binary == strategy.NoVersion {
 		binary = versionOfTag(podinfo.TagOf(c.Image))
 	}
-	if flag := emulatedVersion.FindStringSubmatch(podinfo.CommandLine(c)); flag != nil {
+	if flag := emulatedVersionFlag.FindStringSubmatch(podinfo.CommandLine(c)); flag != nil {
 		return binary, strategy.ParseVersion(flag[1] + ".0")
 	}
 	if binary == strategy.NoVersion {

@@ -26,13 +26,13 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// template identifies a revision. workload is "" for Pods that no controller replaces.
-type template struct{ workload, revision string }
+// templateKey identifies a revision. workload is "" for Pods that no controller replaces.
+type templateKey struct{ workload, revision string }
 
 // WorkloadOf returns what replaces the Pod, whatever its revision, as "Kind/name"; "" if nothing does.
 func WorkloadOf(pod *corev1.Pod) string { return templateOf(pod).workload }
 
-func templateOf(pod *corev1.Pod) template {
+func templateOf(pod *corev1.Pod) templateKey {
 	owner := metav1.GetControllerOfNoCopy(pod)
 	switch {
 	case owner == nil || owner.Kind == "Node":
@@ -40,19 +40,19 @@ func templateOf(pod *corev1.Pod) template {
 		for _, c := range pod.Spec.Containers {
 			images = append(images, c.Image)
 		}
-		return template{revision: strings.Join(images, " ")}
+		return templateKey{revision: strings.Join(images, " ")}
 	case owner.Kind == "ReplicaSet" || owner.Kind == "ReplicationController":
 		// Rollout controllers name these after themselves and the revision.
-		return template{workload: owner.Kind + "/" + owner.Name[:max(0, strings.LastIndex(owner.Name, "-"))], revision: owner.Name}
+		return templateKey{workload: owner.Kind + "/" + owner.Name[:max(0, strings.LastIndex(owner.Name, "-"))], revision: owner.Name}
 	}
-	return template{workload: owner.Kind + "/" + owner.Name, revision: pod.Labels[appsv1.ControllerRevisionHashLabelKey]}
+	return templateKey{workload: owner.Kind + "/" + owner.Name, revision: pod.Labels[appsv1.ControllerRevisionHashLabelKey]}
 }
 
 // revisionsOf returns the revision of each Pod. Terminating Pods do not count: a rollout may have been undone.
 func revisionsOf(pods []*corev1.Pod) []strategy.Revision {
-	templates := make([]template, len(pods))
-	ofTemplate := map[template]time.Time{}
-	ofWorkload := map[string]time.Time{}
+	templates := make([]templateKey, len(pods))
+	newestByTemplate := map[templateKey]time.Time{}
+	newestByWorkload := map[string]time.Time{}
 	for i, pod := range pods {
 		t := templateOf(pod)
 		created := pod.CreationTimestamp.Time
@@ -60,17 +60,17 @@ func revisionsOf(pods []*corev1.Pod) []strategy.Revision {
 		if pod.DeletionTimestamp != nil {
 			continue
 		}
-		if created.After(ofTemplate[t]) {
-			ofTemplate[t] = created
+		if created.After(newestByTemplate[t]) {
+			newestByTemplate[t] = created
 		}
-		if t.workload != "" && created.After(ofWorkload[t.workload]) {
-			ofWorkload[t.workload] = created
+		if t.workload != "" && created.After(newestByWorkload[t.workload]) {
+			newestByWorkload[t.workload] = created
 		}
 	}
 	revisions := make([]strategy.Revision, len(pods))
 	for i, t := range templates {
-		revisions[i].RolledOut = ofTemplate[t]
-		if youngest := ofWorkload[t.workload]; youngest.After(ofTemplate[t]) {
+		revisions[i].RolledOut = newestByTemplate[t]
+		if youngest := newestByWorkload[t.workload]; youngest.After(newestByTemplate[t]) {
 			revisions[i].Superseded = youngest
 		}
 	}
@@ -84,8 +84,8 @@ func SameRevision(a, b *corev1.Pod) bool { return templateOf(a) == templateOf(b)
 func YoungerSiblings(pod *corev1.Pod, pods []*corev1.Pod) []*corev1.Pod {
 	workload := WorkloadOf(pod)
 	siblings := slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool {
-		younger := p.CreationTimestamp.After(pod.CreationTimestamp.Time)
-		return workload == "" || WorkloadOf(p) != workload || !younger || p.DeletionTimestamp != nil
+		isYounger := p.CreationTimestamp.After(pod.CreationTimestamp.Time)
+		return workload == "" || WorkloadOf(p) != workload || !isYounger || p.DeletionTimestamp != nil
 	})
 	slices.SortStableFunc(siblings, func(a, b *corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	return siblings

@@ -41,7 +41,7 @@ func TestAftermath(t *testing.T) {
 		"a start that is stamped late":            {"n1", []float64{17}, after(exited, runs("main", 18)), NoSurvival},
 		"two restarts, which hide the first":      {"n1", []float64{17}, after(ran("main", 19, 20), runs("main", 30)), NoSurvival},
 	} {
-		a, l := Aftermath{holder: "n1", podUID: string(hostPod("a").UID), containers: []string{"main"}, exited: exited.State.Terminated.FinishedAt.Time}, protocol.Lease{Holder: test.holder}
+		a, l := Aftermath{holder: "n1", podUID: string(hostPod("a").UID), containers: []string{"main"}, exitTime: exited.State.Terminated.FinishedAt.Time}, protocol.Lease{Holder: test.holder}
 		for _, at := range test.renewals {
 			l.Renewed = protocol.Stamp(at * 1e6)
 			a.See(l, []*corev1.Pod{hostPod("a", exited)})
@@ -58,7 +58,7 @@ func TestAftermathAndOtherPods(t *testing.T) {
 	own, other := hostPod("a", exited), hostPod("another", runs("main", 30))
 	for name, pods := range map[string][]*corev1.Pod{"beside its Pod": {other, own}, "in place of its Pod": {other}} {
 		for holder, want := range map[string]Survival{"web": NoSurvival, "n1": SurvivalProven} {
-			a := Aftermath{holder: holder, podUID: string(own.UID), containers: []string{"main"}, exited: exited.State.Terminated.FinishedAt.Time}
+			a := Aftermath{holder: holder, podUID: string(own.UID), containers: []string{"main"}, exitTime: exited.State.Terminated.FinishedAt.Time}
 			if got := a.See(protocol.Lease{Holder: holder, Renewed: protocol.Stamp(17e6)}, pods); got != want {
 				t.Errorf("holder %s, %s: got %d, want %d", holder, name, got, want)
 			}

@@ -34,18 +34,18 @@ func NamesPod(identity string, pod *corev1.Pod) bool {
 
 // Confirms reports whether a renewal under that identity came from the Pod, which a late watch may show long after another Pod has taken
 // its place (rule 29). current are the Pods that may have the identity, from a consistent read that began after the renewal was seen.
-func Confirms(identity string, pod *corev1.Pod, current []*corev1.Pod) bool {
-	fit := protocol.Fit(identity, HostsOf(pod)...)
-	isSame := func(p *corev1.Pod) bool { return p.UID == pod.UID }
-	isRival := func(p *corev1.Pod) bool {
-		ended := Finished(p) && !ReportedRunning(p)
-		return !isSame(p) && !ended && protocol.Fit(identity, HostsOf(p)...) >= fit
+func Confirms(identity string, pod *corev1.Pod, currentPods []*corev1.Pod) bool {
+	matchLength := protocol.Fit(identity, HostsOf(pod)...)
+	isSamePod := func(p *corev1.Pod) bool { return p.UID == pod.UID }
+	isOtherMatch := func(p *corev1.Pod) bool {
+		hasEnded := Finished(p) && !ReportedRunning(p)
+		return !isSamePod(p) && !hasEnded && protocol.Fit(identity, HostsOf(p)...) >= matchLength
 	}
-	if slices.ContainsFunc(current, isRival) {
+	if slices.ContainsFunc(currentPods, isOtherMatch) {
 		return false
 	}
 	// If the Pod is gone, its successor may be gone too, deleted by force and still at work.
-	return slices.ContainsFunc(current, isSame) || !mayChangeNodes(identity, pod)
+	return slices.ContainsFunc(currentPods, isSamePod) || !mayChangeNodes(identity, pod)
 }
 
 // mayChangeNodes reports whether a later Pod on another node, with another clock, may have the identity.
@@ -60,6 +60,6 @@ func namesNode(identity string, pod *corev1.Pod) bool {
 
 func hasRandomHostName(pod *corev1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)
-	generated := owner != nil && slices.Contains([]string{"ReplicaSet", "ReplicationController", "DaemonSet", "Job"}, owner.Kind)
-	return generated && pod.Spec.Hostname == ""
+	hasGeneratedName := owner != nil && slices.Contains([]string{"ReplicaSet", "ReplicationController", "DaemonSet", "Job"}, owner.Kind)
+	return hasGeneratedName && pod.Spec.Hostname == ""
 }

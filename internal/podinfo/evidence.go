@@ -42,46 +42,46 @@ func ControlPlaneComponent(pod *corev1.Pod) string {
 //
 // A Pod's own name is evidence. A node's name is not, since any process of that host may use it, unless the Pod is the component that
 // the lease is named after. A wrong binding would let the exit of an unrelated Pod end the claim of a live leader.
-func EvidentHolders(lease metav1.Object, identity string, pods []*corev1.Pod) (best []*corev1.Pod, fit int) {
-	ofNode := 0
+func EvidentHolders(lease metav1.Object, identity string, pods []*corev1.Pod) (bestPods []*corev1.Pod, matchLength int) {
+	nodeMatchLength := 0
 	for _, pod := range pods {
-		ofNode = max(ofNode, protocol.Fit(identity, NodeHosts(pod.Spec.NodeName)...))
+		nodeMatchLength = max(nodeMatchLength, protocol.Fit(identity, NodeHosts(pod.Spec.NodeName)...))
 	}
-	best, fit = BestFits(identity, pods, func(pod *corev1.Pod) []string {
-		switch own := OwnHostsOf(pod); {
+	bestPods, matchLength = BestFits(identity, pods, func(pod *corev1.Pod) []string {
+		switch podHosts := OwnHostsOf(pod); {
 		case pod.Namespace == lease.GetNamespace() && ControlPlaneComponent(pod) == lease.GetName():
 			return HostsOf(pod)
-		case protocol.Fit(identity, own...) > ofNode:
-			return own
+		case protocol.Fit(identity, podHosts...) > nodeMatchLength:
+			return podHosts
 		}
 		return nil
 	})
-	if namesLongerHost(identity, fit) {
+	if namesLongerHost(identity, matchLength) {
 		return nil, 0
 	}
-	return best, fit
+	return bestPods, matchLength
 }
 
 // NoElection says why a Lease that the Pod holds is probably not one that its replicas compete for; "" if nothing suggests that.
-func NoElection(lease metav1.Object, holder *corev1.Pod) string {
-	if ControlPlaneComponent(holder) == lease.GetName() {
+func NoElection(lease metav1.Object, holderPod *corev1.Pod) string {
+	if ControlPlaneComponent(holderPod) == lease.GetName() {
 		return ""
 	}
 	// Replicas differ in the last word of their names: an ordinal, or random characters.
 	lastWord := func(name string) string { return name[strings.LastIndex(name, "-")+1:] }
 	switch name, owners := lease.GetName(), lease.GetOwnerReferences(); {
-	case mentions(name, OwnHostsOf(holder)), lastWord(name) == lastWord(holder.Name):
-		return "it is named after Pod " + holder.Name + ", so each Pod probably has a Lease of its own"
-	case mentions(name, NodeHosts(holder.Spec.NodeName)):
-		return "it is named after node " + holder.Spec.NodeName + ", so each node probably has a Lease of its own"
+	case containsHost(name, OwnHostsOf(holderPod)), lastWord(name) == lastWord(holderPod.Name):
+		return "it is named after Pod " + holderPod.Name + ", so each Pod probably has a Lease of its own"
+	case containsHost(name, NodeHosts(holderPod.Spec.NodeName)):
+		return "it is named after node " + holderPod.Spec.NodeName + ", so each node probably has a Lease of its own"
 	case len(owners) > 0:
 		return "it belongs to " + owners[0].Kind + " " + owners[0].Name + ", whose controller may decide who holds it"
 	}
 	return ""
 }
 
-// mentions reports whether one of the hosts is among the words of a name.
-func mentions(name string, hosts []string) bool {
+// containsHost reports whether one of the hosts is among the words of a name.
+func containsHost(name string, hosts []string) bool {
 	for i := range len(name) {
 		if (i == 0 || name[i-1] == '-' || name[i-1] == '.') && protocol.Fit(name[i:], hosts...) > 0 {
 			return true

@@ -26,8 +26,8 @@ import (
 )
 
 // proofOfExit returns the proof that the exit of the holder's container is.
-func proofOfExit(doubted bool) protocol.Proof {
-	if doubted {
+func proofOfExit(inDoubt bool) protocol.Proof {
+	if inDoubt {
 		return protocol.ProvenIfSilent
 	}
 	return protocol.Proven
@@ -43,24 +43,24 @@ type Witness struct {
 	// firstRenewal is the first one of the term that was seen.
 	firstRenewal protocol.Stamp
 	containerID  string
-	// lost is set once an unconfirmed exit was reported during the term, even if later reports hide it.
-	lost bool
+	// sawUnconfirmedExit is set once an unconfirmed exit was reported during the term, even if later reports hide it.
+	sawUnconfirmedExit bool
 }
 
 // See takes the last renewal and the Pod that it names, whenever either changes.
-func (w *Witness) See(l protocol.Lease, pod *corev1.Pod) protocol.Proof {
-	if w.holderPod != l.HolderPod || w.token != l.Token {
-		*w = Witness{holderPod: l.HolderPod, token: l.Token, firstRenewal: l.Renewed}
+func (w *Witness) See(lease protocol.Lease, pod *corev1.Pod) protocol.Proof {
+	if w.holderPod != lease.HolderPod || w.token != lease.Token {
+		*w = Witness{holderPod: lease.HolderPod, token: lease.Token, firstRenewal: lease.Renewed}
 	}
-	status, noProof := HolderContainer(l, pod)
+	status, noProof := HolderContainer(lease, pod)
 	if noProof != "" {
-		w.containerID, w.lost = "", w.lost || noProof == protocol.ExitUnconfirmed
+		w.containerID, w.sawUnconfirmedExit = "", w.sawUnconfirmedExit || noProof == protocol.ExitUnconfirmed
 		return protocol.Unproven
 	}
-	w.lost = w.lost || mayBeLost(*status)
-	exited := w.provenBy(status.State.Terminated, l) || w.provenBy(status.LastTerminationState.Terminated, l)
+	w.sawUnconfirmedExit = w.sawUnconfirmedExit || hasUnconfirmedExit(*status)
+	exited := w.exitProvesDeath(status.State.Terminated, lease) || w.exitProvesDeath(status.LastTerminationState.Terminated, lease)
 	if exited && !w.mayBeHolder(status.State.Running) {
-		return proofOfExit(w.lost)
+		return proofOfExit(w.sawUnconfirmedExit)
 	}
 	if status.State.Running != nil {
 		w.containerID = status.ContainerID
@@ -69,14 +69,14 @@ func (w *Witness) See(l protocol.Lease, pod *corev1.Pod) protocol.Proof {
 }
 
 // Outlook returns what would prove the holder dead; see HolderContainer. The witness may be nil.
-func (w *Witness) Outlook(l protocol.Lease, pod *corev1.Pod) Outlook {
-	status, noProof := HolderContainer(l, pod)
-	o := Outlook{Pod: l.Pod().Name, NoProof: noProof}
+func (w *Witness) Outlook(lease protocol.Lease, pod *corev1.Pod) Outlook {
+	status, noProof := HolderContainer(lease, pod)
+	outlook := Outlook{Pod: lease.Pod().Name, NoProof: noProof}
 	if noProof == "" {
-		o.Containers = []string{status.Name}
-		o.Proof = proofOfExit(mayBeLost(*status) || w != nil && w.lost)
+		outlook.Containers = []string{status.Name}
+		outlook.Proof = proofOfExit(hasUnconfirmedExit(*status) || w != nil && w.sawUnconfirmedExit)
 	}
-	return o
+	return outlook
 }
 
 // mayBeHolder reports whether a container, nil for none, was already running at the first renewal. If the node's clock was set back, the
@@ -85,16 +85,16 @@ func (w *Witness) mayBeHolder(running *corev1.ContainerStateRunning) bool {
 	return running != nil && !running.StartedAt.IsZero() && !running.StartedAt.After(w.firstRenewal.Time())
 }
 
-func (w *Witness) provenBy(exit *corev1.ContainerStateTerminated, l protocol.Lease) bool {
-	if exit == nil || exit.ContainerID != w.containerID || unconfirmed(exit) {
+func (w *Witness) exitProvesDeath(exit *corev1.ContainerStateTerminated, lease protocol.Lease) bool {
+	if exit == nil || exit.ContainerID != w.containerID || isUnconfirmedExit(exit) {
 		return false
 	}
 	// The kubelet's stamps are rounded down to seconds.
-	first := w.firstRenewal.Time()
-	last := l.Renewed.Time()
-	ranAtFirst := first.Add(startLag).After(exit.StartedAt.Time) && first.Before(exit.FinishedAt.Time)
-	ranAtLast := last.After(exit.StartedAt.Time) && last.Before(exit.FinishedAt.Add(time.Second))
-	return ranAtFirst && ranAtLast
+	firstRenewal := w.firstRenewal.Time()
+	lastRenewal := lease.Renewed.Time()
+	ranAtFirstRenewal := firstRenewal.Add(maxStartLag).After(exit.StartedAt.Time) && firstRenewal.Before(exit.FinishedAt.Time)
+	ranAtLastRenewal := lastRenewal.After(exit.StartedAt.Time) && lastRenewal.Before(exit.FinishedAt.Add(time.Second))
+	return ranAtFirstRenewal && ranAtLastRenewal
 }
 
 // The values of protocol.NoProof that depend on Pods.
@@ -134,8 +134,8 @@ const (
 
 // HolderContainer returns the status of the container with which all of the holder's work ends, or else why none is certain.
 // pod is the one that the Lease names; nil if there is none.
-func HolderContainer(l protocol.Lease, pod *corev1.Pod) (*corev1.ContainerStatus, protocol.NoProof) {
-	holder := l.Pod()
+func HolderContainer(lease protocol.Lease, pod *corev1.Pod) (*corev1.ContainerStatus, protocol.NoProof) {
+	holder := lease.Pod()
 	switch {
 	case holder == protocol.Pod{}:
 		return nil, PodNotNamed
@@ -146,7 +146,7 @@ func HolderContainer(l protocol.Lease, pod *corev1.Pod) (*corev1.ContainerStatus
 	case sharesProcesses(pod):
 		return nil, ProcessesShared
 	}
-	name, certain := containerOf(holder, &pod.Spec)
+	name, certain := holderContainerName(holder, &pod.Spec)
 	if !certain {
 		return nil, ContainerAmbiguous
 	}
@@ -159,35 +159,35 @@ func HolderContainer(l protocol.Lease, pod *corev1.Pod) (*corev1.ContainerStatus
 		return nil, ContainerNotReported
 	}
 	status := &pod.Status.ContainerStatuses[i]
-	if unconfirmed(status.State.Terminated) {
+	if isUnconfirmedExit(status.State.Terminated) {
 		return nil, protocol.ExitUnconfirmed
 	}
 	return status, ""
 }
 
-// containerOf returns the name of the container in which the holder runs.
-func containerOf(holder protocol.Pod, spec *corev1.PodSpec) (name string, certain bool) {
-	possible := mayRunHolder(spec)
-	isNamed := func(c corev1.Container) bool { return c.Name == holder.Container }
+// holderContainerName returns the name of the container in which the holder runs.
+func holderContainerName(holder protocol.Pod, spec *corev1.PodSpec) (name string, certain bool) {
+	possibleContainers := containersThatMayRunHolder(spec)
+	hasHolderName := func(c corev1.Container) bool { return c.Name == holder.Container }
 	// A name that the Pod does not have means something else to the program.
-	if slices.ContainsFunc(possible, isNamed) || slices.ContainsFunc(spec.InitContainers, isNamed) {
+	if slices.ContainsFunc(possibleContainers, hasHolderName) || slices.ContainsFunc(spec.InitContainers, hasHolderName) {
 		// Copied variables make a container state the name of another.
-		stated := corev1.EnvVar{Name: protocol.ContainerVariable, Value: holder.Container}
-		posesAsNamed := func(c corev1.Container) bool { return !isNamed(c) && slices.Contains(c.Env, stated) }
-		return holder.Container, !slices.ContainsFunc(possible, posesAsNamed)
+		nameVariable := corev1.EnvVar{Name: protocol.ContainerVariable, Value: holder.Container}
+		claimsSameName := func(c corev1.Container) bool { return !hasHolderName(c) && slices.Contains(c.Env, nameVariable) }
+		return holder.Container, !slices.ContainsFunc(possibleContainers, claimsSameName)
 	}
-	if len(possible) != 1 {
+	if len(possibleContainers) != 1 {
 		return "", false
 	}
-	return possible[0].Name, true
+	return possibleContainers[0].Name, true
 }
 
 func sharesProcesses(pod *corev1.Pod) bool {
 	return pod.Spec.HostPID || ptr.Deref(pod.Spec.ShareProcessNamespace, false)
 }
 
-// mayRunHolder returns the long-running containers and those of kubectl debug.
-func mayRunHolder(spec *corev1.PodSpec) []corev1.Container {
+// containersThatMayRunHolder returns the long-running containers and those of kubectl debug.
+func containersThatMayRunHolder(spec *corev1.PodSpec) []corev1.Container {
 	containers := LongRunning(spec)
 	for _, c := range spec.EphemeralContainers {
 		containers = append(containers, corev1.Container(c.EphemeralContainerCommon))
@@ -206,15 +206,15 @@ func LongRunning(spec *corev1.PodSpec) []corev1.Container {
 	return containers
 }
 
-// mayBeLost counts the last state, too: the kubelet starts a second container beside one that it wrongly takes for dead.
-func mayBeLost(s corev1.ContainerStatus) bool {
-	return unconfirmed(s.State.Terminated) || unconfirmed(s.LastTerminationState.Terminated)
+// hasUnconfirmedExit counts the last state, too: the kubelet starts a second container beside one that it wrongly takes for dead.
+func hasUnconfirmedExit(s corev1.ContainerStatus) bool {
+	return isUnconfirmedExit(s.State.Terminated) || isUnconfirmedExit(s.LastTerminationState.Terminated)
 }
 
-// unconfirmed reports whether there is an exit that may not have been observed. What the kubelet makes up has no container ID.
+// isUnconfirmedExit reports whether there is an exit that may not have been observed. What the kubelet makes up has no container ID.
 // containerd, CRI-O and Docker use code 255 for a container that they have lost track of, and CRI-O -1 for a missing code, all of
 // them also with the reasons of real exits.
-func unconfirmed(exit *corev1.ContainerStateTerminated) bool {
+func isUnconfirmedExit(exit *corev1.ContainerStateTerminated) bool {
 	if exit == nil {
 		return false
 	}

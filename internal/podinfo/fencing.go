@@ -48,8 +48,8 @@ func PassesByName(l *coordinationv1.Lease, pod, node string) bool {
 	if slices.ContainsFunc(hosts, func(host string) bool { return len(host) == len(identity) || identity[len(host)] == '_' }) {
 		return true
 	}
-	if matched, ok := strings.CutPrefix(l.Annotations[v1alpha1.MatchedPodAnnotation], identity+" "); ok {
-		return matched == pod
+	if matchedPod, ok := strings.CutPrefix(l.Annotations[v1alpha1.MatchedPodAnnotation], identity+" "); ok {
+		return matchedPod == pod
 	}
 	return slices.ContainsFunc(hosts, func(host string) bool { return !namesLongerHost(identity, len(host)) })
 }

@@ -32,8 +32,8 @@ func OwnHostsOf(pod *corev1.Pod) []string {
 		return []string{pod.Name}
 	}
 	// The kubelet shortens a host name like this.
-	short := strings.TrimRight(pod.Name[:min(len(pod.Name), validation.DNS1123LabelMaxLength)], "-.")
-	return []string{pod.Name, cmp.Or(pod.Spec.Hostname, short)}
+	truncatedName := strings.TrimRight(pod.Name[:min(len(pod.Name), validation.DNS1123LabelMaxLength)], "-.")
+	return []string{pod.Name, cmp.Or(pod.Spec.Hostname, truncatedName)}
 }
 
 // NodeHosts returns the names by which a process may know the node; none for "".
@@ -79,31 +79,31 @@ func NamesHost(name, host string) bool {
 }
 
 // BestFits returns the Pods whose hosts fit the identity best, and that Fit. It returns several if the identity does not tell them apart.
-func BestFits[P any](identity string, pods []P, hostsOf func(P) []string) (best []P, fit int) {
+func BestFits[P any](identity string, pods []P, hostsOf func(P) []string) (bestPods []P, matchLength int) {
 	for _, pod := range pods {
-		switch own := protocol.Fit(identity, hostsOf(pod)...); {
-		case own > fit:
-			best = []P{pod}
-			fit = own
-		case own == fit && own > 0:
-			best = append(best, pod)
+		switch podMatchLength := protocol.Fit(identity, hostsOf(pod)...); {
+		case podMatchLength > matchLength:
+			bestPods = []P{pod}
+			matchLength = podMatchLength
+		case podMatchLength == matchLength && podMatchLength > 0:
+			bestPods = append(bestPods, pod)
 		}
 	}
-	return best, fit
+	return bestPods, matchLength
 }
 
 // namesLongerHost reports whether the identity has the usual form HOST_SUFFIX, and HOST goes on after the part that fits by more than
 // a domain. It may then belong to a Pod that is not known.
-func namesLongerHost(identity string, fit int) bool {
-	rest := identity[fit:]
+func namesLongerHost(identity string, matchLength int) bool {
+	rest := identity[matchLength:]
 	return strings.Index(rest, "_") > 0 && rest[0] != '.'
 }
 
-var anyUUID = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
+var uuidPattern = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 
 // PerProcess reports whether the identity has a random part after its host, so that a restarted process has another identity. If not,
 // the next process in the Pod may carry on the term.
 func PerProcess(identity string, hosts []string, podUID string) bool {
-	random := anyUUID.FindString(identity[protocol.Fit(identity, hosts...):])
-	return random != "" && random != podUID
+	foundUUID := uuidPattern.FindString(identity[protocol.Fit(identity, hosts...):])
+	return foundUUID != "" && foundUUID != podUID
 }

@@ -34,15 +34,15 @@ func CoveringSelector(selectors []labels.Selector) string {
 	var terms []string
 	requirements, _ := selectors[0].Requirements()
 	for _, r := range requirements {
-		if values := valuesOfAll(selectors, r.Key()); values != nil {
+		if values := allowedValues(selectors, r.Key()); values != nil {
 			terms = append(terms, r.Key()+" in ("+strings.Join(values, ",")+")")
 		}
 	}
 	return strings.Join(slices.Compact(terms), ",")
 }
 
-// valuesOfAll returns the values that the selectors allow a label to have; nil if one of them does not list its values.
-func valuesOfAll(selectors []labels.Selector, key string) (values []string) {
+// allowedValues returns the values that the selectors allow a label to have; nil if one of them does not list its values.
+func allowedValues(selectors []labels.Selector, key string) (values []string) {
 	listsValues := func(r labels.Requirement) bool {
 		return r.Key() == key && slices.Contains([]selection.Operator{selection.Equals, selection.DoubleEquals, selection.In}, r.Operator())
 	}

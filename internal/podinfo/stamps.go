@@ -21,8 +21,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// startLag is how long a process may have run at its container's startedAt. containerd takes that time after it has started the process.
-const startLag = 2 * time.Second
+// maxStartLag is how long a process may have run at its container's startedAt. containerd takes that time after it has started the process.
+const maxStartLag = 2 * time.Second
 
 // statusesOf returns those of the named containers.
 func statusesOf(pod *corev1.Pod, containers []string) []corev1.ContainerStatus {
@@ -45,17 +45,17 @@ func finishedAfter(state corev1.ContainerState, t time.Time) bool {
 // mayHaveStartedBy reports whether the process of the status's latest container may have started by t. The kubelet starts it only after
 // the container before has exited.
 func mayHaveStartedBy(s corev1.ContainerStatus, t time.Time) bool {
-	return startedBy(s.State, t.Add(startLag)) && !finishedAfter(s.LastTerminationState, t)
+	return startedBy(s.State, t.Add(maxStartLag)) && !finishedAfter(s.LastTerminationState, t)
 }
 
 // reportedAfter reports whether the Pod's status is certain to describe a moment after t: it has a later stamp, or it is final.
 func reportedAfter(pod *corev1.Pod, statuses []corev1.ContainerStatus, t time.Time) bool {
-	containerStamped := slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool {
+	hasLaterContainerTime := slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool {
 		return isRunning(s) && !startedBy(s.State, t) || finishedAfter(s.State, t) || finishedAfter(s.LastTerminationState, t)
 	})
 	// The kubelet stamps this condition when it notices an exit, and before it restarts the container.
-	conditionStamped := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+	hasLaterConditionTime := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return ContainersUnready(c) && c.LastTransitionTime.After(t)
 	})
-	return Finished(pod) || containerStamped || conditionStamped
+	return Finished(pod) || hasLaterContainerTime || hasLaterConditionTime
 }

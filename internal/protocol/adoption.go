@@ -27,11 +27,13 @@ import (
 // SteeringPolicy names the admission policy of config/pods, and its binding.
 const SteeringPolicy = "lease-coordinator-steering"
 
-// MaxAdoptedPods is how many Pods a selector may match, and maxSelector how many bytes it may have.
-const MaxAdoptedPods, maxSelector = 250, 1024
+// MaxAdoptedPods is how many Pods a selector may match, and maxSelectorBytes how many bytes it may have.
+const MaxAdoptedPods, maxSelectorBytes = 250, 1024
 
 // Steered reports whether a coordinator has marked the Lease, which may be nil, as adopted.
-func Steered(l *coordinationv1.Lease) bool { return l != nil && l.Labels[v1alpha1.SteeredLabel] != "" }
+func Steered(lease *coordinationv1.Lease) bool {
+	return lease != nil && lease.Labels[v1alpha1.SteeredLabel] != ""
+}
 
 // PodSelection says which Pods compete for a lease. The zero value selects none.
 type PodSelection struct {
@@ -44,11 +46,11 @@ type PodSelection struct {
 }
 
 // SelectionOf returns the selection that the coordinator has published on a Lease.
-func SelectionOf(l *coordinationv1.Lease) PodSelection {
+func SelectionOf(lease *coordinationv1.Lease) PodSelection {
 	return PodSelection{
-		Namespace: l.Annotations[v1alpha1.SelectorNamespaceAnnotation],
-		Selector:  l.Annotations[v1alpha1.SelectorAnnotation],
-		Container: l.Annotations[v1alpha1.SelectorContainerAnnotation],
+		Namespace: lease.Annotations[v1alpha1.SelectorNamespaceAnnotation],
+		Selector:  lease.Annotations[v1alpha1.SelectorAnnotation],
+		Container: lease.Annotations[v1alpha1.SelectorContainerAnnotation],
 	}
 }
 
@@ -61,8 +63,8 @@ func (s PodSelection) Notes() Notes {
 
 // ParseSelector parses the selector of an adopted lease's Pods. It refuses one that selects everything.
 func ParseSelector(text string) (labels.Selector, error) {
-	if len(text) > maxSelector {
-		return nil, fmt.Errorf("the selector is longer than %d bytes", maxSelector)
+	if len(text) > maxSelectorBytes {
+		return nil, fmt.Errorf("the selector is longer than %d bytes", maxSelectorBytes)
 	}
 	selector, err := labels.Parse(text)
 	switch {

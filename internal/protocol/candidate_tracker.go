@@ -61,47 +61,47 @@ func NewCandidateTracker(leaseDuration, now time.Duration) CandidateTracker {
 }
 
 // See records that the Lease is now l, and reports whether that has begun, extended or ended a claim.
-func (t *CandidateTracker) See(l Lease, sighting Sighting, now time.Duration) (claimChanged bool) {
-	event := t.Tracker.Classify(l, timeAt(now))
+func (t *CandidateTracker) See(lease Lease, continuity Sighting, now time.Duration) (claimChanged bool) {
+	event := t.Tracker.Classify(lease, timeAt(now))
 	formerHolder := t.Tracker.Last.Holder
 	formerNotBefore := t.NotBefore()
 	if !t.Watching {
 		t.Watching, t.Expiry = true, max(t.Expiry, now)
-		if l.Holder != "" && !t.Tracker.Held.Exists {
+		if lease.Holder != "" && !t.Tracker.Held.Exists {
 			event = Found
 		}
 	}
 
-	t.Tracker.Record(event, l, timeAt(now))
-	gap := sighting.mayHideClaim(event)
-	if gap {
+	t.Tracker.Record(event, lease, timeAt(now))
+	hasGap := continuity.mayHideClaim(event)
+	if hasGap {
 		t.Tracker.Gap(timeAt(now))
 	}
 
-	t.Expiry = t.expiryAfter(event, l, now)
-	switch inTreeAppointment := event == Acquired && l.InTree(); {
-	case !inTreeAppointment:
+	t.Expiry = t.expiryAfter(event, lease, now)
+	switch isInTreeAppointment := event == Acquired && lease.InTree(); {
+	case !isInTreeAppointment:
 		t.AppointeeNotBefore = t.NotBefore()
-	case l.Holder != formerHolder:
+	case lease.Holder != formerHolder:
 		t.AppointeeNotBefore = formerNotBefore
 	}
-	return gap || event != Unchanged
+	return hasGap || event != Unchanged
 }
 
-func (t *CandidateTracker) expiryAfter(event Event, l Lease, now time.Duration) time.Duration {
-	stated := now + max(l.Claim(), t.Tracker.MinClaim)
+func (t *CandidateTracker) expiryAfter(event Event, lease Lease, now time.Duration) time.Duration {
+	expiry := now + max(lease.Claim(), t.Tracker.MinClaim)
 	switch {
 	case event == Released:
 		return now
-	case event == Unchanged || l.Holder == "":
-		stated = t.Expiry
-	case l.Appointment() && event != Found:
+	case event == Unchanged || lease.Holder == "":
+		expiry = t.Expiry
+	case lease.Appointment() && event != Found:
 		// Nobody works by an appointment, so its take-up limit may be shorter than a claim.
-		stated = now + l.Claim()
+		expiry = now + lease.Claim()
 	case event == Unexplained:
-		stated = max(stated, t.Expiry)
+		expiry = max(expiry, t.Expiry)
 	}
-	return min(stated, t.Tracker.Claim.End().Sub(timeAt(0)))
+	return min(expiry, t.Tracker.Claim.End().Sub(timeAt(0)))
 }
 
 // Restart makes the next sighting count as the first. Anybody may have renewed the lease until now.
@@ -125,8 +125,8 @@ func (t *CandidateTracker) AdmitsInTree(appointment Lease, now time.Duration) bo
 	if now >= t.AppointeeNotBefore {
 		return true
 	}
-	newHolder := appointment.Holder != t.Tracker.Last.Holder
-	return newHolder && (t.Inherited() || now >= t.Expiry+t.Tracker.overrun())
+	isNewHolder := appointment.Holder != t.Tracker.Last.Holder
+	return isNewHolder && (t.Inherited() || now >= t.Expiry+t.Tracker.overrun())
 }
 
 // timeAt returns a monotonic reading as a Tracker takes it.

@@ -33,7 +33,7 @@ type CoordinatorTracker struct {
 	// LastRelease is the last one that was believed.
 	LastRelease Release
 
-	certainty certainty
+	certainty holderCertainty
 }
 
 // Appointment is an appointment that has not been taken up.
@@ -65,18 +65,18 @@ type Release struct {
 	At time.Time
 }
 
-// certainty says whether Claim.Holder is known to be the only one that may be working.
-type certainty uint8
+// holderCertainty says whether Claim.Holder is known to be the only one that may be working.
+type holderCertainty uint8
 
 const (
-	certain certainty = iota
+	holderCertain holderCertainty = iota
 	// pendingDeletion: a read found no Lease, and the watch may still show everything up to the deletion.
 	pendingDeletion
-	uncertain
+	holderUncertain
 )
 
 // Certain reports whether Claim.Holder is the only process that may be working. Only then may a Lease be restored for it.
-func (t *CoordinatorTracker) Certain() bool { return t.certainty == certain }
+func (t *CoordinatorTracker) Certain() bool { return t.certainty == holderCertain }
 
 // ReleasedBy returns who has released the lease; "" if it has had another holder since, or none did.
 func (t *CoordinatorTracker) ReleasedBy() string {
@@ -88,97 +88,97 @@ func (t *CoordinatorTracker) ReleasedBy() string {
 
 // See records that the Lease is now l, whoever wrote it, and returns what that means (rule 18). justStarted says that the coordinator has
 // only just begun to watch.
-func (t *CoordinatorTracker) See(l Lease, justStarted bool, now time.Time) Event {
-	event := t.Classify(l, now)
-	before := t.Tracker
-	if justStarted && !t.Held.Exists && l.Holder != "" {
+func (t *CoordinatorTracker) See(lease Lease, justStarted bool, now time.Time) Event {
+	event := t.Classify(lease, now)
+	previous := t.Tracker
+	if justStarted && !t.Held.Exists && lease.Holder != "" {
 		event = Found
 	}
-	if event == Unexplained && t.mayHaveChangedHands(l, now) {
-		t.certainty = uncertain
+	if event == Unexplained && t.mayHaveChangedHands(lease, now) {
+		t.certainty = holderUncertain
 	}
-	t.Record(event, l, now)
-	t.probe(now)
-	t.follow(event, &before, now)
+	t.Record(event, lease, now)
+	t.startProbe(now)
+	t.updateAfterEvent(event, &previous, now)
 	return event
 }
 
 // SeeDeleted records that the Lease no longer exists. The claim on it continues. missed says that events may have been
 // missed before the deletion.
-func (t *CoordinatorTracker) SeeDeleted(missed bool, now time.Time) {
+func (t *CoordinatorTracker) SeeDeleted(mayHaveMissedEvents bool, now time.Time) {
 	t.Tracker.See(Lease{}, now)
 	switch {
-	case missed:
+	case mayHaveMissedEvents:
 		t.Gap(now)
-		t.certainty = uncertain
+		t.certainty = holderUncertain
 		t.Appointment = nil
 	case t.certainty == pendingDeletion:
-		t.certainty = certain
+		t.certainty = holderCertain
 	}
 }
 
 // SeeMissing records that a read has found no Lease. Unlike after a new list, the watch may still show all that led up to the deletion.
 func (t *CoordinatorTracker) SeeMissing(now time.Time) {
-	pending := max(t.certainty, pendingDeletion)
+	newCertainty := max(t.certainty, pendingDeletion)
 	t.SeeDeleted(true, now)
-	t.certainty = pending
+	t.certainty = newCertainty
 }
 
 // Appointed records the observer's own appointment.
-func (t *CoordinatorTracker) Appointed(l Lease, now time.Time) Event {
-	appointment := Appointment{Holder: l.Holder, Count: 1}
-	before := t.Tracker
-	if last := t.Appointment; last != nil && last.Holder == l.Holder {
+func (t *CoordinatorTracker) Appointed(lease Lease, now time.Time) Event {
+	appointment := Appointment{Holder: lease.Holder, Count: 1}
+	previous := t.Tracker
+	if last := t.Appointment; last != nil && last.Holder == lease.Holder {
 		appointment.Count += last.Count
 	}
-	t.Record(Appointed, l, now)
-	t.follow(Appointed, &before, now)
+	t.Record(Appointed, lease, now)
+	t.updateAfterEvent(Appointed, &previous, now)
 	t.Appointment = &appointment
 	return Appointed
 }
 
 // Vacated records that the observer has removed a holder whose claim had ended.
-func (t *CoordinatorTracker) Vacated(l Lease, now time.Time) Event {
-	before := t.Tracker
-	t.Record(Released, l, now)
-	t.follow(Released, &before, now)
+func (t *CoordinatorTracker) Vacated(lease Lease, now time.Time) Event {
+	previous := t.Tracker
+	t.Record(Released, lease, now)
+	t.updateAfterEvent(Released, &previous, now)
 	return Released
 }
 
 // Revoked records the observer's own revocation. That was a compare-and-swap on the last renewal, so the claim still counts from then.
-func (t *CoordinatorTracker) Revoked(l Lease, now time.Time) Event {
-	before := t.Tracker
-	t.Record(Acquired, l, now)
-	t.Claim.Seen, t.Claim.Duration = before.Claim.Seen, before.NotBeforeIfRevoked().Sub(before.Claim.Seen)
-	if before.Basis == Renewed {
+func (t *CoordinatorTracker) Revoked(lease Lease, now time.Time) Event {
+	previous := t.Tracker
+	t.Record(Acquired, lease, now)
+	t.Claim.Seen, t.Claim.Duration = previous.Claim.Seen, previous.NotBeforeIfRevoked().Sub(previous.Claim.Seen)
+	if previous.Basis == Renewed {
 		t.Basis = Revoked
 	}
-	t.follow(Acquired, &before, now)
+	t.updateAfterEvent(Acquired, &previous, now)
 	return Acquired
 }
 
 // mayHaveChangedHands reports whether an unexplained state may hide a new holder.
-func (t *CoordinatorTracker) mayHaveChangedHands(l Lease, now time.Time) bool {
+func (t *CoordinatorTracker) mayHaveChangedHands(lease Lease, now time.Time) bool {
 	// API servers may list late.
-	onlyFound := t.Basis == Found
-	handedOver := t.Held.Preferred != "" && t.Held.Holder != v1alpha1.RevokedHolder && l.Holder != t.Claim.Holder
+	noChangeSeenYet := t.Basis == Found
+	handedOver := t.Held.Preferred != "" && t.Held.Holder != v1alpha1.RevokedHolder && lease.Holder != t.Claim.Holder
 	expired := !now.Before(t.Claim.End())
-	stampedAnew := l.Renewed != t.Held.Renewed
-	countedTransition := stampedAnew && l.Transitions > t.Held.Transitions
+	renewTimeChanged := lease.Renewed != t.Held.Renewed
+	countedTransition := renewTimeChanged && lease.Transitions > t.Held.Transitions
 	// If a restore of etcd has lost an appointment, the vacancy is filled again under the same numbers.
-	sameVacancy := t.Held.Appointment() && l.Transitions == t.Held.Transitions
-	filledAgain := sameVacancy && stampedAnew && (l.Renewal() || l.Holder == v1alpha1.RevokedHolder)
-	recreatedUnseen := t.Last.Exists && l.UID != t.Last.UID
-	mayHaveMissedTerms := !t.Certain() || onlyFound || recreatedUnseen
-	showsNewTerm := countedTransition || filledAgain
-	wasOpen := handedOver || expired
-	return mayHaveMissedTerms || showsNewTerm || wasOpen
+	sameVacancy := t.Held.Appointment() && lease.Transitions == t.Held.Transitions
+	vacancyRefilled := sameVacancy && renewTimeChanged && (lease.Renewal() || lease.Holder == v1alpha1.RevokedHolder)
+	recreatedUnseen := t.Last.Exists && lease.UID != t.Last.UID
+	mayHaveMissedTerms := !t.Certain() || noChangeSeenYet || recreatedUnseen
+	showsNewTerm := countedTransition || vacancyRefilled
+	couldBeAcquired := handedOver || expired
+	return mayHaveMissedTerms || showsNewTerm || couldBeAcquired
 }
 
-// follow updates what depends on an event that has just been recorded. before is the tracker as it was until then.
-func (t *CoordinatorTracker) follow(event Event, before *Tracker, now time.Time) {
-	if was := before.Last.Holder; was != "" && was != v1alpha1.RevokedHolder && was != t.Last.Holder {
-		t.LastTerm = before.endTerm(t.HolderSince, t.Last.Holder, now)
+// updateAfterEvent updates what depends on an event that has just been recorded. before is the tracker as it was until then.
+func (t *CoordinatorTracker) updateAfterEvent(event Event, previous *Tracker, now time.Time) {
+	if formerHolder := previous.Last.Holder; formerHolder != "" && formerHolder != v1alpha1.RevokedHolder && formerHolder != t.Last.Holder {
+		t.LastTerm = previous.endTerm(t.HolderSince, t.Last.Holder, now)
 	}
 	switch event {
 	case Unchanged:
@@ -186,31 +186,31 @@ func (t *CoordinatorTracker) follow(event Event, before *Tracker, now time.Time)
 		t.Appointment = nil
 	case Appointed:
 		t.Appointment = &Appointment{Holder: t.Last.Holder, Count: 1, Foreign: true}
-		t.certainty = certain
+		t.certainty = holderCertain
 	default:
 		t.Appointment = nil
-		t.certainty = certain
+		t.certainty = holderCertain
 	}
 	switch {
 	case event == Released:
-		t.LastRelease = Release{By: before.Claim.Holder, At: now}
-	case t.Claim.Holder != before.Claim.Holder:
+		t.LastRelease = Release{By: previous.Claim.Holder, At: now}
+	case t.Claim.Holder != previous.Claim.Holder:
 		t.HolderSince = now
 	}
 }
 
 // endTerm returns the term of the last holder, now that the Lease names the next.
-func (t *Tracker) endTerm(began time.Time, next string, now time.Time) Term {
+func (t *Tracker) endTerm(began time.Time, nextHolder string, now time.Time) Term {
 	term := Term{
 		Holder: t.Last.Holder, Cause: CauseExpired, Stamp: t.Last.Renewed, Duration: t.Last.Claim(),
 		Began: began, Renewed: t.Claim.Seen, Stopped: t.Claim.Seen, Ended: now,
 	}
 	switch {
-	case next == v1alpha1.RevokedHolder:
+	case nextHolder == v1alpha1.RevokedHolder:
 		term.Cause, term.Stopped = CauseTermEnded, term.Renewed.Add(UsuallyWorksFor(term.Duration, Pace{}))
 	case t.Basis == Exited:
 		term.Cause = CauseExited
-	case next == "" && now.Before(t.Claim.End()):
+	case nextHolder == "" && now.Before(t.Claim.End()):
 		term.Cause = CauseReleased
 		term.Stopped = now
 	}
@@ -221,7 +221,7 @@ func (t *Tracker) endTerm(began time.Time, next string, now time.Time) Term {
 // not known, they are taken to have the default proportions, 2 s and 10 s of 15 s. It is for figures, never for safety.
 func UsuallyWorksFor(leaseDuration time.Duration, pace Pace) time.Duration {
 	// An interval includes the time of a request.
-	if retryPeriod := pace.interval().Round(100 * time.Millisecond); retryPeriod > 0 {
+	if retryPeriod := pace.longestInterval().Round(100 * time.Millisecond); retryPeriod > 0 {
 		return retryPeriod + leaseDuration*2/3
 	}
 	return leaseDuration * 4 / 5

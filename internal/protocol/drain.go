@@ -69,22 +69,22 @@ func (d Drain) Expired(now time.Time) bool { return !d.Until.IsZero() && !now.Be
 
 // Drains returns the drains of a Lease, which may be nil, and the names of the annotations that cannot be read as one. Both are
 // sorted.
-func Drains(l *coordinationv1.Lease) (drains []Drain, invalid []string) {
-	if l == nil {
+func Drains(lease *coordinationv1.Lease) (drains []Drain, invalidAnnotations []string) {
+	if lease == nil {
 		return nil, nil
 	}
-	for name, text := range l.Annotations { //ordered: sorted below
+	for name, text := range lease.Annotations { //ordered: sorted below
 		if !strings.HasPrefix(name, v1alpha1.DrainAnnotationPrefix) {
 			continue
 		}
 		var d Drain
 		if json.Unmarshal([]byte(text), &d) != nil || d.Node == "" || DrainAnnotation(d.Node) != name {
-			invalid = append(invalid, name)
+			invalidAnnotations = append(invalidAnnotations, name)
 		} else {
 			drains = append(drains, d)
 		}
 	}
 	slices.SortFunc(drains, func(a, b Drain) int { return strings.Compare(a.Node, b.Node) })
-	slices.Sort(invalid)
-	return drains, invalid
+	slices.Sort(invalidAnnotations)
+	return drains, invalidAnnotations
 }

@@ -23,30 +23,30 @@ func Fit(identity string, hosts ...string) (longest int) {
 		return 0
 	}
 	for _, host := range hosts {
-		if begins(identity, host) {
+		if startsWithHost(identity, host) {
 			longest = max(longest, len(host))
 		}
 	}
 	return longest
 }
 
-func begins(identity, host string) bool {
+func startsWithHost(identity, host string) bool {
 	if len(identity) < len(host) {
 		return false
 	}
 	for i := range len(host) {
-		if fold(identity[i]) != fold(host[i]) {
+		if normalizeByte(identity[i]) != normalizeByte(host[i]) {
 			return false
 		}
 	}
 	if len(identity) == len(host) {
 		return true
 	}
-	next := fold(identity[len(host)])
-	return (next < 'a' || next > 'z') && (next < '0' || next > '9')
+	nextByte := normalizeByte(identity[len(host)])
+	return (nextByte < 'a' || nextByte > 'z') && (nextByte < '0' || nextByte > '9')
 }
 
-func fold(c byte) byte {
+func normalizeByte(c byte) byte {
 	switch {
 	case c == '.':
 		return '-'

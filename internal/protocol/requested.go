@@ -31,27 +31,27 @@ const AdoptionPolicy = "lease-coordinator-adoption"
 //
 // Admission checks no object that is already stored. So another namespace counts only together with that UID, which nobody could
 // have written before the check was installed.
-func RequestedSelection(annotations map[string]string, binding types.UID) PodSelection {
+func RequestedSelection(annotations map[string]string, bindingUID types.UID) PodSelection {
 	namespace, uid, _ := strings.Cut(annotations[v1alpha1.AdoptNamespaceAnnotation], " ")
-	checked := binding != "" && types.UID(uid) == binding
-	if annotations[v1alpha1.AdoptAnnotation] == "" || namespace != "" && !checked {
+	passedAdmission := bindingUID != "" && types.UID(uid) == bindingUID
+	if annotations[v1alpha1.AdoptAnnotation] == "" || namespace != "" && !passedAdmission {
 		return PodSelection{}
 	}
 	return PodSelection{Namespace: namespace, Selector: annotations[v1alpha1.AdoptAnnotation], Container: annotations[v1alpha1.AdoptContainerAnnotation]}
 }
 
 // Request returns the annotations from which RequestedSelection reads the selection.
-func (s PodSelection) Request(binding types.UID) Notes {
+func (s PodSelection) Request(bindingUID types.UID) Notes {
 	notes := Notes{v1alpha1.AdoptAnnotation: s.Selector, v1alpha1.AdoptContainerAnnotation: s.Container, v1alpha1.AdoptNamespaceAnnotation: ""}
 	if s.Namespace != "" {
-		notes[v1alpha1.AdoptNamespaceAnnotation] = s.Namespace + " " + string(binding)
+		notes[v1alpha1.AdoptNamespaceAnnotation] = s.Namespace + " " + string(bindingUID)
 	}
 	return notes
 }
 
 // IsElection reports whether a Lease is neither a heartbeat nor the lock of a coordinator.
-func IsElection(l *coordinationv1.Lease) bool {
-	return l.Namespace != "kube-node-lease" && l.Labels["apiserver.kubernetes.io/identity"] == "" &&
-		(l.Namespace != v1alpha1.InTreeLockNamespace || l.Name != v1alpha1.InTreeLockName) &&
-		!strings.HasPrefix(HolderOf(l), v1alpha1.CoordinatorIdentityPrefix)
+func IsElection(lease *coordinationv1.Lease) bool {
+	return lease.Namespace != "kube-node-lease" && lease.Labels["apiserver.kubernetes.io/identity"] == "" &&
+		(lease.Namespace != v1alpha1.InTreeLockNamespace || lease.Name != v1alpha1.InTreeLockName) &&
+		!strings.HasPrefix(HolderOf(lease), v1alpha1.CoordinatorIdentityPrefix)
 }

@@ -27,8 +27,8 @@ import (
 const (
 	// DefaultWindow covers the longest time between two polls of client-go with its default retry period.
 	DefaultWindow = 5 * time.Second
-	// clockSlack is how far the clocks of two electors may differ.
-	clockSlack = 500 * time.Millisecond
+	// maxClockSkew is how far the clocks of two electors may differ.
+	maxClockSkew = 500 * time.Millisecond
 	// ExcludedHost marks a host among the successors that is refused, although it begins with one that is not.
 	ExcludedHost = "!"
 )
@@ -42,9 +42,9 @@ type Reservation struct {
 }
 
 // ReservationOf returns what the Lease states.
-func ReservationOf(l *coordinationv1.Lease) Reservation {
-	r := Reservation{Successors: l.Annotations[v1alpha1.SuccessorsAnnotation], Window: DefaultWindow}
-	if seconds, err := strconv.ParseUint(l.Annotations[v1alpha1.ReservationAnnotation], 10, 16); err == nil {
+func ReservationOf(lease *coordinationv1.Lease) Reservation {
+	r := Reservation{Successors: lease.Annotations[v1alpha1.SuccessorsAnnotation], Window: DefaultWindow}
+	if seconds, err := strconv.ParseUint(lease.Annotations[v1alpha1.ReservationAnnotation], 10, 16); err == nil {
 		r.Window = max(time.Duration(seconds)*time.Second, DefaultWindow)
 	}
 	return r
@@ -60,56 +60,56 @@ func (r Reservation) Notes() Notes {
 }
 
 // Refuses is the policy of config/pods for a request without a Pod's token. next is the acquisition, and old the Lease before it.
-func (r Reservation) Refuses(old, next Lease) bool {
-	vacantFor := time.Duration(next.Renewed-old.Renewed) * time.Microsecond
-	if old.Holder != "" {
-		vacantFor -= old.Duration
+func (r Reservation) Refuses(previous, acquisition Lease) bool {
+	vacantFor := time.Duration(acquisition.Renewed-previous.Renewed) * time.Microsecond
+	if previous.Holder != "" {
+		vacantFor -= previous.Duration
 	}
-	inWindow := -clockSlack <= vacantFor && vacantFor < min(r.Window, max(next.Duration, DefaultWindow))
-	return r.Successors != "" && inWindow && !r.Admits(next.Holder)
+	inWindow := -maxClockSkew <= vacantFor && vacantFor < min(r.Window, max(acquisition.Duration, DefaultWindow))
+	return r.Successors != "" && inWindow && !r.Admits(acquisition.Holder)
 }
 
 // Admits reports whether the identity belongs to one of the successors.
 func (r Reservation) Admits(identity string) bool {
-	admitted := 0
-	excluded := 0
+	admittedLength := 0
+	excludedLength := 0
 	for entry := range strings.SplitSeq(r.Successors, ",") {
 		if host, isExcluded := strings.CutPrefix(entry, ExcludedHost); isExcluded {
-			excluded = max(excluded, Fit(identity, host))
+			excludedLength = max(excludedLength, Fit(identity, host))
 		} else {
-			admitted = max(admitted, Fit(identity, host))
+			admittedLength = max(admittedLength, Fit(identity, host))
 		}
 	}
-	return admitted > excluded
+	return admittedLength > excludedLength
 }
 
 // WindowFor returns a window in which every standby polls once, if they have the timings of a holder that renews at this pace. It
 // keeps the present one if the pace is unknown, uneven or only jitters: a write costs the holder two more requests for its next renewal,
 // which it cannot afford while the API server is slow.
-func WindowFor(p Pace, present time.Duration) time.Duration {
-	const jitter, tooLong, longest = 300 * time.Millisecond, 2 * time.Second, 10 * time.Minute
-	retryPeriod := p.retryPeriod()
-	needed := longestPoll(min(retryPeriod, longest)) + clockSlack
-	if retryPeriod == 0 || p.uneven() || needed-jitter <= present && present <= needed+tooLong {
-		return present
+func WindowFor(pace Pace, currentWindow time.Duration) time.Duration {
+	const jitter, maxExcess, maxRetryPeriod = 300 * time.Millisecond, 2 * time.Second, 10 * time.Minute
+	retryPeriod := pace.retryPeriod()
+	neededWindow := longestPoll(min(retryPeriod, maxRetryPeriod)) + maxClockSkew
+	if retryPeriod == 0 || pace.isUneven() || neededWindow-jitter <= currentWindow && currentWindow <= neededWindow+maxExcess {
+		return currentWindow
 	}
-	return max((needed + time.Second - 1).Truncate(time.Second), DefaultWindow)
+	return max((neededWindow + time.Second - 1).Truncate(time.Second), DefaultWindow)
 }
 
-// uneven reports whether the last three intervals differ by more than a twentieth. Slow requests then set the pace, not the retry period.
-func (p Pace) uneven() bool {
-	shortest := min(p.Last, p.Previous, p.Earliest)
-	return shortest >= atOnce && p.interval()-shortest > shortest/20
+// isUneven reports whether the last three intervals differ by more than a twentieth. Slow requests then set the pace, not the retry period.
+func (pace Pace) isUneven() bool {
+	shortest := min(pace.Last, pace.Previous, pace.Earliest)
+	return shortest >= minRetryPeriod && pace.longestInterval()-shortest > shortest/20
 }
 
-// atOnce is less than any retry period.
-const atOnce = 250 * time.Millisecond
+// minRetryPeriod is less than any retry period.
+const minRetryPeriod = 250 * time.Millisecond
 
 // retryPeriod estimates the holder's; 0 if it is unknown. A failed renewal makes one interval longer, and client-go's second renewal
 // follows its first at once.
-func (p Pace) retryPeriod() time.Duration {
-	for _, interval := range []time.Duration{min(p.Last, p.Previous), max(p.Last, p.Previous)} {
-		if interval >= atOnce {
+func (pace Pace) retryPeriod() time.Duration {
+	for _, interval := range []time.Duration{min(pace.Last, pace.Previous), max(pace.Last, pace.Previous)} {
+		if interval >= minRetryPeriod {
 			return interval
 		}
 	}

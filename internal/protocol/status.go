@@ -80,7 +80,7 @@ type Status struct {
 	Since, NotBefore time.Time
 }
 
-func (s Status) in(phase Phase, cause Cause) Status {
+func (s Status) withPhase(phase Phase, cause Cause) Status {
 	s.Phase = phase
 	s.Cause = cause
 	return s
@@ -96,99 +96,99 @@ type Unseen struct {
 }
 
 // Status returns the state of a lease whose holders are appointed. l is the Lease as it was seen last.
-func (t *CoordinatorTracker) Status(l Lease, unseen Unseen, now time.Time) Status {
-	t = t.including(l, now)
+func (t *CoordinatorTracker) Status(lease Lease, unseen Unseen, now time.Time) Status {
+	t = t.withLease(lease, now)
 	s := Status{Holder: t.Claim.Holder, Since: t.Claim.Seen, NotBefore: t.NotBefore()}
 	expired := !now.Before(s.NotBefore)
-	ownAppointment := t.Appointment != nil && !t.Appointment.Foreign
+	appointedBySelf := t.Appointment != nil && !t.Appointment.Foreign
 	switch {
-	case l.Holder == "" && t.Claim.Seen.IsZero(), !l.Exists && expired && !ownAppointment:
-		return t.unclaimed(s, l, unseen, now)
-	case !l.Exists && ownAppointment:
+	case lease.Holder == "" && t.Claim.Seen.IsZero(), !lease.Exists && expired && !appointedBySelf:
+		return t.unclaimedStatus(s, lease, unseen, now)
+	case !lease.Exists && appointedBySelf:
 		// An appointment is no claim.
 		return Status{Phase: PhaseVacant, Cause: CauseDeleted}
 	case expired:
-		return s.in(PhaseVacant, t.causeOfExpiry(l))
-	case t.overwritten(l):
-		return t.afterOverwrite(s, l)
+		return s.withPhase(PhaseVacant, t.causeOfExpiry(lease))
+	case t.isOverwritten(lease):
+		return t.overwrittenStatus(s, lease)
 	case t.Appointment != nil:
-		return s.in(PhaseAppointed, NoCause)
+		return s.withPhase(PhaseAppointed, NoCause)
 	case t.Basis == Probed:
-		return s.in(PhaseProbing, NoCause)
+		return s.withPhase(PhaseProbing, NoCause)
 	case t.Basis == Exited:
-		return s.in(PhaseExiting, NoCause)
-	case l.Holder == v1alpha1.RevokedHolder:
-		return s.in(PhaseRevoked, NoCause)
-	case l.Preferred != "":
-		return s.in(PhaseYielding, NoCause)
+		return s.withPhase(PhaseExiting, NoCause)
+	case lease.Holder == v1alpha1.RevokedHolder:
+		return s.withPhase(PhaseRevoked, NoCause)
+	case lease.Preferred != "":
+		return s.withPhase(PhaseYielding, NoCause)
 	}
-	return s.in(PhaseHeld, NoCause)
+	return s.withPhase(PhaseHeld, NoCause)
 }
 
 // PlainStatus returns the state of a lease that plain electors acquire. They believe what the Lease says, whoever wrote it, so it is
 // only ever vacant, held, exiting or revoked, and they allow for no overrun that it does not state.
-func (t *CoordinatorTracker) PlainStatus(l Lease, now time.Time) Status {
-	t = t.including(l, now)
-	s := Status{Holder: l.Holder, Since: t.Claim.Seen, NotBefore: t.Claim.End()}
+func (t *CoordinatorTracker) PlainStatus(lease Lease, now time.Time) Status {
+	t = t.withLease(lease, now)
+	s := Status{Holder: lease.Holder, Since: t.Claim.Seen, NotBefore: t.Claim.End()}
 	expired := !now.Before(s.NotBefore)
-	revoked := l.Holder == v1alpha1.RevokedHolder
+	revoked := lease.Holder == v1alpha1.RevokedHolder
 	switch {
-	case l.Holder == "":
-		return s.in(PhaseVacant, CauseReleased)
+	case lease.Holder == "":
+		return s.withPhase(PhaseVacant, CauseReleased)
 	case expired && t.Basis == Unexplained:
-		return s.in(PhaseVacant, CauseEdited)
+		return s.withPhase(PhaseVacant, CauseEdited)
 	case expired && revoked:
-		return s.in(PhaseVacant, CauseTermEnded)
+		return s.withPhase(PhaseVacant, CauseTermEnded)
 	case expired && t.Basis == Exited:
-		return s.in(PhaseVacant, CauseExited)
+		return s.withPhase(PhaseVacant, CauseExited)
 	case expired:
-		return s.in(PhaseVacant, CauseExpired)
+		return s.withPhase(PhaseVacant, CauseExpired)
 	case revoked:
-		return s.in(PhaseRevoked, NoCause)
+		return s.withPhase(PhaseRevoked, NoCause)
 	case t.Basis == Exited:
-		return s.in(PhaseExiting, NoCause)
+		return s.withPhase(PhaseExiting, NoCause)
 	}
-	return s.in(PhaseHeld, NoCause)
+	return s.withPhase(PhaseHeld, NoCause)
 }
 
-// including returns a tracker that has seen l. A status is never that of an earlier state of the Lease.
-func (t *CoordinatorTracker) including(l Lease, now time.Time) *CoordinatorTracker {
-	seen := t.Last.Exists && l.Holder == t.Last.Holder && l.Renewed == t.Last.Renewed
-	if seen || !l.Exists {
+// withLease returns a tracker that has seen l. A status is never that of an earlier state of the Lease.
+func (t *CoordinatorTracker) withLease(lease Lease, now time.Time) *CoordinatorTracker {
+	alreadySeen := t.Last.Exists && lease.Holder == t.Last.Holder && lease.Renewed == t.Last.Renewed
+	if alreadySeen || !lease.Exists {
 		return t
 	}
 	updated := *t
-	updated.See(l, false, now)
+	updated.See(lease, false, now)
 	return &updated
 }
 
-// overwritten reports whether the Lease does not show the claim on it.
-func (t *CoordinatorTracker) overwritten(l Lease) bool {
-	return !l.Exists || !t.Certain() || l.Holder != t.Claim.Holder
+// isOverwritten reports whether the Lease does not show the claim on it.
+func (t *CoordinatorTracker) isOverwritten(lease Lease) bool {
+	return !lease.Exists || !t.Certain() || lease.Holder != t.Claim.Holder
 }
 
-func (t *CoordinatorTracker) afterOverwrite(s Status, l Lease) Status {
+func (t *CoordinatorTracker) overwrittenStatus(s Status, lease Lease) Status {
 	switch {
 	case !t.Certain() || s.Holder == "":
-		return s.in(PhaseUnknown, NoCause)
-	case !l.Exists:
-		return s.in(PhaseOverwritten, CauseDeleted)
+		return s.withPhase(PhaseUnknown, NoCause)
+	case !lease.Exists:
+		return s.withPhase(PhaseOverwritten, CauseDeleted)
 	case t.Basis == Doubted:
-		return s.in(PhaseOverwritten, CauseContested)
+		return s.withPhase(PhaseOverwritten, CauseContested)
 	}
-	return s.in(PhaseOverwritten, CauseEdited)
+	return s.withPhase(PhaseOverwritten, CauseEdited)
 }
 
-func (t *CoordinatorTracker) causeOfExpiry(l Lease) Cause {
+func (t *CoordinatorTracker) causeOfExpiry(lease Lease) Cause {
 	switch {
 	case t.Basis == Doubted, t.Basis == Probed:
 		// No renewal has followed, so the release was the holder's own.
 		return CauseReleased
-	case t.overwritten(l):
+	case t.isOverwritten(lease):
 		return CauseExpired
 	case t.Appointment != nil:
 		return CauseNotTakenUp
-	case l.Preferred != "", l.Holder == v1alpha1.RevokedHolder:
+	case lease.Preferred != "", lease.Holder == v1alpha1.RevokedHolder:
 		return CauseTermEnded
 	case t.Basis == Exited:
 		return CauseExited
@@ -196,21 +196,21 @@ func (t *CoordinatorTracker) causeOfExpiry(l Lease) Cause {
 	return CauseExpired
 }
 
-// unclaimed returns the status of a lease on which no claim is known (rule 13).
-func (t *CoordinatorTracker) unclaimed(s Status, l Lease, unseen Unseen, now time.Time) Status {
+// unclaimedStatus returns the status of a lease on which no claim is known (rule 13).
+func (t *CoordinatorTracker) unclaimedStatus(s Status, lease Lease, unseen Unseen, now time.Time) Status {
 	switch {
-	case !l.Exists && !unseen.Active.IsZero():
+	case !lease.Exists && !unseen.Active.IsZero():
 		s.Since = unseen.Active
 		s.NotBefore = unseen.Active.Add(DefaultClaim)
 	case t.ReleasedBy() == "" && !unseen.Watching.IsZero():
 		s.Since = unseen.Watching
-		s.NotBefore = unseen.Watching.Add(max(DefaultClaim, l.Claim()))
+		s.NotBefore = unseen.Watching.Add(max(DefaultClaim, lease.Claim()))
 	}
 	switch {
 	case now.Before(s.NotBefore):
-		return s.in(PhaseUnknown, NoCause)
-	case !l.Exists:
-		return s.in(PhaseVacant, CauseDeleted)
+		return s.withPhase(PhaseUnknown, NoCause)
+	case !lease.Exists:
+		return s.withPhase(PhaseVacant, CauseDeleted)
 	}
-	return s.in(PhaseVacant, CauseReleased)
+	return s.withPhase(PhaseVacant, CauseReleased)
 }

@@ -29,13 +29,13 @@ type suspect struct {
 	name string
 	// leaseDuration is its own. An attempt to release ends at its renew deadline, which is shorter.
 	leaseDuration time.Duration
-	// until is when it must have given up and released, if it is awake.
-	until time.Time
-	// silent is set while it leaves a ping unanswered. It may be paused, and release whenever it wakes.
-	silent bool
+	// releaseDeadline is when it must have given up and released, if it is awake.
+	releaseDeadline time.Time
+	// isSilent is set while it leaves a ping unanswered. It may be paused, and release whenever it wakes.
+	isSilent bool
 }
 
-func (s suspect) mayRelease(now time.Time) bool { return s.silent || now.Before(s.until) }
+func (s suspect) mayRelease(now time.Time) bool { return s.isSilent || now.Before(s.releaseDeadline) }
 
 // Suspect returns the last former holder that may still release the lease; "" if there is none.
 func (t *Tracker) Suspect(now time.Time) string {
@@ -46,27 +46,27 @@ func (t *Tracker) Suspect(now time.Time) string {
 }
 
 // SeeSilence asks whether the suspect has left a ping unanswered. Call it whenever that may have changed.
-func (t *Tracker) SeeSilence(silent func(name string) bool, now time.Time) {
+func (t *Tracker) SeeSilence(isSilent func(name string) bool, now time.Time) {
 	if s := &t.suspect; s.mayRelease(now) {
-		if s.silent {
-			s.until = now.Add(s.leaseDuration)
+		if s.isSilent {
+			s.releaseDeadline = now.Add(s.leaseDuration)
 		}
-		s.silent = silent(s.name)
+		s.isSilent = isSilent(s.name)
 	}
 }
 
-// followSuspects records who loses the lease by an event that has not been recorded yet, and who turns out to have it.
-func (t *Tracker) followSuspects(event Event, l Lease, now time.Time) {
-	former := t.Held.worker()
+// updateSuspect records who loses the lease by an event that has not been recorded yet, and who turns out to have it.
+func (t *Tracker) updateSuspect(event Event, lease Lease, now time.Time) {
+	formerHolder := t.Held.worker()
 	// A holder that is appointed again counts until it renews, since it may never take up.
-	replaced := event == Appointed && !l.HandedOver || (event == Acquired || event == Renewed) && l.worker() != former
+	replaced := event == Appointed && !lease.HandedOver || (event == Acquired || event == Renewed) && lease.worker() != formerHolder
 	neverLed := t.Basis == Appointed
 	stopped := t.Basis == Exited || t.Basis == Doubted || t.Basis == Probed
-	if replaced && former != "" && former != t.Punctual && !neverLed && !stopped {
+	if replaced && formerHolder != "" && formerHolder != t.Punctual && !neverLed && !stopped {
 		duration := max(cmp.Or(t.HolderDuration, DefaultClaim), t.Claim.Duration)
-		t.suspect = suspect{name: former, leaseDuration: duration, until: now.Add(duration)}
+		t.suspect = suspect{name: formerHolder, leaseDuration: duration, releaseDeadline: now.Add(duration)}
 	}
-	if event == Renewed && l.Holder == t.suspect.name {
+	if event == Renewed && lease.Holder == t.suspect.name {
 		t.suspect = suspect{}
 	}
 }
@@ -74,21 +74,21 @@ func (t *Tracker) followSuspects(event Event, l Lease, now time.Time) {
 // mayBeStale reports whether a suspect may have written the release. The library's release names its term, and is a compare-and-swap on
 // its own claim. client-go's overwrites acquireTime.
 func (t *Tracker) mayBeStale(release Lease, now time.Time) bool {
-	namesItsTerm := release.ReleasedByLibrary() && release.Token == t.Held.Token && release.Acquired == t.Held.Acquired
-	return !namesItsTerm && t.Suspect(now) != ""
+	identifiesTerm := release.ReleasedByLibrary() && release.Token == t.Held.Token && release.Acquired == t.Held.Acquired
+	return !identifiesTerm && t.Suspect(now) != ""
 }
 
-// minProbe is the least time that a holder is given to renew a restored Lease.
-const minProbe = 2 * time.Second
+// minProbeDuration is the least time that a holder is given to renew a restored Lease.
+const minProbeDuration = 2 * time.Second
 
-// probe shortens a doubted claim to two renewal intervals once the Lease is restored. A holder that still works renews by then, and one
+// startProbe shortens a doubted claim to two renewal intervals once the Lease is restored. A holder that still works renews by then, and one
 // that does not has written the release itself.
-func (t *CoordinatorTracker) probe(now time.Time) {
-	interval := max(t.pace().interval(), t.HolderRetryPeriod)
+func (t *CoordinatorTracker) startProbe(now time.Time) {
+	interval := max(t.effectivePace().longestInterval(), t.HolderRetryPeriod)
 	restored := t.Basis == Doubted && t.Last.sameClaim(t.Held)
 	// A holder that was told to yield does not renew, and the library's own release would not have been doubted.
 	wouldRenew := t.Last.Renewal() && t.Last.Preferred == "" && t.Last.Holder != t.Punctual
-	if probe := max(2*interval, minProbe); restored && wouldRenew && interval > 0 && now.Add(probe).Before(t.NotBefore()) {
+	if probe := max(2*interval, minProbeDuration); restored && wouldRenew && interval > 0 && now.Add(probe).Before(t.NotBefore()) {
 		t.Basis = Probed
 		t.Claim.Seen = now
 		t.Claim.Duration = probe

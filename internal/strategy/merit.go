@@ -89,12 +89,12 @@ func (m *Merit) Drained() bool { return m.Drain != NotDrained }
 // Compare is negative if m makes the better leader: by request (rule 26), then by priority, then releases first, then by the
 // strategy's keys (rule 4). A drain counts after the version, or before it if it allows skew (rule 27).
 func (m *Merit) Compare(other *Merit) int {
-	byOperator := cmp.Or(
+	operatorOrder := cmp.Or(
 		falseFirst(!m.Requested, !other.Requested),
 		falseFirst(m.Drain == DrainedWithSkew, other.Drain == DrainedWithSkew),
 		cmp.Compare(other.Priority, m.Priority),
 	)
-	return cmp.Or(byOperator, falseFirst(m.unreleased, other.unreleased), m.compareDrains(other), Compare(m.Keys, other.Keys))
+	return cmp.Or(operatorOrder, falseFirst(m.unreleased, other.unreleased), m.compareDrains(other), Compare(m.Keys, other.Keys))
 }
 
 // compareDrains lets an operator's drain count after the version rule. A cordon counts after every version for which the strategy

@@ -45,9 +45,9 @@ func (p Pattern) CompareSpecificity(other Pattern) int {
 
 // validatePart checks a name, or a pattern that is meant to match names. A pattern that no name can match is a typo,
 // which would otherwise go unnoticed.
-func validatePart(kind, part string, name func(string) []string, alsoAllowed string) error {
+func validatePart(kind, part string, validateName func(string) []string, alsoAllowed string) error {
 	if isName(part) {
-		if problems := name(part); len(problems) > 0 {
+		if problems := validateName(part); len(problems) > 0 {
 			return fmt.Errorf("%s %q: %s", kind, part, strings.Join(problems, "; "))
 		}
 		return nil

@@ -78,10 +78,10 @@ func compareVersions(a, b *semver.Version) int {
 	if !sameRelease || len(a.Pre) == 0 || len(b.Pre) == 0 {
 		return a.Compare(*b)
 	}
-	return slices.CompareFunc(identifiersOf(a), identifiersOf(b), compareIdentifiers)
+	return slices.CompareFunc(preReleaseIdentifiers(a), preReleaseIdentifiers(b), compareIdentifiers)
 }
 
-func identifiersOf(v *semver.Version) (identifiers []string) {
+func preReleaseIdentifiers(v *semver.Version) (identifiers []string) {
 	for _, part := range v.Pre {
 		identifiers = append(identifiers, strings.Split(part.String(), "-")...)
 	}

@@ -30,20 +30,20 @@ func AskedFor(voters []*Candidate) (_ coordinationv1.CoordinatedLeaseStrategy, c
 		return "", ""
 	}
 	voters = slices.SortedFunc(slices.Values(voters), func(a, b *Candidate) int {
-		return cmp.Or(voteOf(b).Compare(voteOf(a)), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(voteWeight(b).Compare(voteWeight(a)), cmp.Compare(a.Name, b.Name))
 	})
 	first := voters[0]
 	for _, c := range voters {
-		if c.Strategy != first.Strategy && voteOf(c).EQ(voteOf(first)) {
+		if c.Strategy != first.Strategy && voteWeight(c).EQ(voteWeight(first)) {
 			return "", fmt.Sprintf("%s: %s, %s: %s", first.Name, first.Strategy, c.Name, c.Strategy)
 		}
 	}
 	return first.Strategy, ""
 }
 
-// voteOf returns the version that gives the candidate's vote its weight. As in-tree, one that does not parse counts as
+// voteWeight returns the version that gives the candidate's vote its weight. As in-tree, one that does not parse counts as
 // the lowest here; whether such a candidate can be ranked is up to the strategy.
-func voteOf(c *Candidate) semver.Version {
+func voteWeight(c *Candidate) semver.Version {
 	if c.Binary.Err != nil {
 		return semver.Version{}
 	}

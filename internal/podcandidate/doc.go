@@ -12,5 +12,6 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package podcandidate makes candidates of the Pods of an adopted lease, and places candidates on Nodes. It is pure, and ranks nothing.
+// Package podcandidate converts the Pods of an adopted lease to candidates, and finds the Node on which a candidate runs. The package is
+// pure, and does not rank candidates.
 package podcandidate

@@ -24,12 +24,12 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Node is what elections need of a Node object.
+// Node holds the parts of a Node object that elections need.
 type Node struct {
 	Name string
-	// Hosts are its other names: its label kubernetes.io/hostname, and the names among its addresses.
+	// Hosts are the node's other names: the value of its kubernetes.io/hostname label, and the host names in its addresses.
 	Hosts []string
-	// Cordoned is set if it is unschedulable, or has a taint that counts as a cordon.
+	// Cordoned is set if the node is unschedulable, or has a taint that counts as a cordon.
 	Cordoned bool
 }
 
@@ -65,10 +65,10 @@ func TrimNode(object *corev1.Node) *corev1.Node {
 	return n
 }
 
-// Nodes resolves host names to Nodes. No other code does. It never changes, and is safe for concurrent use. A nil *Nodes knows none.
+// Nodes resolves host names to Nodes, for all other packages. It is immutable, and safe for concurrent use. A nil *Nodes contains no Nodes.
 type Nodes struct {
 	byName map[string]Node
-	// byHost and byShortName have the name of a Node, or "" if several share the key. A short name ends before the first dot.
+	// byHost and byShortName map to a Node name, or to "" if several Nodes share the key. A short name is a host name up to its first dot.
 	byHost, byShortName map[string]string
 }
 
@@ -95,8 +95,8 @@ func NewNodes(nodes []Node) *Nodes {
 	return n
 }
 
-// Find returns the name of the Node that a host name stands for; "" if there is none, or more than one. Either of the two names
-// may lack its domain.
+// Find returns the name of the Node that a host name refers to; "" if there is none, or more than one. Either the host name or the Node's
+// name may lack the domain.
 func (n *Nodes) Find(host string) string {
 	if n == nil {
 		return ""
@@ -121,7 +121,7 @@ func (n *Nodes) findExact(host string) (node string, known bool) {
 	return node, known
 }
 
-// Spellings returns the names that stand for a Node, its own included, in order.
+// Spellings returns all names that resolve to the Node, including the Node's own name, sorted.
 func (n *Nodes) Spellings(node string) []string {
 	if n == nil {
 		return nil
@@ -149,8 +149,8 @@ func (n *Nodes) Cordoned() (names []string) {
 	return names
 }
 
-// Place returns the candidate with the name of its Node; c itself if it has that name already, or if its Node is not known. A
-// candidate that does not state its node is usually named after its Pod: nodeOfPod returns the node of a Pod in the candidate's
+// Place returns a copy of c with the name of its Node. It returns c itself if c already has that name, or if the Node is unknown. A
+// candidate that does not state its node is usually named after its Pod, so nodeOfPod returns the node of the named Pod in the candidate's
 // namespace, or "".
 func (n *Nodes) Place(c *strategy.Candidate, nodeOfPod func(name string) string) *strategy.Candidate {
 	if c.Pod != nil {

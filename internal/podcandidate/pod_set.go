@@ -25,8 +25,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// PodSet has the Pods that one selector matches at one time. All leases with that selector share the Pods, and what is parsed of them.
-// It is not safe for concurrent use.
+// PodSet holds the Pods that one selector matches at one time. All leases with that selector share the Pods and the candidates parsed from
+// them. A PodSet is not safe for concurrent use.
 type PodSet struct {
 	pods []*corev1.Pod
 	// ambiguousPods are the Pods whose electing container depends on the name of the lease.
@@ -34,7 +34,7 @@ type PodSet struct {
 	parsed        []parsedPods
 }
 
-// parsedPods is the result of FromPods for all leases that lead to the same containers.
+// parsedPods caches the result of FromPods for all leases that have the same electing containers.
 type parsedPods struct {
 	containers string
 	candidates []*strategy.Candidate
@@ -52,7 +52,7 @@ func NewPodSet(pods []*corev1.Pod) *PodSet {
 	return s
 }
 
-// Pods returns the Pods, by name. Read-only, but it may be appended to.
+// Pods returns the Pods, sorted by name. Callers may append to the slice, but must not change its elements.
 func (s *PodSet) Pods() []*corev1.Pod { return s.pods }
 
 // Find returns the Pod of that name; nil if there is none.
@@ -63,7 +63,7 @@ func (s *PodSet) Find(name string) *corev1.Pod {
 	return nil
 }
 
-// Candidates returns what FromPods does. Read-only.
+// Candidates is FromPods with a cache. Callers must not change the result.
 func (s *PodSet) Candidates(lease, container string) []*strategy.Candidate {
 	names := []string{container}
 	for _, pod := range s.ambiguousPods {
@@ -79,7 +79,8 @@ func (s *PodSet) Candidates(lease, container string) []*strategy.Candidate {
 	candidates := make([]*strategy.Candidate, len(s.parsed[i].candidates))
 	for j, shared := range s.parsed[i].candidates {
 		copied := *shared
-		copied.LeaseName, candidates[j] = lease, &copied
+		copied.LeaseName = lease
+		candidates[j] = &copied
 	}
 	return candidates
 }

@@ -39,7 +39,8 @@ func labelIsStale(pods []*corev1.Pod, containers []corev1.Container) bool {
 
 var emulatedVersionFlag = regexp.MustCompile(`--emulated-version[= ](?:(?:\S*,)?kube=)?v?([0-9]+\.[0-9]+)`)
 
-// versionsOf takes the version from the label, which may be "", or else from the container's tag.
+// versionsOf returns the container's binary and emulation versions. The binary version comes from the version label, or else from the image
+// tag.
 func versionsOf(label string, c corev1.Container) (binary, emulation *strategy.Version) {
 	if binary = versionOfTag(label); binary == strategy.NoVersion {
 		binary = versionOfTag(podinfo.TagOf(c.Image))
@@ -55,7 +56,7 @@ func versionsOf(label string, c corev1.Container) (binary, emulation *strategy.V
 
 func versionOfTag(tag string) *strategy.Version {
 	v := strategy.ParseVersion(podinfo.VersionOfTag(tag))
-	// Without a dot, it may be a date or a commit.
+	// A tag without a dot may be a date or a commit hash.
 	if v.Err != nil || !strings.Contains(tag, ".") {
 		return strategy.NoVersion
 	}

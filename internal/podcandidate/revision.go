@@ -26,10 +26,10 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// templateKey identifies a revision. workload is "" for Pods that no controller replaces.
+// templateKey identifies one revision of a workload's Pod template. workload is "" for Pods that have no controller, and for static Pods.
 type templateKey struct{ workload, revision string }
 
-// WorkloadOf returns what replaces the Pod, whatever its revision, as "Kind/name"; "" if nothing does.
+// WorkloadOf returns the Pod's workload as "Kind/name", the same for all revisions; "" for a static Pod or a Pod without a controller.
 func WorkloadOf(pod *corev1.Pod) string { return templateOf(pod).workload }
 
 func templateOf(pod *corev1.Pod) templateKey {
@@ -42,7 +42,7 @@ func templateOf(pod *corev1.Pod) templateKey {
 		}
 		return templateKey{revision: strings.Join(images, " ")}
 	case owner.Kind == "ReplicaSet" || owner.Kind == "ReplicationController":
-		// Rollout controllers name these after themselves and the revision.
+		// A controller such as a Deployment names these objects "<workload>-<revision>".
 		return templateKey{workload: owner.Kind + "/" + owner.Name[:max(0, strings.LastIndex(owner.Name, "-"))], revision: owner.Name}
 	}
 	return templateKey{workload: owner.Kind + "/" + owner.Name, revision: pod.Labels[appsv1.ControllerRevisionHashLabelKey]}
@@ -80,7 +80,7 @@ func revisionsOf(pods []*corev1.Pod) []strategy.Revision {
 // SameRevision reports whether two Pods were made from one template.
 func SameRevision(a, b *corev1.Pod) bool { return templateOf(a) == templateOf(b) }
 
-// YoungerSiblings returns the Pods of the same workload that were created after that one and are not terminating, oldest first.
+// YoungerSiblings returns the Pods of the same workload that were created after pod and are not terminating, oldest first.
 func YoungerSiblings(pod *corev1.Pod, pods []*corev1.Pod) []*corev1.Pod {
 	workload := WorkloadOf(pod)
 	siblings := slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool {

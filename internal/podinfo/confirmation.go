@@ -24,7 +24,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// PodUID returns the UID of the Pod to which the witness has bound the term; "" if there is none.
+// PodUID returns the UID of the Pod that the witness has identified as the holder's Pod; "" if there is none.
 func (w *PlainWitness) PodUID() types.UID { return types.UID(w.podUID) }
 
 // NamesPod reports whether the identity is the Pod's name, alone or as NAME_SUFFIX. Only a Pod of that name can then have the identity.
@@ -32,8 +32,8 @@ func NamesPod(identity string, pod *corev1.Pod) bool {
 	return HostPart(identity) == pod.Name
 }
 
-// Confirms reports whether a renewal under that identity came from the Pod, which a late watch may show long after another Pod has taken
-// its place (rule 29). current are the Pods that may have the identity, from a consistent read that began after the renewal was seen.
+// Confirms reports whether a renewal under the identity came from the Pod (rule 29). A lagging watch may still show a Pod long after it was
+// replaced. currentPods are the Pods that may have the identity, from a consistent read that began after the renewal was observed.
 func Confirms(identity string, pod *corev1.Pod, currentPods []*corev1.Pod) bool {
 	matchLength := protocol.Fit(identity, HostsOf(pod)...)
 	isSamePod := func(p *corev1.Pod) bool { return p.UID == pod.UID }
@@ -44,7 +44,7 @@ func Confirms(identity string, pod *corev1.Pod, currentPods []*corev1.Pod) bool 
 	if slices.ContainsFunc(currentPods, isOtherMatch) {
 		return false
 	}
-	// If the Pod is gone, its successor may be gone too, deleted by force and still at work.
+	// If the Pod is gone, a replacement Pod may have been force-deleted too, and may still be running.
 	return slices.ContainsFunc(currentPods, isSamePod) || !mayChangeNodes(identity, pod)
 }
 
@@ -53,7 +53,7 @@ func mayChangeNodes(identity string, pod *corev1.Pod) bool {
 	return !namesNode(identity, pod) && !IsStatic(pod) && !hasRandomHostName(pod)
 }
 
-// namesNode reports whether the identity fits the Pod by the name of its node.
+// namesNode reports whether the identity matches the Pod's node name better than the Pod's own names.
 func namesNode(identity string, pod *corev1.Pod) bool {
 	return protocol.Fit(identity, OwnHostsOf(pod)...) < protocol.Fit(identity, HostsOf(pod)...)
 }

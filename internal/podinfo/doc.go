@@ -12,6 +12,6 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package podinfo reads Pods. It says which Pod and container a holder runs in, and whether the kubelet's reports prove that it has
-// died (rule 29). It is pure, and knows nothing of claims: protocol.Tracker takes its verdict as a protocol.Proof.
+// Package podinfo determines which Pod and container a holder runs in, and whether the Pod's status proves that the holder has died (rule
+// 29). The package is pure, and knows nothing about claims: it passes its result to protocol.Tracker as a protocol.Proof.
 package podinfo

@@ -24,7 +24,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// ControlPlaneComponent returns which elected component of a control plane the Pod is; "" for any other Pod.
+// ControlPlaneComponent returns the name of the leader-elected control plane component that the Pod runs; "" for any other Pod.
 func ControlPlaneComponent(pod *corev1.Pod) string {
 	if metav1.GetControllerOfNoCopy(pod) != nil && !IsStatic(pod) {
 		return ""
@@ -38,10 +38,11 @@ func ControlPlaneComponent(pod *corev1.Pod) string {
 	return ""
 }
 
-// EvidentHolders returns the Pods that an identity is evidence for, and how well it fits them; see BestFits.
+// EvidentHolders returns the Pods that clearly match the identity, and the length of the match; see BestFits.
 //
-// A Pod's own name is evidence. A node's name is not, since any process of that host may use it, unless the Pod is the component that
-// the lease is named after. A wrong binding would let the exit of an unrelated Pod end the claim of a live leader.
+// A match on the Pod's own name counts. A match on the node name does not, because any process on the node may use that name, unless the
+// Pod runs the control plane component that the lease is named after. A wrong match would let the exit of an unrelated Pod end the claim of
+// a live leader.
 func EvidentHolders(lease metav1.Object, identity string, pods []*corev1.Pod) (bestPods []*corev1.Pod, matchLength int) {
 	nodeMatchLength := 0
 	for _, pod := range pods {
@@ -62,14 +63,16 @@ func EvidentHolders(lease metav1.Object, identity string, pods []*corev1.Pod) (b
 	return bestPods, matchLength
 }
 
-// NoElection says why a Lease that the Pod holds is probably not one that its replicas compete for; "" if nothing suggests that.
+// NoElection explains why the Pod's replicas probably do not compete for the Lease that the Pod holds; "" if there is no sign of that.
 func NoElection(lease metav1.Object, holderPod *corev1.Pod) string {
 	if ControlPlaneComponent(holderPod) == lease.GetName() {
 		return ""
 	}
 	// Replicas differ in the last word of their names: an ordinal, or random characters.
 	lastWord := func(name string) string { return name[strings.LastIndex(name, "-")+1:] }
-	switch name, owners := lease.GetName(), lease.GetOwnerReferences(); {
+	name := lease.GetName()
+	owners := lease.GetOwnerReferences()
+	switch {
 	case containsHost(name, OwnHostsOf(holderPod)), lastWord(name) == lastWord(holderPod.Name):
 		return "it is named after Pod " + holderPod.Name + ", so each Pod probably has a Lease of its own"
 	case containsHost(name, NodeHosts(holderPod.Spec.NodeName)):
@@ -80,7 +83,7 @@ func NoElection(lease metav1.Object, holderPod *corev1.Pod) string {
 	return ""
 }
 
-// containsHost reports whether one of the hosts is among the words of a name.
+// containsHost reports whether the name contains one of the hosts as whole words.
 func containsHost(name string, hosts []string) bool {
 	for i := range len(name) {
 		if (i == 0 || name[i-1] == '-' || name[i-1] == '.') && protocol.Fit(name[i:], hosts...) > 0 {

@@ -25,7 +25,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// proofOfExit returns the proof that the exit of the holder's container is.
+// proofOfExit returns how strongly the exit of the holder's container proves the holder's death.
 func proofOfExit(inDoubt bool) protocol.Proof {
 	if inDoubt {
 		return protocol.ProvenIfSilent
@@ -33,28 +33,31 @@ func proofOfExit(inDoubt bool) protocol.Proof {
 	return protocol.Proven
 }
 
-// Witness ties a term to the container that renews it, to recognise proof of its death (rule 29). The zero value knows none.
+// Witness identifies the container in which a holder runs, and recognises a Pod status that proves the holder's death (rule 29). The zero
+// value has observed nothing.
 //
-// A process cannot know its container's ID, and a status may be late. So the ID is the one that was reported as running during a
-// renewal, and the report of its exit must enclose the term's renewals. Those are compared with the kubelet's stamps alone, which
-// come from the same clock.
+// A process cannot know its container's ID, and a Pod status may be stale. So the witness takes the ID of the container that was reported
+// as running during a renewal. That container's start and finish times must also enclose the term's renewals. Renewal times are compared
+// only with the kubelet's timestamps, which come from the same clock.
 type Witness struct {
 	holderPod, token string
-	// firstRenewal is the first one of the term that was seen.
+	// firstRenewal is the first observed renewal of the term.
 	firstRenewal protocol.Stamp
 	containerID  string
-	// sawUnconfirmedExit is set once an unconfirmed exit was reported during the term, even if later reports hide it.
+	// sawUnconfirmedExit is set once an unconfirmed exit was reported during the term, even if later statuses no longer show that exit.
 	sawUnconfirmedExit bool
 }
 
-// See takes the last renewal and the Pod that it names, whenever either changes.
+// See updates the witness with the last renewal and the Pod that the renewal names, and returns the resulting proof. Call it whenever
+// either changes.
 func (w *Witness) See(lease protocol.Lease, pod *corev1.Pod) protocol.Proof {
 	if w.holderPod != lease.HolderPod || w.token != lease.Token {
 		*w = Witness{holderPod: lease.HolderPod, token: lease.Token, firstRenewal: lease.Renewed}
 	}
 	status, noProof := HolderContainer(lease, pod)
 	if noProof != "" {
-		w.containerID, w.sawUnconfirmedExit = "", w.sawUnconfirmedExit || noProof == protocol.ExitUnconfirmed
+		w.containerID = ""
+		w.sawUnconfirmedExit = w.sawUnconfirmedExit || noProof == protocol.ExitUnconfirmed
 		return protocol.Unproven
 	}
 	w.sawUnconfirmedExit = w.sawUnconfirmedExit || hasUnconfirmedExit(*status)
@@ -79,8 +82,8 @@ func (w *Witness) Outlook(lease protocol.Lease, pod *corev1.Pod) Outlook {
 	return outlook
 }
 
-// mayBeHolder reports whether a container, nil for none, was already running at the first renewal. If the node's clock was set back, the
-// stamps of an earlier container enclose that renewal too.
+// mayBeHolder reports whether the running container, which may be nil, had already started at the first renewal. If the node's clock was
+// set back, the start and finish times of an earlier container can enclose that renewal too.
 func (w *Witness) mayBeHolder(running *corev1.ContainerStateRunning) bool {
 	return running != nil && !running.StartedAt.IsZero() && !running.StartedAt.After(w.firstRenewal.Time())
 }
@@ -89,7 +92,7 @@ func (w *Witness) exitProvesDeath(exit *corev1.ContainerStateTerminated, lease p
 	if exit == nil || exit.ContainerID != w.containerID || isUnconfirmedExit(exit) {
 		return false
 	}
-	// The kubelet's stamps are rounded down to seconds.
+	// The kubelet rounds its timestamps down to seconds.
 	firstRenewal := w.firstRenewal.Time()
 	lastRenewal := lease.Renewed.Time()
 	ranAtFirstRenewal := firstRenewal.Add(maxStartLag).After(exit.StartedAt.Time) && firstRenewal.Before(exit.FinishedAt.Time)
@@ -109,7 +112,7 @@ const (
 	ProcessesShared protocol.NoProof = "ProcessesShared"
 	// ContainerAmbiguous: the holder may run in more than one of the Pod's containers.
 	ContainerAmbiguous protocol.NoProof = "ContainerAmbiguous"
-	// ContainerNotAnnotated: the Pod has several containers, and v1alpha1.ContainerAnnotation does not name the holder's.
+	// ContainerNotAnnotated: the Pod has several containers, and v1alpha1.ContainerAnnotation does not name the holder's container.
 	ContainerNotAnnotated protocol.NoProof = "ContainerNotAnnotated"
 	// ContainerNotReported: the holder runs in an init, sidecar or ephemeral container, or in one that has no status yet.
 	ContainerNotReported protocol.NoProof = "ContainerNotReported"
@@ -120,20 +123,20 @@ const (
 	PodsNotWatched protocol.NoProof = "PodsNotWatched"
 	// PodNotFound: none of the selected Pods is certain to have the holder's identity.
 	PodNotFound protocol.NoProof = "PodNotFound"
-	// PodAmbiguous: more than one Pod fits the holder's identity.
+	// PodAmbiguous: more than one Pod matches the holder's identity.
 	PodAmbiguous protocol.NoProof = "PodAmbiguous"
 	// ContainerNotOfTerm: the container that is reported did not run throughout the term.
 	ContainerNotOfTerm protocol.NoProof = "ContainerNotOfTerm"
-	// PodReadFailed: the coordinator could not read the holder's Pod, which it does before it believes an exit.
+	// PodReadFailed: the coordinator could not read the holder's Pod, which it must do before it accepts an exit as proof.
 	PodReadFailed protocol.NoProof = "PodReadFailed"
-	// PodNotConfirmed: when the coordinator read the holder's Pod, it was gone, or another Pod fitted the holder's identity.
+	// PodNotConfirmed: when the coordinator read the holder's Pod, it was gone, or another Pod matched the holder's identity.
 	PodNotConfirmed protocol.NoProof = "PodNotConfirmed"
 	// ObservedOnly: the coordinator does not write to the lease.
 	ObservedOnly protocol.NoProof = "ObservedOnly"
 )
 
-// HolderContainer returns the status of the container with which all of the holder's work ends, or else why none is certain.
-// pod is the one that the Lease names; nil if there is none.
+// HolderContainer returns the status of the container whose exit ends all of the holder's work, or the reason why no such container is
+// certain. pod is the Pod that the Lease names; nil if that Pod does not exist.
 func HolderContainer(lease protocol.Lease, pod *corev1.Pod) (*corev1.ContainerStatus, protocol.NoProof) {
 	holder := lease.Pod()
 	switch {
@@ -150,7 +153,7 @@ func HolderContainer(lease protocol.Lease, pod *corev1.Pod) (*corev1.ContainerSt
 	if !certain {
 		return nil, ContainerAmbiguous
 	}
-	// One of several may hold the lease for another, so the Pod has to say that it does not.
+	// A sidecar may hold the lease on behalf of another container, so the Pod's annotation must confirm which container does the work.
 	if len(LongRunning(&pod.Spec)) > 1 && pod.Annotations[v1alpha1.ContainerAnnotation] != name {
 		return nil, ContainerNotAnnotated
 	}
@@ -167,26 +170,26 @@ func HolderContainer(lease protocol.Lease, pod *corev1.Pod) (*corev1.ContainerSt
 
 // holderContainerName returns the name of the container in which the holder runs.
 func holderContainerName(holder protocol.Pod, spec *corev1.PodSpec) (name string, certain bool) {
-	possibleContainers := containersThatMayRunHolder(spec)
+	containers := containersThatMayRunHolder(spec)
 	hasHolderName := func(c corev1.Container) bool { return c.Name == holder.Container }
-	// A name that the Pod does not have means something else to the program.
-	if slices.ContainsFunc(possibleContainers, hasHolderName) || slices.ContainsFunc(spec.InitContainers, hasHolderName) {
-		// Copied variables make a container state the name of another.
+	// If the Pod has no container of that name, the program uses the environment variable for something else.
+	if slices.ContainsFunc(containers, hasHolderName) || slices.ContainsFunc(spec.InitContainers, hasHolderName) {
+		// If the environment variable was copied between containers, another container may report the same name.
 		nameVariable := corev1.EnvVar{Name: protocol.ContainerVariable, Value: holder.Container}
 		claimsSameName := func(c corev1.Container) bool { return !hasHolderName(c) && slices.Contains(c.Env, nameVariable) }
-		return holder.Container, !slices.ContainsFunc(possibleContainers, claimsSameName)
+		return holder.Container, !slices.ContainsFunc(containers, claimsSameName)
 	}
-	if len(possibleContainers) != 1 {
+	if len(containers) != 1 {
 		return "", false
 	}
-	return possibleContainers[0].Name, true
+	return containers[0].Name, true
 }
 
 func sharesProcesses(pod *corev1.Pod) bool {
 	return pod.Spec.HostPID || ptr.Deref(pod.Spec.ShareProcessNamespace, false)
 }
 
-// containersThatMayRunHolder returns the long-running containers and those of kubectl debug.
+// containersThatMayRunHolder returns the long-running containers and the ephemeral containers, which kubectl debug adds.
 func containersThatMayRunHolder(spec *corev1.PodSpec) []corev1.Container {
 	containers := LongRunning(spec)
 	for _, c := range spec.EphemeralContainers {
@@ -195,7 +198,7 @@ func containersThatMayRunHolder(spec *corev1.PodSpec) []corev1.Container {
 	return containers
 }
 
-// LongRunning returns the regular containers and the sidecars. An init container with any other restart policy ends first.
+// LongRunning returns the regular containers and the sidecars. Other init containers finish before the regular containers start.
 func LongRunning(spec *corev1.PodSpec) []corev1.Container {
 	containers := slices.Clone(spec.Containers)
 	for _, c := range spec.InitContainers {
@@ -206,14 +209,15 @@ func LongRunning(spec *corev1.PodSpec) []corev1.Container {
 	return containers
 }
 
-// hasUnconfirmedExit counts the last state, too: the kubelet starts a second container beside one that it wrongly takes for dead.
+// hasUnconfirmedExit reports whether the current or the last state is an unconfirmed exit. The last state counts because the kubelet starts
+// a second container next to a container that it wrongly considers dead.
 func hasUnconfirmedExit(s corev1.ContainerStatus) bool {
 	return isUnconfirmedExit(s.State.Terminated) || isUnconfirmedExit(s.LastTerminationState.Terminated)
 }
 
-// isUnconfirmedExit reports whether there is an exit that may not have been observed. What the kubelet makes up has no container ID.
-// containerd, CRI-O and Docker use code 255 for a container that they have lost track of, and CRI-O -1 for a missing code, all of
-// them also with the reasons of real exits.
+// isUnconfirmedExit reports whether the exit may have been assumed rather than observed, so that the container may still be running. An
+// exit that the kubelet synthesizes has no container ID. containerd, CRI-O and Docker report code 255 for a container that they have lost
+// track of, and CRI-O reports -1 for a missing code. All three may combine these codes with the reasons of real exits.
 func isUnconfirmedExit(exit *corev1.ContainerStateTerminated) bool {
 	if exit == nil {
 		return false

@@ -26,14 +26,15 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// FencedByName reports whether the policy fencing-pods recognizes the Lease's holder by name, since a plain elector records no Pod.
+// FencedByName reports whether the admission policy fencing-pods identifies the holder's Pod by name. The policy does so for plain
+// electors, which do not record their Pod on the Lease.
 func FencedByName(l *coordinationv1.Lease) bool {
 	lease := protocol.Read(l)
 	return lease.Pod() == protocol.Pod{} && (protocol.Steered(l) || lease.Token == "")
 }
 
-// PassesByName reports whether fencing-pods takes the Pod on that node for the holder's. It repeats the policy's expression for
-// doctor; a test keeps the two equal.
+// PassesByName reports whether the admission policy fencing-pods accepts the named Pod on the named node as the holder. It repeats the
+// policy's CEL expression for doctor; a test checks that both agree.
 func PassesByName(l *coordinationv1.Lease, pod, node string) bool {
 	identity := protocol.HolderOf(l)
 	switch identity {
@@ -42,7 +43,7 @@ func PassesByName(l *coordinationv1.Lease, pod, node string) bool {
 	case v1alpha1.RevokedHolder:
 		return pod == l.Annotations[v1alpha1.RevokedHolderAnnotation]
 	}
-	// A token has the two names, and nothing of the Pod's spec.
+	// A service account token contains the Pod name and the node name, but not the Pod's spec.
 	hosts := append(OwnHostsOf(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: pod}}), NodeHosts(node)...)
 	hosts = slices.DeleteFunc(hosts, func(host string) bool { return protocol.Fit(identity, host) == 0 })
 	if slices.ContainsFunc(hosts, func(host string) bool { return len(host) == len(identity) || identity[len(host)] == '_' }) {

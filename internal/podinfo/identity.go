@@ -26,7 +26,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// OwnHostsOf returns the names that stand for the Pod itself, and not for its node. The first is its name.
+// OwnHostsOf returns the host names of the Pod itself, without those of its node. The first entry is the Pod's name.
 func OwnHostsOf(pod *corev1.Pod) []string {
 	if pod.Spec.HostNetwork {
 		return []string{pod.Name}
@@ -36,7 +36,7 @@ func OwnHostsOf(pod *corev1.Pod) []string {
 	return []string{pod.Name, cmp.Or(pod.Spec.Hostname, truncatedName)}
 }
 
-// NodeHosts returns the names by which a process may know the node; none for "".
+// NodeHosts returns the node name with and without its domain; nil if node is "".
 func NodeHosts(node string) []string {
 	if node == "" {
 		return nil
@@ -45,7 +45,7 @@ func NodeHosts(node string) []string {
 	return []string{node, unqualified}
 }
 
-// HostsOf returns the names with which the holderIdentity of a plain elector in the Pod may begin. The first is the Pod's own.
+// HostsOf returns the host names with which the holderIdentity of a plain elector in the Pod may begin. The first entry is the Pod's name.
 func HostsOf(pod *corev1.Pod) []string {
 	hosts := OwnHostsOf(pod)
 	knowsNode := pod.Spec.HostNetwork || slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
@@ -57,12 +57,12 @@ func HostsOf(pod *corev1.Pod) []string {
 	return slices.Compact(hosts)
 }
 
-// IsNodeName reports whether the variable tells a container the name of its node.
+// IsNodeName reports whether the environment variable is set from spec.nodeName.
 func IsNodeName(v corev1.EnvVar) bool {
 	return v.ValueFrom != nil && v.ValueFrom.FieldRef != nil && v.ValueFrom.FieldRef.FieldPath == "spec.nodeName"
 }
 
-// HostPart returns HOST of an identity in client-go's usual form, HOST_SUFFIX. An identity without an underscore is all host.
+// HostPart returns HOST from an identity in client-go's usual form, HOST_SUFFIX. It returns the whole identity if there is no underscore.
 func HostPart(identity string) string {
 	host, _, _ := strings.Cut(identity, "_")
 	return host
@@ -78,7 +78,8 @@ func NamesHost(name, host string) bool {
 	return HostPart(name) == host || strings.HasPrefix(name, host+"-")
 }
 
-// BestFits returns the Pods whose hosts fit the identity best, and that Fit. It returns several if the identity does not tell them apart.
+// BestFits returns the Pods whose host names match the longest prefix of the identity, and the length of that prefix; see protocol.Fit. It
+// returns several Pods if they match equally well.
 func BestFits[P any](identity string, pods []P, hostsOf func(P) []string) (bestPods []P, matchLength int) {
 	for _, pod := range pods {
 		switch podMatchLength := protocol.Fit(identity, hostsOf(pod)...); {
@@ -92,8 +93,8 @@ func BestFits[P any](identity string, pods []P, hostsOf func(P) []string) (bestP
 	return bestPods, matchLength
 }
 
-// namesLongerHost reports whether the identity has the usual form HOST_SUFFIX, and HOST goes on after the part that fits by more than
-// a domain. It may then belong to a Pod that is not known.
+// namesLongerHost reports whether the identity has the form HOST_SUFFIX, and HOST is longer than the matched prefix by something other than
+// a domain. Such an identity may belong to an unknown Pod.
 func namesLongerHost(identity string, matchLength int) bool {
 	rest := identity[matchLength:]
 	return strings.Index(rest, "_") > 0 && rest[0] != '.'
@@ -101,8 +102,8 @@ func namesLongerHost(identity string, matchLength int) bool {
 
 var uuidPattern = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 
-// PerProcess reports whether the identity has a random part after its host, so that a restarted process has another identity. If not,
-// the next process in the Pod may carry on the term.
+// PerProcess reports whether the identity has a random part after its host, so that a restarted process gets a new identity. Otherwise the
+// next process in the Pod may continue the same term.
 func PerProcess(identity string, hosts []string, podUID string) bool {
 	foundUUID := uuidPattern.FindString(identity[protocol.Fit(identity, hosts...):])
 	return foundUUID != "" && foundUUID != podUID

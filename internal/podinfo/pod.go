@@ -23,7 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// CommandLine returns the command and the arguments of a container, with spaces.
+// CommandLine returns the container's command and arguments, joined by spaces.
 func CommandLine(c corev1.Container) string {
 	return strings.Join(slices.Concat(c.Command, c.Args), " ")
 }
@@ -41,24 +41,25 @@ func ReportedRunning(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, isRunning)
 }
 
-// ByNodeController reports whether the condition is what the node controller writes on the Pods of a node that is not ready. It leaves
-// the containers' statuses as they are, and unlike the kubelet it gives no reason.
+// ByNodeController reports whether the node controller wrote the condition, as it does for the Pods of a node that is not ready. The node
+// controller leaves container statuses unchanged, and unlike the kubelet it sets no reason.
 func ByNodeController(c corev1.PodCondition) bool {
 	return c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue && c.Reason == ""
 }
 
-// ContainersUnready reports whether the condition is the kubelet's for a Pod in which a container is not ready.
+// ContainersUnready reports whether the condition is ContainersReady=False, which the kubelet sets when a container is not ready.
 func ContainersUnready(c corev1.PodCondition) bool {
 	return c.Type == corev1.ContainersReady && c.Status == corev1.ConditionFalse
 }
 
-// IsStatic reports whether the Pod mirrors one that a kubelet runs from a file.
+// IsStatic reports whether the Pod is the mirror Pod of a static Pod.
 func IsStatic(pod *corev1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)
 	return pod.Annotations[corev1.MirrorPodAnnotationKey] != "" || owner != nil && owner.Kind == "Node"
 }
 
-// Replicas reports whether two Pods have the same labels, apart from those by which controllers tell revisions and Pods apart.
+// Replicas reports whether two sets of Pod labels are equal, ignoring the labels that differ between replicas and revisions of one
+// workload.
 func Replicas(a, b map[string]string) bool {
 	a = maps.Clone(a)
 	b = maps.Clone(b)

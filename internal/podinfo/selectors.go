@@ -22,8 +22,8 @@ import (
 	"k8s.io/apimachinery/pkg/selection"
 )
 
-// CoveringSelector returns a label selector that matches all that any of the selectors matches, so that one request serves them all.
-// It is "", which matches everything, unless all of them require a value of the same label.
+// CoveringSelector returns a label selector that matches every object that any of the selectors matches, so that one request can serve all
+// of them. It returns "", which matches everything, if the selectors differ and do not all list values for a common label.
 func CoveringSelector(selectors []labels.Selector) string {
 	if len(selectors) == 0 {
 		return ""
@@ -41,7 +41,7 @@ func CoveringSelector(selectors []labels.Selector) string {
 	return strings.Join(slices.Compact(terms), ",")
 }
 
-// allowedValues returns the values that the selectors allow a label to have; nil if one of them does not list its values.
+// allowedValues returns all values that the selectors allow for the label key; nil if any selector does not list values for the key.
 func allowedValues(selectors []labels.Selector, key string) (values []string) {
 	listsValues := func(r labels.Requirement) bool {
 		return r.Key() == key && slices.Contains([]selection.Operator{selection.Equals, selection.DoubleEquals, selection.In}, r.Operator())

@@ -21,10 +21,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// maxStartLag is how long a process may have run at its container's startedAt. containerd takes that time after it has started the process.
+// maxStartLag is how long a process may already have run at its container's startedAt. containerd records startedAt after it starts the
+// process.
 const maxStartLag = 2 * time.Second
 
-// statusesOf returns those of the named containers.
+// statusesOf returns the statuses of the named containers.
 func statusesOf(pod *corev1.Pod, containers []string) []corev1.ContainerStatus {
 	statuses := slices.Concat(pod.Status.ContainerStatuses, pod.Status.InitContainerStatuses, pod.Status.EphemeralContainerStatuses)
 	return slices.DeleteFunc(statuses, func(s corev1.ContainerStatus) bool { return !slices.Contains(containers, s.Name) })
@@ -42,18 +43,19 @@ func finishedAfter(state corev1.ContainerState, t time.Time) bool {
 	return state.Terminated != nil && state.Terminated.FinishedAt.After(t)
 }
 
-// mayHaveStartedBy reports whether the process of the status's latest container may have started by t. The kubelet starts it only after
-// the container before has exited.
+// mayHaveStartedBy reports whether the process of the latest container may have started by t. The kubelet starts a container only after the
+// previous container has exited.
 func mayHaveStartedBy(s corev1.ContainerStatus, t time.Time) bool {
 	return startedBy(s.State, t.Add(maxStartLag)) && !finishedAfter(s.LastTerminationState, t)
 }
 
-// reportedAfter reports whether the Pod's status is certain to describe a moment after t: it has a later stamp, or it is final.
+// reportedAfter reports whether the Pod's status is certain to describe a moment after t: it contains a later timestamp, or the Pod has
+// finished.
 func reportedAfter(pod *corev1.Pod, statuses []corev1.ContainerStatus, t time.Time) bool {
 	hasLaterContainerTime := slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool {
 		return isRunning(s) && !startedBy(s.State, t) || finishedAfter(s.State, t) || finishedAfter(s.LastTerminationState, t)
 	})
-	// The kubelet stamps this condition when it notices an exit, and before it restarts the container.
+	// The kubelet updates this condition when it notices an exit, before it restarts the container.
 	hasLaterConditionTime := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return ContainersUnready(c) && c.LastTransitionTime.After(t)
 	})

@@ -28,18 +28,19 @@ func TagOf(reference string) string {
 }
 
 var (
-	// versionWithSuffix takes apart a tag that is a version with something after it, such as "v2024.01-slim" or "3.14.0rc2".
+	// versionWithSuffix splits a tag that is a version followed by a suffix, such as "v2024.01-slim" or "3.14.0rc2".
 	versionWithSuffix = regexp.MustCompile(`^(v?[0-9]+\.[0-9]+)(\.[0-9]+)?(?:([-_])(.+)|([a-zA-Z].*))$`)
-	// preReleaseSuffix begins the suffix of what comes before a release.
+	// preReleaseSuffix matches a suffix that marks a pre-release.
 	preReleaseSuffix = regexp.MustCompile(`(?i)^(alpha|beta|rc|pre|dev|snapshot|nightly)`)
-	// vendorBuildSuffix is a suffix that counts a vendor's builds of one release, such as "eks-1-34-9", "gke.100" or "rke2r1-build20251210".
+	// vendorBuildSuffix matches a suffix that numbers a vendor's builds of one release, such as "eks-1-34-9", "gke.100" or
+	// "rke2r1-build20251210".
 	vendorBuildSuffix = regexp.MustCompile(`^[a-z]+([.-](0|[1-9][0-9]*))+$|^(k3s|rke2r)[0-9]`)
-	// baseImageSuffix begins a suffix that only looks like that.
+	// baseImageSuffix matches a suffix that names a base image, such as "alpine-3", which would otherwise look like a vendor build.
 	baseImageSuffix = regexp.MustCompile(`^(alpine|debian|ubuntu|ubi)`)
 )
 
-// VersionOfTag returns the semantic version that an image's tag or a version label stands for, or else the tag. In semantic versions,
-// whatever follows a hyphen is ordered, and older than the release. In tags it usually says what the image is built on, and
+// VersionOfTag converts an image tag or a version label to a semantic version, and returns other text unchanged. In a semantic version, a
+// suffix after a hyphen marks a pre-release, which is older than the release. In a tag, the suffix usually names the base image, so
 // "1.2.3-alpine" is as new as "1.2.3".
 func VersionOfTag(tag string) string {
 	parts := versionWithSuffix.FindStringSubmatch(tag)

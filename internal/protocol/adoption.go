@@ -27,8 +27,11 @@ import (
 // SteeringPolicy names the admission policy of config/pods, and its binding.
 const SteeringPolicy = "lease-coordinator-steering"
 
-// MaxAdoptedPods is how many Pods a selector may match, and maxSelectorBytes how many bytes it may have.
-const MaxAdoptedPods, maxSelectorBytes = 250, 1024
+// MaxAdoptedPods is the maximum number of Pods that a selector may match. maxSelectorBytes is the maximum length of a selector.
+const (
+	MaxAdoptedPods   = 250
+	maxSelectorBytes = 1024
+)
 
 // Steered reports whether a coordinator has marked the Lease, which may be nil, as adopted.
 func Steered(lease *coordinationv1.Lease) bool {
@@ -37,11 +40,11 @@ func Steered(lease *coordinationv1.Lease) bool {
 
 // PodSelection says which Pods compete for a lease. The zero value selects none.
 type PodSelection struct {
-	// Namespace is that of the Pods; "" is the Lease's.
+	// Namespace is the namespace of the Pods. "" means the namespace of the Lease.
 	Namespace string
 	// Selector is a label selector.
 	Selector string
-	// Container is the one that competes and does all the work; "" if the operator has not named one.
+	// Container names the container that takes part in the election and does all the work; "" if the operator has not named one.
 	Container string
 }
 

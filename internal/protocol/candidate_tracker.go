@@ -16,15 +16,15 @@ package protocol
 
 import "time"
 
-// Sighting says what a candidate may have missed before it saw a state of the Lease. Unlike a coordinator, it also learns of
-// the Lease from reads and writes, which skip versions.
+// Sighting says whether a candidate may have missed writes before it observed a version of the Lease. Unlike a coordinator, a candidate
+// also learns about the Lease from its own reads and writes, which can skip versions.
 type Sighting uint8
 
-// Sightings.
+// The values of Sighting.
 const (
-	// MayHaveSkipped: writes may have been missed, so a change that shows no claim may hide one.
+	// MayHaveSkipped: writes may have been missed, so a Lease that shows no new claim may still hide a renewal.
 	MayHaveSkipped Sighting = iota
-	// PresumedVacant is MayHaveSkipped, except that a Lease that never showed a holder is taken to have had none.
+	// PresumedVacant is like MayHaveSkipped, but assumes that a Lease that was never observed with a holder has had no holder.
 	PresumedVacant
 	// Consecutive: no write was missed.
 	Consecutive
@@ -41,32 +41,33 @@ func (s Sighting) mayHideClaim(event Event) bool {
 	return false
 }
 
-// CandidateTracker follows the claims on one lease for one of its candidates. Times are readings of the candidate's monotonic
-// clock. It is a plain value.
+// CandidateTracker tracks the claims on one lease on behalf of one candidate. Times are readings of the candidate's monotonic clock. A
+// CandidateTracker can be copied.
 type CandidateTracker struct {
 	Tracker Tracker
-	// Watching is false until the first sighting, and again after Restart.
+	// Watching is false until the Lease is first observed, and again after Restart.
 	Watching bool
-	// Expiry is when the claim that the Lease last stated expires, and the vacancy begins. Claims that may have been missed
-	// do not count: they only postpone NotBefore.
+	// Expiry is when the last claim that the Lease showed expires, and the lease becomes vacant. Claims that may have been missed do not
+	// move Expiry: they only postpone NotBefore.
 	Expiry time.Duration
-	// AppointeeNotBefore is NotBefore for the candidate that the Lease names, whom its own appointment by the in-tree
-	// coordinator does not block.
+	// AppointeeNotBefore replaces NotBefore for the candidate that the Lease names. An appointment by the in-tree coordinator blocks the
+	// other candidates, but not the appointee.
 	AppointeeNotBefore time.Duration
 }
 
-// NewCandidateTracker returns a tracker that takes every holder to rely on at least the candidate's own lease duration.
+// NewCandidateTracker returns a tracker that assumes that every claim lasts at least leaseDuration, the candidate's own lease duration.
 func NewCandidateTracker(leaseDuration, now time.Duration) CandidateTracker {
 	return CandidateTracker{Tracker: Tracker{MinClaim: leaseDuration, IgnoresOverrun: true}, Expiry: now}
 }
 
-// See records that the Lease is now l, and reports whether that has begun, extended or ended a claim.
+// See records a new version of the Lease, and reports whether that version began, extended or ended a claim.
 func (t *CandidateTracker) See(lease Lease, continuity Sighting, now time.Duration) (claimChanged bool) {
 	event := t.Tracker.Classify(lease, timeAt(now))
 	formerHolder := t.Tracker.Last.Holder
 	formerNotBefore := t.NotBefore()
 	if !t.Watching {
-		t.Watching, t.Expiry = true, max(t.Expiry, now)
+		t.Watching = true
+		t.Expiry = max(t.Expiry, now)
 		if lease.Holder != "" && !t.Tracker.Held.Exists {
 			event = Found
 		}
@@ -96,7 +97,7 @@ func (t *CandidateTracker) expiryAfter(event Event, lease Lease, now time.Durati
 	case event == Unchanged || lease.Holder == "":
 		expiry = t.Expiry
 	case lease.Appointment() && event != Found:
-		// Nobody works by an appointment, so its take-up limit may be shorter than a claim.
+		// An appointee does not work before it renews, so an appointment may expire sooner than MinClaim.
 		expiry = now + lease.Claim()
 	case event == Unexplained:
 		expiry = max(expiry, t.Expiry)
@@ -104,7 +105,7 @@ func (t *CandidateTracker) expiryAfter(event Event, lease Lease, now time.Durati
 	return min(expiry, t.Tracker.Claim.End().Sub(timeAt(0)))
 }
 
-// Restart makes the next sighting count as the first. Anybody may have renewed the lease until now.
+// Restart makes the next observation count as the first one. It assumes that any process may have renewed the lease until now.
 func (t *CandidateTracker) Restart(now time.Duration) {
 	t.Watching = false
 	t.Tracker.Gap(timeAt(now))
@@ -113,14 +114,15 @@ func (t *CandidateTracker) Restart(now time.Duration) {
 // NotBefore returns the earliest time at which the candidate may take the lease.
 func (t *CandidateTracker) NotBefore() time.Duration { return t.Tracker.NotBefore().Sub(timeAt(0)) }
 
-// Wait returns how long a claim is taken to last that was not seen.
+// Wait returns the assumed duration of a claim that the tracker may have missed.
 func (t *CandidateTracker) Wait() time.Duration { return t.Tracker.Wait() }
 
 // Inherited reports whether the claim was already there when the Lease was first seen.
 func (t *CandidateTracker) Inherited() bool { return t.Tracker.Basis == Found }
 
-// AdmitsInTree reports whether the appointee of the in-tree coordinator may take up, before See is given that appointment.
-// That coordinator relies on other machines' clocks, so a claim that this candidate has seen begin is waited out.
+// AdmitsInTree reports whether the appointee of the in-tree coordinator may start its term. Call it before the tracker records the
+// appointment. The in-tree coordinator relies on the clocks of other machines, so if this candidate saw the previous claim begin, it waits
+// for that claim to expire.
 func (t *CandidateTracker) AdmitsInTree(appointment Lease, now time.Duration) bool {
 	if now >= t.AppointeeNotBefore {
 		return true
@@ -129,5 +131,5 @@ func (t *CandidateTracker) AdmitsInTree(appointment Lease, now time.Duration) bo
 	return isNewHolder && (t.Inherited() || now >= t.Expiry+t.Tracker.overrun())
 }
 
-// timeAt returns a monotonic reading as a Tracker takes it.
+// timeAt converts a monotonic clock reading to the time.Time that a Tracker expects.
 func timeAt(now time.Duration) time.Time { return time.Time{}.Add(now) }

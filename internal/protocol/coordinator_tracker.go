@@ -20,42 +20,42 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// CoordinatorTracker is a Tracker for an observer that also writes the Lease for others. It says which phase the lease is in; see
-// Status. The zero value has seen nothing.
+// CoordinatorTracker is a Tracker for a coordinator, which also writes the Lease on behalf of candidates. Its Status method returns the
+// phase of the lease. The zero value has observed nothing.
 type CoordinatorTracker struct {
 	Tracker
-	// Appointment is the last one, while it is not taken up.
+	// Appointment is the latest appointment; nil once the appointee has renewed the lease.
 	Appointment *Appointment
 	// HolderSince is when the present holder was first seen.
 	HolderSince time.Time
-	// LastTerm is that of the last holder that the Lease stopped naming.
+	// LastTerm is the most recent term that has ended.
 	LastTerm Term
-	// LastRelease is the last one that was believed.
+	// LastRelease is the most recent release that the tracker accepted as genuine.
 	LastRelease Release
 
 	certainty holderCertainty
 }
 
-// Appointment is an appointment that has not been taken up.
+// Appointment describes a holder that was appointed and has not renewed the lease yet.
 type Appointment struct {
 	Holder string
-	// Count is how many times in a row this candidate was appointed without taking up.
+	// Count is how many times in a row this candidate was appointed without renewing the lease.
 	Count int
-	// Foreign is set if the former holder or another coordinator wrote it.
+	// Foreign is set if the former holder or another coordinator wrote the appointment.
 	Foreign bool
 }
 
-// Term is a holder's time in office, as the Lease has shown it. Plain electors write nothing else about it.
+// Term is the period in which one holder led, as observed on the Lease. Plain electors leave no other record of their terms.
 type Term struct {
 	Holder string
-	// Cause is how it ended: CauseReleased, CauseTermEnded, CauseExited or CauseExpired.
+	// Cause is why the term ended: CauseReleased, CauseTermEnded, CauseExited or CauseExpired.
 	Cause Cause
-	// Began and Renewed are when the holder was first and last seen to lead, Stopped when it has probably stopped working, and Ended
-	// when the Lease no longer named it.
+	// Began and Renewed are when the holder was first and last observed as the leader. Stopped estimates when the holder stopped working.
+	// Ended is when the Lease stopped naming the holder.
 	Began, Renewed, Stopped, Ended time.Time
-	// Stamp is its last renewTime, by the clock of its node.
+	// Stamp is the holder's last renewTime, by the clock of the holder's node.
 	Stamp Stamp
-	// Duration is its lease duration, which may differ from its successor's.
+	// Duration is the holder's lease duration. The next holder may use a different duration.
 	Duration time.Duration
 }
 
@@ -65,20 +65,21 @@ type Release struct {
 	At time.Time
 }
 
-// holderCertainty says whether Claim.Holder is known to be the only one that may be working.
+// holderCertainty says whether Claim.Holder is known to be the only process that may be working as the leader.
 type holderCertainty uint8
 
 const (
 	holderCertain holderCertainty = iota
-	// pendingDeletion: a read found no Lease, and the watch may still show everything up to the deletion.
+	// pendingDeletion: a read found no Lease, but the watch may still deliver every event up to the deletion.
 	pendingDeletion
 	holderUncertain
 )
 
-// Certain reports whether Claim.Holder is the only process that may be working. Only then may a Lease be restored for it.
+// Certain reports whether Claim.Holder is the only process that may be working. The coordinator restores a Lease for its holder only in
+// that case.
 func (t *CoordinatorTracker) Certain() bool { return t.certainty == holderCertain }
 
-// ReleasedBy returns who has released the lease; "" if it has had another holder since, or none did.
+// ReleasedBy returns the holder that released the lease; "" if no holder released it, or if the lease has had another holder since.
 func (t *CoordinatorTracker) ReleasedBy() string {
 	if t.Claim.Holder != "" {
 		return ""
@@ -86,8 +87,8 @@ func (t *CoordinatorTracker) ReleasedBy() string {
 	return t.LastRelease.By
 }
 
-// See records that the Lease is now l, whoever wrote it, and returns what that means (rule 18). justStarted says that the coordinator has
-// only just begun to watch.
+// See records a version of the Lease that any client may have written, and returns its classification (rule 18). justStarted is set if the
+// coordinator has only just begun to watch.
 func (t *CoordinatorTracker) See(lease Lease, justStarted bool, now time.Time) Event {
 	event := t.Classify(lease, now)
 	previous := t.Tracker
@@ -103,8 +104,8 @@ func (t *CoordinatorTracker) See(lease Lease, justStarted bool, now time.Time) E
 	return event
 }
 
-// SeeDeleted records that the Lease no longer exists. The claim on it continues. missed says that events may have been
-// missed before the deletion.
+// SeeDeleted records that the Lease was deleted. The holder's claim remains valid. mayHaveMissedEvents is set if the watch may have skipped
+// events before the deletion.
 func (t *CoordinatorTracker) SeeDeleted(mayHaveMissedEvents bool, now time.Time) {
 	t.Tracker.See(Lease{}, now)
 	switch {
@@ -117,14 +118,14 @@ func (t *CoordinatorTracker) SeeDeleted(mayHaveMissedEvents bool, now time.Time)
 	}
 }
 
-// SeeMissing records that a read has found no Lease. Unlike after a new list, the watch may still show all that led up to the deletion.
+// SeeMissing records that a read found no Lease. Unlike after a relist, the watch may still deliver every event up to the deletion.
 func (t *CoordinatorTracker) SeeMissing(now time.Time) {
 	newCertainty := max(t.certainty, pendingDeletion)
 	t.SeeDeleted(true, now)
 	t.certainty = newCertainty
 }
 
-// Appointed records the observer's own appointment.
+// Appointed records an appointment that this coordinator wrote.
 func (t *CoordinatorTracker) Appointed(lease Lease, now time.Time) Event {
 	appointment := Appointment{Holder: lease.Holder, Count: 1}
 	previous := t.Tracker
@@ -137,7 +138,7 @@ func (t *CoordinatorTracker) Appointed(lease Lease, now time.Time) Event {
 	return Appointed
 }
 
-// Vacated records that the observer has removed a holder whose claim had ended.
+// Vacated records that this coordinator removed a holder whose claim had ended.
 func (t *CoordinatorTracker) Vacated(lease Lease, now time.Time) Event {
 	previous := t.Tracker
 	t.Record(Released, lease, now)
@@ -145,11 +146,13 @@ func (t *CoordinatorTracker) Vacated(lease Lease, now time.Time) Event {
 	return Released
 }
 
-// Revoked records the observer's own revocation. That was a compare-and-swap on the last renewal, so the claim still counts from then.
+// Revoked records a revocation that this coordinator wrote. The write was a compare-and-swap on the last renewal, so the claim still counts
+// from that renewal.
 func (t *CoordinatorTracker) Revoked(lease Lease, now time.Time) Event {
 	previous := t.Tracker
 	t.Record(Acquired, lease, now)
-	t.Claim.Seen, t.Claim.Duration = previous.Claim.Seen, previous.NotBeforeIfRevoked().Sub(previous.Claim.Seen)
+	t.Claim.Seen = previous.Claim.Seen
+	t.Claim.Duration = previous.NotBeforeIfRevoked().Sub(previous.Claim.Seen)
 	if previous.Basis == Renewed {
 		t.Basis = Revoked
 	}
@@ -157,15 +160,15 @@ func (t *CoordinatorTracker) Revoked(lease Lease, now time.Time) Event {
 	return Acquired
 }
 
-// mayHaveChangedHands reports whether an unexplained state may hide a new holder.
+// mayHaveChangedHands reports whether another process may have acquired the lease unobserved before this Unexplained version.
 func (t *CoordinatorTracker) mayHaveChangedHands(lease Lease, now time.Time) bool {
-	// API servers may list late.
+	// The initial list may have come from an API server with a stale cache.
 	noChangeSeenYet := t.Basis == Found
 	handedOver := t.Held.Preferred != "" && t.Held.Holder != v1alpha1.RevokedHolder && lease.Holder != t.Claim.Holder
 	expired := !now.Before(t.Claim.End())
 	renewTimeChanged := lease.Renewed != t.Held.Renewed
 	countedTransition := renewTimeChanged && lease.Transitions > t.Held.Transitions
-	// If a restore of etcd has lost an appointment, the vacancy is filled again under the same numbers.
+	// If an etcd restore lost an appointment, the next holder gets the same leaseTransitions as the lost appointee.
 	sameVacancy := t.Held.Appointment() && lease.Transitions == t.Held.Transitions
 	vacancyRefilled := sameVacancy && renewTimeChanged && (lease.Renewal() || lease.Holder == v1alpha1.RevokedHolder)
 	recreatedUnseen := t.Last.Exists && lease.UID != t.Last.UID
@@ -175,7 +178,7 @@ func (t *CoordinatorTracker) mayHaveChangedHands(lease Lease, now time.Time) boo
 	return mayHaveMissedTerms || showsNewTerm || couldBeAcquired
 }
 
-// updateAfterEvent updates what depends on an event that has just been recorded. before is the tracker as it was until then.
+// updateAfterEvent updates the fields that CoordinatorTracker adds to Tracker. previous is the Tracker before it recorded the event.
 func (t *CoordinatorTracker) updateAfterEvent(event Event, previous *Tracker, now time.Time) {
 	if formerHolder := previous.Last.Holder; formerHolder != "" && formerHolder != v1alpha1.RevokedHolder && formerHolder != t.Last.Holder {
 		t.LastTerm = previous.endTerm(t.HolderSince, t.Last.Holder, now)
@@ -199,7 +202,7 @@ func (t *CoordinatorTracker) updateAfterEvent(event Event, previous *Tracker, no
 	}
 }
 
-// endTerm returns the term of the last holder, now that the Lease names the next.
+// endTerm returns the finished term of the last holder. nextHolder is the holder that the Lease names now, and may be "".
 func (t *Tracker) endTerm(began time.Time, nextHolder string, now time.Time) Term {
 	term := Term{
 		Holder: t.Last.Holder, Cause: CauseExpired, Stamp: t.Last.Renewed, Duration: t.Last.Claim(),
@@ -207,7 +210,8 @@ func (t *Tracker) endTerm(began time.Time, nextHolder string, now time.Time) Ter
 	}
 	switch {
 	case nextHolder == v1alpha1.RevokedHolder:
-		term.Cause, term.Stopped = CauseTermEnded, term.Renewed.Add(UsuallyWorksFor(term.Duration, Pace{}))
+		term.Cause = CauseTermEnded
+		term.Stopped = term.Renewed.Add(UsuallyWorksFor(term.Duration, Pace{}))
 	case t.Basis == Exited:
 		term.Cause = CauseExited
 	case nextHolder == "" && now.Before(t.Claim.End()):
@@ -217,10 +221,10 @@ func (t *Tracker) endTerm(began time.Time, nextHolder string, now time.Time) Ter
 	return term
 }
 
-// UsuallyWorksFor estimates how long client-go works after its last renewal: one retry period and the renew deadline. Where they are
-// not known, they are taken to have the default proportions, 2 s and 10 s of 15 s. It is for figures, never for safety.
+// UsuallyWorksFor estimates how long client-go keeps working after its last renewal: one retry period plus the renew deadline. Unknown
+// timings are assumed to have the default proportions, 2 s and 10 s of a 15 s lease. Use the result for reporting, never for safety.
 func UsuallyWorksFor(leaseDuration time.Duration, pace Pace) time.Duration {
-	// An interval includes the time of a request.
+	// Round off the request latency, which is part of each measured interval.
 	if retryPeriod := pace.longestInterval().Round(100 * time.Millisecond); retryPeriod > 0 {
 		return retryPeriod + leaseDuration*2/3
 	}

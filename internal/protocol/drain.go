@@ -28,19 +28,19 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// Drain keeps leadership off a node (rule 27). Each has an annotation of its own on the Lease, so that operators who drain
-// different nodes do not overwrite each other.
+// Drain keeps leadership off a node (rule 27). Each drain is a separate annotation on the Lease, so that operators who drain different
+// nodes do not overwrite each other's drains.
 type Drain struct {
 	// Node is the name of a node, or of one candidate.
 	Node string `json:"node"`
-	// Hosts are other names of the node, and of the candidates on it. A coordinator that reads no Nodes needs them.
+	// Hosts are other names of the node, and of the candidates on the node. A coordinator that does not watch Nodes needs these names.
 	Hosts []string `json:"hosts,omitempty"`
-	// Since is when it began, and Until when it expires; zero for never.
+	// Since is when the drain began. Until is when the drain expires; zero if it never does.
 	Since time.Time `json:"since,omitzero"`
 	Until time.Time `json:"until,omitzero"`
-	// Reason is for people.
+	// Reason is the operator's free-text explanation.
 	Reason string `json:"reason,omitempty"`
-	// AllowSkew lets newer candidates lead instead.
+	// AllowSkew lets candidates of a newer version lead instead of the drained candidates.
 	AllowSkew bool `json:"allowSkew,omitempty"`
 }
 
@@ -59,7 +59,7 @@ func (d Drain) Text() (string, error) {
 	return string(text), err
 }
 
-// Covers reports whether the drain applies to a candidate with any of these names: its own, its host's and its Node's.
+// Covers reports whether the drain applies to a candidate. names are the candidate's name, host name and Node name.
 func (d Drain) Covers(names ...string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return name != "" && (name == d.Node || slices.Contains(d.Hosts, name)) })
 }
@@ -67,8 +67,8 @@ func (d Drain) Covers(names ...string) bool {
 // Expired reports whether the drain has ended by that time.
 func (d Drain) Expired(now time.Time) bool { return !d.Until.IsZero() && !now.Before(d.Until) }
 
-// Drains returns the drains of a Lease, which may be nil, and the names of the annotations that cannot be read as one. Both are
-// sorted.
+// Drains returns the drains on a Lease, and the names of the drain annotations that are invalid. Both lists are sorted. The Lease may be
+// nil.
 func Drains(lease *coordinationv1.Lease) (drains []Drain, invalidAnnotations []string) {
 	if lease == nil {
 		return nil, nil

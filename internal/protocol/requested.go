@@ -23,14 +23,15 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// AdoptionPolicy names the admission policy of config/pods that checks who names Pods of another namespace, and its binding.
+// AdoptionPolicy is the name of an admission policy in config/pods, and of its binding. The policy checks that a user may select Pods in
+// another namespace.
 const AdoptionPolicy = "lease-coordinator-adoption"
 
-// RequestedSelection returns the Pods that the annotations of a Lease name. binding is the UID of the binding AdoptionPolicy; "" if
-// there is none.
+// RequestedSelection returns the Pod selection that a Lease's annotations request. bindingUID is the UID of the AdoptionPolicy binding; ""
+// if the binding does not exist.
 //
-// Admission checks no object that is already stored. So another namespace counts only together with that UID, which nobody could
-// have written before the check was installed.
+// Admission does not check objects that are already stored. So a request for another namespace counts only if it includes that UID, which
+// no client could have written before the policy was installed.
 func RequestedSelection(annotations map[string]string, bindingUID types.UID) PodSelection {
 	namespace, uid, _ := strings.Cut(annotations[v1alpha1.AdoptNamespaceAnnotation], " ")
 	passedAdmission := bindingUID != "" && types.UID(uid) == bindingUID

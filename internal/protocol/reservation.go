@@ -29,19 +29,19 @@ const (
 	DefaultWindow = 5 * time.Second
 	// maxClockSkew is how far the clocks of two electors may differ.
 	maxClockSkew = 500 * time.Millisecond
-	// ExcludedHost marks a host among the successors that is refused, although it begins with one that is not.
+	// ExcludedHost is the prefix of a Successors entry for a host that is refused, although its name begins with that of an admitted host.
 	ExcludedHost = "!"
 )
 
 // Reservation says which Pods may acquire an adopted lease when it falls vacant. The policy of config/pods enforces it.
 type Reservation struct {
-	// Successors are hosts, with commas; "" if the lease is open to every Pod.
+	// Successors is a comma-separated list of the hosts that may acquire the lease; "" if every Pod may.
 	Successors string
-	// Window is for how long other Pods are refused.
+	// Window is how long other Pods are refused after the lease becomes vacant.
 	Window time.Duration
 }
 
-// ReservationOf returns what the Lease states.
+// ReservationOf reads the reservation from the Lease's annotations.
 func ReservationOf(lease *coordinationv1.Lease) Reservation {
 	r := Reservation{Successors: lease.Annotations[v1alpha1.SuccessorsAnnotation], Window: DefaultWindow}
 	if seconds, err := strconv.ParseUint(lease.Annotations[v1alpha1.ReservationAnnotation], 10, 16); err == nil {
@@ -59,7 +59,8 @@ func (r Reservation) Notes() Notes {
 	return notes
 }
 
-// Refuses is the policy of config/pods for a request without a Pod's token. next is the acquisition, and old the Lease before it.
+// Refuses reports whether the admission policy in config/pods would refuse the acquisition, for a request that carries no Pod-bound token.
+// previous is the Lease before the acquisition.
 func (r Reservation) Refuses(previous, acquisition Lease) bool {
 	vacantFor := time.Duration(acquisition.Renewed-previous.Renewed) * time.Microsecond
 	if previous.Holder != "" {
@@ -83,11 +84,15 @@ func (r Reservation) Admits(identity string) bool {
 	return admittedLength > excludedLength
 }
 
-// WindowFor returns a window in which every standby polls once, if they have the timings of a holder that renews at this pace. It
-// keeps the present one if the pace is unknown, uneven or only jitters: a write costs the holder two more requests for its next renewal,
-// which it cannot afford while the API server is slow.
+// WindowFor returns a reservation window in which every standby polls once, assuming that standbys have the same timings as the holder. It
+// keeps currentWindow if the pace is unknown, is uneven, or has changed only slightly. Each write to the Lease costs the holder two extra
+// requests at its next renewal, which the holder cannot afford while the API server is slow.
 func WindowFor(pace Pace, currentWindow time.Duration) time.Duration {
-	const jitter, maxExcess, maxRetryPeriod = 300 * time.Millisecond, 2 * time.Second, 10 * time.Minute
+	const (
+		jitter         = 300 * time.Millisecond
+		maxExcess      = 2 * time.Second
+		maxRetryPeriod = 10 * time.Minute
+	)
 	retryPeriod := pace.retryPeriod()
 	neededWindow := longestPoll(min(retryPeriod, maxRetryPeriod)) + maxClockSkew
 	if retryPeriod == 0 || pace.isUneven() || neededWindow-jitter <= currentWindow && currentWindow <= neededWindow+maxExcess {
@@ -96,17 +101,17 @@ func WindowFor(pace Pace, currentWindow time.Duration) time.Duration {
 	return max((neededWindow + time.Second - 1).Truncate(time.Second), DefaultWindow)
 }
 
-// isUneven reports whether the last three intervals differ by more than a twentieth. Slow requests then set the pace, not the retry period.
+// isUneven reports whether the last three intervals differ by more than 5%. The intervals then reflect slow requests, not the retry period.
 func (pace Pace) isUneven() bool {
 	shortest := min(pace.Last, pace.Previous, pace.Earliest)
 	return shortest >= minRetryPeriod && pace.longestInterval()-shortest > shortest/20
 }
 
-// minRetryPeriod is less than any retry period.
+// minRetryPeriod is a lower bound for retry periods. A shorter interval means that one renewal immediately followed another.
 const minRetryPeriod = 250 * time.Millisecond
 
-// retryPeriod estimates the holder's; 0 if it is unknown. A failed renewal makes one interval longer, and client-go's second renewal
-// follows its first at once.
+// retryPeriod estimates the holder's retry period; 0 if it is unknown. It takes the shorter of the last two intervals, because a failed
+// renewal makes an interval longer. It skips the very short interval between client-go's first two renewals.
 func (pace Pace) retryPeriod() time.Duration {
 	for _, interval := range []time.Duration{min(pace.Last, pace.Previous), max(pace.Last, pace.Previous)} {
 		if interval >= minRetryPeriod {

@@ -23,11 +23,11 @@ import (
 // Phase is the state of a lease. docs/contributing/architecture.md draws the transitions.
 type Phase uint8
 
-// Phases. In every phase but PhaseVacant, there is a claim that has not expired.
+// The values of Phase. In every phase but PhaseVacant, there is a claim that has not expired.
 const (
 	// PhaseVacant: no process can be working, so a holder may be named.
 	PhaseVacant Phase = iota
-	// PhaseAppointed: the holder was named, and has not taken up by a renewal of its own.
+	// PhaseAppointed: a holder was appointed, and has not renewed the lease yet.
 	PhaseAppointed
 	// PhaseHeld: the holder leads.
 	PhaseHeld
@@ -35,9 +35,9 @@ const (
 	PhaseYielding
 	// PhaseRevoked: the Lease was taken from its holder, which may still be working.
 	PhaseRevoked
-	// PhaseOverwritten: the Lease no longer shows the claim of its holder, which did not release it.
+	// PhaseOverwritten: the Lease was edited or deleted, and no longer shows its holder's claim. The holder did not release the lease.
 	PhaseOverwritten
-	// PhaseProbing: the Lease was restored after a release that may have been stale, and its holder has yet to renew it.
+	// PhaseProbing: the Lease was restored after a release that a former holder may have written. The holder has not renewed it yet.
 	PhaseProbing
 	// PhaseExiting: the holder's container has exited, and the claim ends unless another container renews it; see ProvenIfSilent.
 	PhaseExiting
@@ -48,7 +48,7 @@ const (
 // Cause is how a lease came to be vacant or overwritten.
 type Cause uint8
 
-// Causes.
+// The values of Cause.
 const (
 	NoCause Cause = iota
 	// CauseDeleted: there is no Lease.
@@ -74,7 +74,7 @@ type Status struct {
 	Phase Phase
 	// Cause is set in PhaseVacant and PhaseOverwritten.
 	Cause Cause
-	// Holder has the claim, or had it last and did not release it; "" if no holder is known.
+	// Holder is the identity that has the claim, or that last had the claim and did not release it; "" if no holder is known.
 	Holder string
 	// Since is when the claim was last extended, and NotBefore the earliest time at which another holder may be named.
 	Since, NotBefore time.Time
@@ -86,16 +86,17 @@ func (s Status) withPhase(phase Phase, cause Cause) Status {
 	return s
 }
 
-// Unseen says from when an observer has to allow for a holder that it has never seen. Each time is zero unless the lease had
-// candidates by then.
+// Unseen holds the times at which a holder may have existed that the observer never saw. Each time is zero unless the lease already had
+// candidates at that time.
 type Unseen struct {
 	// Watching is when the observer began to watch. The Lease may have been deleted or emptied just before.
 	Watching time.Time
-	// Active is when it became the active coordinator. Its predecessor may have created a Lease that was deleted without a trace.
+	// Active is when the observer became the active coordinator. The previous coordinator may have created a Lease that was deleted
+	// unobserved.
 	Active time.Time
 }
 
-// Status returns the state of a lease whose holders are appointed. l is the Lease as it was seen last.
+// Status returns the state of a lease whose holders a coordinator appoints. lease is the latest observed version.
 func (t *CoordinatorTracker) Status(lease Lease, unseen Unseen, now time.Time) Status {
 	t = t.withLease(lease, now)
 	s := Status{Holder: t.Claim.Holder, Since: t.Claim.Seen, NotBefore: t.NotBefore()}
@@ -105,7 +106,7 @@ func (t *CoordinatorTracker) Status(lease Lease, unseen Unseen, now time.Time) S
 	case lease.Holder == "" && t.Claim.Seen.IsZero(), !lease.Exists && expired && !appointedBySelf:
 		return t.unclaimedStatus(s, lease, unseen, now)
 	case !lease.Exists && appointedBySelf:
-		// An appointment is no claim.
+		// The appointee has not started working, so there is no claim to wait for.
 		return Status{Phase: PhaseVacant, Cause: CauseDeleted}
 	case expired:
 		return s.withPhase(PhaseVacant, t.causeOfExpiry(lease))
@@ -125,8 +126,8 @@ func (t *CoordinatorTracker) Status(lease Lease, unseen Unseen, now time.Time) S
 	return s.withPhase(PhaseHeld, NoCause)
 }
 
-// PlainStatus returns the state of a lease that plain electors acquire. They believe what the Lease says, whoever wrote it, so it is
-// only ever vacant, held, exiting or revoked, and they allow for no overrun that it does not state.
+// PlainStatus returns the state of a lease that plain electors acquire. Plain electors trust the Lease regardless of which client wrote it,
+// and do not wait for an overrun. So the phase is always vacant, held, exiting or revoked.
 func (t *CoordinatorTracker) PlainStatus(lease Lease, now time.Time) Status {
 	t = t.withLease(lease, now)
 	s := Status{Holder: lease.Holder, Since: t.Claim.Seen, NotBefore: t.Claim.End()}
@@ -151,7 +152,8 @@ func (t *CoordinatorTracker) PlainStatus(lease Lease, now time.Time) Status {
 	return s.withPhase(PhaseHeld, NoCause)
 }
 
-// withLease returns a tracker that has seen l. A status is never that of an earlier state of the Lease.
+// withLease returns t if t has already observed this version of the Lease, and otherwise a copy that has. This keeps a Status from
+// describing an older version.
 func (t *CoordinatorTracker) withLease(lease Lease, now time.Time) *CoordinatorTracker {
 	alreadySeen := t.Last.Exists && lease.Holder == t.Last.Holder && lease.Renewed == t.Last.Renewed
 	if alreadySeen || !lease.Exists {
@@ -162,7 +164,7 @@ func (t *CoordinatorTracker) withLease(lease Lease, now time.Time) *CoordinatorT
 	return &updated
 }
 
-// isOverwritten reports whether the Lease does not show the claim on it.
+// isOverwritten reports whether the Lease no longer shows the claim that the tracker knows of.
 func (t *CoordinatorTracker) isOverwritten(lease Lease) bool {
 	return !lease.Exists || !t.Certain() || lease.Holder != t.Claim.Holder
 }
@@ -182,7 +184,7 @@ func (t *CoordinatorTracker) overwrittenStatus(s Status, lease Lease) Status {
 func (t *CoordinatorTracker) causeOfExpiry(lease Lease) Cause {
 	switch {
 	case t.Basis == Doubted, t.Basis == Probed:
-		// No renewal has followed, so the release was the holder's own.
+		// No renewal followed the doubted release, so the holder itself wrote that release.
 		return CauseReleased
 	case t.isOverwritten(lease):
 		return CauseExpired

@@ -19,19 +19,20 @@ import (
 	"time"
 )
 
-// A release is believed at once, unless a suspect may have written it (rule 18).
+// A release is accepted immediately, unless a suspect may have written it (rule 18).
 //
-// client-go 0.34 to 0.37 decides to release by what it saw last, and then empties the Lease as it is now. So a holder that lost the lease
-// without releasing it can wipe out its successor's claim. Doubt is about that process, and ends with it.
+// client-go 0.34 to 0.37 decides whether to release from the last Lease that it observed, and then clears the current Lease. So a former
+// holder that lost the lease without releasing it can erase its successor's claim. Releases are doubted only while that former holder may
+// still write one.
 
-// suspect is such a holder. The zero value is none.
+// suspect is a former holder that lost the lease without releasing it, and may still write a release. The zero value means no suspect.
 type suspect struct {
 	name string
-	// leaseDuration is its own. An attempt to release ends at its renew deadline, which is shorter.
+	// leaseDuration is the suspect's lease duration. It bounds an attempt to release, which times out at the shorter renew deadline.
 	leaseDuration time.Duration
-	// releaseDeadline is when it must have given up and released, if it is awake.
+	// releaseDeadline is the latest time at which the suspect can write a release, unless its process is paused.
 	releaseDeadline time.Time
-	// isSilent is set while it leaves a ping unanswered. It may be paused, and release whenever it wakes.
+	// isSilent is set while the suspect has not answered a ping. Its process may be paused, and may write a release whenever it resumes.
 	isSilent bool
 }
 
@@ -45,7 +46,7 @@ func (t *Tracker) Suspect(now time.Time) string {
 	return t.suspect.name
 }
 
-// SeeSilence asks whether the suspect has left a ping unanswered. Call it whenever that may have changed.
+// SeeSilence uses the callback to record whether the suspect has an unanswered ping. Call it whenever the answer may have changed.
 func (t *Tracker) SeeSilence(isSilent func(name string) bool, now time.Time) {
 	if s := &t.suspect; s.mayRelease(now) {
 		if s.isSilent {
@@ -55,10 +56,11 @@ func (t *Tracker) SeeSilence(isSilent func(name string) bool, now time.Time) {
 	}
 }
 
-// updateSuspect records who loses the lease by an event that has not been recorded yet, and who turns out to have it.
+// updateSuspect makes a holder that the event replaces the suspect, and clears the suspect when it renews the lease again. Call it before
+// the event is recorded.
 func (t *Tracker) updateSuspect(event Event, lease Lease, now time.Time) {
 	formerHolder := t.Held.worker()
-	// A holder that is appointed again counts until it renews, since it may never take up.
+	// A holder that is appointed again stays a suspect until it renews, because it may never start the new term.
 	replaced := event == Appointed && !lease.HandedOver || (event == Acquired || event == Renewed) && lease.worker() != formerHolder
 	neverLed := t.Basis == Appointed
 	stopped := t.Basis == Exited || t.Basis == Doubted || t.Basis == Probed
@@ -71,8 +73,8 @@ func (t *Tracker) updateSuspect(event Event, lease Lease, now time.Time) {
 	}
 }
 
-// mayBeStale reports whether a suspect may have written the release. The library's release names its term, and is a compare-and-swap on
-// its own claim. client-go's overwrites acquireTime.
+// mayBeStale reports whether a suspect may have written the release. A release by pkg/candidate is never stale: it keeps the term's token
+// and acquireTime, and is a compare-and-swap on the holder's own claim. A release by client-go overwrites acquireTime.
 func (t *Tracker) mayBeStale(release Lease, now time.Time) bool {
 	identifiesTerm := release.ReleasedByLibrary() && release.Token == t.Held.Token && release.Acquired == t.Held.Acquired
 	return !identifiesTerm && t.Suspect(now) != ""
@@ -81,12 +83,12 @@ func (t *Tracker) mayBeStale(release Lease, now time.Time) bool {
 // minProbeDuration is the least time that a holder is given to renew a restored Lease.
 const minProbeDuration = 2 * time.Second
 
-// startProbe shortens a doubted claim to two renewal intervals once the Lease is restored. A holder that still works renews by then, and one
-// that does not has written the release itself.
+// startProbe shortens the claim to two renewal intervals once the Lease is restored after a doubted release. A holder that is still working
+// renews within that time. If no renewal comes, the holder wrote the release itself.
 func (t *CoordinatorTracker) startProbe(now time.Time) {
 	interval := max(t.effectivePace().longestInterval(), t.HolderRetryPeriod)
 	restored := t.Basis == Doubted && t.Last.sameClaim(t.Held)
-	// A holder that was told to yield does not renew, and the library's own release would not have been doubted.
+	// A holder that was told to yield does not renew. A holder that uses pkg/candidate needs no probe: its release is never doubted.
 	wouldRenew := t.Last.Renewal() && t.Last.Preferred == "" && t.Last.Holder != t.Punctual
 	if probe := max(2*interval, minProbeDuration); restored && wouldRenew && interval > 0 && now.Add(probe).Before(t.NotBefore()) {
 		t.Basis = Probed

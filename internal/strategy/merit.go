@@ -24,17 +24,17 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Merit is what makes one candidate a better leader than another. Coordinators rank by it, and so do candidates that have no coordinator.
-// Only more merit preempts a healthy holder.
+// Merit holds the criteria by which candidates are ranked, both by coordinators and by candidates that have no coordinator. A candidate
+// preempts a healthy holder only if its merit is strictly higher.
 type Merit struct {
-	// Requested is set if an operator asks for the candidate. It takes precedence over the priority.
+	// Requested is set if an operator has requested this candidate as the leader. It takes precedence over Priority.
 	Requested bool
-	// Priority is the one that counts now, 0 for none. It takes precedence over the keys.
+	// Priority is the candidate's current priority; 0 for none. It takes precedence over Keys.
 	Priority int32
 	Drain    Drain
 	// Keys are what the strategy ranks the candidate by; nil until Rank has succeeded.
 	Keys []Key
-	// unreleased is set if the candidate has no version, and the strategy cares.
+	// unreleased is set if the candidate has no version, unless the strategy ignores versions.
 	unreleased bool
 }
 
@@ -44,11 +44,11 @@ type Drain uint8
 // The values of Drain, from the weakest to the strongest.
 const (
 	NotDrained Drain = iota
-	// Cordoned: its node is cordoned.
+	// Cordoned: the candidate's node is cordoned.
 	Cordoned
-	// Drained: an operator has drained it or its node.
+	// Drained: an operator has drained the candidate or its node.
 	Drained
-	// DrainedWithSkew: and newer candidates may lead instead.
+	// DrainedWithSkew: like Drained, and the operator also allows candidates of a newer version to lead instead.
 	DrainedWithSkew
 )
 
@@ -73,7 +73,7 @@ func MeritOf(c *Candidate, cordoned bool, drains []protocol.Drain, now time.Time
 	return m
 }
 
-// Rank adds the part that depends on the strategy. It returns the error of Strategy.Keys, and then sets no keys.
+// Rank fills in the part of the merit that depends on the strategy. If Strategy.Keys fails, Rank returns the error and sets no keys.
 func (m *Merit) Rank(s Strategy, c *Candidate, e *Election) error {
 	m.unreleased = !s.Traits().IgnoresVersions && c.Binary.Unreleased()
 	keys, err := s.Keys(nil, c, e)
@@ -86,8 +86,9 @@ func (m *Merit) Rank(s Strategy, c *Candidate, e *Election) error {
 // Drained reports whether a cordon or an operator keeps leadership off the candidate.
 func (m *Merit) Drained() bool { return m.Drain != NotDrained }
 
-// Compare is negative if m makes the better leader: by request (rule 26), then by priority, then releases first, then by the
-// strategy's keys (rule 4). A drain counts after the version, or before it if it allows skew (rule 27).
+// Compare returns a negative number if m is the better leader. It compares operator requests (rule 26), then priorities, then prefers
+// candidates that have a version, and then compares the strategy's keys (rule 4). A drain ranks after the version rule, or before it if the
+// drain allows skew (rule 27).
 func (m *Merit) Compare(other *Merit) int {
 	operatorOrder := cmp.Or(
 		falseFirst(!m.Requested, !other.Requested),
@@ -97,8 +98,8 @@ func (m *Merit) Compare(other *Merit) int {
 	return cmp.Or(operatorOrder, falseFirst(m.unreleased, other.unreleased), m.compareDrains(other), Compare(m.Keys, other.Keys))
 }
 
-// compareDrains lets an operator's drain count after the version rule. A cordon counts after every version for which the strategy
-// replaces a holder: whoever cordons a node has not asked for a downgrade.
+// compareDrains orders two candidates if either is drained or cordoned. The version rule takes precedence over a drain. Every version key
+// for which the strategy would replace a holder takes precedence over a cordon, because cordoning a node is not a request for a downgrade.
 func (m *Merit) compareDrains(other *Merit) int {
 	if !m.Drained() && !other.Drained() {
 		return 0
@@ -114,12 +115,12 @@ func (m *Merit) compareDrains(other *Merit) int {
 // KeepsVersionRule reports whether the strategy puts the oldest emulation version first.
 func (m *Merit) KeepsVersionRule() bool { return len(m.Keys) > 0 && m.Keys[0].Name == EmulationVersion }
 
-// EmulatesOlder reports whether m emulates an older version than the other, if the strategy goes by that.
+// EmulatesOlder reports whether the strategy ranks by emulation version first, and m has an older emulation version than other.
 func (m *Merit) EmulatesOlder(other *Merit) bool {
 	return m.KeepsVersionRule() && len(other.Keys) > 0 && Compare(m.Keys[:1], other.Keys[:1]) < 0
 }
 
-// versionKeys returns the keys up to the last version that can replace a holder.
+// versionKeys returns the keys up to and including the last version key that ranks before IsHolder, and so can preempt a holder.
 func versionKeys(keys []Key) []Key {
 	if i := slices.IndexFunc(keys, func(k Key) bool { return k.Name == IsHolder }); i >= 0 {
 		keys = keys[:i]

@@ -23,10 +23,10 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// OldestMinorVersion is for control planes that a tool upgrades while nobody watches. Kubernetes' skew policy is about minor releases, so
-// only an older minor release replaces a healthy leader. A vacancy goes to a replica that already has the newest patch release, and will
-// not be restarted again. Among those it goes to the youngest that is not on the holder's node: tools upgrade the oldest node first, and
-// a replica that has restarted beside the holder is on the node that they are working on.
+// OldestMinorVersion is for control planes that a tool upgrades unattended. The Kubernetes version skew policy concerns minor releases, so
+// only a replica of an older minor release replaces a healthy leader. A vacant lease goes to a replica that already has the newest patch
+// release, and so will not be restarted again. Among those replicas, the youngest one outside the holder's node wins: tools upgrade the
+// oldest node first, and a replica that restarted on the holder's node is on the node that is being upgraded.
 type OldestMinorVersion struct{}
 
 var _ Strategy = OldestMinorVersion{}

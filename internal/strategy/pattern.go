@@ -23,10 +23,10 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// Pattern is the name of a lease, or a pattern as of path.Match, without escapes.
+// Pattern is a lease name, or a pattern in the syntax of path.Match without escapes.
 type Pattern string
 
-// ParsePattern refuses a pattern that is malformed, or that no name of a lease can match.
+// ParsePattern returns an error if the pattern is malformed, or cannot match any valid lease name.
 func ParsePattern(text string) (Pattern, error) {
 	return Pattern(text), validatePart("lease", text, validation.IsDNS1123Subdomain, ".")
 }

@@ -20,8 +20,9 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// Rollout never interrupts a healthy leader, and gives a vacant lease to the revision that is being rolled out: the one with the youngest
-// Pod. So leadership changes once in a rollout or a rollback, whatever the tags say. A LeaseCandidate is a revision of its own.
+// Rollout never interrupts a healthy leader, and gives a vacant lease to the revision that is being rolled out, which is the revision with
+// the youngest Pod. So leadership changes once in a rollout or a rollback, regardless of image tags. Each LeaseCandidate counts as a
+// separate revision.
 type Rollout struct{}
 
 var _ Strategy = Rollout{}

@@ -26,7 +26,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Version is a version as a candidate wrote it, and parsed.
+// Version holds a candidate's version, both as text and parsed.
 type Version struct {
 	// Text is what the candidate wrote.
 	Text string
@@ -46,7 +46,7 @@ func (v *Version) valid(field string) error {
 
 // ParseVersion parses a version as leniently as the in-tree coordinator does ("v1.29.3", "1.29").
 //
-// Versions are ordered as SemVer 2.0 says, vendors' included. What follows a "-" makes a pre-release, below the
+// Versions are ordered by SemVer 2.0, including vendor builds. What follows a "-" makes a pre-release, below the
 // release: 1.31.2-gke.100 < 1.31.2-gke.1000 < 1.31.2, and 1.31.2-eks-<hash> is ordered by its hash, which means nothing
 // but is stable. Unlike in SemVer, hyphens separate numbers as dots do: -eks-1-34-9 < -eks-1-34-12. What follows a "+"
 // does not count: 1.31.2+k3s1 and 1.31.2+k3s2 are equal, and the older candidate leads.
@@ -55,13 +55,13 @@ func ParseVersion(text string) *Version {
 	return &Version{Text: text, Semver: v, Err: err}
 }
 
-// none is what people read in place of a version.
+// none is shown to users in place of a missing version.
 const none = "none"
 
-// NoVersion is that of a Pod whose label and tag are no versions. It ranks as a build without a version does.
+// NoVersion is the version of a Pod that has no version in its label or its image tag. It ranks like a build without a version.
 var NoVersion = &Version{Text: none, Semver: semver.MustParse(protocol.HighestUnreleased)}
 
-// Unreleased reports whether the candidate has no version. Such candidates are equals, and rank below every release.
+// Unreleased reports whether v is a placeholder for a missing version. Candidates without a version rank equally, below every release.
 func (v *Version) Unreleased() bool { return v == NoVersion || protocol.IsUnreleased(v.Text) }
 
 // UnreleasedVersion returns the placeholder version with which a build that has no version registers. The placeholder ranks last
@@ -88,7 +88,7 @@ func preReleaseIdentifiers(v *semver.Version) (identifiers []string) {
 	return identifiers
 }
 
-// compareIdentifiers orders numbers of any length by value, and before words.
+// compareIdentifiers compares two pre-release identifiers. Numbers of any length are compared by value, and sort before words.
 func compareIdentifiers(a, b string) int {
 	aIsWord := strings.Trim(a, "0123456789") != ""
 	bIsWord := strings.Trim(b, "0123456789") != ""

@@ -45,3 +45,15 @@ func TestPrefersNewestMatchesKeys(t *testing.T) {
 		}
 	}
 }
+
+// Other tests derive their lists from BuiltIn, so this test notices if a released strategy is dropped or renamed.
+func TestReleasedStrategiesStayBuiltIn(t *testing.T) {
+	const prefix = "lease-coordinator.dev/"
+	for _, name := range []coordinationv1.CoordinatedLeaseStrategy{
+		"OldestEmulationVersion", prefix + "OldestMinorVersion", prefix + "NewestBinaryVersion", prefix + "Rollout", prefix + "Spread", prefix + "Sticky",
+	} {
+		if BuiltInNamed(name) == nil {
+			t.Errorf("%s is not built in", name)
+		}
+	}
+}

@@ -23,8 +23,8 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 )
 
-// AskedFor returns the strategy that the voters of the highest binary version ask for, or else how they disagree, for people (rule 3).
-// Both are "" if there are no voters.
+// AskedFor returns the strategy that the voters with the highest binary version request (rule 3). If those voters disagree, it returns a
+// description of the conflict instead. Both results are "" if there are no voters.
 func AskedFor(voters []*Candidate) (_ coordinationv1.CoordinatedLeaseStrategy, conflict string) {
 	if len(voters) == 0 {
 		return "", ""
@@ -41,8 +41,8 @@ func AskedFor(voters []*Candidate) (_ coordinationv1.CoordinatedLeaseStrategy, c
 	return first.Strategy, ""
 }
 
-// voteWeight returns the version that gives the candidate's vote its weight. As in-tree, one that does not parse counts as
-// the lowest here; whether such a candidate can be ranked is up to the strategy.
+// voteWeight returns the binary version, which decides whose vote counts. As in the in-tree coordinator, an invalid version counts as the
+// lowest. The strategy decides separately whether such a candidate can be ranked.
 func voteWeight(c *Candidate) semver.Version {
 	if c.Binary.Err != nil {
 		return semver.Version{}

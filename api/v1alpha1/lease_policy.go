@@ -68,9 +68,9 @@ type LeasePolicySpec struct {
 	// +optional
 	Pods *LeasePolicyPods `json:"pods,omitempty"`
 
-	// strategy ranks the candidates: OldestEmulationVersion, OldestMinorVersion, NewestBinaryVersion, Rollout, Spread, Sticky, or the
-	// full name of a custom strategy. By default, adopted static Pods get OldestEmulationVersion, other adopted Pods get Rollout, and registered
-	// candidates get the strategy that they ask for.
+	// strategy ranks the candidates. It is a built-in strategy, such as OldestEmulationVersion, OldestMinorVersion, NewestBinaryVersion,
+	// Rollout, Spread or Sticky, or the full name of a custom strategy. By default, adopted static Pods get OldestEmulationVersion, other
+	// adopted Pods get Rollout, and registered candidates get the strategy that they ask for.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=317

@@ -248,7 +248,7 @@ func electionSettings(c *Configuration, err error) (*policy.Settings, error) {
 
 // There are settings without a file, too.
 func TestElectionSettings(t *testing.T) {
-	if settings, err := electionSettings(NewFlags().Load()); err != nil || len(settings.Strategies.Names()) != 6 {
+	if settings, err := electionSettings(NewFlags().Load()); err != nil || len(settings.Strategies.Names()) != len(strategy.BuiltIn()) {
 		t.Error(settings, err)
 	}
 	if settings, err := electionSettings(load(t, header+"strategies: [OldestEmulationVersion]")); err != nil || len(settings.Strategies.Names()) != 1 {

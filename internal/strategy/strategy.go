@@ -16,7 +16,7 @@
 // client, a clock or another candidate's fate, and says by which keys the candidate is ranked. Keys are compared in
 // one place, so every strategy is a total, antisymmetric and transitive order that no input order can change.
 //
-// A new strategy touches this package alone: write it in a file of its own and add it to BuiltIn. Package cel has the
+// To add a strategy, write it in a file of its own and add it to BuiltIn; CONTRIBUTING.md has the steps. Package cel has the
 // strategies that operators write in their configuration file.
 package strategy
 

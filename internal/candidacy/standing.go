@@ -56,7 +56,7 @@ func (m *Machine) classifyLease(lease *protocol.Lease, now time.Duration) standi
 // holder. If another client wrote the Lease, or restored an earlier copy, another process may be working.
 func (m *Machine) isOwnLease(lease *protocol.Lease, now time.Duration) bool {
 	previous := &m.view.lease
-	previousWasTrusted := m.Holds() || m.view.appointedWith != "" || m.claims.Inherited()
+	previousWasTrusted := m.Holds() || m.view.appointedWith != "" || m.claims.ClaimInherited()
 	wasAppointed := m.named() && previous.Appointment() && previousWasTrusted
 	switch {
 	case m.claim.wrote(lease.Renewed, lease.Token, now):

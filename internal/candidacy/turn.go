@@ -96,7 +96,7 @@ func (m *Machine) vacancyWaitEnd() time.Duration {
 	// A coordinator cannot appoint this candidate before it is eligible, so the wait starts no earlier than that.
 	vacantSince := max(m.claims.Expiry, m.intent.eligibleSince)
 	switch {
-	case m.named() && lease.Appointment() && !m.claims.Inherited():
+	case m.named() && lease.Appointment() && !m.claims.ClaimInherited():
 		// By then, no other process has a valid claim, whichever client wrote the appointment.
 		return m.claims.AppointeeNotBefore
 	case m.config.TakeTurns && !lease.Exists:

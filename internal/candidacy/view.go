@@ -156,7 +156,7 @@ func (m *Machine) observeAfter(previousVersion uint64, observed protocol.Lease, 
 }
 
 // classifyObservation returns whether writes may have been missed between the last observed Lease and the new Lease.
-func (m *Machine) classifyObservation(previousVersion uint64, observed *protocol.Lease, now time.Duration) protocol.Sighting {
+func (m *Machine) classifyObservation(previousVersion uint64, observed *protocol.Lease, now time.Duration) protocol.Continuity {
 	lastSeen := &m.view.lease
 	followsDirectly := lastSeen.Exists && observed.Exists && previousVersion == lastSeen.Version
 	// If the poll was overdue, a Lease may have been created and deleted meanwhile, and its leader may still be working.

@@ -60,7 +60,7 @@ type newerCandidates struct {
 // they do not respond, which happens while the node's kube-apiserver restarts.
 func (n *node) findNewerCandidates() (newer newerCandidates) {
 	for _, explanation := range n.leases {
-		if !apiservers.Constrain(explanation.Key) {
+		if !apiservers.SkewPolicyApplies(explanation.Key) {
 			continue
 		}
 		var versionsOnNode, versionsElsewhere []*version.Version
@@ -158,7 +158,7 @@ func (n *node) surveyAPIServers(ctx context.Context) apiservers.Survey {
 	if n.on.API == nil {
 		return apiservers.Survey{Err: errors.New("the objects are from files")}
 	}
-	return apiservers.Ask(ctx, n.on.API.Config, n.on.Now)
+	return apiservers.SurveyVersions(ctx, n.on.API.Config, n.on.Now)
 }
 
 // applySkewVerdict acts on the result of the version skew check: it lets the newer candidates lead, or refuses the drain.

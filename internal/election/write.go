@@ -104,7 +104,7 @@ func (e *evaluation) leaderChange(d Decision) protocol.Change {
 		c.Estimated = true
 		if d.Reason == ReasonTermEnded {
 			// A revoked holder keeps working for a while, but not past the end of its claim, which proof of death may shorten.
-			c.Leaderless.Duration -= min(protocol.UsuallyWorksFor(cmp.Or(observed.HolderDuration, observed.Claim.Duration), observed.Pace), observed.Claim.End().Sub(observed.Claim.Seen))
+			c.Leaderless.Duration -= min(protocol.TypicalWorkAfterRenewal(cmp.Or(observed.HolderDuration, observed.Claim.Duration), observed.Pace), observed.Claim.End().Sub(observed.Claim.Seen))
 		}
 	}
 	if last, ok := protocol.LastChange(e.Lease); ok && observed.Appointment != nil {

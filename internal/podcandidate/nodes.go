@@ -121,8 +121,8 @@ func (n *Nodes) findExact(host string) (node string, known bool) {
 	return node, known
 }
 
-// Spellings returns all names that resolve to the Node, including the Node's own name, sorted.
-func (n *Nodes) Spellings(node string) []string {
+// Aliases returns all names that resolve to the Node, including the Node's own name, sorted.
+func (n *Nodes) Aliases(node string) []string {
 	if n == nil {
 		return nil
 	}

@@ -65,8 +65,8 @@ func TestFindNode(t *testing.T) {
 	for node, want := range map[string][]string{
 		"i-0abc": {"i-0abc", "ip-10-0-0-2", "ip-10-0-0-2.ec2.internal"}, "cp.east.example.com": {"cp.east.example.com"}, "n2": {"n2"},
 	} {
-		if got := nodes.Spellings(node); !slices.Equal(got, want) {
-			t.Errorf("Spellings(%q) = %q, want %q", node, got, want)
+		if got := nodes.Aliases(node); !slices.Equal(got, want) {
+			t.Errorf("Aliases(%q) = %q, want %q", node, got, want)
 		}
 	}
 }

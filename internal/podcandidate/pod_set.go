@@ -45,7 +45,7 @@ func NewPodSet(pods []*corev1.Pod) *PodSet {
 	s := &PodSet{pods: slices.Clip(slices.SortedFunc(slices.Values(pods), func(a, b *corev1.Pod) int { return cmp.Compare(a.Name, b.Name) }))}
 	for _, pod := range s.pods {
 		containers := pod.Spec.Containers
-		if first := slices.IndexFunc(containers, podinfo.Elects); first >= 0 && slices.ContainsFunc(containers[first+1:], podinfo.Elects) {
+		if first := slices.IndexFunc(containers, podinfo.HasElectionFlag); first >= 0 && slices.ContainsFunc(containers[first+1:], podinfo.HasElectionFlag) {
 			s.ambiguousPods = append(s.ambiguousPods, pod)
 		}
 	}

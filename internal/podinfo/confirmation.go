@@ -32,14 +32,14 @@ func NamesPod(identity string, pod *corev1.Pod) bool {
 	return HostPart(identity) == pod.Name
 }
 
-// Confirms reports whether a renewal under the identity came from the Pod (rule 29). A lagging watch may still show a Pod long after it was
+// ConfirmsHolderPod reports whether a renewal under the identity came from the Pod (rule 29). A lagging watch may still show a Pod long after it was
 // replaced. currentPods are the Pods that may have the identity, from a consistent read that began after the renewal was observed.
-func Confirms(identity string, pod *corev1.Pod, currentPods []*corev1.Pod) bool {
-	matchLength := protocol.Fit(identity, HostsOf(pod)...)
+func ConfirmsHolderPod(identity string, pod *corev1.Pod, currentPods []*corev1.Pod) bool {
+	matchLength := protocol.HostMatchLength(identity, HostsOf(pod)...)
 	isSamePod := func(p *corev1.Pod) bool { return p.UID == pod.UID }
 	isOtherMatch := func(p *corev1.Pod) bool {
 		hasEnded := Finished(p) && !ReportedRunning(p)
-		return !isSamePod(p) && !hasEnded && protocol.Fit(identity, HostsOf(p)...) >= matchLength
+		return !isSamePod(p) && !hasEnded && protocol.HostMatchLength(identity, HostsOf(p)...) >= matchLength
 	}
 	if slices.ContainsFunc(currentPods, isOtherMatch) {
 		return false
@@ -55,7 +55,7 @@ func mayChangeNodes(identity string, pod *corev1.Pod) bool {
 
 // namesNode reports whether the identity matches the Pod's node name better than the Pod's own names.
 func namesNode(identity string, pod *corev1.Pod) bool {
-	return protocol.Fit(identity, OwnHostsOf(pod)...) < protocol.Fit(identity, HostsOf(pod)...)
+	return protocol.HostMatchLength(identity, PodHostsOf(pod)...) < protocol.HostMatchLength(identity, HostsOf(pod)...)
 }
 
 func hasRandomHostName(pod *corev1.Pod) bool {

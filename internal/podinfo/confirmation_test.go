@@ -65,7 +65,7 @@ func TestConfirms(t *testing.T) {
 		"a mirror Pod is gone":                    {"op-n1_x", mirror, nil, true},
 		"a mirror Pod was replaced":               {"op-n1_x", mirror, pods{nextMirror}, false},
 	} {
-		if got := Confirms(test.identity, test.pod, test.current); got != test.want {
+		if got := ConfirmsHolderPod(test.identity, test.pod, test.current); got != test.want {
 			t.Errorf("%s: got %t, want %t", name, got, test.want)
 		}
 	}

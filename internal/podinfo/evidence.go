@@ -46,13 +46,13 @@ func ControlPlaneComponent(pod *corev1.Pod) string {
 func EvidentHolders(lease metav1.Object, identity string, pods []*corev1.Pod) (bestPods []*corev1.Pod, matchLength int) {
 	nodeMatchLength := 0
 	for _, pod := range pods {
-		nodeMatchLength = max(nodeMatchLength, protocol.Fit(identity, NodeHosts(pod.Spec.NodeName)...))
+		nodeMatchLength = max(nodeMatchLength, protocol.HostMatchLength(identity, NodeHosts(pod.Spec.NodeName)...))
 	}
 	bestPods, matchLength = BestFits(identity, pods, func(pod *corev1.Pod) []string {
-		switch podHosts := OwnHostsOf(pod); {
+		switch podHosts := PodHostsOf(pod); {
 		case pod.Namespace == lease.GetNamespace() && ControlPlaneComponent(pod) == lease.GetName():
 			return HostsOf(pod)
-		case protocol.Fit(identity, podHosts...) > nodeMatchLength:
+		case protocol.HostMatchLength(identity, podHosts...) > nodeMatchLength:
 			return podHosts
 		}
 		return nil
@@ -63,8 +63,8 @@ func EvidentHolders(lease metav1.Object, identity string, pods []*corev1.Pod) (b
 	return bestPods, matchLength
 }
 
-// NoElection explains why the Pod's replicas probably do not compete for the Lease that the Pod holds; "" if there is no sign of that.
-func NoElection(lease metav1.Object, holderPod *corev1.Pod) string {
+// NonElectionHint explains why the Pod's replicas probably do not compete for the Lease that the Pod holds; "" if there is no sign of that.
+func NonElectionHint(lease metav1.Object, holderPod *corev1.Pod) string {
 	if ControlPlaneComponent(holderPod) == lease.GetName() {
 		return ""
 	}
@@ -73,7 +73,7 @@ func NoElection(lease metav1.Object, holderPod *corev1.Pod) string {
 	name := lease.GetName()
 	owners := lease.GetOwnerReferences()
 	switch {
-	case containsHost(name, OwnHostsOf(holderPod)), lastWord(name) == lastWord(holderPod.Name):
+	case containsHost(name, PodHostsOf(holderPod)), lastWord(name) == lastWord(holderPod.Name):
 		return "it is named after Pod " + holderPod.Name + ", so each Pod probably has a Lease of its own"
 	case containsHost(name, NodeHosts(holderPod.Spec.NodeName)):
 		return "it is named after node " + holderPod.Spec.NodeName + ", so each node probably has a Lease of its own"
@@ -86,7 +86,7 @@ func NoElection(lease metav1.Object, holderPod *corev1.Pod) string {
 // containsHost reports whether the name contains one of the hosts as whole words.
 func containsHost(name string, hosts []string) bool {
 	for i := range len(name) {
-		if (i == 0 || name[i-1] == '-' || name[i-1] == '.') && protocol.Fit(name[i:], hosts...) > 0 {
+		if (i == 0 || name[i-1] == '-' || name[i-1] == '.') && protocol.HostMatchLength(name[i:], hosts...) > 0 {
 			return true
 		}
 	}

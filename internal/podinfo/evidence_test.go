@@ -86,7 +86,7 @@ func TestNoElection(t *testing.T) {
 		"named after the node":           {metav1.ObjectMeta{Name: "agent-n1"}, replica, "each node"},
 		"owned by an operator's cluster": {metav1.ObjectMeta{Name: "db", OwnerReferences: []metav1.OwnerReference{{Kind: "Cluster", Name: "db"}}}, replica, "Cluster db"},
 	} {
-		if got := NoElection(&test.lease, test.holder); (got == "") != (test.want == "") || !strings.Contains(got, test.want) {
+		if got := NonElectionHint(&test.lease, test.holder); (got == "") != (test.want == "") || !strings.Contains(got, test.want) {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}

@@ -33,9 +33,9 @@ func FencedByName(l *coordinationv1.Lease) bool {
 	return lease.Pod() == protocol.Pod{} && (protocol.Steered(l) || lease.Token == "")
 }
 
-// PassesByName reports whether the admission policy fencing-pods accepts the named Pod on the named node as the holder. It repeats the
+// PassesFencingByName reports whether the admission policy fencing-pods accepts the named Pod on the named node as the holder. It repeats the
 // policy's CEL expression for doctor; a test checks that both agree.
-func PassesByName(l *coordinationv1.Lease, pod, node string) bool {
+func PassesFencingByName(l *coordinationv1.Lease, pod, node string) bool {
 	identity := protocol.HolderOf(l)
 	switch identity {
 	case "":
@@ -44,8 +44,8 @@ func PassesByName(l *coordinationv1.Lease, pod, node string) bool {
 		return pod == l.Annotations[v1alpha1.RevokedHolderAnnotation]
 	}
 	// A service account token contains the Pod name and the node name, but not the Pod's spec.
-	hosts := append(OwnHostsOf(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: pod}}), NodeHosts(node)...)
-	hosts = slices.DeleteFunc(hosts, func(host string) bool { return protocol.Fit(identity, host) == 0 })
+	hosts := append(PodHostsOf(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: pod}}), NodeHosts(node)...)
+	hosts = slices.DeleteFunc(hosts, func(host string) bool { return protocol.HostMatchLength(identity, host) == 0 })
 	if slices.ContainsFunc(hosts, func(host string) bool { return len(host) == len(identity) || identity[len(host)] == '_' }) {
 		return true
 	}

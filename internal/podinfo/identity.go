@@ -26,8 +26,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// OwnHostsOf returns the host names of the Pod itself, without those of its node. The first entry is the Pod's name.
-func OwnHostsOf(pod *corev1.Pod) []string {
+// PodHostsOf returns the host names of the Pod itself, without those of its node. The first entry is the Pod's name.
+func PodHostsOf(pod *corev1.Pod) []string {
 	if pod.Spec.HostNetwork {
 		return []string{pod.Name}
 	}
@@ -47,7 +47,7 @@ func NodeHosts(node string) []string {
 
 // HostsOf returns the host names with which the holderIdentity of a plain elector in the Pod may begin. The first entry is the Pod's name.
 func HostsOf(pod *corev1.Pod) []string {
-	hosts := OwnHostsOf(pod)
+	hosts := PodHostsOf(pod)
 	knowsNode := pod.Spec.HostNetwork || slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
 		return slices.ContainsFunc(c.Env, IsNodeName)
 	})
@@ -78,11 +78,11 @@ func NamesHost(name, host string) bool {
 	return HostPart(name) == host || strings.HasPrefix(name, host+"-")
 }
 
-// BestFits returns the Pods whose host names match the longest prefix of the identity, and the length of that prefix; see protocol.Fit. It
+// BestFits returns the Pods whose host names match the longest prefix of the identity, and the length of that prefix; see protocol.HostMatchLength. It
 // returns several Pods if they match equally well.
 func BestFits[P any](identity string, pods []P, hostsOf func(P) []string) (bestPods []P, matchLength int) {
 	for _, pod := range pods {
-		switch podMatchLength := protocol.Fit(identity, hostsOf(pod)...); {
+		switch podMatchLength := protocol.HostMatchLength(identity, hostsOf(pod)...); {
 		case podMatchLength > matchLength:
 			bestPods = []P{pod}
 			matchLength = podMatchLength
@@ -102,9 +102,9 @@ func namesLongerHost(identity string, matchLength int) bool {
 
 var uuidPattern = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 
-// PerProcess reports whether the identity has a random part after its host, so that a restarted process gets a new identity. Otherwise the
+// IsPerProcessIdentity reports whether the identity has a random part after its host, so that a restarted process gets a new identity. Otherwise the
 // next process in the Pod may continue the same term.
-func PerProcess(identity string, hosts []string, podUID string) bool {
-	foundUUID := uuidPattern.FindString(identity[protocol.Fit(identity, hosts...):])
+func IsPerProcessIdentity(identity string, hosts []string, podUID string) bool {
+	foundUUID := uuidPattern.FindString(identity[protocol.HostMatchLength(identity, hosts...):])
 	return foundUUID != "" && foundUUID != podUID
 }

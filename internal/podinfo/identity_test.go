@@ -64,7 +64,7 @@ func TestPerProcess(t *testing.T) {
 		{"web_" + random, "web", random, false},
 		{"node-" + random, "node-" + random, "u", false},
 	} {
-		if got := PerProcess(test.identity, []string{test.host}, test.uid); got != test.want {
+		if got := IsPerProcessIdentity(test.identity, []string{test.host}, test.uid); got != test.want {
 			t.Errorf("%+v: got %t", test, got)
 		}
 	}

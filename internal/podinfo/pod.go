@@ -28,8 +28,10 @@ func CommandLine(c corev1.Container) string {
 	return strings.Join(slices.Concat(c.Command, c.Args), " ")
 }
 
-// Elects reports whether the container has a flag for leader election.
-func Elects(c corev1.Container) bool { return strings.Contains(CommandLine(c), "leader-elect") }
+// HasElectionFlag reports whether the container has a flag for leader election.
+func HasElectionFlag(c corev1.Container) bool {
+	return strings.Contains(CommandLine(c), "leader-elect")
+}
 
 // Finished reports whether the Pod's phase is final. That alone proves nothing about its processes.
 func Finished(pod *corev1.Pod) bool {
@@ -41,9 +43,9 @@ func ReportedRunning(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, isRunning)
 }
 
-// ByNodeController reports whether the node controller wrote the condition, as it does for the Pods of a node that is not ready. The node
+// IsSetByNodeController reports whether the node controller wrote the condition, as it does for the Pods of a node that is not ready. The node
 // controller leaves container statuses unchanged, and unlike the kubelet it sets no reason.
-func ByNodeController(c corev1.PodCondition) bool {
+func IsSetByNodeController(c corev1.PodCondition) bool {
 	return c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue && c.Reason == ""
 }
 

@@ -48,8 +48,8 @@ type PodSelection struct {
 	Container string
 }
 
-// SelectionOf returns the selection that the coordinator has published on a Lease.
-func SelectionOf(lease *coordinationv1.Lease) PodSelection {
+// PublishedSelection returns the selection that the coordinator has published on a Lease.
+func PublishedSelection(lease *coordinationv1.Lease) PodSelection {
 	return PodSelection{
 		Namespace: lease.Annotations[v1alpha1.SelectorNamespaceAnnotation],
 		Selector:  lease.Annotations[v1alpha1.SelectorAnnotation],

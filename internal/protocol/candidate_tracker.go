@@ -16,14 +16,14 @@ package protocol
 
 import "time"
 
-// Sighting says whether a candidate may have missed writes before it observed a version of the Lease. Unlike a coordinator, a candidate
+// Continuity says whether a candidate may have missed writes before it observed a version of the Lease. Unlike a coordinator, a candidate
 // also learns about the Lease from its own reads and writes, which can skip versions.
-type Sighting uint8
+type Continuity uint8
 
 // The values of Sighting.
 const (
 	// MayHaveSkipped: writes may have been missed, so a Lease that shows no new claim may still hide a renewal.
-	MayHaveSkipped Sighting = iota
+	MayHaveSkipped Continuity = iota
 	// PresumedVacant is like MayHaveSkipped, but assumes that a Lease that was never observed with a holder has had no holder.
 	PresumedVacant
 	// Consecutive: no write was missed.
@@ -31,7 +31,7 @@ const (
 )
 
 // mayHideClaim reports whether a renewal may have come before the event, without the event showing it.
-func (s Sighting) mayHideClaim(event Event) bool {
+func (s Continuity) mayHideClaim(event Event) bool {
 	switch event {
 	case Unchanged:
 		return s == MayHaveSkipped
@@ -61,7 +61,7 @@ func NewCandidateTracker(leaseDuration, now time.Duration) CandidateTracker {
 }
 
 // See records a new version of the Lease, and reports whether that version began, extended or ended a claim.
-func (t *CandidateTracker) See(lease Lease, continuity Sighting, now time.Duration) (claimChanged bool) {
+func (t *CandidateTracker) See(lease Lease, continuity Continuity, now time.Duration) (claimChanged bool) {
 	event := t.Tracker.Classify(lease, timeAt(now))
 	formerHolder := t.Tracker.Last.Holder
 	formerNotBefore := t.NotBefore()
@@ -76,7 +76,7 @@ func (t *CandidateTracker) See(lease Lease, continuity Sighting, now time.Durati
 	t.Tracker.Record(event, lease, timeAt(now))
 	hasGap := continuity.mayHideClaim(event)
 	if hasGap {
-		t.Tracker.Gap(timeAt(now))
+		t.Tracker.RecordGap(timeAt(now))
 	}
 
 	t.Expiry = t.expiryAfter(event, lease, now)
@@ -108,7 +108,7 @@ func (t *CandidateTracker) expiryAfter(event Event, lease Lease, now time.Durati
 // Restart makes the next observation count as the first one. It assumes that any process may have renewed the lease until now.
 func (t *CandidateTracker) Restart(now time.Duration) {
 	t.Watching = false
-	t.Tracker.Gap(timeAt(now))
+	t.Tracker.RecordGap(timeAt(now))
 }
 
 // NotBefore returns the earliest time at which the candidate may take the lease.
@@ -117,8 +117,8 @@ func (t *CandidateTracker) NotBefore() time.Duration { return t.Tracker.NotBefor
 // Wait returns the assumed duration of a claim that the tracker may have missed.
 func (t *CandidateTracker) Wait() time.Duration { return t.Tracker.Wait() }
 
-// Inherited reports whether the claim was already there when the Lease was first seen.
-func (t *CandidateTracker) Inherited() bool { return t.Tracker.Basis == Found }
+// ClaimInherited reports whether the claim was already there when the Lease was first seen.
+func (t *CandidateTracker) ClaimInherited() bool { return t.Tracker.Basis == Found }
 
 // AdmitsInTree reports whether the appointee of the in-tree coordinator may start its term. Call it before the tracker records the
 // appointment. The in-tree coordinator relies on the clocks of other machines, so if this candidate saw the previous claim begin, it waits
@@ -128,7 +128,7 @@ func (t *CandidateTracker) AdmitsInTree(appointment Lease, now time.Duration) bo
 		return true
 	}
 	isNewHolder := appointment.Holder != t.Tracker.Last.Holder
-	return isNewHolder && (t.Inherited() || now >= t.Expiry+t.Tracker.overrun())
+	return isNewHolder && (t.ClaimInherited() || now >= t.Expiry+t.Tracker.overrun())
 }
 
 // timeAt converts a monotonic clock reading to the time.Time that a Tracker expects.

@@ -36,7 +36,7 @@ func TestCandidateTracker(t *testing.T) {
 	// The holder is first seen at 0, and the next state of the Lease at 10 s.
 	for name, test := range map[string]struct {
 		lease    Lease
-		sighting Sighting
+		sighting Continuity
 		want     result
 	}{
 		"a renewal extends the claim":                         {next(func(l *Lease) { l.Renewed++ }), Consecutive, result{true, 25 * s, 25 * s, 25 * s}},

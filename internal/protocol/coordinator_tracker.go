@@ -110,7 +110,7 @@ func (t *CoordinatorTracker) SeeDeleted(mayHaveMissedEvents bool, now time.Time)
 	t.Tracker.See(Lease{}, now)
 	switch {
 	case mayHaveMissedEvents:
-		t.Gap(now)
+		t.RecordGap(now)
 		t.certainty = holderUncertain
 		t.Appointment = nil
 	case t.certainty == pendingDeletion:
@@ -211,7 +211,7 @@ func (t *Tracker) endTerm(began time.Time, nextHolder string, now time.Time) Ter
 	switch {
 	case nextHolder == v1alpha1.RevokedHolder:
 		term.Cause = CauseTermEnded
-		term.Stopped = term.Renewed.Add(UsuallyWorksFor(term.Duration, Pace{}))
+		term.Stopped = term.Renewed.Add(TypicalWorkAfterRenewal(term.Duration, Pace{}))
 	case t.Basis == Exited:
 		term.Cause = CauseExited
 	case nextHolder == "" && now.Before(t.Claim.End()):
@@ -221,9 +221,9 @@ func (t *Tracker) endTerm(began time.Time, nextHolder string, now time.Time) Ter
 	return term
 }
 
-// UsuallyWorksFor estimates how long client-go keeps working after its last renewal: one retry period plus the renew deadline. Unknown
+// TypicalWorkAfterRenewal estimates how long client-go keeps working after its last renewal: one retry period plus the renew deadline. Unknown
 // timings are assumed to have the default proportions, 2 s and 10 s of a 15 s lease. Use the result for reporting, never for safety.
-func UsuallyWorksFor(leaseDuration time.Duration, pace Pace) time.Duration {
+func TypicalWorkAfterRenewal(leaseDuration time.Duration, pace Pace) time.Duration {
 	// Round off the request latency, which is part of each measured interval.
 	if retryPeriod := pace.longestInterval().Round(100 * time.Millisecond); retryPeriod > 0 {
 		return retryPeriod + leaseDuration*2/3

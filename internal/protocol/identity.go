@@ -16,9 +16,9 @@ package protocol
 
 import "github.com/lease-coordinator/coordinator/api/v1alpha1"
 
-// Fit returns the length of the longest host name that is a prefix of the identity and ends at a separator or at the identity's end; 0 if
+// HostMatchLength returns the length of the longest host name that is a prefix of the identity and ends at a separator or at the identity's end; 0 if
 // there is none. It ignores case, and treats dots and dashes as equal. The admission policy in config/pods matches hosts in the same way.
-func Fit(identity string, hosts ...string) (longest int) {
+func HostMatchLength(identity string, hosts ...string) (longest int) {
 	if identity == v1alpha1.RevokedHolder {
 		return 0
 	}

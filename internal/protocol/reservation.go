@@ -76,9 +76,9 @@ func (r Reservation) Admits(identity string) bool {
 	excludedLength := 0
 	for entry := range strings.SplitSeq(r.Successors, ",") {
 		if host, isExcluded := strings.CutPrefix(entry, ExcludedHost); isExcluded {
-			excludedLength = max(excludedLength, Fit(identity, host))
+			excludedLength = max(excludedLength, HostMatchLength(identity, host))
 		} else {
-			admittedLength = max(admittedLength, Fit(identity, host))
+			admittedLength = max(admittedLength, HostMatchLength(identity, host))
 		}
 	}
 	return admittedLength > excludedLength

@@ -226,7 +226,7 @@ func TestAcquisitionAfterARestore(t *testing.T) {
 	restored := Lease{Exists: true, Holder: "former", Acquired: 1, Renewed: 2, Duration: DefaultClaim, Token: "3"}
 	w.write(restored)
 	w.now = w.now.Add(time.Second)
-	w.Gap(w.now)
+	w.RecordGap(w.now)
 	w.now = w.Claim.End().Add(-time.Millisecond)
 	w.write(Lease{Exists: true, Holder: "b", Acquired: w.stamp(), Renewed: w.stamp() + 1, Duration: DefaultClaim, Token: "4", Transitions: 2})
 	if w.left() != DefaultClaim {
@@ -257,11 +257,11 @@ func TestProofOfDeathAfterARestore(t *testing.T) {
 	w.now = w.now.Add(time.Second)
 	w.renew(DefaultClaim)
 	w.write(backup)
-	if got := w.Refuses(Proven, w.now); got != LeaseEdited {
+	if got := w.RefusalReason(Proven, w.now); got != LeaseEdited {
 		t.Errorf("before the next renewal: got %q, want %q", got, LeaseEdited)
 	}
 	w.now = w.now.Add(time.Second)
 	if w.renew(DefaultClaim); !w.Exit(Proven, w.now) {
-		t.Errorf("after the next renewal, the exit is refused: %s", w.Refuses(Proven, w.now))
+		t.Errorf("after the next renewal, the exit is refused: %s", w.RefusalReason(Proven, w.now))
 	}
 }

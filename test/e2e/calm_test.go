@@ -159,7 +159,7 @@ func sidecarCrashes(w *workload) {
 	w.prints(0, "", "adopt", "--all", "--yes", "-n", w.ns)
 	w.waitPolicy("l", v1alpha1.PolicyCoordinated, "")
 	w.awaitRenewals(3)
-	if named := protocol.SelectionOf(w.get()).Container; named == sidecar {
+	if named := protocol.PublishedSelection(w.get()).Container; named == sidecar {
 		w.Errorf("adopt has named container %s", named)
 	}
 	w.keepsTerm(func() {

@@ -306,7 +306,7 @@ func policyStatus(a *arena) {
 	a.waitPolicy("pattern", v1alpha1.PolicyCoordinated, "")
 	a.prints(3, "a pattern of LeasePolicy", "unadopt", a.lease, "--yes")
 	a.must(a.cluster.Client().Delete(a.ctx, pattern))
-	a.eventually("the Lease to be plain again", func() bool { return !protocol.Steered(a.get()) && protocol.SelectionOf(a.get()).Selector == "" })
+	a.eventually("the Lease to be plain again", func() bool { return !protocol.Steered(a.get()) && protocol.PublishedSelection(a.get()).Selector == "" })
 	if holder := protocol.HolderOf(a.get()); holder != "web-r1-a"+aUUID {
 		a.Errorf("%q leads", holder)
 	}
@@ -545,7 +545,7 @@ func TestAdoptionWithoutLeasePolicy(t *testing.T) {
 	startCoordinators(t, a.ctx, a.node, 1, "--watch-pods")
 
 	a.prints(0, "is adopted, with selector app=issuer.", "adopt", a.lease, "--yes", "--container=main")
-	if got, want := protocol.SelectionOf(a.get()), (protocol.PodSelection{Namespace: other.ns, Selector: "app=issuer", Container: "main"}); got != want {
+	if got, want := protocol.PublishedSelection(a.get()), (protocol.PodSelection{Namespace: other.ns, Selector: "app=issuer", Container: "main"}); got != want {
 		a.Errorf("got %+v, want %+v", got, want)
 	}
 	if a.must(a.cluster.Client().Get(a.ctx, client.ObjectKeyFromObject(planted), planted)); protocol.Steered(planted) {
@@ -583,7 +583,7 @@ func TestAdoptionUnderReleasedCoordinator(t *testing.T) {
 	waitActive(t, a.ctx, released)
 
 	a.prints(0, "Annotating the Lease, since a LeasePolicy cannot be used", "adopt", a.lease, "--yes")
-	if got := protocol.SelectionOf(a.get()).Selector; got != "app=web" {
+	if got := protocol.PublishedSelection(a.get()).Selector; got != "app=web" {
 		a.Errorf("the selector is %q", got)
 	}
 	if policy := a.policy("l", ""); !apierrors.IsNotFound(a.cluster.Client().Get(a.ctx, client.ObjectKeyFromObject(policy), policy)) {

@@ -46,10 +46,10 @@ func TestStaticPodBeforeItsPermissions(t *testing.T) {
 	})
 	a.must(err)
 	waitLogged(a.ctx, t, c, "Not allowed to watch", "Pods")
-	a.waitLeader("cp-1", listwatch.RefusalLasts-5*time.Second)
+	a.waitLeader("cp-1", listwatch.RefusalGracePeriod-5*time.Second)
 
 	a.candidate("cp-2", "1.36", a.patient)
-	a.waitLeader("cp-2", listwatch.RefusalLasts+patience)
+	a.waitLeader("cp-2", listwatch.RefusalGracePeriod+patience)
 
 	a.candidate("cp-3", "1.36", a.patient)
 	a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "cp-2"}, Spec: corev1.NodeSpec{Unschedulable: true}})

@@ -180,7 +180,7 @@ func (p *modelledPod) note(pod *corev1.Pod, change watch.EventType) {
 	case len(p.real.Lines) == 0 && !ready:
 	case change == watch.Deleted:
 		p.real.Add(nil, time.Now())
-	case slices.ContainsFunc(pod.Status.Conditions, podinfo.ByNodeController):
+	case slices.ContainsFunc(pod.Status.Conditions, podinfo.IsSetByNodeController):
 		// It is not the kubelet's, and comes only if a reboot is slow.
 	default:
 		p.real.Add(pod, time.Now())

@@ -62,7 +62,7 @@ func (v *Advisor) Command(ctx context.Context, explanation *election.Explanation
 // advisedStrategy returns the strategy to suggest in hints: the recommended strategy, unless a different one was chosen explicitly.
 func (a *adopter) advisedStrategy(plan *adoptionPlan) coordinationv1.CoordinatedLeaseStrategy {
 	source := plan.before.Resolved.Strategy.Source
-	isUserChoice := a.strategy != "" || source == strategy.SourceFlag || source == strategy.SourceConfigFile || plan.after.Strategy != policy.AskedByPods
+	isUserChoice := a.strategy != "" || source == strategy.SourceFlag || source == strategy.SourceConfigFile || plan.after.Strategy != policy.StrategyRequestedByPods
 	if recommended := policy.Recommended.For(plan.workload.isControlPlane, a.objects.Settings); !isUserChoice && len(recommended) > 0 {
 		return recommended[0]
 	}

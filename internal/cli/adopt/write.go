@@ -229,7 +229,7 @@ func (a *adopter) annotate(ctx context.Context, plan *adoptionPlan) error {
 	// Remove the selector annotation. The coordinator confirms the adoption by writing that annotation again.
 	annotations[v1alpha1.SelectorAnnotation] = ""
 	// Without the override annotation, the lease would use its currently configured strategy, or else the default for adopted Pods.
-	impliedStrategy := cmp.Or(plan.before.Resolved.Strategy.Value, policy.AskedByPods)
+	impliedStrategy := cmp.Or(plan.before.Resolved.Strategy.Value, policy.StrategyRequestedByPods)
 	if plannedStrategy := strategy.FullName(plan.policy.Spec.Strategy); a.strategy != "" || plannedStrategy != impliedStrategy {
 		annotations[v1alpha1.StrategyOverrideAnnotation] = string(plannedStrategy)
 	}

@@ -113,7 +113,7 @@ func TestPodsByName(t *testing.T) {
 	}
 }
 
-// doctor judges by podinfo.PassesByName.
+// doctor judges by podinfo.PassesFencingByName.
 func TestDoctorAgrees(t *testing.T) {
 	pods := written(t, "fencing-pods")
 	names := rapid.StringMatching(`(a{61})?[ab]([-.]?[ab]){0,2}`)
@@ -125,7 +125,7 @@ func TestDoctorAgrees(t *testing.T) {
 			v1alpha1.MatchedPodAnnotation:    rapid.SampledFrom([]string{"", "c ", a.holder + " "}).Draw(t, "matched") + host.Draw(t, "to"),
 			v1alpha1.RevokedHolderAnnotation: host.Draw(t, "revoked"),
 		}
-		if got := a.refusal(t, pods); (got == "") != podinfo.PassesByName(a.lease(), a.pod, a.node) {
+		if got := a.refusal(t, pods); (got == "") != podinfo.PassesFencingByName(a.lease(), a.pod, a.node) {
 			t.Errorf("%+v: the policy says %q", a, got)
 		}
 	})

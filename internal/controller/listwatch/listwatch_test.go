@@ -97,8 +97,8 @@ func TestRecovery(t *testing.T) {
 		fault           func(f *fixture, change func())
 		lists, restores int32
 	}{
-		"a starting server forbids it":   {failing(forbidden, RefusalLasts-time.Second), 1, 0},
-		"one server does not serve it":   {failing(notServed, RefusalLasts-time.Second), 1, 0},
+		"a starting server forbids it":   {failing(forbidden, RefusalGracePeriod-time.Second), 1, 0},
+		"one server does not serve it":   {failing(notServed, RefusalGracePeriod-time.Second), 1, 0},
 		"the server is away for an hour": {failing(refusing, time.Hour), 1, 0},
 		"the server is overloaded":       {failing(apierrors.NewTooManyRequests("busy", 1), time.Hour), 1, 0},
 		"the server has forgotten the changes": {func(f *fixture, change func()) {
@@ -140,7 +140,7 @@ func TestRefusalThatLasts(t *testing.T) {
 		f := newFixture(t)
 		f.start(false)
 		f.server.Fail(&corev1.Pod{}, forbidden)
-		elapse(RefusalLasts + 3*retryPeriod)
+		elapse(RefusalGracePeriod + 3*retryPeriod)
 		required, optional := f.set.Faults()
 		if f.refusals.Load() != 1 || !f.has("kept") || required != nil || !apierrors.IsForbidden(optional) {
 			t.Errorf("%d refusals, and the faults %v and %v", f.refusals.Load(), required, optional)

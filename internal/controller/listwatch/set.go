@@ -43,7 +43,7 @@ type Source struct {
 	// Required is true if the coordinator cannot work without these objects.
 	Required bool
 	Store    Store
-	// OnRefused is optional. It is called after each failed attempt once the API server has answered Forbidden or NotFound for RefusalLasts,
+	// OnRefused is optional. It is called after each failed attempt once the API server has answered Forbidden or NotFound for RefusalGracePeriod,
 	// or at once if the kind has never been served. When the refusal ends, the Store receives a new list.
 	OnRefused func(error)
 }

@@ -27,8 +27,8 @@ import (
 )
 
 const (
-	// RefusalLasts is how long the API server must keep forbidding a kind before the coordinator continues without that kind.
-	RefusalLasts = 30 * time.Second
+	// RefusalGracePeriod is how long the API server must keep forbidding a kind before the coordinator continues without that kind.
+	RefusalGracePeriod = 30 * time.Second
 	// retryPeriod is the average time between attempts. slowRetryPeriod applies instead to an optional kind that is persistently refused.
 	retryPeriod, slowRetryPeriod = time.Second, 10 * time.Second
 )
@@ -176,7 +176,7 @@ func (w *Watch) recordRefusal(err error, listed bool) (persistent bool) {
 	w.refusedSince = cmp.Or(w.refusedSince, time.Now())
 	// This NotFound needs no grace period: an API server that has not loaded its CustomResourceDefinitions yet answers Unavailable.
 	neverServed := apierrors.IsNotFound(err) && !listed
-	return neverServed || time.Since(w.refusedSince) >= RefusalLasts
+	return neverServed || time.Since(w.refusedSince) >= RefusalGracePeriod
 }
 
 // reportError logs a failed list or watch, and calls Hooks.Failed if the source is required.

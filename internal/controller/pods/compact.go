@@ -57,7 +57,7 @@ func compact(pod *corev1.Pod) *corev1.Pod {
 // compactConditions returns the conditions that indicate a lost node, an eviction, or when the kubelet noticed a container's exit.
 func compactConditions(conditions []corev1.PodCondition) (kept []corev1.PodCondition) {
 	for _, c := range conditions {
-		if podinfo.ByNodeController(c) || podinfo.ContainersUnready(c) || c.Type == corev1.DisruptionTarget {
+		if podinfo.IsSetByNodeController(c) || podinfo.ContainersUnready(c) || c.Type == corev1.DisruptionTarget {
 			kept = append(kept, c)
 		}
 	}

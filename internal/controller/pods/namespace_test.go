@@ -199,7 +199,7 @@ func TestForbiddenPodsAreKept(t *testing.T) {
 		s.adopt("app=web", "a")
 		s.expect("list app=web", "watch app=web", "a: w1")
 		s.Server.Fail(&corev1.Pod{}, &apierrors.StatusError{ErrStatus: metav1.Status{Reason: metav1.StatusReasonForbidden, Message: "no"}})
-		<-time.After(listwatch.RefusalLasts)
+		<-time.After(listwatch.RefusalGracePeriod)
 		s.expect()
 		<-time.After(3 * time.Second)
 		s.expect("a: w1cannot watch its Pods: no")

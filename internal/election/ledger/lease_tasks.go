@@ -104,8 +104,8 @@ func (l *Ledger) handleWriteError(r *Request, err error, now time.Time) Step {
 	l.report(key, WriteFailed{err})
 	l.of(key).recordRequestError(err, now)
 	if isServerFault(err) {
-		l.server.SeeFailure(now)
-		l.of(key).terms.SeeUnwritable()
+		l.server.RecordFailure(now)
+		l.of(key).terms.RecordWriteFailed()
 	}
 	if leaseapi.Conflict(err) {
 		return l.readLease(r.task, &conflict{r, err})

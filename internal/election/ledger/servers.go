@@ -51,7 +51,7 @@ func (l *Ledger) observeServerPods(serverPods []*corev1.Pod, now time.Time) {
 	l.serverPods = serverPods
 	for _, key := range controlPlaneLeases {
 		if state := l.leases[key]; state != nil {
-			if l.showHolders(key, state, now); state.terms.HasUntold(now) {
+			if l.showHolders(key, state, now); state.terms.HasUnreportedLoss(now) {
 				l.changed(key, state, now)
 			}
 		}

@@ -41,13 +41,13 @@ var (
 	}
 	// ForNamedLease holds the defaults for adopting a single lease by name.
 	ForNamedLease = Defaults{
-		controlPlane: []coordinationv1.CoordinatedLeaseStrategy{AskedByPods, v1alpha1.OldestMinorVersion},
-		workload:     []coordinationv1.CoordinatedLeaseStrategy{AskedByPods, v1alpha1.Rollout, v1alpha1.Sticky, v1alpha1.OldestMinorVersion},
+		controlPlane: []coordinationv1.CoordinatedLeaseStrategy{StrategyRequestedByPods, v1alpha1.OldestMinorVersion},
+		workload:     []coordinationv1.CoordinatedLeaseStrategy{StrategyRequestedByPods, v1alpha1.Rollout, v1alpha1.Sticky, v1alpha1.OldestMinorVersion},
 	}
 )
 
-// AskedByPods is the strategy that adopted Pods request as candidates. It applies if their lease has no LeasePolicy.
-const AskedByPods = v1alpha1.OldestEmulationVersion
+// StrategyRequestedByPods is the strategy that adopted Pods request as candidates. It applies if their lease has no LeasePolicy.
+const StrategyRequestedByPods = v1alpha1.OldestEmulationVersion
 
 // For returns the strategies for control plane Pods or for other Pods, without those that the coordinator lacks. The first is the default.
 func (d Defaults) For(controlPlane bool, settings *Settings) []coordinationv1.CoordinatedLeaseStrategy {

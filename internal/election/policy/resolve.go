@@ -80,7 +80,7 @@ func Resolve(key types.NamespacedName, lease *coordinationv1.Lease, settings *Se
 		settingIfNonZero(protocol.RequestedSelection(annotations, declared.AdmissionUID), byAnnotation),
 	)
 	if declared.Published && lease != nil {
-		if published := protocol.SelectionOf(lease); published.Selector != "" && published != resolved.Pods.Value {
+		if published := protocol.PublishedSelection(lease); published.Selector != "" && published != resolved.Pods.Value {
 			resolved.Pods = settingIfNonZero(published, strategy.SourceCoordinator)
 		}
 	}

@@ -79,12 +79,12 @@ func TestCausesOfOneHolder(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld()
-			term := w.subject.Present()
-			term.SeeCandidates(test.candidates)
+			term := w.subject.CurrentTerm()
+			term.ObserveCandidates(test.candidates)
 			w.renewUntil(116, w.second, w.lock)
 			w.passOn("b", w.subject)
 			w.report(test.own...)
-			term.SeeOtherPods(test.others)
+			term.ObserveOtherPods(test.others)
 			wantLoss(t, w.losses(w.subject), test.want, test.says)
 		})
 	}
@@ -121,20 +121,20 @@ func TestCausesAround(t *testing.T) {
 		"slow writes that succeed": {want: v1alpha1.EndAPIServerUnavailable, happen: func(w *world) {
 			for range 3 {
 				w.now += 8
-				w.server.SeeWrite(6*time.Second, at(w.now))
+				w.server.RecordWrite(6*time.Second, at(w.now))
 			}
 		}},
 		"both leaders stop, and the coordinator does not": {want: v1alpha1.EndUnknown, says: "1 of the other leaders stopped", happen: func(w *world) {
 			w.renewUntil(120, w.lock)
 		}},
 		"the other has crashed": {want: v1alpha1.EndStoppedRenewing, happen: func(w *world) {
-			w.second.Present().SeePod(exited(101, 1, "Error"))
+			w.second.CurrentTerm().ObservePod(exited(101, 1, "Error"))
 			w.renewUntil(120, w.lock)
 			w.passOn("b", w.second)
 		}},
 		"only this Lease cannot be written": {want: v1alpha1.EndUnknown, says: "webhooks", happen: func(w *world) {
 			w.renewUntil(120, w.second, w.lock)
-			w.subject.SeeUnwritable()
+			w.subject.RecordWriteFailed()
 		}},
 		"nothing to compare with": {want: v1alpha1.EndUnknown, says: "check its Pod's log", happen: func(w *world) {
 			w.server = Server{}
@@ -164,14 +164,14 @@ func TestGradualSlowdown(t *testing.T) {
 	for _, latency := range []int64{1, 2, 3, 4, 5, 6} {
 		sent := w.now + 2
 		w.now = sent + latency
-		w.server.SeeWrite(time.Duration(latency)*time.Second, at(w.now))
+		w.server.RecordWrite(time.Duration(latency)*time.Second, at(w.now))
 		for _, l := range w.all() {
 			w.show(l, sent, 15)
 		}
 	}
 	// The last two renewals have landed after their sender gave up, so its exit follows the last one closely.
-	exit := exited(w.subject.Present().Stamp.Time().Unix()+3, 1, "Error")
-	w.subject.Present().SeePod(exit)
+	exit := exited(w.subject.CurrentTerm().Stamp.Time().Unix()+3, 1, "Error")
+	w.subject.CurrentTerm().ObservePod(exit)
 	w.hangUntil(w.now + 30)
 	w.passOn("b", w.all()...)
 	for _, l := range []*lease{w.subject, w.second} {
@@ -220,7 +220,7 @@ func TestRenewalThatLandsAfterAStall(t *testing.T) {
 	w.hangUntil(121)
 	w.show(w.second, 102, 15)
 	w.show(w.subject, 102, 15)
-	w.server.SeeWrite(0, at(121))
+	w.server.RecordWrite(0, at(121))
 	w.report(exited(112, 1, "Error"))
 	w.passOn("b", w.subject)
 	losses := w.losses(w.subject)
@@ -232,7 +232,7 @@ func TestRenewalThatLandsAfterAStall(t *testing.T) {
 // Each cause is told once, and old losses are forgotten.
 func TestUntold(t *testing.T) {
 	w := newWorld()
-	untold := func() []Loss { return w.subject.Untold(&w.subject.tracker, &w.server, at(w.now)) }
+	untold := func() []Loss { return w.subject.TakeUnreportedLosses(&w.subject.tracker, &w.server, at(w.now)) }
 	w.renewUntil(120, w.second, w.lock)
 	wantLoss(t, untold(), v1alpha1.EndStoppedRenewing, "")
 	if w.passOn("b", w.subject); len(untold()) > 0 {

@@ -62,7 +62,7 @@ func (s Summary) Merge(history []v1alpha1.LeaseTerm, vacantSince time.Time, desc
 }
 
 // historyEntry returns the term as a LeaseHistory stores it: the data on the Lease, plus what only the coordinator observed.
-func (s Seen) historyEntry(describe Describer) v1alpha1.LeaseTerm {
+func (s SummaryTerm) historyEntry(describe Describer) v1alpha1.LeaseTerm {
 	t, _ := Shown(s.Lease)
 	t.Acquired = s.Acquired.MicroTime()
 	if t.Leaderless == nil && s.From != "" {

@@ -50,8 +50,8 @@ func TestOnlyAWatchedOutageIsStored(t *testing.T) {
 			early := w.store(nil, at(100))
 			test.reconnect(w)
 			w.renewUntil(140, w.all()...)
-			for term := range w.subject.Open(at(w.now)) {
-				term.SeePod(exited(141, 137, "OOMKilled"))
+			for term := range w.subject.OpenTerms(at(w.now)) {
+				term.ObservePod(exited(141, 137, "OOMKilled"))
 			}
 			for _, stored := range [][]v1alpha1.LeaseTerm{nil, early} {
 				got := w.store(stored, time.Time{})[0]

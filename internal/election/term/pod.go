@@ -50,8 +50,8 @@ type podEvidence struct {
 // Pod returns the last observed state of the holder's Pod; nil if the Pod was never observed. Read-only.
 func (t *Term) Pod() *corev1.Pod { return t.pod.latest }
 
-// SeePod records a new state of the holder's Pod.
-func (t *Term) SeePod(pod *corev1.Pod) {
+// ObservePod records a new state of the holder's Pod.
+func (t *Term) ObservePod(pod *corev1.Pod) {
 	t.pod.latest = pod
 	renewedAt := t.Stamp.Time()
 	// A deletion that began after the holder had stopped renewing is not the cause of the loss.
@@ -70,7 +70,7 @@ func (t *Term) SeePod(pod *corev1.Pod) {
 			}
 		}
 		// If the kubelet reported the exit, the node was still alive at that time.
-		t.nodeLost = t.nodeLost || t.exit == nil && s.Ready && slices.ContainsFunc(pod.Status.Conditions, podinfo.ByNodeController)
+		t.nodeLost = t.nodeLost || t.exit == nil && s.Ready && slices.ContainsFunc(pod.Status.Conditions, podinfo.IsSetByNodeController)
 	}
 }
 
@@ -80,17 +80,17 @@ func (t *Term) holderContainers(pod *corev1.Pod) []corev1.ContainerStatus {
 	})
 }
 
-// SeePodGone records that the holder's Pod no longer exists.
-func (t *Term) SeePodGone(now time.Time) {
+// ObservePodGone records that the holder's Pod no longer exists.
+func (t *Term) ObservePodGone(now time.Time) {
 	if t.pod.deletionReason == "" && now.Before(t.Renewed.Add(t.maxRenewalInterval())) {
 		t.pod.deletionReason = v1alpha1.EndPodDeleted
 		t.pod.deletedAt = t.Stamp.Time()
 	}
 }
 
-// SeeOtherPods records whether any of the Pods shows that a rollout has replaced the holder's Pod. A rollout may start the new Pod before
+// ObserveOtherPods records whether any of the Pods shows that a rollout has replaced the holder's Pod. A rollout may start the new Pod before
 // or after it deletes the old Pod.
-func (t *Term) SeeOtherPods(pods []*corev1.Pod) {
+func (t *Term) ObserveOtherPods(pods []*corev1.Pod) {
 	leaderPod := t.pod.latest
 	switch {
 	case leaderPod == nil:

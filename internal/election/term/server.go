@@ -57,11 +57,11 @@ type outage struct {
 	coordinatorOnly bool
 }
 
-// SeeFailure records that the API server failed to process a request of the coordinator.
-func (s *Server) SeeFailure(now time.Time) { s.extendOutage(now, now) }
+// RecordFailure records that the API server failed to process a request of the coordinator.
+func (s *Server) RecordFailure(now time.Time) { s.extendOutage(now, now) }
 
-// SeeWrite records a successful write of the coordinator, and how long it took.
-func (s *Server) SeeWrite(latency time.Duration, now time.Time) {
+// RecordWrite records a successful write of the coordinator, and how long it took.
+func (s *Server) RecordWrite(latency time.Duration, now time.Time) {
 	if latency < latencyMargin {
 		s.recordPromptWrites(now.Add(-latency), now)
 	} else {

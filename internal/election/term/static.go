@@ -79,9 +79,9 @@ func (t *Term) observeNewMirrorPod(pod *corev1.Pod) {
 	t.manifestStartedAt = t.firstAfterRenewal(append(changeTimes, t.manifestStartedAt), window)
 }
 
-// SeeServers records whether kube-apiserver or etcd restarted on the holder's node, if the holder runs in a static Pod. Such a holder uses
+// ObserveServerPods records whether kube-apiserver or etcd restarted on the holder's node, if the holder runs in a static Pod. Such a holder uses
 // the kube-apiserver on its own node, which uses the etcd on the same node.
-func (t *Term) SeeServers(pods []*corev1.Pod) {
+func (t *Term) ObserveServerPods(pods []*corev1.Pod) {
 	for _, pod := range pods {
 		if !t.inStaticPod() || pod.Spec.NodeName != t.pod.latest.Spec.NodeName {
 			continue

@@ -25,14 +25,14 @@ import (
 // Summary is a copy of the contents of a Record, from which a LeaseHistory is updated.
 type Summary struct {
 	// Terms are the recent terms, oldest first. Losses are the ends and gaps of these terms, in the same order.
-	Terms  []Seen
+	Terms  []SummaryTerm
 	Losses []Loss
 	// Leaderless is when the lease lost its leader; zero while it has a leader, or if it had none when first observed.
 	Leaderless time.Time
 }
 
-// Seen is one term of a Summary.
-type Seen struct {
+// SummaryTerm is one term of a Summary.
+type SummaryTerm struct {
 	// Lease is the last state of the Lease in this term. Read-only.
 	Lease *coordinationv1.Lease
 	Beginning
@@ -47,7 +47,7 @@ func (r *Record) Summary(tracker *protocol.CoordinatorTracker, server *Server, n
 	r.refreshLosses(server, now)
 	addTerm := func(t *Term) {
 		if hasEnded := t.Cause != protocol.NoCause; hasEnded || t == r.current {
-			summary.Terms = append(summary.Terms, Seen{t.lease, t.Beginning, t.Began, hasEnded})
+			summary.Terms = append(summary.Terms, SummaryTerm{t.lease, t.Beginning, t.Began, hasEnded})
 		}
 		if loss := r.lossOf(t, tracker, server, now); loss.Reason != "" {
 			summary.Losses = append(summary.Losses, loss)

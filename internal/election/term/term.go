@@ -113,9 +113,9 @@ func (t *Term) isResigning() bool {
 	return t.candidate != nil && t.candidate.Ineligible == protocol.Resigning
 }
 
-// SeeCandidates records evidence from the LeaseCandidates: that the holder is stepping down, or that another version has replaced the
+// ObserveCandidates records evidence from the LeaseCandidates: that the holder is stepping down, or that another version has replaced the
 // holder on its node.
-func (t *Term) SeeCandidates(candidates []*strategy.Candidate) {
+func (t *Term) ObserveCandidates(candidates []*strategy.Candidate) {
 	i := slices.IndexFunc(candidates, func(c *strategy.Candidate) bool { return c.Name == t.Holder })
 	if i >= 0 && t.Ended.IsZero() {
 		t.candidate = candidates[i]

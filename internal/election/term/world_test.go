@@ -53,7 +53,7 @@ func newWorld() *world {
 func (w *world) all() []*lease { return []*lease{w.subject, w.second, w.lock} }
 
 // show shows a write that was sent at that second.
-func (w *world) show(l *lease, sent int64, duration int32) News {
+func (w *world) show(l *lease, sent int64, duration int32) Changes {
 	w.version++
 	object := &coordinationv1.Lease{
 		ObjectMeta: metav1.ObjectMeta{ResourceVersion: strconv.Itoa(w.version)},
@@ -79,7 +79,7 @@ func (w *world) renewUntil(end int64, leases ...*lease) {
 // hangUntil has every request of the coordinator time out, and nobody renew.
 func (w *world) hangUntil(end int64) {
 	for w.now += 7; w.now < end; w.now += 7 {
-		w.server.SeeFailure(at(w.now))
+		w.server.RecordFailure(at(w.now))
 	}
 	w.now = end
 }
@@ -96,9 +96,9 @@ func (w *world) losses(l *lease) []Loss { return l.Summary(&l.tracker, &w.server
 
 // report shows the subject's terms a Pod of their holder.
 func (w *world) report(pods ...*corev1.Pod) {
-	for t := range w.subject.Open(at(w.now)) {
+	for t := range w.subject.OpenTerms(at(w.now)) {
 		for _, pod := range pods {
-			t.SeePod(pod)
+			t.ObservePod(pod)
 		}
 		return
 	}

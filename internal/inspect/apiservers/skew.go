@@ -25,9 +25,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 )
 
-// Constrain reports whether the Kubernetes version skew policy applies to the lease, so that its leader must not be newer than any
+// SkewPolicyApplies reports whether the Kubernetes version skew policy applies to the lease, so that its leader must not be newer than any
 // kube-apiserver. The candidates of other leases do not have Kubernetes versions.
-func Constrain(lease types.NamespacedName) bool {
+func SkewPolicyApplies(lease types.NamespacedName) bool {
 	return lease.Namespace == metav1.NamespaceSystem && (lease.Name == "kube-controller-manager" || lease.Name == "kube-scheduler")
 }
 

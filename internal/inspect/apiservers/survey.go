@@ -48,10 +48,10 @@ const (
 	requestTimeout = 5 * time.Second
 )
 
-// Ask requests the version of each kube-apiserver at the server's own address, because a load balancer hides which server answers. The
+// SurveyVersions requests the version of each kube-apiserver at the server's own address, because a load balancer hides which server answers. The
 // caller needs permission to list the Leases of kube-system and, before Kubernetes 1.36, to get the EndpointSlice default/kubernetes. now
 // is the current time by the cluster's clock.
-func Ask(ctx context.Context, config *rest.Config, now time.Time) Survey {
+func SurveyVersions(ctx context.Context, config *rest.Config, now time.Time) Survey {
 	config = rest.CopyConfig(config)
 	config.Timeout = requestTimeout
 	api, err := clients.New(config)

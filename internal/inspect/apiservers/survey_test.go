@@ -91,7 +91,7 @@ func TestAsk(t *testing.T) {
 			})
 
 			config := &rest.Config{Host: server.URL, BearerToken: "secret", TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
-			got := Ask(t.Context(), config, now).Judge(version.MajorMinor(1, 37), 1)
+			got := SurveyVersions(t.Context(), config, now).Judge(version.MajorMinor(1, 37), 1)
 			if got.Outcome != test.want || !strings.Contains(got.Reason, test.says) {
 				t.Errorf("got %+v, want outcome %d and %q", got, test.want, test.says)
 			}

@@ -59,5 +59,5 @@ func proofOfDeath(explanation *election.Explanation, lookup PodLookup) *ProofOfD
 	if outlook.NoProof != "" {
 		return &ProofOfDeath{Reason: outlook.NoProof, Sentence: outlook.Sentence()}
 	}
-	return &ProofOfDeath{Available: true, FastFailover: outlook.Fast(), Container: strings.Join(outlook.Containers, ","), Sentence: outlook.Sentence()}
+	return &ProofOfDeath{Available: true, FastFailover: outlook.HasFastFailover(), Container: strings.Join(outlook.Containers, ","), Sentence: outlook.Sentence()}
 }

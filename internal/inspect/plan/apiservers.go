@@ -27,7 +27,7 @@ import (
 func (w *world) controlPlaneVersion(node string) (oldest *semver.Version) {
 	for _, l := range w.leases {
 		for _, p := range l.processes {
-			if !apiservers.Constrain(l.key) || !p.alive || !p.is(node) {
+			if !apiservers.SkewPolicyApplies(l.key) || !p.alive || !p.is(node) {
 				continue
 			}
 			if v := p.minor(); v != nil && (oldest == nil || v.LT(*oldest)) {
@@ -42,7 +42,7 @@ func (w *world) controlPlaneVersion(node string) (oldest *semver.Version) {
 // the given version.
 func (w *world) passedBeyond(version *semver.Version) bool {
 	return slices.ContainsFunc(w.leases, func(l *lease) bool {
-		return apiservers.Constrain(l.key) && slices.ContainsFunc(w.step.Changes, func(c *Change) bool {
+		return apiservers.SkewPolicyApplies(l.key) && slices.ContainsFunc(w.step.Changes, func(c *Change) bool {
 			if c.Lease != l.name {
 				return false
 			}

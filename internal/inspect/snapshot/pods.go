@@ -97,7 +97,7 @@ func (c *Cluster) showAdopted(leaseLedger *ledger.Ledger, now time.Time) {
 			podSets[setKey] = sharedPodSet{adoption.Problem, podcandidate.NewPodSet(pods)}
 		}
 		// Use the LeasePolicy's status too: the coordinator may have seen a holder outlive its container, which no other object records.
-		problem := cmp.Or(podSets[setKey].problem, status.WhyOnlyObserved(c.statusOf(key)))
+		problem := cmp.Or(podSets[setKey].problem, status.OnlyObservedCause(c.statusOf(key)))
 		leaseLedger.SeePodSet(key, election.Adoption{PodSelection: selection, Problem: problem}, podSets[setKey].pods, now)
 	}
 }

@@ -79,8 +79,8 @@ func (c *Cluster) podWatch(key types.NamespacedName) PodWatch {
 // whyNoPods returns why the coordinator does not know the Pods of an adopted lease, or "" if nothing suggests such a problem.
 func (c *Cluster) whyNoPods(key types.NamespacedName) string {
 	switch leaseStatus := c.statusOf(key); {
-	case leaseStatus.Reason == v1alpha1.PolicyPodsNotWatched && status.WhyOnlyObserved(leaseStatus) != "":
-		return status.WhyOnlyObserved(leaseStatus)
+	case leaseStatus.Reason == v1alpha1.PolicyPodsNotWatched && status.OnlyObservedCause(leaseStatus) != "":
+		return status.OnlyObservedCause(leaseStatus)
 	case c.podWatch(key) == WatchesNoPods && !c.hypothetical:
 		return "the coordinator does not watch Pods; install it with config/pods, or with the chart's pods.enabled=true"
 	}
@@ -166,7 +166,7 @@ func (v *View) PodWatch(key types.NamespacedName) PodWatch { return v.cluster.po
 
 // ProofOfExit returns the proof of death that the coordinator is known to get when the lease's leader exits.
 func (v *View) ProofOfExit(key types.NamespacedName) protocol.Proof {
-	if outlook := v.Explain(key).Failover; outlook.Fast() && v.PodWatch(key) == WatchesPods {
+	if outlook := v.Explain(key).Failover; outlook.HasFastFailover() && v.PodWatch(key) == WatchesPods {
 		return outlook.Proof
 	}
 	return protocol.Unproven

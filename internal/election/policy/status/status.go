@@ -190,7 +190,7 @@ func leaseStatus(explanation *election.Explanation, v verdict, in Input) v1alpha
 		if !leader.Binary.Unreleased() {
 			status.Version = leader.Binary.Text
 		}
-		status.FastFailover = explanation.Failover.Fast()
+		status.FastFailover = explanation.Failover.HasFastFailover()
 		if !status.FastFailover {
 			status.FastFailoverReason = string(explanation.Failover.Obstacle())
 			status.FastFailoverMessage = toSentence(explanation.Failover.Sentence())

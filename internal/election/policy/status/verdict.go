@@ -165,8 +165,8 @@ func overrideMessage(p *policy.Policy, resolved policy.Resolved) string {
 	return ""
 }
 
-// WhyOnlyObserved returns the election.Explanation.ObservedOnly that the status of a lease reports; "" if it reports none.
-func WhyOnlyObserved(status v1alpha1.LeaseStatus) string {
+// OnlyObservedCause returns the election.Explanation.ObservedOnly that the status of a lease reports; "" if it reports none.
+func OnlyObservedCause(status v1alpha1.LeaseStatus) string {
 	if status.Reason != v1alpha1.PolicyOnlyObserved && status.Reason != v1alpha1.PolicyPodsNotWatched {
 		return ""
 	}

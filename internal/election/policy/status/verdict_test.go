@@ -66,7 +66,7 @@ func TestWhyOnlyObserved(t *testing.T) {
 		} {
 			stored := written
 			test.change(&stored)
-			if got := WhyOnlyObserved(stored); got != test.want || written.Reason != reason {
+			if got := OnlyObservedCause(stored); got != test.want || written.Reason != reason {
 				t.Errorf("%s, %s: got %q from %+v, want %q", reason, name, got, stored, test.want)
 			}
 		}

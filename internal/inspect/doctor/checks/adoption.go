@@ -99,7 +99,7 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	case !protocol.Steered(c.lease):
 		f.add(adoptedNotSteered, c.about(), "has no label "+v1alpha1.SteeredLabel)
 	case c.leader == nil || failover.NoProof == protocol.NotRenewed:
-	case !failover.Fast():
+	case !failover.HasFastFailover():
 		f.add(adoptedNoFastFailover, c.about(), failover.Sentence())
 	}
 }
@@ -130,7 +130,7 @@ func checkAdoptionEvidence(c *contest, f *findings) {
 	}
 	if holderPods, _ := podinfo.EvidentHolders(c.lease, explanation.Identity, []*corev1.Pod{pod}); len(holderPods) == 0 {
 		f.add(adoptedDoubtful, c.about(), fmt.Sprintf("holder %q is taken to run in Pod %s, but does not name that Pod itself", explanation.Identity, pod.Name))
-	} else if cause := podinfo.NoElection(c.lease, pod); cause != "" {
+	} else if cause := podinfo.NonElectionHint(c.lease, pod); cause != "" {
 		f.add(adoptedDoubtful, c.about(), cause)
 	}
 }

@@ -103,7 +103,7 @@ func (fence Fence) lockoutCause(l *coordinationv1.Lease) string {
 		return "the leader has not recorded its Pod in the Lease"
 	case fence.Recognition == ByUID:
 		return "the policy is from an earlier release, which does not support plain leader election"
-	case slices.ContainsFunc(fence.Pods, func(p PodPlacement) bool { return podinfo.PassesByName(l, p.Name, p.Node) }):
+	case slices.ContainsFunc(fence.Pods, func(p PodPlacement) bool { return podinfo.PassesFencingByName(l, p.Name, p.Node) }):
 		return ""
 	}
 	return "its identity names neither a Pod of the application nor such a Pod's node"

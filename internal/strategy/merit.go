@@ -34,8 +34,8 @@ type Merit struct {
 	Drain    Drain
 	// Keys are what the strategy ranks the candidate by; nil until Rank has succeeded.
 	Keys []Key
-	// unreleased is set if the candidate has no version, unless the strategy ignores versions.
-	unreleased bool
+	// lacksVersion is set if the candidate has no version, unless the strategy ignores versions.
+	lacksVersion bool
 }
 
 // Drain says how firmly leadership is kept off a candidate (rule 27).
@@ -75,7 +75,7 @@ func MeritOf(c *Candidate, cordoned bool, drains []protocol.Drain, now time.Time
 
 // Rank fills in the part of the merit that depends on the strategy. If Strategy.Keys fails, Rank returns the error and sets no keys.
 func (m *Merit) Rank(s Strategy, c *Candidate, e *Election) error {
-	m.unreleased = !s.Traits().IgnoresVersions && c.Binary.Unreleased()
+	m.lacksVersion = !s.Traits().IgnoresVersions && c.Binary.Unreleased()
 	keys, err := s.Keys(nil, c, e)
 	if err == nil {
 		m.Keys = keys
@@ -95,7 +95,7 @@ func (m *Merit) Compare(other *Merit) int {
 		falseFirst(m.Drain == DrainedWithSkew, other.Drain == DrainedWithSkew),
 		cmp.Compare(other.Priority, m.Priority),
 	)
-	return cmp.Or(operatorOrder, falseFirst(m.unreleased, other.unreleased), m.compareDrains(other), Compare(m.Keys, other.Keys))
+	return cmp.Or(operatorOrder, falseFirst(m.lacksVersion, other.lacksVersion), m.compareDrains(other), Compare(m.Keys, other.Keys))
 }
 
 // compareDrains orders two candidates if either is drained or cordoned. The version rule takes precedence over a drain. Every version key

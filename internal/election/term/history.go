@@ -77,7 +77,7 @@ func Add(known []v1alpha1.LeaseTerm, present v1alpha1.LeaseTerm, takeUp *time.Du
 			last.Ended = cmp.Or(last.Ended, &ended)
 		}
 		if terms[0].Unobserved && last.EndReason == "" {
-			last.EndReason, last.EndMessage = v1alpha1.EndUnknown, Unseen
+			last.EndReason, last.EndMessage = v1alpha1.EndUnknown, UnseenEndMessage
 			last.EndUnseen = true
 		}
 	}

@@ -15,11 +15,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -31,42 +33,77 @@ import (
 	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
-// stage is the cluster on which the acts play, and what they have measured so far.
+// stage is a cluster on which acts play, and what they have measured so far.
 type stage struct {
 	*screen
 	cluster *framework.Cluster
-	// recorder sees every process, and the Leases of the default namespace.
-	recorder *framework.Recorder
 	summary
 }
 
-// showActs plays the three acts, and writes a picture of the first to a file if one is named.
-func showActs(file string) func(context.Context, *screen) error {
+// showActs plays the three acts, and writes a picture of the upgrade to a file if one is named.
+func showActs(pictureFile string) func(context.Context, *screen) error {
 	return func(ctx context.Context, s *screen) error {
 		s.lines(
-			"Three acts on a real Kubernetes control plane: an upgrade, a crash, and moving",
-			"a leader. In each, plain leader election runs beside lease-coordinator, with",
+			"Three acts on real Kubernetes control planes: a crash, moving a leader, and an",
+			"upgrade. In each, plain leader election runs beside lease-coordinator, with",
 			"the same flags. There are no kubelets: a model of one starts, restarts and",
 			"reports the containers, with the same delays. Ctrl-C leaves nothing behind.",
 			"")
-		opts, err := olderCluster(ctx, s)
+		older, err := prepare(ctx, s)
 		if err != nil {
 			return err
 		}
-		st := &stage{screen: s}
-		s.sayIn(dim, 0, "building the coordinator")
-		coordinator, err := framework.BuildCoordinator(ctx)
-		if err != nil {
-			return err
+
+		// The upgrade takes longest, so it begins at once. It has its own cluster, because it drains and restarts every node.
+		first := &stage{screen: s}
+		last := &stage{screen: s.hold()}
+		upgradeCtx, stopUpgrade := context.WithCancel(ctx)
+		defer stopUpgrade()
+		upgraded := make(chan error, 1)
+		go func() { upgraded <- last.playUpgrade(upgradeCtx, older, pictureFile) }()
+
+		firstErr := first.playControllers(ctx)
+		if isBroken(firstErr) {
+			stopUpgrade()
+			<-upgraded
+			return firstErr
 		}
-		err = withCluster(ctx, s, opts, func(ctx context.Context, cluster *framework.Cluster) error {
-			st.cluster = cluster
-			return st.play(ctx, coordinator, file)
-		})
-		if err == nil || errors.Is(err, errFaults) {
-			s.lines(st.report()...)
+		last.release()
+		lastErr := <-upgraded
+		if isBroken(lastErr) {
+			return lastErr
 		}
-		return err
+		s.lines(last.report(first.figures)...)
+		return cmp.Or(firstErr, lastErr)
+	}
+}
+
+// isBroken reports whether an error has kept an act from reaching its end.
+func isBroken(err error) bool { return err != nil && !errors.Is(err, errFaults) }
+
+// prepare builds the programs and gets the binaries that the acts need, so that no act shares the processors with that work.
+// It returns the options of the cluster to upgrade.
+func prepare(ctx context.Context, s *screen) (framework.Options, error) {
+	var coordinatorErr, candidateErr error
+	var builds sync.WaitGroup
+	builds.Go(func() {
+		defer s.during(ctx, "linking the coordinator and a controller")()
+		_, coordinatorErr = framework.BuildCoordinator(ctx)
+		_, candidateErr = framework.BuildCandidate(ctx)
+	})
+	older, err := olderCluster(ctx, s)
+	builds.Wait()
+	return older, cmp.Or(err, coordinatorErr, candidateErr)
+}
+
+// during says what the demo is doing, now and every ten seconds, until the returned function is called.
+func (s *screen) during(ctx context.Context, doing string) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var group sync.WaitGroup
+	group.Go(func() { every(ctx, 10*time.Second, func() { s.sayIn(dim, 0, "%s", doing) }) })
+	return func() {
+		cancel()
+		group.Wait()
 	}
 }
 
@@ -76,8 +113,9 @@ func olderCluster(ctx context.Context, s *screen) (framework.Options, error) {
 	if err != nil {
 		return framework.Options{}, err
 	}
-	s.sayIn(dim, 0, "looking for prebuilt binaries of %s", current.Previous())
+	stop := s.during(ctx, "getting prebuilt binaries of Kubernetes "+current.Previous())
 	previous, err := framework.FetchBinariesOf(ctx, current.Previous())
+	stop()
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		s.sayIn(dim, 0, "using %s, which also emulates %s", current.KubernetesVersion, current.Previous())
@@ -92,45 +130,35 @@ func olderCluster(ctx context.Context, s *screen) (framework.Options, error) {
 	return opts, err
 }
 
-func (s *stage) play(ctx context.Context, coordinator, pictureFile string) (err error) {
-	var background sync.WaitGroup
-	defer background.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-
-	s.sayIn(dim, 0, "installing the coordinator, with the flags of config/static-pod")
-	if err := errors.Join(s.cluster.ApplyKustomization(ctx, "config/crd"), s.cluster.InstallPods(ctx)); err != nil {
-		return err
-	}
-	for _, node := range s.cluster.Nodes {
-		if err := s.cluster.Client().Create(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node.Name}}); err != nil {
+// play starts the stage's cluster, installs what a coordinator needs there, and plays the acts. It returns errFaults if they
+// found any. The name is that of the artifacts folder.
+func (s *stage) play(ctx context.Context, name string, opts framework.Options, acts ...func(context.Context) error) error {
+	return withCluster(ctx, s.screen, name, opts, func(ctx context.Context, cluster *framework.Cluster) error {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		s.cluster = cluster
+		if err := errors.Join(cluster.ApplyKustomization(ctx, "config/crd"), cluster.InstallPods(ctx)); err != nil {
 			return err
 		}
-	}
-	if s.recorder, err = s.cluster.Record(ctx, framework.RecorderOptions{Namespaces: []string{metav1.NamespaceDefault}}); err != nil {
-		return err
-	}
-	// The second act's program is built while the coordinators wait for kube-apiserver's own to give way. That act reports an error.
-	background.Go(func() { _, _ = framework.BuildCandidate(ctx) })
-
-	if err := s.upgrade(ctx, coordinator, pictureFile); err != nil {
-		return err
-	}
-	c := newControllers(s)
-	if err := c.crash(ctx); err != nil {
-		return err
-	}
-	if err := c.move(ctx); err != nil {
-		return err
-	}
-	if err := s.writeTimeline(ctx); err != nil {
-		return err
-	}
-	if s.faults > 0 {
-		return errFaults
-	}
-	return nil
+		for _, node := range nodeNames {
+			if err := cluster.Client().Create(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}}); err != nil {
+				return err
+			}
+		}
+		for _, act := range acts {
+			if err := act(ctx); err != nil {
+				return err
+			}
+		}
+		if s.faults > 0 {
+			return errFaults
+		}
+		return nil
+	})
 }
+
+// nodeNames are the Nodes of each stage, named as the framework names those that have a kube-apiserver.
+var nodeNames = []string{"n1", "n2", "n3"}
 
 // act begins an act.
 func (s *stage) act(title string, introduction ...string) {
@@ -201,9 +229,10 @@ type figure struct{ what, plain, coordinated string }
 
 func (r *summary) add(figures ...figure) { r.figures = append(r.figures, figures...) }
 
-func (r *summary) report() []string {
+// report returns the table of the earlier figures and of its own.
+func (r *summary) report(earlier []figure) []string {
 	lines := []string{""}
-	for _, f := range append([]figure{{"", "plain election", "lease-coordinator"}}, r.figures...) {
+	for _, f := range slices.Concat([]figure{{"", "plain election", "lease-coordinator"}}, earlier, r.figures) {
 		lines = append(lines, strings.TrimRight(fmt.Sprintf("%-42s %15s %19s", f.what, f.plain, f.coordinated), " "))
 	}
 	return append(lines, "", fmt.Sprintf("demo: %d steps, %d hand-offs, version skew: %s", upgrade.Steps, r.handOffs, seconds(r.skewed)))

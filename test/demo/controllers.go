@@ -18,6 +18,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,26 +31,25 @@ import (
 	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
-// controllerVersion is above those of Kubernetes, so that these keep the timeline's first two colours, as in the picture.
-const controllerVersion = "2.0.0"
-
 // controller is an unmodified client-go program with a replica on each node, in the default namespace.
 type controller struct {
 	// name is that of its Lease, and begins those of its Pods.
 	name     string
 	election upgrade.Election
-	// replicas are by node.
+	// replicas are by the name of their Pod.
 	replicas map[string]*framework.RunningPod
 }
 
 func (c *controller) lease() string { return metav1.NamespaceDefault + "/" + c.name }
 
-// start runs the Pod of a node. Each of its containers has an identity like controller-runtime's.
-func (c *controller) start(ctx context.Context, node *framework.Node) (err error) {
-	pod := framework.NewPod(metav1.NamespaceDefault, c.name+"-"+node.Name, controllerVersion)
-	pod.Labels, pod.Spec.NodeName = map[string]string{"app": c.name}, node.Name
-	c.replicas[node.Name], err = node.RunPod(ctx, framework.Manifest{Pod: pod, Start: func(ctx context.Context, _ *corev1.Pod) (*framework.Process, error) {
-		candidate, err := node.StartCandidate(ctx, framework.CandidateOptions{
+// start runs the Pod of the named Node, whose kubelet talks to the kube-apiserver of controlPlane. Each of the Pod's containers has
+// an identity like controller-runtime's.
+func (c *controller) start(ctx context.Context, controlPlane *framework.Node, nodeName string) (err error) {
+	pod := framework.NewPod(metav1.NamespaceDefault, c.name+"-"+nodeName, "1.0.0")
+	pod.Labels = map[string]string{"app": c.name}
+	pod.Spec.NodeName = nodeName
+	c.replicas[pod.Name], err = controlPlane.RunPod(ctx, framework.Manifest{Pod: pod, Start: func(ctx context.Context, _ *corev1.Pod) (*framework.Process, error) {
+		candidate, err := controlPlane.StartCandidate(ctx, framework.CandidateOptions{
 			Namespace: pod.Namespace, Lease: c.name, Name: pod.Name + "_" + uuid.NewString(), Plain: true, ReleaseOnCancel: true,
 		})
 		if err != nil {
@@ -61,7 +62,7 @@ func (c *controller) start(ctx context.Context, node *framework.Node) (err error
 
 // process returns that of a leader.
 func (c *controller) process(leader framework.Term) *framework.Process {
-	return c.replicas[leader.Process.Node].Process()
+	return c.replicas[podName(leader)].Process()
 }
 
 // podName is that of the Pod in which a controller's leader runs.
@@ -70,25 +71,40 @@ func podName(term framework.Term) string {
 	return name
 }
 
-// controllers plays the second and third act with two copies of one controller.
+// controllers plays the first and second act with two copies of one controller.
 type controllers struct {
 	*stage
 	adopted, plain *controller
+	// recorder sees every process, and the Leases of the default namespace.
+	recorder *framework.Recorder
 }
 
-func newControllers(s *stage) *controllers {
-	return &controllers{
+// playControllers plays the first and second act, on a cluster with one kube-apiserver and no feature gate.
+func (s *stage) playControllers(ctx context.Context) error {
+	c := &controllers{
 		stage:   s,
 		adopted: &controller{"orders", upgrade.Coordinated, map[string]*framework.RunningPod{}},
 		plain:   &controller{"billing", upgrade.Plain, map[string]*framework.RunningPod{}},
 	}
+	return s.play(ctx, "demo", framework.Options{}, c.startCoordinator, c.crash, c.move)
 }
 
-// crash is the second act: both leaders are killed.
+// startCoordinator begins to record, and returns when a coordinator is active.
+func (c *controllers) startCoordinator(ctx context.Context) (err error) {
+	if c.recorder, err = c.cluster.Record(ctx, framework.RecorderOptions{Namespaces: []string{metav1.NamespaceDefault}}); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, framework.StartTimeout)
+	defer cancel()
+	c.sayIn(dim, 0, "starting the coordinator, with --watch-pods")
+	return c.cluster.Nodes[0].Coordinate(ctx, framework.CoordinatorOptions{Args: []string{"--watch-pods"}, Restart: true})
+}
+
+// crash is the first act: both leaders are killed.
 func (c *controllers) crash(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, framework.StartTimeout)
 	defer cancel()
-	c.act("Act 2: a leader crashes",
+	c.act("Act 1: a leader crashes",
 		"orders and billing are the same unmodified client-go controller, with three",
 		"replicas and the default lease of 15 s. The coordinator adopts only orders.")
 	if err := c.deploy(ctx); err != nil {
@@ -115,11 +131,11 @@ func (c *controllers) crash(ctx context.Context) error {
 	return err
 }
 
-// move is the third act: an operator wants another leader.
+// move is the second act: an operator wants another leader.
 func (c *controllers) move(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, framework.StartTimeout)
 	defer cancel()
-	c.act("Act 3: see who leads, and move the leader",
+	c.act("Act 2: see who leads, and move the leader",
 		"With plain election, you can only stop the leader, and the replica that polls",
 		"first takes over. With the coordinator, you name the next leader.")
 	if err := c.awaitRunning(ctx); err != nil {
@@ -167,8 +183,9 @@ func (c *controllers) deploy(ctx context.Context) error {
 	if err := c.cluster.Client().Create(ctx, account); err != nil {
 		return err
 	}
-	for _, node := range c.cluster.Nodes {
-		if err := errors.Join(c.plain.start(ctx, node), c.adopted.start(ctx, node)); err != nil {
+	controlPlane := c.cluster.Nodes[0]
+	for _, node := range nodeNames {
+		if err := errors.Join(c.plain.start(ctx, controlPlane, node), c.adopted.start(ctx, controlPlane, node)); err != nil {
 			return err
 		}
 	}
@@ -216,11 +233,11 @@ func (c *controllers) leader(of *controller) framework.Term {
 func (c *controllers) neverLed(of *controller) (pod string) {
 	led := map[string]bool{}
 	for _, term := range c.recorder.Timeline().Leaders(of.lease()) {
-		led[term.Process.Node] = true
+		led[podName(term)] = true
 	}
-	for _, node := range c.cluster.Nodes {
-		if !led[node.Name] {
-			pod = of.name + "-" + node.Name
+	for _, name := range slices.Sorted(maps.Keys(of.replicas)) {
+		if !led[name] {
+			pod = name
 		}
 	}
 	return pod

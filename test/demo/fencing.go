@@ -44,7 +44,7 @@ func showFencing(ctx context.Context, s *screen) error {
 		return err
 	}
 	defer database.Stop()
-	return withCluster(ctx, s, framework.Options{}, func(ctx context.Context, cluster *framework.Cluster) error {
+	return withCluster(ctx, s, "demo", framework.Options{}, func(ctx context.Context, cluster *framework.Cluster) error {
 		if err := cluster.Nodes[0].Coordinate(ctx, framework.CoordinatorOptions{Binary: coordinator}); err != nil {
 			return err
 		}

@@ -14,7 +14,7 @@
 
 // Command demo shows the coordinator at work on a real control plane, which it starts and removes again.
 //
-//	go run ./test/demo          plays an upgrade, a crash and a hand-off, each beside plain election, and judges them;
+//	go run ./test/demo          plays a crash, a hand-off and an upgrade, each beside plain election, and judges them;
 //	                            -o FILE.svg draws the upgrade
 //	go run ./test/demo exec     hands the work of a shell script from one process to the next
 //	go run ./test/demo fencing  suspends a leader, and shows who accepts what it writes late
@@ -87,8 +87,8 @@ func main() {
 }
 
 // withCluster starts a cluster, lets do use it, and removes it whatever happens. If do fails, and not because it
-// was interrupted, the logs of all processes are kept.
-func withCluster(ctx context.Context, s *screen, opts framework.Options, do func(context.Context, *framework.Cluster) error) (err error) {
+// was interrupted, the logs of all processes are kept in the artifacts folder of that name.
+func withCluster(ctx context.Context, s *screen, name string, opts framework.Options, do func(context.Context, *framework.Cluster) error) (err error) {
 	opts.Progress = s.writer()
 	starting, cancel := context.WithTimeout(ctx, framework.StartTimeout)
 	cluster, err := framework.Start(starting, opts)
@@ -99,7 +99,7 @@ func withCluster(ctx context.Context, s *screen, opts framework.Options, do func
 	defer func() {
 		s.pin(nil)
 		if err != nil && ctx.Err() == nil {
-			if dir, err := cluster.SaveArtifacts("demo"); err == nil {
+			if dir, err := cluster.SaveArtifacts(name); err == nil {
 				s.say("the logs of all processes and the timeline: %s", dir)
 			}
 		}

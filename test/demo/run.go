@@ -39,7 +39,7 @@ func playground(ctx context.Context, s *screen) error {
 		return err
 	}
 	// The zero options are what an operator gets who only enables the API for candidates.
-	return withCluster(ctx, s, framework.Options{}, func(ctx context.Context, cluster *framework.Cluster) error {
+	return withCluster(ctx, s, "demo", framework.Options{}, func(ctx context.Context, cluster *framework.Cluster) error {
 		node := cluster.Nodes[0]
 		recorder, err := cluster.Record(ctx, framework.RecorderOptions{Namespaces: []string{playNamespace}})
 		if err != nil {

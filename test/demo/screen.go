@@ -38,12 +38,29 @@ type screen struct {
 	pinned []string
 	// drawn is how many lines of the block are on the terminal, above the cursor.
 	drawn int
+	// held collects what is printed until release. It is nil for a screen that prints at once.
+	held *bytes.Buffer
 }
 
 func newScreen(out *os.File) *screen {
 	_, err := unix.IoctlGetWinsize(int(out.Fd()), unix.TIOCGWINSZ)
 	live := err == nil && os.Getenv("TERM") != "dumb" && os.Getenv("TERM") != ""
 	return &screen{out: out, live: live, colour: live && os.Getenv("NO_COLOR") == "", begun: time.Now()}
+}
+
+// hold returns a second screen on the same output and with the same clock, which prints nothing until its release.
+func (s *screen) hold() *screen {
+	return &screen{out: s.out, live: s.live, colour: s.colour, begun: s.begun, held: &bytes.Buffer{}}
+}
+
+// release prints what the screen has held back. From then on, the screen prints at once.
+func (s *screen) release() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	b := s.held
+	s.held = nil
+	s.draw(b)
+	_, _ = s.out.Write(b.Bytes())
 }
 
 // width is that of the terminal, or what fits everywhere; long lines are hard to read even where they fit.
@@ -113,6 +130,10 @@ func (s *screen) lines(lines ...string) {
 func (s *screen) print(write func(io.Writer)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.held != nil {
+		write(s.held)
+		return
+	}
 	var b bytes.Buffer
 	s.erase(&b)
 	write(&b)
@@ -128,6 +149,9 @@ func (s *screen) pin(lines []string) {
 		return
 	}
 	s.pinned = lines
+	if s.held != nil {
+		return
+	}
 	// One write, or it flickers.
 	var b bytes.Buffer
 	s.erase(&b)

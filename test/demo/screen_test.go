@@ -77,3 +77,27 @@ func TestScreenWithoutTerminal(t *testing.T) {
 		t.Errorf("printed %q, want %q", got, want)
 	}
 }
+
+func TestHeldScreenPrintsAfterTheFirst(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "out")
+	out, err := os.Create(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = out.Close() }()
+	first := &screen{out: out, live: true}
+	second := first.hold()
+	second.lines("held")
+	second.pin([]string{"table"})
+	first.lines("first")
+	second.release()
+	second.lines("at once")
+	got, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const table, eraseTable = "\ntable\n", "\r\x1b[2A\x1b[J"
+	if want := "first\nheld\n" + table + eraseTable + "at once\n" + table; string(got) != want {
+		t.Errorf("printed %q, want %q", got, want)
+	}
+}

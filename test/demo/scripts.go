@@ -61,7 +61,7 @@ func showScripts(ctx context.Context, s *screen) error {
 	if err != nil {
 		return err
 	}
-	return withCluster(ctx, s, framework.Options{}, func(ctx context.Context, cluster *framework.Cluster) error {
+	return withCluster(ctx, s, "demo", framework.Options{}, func(ctx context.Context, cluster *framework.Cluster) error {
 		if err := cluster.AllowWorkersAs(ctx, "config/samples/exec", playNamespace); err != nil {
 			return err
 		}

@@ -29,8 +29,16 @@ import (
 	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
-// upgrade is the first act: a control plane is upgraded and rolled back.
-func (s *stage) upgrade(ctx context.Context, coordinator, pictureFile string) error {
+// playUpgrade plays the third act on a cluster with these options.
+func (s *stage) playUpgrade(ctx context.Context, older framework.Options, pictureFile string) error {
+	s.lines("", "Meanwhile, a second control plane has started for the third act:", "")
+	act := func(ctx context.Context) error { return s.upgrade(ctx, pictureFile) }
+	return s.play(ctx, "demo-upgrade", older, act, s.writeTimeline)
+}
+
+// upgrade is the third act: a control plane is upgraded and rolled back.
+func (s *stage) upgrade(ctx context.Context, pictureFile string) error {
+	s.sayIn(dim, 0, "starting the coordinators, with the flags of config/static-pod")
 	s.sayIn(dim, 0, "starting the components, once kube-apiserver's own coordinator has given way (15 s)")
 	args, err := framework.StaticPodArgs()
 	if err != nil {
@@ -38,18 +46,17 @@ func (s *stage) upgrade(ctx context.Context, coordinator, pictureFile string) er
 	}
 	v := &view{teller: newTeller(s.screen)}
 	script, err := upgrade.New(ctx, s.cluster, upgrade.Options{
-		Elections:         []upgrade.Election{upgrade.Coordinated, upgrade.Plain},
-		CoordinatorBinary: coordinator,
-		CoordinatorArgs:   args,
-		LoadBalancer:      true,
-		StaticPods:        true,
-		OnStep:            v.step,
+		Elections:       []upgrade.Election{upgrade.Coordinated, upgrade.Plain},
+		CoordinatorArgs: args,
+		LoadBalancer:    true,
+		StaticPods:      true,
+		OnStep:          v.step,
 	})
 	if err != nil {
 		return err
 	}
 	v.script, v.began = script, time.Now()
-	s.act(fmt.Sprintf("Act 1: upgrade three nodes from %s to %s, and roll them back", script.Older, script.Newer),
+	s.act(fmt.Sprintf("Act 3: upgrade three nodes from %s to %s, and roll them back", script.Older, script.Newer),
 		"These components are behind a load balancer, so a leader must not be newer",
 		"than any kube-apiserver. With the gate CoordinatedLeaderElection, the",
 		"coordinator lets the oldest version lead. The lines below follow",

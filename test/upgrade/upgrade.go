@@ -67,8 +67,6 @@ type Options struct {
 	// LoadBalancer sends a node's components to another kube-apiserver while their own restarts, so that it does not matter how long
 	// that takes. It lasts as long as the context of New.
 	LoadBalancer bool
-	// CoordinatorBinary to run. Default: what framework.BuildCoordinator builds.
-	CoordinatorBinary string
 	// CoordinatorArgs are further flags of the coordinators.
 	CoordinatorArgs []string
 	// OnStep, if set, is called when a step begins and again, with Done set, when everything has settled.
@@ -187,25 +185,31 @@ func New(ctx context.Context, cluster *framework.Cluster, opts Options) (*Script
 			return nil, err
 		}
 	}
-	if slices.Contains(opts.Elections, Coordinated) {
-		if err := s.startCoordinators(ctx); err != nil {
-			return nil, err
-		}
-	}
-	for _, election := range opts.Elections {
-		// One node after another, since the older candidate leads where versions are equal. Crosswise, so that no
-		// node has all the leaders.
-		for i := range Nodes {
-			if err := s.startComponents(ctx, election, i); err != nil {
-				return nil, err
-			}
-			// Creation times have no fractions of a second, and those of one second count as equally old.
-			if err := untilNextSecond(ctx); err != nil {
-				return nil, err
-			}
-		}
+	if err := each(opts.Elections, func(election Election) error { return s.startElection(ctx, election) }); err != nil {
+		return nil, err
 	}
 	return s, s.settle(ctx)
+}
+
+// startElection starts the components of one election, after the coordinators if it needs them.
+func (s *Script) startElection(ctx context.Context, election Election) error {
+	if election == Coordinated {
+		if err := s.startCoordinators(ctx); err != nil {
+			return err
+		}
+	}
+	// One node after another, since the older candidate leads where versions are equal. Crosswise, so that no
+	// node has all the leaders.
+	for i := range Nodes {
+		if err := s.startComponents(ctx, election, i); err != nil {
+			return err
+		}
+		// Creation times have no fractions of a second, and those of one second count as equally old.
+		if err := untilNextSecond(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 var programs = []framework.ProcessKind{framework.ControllerManagerKind, framework.SchedulerKind}
@@ -239,7 +243,7 @@ func (s *Script) startCoordinators(ctx context.Context) error {
 	}
 	for _, node := range s.Cluster.Nodes {
 		c, err := node.StartCoordinator(ctx, framework.CoordinatorOptions{
-			Name: node.Name + "/coordinator", Binary: s.opts.CoordinatorBinary,
+			Name: node.Name + "/coordinator",
 			Args: append([]string{"--in-tree=replace"}, s.opts.CoordinatorArgs...), Restart: true,
 		})
 		if err != nil {

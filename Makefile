@@ -79,18 +79,21 @@ help-all: ## Show every target.
 # Sets the variable by which tests and demos find Kubernetes $(1), or else the release that is quickest to get; only $(2), if given.
 get-servers = $(GO) run -C hack/controlplane . get $(if $(1),-version v$(1)) $(2)
 with-servers = folder=$$($(get-servers)) && export LEASE_COORDINATOR_SERVERS="$$folder" &&
-# The same for a demo. The pipe carries nothing: it lets the compiler work during the download, and Ctrl-C stop both.
-# The compiler is a fifth faster if it collects its garbage less often.
-with-servers-and-demo = folder=$$(GOGC=400 GOMEMLIMIT=1GiB $(GO) build ./test/demo ./cmd/coordinator ./test/programs/candidate | $(get-servers)) && export LEASE_COORDINATOR_SERVERS="$$folder" &&
+# The same for a demo, after compiling the packages $(3) too. hack/controlplane comes first, or two go commands would each compile the
+# standard library. The pipe carries nothing: it lets the compiler work during the download, and Ctrl-C stop both.
+# With TERM=dumb, the download reports in whole lines, as the compiler does.
+compile = GO=$(GO) hack/compile.sh
+with-servers-and-demo = $(compile) 'the tool that gets Kubernetes' hack/controlplane . && \
+  folder=$$($(compile) 'the coordinator and the demo' . ./test/demo ./cmd/coordinator $(3) | TERM=dumb $(get-servers)) && export LEASE_COORDINATOR_SERVERS="$$folder" &&
 
-demo: ## Show an upgrade, a crash and a hand-off beside plain election; minutes. OUT=file.svg draws the upgrade.
-	@$(call with-servers-and-demo,$(K8S)) $(GO) run ./test/demo $(if $(OUT),-o '$(OUT)')
+demo: ## Show a crash, a hand-off and an upgrade beside plain election; minutes. OUT=file.svg draws the upgrade.
+	@$(call with-servers-and-demo,$(K8S),,./test/programs/candidate) $(GO) run ./test/demo $(if $(OUT),-o '$(OUT)')
 
 demo-exec: ## Show three copies of a shell script, of which one runs at a time; a minute.
-	@$(call with-servers-and-demo,$(K8S),etcd kube-apiserver) $(GO) run ./test/demo exec
+	@$(call with-servers-and-demo,$(K8S),etcd kube-apiserver,./cmd/candidate) $(GO) run ./test/demo exec
 
 demo-fencing: ## Show a database, a service and kube-apiserver refusing what a suspended leader writes late; a minute, needs PostgreSQL.
-	@$(call with-servers-and-demo,$(K8S),etcd kube-apiserver) $(GO) run ./test/demo fencing
+	@$(call with-servers-and-demo,$(K8S),etcd kube-apiserver,./test/programs/worker) $(GO) run ./test/demo fencing
 
 run: ## Run a control plane with the coordinator and three candidates, to try kubectl on; Ctrl-C ends it.
 	@$(GO) build -o bin/demo ./test/demo
@@ -184,22 +187,28 @@ gotest = gotestsum=$$($(GO) tool -modfile=hack/tools/go.mod -n gotestsum) && cd 
 UNIT = $$($(GO) list -e ./... | grep -Ev '/test/(e2e|framework|kind)$$')
 # Many unit tests wait for processes or sockets.
 UNIT_FLAGS := -parallel=8
-# These take seconds each, so make test-short leaves them to make test.
+# These take seconds each, so make test-short and make test leave them to make test-packages.
 SLOW := TestMutationsAreCaught|TestShrink|TestUpgradeCycles|TestLeaseEditedByHand|TestModel|TestManyLeasesLoseTheirLeaders|TestShards|TestKilled|TestStopped|TestSlowServer|TestDeadConnections|TestServerWithoutAnswers|TestLostConnections
 
+# After make demo, make test has five minutes on two cores. So it runs nothing that compiles much more than the demo did: no Helm,
+# kubectl or earlier release, and not these two packages, which alone import client-go's fake clientset. The slowest packages come first.
+QUICK_UNIT = $$($(GO) list -e ./pkg/... ./cmd/... ./internal/... ./api/... | grep -Ev '/internal/(coordinator/capabilities|kube/leaseapi)$$')
+QUICK_SIMULATION := TestRandomRuns|TestDenseRuns|TestKnownFaults|TestRegressions
 # The end-to-end tests of make test: the ordinary day of each product.
-EVERYDAY := TestLibraryOnOurKindCoordinated|TestLeasectl|TestDrain|TestHistory|TestOnce|TestRoute|TestFencingPolicy|TestChart|TestOperatorRollout|TestReleasedAndCurrentShareALease
+EVERYDAY := TestLibraryOnOurKindCoordinated|TestLeasectl|TestDrain|TestAdoptAsTyped|TestOnce|TestRoute
 # Those of make test-releases.
 OF_RELEASES := ^(TestReleases|TestSkewedUpgradeOfBinaries)$$
 
 test-short: ## Run the quick unit tests of the product, for the edit loop.
 	$(GO) test -vet=off -short $(UNIT_FLAGS) -skip '^($(SLOW))$$' ./api/... ./cmd/... ./internal/... ./pkg/...
 
-# TestLayers needs golangci-lint, and is left to test-all.
-test: ## Run the unit tests, and end-to-end tests of each product on Kubernetes K8S=1.34; minutes.
-	@echo "make test: 1 of 2, unit tests"
-	@$(MAKE) --no-print-directory test-packages SKIP=TestLayers
-	@echo "make test: 2 of 2, end-to-end tests"
+# Tests that wait leave a core idle, so more packages than there are cores run at once.
+test: ## Run the quick unit tests, a short simulation, and end-to-end tests of each product on Kubernetes K8S=1.34; minutes.
+	@echo "make test: 1 of 3, compiling and running the unit tests"
+	@$(call gotest,test-unit) -short -p=$$(($$(getconf _NPROCESSORS_ONLN) + 2)) $(UNIT_FLAGS) -skip '^($(SLOW))$$' $(QUICK_UNIT)
+	@echo "make test: 2 of 3, the simulation"
+	@$(call gotest,test-simulation) -short -run '^($(QUICK_SIMULATION))$$' ./test/simulation
+	@echo "make test: 3 of 3, end-to-end tests"
 	@$(call with-servers,$(K8S),etcd kube-apiserver) $(call gotest,test-e2e) $(E2E_FLAGS) -parallel=12 -run '^($(EVERYDAY))$$' ./test/e2e
 	@$(GO) run ./hack/tally $(RESULTS)/test-*.json
 

@@ -24,6 +24,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 )
 
 // sourcesVariable limits where get may take binaries from that are neither given nor cached.
@@ -41,6 +42,8 @@ type source struct {
 	origin string
 	// disabled sources only provide what they have cached.
 	disabled bool
+	// showsProgress is set if fetch reports how far it is.
+	showsProgress bool
 }
 
 // version returns the release that the source has for v1.X, v1.X.Y or "", or "" if it has none.
@@ -71,7 +74,7 @@ func newGetter(ctx context.Context, goCommand, root string, s set, wanted []comp
 	}
 	planes := map[string]*plane{}
 	compiler := source{
-		name: "compile", origin: "compiled from Go modules",
+		name: "compile", origin: "compiled from Go modules", showsProgress: true,
 		folder: func(version string) string { return planes[version].home },
 		fetch: func(ctx context.Context, version string) error {
 			p := planes[version]
@@ -141,7 +144,7 @@ func (g *getter) get(ctx context.Context, version string) (string, error) {
 			continue
 		}
 		g.report.line("getting Kubernetes %s, %s", v, s.origin)
-		err := s.fetch(ctx, v)
+		err := g.fetch(ctx, s, v)
 		if err == nil {
 			g.report.line("using Kubernetes %s, %s", v, s.origin)
 			return s.folder(v), nil
@@ -152,6 +155,17 @@ func (g *getter) get(ctx context.Context, version string) (string, error) {
 		g.report.line("%s failed: %v", s.name, err)
 	}
 	return "", fmt.Errorf("no enabled source has Kubernetes %s", cmp.Or(version, "binaries"))
+}
+
+// fetch gets a version from a source, and meanwhile shows that it is still at work.
+func (g *getter) fetch(ctx context.Context, s source, version string) error {
+	if !s.showsProgress {
+		finish := g.report.during(func(elapsed time.Duration) string {
+			return fmt.Sprintf("downloading Kubernetes %s, %s so far", version, round(elapsed))
+		})
+		defer finish()
+	}
+	return s.fetch(ctx, version)
 }
 
 // given returns a folder with the user's binaries. Those that are missing are taken from the same minor release.

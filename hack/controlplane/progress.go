@@ -26,7 +26,7 @@ import (
 // that nobody takes a quiet CI job for a hung one.
 const (
 	terminalInterval = time.Second
-	logInterval      = 30 * time.Second
+	logInterval      = 10 * time.Second
 )
 
 // reporter tells people how the build goes.

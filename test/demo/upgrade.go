@@ -39,7 +39,7 @@ func (s *stage) playUpgrade(ctx context.Context, older framework.Options, pictur
 // upgrade is the third act: a control plane is upgraded and rolled back.
 func (s *stage) upgrade(ctx context.Context, pictureFile string) error {
 	s.sayIn(dim, 0, "starting the coordinators, with the flags of config/static-pod")
-	s.sayIn(dim, 0, "starting the components, once kube-apiserver's own coordinator has given way (15 s)")
+	s.sayIn(dim, 0, "starting the components; the in-tree coordinator gives way in 15 s")
 	args, err := framework.StaticPodArgs()
 	if err != nil {
 		return err
@@ -50,6 +50,7 @@ func (s *stage) upgrade(ctx context.Context, pictureFile string) error {
 		CoordinatorArgs: args,
 		LoadBalancer:    true,
 		StaticPods:      true,
+		EarlyStart:      true,
 		OnStep:          v.step,
 	})
 	if err != nil {

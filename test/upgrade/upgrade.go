@@ -69,6 +69,9 @@ type Options struct {
 	LoadBalancer bool
 	// CoordinatorArgs are further flags of the coordinators.
 	CoordinatorArgs []string
+	// EarlyStart starts the components while the coordinators still wait for the in-tree one to give way, which may then choose the
+	// first leaders. New returns about ten seconds sooner, and still only when a coordinator is active.
+	EarlyStart bool
 	// OnStep, if set, is called when a step begins and again, with Done set, when everything has settled.
 	OnStep func(Step)
 }
@@ -188,6 +191,9 @@ func New(ctx context.Context, cluster *framework.Cluster, opts Options) (*Script
 	if err := each(opts.Elections, func(election Election) error { return s.startElection(ctx, election) }); err != nil {
 		return nil, err
 	}
+	if err := s.awaitActiveCoordinator(ctx); err != nil {
+		return nil, err
+	}
 	return s, s.settle(ctx)
 }
 
@@ -235,7 +241,7 @@ func (s *Script) startBalancers(ctx context.Context) error {
 	return nil
 }
 
-// startCoordinators starts one beside each kube-apiserver, as static Pods would, and waits until one of them is
+// startCoordinators starts one beside each kube-apiserver, as static Pods would. Without EarlyStart it waits until one of them is
 // active: until then the in-tree coordinator is, and leaders would be of its choosing.
 func (s *Script) startCoordinators(ctx context.Context) error {
 	if err := s.Cluster.ApplyKustomization(ctx, "config/rbac"); err != nil {
@@ -250,6 +256,17 @@ func (s *Script) startCoordinators(ctx context.Context) error {
 			return err
 		}
 		s.Coordinators = append(s.Coordinators, c)
+	}
+	if s.opts.EarlyStart {
+		return nil
+	}
+	return s.awaitActiveCoordinator(ctx)
+}
+
+// awaitActiveCoordinator waits until one of the coordinators is active, if there are any.
+func (s *Script) awaitActiveCoordinator(ctx context.Context) error {
+	if len(s.Coordinators) == 0 {
+		return nil
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, settleTimeout, errors.New("not within "+settleTimeout.String()))
 	defer cancel()

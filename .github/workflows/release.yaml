@@ -31,7 +31,7 @@ jobs:
     - uses: actions/setup-go@v6
       # The newest patch release: some tools in hack/ need a later one than go.mod names.
       with: {go-version: '1.26', check-latest: true}
-    - run: make verify test
+    - run: make verify test test-packages
     - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
       env:
         GH_TOKEN: ${{ github.token }}

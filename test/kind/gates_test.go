@@ -112,7 +112,8 @@ func (h *hosts) addFlags(t *testing.T, more ...guide.Flags) (before guide.Flags)
 }
 
 // editFlags changes the flags in the ClusterConfiguration, and runs the commands that follow a sentence on one node after another.
-func (h *hosts) editFlags(t *testing.T, sentence string, edit func(guide.Flags) guide.Flags) {
+// It runs the checks after each node.
+func (h *hosts) editFlags(t *testing.T, sentence string, edit func(guide.Flags) guide.Flags, checks ...func(node string)) {
 	t.Helper()
 	const key = "ClusterConfiguration"
 	maps := h.Clientset().CoreV1().ConfigMaps(metav1.NamespaceSystem)
@@ -127,6 +128,9 @@ func (h *hosts) editFlags(t *testing.T, sentence string, edit func(guide.Flags) 
 	rewrite := h.gates.script(t, sentence)
 	for _, node := range h.Nodes {
 		h.step(t, node, "new flags", rewrite, "")
+		for _, check := range checks {
+			check(node)
+		}
 	}
 }
 
@@ -182,7 +186,9 @@ func (h *hosts) chooseStrategy(t *testing.T) {
 // turnOff restores the flags and removes the coordinator. The components must then elect a leader by themselves.
 func (h *hosts) turnOff(t *testing.T, flags guide.Flags) {
 	t.Helper()
-	h.editFlags(t, "## Turn it off", func(guide.Flags) guide.Flags { return flags })
+	h.editFlags(t, "## Turn it off", func(guide.Flags) guide.Flags { return flags }, func(node string) {
+		h.doctorFinds(t, "with the gates off on "+node)
+	})
 	began := time.Now()
 	for _, node := range h.Nodes {
 		h.do(t, node, "", h.gates.script(t, "remove the coordinator from each node"))
@@ -191,6 +197,7 @@ func (h *hosts) turnOff(t *testing.T, flags guide.Flags) {
 	h.await(t, "the coordinators to end", began, func(r record.Recording) bool {
 		return h.settled(r) && !slices.ContainsFunc(r.Running, func(p framework.ProcessInfo) bool { return p.Kind == framework.CoordinatorKind })
 	})
+	h.doctorFinds(t, "without the static Pods", "coordinator-none")
 	h.do(t, h.Nodes[0], "", h.gates.script(t, "Finally, from the root of the repository"))
 
 	scheduler, stopped := h.components[1], time.Now()

@@ -36,6 +36,7 @@ jobs:
         - test-kind RUN='TestKubeletModel|TestWrappedProbes|TestWrappedBrokenRelease'
         - test-upgrade
         - test-upgrade INSTALLATION=adopted
+        - test-upgrade INSTALLATION=plain TRIALS=1
         - test-kind RUN='TestInstalling|TestPublished'
         - test-releases RELEASES='1.35 1.36 1.37' UPGRADE_TO=1.37
         - test-releases RELEASES=1.38 UPGRADE_TO=1.38

@@ -69,6 +69,7 @@ func TestWatchesRecover(t *testing.T) {
 			restart()
 			proxy.Restore()
 		}},
+		{"unreachable", func() { a.watchesShareOneProbe(proxy, len(coordinators)) }},
 		{"silent", proxy.Lose},
 		{"restored", func() {
 			a.must(cluster.BackUp(a.ctx))
@@ -85,6 +86,35 @@ func TestWatchesRecover(t *testing.T) {
 		fault.play()
 		a.changeEveryKind(fault.name)
 		a.awaitEveryKind(fault.name, coordinators)
+	}
+}
+
+// watchesShareOneProbe adopts a lease in each of many namespaces, and counts the connections that the coordinators open during an outage.
+func (a *arena) watchesShareOneProbe(proxy *framework.Proxy, coordinators int) {
+	a.Helper()
+	const namespaces = 30
+	const seconds = 5
+	// A coordinator probes twice a second. The rest is for its lock, its watchdog and its checks of the API server.
+	const maxConnectionsPerSecond = 10
+	var tenants []*arena
+	for range namespaces {
+		tenant := a.elsewhere()
+		tenant.adoptedApp("app", "strategy: NewestBinaryVersion")
+		tenants = append(tenants, tenant)
+	}
+	for _, tenant := range tenants {
+		tenant.waitPolicy("app", v1alpha1.PolicyCoordinated, "")
+	}
+	proxy.Cut()
+	defer proxy.Restore()
+	// Each watch may connect once before the first failure is known.
+	a.observe(2 * time.Second)
+	openedBefore := proxy.Opened()
+	a.observe(seconds * time.Second)
+	opened := proxy.Opened() - openedBefore
+	a.Logf("%d coordinators with %d adopted namespaces opened %d connections in %d s", coordinators, namespaces, opened, seconds)
+	if limit := coordinators * seconds * maxConnectionsPerSecond; opened > limit {
+		a.Errorf("%d connections during the outage, want at most %d", opened, limit)
 	}
 }
 

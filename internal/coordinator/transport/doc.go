@@ -23,6 +23,7 @@
 //     runs out of time on it.
 //   - That also holds while there is nothing to request, and replaced credentials are used within seconds: see Watchdog.
 //   - A connection that takes longer to set up than a request may last still comes about, and serves the next request.
+//   - While no connection can be set up, all lists and watches share two attempts a second: see sharedProbe.
 //   - A restart of the API server is noticed when it ends a watch before its time, or a request without an answer.
 //
 // It does not know what the requests are for.

@@ -59,7 +59,8 @@ func newTransport(config *rest.Config, open *connrotation.ConnectionTracker) (ht
 			connections.TLSHandshakeTimeout = httpclient.SetupTimeout
 			connections.HTTP2 = &http.HTTP2Config{SendPingTimeout: silence, PingTimeout: silence}
 		}
-		return next
+		// This is below client-go's wrappers, so that a failure to get credentials does not count as an outage.
+		return &sharedProbe{next: next}
 	})
 	// Deadlines go around client-go's own wrappers, so that they also cover the wait for credentials.
 	next, err := httpclient.TransportFor(config)

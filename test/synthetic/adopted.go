@@ -164,7 +164,7 @@ func (p *Population) seeAdopted(_ *resource, _, after client.Object) {
 
 // Ready returns how many LeasePolicies are Ready.
 func (p *Population) Ready() int {
-	ready, _ := p.server.list(p.server.resources[policies], func(o client.Object) bool {
+	ready, _ := p.server.list(p.server.resources[policies], metav1.NamespaceAll, func(o client.Object) bool {
 		return meta.IsStatusConditionTrue(o.(*v1alpha1.LeasePolicy).Status.Conditions, v1alpha1.LeasePolicyReady)
 	})
 	return len(ready)

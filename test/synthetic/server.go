@@ -178,7 +178,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, as encoding) (ru
 		if name, one := strings.CutPrefix(query.Get("fieldSelector"), "metadata.name="); one && of.plural == pods {
 			return s.listPod(r.Context(), types.NamespacedName{Namespace: key.Namespace, Name: name}, selects)
 		}
-		items, version := s.list(of, selects)
+		items, version := s.list(of, key.Namespace, selects)
 		return of.newList(items, version), nil
 	}
 	return s.write(r, of, key)

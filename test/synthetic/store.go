@@ -21,6 +21,7 @@ package synthetic
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"strconv"
 	"sync"
 
@@ -51,7 +52,8 @@ type resource struct {
 	// plural is what it is called in requests.
 	plural  string
 	newList func(items []client.Object, version string) client.ObjectList
-	objects map[types.NamespacedName]client.Object
+	// objects is keyed by namespace and then by name, so that a list of one namespace reads no other, as in kube-apiserver.
+	objects map[string]map[string]client.Object
 	// changes are the last ones, and watches what follows them.
 	changes []*change
 	watches map[*follower]bool
@@ -97,7 +99,7 @@ func newResource(plural string, gvk schema.GroupVersionKind, newList func([]clie
 			list.GetObjectKind().SetGroupVersionKind(gvk.GroupVersion().WithKind(gvk.Kind + "List"))
 			return list
 		},
-		objects: map[types.NamespacedName]client.Object{}, watches: map[*follower]bool{},
+		objects: map[string]map[string]client.Object{}, watches: map[*follower]bool{},
 	}
 }
 
@@ -120,7 +122,7 @@ func (r *resource) empty() (client.Object, error) {
 func (s *store) change(r *resource, key types.NamespacedName, next func(now client.Object) (client.Object, error)) (client.Object, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now := r.objects[key]
+	now := r.objects[key.Namespace][key.Name]
 	after, err := next(now)
 	if err != nil || now == nil && after == nil {
 		return after, err
@@ -130,7 +132,7 @@ func (s *store) change(r *resource, key types.NamespacedName, next func(now clie
 	switch {
 	case after == nil:
 		c.kind, c.object = watch.Deleted, now.DeepCopyObject().(client.Object)
-		delete(r.objects, key)
+		delete(r.objects[key.Namespace], key.Name)
 	case now == nil:
 		c.kind = watch.Added
 		after.SetUID(uuid.NewUUID())
@@ -139,7 +141,10 @@ func (s *store) change(r *resource, key types.NamespacedName, next func(now clie
 	c.object.SetResourceVersion(strconv.FormatUint(s.version, 10))
 	c.object.GetObjectKind().SetGroupVersionKind(r.GroupVersionKind)
 	if after != nil {
-		r.objects[key] = after
+		if r.objects[key.Namespace] == nil {
+			r.objects[key.Namespace] = map[string]client.Object{}
+		}
+		r.objects[key.Namespace][key.Name] = after
 	}
 	if len(r.changes) == 2*remembered {
 		r.changes = slices.Clone(r.changes[remembered:])
@@ -155,34 +160,40 @@ func (s *store) change(r *resource, key types.NamespacedName, next func(now clie
 func (s *store) get(r *resource, key types.NamespacedName) (client.Object, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if object := r.objects[key]; object != nil {
+	if object := r.objects[key.Namespace][key.Name]; object != nil {
 		return object, nil
 	}
 	return nil, apierrors.NewNotFound(r.groupResource(), key.Name)
 }
 
-// list returns all objects that are selected, and the present version.
-func (s *store) list(r *resource, selects func(client.Object) bool) ([]client.Object, string) {
+// list returns the selected objects of a namespace, and the present version. "" means all namespaces.
+func (s *store) list(r *resource, namespace string, selects func(client.Object) bool) ([]client.Object, string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return r.selected(selects), strconv.FormatUint(s.version, 10)
+	return r.selected(namespace, selects), strconv.FormatUint(s.version, 10)
 }
 
 // listOne is list for the object of one name.
 func (s *store) listOne(r *resource, key types.NamespacedName, selects func(client.Object) bool) (items []client.Object, version string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if object := r.objects[key]; object != nil && selects(object) {
+	if object := r.objects[key.Namespace][key.Name]; object != nil && selects(object) {
 		items = append(items, object)
 	}
 	return items, strconv.FormatUint(s.version, 10)
 }
 
-func (r *resource) selected(selects func(client.Object) bool) []client.Object {
+func (r *resource) selected(namespace string, selects func(client.Object) bool) []client.Object {
+	namespaces := r.objects
+	if namespace != metav1.NamespaceAll {
+		namespaces = map[string]map[string]client.Object{namespace: r.objects[namespace]}
+	}
 	var all []client.Object
-	for _, object := range r.objects {
-		if selects(object) {
-			all = append(all, object)
+	for _, objects := range namespaces {
+		for _, object := range objects {
+			if selects(object) {
+				all = append(all, object)
+			}
 		}
 	}
 	return all
@@ -195,7 +206,7 @@ func (s *store) follow(r *resource, since string, initial bool, selects func(cli
 	defer s.mu.Unlock()
 	w := &follower{selects: selects, more: make(chan struct{}, 1)}
 	if initial {
-		for _, object := range r.selected(selects) {
+		for _, object := range r.selected(metav1.NamespaceAll, selects) {
 			w.notice(&change{kind: watch.Added, object: object})
 		}
 		end, err := r.empty()
@@ -213,10 +224,9 @@ func (s *store) follow(r *resource, since string, initial bool, selects func(cli
 		if len(r.changes) > 0 && from+1 < r.changes[0].version && len(r.changes) >= remembered {
 			return nil, apierrors.NewResourceExpired(fmt.Sprintf("version %d is too old", from))
 		}
-		for _, c := range r.changes {
-			if c.version > from {
-				w.notice(c)
-			}
+		firstUnseen := sort.Search(len(r.changes), func(i int) bool { return r.changes[i].version > from })
+		for _, c := range r.changes[firstUnseen:] {
+			w.notice(c)
 		}
 	}
 	r.watches[w] = true

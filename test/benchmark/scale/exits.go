@@ -18,6 +18,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -26,9 +27,13 @@ import (
 
 // exits measures how soon adopted leases are cleared when the exits of all their leaders are reported at once.
 func (m *measurement) exits(ctx context.Context) error {
+	latencies := slices.DeleteFunc([]time.Duration{5 * time.Millisecond, 50 * time.Millisecond}, m.skipsLatency)
+	if len(latencies) == 0 {
+		return errNoRowWithLatency
+	}
 	t := newTable(fmt.Sprintf("The leaders of %d adopted leases in %d namespaces crash at once, and their kubelets report that", lost, namespaces),
 		"a write or a read of a Pod takes\texit to cleared holder p50\tp95\tlongest")
-	for _, latency := range []time.Duration{5 * time.Millisecond, 50 * time.Millisecond} {
+	for _, latency := range latencies {
 		cleared, err := m.crashAll(ctx, latency)
 		if err != nil {
 			return errors.Join(err, t.Flush())

@@ -18,6 +18,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -129,13 +130,18 @@ const stagger = 4 * time.Second
 
 // failover measures how long it takes until everything is led again.
 func (m *measurement) failover(ctx context.Context) error {
+	chosenLosses := slices.DeleteFunc(slices.Clone(losses), func(l loss) bool { return m.skipsLatency(l.latency) })
+	if len(chosenLosses) == 0 {
+		return errNoRowWithLatency
+	}
 	t := newTable(fmt.Sprintf("%d leases lose their leaders at once, whose claims last %s", lost, synthetic.Claim),
 		"what happens\ta write takes\tcoordinator\tall led after\tof which after the claims")
 	coordinators := m.coordinators()
-	rows := make([]string, len(losses)*len(coordinators))
+	rows := make([]string, len(chosenLosses)*len(coordinators))
 	group, ctx := errgroup.WithContext(ctx)
 	for i := range rows {
-		what, c := losses[i/len(coordinators)], coordinators[i%len(coordinators)]
+		what := chosenLosses[i/len(coordinators)]
+		c := coordinators[i%len(coordinators)]
 		group.Go(func() error {
 			if err := framework.Pause(ctx, time.Duration(i)*stagger); err != nil {
 				return err

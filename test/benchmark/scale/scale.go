@@ -37,6 +37,7 @@ func Scale(flags *flag.FlagSet) func(context.Context) error {
 	flags.IntVar(&m.most, "leases", 10_000, "how many leases there are at most")
 	flags.DurationVar(&m.steady, "steady", 2*scrapeInterval, "for how long each coordinator is measured")
 	flags.StringVar(&m.only, "only", "", "measure only one `part`: load, adopted, candidates, failover, exits, shards or levers")
+	flags.DurationVar(&m.onlyLatency, "write-latency", 0, "of failover and exits, measure only the rows in which a write takes this long, such as 5ms")
 	flags.BoolVar(&m.alone, "alone", false, "leave out the in-tree coordinator")
 	flags.IntVar(&m.least, "from", 100, "how many leases there are at least")
 	flags.IntVar(&m.slower, "slower", 1, "renew adopted leases so many `times` less often, for a machine that cannot keep up")
@@ -51,6 +52,8 @@ type measurement struct {
 	only   string
 	alone  bool
 	slower int
+	// onlyLatency is 0 to measure all rows.
+	onlyLatency time.Duration
 
 	ours, inTree string
 }
@@ -86,6 +89,14 @@ func (m *measurement) run(ctx context.Context) (err error) {
 	}
 	return nil
 }
+
+// skipsLatency reports whether -write-latency leaves out the rows in which a write takes that long.
+func (m *measurement) skipsLatency(latency time.Duration) bool {
+	return m.onlyLatency != 0 && latency != m.onlyLatency
+}
+
+// errNoRowWithLatency reports a -write-latency that leaves nothing to measure.
+var errNoRowWithLatency = errors.New("no row has the latency of -write-latency; try 5ms or 50ms")
 
 type coordinator struct{ name, binary string }
 

@@ -90,6 +90,7 @@ func (c *Controller) Reconcile(ctx context.Context, request reconcile.Request) (
 	case now.Before(cached.writeState.retryAt):
 		return reconcile.Result{RequeueAfter: cached.writeState.retryAt.Sub(now)}, nil
 	}
+	cached.forgetStoredWrite()
 	// The API server stores whole seconds.
 	desired, claims := c.computeStatus(cached, now.Truncate(time.Second))
 	requeueAfter := resyncPeriod
@@ -107,6 +108,14 @@ func (c *Controller) Reconcile(ctx context.Context, request reconcile.Request) (
 		}
 	}
 	return reconcile.Result{RequeueAfter: requeueAfter}, nil
+}
+
+// forgetStoredWrite drops the copy of the last written status once the watch has delivered an equal status, to save memory.
+func (p *cachedPolicy) forgetStoredWrite() {
+	if state := p.writeState; p.resourceVersion == state.lastWrittenVersion && equality.Semantic.DeepEqual(state.lastWritten, p.status) {
+		state.lastWritten = v1alpha1.LeasePolicyStatus{}
+		state.lastWrittenVersion = ""
+	}
 }
 
 // hasStatus reports whether writing the status would change nothing.

@@ -16,6 +16,7 @@ package ledger
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -104,4 +105,18 @@ func TestSearchForStaticPodsGoesOn(t *testing.T) {
 	f.SeePods(key, election.Adoption{PodSelection: kOps}, nil, f.clock)
 	watchesAfter(emptySelectionTimeout-time.Second, kOps)
 	watchesAfter(time.Second, kubeadm)
+}
+
+// The order of decisions does not depend on the order of a map.
+func TestLeasesThatAreNoLongerAdoptedAreEnqueuedInOrder(t *testing.T) {
+	f := newFixture(t)
+	var want []types.NamespacedName
+	for i := range 50 {
+		key := types.NamespacedName{Namespace: "ns", Name: fmt.Sprintf("lease-%02d", i)}
+		f.SeePods(key, election.Adoption{PodSelection: protocol.PodSelection{Selector: "app=a"}}, nil, f.clock)
+		want = append(want, key)
+	}
+	if got := f.after(func() { f.Adoptions(f.settings) }).keys; !slices.Equal(got, want) {
+		t.Errorf("enqueued %v, want %v", got, want)
+	}
 }

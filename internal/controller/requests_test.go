@@ -30,7 +30,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
@@ -118,7 +120,7 @@ func TestFailoverDoesNotWaitForAdoptions(t *testing.T) {
 		hang := make(chan struct{})
 		defer close(hang)
 		begin := func(namespace string, task ledger.Task, begun *atomic.Int32) {
-			r.requestsFor(task).do(namespace, task.Urgent, func() time.Duration { begun.Add(1); <-hang; return 0 }, func() {})
+			r.requestsFor(task).do(namespace, goesFirst(task), func() time.Duration { begun.Add(1); <-hang; return 0 }, func() {})
 		}
 		var adoptions, failovers atomic.Int32
 		for i := range 1000 {
@@ -127,6 +129,66 @@ func TestFailoverDoesNotWaitForAdoptions(t *testing.T) {
 		begin("0", ledger.Task{Urgent: true}, &failovers)
 		if synctest.Wait(); adoptions.Load() != maxAdoptions || failovers.Load() != 1 {
 			t.Errorf("%d adoptions and %d failovers have begun, want %d and 1", adoptions.Load(), failovers.Load(), maxAdoptions)
+		}
+	})
+}
+
+// While the watch lags by more than a renewal, each first write conflicts. The retry must not wait behind all other adoptions, or the
+// Lease that was read after the conflict is outdated again, and no lease is ever adopted.
+func TestAdoptionsSucceedWhileTheWatchLags(t *testing.T) {
+	const (
+		leaseCount      = 400
+		requestLatency  = 50 * time.Millisecond
+		renewalInterval = 2 * time.Second
+		watchLag        = 3 * time.Second
+	)
+	runBusyServer(t, func(s *busyServer) {
+		s.r.adoptions.places = maxAdoptions
+		// writes counts the writes of each Lease up to the first that succeeds, which s.led records.
+		writes := 0
+		s.meets = func(object client.Object) (time.Duration, error) {
+			isWrite := object.GetResourceVersion() != ""
+			if isWrite && s.led[client.ObjectKeyFromObject(object)].IsZero() {
+				writes++
+			}
+			return requestLatency, nil
+		}
+		selection := protocol.PodSelection{Selector: "app=a"}
+		s.settings.Adopted = map[types.NamespacedName]protocol.PodSelection{}
+		var keys []types.NamespacedName
+		for i := range leaseCount {
+			key := types.NamespacedName{Namespace: fmt.Sprint("ns-", i), Name: "l"}
+			keys = append(keys, key)
+			s.settings.Adopted[key] = selection
+		}
+		renewAll := func() {
+			for _, key := range keys {
+				<-time.After(renewalInterval / leaseCount)
+				s.mu.Lock()
+				if s.led[key].IsZero() {
+					lease := s.lease("a")
+					lease.Namespace = key.Namespace
+					s.leases[key] = lease
+					time.AfterFunc(watchLag, func() { s.show(lease) })
+				}
+				s.mu.Unlock()
+			}
+		}
+		for range 4 {
+			renewAll()
+		}
+		s.r.Update(func(l *ledger.Ledger, now time.Time) {
+			for _, key := range keys {
+				l.SeePods(key, election.Adoption{PodSelection: selection}, nil, now)
+			}
+		})
+		for range 15 {
+			renewAll()
+		}
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if len(s.led) != leaseCount || writes > 3*leaseCount {
+			t.Errorf("%d writes have adopted %d of %d leases, want all, with at most 3 writes for each on average", writes, len(s.led), leaseCount)
 		}
 	})
 }

@@ -35,7 +35,7 @@ import (
 
 // start queues a task to run in the background. The task sends the requests that the ledger returns, until none is left.
 func (r *Reconciler) start(ctx context.Context, task ledger.Task) {
-	r.requestsFor(task).do(task.Key.Namespace, task.Urgent, func() time.Duration {
+	r.requestsFor(task).do(task.Key.Namespace, goesFirst(task), func() time.Duration {
 		mode, release := r.mode()
 		defer release()
 		var step ledger.Step
@@ -53,6 +53,9 @@ func (r *Reconciler) start(ctx context.Context, task ledger.Task) {
 		r.Update(func(l *ledger.Ledger, now time.Time) { l.Finish(task, now) })
 	})
 }
+
+// goesFirst reports whether the task takes precedence over the other tasks in its request queue.
+func goesFirst(task ledger.Task) bool { return task.Urgent || task.FirstRetry }
 
 // requestsFor returns the request queue for the task. Each queue has its own concurrency limit.
 func (r *Reconciler) requestsFor(task ledger.Task) *requests {

@@ -41,7 +41,7 @@ const (
 
 func (l *Ledger) addWriteTask(key types.NamespacedName, state *lease, urgent bool) {
 	state.write = writePending
-	l.ready.Tasks = append(l.ready.Tasks, Task{Kind: WriteTask, Key: key, Urgent: urgent})
+	l.ready.Tasks = append(l.ready.Tasks, Task{Kind: WriteTask, Key: key, Urgent: urgent, FirstRetry: state.Failures == 1})
 }
 
 // startWrite returns the first step of a WriteTask. It decides again, because the lease may have changed while the task was queued.

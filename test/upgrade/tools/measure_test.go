@@ -35,7 +35,11 @@ func TestJudge(t *testing.T) {
 	// The kube-apiserver of cp-1 is away from 10 s to 30 s, and returns newer. The others stay old. The upgrade ends at 75 s.
 	course := Tool{steps: func(r *replay) {
 		r.Wait(10 * s)
-		r.restartAPIServer("cp-1", r.change.To)
+		r.stopAPIServer("cp-1")
+		r.Wait(20 * s)
+		r.serve("cp-1", r.change.To)
+		r.reconnect("cp-1")
+		r.Wait(15 * s)
 	}}.Upgrade(&idlePlane{}, Minor)
 	for name, test := range map[string]struct {
 		terms []Span
@@ -66,6 +70,18 @@ func TestDrainDecidesWhenALeaderIsCutOff(t *testing.T) {
 		if led := plane.now - course.Judge([]Span{{"cp-1", Patch.From, 0, plane.now}}).Leaderless; led != want {
 			t.Errorf("with a quick drain (%t), cp-1 was connected for %s, want %s", quickly, led, want)
 		}
+	}
+}
+
+// A new leader is too new from the moment at which it succeeds the last old one, until kubeadm stops the last old kube-apiserver.
+func TestKubeadmIsSkewedWhileItUpgradesTheLastEtcd(t *testing.T) {
+	const expiry = 17 * s
+	plane := &idlePlane{}
+	course := Tool{steps: kubeadm}.Upgrade(plane, Minor)
+	lastEtcdStops := course.outages[len(course.outages)-2].Start
+	got := course.Judge([]Span{{"cp-3", Minor.From, 0, lastEtcdStops + 10*s}, {"cp-1", Minor.To, lastEtcdStops + expiry, plane.now}})
+	if want := (Result{Leaderless: expiry, TooNew: etcdRestartTime + etcdWaitTime - expiry, Changes: 1}); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
 

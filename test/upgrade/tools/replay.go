@@ -81,19 +81,35 @@ func (r *replay) serve(node, version string) {
 	}
 }
 
-func (r *replay) stopAPIServer(node string) {
-	r.serve(node, "")
+// disconnect begins an outage, in which the node reaches no kube-apiserver.
+func (r *replay) disconnect(node string) {
 	r.course.outages = append(r.course.outages, Span{Node: node, Start: r.Now(), End: math.MaxInt64})
 	r.Connect(node, false)
 }
 
-func (r *replay) restartAPIServer(node, version string) {
-	r.stopAPIServer(node)
-	r.Wait(restartTime)
-	r.serve(node, version)
+// reconnect ends the outage that began last, which must be the node's.
+func (r *replay) reconnect(node string) {
 	r.Connect(node, true)
 	r.course.outages[len(r.course.outages)-1].End = r.Now()
-	r.Wait(stepTime)
+}
+
+// restartEtcd cuts the node off. Its kube-apiserver keeps running and will answer again, so it still counts for version skew.
+func (r *replay) restartEtcd(node string) {
+	r.disconnect(node)
+	r.Wait(etcdRestartTime)
+	r.reconnect(node)
+}
+
+func (r *replay) stopAPIServer(node string) {
+	r.serve(node, "")
+	r.disconnect(node)
+}
+
+func (r *replay) upgradeAPIServer(node string) {
+	r.stopAPIServer(node)
+	r.Wait(apiServerRestartTime)
+	r.serve(node, r.change.To)
+	r.reconnect(node)
 }
 
 func (r *replay) replaceComponent(node string) {

@@ -13,7 +13,8 @@
 // limitations under the License.
 
 // Package tools replays the steps by which real tools upgrade a control plane of three nodes. The order of the steps is from each tool's
-// sources and manual. Their durations are assumed. The simulation and the benchmark play the same steps.
+// sources and manual. The durations of kubeadm's steps follow its upgrade on kind, and the others are assumed. The simulation and the
+// benchmark play the same steps.
 package tools
 
 import "time"
@@ -64,14 +65,31 @@ var (
 // Nodes are those of the control plane at first.
 var Nodes = []string{"cp-1", "cp-2", "cp-3"}
 
-// The assumed durations.
+// The durations of kubeadm's steps on one node, in their order. make test-upgrade shows the real ones.
 const (
-	// restartTime is how long a kube-apiserver does not answer when it, or its etcd, restarts.
-	restartTime = 20 * time.Second
+	// etcdRestartTime is how long a kube-apiserver does not answer because its etcd restarts.
+	etcdRestartTime = 20 * time.Second
+	// etcdWaitTime is from then until kubeadm stops the kube-apiserver. kubeadm waits for etcd's new mirror Pod. The kubelet could not
+	// create that Pod while its kube-apiserver did not answer, and takes most of a minute to try again.
+	etcdWaitTime = 55 * time.Second
+	// apiServerRestartTime is from the stop of the old kube-apiserver to the first answer of the new one.
+	apiServerRestartTime = 20 * time.Second
+	// apiServerWaitTime is from then until kubeadm replaces the component's manifest.
+	apiServerWaitTime = 15 * time.Second
+	// componentWaitTime is from the start of the new component to the end of kubeadm's command, which replaces another component meanwhile.
+	componentWaitTime = 15 * time.Second
+	// kubeletUpgradeTime is how long the operator then keeps the node cordoned, to drain it and to upgrade its kubelet.
+	kubeletUpgradeTime = 35 * time.Second
+)
+
+// The assumed durations of the other tools' steps.
+const (
 	// stepTime is the pause after a step, in which a tool waits for it to be healthy.
 	stepTime = 15 * time.Second
-	// drainTime is from a cordon to the next step. shortDrainTime is less than the 15 s that a hand-off takes.
-	drainTime, shortDrainTime = 25 * time.Second, 10 * time.Second
+	// drainTime is from a cordon to the next step.
+	drainTime = 25 * time.Second
+	// shortDrainTime is less than the 15 s that a hand-off takes.
+	shortDrainTime = 10 * time.Second
 	// bootTime is how long a new machine takes.
 	bootTime = 30 * time.Second
 )
@@ -79,22 +97,29 @@ const (
 // kubeadm restarts etcd, kube-apiserver and the component. Only then does the operator drain the node, for its kubelet.
 func kubeadm(r *replay) {
 	for _, node := range Nodes {
-		r.restartAPIServer(node, r.change.From)
-		r.restartAPIServer(node, r.change.To)
-		r.replaceComponent(node)
+		r.restartEtcd(node)
+		r.Wait(etcdWaitTime)
+		upgradeStaticPods(r, node)
 		r.Cordon(node, true)
-		r.Wait(r.drainTime)
+		r.Wait(kubeletUpgradeTime)
 		r.Cordon(node, false)
 	}
 }
 
-// kubespray cordons first. Its etcd is a service of the hosts, which kube-apiserver survives.
+// upgradeStaticPods is what kubeadm does on a node after etcd.
+func upgradeStaticPods(r *replay, node string) {
+	r.upgradeAPIServer(node)
+	r.Wait(apiServerWaitTime)
+	r.Replace(node, r.change.To)
+	r.Wait(componentWaitTime)
+}
+
+// kubespray cordons first, and then runs kubeadm. Its etcd is a service of the hosts, which kube-apiserver survives.
 func kubespray(r *replay) {
 	for _, node := range Nodes {
 		r.Cordon(node, true)
 		r.Wait(r.drainTime)
-		r.restartAPIServer(node, r.change.To)
-		r.replaceComponent(node)
+		upgradeStaticPods(r, node)
 		r.Cordon(node, false)
 	}
 }
@@ -127,7 +152,7 @@ func kOps(r *replay) {
 func talos(r *replay) {
 	for _, node := range Nodes {
 		r.serve(node, "")
-		r.Wait(restartTime)
+		r.Wait(apiServerRestartTime)
 		r.serve(node, r.change.To)
 	}
 	for _, node := range Nodes {

@@ -37,6 +37,7 @@ func main() {
 	kubeconfig := flag.String("kubeconfig", "", "`file` that says where the API server is")
 	health := flag.String("health-probe-bind-address", "", "`host:port` that answers once the informers have begun")
 	metrics := flag.String("metrics-bind-address", "", "`host:port` of the metrics")
+	workers := flag.Int("workers", 0, "run that `number` of workers and take no lock; 0 is one worker behind the lock, as in kube-apiserver")
 	// Whoever starts this project's coordinator can start this one as well.
 	for _, ignored := range []string{"metrics-secure", "log-format", "v"} {
 		flag.String(ignored, "", "ignored")
@@ -44,7 +45,7 @@ func main() {
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	if err := run(ctx, *kubeconfig, *health, *metrics); err != nil {
+	if err := run(ctx, *kubeconfig, *health, *metrics, *workers); err != nil {
 		fmt.Fprintf(os.Stderr, "intree: %v\n", err)
 		os.Exit(1)
 	}
@@ -52,7 +53,7 @@ func main() {
 
 // run does what k8s.io/kubernetes/pkg/controlplane/apiserver does in its hook
 // start-kube-apiserver-coordinated-leader-election-controller, with the same numbers.
-func run(ctx context.Context, kubeconfig, health, metrics string) error {
+func run(ctx context.Context, kubeconfig, health, metrics string, workers int) error {
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
 		return err
@@ -76,7 +77,7 @@ func run(ctx context.Context, kubeconfig, health, metrics string) error {
 	go func() { _ = metricsServer.ListenAndServe() }()
 	defer metricsServer.Close()
 
-	leaderelection.RunWithLeaderElection(ctx, config, func() (func(context.Context, int), error) {
+	newRunner := func() (func(context.Context, int), error) {
 		controller, err := leaderelection.NewController(leases, candidates, client.CoordinationV1(), client.CoordinationV1beta1())
 		collector := leaderelection.NewLeaseCandidateGC(client, 30*time.Minute, candidates)
 		return func(ctx context.Context, workers int) {
@@ -85,6 +86,16 @@ func run(ctx context.Context, kubeconfig, health, metrics string) error {
 			running.Go(func() { collector.Run(ctx) })
 			running.Wait()
 		}, err
-	}, leaderelection.LeaderElectionTimers{LeaseDuration: 15 * time.Second, RenewDeadline: 10 * time.Second, RetryPeriod: 2 * time.Second})
+	}
+	if workers == 0 {
+		timers := leaderelection.LeaderElectionTimers{LeaseDuration: 15 * time.Second, RenewDeadline: 10 * time.Second, RetryPeriod: 2 * time.Second}
+		leaderelection.RunWithLeaderElection(ctx, config, newRunner, timers)
+		return nil
+	}
+	runWorkers, err := newRunner()
+	if err != nil {
+		return err
+	}
+	runWorkers(ctx, workers)
 	return nil
 }

@@ -64,11 +64,17 @@ var target = map[[2]string]float64{
 // most is how many times the floor a hand-off of the library takes at most.
 const most = 1.5
 
+// The numbers of samples that make bench takes.
+const (
+	defaultSwiftSamples = 20
+	defaultSlowSamples  = 5
+)
+
 // Bench puts all systems through the same scenarios, and prints one table.
 func Bench(flags *flag.FlagSet) func(context.Context) error {
 	b := &bench{}
-	flags.IntVar(&b.swift, "n", 20, "samples of the library")
-	flags.IntVar(&b.slow, "slow", 5, "samples of each other system, nearly all of whose time passes in waiting")
+	flags.IntVar(&b.swift, "n", defaultSwiftSamples, "samples of the library")
+	flags.IntVar(&b.slow, "slow", defaultSlowSamples, "samples of each other system, nearly all of whose time passes in waiting")
 	flags.BoolVar(&b.quick, "quick", false, "leave out the scenarios that take long")
 	flags.StringVar(&b.only, "only", "", "play only scenarios that match this `regexp`, after the first election")
 	flags.StringVar(&b.out, "o", "", "write the table to `NAME`.md and a picture to NAME.svg")
@@ -79,6 +85,14 @@ type bench struct {
 	swift, slow int
 	quick       bool
 	only, out   string
+}
+
+// command returns the command line that repeats this run.
+func (b *bench) command() string {
+	if *b == (bench{swift: defaultSwiftSamples, slow: defaultSlowSamples, out: b.out}) {
+		return "make bench OUT=" + b.out
+	}
+	return fmt.Sprintf("go run ./test/benchmark bench -n=%d -slow=%d -quick=%t -only='%s' -o=%s", b.swift, b.slow, b.quick, b.only, b.out)
 }
 
 // stagger is the time between the starts of two leases: starting programs takes CPU, which the others should not feel more than they
@@ -99,7 +113,8 @@ func build(ctx context.Context) (b binaries, err error) {
 }
 
 func (b *bench) run(ctx context.Context) (err error) {
-	began, load := time.Now(), loadAverage()
+	began := time.Now()
+	r := result{load: loadAverage(), commit: measuredCommit(ctx), command: b.command()}
 	systems, stop, err := startSystems(ctx)
 	defer func() { err = errors.Join(err, stop()) }()
 	if err != nil {
@@ -107,7 +122,7 @@ func (b *bench) run(ctx context.Context) (err error) {
 	}
 
 	say("measuring")
-	r, taken := result{load: load}, systems[0].taken
+	taken := systems[0].taken
 	measuring, measured := context.WithCancel(ctx)
 	var floor errgroup.Group
 	floor.Go(func() (err error) { r.floor, err = systems[0].floor(measuring); return err })

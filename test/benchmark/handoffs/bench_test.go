@@ -57,6 +57,8 @@ func TestStallIsNoVacancy(t *testing.T) {
 // Each scenario is on the page and in the picture, which any browser can read.
 func TestPage(t *testing.T) {
 	r := result{floor: []time.Duration{5 * time.Millisecond, 6 * time.Millisecond, 9 * time.Millisecond}}
+	r.commit = "0123abcd"
+	r.command = (&bench{swift: defaultSwiftSamples, slow: defaultSlowSamples, out: "docs/benchmarks"}).command()
 	taken := &figures.Record{}
 	for _, scenario := range measures {
 		taken.Take(scenario, library, 12*time.Millisecond)
@@ -73,7 +75,10 @@ func TestPage(t *testing.T) {
 			t.Errorf("the picture does not have %q", scenario)
 		}
 	}
-	for _, want := range []string{"once, for 9.0 s (Lease deleted)", "better candidate: leaderless: 12.0 ms, 2.0 times as long", "![The medians as bars](benchmarks.svg)"} {
+	for _, want := range []string{
+		"once, for 9.0 s (Lease deleted)", "better candidate: leaderless: 12.0 ms, 2.0 times as long", "![The medians as bars](benchmarks.svg)",
+		"of commit 0123abcd, from one run of `make bench OUT=docs/benchmarks`.",
+	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page does not say %q:\n%s", want, page)
 		}

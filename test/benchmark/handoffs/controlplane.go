@@ -75,7 +75,7 @@ func (p *controlPlane) setUp(version string) {
 		}
 		p.do(func() (err error) { c.namespace, err = p.cluster.CreateNamespace(p.ctx, prefix); return err })
 		// With gates, the policy only names the Pods. The coordinator finds them by itself only for the two leases in kube-system.
-		if c.election.gates || c.election.strategy != "" {
+		if c.election.hasPolicy() {
 			p.do(func() error {
 				return createPolicy(p.ctx, p.cluster, c.namespace, string(c.election.strategy), p.labels())
 			})

@@ -15,10 +15,12 @@
 package handoffs
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"math"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -36,6 +38,22 @@ type result struct {
 	floor []time.Duration
 	// load is the machine's load average before the run, or "" if it is not known.
 	load string
+	// commit is what was measured, and command repeats the run.
+	commit, command string
+}
+
+// measuredCommit names the commit that is checked out, and says so if files other than documentation differ from it. Outside a Git
+// repository it is "unknown".
+func measuredCommit(ctx context.Context) string {
+	head, err := exec.CommandContext(ctx, "git", "rev-parse", "--short=8", "HEAD").Output()
+	if err != nil {
+		return "unknown"
+	}
+	commit := strings.TrimSpace(string(head))
+	if exec.CommandContext(ctx, "git", "diff", "--quiet", "HEAD", "--", ":/", ":/!docs", ":/!*.md").Run() != nil {
+		return commit + " with uncommitted changes"
+	}
+	return commit
 }
 
 // loadAverage returns that of the last minute, on Linux.
@@ -134,9 +152,11 @@ How long does it take to change the leader? `+"`make bench`"+` puts this project
 election through the same scenarios, with the same pauses, in one run. It uses real control planes on one machine with %d cores.%s
 Leases last 15 s, which is client-go's usual setting. The table has medians; [%s.json](%s.json) has the sample sizes and the spread.
 
+All figures on this page are of commit %s, from one run of `+"`%s`"+`.
+
 ![The medians as bars](%s.svg)
 
-| |`, runtime.NumCPU(), r.conditions(), name, name, name)
+| |`, runtime.NumCPU(), r.conditions(), name, name, r.commit, r.command, name)
 	systems := slices.Concat(ours, peers)
 	for _, system := range systems {
 		b.WriteString(" " + headings[system] + " |")

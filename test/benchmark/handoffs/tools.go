@@ -35,7 +35,7 @@ import (
 	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
 )
 
-// Tools replays the steps of real upgrade tools on a real API server.
+// Tools replays the steps of real upgrade tools on real API servers: one for the in-tree coordinator, and one for all other ways of electing.
 func Tools(flags *flag.FlagSet) func(context.Context) error {
 	leases := flags.Int("runs", 5, "how many leases of each way of electing undergo each upgrade, side by side")
 	only := flags.String("only", "", "play only the upgrades whose name contains this, such as 'minor, Cluster API'")
@@ -57,7 +57,12 @@ type election struct {
 	// strategy is that of the LeasePolicy that adopts it, if one does.
 	strategy coordinationv1.CoordinatedLeaseStrategy
 	gates    bool
+	// inTree is set if Kubernetes' own coordinator chooses the leaders. It needs an API server on which ours does not replace it.
+	inTree bool
 }
+
+// hasPolicy reports whether our coordinator chooses the leaders, and so needs a LeasePolicy that names the Pods.
+func (e election) hasPolicy() bool { return !e.inTree && (e.gates || e.strategy != "") }
 
 // gatesPrefix begins the namespaces of the components with gates.
 const gatesPrefix = "gates"
@@ -76,6 +81,7 @@ func startAsStaticPod(ctx context.Context, cluster *framework.Cluster, binary st
 }
 
 var elections = []election{
+	{name: inTree, gates: true, inTree: true},
 	{name: "plain"},
 	{name: "adopted", strategy: v1alpha1.OldestMinorVersion},
 	{name: "with gates", gates: true},
@@ -108,74 +114,151 @@ func allToolUpgrades() (upgrades []toolUpgrade) {
 	return upgrades
 }
 
-// components returns that many leases for each way of electing.
-func (u toolUpgrade) components(leases int) (components []*component) {
+// isPlayedWith reports whether a way of electing undergoes the upgrade. Not all do, to spare the machine.
+func (u toolUpgrade) isPlayedWith(e election) bool {
+	switch {
+	case e.inTree:
+		return u.change == tools.Minor
+	case e.strategy == v1alpha1.NewestBinaryVersion:
+		return u.change == tools.Minor && !u.tool.DrainsQuickly
+	default:
+		return true
+	}
+}
+
+// components returns that many leases for each way of electing that undergoes the upgrade, by the API server that they need.
+func (u toolUpgrade) components(leases int) (onOurServer, onInTreeServer []*component) {
 	for _, e := range elections {
-		if e.strategy == v1alpha1.NewestBinaryVersion && (u.change != tools.Minor || u.tool.DrainsQuickly) {
+		if !u.isPlayedWith(e) {
 			continue
 		}
 		for range leases {
-			components = append(components, &component{election: e})
+			if e.inTree {
+				onInTreeServer = append(onInTreeServer, &component{election: e})
+			} else {
+				onOurServer = append(onOurServer, &component{election: e})
+			}
 		}
 	}
-	return components
+	return onOurServer, onInTreeServer
+}
+
+// toolClusters are the API servers of a run.
+type toolClusters struct {
+	ours *framework.Cluster
+	// inTree is nil if the in-tree coordinator undergoes none of the upgrades.
+	inTree *framework.Cluster
+}
+
+// start starts the API servers and their coordinators. The caller must stop the clusters, also after an error.
+func (c *toolClusters) start(ctx context.Context, inTreeLeases int) error {
+	options := framework.Options{CoordinatedLeaderElection: true, NoAudit: true}
+	ourBinary, err := framework.BuildShippedCoordinator(ctx, framework.ShippedVersion)
+	if err != nil {
+		return err
+	}
+	if inTreeLeases > 0 {
+		inTreeBinary, err := framework.BuildInTree(ctx)
+		if err != nil {
+			return err
+		}
+		if c.inTree, err = framework.Start(ctx, options); err != nil {
+			return err
+		}
+		if err := startInTree(ctx, c.inTree, inTreeBinary, inTreeLeases); err != nil {
+			return err
+		}
+	}
+	if c.ours, err = framework.Start(ctx, options); err != nil {
+		return err
+	}
+	return startAsStaticPod(ctx, c.ours, ourBinary)
 }
 
 // settleTime is from the last set-up to the first step. The coordinator learns the holders' pace meanwhile, and new Pods cease to be new.
 const settleTime = 35 * time.Second
 
 func measureTools(ctx context.Context, upgrades []toolUpgrade, leases int) (err error) {
-	coordinator, err := framework.BuildShippedCoordinator(ctx, framework.ShippedVersion)
+	began := time.Now()
+	commit := measuredCommit(ctx)
+	inTreeLeases := 0
+	for _, u := range upgrades {
+		_, onInTreeServer := u.components(leases)
+		inTreeLeases += len(onInTreeServer)
+	}
+	var clusters toolClusters
+	defer func() { err = errors.Join(err, framework.StopAll(ctx, clusters.ours, clusters.inTree)) }()
+	say("building, and starting the control planes")
+	if err := clusters.start(ctx, inTreeLeases); err != nil {
+		return err
+	}
+	results, err := clusters.play(ctx, upgrades, leases)
 	if err != nil {
 		return err
 	}
-	cluster, err := framework.Start(ctx, framework.Options{CoordinatedLeaderElection: true, NoAudit: true})
-	if err != nil {
+	say("commit %s, took %s", commit, time.Since(began).Round(time.Second))
+	if err := printTools(upgrades, results, leases); err != nil || clusters.inTree == nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, framework.StopAll(ctx, cluster)) }()
-	if err := startAsStaticPod(ctx, cluster, coordinator); err != nil {
-		return err
-	}
+	return checkInTreeLock(ctx, clusters.inTree)
+}
+
+// toolResults has what each upgrade has cost each lease, in the order of the upgrades.
+type toolResults []map[election][]tools.Result
+
+// play plays all upgrades at once.
+func (c *toolClusters) play(ctx context.Context, upgrades []toolUpgrade, leases int) (toolResults, error) {
 	// The electors run in this process, and each would report every outage.
 	klog.SetLogger(logr.Discard())
 	measuring, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 
 	var all sync.WaitGroup
-	planes := make([]*controlPlane, len(upgrades))
+	planesOfUpgrade := make([][]*controlPlane, len(upgrades))
 	for i, u := range upgrades {
-		planes[i] = &controlPlane{
-			cluster: cluster, ctx: measuring, fail: fail, name: fmt.Sprint("c", i), tool: u.tool,
-			components: u.components(leases), machines: map[string]*machine{},
+		addPlane := func(cluster *framework.Cluster, components []*component) {
+			p := &controlPlane{
+				cluster: cluster, ctx: measuring, fail: fail, name: fmt.Sprint("c", i), tool: u.tool,
+				components: components, machines: map[string]*machine{},
+			}
+			planesOfUpgrade[i] = append(planesOfUpgrade[i], p)
+			all.Go(func() { p.setUp(u.change.From) })
 		}
-		all.Go(func() { planes[i].setUp(u.change.From) })
+		onOurServer, onInTreeServer := u.components(leases)
+		addPlane(c.ours, onOurServer)
+		if len(onInTreeServer) > 0 {
+			addPlane(c.inTree, onInTreeServer)
+		}
 	}
 	all.Wait()
 
 	// All begin together: the coordinator waits while nodes keep being cordoned, and does not know that these are many clusters.
 	say("upgrading")
-	begin, results := framework.Monotonic(), make([]map[election][]tools.Result, len(upgrades))
-	for i, p := range planes {
-		all.Go(func() {
-			defer p.tearDown()
-			p.due = begin
-			p.Wait(settleTime)
-			course := p.tool.Upgrade(p, upgrades[i].change)
-			results[i] = map[election][]tools.Result{}
-			for _, c := range p.components {
-				results[i][c.election] = append(results[i][c.election], course.Judge(c.termsUntilNow()))
-			}
-		})
+	begin := framework.Monotonic()
+	var resultsMu sync.Mutex
+	results := make(toolResults, len(upgrades))
+	for i, u := range upgrades {
+		results[i] = map[election][]tools.Result{}
+		for _, p := range planesOfUpgrade[i] {
+			all.Go(func() {
+				defer p.tearDown()
+				p.due = begin
+				p.Wait(settleTime)
+				course := p.tool.Upgrade(p, u.change)
+				for _, component := range p.components {
+					result := course.Judge(component.termsUntilNow())
+					resultsMu.Lock()
+					results[i][component.election] = append(results[i][component.election], result)
+					resultsMu.Unlock()
+				}
+			})
+		}
 	}
 	all.Wait()
-	if err := context.Cause(measuring); err != nil {
-		return err
-	}
-	return printTools(upgrades, results, leases)
+	return results, context.Cause(measuring)
 }
 
-func printTools(upgrades []toolUpgrade, results []map[election][]tools.Result, leases int) error {
+func printTools(upgrades []toolUpgrade, results toolResults, leases int) error {
 	fmt.Printf("The median and range of %d leases, and the longest overlap. Leaderless is the time without a leader that can reach a kube-apiserver.\n", leases)
 	fmt.Println("Too new is such a leader of a newer minor release than a kube-apiserver in service.")
 	t := figures.NewTable(os.Stdout)

@@ -49,7 +49,11 @@ func compatibility(stream io.Reader, text io.Writer, file string, check, pods bo
 	case pods:
 		ofPods, writer = testfacts.Pods(told), "make test-kind CHECK="
 	case strings.HasPrefix(told[0].Test, "TestReleases/"):
-		ofReleases, writer = testfacts.Releases(told), "make test-releases CHECK=, with all RELEASES,"
+		if check {
+			told = testfacts.WithoutUnclaimed(ofReleases, told)
+		}
+		ofReleases = testfacts.Releases(ofReleases, told)
+		writer = "make test-releases CHECK=, with all RELEASES,"
 	default:
 		partial = false
 		if ofProcesses, err = testfacts.Page(told); err != nil {

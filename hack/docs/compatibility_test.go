@@ -16,6 +16,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -74,5 +75,45 @@ func TestCompatibility(t *testing.T) {
 	pods = false
 	if err := try(stream(testfacts.Fields, "pass"), true); err != nil {
 		t.Errorf("the same again, beside what clusters of kind have told: %v", err)
+	}
+}
+
+// Adoption is recorded one release at a time, and a release that the page makes no claim about cannot fail the check.
+func TestCompatibilityOfAdoption(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "page.md")
+	try := func(version string, candidates testfacts.Candidates, outcome testfacts.Outcome, check bool) error {
+		fact := testfacts.Fact{Cluster: testfacts.Cluster{Version: version, Coordinator: testfacts.Ours}, Candidates: candidates, Outcome: outcome}
+		stream := fmt.Sprintf(`{"Action":"attr","Test":"TestReleases/a","Key":"compatibility","Value":%q}
+{"Action":"pass","Test":"TestReleases/a"}
+`, fact.Value())
+		return compatibility(strings.NewReader(stream), new(bytes.Buffer), file, check, false)
+	}
+	if err := errors.Join(
+		try("1.30", testfacts.Library, testfacts.Annotation, false),
+		try("1.30", testfacts.Adopted, testfacts.Revoked, false),
+		try("1.32", testfacts.Adopted, testfacts.Revoked, false),
+	); err != nil {
+		t.Fatal(err)
+	}
+	page, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{
+		"| ours | 1.30 | off | none | candidate library | annotation |\n\n### Adoption\n",
+		"| 1.30 | passed | revoked |\n| 1.31 | not run | – |\n| 1.32 | passed | revoked |\n",
+	} {
+		if !strings.Contains(string(page), want) {
+			t.Errorf("the page does not have\n%s\nin\n%s", want, page)
+		}
+	}
+	if err := try("1.30", testfacts.Adopted, testfacts.Revoked, true); err != nil {
+		t.Errorf("the same again: %v", err)
+	}
+	if err := try("1.31", testfacts.Adopted, testfacts.Revoked, true); err != nil {
+		t.Errorf("a release that the page lists as not run: %v", err)
+	}
+	if err := try("1.30", testfacts.Adopted, testfacts.Waits, true); err == nil || !strings.HasSuffix(err.Error(), "\n+| 1.30 | passed | waits |") {
+		t.Errorf("another outcome: %v", err)
 	}
 }

@@ -151,25 +151,36 @@ func (a *arena) releaseAsClientGo(l *coordinationv1.Lease) {
 // deployed creates a Deployment with a ReplicaSet and the running Pods NAME-r1-a and NAME-r1-b.
 func (a *arena) deployed(name string) {
 	a.Helper()
+	set := a.createDeployment(name)
+	for _, suffix := range []string{"-a", "-b"} {
+		a.must(a.cluster.ReportStarted(a.ctx, newPodOf(set, suffix)))
+	}
+}
+
+// newPodOf returns a Pod of the ReplicaSet, which is not created yet.
+func newPodOf(set *appsv1.ReplicaSet, suffix string) *corev1.Pod {
+	pod := framework.NewPod(set.Namespace, set.Name+suffix, "1.2.3")
+	pod.Labels = set.Spec.Template.Labels
+	pod.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("ReplicaSet"))}
+	return pod
+}
+
+// createDeployment creates a Deployment without Pods, and returns its ReplicaSet.
+func (a *arena) createDeployment(name string) *appsv1.ReplicaSet {
+	a.Helper()
 	template := framework.NewPod(a.ns, "", "1.2.3").Spec
 	template.NodeName = ""
 	all, revision := map[string]string{"app": name}, map[string]string{"app": name, appsv1.DefaultDeploymentUniqueLabelKey: "r1"}
-	ownedBy := func(owner client.Object, kind string) []metav1.OwnerReference {
-		return []metav1.OwnerReference{*metav1.NewControllerRef(owner, appsv1.SchemeGroupVersion.WithKind(kind))}
-	}
 	deployment := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: name}, Spec: appsv1.DeploymentSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: all}, Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: all}, Spec: template},
 	}}
 	a.must(a.cluster.Client().Create(a.ctx, deployment))
-	set := &appsv1.ReplicaSet{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: name + "-r1", OwnerReferences: ownedBy(deployment, "Deployment")}, Spec: appsv1.ReplicaSetSpec{
+	owners := []metav1.OwnerReference{*metav1.NewControllerRef(deployment, appsv1.SchemeGroupVersion.WithKind("Deployment"))}
+	set := &appsv1.ReplicaSet{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: name + "-r1", OwnerReferences: owners}, Spec: appsv1.ReplicaSetSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: revision}, Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: revision}, Spec: template},
 	}}
 	a.must(a.cluster.Client().Create(a.ctx, set))
-	for _, suffix := range []string{"-r1-a", "-r1-b"} {
-		pod := framework.NewPod(a.ns, name+suffix, "1.2.3")
-		pod.Labels, pod.OwnerReferences = revision, ownedBy(set, "ReplicaSet")
-		a.must(a.cluster.ReportStarted(a.ctx, pod))
-	}
+	return set
 }
 
 // elsewhere returns the same arena with another namespace.

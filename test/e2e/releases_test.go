@@ -31,9 +31,7 @@ import (
 	"github.com/lease-coordinator/coordinator/test/prerequisite"
 )
 
-const supportedReleases = "1.30 1.31 1.32 1.33 1.34 1.35 1.36 1.37 1.38"
-
-var releases = flag.String("releases", supportedReleases, "the releases of Kubernetes that TestReleases runs on")
+var releases = flag.String("releases", compatibility.SupportedReleases, "the releases of Kubernetes that TestReleases runs on")
 
 // binariesOf returns the cached binaries of a release of Kubernetes.
 func binariesOf(t *testing.T, version string) *framework.Binaries {
@@ -52,7 +50,7 @@ func binariesOf(t *testing.T, version string) *framework.Binaries {
 // libraries of its binary.
 func TestReleases(t *testing.T) {
 	t.Parallel()
-	for version := range strings.FieldsSeq(supportedReleases) {
+	for version := range strings.FieldsSeq(compatibility.SupportedReleases) {
 		t.Run(version, func(t *testing.T) {
 			if !slices.Contains(strings.Fields(*releases), version) {
 				t.Skipf("make test-releases RELEASES=%s runs it", version)
@@ -60,6 +58,7 @@ func TestReleases(t *testing.T) {
 			t.Parallel()
 			binaries := binariesOf(t, version)
 			t.Run("defaults", func(t *testing.T) { worksWithDefaults(t, binaries) })
+			t.Run("adoption", func(t *testing.T) { adoptsController(t, binaries) })
 			// The components of 1.31 register v1alpha1 LeaseCandidates, which the coordinator does not read.
 			if binaries.Minor() >= 32 {
 				t.Run("components", func(t *testing.T) { coordinatesComponents(t, binaries) })

@@ -36,6 +36,9 @@ import (
 // Attribute is the key under which a test tells a Fact, by testing.T.Attr; its value is the Fact in JSON.
 const Attribute = "compatibility"
 
+// SupportedReleases are the releases of Kubernetes that TestReleases can run on, separated by spaces.
+const SupportedReleases = "1.30 1.31 1.32 1.33 1.34 1.35 1.36 1.37 1.38"
+
 // Coordinator says which coordinator a cluster has.
 type Coordinator string
 
@@ -58,6 +61,7 @@ const (
 	ClientGo          Candidates = "client-go, coordinated"
 	Library           Candidates = "candidate library"
 	Plain             Candidates = "client-go, plain"
+	Adopted           Candidates = "client-go, adopted"
 )
 
 // Outcome says how a candidate that should lead comes to do so while another one leads.
@@ -89,6 +93,7 @@ func OutcomeOf(l *coordinationv1.Lease) Outcome {
 var (
 	coordinators = []Coordinator{Ours, Replace, Yield, InTree, None}
 	columns      = []Candidates{ControllerManager, Scheduler, ClientGo, Library, Plain}
+	candidates   = append(slices.Clone(columns), Adopted)
 	outcomes     = []Outcome{Fields, Annotation, Revoked, Nobody, Waits}
 )
 
@@ -127,8 +132,8 @@ func (f Fact) validate() error {
 		return fmt.Errorf("version %q is none of Kubernetes", f.Version)
 	case !slices.Contains(coordinators, f.Coordinator):
 		return fmt.Errorf("coordinator %q is none of %q", f.Coordinator, coordinators)
-	case !slices.Contains(columns, f.Candidates):
-		return fmt.Errorf("candidates %q are none of %q", f.Candidates, columns)
+	case !slices.Contains(candidates, f.Candidates):
+		return fmt.Errorf("candidates %q are none of %q", f.Candidates, candidates)
 	case !slices.Contains(outcomes, f.Outcome):
 		return fmt.Errorf("outcome %q is none of %q", f.Outcome, outcomes)
 	}

@@ -106,8 +106,15 @@ func Parts(page string) (processes, releases, pods string) {
 	return page, releases, pods
 }
 
-// Releases returns the part of docs/reference/compatibility.md that TestReleases has told.
-func Releases(told []Told) string { return onReleases + list(told) }
+// Releases returns the part of docs/reference/compatibility.md that TestReleases has told. The argument old is that part as it stands.
+// Its first table is kept if only adoption was run.
+func Releases(old string, told []Told) string {
+	registered, adoption, _ := strings.Cut(old, adoptionHeading)
+	if ofRegistered := slices.DeleteFunc(slices.Clone(told), isOfAdoption); len(ofRegistered) > 0 {
+		registered = onReleases + list(ofRegistered)
+	}
+	return registered + adoptionSection(adoption, told)
+}
 
 // Pods returns the part of docs/reference/compatibility.md that clusters of kind have told.
 func Pods(told []Told) string { return inPods + list(told) }

@@ -578,9 +578,9 @@ spec:
                 type: string
               strategy:
                 description: |-
-                  strategy ranks the candidates: OldestEmulationVersion, OldestMinorVersion, NewestBinaryVersion, Rollout, Spread, Sticky, or the
-                  full name of a custom strategy. By default, adopted static Pods get OldestEmulationVersion, other adopted Pods get Rollout, and registered
-                  candidates get the strategy that they ask for.
+                  strategy ranks the candidates. It is a built-in strategy, such as OldestEmulationVersion, OldestMinorVersion, NewestBinaryVersion,
+                  Rollout, Spread or Sticky, or the full name of a custom strategy. By default, adopted static Pods get OldestEmulationVersion, other
+                  adopted Pods get Rollout, and registered candidates get the strategy that they ask for.
                 maxLength: 317
                 minLength: 1
                 type: string

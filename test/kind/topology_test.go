@@ -22,6 +22,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/record"
 )
 
@@ -103,7 +104,11 @@ func (h *hosts) checkTopology(t *testing.T, r record.Result) {
 			if len(requests) == 0 && term.Duration() > renewDeadline {
 				t.Errorf("no audit log has a request of %s", term)
 			}
-			elsewhere = elsewhere || slices.ContainsFunc(requests, func(x record.Request) bool { return x.Server != term.Process.Node })
+			elsewhere = elsewhere || slices.ContainsFunc(requests, func(x record.Request) bool {
+				// While two lead, the audit log does not say which of them has sent a request.
+				ambiguous := slices.ContainsFunc(r.Overlaps(c.Lease), func(o framework.Overlap) bool { return o.Contains(x.Time) })
+				return x.Server != term.Process.Node && !ambiguous
+			})
 		}
 	}
 	if elsewhere != (h.topology == balanced) {

@@ -65,15 +65,14 @@ var (
 // Nodes are those of the control plane at first.
 var Nodes = []string{"cp-1", "cp-2", "cp-3"}
 
-// The durations of kubeadm's steps on one node, in their order. make test-upgrade shows the real ones.
+// The durations of kubeadm's steps on one node, in their order. They are the means of six nodes in make test-upgrade.
 const (
 	// etcdRestartTime is how long a kube-apiserver does not answer because its etcd restarts.
-	etcdRestartTime = 20 * time.Second
-	// etcdWaitTime is from then until kubeadm stops the kube-apiserver. kubeadm waits for etcd's new mirror Pod. The kubelet could not
-	// create that Pod while its kube-apiserver did not answer, and takes most of a minute to try again.
-	etcdWaitTime = 55 * time.Second
+	etcdRestartTime = 70 * time.Second
+	// etcdWaitTime is from then until kubeadm stops the kube-apiserver.
+	etcdWaitTime = 7 * time.Second
 	// apiServerRestartTime is from the stop of the old kube-apiserver to the first answer of the new one.
-	apiServerRestartTime = 20 * time.Second
+	apiServerRestartTime = 43 * time.Second
 	// apiServerWaitTime is from then until kubeadm replaces the component's manifest.
 	apiServerWaitTime = 15 * time.Second
 	// componentWaitTime is from the start of the new component to the end of kubeadm's command, which replaces another component meanwhile.

@@ -52,15 +52,16 @@ func TestAftermath(t *testing.T) {
 	}
 }
 
-// Another Pod of the name may be on another node, so it refutes nothing. The next Pod of the node that the identity names does.
+// Another Pod of the name may be on another node, and the next Pod of the same node may have had a predecessor that was never reported.
+// So neither refutes anything.
 func TestAftermathAndOtherPods(t *testing.T) {
 	exited := ran("main", 5, 15)
 	own, other := hostPod("a", exited), hostPod("another", runs("main", 30))
 	for name, pods := range map[string][]*corev1.Pod{"beside its Pod": {other, own}, "in place of its Pod": {other}} {
-		for holder, want := range map[string]Survival{"web": NoSurvival, "n1": SurvivalProven} {
+		for _, holder := range []string{"web", "n1"} {
 			a := Aftermath{holder: holder, podUID: string(own.UID), containers: []string{"main"}, exitTime: exited.State.Terminated.FinishedAt.Time}
-			if got := a.See(protocol.Lease{Holder: holder, Renewed: protocol.Stamp(17e6)}, pods); got != want {
-				t.Errorf("holder %s, %s: got %d, want %d", holder, name, got, want)
+			if got := a.See(protocol.Lease{Holder: holder, Renewed: protocol.Stamp(17e6)}, pods); got != NoSurvival {
+				t.Errorf("holder %s, %s: got %d, want no survival", holder, name, got)
 			}
 		}
 	}

@@ -244,7 +244,7 @@ e2e-programs: controlplane ## Compile everything that the end-to-end tests run, 
 	$(GO) build -C hack/controlplane -o /dev/null k8s.io/kubernetes/cmd/kubectl
 	$(GO) build ./cmd/... ./examples/... ./test/programs/...
 	VERSION=$(VERSION) hack/build.sh /dev/null
-	released=$$(hack/released.sh) && $(GO) build -C "$$released" ./cmd/coordinator ./test/programs/worker
+	released=$$(hack/released.sh) && $(GO) build -C "$$released" ./cmd/... ./pkg/... ./test/programs/worker
 	released=$$(hack/released.sh 2828494b913cf832b00a37a6ab546062a5d9b812) && $(GO) build -C "$$released" -o /dev/null ./cmd/coordinator
 	$(GO) build ./hack/chart ./hack/render
 	for tool in crane cyclonedx-gomod; do $(GO) tool -C hack/release -n $$tool >/dev/null; done

@@ -195,6 +195,10 @@ const (
 	// obeys PreferredHolderAnnotation like spec.preferredHolder. Without it the coordinator ends the term
 	// of a holder by revoking the lease where the API server drops the field.
 	SignalAnnotation = Group + "/signal"
+
+	// ExitsToYieldAnnotation with the value "true" says that this candidate's process must exit when its term ends, and takes along
+	// whatever else it serves. A cordon then does not end its term, unless a LeasePolicy has "ignoreCordons: false".
+	ExitsToYieldAnnotation = Group + "/exits-to-yield"
 )
 
 // LeaseAnnotations returns the names of all annotations that have a meaning on a Lease. Its only label is SteeredLabel. Anything
@@ -212,7 +216,8 @@ func LeaseAnnotations() []string {
 
 // CandidateAnnotations returns the names of all annotations that have a meaning on a LeaseCandidate. See LeaseAnnotations.
 func CandidateAnnotations() []string {
-	return []string{IneligibleAnnotation, IneligibleUntilAnnotation, PriorityAnnotation, PriorityUntilAnnotation, InstanceAnnotation, SignalAnnotation}
+	return []string{IneligibleAnnotation, IneligibleUntilAnnotation, PriorityAnnotation, PriorityUntilAnnotation, InstanceAnnotation, SignalAnnotation,
+		ExitsToYieldAnnotation}
 }
 
 // PodAnnotations returns the names of the annotations that have a meaning on a Pod only.

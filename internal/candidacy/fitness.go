@@ -84,6 +84,9 @@ const (
 	Reviewed
 	// Unreviewable means that the API server refuses access reviews. The candidate may still have all permissions.
 	Unreviewable
+	// ReviewFailed means that the API server has failed to process every review so far. The cause may be a webhook in this very Pod, which
+	// answers only once the Pod is ready.
+	ReviewFailed
 )
 
 // Fitness decides whether a candidate can lead, for a readiness probe. It is strict with a new process, so that a release which cannot lead
@@ -99,6 +102,9 @@ type Fitness struct {
 	Denied      []Permission
 	// PassedDryRun is true once the API server has accepted the LeaseCandidate in a dry run.
 	PassedDryRun bool
+	// WriteFailed is true once the API server has failed to process a write of the LeaseCandidate, without refusing it. That passes, as
+	// with ReviewFailed, so it is no obstacle.
+	WriteFailed bool
 
 	// provenFit is true once the candidate has led, or has passed all startup checks.
 	provenFit bool
@@ -111,7 +117,7 @@ func (f *Fitness) Evaluate(m *Machine, now time.Duration) Obstacle {
 			return obstacle
 		}
 	}
-	f.provenFit = true
+	f.provenFit = f.provenFit || m.role.works() || f.ReviewState != ReviewFailed
 	// If another replica leads, that replica is healthy, so the failure does not affect all replicas.
 	anotherLeads := m.view.standing == theirs && now < m.claims.Expiry
 	if m.intent.unhealthy && anotherLeads {
@@ -119,6 +125,9 @@ func (f *Fitness) Evaluate(m *Machine, now time.Duration) Obstacle {
 	}
 	return NoObstacle
 }
+
+// AwaitsReview reports whether the permissions have yet to be reviewed, although no obstacle says so.
+func (f *Fitness) AwaitsReview() bool { return !f.provenFit && f.ReviewState == ReviewFailed }
 
 // firstObstacle returns the first startup check that a new process has not passed, or NoObstacle.
 func (f *Fitness) firstObstacle(m *Machine) Obstacle {
@@ -133,7 +142,7 @@ func (f *Fitness) firstObstacle(m *Machine) Obstacle {
 		return Unregistered
 	case len(f.MissingPermissions(m)) > 0:
 		return PermissionsMissing
-	case m.registration.ownership != neverRenewed, f.PassedDryRun, f.mayLeadUnregistered(m):
+	case m.registration.ownership != neverRenewed, f.PassedDryRun, f.WriteFailed, f.mayLeadUnregistered(m):
 		return NoObstacle
 	case m.intent.withdrawn && m.registration.served():
 		return DryRunPending
@@ -153,7 +162,7 @@ func (f *Fitness) MissingPermissions(m *Machine) []Permission {
 }
 
 // mayLeadUnregistered reports whether the candidate is meant to run without a LeaseCandidate. It must be allowed to take the lease without
-// an appointment. In addition, either the cluster serves no LeaseCandidates, or the Role allows no write of a LeaseCandidate, like a Role
+// an appointment. In addition, either the cluster serves no LeaseCandidates, or the Role allows no write of the kind in use, like a Role
 // for plain election.
 func (f *Fitness) mayLeadUnregistered(m *Machine) bool {
 	switch {
@@ -161,8 +170,10 @@ func (f *Fitness) mayLeadUnregistered(m *Machine) bool {
 		return false
 	case f.CandidateGroup == "":
 		return true
-	case f.ReviewState == Unreviewable:
+	case f.ReviewState != Reviewed:
 		return m.registration.object.Unserved
 	}
-	return !slices.ContainsFunc(RequiredPermissions(), func(p Permission) bool { return p.writesCandidates() && !slices.Contains(f.Denied, p) })
+	return !slices.ContainsFunc(RequiredPermissions(), func(p Permission) bool {
+		return p.Group == f.CandidateGroup && p.writesCandidates() && !slices.Contains(f.Denied, p)
+	})
 }

@@ -57,3 +57,38 @@ func TestFitnessWhileUnhealthy(t *testing.T) {
 		}
 	}
 }
+
+// unregistered returns a standby that has found its LeaseCandidate missing.
+func unregistered() Machine {
+	m := newFollower(held("n2"))
+	m.registration = registration{object: Registration{Known: true, Kind: v1alpha1.Group}}
+	return m
+}
+
+// A Role that allows everything in coordination.k8s.io says nothing about a kind that the candidate does not use.
+func TestFitnessIgnoresTheOtherKind(t *testing.T) {
+	m := unregistered()
+	denied := slices.DeleteFunc(RequiredPermissions(), func(p Permission) bool { return p.Group == kubernetesGroup })
+	f := Fitness{WasHealthy: true, CandidateGroup: v1alpha1.Group, ReviewState: Reviewed, Denied: denied}
+	if got := f.Evaluate(&m, 0); got != NoObstacle {
+		t.Errorf("obstacle %d", got)
+	}
+}
+
+// A webhook in the candidate's own Pod fails every request until that Pod is ready. A permission that then proves missing still counts.
+func TestFitnessWhileRequestsFail(t *testing.T) {
+	m := unregistered()
+	f := Fitness{WasHealthy: true, CandidateGroup: v1alpha1.Group, ReviewState: ReviewFailed}
+	if got := f.Evaluate(&m, 0); got != Unregistered {
+		t.Errorf("before the first write: obstacle %d", got)
+	}
+	f.WriteFailed = true
+	if got := f.Evaluate(&m, 0); got != NoObstacle || !f.AwaitsReview() {
+		t.Errorf("while requests fail: obstacle %d, awaits a review: %t", got, f.AwaitsReview())
+	}
+	f.ReviewState = Reviewed
+	f.Denied = []Permission{{"patch", kubernetesGroup, Leases}}
+	if got := f.Evaluate(&m, 0); got != PermissionsMissing {
+		t.Errorf("after the review: obstacle %d", got)
+	}
+}

@@ -196,8 +196,10 @@ candidates of equal priority. Candidates without a priority rank last.` + cmdbas
 			if remove == (len(args) == 2) {
 				return errors.New("pass either a priority N or --clear")
 			}
+			var priority int64
 			if !remove {
-				if n, err := strconv.ParseInt(args[1], 10, 32); err != nil || n < 1 {
+				var err error
+				if priority, err = strconv.ParseInt(args[1], 10, 32); err != nil || priority < 1 {
 					return fmt.Errorf("priority %q is not a whole number from 1 to 2147483647", args[1])
 				}
 			}
@@ -212,7 +214,10 @@ candidates of equal priority. Candidates without a priority rank last.` + cmdbas
 				annotations[v1alpha1.PriorityAnnotation], annotations[v1alpha1.PriorityUntilAnnotation] = &args[1], cmdbase.OrNone(protocol.Timestamp(until))
 				says = fmt.Sprintf("Give %s priority %s for %s%s", c.Name, args[1], c.LeaseName, untilThen(until))
 			}
-			return carryOut(cmd.Context(), o, on, change{says: says, edits: []snapshot.Edit{{Candidate: c.Candidate.Candidate, Annotations: annotations}}})
+			return carryOut(cmd.Context(), o, on, change{
+				says: says, edits: []snapshot.Edit{{Candidate: c.Candidate.Candidate, Annotations: annotations}},
+				implied: holdEndedBy(on, c, priority),
+			})
 		},
 	}
 	command.ValidArgsFunction = completeCandidate(o, func(c election.Standing) bool { return c.Inadmissible == "" })
@@ -220,4 +225,13 @@ candidates of equal priority. Candidates without a priority rank last.` + cmdbas
 	command.Flags().BoolVar(&remove, "clear", false, "Remove the priority.")
 	o.AddFlags(command)
 	return command
+}
+
+// holdEndedBy returns the edit that ends the hold of a hand-off, if the new priority puts the candidate above the leader (rule 26).
+func holdEndedBy(on *cmdbase.Objects, c *election.Standing, priority int64) []snapshot.Edit {
+	key := types.NamespacedName{Namespace: c.Namespace, Name: c.LeaseName}
+	if leader := on.Of(key).Leading(); leader == nil || leader.Name == c.Name || priority <= int64(leader.Priority) {
+		return nil
+	}
+	return []snapshot.Edit{{Lease: key, Annotations: map[string]*string{v1alpha1.HandoffHoldUntilAnnotation: nil}}}
 }

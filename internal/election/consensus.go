@@ -15,6 +15,7 @@
 package election
 
 import (
+	"cmp"
 	"slices"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -37,7 +38,11 @@ func (e *evaluation) chooseStrategy() (obstacle Decision) {
 		// Another implementation acts only on a Lease that names its strategy. So the lease can safely use one of ours
 		// until none of the candidates that decide asks for it any more.
 		ours, clash := e.consensus(e.asksForOurs)
-		if ours == "" || clash != "" {
+		if clash != "" {
+			ours = e.strategyDuringConflict()
+			r.conflict = clash
+		}
+		if ours == "" {
 			return settled(ReasonStrategyConflict).because(conflict)
 		}
 		r.name, r.source = ours, strategy.SourceCandidates
@@ -52,8 +57,31 @@ func (e *evaluation) chooseStrategy() (obstacle Decision) {
 	return obstacle
 }
 
+// strategyDuringConflict returns the strategy that stays while the candidates disagree, as they do in a rollout that changes it: that of
+// the Lease, or else that of the oldest candidate.
+func (e *evaluation) strategyDuringConflict() coordinationv1.CoordinatedLeaseStrategy {
+	if e.Lease != nil && e.Settings.Strategies.Get(strategyOf(e.Lease)) != nil {
+		return strategyOf(e.Lease)
+	}
+	voters := slices.DeleteFunc(slices.Clone(e.ranking.verdicts), func(v Verdict) bool { return v.Inadmissible != "" || !e.asksForOurs(v.Candidate) })
+	return slices.MinFunc(voters, func(a, b Verdict) int { return cmp.Or(a.Created.Compare(b.Created), byNameThenKind(&a, &b)) }).Strategy
+}
+
+// pingDissenters is the maintenanceRule of a lease that keeps its strategy during a conflict.
+func (e *evaluation) pingDissenters() Decision {
+	if e.ranking.conflict == "" {
+		return waiting(ReasonOptimal)
+	}
+	return e.pingVoters(settled(ReasonStrategyKept).because(e.ranking.conflict))
+}
+
+// ConflictWarning returns what to tell an operator about d.Conflict.
+func (d Decision) ConflictWarning() Decision {
+	return settled(ReasonStrategyConflict).because(d.Conflict + "; the lease keeps " + string(d.Strategy))
+}
+
 // pingVoters pings the candidates that disagree about the strategy, once they have been silent for a while: the dead have no vote, and
-// must not block a lease that the living agree on (rule 3). Until then d stands.
+// must not keep the living from their choice (rule 3). Until then d stands.
 func (e *evaluation) pingVoters(d Decision) Decision {
 	for c := range e.ranking.admitted {
 		if !c.Observed.Pinged.IsZero() {

@@ -80,6 +80,8 @@ type evaluation struct {
 	named string
 	// holder is named, until the status says whose claim it is. They differ if the Lease was overwritten.
 	holder string
+	// cordonExemption says why the holder stays on its cordoned node; "" if that is not so.
+	cordonExemption string
 	// request is what an operator asks for in the annotations of the Lease.
 	request protocol.Request
 
@@ -95,6 +97,7 @@ func newEvaluation(s *Snapshot) *evaluation {
 	e.members = e.electorate.candidates()
 	e.named = e.electorate.nameOf(e.lease.Holder)
 	e.holder = e.named
+	e.exemptHolderFromCordon()
 	e.request = e.readRequest()
 	return e
 }
@@ -105,8 +108,13 @@ func (e *evaluation) complete(d Decision) Decision {
 	if e.holder == v1alpha1.RevokedHolder {
 		d.Holder = cmp.Or(e.revokedHolder(), e.holder)
 	}
+	if e.cordonExemption != "" && d.Reason == ReasonOptimal {
+		d.Unfit = "is on a cordoned node"
+		d.Detail = e.cordonExemption
+	}
 	if e.ranking.strategy != nil {
 		d.Strategy = e.ranking.name
+		d.Conflict = e.ranking.conflict
 	}
 	// A deletion that keeps failing must not hold up what the lease is waiting for.
 	if d.Action == None || d.Action == Collect {

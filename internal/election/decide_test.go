@@ -337,7 +337,7 @@ func TestWrongClockMakesNobodyInadmissible(t *testing.T) {
 }
 
 // TestConsensusLikeInTree: the cases of the in-tree coordinator's own tests, and what else rule 3 says. Unlike it, ours
-// goes on where some ask for a strategy that is nobody's here, and others for one that is.
+// goes on as long as any candidate asks for a strategy that it has.
 func TestConsensusLikeInTree(t *testing.T) {
 	const ours, theirs, other = "OldestEmulationVersion", "foo.com/bar", "lease-coordinator.dev/Sticky"
 	tests := []struct {
@@ -347,16 +347,16 @@ func TestConsensusLikeInTree(t *testing.T) {
 		reason     Reason
 	}{
 		{"one", [][2]string{{"1.37.0", ours}}, ours, ""},
-		{"two that differ", [][2]string{{"1.37.0", ours}, {"1.37.0", other}}, "", ReasonStrategyConflict},
-		{"two that differ, without versions", [][2]string{{"", ours}, {"", other}}, "", ReasonStrategyConflict},
+		{"two that differ", [][2]string{{"1.37.0", ours}, {"1.37.0", other}}, ours, ""},
+		{"two that differ, without versions", [][2]string{{"", ours}, {"", other}}, ours, ReasonNoAdmissibleCandidate},
 		{"two that differ, of which one asks for what is not ours", [][2]string{{"1.37.0", ours}, {"1.37.0", theirs}}, ours, ""},
 		{"two that differ, of whom neither asks for what is ours", [][2]string{{"1.37.0", "example.com/x"}, {"1.37.0", theirs}}, "", ReasonStrategyConflict},
-		{"all three", [][2]string{{"1.37.0", ours}, {"1.37.0", theirs}, {"1.37.0", other}}, "", ReasonStrategyConflict},
+		{"all three", [][2]string{{"1.37.0", ours}, {"1.37.0", theirs}, {"1.37.0", other}}, ours, ""},
 		{"the higher version decides", [][2]string{{"1.32.0", ours}, {"1.31.0", theirs}}, ours, ""},
 		{"in any order", [][2]string{{"1.31.0", theirs}, {"1.32.0", ours}}, ours, ""},
 		{"not the lexical order", [][2]string{{"1.1.10", ours}, {"1.1.2", theirs}}, ours, ""},
 		{"two that agree", [][2]string{{"1.31.0", ours}, {"1.31.0", ours}}, ours, ""},
-		{"two of the highest that differ", [][2]string{{"1.31.0", ours}, {"1.32.0", ours}, {"1.32.0", other}}, "", ReasonStrategyConflict},
+		{"two of the highest that differ", [][2]string{{"1.31.0", ours}, {"1.32.0", ours}, {"1.32.0", other}}, ours, ""},
 		{"a version that is none counts as the lowest", [][2]string{{"", theirs}, {"1.32.0", ours}}, ours, ""},
 		{"not ours", [][2]string{{"1.32.0", theirs}, {"1.31.0", ours}}, theirs, ReasonForeignStrategy},
 	}

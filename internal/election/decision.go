@@ -80,6 +80,10 @@ type Decision struct {
 	Dead []*strategy.Candidate
 	// Strategy is the one that the election uses.
 	Strategy coordinationv1.CoordinatedLeaseStrategy
+	// Conflict says, for people, how the candidates disagree although Strategy applies; "" if they agree.
+	Conflict string
+	// KeptByRequest is set if a better candidate is held off because an operator has chosen the leader.
+	KeptByRequest bool
 	// TakeUp is how long the appointee has to take up.
 	TakeUp time.Duration
 	// SkewPrevented is set for an appointment if a candidate with a newer emulation version might have led instead.

@@ -70,7 +70,7 @@ func TestWhoChoosesTheStrategy(t *testing.T) {
 		{"a flag for another lease", "other=" + newest, "", "", "", false, oldest, strategy.SourceCandidates, ReasonOptimal},
 		{"an annotation that names nothing of ours", "", "", "example.com/Nearest", "", false, oldest, strategy.SourceCandidates, ReasonOptimal},
 		{"an override settles a conflict", "*=" + sticky, "", "", newest, false, sticky, strategy.SourceFlag, ReasonOptimal},
-		{"without one, a conflict blocks", "", "", "", newest, false, "", "", ReasonStrategyConflict},
+		{"without one, a conflict changes nothing", "", "", "", newest, false, oldest, strategy.SourceCandidates, ReasonStrategyKept},
 		{"an override of a foreign strategy", "*=" + sticky, "", "", "", false, sticky, strategy.SourceFlag, ReasonOptimal},
 		{"the in-tree coordinator knows of no override", "*=" + newest, "", "", "", true, newest, strategy.SourceFlag, ReasonInTree},
 		{"beside it, a conflict is ours to settle", "*=" + oldest, "", "", newest, true, oldest, strategy.SourceFlag, ReasonOptimal},

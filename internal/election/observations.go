@@ -195,6 +195,16 @@ func (o *Observations) interruptedSince(seen time.Time) bool {
 	return !o.Interrupted.IsZero() && o.Interrupted.Add(usualWatchLag).After(seen)
 }
 
+// delayOf returns how long after its timestamp a write was seen, if the coordinator had only just started, or had been interrupted. It
+// returns 0 for a write that was seen in time: the difference is then that of two clocks.
+func (o *Observations) delayOf(written protocol.Stamp, seen time.Time) time.Duration {
+	mayBeLate := seen.Before(o.Since.Add(usualWatchLag)) || o.interruptedSince(seen)
+	if delay := seen.Sub(written.Time()); written != 0 && mayBeLate && delay > usualWatchLag {
+		return delay
+	}
+	return 0
+}
+
 func latest(a, b time.Time) time.Time {
 	if a.After(b) {
 		return a

@@ -47,6 +47,8 @@ type ranking struct {
 	name     coordinationv1.CoordinatedLeaseStrategy
 	source   strategy.Source
 	election strategy.Election
+	// conflict says how the candidates disagree about the strategy, if the lease has one nevertheless.
+	conflict string
 	// admissible candidates, best first, then the others by name.
 	verdicts   []Verdict
 	admissible int

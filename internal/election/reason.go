@@ -28,6 +28,7 @@ const (
 	ReasonExcluded              Reason = "Excluded"
 	ReasonNoCandidates          Reason = "NoCandidates"
 	ReasonNoAdmissibleCandidate Reason = "NoAdmissibleCandidate"
+	ReasonStrategyKept          Reason = "StrategyKept"
 	ReasonStrategyConflict      Reason = "StrategyConflict"
 	ReasonForeignStrategy       Reason = "ForeignStrategy"
 	ReasonPaused                Reason = "Paused"
@@ -43,6 +44,7 @@ const (
 	ReasonHoldOff            Reason = "HoldOff"
 	ReasonAwaitingRenewals   Reason = "AwaitingRenewals"
 	ReasonAwaitingCordons    Reason = "AwaitingCordons"
+	ReasonAwaitingReadiness  Reason = "AwaitingReadiness"
 	ReasonProbation          Reason = "Probation"
 	ReasonEndOfTerm          Reason = "EndOfTerm"
 	ReasonPreferredGone      Reason = "PreferredGone"
@@ -107,6 +109,11 @@ var reasons = []reason{
 		phrase: func(d Decision) string {
 			return "the candidates of the highest binary version ask for different strategies (" + d.Detail + ")"
 		}},
+	{Reason: ReasonStrategyKept, rule: 3,
+		meaning: "the candidates ask for different strategies, so the lease keeps the one that it has. The coordinator checks that they are all alive",
+		phrase: func(d Decision) string {
+			return "the lease keeps its strategy while the candidates ask for different ones (" + d.Detail + ")"
+		}},
 	// Unless all ask for it, somebody may have mistyped a name.
 	{Reason: ReasonForeignStrategy, rule: 24, blocks: withDetail,
 		meaning: "the candidates ask for a strategy that this coordinator does not know",
@@ -159,6 +166,9 @@ var reasons = []reason{
 		phrase:  Decision.whyKept},
 	{Reason: ReasonAwaitingCordons, rule: 27,
 		meaning: "the leader's node was cordoned. Before it picks a successor, the coordinator waits briefly in case more nodes are cordoned",
+		phrase:  Decision.whyKept},
+	{Reason: ReasonAwaitingReadiness, rule: 23,
+		meaning: "a better candidate's Pod is not ready, so the leader stays for now",
 		phrase:  Decision.whyKept},
 	{Reason: ReasonProbation, rule: 23,
 		meaning: "a better candidate failed recently, and must stay alive for a while before it may take over. The coordinator pings it during that time",

@@ -104,7 +104,7 @@ type maintenanceRule func(*evaluation) Decision
 
 var (
 	collectionRules  = []maintenanceRule{(*evaluation).collectSucceeded, (*evaluation).collect}
-	maintenanceRules = append([]maintenanceRule{(*evaluation).pingSilent, (*evaluation).pingSuccessor, (*evaluation).pingOnProbation}, collectionRules...)
+	maintenanceRules = append([]maintenanceRule{(*evaluation).pingSilent, (*evaluation).pingSuccessor, (*evaluation).pingOnProbation, (*evaluation).pingDissenters}, collectionRules...)
 )
 
 // maintain returns d if it has an action. Otherwise it returns the decision of the first rule that has an action, if there is one.

@@ -242,11 +242,14 @@ func (e *evaluation) requestText() string {
 }
 
 // holdUntil returns until when v stays although c has more merit, because an operator has asked for that. It never keeps a
-// leader that is newer than the version rule allows.
+// leader that is newer than the version rule allows, nor one against what an operator has asked for since.
 func (e *evaluation) holdUntil(c, v *Verdict) time.Time {
 	r := &e.request
 	tooNew := emulatesOlder(c, v) && !r.AllowSkew
-	if r.To != "" || v.Name != e.holder || tooNew {
+	drainedSinceThen := v.Drain >= strategy.Drained && e.Observed.drainedSince.After(e.Observed.HolderSince)
+	priorityWasSeenToChange := c.Observed.PrioritySince.After(c.Observed.Seen)
+	preferredSinceThen := c.Priority > v.Priority && priorityWasSeenToChange && c.Observed.PrioritySince.After(e.Observed.HolderSince)
+	if r.To != "" || v.Name != e.holder || tooNew || drainedSinceThen || preferredSinceThen {
 		return time.Time{}
 	}
 	return r.HoldUntil

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // rivals are the candidates that have more merit than a holder or an appointee.
@@ -60,10 +61,9 @@ func (e *evaluation) findRivals(v *Verdict, lastResort bool) rivals {
 			}
 			state = StateRegistered
 		}
-		if until, why := e.holdOffFrom(c, v, lastResort); e.Now.Before(until) {
+		if d, mustWait := e.reasonToWait(c, v, lastResort); mustWait {
 			if r.passedOver == nil && !mayBeGone {
-				r.passedOver = &Decision{Action: None, Reason: ReasonHoldOff, Candidate: c.Name, RevisitAt: until,
-					Detail: heldOff(c, why, until)}
+				r.passedOver = &d
 			}
 			continue
 		}
@@ -110,10 +110,10 @@ func (r rivals) first() string {
 	return ""
 }
 
-// allHeldOff reports whether there are rivals, and each has to wait; see holdOffFrom.
+// allHeldOff reports whether there are rivals, and each has to wait; see reasonToWait.
 func (r rivals) allHeldOff() bool {
 	mayTakeOver := r.best != nil || len(r.unanswered) > 0
-	return !mayTakeOver && r.passedOver != nil && r.passedOver.Reason == ReasonHoldOff
+	return !mayTakeOver && r.passedOver != nil && !r.awaited()
 }
 
 // awaited reports whether one of them was pinged and may still answer.
@@ -127,6 +127,37 @@ func outranks(c, v *Verdict) bool {
 		return false
 	}
 	return v.Inadmissible != "" || merit(c, v) < 0
+}
+
+// reasonToWait returns why c must not take the lease from v yet, if that is so.
+func (e *evaluation) reasonToWait(c, v *Verdict, lastResort bool) (d Decision, mustWait bool) {
+	if until, why := e.holdOffFrom(c, v, lastResort); e.Now.Before(until) {
+		return Decision{
+			Action: None, Reason: ReasonHoldOff, Candidate: c.Name, RevisitAt: until, Detail: heldOff(c, why, until),
+			KeptByRequest: until.Equal(e.holdUntil(c, v)),
+		}, true
+	}
+	return e.awaitReadiness(c, v, lastResort)
+}
+
+// readinessPatience is how long a Pod of another version is given to become ready without leading. If a program is ready only while it
+// leads, its rollout would otherwise never end. It is half of a Deployment's default progress deadline.
+const readinessPatience = rolloutDeadline / 2
+
+// awaitReadiness keeps a working leader from yielding to a candidate whose Pod is not ready, unless an operator asks for that. The leader
+// may take a server along when it yields, which that Pod cannot replace yet.
+func (e *evaluation) awaitReadiness(c, v *Verdict, lastResort bool) (d Decision, mustWait bool) {
+	operatorAsks := c.Requested || lastResort && v.Drain >= strategy.Drained
+	if c.UnreadySince.IsZero() || operatorAsks || v.Inadmissible != "" || e.status.Phase == protocol.PhaseAppointed {
+		return d, false
+	}
+	d = waiting(ReasonAwaitingReadiness).because("the Pod of " + c.Name + " is not ready")
+	d.Candidate = c.Name
+	if versionOf(c.Candidate.Candidate) == versionOf(v.Candidate.Candidate) {
+		return d, true
+	}
+	d.RevisitAt = c.UnreadySince.Add(readinessPatience)
+	return d, e.Now.Before(d.RevisitAt)
 }
 
 // holdOffFrom returns until when c must not take the lease from v, and why. A healthy leader is protected better than

@@ -71,6 +71,9 @@ type Candidate struct {
 	Observed CandidateObservations
 	// Cordoned is since when its node is; zero if it is not.
 	Cordoned time.Time
+	// UnreadySince is since when the Pod of a registered candidate has not been ready, by its node's clock. It is zero if the Pod is
+	// ready, or is not watched.
+	UnreadySince time.Time
 }
 
 // Defaults of Settings.

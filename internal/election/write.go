@@ -98,7 +98,9 @@ func (e *evaluation) leaderChange(d Decision) protocol.Change {
 	c := protocol.Change{From: cmp.Or(d.Holder, observed.ReleasedBy()), Why: string(d.Reason)}
 	c.When.Time = e.Now
 	c.Leaderless.Duration = e.VacantFor
+	lastWriteSeen := e.Now.Add(-e.VacantFor)
 	if observed.Claim.Holder != "" {
+		lastWriteSeen = observed.Claim.Seen
 		// The lease was not released, so the time at which the holder stopped working can only be estimated.
 		c.Leaderless.Duration = e.Now.Sub(observed.Claim.Seen)
 		c.Estimated = true
@@ -107,10 +109,12 @@ func (e *evaluation) leaderChange(d Decision) protocol.Change {
 			c.Leaderless.Duration -= min(protocol.TypicalWorkAfterRenewal(cmp.Or(observed.HolderDuration, observed.Claim.Duration), observed.Pace), observed.Claim.End().Sub(observed.Claim.Seen))
 		}
 	}
+	c.Correct(observed.delayOf(e.lease.Renewed, lastWriteSeen), 0)
 	if last, ok := protocol.LastChange(e.Lease); ok && observed.Appointment != nil {
 		// The last appointee never led, so the vacancy continues from the previous change.
 		c.From = last.From
 		c.Estimated = last.Estimated
+		c.Unseen = last.Unseen
 		c.Leaderless.Duration = last.Leaderless.Duration + e.Now.Sub(last.When.Time)
 		if e.repeatsAppointment(d) {
 			c.Why = last.Why

@@ -91,3 +91,23 @@ func TestNoElection(t *testing.T) {
 		}
 	}
 }
+
+func TestLeaseMayBelongToItsHoldersWorkload(t *testing.T) {
+	for _, test := range []struct {
+		controller, owner metav1.OwnerReference
+		accepted          bool
+	}{
+		{metav1.OwnerReference{Kind: "ReplicaSet", Name: "web-5d7f"}, metav1.OwnerReference{APIVersion: "apps/v1", Kind: "Deployment", Name: "web"}, true},
+		{metav1.OwnerReference{Kind: "ReplicaSet", Name: "web-5d7f"}, metav1.OwnerReference{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: "web-6c9f"}, true},
+		{metav1.OwnerReference{Kind: "StatefulSet", Name: "web"}, metav1.OwnerReference{APIVersion: "apps/v1", Kind: "StatefulSet", Name: "web"}, true},
+		{metav1.OwnerReference{Kind: "ReplicaSet", Name: "web-db-5d7f"}, metav1.OwnerReference{APIVersion: "apps/v1", Kind: "Deployment", Name: "web"}, false},
+		{metav1.OwnerReference{Kind: "Cluster", Name: "db"}, metav1.OwnerReference{APIVersion: "postgresql.cnpg.io/v1", Kind: "Cluster", Name: "db"}, false},
+	} {
+		test.controller.Controller = new(true)
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-5d7f-x7k2p", OwnerReferences: []metav1.OwnerReference{test.controller}}}
+		hint := NonElectionHint(&metav1.ObjectMeta{Name: "election", OwnerReferences: []metav1.OwnerReference{test.owner}}, pod)
+		if (hint == "") != test.accepted {
+			t.Errorf("%s %s, for a Pod of %s: %q", test.owner.Kind, test.owner.Name, test.controller.Name, hint)
+		}
+	}
+}

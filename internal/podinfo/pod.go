@@ -15,9 +15,11 @@
 package podinfo
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -52,6 +54,20 @@ func IsSetByNodeController(c corev1.PodCondition) bool {
 // ContainersUnready reports whether the condition is ContainersReady=False, which the kubelet sets when a container is not ready.
 func ContainersUnready(c corev1.PodCondition) bool {
 	return c.Type == corev1.ContainersReady && c.Status == corev1.ConditionFalse
+}
+
+// UnreadySince returns since when one of the Pod's containers has not been ready; zero if all are ready. A Pod that the kubelet has not
+// reported yet counts from its creation.
+func UnreadySince(pod *corev1.Pod) time.Time {
+	statuses := pod.Status.ContainerStatuses
+	if len(statuses) > 0 && !slices.ContainsFunc(statuses, func(s corev1.ContainerStatus) bool { return !s.Ready }) {
+		return time.Time{}
+	}
+	var transition time.Time
+	if i := slices.IndexFunc(pod.Status.Conditions, ContainersUnready); i >= 0 {
+		transition = pod.Status.Conditions[i].LastTransitionTime.Time
+	}
+	return cmp.Or(transition, pod.CreationTimestamp.Time, time.Unix(0, 0))
 }
 
 // IsStatic reports whether the Pod is the mirror Pod of a static Pod.

@@ -78,3 +78,15 @@ func ParseSelector(text string) (labels.Selector, error) {
 	}
 	return selector, nil
 }
+
+// HolderLeads reports whether the Lease's holder has started to lead. An appointee leads from its first renewal. The elector of an adopted
+// lease leads as soon as it has acquired the Lease, and may not renew for half a minute.
+func HolderLeads(lease *coordinationv1.Lease) bool {
+	state := Read(lease)
+	if state.Renewal() || !Steered(lease) {
+		return state.Renewal()
+	}
+	// A coordinator that names a Pod as the holder states the reservation's window as the duration.
+	isNamedByCoordinator := state.Duration == ReservationOf(lease).Window
+	return state.Appointment() && HeldBy(lease) != "" && !isNamedByCoordinator
+}

@@ -46,6 +46,17 @@ type Change struct {
 	Leaderless metav1.Duration `json:"leaderless,omitzero"`
 	// Estimated is set if the former holder neither released the lease nor handed it over.
 	Estimated bool `json:"estimated,omitempty"`
+	// Unseen is set if the coordinator was not watching when the gap began or ended. Leaderless then rests on other machines' clocks.
+	Unseen bool `json:"unseen,omitempty"`
+}
+
+// Correct adjusts Leaderless by how late the coordinator has seen the start and the end of the gap.
+func (c *Change) Correct(startDelay, endDelay time.Duration) {
+	if startDelay != 0 || endDelay != 0 {
+		c.Leaderless.Duration += startDelay - endDelay
+		c.Estimated = true
+		c.Unseen = true
+	}
 }
 
 // Reasons of a Change that are not among the coordinator's.

@@ -41,21 +41,22 @@ func TestClientOf(t *testing.T) {
 		vacant  bool
 		want    Client
 	}{
-		"client-go":                     {stamps: micros, managed: entries{update("helm", `{"f:metadata":{}}`), update("manager", both)}, want: RetryingClient},
-		"one whole millisecond":         {stamps: [2]Stamp{1000, 2_000_002}, managed: entries{update("manager", both)}, want: RetryingClient},
-		"saved without managedFields":   {stamps: micros, want: RetryingClient},
-		"whole seconds":                 {stamps: seconds, want: RetryingClient},
-		"Java":                          {stamps: millis, managed: entries{update("Kubernetes Java Client", both)}, want: JavaClient},
-		"Java without a name":           {stamps: millis, managed: entries{update("unknown", both)}, want: JavaClient},
-		"before the first renewal":      {stamps: [2]Stamp{1000, 1000}, managed: entries{update("manager", both)}},
-		"vacant":                        {stamps: millis, vacant: true},
-		"Node.js":                       {stamps: millis, managed: entries{update("node-fetch", both)}, want: OtherClient},
-		"fabric8 on Java 8":             {stamps: millis, managed: entries{update("fabric8-kubernetes-client", both)}, want: OtherClient},
-		"kube-rs before a renewal":      {stamps: [2]Stamp{1001, 1001}, managed: entries{update("unknown", both)}, want: OtherClient},
-		"kube-leader-election":          {stamps: micros, managed: entries{update("web-1", both)}, want: OtherClient},
-		"kubert":                        {stamps: micros, managed: entries{apply, update("kubert", renew)}, want: OtherClient},
-		"in a term that was reserved":   {stamps: micros, managed: entries{update("lease-coordinator", acquire), update("kubert", renew)}, want: OtherClient},
-		"an entry that lists no fields": {stamps: micros, managed: entries{{Manager: "unknown"}}, want: RetryingClient},
+		"client-go":                      {stamps: micros, managed: entries{update("helm", `{"f:metadata":{}}`), update("manager", both)}, want: RetryingClient},
+		"one whole millisecond":          {stamps: [2]Stamp{1000, 2_000_002}, managed: entries{update("manager", both)}, want: RetryingClient},
+		"saved without managedFields":    {stamps: micros, want: RetryingClient},
+		"whole seconds":                  {stamps: seconds, want: RetryingClient},
+		"Java":                           {stamps: millis, managed: entries{update("Kubernetes Java Client", both)}, want: JavaClient},
+		"Java without a name":            {stamps: millis, managed: entries{update("unknown", both)}, want: JavaClient},
+		"before the first renewal":       {stamps: [2]Stamp{1000, 1000}, managed: entries{update("manager", both)}},
+		"vacant":                         {stamps: millis, vacant: true},
+		"Node.js":                        {stamps: millis, managed: entries{update("node-fetch", both)}, want: OtherClient},
+		"the official JavaScript client": {stamps: millis, managed: entries{update("kubernetes-client-javascript", both)}, want: OtherClient},
+		"fabric8 on Java 8":              {stamps: millis, managed: entries{update("fabric8-kubernetes-client", both)}, want: OtherClient},
+		"kube-rs before a renewal":       {stamps: [2]Stamp{1001, 1001}, managed: entries{update("unknown", both)}, want: OtherClient},
+		"kube-leader-election":           {stamps: micros, managed: entries{update("web-1", both)}, want: OtherClient},
+		"kubert":                         {stamps: micros, managed: entries{apply, update("kubert", renew)}, want: OtherClient},
+		"in a term that was reserved":    {stamps: micros, managed: entries{update("lease-coordinator", acquire), update("kubert", renew)}, want: OtherClient},
+		"an entry that lists no fields":  {stamps: micros, managed: entries{{Manager: "unknown"}}, want: RetryingClient},
 	} {
 		l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{ManagedFields: test.managed}}
 		written := Lease{Holder: "web-1", Acquired: second + test.stamps[0], Renewed: second + test.stamps[1]}

@@ -15,6 +15,7 @@
 package strategy
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -87,6 +88,10 @@ type Candidate struct {
 	PriorityUntil time.Time
 	// ObeysAnnotations is set for a candidate that, as a holder, reads the annotations on its Lease.
 	ObeysAnnotations bool
+	// ExitsToYield is set for a candidate whose process must exit when its term ends (ExitsToYieldAnnotation).
+	ExitsToYield bool
+	// ownerPod is the name of the Pod that owns the LeaseCandidate; "" if there is none.
+	ownerPod string
 	// Warnings describe, for people, annotations whose name or value is invalid, and how they are treated.
 	Warnings []Warning
 }
@@ -130,6 +135,11 @@ func NewCandidate(meta metav1.Object, spec Spec) *Candidate {
 	if spec.PingTime != nil {
 		c.PingTime = spec.PingTime.Time
 	}
+	for _, owner := range meta.GetOwnerReferences() {
+		if owner.Kind == "Pod" {
+			c.ownerPod = owner.Name
+		}
+	}
 	if c.Node == "" {
 		c.Node = HostOf(c.Name)
 	}
@@ -148,6 +158,7 @@ func (c *Candidate) Annotated(annotations map[string]string) *Candidate {
 func (c *Candidate) parseAnnotations() {
 	c.Warnings, c.Ineligible, c.IneligibleUntil, c.Priority, c.PriorityUntil = nil, "", time.Time{}, 0, time.Time{}
 	c.ObeysAnnotations = c.Pod == nil && c.Annotations[v1alpha1.SignalAnnotation] == v1alpha1.SignalByAnnotations
+	c.ExitsToYield = c.Pod == nil && c.Annotations[v1alpha1.ExitsToYieldAnnotation] == "true"
 	if why, set := c.Annotations[v1alpha1.IneligibleAnnotation]; set {
 		switch strings.ToLower(why) {
 		case "":
@@ -236,6 +247,9 @@ func (c *Candidate) Host() string {
 	}
 	return c.Node
 }
+
+// PodName returns the name of the Pod in which a registered candidate runs, if it runs in one.
+func (c *Candidate) PodName() string { return cmp.Or(c.ownerPod, HostOf(c.Name), c.Name) }
 
 // IsOn reports whether the candidate runs on the node of that name, in either spelling.
 func (c *Candidate) IsOn(node string) bool { return node != "" && (node == c.Node || node == c.Host()) }

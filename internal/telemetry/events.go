@@ -66,7 +66,7 @@ const (
 	EventTermLost = "TermLost"
 	// EventRenewalsMissed: a leader has missed renewals, and has then renewed again. The event says for how long, and why.
 	EventRenewalsMissed = "RenewalsMissed"
-	// EventNotCoordinated: the coordinator is not coordinating the lease, and an operator may need to act. The event says why.
+	// EventNotCoordinated: the coordinator is not coordinating the lease, or not as its candidates ask, and an operator may need to act. The event says why.
 	EventNotCoordinated = "NotCoordinated"
 )
 

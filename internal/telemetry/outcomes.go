@@ -67,6 +67,9 @@ func (s *Sink) Record(logger logr.Logger, r ledger.Report, object func(*strategy
 		s.rested(logger, o.Attempt, object)
 	case ledger.HeldOff:
 		s.Events.heldOff(about(o.Attempt), o.Decision)
+	case ledger.Conflicted:
+		logger.Info("Candidates disagree about the strategy", "conflict", o.Conflict, "strategy", o.Strategy)
+		s.Events.blocked(about(o.Attempt), o.ConflictWarning())
 	case ledger.Lost:
 		logger.V(1).Info("Term ended or renewals missed", "holder", o.Holder, "reason", o.Reason, "cause", o.Message)
 		s.Events.lost(about(o.Attempt), o.Loss)

@@ -46,6 +46,19 @@ type entry struct {
 	owner atomic.Pointer[metav1.OwnerReference]
 	// instance tells the object of this process from that of another with the same name.
 	instance string
+	// exitsToYield is set if the process must exit when its term ends.
+	exitsToYield bool
+}
+
+// annotations returns those that describe the process. An empty value stands for an annotation that must be absent.
+func (e *entry) annotations() map[string]string {
+	annotations := map[string]string{
+		v1alpha1.SignalAnnotation: v1alpha1.SignalByAnnotations, v1alpha1.InstanceAnnotation: e.instance, v1alpha1.ExitsToYieldAnnotation: "",
+	}
+	if e.exitsToYield {
+		annotations[v1alpha1.ExitsToYieldAnnotation] = "true"
+	}
+	return annotations
 }
 
 // podOf returns the Pod of this process, if the environment names it.
@@ -141,7 +154,9 @@ func (e *entry) object(kind schema.GroupVersionResource, renewed protocol.Stamp)
 	obj.SetKind("LeaseCandidate")
 	obj.SetName(e.name())
 	obj.SetLabels(e.labels)
-	obj.SetAnnotations(map[string]string{v1alpha1.SignalAnnotation: v1alpha1.SignalByAnnotations, v1alpha1.InstanceAnnotation: e.instance})
+	annotations := e.annotations()
+	maps.DeleteFunc(annotations, func(_, value string) bool { return value == "" })
+	obj.SetAnnotations(annotations)
 	if owner := e.owner.Load(); owner != nil {
 		obj.SetOwnerReferences([]metav1.OwnerReference{*owner})
 	}
@@ -151,7 +166,14 @@ func (e *entry) object(kind schema.GroupVersionResource, renewed protocol.Stamp)
 // updatePatch corrects the object as it was seen, and touches nothing else. It applies to that version only: it may remove
 // a mark that was seen there, and a merge patch can only replace the whole list of owners.
 func (e *entry) updatePatch(seen *unstructured.Unstructured, renewed protocol.Stamp) map[string]any {
-	notes := map[string]any{v1alpha1.SignalAnnotation: v1alpha1.SignalByAnnotations, v1alpha1.InstanceAnnotation: e.instance}
+	notes := map[string]*string{}
+	for name, value := range e.annotations() {
+		if value != "" {
+			notes[name] = &value
+		} else if _, isSet := seen.GetAnnotations()[name]; isSet {
+			notes[name] = nil
+		}
+	}
 	if seen.GetAnnotations()[v1alpha1.IneligibleAnnotation] == protocol.Resigning {
 		notes[v1alpha1.IneligibleAnnotation] = nil
 	}

@@ -38,7 +38,10 @@ import (
 //   - The candidate has every permission that it may need. Run checks the permissions when it starts, and again while any is missing.
 //     The permission to create Leases counts only while the Lease does not exist.
 //   - The API server has accepted the LeaseCandidate, in a dry run if the candidate is withdrawn. A candidate that may take the lease
-//     without a coordinator needs no LeaseCandidate if the cluster serves none, or if its Role allows no write of LeaseCandidates.
+//     without a coordinator needs no LeaseCandidate if the cluster serves none, or if its Role allows no write of the kind in use.
+//
+// An internal error or a timeout fails neither of the last two conditions: the cause may be a webhook that answers only once this Pod is
+// ready.
 //
 // From then on, CanLead ignores failures that can affect all replicas at once, such as an API server that is unavailable or refuses
 // requests. A failure of Healthy is an error only while another candidate leads. CanLead never fails because the coordinator is absent,
@@ -61,11 +64,14 @@ func (c *Candidate) CanLead() error {
 // judgeFitness updates the result of CanLead, and starts the access review or dry run that the result is waiting for.
 func (l *loop) judgeFitness(now time.Duration) {
 	l.fitness.CandidateGroup = l.registration.offered
+	if mayBeWebhookFailure(l.failure(writingCandidate, tryingCandidate)) {
+		l.fitness.WriteFailed = true
+	}
 	obstacle := l.fitness.Evaluate(&l.machine, now)
-	switch obstacle {
-	case candidacy.PermissionsUnreviewed, candidacy.PermissionsMissing:
+	if obstacle == candidacy.PermissionsUnreviewed || obstacle == candidacy.PermissionsMissing || l.fitness.AwaitsReview() {
 		l.reviewPermissions()
-	case candidacy.DryRunPending:
+	}
+	if obstacle == candidacy.DryRunPending {
 		l.dryRunRegistration()
 	}
 	cause := l.obstacleError(obstacle)
@@ -76,6 +82,11 @@ func (l *loop) judgeFitness(now time.Duration) {
 		l.report("checking the permissions", nil)
 	}
 	l.c.obstacle.Store(&cause)
+}
+
+// mayBeWebhookFailure reports whether a request ended as it does when an admission webhook cannot be reached, or hangs. err may be nil.
+func mayBeWebhookFailure(err error) bool {
+	return apierrors.IsInternalError(err) || apierrors.IsTimeout(err) || errors.Is(err, context.DeadlineExceeded)
 }
 
 // inquiry is the state of an access review or dry run. The request is repeated with backoff while its result keeps the candidate from

@@ -120,6 +120,9 @@ func TestCanLeadAtTheStart(t *testing.T) {
 		{name: "no kind is served, and it may not fall back", server: noKind, config: neverFallsBack, want: "serves no LeaseCandidate"},
 		{name: "its registration is rejected", server: failing("POST leasecandidates", fault{Status: 422}), want: "not registered yet: writing"},
 		{name: "its registration would be rejected", server: failing("POST leasecandidates", fault{Status: 403}), withdrawn: true, want: "in a dry run"},
+		{name: "its own webhook fails its registration", server: failing("POST leasecandidates", fault{Status: 500})},
+		{name: "its own webhook fails its reviews", server: failing("POST "+fakeapi.Reviews, fault{Status: 500})},
+		{name: "its Role allows only the kind that it does not use", server: denying("create "+candidateResource, "patch "+candidateResource, "delete "+candidateResource)},
 		{name: "reviews are forbidden", server: failing("POST "+fakeapi.Reviews, fault{Status: 403})},
 		{name: "reviews are throttled", server: failing("POST "+fakeapi.Reviews, fault{Status: 429}), want: "permissions have not been checked"},
 	} {

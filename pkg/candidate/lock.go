@@ -147,6 +147,7 @@ func NewResourceLock(config Config) (*ResourceLock, error) {
 	}
 	// A manager stops by itself, and DrainLimit must count from then.
 	l.candidate, candidate.successorWait = candidate, 0
+	candidate.entry.exitsToYield = true
 	return l, nil
 }
 

@@ -81,6 +81,10 @@ func NewManagerRunner(config Config, newManager func(ctx context.Context) (Manag
 // Start does what RunManager does. It may be called only once, and implements manager.Runnable of controller-runtime.
 func (r *ManagerRunner) Start(ctx context.Context) error { return r.work.run(ctx, r.candidate) }
 
+// NeedLeaderElection implements manager.LeaderElectionRunnable of controller-runtime. It returns false: every replica is a candidate, also
+// if the surrounding manager has an election of its own.
+func (r *ManagerRunner) NeedLeaderElection() bool { return false }
+
 // CanLead is Candidate.CanLead.
 func (r *ManagerRunner) CanLead() error { return r.candidate.CanLead() }
 

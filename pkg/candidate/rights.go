@@ -33,9 +33,14 @@ import (
 func (l *loop) reviewPermissions() {
 	l.runInquiry(&l.reviews, func() (recordResult func()) {
 		denied, err := l.c.deniedPermissions(l.base)
-		review := candidacy.Reviewed
-		// A 401 means that the credentials were rejected, not that the API server refuses access reviews.
-		if apierrors.IsNotFound(err) || refused(err) && !apierrors.IsUnauthorized(err) {
+		var review candidacy.ReviewState
+		switch {
+		case err == nil:
+			review = candidacy.Reviewed
+		case mayBeWebhookFailure(err):
+			review = candidacy.ReviewFailed
+		case apierrors.IsNotFound(err), refused(err) && !apierrors.IsUnauthorized(err):
+			// A 401 means that the credentials were rejected, not that the API server refuses access reviews.
 			l.log.V(1).Info("The API server does not review permissions", "reason", err.Error())
 			review = candidacy.Unreviewable
 			err = nil
@@ -43,7 +48,8 @@ func (l *loop) reviewPermissions() {
 		l.report(reviewingRights, err)
 		return func() {
 			// Keep an earlier result if the review is refused now: an API server that has answered before refuses only while it starts.
-			if err == nil && (review == candidacy.Reviewed || l.fitness.ReviewState == candidacy.Unreviewed) {
+			hasResult := l.fitness.ReviewState == candidacy.Reviewed || l.fitness.ReviewState == candidacy.Unreviewable
+			if review == candidacy.Reviewed || review != candidacy.Unreviewed && !hasResult {
 				l.fitness.ReviewState = review
 				l.fitness.Denied = denied
 			}

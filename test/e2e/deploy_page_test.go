@@ -81,7 +81,15 @@ func TestDeployPage(t *testing.T) {
 	_, err = a.node.StartControllerManager(a.ctx, framework.ComponentOptions{Plain: true, Args: []string{"--use-service-account-credentials"}})
 	a.must(err)
 	user.waits = patience
-	user.types(uninstalling, "helm ", h.program+" ")
+	// A coordinator adopts a lease of its configuration file again after unadopt, and operators leave marks on Pods.
+	user.runs("kubectl -n " + a.ns + " label lease l " + v1alpha1.SteeredLabel + "=true")
+	user.runs("kubectl -n " + a.ns + " annotate pods --all " + v1alpha1.PriorityAnnotation + "=10 " + v1alpha1.IneligibleAnnotation + "=drill")
+	block, err := user.page.After(uninstalling)
+	a.must(err)
+	block, err = block.With("helm ", h.program+" ")
+	a.must(err)
+	user.folder = t.TempDir()
+	user.runs("sh -eu " + user.has("uninstall.sh", block.Text))
 
 	kept := slices.Sorted(maps.Keys(a.get().Annotations))
 	if want := []string{foreign, v1alpha1.FencingTokenAnnotation, v1alpha1.OnceAnnotation}; !slices.Equal(kept, want) {

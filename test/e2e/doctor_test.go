@@ -232,7 +232,7 @@ func TestDoctor(t *testing.T) {
 		a.unmanned("c4", "foreign", "example.com/Other", map[string]string{v1alpha1.PriorityAnnotation: "high"}),
 	)
 	d = p.eventually("strategies", "strategy-conflict")
-	d.has("strategies", "strategy-conflict", checks.Error, a.ns+"/conflict", "c1: OldestEmulationVersion; c2: lease-coordinator.dev/Sticky")
+	d.has("strategies", "strategy-conflict", checks.Warning, a.ns+"/conflict", "c1: OldestEmulationVersion; c2: lease-coordinator.dev/Sticky")
 	d.has("strategies", "strategy-foreign", checks.Warning, a.ns+"/foreign", "example.com/Other")
 	d.has("lease-names", "lease-name-invalid", checks.Error, a.ns+"/Not_A_Lease", "c3")
 	d.has("candidate-annotations", "candidate-annotation-invalid", checks.Warning, a.ns+"/c4", `"high"`)

@@ -166,10 +166,13 @@ func (p *kubebuilderProject) moveOver() {
 }
 
 // build compiles the project with this repository's dependencies, which are in Go's cache.
-func (p *kubebuilderProject) build(name string) string {
+func (p *kubebuilderProject) build(name string) string { return p.buildIn(p.root, name) }
+
+// buildIn compiles the project with the library and the dependencies of the tree at root.
+func (p *kubebuilderProject) buildIn(root, name string) string {
 	binary, main := filepath.Join(p.folder, name), filepath.Join(p.folder, "cmd/main.go")
 	p.must(os.WriteFile(main, []byte(p.main), 0o644))
-	p.run(p.root, "go", "build", "-o", binary, main, filepath.Join(p.folder, "cmd/work.go"))
+	p.run(root, "go", "build", "-o", binary, main, filepath.Join(p.folder, "cmd/work.go"))
 	return binary
 }
 

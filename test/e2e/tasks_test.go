@@ -154,17 +154,14 @@ func TestTasks(t *testing.T) {
 	})
 	task("a priority", movePage, func(a *arena, r *reader) {
 		prerequisite.Program(r, "jq")
-		r.runs("kubectl annotate lease reports lease-coordinator.dev/handoff-hold-until-")
 		r.types("## Keep leadership on one candidate")
 		a.waitLeader("reports-1", patience)
 		r.follows("To see when it was set")
 		r.follows("The user's name is only in", "/var/log/kubernetes/audit.log", auditLog)
 	})
-	task("the wrong leader", troublePage, func(_ *arena, r *reader) {
-		r.follows("## The wrong replica leads")
-		r.runs("kubectl annotate leasecandidate reports-1 lease-coordinator.dev/priority-")
-	})
+	task("the wrong leader", troublePage, func(_ *arena, r *reader) { r.follows("## The wrong replica leads") })
 	task("a node", movePage, func(a *arena, r *reader) {
+		r.follows("### Remove the priority")
 		a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-1"}})
 		r.follows("First see what would move")
 		r.follows("Move the leaders, and then the Pods")

@@ -53,8 +53,6 @@ type twinRow struct {
 	trialCost twinCost
 	// missesHang is where the manual says that a release which hangs rolls out.
 	missesHang twinCost
-	// exitsAtCordon is where the manual says that a cordon makes the leader exit.
-	exitsAtCordon twinCost
 }
 
 // installation is a workload whose first container runs the team's program, and what is applied with it. It has one Service.
@@ -89,6 +87,8 @@ type twinPrograms struct {
 	images framework.Images
 	// certificate is that of every webhook, for webhookHost.
 	certificate []byte
+	// operator is the project that the first row runs.
+	operator *kubebuilderProject
 }
 
 const webhookHost = "webhook.example.com"
@@ -99,8 +99,6 @@ var oneLeaderServes = twinCost{page: "docs/tasks/route-traffic.md", sentence: "C
 
 // trialServesNothing lasts for the manifest's --startup-limit, and then until the leader has asked for relief.
 var trialServesNothing = twinCost{page: programPage, sentence: "No replica serves during the trial", perChange: 30*time.Second + 2*trial.PollPeriod}
-
-var managerExitsAtCordon = twinCost{page: "docs/tasks/library.md", sentence: "a priority, a cordon, or"}
 
 var sidecarMissesHang = twinCost{page: programPage, sentence: "So does one that hangs, unless its own container has a readiness probe"}
 
@@ -137,13 +135,13 @@ func twinRows(t *testing.T) ([]twinRow, twinPrograms) {
 	patientServer.deployment.Spec.MinReadySeconds = sidecar.deployment.Spec.MinReadySeconds
 
 	rows := []twinRow{
-		{name: "operator", ours: moved, plain: plainOperator, exitsAtCordon: managerExitsAtCordon},
+		{name: "operator", ours: moved, plain: plainOperator},
 		{name: "wrapped server", ours: m.wrappedServer(), plain: plainServer, cost: oneLeaderServes, trialCost: trialServesNothing},
 		{name: "sidecar", ours: sidecar, plain: patientServer, cost: oneLeaderServes, missesHang: sidecarMissesHang},
 		{name: "adopted Deployment", ours: adopted, plain: plainOperator, polls: true},
 		{name: "adopted StatefulSet", ours: adopted.asStatefulSet(), plain: plainOperator.asStatefulSet(), polls: true},
 	}
-	return rows, twinPrograms{framework.Images{Entrypoints: map[string]string{"lease-candidate": wrapper}, Files: files}, certificate}
+	return rows, twinPrograms{framework.Images{Entrypoints: map[string]string{"lease-candidate": wrapper}, Files: files}, certificate, project}
 }
 
 // twinManual makes installations from the manual's pages and samples.

@@ -32,7 +32,7 @@ import (
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
-// twinSite is a cluster with a coordinator, in which Kubernetes' own controllers and scheduler run workloads.
+// twinSite is a cluster in which Kubernetes' own controllers and scheduler run workloads.
 type twinSite struct {
 	cluster  *framework.Cluster
 	kubelets *framework.Kubelets
@@ -52,7 +52,6 @@ func newTwinSite(t *testing.T, programs twinPrograms) *twinSite {
 	ctx := t.Context()
 	s := &twinSite{cluster: clusterForPolicies(t)}
 	node := s.cluster.Nodes[0]
-	startCoordinators(t, ctx, node, 1, append(patientLock(s.cluster), "--watch-pods")...)
 	installPolicyFor(t, ctx, node, v1alpha1.SchemeGroupVersion.WithKind("LeaseCandidate"))
 	// Twins must not wait for each other in a rate limiter.
 	alone := []string{"--leader-elect=false", "--kube-api-qps=500", "--kube-api-burst=500"}

@@ -23,6 +23,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 )
 
@@ -88,6 +89,21 @@ func buildShipped(ctx context.Context, program, version string, env ...string) (
 // BuildReleased builds a main package, such as "cmd/coordinator", as it was in the last release, and returns its path.
 func BuildReleased(ctx context.Context, pkg string) (string, error) {
 	return BuildReleasedAt(ctx, "", pkg)
+}
+
+// ReleasedTree returns the folder with the sources of the last release.
+func ReleasedTree(ctx context.Context) (string, error) {
+	root, err := RepositoryRoot()
+	if err != nil {
+		return "", err
+	}
+	cmd := exec.CommandContext(ctx, "hack/released.sh")
+	cmd.Dir = root
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("unpacking the last release: %w", err)
+	}
+	return strings.TrimSpace(string(out)), nil
 }
 
 // BeforeLeasePolicies is the last release whose coordinator ignores LeasePolicies. The Makefile's e2e-programs names it too.

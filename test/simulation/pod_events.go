@@ -64,6 +64,14 @@ var podEvents = map[string]podChange{
 	"status-unknown": func(_ *corev1.Pod, s *corev1.ContainerStatus, _ time.Time) {
 		s.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "ContainerStatusUnknown", ExitCode: 137}}
 	},
+	"unready": func(p *corev1.Pod, s *corev1.ContainerStatus, now time.Time) {
+		s.Ready = false
+		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.ContainersReady, Status: corev1.ConditionFalse, LastTransitionTime: metav1.NewTime(now)}}
+	},
+	"ready": func(p *corev1.Pod, s *corev1.ContainerStatus, _ time.Time) {
+		s.Ready = true
+		p.Status.Conditions = nil
+	},
 	"is-sidecar": func(p *corev1.Pod, _ *corev1.ContainerStatus, _ time.Time) {
 		p.Spec.Containers = append(p.Spec.Containers, corev1.Container{Name: "program"})
 	},

@@ -23,6 +23,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -152,6 +153,9 @@ func (l *Ledger) Snapshot(key types.NamespacedName, settings *policy.Settings, n
 		facts := c.facts()
 		if !ignoreCordons {
 			facts.Cordoned = l.nodes.cordoned[c.candidate.Node]
+		}
+		if pod := l.labelledPodOf(c.candidate); pod != nil {
+			facts.UnreadySince = podinfo.UnreadySince(pod.Pod)
 		}
 		s.Candidates = append(s.Candidates, facts)
 	}

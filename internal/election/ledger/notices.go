@@ -33,6 +33,8 @@ type told struct {
 	// heldOff is the sentence of the last decision that held off a better candidate. There are others in between
 	// whenever that candidate comes and goes.
 	heldOff string
+	// conflict is the reported disagreement about the strategy; "" while there is none.
+	conflict string
 }
 
 // reportNews reports a decision that is not carried out, if it differs from the last one of its kind.
@@ -77,6 +79,10 @@ func (l *Ledger) reportNotices(of *lease, a *Attempt) {
 		*told = warnings
 	}
 	tell(&of.warned, strategy.Messages(election.LeaseWarnings(s.Lease, s.Settings)), nil)
+	if a.Conflict != of.conflict && a.Conflict != "" {
+		l.report(a.Key(), Conflicted{a})
+	}
+	of.conflict = a.Conflict
 	strangers := election.Strangers(s)
 	_, candidates := l.adoption(s.Key, of, s.Settings)
 	for _, known := range candidates {

@@ -47,6 +47,8 @@ type (
 	Rested struct{ *Attempt }
 	// HeldOff reports that a leader keeps the lease because the better candidate is on probation.
 	HeldOff struct{ *Attempt }
+	// Conflicted reports that the candidates disagree about the strategy, while the lease keeps the one that it has.
+	Conflicted struct{ *Attempt }
 	// Noticed is a one-time notice for the owner of a Lease or a LeaseCandidate.
 	Noticed struct {
 		Attempt *Attempt
@@ -88,6 +90,7 @@ func (Written) outcome()       {}
 func (CarriedOut) outcome()    {}
 func (Rested) outcome()        {}
 func (HeldOff) outcome()       {}
+func (Conflicted) outcome()    {}
 func (Noticed) outcome()       {}
 func (Lost) outcome()          {}
 func (Began) outcome()         {}

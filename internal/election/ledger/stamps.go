@@ -83,9 +83,13 @@ func (l *Ledger) AssumeExit(key types.NamespacedName, proof protocol.Proof, now 
 	if !l.explains || of == nil {
 		return
 	}
-	if of.observed.Basis == protocol.Acquired && of.observed.Held.Renewal() {
-		// A coordinator that had watched all along would have seen that renewal.
+	// A coordinator that had watched all along would have seen the holder's last renewal, also before it revoked the lease.
+	switch {
+	case of.observed.Basis != protocol.Acquired:
+	case of.observed.Held.Renewal():
 		of.observed.Basis = protocol.Renewed
+	case of.observed.Held.Holder == v1alpha1.RevokedHolder:
+		of.observed.Basis = protocol.Revoked
 	}
 	if of.observed.Exit(proof, now) {
 		l.changed(key, of, now)

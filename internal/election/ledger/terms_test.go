@@ -50,7 +50,7 @@ func (f *fixture) loss() term.Loss {
 func (f *fixture) runningPod() *corev1.Pod {
 	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(f.clock)}}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: leaseKey.Namespace, Name: "a", UID: "a"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: leaseKey.Namespace, Name: "a", UID: "a", Labels: map[string]string{"app": "a"}},
 		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main"}}},
 		Status:     corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{Name: "main", ContainerID: "1", State: running}}},
 	}
@@ -161,6 +161,27 @@ func TestFailoverThatWaitedForTheCoordinator(t *testing.T) {
 		}
 		if got := f.loss(); got.Reason == "" || strings.Contains(got.Message, "the failover waited") == stoodBy {
 			t.Errorf("stood by: %t: got %+v", stoodBy, got)
+		}
+	}
+}
+
+// While a lease is not adopted, its Pods are not listed. That is no deletion.
+func TestPodThatIsNotListedIsNotGone(t *testing.T) {
+	for unadopted, wantDeleted := range map[bool]bool{true: false, false: true} {
+		f := newFixture(t)
+		pod := f.runningPod()
+		f.adopts(pod)
+		f.leads("a")
+		if unadopted {
+			f.SeePods(leaseKey, election.Adoption{}, nil, f.clock)
+			f.adopts(pod)
+		} else {
+			f.adopts()
+		}
+		f.elapse(17 * time.Second)
+		f.leads("b")
+		if got := f.Terms(leaseKey, f.clock).Losses[0]; (got.Reason == v1alpha1.EndPodDeleted) != wantDeleted {
+			t.Errorf("unadopted in between: %t; got %+v", unadopted, got)
 		}
 	}
 }

@@ -87,3 +87,31 @@ func TestHistoryNamesThePodThatWasFoundLater(t *testing.T) {
 		t.Errorf("terms: %+v", got)
 	}
 }
+
+// An elector that renews every 29 s leads long before its first renewal. A Pod that a coordinator has named does not.
+func TestAdoptedTermBeginsWithItsAcquisition(t *testing.T) {
+	for duration, wantTerms := range map[int32]int{30: 2, int32(protocol.DefaultWindow / time.Second): 1} {
+		w := newWorld()
+		w.subject.holder = "b"
+		w.write(at(120), func(l *coordinationv1.Lease) {
+			l.Labels = map[string]string{v1alpha1.SteeredLabel: "true"}
+			l.Spec.AcquireTime = l.Spec.RenewTime
+			l.Spec.LeaseDurationSeconds = &duration
+		})
+		if got := w.subject.Summary(&w.subject.tracker, &w.server, at(121)).Terms; len(got) != wantTerms {
+			t.Errorf("with a duration of %d s: %d terms, want %d", duration, len(got), wantTerms)
+		}
+	}
+}
+
+func TestGapThatNobodySawIsUnknown(t *testing.T) {
+	for _, unseen := range []bool{false, true} {
+		lease := &coordinationv1.Lease{}
+		protocol.Lease{Holder: "b", Acquired: 100e6, Renewed: 102e6, Duration: 15 * time.Second}.Apply(lease)
+		change := protocol.Change{From: "a", When: metav1.NewTime(at(100)), Leaderless: metav1.Duration{Duration: time.Minute}, Unseen: unseen}
+		change.Notes("b", protocol.Request{}).Annotate(lease)
+		if got, _ := Shown(lease); got.From != "a" || (got.Leaderless == nil) != unseen {
+			t.Errorf("unseen: %t; got %+v", unseen, got)
+		}
+	}
+}

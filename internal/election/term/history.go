@@ -34,11 +34,11 @@ const (
 	maxText, maxMessage = 300, 400
 )
 
-// Shown returns the term that a Lease shows, with whatever the Lease itself says about it. ok is false while nobody leads: a term
-// begins when its holder has renewed.
+// Shown returns the term that a Lease shows, with whatever the Lease itself says about it. ok is false while nobody leads: see
+// protocol.HolderLeads.
 func Shown(l *coordinationv1.Lease) (t v1alpha1.LeaseTerm, ok bool) {
 	says := protocol.Read(l)
-	if !says.Renewal() {
+	if !protocol.HolderLeads(l) {
 		return v1alpha1.LeaseTerm{}, false
 	}
 	t = v1alpha1.LeaseTerm{
@@ -47,7 +47,9 @@ func Shown(l *coordinationv1.Lease) (t v1alpha1.LeaseTerm, ok bool) {
 	}
 	if c, ok := protocol.LastChange(l); ok {
 		t.Token, t.From, t.Reason, t.By = says.Token, c.From, c.Why, c.By
-		t.Leaderless, t.LeaderlessEstimated = &metav1.Duration{Duration: c.Leaderless.Duration}, c.Estimated
+		if !c.Unseen {
+			t.Leaderless, t.LeaderlessEstimated = &metav1.Duration{Duration: c.Leaderless.Duration}, c.Estimated
+		}
 	}
 	if says.Acquired == 0 && l.Spec.Strategy != nil && !protocol.Steered(l) {
 		t.Reason = protocol.ChangeInTree

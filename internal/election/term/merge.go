@@ -66,7 +66,7 @@ func (s SummaryTerm) historyEntry(describe Describer) v1alpha1.LeaseTerm {
 	t, _ := Shown(s.Lease)
 	t.Acquired = s.Acquired.MicroTime()
 	t.Pod = cmp.Or(t.Pod, s.Pod)
-	if t.Leaderless == nil && s.From != "" {
+	if isNoted := t.From != "" || t.Leaderless != nil; !isNoted && s.From != "" {
 		t.From = s.From
 		t.Leaderless = &metav1.Duration{Duration: s.Vacancy.Round(time.Millisecond)}
 		t.LeaderlessEstimated = true

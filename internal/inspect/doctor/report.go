@@ -106,7 +106,7 @@ const most = 10
 
 // unchecked reports whether a finding says what doctor could not find out, rather than what it has found.
 func unchecked(f checks.Finding) bool {
-	return f.Severity == checks.Unchecked || f.Outcome == "your-rights-missing" || f.Outcome == "route-not-read"
+	return f.Severity == checks.Unchecked || slices.Contains([]string{"your-rights-missing", "route-not-read", "workloads-not-read"}, f.Outcome)
 }
 
 // text formats the report for people: a table with the worst findings first, and another of what was not checked.

@@ -18,6 +18,7 @@ import (
 	"context"
 	"fmt"
 
+	appsv1 "k8s.io/api/apps/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -108,7 +109,7 @@ func review(ctx context.Context, by discovery.Reviews, right rbac.Right) checks.
 // ownRights are the rights that doctor needs, and those to step in by annotations.
 func (g *gatherer) ownRights() []checks.Review {
 	const leases, policies = "leases", "validatingadmissionpolicies"
-	return []checks.Review{
+	rights := []checks.Review{
 		{Right: rbac.Right{Verb: "list", Group: coordinationv1.GroupName, Resource: leases}, For: "to see who leads"},
 		{Right: rbac.Right{Verb: "list", Group: coordinationv1.GroupName, Resource: candidateResource}, For: "to see who could lead"},
 		{Right: rbac.Right{Verb: "list", Group: v1alpha1.Group, Resource: candidateResource}, For: "to see who could lead"},
@@ -121,5 +122,10 @@ func (g *gatherer) ownRights() []checks.Review {
 		{Right: rbac.Right{Verb: "create", Group: authorizationv1.GroupName, Resource: "subjectaccessreviews"}, For: "to check the coordinator's permissions"},
 		{Right: rbac.Right{Verb: "patch", Group: coordinationv1.GroupName, Resource: leases}, For: "to move leadership"},
 		{Right: rbac.Right{Verb: "patch", Group: coordinationv1.GroupName, Resource: candidateResource}, For: "to move leadership"},
+		{Right: rbac.Right{Verb: "list", Group: v1alpha1.Group, Resource: "leasehistories"}, For: "to see why leaders lost their leases"},
 	}
+	for _, kind := range workloadKinds {
+		rights = append(rights, checks.Review{Right: rbac.Right{Verb: "list", Group: appsv1.GroupName, Resource: kind.resource}, For: "to tell an idle lease from an outage"})
+	}
+	return rights
 }

@@ -20,6 +20,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
@@ -67,6 +68,7 @@ func (g *gatherer) workloadsIn(ctx context.Context, namespace string) (workloads
 	}
 	if firstErr != nil {
 		workloads.Unknown = why(firstErr)
+		workloads.Forbidden = apierrors.IsForbidden(firstErr)
 	}
 	return workloads
 }

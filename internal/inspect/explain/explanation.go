@@ -176,6 +176,9 @@ func New(f *election.Explanation, pods PodLookup) *Explanation {
 	}
 	why.leaderFirst(x.Ranking)
 	x.Warnings = append(x.Warnings, strategy.Messages(f.Warnings)...)
+	if d.Conflict != "" {
+		x.Warnings = append(x.Warnings, d.ConflictWarning().Why())
+	}
 	for _, c := range f.Ranking {
 		for _, w := range c.Warnings {
 			x.Warnings = append(x.Warnings, "candidate "+c.Name+": "+w.Message)

@@ -224,7 +224,11 @@ func adoptedLeaseVerdict(explanation *election.Explanation, podsOutdated bool) v
 		return idleVerdict(v1alpha1.PolicyHolderNotMatched,
 			fmt.Sprintf("It has no leader. Its last holder could not be matched to one of the Pods of %s.", selectorText))
 	case explanation.ObservedOnly != "":
-		return onlyObservedVerdict(v1alpha1.PolicyOnlyObserved, explanation.ObservedOnly)
+		v := onlyObservedVerdict(v1alpha1.PolicyOnlyObserved, explanation.ObservedOnly)
+		if explanation.CannotGain {
+			v.grade = gradeIdle
+		}
+		return v
 	}
 	v := electionVerdict(explanation)
 	if v.grade == gradeCoordinated && !protocol.Steered(explanation.Lease) {

@@ -34,9 +34,15 @@ var (
 		Impact: "The Pods elect their leader by plain election. No strategy, drain or fast failover applies.",
 		Remedy: "Remove the cause that the finding gives. `kubectl lease-coordinator explain NAMESPACE/NAME` has the details. To stop coordinating this lease instead, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
+	adoptedWithoutGain = &Outcome{
+		ID: "adopted-without-gain", Severity: Note,
+		When:   "An adopted controller uses the official Java client, whose failover the coordinator could only slow down.",
+		Impact: "The Pods elect their leader by plain election, as they would without adoption.",
+		Remedy: "None needed. To tidy up, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
+	}
 	adoptedDoubtful = &Outcome{
 		ID: "adopted-doubtful", Severity: Warning,
-		When:   "An adopted Lease may be bound to the wrong Pods, or may be no election. Either the holder's identity names only a node, or the Lease has an owner, or it is named after its holder's Pod or node. The check is skipped if the policy names a container.",
+		When:   "An adopted Lease may be bound to the wrong Pods, or may be no election. Either the holder's identity names only a node, or the Lease has an owner other than the holder's workload, or it is named after its holder's Pod or node. The check is skipped if the policy names a container.",
 		Impact: "If the holder does not run in that Pod, the Pod's exit can cause two leaders. If no other Pod competes, the coordinator may stop the holder in vain.",
 		Remedy: "If the selected Pods do compete for the Lease, confirm that by naming the container that holds it in the LeasePolicy's spec.pods.container. Otherwise run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
@@ -61,7 +67,7 @@ var (
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedDoubtful, adoptedContainerGuessed, adoptedNotSteered, adoptedNoFastFailover}, run: checkAdoptions},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedContainerGuessed, adoptedNotSteered, adoptedNoFastFailover}, run: checkAdoptions},
 	{ID: "lease-policies", Question: "Is every LeasePolicy ready?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus}, run: checkLeasePolicies},
 }
 
@@ -93,6 +99,8 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	case c.explanation.MissesHolder && x.holderHasLeft(c):
 	case c.explanation.MissesHolder:
 		f.add(adoptedOnlyObserved, c.about(), c.explanation.ObservedOnly+"; check the selector in the LeasePolicy or in the Lease's annotation")
+	case c.explanation.CannotGain:
+		f.add(adoptedWithoutGain, c.about(), c.explanation.ObservedOnly)
 	case c.explanation.ObservedOnly != "":
 		f.add(adoptedOnlyObserved, c.about(), c.explanation.ObservedOnly)
 	case protocol.Read(c.lease).Paused || x.hasNoReplicas(c):

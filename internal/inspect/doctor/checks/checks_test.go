@@ -550,6 +550,17 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted, and the Pod confirms that container", change: namingFlagged("main")},
 		{name: "adopted, just expired", change: adoptedBy("web-1_x", 25*time.Second, true, "web-1"), want: []string{"lease-electing"}, says: "expired 10s ago"},
 		{name: "adopted, and expired", change: adoptedBy("web-1_x", 26*time.Second, true, "web-1"), want: []string{"lease-vacant"}, says: "the claim of web-1 expired 11s ago"},
+		{name: "adopted, and its client is Java's", change: all(adoptedBy("web-1_x", time.Second, true, "web-1"), onLease(v1alpha1.RecordAnnotation, `{"waitsOutVacancy":true}`), func(f *Facts) {
+			spec := &f.Leases.List[0].Spec
+			spec.RenewTime = new(metav1.NewMicroTime(spec.RenewTime.Add(time.Millisecond)))
+		}), want: []string{"adopted-without-gain"}, says: "Java"},
+		{name: "adopted, without Pods, and its workload may not be read", change: all(adoptedBy("", time.Minute, true), func(f *Facts) {
+			f.Workloads = map[string]Workloads{"apps": {Unknown: "forbidden", Forbidden: true}}
+		}), want: []string{"workloads-not-read"}},
+		{name: "an operator has chosen the leader", but: []string{inTreeNote}, change: all(gateOffFacts, onLease(v1alpha1.HandoffHoldUntilAnnotation, now.Add(time.Minute).Format(time.RFC3339)), func(f *Facts) {
+			c := &f.Candidates.List[1]
+			c.Candidate = c.Annotated(map[string]string{v1alpha1.PriorityAnnotation: "5", v1alpha1.PriorityUntilAnnotation: now.Add(time.Hour).Format(time.RFC3339)})
+		}), want: []string{"leader-kept", "priority-running", "gate-off"}, says: "handoff-hold-until-"},
 		{name: "adopted, released and scaled to zero", change: adoptedBy("", time.Minute, true), want: []string{"lease-idle"}, says: "no replica runs"},
 		{name: "adopted, and scaled to zero without a release", change: adoptedBy("web-1_x", time.Minute, true), want: []string{"lease-idle"}},
 		{name: "adopted, and the claim of a deleted Pod still runs", change: adoptedBy("web-1_x", 8*time.Second, true, "web-2")},

@@ -40,7 +40,7 @@ var (
 		ID: "lease-vacant", Severity: Error,
 		When:   "A coordinated lease has had no leader for longer than an election takes, or has none while every replica is in a crash loop.",
 		Impact: "No replica is doing the leader's work.",
-		Remedy: "See in the result of the check `coordinator` whether a coordinator is active. Then find out why the lease has no leader: `kubectl lease-coordinator explain NAMESPACE/NAME`. If no candidate runs, read the workload's events and the logs of its Pods. If the workload no longer uses the Lease, delete the Lease.",
+		Remedy: "See in the result of the check `coordinator` whether a coordinator is active. Then find out why the lease has no leader: `kubectl lease-coordinator explain NAMESPACE/NAME`. If no candidate runs, read the workload's events and the logs of its Pods. If the workload no longer uses the Lease, delete the Lease; a command that has run with `--once` would then run again.",
 	}
 	leaseElecting = &Outcome{
 		ID: "lease-electing", Severity: Note,
@@ -54,9 +54,21 @@ var (
 		Impact: "The current leader stays until the time that doctor prints in this finding.",
 		Remedy: "Read the logs of the candidates that doctor names, and check how often they were restarted. Once the cause is fixed, clear the record of failures: `kubectl -n NAMESPACE annotate lease NAME lease-coordinator.dev/record-`.",
 	}
+	leaderKept = &Outcome{
+		ID: "leader-kept", Severity: Note,
+		When:   "A candidate ranks above the leader, but an operator has chosen the leader with a hand-off.",
+		Impact: "The current leader stays until the time that doctor prints in this finding, or until a later hand-off, drain or priority.",
+		Remedy: "None needed. To let the strategy decide now: `kubectl -n NAMESPACE annotate lease NAME lease-coordinator.dev/handoff-hold-until-`.",
+	}
+	workloadsNotRead = &Outcome{
+		ID: "workloads-not-read", Severity: Note,
+		When:   "A lease has neither a leader nor a candidate, and you may not list the Pods and workloads of its namespace.",
+		Impact: "doctor cannot tell an outage from a workload that has ended, or was scaled to zero.",
+		Remedy: "Ask for permission to list Pods, Deployments, StatefulSets, DaemonSets and ReplicaSets.",
+	}
 	leaseIdle = &Outcome{
 		ID: "lease-idle", Severity: Note,
-		When:   "A lease has no leader, and its workload wants no replica or is gone. doctor looks for a Deployment, StatefulSet, DaemonSet or ReplicaSet by the selector of an adopted lease, by the names of the last Pods, and by the flag `--election`. Registered candidates that ran outside Pods, or in another namespace than the Lease, look the same. The leases of kube-controller-manager and kube-scheduler are never idle.",
+		When:   "A lease has no leader, and its workload wants no replica, is gone, or needs the lease only while it starts, as a migration does. doctor looks for a Deployment, StatefulSet, DaemonSet or ReplicaSet by the selector of an adopted lease, by the names of the last Pods, and by the flag `--election`. Registered candidates that ran outside Pods, or in another namespace than the Lease, look the same. The leases of kube-controller-manager and kube-scheduler are never idle.",
 		Impact: "No replica is doing the leader's work. The next replica that starts will lead.",
 		Remedy: "None needed, unless the workload is meant to run.",
 	}
@@ -84,11 +96,17 @@ func (x *examination) checkLeaseWithoutCandidates(c *contest, f *findings) {
 // replica, it adds no finding and returns true.
 func (x *examination) checkReplicaDemand(c *contest, demand replicaDemand, f *findings) (idle bool) {
 	if demand.description == "" {
-		readFailure := cmp.Or(c.podReadFailure(), x.Workloads[c.podNamespace()].Unknown)
-		if readFailure != "" {
-			f.unchecked(c.about(), "it has no leader, and whether its workload wants a replica is unknown: "+readFailure)
+		workloads := x.Workloads[c.podNamespace()]
+		readFailure := cmp.Or(c.podReadFailure(), workloads.Unknown)
+		switch found := "it has no leader, and whether its workload wants a replica is unknown: " + readFailure; {
+		case readFailure == "", c.runsOnce():
+			return true
+		case workloads.Forbidden && c.podReadFailure() == "":
+			f.add(workloadsNotRead, c.about(), found)
+		default:
+			f.unchecked(c.about(), found)
 		}
-		return readFailure == ""
+		return false
 	}
 	outcome, message := x.classifyVacancy(c)
 	switch i := slices.IndexFunc(demand.pods, x.isInTransition); {
@@ -129,7 +147,10 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 		}
 		return
 	}
-	if c.decision.Reason == election.ReasonHoldOff || c.decision.Reason == election.ReasonProbation {
+	switch {
+	case c.decision.KeptByRequest:
+		f.add(leaderKept, c.about(), c.decision.Sentence())
+	case c.decision.Reason == election.ReasonHoldOff, c.decision.Reason == election.ReasonProbation:
 		f.add(heldOff, c.about(), c.decision.Sentence())
 	}
 	startingIndex := slices.IndexFunc(c.pods, x.isStarting)

@@ -58,10 +58,10 @@ var (
 	}
 
 	strategyConflict = &Outcome{
-		ID: "strategy-conflict", Severity: Error,
+		ID: "strategy-conflict", Severity: Warning,
 		When:   "The candidates with the highest binary version choose the strategy, but they ask for different strategies.",
-		Impact: "The coordinator appoints no leader until they agree.",
-		Remedy: "Configure the same strategy for all candidates of that version. Until then, override their choice: `kubectl -n NAMESPACE annotate lease NAME lease-coordinator.dev/strategy-override=STRATEGY`. The coordinator's flag `--lease-strategy` also overrides it.",
+		Impact: "The lease keeps its strategy until they agree. If the coordinator has none of their strategies, it appoints no leader.",
+		Remedy: "None needed while a rollout changes the strategy. Otherwise configure the same strategy for all candidates of that version. Until then, override their choice: `kubectl -n NAMESPACE annotate lease NAME lease-coordinator.dev/strategy-override=STRATEGY`. The coordinator's flag `--lease-strategy` also overrides it.",
 	}
 	strategyForeign = &Outcome{
 		ID: "strategy-foreign", Severity: Warning,
@@ -157,7 +157,7 @@ var (
 var leaseChecks = []Check{
 	{ID: "elections", Question: "Which leases are coordinated, and could all their candidates be read?", Outcomes: []*Outcome{candidateUnreadable}, run: checkElections},
 	{ID: "lease-names", Question: "Can the coordinator manage the Lease that each candidate names in `spec.leaseName`?", Outcomes: []*Outcome{leaseExcluded, leaseNameInvalid}, run: eachContest((*examination).checkName)},
-	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseElecting, leaseIdle, heldOff}, run: checkLeaders},
+	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseElecting, leaseIdle, heldOff, leaderKept, workloadsNotRead}, run: checkLeaders},
 	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored}, run: eachContest((*examination).checkStrategy)},
 	{ID: "shared-leases", Question: "Do all candidates of a lease use the same LeaseCandidate API, and do they all belong to the same workload?", Outcomes: []*Outcome{kindsMixed, leaseShared}, run: eachContest((*examination).checkShared)},
 	{ID: "holders", Question: "Is the holder of a lease one of its candidates?", Outcomes: []*Outcome{holderUncoordinated}, run: eachContest((*examination).checkHolder)},
@@ -253,8 +253,8 @@ func (x *examination) checkStrategy(c *contest, f *findings) {
 	if c.decision.IgnoresStrategy() {
 		f.add(strategyIgnored, c.about(), c.decision.Why())
 	}
-	switch c.stop {
-	case election.ReasonStrategyConflict:
+	switch {
+	case c.decision.Conflict != "", c.stop == election.ReasonStrategyConflict:
 		asked := map[string][]Candidate{}
 		for _, candidate := range c.candidates {
 			asked[string(candidate.Strategy)] = append(asked[string(candidate.Strategy)], candidate)
@@ -264,7 +264,7 @@ func (x *examination) checkStrategy(c *contest, f *findings) {
 			parts = append(parts, fmt.Sprintf("%s: %s", few(names(asked[s])), s))
 		}
 		f.add(strategyConflict, c.about(), strings.Join(parts, "; "))
-	case election.ReasonForeignStrategy:
+	case c.stop == election.ReasonForeignStrategy:
 		f.add(strategyForeign, c.about(), fmt.Sprintf("unknown strategy %q; the known ones are %s", c.strategy, few(strategyNames(x.Settings))))
 	}
 }

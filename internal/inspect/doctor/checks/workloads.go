@@ -26,16 +26,19 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Workloads holds the workloads and all Pods of one namespace. Unknown says why they could not be read.
+// Workloads holds the workloads and all Pods of one namespace.
 type Workloads struct {
-	Unknown string
-	List    []Workload
-	Pods    []*corev1.Pod
+	// Unknown says why they could not be read. Forbidden is set if the cause is a missing permission.
+	Unknown   string
+	Forbidden bool
+	List      []Workload
+	Pods      []*corev1.Pod
 }
 
 // Workload is a Deployment, a StatefulSet, a DaemonSet, or a ReplicaSet that belongs to no Deployment.
@@ -51,7 +54,7 @@ type Workload struct {
 func (f *Facts) NamespacesInDoubt() (namespaces []string) {
 	exam := newExamination(f)
 	for _, c := range slices.Concat(exam.contests, exam.deserted) {
-		if !exam.renews(c.lease) {
+		if !exam.renews(c.lease) && !c.runsOnce() {
 			namespaces = append(namespaces, c.podNamespace())
 		}
 	}
@@ -73,6 +76,22 @@ func (c *contest) podNamespace() string {
 	return c.key.Namespace
 }
 
+// runsOnce reports whether the lease is that of a command which is meant to end, such as a migration with "candidate exec --once".
+func (c *contest) runsOnce() bool { return c.annotation(v1alpha1.OnceAnnotation) != "" }
+
+// hasFinishedItsWork reports whether the replicas need the lease only while they start. A process that still wants it would be a candidate.
+func (x *examination) hasFinishedItsWork(c *contest, workloads Workloads, replicaNames []string) bool {
+	isReleased := c.lease != nil && protocol.HolderOf(c.lease) == ""
+	servesOn := func(pod *corev1.Pod) bool {
+		return slices.Contains(replicaNames, pod.Name) && !HasLeft(pod) && podinfo.UnreadySince(pod).IsZero()
+	}
+	campaignsOnlyAtStart := func(w Workload) bool {
+		return campaignsFor(c.key, w.Template.Spec.InitContainers) && !campaignsFor(c.key, podinfo.LongRunning(&w.Template.Spec))
+	}
+	movedOn := !c.adopted() && isReleased && slices.ContainsFunc(workloads.Pods, servesOn)
+	return c.runsOnce() || movedOn || slices.ContainsFunc(workloads.List, campaignsOnlyAtStart)
+}
+
 // replicaDemand describes the replicas that are supposed to compete for a lease.
 type replicaDemand struct {
 	// description is a human-readable text that names what wants a replica, such as a Deployment. It is "" if nothing wants a replica.
@@ -86,14 +105,18 @@ type replicaDemand struct {
 func (x *examination) replicaDemandFor(c *contest) (demand replicaDemand) {
 	workloads := x.Workloads[c.podNamespace()]
 	replicaNames := x.knownReplicaNames(c)
+	isControlPlaneLease := ledger.ControlPlanePods(c.key) != nil
+	if !isControlPlaneLease && x.hasFinishedItsWork(c, workloads, replicaNames) {
+		return demand
+	}
 	var owners []Workload
 	for _, w := range workloads.List {
-		if w.Replicas > 0 && (c.selectsLabels(w.Template.Labels) || slices.ContainsFunc(replicaNames, w.couldOwnPod) || w.campaignsFor(c.key)) {
+		campaigns := campaignsFor(c.key, podinfo.LongRunning(&w.Template.Spec))
+		if w.Replicas > 0 && (c.selectsLabels(w.Template.Labels) || slices.ContainsFunc(replicaNames, w.couldOwnPod) || campaigns) {
 			owners = append(owners, w)
 			demand.description = cmp.Or(demand.description, fmt.Sprintf("%s %s wants %s", w.Kind, w.Name, plural(w.Replicas, "replica")))
 		}
 	}
-	isControlPlaneLease := ledger.ControlPlanePods(c.key) != nil
 	if isControlPlaneLease {
 		// The manifests of static Pods cannot be read through the API, but every cluster needs these components.
 		demand.description = "the cluster needs a " + c.key.Name
@@ -170,9 +193,9 @@ func (w Workload) couldOwnPod(podName string) bool {
 	return found && (podSuffixes[w.Kind].MatchString(suffix) || len(podName) == longestName && truncatedSuffix.MatchString(suffix))
 }
 
-// campaignsFor reports whether a container of the workload names the lease in --election, as the wrapper and the sidecar do.
-func (w Workload) campaignsFor(lease types.NamespacedName) bool {
-	return slices.ContainsFunc(slices.Concat(w.Template.Spec.InitContainers, w.Template.Spec.Containers), func(c corev1.Container) bool {
+// campaignsFor reports whether one of the containers names the lease in --election, as the wrapper and the sidecar do.
+func campaignsFor(lease types.NamespacedName, containers []corev1.Container) bool {
+	return slices.ContainsFunc(containers, func(c corev1.Container) bool {
 		words := strings.Fields(strings.ReplaceAll(podinfo.CommandLine(c), "=", " "))
 		i := slices.Index(words, "--election")
 		return i >= 0 && i+1 < len(words) && (words[i+1] == lease.Name || words[i+1] == lease.String())

@@ -53,6 +53,10 @@ func TestIdleOnlyIfNoReplicaIsWanted(t *testing.T) {
 	inHistory := func(f *Facts) {
 		f.Histories.Terms = map[types.NamespacedName][]v1alpha1.LeaseTerm{{Namespace: "apps", Name: "job"}: {{Holder: "n1", Pod: replica}}}
 	}
+	ranOnce := all(replaceCandidates(), replaceLease("", time.Minute, withAnnotation(v1alpha1.FencingTokenAnnotation, "7"), withAnnotation(v1alpha1.OnceAnnotation, "{}")))
+	migrates := workload("Deployment", "web", 1)
+	migrates.Template.Spec.InitContainers = []corev1.Container{{Command: []string{"candidate", "exec", "--election=job"}}}
+	serving := pod(func(p *corev1.Pod) { p.Status.ContainerStatuses[0].Ready = true })
 	ofControlPlane := func(f *Facts) {
 		const name = "kube-controller-manager"
 		f.Leases.List[0].Namespace = metav1.NamespaceSystem
@@ -90,6 +94,10 @@ func TestIdleOnlyIfNoReplicaIsWanted(t *testing.T) {
 		}), Workloads{List: web, Pods: running}, ok, ""},
 		{"wrapped, and in a crash loop", deserted("", time.Second), Workloads{List: []Workload{workload("Deployment", "web", 1, "candidate", "exec", "--election=job")}, Pods: looping}, vacant, "crash loop"},
 		{"no candidates, and the workload may not be read", deserted("", time.Minute), Workloads{Unknown: "forbidden"}, unchecked, ""},
+		{"no candidates, and no permission for the workload", deserted("", time.Minute), Workloads{Unknown: "forbidden", Forbidden: true}, "note workloads-not-read", ""},
+		{"a command has run once", all(ranOnce, inHistory), Workloads{List: web, Pods: running}, ok, ""},
+		{"an init container has led", all(deserted("", time.Minute), inHistory), Workloads{List: []Workload{migrates}}, ok, ""},
+		{"the leader has released, and serves on", all(deserted("", time.Minute), inHistory), Workloads{List: web, Pods: serving}, ok, ""},
 		{"a lease of plain election", all(replaceCandidates(), replaceLease(replica, time.Minute)), Workloads{List: web}, ok, ""},
 		{"a control plane without Pods", all(stopped(false), ofControlPlane), Workloads{}, vacant, "needs a kube-controller-manager"},
 		{"a control plane without candidates", all(deserted("n1", time.Hour), ofControlPlane), Workloads{}, vacant, ""},

@@ -189,18 +189,22 @@ findings:
   remedy: ""
   severity: ok
 - check: strategies
-  follows: The coordinator appoints no leader until they agree.
+  follows: The lease keeps its strategy until they agree. If the coordinator has none
+    of their strategies, it appoints no leader.
   found: 'n1, n2: OldestEmulationVersion; n3: lease-coordinator.dev/Sticky'
-  impact: The coordinator appoints no leader until they agree.
-  mend: 'Configure the same strategy for all candidates of that version. Until then,
-    override their choice: `kubectl -n apps annotate lease job lease-coordinator.dev/strategy-override=STRATEGY`.
+  impact: The lease keeps its strategy until they agree. If the coordinator has none
+    of their strategies, it appoints no leader.
+  mend: 'None needed while a rollout changes the strategy. Otherwise configure the
+    same strategy for all candidates of that version. Until then, override their choice:
+    `kubectl -n apps annotate lease job lease-coordinator.dev/strategy-override=STRATEGY`.
     The coordinator''s flag `--lease-strategy` also overrides it.'
   object: Lease apps/job
   outcome: strategy-conflict
-  remedy: 'Configure the same strategy for all candidates of that version. Until then,
-    override their choice: `kubectl -n apps annotate lease job lease-coordinator.dev/strategy-override=STRATEGY`.
+  remedy: 'None needed while a rollout changes the strategy. Otherwise configure the
+    same strategy for all candidates of that version. Until then, override their choice:
+    `kubectl -n apps annotate lease job lease-coordinator.dev/strategy-override=STRATEGY`.
     The coordinator''s flag `--lease-strategy` also overrides it.'
-  severity: error
+  severity: warning
 - check: shared-leases
   follows: ""
   found: 2 leases
@@ -366,9 +370,9 @@ findings:
 now: "2026-03-02T10:00:00Z"
 server: https://10.0.0.1:6443
 summary:
-  error: 3
+  error: 2
   note: 2
   ok: 29
   unchecked: 0
-  warning: 2
+  warning: 3
 version: v1.0.0

@@ -94,6 +94,7 @@ func leasePolicy(w io.Writer) error {
 // meaningOf returns what the comment of a constant says, as a sentence without the constant.
 func meaningOf(c constant) string {
 	text := strings.TrimPrefix(c.meaning, "says that ")
+	text = strings.ReplaceAll(text, ", or that ", ", or ")
 	if strings.HasPrefix(text, "says ") || strings.HasPrefix(text, "is ") {
 		return "It " + text
 	}

@@ -30,6 +30,7 @@ import (
 	electionpolicy "github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
+	"github.com/lease-coordinator/coordinator/test/policystatus"
 )
 
 const (
@@ -96,7 +97,8 @@ func judged(t *testing.T, objects []string) *v1alpha1.LeasePolicy {
 	}
 	settings := &electionpolicy.Settings{Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL}
 	p := cluster.Policies("")[0].DeepCopy()
-	p.Status = cluster.At(time.Date(2030, 1, 1, 0, 1, 0, 0, time.UTC), settings).PolicyStatus(p, true)
+	view := cluster.At(time.Date(2030, 1, 1, 0, 1, 0, 0, time.UTC), settings)
+	p.Status = policystatus.Of(p, view.Ledger, view.Settings, true, view.Now)
 	return p
 }
 

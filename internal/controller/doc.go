@@ -16,6 +16,8 @@
 // and carries them out by compare-and-swap. A conflict is not an error: the lease is read and enqueued again. No rule
 // of the protocol lives here.
 //
+// The example in example_test.go follows two candidates through a reconcile, to the preferredHolder of their Lease.
+//
 // Workers decide, which takes microseconds. Requests are made in the background (see requests), and enqueue their lease
 // when they end. So a request delays only its own lease.
 package controller

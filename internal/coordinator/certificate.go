@@ -16,11 +16,7 @@ package coordinator
 
 import (
 	"context"
-	"sync/atomic"
 	"time"
-
-	"k8s.io/client-go/rest"
-	"k8s.io/client-go/util/cert"
 )
 
 const (
@@ -45,30 +41,10 @@ func (v validity) dueForRenewal(now time.Time) bool {
 // certificateMonitor reports when the client certificate expires: once for each certificate, and repeatedly while it is due for renewal. It
 // also runs on standby coordinators, since each has its own certificate. Its exported fields must be set before it starts.
 type certificateMonitor struct {
-	// Expiry returns when the certificate in use expires, or zero if there is no certificate.
-	Expiry func() time.Time
+	// Validity returns that of the certificate in use, or zeros if there is no certificate.
+	Validity func() (notBefore, notAfter time.Time)
 	// Tell is called to report the expiry.
 	Tell func(ctx context.Context, expiry time.Time, dueForRenewal bool)
-
-	// lastLoaded is the validity of the most recently loaded certificate, which is not necessarily the one in use.
-	lastLoaded atomic.Pointer[validity]
-}
-
-// observing wraps load so that the monitor records the validity of each certificate that is loaded.
-func (m *certificateMonitor) observing(load func() (*rest.Config, error)) func() (*rest.Config, error) {
-	return func() (*rest.Config, error) {
-		config, err := load()
-		if err != nil {
-			return nil, err
-		}
-		// Errors are ignored here, because package transport reports an unreadable certificate.
-		if rest.LoadTLSFiles(config) == nil {
-			if chain, err := cert.ParseCertsPEM(config.CertData); err == nil {
-				m.lastLoaded.Store(&validity{notBefore: chain[0].NotBefore, notAfter: chain[0].NotAfter})
-			}
-		}
-		return config, nil
-	}
 }
 
 // NeedLeaderElection tells the manager to start this runnable at once.
@@ -81,11 +57,11 @@ func (m *certificateMonitor) Start(ctx context.Context) error {
 	var current validity
 	var lastWarning time.Time
 	for {
-		expiry := m.Expiry()
+		notBefore, expiry := m.Validity()
 		now := time.Now()
 		changed := !expiry.Equal(current.notAfter)
 		if changed {
-			current = m.validityFor(expiry)
+			current = validity{notBefore: notBefore, notAfter: expiry}
 			lastWarning = time.Time{}
 		}
 		switch {
@@ -103,12 +79,4 @@ func (m *certificateMonitor) Start(ctx context.Context) error {
 		case <-ticker.C:
 		}
 	}
-}
-
-// validityFor returns the validity of the certificate with the given expiry. If notBefore is unknown, the certificate counts as long-lived.
-func (m *certificateMonitor) validityFor(expiry time.Time) validity {
-	if lastLoaded := m.lastLoaded.Load(); lastLoaded != nil && lastLoaded.notAfter.Equal(expiry) {
-		return *lastLoaded
-	}
-	return validity{notAfter: expiry}
 }

@@ -16,17 +16,11 @@ package coordinator
 
 import (
 	"context"
-	"crypto/ed25519"
-	"crypto/rand"
-	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"k8s.io/client-go/rest"
 )
 
 func TestCertificateMonitor(t *testing.T) {
@@ -56,19 +50,16 @@ func TestCertificateMonitor(t *testing.T) {
 				m := &certificateMonitor{Tell: func(_ context.Context, _ time.Time, due bool) {
 					got = append(got, fmt.Sprint(time.Since(began), " ", map[bool]string{true: "due", false: "valid"}[due]))
 				}}
-				var expiry time.Time
+				var notBefore, expiry time.Time
 				next, waiting := began, test.certificates
-				m.Expiry = func() time.Time {
+				m.Validity = func() (_, _ time.Time) {
 					if now := time.Now(); len(waiting) > 0 && !now.Before(next) {
 						expiry = now.Add(waiting[0].left)
-						config := configWithCertificate(t, now.Add(-waiting[0].age), expiry)
-						if _, err := m.observing(func() (*rest.Config, error) { return config, nil })(); err != nil {
-							t.Fatal(err)
-						}
+						notBefore = now.Add(-waiting[0].age)
 						next = now.Add(waiting[0].used)
 						waiting = waiting[1:]
 					}
-					return expiry
+					return notBefore, expiry
 				}
 				total := time.Second
 				for _, c := range test.certificates {
@@ -82,14 +73,4 @@ func TestCertificateMonitor(t *testing.T) {
 			})
 		})
 	}
-}
-
-func configWithCertificate(t *testing.T, from, until time.Time) *rest.Config {
-	t.Helper()
-	key, template := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), &x509.Certificate{NotBefore: from, NotAfter: until}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &rest.Config{TLSClientConfig: rest.TLSClientConfig{CertData: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})}}
 }

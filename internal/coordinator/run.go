@@ -101,12 +101,11 @@ func run(ctx context.Context, o *config.Configuration, logger logr.Logger, setVe
 	}
 
 	// The connection, the manager and the clients.
-	certificate := &certificateMonitor{Tell: c.tellCertificate}
-	server, err := transport.NewServer(certificate.observing(func() (*rest.Config, error) { return restConfig(o) }), c.prober.Wake)
+	server, err := transport.NewServer(func() (*rest.Config, error) { return restConfig(o) }, c.prober.Wake)
 	if err != nil {
 		return err
 	}
-	certificate.Expiry = server.CertificateExpiry
+	certificate := &certificateMonitor{Validity: server.CertificateValidity, Tell: c.tellCertificate}
 	mgr, err := newManager(server.Config(), logger, metricsOptions(o, telemetry.Handler(metrics.Registry, c.monitored)))
 	if err != nil {
 		return err

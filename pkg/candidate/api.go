@@ -32,6 +32,7 @@ import (
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	clientdiscovery "k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
+	authorizationv1client "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/transport"
 
@@ -49,6 +50,7 @@ type api struct {
 	dynamic   dynamic.Interface
 	discovery *discovery.Discovery
 	progress  *discoveryProgress
+	reviews   discovery.Reviews
 	namespace string
 	// borrowed says that the transport is the caller's.
 	borrowed bool
@@ -95,6 +97,9 @@ func connect(config *rest.Config, namespace string, timeout time.Duration) (*api
 		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
 	}
 	a := &api{http: client, dynamic: dynamicClient, namespace: namespace, borrowed: config.Transport != nil, timeout: timeout, patience: 4 * timeout}
+	if a.reviews.Client, err = authorizationv1client.NewForConfigAndClient(config, client); err != nil {
+		return nil, fmt.Errorf("making the client for %s: %w", config.Host, err)
+	}
 	get := discovery.Through(discoveryClient.RESTClient())
 	a.progress = newDiscoveryProgress(func(ctx context.Context, path string) ([]byte, error) {
 		return persist(ctx, a, func(ctx context.Context) ([]byte, error) { return get(ctx, path) })

@@ -21,9 +21,6 @@ import (
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
@@ -89,36 +86,18 @@ func (c *Candidate) scopedPermission(permission candidacy.Permission) rbac.Right
 	return scoped
 }
 
-// accessReviewer implements rbac.Reviews. Kubernetes lets every authenticated client review its own permissions.
+// accessReviewer implements rbac.Reviews, and repeats a review that goes unanswered. Kubernetes lets every authenticated client review
+// its own permissions.
 type accessReviewer struct{ api *api }
 
 // Allowed implements rbac.Reviews.
 func (r accessReviewer) Allowed(ctx context.Context, attributes authorizationv1.ResourceAttributes) (bool, error) {
-	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &attributes}}
-	err := r.createReview(ctx, "SelfSubjectAccessReview", "selfsubjectaccessreviews", review)
-	return review.Status.Allowed, err
+	return persist(ctx, r.api, func(ctx context.Context) (bool, error) { return r.api.reviews.Allowed(ctx, attributes) })
 }
 
 // Rules implements rbac.Reviews.
 func (r accessReviewer) Rules(ctx context.Context, namespace string) ([]authorizationv1.ResourceRule, error) {
-	review := &authorizationv1.SelfSubjectRulesReview{Spec: authorizationv1.SelfSubjectRulesReviewSpec{Namespace: namespace}}
-	err := r.createReview(ctx, "SelfSubjectRulesReview", "selfsubjectrulesreviews", review)
-	return review.Status.ResourceRules, err
-}
-
-// createReview sends a review to the API server, and decodes the response into review.
-func (r accessReviewer) createReview(ctx context.Context, kind, resource string, review runtime.Object) error {
-	version := authorizationv1.SchemeGroupVersion
-	review.GetObjectKind().SetGroupVersionKind(version.WithKind(kind))
-	body, err := runtime.DefaultUnstructuredConverter.ToUnstructured(review)
-	if err != nil {
-		return err
-	}
-	response, err := persist(ctx, r.api, func(ctx context.Context) (*unstructured.Unstructured, error) {
-		return r.api.dynamic.Resource(version.WithResource(resource)).Create(ctx, &unstructured.Unstructured{Object: body}, metav1.CreateOptions{})
+	return persist(ctx, r.api, func(ctx context.Context) ([]authorizationv1.ResourceRule, error) {
+		return r.api.reviews.Rules(ctx, namespace)
 	})
-	if err != nil {
-		return err
-	}
-	return runtime.DefaultUnstructuredConverter.FromUnstructured(response.Object, review)
 }

@@ -176,7 +176,7 @@ subjects: [{kind: ServiceAccount, name: default, namespace: controllers}]
 
 // startForElectors returns a cluster of one node with the coordinator and two versions of each program.
 func startForElectors(t *testing.T) *deployment {
-	c, err := cluster.Up(t.Context(), cluster.Options{Name: "adoption", Nodes: 1})
+	c, err := cluster.Up(t.Context(), cluster.Options{Name: "adoption", Nodes: 1, Version: unattendedTo})
 	must(t, err)
 	d := &deployment{Cluster: c, client: c.Clientset()}
 	t.Cleanup(func() { d.end(t) })

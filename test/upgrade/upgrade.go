@@ -386,13 +386,15 @@ func (s *Script) Draining(i int) {
 	}
 }
 
-// Rollback goes back, the node that was upgraded last first: on each node the components, then its kube-apiserver.
-// A kube-apiserver goes back only when everything has settled, that is when no leader is newer than it will be.
+// Rollback goes back in the order of docs/tasks/upgrade-runbook.md: first the components of all nodes, and then the kube-apiservers. It
+// begins with the node that was upgraded last.
 func (s *Script) Rollback(ctx context.Context) error {
 	for i := Nodes - 1; i >= 0; i-- {
 		if err := s.step(ctx, i, s.Newer, s.Older, s.restartComponents, programs...); err != nil {
 			return err
 		}
+	}
+	for i := Nodes - 1; i >= 0; i-- {
 		if err := s.step(ctx, i, s.Newer, s.Older, s.restartAPIServer, framework.APIServerKind); err != nil {
 			return err
 		}

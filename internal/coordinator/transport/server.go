@@ -91,12 +91,18 @@ func sameCredentials(a, b *rest.Config) bool {
 
 // CertificateExpiry returns when the client certificate in use expires. It returns zero if there is none, or an exec plugin provides it.
 func (s *Server) CertificateExpiry() time.Time {
+	_, notAfter := s.CertificateValidity()
+	return notAfter
+}
+
+// CertificateValidity is like CertificateExpiry, and also returns when the certificate became valid.
+func (s *Server) CertificateValidity() (notBefore, notAfter time.Time) {
 	for block, rest := pem.Decode(s.current.Load().CertData); block != nil; block, rest = pem.Decode(rest) {
 		if certificate, err := x509.ParseCertificate(block.Bytes); err == nil {
-			return certificate.NotAfter
+			return certificate.NotBefore, certificate.NotAfter
 		}
 	}
-	return time.Time{}
+	return time.Time{}, time.Time{}
 }
 
 // reloadingTransport is the transport of one client. It rebuilds the underlying transport when the credentials change.

@@ -17,7 +17,6 @@ package term
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -101,8 +100,8 @@ func withLoss(terms []v1alpha1.LeaseTerm, loss Loss) []v1alpha1.LeaseTerm {
 	if storedHasEvidence := loss.Inferred && t.EndReason != "" && !EndedUnseen(*t); storedHasEvidence {
 		return terms
 	}
-	// Keep a stored message that extends this message: the coordinator that was active may have appended why the failover waited.
-	storedHasMoreDetail := t.EndReason == loss.Reason && strings.HasPrefix(t.EndMessage, loss.Message)
+	// The coordinator that was active may have stored why the failover waited.
+	storedHasMoreDetail := t.EndReason == loss.Reason && loss.Unattended && !EndedUnseen(*t)
 	if hasEnded := i > 0 || !t.Ended.IsZero(); hasEnded && !loss.Resumed && !storedHasMoreDetail {
 		t.EndReason = loss.Reason
 		t.EndMessage = protocol.Shorten(loss.Message, maxMessage)

@@ -28,10 +28,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
-	"github.com/lease-coordinator/coordinator/internal/election/policy/status"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -130,18 +128,4 @@ func (c *Cluster) PolicyIndex() *policy.Index {
 func (c *Cluster) selectionOf(l *coordinationv1.Lease) protocol.PodSelection {
 	key := client.ObjectKeyFromObject(l)
 	return policy.Resolve(key, l, nil, policy.Declared{Policy: c.PolicyIndex().For(key), Published: true}).Pods.Value
-}
-
-// PolicyStatus returns the status that a coordinator would write to the LeasePolicy. watchesPods says whether that coordinator is installed
-// with config/pods.
-func (v *View) PolicyStatus(object *v1alpha1.LeasePolicy, watchesPods bool) v1alpha1.LeasePolicyStatus {
-	p := policy.Parse(object)
-	leases := func(yield func(*election.Explanation) bool) {
-		for _, key := range v.Ledger.LeasesOf(p) {
-			if !yield(v.Ledger.Explain(key, v.Settings, v.Now)) {
-				return
-			}
-		}
-	}
-	return status.Of(p, status.Input{Leases: leases, Settings: v.Settings, WatchesPods: watchesPods, Stored: object.Status, Now: v.Now})
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
+	"github.com/lease-coordinator/coordinator/test/policystatus"
 )
 
 var policyTime = time.Date(2030, 1, 1, 0, 1, 0, 0, time.UTC)
@@ -65,7 +66,8 @@ func statusIn(t *testing.T, dump string, watchesPods bool, stored v1alpha1.Lease
 	settings := &policy.Settings{Strategies: registry, ElectionDuration: election.DefaultElectionDuration, CandidateTTL: election.DefaultCandidateTTL}
 	policy := c.Policy(types.NamespacedName{Namespace: "default", Name: "p"}).DeepCopy()
 	policy.Status = stored
-	return c.At(policyTime.Add(after), settings).PolicyStatus(policy, watchesPods)
+	view := c.At(policyTime.Add(after), settings)
+	return policystatus.Of(policy, view.Ledger, view.Settings, watchesPods, view.Now)
 }
 
 const webPods = "pods: {selector: {matchLabels: {app: web}}}"

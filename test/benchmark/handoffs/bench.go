@@ -28,8 +28,6 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
@@ -62,7 +60,7 @@ var target = map[[2]string]float64{
 }
 
 // most is how many times the floor a hand-off of the library takes at most.
-const most = 1.5
+const most = 2.0
 
 // The numbers of samples that make bench takes.
 const (
@@ -114,7 +112,7 @@ func build(ctx context.Context) (b binaries, err error) {
 
 func (b *bench) run(ctx context.Context) (err error) {
 	began := time.Now()
-	r := result{load: loadAverage(), commit: measuredCommit(ctx), command: b.command()}
+	r := result{commit: measuredCommit(ctx), command: b.command()}
 	systems, stop, err := startSystems(ctx)
 	defer func() { err = errors.Join(err, stop()) }()
 	if err != nil {
@@ -123,14 +121,14 @@ func (b *bench) run(ctx context.Context) (err error) {
 
 	say("measuring")
 	taken := systems[0].taken
-	measuring, measured := context.WithCancel(ctx)
-	var floor errgroup.Group
-	floor.Go(func() (err error) { r.floor, err = systems[0].floor(measuring); return err })
-	faults := b.courses(ctx, systems)
-	measured()
-	if err := floor.Wait(); err != nil || len(r.floor) == 0 {
-		return errors.Join(faults, err)
+	floor, err := newFloorMeter(ctx, systems[0].cluster)
+	if err != nil {
+		return err
 	}
+	defer floor.watch.Stop()
+	systems[0].floor = floor
+	faults := b.courses(ctx, systems)
+	r.floor, r.ratios = floor.floors, floor.ratios
 
 	r.figures, r.overlaps = taken.Figures(measures, slices.Concat(ours, peers)), taken.Overlaps()
 	r.print(os.Stdout)

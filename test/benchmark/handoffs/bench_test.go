@@ -54,9 +54,10 @@ func TestStallIsNoVacancy(t *testing.T) {
 	}
 }
 
-// Each scenario is on the page and in the picture, which any browser can read.
+// Each scenario is on the page, and the main ones are in the picture, which any browser can read.
 func TestPage(t *testing.T) {
 	r := result{floor: []time.Duration{5 * time.Millisecond, 6 * time.Millisecond, 9 * time.Millisecond}}
+	r.ratios = map[string][]float64{planned: {9, 1.5, 1}}
 	r.commit = "0123abcd"
 	r.command = (&bench{swift: defaultSwiftSamples, slow: defaultSlowSamples, out: "docs/benchmarks"}).command()
 	taken := &figures.Record{}
@@ -71,12 +72,12 @@ func TestPage(t *testing.T) {
 		if row := "| " + scenario + " | 12.0 ms | | | | | | | | 17.0 s |\n"; !strings.Contains(page, row) {
 			t.Errorf("the page does not have %q:\n%s", row, page)
 		}
-		if !strings.Contains(picture, ">"+scenario+"</text>") {
-			t.Errorf("the picture does not have %q", scenario)
-		}
+	}
+	if bars := strings.Count(picture, `<rect x=`); bars != len(drawnScenarios) {
+		t.Errorf("the picture has %d bars, want that of plain election in each of %d scenarios", bars, len(drawnScenarios))
 	}
 	for _, want := range []string{
-		"once, for 9.0 s (Lease deleted)", "better candidate: leaderless: 12.0 ms, 2.0 times as long", "![The medians as bars](benchmarks.svg)",
+		"once, for 9.0 s (Lease deleted)", "better candidate: leaderless: 12.0 ms, 1.5 times as long", "](benchmarks.svg)",
 		"of commit 0123abcd, from one run of `make bench OUT=docs/benchmarks`.",
 	} {
 		if !strings.Contains(page, want) {

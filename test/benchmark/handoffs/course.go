@@ -44,6 +44,8 @@ type site struct {
 	// sites on the machine share it.
 	quiet *sync.Mutex
 	taken *figures.Record
+	// floor is nil unless the library's hand-offs on this site are compared with the floor.
+	floor *floorMeter
 }
 
 // startCoordinator starts a coordinator on the cluster, which may name leaders when it returns.
@@ -88,6 +90,8 @@ type group struct {
 	all []*framework.Candidate
 	// releases has client-go's candidates release the lease when they are told to end. Those of the library always do.
 	releases bool
+	// lastFloor is the floor that was sampled just before the last change of leader; 0 if none was.
+	lastFloor time.Duration
 }
 
 func (s *system) newGroup(ctx context.Context, name string) (*group, error) {
@@ -212,12 +216,28 @@ func (g *group) swift(ctx context.Context, do func() (*framework.Candidate, erro
 		}
 		return next, leads(ctx, next)
 	}
-	return next, g.alone(func() error {
+	err := g.alone(func() (err error) {
+		if g.floor != nil && g.system.name == library {
+			if g.lastFloor, err = g.floor.sample(ctx); err != nil {
+				return err
+			}
+		}
 		if err := begin(); err != nil {
 			return err
 		}
 		return leads(ctx, next)
 	})
+	return next, err
+}
+
+// takeGap records the time between two leaders, and pairs it with its sample of the floor if there is one.
+func (g *group) takeGap(scenario string, gap time.Duration) {
+	g.take(scenario, gap)
+	if g.lastFloor > 0 {
+		g.quiet.Lock()
+		defer g.quiet.Unlock()
+		g.floor.pair(scenario, gap, g.lastFloor)
+	}
 }
 
 func (g *group) take(scenario string, d time.Duration) { g.taken.Take(scenario, g.system.name, d) }

@@ -18,7 +18,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -34,10 +33,10 @@ import (
 type result struct {
 	figures  []figures.Figure
 	overlaps map[string]figures.Overlaps
-	// floor is how long two writes and a watch event between them took now and then.
-	floor []time.Duration
-	// load is the machine's load average before the run, or "" if it is not known.
-	load string
+	// floor is how long two writes and a watch event between them took, just before each of the library's hand-offs. ratios has, for each
+	// scenario, how many times that each hand-off took.
+	floor  []time.Duration
+	ratios map[string][]float64
 	// commit is what was measured, and command repeats the run.
 	commit, command string
 }
@@ -54,20 +53,6 @@ func measuredCommit(ctx context.Context) string {
 		return commit + " with uncommitted changes"
 	}
 	return commit
-}
-
-// loadAverage returns that of the last minute, on Linux.
-func loadAverage() string {
-	text, _ := os.ReadFile("/proc/loadavg")
-	load, _, _ := strings.Cut(string(text), " ")
-	return load
-}
-
-func (r result) conditions() string {
-	if r.load == "" {
-		return ""
-	}
-	return "\nThe machine's load average before the run was " + r.load + ". On a busier machine, expect the times in milliseconds to be longer."
 }
 
 func (r result) figure(scenario, system string) (figures.Figure, bool) {
@@ -88,8 +73,9 @@ func (r result) noise() string {
 func (r result) toFloor() []string {
 	var lines []string
 	for _, scenario := range []string{planned, released} {
-		if f, ok := r.figure(scenario, library); ok {
-			lines = append(lines, fmt.Sprintf("%s: %s, %.1f times as long", scenario, figures.Text(f.Median), f.Median/r.least().Median))
+		ratios := slices.Sorted(slices.Values(r.ratios[scenario]))
+		if f, ok := r.figure(scenario, library); ok && len(ratios) > 0 {
+			lines = append(lines, fmt.Sprintf("%s: %s, %.1f times as long", scenario, figures.Text(f.Median), ratios[len(ratios)/2]))
 		}
 	}
 	return lines
@@ -108,17 +94,17 @@ func (r result) overlapped(system string) string {
 
 func (r result) print(w io.Writer) {
 	figures.Print(w, r.figures, peers, func(f figures.Figure) float64 {
-		if f.System == library && f.Scenario == planned {
+		if f.System == library && (f.Scenario == planned || f.Scenario == released) && len(r.floor) > 0 {
 			return most * r.least().Median
-		}
-		if f.System == library && f.Scenario == released {
-			return 2 * r.least().Median
 		}
 		return target[[2]string{f.System, f.Scenario}]
 	})
 	fmt.Fprintln(w)
 	for _, system := range slices.Concat(ours, peers) {
 		fmt.Fprintf(w, "two leaders at once with %s: %s\n", system, r.overlapped(system))
+	}
+	if len(r.floor) == 0 {
+		return
 	}
 	fmt.Fprintf(w, "two writes and a watch event, which no hand-off can be faster than: %s\n", r.noise())
 	for _, line := range r.toFloor() {
@@ -149,14 +135,14 @@ func (r result) page(name string) string {
 # Benchmarks
 
 How long does it take to change the leader? `+"`make bench`"+` puts this project, the coordinator inside kube-apiserver and plain leader
-election through the same scenarios, with the same pauses, in one run. It uses real control planes on one machine with %d cores.%s
+election through the same scenarios, with the same pauses, in one run. It uses real control planes on one machine with %d cores.
 Leases last 15 s, which is client-go's usual setting. The table has medians; [%s.json](%s.json) has the sample sizes and the spread.
 
 All figures on this page are of commit %s, from one run of `+"`%s`"+`.
 
-![The medians as bars](%s.svg)
+![The time without a leader after a crash, an exit, a hand-off and a rolling restart](%s.svg)
 
-| |`, runtime.NumCPU(), r.conditions(), name, name, r.commit, r.command, name)
+| |`, runtime.NumCPU(), name, name, r.commit, r.command, name)
 	systems := slices.Concat(ours, peers)
 	for _, system := range systems {
 		b.WriteString(" " + headings[system] + " |")
@@ -206,55 +192,13 @@ leader's work to the start of the next leader's work.
 
 ## The lower bound
 
-A change of leader needs at least two writes and a watch event, which took %s in this run. This project's Go library needs
-no further requests, because its leader already knows its successor when it stops. The library's times compare with that bound as follows:
+A change of leader needs at least two writes and a watch event, which take %s. This project's Go library makes exactly
+these requests, because its leader already knows its successor when it stops. A unit test counts them. Each hand-off is paired with a sample of
+the bound that is taken just before it, and these are the median ratios:
 
 `, r.noise())
 	for _, line := range r.toFloor() {
 		b.WriteString("- " + line + "\n")
 	}
-	return b.String()
-}
-
-var colours = map[string]string{library: "#0b6e4f", gateOn: "#3a9d78", gateOff: "#8ccbb0", libraryInPods: "#0a9396", gateOnInPods: "#6a994e", alone: "#4a78b0", adopted: "#8a6bb8", inTree: "#c8553d", plain: "#e0a458"}
-
-// picture draws the medians as bars, on a logarithmic scale from 1 ms to 100 s.
-func (r result) picture() string {
-	const width, left, bar, decades = 1200, 270, 12, 5
-	length := func(ms float64) float64 { return max(1, math.Log10(max(ms, 1))/decades*(width-left-70)) }
-	var bars strings.Builder
-	y := 50
-	for _, scenario := range measures {
-		top := y
-		for _, system := range slices.Concat(ours, peers) {
-			f, ok := r.figure(scenario, system)
-			if !ok {
-				continue
-			}
-			end := left + length(f.Median)
-			fmt.Fprintf(&bars, `<rect x="%d" y="%d" width="%.0f" height="%d" fill="%s"/><text x="%.0f" y="%d">%s</text>`+"\n",
-				left, y, length(f.Median), bar-2, colours[system], end+4, y+bar-3, figures.Text(f.Median))
-			y += bar
-		}
-		if y > top {
-			fmt.Fprintf(&bars, `<text x="%d" y="%d" text-anchor="end">%s</text>`+"\n", left-8, (top+y)/2+3, scenario)
-			y += 8
-		}
-	}
-	var b strings.Builder
-	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" font-size="11">`+"\n", width, y)
-	fmt.Fprintf(&b, `<rect width="%d" height="%d" fill="white"/>`+"\n", width, y)
-	x := 10
-	for _, system := range slices.Concat(ours, peers) {
-		fmt.Fprintf(&b, `<rect x="%d" y="10" width="10" height="10" fill="%s"/><text x="%d" y="19">%s</text>`+"\n", x, colours[system], x+14, system)
-		x += 14 + 6*len(system) + 20
-	}
-	for i := range decades + 1 {
-		ms := math.Pow10(i)
-		at := left + float64(i)/decades*(width-left-70)
-		fmt.Fprintf(&b, `<line x1="%.0f" x2="%.0f" y1="44" y2="%d" stroke="#ddd"/><text x="%.0f" y="40" text-anchor="middle" fill="#777">%s</text>`+"\n",
-			at, at, y, at, time.Duration(ms*float64(time.Millisecond)))
-	}
-	b.WriteString(bars.String() + "</svg>\n")
 	return b.String()
 }

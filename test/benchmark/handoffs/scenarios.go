@@ -164,7 +164,7 @@ func (g *group) planned(ctx context.Context, leader *framework.Candidate) (*fram
 		return nil, err
 	}
 	g.take(plannedTotal, better.LastSaid(framework.StartedLeading)-better.LastSaid(candidateStarted))
-	g.take(planned, framework.Gap(leader, better))
+	g.takeGap(planned, framework.Gap(leader, better))
 	return better, leader.Stop(ctx)
 }
 
@@ -177,7 +177,7 @@ func (g *group) exit(ctx context.Context, leader *framework.Candidate, scenario 
 	if _, err := g.swift(ctx, func() (*framework.Candidate, error) { return next, leader.Terminate(ctx) }); err != nil {
 		return nil, err
 	}
-	g.take(scenario, framework.Gap(leader, next))
+	g.takeGap(scenario, framework.Gap(leader, next))
 	return next, nil
 }
 

@@ -18,7 +18,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -325,7 +324,7 @@ func workloads(candidates []Candidate) string {
 		if program, _ := writer(c.Managed, "spec", "leaseName"); program != "" && program != libraryProgram {
 			programs[program] = append(programs[program], c)
 		}
-		if m := podOfDeployment.FindStringSubmatch(c.Name); m != nil {
+		if m := podOfDeployment.FindStringSubmatch(podOfIdentity(c.Name)); m != nil {
 			deployments[m[1]] = append(deployments[m[1]], c)
 		}
 	}
@@ -367,10 +366,6 @@ func workloads(candidates []Candidate) string {
 
 // libraryProgram is what pkg/candidate calls itself in every program, so it does not tell workloads apart.
 const libraryProgram = "lease-coordinator-candidate"
-
-// podOfDeployment matches the candidate names of a Deployment's Pods. The ReplicaSet's hash and the Pod's own suffix have no
-// vowels, so that they spell no words.
-var podOfDeployment = regexp.MustCompile(`^(.+)-[bcdfghjklmnpqrstvwxz2456789]{6,10}-[bcdfghjklmnpqrstvwxz2456789]{5}(_.*)?$`)
 
 func (x *examination) checkHolder(c *contest, f *findings) {
 	holder := c.claim.Holder

@@ -35,7 +35,7 @@ var (
 	leaderTooNew = &Outcome{
 		ID: "leader-too-new", Severity: Warning,
 		When:   "The leader runs a newer version than another live candidate, although the strategy prefers the oldest version.",
-		Impact: "The leader may be newer than a kube-apiserver, which the version skew policy forbids.",
+		Impact: "The leader may be newer than a kube-apiserver. The version skew policy forbids that if the leader talks to it.",
 		Remedy: "If the cause is a recent hand-off, or a recent failure of the older candidate, the warning goes away within five minutes. Otherwise find out why the leader is not replaced: `kubectl lease-coordinator explain NAMESPACE/NAME`.",
 	}
 	leaderDrained = &Outcome{

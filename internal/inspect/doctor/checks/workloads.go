@@ -30,6 +30,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // Workloads holds the workloads and all Pods of one namespace.
@@ -164,17 +165,23 @@ func (x *examination) knownReplicaNames(c *contest) []string {
 	return identities
 }
 
-// processSuffix matches the unique suffix that leader election libraries append to the host name to form an identity.
-var processSuffix = regexp.MustCompile(`(_.*|-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})$`)
-
-func podOfIdentity(identity string) string { return processSuffix.ReplaceAllString(identity, "") }
+// podOfIdentity returns the identity without the suffix by which an elector tells its processes apart.
+func podOfIdentity(identity string) string {
+	return podinfo.HostPart(cmp.Or(strategy.HostOf(identity), identity))
+}
 
 // generatedChar matches one character of a hash or a random suffix in the name of a Pod.
 const generatedChar = `[bcdfghjklmnpqrstvwxz2456789]`
 
+// deploymentSuffix is the ReplicaSet's hash and the Pod's own suffix. They have no vowels, so that they spell no words.
+const deploymentSuffix = generatedChar + `{1,10}-` + generatedChar + `{5}`
+
+// podOfDeployment matches the names of a Deployment's Pods, and captures the Deployment's name.
+var podOfDeployment = regexp.MustCompile(`^(.+)-` + deploymentSuffix + `$`)
+
 // podSuffixes has, for each kind of workload, the pattern of what follows "<workload name>-" in the names of its Pods.
 var podSuffixes = map[string]*regexp.Regexp{
-	"Deployment":  regexp.MustCompile(`^` + generatedChar + `{1,10}-` + generatedChar + `{5}$`),
+	"Deployment":  regexp.MustCompile(`^` + deploymentSuffix + `$`),
 	"ReplicaSet":  regexp.MustCompile(`^` + generatedChar + `{5}$`),
 	"DaemonSet":   regexp.MustCompile(`^` + generatedChar + `{5}$`),
 	"StatefulSet": regexp.MustCompile(`^[0-9]+$`),

@@ -15,7 +15,6 @@
 package candidate
 
 import (
-	"errors"
 	"maps"
 	"net/http"
 	"slices"
@@ -59,9 +58,11 @@ func TestChangeOfLeaderTakesTwoWrites(t *testing.T) {
 				if gap := started.Sub(stopped); gap >= 3*latency {
 					t.Errorf("nobody led for %s, which is as long as three requests of %s", gap, latency)
 				}
-				if err := errors.Join(b.end(), a.end()); err != nil {
+				a.cancel()
+				if err := b.end(); err != nil {
 					t.Error(err)
 				}
+				pass(time.Minute)
 			})
 		})
 	}

@@ -101,7 +101,7 @@ func withLoss(terms []v1alpha1.LeaseTerm, loss Loss) []v1alpha1.LeaseTerm {
 		return terms
 	}
 	// The coordinator that was active may have stored why the failover waited.
-	storedHasMoreDetail := t.EndReason == loss.Reason && loss.Unattended && !EndedUnseen(*t)
+	storedHasMoreDetail := t.EndReason == loss.Reason && loss.Unattended && (loss.Inferred || !EndedUnseen(*t))
 	if hasEnded := i > 0 || !t.Ended.IsZero(); hasEnded && !loss.Resumed && !storedHasMoreDetail {
 		t.EndReason = loss.Reason
 		t.EndMessage = protocol.Shorten(loss.Message, maxMessage)

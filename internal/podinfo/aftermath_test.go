@@ -52,17 +52,26 @@ func TestAftermath(t *testing.T) {
 	}
 }
 
-// Another Pod of the name may be on another node, and the next Pod of the same node may have had a predecessor that was never reported.
-// So neither refutes anything.
+// Another Pod of the name may be on another node, so it refutes nothing. The next Pod of the node that the identity names does.
 func TestAftermathAndOtherPods(t *testing.T) {
 	exited := ran("main", 5, 15)
 	own, other := hostPod("a", exited), hostPod("another", runs("main", 30))
 	for name, pods := range map[string][]*corev1.Pod{"beside its Pod": {other, own}, "in place of its Pod": {other}} {
-		for _, holder := range []string{"web", "n1"} {
+		for holder, want := range map[string]Survival{"web": NoSurvival, "n1": SurvivalProven} {
 			a := Aftermath{holder: holder, podUID: string(own.UID), containers: []string{"main"}, exitTime: exited.State.Terminated.FinishedAt.Time}
-			if got := a.See(protocol.Lease{Holder: holder, Renewed: protocol.Stamp(17e6)}, pods); got != NoSurvival {
-				t.Errorf("holder %s, %s: got %d, want no survival", holder, name, got)
+			if got := a.See(protocol.Lease{Holder: holder, Renewed: protocol.Stamp(17e6)}, pods); got != want {
+				t.Errorf("holder %s, %s: got %d, want %d", holder, name, got, want)
 			}
 		}
+	}
+}
+
+// A Pod that was never reported may have written the renewal, between the Pod that exited and the one that runs now.
+func TestAftermathOfAPodThatCameAndWent(t *testing.T) {
+	a := Aftermath{holder: "n1", podUID: "first", containers: []string{"main"}, exitTime: ran("main", 5, 15).State.Terminated.FinishedAt.Time}
+	renewal := protocol.Lease{Holder: "n1", Renewed: protocol.Stamp(17e6)}
+	a.See(renewal, []*corev1.Pod{hostPod("second")})
+	if got := a.See(renewal, []*corev1.Pod{hostPod("third", runs("main", 30))}); got != NoSurvival {
+		t.Errorf("got %d, want no survival", got)
 	}
 }

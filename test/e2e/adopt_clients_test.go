@@ -81,7 +81,7 @@ func TestClientsAreRecognisedByTheirWrites(t *testing.T) {
 		a.prints(test.code, test.says, "adopt", a.lease, "--strategy=Rollout", "--yes")
 		if test.code != 0 {
 			f.createAll(f.policy(test.name, "leases: ["+test.name+"], pods: {selector: {matchLabels: {app: "+test.name+"}}}"))
-			f.waitPolicy(test.name, v1alpha1.PolicyOnlyObserved, test.says)
+			f.waitReadiness(test.name, true, v1alpha1.PolicyOnlyObserved, test.says)
 		}
 		a.eventually("the Lease to be marked", func() bool { return protocol.Steered(a.get()) })
 		if successors := protocol.ReservationOf(a.get()).Successors; (successors != "") != test.reserved {

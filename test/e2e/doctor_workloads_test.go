@@ -68,5 +68,5 @@ func TestDoctorOnWorkloadsWithoutPods(t *testing.T) {
 	}
 	d.has("leaders", "lease-idle", checks.Note, "/zero")
 	d.has("leaders", "lease-idle", checks.Note, "/gone")
-	newExaminee(a, framework.ReaderUser).examine("--watch=0").has("leaders", "", checks.Unchecked, "/deployed", "forbidden")
+	newExaminee(a, framework.ReaderUser).examine("--watch=0").has("leaders", "workloads-not-read", checks.Note, "/deployed", "forbidden")
 }

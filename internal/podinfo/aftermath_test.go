@@ -16,6 +16,7 @@ package podinfo
 
 import (
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -55,10 +56,10 @@ func TestAftermath(t *testing.T) {
 // Another Pod of the name may be on another node, so it refutes nothing. The next Pod of the node that the identity names does.
 func TestAftermathAndOtherPods(t *testing.T) {
 	exited := ran("main", 5, 15)
-	own, other := hostPod("a", exited), hostPod("another", runs("main", 30))
+	own, other := hostPod("a", exited), hostPod("another", runs("main", 20))
 	for name, pods := range map[string][]*corev1.Pod{"beside its Pod": {other, own}, "in place of its Pod": {other}} {
 		for holder, want := range map[string]Survival{"web": NoSurvival, "n1": SurvivalProven} {
-			a := Aftermath{holder: holder, podUID: string(own.UID), containers: []string{"main"}, exitTime: exited.State.Terminated.FinishedAt.Time}
+			a := afterExit(holder, own)
 			if got := a.See(protocol.Lease{Holder: holder, Renewed: protocol.Stamp(17e6)}, pods); got != want {
 				t.Errorf("holder %s, %s: got %d, want %d", holder, name, got, want)
 			}
@@ -66,12 +67,32 @@ func TestAftermathAndOtherPods(t *testing.T) {
 	}
 }
 
-// A Pod that was never reported may have written the renewal, between the Pod that exited and the one that runs now.
+// afterExit returns the check for a holder that renews every 2 s, and whose container in the Pod has exited at second 15.
+func afterExit(holder string, pod *corev1.Pod) Aftermath {
+	return Aftermath{holder: holder, podUID: string(pod.UID), containers: []string{"main"}, exitTime: time.Unix(15, 0), renewalInterval: 2 * time.Second}
+}
+
+// A Pod that was never reported as running may have renewed, between the Pod that exited and the one that has run since second 30.
 func TestAftermathOfAPodThatCameAndWent(t *testing.T) {
-	a := Aftermath{holder: "n1", podUID: "first", containers: []string{"main"}, exitTime: ran("main", 5, 15).State.Terminated.FinishedAt.Time}
-	renewal := protocol.Lease{Holder: "n1", Renewed: protocol.Stamp(17e6)}
-	a.See(renewal, []*corev1.Pod{hostPod("second")})
-	if got := a.See(renewal, []*corev1.Pod{hostPod("third", runs("main", 30))}); got != NoSurvival {
-		t.Errorf("got %d, want no survival", got)
+	steady := []int64{17, 19, 21, 23, 25, 27, 29}
+	for name, test := range map[string]struct {
+		between  []*corev1.Pod
+		renewals []int64
+		want     Survival
+	}{
+		"steady renewals, and no Pod in between": {renewals: steady, want: SurvivalProven},
+		"a Pod in between":                       {between: []*corev1.Pod{hostPod("second")}, renewals: steady, want: NoSurvival},
+		"renewals that end early":                {renewals: []int64{17, 19, 21}, want: NoSurvival},
+		"renewals that resume with the new Pod":  {renewals: []int64{17, 19, 30, 32}, want: NoSurvival},
+	} {
+		a := afterExit("n1", hostPod("first"))
+		lease := protocol.Lease{Holder: "n1"}
+		for _, second := range test.renewals {
+			lease.Renewed = protocol.Stamp(second * 1e6)
+			a.See(lease, test.between)
+		}
+		if got := a.See(lease, []*corev1.Pod{hostPod("last", runs("main", 30))}); got != test.want {
+			t.Errorf("%s: got %d, want %d", name, got, test.want)
+		}
 	}
 }

@@ -180,6 +180,34 @@ func TestGradualSlowdown(t *testing.T) {
 	}
 }
 
+// The subject takes 8 s for one renewal, while each write of the coordinator takes 3 s.
+func TestGapWhileWritesAreSlow(t *testing.T) {
+	for name, test := range map[string]struct {
+		othersInterval int64
+		want           string
+	}{
+		"the other leader is slow too": {othersInterval: 4, want: v1alpha1.EndAPIServerUnavailable},
+		"the other leader is not":      {othersInterval: 2, want: v1alpha1.EndStoppedRenewing},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld()
+			for w.now < 108 {
+				w.now += 2
+				if w.now%4 == 0 {
+					w.server.RecordWrite(3*time.Second, at(w.now))
+					w.show(w.lock, w.now, 15)
+				}
+				if w.now%test.othersInterval == 0 {
+					w.show(w.second, w.now, 15)
+				}
+			}
+			w.show(w.subject, w.now, 15)
+			w.renewUntil(120, w.all()...)
+			wantLoss(t, w.losses(w.subject), test.want, "")
+		})
+	}
+}
+
 func TestSecondOutageSoonAfterTheFirst(t *testing.T) {
 	w := newWorld()
 	w.hangUntil(125)

@@ -27,6 +27,8 @@ const (
 	// maxPromptInterval is the longest time between two renewals that counts as prompt, that is, not delayed. It is longer than the usual
 	// retry periods, and shorter than a retry period plus a request that times out.
 	maxPromptInterval = 6 * time.Second
+	// maxBriskInterval is the longest time between two renewals that leaves no room for a slow request beside the usual retry period.
+	maxBriskInterval = protocol.DefaultRetryPeriod + latencyMargin/2
 	// windowSeconds is how many seconds of observations a Server keeps.
 	windowSeconds = 512
 )
@@ -48,6 +50,8 @@ type secondBucket struct {
 	// renewingLeases counts the Leases that were between two prompt renewals in this second. stoppedLeases counts the Leases whose series of
 	// prompt renewals ended in this second.
 	renewingLeases, stoppedLeases int32
+	// renewedBriskly is set if one of the renewing Leases took at most maxBriskInterval.
+	renewedBriskly bool
 }
 
 // outage is the period between two prompt writes in which a request of the coordinator was slow or failed. The zero value means no outage.
@@ -164,7 +168,9 @@ func (s *Server) recordHeartbeat(previous *heartbeat, lease protocol.Lease, now 
 		if lease.Renewal() {
 			firstSecond := max(previous.sentAt.Unix(), next.sentAt.Add(-maxPromptInterval).Unix()) + 1
 			for unixSecond := firstSecond; unixSecond <= next.sentAt.Unix(); unixSecond++ {
-				s.bucketAt(unixSecond).renewingLeases++
+				bucket := s.bucketAt(unixSecond)
+				bucket.renewingLeases++
+				bucket.renewedBriskly = bucket.renewedBriskly || next.sentAt.Sub(previous.sentAt) <= maxBriskInterval
 			}
 			s.recordPromptWrites(previous.sentAt, next.sentAt)
 			s.bucketAt(next.sentAt.Unix()).stoppedLeases++
@@ -191,6 +197,8 @@ type surroundings struct {
 	// renewingLeases counts the other Leases that were renewed promptly meanwhile. stoppedLeases counts the other Leases that stopped at about
 	// the same time for no known reason.
 	renewingLeases, stoppedLeases int
+	// writesWereSlow is set if a request of the coordinator was slow meanwhile, and the other Leases were all renewed late enough to agree.
+	writesWereSlow bool
 }
 
 // surroundingsOf returns the surroundings of a term whose holder did not renew for the duration silence.
@@ -198,8 +206,12 @@ func (s *Server) surroundingsOf(t *Term, silence time.Duration, now time.Time) (
 	dueAt := t.Renewed.Add(t.maxRenewalInterval())
 	midpoint := t.Renewed.Add(min(silence, t.Duration) / 2)
 	for i := range s.outages {
-		if o := s.outageAsOf(i, now); o.from.Before(dueAt) && o.to.After(dueAt) {
+		o := s.outageAsOf(i, now)
+		if o.from.Before(dueAt) && o.to.After(dueAt) {
 			result.outage = o
+		}
+		if overlaps := o.from.Before(t.Renewed.Add(silence)) && o.to.After(t.Renewed); overlaps && !o.coordinatorOnly {
+			result.writesWereSlow = !s.bucketAt(midpoint.Unix()).renewedBriskly
 		}
 	}
 	result.renewingLeases = int(s.bucketAt(midpoint.Unix()).renewingLeases)

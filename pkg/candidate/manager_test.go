@@ -26,7 +26,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/go-logr/logr"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
@@ -164,6 +166,49 @@ func TestManagerForEachTerm(t *testing.T) {
 		}
 	})
 }
+
+// The surrounding manager never wins its own election.
+func TestManagerRunnerOnAStandbyOfAnotherElection(t *testing.T) {
+	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
+		c := config(api, "a")
+		c.Logger = testLogger(t)
+		runner, err := NewManagerRunner(c, (&managers{t: t, api: api}).make)
+		if err != nil {
+			t.Fatal(err)
+		}
+		outer, err := manager.New(&rest.Config{Host: "http://fake", Transport: api}, manager.Options{
+			LeaderElection: true, LeaderElectionResourceLockInterface: unreadableLock{}, Metrics: server.Options{BindAddress: "0"}, Logger: logr.Discard(),
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := outer.Add(runner); err != nil {
+			t.Fatal(err)
+		}
+		ctx, end := context.WithCancel(t.Context())
+		result := make(chan error, 1)
+		go func() { result <- outer.Start(ctx) }()
+		pass(5 * time.Second)
+		if err := runner.CanLead(); err != nil {
+			t.Errorf("the standby is not ready: %v", err)
+		}
+		end()
+		if err := <-result; err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// unreadableLock can never be acquired.
+type unreadableLock struct{ resourcelock.Interface }
+
+func (unreadableLock) Get(context.Context) (*resourcelock.LeaderElectionRecord, []byte, error) {
+	return nil, nil, errors.New("no answer")
+}
+
+func (unreadableLock) Identity() string { return "a" }
+
+func (unreadableLock) Describe() string { return "ns/outer" }
 
 func TestManagerThatEndsByItself(t *testing.T) {
 	inBubble(t, func(t *testing.T, api *fakeapi.Server) {

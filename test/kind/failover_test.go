@@ -41,6 +41,9 @@ func installWithPods(t *testing.T, c *cluster.Cluster, image cluster.Image) {
 	d.rolledOut(t, coordinatorSpace, coordinatorName)
 }
 
+const workersAccess = `{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding", "metadata": {"name": "workers", "namespace": "default"},
+	"roleRef": {"kind": "ClusterRole", "name": "cluster-admin"}, "subjects": [{"kind": "ServiceAccount", "name": "default"}]}`
+
 const workers = `
 apiVersion: apps/v1
 kind: Deployment
@@ -125,8 +128,7 @@ func (d *deployment) startWorkers(t *testing.T, lanes int) (leases []string) {
 	must(t, err)
 	must(t, d.Load(t.Context(), image.Archive))
 	installWithPods(t, d.Cluster, image)
-	must(t, d.Apply(t.Context(), []byte(`{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding", "metadata": {"name": "workers", "namespace": "default"},
-		"roleRef": {"kind": "ClusterRole", "name": "cluster-admin"}, "subjects": [{"kind": "ServiceAccount", "name": "default"}]}`)))
+	must(t, d.Apply(t.Context(), []byte(workersAccess)))
 	for _, s := range [][3]string{{"plain", "candidate", `"--coordinated=false"`}, {"library", "worker", ""}} {
 		image, err := cluster.ProgramImage(t.Context(), t.TempDir(), s[1])
 		must(t, err)

@@ -149,7 +149,12 @@ func (l *Ledger) SeeConflict(key types.NamespacedName) {
 	}
 }
 
+// mustReadFirst reports whether the Lease has to be read before it is written. During a back-off the holder renews again, and if the watch
+// is late, every write that is based on the read before the back-off would conflict.
+func (state *lease) mustReadFirst() bool { return state.Outdated || state.backedOffFromConflict }
+
 func (l *Ledger) readLease(t Task, writeConflict *conflict) Step {
+	l.of(t.Key).backedOffFromConflict = false
 	knownLease := l.Known(t.Key)
 	return Step{Request: &Request{Verb: GetLease, Timeout: timeout(knownLease.Failures > 0), task: t, knownLease: knownLease, conflict: writeConflict}}
 }
@@ -184,5 +189,6 @@ func (l *Ledger) finishAfterConflict(c *conflict, readErr error) Step {
 	}
 	// Another client wrote first. Do not report that as a failure, and retry without back-off the first time.
 	state.Failures++
+	state.backedOffFromConflict = state.Failures > 1
 	return backoffStep(state.Failures - 1)
 }

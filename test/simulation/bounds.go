@@ -15,6 +15,7 @@
 package simulation
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -78,6 +79,8 @@ type waits struct {
 	// longestClaim is the longest duration that the Lease has stated since then.
 	// longestOverrun is the longest that its holder had to be expected to overrun it.
 	longestClaim, longestOverrun time.Duration
+	// claimWaitedOut is what longestClaim was when the present leader began.
+	claimWaitedOut time.Duration
 	// tamperedAt is when the Lease was last missing or edited.
 	tamperedAt time.Duration
 	// deletedAt is when it was last deleted, even if it was back before the next check.
@@ -149,6 +152,7 @@ func (w *World) observeCalm() {
 func (l *leadership) checkLeaderless() {
 	w, lease := l.w, l.w.server.leases[l.lease]
 	if slices.ContainsFunc(l.working, func(p *process) bool { return !p.paused }) {
+		l.claimWaitedOut = cmp.Or(l.longestClaim, l.claimWaitedOut)
 		l.ledAt, l.longestClaim, l.longestOverrun = w.now, 0, l.overrun()
 		return
 	}
@@ -405,12 +409,14 @@ func (l *leadership) checkChoice(leader *Candidate, lease *coordinationv1.Lease)
 	// have long had the same view, or have lost it in the same outage.
 	t := leader.timing()
 	settled := l.began - 2*max(defaultWait, t.lease) - 3*t.retry - longestTurn
+	// A candidate that arrived during a long claim counts that claim from its arrival.
+	claimBegan := l.began - cmp.Or(l.longestClaim, l.claimWaitedOut) - 3*t.retry - longestTurn
 	if max(settled, 0) < l.deletedAt && l.deletedAt < leader.well {
 		// It has not seen the deletion, after which the others wait for at least 15 s.
 		return
 	}
 	for _, c := range w.candidates {
-		hasLongWatched := c.firstReadAt > c.startedAt && max(c.well, c.firstReadAt) < settled
+		hasLongWatched := c.firstReadAt > c.startedAt && max(c.well, c.firstReadAt) < settled && c.firstReadAt < claimBegan
 		onEqualTerms := c.Library && c.timing() == t && hasLongWatched && (w.calm.blameless || c.troubledAt < settled && l.tamperedAt < settled)
 		better := c.Emulation < leader.Emulation && c.priority() >= leader.priority() && l.drainOf(c, lease) == nil
 		if onEqualTerms && better && l.canLead(c) && !l.delayedByNewcomer(c) {

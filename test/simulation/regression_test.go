@@ -240,6 +240,22 @@ func TestRegressions(t *testing.T) {
 	}
 }
 
+// These random runs take more faults at once than a script says clearly.
+func TestRegressionSeeds(t *testing.T) {
+	for name, run := range map[string]struct {
+		play player
+		seed uint64
+	}{
+		"a Pod is replaced twice, and the one in between is never shown":   {playDense, 3026100739},
+		"the holder renews during each back-off, and the watch is late":    {play, 3130019987},
+		"an older candidate arrives during a long claim, and waits it out": {play, 3130017469},
+	} {
+		if r := run.play(run.seed, true, nil); r.Violation != nil {
+			t.Errorf("%s: %v\n%s", name, r.Violation, r.Transcript)
+		}
+	}
+}
+
 // The Pod for which a leader was revoked leaves the lease vacant. That counts against it even if the lease is reserved for others by
 // the time that it is acquired.
 func TestOneRevocationForAPodThatLeavesTheLeaseVacant(t *testing.T) {

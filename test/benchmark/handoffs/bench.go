@@ -24,6 +24,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -96,6 +97,10 @@ func (b *bench) command() string {
 // stagger is the time between the starts of two leases: starting programs takes CPU, which the others should not feel more than they
 // must.
 const stagger = 700 * time.Millisecond
+
+// leasesPerCore limits how many leases are measured at once. The programs of one lease and their requests take about 2% of a core, and on a
+// saturated machine the figures would be those of its scheduler.
+const leasesPerCore = 22
 
 type binaries struct{ coordinator, worker string }
 
@@ -177,7 +182,7 @@ func startSystems(ctx context.Context) (systems []*system, stop func() error, er
 	}, stop, nil
 }
 
-// courses leads each lease through the scenarios, all of them side by side.
+// courses leads each lease through the scenarios, as many side by side as the machine allows.
 func (b *bench) courses(ctx context.Context, systems []*system) error {
 	only, err := regexp.Compile(b.only)
 	if err != nil {
@@ -189,26 +194,26 @@ func (b *bench) courses(ctx context.Context, systems []*system) error {
 	var running sync.WaitGroup
 	var mu sync.Mutex
 	var errs []error
-	started := 0
+	slots := make(chan struct{}, leasesPerCore*runtime.NumCPU())
 	for i := range max(b.swift, b.slow) {
 		for _, s := range systems {
 			if s.name == library && i >= b.swift || s.name != library && i >= b.slow {
 				continue
 			}
 			for j, clean := range []bool{false, true} {
-				after := time.Duration(started) * stagger
-				started++
+				slots <- struct{}{}
+				if err := framework.Pause(ctx, stagger); err != nil {
+					running.Wait()
+					return err
+				}
 				own := slices.DeleteFunc(slices.Clone(chosen), func(s scenario) bool {
 					// Ten processes for each lease of the library would saturate two cores.
 					return s.name != first && s.clean != clean || s.name == rolling9 && i >= b.slow
 				})
 				running.Go(func() {
+					defer func() { <-slots }()
 					name := s.lane(2*i + j)
-					err := framework.Pause(ctx, after)
-					var g *group
-					if err == nil {
-						g, err = s.newGroup(ctx, name)
-					}
+					g, err := s.newGroup(ctx, name)
 					if err == nil {
 						g.releases = clean
 						err = g.course(ctx, own)

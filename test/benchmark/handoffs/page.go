@@ -188,7 +188,7 @@ leader's work to the start of the next leader's work.
 | exit, soon after a crash | The leader gets SIGTERM and releases its lease, only 6 to 10 s after it took over from a crashed leader. Unless the crash was reported, the former leader may have written that release if it uses client-go. So this project's coordinator first gives the leader two renewal intervals to renew |
 | crash | The leader gets SIGKILL. Unless the exit is reported, every system waits for the lease to expire. The page on performance has [the figures with real kubelets](performance.md#failover) |
 | rolling restart | The replicas are replaced one by one, oldest first. The figure is the total time without a leader. With client-go candidates, leadership moves several times, because KEP-4355 gives the lease to the oldest replica, which is the next to be replaced |
-| two leaders at once | How often two programs worked at the same time. The count covers all scenarios above, and one more in which the Lease is deleted |
+| two leaders at once | How often two programs worked at the same time. The count covers all scenarios above, and one more in which the Lease is deleted. Plain electors, adopted or not, then race to create it, and [two lead](../concepts/protocol.md#overlaps) if a standby wins |
 
 ## The lower bound
 

@@ -21,8 +21,8 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -39,14 +39,18 @@ import (
 // Tools replays the steps of real upgrade tools on real API servers: one for the in-tree coordinator, and one for all other ways of electing.
 func Tools(flags *flag.FlagSet) func(context.Context) error {
 	leases := flags.Int("runs", 5, "how many leases of each way of electing undergo each upgrade, side by side")
-	only := flags.String("only", "", "play only the upgrades whose name contains this, such as 'minor, Cluster API'")
+	only := flags.String("only", "", "play only the upgrades whose name matches this `regexp`, such as 'patch|minor, Talos'")
 	return func(ctx context.Context) error {
-		upgrades := slices.DeleteFunc(allToolUpgrades(), func(u toolUpgrade) bool { return !strings.Contains(u.String(), *only) })
+		chosen, err := regexp.Compile(*only)
+		if err != nil {
+			return fmt.Errorf("-only: %w", err)
+		}
+		upgrades := slices.DeleteFunc(allToolUpgrades(), func(u toolUpgrade) bool { return !chosen.MatchString(u.String()) })
 		switch {
 		case *leases < 1:
 			return fmt.Errorf("-runs is %d, and must be at least 1", *leases)
 		case len(upgrades) == 0:
-			return fmt.Errorf("-only: no upgrade has %q in its name", *only)
+			return fmt.Errorf("-only: no upgrade has a name that matches %q", *only)
 		}
 		return measureTools(ctx, upgrades, *leases)
 	}

@@ -32,6 +32,12 @@ var regressions = []fault{
 		leader: "old",
 	},
 	{
+		name: "a better Pod appears 12 s after an adopted leader has stopped without a report, and a revocation would start its claim again",
+		script: "watch-pods; settings adopted; candidate n1 plain; run 1s; candidate n2 plain; run 1m; await renewal; pod n1 kubelet-stops; kill n1; run 12s; " +
+			"candidate old plain emulation=1.36.0; run 11s",
+		leader: "old",
+	},
+	{
 		name: "a restarted container acquires before its startedAt, and then a sidecar exits that has run all along",
 		script: "watch-pods; settings adopted; candidate n1 plain releases identity={pod}_{uuid} start-lag=900ms; pod n1 has-sidecar; run 10500ms; " +
 			"stop n1; run 5s; start n1; run 30s; await renewal; run 100ms; pod n1 neighbour-exited; run 10s",

@@ -189,6 +189,18 @@ func TestUpgradeTools(t *testing.T) {
 	}
 }
 
+// No exit is reported when a manifest is replaced, so each change of leader costs an expiry. The median would hide a run that costs more.
+func TestReplacedManifestCostsOneExpiry(t *testing.T) {
+	talos := tools.All[slices.IndexFunc(tools.All, func(tool tools.Tool) bool { return tool.Name == "Talos" })]
+	expiry := defaultTiming.lease + 2*defaultTiming.poll()
+	for seed := range uint64(30) {
+		got := setup{strategy: v1alpha1.OldestMinorVersion}.play(t, talos, tools.Minor, seed+1)
+		if got.Leaderless > time.Duration(got.Changes)*expiry {
+			t.Errorf("seed %d: %s without a leader, in %d changes", seed+1, got.Leaderless, got.Changes)
+		}
+	}
+}
+
 // The leader's static Pod releases the lease, and returns newer under the same names while old replicas remain.
 func TestUpgradedStaticPodLosesTheRace(t *testing.T) {
 	for _, acrossRestart := range []bool{false, true} {

@@ -121,18 +121,20 @@ type trial struct {
 func TestAdoption(t *testing.T) {
 	d := startForElectors(t)
 	defer d.report(t)
+	// All kinds at once would saturate the node, and measure how late its kubelet reports.
+	for _, e := range electors {
+		t.Run(e.name, func(t *testing.T) { d.playElector(t, e) })
+	}
+}
+
+func (d *deployment) playElector(t *testing.T, e elector) {
 	var lanes []*lane
 	var manifests [][]byte
-	for i := range trialsOfEach {
-		for _, e := range electors {
-			if i >= e.lanes {
-				continue
-			}
-			for _, system := range []string{"adopted", "plain"} {
-				l := &lane{deployment: d, elector: e, name: fmt.Sprintf("%s-%s-%d", e.name, system, i), adopted: system == "adopted"}
-				l.rounds = (trialsOfEach - i + e.lanes - 1) / e.lanes
-				lanes, manifests = append(lanes, l), append(manifests, l.manifests())
-			}
+	for i := range e.lanes {
+		for _, system := range []string{"adopted", "plain"} {
+			l := &lane{deployment: d, elector: e, name: fmt.Sprintf("%s-%s-%d", e.name, system, i), adopted: system == "adopted"}
+			l.rounds = (trialsOfEach - i + e.lanes - 1) / e.lanes
+			lanes, manifests = append(lanes, l), append(manifests, l.manifests())
 		}
 	}
 	must(t, d.Apply(t.Context(), together(manifests...)))
@@ -148,11 +150,11 @@ func TestAdoption(t *testing.T) {
 	for _, l := range lanes {
 		l.readJournal(t)
 	}
-	for _, e := range electors {
-		for _, ev := range e.events {
-			d.compare(t, e, ev, lanes)
-		}
+	for _, ev := range e.events {
+		d.compare(t, e, ev, lanes)
 	}
+	d.kubectl(t, "delete", "leasepolicy", "--all-namespaces", "--all")
+	d.kubectl(t, "-n", electorSpace, "delete", "deployment", "--all")
 }
 
 const electorAccess = `
@@ -379,7 +381,7 @@ func (d *deployment) compare(t *testing.T, e elector, ev event, lanes []*lane) {
 			o = &ours
 		}
 		for _, tr := range l.trials {
-			if l.elector.name != e.name || tr.event != ev {
+			if tr.event != ev {
 				continue
 			}
 			t.Logf("%s, %s: %d changes, leaderless for %s", l.name, ev, tr.changes, tr.leaderless.Round(time.Millisecond))

@@ -28,7 +28,7 @@ var regressions = []fault{
 	{
 		name: "an adopted leader repeats a renewal whose response was lost, which no watch shows, and is then revoked",
 		script: "watch-pods; settings adopted; candidate n1 plain timing=25s/17700ms/4600ms; run 1s; candidate n2 plain timing=25s/17700ms/500ms; " +
-			"run 1m; await renewal; run 4s; deafen n1; run 6500ms; heal n1; run 4s; candidate old plain emulation=1.36.0 timing=25s/17700ms/500ms; run 1m",
+			"run 1m; await renewal; run 4s; deafen n1; run 6500ms; heal n1; run 3100ms; candidate old plain emulation=1.36.0 timing=25s/17700ms/500ms; run 1m",
 		leader: "old",
 	},
 	{

@@ -32,6 +32,12 @@ var regressions = []fault{
 		leader: "old",
 	},
 	{
+		name: "the same, but the better Pod appears when the renewal is overdue, so the revocation waits for the next one",
+		script: "watch-pods; settings adopted; candidate n1 plain timing=25s/17700ms/4600ms; run 1s; candidate n2 plain timing=25s/17700ms/500ms; " +
+			"run 1m; await renewal; run 4s; deafen n1; run 6500ms; heal n1; run 4s; candidate old plain emulation=1.36.0 timing=25s/17700ms/500ms; run 1m",
+		leader: "old",
+	},
+	{
 		name: "a better Pod appears 12 s after an adopted leader has stopped without a report, and a revocation would start its claim again",
 		script: "watch-pods; settings adopted; candidate n1 plain; run 1s; candidate n2 plain; run 1m; await renewal; pod n1 kubelet-stops; kill n1; run 12s; " +
 			"candidate old plain emulation=1.36.0; run 11s",

@@ -67,6 +67,20 @@ func TestAftermathAndOtherPods(t *testing.T) {
 	}
 }
 
+// The last report of a deleted Pod never changes, so it must not keep its namesake's renewals under suspicion.
+func TestSuspicionEndsWithANamesake(t *testing.T) {
+	own := hostPod("a", ran("main", 5, 15))
+	a, lease := afterExit("web", own), protocol.Lease{Holder: "web", Renewed: protocol.Stamp(17e6)}
+	a.See(lease, []*corev1.Pod{own})
+	lease.Renewed = protocol.Stamp(23e6)
+	if got := a.See(lease, []*corev1.Pod{own}); got != SurvivalSuspected {
+		t.Fatalf("with its own Pod alone: got %d, want %d", got, SurvivalSuspected)
+	}
+	if got := a.See(lease, []*corev1.Pod{own, hostPod("another", runs("main", 25))}); got != NoSurvival {
+		t.Errorf("beside a namesake: got %d, want %d", got, NoSurvival)
+	}
+}
+
 // afterExit returns the check for a holder that renews every 2 s, and whose container in the Pod has exited at second 15.
 func afterExit(holder string, pod *corev1.Pod) Aftermath {
 	return Aftermath{holder: holder, podUID: string(pod.UID), containers: []string{"main"}, exitTime: time.Unix(15, 0), renewalInterval: 2 * time.Second}

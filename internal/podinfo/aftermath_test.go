@@ -81,6 +81,20 @@ func TestSuspicionEndsWithANamesake(t *testing.T) {
 	}
 }
 
+// A container that was never reported may have renewed. If a reboot has wiped it, only the restart count shows that it ran.
+func TestAftermathOfAContainerThatCameAndWent(t *testing.T) {
+	for restarts, want := range map[int32]Survival{1: SurvivalProven, 2: NoSurvival} {
+		exited := ran("main", 5, 15)
+		a := afterExit("n1", hostPod("a"))
+		a.exitStatuses = []corev1.ContainerStatus{exited}
+		next := after(exited, runs("main", 60))
+		next.RestartCount = restarts
+		if got := a.See(protocol.Lease{Holder: "n1", Renewed: protocol.Stamp(25e6)}, []*corev1.Pod{hostPod("a", next)}); got != want {
+			t.Errorf("after %d restarts: got %d, want %d", restarts, got, want)
+		}
+	}
+}
+
 // afterExit returns the check for a holder that renews every 2 s, and whose container in the Pod has exited at second 15.
 func afterExit(holder string, pod *corev1.Pod) Aftermath {
 	return Aftermath{holder: holder, podUID: string(pod.UID), containers: []string{"main"}, exitTime: time.Unix(15, 0), renewalInterval: 2 * time.Second}

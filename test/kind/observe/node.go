@@ -199,8 +199,11 @@ func (n *Node) process(folder string, boot time.Time) (Line, bool) {
 	return line, true
 }
 
-// worthSaying is what of the logs is passed on: what is about leadership, and the version with which every component begins.
-var worthSaying = regexp.MustCompile(`(?i)acquired lease|renew lease|leader|\bversion\W+v\d+\.\d+`)
+// LastWords is what kube-scheduler logs after SIGTERM, just before it calls os.Exit.
+const LastWords = "Requested to terminate, exiting"
+
+// worthSaying is what of the logs is passed on: what is about leadership, and what a component begins and ends with.
+var worthSaying = regexp.MustCompile(`(?i)acquired lease|renew lease|leader|\bversion\W+v\d+\.\d+|` + LastWords)
 
 func (n *Node) pollLogs() ([]Line, error) {
 	var lines []Line

@@ -18,6 +18,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
@@ -255,6 +256,12 @@ func processesOf(lines []Line, end time.Time) []process {
 		if version := versionIn(l); version != "" {
 			if p := runOf(processes, l); p != nil && p.info.Emulation == "" {
 				p.info.Emulation = version
+			}
+		}
+		// The observer polls, so it may notice an exit only after a standby has taken the released Lease.
+		if l.Kind == observe.Said && strings.Contains(l.Text, observe.LastWords) {
+			if p := runOf(processes, l); p != nil {
+				p.ended, p.End = true, l.Time
 			}
 		}
 	}

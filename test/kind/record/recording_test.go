@@ -89,6 +89,13 @@ func TestRecording(t *testing.T) {
 			},
 			leaders: []string{"n1 (1.36)", "n2 (1.36)"}, because: []string{"operator restarted n1"}, leaderless: 4 * time.Second,
 		},
+		"its exit is noticed after its successor has begun": {
+			lines: []Line{
+				line(10, "n1", observe.Said, scheduler, observe.LastWords), line(10.125, "n2", observe.Said, scheduler, acquired),
+				line(10.25, "n1", observe.Exited, scheduler, "3@1"), started(11, "n1", scheduler, "4@1", "new"),
+			},
+			leaders: []string{"n1 (1.36)", "n2 (1.36)"}, because: []string{"operator restarted n1"}, leaderless: 125 * time.Millisecond,
+		},
 		"it crashes, and comes back in its Pod": {
 			lines: []Line{
 				line(10, "n1", observe.Exited, scheduler, "3@1"), started(11, "n1", scheduler, "4@1", "s"),

@@ -258,11 +258,8 @@ func processesOf(lines []Line, end time.Time) []process {
 				p.info.Emulation = version
 			}
 		}
-		// The observer polls, so it may notice an exit only after a standby has taken the released Lease.
 		if l.Kind == observe.Said && strings.Contains(l.Text, observe.LastWords) {
-			if p := runOf(processes, l); p != nil {
-				p.ended, p.End = true, l.Time
-			}
+			endAtLastWords(processes, l)
 		}
 	}
 	// A kube-apiserver that is told to end closes its port at once, and may take half a minute until it is gone. Nobody can lead
@@ -277,6 +274,20 @@ func processesOf(lines []Line, end time.Time) []process {
 		}
 	}
 	return processes
+}
+
+// logLag is how much later than its process's exit a line of a log may be stamped.
+const logLag = time.Second
+
+// endAtLastWords ends a run at the line with which it exits. The observer polls, so it may notice the exit only after a standby has taken
+// the released Lease. The line is of the oldest run, because a new kubelet starts a static Pod's replacement before it stops the Pod.
+func endAtLastWords(processes []process, l Line) {
+	i := slices.IndexFunc(processes, func(p process) bool {
+		return p.info.Node == l.Node && p.info.Kind == framework.ProcessKind(l.Program) && !p.over(l.Time.Add(-logLag))
+	})
+	if i >= 0 && processes[i].Contains(l.Time) {
+		processes[i].ended, processes[i].End = true, l.Time
+	}
 }
 
 var versionPattern = regexp.MustCompile(`(?i)(?:^|\bversion\W+)v(1\.\d+)\.\d+`)

@@ -96,6 +96,22 @@ func TestRecording(t *testing.T) {
 			},
 			leaders: []string{"n1 (1.36)", "n2 (1.36)"}, because: []string{"operator restarted n1"}, leaderless: 125 * time.Millisecond,
 		},
+		"its replacement starts before it is stopped": {
+			lines: []Line{
+				started(9, "n1", scheduler, "4@1", "new"), line(9.05, "n1", observe.Said, scheduler, old),
+				line(10, "n1", observe.Said, scheduler, observe.LastWords), line(10.25, "n1", observe.Exited, scheduler, "3@1"),
+				line(12, "n1", observe.Said, scheduler, acquired),
+			},
+			leaders: []string{"n1 (1.36)", "n1 (1.36)"}, because: []string{"operator restarted n1"}, leaderless: 2 * time.Second,
+		},
+		"its last words are stamped after its exit, while its replacement runs": {
+			lines: []Line{
+				started(9, "n1", scheduler, "4@1", "new"), line(9.05, "n1", observe.Said, scheduler, old),
+				line(10, "n1", observe.Exited, scheduler, "3@1"), line(10.25, "n1", observe.Said, scheduler, observe.LastWords),
+				line(12, "n1", observe.Said, scheduler, acquired),
+			},
+			leaders: []string{"n1 (1.36)", "n1 (1.36)"}, because: []string{"operator restarted n1"}, leaderless: 2 * time.Second,
+		},
 		"it crashes, and comes back in its Pod": {
 			lines: []Line{
 				line(10, "n1", observe.Exited, scheduler, "3@1"), started(11, "n1", scheduler, "4@1", "s"),

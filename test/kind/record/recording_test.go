@@ -96,6 +96,13 @@ func TestRecording(t *testing.T) {
 			},
 			leaders: []string{"n1 (1.36)", "n2 (1.36)"}, because: []string{"operator restarted n1"}, leaderless: 125 * time.Millisecond,
 		},
+		"its successor begins before its last words": {
+			lines: []Line{
+				line(9.875, "n2", observe.Said, scheduler, acquired), line(10, "n1", observe.Said, scheduler, observe.LastWords),
+				line(10.25, "n1", observe.Exited, scheduler, "3@1"), started(11, "n1", scheduler, "4@1", "new"),
+			},
+			leaders: []string{"n1 (1.36)", "n2 (1.36)"}, because: []string{"operator restarted n1"}, overlaps: 1,
+		},
 		"its replacement starts before it is stopped": {
 			lines: []Line{
 				started(9, "n1", scheduler, "4@1", "new"), line(9.05, "n1", observe.Said, scheduler, old),

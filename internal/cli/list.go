@@ -19,13 +19,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/duration"
 	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -158,7 +156,7 @@ election. The column LEADER shows the leader's host or Pod; -o wide shows its fu
 				return err
 			}
 			shown := map[types.NamespacedName]string{}
-			list := func() error { return printLeaseList(cmd.Context(), r, &out, name, shown) }
+			list := func() error { return printLeaseList(cmd.Context(), r, &out, name, shown, watch) }
 			if watch {
 				return onChanges(cmd.Context(), r, name, list)
 			}
@@ -176,7 +174,7 @@ election. The column LEADER shows the leader's host or Pod; -o wide shows its fu
 }
 
 // printLeaseList prints the leases that differ from what was shown.
-func printLeaseList(ctx context.Context, r *cmdbase.Reading, out *output, name string, shown map[types.NamespacedName]string) error {
+func printLeaseList(ctx context.Context, r *cmdbase.Reading, out *output, name string, shown map[types.NamespacedName]string, watching bool) error {
 	read, err := r.Read(ctx, name)
 	if err != nil {
 		return err
@@ -224,7 +222,11 @@ func printLeaseList(ctx context.Context, r *cmdbase.Reading, out *output, name s
 		case len(list) == 0:
 			none(r.Streams.ErrOut, read, "there is nothing to list")
 		case out.text():
-			return printList(r.Streams, list, read, out)
+			layout := listLayout{
+				allNamespaces: read.Namespace == "", wide: out.format == console.Wide, watching: watching,
+				showsPlain: r.ShowsPlain(true) || !watching && slices.ContainsFunc(list, listed.isPlain),
+			}
+			return printList(r.Streams, list, layout, read.Now, out)
 		}
 		for _, l := range list {
 			fmt.Fprintf(r.Streams.Out, "lease.coordination.k8s.io/%s\n", console.Clean(l.Name))
@@ -232,6 +234,8 @@ func printLeaseList(ctx context.Context, r *cmdbase.Reading, out *output, name s
 		return nil
 	})
 }
+
+func (l listed) isPlain() bool { return l.Plain != nil }
 
 func (l listed) adoptable() bool { return l.Plain != nil && l.Plain.Adopt != "" }
 
@@ -256,67 +260,8 @@ func adviseOn(ctx context.Context, r *cmdbase.Reading, read *cmdbase.Objects, li
 	}
 }
 
-func printList(streams Streams, list []listed, read *cmdbase.Objects, out *output) error {
-	ago := func(t *metav1.MicroTime) string {
-		if t.IsZero() {
-			return "-"
-		}
-		return duration.HumanDuration(max(read.Now.Sub(t.Time), 0).Truncate(time.Second))
-	}
-	head := []string{"LEASE", "LEADER", "FOR", "OTHERS", "STATE"}
-	wide := out.format == console.Wide
-	if wide {
-		head = []string{"LEASE", "LEADER", "NODE", "FOR", "RENEWED", "PREFERRED", "CANDIDATES", "OTHERS", "STATE", "NEXT"}
-	}
-	rows := [][]string{head}
-	for _, l := range list {
-		leader, since, others, candidates := cmp.Or(l.Leader, "none"), l.Since, fmt.Sprint(l.Others), fmt.Sprint(l.Candidates)
-		if l.Leader == "" {
-			since = l.VacantSince
-		}
-		if l.OthersUnknown {
-			others, candidates = "?", "?"
-		}
-		row := []string{l.Name, host(leader), ago(since), others, l.State}
-		if wide {
-			row = []string{l.Name, leader, cmp.Or(l.Node, "-"), ago(since), ago(l.Renewed), cmp.Or(l.Preferred, "-"), candidates, others, l.State, l.Sentence}
-		}
-		rows = append(rows, row)
-	}
-	insertVersions(rows, list, slices.Index(head, "STATE")+1)
-	if read.Namespace == "" {
-		rows[0] = append([]string{"NAMESPACE"}, rows[0]...)
-		for i, l := range list {
-			rows[i+1] = append([]string{l.Namespace}, rows[i+1]...)
-		}
-	}
-	if slices.ContainsFunc(list, func(l listed) bool { return len(l.Drains) > 0 }) {
-		rows[0] = append(rows[0], "DRAINED")
-		for i, l := range list {
-			var nodes []string
-			for _, d := range l.Drains {
-				nodes = append(nodes, d.Node)
-			}
-			rows[i+1] = append(rows[i+1], cmp.Or(strings.Join(nodes, ","), "-"))
-		}
-	}
-	if slices.ContainsFunc(list, func(l listed) bool { return l.Plain != nil }) {
-		rows[0] = append(rows[0], "ELECTION", "POD", "NODE", "TRANSITIONS")
-		for i, l := range list {
-			cells := []string{"coordinated", cmp.Or(l.pod, "-"), cmp.Or(l.Node, "-"), "-"}
-			if l.Plain != nil {
-				cells[0], cells[1], cells[3] = "plain", cmp.Or(l.Plain.Pod, "-"), fmt.Sprint(l.Plain.Transitions)
-			}
-			rows[i+1] = append(rows[i+1], cells...)
-		}
-		for i := range rows {
-			// The wide format has the node already.
-			if last := len(rows[i]) - 1; wide {
-				rows[i] = slices.Delete(rows[i], last-1, last)
-			}
-		}
-	}
-	err := out.table(streams.Out, rows)
+func printList(streams Streams, list []listed, layout listLayout, now time.Time, out *output) error {
+	err := out.table(streams.Out, layout.rows(list, now))
 	if i := slices.IndexFunc(list, listed.adoptable); i >= 0 && !out.noHeaders {
 		fmt.Fprintln(streams.ErrOut, "To coordinate a plain election: "+console.Clean(list[i].Plain.Adopt))
 	}

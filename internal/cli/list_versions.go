@@ -15,9 +15,7 @@
 package cli
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 )
@@ -52,21 +50,4 @@ func versionText(c *election.Standing) string {
 		return c.Binary.Text
 	}
 	return c.Binary.Text + "/" + c.Emulation.Text
-}
-
-// insertVersions inserts a column at that index of a table with a heading if any version is known, and a second one if those of a lease
-// differ.
-func insertVersions(rows [][]string, list []listed, at int) {
-	var columns int
-	switch {
-	case slices.ContainsFunc(list, func(l listed) bool { return len(l.OtherVersions) > 0 }):
-		columns = 2
-	case slices.ContainsFunc(list, func(l listed) bool { return l.Version != "" }):
-		columns = 1
-	}
-	rows[0] = slices.Insert(rows[0], at, []string{"VERSION", "OTHER-VERSIONS"}[:columns]...)
-	for i, l := range list {
-		cells := []string{cmp.Or(l.Version, "-"), cmp.Or(strings.Join(l.OtherVersions, ","), "-")}
-		rows[i+1] = slices.Insert(rows[i+1], at, cells[:columns]...)
-	}
 }

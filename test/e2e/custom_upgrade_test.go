@@ -77,7 +77,7 @@ func (a *arena) upgradeUnder(c *framework.Coordinator, strategy string) (seen []
 	a.createAll(policy)
 	gauge("lease_version_skew", 1)
 	gauge("lease_mixed_versions", 1)
-	a.prints(0, "Led 1.34.3 1.33.4", "list", a.lease)
+	a.prints(0, "Led 1.34.3 1.33.4", "list", a.lease, "--include-plain=false")
 	for _, f := range newExaminee(a, framework.AdminUser).examine().Findings {
 		if strings.HasSuffix(f.Object, a.lease) && f.Severity == checks.Warning {
 			seen = append(seen, f.Outcome)

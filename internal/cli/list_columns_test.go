@@ -1,0 +1,78 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package cli
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+func TestListHeadings(t *testing.T) {
+	const ordinary, ofPlain = "LEASE LEADER FOR OTHERS STATE VERSION", " ELECTION POD NODE TRANSITIONS"
+	live := listLayout{showsPlain: true}
+	for name, test := range map[string]struct {
+		layout listLayout
+		lease  listed
+		want   string
+	}{
+		"no version is known":    {live, listed{}, ordinary},
+		"a plain election":       {live, listed{Plain: &explain.Plain{}}, ordinary + ofPlain},
+		"an upgrade":             {live, listed{listedVersions: listedVersions{OtherVersions: []string{"2.0.0"}}}, ordinary + ofPlain + " OTHER-VERSIONS"},
+		"a drain in a dump":      {listLayout{}, listed{Drains: []protocol.Drain{{Node: "n1"}}}, ordinary + " OTHER-VERSIONS DRAINED"},
+		"a watch on a quiet day": {listLayout{showsPlain: true, watching: true}, listed{}, ordinary + ofPlain + " OTHER-VERSIONS DRAINED"},
+		"the wide format": {
+			listLayout{allNamespaces: true, wide: true, showsPlain: true}, listed{Plain: &explain.Plain{}},
+			"NAMESPACE LEASE LEADER NODE FOR RENEWED PREFERRED CANDIDATES OTHERS STATE VERSION NEXT ELECTION POD TRANSITIONS",
+		},
+	} {
+		if got := strings.Join(test.layout.rows([]listed{test.lease}, time.Time{})[0], " "); got != test.want {
+			t.Errorf("%s: got %s, want %s", name, got, test.want)
+		}
+	}
+}
+
+func TestNoLeaseMovesAColumn(t *testing.T) {
+	leases := []listed{
+		{listedVersions: listedVersions{Version: "1.0.0"}}, {listedVersions: listedVersions{OtherVersions: []string{"2.0.0"}}},
+		{Drains: []protocol.Drain{{Node: "n1"}}}, {Plain: &explain.Plain{}},
+	}
+	for flags := range 1 << 3 {
+		layout := listLayout{allNamespaces: flags&1 != 0, wide: flags&2 != 0, showsPlain: flags&4 != 0}
+		watching := layout
+		watching.watching = true
+		all := watching.rows(nil, time.Time{})[0]
+		for subset := range 1 << len(leases) {
+			var list []listed
+			for i, l := range leases {
+				if subset&(1<<i) != 0 {
+					list = append(list, l)
+				}
+			}
+			if heading := layout.rows(list, time.Time{})[0]; !slices.Equal(heading, all[:len(heading)]) {
+				t.Errorf("%+v: the heading %q does not begin %q", layout, heading, all)
+			}
+			for _, row := range watching.rows(list, time.Time{}) {
+				if len(row) != len(all) || slices.Contains(row[len(row)-2:], "") {
+					t.Errorf("%+v: the row %q does not fit the heading %q", watching, row, all)
+				}
+			}
+		}
+	}
+}

@@ -23,6 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -282,7 +283,7 @@ func (w *world) checkSkew(l *lease) {
 		if version, valid := l.leader.ruling(); valid {
 			for _, p := range l.processes {
 				other, valid := p.ruling()
-				if !p.alive || p.plain || !valid || !version.Semver.GT(other.Semver) {
+				if !p.alive || p.plain || !valid || !version.Semver.GT(other.Semver) || w.versionRuleAllows(l, p) {
 					continue
 				}
 				if oldest == nil {
@@ -306,6 +307,20 @@ func (w *world) checkSkew(l *lease) {
 		Oldest: oldest.name, OldestVersion: least.Text, since: w.now,
 	}
 	w.plan.Skews = append(w.plan.Skews, l.skewed)
+}
+
+// versionRuleAllows reports whether the lease's strategy keeps the version rule, and lets the leader be as much newer than the process as
+// it is. A strategy may disregard patch numbers, for example.
+func (w *world) versionRuleAllows(l *lease, older *process) bool {
+	verdicts, _, _ := election.Rank(w.ledger.Snapshot(l.key, w.settings, w.now))
+	meritOf := func(p *process) *strategy.Merit {
+		if i := slices.IndexFunc(verdicts, func(v election.Verdict) bool { return v.Name == p.name && v.KeepsVersionRule() }); i >= 0 {
+			return &verdicts[i].Merit
+		}
+		return nil
+	}
+	leader, other := meritOf(l.leader), meritOf(older)
+	return leader != nil && other != nil && !other.EmulatesOlder(leader)
 }
 
 func (w *world) endSkew(l *lease) {

@@ -20,6 +20,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
@@ -54,14 +55,21 @@ func (l *lease) proofAfterStep() protocol.Proof {
 	return l.proof
 }
 
-// emulationAfter returns the emulation version of the process that the step starts. Unless told otherwise, Kubernetes' components and
-// adopted Pods emulate their minor release, whatever their patch number.
-func (l *lease) emulationAfter(step Step) *strategy.Version {
-	showsMinorRelease := func(p *process) bool {
-		return p.emulation.Text != "" && p.emulation.Semver.Patch == 0 && p.binary.Semver.Patch != 0
+// emulatesMinorRelease reports whether the lease's processes emulate their minor release, whatever their patch number. Kubernetes'
+// components and adopted Pods do. Others emulate their whole version, unless a candidate shows otherwise.
+func emulatesMinorRelease(s *election.Snapshot, pods Pods) bool {
+	showsIt := func(c election.Candidate) bool {
+		binary, emulation := c.Binary.Semver, c.Emulation.Semver
+		sameMinorRelease := c.Emulation.Err == nil && emulation.Major == binary.Major && emulation.Minor == binary.Minor
+		// Kubernetes' components can only emulate a minor release. With the library, an older one is a choice for this binary alone.
+		return c.Emulation.Text != "" && emulation.Patch == 0 && binary.Patch != 0 && (sameMinorRelease || !c.ObeysAnnotations)
 	}
-	emulatesMinorRelease := l.pods.Adopted || slices.Contains(ledger.ControlPlaneLeases(), l.key) || slices.ContainsFunc(l.processes, showsMinorRelease)
-	if step.statesEmulation || !emulatesMinorRelease {
+	return pods.Adopted || slices.Contains(ledger.ControlPlaneLeases(), s.Key) || slices.ContainsFunc(s.Candidates, showsIt)
+}
+
+// emulationAfter returns the emulation version of the process that the step starts.
+func (l *lease) emulationAfter(step Step) *strategy.Version {
+	if step.statesEmulation || !l.emulatesMinorRelease {
 		return step.Emulation
 	}
 	return strategy.ParseVersion(fmt.Sprintf("%d.%d.0", step.Binary.Semver.Major, step.Binary.Semver.Minor))

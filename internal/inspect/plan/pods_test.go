@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
@@ -68,5 +69,56 @@ func TestPatchReleaseOfStaticPods(t *testing.T) {
 		if !strings.Contains(got.To, "cp-2") || got.Version+"/"+got.EmulationVersion != test.version || !inRange {
 			t.Errorf("%s: got %+v", test.step, got)
 		}
+	}
+}
+
+// wrappedReplicas is a dump of two replicas that use the library, of which n1 leads. versions is "binary/emulation".
+func wrappedReplicas(strategy, versions string) string {
+	binary, emulation, _ := strings.Cut(versions, "/")
+	dump := `{"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"namespace": "shop", "name": "web", "resourceVersion": "9"},
+		"spec": {"holderIdentity": "n1", "leaseDurationSeconds": 15, "acquireTime": "2030-01-01T09:00:00.000000Z", "renewTime": "2030-01-01T10:00:00.000000Z"}}`
+	for _, name := range []string{"n1", "n2"} {
+		dump += fmt.Sprintf(`{"apiVersion": "lease-coordinator.dev/v1alpha1", "kind": "LeaseCandidate",
+			"metadata": {"namespace": "shop", "name": %q, "creationTimestamp": "2030-01-01T08:00:00Z", "annotations": {%q: %q}},
+			"spec": {"leaseName": "web", "strategy": %q, "binaryVersion": %q, "emulationVersion": %q, "renewTime": "2030-01-01T10:00:00.000000Z"}}`,
+			name, v1alpha1.SignalAnnotation, v1alpha1.SignalByAnnotations, strategy, binary, emulation)
+	}
+	return dump
+}
+
+func TestPatchReleaseOfWrappedReplicas(t *testing.T) {
+	const oldest, oldestMinor = string(v1alpha1.OldestEmulationVersion), string(v1alpha1.OldestMinorVersion)
+	for name, test := range map[string]struct {
+		strategy, versions, steps string
+		// leader is "binary/emulation" of the last leader.
+		leader string
+	}{
+		"a strategy that disregards patches sees no skew": {oldestMinor, "1.2.3/1.2.3", "n2=1.2.2", "1.2.3/1.2.3"},
+		"nor when the newest patch fills the vacancy":     {oldestMinor, "1.2.3/1.2.3", "+n3=1.2.4 n1-", "1.2.4/1.2.4"},
+		"a replica emulates its whole version":            {oldest, "1.2.3/1.2.3", "n1=1.2.4 n2=1.2.4", "1.2.4/1.2.4"},
+		"also after it emulated an older release":         {oldest, "1.3.1/1.2.0", "n1=1.3.2 n2=1.3.2", "1.3.2/1.3.2"},
+		"one step says nothing about the next":            {oldest, "1.2.3/1.2.3", "n1=1.2.4/1.2.0 n2=1.2.4 n1-", "1.2.4/1.2.4"},
+		"replicas that emulate their minor release go on": {oldest, "1.2.3/1.2.0", "n1=1.2.4 n2=1.2.4", "1.2.4/1.2.0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, err := snapshot.Read(strings.NewReader(wrappedReplicas(test.strategy, test.versions)))
+			if err != nil {
+				t.Fatal(err)
+			}
+			steps, err := ReadSteps(strings.NewReader(test.steps))
+			if err != nil {
+				t.Fatal(err)
+			}
+			p, err := Make(c.At(c.Newest(), settings(t)), c.Coordinated(""), steps, Options{Down: 10 * time.Second, Within: time.Hour})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := p.Leaders[0].Version + "/" + p.Leaders[0].EmulationVersion; got != test.leader {
+				t.Errorf("the last leader has %s, want %s", got, test.leader)
+			}
+			if test.strategy == oldestMinor && len(p.Skews) > 0 {
+				t.Errorf("skew: %+v", p.Skews[0])
+			}
+		})
 	}
 }

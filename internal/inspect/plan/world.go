@@ -115,6 +115,8 @@ type lease struct {
 	// proof is what the exit of a leader proves. Later leaders are taken to run as the present one does.
 	proof protocol.Proof
 	pods  Pods
+	// emulatesMinorRelease is set if a step's version has an emulation version without the patch number.
+	emulatesMinorRelease bool
 	// leader is the process that leads; nil for none.
 	leader *process
 	// last is the name of the last leader or appointee; "" for none.
@@ -141,11 +143,12 @@ func newWorld(view *snapshot.View, keys []types.NamespacedName, o Options) *worl
 		if o.Pods != nil {
 			l.pods = o.Pods(key)
 		}
+		l.emulatesMinorRelease = emulatesMinorRelease(s, l.pods)
 		w.version = max(w.version, w.ledger.Known(key).Version)
 		for i := range s.Candidates {
 			c := &s.Candidates[i]
 			l.processes = append(l.processes, &process{
-				name: c.Name, node: cmp.Or(c.Node, c.Name), incarnation: 1, base: baseOf(c.Candidate), alive: isThere(s, i),
+				name: c.Name, node: cmp.Or(view.Place(c.Candidate).Node, c.Name), incarnation: 1, base: baseOf(c.Candidate), alive: isThere(s, i),
 				binary: c.Binary, emulation: c.Emulation, candidate: c.Candidate,
 			})
 		}

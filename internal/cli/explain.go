@@ -16,17 +16,14 @@ package cli
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // NewExplain returns the command explain.
@@ -64,7 +61,6 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 				none(streams.ErrOut, read, "there is no election to explain")
 				return nil
 			}
-			fetchLabelledPods(cmd.Context(), read, keys)
 			view, unattended := read.View(), read.NoCoordinator()
 			advise := newAdoptionAdvisor(r, read)
 			explanations := make([]*explain.Explanation, 0, len(keys))
@@ -88,27 +84,6 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 	r.AddAllNamespaces(fs)
 	r.AddFlags(command)
 	return command
-}
-
-// fetchLabelledPods reads the Pods that decide whether the leases have proof of death, as far as the user may.
-func fetchLabelledPods(ctx context.Context, on *cmdbase.Objects, keys []types.NamespacedName) {
-	if on.API == nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, cmdbase.PodsTimeout)
-	defer cancel()
-	asked := map[string]bool{}
-	for _, key := range keys {
-		lease := on.View().Ledger.Known(key).Lease
-		if lease != nil && protocol.Read(lease).Pod().Name != "" && !asked[key.Namespace] {
-			asked[key.Namespace] = true
-			// The explanation says so if they could not be read.
-			_ = on.FetchLabelledPods(ctx, on.API.Core, key.Namespace)
-		}
-	}
-	if len(asked) > 0 {
-		on.Forget()
-	}
 }
 
 // noCoordinator is the warning of commands that describe what a coordinator would do.

@@ -108,7 +108,6 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 				name, _ := cmdbase.CutType(steps[i].Node, slices.Concat(nodeTypes, candidateTypes))
 				steps[i].Node = cmp.Or(read.View().Nodes.Find(name), name)
 			}
-			fetchLabelledPods(cmd.Context(), read, keys)
 			course.ProofOfExit, course.Pods = read.View().ProofOfExit, plan.PodsIn(read.View())
 			if keys = steerable(streams, read, keys); len(keys) == 0 {
 				return cmdbase.Failed(errors.New("there is nothing to simulate"))

@@ -40,9 +40,6 @@ func (r *Reading) chooseSettings(ctx context.Context, objects *Objects, configur
 	case unknownCause != "":
 		objects.Coordinator.Assumed = "assuming default settings for the coordinator (pass its own as flags, or with --config): " + unknownCause
 	}
-	if objects.API != nil {
-		objects.FetchCordons(ctx, objects.API.Core, scope)
-	}
 	objects.Settings, err = configuration.ElectionSettings(nil)
 	return err
 }

@@ -46,8 +46,8 @@ type Cluster struct {
 	// nodes are some of the Nodes, or all if nodesListed.
 	nodes       map[string]*corev1.Node
 	nodesListed bool
-	// hasBinding is set if config/pods is known to be installed, and cordonsRead if the API server has answered for the candidates' Nodes.
-	hasBinding, cordonsRead bool
+	// hasBinding is set if config/pods is known to be installed, and nodesRead if the API server has answered for the candidates' Nodes.
+	hasBinding, nodesRead bool
 	// Coordinator is set by the reader of its lock.
 	Coordinator Coordinator
 	policies    policies
@@ -321,21 +321,28 @@ func (c *Cluster) At(now time.Time, settings *policy.Settings) *View {
 
 func (v *View) newLedger() *ledger.Ledger {
 	c := v.cluster
-	candidates := c.Candidates()
-	for i, candidate := range candidates {
-		candidates[i] = v.Place(candidate)
+	l := ledger.FromStamps(slices.Collect(maps.Values(c.leases)), c.Candidates(), c.PolicyIndex(), c.FieldsKept(), v.Settings, v.Now)
+	// The ledger places the candidates itself, and only by what the coordinator watches.
+	if c.mayWatchPods() {
+		c.showLabelledPods(l, v.Now)
 	}
-	l := ledger.FromStamps(slices.Collect(maps.Values(c.leases)), candidates, c.PolicyIndex(), c.FieldsKept(), v.Settings, v.Now)
-	l.SeeNodes(v.Nodes, v.Now.Add(-cordonAge))
+	if v.coordinatorMayKnowNodes() {
+		l.SeeNodes(v.Nodes, v.Now.Add(-cordonAge))
+	}
 	c.showAdopted(l, v.Now)
-	c.showWitnessed(l, v.Now)
+	c.showControlPlanePods(l, v.Now)
 	return l
 }
 
-// Explain returns what is known of a lease, and what a coordinator would do.
+// Explain returns what is known of a lease, and what a coordinator would do. The ranking and the decision rest on what the coordinator
+// knows. Each candidate's node and zone are those that Place finds, of which the coordinator may not know.
 func (v *View) Explain(key types.NamespacedName) *election.Explanation {
 	x := v.Ledger.Explain(key, v.Settings, v.Now)
 	x.Failover = v.failover(x)
+	for i := range x.Ranking {
+		c := x.Ranking[i].Candidate
+		c.Candidate = v.Place(c.Candidate)
+	}
 	if v.PodWatch(key) == WatchesNoPods {
 		x.ApplyPodsNotWatched()
 	}

@@ -112,10 +112,12 @@ func podsGap(v *View, explanation *election.Explanation) string {
 }
 
 func nodesGap(v *View, explanation *election.Explanation) string {
-	// The coordinator watches Nodes if it watches Pods.
-	seesPodsAndNodes := v.PodWatch(explanation.Key) == WatchesPods
-	if seesPodsAndNodes && len(v.cluster.nodes) == 0 && len(explanation.Ranking) > 0 && !explanation.Resolved.IgnoreCordons.Value {
+	switch {
+	case len(v.cluster.nodes) > 0:
+	case v.cordonsApply(explanation):
 		return "the dump has no Nodes, so cordons are not taken into account"
+	case v.zonesApply(explanation):
+		return "the dump has no Nodes, so their zones are not taken into account"
 	}
 	return ""
 }

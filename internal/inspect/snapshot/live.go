@@ -132,7 +132,7 @@ func listAll[L, Item runtime.Object](ctx context.Context, kind string, c *Cluste
 	return fmt.Errorf("listing objects of kind %s of namespace %q: %w", kind, where.namespace, err)
 }
 
-// FetchSurroundings reads what Fetch reads besides Leases and LeaseCandidates. It returns why the LeasePolicies are not known.
+// FetchSurroundings reads what Fetch and FetchPlacement read besides Leases and LeaseCandidates. It returns why the LeasePolicies are not known.
 func (c *Cluster) FetchSurroundings(ctx context.Context, from *clients.Set, namespace string) error {
 	warned := len(c.read.unusable)
 	err := c.fetchPolicies(ctx, from.Discovery(), from.Dynamic, reach{namespace: namespace})
@@ -140,5 +140,6 @@ func (c *Cluster) FetchSurroundings(ctx context.Context, from *clients.Set, name
 		err = errors.New(c.read.unusable[warned])
 	}
 	c.fetchWatched(ctx, from.Core, from.Dynamic, Scope{})
+	c.FetchPlacement(ctx, from.Core, Scope{})
 	return err
 }

@@ -102,16 +102,20 @@ func (c *Cluster) showAdopted(leaseLedger *ledger.Ledger, now time.Time) {
 	}
 }
 
-// showWitnessed passes to the ledger the Pods that are not candidates, but whose status may prove that a holder is dead, or that
-// its successor is not ready.
-func (c *Cluster) showWitnessed(leaseLedger *ledger.Ledger, now time.Time) {
+// showLabelledPods passes to the ledger the Pods with v1alpha1.CandidateLabel. They say where registered candidates run, whether those are
+// ready, and whether a holder is dead.
+func (c *Cluster) showLabelledPods(leaseLedger *ledger.Ledger, now time.Time) {
 	for _, pods := range c.pods {
 		for _, pod := range pods {
-			if pod.Labels[v1alpha1.CandidateLabel] == "true" && !podinfo.UnreadySince(pod).IsZero() && c.seesPodsAndNodes() {
+			if pod.Labels[v1alpha1.CandidateLabel] == "true" {
 				leaseLedger.SeeLabelledPod(types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}, pod, now)
 			}
 		}
 	}
+}
+
+// showControlPlanePods passes to the ledger the static Pods whose status may prove that the holder of a control plane lease is dead.
+func (c *Cluster) showControlPlanePods(leaseLedger *ledger.Ledger, now time.Time) {
 	for _, key := range leaseLedger.Coordinated() {
 		lease := c.leases[key]
 		if lease == nil || c.selectionOf(lease).Selector != "" {
@@ -122,9 +126,6 @@ func (c *Cluster) showWitnessed(leaseLedger *ledger.Ledger, now time.Time) {
 				leaseLedger.SeePods(key, adoption, pods, now)
 				break
 			}
-		}
-		if pod := c.pods[key.Namespace][protocol.Read(lease).Pod().Name]; pod != nil {
-			leaseLedger.SeeLabelledPod(types.NamespacedName{Namespace: pod.Namespace, Name: pod.Name}, pod, now)
 		}
 	}
 }
@@ -141,13 +142,27 @@ func listPods(ctx context.Context, api corev1client.PodsGetter, namespace string
 	return nil
 }
 
-// FetchLabelledPods reads the Pods that opt in to proof of death.
-func (c *Cluster) FetchLabelledPods(ctx context.Context, api corev1client.PodsGetter, namespace string) error {
-	err := c.FetchPods(ctx, api, namespace, metav1.ListOptions{LabelSelector: v1alpha1.CandidateLabel + "=true"})
-	if err == nil && c.pods[namespace] == nil {
-		c.pods[namespace] = map[string]*corev1.Pod{}
+// labelledPodsTimeout keeps a user who may not list the Pods of many namespaces from waiting for each refusal.
+const labelledPodsTimeout = 5 * time.Second
+
+// fetchLabelledPods reads the Pods with v1alpha1.CandidateLabel in the namespaces of the scope's registered candidates, as far as the user
+// may. Pod reports a namespace that could not be read.
+func (c *Cluster) fetchLabelledPods(ctx context.Context, api corev1client.PodsGetter, scope Scope) {
+	ctx, cancel := context.WithTimeout(ctx, labelledPodsTimeout)
+	defer cancel()
+	namespaces := map[string]bool{}
+	for _, candidate := range c.candidates {
+		if scope.Has(types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName}) {
+			namespaces[candidate.Namespace] = true
+		}
 	}
-	return err
+	labelled := metav1.ListOptions{LabelSelector: v1alpha1.CandidateLabel + "=true"}
+	readAll := len(namespaces) > 1 && c.FetchPods(ctx, api, metav1.NamespaceAll, labelled) == nil
+	for _, namespace := range slices.Sorted(maps.Keys(namespaces)) {
+		if wasRead := readAll || c.FetchPods(ctx, api, namespace, labelled) == nil; wasRead && c.pods[namespace] == nil {
+			c.pods[namespace] = map[string]*corev1.Pod{}
+		}
+	}
 }
 
 // Pod returns the named Pod, or nil if it was not found. It returns an error if the Pods of the namespace were not read.
@@ -180,8 +195,8 @@ func GetSteeringBinding(ctx context.Context, api dynamic.Interface) error {
 	return err
 }
 
-// fetchWatched reads the Pods and Nodes that a coordinator installed with config/pods watches for the leases in the scope. It skips the
-// objects that the user may not read.
+// fetchWatched reads the selected Pods that a coordinator installed with config/pods watches for the leases in the scope. It skips the
+// Pods that the user may not read.
 func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Interface, dynamicClient dynamic.Interface, scope Scope) {
 	c.podsUnread = map[types.NamespacedName]string{}
 	selectors := map[string]map[types.NamespacedName]labels.Selector{}
@@ -210,7 +225,6 @@ func (c *Cluster) fetchWatched(ctx context.Context, core corev1client.CoreV1Inte
 		c.fetchSelectedPods(ctx, core, namespace, selectors[namespace])
 	}
 	c.hasBinding = GetSteeringBinding(ctx, dynamicClient) == nil
-	c.FetchCordons(ctx, core, scope)
 }
 
 // fetchSelectedPods reads the Pods that several leases select in one namespace, with a single list request.

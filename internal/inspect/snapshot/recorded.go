@@ -28,6 +28,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/policy/status"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // Coordinator describes how the active coordinator runs, apart from the settings by which it ranks candidates.
@@ -58,13 +59,16 @@ func (c *Cluster) seesPodsAndNodes() bool {
 	return c.hasBinding
 }
 
+// mayWatchPods reports false if the coordinator has recorded that it watches neither Pods nor Nodes.
+func (c *Cluster) mayWatchPods() bool { return !c.Coordinator.Recorded || c.Coordinator.WatchesPods }
+
 // podWatch finds out whether the coordinator watches the Pods of a lease. It uses the coordinator's lock, or else infers the answer from
 // the LeasePolicy's status, the Lease, and the installed binding.
 func (c *Cluster) podWatch(key types.NamespacedName) PodWatch {
 	leaseStatus := c.statusOf(key)
 	lease := c.leases[key]
 	switch {
-	case c.Coordinator.Recorded && !c.Coordinator.WatchesPods:
+	case !c.mayWatchPods():
 		return WatchesNoPods
 	case c.Coordinator.Recorded:
 		return WatchesPods
@@ -194,10 +198,25 @@ func (v *View) Assumptions(explanation *election.Explanation) (assumptions []str
 		assumptions = append(assumptions, "assuming that the coordinator watches Pods, although it has not marked the Lease as adopted")
 	}
 	// For a dump, Gaps reports the missing Nodes instead.
-	c := v.cluster
-	cordonsApply := c.podWatch(explanation.Key) == WatchesPods && len(explanation.Ranking) > 0 && !explanation.Resolved.IgnoreCordons.Value
-	if cordonsApply && !c.fetched.IsZero() && !c.cordonsRead {
-		assumptions = append(assumptions, "assuming that no candidate's node is cordoned: Nodes were not read")
+	if c := v.cluster; !c.fetched.IsZero() && !c.nodesRead {
+		if v.cordonsApply(explanation) {
+			assumptions = append(assumptions, "assuming that no candidate's node is cordoned: Nodes were not read")
+		}
+		if v.zonesApply(explanation) {
+			assumptions = append(assumptions, "assuming that only a candidate's own label gives it a zone: Nodes were not read")
+		}
 	}
 	return assumptions
+}
+
+// cordonsApply reports whether the coordinator is known to move the lease's leader off a cordoned node.
+func (v *View) cordonsApply(explanation *election.Explanation) bool {
+	return v.PodWatch(explanation.Key) == WatchesPods && len(explanation.Ranking) > 0 && !explanation.Resolved.IgnoreCordons.Value
+}
+
+// zonesApply reports whether the coordinator is known to take a candidate's zone from its Node, for a strategy that may rank by zones.
+func (v *View) zonesApply(explanation *election.Explanation) bool {
+	isCustom := v.Settings.Strategies.Get(explanation.Strategy) != nil && strategy.BuiltInNamed(explanation.Strategy) == nil
+	lacksZone := slices.ContainsFunc(explanation.Ranking, func(c election.Standing) bool { return c.Zone == "" })
+	return (isCustom || explanation.Traits.DependsOnLoad) && lacksZone && v.PodWatch(explanation.Key) == WatchesPods && v.Settings.ReadsNodes()
 }

@@ -48,6 +48,7 @@ E2E_FLAGS = -count=1 -p=1 -parallel=$(E2E_PARALLEL) -timeout=$(E2E_TIMEOUT)
 RACE_FLAGS := -race -exec='env CGO_ENABLED=0'
 E2E = CGO_ENABLED=1 $(GO) test $(RACE_FLAGS) $(E2E_FLAGS)
 RACE ?=
+DELAY ?=
 RUN ?=
 PKG ?= ./internal/controller
 
@@ -253,7 +254,9 @@ e2e-programs: ## Get Kubernetes K8S=1.34, and compile everything else that the e
 # The release of go.mod. Every end-to-end test runs on it, and docs/reference/compatibility.md tells what they see there.
 NEWEST := $(shell sed -n 's,^[[:space:]]*k8s.io/api v0\(\.[0-9]*\).*,1\1,p' go.mod)
 
-test-e2e: $(if $(RUN),,e2e-programs) ## Run all end-to-end tests, or RUN=regexp, or all but SKIP=regexp, on Kubernetes K8S=1.34, within E2E_TIMEOUT=60m. RACE=1 adds the race detector.
+test-e2e: export LEASE_COORDINATOR_DELAY ?= $(DELAY)
+test-e2e: export LEASE_COORDINATOR_DELAY_SEED ?= $(SEED)
+test-e2e: $(if $(RUN),,e2e-programs) ## Run all end-to-end tests, or RUN=regexp, or all but SKIP=regexp, on Kubernetes K8S=1.34, within E2E_TIMEOUT=60m. RACE=1 adds the race detector. DELAY=300ms delays coordinators and recorders at random, by SEED.
 ifdef RUN
 	$(call with-servers,$(K8S)) $(if $(RACE),$(E2E),$(GO) test $(E2E_FLAGS)) -vet=off -v -run '$(RUN)' ./test/e2e/... ./test/framework
 else

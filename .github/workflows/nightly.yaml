@@ -43,6 +43,7 @@ jobs:
         # Each run has seeds of its own.
         - simulate FIRST=${{ github.run_number }}00000
         - chaos SEED=${{ github.run_number }}
+        - test-e2e E2E_TIMEOUT=90m SKIP='^(TestChaos|TestRunbook|TestPublish|TestChartUpgrades|TestThousandPoliciesAtRest|TestMassFailover)$$' DELAY=300ms SEED=${{ github.run_number }}
         - fuzz
         - test-mutants
         - vulncheck
@@ -59,7 +60,16 @@ jobs:
         release=$(awk '$1 == "k8s.io/kubernetes" {print $2}' hack/controlplane/v1.36.mod)
         kind=$(go list -C hack/kind -m -f '{{.Path}}@{{.Version}}' sigs.k8s.io/kind)
         docker pull "kindest/node:$release" || go run "$kind" build node-image --type release --image "kindest/node:$release" "$release"
-    - run: make ${{ matrix.target }}
+    - if: ${{ !startsWith(matrix.target, 'test-e2e') }}
+      run: make ${{ matrix.target }}
+    # Only root can give each Pod of TestTwins a network of its own.
+    - if: startsWith(matrix.target, 'test-e2e')
+      run: |
+        sudo git config --system --add safe.directory "$PWD"
+        # The caches that setup-go has restored, and must be able to save.
+        build=$(go env GOCACHE) modules=$(go env GOMODCACHE)
+        trap 'sudo chown -R "$USER" "$build" "$modules"' EXIT
+        sudo env "PATH=$PATH" "GOCACHE=$build" "GOMODCACHE=$modules" CI=true make ${{ matrix.target }}
     - if: failure()
       uses: actions/upload-artifact@v4
       with:

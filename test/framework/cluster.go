@@ -70,6 +70,8 @@ type Options struct {
 	// NoAudit turns off the kube-apiservers' audit log, from which recorders
 	// know who wrote what, for measurements with thousands of writes a second.
 	NoAudit bool
+	// Delays apply to recorders, and to the coordinators of StartCoordinator. Default: what DelayEnv and DelaySeedEnv say.
+	Delays Delays
 	// Progress, if set, receives a line for each step of starting and stopping.
 	Progress io.Writer
 }
@@ -99,6 +101,7 @@ type Cluster struct {
 	names     map[string]int
 	roles     map[string]bool
 	recorders []*Recorder
+	relays    []*delayRelay
 	pods      []*RunningPod
 	// reports are those of Report, by the UID that the API server has.
 	reports map[types.UID]*podReport
@@ -117,6 +120,11 @@ func Start(ctx context.Context, opts Options) (*Cluster, error) {
 	bin, err := FindBinaries(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if opts.Delays == (Delays{}) {
+		if opts.Delays, err = defaultDelays(); err != nil {
+			return nil, err
+		}
 	}
 	begun := time.Now()
 	c, err := newCluster(opts)
@@ -242,6 +250,9 @@ func (c *Cluster) Stop(ctx context.Context) error {
 	c.mu.Lock()
 	processes := slices.Clone(c.processes)
 	recorders := slices.Clone(c.recorders)
+	for _, relay := range c.relays {
+		defer relay.close()
+	}
 	c.mu.Unlock()
 
 	c.progress("stopping the control plane")

@@ -90,15 +90,19 @@ func (n *Node) StartCoordinator(ctx context.Context, opts CoordinatorOptions) (*
 			return nil, err
 		}
 		p := n.cluster.newProcess(ProcessInfo{Name: opts.Name, Kind: CoordinatorKind, Node: n.Name}, opts.Binary)
+		via, err := n.delayedFor(p.Name())
+		if err != nil {
+			return nil, err
+		}
 		var credentials []string
 		var root string
 		if opts.Container {
-			if p.container, err = n.newContainer(ctx, opts.Binary); err != nil {
+			if p.container, err = via.newContainer(ctx, opts.Binary); err != nil {
 				return nil, err
 			}
 			root, p.path = p.container.root, "/"+filepath.Base(opts.Binary)
 		} else {
-			kubeconfig, err := n.kubeconfig(n.cluster.creds.take(opts.User, p.Info()), p.Name())
+			kubeconfig, err := via.kubeconfig(n.cluster.creds.take(opts.User, p.Info()), p.Name())
 			if err != nil {
 				return nil, err
 			}

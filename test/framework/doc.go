@@ -84,6 +84,9 @@
 // removes all files. If a test fails, the logs and timelines are first copied
 // to the folder artifacts, or LEASE_COORDINATOR_ARTIFACTS, and the log says where.
 //
+// With Options.Delays, or make test-e2e DELAY=300ms, coordinators and recorders
+// learn of every write late, and each in its own time.
+//
 // # Time lines
 //
 // Cluster.Record starts a Recorder, whose Timeline has every write to Leases

@@ -69,11 +69,11 @@ func (s source) listWithRetry(ctx context.Context) (runtime.Object, error) {
 	return list, err
 }
 
-func (r *Recorder) followers(ns string) []*follower {
+func (r *Recorder) followers(ns string, nodes []*Node) []*follower {
 	leases := &follower{r: r, kind: leaseKind, ns: ns}
 	native := &follower{r: r, kind: candidateKind, ns: ns}
 	ours := &follower{r: r, kind: ourCandidateKind, ns: ns}
-	for _, n := range r.cluster.Nodes {
+	for _, n := range nodes {
 		cfg := rest.CopyConfig(n.Config())
 		cfg.UserAgent = "e2e-recorder"
 		cs := kubernetes.NewForConfigOrDie(cfg)

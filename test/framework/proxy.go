@@ -90,9 +90,12 @@ func startProxy(n *Node, to string, sabotage Sabotage) (*Proxy, error) {
 }
 
 // Node is the node as it is seen through the proxy: what is started on it goes this way.
-func (p *Proxy) Node() *Node {
-	return &Node{Name: p.node.Name, cluster: p.node.cluster, bin: p.node.bin, APIServer: &APIServer{
-		Process: p.node.APIServer.Process, node: p.node, port: p.listener.Addr().(*net.TCPAddr).Port,
+func (p *Proxy) Node() *Node { return p.node.through(p.listener) }
+
+// through returns the node with its kube-apiserver at the listener's port.
+func (n *Node) through(listener net.Listener) *Node {
+	return &Node{Name: n.Name, cluster: n.cluster, bin: n.bin, APIServer: &APIServer{
+		Process: n.APIServer.Process, node: n.APIServer.node, port: listener.Addr().(*net.TCPAddr).Port,
 	}}
 }
 

@@ -77,6 +77,14 @@ func (c *Cluster) Record(ctx context.Context, opts RecorderOptions) (*Recorder, 
 	if opts.Name == "" {
 		opts.Name = strings.TrimSuffix("timeline-"+strings.Join(opts.Namespaces, "-"), "-")
 	}
+	var nodes []*Node
+	for _, n := range c.Nodes {
+		via, err := n.delayedFor("the recorder at " + n.Name)
+		if err != nil {
+			return nil, fmt.Errorf("starting a recorder: %w", err)
+		}
+		nodes = append(nodes, via)
+	}
 	r := &Recorder{
 		cluster: c, opts: opts, start: now(), expectsAudit: !c.opts.NoAudit,
 		objects:      map[string]metav1.Object{},
@@ -96,7 +104,7 @@ func (c *Cluster) Record(ctx context.Context, opts RecorderOptions) (*Recorder, 
 		background.Wait()
 	})
 	for _, ns := range opts.Namespaces {
-		for _, f := range r.followers(ns) {
+		for _, f := range r.followers(ns, nodes) {
 			if err := f.begin(ctx); err != nil && !apierrors.IsNotFound(err) {
 				r.stop()
 				return nil, fmt.Errorf("starting a recorder: %w", err)

@@ -156,6 +156,14 @@ const lastWords = 40
 //
 //	func TestMain(m *testing.M) { os.Exit(framework.Main(m)) }
 func Main(m *testing.M) int {
+	delays, err := defaultDelays()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 2
+	}
+	if delays.Max > 0 {
+		fmt.Println("coordinators and recorders are delayed:", delays)
+	}
 	code := m.Run()
 	shared.mu.Lock()
 	defer shared.mu.Unlock()
@@ -198,6 +206,9 @@ func ArtifactsDir(name string) (string, error) {
 func (c *Cluster) keepIfFailed(t testing.TB) {
 	if !t.Failed() {
 		return
+	}
+	if c.opts.Delays.Max > 0 {
+		t.Logf("coordinators and recorders were delayed: %s", c.opts.Delays)
 	}
 	dir, err := c.SaveArtifacts(t.Name())
 	if err != nil {

@@ -105,6 +105,11 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 				return cmdbase.Failed(fmt.Errorf("asking %s: %w", api.Config.Host, err))
 			}
 			facts.DryRun, facts.Files = configuration.DryRun, filesOf(found.Locks, facts.Leases.List)
+			facts.Namespaces = configuration.Namespaces
+			if len(found.Locks) > 1 {
+				// Installations that divide the namespaces may share one file.
+				facts.Namespaces = config.NamespacesHandledBy(found.Locks)
+			}
 			report := doctor.NewReport(api.Config.Host, version.String(), facts)
 			if byDefault := out.format == console.Text && !cmd.Flags().Changed("problems-only"); problemsOnly || byDefault {
 				report = report.Problems()

@@ -64,6 +64,20 @@ func UnappliedBy(lock *coordinationv1.Lease) Unapplied {
 	return Unapplied{}
 }
 
+// NamespacesHandledBy returns the namespaces that the holders of these locks coordinate between them, in order. It returns none, which
+// stands for all, if one of them handles every namespace or has not recorded its settings.
+func NamespacesHandledBy(locks []*coordinationv1.Lease) (namespaces []string) {
+	for _, lock := range locks {
+		r, err := readRecord(lock)
+		if err != nil || len(r.Configuration.Namespaces) == 0 {
+			return nil
+		}
+		namespaces = append(namespaces, r.Configuration.Namespaces...)
+	}
+	slices.Sort(namespaces)
+	return slices.Compact(namespaces)
+}
+
 // Record returns the value of v1alpha1.SettingsAnnotation for the coordinator's lock with the given holder. The value contains the settings
 // that affect decisions, and no file path or network address.
 func (c *Configuration) Record(holder string) (string, error) { return c.record(holder, Unapplied{}) }

@@ -79,6 +79,23 @@ election: {minTerm: 1m, candidateTTL: 1h}`, "--lease-strategy=a=Sticky", "--min-
 	}
 }
 
+func TestNamespacesHandledBy(t *testing.T) {
+	type locks = []*coordinationv1.Lease
+	shop := lockWith(t, "namespaces: [shop, apps]")
+	for name, test := range map[string]struct {
+		locks locks
+		want  string
+	}{
+		"two divide them":      {locks{shop, lockWith(t, "", "--namespaces=billing,apps")}, "apps,billing,shop"},
+		"one handles all":      {locks{shop, lockWith(t, "")}, ""},
+		"one has not recorded": {locks{shop, {}}, ""},
+	} {
+		if got := strings.Join(NamespacesHandledBy(test.locks), ","); got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
 func TestWhichRecordCounts(t *testing.T) {
 	many := func(field, entry string) string {
 		var b strings.Builder

@@ -82,8 +82,10 @@ func TestTasks(t *testing.T) {
 	}
 
 	task("a program in a test", "docs/tasks/library.md", documentedTest)
-	const emptyConfiguration = "apiVersion: config.lease-coordinator.dev/v1alpha1\nkind: CoordinatorConfiguration\n"
-	startCoordinators(t, a.ctx, a.node, 1, "--config="+all.has("config.yaml", emptyConfiguration))
+	strategies, err := all.page.Block("This one is for a control plane", "yaml")
+	a.must(err)
+	startCoordinators(t, a.ctx, a.node, 1, "--config="+all.has("config.yaml",
+		"apiVersion: config.lease-coordinator.dev/v1alpha1\nkind: CoordinatorConfiguration\n"+strategies))
 
 	task("a managed cluster", "docs/tasks/deploy.md", func(_ *arena, r *reader) { r.follows("## Managed clusters") })
 	task("a Go program", "docs/tasks/library.md", func(_ *arena, r *reader) {
@@ -175,11 +177,7 @@ func TestTasks(t *testing.T) {
 		r.types("## Report a problem")
 		r.sees("reports-1", r.runs("kubectl lease-coordinator explain -f dump.yaml"))
 	})
-	task("a strategy for the control plane", strategiesPage, func(a *arena, r *reader) {
-		// Not sooner, since doctor warns of a strategy that matches no lease.
-		strategies, err := r.page.Block("This one is for a control plane", "yaml")
-		a.must(err)
-		r.has("config.yaml", emptyConfiguration+strategies)
+	task("a strategy for the control plane", strategiesPage, func(a *arena, _ *reader) {
 		a.lease = "kube-system/kube-scheduler"
 		a.record("kube-system")
 		a.allowWorkers()

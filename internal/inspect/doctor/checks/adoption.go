@@ -67,7 +67,7 @@ var (
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedContainerGuessed, adoptedNotSteered, adoptedNoFastFailover}, run: checkAdoptions},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedContainerGuessed, adoptedNotSteered, adoptedNoFastFailover, adoptionLeaseNotFound, adoptionUnused}, run: checkAdoptions},
 	{ID: "lease-policies", Question: "Is every LeasePolicy ready?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden}, run: checkLeasePolicies},
 }
 
@@ -84,6 +84,9 @@ func checkAdoptions(exam *examination, f *findings) {
 			checkAdoptionEvidence(c, f)
 			checkGuessedContainer(c, f)
 		}
+	}
+	for _, adoption := range exam.adoptionsWithoutLease() {
+		exam.checkAdoptionWithoutLease(adoption, f)
 	}
 	if len(f.list) == 0 {
 		f.fine(plural(adoptedCount, "adopted lease"))

@@ -188,11 +188,6 @@ func (l Lock) state(now time.Time) lockState {
 	return s
 }
 
-// coordinates reports whether a namespace is the coordinator's. Others are another installation's to coordinate.
-func (x *examination) coordinates(namespace string) bool {
-	return len(x.Namespaces) == 0 || slices.Contains(x.Namespaces, namespace)
-}
-
 // contest asks the election about each coordinated lease, with all stamps converted to the API server's clock.
 func (x *examination) contest() (contests, deserted []contest) {
 	if x.View == nil {
@@ -218,13 +213,11 @@ func (x *examination) contest() (contests, deserted []contest) {
 	coordinated := map[types.NamespacedName]bool{}
 	for _, key := range view.Coordinated() {
 		coordinated[key] = true
-		if x.coordinates(key.Namespace) {
-			contests = append(contests, judge(view, key, leases[key], registered[key]))
-		}
+		contests = append(contests, judge(view, key, leases[key], registered[key]))
 	}
 	for _, l := range x.Leases.List {
 		key := types.NamespacedName{Namespace: l.Namespace, Name: l.Name}
-		if !coordinated[key] && x.coordinates(key.Namespace) && wasCoordinated(l) && !x.renews(l) {
+		if !coordinated[key] && wasCoordinated(l) && !x.renews(l) {
 			deserted = append(deserted, judge(view, key, l, nil))
 		}
 	}

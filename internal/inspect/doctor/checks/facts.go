@@ -44,7 +44,7 @@ type Facts struct {
 	DryRun bool
 	// Files has one entry for each active coordinator.
 	Files []File
-	// Namespaces are the ones that it coordinates; none stands for all.
+	// Namespaces are the ones that some coordinator handles; none stands for all. The leases of other namespaces are examined too.
 	Namespaces []string
 
 	// Answers has one entry for each connection to the API server.

@@ -18,14 +18,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // longestStart is how long a new Pod may take to be scheduled, to pull its image and to become ready.
@@ -46,7 +44,7 @@ var (
 	}
 	leaseMoved = &Outcome{
 		ID: "lease-moved", Severity: Warning,
-		When:   "An adopted lease has no leader, its last leader is gone, and one of its Pods holds another Lease, as after a release that renames the Lease.",
+		When:   "An adopted lease has no leader, its last leader is gone, and one of its Pods holds a Lease that a later release has brought, as after a release that renames the Lease. No container of that Pod is failing.",
 		Impact: "If the controller has moved, it works, but this adoption no longer applies to it. If it needs both Leases, part of its work has stopped.",
 		Remedy: "If it has moved, run `kubectl lease-coordinator unadopt NAMESPACE/NAME` and `kubectl lease-coordinator adopt SUBJECT`. Otherwise read its log.",
 	}
@@ -189,32 +187,6 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 	f.add(outcome, c.about(), fmt.Sprintf("no leader: %s; waiting: %s", message, plural(c.live(), "candidate")))
 }
 
-// movedTo returns a Pod of an adopted lease, and another Lease that it renews; "" if there is none, or if the last leader is still there.
-// An identity that names only a node may be that of any Pod on it.
-func (x *examination) movedTo(c *contest) (pod, lease string) {
-	podOf := func(identity string) string {
-		name := c.explanation.NameOf(identity)
-		if strings.HasPrefix(identity, name) && slices.ContainsFunc(c.pods, func(p *corev1.Pod) bool { return p.Name == name && !HasLeft(p) }) {
-			return name
-		}
-		return ""
-	}
-	if podOf(c.explanation.Identity) != "" {
-		return "", ""
-	}
-	for _, other := range x.Leases.List {
-		key := other.Namespace + "/" + other.Name
-		nearby := other.Namespace == c.key.Namespace || other.Namespace == c.podNamespace()
-		if !nearby || lease != "" && key > lease || !x.renews(other) {
-			continue
-		}
-		if holder := podOf(protocol.HolderOf(other)); holder != "" {
-			pod, lease = holder, key
-		}
-	}
-	return pod, lease
-}
-
 // classifyVacancy returns leaseVacant if a lease has had no leader for longer than an election takes, and leaseElecting otherwise. The
 // message says when the vacancy began.
 func (x *examination) classifyVacancy(c *contest) (outcome *Outcome, message string) {
@@ -317,7 +289,17 @@ func (x *examination) isStarting(pod *corev1.Pod) bool {
 // hasFailed reports whether one of the Pod's containers has restarted, has exited with an error, or cannot be started.
 func hasFailed(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), func(s corev1.ContainerStatus) bool {
-		cannotStart := s.State.Waiting != nil && !slices.Contains([]string{"", "ContainerCreating", "PodInitializing"}, s.State.Waiting.Reason)
-		return cannotStart || s.RestartCount > 0 || s.State.Terminated != nil && s.State.Terminated.ExitCode != 0
+		return isFailing(s) || s.RestartCount > 0
 	})
+}
+
+// hasFailingContainer is like hasFailed, but ignores a container that runs again.
+func hasFailingContainer(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), isFailing)
+}
+
+// isFailing reports whether a container has exited with an error, is in a crash loop, or cannot be started.
+func isFailing(s corev1.ContainerStatus) bool {
+	cannotStart := s.State.Waiting != nil && !slices.Contains([]string{"", "ContainerCreating", "PodInitializing"}, s.State.Waiting.Reason)
+	return cannotStart || s.State.Terminated != nil && s.State.Terminated.ExitCode != 0
 }

@@ -54,12 +54,7 @@ func checkLeasePolicies(exam *examination, f *findings) {
 		f.unchecked(cluster, exam.LeasePolicies.Unknown)
 		return
 	}
-	policyCount := 0
 	for _, p := range exam.LeasePolicies.List {
-		if !exam.coordinates(p.Namespace) {
-			continue
-		}
-		policyCount++
 		policyObject := object{"LeasePolicy", p.Namespace, p.Name}
 		ready := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.LeasePolicyReady)
 		changedAt := p.CreationTimestamp.Time
@@ -83,6 +78,6 @@ func checkLeasePolicies(exam *examination, f *findings) {
 		}
 	}
 	if len(f.list) == 0 {
-		f.fine(fmt.Sprintf("%d of %d ready", policyCount, policyCount))
+		f.fine(fmt.Sprintf("%d of %[1]d ready", len(exam.LeasePolicies.List)))
 	}
 }

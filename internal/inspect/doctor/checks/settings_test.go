@@ -17,11 +17,13 @@ package checks
 import (
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/strategy/cel"
 )
@@ -61,5 +63,27 @@ func termsEnded(reason string, apart time.Duration) func(*Facts) {
 	}
 	return func(f *Facts) {
 		f.Histories.Terms = map[types.NamespacedName][]v1alpha1.LeaseTerm{{Namespace: "apps", Name: "job"}: terms}
+	}
+}
+
+func handles(namespaces ...string) func(*Facts) {
+	return func(f *Facts) { f.Namespaces = namespaces }
+}
+
+// fileAdopts adopts a lease of apps with the selector app=orders. That namespace has one Pod, of the given app.
+func fileAdopts(lease, app string, changes ...func(*corev1.Pod)) func(*Facts) {
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "apps", Name: app + "-0", Labels: map[string]string{"app": app}},
+		Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
+	}
+	for _, change := range changes {
+		change(pod)
+	}
+	return func(f *Facts) {
+		f.Settings.Adopted = map[types.NamespacedName]protocol.PodSelection{{Namespace: "apps", Name: lease}: {Selector: "app=orders"}}
+		f.Workloads = map[string]Workloads{}
+		for _, namespace := range f.NamespacesInDoubt() {
+			f.Workloads[namespace] = Workloads{Pods: []*corev1.Pod{pod}}
+		}
 	}
 }

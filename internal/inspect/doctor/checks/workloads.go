@@ -51,13 +51,16 @@ type Workload struct {
 }
 
 // NamespacesInDoubt returns the namespaces whose Workloads the checks need: the namespaces of the Pods of coordinated leases that
-// no leader renews.
+// no leader renews, and of adoptions whose Lease does not exist.
 func (f *Facts) NamespacesInDoubt() (namespaces []string) {
 	exam := newExamination(f)
 	for _, c := range slices.Concat(exam.contests, exam.deserted) {
 		if !exam.renews(c.lease) && !c.runsOnce() {
 			namespaces = append(namespaces, c.podNamespace())
 		}
+	}
+	for _, adoption := range exam.adoptionsWithoutLease() {
+		namespaces = append(namespaces, adoption.podNamespace())
 	}
 	slices.Sort(namespaces)
 	return slices.Compact(namespaces)
@@ -209,12 +212,12 @@ func campaignsFor(lease types.NamespacedName, containers []corev1.Container) boo
 	})
 }
 
-// competesElsewhere reports whether one of the replicas is a candidate for another lease. In that case the application is running, and no
-// longer uses this lease.
+// competesElsewhere reports whether one of the replicas is a candidate for another lease, and has no failing container. In that case
+// the application is running, and no longer uses this lease.
 func (x *examination) competesElsewhere(c *contest, demand replicaDemand) bool {
 	return slices.ContainsFunc(x.allCandidates(), func(other Candidate) bool {
 		return other.Namespace == c.key.Namespace && other.LeaseName != c.key.Name &&
-			slices.ContainsFunc(demand.pods, func(pod *corev1.Pod) bool { return pod.Name == podOfIdentity(other.Name) && !isCrashLooping(pod) })
+			slices.ContainsFunc(demand.pods, func(pod *corev1.Pod) bool { return pod.Name == podOfIdentity(other.Name) && !hasFailingContainer(pod) })
 	})
 }
 

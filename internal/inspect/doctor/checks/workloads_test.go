@@ -92,6 +92,10 @@ func TestIdleOnlyIfNoReplicaIsWanted(t *testing.T) {
 			f.Candidates.List = []Candidate{newCandidate("apps", replica, "next")}
 			f.Leases.List = append(f.Leases.List, newLease("apps", "next", replica, time.Second))
 		}), Workloads{List: web, Pods: running}, ok, ""},
+		{"one of a Pod's two wrapped programs cannot start", all(deserted(replica, time.Minute), func(f *Facts) {
+			f.Candidates.List = []Candidate{newCandidate("apps", replica, "next")}
+			f.Leases.List = append(f.Leases.List, newLease("apps", "next", replica, time.Second))
+		}), Workloads{List: web, Pods: pod(waiting("ImagePullBackOff", time.Minute))}, vacant, ""},
 		{"wrapped, and in a crash loop", deserted("", time.Second), Workloads{List: []Workload{workload("Deployment", "web", 1, "candidate", "exec", "--election=job")}, Pods: looping}, vacant, "crash loop"},
 		{"no candidates, and the workload may not be read", deserted("", time.Minute), Workloads{Unknown: "forbidden"}, unchecked, ""},
 		{"no candidates, and no permission for the workload", deserted("", time.Minute), Workloads{Unknown: "forbidden", Forbidden: true}, "note workloads-not-read", ""},

@@ -1,0 +1,78 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package checks
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// vacantBeside makes apps/job an adopted lease whose leader left half an hour ago. Its Pod web-1 is two hours old, and holds apps/job-v2,
+// which is as old as given.
+func vacantBeside(age time.Duration, changes ...podChange) func(*Facts) {
+	leaderLeft := func(f *Facts) {
+		f.Leases.List[0].Spec.HolderIdentity = new("web-0_x")
+		f.Leases.List[0].Spec.RenewTime = new(metav1.NewMicroTime(now.Add(-time.Hour / 2)))
+	}
+	return all(adoptedWith(changes...), leaderLeft, otherLease("job-v2", "web-1_y", time.Second), leaseCreated(1, age))
+}
+
+func leaseCreated(index int, ago time.Duration) func(*Facts) {
+	return func(f *Facts) { f.Leases.List[index].CreationTimestamp = metav1.NewTime(now.Add(-ago)) }
+}
+
+func TestMovedOnlyToALeaseOfALaterRelease(t *testing.T) {
+	const day, lastRenewal = 24 * time.Hour, time.Hour / 2
+	podCreated := func(ago time.Duration) podChange {
+		return func(pods map[string]*corev1.Pod) { pods["web-1"].CreationTimestamp = metav1.NewTime(now.Add(-ago)) }
+	}
+	brokenSidecar := func(reason string) podChange {
+		return func(pods map[string]*corev1.Pod) {
+			status := &pods["web-1"].Status
+			status.ContainerStatuses = append(status.ContainerStatuses,
+				corev1.ContainerStatus{Name: "attacher", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}})
+		}
+	}
+	for _, test := range []struct {
+		name                string
+		vacantAge, otherAge time.Duration
+		pods                []podChange
+		want                *Outcome
+	}{
+		{"the old Pods stopped first", day, lastRenewal - time.Minute, nil, leaseMoved},
+		{"both Leases were in use during the rollout", day, lastRenewal + longestStart, nil, leaseMoved},
+		{"both Leases were in use for longer", day, lastRenewal + longestStart + time.Second, nil, leaseVacant},
+		{"the Pods were replaced again after the move", day, lastRenewal, []podChange{podCreated(10 * time.Minute)}, leaseMoved},
+		{"the second release followed the first at once", lastRenewal + time.Minute, lastRenewal, []podChange{podCreated(lastRenewal)}, leaseMoved},
+		{"the Pods have always had two elections", day, day, nil, leaseVacant},
+		{"two elections began just before a rollout", lastRenewal + time.Minute, lastRenewal + 50*time.Second, []podChange{podCreated(lastRenewal)}, leaseVacant},
+		{"two elections began in this Pod", lastRenewal + time.Minute, lastRenewal + 50*time.Second, nil, leaseVacant},
+		{"a release adds an election, and crashes in the first", day, lastRenewal, []podChange{brokenSidecar("CrashLoopBackOff")}, leaseVacant},
+		{"a release adds an election, and lacks an image", day, lastRenewal, []podChange{brokenSidecar("ImagePullBackOff")}, leaseVacant},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			facts := healthy()
+			all(vacantBeside(test.otherAge, test.pods...), leaseCreated(0, test.vacantAge))(facts)
+			found := slices.DeleteFunc(Examine(facts), func(f Finding) bool { return f.Check != "leaders" })
+			if len(found) != 1 || found[0].Outcome != test.want.ID {
+				t.Errorf("found %+v, want %s", found, test.want.ID)
+			}
+		})
+	}
+}

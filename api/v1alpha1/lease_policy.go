@@ -278,7 +278,7 @@ const (
 	// PolicyNoCandidates says that no candidate can lead. Ready is true unless the policy names no Pods and a plain elector leads.
 	PolicyNoCandidates = "NoCandidates"
 	// PolicyOnlyObserved says that the coordinator leaves the Lease alone, for example because its elector cannot be steered.
-	// Ready is true if the lease is paused.
+	// Ready is true if the lease is paused, or if its elector gains nothing from steering or has ignored a revocation.
 	PolicyOnlyObserved = "OnlyObserved"
 )
 

@@ -248,7 +248,8 @@ func adoptedLeaseVerdict(explanation *election.Explanation, podsOutdated bool) v
 			fmt.Sprintf("It has no leader. Its last holder could not be matched to one of the Pods of %s.", selectorText))
 	case explanation.ObservedOnly != "":
 		v := onlyObservedVerdict(v1alpha1.PolicyOnlyObserved, explanation.ObservedOnly)
-		if explanation.CannotGain {
+		// No change of the policy would help, and plain election works, so a deploy must not wait.
+		if explanation.CannotGain || explanation.IgnoredRevocation {
 			v.grade = gradeIdle
 		}
 		return v

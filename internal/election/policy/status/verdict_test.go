@@ -19,6 +19,7 @@ import (
 	"testing"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -28,30 +29,56 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-func TestWhyOnlyObserved(t *testing.T) {
-	const cause = "its holder keeps renewing"
+// statusOfAdopted returns the status of a policy that adopts one lease, which has a leader and a standby.
+func statusOfAdopted(t *testing.T, change func(*election.Explanation)) v1alpha1.LeasePolicyStatus {
+	t.Helper()
 	registry, err := strategy.NewRegistry(strategy.BuiltIn()...)
 	if err != nil {
 		t.Fatal(err)
 	}
+	selection := protocol.PodSelection{Selector: "app=web"}
+	standby := &strategy.Candidate{Name: "web-1", Pod: &strategy.Pod{}}
+	lease := &election.Explanation{
+		Adoption: &election.Adoption{PodSelection: selection},
+		Lease: &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{
+			HolderIdentity: new("web-0"), LeaseDurationSeconds: new(int32(60)), RenewTime: new(metav1.NowMicro()),
+		}},
+		Ranking: []election.Standing{{Verdict: election.Verdict{Candidate: &election.Candidate{Candidate: standby}}}},
+	}
+	lease.Resolved.Pods.Value = selection
+	change(lease)
+	return Of(&policy.Policy{Pods: selection}, Input{
+		Leases: slices.Values([]*election.Explanation{lease}), Settings: &policy.Settings{Strategies: registry}, WatchesPods: true,
+	})
+}
+
+func TestReadyWhileOnlyObserved(t *testing.T) {
+	for name, test := range map[string]struct {
+		ignoredRevocation, cannotGain bool
+		want                          metav1.ConditionStatus
+	}{
+		"the elector has ignored a revocation": {ignoredRevocation: true, want: metav1.ConditionTrue},
+		"the elector gains nothing":            {cannotGain: true, want: metav1.ConditionTrue},
+		"the policy names the wrong Pods":      {want: metav1.ConditionFalse},
+	} {
+		status := statusOfAdopted(t, func(e *election.Explanation) {
+			e.ObservedOnly = "a cause"
+			e.IgnoredRevocation = test.ignoredRevocation
+			e.CannotGain = test.cannotGain
+		})
+		if ready := meta.FindStatusCondition(status.Conditions, v1alpha1.LeasePolicyReady); ready.Status != test.want || ready.Reason != v1alpha1.PolicyOnlyObserved {
+			t.Errorf("%s: got %+v, want %s", name, ready, test.want)
+		}
+	}
+}
+
+func TestWhyOnlyObserved(t *testing.T) {
+	const cause = "its holder keeps renewing"
 	for reason, setCause := range map[string]func(*election.Explanation){
 		v1alpha1.PolicyOnlyObserved:   func(e *election.Explanation) { e.ObservedOnly = cause },
 		v1alpha1.PolicyPodsNotWatched: func(e *election.Explanation) { e.Adoption.Problem = cause },
 	} {
-		selection := protocol.PodSelection{Selector: "app=web"}
-		standby := &strategy.Candidate{Name: "web-1", Pod: &strategy.Pod{}}
-		lease := &election.Explanation{
-			Adoption: &election.Adoption{PodSelection: selection},
-			Lease: &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{
-				HolderIdentity: new("web-0"), LeaseDurationSeconds: new(int32(60)), RenewTime: new(metav1.NowMicro()),
-			}},
-			Ranking: []election.Standing{{Verdict: election.Verdict{Candidate: &election.Candidate{Candidate: standby}}}},
-		}
-		lease.Resolved.Pods.Value = selection
-		setCause(lease)
-		written := Of(&policy.Policy{Pods: selection}, Input{
-			Leases: slices.Values([]*election.Explanation{lease}), Settings: &policy.Settings{Strategies: registry}, WatchesPods: true,
-		}).Leases[0]
+		written := statusOfAdopted(t, setCause).Leases[0]
 		for name, test := range map[string]struct {
 			change func(*v1alpha1.LeaseStatus)
 			want   string

@@ -158,7 +158,7 @@ const (
 	EndStoppedRenewing = "StoppedRenewing"
 	// EndOOMKilled says that the leader's container ran out of memory.
 	EndOOMKilled = "OOMKilled"
-	// EndExited says that the leader's container exited while it was renewing.
+	// EndExited says that the leader's container exited while it was renewing, or failed just after it had released the lease.
 	EndExited = "Exited"
 	// EndEvicted says that the leader's Pod was evicted or preempted.
 	EndEvicted = "Evicted"

@@ -84,6 +84,9 @@ type LeaseTerm struct {
 	// leaderlessEstimated is set if nobody saw when the former leader stopped, or when the holder took up.
 	// +optional
 	LeaderlessEstimated bool `json:"leaderlessEstimated,omitempty"`
+	// leaderlessAtMost is an upper bound of leaderless. It is set only if that rests on a guess at the renew deadline of the former leader.
+	// +optional
+	LeaderlessAtMost *metav1.Duration `json:"leaderlessAtMost,omitempty"`
 
 	// from is who held the lease before.
 	// +optional

@@ -356,6 +356,11 @@ func (in *LeaseTerm) DeepCopyInto(out *LeaseTerm) {
 		*out = new(v1.Duration)
 		**out = **in
 	}
+	if in.LeaderlessAtMost != nil {
+		in, out := &in.LeaderlessAtMost, &out.LeaderlessAtMost
+		*out = new(v1.Duration)
+		**out = **in
+	}
 	if in.Gaps != nil {
 		in, out := &in.Gaps, &out.Gaps
 		*out = new([]RenewalGap)

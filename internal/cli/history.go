@@ -48,7 +48,7 @@ func NewHistory(streams Streams, cluster Cluster) *cobra.Command {
 		Short: "Show the past leaders of a lease, and why each took over",
 		Long: `List the current and past leaders of a lease, newest first. Each row shows when that leader took over, why, and how long
 it led. The row also shows how long the lease had no leader before that. If the lease has no leader now, the first row
-says so. A '~' marks an estimate. A '?' marks a value that is unknown because no coordinator saw the change.
+says so. A '~' marks an estimate, and a '<' an upper bound. A '?' marks a value that no coordinator saw.
 Long names are shortened; -o wide shows them whole. A second table says why leaders lost the lease, and when they missed renewals.
 
 Without LEASE, all leases of the namespace are shown. -o html writes a timeline as one self-contained file.`,
@@ -208,7 +208,7 @@ func printTerms(streams Streams, terms []timeline.Term, now time.Time, out *outp
 				add(t.Lease, "none", since, lasted, "-", shown(t.Outage))
 			}
 		}
-		since, lasted, leaderless := "?", "?", "?"
+		since, lasted, leaderless := "?", "?", leaderlessText(t.LeaseTerm)
 		if !t.Acquired.IsZero() {
 			since = t.Acquired.UTC().Format(time.RFC3339)
 			end := t.Ended
@@ -217,12 +217,6 @@ func printTerms(streams Streams, terms []timeline.Term, now time.Time, out *outp
 			}
 			if !end.IsZero() {
 				lasted = duration.HumanDuration(max(end.Sub(t.Acquired.Time), 0))
-			}
-		}
-		if t.Leaderless != nil && !t.Unobserved {
-			leaderless = t.Leaderless.Round(100 * time.Millisecond).String()
-			if t.LeaderlessEstimated {
-				leaderless = "~" + leaderless
 			}
 		}
 		row := []string{shown(t.Holder), since, lasted, leaderless, shown(t.Why)}
@@ -235,6 +229,20 @@ func printTerms(streams Streams, terms []timeline.Term, now time.Time, out *outp
 		return err
 	}
 	return printLosses(streams, terms, shown, out, several)
+}
+
+// leaderlessText says for how long the lease had no leader before the term, and how exactly that is known.
+func leaderlessText(t v1alpha1.LeaseTerm) string {
+	const precision = 100 * time.Millisecond
+	switch {
+	case t.Leaderless == nil || t.Unobserved:
+		return "?"
+	case t.LeaderlessAtMost != nil:
+		return "<" + (t.LeaderlessAtMost.Truncate(precision) + precision).String()
+	case t.LeaderlessEstimated:
+		return "~" + t.Leaderless.Round(precision).String()
+	}
+	return t.Leaderless.Round(precision).String()
 }
 
 // printLosses says why terms have ended or have had gaps. The reason for which the next term began already tells of a release and a hand-off.

@@ -109,8 +109,7 @@ func (e *evaluation) leaderChange(d Decision) protocol.Change {
 		c.Leaderless.Duration = e.Now.Sub(observed.Claim.Seen)
 		c.Estimated = true
 		if d.Reason == ReasonTermEnded {
-			// A revoked holder keeps working for a while, but not past the end of its claim, which proof of death may shorten.
-			c.Leaderless.Duration -= min(protocol.TypicalWorkAfterRenewal(cmp.Or(observed.HolderDuration, observed.Claim.Duration), observed.Pace), observed.Claim.End().Sub(observed.Claim.Seen))
+			c.Leaderless.Duration = e.Now.Sub(e.endOfWork())
 		}
 	}
 	c.Correct(observed.delayOf(e.lease.Renewed, lastWriteSeen), 0)
@@ -126,6 +125,18 @@ func (e *evaluation) leaderChange(d Decision) protocol.Change {
 		}
 	}
 	return c
+}
+
+// endOfWork estimates when a holder that was told to stop did so. It keeps working for a while, but not past the end of its claim.
+func (e *evaluation) endOfWork() time.Time {
+	claim := e.Observed.Claim
+	duration := cmp.Or(e.Observed.HolderDuration, claim.Duration)
+	var exitSeen time.Time
+	if e.Observed.Basis == protocol.Exited {
+		exitSeen = claim.End()
+	}
+	typical := claim.Seen.Add(protocol.TypicalWorkAfterRenewal(duration, e.Observed.Pace))
+	return earliest(protocol.EndOfWork(duration, typical, exitSeen), claim.End())
 }
 
 func (e *evaluation) writeRevocation(d Decision, l *coordinationv1.Lease) {

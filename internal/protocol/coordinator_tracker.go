@@ -53,6 +53,8 @@ type Term struct {
 	// Began and Renewed are when the holder was first and last observed as the leader. Stopped estimates when the holder stopped working.
 	// Ended is when the Lease stopped naming the holder.
 	Began, Renewed, Stopped, Ended time.Time
+	// ExitSeen is when the holder was proven dead after a revocation; zero if it was not.
+	ExitSeen time.Time
 	// Stamp is the holder's last renewTime, by the clock of the holder's node.
 	Stamp Stamp
 	// Duration is the holder's lease duration. The next holder may use a different duration.
@@ -158,6 +160,15 @@ func (t *CoordinatorTracker) Revoked(lease Lease, now time.Time) Event {
 	}
 	t.updateAfterEvent(Acquired, &previous, now)
 	return Acquired
+}
+
+// Exit is Tracker.Exit. It also records when a revoked holder was proven dead.
+func (t *CoordinatorTracker) Exit(proof Proof, now time.Time) bool {
+	exited := t.Tracker.Exit(proof, now)
+	if exited && t.Last.Holder == v1alpha1.RevokedHolder && t.LastTerm.Cause == CauseTermEnded && t.LastTerm.ExitSeen.IsZero() {
+		t.LastTerm.ExitSeen = now
+	}
+	return exited
 }
 
 // mayHaveChangedHands reports whether another process may have acquired the lease unobserved before this Unexplained version.

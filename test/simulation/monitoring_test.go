@@ -27,9 +27,12 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	recorded "github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
@@ -114,6 +117,43 @@ func TestRecordedGapAfterARevocation(t *testing.T) {
 		}
 		if change, _ := protocol.LastChange(w.server.leases[leaseName]); gap == 0 || (change.Leaderless.Duration-gap).Abs() > 100*time.Millisecond {
 			t.Errorf("retry period %s: a gap of %s is recorded as %s", retry, gap, change.Leaderless.Duration)
+		}
+	}
+}
+
+// With other timings than the default ones, the renew deadline is unknown. A reported exit shows the gap, and otherwise it has a bound.
+func TestRecordedGapWithAnUnknownRenewDeadline(t *testing.T) {
+	const adopted, identity = "watch-pods; settings adopted; ", " plain identity={pod}_{uuid}"
+	for _, test := range []struct {
+		setUp, replica string
+		isBound        bool
+	}{
+		{adopted, identity + " timing=60s/50s/2s", false},
+		{adopted, identity + " timing=60s/20s/2s", false},
+		{"", " timing=60s/50s/2s", true},
+		{"", " timing=60s/20s/2s", true},
+	} {
+		w, err := playScript(test.setUp + "candidate n1" + test.replica + "; run 2m; candidate n2 emulation=1.36.0" + test.replica)
+		if err != nil {
+			t.Fatal(err)
+		}
+		const step = 10 * time.Millisecond
+		var gap time.Duration
+		for range 2 * time.Minute / step {
+			if w.Run(step); w.Leader() == "" {
+				gap += step
+			}
+		}
+		c := w.coordinators[0]
+		unchanged := func(t v1alpha1.LeaseTerm, _ recorded.Choice) v1alpha1.LeaseTerm { return t }
+		got := c.ledger.Terms(types.NamespacedName{Namespace: namespace, Name: leaseName}, c.clock()).Merge(nil, time.Time{}, unchanged)[0]
+		switch {
+		case gap == 0 || got.Leaderless == nil || (got.LeaderlessAtMost != nil) != test.isBound:
+			t.Errorf("%s: a gap of %s is recorded as %v, at most %v", test.replica, gap, got.Leaderless, got.LeaderlessAtMost)
+		case test.isBound && got.LeaderlessAtMost.Duration < gap:
+			t.Errorf("%s: a gap of %s has the bound %s", test.replica, gap, got.LeaderlessAtMost.Duration)
+		case !test.isBound && (got.Leaderless.Duration-gap).Abs() > 2*time.Second:
+			t.Errorf("%s: a gap of %s is recorded as %s", test.replica, gap, got.Leaderless.Duration)
 		}
 	}
 }

@@ -166,6 +166,11 @@ spec:
                         leaderless is for how long nobody had led until the holder took up the lease. After a crash, that counts from the last
                         renewal.
                       type: string
+                    leaderlessAtMost:
+                      description: leaderlessAtMost is an upper bound of leaderless.
+                        It is set only if that rests on a guess at the renew deadline
+                        of the former leader.
+                      type: string
                     leaderlessEstimated:
                       description: leaderlessEstimated is set if nobody saw when the
                         former leader stopped, or when the holder took up.

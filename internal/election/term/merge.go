@@ -70,6 +70,9 @@ func (s SummaryTerm) historyEntry(describe Describer) v1alpha1.LeaseTerm {
 		t.Leaderless = &metav1.Duration{Duration: s.Vacancy.Round(time.Millisecond)}
 		t.LeaderlessEstimated = true
 	}
+	if s.LeaderlessAtMost > 0 {
+		t.LeaderlessAtMost = &metav1.Duration{Duration: s.LeaderlessAtMost.Round(time.Millisecond)}
+	}
 	return describe(t, s.Choice)
 }
 

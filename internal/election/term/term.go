@@ -74,6 +74,9 @@ type Beginning struct {
 	// zero if the change was not observed.
 	From    string
 	Vacancy time.Duration
+	// LeaderlessAtMost is the time from the previous holder's last renewal until this holder led. It is 0 unless nothing shows when in that
+	// time the previous holder stopped, so that Vacancy is a guess.
+	LeaderlessAtMost time.Duration
 	// TakeUp is the time from when the Lease named the holder until the holder started to lead; nil if that was not observed.
 	TakeUp *time.Duration
 	// Choice is the coordinator's last choice of a leader before the term began. It may name a candidate other than the holder.
@@ -110,6 +113,13 @@ func (t *Term) choiceShownBy(lease *coordinationv1.Lease, now time.Time) Choice 
 
 // fullyWatched reports whether the coordinator's watch delivered the last renewal and every change of the Lease since.
 func (t *Term) fullyWatched() bool { return !t.Renewed.IsZero() && !t.watchInterrupted }
+
+// stoppedAtUnknownTime reports whether the coordinator ended the term, and neither a release, an exit nor the timings show when the holder
+// stopped working.
+func (t *Term) stoppedAtUnknownTime() bool {
+	stopWasSeen := t.Cause == protocol.CauseReleased || t.Cause == protocol.CauseExited || !t.ExitSeen.IsZero()
+	return t.endedByCoordinator && !stopWasSeen && !protocol.ImpliesRenewDeadline(t.Duration)
+}
 
 // resumedBefore reports whether t records a gap after which the holder renewed before the given time, by the clock of the holder's node.
 func (t *Term) resumedBefore(at time.Time) bool {

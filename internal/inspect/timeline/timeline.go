@@ -51,6 +51,8 @@ type bar struct {
 	// Gap is how long the lease had no leader before this term, or -1 if that is unknown.
 	Gap                    int64
 	GapEstimated, EndKnown bool
+	// GapAtMost is an upper bound that is shown in place of Gap, if that is only a guess; otherwise 0.
+	GapAtMost int64 `json:",omitempty"`
 	// Outage is true if the bar shows a period without a leader or without the API server, and not a term.
 	Outage bool `json:",omitempty"`
 }
@@ -82,6 +84,8 @@ func (b bar) row() string {
 		gap = ""
 	case b.Gap < 0:
 		gap = "unknown"
+	case b.GapAtMost > 0:
+		gap = "at most " + console.Rounded(time.Duration(b.GapAtMost)*time.Millisecond)
 	case b.GapEstimated:
 		gap = "~" + gap
 	}
@@ -142,6 +146,9 @@ func Write(w io.Writer, terms []Term, now time.Time) error {
 		}
 		if t.Leaderless != nil && !t.Unobserved {
 			b.Gap = t.Leaderless.Milliseconds()
+		}
+		if t.LeaderlessAtMost != nil {
+			b.GapAtMost = t.LeaderlessAtMost.Milliseconds()
 		}
 		if t.EndMessage != "" {
 			b.Why += ". End: " + readableText(t.EndMessage)

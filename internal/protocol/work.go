@@ -1,0 +1,39 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import "time"
+
+// defaultLeaseDuration is that of client-go's default timings, whose renew deadline is 10 s.
+const defaultLeaseDuration = 15 * time.Second
+
+// ImpliesRenewDeadline reports whether a lease duration is evidence of the holder's renew deadline, which no Lease states. Only the default
+// duration is.
+func ImpliesRenewDeadline(leaseDuration time.Duration) bool {
+	return leaseDuration == defaultLeaseDuration
+}
+
+// EndOfWork estimates when a holder stopped working that the coordinator had told to stop. typical is its last renewal plus
+// TypicalWorkAfterRenewal. exitSeen is when it was proven dead; zero if it was not. Use the result for reporting, never for safety.
+func EndOfWork(leaseDuration time.Duration, typical, exitSeen time.Time) time.Time {
+	// The kubelet reports an exit a little late, so a known renew deadline is more exact.
+	if exitSeen.IsZero() || ImpliesRenewDeadline(leaseDuration) && typical.Before(exitSeen) {
+		return typical
+	}
+	return exitSeen
+}
+
+// EndOfWork is like Stopped, but takes the holder's exit after a revocation into account.
+func (t Term) EndOfWork() time.Time { return EndOfWork(t.Duration, t.Stopped, t.ExitSeen) }

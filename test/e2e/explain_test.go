@@ -214,7 +214,12 @@ func TestExplain(t *testing.T) {
 			o.LeaseDuration, o.RenewDeadline = 2*briskLease, 2*briskRenew
 		})
 		a.waitLeader("n37", patience)
-		a.annotateLease(map[string]any{v1alpha1.PreemptionAnnotation: v1alpha1.PreemptionNever})
+		// The coordinator must see the annotation before it sees n36. Only the pause shows that it has.
+		paused := func() bool { return x.served(coordinator).Reason == string(election.ReasonPaused) }
+		a.annotateLease(map[string]any{v1alpha1.PreemptionAnnotation: v1alpha1.PreemptionNever, v1alpha1.PausedAnnotation: v1alpha1.PausedTrue})
+		a.eventually("the coordinator to see the annotations", paused)
+		a.annotateLease(map[string]any{v1alpha1.PausedAnnotation: nil})
+		a.eventually("the pause to end", func() bool { return !paused() })
 		a.candidate("n36", "1.36", brisk)
 		a.waitCandidate("n36")
 

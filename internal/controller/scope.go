@@ -16,6 +16,7 @@ package controller
 
 import (
 	"slices"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -27,6 +28,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Scope is the part of a cluster that a coordinator is responsible for. The zero value is the whole cluster.
@@ -71,6 +73,7 @@ func (s Scope) leaseSources() (sources []listwatch.Source) {
 	addSource := func(namespace string, selector fields.Selector) {
 		source := s.source("Leases", &coordinationv1.LeaseList{}, namespace)
 		source.Fields = selector.String()
+		source.UpdateWithin = renewalWithin
 		sources = append(sources, source)
 	}
 	if len(s.Namespaces) == 0 {
@@ -82,4 +85,14 @@ func (s Scope) leaseSources() (sources []listwatch.Source) {
 		addSource(namespace, fields.Everything())
 	}
 	return sources
+}
+
+// renewalWithin returns how soon the holder of a Lease must renew it, or 0 if it has no holder or no duration. A standby coordinator writes
+// no Lease, so a missing renewal is its only early sign that the watch of a namespace is dead.
+func renewalWithin(object client.Object) time.Duration {
+	lease := object.(*coordinationv1.Lease)
+	if protocol.HolderOf(lease) == "" || lease.Spec.LeaseDurationSeconds == nil {
+		return 0
+	}
+	return time.Duration(*lease.Spec.LeaseDurationSeconds) * time.Second
 }

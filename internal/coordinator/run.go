@@ -114,7 +114,7 @@ func run(ctx context.Context, o *config.Configuration, logger logr.Logger, setVe
 	if err != nil {
 		return err
 	}
-	c.reader, c.metrics = api.objects, telemetry.NewMetrics(metrics.Registry)
+	c.metrics = telemetry.NewMetrics(metrics.Registry)
 	c.metrics.CertificateExpiry(server.CertificateExpiry)
 	if c.configuration, err = config.NewReloader(o, c.metrics, logger); err != nil {
 		return err
@@ -127,18 +127,20 @@ func run(ctx context.Context, o *config.Configuration, logger logr.Logger, setVe
 	c.prober.Reviews, c.prober.Worker, c.prober.Logger = discovery.Reviews{Client: api.reviews}, c, logger
 	c.prober.Scope = func() rbac.Scope { return rbac.Scope{Lock: c.lock, Namespaces: o.Namespaces, DryRun: c.DryRun()} }
 	c.watches = listwatch.NewSet(api.objects, listwatch.Hooks{Usable: c.prober.Usable(), Failed: c.prober.Wake, Restored: c.restored})
-	c.watchdog = &transport.Watchdog{Server: server, Events: c.watches.Events, Logger: logger, Read: c.readLock}
+	objects := c.watches.Expecting(api.objects)
+	c.reader = objects
+	c.watchdog = &transport.Watchdog{Server: server, Events: c.watches.Events, Logger: logger, Read: c.readLock, Recovered: c.watches.RestartSilent}
 
 	// The controllers. The first holds the elections.
 	c.reconciler = &controller.Reconciler{
-		Client: api.objects, Watches: c.watches, Scope: scope, Ledger: ledger.New(identity, true), Process: c,
+		Client: objects, Watches: c.watches, Scope: scope, Ledger: ledger.New(identity, true), Process: c,
 		Outcomes: &telemetry.Sink{Events: telemetry.Events{Recorder: telemetry.Unhurried(mgr.GetEventRecorder("lease-coordinator"))}, Metrics: c.metrics},
 	}
 	c.history = &history.Recorder{
 		Client: api.histories, Active: c.mayWrite, Coordinated: c.reconciler.Coordinated, Terms: c.reconciler.Terms,
 	}
 	c.policies = &policies.Controller{
-		Client: api.objects, Watches: c.watches, Scope: scope, WatchesPods: o.WatchPods, Settings: c.Settings, Update: c.reconciler.Update,
+		Client: objects, Watches: c.watches, Scope: scope, WatchesPods: o.WatchPods, Settings: c.Settings, Update: c.reconciler.Update,
 		Active: func() bool { return c.mayWrite() && c.reconciler.Ready() == nil },
 	}
 	c.metrics.ShowPolicies(c.policies.Readiness)
@@ -191,7 +193,7 @@ func (c *coordinator) newLeadership(o *config.Configuration, api *rest.Config, i
 		Lock: c.lock, Identity: identity, Replace: o.Replaces(),
 		LeaseDuration: o.LeaseDuration, RenewDeadline: o.RenewDeadline, RetryPeriod: o.RetryPeriod,
 		Settings: c.configuration.Record,
-	}, api, leaderlock.Watch{Seen: c.reconciler.Seen, Failed: c.lockFailed, Written: c.lockWritten}, c.metrics, c.logger)
+	}, api, leaderlock.Watch{Seen: c.reconciler.Seen, Failed: c.lockFailed, Written: c.lockWritten, Returned: c.watches.Expect}, c.metrics, c.logger)
 }
 
 func newManager(config *rest.Config, logger logr.Logger, metrics metricsserver.Options) (manager.Manager, error) {

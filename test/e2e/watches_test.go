@@ -22,6 +22,8 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -89,6 +91,50 @@ func TestWatchesRecover(t *testing.T) {
 	}
 }
 
+// A proxy loses its side of every open watch, and keeps the connections open. No request fails, so there is no stall to notice. An active
+// coordinator, a standby, and one of a single namespace that writes nothing all see every kind again.
+func TestDeadWatchesAreRestarted(t *testing.T) {
+	t.Parallel()
+	cluster := framework.New(t, framework.Options{NoAudit: true})
+	a := newArenaOn(t, cluster)
+	a.must(errors.Join(cluster.ApplyKustomization(a.ctx, "config/crd"), cluster.InstallPods(a.ctx)))
+	// A watch passes the gate that was current when it began.
+	var gate atomic.Pointer[sync.RWMutex]
+	gate.Store(new(sync.RWMutex))
+	proxy, err := framework.StartProxy(a.node, func(c framework.Call) framework.Fault {
+		if c.Verb != "watch" {
+			return framework.Fault{}
+		}
+		return framework.Fault{Gate: gate.Load().RLocker()}
+	})
+	a.must(err)
+	t.Cleanup(proxy.Close)
+	coordinators := startCoordinators(t, a.ctx, proxy.Node(), 2, "--watch-pods")
+	coordinators = append(coordinators,
+		startCoordinators(t, a.ctx, proxy.Node(), 1, "--watch-pods", "--leader-elect=false", "--dry-run", "--namespaces="+a.ns)...)
+	a.createAll(a.policy("adopted", "leases: [adopted], pods: {selector: {matchLabels: {component: l}}}"))
+	a.heldLease("adopted", "start"+aUUID)
+	a.changeEveryKind("before")
+	a.awaitEveryKind("before", coordinators)
+	// Its renewals are the only evidence that the third coordinator has.
+	a.candidate("n36", "1.36")
+	a.waitLeader("n36", patience)
+	for _, c := range coordinators {
+		a.eventually(c.Name()+" to see the leader", func() bool { return a.explainedBy(c, "l").Holder == "n36" })
+	}
+
+	lost := gate.Swap(new(sync.RWMutex))
+	lost.Lock()
+	defer lost.Unlock()
+	a.changeEveryKind("after")
+	a.awaitEveryKind("after", coordinators)
+	for _, c := range coordinators {
+		if lines := c.LogLines("A watch had stopped delivering events"); len(lines) == 0 {
+			t.Errorf("%s has not logged that a watch was dead", c.Name())
+		}
+	}
+}
+
 // watchesShareOneProbe adopts a lease in each of many namespaces, and counts the connections that the coordinators open during an outage.
 func (a *arena) watchesShareOneProbe(proxy *framework.Proxy, coordinators int) {
 	a.Helper()
@@ -131,17 +177,18 @@ func (a *arena) changeEveryKind(name string) {
 		&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name + "-a"}, Spec: corev1.NodeSpec{Unschedulable: true}})
 }
 
+// explainedBy returns a coordinator's explanation of a lease, which is empty until the coordinator knows the lease.
+func (a *arena) explainedBy(c *framework.Coordinator, lease string) (x explain.Explanation) {
+	_, body := fetch(a.ctx, a, strings.TrimSuffix(c.MetricsURL(false), "/metrics")+explain.HandlerPath+"/"+a.ns+"/"+lease+"?o=json", "")
+	_ = json.Unmarshal([]byte(body), &x)
+	return x
+}
+
 func (a *arena) awaitEveryKind(name string, coordinators []*framework.Coordinator) {
 	a.Helper()
 	for _, c := range coordinators {
-		explained := func(lease string) (x explain.Explanation) {
-			_, body := fetch(a.ctx, a, strings.TrimSuffix(c.MetricsURL(false), "/metrics")+explain.HandlerPath+"/"+a.ns+"/"+lease+"?o=json", "")
-			// The body is no JSON until the coordinator knows the lease.
-			_ = json.Unmarshal([]byte(body), &x)
-			return x
-		}
 		sees := func(kind, lease string, shows func(explain.Explanation) bool) {
-			a.eventually(fmt.Sprintf("%s to see the %s of %q", c.Name(), kind, name), func() bool { return shows(explained(lease)) })
+			a.eventually(fmt.Sprintf("%s to see the %s of %q", c.Name(), kind, name), func() bool { return shows(a.explainedBy(c, lease)) })
 		}
 		sees("LeaseCandidates", name, func(x explain.Explanation) bool { return len(x.Ranking) == 2 })
 		sees("Lease", name, func(x explain.Explanation) bool { return x.Holder == "holder" })

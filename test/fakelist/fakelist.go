@@ -51,6 +51,8 @@ type openWatch struct {
 	*watch.RaceFreeFakeWatcher
 	kind  string
 	after int
+	// dead is true if the watch stays open but delivers nothing.
+	dead bool
 }
 
 // kindOf returns the same for an object and for a list of such objects.
@@ -88,7 +90,7 @@ func (s *Server) change(how watch.EventType, object client.Object) {
 }
 
 func (w *openWatch) send(e watch.Event) {
-	if version, _ := strconv.Atoi(e.Object.(client.Object).GetResourceVersion()); kindOf(e.Object) == w.kind && version > w.after {
+	if version, _ := strconv.Atoi(e.Object.(client.Object).GetResourceVersion()); !w.dead && kindOf(e.Object) == w.kind && version > w.after {
 		w.Action(e.Type, e.Object.DeepCopyObject())
 	}
 }
@@ -105,6 +107,26 @@ func (s *Server) Fail(kind runtime.Object, err error) {
 		if w.kind == kindOf(kind) {
 			w.Stop()
 		}
+	}
+}
+
+// Silence makes the open watches of a kind deliver nothing more, without ending them, as a proxy does that has lost its side of them.
+func (s *Server) Silence(kind runtime.Object) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, w := range s.watches {
+		w.dead = w.dead || w.kind == kindOf(kind)
+	}
+}
+
+// Bookmark sends a bookmark, in an empty object of the kind, to its watches. As with kube-apiserver, a watch gets none until the server has
+// passed the version at which that watch began.
+func (s *Server) Bookmark(empty client.Object) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	empty.SetResourceVersion(strconv.Itoa(s.version))
+	for _, w := range s.watches {
+		w.send(watch.Event{Type: watch.Bookmark, Object: empty})
 	}
 }
 

@@ -20,5 +20,7 @@
 //   - A refusal is reported only if it persists, because a starting API server forbids everything until it has loaded its RBAC roles.
 //   - A watch that resumes from a resourceVersion ahead of the API server's, as after a restore of etcd, is detected. Such a watch would
 //     otherwise stay open without delivering events.
+//   - A watch that stays silent although there is evidence of something to deliver is restarted from its last resourceVersion, without a
+//     list. Silence alone restarts nothing, and neither does a watch that lags but makes progress. See expectations.
 //   - Lists are read in pages, so that only the part of each object that a Store caches stays in memory.
 package listwatch

@@ -18,6 +18,7 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -31,6 +32,13 @@ import (
 // maxConcurrentPages limits how many list pages of optional sources are in memory at once. There may be a thousand sources, one for each
 // namespace.
 const maxConcurrentPages = 16
+
+const (
+	// restartSpread is the time over which RestartSilent spreads its restarts.
+	restartSpread = 3 * time.Second
+	// minRestartInterval is the shortest time between two rounds of RestartSilent. A round may cost two requests for each namespace.
+	minRestartInterval = 30 * time.Second
+)
 
 // Source describes which objects of one kind to list and watch, and where to deliver them.
 type Source struct {
@@ -46,6 +54,8 @@ type Source struct {
 	// OnRefused is optional. It is called after each failed attempt once the API server has answered Forbidden or NotFound for RefusalGracePeriod,
 	// or at once if the kind has never been served. When the refusal ends, the Store receives a new list.
 	OnRefused func(error)
+	// UpdateWithin is optional. It returns how soon an object says that it will be written again, or 0 if it does not say.
+	UpdateWithin func(client.Object) time.Duration
 }
 
 // Store receives the lists and events of a watch. Its methods are called from one goroutine.
@@ -88,6 +98,8 @@ type Set struct {
 	endEpoch context.CancelFunc
 	// restoreDetected is true once a watch has detected a restore of etcd in this epoch.
 	restoreDetected bool
+	// lastRound is when the latest round of RestartSilent began, or is going to begin.
+	lastRound time.Time
 }
 
 // NewSet returns a Set without watches.
@@ -99,7 +111,8 @@ func NewSet(c Client, hooks Hooks) *Set {
 
 // Add returns a new watch of the source, which the caller must start. Faults includes the watch until it has ended.
 func (s *Set) Add(source Source) *Watch {
-	w := &Watch{set: s, source: source, answered: make(chan struct{}), ended: make(chan struct{})}
+	w := &Watch{set: s, source: source, answered: make(chan struct{}), ended: make(chan struct{}), deadlineMoved: make(chan struct{}, 1)}
+	w.expectations.resetPatience()
 	w.health = Health{kind: source.Kind, unwatchedSince: time.Now()}
 	w.markAnswered = sync.OnceFunc(func() { close(w.answered) })
 	s.mu.Lock()
@@ -121,6 +134,19 @@ func (s *Set) Relist() {
 	s.endEpoch()
 	s.restoreDetected = false
 	s.epoch, s.endEpoch = context.WithCancel(context.Background())
+}
+
+// RestartSilent restarts each watch that has been silent since the given time, unless it delivers something first. Call it on evidence of a
+// stall, which may have killed watches that have nothing else to show for it. The watches resume without a list.
+func (s *Set) RestartSilent(since time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if now := time.Now(); s.lastRound.Before(now) {
+		s.lastRound = now.Add(max(0, minRestartInterval-now.Sub(s.lastRound)))
+	}
+	for _, w := range s.watches {
+		w.expect(func(e *expectations) { e.suspect(since, s.lastRound.Add(rand.N(restartSpread))) })
+	}
 }
 
 func (s *Set) currentEpoch() context.Context {

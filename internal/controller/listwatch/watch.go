@@ -43,8 +43,12 @@ type Watch struct {
 	// refusedSince is when the current series of refusals began, or zero. Only the goroutine of Run accesses it.
 	refusedSince time.Time
 
-	mu     sync.Mutex
-	health Health
+	// deadlineMoved tells the goroutine of Run that another goroutine has changed the expectations.
+	deadlineMoved chan struct{}
+
+	mu           sync.Mutex
+	health       Health
+	expectations expectations
 }
 
 // Health returns the current state of the watch.
@@ -58,6 +62,35 @@ func (w *Watch) updateHealth(change func(*Health)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	change(&w.health)
+}
+
+// updateExpectations changes the expectations, and returns their deadline.
+func (w *Watch) updateExpectations(change func(*expectations)) time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	change(&w.expectations)
+	deadline, _ := w.expectations.deadline()
+	return deadline
+}
+
+// expect is updateExpectations for other goroutines than that of Run.
+func (w *Watch) expect(change func(*expectations)) {
+	w.updateExpectations(change)
+	select {
+	case w.deadlineMoved <- struct{}{}:
+	default:
+	}
+}
+
+// giveUpIfOverdue returns a restart if the open request has passed its deadline. Otherwise it returns the deadline.
+func (w *Watch) giveUpIfOverdue() (*restart, time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	deadline, reason := w.expectations.deadline()
+	if now := time.Now(); !now.Before(deadline) {
+		return w.expectations.giveUp(reason, now), time.Time{}
+	}
+	return nil, deadline
 }
 
 // Answered returns a channel that is closed once the first list has succeeded, or the API server has refused it.
@@ -113,6 +146,8 @@ type epochWatch struct {
 	// interrupted is true if the last watch request failed or ended before its timeout. The API server may have been restored since, so the
 	// next watch calls checkVersion unless it receives an event.
 	interrupted bool
+	// restarted is set from when a request is given up as dead until the next one opens.
+	restarted *restart
 }
 
 // listAndWatch lists if necessary, and then watches. It returns how long to wait before the next attempt.

@@ -62,7 +62,7 @@ func (s *lockServer) startReplica(t *testing.T, identity string) replica {
 	config.Replace = true
 	config.Identity = identity
 	connection := cutOffLeases{s, make(chan struct{})}
-	watch := Watch{Seen: s.seen, Failed: func(error) {}, Written: func(time.Duration) {}}
+	watch := watchOf(s.seen)
 	l := by(config, connection, watch, telemetry.NewMetrics(prometheus.NewRegistry()), logr.Discard())
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() {
@@ -189,7 +189,7 @@ func TestStopDuringAnAcquisitionReleasesTheLock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &lockServer{}
 		s.hold("")
-		watch := Watch{Seen: s.seen, Failed: func(error) {}, Written: func(time.Duration) {}}
+		watch := watchOf(s.seen)
 		l := by(testConfig, slowResponses{s}, watch, telemetry.NewMetrics(prometheus.NewRegistry()), logr.Discard())
 		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 		defer cancel()

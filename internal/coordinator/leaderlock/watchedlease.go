@@ -25,6 +25,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -38,6 +39,8 @@ type Watch struct {
 	Failed func(error)
 	// Written is called with the duration of each successful write.
 	Written func(took time.Duration)
+	// Returned is called with the Lease that the API server returns to each read and write, and must neither keep nor modify it.
+	Returned func(client.Object)
 }
 
 // watchedLeases reads a Lease from the watch of Leases, so that a standby costs no requests. It asks the API server only
@@ -169,6 +172,7 @@ func (w watchedLease) Get(ctx context.Context, name string, options metav1.GetOp
 	}
 	lease, err := w.LeaseInterface.Get(ctx, name, options)
 	if err == nil {
+		w.leases.watch.Returned(lease)
 		w.leases.found(lease)
 		lease = withoutHeadStart(lease)
 		if sameWrite(lease, seen) && unchanged >= protocol.Read(lease).Duration {
@@ -211,6 +215,7 @@ func (w watchedLease) write(name string, write func() (*coordinationv1.Lease, er
 	lease, err := write()
 	if w.leases.wrote(err); err == nil {
 		w.leases.watch.Written(time.Since(sent))
+		w.leases.watch.Returned(lease)
 		last.holder, last.version = protocol.HolderOf(lease), lease.ResourceVersion
 		w.leases.mu.Lock()
 		w.leases.last = last

@@ -17,6 +17,7 @@ package leaderlock
 import (
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -32,6 +33,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
@@ -109,7 +111,7 @@ func (s *lockServer) compete(t *testing.T, replace bool) (*Leadership, context.C
 	t.Helper()
 	config := testConfig
 	config.Replace = replace
-	l := by(config, s, Watch{Seen: s.seen, Failed: func(error) {}, Written: func(time.Duration) {}}, telemetry.NewMetrics(prometheus.NewRegistry()), logr.Discard())
+	l := by(config, s, watchOf(s.seen), telemetry.NewMetrics(prometheus.NewRegistry()), logr.Discard())
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- l.Start(ctx) }()
@@ -261,4 +263,29 @@ func TestLockTakenInMidTerm(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A standby reads the lock while its watch is silent, and then writes it. Both versions are evidence that the watch is dead.
+func TestVersionsOfTheLockAreReported(t *testing.T) {
+	s := &lockServer{watchIsOver: true}
+	s.hold(othersOfUs)
+	var versions []string
+	watch := watchOf(s.seen)
+	watch.Returned = func(lock client.Object) { versions = append(versions, lock.GetResourceVersion()) }
+	leases := (&watchedLeases{LeasesGetter: s, watch: watch}).Leases("ns")
+	lock, err := leases.Get(t.Context(), "lock", metav1.GetOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := leases.Update(t.Context(), lock, metav1.UpdateOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	if want := []string{"1", "2"}; !slices.Equal(versions, want) {
+		t.Errorf("reported versions %q, want %q", versions, want)
+	}
+}
+
+// watchOf returns a Watch that shows what seen returns, and ignores what it is told.
+func watchOf(seen func(types.NamespacedName) *coordinationv1.Lease) Watch {
+	return Watch{Seen: seen, Failed: func(error) {}, Written: func(time.Duration) {}, Returned: func(client.Object) {}}
 }

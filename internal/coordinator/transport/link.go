@@ -83,15 +83,6 @@ func (s *links) CloseAll() {
 	}
 }
 
-// closeSilent closes the links that brought answers before a time, and none since.
-func (s *links) closeSilent(since time.Time) {
-	for _, l := range s.all() {
-		if last := l.answered.Load(); last != nil && last.Before(since) {
-			_ = l.Close()
-		}
-	}
-}
-
 // linkAddr lets linkOf see through the connections that wrap a link: that of TLS, and those by which client-go rotates
 // credentials, which have no way to unwrap them.
 type linkAddr struct {

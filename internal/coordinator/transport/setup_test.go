@@ -124,7 +124,7 @@ func TestSlowSetup(t *testing.T) {
 				if err := get(t.Context()); err != nil {
 					t.Fatalf("the second request: %v", err)
 				}
-				watchdog := &Watchdog{Server: server, Read: client(), Logger: logr.Discard()}
+				watchdog := &Watchdog{Server: server, Read: client(), Recovered: func(time.Time) {}, Logger: logr.Discard()}
 				watchdog.probe(t.Context())
 				if watchdog.Problem() == nil {
 					t.Error("the watchdog's read was answered")

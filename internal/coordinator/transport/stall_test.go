@@ -29,8 +29,9 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// A load balancer with HTTP/1.1 accepts no connection for a while. It has then forgotten the connection of one watch, and not of the other.
-func TestSilentWatchEndsAfterAStall(t *testing.T) {
+// A load balancer with HTTP/1.1 accepts no connection for a while. The watches' connections may still work, so they stay open, and the end
+// of the stall is reported once.
+func TestEndOfAStallIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const stall = 25 * time.Second
 		network := &slowNetwork{conns: make(chan net.Conn), closed: make(chan struct{})}
@@ -75,16 +76,22 @@ func TestSilentWatchEndsAfterAStall(t *testing.T) {
 		go func() { forgotten <- read(ctx, "/forgotten?watch=true") }()
 		go func() { alive <- read(ctx, "/alive?watch=true") }()
 		w := &Watchdog{Server: server, Events: func() uint64 { return 0 }, Read: func(ctx context.Context) error { return read(ctx, "/") }, Logger: logr.Discard()}
+		recovered := make(chan time.Time, 2)
+		w.Recovered = func(failingSince time.Time) { recovered <- failingSince }
 		go func() { _ = w.Start(ctx) }()
 
 		elapse(time.Second)
+		stalledAt := time.Now()
 		stalled.Store(true)
-		if elapse(stall); w.Problem() == nil || len(forgotten)+len(alive) > 0 {
+		if elapse(stall); w.Problem() == nil || len(forgotten)+len(alive)+len(recovered) > 0 {
 			t.Errorf("during the stall, %d watches ended; problem: %v", len(forgotten)+len(alive), w.Problem())
 		}
 		stalled.Store(false)
-		if elapse(RequestTimeout + checkPeriod); w.Problem() != nil || len(forgotten) != 1 || len(alive) != 0 {
-			t.Errorf("after the stall, %d silent watches ended, and %d others; problem: %v", len(forgotten), len(alive), w.Problem())
+		if elapse(RequestTimeout + checkPeriod); w.Problem() != nil || len(recovered) != 1 || len(alive) != 0 {
+			t.Fatalf("after the stall, %d recoveries were reported, and %d live watches ended; problem: %v", len(recovered), len(alive), w.Problem())
+		}
+		if since := (<-recovered).Sub(stalledAt); since < 0 || since > stall {
+			t.Errorf("reads are said to have failed from %s after the stall began, which lasted %s", since, stall)
 		}
 	})
 }

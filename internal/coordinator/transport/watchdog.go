@@ -43,8 +43,11 @@ type Watchdog struct {
 	// check credentials.
 	Events func() uint64
 	// Read reads an object from the API server's storage, over the connection that the watches use.
-	Read   func(context.Context) error
-	Logger logr.Logger
+	Read func(context.Context) error
+	// Recovered is called when a read succeeds after others have failed since the given time. A load balancer may have forgotten the
+	// connections of watches meanwhile.
+	Recovered func(failingSince time.Time)
+	Logger    logr.Logger
 
 	// failingSince is when the first of the current series of reads failed; zero if the last read succeeded.
 	failingSince time.Time
@@ -118,9 +121,8 @@ func (w *Watchdog) probe(ctx context.Context) {
 		w.failingSince = time.Now()
 		w.Logger.Error(err, "Could not read from the API server; retrying")
 	}
-	if err == nil && !w.failingSince.IsZero() {
-		// With HTTP/1.1, each watch has a connection of its own, which a load balancer may have forgotten during the stall.
-		w.Server.connections.closeSilent(w.failingSince)
+	if recovered := err == nil && ctx.Err() == nil && !w.failingSince.IsZero(); recovered {
+		w.Recovered(w.failingSince)
 		w.failingSince = time.Time{}
 	}
 }

@@ -90,6 +90,7 @@ func TestWatchdogNoticesAHangingPlugin(t *testing.T) {
 			<-ctx.Done()
 			return fmt.Errorf("%w: %w", httpclient.ErrNoCredentials, ctx.Err())
 		}}
+		w.Recovered = func(time.Time) {}
 		ctx, stop := context.WithCancel(t.Context())
 		stopped := make(chan error)
 		go func() { stopped <- w.Start(ctx) }()

@@ -16,6 +16,7 @@ package term
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -85,6 +86,34 @@ func TestCausesOfOneHolder(t *testing.T) {
 			w.passOn("b", w.subject)
 			w.report(test.own...)
 			term.ObserveOtherPods(test.others)
+			wantLoss(t, w.losses(w.subject), test.want, test.says)
+		})
+	}
+}
+
+// The holder releases its lease one second after its last renewal, and the kubelet reports later.
+func TestCausesOfARelease(t *testing.T) {
+	type pods = []*corev1.Pod
+	for name, test := range map[string]struct {
+		own        pods
+		want, says string
+	}{
+		"it runs on":               {want: v1alpha1.EndReleased},
+		"it exits cleanly":         {own: pods{exited(101, 0, "Completed")}, want: v1alpha1.EndReleased},
+		"SIGTERM ends it":          {own: pods{exited(101, 143, "Error")}, want: v1alpha1.EndReleased},
+		"it fails":                 {own: pods{exited(101, 1, "Error")}, want: v1alpha1.EndExited, says: "with code 1"},
+		"it fails, and cleans up":  {own: pods{exited(108, 2, "Error")}, want: v1alpha1.EndExited, says: "with code 2"},
+		"it fails later":           {own: pods{exited(109, 1, "Error")}, want: v1alpha1.EndReleased},
+		"it fails in its deletion": {own: pods{deleted(100), exited(101, 1, "Error")}, want: v1alpha1.EndPodDeleted},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld()
+			w.now = 101
+			w.subject.holder = ""
+			w.show(w.subject, w.now, 1)
+			w.passOn("b", w.subject)
+			w.renewUntil(111, w.all()...)
+			w.report(test.own...)
 			wantLoss(t, w.losses(w.subject), test.want, test.says)
 		})
 	}
@@ -239,6 +268,31 @@ func TestGapsEarlyInATerm(t *testing.T) {
 	losses := w.losses(fresh)
 	if len(losses) != 2 || slices.ContainsFunc(losses, func(l Loss) bool { return !l.Resumed || l.Reason != v1alpha1.EndAPIServerUnavailable }) {
 		t.Errorf("got %+v", losses)
+	}
+}
+
+// The electors renew every 11 s. They write a lease duration only if they acquire the lease themselves, and not if the coordinator names them.
+func TestOrdinaryPaceIsNoGap(t *testing.T) {
+	w := newWorld()
+	slow := &lease{}
+	renewAfter := func(seconds int64, duration int32) Changes {
+		w.now += seconds
+		return w.show(slow, w.now, duration)
+	}
+	for i, duration := range []int32{15, 8, 4, 2, 15} {
+		slow.holder = "pod-" + strconv.Itoa(i)
+		slow.acquired = w.now + 1
+		slow.transitions++
+		renewAfter(1, duration)
+		for range 5 {
+			if renewAfter(11, duration).Resumed {
+				t.Errorf("term %d, with a lease duration of %d s: an ordinary renewal ended a gap", i, duration)
+			}
+		}
+		if !renewAfter(33, duration).Resumed {
+			t.Errorf("term %d, with a lease duration of %d s: two missed renewals were no gap", i, duration)
+		}
+		renewAfter(11, duration)
 	}
 }
 

@@ -136,7 +136,8 @@ func (t *Term) maxRenewalInterval() time.Duration {
 
 // isMissedRenewal reports whether a gap of this length between two renewals means that the holder missed a renewal.
 func (t *Term) isMissedRenewal(gap time.Duration) bool {
-	return gap > t.Duration || t.renewalInterval > 0 && gap > t.renewalInterval+t.maxRenewalInterval()
+	expiredUnusually := gap > t.Duration && t.renewalInterval <= t.Duration
+	return expiredUnusually || t.renewalInterval > 0 && gap > t.renewalInterval+t.maxRenewalInterval()
 }
 
 // isResigning reports whether the holder's LeaseCandidate says that it is stepping down, as pkg/candidate does on shutdown.

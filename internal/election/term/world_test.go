@@ -37,9 +37,10 @@ type world struct {
 
 type lease struct {
 	Record
-	tracker  protocol.CoordinatorTracker
-	holder   string
-	acquired int64
+	tracker     protocol.CoordinatorTracker
+	holder      string
+	acquired    int64
+	transitions int32
 }
 
 func at(second int64) time.Time { return time.Unix(second, 0) }
@@ -58,7 +59,7 @@ func (w *world) show(l *lease, sent int64, duration int32) Changes {
 	object := &coordinationv1.Lease{
 		ObjectMeta: metav1.ObjectMeta{ResourceVersion: strconv.Itoa(w.version)},
 		Spec: coordinationv1.LeaseSpec{
-			HolderIdentity: new(l.holder), LeaseDurationSeconds: &duration,
+			HolderIdentity: new(l.holder), LeaseDurationSeconds: &duration, LeaseTransitions: new(l.transitions),
 			AcquireTime: &metav1.MicroTime{Time: at(l.acquired + 1).Add(-time.Second - time.Millisecond)}, RenewTime: &metav1.MicroTime{Time: at(sent)},
 		},
 	}

@@ -32,6 +32,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 	"github.com/lease-coordinator/coordinator/internal/version"
 )
@@ -97,6 +98,10 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 				CoordinatorUser: cmp.Or(user, found.User), InstalledIn: configuration.LockNamespace,
 				Rights: append(scope.Wanted(), scope.WantedForLocks()...),
 			}
+			if recorded, err := flags.LoadRecorded(found.Locks, ""); err == nil {
+				o.Coordinator = snapshot.Coordinator{Recorded: true, WatchesPods: recorded.WatchPods}
+			}
+			o.DefaultSettings = !o.Coordinator.Recorded && flags.ConfigFile == "" && found.Config == ""
 			if configuration.DrainOnAPIServerShutdown {
 				o.Rights = append(o.Rights, rbac.WantedForAnnouncedStops()...)
 			}

@@ -69,7 +69,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 				if x.Plain = plainOf(read, read.Of(key)); x.Plain != nil {
 					advise(cmd.Context(), key, x.Plain)
 				}
-				if unattended && read.Of(key).Managed() {
+				if unattended && view.NeedsCoordinator(key) {
 					x.WithoutCoordinator()
 				}
 				explanations = append(explanations, x)

@@ -187,7 +187,7 @@ func printLeaseList(ctx context.Context, r *cmdbase.Reading, out *output, name s
 	// A tenant can never read the coordinator's settings, and is told so only if a Lease shows that they matter.
 	ledOtherwise := func(key types.NamespacedName) bool {
 		x := read.Of(key)
-		return x.Source == strategy.SourceRecorded || x.Lease != nil && x.Lease.Spec.Strategy != nil && x.Strategy != "" && *x.Lease.Spec.Strategy != x.Strategy
+		return x.StrategyUnread || x.Source == strategy.SourceRecorded || x.Lease != nil && x.Lease.Spec.Strategy != nil && x.Strategy != "" && *x.Lease.Spec.Strategy != x.Strategy
 	}
 	if !again && (len(read.Locks(read.Now)) > 0 || slices.ContainsFunc(keys, ledOtherwise)) {
 		r.WarnIfAssumed(read)
@@ -201,7 +201,7 @@ func printLeaseList(ctx context.Context, r *cmdbase.Reading, out *output, name s
 		if why := read.View().PodsUnknown(key); why != "" {
 			l.OthersUnknown, l.Sentence, l.Warnings = true, "unknown: "+why, nil
 		}
-		if unattended && x.Managed() {
+		if unattended && read.View().NeedsCoordinator(key) {
 			l.NoCoordinator, l.Sentence = true, "nothing, since no coordinator is active"
 		}
 		if l.Plain = plainOf(read, x); l.Plain != nil {

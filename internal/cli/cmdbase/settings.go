@@ -39,6 +39,8 @@ func (r *Reading) chooseSettings(ctx context.Context, objects *Objects, configur
 		configuration = recordedConfig
 	case unknownCause != "":
 		objects.Coordinator.Assumed = "assuming default settings for the coordinator (pass its own as flags, or with --config): " + unknownCause
+	default:
+		objects.Coordinator.Absent = true
 	}
 	objects.Settings, err = configuration.ElectionSettings(nil)
 	return err

@@ -33,6 +33,9 @@ type Settings struct {
 	// Recorded maps leases to the strategies that the coordinator has recorded for them in the cluster. Only command-line tools set it, when
 	// they do not know the coordinator's Overrides.
 	Recorded map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy
+	// Assumed is set if these settings stand in for the coordinator's, which a command-line tool could not read. The coordinator may then
+	// have a strategy that Strategies lacks.
+	Assumed bool
 	// Adopted maps each lease that the configuration file adopts to the selection of its Pods.
 	Adopted map[types.NamespacedName]protocol.PodSelection
 	// DrainCordoned is set if a cordoned node is treated as drained.

@@ -42,6 +42,10 @@ func (g *gatherer) readElections(ctx context.Context) {
 		candidates = append(candidates, candidate.Candidate)
 	}
 	cluster := snapshot.NewCluster().WithElections(facts.Leases.List, candidates)
+	cluster.Coordinator = g.Coordinator
+	if g.DefaultSettings && facts.Leases.Only != "" {
+		cluster.Coordinator.Assumed = "the coordinator's own Lease could not be read"
+	}
 	if err := cluster.FetchSurroundings(ctx, g.api, g.Namespace); err != nil {
 		facts.LeasePolicies.Unknown = why(err)
 	}

@@ -43,6 +43,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
@@ -56,6 +57,9 @@ type Options struct {
 	Settings *policy.Settings
 	Lock     types.NamespacedName
 	Replace  bool
+	// Coordinator is what the coordinator has recorded about itself. DefaultSettings is set if nothing has shown its Settings.
+	Coordinator     snapshot.Coordinator
+	DefaultSettings bool
 	// Namespace is where Leases are created by dry run, and the only one that is examined where reading all is forbidden.
 	Namespace string
 	// CoordinatorUser is the username that the coordinator authenticates as, and Rights are those that it needs.

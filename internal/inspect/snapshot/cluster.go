@@ -309,6 +309,7 @@ func (c *Cluster) At(now time.Time, settings *policy.Settings) *View {
 	adopting := *settings
 	// What the configuration adopts counts once the coordinator has published it on the Lease.
 	adopting.Adopted = nil
+	adopting.Assumed = c.Coordinator.Assumed != "" || c.Coordinator.Absent
 	v := &View{Now: now, Settings: &adopting, Coordinator: c.Coordinator, Nodes: c.indexNodes(settings), pods: c.pods, cluster: c}
 	v.Ledger = v.newLedger()
 	if c.Coordinator.Assumed != "" {

@@ -38,6 +38,8 @@ type Coordinator struct {
 	// Assumed is a human-readable message that says why the settings in use may differ from the coordinator's settings. It is "" if nothing
 	// suggests that they differ.
 	Assumed string
+	// Absent is true if the settings in use are the default ones because no coordinator is active.
+	Absent bool
 }
 
 // PodWatch says whether the coordinator watches the Pods of a lease.
@@ -176,13 +178,25 @@ func (v *View) ProofOfExit(key types.NamespacedName) protocol.Proof {
 	return protocol.Unproven
 }
 
-// StrategyUnknown returns a human-readable message if the coordinator ranks the lease's candidates by a strategy that this program does not
-// have. Otherwise it returns "".
+// StrategyUnknown returns a human-readable message if the coordinator may rank the lease's candidates by a strategy that this program does
+// not have. Otherwise it returns "".
 func (v *View) StrategyUnknown(key types.NamespacedName) string {
-	if name := v.Settings.Recorded[key]; name != "" && v.Explain(key).Decision.Reason == election.ReasonForeignStrategy {
-		return fmt.Sprintf("the coordinator uses strategy %s, whose definition was not read; pass its configuration file with --config", name)
+	const remedy = "pass its configuration file with --config"
+	switch x := v.Explain(key); {
+	case !x.StrategyUnread:
+		return ""
+	case x.Source == strategy.SourceRecorded:
+		return fmt.Sprintf("the coordinator uses strategy %s, whose definition was not read; %s", x.Strategy, remedy)
+	default:
+		return fmt.Sprintf("the coordinator may have strategy %s, whose definition was not read; %s", x.Strategy, remedy)
 	}
-	return ""
+}
+
+// NeedsCoordinator reports whether the lease lacks anything while no coordinator is active. What could not be read does not count against
+// that.
+func (v *View) NeedsCoordinator(key types.NamespacedName) bool {
+	x := v.Explain(key)
+	return x.Managed() || x.Decision.Reason != election.ReasonPaused && v.PodsUnknown(key) != ""
 }
 
 // Assumptions returns a human-readable message for each assumption by which this explanation of a lease may differ from the coordinator's

@@ -143,7 +143,8 @@ func (x *examination) checkLeader(c *contest, f *findings) {
 	if !c.coordinable() {
 		return
 	}
-	isLeaderless := c.explanation.Leader() == "" && c.stop != election.ReasonForeignStrategy
+	isForeign := c.stop == election.ReasonForeignStrategy && c.strategyUnread == ""
+	isLeaderless := c.explanation.Leader() == "" && !isForeign
 	if x.hasNoReplicas(c) {
 		if !isLeaderless {
 			return

@@ -266,6 +266,8 @@ func (x *examination) checkStrategy(c *contest, f *findings) {
 			parts = append(parts, fmt.Sprintf("%s: %s", few(names(asked[s])), s))
 		}
 		f.add(strategyConflict, c.about(), strings.Join(parts, "; "))
+	case c.strategyUnread != "":
+		f.unchecked(c.about(), c.strategyUnread)
 	case c.stop == election.ReasonForeignStrategy:
 		f.add(strategyForeign, c.about(), fmt.Sprintf("unknown strategy %q; the known ones are %s", c.strategy, few(strategyNames(x.Settings))))
 	}

@@ -271,3 +271,19 @@ func (c *Candidate) PlacedOn(node, zone string) *Candidate {
 func (c *Candidate) EmulatesOlderThan(other *Candidate) bool {
 	return c.Emulation.Err == nil && other.Emulation.Err == nil && c.Emulation.Semver.LT(other.Emulation.Semver)
 }
+
+// Emulated returns the emulation version. A candidate that states none emulates its binary version.
+func (c *Candidate) Emulated() *Version {
+	if c.Emulation.Text == "" {
+		return c.Binary
+	}
+	return c.Emulation
+}
+
+// EmulatesOlderMinorThan reports whether both candidates emulate a release, and this one's minor release is the older. That is the
+// difference which the version skew policy concerns.
+func (c *Candidate) EmulatesOlderMinorThan(other *Candidate) bool {
+	a, b := c.Emulated(), other.Emulated()
+	areReleases := a.Err == nil && b.Err == nil && !a.Unreleased() && !b.Unreleased()
+	return areReleases && cmp.Or(cmp.Compare(a.Semver.Major, b.Semver.Major), cmp.Compare(a.Semver.Minor, b.Semver.Minor)) < 0
+}

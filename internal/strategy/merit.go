@@ -36,6 +36,10 @@ type Merit struct {
 	Keys []Key
 	// lacksVersion is set if the candidate has no version, unless the strategy ignores versions.
 	lacksVersion bool
+	// emulation and binary are the candidate's versions, as it wrote them.
+	emulation, binary string
+	// yieldsTo has the keys of the lowest candidate that outranks this one only because of its cordon; nil if there is none. See YieldTo.
+	yieldsTo []Key
 }
 
 // Drain says how firmly leadership is kept off a candidate (rule 27).
@@ -77,6 +81,8 @@ func MeritOf(c *Candidate, cordoned bool, drains []protocol.Drain, now time.Time
 // Rank fills in the part of the merit that depends on the strategy. If Strategy.Keys fails, Rank returns the error and sets no keys.
 func (m *Merit) Rank(s Strategy, c *Candidate, e *Election) error {
 	m.lacksVersion = !s.Traits().IgnoresVersions && c.Binary.Unreleased()
+	m.emulation = c.Emulation.Text
+	m.binary = c.Binary.Text
 	keys, err := s.Keys(nil, c, e)
 	if err == nil {
 		m.Keys = keys
@@ -99,6 +105,35 @@ func (m *Merit) Compare(other *Merit) int {
 	return cmp.Or(operatorOrder, falseFirst(m.lacksVersion, other.lacksVersion), m.compareDrains(other), Compare(m.Keys, other.Keys))
 }
 
+// YieldTo makes a cordoned candidate rank below an undrained one whose version is at least as good, whatever else the strategy prefers in
+// it. YieldTo does nothing for any other pair.
+//
+// Compare cannot do this for each pair by itself, because that order would have cycles where a preference comes before the version.
+func (m *Merit) YieldTo(other *Merit) {
+	relieves := m.Drain == Cordoned && !other.Drained() && other.hasVersionAsGoodAs(m)
+	if relieves && Compare(m.keysToRankAt(), other.Keys) < 0 {
+		m.yieldsTo = other.Keys
+	}
+}
+
+func (m *Merit) hasVersionAsGoodAs(other *Merit) bool {
+	if m.emulation == other.emulation && m.binary == other.binary {
+		return true
+	}
+	versionsOnly := func(keys []Key) []Key {
+		return slices.DeleteFunc(slices.Clone(versionKeys(keys)), func(k Key) bool { return !k.ordersVersions() })
+	}
+	return cmp.Or(falseFirst(m.lacksVersion, other.lacksVersion), Compare(versionsOnly(m.Keys), versionsOnly(other.Keys))) <= 0
+}
+
+// keysToRankAt returns the keys that give the candidate its place among those that are not drained.
+func (m *Merit) keysToRankAt() []Key {
+	if m.yieldsTo != nil {
+		return m.yieldsTo
+	}
+	return m.Keys
+}
+
 // compareDrains orders two candidates if either is drained or cordoned. The version rule takes precedence over a drain. Every version key
 // for which the strategy would replace a holder takes precedence over a cordon, because cordoning a node is not a request for a downgrade.
 func (m *Merit) compareDrains(other *Merit) int {
@@ -108,7 +143,7 @@ func (m *Merit) compareDrains(other *Merit) int {
 	return cmp.Or(
 		falseFirst(other.EmulatesOlder(m), m.EmulatesOlder(other)),
 		falseFirst(m.Drain >= Drained, other.Drain >= Drained),
-		Compare(versionKeys(m.Keys), versionKeys(other.Keys)),
+		Compare(versionKeys(m.keysToRankAt()), versionKeys(other.keysToRankAt())),
 		falseFirst(m.Drained(), other.Drained()),
 	)
 }
@@ -126,7 +161,9 @@ func (m *Merit) emulationKeys() []Key {
 
 // EmulatesOlder reports whether the strategy ranks by emulation version first, and m has an older emulation version than other.
 func (m *Merit) EmulatesOlder(other *Merit) bool {
-	return m.KeepsVersionRule() && other.KeepsVersionRule() && Compare(m.emulationKeys(), other.emulationKeys()) < 0
+	// One key of a custom strategy may rank by the binary version, too.
+	emulatesSame := m.emulation != "" && m.emulation == other.emulation
+	return !emulatesSame && m.KeepsVersionRule() && other.KeepsVersionRule() && Compare(m.emulationKeys(), other.emulationKeys()) < 0
 }
 
 // versionKeys returns the keys up to and including the last version key that ranks before IsHolder, and so can preempt a holder.

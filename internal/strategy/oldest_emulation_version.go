@@ -35,7 +35,9 @@ func (OldestEmulationVersion) Name() coordinationv1.CoordinatedLeaseStrategy {
 }
 
 // Traits implements Strategy.
-func (OldestEmulationVersion) Traits() Traits { return Traits{YieldsTo: "with an older version"} }
+func (OldestEmulationVersion) Traits() Traits {
+	return Traits{KeepsVersionRule: true, YieldsTo: "with an older version"}
+}
 
 // Keys implements Strategy: both versions must parse.
 func (OldestEmulationVersion) Keys(keys []Key, c *Candidate, _ *Election) ([]Key, error) {

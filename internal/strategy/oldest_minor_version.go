@@ -39,7 +39,7 @@ func (OldestMinorVersion) Name() coordinationv1.CoordinatedLeaseStrategy {
 // Traits implements Strategy. A replica that loses the lease in an upgrade is usually about to be replaced, and kubeadm allows five
 // minutes for a step.
 func (OldestMinorVersion) Traits() Traits {
-	return Traits{ReturnAfter: 5 * time.Minute, YieldsTo: "of an older minor release"}
+	return Traits{KeepsVersionRule: true, ReturnAfter: 5 * time.Minute, YieldsTo: "of an older minor release"}
 }
 
 // Keys implements Strategy: both versions must parse.

@@ -38,7 +38,7 @@ var _ Strategy = Spread{}
 func (Spread) Name() coordinationv1.CoordinatedLeaseStrategy { return v1alpha1.Spread }
 
 // Traits implements Strategy.
-func (Spread) Traits() Traits { return Traits{DependsOnLoad: true} }
+func (Spread) Traits() Traits { return Traits{DependsOnLoad: true, KeepsVersionRule: true} }
 
 // Keys implements Strategy: the binary version must parse, and the emulation version if there is one.
 func (Spread) Keys(keys []Key, c *Candidate, e *Election) ([]Key, error) {

@@ -55,6 +55,8 @@ type Traits struct {
 	DependsOnLoad bool
 	// IgnoresVersions is set if a candidate without a version does not rank below releases.
 	IgnoresVersions bool
+	// KeepsVersionRule is set if the oldest emulation version ranks first, whatever else is true of the candidates.
+	KeepsVersionRule bool
 	// PrefersNewest is set if the highest binary version ranks first.
 	PrefersNewest bool
 	// ReturnAfter is how long a replica that has just lost the lease waits before it may replace a leader, unless its version changes.
@@ -63,6 +65,14 @@ type Traits struct {
 	KeepsHolder bool
 	// YieldsTo completes "A healthy leader yields to a Pod", for people. Optional.
 	YieldsTo string
+}
+
+// VersionRule says, for people, whether the strategy keeps the version rule, as the rest of a sentence that begins with the strategy.
+func (t Traits) VersionRule() string {
+	if t.KeepsVersionRule {
+		return "keeps the version rule: the oldest emulation version leads, and skew is refused and reported"
+	}
+	return "is not known to keep the version rule, so skew is neither refused nor reported"
 }
 
 // TraitsOf returns the traits of a strategy; the usual ones for nil.

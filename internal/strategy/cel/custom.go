@@ -88,9 +88,10 @@ type expression struct {
 	text string
 	// name and ranksAs are those of the key.
 	name, ranksAs string
-	usage
-	typ     *celgo.Type
-	program celgo.Program
+	// versionAsText is a field with a version that the expression orders as a string; "" if there is none.
+	versionAsText string
+	typ           *celgo.Type
+	program       celgo.Program
 }
 
 const (

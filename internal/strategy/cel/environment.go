@@ -72,12 +72,14 @@ type variables struct {
 	election  *strategy.Election
 	// The objects are here so that handing them out allocates nothing.
 	candidateObject, leaseObject object
+	// onRead is told each field that an expression reads, such as candidate.zone; nil in an election.
+	onRead func(field string)
 }
 
 func newVariables(c *strategy.Candidate, e *strategy.Election) *variables {
 	v := &variables{candidate: c, election: e}
-	v.candidateObject = object{candidateType, v}
-	v.leaseObject = object{leaseType, v}
+	v.candidateObject = object{candidateType, candidateVariable, v}
+	v.leaseObject = object{leaseType, leaseVariable, v}
 	return v
 }
 
@@ -182,14 +184,14 @@ func (p provider) FindStructFieldType(name, fieldName string) (*types.FieldType,
 		Type: f.typ,
 		IsSet: func(target any) bool {
 			o, isObject := target.(*object)
-			return isObject && isSet(f.get(o.variables))
+			return isObject && isSet(o.read(fieldName, f))
 		},
 		GetFrom: func(target any) (any, error) {
 			o, isObject := target.(*object)
 			if !isObject {
 				return nil, types.NewErr("no such field '%s'", fieldName).(*types.Err)
 			}
-			return f.get(o.variables), nil
+			return o.read(fieldName, f), nil
 		},
 	}, true
 }
@@ -233,7 +235,16 @@ func (m sortedMap) Iterator() traits.Iterator {
 // expressions that hide the type, as dyn(candidate).name does.
 type object struct {
 	*objectType
+	variable  string
 	variables *variables
+}
+
+// read returns the value of one of the object's fields.
+func (o *object) read(name string, f objectField) any {
+	if o.variables.onRead != nil {
+		o.variables.onRead(o.variable + "." + name)
+	}
+	return f.get(o.variables)
 }
 
 // ConvertToNative implements ref.Val.
@@ -266,26 +277,29 @@ func (o *object) Value() any { return o }
 
 // Get implements traits.Indexer.
 func (o *object) Get(index ref.Val) ref.Val {
-	f, found := o.field(index)
+	value, found := o.field(index)
 	if !found {
 		return types.NewErr("no such key: %v", index)
 	}
-	return adapter{types.DefaultTypeAdapter}.NativeToValue(f.get(o.variables))
+	return adapter{types.DefaultTypeAdapter}.NativeToValue(value)
 }
 
 // IsSet implements traits.FieldTester.
 func (o *object) IsSet(index ref.Val) ref.Val {
-	f, found := o.field(index)
+	value, found := o.field(index)
 	if !found {
 		return types.NewErr("no such key: %v", index)
 	}
-	return types.Bool(isSet(f.get(o.variables)))
+	return types.Bool(isSet(value))
 }
 
-func (o *object) field(index ref.Val) (objectField, bool) {
+func (o *object) field(index ref.Val) (value any, found bool) {
 	name, isString := index.(types.String)
 	f, found := o.fields[string(name)]
-	return f, found && isString
+	if !found || !isString {
+		return nil, false
+	}
+	return o.read(string(name), f), true
 }
 
 // unordered returns a fault for each loop over a map without a fixed order, whose result could differ between

@@ -15,103 +15,92 @@
 package cel
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// recognize gives the expressions that rank as a built-in strategy does that strategy's protections. It goes by the fields that they
-// read, and by how they order samples that differ in these, so their spelling does not matter.
+// The fields by which built-in strategies rank.
+const (
+	emulationField = candidateVariable + ".emulationVersion"
+	binaryField    = candidateVariable + ".binaryVersion"
+	isHolderField  = candidateVariable + ".isHolder"
+	nameField      = candidateVariable + ".name"
+	holderField    = leaseVariable + ".holder"
+)
+
+// recognize gives the expressions that rank as a built-in strategy does that strategy's protections. It goes by how they order samples,
+// so their spelling does not matter. No sample can stand for every label or zone, so an order counts only if the evaluation has read
+// nothing but the fields in which the samples differ. A default that no sample needs is never read.
 func (s *custom) recognize() {
-	for _, x := range s.prefer {
+	oldestFirst := byEmulatedMinor()
+	// byVersion has the first expressions, as far as the versions alone decide them.
+	var byVersion []*expression
+	for i, x := range s.prefer {
+		reads := x.readsOf(oldestFirst)
+		readsVersionsOnly := isSubset(reads, emulationField, binaryField)
+		if readsVersionsOnly && len(byVersion) == i {
+			byVersion = s.prefer[:i+1]
+		}
 		switch {
-		case x.readsOnly(emulationField, binaryField):
+		case readsVersionsOnly && len(reads) > 0:
 			x.ranksAs = strategy.AnyVersion
 		case x.prefersHolder():
 			x.ranksAs = strategy.IsHolder
 		}
 	}
-	oldestFirst := minorReleases()
-	newestFirst := slices.Clone(oldestFirst)
-	slices.Reverse(newestFirst)
-	switch byEmulation := s.versionRule(oldestFirst); {
+	switch byEmulation := versionRule(byVersion, oldestFirst); {
 	case len(byEmulation) > 0:
 		for _, x := range byEmulation {
 			x.ranksAs = strategy.EmulationVersion
 		}
 		s.traits = strategy.OldestEmulationVersion{}.Traits()
-		if s.keepsHolderAt(len(byEmulation)) && !ranksInOrder(byEmulation, patchReleases()) {
+		if s.keepsHolderAt(len(byEmulation)) && !ranksInOrder(byEmulation, byPatch()) {
 			s.traits = strategy.OldestMinorVersion{}.Traits()
 		}
-	case ranksInOrder(s.leading(binaryField), newestFirst):
+	case shortestToRank(byVersion, byNewestBinary()) > 0:
 		s.traits = strategy.NewestBinaryVersion{}.Traits()
 	case s.keepsHolderAt(0):
 		s.traits = strategy.Sticky{}.Traits()
 	}
 }
 
-// versionRule returns the first expressions if they put the oldest emulation version first; nil if they do not.
-func (s *custom) versionRule(oldestFirst []*strategy.Candidate) []*expression {
-	newestPatchFirst := patchReleases()
+// versionRule returns the first expressions if they put the oldest emulation version first; none if they do not. It includes those that
+// follow for as long as they refine that order, as one for the patch release does.
+func versionRule(prefer []*expression, oldestFirst sampleTiers) []*expression {
+	newestPatchFirst := byPatch()
 	slices.Reverse(newestPatchFirst)
-	for first := s.leading(emulationField); len(first) > 0; first = first[:len(first)-1] {
-		if ranksInOrder(first, oldestFirst) && !ranksInOrder(first, newestPatchFirst) {
-			return first
-		}
+	n := shortestToRank(prefer, oldestFirst)
+	if ranksInOrder(prefer[:n], newestPatchFirst) {
+		return nil
 	}
-	return nil
+	for n > 0 && n < len(prefer) && prefer[n].tiesEachTier(oldestFirst) && !ranksInOrder(prefer[:n+1], newestPatchFirst) {
+		n++
+	}
+	return prefer[:n]
 }
 
-// leading returns the first expressions, as far as they read nothing but that field.
-func (s *custom) leading(field string) []*expression {
-	if i := slices.IndexFunc(s.prefer, func(x *expression) bool { return !x.readsOnly(field) }); i >= 0 {
-		return s.prefer[:i]
+// shortestToRank returns how many of the first expressions it takes to rank the samples in their order; 0 if they do not.
+func shortestToRank(prefer []*expression, tiers sampleTiers) int {
+	for n := 1; n <= len(prefer); n++ {
+		if ranksInOrder(prefer[:n], tiers) {
+			return n
+		}
 	}
-	return s.prefer
+	return 0
 }
 
 func (s *custom) keepsHolderAt(i int) bool {
 	return i < len(s.prefer) && s.prefer[i].ranksAs == strategy.IsHolder
 }
 
-// sampleHolder holds the lease for which samples are ranked. One standby's name sorts before it, and one after.
-const sampleHolder, earlierStandby, laterStandby = "b", "a", "c"
-
 func (x *expression) prefersHolder() bool {
-	ranksAbove := func(standby string) bool {
-		return ranksInOrder([]*expression{x}, []*strategy.Candidate{{Name: sampleHolder}, {Name: standby}})
-	}
-	knowsHolder := slices.Contains(x.reads, isHolderField) || slices.Contains(x.reads, holderField)
-	return knowsHolder && x.readsOnly(isHolderField, nameField, holderField) && ranksAbove(earlierStandby) && ranksAbove(laterStandby)
+	holderFirst := byHolder()
+	reads := x.readsOf(holderFirst)
+	knowsHolder := slices.Contains(reads, isHolderField) || slices.Contains(reads, holderField)
+	return knowsHolder && isSubset(reads, isHolderField, nameField, holderField) && ranksInOrder([]*expression{x}, holderFirst)
 }
 
-// minorReleases returns samples of 1.0.0 to 1.99.0.
-func minorReleases() (samples []*strategy.Candidate) {
-	for minor := range 100 {
-		samples = append(samples, ofVersion(fmt.Sprintf("1.%d.0", minor)))
-	}
-	return samples
-}
-
-func patchReleases() []*strategy.Candidate {
-	return []*strategy.Candidate{ofVersion("1.0.0"), ofVersion("1.0.1")}
-}
-
-func ofVersion(text string) *strategy.Candidate {
-	version := strategy.ParseVersion(text)
-	return &strategy.Candidate{Binary: version, Emulation: version}
-}
-
-// ranksInOrder reports whether the expressions rank each sample strictly above the next.
-func ranksInOrder(prefer []*expression, samples []*strategy.Candidate) bool {
-	var previous []strategy.Key
-	for i, c := range samples {
-		keys, err := appendKeys(nil, prefer, newVariables(c, &strategy.Election{Holder: sampleHolder}))
-		if err != nil || i > 0 && strategy.Compare(previous, keys) >= 0 {
-			return false
-		}
-		previous = keys
-	}
-	return true
+func isSubset(fields []string, of ...string) bool {
+	return !slices.ContainsFunc(fields, func(field string) bool { return !slices.Contains(of, field) })
 }

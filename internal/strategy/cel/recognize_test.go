@@ -15,6 +15,7 @@
 package cel
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -33,7 +34,7 @@ func rankingBy(t *testing.T, expressions string) strategy.Strategy {
 	return s
 }
 
-func TestStrategyIsKnownByWhatItRanksOn(t *testing.T) {
+func TestStrategyIsKnownByHowItOrdersSamples(t *testing.T) {
 	const emulation, binary = "semver(candidate.emulationVersion)", "semver(candidate.binaryVersion)"
 	oldest, oldestMinor := strategy.OldestEmulationVersion{}, strategy.OldestMinorVersion{}
 	for _, test := range []struct {
@@ -45,6 +46,24 @@ func TestStrategyIsKnownByWhatItRanksOn(t *testing.T) {
 		{emulation + ".major();" + emulation + ".minor()", oldest},
 		{emulation + ".major() * 1000 + " + emulation + ".minor()", oldest},
 		{"int(candidate.emulationVersion.split('.')[1])", oldest},
+		{"semver(candidate.emulationVersion != '' ? candidate.emulationVersion : candidate.binaryVersion)", oldest},
+		{"has(candidate.emulationVersion) ? " + emulation + " : " + binary, oldest},
+		{"semver(candidate.?emulationVersion.orValue(candidate.binaryVersion))", oldest},
+		{"semver(candidate.?emulationVersion.orValue(candidate.labels['version']))", oldest},
+		{"isSemver(candidate.emulationVersion) ? " + emulation + " : semver(lease.annotations['default'])", oldest},
+		{"has(candidate.emulationVersion) ? 0 : 1;" + emulation, oldest},
+		{"semver(dyn(candidate).emulationVersion)", oldest},
+		{emulation + ".isLessThan(" + binary + ") ? " + emulation + " : " + binary, oldest},
+		{emulation + ".minor() * 1000 + " + binary + ".minor()", oldest},
+		{emulation + "; candidate.zone", oldest},
+		{"(has(candidate.emulationVersion) ? " + emulation + " : " + binary + ").minor(); candidate.isHolder ? 0 : 1", oldestMinor},
+		{"-(has(candidate.binaryVersion) ? " + binary + " : " + emulation + ").minor()", strategy.NewestBinaryVersion{}},
+		{binary, nil},
+		{binary + ";" + emulation, nil},
+		{emulation + ".minor() + " + binary + ".minor()", nil},
+		{"candidate.zone == 'a' ? 0 : 1;" + emulation, nil},
+		{"semver(candidate.labels[?'version'].orValue(candidate.emulationVersion))", nil},
+		{"candidate.isHolder && candidate.zone != 'a' ? 0 : 1", nil},
 		{emulation + ".minor(); candidate.isHolder ? 0 : 1", oldestMinor},
 		{"-" + binary + ".major(); -" + binary + ".minor()", strategy.NewestBinaryVersion{}},
 		{"candidate.name != lease.holder ? 1 : 0;" + emulation, strategy.Sticky{}},
@@ -61,13 +80,37 @@ func TestStrategyIsKnownByWhatItRanksOn(t *testing.T) {
 		s := rankingBy(t, test.prefer)
 		var older, newer strategy.Merit
 		for merit, version := range map[*strategy.Merit]string{&older: "1.33.0", &newer: "1.34.0"} {
-			if err := merit.Rank(s, ofVersion(version), &strategy.Election{}); err != nil {
+			if err := merit.Rank(s, sample(version, version), &strategy.Election{}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		keepsRule := test.like == oldest || test.like == oldestMinor
 		if s.Traits() != strategy.TraitsOf(test.like) || older.EmulatesOlder(&newer) != keepsRule || newer.EmulatesOlder(&older) {
 			t.Errorf("%s: traits %+v, version rule %t; want those of %T", test.prefer, s.Traits(), older.EmulatesOlder(&newer), test.like)
+		}
+	}
+}
+
+func TestOnlyAnOlderEmulationIsSkew(t *testing.T) {
+	const emulation, binary = "semver(candidate.emulationVersion)", "semver(candidate.binaryVersion)"
+	for _, test := range []struct {
+		name, prefer string
+		better, than *strategy.Candidate
+		want         bool
+	}{
+		{"an older binary in a key of its own", emulation + ";" + binary, sample("1.33.0", "1.33.0"), sample("1.33.0", "1.34.0"), false},
+		{"an older binary in the same key", emulation + ".minor() * 1000 + " + binary + ".minor()", sample("1.33.0", "1.33.0"), sample("1.33.0", "1.34.0"), false},
+		{"an older patch release of the binary", emulation + ".minor();" + binary, sample("1.33.1", "1.33.1"), sample("1.33.4", "1.33.4"), false},
+		{"an older emulated patch release", emulation + ".minor();" + emulation + ".patch()", sample("1.33.1", "1.33.1"), sample("1.33.4", "1.33.4"), true},
+		{"an older default", "has(candidate.emulationVersion) ? " + emulation + " : " + binary, sample("", "1.33.0"), sample("", "1.34.0"), true},
+	} {
+		s := rankingBy(t, test.prefer)
+		var better, than strategy.Merit
+		if err := errors.Join(better.Rank(s, test.better, &strategy.Election{}), than.Rank(s, test.than, &strategy.Election{})); err != nil {
+			t.Fatal(err)
+		}
+		if better.Compare(&than) >= 0 || better.EmulatesOlder(&than) != test.want {
+			t.Errorf("%s: order %d, emulates older: %t", test.name, better.Compare(&than), better.EmulatesOlder(&than))
 		}
 	}
 }

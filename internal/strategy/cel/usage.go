@@ -16,7 +16,6 @@ package cel
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/operators"
@@ -24,39 +23,17 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// The fields by which built-in strategies rank.
-const (
-	emulationField = candidateVariable + ".emulationVersion"
-	binaryField    = candidateVariable + ".binaryVersion"
-	isHolderField  = candidateVariable + ".isHolder"
-	nameField      = candidateVariable + ".name"
-	holderField    = leaseVariable + ".holder"
-)
-
-// usage is what a checked expression does with its variables.
-type usage struct {
-	// reads has the fields, such as candidate.zone, and any variable that is used as a whole.
-	reads []string
-	// versionAsText is a field with a version that is ordered as a string; "" if there is none.
-	versionAsText string
-}
-
-func usageOf(checked *ast.AST) (u usage) {
-	variableOf := map[*objectType]string{candidateType: candidateVariable, leaseType: leaseVariable}
-	for _, identifier := range ast.MatchDescendants(ast.NavigateAST(checked), ast.KindMatcher(ast.IdentKind)) {
-		read, isVariable := variableOf[objectTypeOf(identifier.Type().TypeName())]
-		if !isVariable {
-			continue
+// versionAsText returns a field with a version that a checked expression orders as a string; "" if there is none.
+func versionAsText(checked *ast.AST) (field string) {
+	for _, selection := range ast.MatchDescendants(ast.NavigateAST(checked), ast.KindMatcher(ast.SelectKind)) {
+		s := selection.AsSelect()
+		read := candidateVariable + "." + s.FieldName()
+		isVersion := objectTypeOf(checked.GetType(s.Operand().ID()).TypeName()) == candidateType && (read == emulationField || read == binaryField)
+		if isVersion && !s.IsTestOnly() && isOrdered(selection) {
+			field = read
 		}
-		if selection, found := identifier.Parent(); found && selection.Kind() == ast.SelectKind {
-			read += "." + selection.AsSelect().FieldName()
-			if isVersion := read == emulationField || read == binaryField; isVersion && !selection.AsSelect().IsTestOnly() && isOrdered(selection) {
-				u.versionAsText = read
-			}
-		}
-		u.reads = append(u.reads, read)
 	}
-	return u
+	return field
 }
 
 // isOrdered reports whether a value is the result of the whole expression, or an operand of < and its like.
@@ -72,10 +49,6 @@ func isOrdered(value ast.NavigableExpr) bool {
 		return isOrdered(parent)
 	}
 	return false
-}
-
-func (u usage) readsOnly(fields ...string) bool {
-	return len(u.reads) > 0 && !slices.ContainsFunc(u.reads, func(field string) bool { return !slices.Contains(fields, field) })
 }
 
 // Warnings describes, for people, what is valid in a custom strategy but probably not meant. Other strategies have none.

@@ -156,6 +156,10 @@ func (e *evaluation) nextDeadline() time.Time {
 	for i := range e.ranking.verdicts {
 		consider(e.pingDue(&e.ranking.verdicts[i]))
 		consider(e.ranking.verdicts[i].IneligibleUntil)
+		if v := &e.ranking.verdicts[i]; v.failedUnderVersionRule && v.Pod == nil {
+			// A fallback may be needed only for this candidate's sake.
+			consider(v.Observed.lastSign().Add(longestSilence + 1))
+		}
 	}
 	for c := range e.ranking.admitted {
 		consider(c.Observed.lastSign().Add(e.Settings.CandidateTTL + 1))

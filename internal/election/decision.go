@@ -84,7 +84,7 @@ type Decision struct {
 	Strategy coordinationv1.CoordinatedLeaseStrategy
 	// Conflict says, for people, how the candidates disagree although Strategy applies; "" if they agree.
 	Conflict string
-	// StrategyFailure says, for people, why a default strategy applies in place of Strategy; "" if none does.
+	// StrategyFailure says, for people, why a fallback applies in place of Strategy; "" if none does.
 	StrategyFailure string
 	// KeptByRequest is set if a better candidate is held off because an operator has chosen the leader.
 	KeptByRequest bool

@@ -39,6 +39,9 @@ func (d Decision) whyOptimal() string {
 	if d.Unfit != "" {
 		return "leader " + d.Holder + " stays: it " + d.Unfit + ", but no other candidate can take over"
 	}
+	if d.StrategyFailure != "" && d.Candidate != "" {
+		return d.whyKept()
+	}
 	return "leader " + d.Holder + " stays: no live candidate ranks above it"
 }
 

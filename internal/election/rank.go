@@ -37,6 +37,8 @@ type Verdict struct {
 	stays bool
 	// Inadmissible says why the candidate does not count; "" if it does.
 	Inadmissible string
+	// failedUnderVersionRule is set if a strategy that keeps the version rule has failed for the candidate. Its version still counts.
+	failedUnderVersionRule bool
 	// Absent says why no leader is interrupted for a Pod that may not compete; "" if that is not so.
 	Absent string
 }
@@ -49,7 +51,7 @@ type ranking struct {
 	election strategy.Election
 	// conflict says how the candidates disagree about the strategy, if the lease has one nevertheless.
 	conflict string
-	// failure says why the strategy of that name has given way to a default one; "" if it has not.
+	// failure says why the strategy of that name has given way to a fallback; "" if it has not.
 	failure string
 	// admissible candidates, best first, then the others by name.
 	verdicts   []Verdict
@@ -176,7 +178,10 @@ func byNameThenKind(a, b *Verdict) int {
 
 func merit(a, b *Verdict) int { return a.Compare(&b.Merit) }
 
-func emulatesOlder(a, b *Verdict) bool { return a.EmulatesOlder(&b.Merit) }
+// emulatesOlder reports whether the version rule puts a before b.
+func emulatesOlder(a, b *Verdict) bool {
+	return a.EmulatesOlder(&b.Merit) || a.failedUnderVersionRule && a.EmulatesOlderMinorThan(b.Candidate.Candidate)
+}
 
 func trueFirst(a, b bool) int {
 	switch {

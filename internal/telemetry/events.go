@@ -53,8 +53,8 @@ const (
 	EventLeaseSteered = "LeaseSteered"
 	// EventDrainsUpdated: the coordinator drained a node whose kube-apiserver announced its stop, or ended such a drain.
 	EventDrainsUpdated = "DrainsUpdated"
-	// EventStrategyFailed: a custom strategy can rank none of the live candidates, so the default strategy applies. The note has the
-	// expression and its error.
+	// EventStrategyFailed: a custom strategy can rank none of the live candidates, or none of the oldest version. A healthy leader stays,
+	// and the next strategy in order of precedence fills a vacancy. The note has the expression and its error.
 	EventStrategyFailed = "StrategyFailed"
 	// EventRequestOver: an operator's request to move leadership has been carried out, or the period for which the requested
 	// leader was kept in place has ended.

@@ -97,7 +97,7 @@ func newMetrics(r prometheus.Registerer) (*Metrics, []Definition) {
 		fieldsKept: d.gauge("lease_fields_kept",
 			"1 if the API server stores the Lease fields spec.strategy and spec.preferredHolder. 0 if it drops them. Without these fields, the coordinator can replace a leader that uses client-go only by taking the Lease away from it."),
 		strategies: d.counters("strategy_failures_total",
-			"Number of times that a strategy failed to rank a candidate, because a CEL expression used a missing key or exceeded its cost limit. The candidate cannot lead for as long as the expression keeps failing, unless it is one of prefer and no other candidate can lead: then the default strategy applies.",
+			"Number of times that a strategy failed to rank a candidate, because a CEL expression used a missing key or exceeded its cost limit. The candidate cannot lead for as long as the expression keeps failing, unless it is one of prefer and the lease would be left without a leader, or with one that breaks the version rule: then a healthy leader stays, and the next strategy in order of precedence fills a vacancy.",
 			"strategy"),
 		policies:      newPolicyCollector(&d),
 		configuration: newConfigurationMetrics(&d),

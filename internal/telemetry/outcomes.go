@@ -71,7 +71,7 @@ func (s *Sink) Record(logger logr.Logger, r ledger.Report, object func(*strategy
 		logger.Info("Candidates disagree about the strategy", "conflict", o.Conflict, "strategy", o.Strategy)
 		s.Events.blocked(about(o.Attempt), o.ConflictWarning())
 	case ledger.StrategyFailed:
-		logger.Info("Strategy has failed; using a default one", "strategy", o.Strategy, "failure", o.StrategyFailure)
+		logger.Info("Strategy has failed; using a fallback", "strategy", o.Strategy, "failure", o.StrategyFailure)
 		s.Events.strategyFailed(about(o.Attempt), o.StrategyFailure)
 	case ledger.Lost:
 		logger.V(1).Info("Term ended or renewals missed", "holder", o.Holder, "reason", o.Reason, "cause", o.Message)

@@ -49,7 +49,7 @@ type (
 	HeldOff struct{ *Attempt }
 	// Conflicted reports that the candidates disagree about the strategy, while the lease keeps the one that it has.
 	Conflicted struct{ *Attempt }
-	// StrategyFailed reports that a default strategy applies, because the lease's own can rank no live candidate.
+	// StrategyFailed reports that a fallback ranks the candidates, because the lease's own strategy fails.
 	StrategyFailed struct{ *Attempt }
 	// Noticed is a one-time notice for the owner of a Lease or a LeaseCandidate.
 	Noticed struct {

@@ -16,6 +16,7 @@ package policy
 
 import (
 	"cmp"
+	"iter"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -84,13 +85,10 @@ func Resolve(key types.NamespacedName, lease *coordinationv1.Lease, settings *Se
 			resolved.Pods = settingIfNonZero(published, strategy.SourceCoordinator)
 		}
 	}
-	override, source, _ := settings.Overrides.For(key.Namespace, key.Name)
-	resolved.Strategy = cmp.Or(
-		settingIfNonZero(override.Strategy, source),
-		settingIfNonZero(settings.Recorded[key], strategy.SourceRecorded),
-		settingIfNonZero(settings.IfKnown(policy.Strategy), byPolicy),
-		settingIfNonZero(settings.IfKnown(strategy.FullName(annotations[v1alpha1.StrategyOverrideAnnotation])), byAnnotation),
-	)
+	for set := range resolved.Strategies(key, lease, settings) {
+		resolved.Strategy = set
+		break
+	}
 	resolved.MinTerm = cmp.Or(
 		settingIfNonZero(settings.MinTerm, strategy.SourceCoordinator),
 		settingIfNonZero(ptr.Deref(policy.MinTerm, 0), byPolicy),
@@ -105,6 +103,31 @@ func Resolve(key types.NamespacedName, lease *coordinationv1.Lease, settings *Se
 		settingIfNonZero(annotations[v1alpha1.IgnoreCordonsAnnotation] == "true", byAnnotation),
 	)
 	return resolved
+}
+
+// Strategies yields every strategy that an operator has set for the lease, in order of precedence. The first is r.Strategy. The arguments
+// are those of Resolve.
+func (r Resolved) Strategies(key types.NamespacedName, lease *coordinationv1.Lease, settings *Settings) iter.Seq[Setting[coordinationv1.CoordinatedLeaseStrategy]] {
+	return func(yield func(Setting[coordinationv1.CoordinatedLeaseStrategy]) bool) {
+		settings := cmp.Or(settings, &noSettings)
+		yieldIfSet := func(name coordinationv1.CoordinatedLeaseStrategy, source strategy.Source) bool {
+			return name == "" || yield(settingIfNonZero(name, source))
+		}
+		for override, source := range settings.Overrides.All {
+			if override.Matches(key.Namespace, key.Name) && !yieldIfSet(override.Strategy, source) {
+				return
+			}
+		}
+		if !yieldIfSet(settings.Recorded[key], strategy.SourceRecorded) {
+			return
+		}
+		if r.Policy != nil && !yieldIfSet(settings.IfKnown(r.Policy.Strategy), strategy.SourceLeasePolicy) {
+			return
+		}
+		if lease != nil {
+			yieldIfSet(settings.IfKnown(strategy.FullName(lease.Annotations[v1alpha1.StrategyOverrideAnnotation])), strategy.SourceLeaseAnnotation)
+		}
+	}
 }
 
 // noPolicy and noSettings stand in for a nil policy and nil settings, and set no value. Read-only.

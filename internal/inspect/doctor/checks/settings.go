@@ -48,8 +48,8 @@ var (
 	}
 	strategyFailing = &Outcome{
 		ID: "strategy-failing", Severity: Warning,
-		When:   "A `prefer` expression of a custom strategy fails, and no live candidate is left that the strategy can rank.",
-		Impact: "The lease's default strategy applies instead.",
+		When:   "A `prefer` expression of a custom strategy fails, and no live candidate is left that the strategy can rank, or none of the oldest version if the strategy keeps the version rule.",
+		Impact: "The strategy's preference has no effect. A healthy leader stays, and the next strategy in order of precedence fills a vacancy.",
 		Remedy: "Correct the expression. Read a label that may be missing as `candidate.labels[?'key'].orValue('')`.",
 	}
 	strategyWithoutLease = &Outcome{

@@ -1,0 +1,118 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package election
+
+import (
+	"fmt"
+	"slices"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// A strategy that fails costs the lease its preference, and never its leader (rule 4). A fallback then ranks the candidates: it fills a
+// vacancy and chooses among successors, but its own preference ends no term.
+
+// fallBackIfNeeded replaces the strategy if excluding the candidates for which it has failed would leave the lease without a leader, or
+// break the version rule that the strategy itself keeps.
+func (e *evaluation) fallBackIfNeeded(failed []*Verdict) {
+	r := &e.ranking
+	var ranked []*Verdict
+	for i := range r.verdicts {
+		if v := &r.verdicts[i]; e.present(v) {
+			ranked = append(ranked, v)
+		}
+	}
+	missed, unranked := failed, "no live candidate"
+	if len(ranked) > 0 {
+		missed, unranked = e.olderThanAll(failed, ranked), "no live candidate of the oldest version"
+	}
+	if len(missed) == 0 {
+		return
+	}
+	first := slices.MinFunc(missed, byNameThenKind)
+	cause := first.Inadmissible
+	for _, v := range failed {
+		v.Inadmissible = ""
+		r.admissible++
+	}
+	r.strategy = e.fallbackFor(first)
+	r.failure = fmt.Sprintf("strategy %s can rank %s, so a healthy leader stays, and otherwise %s applies: %s", r.name, unranked, r.strategy.Name(), cause)
+	r.assignKeys()
+}
+
+// olderThanAll returns the live ones of failed that the strategy's version rule puts before all of ranked.
+func (e *evaluation) olderThanAll(failed, ranked []*Verdict) (older []*Verdict) {
+	for _, v := range failed {
+		isAsOld := func(other *Verdict) bool { return !emulatesOlder(v, other) }
+		if e.seemsToRun(v) && !slices.ContainsFunc(ranked, isAsOld) {
+			older = append(older, v)
+		}
+	}
+	return older
+}
+
+// seemsToRun reports whether nothing suggests that the candidate's process has exited, whether or not it may lead.
+func (e *evaluation) seemsToRun(v *Verdict) bool {
+	return e.state(v, e.Now) != StateSuspect && !v.Observed.probablyGone(e.Now)
+}
+
+// fallbackFor returns the next strategy in order of precedence that can take over from one that has failed for v.
+func (e *evaluation) fallbackFor(v *Verdict) strategy.Strategy {
+	for set := range e.resolved.Strategies(e.Key, e.Lease, e.Settings) {
+		if s := e.Settings.Strategies.Get(set.Value); e.canStandIn(s, v) {
+			return s
+		}
+	}
+	name := e.defaultStrategy()
+	for _, s := range []strategy.Strategy{e.Settings.Strategies.Get(name), strategy.BuiltInNamed(name), strategy.OldestEmulationVersion{}} {
+		if e.canStandIn(s, v) {
+			return s
+		}
+	}
+	return strategy.Sticky{}
+}
+
+// defaultStrategy returns the strategy that the lease would have if no operator had set one; "" if the candidates disagree.
+func (e *evaluation) defaultStrategy() coordinationv1.CoordinatedLeaseStrategy {
+	if e.resolved.Policy != nil && e.Adoption != nil {
+		return policy.StrategyOfPods(slices.Collect(candidatesOf(e.members)))
+	}
+	name, _ := e.consensus(func(*Candidate) bool { return true })
+	return name
+}
+
+// canStandIn reports whether s, which may be nil, is another strategy than the failed one, and can rank both v and the holder.
+func (e *evaluation) canStandIn(s strategy.Strategy, v *Verdict) bool {
+	if s == nil || s.Name() == e.ranking.name {
+		return false
+	}
+	canRank := func(c *Verdict) bool {
+		_, err := s.Keys(nil, c.Candidate.Candidate, &e.ranking.election)
+		return err == nil
+	}
+	holder := e.candidate(e.named)
+	return canRank(v) && (holder == nil || holder.Inadmissible != "" || canRank(holder))
+}
+
+// onlyFallbackPrefers reports whether v is a healthy leader, and c outranks it for no other reason than the preference of a fallback.
+func (e *evaluation) onlyFallbackPrefers(c, v *Verdict) bool {
+	leads := v.Name == e.holder && v.Inadmissible == "" && e.status.Phase != protocol.PhaseAppointed
+	byOperator := c.Requested || c.Priority > v.Priority || c.Drain < v.Drain
+	return e.ranking.failure != "" && leads && !byOperator
+}

@@ -164,9 +164,12 @@ func printFindings(b *bytes.Buffer, limit int, heading string, findings []checks
 	}
 	indent := columns("", "")
 	row := func(start, text string) {
-		for _, line := range console.Wrap(console.Clean(text), limit-len(indent)) {
-			fmt.Fprintf(b, "%s%s\n", start, line)
-			start = indent
+		// The error of a refused expression has several lines.
+		for paragraph := range strings.SplitSeq(console.CleanLines(text), "\n") {
+			for _, line := range console.Wrap(paragraph, limit-len(indent)) {
+				fmt.Fprintf(b, "%s%s\n", start, line)
+				start = indent
+			}
 		}
 	}
 	row(columns("STATE", "CHECK"), heading)

@@ -30,6 +30,7 @@ func NewCheckConfig(streams Streams) *cobra.Command {
 		DisableFlagsInUseLine: true,
 		Short:                 "Check a configuration file",
 		Long: `Read a configuration file as the coordinator does with --config, and print every error in it.
+For each custom strategy of a valid file, say whether it keeps the version rule.
 
 Exit codes: 0 if the file is valid, 2 if it is not.`,
 		Example: `  coordinator check-config coordinator.yaml`,
@@ -44,7 +45,11 @@ Exit codes: 0 if the file is valid, 2 if it is not.`,
 			for _, warning := range configuration.Warnings() {
 				cmdbase.Warn(streams, "%s", warning)
 			}
-			_, err = fmt.Fprintf(streams.Out, "%s is valid\n", args[0])
+			report := args[0] + " is valid\n"
+			for _, s := range configuration.CustomStrategies() {
+				report += fmt.Sprintf("strategy %s %s\n", s.Name(), s.Traits().VersionRule())
+			}
+			_, err = fmt.Fprint(streams.Out, report)
 			return cmdbase.Printed(err)
 		},
 	}

@@ -132,6 +132,11 @@ func (c *Configuration) Warnings() (warnings []string) {
 	return warnings
 }
 
+// CustomStrategies returns the enabled strategies that the configuration file defines, in its order.
+func (c *Configuration) CustomStrategies() []strategy.Strategy {
+	return slices.DeleteFunc(slices.Clone(c.strategies), func(s strategy.Strategy) bool { return strategy.BuiltInNamed(s.Name()) != nil })
+}
+
 func (c *Configuration) drainedOnShutdown() []types.NamespacedName {
 	if !c.DrainOnAPIServerShutdown {
 		return nil

@@ -38,6 +38,11 @@ type Explanation struct {
 	// Strategy is the one that the election uses, and StrategySource is where it was set; "" if there is none.
 	Strategy       string          `json:"strategy"`
 	StrategySource strategy.Source `json:"strategySource"`
+	// FallbackStrategy fills a vacancy while Strategy fails; absent if it does not.
+	FallbackStrategy string `json:"fallbackStrategy,omitempty"`
+	// KeepsVersionRule says whether a custom strategy was found to put the oldest emulation version first. It is absent for a built-in
+	// strategy, and for one whose definition is not known.
+	KeepsVersionRule *bool `json:"keepsVersionRule,omitempty"`
 	// Policy is the name of the LeasePolicy that counts for the lease, if there is one.
 	Policy string `json:"policy,omitempty"`
 	// Holder and PreferredHolder are the Lease's; "" if there is none.
@@ -144,6 +149,10 @@ func New(f *election.Explanation, pods PodLookup) *Explanation {
 		x.Holder, x.PreferredHolder = ptr.Deref(f.Lease.Spec.HolderIdentity, ""), ptr.Deref(f.Lease.Spec.PreferredHolder, "")
 		x.RevokedHolder = revoked(f)
 		x.Releases = waitingReleases(trial.ReleasesOf(f.Lease.Annotations), x.Holder, f.Now)
+	}
+	x.FallbackStrategy = string(f.Fallback)
+	if f.Defined != nil && strategy.BuiltInNamed(f.Strategy) == nil {
+		x.KeepsVersionRule = new(f.Defined.Traits().KeepsVersionRule)
 	}
 	if p := f.Resolved.Policy; p != nil {
 		x.Policy = p.Key.Name

@@ -83,16 +83,11 @@ func (x *Explanation) text(limit int) []byte {
 		names = append(names, c.Name)
 	}
 	shown := Hosts(limit, names...)
-	head := [][]string{{"Lease:", x.Lease}, {"Strategy:", "none"}, {"Holder:", x.holderText()}}
-	if x.Strategy != "" {
-		head[1][1] = fmt.Sprintf("%s (%s)", x.Strategy, policy.Origin(x.StrategySource, x.Policy))
+	head := [][]string{{"Lease:", x.Lease}, {"Strategy:", x.strategyText()}}
+	if keeps := x.KeepsVersionRule; keeps != nil {
+		head = append(head, []string{"Versions:", "the strategy " + strategy.Traits{KeepsVersionRule: *keeps}.VersionRule()})
 	}
-	if x.strategyIgnored {
-		head[1][1] += ", not in effect"
-	}
-	if x.Reason == ReasonPodsNotRead && x.Strategy == "" {
-		head[1][1] = "unknown"
-	}
+	head = append(head, []string{"Holder:", x.holderText()})
 	if x.PreferredHolder != "" {
 		head = append(head, []string{"Preferred:", x.PreferredHolder})
 	}
@@ -103,11 +98,9 @@ func (x *Explanation) text(limit int) []byte {
 		head = append(head, []string{"Trial:", release.Sentence})
 	}
 	if x.Selector != "" {
-		head[1][1] = strings.Replace(head[1][1], policy.Origin(strategy.SourceCandidates, ""), "the default", 1)
 		head = append(head, []string{"Pods:", x.Selector})
 	}
 	if p := x.Plain; p != nil {
-		head[1][1] = "none (plain leader election)"
 		if p.Pod != "" {
 			head = append(head, []string{"Pod:", p.Pod + " on node " + p.Node})
 		}
@@ -177,6 +170,34 @@ func (x *Explanation) text(limit int) []byte {
 		console.PrintLines(&b, limit, "Warning: "+shown(warning))
 	}
 	return b.Bytes()
+}
+
+// strategyText names the strategy and its source. A failure or a dry run follows the name at once, since the line may be wrapped.
+func (x *Explanation) strategyText() string {
+	switch {
+	case x.Plain != nil:
+		return "none (plain leader election)"
+	case x.Strategy == "" && x.Reason == ReasonPodsNotRead:
+		return "unknown"
+	case x.Strategy == "":
+		return "none"
+	}
+	origin := policy.Origin(x.StrategySource, x.Policy)
+	if x.Selector != "" && x.StrategySource == strategy.SourceCandidates {
+		origin = "the default"
+	}
+	var state, effect string
+	if x.FallbackStrategy != "" {
+		state += " is failing"
+		effect = ", so " + x.FallbackStrategy + " fills a vacancy"
+	}
+	if x.DryRun {
+		state += " in a dry run"
+	}
+	if x.DryRun || x.strategyIgnored {
+		effect = ", not in effect"
+	}
+	return fmt.Sprintf("%s%s (%s)%s", x.Strategy, state, origin, effect)
 }
 
 func (x *Explanation) revisitText() string {

@@ -215,7 +215,7 @@ func (w *why) above(i int) string {
 		return ranks + "; the lease is left to the in-tree coordinator"
 	case election.ReasonPreemptionNever:
 		return ranks + "; the lease forbids preemption"
-	case election.ReasonMinTerm, election.ReasonHoldOff:
+	case election.ReasonMinTerm, election.ReasonHoldOff, election.ReasonOptimal:
 		if d.Detail != "" && w.holder != "" {
 			return fmt.Sprintf("%s; %s stays: %s", ranks, w.holder, d.Detail)
 		}

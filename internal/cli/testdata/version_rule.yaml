@@ -1,0 +1,25 @@
+# Copyright The lease-coordinator Authors.
+#
+# Licensed under the Apache License, Version 2.0 (the "License");
+# you may not use this file except in compliance with the License.
+# You may obtain a copy of the License at
+#
+#     http://www.apache.org/licenses/LICENSE-2.0
+#
+# Unless required by applicable law or agreed to in writing, software
+# distributed under the License is distributed on an "AS IS" BASIS,
+# WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+# See the License for the specific language governing permissions and
+# limitations under the License.
+
+apiVersion: config.lease-coordinator.dev/v1alpha1
+kind: CoordinatorConfiguration
+customStrategies:
+- name: example.com/OldestThenNear
+  prefer:
+  - "semver(has(candidate.emulationVersion) ? candidate.emulationVersion : candidate.binaryVersion)"
+  - "candidate.zone == 'a' ? 0 : 1"
+- name: example.com/NearThenOldest
+  prefer:
+  - "candidate.zone == 'a' ? 0 : 1"
+  - "semver(candidate.emulationVersion)"

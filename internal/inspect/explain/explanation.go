@@ -282,6 +282,12 @@ func Of(v *snapshot.View, key types.NamespacedName) *Explanation {
 	if p := x.ProofOfDeath; p != nil && p.Available && v.PodWatch(key) == snapshot.MayWatchPods {
 		p.Sentence += ", if the coordinator runs with --watch-pods"
 	}
+	if p := x.ProofOfDeath; p != nil && p.Available && f.StrategyUnread && f.Source != strategy.SourceRecorded && !v.FailoverRecorded(f) {
+		p.Sentence += ", if the coordinator has the strategy"
+	}
+	if unseen := v.UnseenPlacement(key); unseen != "" {
+		x.Warnings = append(x.Warnings, unseen)
+	}
 	if f.Decision.Reason != election.ReasonNoCandidates {
 		x.caveats = v.Assumptions(f)
 		x.Assumed = strings.Join(x.caveats, "; ")

@@ -155,16 +155,15 @@ func (w *why) ofHolder() string {
 
 // unranked returns why the candidates have no order; "" if they have one.
 func (w *why) unranked(c *election.Standing) string {
-	d := w.Decision
-	switch d.Reason {
+	if w.StrategyUnread {
+		return "its rank is not known"
+	}
+	switch w.Decision.Reason {
 	case election.ReasonExcluded:
 		return "this lease is never coordinated"
 	case election.ReasonStrategyConflict:
 		return fmt.Sprintf("not ranked while the candidates disagree: it asks for %s", c.Strategy)
 	case election.ReasonForeignStrategy:
-		if w.Source == strategy.SourceRecorded {
-			return "its rank is not known"
-		}
 		return fmt.Sprintf("not ranked: strategy %s is not one of this coordinator's", w.Strategy)
 	}
 	if !ranked(w.Explanation) {

@@ -138,6 +138,10 @@ const (
 
 	// ContainerAnnotation names the container that both holds the lease and does all the work, if the Pod has several.
 	ContainerAnnotation = Group + "/container"
+
+	// GuardLabel with the value "true" marks a guard Pod, whose eviction from a cordoned node announces the stop of that node. It counts only
+	// in kube-system.
+	GuardLabel = Group + "/guard"
 )
 
 // Annotations on an Event. Programs read them instead of the note, whose wording may change.
@@ -157,8 +161,8 @@ const (
 )
 
 // DrainAnnotationPrefix, followed by the name of a node, is an annotation on a Lease that keeps leadership off that node. Its
-// value is JSON: node, and optionally since and until (RFC 3339), reason, allowSkew and announced. A name that does not fit into that of an
-// annotation is replaced by the first 32 hexadecimal digits of its SHA-256.
+// value is JSON: node, and optionally since and until (RFC 3339), reason, allowSkew, announced and guard. A name that does not fit into
+// that of an annotation is replaced by the first 32 hexadecimal digits of its SHA-256.
 const DrainAnnotationPrefix = "drain." + Group + "/"
 
 // HandoffToAnyone is the value of HandoffToAnnotation that means any candidate but the present holder.

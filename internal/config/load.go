@@ -116,6 +116,7 @@ func (c *Configuration) ElectionSettings(decorate func(strategy.Strategy) strate
 		CordonTaints:     c.CordonTaints,
 		DrainCordoned:    !c.IgnoreCordons,
 		DrainOnShutdown:  c.drainedOnShutdown(),
+		DrainOnEviction:  c.drainedOnEviction(),
 		Excluded:         []types.NamespacedName{c.LockKey()},
 		ElectionDuration: c.ElectionDuration,
 		CandidateTTL:     c.CandidateTTL,
@@ -139,6 +140,14 @@ func (c *Configuration) CustomStrategies() []strategy.Strategy {
 
 func (c *Configuration) drainedOnShutdown() []types.NamespacedName {
 	if !c.DrainOnAPIServerShutdown {
+		return nil
+	}
+	return ledger.ControlPlaneLeases()
+}
+
+// drainedOnEviction needs no setting of its own: installing the guard is the opt-in.
+func (c *Configuration) drainedOnEviction() []types.NamespacedName {
+	if c.IgnoreCordons {
 		return nil
 	}
 	return ledger.ControlPlaneLeases()

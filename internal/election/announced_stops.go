@@ -20,10 +20,11 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/election/announced"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// followAnnouncedStops decides to change the drains for kube-apiservers that announce their stop, if they are out of date (rule 27). That
+// followAnnouncedStops decides to change the drains for nodes whose stop is announced, if they are out of date (rule 27). That
 // comes first, because the drains decide who leads next. It never holds up an election that could go on without it.
 func (e *evaluation) followAnnouncedStops() (d Decision, outdated bool) {
 	inDoubt := e.Lease == nil || e.status.Phase == protocol.PhaseOverwritten || e.status.Phase == protocol.PhaseUnknown
@@ -36,8 +37,8 @@ func (e *evaluation) followAnnouncedStops() (d Decision, outdated bool) {
 	for _, drain := range added {
 		news = append(news, drain.Reason)
 	}
-	for _, node := range ended {
-		news = append(news, "the kube-apiserver of "+node+" serves again")
+	for _, drain := range ended {
+		news = append(news, announced.WhyOver(drain))
 	}
 	d = Decision{Action: UpdateDrains, Reason: ReasonAnnouncedStop, vacant: e.status.Phase == protocol.PhaseVacant}
 	return d.because(strings.Join(news, ", and ")), len(news) > 0
@@ -46,8 +47,8 @@ func (e *evaluation) followAnnouncedStops() (d Decision, outdated bool) {
 func (e *evaluation) writeAnnouncedDrains(l *coordinationv1.Lease) {
 	added, ended := e.Servers.Changes(e.Lease, candidatesOf(e.members), e.Now)
 	notes := protocol.Notes{}
-	for _, node := range ended {
-		notes[protocol.DrainAnnotation(node)] = ""
+	for _, drain := range ended {
+		notes[protocol.DrainAnnotation(drain.Node)] = ""
 	}
 	for _, drain := range added {
 		// Text fails only for a year outside 0 to 9999.
@@ -63,7 +64,7 @@ func (e *evaluation) exemptHolderFromAnnouncement(c *Candidate, drains []protoco
 	if i < 0 || !e.leadsUndisturbed(c) {
 		return drains
 	}
-	why := e.Servers.ReasonToStay(drains[i].Node, &e.Observed.Tracker, e.Now)
+	why := e.Servers.ReasonToStay(drains[i], &e.Observed.Tracker, e.Now)
 	if why == "" {
 		return drains
 	}

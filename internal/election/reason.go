@@ -169,7 +169,7 @@ var reasons = []reason{
 		meaning: "the leader's node was cordoned. Before it picks a successor, the coordinator waits briefly in case more nodes are cordoned",
 		phrase:  Decision.whyKept},
 	{Reason: ReasonAnnouncedStop, rule: 27,
-		meaning: "a node's kube-apiserver has announced its stop, or serves again after one",
+		meaning: "a node's kube-apiserver or guard Pod has announced its stop, or the node is back after one",
 		phrase:  func(d Decision) string { return d.Detail }},
 	{Reason: ReasonAwaitingReadiness, rule: 23,
 		meaning: "a better candidate's Pod is not ready, so the leader stays for now",

@@ -54,7 +54,7 @@ type Snapshot struct {
 	VacantFor time.Duration
 	// LastCordon is when the newest of the present cordons began, on any node.
 	LastCordon time.Time
-	// Servers is what the kube-apiservers have just said, if the lease follows their announced stops.
+	// Servers has the announced stops that the lease follows: by kube-apiservers, and by guard Pods.
 	Servers announced.Survey
 	// FieldsKept is set if the API server keeps spec.strategy and spec.preferredHolder.
 	FieldsKept bool

@@ -105,6 +105,14 @@ func NewNodes(nodes []Node) *Nodes {
 	return n
 }
 
+// Get returns the Node of that name, if it exists.
+func (n *Nodes) Get(name string) (node Node, exists bool) {
+	if n != nil {
+		node, exists = n.byName[name]
+	}
+	return node, exists
+}
+
 // Find returns the name of the Node that a host name refers to; "" if there is none, or more than one. Either the host name or the Node's
 // name may lack the domain.
 func (n *Nodes) Find(host string) string {

@@ -42,9 +42,11 @@ type Drain struct {
 	Reason string `json:"reason,omitempty"`
 	// AllowSkew lets candidates of a newer version lead instead of the drained candidates.
 	AllowSkew bool `json:"allowSkew,omitempty"`
-	// Announced is set if a coordinator wrote the drain, because the node's kube-apiserver announced its stop. A coordinator changes no other
-	// drain before it expires.
+	// Announced is set if a coordinator wrote the drain, because the node's stop was announced. A coordinator changes no other drain before
+	// it expires.
 	Announced bool `json:"announced,omitempty"`
+	// Guard is set if that announcement was the eviction of the node's guard Pod, and not its kube-apiserver's.
+	Guard bool `json:"guard,omitempty"`
 }
 
 // DrainAnnotation returns the name of the annotation that drains a node.

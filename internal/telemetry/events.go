@@ -51,7 +51,7 @@ const (
 	// EventLeaseSteered: the coordinator updated the Lease of an adopted (unmodified) controller. It changed the list of Pods that
 	// may lead next, recorded a new leader, removed a leader that had stopped, or ended the adoption.
 	EventLeaseSteered = "LeaseSteered"
-	// EventDrainsUpdated: the coordinator drained a node whose kube-apiserver announced its stop, or ended such a drain.
+	// EventDrainsUpdated: the coordinator drained a node whose kube-apiserver or guard Pod announced its stop, or ended such a drain.
 	EventDrainsUpdated = "DrainsUpdated"
 	// EventStrategyFailed: a custom strategy can rank none of the live candidates, or none of the oldest version. A healthy leader stays,
 	// and the next strategy in order of precedence fills a vacancy. The note has the expression and its error.

@@ -92,8 +92,8 @@ func TestManyAdoptedLeases(t *testing.T) {
 		a.waitPolicy(fmt.Sprint("app", i), v1alpha1.PolicyCoordinated, "")
 	}
 	other.waitPolicy("spread", v1alpha1.PolicyCoordinated, "")
-	// One is of labelled Pods, and one of each namespace. That of the first begins anew if it starts before all Leases are known.
-	if watches := ofCoordinator.take()[framework.Call{Verb: "watch", Resource: "pods"}]; watches > 5 {
+	// One is of labelled Pods, one of guards, and one of each namespace. That of the first begins anew if it starts before all Leases are known.
+	if watches := ofCoordinator.take()[framework.Call{Verb: "watch", Resource: "pods"}]; watches > 6 {
 		t.Errorf("the coordinator has started %d watches of Pods", watches)
 	}
 

@@ -67,8 +67,8 @@ func changes(t *testing.T, s *Servers, lease *coordinationv1.Lease, answers []An
 	added, ended := s.Survey(plane, now).Changes(lease, slices.Values([]*strategy.Candidate{}), now)
 	notes := protocol.Notes{}
 	maps.Copy(notes, leaseWith(t, added...).Annotations)
-	for _, node := range ended {
-		notes[protocol.DrainAnnotation(node)] = ""
+	for _, drain := range ended {
+		notes[protocol.DrainAnnotation(drain.Node)] = ""
 	}
 	return notes
 }
@@ -203,7 +203,7 @@ func TestReasonToStay(t *testing.T) {
 			holder.See(protocol.Lease{Exists: true, Holder: "a", Acquired: 1, Renewed: protocol.Stamp(seen.UnixMicro()), Duration: cmp.Or(test.lease, protocol.DefaultClaim)}, seen)
 		}
 		now := second(test.now)
-		if why := s.Survey(p, now).ReasonToStay("a", &holder, now); (why == "") != test.leaves {
+		if why := s.Survey(p, now).ReasonToStay(protocol.Drain{Node: "a"}, &holder, now); (why == "") != test.leaves {
 			t.Errorf("%s: stays because %q", name, why)
 		}
 	}

@@ -77,8 +77,12 @@ func advertises(server *corev1.Pod, address string) bool {
 
 // ShutdownDelay returns for how long the Pod's kube-apiserver serves after it has announced its stop; 0 if it announces none.
 func ShutdownDelay(server *corev1.Pod) time.Duration {
-	gracePeriod := time.Duration(ptr.Deref(server.Spec.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)) * time.Second
-	return max(0, min(durationFlag(server, "shutdown-delay-duration", 0), gracePeriod))
+	return max(0, min(durationFlag(server, "shutdown-delay-duration", 0), GracePeriod(server)))
+}
+
+// GracePeriod returns how long the kubelet lets the Pod stop.
+func GracePeriod(pod *corev1.Pod) time.Duration {
+	return time.Duration(ptr.Deref(pod.Spec.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)) * time.Second
 }
 
 func (p ControlPlane) shutdownDelayOn(node string) time.Duration {

@@ -17,4 +17,7 @@
 //
 // With a shutdown delay, a kube-apiserver leaves the EndpointSlice default/kubernetes and serves on. An address also leaves after a crash
 // or while etcd is slow, and a watch may report it late. So a departure is only a reason to ask the servers, and their answers decide.
+//
+// A tool that removes a machine stops no kube-apiserver first, but it drains the node and waits for the evicted Pods. So the eviction of a
+// guard Pod, which takes a hand-off's time to terminate, announces a stop too.
 package announced

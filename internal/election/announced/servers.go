@@ -35,7 +35,7 @@ const (
 	answerLifetime = AskTimeout + 2*AskPeriod
 	// quietPeriod is how long after a departure the servers are first asked. Whatever is being stopped along with that server knows by then.
 	quietPeriod = time.Second
-	// departureMemory is how long a departure is at least a reason to ask.
+	// departureMemory is how long an announcement counts at least.
 	departureMemory = DefaultGracePeriod
 	// assumedDelay is the shutdown delay of the manual. It applies to a server whose Pod does not show another.
 	assumedDelay = 20 * time.Second
@@ -71,13 +71,8 @@ type Servers struct {
 
 // departure keeps the server's node and delay, because its mirror Pod may be replaced before it has stopped.
 type departure struct {
-	address, node string
-	seenAt        time.Time
-	delay         time.Duration
-}
-
-func (d departure) forgotten(now time.Time) bool {
-	return now.Sub(d.seenAt) >= max(departureMemory, d.delay)
+	address string
+	stop
 }
 
 // See records the addresses in the EndpointSlice default/kubernetes.
@@ -86,7 +81,7 @@ func (s *Servers) See(listed []string, plane ControlPlane, now time.Time) {
 	for _, address := range s.listed {
 		if !slices.Contains(listed, address) {
 			node := plane.NodeAt(address)
-			s.departures = append(s.departures, departure{address, node, now, cmp.Or(plane.shutdownDelayOn(node), assumedDelay)})
+			s.departures = append(s.departures, departure{address, stop{node: node, seenAt: now, delay: cmp.Or(plane.shutdownDelayOn(node), assumedDelay)}})
 		}
 	}
 	s.listed = slices.Clone(listed)
@@ -117,7 +112,7 @@ func (s *Servers) ToAsk(lease *coordinationv1.Lease, plane ControlPlane, now tim
 	}
 	drains := announcedDrains(lease, now)
 	return slices.DeleteFunc(slices.Clone(s.listed), func(address string) bool {
-		return !slices.ContainsFunc(drains, func(d protocol.Drain) bool { return d.Node == plane.NodeAt(address) })
+		return !slices.ContainsFunc(drains, func(d protocol.Drain) bool { return !d.Guard && d.Node == plane.NodeAt(address) })
 	})
 }
 
@@ -134,7 +129,7 @@ func (s *Servers) Survey(plane ControlPlane, now time.Time) (survey Survey) {
 		case a.State == Serving && slices.Contains(s.listed, a.Address):
 			survey.serving = append(survey.serving, server{plane.NodeAt(a.Address), a.Version})
 		case a.State == Stopping && i >= 0 && departures[i].node != "":
-			survey.stopping = append(survey.stopping, departures[i])
+			survey.stopping = append(survey.stopping, departures[i].stop)
 		}
 	}
 	if len(survey.serving) == 0 {

@@ -26,15 +26,15 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// drainDuration outlasts the server's restart and the replacement of the node's components. Otherwise the last replica of an old version
-// would take the lease back just before it is replaced.
+// drainDuration outlasts the server's restart and the replacement of the node's components, or the removal of the machine. Otherwise the
+// last replica of an old version would take the lease back just before it is replaced.
 const drainDuration = 5 * time.Minute
 
-// Survey is what the kube-apiservers have just said. In the zero value, none has said anything.
+// Survey is what the kube-apiservers have just said, and which guard Pods are being evicted. The zero value knows of no stop.
 type Survey struct {
 	plane    ControlPlane
 	serving  []server
-	stopping []departure
+	stopping []stop
 }
 
 // server is a listed kube-apiserver that stays. node is "" if it is unknown.
@@ -43,44 +43,96 @@ type server struct {
 	version *version.Version
 }
 
-// ReasonToStay says why nothing is gained now by ending the term of a holder on that node, or returns "" if it should leave. An exit costs a
-// component its caches, and the lease of a holder that has died is vacant sooner if it is left alone.
-func (s Survey) ReasonToStay(node string, holder *protocol.Tracker, now time.Time) string {
-	i := slices.IndexFunc(s.stopping, func(d departure) bool { return d.node == node })
-	if i < 0 {
-		return "it would leave only while that server is seen to shut down, and another to serve"
-	}
-	stop := s.stopping[i]
-	renewed := holder.Claim.Seen
-	switch {
-	case renewed.Before(stop.seenAt.Add(quietPeriod)), holder.RenewalOverdue(now):
-		return "it leaves once a renewal shows that it was not stopped too"
-	case renewed.Add(s.plane.workAfterRenewalOn(node, holder)).After(stop.seenAt.Add(stop.delay)):
-		return "it could not step down within that server's shutdown delay of " + stop.delay.String()
-	}
-	return ""
+// stop is the announcement that a node's kube-apiserver serves only for delay after seenAt.
+type stop struct {
+	node   string
+	seenAt time.Time
+	delay  time.Duration
+	// byGuard is set if the node's guard Pod has announced it, and not the server itself.
+	byGuard bool
 }
 
-// Changes returns the drains to put on the lease, and the nodes whose drains are over. An operator's drain is never changed.
-func (s Survey) Changes(lease *coordinationv1.Lease, candidates iter.Seq[*strategy.Candidate], now time.Time) (added []protocol.Drain, ended []string) {
+func (s stop) forgotten(now time.Time) bool {
+	return now.Sub(s.seenAt) >= max(departureMemory, s.delay)
+}
+
+// ReasonToStay says why nothing is gained now by ending the term of a holder that has this drain, or returns "" if it should leave. An exit
+// costs a component its caches, and the lease of a holder that has died is vacant sooner if it is left alone.
+func (s Survey) ReasonToStay(drain protocol.Drain, holder *protocol.Tracker, now time.Time) string {
+	why := "it would leave only while that server is seen to shut down, and another to serve"
+	if drain.Guard {
+		why = "it would leave only while that Pod is seen to terminate"
+	}
+	renewed := holder.Claim.Seen
 	for _, stop := range s.stopping {
-		if needsDrain(lease, stop, now) {
-			added = append(added, s.drainOf(stop.node, now))
+		switch {
+		case stop.node != drain.Node:
+		case renewed.Before(stop.seenAt.Add(quietPeriod)), holder.RenewalOverdue(now):
+			why = "it leaves once a renewal shows that it was not stopped too"
+		case !renewed.Add(s.plane.workAfterRenewalOn(stop.node, holder)).After(stop.seenAt.Add(stop.delay)):
+			return ""
+		case stop.byGuard:
+			why = "it could not step down within that Pod's grace period of " + stop.delay.String()
+		default:
+			why = "it could not step down within that server's shutdown delay of " + stop.delay.String()
 		}
 	}
-	for _, back := range s.serving {
-		drains := announcedDrains(lease, now)
-		i := slices.IndexFunc(drains, func(d protocol.Drain) bool { return d.Node == back.node })
-		if i < 0 {
+	return why
+}
+
+// Changes returns the drains to put on the lease, and those that are over. An operator's drain is never changed.
+func (s Survey) Changes(lease *coordinationv1.Lease, candidates iter.Seq[*strategy.Candidate], now time.Time) (added, ended []protocol.Drain) {
+	for _, stop := range s.stopping {
+		if !needsDrain(lease, stop, now) {
 			continue
 		}
-		// Drained nodes rank equally, whether or not their servers are back.
-		superseded := len(s.stopping) > 0 || slices.ContainsFunc(drains, func(d protocol.Drain) bool { return d.Since.After(drains[i].Since) })
-		if superseded || anyNewerThan(back.version, candidates) {
-			ended = append(ended, back.node)
+		// A server's stop counts only while another serves. A guard has no such evidence that a leader has somewhere to go.
+		if drain := s.drainFor(stop, now); !stop.byGuard || divides(drain, candidates) {
+			added = append(added, drain)
+		}
+	}
+	drains := announcedDrains(lease, now)
+	for _, drain := range drains {
+		if s.isOver(drain, drains, candidates) {
+			ended = append(ended, drain)
 		}
 	}
 	return added, ended
+}
+
+// isOver reports whether the node of one of a lease's announced drains may lead again.
+func (s Survey) isOver(drain protocol.Drain, all []protocol.Drain, candidates iter.Seq[*strategy.Candidate]) bool {
+	if drain.Guard {
+		// A deleted Node stays drained: kOps may delete it before it stops the machine.
+		node, exists := s.plane.Nodes.Get(drain.Node)
+		return exists && !node.Cordoned
+	}
+	// Drained nodes rank equally, whether or not their servers are back.
+	superseded := len(s.stopping) > 0 || slices.ContainsFunc(all, func(d protocol.Drain) bool { return d.Since.After(drain.Since) })
+	return slices.ContainsFunc(s.serving, func(back server) bool {
+		return back.node == drain.Node && (superseded || anyNewerThan(back.version, candidates))
+	})
+}
+
+// WhyOver says, for people, what has ended one of the drains that Changes returns as over.
+func WhyOver(drain protocol.Drain) string {
+	if drain.Guard {
+		return drain.Node + " is no longer cordoned"
+	}
+	return "the kube-apiserver of " + drain.Node + " serves again"
+}
+
+// divides reports whether the drain covers some of the candidates, but not all.
+func divides(drain protocol.Drain, candidates iter.Seq[*strategy.Candidate]) bool {
+	var inside, outside bool
+	for c := range candidates {
+		if drain.Covers(c.Name, c.Host(), c.Node) {
+			inside = true
+		} else {
+			outside = true
+		}
+	}
+	return inside && outside
 }
 
 func announcedDrains(lease *coordinationv1.Lease, now time.Time) []protocol.Drain {
@@ -89,7 +141,7 @@ func announcedDrains(lease *coordinationv1.Lease, now time.Time) []protocol.Drai
 }
 
 // needsDrain reports whether the node has neither an operator's drain, nor one for this announcement.
-func needsDrain(lease *coordinationv1.Lease, stop departure, now time.Time) bool {
+func needsDrain(lease *coordinationv1.Lease, stop stop, now time.Time) bool {
 	drains, invalid := protocol.Drains(lease)
 	return !slices.Contains(invalid, protocol.DrainAnnotation(stop.node)) && !slices.ContainsFunc(drains, func(d protocol.Drain) bool {
 		fromEarlierStop := d.Announced && d.Since.Before(stop.seenAt.Add(-stop.delay))
@@ -108,12 +160,15 @@ func anyNewerThan(server *version.Version, candidates iter.Seq[*strategy.Candida
 	return false
 }
 
-// drainOf allows skew: the last old leader must leave as the last old kube-apiserver does.
-func (s Survey) drainOf(node string, now time.Time) protocol.Drain {
+// drainFor allows skew: the last old leader must leave as the last old kube-apiserver does.
+func (s Survey) drainFor(stop stop, now time.Time) protocol.Drain {
+	reason := "the kube-apiserver of " + stop.node + " announced its stop"
+	if stop.byGuard {
+		reason = "the guard Pod of " + stop.node + " was evicted"
+	}
 	since := now.UTC().Truncate(time.Second)
 	return protocol.Drain{
-		Node: node, Hosts: slices.DeleteFunc(s.plane.Nodes.Aliases(node), func(name string) bool { return name == node }),
-		Since: since, Until: since.Add(drainDuration), AllowSkew: true, Announced: true,
-		Reason: "the kube-apiserver of " + node + " announced its stop",
+		Node: stop.node, Hosts: slices.DeleteFunc(s.plane.Nodes.Aliases(stop.node), func(name string) bool { return name == stop.node }),
+		Since: since, Until: since.Add(drainDuration), AllowSkew: true, Announced: true, Guard: stop.byGuard, Reason: reason,
 	}
 }

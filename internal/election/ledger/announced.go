@@ -19,6 +19,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election/announced"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
@@ -41,10 +42,20 @@ func (l *Ledger) APIServersToAsk(settings *policy.Settings, now time.Time) (addr
 
 // SeeAnswers records what the kube-apiservers have said, and asks for a decision on each lease that follows them.
 func (l *Ledger) SeeAnswers(answers []announced.Answer, settings *policy.Settings, now time.Time) {
-	if decideAgain := l.apiServers.SeeAnswers(answers, now); !decideAgain {
-		return
+	if decideAgain := l.apiServers.SeeAnswers(answers, now); decideAgain {
+		l.enqueueIfCoordinated(settings.DrainOnShutdown)
 	}
-	for _, key := range settings.DrainOnShutdown {
+}
+
+// SeeGuards records all Pods that have v1alpha1.GuardLabel, and asks for a decision on each lease that follows their evictions.
+func (l *Ledger) SeeGuards(pods []*corev1.Pod, settings *policy.Settings, now time.Time) {
+	if decideAgain := l.guards.See(pods, now); decideAgain {
+		l.enqueueIfCoordinated(settings.DrainOnEviction)
+	}
+}
+
+func (l *Ledger) enqueueIfCoordinated(keys []types.NamespacedName) {
+	for _, key := range keys {
 		if state := l.leases[key]; state != nil && state.coordinated() {
 			l.enqueue(key)
 		}
@@ -59,10 +70,22 @@ func (l *Ledger) controlPlane() announced.ControlPlane {
 	return announced.ControlPlane{Nodes: l.nodes.index, Servers: servers}
 }
 
-func (l *Ledger) surveyFor(state *lease, now time.Time) announced.Survey {
+// surveyFor returns the announced stops that the lease follows.
+func (l *Ledger) surveyFor(key types.NamespacedName, state *lease, settings *policy.Settings, now time.Time) (survey announced.Survey) {
+	followsServers := slices.Contains(settings.DrainOnShutdown, key)
+	followsGuards := slices.Contains(settings.DrainOnEviction, key)
+	if !followsServers && !followsGuards {
+		return survey
+	}
 	plane := l.controlPlane()
 	if state.pods != nil {
 		plane.Components = state.pods.objects
 	}
-	return l.apiServers.Survey(plane, now)
+	if followsServers {
+		survey = l.apiServers.Survey(plane, now)
+	}
+	if followsGuards {
+		survey = l.guards.AddTo(survey, plane, now)
+	}
+	return survey
 }

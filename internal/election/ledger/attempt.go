@@ -15,7 +15,6 @@
 package ledger
 
 import (
-	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -145,9 +144,7 @@ func (l *Ledger) Snapshot(key types.NamespacedName, settings *policy.Settings, n
 	if of.Lease != nil {
 		s.Lease = leaseapi.Decode(of.Lease, l.fieldsKept)
 	}
-	if slices.Contains(settings.DrainOnShutdown, key) {
-		s.Servers = l.surveyFor(of, now)
-	}
+	s.Servers = l.surveyFor(key, of, settings, now)
 	var candidates []*candidate
 	s.Adoption, candidates = l.adoption(key, of, settings)
 	ignoreCordons := s.Resolved().IgnoreCordons.Value

@@ -69,6 +69,7 @@ type Ledger struct {
 	server term.Server
 	// apiServers has the addresses of the kube-apiservers, if the coordinator watches them.
 	apiServers announced.Servers
+	guards     announced.Guards
 	// unread are the sources that have yet to be listed, and refused those that cannot be.
 	unread, refused []Source
 	// newest is the highest version seen, or seen since the API server's versions went back.

@@ -42,6 +42,8 @@ type Settings struct {
 	DrainCordoned bool
 	// DrainOnShutdown lists the leases whose leaders leave a node when its kube-apiserver announces its stop.
 	DrainOnShutdown []types.NamespacedName
+	// DrainOnEviction lists the leases whose leaders leave a cordoned node when its guard Pod is evicted.
+	DrainOnEviction []types.NamespacedName
 	// CordonTaints are the keys of the taints that count as a cordon.
 	CordonTaints []string
 	// Excluded lists the leases that are never coordinated, even if a candidate or a policy names them, such as the coordinator's own lock.

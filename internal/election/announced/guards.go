@@ -1,0 +1,95 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package announced
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
+)
+
+// GuardNamespace is the only namespace whose Pods can be guards. It is that of the control plane's leases, so no tenant can move those.
+const GuardNamespace = metav1.NamespaceSystem
+
+// evictedByAPI is the reason of the condition DisruptionTarget that the Eviction API sets, as in every drain.
+const evictedByAPI = "EvictionByEvictionAPI"
+
+// Guards follows the guard Pods that are being evicted. It forgets each with its Pod. The zero value has seen none.
+type Guards struct{ evictions []eviction }
+
+type eviction struct {
+	pod types.UID
+	stop
+}
+
+// See records all Pods that have v1alpha1.GuardLabel, in any order. It reports whether a decision may change.
+func (g *Guards) See(pods []*corev1.Pod, now time.Time) (decideAgain bool) {
+	var evictions []eviction
+	for _, pod := range pods {
+		delay := timeAfterEviction(pod)
+		if pod.Namespace != GuardNamespace || delay <= 0 {
+			continue
+		}
+		e := eviction{pod.UID, stop{node: pod.Spec.NodeName, seenAt: now, delay: delay, byGuard: true}}
+		if i := slices.IndexFunc(g.evictions, func(known eviction) bool { return known.pod == pod.UID }); i >= 0 {
+			e.seenAt = g.evictions[i].seenAt
+		}
+		evictions = append(evictions, e)
+	}
+	slices.SortFunc(evictions, func(a, b eviction) int { return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.pod, b.pod)) })
+	decideAgain = !slices.Equal(evictions, g.evictions)
+	g.evictions = evictions
+	return decideAgain
+}
+
+// timeAfterEviction returns the grace period of a Pod that is terminating because it was evicted, and 0 for any other. A rollout or an
+// uninstallation deletes Pods without evicting them.
+func timeAfterEviction(pod *corev1.Pod) time.Duration {
+	evicted := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue && c.Reason == evictedByAPI
+	})
+	if !evicted || podinfo.Finished(pod) {
+		return 0
+	}
+	// A drain may shorten the grace period. A longer one does not make the Pod stay.
+	return min(GracePeriod(pod), time.Duration(ptr.Deref(pod.DeletionGracePeriodSeconds, 0))*time.Second)
+}
+
+// AddTo returns the survey with the stops that the guards announce: those of cordoned nodes.
+func (g *Guards) AddTo(survey Survey, plane ControlPlane, now time.Time) Survey {
+	survey.plane = plane
+	for _, e := range g.evictions {
+		if node, _ := plane.Nodes.Get(e.node); node.Cordoned && !e.forgotten(now) {
+			survey.stopping = append(slices.Clip(survey.stopping), e.stop)
+		}
+	}
+	return survey
+}
+
+// NextLook returns when to decide again, or zero. While a guard is being evicted, a hand-off may be waiting for the holder's next renewal,
+// which by itself causes no decision. For a server's stop, each round of answers causes one.
+func (s Survey) NextLook(now time.Time) time.Time {
+	if slices.ContainsFunc(s.stopping, func(stop stop) bool { return stop.byGuard }) {
+		return now.Add(AskPeriod)
+	}
+	return time.Time{}
+}

@@ -34,6 +34,21 @@ pods:
   # Let the coordinator read Pods and nodes in all namespaces. Adopted leases, fast failover and cordons need this.
   enabled: false
 
+guard:
+  # Run a guard Pod on each control-plane node, in `kube-system`, for Cluster API and kOps; see `docs/tasks/replace-machines.md`.
+  enabled: false
+  # The number of control-plane nodes. Any further Pod stays pending.
+  replicas: 3
+  # An image that does nothing until it gets SIGTERM, with its tag.
+  image: registry.k8s.io/pause:3.10
+  # How long an evicted guard takes to terminate. Raise it only if `doctor` says so.
+  sleepSeconds: 15
+  # The taints of your control-plane nodes. A guard must not tolerate a cordon.
+  tolerations:
+  - effect: NoSchedule
+    key: node-role.kubernetes.io/control-plane
+    operator: Exists
+
 # The coordinator's configuration file; see `docs/reference/configuration.md`. Pods are replaced only if a change needs a restart.
 # To coordinate only some namespaces, list them in `config.namespaces`. The coordinator then gets a Role in each instead of a ClusterRole.
 config:

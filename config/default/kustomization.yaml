@@ -24,6 +24,8 @@ components:
 # - ../pods
 # With ../pods, moves the control plane's leaders off a node whose kube-apiserver announces its stop:
 # - ../apiserver-shutdown
+# With ../pods, moves them off a node that Cluster API or kOps is about to remove:
+# - ../guard
 # Restricts the coordinator's network access. Check your API server's port first:
 # - ../network-policy
 # Reserves seats in kube-apiserver for elections:

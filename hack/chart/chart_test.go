@@ -100,6 +100,7 @@ func TestTemplatesAreWhatKustomizeBuilds(t *testing.T) {
 		"a ServiceMonitor": {value: "prometheus.monitor=ServiceMonitor", same: []kustomization{{"default", []string{"prometheus"}}}},
 		"a PodMonitor":     {value: "prometheus.monitor=PodMonitor", same: []kustomization{{"default", []string{"prometheus/pod-monitor"}}}},
 		"Pods":             {value: "pods.enabled=true", same: []kustomization{{"default", []string{"pods"}}}},
+		"a guard":          {value: "pods.enabled=true,guard.enabled=true", same: []kustomization{{"default", []string{"pods", "guard"}}}},
 		"admission policy": {value: "admissionPolicy.enabled=true", same: []kustomization{base, {folder: "policy"}}},
 		"in-tree replaced": {
 			value: "extraArgs={--in-tree=replace}", same: []kustomization{base},
@@ -244,6 +245,11 @@ func TestSchemaRefuses(t *testing.T) {
 		"config.dryRun=perhaps":                 "at '/config/dryRun': got string, want null or boolean",
 
 		"prometheus.monitor=PodMonitor,config.metrics.bindAddress=127.0.0.1:8443": "so that prometheus.monitor can reach it",
+
+		"guard.enabled=true": "guard.enabled needs pods.enabled",
+		"guard.enabled=true,pods.enabled=true,config.ignoreCordons=true":                                 "cannot be combined with config.ignoreCordons",
+		"guard.enabled=true,pods.enabled=true,guard.tolerations[0].operator=Exists":                      "must not tolerate a cordon",
+		"guard.enabled=true,pods.enabled=true,guard.tolerations[0].key=node.kubernetes.io/unschedulable": "must not tolerate a cordon",
 	} {
 		if _, err := helmTemplate(t, chart, "--set="+value); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", value, err, want)

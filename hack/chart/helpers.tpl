@@ -81,6 +81,13 @@ does not render without them.
 {{- else }}[]{{ end }}
 {{- end }}
 
+{{- /* Not empty if a guard could be scheduled on a cordoned node. */}}
+{{- define "lease-coordinator.guardToleratesCordon" -}}
+{{- range .Values.guard.tolerations }}
+{{- if and (has (.key | default "") (list "" "node.kubernetes.io/unschedulable")) (has (.effect | default "") (list "" "NoSchedule")) }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{- define "lease-coordinator.validate" -}}
 {{- $config := .Values.config }}
 {{- $alone := not (dig "leaderElection" "leaderElect" true $config) }}
@@ -93,6 +100,12 @@ does not render without them.
 {{- fail "config.drainOnAPIServerShutdown needs pods.enabled=true" }}
 {{- else if and (has "--drain-on-apiserver-shutdown" .Values.extraArgs) (not $config.drainOnAPIServerShutdown) }}
 {{- fail "extraArgs: --drain-on-apiserver-shutdown needs permissions; set config.drainOnAPIServerShutdown=true instead" }}
+{{- else if and .Values.guard.enabled (not (or .Values.pods.enabled $config.watchPods)) }}
+{{- fail "guard.enabled needs pods.enabled=true" }}
+{{- else if and .Values.guard.enabled $config.ignoreCordons }}
+{{- fail "guard.enabled cannot be combined with config.ignoreCordons" }}
+{{- else if and .Values.guard.enabled (include "lease-coordinator.guardToleratesCordon" .) }}
+{{- fail "guard.tolerations must not tolerate a cordon, or Cluster API's drains would never end; give each toleration the key of one of your taints" }}
 {{- else if and (eq ($config.inTree | default "") "replace") (or $config.shard $alone) }}
 {{- fail "config.inTree=replace needs leader election, and cannot be combined with config.shard" }}
 {{- else if and $alone (gt (int .Values.replicaCount) 1) }}

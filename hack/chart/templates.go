@@ -83,6 +83,7 @@ var parts = []part{
 	{name: "pod-monitor", action: `if eq .Values.prometheus.monitor "PodMonitor"`, folder: "default", components: []string{"prometheus/pod-monitor"}},
 	{name: "pods", action: "if or .Values.pods.enabled .Values.config.watchPods", folder: "default", components: []string{"pods"}},
 	{name: "apiserver-shutdown", action: "if .Values.config.drainOnAPIServerShutdown", folder: "default", components: []string{"apiserver-shutdown"}},
+	{name: "guard", action: "if .Values.guard.enabled", folder: "default", components: []string{"guard"}},
 	{name: "policy", action: "if .Values.admissionPolicy.enabled", folder: "policy"},
 }
 

@@ -107,7 +107,11 @@ func (d defaults) replace(object *unstructured.Unstructured) error {
 		}
 		d["config"], data["config.yaml"] = file, action("toYaml .Values.config")
 	case "Deployment":
-		d.replaceInDeployment(object.Object["spec"].(fields))
+		if spec := object.Object["spec"].(fields); object.GetName() == chartName+"-guard" {
+			d.replaceInGuard(spec)
+		} else {
+			d.replaceInDeployment(spec)
+		}
 	case "ServiceAccount":
 		if object.GetName() == chartName {
 			metadata["name"], metadata["annotations"] = action("%s", helper("serviceAccount")), optional(".Values.serviceAccount.annotations")
@@ -143,6 +147,23 @@ func replaceInRole(role *unstructured.Unstructured) {
 		// With namespaces, the coordinator may otherwise only read this lock.
 		role.Object["rules"] = action("concat %s (fromYamlArray %s)", literal(rules), helper("replaceRules"))
 	}
+}
+
+// replaceInGuard takes none of the values that place the coordinator's Pods: a toleration or a priority class could hold up an upgrade.
+func (d defaults) replaceInGuard(spec fields) {
+	template := spec["template"].(fields)
+	metadata := template["metadata"].(fields)
+	pod := template["spec"].(fields)
+	container := pod["containers"].([]any)[0].(fields)
+	sleep := container["lifecycle"].(fields)["preStop"].(fields)["sleep"].(fields)
+	metadata["labels"] = action("merge %s .Values.commonLabels", literal(metadata["labels"]))
+	d["guard.replicas"] = spec["replicas"]
+	spec["replicas"] = action(".Values.guard.replicas")
+	pod["terminationGracePeriodSeconds"] = action("add .Values.guard.sleepSeconds %d", pod["terminationGracePeriodSeconds"].(int)-sleep["seconds"].(int))
+	d.value("guard.sleepSeconds", sleep, "seconds")
+	d["guard.image"] = container["image"]
+	container["image"] = action(".Values.guard.image")
+	d.value("guard.tolerations", pod, "tolerations")
 }
 
 func (d defaults) replaceInDeployment(spec fields) {

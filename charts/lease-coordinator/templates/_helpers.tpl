@@ -26,7 +26,7 @@ does not render without them.
 {{- if not (and (hasKey .Values "podDisruptionBudget") (hasKey .Values "pods") (hasKey .Values "serviceAccount") (hasKey .Values "extraVolumes")) }}
 {{- include "lease-coordinator.fill" (list .Values (fromJson `{"affinity":{"nodeAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[{"preference":{"matchExpressions":[{"key":"node-role.kubernetes.io/control-plane","operator":"Exists"}]},"weight":50}]},"podAntiAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[{"podAffinityTerm":{"labelSelector":{"matchLabels":{"app.kubernetes.io/name":"lease-coordinator"}},"topologyKey":"kubernetes.io/hostname"},"weight":100}]}},"commonLabels":{},"extraArgs":[],"extraEnv":[],"extraVolumeMounts":[],"extraVolumes":[],"fullnameOverride":"","nameOverride":"","podAnnotations":{},"podDisruptionBudget":{"enabled":true},"podLabels":{},"podSecurityContext":{"runAsNonRoot":true,"seccompProfile":{"type":"RuntimeDefault"}},"pods":{"enabled":false},"securityContext":{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true},"serviceAccount":{"annotations":{},"create":true,"name":""},"topologySpreadConstraints":[{"labelSelector":{"matchLabels":{"app.kubernetes.io/name":"lease-coordinator"}},"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway"}]}`)) }}
 {{- end }}
-{{- include "lease-coordinator.fill" (list .Values (fromJson `{}`)) }}
+{{- include "lease-coordinator.fill" (list .Values (fromJson `{"guard":{"enabled":false,"image":"registry.k8s.io/pause:3.10","replicas":3,"sleepSeconds":15,"tolerations":[{"effect":"NoSchedule","key":"node-role.kubernetes.io/control-plane","operator":"Exists"}]}}`)) }}
 {{- include "lease-coordinator.dropNulls" .Values }}
 {{- end }}
 
@@ -98,6 +98,13 @@ does not render without them.
 {{- else }}[]{{ end }}
 {{- end }}
 
+{{- /* Not empty if a guard could be scheduled on a cordoned node. */}}
+{{- define "lease-coordinator.guardToleratesCordon" -}}
+{{- range .Values.guard.tolerations }}
+{{- if and (has (.key | default "") (list "" "node.kubernetes.io/unschedulable")) (has (.effect | default "") (list "" "NoSchedule")) }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{- define "lease-coordinator.validate" -}}
 {{- $config := .Values.config }}
 {{- $alone := not (dig "leaderElection" "leaderElect" true $config) }}
@@ -110,6 +117,12 @@ does not render without them.
 {{- fail "config.drainOnAPIServerShutdown needs pods.enabled=true" }}
 {{- else if and (has "--drain-on-apiserver-shutdown" .Values.extraArgs) (not $config.drainOnAPIServerShutdown) }}
 {{- fail "extraArgs: --drain-on-apiserver-shutdown needs permissions; set config.drainOnAPIServerShutdown=true instead" }}
+{{- else if and .Values.guard.enabled (not (or .Values.pods.enabled $config.watchPods)) }}
+{{- fail "guard.enabled needs pods.enabled=true" }}
+{{- else if and .Values.guard.enabled $config.ignoreCordons }}
+{{- fail "guard.enabled cannot be combined with config.ignoreCordons" }}
+{{- else if and .Values.guard.enabled (include "lease-coordinator.guardToleratesCordon" .) }}
+{{- fail "guard.tolerations must not tolerate a cordon, or Cluster API's drains would never end; give each toleration the key of one of your taints" }}
 {{- else if and (eq ($config.inTree | default "") "replace") (or $config.shard $alone) }}
 {{- fail "config.inTree=replace needs leader election, and cannot be combined with config.shard" }}
 {{- else if and $alone (gt (int .Values.replicaCount) 1) }}

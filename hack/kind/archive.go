@@ -111,6 +111,9 @@ var firewallFiles = regexp.MustCompile(`^(` +
 	`etc/(alternatives/.*|ld\.so\..*|protocols|services|ethertypes)` +
 	`)$`)
 
+// etcdctlFile is Debian's etcdctl. The official image of etcd has that program too, and the manual runs it there.
+var etcdctlFile = regexp.MustCompile(`^usr/bin/etcdctl$`)
+
 // part is a layer of those files of an archive whose names match.
 func part(archive []byte, names *regexp.Regexp) (v1.Layer, error) {
 	var out bytes.Buffer

@@ -43,7 +43,7 @@ var systemScript string
 var nodePackages = []string{
 	"systemd", "systemd-sysv", "libnss-myhostname", "bash", "hostname", "mount", "util-linux", "procps", "kmod", "tar", "pigz", "jq", "curl",
 	"ca-certificates", "openssl", "iproute2", "ethtool", "socat", "iptables", "nftables", "ebtables", "ipset", "conntrack", "haproxy",
-	"containerd", "runc", "containernetworking-plugins",
+	"containerd", "runc", "containernetworking-plugins", "etcd-client",
 }
 
 // binaries says where the parts of one version of Kubernetes are.
@@ -240,6 +240,10 @@ func (i *images) packComponents(ctx context.Context, b binaries, names []string,
 	if err != nil {
 		return err
 	}
+	etcdctl, err := part(system, etcdctlFile)
+	if err != nil {
+		return err
+	}
 
 	packed := map[name.Reference]v1.Image{}
 	for _, full := range names {
@@ -257,7 +261,7 @@ func (i *images) packComponents(ctx context.Context, b binaries, names []string,
 		case "kube-scheduler":
 			program = b.Scheduler
 		case "etcd":
-			program = b.Etcd
+			program, layers = b.Etcd, append(layers, etcdctl)
 		case "kube-proxy":
 			program = b.Proxy
 		case "pause", "coredns":

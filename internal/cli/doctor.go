@@ -115,6 +115,7 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 				// Installations that divide the namespaces may share one file.
 				facts.Namespaces = config.NamespacesHandledBy(found.Locks)
 			}
+			readCommandLines(facts.Pods.Static)
 			report := doctor.NewReport(api.Config.Host, version.String(), facts)
 			if byDefault := out.format == console.Text && !cmd.Flags().Changed("problems-only"); problemsOnly || byDefault {
 				report = report.Problems()
@@ -164,6 +165,19 @@ func filesOf(locks, later []*coordinationv1.Lease) (files []checks.File) {
 		})
 	}
 	return files
+}
+
+// readCommandLines fills in what the arguments of each static Pod say.
+func readCommandLines(pods []checks.StaticPod) {
+	for i := range pods {
+		line, err := config.ReadCommandLine(pods[i].Args)
+		if err != nil {
+			pods[i].Unknown = err.Error()
+			continue
+		}
+		pods[i].Lock = line.Lock
+		pods[i].Settings = line.Settings
+	}
 }
 
 // installationFlags are the coordinator's flags that decide which lock is its own, and which permissions it needs.

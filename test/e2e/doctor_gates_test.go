@@ -20,6 +20,7 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -28,7 +29,7 @@ import (
 )
 
 // doctor and list are right about the installation of docs/tasks/feature-gates.md while no static Pod runs, and while the gates are
-// being turned off.
+// being turned off. doctor also warns of new nodes that lack the coordinator, or its flags.
 func TestDoctorWithFeatureGates(t *testing.T) {
 	t.Parallel()
 	cluster := framework.New(t, framework.Options{CoordinatedLeaderElection: true})
@@ -66,4 +67,23 @@ func TestDoctorWithFeatureGates(t *testing.T) {
 	if _, said := a.node.Leasectl(a.ctx, "list", "-n", a.ns, "-o=wide"); !strings.Contains(said, "n37") || strings.Contains(said, "adopt") || strings.Contains(said, "plain") {
 		t.Errorf("list says:\n%s", said)
 	}
+
+	mirror := func(name, node string, args ...string) {
+		a.must(cluster.Client().Create(a.ctx, &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace: metav1.NamespaceSystem, Name: name + "-" + node,
+				Labels:      map[string]string{"component": name, "app.kubernetes.io/name": name},
+				Annotations: map[string]string{corev1.MirrorPodAnnotationKey: "hash"},
+			},
+			Spec: corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Name: "main", Image: name, Args: args}}},
+		}))
+	}
+	for _, node := range []string{"cp-1", "cp-2", "cp-3"} {
+		mirror("kube-apiserver", node)
+	}
+	mirror("lease-coordinator", "cp-1", "--in-tree=replace", "--lease-strategy", "kube-scheduler=OldestMinorVersion")
+	mirror("lease-coordinator", "cp-2", "--in-tree=replace")
+	d = p.examine()
+	d.has("static-pods", "static-pod-missing", checks.Warning, "Node cp-3")
+	d.has("static-pods", "static-pod-flags-differ", checks.Warning, "OldestMinorVersion is set on cp-1, but not on cp-2")
 }

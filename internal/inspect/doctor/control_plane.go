@@ -27,9 +27,10 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
-// readControlPlane reads the control plane's Pods and addresses, if the coordinator follows announced stops.
+// readControlPlane reads the control plane's Pods if a check needs them, and its addresses if the coordinator follows announced stops.
 func (g *gatherer) readControlPlane(ctx context.Context) {
-	if g.Settings == nil || len(g.Settings.DrainOnShutdown) == 0 {
+	followsStops := g.Settings != nil && len(g.Settings.DrainOnShutdown) > 0
+	if !followsStops && len(g.facts.Pods.Static) == 0 {
 		return
 	}
 	plane := &g.facts.ControlPlane
@@ -43,7 +44,11 @@ func (g *gatherer) readControlPlane(ctx context.Context) {
 	}, g.api.Core.Pods(metav1.NamespaceSystem).List)
 	if err != nil {
 		plane.Unknown = why(err)
-	} else if err := g.readServerAddresses(ctx); err != nil {
+	}
+	if err != nil || !followsStops {
+		return
+	}
+	if err := g.readServerAddresses(ctx); err != nil {
 		plane.AddressesUnknown = why(err)
 	}
 }

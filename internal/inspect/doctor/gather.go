@@ -48,6 +48,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -253,15 +254,22 @@ const nameLabel = "app.kubernetes.io/name"
 func (g *gatherer) readPods(ctx context.Context) {
 	pods, of := &g.facts.Pods, g.api.Dynamic.Resource(corev1.SchemeGroupVersion.WithResource("pods"))
 	_, pods.Unknown = listAll(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=lease-coordinator"}, as(func(p *corev1.Pod) {
-		pod := checks.Pod{Namespace: p.Namespace, Name: p.Name}
+		var coordinator corev1.Container
 		for i, c := range p.Spec.Containers {
 			if i == 0 || c.Name == "coordinator" {
-				pod.Image = c.Image
+				coordinator = c
 			}
 		}
+		pod := checks.Pod{Namespace: p.Namespace, Name: p.Name, Image: coordinator.Image}
 		pods.List = append(pods.List, pod)
+		if !podinfo.IsStatic(p) {
+			return
+		}
+		pods.Static = append(pods.Static, checks.StaticPod{
+			Pod: pod, Node: p.Spec.NodeName, Created: p.CreationTimestamp.Time, Args: slices.Concat(coordinator.Command, coordinator.Args),
+		})
 		for _, c := range p.Status.Conditions {
-			if unready := c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue; unready && p.Annotations[corev1.MirrorPodAnnotationKey] != "" {
+			if c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue {
 				pods.UnreadyStatic = append(pods.UnreadyStatic, checks.UnreadyPod{Namespace: p.Namespace, Name: p.Name, Since: c.LastTransitionTime.Time})
 			}
 		}

@@ -168,6 +168,8 @@ type Lock struct {
 
 // Pods are the coordinator's.
 type Pods struct {
+	// Static are those of List that are static Pods.
+	Static []StaticPod
 	// UnreadyStatic are the static Pods that are not ready.
 	UnreadyStatic []UnreadyPod
 	Unknown       string

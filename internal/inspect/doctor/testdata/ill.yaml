@@ -117,6 +117,15 @@ findings:
   outcome: ""
   remedy: ""
   severity: ok
+- check: static-pods
+  follows: ""
+  found: no coordinator runs as a static Pod
+  impact: ""
+  mend: ""
+  object: ""
+  outcome: ""
+  remedy: ""
+  severity: ok
 - check: shutdown-delay
   follows: ""
   found: not needed without --drain-on-apiserver-shutdown
@@ -372,7 +381,7 @@ server: https://10.0.0.1:6443
 summary:
   error: 2
   note: 2
-  ok: 29
+  ok: 30
   unchecked: 0
   warning: 3
 version: v1.0.0

@@ -209,6 +209,9 @@ func (j *judge) decode(text []byte) error {
 		return yaml.UnmarshalStrict(text, &corev1.Pod{})
 	case has("env"):
 		return yaml.UnmarshalStrict(text, &corev1.Container{})
+	case has("kube_kubeadm_apiserver_extra_args"):
+		// Kubespray's variables. The tests of test/kind/guide check their names and flags.
+		return yaml.UnmarshalStrict(text, &map[string]map[string]string{})
 	}
 	return fmt.Errorf("nobody knows what this is a part of")
 }

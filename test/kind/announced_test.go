@@ -57,16 +57,10 @@ func (h *hosts) allMembers(t *testing.T) guide.Flags {
 	return flags
 }
 
-// rewriteManifests returns the last step of the set-up in docs/tasks/upgrade-tools.md. Only a coordinator can move the leaders first.
+// rewriteManifests returns the last step of the set-up in docs/tasks/upgrade-tools.md.
 func (h *hosts) rewriteManifests(t *testing.T) guide.Script {
 	t.Helper()
-	script := h.tools.script(t, "have kubeadm rewrite the manifests")
-	if h.ours {
-		return script
-	}
-	script, err := script.Without("kubectl")
-	must(t, err)
-	return script
+	return h.withoutIdlePlugin(t, h.tools.script(t, "have kubeadm rewrite the manifests"))
 }
 
 // addAnnouncingFlags follows docs/tasks/upgrade-tools.md. With the coordinator, no lease may expire meanwhile.

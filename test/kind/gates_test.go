@@ -32,7 +32,10 @@ import (
 
 // The steps of docs/tasks/feature-gates.md, in its order.
 
-const turnOn = "## Turn on the gates"
+const (
+	generateKubeconfig = "On each control-plane node"
+	turnOn             = "## Turn on the gates"
+)
 
 // do runs a script on a node, from a folder of the repository, and ends the test if that fails.
 func (h *hosts) do(t *testing.T, node, folder string, script guide.Script) {
@@ -87,7 +90,8 @@ func (h *hosts) installCoordinators(t *testing.T, image string) {
 	began := time.Now()
 	h.do(t, h.Nodes[0], "", once)
 	for _, node := range h.Nodes {
-		h.do(t, node, "config/static-pod", h.gates.script(t, "On each control-plane node", "registry.example.com/lease-coordinator:dev", image))
+		h.do(t, node, "", h.gates.script(t, generateKubeconfig))
+		h.do(t, node, "config/static-pod", h.gates.script(t, "Then install the manifest", "registry.example.com/lease-coordinator:dev", image))
 	}
 	h.coordinators = true
 	h.awaitCoordinator(t, began)
@@ -196,6 +200,25 @@ func (h *hosts) chooseStrategy(t *testing.T) {
 		})
 	}
 	h.awaitCoordinator(t, began)
+}
+
+// reinstallCoordinator deletes a node's manifest, as kubeadm reset does, and follows docs/tasks/static-pod.md for a node that joins.
+func (h *hosts) reinstallCoordinator(t *testing.T) {
+	t.Helper()
+	const manifest, received = manifests + "lease-coordinator.yaml", "/root/lease-coordinator.yaml"
+	node, page := h.Nodes[len(h.Nodes)-1], openManual(t, "docs/tasks/static-pod.md")
+	h.do(t, node, "", guide.Script{Text: "rm " + manifest})
+	h.doctorFinds(t, "without the manifest on "+node, "static-pod-missing")
+
+	h.do(t, node, "", h.gates.script(t, generateKubeconfig))
+	// The nodes have no ssh.
+	content, err := h.Exec(t.Context(), h.Nodes[0], "cat", manifest)
+	must(t, err)
+	_, err = h.Docker(t.Context(), strings.NewReader(content), "exec", "-i", node, "tee", received)
+	must(t, err)
+	h.step(t, node, "copied manifest", page.script(t, "Copy the manifest from a node", "scp cp-1:"+manifest, "cp "+received), "")
+	h.doctorFinds(t, "with the copied manifest on "+node)
+	page.checkAllWereRun(t)
 }
 
 // checkLockStayedOurs fails if kube-apiserver's coordinator has been active since that time, at which ours were installed.

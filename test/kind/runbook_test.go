@@ -57,10 +57,19 @@ const (
 	fastDrain      = "### The fast way"
 )
 
+// The sentences before the runbook's commands for a rollback.
+const (
+	proxyBack         = "return kube-proxy"
+	componentsBack    = "Then return kube-controller-manager and kube-scheduler"
+	apiServerBack     = "Then return each kube-apiserver in the same way:"
+	configurationBack = "record the old version"
+)
+
 // upgrade follows the runbook: its fast way if components talk to their own node. All systems take the same steps, except that only
 // one that drains runs the commands of the plugin.
 func (h *hosts) upgrade(t *testing.T) (result record.Result) {
 	t.Helper()
+	h.checkEtcd(t)
 	if h.drains {
 		h.plugin(t, h.Nodes[0], h.runbook.script(t, "## Before you begin").Text)
 		if planned, leader := h.planned(t), h.leadingNode(t); planned[len(planned)-1] != leader {
@@ -96,7 +105,7 @@ func (h *hosts) upgrade(t *testing.T) (result record.Result) {
 // checkAllWereRun fails if the runbook has commands that are not for another system, another topology or the rollback, and were not run.
 func (h *hosts) checkAllWereRun(t *testing.T) {
 	t.Helper()
-	elsewhere := []string{"kubeadm does not downgrade Kubernetes.", "Then return each kube-apiserver in the same way:", fastDrain}
+	elsewhere := []string{proxyBack, componentsBack, apiServerBack, configurationBack, fastDrain}
 	if h.topology == ownNode {
 		elsewhere = append(elsewhere, apiServerFirst, lastDrain)
 	}
@@ -151,8 +160,14 @@ func (h *hosts) upgradeNode(t *testing.T, node string, left int) {
 			t.Errorf("%s: a certificate was not renewed: %s", node, sum)
 		}
 	}
-	h.step(t, node, "drain, new kubelet, uncordon", h.runbook.script(t, "Upgrade the kubelet:", "cp-1", node,
-		"# Install the new kubelet and kubectl here.", "install "+staged+"kubelet "+staged+"kubectl /usr/bin/"), newVersion)
+	h.replaceKubelet(t, node, newVersion)
+}
+
+// replaceKubelet takes the last two steps for a node, with the programs of a version that is staged.
+func (h *hosts) replaceKubelet(t *testing.T, node, version string) {
+	t.Helper()
+	h.step(t, node, "drain, kubelet "+version+", uncordon", h.runbook.script(t, "Upgrade the kubelet:", "cp-1", node,
+		"# Install the new kubelet and kubectl here.", "install /kind/versions/"+version+"/{kubeadm,kubelet,kubectl} /usr/bin/"), version)
 	if h.drains {
 		h.plugin(t, node, h.runbook.script(t, "Let the node lead again", "cp-1", node).Text)
 	}

@@ -403,8 +403,15 @@ func (h *hosts) judge(t *testing.T, began time.Time, asserted rule) record.Resul
 
 func (h *hosts) rollBack(t *testing.T) record.Result {
 	t.Helper()
-	components := h.runbook.script(t, "kubeadm does not downgrade Kubernetes.")
-	server := h.runbook.script(t, "Then return each kube-apiserver in the same way:")
+	must(t, h.Stage(t.Context(), oldVersion))
+	for _, node := range slices.Backward(h.Nodes) {
+		h.drain(t, node, "Move leadership off the node", "cp-1")
+		h.replaceKubelet(t, node, oldVersion)
+	}
+	clear(h.drained)
+	h.step(t, h.Nodes[0], "kube-proxy back", h.runbook.script(t, proxyBack), oldVersion)
+
+	components, server := h.runbook.script(t, componentsBack), h.runbook.script(t, apiServerBack)
 	began := time.Now()
 	for _, node := range slices.Backward(h.Nodes) {
 		h.step(t, node, "components back", components, oldVersion, framework.ControllerManagerKind, framework.SchedulerKind)
@@ -419,5 +426,28 @@ func (h *hosts) rollBack(t *testing.T) record.Result {
 	for _, node := range slices.Backward(h.Nodes) {
 		h.step(t, node, "kube-apiserver back", server, oldVersion, framework.APIServerKind)
 	}
+	h.do(t, h.Nodes[0], "", h.runbook.script(t, configurationBack))
+	h.checkRolledBack(t)
 	return h.judge(t, began, strictRule)
+}
+
+// checkRolledBack fails unless the kubelets, kube-proxy and kubeadm's configuration have the old version.
+func (h *hosts) checkRolledBack(t *testing.T) {
+	t.Helper()
+	for object, path := range map[string]string{
+		"nodes":                    "{.items[*].status.nodeInfo.kubeletVersion}",
+		"daemonset/kube-proxy":     "{.spec.template.spec.containers[0].image}",
+		"configmap/kubeadm-config": "{.data.ClusterConfiguration}",
+	} {
+		// The load balancer may choose a kube-apiserver that is not back yet.
+		var said string
+		h.await(t, object, time.Now(), func(record.Recording) bool {
+			var err error
+			said, err = h.Kubectl(t.Context(), nil, "-n", "kube-system", "get", object, "-o", "jsonpath="+path)
+			return err == nil
+		})
+		if !strings.Contains(said, oldVersion) || strings.Contains(said, newVersion) {
+			t.Errorf("%s after the rollback: %s", object, said)
+		}
+	}
 }

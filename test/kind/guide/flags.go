@@ -17,6 +17,7 @@ package guide
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -58,6 +59,27 @@ func (p Page) FlagsAfter(sentence string) (Flags, error) {
 		return Flags{}, err
 	}
 	return ParseFlags(block)
+}
+
+// ParseKubesprayFlags reads the variables of a Kubespray inventory that become extraArgs, each component's sorted by name. Any other
+// variable is an error.
+func ParseKubesprayFlags(variables string) (Flags, error) {
+	var inventory struct {
+		APIServer         map[string]string `json:"kube_kubeadm_apiserver_extra_args"`
+		ControllerManager map[string]string `json:"kube_kubeadm_controller_extra_args"`
+		Scheduler         map[string]string `json:"kube_kubeadm_scheduler_extra_args"`
+	}
+	if err := yaml.UnmarshalStrict([]byte(variables), &inventory); err != nil {
+		return Flags{}, fmt.Errorf("reading Kubespray's variables: %w", err)
+	}
+	return Flags{sortedFlags(inventory.APIServer), sortedFlags(inventory.ControllerManager), sortedFlags(inventory.Scheduler)}, nil
+}
+
+func sortedFlags(values map[string]string) (c ComponentFlags) {
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		c.ExtraArgs = append(c.ExtraArgs, Flag{name, values[name]})
+	}
+	return c
 }
 
 // With adds flags. If a flag is there already, its value is extended.

@@ -495,6 +495,8 @@ func TestOutcomes(t *testing.T) {
 		{name: "two replicas decided about one lease", change: told(Event{By: "c-1", Count: 1, Last: now.Add(-time.Minute)}, Event{By: "c-2", Count: 1, Last: now.Add(-time.Second)})},
 		{name: "a strategy that the in-tree coordinator ignores", change: replaceLease("n1", time.Second, withAnnotation(v1alpha1.StrategyOverrideAnnotation, "Sticky")),
 			want: []string{"strategy-ignored", "lease-strategy-override"}, says: "--in-tree=replace"},
+		{name: "a zone that the coordinator sees", change: watchesWithSamples(t, false)},
+		{name: "a zone that it cannot see", change: watchesWithSamples(t, true), want: []string{"strategy-without-placement"}, says: "ignores cordons"},
 		{name: "a foreign strategy", change: replaceCandidates(newCandidate("apps", "n1", "job", ofStrategy("example.com/Other"))), want: []string{"strategy-foreign"}, says: `"example.com/Other"`},
 		{name: "one of two asks for a foreign strategy", change: replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", ofStrategy("example.com/Other"))), want: []string{"strategy-unknown"}, says: `n2 asks for strategy "example.com/Other"`},
 		{name: "a better candidate does not last", but: []string{inTreeNote}, change: all(gateOffFacts,

@@ -68,6 +68,12 @@ var (
 		Impact: "The coordinator does not coordinate the lease, and assumes that another program implements that strategy.",
 		Remedy: "If the strategy's name is misspelled, correct it in the candidates' configuration. If the strategy is turned off, enable it with `--strategies` (Helm value `config.strategies`). If the strategy is defined in the coordinator's configuration file, pass that file to doctor with `--config`.",
 	}
+	strategyWithoutPlacement = &Outcome{
+		ID: "strategy-without-placement", Severity: Warning,
+		When:   "A custom strategy would rank a candidate differently by its node or zone, but the coordinator does not know where the candidate runs.",
+		Impact: "That part of the strategy has no effect.",
+		Remedy: "Run the coordinator with `--watch-pods` and without `--ignore-cordons`; a LeasePolicy can have `ignoreCordons: true` instead. Or give each candidate the label `topology.kubernetes.io/zone`.",
+	}
 	strategyIgnored = &Outcome{
 		ID: "strategy-ignored", Severity: Warning,
 		When:   "An operator has set a strategy for the lease, but kube-apiserver's built-in coordinator handles that lease.",
@@ -157,7 +163,7 @@ var leaseChecks = []Check{
 	{ID: "elections", Question: "Which leases are coordinated, and could all their candidates be read?", Outcomes: []*Outcome{candidateUnreadable}, run: checkElections},
 	{ID: "lease-names", Question: "Can the coordinator manage the Lease that each candidate names in `spec.leaseName`?", Outcomes: []*Outcome{leaseExcluded, leaseNameInvalid}, run: eachContest((*examination).checkName)},
 	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseMoved, leaseElecting, leaseIdle, heldOff, leaderKept, workloadsNotRead}, run: checkLeaders},
-	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy? Does each strategy that an operator has set take effect?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored, strategyFailing, strategyWithoutLease, strategyPatternUnused, strategyOutsideNamespaces, strategyOfPlainElection, strategyOverridden}, run: checkStrategies},
+	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy? Does each strategy that an operator has set take effect?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored, strategyFailing, strategyWithoutPlacement, strategyWithoutLease, strategyPatternUnused, strategyOutsideNamespaces, strategyOfPlainElection, strategyOverridden}, run: checkStrategies},
 	{ID: "shared-leases", Question: "Do all candidates of a lease use the same LeaseCandidate API, and do they all belong to the same workload?", Outcomes: []*Outcome{kindsMixed, leaseShared}, run: eachContest((*examination).checkShared)},
 	{ID: "holders", Question: "Is the holder of a lease one of its candidates?", Outcomes: []*Outcome{holderUncoordinated}, run: eachContest((*examination).checkHolder)},
 	{ID: "timing", Question: "Does each lease's duration suit the coordinator's timeouts? doctor cannot check the holder's renew deadline and retry period, because they are not stored in the cluster.", Outcomes: []*Outcome{timingNone, timingShort, timingLong, timingTakeUp}, run: eachContest((*examination).checkTiming)},
@@ -251,6 +257,9 @@ func (x *examination) checkStrategy(c *contest, f *findings) {
 	}
 	if c.decision.StrategyFailure != "" {
 		f.add(strategyFailing, c.about(), c.decision.StrategyFailure)
+	}
+	if c.unseenPlacement != "" {
+		f.add(strategyWithoutPlacement, c.about(), c.unseenPlacement)
 	}
 	if c.decision.IgnoresStrategy() {
 		f.add(strategyIgnored, c.about(), c.decision.Why())

@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
@@ -43,6 +44,23 @@ func problemsOf(f *Facts, check string) (problems []string) {
 		}
 	}
 	return problems
+}
+
+// watchesWithSamples is askForNearDatabase under a coordinator that watches Pods and has the sample strategies.
+func watchesWithSamples(t *testing.T, ignoresCordons bool) func(*Facts) {
+	t.Helper()
+	flags := config.NewFlags()
+	flags.ConfigFile = "../../../../config/samples/strategies.yaml"
+	configuration, err := flags.Load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	settings, err := configuration.ElectionSettings(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	settings.DrainCordoned = !ignoresCordons
+	return all(askForNearDatabase(t, snapshot.Coordinator{Recorded: true, WatchesPods: true}), func(f *Facts) { f.Settings = settings })
 }
 
 func TestUnreadStrategyIsNeitherForeignNorHealthy(t *testing.T) {

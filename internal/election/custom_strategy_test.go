@@ -106,7 +106,7 @@ func nextLeader(tb testing.TB, d Decision) string {
 	switch {
 	case d.Action == Prefer, d.Action == Appoint:
 		return d.Candidate
-	case d.Action != None || d.Reason != ReasonOptimal:
+	case !d.Rests() || d.Reason != ReasonOptimal:
 		tb.Fatalf("undecided: %s", d.Sentence())
 	}
 	return d.Holder

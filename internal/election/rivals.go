@@ -132,7 +132,9 @@ func outranks(c, v *Verdict) bool {
 // reasonToWait returns why c must not take the lease from v yet, if that is so.
 func (e *evaluation) reasonToWait(c, v *Verdict, lastResort bool) (d Decision, mustWait bool) {
 	if e.onlyFallbackPrefers(c, v) {
-		return Decision{Action: None, Reason: ReasonOptimal, Candidate: c.Name, Detail: "a fallback for a failing strategy replaces no healthy leader"}, true
+		d = settled(ReasonOptimal).because("a fallback for a failing strategy replaces no healthy leader")
+		d.Candidate = c.Name
+		return d, true
 	}
 	if until, why := e.holdOffFrom(c, v, lastResort); e.Now.Before(until) {
 		return Decision{

@@ -185,7 +185,7 @@ clean: ## Remove bin/ and artifacts/, but not the control plane's binaries (hack
 RESULTS := bin/test-results
 gotest = gotestsum=$$($(GO) tool -modfile=hack/tools/go.mod -n gotestsum) && cd $(or $(2),.) && $(if $(3),CGO_ENABLED=1) \
   "$$gotestsum" --format-hide-empty-pkg --hide-summary=skipped --jsonfile='$(CURDIR)/$(RESULTS)/$(1).json' -- -vet=off $(if $(3),$(RACE_FLAGS))
-UNIT = $$($(GO) list -e ./... | grep -Ev '/test/(e2e|framework|kind)$$')
+UNIT = $$($(GO) list -e ./... | grep -Ev '/test/(e2e|framework|kind|released/comparison)$$')
 # Many unit tests wait for processes or sockets.
 UNIT_FLAGS := -parallel=8
 # These take seconds each, so make test-short and make test leave them to make test-packages.
@@ -213,8 +213,8 @@ test: ## Run the quick unit tests, a short simulation, and end-to-end tests of e
 	@$(call with-servers,$(K8S),etcd kube-apiserver) $(call gotest,test-e2e) $(E2E_FLAGS) -parallel=12 -run '^($(EVERYDAY))$$' ./test/e2e
 	@$(GO) run ./hack/tally $(RESULTS)/test-*.json
 
-test-all: ## Run test-unit, test-e2e with the race detector, and test-releases; over an hour, and needs a C compiler.
-	@$(MAKE) --no-print-directory -j1 test-unit test-e2e test-releases RACE=1 K8S=$(NEWEST)
+test-all: ## Run test-unit, test-comparison, test-e2e with the race detector, and test-releases; over an hour, and needs a C compiler.
+	@$(MAKE) --no-print-directory -j1 test-unit test-comparison test-e2e test-releases RACE=1 K8S=$(NEWEST)
 	@$(GO) run ./hack/tally $(RESULTS)/test-unit.json $(RESULTS)/all-*.json
 
 test-packages: ## Run the unit tests of the main module, except those that match SKIP=regexp.
@@ -222,7 +222,7 @@ test-packages: ## Run the unit tests of the main module, except those that match
 
 # The packages in which the code or a test starts a goroutine, or uses SQLite. They are found, not listed, so that none is forgotten.
 CONCURRENT = $$(git grep --untracked -lE '^\s*go [a-zA-Z(]|\.Go\(|AfterFunc\(|sqlite' -- '*.go' $(SIDE_MODULES:%=':!%') \
-  | xargs -n1 dirname | sort -u | grep -Ev '^test/(e2e|framework|kind|simulation)$$|testdata' | sed 's,^,./,')
+  | xargs -n1 dirname | sort -u | grep -Ev '^test/(e2e|framework|kind|released/comparison|simulation)$$|testdata' | sed 's,^,./,')
 
 test-race: ## Run the unit tests of the packages that start goroutines with the race detector, and those of SQLite; needs a C compiler.
 	@$(call gotest,all-unit,,race) $(UNIT_FLAGS) -timeout=$(UNIT_TIMEOUT) $(CONCURRENT)
@@ -265,6 +265,12 @@ ifeq ($(K8S),$(NEWEST))
 	@$(GO) run ./hack/docs compatibility $(CHECK) docs/reference/compatibility.md <$(RESULTS)/all-e2e.json >/dev/null
 endif
 endif
+
+test-comparison: export LEASE_COORDINATOR_DELAY ?= $(DELAY)
+test-comparison: export LEASE_COORDINATOR_DELAY_SEED ?= $(SEED)
+test-comparison: ## Compare the plugin's answers about generated clusters with the last release's, or commit FROM='s, and with what the coordinator does; minutes.
+	@$(call with-servers,$(K8S),etcd kube-apiserver) $(call gotest,all-comparison) -count=1 -timeout=$(UNIT_TIMEOUT) $(if $(RUN),-run '$(RUN)') \
+	  ./test/released/comparison $(if $(FROM),-from='$(FROM)')
 
 # conda-forge has neither 1.35 nor 1.36, and each takes minutes to compile.
 RELEASES ?= 1.30 1.31 1.32 1.33 1.34 1.37

@@ -30,6 +30,7 @@ jobs:
         - verify
         - test
         - test-unit
+        - test-comparison
         - test-e2e K8S=1.37
         - test-e2e K8S=1.37 RACE=1
         - test-releases

@@ -96,7 +96,7 @@ func TestSafetyChecksAreNeverLeftOut(t *testing.T) {
 
 func TestListsOfCI(t *testing.T) {
 	for list, stages := range map[string][]string{
-		"landing": {"verify", "test", "test-packages", "test-mutants", "test-race", "test-e2e"},
+		"landing": {"verify", "test", "test-packages", "test-mutants", "test-race", "test-comparison", "test-e2e"},
 		"nightly": {"verify-darwin", "test-e2e K8S=$newest", "test-tools", "test-releases", "test-upgrade", "test-kind"},
 	} {
 		body := matches(t, ".ci/run", `^`+list+`\(\) \{\n((?s).*?)^\}`)[0]

@@ -1,0 +1,172 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package generated
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
+	"github.com/lease-coordinator/coordinator/test/framework"
+)
+
+// Tenant is a user who may read the namespaces of the clusters one by one, and nothing else.
+const Tenant = "tenant"
+
+// Server is an API server with this project's kinds, permissions and admission policies, and no coordinator.
+type Server struct {
+	// API is the administrator's client.
+	API client.Client
+}
+
+// Install prepares the API server of a cluster that serves Kubernetes' own LeaseCandidates, and creates the namespaces of the clusters.
+func Install(ctx context.Context, cluster *framework.Cluster, clusters ...Cluster) (*Server, error) {
+	if err := errors.Join(cluster.ApplyKustomization(ctx, "config/crd"), cluster.ApplyKustomization(ctx, "config/rbac"), cluster.InstallPods(ctx)); err != nil {
+		return nil, err
+	}
+	api, err := client.New(cluster.Nodes[0].Config(), client.Options{Scheme: leaseapi.NewScheme()})
+	if err != nil {
+		return nil, err
+	}
+	objects := []client.Object{&rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: Tenant}, Rules: []rbacv1.PolicyRule{{
+		APIGroups: []string{corev1.GroupName, coordinationv1.GroupName, v1alpha1.Group}, Verbs: []string{"get", "list", "watch"},
+		Resources: []string{"pods", "leases", "leasecandidates", "leasepolicies", "leasehistories"},
+	}}}}
+	var namespaces []client.Object
+	for _, c := range clusters {
+		namespaces = append(namespaces, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace()}})
+		objects = append(objects,
+			&corev1.ServiceAccount{ObjectMeta: c.meta("default")},
+			&rbacv1.RoleBinding{
+				ObjectMeta: c.meta(Tenant), RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: Tenant},
+				Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: Tenant}},
+			})
+	}
+	s := &Server{API: api}
+	if err := errors.Join(s.Create(ctx, namespaces...), s.Create(ctx, objects...)); err != nil {
+		return nil, err
+	}
+	return s, cluster.Nodes[0].AwaitRoles(ctx)
+}
+
+// Create stores the objects with their status, in any order, and updates them to what is stored.
+func (s *Server) Create(ctx context.Context, objects ...client.Object) error {
+	const workers = 4
+	errs := make([]error, len(objects))
+	workqueue.ParallelizeUntil(ctx, workers, len(objects), func(i int) {
+		if err := s.create(ctx, objects[i]); err != nil {
+			errs[i] = fmt.Errorf("storing %T %s: %w", objects[i], client.ObjectKeyFromObject(objects[i]), err)
+		}
+	})
+	return errors.Join(append(errs, ctx.Err())...)
+}
+
+func (s *Server) create(ctx context.Context, object client.Object) error {
+	wanted := object.DeepCopyObject()
+	if err := s.API.Create(ctx, object); err != nil {
+		return err
+	}
+	switch stored := object.(type) {
+	case *corev1.Pod:
+		stored.Status = wanted.(*corev1.Pod).Status
+		return s.API.Status().Update(ctx, stored)
+	case *v1alpha1.LeasePolicy:
+		stored.Status = wanted.(*v1alpha1.LeasePolicy).Status
+		return s.API.Status().Update(ctx, stored)
+	case *coordinationv1.Lease:
+		// The API server records when it got the write. An old renewal would look like a new one, by a clock that is behind.
+		if time.Since(stored.Spec.RenewTime.Time) > time.Minute {
+			return s.API.Patch(ctx, stored, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"managedFields":[{}]}}`)))
+		}
+	}
+	return nil
+}
+
+// Store stores a cluster, but not its Lock, and returns its objects. Its leaders have just renewed, for the given lease duration.
+func (s *Server) Store(ctx context.Context, c Cluster, leaseDuration time.Duration) ([]client.Object, error) {
+	began := time.Now()
+	acquired := began.Add(-age)
+	var objects []client.Object
+	var elections []election
+	pods := map[string]*corev1.Pod{}
+	for _, r := range c.replicas() {
+		objects = append(objects, c.node(r))
+		for _, w := range c.workloads() {
+			pods[w.pod(r)] = c.podOf(w, r, began)
+			objects = append(objects, pods[w.pod(r)])
+		}
+	}
+	for _, w := range c.workloads() {
+		elections = append(elections, c.elections(w)...)
+	}
+	for _, e := range elections {
+		objects = append(objects, c.policy(e, acquired), c.history(e, acquired))
+	}
+	if err := s.Create(ctx, objects...); err != nil {
+		return nil, err
+	}
+	// A Lease names its holder's Pod by UID, so these come second.
+	var renewing []client.Object
+	now := time.Now()
+	for _, e := range elections {
+		var holderPod types.UID
+		if pod := pods[e.pod(e.leader)]; pod != nil {
+			holderPod = pod.UID
+		}
+		renewed := now
+		if c.hasCrashed(e.leader) {
+			renewed = began.Add(-time.Second)
+		}
+		lease, err := c.leaseOf(e, holderPod, acquired, renewed, leaseDuration)
+		if err != nil {
+			return nil, err
+		}
+		renewing = append(renewing, lease)
+		if e.down || c.Kind == Adopted {
+			continue
+		}
+		for _, r := range c.replicas() {
+			renewing = append(renewing, c.candidate(e, r, now))
+		}
+	}
+	return slices.Concat(objects, renewing), s.Create(ctx, renewing...)
+}
+
+// Remove removes what Store has stored.
+func (s *Server) Remove(ctx context.Context, c Cluster) error {
+	var errs []error
+	for _, kind := range []client.Object{
+		&coordinationv1.Lease{}, &coordinationv1beta1.LeaseCandidate{}, &v1alpha1.LeaseCandidate{}, &v1alpha1.LeasePolicy{}, &v1alpha1.LeaseHistory{}, &corev1.Pod{},
+	} {
+		errs = append(errs, s.API.DeleteAllOf(ctx, kind, client.InNamespace(c.Namespace())))
+	}
+	for _, r := range c.replicas() {
+		errs = append(errs, s.API.Delete(ctx, c.node(r)))
+	}
+	return errors.Join(errs...)
+}

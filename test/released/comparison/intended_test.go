@@ -1,0 +1,78 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package comparison
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+)
+
+const intendedFile = "intended.yaml"
+
+// intended has the patterns of the differences that the changelog explains, and whether each has matched one.
+type intended map[*regexp.Regexp]bool
+
+// readIntended fails the test unless the changelog has each entry's line among the unreleased changes.
+func readIntended(t *testing.T) intended {
+	var entries []struct {
+		Changelog   string   `json:"changelog"`
+		Differences []string `json:"differences"`
+	}
+	text, err := os.ReadFile(intendedFile)
+	must(t, err)
+	must(t, yaml.UnmarshalStrict(text, &entries))
+	changelog, err := os.ReadFile("../../../CHANGELOG.md")
+	must(t, err)
+	_, unreleased, _ := strings.Cut(string(changelog), "\n## Unreleased\n")
+	unreleased, _, _ = strings.Cut(unreleased, "\n## ")
+	oneLine := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	patterns := intended{}
+	for _, entry := range entries {
+		if entry.Changelog == "" || !strings.Contains(oneLine(unreleased), oneLine(entry.Changelog)) {
+			t.Errorf("%s quotes %q, which is not among the changelog's unreleased changes", intendedFile, entry.Changelog)
+		}
+		for _, pattern := range entry.Differences {
+			compiled, err := regexp.Compile("^(?:" + pattern + ")$")
+			must(t, err)
+			patterns[compiled] = false
+		}
+	}
+	return patterns
+}
+
+func (i intended) explains(difference string) (found bool) {
+	for pattern := range i {
+		if pattern.MatchString(difference) {
+			i[pattern] = true
+			found = true
+		}
+	}
+	return found
+}
+
+func (i intended) unused() (patterns []string) {
+	for pattern, used := range i {
+		if !used {
+			patterns = append(patterns, pattern.String())
+		}
+	}
+	slices.Sort(patterns)
+	return patterns
+}

@@ -15,7 +15,8 @@
 # Reserves a vacant, adopted Lease for the successors that the coordinator has written on it, for 5 s.
 #
 # It fails open. It needs no coordinator, and the window is closed at both ends, so an elector is refused for at most the window and 0.5 s,
-# whatever its clock says. The window is 5 s, or as long as the Lease states for electors that poll less often, up to their lease duration.
+# whatever its clock says. The window is 5 s, or as long as the Lease states, up to the electors' lease duration. The coordinator states
+# more for electors that poll less often, and to give the next best Pods a turn.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

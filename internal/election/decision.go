@@ -116,6 +116,8 @@ type Decision struct {
 	interrupts bool
 	// byStrategy is set if the strategy makes the candidate better, not a priority, a request or a drain.
 	byStrategy bool
+	// missedTurn names the Pods that have not acquired a vacant lease in their turn, which the decision passes on.
+	missedTurn []string
 	// heirGone is set if the candidate is gone for which a leader was last told to yield.
 	heirGone bool
 }

@@ -15,6 +15,7 @@
 package protocol
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
@@ -29,6 +30,8 @@ const (
 	DefaultWindow = 5 * time.Second
 	// maxClockSkew is how far the clocks of two electors may differ.
 	maxClockSkew = 500 * time.Millisecond
+	// writeMargin is the time allowed for one write to the Lease.
+	writeMargin = 200 * time.Millisecond
 	// ExcludedHost is the prefix of a Successors entry for a host that is refused, although its name begins with that of an admitted host.
 	ExcludedHost = "!"
 )
@@ -82,6 +85,15 @@ func (r Reservation) Admits(identity string) bool {
 		}
 	}
 	return admittedLength > excludedLength
+}
+
+// Turn returns how long a lease must be vacant until every successor that runs has polled it. The rest of the window leaves time for a write.
+func (r Reservation) Turn() time.Duration { return r.Window - writeMargin }
+
+// ShortTurn returns how long a vacant lease is kept for a Pod that is better only by a guess. With a retry period of 500 ms, that Pod is
+// sure to poll in time. With 2 s, another standby overtakes it in one vacancy of fifty. retryPeriod is 0 if it is unknown.
+func ShortTurn(retryPeriod time.Duration) time.Duration {
+	return cmp.Or(retryPeriod, DefaultRetryPeriod) + time.Second
 }
 
 // WindowFor returns a reservation window in which every standby polls once, assuming that standbys have the same timings as the holder. It

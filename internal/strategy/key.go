@@ -46,6 +46,8 @@ type Key struct {
 	Value any
 	// Descending puts the larger value first. It depends on the strategy and the key's place alone.
 	Descending bool
+	// Guess is set for a key that only predicts which candidate will stay longest. It breaks a tie, and is not worth a long vacancy.
+	Guess bool
 }
 
 func (k Key) ranksAs(name string) bool { return cmp.Or(k.RanksAs, k.Name) == name }

@@ -59,5 +59,5 @@ func (OldestMinorVersion) Keys(keys []Key, c *Candidate, e *Election) ([]Key, er
 		Key{Name: IsHolder, Value: c.Name == e.Holder, Descending: true},
 		Key{Name: "binaryVersion", Value: &c.Binary.Semver, Descending: true},
 		Key{Name: "onHoldersNode", Value: c.IsOn(e.HolderNode)},
-		Key{Name: "created", Value: c.Created, Descending: true}), nil
+		Key{Name: "created", Value: c.Created, Descending: true, Guess: true}), nil
 }

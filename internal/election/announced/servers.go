@@ -116,8 +116,9 @@ func (s *Servers) ToAsk(lease *coordinationv1.Lease, plane ControlPlane, now tim
 	})
 }
 
-// Survey returns what the last answers show, unless they are outdated.
+// Survey returns which servers are in service, and what the last answers show unless they are outdated.
 func (s *Servers) Survey(plane ControlPlane, now time.Time) (survey Survey) {
+	survey.inService = s.nodesInService(plane, now)
 	if now.Sub(s.answeredAt) > answerLifetime {
 		return survey
 	}

@@ -35,6 +35,8 @@ type Survey struct {
 	plane    ControlPlane
 	serving  []server
 	stopping []stop
+	// inService does not depend on recent answers; see nodesInService.
+	inService []string
 }
 
 // server is a listed kube-apiserver that stays. node is "" if it is unknown.

@@ -67,71 +67,116 @@ func (r ordinaryRow) String() string {
 	return r[0].name + ", then " + r[1].name
 }
 
-// placements returns the nodes that the events befall, of which the first leads. Each standby is struck in turn, so that it does not matter
-// which one wins a race.
-func (r ordinaryRow) placements() [][]int {
+// placement has the node that each event of a row befalls. Node 0 leads at first.
+type placement []int
+
+// placements returns the row's placements, in groups. Once the leader is struck, the same node has another role under each election,
+// because another standby succeeds it, or at another time. So the placements of a group are matched by their price, and not by their nodes.
+func (r ordinaryRow) placements() [][]placement {
 	if len(r) == 1 {
-		return [][]int{{0}}
+		return [][]placement{{{0}}}
 	}
-	return [][]int{{0, 0}, {0, 1}, {0, 2}, {1, 0}, {2, 0}}
+	return [][]placement{{{0, 0}, {0, 1}, {0, 2}}, {{1, 0}}, {{2, 0}}}
 }
 
-// play returns the row's price. Each seed is another moment between two renewals, and another distance between two events.
-func (r ordinaryRow) play(t *testing.T, s setup, seeds uint64) (mean price) {
+// play returns a price for each placement of the group, the lowest first. Each seed is another moment between two renewals, and another
+// distance between two events.
+func (r ordinaryRow) play(t *testing.T, s setup, group []placement, seeds uint64) []price {
 	t.Helper()
-	runs := float64(seeds) * float64(len(r.placements()))
+	means := make([]price, len(group))
 	for n := range seeds {
 		apart := time.Second + 29*time.Second*time.Duration(n)/time.Duration(seeds-1)
-		for _, nodes := range r.placements() {
-			d := s.startDay(n+1, n+1 == *seed)
-			leaderless := d.measure(dayStep)
-			for i, event := range r {
-				if m := d.machines[nodes[i]]; !m.isOff() {
-					d.logf("%s: %s", m.name, event.name)
-					event.befall(m)
-				}
-				leaderless += d.measure(apart)
-			}
-			leaderless += d.measure(time.Minute + s.timing.lease - apart)
-			if d.Trace {
-				t.Logf("%+v: no leader for %s\n%s", s, leaderless, d.Transcript())
-			}
-			if d.Violation() != nil {
-				t.Fatalf("%+v, -seed %d: %v", s, n+1, d.Violation())
-			}
-			mean.leaderless += leaderless.Seconds() / runs
-			mean.exits += float64(d.exits()) / runs
+		var leaderless, exits []float64
+		for _, nodes := range group {
+			one := r.playOnce(t, s, nodes, n+1, apart)
+			leaderless = append(leaderless, one.leaderless)
+			exits = append(exits, one.exits)
+		}
+		slices.Sort(leaderless)
+		slices.Sort(exits)
+		for i := range means {
+			means[i].leaderless += leaderless[i] / float64(seeds)
+			means[i].exits += exits[i] / float64(seeds)
 		}
 	}
-	return mean
+	return means
+}
+
+func (r ordinaryRow) playOnce(t *testing.T, s setup, nodes placement, n uint64, apart time.Duration) price {
+	t.Helper()
+	d := s.startDay(n, n == *seed)
+	leaderless := d.measure(dayStep)
+	for i, event := range r {
+		if m := d.machines[nodes[i]]; !m.isOff() {
+			d.logf("%s: %s", m.name, event.name)
+			event.befall(m)
+		}
+		leaderless += d.measure(apart)
+	}
+	leaderless += d.measure(time.Minute + s.timing.lease - apart)
+	if d.Trace {
+		t.Logf("%+v, nodes %v: no leader for %s\n%s", s, nodes, leaderless, d.Transcript())
+	}
+	if d.Violation() != nil {
+		t.Fatalf("%+v, nodes %v, -seed %d: %v", s, nodes, n, d.Violation())
+	}
+	return price{leaderless.Seconds(), float64(d.exits())}
 }
 
 func (d *day) exits() int { return len(d.leaderships[0].tenures) - len(d.leaderships[0].working) }
 
+// eventInRow is one event of a row.
+type eventInRow struct {
+	setup
+	// previous and next are the row's other event; nil if there is none.
+	previous, event, next *ordinaryEvent
+	// beginsAtLeader is set if the row's first event befalls the leader's node.
+	beginsAtLeader bool
+}
+
+// movesInTime reports whether a leader can step down within the shutdown delay.
+func (s setup) movesInTime() bool { return s.timing.worksOn() < shutdownDelay }
+
 // acceptedLosses are the prices that an event may have beyond plain election's. Each has a line under "Where nothing is gained" in
 // docs/reference/performance.md.
 var acceptedLosses = []struct {
-	name  string
-	event *ordinaryEvent
-	price price
-	// announced is set if the loss is that of a hand-off within the shutdown delay, and followed if it takes a second event.
-	announced, followed bool
+	name    string
+	price   price
+	applies func(eventInRow) bool
 }{
-	{name: "a cordon moves a leader that could have stayed", event: cordon, price: price{leaderless: 2, exits: 1}},
-	{name: "a leader leaves that would have outlasted the restart", event: quickRestart, price: price{exits: 1}, announced: true},
-	{name: "the successor leads sooner, so the next event can strike it", event: serverRestart, price: price{exits: 0.2}, announced: true, followed: true},
+	{"a cordon moves a leader that could have stayed", price{leaderless: 2, exits: 1}, func(o eventInRow) bool {
+		return o.event == cordon
+	}},
+	{"a leader leaves that would have outlasted the restart", price{exits: 1}, func(o eventInRow) bool {
+		return o.event == quickRestart && o.movesInTime()
+	}},
+	{"the successor leads sooner, so the next event can strike it", price{exits: 0.5}, func(o eventInRow) bool {
+		return o.event == serverRestart && o.movesInTime() && o.next != nil && o.beginsAtLeader
+	}},
+	{"a standby stays drained after its server is back, so one fewer polls", price{leaderless: 0.5}, func(o eventInRow) bool {
+		return o.event == quickRestart && o.previous != nil && o.beginsAtLeader && !o.gates && o.timing.lease >= time.Minute
+	}},
+	{"the preferred standby gets its short turn while a request of it still hangs", price{leaderless: 0.5}, func(o eventInRow) bool {
+		return o.previous == etcdRestart && !o.beginsAtLeader && !o.gates && o.timing.lease >= time.Minute
+	}},
+	// It costs a lease duration, in one seed of six.
+	{"after a lost quorum, a restarted coordinator waits out the claim anew", price{leaderless: 10}, func(o eventInRow) bool {
+		losesNode := func(e *ordinaryEvent) bool { return e == reboot || e == powerLoss }
+		losesQuorum := losesNode(o.previous) && (losesNode(o.event) || o.event == etcdRestart)
+		return losesQuorum && o.beginsAtLeader && o.gates && o.timing.lease >= time.Minute
+	}},
 }
 
 // allowance returns by how much the row may cost more than under plain election. Each event may cost the wait after an expiry, and with
 // gates the appointee's poll.
-func (r ordinaryRow) allowance(s setup) (most price, accepted []string) {
+func (r ordinaryRow) allowance(s setup, beginsAtLeader bool) (most price, accepted []string) {
+	padded := slices.Concat(ordinaryRow{nil}, r, ordinaryRow{nil})
 	for i, event := range r {
 		if most.leaderless++; s.gates {
 			most.leaderless += 2
 		}
 		for _, loss := range acceptedLosses {
-			ruledOut := loss.announced && s.timing.worksOn() > shutdownDelay || loss.followed && i == len(r)-1
-			if loss.event == event && !ruledOut {
+			if loss.applies(eventInRow{s, padded[i], event, padded[i+2], beginsAtLeader}) {
 				most.leaderless += loss.price.leaderless
 				most.exits += loss.price.exits
 				accepted = append(accepted, loss.name)
@@ -141,30 +186,32 @@ func (r ordinaryRow) allowance(s setup) (most price, accepted []string) {
 	return most, accepted
 }
 
-func (r ordinaryRow) compare(t *testing.T, timing timing) {
+func (r ordinaryRow) compare(t *testing.T, timing timing, group []placement) {
 	const rounding = 1e-6
 	seeds := uint64(40)
 	if len(r) > 1 {
 		seeds = 6
 	}
-	plain := r.play(t, setup{timing: timing}, seeds)
+	plainPrices := r.play(t, setup{timing: timing}, group, seeds)
 	for _, gates := range []bool{false, true} {
 		s := setup{timing: timing, strategy: v1alpha1.OldestMinorVersion, gates: gates}
-		got := r.play(t, s, seeds)
-		most, accepted := r.allowance(s)
-		t.Logf("gates %t: %s; plain election: %s; accepted: %q", gates, got, plain, accepted)
-		if got.leaderless > plain.leaderless+most.leaderless || got.exits > plain.exits+most.exits+rounding {
-			t.Errorf("gates %t: worse than plain election by more than %s", gates, most)
-		}
-		movesInTime := len(r) == 1 && r[0] == serverRestart && timing.worksOn() < shutdownDelay
-		if movesInTime && got.leaderless > plain.leaderless/4 {
-			t.Errorf("gates %t: the announcement gains too little", gates)
+		most, accepted := r.allowance(s, group[0][0] == 0)
+		for i, got := range r.play(t, s, group, seeds) {
+			plain := plainPrices[i]
+			cell := fmt.Sprintf("gates %t, placement %d of %v: %s; plain election: %s", gates, i+1, group, got, plain)
+			t.Logf("%s; accepted: %q", cell, accepted)
+			if got.leaderless > plain.leaderless+most.leaderless || got.exits > plain.exits+most.exits+rounding {
+				t.Errorf("%s: worse by more than %s", cell, most)
+			}
+			if len(r) == 1 && r[0] == serverRestart && s.movesInTime() && got.leaderless > plain.leaderless/4 {
+				t.Errorf("%s: the announcement gains too little", cell)
+			}
 		}
 	}
 }
 
-// No ordinary event on a control plane, nor any two, costs more with the coordinator than under plain election. -v prints the table, and
-// -seed the transcripts of one moment.
+// No ordinary event on a control plane, nor any two, costs more with the coordinator than under plain election, in any placement.
+// -v prints the table, and -seed the transcripts of one moment.
 func TestOrdinaryEvents(t *testing.T) {
 	usual := debug.SetGCPercent(gcPercent / 8)
 	t.Cleanup(func() { debug.SetGCPercent(usual) })
@@ -181,7 +228,9 @@ func TestOrdinaryEvents(t *testing.T) {
 		for _, row := range rows {
 			t.Run(fmt.Sprintf("%s/%s", name, row), func(t *testing.T) {
 				t.Parallel()
-				row.compare(t, timing)
+				for _, group := range row.placements() {
+					row.compare(t, timing, group)
+				}
 			})
 		}
 	}

@@ -30,7 +30,7 @@ import (
 // readControlPlane reads the control plane's Pods if a check needs them, and its addresses if the coordinator follows announced stops.
 func (g *gatherer) readControlPlane(ctx context.Context) {
 	followsStops := g.Settings != nil && len(g.Settings.DrainOnShutdown) > 0
-	if !followsStops && len(g.facts.Pods.Static) == 0 {
+	if !followsStops && len(g.facts.Pods.Static) == 0 && len(g.facts.Guards.Pods) == 0 {
 		return
 	}
 	plane := &g.facts.ControlPlane

@@ -129,6 +129,7 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 	}
 	g.readCRD(ctx)
 	g.readPods(ctx)
+	g.readGuards(ctx)
 	g.readControlPlane(ctx)
 	g.readPolicies(ctx)
 	watching.Wait()

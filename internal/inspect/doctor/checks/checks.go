@@ -37,7 +37,7 @@ type Check struct {
 
 // All returns the checks in the order in which they run.
 func All() []Check {
-	return slices.Concat(serverChecks, coordinatorChecks, certificateChecks, staticPodChecks, shutdownChecks, rightsChecks, leaseChecks, adoptionChecks, termChecks, troubleChecks, candidateChecks, fencingChecks, routingChecks, releaseChecks)
+	return slices.Concat(serverChecks, coordinatorChecks, certificateChecks, staticPodChecks, shutdownChecks, guardChecks, rightsChecks, leaseChecks, adoptionChecks, termChecks, troubleChecks, candidateChecks, fencingChecks, routingChecks, releaseChecks)
 }
 
 // Examine runs all checks and returns their findings, in the order of the checks, the worst first within each.

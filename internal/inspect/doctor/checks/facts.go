@@ -69,6 +69,7 @@ type Facts struct {
 	InTreeLock, OwnLock Lock
 	Pods                Pods
 	ControlPlane        ControlPlane
+	Guards              Guards
 	Policies            Policies
 	Routes              Routes
 

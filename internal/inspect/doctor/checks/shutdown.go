@@ -54,7 +54,7 @@ var shutdownChecks = []Check{{
 	Outcomes: []*Outcome{shutdownDelayMissing, shutdownDelayShort, shutdownNodeUnknown}, run: checkShutdownDelay,
 }}
 
-// ControlPlane is read only if the coordinator follows announced stops, or runs as static Pods.
+// ControlPlane is read only if the coordinator follows announced stops or runs as static Pods, or if a guard is installed.
 type ControlPlane struct {
 	announced.ControlPlane
 	// Addresses are those in the EndpointSlice default/kubernetes, as host:port.

@@ -135,6 +135,15 @@ findings:
   outcome: ""
   remedy: ""
   severity: ok
+- check: guard
+  follows: ""
+  found: none is installed
+  impact: ""
+  mend: ""
+  object: ""
+  outcome: ""
+  remedy: ""
+  severity: ok
 - check: rights
   follows: The coordinator keeps doing the work that does not need this permission.
     Its endpoint /readyz/coordinating reports the problem.
@@ -381,7 +390,7 @@ server: https://10.0.0.1:6443
 summary:
   error: 2
   note: 2
-  ok: 30
+  ok: 31
   unchecked: 0
   warning: 3
 version: v1.0.0

@@ -59,7 +59,7 @@ const (
 	// Vacate clears the holder from the Lease of an adopted (unmodified) controller after the leader has stopped. The other
 	// replicas then do not have to wait for the Lease to expire.
 	Vacate Action = "Vacate"
-	// UpdateDrains adds the drain of a node whose kube-apiserver has announced its stop, or removes such a drain.
+	// UpdateDrains adds the drain of a node whose kube-apiserver or guard Pod has announced its stop, or removes such a drain.
 	UpdateDrains Action = "UpdateDrains"
 )
 

@@ -122,7 +122,7 @@ bench: servers ## Put this coordinator, the in-tree one and none through the sam
 candidates: ## Measure what a candidate costs its process and the API server, and a leader's writes with fencing tokens; minutes.
 scale: ## Measure coordinators with up to 40,000 leases, and mass failovers, beside the in-tree one, on a synthetic API server; minutes.
 upgrades: ## Measure what upgrades and rollbacks of a control plane do to a component, with each way of electing; minutes.
-upgrade-tools: ## Measure the upgrades of kubeadm, Cluster API, kOps, Kubespray and Talos, replayed on a real API server; twelve minutes, on more than two cores.
+upgrade-tools: ## Measure the upgrades of kubeadm, Cluster API, kOps, Kubespray and Talos, replayed on real API servers, with their defaults and as the manual sets them up; thirteen minutes.
 flavours: ## Measure the library's hand-offs on API servers of every flavour, side by side; minutes.
 programs: ## Measure hand-offs of a wrapped shell script, a sidecar's memory, and how soon 1,000 clients know who leads; minutes.
 fencing: ## Suspend leaders 1,000 times, and count what receivers accept from them afterwards; minutes, needs PostgreSQL.

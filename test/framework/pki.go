@@ -18,6 +18,7 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
@@ -36,6 +37,11 @@ type pki struct {
 	certFile, keyFile  string
 	serviceAccountKey  string
 	serviceAccountCert string
+}
+
+// ServingCertificate returns that of the kube-apiservers, for a server that stands in for one.
+func (c *Cluster) ServingCertificate() (tls.Certificate, error) {
+	return tls.LoadX509KeyPair(c.pki.certFile, c.pki.keyFile)
 }
 
 func newPKI(dir string) (*pki, error) {

@@ -41,6 +41,8 @@ type setup struct {
 	acrossRestart bool
 	// followsStops is --drain-on-apiserver-shutdown.
 	followsStops bool
+	// followsGuards is set if the coordinator watches guard Pods.
+	followsGuards bool
 	// timing is that of the component; zero for its defaults.
 	timing timing
 }
@@ -60,6 +62,9 @@ func (s setup) start(t *testing.T, nodes []string, version string, seed uint64) 
 	o.Settings.Adopted = adoption("")
 	if s.followsStops {
 		o.followAnnouncedStops()
+	}
+	if s.followsGuards {
+		o.followGuards()
 	}
 	p := &controlPlane{World: New(o), setup: s, replicas: map[string]*Candidate{}}
 	if s.strategy != "" {
@@ -94,6 +99,8 @@ func (p *controlPlane) Cordon(node string, cordoned bool) {
 		p.cordon()
 	}
 }
+
+func (p *controlPlane) EvictGuard(node string) { p.evictGuard(node) }
 
 func (p *controlPlane) Connect(node string, connected bool) {
 	c := p.replicas[node]
@@ -158,13 +165,15 @@ func (s setup) median(t *testing.T, tool tools.Tool, change tools.Change) tools.
 func missedTargets(tool tools.Tool, change tools.Change, got, plain tools.Result) (missed []string) {
 	// A standby sees the last renewal one poll late, and the expiry another.
 	expiry := defaultTiming.lease + 2*defaultTiming.poll()
+	warned := tool.Warning() >= shutdownDelay
 	for what, misses := range map[string]bool{
 		"two leaders, unlike plain":         got.Overlap > 0 && plain.Overlap == 0,
 		"two leaders for longer than plain": got.Overlap > plain.Overlap+tools.Resolution,
 		"a leader that is too new":          got.TooNew > 0 && change == tools.Minor && tool.Name != "kubeadm",
 		"too new for longer than plain":     got.TooNew > plain.TooNew && got.TooNew+got.Leaderless > plain.TooNew+plain.Leaderless,
-		"more than one expiry and 4 s each": tool.Cordons && change == tools.Minor && got.Leaderless > expiry+time.Duration(got.Changes-1)*4*time.Second,
-		"more than 8 s in a patch upgrade":  tool.Cordons && change == tools.Patch && got.Leaderless > 8*time.Second,
+		"more than one expiry each":         got.Leaderless > time.Duration(got.Changes)*expiry,
+		"more than one expiry and 4 s each": warned && change == tools.Minor && got.Leaderless > expiry+time.Duration(got.Changes-1)*4*time.Second,
+		"more than 8 s in a patch upgrade":  warned && change == tools.Patch && got.Leaderless > 8*time.Second,
 		"a successor that did not stay":     change != tools.Rollback && got.Changes > 2,
 	} {
 		if misses {
@@ -175,25 +184,92 @@ func missedTargets(tool tools.Tool, change tools.Change, got, plain tools.Result
 	return missed
 }
 
-// Each tool upgrades each component, adopted and with gates, beside plain election. -v prints the table.
-func TestUpgradeTools(t *testing.T) {
-	for _, tool := range tools.All {
-		for _, change := range tools.Changes {
+// forEachUpgrade runs a test for each tool, change and component, with the component's plain election.
+func forEachUpgrade(t *testing.T, all []tools.Tool, changes []tools.Change, test func(*testing.T, tools.Tool, tools.Change, setup)) {
+	for _, tool := range all {
+		for _, change := range changes {
 			for component, releases := range map[string]bool{"kube-controller-manager": false, "kube-scheduler": true} {
-				t.Run(fmt.Sprintf("%s/%s/%s", tool.Name, change.Name, component), func(t *testing.T) {
+				t.Run(fmt.Sprintf("%s/%s/%s", tool, change.Name, component), func(t *testing.T) {
 					t.Parallel()
-					plain := setup{releases: releases}.median(t, tool, change)
-					for _, gates := range []bool{false, true} {
-						got := setup{strategy: v1alpha1.OldestMinorVersion, gates: gates, releases: releases}.median(t, tool, change)
-						t.Logf("gates %t: %+v; plain: %+v", gates, got, plain)
-						if missed := missedTargets(tool, change, got, plain); len(missed) > 0 {
-							t.Errorf("gates %t: %s", gates, strings.Join(missed, "; "))
-						}
-					}
+					test(t, tool, change, setup{releases: releases})
 				})
 			}
 		}
 	}
+}
+
+// Each tool upgrades each component with its defaults, adopted and with gates, beside plain election. -v prints the table.
+func TestUpgradeTools(t *testing.T) {
+	forEachUpgrade(t, tools.All, tools.Changes, func(t *testing.T, tool tools.Tool, change tools.Change, s setup) {
+		plain := s.median(t, tool, change)
+		s.strategy = v1alpha1.OldestMinorVersion
+		for _, s.gates = range []bool{false, true} {
+			got := s.median(t, tool, change)
+			t.Logf("gates %t: %+v; plain: %+v", s.gates, got, plain)
+			if missed := missedTargets(tool, change, got, plain); len(missed) > 0 {
+				t.Errorf("gates %t: %s", s.gates, strings.Join(missed, "; "))
+			}
+		}
+	})
+}
+
+// Without a set-up, NewestBinaryVersion is the way to the least downtime: only the first leader is cut off. -v prints the table.
+func TestUpgradeToolsWithTheNewestVersion(t *testing.T) {
+	for _, tool := range tools.All {
+		t.Run(tool.String(), func(t *testing.T) {
+			t.Parallel()
+			got := setup{strategy: v1alpha1.NewestBinaryVersion}.median(t, tool, tools.Minor)
+			t.Logf("%+v", got)
+			if got.Leaderless > defaultTiming.lease+2*defaultTiming.poll() || got.Overlap > 0 {
+				t.Error("more than one expiry, or two leaders")
+			}
+		})
+	}
+}
+
+// compareSetUp upgrades a cluster that is set up as the manual says, adopted and with gates, beside plain election with the same flags.
+func compareSetUp(t *testing.T, tool tools.Tool, change tools.Change, s setup, mostSkew time.Duration) {
+	t.Helper()
+	tool = tool.AsInManual()
+	s.timing = defaultTiming
+	s.timing.retry = cmp.Or(tool.RetryPeriod, defaultTiming.retry)
+	plain := s.median(t, tool.WithoutGuard(), change)
+	s.strategy = v1alpha1.OldestMinorVersion
+	s.followsStops = tool.ShutdownDelay > 0
+	s.followsGuards = tool.Guard
+	for _, s.gates = range []bool{false, true} {
+		got := s.median(t, tool, change)
+		t.Logf("gates %t: %+v; plain: %+v", s.gates, got, plain)
+		if got.Leaderless > plain.Leaderless/4 {
+			t.Errorf("gates %t: no leader for more than a quarter of plain election's time", s.gates)
+		}
+		if got.TooNew > mostSkew {
+			t.Errorf("gates %t: more than %s of strict skew", s.gates, mostSkew)
+		}
+		if got.Overlap > 0 {
+			t.Errorf("gates %t: two leaders", s.gates)
+		}
+	}
+}
+
+// mostSkewAsInManual is the strict skew that the manual allows in an upgrade. TestKubeadmWithEtcdLast judges kubeadm in the same way.
+const mostSkewAsInManual = 10 * time.Second
+
+// -v prints the table.
+func TestUpgradeToolsAsInManual(t *testing.T) {
+	withSetUp := slices.DeleteFunc(slices.Clone(tools.All), func(tool tools.Tool) bool { return tool.Manual == tools.SetUp{} })
+	forEachUpgrade(t, withSetUp, []tools.Change{tools.Minor, tools.Patch}, func(t *testing.T, tool tools.Tool, change tools.Change, s setup) {
+		compareSetUp(t, tool, change, s, mostSkewAsInManual)
+	})
+}
+
+// The last old leader leaves with the guard, so the skew lasts for as much longer as another Pod holds up the drain.
+func TestUpgradeToolsWithAPodThatOutlastsTheGuard(t *testing.T) {
+	const secondRound = 20 * time.Second
+	slow := []tools.Tool{tools.ClusterAPIWithSlowPod}
+	forEachUpgrade(t, slow, []tools.Change{tools.Minor}, func(t *testing.T, tool tools.Tool, change tools.Change, s setup) {
+		compareSetUp(t, tool, change, s, mostSkewAsInManual+secondRound)
+	})
 }
 
 // No exit is reported when a manifest is replaced, so each change of leader costs an expiry. The median would hide a run that costs more.

@@ -23,6 +23,7 @@ import (
 	"github.com/google/uuid"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection"
@@ -36,10 +37,11 @@ import (
 const renewDeadline = 10 * time.Second
 
 // component is one lease of a control plane. Its replicas are client-go's electors, set up as in kube-controller-manager: with the default
-// timings, and without releasing the lease.
+// lease duration and renew deadline, and without releasing the lease.
 type component struct {
-	election  election
-	namespace string
+	election election
+	// lease is zero until the control plane has made a namespace for it, unless it is one of a real control plane.
+	lease types.NamespacedName
 
 	mu sync.Mutex
 	// terms has no End for one that still lasts.
@@ -49,6 +51,7 @@ type component struct {
 // replica is one container of a component.
 type replica struct {
 	node, host, version string
+	retryPeriod         time.Duration
 	api                 *rest.Config
 }
 
@@ -62,7 +65,8 @@ func (c *component) compete(ctx context.Context, r replica) error {
 		if err != nil {
 			return err
 		}
-		candidate, _, err := leaderelection.NewCandidate(client, c.namespace, identity, "l", r.version, r.version, coordinationv1.OldestEmulationVersion)
+		candidate, _, err := leaderelection.NewCandidate(client, c.lease.Namespace, identity, c.lease.Name,
+			r.version, r.version, coordinationv1.OldestEmulationVersion)
 		if err != nil {
 			return err
 		}
@@ -76,10 +80,10 @@ func (c *component) compete(ctx context.Context, r replica) error {
 	}
 	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
 		Lock: &resourcelock.LeaseLock{
-			LeaseMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "l"}, Client: client.CoordinationV1(),
+			LeaseMeta: metav1.ObjectMeta{Namespace: c.lease.Namespace, Name: c.lease.Name}, Client: client.CoordinationV1(),
 			LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
 		},
-		LeaseDuration: leaseDuration, RenewDeadline: renewDeadline, RetryPeriod: retryPeriod, Coordinated: c.election.gates,
+		LeaseDuration: leaseDuration, RenewDeadline: renewDeadline, RetryPeriod: r.retryPeriod, Coordinated: c.election.gates,
 		Callbacks: leaderelection.LeaderCallbacks{OnStartedLeading: func(ctx context.Context) { c.lead(ctx, r) }, OnStoppedLeading: func() {}},
 	})
 	if err != nil {

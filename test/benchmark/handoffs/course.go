@@ -28,6 +28,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
@@ -106,18 +107,18 @@ func (s *system) newGroup(ctx context.Context, name string) (*group, error) {
 	}
 	if s.name == gateOnInPods {
 		// The coordinator finds the Pods of a control plane by itself. Others have to be named.
-		err = createPolicy(ctx, s.cluster, namespace, "", framework.NewPod(namespace, "", "").Labels)
+		err = createPolicy(ctx, s.cluster, types.NamespacedName{Namespace: namespace, Name: "l"}, "", framework.NewPod(namespace, "", "").Labels)
 	}
 	return &group{system: s, name: name, namespace: namespace}, err
 }
 
-// createPolicy names the Pods of the namespace's lease. The cluster's client has only Kubernetes' own kinds in its scheme.
-func createPolicy(ctx context.Context, cluster *framework.Cluster, namespace, strategy string, podLabels map[string]string) error {
+// createPolicy names the Pods of a lease. The cluster's client has only Kubernetes' own kinds in its scheme.
+func createPolicy(ctx context.Context, cluster *framework.Cluster, lease types.NamespacedName, strategy string, podLabels map[string]string) error {
 	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&v1alpha1.LeasePolicy{
 		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.SchemeGroupVersion.String(), Kind: "LeasePolicy"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "l"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: lease.Namespace, Name: lease.Name},
 		Spec: v1alpha1.LeasePolicySpec{
-			Leases: []string{"l"}, Strategy: strategy, Pods: &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: podLabels}},
+			Leases: []string{lease.Name}, Strategy: strategy, Pods: &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: podLabels}},
 		},
 	})
 	if err != nil {

@@ -21,16 +21,6 @@ import (
 
 const s = time.Second
 
-// idlePlane is a control plane that only keeps the time.
-type idlePlane struct{ now time.Duration }
-
-func (p *idlePlane) Now() time.Duration   { return p.now }
-func (p *idlePlane) Wait(d time.Duration) { p.now += d }
-func (*idlePlane) Cordon(string, bool)    {}
-func (*idlePlane) Connect(string, bool)   {}
-func (*idlePlane) Replace(string, string) {}
-func (*idlePlane) Remove(string)          {}
-
 func TestJudge(t *testing.T) {
 	// The kube-apiserver of cp-1 is away from 10 s to 30 s, and returns newer. The others stay old. The upgrade ends at 75 s.
 	course := Tool{steps: func(r *replay) {
@@ -62,13 +52,35 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-// Cluster API cuts its first node off for good when the drain ends, 15 s after the first new machine has joined.
+// evictions is a control plane that notes when each guard is evicted.
+type evictions struct {
+	idlePlane
+	at []time.Duration
+}
+
+func (p *evictions) EvictGuard(string) { p.at = append(p.at, p.now) }
+
+// The first node is cut off for good when its drain ends. Cluster API begins that drain after 15 s, when a new machine has joined.
 func TestDrainDecidesWhenALeaderIsCutOff(t *testing.T) {
-	for quickly, want := range map[bool]time.Duration{false: 40 * s, true: 25 * s} {
-		plane := &idlePlane{}
-		course := Tool{DrainsQuickly: quickly, steps: clusterAPI}.Upgrade(plane, Patch)
-		if led := plane.now - course.Judge([]Span{{"cp-1", Patch.From, 0, plane.now}}).Leaderless; led != want {
-			t.Errorf("with a quick drain (%t), cp-1 was connected for %s, want %s", quickly, led, want)
+	for _, test := range []struct {
+		tool                           Tool
+		cutOff, evicted, cutOffGuarded time.Duration
+	}{
+		{clusterAPIWith("nothing to evict", 0), 16 * s, 15 * s, 36 * s},
+		{clusterAPIWith("a Pod that is gone just before the second check", 19*s), 36 * s, 15 * s, 36 * s},
+		{clusterAPIWith("one that is not", 20*s), 56 * s, 15 * s, 56 * s},
+		{kOpsWith("nothing to evict", kOpsDrain), 5 * s, 0, 22 * s},
+		{kOpsWith("on AWS", kOpsDrainOnAWS), 35 * s, 30 * s, 52 * s},
+	} {
+		plain, guarded := &evictions{}, &evictions{}
+		if got := test.tool.Upgrade(plain, Patch).outages[0].Start; got != test.cutOff || len(plain.at) > 0 {
+			t.Errorf("%s: cut off after %s, want %s; guards were evicted after %v", test.tool, got, test.cutOff, plain.at)
+		}
+		if got := test.tool.AsInManual().Upgrade(guarded, Patch).outages[0].Start; got != test.cutOffGuarded {
+			t.Errorf("%s, with the guard: cut off after %s, want %s", test.tool, got, test.cutOffGuarded)
+		}
+		if len(guarded.at) != len(Nodes) || guarded.at[0] != test.evicted {
+			t.Errorf("%s: guards were evicted after %v, want one for each node from %s on", test.tool, guarded.at, test.evicted)
 		}
 	}
 }

@@ -24,6 +24,8 @@ type ControlPlane interface {
 	Now() time.Duration
 	Wait(time.Duration)
 	Cordon(node string, cordoned bool)
+	// EvictGuard evicts the node's guard Pod, which is gone after GuardTermination.
+	EvictGuard(node string)
 	// Connect says whether the node's replicas and its kubelet reach a kube-apiserver.
 	Connect(node string, connected bool)
 	// Replace gives the node static Pods of that version, in place of those that it may have.
@@ -49,10 +51,9 @@ type Cluster interface {
 
 type replay struct {
 	ControlPlane
-	change    Change
-	drainTime time.Duration
-	flags     ServerFlags
-	course    Course
+	tool   Tool
+	change Change
+	course Course
 	// serving has the kube-apiserver of each node.
 	serving map[string]Span
 }
@@ -65,7 +66,7 @@ func (t Tool) Play(c Cluster, change Change) Result {
 
 // Upgrade upgrades the control plane. The course serves to judge each of its leases.
 func (t Tool) Upgrade(p ControlPlane, change Change) Course {
-	r := &replay{ControlPlane: p, change: change, drainTime: t.Drain(), flags: t.ServerFlags, course: Course{from: p.Now()}, serving: map[string]Span{}}
+	r := &replay{ControlPlane: p, tool: t, change: change, course: Course{from: p.Now()}, serving: map[string]Span{}}
 	for _, node := range Nodes {
 		r.serve(node, change.From)
 	}
@@ -78,6 +79,20 @@ func (t Tool) Upgrade(p ControlPlane, change Change) Course {
 	return r.course
 }
 
+// Duration returns how long an upgrade takes, without the time in which kubelets replace Pods.
+func (t Tool) Duration() time.Duration { return t.Upgrade(&idlePlane{}, Minor).to }
+
+// idlePlane is a control plane that only keeps the time.
+type idlePlane struct{ now time.Duration }
+
+func (p *idlePlane) Now() time.Duration   { return p.now }
+func (p *idlePlane) Wait(d time.Duration) { p.now += d }
+func (*idlePlane) Cordon(string, bool)    {}
+func (*idlePlane) EvictGuard(string)      {}
+func (*idlePlane) Connect(string, bool)   {}
+func (*idlePlane) Replace(string, string) {}
+func (*idlePlane) Remove(string)          {}
+
 // serve records the version of the node's kube-apiserver from now on; "" for none.
 func (r *replay) serve(node, version string) {
 	if last, ran := r.serving[node]; ran {
@@ -88,7 +103,7 @@ func (r *replay) serve(node, version string) {
 	if version != "" {
 		r.serving[node] = Span{Node: node, Version: version, Start: r.Now()}
 	}
-	if plane, ok := r.ControlPlane.(Announcer); ok && r.flags.ShutdownDelay > 0 {
+	if plane, ok := r.ControlPlane.(Announcer); ok && r.tool.ShutdownDelay > 0 {
 		plane.Serve(node, version)
 	}
 }
@@ -108,7 +123,7 @@ func (r *replay) reconnect(node string) {
 // restartEtcd cuts the node off, unless its kube-apiserver knows the other members. That server keeps running and will answer again, so it
 // still counts for version skew.
 func (r *replay) restartEtcd(node string) {
-	if r.flags.AllMembers {
+	if r.tool.AllMembers {
 		r.Wait(etcdRestartTime)
 		return
 	}
@@ -123,11 +138,11 @@ func (r *replay) stopAPIServer(node string) {
 }
 
 func (r *replay) upgradeAPIServer(node string) {
-	if r.flags.ShutdownDelay > 0 {
+	if r.tool.ShutdownDelay > 0 {
 		if plane, ok := r.ControlPlane.(Announcer); ok {
 			plane.Announce(node)
 		}
-		r.Wait(r.flags.ShutdownDelay)
+		r.Wait(r.tool.ShutdownDelay)
 	}
 	r.stopAPIServer(node)
 	r.Wait(apiServerRestartTime)

@@ -12,24 +12,37 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package tools replays the steps by which real tools upgrade a control plane of three nodes. The order of the steps is from each tool's
-// sources and manual. The durations of kubeadm's steps follow its upgrade on kind, and the others are assumed. The simulation and the
-// benchmark play the same steps.
+// Package tools replays the steps by which real tools upgrade a control plane of three nodes. The order of the steps, and the waits in the
+// drains of Cluster API and kOps, are from each tool's sources and manual. The durations of kubeadm's steps follow its upgrade on kind, and
+// the others are assumed. The simulation and the benchmark play the same steps.
 package tools
 
 import "time"
 
 // Tool is the shape of one tool's upgrade.
 type Tool struct {
-	Name string
+	// Name is the tool's. Case tells its drains apart, if it has several.
+	Name, Case string
 	// Label is the one that names the component on its static Pods, and TagSuffix what follows the version in their images.
 	Label, TagSuffix string
-	// Cordons is set if it cordons a node before it touches it.
-	Cordons bool
-	// DrainsQuickly is set if its nodes have next to nothing to evict.
-	DrainsQuickly bool
-	ServerFlags
+	// SlowestPod is how long the Pods of a node take to end after their eviction, apart from a guard; 0 if there is nothing to evict.
+	SlowestPod time.Duration
+	// SetUp is that of the cluster, and Manual the one that the manual prints for the tool. Either may be zero.
+	SetUp
+	Manual SetUp
+
+	// drain is nil if the tool touches a node without a cordon.
+	drain *drain
 	steps func(*replay)
+}
+
+// SetUp is what an operator adds to a tool's defaults.
+type SetUp struct {
+	ServerFlags
+	// RetryPeriod is the components' --leader-elect-retry-period; 0 for their default.
+	RetryPeriod time.Duration
+	// Guard is set if each node has a guard Pod.
+	Guard bool
 }
 
 // ServerFlags are those of kube-apiserver that decide whether its stop comes with a warning. No tool sets them by default.
@@ -40,21 +53,51 @@ type ServerFlags struct {
 	AllMembers bool
 }
 
-// Drain returns the assumed time from a cordon to the next step.
-func (t Tool) Drain() time.Duration {
-	if t.DrainsQuickly {
-		return shortDrainTime
-	}
-	return drainTime
-}
+// The set-ups of docs/tasks/replace-machines.md and docs/tasks/upgrade-tools.md.
+var (
+	withGuard          = SetUp{Guard: true, RetryPeriod: 500 * time.Millisecond}
+	withAnnouncedStops = SetUp{ServerFlags: ServerFlags{ShutdownDelay: 20 * time.Second}, RetryPeriod: 500 * time.Millisecond}
+)
 
-// All are the tools whose control planes can be adopted.
+// All are the tools whose control planes can be adopted, with their defaults.
 var All = []Tool{
 	{Name: "kubeadm", Label: "component", steps: kubeadm},
-	{Name: "Cluster API", Label: "component", Cordons: true, steps: clusterAPI},
-	{Name: "kOps", Label: "k8s-app", TagSuffix: "@sha256:9a5e1b7c", Cordons: true, steps: kOps},
-	{Name: "Kubespray", Label: "component", Cordons: true, steps: kubespray},
+	clusterAPIWith("nothing to evict", 0),
+	clusterAPIWith("a drain of one round", 5*time.Second),
+	kOpsWith("nothing to evict", kOpsDrain),
+	kOpsWith("on AWS", kOpsDrainOnAWS),
+	{Name: "Kubespray", Label: "component", Manual: withAnnouncedStops, drain: kubesprayDrain, steps: kubespray},
 	{Name: "Talos", Label: "component", steps: talos},
+}
+
+// ClusterAPIWithSlowPod evicts a Pod that outlasts the guard, and uses up its default grace period.
+var ClusterAPIWithSlowPod = clusterAPIWith("a drain of two rounds", 30*time.Second)
+
+func clusterAPIWith(name string, slowestPod time.Duration) Tool {
+	return Tool{Name: "Cluster API", Case: name, Label: "component", SlowestPod: slowestPod, Manual: withGuard, drain: clusterAPIDrain, steps: clusterAPI}
+}
+
+func kOpsWith(name string, d *drain) Tool {
+	return Tool{Name: "kOps", Case: name, Label: "k8s-app", TagSuffix: "@sha256:9a5e1b7c", Manual: withGuard, drain: d, steps: kOps}
+}
+
+func (t Tool) String() string {
+	if t.Case == "" {
+		return t.Name
+	}
+	return t.Name + ", " + t.Case
+}
+
+// AsInManual returns the tool on a cluster that is set up as the manual says.
+func (t Tool) AsInManual() Tool {
+	t.SetUp = t.Manual
+	return t
+}
+
+// WithoutGuard returns the tool on a cluster with the same flags, as plain election would have it.
+func (t Tool) WithoutGuard() Tool {
+	t.Guard = false
+	return t
 }
 
 // ComponentFirst is no tool. It replaces one node's component while its kube-apiserver answers, so that the leader can release the lease.
@@ -105,10 +148,6 @@ const (
 const (
 	// stepTime is the pause after a step, in which a tool waits for it to be healthy.
 	stepTime = 15 * time.Second
-	// drainTime is from a cordon to the next step.
-	drainTime = 25 * time.Second
-	// shortDrainTime is less than the 15 s that a hand-off takes.
-	shortDrainTime = 10 * time.Second
 	// bootTime is how long a new machine takes.
 	bootTime = 30 * time.Second
 )
@@ -133,11 +172,10 @@ func upgradeStaticPods(r *replay, node string) {
 	r.Wait(componentWaitTime)
 }
 
-// kubespray cordons first, and then runs kubeadm. Its etcd is a service of the hosts, which kube-apiserver survives.
+// kubespray drains first, and then runs kubeadm. Its etcd is a service of the hosts, which kube-apiserver survives.
 func kubespray(r *replay) {
 	for _, node := range Nodes {
-		r.Cordon(node, true)
-		r.Wait(r.drainTime)
+		r.drainNode(node)
 		upgradeStaticPods(r, node)
 		r.Cordon(node, false)
 	}
@@ -147,8 +185,7 @@ func kubespray(r *replay) {
 func clusterAPI(r *replay) {
 	for _, node := range Nodes {
 		r.join("new-" + node)
-		r.Cordon(node, true)
-		r.Wait(r.drainTime)
+		r.drainNode(node)
 		r.stopAPIServer(node)
 		r.Wait(stepTime)
 		r.Remove(node)
@@ -158,8 +195,7 @@ func clusterAPI(r *replay) {
 // kOps drains a machine and terminates it, and only then starts the next.
 func kOps(r *replay) {
 	for _, node := range Nodes {
-		r.Cordon(node, true)
-		r.Wait(r.drainTime)
+		r.drainNode(node)
 		r.stopAPIServer(node)
 		r.Remove(node)
 		r.Wait(bootTime)

@@ -37,6 +37,7 @@ jobs:
         - test-upgrade
         - test-upgrade INSTALLATION=adopted
         - test-upgrade INSTALLATION=plain TRIALS=1
+        - test-kind RUN=TestMachineRemoval
         - test-kind RUN='TestInstalling|TestPublished'
         - test-releases RELEASES='1.35 1.36 1.37' UPGRADE_TO=1.37
         - test-releases RELEASES=1.38 UPGRADE_TO=1.38

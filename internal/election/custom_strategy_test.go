@@ -142,7 +142,7 @@ func TestCordonUnderACustomStrategy(t *testing.T) {
 		{"does not move to a worse version", nearThenNewest, []string{"n1 1.4.0 near cordoned", "n2 1.3.0 near", "n3 1.3.0"}, "n1"},
 		{"not even beside a dead equal", nearThenNewest, []string{"n1 1.4.0 near cordoned", "n2 1.3.0 near", "n3 1.4.0 dead"}, "n1"},
 		{"passes over a worse version", nearThenNewest, []string{"n1 1.4.0 near cordoned", "n2 1.3.0", "n3 1.4.0"}, "n3"},
-		{"leaves the choice of successor to the strategy", nearThenNewest, []string{"n1 1.4.0 near cordoned", "n2 1.3.0 near", "n3 1.4.0"}, "n2"},
+		{"stays if the strategy would choose a worse version", nearThenNewest, []string{"n1 1.4.0 near cordoned", "n2 1.3.0 near", "n3 1.4.0"}, "n1"},
 		{"does not move back", nearThenNewest, []string{"n1 1.4.0", "n2 1.4.0 near cordoned"}, "n1"},
 		{"does not move to another cordoned node", nearThenNewest, []string{"n1 1.4.0 near cordoned", "n2 1.4.0 cordoned"}, "n1"},
 		{"keeps the version rule", []string{byOldest, byNear}, []string{"n1 1.4.0 cordoned", "n2 1.5.0 near"}, "n1"},
@@ -174,9 +174,11 @@ func TestCordonsLeaveTheOrderTotal(t *testing.T) {
 		s := replicas(t, descriptions...)
 		useStrategy(t, s, rapid.SampledFrom(strategies).Draw(r, "strategy"))
 		verdicts, _, _ := Rank(s)
+		firstChoice := slices.IndexFunc(verdicts, func(v Verdict) bool { return !v.Drained() })
 		for i, a := range verdicts {
 			for _, b := range verdicts[i+1:] {
-				passesAnEqual := a.Drain == strategy.Cordoned && !b.Drained() && a.Binary.Text == b.Binary.Text
+				isEqual := func(v Verdict) bool { return !v.Drained() && v.Binary.Text == a.Binary.Text }
+				passesAnEqual := a.Drain == strategy.Cordoned && isEqual(b) && isEqual(verdicts[firstChoice])
 				if merit(&a, &b) > 0 || passesAnEqual {
 					r.Fatalf("%s ranks above %s among %q", a.Name, b.Name, descriptions)
 				}
@@ -223,13 +225,16 @@ func TestFailingStrategy(t *testing.T) {
 			held: "n2", fallback: oldest},
 
 		{name: "a failure for some excludes them", prefer: []string{byRack}, replicas: []string{"n1 1.3.0", "n2 1.4.0 rack"}, held: "n2", vacant: "n2"},
-		{name: "also if another is as old", prefer: []string{byOldest, byRack}, replicas: []string{"n1 1.3.0", "n2 1.3.1 rack"}, held: "n2", vacant: "n2"},
+		{name: "also if another is as old", prefer: []string{byOldest, byRack}, replicas: []string{"n1 1.3.0", "n2 1.3.0 rack"}, held: "n2", vacant: "n2"},
+		{name: "a patch release is not as old", prefer: []string{byOldest, byRack}, replicas: []string{"n1 1.3.0", "n2 1.3.1 rack"}, held: "n1", fallback: oldest},
 		{name: "but not if that breaks the version rule", prefer: []string{byOldest, byRack}, replicas: []string{"n1 1.3.0", "n2 1.3.0", "n3 1.4.0 rack"},
 			held: "n1", vacant: "n2", fallback: oldest},
 		{name: "a leader that is too new already is reported", prefer: []string{byOldest, byRack}, replicas: []string{"n1 1.4.0 rack", "n2 1.3.0"},
 			held: "n1", vacant: "n2", fallback: oldest, skew: true},
-		{name: "also under a fallback without the rule", prefer: []string{byOldest, byRack}, replicas: []string{"n1 1.4.0 rack", "n2 1.3.0"}, change: withPolicy(newest),
-			held: "n1", fallback: newest, skew: true},
+		{name: "a setting without the rule does not stand in for one with it", prefer: []string{byOldest, byRack}, replicas: []string{"n1 1.3.0", "n2 1.3.0", "n3 1.4.0 rack"},
+			change: withPolicy(newest), held: "n1", vacant: "n2", fallback: oldest},
+		{name: "one with the rule does", prefer: []string{byOldest, byRack}, replicas: []string{"n1 1.3.0", "n2 1.3.0", "n3 1.4.0 rack"},
+			change: withPolicy(v1alpha1.OldestMinorVersion), held: "n1", vacant: "n2", fallback: v1alpha1.OldestMinorVersion},
 		{name: "the dead need no fallback", prefer: []string{byOldest, byRack}, replicas: []string{"n1 1.4.0 rack", "n2 1.3.0 dead"}, held: "n1"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -97,9 +97,11 @@ func (e *evaluation) defaultStrategy() coordinationv1.CoordinatedLeaseStrategy {
 	return name
 }
 
-// canStandIn reports whether s, which may be nil, is another strategy than the failed one, and can rank both v and the holder.
+// canStandIn reports whether s, which may be nil, is another strategy than the failed one, keeps the version rule if that does, and can rank
+// both v and the holder.
 func (e *evaluation) canStandIn(s strategy.Strategy, v *Verdict) bool {
-	if s == nil || s.Name() == e.ranking.name {
+	dropsVersionRule := e.ranking.strategy.Traits().KeepsVersionRule && !strategy.TraitsOf(s).KeepsVersionRule
+	if s == nil || s.Name() == e.ranking.name || dropsVersionRule {
 		return false
 	}
 	canRank := func(c *Verdict) bool {

@@ -16,6 +16,7 @@ package election
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -59,17 +60,27 @@ func (r *ranking) assignKeys() (failed []*Verdict) {
 	return failed
 }
 
-// applyCordons makes each cordoned candidate yield to those that could relieve it without a worse version (rule 27).
+// applyCordons makes each cordoned candidate yield to those that could relieve it without a worse version (rule 27). The strategy's first
+// choice must be among them, since that is who would lead in the end.
 func (e *evaluation) applyCordons() {
 	verdicts := e.ranking.verdicts
+	if !slices.ContainsFunc(verdicts, func(v Verdict) bool { return v.Drain == strategy.Cordoned }) {
+		return
+	}
+	var standbys []*Verdict
 	for i := range verdicts {
-		cordoned := &verdicts[i]
-		if cordoned.Drain != strategy.Cordoned || cordoned.Inadmissible != "" {
-			continue
+		if v := &verdicts[i]; e.present(v) && !v.Drained() {
+			standbys = append(standbys, v)
 		}
-		for j := range verdicts {
-			if other := &verdicts[j]; e.present(other) {
-				cordoned.YieldTo(&other.Merit)
+	}
+	if len(standbys) == 0 {
+		return
+	}
+	firstChoice := slices.MinFunc(standbys, order)
+	for i := range verdicts {
+		if v := &verdicts[i]; v.Inadmissible == "" && firstChoice.CanRelieve(&v.Merit) {
+			for _, standby := range standbys {
+				v.YieldTo(&standby.Merit)
 			}
 		}
 	}

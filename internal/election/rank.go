@@ -180,7 +180,7 @@ func merit(a, b *Verdict) int { return a.Compare(&b.Merit) }
 
 // emulatesOlder reports whether the version rule puts a before b.
 func emulatesOlder(a, b *Verdict) bool {
-	return a.EmulatesOlder(&b.Merit) || a.failedUnderVersionRule && a.EmulatesOlderMinorThan(b.Candidate.Candidate)
+	return a.EmulatesOlder(&b.Merit) || a.failedUnderVersionRule && a.EmulatesOlderReleaseThan(b.Candidate.Candidate)
 }
 
 func trueFirst(a, b bool) int {

@@ -280,10 +280,8 @@ func (c *Candidate) Emulated() *Version {
 	return c.Emulation
 }
 
-// EmulatesOlderMinorThan reports whether both candidates emulate a release, and this one's minor release is the older. That is the
-// difference which the version skew policy concerns.
-func (c *Candidate) EmulatesOlderMinorThan(other *Candidate) bool {
+// EmulatesOlderReleaseThan is like EmulatesOlderThan, but goes by Emulated, and is false for a build that is no release.
+func (c *Candidate) EmulatesOlderReleaseThan(other *Candidate) bool {
 	a, b := c.Emulated(), other.Emulated()
-	areReleases := a.Err == nil && b.Err == nil && !a.Unreleased() && !b.Unreleased()
-	return areReleases && cmp.Or(cmp.Compare(a.Semver.Major, b.Semver.Major), cmp.Compare(a.Semver.Minor, b.Semver.Minor)) < 0
+	return a.Err == nil && b.Err == nil && !a.Unreleased() && !b.Unreleased() && a.Semver.LT(b.Semver)
 }

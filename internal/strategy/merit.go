@@ -110,10 +110,14 @@ func (m *Merit) Compare(other *Merit) int {
 //
 // Compare cannot do this for each pair by itself, because that order would have cycles where a preference comes before the version.
 func (m *Merit) YieldTo(other *Merit) {
-	relieves := m.Drain == Cordoned && !other.Drained() && other.hasVersionAsGoodAs(m)
-	if relieves && Compare(m.keysToRankAt(), other.Keys) < 0 {
+	if other.CanRelieve(m) && Compare(m.keysToRankAt(), other.Keys) < 0 {
 		m.yieldsTo = other.Keys
 	}
+}
+
+// CanRelieve reports whether other is cordoned, and m is not drained and has a version that is at least as good.
+func (m *Merit) CanRelieve(other *Merit) bool {
+	return other.Drain == Cordoned && !m.Drained() && m.hasVersionAsGoodAs(other)
 }
 
 func (m *Merit) hasVersionAsGoodAs(other *Merit) bool {

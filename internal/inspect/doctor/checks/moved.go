@@ -36,7 +36,7 @@ func (x *examination) movedTo(c *contest) (pod, lease string) {
 		if !nearby || lease != "" && key > lease || !x.renews(other) {
 			continue
 		}
-		if holder := c.podNamedBy(protocol.HolderOf(other)); holder != nil && !hasFailingContainer(holder) && replaces(other, c.lease, holder) {
+		if holder := c.podNamedBy(protocol.HolderOf(other)); holder != nil && !hasFailed(holder) && replaces(other, c.lease, holder) {
 			pod = holder.Name
 			lease = key
 		}

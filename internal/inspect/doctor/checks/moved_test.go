@@ -49,6 +49,11 @@ func TestMovedOnlyToALeaseOfALaterRelease(t *testing.T) {
 				corev1.ContainerStatus{Name: "attacher", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}})
 		}
 	}
+	restartedSidecar := func(pods map[string]*corev1.Pod) {
+		status := &pods["web-1"].Status
+		status.ContainerStatuses = append(status.ContainerStatuses,
+			corev1.ContainerStatus{Name: "attacher", RestartCount: 3, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}})
+	}
 	for _, test := range []struct {
 		name                string
 		vacantAge, otherAge time.Duration
@@ -64,6 +69,7 @@ func TestMovedOnlyToALeaseOfALaterRelease(t *testing.T) {
 		{"two elections began just before a rollout", lastRenewal + time.Minute, lastRenewal + 50*time.Second, []podChange{podCreated(lastRenewal)}, leaseVacant},
 		{"two elections began in this Pod", lastRenewal + time.Minute, lastRenewal + 50*time.Second, nil, leaseVacant},
 		{"a release adds an election, and crashes in the first", day, lastRenewal, []podChange{brokenSidecar("CrashLoopBackOff")}, leaseVacant},
+		{"a release adds an election, and the first runs between crashes", day, lastRenewal, []podChange{restartedSidecar}, leaseVacant},
 		{"a release adds an election, and lacks an image", day, lastRenewal, []podChange{brokenSidecar("ImagePullBackOff")}, leaseVacant},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -39,7 +39,7 @@ const (
 	failsForB     = "example.com/OldestThenRow"
 )
 
-// Configuration returns the configuration file of a coordinator for these clusters. It watches Pods.
+// Configuration returns the configuration file of a coordinator for these clusters.
 func Configuration(clusters ...Cluster) ([]byte, error) {
 	root, err := framework.RepositoryRoot()
 	if err != nil {
@@ -61,7 +61,12 @@ func Configuration(clusters ...Cluster) ([]byte, error) {
 		configv1alpha1.CustomStrategy{Name: failsForB, Prefer: []string{"semver(candidate.emulationVersion)", "candidate.labels['example.com/row']"}},
 	)
 	for _, c := range clusters {
-		if c.Situation == UnusedPattern {
+		switch c.Situation {
+		case CordonsIgnored:
+			file.IgnoreCordons = true
+		case PodsNotWatched:
+			file.WatchPods = false
+		case UnusedPattern:
 			file.LeaseStrategies = append(file.LeaseStrategies, configv1alpha1.LeaseStrategy{Lease: "team-*/*", Strategy: string(v1alpha1.Sticky)})
 		}
 		for _, w := range slices.DeleteFunc(c.workloads(), func(w workload) bool { return w.override == "" }) {

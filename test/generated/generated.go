@@ -55,11 +55,16 @@ const (
 	// LastOldCordoned: a's node is cordoned, and the others run a newer minor release.
 	LastOldCordoned Situation = "last-old-cordoned"
 	// Crashed: a's container has just exited, and its claim has not expired.
-	Crashed       Situation = "crashed"
-	NoCoordinator Situation = "no-coordinator"
+	Crashed Situation = "crashed"
+	// ReleasedInUpgrade: as MixedVersions, and a has just released the lease.
+	ReleasedInUpgrade Situation = "released-in-upgrade"
+	NoCoordinator     Situation = "no-coordinator"
 	// TwoLeases: each Pod has a second container with a Lease of its own, which b holds. The first container has long failed to start in
 	// every Pod, and the Pod that last led with it is gone.
 	TwoLeases Situation = "two-leases"
+	// CordonsIgnored and PodsNotWatched are Misplaced under a coordinator with --ignore-cordons, or without --watch-pods.
+	CordonsIgnored Situation = "cordons-ignored"
+	PodsNotWatched Situation = "pods-not-watched"
 	// UnusedPattern: the coordinator's configuration names the leases of teams that the cluster does not have yet.
 	UnusedPattern Situation = "unused-pattern"
 )
@@ -83,12 +88,17 @@ type Cluster struct {
 	Strategies Strategies
 }
 
-// All returns every combination, but only one cluster with an UnusedPattern, which concerns no lease.
+// All returns every kind of replica under every strategy in the main situations, and in the others as far as they differ.
 func All() []Cluster {
-	clusters := []Cluster{{Adopted, UnusedPattern, Working}}
+	clusters := []Cluster{{Adopted, UnusedPattern, Working}, {Adopted, CordonsIgnored, Working}, {Wrapped, CordonsIgnored, Working}, {ClientGo, PodsNotWatched, Working}}
 	for _, kind := range []Kind{ClientGo, Wrapped, Adopted} {
-		for _, situation := range []Situation{Healthy, MixedVersions, PatchRelease, Misplaced, Cordon, Drain, LastOldCordoned, Crashed, NoCoordinator, TwoLeases} {
+		for _, situation := range []Situation{Healthy, MixedVersions, Cordon, Drain, Crashed, ReleasedInUpgrade, NoCoordinator, TwoLeases} {
 			clusters = append(clusters, Cluster{kind, situation, Working}, Cluster{kind, situation, Failing})
+		}
+	}
+	for _, kind := range []Kind{Wrapped, Adopted} {
+		for _, situation := range []Situation{PatchRelease, Misplaced, LastOldCordoned} {
+			clusters = append(clusters, Cluster{kind, situation, Working})
 		}
 	}
 	return clusters
@@ -142,7 +152,7 @@ type replica struct {
 func (c Cluster) replicas() []replica {
 	versions := []string{"1.4.0", "1.4.0", "1.4.0"}
 	switch c.Situation {
-	case MixedVersions:
+	case MixedVersions, ReleasedInUpgrade:
 		versions = []string{"2.0.0", "1.9.0", "2.0.0"}
 	case PatchRelease:
 		versions = []string{"1.4.1", "1.4.0", "1.4.2"}
@@ -160,7 +170,7 @@ func (c Cluster) replicas() []replica {
 
 // leader returns the replica that holds each workload's lease.
 func (c Cluster) leader() replica {
-	if c.Situation == Misplaced {
+	if slices.Contains([]Situation{Misplaced, CordonsIgnored, PodsNotWatched}, c.Situation) {
 		return c.replicas()[1]
 	}
 	return c.replicas()[0]

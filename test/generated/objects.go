@@ -174,6 +174,9 @@ func (c Cluster) leaseOf(e election, holderPod types.UID, acquired, now time.Tim
 		lease.Annotations[v1alpha1.FencingTokenAnnotation] = "2"
 	}
 	change.Notes(e.pod(e.leader), protocol.Request{}).Annotate(lease)
+	if c.Situation == ReleasedInUpgrade {
+		lease.Spec = heldBy("", now, now, time.Second)
+	}
 	if c.Situation != Drain {
 		return lease, nil
 	}

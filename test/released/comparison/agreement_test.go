@@ -21,6 +21,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -50,30 +51,27 @@ func TestPluginAgreesWithTheCoordinator(t *testing.T) {
 		return clusters
 	}
 	const clientGo, wrapped, adopted = generated.ClientGo, generated.Wrapped, generated.Adopted
-	for name, test := range map[string]struct {
-		flags    []string
-		clusters []generated.Cluster
-	}{
-		"versions": {clusters: slices.Concat(
+	for name, clusters := range map[string][]generated.Cluster{
+		"versions": slices.Concat(
 			sample(generated.Working, generated.PatchRelease, wrapped, adopted),
 			sample(generated.Working, generated.MixedVersions, clientGo),
 			sample(generated.Failing, generated.MixedVersions, clientGo, wrapped, adopted),
-		)},
-		"nodes": {clusters: slices.Concat(
+		),
+		"nodes": slices.Concat(
 			sample(generated.Working, generated.Misplaced, wrapped, clientGo),
 			sample(generated.Working, generated.Cordon, wrapped, adopted),
 			sample(generated.Working, generated.Drain, wrapped),
-		)},
-		"cordons ignored": {flags: []string{"--ignore-cordons"}, clusters: slices.Concat(
-			sample(generated.Working, generated.Misplaced, wrapped, adopted),
+		),
+		"cordons ignored": slices.Concat(
+			sample(generated.Working, generated.CordonsIgnored, wrapped, adopted),
 			sample(generated.Working, generated.Cordon, wrapped),
-		)},
+		),
 	} {
-		t.Run(name, func(t *testing.T) { checkAgreement(t, test.flags, test.clusters) })
+		t.Run(name, func(t *testing.T) { checkAgreement(t, clusters) })
 	}
 }
 
-func checkAgreement(t *testing.T, flags []string, clusters []generated.Cluster) {
+func checkAgreement(t *testing.T, clusters []generated.Cluster) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	cluster := framework.New(t, framework.Options{NoAudit: true})
@@ -84,7 +82,7 @@ func checkAgreement(t *testing.T, flags []string, clusters []generated.Cluster) 
 	file := filepath.Join(t.TempDir(), "config.json")
 	must(t, os.WriteFile(file, configuration, 0o600))
 	coordinator, err := cluster.Nodes[0].StartCoordinator(ctx, framework.CoordinatorOptions{
-		Args: append(flags, "--config="+file, "--leader-elect-lease-duration="+leaseDuration.String()),
+		Args: []string{"--config=" + file, "--leader-elect-lease-duration=" + leaseDuration.String()},
 	})
 	must(t, err)
 	_, err = framework.WaitActive(ctx, coordinator)
@@ -234,4 +232,29 @@ func order(x *explain.Explanation) (names []string) {
 		names = append(names, c.Name)
 	}
 	return names
+}
+
+func TestDoctorSaysWhyAZoneHasNoEffect(t *testing.T) {
+	clusters := slices.DeleteFunc(generated.All(), func(c generated.Cluster) bool {
+		return c.Situation != generated.CordonsIgnored && c.Situation != generated.PodsNotWatched
+	})
+	cluster := framework.New(t, framework.Options{NoAudit: true})
+	server, err := generated.Install(t.Context(), cluster, clusters...)
+	must(t, err)
+	kubeconfig, err := cluster.Nodes[0].Kubeconfig(framework.AdminUser)
+	must(t, err)
+	for _, c := range clusters {
+		t.Run(c.String(), func(t *testing.T) {
+			store(t, server, c)
+			var warned []string
+			for _, f := range ask[doctor.Report](t, "doctor", "--kubeconfig="+kubeconfig, "--watch=0")[0].Findings {
+				if f.Outcome == "strategy-without-placement" {
+					warned = append(warned, path.Base(f.Object))
+				}
+			}
+			if want := []string{"near", "near-newest"}; !slices.Equal(warned, want) {
+				t.Errorf("doctor warns about %q, want %q", warned, want)
+			}
+		})
+	}
 }

@@ -38,7 +38,7 @@ func TestAsGoodButForGuesses(t *testing.T) {
 	}{
 		"the other is only older":       {version: "1.36.2", want: true},
 		"it has a newer minor release":  {version: "1.37.0"},
-		"it has an older patch release": {version: "1.36.1"},
+		"it has an older patch release": {version: "1.36.1", want: true},
 		"it is cordoned":                {version: "1.36.2", change: func(other, _ *Merit) { other.Drain = Cordoned }},
 		"the youngest is requested":     {version: "1.36.2", change: func(_, youngest *Merit) { youngest.Requested = true }},
 		"the youngest has a priority":   {version: "1.36.2", change: func(_, youngest *Merit) { youngest.Priority = 1 }},

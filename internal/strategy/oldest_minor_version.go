@@ -57,7 +57,7 @@ func (OldestMinorVersion) Keys(keys []Key, c *Candidate, e *Election) ([]Key, er
 	return append(keys,
 		Key{Name: EmulationVersion, Value: minor},
 		Key{Name: IsHolder, Value: c.Name == e.Holder, Descending: true},
-		Key{Name: "binaryVersion", Value: &c.Binary.Semver, Descending: true},
+		Key{Name: "binaryVersion", Value: &c.Binary.Semver, Descending: true, Guess: true},
 		Key{Name: "onHoldersNode", Value: c.IsOn(e.HolderNode)},
 		Key{Name: "created", Value: c.Created, Descending: true, Guess: true}), nil
 }

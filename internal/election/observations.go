@@ -72,7 +72,9 @@ type Observations struct {
 func (o *Observations) SeeLease(lease *coordinationv1.Lease, now time.Time) {
 	o.seeElectors(lease, now)
 	before := o.Tracker
-	event := o.See(protocol.Read(lease), o.Listing || now.Before(o.Since.Add(usualWatchLag)), now)
+	read := protocol.Read(lease)
+	o.origins.seeLease(read)
+	event := o.See(read, o.Listing || now.Before(o.Since.Add(usualWatchLag)), now)
 	if event == protocol.Renewed && before.Claim.Seen.Before(o.Interrupted) {
 		// However late it is seen, the first renewal after an outage may have been written before the outage ended.
 		o.Interrupted = now

@@ -47,7 +47,7 @@ func startDelayRelay(n *Node, client string) (*delayRelay, error) {
 	if r.certificate, err = tls.LoadX509KeyPair(pki.certFile, pki.keyFile); err != nil {
 		return nil, err
 	}
-	if r.listener, err = net.Listen("tcp", net.JoinHostPort(n.APIServer.Host(), "0")); err != nil {
+	if r.listener, err = new(net.ListenConfig).Listen(context.Background(), "tcp", net.JoinHostPort(n.APIServer.Host(), "0")); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(context.Background())

@@ -83,7 +83,7 @@ func (s *Server) Create(ctx context.Context, objects ...client.Object) error {
 			errs[i] = fmt.Errorf("storing %T %s: %w", objects[i], client.ObjectKeyFromObject(objects[i]), err)
 		}
 	})
-	return errors.Join(append(errs, ctx.Err())...)
+	return errors.Join(errors.Join(errs...), ctx.Err())
 }
 
 func (s *Server) create(ctx context.Context, object client.Object) error {

@@ -136,7 +136,8 @@ func (x *examination) holderHasLeft(c *contest) bool {
 func checkAdoptionEvidence(c *contest, f *findings) {
 	pod := c.holderPod
 	explanation := c.explanation
-	if pod == nil || explanation.Adoption.Container != "" {
+	// During a hand-off, the Lease names no Pod.
+	if pod == nil || explanation.Adoption.Container != "" || explanation.Identity == v1alpha1.RevokedHolder {
 		return
 	}
 	if holderPods, _ := podinfo.EvidentHolders(c.lease, explanation.Identity, []*corev1.Pod{pod}); len(holderPods) == 0 {

@@ -585,7 +585,7 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted, and no coordinator watches Pods", change: adoptedBy("web-1_x", time.Second, false, "web-1"), want: []string{"adopted-not-steered"}, says: "pods.enabled=true"},
 		{name: "adopted by a similar name", change: adoptedBy("web-1-b_x", time.Second, true, "web-1"), want: []string{"adopted-doubtful", "adopted-no-fast-failover"}, says: "does not name that Pod itself"},
 		{name: "adopted, during a hand-off", change: all(adoptedBy(v1alpha1.RevokedHolder, time.Second, true, "web-1"), func(f *Facts) {
-			f.Leases.List[0].Annotations[v1alpha1.RevokedHolderAnnotation] = "web-1_x"
+			f.Leases.List[0].Annotations[v1alpha1.RevokedHolderAnnotation] = "web-1"
 		})},
 		{name: "adopted, and named after its holder", change: adoptedBy("web-job_x", time.Second, true, "web-job"), want: []string{"adopted-doubtful"}, says: "each Pod probably has a Lease of its own"},
 		{name: "adopted, with a sidecar", change: adoptedBy("web-1_x", time.Second, true, "web-1:2"), want: []string{"adopted-no-fast-failover"}, says: "spec.pods.container"},

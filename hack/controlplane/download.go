@@ -17,9 +17,11 @@ package main
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -34,10 +36,13 @@ const (
 	kubernetesReleases = "https://dl.k8s.io/release"
 	etcdReleases       = "https://github.com/etcd-io/etcd/releases/download"
 
-	// Limits for one file. The largest has about 120 MiB.
+	// maxDownloadBytes limits one file. The largest has about 120 MiB.
 	maxDownloadBytes = 512 << 20
-	downloadTimeout  = 5 * time.Minute
+	// stallLimit is how long a download may go without receiving anything.
+	stallLimit = time.Minute
 )
+
+var errStalled = fmt.Errorf("nothing arrived for %s", stallLimit)
 
 // downloader installs the official releases of Kubernetes and etcd.
 type downloader struct {
@@ -98,11 +103,11 @@ func (d downloader) downloadEtcd(ctx context.Context) ([]byte, error) {
 
 // downloadVerified returns a file whose SHA-256 is at sumsURL, either alone or in the format of sha256sum.
 func downloadVerified(ctx context.Context, url, sumsURL string) ([]byte, error) {
-	sums, err := download(ctx, sumsURL)
+	sums, err := download(ctx, http.DefaultClient, sumsURL)
 	if err != nil {
 		return nil, err
 	}
-	data, err := download(ctx, url)
+	data, err := download(ctx, http.DefaultClient, url)
 	if err != nil {
 		return nil, err
 	}
@@ -115,24 +120,43 @@ func downloadVerified(ctx context.Context, url, sumsURL string) ([]byte, error) 
 	return nil, fmt.Errorf("checksum mismatch: %s has SHA-256 %s, which %s does not list for it", url, sum, sumsURL)
 }
 
-func download(ctx context.Context, url string) ([]byte, error) {
+// download returns a file, however long that takes. It fails with errStalled once nothing has arrived for stallLimit.
+func download(ctx context.Context, client *http.Client, url string) ([]byte, error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	stall := time.AfterFunc(stallLimit, func() { cancel(errStalled) })
+	defer stall.Stop()
+	data, err := fetchFile(ctx, client, url, func() { stall.Reset(stallLimit) })
+	if err != nil {
+		return nil, fmt.Errorf("downloading %s: %w", url, cmp.Or(context.Cause(ctx), err))
+	}
+	return data, nil
+}
+
+// fetchFile calls progressed whenever a part of the response has arrived.
+func fetchFile(ctx context.Context, client *http.Client, url string, progressed func()) ([]byte, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return nil, err
 	}
-	response, err := (&http.Client{Timeout: downloadTimeout}).Do(request)
+	response, err := client.Do(request)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("downloading %s: %s", url, response.Status)
+		return nil, errors.New(response.Status)
 	}
-	data, err := readLimited(response.Body)
-	if err != nil {
-		return nil, fmt.Errorf("downloading %s: %w", url, err)
-	}
-	return data, nil
+	progressed()
+	return readLimited(io.TeeReader(response.Body, onWrite(progressed)))
+}
+
+// onWrite discards what is written to it, and is called each time.
+type onWrite func()
+
+func (f onWrite) Write(p []byte) (int, error) {
+	f()
+	return len(p), nil
 }
 
 func readLimited(r io.Reader) ([]byte, error) {

@@ -222,6 +222,8 @@ type summary struct {
 	handOffs int
 	skewed   time.Duration
 	faults   int
+	// undrained is set if the upgrade could not drain its nodes.
+	undrained bool
 }
 
 // figure is a row of the summary. One without values is a heading.
@@ -234,6 +236,11 @@ func (r *summary) report(earlier []figure) []string {
 	lines := []string{""}
 	for _, f := range slices.Concat([]figure{{"", "plain election", "lease-coordinator"}}, earlier, r.figures) {
 		lines = append(lines, strings.TrimRight(fmt.Sprintf("%-42s %15s %19s", f.what, f.plain, f.coordinated), " "))
+	}
+	if r.undrained {
+		lines = append(lines, "",
+			"The upgrade drained no node, because this system does not let the demo set host",
+			"names, as in a container or on macOS. So its figures are not the runbook's.")
 	}
 	return append(lines, "", fmt.Sprintf("demo: %d steps, %d hand-offs, version skew: %s", upgrade.Steps, r.handOffs, seconds(r.skewed)))
 }

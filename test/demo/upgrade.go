@@ -69,6 +69,7 @@ func (s *stage) upgrade(ctx context.Context, pictureFile string) error {
 			"Plain election has no command for that.", "")
 		around = s.byRunbook(script)
 	} else {
+		s.undrained = true
 		s.lines("This system does not let the demo give each node a host name. So in this act,",
 			"no node can be drained, and the coordinator cannot see a leader's exit.", "")
 	}

@@ -16,6 +16,7 @@ package e2e
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -56,9 +57,11 @@ func TestStrategyPage(t *testing.T) {
 	user.env = append(user.env, "POD_NAME=near", "ZONE=eu-central-1a")
 	user.starts("near.log", "put the zone on")
 
-	policy, err := user.page.Block("## By policy", "yaml")
+	policy, err := user.page.Block("add the field there", "yaml")
 	a.must(err)
-	user.runs("kubectl apply -f " + user.has("policy.yaml", policy))
+	t.Run("an adoption stays", func(t *testing.T) { strategyKeepsAdoption(user.with(t), policy) })
+	unadopted := regexp.MustCompile(`.*# only for an adopted lease\n`).ReplaceAllString(policy, "")
+	user.runs("kubectl apply -f " + user.has("policy.yaml", unadopted))
 	inEffect("Sticky")
 	user.types("## By Helm values", "helm ", h.program+" ", "charts/lease-coordinator", chart)
 	deliver()
@@ -80,6 +83,22 @@ func TestStrategyPage(t *testing.T) {
 			t.Errorf("the variable says %q", zone)
 		}
 	})
+}
+
+// strategyKeepsAdoption takes each way of "By policy" on a policy that adopts, and was applied from a file.
+func strategyKeepsAdoption(user *reader, printed string) {
+	user.Helper()
+	const (
+		adopting = `{apiVersion: lease-coordinator.dev/v1alpha1, kind: LeasePolicy, metadata: {name: billing},
+  spec: {leases: [billing], pods: {selector: {matchLabels: {app: billing}}}}}`
+		want = "Sticky for billing"
+	)
+	for _, way := range []string{user.copies("## By policy"), "kubectl apply -f " + user.has("printed.yaml", printed)} {
+		user.runs("kubectl apply -f " + user.has("adopting.yaml", adopting))
+		user.runs(way)
+		user.sees(want, user.runs("kubectl get leasepolicy billing -o jsonpath='{.spec.strategy} for {.spec.pods.selector.matchLabels.app}'"))
+		user.runs("kubectl delete leasepolicy billing")
+	}
 }
 
 // zoneOfPod returns what the variable on the page says in a Pod of a node in that zone.

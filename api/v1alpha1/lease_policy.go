@@ -92,6 +92,19 @@ type LeasePolicySpec struct {
 	// ignoreCordons keeps leadership on a node that is cordoned. Default false.
 	// +optional
 	IgnoreCordons *bool `json:"ignoreCordons,omitempty"`
+
+	// followAnnouncedStops moves leadership off a node whose kube-apiserver announces its stop, or whose guard Pod is evicted. That ends the
+	// leader's term regardless of minTerm, preemption and ignoreCordons, and its successor may have a newer version. It needs a coordinator
+	// with --drain-on-apiserver-shutdown, or the guard. The leases of kube-controller-manager and kube-scheduler follow regardless of this
+	// field. Default false.
+	// +optional
+	FollowAnnouncedStops *bool `json:"followAnnouncedStops,omitempty"`
+
+	// fastFailover replaces a leader as soon as the kubelet reports that its container has exited. Set it to false if the leader's work can
+	// outlive its process, or if you do not trust those reports. A leader that does not release the Lease is then replaced only when its
+	// claim has expired, also in a hand-off. Default true.
+	// +optional
+	FastFailover *bool `json:"fastFailover,omitempty"`
 }
 
 // LeasePreemption says whether a healthy leader is replaced by a candidate that ranks above it.
@@ -227,7 +240,25 @@ type LeaseStatus struct {
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	FastFailoverMessage string `json:"fastFailoverMessage,omitempty"`
+
+	// announcedStops says what moves the leader off a node that is about to stop: APIServerShutdown, GuardEviction, or both with a comma
+	// between them. It is set only for a coordinated Lease, and only if spec.followAnnouncedStops is true.
+	// +optional
+	// +kubebuilder:validation:MaxLength=1024
+	AnnouncedStops string `json:"announcedStops,omitempty"`
+	// announcedStopsMessage is a human-readable explanation of why announcedStops is empty although spec.followAnnouncedStops is true.
+	// +optional
+	// +kubebuilder:validation:MaxLength=1024
+	AnnouncedStopsMessage string `json:"announcedStopsMessage,omitempty"`
 }
+
+// Values in LeaseStatus.AnnouncedStops.
+const (
+	// StopByAPIServerShutdown is the stop that a kube-apiserver announces during its shutdown delay.
+	StopByAPIServerShutdown = "APIServerShutdown"
+	// StopByGuardEviction is the stop that the eviction of a guard Pod announces.
+	StopByGuardEviction = "GuardEviction"
+)
 
 // Types of the conditions of a LeasePolicy.
 const (

@@ -133,6 +133,10 @@ const (
 	PodNotConfirmed protocol.NoProof = "PodNotConfirmed"
 	// ObservedOnly: the coordinator does not write to the lease.
 	ObservedOnly protocol.NoProof = "ObservedOnly"
+	// DisabledByPolicy: the LeasePolicy sets spec.fastFailover to false.
+	DisabledByPolicy protocol.NoProof = "DisabledByPolicy"
+	// PoliciesNotListed: the coordinator has just started, and does not know yet whether a LeasePolicy turns fast failover off.
+	PoliciesNotListed protocol.NoProof = "PoliciesNotListed"
 )
 
 // HolderContainer returns the status of the container whose exit ends all of the holder's work, or the reason why no such container is

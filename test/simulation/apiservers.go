@@ -80,6 +80,8 @@ func (s *nodeServer) befall(event string) error {
 		s.leave(announced.Stopping)
 	case "stops":
 		s.leave(announced.Unknown)
+	case "starts":
+		s.serve("1.37.0")
 	case "serves":
 		s.serve(s.version.String())
 	default:
@@ -103,9 +105,12 @@ func (w *World) nodes() (nodes []podcandidate.Node) {
 
 // watchAPIServers is internal/controller/shutdowns. missed are the states of the EndpointSlice that the watch has yet to deliver.
 func (c *Coordinator) watchAPIServers(missed [][]string) {
-	var listed []string
 	for _, candidate := range c.w.candidates {
-		if s := c.w.serverOn(candidate.host()); s.listed && !slices.Contains(listed, s.address()) {
+		c.w.serverOn(candidate.host())
+	}
+	var listed []string
+	for _, s := range c.w.nodeServers {
+		if s.listed {
 			listed = append(listed, s.address())
 		}
 	}

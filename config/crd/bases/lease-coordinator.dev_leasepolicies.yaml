@@ -108,6 +108,19 @@ spec:
           spec:
             description: spec selects the Leases, and says how they are coordinated.
             properties:
+              fastFailover:
+                description: |-
+                  fastFailover replaces a leader as soon as the kubelet reports that its container has exited. Set it to false if the leader's work can
+                  outlive its process, or if you do not trust those reports. A leader that does not release the Lease is then replaced only when its
+                  claim has expired, also in a hand-off. Default true.
+                type: boolean
+              followAnnouncedStops:
+                description: |-
+                  followAnnouncedStops moves leadership off a node whose kube-apiserver announces its stop, or whose guard Pod is evicted. That ends the
+                  leader's term regardless of minTerm, preemption and ignoreCordons, and its successor may have a newer version. It needs a coordinator
+                  with --drain-on-apiserver-shutdown, or the guard. The leases of kube-controller-manager and kube-scheduler follow regardless of this
+                  field. Default false.
+                type: boolean
               ignoreCordons:
                 description: ignoreCordons keeps leadership on a node that is cordoned.
                   Default false.
@@ -322,6 +335,18 @@ spec:
                 items:
                   description: LeaseStatus is the state of one Lease of a policy.
                   properties:
+                    announcedStops:
+                      description: |-
+                        announcedStops says what moves the leader off a node that is about to stop: APIServerShutdown, GuardEviction, or both with a comma
+                        between them. It is set only for a coordinated Lease, and only if spec.followAnnouncedStops is true.
+                      maxLength: 1024
+                      type: string
+                    announcedStopsMessage:
+                      description: announcedStopsMessage is a human-readable explanation
+                        of why announcedStops is empty although spec.followAnnouncedStops
+                        is true.
+                      maxLength: 1024
+                      type: string
                     fastFailover:
                       description: fastFailover is true if the leader is replaced
                         as soon as its container exits, and not only when the Lease

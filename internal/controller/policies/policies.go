@@ -136,7 +136,7 @@ func (c *Controller) AwaitAnswer(ctx context.Context) {
 // watchPolicies returns a watch of the LeasePolicies in a namespace. It reads unstructured objects, because a typed list fails entirely if
 // one item cannot be decoded.
 func (c *Controller) watchPolicies(namespace string) *listwatch.Watch {
-	ledgerSource := ledger.Source{Kind: "LeasePolicies", Namespace: namespace}
+	ledgerSource := ledger.Policies(namespace)
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(v1alpha1.SchemeGroupVersion.WithKind("LeasePolicyList"))
 	return c.addWatch(ledgerSource, listwatch.Source{List: list, Store: &listwatch.Mirror[cachedPolicy]{

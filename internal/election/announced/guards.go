@@ -33,8 +33,12 @@ const GuardNamespace = metav1.NamespaceSystem
 // evictedByAPI is the reason of the condition DisruptionTarget that the Eviction API sets, as in every drain.
 const evictedByAPI = "EvictionByEvictionAPI"
 
-// Guards follows the guard Pods that are being evicted. It forgets each with its Pod. The zero value has seen none.
-type Guards struct{ evictions []eviction }
+// Guards follows the guard Pods. It forgets each with its Pod. The zero value has seen none.
+type Guards struct {
+	evictions []eviction
+	// possible has the stop that each guard on a node would announce.
+	possible []stop
+}
 
 type eviction struct {
 	pod types.UID
@@ -44,7 +48,11 @@ type eviction struct {
 // See records all Pods that have v1alpha1.GuardLabel, in any order. It reports whether a decision may change.
 func (g *Guards) See(pods []*corev1.Pod, now time.Time) (decideAgain bool) {
 	var evictions []eviction
+	g.possible = nil
 	for _, pod := range pods {
+		if pod.Namespace == GuardNamespace && pod.Spec.NodeName != "" && !podinfo.Finished(pod) {
+			g.possible = append(g.possible, stop{node: pod.Spec.NodeName, delay: GracePeriod(pod), byGuard: true})
+		}
 		delay := timeAfterEviction(pod)
 		if pod.Namespace != GuardNamespace || delay <= 0 {
 			continue

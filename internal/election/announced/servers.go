@@ -75,8 +75,9 @@ type departure struct {
 	stop
 }
 
-// See records the addresses in the EndpointSlice default/kubernetes.
-func (s *Servers) See(listed []string, plane ControlPlane, now time.Time) {
+// See records the addresses in the EndpointSlice default/kubernetes, and reports whether they have changed.
+func (s *Servers) See(listed []string, plane ControlPlane, now time.Time) (changed bool) {
+	changed = !slices.Equal(s.listed, listed)
 	s.departures = slices.DeleteFunc(s.departures, func(d departure) bool { return slices.Contains(listed, d.address) || d.forgotten(now) })
 	for _, address := range s.listed {
 		if !slices.Contains(listed, address) {
@@ -85,6 +86,7 @@ func (s *Servers) See(listed []string, plane ControlPlane, now time.Time) {
 		}
 	}
 	s.listed = slices.Clone(listed)
+	return changed
 }
 
 // SeeAnswers records the answers of one round, in place of all earlier ones. It reports whether a decision may change: the answers are new,

@@ -32,6 +32,9 @@ const drainDuration = 5 * time.Minute
 
 // Survey is what the kube-apiservers have just said, and which guard Pods are being evicted. The zero value knows of no stop.
 type Survey struct {
+	// RunsAnywhere is set if the lease's candidates need not run beside a kube-apiserver, as those of the control plane do.
+	RunsAnywhere bool
+
 	plane    ControlPlane
 	serving  []server
 	stopping []stop
@@ -88,8 +91,10 @@ func (s Survey) Changes(lease *coordinationv1.Lease, candidates iter.Seq[*strate
 		if !needsDrain(lease, stop, now) {
 			continue
 		}
-		// A server's stop counts only while another serves. A guard has no such evidence that a leader has somewhere to go.
-		if drain := s.drainFor(stop, now); !stop.byGuard || divides(drain, candidates) {
+		// A server's stop counts only while another serves. That shows that a leader of the control plane has somewhere to go. In any other
+		// case the candidates must show it, since a needless write costs the holder a conflict.
+		hasSomewhereToGo := !stop.byGuard && !s.RunsAnywhere
+		if drain := s.drainFor(stop, now); hasSomewhereToGo || divides(drain, candidates) {
 			added = append(added, drain)
 		}
 	}

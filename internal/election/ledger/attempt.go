@@ -144,7 +144,7 @@ func (l *Ledger) Snapshot(key types.NamespacedName, settings *policy.Settings, n
 	if of.Lease != nil {
 		s.Lease = leaseapi.Decode(of.Lease, l.fieldsKept)
 	}
-	s.Servers = l.surveyFor(key, of, settings, now)
+	s.Servers = l.surveyFor(s, of)
 	var candidates []*candidate
 	s.Adoption, candidates = l.adoption(key, of, settings)
 	ignoreCordons := s.Resolved().IgnoreCordons.Value
@@ -220,5 +220,6 @@ func (l *Ledger) Explain(key types.NamespacedName, settings *policy.Settings, no
 	})
 	l.awaitInTree(&x.Decision)
 	x.Failover = l.failover(x)
+	x.Stops = l.stopCoverage(s)
 	return x
 }

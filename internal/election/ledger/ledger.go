@@ -70,6 +70,8 @@ type Ledger struct {
 	// apiServers has the addresses of the kube-apiservers, if the coordinator watches them.
 	apiServers announced.Servers
 	guards     announced.Guards
+	// stopFollowers are the existing Leases whose policies ask for announced stops.
+	stopFollowers map[types.NamespacedName]bool
 	// unread are the sources that have yet to be listed, and refused those that cannot be.
 	unread, refused []Source
 	// newest is the highest version seen, or seen since the API server's versions went back.
@@ -91,6 +93,8 @@ func New(identity string, fieldsKept bool) *Ledger {
 		registered: map[strategy.ID]*candidate{},
 		dropped:    map[strategy.Kind]bool{},
 		spread:     map[types.NamespacedName]bool{},
+
+		stopFollowers: map[types.NamespacedName]bool{},
 	}
 }
 

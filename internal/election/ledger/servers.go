@@ -22,6 +22,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -30,21 +31,33 @@ import (
 // the watch of the other control plane Pods. No Lease can have this name.
 var serversKey = types.NamespacedName{Namespace: metav1.NamespaceSystem, Name: "Pods of the servers"}
 
-// addServerSelection adds a selection for the Pods of kube-apiserver and etcd if the control plane runs in static Pods, and forgets those
-// Pods otherwise. They explain why a term was lost, and show the node and the shutdown delay of each kube-apiserver.
-func (l *Ledger) addServerSelection(selections map[types.NamespacedName]protocol.PodSelection) {
+// addServerSelection adds a selection for the Pods of kube-apiserver and etcd if the control plane runs in static Pods, or if another
+// lease of their namespace follows kube-apiserver's stops. Otherwise it forgets those Pods.
+// They explain why a term was lost, and show the node and the shutdown delay of each kube-apiserver.
+func (l *Ledger) addServerSelection(selections map[types.NamespacedName]protocol.PodSelection, settings *policy.Settings) {
 	for _, key := range controlPlaneLeases {
 		state := cmp.Or(l.leases[key], &lease{})
 		for _, pod := range cmp.Or(state.pods, &selectedPods{}).objects {
 			for _, label := range componentLabels {
 				if podinfo.IsStatic(pod) && pod.Labels[label] == key.Name {
-					selections[serversKey] = protocol.PodSelection{Selector: label + " in (etcd,kube-apiserver)"}
+					selections[serversKey] = serverSelection(label)
 					return
 				}
 			}
 		}
 	}
+	for key := range l.stopFollowers { //ordered: any will do
+		if key.Namespace == serversKey.Namespace && len(settings.DrainOnShutdown) > 0 {
+			// Of the tools whose labels are known, only kubeadm can give kube-apiserver a shutdown delay.
+			selections[serversKey] = serverSelection(componentLabels[0])
+			return
+		}
+	}
 	l.serverPods = nil
+}
+
+func serverSelection(label string) protocol.PodSelection {
+	return protocol.PodSelection{Selector: label + " in (etcd,kube-apiserver)"}
 }
 
 func (l *Ledger) observeServerPods(serverPods []*corev1.Pod, now time.Time) {

@@ -54,6 +54,9 @@ func (l *Ledger) Refused(s Source) {
 // LabelledPods returns the Source for the Pods that are passed to SeeLabelledPod.
 func LabelledPods(namespace string) Source { return Source{Kind: "Pods", Namespace: namespace} }
 
+// Policies returns the Source for the LeasePolicies that are passed to SeePolicies.
+func Policies(namespace string) Source { return Source{Kind: "LeasePolicies", Namespace: namespace} }
+
 // unreadFor returns the Kind of a source that affects the namespace and has not been listed yet, or "" if there is none.
 func (l *Ledger) unreadFor(namespace string) string {
 	for _, s := range l.unread {

@@ -27,6 +27,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -49,7 +50,19 @@ type Policy struct {
 	MinTerm       *time.Duration
 	Preemption    v1alpha1.LeasePreemption
 	IgnoreCordons *bool
+
+	FollowAnnouncedStops *bool
+	FastFailover         *bool
 }
+
+// AsksForAnnouncedStops reports whether the policy, which may be nil, has its leases follow announced stops.
+func (p *Policy) AsksForAnnouncedStops() bool {
+	return p != nil && ptr.Deref(p.FollowAnnouncedStops, false)
+}
+
+// DisablesFastFailover reports whether the policy, which may be nil, forbids acting on a kubelet's report of a leader's exit. No other
+// source has this setting.
+func (p *Policy) DisablesFastFailover() bool { return p != nil && !ptr.Deref(p.FastFailover, true) }
 
 // Parse parses a LeasePolicy. It reports an invalid spec in Policy.Invalid rather than as an error.
 func Parse(object *v1alpha1.LeasePolicy) *Policy {
@@ -57,6 +70,7 @@ func Parse(object *v1alpha1.LeasePolicy) *Policy {
 	p := &Policy{
 		Key: types.NamespacedName{Namespace: object.Namespace, Name: object.Name}, Generation: object.Generation, Created: object.CreationTimestamp.Time,
 		Strategy: strategy.FullName(spec.Strategy), Preemption: spec.Preemption, IgnoreCordons: spec.IgnoreCordons,
+		FollowAnnouncedStops: spec.FollowAnnouncedStops, FastFailover: spec.FastFailover,
 	}
 	if spec.MinTerm != nil {
 		p.MinTerm = &spec.MinTerm.Duration

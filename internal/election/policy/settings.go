@@ -15,6 +15,7 @@
 package policy
 
 import (
+	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -40,9 +41,11 @@ type Settings struct {
 	Adopted map[types.NamespacedName]protocol.PodSelection
 	// DrainCordoned is set if a cordoned node is treated as drained.
 	DrainCordoned bool
-	// DrainOnShutdown lists the leases whose leaders leave a node when its kube-apiserver announces its stop.
+	// DrainOnShutdown lists the leases whose leaders leave a node when its kube-apiserver announces its stop. It is empty unless
+	// the coordinator follows such stops. A LeasePolicy can then add leases; see StopsFor.
 	DrainOnShutdown []types.NamespacedName
-	// DrainOnEviction lists the leases whose leaders leave a cordoned node when its guard Pod is evicted.
+	// DrainOnEviction lists the leases whose leaders leave a cordoned node when its guard Pod is evicted. A LeasePolicy can add to it
+	// in the same way.
 	DrainOnEviction []types.NamespacedName
 	// CordonTaints are the keys of the taints that count as a cordon.
 	CordonTaints []string
@@ -63,6 +66,22 @@ type Settings struct {
 
 // ReadsNodes reports whether a coordinator that watches Pods also needs the Nodes.
 func (s *Settings) ReadsNodes() bool { return s.DrainCordoned || len(s.DrainOnShutdown) > 0 }
+
+// Stops says which announced stops a lease follows.
+type Stops struct {
+	OnShutdown, OnEviction bool
+	// ByPolicy is set if the lease follows them only because its LeasePolicy asks for that.
+	ByPolicy bool
+}
+
+// StopsFor returns the announced stops that a lease follows under a policy, which may be nil. The coordinator's own lists take precedence.
+func (s *Settings) StopsFor(key types.NamespacedName, p *Policy) Stops {
+	own := Stops{OnShutdown: slices.Contains(s.DrainOnShutdown, key), OnEviction: slices.Contains(s.DrainOnEviction, key)}
+	if own != (Stops{}) || !p.AsksForAnnouncedStops() {
+		return own
+	}
+	return Stops{OnShutdown: len(s.DrainOnShutdown) > 0, OnEviction: len(s.DrainOnEviction) > 0, ByPolicy: true}
+}
 
 // IfKnown returns name if this coordinator has a strategy of that name, and "" otherwise.
 func (s *Settings) IfKnown(name coordinationv1.CoordinatedLeaseStrategy) coordinationv1.CoordinatedLeaseStrategy {

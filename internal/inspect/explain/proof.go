@@ -51,7 +51,8 @@ func proofOfDeath(explanation *election.Explanation, lookup PodLookup) *ProofOfD
 	}
 	lease := protocol.Read(explanation.Lease)
 	outlook := explanation.Failover
-	if podName := lease.Pod().Name; podName != "" && lookup != nil && outlook.NoProof != podinfo.PodsNotWatched {
+	dependsOnPod := outlook.NoProof != podinfo.PodsNotWatched && outlook.NoProof != podinfo.DisabledByPolicy
+	if podName := lease.Pod().Name; podName != "" && lookup != nil && dependsOnPod {
 		if _, err := lookup(types.NamespacedName{Namespace: explanation.Key.Namespace, Name: podName}); err != nil {
 			return &ProofOfDeath{Reason: PodsNotRead, Sentence: "proof of death was not checked: " + err.Error()}
 		}

@@ -58,7 +58,7 @@ func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 	coordinatedCount := 0
 	for explanation := range in.Leases {
 		v := leaseVerdict(p, explanation, in)
-		lease := gradedLease{leaseStatus(explanation, v, in), v.grade}
+		lease := gradedLease{leaseStatus(p, explanation, v), v.grade}
 		leases = append(leases, lease)
 		if v.grade == gradeCoordinated {
 			coordinatedCount++
@@ -176,7 +176,7 @@ func hasLeaderCondition(p *policy.Policy, leases []gradedLease, unmatched []stra
 	return condition
 }
 
-func leaseStatus(explanation *election.Explanation, v verdict, in Input) v1alpha1.LeaseStatus {
+func leaseStatus(p *policy.Policy, explanation *election.Explanation, v verdict) v1alpha1.LeaseStatus {
 	status := v1alpha1.LeaseStatus{
 		Name: explanation.Key.Name, Strategy: string(explanation.Strategy), Leader: explanation.Leader(),
 		Standbys: int32(explanation.Standbys()), VersionSkew: explanation.Skew(),
@@ -198,6 +198,10 @@ func leaseStatus(explanation *election.Explanation, v verdict, in Input) v1alpha
 			status.FastFailoverReason = string(explanation.Failover.Obstacle())
 			status.FastFailoverMessage = toSentence(explanation.Failover.Sentence())
 		}
+	}
+	if v.grade == gradeCoordinated && p.AsksForAnnouncedStops() {
+		status.AnnouncedStops = strings.Join(explanation.Stops.Followed, ",")
+		status.AnnouncedStopsMessage = unfollowedStopsMessage(p, explanation)
 	}
 	// Other clients supply most of these strings, and the API server would reject the whole status if any string were too long.
 	for _, text := range []*string{

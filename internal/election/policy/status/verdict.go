@@ -90,14 +90,33 @@ func (v verdict) readyCondition() metav1.Condition {
 // leaseVerdict returns the verdict on one lease. Of several problems, it reports the problem that must be fixed first.
 func leaseVerdict(p *policy.Policy, explanation *election.Explanation, in Input) verdict {
 	v := coordinationVerdict(p, explanation, in)
-	switch overridden := overriddenSetting(p, explanation.Resolved); {
+	switch overridden := cmp.Or(overriddenSetting(p, explanation.Resolved), overriddenStops(p, explanation)); {
 	case v.grade != gradeCoordinated:
 	case overridden != "":
 		v.reason, v.message = v1alpha1.PolicyOverridden, "It is coordinated. "+overridden
 	case explanation.Decision.StrategyFailure != "":
 		v.message = toSentence(explanation.Decision.StrategyFailure)
+	case unfollowedStopsMessage(p, explanation) != "":
+		v.message = "It is coordinated. " + unfollowedStopsMessage(p, explanation)
 	}
 	return v
+}
+
+// overriddenStops returns a message if the lease follows announced stops although the policy says that it should not; otherwise "".
+func overriddenStops(p *policy.Policy, explanation *election.Explanation) string {
+	if p.FollowAnnouncedStops == nil || *p.FollowAnnouncedStops || len(explanation.Stops.Followed) == 0 {
+		return ""
+	}
+	return "The coordinator has this lease of the control plane follow announced stops, which takes precedence over spec.followAnnouncedStops."
+}
+
+// unfollowedStopsMessage says why the lease follows no announced stop although the policy asks for that; otherwise it returns "".
+func unfollowedStopsMessage(p *policy.Policy, explanation *election.Explanation) string {
+	stops := explanation.Stops
+	if !p.AsksForAnnouncedStops() || len(stops.Followed) > 0 || len(stops.Obstacles) == 0 {
+		return ""
+	}
+	return "spec.followAnnouncedStops has no effect: " + strings.Join(stops.Obstacles, ", and ") + "."
 }
 
 // coordinationVerdict says whether the policy is in force for the lease.

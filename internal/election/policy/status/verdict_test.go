@@ -24,6 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/announced"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -31,6 +32,12 @@ import (
 
 // statusOfAdopted returns the status of a policy that adopts one lease, which has a leader and a standby.
 func statusOfAdopted(t *testing.T, change func(*election.Explanation)) v1alpha1.LeasePolicyStatus {
+	t.Helper()
+	return statusUnder(t, policy.Policy{}, change)
+}
+
+// statusUnder is statusOfAdopted for a policy with further fields.
+func statusUnder(t *testing.T, p policy.Policy, change func(*election.Explanation)) v1alpha1.LeasePolicyStatus {
 	t.Helper()
 	registry, err := strategy.NewRegistry(strategy.BuiltIn()...)
 	if err != nil {
@@ -47,7 +54,8 @@ func statusOfAdopted(t *testing.T, change func(*election.Explanation)) v1alpha1.
 	}
 	lease.Resolved.Pods.Value = selection
 	change(lease)
-	return Of(&policy.Policy{Pods: selection}, Input{
+	p.Pods = selection
+	return Of(&p, Input{
 		Leases: slices.Values([]*election.Explanation{lease}), Settings: &policy.Settings{Strategies: registry}, WatchesPods: true,
 	})
 }
@@ -96,6 +104,37 @@ func TestWhyOnlyObserved(t *testing.T) {
 			if got := OnlyObservedCause(stored); got != test.want || written.Reason != reason {
 				t.Errorf("%s, %s: got %q from %+v, want %q", reason, name, got, stored, test.want)
 			}
+		}
+	}
+}
+
+func TestAnnouncedStopsInTheStatus(t *testing.T) {
+	const noEffect = "spec.followAnnouncedStops has no effect: no flag, and no guard."
+	guard := []string{v1alpha1.StopByGuardEviction}
+	followed, unfollowed := announced.Coverage{Followed: guard, Obstacles: []string{"no flag"}}, announced.Coverage{Obstacles: []string{"no flag", "no guard"}}
+	for name, test := range map[string]struct {
+		field    *bool
+		coverage announced.Coverage
+		want     v1alpha1.LeaseStatus
+	}{
+		"the field is not set":  {nil, announced.Coverage{}, v1alpha1.LeaseStatus{Reason: v1alpha1.PolicyCoordinated}},
+		"one kind is enough":    {new(true), followed, v1alpha1.LeaseStatus{Reason: v1alpha1.PolicyCoordinated, AnnouncedStops: guard[0]}},
+		"false, and it is kept": {new(false), unfollowed, v1alpha1.LeaseStatus{Reason: v1alpha1.PolicyCoordinated}},
+		"no kind is followed": {new(true), unfollowed, v1alpha1.LeaseStatus{
+			Reason: v1alpha1.PolicyCoordinated, Message: "It is coordinated. " + noEffect, AnnouncedStopsMessage: noEffect,
+		}},
+		"false, for the control plane": {new(false), followed, v1alpha1.LeaseStatus{
+			Reason:  v1alpha1.PolicyOverridden,
+			Message: "It is coordinated. The coordinator has this lease of the control plane follow announced stops, which takes precedence over spec.followAnnouncedStops.",
+		}},
+	} {
+		status := statusUnder(t, policy.Policy{FollowAnnouncedStops: test.field}, func(e *election.Explanation) {
+			e.Lease.Labels = map[string]string{v1alpha1.SteeredLabel: "true"}
+			e.Stops = test.coverage
+		})
+		test.want.Standbys = status.Leases[0].Standbys
+		if status.Leases[0] != test.want || !meta.IsStatusConditionTrue(status.Conditions, v1alpha1.LeasePolicyReady) {
+			t.Errorf("%s: got %+v, want a ready policy with %+v", name, status, test.want)
 		}
 	}
 }

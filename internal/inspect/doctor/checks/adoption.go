@@ -68,7 +68,7 @@ var (
 
 var adoptionChecks = []Check{
 	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedContainerGuessed, adoptedNotSteered, adoptedNoFastFailover, adoptionLeaseNotFound, adoptionUnused}, run: checkAdoptions},
-	{ID: "lease-policies", Question: "Is every LeasePolicy ready?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden}, run: checkLeasePolicies},
+	{ID: "lease-policies", Question: "Is every LeasePolicy ready, and do its fields take effect?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden, policyStopsNotFollowed, policyNoFastFailover, policyFieldIgnored}, run: checkLeasePolicies},
 }
 
 func checkAdoptions(exam *examination, f *findings) {
@@ -109,7 +109,7 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	case protocol.Read(c.lease).Paused || x.hasNoReplicas(c):
 	case !protocol.Steered(c.lease):
 		f.add(adoptedNotSteered, c.about(), "has no label "+v1alpha1.SteeredLabel)
-	case c.leader == nil || failover.NoProof == protocol.NotRenewed:
+	case c.leader == nil, failover.NoProof == protocol.NotRenewed, failover.NoProof == podinfo.DisabledByPolicy:
 	case !failover.HasFastFailover():
 		f.add(adoptedNoFastFailover, c.about(), failover.Sentence())
 	}

@@ -15,6 +15,7 @@
 package checks
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -200,6 +201,22 @@ func leasePolicy(generation int64, ready metav1.ConditionStatus) func(*Facts) {
 	}
 }
 
+// policyWith adds a ready policy, whose one lease is coordinated and has that status.
+func policyWith(spec v1alpha1.LeasePolicySpec, status v1alpha1.LeaseStatus) func(*Facts) {
+	return all(leasePolicy(2, metav1.ConditionTrue), func(f *Facts) {
+		status.Name = "web"
+		status.Reason = cmp.Or(status.Reason, v1alpha1.PolicyCoordinated)
+		f.LeasePolicies.List[0].Spec = spec
+		f.LeasePolicies.List[0].Status.Leases = []v1alpha1.LeaseStatus{status}
+	})
+}
+
+var (
+	followingStops      = v1alpha1.LeasePolicySpec{FollowAnnouncedStops: new(true)}
+	withFastFailover    = v1alpha1.LeasePolicySpec{FastFailover: new(true)}
+	withoutFastFailover = v1alpha1.LeasePolicySpec{FastFailover: new(false)}
+)
+
 // replaceCandidates replaces the candidates for apps/job.
 func replaceCandidates(list ...Candidate) func(*Facts) {
 	return func(f *Facts) { f.Candidates.List = list }
@@ -294,6 +311,13 @@ func TestOutcomes(t *testing.T) {
 		{name: "a flag's lease is not adopted", change: all(strategyFlags("plain=Sticky"), otherLease("plain", "p", time.Second)), want: []string{"strategy-of-plain-election"}, says: "adopt apps/plain"},
 		{name: "another flag wins", change: all(gateOffFacts, strategyFlags("j*=Spread", "job=Sticky")), want: []string{"strategy-overridden", "gate-off"}, but: []string{inTreeNote}, says: "over --lease-strategy=j*="},
 		{name: "a flag wins over a policy", change: all(leasePolicy(2, metav1.ConditionTrue), func(f *Facts) { f.LeasePolicies.List[0].Status.Conditions[0].Reason = v1alpha1.PolicyOverridden }), want: []string{"lease-policy-overridden"}},
+		{name: "a policy's lease follows the guard", change: policyWith(followingStops, v1alpha1.LeaseStatus{AnnouncedStops: v1alpha1.StopByGuardEviction})},
+		{name: "a policy's lease follows no stop", change: policyWith(followingStops, v1alpha1.LeaseStatus{AnnouncedStopsMessage: "No guard."}), want: []string{"lease-policy-stops-not-followed"}, says: "Lease web: No guard."},
+		{name: "a paused lease follows no stop", change: policyWith(followingStops, v1alpha1.LeaseStatus{Reason: v1alpha1.PolicyOnlyObserved})},
+		{name: "an older coordinator follows no stop", change: policyWith(followingStops, v1alpha1.LeaseStatus{}), want: []string{"lease-policy-field-ignored"}, says: "followAnnouncedStops"},
+		{name: "an older coordinator keeps fast failover", change: policyWith(withoutFastFailover, v1alpha1.LeaseStatus{FastFailover: true}), want: []string{"lease-policy-field-ignored"}, says: "fastFailover"},
+		{name: "a policy turns fast failover off", change: policyWith(withoutFastFailover, v1alpha1.LeaseStatus{FastFailoverReason: "DisabledByPolicy"})},
+		{name: "a policy asks for fast failover in vain", change: policyWith(withFastFailover, v1alpha1.LeaseStatus{FastFailoverReason: "PodNotNamed", FastFailoverMessage: "No Pod."}), want: []string{"lease-policy-no-fast-failover"}, says: "No Pod."},
 		{name: "prefer fails for all", change: customStrategy("", "candidate.labels['x']"), want: []string{"strategy-failing", "gate-off"}, but: []string{inTreeNote}, says: "OldestEmulationVersion applies: prefer[0] `candidate.labels['x']`: no such key: x"},
 		{name: "prefer fails for the only eligible one", change: customStrategy("candidate.name == 'n1'", "candidate.labels['x']"), want: []string{"strategy-failing", "gate-off"}, but: []string{inTreeNote}},
 		{name: "prefer fails for one", change: customStrategy("", "candidate.name == 'n1' ? '' : candidate.labels['x']"), want: []string{"gate-off"}, but: []string{inTreeNote}},

@@ -61,7 +61,11 @@ func checkLeasePolicies(exam *examination, f *findings) {
 		if _, specWrittenAt := writer(p.ManagedFields, "spec"); specWrittenAt.After(changedAt) {
 			changedAt = specWrittenAt
 		}
-		switch isCurrent := ready != nil && ready.ObservedGeneration == p.Generation; {
+		isCurrent := ready != nil && ready.ObservedGeneration == p.Generation
+		if isCurrent {
+			checkPolicyFields(p, f)
+		}
+		switch {
 		case isCurrent && ready.Status == metav1.ConditionUnknown && exam.Now.Sub(ready.LastTransitionTime.Time) <= maxStatusDelay:
 			f.unchecked(policyObject, ready.Message)
 		case isCurrent && ready.Status != metav1.ConditionTrue:

@@ -1,0 +1,97 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package announced
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+)
+
+// Coverage says which kinds of announced stop would move the leader of a lease.
+type Coverage struct {
+	// Followed has values of v1alpha1.LeaseStatus.AnnouncedStops.
+	Followed []string
+	// Obstacles says for each other kind, for people, why it would not.
+	Obstacles []string
+}
+
+// Add records a kind of stop as followed, unless there is an obstacle.
+func (c *Coverage) Add(kind, obstacle string) {
+	if obstacle == "" {
+		c.Followed = append(c.Followed, kind)
+	} else {
+		c.Obstacles = append(c.Obstacles, obstacle)
+	}
+}
+
+// Follower is a lease that is meant to follow announced stops.
+type Follower struct {
+	// Plane has the lease's Pods as its components.
+	Plane      ControlPlane
+	Candidates []*strategy.Candidate
+	Holder     *protocol.Tracker
+}
+
+// Obstacle says why no kube-apiserver's stop would move the follower's leader, or returns "" if one would.
+func (s *Servers) Obstacle(f Follower) string {
+	announces := func(server *corev1.Pod) bool { return ShutdownDelay(server) > 0 }
+	switch {
+	case len(s.listed) == 0:
+		return "the coordinator has not read the addresses of the kube-apiservers"
+	case len(f.Plane.Servers) > 0 && !slices.ContainsFunc(f.Plane.Servers, announces):
+		return "no kube-apiserver has a --shutdown-delay-duration"
+	}
+	var possible []stop
+	for _, address := range s.listed {
+		if node := f.Plane.NodeAt(address); node != "" {
+			possible = append(possible, stop{node: node, delay: cmp.Or(f.Plane.shutdownDelayOn(node), assumedDelay)})
+		}
+	}
+	return f.obstacle(possible, "kube-apiserver", "shutdown delay")
+}
+
+// Obstacle says why no guard's eviction would move the follower's leader, or returns "" if one would.
+func (g *Guards) Obstacle(f Follower) string {
+	if len(g.possible) == 0 {
+		return "the coordinator sees no guard Pod"
+	}
+	return f.obstacle(g.possible, "guard Pod", "grace period")
+}
+
+// obstacle says why none of the possible stops would move the leader. It judges by the best case of Survey.ReasonToStay: a renewal at the
+// end of the quiet period.
+func (f Follower) obstacle(possible []stop, announcer, delayName string) string {
+	var longestDelay time.Duration
+	for _, stop := range possible {
+		drain := Survey{plane: f.Plane}.drainFor(stop, time.Time{})
+		if !slices.ContainsFunc(f.Candidates, func(c *strategy.Candidate) bool { return drain.Covers(c.Name, c.Host(), c.Node) }) {
+			continue
+		}
+		if quietPeriod+f.Plane.workAfterRenewalOn(stop.node, f.Holder) <= stop.delay {
+			return ""
+		}
+		longestDelay = max(longestDelay, stop.delay)
+	}
+	if longestDelay == 0 {
+		return "no candidate is known to run on the node of a " + announcer
+	}
+	return "its leader could not step down within a " + announcer + "'s " + delayName + " of " + longestDelay.String()
+}

@@ -1,0 +1,73 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package checks
+
+import (
+	"fmt"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+var (
+	policyStopsNotFollowed = &Outcome{
+		ID: "lease-policy-stops-not-followed", Severity: Warning,
+		When:   "A LeasePolicy sets followAnnouncedStops, but neither a kube-apiserver's shutdown nor a guard's eviction would move the leader of one of its leases. The finding gives the causes.",
+		Impact: "The leader stays on a node that is about to stop, as with plain leader election.",
+		Remedy: "Set up a shutdown delay (" + manual + "tasks/upgrade-tools.md#kubeadm) or the guard (" + manual + "tasks/replace-machines.md), and remove the cause that the finding gives for it. Or remove the field.",
+	}
+	policyNoFastFailover = &Outcome{
+		ID: "lease-policy-no-fast-failover", Severity: Note,
+		When:   "A LeasePolicy for registered candidates sets fastFailover to true, but the coordinator could not detect a crash of the leader from its Pod's status.",
+		Impact: "After a crash, the lease has no leader until it expires.",
+		Remedy: "See " + manual + "tasks/adopt.md#registered-candidates.",
+	}
+	policyFieldIgnored = &Outcome{
+		ID: "lease-policy-field-ignored", Severity: Warning,
+		When:   "The status of a LeasePolicy shows that the coordinator ignores followAnnouncedStops, or a fastFailover of false. A coordinator of an earlier release does so.",
+		Impact: "The lease follows no announced stop, or has fast failover. In the second case, work that outlives the leader's process can overlap with the next leader's.",
+		Remedy: "Upgrade every replica of the coordinator. If that must wait, see " + manual + "reference/leasepolicy.md#older-releases.",
+	}
+)
+
+// checkPolicyFields reports the fields of a policy that have no effect, by what the coordinator wrote to its status. That must be current.
+func checkPolicyFields(p *v1alpha1.LeasePolicy, f *findings) {
+	about := object{"LeasePolicy", p.Namespace, p.Name}
+	followsStops := ptr.Deref(p.Spec.FollowAnnouncedStops, false)
+	disablesFastFailover := !ptr.Deref(p.Spec.FastFailover, true)
+	// The check of adoptions covers a policy with Pods.
+	wantsFastFailover := ptr.Deref(p.Spec.FastFailover, false) && p.Spec.Pods == nil
+	for _, lease := range p.Status.Leases {
+		report := func(outcome *Outcome, message string) {
+			f.add(outcome, about, fmt.Sprintf("Lease %s: %s", lease.Name, message))
+		}
+		// With any other reason, the status may describe the lease under another policy.
+		inForce := lease.Reason == v1alpha1.PolicyCoordinated
+		switch {
+		case lease.AnnouncedStopsMessage != "":
+			report(policyStopsNotFollowed, lease.AnnouncedStopsMessage)
+		case inForce && followsStops && lease.AnnouncedStops == "":
+			report(policyFieldIgnored, "the status does not mention spec.followAnnouncedStops")
+		}
+		switch {
+		case inForce && disablesFastFailover && lease.FastFailover:
+			report(policyFieldIgnored, "it has fast failover although spec.fastFailover is false")
+		case inForce && wantsFastFailover && lease.FastFailoverReason != "" && lease.FastFailoverReason != string(protocol.NotRenewed):
+			report(policyNoFastFailover, lease.FastFailoverMessage)
+		}
+	}
+}

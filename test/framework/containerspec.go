@@ -35,9 +35,6 @@ import (
 
 // checkSupported refuses what Kubelets would otherwise leave out silently.
 func (c *scheduledContainer) checkSupported() error {
-	if c.sidecar && c.spec.RestartPolicy == nil {
-		return errors.New("only init containers that are sidecars are supported")
-	}
 	if hooks := c.spec.Lifecycle; hooks != nil && (hooks.PostStart != nil || c.preStopSleep() == 0) {
 		return errors.New("only a preStop hook that sleeps is supported")
 	}
@@ -61,9 +58,9 @@ func (c *scheduledContainer) preStopSleep() time.Duration {
 
 var variableReference = regexp.MustCompile(`\$\(\w+\)`)
 
-// commandOf returns the command line of one of a Pod's containers, and its variables as NAME=VALUE.
-func (images Images) commandOf(pod *corev1.Pod, c corev1.Container) (command, env []string, _ error) {
-	values := map[string]string{}
+// commandOf returns the command line of one of a Pod's containers, and its variables as NAME=VALUE. It adds to values, which has
+// those from envFrom.
+func (images Images) commandOf(pod *corev1.Pod, c corev1.Container, values map[string]string) (command, env []string, _ error) {
 	expand := func(text string) string {
 		return variableReference.ReplaceAllStringFunc(text, func(reference string) string {
 			if value, defined := values[strings.Trim(reference, "$()")]; defined {
@@ -81,7 +78,9 @@ func (images Images) commandOf(pod *corev1.Pod, c corev1.Container) (command, en
 			}
 		}
 		values[variable.Name] = value
-		env = append(env, variable.Name+"="+value)
+	}
+	for name, value := range values {
+		env = append(env, name+"="+value)
 	}
 	if len(c.Command) == 0 {
 		name, _, _ := strings.Cut(path.Base(c.Image), ":")

@@ -43,9 +43,9 @@ type Images struct {
 	Files map[string]string
 }
 
-// Kubelets runs every Pod that is bound to a Node, as processes under the model in test/kubelet. It runs containers and sidecars, with
-// their service account, variables, HTTP and TCP probes, and a sleep before they stop. It mounts no volumes, and applies no
-// securityContext or limits. A Pod that needs anything else is a fault.
+// Kubelets runs every Pod that is bound to a Node, as processes under the model in test/kubelet. It runs containers, init containers
+// and sidecars, with their service account, variables, HTTP and TCP probes, and a sleep before they stop. It mounts no volumes, except
+// ConfigMaps below /var/run, and applies no securityContext or limits. A Pod that needs anything else is a fault.
 type Kubelets struct {
 	node   *Node
 	images Images

@@ -43,7 +43,7 @@ type scheduledPod struct {
 	ip     netip.Addr
 	// sandbox is nil until run has made it.
 	sandbox atomic.Pointer[podSandbox]
-	// containers are in the order of their start: sidecars first.
+	// containers are in the order of their start: init containers first.
 	containers []*scheduledContainer
 	// deleted receives the Pod once it is terminating.
 	deleted chan *corev1.Pod
@@ -53,8 +53,9 @@ type scheduledPod struct {
 }
 
 type scheduledContainer struct {
-	spec    corev1.Container
-	sidecar bool
+	spec corev1.Container
+	// init is true of sidecars too.
+	init    bool
 	process *Process
 	// run is nil before the first start, and once the kubelet has seen the exit.
 	run *processRun
@@ -82,14 +83,14 @@ func (n *Node) newScheduledPod(object *corev1.Pod, ip netip.Addr) *scheduledPod 
 	})
 	for i, spec := range slices.Concat(object.Spec.InitContainers, object.Spec.Containers) {
 		info := ProcessInfo{Name: object.Namespace + "/" + object.Name + "/" + spec.Name, Kind: CandidateKind, Node: object.Spec.NodeName}
-		p.containers = append(p.containers, &scheduledContainer{spec: spec, sidecar: i < len(object.Spec.InitContainers), process: n.cluster.newProcess(info, "")})
+		p.containers = append(p.containers, &scheduledContainer{spec: spec, init: i < len(object.Spec.InitContainers), process: n.cluster.newProcess(info, "")})
 	}
 	return p
 }
 
 // run is the Pod's kubelet, until the Pod is gone or the context ends.
 func (p *scheduledPod) run(ctx context.Context, images Images) error {
-	if err := p.prepare(ctx, images); err != nil {
+	if err := p.prepare(ctx); err != nil {
 		return err
 	}
 	relist := time.NewTicker(kubelet.RelistPeriod)
@@ -103,7 +104,10 @@ func (p *scheduledPod) run(ctx context.Context, images Images) error {
 		if p.stored == nil {
 			return nil
 		}
-		if err := p.startContainers(); err != nil {
+		if err := p.mountConfigMaps(ctx); err != nil {
+			return err
+		}
+		if err := p.startContainers(ctx, images); err != nil {
 			return err
 		}
 		p.beginProbes(ctx)
@@ -120,8 +124,8 @@ func (p *scheduledPod) run(ctx context.Context, images Images) error {
 	}
 }
 
-// prepare makes the sandbox, and the command lines of the containers.
-func (p *scheduledPod) prepare(ctx context.Context, images Images) error {
+// prepare makes the sandbox.
+func (p *scheduledPod) prepare(ctx context.Context) error {
 	account := cmp.Or(p.object.Spec.ServiceAccountName, "default")
 	token, err := p.node.Clientset().CoreV1().ServiceAccounts(p.object.Namespace).CreateToken(ctx, account, &authenticationv1.TokenRequest{}, metav1.CreateOptions{})
 	if err != nil {
@@ -142,14 +146,7 @@ func (p *scheduledPod) prepare(ctx context.Context, images Images) error {
 		if err := c.checkSupported(); err != nil {
 			return fmt.Errorf("container %s: %w", c.spec.Name, err)
 		}
-		command, env, err := images.commandOf(p.model.Known(), c.spec)
-		if err != nil {
-			return fmt.Errorf("container %s: %w", c.spec.Name, err)
-		}
 		c.process.pod = sandbox
-		c.process.path = command[0]
-		c.process.args = command[1:]
-		c.process.env = append([]string{"KUBECONFIG=", "HOSTNAME=" + p.name, "KUBERNETES_SERVICE_HOST=" + loopback, "KUBERNETES_SERVICE_PORT=" + port}, env...)
 	}
 	return nil
 }
@@ -163,32 +160,47 @@ func (p *scheduledPod) observeExits() {
 	}
 }
 
-func (p *scheduledPod) startContainers() error {
+func (p *scheduledPod) startContainers(ctx context.Context, images Images) error {
 	initialized := p.containers[len(p.containers)-1].process.Info().Run > 0
 	for _, c := range p.containers {
 		if at, due := p.model.StartsAt(c.spec.Name); due && !time.Now().Before(at) {
-			if err := c.start(); err != nil {
-				return err
+			if err := p.start(ctx, c, images); err != nil {
+				return fmt.Errorf("container %s: %w", c.spec.Name, err)
 			}
 			p.model.StartLag = rand.N(kubelet.MaxStartLag)
 			p.model.Start(c.spec.Name, c.run.started)
-			if c.sidecar && !initialized {
+			if c.init && !initialized {
 				// The next container waits until a relist has seen this one.
 				break
 			}
 		}
-		if c.sidecar && !initialized && !p.model.Started(c.spec.Name) {
+		if c.init && !initialized && !p.model.Initialized(c.spec.Name) {
 			break
 		}
 	}
 	return nil
 }
 
-func (c *scheduledContainer) start() error {
+// start reads the container's variables anew each time, as a kubelet does.
+func (p *scheduledPod) start(ctx context.Context, c *scheduledContainer, images Images) error {
+	fromSecrets, err := p.envFrom(ctx, c.spec)
+	if err != nil {
+		return err
+	}
+	command, env, err := images.commandOf(p.model.Known(), c.spec, fromSecrets)
+	if err != nil {
+		return err
+	}
 	// This only waits until the supervision of the last run has ended.
 	if err := c.process.Kill(context.Background()); err != nil {
 		return err
 	}
+	port := strconv.Itoa(p.node.APIServer.port)
+	c.process.mu.Lock()
+	c.process.path = command[0]
+	c.process.args = command[1:]
+	c.process.env = append([]string{"KUBECONFIG=", "HOSTNAME=" + p.name, "KUBERNETES_SERVICE_HOST=" + loopback, "KUBERNETES_SERVICE_PORT=" + port}, env...)
+	c.process.mu.Unlock()
 	if err := c.process.Start(); err != nil {
 		return err
 	}
@@ -210,7 +222,7 @@ func (p *scheduledPod) stopContainers() {
 		}
 		if p.model.Stopping() || p.model.Unhealthy(c.spec.Name) {
 			c.stoppingSince = cmp.Or(c.stoppingSince, time.Now())
-			waits := c.sidecar && p.model.Stopping() && laterOneRuns
+			waits := c.init && p.model.Stopping() && laterOneRuns
 			switch stopping := time.Since(c.stoppingSince); {
 			case stopping >= grace:
 				c.signalOnce(syscall.SIGKILL)

@@ -87,7 +87,9 @@ func (p *Pod) Start(container string, now time.Time) {
 	p.notice(now)
 	p.startingUntil, p.restarts[container] = now.Add(p.StartLag), p.restarts[container].done()
 	p.Edit(func(pod *corev1.Pod) {
-		pod.Status.Phase = corev1.PodRunning
+		if initContainerOf(pod, container) == nil {
+			pod.Status.Phase = corev1.PodRunning
+		}
 		MarkStarted(pod, statusOf(pod, container), p.startingUntil)
 		p.setStarted(statusOf(pod, container), p.proberOf(container, Startup) == nil, p.startingUntil)
 	})
@@ -99,7 +101,11 @@ func (p *Pod) Exit(container string, how Exit, now time.Time) {
 		return
 	}
 	p.restarts[container] = p.restarts[container].after(now)
-	p.Edit(func(pod *corev1.Pod) { MarkExited(statusOf(pod, container), how, now) })
+	p.Edit(func(pod *corev1.Pod) {
+		s := statusOf(pod, container)
+		MarkExited(s, how, now)
+		s.Ready = hasCompleted(pod, container)
+	})
 }
 
 // Reboot records that the node is back after it has lost all its processes.
@@ -146,7 +152,7 @@ func (p *Pod) Stopping() bool { return p.known == nil || !p.stoppingSince.IsZero
 // StartsAt returns when the kubelet starts a container, at the earliest; the zero time stands for at once. due is false if the container
 // runs, or is not going to. A user may start it later, as a slow node does.
 func (p *Pod) StartsAt(container string) (at time.Time, due bool) {
-	if p.Stopping() || statusOf(p.known, container).State.Running != nil {
+	if p.Stopping() || statusOf(p.known, container).State.Running != nil || hasCompleted(p.known, container) {
 		return time.Time{}, false
 	}
 	if at = p.restarts[container].at; p.replaced != nil && p.replaced.until.After(at) {

@@ -87,7 +87,7 @@ func (p *Pod) proberOf(container string, kind ProbeKind) *prober {
 func (p *Pod) setStarted(s *corev1.ContainerStatus, started bool, now time.Time) {
 	readiness := p.proberOf(s.Name, Readiness)
 	s.Started = &started
-	s.Ready = started && readiness == nil
+	s.Ready = started && readiness == nil && !runsToCompletion(p.known, s.Name)
 	if started && readiness != nil {
 		// A kubelet that finds a started container unready probes it at once, and counts the period from then.
 		readiness.next = now
@@ -169,13 +169,4 @@ func (p *Pod) Unhealthy(container string) bool {
 	}
 	s := statusOf(p.known, container)
 	return s.State.Running != nil && slices.ContainsFunc(p.probers, func(w *prober) bool { return w.condemned == s.ContainerID })
-}
-
-// Started reports whether a container runs and has passed its startup probe. The containers after a sidecar wait for that.
-func (p *Pod) Started(container string) bool {
-	if p.known == nil {
-		return false
-	}
-	s := statusOf(p.known, container)
-	return s.State.Running != nil && *s.Started
 }

@@ -23,7 +23,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 )
 
 // Exit is how a container has ended.
@@ -168,9 +167,8 @@ func readiness(pod *corev1.Pod) (_ corev1.ConditionStatus, reason string) {
 	case slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool { return !s.Ready }):
 		return corev1.ConditionFalse, "ContainersNotReady"
 	}
-	// Only a sidecar counts: an init container whose restartPolicy is Always.
 	for i, c := range pod.Spec.InitContainers {
-		if ptr.Deref(c.RestartPolicy, "") == corev1.ContainerRestartPolicyAlways && !pod.Status.InitContainerStatuses[i].Ready {
+		if isSidecar(c) && !pod.Status.InitContainerStatuses[i].Ready {
 			return corev1.ConditionFalse, "ContainersNotReady"
 		}
 	}

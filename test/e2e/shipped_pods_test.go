@@ -24,6 +24,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -89,7 +90,7 @@ metadata: {name: restricted-v2}
 spec: {policyName: restricted-v2, validationActions: [Deny]}
 `
 
-// An imitation of OpenShift's admission takes every Pod that we ship, and no probe takes a slow node for a dead process.
+// An imitation of OpenShift's admission takes every Pod that we ship, under a quota on requests, and no probe takes a slow node for a dead process.
 func TestShippedPods(t *testing.T) {
 	t.Parallel()
 	a := newArenaOn(t, framework.New(t, framework.Options{NoAudit: true}))
@@ -108,6 +109,16 @@ func TestShippedPods(t *testing.T) {
 		err := admit(a.ctx, fixed)
 		return err != nil && strings.Contains(err.Error(), "outside the range")
 	})
+	awaitQuota := func(refused corev1.PodSpec) {
+		a.eventually("the quota refuses a Pod", func() bool {
+			err := admit(a.ctx, refused)
+			return err != nil && strings.Contains(err.Error(), "failed quota")
+		})
+	}
+	createQuota(a, "requests", corev1.ResourceRequestsCPU, corev1.ResourceRequestsMemory)
+	fixed.SecurityContext.RunAsUser = nil
+	fixed.Containers[0].Resources = corev1.ResourceRequirements{}
+	awaitQuota(fixed)
 	for source, pod := range pods {
 		if folder, _, _ := strings.Cut(source, " "); folder == "config/samples/exec" || folder == "config/samples/sidecar" {
 			// Their stand-ins for the user's image would run as root elsewhere. The manual says to remove these.
@@ -118,8 +129,31 @@ func TestShippedPods(t *testing.T) {
 		}
 		probesArePatient(t, source, pod)
 	}
+	createQuota(a, "limits", corev1.ResourceLimitsCPU, corev1.ResourceLimitsMemory)
+	wrapped := pods["config/samples/exec example-exec"]
+	awaitQuota(wrapped)
+	// The manual says to add these, and nothing else.
+	wrapped.Containers[0].Resources.Limits = wrapped.Containers[0].Resources.Requests
+	if err := admit(a.ctx, wrapped); err != nil {
+		t.Errorf("the sample of exec, with limits for the program: %v", err)
+	}
 	const static = "config/static-pod/lease-coordinator.yaml"
 	probesArePatient(t, static, runOf(t, "", readObjects(t, filepath.Join(h.root, static))).pod)
+}
+
+// createQuota makes every container in the namespace "project" state these resources.
+func createQuota(a *arena, name string, resources ...corev1.ResourceName) {
+	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: "project", Name: name}}
+	hard, used := corev1.ResourceList{}, corev1.ResourceList{}
+	for _, r := range resources {
+		hard[r] = resource.MustParse("8Gi")
+		used[r] = resource.Quantity{}
+	}
+	quota.Spec.Hard = hard
+	a.must(a.cluster.Client().Create(a.ctx, quota))
+	// Admission goes by the status, and no controller runs that would write it.
+	quota.Status = corev1.ResourceQuotaStatus{Hard: hard, Used: used}
+	a.must(a.cluster.Client().Status().Update(a.ctx, quota))
 }
 
 func probesArePatient(t *testing.T, source string, pod corev1.PodSpec) {

@@ -41,6 +41,9 @@ spec:
         image: lease-candidate
         args: [install, /program/candidate]
         volumeMounts: [{name: program, mountPath: /program}]
+        resources:
+          requests: {cpu: 10m, memory: 32Mi}
+          limits: {cpu: 200m, memory: 128Mi}
         securityContext: &restricted
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

@@ -67,9 +67,20 @@ const brokenDeadline = 25 * time.Second
 // install creates the twin's Nodes and objects, and waits until it serves.
 func (w *twin) install(ctx context.Context) (rolloutResult, error) {
 	// Each Pod has a Node to itself, so that a drain hits one replica. Two get cordoned, and terminating, surging and added Pods need Nodes too.
-	for i := range w.replicas + 6 {
+	if err := w.prepare(ctx, w.replicas+6); err != nil {
+		return "", err
+	}
+	if err := w.client.Create(ctx, w.workloadOf(firstRelease)); err != nil {
+		return "", err
+	}
+	return w.settle(ctx)
+}
+
+// prepare creates the twin's Nodes, and all its objects but the workload.
+func (w *twin) prepare(ctx context.Context, nodes int32) error {
+	for i := range nodes {
 		if err := w.kubelets.AddNode(ctx, fmt.Sprint(w.namespace, "-", i), w.nodeLabels()); err != nil {
-			return "", err
+			return err
 		}
 	}
 	for _, object := range w.objects {
@@ -82,13 +93,10 @@ func (w *twin) install(ctx context.Context) (rolloutResult, error) {
 			}
 		}
 		if err := w.client.Create(ctx, object); err != nil {
-			return "", err
+			return err
 		}
 	}
-	if err := w.client.Create(ctx, w.workloadOf(firstRelease)); err != nil {
-		return "", err
-	}
-	return w.settle(ctx)
+	return nil
 }
 
 func (w *twin) nodeLabels() map[string]string { return map[string]string{"twin": w.namespace} }

@@ -58,7 +58,7 @@ func newTwinSite(t *testing.T, programs twinPrograms) *twinSite {
 	_, err := node.StartScheduler(ctx, framework.ComponentOptions{Plain: true, Args: alone})
 	must(err)
 	_, err = node.StartControllerManager(ctx, framework.ComponentOptions{Plain: true, Args: append([]string{
-		"--controllers=deployment,replicaset,statefulset,endpointslice,garbagecollector", "--use-service-account-credentials",
+		"--controllers=deployment,replicaset,statefulset,daemonset,disruption,endpointslice,garbagecollector", "--use-service-account-credentials",
 	}, alone...)})
 	must(err)
 	s.kubelets, err = node.StartKubelets(ctx, programs.images)

@@ -13,7 +13,8 @@
 // limitations under the License.
 
 // Command server answers every request on port 8080, and knows nothing of elections. With --sidecar, it listens only while its Pod leads.
-// If the variable FAULT is "exits" or "hangs", it is a broken release, and does that at its start.
+// If the variable FAULT is "exits" or "hangs", it is a broken release, and does that at its start. With --check, it only exits, with
+// code 1 if it is broken.
 package main
 
 import (
@@ -34,13 +35,31 @@ var port = flag.String("port", "8080", "port to listen on")
 
 func main() {
 	sidecar := flag.String("sidecar", "", "address of `candidate sidecar`")
+	faultFile := flag.String("fault-file", "", "file to read at the start, instead of the variable FAULT")
+	check := flag.Bool("check", false, "say whether the server would start, and exit")
+	startTime := flag.Duration("start-time", 0, "how long to wait before listening")
 	flag.Parse()
-	switch os.Getenv("FAULT") {
+	fault := os.Getenv("FAULT")
+	if *faultFile != "" {
+		content, err := os.ReadFile(*faultFile)
+		if err != nil {
+			log.Fatal(err)
+		}
+		fault = string(content)
+	}
+	if *check {
+		if fault != "" {
+			log.Fatal("this release ", fault)
+		}
+		return
+	}
+	switch fault {
 	case "exits":
 		log.Fatal("this release is broken")
 	case "hangs":
 		<-time.After(24 * time.Hour)
 	}
+	<-time.After(*startTime)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	if *sidecar == "" {

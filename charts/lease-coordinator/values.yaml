@@ -72,6 +72,7 @@ admissionPolicy:
 
 prometheus:
   # `ServiceMonitor` or `PodMonitor`, for the Prometheus operator. Either one also installs the alerts.
+  # Choose `PodMonitor` for OpenShift's user monitoring and for Grafana Alloy, which refuse the ServiceMonitor's token file.
   monitor: ""
   # Labels of the monitor and the alerts. Add those by which your Prometheus selects them.
   labels:

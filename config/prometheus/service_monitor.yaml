@@ -27,6 +27,7 @@ spec:
     # The label namespace is the Lease's, not the Service's.
     honorLabels: true
     # The scraper's own token; bind ClusterRole lease-coordinator-metrics-reader to its service account.
+    # OpenShift's user monitoring and Grafana Alloy refuse a monitor that names a file. Use pod-monitor/ there.
     bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
     tlsConfig:
       # The coordinator serves with a certificate that it makes itself at every start. What keeps others from

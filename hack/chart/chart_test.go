@@ -399,6 +399,18 @@ func TestAsSubchart(t *testing.T) {
 		t.Fatal(err)
 	}
 	compare(t, rendered(t, parent, "--set=lc.enabled=true,global.team=a"), rendered(t, committed))
+	// The README says that these have no effect.
+	compare(t, rendered(t, parent, "--set=global.imageRegistry=mirror.example.com,global.imagePullSecrets={mirror}"), rendered(t, committed))
+}
+
+// The manual sends to the PodMonitor those whose scraper refuses fields such as bearerTokenFile and caFile.
+func TestPodMonitorNamesNoFile(t *testing.T) {
+	for kind, namesFile := range map[string]bool{"ServiceMonitor": true, "PodMonitor": false} {
+		monitor := rendered(t, committed, "--set=prometheus.monitor="+kind)[kind+" "+namespace+"/lease-coordinator"]
+		if monitor == "" || strings.Contains(monitor, "File") != namesFile {
+			t.Errorf("the %s should name a file: %t\n%s", kind, namesFile, monitor)
+		}
+	}
 }
 
 // Restoring the defaults for --reuse-values must not bring back what the user has removed.

@@ -55,6 +55,7 @@ var checks = []check{
 	{"sizes", "no file is one that only a build makes", checkSizes},
 	{"licences", "every source file carries the licence header", checkLicences},
 	{"manifests", "config/ renders, and is what an API server takes", checkManifests},
+	{"requests", "every container in a manifest or a document requests CPU and memory", checkRequests},
 	{"make", "make help-all lists every target", checkMake},
 	{"links", "links between documents lead somewhere", checkLinks},
 	{"blocks", "code in documents compiles, decodes, or is what programs understand", checkBlocks},

@@ -30,7 +30,7 @@ jobs:
         - test-kind RUN=TestUpgrade E2E_TIMEOUT=150m
         - test-kind RUN=TestUpgrade TOPOLOGY=own-node ORDER=leader-last E2E_TIMEOUT=150m
         - test-kind RUN=TestUpgrade SYSTEMS=adopted E2E_TIMEOUT=150m
-        - test-kind RUN='TestFailover|TestGettingStarted|TestKubebuilder'
+        - test-kind RUN='TestFailover|TestGettingStarted|TestKEPWalkthrough|TestKubebuilder'
         - test-kind RUN='TestAdoption|TestLostNode'
         - test-kind RUN=TestSoak
         - test-kind RUN='TestKubeletModel|TestWrappedProbes|TestWrappedBrokenRelease'

@@ -25,6 +25,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -51,6 +52,8 @@ Flags, after the command:
   -version VERSION   up, stage: of Kubernetes (default: the latest there is)
   -patches FOLDER    up: kubeadm's patches, which nodes have in /kind/patches and are made with
   -audit FILE        up: an audit policy, by which each node logs to /var/log/audit/kube-apiserver.log
+  -feature-gates JSON, -runtime-config JSON
+                     up: the fields featureGates and runtimeConfig of kind's configuration
   -keep-taints       up: three nodes keep kubeadm's taint, and run only Pods that tolerate a control plane
 
 Environment:
@@ -92,6 +95,8 @@ func run(ctx context.Context, args []string, getenv func(string) string, stdout,
 	flags.StringVar(&s.version, "version", "", "")
 	flags.StringVar(&s.patches, "patches", "", "")
 	flags.StringVar(&s.audit, "audit", "", "")
+	flags.Func("feature-gates", "", func(text string) error { return json.Unmarshal([]byte(text), &s.featureGates) })
+	flags.Func("runtime-config", "", func(text string) error { return json.Unmarshal([]byte(text), &s.runtimeConfig) })
 	flags.BoolVar(&s.keepTaints, "keep-taints", false, "")
 	if err := flags.Parse(args[1:]); err != nil {
 		if errors.Is(err, flag.ErrHelp) {

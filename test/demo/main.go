@@ -18,7 +18,7 @@
 //	                            -o FILE.svg draws the upgrade
 //	go run ./test/demo exec     hands the work of a shell script from one process to the next
 //	go run ./test/demo fencing  suspends a leader, and shows who accepts what it writes late
-//	go run ./test/demo run      leaves one running, with three candidates, to try kubectl on
+//	go run ./test/demo run      plays KEP-4355's steps, and leaves the control plane running, to try kubectl on
 //
 // It exits with 0 if every leader was the right one at every moment, 1 if not or if something broke, 2 if the
 // command line is wrong, and 130 if it was interrupted, except for run, which is meant to be.
@@ -57,7 +57,7 @@ func main() {
 	case len(args) == 1 && args[0] == "fencing":
 		show = showFencing
 	case len(args) == 1 && args[0] == "run":
-		show, interruptedCode = playground, 0
+		show, interruptedCode = showPlayground, 0
 	default:
 		fmt.Fprintln(os.Stderr, usage)
 		os.Exit(2)

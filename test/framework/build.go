@@ -154,6 +154,11 @@ func BuildKubectl(ctx context.Context) (string, error) {
 	})
 }
 
+// BuildDemo builds test/demo, once per test run, and returns its path.
+func BuildDemo(ctx context.Context) (string, error) {
+	return build(ctx, "test/demo", false)
+}
+
 // BuildCandidate builds test/programs/candidate, once per test run, and returns its path.
 func BuildCandidate(ctx context.Context) (string, error) {
 	return build(ctx, "test/programs/candidate", false)

@@ -20,6 +20,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"sync"
 	"syscall"
 )
 
@@ -27,14 +28,23 @@ import (
 // starve the servers of tests that are watching the clock.
 var startSlots = make(chan struct{}, max(1, runtime.NumCPU()/2))
 
-// startInTurn starts a cluster for a test. StartTimeout counts from its turn.
-func startInTurn(ctx context.Context, opts Options) (*Cluster, error) {
+// AwaitTurn waits until a test may start a cluster. New and Shared do that themselves. endTurn may be called more than once.
+func AwaitTurn(ctx context.Context) (endTurn func(), err error) {
 	select {
 	case startSlots <- struct{}{}:
-		defer func() { <-startSlots }()
+		return sync.OnceFunc(func() { <-startSlots }), nil
 	case <-ctx.Done():
 		return nil, fmt.Errorf("waiting for other clusters to start: %w", ctx.Err())
 	}
+}
+
+// startInTurn starts a cluster for a test. StartTimeout counts from its turn.
+func startInTurn(ctx context.Context, opts Options) (*Cluster, error) {
+	endTurn, err := AwaitTurn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer endTurn()
 	ctx, cancel := context.WithTimeout(ctx, StartTimeout)
 	defer cancel()
 	return Start(ctx, opts)

@@ -14,7 +14,8 @@
 
 // Command candidate is a controller that must run once, reduced to its
 // leadership: a candidate built on unmodified client-go, whose work consists
-// in saying that it works. Tests run it as a process and read its output.
+// in saying that it works. Tests run it as a process and read its output,
+// and docs/kep-walkthrough.md has its readers run it.
 package main
 
 import (

@@ -96,7 +96,7 @@ demo-exec: ## Show three copies of a shell script, of which one runs at a time; 
 demo-fencing: ## Show a database, a service and kube-apiserver refusing what a suspended leader writes late; a minute, needs PostgreSQL.
 	@$(call with-servers-and-demo,$(K8S),etcd kube-apiserver,./test/programs/worker) $(GO) run ./test/demo fencing
 
-run: ## Run a control plane with the coordinator and three candidates, to try kubectl on; Ctrl-C ends it.
+run: ## Play the steps of KEP-4355 on a control plane, and leave it running, to try kubectl on; Ctrl-C ends it.
 	@$(GO) build -o bin/demo ./test/demo
 # As a job of its own, it gets Ctrl-C alone. make, and go run as well, would call that an error.
 	@set -m; $(call with-servers,$(K8S),etcd kube-apiserver) bin/demo run; exit
@@ -243,7 +243,7 @@ test-unit: ## Run test-packages, test-race and test-tools.
 # Compiling beside the end-to-end tests would take the processors from those that watch the clock.
 e2e-programs: ## Get Kubernetes K8S=1.34, and compile everything else that the end-to-end tests run, so that they find it in Go's cache.
 	$(call with-servers,$(K8S)) if [[ ! -x $$folder/kubectl ]]; then $(GO) build -C hack/controlplane -o /dev/null k8s.io/kubernetes/cmd/kubectl; fi
-	$(GO) build ./cmd/... ./examples/... ./test/programs/...
+	$(GO) build ./cmd/... ./examples/... ./test/demo ./test/programs/...
 	VERSION=$(VERSION) hack/build.sh /dev/null
 	released=$$(hack/released.sh) && $(GO) build -C "$$released" ./cmd/... ./pkg/... ./test/programs/worker
 	released=$$(hack/released.sh 2828494b913cf832b00a37a6ab546062a5d9b812) && $(GO) build -C "$$released" -o /dev/null ./cmd/coordinator

@@ -79,7 +79,7 @@ func (g *Guards) Obstacle(f Follower) string {
 // obstacle says why none of the possible stops would move the leader. It judges by the best case of Survey.ReasonToStay: a renewal at the
 // end of the quiet period.
 func (f Follower) obstacle(possible []stop, announcer, delayName string) string {
-	var longestDelay time.Duration
+	var shortDelays []time.Duration
 	for _, stop := range possible {
 		drain := Survey{plane: f.Plane}.drainFor(stop, time.Time{})
 		if !slices.ContainsFunc(f.Candidates, func(c *strategy.Candidate) bool { return drain.Covers(c.Name, c.Host(), c.Node) }) {
@@ -88,10 +88,10 @@ func (f Follower) obstacle(possible []stop, announcer, delayName string) string 
 		if quietPeriod+f.Plane.workAfterRenewalOn(stop.node, f.Holder) <= stop.delay {
 			return ""
 		}
-		longestDelay = max(longestDelay, stop.delay)
+		shortDelays = append(shortDelays, stop.delay)
 	}
-	if longestDelay == 0 {
+	if len(shortDelays) == 0 {
 		return "no candidate is known to run on the node of a " + announcer
 	}
-	return "its leader could not step down within a " + announcer + "'s " + delayName + " of " + longestDelay.String()
+	return "its leader could not step down within a " + announcer + "'s " + delayName + " of " + slices.Max(shortDelays).String()
 }

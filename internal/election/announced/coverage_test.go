@@ -66,6 +66,8 @@ func TestObstacleToFollowingGuards(t *testing.T) {
 	guardIn := func(namespace, node string) []*corev1.Pod {
 		return []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Namespace: namespace}, Spec: corev1.PodSpec{NodeName: node, TerminationGracePeriodSeconds: new(int64(20))}}}
 	}
+	impatient := guardIn(GuardNamespace, "a")
+	impatient[0].Spec.TerminationGracePeriodSeconds = new(int64(0))
 	const noGuard = "the coordinator sees no guard Pod"
 	// The same Guards sees each in turn, so that it must forget the earlier Pods.
 	var guards Guards
@@ -76,6 +78,7 @@ func TestObstacleToFollowingGuards(t *testing.T) {
 		want     string
 	}{
 		{"a guard runs beside it", guardIn(GuardNamespace, "a"), followerOn("a", 15*time.Second), ""},
+		{"it has no grace period", impatient, followerOn("a", 15*time.Second), "its leader could not step down within a guard Pod's grace period of 0s"},
 		{"the guard was removed", nil, followerOn("a", 15*time.Second), noGuard},
 		{"a tenant's Pod has the label", guardIn("team", "a"), followerOn("a", 15*time.Second), noGuard},
 		{"the guard is not scheduled", guardIn(GuardNamespace, ""), followerOn("a", 15*time.Second), noGuard},

@@ -43,6 +43,14 @@ func TestVersionsOfPods(t *testing.T) {
 		{"app:1.37.2", "", "--emulated-version=other=1.1,kube=1.35", "1.37.2", "1.35.0"},
 		{"app:7.2-alpine", "", "", "7.2.0+alpine", "7.2.0"},
 		{"app:x", "7.2-alpine3.19", "", "7.2.0+alpine3.19", "7.2.0"},
+		{"app:v1.34.3.1", "", "", "1.34.3+1", "1.34.0"},
+		{"app:2026.01.05.0930", "", "", "2026.1.5+0930", "2026.1.0"},
+		{"app:release-1.34.3", "", "", "1.34.3", "1.34.0"},
+		{"app:v35.0.0", "", "", "35.0.0", "35.0.0"},
+		{"app:v1.35.1-0.20260817230842-2a1e2e8cf41b-build20260820", "", "", "1.35.1+0.20260817230842-2a1e2e8cf41b-build20260820", "1.35.0"},
+		{"app@sha256:0a", "1.34.3.1", "", "1.34.3+1", "1.34.0"},
+		{"app@sha256:0a", "", "", "none", "none"},
+		{"app:alpine-3.19", "", "", "none", "none"},
 		{"example.com:5000/app", "", "", "none", "none"},
 		{"app:latest", "", "", "none", "none"},
 		{"app:sha-3f2a1bc", "", "", "none", "none"},
@@ -65,6 +73,9 @@ func TestOrderOfTags(t *testing.T) {
 		{"v1.34.3-rke2r1-build20251210", "v1.34.3-rke2r2-build20251201", -1},
 		{"1.2.3-rc.1", "1.2.3", -1},
 		{"7.2-alpine", "7.2", 0},
+		{"1.33.9.9", "1.34.0.1", -1},
+		{"1.34.3.1", "1.34.3", 0},
+		{"1.34.3.1", "1.34.3.2", 0},
 		{"1.2.3-debian-12", "1.2.3-ubuntu-22.04", 0},
 		{"7.2-alpine", "7.10-alpine", -1},
 	} {
@@ -163,6 +174,7 @@ func TestPodsThatMayNotCompete(t *testing.T) {
 			pod.Status.Conditions = test.conditions
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Ready: !test.unready, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
 			got := *FromPods([]*corev1.Pod{pod}, "l", "")[0].Pod
+			test.want.Image = pod.Spec.Containers[0].Image
 			if got.Hosts = nil; !reflect.DeepEqual(got, test.want) {
 				t.Errorf("got %+v, want %+v", got, test.want)
 			}

@@ -24,25 +24,11 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// ControlPlaneComponent returns the name of the leader-elected control plane component that the Pod runs; "" for any other Pod.
-func ControlPlaneComponent(pod *corev1.Pod) string {
-	if metav1.GetControllerOfNoCopy(pod) != nil && !IsStatic(pod) {
-		return ""
-	}
-	// kubeadm sets the first label, and kOps the second.
-	for _, key := range []string{"component", "k8s-app"} {
-		if name := pod.Labels[key]; slices.Contains([]string{"kube-scheduler", "kube-controller-manager", "cloud-controller-manager"}, name) {
-			return name
-		}
-	}
-	return ""
-}
-
 // EvidentHolders returns the Pods that clearly match the identity, and the length of the match; see BestFits.
 //
 // A match on the Pod's own name counts. A match on the node name does not, because any process on the node may use that name, unless the
-// Pod runs the control plane component that the lease is named after. A wrong match would let the exit of an unrelated Pod end the claim of
-// a live leader.
+// Pod runs the control plane component that elects on the lease. A wrong match would let the exit of an unrelated Pod end the claim of a
+// live leader.
 func EvidentHolders(lease metav1.Object, identity string, pods []*corev1.Pod) (bestPods []*corev1.Pod, matchLength int) {
 	nodeMatchLength := 0
 	for _, pod := range pods {
@@ -50,7 +36,7 @@ func EvidentHolders(lease metav1.Object, identity string, pods []*corev1.Pod) (b
 	}
 	bestPods, matchLength = BestFits(identity, pods, func(pod *corev1.Pod) []string {
 		switch podHosts := PodHostsOf(pod); {
-		case pod.Namespace == lease.GetNamespace() && ControlPlaneComponent(pod) == lease.GetName():
+		case competesUnderNodeName(lease, pod):
 			return HostsOf(pod)
 		case protocol.HostMatchLength(identity, podHosts...) > nodeMatchLength:
 			return podHosts
@@ -63,9 +49,15 @@ func EvidentHolders(lease metav1.Object, identity string, pods []*corev1.Pod) (b
 	return bestPods, matchLength
 }
 
+// competesUnderNodeName reports whether the Pod runs a component of the lease, whose identity begins with its node's host name. Users of
+// other namespaces can call their programs anything, so their Pods do not count.
+func competesUnderNodeName(lease metav1.Object, pod *corev1.Pod) bool {
+	return pod.Namespace == lease.GetNamespace() && pod.Spec.HostNetwork && !Finished(pod) && competesAsComponent(lease, pod)
+}
+
 // NonElectionHint explains why the Pod's replicas probably do not compete for the Lease that the Pod holds; "" if there is no sign of that.
 func NonElectionHint(lease metav1.Object, holderPod *corev1.Pod) string {
-	if ControlPlaneComponent(holderPod) == lease.GetName() {
+	if competesAsComponent(lease, holderPod) {
 		return ""
 	}
 	// Replicas differ in the last word of their names: an ordinal, or random characters.

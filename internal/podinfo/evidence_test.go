@@ -29,7 +29,7 @@ func ownedPod(name, ownerKind, node, component string) *corev1.Pod {
 			Namespace: "system", Name: name, Labels: map[string]string{"component": component},
 			OwnerReferences: []metav1.OwnerReference{{Kind: ownerKind, Name: "owner", Controller: new(true)}},
 		},
-		Spec: corev1.PodSpec{NodeName: node, HostNetwork: ownerKind == "DaemonSet" || ownerKind == "Node"},
+		Spec: corev1.PodSpec{NodeName: node, HostNetwork: ownerKind == "DaemonSet" || ownerKind == "Node", Containers: []corev1.Container{{Name: "main"}}},
 	}
 	if ownerKind == "Node" {
 		pod.Annotations = map[string]string{corev1.MirrorPodAnnotationKey: "hash"}

@@ -33,11 +33,17 @@ func CommandLine(c corev1.Container) string {
 // Flag returns the last value that the Pod's containers give to --name; "" if they give none.
 func Flag(pod *corev1.Pod, name string) (value string) {
 	for _, c := range pod.Spec.Containers {
-		words := strings.Fields(strings.ReplaceAll(CommandLine(c), "=", " "))
-		for i := 1; i < len(words); i++ {
-			if words[i-1] == "--"+name {
-				value = words[i]
-			}
+		value = cmp.Or(containerFlag(c, name), value)
+	}
+	return value
+}
+
+// containerFlag returns the last value that the container gives to --name; "" if it gives none.
+func containerFlag(c corev1.Container, name string) (value string) {
+	words := strings.Fields(strings.ReplaceAll(CommandLine(c), "=", " "))
+	for i := 1; i < len(words); i++ {
+		if words[i-1] == "--"+name {
+			value = words[i]
 		}
 	}
 	return value

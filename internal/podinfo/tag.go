@@ -28,6 +28,11 @@ func TagOf(reference string) string {
 }
 
 var (
+	// prefixedVersion finds the version in a tag such as "release-1.2.3", "amd64-v1.2.3" or "V1.2.3". After any other word, a number
+	// without a "v" may be that of a base image, as in "alpine-3.19".
+	prefixedVersion = regexp.MustCompile(`^(?:V|release-|version-|[a-z][a-z0-9-]*-v)([0-9]+\.[0-9]+.*)$`)
+	// fourthPart splits a tag that has more than three parts, such as "1.2.3.4" or "1.2.3.Final".
+	fourthPart = regexp.MustCompile(`^(v?[0-9]+\.[0-9]+\.[0-9]+)\.(.+)$`)
 	// versionWithSuffix splits a tag that is a version followed by a suffix, such as "v2024.01-slim" or "3.14.0rc2".
 	versionWithSuffix = regexp.MustCompile(`^(v?[0-9]+\.[0-9]+)(\.[0-9]+)?(?:([-_])(.+)|([a-zA-Z].*))$`)
 	// preReleaseSuffix matches a suffix that marks a pre-release.
@@ -41,8 +46,10 @@ var (
 
 // VersionOfTag converts an image tag or a version label to a semantic version, and returns other text unchanged. In a semantic version, a
 // suffix after a hyphen marks a pre-release, which is older than the release. In a tag, the suffix usually names the base image, so
-// "1.2.3-alpine" is as new as "1.2.3".
+// "1.2.3-alpine" is as new as "1.2.3". So is "1.2.3.4", since a semantic version has no place for a fourth number.
 func VersionOfTag(tag string) string {
+	tag = prefixedVersion.ReplaceAllString(tag, "${1}")
+	tag = fourthPart.ReplaceAllString(tag, "${1}_${2}")
 	parts := versionWithSuffix.FindStringSubmatch(tag)
 	if parts == nil {
 		return tag

@@ -22,6 +22,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -47,12 +48,26 @@ func (a *adopter) chooseStrategy(plan *adoptionPlan, defaults policy.Defaults) e
 	case currentStrategy != "":
 		plan.policy.Spec.Strategy = shortName(currentStrategy)
 	default:
-		plan.strategyChoice = &strategyChoice{untriedDefaults: defaults.For(plan.workload.isControlPlane, a.objects.Settings), mustKeepLeader: defaults.SparesWorkloads && !plan.workload.isControlPlane}
+		plan.strategyChoice = &strategyChoice{untriedDefaults: plan.workload.defaultStrategies(defaults, a.objects.Settings), mustKeepLeader: defaults.SparesWorkloads && !plan.workload.isControlPlane}
 		if !plan.useNextDefault() {
 			return cmdbase.Refused("the coordinator has none of the default strategies; pass one of %q as --strategy", a.objects.Settings.Strategies.Names())
 		}
 	}
 	return nil
+}
+
+// defaultStrategies returns the strategies to try for the workload, best first. cloud-controller-manager may be an ordinary Deployment or
+// DaemonSet, so a coordinator without any strategy for a control plane adopts it as one.
+func (w *workload) defaultStrategies(defaults policy.Defaults, settings *policy.Settings) []coordinationv1.CoordinatedLeaseStrategy {
+	names := defaults.For(w.isControlPlane, settings)
+	if w.isControlPlane && podinfo.ControlPlaneComponent(w.holderPod) == "" {
+		for _, name := range defaults.For(false, settings) {
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
 }
 
 // useNextDefault switches the planned policy to the next default strategy. It returns false if no default is left.

@@ -67,7 +67,7 @@ var (
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedContainerGuessed, adoptedNotSteered, adoptedNoFastFailover, adoptionLeaseNotFound, adoptionUnused}, run: checkAdoptions},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedContainerGuessed, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, run: checkAdoptions},
 	{ID: "lease-policies", Question: "Is every LeasePolicy ready, and do its fields take effect?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden, policyStopsNotFollowed, policyNoFastFailover, policyFieldIgnored}, run: checkLeasePolicies},
 }
 
@@ -83,6 +83,7 @@ func checkAdoptions(exam *examination, f *findings) {
 			exam.checkAdoption(c, f)
 			checkAdoptionEvidence(c, f)
 			checkGuessedContainer(c, f)
+			checkPodVersions(c, f)
 		}
 	}
 	for _, adoption := range exam.adoptionsWithoutLease() {

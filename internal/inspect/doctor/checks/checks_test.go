@@ -612,6 +612,8 @@ func TestOutcomes(t *testing.T) {
 			f.Leases.List[0].Annotations[v1alpha1.RevokedHolderAnnotation] = "web-1"
 		})},
 		{name: "adopted, and named after its holder", change: adoptedBy("web-job_x", time.Second, true, "web-job"), want: []string{"adopted-doubtful"}, says: "each Pod probably has a Lease of its own"},
+		{name: "adopted, and the version rule has no versions", change: rankingImages("OldestMinorVersion", "web:latest", "web:latest"), want: []string{"adopted-versions-needed", "lease-strategy-override"}, says: "app.kubernetes.io/version"},
+		{name: "adopted, and the default strategy has none", change: rankingImages("OldestEmulationVersion", "web:latest", "web:latest"), want: []string{"adopted-versions-missing", "lease-strategy-override"}, says: "adopt apps/job --strategy Rollout"},
 		{name: "adopted, with a sidecar", change: adoptedBy("web-1_x", time.Second, true, "web-1:2"), want: []string{"adopted-no-fast-failover"}, says: "spec.pods.container"},
 		{name: "adopted, with a container named for its flag", change: namingFlagged(""), want: []string{"adopted-container-guessed"}, says: "adopt-container names container main"},
 		{name: "adopted, and the Pod confirms that container", change: namingFlagged("main")},

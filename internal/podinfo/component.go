@@ -1,0 +1,92 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package podinfo
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// cloudControllerManager is the name of that component, and the default name of its Lease.
+const cloudControllerManager = "cloud-controller-manager"
+
+// componentLabels name the component that a Pod runs. kubeadm sets the first, and kOps the second.
+var componentLabels = []string{"component", "k8s-app"}
+
+var (
+	// cloudProgram matches the names that providers give to the executable and its image, such as aws-cloud-controller-manager.
+	cloudProgram = regexp.MustCompile(`^([a-z0-9]+-)*` + cloudControllerManager + `$`)
+	// cloudProject matches the name of an image that is called after the provider's project, such as cloud-provider-vsphere.
+	cloudProject = regexp.MustCompile(`^cloud-provider-`)
+)
+
+// ControlPlaneComponent returns the name of the leader-elected control plane component that a static or ownerless Pod is labelled as; ""
+// for any other Pod.
+func ControlPlaneComponent(pod *corev1.Pod) string {
+	if metav1.GetControllerOfNoCopy(pod) != nil && !IsStatic(pod) {
+		return ""
+	}
+	for _, key := range componentLabels {
+		if name := pod.Labels[key]; slices.Contains([]string{"kube-scheduler", "kube-controller-manager", cloudControllerManager}, name) {
+			return name
+		}
+	}
+	return ""
+}
+
+// IsControlPlaneElection reports whether a lease that the Pod competes for belongs to the control plane, so that the version skew policy
+// applies to its leader. It is no evidence that the Pod does compete.
+func IsControlPlaneElection(lease metav1.Object, pod *corev1.Pod) bool {
+	return ControlPlaneComponent(pod) != "" || lease.GetName() == cloudControllerManager || competesAsComponent(lease, pod)
+}
+
+// competesAsComponent reports whether the Pod runs a control plane component that elects its leader on the lease.
+func competesAsComponent(lease metav1.Object, pod *corev1.Pod) bool {
+	component := ControlPlaneComponent(pod)
+	return slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
+		// A sidecar has none of the flags, and so would seem to use the default Lease.
+		isComponent := component != "" && c.Name == componentContainer(pod, component)
+		return isComponent && electsOn(lease, c, component) || runsCloudControllerManager(pod, c) && electsOn(lease, c, cloudControllerManager)
+	})
+}
+
+// componentContainer returns the name of the container that is called after the component, or else of the first.
+func componentContainer(pod *corev1.Pod, component string) string {
+	i := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == component })
+	return pod.Spec.Containers[max(i, 0)].Name
+}
+
+// electsOn reports whether the flags of a component's container let it elect its leader on the lease.
+func electsOn(lease metav1.Object, c corev1.Container, defaultName string) bool {
+	name := cmp.Or(containerFlag(c, "leader-elect-resource-name"), defaultName)
+	namespace := cmp.Or(containerFlag(c, "leader-elect-resource-namespace"), lease.GetNamespace())
+	return name == lease.GetName() && namespace == lease.GetNamespace() && !TurnsElectionOff(c)
+}
+
+// runsCloudControllerManager reports whether the container runs a provider's cloud-controller-manager. Providers agree on no label, so the
+// evidence is the program. Where an entry point or a shell hides that, it takes both a name and the flag --cloud-provider: a helper may have
+// the name, and cluster-autoscaler has the flag.
+func runsCloudControllerManager(pod *corev1.Pod, c corev1.Container) bool {
+	names := []string{c.Name, imageName(c)}
+	for _, key := range componentLabels {
+		names = append(names, pod.Labels[key])
+	}
+	hasName := slices.ContainsFunc(names, cloudProgram.MatchString) || cloudProject.MatchString(imageName(c))
+	return cloudProgram.MatchString(ProgramOf(c)) || hasName && containerFlag(c, "cloud-provider") != ""
+}

@@ -72,6 +72,13 @@ func (e *evaluation) exemptHolderFromAnnouncement(c *Candidate, drains []protoco
 	return slices.Delete(slices.Clone(drains), i, i+1)
 }
 
+// leavesForAnnouncedStop reports whether an announced stop of the holder's node calls for ending its term now.
+func (e *evaluation) leavesForAnnouncedStop(holder *Candidate) bool {
+	return slices.ContainsFunc(e.drains(), func(d protocol.Drain) bool {
+		return d.Announced && d.Covers(holder.Name, holder.Host(), holder.Node) && e.Servers.ReasonToStay(d, &e.Observed.Tracker, e.Now) == ""
+	})
+}
+
 // leadsUndisturbed reports whether c has a running claim by its own renewal, and was not told to yield.
 func (e *evaluation) leadsUndisturbed(c *Candidate) bool {
 	return c.Name == e.named && e.Observed.Appointment == nil && e.lease.Preferred == "" && e.Now.Before(e.Observed.NotBefore())

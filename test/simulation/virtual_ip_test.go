@@ -35,10 +35,10 @@ type vipDay struct {
 }
 
 // vipPolicy returns the manual's policy for kube-vip.
-func vipPolicy(fastFailover bool) *v1alpha1.LeasePolicySpec {
+func vipPolicy() *v1alpha1.LeasePolicySpec {
 	return &v1alpha1.LeasePolicySpec{
 		Pods:     &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: map[string]string{"app": "x"}}},
-		Strategy: "Sticky", IgnoreCordons: new(true), FollowAnnouncedStops: new(true), FastFailover: &fastFailover,
+		Strategy: "Sticky", IgnoreCordons: new(true), FollowAnnouncedStops: new(true), FastFailover: new(false),
 	}
 }
 
@@ -143,6 +143,11 @@ var vipRows = []vipRow{
 	{name: "SIGTERM", nodes: tools.Nodes, befall: func(d *vipDay) { d.replicas[tools.Nodes[0]].shutDown() }},
 	{name: "SIGKILL", nodes: tools.Nodes, befall: func(d *vipDay) { d.kill(3 * time.Second) }},
 	{name: "SIGKILL in a back-off", nodes: tools.Nodes, befall: func(d *vipDay) { d.kill(10 * time.Second) }},
+	{name: "SIGKILL during a hand-off", nodes: tools.Nodes, befall: func(d *vipDay) {
+		serverRestart.befall(d.machines[0])
+		// The leader is revoked by then, and still works.
+		d.after(4800*time.Millisecond, func() { d.kill(4 * time.Second) })
+	}},
 	{name: "single node, announced stop", nodes: tools.Nodes[:1], befall: onFirstNode(serverRestart)},
 	{name: "single node, cordon", nodes: tools.Nodes[:1], befall: onFirstNode(cordon)},
 	{name: "single node, SIGKILL", nodes: tools.Nodes[:1], befall: func(d *vipDay) { d.kill(3 * time.Second) }},
@@ -179,7 +184,7 @@ func (r vipRow) compare(t *testing.T, timing timing, policy *v1alpha1.LeasePolic
 	plainPrices, plain := r.play(t, timing, nil)
 	prices, got := r.play(t, timing, policy)
 	t.Logf("%s: %s; plain election: %s", t.Name(), got, plain)
-	if got.away > plain.away+1 || r.announced && got.away >= plain.away {
+	if got.away > plain.away+1 {
 		t.Error("the address is away for too long")
 	}
 	for i, price := range prices {
@@ -190,33 +195,16 @@ func (r vipRow) compare(t *testing.T, timing timing, policy *v1alpha1.LeasePolic
 	return got, plain
 }
 
-// With kube-vip's two common timings, the manual's policy makes no event worse than under plain election, and an announced stop better.
+// With kube-vip's two common timings, the manual's policy makes no event worse than under plain election, and an announced stop costs a
+// quarter of it at most.
 // -v prints the table, and -seed the transcripts of one moment.
 func TestVirtualIP(t *testing.T) {
 	for name, timing := range map[string]timing{"15 10 2": defaultTiming, "5 3 1": {5 * time.Second, 3 * time.Second, time.Second}} {
 		for _, row := range vipRows {
 			t.Run(name+"/"+row.name, func(t *testing.T) {
 				t.Parallel()
-				row.compare(t, timing, vipPolicy(false))
-			})
-		}
-	}
-}
-
-// The address is away from the old leader's exit until its claim ends. To shorten that to a quarter of plain election's gap, either the
-// exit must count, or the leader must work for nearly all of its claim.
-func TestVirtualIPInAQuarterOfTheTime(t *testing.T) {
-	for name, test := range map[string]struct {
-		timing       timing
-		fastFailover bool
-	}{
-		"15 10 2 with fast failover": {defaultTiming, true},
-		"15 14 1":                    {timing{15 * time.Second, 14 * time.Second, time.Second}, false},
-	} {
-		for _, row := range slices.DeleteFunc(slices.Clone(vipRows), func(r vipRow) bool { return !r.announced }) {
-			t.Run(name+"/"+row.name, func(t *testing.T) {
-				t.Parallel()
-				if got, plain := row.compare(t, test.timing, vipPolicy(test.fastFailover)); got.away > plain.away/4 {
+				got, plain := row.compare(t, timing, vipPolicy())
+				if row.announced && got.away > plain.away/4 {
 					t.Error("the announcement gains too little")
 				}
 			})

@@ -18,6 +18,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"strings"
 	"time"
 
@@ -49,7 +50,7 @@ func await(ctx context.Context, o *cmdbase.Operation, on *cmdbase.Objects, moves
 		fmt.Fprintf(o.Streams.Out, "%s:\n", console.Clean(m.Lease))
 		namespace, name, _ := strings.Cut(m.Lease, "/")
 		is, x := "", on.Of(types.NamespacedName{Namespace: namespace, Name: name})
-		err := cmdbase.Follow(ctx, on.API.Coordination.Leases(namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, name), func(object *coordinationv1.Lease) (bool, error) {
+		hasMoved := func(object *coordinationv1.Lease) (bool, error) {
 			l := readLease(object)
 			l.Holder = x.NameOf(l.Holder)
 			if now := phase(l); now != is {
@@ -65,6 +66,9 @@ func await(ctx context.Context, o *cmdbase.Operation, on *cmdbase.Objects, moves
 				return false, console.Ended{Code: cmdbase.ExitAnother, Err: fmt.Errorf("%s leads %s, not %s", l.Holder, m.Lease, c.to)}
 			}
 			return true, nil
+		}
+		err := retryUnanswered(ctx, o, begun.Add(timeout), func() error {
+			return cmdbase.Follow(ctx, on.API.Coordination.Leases(namespace), fields.OneTermEqualSelector(metav1.ObjectNameField, name), hasMoved)
 		})
 		var ended console.Ended
 		switch {
@@ -87,7 +91,12 @@ const pendingPoll = time.Second
 func awaitPending(ctx context.Context, o *cmdbase.Operation, begun time.Time, timeout time.Duration, c change) error {
 	deadline := begun.Add(timeout)
 	for c.pending != nil {
-		switch pending, err := c.pending(ctx); {
+		var pending string
+		err := retryUnanswered(ctx, o, deadline, func() (err error) {
+			pending, err = c.pending(ctx)
+			return err
+		})
+		switch {
 		case err != nil, pending == "":
 			return err
 		case !time.Now().Before(deadline):
@@ -100,4 +109,24 @@ func awaitPending(ctx context.Context, o *cmdbase.Operation, begun time.Time, ti
 		}
 	}
 	return nil
+}
+
+// retryUnanswered repeats a reading for as long as it does not reach the API server, until the deadline, and returns its last error. The
+// change that is awaited may itself take the server's address away for a while, if that is a virtual IP.
+func retryUnanswered(ctx context.Context, o *cmdbase.Operation, deadline time.Time, read func() error) error {
+	for attempt := 1; ; attempt++ {
+		err := read()
+		_, unanswered := errors.AsType[*url.Error](err)
+		if !unanswered || ctx.Err() != nil || time.Until(deadline) < pendingPoll {
+			return err
+		}
+		if attempt == 1 {
+			cmdbase.Warn(o.Streams, "the API server does not answer; trying again: %v", err)
+		}
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(pendingPoll):
+		}
+	}
 }

@@ -21,10 +21,12 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -202,6 +204,47 @@ func TestDrainChecksItsOutcome(t *testing.T) {
 	code, said := s.operate(t, "drain n1 --allow-skew --timeout=1s")
 	if want := "kube-system/kube-controller-manager is held by n1"; code != cmdbase.ExitUnderWay || !strings.Contains(said, "n2 leads") || !strings.Contains(said, want) {
 		t.Errorf("exit code %d, want %d and %q:\n%s", code, cmdbase.ExitUnderWay, want, said)
+	}
+}
+
+// A hand-off of the API's virtual IP leaves the address without a server for some seconds.
+func TestWaitOutlastsAnUnreachableAPIServer(t *testing.T) {
+	const awaitedLease, allCandidates = "fieldSelector=metadata.name", "/leasecandidates"
+	for name, test := range map[string]struct {
+		args string
+		// After the change is written, this many requests whose URL contains unreachable find no server.
+		unreachable string
+		failures    int64
+		code        int
+		says        string
+	}{
+		"while it follows the lease":  {"bar n1", awaitedLease, 1, 0, "n2 leads"},
+		"while it checks the outcome": {"drain n1 --timeout=2s", allCandidates, 1, cmdbase.ExitUnderWay, "is held by n1"},
+		"until the timeout":           {"bar n1 --timeout=1500ms", awaitedLease, 1000, cmdbase.ExitFailed, "connection refused"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newLiveServer(t, toldToYield, appointed("n2"), renewed)
+			s.lease.Annotations = map[string]string{v1alpha1.HandoffToAnnotation: v1alpha1.HandoffToAnyone}
+			gone := httptest.NewServer(http.NotFoundHandler())
+			gone.Close()
+			var failuresLeft atomic.Int64
+			others := s.Config.Handler
+			s.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if r.Method == http.MethodPatch {
+					failuresLeft.Store(test.failures)
+				}
+				if strings.Contains(r.URL.String(), test.unreachable) && failuresLeft.Add(-1) >= 0 {
+					http.Redirect(w, r, gone.URL, http.StatusTemporaryRedirect)
+					return
+				}
+				others.ServeHTTP(w, r)
+			})
+			code, said := s.operate(t, test.args+" --allow-skew")
+			if code != test.code || !strings.Contains(said, test.says) || strings.Count(said, "trying again") != 1 {
+				t.Errorf("exit code %d, want %d, one warning and %q:\n%s", code, test.code, test.says, said)
+			}
+		})
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -74,9 +75,18 @@ func componentContainer(pod *corev1.Pod, component string) string {
 
 // electsOn reports whether the flags of a component's container let it elect its leader on the lease.
 func electsOn(lease metav1.Object, c corev1.Container, defaultName string) bool {
-	name := cmp.Or(containerFlag(c, "leader-elect-resource-name"), defaultName)
-	namespace := cmp.Or(containerFlag(c, "leader-elect-resource-namespace"), lease.GetNamespace())
+	name := cmp.Or(literalFlag(c, "leader-elect-resource-name"), defaultName)
+	namespace := cmp.Or(literalFlag(c, "leader-elect-resource-namespace"), lease.GetNamespace())
 	return name == lease.GetName() && namespace == lease.GetNamespace() && !TurnsElectionOff(c)
+}
+
+// literalFlag returns a flag's value without a shell's quotes. It is "" if the value has a variable, which is no evidence against the default.
+func literalFlag(c corev1.Container, name string) string {
+	value := containerFlag(c, name)
+	if strings.Contains(value, "$") {
+		return ""
+	}
+	return strings.Trim(value, `"'`)
 }
 
 // runsCloudControllerManager reports whether the container runs a provider's cloud-controller-manager. Providers agree on no label, so the

@@ -79,6 +79,8 @@ func TestComponentsAreEvidentUnderTheirNodesName(t *testing.T) {
 		"a static Pod":         {podOnHost{owner: "Node", label: "component=cloud-controller-manager"}, "", true},
 		"a second scheduler":   {podOnHost{owner: "Node", label: "component=kube-scheduler", args: "--leader-elect-resource-name=batch"}, "batch", true},
 		"its namespace's flag": {podOnHost{image: awsImage, args: "--leader-elect-resource-namespace=system"}, "", true},
+		"a flag's variable":    {podOnHost{owner: "Node", label: "component=kube-scheduler", args: "--leader-elect-resource-namespace=$(NS)"}, "kube-scheduler", true},
+		"a flag in quotes":     {podOnHost{owner: "Node", label: "component=kube-scheduler", args: `--leader-elect-resource-name="batch"`}, "batch", true},
 
 		"Talos and a provider's Lease":  {talos, "", false},
 		"RKE2 and a provider's Lease":   {rke2, "", false},

@@ -478,7 +478,8 @@ spec:
                 description: |-
                   fastFailover replaces a leader as soon as the kubelet reports that its container has exited. Set it to false if the leader's work can
                   outlive its process, or if you do not trust those reports. A leader that does not release the Lease is then replaced only when its
-                  claim has expired, also in a hand-off. Default true.
+                  claim has expired, also in a hand-off. Only with followAnnouncedStops does one report still count: that a leader which was made to
+                  step down has exited with code 0. Default true.
                 type: boolean
               followAnnouncedStops:
                 description: |-

@@ -16,6 +16,7 @@ package simulation
 
 import (
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -49,69 +50,59 @@ type program struct {
 	waits bool
 }
 
-// service is a Deployment of a wrapped program, in a cluster of its own.
+// service is a Deployment of a program, in a cluster of its own. If it is wrapped, only the leader runs the program.
 type service struct {
 	*World
 	app      *deployment
-	minReady time.Duration
-	// previous is the revision that an undo goes back to.
-	previous revision
+	wrapped  bool
 	programs map[revision]program
 	// awayUntil is when the dependency of all releases is back.
 	awayUntil  time.Duration
 	containers map[*Candidate]*container
-	judge      *judge
-	// releases is record, parsed, and changeIsKnown is about the term with that token. Parsing at each poll would take most of the time.
-	record, token string
-	releases      release.Releases
-	changeIsKnown bool
+	// stopped is called when a leader has to stop its program.
+	stopped func(*container)
+	// releases is record, parsed.
+	record   string
+	releases release.Releases
 }
 
-func newService(st story, seed uint64, trace bool) *service {
+func newService(seed uint64, wrapped, trace bool, replicas int, minReady time.Duration, first revision) *service {
 	s := &service{
-		World:    New(Options{Phases: seed, WatchPods: true, TakeTurns: true, Trace: trace}),
-		minReady: st.minReady, previous: v1, programs: map[revision]program{}, containers: map[*Candidate]*container{},
+		World:   New(Options{Phases: seed, WatchPods: true, TakeTurns: true, Trace: trace}),
+		wrapped: wrapped, programs: map[revision]program{}, containers: map[*Candidate]*container{}, stopped: func(*container) {},
 	}
-	s.judge = newJudge(s)
-	for i, p := range st.programs {
-		p.flaw = flawless
-		s.programs[allReleases[i]] = p
-	}
-	if !st.uncoordinated {
+	if wrapped {
 		s.AddCoordinator("coordinator", 0)
 	}
 	s.app = s.addDeployment(CandidateSpec{
-		Library: true, Prompt: true, Identity: PodAndRandom, Restart: SameName, RestartAfter: time.Second,
+		Library: wrapped, Idle: !wrapped, Prompt: true, Identity: PodAndRandom, Restart: SameName, RestartAfter: time.Second,
 		observe: s.observe, lingers: 300 * time.Millisecond, windsDown: 100 * time.Millisecond,
-	}, st.replicas, v1)
+	}, replicas, first)
 	s.app.available = func(c *Candidate) bool {
 		k := s.containers[c]
-		return c.running && k.readySince > 0 && s.now >= k.readySince+s.minReady
+		return c.running && k.readySince > 0 && s.now >= k.readySince+minReady
 	}
 	return s
 }
 
-// serving returns the container whose program passes its check, or nil.
-func (s *service) serving() *container {
-	return s.containers[s.firstPod(func(c *Candidate) bool { return c.running && s.containers[c].passes() })]
+// serving returns a container whose program passes its check, of the Deployment's present revision if there is one; or nil.
+func (s *service) serving() (found *container) {
+	for _, c := range s.app.pods {
+		if k := s.containers[c]; c.running && k.passes() && (found == nil || c.revision == s.app.revision) {
+			found = k
+		}
+	}
+	return found
+}
+
+func (s *service) hasPodOf(r revision) bool {
+	return slices.ContainsFunc(s.app.pods, func(c *Candidate) bool { return c.revision == r })
 }
 
 // rolledOut is what kubectl rollout status waits for.
 func (s *service) rolledOut() bool {
-	return len(s.app.pods) == s.app.replicas && s.firstPod(func(c *Candidate) bool { return s.isOld(c) || !s.app.isAvailable(c) }) == nil
-}
-
-func (s *service) isSettled() bool { return s.rolledOut() && s.serving() != nil }
-
-func (s *service) isPaused() bool {
-	lease := s.server.leases[leaseName]
-	return lease != nil && lease.Annotations[v1alpha1.PausedAnnotation] == v1alpha1.PausedTrue
-}
-
-func (s *service) annotate(changes protocol.Notes) {
-	if err := s.annotateLease(leaseName, changes); err != nil {
-		s.violated("annotating the Lease: %v", err)
-	}
+	return len(s.app.pods) == s.app.replicas &&
+		!slices.ContainsFunc(s.app.pods, func(c *Candidate) bool { return c.revision != s.app.revision || !s.app.isAvailable(c) })
 }
 
 // container is one run of a Pod's container.
@@ -121,8 +112,6 @@ type container struct {
 	run release.Run
 	// readySince is what the kubelet's probes have found; 0 while the Pod is not ready.
 	readySince time.Duration
-	// killedAt is when it was killed while its program served, or 0.
-	killedAt time.Duration
 
 	// The rest is the state of internal/agent/release.
 	memory   release.Memory
@@ -136,23 +125,20 @@ func (s *service) observe(c *Candidate, h happening) {
 	k := s.containers[c]
 	switch h {
 	case containerStarts:
-		previous := k
 		k = &container{Candidate: c, s: s, decision: release.Decision{Wait: "it has not read the Lease"}}
 		s.containers[c] = k
 		c.after(between(s.phase(c.name), 0, probePeriod), k.probe)
-		k.stand(false)
-		k.decideIn(0)
-		switch {
-		case previous == nil:
-			s.judge.notePod(k)
-		case previous.killedAt > 0:
-			s.judge.noteKnownFailure(k, exitAfterPassing, previous.killedAt)
+		if s.wrapped {
+			k.stand(false)
+			k.decideIn(c.Startup)
+		} else {
+			k.startProgram()
 		}
 	case workStarts:
 		k.startProgram()
 	case workIsCancelled:
 		if k.runs() {
-			s.judge.noteStop(k)
+			s.stopped(k)
 		}
 		k.endProgram("")
 	}
@@ -161,11 +147,12 @@ func (s *service) observe(c *Candidate, h happening) {
 func (k *container) runs() bool   { return !k.run.Began.IsZero() && k.run.Ended.IsZero() }
 func (k *container) passes() bool { return k.runs() && !k.run.Passed.IsZero() }
 
-// isReady reports whether the wrapper holds that its release works.
-func (k *container) isReady() bool { return k.decision.Wait == "" }
-
 func (k *container) probe() {
-	if !k.isReady() || k.runs() && !k.passes() {
+	ready := k.passes()
+	if k.s.wrapped {
+		ready = k.decision.Wait == "" && (ready || !k.runs())
+	}
+	if !ready {
 		k.readySince = 0
 	} else if k.readySince == 0 {
 		k.readySince = k.w.now
@@ -186,7 +173,6 @@ func (k *container) inThisRun(d time.Duration, do func()) {
 func (k *container) startProgram() {
 	k.run = release.Run{Began: k.clock()}
 	k.decideIn(0)
-	k.inThisRun(startupLimit, k.checkLimit)
 	p := k.s.programs[k.revision]
 	switch away := k.s.awayUntil - k.w.now; {
 	case p.flaw == neverReady:
@@ -197,20 +183,6 @@ func (k *container) startProgram() {
 	}
 }
 
-// checkLimit tells the judge if the program has missed its limit. The wrapper finds that out at its next poll.
-func (k *container) checkLimit() {
-	if k.passes() {
-		return
-	}
-	missedAt := k.w.now
-	k.s.judge.noteFailure(k, missedLimit)
-	k.inThisRun(release.PollPeriod+100*time.Millisecond, func() {
-		if !k.passes() {
-			k.s.judge.noteKnownFailure(k, missedLimit, missedAt)
-		}
-	})
-}
-
 func (k *container) pass(p program) {
 	if k.w.now < k.s.awayUntil {
 		k.crash()
@@ -218,29 +190,16 @@ func (k *container) pass(p program) {
 	}
 	k.w.logf("%s serves", k.Name)
 	k.run.Passed = k.clock()
-	k.s.judge.notePass(k)
 	k.decideIn(0)
-	if fail := map[flaw]func(){exitsLater: k.crash, killedLater: k.runOutOfMemory}[p.flaw]; fail != nil {
+	if fail := map[flaw]func(){exitsLater: k.crash, killedLater: k.kill}[p.flaw]; fail != nil {
 		k.inThisRun(lifetime, fail)
 	}
 }
 
 func (k *container) crash() {
 	k.w.logf("the program of %s exits", k.Name)
-	how := exitBeforePassing
-	if k.passes() {
-		how = exitAfterPassing
-	}
-	k.s.judge.noteFailure(k, how)
-	k.s.judge.noteKnownFailure(k, how, k.w.now)
 	k.endProgram(release.CommandExited)
 	k.shutDown()
-}
-
-func (k *container) runOutOfMemory() {
-	k.s.judge.noteFailure(k, exitAfterPassing)
-	k.killedAt = k.w.now
-	k.kill()
 }
 
 func (k *container) endProgram(cause release.FailureCause) {
@@ -252,6 +211,9 @@ func (k *container) endProgram(cause release.FailureCause) {
 
 // decideIn is the loop of the wrapper's driver.
 func (k *container) decideIn(d time.Duration) {
+	if !k.s.wrapped {
+		return
+	}
 	k.next.stop()
 	k.next = k.after(d+k.w.requestDelay(), func() {
 		switch wrote := k.decide(); {
@@ -297,20 +259,12 @@ func (k *container) decide() (wrote bool) {
 		s.record, s.releases = record, release.ReleasesOf(notes)
 	}
 	state, waited := protocol.Read(lease), k.decision.Wait
-	if state.Token != s.token {
-		s.token = state.Token
-		_, s.changeIsKnown = protocol.LastChange(lease)
-	}
 	k.leader = k.holder()
-	if k.library.lease == nil && protocol.HolderLeads(lease) {
-		k.leader = state.Holder
-	}
 	k.memory, k.decision = release.Decide(k.memory, release.Observation{
 		Replica: release.Replica{Release: k.revision.hash, Identity: k.name, Pod: k.Name, Limit: startupLimit},
 		Now:     k.clock(), Releases: s.releases, Leader: k.leader, Request: protocol.RequestOf(notes),
 		HandingOff:  state.Preferred != "" && state.Preferred != state.Holder,
-		Coordinated: s.changeIsKnown && !state.SelfClaimed && !state.Paused, Paused: state.Paused,
-		CanLead: !k.library.leaving, Run: k.run, Sent: k.sent,
+		Coordinated: !state.SelfClaimed, CanLead: !k.library.leaving, Run: k.run, Sent: k.sent,
 	})
 	d := k.decision
 	if k.sent = release.NotSent; d.Wait != waited {
@@ -330,6 +284,8 @@ func (k *container) decide() (wrote bool) {
 	if maps.Copy(changes, d.Request); changes[v1alpha1.HandoffToAnnotation] != "" {
 		k.sent = release.Written
 	}
-	s.annotate(changes)
+	if err := s.annotateLease(leaseName, changes); err != nil {
+		s.violated("annotating the Lease: %v", err)
+	}
 	return true
 }

@@ -78,7 +78,7 @@ func (f *driver) step(parent context.Context) (wrote bool) {
 		return false
 	}
 	var d trial.Decision
-	f.leader = f.leaderOf(lease)
+	f.leader = f.candidate.Holder().Identity
 	f.memory, d = trial.Decide(f.memory, f.observe(lease))
 	f.sent = trial.NotSent
 	f.settled = d.Settled
@@ -103,15 +103,6 @@ func (f *driver) step(parent context.Context) (wrote bool) {
 	return err == nil || apierrors.IsConflict(err)
 }
 
-// leaderOf returns the holder whose claim is valid, or "". A candidate that has not seen the Lease yet would report a vacancy.
-func (f *driver) leaderOf(lease *coordinationv1.Lease) string {
-	holder := f.candidate.Holder()
-	if holder.Stale && holder.Seen.IsZero() && protocol.HolderLeads(lease) {
-		return protocol.HolderOf(lease)
-	}
-	return holder.Identity
-}
-
 func (f *driver) observe(lease *coordinationv1.Lease) trial.Observation {
 	state := protocol.Read(lease)
 	_, changeIsKnown := protocol.LastChange(lease)
@@ -121,8 +112,8 @@ func (f *driver) observe(lease *coordinationv1.Lease) trial.Observation {
 		Replica: trial.Replica{Release: f.trial.Release, Identity: f.candidate.Identity(), Pod: f.pod, Limit: f.trial.Limit},
 		Now:     time.Now(), Releases: trial.ReleasesOf(lease.Annotations), Leader: f.leader,
 		Request: protocol.RequestOf(lease.Annotations), HandingOff: state.Preferred != "" && state.Preferred != state.Holder,
-		Coordinated: changeIsKnown && !state.SelfClaimed && !state.Paused, Paused: state.Paused,
-		CanLead: f.candidate.CanLead() == nil, Run: f.run, Sent: f.sent,
+		Coordinated: changeIsKnown && !state.SelfClaimed && !state.Paused,
+		CanLead:     f.candidate.CanLead() == nil, Run: f.run, Sent: f.sent,
 	}
 }
 
@@ -151,12 +142,10 @@ func (f *driver) write(ctx context.Context, lease *coordinationv1.Lease, d trial
 		maps.Copy(changes, d.Request)
 	}
 	err := f.lease.AnnotateIf(ctx, lease, unchanged, changes)
-	if err == nil && d.Wait != "" && d.Releases.Get(f.trial.Release).State == trial.Untried {
+	if err == nil && d.SkipsTrial {
 		f.log.Info("Going on without a trial, because no coordinator hands over the lease", "release", f.trial.Release)
 	}
 	switch {
-	case err == nil && changes[v1alpha1.PreferredHolderAnnotation] != "":
-		f.log.Info("Telling the leader to yield to this replica, because no coordinator does", "release", f.trial.Release)
 	case changes[v1alpha1.HandoffToAnnotation] == "":
 	case err == nil:
 		f.sent = trial.Written

@@ -80,8 +80,8 @@ func (e *evaluation) recordFailure() {
 	if !e.Run.Began.IsZero() {
 		failure = e.Run.failure(e.Limit, e.Now)
 	}
-	// An exit frees the lease by itself. But a command that keeps the lease without serving must give way, even if its release is proven.
-	counts := e.release.State != Proven || failure.Cause == CommandNotReady
+	// A proven release that no longer starts must give way to the one that replaces it.
+	counts := e.release.State != Proven || !failure.AfterPassing && e.isReplaced()
 	switch {
 	case failure.At.IsZero(), failure.At.Equal(e.reportedAt):
 	case !counts, failure.At.Equal(e.stored.Failure.At):
@@ -93,43 +93,48 @@ func (e *evaluation) recordFailure() {
 	}
 }
 
-// recordVanishedLeader fails a release that has failed before, if its leader has ended without a report. A killed container reports
-// when it restarts, but by now the kubelet's back-off may delay that for longer than minReadySeconds.
-func (e *evaluation) recordVanishedLeader() {
-	r := &e.release
-	hasVanished := func(run RecordedRun) bool { return run.Holder != "" && run.Holder != e.Leader && run.Pod != e.Pod }
-	i := slices.IndexFunc(r.Runs, hasVanished)
-	if i < 0 || e.Leader == "" || r.Failures == 0 {
-		return
+// recordRelapse resumes the pause of a release that has failed before, if its leader has vanished. That is not counted as a failure, but
+// the kubelet's back-off would delay the report of a killed container for longer than minReadySeconds.
+func (e *evaluation) recordRelapse() {
+	if e.release.State == Passed && e.release.Failures > 0 && slices.ContainsFunc(e.release.Runs, e.hasVanished) {
+		e.dismissVanished()
+		e.beginPause(Failure{Cause: LeaderVanished, At: stamp(e.Now), Seconds: e.release.Failure.Seconds, AfterPassing: true})
 	}
-	// The run counts only once. It stays in the record, for its own Pod to find.
-	r.Runs = slices.Clone(r.Runs)
-	r.Runs[i].Holder = ""
-	if r.State == Passed {
-		e.beginPause(Failure{Cause: LeaderVanished, At: stamp(e.Now), Seconds: r.Failure.Seconds, AfterPassing: true})
+}
+
+func (e *evaluation) hasVanished(run RecordedRun) bool {
+	return run.Holder != "" && e.Leader != "" && run.Holder != e.Leader && run.Pod != e.Pod
+}
+
+// dismissVanished keeps the runs of vanished leaders only for their own Pods to find.
+func (e *evaluation) dismissVanished() {
+	e.release.Runs = slices.Clone(e.release.Runs)
+	for i, run := range e.release.Runs {
+		if e.hasVanished(run) {
+			e.release.Runs[i].Holder = ""
+		}
 	}
 }
 
 func (e *evaluation) beginPause(failure Failure) {
 	failure.PauseSeconds = new(int(e.release.pauseAfter(failure) / time.Second))
-	e.release.State = Failed
-	e.release.Failure = failure
-	e.pauseBegan = e.Now
-	e.isNewPod = false
+	e.release.Worked = (e.release.Worked || e.release.State.Works()) && !(failure.AfterPassing && e.release.Failure.AfterPassing)
+	e.release.State, e.release.Failure = Failed, failure
+	e.failureSeen, e.newcomer = e.Now, false
 }
 
 // recordRun lists this Pod's run for as long as it lasts. A run that is starting outside a pause is a trial.
 func (e *evaluation) recordRun() {
-	r := &e.release
-	r.Runs = slices.DeleteFunc(slices.Clone(r.Runs), func(run RecordedRun) bool { return run.Pod == e.Pod })
-	if !e.Run.running() {
-		return
+	starting := e.Run.running() && e.Run.Passed.IsZero() && e.Now.Sub(e.Run.Began) < e.Limit
+	own := RecordedRun{Holder: e.Identity, Pod: e.Pod, Since: stamp(e.Run.Began), Starting: starting}
+	e.release.Runs = slices.DeleteFunc(slices.Clone(e.release.Runs), func(run RecordedRun) bool { return run.Pod == e.Pod })
+	if e.Run.running() {
+		e.release.Runs, e.release.Pods = withLast(e.release.Runs, own), withLast(e.release.Pods, e.Pod)
 	}
-	starting := e.Run.Passed.IsZero() && e.Now.Sub(e.Run.Began) < e.Limit
-	r.Runs = withLast(r.Runs, RecordedRun{Holder: e.Identity, Pod: e.Pod, Since: stamp(e.Run.Began), Starting: starting})
-	r.Pods = withLast(r.Pods, e.Pod)
-	if starting && !r.State.Works() && !e.isPausing() {
-		r.State = OnTrial
+	if starting && !e.release.State.Works() && !e.pauses() {
+		e.noteComeback()
+		e.release.State = OnTrial
+		e.dismissVanished()
 	}
 }
 

@@ -22,7 +22,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -207,45 +206,14 @@ func TestNewPodTriesOnce(t *testing.T) {
 	}
 }
 
-func TestFailedReleaseWaitsForTheRolloutOfALaterOne(t *testing.T) {
+func TestFailedReleaseLeavesALaterOneAlone(t *testing.T) {
 	w := installed(0, present)
 	w.deploy("v2", crashes, 1)
 	w.run(5 * time.Second)
 	w.deploy("v3", good, 1)
-	w.run(maxPause - 5*time.Second)
-	if last := w.terms[len(w.terms)-1]; last.pod.release != "v3" || w.now-last.began < maxPause-10*time.Second {
+	w.run(time.Hour)
+	if last := w.terms[len(w.terms)-1]; last.pod.release != "v3" || w.now-last.began < 59*time.Minute {
 		t.Errorf("%s leads since %s\n%s", last.pod.name, last.began, w.log.String())
-	}
-	// Its Pod is still there, so the rollout may have been undone.
-	w.programs["v2"] = good
-	if !w.runUntil(10*time.Second, func() bool { return w.allReady("v2") }) {
-		t.Errorf("v2 has not been tried again\n%s", w.log.String())
-	}
-}
-
-func TestLeaderRestoresAReleaseThatFailuresHaveDisplaced(t *testing.T) {
-	w := installed(0, present)
-	for i := range 2 * maxReleases {
-		name := fmt.Sprint("broken-", i)
-		w.deploy(name, crashes, 1)
-		w.run(8 * time.Second)
-		w.evict(w.podsOf(name)[0])
-		if !w.allReady("v1") || w.releases.Get("v1").State != Proven || len(w.releases) > maxReleases+1 {
-			t.Fatalf("after %s, the record is %+v\n%s", name, w.releases, w.log.String())
-		}
-	}
-}
-
-func TestProvenReleaseGivesWayIfItHangs(t *testing.T) {
-	w := installed(0, present)
-	w.deploy("v2", good, 1)
-	w.run(10 * time.Second)
-	w.programs["v1"] = hangs
-	w.endTerm(w.leader)
-	w.appoint(w.podsOf("v1")[0], term{})
-	w.run(limit + 5*time.Second)
-	if w.leader.release != "v2" || slices.ContainsFunc(w.podsOf("v1"), (*pod).isReady) {
-		t.Errorf("%s leads\n%s", w.leader.name, w.log.String())
 	}
 }
 
@@ -331,42 +299,5 @@ func TestOperatorsRequestComesFirst(t *testing.T) {
 			t.Fatalf("at %s: %+v", o.Now, d)
 		}
 		o.Now = o.Now.Add(PollPeriod)
-	}
-}
-
-func TestFailedReleaseNamesItselfOnlyIfNobodyAnswers(t *testing.T) {
-	for name, test := range map[string]struct {
-		paused, refused, wantsToName bool
-	}{
-		"no coordinator answers":             {wantsToName: true},
-		"the lease is paused":                {paused: true},
-		"the lease is another coordinator's": {refused: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			o := Observation{
-				Replica: Replica{Release: "v2", Identity: "b", Pod: "b", Limit: limit}, Now: epoch, Leader: "a", CanLead: true, Paused: test.paused,
-				Releases: Releases{{Name: "v2", State: Failed, Failures: 1}},
-			}
-			var m Memory
-			named := false
-			for range 100 {
-				var d Decision
-				if m, d = Decide(m, o); d.Wait == "" || d.Releases != nil {
-					t.Fatalf("at %s: %+v", o.Now, d)
-				}
-				named = named || d.Request[v1alpha1.PreferredHolderAnnotation] == "b"
-				o.Sent = NotSent
-				if request := protocol.RequestOf(d.Request); request.To != "" {
-					o.Sent = Written
-					if !test.refused {
-						o.Request = request
-					}
-				}
-				o.Now = o.Now.Add(PollPeriod)
-			}
-			if named != test.wantsToName {
-				t.Errorf("it has named itself: %t", named)
-			}
-		})
 	}
 }

@@ -154,7 +154,26 @@ func (s *Server) Store(ctx context.Context, c Cluster, leaseDuration time.Durati
 			renewing = append(renewing, c.candidate(e, r, now))
 		}
 	}
-	return slices.Concat(objects, renewing), s.Create(ctx, renewing...)
+	if err := s.Create(ctx, renewing...); err != nil {
+		return nil, err
+	}
+	return slices.Concat(objects, renewing), s.renewCandidates(ctx, renewing, now)
+}
+
+// renewCandidates renews the candidates among the objects if any was created in a later second than their last renewal. That one would
+// otherwise, by chance, have joined after the others' last sign of life.
+func (s *Server) renewCandidates(ctx context.Context, objects []client.Object, lastRenewal time.Time) error {
+	if !slices.ContainsFunc(objects, func(o client.Object) bool { return o.GetCreationTimestamp().After(lastRenewal) }) {
+		return nil
+	}
+	renewal := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"renewTime":%q}}`, time.Now().UTC().Format(metav1.RFC3339Micro)))
+	var errs []error
+	for _, object := range objects {
+		if _, isLease := object.(*coordinationv1.Lease); !isLease {
+			errs = append(errs, s.API.Patch(ctx, object, renewal))
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // Remove removes what Store has stored.

@@ -67,9 +67,6 @@ func (h *hosts) showsAsOn(t *testing.T, page *manual, sentence string) {
 	t.Helper()
 	command, shown, err := page.SessionAfter(sentence)
 	must(t, err)
-	printed, err := h.run(t.Context(), h.Nodes[0], "", command.Text)
-	must(t, err)
-	t.Logf("%s%s", command.Text, printed)
 	lines := func(text string) (all []string) {
 		for line := range strings.Lines(replica.ReplaceAllString(text, "REPLICA")) {
 			all = append(all, strings.Join(strings.Fields(line), " "))
@@ -77,8 +74,17 @@ func (h *hosts) showsAsOn(t *testing.T, page *manual, sentence string) {
 		// A replica that was restarted leaves its LeaseCandidate behind for a while.
 		return slices.Compact(all)
 	}
-	if !slices.Equal(lines(printed), lines(shown)) {
-		t.Errorf("after %q, the page shows\n%s", sentence, shown)
+	// A kubelet that has just restarted deletes its mirror Pods, and creates them again.
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	var printed string
+	err = framework.WaitFor(ctx, "what the page shows", func(context.Context) (bool, error) {
+		printed, err = h.run(t.Context(), h.Nodes[0], "", command.Text)
+		return slices.Equal(lines(printed), lines(shown)), err
+	})
+	t.Logf("%s%s", command.Text, printed)
+	if err != nil {
+		t.Errorf("%v: after %q, the page shows\n%s", err, sentence, shown)
 	}
 }
 

@@ -104,17 +104,16 @@ func (e *evaluation) asksFor(c, oldest *Verdict) bool {
 	return r.FulfilledBy(c.Name) && open && !tooNew
 }
 
-// relievesFailedRelease reports whether the leader that is to yield runs a wrapped program whose release has failed. Any candidate is
-// better than that one, even on a cordoned node or on probation.
+// relievesFailedRelease reports whether the leader that is to yield runs a wrapped program that has failed, or is overdue. Any candidate
+// is better than that one, even on a cordoned node or on probation.
 func (e *evaluation) relievesFailedRelease() bool {
-	failed := func(r wrapped.Release) bool { return r.State == wrapped.Failed }
 	releases := wrapped.ReleasesOf(e.Lease.Annotations)
-	release, _ := releases.On(e.request.From)
+	release, run := releases.On(e.request.From)
 	// A leader that yields removes its run from the record before it lets go of the lease.
-	hasStopped := release.Name == "" && e.lease.Preferred != ""
+	hasStopped := len(releases) > 0 && release.Name == "" && e.lease.Preferred != ""
 	// The wrapper's request names no requester, and allows skew.
 	askedByWrapper := e.request.By == "" && e.request.AllowSkew
-	return failed(release) || askedByWrapper && hasStopped && slices.ContainsFunc(releases, failed)
+	return release.State == wrapped.Failed || run.Overdue || askedByWrapper && hasStopped
 }
 
 // returned reports whether the candidate is what the leader that is to yield has come back as: kube-controller-manager exits when

@@ -45,6 +45,8 @@ type deployment struct {
 	// pods are those that were not deleted, and created counts all.
 	pods    []*Candidate
 	created int
+	// ordinals, if set, makes it a StatefulSet. It has the last Pod of each ordinal, deleted or not.
+	ordinals map[int]*Candidate
 }
 
 const (
@@ -62,7 +64,11 @@ func (w *World) addDeployment(template CandidateSpec, replicas int, r revision) 
 }
 
 func (d *deployment) run() {
-	if !d.w.server.away() {
+	switch {
+	case d.w.server.away():
+	case d.ordinals != nil:
+		d.syncInOrder()
+	default:
 		d.sync()
 	}
 	d.w.after(syncPeriod, d.run)
@@ -98,6 +104,32 @@ func (d *deployment) sync() {
 		if c := d.firstToGo(old); !d.isAvailable(c) || available > minAvailable {
 			d.delete(c)
 		}
+	}
+}
+
+// syncInOrder takes one step as a StatefulSet does by default. It does nothing while a Pod is unavailable or terminating.
+func (d *deployment) syncInOrder() {
+	var old *Candidate
+	for i := range d.replicas {
+		switch c := d.ordinals[i]; {
+		case c == nil, !slices.Contains(d.pods, c) && !c.running:
+			d.create(d.revision)
+			d.ordinals[i] = d.pods[len(d.pods)-1]
+			return
+		case !slices.Contains(d.pods, c), !d.isAvailable(c):
+			return
+		case c.revision != d.revision:
+			old = c
+		}
+	}
+	for i := len(d.ordinals) - 1; i >= d.replicas; i-- {
+		if slices.Contains(d.pods, d.ordinals[i]) {
+			d.delete(d.ordinals[i])
+			return
+		}
+	}
+	if old != nil {
+		d.delete(old)
 	}
 }
 

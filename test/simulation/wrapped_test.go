@@ -16,7 +16,6 @@ package simulation
 
 import (
 	"maps"
-	"slices"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -50,59 +49,74 @@ type program struct {
 	waits bool
 }
 
-// service is a Deployment of a program, in a cluster of its own. If it is wrapped, only the leader runs the program.
+// service is a Deployment or a StatefulSet of a wrapped program, in a cluster of its own.
 type service struct {
 	*World
 	app      *deployment
-	wrapped  bool
+	minReady time.Duration
+	// previous is the revision that an undo goes back to.
+	previous revision
 	programs map[revision]program
 	// awayUntil is when the dependency of all releases is back.
-	awayUntil  time.Duration
+	awayUntil time.Duration
+	// brokenPod is one in which every program hangs, or nil.
+	brokenPod  *Candidate
 	containers map[*Candidate]*container
-	// stopped is called when a leader has to stop its program.
-	stopped func(*container)
-	// releases is record, parsed.
-	record   string
-	releases release.Releases
+	judge      *judge
+	// releases is record, parsed, and changeIsKnown is about the term with that token. Parsing at each poll would take most of the time.
+	record, token string
+	releases      release.Releases
+	changeIsKnown bool
 }
 
-func newService(seed uint64, wrapped, trace bool, replicas int, minReady time.Duration, first revision) *service {
+func newService(st story, seed uint64, trace bool) *service {
 	s := &service{
-		World:   New(Options{Phases: seed, WatchPods: true, TakeTurns: true, Trace: trace}),
-		wrapped: wrapped, programs: map[revision]program{}, containers: map[*Candidate]*container{}, stopped: func(*container) {},
+		World:    New(Options{Phases: seed, WatchPods: true, TakeTurns: true, Trace: trace}),
+		minReady: st.minReady, previous: v1, programs: map[revision]program{}, containers: map[*Candidate]*container{},
 	}
-	if wrapped {
+	s.judge = newJudge(s)
+	for i, p := range st.programs {
+		p.flaw = flawless
+		s.programs[allReleases[i]] = p
+	}
+	if !st.uncoordinated {
 		s.AddCoordinator("coordinator", 0)
 	}
 	s.app = s.addDeployment(CandidateSpec{
-		Library: wrapped, Idle: !wrapped, Prompt: true, Identity: PodAndRandom, Restart: SameName, RestartAfter: time.Second,
+		Library: true, Prompt: true, Identity: PodAndRandom, Restart: SameName, RestartAfter: time.Second,
 		observe: s.observe, lingers: 300 * time.Millisecond, windsDown: 100 * time.Millisecond,
-	}, replicas, first)
+	}, st.replicas, v1)
+	if st.statefulSet {
+		s.app.ordinals = map[int]*Candidate{0: s.app.pods[0]}
+	}
 	s.app.available = func(c *Candidate) bool {
 		k := s.containers[c]
-		return c.running && k.readySince > 0 && s.now >= k.readySince+minReady
+		return c.running && k.readySince > 0 && s.now >= k.readySince+s.minReady
 	}
 	return s
 }
 
-// serving returns a container whose program passes its check, of the Deployment's present revision if there is one; or nil.
-func (s *service) serving() (found *container) {
-	for _, c := range s.app.pods {
-		if k := s.containers[c]; c.running && k.passes() && (found == nil || c.revision == s.app.revision) {
-			found = k
-		}
-	}
-	return found
-}
-
-func (s *service) hasPodOf(r revision) bool {
-	return slices.ContainsFunc(s.app.pods, func(c *Candidate) bool { return c.revision == r })
+// serving returns the container whose program passes its check, or nil.
+func (s *service) serving() *container {
+	return s.containers[s.firstPod(func(c *Candidate) bool { return c.running && s.containers[c].passes() })]
 }
 
 // rolledOut is what kubectl rollout status waits for.
 func (s *service) rolledOut() bool {
-	return len(s.app.pods) == s.app.replicas &&
-		!slices.ContainsFunc(s.app.pods, func(c *Candidate) bool { return c.revision != s.app.revision || !s.app.isAvailable(c) })
+	return len(s.app.pods) == s.app.replicas && s.firstPod(func(c *Candidate) bool { return s.isOld(c) || !s.app.isAvailable(c) }) == nil
+}
+
+func (s *service) isSettled() bool { return s.rolledOut() && s.serving() != nil }
+
+func (s *service) isPaused() bool {
+	lease := s.server.leases[leaseName]
+	return lease != nil && lease.Annotations[v1alpha1.PausedAnnotation] == v1alpha1.PausedTrue
+}
+
+func (s *service) annotate(changes protocol.Notes) {
+	if err := s.annotateLease(leaseName, changes); err != nil {
+		s.violated("annotating the Lease: %v", err)
+	}
 }
 
 // container is one run of a Pod's container.
@@ -112,6 +126,8 @@ type container struct {
 	run release.Run
 	// readySince is what the kubelet's probes have found; 0 while the Pod is not ready.
 	readySince time.Duration
+	// killedAt is when it was killed while its program served, or 0.
+	killedAt time.Duration
 
 	// The rest is the state of internal/agent/release.
 	memory   release.Memory
@@ -125,20 +141,23 @@ func (s *service) observe(c *Candidate, h happening) {
 	k := s.containers[c]
 	switch h {
 	case containerStarts:
+		previous := k
 		k = &container{Candidate: c, s: s, decision: release.Decision{Wait: "it has not read the Lease"}}
 		s.containers[c] = k
 		c.after(between(s.phase(c.name), 0, probePeriod), k.probe)
-		if s.wrapped {
-			k.stand(false)
-			k.decideIn(c.Startup)
-		} else {
-			k.startProgram()
+		k.stand(false)
+		k.decideIn(0)
+		switch {
+		case previous == nil:
+			s.judge.notePod(k)
+		case previous.killedAt > 0:
+			s.judge.noteKnownFailure(k, exitAfterPassing, previous.killedAt)
 		}
 	case workStarts:
 		k.startProgram()
 	case workIsCancelled:
 		if k.runs() {
-			s.stopped(k)
+			s.judge.noteStop(k)
 		}
 		k.endProgram("")
 	}
@@ -147,12 +166,11 @@ func (s *service) observe(c *Candidate, h happening) {
 func (k *container) runs() bool   { return !k.run.Began.IsZero() && k.run.Ended.IsZero() }
 func (k *container) passes() bool { return k.runs() && !k.run.Passed.IsZero() }
 
+// isReady reports whether the wrapper holds that its release works.
+func (k *container) isReady() bool { return k.decision.Wait == "" }
+
 func (k *container) probe() {
-	ready := k.passes()
-	if k.s.wrapped {
-		ready = k.decision.Wait == "" && (ready || !k.runs())
-	}
-	if !ready {
+	if !k.isReady() || k.runs() && !k.passes() {
 		k.readySince = 0
 	} else if k.readySince == 0 {
 		k.readySince = k.w.now
@@ -172,15 +190,31 @@ func (k *container) inThisRun(d time.Duration, do func()) {
 
 func (k *container) startProgram() {
 	k.run = release.Run{Began: k.clock()}
+	k.s.judge.noteStart(k)
 	k.decideIn(0)
+	k.inThisRun(startupLimit, k.checkLimit)
 	p := k.s.programs[k.revision]
 	switch away := k.s.awayUntil - k.w.now; {
-	case p.flaw == neverReady:
+	case p.flaw == neverReady, k.Candidate == k.s.brokenPod:
 	case p.flaw == exitsAtStart, away > 0 && !p.waits:
 		k.inThisRun(p.start/4, k.crash)
 	default:
 		k.inThisRun(max(p.start, away), func() { k.pass(p) })
 	}
+}
+
+// checkLimit tells the judge if the program has missed its limit. The wrapper finds that out at its next poll.
+func (k *container) checkLimit() {
+	if k.passes() {
+		return
+	}
+	missedAt := k.w.now
+	k.s.judge.noteFailure(k, missedLimit)
+	k.inThisRun(release.PollPeriod+100*time.Millisecond, func() {
+		if !k.passes() {
+			k.s.judge.noteKnownFailure(k, missedLimit, missedAt)
+		}
+	})
 }
 
 func (k *container) pass(p program) {
@@ -190,16 +224,29 @@ func (k *container) pass(p program) {
 	}
 	k.w.logf("%s serves", k.Name)
 	k.run.Passed = k.clock()
+	k.s.judge.notePass(k)
 	k.decideIn(0)
-	if fail := map[flaw]func(){exitsLater: k.crash, killedLater: k.kill}[p.flaw]; fail != nil {
+	if fail := map[flaw]func(){exitsLater: k.crash, killedLater: k.runOutOfMemory}[p.flaw]; fail != nil {
 		k.inThisRun(lifetime, fail)
 	}
 }
 
 func (k *container) crash() {
 	k.w.logf("the program of %s exits", k.Name)
+	how := exitBeforePassing
+	if k.passes() {
+		how = exitAfterPassing
+	}
+	k.s.judge.noteFailure(k, how)
+	k.s.judge.noteKnownFailure(k, how, k.w.now)
 	k.endProgram(release.CommandExited)
 	k.shutDown()
+}
+
+func (k *container) runOutOfMemory() {
+	k.s.judge.noteFailure(k, exitAfterPassing)
+	k.killedAt = k.w.now
+	k.kill()
 }
 
 func (k *container) endProgram(cause release.FailureCause) {
@@ -211,9 +258,6 @@ func (k *container) endProgram(cause release.FailureCause) {
 
 // decideIn is the loop of the wrapper's driver.
 func (k *container) decideIn(d time.Duration) {
-	if !k.s.wrapped {
-		return
-	}
 	k.next.stop()
 	k.next = k.after(d+k.w.requestDelay(), func() {
 		switch wrote := k.decide(); {
@@ -259,12 +303,20 @@ func (k *container) decide() (wrote bool) {
 		s.record, s.releases = record, release.ReleasesOf(notes)
 	}
 	state, waited := protocol.Read(lease), k.decision.Wait
+	if state.Token != s.token {
+		s.token = state.Token
+		_, s.changeIsKnown = protocol.LastChange(lease)
+	}
 	k.leader = k.holder()
+	if k.library.lease == nil && protocol.HolderLeads(lease) {
+		k.leader = state.Holder
+	}
 	k.memory, k.decision = release.Decide(k.memory, release.Observation{
-		Replica: release.Replica{Release: k.revision.hash, Identity: k.name, Pod: k.Name, Limit: startupLimit},
-		Now:     k.clock(), Releases: s.releases, Leader: k.leader, Request: protocol.RequestOf(notes),
+		Release: k.revision.hash, Identity: k.name, Pod: k.Name, Limit: startupLimit,
+		Now: k.clock(), Releases: s.releases, Leader: k.leader, Request: protocol.RequestOf(notes),
 		HandingOff:  state.Preferred != "" && state.Preferred != state.Holder,
-		Coordinated: !state.SelfClaimed, CanLead: !k.library.leaving, Run: k.run, Sent: k.sent,
+		Coordinated: s.changeIsKnown && !state.SelfClaimed && !state.Paused, Paused: state.Paused,
+		CanLead: !k.library.leaving, Run: k.run, Sent: k.sent,
 	})
 	d := k.decision
 	if k.sent = release.NotSent; d.Wait != waited {
@@ -284,8 +336,6 @@ func (k *container) decide() (wrote bool) {
 	if maps.Copy(changes, d.Request); changes[v1alpha1.HandoffToAnnotation] != "" {
 		k.sent = release.Written
 	}
-	if err := s.annotateLease(leaseName, changes); err != nil {
-		s.violated("annotating the Lease: %v", err)
-	}
+	s.annotate(changes)
 	return true
 }

@@ -78,7 +78,11 @@ func (f *driver) step(parent context.Context) (wrote bool) {
 		return false
 	}
 	var d trial.Decision
-	f.leader = f.candidate.Holder().Identity
+	holder := f.candidate.Holder()
+	f.leader = holder.Identity
+	if hasNotSeenTheLease := holder.Stale && holder.Seen.IsZero(); hasNotSeenTheLease && protocol.HolderLeads(lease) {
+		f.leader = protocol.HolderOf(lease)
+	}
 	f.memory, d = trial.Decide(f.memory, f.observe(lease))
 	f.sent = trial.NotSent
 	f.settled = d.Settled
@@ -109,11 +113,11 @@ func (f *driver) observe(lease *coordinationv1.Lease) trial.Observation {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return trial.Observation{
-		Replica: trial.Replica{Release: f.trial.Release, Identity: f.candidate.Identity(), Pod: f.pod, Limit: f.trial.Limit},
-		Now:     time.Now(), Releases: trial.ReleasesOf(lease.Annotations), Leader: f.leader,
+		Release: f.trial.Release, Identity: f.candidate.Identity(), Pod: f.pod, Limit: f.trial.Limit,
+		Now: time.Now(), Releases: trial.ReleasesOf(lease.Annotations), Leader: f.leader,
 		Request: protocol.RequestOf(lease.Annotations), HandingOff: state.Preferred != "" && state.Preferred != state.Holder,
-		Coordinated: changeIsKnown && !state.SelfClaimed && !state.Paused,
-		CanLead:     f.candidate.CanLead() == nil, Run: f.run, Sent: f.sent,
+		Coordinated: changeIsKnown && !state.SelfClaimed && !state.Paused, Paused: state.Paused,
+		CanLead: f.candidate.CanLead() == nil, Run: f.run, Sent: f.sent,
 	}
 }
 
@@ -142,10 +146,11 @@ func (f *driver) write(ctx context.Context, lease *coordinationv1.Lease, d trial
 		maps.Copy(changes, d.Request)
 	}
 	err := f.lease.AnnotateIf(ctx, lease, unchanged, changes)
-	if err == nil && d.SkipsTrial {
-		f.log.Info("Going on without a trial, because no coordinator hands over the lease", "release", f.trial.Release)
-	}
 	switch {
+	case err == nil && d.Wait != "" && d.Releases.Get(f.trial.Release).State == trial.Untried:
+		f.log.Info("Going on without a trial, because no coordinator hands over the lease", "release", f.trial.Release)
+	case err == nil && changes[v1alpha1.PreferredHolderAnnotation] != "":
+		f.log.Info("Telling the leader to yield to this replica, because no coordinator does", "release", f.trial.Release)
 	case changes[v1alpha1.HandoffToAnnotation] == "":
 	case err == nil:
 		f.sent = trial.Written

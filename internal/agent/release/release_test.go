@@ -46,10 +46,12 @@ type replica struct {
 	annotations map[string]string
 	spec        coordinationv1.LeaseSpec
 	leader      string
-	reads       int
-	readErr     error
-	writeErr    error
-	unhealthy   bool
+	// blind says that the candidate has not seen the Lease yet.
+	blind     bool
+	reads     int
+	readErr   error
+	writeErr  error
+	unhealthy bool
 }
 
 func (r *replica) locked(do func()) {
@@ -64,7 +66,11 @@ func (r *replica) Withdraw()        {}
 func (r *replica) Return()          {}
 
 func (r *replica) Holder() (h candidate.Holder) {
-	r.locked(func() { h.Identity = r.leader })
+	r.locked(func() {
+		if h.Stale = r.blind; !r.blind {
+			h.Identity = r.leader
+		}
+	})
 	return h
 }
 
@@ -154,8 +160,11 @@ func TestDriver(t *testing.T) {
 			after(time.Second)
 			r.waitsFor("liveness check")
 		},
-		"a standby of a proven release makes no requests": func(t *testing.T, r *replica) {
+		"a standby makes no requests while its proven release leads": func(t *testing.T, r *replica) {
 			r.lead(time.Hour, 2*trial.ProvingTime)
+			r.locked(func() {
+				maps.Copy(r.annotations, trial.Releases{{Name: "new", State: trial.Proven, Runs: []trial.RecordedRun{{Holder: "old"}}}}.Notes())
+			})
 			after(2 * upkeepPeriod)
 			r.locked(func() { r.reads = 0 })
 			after(time.Hour)
@@ -165,6 +174,15 @@ func TestDriver(t *testing.T) {
 					t.Errorf("it has read the Lease %d times", r.reads)
 				}
 			})
+		},
+		"a candidate that has not seen the Lease yet reports no vacancy": func(_ *testing.T, r *replica) {
+			renewed := metav1.NowMicro()
+			r.locked(func() {
+				r.blind = true
+				r.spec = coordinationv1.LeaseSpec{HolderIdentity: new("old"), RenewTime: &renewed, LeaseDurationSeconds: new(int32(15))}
+			})
+			after(2 * time.Second)
+			r.waitsFor("waits for the lease")
 		},
 		"an outage is no reason to go without a trial": func(_ *testing.T, r *replica) {
 			after(3 * time.Second)

@@ -255,8 +255,8 @@ func (w *world) exit(p *pod) {
 func (w *world) decide(p *pod, canLead bool) (wrote bool) {
 	before := p.decision.Wait
 	p.memory, p.decision = Decide(p.memory, Observation{
-		Replica: Replica{Release: p.release, Identity: p.name, Pod: p.name, Limit: limit},
-		Now:     w.clock(p), Releases: w.releases, Leader: w.holder, Request: protocol.RequestOf(w.notes),
+		Release: p.release, Identity: p.name, Pod: p.name, Limit: limit,
+		Now: w.clock(p), Releases: w.releases, Leader: w.holder, Request: protocol.RequestOf(w.notes),
 		Coordinated: w.coordinator != missing, CanLead: canLead, Run: p.run, Sent: p.sent,
 	})
 	d := p.decision

@@ -15,7 +15,6 @@
 package trial
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -33,13 +32,13 @@ const (
 	OnTrial State = "OnTrial"
 	// Failed means that the command has failed, and has not been tried again.
 	Failed State = "Failed"
-	// Doubted means that the release has worked, and a new Pod asks whether it still has a replica. If none answers, it is tried again.
+	// Doubted means that a new Pod asks whether a replica that has seen the release work is left. If none answers, it is tried again.
 	Doubted State = "Doubted"
 	// Untried means that the release is assumed to work, because no coordinator handed it the lease.
 	Untried State = "Untried"
 	// Passed means that the command has passed its check. A failure still counts against the release.
 	Passed State = "Passed"
-	// Proven means that the command has kept running after it passed.
+	// Proven means that the command has kept running for ProvingTime after it passed.
 	Proven State = "Proven"
 )
 
@@ -50,13 +49,13 @@ func (s State) Works() bool { return s == Untried || s == Passed || s == Proven 
 type Release struct {
 	Name  string `json:"release"`
 	State State  `json:"state"`
-	// Worked says that it has worked, and has not crashed twice in a row. Once a later release serves, it needs no new trial.
+	// Worked says that the release has worked, and since then has neither had a new Pod nor crashed twice in a row.
 	Worked bool `json:"worked,omitempty"`
-	// Pods lists the latest that have run or doubted it, so that their restarted containers are not taken for new Pods.
+	// Pods lists the Pods that have run the command, or set State. A Pod that finds itself here is not new, even after a restart.
 	Pods []string `json:"failedPods,omitempty"`
 	// Runs lists the runs of the command that are not known to have ended.
 	Runs []RecordedRun `json:"runs,omitempty"`
-	// Failures counts the failures, and Failure is the last one.
+	// Failures counts the failures since the release was last proven, and Failure is the last one.
 	Failures int     `json:"failures,omitempty"`
 	Failure  Failure `json:"failure,omitzero"`
 }
@@ -68,8 +67,9 @@ type RecordedRun struct {
 	Holder string    `json:"holder,omitempty"`
 	Pod    string    `json:"pod"`
 	Since  time.Time `json:"since"`
-	// Starting is set until the command has passed its check, or missed its limit.
+	// Until the command has passed its check, Starting is set within the limit, and Overdue after it.
 	Starting bool `json:"starting,omitempty"`
+	Overdue  bool `json:"overdue,omitempty"`
 }
 
 // FailureCause is how a command has failed.
@@ -114,27 +114,40 @@ func (r Release) Pause() time.Duration {
 
 // pauseAfter returns the pause that follows the release's next failure.
 func (r Release) pauseAfter(f Failure) time.Duration {
-	pause := 2 * r.Pause()
+	doubled := minPause
+	if r.Failures > 0 {
+		doubled = max(2*r.Pause(), minPause)
+	}
 	switch {
 	case f.Cause == CommandNotReady && r.State == OnTrial && !r.Worked:
-		// Each such trial is an outage, so they must become rare.
-		return max(pause, pauseFactor*seconds(f.Seconds))
-	case f.AfterPassing && r.Failure.AfterPassing:
-		pause = max(pause, pauseFactor*seconds(f.Seconds))
-	case f.AfterPassing:
+		// Each such trial is a long outage, so they must become rare.
+		return max(doubled, pauseFactor*seconds(f.Seconds))
+	case f.AfterPassing && r.Failures == 0:
 		// A good release may crash once.
 		return 0
-	case r.Failures == 0:
-		pause = minPause
+	case f.AfterPassing && r.Failure.AfterPassing:
+		return min(max(doubled, pauseFactor*seconds(f.Seconds)), maxPause)
 	case r.State == Failed:
-		// It has only filled a vacancy.
-		pause = r.Pause()
+		// It has only filled a vacancy, which took no service away.
+		return max(r.Pause(), minPause)
 	}
-	return min(max(pause, minPause), maxPause)
+	return min(doubled, maxPause)
 }
 
-// RetryAt returns when the pause ends.
-func (r Release) RetryAt() time.Time { return r.Failure.At.Add(r.Pause()) }
+// isReplaced reports whether the leader runs a later release that works, and whose command is not overdue.
+func (all Releases) isReplaced(name, leader string) bool {
+	leading, run := all.On(leader)
+	return leading.State.Works() && !run.Overdue && all.index(leading.Name) > all.index(name)
+}
+
+// pauseOf returns the pause of a failed release under that leader. One that is replaced is probably not wanted any more, so it waits until
+// most rollouts have deleted its Pods. It does try then, because the rollout may have been undone.
+func (all Releases) pauseOf(r Release, leader string) time.Duration {
+	if all.isReplaced(r.Name, leader) {
+		return max(r.Pause(), maxPause)
+	}
+	return r.Pause()
+}
 
 // RunsOn reports whether that holder is recorded as running the release's command.
 func (r Release) RunsOn(holder string) bool {
@@ -160,11 +173,12 @@ func (f Failure) String() string {
 	return "its trial has not passed"
 }
 
-// Releases lists the releases of a wrapped command, in the order in which new Pods last brought them to a trial.
+// Releases lists the releases of a wrapped command, in the order in which new Pods last brought them to a trial. It also lists releases
+// whose Pods are gone, so a replica's decisions depend only on its own release and on the leader's.
 type Releases []Release
 
-// maxReleases is how many releases are kept that work, and how many others. A Deployment keeps ten earlier revisions by default.
-const maxReleases = 12
+// maxReleases is how many releases are kept. If one that still has Pods is dropped, its next leader restores it.
+const maxReleases = 24
 
 // Get returns the release of that name. Its state is "" if it is not listed.
 func (all Releases) Get(name string) Release {
@@ -188,53 +202,26 @@ func (all Releases) On(holder string) (Release, RecordedRun) {
 	return Release{}, RecordedRun{}
 }
 
-// Successor returns a later release that works, or "" if there is none.
-func (all Releases) Successor(name string) string {
-	for _, later := range slices.Backward(all.after(name)) {
-		if later.State.Works() {
-			return later.Name
-		}
-	}
-	return ""
-}
-
-func (all Releases) after(name string) Releases { return all[cmp.Or(all.index(name)+1, len(all)):] }
-
 // With returns a copy in which the release is updated. A release that is not listed becomes the first.
 func (all Releases) With(r Release) Releases {
 	i := all.index(r.Name)
-	return slices.Concat(all[:max(i, 0)], Releases{r}, all[i+1:]).trimmed(r.Name)
+	return slices.Concat(all[:max(i, 0)], Releases{r}, all[i+1:])
 }
 
-// WithLatest returns a copy in which the release is the last.
+// WithLatest returns a copy in which the release is the last, without the earliest ones beyond maxReleases.
 func (all Releases) WithLatest(r Release) Releases {
 	others := slices.DeleteFunc(slices.Clone(all), func(other Release) bool { return other.Name == r.Name })
-	return append(others, r).trimmed(r.Name)
-}
-
-// trimmed drops the earliest releases beyond maxReleases, except the one named keep.
-func (all Releases) trimmed(keep string) Releases {
-	var kept Releases
-	count := map[bool]int{}
-	for _, r := range slices.Backward(all) {
-		count[r.State.Works()]++
-		if count[r.State.Works()] <= maxReleases || r.Name == keep {
-			kept = append(kept, r)
-		}
-	}
-	slices.Reverse(kept)
-	return kept
+	return append(others[max(0, len(others)+1-maxReleases):], r)
 }
 
 // DescribeFailure names a failed release, how it failed, and when it is tried again.
 func (all Releases) DescribeFailure(r Release, leader string) string {
 	const maxName = 63 // of a label value, which --release must be
-	next := "its Pods try again at " + protocol.Timestamp(r.RetryAt()) + ", and a new Pod at once"
-	switch successor := all.Successor(r.Name); {
-	case r.RunsOn(leader):
-		next = "it keeps running on " + leader + " until it passes, or another release can lead"
-	case successor != "" && !r.Worked:
-		next = "only a new Pod tries again, because the later release " + protocol.Shorten(successor, maxName) + " works"
+	next := "its Pods try again at " + protocol.Timestamp(r.Failure.At.Add(all.pauseOf(r, leader))) + ", and a new Pod at once"
+	if r.RunsOn(leader) {
+		next = "it keeps running on " + leader + " until it passes, or another replica takes over"
+	} else if r.Worked && all.isReplaced(r.Name, leader) {
+		next = "its Pods are ready, and wait to be deleted, while a later release leads"
 	}
 	return fmt.Sprintf("release %s has failed: %s; %s", protocol.Shorten(r.Name, maxName), r.Failure, next)
 }
@@ -290,8 +277,7 @@ func (all Releases) Notes() protocol.Notes {
 	return protocol.Notes{v1alpha1.ReleasesAnnotation: string(encoded)}
 }
 
-// MayStillWait reports whether the release has failed, and the record does not rule out that it still has Pods: these would have tried it
-// again.
+// MayStillWait reports whether the release has failed, and may still have Pods. If it had any later, they would have tried it again.
 func (r Release) MayStillWait(now time.Time, leader string) bool {
-	return r.State == Failed && (r.RunsOn(leader) || now.Before(r.RetryAt().Add(maxPause)))
+	return r.State == Failed && (r.RunsOn(leader) || now.Before(r.Failure.At.Add(r.Pause()+maxPause)))
 }

@@ -27,7 +27,7 @@ import (
 func TestRecordOfEarlierWrappers(t *testing.T) {
 	const stored = `{"passed":"v1","trials":[{"release":"v2","attempts":2,"at":"2030-01-01T00:00:00Z"}]}`
 	all := ReleasesOf(map[string]string{v1alpha1.ReleasesAnnotation: stored})
-	if v2 := all.Get("v2"); !all.Get("v1").State.Works() || v2.State != Failed || v2.RetryAt() != epoch.Add(10*time.Minute) {
+	if v2 := all.Get("v2"); !all.Get("v1").State.Works() || v2.State != Failed || v2.Failure.At != epoch || v2.Pause() != 10*time.Minute {
 		t.Errorf("read %+v", all)
 	}
 	var before, after releaseRecord
@@ -49,12 +49,12 @@ func TestMalformedRecordIsEmpty(t *testing.T) {
 	}
 }
 
-func TestFailuresDisplaceNoReleaseThatWorks(t *testing.T) {
-	all := Releases{{Name: "good", State: Proven}}
+func TestRecordKeepsTheLatestReleases(t *testing.T) {
+	var all Releases
 	for i := range 100 {
 		all = all.WithLatest(Release{Name: fmt.Sprint(i), State: Failed})
 	}
-	if len(all) != maxReleases+1 || all.Get("good").State != Proven || all.Get("99").State != Failed {
+	if len(all) != maxReleases || all[maxReleases-1].Name != "99" {
 		t.Errorf("got %+v", all)
 	}
 }
@@ -65,9 +65,9 @@ func TestDescribeFailure(t *testing.T) {
 	running.Runs = []RecordedRun{{Holder: "a"}}
 	const how = "release v2 has failed: its command exited with code 3 after 4s; "
 	for want, all := range map[string]Releases{
-		"its Pods try again at 2030-01-01T00:01:20Z, and a new Pod at once":  {failed},
-		"only a new Pod tries again, because the later release v3 works":     {failed, {Name: "v3", State: Passed}},
-		"it keeps running on a until it passes, or another release can lead": {running},
+		"its Pods try again at 2030-01-01T00:01:20Z, and a new Pod at once":    {failed, {Name: "undone", State: Passed}},
+		"its Pods try again at 2030-01-01T00:05:00Z, and a new Pod at once":    {failed, {Name: "v3", State: Passed, Runs: running.Runs}},
+		"it keeps running on a until it passes, or another replica takes over": {running},
 	} {
 		if got := all.DescribeFailure(all[0], "a"); got != how+want {
 			t.Errorf("got %q, want %q", got, how+want)

@@ -54,78 +54,74 @@ const (
 	none purpose = iota
 	// forTrial means that a standby wants the lease, to try its release.
 	forTrial
-	// forRelief means that a leader whose release has failed wants another release to lead.
+	// forRelief means that a leader whose command is overdue, or keeps crashing, wants another replica to lead.
 	forRelief
 )
 
-// answer is what has come of a replica's requests.
-type answer uint8
-
-const (
-	pending answer = iota
-	// refused means that the coordinator has removed the request without a hand-off, or that the API server has denied it.
-	refused
-	// absent means that no coordinator acts on requests for this lease.
-	absent
-)
-
-// request follows a replica's attempts to change the leader. It begins anew with each purpose, leader and failure.
-type request struct {
+// occasion is what a replica's requests are about. They begin anew whenever it changes.
+type occasion struct {
 	purpose  purpose
 	leader   string
 	failures int
+	paused   bool
+}
+
+// request follows a replica's attempts to change the leader.
+type request struct {
+	occasion
 	// dueAt is when the next attempt may be made. attempts counts those so far, and last is what became of the latest.
 	dueAt    time.Time
 	attempts int
 	last     Delivery
 	// unansweredSince is since when no coordinator has shown that it acts on requests, or zero.
 	unansweredSince time.Time
-	answer          answer
 }
 
 func (r request) after(wanted purpose, release Release, o Observation) request {
-	switch {
-	case r.purpose != wanted, r.leader != o.Leader, r.failures != release.Failures:
+	switch now := (occasion{wanted, o.Leader, release.Failures, o.Paused}); {
+	case r.occasion != now:
 		delay := trialDelay
 		if wanted == forRelief || release.State == Doubted {
 			delay = standbyDelay
 		}
-		r = request{purpose: wanted, leader: o.Leader, failures: release.Failures, dueAt: o.Now.Add(delay)}
+		r = request{occasion: now, dueAt: o.Now.Add(delay)}
 	case o.Sent != NotSent:
 		r.dueAt = o.Now.Add(PollPeriod << min(r.attempts, maxRequestDoublings))
 		r.attempts++
 		r.last = o.Sent
 	}
-	open := o.Request.To != ""
 	// A coordinator refuses every request for a lease that it does not handle, which is no better than its absence.
-	ignored := open || r.last == Written && !o.Coordinated
+	unanswered := o.Request.To != "" || r.last == Written && !o.Coordinated
 	switch {
-	case o.HandingOff, !ignored:
+	case o.HandingOff, !unanswered:
 		r.unansweredSince = time.Time{}
 	case r.unansweredSince.IsZero():
 		r.unansweredSince = o.Now
 	}
-	patience := answerTime
-	if o.Coordinated {
-		patience = failoverTime
-	}
-	switch {
-	case !r.unansweredSince.IsZero() && o.Now.Sub(r.unansweredSince) >= patience:
-		r.answer = absent
-	case r.last != NotSent && !open && !o.HandingOff:
-		r.answer = refused
-	default:
-		r.answer = pending
-	}
 	return r
 }
 
+// noCoordinatorActs reports whether a request has gone unanswered for longer than a coordinator would take.
+func (e *evaluation) noCoordinatorActs() bool {
+	patience := answerTime
+	if e.Coordinated {
+		patience = failoverTime
+	}
+	return !e.request.unansweredSince.IsZero() && e.Now.Sub(e.request.unansweredSince) >= patience
+}
+
+// wasRefused reports whether the coordinator has removed this replica's request without a hand-off, or the API server has denied it.
+func (e *evaluation) wasRefused() bool {
+	return e.request.last != NotSent && e.Request.To == "" && !e.HandingOff
+}
+
 // trouble continues the sentence that says what the replica waits for. It has no API error, since any client may read it in a probe.
-func (r request) trouble() string {
+func (e *evaluation) trouble() string {
 	switch {
-	case r.last == Denied:
+	case e.request.purpose != forTrial:
+	case e.request.last == Denied:
 		return "; the API server denies its request, and the log says why"
-	case r.answer == refused, r.attempts > 1:
+	case e.wasRefused(), e.request.attempts > 1:
 		return "; the coordinator has refused its request, and the Lease's events say why"
 	}
 	return ""
@@ -138,19 +134,32 @@ func (e *evaluation) requestChanges() protocol.Notes {
 	case forTrial:
 		to, reason = e.Identity, "trial of release "+e.Release
 	case forRelief:
-		to, reason = v1alpha1.HandoffToAnyone, "release "+e.Release+" has failed"
+		to, reason = v1alpha1.HandoffToAnyone, "release "+e.Release+" has failed on the leader"
 	}
-	changes := e.Request.Withdrawn()
 	switch beingFulfilled := e.CanLead && (e.HandingOff || e.Leader == ""); {
 	case e.asked.To != "" && e.asked.To != to && !beingFulfilled:
-		return changes
+		return e.Request.Withdrawn()
+	case e.mustNameItself():
+		return protocol.Notes{v1alpha1.PreferredHolderAnnotation: e.Identity}
 	case e.Request.To != "", to == "", e.HandingOff, e.Now.Before(e.request.dueAt):
 		return nil
 	}
+	e.asked = protocol.Request{To: to, From: e.Leader}
 	// It names no requester, because config/policy admits only the user name that the API server has for this client. It allows skew,
 	// because the version rule would otherwise keep an older release in the lead.
-	e.asked = protocol.Request{To: to, From: e.Leader}
-	changes[v1alpha1.HandoffToAnnotation], changes[v1alpha1.HandoffFromAnnotation] = to, e.Leader
-	changes[v1alpha1.HandoffReasonAnnotation], changes[v1alpha1.HandoffAllowSkewAnnotation] = reason, v1alpha1.HandoffAllowSkewTrue
+	changes := e.Request.Withdrawn()
+	changes[v1alpha1.HandoffToAnnotation] = to
+	changes[v1alpha1.HandoffFromAnnotation] = e.Leader
+	changes[v1alpha1.HandoffReasonAnnotation] = reason
+	changes[v1alpha1.HandoffAllowSkewAnnotation] = v1alpha1.HandoffAllowSkewTrue
 	return changes
+}
+
+// mustNameItself reports whether this standby tells the leader to yield to it, because no coordinator does. Otherwise a good release that
+// has failed once could never pass again, and a leader whose release has failed could never give way.
+func (e *evaluation) mustNameItself() bool {
+	nobodyAnswers := e.noCoordinatorActs() && e.Request.To != "" && !e.Paused
+	leaderNeedsRelief := e.leadersRelease.State == Failed || e.leadersRun.Overdue
+	canRelieve := leaderNeedsRelief && e.release.State.Works() && e.CanLead && !e.leads() && e.stands()
+	return nobodyAnswers && (e.request.purpose == forTrial || canRelieve)
 }

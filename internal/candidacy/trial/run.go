@@ -34,33 +34,29 @@ type Run struct {
 func (r Run) running() bool { return !r.Began.IsZero() && r.Ended.IsZero() }
 func (r Run) passes() bool  { return r.running() && !r.Passed.IsZero() }
 
-// until returns the last moment at which the command is known to have run.
-func (r Run) until(now time.Time) time.Time { return cmp.Or(r.Ended, now) }
-
 func (r Run) proves(now time.Time) bool {
-	return !r.Passed.IsZero() && r.until(now).Sub(r.Passed) >= ProvingTime
+	return !r.Passed.IsZero() && cmp.Or(r.Ended, now).Sub(r.Passed) >= ProvingTime
+}
+
+func (r Run) missedLimit(limit time.Duration, now time.Time) bool {
+	return !r.Began.IsZero() && r.Passed.IsZero() && cmp.Or(r.Ended, now).Sub(r.Began) >= limit
 }
 
 // failure returns what the run holds against its release, or the zero value. A run that has missed its limit fails only once, however it ends.
 func (r Run) failure(limit time.Duration, now time.Time) Failure {
 	switch {
-	case r.Began.IsZero(), r.proves(now):
-	case r.Passed.IsZero() && r.until(now).Sub(r.Began) >= limit:
-		return failureAt(CommandNotReady, r.Began.Add(limit), limit, false)
-	case r.Failure != "":
-		failure := failureAt(r.Failure, r.Ended, r.Ended.Sub(r.Began), !r.Passed.IsZero())
-		failure.ExitCode = r.ExitCode
-		return failure
+	case r.missedLimit(limit, now):
+		return Failure{Cause: CommandNotReady, At: stamp(r.Began.Add(limit)), Seconds: inSeconds(limit)}
+	case r.Failure == "", r.proves(now):
+		return Failure{}
 	}
-	return Failure{}
+	length := inSeconds(r.Ended.Sub(r.Began))
+	return Failure{Cause: r.Failure, ExitCode: r.ExitCode, At: stamp(r.Ended), Seconds: length, AfterPassing: !r.Passed.IsZero()}
 }
 
-func failureAt(cause FailureCause, at time.Time, length time.Duration, afterPassing bool) Failure {
-	return Failure{Cause: cause, At: stamp(at), Seconds: int(length.Round(time.Second) / time.Second), AfterPassing: afterPassing}
-}
-
-// stamp returns the time as the record stores it.
-func stamp(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
+// stamp and inSeconds return a time and a length as the record stores them.
+func stamp(t time.Time) time.Time   { return t.UTC().Truncate(time.Millisecond) }
+func inSeconds(d time.Duration) int { return int(d.Round(time.Second) / time.Second) }
 
 // killedRun returns the failure of an earlier container of this Pod that ended while it ran the command, or the zero value. An evicted Pod
 // and a lost node do not come back to report anything.
@@ -68,7 +64,8 @@ func killedRun(stored Release, o Observation) Failure {
 	for _, run := range stored.Runs {
 		if run.Pod == o.Pod {
 			// The kubelet's back-off may have delayed this container, but no longer run would have been left in the record.
-			return failureAt(ContainerKilled, o.Now, min(o.Now.Sub(run.Since), o.Limit+ProvingTime), !run.Starting)
+			length := inSeconds(min(o.Now.Sub(run.Since), o.Limit+ProvingTime))
+			return Failure{Cause: ContainerKilled, At: stamp(o.Now), Seconds: length, AfterPassing: !run.Starting && !run.Overdue}
 		}
 	}
 	return Failure{}
@@ -76,16 +73,10 @@ func killedRun(stored Release, o Observation) Failure {
 
 // recordFailure counts this Pod's latest failure against the release, once.
 func (e *evaluation) recordFailure() {
-	failure := e.killed
-	if !e.Run.Began.IsZero() {
-		failure = e.Run.failure(e.Limit, e.Now)
-	}
-	// A proven release that no longer starts must give way to the one that replaces it.
-	counts := e.release.State != Proven || !failure.AfterPassing && e.isReplaced()
-	switch {
+	switch failure := cmp.Or(e.killed, e.Run.failure(e.Limit, e.Now)); {
 	case failure.At.IsZero(), failure.At.Equal(e.reportedAt):
-	case !counts, failure.At.Equal(e.stored.Failure.At):
-		e.reportedAt = failure.At
+	case e.release.State == Proven, failure.At.Equal(e.stored.Failure.At):
+		e.reportedAt, e.killed = failure.At, Failure{}
 	default:
 		e.beginPause(failure)
 		e.release.Failures++
@@ -93,48 +84,43 @@ func (e *evaluation) recordFailure() {
 	}
 }
 
-// recordRelapse resumes the pause of a release that has failed before, if its leader has vanished. That is not counted as a failure, but
-// the kubelet's back-off would delay the report of a killed container for longer than minReadySeconds.
-func (e *evaluation) recordRelapse() {
-	if e.release.State == Passed && e.release.Failures > 0 && slices.ContainsFunc(e.release.Runs, e.hasVanished) {
-		e.dismissVanished()
-		e.beginPause(Failure{Cause: LeaderVanished, At: stamp(e.Now), Seconds: e.release.Failure.Seconds, AfterPassing: true})
-	}
-}
-
-func (e *evaluation) hasVanished(run RecordedRun) bool {
-	return run.Holder != "" && e.Leader != "" && run.Holder != e.Leader && run.Pod != e.Pod
-}
-
-// dismissVanished keeps the runs of vanished leaders only for their own Pods to find.
-func (e *evaluation) dismissVanished() {
-	e.release.Runs = slices.Clone(e.release.Runs)
-	for i, run := range e.release.Runs {
-		if e.hasVanished(run) {
-			e.release.Runs[i].Holder = ""
-		}
+// recordVanishedLeader fails a release that has failed before, if its leader has ended without a report. A killed container reports
+// when it restarts, but by now the kubelet's back-off may delay that for longer than minReadySeconds.
+func (e *evaluation) recordVanishedLeader() {
+	r := &e.release
+	hasVanished := func(run RecordedRun) bool { return run.Holder != "" && run.Holder != e.Leader && run.Pod != e.Pod }
+	switch i := slices.IndexFunc(r.Runs, hasVanished); {
+	case i < 0, e.Leader == "", r.Failures == 0:
+	case r.State == Passed:
+		r.Runs = slices.Delete(r.Runs, i, i+1)
+		e.beginPause(Failure{Cause: LeaderVanished, At: stamp(e.Now), Seconds: r.Failure.Seconds, AfterPassing: true})
+	default:
+		// The run has not counted yet, so it stays for its own Pod to find.
+		r.Runs[i].Holder = ""
 	}
 }
 
 func (e *evaluation) beginPause(failure Failure) {
-	failure.PauseSeconds = new(int(e.release.pauseAfter(failure) / time.Second))
-	e.release.Worked = (e.release.Worked || e.release.State.Works()) && !(failure.AfterPassing && e.release.Failure.AfterPassing)
-	e.release.State, e.release.Failure = Failed, failure
-	e.failureSeen, e.newcomer = e.Now, false
+	failure.PauseSeconds = new(inSeconds(e.release.pauseAfter(failure)))
+	crashedTwice := failure.AfterPassing && e.release.Failure.AfterPassing
+	e.release.State, e.release.Failure, e.release.Worked = Failed, failure, e.release.Worked && !crashedTwice
+	e.pauseBegan, e.isNewPod = e.Now, false
 }
+
+func (e *evaluation) isOverdue() bool { return e.Run.running() && e.Run.missedLimit(e.Limit, e.Now) }
 
 // recordRun lists this Pod's run for as long as it lasts. A run that is starting outside a pause is a trial.
 func (e *evaluation) recordRun() {
-	starting := e.Run.running() && e.Run.Passed.IsZero() && e.Now.Sub(e.Run.Began) < e.Limit
-	own := RecordedRun{Holder: e.Identity, Pod: e.Pod, Since: stamp(e.Run.Began), Starting: starting}
-	e.release.Runs = slices.DeleteFunc(slices.Clone(e.release.Runs), func(run RecordedRun) bool { return run.Pod == e.Pod })
-	if e.Run.running() {
-		e.release.Runs, e.release.Pods = withLast(e.release.Runs, own), withLast(e.release.Pods, e.Pod)
+	r := &e.release
+	r.Runs = slices.DeleteFunc(slices.Clone(r.Runs), func(run RecordedRun) bool { return run.Pod == e.Pod })
+	if !e.Run.running() {
+		return
 	}
-	if starting && !e.release.State.Works() && !e.pauses() {
-		e.noteComeback()
-		e.release.State = OnTrial
-		e.dismissVanished()
+	starting := !e.Run.passes() && !e.isOverdue()
+	r.Runs = withLast(r.Runs, RecordedRun{Holder: e.Identity, Pod: e.Pod, Since: stamp(e.Run.Began), Starting: starting, Overdue: e.isOverdue()})
+	r.Pods = withLast(r.Pods, e.Pod)
+	if starting && !r.State.Works() && !e.isPausing() {
+		r.State = OnTrial
 	}
 }
 

@@ -13,8 +13,7 @@
 // limitations under the License.
 
 // Package trial decides whether a release of a wrapped command works. Only the leader runs the command, so a standby's readiness must come
-// from its release. Decide is pure, and internal/agent/release carries out what it returns. The model is the same Deployment without
-// the wrapper. docs/reference/trials.md has the outcomes and the rules.
+// from its release. Decide is pure, and internal/agent/release carries out what it returns. docs/reference/trials.md has the promises.
 package trial
 
 import (
@@ -30,17 +29,12 @@ const ProvingTime = 2 * time.Minute
 // noticeTime is enough for every replica to read the record, and for the kubelet to probe it.
 const noticeTime = 4 * PollPeriod
 
-// Replica is the wrapper that decides.
-type Replica struct {
+// Observation is what a replica knows after it has read the Lease.
+type Observation struct {
 	// Release is the name of its release, and Identity that of its candidate. Pod is as in RecordedRun.
 	Release, Identity, Pod string
 	// Limit is how long the command may take to pass its check.
-	Limit time.Duration
-}
-
-// Observation is what a replica knows after it has read the Lease.
-type Observation struct {
-	Replica
+	Limit    time.Duration
 	Now      time.Time
 	Releases Releases
 	// Leader is "" while no claim is valid.
@@ -48,8 +42,8 @@ type Observation struct {
 	// Request is the Lease's hand-off request, and HandingOff says that a leader has been told to yield.
 	Request    protocol.Request
 	HandingOff bool
-	// Coordinated says that a coordinator chose the last leader, and may choose the next.
-	Coordinated bool
+	// Coordinated says that a coordinator chose the last leader, and may choose the next. Paused says that an operator forbids that.
+	Coordinated, Paused bool
 	// CanLead is false while the replica lacks something that it needs to lead, and once it shuts down.
 	CanLead bool
 	Run     Run
@@ -67,8 +61,6 @@ type Decision struct {
 	// and only if neither the record nor the request has changed since the observation.
 	Releases Releases
 	Request  protocol.Notes
-	// SkipsTrial says that Releases lets the release work without a trial.
-	SkipsTrial bool
 	// Settled says that no further decision is needed until the command starts, or the leader changes.
 	Settled bool
 }
@@ -76,13 +68,13 @@ type Decision struct {
 // Memory is what a process remembers between decisions. The zero value is that of a new process.
 type Memory struct {
 	started bool
-	// known is the last state in which this process has believed the release to be. It stands in if the record is lost, or doubted.
-	known State
-	// failedAt identifies the release's last failure, and failureSeen is when that was by this node's clock.
-	failedAt, failureSeen time.Time
-	// newcomer is true if the Pod has started since the release's last failure.
-	newcomer bool
-	// killed is the failure of the Pod's previous container, if there was one. reportedAt identifies the last failure that was recorded.
+	// believed is the last state of the release that this process had reason to believe.
+	believed State
+	// failedAt identifies the release's last failure, and pauseBegan is when that was by this node's clock.
+	failedAt, pauseBegan time.Time
+	// isNewPod is true if the Pod was created after the release's last failure.
+	isNewPod bool
+	// killed is the failure of the Pod's previous container, until it is recorded. reportedAt identifies this Pod's last recorded failure.
 	killed     Failure
 	reportedAt time.Time
 	request    request
@@ -96,28 +88,22 @@ func (m Memory) Interrupted() Memory {
 	return m
 }
 
-// Decide returns what the replica does now, and what it remembers for the next decision.
-func Decide(m Memory, o Observation) (Memory, Decision) {
-	stored := o.Releases.Get(o.Release)
-	e := evaluation{Observation: o, Memory: m.after(stored, o), stored: stored, release: stored}
-	e.leading, e.leadersRun = o.Releases.On(o.Leader)
-	e.reviewState()
-	worked := e.release.State.Works()
-
-	e.recordFailure()
-	e.recordRun()
-	e.recordRelapse()
-	e.request = e.request.after(e.purpose(), e.release, o)
-	e.concludeTrial()
-
-	d := Decision{Stand: e.stands(), Releases: e.updatedRecord(), Request: e.requestChanges()}
-	if !worked || !e.release.State.Works() {
-		d.Wait = e.whyNotReady()
+func (m Memory) after(stored Release, o Observation) Memory {
+	switch {
+	case !m.started:
+		m = Memory{started: true, failedAt: stored.Failure.At, killed: killedRun(stored, o), isNewPod: !slices.Contains(stored.Pods, o.Pod)}
+		// The failure may have been stamped by a clock that is ahead.
+		m.pauseBegan = o.Now.Add(min(stored.Failure.At.Sub(o.Now), 0))
+	case !stored.Failure.At.Equal(m.failedAt):
+		m.failedAt, m.pauseBegan, m.isNewPod = stored.Failure.At, o.Now, false
 	}
-	d.SkipsTrial = !worked && e.release.State == Untried
-	isCalm := !e.isDisplaced() && (!e.leadersRun.Starting || !e.isReplaced()) && o.Now.After(e.request.dueAt.Add(noticeTime))
-	d.Settled = e.release.State == Proven && isCalm && d.Releases == nil && d.Request == nil
-	return e.Memory, d
+	if isRecorded := killedRun(stored, o).At.IsZero(); isRecorded {
+		m.killed = Failure{}
+	}
+	if o.Request.To != m.asked.To || o.Request.From != m.asked.From {
+		m.asked = protocol.Request{}
+	}
+	return m
 }
 
 // evaluation is one decision in progress.
@@ -126,136 +112,165 @@ type evaluation struct {
 	Memory
 	// stored is the replica's release as the Lease has it, and release is what it should be.
 	stored, release Release
-	// leading is the release that the leader runs, if that is recorded.
-	leading    Release
-	leadersRun RecordedRun
-	cameBack   bool
+	// leadersRelease and leadersRun are zero if the record does not say what the leader runs.
+	leadersRelease Release
+	leadersRun     RecordedRun
 }
 
-func (m Memory) after(stored Release, o Observation) Memory {
-	switch {
-	case !m.started:
-		m = Memory{started: true, failedAt: stored.Failure.At, killed: killedRun(stored, o), newcomer: !slices.Contains(stored.Pods, o.Pod)}
-		// The failure may have been stamped by a clock that is ahead.
-		m.failureSeen = o.Now.Add(min(stored.Failure.At.Sub(o.Now), 0))
-	case !stored.Failure.At.Equal(m.failedAt):
-		m.failedAt, m.failureSeen, m.newcomer = stored.Failure.At, o.Now, false
+// Decide returns what the replica does now, and what it remembers for the next decision.
+func Decide(m Memory, o Observation) (Memory, Decision) {
+	stored := o.Releases.Get(o.Release)
+	stored.Worked = stored.Worked || stored.State.Works()
+	e := evaluation{Observation: o, Memory: m.after(stored, o), stored: stored, release: stored}
+	e.leadersRelease, e.leadersRun = o.Releases.On(o.Leader)
+	e.checkEvidence()
+	// A replica becomes ready only once the Lease records why, but unready at once.
+	wasWorking := e.release.State.Works()
+
+	e.recordFailure()
+	e.recordRun()
+	e.recordVanishedLeader()
+	e.request = e.request.after(e.purpose(), e.release, o)
+	e.recordOutcome()
+
+	d := Decision{Stand: e.stands(), Releases: e.updatedRecord(), Request: e.requestChanges()}
+	if works := wasWorking && e.release.State.Works(); !works && !e.isRetired() {
+		d.Wait = e.whyNotReady()
 	}
-	if o.Request.To != m.asked.To || o.Request.From != m.asked.From {
-		m.asked = protocol.Request{}
-	}
-	return m
+	// While the leader serves this release, no new Pod needs an answer from its standbys.
+	leaderServesIt := e.release.RunsOn(e.Leader) && !e.leadersRun.Starting && !e.leadersRun.Overdue
+	d.Settled = e.release.State == Proven && leaderServesIt && d.Releases == nil && d.Request == nil
+	return e.Memory, d
 }
 
-// reviewState keeps a release working for as long as it has a replica. One that comes back may have lost its schema or its password.
-func (e *evaluation) reviewState() {
+// checkEvidence lets a release work only for as long as it has a replica. The record outlives the Pods, and a release that comes back may
+// have lost its schema or its password. So a new Pod doubts the record, and any replica that has seen the release work answers.
+func (e *evaluation) checkEvidence() {
 	r := &e.release
-	yieldedForGood := r.Worked && !e.newcomer && e.isReplaced() && e.leading.State.Works() && !e.leadersRun.Starting
-	switch neverSawItWork := (e.known == "" || e.known == OnTrial) && !slices.Contains(r.Pods, e.Pod); {
-	case r.State.Works() && r.State != Untried && neverSawItWork && e.isDisplaced():
+	isAskedToConfirm := r.State == "" || r.State == Doubted && e.CanLead
+	switch {
+	case r.State.Works() && !e.trustsRecord():
 		r.State, r.Pods = Doubted, withLast(r.Pods, e.Pod)
-	case e.known.Works() && (r.State == "" || r.State == Doubted && e.CanLead):
-		r.State = e.known
-	case (r.State == Failed || r.State == OnTrial) && yieldedForGood:
-		r.State = Passed
+	case e.believed.Works() && isAskedToConfirm:
+		r.State = e.believed
 	default:
-		e.known = r.State
+		e.believed = r.State
+	}
+	if e.isNewPod && !r.State.Works() {
+		r.Worked = false
 	}
 }
 
-func (e *evaluation) isReplaced() bool { return e.Releases.Successor(e.Release) != "" }
-func (e *evaluation) leads() bool      { return e.Leader == e.Identity || e.Run.running() }
-
-// isDisplaced reports whether another release leads. Earlier wrappers do not record the runs of a proven one.
-func (e *evaluation) isDisplaced() bool {
-	return e.leading.Name != e.Release && (e.leading.Name != "" || e.wasReplaced())
+// trustsRecord reports whether a replica that lived at the same time as this Pod is behind the record's claim that the release works.
+func (e *evaluation) trustsRecord() bool {
+	doubtWasAnswered := e.believed == Doubted
+	return e.believed.Works() || doubtWasAnswered || slices.Contains(e.release.Pods, e.Pod) || e.release.RunsOn(e.Leader)
 }
 
-func (e *evaluation) wasReplaced() bool {
-	return slices.ContainsFunc(e.Releases.after(e.Release), func(r Release) bool { return r.State.Works() || r.Worked })
+func (e *evaluation) leads() bool { return e.Leader == e.Identity || e.Run.running() }
+
+// isPausing reports whether the release has failed, and this replica may not try it again yet.
+func (e *evaluation) isPausing() bool {
+	return e.release.State == Failed && !e.isNewPod && e.Now.Sub(e.pauseBegan) < e.Releases.pauseOf(e.release, e.Leader)
 }
 
-// noteComeback makes the release the latest if a new Pod tries it after a later one has worked, as in a rollback.
-func (e *evaluation) noteComeback() {
-	e.cameBack = (e.release.State == Doubted || e.newcomer) && e.wasReplaced()
-	e.release.Worked = e.release.Worked && !e.cameBack
+// isRetired reports whether the release has worked, and a later one has taken over. Its Pods are then ready even after a failure, because
+// a StatefulSet replaces no Pod while one is unready.
+func (e *evaluation) isRetired() bool {
+	return e.release.Worked && e.Releases.isReplaced(e.Release, e.Leader)
 }
 
-// pauses reports whether the release has failed, and this replica may not try it again yet.
-func (e *evaluation) pauses() bool {
-	return e.release.State == Failed && !e.newcomer && e.Now.Sub(e.failureSeen) < e.release.Pause()
+// leaderIsStuck reports whether the leader's command has been starting for twice the limit, so that its Pod may be at fault. If this
+// replica's own command has not passed either, the leader gets twice as long as that had: even the slowest command must come to serve.
+func (e *evaluation) leaderIsStuck() bool {
+	patience := e.Limit
+	if e.Run.missedLimit(e.Limit, e.Now) {
+		patience = e.Run.Ended.Sub(e.Run.Began)
+	}
+	return e.leadersRun.Overdue && e.Now.Sub(e.leadersRun.Since) >= 2*patience
 }
 
 // mayTry reports whether this standby may interrupt the leader, to try its release.
 func (e *evaluation) mayTry() bool {
-	superseded := !e.newcomer && e.release.State != Doubted && e.isReplaced()
-	// Between two failed trials, the other release must come to serve, unless the fault may be a brief one.
-	looksBroken := e.release.State == Failed && (!e.release.Worked || e.release.Pause() > minPause)
-	// A pass right after a failure is recorded only after noticeTime.
-	leaderJustPassed := e.leading.State == Failed && !e.leadersRun.Starting && e.Now.Sub(e.leadersRun.Since).Abs() < noticeTime+PollPeriod
-	leaderGoesFirst := e.leading.State == OnTrial || leaderJustPassed || e.leadersRun.Starting && looksBroken
-	return !e.pauses() && !superseded && !e.release.RunsOn(e.Leader) && !leaderGoesFirst
-}
-
-// stands reports whether the candidate takes part in the election. Any release is better than no leader.
-func (e *evaluation) stands() bool {
-	return e.release.State.Works() || e.leads() || e.Leader == "" || e.mayTry()
-}
-
-// purpose returns why this replica wants a change of leader. The standbys of a failed release have withdrawn, so a coordinator grants
-// relief only if another release can lead.
-func (e *evaluation) purpose() purpose {
 	switch {
-	case e.release.State == Failed && e.Run.running() && (!e.Run.passes() || e.release.Failure.AfterPassing && e.pauses()):
-		return forRelief
-	case !e.release.State.Works() && !e.leads() && e.Leader != "" && e.CanLead && e.mayTry():
-		return forTrial
+	case e.isPausing(), e.isRetired(), e.leadersRelease.State == OnTrial:
+		return false
+	case e.release.RunsOn(e.Leader):
+		return e.leaderIsStuck()
+	case e.release.State == Failed && e.release.Pause() > 0:
+		// Between two failed trials, a release that works must get the time to start.
+		return !e.leadersRelease.State.Works() || !e.leadersRun.Starting
 	}
-	return none
+	return true
 }
 
-// concludeTrial lets the release work if its command does, or if no coordinator lets it try.
-func (e *evaluation) concludeTrial() {
-	// minReadySeconds counts anew only if the kubelet has seen the standbys unready.
-	passes := e.Run.passes() && (e.release.State.Works() || e.Now.Sub(e.failureSeen) >= noticeTime)
+// stands reports whether the candidate takes part in the election. Any release is better than no leader. The standbys of an overdue
+// leader stay out at first, so that another release relieves it if there is one.
+func (e *evaluation) stands() bool {
+	ownLeaderIsOverdue := e.release.RunsOn(e.Leader) && e.leadersRun.Overdue
+	return e.leads() || e.Leader == "" || e.release.State.Works() && !ownLeaderIsOverdue || e.mayTry()
+}
+
+// purpose returns why this replica wants a change of leader.
+func (e *evaluation) purpose() purpose {
+	startsInAPause := e.Run.running() && e.release.State == Failed && !e.Run.passes()
+	keepsCrashing := e.Run.running() && e.release.Failure.AfterPassing && e.isPausing()
 	switch {
-	case e.request.purpose == forTrial && e.request.answer == absent:
-		e.noteComeback()
-		e.release.State = Untried
-	case !passes, e.request.purpose == forRelief && e.request.answer == pending:
+	case e.isOverdue(), startsInAPause, keepsCrashing:
+		return forRelief
+	case e.release.State.Works(), e.leads(), e.Leader == "", !e.CanLead, !e.mayTry():
+		return none
+	}
+	return forTrial
+}
+
+// recordOutcome lets the release work if its command does, or if it has never failed and no coordinator lets it try.
+func (e *evaluation) recordOutcome() {
+	r := &e.release
+	// After a failure, minReadySeconds counts anew only if the kubelet has seen the standbys unready.
+	passes := e.Run.passes() && (r.State.Works() || e.Now.Sub(e.pauseBegan) >= noticeTime)
+	mayYetBeRelieved := e.request.purpose == forRelief && !e.wasRefused() && !e.noCoordinatorActs()
+	switch {
+	case e.request.purpose == forTrial && e.noCoordinatorActs() && r.Failures == 0:
+		r.State, r.Pods = Untried, withLast(r.Pods, e.Pod)
+	case !passes, mayYetBeRelieved:
 		return
-	case e.Run.proves(e.Now), e.release.State == Proven:
-		e.release = Release{Name: e.Release, State: Proven, Pods: e.release.Pods, Runs: e.release.Runs[len(e.release.Runs)-1:]}
+	case e.Run.proves(e.Now), r.State == Proven:
+		// Its failures are forgotten, and so are all runs but this one.
+		*r = Release{Name: r.Name, State: Proven, Worked: true, Pods: r.Pods, Runs: r.Runs[len(r.Runs)-1:]}
 	default:
-		e.release.State = Passed
+		r.State = Passed
 	}
 	e.request.purpose = none
 }
 
 // updatedRecord returns the record to write, or nil if the Lease has it already.
 func (e *evaluation) updatedRecord() Releases {
-	unchanged := slices.Equal(e.stored.Runs, e.release.Runs) && e.stored.State == e.release.State && e.stored.Failures == e.release.Failures
+	old, r := e.stored, e.release
+	unchanged := old.State == r.State && old.Worked == r.Worked && old.Failures == r.Failures && slices.Equal(old.Runs, r.Runs)
 	// Only a leader restores a lost record, or standbys would contend with the wrappers of earlier releases that rewrite it.
-	switch onlyLost := e.stored.State == "" && e.release.State == e.known; {
-	case unchanged, onlyLost && !e.Run.running():
+	restores := old.State == "" && e.believed.Works()
+	beginsTrial := r.State == OnTrial || r.State == Untried && !e.believed.Works()
+	switch {
+	case unchanged, restores && r.State.Works() && !e.Run.running():
 		return nil
-	case e.stored.State == "" && !e.known.Works(), e.cameBack:
-		return e.Releases.WithLatest(e.release)
+	case old.State == "" && !restores, beginsTrial && e.isNewPod:
+		return e.Releases.WithLatest(r)
 	}
-	return e.Releases.With(e.release)
+	return e.Releases.With(r)
 }
 
 func (e *evaluation) whyNotReady() string {
 	name := "release " + e.Release
 	switch {
-	case e.release.State == Failed && (e.request.purpose != forTrial || e.request.trouble() == ""):
-		return e.Releases.DescribeFailure(e.release, e.Leader)
+	case e.release.State == Failed:
+		return e.Releases.DescribeFailure(e.release, e.Leader) + e.trouble()
 	case e.request.purpose == forTrial:
-		return name + " waits for the lease, to be tried" + e.request.trouble()
+		return name + " waits for the lease, to be tried" + e.trouble()
 	case e.leads(), e.release.RunsOn(e.Leader):
 		return name + " is on trial"
-	case e.leading.State == OnTrial:
-		return name + " waits for the end of the trial of release " + e.leading.Name
+	case e.leadersRelease.State == OnTrial:
+		return name + " waits for the end of the trial of release " + e.leadersRelease.Name
 	}
 	return name + " has not been tried yet"
 }

@@ -22,6 +22,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -206,14 +207,45 @@ func TestNewPodTriesOnce(t *testing.T) {
 	}
 }
 
-func TestFailedReleaseLeavesALaterOneAlone(t *testing.T) {
+func TestFailedReleaseWaitsForTheRolloutOfALaterOne(t *testing.T) {
 	w := installed(0, present)
 	w.deploy("v2", crashes, 1)
 	w.run(5 * time.Second)
 	w.deploy("v3", good, 1)
-	w.run(time.Hour)
-	if last := w.terms[len(w.terms)-1]; last.pod.release != "v3" || w.now-last.began < 59*time.Minute {
+	w.run(maxPause - 5*time.Second)
+	if last := w.terms[len(w.terms)-1]; last.pod.release != "v3" || w.now-last.began < maxPause-10*time.Second {
 		t.Errorf("%s leads since %s\n%s", last.pod.name, last.began, w.log.String())
+	}
+	// Its Pod is still there, so the rollout may have been undone.
+	w.programs["v2"] = good
+	if !w.runUntil(10*time.Second, func() bool { return w.allReady("v2") }) {
+		t.Errorf("v2 has not been tried again\n%s", w.log.String())
+	}
+}
+
+func TestLeaderRestoresAReleaseThatFailuresHaveDisplaced(t *testing.T) {
+	w := installed(0, present)
+	for i := range 2 * maxReleases {
+		name := fmt.Sprint("broken-", i)
+		w.deploy(name, crashes, 1)
+		w.run(8 * time.Second)
+		w.evict(w.podsOf(name)[0])
+		if !w.allReady("v1") || w.releases.Get("v1").State != Proven || len(w.releases) > maxReleases+1 {
+			t.Fatalf("after %s, the record is %+v\n%s", name, w.releases, w.log.String())
+		}
+	}
+}
+
+func TestProvenReleaseGivesWayIfItHangs(t *testing.T) {
+	w := installed(0, present)
+	w.deploy("v2", good, 1)
+	w.run(10 * time.Second)
+	w.programs["v1"] = hangs
+	w.endTerm(w.leader)
+	w.appoint(w.podsOf("v1")[0], term{})
+	w.run(limit + 5*time.Second)
+	if w.leader.release != "v2" || !w.allReady("v1") {
+		t.Errorf("%s leads\n%s", w.leader.name, w.log.String())
 	}
 }
 
@@ -222,10 +254,34 @@ func TestOnlyReleaseKeepsTheLease(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			forSeeds(t, 10, func(seed uint64) (*world, string) {
 				w := newWorld(seed, c)
-				// It takes longer than the pause that follows its failure.
-				w.deploy("v1", program{passesAfter: 20 * limit, endsAfter: never, mendedAt: never}, 3)
-				if !w.runUntil(20*limit+10*time.Second, func() bool { return w.allReady("v1") }) || len(w.terms) != 1 {
+				w.deploy("v1", program{passesAfter: 10 * limit, endsAfter: never, mendedAt: never}, 3)
+				if !w.runUntil(10*limit+10*time.Second, func() bool { return w.allReady("v1") }) || len(w.terms) != 1 {
 					return w, "v1 has not come to serve in its first term"
+				}
+				return w, ""
+			})
+		})
+	}
+}
+
+// Standbys relieve a leader that does not come to serve, but that must not keep a slow command from serving at all.
+func TestSlowestCommandComesToServe(t *testing.T) {
+	slowest := program{passesAfter: 20 * limit, endsAfter: never, mendedAt: never}
+	for name, begin := range map[string]func(*world){
+		"a new release": func(w *world) { w.deploy("v1", slowest, 3) },
+		"a proven release": func(w *world) {
+			w.deploy("v1", good, 3)
+			w.run(5 * time.Minute)
+			w.programs["v1"] = slowest
+			w.endTerm(w.leader)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			forSeeds(t, 10, func(seed uint64) (*world, string) {
+				w := newWorld(seed, present)
+				begin(w)
+				if !w.runUntil(5*slowest.passesAfter, func() bool { return w.leader != nil && w.leader.run.passes() }) {
+					return w, "v1 has not come to serve"
 				}
 				return w, ""
 			})
@@ -289,7 +345,7 @@ func TestRemovingTheRecordEndsThePause(t *testing.T) {
 
 func TestOperatorsRequestComesFirst(t *testing.T) {
 	o := Observation{
-		Replica: Replica{Release: "v2", Identity: "b", Pod: "b", Limit: limit}, Now: epoch, Leader: "a", Coordinated: true, CanLead: true,
+		Release: "v2", Identity: "b", Pod: "b", Limit: limit, Now: epoch, Leader: "a", Coordinated: true, CanLead: true,
 		Request: protocol.Request{To: "c"}, HandingOff: true,
 	}
 	var m Memory
@@ -299,5 +355,42 @@ func TestOperatorsRequestComesFirst(t *testing.T) {
 			t.Fatalf("at %s: %+v", o.Now, d)
 		}
 		o.Now = o.Now.Add(PollPeriod)
+	}
+}
+
+func TestFailedReleaseNamesItselfOnlyIfNobodyAnswers(t *testing.T) {
+	for name, test := range map[string]struct {
+		paused, refused, wantsToName bool
+	}{
+		"no coordinator answers":             {wantsToName: true},
+		"the lease is paused":                {paused: true},
+		"the lease is another coordinator's": {refused: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := Observation{
+				Release: "v2", Identity: "b", Pod: "b", Limit: limit, Now: epoch, Leader: "a", CanLead: true, Paused: test.paused,
+				Releases: Releases{{Name: "v2", State: Failed, Failures: 1}},
+			}
+			var m Memory
+			named := false
+			for range 100 {
+				var d Decision
+				if m, d = Decide(m, o); d.Wait == "" || d.Releases != nil {
+					t.Fatalf("at %s: %+v", o.Now, d)
+				}
+				named = named || d.Request[v1alpha1.PreferredHolderAnnotation] == "b"
+				o.Sent = NotSent
+				if request := protocol.RequestOf(d.Request); request.To != "" {
+					o.Sent = Written
+					if !test.refused {
+						o.Request = request
+					}
+				}
+				o.Now = o.Now.Add(PollPeriod)
+			}
+			if named != test.wantsToName {
+				t.Errorf("it has named itself: %t", named)
+			}
+		})
 	}
 }

@@ -1,0 +1,368 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package simulation
+
+import (
+	"slices"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// These are the figures that docs/reference/trials.md prints. The judge takes none from the code that it judges.
+const (
+	printedProvingTime                   = 2 * time.Minute
+	printedFirstPause, printedLastPause  = 10 * time.Second, 5 * time.Minute
+	printedHandOff, printedUnansweredFor = 5 * time.Second, 30 * time.Second
+	printedLongestRepeat                 = 64 * time.Second
+)
+
+// newsTime is how long it may take until all replicas have read a failure, including a container that has to start first.
+const newsTime = 4 * time.Second
+
+// judge asserts the four promises. It sees what programs do, which Pods exist and which are ready, but never the record of releases.
+type judge struct {
+	*service
+	releases map[revision]*releaseFacts
+	// servedAt is when a program last served. disturbedAt is when the last event ended that is not the trials' doing.
+	servedAt, disturbedAt time.Duration
+	// progressAt is when the Deployment last created or deleted a Pod, or a release failed or came to work. podCount tells the first.
+	progressAt time.Duration
+	podCount   [2]int
+	// unattendedAt is when the lease was last paused, or without a coordinator.
+	unattendedAt time.Duration
+}
+
+// releaseFacts is what has really happened to a release.
+type releaseFacts struct {
+	// hasEvidence is set from a pass until a failure, or until no replica is left. refutedAt is when a failure ended it.
+	hasEvidence         bool
+	passedAt, refutedAt time.Duration
+	// retiredAt is when it was last ready because a later release led.
+	retiredAt time.Duration
+	// hasWorked is set once a Pod was ready, until a new Pod must try the release, or it crashes twice in a row. wasSeenToWork lasts until no
+	// replica is left, and so does isProven, which is set once a run has lasted.
+	hasWorked, wasSeenToWork, isProven bool
+	// hasFailed is set by a failure that counts, until the release is proven.
+	hasFailed bool
+	// arrivedAt is since when it has replicas, newestPodAt when its last Pod began to take part, and ableSince since when one could serve.
+	arrivedAt, newestPodAt, ableSince time.Duration
+
+	// These count what may lengthen a pause, until the release is proven.
+	failures, crashes, missesWhileNew int
+	lastMishap                        mishap
+	// longestStart is the longest that a run has lasted without passing.
+	longestStart time.Duration
+	// mayTryAt is when the shortest printed pause ends, and lastPause is its length. isOnTrial is set from a trial until a failure.
+	mayTryAt, lastPause time.Duration
+	isOnTrial           bool
+	// hasNewPod is set from the start of a Pod that is not ready until the release's next run.
+	hasNewPod bool
+}
+
+func newJudge(s *service) *judge {
+	j := &judge{service: s, releases: map[revision]*releaseFacts{}}
+	for _, r := range allReleases {
+		j.releases[r] = &releaseFacts{}
+	}
+	return j
+}
+
+// mishap is how a run of a program has failed.
+type mishap int
+
+const (
+	exitBeforePassing mishap = iota
+	exitAfterPassing
+	missedLimit
+)
+
+func (j *judge) noteStep() { j.disturbedAt = max(j.disturbedAt, j.now) }
+
+func (j *judge) notePod(k *container) {
+	r := j.releases[k.revision]
+	r.newestPodAt = j.now
+	r.mayTryAt = 0
+	canConfirm := func(c *Candidate) bool {
+		return c != k.Candidate && c.revision == k.revision && c.running && j.containers[c].isReady()
+	}
+	if !r.hasEvidence || j.firstPod(canConfirm) == nil {
+		r.hasWorked, r.hasNewPod = false, true
+	}
+}
+
+// noteStart lets each new Pod have a trial of its own, even right after another release's.
+func (j *judge) noteStart(k *container) {
+	if r := j.releases[k.revision]; r.hasNewPod {
+		r.hasNewPod = false
+		j.disturbedAt = max(j.disturbedAt, j.now)
+	}
+}
+
+func (j *judge) notePass(k *container) {
+	r := j.releases[k.revision]
+	if !r.hasEvidence {
+		j.progressAt = j.now
+	}
+	r.hasEvidence, r.hasWorked, r.wasSeenToWork = true, true, true
+	r.passedAt = j.now
+	j.servedAt = j.now
+	k.inThisRun(printedProvingTime, func() {
+		r.isProven = true
+		r.hasFailed = false
+		r.mayTryAt, r.lastPause = 0, 0
+	})
+	// By then the leader has told the others.
+	k.inThisRun(printedProvingTime+newsTime, func() {
+		r.failures, r.crashes, r.missesWhileNew, r.lastMishap = 0, 0, 0, exitBeforePassing
+	})
+}
+
+// noteFailure is called when a program fails, whether or not its wrapper lives to report that.
+func (j *judge) noteFailure(k *container, how mishap) {
+	r := j.releases[k.revision]
+	j.progressAt = j.now
+	if r.isProven && r.hasWorked && r.failures == 0 {
+		return
+	}
+	r.failures++
+	switch {
+	case how == exitAfterPassing:
+		r.crashes++
+		r.hasWorked = r.hasWorked && r.lastMishap != exitAfterPassing
+	case how == missedLimit && !r.hasWorked:
+		r.missesWhileNew++
+	}
+	r.lastMishap = how
+}
+
+// noteKnownFailure is called once a wrapper can know of a failure at that time.
+func (j *judge) noteKnownFailure(k *container, how mishap, at time.Duration) {
+	r := j.releases[k.revision]
+	if r.isProven {
+		return
+	}
+	if r.hasEvidence && r.passedAt <= at {
+		r.hasEvidence = false
+		r.refutedAt = j.now
+	}
+	switch {
+	case !r.isOnTrial, how == exitAfterPassing && !r.hasFailed:
+		r.lastPause = min(r.lastPause, printedLastPause)
+	case how == missedLimit && !r.hasWorked:
+		r.lastPause = max(2*r.lastPause, 10*startupLimit)
+	default:
+		r.lastPause = min(max(2*r.lastPause, printedFirstPause), printedLastPause)
+	}
+	if r.newestPodAt < at {
+		// The clocks of the nodes differ a little.
+		r.mayTryAt = at + r.lastPause - 100*time.Millisecond
+	}
+	r.hasFailed, r.isProven, r.isOnTrial = true, false, false
+}
+
+// noteStop is called when a leader stops its program, and asserts how often a release may cause that (promise 4).
+func (j *judge) noteStop(k *container) {
+	if k.kubelet.deleted() {
+		j.disturbedAt = max(j.disturbedAt, j.now)
+	}
+	if r := j.releases[k.revision]; !k.passes() {
+		r.longestStart = max(r.longestStart, k.clock().Sub(k.run.Began))
+	}
+	next := j.containers[j.candidate(protocol.Read(j.server.leases[leaseName]).Preferred)]
+	if !k.passes() || next == nil || next.isReady() {
+		return
+	}
+	r := j.releases[next.revision]
+	if j.now < r.mayTryAt {
+		j.violated("promise 4: %s interrupts the program %s before its pause ends", next.Name, r.mayTryAt-j.now)
+	}
+	r.isOnTrial = true
+}
+
+// watch lets time pass, and asserts the promises.
+func (j *judge) watch(d time.Duration) { j.watchUntil(d, func() bool { return false }) }
+
+func (j *judge) watchUntil(d time.Duration, done func() bool) {
+	for end := j.now + d; j.now < end && j.violation == nil && !done(); {
+		j.Run(syncPeriod)
+		j.noteCircumstances()
+		for _, r := range allReleases {
+			j.checkReadiness(r)
+			j.checkOutage(r)
+		}
+		j.checkProgress()
+	}
+}
+
+func (j *judge) noteCircumstances() {
+	isPaused := j.isPaused()
+	if isPaused || len(j.coordinators) == 0 || !j.coordinators[0].running {
+		j.unattendedAt = j.now
+	}
+	// Nothing can serve without the dependency, and an operator who pauses the lease wants no other leader.
+	if isPaused || j.now < j.awayUntil {
+		j.disturbedAt = j.now
+	}
+	if j.serving() != nil {
+		j.servedAt = j.now
+	}
+	if count := [2]int{j.app.created, len(j.app.pods)}; count != j.podCount {
+		j.podCount = count
+		j.progressAt = j.now
+	}
+}
+
+// checkReadiness asserts promise 1.
+func (j *judge) checkReadiness(release revision) {
+	r := j.releases[release]
+	if !j.hasReplicaOf(release) {
+		r.hasEvidence, r.wasSeenToWork, r.isProven = false, false, false
+		r.arrivedAt = j.now
+		return
+	}
+	ready := j.firstPod(func(c *Candidate) bool { return c.revision == release && c.running && j.containers[c].isReady() })
+	switch {
+	case ready == nil, r.hasEvidence, j.now < r.refutedAt+newsTime:
+	case r.wasSeenToWork && j.isRetired(release):
+		r.retiredAt = j.now
+	case j.now < r.retiredAt+newsTime:
+	case !r.hasFailed && j.now < j.unattendedAt+printedHandOff:
+		r.hasEvidence, r.hasWorked, r.wasSeenToWork = true, true, true
+	default:
+		j.violated("promise 1: %s is ready, although no replica has seen its release pass", ready.Name)
+	}
+}
+
+// isRetired reports whether the leader's release has had a Pod since this one arrived, and has not failed.
+func (j *judge) isRetired(release revision) bool {
+	leader := j.candidate(protocol.HolderOf(j.server.leases[leaseName]))
+	if leader == nil || leader.revision == release {
+		return false
+	}
+	later := j.releases[leader.revision]
+	return later.hasEvidence && later.newestPodAt > j.releases[release].arrivedAt
+}
+
+// checkOutage asserts promise 2, and how long a trial may interrupt the program (promise 4).
+func (j *judge) checkOutage(release revision) {
+	r := j.releases[release]
+	if j.firstPod(func(c *Candidate) bool { return c.revision == release && c.running && j.couldServe(c) }) == nil {
+		r.ableSince = j.now
+	}
+	allowed := j.longestPause(r) + j.trialCost()
+	if j.hasBrokenPod(release) {
+		allowed += 2*max(startupLimit, r.longestStart) + printedLongestRepeat
+	}
+	if outage := j.now - max(j.servedAt, j.disturbedAt, r.ableSince); outage > allowed {
+		j.violated("promise 2 or 4: nothing has served for %s, although %s could", outage, release.hash)
+	}
+}
+
+func (s *service) hasBrokenPod(r revision) bool {
+	return s.firstPod(func(c *Candidate) bool { return c == s.brokenPod && c.revision == r }) != nil
+}
+
+// canFinish reports whether the wanted release is good, and no broken Pod holds it up as it would without the wrapper.
+func (s *service) canFinish() bool {
+	holdsUp := func(c *Candidate) bool { return c == s.brokenPod && !s.isOld(c) }
+	if s.app.ordinals != nil {
+		// A StatefulSet creates no Pod while a broken one leads.
+		hasSuccessor := s.firstPod(func(c *Candidate) bool { return !s.isOld(c) }) != nil
+		holdsUp = func(c *Candidate) bool { return c == s.brokenPod || !s.couldServe(c) && !hasSuccessor }
+	}
+	return s.programs[s.app.revision].flaw == flawless && s.firstPod(holdsUp) == nil
+}
+
+// checkProgress asserts promise 3.
+func (j *judge) checkProgress() {
+	wanted := j.app.revision
+	// A StatefulSet waits for its old Pods too.
+	isAwaited := func(c *Candidate) bool { return c.revision == wanted || j.app.ordinals != nil }
+	backsOff := func(c *Candidate) bool { return isAwaited(c) && !c.running }
+	if !j.canFinish() || j.rolledOut() || j.firstPod(backsOff) != nil {
+		j.progressAt = j.now
+		return
+	}
+	var pause time.Duration
+	for _, c := range j.app.pods {
+		r := j.releases[c.revision]
+		mayBeLater := func(other *Candidate) bool {
+			return other.revision != c.revision && j.releases[other.revision].newestPodAt > r.arrivedAt
+		}
+		switch {
+		case !isAwaited(c), r.failures == 0:
+		case j.firstPod(mayBeLater) != nil && !r.hasWorked:
+			pause = max(pause, j.longestPause(r), printedLastPause)
+		default:
+			pause = max(pause, j.longestPause(r))
+		}
+	}
+	if stall := j.now - max(j.progressAt, j.disturbedAt); stall > j.minReady+pause+j.trialCost() {
+		j.violated("promise 3: the rollout of %s has made no progress for %s", wanted.hash, stall)
+	}
+}
+
+// trialCost is the printed bound of one interruption.
+func (j *judge) trialCost() time.Duration {
+	handOff := printedHandOff
+	if j.unattendedAt > max(j.servedAt, j.disturbedAt)-j.minReady-printedUnansweredFor {
+		handOff += printedUnansweredFor
+	}
+	var start time.Duration
+	for _, r := range allReleases {
+		start = max(start, j.programs[r].start)
+	}
+	return startupLimit + 2*handOff + start
+}
+
+// longestPause is the longest printed pause that the release's failures can have earned.
+func (j *judge) longestPause(r *releaseFacts) time.Duration {
+	switch {
+	case r.failures == 0:
+		return 0
+	case r.missesWhileNew == r.failures:
+		return 10 * startupLimit << min(r.missesWhileNew-1, 8)
+	case r.missesWhileNew > 0:
+		// The first may have doubled an earlier pause.
+		return 2 * printedLastPause << min(r.missesWhileNew-1, 8)
+	case r.crashes > 1:
+		return printedLastPause
+	}
+	return min(printedFirstPause<<min(r.failures-1, 8), printedLastPause)
+}
+
+// conclude waits for a good release to finish, or watches a broken one.
+func (j *judge) conclude(early bool) {
+	switch {
+	case j.canFinish():
+		isOver := func() bool { return j.isSettled() || !j.canFinish() }
+		if j.watchUntil(2*time.Hour, isOver); !isOver() {
+			j.violated("promise 3: the rollout of %s never finishes", j.app.revision.hash)
+		}
+	case early:
+		j.watch(2 * time.Minute)
+	default:
+		j.watch(printedLastPause + 2*time.Minute)
+	}
+}
+
+// hasReplicaOf reports whether the release has a Pod. One that was deleted counts until it has ended, and no longer holds the lease.
+func (s *service) hasReplicaOf(r revision) bool {
+	holder := protocol.HolderOf(s.server.leases[leaseName])
+	return slices.ContainsFunc(s.candidates, func(c *Candidate) bool {
+		return c.revision == r && (c.running || c.Restart != Never || c.name == holder)
+	})
+}

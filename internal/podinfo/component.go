@@ -15,7 +15,6 @@
 package podinfo
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -63,7 +62,10 @@ func competesAsComponent(lease metav1.Object, pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
 		// A sidecar has none of the flags, and so would seem to use the default Lease.
 		isComponent := component != "" && c.Name == componentContainer(pod, component)
-		return isComponent && electsOn(lease, c, component) || runsCloudControllerManager(pod, c) && electsOn(lease, c, cloudControllerManager)
+		if isComponent {
+			return electsOn(lease, c, component, true)
+		}
+		return runsCloudControllerManager(pod, c) && electsOn(lease, c, cloudControllerManager, false)
 	})
 }
 
@@ -73,20 +75,18 @@ func componentContainer(pod *corev1.Pod, component string) string {
 	return pod.Spec.Containers[max(i, 0)].Name
 }
 
-// electsOn reports whether the flags of a component's container let it elect its leader on the lease.
-func electsOn(lease metav1.Object, c corev1.Container, defaultName string) bool {
-	name := cmp.Or(literalFlag(c, "leader-elect-resource-name"), defaultName)
-	namespace := cmp.Or(literalFlag(c, "leader-elect-resource-namespace"), lease.GetNamespace())
-	return name == lease.GetName() && namespace == lease.GetNamespace() && !TurnsElectionOff(c)
-}
-
-// literalFlag returns a flag's value without a shell's quotes. It is "" if the value has a variable, which is no evidence against the default.
-func literalFlag(c corev1.Container, name string) string {
-	value := containerFlag(c, name)
-	if strings.Contains(value, "$") {
-		return ""
+// electsOn reports whether the flags of a component's container let it elect its leader on the lease. A variable whose value the Pod does
+// not state may name any Lease, so it stands for the default only if a label says which component the Pod is.
+func electsOn(lease metav1.Object, c corev1.Container, defaultName string, isLabelled bool) bool {
+	valueOf := func(flag, otherwise string) string {
+		value := asReceived(c, containerFlag(c, flag))
+		if value == "" || isLabelled && strings.Contains(value, "$") {
+			return otherwise
+		}
+		return value
 	}
-	return strings.Trim(value, `"'`)
+	name, namespace := valueOf("leader-elect-resource-name", defaultName), valueOf("leader-elect-resource-namespace", lease.GetNamespace())
+	return name == lease.GetName() && namespace == lease.GetNamespace() && !TurnsElectionOff(c)
 }
 
 // runsCloudControllerManager reports whether the container runs a provider's cloud-controller-manager. Providers agree on no label, so the

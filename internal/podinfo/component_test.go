@@ -55,6 +55,10 @@ func TestComponentsAreEvidentUnderTheirNodesName(t *testing.T) {
 		owner: "Node", label: "component=cloud-controller-manager", name: "cloud-controller-manager", image: "rke2-cloud-provider:v1.35.1",
 		command: "cloud-controller-manager", args: "--cloud-provider=rke2 --leader-elect-resource-name=rke2-cloud-controller-manager",
 	}
+	talosByVariable := talos
+	talosByVariable.args = "--leader-elect-resource-name=$(LEASE)"
+	talosByStatedVariable := talosByVariable
+	talosByStatedVariable.change = func(p *corev1.Pod) { p.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "LEASE", Value: "talos"}} }
 	rke2WithSidecar := rke2
 	rke2WithSidecar.change = withLogShipperFirst
 	for name, test := range map[string]struct {
@@ -81,7 +85,10 @@ func TestComponentsAreEvidentUnderTheirNodesName(t *testing.T) {
 		"its namespace's flag": {podOnHost{image: awsImage, args: "--leader-elect-resource-namespace=system"}, "", true},
 		"a flag's variable":    {podOnHost{owner: "Node", label: "component=kube-scheduler", args: "--leader-elect-resource-namespace=$(NS)"}, "kube-scheduler", true},
 		"a flag in quotes":     {podOnHost{owner: "Node", label: "component=kube-scheduler", args: `--leader-elect-resource-name="batch"`}, "batch", true},
+		"a stated variable":    {talosByStatedVariable, "talos", true},
 
+		"a variable for another Lease":  {talosByStatedVariable, "", false},
+		"a variable of unknown value":   {talosByVariable, "", false},
 		"Talos and a provider's Lease":  {talos, "", false},
 		"RKE2 and a provider's Lease":   {rke2, "", false},
 		"the same, with a sidecar":      {rke2WithSidecar, "", false},

@@ -49,6 +49,17 @@ func containerFlag(c corev1.Container, name string) (value string) {
 	return value
 }
 
+// asReceived returns a flag's value without a shell's quotes, and with the variables that the container states literally.
+func asReceived(c corev1.Container, value string) string {
+	// The last definition of a name wins.
+	for _, variable := range slices.Backward(c.Env) {
+		if variable.ValueFrom == nil {
+			value = strings.ReplaceAll(value, "$("+variable.Name+")", variable.Value)
+		}
+	}
+	return strings.Trim(value, `"'`)
+}
+
 // HasElectionFlag reports whether the container has a flag for leader election.
 func HasElectionFlag(c corev1.Container) bool {
 	return strings.Contains(CommandLine(c), "leader-elect")

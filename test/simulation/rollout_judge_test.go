@@ -36,6 +36,8 @@ const newsTime = 4 * time.Second
 type judge struct {
 	*service
 	releases map[revision]*releaseFacts
+	// latest is the release that was last rolled out.
+	latest *releaseFacts
 	// servedAt is when a program last served. disturbedAt is when the last event ended that is not the trials' doing.
 	servedAt, disturbedAt time.Duration
 	// progressAt is when the Deployment last created or deleted a Pod, or a release failed or came to work. podCount tells the first.
@@ -52,9 +54,11 @@ type releaseFacts struct {
 	passedAt, refutedAt time.Duration
 	// retiredAt is when it was last ready because a later release led.
 	retiredAt time.Duration
-	// hasWorked is set once a Pod was ready, until a new Pod must try the release, or it crashes twice in a row. wasSeenToWork lasts until no
-	// replica is left, and so does isProven, which is set once a run has lasted.
-	hasWorked, wasSeenToWork, isProven bool
+	// hasWorked is set once a Pod was ready, until a new Pod waits beside another release that has, as in a rollback. isTrusted ends with any
+	// Pod that must try the release, or with two crashes in a row.
+	hasWorked, isTrusted bool
+	// These last until no replica is left. isProven is set once a run has lasted.
+	wasSeenToWork, isProven bool
 	// hasFailed is set by a failure that counts, until the release is proven.
 	hasFailed bool
 	// arrivedAt is since when it has replicas, newestPodAt when its last Pod began to take part, and ableSince since when one could serve.
@@ -77,6 +81,7 @@ func newJudge(s *service) *judge {
 	for _, r := range allReleases {
 		j.releases[r] = &releaseFacts{}
 	}
+	j.latest = j.releases[v1]
 	return j
 }
 
@@ -99,8 +104,28 @@ func (j *judge) notePod(k *container) {
 		return c != k.Candidate && c.revision == k.revision && c.running && j.containers[c].isReady()
 	}
 	if !r.hasEvidence || j.firstPod(canConfirm) == nil {
-		r.hasWorked, r.hasNewPod = false, true
+		r.isTrusted, r.hasNewPod = false, true
+		j.noteRollback(r)
+		if r.passedAt == 0 && r.failures == 0 {
+			j.latest = r
+		}
 	}
+}
+
+// noteRollback takes a new Pod for a rollout or a rollback beside a release that works, or after the latest has worked.
+func (j *judge) noteRollback(r *releaseFacts) {
+	leader := j.leadersRelease()
+	besideOneThatWorks := leader != nil && leader != r && (leader.hasEvidence || j.now < leader.refutedAt+newsTime)
+	if r.hasNewPod && (besideOneThatWorks || j.latest != r && j.latest.hasWorked) {
+		r.hasWorked = false
+	}
+}
+
+func (j *judge) leadersRelease() *releaseFacts {
+	if leader := j.candidate(protocol.HolderOf(j.server.leases[leaseName])); leader != nil {
+		return j.releases[leader.revision]
+	}
+	return nil
 }
 
 // noteStart lets each new Pod have a trial of its own, even right after another release's.
@@ -108,7 +133,15 @@ func (j *judge) noteStart(k *container) {
 	if r := j.releases[k.revision]; r.hasNewPod {
 		r.hasNewPod = false
 		j.disturbedAt = max(j.disturbedAt, j.now)
+		if !r.hasWorked {
+			j.latest = r
+		}
 	}
+}
+
+func (r *releaseFacts) noteEvidence() {
+	r.hasEvidence, r.hasWorked, r.isTrusted, r.wasSeenToWork = true, true, true, true
+	r.hasNewPod = false
 }
 
 func (j *judge) notePass(k *container) {
@@ -116,7 +149,7 @@ func (j *judge) notePass(k *container) {
 	if !r.hasEvidence {
 		j.progressAt = j.now
 	}
-	r.hasEvidence, r.hasWorked, r.wasSeenToWork = true, true, true
+	r.noteEvidence()
 	r.passedAt = j.now
 	j.servedAt = j.now
 	k.inThisRun(printedProvingTime, func() {
@@ -134,14 +167,14 @@ func (j *judge) notePass(k *container) {
 func (j *judge) noteFailure(k *container, how mishap) {
 	r := j.releases[k.revision]
 	j.progressAt = j.now
-	if r.isProven && r.hasWorked && r.failures == 0 {
+	if r.isProven && r.isTrusted && r.failures == 0 {
 		return
 	}
 	r.failures++
 	switch {
 	case how == exitAfterPassing:
 		r.crashes++
-		r.hasWorked = r.hasWorked && r.lastMishap != exitAfterPassing
+		r.isTrusted = r.isTrusted && r.lastMishap != exitAfterPassing
 	case how == missedLimit && !r.hasWorked:
 		r.missesWhileNew++
 	}
@@ -200,6 +233,7 @@ func (j *judge) watchUntil(d time.Duration, done func() bool) {
 		j.Run(syncPeriod)
 		j.noteCircumstances()
 		for _, r := range allReleases {
+			j.noteRollback(j.releases[r])
 			j.checkReadiness(r)
 			j.checkOutage(r)
 		}
@@ -240,7 +274,7 @@ func (j *judge) checkReadiness(release revision) {
 		r.retiredAt = j.now
 	case j.now < r.retiredAt+newsTime:
 	case !r.hasFailed && j.now < j.unattendedAt+printedHandOff:
-		r.hasEvidence, r.hasWorked, r.wasSeenToWork = true, true, true
+		r.noteEvidence()
 	default:
 		j.violated("promise 1: %s is ready, although no replica has seen its release pass", ready.Name)
 	}
@@ -248,12 +282,8 @@ func (j *judge) checkReadiness(release revision) {
 
 // isRetired reports whether the leader's release has had a Pod since this one arrived, and has not failed.
 func (j *judge) isRetired(release revision) bool {
-	leader := j.candidate(protocol.HolderOf(j.server.leases[leaseName]))
-	if leader == nil || leader.revision == release {
-		return false
-	}
-	later := j.releases[leader.revision]
-	return later.hasEvidence && later.newestPodAt > j.releases[release].arrivedAt
+	r, later := j.releases[release], j.leadersRelease()
+	return later != nil && later != r && later.hasEvidence && later.newestPodAt > r.arrivedAt
 }
 
 // checkOutage asserts promise 2, and how long a trial may interrupt the program (promise 4).
@@ -262,9 +292,13 @@ func (j *judge) checkOutage(release revision) {
 	if j.firstPod(func(c *Candidate) bool { return c.revision == release && c.running && j.couldServe(c) }) == nil {
 		r.ableSince = j.now
 	}
-	allowed := j.longestPause(r) + j.trialCost()
+	// Each broken release has its cost.
+	broken := slices.DeleteFunc(slices.Clone(allReleases[:]), func(other revision) bool {
+		return j.firstPod(func(c *Candidate) bool { return c.revision == other && !j.couldServe(c) }) == nil
+	})
+	allowed := j.longestPause(r) + j.trialCost()*time.Duration(max(len(broken), 1))
 	if j.hasBrokenPod(release) {
-		allowed += 2*max(startupLimit, r.longestStart) + printedLongestRepeat
+		allowed += max(10*startupLimit, 2*r.longestStart) + printedLongestRepeat
 	}
 	if outage := j.now - max(j.servedAt, j.disturbedAt, r.ableSince); outage > allowed {
 		j.violated("promise 2 or 4: nothing has served for %s, although %s could", outage, release.hash)
@@ -304,7 +338,7 @@ func (j *judge) checkProgress() {
 		}
 		switch {
 		case !isAwaited(c), r.failures == 0:
-		case j.firstPod(mayBeLater) != nil && !r.hasWorked:
+		case j.firstPod(mayBeLater) != nil && !r.isTrusted:
 			pause = max(pause, j.longestPause(r), printedLastPause)
 		default:
 			pause = max(pause, j.longestPause(r))

@@ -40,6 +40,7 @@ const (
 	programCrashes  rolloutEvent = "the program crashes"
 	containerKilled rolloutEvent = "the container is killed"
 	dependencyAway  rolloutEvent = "the dependency is away"
+	isMended        rolloutEvent = "what the wanted release lacked arrives"
 	podBreaks       rolloutEvent = "the leader's Pod breaks for good"
 	oldOnesBreak    rolloutEvent = "earlier releases no longer start"
 	scalesUp        rolloutEvent = "scaling up"
@@ -113,7 +114,7 @@ func drawStory(seed uint64) story {
 			after: f.upTo(pick(f, []time.Duration{10 * time.Second, 30 * time.Second, 30*time.Second + 2*s.minReady})),
 			event: pick(f, []rolloutEvent{
 				deploys, deploys, deploys, undoes, undoes, programCrashes, containerKilled, dependencyAway, dependencyAway, dependencyAway,
-				scalesUp, scalesDown, evictsOld, evictsNew, cordonsAll, leasePaused, coordinatorAway, podBreaks, oldOnesBreak,
+				scalesUp, scalesDown, evictsOld, evictsNew, cordonsAll, leasePaused, coordinatorAway, podBreaks, oldOnesBreak, isMended,
 			}),
 			release: pick(f, allReleases[:]), flaw: drawFlaw(), lasts: time.Second + f.upTo(pick(f, []time.Duration{29 * time.Second, 70 * time.Second})),
 		}
@@ -165,6 +166,10 @@ func (s *service) take(step step) {
 		if k != nil {
 			k.crash()
 		}
+	case step.event == isMended && s.programs[s.app.revision].flaw == exitsAtStart:
+		p := s.programs[s.app.revision]
+		p.flaw = step.flaw
+		s.programs[s.app.revision] = p
 	case step.event == podBreaks && k != nil && s.brokenPod == nil:
 		s.brokenPod = k.Candidate
 		k.crash()
@@ -211,7 +216,7 @@ func (s *service) rollTo(r revision) {
 func (s *service) breakReleasesBefore(serving revision, f flaw) {
 	for _, r := range allReleases {
 		p, facts := s.programs[r], s.judge.releases[r]
-		if p.flaw != flawless || !facts.hasWorked || facts.newestPodAt >= s.judge.releases[serving].arrivedAt {
+		if p.flaw != flawless || !facts.isTrusted || facts.newestPodAt >= s.judge.releases[serving].arrivedAt {
 			continue
 		}
 		if p.flaw = neverReady; f == flawless {

@@ -77,6 +77,16 @@ func TestRolloutsThatWentWrong(t *testing.T) {
 			{after: 3 * s, event: dependencyAway, lasts: 8 * s},
 			{after: 40 * s, event: containerKilled},
 		}},
+		"the last old Pod is evicted before the new release's migration is done": {replicas: 1, minReady: 20 * s, steps: []step{
+			{after: 130 * s, event: deploys, release: v2, flaw: exitsAtStart},
+			{after: 12 * s, event: evictsOld},
+			{after: 15 * s, event: isMended, flaw: flawless},
+		}},
+		"a rollout is undone while the dependency is away": {replicas: 3, steps: []step{
+			{after: 130 * s, event: deploys, release: v2, flaw: flawless},
+			{after: 30 * s, event: dependencyAway, lasts: 27 * s},
+			{after: 5 * s, event: undoes},
+		}},
 		"the Pod of a proven leader breaks": {replicas: 3, steps: []step{{after: 130 * s, event: podBreaks}}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -106,6 +116,35 @@ func TestBrokenReleaseLeavesAGoodPod(t *testing.T) {
 					}
 				}
 			})
+		}
+	}
+}
+
+// The replacement of an evicted Pod has a trial, which must not be taken for a rollback that retires the new release.
+func TestEvictionDoesNotLetABrokenReleaseThrough(t *testing.T) {
+	const s = time.Second
+	st := story{replicas: 1, minReady: 20 * s, programs: [releaseCount]program{{start: 2 * s}, {start: 2 * s}}, steps: []step{
+		{after: 130 * s, event: deploys, release: v2, flaw: exitsAtStart},
+		{after: 12 * s, event: evictsOld},
+		{after: 15 * s, event: isMended, flaw: exitsLater},
+	}}
+	for seed := range uint64(3) {
+		if app := st.run(seed+1, false); app.Violation() != nil || !app.hasReplicaOf(v1) {
+			t.Errorf("seed %d: %v\n%s", seed+1, app.Violation(), st.play(seed+1, true).Transcript)
+		}
+	}
+}
+
+func TestNewPodDoesNotLengthenThePausesOfAReleaseThatHasWorked(t *testing.T) {
+	const s = time.Second
+	st := story{replicas: 3, programs: [releaseCount]program{{start: 2 * s, waits: true}, {start: 2 * s}}, endsEarly: true, steps: []step{
+		{after: s, event: deploys, release: v2, flaw: neverReady},
+		{after: 45 * s, event: dependencyAway, lasts: 45 * s},
+		{after: 7 * s, event: scalesUp},
+	}}
+	for seed := range uint64(3) {
+		if app := st.run(seed+1, false); app.Violation() != nil || app.serving() == nil {
+			t.Errorf("seed %d: %v\n%s", seed+1, app.Violation(), st.play(seed+1, true).Transcript)
 		}
 	}
 }

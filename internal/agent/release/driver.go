@@ -84,8 +84,7 @@ func (f *driver) step(parent context.Context) (wrote bool) {
 		f.leader = protocol.HolderOf(lease)
 	}
 	f.memory, d = trial.Decide(f.memory, f.observe(lease))
-	f.sent = trial.NotSent
-	f.settled = d.Settled
+	f.sent, f.settled = trial.NotSent, d.Settled
 	f.show(d.Wait)
 	if d.Stand {
 		f.candidate.Return()

@@ -162,6 +162,7 @@ func TestDriver(t *testing.T) {
 		},
 		"a standby makes no requests while its proven release leads": func(t *testing.T, r *replica) {
 			r.lead(time.Hour, 2*trial.ProvingTime)
+			after(time.Second)
 			r.locked(func() {
 				maps.Copy(r.annotations, trial.Releases{{Name: "new", State: trial.Proven, Runs: []trial.RecordedRun{{Holder: "old"}}}}.Notes())
 			})

@@ -49,8 +49,10 @@ func (s State) Works() bool { return s == Untried || s == Passed || s == Proven 
 type Release struct {
 	Name  string `json:"release"`
 	State State  `json:"state"`
-	// Worked says that the release has worked, and since then has neither had a new Pod nor crashed twice in a row.
-	Worked bool `json:"worked,omitempty"`
+	// Worked says that the release has worked since it was last rolled out, which keeps its pauses within maxPause. Trusted says that it has
+	// worked, and since then has neither had a new Pod nor crashed twice in a row.
+	Worked  bool `json:"worked,omitempty"`
+	Trusted bool `json:"trusted,omitempty"`
 	// Pods lists the Pods that have run the command, or set State. A Pod that finds itself here is not new, even after a restart.
 	Pods []string `json:"failedPods,omitempty"`
 	// Runs lists the runs of the command that are not known to have ended.
@@ -108,8 +110,7 @@ func (r Release) Pause() time.Duration {
 	if r.Failure.PauseSeconds != nil {
 		return seconds(*r.Failure.PauseSeconds)
 	}
-	const earlierDoublings = 8
-	return max(pauseFactor*seconds(r.Failure.Seconds), minPause) << min(max(r.Failures-1, 0), earlierDoublings)
+	return max(pauseFactor*seconds(r.Failure.Seconds), minPause) << min(max(r.Failures-1, 0), legacyDoublings)
 }
 
 // pauseAfter returns the pause that follows the release's next failure.
@@ -138,6 +139,12 @@ func (r Release) pauseAfter(f Failure) time.Duration {
 func (all Releases) isReplaced(name, leader string) bool {
 	leading, run := all.On(leader)
 	return leading.State.Works() && !run.Overdue && all.index(leading.Name) > all.index(name)
+}
+
+// IsRetired reports whether the release's Pods are ready even after a failure, because a later one has taken over. A StatefulSet replaces
+// no Pod while one is unready.
+func (all Releases) IsRetired(r Release, leader string) bool {
+	return r.Trusted && all.isReplaced(r.Name, leader)
 }
 
 // pauseOf returns the pause of a failed release under that leader. One that is replaced is probably not wanted any more, so it waits until
@@ -173,7 +180,7 @@ func (f Failure) String() string {
 	return "its trial has not passed"
 }
 
-// Releases lists the releases of a wrapped command, in the order in which new Pods last brought them to a trial. It also lists releases
+// Releases lists the releases of a wrapped command, in the order in which they were last rolled out. It also lists releases
 // whose Pods are gone, so a replica's decisions depend only on its own release and on the leader's.
 type Releases []Release
 
@@ -220,8 +227,6 @@ func (all Releases) DescribeFailure(r Release, leader string) string {
 	next := "its Pods try again at " + protocol.Timestamp(r.Failure.At.Add(all.pauseOf(r, leader))) + ", and a new Pod at once"
 	if r.RunsOn(leader) {
 		next = "it keeps running on " + leader + " until it passes, or another replica takes over"
-	} else if r.Worked && all.isReplaced(r.Name, leader) {
-		next = "its Pods are ready, and wait to be deleted, while a later release leads"
 	}
 	return fmt.Sprintf("release %s has failed: %s; %s", protocol.Shorten(r.Name, maxName), r.Failure, next)
 }
@@ -239,8 +244,8 @@ type legacyTrial struct {
 	At       time.Time `json:"at"`
 }
 
-// legacyFailedRun gives a legacyTrial the pause that its writer meant, five minutes at first.
-const legacyFailedRun = 30
+// These give a legacyTrial the pause that its writer meant: five minutes at first, doubling so many times.
+const legacyFailedRun, legacyDoublings = 30, 8
 
 // ReleasesOf reads a Lease's annotations. A malformed record counts as empty, which costs each release one more trial.
 func ReleasesOf(notes map[string]string) Releases {

@@ -103,7 +103,7 @@ func (e *evaluation) recordVanishedLeader() {
 func (e *evaluation) beginPause(failure Failure) {
 	failure.PauseSeconds = new(inSeconds(e.release.pauseAfter(failure)))
 	crashedTwice := failure.AfterPassing && e.release.Failure.AfterPassing
-	e.release.State, e.release.Failure, e.release.Worked = Failed, failure, e.release.Worked && !crashedTwice
+	e.release.State, e.release.Failure, e.release.Trusted = Failed, failure, e.release.Trusted && !crashedTwice
 	e.pauseBegan, e.isNewPod = e.Now, false
 }
 

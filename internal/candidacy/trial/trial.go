@@ -120,7 +120,7 @@ type evaluation struct {
 // Decide returns what the replica does now, and what it remembers for the next decision.
 func Decide(m Memory, o Observation) (Memory, Decision) {
 	stored := o.Releases.Get(o.Release)
-	stored.Worked = stored.Worked || stored.State.Works()
+	stored.Worked, stored.Trusted = stored.Worked || stored.State.Works(), stored.Trusted || stored.State.Works()
 	e := evaluation{Observation: o, Memory: m.after(stored, o), stored: stored, release: stored}
 	e.leadersRelease, e.leadersRun = o.Releases.On(o.Leader)
 	e.checkEvidence()
@@ -134,7 +134,7 @@ func Decide(m Memory, o Observation) (Memory, Decision) {
 	e.recordOutcome()
 
 	d := Decision{Stand: e.stands(), Releases: e.updatedRecord(), Request: e.requestChanges()}
-	if works := wasWorking && e.release.State.Works(); !works && !e.isRetired() {
+	if works := wasWorking && e.release.State.Works(); !works && !e.Releases.IsRetired(e.release, e.Leader) {
 		d.Wait = e.whyNotReady()
 	}
 	// While the leader serves this release, no new Pod needs an answer from its standbys.
@@ -156,8 +156,11 @@ func (e *evaluation) checkEvidence() {
 	default:
 		e.believed = r.State
 	}
-	if e.isNewPod && !r.State.Works() {
-		r.Worked = false
+	if e.isNewPod && r.Worked && !r.State.Works() {
+		// Beside a release that works, or behind one that has, this is a rollout or a rollback. Earlier passes say nothing about it.
+		latest := e.Releases[len(e.Releases)-1]
+		isRolledOut := e.leadersRelease.State.Works() || latest.Name != r.Name && (latest.Worked || latest.State.Works())
+		r.Trusted, r.Worked = false, !isRolledOut
 	}
 }
 
@@ -174,26 +177,20 @@ func (e *evaluation) isPausing() bool {
 	return e.release.State == Failed && !e.isNewPod && e.Now.Sub(e.pauseBegan) < e.Releases.pauseOf(e.release, e.Leader)
 }
 
-// isRetired reports whether the release has worked, and a later one has taken over. Its Pods are then ready even after a failure, because
-// a StatefulSet replaces no Pod while one is unready.
-func (e *evaluation) isRetired() bool {
-	return e.release.Worked && e.Releases.isReplaced(e.Release, e.Leader)
-}
-
-// leaderIsStuck reports whether the leader's command has been starting for twice the limit, so that its Pod may be at fault. If this
-// replica's own command has not passed either, the leader gets twice as long as that had: even the slowest command must come to serve.
+// leaderIsStuck reports whether the leader's command has been starting for so long that its Pod may be at fault. If this replica's own
+// command has not passed either, the leader gets twice as long as that had: even the slowest command must come to serve.
 func (e *evaluation) leaderIsStuck() bool {
-	patience := e.Limit
-	if e.Run.missedLimit(e.Limit, e.Now) {
-		patience = e.Run.Ended.Sub(e.Run.Began)
+	patience := pauseFactor * e.Limit
+	if e.Run.Passed.IsZero() {
+		patience = max(patience, 2*e.Run.Ended.Sub(e.Run.Began))
 	}
-	return e.leadersRun.Overdue && e.Now.Sub(e.leadersRun.Since) >= 2*patience
+	return e.leadersRun.Overdue && e.Now.Sub(e.leadersRun.Since) >= patience
 }
 
 // mayTry reports whether this standby may interrupt the leader, to try its release.
 func (e *evaluation) mayTry() bool {
 	switch {
-	case e.isPausing(), e.isRetired(), e.leadersRelease.State == OnTrial:
+	case e.isPausing(), e.Releases.IsRetired(e.release, e.Leader), e.leadersRelease.State == OnTrial:
 		return false
 	case e.release.RunsOn(e.Leader):
 		return e.leaderIsStuck()
@@ -204,11 +201,11 @@ func (e *evaluation) mayTry() bool {
 	return true
 }
 
-// stands reports whether the candidate takes part in the election. Any release is better than no leader. The standbys of an overdue
-// leader stay out at first, so that another release relieves it if there is one.
+// stands reports whether the candidate takes part in the election. Any release is better than no leader.
 func (e *evaluation) stands() bool {
-	ownLeaderIsOverdue := e.release.RunsOn(e.Leader) && e.leadersRun.Overdue
-	return e.leads() || e.Leader == "" || e.release.State.Works() && !ownLeaderIsOverdue || e.mayTry()
+	// Another release should relieve an overdue leader, and another Pod should follow a trial that has interrupted one.
+	holdsBack := e.release.RunsOn(e.Leader) && e.leadersRun.Overdue || e.leadersRelease.State == OnTrial && e.Run.missedLimit(e.Limit, e.Now)
+	return e.leads() || e.Leader == "" || e.release.State.Works() && !holdsBack || e.mayTry()
 }
 
 // purpose returns why this replica wants a change of leader.
@@ -237,7 +234,7 @@ func (e *evaluation) recordOutcome() {
 		return
 	case e.Run.proves(e.Now), r.State == Proven:
 		// Its failures are forgotten, and so are all runs but this one.
-		*r = Release{Name: r.Name, State: Proven, Worked: true, Pods: r.Pods, Runs: r.Runs[len(r.Runs)-1:]}
+		*r = Release{Name: r.Name, State: Proven, Worked: true, Trusted: true, Pods: r.Pods, Runs: r.Runs[len(r.Runs)-1:]}
 	default:
 		r.State = Passed
 	}
@@ -247,14 +244,14 @@ func (e *evaluation) recordOutcome() {
 // updatedRecord returns the record to write, or nil if the Lease has it already.
 func (e *evaluation) updatedRecord() Releases {
 	old, r := e.stored, e.release
-	unchanged := old.State == r.State && old.Worked == r.Worked && old.Failures == r.Failures && slices.Equal(old.Runs, r.Runs)
+	unchanged := old.State == r.State && old.Worked == r.Worked && old.Trusted == r.Trusted && old.Failures == r.Failures && slices.Equal(old.Runs, r.Runs)
 	// Only a leader restores a lost record, or standbys would contend with the wrappers of earlier releases that rewrite it.
 	restores := old.State == "" && e.believed.Works()
 	beginsTrial := r.State == OnTrial || r.State == Untried && !e.believed.Works()
 	switch {
 	case unchanged, restores && r.State.Works() && !e.Run.running():
 		return nil
-	case old.State == "" && !restores, beginsTrial && e.isNewPod:
+	case old.State == "" && !restores, beginsTrial && e.isNewPod && !r.Worked:
 		return e.Releases.WithLatest(r)
 	}
 	return e.Releases.With(r)

@@ -264,6 +264,21 @@ func TestOnlyReleaseKeepsTheLease(t *testing.T) {
 	}
 }
 
+func TestSlowStartOfAProvenReleaseIsNotInterrupted(t *testing.T) {
+	forSeeds(t, 10, func(seed uint64) (*world, string) {
+		w := newWorld(seed, present)
+		w.deploy("v1", good, 5)
+		w.run(5 * time.Minute)
+		w.programs["v1"] = program{passesAfter: 9 * limit, endsAfter: never, mendedAt: never}
+		w.endTerm(w.leader)
+		w.run(9*limit + time.Second)
+		if !w.leader.run.passes() || !w.allReady("v1") {
+			return w, "v1 does not serve after one start"
+		}
+		return w, ""
+	})
+}
+
 // Standbys relieve a leader that does not come to serve, but that must not keep a slow command from serving at all.
 func TestSlowestCommandComesToServe(t *testing.T) {
 	slowest := program{passesAfter: 20 * limit, endsAfter: never, mendedAt: never}

@@ -33,6 +33,7 @@ func waitingReleases(all trial.Releases, leader string, now time.Time) []Release
 	var waiting []Release
 	for _, r := range all {
 		switch {
+		case all.IsRetired(r, leader):
 		case r.MayStillWait(now, leader):
 			waiting = append(waiting, Release{r.Name, r.State, all.DescribeFailure(r, leader)})
 		case r.IsTriedOn(leader):

@@ -59,6 +59,7 @@ func (x *examination) checkReleases(c *contest, f *findings) {
 			return pod.Namespace == c.key.Namespace && slices.Contains(slices.Sorted(maps.Values(pod.Labels)), r.Name)
 		})
 		switch {
+		case all.IsRetired(r, c.claim.Holder):
 		case hasPods:
 			f.add(releaseFailed, c.about(), all.DescribeFailure(r, c.claim.Holder))
 		case r.IsTriedOn(c.claim.Holder):

@@ -297,12 +297,21 @@ func (j *judge) checkOutage(release revision) {
 		return j.firstPod(func(c *Candidate) bool { return c.revision == other && !j.couldServe(c) }) == nil
 	})
 	allowed := j.longestPause(r) + j.trialCost()*time.Duration(max(len(broken), 1))
-	if j.hasBrokenPod(release) {
-		allowed += max(10*startupLimit, 2*r.longestStart) + printedLongestRepeat
-	}
+	allowed += j.waitForStuckLeader(release)
 	if outage := j.now - max(j.servedAt, j.disturbedAt, r.ableSince); outage > allowed {
 		j.violated("promise 2 or 4: nothing has served for %s, although %s could", outage, release.hash)
 	}
+}
+
+// waitForStuckLeader is how long a leader that hangs, but whose release works, may keep the lease from that release.
+func (j *judge) waitForStuckLeader(release revision) time.Duration {
+	r := j.releases[release]
+	hangsAlthoughItWorks := func(c *Candidate) bool { return !j.couldServe(c) && j.releases[c.revision].isProven }
+	hasOnlyFailed := r.failures > 0 && !r.hasWorked
+	if j.hasBrokenPod(release) || hasOnlyFailed && j.firstPod(hangsAlthoughItWorks) != nil {
+		return max(10*startupLimit, 2*r.longestStart) + printedLongestRepeat
+	}
+	return 0
 }
 
 func (s *service) hasBrokenPod(r revision) bool {
@@ -344,7 +353,7 @@ func (j *judge) checkProgress() {
 			pause = max(pause, j.longestPause(r))
 		}
 	}
-	if stall := j.now - max(j.progressAt, j.disturbedAt); stall > j.minReady+pause+j.trialCost() {
+	if stall := j.now - max(j.progressAt, j.disturbedAt); stall > j.minReady+pause+j.trialCost()+j.waitForStuckLeader(wanted) {
 		j.violated("promise 3: the rollout of %s has made no progress for %s", wanted.hash, stall)
 	}
 }

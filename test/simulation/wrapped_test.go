@@ -130,11 +130,11 @@ type container struct {
 	killedAt time.Duration
 
 	// The rest is the state of internal/agent/release.
-	memory   release.Memory
-	decision release.Decision
-	sent     release.Delivery
-	leader   string
-	next     *timer
+	memory        release.Memory
+	decision      release.Decision
+	sent          release.Delivery
+	leader, token string
+	next          *timer
 }
 
 func (s *service) observe(c *Candidate, h happening) {
@@ -272,7 +272,7 @@ func (k *container) decideIn(d time.Duration) {
 }
 
 func (k *container) awaitNewLeader() {
-	if k.holder() != k.leader {
+	if k.holder() != k.leader || protocol.Read(k.library.lease).Token != k.token {
 		k.decideIn(0)
 		return
 	}
@@ -307,7 +307,7 @@ func (k *container) decide() (wrote bool) {
 		s.token = state.Token
 		_, s.changeIsKnown = protocol.LastChange(lease)
 	}
-	k.leader = k.holder()
+	k.leader, k.token = k.holder(), protocol.Read(k.library.lease).Token
 	if k.library.lease == nil && protocol.HolderLeads(lease) {
 		k.leader = state.Holder
 	}

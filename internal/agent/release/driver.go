@@ -33,9 +33,9 @@ type driver struct {
 	candidate Candidate
 	memory    trial.Memory
 	sent      trial.Delivery
-	// settled and leader are those of the last decision, and lastError is the last one that was logged.
-	settled           bool
-	leader, lastError string
+	// settled, leader and its term's token are those of the last decision, and lastError is the last one that was logged.
+	settled                  bool
+	leader, token, lastError string
 }
 
 func (f *driver) follow(ctx context.Context) {
@@ -51,8 +51,8 @@ func (f *driver) follow(ctx context.Context) {
 		case <-f.changed:
 			due, f.settled = true, false
 		case <-time.After(pause):
-			leader := f.candidate.Holder().Identity
-			due = !f.settled || leader != f.leader || leader == f.candidate.Identity() && time.Since(steppedAt) >= upkeepPeriod
+			h, upkeepIsDue := f.candidate.Holder(), f.leader == f.candidate.Identity() && time.Since(steppedAt) >= upkeepPeriod
+			due = !f.settled || h.Identity != f.leader || h.Token.String() != f.token || upkeepIsDue
 		}
 	}
 }
@@ -79,7 +79,7 @@ func (f *driver) step(parent context.Context) (wrote bool) {
 	}
 	var d trial.Decision
 	holder := f.candidate.Holder()
-	f.leader = holder.Identity
+	f.leader, f.token = holder.Identity, holder.Token.String()
 	if hasNotSeenTheLease := holder.Stale && holder.Seen.IsZero(); hasNotSeenTheLease && protocol.HolderLeads(lease) {
 		f.leader = protocol.HolderOf(lease)
 	}

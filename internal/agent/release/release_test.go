@@ -34,6 +34,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
+	"github.com/lease-coordinator/coordinator/pkg/fencing"
 )
 
 // replica is a container of the release "new", with its candidate and its Lease. No coordinator answers. Package trial tests the rules.
@@ -46,6 +47,7 @@ type replica struct {
 	annotations map[string]string
 	spec        coordinationv1.LeaseSpec
 	leader      string
+	token       fencing.Token
 	// blind says that the candidate has not seen the Lease yet.
 	blind     bool
 	reads     int
@@ -68,7 +70,7 @@ func (r *replica) Return()          {}
 func (r *replica) Holder() (h candidate.Holder) {
 	r.locked(func() {
 		if h.Stale = r.blind; !r.blind {
-			h.Identity = r.leader
+			h.Identity, h.Token = r.leader, r.token
 		}
 	})
 	return h
@@ -173,6 +175,13 @@ func TestDriver(t *testing.T) {
 			r.locked(func() {
 				if r.reads > 0 {
 					t.Errorf("it has read the Lease %d times", r.reads)
+				}
+				r.token = fencing.MustParseToken("2")
+			})
+			after(2 * time.Second)
+			r.locked(func() {
+				if r.reads == 0 {
+					t.Error("it has missed a new term of the same leader")
 				}
 			})
 		},

@@ -330,6 +330,12 @@ func (w *world) appoint(p *pod, t term) {
 	p.run = Run{Began: w.clock(p)}
 	p.beganAt = w.now
 	w.decide(p, true)
+	for _, other := range w.pods {
+		if other.process != nil {
+			// A new term wakes a settled replica.
+			other.pollsAt = min(other.pollsAt, w.now+PollPeriod)
+		}
+	}
 }
 
 func (w *world) endTerm(p *pod) {

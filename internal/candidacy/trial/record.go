@@ -181,7 +181,7 @@ func (f Failure) String() string {
 }
 
 // Releases lists the releases of a wrapped command, in the order in which they were last rolled out. It also lists releases
-// whose Pods are gone, so a replica's decisions depend only on its own release and on the leader's.
+// whose Pods are gone, so only the leader's can replace another.
 type Releases []Release
 
 // maxReleases is how many releases are kept. If one that still has Pods is dropped, its next leader restores it.

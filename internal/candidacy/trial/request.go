@@ -134,7 +134,7 @@ func (e *evaluation) requestChanges() protocol.Notes {
 	case forTrial:
 		to, reason = e.Identity, "trial of release "+e.Release
 	case forRelief:
-		to, reason = v1alpha1.HandoffToAnyone, "release "+e.Release+" has failed on the leader"
+		to, reason = v1alpha1.HandoffToAnyone, "the leader's command of release "+e.Release+" does not serve"
 	}
 	switch beingFulfilled := e.CanLead && (e.HandingOff || e.Leader == ""); {
 	case e.asked.To != "" && e.asked.To != to && !beingFulfilled:

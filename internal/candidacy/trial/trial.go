@@ -194,9 +194,9 @@ func (e *evaluation) mayTry() bool {
 		return false
 	case e.release.RunsOn(e.Leader):
 		return e.leaderIsStuck()
-	case e.release.State == Failed && e.release.Pause() > 0:
-		// Between two failed trials, a release that works must get the time to start.
-		return !e.leadersRelease.State.Works() || !e.leadersRun.Starting
+	case e.release.State == Failed && e.release.Pause() > 0 && e.leadersRelease.State.Works():
+		// Between two failed trials, a release that works must get the time to start, and more if this one has never worked.
+		return !e.leadersRun.Starting && (!e.leadersRun.Overdue || e.release.Worked || e.leaderIsStuck())
 	}
 	return true
 }

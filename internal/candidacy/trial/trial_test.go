@@ -270,8 +270,12 @@ func TestSlowStartOfAProvenReleaseIsNotInterrupted(t *testing.T) {
 		w.deploy("v1", good, 5)
 		w.run(5 * time.Minute)
 		w.programs["v1"] = program{passesAfter: 9 * limit, endsAfter: never, mendedAt: never}
-		w.endTerm(w.leader)
-		w.run(9*limit + time.Second)
+		if seed%2 == 0 {
+			w.endTerm(w.leader)
+		} else {
+			w.deploy("v2", crashes, 1)
+		}
+		w.runUntil(9*limit+10*time.Second, func() bool { return len(w.terms) > 1 && w.leader != nil && w.leader.run.passes() })
 		if !w.leader.run.passes() || !w.allReady("v1") {
 			return w, "v1 does not serve after one start"
 		}

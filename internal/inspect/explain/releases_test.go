@@ -37,3 +37,14 @@ func TestReleasesThatWaitAreShown(t *testing.T) {
 		}
 	}
 }
+
+func TestRetiredReleaseDoesNotWait(t *testing.T) {
+	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	waiting := waitingReleases(trial.Releases{
+		{Name: "old", State: trial.Failed, Worked: true, Trusted: true, Failure: trial.Failure{At: now}},
+		{Name: "new", State: trial.Passed, Runs: []trial.RecordedRun{{Holder: "a"}}},
+	}, "a", now)
+	if len(waiting) > 0 {
+		t.Errorf("got %+v", waiting)
+	}
+}

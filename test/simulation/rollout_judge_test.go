@@ -52,10 +52,10 @@ type releaseFacts struct {
 	// hasEvidence is set from a pass until a failure, or until no replica is left. refutedAt is when a failure ended it.
 	hasEvidence         bool
 	passedAt, refutedAt time.Duration
-	// retiredAt is when it was last ready because a later release led.
+	// retiredAt is when a later release last led.
 	retiredAt time.Duration
-	// hasWorked is set once a Pod was ready, until a new Pod waits beside another release that has, as in a rollback. isTrusted ends with any
-	// Pod that must try the release, or with two crashes in a row.
+	// hasWorked is set once a Pod was ready, until a new Pod waits beside another release that has. isTrusted lasts from a pass until any
+	// Pod must try the release, or it crashes twice in a row.
 	hasWorked, isTrusted bool
 	// These last until no replica is left. isProven is set once a run has lasted.
 	wasSeenToWork, isProven bool
@@ -74,6 +74,8 @@ type releaseFacts struct {
 	isOnTrial           bool
 	// hasNewPod is set from the start of a Pod that is not ready until the release's next run.
 	hasNewPod bool
+	// mustBeProvenAgain is set from then until a run has lasted.
+	mustBeProvenAgain bool
 }
 
 func newJudge(s *service) *judge {
@@ -105,6 +107,7 @@ func (j *judge) notePod(k *container) {
 	}
 	if !r.hasEvidence || j.firstPod(canConfirm) == nil {
 		r.isTrusted, r.hasNewPod = false, true
+		r.mustBeProvenAgain = true
 		j.noteRollback(r)
 		if r.passedAt == 0 && r.failures == 0 {
 			j.latest = r
@@ -130,6 +133,7 @@ func (j *judge) leadersRelease() *releaseFacts {
 
 // noteStart lets each new Pod have a trial of its own, even right after another release's.
 func (j *judge) noteStart(k *container) {
+	j.noteRetirements()
 	if r := j.releases[k.revision]; r.hasNewPod {
 		r.hasNewPod = false
 		j.disturbedAt = max(j.disturbedAt, j.now)
@@ -139,10 +143,8 @@ func (j *judge) noteStart(k *container) {
 	}
 }
 
-func (r *releaseFacts) noteEvidence() {
-	r.hasEvidence, r.hasWorked, r.isTrusted, r.wasSeenToWork = true, true, true, true
-	r.hasNewPod = false
-}
+// noteEvidence is called when the release passes, or is ready without a trial.
+func (r *releaseFacts) noteEvidence() { r.hasEvidence, r.hasWorked, r.hasNewPod = true, true, false }
 
 func (j *judge) notePass(k *container) {
 	r := j.releases[k.revision]
@@ -150,10 +152,12 @@ func (j *judge) notePass(k *container) {
 		j.progressAt = j.now
 	}
 	r.noteEvidence()
+	r.isTrusted, r.wasSeenToWork = true, true
 	r.passedAt = j.now
+	j.noteRetirements()
 	j.servedAt = j.now
 	k.inThisRun(printedProvingTime, func() {
-		r.isProven = true
+		r.isProven, r.mustBeProvenAgain = true, false
 		r.hasFailed = false
 		r.mayTryAt, r.lastPause = 0, 0
 	})
@@ -167,7 +171,7 @@ func (j *judge) notePass(k *container) {
 func (j *judge) noteFailure(k *container, how mishap) {
 	r := j.releases[k.revision]
 	j.progressAt = j.now
-	if r.isProven && r.isTrusted && r.failures == 0 {
+	if r.isProven && !r.mustBeProvenAgain && r.failures == 0 {
 		return
 	}
 	r.failures++
@@ -200,6 +204,7 @@ func (j *judge) noteKnownFailure(k *container, how mishap, at time.Duration) {
 		r.lastPause = min(max(2*r.lastPause, printedFirstPause), printedLastPause)
 	}
 	if r.newestPodAt < at {
+		r.hasNewPod = false
 		// The clocks of the nodes differ a little.
 		r.mayTryAt = at + r.lastPause - 100*time.Millisecond
 	}
@@ -232,6 +237,7 @@ func (j *judge) watchUntil(d time.Duration, done func() bool) {
 	for end := j.now + d; j.now < end && j.violation == nil && !done(); {
 		j.Run(syncPeriod)
 		j.noteCircumstances()
+		j.noteRetirements()
 		for _, r := range allReleases {
 			j.noteRollback(j.releases[r])
 			j.checkReadiness(r)
@@ -270,9 +276,7 @@ func (j *judge) checkReadiness(release revision) {
 	ready := j.firstPod(func(c *Candidate) bool { return c.revision == release && c.running && j.containers[c].isReady() })
 	switch {
 	case ready == nil, r.hasEvidence, j.now < r.refutedAt+newsTime:
-	case r.wasSeenToWork && j.isRetired(release):
-		r.retiredAt = j.now
-	case j.now < r.retiredAt+newsTime:
+	case r.wasSeenToWork && j.now < r.retiredAt+newsTime:
 	case !r.hasFailed && j.now < j.unattendedAt+printedHandOff:
 		r.noteEvidence()
 	default:
@@ -280,10 +284,14 @@ func (j *judge) checkReadiness(release revision) {
 	}
 }
 
-// isRetired reports whether the leader's release has had a Pod since this one arrived, and has not failed.
-func (j *judge) isRetired(release revision) bool {
-	r, later := j.releases[release], j.leadersRelease()
-	return later != nil && later != r && later.hasEvidence && later.newestPodAt > r.arrivedAt
+// noteRetirements finds the releases that are replaced: the leader's release has had a Pod since they arrived, and has not failed.
+func (j *judge) noteRetirements() {
+	later := j.leadersRelease()
+	for _, release := range allReleases {
+		if r := j.releases[release]; later != nil && later != r && later.hasEvidence && later.newestPodAt > r.arrivedAt {
+			r.retiredAt = j.now
+		}
+	}
 }
 
 // checkOutage asserts promise 2, and how long a trial may interrupt the program (promise 4).

@@ -50,7 +50,7 @@ type Release struct {
 	Name  string `json:"release"`
 	State State  `json:"state"`
 	// Worked says that the release has worked since it was last rolled out, which keeps its pauses within maxPause. Trusted says that it has
-	// worked, and since then has neither had a new Pod nor crashed twice in a row.
+	// passed, and since then has neither had a new Pod nor crashed twice in a row.
 	Worked  bool `json:"worked,omitempty"`
 	Trusted bool `json:"trusted,omitempty"`
 	// Pods lists the Pods that have run the command, or set State. A Pod that finds itself here is not new, even after a restart.

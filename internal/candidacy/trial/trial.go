@@ -120,7 +120,7 @@ type evaluation struct {
 // Decide returns what the replica does now, and what it remembers for the next decision.
 func Decide(m Memory, o Observation) (Memory, Decision) {
 	stored := o.Releases.Get(o.Release)
-	stored.Worked, stored.Trusted = stored.Worked || stored.State.Works(), stored.Trusted || stored.State.Works()
+	stored.Worked, stored.Trusted = stored.Worked || stored.State.Works(), stored.Trusted || stored.State == Passed || stored.State == Proven
 	e := evaluation{Observation: o, Memory: m.after(stored, o), stored: stored, release: stored}
 	e.leadersRelease, e.leadersRun = o.Releases.On(o.Leader)
 	e.checkEvidence()

@@ -362,6 +362,19 @@ func TestRemovingTheRecordEndsThePause(t *testing.T) {
 	}
 }
 
+func TestOnlyAReleaseThatHasPassedIsReadyUnderALaterOne(t *testing.T) {
+	for state, want := range map[State]bool{Untried: false, Passed: true} {
+		o := Observation{
+			Release: "v1", Identity: "b", Pod: "b", Limit: limit, Now: epoch, Leader: "a", CanLead: true,
+			Releases: Releases{{Name: "v1", State: state, Pods: []string{"b"}}, {Name: "v2", State: Passed, Runs: []RecordedRun{{Holder: "a"}}}},
+			Run:      Run{Began: epoch.Add(-time.Second), Ended: epoch, Failure: CommandExited},
+		}
+		if _, d := Decide(Memory{}, o); d.Releases.Get("v1").State != Failed || (d.Wait == "") != want {
+			t.Errorf("%s: %+v", state, d)
+		}
+	}
+}
+
 func TestOperatorsRequestComesFirst(t *testing.T) {
 	o := Observation{
 		Release: "v2", Identity: "b", Pod: "b", Limit: limit, Now: epoch, Leader: "a", Coordinated: true, CanLead: true,

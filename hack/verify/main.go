@@ -58,6 +58,7 @@ var checks = []check{
 	{"requests", "every container in a manifest or a document requests CPU and memory", checkRequests},
 	{"make", "make help-all lists every target", checkMake},
 	{"links", "links between documents lead somewhere", checkLinks},
+	{"changelog", "the changelog explains each intended difference from the last release", checkChangelog},
 	{"blocks", "code in documents compiles, decodes, or is what programs understand", checkBlocks},
 }
 

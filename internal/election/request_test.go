@@ -22,16 +22,26 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// n1 yields to anyone, and has stopped its program. The record lists a failed release, and n2 is drained.
+// n1 yields to anyone, and n2 is drained. Without a run, n1 has stopped its program.
 func TestOnlyAReliefAsksForDrainedCandidates(t *testing.T) {
+	failed := wrapped.Releases{{Name: "v2", State: wrapped.Failed}}
+	proven := func(runs ...wrapped.RecordedRun) wrapped.Releases {
+		return wrapped.Releases{{Name: "v2", State: wrapped.Proven, Runs: runs}}
+	}
+	const allowed = v1alpha1.HandoffAllowSkewTrue
 	for _, tt := range []struct {
 		name, by, allowSkew string
+		releases            wrapped.Releases
 		requested           bool
 	}{
-		{name: "the wrapper asks", allowSkew: v1alpha1.HandoffAllowSkewTrue, requested: true},
-		{name: "an operator asks", by: "admin"},
-		{name: "an operator allows skew", by: "admin", allowSkew: v1alpha1.HandoffAllowSkewTrue},
-		{name: "an operator annotates the Lease"},
+		{name: "the wrapper asks", allowSkew: allowed, releases: failed, requested: true},
+		{name: "an operator asks", by: "admin", releases: failed},
+		{name: "an operator allows skew", by: "admin", allowSkew: allowed, releases: failed},
+		{name: "an operator annotates the Lease", releases: failed},
+		{name: "a proven release is overdue", allowSkew: allowed, releases: proven(wrapped.RecordedRun{Holder: "n1", Overdue: true}), requested: true},
+		{name: "its program has been stopped", allowSkew: allowed, releases: proven(), requested: true},
+		{name: "a proven release serves", allowSkew: allowed, releases: proven(wrapped.RecordedRun{Holder: "n1"})},
+		{name: "no program is wrapped", allowSkew: allowed},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := steady(t, 1)
@@ -48,7 +58,7 @@ func TestOnlyAReliefAsksForDrainedCandidates(t *testing.T) {
 				v1alpha1.HandoffByAnnotation:        tt.by,
 				v1alpha1.HandoffAllowSkewAnnotation: tt.allowSkew,
 			}.Annotate(s.Lease)
-			wrapped.Releases{{Name: "v2", State: wrapped.Failed}}.Notes().Annotate(s.Lease)
+			tt.releases.Notes().Annotate(s.Lease)
 
 			e := newEvaluation(s)
 			e.rank()

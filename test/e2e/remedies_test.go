@@ -39,21 +39,7 @@ const trialsPage = "docs/reference/trials.md"
 // TestRemedies runs each remedy of "What trials do not protect" as it is printed, through the incident that it is for.
 func TestRemedies(t *testing.T) {
 	t.Parallel()
-	if why := framework.NoPodSandboxes(t.Context()); why != nil {
-		prerequisite.Missing(t, fmt.Errorf("only root can give each Pod a network of its own: %w", why))
-	}
-	m := twinManual{t}
-	wrapper, err := framework.BuildProgram(t.Context())
-	m.must(err)
-	server, err := framework.BuildServer(t.Context())
-	m.must(err)
-	site := newTwinSite(t, twinPrograms{images: framework.Images{
-		Entrypoints: map[string]string{"my-proxy": server},
-		Files: map[string]string{
-			"/program/candidate": wrapper, "/whoami": server, "/my-program": server,
-			"--health-cmd=/my-program --check": "--health-cmd=" + server + " --check",
-		},
-	}})
+	site := newIncidentSite(t)
 	startCoordinators(t, t.Context(), site.cluster.Nodes[0], 1, append(patientLock(site.cluster), "--watch-pods")...)
 
 	var all together
@@ -65,11 +51,7 @@ func TestRemedies(t *testing.T) {
 		"a DaemonSet has no readiness check":         daemonSetHasNoReadinessCheck,
 		"an undo ends the outages of a slow program": undoEndsOutages,
 	} {
-		all.run(t, name, func(t *testing.T) {
-			m := twinManual{t}
-			r := newReader(t, site.cluster.Nodes[0], trialsPage)
-			play(&incident{twinManual: m, twin: site.newTwin(t, m.wrappedServer(), 2), reader: r})
-		})
+		all.run(t, name, func(t *testing.T) { play(site.newIncident(t)) })
 	}
 	all.Wait()
 }
@@ -87,17 +69,15 @@ func healthCheckFindsWrongSecret(i *incident) {
 }
 
 func drainAfterWrongSecret(i *incident) {
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "credentials"}}
-	i.program().EnvFrom = []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{LocalObjectReference: corev1.LocalObjectReference{Name: secret.Name}}}}
-	i.objects = append(i.objects, secret, &policyv1.PodDisruptionBudget{
+	setFault := i.readsFaultFromSecret()
+	i.objects = append(i.objects, &policyv1.PodDisruptionBudget{
 		ObjectMeta: metav1.ObjectMeta{Name: "one-at-a-time"},
 		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: i.deployment.Spec.Selector, MaxUnavailable: new(intstr.FromInt32(1))},
 	})
 	i.begin()
 	good := i.latestSample().pods
 
-	secret.StringData = map[string]string{"FAULT": "hangs"}
-	i.must(i.client.Update(i.Context(), secret))
+	setFault("hangs")
 	i.waitFor("the budget to allow the first eviction", func(twinSample) bool { return i.evicts(good[0]) })
 	i.waitFor("a new Pod to check the wrong Secret, and the last good Pod to serve", func(now twinSample) bool {
 		replaced := slices.ContainsFunc(now.pods, func(pod corev1.Pod) bool {
@@ -205,11 +185,47 @@ type incident struct {
 	reader *reader
 }
 
+// newIncidentSite returns a cluster with config/policy and no coordinator, whose images have the programs that the page names.
+func newIncidentSite(t *testing.T) *twinSite {
+	if why := framework.NoPodSandboxes(t.Context()); why != nil {
+		prerequisite.Missing(t, fmt.Errorf("only root can give each Pod a network of its own: %w", why))
+	}
+	m := twinManual{t}
+	wrapper, err := framework.BuildProgram(t.Context())
+	m.must(err)
+	server, err := framework.BuildServer(t.Context())
+	m.must(err)
+	return newTwinSite(t, twinPrograms{images: framework.Images{
+		Entrypoints: map[string]string{"my-proxy": server},
+		Files: map[string]string{
+			"/program/candidate": wrapper, "/whoami": server, "/my-program": server,
+			"--health-cmd=/my-program --check": "--health-cmd=" + server + " --check",
+		},
+	}})
+}
+
+func (s *twinSite) newIncident(t *testing.T) *incident {
+	m := twinManual{t}
+	return &incident{twinManual: m, twin: s.newTwin(t, m.wrappedServer(), 2), reader: newReader(t, s.cluster.Nodes[0], trialsPage)}
+}
+
 // begin installs the first release, and waits until it serves.
 func (i *incident) begin() {
 	i.Helper()
 	_, err := i.twin.install(i.Context())
 	i.must(err)
+}
+
+// readsFaultFromSecret returns a function that sets what the program does wrong in containers that start afterwards; "" for nothing.
+func (i *incident) readsFaultFromSecret() (setFault func(string)) {
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "credentials"}}
+	i.program().EnvFrom = []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{LocalObjectReference: corev1.LocalObjectReference{Name: secret.Name}}}}
+	i.objects = append(i.objects, secret)
+	return func(fault string) {
+		i.Helper()
+		secret.StringData = map[string]string{"FAULT": fault}
+		i.must(i.client.Update(i.Context(), secret))
+	}
 }
 
 // types runs the page's commands after a sentence, in the incident's namespace.
@@ -250,7 +266,7 @@ func (i *incident) holds(what string, is func(twinSample) bool) {
 func (i *incident) awaitFailedTrial() {
 	i.Helper()
 	i.waitFor("the trial to fail", func(now twinSample) bool {
-		return slices.ContainsFunc(now.pods, func(pod corev1.Pod) bool { return restartsOf(&pod) > 0 })
+		return slices.ContainsFunc(now.pods, hasRestarted)
 	})
 }
 

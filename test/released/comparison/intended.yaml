@@ -14,7 +14,7 @@
 
 # The differences from the last release that are meant. Each entry quotes the changelog, and has regular expressions for whole lines that
 # TestSameAnswersAsTheLastRelease prints. Keep them narrow: whatever they match is no longer compared. Empty the list at each release.
-- changelog: "`VERSION` is now always printed, and `OTHER-VERSIONS` and `DRAINED` are the last columns."
+- changelog: "`VERSION` is now always printed, and `OTHER-VERSIONS` and `DRAINED` are the last columns"
   differences:
   - '\S+/(drain|last-old-cordoned|mixed-versions|patch-release|released-in-upgrade)/\S+ \S+ list (table|-f wide): table 1 column \d+: (DRAINED|OTHER-VERSIONS|NEXT) -> (ELECTION|OTHER-VERSIONS|NEXT)'
 

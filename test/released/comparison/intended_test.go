@@ -18,7 +18,6 @@ import (
 	"os"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"sigs.k8s.io/yaml"
@@ -29,7 +28,7 @@ const intendedFile = "intended.yaml"
 // intended has the patterns of the differences that the changelog explains, and whether each has matched one.
 type intended map[*regexp.Regexp]bool
 
-// readIntended fails the test unless the changelog has each entry's line among the unreleased changes.
+// readIntended leaves it to hack/verify to find each entry's quote in the changelog.
 func readIntended(t *testing.T) intended {
 	var entries []struct {
 		Changelog   string   `json:"changelog"`
@@ -38,16 +37,8 @@ func readIntended(t *testing.T) intended {
 	text, err := os.ReadFile(intendedFile)
 	must(t, err)
 	must(t, yaml.UnmarshalStrict(text, &entries))
-	changelog, err := os.ReadFile("../../../CHANGELOG.md")
-	must(t, err)
-	_, unreleased, _ := strings.Cut(string(changelog), "\n## Unreleased\n")
-	unreleased, _, _ = strings.Cut(unreleased, "\n## ")
-	oneLine := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	patterns := intended{}
 	for _, entry := range entries {
-		if entry.Changelog == "" || !strings.Contains(oneLine(unreleased), oneLine(entry.Changelog)) {
-			t.Errorf("%s quotes %q, which is not among the changelog's unreleased changes", intendedFile, entry.Changelog)
-		}
 		for _, pattern := range entry.Differences {
 			compiled, err := regexp.Compile("^(?:" + pattern + ")$")
 			must(t, err)

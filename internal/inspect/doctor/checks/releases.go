@@ -15,6 +15,7 @@
 package checks
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
@@ -38,9 +39,9 @@ var (
 	}
 	releaseFailedEarlier = &Outcome{
 		ID: "release-failed-earlier", Severity: Note,
-		When:   "The program of a release has recently failed under `candidate exec --release`, and doctor sees no Pod that has that release's name as a label.",
-		Impact: "If the release still has Pods, they are not ready.",
-		Remedy: "None needed after a rollback.",
+		When:   "The program of a release has recently failed under `candidate exec --release`. Either doctor sees no Pod that has that release's name as a label, or a later release has taken over.",
+		Impact: "If the release still has Pods, they are not ready, unless it has passed before and a later release leads.",
+		Remedy: "None needed after a rollback, or if the release is being replaced. Otherwise roll back.",
 	}
 )
 
@@ -59,6 +60,8 @@ func (x *examination) checkReleases(c *contest, f *findings) {
 			return pod.Namespace == c.key.Namespace && slices.Contains(slices.Sorted(maps.Values(pod.Labels)), r.Name)
 		})
 		switch {
+		case hasPods && all.IsRetired(r, c.claim.Holder):
+			f.add(releaseFailedEarlier, c.about(), fmt.Sprintf("release %s has failed: %s; its Pods are ready while a later release leads", r.Name, r.Failure))
 		case all.IsRetired(r, c.claim.Holder):
 		case hasPods:
 			f.add(releaseFailed, c.about(), all.DescribeFailure(r, c.claim.Holder))

@@ -35,3 +35,12 @@ func released(state trial.State, runsOn string, ago time.Duration) func(*Facts) 
 func podOfRelease(f *Facts) {
 	f.Routes.Pods = append(f.Routes.Pods, metav1.ObjectMeta{Namespace: "apps", Name: "job-v2-x", Labels: map[string]string{"pod-template-hash": "v2"}})
 }
+
+// replacedRelease records that v2 has passed and then failed, and that n1 runs a later release.
+func replacedRelease(f *Facts) {
+	all := trial.Releases{
+		{Name: "v2", State: trial.Failed, Worked: true, Trusted: true, Failure: trial.Failure{Cause: trial.CommandExited, At: now}},
+		{Name: "v3", State: trial.Passed, Runs: []trial.RecordedRun{{Holder: "n1"}}},
+	}
+	replaceLease("n1", time.Second, withAnnotation(v1alpha1.ReleasesAnnotation, all.Notes()[v1alpha1.ReleasesAnnotation]))(f)
+}

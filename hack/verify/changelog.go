@@ -1,0 +1,57 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package main
+
+import (
+	"fmt"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+)
+
+const intendedDifferences = "test/released/comparison/intended.yaml"
+
+// checkChangelog keeps the comparison with the last release from accepting a difference that users are not told about.
+func checkChangelog(t *tree) ([]finding, error) {
+	intended, err := t.read(intendedDifferences)
+	if err != nil {
+		return nil, err
+	}
+	changelog, err := t.read("CHANGELOG.md")
+	if err != nil {
+		return nil, err
+	}
+	return missingQuotes(intended, string(changelog))
+}
+
+// missingQuotes returns the intended differences whose quote is not among the changelog's unreleased changes.
+func missingQuotes(intended []byte, changelog string) ([]finding, error) {
+	var entries []struct {
+		Quote string `json:"changelog"`
+	}
+	if err := yaml.Unmarshal(intended, &entries); err != nil {
+		return nil, fmt.Errorf("%s: %w", intendedDifferences, err)
+	}
+	_, unreleased, _ := strings.Cut(changelog, "\n## Unreleased\n")
+	unreleased, _, _ = strings.Cut(unreleased, "\n## ")
+	oneLine := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	var findings []finding
+	for _, entry := range entries {
+		if quote := oneLine(entry.Quote); quote == "" || !strings.Contains(oneLine(unreleased), quote) {
+			findings = append(findings, finding{intendedDifferences, fmt.Sprintf("%q is not among the changelog's unreleased changes", quote)})
+		}
+	}
+	return findings, nil
+}

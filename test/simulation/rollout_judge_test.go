@@ -67,8 +67,8 @@ type releaseFacts struct {
 	// These count what may lengthen a pause, until the release is proven.
 	failures, crashes, missesWhileNew int
 	lastMishap                        mishap
-	// longestStart is the longest that a run has lasted without passing.
-	longestStart time.Duration
+	// longestStart is the longest that a run has lasted without passing, and overdueAt is when one last missed its limit.
+	longestStart, overdueAt time.Duration
 	// mayTryAt is when the shortest printed pause ends, and lastPause is its length. isOnTrial is set from a trial until a failure.
 	mayTryAt, lastPause time.Duration
 	isOnTrial           bool
@@ -171,6 +171,9 @@ func (j *judge) notePass(k *container) {
 func (j *judge) noteFailure(k *container, how mishap) {
 	r := j.releases[k.revision]
 	j.progressAt = j.now
+	if how == missedLimit {
+		r.overdueAt = j.now
+	}
 	if r.isProven && !r.mustBeProvenAgain && r.failures == 0 {
 		return
 	}
@@ -315,9 +318,13 @@ func (j *judge) checkOutage(release revision) {
 func (j *judge) waitForStuckLeader(release revision) time.Duration {
 	r := j.releases[release]
 	hangsAlthoughItWorks := func(c *Candidate) bool { return !j.couldServe(c) && j.releases[c.revision].isProven }
-	hasOnlyFailed := r.failures > 0 && !r.hasWorked
-	if j.hasBrokenPod(release) || hasOnlyFailed && j.firstPod(hangsAlthoughItWorks) != nil {
+	provenOneHangs := j.firstPod(hangsAlthoughItWorks) != nil
+	switch {
+	case j.hasBrokenPod(release), provenOneHangs && r.overdueAt > j.servedAt:
 		return max(10*startupLimit, 2*r.longestStart) + printedLongestRepeat
+	case provenOneHangs && r.failures > 0 && !r.hasWorked:
+		// The cost of the leader's release has the first limit.
+		return startupLimit
 	}
 	return 0
 }

@@ -24,10 +24,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/go-logr/logr"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/candidacy/trial"
@@ -215,13 +215,17 @@ func TestDriver(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := &replica{t: t, annotations: map[string]string{}, leader: "old"}
-				r.Release = newRelease(Trial{
+				release, err := New(Trial{
 					Release: "new", Limit: time.Minute, Await: func(context.Context) {},
 					Unhealthy: func() (unhealthy bool) {
 						r.locked(func() { unhealthy = r.unhealthy })
 						return unhealthy
 					},
-				}, "pod", r, logr.Discard())
+				}, candidate.Config{RestConfig: &rest.Config{}})
+				if err != nil {
+					t.Fatal(err)
+				}
+				release.pod, release.lease, r.Release = "pod", r, release
 				r.stop = r.Follow(t.Context(), r)
 				defer r.stop()
 				play(t, r)

@@ -74,6 +74,8 @@ type Memory struct {
 	failedAt, pauseBegan time.Time
 	// isNewPod is true if the Pod was created after the release's last failure.
 	isNewPod bool
+	// wasOverdue is true if the release has had an overdue run since a command last passed.
+	wasOverdue bool
 	// killed is the failure of the Pod's previous container, until it is recorded. reportedAt identifies this Pod's last recorded failure.
 	killed     Failure
 	reportedAt time.Time
@@ -123,6 +125,8 @@ func Decide(m Memory, o Observation) (Memory, Decision) {
 	stored.Worked, stored.Trusted = stored.Worked || stored.State.Works(), stored.Trusted || stored.State == Passed || stored.State == Proven
 	e := evaluation{Observation: o, Memory: m.after(stored, o), stored: stored, release: stored}
 	e.leadersRelease, e.leadersRun = o.Releases.On(o.Leader)
+	leaderServes := e.leadersRun.Holder != "" && !e.leadersRun.Starting && !e.leadersRun.Overdue
+	e.wasOverdue = !leaderServes && e.wasOverdue || stored.RunsOn(o.Leader) && e.leadersRun.Overdue
 	e.checkEvidence()
 	// A replica becomes ready only once the Lease records why, but unready at once.
 	wasWorking := e.release.State.Works()
@@ -138,8 +142,7 @@ func Decide(m Memory, o Observation) (Memory, Decision) {
 		d.Wait = e.whyNotReady()
 	}
 	// While the leader serves this release, no new Pod needs an answer from its standbys.
-	leaderServesIt := e.release.RunsOn(e.Leader) && !e.leadersRun.Starting && !e.leadersRun.Overdue
-	d.Settled = e.release.State == Proven && leaderServesIt && d.Releases == nil && d.Request == nil
+	d.Settled = e.release.State == Proven && leaderServes && e.release.RunsOn(e.Leader) && d.Releases == nil && d.Request == nil
 	return e.Memory, d
 }
 
@@ -177,10 +180,9 @@ func (e *evaluation) isPausing() bool {
 	return e.release.State == Failed && !e.isNewPod && e.Now.Sub(e.pauseBegan) < e.Releases.pauseOf(e.release, e.Leader)
 }
 
-// leaderIsStuck reports whether the leader's command has been starting for so long that its Pod may be at fault. If this replica's own
-// command has not passed either, the leader gets twice as long as that had: even the slowest command must come to serve.
-func (e *evaluation) leaderIsStuck() bool {
-	patience := pauseFactor * e.Limit
+// leaderIsStuck reports whether the leader's command has been starting for that long. If this replica's own command has not passed
+// either, the leader gets twice as long as that had: even the slowest command must come to serve.
+func (e *evaluation) leaderIsStuck(patience time.Duration) bool {
 	if e.Run.Passed.IsZero() {
 		patience = max(patience, 2*e.Run.Ended.Sub(e.Run.Began))
 	}
@@ -192,20 +194,22 @@ func (e *evaluation) mayTry() bool {
 	switch {
 	case e.isPausing(), e.Releases.IsRetired(e.release, e.Leader), e.leadersRelease.State == OnTrial:
 		return false
-	case e.release.RunsOn(e.Leader):
-		return e.leaderIsStuck()
+	case e.release.RunsOn(e.Leader), e.release.State.Works():
+		// This replica is no better than the leader, unless the leader's Pod is at fault.
+		return e.leaderIsStuck(pauseFactor * e.Limit)
 	case e.release.State == Failed && e.release.Pause() > 0 && e.leadersRelease.State.Works():
-		// Between two failed trials, a release that works must get the time to start, and more if this one has never worked.
-		return !e.leadersRun.Starting && (!e.leadersRun.Overdue || e.release.Worked || e.leaderIsStuck())
+		// Between two failed trials, a release that works must get the time to start, and twice that if nothing speaks for this one.
+		return !e.leadersRun.Starting && (!e.leadersRun.Overdue || e.release.Worked || e.isNewPod || e.leaderIsStuck(2*e.Limit))
 	}
 	return true
 }
 
 // stands reports whether the candidate takes part in the election. Any release is better than no leader.
 func (e *evaluation) stands() bool {
-	// Another release should relieve an overdue leader, and another Pod should follow a trial that has interrupted one.
-	holdsBack := e.release.RunsOn(e.Leader) && e.leadersRun.Overdue || e.leadersRelease.State == OnTrial && e.Run.missedLimit(e.Limit, e.Now)
-	return e.leads() || e.Leader == "" || e.release.State.Works() && !holdsBack || e.mayTry()
+	// A release that was not overdue should relieve an overdue leader, and another Pod should follow a trial that has interrupted one.
+	isNoBetter := e.wasOverdue && e.leadersRun.Overdue && e.leadersRelease.State.Works()
+	wasInterrupted := e.leadersRelease.State == OnTrial && e.Run.missedLimit(e.Limit, e.Now)
+	return e.leads() || e.Leader == "" || e.release.State.Works() && !isNoBetter && !wasInterrupted || e.mayTry()
 }
 
 // purpose returns why this replica wants a change of leader.

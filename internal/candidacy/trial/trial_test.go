@@ -270,17 +270,65 @@ func TestSlowStartOfAProvenReleaseIsNotInterrupted(t *testing.T) {
 		w.deploy("v1", good, 5)
 		w.run(5 * time.Minute)
 		w.programs["v1"] = program{passesAfter: 9 * limit, endsAfter: never, mendedAt: never}
-		if seed%2 == 0 {
-			w.endTerm(w.leader)
-		} else {
-			w.deploy("v2", crashes, 1)
-		}
+		w.endTerm(w.leader)
 		w.runUntil(9*limit+10*time.Second, func() bool { return len(w.terms) > 1 && w.leader != nil && w.leader.run.passes() })
 		if !w.leader.run.passes() || !w.allReady("v1") {
 			return w, "v1 does not serve after one start"
 		}
 		return w, ""
 	})
+}
+
+// A proven release may start slowly, or never again. Nothing tells which, so neither may cost much beside another release.
+func TestOverdueLeaderBesideAnotherRelease(t *testing.T) {
+	const handOffs = 10 * time.Second
+	besideCrashing := func(v1 program, mendedAfter time.Duration) func(*world) {
+		return func(w *world) {
+			w.programs["v1"] = v1
+			w.deploy("v2", program{passesAfter: never, endsAfter: crashes.endsAfter, mendedAt: w.now + mendedAfter}, 1)
+		}
+	}
+	bothProven := func(v1, v2 program) func(*world) {
+		return func(w *world) {
+			w.deploy("v2", good, 1)
+			w.run(5 * time.Minute)
+			w.programs["v1"], w.programs["v2"] = v1, v2
+			w.endTerm(w.leader)
+		}
+	}
+	startsIn := func(d time.Duration) program { return program{passesAfter: d, endsAfter: never, mendedAt: never} }
+	for name, test := range map[string]struct {
+		begin  func(*world)
+		within time.Duration
+	}{
+		"a slow start beside a broken release":      {besideCrashing(slow, never), slow.passesAfter},
+		"a start that is almost the longest pause":  {besideCrashing(startsIn(9*limit), never), 12 * time.Minute},
+		"a good release that has exited once":       {besideCrashing(hangs, 10*time.Second), 2 * limit},
+		"two proven releases that start slowly":     {bothProven(slow, slow), limit + slow.passesAfter},
+		"two that take almost ten limits":           {bothProven(startsIn(9*limit), startsIn(9*limit)), 10 * limit},
+		"two that take more":                        {bothProven(startsIn(15*limit), startsIn(15*limit)), 60 * limit},
+		"two, of which the first no longer starts":  {bothProven(hangs, good), limit},
+		"two, of which the second no longer starts": {bothProven(good, hangs), limit},
+		"a new Pod of a release that has exited": {func(w *world) {
+			besideCrashing(hangs, 10*time.Second)(w)
+			w.run(limit)
+			w.evict(w.podsOf("v2")[0])
+			w.create("v2")
+		}, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			forSeeds(t, 10, func(seed uint64) (*world, string) {
+				w := installed(seed, present)
+				w.run(5 * time.Minute)
+				test.begin(w)
+				terms := len(w.terms)
+				if !w.runUntil(test.within+handOffs, func() bool { return len(w.terms) > terms && w.leader != nil && w.leader.run.passes() }) {
+					return w, "nothing serves"
+				}
+				return w, ""
+			})
+		})
+	}
 }
 
 // Standbys relieve a leader that does not come to serve, but that must not keep a slow command from serving at all.

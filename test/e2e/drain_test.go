@@ -15,13 +15,17 @@
 package e2e
 
 import (
+	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
@@ -133,4 +137,42 @@ func (a *arena) leasectlAsAdmin(args ...string) (int, string) {
 	a.Helper()
 	namespace, _, _ := strings.Cut(a.lease, "/")
 	return a.node.Leasectl(a.ctx, append(args, "--namespace="+namespace)...)
+}
+
+// The manual's upgrade runs kubectl drain first, which evicts leaders whose Leases still name them.
+func TestDrainAfterAnEviction(t *testing.T) {
+	t.Parallel()
+	a := newArenaOn(t, framework.New(t, framework.Options{NoLeaseCandidateAPI: true, NoAudit: true}))
+	a.must(errors.Join(a.cluster.ApplyKustomization(a.ctx, "config/crd"), a.cluster.InstallPods(a.ctx)))
+	startCoordinators(t, a.ctx, a.node, 1, "--watch-pods")
+	lease, leader := a.adoptedWith("l", "fastFailover: false")
+	a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "drained"}}, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: leader.Spec.NodeName}})
+	a.waitPolicy("l", v1alpha1.PolicyCoordinated, "")
+	a.must(a.cluster.Client().Delete(a.ctx, leader, client.GracePeriodSeconds(0)))
+
+	// drain calls meanwhile every few seconds until the command has ended.
+	drain := func(wantCode int, meanwhile func()) {
+		t.Helper()
+		var code int
+		var said string
+		ended := make(chan struct{})
+		go func() {
+			defer close(ended)
+			code, said = a.node.Leasectl(a.ctx, "drain", "drained", "--yes", "--namespace="+a.ns)
+		}()
+		for ticks := time.Tick(3 * time.Second); ; {
+			select {
+			case <-ticks:
+				meanwhile()
+			case <-ended:
+				if code != wantCode {
+					t.Fatalf("exit code %d, want %d:\n%s", code, wantCode, said)
+				}
+				return
+			}
+		}
+	}
+	// A leader that renews runs somewhere, although it has no Pod.
+	drain(3, func() { a.renew(lease) })
+	drain(0, func() { a.patch(lease, `{"spec": {"holderIdentity": ""}}`) })
 }

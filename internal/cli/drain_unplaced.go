@@ -1,0 +1,115 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
+	"github.com/lease-coordinator/coordinator/internal/election"
+)
+
+const (
+	// claimPollInterval is how often a drain looks at a leader whose Pod is gone.
+	claimPollInterval = time.Second
+	// maxClaimWait bounds that wait, since a Lease may have any duration.
+	maxClaimWait = 3 * time.Minute
+)
+
+// unplaced returns the leases whose leader's node is unknown, and might therefore be this one.
+func (n *node) unplaced() (leases []*election.Explanation) {
+	hasCandidateOfThatName := func(explanation *election.Explanation) bool {
+		return slices.ContainsFunc(explanation.Ranking, func(candidate election.Standing) bool { return candidate.Name == n.name && !candidate.IsOn(n.name) })
+	}
+	if n.object == "" && slices.ContainsFunc(n.leases, hasCandidateOfThatName) {
+		return nil
+	}
+	for _, explanation := range n.leases {
+		holder := holderOf(n.on, explanation)
+		if holder == nil || n.coversCandidate(holder) || n.on.View().Located(holder) {
+			continue
+		}
+		// Without a Node object, trust the holder's hostname label. Also trust its host name if one of the lease's candidates matches this
+		// node.
+		hasPlausibleNode := holder.Labels[corev1.LabelHostname] != "" || holder.Node != "" && slices.ContainsFunc(explanation.Ranking, n.has)
+		if n.object != "" || !hasPlausibleNode {
+			leases = append(leases, explanation)
+		}
+	}
+	return leases
+}
+
+// mayHaveEvictedLeaders reports whether all that keeps the node from being drained is that adopted leases name Pods which are not there.
+// A Lease names an evicted leader until another Pod takes it, or its claim expires.
+func (n *node) mayHaveEvictedLeaders() bool {
+	unplaced := n.unplaced()
+	isRegistered := func(x *election.Explanation) bool { return x.Adoption == nil }
+	return n.on.API != nil && n.object != "" && len(unplaced) > 0 && !slices.ContainsFunc(unplaced, isRegistered)
+}
+
+// awaitEvictedLeaders returns when the claims of the node's unplaced leaders have ended, or one of them has shown that it still runs.
+func awaitEvictedLeaders(ctx context.Context, o *cmdbase.Operation, first *node, name string) error {
+	o.Say("Waiting: no Pod is found for %s.", first.describeUnplaced())
+	hasRenewed := func(x *election.Explanation) bool {
+		before := first.on.Of(x.Key).Lease
+		return before == nil || !x.Lease.Spec.RenewTime.Equal(before.Spec.RenewTime)
+	}
+	for deadline := time.Now().Add(maxClaimWait); time.Now().Before(deadline); {
+		select {
+		case <-ctx.Done():
+			return cmdbase.Failed(ctx.Err())
+		case <-time.After(claimPollInterval):
+		}
+		n, err := nodeCalled(ctx, o, name)
+		if err != nil || !n.mayHaveEvictedLeaders() || slices.ContainsFunc(n.unplaced(), hasRenewed) {
+			return err
+		}
+	}
+	return nil
+}
+
+// describeUnplaced names the first unplaced leaders and their leases; "" if there is none.
+func (n *node) describeUnplaced() string {
+	var leaders []string
+	for _, x := range n.unplaced() {
+		leaders = append(leaders, fmt.Sprintf("%s (leader of %s)", holderOf(n.on, x).Name, x.Key))
+	}
+	const most = 5
+	if len(leaders) > most {
+		leaders = append(leaders[:most], fmt.Sprintf("and %d more", len(leaders)-most))
+	}
+	return strings.Join(leaders, ", ")
+}
+
+// checkUnplaced refuses to drain a Node while a leader may run on it unnoticed. If the Node itself is not known, no leader can be
+// placed for certain, and that is only worth a warning.
+func checkUnplaced(o *cmdbase.Operation, n *node, ignore bool) error {
+	leaders := n.describeUnplaced()
+	if leaders == "" {
+		return nil
+	}
+	problem := fmt.Sprintf("cannot tell whether these run on %s: %s", n.name, leaders)
+	if ignore || n.object == "" {
+		cmdbase.Warn(o.Streams, "%s", problem)
+		return nil
+	}
+	return cmdbase.Refused("%s. Their names match no Node or Pod that you may list. Set NODE_NAME in their environment, or pass --ignore-unplaced", problem)
+}

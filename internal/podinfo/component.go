@@ -63,9 +63,9 @@ func competesAsComponent(lease metav1.Object, pod *corev1.Pod) bool {
 		// A sidecar has none of the flags, and so would seem to use the default Lease.
 		isComponent := component != "" && c.Name == componentContainer(pod, component)
 		if isComponent {
-			return electsOn(lease, c, component, true)
+			return electsOn(lease, pod, c, component, true)
 		}
-		return runsCloudControllerManager(pod, c) && electsOn(lease, c, cloudControllerManager, false)
+		return runsCloudControllerManager(pod, c) && electsOn(lease, pod, c, cloudControllerManager, false)
 	})
 }
 
@@ -77,9 +77,9 @@ func componentContainer(pod *corev1.Pod, component string) string {
 
 // electsOn reports whether the flags of a component's container let it elect its leader on the lease. A variable whose value the Pod does
 // not state may name any Lease, so it stands for the default only if a label says which component the Pod is.
-func electsOn(lease metav1.Object, c corev1.Container, defaultName string, isLabelled bool) bool {
+func electsOn(lease metav1.Object, pod *corev1.Pod, c corev1.Container, defaultName string, isLabelled bool) bool {
 	valueOf := func(flag, otherwise string) string {
-		value := asReceived(c, containerFlag(c, flag))
+		value := withNamespace(c, asReceived(c, containerFlag(c, flag)), pod.Namespace)
 		if value == "" || isLabelled && strings.Contains(value, "$") {
 			return otherwise
 		}

@@ -59,6 +59,11 @@ func TestComponentsAreEvidentUnderTheirNodesName(t *testing.T) {
 	talosByVariable.args = "--leader-elect-resource-name=$(LEASE)"
 	talosByStatedVariable := talosByVariable
 	talosByStatedVariable.change = func(p *corev1.Pod) { p.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "LEASE", Value: "talos"}} }
+	namespaceFrom := func(field string) podOnHost {
+		return podOnHost{image: awsImage, args: "--leader-elect-resource-namespace=$(NS)", change: func(p *corev1.Pod) {
+			p.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "NS", ValueFrom: &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: field}}}}
+		}}
+	}
 	rke2WithSidecar := rke2
 	rke2WithSidecar.change = withLogShipperFirst
 	for name, test := range map[string]struct {
@@ -86,8 +91,10 @@ func TestComponentsAreEvidentUnderTheirNodesName(t *testing.T) {
 		"a flag's variable":    {podOnHost{owner: "Node", label: "component=kube-scheduler", args: "--leader-elect-resource-namespace=$(NS)"}, "kube-scheduler", true},
 		"a flag in quotes":     {podOnHost{owner: "Node", label: "component=kube-scheduler", args: `--leader-elect-resource-name="batch"`}, "batch", true},
 		"a stated variable":    {talosByStatedVariable, "talos", true},
+		"the Pod's namespace":  {namespaceFrom("metadata.namespace"), "", true},
 
 		"a variable for another Lease":  {talosByStatedVariable, "", false},
+		"another field of the Pod":      {namespaceFrom("metadata.name"), "", false},
 		"a variable of unknown value":   {talosByVariable, "", false},
 		"Talos and a provider's Lease":  {talos, "", false},
 		"RKE2 and a provider's Lease":   {rke2, "", false},

@@ -60,6 +60,16 @@ func asReceived(c corev1.Container, value string) string {
 	return strings.Trim(value, `"'`)
 }
 
+// withNamespace expands the variables that the container takes from its Pod's namespace.
+func withNamespace(c corev1.Container, value, namespace string) string {
+	for _, variable := range c.Env {
+		if from := variable.ValueFrom; from != nil && from.FieldRef != nil && from.FieldRef.FieldPath == "metadata.namespace" {
+			value = strings.ReplaceAll(value, "$("+variable.Name+")", namespace)
+		}
+	}
+	return value
+}
+
 // HasElectionFlag reports whether the container has a flag for leader election.
 func HasElectionFlag(c corev1.Container) bool {
 	return strings.Contains(CommandLine(c), "leader-elect")

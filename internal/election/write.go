@@ -100,6 +100,7 @@ func (e *evaluation) repeatsAppointment(d Decision) bool {
 func (e *evaluation) leaderChange(d Decision) protocol.Change {
 	observed := e.Observed
 	c := protocol.Change{From: cmp.Or(d.Holder, observed.ReleasedBy()), Why: string(d.Reason)}
+	c.Asked = d.Reason == ReasonReleased && observed.origins.presentAsked
 	c.When.Time = e.Now
 	c.Leaderless.Duration = e.VacantFor
 	lastWriteSeen := e.Now.Add(-e.VacantFor)
@@ -115,7 +116,7 @@ func (e *evaluation) leaderChange(d Decision) protocol.Change {
 	c.Correct(observed.delayOf(e.lease.Renewed, lastWriteSeen), 0)
 	if last, ok := protocol.LastChange(e.Lease); ok && observed.Appointment != nil {
 		// The last appointee never led, so the vacancy continues from the previous change.
-		c.From = last.From
+		c.From, c.Asked = last.From, last.Asked
 		c.Estimated = last.Estimated
 		c.Unseen = last.Unseen
 		c.Leaderless.Duration = last.Leaderless.Duration + e.Now.Sub(last.When.Time)

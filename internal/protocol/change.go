@@ -36,6 +36,8 @@ type Change struct {
 	Why string `json:"why"`
 	// By is who asked for it, if an operator did.
 	By string `json:"by,omitempty"`
+	// Asked is set if the former holder released the lease after it was told to yield.
+	Asked bool `json:"asked,omitempty"`
 	// When is the acquireTime that was written with it, in whole seconds.
 	When metav1.Time `json:"when"`
 	// Term is one more than the leaseTransitions of an acquisition by plain election, and 0 for an appointment. Clocks differ, so two

@@ -78,9 +78,11 @@ func awaitEvictedLeaders(ctx context.Context, o *cmdbase.Operation, first *node,
 			return cmdbase.Failed(ctx.Err())
 		case <-time.After(claimPollInterval):
 		}
-		n, err := nodeCalled(ctx, o, name)
-		if err != nil || !n.mayHaveEvictedLeaders() || slices.ContainsFunc(n.unplaced(), hasRenewed) {
-			return err
+		switch n, err := nodeCalled(ctx, o, name); {
+		case err != nil:
+			cmdbase.Warn(o.Streams, "%v; trying again", err)
+		case !n.mayHaveEvictedLeaders(), slices.ContainsFunc(n.unplaced(), hasRenewed):
+			return nil
 		}
 	}
 	return nil

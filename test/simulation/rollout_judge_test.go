@@ -43,6 +43,8 @@ type judge struct {
 	// progressAt is when the Deployment last created or deleted a Pod, or a release failed or came to work. podCount tells the first.
 	progressAt time.Duration
 	podCount   [2]int
+	// longestStart is the longest run that has missed its limit, and ended, since a program last passed.
+	longestStart time.Duration
 	// unattendedAt is when the lease was last paused, or without a coordinator.
 	unattendedAt time.Duration
 }
@@ -67,8 +69,6 @@ type releaseFacts struct {
 	// These count what may lengthen a pause, until the release is proven.
 	failures, crashes, missesWhileNew int
 	lastMishap                        mishap
-	// longestStart is the longest that a run has lasted without passing, and overdueAt is when one last missed its limit.
-	longestStart, overdueAt time.Duration
 	// mayTryAt is when the shortest printed pause ends, and lastPause is its length. isOnTrial is set from a trial until a failure.
 	mayTryAt, lastPause time.Duration
 	isOnTrial           bool
@@ -155,7 +155,7 @@ func (j *judge) notePass(k *container) {
 	r.isTrusted, r.wasSeenToWork = true, true
 	r.passedAt = j.now
 	j.noteRetirements()
-	j.servedAt = j.now
+	j.servedAt, j.longestStart = j.now, 0
 	k.inThisRun(printedProvingTime, func() {
 		r.isProven, r.mustBeProvenAgain = true, false
 		r.hasFailed = false
@@ -171,9 +171,6 @@ func (j *judge) notePass(k *container) {
 func (j *judge) noteFailure(k *container, how mishap) {
 	r := j.releases[k.revision]
 	j.progressAt = j.now
-	if how == missedLimit {
-		r.overdueAt = j.now
-	}
 	if r.isProven && !r.mustBeProvenAgain && r.failures == 0 {
 		return
 	}
@@ -219,8 +216,8 @@ func (j *judge) noteStop(k *container) {
 	if k.kubelet.deleted() {
 		j.disturbedAt = max(j.disturbedAt, j.now)
 	}
-	if r := j.releases[k.revision]; !k.passes() {
-		r.longestStart = max(r.longestStart, k.clock().Sub(k.run.Began))
+	if length := k.clock().Sub(k.run.Began); !k.passes() && length >= startupLimit {
+		j.longestStart = max(j.longestStart, length)
 	}
 	next := j.containers[j.candidate(protocol.Read(j.server.leases[leaseName]).Preferred)]
 	if !k.passes() || next == nil || next.isReady() {
@@ -314,19 +311,18 @@ func (j *judge) checkOutage(release revision) {
 	}
 }
 
-// waitForStuckLeader is how long a leader that hangs, but whose release works, may keep the lease from that release.
+// waitForStuckLeader is how much longer than its limit a leader that hangs, but whose release has worked, may keep the lease from that release.
 func (j *judge) waitForStuckLeader(release revision) time.Duration {
-	r := j.releases[release]
-	hangsAlthoughItWorks := func(c *Candidate) bool { return !j.couldServe(c) && j.releases[c.revision].isProven }
-	provenOneHangs := j.firstPod(hangsAlthoughItWorks) != nil
+	hangsAlthoughItWorked := func(c *Candidate) bool { return !j.couldServe(c) && j.releases[c.revision].hasWorked }
 	switch {
-	case j.hasBrokenPod(release), provenOneHangs && r.overdueAt > j.servedAt:
-		return max(10*startupLimit, 2*r.longestStart) + printedLongestRepeat
-	case provenOneHangs && r.failures > 0 && !r.hasWorked:
-		// The cost of the leader's release has the first limit.
-		return startupLimit
+	case j.hasBrokenPod(release):
+		return max(10*startupLimit, 2*j.longestStart+startupLimit) + printedLongestRepeat
+	case j.firstPod(hangsAlthoughItWorked) == nil:
+		return 0
+	case j.releases[release].failures > 0 && !j.releases[release].hasWorked:
+		return max(startupLimit, 2*j.longestStart)
 	}
-	return 0
+	return max(0, 2*j.longestStart-startupLimit)
 }
 
 func (s *service) hasBrokenPod(r revision) bool {

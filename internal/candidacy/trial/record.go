@@ -74,6 +74,8 @@ type RecordedRun struct {
 	Overdue  bool `json:"overdue,omitempty"`
 }
 
+func (r RecordedRun) passes() bool { return r.Holder != "" && !r.Starting && !r.Overdue }
+
 // FailureCause is how a command has failed.
 type FailureCause string
 

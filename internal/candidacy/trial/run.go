@@ -20,9 +20,6 @@ import (
 	"time"
 )
 
-// maxPods bounds a release's lists of runs and of Pods.
-const maxPods = 8
-
 // Run is the last run of the command in this process. A time is zero until that has happened.
 type Run struct {
 	Began, Passed, Ended time.Time
@@ -124,8 +121,9 @@ func (e *evaluation) recordRun() {
 	}
 }
 
-// withLast returns a copy of the list that ends with the item, and has at most maxPods.
+// withLast returns a copy of the list that ends with the item, without the oldest items if it has grown too long.
 func withLast[T comparable](list []T, item T) []T {
+	const maxPods = 8
 	list = append(slices.DeleteFunc(slices.Clone(list), func(other T) bool { return other == item }), item)
 	return list[max(0, len(list)-maxPods):]
 }

@@ -26,9 +26,6 @@ import (
 // ProvingTime is how long a command must keep running after it has passed its check, until no failure counts against its release.
 const ProvingTime = 2 * time.Minute
 
-// noticeTime is enough for every replica to read the record, and for the kubelet to probe it.
-const noticeTime = 4 * PollPeriod
-
 // Observation is what a replica knows after it has read the Lease.
 type Observation struct {
 	// Release is the name of its release, and Identity that of its candidate. Pod is as in RecordedRun.
@@ -74,8 +71,9 @@ type Memory struct {
 	failedAt, pauseBegan time.Time
 	// isNewPod is true if the Pod was created after the release's last failure.
 	isNewPod bool
-	// wasOverdue is true if the release has had an overdue run since a command last passed.
-	wasOverdue bool
+	// overdueAt is when this process first saw the leader's run overdue. longestStart is the longest such run that has ended since one passed.
+	overdueAt    time.Time
+	longestStart time.Duration
 	// killed is the failure of the Pod's previous container, until it is recorded. reportedAt identifies this Pod's last recorded failure.
 	killed     Failure
 	reportedAt time.Time
@@ -98,6 +96,14 @@ func (m Memory) after(stored Release, o Observation) Memory {
 		m.pauseBegan = o.Now.Add(min(stored.Failure.At.Sub(o.Now), 0))
 	case !stored.Failure.At.Equal(m.failedAt):
 		m.failedAt, m.pauseBegan, m.isNewPod = stored.Failure.At, o.Now, false
+	}
+	switch _, run := o.Releases.On(o.Leader); {
+	case run.passes():
+		m.overdueAt, m.longestStart = time.Time{}, 0
+	case run.Overdue && m.overdueAt.IsZero():
+		m.overdueAt = o.Now
+	case !run.Overdue && !m.overdueAt.IsZero():
+		m.overdueAt, m.longestStart = time.Time{}, max(m.longestStart, o.Limit+o.Now.Sub(m.overdueAt))
 	}
 	if isRecorded := killedRun(stored, o).At.IsZero(); isRecorded {
 		m.killed = Failure{}
@@ -125,8 +131,6 @@ func Decide(m Memory, o Observation) (Memory, Decision) {
 	stored.Worked, stored.Trusted = stored.Worked || stored.State.Works(), stored.Trusted || stored.State == Passed || stored.State == Proven
 	e := evaluation{Observation: o, Memory: m.after(stored, o), stored: stored, release: stored}
 	e.leadersRelease, e.leadersRun = o.Releases.On(o.Leader)
-	leaderServes := e.leadersRun.Holder != "" && !e.leadersRun.Starting && !e.leadersRun.Overdue
-	e.wasOverdue = !leaderServes && e.wasOverdue || stored.RunsOn(o.Leader) && e.leadersRun.Overdue
 	e.checkEvidence()
 	// A replica becomes ready only once the Lease records why, but unready at once.
 	wasWorking := e.release.State.Works()
@@ -142,7 +146,7 @@ func Decide(m Memory, o Observation) (Memory, Decision) {
 		d.Wait = e.whyNotReady()
 	}
 	// While the leader serves this release, no new Pod needs an answer from its standbys.
-	d.Settled = e.release.State == Proven && leaderServes && e.release.RunsOn(e.Leader) && d.Releases == nil && d.Request == nil
+	d.Settled = e.release.State == Proven && e.release.RunsOn(e.Leader) && e.leadersRun.passes() && d.Releases == nil && d.Request == nil
 	return e.Memory, d
 }
 
@@ -150,9 +154,12 @@ func Decide(m Memory, o Observation) (Memory, Decision) {
 // have lost its schema or its password. So a new Pod doubts the record, and any replica that has seen the release work answers.
 func (e *evaluation) checkEvidence() {
 	r := &e.release
+	// The record counts only if a replica that lived at the same time as this Pod is behind it.
+	doubtWasAnswered := e.believed == Doubted
+	trustsRecord := e.believed.Works() || doubtWasAnswered || slices.Contains(r.Pods, e.Pod) || r.RunsOn(e.Leader)
 	isAskedToConfirm := r.State == "" || r.State == Doubted && e.CanLead
 	switch {
-	case r.State.Works() && !e.trustsRecord():
+	case r.State.Works() && !trustsRecord:
 		r.State, r.Pods = Doubted, withLast(r.Pods, e.Pod)
 	case e.believed.Works() && isAskedToConfirm:
 		r.State = e.believed
@@ -167,12 +174,6 @@ func (e *evaluation) checkEvidence() {
 	}
 }
 
-// trustsRecord reports whether a replica that lived at the same time as this Pod is behind the record's claim that the release works.
-func (e *evaluation) trustsRecord() bool {
-	doubtWasAnswered := e.believed == Doubted
-	return e.believed.Works() || doubtWasAnswered || slices.Contains(e.release.Pods, e.Pod) || e.release.RunsOn(e.Leader)
-}
-
 func (e *evaluation) leads() bool { return e.Leader == e.Identity || e.Run.running() }
 
 // isPausing reports whether the release has failed, and this replica may not try it again yet.
@@ -180,13 +181,9 @@ func (e *evaluation) isPausing() bool {
 	return e.release.State == Failed && !e.isNewPod && e.Now.Sub(e.pauseBegan) < e.Releases.pauseOf(e.release, e.Leader)
 }
 
-// leaderIsStuck reports whether the leader's command has been starting for that long. If this replica's own command has not passed
-// either, the leader gets twice as long as that had: even the slowest command must come to serve.
+// leaderIsStuck reports whether the leader's command has been starting for that long, and the leader has had time to give way by itself.
 func (e *evaluation) leaderIsStuck(patience time.Duration) bool {
-	if e.Run.Passed.IsZero() {
-		patience = max(patience, 2*e.Run.Ended.Sub(e.Run.Began))
-	}
-	return e.leadersRun.Overdue && e.Now.Sub(e.leadersRun.Since) >= patience
+	return e.leadersRun.Overdue && e.Now.Sub(e.leadersRun.Since) >= max(patience, 2*e.longestStart+e.Limit)
 }
 
 // mayTry reports whether this standby may interrupt the leader, to try its release.
@@ -194,11 +191,10 @@ func (e *evaluation) mayTry() bool {
 	switch {
 	case e.isPausing(), e.Releases.IsRetired(e.release, e.Leader), e.leadersRelease.State == OnTrial:
 		return false
-	case e.release.RunsOn(e.Leader), e.release.State.Works():
-		// This replica is no better than the leader, unless the leader's Pod is at fault.
+	case e.release.RunsOn(e.Leader):
 		return e.leaderIsStuck(pauseFactor * e.Limit)
 	case e.release.State == Failed && e.release.Pause() > 0 && e.leadersRelease.State.Works():
-		// Between two failed trials, a release that works must get the time to start, and twice that if nothing speaks for this one.
+		// Between two failed trials, a release that works must get the time to start, and more if this one has never worked.
 		return !e.leadersRun.Starting && (!e.leadersRun.Overdue || e.release.Worked || e.isNewPod || e.leaderIsStuck(2*e.Limit))
 	}
 	return true
@@ -206,10 +202,9 @@ func (e *evaluation) mayTry() bool {
 
 // stands reports whether the candidate takes part in the election. Any release is better than no leader.
 func (e *evaluation) stands() bool {
-	// A release that was not overdue should relieve an overdue leader, and another Pod should follow a trial that has interrupted one.
-	isNoBetter := e.wasOverdue && e.leadersRun.Overdue && e.leadersRelease.State.Works()
-	wasInterrupted := e.leadersRelease.State == OnTrial && e.Run.missedLimit(e.Limit, e.Now)
-	return e.leads() || e.Leader == "" || e.release.State.Works() && !isNoBetter && !wasInterrupted || e.mayTry()
+	// Another release should relieve an overdue leader, and another Pod should follow a trial that has interrupted one.
+	holdsBack := e.release.RunsOn(e.Leader) && e.leadersRun.Overdue || e.leadersRelease.State == OnTrial && e.Run.missedLimit(e.Limit, e.Now)
+	return e.leads() || e.Leader == "" || e.release.State.Works() && !holdsBack || e.mayTry()
 }
 
 // purpose returns why this replica wants a change of leader.
@@ -217,6 +212,9 @@ func (e *evaluation) purpose() purpose {
 	startsInAPause := e.Run.running() && e.release.State == Failed && !e.Run.passes()
 	keepsCrashing := e.Run.running() && e.release.Failure.AfterPassing && e.isPausing()
 	switch {
+	case e.isOverdue() && e.release.Worked && e.Now.Sub(e.Run.Began) < 2*e.longestStart:
+		// Each start of an outage gets twice as long as the last, since even the slowest command must come to serve.
+		return none
 	case e.isOverdue(), startsInAPause, keepsCrashing:
 		return forRelief
 	case e.release.State.Works(), e.leads(), e.Leader == "", !e.CanLead, !e.mayTry():
@@ -228,7 +226,8 @@ func (e *evaluation) purpose() purpose {
 // recordOutcome lets the release work if its command does, or if it has never failed and no coordinator lets it try.
 func (e *evaluation) recordOutcome() {
 	r := &e.release
-	// After a failure, minReadySeconds counts anew only if the kubelet has seen the standbys unready.
+	// After a failure, minReadySeconds counts anew only if every standby has read the record, and the kubelet has seen it unready.
+	const noticeTime = 4 * PollPeriod
 	passes := e.Run.passes() && (r.State.Works() || e.Now.Sub(e.pauseBegan) >= noticeTime)
 	mayYetBeRelieved := e.request.purpose == forRelief && !e.wasRefused() && !e.noCoordinatorActs()
 	switch {

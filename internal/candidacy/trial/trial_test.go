@@ -288,27 +288,20 @@ func TestOverdueLeaderBesideAnotherRelease(t *testing.T) {
 			w.deploy("v2", program{passesAfter: never, endsAfter: crashes.endsAfter, mendedAt: w.now + mendedAfter}, 1)
 		}
 	}
-	bothProven := func(v1, v2 program) func(*world) {
-		return func(w *world) {
-			w.deploy("v2", good, 1)
-			w.run(5 * time.Minute)
-			w.programs["v1"], w.programs["v2"] = v1, v2
-			w.endTerm(w.leader)
-		}
-	}
 	startsIn := func(d time.Duration) program { return program{passesAfter: d, endsAfter: never, mendedAt: never} }
 	for name, test := range map[string]struct {
 		begin  func(*world)
 		within time.Duration
 	}{
-		"a slow start beside a broken release":      {besideCrashing(slow, never), slow.passesAfter},
-		"a start that is almost the longest pause":  {besideCrashing(startsIn(9*limit), never), 12 * time.Minute},
-		"a good release that has exited once":       {besideCrashing(hangs, 10*time.Second), 2 * limit},
-		"two proven releases that start slowly":     {bothProven(slow, slow), limit + slow.passesAfter},
-		"two that take almost ten limits":           {bothProven(startsIn(9*limit), startsIn(9*limit)), 10 * limit},
-		"two that take more":                        {bothProven(startsIn(15*limit), startsIn(15*limit)), 60 * limit},
-		"two, of which the first no longer starts":  {bothProven(hangs, good), limit},
-		"two, of which the second no longer starts": {bothProven(good, hangs), limit},
+		"a slow start beside a broken release":     {besideCrashing(slow, never), slow.passesAfter},
+		"a start that is almost the longest pause": {besideCrashing(startsIn(9*limit), never), 12 * time.Minute},
+		"a good release that has exited once":      {besideCrashing(hangs, 10*time.Second), 2 * limit},
+		"a slow start of a release that has passed, beside one that hangs": {func(w *world) {
+			w.deploy("v2", good, 1)
+			w.run(20 * time.Second)
+			w.programs["v1"], w.programs["v2"] = hangs, slow
+			w.endTerm(w.leader)
+		}, 2*limit + slow.passesAfter},
 		"a new Pod of a release that has exited": {func(w *world) {
 			besideCrashing(hangs, 10*time.Second)(w)
 			w.run(limit)
@@ -331,6 +324,30 @@ func TestOverdueLeaderBesideAnotherRelease(t *testing.T) {
 	}
 }
 
+// Whatever has become of one proven release, the other comes to serve. The starts that are cut short double, so together they last less
+// than eight times as long as the one that passes, however many standbys there are.
+func TestOneOfTwoProvenReleasesComesToServe(t *testing.T) {
+	startsIn := func(d time.Duration) program { return program{passesAfter: d, endsAfter: never, mendedAt: never} }
+	able := []program{good, slow, startsIn(3 * limit), startsIn(9 * limit), startsIn(15 * limit)}
+	others := append([]program{hangs, crashes}, able...)
+	forSeeds(t, 200, func(seed uint64) (*world, string) {
+		w := newWorld(seed, present)
+		w.deploy("v1", good, 1+w.random.IntN(4))
+		w.run(3 * time.Minute)
+		w.deploy("v2", good, 1+w.random.IntN(2))
+		w.run(3 * time.Minute)
+		one, other := able[w.random.IntN(len(able))], others[w.random.IntN(len(others))]
+		if w.programs["v1"], w.programs["v2"] = one, other; seed%2 == 0 {
+			w.programs["v1"], w.programs["v2"] = other, one
+		}
+		w.endTerm(w.leader)
+		if !w.runUntil(limit+8*one.passesAfter, func() bool { return w.leader != nil && w.leader.run.passes() }) {
+			return w, fmt.Sprintf("nothing serves, although a start takes %s", one.passesAfter)
+		}
+		return w, ""
+	})
+}
+
 // Standbys relieve a leader that does not come to serve, but that must not keep a slow command from serving at all.
 func TestSlowestCommandComesToServe(t *testing.T) {
 	slowest := program{passesAfter: 20 * limit, endsAfter: never, mendedAt: never}
@@ -347,7 +364,7 @@ func TestSlowestCommandComesToServe(t *testing.T) {
 			forSeeds(t, 10, func(seed uint64) (*world, string) {
 				w := newWorld(seed, present)
 				begin(w)
-				if !w.runUntil(5*slowest.passesAfter, func() bool { return w.leader != nil && w.leader.run.passes() }) {
+				if !w.runUntil(2*slowest.passesAfter, func() bool { return w.leader != nil && w.leader.run.passes() }) {
 					return w, "v1 has not come to serve"
 				}
 				return w, ""

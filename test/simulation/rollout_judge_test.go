@@ -314,15 +314,20 @@ func (j *judge) checkOutage(release revision) {
 // waitForStuckLeader is how much longer than its limit a leader that hangs, but whose release has worked, may keep the lease from that release.
 func (j *judge) waitForStuckLeader(release revision) time.Duration {
 	hangsAlthoughItWorked := func(c *Candidate) bool { return !j.couldServe(c) && j.releases[c.revision].hasWorked }
+	hangsAlthoughProven := func(c *Candidate) bool { return !j.couldServe(c) && j.releases[c.revision].isProven }
+	r, doubled := j.releases[release], 2*j.longestStart
+	if r.failures > 0 || j.firstPod(hangsAlthoughProven) == nil {
+		doubled = min(doubled, printedLastPause)
+	}
 	switch {
 	case j.hasBrokenPod(release):
 		return max(10*startupLimit, 2*j.longestStart+startupLimit) + printedLongestRepeat
 	case j.firstPod(hangsAlthoughItWorked) == nil:
 		return 0
-	case j.releases[release].failures > 0 && !j.releases[release].hasWorked:
-		return max(startupLimit, 2*j.longestStart)
+	case r.failures > 0 && !r.hasWorked:
+		return max(startupLimit, doubled-startupLimit)
 	}
-	return max(0, 2*j.longestStart-startupLimit)
+	return max(0, doubled-startupLimit)
 }
 
 func (s *service) hasBrokenPod(r revision) bool {

@@ -181,9 +181,9 @@ func (e *evaluation) isPausing() bool {
 	return e.release.State == Failed && !e.isNewPod && e.Now.Sub(e.pauseBegan) < e.Releases.pauseOf(e.release, e.Leader)
 }
 
-// leaderIsStuck reports whether the leader's command has been starting for that long, and the leader has had time to give way by itself.
+// leaderIsStuck reports whether the leader's command is overdue, and has been starting for that long.
 func (e *evaluation) leaderIsStuck(patience time.Duration) bool {
-	return e.leadersRun.Overdue && e.Now.Sub(e.leadersRun.Since) >= max(patience, 2*e.longestStart+e.Limit)
+	return e.leadersRun.Overdue && e.Now.Sub(e.leadersRun.Since) >= patience
 }
 
 // mayTry reports whether this standby may interrupt the leader, to try its release.
@@ -192,10 +192,11 @@ func (e *evaluation) mayTry() bool {
 	case e.isPausing(), e.Releases.IsRetired(e.release, e.Leader), e.leadersRelease.State == OnTrial:
 		return false
 	case e.release.RunsOn(e.Leader):
-		return e.leaderIsStuck(pauseFactor * e.Limit)
+		return e.leaderIsStuck(max(pauseFactor*e.Limit, 2*e.longestStart+e.Limit))
 	case e.release.State == Failed && e.release.Pause() > 0 && e.leadersRelease.State.Works():
 		// Between two failed trials, a release that works must get the time to start, and more if this one has never worked.
-		return !e.leadersRun.Starting && (!e.leadersRun.Overdue || e.release.Worked || e.isNewPod || e.leaderIsStuck(2*e.Limit))
+		hasHadItsTime := e.leaderIsStuck(min(2*e.longestStart, maxPause)) && (e.release.Worked || e.leaderIsStuck(2*e.Limit))
+		return !e.leadersRun.Starting && (!e.leadersRun.Overdue || e.isNewPod || hasHadItsTime)
 	}
 	return true
 }
@@ -211,11 +212,10 @@ func (e *evaluation) stands() bool {
 func (e *evaluation) purpose() purpose {
 	startsInAPause := e.Run.running() && e.release.State == Failed && !e.Run.passes()
 	keepsCrashing := e.Run.running() && e.release.Failure.AfterPassing && e.isPausing()
+	// Each start of an outage gets twice as long as the last, so that a slow one passes. Only a proven release gets more than maxPause.
+	mayGoOn := e.Now.Sub(e.Run.Began) < 2*e.longestStart && (e.release.State == Proven || e.release.Worked && e.Now.Sub(e.Run.Began) < maxPause)
 	switch {
-	case e.isOverdue() && e.release.Worked && e.Now.Sub(e.Run.Began) < 2*e.longestStart:
-		// Each start of an outage gets twice as long as the last, since even the slowest command must come to serve.
-		return none
-	case e.isOverdue(), startsInAPause, keepsCrashing:
+	case e.isOverdue() && !mayGoOn, !e.isOverdue() && (startsInAPause || keepsCrashing):
 		return forRelief
 	case e.release.State.Works(), e.leads(), e.Leader == "", !e.CanLead, !e.mayTry():
 		return none

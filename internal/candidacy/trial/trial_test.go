@@ -288,20 +288,28 @@ func TestOverdueLeaderBesideAnotherRelease(t *testing.T) {
 			w.deploy("v2", program{passesAfter: never, endsAfter: crashes.endsAfter, mendedAt: w.now + mendedAfter}, 1)
 		}
 	}
+	afterAPass := func(v1, v2 program) func(*world) {
+		return func(w *world) {
+			w.deploy("v2", good, 1)
+			w.run(20 * time.Second)
+			w.programs["v1"], w.programs["v2"] = v1, v2
+			w.endTerm(w.leader)
+		}
+	}
 	startsIn := func(d time.Duration) program { return program{passesAfter: d, endsAfter: never, mendedAt: never} }
 	for name, test := range map[string]struct {
 		begin  func(*world)
 		within time.Duration
 	}{
-		"a slow start beside a broken release":     {besideCrashing(slow, never), slow.passesAfter},
-		"a start that is almost the longest pause": {besideCrashing(startsIn(9*limit), never), 12 * time.Minute},
-		"a good release that has exited once":      {besideCrashing(hangs, 10*time.Second), 2 * limit},
-		"a slow start of a release that has passed, beside one that hangs": {func(w *world) {
-			w.deploy("v2", good, 1)
-			w.run(20 * time.Second)
-			w.programs["v1"], w.programs["v2"] = hangs, slow
-			w.endTerm(w.leader)
-		}, 2*limit + slow.passesAfter},
+		"a slow start beside a broken release":      {besideCrashing(slow, never), slow.passesAfter},
+		"a start that is almost the longest pause":  {besideCrashing(startsIn(9*limit), never), 12 * time.Minute},
+		"a good release that has exited once":       {besideCrashing(hangs, 10*time.Second), 2 * limit},
+		"a slow start of a release that has passed": {afterAPass(hangs, slow), 4*limit + slow.passesAfter},
+		"a slow start beside one that has passed":   {afterAPass(slow, hangs), 4*limit + slow.passesAfter},
+		"a long outage of what both need": {func(w *world) {
+			afterAPass(program{passesAfter: never, endsAfter: never, mendedAt: w.now + time.Hour}, hangs)(w)
+			w.run(time.Hour - 20*time.Second)
+		}, 2 * maxPause},
 		"a new Pod of a release that has exited": {func(w *world) {
 			besideCrashing(hangs, 10*time.Second)(w)
 			w.run(limit)

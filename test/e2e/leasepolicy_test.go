@@ -642,10 +642,12 @@ func TestThousandPoliciesAtRest(t *testing.T) {
 		workqueue.ParallelizeUntil(a.ctx, 8, policies, func(i int) { a.renew(leases[i]) })
 		a.observe(2 * time.Second)
 	}
+	ofEarlierTests := a.statusWrites()
+	writes := func() int { return a.statusWrites() - ofEarlierTests }
 	first := startCoordinators(t, a.ctx, a.node, 1, "--watch-pods")[0]
 	a.waitPolicy("l0", v1alpha1.PolicyCoordinated, "")
 	settled := 0
-	for before := -1; settled < policies || settled != before; settled = a.statusWrites() {
+	for before := -1; settled < policies || settled != before; settled = writes() {
 		before = settled
 		renewAll()
 	}
@@ -657,7 +659,7 @@ func TestThousandPoliciesAtRest(t *testing.T) {
 	startCoordinators(t, a.ctx, a.node, 1, "--watch-pods")
 	a.observe(3 * time.Second)
 	renewAll()
-	if now := a.statusWrites(); now != settled {
+	if now := writes(); now != settled {
 		a.Errorf("%d writes at rest", now-settled)
 	}
 	if l := leases[0]; !protocol.Steered(l) {

@@ -96,6 +96,14 @@ func (f *auditFeed) subscribe(deliver func(auditedWrite)) (cancel func()) {
 	}
 }
 
+// reset forgets which process has used which identity.
+func (f *auditFeed) reset() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.identities = nil
+	f.latest = nil
+}
+
 func (f *auditFeed) facts() []identityFact {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -95,6 +95,8 @@ type Cluster struct {
 	server *http.Server
 	// startTook is how long start took.
 	startTook time.Duration
+	// baseline is what reset restores. It is nil unless the cluster is from the pool.
+	baseline *baseline
 
 	mu        sync.Mutex
 	processes []*Process
@@ -178,7 +180,7 @@ func (c *Cluster) prepare() error {
 		return err
 	}
 	c.audit = &auditFeed{writerOf: c.creds.ownerOf}
-	c.admin = c.creds.take(AdminUser, ProcessInfo{Name: "test"})
+	c.admin = c.creds.takeAdmin()
 	if err := os.WriteFile(c.auditPolicyFile(), []byte(auditPolicy), 0o644); err != nil {
 		return fmt.Errorf("writing the audit policy: %w", err)
 	}
@@ -238,61 +240,66 @@ func (c *Cluster) Stop(ctx context.Context) error {
 		return nil
 	}
 	c.stopped = true
-	pods := slices.Clone(c.pods)
 	c.mu.Unlock()
 
+	c.progress("stopping the control plane")
+	// Components cannot release their leases without a kube-apiserver.
+	return errors.Join(c.stopClients(ctx), c.stopServers(ctx))
+}
+
+// stopServers ends the kube-apiservers and etcd, and removes the cluster's files.
+func (c *Cluster) stopServers(ctx context.Context) error {
+	// A kube-apiserver cannot end without its etcd.
+	errs := []error{c.stopProcesses(ctx, APIServerKind), c.stopProcesses(ctx, EtcdKind)}
+	if c.server != nil {
+		errs = append(errs, c.server.Close())
+	}
+	if err := os.RemoveAll(c.dir); err != nil {
+		errs = append(errs, fmt.Errorf("removing the cluster's files: %w", err))
+	}
+	return errors.Join(errs...)
+}
+
+// stopClients ends all that has been started on the cluster, except etcd and the kube-apiservers.
+func (c *Cluster) stopClients(ctx context.Context) error {
+	c.mu.Lock()
+	pods := slices.Clone(c.pods)
+	c.mu.Unlock()
 	var errs []error
 	// Their kubelets would start them again.
 	for _, p := range pods {
 		errs = append(errs, p.Abandon())
 	}
+	errs = append(errs, c.stopProcesses(ctx, CoordinatorKind, CandidateKind, ControllerManagerKind, SchedulerKind))
 
 	c.mu.Lock()
-	processes := slices.Clone(c.processes)
-	recorders := slices.Clone(c.recorders)
-	for _, relay := range c.relays {
-		defer relay.close()
-	}
+	recorders, relays := slices.Clone(c.recorders), slices.Clone(c.relays)
 	c.mu.Unlock()
-
-	c.progress("stopping the control plane")
-	// Components cannot release their leases without a kube-apiserver, which
-	// cannot end without its etcd.
-	for _, tier := range [][]ProcessKind{
-		{CoordinatorKind, CandidateKind, ControllerManagerKind, SchedulerKind},
-		{APIServerKind},
-		{EtcdKind},
-	} {
-		var wg sync.WaitGroup
-		var mu sync.Mutex
-		for _, p := range processes {
-			if !slices.Contains(tier, p.Info().Kind) {
-				continue
-			}
-			wg.Go(func() {
-				if err := p.Stop(ctx); err != nil {
-					mu.Lock()
-					defer mu.Unlock()
-					errs = append(errs, err)
-				}
-			})
-		}
-		wg.Wait()
-	}
 	for _, r := range recorders {
 		r.Stop()
 	}
-	if c.server != nil {
-		errs = append(errs, c.server.Close())
+	for _, relay := range relays {
+		relay.close()
 	}
-	for _, p := range processes {
+	for _, p := range c.Processes() {
 		if p.container != nil {
 			errs = append(errs, p.container.remove())
 		}
 	}
-	if err := os.RemoveAll(c.dir); err != nil {
-		errs = append(errs, fmt.Errorf("removing the cluster's files: %w", err))
+	return errors.Join(errs...)
+}
+
+// stopProcesses stops all processes of these kinds at once.
+func (c *Cluster) stopProcesses(ctx context.Context, kinds ...ProcessKind) error {
+	processes := c.Processes()
+	errs := make([]error, len(processes))
+	var wg sync.WaitGroup
+	for i, p := range processes {
+		if slices.Contains(kinds, p.Info().Kind) {
+			wg.Go(func() { errs[i] = p.Stop(ctx) })
+		}
 	}
+	wg.Wait()
 	return errors.Join(errs...)
 }
 

@@ -45,6 +45,10 @@ func startInTurn(ctx context.Context, opts Options) (*Cluster, error) {
 		return nil, err
 	}
 	defer endTurn()
+	return startWithTimeout(ctx, opts)
+}
+
+func startWithTimeout(ctx context.Context, opts Options) (*Cluster, error) {
 	ctx, cancel := context.WithTimeout(ctx, StartTimeout)
 	defer cancel()
 	return Start(ctx, opts)

@@ -19,6 +19,7 @@ import (
 	"encoding/csv"
 	"encoding/hex"
 	"fmt"
+	"maps"
 	"os"
 	"strings"
 	"sync"
@@ -65,6 +66,8 @@ type credential struct {
 // credentials is a pool of tokens per user; kube-apiserver reads them only
 // when it starts, so they are made in advance.
 type credentials struct {
+	all map[string][]credential
+
 	mu   sync.Mutex
 	free map[string][]credential
 	// owner maps a uid to the process it was given to.
@@ -98,7 +101,7 @@ var userGroups = map[string][]string{
 }
 
 func newCredentials(path string) (*credentials, error) {
-	c := &credentials{free: map[string][]credential{}, owner: map[string]ProcessInfo{}}
+	c := &credentials{all: map[string][]credential{}}
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("writing the token file: %w", err)
@@ -112,7 +115,7 @@ func newCredentials(path string) (*credentials, error) {
 				return nil, fmt.Errorf("making a token: %w", err)
 			}
 			cred := credential{token: hex.EncodeToString(secret), user: user, uid: fmt.Sprintf("%s#%d", user, i)}
-			c.free[user] = append(c.free[user], cred)
+			c.all[user] = append(c.all[user], cred)
 			if err := out.Write([]string{cred.token, cred.user, cred.uid, strings.Join(userGroups[user], ",")}); err != nil {
 				return nil, fmt.Errorf("writing the token file: %w", err)
 			}
@@ -122,8 +125,20 @@ func newCredentials(path string) (*credentials, error) {
 	if err := out.Error(); err != nil {
 		return nil, fmt.Errorf("writing the token file: %w", err)
 	}
+	c.reset()
 	return c, nil
 }
+
+// reset makes every token free.
+func (c *credentials) reset() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.free = maps.Clone(c.all)
+	c.owner = map[string]ProcessInfo{}
+}
+
+// takeAdmin returns the token for the test's own requests.
+func (c *credentials) takeAdmin() credential { return c.take(AdminUser, ProcessInfo{Name: "test"}) }
 
 // take gives a token of user to a process. The last one of a pool is shared by
 // whoever comes late: their writes are then attributed to the user only.

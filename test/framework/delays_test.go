@@ -98,6 +98,7 @@ func TestDelaysKeepTheOrderOfEachStream(t *testing.T) {
 // Load only adds to a delay, so each check is a lower bound.
 func TestDelaysOnARealCluster(t *testing.T) {
 	t.Parallel()
+	needControlPlane(t)
 	const rounds = 10
 	delays := Delays{Max: 400 * time.Millisecond, Seed: 1}
 	// The expected sum is half of rounds times Max.

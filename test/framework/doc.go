@@ -62,6 +62,10 @@
 // competes for kube-system/<its name>, so there can be one group of each to a
 // cluster. Programs other than tests use Start and Cluster.Stop.
 //
+// New reuses the servers of a test that has ended, once it has removed all that
+// the test added. If the test has failed, signalled a server or changed one of
+// Kubernetes' own objects, its servers are stopped instead.
+//
 // The programs are those of hack/controlplane. make test-e2e has them built;
 // where tests are run by hand, make controlplane does so.
 //

@@ -79,6 +79,8 @@ type Process struct {
 	run     *processRun
 	// unasked says how a run has ended that nobody had ended; the last one counts.
 	unasked *os.ProcessState
+	// signalled says that some run has been sent a signal.
+	signalled bool
 }
 
 type processRun struct {
@@ -129,6 +131,13 @@ func (p *Process) Running() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.run != nil && p.run.alive()
+}
+
+// disturbed reports whether the process has ever been sent a signal, or has exited.
+func (p *Process) disturbed() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.signalled || p.unasked != nil
 }
 
 // gone reports whether the process has ended and will stay so.
@@ -341,6 +350,7 @@ func (p *Process) signalLocked(sig syscall.Signal) error {
 	if p.run == nil || !p.run.alive() {
 		return fmt.Errorf("sending %s to %s: it is not running", sig, p.info.Name)
 	}
+	p.signalled = true
 	if sig != syscall.SIGSTOP && sig != syscall.SIGCONT {
 		p.run.asked = true
 	}

@@ -81,6 +81,9 @@ func newSandbox() (*sandbox, error) {
 	return &sandbox{dir: dir, reaper: stdin}, nil
 }
 
+// kubectlCache is where kubectl and Helm cache the APIs of each server during tests.
+func (s *sandbox) kubectlCache() string { return filepath.Join(s.dir, "kubectl-cache") }
+
 func (s *sandbox) pidFile(pid int) string {
 	return filepath.Join(s.dir, "pids", strconv.Itoa(pid))
 }

@@ -34,23 +34,12 @@ const ArtifactsEnv = "LEASE_COORDINATOR_ARTIFACTS"
 // StartTimeout bounds how long a cluster may take to start.
 const StartTimeout = 60 * time.Second
 
-// New starts a cluster for one test and stops it when the test ends. If the
-// test has failed by then, all logs go to the artifacts folder.
+// New returns a cluster that the test has to itself until it ends. If the test has failed by then, all logs go to the artifacts folder.
+//
+// The servers may have served earlier tests. Only their metrics and resourceVersions show that.
 func New(t testing.TB, opts Options) *Cluster {
 	t.Helper()
-	c, err := startInTurn(t.Context(), opts)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		c.keepIfFailed(t)
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), StartTimeout)
-		defer cancel()
-		if err := c.Stop(ctx); err != nil {
-			t.Errorf("stopping the cluster: %v", err)
-		}
-	})
-	return c
+	return thePool.lend(t, opts)
 }
 
 // NeedsRelease skips the test on a Kubernetes before 1.minor. The reason names what that lacks.
@@ -151,7 +140,7 @@ func (c *Cluster) lost() map[string]string {
 // lastWords is how many lines are shown of the log of a process that is lost.
 const lastWords = 40
 
-// Main is for TestMain: it runs the tests and stops the shared clusters. It fails if one of those has lost a process, since
+// Main is for TestMain: it runs the tests and stops the clusters that are left. It fails if a shared one has lost a process, since
 // whatever crashed there would have crashed at a user's.
 //
 //	func TestMain(m *testing.M) { os.Exit(framework.Main(m)) }
@@ -163,6 +152,14 @@ func Main(m *testing.M) int {
 	}
 	if delays.Max > 0 {
 		fmt.Println("coordinators and recorders are delayed:", delays)
+	}
+	sb, err := theSandbox()
+	if err == nil {
+		err = os.Setenv("KUBECACHEDIR", sb.kubectlCache())
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 2
 	}
 	code := m.Run()
 	shared.mu.Lock()
@@ -183,6 +180,9 @@ func Main(m *testing.M) int {
 				fmt.Fprintf(os.Stderr, "stopping the %s cluster: %v\n", flavour, err)
 			}
 		})
+	}
+	if err := thePool.shrink(ctx, 0); err != nil {
+		fmt.Fprintf(os.Stderr, "stopping the idle clusters: %v\n", err)
 	}
 	wg.Wait()
 	return code

@@ -23,6 +23,7 @@ import (
 // A standby that restarts leaves a registration behind, which is pinged twice and then deleted. At whichever moment of that the leader
 // fails, its successor is as quick as in a twin where the registration was removed at once.
 func TestFormerRegistrationDelaysNoFailover(t *testing.T) {
+	t.Parallel()
 	const restart = "candidate n1 releases; candidate n2; run 10s; kill n2; candidate n2_2 host=n2; "
 	const tolerance = 100 * time.Millisecond
 	for _, failure := range []string{"kill n1", "freeze n1", "partition n1", "stop n1"} {

@@ -24,6 +24,7 @@ import (
 // TestLeaseEditedByHand edits a Lease in every way, at several moments of a term: two never lead at once, and somebody
 // leads again soon.
 func TestLeaseEditedByHand(t *testing.T) {
+	t.Parallel()
 	moments := []struct {
 		name string
 		// reach brings the World there from the middle of the term of "second", with "first" about to join.

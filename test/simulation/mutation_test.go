@@ -31,6 +31,7 @@ import (
 // TestMutationsAreCaught shows that the invariants can fail: each coordinator here makes one mistake that somebody
 // has made before, and must be found out within the given number of runs.
 func TestMutationsAreCaught(t *testing.T) {
+	t.Parallel()
 	tests := []struct {
 		name string
 		// rules are those of docs/contributing/rules.md that it breaks.
@@ -261,6 +262,7 @@ func TestMutationsAreCaught(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
 			var other error
 			for s := uint64(1); s <= tt.within; s++ {
 				switch err := RandomRun(s, false, tt.mutate, func(o *Options) { o.Outside = tt.outside }).Violation; {
@@ -279,6 +281,7 @@ func TestMutationsAreCaught(t *testing.T) {
 
 // TestShrink: a run that fails is found again with few faults, and its scenario leaves out the others.
 func TestShrink(t *testing.T) {
+	t.Parallel()
 	// It takes one deletion of the Lease.
 	mistake := instead(func(s *election.Snapshot, d election.Decision) election.Decision {
 		if d.Reason != election.ReasonLeaseDeleted {

@@ -50,6 +50,7 @@ const handOffTime = 27 * time.Second
 // Whatever an older candidate has gone through, it leads within five minutes of its last start. After a minute in office, clean
 // restarts cost no more than the hand-off.
 func TestVersionRuleIsRestored(t *testing.T) {
+	t.Parallel()
 	for seed := range uint64(200) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			w, older := beside(seed)

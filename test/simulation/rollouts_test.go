@@ -35,6 +35,7 @@ func playRollout(seed uint64, trace bool, _ map[int]bool, _ ...Mutate) Result {
 
 // Each of these stories has broken a promise. It is played with several timings.
 func TestRolloutsThatWentWrong(t *testing.T) {
+	t.Parallel()
 	const s = time.Second
 	for name, st := range map[string]story{
 		"the dependency is away in a stopped rollout, after an undone one": {replicas: 1, minReady: 30 * s, steps: []step{
@@ -103,6 +104,7 @@ func TestRolloutsThatWentWrong(t *testing.T) {
 
 // A release that dies soon after it has passed breaks no promise by replacing every Pod, but minReadySeconds must prevent that.
 func TestBrokenReleaseLeavesAGoodPod(t *testing.T) {
+	t.Parallel()
 	for _, flaw := range []flaw{exitsAtStart, neverReady, exitsLater, killedLater} {
 		for _, replicas := range []int{1, 3, 5} {
 			t.Run(fmt.Sprintf("%s with %d replicas", flaw, replicas), func(t *testing.T) {

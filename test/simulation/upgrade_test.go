@@ -98,6 +98,7 @@ func (u *upgrade) cycle(t *testing.T, seed uint64, spec CandidateSpec) {
 // A hundred upgrades and rollbacks of a control plane: with a coordinator, no leader is ever newer than a kube-apiserver. Plain electors
 // show that the model would notice.
 func TestUpgradeCycles(t *testing.T) {
+	t.Parallel()
 	const cycles = 100
 	for name, spec := range map[string]CandidateSpec{
 		"client-go": {Restart: Never}, "client-go that releases": {Restart: Never, Releases: true}, "library": {Restart: Never, Library: true},

@@ -69,20 +69,36 @@ func (c Course) Judge(terms []Span) (result Result) {
 			result.Changes++
 		}
 	}
-	for at := c.from; at < c.to; at += Resolution {
+	spans := slices.Concat(terms, c.apiServers, c.outages)
+	for at := c.from; at < c.to; {
+		step := c.unchangedFor(spans, at)
 		leaders := spansAt(terms, at)
 		if len(leaders) > 1 {
-			result.Overlap += Resolution
+			result.Overlap += step
 		}
 		connected := slices.DeleteFunc(leaders, func(leader Span) bool { return c.cutOff(leader.Node, at) })
 		switch {
 		case len(connected) == 0:
-			result.Leaderless += Resolution
+			result.Leaderless += step
 		case slices.ContainsFunc(connected, func(leader Span) bool { return c.tooNew(leader, at) }):
-			result.TooNew += Resolution
+			result.TooNew += step
 		}
+		at += step
 	}
 	return result
+}
+
+// unchangedFor returns the time until one of the spans begins or ends, or the upgrade ends. It is rounded up to Resolution.
+func (c Course) unchangedFor(spans []Span, at time.Duration) time.Duration {
+	next := c.to
+	for _, s := range spans {
+		for _, change := range []time.Duration{s.Start, s.End} {
+			if change > at {
+				next = min(next, change)
+			}
+		}
+	}
+	return (next - at + Resolution - 1).Truncate(Resolution)
 }
 
 func (c Course) cutOff(node string, at time.Duration) bool {

@@ -41,7 +41,7 @@ func Program(tb testing.TB, name string) {
 	}
 }
 
-// Cgo skips the test unless it was compiled with cgo. It does so in CI too, where only the runs with the race detector have cgo.
+// Cgo skips the test unless it was compiled with cgo. It does so in CI too, where most runs have no cgo.
 func Cgo(tb testing.TB) {
 	tb.Helper()
 	if info, ok := debug.ReadBuildInfo(); ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "CGO_ENABLED", Value: "0"}) {

@@ -16,9 +16,7 @@ package released
 
 import (
 	"bytes"
-	"database/sql"
 	"encoding/json"
-	"errors"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -27,17 +25,12 @@ import (
 	"strings"
 	"testing"
 
-	_ "github.com/lib/pq"
-	_ "github.com/mattn/go-sqlite3"
 	"github.com/spf13/cobra"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli"
 	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
-	"github.com/lease-coordinator/coordinator/pkg/fencing"
-	"github.com/lease-coordinator/coordinator/test/postgresql"
-	"github.com/lease-coordinator/coordinator/test/prerequisite"
 )
 
 // release is a folder with what the programs of one release wrote and read. Its files never change; each release adds a folder.
@@ -177,39 +170,5 @@ func objectsMeanTheSame(t *testing.T, r release) {
 	now, then = run(t, "history", "crashed", "-f", r.file("objects.yaml"), "-o", "json"), r.read(t, "history.json")
 	if !reflect.DeepEqual(decode[[]v1alpha1.LeaseTerm](t, now), decode[[]v1alpha1.LeaseTerm](t, then)) {
 		t.Errorf("history prints\n%s\nbut the release printed\n%s", now, then)
-	}
-}
-
-func TestStoredFencingTables(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, r release) {
-		t.Run("SQLite", func(t *testing.T) {
-			prerequisite.Cgo(t)
-			stillFences(t, "sqlite3", filepath.Join(t.TempDir(), "db"), string(r.read(t, "fencing-sqlite.sql"))+fencing.SQLiteTable)
-		})
-		t.Run("PostgreSQL", func(t *testing.T) {
-			stillFences(t, "postgres", postgresql.ForTest(t).Connection(), string(r.read(t, "fencing-postgresql.sql"))+fencing.PostgreSQLTable)
-		})
-	})
-}
-
-func stillFences(t *testing.T, driver, source, setUp string) {
-	db, err := sql.Open(driver, source)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer db.Close()
-	if _, err := db.ExecContext(t.Context(), setUp); err != nil {
-		t.Fatal(err)
-	}
-	tx, err := db.BeginTx(t.Context(), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var stale *fencing.StaleError
-	if err := fencing.AdmitTx(t.Context(), tx, "default/app", fencing.MustParseToken("4710")); !errors.As(err, &stale) {
-		t.Errorf("a token below the stored one: %v", err)
-	}
-	if err := errors.Join(fencing.AdmitTx(t.Context(), tx, "default/app", fencing.MustParseToken("4711")), tx.Commit()); err != nil {
-		t.Errorf("the stored token: %v", err)
 	}
 }

@@ -24,7 +24,7 @@ import (
 )
 
 // maxIdle bounds the clusters that wait for a test, since an idle kube-apiserver still uses the CPU.
-const maxIdle = 5
+const maxIdle = 3
 
 // pool passes clusters from one test to the next. A reset costs a fraction of the CPU time of a start.
 type pool struct {

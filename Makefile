@@ -25,16 +25,27 @@ CONTAINER_TOOL ?= docker
 # Go compiles every package again for each set of flags. So demos, tests, checks, the control plane and hack/build.sh all use
 # these. Only the race detector needs others, and a C compiler.
 export CGO_ENABLED := 0
-export GOFLAGS := $(sort $(shell $(GO) env GOFLAGS) -buildvcs=false -trimpath)
+BUILD_FLAGS := -buildvcs=false -trimpath
+export GOFLAGS := $(strip $(filter-out $(BUILD_FLAGS),$(shell $(GO) env GOFLAGS)) $(BUILD_FLAGS))
 
 # What `coordinator --version` and the other programs say.
 VERSION ?= $(shell git describe --tags --match 'v*' --dirty 2>/dev/null || echo v0.0.0-$$(git rev-parse --short=12 HEAD 2>/dev/null || echo unknown))
 
+# LIST=landing narrows verify, test-packages and test-e2e to what a landing adds to make test. LIST=periodic narrows test-e2e to the rest.
+LIST :=
+ifneq ($(filter-out landing periodic,$(LIST)),)
+$(error LIST is landing or periodic, not "$(LIST)")
+endif
+LANDING := $(filter landing,$(LIST))
+
 # ./... reaches no other module than the one it is said in.
 SIDE_MODULES := $(patsubst %/go.mod,%,$(wildcard hack/*/go.mod))
 # hack/controlplane has a go.mod for each release of Kubernetes that it builds. This Go cannot read one that names a newer toolchain.
-MODULE_FILES = go.mod $(shell grep -L '^toolchain ' hack/*/*.mod)
-in-each-module = $(foreach module,. $(SIDE_MODULES),(cd $(module) && $(1)) &&) true
+MODULE_FILES = go.mod $(if $(LANDING),,$(shell grep -L '^toolchain ' hack/*/*.mod))
+in-each-module = $(foreach module,. $(ANALYZED_MODULES),(cd $(module) && $(1)) &&) true
+# Analyzing hack/alerts means compiling Prometheus and a second client-go, so a landing does it only if the module has new code.
+alerts-are-released = $(shell git diff --quiet $$(cat test/released/commit) -- 'hack/alerts/*.go' && [[ -z $$(git ls-files --others 'hack/alerts/*.go') ]] && echo true)
+ANALYZED_MODULES = $(filter-out $(and $(LANDING),$(alerts-are-released),hack/alerts),$(SIDE_MODULES))
 
 # How long make test-e2e and make fuzz may take, and what they run. End-to-end tests mostly wait for leases to run
 # out, so many more of them than there are cores run at once. With the race detector, each takes more CPU.
@@ -43,12 +54,13 @@ E2E_TIMEOUT ?= 60m
 UNIT_TIMEOUT ?= 15m
 E2E_PARALLEL ?= $(if $(RACE),6,8)
 FUZZTIME ?= 1m
-E2E_FLAGS = -count=1 -p=1 -parallel=$(E2E_PARALLEL) -timeout=$(E2E_TIMEOUT)
+E2E_FLAGS = -count=1 -p=1 -parallel=$(E2E_PARALLEL) -timeout=$(E2E_TIMEOUT) $(if $(SHUFFLE),-shuffle=$(SHUFFLE))
 # These need CGO_ENABLED=1. What the tests build in turn does not.
 RACE_FLAGS := -race -exec='env CGO_ENABLED=0'
 E2E = CGO_ENABLED=1 $(GO) test $(RACE_FLAGS) $(E2E_FLAGS)
 RACE ?=
 DELAY ?=
+SHUFFLE ?=
 RUN ?=
 PKG ?= ./internal/controller
 
@@ -183,8 +195,14 @@ clean: ## Remove bin/ and artifacts/, but not the control plane's binaries (hack
 # go test with a line for each package, in folder $(2) or here, and with the race detector unless $(3) is empty. It keeps the
 # results under the name $(1), for hack/tally. go vet is left to make verify, since it would read all dependencies again.
 RESULTS := bin/test-results
-gotest = gotestsum=$$($(GO) tool -modfile=hack/tools/go.mod -n gotestsum) && cd $(or $(2),.) && $(if $(3),CGO_ENABLED=1) \
+gotest = gotestsum=$$(CGO_ENABLED=0 $(GO) tool -modfile=hack/tools/go.mod -n gotestsum) && cd $(or $(2),.) && $(if $(3),CGO_ENABLED=1) \
   "$$gotestsum" --format-hide-empty-pkg --hide-summary=skipped --jsonfile='$(CURDIR)/$(RESULTS)/$(1).json' -- -vet=off $(if $(3),$(RACE_FLAGS))
+# Fails if RUN has selected no test. The files $(1) have the output of go test.
+check-selected = $(if $(RUN),hack/selected.sh '$(RUN)' $(1),true)
+# Runs the go test -v command $(1), and checks the same.
+run-selected = output=$$(mktemp) && trap 'rm -f "$$output"' EXIT && $(1) | tee "$$output" && $(call check-selected,"$$output")
+# A regular expression for exactly the tests that the words $(1) name.
+exactly = ^($(subst $() ,|,$(strip $(1))))$$
 UNIT = $$($(GO) list -e ./... | grep -Ev '/test/(e2e|framework|kind|released/comparison)$$')
 # Many unit tests wait for processes or sockets.
 UNIT_FLAGS := -parallel=8
@@ -194,9 +212,12 @@ SLOW := TestMutationsAreCaught|TestShrink|TestUpgradeCycles|TestLeaseEditedByHan
 # After make demo, make test has five minutes on two cores. So it runs nothing that compiles much more than the demo did: no Helm,
 # kubectl or earlier release, and not these two packages, which alone import client-go's fake clientset. The slowest packages come first.
 QUICK_UNIT = $$($(GO) list -e ./pkg/... ./cmd/... ./internal/... ./api/... | grep -Ev '/internal/(coordinator/capabilities|kube/leaseapi)$$')
-QUICK_SIMULATION := TestRandomRuns|TestDenseRuns|TestKnownFaults|TestRegressions
+SCRIPTED_SIMULATION := TestKnownFaults|TestRegressions
+QUICK_SIMULATION := TestRandomRuns|TestDenseRuns|$(SCRIPTED_SIMULATION)
 # The end-to-end tests of make test: the ordinary day of each product.
 EVERYDAY := TestLibraryOnOurKindCoordinated|TestLeasectl|TestDrain|TestAdoptAsTyped|TestOnce|TestRoute
+# The end-to-end tests that a landing adds to those. All others are periodic.
+include test/e2e/landing.mk
 # Those of make test-releases.
 OF_RELEASES := ^(TestReleases|TestSkewedUpgradeOfBinaries)$$
 
@@ -217,12 +238,30 @@ test-all: ## Run test-unit, test-comparison, test-e2e with the race detector, an
 	@$(MAKE) --no-print-directory -j1 test-unit test-comparison test-e2e test-releases RACE=1 K8S=$(NEWEST)
 	@$(GO) run ./hack/tally $(RESULTS)/test-unit.json $(RESULTS)/all-*.json
 
-test-packages: ## Run the unit tests of the main module, except those that match SKIP=regexp.
-	@$(call gotest,test-unit) $(UNIT_FLAGS) -timeout=$(UNIT_TIMEOUT) $(if $(SKIP),-skip '$(SKIP)') $(UNIT)
+# Lists the packages of the product that have a test file which matches $(1).
+packages-with = $(GO) list $$(git grep --untracked -lE '$(1)' -- {api,cmd,internal,pkg}'/*_test.go' | sed 's,\(.*\)/.*,./\1,')
+# make test runs fewer cases in the first of these packages, and leaves out some tests of the second.
+SHORTENED = $$($(call packages-with,testing\.Short))
+WITH_SLOW_TESTS = $$($(call packages-with,^func ($(SLOW))\b))
+# The lines of $(1) that $(2) does not have.
+except = $$(grep -vxF "$(2)" <<<"$(1)")
+PACKAGE_FLAGS = $(UNIT_FLAGS) -timeout=$(UNIT_TIMEOUT)
+
+test-packages: ## Run the unit tests of the main module, except those that match SKIP=regexp. LIST=landing runs those that make test leaves.
+ifdef LANDING
+	@$(call gotest,rest) $(PACKAGE_FLAGS) -p=3 -skip '$(call exactly,$(SCRIPTED_SIMULATION))$(if $(SKIP),|$(SKIP))' \
+	  ./test/simulation $(SHORTENED) $(call except,$(UNIT),$(QUICK_UNIT))
+	@$(call gotest,slow) $(PACKAGE_FLAGS) -p=8 -run '$(call exactly,$(SLOW))' -skip '$(SKIP)' $(call except,$(WITH_SLOW_TESTS),$(SHORTENED))
+	@$(call gotest,framework) $(PACKAGE_FLAGS) -short -skip '$(SKIP)' ./test/framework
+	@export CGO_ENABLED=1 CGO_CFLAGS=-O0 && $(call gotest,sqlite) -run 'SQLite|^ExampleAdmitTx$$' -skip '$(SKIP)' ./pkg/fencing ./test/released/fencingtable
+else
+	@$(call gotest,test-unit) $(PACKAGE_FLAGS) $(if $(SKIP),-skip '$(SKIP)') $(UNIT)
+endif
 
 # The packages in which the code or a test starts a goroutine, or uses SQLite. They are found, not listed, so that none is forgotten.
+# The benchmarks and the demo are not shipped.
 CONCURRENT = $$(git grep --untracked -lE '^\s*go [a-zA-Z(]|\.Go\(|AfterFunc\(|sqlite' -- '*.go' $(SIDE_MODULES:%=':!%') \
-  | xargs -n1 dirname | sort -u | grep -Ev '^test/(e2e|framework|kind|released/comparison|simulation)$$|testdata' | sed 's,^,./,')
+  | xargs -n1 dirname | sort -u | grep -Ev '^test/(e2e|framework|kind|released/comparison|simulation)$$|^test/(benchmark|demo)|testdata' | sed 's,^,./,')
 
 test-race: ## Run the unit tests of the packages that start goroutines with the race detector, and those of SQLite; needs a C compiler.
 	@$(call gotest,all-unit,,race) $(UNIT_FLAGS) -timeout=$(UNIT_TIMEOUT) $(CONCURRENT)
@@ -243,34 +282,43 @@ test-unit: ## Run test-packages, test-race and test-tools.
 # Compiling beside the end-to-end tests would take the processors from those that watch the clock.
 e2e-programs: ## Get Kubernetes K8S=1.34, and compile everything else that the end-to-end tests run, so that they find it in Go's cache.
 	$(call with-servers,$(K8S)) if [[ ! -x $$folder/kubectl ]]; then $(GO) build -C hack/controlplane -o /dev/null k8s.io/kubernetes/cmd/kubectl; fi
-	$(GO) build ./cmd/... ./examples/... ./test/demo ./test/programs/...
+	$(compile) 'the programs of the tests' . ./cmd/... ./examples/... ./test/demo ./test/programs/... ./hack/chart ./hack/render
+	released=$$(hack/released.sh) && $(compile) 'the last release' "$$released" ./cmd/... ./pkg/... ./test/programs/worker
+	hack/tool.sh helm >/dev/null
+ifndef LANDING
 	VERSION=$(VERSION) hack/build.sh /dev/null
-	released=$$(hack/released.sh) && $(GO) build -C "$$released" ./cmd/... ./pkg/... ./test/programs/worker
-	released=$$(hack/released.sh 2828494b913cf832b00a37a6ab546062a5d9b812) && $(GO) build -C "$$released" -o /dev/null ./cmd/coordinator
-	$(GO) build ./hack/chart ./hack/render
+	released=$$(hack/released.sh 2828494b913cf832b00a37a6ab546062a5d9b812) && $(compile) 'an earlier release' "$$released" ./cmd/coordinator
+	hack/tool.sh helm3 >/dev/null
+ifeq ($(findstring TestPublish,$(SKIP)),)
 	for tool in crane cyclonedx-gomod; do $(GO) tool -C hack/release -n $$tool >/dev/null; done
-	for tool in goreleaser helm helm3; do hack/tool.sh $$tool >/dev/null; done
+	hack/tool.sh goreleaser >/dev/null
+endif
+endif
 
 # The release of go.mod. Every end-to-end test runs on it, and docs/reference/compatibility.md tells what they see there.
 NEWEST := $(shell sed -n 's,^[[:space:]]*k8s.io/api v0\(\.[0-9]*\).*,1\1,p' go.mod)
 
+E2E_SKIP = $(OF_RELEASES)$(if $(filter periodic,$(LIST)),|$(call exactly,$(EVERYDAY) $(LANDING_E2E)))$(if $(SKIP),|$(SKIP))
+
 test-e2e: export LEASE_COORDINATOR_DELAY ?= $(DELAY)
 test-e2e: export LEASE_COORDINATOR_DELAY_SEED ?= $(SEED)
-test-e2e: $(if $(RUN),,e2e-programs) ## Run all end-to-end tests, or RUN=regexp, or all but SKIP=regexp, on Kubernetes K8S=1.34, within E2E_TIMEOUT=60m. RACE=1 adds the race detector. DELAY=300ms delays coordinators and recorders at random, by SEED.
+test-e2e: $(if $(RUN),,e2e-programs) ## Run all end-to-end tests, or RUN=regexp, or LIST=landing or periodic, or all but SKIP=regexp, on Kubernetes K8S=1.34, within E2E_TIMEOUT=60m. RACE=1 adds the race detector. DELAY=300ms delays coordinators and recorders at random, by SEED. SHUFFLE=on or a seed changes the order.
 ifdef RUN
-	$(call with-servers,$(K8S)) $(if $(RACE),$(E2E),$(GO) test $(E2E_FLAGS)) -vet=off -v -run '$(RUN)' ./test/e2e/... ./test/framework
+	$(call with-servers,$(K8S)) $(call run-selected,$(if $(RACE),$(E2E),$(GO) test $(E2E_FLAGS)) -vet=off -v -run '$(RUN)' ./test/e2e/... ./test/framework)
 else
-	@$(call with-servers,$(K8S)) $(call gotest,all-e2e,,$(RACE)) $(E2E_FLAGS) -skip '$(OF_RELEASES)$(if $(SKIP),|$(SKIP))' ./test/e2e/... ./test/framework
-ifeq ($(K8S),$(NEWEST))
+	@$(call with-servers,$(K8S)) $(call gotest,all-e2e,,$(RACE)) $(E2E_FLAGS) $(if $(LANDING),-run '$(call exactly,$(LANDING_E2E))') \
+	  -skip '$(E2E_SKIP)' ./test/e2e/... ./test/framework
+ifeq ($(K8S)$(LIST),$(NEWEST))
 	@$(GO) run ./hack/docs compatibility $(CHECK) docs/reference/compatibility.md <$(RESULTS)/all-e2e.json >/dev/null
 endif
 endif
 
 test-comparison: export LEASE_COORDINATOR_DELAY ?= $(DELAY)
 test-comparison: export LEASE_COORDINATOR_DELAY_SEED ?= $(SEED)
-test-comparison: ## Compare the plugin's answers about generated clusters with the last release's, or commit FROM='s, and with what the coordinator does; minutes.
+test-comparison: ## Compare the plugin's answers about generated clusters with the last release's, or commit FROM='s, and with what the coordinator does; minutes. RUN= and SKIP= select tests.
 	@$(call with-servers,$(K8S),etcd kube-apiserver) $(call gotest,all-comparison) -count=1 -timeout=$(UNIT_TIMEOUT) $(if $(RUN),-run '$(RUN)') \
-	  ./test/released/comparison $(if $(FROM),-from='$(FROM)')
+	  $(if $(SKIP),-skip '$(SKIP)') ./test/released/comparison $(if $(FROM),-from='$(FROM)')
+	@$(call check-selected,$(RESULTS)/all-comparison.json)
 
 # conda-forge has neither 1.35 nor 1.36, and each takes minutes to compile.
 RELEASES ?= 1.30 1.31 1.32 1.33 1.34 1.37
@@ -285,12 +333,13 @@ test-releases: ## Install and use everything on the real binaries of RELEASES="1
 CHECK ?= -check
 
 test-upgrade: ## Follow docs/tasks/feature-gates.md on kind, with its kubeadm upgrade; about half an hour. INSTALLATION=adopted uses no gates, and plain no coordinator. TRIALS=5 adds everyday events, or those of RUN=servers. FLAGS=preset makes the cluster with the flags. DOCKERD=1 starts an engine if need be.
-	LEASE_COORDINATOR_KIND=1 $(GO) test -count=1 -v -timeout=$(if $(TRIALS),3h,$(E2E_TIMEOUT)) -run '^TestUnattendedUpgrade$$$(if $(RUN),/$(RUN))' ./test/kind
+	$(call run-selected,LEASE_COORDINATOR_KIND=1 $(GO) test -count=1 -v -timeout=$(if $(TRIALS),3h,$(E2E_TIMEOUT)) -run '^TestUnattendedUpgrade$$$(if $(RUN),/$(RUN))' ./test/kind)
 
 test-kind: ## Run the suites on kind clusters: all, or those that match RUN=regexp. KEEP=1 leaves their clusters.
 	@$(call gotest,kind-engine,hack/kind) -count=1 -run '$(or $(RUN),TestNothing)' .
 	LEASE_COORDINATOR_KIND=1 $(GO) test -count=1 -json -parallel=10 -timeout=$(E2E_TIMEOUT) $(if $(RUN),-run '$(RUN)') ./test/kind \
 	  | tee $(RESULTS)/kind.json | $(GO) run ./hack/docs compatibility -kind $(CHECK) docs/reference/compatibility.md
+	@$(call check-selected,$(RESULTS)/kind-engine.json $(RESULTS)/kind.json)
 
 vulncheck: ## Look for known vulnerabilities in what is shipped; needs the Go vulnerability database.
 	$(GO) tool -modfile=hack/tools/go.mod govulncheck ./cmd/... ./pkg/... ./api/...
@@ -331,6 +380,11 @@ compatibility: controlplane ## Generate docs/reference/compatibility.md from wha
 
 VERIFY := verify-format verify-lint verify-modules verify-generated verify-rules verify-api verify-workflows verify-docs
 
+# With --jobs and an empty cache, these would each compile the same packages at the same time.
+ifeq ($(LANDING) $(MAKECMDGOALS),landing verify)
+verify-generated verify-rules verify-api: | verify-lint
+endif
+
 # A check that writes, or a generator that leaves something behind, shows as a change of the tree. Work in
 # progress is a change as well, so that can be seen only where the tree was clean to begin with. CI starts from a
 # fresh checkout and must find it clean.
@@ -351,7 +405,9 @@ verify-format: ## Check that gofmt has nothing to change.
 
 verify-lint: ## Run go vet and staticcheck, and golangci-lint on new code.
 	$(call in-each-module,$(GO) vet ./...)
+ifndef LANDING
 	staticcheck=$$($(GO) tool -modfile=hack/tools/go.mod -n staticcheck) && $(call in-each-module,"$$staticcheck" ./...)
+endif
 	lint=$$(hack/tool.sh golangci-lint) && $(call in-each-module,"$$lint" run --allow-serial-runners --config='$(CURDIR)/.golangci.yaml' ./...)
 
 verify-darwin: ## Run go vet on the code and the tests as macOS compiles them; minutes, so make verify leaves it out.

@@ -35,5 +35,9 @@ while :; do
     echo "deflake: failed in round $round"
     exit 1
   fi
+  if grep --quiet '^testing: warning: no tests to run' "$work/output"; then
+    echo "RUN=$run selects no test" >&2
+    exit 1
+  fi
   echo "deflake: round $round passed"
 done

@@ -19,7 +19,12 @@ on:
 permissions:
   contents: read
 jobs:
+  landing:
+    uses: ./.github/workflows/stages.yaml
+    with:
+      name: landing
   release:
+    needs: landing
     runs-on: ubuntu-latest
     timeout-minutes: 120
     permissions:
@@ -31,7 +36,6 @@ jobs:
     - uses: actions/setup-go@v6
       # The newest patch release: some tools in hack/ need a later one than go.mod names.
       with: {go-version: '1.26', check-latest: true}
-    - run: make verify test test-packages
     - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
       env:
         GH_TOKEN: ${{ github.token }}

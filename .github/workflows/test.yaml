@@ -20,39 +20,7 @@ on:
 permissions:
   contents: read
 jobs:
-  make:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        target:
-        - verify
-        - test
-        - test-unit
-        - test-comparison
-        - test-e2e K8S=1.37
-        - test-e2e K8S=1.37 RACE=1
-        - test-releases
-        - test-kind RUN=TestDeployment
-    steps:
-    - uses: actions/checkout@v5
-      with: {fetch-depth: 0, persist-credentials: false}
-    - uses: actions/setup-go@v6
-      # The newest patch release: some tools in hack/ need a later one than go.mod names.
-      with: {go-version: '1.26', check-latest: true}
-    - if: ${{ !startsWith(matrix.target, 'test-e2e') }}
-      run: make ${{ matrix.target }}
-    # Only root can give each Pod of TestTwins a network of its own.
-    - if: startsWith(matrix.target, 'test-e2e')
-      run: |
-        sudo git config --system --add safe.directory "$PWD"
-        # The caches that setup-go has restored, and must be able to save.
-        build=$(go env GOCACHE) modules=$(go env GOMODCACHE)
-        trap 'sudo chown -R "$USER" "$build" "$modules"' EXIT
-        sudo env "PATH=$PATH" "GOCACHE=$build" "GOMODCACHE=$modules" CI=true make ${{ matrix.target }}
-    - if: failure()
-      uses: actions/upload-artifact@v4
-      with:
-        name: artifacts-${{ strategy.job-index }}
-        path: artifacts
+  landing:
+    uses: ./.github/workflows/stages.yaml
+    with:
+      name: landing

@@ -66,57 +66,13 @@ func TestWorkflowsHaveAGoForEveryModule(t *testing.T) {
 	}
 }
 
-func TestWorkflowsRunEverySuiteOnKind(t *testing.T) {
-	run := strings.Split(strings.Join(matches(t, workflows, `test-kind RUN='?([\w|]+)`), "|"), "|")
-	for _, target := range matches(t, workflows, `^\s*- (test-upgrade)$`) {
-		run = append(run, matches(t, "Makefile", target+`:.*\n.*-run '\^(\w+)`)...)
+func TestWorkflowsRunOnlyTheLists(t *testing.T) {
+	if got := matches(t, workflows, `^[^#\n]*\bmake (\S+)`); !slices.Equal(got, []string{"publish"}) {
+		t.Errorf("the workflows make %q themselves; checks belong in .ci/lists.sh", got)
 	}
-	for _, suite := range matches(t, "test/kind/*_test.go", `^func (Test\w+)\(t \*testing\.T`) {
-		if !slices.ContainsFunc(run, func(prefix string) bool { return strings.HasPrefix(suite, prefix) }) {
-			t.Errorf("no workflow runs %s", suite)
-		}
-	}
-}
-
-func TestSafetyChecksAreNeverLeftOut(t *testing.T) {
-	for _, test := range []struct {
-		file, pattern string
-		targets       []string
-	}{
-		{".github/workflows/nightly.yaml", `^\s+- ([\w-]+)`, []string{"test-mutants", "simulate", "chaos", "fuzz", "verify-darwin"}},
-	} {
-		run := matches(t, test.file, test.pattern)
-		for _, target := range test.targets {
-			if !slices.Contains(run, target) {
-				t.Errorf("%s does not always run make %s", test.file, target)
-			}
-		}
-	}
-}
-
-func TestListsOfCI(t *testing.T) {
-	for list, stages := range map[string][]string{
-		"landing": {"verify", "test", "test-packages", "test-mutants", "test-race", "test-comparison", "test-e2e"},
-		"nightly": {"verify-darwin", "test-e2e K8S=$newest", "test-tools", "test-releases", "test-upgrade", "test-kind"},
-	} {
-		body := matches(t, ".ci/run", `^`+list+`\(\) \{\n((?s).*?)^\}`)[0]
-		for _, stage := range stages {
-			if !regexp.MustCompile(`(?m)^  stage ` + regexp.QuoteMeta(stage) + `\s`).MatchString(body) {
-				t.Errorf("the list %s does not always run make %s", list, stage)
-			}
-		}
-	}
-	leftToNights := regexp.MustCompile(matches(t, ".ci/run", `^longest='(.*)'`)[0])
-	for _, test := range []string{"TestSkewedUpgrade", "TestLeaderLeavesBeforeItsAPIServerStops"} {
-		if leftToNights.MatchString(matches(t, "test/e2e/*_test.go", `^func (`+test+`)\(`)[0]) {
-			t.Errorf("a landing does not run %s", test)
-		}
-	}
-	// On an older release, some tests would run nowhere.
-	newest := matches(t, "go.mod", `^\s+k8s.io/api v0\.(\d+)`)[0]
-	for _, got := range append(matches(t, ".ci/run", `newest=1\.(\d+)`), matches(t, workflows, `test-e2e K8S=1\.(\d+)`)...) {
-		if got != newest {
-			t.Errorf("all end-to-end tests run on 1.%s, and go.mod names 1.%s", got, newest)
+	for file, want := range map[string]string{"test": "landing", "release": "landing", "nightly": "${{ inputs.stage || 'periodic' }}"} {
+		if got := matches(t, ".github/workflows/"+file+".yaml", `stages\.yaml\s+with:\s+name: (.*)`)[0]; got != want {
+			t.Errorf("the workflow %s runs %s, want %s", file, got, want)
 		}
 	}
 }

@@ -86,6 +86,32 @@ func (s *Server) Create(ctx context.Context, objects ...client.Object) error {
 	return errors.Join(errors.Join(errs...), ctx.Err())
 }
 
+// createPods creates a workload's Pods again until they all have one creationTimestamp. A Pod of another version that is a second
+// younger would mean a rollout, for which the coordinator waits.
+func (s *Server) createPods(ctx context.Context, c Cluster, w workload, now time.Time) ([]client.Object, error) {
+	for {
+		var pods []client.Object
+		for _, r := range c.replicas() {
+			pods = append(pods, c.podOf(w, r, now))
+		}
+		if err := s.Create(ctx, pods...); err != nil {
+			return nil, err
+		}
+		seconds := map[int64]bool{}
+		for _, pod := range pods {
+			seconds[pod.GetCreationTimestamp().Unix()] = true
+		}
+		if len(seconds) <= 1 {
+			return pods, nil
+		}
+		for _, pod := range pods {
+			if err := s.API.Delete(ctx, pod); err != nil {
+				return nil, fmt.Errorf("deleting Pod %s: %w", pod.GetName(), err)
+			}
+		}
+	}
+}
+
 func (s *Server) create(ctx context.Context, object client.Object) error {
 	wanted := object.DeepCopyObject()
 	if err := s.API.Create(ctx, object); err != nil {
@@ -113,13 +139,9 @@ func (s *Server) Store(ctx context.Context, c Cluster, leaseDuration time.Durati
 	acquired := began.Add(-age)
 	var objects []client.Object
 	var elections []election
-	pods := map[string]*corev1.Pod{}
+	podUIDs := map[string]types.UID{}
 	for _, r := range c.replicas() {
 		objects = append(objects, c.node(r))
-		for _, w := range c.workloads() {
-			pods[w.pod(r)] = c.podOf(w, r, began)
-			objects = append(objects, pods[w.pod(r)])
-		}
 	}
 	for _, w := range c.workloads() {
 		elections = append(elections, c.elections(w)...)
@@ -130,19 +152,25 @@ func (s *Server) Store(ctx context.Context, c Cluster, leaseDuration time.Durati
 	if err := s.Create(ctx, objects...); err != nil {
 		return nil, err
 	}
+	for _, w := range c.workloads() {
+		created, err := s.createPods(ctx, c, w, began)
+		if err != nil {
+			return nil, err
+		}
+		for _, pod := range created {
+			podUIDs[pod.GetName()] = pod.GetUID()
+		}
+		objects = append(objects, created...)
+	}
 	// A Lease names its holder's Pod by UID, so these come second.
 	var renewing []client.Object
 	now := time.Now()
 	for _, e := range elections {
-		var holderPod types.UID
-		if pod := pods[e.pod(e.leader)]; pod != nil {
-			holderPod = pod.UID
-		}
 		renewed := now
 		if c.hasCrashed(e.leader) {
 			renewed = began.Add(-time.Second)
 		}
-		lease, err := c.leaseOf(e, holderPod, acquired, renewed, leaseDuration)
+		lease, err := c.leaseOf(e, podUIDs[e.pod(e.leader)], acquired, renewed, leaseDuration)
 		if err != nil {
 			return nil, err
 		}

@@ -19,7 +19,7 @@ issues:
   max-issues-per-linter: 0
   max-same-issues: 0
 linters:
-  # go vet and staticcheck run on all code by themselves.
+  # go vet and staticcheck run on all code by themselves. A landing leaves staticcheck to the periodic list.
   default: none
   enable:
   - bodyclose

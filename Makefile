@@ -240,9 +240,10 @@ test-all: ## Run test-unit, test-comparison, test-e2e with the race detector, an
 
 # Lists the packages of the product that have a test file which matches $(1).
 packages-with = $(GO) list $$(git grep --untracked -lE '$(1)' -- {api,cmd,internal,pkg}'/*_test.go' | sed 's,\(.*\)/.*,./\1,')
-# make test runs fewer cases in the first of these packages, and leaves out some tests of the second.
+# The packages in which make test runs fewer cases.
 SHORTENED = $$($(call packages-with,testing\.Short))
-WITH_SLOW_TESTS = $$($(call packages-with,^func ($(SLOW))\b))
+# The packages in which make test skips tests.
+WITH_SLOW_TESTS = $$($(call packages-with,^func ($(SLOW))[^A-Za-z]))
 # The lines of $(1) that $(2) does not have.
 except = $$(grep -vxF "$(2)" <<<"$(1)")
 PACKAGE_FLAGS = $(UNIT_FLAGS) -timeout=$(UNIT_TIMEOUT)
@@ -375,7 +376,7 @@ compatibility: controlplane ## Generate docs/reference/compatibility.md from wha
 	$(GO) test $(E2E_FLAGS) -json -run '$(COMPATIBILITY)' ./test/e2e | $(GO) run ./hack/docs compatibility docs/reference/compatibility.md
 
 ##@ Check the tree
-# These only read, so their order does not matter and make -j may run them at once. To add one: write
+# These only read, so make -j may run them at once. To add one: write
 # verify-<what>, and name it in VERIFY. What writes the tree belongs in the section above.
 
 VERIFY := verify-format verify-lint verify-modules verify-generated verify-rules verify-api verify-workflows verify-docs

@@ -35,7 +35,8 @@ while :; do
     echo "deflake: failed in round $round"
     exit 1
   fi
-  if grep --quiet '^testing: warning: no tests to run' "$work/output"; then
+  # As in hack/selected.sh, /none asks for a test without its subtests.
+  if [[ $run != */none ]] && grep --quiet '^testing: warning: no tests to run' "$work/output"; then
     echo "RUN=$run selects no test" >&2
     exit 1
   fi

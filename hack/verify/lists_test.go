@@ -26,9 +26,16 @@ import (
 	"testing/fstest"
 )
 
+// dependOn reads files that a test only runs, so that Go's test cache notices when they change.
+func dependOn(t *testing.T, files string) {
+	t.Helper()
+	matches(t, files, `\A(.)`)
+}
+
 // stages returns the arguments for make, by stage, of the named lists or stages.
 func stages(t *testing.T, names ...string) map[string]string {
 	t.Helper()
+	dependOn(t, ".ci/*")
 	listed, err := output("../..", ".ci/run", append([]string{"--list"}, names...)...)
 	if err != nil {
 		t.Fatal(err)
@@ -125,6 +132,7 @@ func TestPrintedCommandsSelectTests(t *testing.T) {
 
 // hack/selected.sh is given the output of the real go test, for two packages of which at most one matches.
 func TestEmptySelectionFails(t *testing.T) {
+	dependOn(t, "hack/selected.sh")
 	const header = "package p\nimport \"testing\"\n"
 	module := t.TempDir()
 	err := os.CopyFS(module, fstest.MapFS{

@@ -24,8 +24,8 @@ LANDING_E2E += TestAdoptPage
 LANDING_E2E += TestLeaderLeavesBeforeItsAPIServerStops
 # The guard.
 LANDING_E2E += TestGuardHoldsADrainForTheHandOff TestGuardByHelm
-# The chart.
-LANDING_E2E += TestChart
+# The chart and the manifests.
+LANDING_E2E += TestChart TestManifestsStartTheCoordinator
 # The wrapper.
 LANDING_E2E += TestExecAnswersProbes
 # Old and new processes on one lease.

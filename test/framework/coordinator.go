@@ -119,6 +119,8 @@ func (n *Node) StartCoordinator(ctx context.Context, opts CoordinatorOptions) (*
 		}, opts.Args)
 		// A data race must end the process, or its report would go unnoticed.
 		p.env = []string{"GORACE=halt_on_error=1"}
+		// It keeps its own settings for garbage collection, whatever those of the tests are.
+		p.env = append(p.env, "GOGC=", "GOMEMLIMIT=")
 		c = &Coordinator{
 			Process: p, node: n,
 			healthURL:  "http://" + healthAddress,

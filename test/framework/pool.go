@@ -107,7 +107,8 @@ func (p *pool) takeIdle(opts Options) *Cluster {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i, c := range p.idle {
-		if c.opts.NoLeaseCandidateAPI == opts.NoLeaseCandidateAPI && c.opts.NoAudit == opts.NoAudit {
+		sameOptions := c.opts.NoLeaseCandidateAPI == opts.NoLeaseCandidateAPI && c.opts.NoAudit == opts.NoAudit
+		if sameOptions && !slices.ContainsFunc(c.servers(), (*Process).disturbed) {
 			p.idle = slices.Delete(p.idle, i, i+1)
 			return c
 		}

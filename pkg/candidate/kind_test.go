@@ -334,9 +334,15 @@ func TestIdentityThatDoesNotFit(t *testing.T) {
 			}, funcr.Options{})
 		})
 		began := time.Now()
-		pass(10 * time.Minute)
-		if got := count(api.Asked(began)); got["POST "+ourResource] > 0 || got["GET "] > 3*31 {
-			t.Errorf("requests %v", got)
+		// A discovery takes three requests, and the first takes four. Without jitter, the pauses double from 0.5 s to 20 s: eight
+		// discoveries in the first minute, and three in each later one.
+		pass(time.Minute)
+		if got := count(api.Asked(began)); got["POST "+ourResource] > 0 || got["GET "] > 1+3*8 {
+			t.Errorf("requests in the first minute: %v", got)
+		}
+		pass(9 * time.Minute)
+		if got := count(api.Asked(began.Add(time.Minute))); got["POST "+ourResource] > 0 || got["GET "] > 3*3*9 {
+			t.Errorf("requests in the next nine minutes: %v", got)
 		}
 		mu.Lock()
 		complaints := slices.DeleteFunc(slices.Clone(lines), func(line string) bool {

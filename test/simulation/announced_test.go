@@ -50,6 +50,7 @@ func TestKubeadmWithAnnouncedStops(t *testing.T) {
 		s.followsStops = false
 		without := s.median(t, kubeadm, tools.Minor)
 		t.Logf("%+v; without the flag: %+v; plain: %+v", got, without, plain)
+		checkResult(t, upgradeResult(got))
 		if got.Leaderless > plain.Leaderless/3 || got.TooNew > 10*time.Second || got.Overlap > 0 {
 			t.Error("misses a target")
 		}
@@ -66,6 +67,7 @@ func TestKubeadmWithEtcdLast(t *testing.T) {
 		s.timing = manualTimings["short"]
 		for _, change := range []tools.Change{tools.Minor, tools.Patch} {
 			got, plain := s.median(t, kubeadm, change), setup{timing: s.timing}.median(t, kubeadm, change)
+			checkResult(t, upgradeResult(got), change.Name)
 			if got.Leaderless > plain.Leaderless/4 || got.TooNew > 10*time.Second || got.Overlap > 0 {
 				t.Errorf("%s: %+v; plain: %+v", change.Name, got, plain)
 			}
@@ -80,6 +82,7 @@ func TestKubeadmWithTheDelayAlone(t *testing.T) {
 		got := s.median(t, kubeadm, tools.Minor)
 		s.followsStops = false
 		without := s.median(t, kubeadm, tools.Minor)
+		checkResult(t, upgradeResult(got))
 		if got.Changes != without.Changes || (got.Leaderless-without.Leaderless).Abs() > defaultTiming.poll() {
 			t.Errorf("%+v, and without the flag %+v", got, without)
 		}

@@ -27,7 +27,9 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-var trials = flag.Int("trials", 3, "how often to play each cell of TestNeverWorseThanPlainElection")
+const defaultTrials = 3
+
+var trials = flag.Int("trials", defaultTrials, "how often to play each cell of TestNeverWorseThanPlainElection")
 
 // cell is one form with some replicas on one occasion, and what that has cost in each trial.
 type cell struct {
@@ -101,6 +103,14 @@ func (c *cell) missedTargets() (missed []string) {
 	return missed
 }
 
+func meanResult(outcomes []outcome) (mean rowResult) {
+	for _, o := range outcomes {
+		mean.leaderless += o.leaderless.Seconds() / float64(len(outcomes))
+		mean.exits += float64(o.exits) / float64(len(outcomes))
+	}
+	return mean
+}
+
 func summary(outcomes []outcome) string {
 	exits, overlaps := 0, 0
 	for _, o := range outcomes {
@@ -126,6 +136,9 @@ func TestNeverWorseThanPlainElection(t *testing.T) {
 						c.plain, c.adopted = append(c.plain, c.trial(i).play(false)), append(c.adopted, c.trial(i).play(true))
 					}
 					t.Logf("plain: %s; adopted: %s", summary(c.plain), summary(c.adopted))
+					if *trials == defaultTrials {
+						checkResult(t, meanResult(c.adopted))
+					}
 					if lost, i := c.losses(); len(lost) > 0 {
 						worst := c.trial(i)
 						worst.trace = true

@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -56,6 +57,14 @@ var manualTimings = map[string]timing{
 type price struct{ leaderless, exits float64 }
 
 func (p price) String() string { return fmt.Sprintf("%.1f s and %.2f exits", p.leaderless, p.exits) }
+
+func (p price) result() rowResult { return rowResult{leaderless: p.leaderless, exits: p.exits} }
+
+// exceeds reports whether p is higher than plain election's price by more than the allowance.
+func (p price) exceeds(plain, allowance price) bool {
+	const rounding = 1e-6
+	return p.leaderless > plain.leaderless+allowance.leaderless || p.exits > plain.exits+allowance.exits+rounding
+}
 
 // ordinaryRow is one event on the leader's node, or two that are 1 to 30 s apart.
 type ordinaryRow []*ordinaryEvent
@@ -156,8 +165,12 @@ var acceptedLosses = []struct {
 	{"a standby stays drained after its server is back, so one fewer polls", price{leaderless: 0.5}, func(o eventInRow) bool {
 		return o.event == quickRestart && o.previous != nil && o.beginsAtLeader && !o.gates && o.timing.lease >= time.Minute
 	}},
-	{"the preferred standby gets its short turn while a request of it still hangs", price{leaderless: 0.5}, func(o eventInRow) bool {
+	{"the preferred standby gets its turn while a request of it still hangs", price{leaderless: 0.5}, func(o eventInRow) bool {
 		return o.previous == etcdRestart && !o.beginsAtLeader && !o.gates && o.timing.lease >= time.Minute
+	}},
+	{"the preferred standby goes down just before its turn", price{leaderless: 0.5}, func(o eventInRow) bool {
+		vacancyIsNear := o.beginsAtLeader && (o.previous == cordon || o.previous == newManifest)
+		return vacancyIsNear && (o.event == etcdRestart || o.event == powerLoss) && !o.gates && o.timing.lease < time.Minute
 	}},
 	// It costs a lease duration, in one seed of six.
 	{"after a lost quorum, a restarted coordinator waits out the claim anew", price{leaderless: 10}, func(o eventInRow) bool {
@@ -187,7 +200,6 @@ func (r ordinaryRow) allowance(s setup, beginsAtLeader bool) (most price, accept
 }
 
 func (r ordinaryRow) compare(t *testing.T, timing timing, group []placement) {
-	const rounding = 1e-6
 	seeds := uint64(40)
 	if len(r) > 1 {
 		seeds = 6
@@ -200,7 +212,8 @@ func (r ordinaryRow) compare(t *testing.T, timing timing, group []placement) {
 			plain := plainPrices[i]
 			cell := fmt.Sprintf("gates %t, placement %d of %v: %s; plain election: %s", gates, i+1, group, got, plain)
 			t.Logf("%s; accepted: %q", cell, accepted)
-			if got.leaderless > plain.leaderless+most.leaderless || got.exits > plain.exits+most.exits+rounding {
+			checkResult(t, got.result(), s.installation(), fmt.Sprintf("from node %d", group[0][0]), strconv.Itoa(i+1))
+			if got.exceeds(plain, most) {
 				t.Errorf("%s: worse by more than %s", cell, most)
 			}
 			if len(r) == 1 && r[0] == serverRestart && s.movesInTime() && got.leaderless > plain.leaderless/4 {

@@ -47,6 +47,14 @@ type setup struct {
 	timing timing
 }
 
+// installation names a setup that has a coordinator.
+func (s setup) installation() string {
+	if s.gates {
+		return "gates"
+	}
+	return "adopted"
+}
+
 // controlPlane is a tools.Cluster.
 type controlPlane struct {
 	*World
@@ -206,6 +214,7 @@ func TestUpgradeTools(t *testing.T) {
 		for _, s.gates = range []bool{false, true} {
 			got := s.median(t, tool, change)
 			t.Logf("gates %t: %+v; plain: %+v", s.gates, got, plain)
+			checkResult(t, upgradeResult(got), s.installation())
 			if missed := missedTargets(tool, change, got, plain); len(missed) > 0 {
 				t.Errorf("gates %t: %s", s.gates, strings.Join(missed, "; "))
 			}
@@ -220,6 +229,7 @@ func TestUpgradeToolsWithTheNewestVersion(t *testing.T) {
 			t.Parallel()
 			got := setup{strategy: v1alpha1.NewestBinaryVersion}.median(t, tool, tools.Minor)
 			t.Logf("%+v", got)
+			checkResult(t, upgradeResult(got))
 			if got.Leaderless > defaultTiming.lease+2*defaultTiming.poll() || got.Overlap > 0 {
 				t.Error("more than one expiry, or two leaders")
 			}
@@ -240,6 +250,7 @@ func compareSetUp(t *testing.T, tool tools.Tool, change tools.Change, s setup, m
 	for _, s.gates = range []bool{false, true} {
 		got := s.median(t, tool, change)
 		t.Logf("gates %t: %+v; plain: %+v", s.gates, got, plain)
+		checkResult(t, upgradeResult(got), s.installation())
 		if got.Leaderless > plain.Leaderless/4 {
 			t.Errorf("gates %t: no leader for more than a quarter of plain election's time", s.gates)
 		}

@@ -89,8 +89,8 @@ func (d *vipDay) withAddress() (replicas []*Candidate) {
 	return replicas
 }
 
-// vipPrice has the seconds without a kube-apiserver at the address, and those with the address on two nodes.
-type vipPrice struct{ away, twice float64 }
+// vipPrice has the seconds without a kube-apiserver at the address, and those with the address on two nodes. exits counts the ended terms.
+type vipPrice struct{ away, twice, exits float64 }
 
 func (p vipPrice) String() string {
 	return fmt.Sprintf("%.1f s away, %.1f s on two nodes", p.away, p.twice)
@@ -173,6 +173,7 @@ func (r vipRow) play(t *testing.T, timing timing, policy *v1alpha1.LeasePolicySp
 		}
 		prices = append(prices, price)
 		mean.away += price.away / float64(seeds)
+		mean.exits += float64(d.exits()) / float64(seeds)
 		mean.twice += price.twice / float64(seeds)
 	}
 	return prices, mean
@@ -204,6 +205,7 @@ func TestVirtualIP(t *testing.T) {
 			t.Run(name+"/"+row.name, func(t *testing.T) {
 				t.Parallel()
 				got, plain := row.compare(t, timing, vipPolicy())
+				checkResult(t, rowResult{leaderless: got.away, exits: got.exits})
 				if row.announced && got.away > plain.away/4 {
 					t.Error("the announcement gains too little")
 				}

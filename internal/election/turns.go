@@ -19,62 +19,77 @@ import (
 	"strings"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// A standby can be down for most of a minute before its node is marked as not ready. So a reservation widens while the Lease stays empty
-// (rule 28). The coordinator rewrites it, and so needs nothing new of the admission policy.
+// A standby can be down for most of a minute before its node is marked as not ready. This file decides which Pods may then acquire a
+// lease that is reserved for that standby (rule 28).
+
+// standsIn reports whether c may acquire the vacant lease in place of next. It may if next seems down, and is better only by a guess.
+func (a adopted) standsIn(c, next *Verdict) bool {
+	return a.status.Phase == protocol.PhaseVacant && a.seemsDown(next) && c.Inadmissible == "" && c.AsGoodButForGuesses(&next.Merit)
+}
+
+// seemsDown reports whether the kube-apiserver of the Pod's node is out of service, or the Pod has been absent. Each drain or request
+// puts an absent Pod back in line.
+func (a adopted) seemsDown(c *Verdict) bool {
+	_, wasAbsent := a.Observed.absenceOf(c.Candidate)
+	return wasAbsent || a.Servers.IsOutOfService(c.Node)
+}
+
+// awaitTurn waits for the best Pods to acquire the empty Lease. If they miss their turn, it may give the next best Pods one more window.
+func (a adopted) awaitTurn() Decision {
+	turnEnds := a.emptySince().Add(protocol.ReservationOf(a.Lease).Turn())
+	best := a.podsBeforeSecondTurn()
+	switch {
+	case len(best) == 0:
+		return a.awaitAcquisition()
+	case a.Now.Before(turnEnds):
+		d := a.awaitAcquisition()
+		d.noLaterThan(turnEnds)
+		return d
+	case !a.allMissedTurn(best):
+		return a.awaitAcquisition()
+	}
+	d := Decision{Action: Steer, Reason: ReasonReserved, missedTurn: best, vacant: true}
+	return d.because("; the lease was reserved in vain for " + strings.Join(best, ", "))
+}
+
+// podsBeforeSecondTurn returns the names of the best Pods if this vacancy needs a second turn after theirs, and otherwise none. It needs
+// one if the drained leader could take the lease back from a better standby, and would then have to exit again.
+func (a adopted) podsBeforeSecondTurn() (best []string) {
+	former := a.candidate(a.lastHolder())
+	mayReturn := former != nil && former.Drained() && former.Pod.State != strategy.PodTerminating
+	if !mayReturn || !a.mayReserve() || a.isSecondTurn() {
+		return nil
+	}
+	line := a.line()
+	nextBest := slices.IndexFunc(line, func(c *Verdict) bool { return outranks(line[0], c) })
+	if nextBest < 0 || merit(line[nextBest], a.withRankKeys(former)) >= 0 {
+		return nil
+	}
+	for _, c := range line[:nextBest] {
+		best = append(best, c.Name)
+	}
+	return best
+}
+
+func (a adopted) allMissedTurn(names []string) bool {
+	acq := a.acquisition()
+	return !slices.ContainsFunc(names, func(name string) bool { return !acq.letReservationLapse(a.member(name)) })
+}
+
+// isSecondTurn reports whether a Pod has missed its turn in this vacancy. There is no third turn, so that the vacancy soon ends.
+func (a adopted) isSecondTurn() bool {
+	return slices.ContainsFunc(a.Observed.Absences, func(absence absence) bool { return !absence.precedes(a.emptySince()) })
+}
 
 // emptySince returns when the Lease was seen to lose its holder. It is meaningless while the Lease names one.
 func (a adopted) emptySince() time.Time {
 	return latest(a.Observed.LastRelease.At, a.Observed.LastTerm.Ended)
-}
-
-// shortTurnEnds returns when the Pod that is next in line stops keeping out those that it beats only by a guess.
-func (a adopted) shortTurnEnds() time.Time {
-	return a.emptySince().Add(protocol.ShortTurn(a.Observed.HolderRetryPeriod))
-}
-
-// standsIn reports whether c may acquire the lease in place of next, which is better only by a guess. It may once next has had its
-// short turn, and at once if the kube-apiserver that next talks to is out of service.
-func (a adopted) standsIn(c, next *Verdict) bool {
-	hadShortTurn := a.lease.Holder == "" && !a.Now.Before(a.shortTurnEnds())
-	seemsDown := a.status.Phase == protocol.PhaseVacant && a.Servers.IsOutOfService(next.Node)
-	return (hadShortTurn || seemsDown) && c.Inadmissible == "" && c.AsGoodButForGuesses(&next.Merit)
-}
-
-// turnEnds returns when every Pod that the stored reservation admits has polled the empty Lease, just before that reservation lapses.
-func (a adopted) turnEnds() time.Time {
-	return a.emptySince().Add(protocol.ReservationOf(a.Lease).Turn())
-}
-
-// passTurn returns the decision to reserve the lease for the next best Pods, for one more window, because the best have not come. If the
-// reservation lapsed instead, the drained Pod that has just left could take the lease back, and would have to exit again.
-func (a adopted) passTurn() (d Decision, due bool) {
-	leaver := a.candidate(a.lastHolder())
-	mayReturn := leaver != nil && leaver.Drained() && leaver.Pod.State != strategy.PodTerminating
-	if a.lease.Holder != "" || a.Now.Before(a.turnEnds()) || !mayReturn || a.hasPassedTurn() {
-		return d, false
-	}
-	line, acq := a.line(), a.acquisition()
-	i := slices.IndexFunc(line, func(c *Verdict) bool { return outranks(line[0], c) })
-	if i < 0 || merit(line[i], a.withRankKeys(leaver)) >= 0 {
-		return d, false
-	}
-	d = Decision{Action: Steer, Reason: ReasonReserved, Successors: a.successorsDownTo(line[i]), vacant: true}
-	for _, c := range line[:i] {
-		if !acq.letReservationLapse(c.Candidate) {
-			return Decision{}, false
-		}
-		d.missedTurn = append(d.missedTurn, c.Name)
-	}
-	return d.because("; the lease was reserved in vain for " + strings.Join(d.missedTurn, ", ")), true
-}
-
-// hasPassedTurn reports whether this vacancy has its second window already. There is no third, so that it soon ends whoever is down.
-func (a adopted) hasPassedTurn() bool {
-	return slices.ContainsFunc(a.Observed.Absences, func(absence absence) bool { return !absence.precedes(a.emptySince()) })
 }
 
 // recordMissedTurn records the absence of the Pods whose turn the decision ends. The acquisition will no longer show that they missed it.
@@ -85,14 +100,36 @@ func (a adopted) recordMissedTurn(d Decision, r *record) {
 	}
 }
 
-// revisitToWiden makes the decision about an empty Lease be made again when its reservation may widen.
-func (a adopted) revisitToWiden(d *Decision) {
-	if a.lease.Holder != "" || d.Successors == "" {
+// lateTurn is the turn of a host that was added to the reservation while the Lease was empty. The reservation may lapse before it ends.
+type lateTurn struct {
+	host string
+	ends time.Time
+}
+
+// seeReservation records the late turns that begin with this change of the Lease, and forgets them at the next vacancy.
+func (e *electors) seeReservation(before, after *coordinationv1.Lease, now time.Time) {
+	if protocol.HolderOf(after) != "" {
 		return
 	}
-	for _, at := range []time.Time{a.shortTurnEnds(), a.turnEnds()} {
-		if at.After(a.Now) {
-			d.noLaterThan(at)
+	previous := protocol.ReservationOf(before)
+	if protocol.HolderOf(before) != "" || previous.Successors == "" {
+		e.lateTurns = nil
+		return
+	}
+	for host := range strings.SplitSeq(protocol.ReservationOf(after).Successors, ",") {
+		if !previous.Admits(host) {
+			others := slices.DeleteFunc(slices.Clone(e.lateTurns), func(earlier lateTurn) bool { return earlier.host == host })
+			e.lateTurns = append(others, lateTurn{host, now.Add(previous.Turn())})
 		}
 	}
+}
+
+// hostsWithTimeLeft returns the hosts whose late turn has not ended.
+func (e *electors) hostsWithTimeLeft(now time.Time) (hosts []string) {
+	for _, turn := range e.lateTurns {
+		if now.Before(turn.ends) {
+			hosts = append(hosts, turn.host)
+		}
+	}
+	return hosts
 }

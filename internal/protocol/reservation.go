@@ -15,7 +15,6 @@
 package protocol
 
 import (
-	"cmp"
 	"strconv"
 	"strings"
 	"time"
@@ -89,12 +88,6 @@ func (r Reservation) Admits(identity string) bool {
 
 // Turn returns how long a lease must be vacant until every successor that runs has polled it. The rest of the window leaves time for a write.
 func (r Reservation) Turn() time.Duration { return r.Window - writeMargin }
-
-// ShortTurn returns how long a vacant lease is kept for a Pod that is better only by a guess. With a retry period of 500 ms, that Pod is
-// sure to poll in time. With 2 s, another standby overtakes it in one vacancy of fifty. retryPeriod is 0 if it is unknown.
-func ShortTurn(retryPeriod time.Duration) time.Duration {
-	return cmp.Or(retryPeriod, DefaultRetryPeriod) + time.Second
-}
 
 // WindowFor returns a reservation window in which every standby polls once, assuming that standbys have the same timings as the holder. It
 // keeps currentWindow if the pace is unknown, is uneven, or has changed only slightly. Each write to the Lease costs the holder two extra

@@ -36,19 +36,14 @@ func (d *day) handOff(t *testing.T, leave func()) (node string, leaderless time.
 	return d.leadingNode(), leaderless
 }
 
-// The short turn is long enough for its purpose: the standby that is upgraded last leads next.
+// The standby that is upgraded last leads next.
 func TestYoungestStandbyKeepsItsPrecedence(t *testing.T) {
-	const seeds = 100
-	for name, mostOvertaken := range map[string]int{"short": 0, "default": 5} {
-		overtaken := 0
-		for n := range uint64(seeds) {
+	for _, name := range []string{"short", "default"} {
+		for n := range uint64(100) {
 			d := setup{timing: manualTimings[name], strategy: v1alpha1.OldestMinorVersion}.startDay(n+1, false)
 			if node, _ := d.handOff(t, func() { cordon.befall(d.machines[0]) }); node != tools.Nodes[2] {
-				overtaken++
+				t.Errorf("%s timings, seed %d: overtaken by %s", name, n+1, node)
 			}
-		}
-		if t.Logf("%s timings: overtaken in %d of %d", name, overtaken, seeds); overtaken > mostOvertaken {
-			t.Fail()
 		}
 	}
 }
@@ -61,12 +56,11 @@ func TestDrainedLeaderComesLast(t *testing.T) {
 		timing timing
 		// otherVersion is that of the standby that works.
 		otherVersion string
-		turn         time.Duration
 	}{
-		"an equal standby, short timings":   {short, dayVersion, protocol.ShortTurn(short.retry)},
-		"an equal standby, default timings": {usual, dayVersion, protocol.ShortTurn(usual.retry)},
-		"a newer standby, short timings":    {short, newer, protocol.DefaultWindow},
-		"a newer standby, default timings":  {usual, newer, protocol.DefaultWindow},
+		"an equal standby, short timings":   {short, dayVersion},
+		"an equal standby, default timings": {usual, dayVersion},
+		"a newer standby, short timings":    {short, newer},
+		"a newer standby, default timings":  {usual, newer},
 	} {
 		t.Run(name, func(t *testing.T) {
 			// The kubelet notices the exit, and the watch delivers its report.
@@ -83,7 +77,7 @@ func TestDrainedLeaderComesLast(t *testing.T) {
 						t.Fatal(err)
 					}
 				})
-				earliest, latest := test.turn-500*time.Millisecond, exitReport+test.turn+test.timing.poll()
+				earliest, latest := protocol.DefaultWindow-500*time.Millisecond, exitReport+protocol.DefaultWindow+test.timing.poll()
 				if node != tools.Nodes[1] || leaderless < earliest || leaderless > latest {
 					t.Errorf("seed %d: %s leads after %s, want %s after %s to %s", n+1, node, leaderless, tools.Nodes[1], earliest, latest)
 				}

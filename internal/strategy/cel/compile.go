@@ -148,7 +148,7 @@ func (c *compiler) compile(text string, path *field.Path, place string, check fu
 		return nil
 	}
 	x := newExpression(text, place, ast.OutputType(), program)
-	x.versionAsText = versionAsText(ast.NativeRep())
+	x.usage = usageOf(ast.NativeRep())
 	return x
 }
 

@@ -82,14 +82,13 @@ func appendKeys(keys []strategy.Key, prefer []*expression, vars *variables) ([]s
 
 // expression is a compiled expression. It is safe for concurrent use.
 type expression struct {
+	usage
 	// place is the field in the definition, such as prefer[0].
 	place string
 	// text is the expression, shortened for people.
 	text string
 	// name and ranksAs are those of the key.
 	name, ranksAs string
-	// versionAsText is a field with a version that the expression orders as a string; "" if there is none.
-	versionAsText string
 	typ           *celgo.Type
 	program       celgo.Program
 }

@@ -30,26 +30,18 @@ const (
 )
 
 // recognize gives the expressions that rank as a built-in strategy does that strategy's protections. It goes by how they order samples,
-// so their spelling does not matter. No sample can stand for every label or zone, so an order counts only if the evaluation has read
-// nothing but the fields in which the samples differ. A default that no sample needs is never read.
+// so their spelling does not matter. No sample can stand for every label or zone, so an order counts only if the expressions read
+// nothing but the fields in which the samples differ.
 func (s *custom) recognize() {
-	oldestFirst := byEmulatedMinor()
-	// byVersion has the first expressions, as far as the versions alone decide them.
-	var byVersion []*expression
-	for i, x := range s.prefer {
-		reads := x.readsOf(oldestFirst)
-		readsVersionsOnly := isSubset(reads, emulationField, binaryField)
-		if readsVersionsOnly && len(byVersion) == i {
-			byVersion = s.prefer[:i+1]
-		}
-		switch {
-		case readsVersionsOnly && len(reads) > 0:
+	for _, x := range s.prefer {
+		switch reads := x.readsOf(ofAnyVersion()); {
+		case len(reads) > 0 && isSubset(reads, emulationField, binaryField):
 			x.ranksAs = strategy.AnyVersion
 		case x.prefersHolder():
 			x.ranksAs = strategy.IsHolder
 		}
 	}
-	switch byEmulation := versionRule(byVersion, oldestFirst); {
+	switch byEmulation := versionRule(s.leading(emulationField, byMajor()), byEmulatedMinor()); {
 	case len(byEmulation) > 0:
 		for _, x := range byEmulation {
 			x.ranksAs = strategy.EmulationVersion
@@ -58,18 +50,30 @@ func (s *custom) recognize() {
 		if s.keepsHolderAt(len(byEmulation)) && !ranksInOrder(byEmulation, byPatch()) {
 			s.traits = strategy.OldestMinorVersion{}.Traits()
 		}
-	case shortestToRank(byVersion, byNewestBinary()) > 0:
+	case shortestToRank(s.leading(binaryField, byMajor().reversed()), byNewestBinary()) > 0:
 		s.traits = strategy.NewestBinaryVersion{}.Traits()
 	case s.keepsHolderAt(0):
 		s.traits = strategy.Sticky{}.Traits()
 	}
 }
 
+// leading returns the first expressions, as far as they rank by the version in that field. One that reads the other version counts only
+// if samples can stand for all releases: it has no threshold, and does not reverse the order of majors.
+func (s *custom) leading(field string, majors sampleTiers) []*expression {
+	for i, x := range s.prefer {
+		reads := x.readsOf(ofAnyVersion())
+		samplesSuffice := isSubset(reads, emulationField, binaryField) && !x.hasThreshold && !ranksInOrder(s.prefer[:i+1], majors.reversed())
+		if !isSubset(reads, field) && !samplesSuffice {
+			return s.prefer[:i]
+		}
+	}
+	return s.prefer
+}
+
 // versionRule returns the first expressions if they put the oldest emulation version first; none if they do not. It includes those that
 // follow for as long as they refine that order, as one for the patch release does.
 func versionRule(prefer []*expression, oldestFirst sampleTiers) []*expression {
-	newestPatchFirst := byPatch()
-	slices.Reverse(newestPatchFirst)
+	newestPatchFirst := byPatch().reversed()
 	n := shortestToRank(prefer, oldestFirst)
 	if ranksInOrder(prefer[:n], newestPatchFirst) {
 		return nil

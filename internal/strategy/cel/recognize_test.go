@@ -58,6 +58,18 @@ func TestStrategyIsKnownByHowItOrdersSamples(t *testing.T) {
 		{emulation + "; candidate.zone", oldest},
 		{"(has(candidate.emulationVersion) ? " + emulation + " : " + binary + ").minor(); candidate.isHolder ? 0 : 1", oldestMinor},
 		{"-(has(candidate.binaryVersion) ? " + binary + " : " + emulation + ").minor()", strategy.NewestBinaryVersion{}},
+		{"size(candidate.emulationVersion) > 0 ? " + emulation + " : " + binary, oldest},
+		{"candidate.?emulationVersion.hasValue() ? " + emulation + " : " + binary, oldest},
+		{"isSemver(candidate.emulationVersion, true) ? " + emulation + " : " + binary, oldest},
+		{binary + ".major();" + emulation, oldest},
+		{emulation + ".major() >= 2 ? 1 : 0;" + emulation, oldest},
+		{"-" + binary + ".major();" + emulation, nil},
+		{binary + ".major() >= 2 ? 0 : 1;" + emulation, nil},
+		{"candidate.binaryVersion == '2026.3.1' ? semver('9999.0.0') : " + emulation, nil},
+		{"{'10.2.0': 1}[?candidate.binaryVersion].orValue(0);" + emulation, nil},
+		{emulation + ".major() == 0 ? candidate.priority : " + emulation + ".minor()", nil},
+		{emulation + ".major() != " + binary + ".major() ? candidate.priority : 0;" + emulation, nil},
+		{"candidate.isHolder || candidate.name.startsWith('web') && candidate.zone == 'a' ? 0 : 1", nil},
 		{binary, nil},
 		{binary + ";" + emulation, nil},
 		{emulation + ".minor() + " + binary + ".minor()", nil},
@@ -102,6 +114,7 @@ func TestOnlyAnOlderEmulationIsSkew(t *testing.T) {
 		{"an older binary in the same key", emulation + ".minor() * 1000 + " + binary + ".minor()", sample("1.33.0", "1.33.0"), sample("1.33.0", "1.34.0"), false},
 		{"an older patch release of the binary", emulation + ".minor();" + binary, sample("1.33.1", "1.33.1"), sample("1.33.4", "1.33.4"), false},
 		{"an older emulated patch release", emulation + ".minor();" + emulation + ".patch()", sample("1.33.1", "1.33.1"), sample("1.33.4", "1.33.4"), true},
+		{"a preferred patch release of the binary", emulation + ".minor();" + binary + ".patch() >= 4 ? 0 : 1", sample("2.3.4", "2.3.4"), sample("2.3.1", "2.3.1"), false},
 		{"an older default", "has(candidate.emulationVersion) ? " + emulation + " : " + binary, sample("", "1.33.0"), sample("", "1.34.0"), true},
 	} {
 		s := rankingBy(t, test.prefer)
@@ -111,6 +124,31 @@ func TestOnlyAnOlderEmulationIsSkew(t *testing.T) {
 		}
 		if better.Compare(&than) >= 0 || better.EmulatesOlder(&than) != test.want {
 			t.Errorf("%s: order %d, emulates older: %t", test.name, better.Compare(&than), better.EmulatesOlder(&than))
+		}
+	}
+}
+
+func TestZoneBeyondAThresholdDoesNotOutrankACordon(t *testing.T) {
+	const binary = "semver(candidate.binaryVersion)"
+	for condition, release := range map[string]string{
+		binary + ".major() >= 2":                             "2.3",
+		binary + ".major() == 0":                             "0.9",
+		binary + ".major() in [10, 11]":                      "10.0",
+		binary + ".minor() > 200":                            "1.250",
+		binary + ".patch() >= 7":                             "1.33",
+		binary + ".isGreaterThan(semver('2026.1.0'))":        "2026.10",
+		"candidate.emulationVersion.startsWith('3.')":        "3.1",
+		"candidate.?binaryVersion.orValue('').matches('^4')": "4.1",
+	} {
+		s := rankingBy(t, condition+" && candidate.zone == 'a' ? 0 : 1")
+		near := sample(release+".7", release+".7").PlacedOn("n1", "a")
+		far := sample(release+".8", release+".8").PlacedOn("n2", "b")
+		cordoned, leader := strategy.Merit{Drain: strategy.Cordoned}, strategy.Merit{}
+		if err := errors.Join(cordoned.Rank(s, near, &strategy.Election{}), leader.Rank(s, far, &strategy.Election{})); err != nil {
+			t.Fatal(err)
+		}
+		if strategy.Compare(cordoned.Keys, leader.Keys) >= 0 || leader.Compare(&cordoned) >= 0 {
+			t.Errorf("%s: want only the cordon to put %v below %v", condition, cordoned.Keys, leader.Keys)
 		}
 	}
 }

@@ -54,6 +54,23 @@ func byNewestBinary() (tiers sampleTiers) {
 	return tiers
 }
 
+// byMajor returns two major releases, the older first.
+func byMajor() sampleTiers {
+	return sampleTiers{{sample("1.0.0", "1.0.0")}, {sample("2.0.0", "2.0.0")}}
+}
+
+// ofAnyVersion returns samples whose two versions are equal, and samples whose versions differ in each part.
+func ofAnyVersion() sampleTiers {
+	return append(byEmulatedMinor(), []*strategy.Candidate{sample("1.9.0", "2.0.0")})
+}
+
+// reversed returns the tiers in the opposite order.
+func (t sampleTiers) reversed() sampleTiers {
+	t = slices.Clone(t)
+	slices.Reverse(t)
+	return t
+}
+
 // byPatch returns two patch releases, the older first.
 func byPatch() sampleTiers {
 	return sampleTiers{{sample(release(0, 0), release(0, 0))}, {sample(release(0, 1), release(0, 1))}}
@@ -79,8 +96,12 @@ func sampleVariables(c *strategy.Candidate) *variables {
 	return newVariables(c, &strategy.Election{Holder: sampleHolder})
 }
 
-// readsOf returns the fields, such as candidate.zone, that the expression reads when it is evaluated for the samples.
+// readsOf returns the fields, such as candidate.zone, that the expression reads when it is evaluated for the samples. That leaves out
+// a default for a missing version. Beyond a threshold, it may read any field that it mentions.
 func (x *expression) readsOf(tiers sampleTiers) (fields []string) {
+	if x.hasThreshold {
+		return x.mentions
+	}
 	for _, c := range slices.Concat(tiers...) {
 		vars := sampleVariables(c)
 		vars.onRead = func(field string) {

@@ -16,24 +16,70 @@ package cel
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/google/cel-go/common/ast"
 	"github.com/google/cel-go/common/operators"
+	"github.com/google/cel-go/common/overloads"
+	"github.com/google/cel-go/common/types"
 
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// versionAsText returns a field with a version that a checked expression orders as a string; "" if there is none.
-func versionAsText(checked *ast.AST) (field string) {
-	for _, selection := range ast.MatchDescendants(ast.NavigateAST(checked), ast.KindMatcher(ast.SelectKind)) {
-		s := selection.AsSelect()
-		read := candidateVariable + "." + s.FieldName()
-		isVersion := objectTypeOf(checked.GetType(s.Operand().ID()).TypeName()) == candidateType && (read == emulationField || read == binaryField)
-		if isVersion && !s.IsTestOnly() && isOrdered(selection) {
-			field = read
+// usage is what the text of an expression shows, whichever of its branches are evaluated.
+type usage struct {
+	// mentions has the fields, such as candidate.zone, and any variable that is used as a whole.
+	mentions []string
+	// versionAsText is a field with a version that is ordered as a string; "" if there is none.
+	versionAsText string
+	// hasThreshold is set if the expression singles out values by a constant, as major() >= 2 does. All samples may lie on one side of it.
+	hasThreshold bool
+}
+
+func usageOf(checked *ast.AST) (u usage) {
+	root := ast.NavigateAST(checked)
+	u.hasThreshold = slices.ContainsFunc(ast.MatchDescendants(root, ast.KindMatcher(ast.LiteralKind)), isThreshold)
+	variableOf := map[*objectType]string{candidateType: candidateVariable, leaseType: leaseVariable}
+	for _, identifier := range ast.MatchDescendants(root, ast.KindMatcher(ast.IdentKind)) {
+		field, isVariable := variableOf[objectTypeOf(identifier.Type().TypeName())]
+		if !isVariable {
+			continue
+		}
+		switch selection, found := identifier.Parent(); {
+		case found && selection.Kind() == ast.SelectKind:
+			field += "." + selection.AsSelect().FieldName()
+			if isVersion := field == emulationField || field == binaryField; isVersion && !selection.AsSelect().IsTestOnly() && isOrdered(selection) {
+				u.versionAsText = field
+			}
+		case found && selection.AsCall().FunctionName() == operators.OptSelect:
+			field += fmt.Sprintf(".%v", selection.AsCall().Args()[1].AsLiteral())
+		}
+		u.mentions = append(u.mentions, field)
+	}
+	return u
+}
+
+// isThreshold reports whether a literal is part of a condition or of a lookup table.
+func isThreshold(literal ast.NavigableExpr) bool {
+	for outer, found := literal.Parent(); found; outer, found = outer.Parent() {
+		if outer.Type().IsExactType(types.BoolType) || outer.Kind() == ast.MapKind {
+			return !asksForPresence(literal)
 		}
 	}
-	return field
+	return false
+}
+
+// asksForPresence reports whether a literal in a condition only helps to ask if there is a value, as in v != "", size(v) > 0,
+// isSemver(v, true) and candidate.?emulationVersion.hasValue().
+func asksForPresence(literal ast.NavigableExpr) bool {
+	parent, _ := literal.Parent()
+	switch literal.AsLiteral() {
+	case types.String(""), types.True, types.False:
+		return true
+	case types.IntZero:
+		return slices.ContainsFunc(parent.AsCall().Args(), func(operand ast.Expr) bool { return operand.AsCall().FunctionName() == overloads.Size })
+	}
+	return parent.AsCall().FunctionName() == operators.OptSelect
 }
 
 // isOrdered reports whether a value is the result of the whole expression, or an operand of < and its like.

@@ -283,7 +283,11 @@ func (w *world) checkSkew(l *lease) {
 		if version, valid := l.leader.ruling(); valid {
 			for _, p := range l.processes {
 				other, valid := p.ruling()
-				if !p.alive || p.plain || !valid || !version.Semver.GT(other.Semver) || w.versionRuleAllows(l, p) {
+				if !p.alive || p.plain || !valid || !version.Semver.GT(other.Semver) {
+					continue
+				}
+				sameMinorRelease := version.Semver.Major == other.Semver.Major && version.Semver.Minor == other.Semver.Minor
+				if sameMinorRelease && w.disregardsPatch(l, p) {
 					continue
 				}
 				if oldest == nil {
@@ -309,9 +313,9 @@ func (w *world) checkSkew(l *lease) {
 	w.plan.Skews = append(w.plan.Skews, l.skewed)
 }
 
-// versionRuleAllows reports whether the lease's strategy keeps the version rule, and lets the leader be as much newer than the process as
-// it is. A strategy may disregard patch numbers, for example.
-func (w *world) versionRuleAllows(l *lease, older *process) bool {
+// disregardsPatch reports whether the lease's strategy keeps the version rule, but does not apply it to the process, which runs an older
+// patch of the leader's minor release.
+func (w *world) disregardsPatch(l *lease, older *process) bool {
 	verdicts, _, _ := election.Rank(w.ledger.Snapshot(l.key, w.settings, w.now))
 	meritOf := func(p *process) *strategy.Merit {
 		if i := slices.IndexFunc(verdicts, func(v election.Verdict) bool { return v.Name == p.name && v.KeepsVersionRule() }); i >= 0 {

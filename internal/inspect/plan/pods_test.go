@@ -20,8 +20,12 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+	"github.com/lease-coordinator/coordinator/internal/strategy/cel"
 )
 
 // adoptedSchedulers is a dump of two static Pods of 1.33.4, of which the one on cp-1 leads.
@@ -73,7 +77,7 @@ func TestPatchReleaseOfStaticPods(t *testing.T) {
 }
 
 // wrappedReplicas is a dump of two replicas that use the library, of which n1 leads. versions is "binary/emulation".
-func wrappedReplicas(strategy, versions string) string {
+func wrappedReplicas(strategyName, versions string) string {
 	binary, emulation, _ := strings.Cut(versions, "/")
 	dump := `{"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"namespace": "shop", "name": "web", "resourceVersion": "9"},
 		"spec": {"holderIdentity": "n1", "leaseDurationSeconds": 15, "acquireTime": "2030-01-01T09:00:00.000000Z", "renewTime": "2030-01-01T10:00:00.000000Z"}}`
@@ -81,7 +85,7 @@ func wrappedReplicas(strategy, versions string) string {
 		dump += fmt.Sprintf(`{"apiVersion": "lease-coordinator.dev/v1alpha1", "kind": "LeaseCandidate",
 			"metadata": {"namespace": "shop", "name": %q, "creationTimestamp": "2030-01-01T08:00:00Z", "annotations": {%q: %q}},
 			"spec": {"leaseName": "web", "strategy": %q, "binaryVersion": %q, "emulationVersion": %q, "renewTime": "2030-01-01T10:00:00.000000Z"}}`,
-			name, v1alpha1.SignalAnnotation, v1alpha1.SignalByAnnotations, strategy, binary, emulation)
+			name, v1alpha1.SignalAnnotation, v1alpha1.SignalByAnnotations, strategyName, binary, emulation)
 	}
 	return dump
 }
@@ -120,5 +124,43 @@ func TestPatchReleaseOfWrappedReplicas(t *testing.T) {
 				t.Errorf("skew: %+v", p.Skews[0])
 			}
 		})
+	}
+}
+
+func TestSkewUnderAStrategyThatReadsOnlyTheMinorVersion(t *testing.T) {
+	const name = "example.com/Minor"
+	minorOnly, err := cel.Compile(cel.Definition{Name: name, Prefer: []string{"semver(candidate.emulationVersion).minor()"}}, field.NewPath("s"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	custom := settings(t)
+	if custom.Strategies, err = strategy.NewRegistry(minorOnly); err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		leader, standby string
+		isSkew          bool
+	}{
+		{"2.0.0", "1.9.0", true},
+		{"1.0.0", "0.9.0", true},
+		{"10.3.0", "9.3.0", true},
+		{"2027.1.0", "2026.12.0", true},
+		{"2.3.1", "2.3.0", false},
+	} {
+		c, err := snapshot.Read(strings.NewReader(wrappedReplicas(name, test.leader+"/"+test.leader)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		step, err := ParseStep("n2=" + test.standby)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, err := Make(c.At(c.Newest(), custom), c.Coordinated(""), []Step{step}, Options{Down: 10 * time.Second, Within: time.Hour})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if isSkew := len(p.Skews) > 0; isSkew != test.isSkew {
+			t.Errorf("%+v: skew: %t", test, isSkew)
+		}
 	}
 }

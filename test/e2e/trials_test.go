@@ -31,7 +31,7 @@ func TestTrialsWithoutACoordinator(t *testing.T) {
 
 	plays := map[string]func(i *incident, stopCoordinator func()){
 		"a release that has failed finishes its rollout": failedReleaseFinishes,
-		"a standby relieves a leader of its own release": standbyRelievesLeader,
+		"another release relieves a leader that hangs":   anotherReleaseRelievesLeader,
 	}
 	// The incidents share the coordinator, which stops once none needs it.
 	var needed sync.WaitGroup
@@ -77,7 +77,7 @@ func failedReleaseFinishes(i *incident, stopCoordinator func()) {
 	})
 }
 
-func standbyRelievesLeader(i *incident, stopCoordinator func()) {
+func anotherReleaseRelievesLeader(i *incident, stopCoordinator func()) {
 	i.replicas = 1
 	// With a liveness check, the kubelet would end the leader first.
 	command := slices.DeleteFunc(i.program().Command, func(word string) bool {
@@ -102,8 +102,10 @@ func standbyRelievesLeader(i *incident, stopCoordinator func()) {
 	i.holds("nothing serves", func(now twinSample) bool { return !now.answered })
 
 	setFault("")
-	i.reader.runs("kubectl --namespace=" + i.namespace + " scale deployment example-exec --replicas=2")
-	i.waitFor("the standby to serve", func(now twinSample) bool { return servedBy(firstRelease)(now) && now.working.UID != hung.UID })
+	// Otherwise the rollout would end the leader, by deleting its Pod.
+	i.deployment.Spec.MinReadySeconds, i.deployment.Spec.ProgressDeadlineSeconds = 300, new(int32(600))
+	i.must(i.deploy(i.Context(), nextRelease))
+	i.waitFor("the next release to serve", servedBy(nextRelease))
 	i.holds("the former leader's container runs on", func(now twinSample) bool {
 		return containsPods(now.pods, []corev1.Pod{hung}) && !slices.ContainsFunc(now.pods, hasRestarted)
 	})

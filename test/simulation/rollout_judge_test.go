@@ -26,7 +26,6 @@ const (
 	printedProvingTime                   = 2 * time.Minute
 	printedFirstPause, printedLastPause  = 10 * time.Second, 5 * time.Minute
 	printedHandOff, printedUnansweredFor = 5 * time.Second, 30 * time.Second
-	printedLongestRepeat                 = 64 * time.Second
 )
 
 // newsTime is how long it may take until all replicas have read a failure, including a container that has to start first.
@@ -47,6 +46,8 @@ type judge struct {
 	longestStart time.Duration
 	// unattendedAt is when the lease was last paused, or without a coordinator.
 	unattendedAt time.Duration
+	// movedByOperator is the last stuck leader that an operator has moved, or nil.
+	movedByOperator *container
 }
 
 // releaseFacts is what has really happened to a release.
@@ -211,7 +212,7 @@ func (j *judge) noteKnownFailure(k *container, how mishap, at time.Duration) {
 	r.hasFailed, r.isProven, r.isOnTrial = true, false, false
 }
 
-// noteStop is called when a leader stops its program, and asserts how often a release may cause that (promise 4).
+// noteStop is called when a leader stops its program. It asserts for whom (promise 2), and how often a release may cause that (promise 4).
 func (j *judge) noteStop(k *container) {
 	if k.kubelet.deleted() {
 		j.disturbedAt = max(j.disturbedAt, j.now)
@@ -220,6 +221,10 @@ func (j *judge) noteStop(k *container) {
 		j.longestStart = max(j.longestStart, length)
 	}
 	next := j.containers[j.candidate(protocol.Read(j.server.leases[leaseName]).Preferred)]
+	isOperatorsWish := k.kubelet.deleted() || k.isDrained() || k == j.movedByOperator
+	if next != nil && next.revision == k.revision && !isOperatorsWish {
+		j.violated("promise 2: %s is stopped for %s, of its own release", k.Name, next.Name)
+	}
 	if !k.passes() || next == nil || next.isReady() {
 		return
 	}
@@ -297,7 +302,9 @@ func (j *judge) noteRetirements() {
 // checkOutage asserts promise 2, and how long a trial may interrupt the program (promise 4).
 func (j *judge) checkOutage(release revision) {
 	r := j.releases[release]
-	if j.firstPod(func(c *Candidate) bool { return c.revision == release && c.running && j.couldServe(c) }) == nil {
+	hasAblePod := j.firstPod(func(c *Candidate) bool { return c.revision == release && c.running && j.couldServe(c) }) != nil
+	// Only the operator ends a start for a standby of the same release: see checkRemedy.
+	if !hasAblePod || j.runsInBrokenPod(release) {
 		r.ableSince = j.now
 	}
 	// Each broken release has its cost.
@@ -320,8 +327,6 @@ func (j *judge) waitForStuckLeader(release revision) time.Duration {
 		doubled = min(doubled, printedLastPause)
 	}
 	switch {
-	case j.hasBrokenPod(release):
-		return max(10*startupLimit, 2*j.longestStart+startupLimit) + printedLongestRepeat
 	case j.firstPod(hangsAlthoughItWorked) == nil:
 		return 0
 	case r.failures > 0 && !r.hasWorked:
@@ -330,8 +335,10 @@ func (j *judge) waitForStuckLeader(release revision) time.Duration {
 	return max(0, doubled-startupLimit)
 }
 
-func (s *service) hasBrokenPod(r revision) bool {
-	return s.firstPod(func(c *Candidate) bool { return c == s.brokenPod && c.revision == r }) != nil
+func (s *service) runsInBrokenPod(r revision) bool {
+	return s.firstPod(func(c *Candidate) bool {
+		return c == s.brokenPod && c.revision == r && c.running && s.containers[c].runs()
+	}) != nil
 }
 
 // canFinish reports whether the wanted release is good, and no broken Pod holds it up as it would without the wrapper.
@@ -374,17 +381,21 @@ func (j *judge) checkProgress() {
 	}
 }
 
+// handOffTime is the printed bound of one change of leader.
+func (j *judge) handOffTime() time.Duration {
+	if j.unattendedAt > max(j.servedAt, j.disturbedAt)-j.minReady-printedUnansweredFor {
+		return printedHandOff + printedUnansweredFor
+	}
+	return printedHandOff
+}
+
 // trialCost is the printed bound of one interruption.
 func (j *judge) trialCost() time.Duration {
-	handOff := printedHandOff
-	if j.unattendedAt > max(j.servedAt, j.disturbedAt)-j.minReady-printedUnansweredFor {
-		handOff += printedUnansweredFor
-	}
 	var start time.Duration
 	for _, r := range allReleases {
 		start = max(start, j.programs[r].start)
 	}
-	return startupLimit + 2*handOff + start
+	return startupLimit + 2*j.handOffTime() + start
 }
 
 // longestPause is the longest printed pause that the release's failures can have earned.

@@ -15,6 +15,7 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -85,6 +86,8 @@ type story struct {
 	steps         []step
 	// endsEarly says that a stopped rollout is watched only through its first pauses, which is cheaper.
 	endsEarly bool
+	// remedy is used if the story ends with a stuck leader. The default is byHandOff.
+	remedy remedy
 }
 
 func (s story) String() string {
@@ -120,6 +123,7 @@ func drawStory(seed uint64) story {
 		}
 		s.steps = append(s.steps, next)
 	}
+	s.remedy = pick(f, allRemedies)
 	return s
 }
 
@@ -135,6 +139,7 @@ func (s story) run(seed uint64, trace bool) *service {
 		app.take(step)
 	}
 	j.conclude(s.endsEarly)
+	j.checkRemedy(cmp.Or(s.remedy, byHandOff))
 	return app
 }
 

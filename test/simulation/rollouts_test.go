@@ -18,6 +18,9 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // TestRollouts plays the real trial, library and coordinator under a Deployment, and asserts the four promises of docs/reference/trials.md.
@@ -96,6 +99,37 @@ func TestRolloutsThatWentWrong(t *testing.T) {
 				if st.play(seed+1, false).Violation != nil {
 					r := st.play(seed+1, true)
 					t.Fatalf("seed %d: %v\n%s", seed+1, r.Violation, r.Transcript)
+				}
+			}
+		})
+	}
+}
+
+func TestStuckLeaderGivesWayToAnotherProvenRelease(t *testing.T) {
+	t.Parallel()
+	const s = time.Second
+	for name, before := range map[string]step{
+		"with a coordinator":    {},
+		"without a coordinator": {event: coordinatorAway, lasts: time.Hour},
+		"on a cordoned node":    {event: cordonsAll},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for seed := range uint64(3) {
+				app := newService(story{replicas: 5, programs: [releaseCount]program{{start: 2 * s}, {start: 2 * s}}}, seed+1, true)
+				app.judge.watch(printedProvingTime + time.Minute)
+				// The rollout stays half done.
+				app.minReady = time.Hour
+				app.rollTo(v2)
+				app.judge.watch(printedProvingTime + time.Minute)
+				app.programs[v2] = program{flaw: neverReady}
+				standby := app.firstPod(func(c *Candidate) bool { return c.revision == v2 && !app.containers[c].runs() })
+				app.judge.movedByOperator = app.serving()
+				app.annotate(protocol.Notes{v1alpha1.HandoffToAnnotation: standby.name, v1alpha1.HandoffFromAnnotation: app.serving().name})
+				app.judge.watch(printedHandOff)
+				app.take(before)
+				app.judge.watch(startupLimit + printedHandOff + printedUnansweredFor)
+				if k := app.serving(); app.Violation() != nil || k == nil || k.revision != v1 {
+					t.Fatalf("seed %d: want v1 to serve: %v\n%s", seed+1, app.Violation(), app.Transcript())
 				}
 			}
 		})

@@ -69,12 +69,15 @@ type RecordedRun struct {
 	Holder string    `json:"holder,omitempty"`
 	Pod    string    `json:"pod"`
 	Since  time.Time `json:"since"`
-	// Until the command has passed its check, Starting is set within the limit, and Overdue after it.
+	// Until the command has passed its check, Starting is set within the limit, and Overdue after it. In extra time, both are.
 	Starting bool `json:"starting,omitempty"`
 	Overdue  bool `json:"overdue,omitempty"`
 }
 
 func (r RecordedRun) passes() bool { return r.Holder != "" && !r.Starting && !r.Overdue }
+
+// isStuck reports whether the command has passed its check neither within the limit nor in any extra time.
+func (r RecordedRun) isStuck() bool { return r.Overdue && !r.Starting }
 
 // FailureCause is how a command has failed.
 type FailureCause string
@@ -228,7 +231,7 @@ func (all Releases) DescribeFailure(r Release, leader string) string {
 	const maxName = 63 // of a label value, which --release must be
 	next := "its Pods try again at " + protocol.Timestamp(r.Failure.At.Add(all.pauseOf(r, leader))) + ", and a new Pod at once"
 	if r.RunsOn(leader) {
-		next = "it keeps running on " + leader + " until it passes, or another replica takes over"
+		next = "it keeps running on " + leader + " until it passes, another release takes over, or you delete that Pod"
 	}
 	return fmt.Sprintf("release %s has failed: %s; %s", protocol.Shorten(r.Name, maxName), r.Failure, next)
 }

@@ -65,9 +65,9 @@ func TestDescribeFailure(t *testing.T) {
 	running.Runs = []RecordedRun{{Holder: "a"}}
 	const how = "release v2 has failed: its command exited with code 3 after 4s; "
 	for want, all := range map[string]Releases{
-		"its Pods try again at 2030-01-01T00:01:20Z, and a new Pod at once":    {failed, {Name: "undone", State: Passed}},
-		"its Pods try again at 2030-01-01T00:05:00Z, and a new Pod at once":    {failed, {Name: "v3", State: Passed, Runs: running.Runs}},
-		"it keeps running on a until it passes, or another replica takes over": {running},
+		"its Pods try again at 2030-01-01T00:01:20Z, and a new Pod at once":                         {failed, {Name: "undone", State: Passed}},
+		"its Pods try again at 2030-01-01T00:05:00Z, and a new Pod at once":                         {failed, {Name: "v3", State: Passed, Runs: running.Runs}},
+		"it keeps running on a until it passes, another release takes over, or you delete that Pod": {running},
 	} {
 		if got := all.DescribeFailure(all[0], "a"); got != how+want {
 			t.Errorf("got %q, want %q", got, how+want)

@@ -26,7 +26,7 @@ const PollPeriod = time.Second
 
 const (
 	// trialDelay precedes a request for the lease: the candidate must have registered, and a new leader must have recorded its own trial.
-	// standbyDelay applies if the release's standbys must have polled first, to withdraw or to answer a doubt.
+	// standbyDelay applies if the release's standbys must have polled first, to withdraw, to answer a doubt, or to ask before this one.
 	trialDelay, standbyDelay = PollPeriod / 2, PollPeriod * 3 / 2
 	// A request that was refused is repeated after a pause that doubles from PollPeriod, up to maxRequestDoublings times.
 	maxRequestDoublings = 6
@@ -45,17 +45,6 @@ const (
 	Written
 	// Denied means that the API server has refused the write.
 	Denied
-)
-
-// purpose is why a replica wants a change of leader.
-type purpose uint8
-
-const (
-	none purpose = iota
-	// forTrial means that a standby wants the lease, to try its release.
-	forTrial
-	// forRelief means that a leader whose command is overdue, or keeps crashing, wants another replica to lead.
-	forRelief
 )
 
 // occasion is what a replica's requests are about. They begin anew whenever it changes.
@@ -81,7 +70,8 @@ func (r request) after(wanted purpose, release Release, o Observation) request {
 	switch now := (occasion{wanted, o.Leader, release.Failures, o.Paused}); {
 	case r.occasion != now:
 		delay := trialDelay
-		if wanted == forRelief || release.State == Doubted {
+		hasHadItsTurn := wanted == forTakeover && o.Run.missedLimit(o.Limit, o.Now)
+		if wanted == forRelief || release.State == Doubted || hasHadItsTurn {
 			delay = standbyDelay
 		}
 		r = request{occasion: now, dueAt: o.Now.Add(delay)}
@@ -135,6 +125,8 @@ func (e *evaluation) requestChanges() protocol.Notes {
 		to, reason = e.Identity, "trial of release "+e.Release
 	case forRelief:
 		to, reason = v1alpha1.HandoffToAnyone, "the leader's command of release "+e.Release+" does not serve"
+	case forTakeover:
+		to, reason = e.Identity, "the leader's command of release "+e.leadersRelease.Name+" does not serve"
 	}
 	switch beingFulfilled := e.CanLead && (e.HandingOff || e.Leader == ""); {
 	case e.asked.To != "" && e.asked.To != to && !beingFulfilled:
@@ -159,7 +151,7 @@ func (e *evaluation) requestChanges() protocol.Notes {
 // has failed once could never pass again, and a leader whose release has failed could never give way.
 func (e *evaluation) mustNameItself() bool {
 	nobodyAnswers := e.noCoordinatorActs() && e.Request.To != "" && !e.Paused
-	leaderNeedsRelief := e.leadersRelease.State == Failed || e.leadersRun.Overdue
-	canRelieve := leaderNeedsRelief && e.release.State.Works() && e.CanLead && !e.leads() && e.stands()
-	return nobodyAnswers && (e.request.purpose == forTrial || canRelieve)
+	wantsTheLease := e.request.purpose == forTrial || e.request.purpose == forTakeover
+	canRelieve := e.leadersRelease.State == Failed && e.release.State.Works() && e.CanLead && !e.leads()
+	return nobodyAnswers && (wantsTheLease || canRelieve)
 }

@@ -174,55 +174,6 @@ func (e *evaluation) checkEvidence() {
 	}
 }
 
-func (e *evaluation) leads() bool { return e.Leader == e.Identity || e.Run.running() }
-
-// isPausing reports whether the release has failed, and this replica may not try it again yet.
-func (e *evaluation) isPausing() bool {
-	return e.release.State == Failed && !e.isNewPod && e.Now.Sub(e.pauseBegan) < e.Releases.pauseOf(e.release, e.Leader)
-}
-
-// leaderIsStuck reports whether the leader's command is overdue, and has been starting for that long.
-func (e *evaluation) leaderIsStuck(patience time.Duration) bool {
-	return e.leadersRun.Overdue && e.Now.Sub(e.leadersRun.Since) >= patience
-}
-
-// mayTry reports whether this standby may interrupt the leader, to try its release.
-func (e *evaluation) mayTry() bool {
-	switch {
-	case e.isPausing(), e.Releases.IsRetired(e.release, e.Leader), e.leadersRelease.State == OnTrial:
-		return false
-	case e.release.RunsOn(e.Leader):
-		return e.leaderIsStuck(max(pauseFactor*e.Limit, 2*e.longestStart+e.Limit))
-	case e.release.State == Failed && e.release.Pause() > 0 && e.leadersRelease.State.Works():
-		// Between two failed trials, a release that works must get the time to start, and more if this one has never worked.
-		hasHadItsTime := e.leaderIsStuck(min(2*e.longestStart, maxPause)) && (e.release.Worked || e.leaderIsStuck(2*e.Limit))
-		return !e.leadersRun.Starting && (!e.leadersRun.Overdue || e.isNewPod || hasHadItsTime)
-	}
-	return true
-}
-
-// stands reports whether the candidate takes part in the election. Any release is better than no leader.
-func (e *evaluation) stands() bool {
-	// Another release should relieve an overdue leader, and another Pod should follow a trial that has interrupted one.
-	holdsBack := e.release.RunsOn(e.Leader) && e.leadersRun.Overdue || e.leadersRelease.State == OnTrial && e.Run.missedLimit(e.Limit, e.Now)
-	return e.leads() || e.Leader == "" || e.release.State.Works() && !holdsBack || e.mayTry()
-}
-
-// purpose returns why this replica wants a change of leader.
-func (e *evaluation) purpose() purpose {
-	startsInAPause := e.Run.running() && e.release.State == Failed && !e.Run.passes()
-	keepsCrashing := e.Run.running() && e.release.Failure.AfterPassing && e.isPausing()
-	// Each start of an outage gets twice as long as the last, so that a slow one passes. Only a proven release gets more than maxPause.
-	mayGoOn := e.Now.Sub(e.Run.Began) < 2*e.longestStart && (e.release.State == Proven || e.release.Worked && e.Now.Sub(e.Run.Began) < maxPause)
-	switch {
-	case e.isOverdue() && !mayGoOn, !e.isOverdue() && (startsInAPause || keepsCrashing):
-		return forRelief
-	case e.release.State.Works(), e.leads(), e.Leader == "", !e.CanLead, !e.mayTry():
-		return none
-	}
-	return forTrial
-}
-
 // recordOutcome lets the release work if its command does, or if it has never failed and no coordinator lets it try.
 func (e *evaluation) recordOutcome() {
 	r := &e.release

@@ -252,10 +252,10 @@ func TestProvenReleaseGivesWayIfItHangs(t *testing.T) {
 func TestOnlyReleaseKeepsTheLease(t *testing.T) {
 	for name, c := range map[string]coordinator{"coordinator": present, "none": missing, "denied": denying} {
 		t.Run(name, func(t *testing.T) {
-			forSeeds(t, 10, func(seed uint64) (*world, string) {
+			forSeeds(t, 5, func(seed uint64) (*world, string) {
 				w := newWorld(seed, c)
-				w.deploy("v1", program{passesAfter: 10 * limit, endsAfter: never, mendedAt: never}, 3)
-				if !w.runUntil(10*limit+10*time.Second, func() bool { return w.allReady("v1") }) || len(w.terms) != 1 {
+				w.deploy("v1", program{passesAfter: time.Hour, endsAfter: never, mendedAt: never}, 3)
+				if !w.runUntil(time.Hour+10*time.Second, func() bool { return w.allReady("v1") }) || len(w.terms) != 1 {
 					return w, "v1 has not come to serve in its first term"
 				}
 				return w, ""
@@ -265,13 +265,13 @@ func TestOnlyReleaseKeepsTheLease(t *testing.T) {
 }
 
 func TestSlowStartOfAProvenReleaseIsNotInterrupted(t *testing.T) {
-	forSeeds(t, 10, func(seed uint64) (*world, string) {
+	forSeeds(t, 5, func(seed uint64) (*world, string) {
 		w := newWorld(seed, present)
 		w.deploy("v1", good, 5)
 		w.run(5 * time.Minute)
-		w.programs["v1"] = program{passesAfter: 9 * limit, endsAfter: never, mendedAt: never}
+		w.programs["v1"] = program{passesAfter: time.Hour, endsAfter: never, mendedAt: never}
 		w.endTerm(w.leader)
-		w.runUntil(9*limit+10*time.Second, func() bool { return len(w.terms) > 1 && w.leader != nil && w.leader.run.passes() })
+		w.runUntil(time.Hour+10*time.Second, func() bool { return len(w.terms) > 1 && w.leader != nil && w.leader.run.passes() })
 		if !w.leader.run.passes() || !w.allReady("v1") {
 			return w, "v1 does not serve after one start"
 		}
@@ -356,29 +356,48 @@ func TestOneOfTwoProvenReleasesComesToServe(t *testing.T) {
 	})
 }
 
-// Standbys relieve a leader that does not come to serve, but that must not keep a slow command from serving at all.
-func TestSlowestCommandComesToServe(t *testing.T) {
-	slowest := program{passesAfter: 20 * limit, endsAfter: never, mendedAt: never}
-	for name, begin := range map[string]func(*world){
-		"a new release": func(w *world) { w.deploy("v1", slowest, 3) },
-		"a proven release": func(w *world) {
-			w.deploy("v1", good, 3)
-			w.run(5 * time.Minute)
-			w.programs["v1"] = slowest
-			w.endTerm(w.leader)
-		},
+// A standby of a release that works remains a candidate, so that an operator can choose it.
+func TestStandbyUnderAnOverdueLeader(t *testing.T) {
+	for name, test := range map[string]struct {
+		release, run string
+		asks         bool
+	}{
+		"of its own release":                {"v1", `"overdue":true`, false},
+		"of another release":                {"v2", `"overdue":true`, true},
+		"of another release, in extra time": {"v2", `"starting":true,"overdue":true`, false},
+		"whose wrapper never records that":  {"v2", `"starting":true`, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			forSeeds(t, 10, func(seed uint64) (*world, string) {
-				w := newWorld(seed, present)
-				begin(w)
-				if !w.runUntil(2*slowest.passesAfter, func() bool { return w.leader != nil && w.leader.run.passes() }) {
-					return w, "v1 has not come to serve"
-				}
-				return w, ""
-			})
+			record := `{"releases":[{"release":"v1","state":"Proven","runs":[{"holder":"a","pod":"a",` + test.run + `}]},
+				{"release":"v2","state":"Proven","failedPods":["b"]}]}`
+			o := Observation{
+				Release: test.release, Identity: "b", Pod: "b", Limit: limit, Now: epoch, Leader: "a", Coordinated: true, CanLead: true,
+				Releases: ReleasesOf(map[string]string{v1alpha1.ReleasesAnnotation: record}),
+			}
+			m, _ := Decide(Memory{}, o)
+			o.Now = o.Now.Add(time.Hour)
+			if _, d := Decide(m, o); !d.Stand || d.Wait != "" || (protocol.RequestOf(d.Request).To == "b") != test.asks {
+				t.Errorf("got %+v", d)
+			}
 		})
 	}
+}
+
+// Only one Pod of a release may be broken.
+func TestPodThatWasStuckLetsAnotherTakeOver(t *testing.T) {
+	forSeeds(t, 20, func(seed uint64) (*world, string) {
+		w := installed(seed, present)
+		w.deploy("v2", good, 1)
+		w.run(3 * time.Minute)
+		w.programs["v1"], w.programs["v2"] = hangs, hangs
+		w.endTerm(w.leader)
+		w.appoint(w.podsOf("v1")[0], term{})
+		terms := len(w.terms)
+		if !w.runUntil(4*limit, func() bool { return len(w.terms) == terms+2 }) || w.leader != w.podsOf("v1")[1] {
+			return w, "the other Pod of v1 has not followed v2"
+		}
+		return w, ""
+	})
 }
 
 func TestCrashOfTheOnlyReleaseCostsAFailover(t *testing.T) {

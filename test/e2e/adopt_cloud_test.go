@@ -99,6 +99,21 @@ func TestAdoptCloudControllerManager(t *testing.T) {
 	r.sees("true", r.runs("kubectl -n kube-system get leasepolicy cloud-controller-manager -o jsonpath={.spec.followAnnouncedStops}"))
 }
 
+func TestAdoptAllLeavesALoneCloudControllerManagerDrainable(t *testing.T) {
+	t.Parallel()
+	f := newField(t, clusterForPolicies(t))
+	c := f.startCloudManager([]string{"node-1"}, cloudImage+":v1.34.1")
+	drain := []string{"drain", "node-1", "-n", "kube-system", "--dry-run"}
+
+	f.prints(0, "it has no standby on another node", "adopt", "--all", "-n", "kube-system", "--yes")
+	f.prints(0, "cannot move "+c.arena.lease, drain...)
+
+	f.prints(0, "is adopted", "adopt", "-n", "kube-system", "daemonset/"+c.workload, "--yes")
+	f.prints(3, "or 'unadopt' the lease", drain...)
+	f.prints(0, "", "unadopt", c.arena.lease, "--yes")
+	f.prints(0, "cannot move "+c.arena.lease, drain...)
+}
+
 // A version rule without versions is adopted all the same, and both remedies end the warning.
 func TestAdoptWithoutVersions(t *testing.T) {
 	t.Parallel()

@@ -176,6 +176,7 @@ func NewUnbar(streams Streams, cluster Cluster) *cobra.Command {
 	command.ValidArgsFunction = completeCandidate(o, func(c election.Standing) bool { return c.Ineligible != "" })
 	o.AddFlags(command)
 	sayNoWait(command)
+	command.Flag("timeout").Usage = "The longest time to wait for a standby to answer a ping."
 	return command
 }
 

@@ -65,18 +65,19 @@ func (n *node) mayHaveEvictedLeaders() bool {
 	return n.on.API != nil && n.object != "" && len(unplaced) > 0 && !slices.ContainsFunc(unplaced, isRegistered)
 }
 
-// awaitEvictedLeaders returns when the claims of the node's unplaced leaders have ended, or one of them has shown that it still runs.
+// awaitEvictedLeaders returns when the claims of the node's unplaced leaders have ended, one of them has shown that it still runs, or the
+// time is up.
 func awaitEvictedLeaders(ctx context.Context, o *cmdbase.Operation, first *node, name string) error {
 	o.Say("Waiting: no Pod is found for %s.", first.describeUnplaced())
 	hasRenewed := func(x *election.Explanation) bool {
 		before := first.on.Of(x.Key).Lease
 		return before == nil || !x.Lease.Spec.RenewTime.Equal(before.Spec.RenewTime)
 	}
-	for deadline := time.Now().Add(maxClaimWait); time.Now().Before(deadline); {
+	for deadline := time.Now().Add(o.LimitWait(maxClaimWait)); time.Now().Before(deadline); {
 		select {
 		case <-ctx.Done():
 			return cmdbase.Failed(ctx.Err())
-		case <-time.After(claimPollInterval):
+		case <-time.After(min(claimPollInterval, time.Until(deadline))):
 		}
 		switch n, err := nodeCalled(ctx, o, name); {
 		case err != nil:

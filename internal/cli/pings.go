@@ -41,7 +41,7 @@ func readAfterPings(ctx context.Context, operation *cmdbase.Operation, read affe
 			return nil
 		case deadline.IsZero():
 			// Add a second, because the cluster's time is known only to the second.
-			deadline = time.Now().Add(objects.Settings.ElectionDuration + time.Second)
+			deadline = time.Now().Add(operation.LimitWait(objects.Settings.ElectionDuration + time.Second))
 			operation.Say("Waiting for %s to answer a ping.", host(standby))
 		case time.Now().After(deadline):
 			return nil

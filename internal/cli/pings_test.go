@@ -87,3 +87,25 @@ func TestOperationsWaitForAnOpenPing(t *testing.T) {
 		})
 	}
 }
+
+func TestTimeoutLimitsTheWaitForAPing(t *testing.T) {
+	for _, args := range []string{"drain n1", "handoff kube-controller-manager --to n3", "bar n1", "unbar n1", "priority n3 1"} {
+		t.Run(args, func(t *testing.T) {
+			t.Parallel()
+			s, pinged := newLiveServer(t), serverWithPing(t, "10:00:00")
+			var readings atomic.Int64
+			others := s.Config.Handler
+			s.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if !strings.HasSuffix(r.URL.Path, "/leasecandidates") {
+					others.ServeHTTP(w, r)
+					return
+				}
+				readings.Add(1)
+				pinged.Config.Handler.ServeHTTP(w, r)
+			})
+			if code, said := s.operate(t, args+" --dry-run --allow-skew --timeout=1s"); code != 0 || readings.Load() != 2 {
+				t.Errorf("exit code %d after %d readings, want 0 after 2:\n%s", code, readings.Load(), said)
+			}
+		})
+	}
+}

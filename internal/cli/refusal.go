@@ -83,7 +83,7 @@ func foreseeRefusal(objects *cmdbase.Objects, change change) error {
 // whyRefused explains why the coordinator removed a hand-off request without fulfilling it. The explanation comes from the coordinator's
 // Event on the Lease. If there is no such Event, whyRefused evaluates the request again against the current objects.
 func whyRefused(ctx context.Context, operation *cmdbase.Operation, objects *cmdbase.Objects, key types.NamespacedName, change change) string {
-	if cause := refusalEventMessage(ctx, objects, key); cause != "" {
+	if cause := refusalEventMessage(ctx, objects, key, operation.LimitWait(eventTimeout)); cause != "" {
 		return cause
 	}
 	if current, err := operation.Read(ctx, key.String()); err == nil {
@@ -96,14 +96,14 @@ func whyRefused(ctx context.Context, operation *cmdbase.Operation, objects *cmdb
 
 // refusalEventMessage returns the message of an Event about a refused or expired request, or "" if there is none. Only Events about a newer
 // version of the Lease than the one in objects count.
-func refusalEventMessage(ctx context.Context, objects *cmdbase.Objects, key types.NamespacedName) (cause string) {
+func refusalEventMessage(ctx context.Context, objects *cmdbase.Objects, key types.NamespacedName, timeout time.Duration) (cause string) {
 	lastSeenVersion := objects.View().Ledger.Known(key).Version
 	leaseSelector := fields.SelectorFromSet(fields.Set{"involvedObject.kind": "Lease", "involvedObject.name": key.Name})
 	endsRequest := func(event *corev1.Event) bool {
 		reason := election.Reason(event.Annotations[v1alpha1.EventReasonAnnotation])
 		return reason == election.ReasonRequestRefused || reason == election.ReasonRequestLapsed
 	}
-	_ = wait.PollUntilContextTimeout(ctx, eventPollInterval, eventTimeout, true, func(ctx context.Context) (bool, error) {
+	_ = wait.PollUntilContextTimeout(ctx, eventPollInterval, timeout, true, func(ctx context.Context) (bool, error) {
 		events, err := objects.API.Core.Events(key.Namespace).List(ctx, metav1.ListOptions{FieldSelector: leaseSelector.String()})
 		if err != nil {
 			return false, err

@@ -151,14 +151,14 @@ func TestDrainAfterAnEviction(t *testing.T) {
 	a.must(a.cluster.Client().Delete(a.ctx, leader, client.GracePeriodSeconds(0)))
 
 	// drain calls meanwhile every few seconds until the command has ended.
-	drain := func(wantCode int, meanwhile func()) {
+	drain := func(wantCode int, meanwhile func(), flags ...string) {
 		t.Helper()
 		var code int
 		var said string
 		ended := make(chan struct{})
 		go func() {
 			defer close(ended)
-			code, said = a.node.Leasectl(a.ctx, "drain", "drained", "--yes", "--namespace="+a.ns)
+			code, said = a.node.Leasectl(a.ctx, append([]string{"drain", "drained", "--yes", "--namespace=" + a.ns}, flags...)...)
 		}()
 		for ticks := time.Tick(3 * time.Second); ; {
 			select {
@@ -172,6 +172,12 @@ func TestDrainAfterAnEviction(t *testing.T) {
 			}
 		}
 	}
+	began := time.Now()
+	drain(3, func() {
+		if time.Since(began) > 30*time.Second {
+			t.Fatal("drain outlasts its timeout")
+		}
+	}, "--dry-run", "--timeout=1s")
 	// A leader that renews runs somewhere, although it has no Pod.
 	drain(3, func() { a.renew(lease) })
 	drain(0, func() { a.patch(lease, `{"spec": {"holderIdentity": ""}}`) })

@@ -17,12 +17,16 @@ package checks
 import (
 	"slices"
 	"strings"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
+
+// steadyRun is how long a container must have run to show that it is not in a crash loop.
+const steadyRun = time.Minute
 
 // movedTo returns a Pod of a vacant adopted lease, and the Lease that this Pod renews instead; "" if nothing shows such a move. That a Pod
 // holds another Lease is not enough, because it may run two elections, of which one is down.
@@ -36,12 +40,36 @@ func (x *examination) movedTo(c *contest) (pod, lease string) {
 		if !nearby || lease != "" && key > lease || !x.renews(other) {
 			continue
 		}
-		if holder := c.podNamedBy(protocol.HolderOf(other)); holder != nil && !hasFailed(holder) && replaces(other, c.lease, holder) {
+		if holder := c.podNamedBy(protocol.HolderOf(other)); holder != nil && !x.mayHaveFailingElector(c, holder) && replaces(other, c.lease, holder) {
 			pod = holder.Name
 			lease = key
 		}
 	}
 	return pod, lease
+}
+
+// mayHaveFailingElector reports whether a failing container can explain why the Pod renews another Lease, but not this one.
+func (x *examination) mayHaveFailingElector(c *contest, pod *corev1.Pod) bool {
+	hasCompleted := func(s corev1.ContainerStatus) bool { return s.State.Terminated != nil && !isFailing(s) }
+	sidecars := slices.DeleteFunc(slices.Clone(pod.Status.InitContainerStatuses), hasCompleted)
+	containers := slices.Concat(sidecars, pod.Status.ContainerStatuses)
+	if len(containers) == 1 {
+		// This container renews the other Lease, so its restarts explain nothing.
+		return isFailing(containers[0])
+	}
+	isElector := func(s corev1.ContainerStatus) bool { return s.Name == c.explanation.Resolved.Pods.Value.Container }
+	if i := slices.IndexFunc(containers, isElector); i >= 0 {
+		containers = containers[i : i+1]
+	}
+	return slices.ContainsFunc(containers, func(s corev1.ContainerStatus) bool { return isFailing(s) || x.isBetweenCrashes(s) })
+}
+
+// isBetweenCrashes reports whether a container has restarted repeatedly, and neither this run nor the last is known to be steady.
+func (x *examination) isBetweenCrashes(s corev1.ContainerStatus) bool {
+	run, last := s.State.Running, s.LastTerminationState.Terminated
+	isSteady := run != nil && !run.StartedAt.IsZero() && x.Now.Sub(run.StartedAt.Time) >= steadyRun
+	wasSteady := last != nil && last.FinishedAt.Sub(last.StartedAt.Time) >= steadyRun
+	return s.RestartCount > 1 && !isSteady && !wasSteady
 }
 
 // podNamedBy returns the remaining Pod whose own name is in the identity, or nil. An identity that names only a node may be that of any Pod

@@ -21,6 +21,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
 // vacantBeside makes apps/job an adopted lease whose leader left half an hour ago. Its Pod web-1 is two hours old, and holds apps/job-v2,
@@ -54,6 +56,25 @@ func TestMovedOnlyToALeaseOfALaterRelease(t *testing.T) {
 		status.ContainerStatuses = append(status.ContainerStatuses,
 			corev1.ContainerStatus{Name: "attacher", RestartCount: 3, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}})
 	}
+	healthySidecar := func(pods map[string]*corev1.Pod) {
+		status := &pods["web-1"].Status
+		status.ContainerStatuses = append(status.ContainerStatuses, corev1.ContainerStatus{Name: "proxy", State: status.ContainerStatuses[0].State})
+	}
+	retriedInit := func(pods map[string]*corev1.Pod) {
+		pods["web-1"].Status.InitContainerStatuses = []corev1.ContainerStatus{
+			{Name: "migrate", RestartCount: 3, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}},
+		}
+	}
+	restarts := func(count int32, lastRun, thisRun time.Duration) podChange {
+		return func(pods map[string]*corev1.Pod) {
+			at := metav1.NewTime(now.Add(-thisRun))
+			s := &pods["web-1"].Status.ContainerStatuses[0]
+			s.RestartCount = count
+			s.State.Running = &corev1.ContainerStateRunning{StartedAt: at}
+			s.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1, StartedAt: metav1.NewTime(at.Add(-lastRun)), FinishedAt: at}
+		}
+	}
+	const brief = 30 * time.Second
 	for _, test := range []struct {
 		name                string
 		vacantAge, otherAge time.Duration
@@ -65,6 +86,12 @@ func TestMovedOnlyToALeaseOfALaterRelease(t *testing.T) {
 		{"both Leases were in use for longer", day, lastRenewal + longestStart + time.Second, nil, leaseVacant},
 		{"the Pods were replaced again after the move", day, lastRenewal, []podChange{podCreated(10 * time.Minute)}, leaseMoved},
 		{"the second release followed the first at once", lastRenewal + time.Minute, lastRenewal, []podChange{podCreated(lastRenewal)}, leaseMoved},
+		{"the only container has restarted", day, lastRenewal, []podChange{restarts(3, brief, brief)}, leaseMoved},
+		{"an init container was retried", day, lastRenewal, []podChange{retriedInit}, leaseMoved},
+		{"one of two containers has restarted once", day, lastRenewal, []podChange{healthySidecar, restarts(1, brief, brief)}, leaseMoved},
+		{"one of two containers restarts rarely", day, lastRenewal, []podChange{healthySidecar, restarts(3, time.Hour, brief)}, leaseMoved},
+		{"one of two containers has recovered", day, lastRenewal, []podChange{healthySidecar, restarts(3, brief, steadyRun)}, leaseMoved},
+		{"one of two containers keeps crashing", day, lastRenewal, []podChange{healthySidecar, restarts(3, brief, brief)}, leaseVacant},
 		{"the Pods have always had two elections", day, day, nil, leaseVacant},
 		{"two elections began just before a rollout", lastRenewal + time.Minute, lastRenewal + 50*time.Second, []podChange{podCreated(lastRenewal)}, leaseVacant},
 		{"two elections began in this Pod", lastRenewal + time.Minute, lastRenewal + 50*time.Second, nil, leaseVacant},
@@ -80,5 +107,22 @@ func TestMovedOnlyToALeaseOfALaterRelease(t *testing.T) {
 				t.Errorf("found %+v, want %s", found, test.want.ID)
 			}
 		})
+	}
+}
+
+func TestOnlyTheNamedContainerHidesAMove(t *testing.T) {
+	crashingSidecar := func(pods map[string]*corev1.Pod) {
+		pod := pods["web-1"]
+		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: "sidecar"})
+		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses,
+			corev1.ContainerStatus{Name: "sidecar", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}})
+	}
+	for container, want := range map[string]*Outcome{"main": leaseMoved, "sidecar": leaseVacant} {
+		facts := healthy()
+		all(vacantBeside(time.Hour/2, crashingSidecar), leaseCreated(0, 24*time.Hour),
+			onLease(v1alpha1.AdoptContainerAnnotation, container), onLease(v1alpha1.SelectorContainerAnnotation, container))(facts)
+		if got := problemsOf(facts, "leaders"); !slices.Equal(got, []string{string(want.Severity) + " " + want.ID}) {
+			t.Errorf("%s: found %q, want %s", container, got, want.ID)
+		}
 	}
 }

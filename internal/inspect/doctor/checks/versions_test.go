@@ -36,6 +36,7 @@ func rankingImages(strategyName, leader, standby string, changes ...podChange) f
 
 func TestPodsWithoutVersions(t *testing.T) {
 	const digest, tagged = "example.com/web@sha256:0a", "example.com/web:v1.34.3@sha256:0a"
+	const commit = "web:3f2a1bc"
 	const warning, note = "warning adopted-versions-needed", "note adopted-versions-missing"
 	labelled := func(key, value string) podChange {
 		return func(pods map[string]*corev1.Pod) {
@@ -53,6 +54,11 @@ func TestPodsWithoutVersions(t *testing.T) {
 		"the newest":           {rankingImages("NewestBinaryVersion", "web:3f2a1bc", digest), warning, "images web:3f2a1bc, web@sha256:0a of"},
 		"a control plane":      {rankingImages("OldestEmulationVersion", digest, digest, labelled("component", "kube-scheduler")), warning, "OldestEmulationVersion"},
 		"a workload's default": {rankingImages("OldestEmulationVersion", digest, digest), note, "OldestEmulationVersion"},
+		"commit tags":          {rankingImages("OldestMinorVersion", commit, commit), warning, "image web:3f2a1bc of"},
+		"commits by default":   {rankingImages("OldestEmulationVersion", commit, commit), note, "OldestEmulationVersion"},
+		"Spread":               {rankingImages("Spread", commit, commit), note, "Spread"},
+		"a spread component":   {rankingImages("Spread", commit, commit, labelled("component", "kube-scheduler")), warning, "Spread"},
+		"a sticky component":   {change: rankingImages("Sticky", commit, commit, labelled("component", "kube-scheduler"))},
 		"tags":                 {change: rankingImages("OldestMinorVersion", tagged, tagged)},
 		"four numbers":         {change: rankingImages("OldestMinorVersion", "web:1.34.3.1", "web:1.34.3.2")},
 		"labels":               {change: rankingImages("OldestMinorVersion", digest, digest, labelled("app.kubernetes.io/version", "1.34.3"))},

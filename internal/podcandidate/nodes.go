@@ -185,9 +185,11 @@ func (n *Nodes) Cordoned() (names []string) {
 // namespace, or "".
 func (n *Nodes) Place(c *strategy.Candidate, nodeOfPod func(name string) string) *strategy.Candidate {
 	node := c.Node
+	isNamedAfterPod := false
 	if c.Pod == nil {
 		host := cmp.Or(c.Host(), c.Name)
-		if node = nodeOfPod(host); node == "" {
+		node = nodeOfPod(host)
+		if isNamedAfterPod = node != ""; !isNamedAfterPod {
 			node = n.Find(host)
 		}
 	}
@@ -197,6 +199,9 @@ func (n *Nodes) Place(c *strategy.Candidate, nodeOfPod func(name string) string)
 	zone := c.Zone
 	if n != nil && n.byName[node].Name != "" {
 		zone = n.byName[node].Zone
+	}
+	if isNamedAfterPod {
+		return c.PlacedByPod(node, zone)
 	}
 	return c.PlacedOn(node, zone)
 }

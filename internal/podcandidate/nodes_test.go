@@ -75,17 +75,20 @@ func TestFindNode(t *testing.T) {
 func TestPlace(t *testing.T) {
 	const id = "_0b1c2d3e-0000-4000-8000-000000000000"
 	nodeOfPod := func(name string) string { return map[string]string{"web-0": "n2"}[name] }
-	for _, test := range []struct{ name, node, host string }{
-		{"ip-10-0-0-1" + id, "ip-10-0-0-1.ec2.internal", "ip-10-0-0-1"},
-		{"web-0" + id, "n2", "web-0"},
-		{"web-0", "n2", ""},
-		{"laptop" + id, "laptop", "laptop"},
-		{"a", "", ""},
+	for _, test := range []struct{ name, node, host, stated string }{
+		{"ip-10-0-0-1" + id, "ip-10-0-0-1.ec2.internal", "ip-10-0-0-1", "ip-10-0-0-1"},
+		{"web-0" + id, "n2", "web-0", "n2"},
+		{"web-0", "n2", "", "n2"},
+		{"laptop" + id, "laptop", "laptop", "laptop"},
+		{"a", "", "", ""},
 	} {
 		c := strategy.NewCandidate(&metav1.ObjectMeta{Name: test.name}, strategy.Spec{})
 		placed := someNodes().Place(c, nodeOfPod)
 		if placed.Node != test.node || placed.Host() != test.host || c.Node != test.host {
 			t.Errorf("%s: node %q and host %q, and the original has node %q", test.name, placed.Node, placed.Host(), c.Node)
+		}
+		if got := placed.StatedNode(); got != test.stated {
+			t.Errorf("%s: a strategy sees node %q, want %q", test.name, got, test.stated)
 		}
 		if again := someNodes().Place(placed, nodeOfPod); again != placed {
 			t.Errorf("%s: placing it again makes %+v", test.name, again)

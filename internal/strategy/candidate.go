@@ -59,7 +59,9 @@ type Candidate struct {
 	Node, Zone string
 	// host is what Node was before PlacedOn changed it; nil if it has not.
 	host *string
-	Kind Kind
+	// hostIsPod is set if host has turned out to be the name of a Pod.
+	hostIsPod bool
+	Kind      Kind
 	// LeaseName is the Lease that the candidate wants to lead, in its own namespace.
 	LeaseName string
 	// Strategy is the one that the candidate asks for.
@@ -265,6 +267,23 @@ func (c *Candidate) PlacedOn(node, zone string) *Candidate {
 	placed.Zone = zone
 	placed.Node, placed.host = node, new(c.Host())
 	return &placed
+}
+
+// PlacedByPod is like PlacedOn, for a candidate that is named after a Pod on that Node.
+func (c *Candidate) PlacedByPod(node, zone string) *Candidate {
+	placed := c.PlacedOn(node, zone)
+	if placed != c {
+		placed.hostIsPod = true
+	}
+	return placed
+}
+
+// StatedNode returns the node as the candidate spells it, or its Node's name if the candidate names no node.
+func (c *Candidate) StatedNode() string {
+	if c.hostIsPod {
+		return cmp.Or(c.Labels[hostnameLabel], c.Node)
+	}
+	return cmp.Or(c.Host(), c.Node)
 }
 
 // EmulatesOlderThan reports whether both candidates have an emulation version, and this one's is the older.

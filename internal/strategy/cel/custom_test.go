@@ -316,3 +316,11 @@ func TestConcurrentUse(t *testing.T) {
 	}
 	wg.Wait()
 }
+
+func TestNodeOfACandidateThatIsNamedAfterItsPod(t *testing.T) {
+	c := &strategy.Candidate{Node: "web-0"}
+	keys, err := rankingBy(t, "candidate.node").Keys(nil, c.PlacedByPod("n1", "a"), &strategy.Election{})
+	if err != nil || keys[0].Value != "n1" {
+		t.Errorf("got %v, %v; want n1", keys, err)
+	}
+}

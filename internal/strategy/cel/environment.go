@@ -119,7 +119,7 @@ var (
 		"binaryVersion":     {types.StringType, func(v *variables) any { return types.String(canonical(v.candidate.Binary)) }},
 		"creationTimestamp": {types.TimestampType, func(v *variables) any { return types.Timestamp{Time: v.candidate.Created} }},
 		"priority":          {types.IntType, func(v *variables) any { return types.Int(v.candidate.Priority) }},
-		"node":              {types.StringType, func(v *variables) any { return types.String(v.candidate.Host()) }},
+		"node":              {types.StringType, func(v *variables) any { return types.String(v.candidate.StatedNode()) }},
 		"zone":              {types.StringType, func(v *variables) any { return types.String(v.candidate.Zone) }},
 		"isHolder":          {types.BoolType, func(v *variables) any { return types.Bool(v.candidate.Name == v.election.Holder) }},
 	}}

@@ -49,6 +49,7 @@ var releasedCharts = []struct {
 	{commit: "5763afcbb64e3672a60044b2eb7c7eab97810b3f"},
 	{commit: "defa566fdb0d1ad8b730363357a4a55ec4c80e5c"},
 	{commit: "b74848a0515db3aa203ac60e9dccf7ecdf6195cf"},
+	{commit: "bd20e01187a3f6bf4f3526c0f4897f2aa4428403"},
 }
 
 // helm upgrade --reuse-values from each released chart installs the same as the current chart does with these values.

@@ -115,7 +115,7 @@ func TestPolicyFields(t *testing.T) {
 	a.eventually("the dead holder to be cleared", func() bool { return protocol.HolderOf(a.reread(lease)) == "" })
 }
 
-// The page's section on older releases: what the last release's CRD, coordinator and plugin do with the fields, and the steps of a rollback.
+// The page's section on older releases: what their CRD, coordinator and plugin do with the fields, and the steps of a rollback.
 func TestPolicyFieldsUnderTheLastRelease(t *testing.T) {
 	t.Parallel()
 	a := newArenaOn(t, framework.New(t, framework.Options{NoLeaseCandidateAPI: true, NoAudit: true}))

@@ -20,6 +20,8 @@ import (
 	"fmt"
 	"slices"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
@@ -34,6 +36,8 @@ const (
 	Wrapped Kind = "wrapped"
 	// Adopted replicas use plain election, and a LeasePolicy selects their Pods.
 	Adopted Kind = "adopted"
+	// Plain replicas use plain election, and are not adopted yet.
+	Plain Kind = "plain"
 )
 
 // Situation is what has happened to all leases of a cluster. Each has the replicas a, b and c, on nodes of their own. Unless the situation
@@ -67,6 +71,13 @@ const (
 	PodsNotWatched Situation = "pods-not-watched"
 	// UnusedPattern: the coordinator's configuration names the leases of teams that the cluster does not have yet.
 	UnusedPattern Situation = "unused-pattern"
+	// Restarted: a's container restarted once before a began to lead, and has run since.
+	Restarted Situation = "restarted"
+	// Renamed: a release has replaced all Pods, and elects on a Lease of another name. Only the former Lease is adopted.
+	Renamed             Situation = "renamed"
+	RenamedAndRestarted Situation = "renamed-and-restarted"
+	// OneCloudController: a ControlPlane also has cloud-controller-manager, as a Deployment whose only replica is a.
+	OneCloudController Situation = "one-cloud-controller"
 )
 
 // Strategies is a set of strategies. A cluster has one workload for each.
@@ -79,6 +90,11 @@ const (
 	// Failing has a strategy that fails for every candidate, and one that fails for b alone. The configuration file names them, over
 	// LeasePolicies for NewestBinaryVersion.
 	Failing Strategies = "failing"
+	// Single has only Rollout. It saves time in situations that do not depend on the strategy.
+	Single Strategies = "single"
+	// ControlPlane has OldestMinorVersion, for the static Pods of kube-scheduler and kube-controller-manager. Such clusters share kube-system,
+	// so only one can be stored at a time.
+	ControlPlane Strategies = "control-plane"
 )
 
 // Cluster is a namespace and three nodes.
@@ -101,7 +117,12 @@ func All() []Cluster {
 			clusters = append(clusters, Cluster{kind, situation, Working})
 		}
 	}
-	return clusters
+	return append(clusters, []Cluster{
+		{Plain, Healthy, Single}, {Wrapped, Restarted, Single}, {Adopted, Restarted, Single},
+		{Adopted, Renamed, Single}, {Adopted, RenamedAndRestarted, Single},
+		{ClientGo, Healthy, ControlPlane}, {Adopted, Healthy, ControlPlane}, {Adopted, MixedVersions, ControlPlane},
+		{Plain, OneCloudController, ControlPlane}, {Adopted, OneCloudController, ControlPlane},
+	}...)
 }
 
 // String returns the cluster's name, such as "adopted/cordon/working".
@@ -109,23 +130,56 @@ func (c Cluster) String() string { return fmt.Sprintf("%s/%s/%s", c.Kind, c.Situ
 
 // Namespace returns the name of the cluster's namespace.
 func (c Cluster) Namespace() string {
+	if c.Strategies == ControlPlane {
+		return metav1.NamespaceSystem
+	}
 	return fmt.Sprintf("%s-%s-%s", c.Kind, c.Situation, c.Strategies)
 }
 
 // Node returns the name of the node of the replica "a", "b" or "c".
-func (c Cluster) Node(replica string) string { return c.Namespace() + "-" + replica }
+func (c Cluster) Node(replica string) string {
+	if c.Strategies == ControlPlane {
+		return controlPlaneNode(replica)
+	}
+	return c.Namespace() + "-" + replica
+}
 
-// workload is three replicas, and the lease that is named after them.
+// HasTenant reports whether the Tenant may read the cluster's namespace.
+func (c Cluster) HasTenant() bool { return c.Strategies != ControlPlane }
+
+// Leases returns the names of the Leases for which replicas compete.
+func (c Cluster) Leases() (names []string) {
+	for _, w := range c.workloads() {
+		for _, e := range c.elections(w) {
+			if !e.down {
+				names = append(names, e.lease)
+			}
+		}
+	}
+	return names
+}
+
+// registers reports whether replicas of this kind have LeaseCandidates.
+func (k Kind) registers() bool { return k == ClientGo || k == Wrapped }
+
+// workload is a set of replicas, and the lease that is named after them.
 type workload struct {
 	name string
 	// strategy is its LeasePolicy's. override is the configuration file's, or "".
 	strategy, override string
+	// static is set if its Pods are static Pods, not a Deployment's.
+	static bool
 }
 
 func (c Cluster) workloads() []workload {
 	const newest = string(v1alpha1.NewestBinaryVersion)
-	if c.Strategies == Failing {
-		return []workload{{"fails-for-all", newest, failsForAll}, {"fails-for-b", newest, failsForB}}
+	switch c.Strategies {
+	case Failing:
+		return []workload{{name: "fails-for-all", strategy: newest, override: failsForAll}, {name: "fails-for-b", strategy: newest, override: failsForB}}
+	case Single:
+		return []workload{{name: "operator", strategy: string(v1alpha1.Rollout)}}
+	case ControlPlane:
+		return c.components()
 	}
 	return []workload{
 		{name: "oldest-emulation", strategy: string(v1alpha1.OldestEmulationVersion)},
@@ -166,6 +220,13 @@ func (c Cluster) replicas() []replica {
 		{"b", versions[1], "eu-central-1b", map[string]string{"example.com/site": "a", "example.com/memory": "32Gi"}},
 		{"c", versions[2], "eu-central-1c", map[string]string{"example.com/site": "b", "example.com/capacity-type": "spot", "example.com/row": "2"}},
 	}
+}
+
+func (c Cluster) replicasOf(w workload) []replica {
+	if w.name == cloudControllerManager {
+		return c.replicas()[:1]
+	}
+	return c.replicas()
 }
 
 // leader returns the replica that holds each workload's lease.

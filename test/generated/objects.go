@@ -20,6 +20,7 @@ import (
 	"strings"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 	corev1 "k8s.io/api/core/v1"
@@ -48,26 +49,46 @@ type election struct {
 	leader           replica
 	// down is set if no replica has competed for a long time.
 	down bool
+	// plain is set if no coordinator has ever handled the Lease.
+	plain bool
 }
 
+// elections returns the elections that the workload's Pods are meant to run, one in each container.
 func (c Cluster) elections(w workload) []election {
-	if c.Situation != TwoLeases {
-		return []election{{workload: w, lease: w.name, container: "main", leader: c.leader()}}
+	switch {
+	case c.Situation == TwoLeases:
+		return []election{w.abandoned(), {workload: w, lease: w.name + "-second", container: "second", leader: c.replicas()[1]}}
+	case c.isRenamed():
+		return []election{{workload: w, lease: w.name + "-renamed", container: "main", leader: c.leader(), plain: true}}
 	}
-	return []election{
-		{workload: w, lease: w.name, container: "main", leader: replica{name: "gone", version: "1.3.0"}, down: true},
-		{workload: w, lease: w.name + "-second", container: "second", leader: c.replicas()[1]},
-	}
+	return []election{{workload: w, lease: w.name, container: "main", leader: c.leader(), plain: c.Kind == Plain}}
 }
 
-func (w workload) pod(r replica) string { return w.name + "-" + r.name }
+// abandoned returns an election whose last leader's Pod is gone.
+func (w workload) abandoned() election {
+	return election{workload: w, lease: w.name, container: "main", leader: replica{name: "gone", version: "1.3.0"}, down: true}
+}
+
+func (c Cluster) isRenamed() bool {
+	return c.Situation == Renamed || c.Situation == RenamedAndRestarted
+}
+
+func (w workload) pod(r replica) string {
+	if w.static {
+		return w.name + "-" + controlPlaneNode(r.name)
+	}
+	return w.name + "-" + r.name
+}
 
 // identity returns the replica's holderIdentity, which is also the name of its LeaseCandidate.
 func (c Cluster) identity(e election, r replica) string {
-	if c.Kind == Adopted {
-		return e.pod(r) + "_" + processID
+	switch {
+	case c.Strategies == ControlPlane:
+		return componentIdentity(e.workload, r)
+	case c.Kind.registers():
+		return e.pod(r)
 	}
-	return e.pod(r)
+	return e.pod(r) + "_" + processID
 }
 
 func (c Cluster) meta(name string) metav1.ObjectMeta {
@@ -82,9 +103,33 @@ func (c Cluster) node(r replica) *corev1.Node {
 	}
 }
 
-// podOf returns the Pod of a Deployment, with the status that its kubelet reports.
+func (r replica) revision() string { return "v" + strings.ReplaceAll(r.version, ".", "") }
+
+// replicaSet returns the owner of a replica's Pod, from which adopt takes the selector.
+func (c Cluster) replicaSet(w workload, r replica) *appsv1.ReplicaSet {
+	labels := map[string]string{"app": w.name, "pod-template-hash": r.revision()}
+	return &appsv1.ReplicaSet{ObjectMeta: c.meta(w.name + "-" + r.revision()), Spec: appsv1.ReplicaSetSpec{
+		Replicas: new(int32(len(c.replicasOf(w)))),
+		Selector: &metav1.LabelSelector{MatchLabels: labels},
+		Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: corev1.PodSpec{Containers: c.containers(w, r)}},
+	}}
+}
+
+func (c Cluster) containers(w workload, r replica) (containers []corev1.Container) {
+	for _, e := range c.elections(w) {
+		container := corev1.Container{Name: e.container, Image: "app:v" + r.version}
+		if c.Strategies == ControlPlane {
+			container.Image = w.name + ":v" + r.version
+			container.Command = []string{w.name, "--leader-elect=true"}
+		}
+		containers = append(containers, container)
+	}
+	return containers
+}
+
+// podOf returns the Pod of a replica, with the status that its kubelet reports.
 func (c Cluster) podOf(w workload, r replica, now time.Time) *corev1.Pod {
-	revision := "v" + strings.ReplaceAll(r.version, ".", "")
+	revision := r.revision()
 	pod := &corev1.Pod{ObjectMeta: c.meta(w.pod(r)), Spec: corev1.PodSpec{NodeName: c.Node(r.name), TerminationGracePeriodSeconds: new(int64(0))}}
 	pod.UID = types.UID(processID)
 	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: w.name + "-" + revision, UID: types.UID(revision), Controller: new(true)}}
@@ -94,8 +139,10 @@ func (c Cluster) podOf(w workload, r replica, now time.Time) *corev1.Pod {
 	if c.Kind == Wrapped {
 		pod.Labels[v1alpha1.CandidateLabel] = "true"
 	}
-	for _, e := range c.elections(w) {
-		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: e.container, Image: "app:v" + r.version})
+	pod.Spec.Containers = c.containers(w, r)
+	pod.Spec.HostNetwork = c.Strategies == ControlPlane
+	if w.static {
+		makeMirror(pod, w)
 	}
 	model := kubelet.New(pod)
 	started := now.Add(-age - time.Minute)
@@ -106,6 +153,11 @@ func (c Cluster) podOf(w workload, r replica, now time.Time) *corev1.Pod {
 		}
 	}
 	model.Relist(true, started.Add(2*time.Second))
+	if c.hasRestarted(r) {
+		model.Exit("main", kubelet.Killed, started.Add(10*time.Second))
+		model.Start("main", started.Add(11*time.Second))
+		model.Relist(true, started.Add(12*time.Second))
+	}
 	if c.hasCrashed(r) {
 		model.Exit("main", kubelet.Killed, now)
 	}
@@ -116,7 +168,11 @@ func (c Cluster) hasCrashed(r replica) bool {
 	return c.Situation == Crashed && r.name == c.leader().name
 }
 
-// candidate returns the LeaseCandidate of a replica that is not Adopted.
+func (c Cluster) hasRestarted(r replica) bool {
+	return (c.Situation == Restarted || c.Situation == RenamedAndRestarted) && r.name == c.leader().name
+}
+
+// candidate returns the LeaseCandidate of a replica that registers.
 func (c Cluster) candidate(e election, r replica, now time.Time) client.Object {
 	meta := c.meta(c.identity(e, r))
 	maps.Copy(meta.Labels, r.labels)
@@ -156,6 +212,9 @@ func (c Cluster) leaseOf(e election, holderPod types.UID, acquired, now time.Tim
 	lease := &coordinationv1.Lease{ObjectMeta: c.meta(e.lease), Spec: heldBy(holder, acquired, now, duration)}
 	if e.down {
 		lease.Spec = heldBy(holder, acquired, now.Add(-age/2), 15*time.Second)
+	}
+	if e.plain {
+		return lease, nil
 	}
 	change := protocol.Change{From: c.identity(e, predecessor), Why: "Released", When: metav1.NewTime(acquired), Leaderless: metav1.Duration{Duration: time.Second}}
 	lease.Annotations[v1alpha1.StrategyAnnotation] = e.effectiveStrategy()
@@ -203,7 +262,7 @@ func (c Cluster) policy(e election, acquired time.Time) *v1alpha1.LeasePolicy {
 		status.Leader = e.pod(e.leader)
 		status.Node = c.Node(e.leader.name)
 		status.Version = e.leader.version
-		status.Standbys = 2
+		status.Standbys = int32(len(c.replicasOf(e.workload)) - 1)
 		if c.Kind != ClientGo {
 			status.Pod = e.pod(e.leader)
 			status.FastFailover = true

@@ -21,6 +21,7 @@ import (
 	"slices"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 	corev1 "k8s.io/api/core/v1"
@@ -54,11 +55,15 @@ func Install(ctx context.Context, cluster *framework.Cluster, clusters ...Cluste
 		return nil, err
 	}
 	objects := []client.Object{&rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: Tenant}, Rules: []rbacv1.PolicyRule{{
-		APIGroups: []string{corev1.GroupName, coordinationv1.GroupName, v1alpha1.Group}, Verbs: []string{"get", "list", "watch"},
-		Resources: []string{"pods", "leases", "leasecandidates", "leasepolicies", "leasehistories"},
+		APIGroups: []string{corev1.GroupName, appsv1.GroupName, coordinationv1.GroupName, v1alpha1.Group}, Verbs: []string{"get", "list", "watch"},
+		Resources: []string{"pods", "replicasets", "leases", "leasecandidates", "leasepolicies", "leasehistories"},
 	}}}}
+	objects = append(objects, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "default"}})
 	var namespaces []client.Object
 	for _, c := range clusters {
+		if !c.HasTenant() {
+			continue
+		}
 		namespaces = append(namespaces, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace()}})
 		objects = append(objects,
 			&corev1.ServiceAccount{ObjectMeta: c.meta("default")},
@@ -91,7 +96,7 @@ func (s *Server) Create(ctx context.Context, objects ...client.Object) error {
 func (s *Server) createPods(ctx context.Context, c Cluster, w workload, now time.Time) ([]client.Object, error) {
 	for {
 		var pods []client.Object
-		for _, r := range c.replicas() {
+		for _, r := range c.replicasOf(w) {
 			pods = append(pods, c.podOf(w, r, now))
 		}
 		if err := s.Create(ctx, pods...); err != nil {
@@ -147,10 +152,22 @@ func (s *Server) Store(ctx context.Context, c Cluster, leaseDuration time.Durati
 		elections = append(elections, c.elections(w)...)
 	}
 	for _, e := range elections {
-		objects = append(objects, c.policy(e, acquired), c.history(e, acquired))
+		switch {
+		case !e.plain:
+			objects = append(objects, c.policy(e, acquired), c.history(e, acquired))
+		case !e.static:
+			objects = append(objects, c.replicaSet(e.workload, e.leader))
+		}
 	}
 	if err := s.Create(ctx, objects...); err != nil {
 		return nil, err
+	}
+	if c.isRenamed() {
+		former, err := s.storeFormerLeases(ctx, c, acquired)
+		if err != nil {
+			return nil, err
+		}
+		objects = append(objects, former...)
 	}
 	for _, w := range c.workloads() {
 		created, err := s.createPods(ctx, c, w, began)
@@ -175,10 +192,10 @@ func (s *Server) Store(ctx context.Context, c Cluster, leaseDuration time.Durati
 			return nil, err
 		}
 		renewing = append(renewing, lease)
-		if e.down || c.Kind == Adopted {
+		if e.down || !c.Kind.registers() {
 			continue
 		}
-		for _, r := range c.replicas() {
+		for _, r := range c.replicasOf(e.workload) {
 			renewing = append(renewing, c.candidate(e, r, now))
 		}
 	}
@@ -186,6 +203,25 @@ func (s *Server) Store(ctx context.Context, c Cluster, leaseDuration time.Durati
 		return nil, err
 	}
 	return slices.Concat(objects, renewing), s.renewCandidates(ctx, renewing, now)
+}
+
+// storeFormerLeases stores what is left of the release before the renaming. It then waits a second, since only creationTimestamps show
+// that the Pods and their Leases came later.
+func (s *Server) storeFormerLeases(ctx context.Context, c Cluster, renamed time.Time) ([]client.Object, error) {
+	acquired := renamed.Add(-age)
+	var objects []client.Object
+	for _, w := range c.workloads() {
+		e := w.abandoned()
+		lease, err := c.leaseOf(e, "", acquired, renamed, 0)
+		if err != nil {
+			return nil, err
+		}
+		objects = append(objects, lease, c.policy(e, acquired), c.history(e, acquired))
+	}
+	if err := s.Create(ctx, objects...); err != nil {
+		return nil, err
+	}
+	return objects, framework.Pause(ctx, time.Second)
 }
 
 // renewCandidates renews the candidates among the objects if any was created in a later second than their last renewal. That one would
@@ -209,6 +245,7 @@ func (s *Server) Remove(ctx context.Context, c Cluster) error {
 	var errs []error
 	for _, kind := range []client.Object{
 		&coordinationv1.Lease{}, &coordinationv1beta1.LeaseCandidate{}, &v1alpha1.LeaseCandidate{}, &v1alpha1.LeasePolicy{}, &v1alpha1.LeaseHistory{}, &corev1.Pod{},
+		&appsv1.ReplicaSet{},
 	} {
 		errs = append(errs, s.API.DeleteAllOf(ctx, kind, client.InNamespace(c.Namespace())))
 	}

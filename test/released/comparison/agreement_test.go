@@ -145,7 +145,7 @@ type listed struct {
 
 // ask runs today's plugin, and decodes each JSON document that it prints.
 func ask[T any](t *testing.T, args ...string) (documents []T) {
-	result, err := workingTree(t.Context(), append(args, "-o=json")...)
+	result, err := workingTree(t.Context(), nil, append(args, "-o=json")...)
 	must(t, err)
 	for decoder := json.NewDecoder(bytes.NewReader(result.out)); decoder.More(); {
 		var document T

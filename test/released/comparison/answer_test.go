@@ -59,12 +59,19 @@ func readJSON(output []byte) (answer, error) {
 
 // leaseOf returns "[NAME]" for an object that is about a lease, and "" for any other value.
 func leaseOf(value json.RawMessage) string {
-	var about struct{ Lease, Namespace, Name string }
+	var about struct {
+		Lease, Namespace, Name string
+		// adopt names a LeasePolicy after its lease.
+		Metadata struct{ Name string }
+	}
 	if json.Unmarshal(value, &about) != nil {
 		return ""
 	}
 	if _, name, found := strings.Cut(about.Lease, "/"); found {
 		return "[" + name + "]"
+	}
+	if about.Metadata.Name != "" {
+		return "[" + about.Metadata.Name + "]"
 	}
 	if about.Namespace != "" {
 		return "[" + about.Name + "]"
@@ -80,6 +87,9 @@ func (a answer) add(path, field string, value json.RawMessage) {
 	case text == "null":
 		a[path] = text
 	case json.Unmarshal(value, &object) == nil:
+		if len(object) == 0 && path != "" {
+			a[path] = "{}"
+		}
 		for name, member := range object {
 			a.add(path+"."+name, name, member)
 		}
@@ -91,14 +101,8 @@ func (a answer) add(path, field string, value json.RawMessage) {
 			a.add(fmt.Sprintf("%s%s[%d]", path, lease, counts[lease]), field, element)
 			counts[lease]++
 		}
-		// Another warning is like another finding. Another candidate, or change of leader, is no added field.
-		if !isProse {
-			for lease, count := range counts {
-				a[path+lease+".length"] = fmt.Sprint(count)
-			}
-			if len(array) == 0 {
-				a[path+".length"] = "0"
-			}
+		if len(array) == 0 && !isProse {
+			a[path] = "[]"
 		}
 	case isProse && text == `""`:
 	case isProse:
@@ -148,7 +152,7 @@ func readFindings(output []byte) (answer, error) {
 	return a, nil
 }
 
-// differences returns a line for each value that a program can no longer rely on. Whatever today's answer adds is none, but an exit code.
+// differences returns a line for each value that has changed, vanished or appeared. One that appears may be a false alarm.
 func differences(released, today answer) (lines []string) {
 	value := func(a answer, path string) string {
 		if text, found := a[path]; found {
@@ -160,28 +164,13 @@ func differences(released, today answer) (lines []string) {
 		return "absent"
 	}
 	paths := maps.Clone(released)
-	for path := range today {
-		if strings.HasPrefix(path, worstOf) || strings.HasSuffix(path, "].length") && hasArray(released, path) {
-			paths[path] = ""
-		}
-	}
+	maps.Copy(paths, today)
 	for _, path := range slices.Sorted(maps.Keys(paths)) {
 		if was, is := value(released, path), value(today, path); was != is {
 			lines = append(lines, fmt.Sprintf("%s: %s -> %s", path, was, is))
 		}
 	}
 	return lines
-}
-
-// hasArray reports whether the answer has the array of which the path counts one lease's elements.
-func hasArray(a answer, lengthPath string) bool {
-	array := lengthPath[:strings.LastIndexByte(lengthPath, '[')]
-	for path := range a {
-		if strings.HasPrefix(path, array) {
-			return true
-		}
-	}
-	return false
 }
 
 func TestWhatCountsAsADifference(t *testing.T) {
@@ -194,21 +183,24 @@ func TestWhatCountsAsADifference(t *testing.T) {
 		released, today string
 		want            []string
 	}{
-		"an added field":      {readJSON, `{"a":1}`, `{"a":1,"b":[{"lease":"ns/l"}]}`, nil},
-		"a removed field":     {readJSON, `{"a":1}`, `{}`, []string{".a: 1 -> absent"}},
-		"another decision":    {readJSON, `{"lease":"ns/l","action":"None"}`, `{"lease":"ns/l","action":"Prefer"}`, []string{"[l].action: None -> Prefer"}},
-		"another wording":     {readJSON, `{"sentence":"a","ranking":[{"reason":"a"}]}`, `{"sentence":"b","ranking":[{"reason":"b"}]}`, nil},
-		"an added warning":    {readJSON, `{"warnings":[]}`, `{"warnings":["a"]}`, nil},
-		"a lost warning":      {readJSON, `{"warnings":["a"]}`, `{"warnings":[]}`, []string{".warnings[0]: present -> absent"}},
-		"an added candidate":  {readJSON, `{"ranking":["a"]}`, `{"ranking":["a","b"]}`, []string{".ranking.length: 1 -> 2"}},
-		"an added change":     {readJSON, `{"changes":[{"lease":"ns/l"}]}`, `{"changes":[{"lease":"ns/k"},{"lease":"ns/l"}]}`, []string{".changes[k].length: absent -> 1"}},
-		"a last column":       {readHeadings, "A B\n1 2\n", "A B C\n1 2 3\n", nil},
-		"an inserted column":  {readHeadings, "A B\n", "A C B\n", []string{"table 1 column 2: B -> C"}},
-		"an added note":       {readFindings, report(), report(finding("l", "o", "note")), nil},
-		"a first warning":     {readFindings, report(finding("k", "o", "error")), report(finding("k", "o", "error"), finding("l", "o", "warning")), []string{"exit code for [l]: 0 -> 3"}},
-		"a second warning":    {readFindings, report(finding("l", "o", "warning")), report(finding("l", "o", "warning"), finding("l", "p", "warning")), nil},
-		"a gentler finding":   {readFindings, report(finding("l", "o", "error")), report(finding("l", "p", "warning")), []string{"[l] c/o: error -> absent", "exit code for [l]: 4 -> 3"}},
-		"a note that is lost": {readFindings, report(finding("l", "o", "note")), report(), []string{"[l] c/o: note -> absent"}},
+		"an added field":        {readJSON, `{"a":1}`, `{"a":1,"noCoordinator":true}`, []string{".noCoordinator: absent -> true"}},
+		"an added empty object": {readJSON, `{}`, `{"plain":{}}`, []string{".plain: absent -> {}"}},
+		"a lost empty array":    {readJSON, `{"a":[]}`, `{}`, []string{".a: [] -> absent"}},
+		"an added policy":       {readJSON, `[{"metadata":{"name":"l"}}]`, `[{"metadata":{"name":"k"}},{"metadata":{"name":"l"}}]`, []string{"[k][0].metadata.name: absent -> k"}},
+		"a removed field":       {readJSON, `{"a":1}`, `{}`, []string{".a: 1 -> absent"}},
+		"another decision":      {readJSON, `{"lease":"ns/l","action":"None"}`, `{"lease":"ns/l","action":"Prefer"}`, []string{"[l].action: None -> Prefer"}},
+		"another wording":       {readJSON, `{"sentence":"a","ranking":[{"reason":"a"}]}`, `{"sentence":"b","ranking":[{"reason":"b"}]}`, nil},
+		"an added warning":      {readJSON, `{"warnings":[]}`, `{"warnings":["a"]}`, []string{".warnings[0]: absent -> present"}},
+		"a lost warning":        {readJSON, `{"warnings":["a"]}`, `{"warnings":[]}`, []string{".warnings[0]: present -> absent"}},
+		"an added candidate":    {readJSON, `{"ranking":["a"]}`, `{"ranking":["a","b"]}`, []string{".ranking[1]: absent -> b"}},
+		"an added change":       {readJSON, `{"changes":[{"lease":"ns/l"}]}`, `{"changes":[{"lease":"ns/k"},{"lease":"ns/l"}]}`, []string{".changes[k][0].lease: absent -> ns/k"}},
+		"a last column":         {readHeadings, "A B\n1 2\n", "A B C\n1 2 3\n", []string{"table 1 column 3: absent -> C"}},
+		"an inserted column":    {readHeadings, "A B\n", "A C B\n", []string{"table 1 column 2: B -> C", "table 1 column 3: absent -> B"}},
+		"an added note":         {readFindings, report(), report(finding("l", "o", "note")), []string{"[l] c/o: absent -> note"}},
+		"a first warning":       {readFindings, report(finding("k", "o", "error")), report(finding("k", "o", "error"), finding("l", "o", "warning")), []string{"[l] c/o: absent -> warning", "exit code for [l]: 0 -> 3"}},
+		"a second warning":      {readFindings, report(finding("l", "o", "warning")), report(finding("l", "o", "warning"), finding("l", "p", "warning")), []string{"[l] c/p: absent -> warning"}},
+		"a gentler finding":     {readFindings, report(finding("l", "o", "error")), report(finding("l", "p", "warning")), []string{"[l] c/o: error -> absent", "[l] c/p: absent -> warning", "exit code for [l]: 4 -> 3"}},
+		"a note that is lost":   {readFindings, report(finding("l", "o", "note")), report(), []string{"[l] c/o: note -> absent"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			read := func(output string) answer {

@@ -66,55 +66,6 @@ func must(t *testing.T, err error) {
 // leaseDuration is long enough that no leader looks late, however slowly its cluster is stored.
 const leaseDuration = 4 * time.Minute
 
-// question is a command, and how to read its output.
-type question struct {
-	name string
-	read func([]byte) (answer, error)
-	args []string
-}
-
-// questions returns what a user asks about a cluster, given the flags for its saved objects and for its API server. Only on an API server
-// do list and explain know whether a coordinator is active.
-func questions(c generated.Cluster, saved, live []string, now time.Time) []question {
-	at := "--now=" + now.Format(time.RFC3339)
-	fromFile := func(args ...string) []string { return slices.Concat(args, saved, []string{at}) }
-	fromServer := func(args ...string) []string { return slices.Concat(args, live, []string{at}) }
-	// The gate of kube-apiserver decides how a term is ended. The API server has it off.
-	const gateOn = "--fields-kept=true"
-	upgrade := []string{c.Node("a") + "=2.1.0", c.Node("b") + "=2.1.1"}
-	return []question{
-		{"explain -f", readJSON, fromFile("explain", "-o=json", gateOn)},
-		{"plan -f", readJSON, fromFile(append([]string{"plan", "-o=json"}, upgrade...)...)},
-		{"history -f", readJSON, fromFile("history", "-o=json")},
-		{"history -f table", readHeadings, fromFile("history")},
-		{"list -f wide", readHeadings, fromFile("list", "-o=wide")},
-		{"list table", readHeadings, fromServer("list")},
-		{"list", readJSON, fromServer("list", "-o=json")},
-		{"explain", readJSON, fromServer("explain", "-o=json")},
-		{"doctor", readFindings, slices.Concat([]string{"doctor", "-o=json", "--watch=0"}, live)},
-	}
-}
-
-func (q question) ask(ctx context.Context, p plugin) (answer, error) {
-	result, err := p(ctx, q.args...)
-	if err != nil {
-		return nil, err
-	}
-	// Two plugins that refuse a question would agree about nothing.
-	const usage = 2
-	if result.code == usage || result.code == 0 && len(result.out) == 0 {
-		return nil, fmt.Errorf("%q gives no answer: exit code %d: %s", q.args, result.code, result.warnings)
-	}
-	a := answer{}
-	if len(result.out) > 0 {
-		if a, err = q.read(result.out); err != nil {
-			return nil, fmt.Errorf("reading the output of %q: %w", q.args, err)
-		}
-	}
-	a[exitCode] = fmt.Sprint(result.code)
-	return a, nil
-}
-
 func TestSameAnswersAsTheLastRelease(t *testing.T) {
 	released, today := pluginAt(t, *from), plugin(workingTree)
 	if *to != "" {
@@ -136,10 +87,12 @@ func TestSameAnswersAsTheLastRelease(t *testing.T) {
 			// By then, no replica has just appeared.
 			now := time.Now().Add(time.Minute).Truncate(time.Second)
 			live := []string{"--kubeconfig=" + stoppedAt(t, cluster.Nodes[0].Config(), now), "--namespace=" + c.Namespace()}
-			ofTenant := slices.DeleteFunc(slices.Clone(objects), func(o client.Object) bool { return o.GetNamespace() == "" })
-			users := map[string][]question{
-				"admin":  questions(c, save(t, server, append(objects, lock)), live, now),
-				"tenant": questions(c, save(t, server, ofTenant), append(live, "--as="+generated.Tenant), now),
+			admin := user{saved: save(t, server, append(objects, lock)), live: live, now: now}
+			users := map[string][]question{"admin": admin.questions(c)}
+			if c.HasTenant() {
+				ofTenant := slices.DeleteFunc(slices.Clone(objects), func(o client.Object) bool { return o.GetNamespace() == "" })
+				tenant := user{isTenant: true, saved: save(t, server, ofTenant), live: append(live, "--as="+generated.Tenant), now: now}
+				users["tenant"] = tenant.questions(c)
 			}
 			unexplained := slices.DeleteFunc(compare(t, c, users, released, today), meant.explains)
 			if len(unexplained) > 0 {
@@ -161,11 +114,10 @@ func compare(t *testing.T, c generated.Cluster, users map[string][]question, rel
 	for user, questions := range users {
 		asking.Go(func() {
 			for _, q := range questions {
-				was, releasedErr := q.ask(t.Context(), released)
-				is, err := q.ask(t.Context(), today)
+				found, err := q.compare(t.Context(), released, today)
 				mu.Lock()
-				errs = append(errs, releasedErr, err)
-				for _, difference := range differences(was, is) {
+				errs = append(errs, err)
+				for _, difference := range found {
 					lines = append(lines, fmt.Sprintf("%s %s %s: %s", c, user, q.name, difference))
 				}
 				mu.Unlock()
@@ -173,7 +125,9 @@ func compare(t *testing.T, c generated.Cluster, users map[string][]question, rel
 		})
 	}
 	asking.Wait()
-	must(t, errors.Join(errs...))
+	if err := errors.Join(errs...); err != nil {
+		t.Error(err)
+	}
 	slices.Sort(lines)
 	return lines
 }
@@ -218,6 +172,12 @@ func stoppedAt(t *testing.T, config *rest.Config, now time.Time) string {
 	must(t, err)
 	proxy.ModifyResponse = func(response *http.Response) error {
 		response.Header.Set("Date", now.UTC().Format(http.TimeFormat))
+		// Nothing changes in that moment, so a watch ends at once. adopt --all would wait for renewals.
+		if response.Request.URL.Query().Has("watch") && response.StatusCode == http.StatusOK {
+			events := response.Body
+			response.Body = http.NoBody
+			return events.Close()
+		}
 		return nil
 	}
 	// client-go reads a kubeconfig's user, and --as, only for a server with TLS.

@@ -28,7 +28,7 @@ import (
 )
 
 // plugin runs a command of some release's kubectl plugin. An exit code is no error.
-type plugin func(ctx context.Context, args ...string) (result, error)
+type plugin func(ctx context.Context, input []byte, args ...string) (result, error)
 
 type result struct {
 	out, warnings []byte
@@ -36,9 +36,9 @@ type result struct {
 }
 
 // workingTree is today's plugin. It runs in this process, since starting one costs more than most commands.
-func workingTree(ctx context.Context, args ...string) (result, error) {
+func workingTree(ctx context.Context, input []byte, args ...string) (result, error) {
 	var out, warnings bytes.Buffer
-	streams := cli.Streams{Out: &out, ErrOut: &warnings}
+	streams := cli.Streams{In: bytes.NewReader(input), Out: &out, ErrOut: &warnings}
 	code := cli.Execute(ctx, cli.NewPlugin(streams, "leasectl", cliruntime.New), streams, args)
 	return result{out.Bytes(), warnings.Bytes(), code}, nil
 }
@@ -47,9 +47,10 @@ func workingTree(ctx context.Context, args ...string) (result, error) {
 func pluginAt(t *testing.T, commit string) plugin {
 	program, err := framework.BuildReleasedAt(t.Context(), commit, "cmd/leasectl")
 	must(t, err)
-	return func(ctx context.Context, args ...string) (result, error) {
+	return func(ctx context.Context, input []byte, args ...string) (result, error) {
 		var warnings bytes.Buffer
 		command := exec.CommandContext(ctx, program, args...)
+		command.Stdin = bytes.NewReader(input)
 		command.Stderr = &warnings
 		// A thousand of these run, each for a moment.
 		command.Env = append(os.Environ(), "GOGC=400", "GOMAXPROCS=1")

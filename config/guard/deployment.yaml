@@ -43,14 +43,21 @@ spec:
       enableServiceLinks: false
       # A leader is moved only if it can step down in this time. It is 5 s more than the sleep: kOps waits that long after a drain.
       terminationGracePeriodSeconds: 20
-      nodeSelector:
-        node-role.kubernetes.io/control-plane: ""
+      # Empty, so that an overlay's JSON patch can add to it.
+      nodeSelector: {}
       # Never tolerate a cordon: the replacement of an evicted guard would return to its node, and Cluster API's drain would never end.
       tolerations:
       - key: node-role.kubernetes.io/control-plane
         operator: Exists
         effect: NoSchedule
       affinity:
+        # The label is empty with kubeadm and kOps, and "true" with RKE2.
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+            - matchExpressions:
+              - key: node-role.kubernetes.io/control-plane
+                operator: Exists
         # Required, so that the replacement of an evicted guard waits for the next machine instead of joining another guard.
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:

@@ -112,6 +112,8 @@ func TestGuardHoldsADrainForTheHandOff(t *testing.T) {
 	user := newReader(t, stays, machinesPage)
 	user.waits = patience
 	user.runs("kubectl label namespace kube-system pod-security.kubernetes.io/enforce=restricted")
+	// RKE2 gives the label this value.
+	user.runs("kubectl label node " + stays.Name + " --overwrite node-role.kubernetes.io/control-plane=true")
 	user.types("### With the feature gates", "--replicas=3", "--replicas=2")
 	guards := a.awaitGuardsOn(stays.Name, old.Name)
 	for _, pod := range guards {

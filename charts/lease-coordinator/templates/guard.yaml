@@ -40,6 +40,12 @@ spec:
       labels: {{ merge (fromJson `{"app.kubernetes.io/name":"lease-coordinator-guard","lease-coordinator.dev/guard":"true"}`) .Values.commonLabels | toJson }}
     spec:
       affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+            - matchExpressions:
+              - key: node-role.kubernetes.io/control-plane
+                operator: Exists
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
           - labelSelector:
@@ -69,8 +75,7 @@ spec:
             - ALL
           readOnlyRootFilesystem: true
       enableServiceLinks: false
-      nodeSelector:
-        node-role.kubernetes.io/control-plane: ""
+      nodeSelector: {}
       securityContext:
         runAsNonRoot: true
         runAsUser: 65535

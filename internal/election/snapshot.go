@@ -77,7 +77,12 @@ type Candidate struct {
 	// UnreadySince is since when the Pod of a registered candidate has not been ready, by its node's clock. It is zero if the Pod is
 	// ready, or is not watched.
 	UnreadySince time.Time
+	// NodeNotReady is set if the Node of an adopted Pod is not ready, or was not when it was deleted.
+	NodeNotReady bool
 }
+
+// nodeLost reports whether the node of an adopted Pod is not ready. A coordinator that does not watch Nodes has only the Pod's status.
+func (c *Candidate) nodeLost() bool { return c.NodeNotReady || c.Pod.NodeLost }
 
 // Defaults of Settings.
 const (

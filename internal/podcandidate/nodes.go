@@ -35,11 +35,14 @@ type Node struct {
 	IPs []string
 	// Cordoned is set if the node is unschedulable, or has a taint that counts as a cordon.
 	Cordoned bool
+	// NotReady is set if the node's condition Ready is False or Unknown.
+	NotReady bool
 }
 
 // NodeOf reads a Node object. cordonTaints are the keys of the taints that count as a cordon.
 func NodeOf(object *corev1.Node, cordonTaints []string) Node {
 	n := Node{Name: object.Name, Zone: object.Labels[corev1.LabelTopologyZone], Cordoned: object.Spec.Unschedulable}
+	n.NotReady = slices.ContainsFunc(object.Status.Conditions, isNotReady)
 	for _, taint := range object.Spec.Taints {
 		n.Cordoned = n.Cordoned || slices.Contains(cordonTaints, taint.Key)
 	}
@@ -60,6 +63,10 @@ func NodeOf(object *corev1.Node, cordonTaints []string) Node {
 	return n
 }
 
+func isNotReady(c corev1.NodeCondition) bool {
+	return c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue
+}
+
 // TrimNode returns the parts of a Node object that NodeOf reads, and its resourceVersion.
 func TrimNode(object *corev1.Node) *corev1.Node {
 	n := &corev1.Node{}
@@ -69,6 +76,9 @@ func TrimNode(object *corev1.Node) *corev1.Node {
 	n.Spec.Unschedulable = object.Spec.Unschedulable
 	n.Spec.Taints = object.Spec.Taints
 	n.Status.Addresses = object.Status.Addresses
+	if i := slices.IndexFunc(object.Status.Conditions, isNotReady); i >= 0 {
+		n.Status.Conditions = []corev1.NodeCondition{object.Status.Conditions[i]}
+	}
 	return n
 }
 

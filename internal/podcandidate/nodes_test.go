@@ -43,6 +43,19 @@ func someNodes() *podcandidate.Nodes {
 	})
 }
 
+func TestNodeReadiness(t *testing.T) {
+	for status, notReady := range map[corev1.ConditionStatus]bool{"": false, "True": false, "False": true, "Unknown": true} {
+		object := &corev1.Node{}
+		object.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeDiskPressure, Status: corev1.ConditionFalse}}
+		if status != "" {
+			object.Status.Conditions = append(object.Status.Conditions, corev1.NodeCondition{Type: corev1.NodeReady, Status: status})
+		}
+		if got := podcandidate.NodeOf(podcandidate.TrimNode(object), nil).NotReady; got != notReady {
+			t.Errorf("Ready=%q: NotReady is %t", status, got)
+		}
+	}
+}
+
 func TestFindNode(t *testing.T) {
 	nodes := someNodes()
 	for name, test := range map[string]struct{ host, want string }{

@@ -90,15 +90,19 @@ func (s *nodeServer) befall(event string) error {
 	return nil
 }
 
-// nodes returns the Nodes that matter to a coordinator: those that are cordoned, or have a kube-apiserver.
+// nodes returns the Nodes that matter to a coordinator: those that are cordoned, are not ready, or have a kube-apiserver.
 func (w *World) nodes() (nodes []podcandidate.Node) {
 	for _, s := range w.nodeServers {
-		nodes = append(nodes, podcandidate.Node{Name: s.node, IPs: []string{s.ip}, Cordoned: slices.Contains(w.cordoned, s.node)})
+		nodes = append(nodes, podcandidate.Node{Name: s.node, IPs: []string{s.ip}})
 	}
-	for _, name := range w.cordoned {
+	for _, name := range slices.Concat(w.cordoned, w.notReady) {
 		if !slices.ContainsFunc(nodes, func(n podcandidate.Node) bool { return n.Name == name }) {
-			nodes = append(nodes, podcandidate.Node{Name: name, Cordoned: true})
+			nodes = append(nodes, podcandidate.Node{Name: name})
 		}
+	}
+	for i, node := range nodes {
+		nodes[i].Cordoned = slices.Contains(w.cordoned, node.Name)
+		nodes[i].NotReady = slices.Contains(w.notReady, node.Name)
 	}
 	return nodes
 }

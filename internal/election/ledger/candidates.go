@@ -38,10 +38,12 @@ type candidate struct {
 	// priorityOver is set once the end of its priority was reported, or if that had passed before the candidate was
 	// first seen.
 	priorityOver bool
+	// nodeNotReady is the last known state of an adopted Pod's Node. A Pod can outlast its deleted Node by a minute.
+	nodeNotReady bool
 }
 
 func (c *candidate) facts() election.Candidate {
-	return election.Candidate{Candidate: c.candidate, Observed: c.observed}
+	return election.Candidate{Candidate: c.candidate, Observed: c.observed, NodeNotReady: c.nodeNotReady}
 }
 
 // facts yields the LeaseCandidates of the lease.

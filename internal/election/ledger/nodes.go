@@ -32,7 +32,7 @@ type nodes struct {
 	lastCordon time.Time
 }
 
-// SeeNodes records all Nodes, and enqueues each lease that has a candidate whose Node, zone or cordon has changed.
+// SeeNodes records all Nodes, and enqueues each lease that has a candidate whose Node, zone, cordon or Node's readiness has changed.
 func (l *Ledger) SeeNodes(index *podcandidate.Nodes, now time.Time) {
 	previousCordons := l.nodes.cordoned
 	l.nodes = nodes{index: index, cordoned: map[string]time.Time{}}
@@ -46,9 +46,11 @@ func (l *Ledger) SeeNodes(index *podcandidate.Nodes, now time.Time) {
 	for key, state := range l.leases { //ordered: sorted below
 		changed := false
 		for _, c := range slices.Concat(state.candidates, cmp.Or(state.pods, &selectedPods{}).members) {
-			previous := c.candidate
+			previous := *c
 			l.place(c)
-			changed = changed || c.candidate != previous || !previousCordons[previous.Node].Equal(l.nodes.cordoned[previous.Node])
+			node := previous.candidate.Node
+			nodeChanged := c.nodeNotReady != previous.nodeNotReady || !previousCordons[node].Equal(l.nodes.cordoned[node])
+			changed = changed || c.candidate != previous.candidate || nodeChanged
 		}
 		if changed {
 			l.weigh(key, state, now)
@@ -60,7 +62,7 @@ func (l *Ledger) SeeNodes(index *podcandidate.Nodes, now time.Time) {
 	l.enqueueSpread(types.NamespacedName{})
 }
 
-// place sets the name and the zone of the candidate's Node, if the Node can be determined.
+// place sets the name, the zone and the readiness of the candidate's Node, if the Node can be determined.
 func (l *Ledger) place(c *candidate) {
 	c.candidate = l.nodes.index.Place(c.candidate, func(name string) string {
 		if pod := l.labelled[types.NamespacedName{Namespace: c.candidate.Namespace, Name: name}]; pod != nil {
@@ -68,4 +70,7 @@ func (l *Ledger) place(c *candidate) {
 		}
 		return ""
 	})
+	if node, exists := l.nodes.index.Get(c.candidate.Node); exists && c.candidate.Pod != nil {
+		c.nodeNotReady = node.NotReady
+	}
 }

@@ -103,6 +103,7 @@ func (s vipSite) run(v *virtualIP, node string, server *framework.Node) *framewo
 	options := framework.KubeVIPOptions{Pod: framework.NewStaticPod(manifest.Namespace, manifest.Name, node, "v1.2.3"), Lease: v.lease()}
 	options.Pod.Labels = manifest.Labels
 	options.Pod.Spec.Containers[0].Name = v.name
+	options.Pod.Spec.Containers[0].Env = append(options.Pod.Spec.Containers[0].Env, corev1.EnvVar{Name: "vip_leasename", Value: v.lease()})
 	if v.short {
 		options.LeaseDuration = 5 * time.Second
 		options.RenewDeadline = 3 * time.Second
@@ -204,6 +205,8 @@ func TestKubeVIPOnOrdinaryDays(t *testing.T) {
 	stopped := []*virtualIP{{name: "stopped"}, {name: "stopped-twin", plain: true}}
 	s.setUp(first, s.node, second, s.node, slices.Concat([]*virtualIP{printed, twin, alone}, killed, stopped)...)
 	s.awaitCheck(v1alpha1.StopByGuardEviction)
+	s.user.sees("v1.2.3", s.user.types("To see the release"))
+	s.prints(3, toolsPage+"#kube-vip", "adopt", s.ns+"/"+twin.lease(), "--yes")
 
 	s.user.runs("kubectl cordon " + first)
 	for _, v := range stopped {

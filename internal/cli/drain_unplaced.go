@@ -18,13 +18,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 const (
@@ -95,11 +95,7 @@ func (n *node) describeUnplaced() string {
 	for _, x := range n.unplaced() {
 		leaders = append(leaders, fmt.Sprintf("%s (leader of %s)", holderOf(n.on, x).Name, x.Key))
 	}
-	const most = 5
-	if len(leaders) > most {
-		leaders = append(leaders[:most], fmt.Sprintf("and %d more", len(leaders)-most))
-	}
-	return strings.Join(leaders, ", ")
+	return protocol.JoinFirst(leaders, ", ", 5)
 }
 
 // checkUnplaced refuses to drain a Node while a leader may run on it unnoticed. If the Node itself is not known, no leader can be

@@ -18,7 +18,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
@@ -206,11 +205,7 @@ func reasonsOf(verdicts []Verdict) string {
 	const most = 5
 	var parts []string
 	for _, v := range verdicts {
-		if len(parts) == most {
-			parts = append(parts, fmt.Sprintf("and %d more", len(verdicts)-most))
-			break
-		}
 		parts = append(parts, v.Name+" "+v.Inadmissible)
 	}
-	return strings.Join(parts, "; ")
+	return protocol.JoinFirst(parts, "; ", most)
 }

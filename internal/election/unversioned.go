@@ -18,8 +18,8 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -56,12 +56,8 @@ func isLastingReplica(pod *strategy.Pod) bool {
 
 // nounWithNames returns "Pod a", "Pods a, b" or "Pods a, b, c and 2 more".
 func nounWithNames(noun string, names []string) string {
-	const most = 3
-	switch {
-	case len(names) == 1:
-		return noun + " " + names[0]
-	case len(names) > most:
-		return fmt.Sprintf("%ss %s and %d more", noun, strings.Join(names[:most], ", "), len(names)-most)
+	if len(names) != 1 {
+		noun += "s"
 	}
-	return noun + "s " + strings.Join(names, ", ")
+	return noun + " " + protocol.JoinFirst(names, ", ", 3)
 }

@@ -21,10 +21,24 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 )
 
 // cloudControllerManager is the name of that component, and the default name of its Lease.
 const cloudControllerManager = "cloud-controller-manager"
+
+// controlPlaneLeases are named after the components that Kubernetes itself ships with leader election.
+var controlPlaneLeases = []types.NamespacedName{
+	{Namespace: metav1.NamespaceSystem, Name: "kube-controller-manager"}, {Namespace: metav1.NamespaceSystem, Name: "kube-scheduler"},
+}
+
+// ControlPlaneLeases returns the leases of kube-controller-manager and kube-scheduler.
+func ControlPlaneLeases() []types.NamespacedName { return slices.Clone(controlPlaneLeases) }
+
+// IsCoreComponent reports whether the name is kube-controller-manager or kube-scheduler.
+func IsCoreComponent(name string) bool {
+	return slices.Contains(controlPlaneLeases, types.NamespacedName{Namespace: metav1.NamespaceSystem, Name: name})
+}
 
 // componentLabels name the component that a Pod runs. kubeadm sets the first, and kOps the second.
 var componentLabels = []string{"component", "k8s-app"}
@@ -43,7 +57,7 @@ func ControlPlaneComponent(pod *corev1.Pod) string {
 		return ""
 	}
 	for _, key := range componentLabels {
-		if name := pod.Labels[key]; slices.Contains([]string{"kube-scheduler", "kube-controller-manager", cloudControllerManager}, name) {
+		if name := pod.Labels[key]; IsCoreComponent(name) || name == cloudControllerManager {
 			return name
 		}
 	}
@@ -79,7 +93,7 @@ func componentContainer(pod *corev1.Pod, component string) string {
 // not state may name any Lease, so it stands for the default only if a label says which component the Pod is.
 func electsOn(lease metav1.Object, pod *corev1.Pod, c corev1.Container, defaultName string, isLabelled bool) bool {
 	valueOf := func(flag, otherwise string) string {
-		value := withNamespace(c, asReceived(c, containerFlag(c, flag)), pod.Namespace)
+		value := asReceived(pod, c, containerFlag(c, flag))
 		if value == "" || isLabelled && strings.Contains(value, "$") {
 			return otherwise
 		}

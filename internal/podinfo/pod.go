@@ -49,25 +49,19 @@ func containerFlag(c corev1.Container, name string) (value string) {
 	return value
 }
 
-// asReceived returns a flag's value without a shell's quotes, and with the variables that the container states literally.
-func asReceived(c corev1.Container, value string) string {
+// asReceived returns a flag's value without a shell's quotes. It expands the variables that are literals or the Pod's namespace.
+func asReceived(pod *corev1.Pod, c corev1.Container, value string) string {
 	// The last definition of a name wins.
 	for _, variable := range slices.Backward(c.Env) {
-		if variable.ValueFrom == nil {
-			value = strings.ReplaceAll(value, "$("+variable.Name+")", variable.Value)
+		reference := "$(" + variable.Name + ")"
+		switch from := variable.ValueFrom; {
+		case from == nil:
+			value = strings.ReplaceAll(value, reference, variable.Value)
+		case from.FieldRef != nil && from.FieldRef.FieldPath == "metadata.namespace":
+			value = strings.ReplaceAll(value, reference, pod.Namespace)
 		}
 	}
 	return strings.Trim(value, `"'`)
-}
-
-// withNamespace expands the variables that the container takes from its Pod's namespace.
-func withNamespace(c corev1.Container, value, namespace string) string {
-	for _, variable := range c.Env {
-		if from := variable.ValueFrom; from != nil && from.FieldRef != nil && from.FieldRef.FieldPath == "metadata.namespace" {
-			value = strings.ReplaceAll(value, "$("+variable.Name+")", namespace)
-		}
-	}
-	return value
 }
 
 // HasElectionFlag reports whether the container has a flag for leader election.

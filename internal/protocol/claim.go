@@ -23,7 +23,7 @@ import (
 const (
 	// DefaultClaim is how long a claim without a duration or renewTime is honoured after it is first seen. It is also
 	// how long somebody who has just begun to watch must expect a claim to be running that the Lease does not show.
-	DefaultClaim = 15 * time.Second
+	DefaultClaim = DefaultLeaseDuration
 
 	// DefaultRetryPeriod is how often client-go renews by default.
 	DefaultRetryPeriod = 2 * time.Second

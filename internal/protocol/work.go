@@ -16,13 +16,13 @@ package protocol
 
 import "time"
 
-// defaultLeaseDuration is that of client-go's default timings, whose renew deadline is 10 s.
-const defaultLeaseDuration = 15 * time.Second
+// DefaultLeaseDuration is that of client-go's default timings, whose renew deadline is 10 s.
+const DefaultLeaseDuration = 15 * time.Second
 
 // ImpliesRenewDeadline reports whether a lease duration is evidence of the holder's renew deadline, which no Lease states. Only the default
 // duration is.
 func ImpliesRenewDeadline(leaseDuration time.Duration) bool {
-	return leaseDuration == defaultLeaseDuration
+	return leaseDuration == DefaultLeaseDuration
 }
 
 // EndOfWork estimates when a holder stopped working that the coordinator had told to stop. typical is its last renewal plus

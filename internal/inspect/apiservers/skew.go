@@ -23,12 +23,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
 // SkewPolicyApplies reports whether the Kubernetes version skew policy applies to the lease, so that its leader must not be newer than any
 // kube-apiserver. The candidates of other leases do not have Kubernetes versions.
 func SkewPolicyApplies(lease types.NamespacedName) bool {
-	return lease.Namespace == metav1.NamespaceSystem && (lease.Name == "kube-controller-manager" || lease.Name == "kube-scheduler")
+	return lease.Namespace == metav1.NamespaceSystem && podinfo.IsCoreComponent(lease.Name)
 }
 
 // Server is one kube-apiserver.

@@ -36,7 +36,7 @@ func (g *gatherer) readControlPlane(ctx context.Context) {
 	plane := &g.facts.ControlPlane
 	_, err := discovery.List(ctx, metav1.ListOptions{}, func(pod *corev1.Pod) {
 		switch component := podinfo.ControlPlaneComponent(pod); {
-		case component == "kube-controller-manager", component == "kube-scheduler":
+		case podinfo.IsCoreComponent(component):
 			plane.Components = append(plane.Components, pod)
 		case announced.IsServer(pod):
 			plane.Servers = append(plane.Servers, pod)

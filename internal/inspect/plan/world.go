@@ -38,7 +38,7 @@ import (
 const (
 	// defaultLease is client-go's lease duration, for leaders that have not shown theirs. An elector renews and polls
 	// pollsPerLease times within it (every 2 s of 15 s), and gives up after two thirds of it.
-	defaultLease  = 15 * time.Second
+	defaultLease  = protocol.DefaultLeaseDuration
 	pollsPerLease = 7.5
 
 	// quiet is how long nothing must have happened, with nothing pending, before a step counts as over. It covers the

@@ -49,7 +49,7 @@ var gapChecks = []func(*View, *election.Explanation) string{candidatesGap, polic
 // Gaps returns human-readable messages about the objects that a dump evidently lacks for these leases. settings are the coordinator
 // settings that the user passed.
 func (v *View) Gaps(keys []types.NamespacedName, settings *policy.Settings) (gaps []string) {
-	leasesByGap := map[string][]types.NamespacedName{}
+	leasesByGap := map[string][]string{}
 	for _, key := range keys {
 		explanation := v.Explain(key)
 		if explanation.Lease == nil {
@@ -63,18 +63,14 @@ func (v *View) Gaps(keys []types.NamespacedName, settings *policy.Settings) (gap
 			if gap == "" {
 				continue
 			}
-			leasesByGap[gap] = append(leasesByGap[gap], key)
+			leasesByGap[gap] = append(leasesByGap[gap], key.String())
 			if len(leasesByGap[gap]) == 1 {
 				gaps = append(gaps, gap)
 			}
 		}
 	}
 	for i, gap := range gaps {
-		subject := "lease " + leasesByGap[gap][0].String()
-		if otherCount := len(leasesByGap[gap]) - 1; otherCount > 0 {
-			subject += fmt.Sprintf(" and %d more", otherCount)
-		}
-		gaps[i] = subject + ": " + gap
+		gaps[i] = "lease " + protocol.JoinFirst(leasesByGap[gap], ", ", 1) + ": " + gap
 	}
 	if len(v.cluster.leases) == 0 && len(keys) > 0 {
 		gaps = append(gaps, "the dump has no Leases, so all leases look vacant")

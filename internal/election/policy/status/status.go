@@ -30,6 +30,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -218,10 +219,7 @@ func toSentence(phrase string) string { return strings.ToUpper(phrase[:1]) + phr
 
 // summarizeNames returns the first name and the number of other names, such as "a" or "a and 2 more".
 func summarizeNames(names []string) string {
-	if len(names) > 1 {
-		return fmt.Sprintf("%s and %d more", names[0], len(names)-1)
-	}
-	return strings.Join(names, "")
+	return protocol.JoinFirst(names, ", ", 1)
 }
 
 // truncate shortens text to at most maxStatusText bytes.

@@ -30,6 +30,7 @@ import (
 	apiversion "k8s.io/apimachinery/pkg/version"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // clockTolerance is how far clocks may be apart before it is reported: stamps have whole seconds, and requests take time.
@@ -489,10 +490,4 @@ func isZero(v any) bool {
 }
 
 // few joins the first few of a list.
-func few(list []string) string {
-	const most = 5
-	if len(list) <= most {
-		return strings.Join(list, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(list[:most], ", "), len(list)-most)
-}
+func few(list []string) string { return protocol.JoinFirst(list, ", ", 5) }

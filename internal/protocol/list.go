@@ -1,0 +1,29 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package protocol
+
+import (
+	"fmt"
+	"strings"
+)
+
+// JoinFirst joins up to limit items for a message, and counts the rest: "a, b and 2 more", or "a; b; and 2 more".
+func JoinFirst(items []string, separator string, limit int) string {
+	if len(items) <= limit {
+		return strings.Join(items, separator)
+	}
+	beforeAnd := strings.TrimPrefix(separator, ",")
+	return fmt.Sprintf("%s%sand %d more", strings.Join(items[:limit], separator), beforeAnd, len(items)-limit)
+}

@@ -30,16 +30,16 @@ import (
 const (
 	// claimPollInterval is how often a drain looks at a leader whose Pod is gone.
 	claimPollInterval = time.Second
-	// maxClaimWait bounds that wait, since a Lease may have any duration.
+	// maxClaimWait limits how long a drain waits for such a leader's claim to end, since a Lease may have any duration.
 	maxClaimWait = 3 * time.Minute
 )
 
 // unplaced returns the leases whose leader's node is unknown, and might therefore be this one.
 func (n *node) unplaced() (leases []*election.Explanation) {
-	hasCandidateOfThatName := func(explanation *election.Explanation) bool {
+	targetIsCandidate := func(explanation *election.Explanation) bool {
 		return slices.ContainsFunc(explanation.Ranking, func(candidate election.Standing) bool { return candidate.Name == n.name && !candidate.IsOn(n.name) })
 	}
-	if n.object == "" && slices.ContainsFunc(n.leases, hasCandidateOfThatName) {
+	if n.object == "" && slices.ContainsFunc(n.leases, targetIsCandidate) {
 		return nil
 	}
 	for _, explanation := range n.leases {
@@ -47,8 +47,8 @@ func (n *node) unplaced() (leases []*election.Explanation) {
 		if holder == nil || n.coversCandidate(holder) || n.on.View().Located(holder) {
 			continue
 		}
-		// Without a Node object, trust the holder's hostname label. Also trust its host name if one of the lease's candidates matches this
-		// node.
+		// If the Node object is unknown, assume that the holder runs elsewhere if it has a hostname label, or if it has a host name and
+		// another candidate of the lease matches this node.
 		hasPlausibleNode := holder.Labels[corev1.LabelHostname] != "" || holder.Node != "" && slices.ContainsFunc(explanation.Ranking, n.has)
 		if n.object != "" || !hasPlausibleNode {
 			leases = append(leases, explanation)
@@ -57,16 +57,15 @@ func (n *node) unplaced() (leases []*election.Explanation) {
 	return leases
 }
 
-// mayHaveEvictedLeaders reports whether all that keeps the node from being drained is that adopted leases name Pods which are not there.
-// A Lease names an evicted leader until another Pod takes it, or its claim expires.
-func (n *node) mayHaveEvictedLeaders() bool {
+// unplacedMayBeEvicted reports whether there are unplaced leaders, and all hold adopted leases, so their Pods may just have been evicted. A
+// Lease names an evicted leader until another Pod acquires it, or the claim expires.
+func (n *node) unplacedMayBeEvicted() bool {
 	unplaced := n.unplaced()
 	isRegistered := func(x *election.Explanation) bool { return x.Adoption == nil }
 	return n.on.API != nil && n.object != "" && len(unplaced) > 0 && !slices.ContainsFunc(unplaced, isRegistered)
 }
 
-// awaitEvictedLeaders returns when the claims of the node's unplaced leaders have ended, one of them has shown that it still runs, or the
-// time is up.
+// awaitEvictedLeaders waits until the unplaced leaders' claims end, one of those leaders renews its Lease, or the wait times out.
 func awaitEvictedLeaders(ctx context.Context, o *cmdbase.Operation, first *node, name string) error {
 	o.Say("Waiting: no Pod is found for %s.", first.describeUnplaced())
 	hasRenewed := func(x *election.Explanation) bool {
@@ -82,7 +81,7 @@ func awaitEvictedLeaders(ctx context.Context, o *cmdbase.Operation, first *node,
 		switch n, err := nodeCalled(ctx, o, name); {
 		case err != nil:
 			cmdbase.Warn(o.Streams, "%v; trying again", err)
-		case !n.mayHaveEvictedLeaders(), slices.ContainsFunc(n.unplaced(), hasRenewed):
+		case !n.unplacedMayBeEvicted(), slices.ContainsFunc(n.unplaced(), hasRenewed):
 			return nil
 		}
 	}
@@ -98,8 +97,8 @@ func (n *node) describeUnplaced() string {
 	return protocol.JoinFirst(leaders, ", ", 5)
 }
 
-// checkUnplaced refuses to drain a Node while a leader may run on it unnoticed. If the Node itself is not known, no leader can be
-// placed for certain, and that is only worth a warning.
+// checkUnplaced refuses the drain if a leader's node is unknown, since it may be this one. It only warns if ignore is set, or if the Node
+// object is unknown, because then no leader can be located for certain.
 func checkUnplaced(o *cmdbase.Operation, n *node, ignore bool) error {
 	leaders := n.describeUnplaced()
 	if leaders == "" {

@@ -224,7 +224,7 @@ func printLeaseList(ctx context.Context, r *cmdbase.Reading, out *output, name s
 		case out.text():
 			layout := listLayout{
 				allNamespaces: read.Namespace == "", wide: out.format == console.Wide, watching: watching,
-				showsPlain: r.ShowsPlain(true) || !watching && slices.ContainsFunc(list, listed.isPlain),
+				showsPlainLeases: r.ShowsPlain(true) || !watching && slices.ContainsFunc(list, listed.isPlain),
 			}
 			return printList(r.Streams, list, layout, read.Now, out)
 		}

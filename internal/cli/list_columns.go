@@ -25,10 +25,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 )
 
-// listLayout chooses the columns of list. Scripts read them by position, so the state of the leases never moves a column: it only
-// decides how many of the last ones are left out.
+// listLayout chooses the columns of the list command. Scripts read columns by position, so only unneeded columns at the end are omitted.
 type listLayout struct {
-	allNamespaces, wide, showsPlain bool
+	allNamespaces, wide, showsPlainLeases bool
 	// watching keeps all columns, because rows that need them may follow the heading.
 	watching bool
 }
@@ -74,7 +73,7 @@ func (layout listLayout) columns(now time.Time) (columns []listColumn) {
 		}
 		return duration.HumanDuration(max(now.Sub(t.Time), 0).Truncate(time.Second))
 	}
-	wide, plain := layout.wide, layout.showsPlain
+	wide, plain := layout.wide, layout.showsPlainLeases
 	node := func(l listed) string { return l.Node }
 	add(layout.allNamespaces, "NAMESPACE", func(l listed) string { return l.Namespace }, nil)
 	add(true, "LEASE", func(l listed) string { return l.Name }, nil)
@@ -98,7 +97,7 @@ func (layout listLayout) columns(now time.Time) (columns []listColumn) {
 	return columns
 }
 
-// stateSince returns since when the leader leads, or since when the lease has none.
+// stateSince returns when the leader's term began or, if there is no leader, when the lease became vacant.
 func (l listed) stateSince() *metav1.MicroTime {
 	if l.Leader == "" {
 		return l.VacantSince

@@ -26,7 +26,7 @@ import (
 
 func TestListHeadings(t *testing.T) {
 	const ordinary, ofPlain = "LEASE LEADER FOR OTHERS STATE VERSION", " ELECTION POD NODE TRANSITIONS"
-	live := listLayout{showsPlain: true}
+	live := listLayout{showsPlainLeases: true}
 	for name, test := range map[string]struct {
 		layout listLayout
 		lease  listed
@@ -36,9 +36,9 @@ func TestListHeadings(t *testing.T) {
 		"a plain election":       {live, listed{Plain: &explain.Plain{}}, ordinary + ofPlain},
 		"an upgrade":             {live, listed{listedVersions: listedVersions{OtherVersions: []string{"2.0.0"}}}, ordinary + ofPlain + " OTHER-VERSIONS"},
 		"a drain in a dump":      {listLayout{}, listed{Drains: []protocol.Drain{{Node: "n1"}}}, ordinary + " OTHER-VERSIONS DRAINED"},
-		"a watch on a quiet day": {listLayout{showsPlain: true, watching: true}, listed{}, ordinary + ofPlain + " OTHER-VERSIONS DRAINED"},
+		"a watch on a quiet day": {listLayout{showsPlainLeases: true, watching: true}, listed{}, ordinary + ofPlain + " OTHER-VERSIONS DRAINED"},
 		"the wide format": {
-			listLayout{allNamespaces: true, wide: true, showsPlain: true}, listed{Plain: &explain.Plain{}},
+			listLayout{allNamespaces: true, wide: true, showsPlainLeases: true}, listed{Plain: &explain.Plain{}},
 			"NAMESPACE LEASE LEADER NODE FOR RENEWED PREFERRED CANDIDATES OTHERS STATE VERSION NEXT ELECTION POD TRANSITIONS",
 		},
 	} {
@@ -54,7 +54,7 @@ func TestNoLeaseMovesAColumn(t *testing.T) {
 		{Drains: []protocol.Drain{{Node: "n1"}}}, {Plain: &explain.Plain{}},
 	}
 	for flags := range 1 << 3 {
-		layout := listLayout{allNamespaces: flags&1 != 0, wide: flags&2 != 0, showsPlain: flags&4 != 0}
+		layout := listLayout{allNamespaces: flags&1 != 0, wide: flags&2 != 0, showsPlainLeases: flags&4 != 0}
 		watching := layout
 		watching.watching = true
 		all := watching.rows(nil, time.Time{})[0]

@@ -23,7 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// CommandLine is what another coordinator's arguments say about its elections. Its configuration file is not read.
+// CommandLine holds the election settings in another coordinator's arguments. That coordinator's configuration file is not read.
 type CommandLine struct {
 	// Lock is the Lease that the coordinator competes for.
 	Lock types.NamespacedName
@@ -35,9 +35,9 @@ type CommandLine struct {
 // ReadCommandLine reads a coordinator's arguments. It skips the flags that only a later release has, and returns an error for an invalid value.
 func ReadCommandLine(args []string) (CommandLine, error) {
 	flags := NewFlags()
-	deciding, all := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags.addElection(deciding)
-	flags.addScope(deciding)
+	electionFlags, all := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.addElection(electionFlags)
+	flags.addScope(electionFlags)
 	flags.Add(all)
 	all.ParseErrorsAllowlist.UnknownFlags = true
 	all.SetOutput(io.Discard)
@@ -46,7 +46,7 @@ func ReadCommandLine(args []string) (CommandLine, error) {
 	}
 	line := CommandLine{Lock: flags.LockKey()}
 	all.Visit(func(flag *pflag.Flag) {
-		if deciding.Lookup(flag.Name) == nil || flag.Value.String() == flag.DefValue {
+		if electionFlags.Lookup(flag.Name) == nil || flag.Value.String() == flag.DefValue {
 			return
 		}
 		for _, value := range elementsOf(flag.Value) {
@@ -57,7 +57,7 @@ func ReadCommandLine(args []string) (CommandLine, error) {
 	return line, nil
 }
 
-// elementsOf returns the elements of a list, or else the one value. An emptied list has the element "".
+// elementsOf returns the elements of a list flag, or the single value of any other flag. For an empty list it returns one empty string.
 func elementsOf(value pflag.Value) []string {
 	list, isList := value.(pflag.SliceValue)
 	switch {

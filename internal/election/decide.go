@@ -173,7 +173,7 @@ func (e *evaluation) nextDeadline() time.Time {
 	for _, d := range e.drains() {
 		consider(d.Until)
 	}
-	consider(e.Servers.NextLook(e.Now))
+	consider(e.Servers.NextDecisionAt(e.Now))
 	consider(e.requestDeadline())
 	consider(e.Observed.requestGraceEnds)
 	if strategy.TraitsOf(e.ranking.strategy).DependsOnLoad {

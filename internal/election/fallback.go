@@ -25,11 +25,11 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// A strategy that fails costs the lease its preference, and never its leader (rule 4). A fallback then ranks the candidates: it fills a
-// vacancy and chooses among successors, but its own preference ends no term.
+// A failing strategy must not leave a lease without a leader (rule 4), so a fallback strategy ranks the candidates instead. The fallback
+// fills vacancies and chooses successors, but its ranking alone never replaces a healthy leader.
 
-// fallBackIfNeeded replaces the strategy if excluding the candidates for which it has failed would leave the lease without a leader, or
-// break the version rule that the strategy itself keeps.
+// fallBackIfNeeded takes the candidates that the strategy failed to rank. It switches to a fallback strategy if excluding them would leave
+// the lease without a leader, or break the strategy's rule that the oldest version leads.
 func (e *evaluation) fallBackIfNeeded(failed []*Verdict) {
 	r := &e.ranking
 	var ranked []*Verdict
@@ -56,7 +56,7 @@ func (e *evaluation) fallBackIfNeeded(failed []*Verdict) {
 	r.assignKeys()
 }
 
-// olderThanAll returns the live ones of failed that the strategy's version rule puts before all of ranked.
+// olderThanAll returns the live candidates in failed that, under the strategy's version rule, are older than every candidate in ranked.
 func (e *evaluation) olderThanAll(failed, ranked []*Verdict) (older []*Verdict) {
 	for _, v := range failed {
 		isAsOld := func(other *Verdict) bool { return !emulatesOlder(v, other) }
@@ -72,16 +72,16 @@ func (e *evaluation) seemsToRun(v *Verdict) bool {
 	return e.state(v, e.Now) != StateSuspect && !v.Observed.probablyGone(e.Now)
 }
 
-// fallbackFor returns the next strategy in order of precedence that can take over from one that has failed for v.
+// fallbackFor returns the first strategy, in order of precedence, that can replace the one that failed to rank v.
 func (e *evaluation) fallbackFor(v *Verdict) strategy.Strategy {
 	for set := range e.resolved.Strategies(e.Key, e.Lease, e.Settings) {
-		if s := e.Settings.Strategies.Get(set.Value); e.canStandIn(s, v) {
+		if s := e.Settings.Strategies.Get(set.Value); e.canBeFallback(s, v) {
 			return s
 		}
 	}
 	name := e.defaultStrategy()
 	for _, s := range []strategy.Strategy{e.Settings.Strategies.Get(name), strategy.BuiltInNamed(name), strategy.OldestEmulationVersion{}} {
-		if e.canStandIn(s, v) {
+		if e.canBeFallback(s, v) {
 			return s
 		}
 	}
@@ -97,9 +97,9 @@ func (e *evaluation) defaultStrategy() coordinationv1.CoordinatedLeaseStrategy {
 	return name
 }
 
-// canStandIn reports whether s, which may be nil, is another strategy than the failed one, keeps the version rule if that does, and can rank
-// both v and the holder.
-func (e *evaluation) canStandIn(s strategy.Strategy, v *Verdict) bool {
+// canBeFallback reports whether s, which may be nil, can replace the failed strategy. It must be a different strategy that can rank both v
+// and the holder. If the failed strategy keeps the version rule, s must keep it too.
+func (e *evaluation) canBeFallback(s strategy.Strategy, v *Verdict) bool {
 	dropsVersionRule := e.ranking.strategy.Traits().KeepsVersionRule && !strategy.TraitsOf(s).KeepsVersionRule
 	if s == nil || s.Name() == e.ranking.name || dropsVersionRule {
 		return false

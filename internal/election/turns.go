@@ -28,13 +28,14 @@ import (
 // A standby can be down for most of a minute before its node is marked as not ready. This file decides which Pods may then acquire a
 // lease that is reserved for that standby (rule 28).
 
-// standsIn reports whether c may acquire the vacant lease in place of next. It may if next seems down, and is better only by a guess.
-func (a adopted) standsIn(c, next *Verdict) bool {
-	return a.status.Phase == protocol.PhaseVacant && a.seemsDown(next) && c.Inadmissible == "" && c.AsGoodButForGuesses(&next.Merit)
+// mayAcquireInstead reports whether c may acquire the vacant lease in place of next. It may if next seems down, and c ranks at least as
+// high once the keys marked Guess are ignored.
+func (a adopted) mayAcquireInstead(c, next *Verdict) bool {
+	return a.status.Phase == protocol.PhaseVacant && a.seemsDown(next) && c.Inadmissible == "" && c.AsGoodIgnoringGuesses(&next.Merit)
 }
 
-// seemsDown reports whether the kube-apiserver of the Pod's node is out of service, or the Pod has been absent. Each drain or request
-// puts an absent Pod back in line.
+// seemsDown reports whether the kube-apiserver on the Pod's node is out of service, or the Pod has a recorded absence. Such a Pod can still
+// be next in line, because a new drain or hand-off request makes it eligible again.
 func (a adopted) seemsDown(c *Verdict) bool {
 	_, wasAbsent := a.Observed.absenceOf(c.Candidate)
 	return wasAbsent || a.Servers.IsOutOfService(c.Node)
@@ -58,8 +59,8 @@ func (a adopted) awaitTurn() Decision {
 	return d.because("; the lease was reserved in vain for " + strings.Join(best, ", "))
 }
 
-// podsBeforeSecondTurn returns the names of the best Pods if this vacancy needs a second turn after theirs, and otherwise none. It needs
-// one if the drained leader could take the lease back from a better standby, and would then have to exit again.
+// podsBeforeSecondTurn returns the names of the best Pods, or nil if the next best Pods need no turn after them. A second turn is needed if
+// the drained former leader could otherwise reacquire the lease ahead of a better standby, only to exit again.
 func (a adopted) podsBeforeSecondTurn() (best []string) {
 	former := a.candidate(a.lastHolder())
 	mayReturn := former != nil && former.Drained() && former.Pod.State != strategy.PodTerminating
@@ -92,7 +93,8 @@ func (a adopted) emptySince() time.Time {
 	return latest(a.Observed.LastRelease.At, a.Observed.LastTerm.Ended)
 }
 
-// recordMissedTurn records the absence of the Pods whose turn the decision ends. The acquisition will no longer show that they missed it.
+// recordMissedTurn records an absence for each Pod in d.missedTurn. This cannot wait until the lease is acquired, because the reservation
+// names other Pods by then.
 func (a adopted) recordMissedTurn(d Decision, r *record) {
 	for _, name := range d.missedTurn {
 		others := slices.DeleteFunc(slices.Clone(r.Absences), func(earlier absence) bool { return earlier.Pod == name })
@@ -100,7 +102,7 @@ func (a adopted) recordMissedTurn(d Decision, r *record) {
 	}
 }
 
-// lateTurn is the turn of a host that was added to the reservation while the Lease was empty. The reservation may lapse before it ends.
+// lateTurn is the turn of a host that was added to the reservation while the Lease had no holder. The turn may outlast the reservation.
 type lateTurn struct {
 	host string
 	ends time.Time

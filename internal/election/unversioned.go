@@ -23,18 +23,18 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// VersionRemedy says, for people, how a Pod gets a version.
+// VersionRemedy tells the user how to give a Pod a version.
 const VersionRemedy = "Give the image a tag such as v1.34.3, which may stand before a digest, or give the Pods the label app.kubernetes.io/version."
 
-// MissingVersions says, for people, which Pods of an adopted lease have no version, although its strategy ranks by versions first. It
-// returns "" if there are none.
+// MissingVersions returns a message that names an adopted lease's Pods without a version. It returns "" if there are none, or if the
+// lease's strategy does not rank by version first.
 func (x *Explanation) MissingVersions() string {
 	if !ranksByVersion(x.Traits) && !ranksByVersion(strategy.TraitsOf(x.Defined)) {
 		return ""
 	}
 	var pods, images []string
 	for _, c := range x.Ranking {
-		if c.Pod != nil && isLastingReplica(c.Pod) && c.Binary.Unreleased() {
+		if c.Pod != nil && competesOrWillCompete(c.Pod) && c.Binary.Unreleased() {
 			pods = append(pods, c.Name)
 			images = append(images, path.Base(c.Pod.Image))
 		}
@@ -49,8 +49,8 @@ func (x *Explanation) MissingVersions() string {
 
 func ranksByVersion(t strategy.Traits) bool { return t.KeepsVersionRule || t.PrefersNewest }
 
-// isLastingReplica reports whether the Pod competes for its lease, or will once it runs.
-func isLastingReplica(pod *strategy.Pod) bool {
+// competesOrWillCompete reports whether the Pod competes for its lease, or will once it runs.
+func competesOrWillCompete(pod *strategy.Pod) bool {
 	return !pod.OneOff && (pod.State == strategy.PodRunning || pod.State == strategy.PodStarting)
 }
 

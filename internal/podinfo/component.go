@@ -50,8 +50,8 @@ var (
 	cloudProject = regexp.MustCompile(`^cloud-provider-`)
 )
 
-// ControlPlaneComponent returns the name of the leader-elected control plane component that a static or ownerless Pod is labelled as; ""
-// for any other Pod.
+// ControlPlaneComponent returns the leader-elected control plane component that the Pod's labels name, such as kube-scheduler, or "". Only
+// static Pods and Pods without a controller count.
 func ControlPlaneComponent(pod *corev1.Pod) string {
 	if metav1.GetControllerOfNoCopy(pod) != nil && !IsStatic(pod) {
 		return ""
@@ -64,8 +64,8 @@ func ControlPlaneComponent(pod *corev1.Pod) string {
 	return ""
 }
 
-// IsControlPlaneElection reports whether a lease that the Pod competes for belongs to the control plane, so that the version skew policy
-// applies to its leader. It is no evidence that the Pod does compete.
+// IsControlPlaneElection reports whether the lease belongs to the control plane, so that the version skew policy applies to its leader. It
+// assumes that the Pod competes for the lease, and does not verify that.
 func IsControlPlaneElection(lease metav1.Object, pod *corev1.Pod) bool {
 	return ControlPlaneComponent(pod) != "" || lease.GetName() == cloudControllerManager || competesAsComponent(lease, pod)
 }
@@ -77,9 +77,9 @@ func competesAsComponent(lease metav1.Object, pod *corev1.Pod) bool {
 		// A sidecar has none of the flags, and so would seem to use the default Lease.
 		isComponent := component != "" && c.Name == componentContainer(pod, component)
 		if isComponent {
-			return electsOn(lease, pod, c, component, true)
+			return usesLeaseForElection(lease, pod, c, component, true)
 		}
-		return runsCloudControllerManager(pod, c) && electsOn(lease, pod, c, cloudControllerManager, false)
+		return runsCloudControllerManager(pod, c) && usesLeaseForElection(lease, pod, c, cloudControllerManager, false)
 	})
 }
 
@@ -89,9 +89,9 @@ func componentContainer(pod *corev1.Pod, component string) string {
 	return pod.Spec.Containers[max(i, 0)].Name
 }
 
-// electsOn reports whether the flags of a component's container let it elect its leader on the lease. A variable whose value the Pod does
-// not state may name any Lease, so it stands for the default only if a label says which component the Pod is.
-func electsOn(lease metav1.Object, pod *corev1.Pod, c corev1.Container, defaultName string, isLabelled bool) bool {
+// usesLeaseForElection reports whether the container's flags select this lease for leader election. A flag with an unresolved variable
+// could name any Lease. It counts as the default only if isLabelled, that is, if a Pod label identifies the component.
+func usesLeaseForElection(lease metav1.Object, pod *corev1.Pod, c corev1.Container, defaultName string, isLabelled bool) bool {
 	valueOf := func(flag, otherwise string) string {
 		value := asReceived(pod, c, containerFlag(c, flag))
 		if value == "" || isLabelled && strings.Contains(value, "$") {
@@ -103,9 +103,9 @@ func electsOn(lease metav1.Object, pod *corev1.Pod, c corev1.Container, defaultN
 	return name == lease.GetName() && namespace == lease.GetNamespace() && !TurnsElectionOff(c)
 }
 
-// runsCloudControllerManager reports whether the container runs a provider's cloud-controller-manager. Providers agree on no label, so the
-// evidence is the program. Where an entry point or a shell hides that, it takes both a name and the flag --cloud-provider: a helper may have
-// the name, and cluster-autoscaler has the flag.
+// runsCloudControllerManager reports whether the container runs a provider's cloud-controller-manager. Providers share no label, so it
+// checks the executable's name. If an entry point or shell hides that, it requires both --cloud-provider and a matching container name,
+// image or label. Neither is enough alone: a helper may have the name, and cluster-autoscaler has the flag.
 func runsCloudControllerManager(pod *corev1.Pod, c corev1.Container) bool {
 	names := []string{c.Name, imageName(c)}
 	for _, key := range componentLabels {

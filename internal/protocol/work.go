@@ -16,17 +16,17 @@ package protocol
 
 import "time"
 
-// DefaultLeaseDuration is that of client-go's default timings, whose renew deadline is 10 s.
+// DefaultLeaseDuration is client-go's default lease duration. The renew deadline that goes with it is 10 s.
 const DefaultLeaseDuration = 15 * time.Second
 
-// ImpliesRenewDeadline reports whether a lease duration is evidence of the holder's renew deadline, which no Lease states. Only the default
-// duration is.
+// ImpliesRenewDeadline reports whether the holder's renew deadline, which a Lease does not record, can be inferred from the lease duration.
+// That is true only for the default duration.
 func ImpliesRenewDeadline(leaseDuration time.Duration) bool {
 	return leaseDuration == DefaultLeaseDuration
 }
 
-// EndOfWork estimates when a holder stopped working that the coordinator had told to stop. typical is its last renewal plus
-// TypicalWorkAfterRenewal. exitSeen is when it was proven dead; zero if it was not. Use the result for reporting, never for safety.
+// EndOfWork estimates when a holder stopped working after the coordinator told it to stop. typical is its last renewal plus
+// TypicalWorkAfterRenewal. exitSeen is when it was proven dead, or zero. Use the result for reporting, never for safety.
 func EndOfWork(leaseDuration time.Duration, typical, exitSeen time.Time) time.Time {
 	// The kubelet reports an exit a little late, so a known renew deadline is more exact.
 	if exitSeen.IsZero() || ImpliesRenewDeadline(leaseDuration) && typical.Before(exitSeen) {

@@ -16,8 +16,8 @@ package strategy
 
 import "slices"
 
-// AsGoodButForGuesses reports whether m ranks at least as high as other once the keys that are guesses are left out.
-func (m *Merit) AsGoodButForGuesses(other *Merit) bool {
+// AsGoodIgnoringGuesses reports whether m ranks at least as high as other when the keys marked Guess are ignored.
+func (m *Merit) AsGoodIgnoringGuesses(other *Merit) bool {
 	return m.withoutGuesses().Compare(other.withoutGuesses()) <= 0
 }
 

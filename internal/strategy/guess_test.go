@@ -47,7 +47,7 @@ func TestAsGoodButForGuesses(t *testing.T) {
 		if test.change != nil {
 			test.change(&other, &youngest)
 		}
-		if got := other.AsGoodButForGuesses(&youngest); got != test.want || youngest.Compare(&other) >= 0 {
+		if got := other.AsGoodIgnoringGuesses(&youngest); got != test.want || youngest.Compare(&other) >= 0 {
 			t.Errorf("%s: got %t, and the order %d", name, got, youngest.Compare(&other))
 		}
 	}

@@ -25,8 +25,8 @@ const (
 	forTrial
 	// forRelief means that the leader of a failed release wants any other candidate to lead. Its own standbys have withdrawn.
 	forRelief
-	// forTakeover means that a standby wants the lease from the stuck leader of another, proven release. That leader cannot ask for relief,
-	// because its own standbys remain candidates, for an operator to choose.
+	// forTakeover means that a standby wants the lease because the leader, which runs another, proven release, is stuck starting. That
+	// leader cannot ask for relief: its own standbys remain candidates, so that an operator can choose them.
 	forTakeover
 )
 
@@ -51,7 +51,7 @@ func (e *evaluation) stands() bool {
 		// Any release is better than no leader.
 		return true
 	case e.release.State.Works():
-		// If a trial has interrupted this Pod's overdue start, another Pod should follow it.
+		// If this Pod missed its startup limit, it withdraws during another release's trial, so that a different Pod leads next.
 		return e.leadersRelease.State != OnTrial || !e.Run.missedLimit(e.Limit, e.Now)
 	}
 	return e.mayTry()
@@ -71,8 +71,8 @@ func (e *evaluation) needsRelief() bool {
 	return !e.hasExtraTime()
 }
 
-// hasExtraTime reports whether this replica's command is overdue, but need not give way yet. Two releases that start slowly would stop each
-// other for ever, so each start of an outage gets twice as long as the longest before it.
+// hasExtraTime reports whether this replica's command has missed its startup limit, but may keep the lease for now. Two slow releases would
+// otherwise interrupt each other for ever, so during an outage each start gets up to twice as long as the longest one so far.
 func (e *evaluation) hasExtraTime() bool {
 	var allowed time.Duration
 	switch {
@@ -107,7 +107,8 @@ func (e *evaluation) isPausing() bool {
 	return e.release.State == Failed && !e.isNewPod && e.Now.Sub(e.pauseBegan) < e.Releases.pauseOf(e.release, e.Leader)
 }
 
-// leaderHasHadTimeToStart lets a release that works come to serve between two trials of this replica's failed release.
+// leaderHasHadTimeToStart reports whether the leader has passed its check, or has had long enough to do so. A failed release waits for this
+// before its next trial, so that a working release can serve in between.
 func (e *evaluation) leaderHasHadTimeToStart() bool {
 	if !e.leadersRun.Overdue {
 		return e.leadersRun.passes()

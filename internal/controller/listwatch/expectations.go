@@ -24,23 +24,23 @@ const (
 	minPatience, maxPatience = 5 * time.Second, time.Minute
 	// bookmarkPeriod is the longest time between two bookmarks: kube-apiserver's minute, and an allowance for its coarse timer.
 	bookmarkPeriod = time.Minute + 10*time.Second
-	// promptReplay is how soon a restarted watch must deliver an event to show that its predecessor was dead, and not just late.
-	promptReplay = 2 * time.Second
+	// An event within deadWatchProofWindow of a restart shows that the previous watch request was dead, and not just slow.
+	deadWatchProofWindow = 2 * time.Second
 )
 
 // evidence is a reason to believe that a silent watch is dead, and not idle. The values appear in the log.
 type evidence string
 
 const (
-	missedVersion  evidence = "a read or write returned a version that the watch has not delivered"
-	missedUpdate   evidence = "the watch has not delivered an update that its last object announced"
-	missedBookmark evidence = "the watch has stopped delivering bookmarks"
-	missedTimeout  evidence = "the API server has not ended the watch at its timeout"
-	sharedPath     evidence = "other requests to the API server have stalled"
+	missedVersion        evidence = "a read or write returned a version that the watch has not delivered"
+	missedUpdate         evidence = "the watch has not delivered an update that its last object announced"
+	missedBookmark       evidence = "the watch has stopped delivering bookmarks"
+	missedTimeout        evidence = "the API server has not ended the watch at its timeout"
+	otherRequestsStalled evidence = "other requests to the API server have stalled"
 )
 
-// expectations says by when a watch must deliver something. A proxy that has lost one side of a stream may keep the other side open, so
-// neither TCP nor HTTP/2 notices, and a dead watch looks like an idle one. The methods take the time, and are not safe for concurrent use.
+// expectations tracks when a watch's next event is due, to tell a dead watch from an idle one. TCP and HTTP/2 cannot, because a proxy may
+// lose one side of a stream and keep the other open. Callers pass in the current time. It is not safe for concurrent use.
 type expectations struct {
 	patience time.Duration
 	// deliveredVersion is the resourceVersion up to which the Store has seen all changes.
@@ -50,34 +50,34 @@ type expectations struct {
 	behindSince  time.Time
 	// heardAt is when the watch last opened, or delivered an event or a bookmark.
 	heardAt time.Time
-	// These are when the current request should have delivered the next update, the next bookmark, and its end. Zero means never.
+	// When the current request's next update, next bookmark and timeout are due. Zero means that none is expected.
 	updateDue, bookmarkDue, endDue time.Time
-	// suspectAt is when to restart the watch because of sharedPath, unless it is heard before. Zero means never.
-	suspectAt time.Time
+	// scheduledRestartAt is when to restart the watch because other requests have stalled, or zero. Any delivery cancels the restart.
+	scheduledRestartAt time.Time
 }
 
-// recordList forgets the versions from before a list, since etcd may have been restored.
+// recordList records a list's resourceVersion. It forgets the versions known before, since an etcd restore can make versions go back.
 func (e *expectations) recordList(version uint64) {
 	e.deliveredVersion = version
 	e.knownVersion = 0
 }
 
-// recordOpen records that the API server has accepted a watch request, which it is to end at endDue.
+// recordOpen records that the API server has accepted a watch request that should time out at endDue.
 func (e *expectations) recordOpen(endDue, now time.Time) {
 	e.heardAt = now
 	e.endDue = endDue
 	e.updateDue = time.Time{}
 	e.bookmarkDue = time.Time{}
-	e.suspectAt = time.Time{}
+	e.scheduledRestartAt = time.Time{}
 }
 
 // recordBookmark records that the watch has reached a version.
 func (e *expectations) recordBookmark(version uint64, now time.Time) {
 	e.deliveredVersion = version
 	e.heardAt = now
-	// kube-apiserver sends bookmarks only once it has passed the version at which the request began. Any delivery shows that it has.
+	// kube-apiserver sends no bookmark until it is past the request's resourceVersion. Any delivery shows that it is, so expect one now.
 	e.bookmarkDue = now.Add(bookmarkPeriod)
-	e.suspectAt = time.Time{}
+	e.scheduledRestartAt = time.Time{}
 }
 
 // recordEvent records a change of an object. updateWithin is how soon the object is to change again, or 0 if that is unknown.
@@ -99,17 +99,17 @@ func (e *expectations) expectVersion(version uint64, now time.Time) {
 
 func (e *expectations) isBehind() bool { return e.knownVersion > e.deliveredVersion }
 
-// suspect schedules a restart, unless the watch has been heard since the given time, or a restart is scheduled already.
+// suspect schedules a restart, unless the watch has opened or delivered anything after silentSince, or a restart is already scheduled.
 func (e *expectations) suspect(silentSince, restartAt time.Time) {
-	if !e.heardAt.After(silentSince) && e.suspectAt.IsZero() {
-		e.suspectAt = restartAt
+	if !e.heardAt.After(silentSince) && e.scheduledRestartAt.IsZero() {
+		e.scheduledRestartAt = restartAt
 	}
 }
 
 // deadline returns when to give up the open request if it stays silent, and why. Each delivery postpones the deadline, so a watch that
 // lags but makes progress is never given up.
 func (e *expectations) deadline() (deadline time.Time, reason evidence) {
-	deadline, reason = e.suspectAt, sharedPath
+	deadline, reason = e.scheduledRestartAt, otherRequestsStalled
 	consider := func(due time.Time, missed evidence) {
 		if due.IsZero() {
 			return
@@ -134,7 +134,7 @@ func (e *expectations) deadline() (deadline time.Time, reason evidence) {
 type restart struct {
 	at     time.Time
 	reason evidence
-	// wasSuspect is true if the other watches have been put under suspicion already, together with this one.
+	// wasSuspect is true if a restart of all silent watches, including this one, was already scheduled.
 	wasSuspect bool
 }
 
@@ -144,7 +144,7 @@ func (e *expectations) giveUp(reason evidence, now time.Time) *restart {
 		e.patience = min(2*e.patience, maxPatience)
 	}
 	e.knownVersion = 0
-	return &restart{at: now, reason: reason, wasSuspect: !e.suspectAt.IsZero()}
+	return &restart{at: now, reason: reason, wasSuspect: !e.scheduledRestartAt.IsZero()}
 }
 
 // resetPatience is called when a restart has helped, or a request has lasted until its timeout without needing one.

@@ -43,7 +43,8 @@ func (s *Set) Expect(object client.Object) {
 	}
 }
 
-// selects reports whether a watch of the source delivers the object. It ignores the shard, and knows only the fields of the metadata.
+// selects reports whether a watch of the source delivers the object. It ignores the shard, and evaluates field selectors only against the
+// object's name and namespace.
 func (s Source) selects(object client.Object) bool {
 	if s.Namespace != metav1.NamespaceAll && s.Namespace != object.GetNamespace() || !isItemOf(s.List, object) {
 		return false
@@ -72,8 +73,8 @@ func isItemOf(list client.ObjectList, object client.Object) bool {
 	return true
 }
 
-// Expecting returns a client that passes to Expect the objects that it gets, lists, creates and patches, also by the status subresource.
-// Those are all the verbs of the coordinator's roles that return a selected object.
+// Expecting wraps a client so that it calls Expect on each object returned by Get, List, Create, Patch and Status().Patch. The
+// coordinator's RBAC roles allow no other request that returns a watched object.
 func (s *Set) Expecting(c client.Client) client.Client { return expectingClient{c, s} }
 
 type expectingClient struct {
@@ -81,8 +82,8 @@ type expectingClient struct {
 	set *Set
 }
 
-// expectUnless passes the object to Expect unless its request has failed. It returns err.
-func (s *Set) expectUnless(err error, object client.Object) error {
+// expectOnSuccess passes the object to Expect unless its request has failed. It returns err.
+func (s *Set) expectOnSuccess(err error, object client.Object) error {
 	if err == nil {
 		s.Expect(object)
 	}
@@ -91,7 +92,7 @@ func (s *Set) expectUnless(err error, object client.Object) error {
 
 // Get implements client.Client.
 func (c expectingClient) Get(ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption) error {
-	return c.set.expectUnless(c.Client.Get(ctx, key, object, options...), object)
+	return c.set.expectOnSuccess(c.Client.Get(ctx, key, object, options...), object)
 }
 
 // List implements client.Client.
@@ -107,12 +108,12 @@ func (c expectingClient) List(ctx context.Context, list client.ObjectList, optio
 
 // Create implements client.Client.
 func (c expectingClient) Create(ctx context.Context, object client.Object, options ...client.CreateOption) error {
-	return c.set.expectUnless(c.Client.Create(ctx, object, options...), object)
+	return c.set.expectOnSuccess(c.Client.Create(ctx, object, options...), object)
 }
 
 // Patch implements client.Client.
 func (c expectingClient) Patch(ctx context.Context, object client.Object, patch client.Patch, options ...client.PatchOption) error {
-	return c.set.expectUnless(c.Client.Patch(ctx, object, patch, options...), object)
+	return c.set.expectOnSuccess(c.Client.Patch(ctx, object, patch, options...), object)
 }
 
 // Status implements client.Client.
@@ -127,5 +128,5 @@ type expectingStatusWriter struct {
 
 // Patch implements client.SubResourceWriter.
 func (w expectingStatusWriter) Patch(ctx context.Context, object client.Object, patch client.Patch, options ...client.SubResourcePatchOption) error {
-	return w.set.expectUnless(w.SubResourceWriter.Patch(ctx, object, patch, options...), object)
+	return w.set.expectOnSuccess(w.SubResourceWriter.Patch(ctx, object, patch, options...), object)
 }

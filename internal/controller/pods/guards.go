@@ -30,7 +30,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 )
 
-// followsGuards reports whether this coordinator handles a lease that follows the evictions of guard Pods.
+// followsGuards reports whether this coordinator handles a lease whose leader should move when a guard Pod is evicted.
 func (w *Watcher) followsGuards() bool {
 	return slices.ContainsFunc(w.Settings().DrainOnEviction, func(lease types.NamespacedName) bool {
 		inNamespaces := len(w.Scope.Namespaces) == 0 || slices.Contains(w.Scope.Namespaces, lease.Namespace)
@@ -38,7 +38,7 @@ func (w *Watcher) followsGuards() bool {
 	})
 }
 
-// watchGuards reports the guard Pods to the ledger until ctx is done. No decision waits for their list.
+// watchGuards reports the guard Pods to the ledger until ctx is done. Elections do not wait for the initial list of these Pods.
 func (w *Watcher) watchGuards(ctx context.Context) {
 	var guards map[types.NamespacedName]*corev1.Pod
 	report := func() {

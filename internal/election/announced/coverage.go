@@ -27,9 +27,9 @@ import (
 
 // Coverage says which kinds of announced stop would move the leader of a lease.
 type Coverage struct {
-	// Followed has values of v1alpha1.LeaseStatus.AnnouncedStops.
+	// Followed lists the kinds of stop that would move the leader, as values of v1alpha1.LeaseStatus.AnnouncedStops.
 	Followed []string
-	// Obstacles says for each other kind, for people, why it would not.
+	// Obstacles has a human-readable reason for each kind of stop that would not move the leader.
 	Obstacles []string
 }
 
@@ -42,50 +42,50 @@ func (c *Coverage) Add(kind, obstacle string) {
 	}
 }
 
-// Follower is a lease that is meant to follow announced stops.
-type Follower struct {
-	// Plane has the lease's Pods as its components.
-	Plane      ControlPlane
-	Candidates []*strategy.Candidate
-	Holder     *protocol.Tracker
+// FollowingLease describes a lease whose leader should move away from a node that announces a stop.
+type FollowingLease struct {
+	// ControlPlane holds the Nodes and kube-apiserver Pods. For an adopted lease, its Components are the Pods that compete for it.
+	ControlPlane ControlPlane
+	Candidates   []*strategy.Candidate
+	Holder       *protocol.Tracker
 }
 
-// Obstacle says why no kube-apiserver's stop would move the follower's leader, or returns "" if one would.
-func (s *Servers) Obstacle(f Follower) string {
+// Obstacle returns "" if the shutdown of some kube-apiserver would move the lease's leader, and otherwise the reason why not.
+func (s *Servers) Obstacle(f FollowingLease) string {
 	announces := func(server *corev1.Pod) bool { return ShutdownDelay(server) > 0 }
 	switch {
 	case len(s.listed) == 0:
 		return "the coordinator has not read the addresses of the kube-apiservers"
-	case len(f.Plane.Servers) > 0 && !slices.ContainsFunc(f.Plane.Servers, announces):
+	case len(f.ControlPlane.Servers) > 0 && !slices.ContainsFunc(f.ControlPlane.Servers, announces):
 		return "no kube-apiserver has a --shutdown-delay-duration"
 	}
 	var possible []stop
 	for _, address := range s.listed {
-		if node := f.Plane.NodeAt(address); node != "" {
-			possible = append(possible, stop{node: node, delay: cmp.Or(f.Plane.shutdownDelayOn(node), assumedDelay)})
+		if node := f.ControlPlane.NodeAt(address); node != "" {
+			possible = append(possible, stop{node: node, delay: cmp.Or(f.ControlPlane.shutdownDelayOn(node), assumedDelay)})
 		}
 	}
 	return f.obstacle(possible, "kube-apiserver", "shutdown delay")
 }
 
-// Obstacle says why no guard's eviction would move the follower's leader, or returns "" if one would.
-func (g *Guards) Obstacle(f Follower) string {
+// Obstacle returns "" if the eviction of some guard Pod would move the lease's leader, and otherwise the reason why not.
+func (g *Guards) Obstacle(f FollowingLease) string {
 	if len(g.possible) == 0 {
 		return "the coordinator sees no guard Pod"
 	}
 	return f.obstacle(g.possible, "guard Pod", "grace period")
 }
 
-// obstacle says why none of the possible stops would move the leader. It judges by the best case of Survey.ReasonToStay: a renewal at the
-// end of the quiet period.
-func (f Follower) obstacle(possible []stop, announcer, delayName string) string {
+// obstacle returns "" if one of the possible stops would move the leader, and otherwise the reason why not. It assumes that the leader
+// renews right after quietPeriod, which is the earliest renewal that Survey.ReasonToStay accepts.
+func (f FollowingLease) obstacle(possible []stop, announcer, delayName string) string {
 	var shortDelays []time.Duration
 	for _, stop := range possible {
-		drain := Survey{plane: f.Plane}.drainFor(stop, time.Time{})
+		drain := Survey{plane: f.ControlPlane}.drainFor(stop, time.Time{})
 		if !slices.ContainsFunc(f.Candidates, func(c *strategy.Candidate) bool { return drain.Covers(c.Name, c.Host(), c.Node) }) {
 			continue
 		}
-		if quietPeriod+f.Plane.workAfterRenewalOn(stop.node, f.Holder) <= stop.delay {
+		if quietPeriod+f.ControlPlane.workAfterRenewalOn(stop.node, f.Holder) <= stop.delay {
 			return ""
 		}
 		shortDelays = append(shortDelays, stop.delay)

@@ -26,11 +26,11 @@ import (
 )
 
 // followerOn returns a lease of that duration, with one candidate on the node.
-func followerOn(node string, leaseDuration time.Duration, servers ...*corev1.Pod) Follower {
-	return Follower{
-		Plane:      ControlPlane{Nodes: plane.Nodes, Servers: servers},
-		Candidates: []*strategy.Candidate{{Name: "app", Node: node}},
-		Holder:     &protocol.Tracker{Held: protocol.Lease{Exists: true, Holder: "app", Renewed: 1, Duration: leaseDuration}},
+func followerOn(node string, leaseDuration time.Duration, servers ...*corev1.Pod) FollowingLease {
+	return FollowingLease{
+		ControlPlane: ControlPlane{Nodes: plane.Nodes, Servers: servers},
+		Candidates:   []*strategy.Candidate{{Name: "app", Node: node}},
+		Holder:       &protocol.Tracker{Held: protocol.Lease{Exists: true, Holder: "app", Renewed: 1, Duration: leaseDuration}},
 	}
 }
 
@@ -40,7 +40,7 @@ func TestObstacleToFollowingServers(t *testing.T) {
 	}
 	for name, test := range map[string]struct {
 		listed   []string
-		follower Follower
+		follower FollowingLease
 		want     string
 	}{
 		"the server's Pod is not known": {[]string{a, b}, followerOn("a", 15*time.Second), ""},
@@ -55,7 +55,7 @@ func TestObstacleToFollowingServers(t *testing.T) {
 		"the addresses are not read": {nil, followerOn("a", 15*time.Second), "the coordinator has not read the addresses of the kube-apiservers"},
 	} {
 		var servers Servers
-		servers.See(test.listed, test.follower.Plane, start)
+		servers.See(test.listed, test.follower.ControlPlane, start)
 		if got := servers.Obstacle(test.follower); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
@@ -74,7 +74,7 @@ func TestObstacleToFollowingGuards(t *testing.T) {
 	for _, test := range []struct {
 		name     string
 		pods     []*corev1.Pod
-		follower Follower
+		follower FollowingLease
 		want     string
 	}{
 		{"a guard runs beside it", guardIn(GuardNamespace, "a"), followerOn("a", 15*time.Second), ""},

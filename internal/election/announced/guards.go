@@ -27,16 +27,16 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
-// GuardNamespace is the only namespace whose Pods can be guards. It is that of the control plane's leases, so no tenant can move those.
+// GuardNamespace is the only namespace whose Pods can be guards, so that a tenant's Pod cannot move the control plane's leaders.
 const GuardNamespace = metav1.NamespaceSystem
 
-// evictedByAPI is the reason of the condition DisruptionTarget that the Eviction API sets, as in every drain.
+// evictedByAPI is the reason that the Eviction API, which kubectl drain uses, sets on a Pod's DisruptionTarget condition.
 const evictedByAPI = "EvictionByEvictionAPI"
 
-// Guards follows the guard Pods. It forgets each with its Pod. The zero value has seen none.
+// Guards tracks the guard Pods and their evictions. An eviction is forgotten when its Pod is gone. The zero value is ready to use.
 type Guards struct {
 	evictions []eviction
-	// possible has the stop that each guard on a node would announce.
+	// possible lists, for each scheduled guard Pod, the stop that its eviction would announce.
 	possible []stop
 }
 
@@ -53,7 +53,7 @@ func (g *Guards) See(pods []*corev1.Pod, now time.Time) (decideAgain bool) {
 		if pod.Namespace == GuardNamespace && pod.Spec.NodeName != "" && !podinfo.Finished(pod) {
 			g.possible = append(g.possible, stop{node: pod.Spec.NodeName, delay: GracePeriod(pod), byGuard: true})
 		}
-		delay := timeAfterEviction(pod)
+		delay := evictionGracePeriod(pod)
 		if pod.Namespace != GuardNamespace || delay <= 0 {
 			continue
 		}
@@ -69,20 +69,20 @@ func (g *Guards) See(pods []*corev1.Pod, now time.Time) (decideAgain bool) {
 	return decideAgain
 }
 
-// timeAfterEviction returns the grace period of a Pod that is terminating because it was evicted, and 0 for any other. A rollout or an
+// evictionGracePeriod returns the grace period of a Pod that is terminating because it was evicted, and 0 for any other. A rollout or an
 // uninstallation deletes Pods without evicting them.
-func timeAfterEviction(pod *corev1.Pod) time.Duration {
+func evictionGracePeriod(pod *corev1.Pod) time.Duration {
 	evicted := slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue && c.Reason == evictedByAPI
 	})
 	if !evicted || podinfo.Finished(pod) {
 		return 0
 	}
-	// A drain may shorten the grace period. A longer one does not make the Pod stay.
+	// An eviction may override the grace period. Only a shorter one counts, because a longer one does not delay the guard's exit.
 	return min(GracePeriod(pod), time.Duration(ptr.Deref(pod.DeletionGracePeriodSeconds, 0))*time.Second)
 }
 
-// AddTo returns the survey with the stops that the guards announce: those of cordoned nodes.
+// AddTo returns the survey with a stop added for each recently evicted guard whose node is cordoned.
 func (g *Guards) AddTo(survey Survey, plane ControlPlane, now time.Time) Survey {
 	survey.plane = plane
 	for _, e := range g.evictions {
@@ -93,9 +93,9 @@ func (g *Guards) AddTo(survey Survey, plane ControlPlane, now time.Time) Survey 
 	return survey
 }
 
-// NextLook returns when to decide again, or zero. While a guard is being evicted, a hand-off may be waiting for the holder's next renewal,
-// which by itself causes no decision. For a server's stop, each round of answers causes one.
-func (s Survey) NextLook(now time.Time) time.Time {
+// NextDecisionAt returns when to evaluate the lease again, or zero. A guard's eviction needs this polling: a hand-off may be waiting for
+// the holder's next renewal, which triggers no evaluation. During a kube-apiserver's shutdown, each round of probes triggers one.
+func (s Survey) NextDecisionAt(now time.Time) time.Time {
 	if slices.ContainsFunc(s.stopping, func(stop stop) bool { return stop.byGuard }) {
 		return now.Add(AskPeriod)
 	}

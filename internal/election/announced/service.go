@@ -19,8 +19,8 @@ import (
 	"time"
 )
 
-// nodesInService returns the nodes whose kube-apiservers are listed, and have not just failed to say that they serve. It returns none if a
-// listed address has no known node, because that server could be on any.
+// nodesInService returns the nodes whose kube-apiserver is in the EndpointSlice and has not failed a recent probe. It returns nil if the
+// node of any address is unknown, because that server could run on any node.
 func (s *Servers) nodesInService(plane ControlPlane, now time.Time) (nodes []string) {
 	for _, address := range s.listed {
 		node := plane.NodeAt(address)
@@ -35,8 +35,8 @@ func (s *Servers) nodesInService(plane ControlPlane, now time.Time) (nodes []str
 	return nodes
 }
 
-// IsOutOfService reports whether other nodes have a kube-apiserver in service, and this one has none. A component there probably cannot
-// acquire a lease. That is too little evidence to move a leader.
+// IsOutOfService reports whether other nodes have a serving kube-apiserver, and this node has none. A component on this node probably
+// cannot acquire a lease, but that is not certain enough to move a leader away.
 func (s Survey) IsOutOfService(node string) bool {
 	return node != "" && len(s.inService) > 0 && !slices.Contains(s.inService, node)
 }

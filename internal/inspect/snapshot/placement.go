@@ -31,8 +31,8 @@ func (v *View) coordinatorMayKnowNodes() bool {
 	return v.cluster.mayWatchPods() && v.Settings.ReadsNodes()
 }
 
-// UnseenPlacement says, for people, that the lease's strategy would rank a candidate differently if the coordinator knew where it runs, and
-// why the coordinator does not know. It returns "" unless the objects that were read show that.
+// UnseenPlacement returns a message if the lease's strategy would rank a candidate differently given its node and zone. The message says
+// why the coordinator does not know them. It is "" if the objects that were read show no such candidate.
 func (v *View) UnseenPlacement(key types.NamespacedName) string {
 	s := v.Snapshot(key)
 	_, name, _ := election.Rank(s)

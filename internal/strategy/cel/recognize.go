@@ -34,23 +34,23 @@ const (
 // nothing but the fields in which the samples differ.
 func (s *custom) recognize() {
 	for _, x := range s.prefer {
-		switch reads := x.readsOf(ofAnyVersion()); {
+		switch reads := x.fieldsReadFor(mixedVersionSamples()); {
 		case len(reads) > 0 && isSubset(reads, emulationField, binaryField):
 			x.ranksAs = strategy.AnyVersion
 		case x.prefersHolder():
 			x.ranksAs = strategy.IsHolder
 		}
 	}
-	switch byEmulation := versionRule(s.leading(emulationField, byMajor()), byEmulatedMinor()); {
+	switch byEmulation := versionRule(s.leading(emulationField, samplesByMajor()), samplesByEmulatedMinor()); {
 	case len(byEmulation) > 0:
 		for _, x := range byEmulation {
 			x.ranksAs = strategy.EmulationVersion
 		}
 		s.traits = strategy.OldestEmulationVersion{}.Traits()
-		if s.keepsHolderAt(len(byEmulation)) && !ranksInOrder(byEmulation, byPatch()) {
+		if s.keepsHolderAt(len(byEmulation)) && !ranksInOrder(byEmulation, samplesByPatch()) {
 			s.traits = strategy.OldestMinorVersion{}.Traits()
 		}
-	case shortestToRank(s.leading(binaryField, byMajor().reversed()), byNewestBinary()) > 0:
+	case shortestToRank(s.leading(binaryField, samplesByMajor().reversed()), samplesNewestBinaryFirst()) > 0:
 		s.traits = strategy.NewestBinaryVersion{}.Traits()
 	case s.keepsHolderAt(0):
 		s.traits = strategy.Sticky{}.Traits()
@@ -61,7 +61,7 @@ func (s *custom) recognize() {
 // if samples can stand for all releases: it has no threshold, and does not reverse the order of majors.
 func (s *custom) leading(field string, majors sampleTiers) []*expression {
 	for i, x := range s.prefer {
-		reads := x.readsOf(ofAnyVersion())
+		reads := x.fieldsReadFor(mixedVersionSamples())
 		samplesSuffice := isSubset(reads, emulationField, binaryField) && !x.hasThreshold && !ranksInOrder(s.prefer[:i+1], majors.reversed())
 		if !isSubset(reads, field) && !samplesSuffice {
 			return s.prefer[:i]
@@ -73,7 +73,7 @@ func (s *custom) leading(field string, majors sampleTiers) []*expression {
 // versionRule returns the first expressions if they put the oldest emulation version first; none if they do not. It includes those that
 // follow for as long as they refine that order, as one for the patch release does.
 func versionRule(prefer []*expression, oldestFirst sampleTiers) []*expression {
-	newestPatchFirst := byPatch().reversed()
+	newestPatchFirst := samplesByPatch().reversed()
 	n := shortestToRank(prefer, oldestFirst)
 	if ranksInOrder(prefer[:n], newestPatchFirst) {
 		return nil
@@ -99,8 +99,8 @@ func (s *custom) keepsHolderAt(i int) bool {
 }
 
 func (x *expression) prefersHolder() bool {
-	holderFirst := byHolder()
-	reads := x.readsOf(holderFirst)
+	holderFirst := samplesHolderFirst()
+	reads := x.fieldsReadFor(holderFirst)
 	knowsHolder := slices.Contains(reads, isHolderField) || slices.Contains(reads, holderField)
 	return knowsHolder && isSubset(reads, isHolderField, nameField, holderField) && ranksInOrder([]*expression{x}, holderFirst)
 }

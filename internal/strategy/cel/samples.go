@@ -25,15 +25,15 @@ import (
 type sampleTiers [][]*strategy.Candidate
 
 const (
-	// sampleMinors is how many minor releases of version 1 are sampled.
+	// sampleMinors is the number of minor releases to sample, starting at 1.0.
 	sampleMinors = 100
 	// emulationRange is how many minor releases back a Kubernetes component can emulate.
 	emulationRange = 3
 	sampleHolder   = "b"
 )
 
-// byEmulatedMinor returns a tier for each emulated minor release, the oldest first.
-func byEmulatedMinor() (tiers sampleTiers) {
+// samplesByEmulatedMinor returns a tier for each emulated minor release, the oldest first.
+func samplesByEmulatedMinor() (tiers sampleTiers) {
 	for minor := range sampleMinors {
 		tiers = append(tiers, []*strategy.Candidate{
 			sample(release(minor, 0), release(minor, 0)),
@@ -43,8 +43,8 @@ func byEmulatedMinor() (tiers sampleTiers) {
 	return tiers
 }
 
-// byNewestBinary returns a tier for each minor release of the binary, the newest first.
-func byNewestBinary() (tiers sampleTiers) {
+// samplesNewestBinaryFirst returns a tier for each minor release of the binary, the newest first.
+func samplesNewestBinaryFirst() (tiers sampleTiers) {
 	for minor := sampleMinors - 1; minor >= 0; minor-- {
 		tiers = append(tiers, []*strategy.Candidate{
 			sample(release(minor, 0), release(minor, 0)),
@@ -54,14 +54,14 @@ func byNewestBinary() (tiers sampleTiers) {
 	return tiers
 }
 
-// byMajor returns two major releases, the older first.
-func byMajor() sampleTiers {
+// samplesByMajor returns two major releases, the older first.
+func samplesByMajor() sampleTiers {
 	return sampleTiers{{sample("1.0.0", "1.0.0")}, {sample("2.0.0", "2.0.0")}}
 }
 
-// ofAnyVersion returns samples whose two versions are equal, and samples whose versions differ in each part.
-func ofAnyVersion() sampleTiers {
-	return append(byEmulatedMinor(), []*strategy.Candidate{sample("1.9.0", "2.0.0")})
+// mixedVersionSamples returns samples whose emulation and binary versions are equal, or differ in the major, minor or patch number.
+func mixedVersionSamples() sampleTiers {
+	return append(samplesByEmulatedMinor(), []*strategy.Candidate{sample("1.9.0", "2.0.0")})
 }
 
 // reversed returns the tiers in the opposite order.
@@ -71,13 +71,13 @@ func (t sampleTiers) reversed() sampleTiers {
 	return t
 }
 
-// byPatch returns two patch releases, the older first.
-func byPatch() sampleTiers {
+// samplesByPatch returns two patch releases, the older first.
+func samplesByPatch() sampleTiers {
 	return sampleTiers{{sample(release(0, 0), release(0, 0))}, {sample(release(0, 1), release(0, 1))}}
 }
 
-// byHolder returns the holder, and then two standbys. The name of one sorts before the holder's, and that of the other after it.
-func byHolder() sampleTiers {
+// samplesHolderFirst returns the holder, and then two standbys. The name of one sorts before the holder's, and that of the other after it.
+func samplesHolderFirst() sampleTiers {
 	named := func(name string) *strategy.Candidate {
 		c := sample(release(0, 0), release(0, 0))
 		c.Name = name
@@ -96,9 +96,10 @@ func sampleVariables(c *strategy.Candidate) *variables {
 	return newVariables(c, &strategy.Election{Holder: sampleHolder})
 }
 
-// readsOf returns the fields, such as candidate.zone, that the expression reads when it is evaluated for the samples. That leaves out
-// a default for a missing version. Beyond a threshold, it may read any field that it mentions.
-func (x *expression) readsOf(tiers sampleTiers) (fields []string) {
+// fieldsReadFor returns the fields, such as candidate.zone, that the expression reads for the samples. All samples have versions, so a
+// field that is read only when a version is missing is left out. If the expression has a threshold, the samples may not reach every branch,
+// so the result is every field that it mentions.
+func (x *expression) fieldsReadFor(tiers sampleTiers) (fields []string) {
 	if x.hasThreshold {
 		return x.mentions
 	}

@@ -71,7 +71,7 @@ var guardChecks = []Check{{
 // Guards has the Pods with v1alpha1.GuardLabel, of any namespace.
 type Guards struct {
 	Pods []*corev1.Pod
-	// Nodes are the control plane's. They are read only if there are such Pods.
+	// Nodes lists the control-plane nodes. They are read only if Pods is not empty.
 	Nodes []podcandidate.Node
 	// Unknown says why the Pods could not be read, and NodesUnknown why the Nodes could not.
 	Unknown, NodesUnknown string
@@ -93,7 +93,7 @@ func checkGuard(x *examination, f *findings) {
 		case pod.Namespace == announced.GuardNamespace:
 			guards = append(guards, pod)
 		case slices.ContainsFunc(x.Pods.List, func(coordinator Pod) bool { return coordinator.Namespace == pod.Namespace }):
-			// In any other namespace, it is a tenant's business.
+			// Report a misplaced guard only in a coordinator's namespace. Elsewhere, the Pod may belong to a tenant.
 			f.add(guardIgnored, object{"Pod", pod.Namespace, pod.Name}, "only a Pod in "+announced.GuardNamespace+" can be a guard")
 		}
 	}
@@ -155,7 +155,8 @@ func toleratesCordon(t corev1.Toleration) bool {
 	return (t.Key == "" || t.Key == corev1.TaintNodeUnschedulable) && (t.Effect == "" || t.Effect == corev1.TaintEffectNoSchedule)
 }
 
-// checkNodes compares the guards with the control-plane nodes. A cordoned node needs none, and its Pod is expected to be pending.
+// checkNodes reports control-plane nodes without a guard, and surplus guards. A cordoned node needs no guard, and the replacement of its
+// evicted guard is expected to be Pending.
 func (g Guards) checkNodes(guards []*corev1.Pod, f *findings) {
 	if g.NodesUnknown != "" {
 		f.unchecked(cluster, g.NodesUnknown)

@@ -25,11 +25,11 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// steadyRun is how long a container must have run to show that it is not in a crash loop.
-const steadyRun = time.Minute
+// minSteadyUptime is how long a container must have run to show that it is not in a crash loop.
+const minSteadyUptime = time.Minute
 
-// movedTo returns a Pod of a vacant adopted lease, and the Lease that this Pod renews instead; "" if nothing shows such a move. That a Pod
-// holds another Lease is not enough, because it may run two elections, of which one is down.
+// movedTo detects that a Pod of a vacant adopted lease has switched to another Lease, and returns the names of both, or empty strings.
+// Holding another Lease is not proof enough: the Pod may run two elections, one of which is down.
 func (x *examination) movedTo(c *contest) (pod, lease string) {
 	if c.podNamedBy(c.explanation.Identity) != nil {
 		return "", ""
@@ -40,7 +40,7 @@ func (x *examination) movedTo(c *contest) (pod, lease string) {
 		if !nearby || lease != "" && key > lease || !x.renews(other) {
 			continue
 		}
-		if holder := c.podNamedBy(protocol.HolderOf(other)); holder != nil && !x.mayHaveFailingElector(c, holder) && replaces(other, c.lease, holder) {
+		if holder := c.podNamedBy(protocol.HolderOf(other)); holder != nil && !x.mayHaveFailingElector(c, holder) && isReplacementLease(other, c.lease, holder) {
 			pod = holder.Name
 			lease = key
 		}
@@ -67,13 +67,13 @@ func (x *examination) mayHaveFailingElector(c *contest, pod *corev1.Pod) bool {
 // isBetweenCrashes reports whether a container has restarted repeatedly, and neither this run nor the last is known to be steady.
 func (x *examination) isBetweenCrashes(s corev1.ContainerStatus) bool {
 	run, last := s.State.Running, s.LastTerminationState.Terminated
-	isSteady := run != nil && !run.StartedAt.IsZero() && x.Now.Sub(run.StartedAt.Time) >= steadyRun
-	wasSteady := last != nil && last.FinishedAt.Sub(last.StartedAt.Time) >= steadyRun
+	isSteady := run != nil && !run.StartedAt.IsZero() && x.Now.Sub(run.StartedAt.Time) >= minSteadyUptime
+	wasSteady := last != nil && last.FinishedAt.Sub(last.StartedAt.Time) >= minSteadyUptime
 	return s.RestartCount > 1 && !isSteady && !wasSteady
 }
 
-// podNamedBy returns the remaining Pod whose own name is in the identity, or nil. An identity that names only a node may be that of any Pod
-// on it.
+// podNamedBy returns the Pod whose name begins the holder identity, or nil. It skips terminating and finished Pods. An identity that names
+// only a node matches no Pod, since it could belong to any Pod on that node.
 func (c *contest) podNamedBy(identity string) *corev1.Pod {
 	name := c.explanation.NameOf(identity)
 	if i := slices.IndexFunc(c.pods, func(p *corev1.Pod) bool { return p.Name == name && !HasLeft(p) }); i >= 0 && strings.HasPrefix(identity, name) {
@@ -82,12 +82,12 @@ func (c *contest) podNamedBy(identity string) *corev1.Pod {
 	return nil
 }
 
-// replaces reports whether a later release has brought the Lease next, which holder renews, and has given up the Lease former. Both are
-// in use during that rollout, but no longer.
-func replaces(next, former *coordinationv1.Lease, holder *corev1.Pod) bool {
+// isReplacementLease reports whether a rollout seems to have switched from the Lease former to the Lease next, which holder renews. The two
+// Leases may be in use together only during that rollout.
+func isReplacementLease(next, former *coordinationv1.Lease, holder *corev1.Pod) bool {
 	created := next.CreationTimestamp.Time
 	formerCreated := former.CreationTimestamp.Time
-	// The elections of one release begin together, or as far apart as its containers start.
+	// Two Leases of the same release are created at most longestStart apart.
 	isMuchYounger := created.Sub(formerCreated) > longestStart
 	cameWithYoungerPod := holder.CreationTimestamp.After(formerCreated) && !holder.CreationTimestamp.After(created)
 	usedTogetherFor := protocol.Read(leaseByServerClock(former)).Renewed.Time().Sub(created)

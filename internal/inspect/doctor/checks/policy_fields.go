@@ -44,12 +44,12 @@ var (
 	}
 )
 
-// checkPolicyFields reports the fields of a policy that have no effect, by what the coordinator wrote to its status. That must be current.
+// checkPolicyFields reports the fields of a policy that have no effect according to its status. The status must be up to date.
 func checkPolicyFields(p *v1alpha1.LeasePolicy, f *findings) {
 	about := object{"LeasePolicy", p.Namespace, p.Name}
 	followsStops := ptr.Deref(p.Spec.FollowAnnouncedStops, false)
 	disablesFastFailover := !ptr.Deref(p.Spec.FastFailover, true)
-	// The check of adoptions covers a policy with Pods.
+	// A policy with spec.pods is covered by the check of adopted leases.
 	wantsFastFailover := ptr.Deref(p.Spec.FastFailover, false) && p.Spec.Pods == nil
 	for _, lease := range p.Status.Leases {
 		report := func(outcome *Outcome, message string) {

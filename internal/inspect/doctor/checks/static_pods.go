@@ -53,21 +53,22 @@ type StaticPod struct {
 	Pod
 	Node    string
 	Created time.Time
-	// Args are its command and arguments. Lock and Settings are what they say, as in config.CommandLine, and Unknown says why they are invalid.
+	// Args holds the command and its arguments. Lock and Settings are parsed from Args, as in config.CommandLine. Unknown is the parse
+	// error, if any.
 	Args     []string
 	Lock     types.NamespacedName
 	Settings []string
 	Unknown  string
 }
 
-// installation is the same for the static Pods that stand in for each other. Shards differ in their locks, or, if files set those, in
-// the names of their manifests.
+// installation returns a key shared by the static Pods that are replicas of one coordinator. Shards get different keys: their locks differ
+// or, if the locks are set in configuration files, the Pod names in their manifests do.
 func (p StaticPod) installation() string {
 	return p.Namespace + "/" + strings.TrimSuffix(p.Name, "-"+p.Node) + " " + p.Lock.String()
 }
 
-// updatePause is how long a rolling update may take from one node to the next.
-const updatePause = 10 * time.Minute
+// maxRolloutStep is how long a rolling update may take from one node to the next.
+const maxRolloutStep = 10 * time.Minute
 
 func checkStaticPods(x *examination, f *findings) {
 	switch {
@@ -78,7 +79,7 @@ func checkStaticPods(x *examination, f *findings) {
 		f.fine("no coordinator runs as a static Pod")
 		return
 	}
-	checkEveryNodeHasOne(x, f)
+	checkEveryNodeHasCoordinator(x, f)
 	installations := map[string][]StaticPod{}
 	for _, p := range x.Pods.Static {
 		if p.Unknown != "" {
@@ -98,8 +99,9 @@ func checkStaticPods(x *examination, f *findings) {
 	}
 }
 
-// checkEveryNodeHasOne needs no patience for an update: a kubelet keeps the mirror Pod of a changed manifest until it creates the next.
-func checkEveryNodeHasOne(x *examination, f *findings) {
+// checkEveryNodeHasCoordinator reports nodes that run kube-apiserver as a static Pod, but no coordinator. An update causes no false report,
+// because the kubelet keeps the old mirror Pod until it creates the new one.
+func checkEveryNodeHasCoordinator(x *examination, f *findings) {
 	if x.ControlPlane.Unknown != "" {
 		f.unchecked(cluster, x.ControlPlane.Unknown)
 	}
@@ -136,9 +138,9 @@ func flagDifferences(pods []StaticPod) (differences []string) {
 	return differences
 }
 
-// isRollingOutRelease reports whether a new image, whose manifest may have new flags, is on its way through the nodes. Other flags with the
-// same image get no such patience, because they look just like a new node that was set up wrongly.
+// isRollingOutRelease reports whether a new image is being rolled out, so that flags may differ for a while. A change of flags alone does
+// not count, because it looks the same as a misconfigured new node.
 func isRollingOutRelease(pods []StaticPod, now time.Time) bool {
 	imagesDiffer := slices.ContainsFunc(pods, func(p StaticPod) bool { return p.Image != pods[0].Image })
-	return imagesDiffer && slices.ContainsFunc(pods, func(p StaticPod) bool { return now.Sub(p.Created) < updatePause })
+	return imagesDiffer && slices.ContainsFunc(pods, func(p StaticPod) bool { return now.Sub(p.Created) < maxRolloutStep })
 }

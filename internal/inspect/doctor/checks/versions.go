@@ -42,7 +42,7 @@ var (
 	}
 )
 
-// checkPodVersions reports a strategy that lacks the versions by which it ranks.
+// checkPodVersions reports Pods that have no version although their lease's strategy ranks by version.
 func checkPodVersions(c *contest, f *findings) {
 	missing := c.explanation.MissingVersions()
 	switch {

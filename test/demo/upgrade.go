@@ -126,6 +126,9 @@ func (s *stage) judgeUpgrade(verdicts []upgrade.Verdict) {
 			figure{"  leader newer than some kube-apiserver", seconds(without.Skewed()), seconds(with.Skewed())},
 			figure{"  without a leader", seconds(without.Leaderless()), seconds(with.Leaderless())},
 		)
+		if kind == framework.SchedulerKind && with.Leaderless() > without.Leaderless() {
+			s.add(figure{what: "  (longer: it releases anyway, and each hand-off awaits one standby's poll)"})
+		}
 		s.handOffs += len(with.Changes)
 		s.skewed += with.Skewed()
 		s.wrong(with.Err())

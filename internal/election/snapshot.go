@@ -22,6 +22,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/election/announced"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -77,12 +78,14 @@ type Candidate struct {
 	// UnreadySince is since when the Pod of a registered candidate has not been ready, by its node's clock. It is zero if the Pod is
 	// ready, or is not watched.
 	UnreadySince time.Time
-	// NodeNotReady is set if the Node of an adopted Pod is not ready, or was not when it was deleted.
-	NodeNotReady bool
+	// NodeState is the last known state of an adopted Pod's Node.
+	NodeState podcandidate.NodeState
 }
 
-// nodeLost reports whether the node of an adopted Pod is not ready. A coordinator that does not watch Nodes has only the Pod's status.
-func (c *Candidate) nodeLost() bool { return c.NodeNotReady || c.Pod.NodeLost }
+// nodeLost reports whether the status of an adopted Pod is stale. A coordinator that does not watch Nodes has only the Pod to go by.
+func (c *Candidate) nodeLost() bool {
+	return c.NodeState == podcandidate.NodeUnreachable || c.Pod.NodeLost
+}
 
 // Defaults of Settings.
 const (

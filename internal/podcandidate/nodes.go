@@ -35,14 +35,30 @@ type Node struct {
 	IPs []string
 	// Cordoned is set if the node is unschedulable, or has a taint that counts as a cordon.
 	Cordoned bool
-	// NotReady is set if the node's condition Ready is False or Unknown.
-	NotReady bool
+	State    NodeState
 }
+
+// NodeState is what a Node's condition Ready says.
+type NodeState uint8
+
+const (
+	// NodeReady also stands for a Node that is not known, or has no such condition.
+	NodeReady NodeState = iota
+	// NodeNotReady means that the kubelet reports a problem. Its Pods may still work.
+	NodeNotReady
+	// NodeUnreachable means that the kubelet has stopped reporting.
+	NodeUnreachable
+)
 
 // NodeOf reads a Node object. cordonTaints are the keys of the taints that count as a cordon.
 func NodeOf(object *corev1.Node, cordonTaints []string) Node {
 	n := Node{Name: object.Name, Zone: object.Labels[corev1.LabelTopologyZone], Cordoned: object.Spec.Unschedulable}
-	n.NotReady = slices.ContainsFunc(object.Status.Conditions, isNotReady)
+	switch readyStatus(object) {
+	case corev1.ConditionFalse:
+		n.State = NodeNotReady
+	case corev1.ConditionUnknown:
+		n.State = NodeUnreachable
+	}
 	for _, taint := range object.Spec.Taints {
 		n.Cordoned = n.Cordoned || slices.Contains(cordonTaints, taint.Key)
 	}
@@ -63,8 +79,13 @@ func NodeOf(object *corev1.Node, cordonTaints []string) Node {
 	return n
 }
 
-func isNotReady(c corev1.NodeCondition) bool {
-	return c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue
+func readyStatus(object *corev1.Node) corev1.ConditionStatus {
+	for _, c := range object.Status.Conditions {
+		if c.Type == corev1.NodeReady {
+			return c.Status
+		}
+	}
+	return ""
 }
 
 // TrimNode returns the parts of a Node object that NodeOf reads, and its resourceVersion.
@@ -76,9 +97,7 @@ func TrimNode(object *corev1.Node) *corev1.Node {
 	n.Spec.Unschedulable = object.Spec.Unschedulable
 	n.Spec.Taints = object.Spec.Taints
 	n.Status.Addresses = object.Status.Addresses
-	if i := slices.IndexFunc(object.Status.Conditions, isNotReady); i >= 0 {
-		n.Status.Conditions = []corev1.NodeCondition{object.Status.Conditions[i]}
-	}
+	n.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: readyStatus(object)}}
 	return n
 }
 

@@ -95,14 +95,19 @@ func (w *World) nodes() (nodes []podcandidate.Node) {
 	for _, s := range w.nodeServers {
 		nodes = append(nodes, podcandidate.Node{Name: s.node, IPs: []string{s.ip}})
 	}
-	for _, name := range slices.Concat(w.cordoned, w.notReady) {
+	for _, name := range slices.Concat(w.cordoned, w.notReady, w.unreachable) {
 		if !slices.ContainsFunc(nodes, func(n podcandidate.Node) bool { return n.Name == name }) {
 			nodes = append(nodes, podcandidate.Node{Name: name})
 		}
 	}
 	for i, node := range nodes {
 		nodes[i].Cordoned = slices.Contains(w.cordoned, node.Name)
-		nodes[i].NotReady = slices.Contains(w.notReady, node.Name)
+		switch {
+		case slices.Contains(w.notReady, node.Name):
+			nodes[i].State = podcandidate.NodeNotReady
+		case slices.Contains(w.unreachable, node.Name):
+			nodes[i].State = podcandidate.NodeUnreachable
+		}
 	}
 	return nodes
 }

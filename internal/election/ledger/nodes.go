@@ -49,7 +49,7 @@ func (l *Ledger) SeeNodes(index *podcandidate.Nodes, now time.Time) {
 			previous := *c
 			l.place(c)
 			node := previous.candidate.Node
-			nodeChanged := c.nodeNotReady != previous.nodeNotReady || !previousCordons[node].Equal(l.nodes.cordoned[node])
+			nodeChanged := c.nodeState != previous.nodeState || !previousCordons[node].Equal(l.nodes.cordoned[node])
 			changed = changed || c.candidate != previous.candidate || nodeChanged
 		}
 		if changed {
@@ -71,6 +71,6 @@ func (l *Ledger) place(c *candidate) {
 		return ""
 	})
 	if node, exists := l.nodes.index.Get(c.candidate.Node); exists && c.candidate.Pod != nil {
-		c.nodeNotReady = node.NotReady
+		c.nodeState = node.State
 	}
 }

@@ -214,7 +214,7 @@ func (v *View) Assumptions(explanation *election.Explanation) (assumptions []str
 	// For a dump, Gaps reports the missing Nodes instead.
 	if c := v.cluster; !c.fetched.IsZero() && !c.nodesRead {
 		if v.cordonsApply(explanation) {
-			assumptions = append(assumptions, "assuming that no candidate's node is cordoned: Nodes were not read")
+			assumptions = append(assumptions, "assuming that no candidate's node is cordoned or down: Nodes were not read")
 		}
 		if v.zonesApply(explanation) {
 			assumptions = append(assumptions, "assuming that only a candidate's own label gives it a zone: Nodes were not read")

@@ -43,44 +43,36 @@ func (a adopted) seemsDown(c *Verdict) bool {
 
 // awaitTurn waits for the best Pods to acquire the empty Lease. If they miss their turn, it may give the next best Pods one more window.
 func (a adopted) awaitTurn() Decision {
-	turnEnds := a.emptySince().Add(protocol.ReservationOf(a.Lease).Turn())
-	best := a.podsBeforeSecondTurn()
-	switch {
-	case len(best) == 0:
+	line := a.line()
+	nextBest := slices.IndexFunc(line, func(c *Verdict) bool { return outranks(line[0], c) })
+	if nextBest < 0 || !a.mayReserve() || a.isSecondTurn() || !a.precedesFormerLeader(line[nextBest], line[0]) {
 		return a.awaitAcquisition()
-	case a.Now.Before(turnEnds):
+	}
+	if turnEnds := a.emptySince().Add(protocol.ReservationOf(a.Lease).Turn()); a.Now.Before(turnEnds) {
 		d := a.awaitAcquisition()
 		d.noLaterThan(turnEnds)
 		return d
-	case !a.allMissedTurn(best):
-		return a.awaitAcquisition()
 	}
-	d := Decision{Action: Steer, Reason: ReasonReserved, missedTurn: best, vacant: true}
-	return d.because("; the lease was reserved in vain for " + strings.Join(best, ", "))
-}
-
-// podsBeforeSecondTurn returns the names of the best Pods, or nil if the next best Pods need no turn after them. A second turn is needed if
-// the drained former leader could otherwise reacquire the lease ahead of a better standby, only to exit again.
-func (a adopted) podsBeforeSecondTurn() (best []string) {
-	former := a.candidate(a.lastHolder())
-	mayReturn := former != nil && former.Drained() && former.Pod.State != strategy.PodTerminating
-	if !mayReturn || !a.mayReserve() || a.isSecondTurn() {
-		return nil
-	}
-	line := a.line()
-	nextBest := slices.IndexFunc(line, func(c *Verdict) bool { return outranks(line[0], c) })
-	if nextBest < 0 || merit(line[nextBest], a.withRankKeys(former)) >= 0 {
-		return nil
-	}
+	var missed []string
 	for _, c := range line[:nextBest] {
-		best = append(best, c.Name)
+		if !a.acquisition().letReservationLapse(c.Candidate) {
+			return a.awaitAcquisition()
+		}
+		missed = append(missed, c.Name)
 	}
-	return best
+	d := Decision{Action: Steer, Reason: ReasonReserved, missedTurn: missed, vacant: true}
+	return d.because("; the lease was reserved in vain for " + strings.Join(missed, ", "))
 }
 
-func (a adopted) allMissedTurn(names []string) bool {
-	acq := a.acquisition()
-	return !slices.ContainsFunc(names, func(name string) bool { return !acq.letReservationLapse(a.member(name)) })
+// precedesFormerLeader reports whether the standby c needs a turn of its own, after that of best. It does if the leader that was made to
+// leave could otherwise take the lease back.
+func (a adopted) precedesFormerLeader(c, best *Verdict) bool {
+	former := a.candidate(a.lastHolder())
+	if former == nil || former.Pod.State == strategy.PodTerminating {
+		return false
+	}
+	revokedForAnEqual := a.Observed.LastTerm.Cause == protocol.CauseTermEnded && c.AsGoodIgnoringGuesses(&best.Merit)
+	return (former.Drained() || revokedForAnEqual) && merit(c, a.withRankKeys(former)) < 0
 }
 
 // isSecondTurn reports whether a Pod has missed its turn in this vacancy. There is no third turn, so that the vacancy soon ends.

@@ -85,3 +85,21 @@ func TestDrainedLeaderComesLast(t *testing.T) {
 		})
 	}
 }
+
+// The best standby hangs. A hand-off to any other Pod still moves the lease.
+func TestHandOffBesideAHungStandby(t *testing.T) {
+	for _, name := range []string{"short", "default"} {
+		for n := range uint64(20) {
+			d := setup{timing: manualTimings[name], strategy: v1alpha1.OldestMinorVersion}.startDay(n+1, false)
+			node, _ := d.handOff(t, func() {
+				d.replicas[tools.Nodes[2]].pause()
+				if err := d.annotateLease(leaseName, protocol.Notes{v1alpha1.HandoffToAnnotation: v1alpha1.HandoffToAnyone}); err != nil {
+					t.Fatal(err)
+				}
+			})
+			if node != tools.Nodes[1] {
+				t.Errorf("%s timings, seed %d: %q leads", name, n+1, node)
+			}
+		}
+	}
+}

@@ -59,6 +59,9 @@ func TestStrategyIsKnownByHowItOrdersSamples(t *testing.T) {
 		{"(has(candidate.emulationVersion) ? " + emulation + " : " + binary + ").minor(); candidate.isHolder ? 0 : 1", oldestMinor},
 		{"-(has(candidate.binaryVersion) ? " + binary + " : " + emulation + ").minor()", strategy.NewestBinaryVersion{}},
 		{"size(candidate.emulationVersion) > 0 ? " + emulation + " : " + binary, oldest},
+		{"size(candidate.emulationVersion) >= 1 ? " + emulation + " : " + binary, oldest},
+		{"candidate.emulationVersion != '' ? " + emulation + " : 'v' in candidate.labels ? semver(candidate.labels['v']) : " + binary, oldest},
+		{emulation + ".compareTo(" + binary + ") < 0 ? " + emulation + " : " + binary, oldest},
 		{"candidate.?emulationVersion.hasValue() ? " + emulation + " : " + binary, oldest},
 		{"isSemver(candidate.emulationVersion, true) ? " + emulation + " : " + binary, oldest},
 		{binary + ".major();" + emulation, oldest},
@@ -132,6 +135,7 @@ func TestZoneBeyondAThresholdDoesNotOutrankACordon(t *testing.T) {
 	const binary = "semver(candidate.binaryVersion)"
 	for condition, release := range map[string]string{
 		binary + ".major() >= 2":                             "2.3",
+		binary + ".compareTo(semver('3.0.0')) >= 0":          "3.1",
 		binary + ".major() == 0":                             "0.9",
 		binary + ".major() in [10, 11]":                      "10.0",
 		binary + ".minor() > 200":                            "1.250",

@@ -63,23 +63,28 @@ func usageOf(checked *ast.AST) (u usage) {
 func isThreshold(literal ast.NavigableExpr) bool {
 	for outer, found := literal.Parent(); found; outer, found = outer.Parent() {
 		if outer.Type().IsExactType(types.BoolType) || outer.Kind() == ast.MapKind {
-			return !asksForPresence(literal)
+			return !namesNoValue(literal)
 		}
 	}
 	return false
 }
 
-// asksForPresence reports whether a literal in a condition only helps to ask if there is a value, as in v != "", size(v) > 0,
-// isSemver(v, true) and candidate.?emulationVersion.hasValue().
-func asksForPresence(literal ast.NavigableExpr) bool {
+// namesNoValue reports whether a literal in a condition is no version and no part of one. Examples are v != "", size(v) > 0,
+// a.compareTo(b) < 0, isSemver(v, true), "key" in labels, and candidate.?emulationVersion.hasValue().
+func namesNoValue(literal ast.NavigableExpr) bool {
 	parent, _ := literal.Parent()
+	call := parent.AsCall()
 	switch literal.AsLiteral() {
 	case types.String(""), types.True, types.False:
 		return true
-	case types.IntZero:
-		return slices.ContainsFunc(parent.AsCall().Args(), func(operand ast.Expr) bool { return operand.AsCall().FunctionName() == overloads.Size })
+	case types.IntNegOne, types.IntZero, types.IntOne:
+		return slices.ContainsFunc(call.Args(), func(operand ast.Expr) bool {
+			function := operand.AsCall().FunctionName()
+			return function == overloads.Size || function == "compareTo"
+		})
 	}
-	return parent.AsCall().FunctionName() == operators.OptSelect
+	isKey := call.FunctionName() == operators.In && call.Args()[1].Kind() == ast.SelectKind
+	return isKey || call.FunctionName() == operators.OptSelect
 }
 
 // isOrdered reports whether a value is the result of the whole expression, or an operand of < and its like.

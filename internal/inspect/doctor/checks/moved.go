@@ -28,6 +28,9 @@ import (
 // minSteadyUptime is how long a container must have run to show that it is not in a crash loop.
 const minSteadyUptime = time.Minute
 
+// backOffReset is how long a container must run before the kubelet forgets its earlier crashes.
+const backOffReset = 10 * time.Minute
+
 // movedTo detects that a Pod of a vacant adopted lease has switched to another Lease, and returns the names of both, or empty strings.
 // Holding another Lease is not proof enough: the Pod may run two elections, one of which is down.
 func (x *examination) movedTo(c *contest) (pod, lease string) {
@@ -66,9 +69,15 @@ func (x *examination) mayHaveFailingElector(c *contest, pod *corev1.Pod) bool {
 
 // isBetweenCrashes reports whether a container has restarted repeatedly, and neither this run nor the last is known to be steady.
 func (x *examination) isBetweenCrashes(s corev1.ContainerStatus) bool {
-	run, last := s.State.Running, s.LastTerminationState.Terminated
-	isSteady := run != nil && !run.StartedAt.IsZero() && x.Now.Sub(run.StartedAt.Time) >= minSteadyUptime
-	wasSteady := last != nil && last.FinishedAt.Sub(last.StartedAt.Time) >= minSteadyUptime
+	var thisRun, lastRun time.Duration
+	if run := s.State.Running; run != nil && !run.StartedAt.IsZero() {
+		thisRun = x.Now.Sub(run.StartedAt.Time)
+	}
+	if last := s.LastTerminationState.Terminated; last != nil && !last.StartedAt.IsZero() {
+		lastRun = last.FinishedAt.Sub(last.StartedAt.Time)
+	}
+	isSteady := thisRun >= max(minSteadyUptime, 2*lastRun)
+	wasSteady := lastRun >= backOffReset
 	return s.RestartCount > 1 && !isSteady && !wasSteady
 }
 

@@ -1,0 +1,74 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package e2e
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// TestRecreateInsteadOfTrials follows "Roll out without trials" of docs/tasks/any-program.md. A good release rolls out. A broken one
+// fails its rollout, and nothing serves until it is undone.
+func TestRecreateInsteadOfTrials(t *testing.T) {
+	t.Parallel()
+	site := newIncidentSite(t)
+	startCoordinators(t, t.Context(), site.cluster.Nodes[0], 1, append(patientLock(site.cluster), "--watch-pods")...)
+
+	var all together
+	for _, broken := range []twinRelease{brokenRelease, hungRelease} {
+		all.run(t, "a release that "+broken.fault(), func(t *testing.T) {
+			i := site.newIncident(t)
+			i.reader = i.reader.on(programPage)
+			i.replicas = *i.deployment.Spec.Replicas
+			i.begin()
+			i.switchToRecreate()
+			_, err := i.rollOut(i.Context(), nextRelease)
+			i.must(err)
+			i.waitFor("the good release to serve", servedBy(nextRelease))
+			isDownUntilUndone(i, broken)
+		})
+	}
+	all.Wait()
+}
+
+// switchToRecreate patches the running Deployment, and changes the manifest of later releases, as the page says.
+func (i *incident) switchToRecreate() {
+	i.Helper()
+	i.types("### Roll out without trials")
+	var patched appsv1.Deployment
+	i.must(i.client.Get(i.Context(), client.ObjectKey{Namespace: i.namespace, Name: i.deployment.Name}, &patched))
+	i.deployment.Spec.Strategy, i.deployment.Spec.MinReadySeconds = patched.Spec.Strategy, patched.Spec.MinReadySeconds
+	i.program().Command = slices.DeleteFunc(i.program().Command, func(word string) bool { return strings.HasPrefix(word, "--release=") })
+}
+
+func isDownUntilUndone(i *incident, broken twinRelease) {
+	i.must(i.deploy(i.Context(), broken))
+	i.waitFor("the rollout to end", func(now twinSample) bool { return i.rolloutIn(now) != rolloutUnderWay })
+	if now := i.latestSample(); i.rolloutIn(now) != rolloutStopped || now.answered {
+		i.Fatalf("want a stopped rollout, and nothing that serves: %s", now)
+	}
+
+	commands := i.reader.copies("the first of these commands fails", "kubectl ", "kubectl --namespace="+i.namespace+" ")
+	status, undo, _ := strings.Cut(commands, "\n")
+	i.reader.sees("exceeded its progress deadline", i.reader.runs("! "+status))
+	i.reader.runs(undo)
+	i.waitFor("the good release to serve again", func(now twinSample) bool {
+		return servedBy(nextRelease)(now) && countReady(now.pods, nextRelease) == int(i.replicas)
+	})
+}

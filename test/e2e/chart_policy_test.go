@@ -174,7 +174,7 @@ func TestSubchartWithPolicy(t *testing.T) {
 	for _, tool := range []string{helm3, helm4} {
 		t.Run(tool, func(t *testing.T) {
 			cluster := framework.New(t, framework.Options{NoLeaseCandidateAPI: true, NoAudit: true})
-			h, user := newHelm(t, cluster).using(tool), newReader(t, cluster.Nodes[0], "docs/tasks/deploy.md")
+			h, user := newHelm(t, cluster).using(tool), newReader(t, cluster.Nodes[0], "docs/reference/installation.md")
 			user.env = append(user.env, "HELM_CACHE_HOME="+h.folder, "HELM_CONFIG_HOME="+h.folder)
 			// Helm would package the reader's links to the repository.
 			user.folder = t.TempDir()

@@ -16,7 +16,6 @@ package e2e
 
 import (
 	"maps"
-	"path/filepath"
 	"slices"
 	"testing"
 
@@ -30,7 +29,7 @@ const (
 	uninstalling = "## Uninstalling"
 )
 
-// TestDeployPage installs from a clone, rolls back and uninstalls as the page says. There is no container engine: echo stands for
+// TestDeployPage installs from a clone, upgrades, rolls back and uninstalls as the page says. There is no container engine: echo stands for
 // docker, Helm does not wait for Pods, and the coordinator is a process with the chart's roles.
 func TestDeployPage(t *testing.T) {
 	t.Parallel()
@@ -50,7 +49,7 @@ func TestDeployPage(t *testing.T) {
 	user.sees(`"image":"`+image+`"`, installed)
 	user.sees("--watch-pods", installed)
 
-	h.do("upgrade", filepath.Join(h.root, committedChart), "--reset-then-reuse-values", "--set=image.tag=next,config.dryRun=true")
+	user.types("## Upgrading the coordinator", append(withoutPods, "tag=next", "tag=next,config.dryRun=true")...)
 	user.sees("dryRun: true", user.runs("kubectl -n lease-coordinator-system get configmap lease-coordinator -o jsonpath={.data}"))
 	user.types("### Rolling back", withoutPods...)
 	if got := user.runs(template); got != installed {

@@ -31,7 +31,7 @@ import (
 	"github.com/lease-coordinator/coordinator/test/rehearsal"
 )
 
-// A tag is published, and installed as docs/tasks/deploy.md says. There is no kubelet here: test/kind's TestPublished has one.
+// A tag is published, and installed as docs/reference/installation.md says. There is no kubelet here: test/kind's TestPublished has one.
 //
 // It links several programs, so it does not run in parallel with the tests that watch the clock.
 func TestPublish(t *testing.T) {
@@ -136,7 +136,7 @@ func wasReleased(t *testing.T, r *rehearsal.Rehearsal, version, flags string) {
 
 func publishedInstalls(t *testing.T, r *rehearsal.Rehearsal, version string) {
 	cluster := framework.New(t, framework.Options{NoAudit: true})
-	user := newReader(t, cluster.Nodes[0], "docs/tasks/deploy.md")
+	user := newReader(t, cluster.Nodes[0], "docs/reference/installation.md")
 	user.env = append(user.env, "HELM_CACHE_HOME="+user.folder, "HELM_CONFIG_HOME="+user.folder, "DOCKER_CONFIG="+user.folder)
 	// No Pod gets ready here.
 	helm := []string{"helm ", r.Helm + " ", "oci://ghcr.io", "--plain-http oci://" + r.Registry, " --wait", ""}
@@ -156,7 +156,7 @@ func publishedInstalls(t *testing.T, r *rehearsal.Rehearsal, version string) {
 		t.Fatal(err)
 	}
 	user.sees(strings.Replace(shown, "v0.1.0", version, 1), said)
-	user.types("## Upgrading the coordinator", helm...)
+	user.types("to a later release", helm...)
 	user.sees("--watch-pods", user.runs("kubectl -n lease-coordinator-system get deployment lease-coordinator -o jsonpath={..args}"))
 	user.runs(r.Helm + " uninstall lease-coordinator " + helmNamespace)
 

@@ -211,7 +211,7 @@ func render(t *testing.T, k types.Kustomization) []byte {
 }
 
 // coordinator is config/default with all of its components that need no other software, in the place of the in-tree
-// coordinator: the kustomization of docs/tasks/deploy.md.
+// coordinator: the kustomization of docs/reference/installation.md.
 func (d *deployment) coordinator(t *testing.T) []byte {
 	t.Helper()
 	return render(t, types.Kustomization{

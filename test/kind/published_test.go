@@ -29,7 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/test/rehearsal"
 )
 
-// TestPublished publishes a tag, and installs it as docs/tasks/deploy.md says. The kubelet pulls the images from the registry.
+// TestPublished publishes a tag, and installs it as docs/reference/installation.md says. The kubelet pulls the images from the registry.
 //
 // The node cannot reach this machine. So the registry runs on the node's loopback, and has the same address here through a tunnel.
 func TestPublished(t *testing.T) {
@@ -57,7 +57,7 @@ func TestPublished(t *testing.T) {
 		t.Fatalf("%v\n%s", err, said)
 	}
 
-	page, err := guide.Read("docs/tasks/deploy.md")
+	page, err := guide.Read("docs/reference/installation.md")
 	must(t, err)
 	local := strings.NewReplacer("helm ", r.Helm+" ", "oci://ghcr.io", "--plain-http oci://"+r.Registry, "amd64", runtime.GOARCH,
 		"https://github.com/lease-coordinator/coordinator/releases/latest/download", r.Downloads+"/"+version, "sudo ", "", "/usr/local/bin", "$GOBIN")
@@ -81,8 +81,8 @@ func TestPublished(t *testing.T) {
 	follow("## The kubectl plugin")
 	follow("## With Helm")
 	works()
-	follow("## Upgrading the coordinator")
-	follow("Then remove the coordinator")
+	follow("to a later release")
+	run(local.Replace(openManual(t, "docs/tasks/deploy.md").script(t, "## Uninstalling").Text))
 	follow("## Without Helm")
 	works()
 

@@ -91,13 +91,13 @@ func TestGettingStarted(t *testing.T) {
 	}
 }
 
-// TestInstalling installs in each way that needs no clone, as docs/tasks/deploy.md has it.
+// TestInstalling installs in each way that needs no clone, as docs/reference/installation.md has it.
 func TestInstalling(t *testing.T) {
 	c, err := cluster.Up(t.Context(), cluster.Options{Name: "installing", Nodes: 1})
 	must(t, err)
 	d := &deployment{Cluster: c, client: c.Clientset()}
 	t.Cleanup(func() { d.end(t) })
-	page, err := guide.Read("docs/tasks/deploy.md")
+	page, err := guide.Read("docs/reference/installation.md")
 	must(t, err)
 	local := strings.NewReplacer("amd64", runtime.GOARCH, "ghcr.io/lease-coordinator/coordinator/", "", "newTag: v0.1.0", "newTag: v0.0.1",
 		"github.com/lease-coordinator/coordinator/", "file://$REPOSITORY//", "?ref=v0.1.0", "?ref=$(git -C \"$REPOSITORY\" rev-parse HEAD)",

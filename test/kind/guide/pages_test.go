@@ -53,18 +53,17 @@ func TestEverySetUpHasTheSameFlags(t *testing.T) {
 
 // etcd announces no stop, and under NewestBinaryVersion only the plugin's drain moves a leader off an upgraded node.
 func TestEtcdIsReplacedOnADrainedNode(t *testing.T) {
-	var all strings.Builder
-	for _, script := range read(t, "docs/tasks/upgrade-tools.md").Scripts() {
-		all.WriteString(script.Text)
-	}
-	rest := all.String()
-	for _, command := range []string{
-		"etcdctl snapshot save", "kubeadm upgrade apply", "kubectl lease-coordinator drain", "kubeadm upgrade node phase control-plane\n",
-		"systemctl restart kubelet", "kubectl lease-coordinator undrain",
+	const drain, replace, undrain = "kubectl lease-coordinator drain", "kubeadm upgrade node phase control-plane\n", "kubectl lease-coordinator undrain"
+	for path, commands := range map[string][]string{
+		"docs/tasks/check-etcd.md":    {"etcdctl snapshot save", drain, replace, undrain},
+		"docs/tasks/upgrade-tools.md": {"(check-etcd.md)", "kubeadm upgrade apply", drain, replace, "systemctl restart kubelet", undrain},
 	} {
-		var found bool
-		if _, rest, found = strings.Cut(rest, command); !found {
-			t.Fatalf("%q is missing, or comes too early", command)
+		rest := read(t, path).text
+		for _, command := range commands {
+			var found bool
+			if _, rest, found = strings.Cut(rest, command); !found {
+				t.Fatalf("%s: %q is missing, or comes too early", path, command)
+			}
 		}
 	}
 }

@@ -13,7 +13,7 @@
 # limitations under the License.
 
 # A coordinator for single namespaces, without a ClusterRole. It coordinates its own namespace until you name others;
-# docs/tasks/deploy.md has the steps.
+# docs/reference/installation.md has the steps.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -18,13 +18,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // TestRecreateInsteadOfTrials follows "Roll out without trials" of docs/tasks/any-program.md. A good release rolls out. A broken one
-// fails its rollout, and nothing serves until it is undone.
+// never finishes its rollout, and is undone.
 func TestRecreateInsteadOfTrials(t *testing.T) {
 	t.Parallel()
 	site := newIncidentSite(t)
@@ -38,10 +39,15 @@ func TestRecreateInsteadOfTrials(t *testing.T) {
 			i.replicas = *i.deployment.Spec.Replicas
 			i.begin()
 			i.switchToRecreate()
-			_, err := i.rollOut(i.Context(), nextRelease)
-			i.must(err)
+			i.reader.waits = 2 * time.Minute
+
+			i.reader.sees("successfully rolled out", i.rollOutOrUndo(nextRelease))
 			i.waitFor("the good release to serve", servedBy(nextRelease))
-			isDownUntilUndone(i, broken)
+
+			i.reader.sees("rolled back", i.rollOutOrUndo(broken))
+			i.waitFor("the good release to serve again", func(now twinSample) bool {
+				return servedBy(nextRelease)(now) && countReady(now.pods, nextRelease) == int(i.replicas)
+			})
 		})
 	}
 	all.Wait()
@@ -57,18 +63,12 @@ func (i *incident) switchToRecreate() {
 	i.program().Command = slices.DeleteFunc(i.program().Command, func(word string) bool { return strings.HasPrefix(word, "--release=") })
 }
 
-func isDownUntilUndone(i *incident, broken twinRelease) {
-	i.must(i.deploy(i.Context(), broken))
-	i.waitFor("the rollout to end", func(now twinSample) bool { return i.rolloutIn(now) != rolloutUnderWay })
-	if now := i.latestSample(); i.rolloutIn(now) != rolloutStopped || now.answered {
-		i.Fatalf("want a stopped rollout, and nothing that serves: %s", now)
-	}
-
-	commands := i.reader.copies("the first of these commands fails", "kubectl ", "kubectl --namespace="+i.namespace+" ")
-	status, undo, _ := strings.Cut(commands, "\n")
-	i.reader.sees("exceeded its progress deadline", i.reader.runs("! "+status))
-	i.reader.runs(undo)
-	i.waitFor("the good release to serve again", func(now twinSample) bool {
-		return servedBy(nextRelease)(now) && countReady(now.pods, nextRelease) == int(i.replicas)
-	})
+// rollOutOrUndo deploys a release, waits for it with the page's command, and returns what that prints.
+func (i *incident) rollOutOrUndo(release twinRelease) string {
+	i.Helper()
+	deployment := i.workloadOf(release).(*appsv1.Deployment)
+	// workloadOf shortens the deadline of a broken release, which the page does not.
+	deployment.Spec.ProgressDeadlineSeconds = nil
+	i.must(i.client.Update(i.Context(), deployment))
+	return i.reader.types("So wait with a timeout", "kubectl ", "kubectl --namespace="+i.namespace+" ")
 }

@@ -89,10 +89,13 @@ func TestOperatorMovesAStuckLeaderAgainAndAgain(t *testing.T) {
 	t.Parallel()
 	for _, how := range allRemedies {
 		t.Run(string(how), func(t *testing.T) {
-			app := newService(story{replicas: 4, programs: [releaseCount]program{{start: 2 * time.Second}}}, 1, true)
+			app := newService(story{replicas: 4, programs: [releaseCount]program{{start: 2 * time.Second}, {start: 2 * time.Second}}}, 1, true)
 			j := app.judge
 			j.watch(printedProvingTime + time.Minute)
-			app.programs[v1] = program{flaw: neverReady}
+			// The record keeps v1, whose Pods are gone.
+			app.rollTo(v2)
+			j.watch(printedProvingTime + time.Minute)
+			app.programs[v2] = program{flaw: neverReady}
 			app.evict(app.serving().Candidate)
 			for _, stuckFor := range []time.Duration{20 * startupLimit, 2 * startupLimit, 2 * startupLimit} {
 				j.watch(stuckFor)

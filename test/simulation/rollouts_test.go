@@ -105,9 +105,62 @@ func TestRolloutsThatWentWrong(t *testing.T) {
 	}
 }
 
+// withTwoProvenReleases returns a service whose rollout stays half done. v2 serves.
+func withTwoProvenReleases(seed uint64) *service {
+	good := program{start: 2 * time.Second}
+	app := newService(story{replicas: 5, programs: [releaseCount]program{good, good}}, seed, true)
+	app.judge.watch(printedProvingTime + time.Minute)
+	app.minReady = time.Hour
+	app.rollTo(v2)
+	app.judge.watch(printedProvingTime + time.Minute)
+	return app
+}
+
+func (s *service) standbyOf(r revision) *Candidate {
+	return s.firstPod(func(c *Candidate) bool { return c.revision == r && c.running && !s.containers[c].runs() })
+}
+
+func (s *service) handOffToAStuckStandby(r revision) {
+	s.programs[r] = program{flaw: neverReady}
+	s.judge.movedByOperator = s.serving()
+	s.annotate(protocol.Notes{v1alpha1.HandoffToAnnotation: s.standbyOf(r).name, v1alpha1.HandoffFromAnnotation: s.serving().name})
+	s.judge.watch(printedHandOff)
+}
+
+// A drained successor would lose the lease to the stuck Pod again.
+func TestDrainedStandbyDoesNotProlongAnOutage(t *testing.T) {
+	t.Parallel()
+	for seed := range uint64(20) {
+		app := withTwoProvenReleases(seed + 1)
+		app.programs[v1] = program{flaw: neverReady}
+		app.move(app.standbyOf(v2), byDrain)
+		app.judge.watch(printedHandOff)
+		app.evict(app.serving().Candidate)
+		app.judge.watch(startupLimit + 2*printedHandOff)
+		if app.Violation() != nil || app.serving() == nil {
+			t.Fatalf("seed %d: want v2 to serve: %v\n%s", seed+1, app.Violation(), app.Transcript())
+		}
+	}
+}
+
+func TestStuckLeaderGivesWayToTheBestStandby(t *testing.T) {
+	t.Parallel()
+	for _, how := range []remedy{byCordon, byDrain} {
+		for seed := range uint64(20) {
+			app := withTwoProvenReleases(seed + 1)
+			app.handOffToAStuckStandby(v2)
+			avoided := app.standbyOf(v1)
+			app.move(avoided, how)
+			app.judge.watchUntil(startupLimit+printedHandOff, app.containers[avoided].runs)
+			if k := app.serving(); app.Violation() != nil || k == nil || k.host() == avoided.host() {
+				t.Fatalf("seed %d: after %s of %s, want another node to serve: %v\n%s", seed+1, how, avoided.host(), app.Violation(), app.Transcript())
+			}
+		}
+	}
+}
+
 func TestStuckLeaderGivesWayToAnotherProvenRelease(t *testing.T) {
 	t.Parallel()
-	const s = time.Second
 	for name, before := range map[string]step{
 		"with a coordinator":    {},
 		"without a coordinator": {event: coordinatorAway, lasts: time.Hour},
@@ -115,17 +168,8 @@ func TestStuckLeaderGivesWayToAnotherProvenRelease(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(3) {
-				app := newService(story{replicas: 5, programs: [releaseCount]program{{start: 2 * s}, {start: 2 * s}}}, seed+1, true)
-				app.judge.watch(printedProvingTime + time.Minute)
-				// The rollout stays half done.
-				app.minReady = time.Hour
-				app.rollTo(v2)
-				app.judge.watch(printedProvingTime + time.Minute)
-				app.programs[v2] = program{flaw: neverReady}
-				standby := app.firstPod(func(c *Candidate) bool { return c.revision == v2 && !app.containers[c].runs() })
-				app.judge.movedByOperator = app.serving()
-				app.annotate(protocol.Notes{v1alpha1.HandoffToAnnotation: standby.name, v1alpha1.HandoffFromAnnotation: app.serving().name})
-				app.judge.watch(printedHandOff)
+				app := withTwoProvenReleases(seed + 1)
+				app.handOffToAStuckStandby(v2)
 				app.take(before)
 				app.judge.watch(startupLimit + printedHandOff + printedUnansweredFor)
 				if k := app.serving(); app.Violation() != nil || k == nil || k.revision != v1 {

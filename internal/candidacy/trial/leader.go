@@ -23,22 +23,16 @@ const (
 	none purpose = iota
 	// forTrial means that a standby wants the lease, to try its release.
 	forTrial
-	// forRelief means that the leader of a failed release wants any other candidate to lead. Its own standbys have withdrawn.
+	// forRelief means that the leader wants any other candidate to lead. Its own standbys have withdrawn.
 	forRelief
-	// forTakeover means that a standby wants the lease because the leader, which runs another, proven release, is stuck starting. That
-	// leader cannot ask for relief: its own standbys remain candidates, so that an operator can choose them.
-	forTakeover
 )
 
 func (e *evaluation) purpose() purpose {
 	canAsk := e.CanLead && e.Leader != "" && !e.leads()
-	works := e.release.State.Works()
 	switch {
 	case e.needsRelief():
 		return forRelief
-	case canAsk && works && e.mayTakeOver():
-		return forTakeover
-	case canAsk && !works && e.mayTry():
+	case canAsk && !e.release.State.Works() && e.mayTry():
 		return forTrial
 	}
 	return none
@@ -50,6 +44,9 @@ func (e *evaluation) stands() bool {
 	case e.leads(), e.Leader == "":
 		// Any release is better than no leader.
 		return true
+	case e.release.State.Works() && e.release.RunsOn(e.Leader):
+		leavesItToARival := e.leadersRun.Overdue && e.hasRival()
+		return !leavesItToARival
 	case e.release.State.Works():
 		// If this Pod missed its startup limit, it withdraws during another release's trial, so that a different Pod leads next.
 		return e.leadersRelease.State != OnTrial || !e.Run.missedLimit(e.Limit, e.Now)
@@ -59,9 +56,11 @@ func (e *evaluation) stands() bool {
 
 func (e *evaluation) leads() bool { return e.Leader == e.Identity || e.Run.running() }
 
-// needsRelief reports whether this replica runs the command of a failed release, and should give way.
+// needsRelief reports whether this replica runs the command, and should give way.
 func (e *evaluation) needsRelief() bool {
 	switch {
+	case e.release.State == Proven:
+		return e.isOverdue() && !e.hasExtraTime() && e.hasRival()
 	case !e.Run.running(), e.release.State != Failed:
 		return false
 	case e.Run.passes():
@@ -84,9 +83,11 @@ func (e *evaluation) hasExtraTime() bool {
 	return e.isOverdue() && e.Now.Sub(e.Run.Began) < allowed
 }
 
-// mayTakeOver reports whether the leader runs another release, which is proven, and has used up its time to start.
-func (e *evaluation) mayTakeOver() bool {
-	return !e.release.RunsOn(e.Leader) && e.leadersRelease.State == Proven && e.leadersRun.isStuck()
+// canRelieve reports whether this standby could serve in place of a leader of another release that has failed, or is overdue.
+func (e *evaluation) canRelieve() bool {
+	leaderIsInTrouble := e.leadersRelease.State == Failed || e.leadersRun.Overdue
+	couldServe := e.release.State.Works() && e.CanLead && !e.leads()
+	return leaderIsInTrouble && couldServe && !e.release.RunsOn(e.Leader)
 }
 
 // mayTry reports whether this standby may interrupt the leader, to try its release.

@@ -50,7 +50,8 @@ type Release struct {
 	Name  string `json:"release"`
 	State State  `json:"state"`
 	// Worked says that the release has worked since it was last rolled out, which keeps its pauses within maxPause. Trusted says that it has
-	// passed, and since then has neither had a new Pod nor crashed twice in a row.
+	// passed, and since then has neither had a new Pod nor crashed twice in a row. While State works, it implies Worked, whose
+	// stored value then only answers a roll call: see rivals.go.
 	Worked  bool `json:"worked,omitempty"`
 	Trusted bool `json:"trusted,omitempty"`
 	// Pods lists the Pods that have run the command, or set State. A Pod that finds itself here is not new, even after a restart.
@@ -69,15 +70,12 @@ type RecordedRun struct {
 	Holder string    `json:"holder,omitempty"`
 	Pod    string    `json:"pod"`
 	Since  time.Time `json:"since"`
-	// Until the command has passed its check, Starting is set within the limit, and Overdue after it. In extra time, both are.
+	// Until the command has passed its check, Starting is set within the limit, and Overdue after it.
 	Starting bool `json:"starting,omitempty"`
 	Overdue  bool `json:"overdue,omitempty"`
 }
 
 func (r RecordedRun) passes() bool { return r.Holder != "" && !r.Starting && !r.Overdue }
-
-// isStuck reports whether the command has passed its check neither within the limit nor in any extra time.
-func (r RecordedRun) isStuck() bool { return r.Overdue && !r.Starting }
 
 // FailureCause is how a command has failed.
 type FailureCause string

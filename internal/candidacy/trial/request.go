@@ -26,7 +26,7 @@ const PollPeriod = time.Second
 
 const (
 	// trialDelay precedes a request for the lease: the candidate must have registered, and a new leader must have recorded its own trial.
-	// standbyDelay applies if the release's standbys must have polled first, to withdraw, to answer a doubt, or to ask before this one.
+	// standbyDelay applies if the release's standbys must have polled first, to withdraw or to answer a doubt.
 	trialDelay, standbyDelay = PollPeriod / 2, PollPeriod * 3 / 2
 	// A request that was refused is repeated after a pause that doubles from PollPeriod, up to maxRequestDoublings times.
 	maxRequestDoublings = 6
@@ -70,8 +70,7 @@ func (r request) after(wanted purpose, release Release, o Observation) request {
 	switch now := (occasion{wanted, o.Leader, release.Failures, o.Paused}); {
 	case r.occasion != now:
 		delay := trialDelay
-		hasHadItsTurn := wanted == forTakeover && o.Run.missedLimit(o.Limit, o.Now)
-		if wanted == forRelief || release.State == Doubted || hasHadItsTurn {
+		if wanted == forRelief || release.State == Doubted {
 			delay = standbyDelay
 		}
 		r = request{occasion: now, dueAt: o.Now.Add(delay)}
@@ -125,8 +124,6 @@ func (e *evaluation) requestChanges() protocol.Notes {
 		to, reason = e.Identity, "trial of release "+e.Release
 	case forRelief:
 		to, reason = v1alpha1.HandoffToAnyone, "the leader's command of release "+e.Release+" does not serve"
-	case forTakeover:
-		to, reason = e.Identity, "the leader's command of release "+e.leadersRelease.Name+" does not serve"
 	}
 	switch beingFulfilled := e.CanLead && (e.HandingOff || e.Leader == ""); {
 	case e.asked.To != "" && e.asked.To != to && !beingFulfilled:
@@ -151,7 +148,5 @@ func (e *evaluation) requestChanges() protocol.Notes {
 // has failed once could never pass again, and a leader whose release has failed could never give way.
 func (e *evaluation) mustNameItself() bool {
 	nobodyAnswers := e.noCoordinatorActs() && e.Request.To != "" && !e.Paused
-	wantsTheLease := e.request.purpose == forTrial || e.request.purpose == forTakeover
-	canRelieve := e.leadersRelease.State == Failed && e.release.State.Works() && e.CanLead && !e.leads()
-	return nobodyAnswers && (wantsTheLease || canRelieve)
+	return nobodyAnswers && (e.request.purpose == forTrial || e.canRelieve())
 }

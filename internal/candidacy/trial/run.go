@@ -114,9 +114,7 @@ func (e *evaluation) recordRun() {
 		return
 	}
 	starting := !e.Run.passes() && !e.isOverdue()
-	r.Runs = withLast(r.Runs, RecordedRun{
-		Holder: e.Identity, Pod: e.Pod, Since: stamp(e.Run.Began), Starting: starting || e.hasExtraTime(), Overdue: e.isOverdue(),
-	})
+	r.Runs = withLast(r.Runs, RecordedRun{Holder: e.Identity, Pod: e.Pod, Since: stamp(e.Run.Began), Starting: starting, Overdue: e.isOverdue()})
 	r.Pods = withLast(r.Pods, e.Pod)
 	if starting && !r.State.Works() && !e.isPausing() {
 		r.State = OnTrial

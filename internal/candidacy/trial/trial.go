@@ -74,6 +74,8 @@ type Memory struct {
 	// overdueAt is when this process first saw the leader's run overdue. longestStart is the longest such run that has ended since one passed.
 	overdueAt    time.Time
 	longestStart time.Duration
+	// noRivalAt is when the record last showed no rival, so every answer to a roll call is later.
+	noRivalAt time.Time
 	// killed is the failure of the Pod's previous container, until it is recorded. reportedAt identifies this Pod's last recorded failure.
 	killed     Failure
 	reportedAt time.Time
@@ -123,6 +125,8 @@ type evaluation struct {
 	// leadersRelease and leadersRun are zero if the record does not say what the leader runs.
 	leadersRelease Release
 	leadersRun     RecordedRun
+	// callsRoll says that this decision has changed other releases in Releases.
+	callsRoll bool
 }
 
 // Decide returns what the replica does now, and what it remembers for the next decision.
@@ -138,6 +142,7 @@ func Decide(m Memory, o Observation) (Memory, Decision) {
 	e.recordFailure()
 	e.recordRun()
 	e.recordVanishedLeader()
+	e.callsRoll = e.callRoll()
 	e.request = e.request.after(e.purpose(), e.release, o)
 	e.recordOutcome()
 
@@ -203,6 +208,8 @@ func (e *evaluation) updatedRecord() Releases {
 	restores := old.State == "" && e.believed.Works()
 	beginsTrial := r.State == OnTrial || r.State == Untried && !e.believed.Works()
 	switch {
+	case e.callsRoll, e.mustAnswerRoll():
+		return e.Releases.With(r)
 	case unchanged, restores && r.State.Works() && !e.Run.running():
 		return nil
 	case old.State == "" && !restores, beginsTrial && e.isNewPod && !r.Worked:

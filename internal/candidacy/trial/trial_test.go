@@ -356,48 +356,42 @@ func TestOneOfTwoProvenReleasesComesToServe(t *testing.T) {
 	})
 }
 
-// A standby of a release that works remains a candidate, so that an operator can choose it.
-func TestStandbyUnderAnOverdueLeader(t *testing.T) {
+// The record still says that v1 works. The standbys of v2 must be candidates, so that an operator can choose them.
+func TestReleaseWithoutPodsIsNoRival(t *testing.T) {
 	for name, test := range map[string]struct {
-		release, run string
-		asks         bool
+		answers      bool
+		longestStart time.Duration
+		standWithin  time.Duration
 	}{
-		"of its own release":                {"v1", `"overdue":true`, false},
-		"of another release":                {"v2", `"overdue":true`, true},
-		"of another release, in extra time": {"v2", `"starting":true,"overdue":true`, false},
-		"whose wrapper never records that":  {"v2", `"starting":true`, false},
+		"gone just before the limit": {},
+		"gone after its answer":      {answers: true, standWithin: answerLifetime + 2*PollPeriod},
+		"gone in extra time":         {answers: true, longestStart: time.Hour, standWithin: answerLifetime + 2*PollPeriod},
 	} {
 		t.Run(name, func(t *testing.T) {
-			record := `{"releases":[{"release":"v1","state":"Proven","runs":[{"holder":"a","pod":"a",` + test.run + `}]},
-				{"release":"v2","state":"Proven","failedPods":["b"]}]}`
-			o := Observation{
-				Release: test.release, Identity: "b", Pod: "b", Limit: limit, Now: epoch, Leader: "a", Coordinated: true, CanLead: true,
-				Releases: ReleasesOf(map[string]string{v1alpha1.ReleasesAnnotation: record}),
-			}
-			m, _ := Decide(Memory{}, o)
-			o.Now = o.Now.Add(time.Hour)
-			if _, d := Decide(m, o); !d.Stand || d.Wait != "" || (protocol.RequestOf(d.Request).To == "b") != test.asks {
-				t.Errorf("got %+v", d)
-			}
+			forSeeds(t, 10, func(seed uint64) (*world, string) {
+				w := installed(seed, present)
+				w.deploy("v2", good, 2)
+				w.run(3 * time.Minute)
+				w.programs["v2"] = hangs
+				stuck, standby := w.podsOf("v2")[0], w.podsOf("v2")[1]
+				w.endTerm(w.leader)
+				w.appoint(stuck, term{})
+				w.run(limit - tick)
+				stuck.memory.longestStart = test.longestStart
+				if test.answers && !w.runUntil(4*PollPeriod, func() bool { return !standby.stands() }) {
+					return w, "the standby has not withdrawn for v1"
+				}
+				for _, p := range w.podsOf("v1") {
+					w.lose(p)
+				}
+				w.run(test.standWithin)
+				if w.runUntil(20*limit, func() bool { return w.leader != stuck || !standby.stands() }) {
+					return w, "the leader was stopped, or its standby is no candidate"
+				}
+				return w, ""
+			})
 		})
 	}
-}
-
-// Only one Pod of a release may be broken.
-func TestPodThatWasStuckLetsAnotherTakeOver(t *testing.T) {
-	forSeeds(t, 20, func(seed uint64) (*world, string) {
-		w := installed(seed, present)
-		w.deploy("v2", good, 1)
-		w.run(3 * time.Minute)
-		w.programs["v1"], w.programs["v2"] = hangs, hangs
-		w.endTerm(w.leader)
-		w.appoint(w.podsOf("v1")[0], term{})
-		terms := len(w.terms)
-		if !w.runUntil(4*limit, func() bool { return len(w.terms) == terms+2 }) || w.leader != w.podsOf("v1")[1] {
-			return w, "the other Pod of v1 has not followed v2"
-		}
-		return w, ""
-	})
 }
 
 func TestCrashOfTheOnlyReleaseCostsAFailover(t *testing.T) {

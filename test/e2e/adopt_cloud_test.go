@@ -112,6 +112,13 @@ func TestAdoptAllLeavesALoneCloudControllerManagerDrainable(t *testing.T) {
 	f.prints(3, "or 'unadopt' the lease", drain...)
 	f.prints(0, "", "unadopt", c.arena.lease, "--yes")
 	f.prints(0, "cannot move "+c.arena.lease, drain...)
+
+	// The only node of a control plane cannot be drained anyway.
+	adoptAll := []string{"adopt", "--all", "-n", "kube-system", "--dry-run"}
+	f.must(f.cluster.ReportStarted(f.ctx, framework.NewStaticPod(metav1.NamespaceSystem, "kube-scheduler", "node-1", "v1.34.1")))
+	f.prints(0, "daemonset/"+c.workload+" OldestMinorVersion", adoptAll...)
+	f.must(f.cluster.ReportStarted(f.ctx, framework.NewStaticPod(metav1.NamespaceSystem, "kube-scheduler", "node-2", "v1.34.1")))
+	f.prints(0, "it has no standby on another node", adoptAll...)
 }
 
 // A version rule without versions is adopted all the same, and both remedies end the warning.

@@ -21,6 +21,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -34,11 +35,11 @@ func (a adopted) mayAcquireInstead(c, next *Verdict) bool {
 	return a.status.Phase == protocol.PhaseVacant && a.seemsDown(next) && c.Inadmissible == "" && c.AsGoodIgnoringGuesses(&next.Merit)
 }
 
-// seemsDown reports whether the kube-apiserver on the Pod's node is out of service, or the Pod has a recorded absence. Such a Pod can still
-// be next in line, because a new drain or hand-off request makes it eligible again.
+// seemsDown reports whether the Pod's Node is not ready, its node's kube-apiserver is out of service, or it has a recorded absence. An
+// absent Pod can be next in line, because a new drain or hand-off request makes it eligible again.
 func (a adopted) seemsDown(c *Verdict) bool {
 	_, wasAbsent := a.Observed.absenceOf(c.Candidate)
-	return wasAbsent || a.Servers.IsOutOfService(c.Node)
+	return wasAbsent || c.NodeState != podcandidate.NodeReady || a.Servers.IsOutOfService(c.Node)
 }
 
 // awaitTurn waits for the best Pods to acquire the empty Lease. If they miss their turn, it may give the next best Pods one more window.
@@ -71,8 +72,9 @@ func (a adopted) precedesFormerLeader(c, best *Verdict) bool {
 	if former == nil || former.Pod.State == strategy.PodTerminating {
 		return false
 	}
-	revokedForAnEqual := a.Observed.LastTerm.Cause == protocol.CauseTermEnded && c.AsGoodIgnoringGuesses(&best.Merit)
-	return (former.Drained() || revokedForAnEqual) && merit(c, a.withRankKeys(former)) < 0
+	wasRevoked := a.Observed.LastTerm.Cause == protocol.CauseTermEnded
+	shouldComeLast := former.Drained() || wasRevoked && c.AsGoodIgnoringGuesses(&best.Merit)
+	return shouldComeLast && merit(c, a.withRankKeys(former)) < 0
 }
 
 // isSecondTurn reports whether a Pod has missed its turn in this vacancy. There is no third turn, so that the vacancy soon ends.

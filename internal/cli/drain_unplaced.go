@@ -66,10 +66,10 @@ func (n *node) unplacedMayBeEvicted() bool {
 }
 
 // awaitEvictedLeaders waits until the unplaced leaders' claims end, one of those leaders renews its Lease, or the wait times out.
-func awaitEvictedLeaders(ctx context.Context, o *cmdbase.Operation, first *node, name string) error {
-	o.Say("Waiting: no Pod is found for %s.", first.describeUnplaced())
+func awaitEvictedLeaders(ctx context.Context, o *cmdbase.Operation, atStart *node, name string) error {
+	o.Say("Waiting: no Pod is found for %s.", atStart.describeUnplaced())
 	hasRenewed := func(x *election.Explanation) bool {
-		before := first.on.Of(x.Key).Lease
+		before := atStart.on.Of(x.Key).Lease
 		return before == nil || !x.Lease.Spec.RenewTime.Equal(before.Spec.RenewTime)
 	}
 	for deadline := time.Now().Add(o.LimitWait(maxClaimWait)); time.Now().Before(deadline); {

@@ -40,8 +40,8 @@ func IsCoreComponent(name string) bool {
 	return slices.Contains(controlPlaneLeases, types.NamespacedName{Namespace: metav1.NamespaceSystem, Name: name})
 }
 
-// componentLabels name the component that a Pod runs. kubeadm sets the first, and kOps the second.
-var componentLabels = []string{"component", "k8s-app"}
+// ComponentLabels returns the keys of the labels that name a Pod's component. kubeadm sets the first, and kOps the second.
+func ComponentLabels() []string { return []string{"component", "k8s-app"} }
 
 var (
 	// cloudProgram matches the names that providers give to the executable and its image, such as aws-cloud-controller-manager.
@@ -56,7 +56,7 @@ func ControlPlaneComponent(pod *corev1.Pod) string {
 	if metav1.GetControllerOfNoCopy(pod) != nil && !IsStatic(pod) {
 		return ""
 	}
-	for _, key := range componentLabels {
+	for _, key := range ComponentLabels() {
 		if name := pod.Labels[key]; IsCoreComponent(name) || name == cloudControllerManager {
 			return name
 		}
@@ -108,7 +108,7 @@ func usesLeaseForElection(lease metav1.Object, pod *corev1.Pod, c corev1.Contain
 // image or label. Neither is enough alone: a helper may have the name, and cluster-autoscaler has the flag.
 func runsCloudControllerManager(pod *corev1.Pod, c corev1.Container) bool {
 	names := []string{c.Name, imageName(c)}
-	for _, key := range componentLabels {
+	for _, key := range ComponentLabels() {
 		names = append(names, pod.Labels[key])
 	}
 	hasName := slices.ContainsFunc(names, cloudProgram.MatchString) || cloudProject.MatchString(imageName(c))

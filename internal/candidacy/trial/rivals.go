@@ -35,18 +35,18 @@ func (e *evaluation) hasRival() bool { return slices.ContainsFunc(e.Releases, e.
 // callRoll clears the answers that are too old for an overdue proven leader, and reports whether there were any.
 func (e *evaluation) callRoll() bool {
 	if !e.hasRival() {
-		e.noRivalAt = e.Now
+		e.lastUnrivalledAt = e.Now
 		return false
 	}
 	hasJustMissedLimit := !e.leadersRun.Overdue
 	// The leader's own standbys must not return while its successor is chosen.
 	isBeingRelieved := e.asked.To != "" || e.HandingOff
-	answersHaveExpired := e.Now.Sub(e.noRivalAt) >= answerLifetime && !isBeingRelieved
+	answersHaveExpired := e.Now.Sub(e.lastUnrivalledAt) >= answerLifetime && !isBeingRelieved
 	isDue := e.release.State == Proven && e.isOverdue() && (hasJustMissedLimit || answersHaveExpired)
 	if !isDue {
 		return false
 	}
-	e.Releases, e.noRivalAt = slices.Clone(e.Releases), e.Now
+	e.Releases, e.lastUnrivalledAt = slices.Clone(e.Releases), e.Now
 	for i, r := range e.Releases {
 		if e.isRival(r) {
 			e.Releases[i].Worked = false

@@ -74,8 +74,8 @@ type Memory struct {
 	// overdueAt is when this process first saw the leader's run overdue. longestStart is the longest such run that has ended since one passed.
 	overdueAt    time.Time
 	longestStart time.Duration
-	// noRivalAt is when the record last showed no rival, so every answer to a roll call is later.
-	noRivalAt time.Time
+	// lastUnrivalledAt is when the record last showed no rival, so every answer to a roll call is later.
+	lastUnrivalledAt time.Time
 	// killed is the failure of the Pod's previous container, until it is recorded. reportedAt identifies this Pod's last recorded failure.
 	killed     Failure
 	reportedAt time.Time

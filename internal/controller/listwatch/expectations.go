@@ -130,8 +130,8 @@ func (e *expectations) deadline() (deadline time.Time, reason evidence) {
 	return deadline, reason
 }
 
-// restart describes a request that was given up.
-type restart struct {
+// abandonedRequest says when and why a watch request was given up.
+type abandonedRequest struct {
 	at     time.Time
 	reason evidence
 	// wasSuspect is true if a restart of all silent watches, including this one, was already scheduled.
@@ -139,12 +139,12 @@ type restart struct {
 }
 
 // giveUp records that the open request is given up. Each piece of evidence causes only one restart.
-func (e *expectations) giveUp(reason evidence, now time.Time) *restart {
+func (e *expectations) giveUp(reason evidence, now time.Time) *abandonedRequest {
 	if reason == missedVersion {
 		e.patience = min(2*e.patience, maxPatience)
 	}
 	e.knownVersion = 0
-	return &restart{at: now, reason: reason, wasSuspect: !e.scheduledRestartAt.IsZero()}
+	return &abandonedRequest{at: now, reason: reason, wasSuspect: !e.scheduledRestartAt.IsZero()}
 }
 
 // resetPatience is called when a restart has helped, or a request has lasted until its timeout without needing one.

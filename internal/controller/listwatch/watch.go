@@ -83,7 +83,7 @@ func (w *Watch) expect(change func(*expectations)) {
 }
 
 // giveUpIfOverdue returns a restart if the open request has passed its deadline. Otherwise it returns the deadline.
-func (w *Watch) giveUpIfOverdue() (*restart, time.Time) {
+func (w *Watch) giveUpIfOverdue() (*abandonedRequest, time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	deadline, reason := w.expectations.deadline()
@@ -147,7 +147,7 @@ type epochWatch struct {
 	// next watch calls checkVersion unless it receives an event.
 	interrupted bool
 	// restarted is set from when a request is given up as dead until the next one opens.
-	restarted *restart
+	restarted *abandonedRequest
 }
 
 // listAndWatch lists if necessary, and then watches. It returns how long to wait before the next attempt.

@@ -70,10 +70,10 @@ func (s *Servers) Obstacle(f FollowingLease) string {
 
 // Obstacle returns "" if the eviction of some guard Pod would move the lease's leader, and otherwise the reason why not.
 func (g *Guards) Obstacle(f FollowingLease) string {
-	if len(g.possible) == 0 {
+	if len(g.possibleStops) == 0 {
 		return "the coordinator sees no guard Pod"
 	}
-	return f.obstacle(g.possible, "guard Pod", "grace period")
+	return f.obstacle(g.possibleStops, "guard Pod", "grace period")
 }
 
 // obstacle returns "" if one of the possible stops would move the leader, and otherwise the reason why not. It assumes that the leader

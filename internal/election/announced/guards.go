@@ -36,8 +36,8 @@ const evictedByAPI = "EvictionByEvictionAPI"
 // Guards tracks the guard Pods and their evictions. An eviction is forgotten when its Pod is gone. The zero value is ready to use.
 type Guards struct {
 	evictions []eviction
-	// possible lists, for each scheduled guard Pod, the stop that its eviction would announce.
-	possible []stop
+	// possibleStops lists, for each scheduled guard Pod, the stop that its eviction would announce.
+	possibleStops []stop
 }
 
 type eviction struct {
@@ -48,10 +48,10 @@ type eviction struct {
 // See records all Pods that have v1alpha1.GuardLabel, in any order. It reports whether a decision may change.
 func (g *Guards) See(pods []*corev1.Pod, now time.Time) (decideAgain bool) {
 	var evictions []eviction
-	g.possible = nil
+	g.possibleStops = nil
 	for _, pod := range pods {
 		if pod.Namespace == GuardNamespace && pod.Spec.NodeName != "" && !podinfo.Finished(pod) {
-			g.possible = append(g.possible, stop{node: pod.Spec.NodeName, delay: GracePeriod(pod), byGuard: true})
+			g.possibleStops = append(g.possibleStops, stop{node: pod.Spec.NodeName, delay: GracePeriod(pod), byGuard: true})
 		}
 		delay := evictionGracePeriod(pod)
 		if pod.Namespace != GuardNamespace || delay <= 0 {

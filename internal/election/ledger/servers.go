@@ -38,7 +38,7 @@ func (l *Ledger) addServerSelection(selections map[types.NamespacedName]protocol
 	for _, key := range controlPlaneLeases {
 		state := cmp.Or(l.leases[key], &lease{})
 		for _, pod := range cmp.Or(state.pods, &selectedPods{}).objects {
-			for _, label := range componentLabels {
+			for _, label := range podinfo.ComponentLabels() {
 				if podinfo.IsStatic(pod) && pod.Labels[label] == key.Name {
 					selections[serversKey] = serverSelection(label)
 					return
@@ -49,7 +49,7 @@ func (l *Ledger) addServerSelection(selections map[types.NamespacedName]protocol
 	for key := range l.stopFollowers { //ordered: any will do
 		if key.Namespace == serversKey.Namespace && len(settings.DrainOnShutdown) > 0 {
 			// Of the tools whose labels are known, only kubeadm can give kube-apiserver a shutdown delay.
-			selections[serversKey] = serverSelection(componentLabels[0])
+			selections[serversKey] = serverSelection(podinfo.ComponentLabels()[0])
 			return
 		}
 	}

@@ -36,8 +36,8 @@ const (
 func samplesByEmulatedMinor() (tiers sampleTiers) {
 	for minor := range sampleMinors {
 		tiers = append(tiers, []*strategy.Candidate{
-			sample(release(minor, 0), release(minor, 0)),
-			sample(release(minor, 0), release(minor+emulationRange, 1)),
+			sample(sampleVersion(minor, 0), sampleVersion(minor, 0)),
+			sample(sampleVersion(minor, 0), sampleVersion(minor+emulationRange, 1)),
 		})
 	}
 	return tiers
@@ -47,8 +47,8 @@ func samplesByEmulatedMinor() (tiers sampleTiers) {
 func samplesNewestBinaryFirst() (tiers sampleTiers) {
 	for minor := sampleMinors - 1; minor >= 0; minor-- {
 		tiers = append(tiers, []*strategy.Candidate{
-			sample(release(minor, 0), release(minor, 0)),
-			sample(release(max(minor-emulationRange, 0), 0), release(minor, 0)),
+			sample(sampleVersion(minor, 0), sampleVersion(minor, 0)),
+			sample(sampleVersion(max(minor-emulationRange, 0), 0), sampleVersion(minor, 0)),
 		})
 	}
 	return tiers
@@ -73,20 +73,20 @@ func (t sampleTiers) reversed() sampleTiers {
 
 // samplesByPatch returns two patch releases, the older first.
 func samplesByPatch() sampleTiers {
-	return sampleTiers{{sample(release(0, 0), release(0, 0))}, {sample(release(0, 1), release(0, 1))}}
+	return sampleTiers{{sample(sampleVersion(0, 0), sampleVersion(0, 0))}, {sample(sampleVersion(0, 1), sampleVersion(0, 1))}}
 }
 
 // samplesHolderFirst returns the holder, and then two standbys. The name of one sorts before the holder's, and that of the other after it.
 func samplesHolderFirst() sampleTiers {
 	named := func(name string) *strategy.Candidate {
-		c := sample(release(0, 0), release(0, 0))
+		c := sample(sampleVersion(0, 0), sampleVersion(0, 0))
 		c.Name = name
 		return c
 	}
 	return sampleTiers{{named(sampleHolder)}, {named("a"), named("c")}}
 }
 
-func release(minor, patch int) string { return fmt.Sprintf("1.%d.%d", minor, patch) }
+func sampleVersion(minor, patch int) string { return fmt.Sprintf("1.%d.%d", minor, patch) }
 
 func sample(emulation, binary string) *strategy.Candidate {
 	return &strategy.Candidate{Emulation: strategy.ParseVersion(emulation), Binary: strategy.ParseVersion(binary)}

@@ -57,9 +57,9 @@ func (n *node) unplaced() (leases []*election.Explanation) {
 	return leases
 }
 
-// unplacedMayBeEvicted reports whether there are unplaced leaders, and all hold adopted leases, so their Pods may just have been evicted. A
+// unplacedMayHaveBeenEvicted reports whether there are unplaced leaders, and all hold adopted leases, so their Pods may just have been evicted. A
 // Lease names an evicted leader until another Pod acquires it, or the claim expires.
-func (n *node) unplacedMayBeEvicted() bool {
+func (n *node) unplacedMayHaveBeenEvicted() bool {
 	unplaced := n.unplaced()
 	isRegistered := func(x *election.Explanation) bool { return x.Adoption == nil }
 	return n.on.API != nil && n.object != "" && len(unplaced) > 0 && !slices.ContainsFunc(unplaced, isRegistered)
@@ -81,7 +81,7 @@ func awaitEvictedLeaders(ctx context.Context, o *cmdbase.Operation, atStart *nod
 		switch n, err := nodeCalled(ctx, o, name); {
 		case err != nil:
 			cmdbase.Warn(o.Streams, "%v; trying again", err)
-		case !n.unplacedMayBeEvicted(), slices.ContainsFunc(n.unplaced(), hasRenewed):
+		case !n.unplacedMayHaveBeenEvicted(), slices.ContainsFunc(n.unplaced(), hasRenewed):
 			return nil
 		}
 	}

@@ -38,21 +38,21 @@ func (e *evaluation) fallBackIfNeeded(failed []*Verdict) {
 			ranked = append(ranked, v)
 		}
 	}
-	missed, unranked := failed, "no live candidate"
+	mustBeRanked, description := failed, "no live candidate"
 	if len(ranked) > 0 {
-		missed, unranked = e.olderThanAll(failed, ranked), "no live candidate of the oldest version"
+		mustBeRanked, description = e.olderThanAll(failed, ranked), "no live candidate of the oldest version"
 	}
-	if len(missed) == 0 {
+	if len(mustBeRanked) == 0 {
 		return
 	}
-	first := slices.MinFunc(missed, byNameThenKind)
+	first := slices.MinFunc(mustBeRanked, byNameThenKind)
 	cause := first.Inadmissible
 	for _, v := range failed {
 		v.Inadmissible = ""
 		r.admissible++
 	}
 	r.strategy = e.fallbackFor(first)
-	r.failure = fmt.Sprintf("strategy %s can rank %s, so a healthy leader stays, and otherwise %s applies: %s", r.name, unranked, r.strategy.Name(), cause)
+	r.failure = fmt.Sprintf("strategy %s can rank %s, so a healthy leader stays, and otherwise %s applies: %s", r.name, description, r.strategy.Name(), cause)
 	r.assignKeys()
 }
 
@@ -112,9 +112,9 @@ func (e *evaluation) canBeFallback(s strategy.Strategy, v *Verdict) bool {
 	return canRank(v) && (holder == nil || holder.Inadmissible != "" || canRank(holder))
 }
 
-// onlyFallbackPrefers reports whether v is a healthy leader, and c outranks it for no other reason than the preference of a fallback.
-func (e *evaluation) onlyFallbackPrefers(c, v *Verdict) bool {
-	leads := v.Name == e.holder && v.Inadmissible == "" && e.status.Phase != protocol.PhaseAppointed
-	byOperator := c.Requested || c.Priority > v.Priority || c.Drain < v.Drain
+// onlyFallbackPrefers reports whether the leader is healthy, and the challenger outranks it only under the fallback strategy.
+func (e *evaluation) onlyFallbackPrefers(challenger, leader *Verdict) bool {
+	leads := leader.Name == e.holder && leader.Inadmissible == "" && e.status.Phase != protocol.PhaseAppointed
+	byOperator := challenger.Requested || challenger.Priority > leader.Priority || challenger.Drain < leader.Drain
 	return e.ranking.failure != "" && leads && !byOperator
 }

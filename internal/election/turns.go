@@ -46,7 +46,7 @@ func (a adopted) seemsDown(c *Verdict) bool {
 func (a adopted) awaitTurn() Decision {
 	line := a.line()
 	nextBest := slices.IndexFunc(line, func(c *Verdict) bool { return outranks(line[0], c) })
-	if nextBest < 0 || !a.mayReserve() || a.isSecondTurn() || !a.precedesFormerLeader(line[nextBest], line[0]) {
+	if nextBest < 0 || !a.mayReserve() || a.isSecondTurn() || !a.needsOwnTurn(line[nextBest], line[0]) {
 		return a.awaitAcquisition()
 	}
 	if turnEnds := a.emptySince().Add(protocol.ReservationOf(a.Lease).Turn()); a.Now.Before(turnEnds) {
@@ -65,9 +65,9 @@ func (a adopted) awaitTurn() Decision {
 	return d.because("; the lease was reserved in vain for " + strings.Join(missed, ", "))
 }
 
-// precedesFormerLeader reports whether the standby c needs a turn of its own, after that of best. It does if the leader that was made to
+// needsOwnTurn reports whether the standby c needs a turn of its own, after that of best. It does if the leader that was made to
 // leave could otherwise take the lease back.
-func (a adopted) precedesFormerLeader(c, best *Verdict) bool {
+func (a adopted) needsOwnTurn(c, best *Verdict) bool {
 	former := a.candidate(a.lastHolder())
 	if former == nil || former.Pod.State == strategy.PodTerminating {
 		return false
@@ -77,7 +77,7 @@ func (a adopted) precedesFormerLeader(c, best *Verdict) bool {
 	return shouldComeLast && merit(c, a.withRankKeys(former)) < 0
 }
 
-// isSecondTurn reports whether a Pod has missed its turn in this vacancy. There is no third turn, so that the vacancy soon ends.
+// isSecondTurn reports whether a Pod has missed its turn in this vacancy. After two turns, any Pod may acquire the lease.
 func (a adopted) isSecondTurn() bool {
 	return slices.ContainsFunc(a.Observed.Absences, func(absence absence) bool { return !absence.precedes(a.emptySince()) })
 }

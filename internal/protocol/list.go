@@ -24,6 +24,7 @@ func JoinFirst(items []string, separator string, limit int) string {
 	if len(items) <= limit {
 		return strings.Join(items, separator)
 	}
+	// A comma is dropped before "and", but a semicolon stays.
 	beforeAnd := strings.TrimPrefix(separator, ",")
 	return fmt.Sprintf("%s%sand %d more", strings.Join(items[:limit], separator), beforeAnd, len(items)-limit)
 }

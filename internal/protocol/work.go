@@ -25,12 +25,12 @@ func ImpliesRenewDeadline(leaseDuration time.Duration) bool {
 	return leaseDuration == DefaultLeaseDuration
 }
 
-// EndOfWork estimates when a holder stopped working after the coordinator told it to stop. typical is its last renewal plus
+// EndOfWork estimates when a holder stopped working after the coordinator told it to stop. estimatedStop is its last renewal plus
 // TypicalWorkAfterRenewal. exitSeen is when it was proven dead, or zero. Use the result for reporting, never for safety.
-func EndOfWork(leaseDuration time.Duration, typical, exitSeen time.Time) time.Time {
+func EndOfWork(leaseDuration time.Duration, estimatedStop, exitSeen time.Time) time.Time {
 	// The kubelet reports an exit a little late, so a known renew deadline is more exact.
-	if exitSeen.IsZero() || ImpliesRenewDeadline(leaseDuration) && typical.Before(exitSeen) {
-		return typical
+	if exitSeen.IsZero() || ImpliesRenewDeadline(leaseDuration) && estimatedStop.Before(exitSeen) {
+		return estimatedStop
 	}
 	return exitSeen
 }

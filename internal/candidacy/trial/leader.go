@@ -23,30 +23,30 @@ const (
 	none purpose = iota
 	// forTrial means that a standby wants the lease, to try its release.
 	forTrial
-	// forRelief means that the leader wants any other candidate to lead. Its own standbys have withdrawn.
-	forRelief
+	// toStepDown means that the leader wants any other candidate to lead. Its own standbys have withdrawn.
+	toStepDown
 )
 
 func (e *evaluation) purpose() purpose {
 	canAsk := e.CanLead && e.Leader != "" && !e.leads()
 	switch {
-	case e.needsRelief():
-		return forRelief
+	case e.shouldStepDown():
+		return toStepDown
 	case canAsk && !e.release.State.Works() && e.mayTry():
 		return forTrial
 	}
 	return none
 }
 
-// stands reports whether the candidate takes part in the election.
-func (e *evaluation) stands() bool {
+// isCandidate reports whether the candidate takes part in the election.
+func (e *evaluation) isCandidate() bool {
 	switch {
 	case e.leads(), e.Leader == "":
 		// Any release is better than no leader.
 		return true
 	case e.release.State.Works() && e.release.RunsOn(e.Leader):
-		leavesItToARival := e.leadersRun.Overdue && e.hasRival()
-		return !leavesItToARival
+		withdrawsForRival := e.leadersRun.Overdue && e.hasRival()
+		return !withdrawsForRival
 	case e.release.State.Works():
 		// If this Pod missed its startup limit, it withdraws during another release's trial, so that a different Pod leads next.
 		return e.leadersRelease.State != OnTrial || !e.Run.missedLimit(e.Limit, e.Now)
@@ -56,8 +56,8 @@ func (e *evaluation) stands() bool {
 
 func (e *evaluation) leads() bool { return e.Leader == e.Identity || e.Run.running() }
 
-// needsRelief reports whether this replica runs the command, and should give way.
-func (e *evaluation) needsRelief() bool {
+// shouldStepDown reports whether this replica runs the command, and should give way.
+func (e *evaluation) shouldStepDown() bool {
 	switch {
 	case e.release.State == Proven:
 		return e.isOverdue() && !e.hasExtraTime() && e.hasRival()
@@ -83,8 +83,8 @@ func (e *evaluation) hasExtraTime() bool {
 	return e.isOverdue() && e.Now.Sub(e.Run.Began) < allowed
 }
 
-// canRelieve reports whether this standby could serve in place of a leader of another release that has failed, or is overdue.
-func (e *evaluation) canRelieve() bool {
+// canReplaceLeader reports whether this standby could serve in place of a leader of another release that has failed, or is overdue.
+func (e *evaluation) canReplaceLeader() bool {
 	leaderIsInTrouble := e.leadersRelease.State == Failed || e.leadersRun.Overdue
 	couldServe := e.release.State.Works() && e.CanLead && !e.leads()
 	return leaderIsInTrouble && couldServe && !e.release.RunsOn(e.Leader)

@@ -88,8 +88,8 @@ type process struct {
 	pollsAt  time.Duration
 }
 
-func (p *pod) isReady() bool { return p.process != nil && p.memory.started && p.decision.Wait == "" }
-func (p *pod) stands() bool  { return p.process != nil && p.decision.Stand }
+func (p *pod) isReady() bool     { return p.process != nil && p.memory.started && p.decision.Wait == "" }
+func (p *pod) isCandidate() bool { return p.process != nil && p.decision.Stand }
 
 // term is a time in which one Pod led.
 type term struct {
@@ -295,7 +295,7 @@ func (w *world) coordinate() {
 		return
 	}
 	request := protocol.RequestOf(w.notes)
-	candidates := slices.DeleteFunc(slices.Clone(w.pods), func(p *pod) bool { return !p.stands() || p == w.leader })
+	candidates := slices.DeleteFunc(slices.Clone(w.pods), func(p *pod) bool { return !p.isCandidate() || p == w.leader })
 	switch {
 	case w.holder == "" && len(candidates) > 0:
 		w.appoint(candidates[w.random.IntN(len(candidates))], term{})

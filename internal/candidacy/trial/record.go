@@ -51,7 +51,7 @@ type Release struct {
 	State State  `json:"state"`
 	// Worked says that the release has worked since it was last rolled out, which keeps its pauses within maxPause. Trusted says that it has
 	// passed, and since then has neither had a new Pod nor crashed twice in a row. While State works, it implies Worked, whose
-	// stored value then only answers a roll call: see rivals.go.
+	// stored value then only confirms that a replica is live: see rivals.go.
 	Worked  bool `json:"worked,omitempty"`
 	Trusted bool `json:"trusted,omitempty"`
 	// Pods lists the Pods that have run the command, or set State. A Pod that finds itself here is not new, even after a restart.

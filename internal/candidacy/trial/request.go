@@ -70,7 +70,7 @@ func (r request) after(wanted purpose, release Release, o Observation) request {
 	switch now := (occasion{wanted, o.Leader, release.Failures, o.Paused}); {
 	case r.occasion != now:
 		delay := trialDelay
-		if wanted == forRelief || release.State == Doubted {
+		if wanted == toStepDown || release.State == Doubted {
 			delay = standbyDelay
 		}
 		r = request{occasion: now, dueAt: o.Now.Add(delay)}
@@ -122,7 +122,7 @@ func (e *evaluation) requestChanges() protocol.Notes {
 	switch e.request.purpose {
 	case forTrial:
 		to, reason = e.Identity, "trial of release "+e.Release
-	case forRelief:
+	case toStepDown:
 		to, reason = v1alpha1.HandoffToAnyone, "the leader's command of release "+e.Release+" does not serve"
 	}
 	switch beingFulfilled := e.CanLead && (e.HandingOff || e.Leader == ""); {
@@ -148,5 +148,5 @@ func (e *evaluation) requestChanges() protocol.Notes {
 // has failed once could never pass again, and a leader whose release has failed could never give way.
 func (e *evaluation) mustNameItself() bool {
 	nobodyAnswers := e.noCoordinatorActs() && e.Request.To != "" && !e.Paused
-	return nobodyAnswers && (e.request.purpose == forTrial || e.canRelieve())
+	return nobodyAnswers && (e.request.purpose == forTrial || e.canReplaceLeader())
 }

@@ -19,30 +19,31 @@ import (
 	"time"
 )
 
-// An overdue proven leader gives way only to a rival: another release that works, and has a replica that can lead. The record outlives
-// the Pods, so that leader calls the roll: it clears Worked in the other releases that work, and their replicas answer by setting it again.
+// An overdue proven leader gives way only to a rival: another release that works, and has a replica that can lead. A release stays
+// recorded after its Pods are gone. So the leader clears Worked in the other releases, and their live replicas confirm it by setting it again.
 
-// answerLifetime is how long an answer counts, since its replica may be gone by then.
-const answerLifetime = 10 * time.Second
+// confirmationLifetime is how long a confirmation counts, since its replica may be gone by then.
+const confirmationLifetime = 10 * time.Second
 
 func (e *evaluation) isRival(r Release) bool {
 	return r.Name != e.Release && r.State.Works() && r.Worked
 }
 
-// hasRival is meaningful only while this replica's release is proven, and its leader is overdue.
+// hasRival reports whether another working release has a live replica. The answer holds only while
+// this replica's release is proven, and its leader is overdue.
 func (e *evaluation) hasRival() bool { return slices.ContainsFunc(e.Releases, e.isRival) }
 
-// callRoll clears the answers that are too old for an overdue proven leader, and reports whether there were any.
-func (e *evaluation) callRoll() bool {
+// resetRivalConfirmations clears the confirmations that are too old for an overdue proven leader, and reports whether there were any.
+func (e *evaluation) resetRivalConfirmations() bool {
 	if !e.hasRival() {
 		e.lastUnrivalledAt = e.Now
 		return false
 	}
 	hasJustMissedLimit := !e.leadersRun.Overdue
 	// The leader's own standbys must not return while its successor is chosen.
-	isBeingRelieved := e.asked.To != "" || e.HandingOff
-	answersHaveExpired := e.Now.Sub(e.lastUnrivalledAt) >= answerLifetime && !isBeingRelieved
-	isDue := e.release.State == Proven && e.isOverdue() && (hasJustMissedLimit || answersHaveExpired)
+	isSteppingDown := e.asked.To != "" || e.HandingOff
+	confirmationsHaveExpired := e.Now.Sub(e.lastUnrivalledAt) >= confirmationLifetime && !isSteppingDown
+	isDue := e.release.State == Proven && e.isOverdue() && (hasJustMissedLimit || confirmationsHaveExpired)
 	if !isDue {
 		return false
 	}
@@ -55,8 +56,8 @@ func (e *evaluation) callRoll() bool {
 	return true
 }
 
-// mustAnswerRoll reports whether this standby must write its release, to show that it is a rival.
-func (e *evaluation) mustAnswerRoll() bool {
-	isCalled := e.leadersRelease.State == Proven && e.stored.State.Works() && !e.Releases.Get(e.Release).Worked
-	return isCalled && e.canRelieve()
+// mustConfirmRelease reports whether this standby must write its release, to show that it is a rival.
+func (e *evaluation) mustConfirmRelease() bool {
+	isUnconfirmed := e.leadersRelease.State == Proven && e.stored.State.Works() && !e.Releases.Get(e.Release).Worked
+	return isUnconfirmed && e.canReplaceLeader()
 }

@@ -74,7 +74,7 @@ type Memory struct {
 	// overdueAt is when this process first saw the leader's run overdue. longestStart is the longest such run that has ended since one passed.
 	overdueAt    time.Time
 	longestStart time.Duration
-	// lastUnrivalledAt is when the record last showed no rival, so every answer to a roll call is later.
+	// lastUnrivalledAt is when the record last showed no rival, so every rival's confirmation is later.
 	lastUnrivalledAt time.Time
 	// killed is the failure of the Pod's previous container, until it is recorded. reportedAt identifies this Pod's last recorded failure.
 	killed     Failure
@@ -142,11 +142,11 @@ func Decide(m Memory, o Observation) (Memory, Decision) {
 	e.recordFailure()
 	e.recordRun()
 	e.recordVanishedLeader()
-	e.callsRoll = e.callRoll()
+	e.callsRoll = e.resetRivalConfirmations()
 	e.request = e.request.after(e.purpose(), e.release, o)
 	e.recordOutcome()
 
-	d := Decision{Stand: e.stands(), Releases: e.updatedRecord(), Request: e.requestChanges()}
+	d := Decision{Stand: e.isCandidate(), Releases: e.updatedRecord(), Request: e.requestChanges()}
 	if works := wasWorking && e.release.State.Works(); !works && !e.Releases.IsRetired(e.release, e.Leader) {
 		d.Wait = e.whyNotReady()
 	}
@@ -185,7 +185,7 @@ func (e *evaluation) recordOutcome() {
 	// After a failure, minReadySeconds counts anew only if every standby has read the record, and the kubelet has seen it unready.
 	const noticeTime = 4 * PollPeriod
 	passes := e.Run.passes() && (r.State.Works() || e.Now.Sub(e.pauseBegan) >= noticeTime)
-	mayYetBeRelieved := e.request.purpose == forRelief && !e.wasRefused() && !e.noCoordinatorActs()
+	mayYetBeRelieved := e.request.purpose == toStepDown && !e.wasRefused() && !e.noCoordinatorActs()
 	switch {
 	case e.request.purpose == forTrial && e.noCoordinatorActs() && r.Failures == 0:
 		r.State, r.Pods = Untried, withLast(r.Pods, e.Pod)
@@ -208,7 +208,7 @@ func (e *evaluation) updatedRecord() Releases {
 	restores := old.State == "" && e.believed.Works()
 	beginsTrial := r.State == OnTrial || r.State == Untried && !e.believed.Works()
 	switch {
-	case e.callsRoll, e.mustAnswerRoll():
+	case e.callsRoll, e.mustConfirmRelease():
 		return e.Releases.With(r)
 	case unchanged, restores && r.State.Works() && !e.Run.running():
 		return nil

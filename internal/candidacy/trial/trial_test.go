@@ -364,8 +364,8 @@ func TestReleaseWithoutPodsIsNoRival(t *testing.T) {
 		standWithin  time.Duration
 	}{
 		"gone just before the limit": {},
-		"gone after its answer":      {answers: true, standWithin: answerLifetime + 2*PollPeriod},
-		"gone in extra time":         {answers: true, longestStart: time.Hour, standWithin: answerLifetime + 2*PollPeriod},
+		"gone after its answer":      {answers: true, standWithin: confirmationLifetime + 2*PollPeriod},
+		"gone in extra time":         {answers: true, longestStart: time.Hour, standWithin: confirmationLifetime + 2*PollPeriod},
 	} {
 		t.Run(name, func(t *testing.T) {
 			forSeeds(t, 10, func(seed uint64) (*world, string) {
@@ -378,14 +378,14 @@ func TestReleaseWithoutPodsIsNoRival(t *testing.T) {
 				w.appoint(stuck, term{})
 				w.run(limit - tick)
 				stuck.memory.longestStart = test.longestStart
-				if test.answers && !w.runUntil(4*PollPeriod, func() bool { return !standby.stands() }) {
+				if test.answers && !w.runUntil(4*PollPeriod, func() bool { return !standby.isCandidate() }) {
 					return w, "the standby has not withdrawn for v1"
 				}
 				for _, p := range w.podsOf("v1") {
 					w.lose(p)
 				}
 				w.run(test.standWithin)
-				if w.runUntil(20*limit, func() bool { return w.leader != stuck || !standby.stands() }) {
+				if w.runUntil(20*limit, func() bool { return w.leader != stuck || !standby.isCandidate() }) {
 					return w, "the leader was stopped, or its standby is no candidate"
 				}
 				return w, ""

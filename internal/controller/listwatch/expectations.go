@@ -51,7 +51,7 @@ type expectations struct {
 	// heardAt is when the watch last opened, or delivered an event or a bookmark.
 	heardAt time.Time
 	// When the current request's next update, next bookmark and timeout are due. Zero means that none is expected.
-	updateDue, bookmarkDue, endDue time.Time
+	updateDue, bookmarkDue, timeoutDue time.Time
 	// scheduledRestartAt is when to restart the watch because other requests have stalled, or zero. Any delivery cancels the restart.
 	scheduledRestartAt time.Time
 }
@@ -62,10 +62,10 @@ func (e *expectations) recordList(version uint64) {
 	e.knownVersion = 0
 }
 
-// recordOpen records that the API server has accepted a watch request that should time out at endDue.
-func (e *expectations) recordOpen(endDue, now time.Time) {
+// recordOpen records that the API server has accepted a watch request that should time out at timeoutDue.
+func (e *expectations) recordOpen(timeoutDue, now time.Time) {
 	e.heardAt = now
-	e.endDue = endDue
+	e.timeoutDue = timeoutDue
 	e.updateDue = time.Time{}
 	e.bookmarkDue = time.Time{}
 	e.scheduledRestartAt = time.Time{}
@@ -75,7 +75,7 @@ func (e *expectations) recordOpen(endDue, now time.Time) {
 func (e *expectations) recordBookmark(version uint64, now time.Time) {
 	e.deliveredVersion = version
 	e.heardAt = now
-	// kube-apiserver sends no bookmark until it is past the request's resourceVersion. Any delivery shows that it is, so expect one now.
+	// Bookmarks begin once kube-apiserver has passed the requested resourceVersion. Any delivery proves that it has.
 	e.bookmarkDue = now.Add(bookmarkPeriod)
 	e.scheduledRestartAt = time.Time{}
 }
@@ -99,8 +99,8 @@ func (e *expectations) expectVersion(version uint64, now time.Time) {
 
 func (e *expectations) isBehind() bool { return e.knownVersion > e.deliveredVersion }
 
-// suspect schedules a restart, unless the watch has opened or delivered anything after silentSince, or a restart is already scheduled.
-func (e *expectations) suspect(silentSince, restartAt time.Time) {
+// scheduleRestartIfSilent schedules a restart, unless the watch has opened or delivered anything after silentSince, or a restart is already scheduled.
+func (e *expectations) scheduleRestartIfSilent(silentSince, restartAt time.Time) {
 	if !e.heardAt.After(silentSince) && e.scheduledRestartAt.IsZero() {
 		e.scheduledRestartAt = restartAt
 	}
@@ -126,7 +126,7 @@ func (e *expectations) deadline() (deadline time.Time, reason evidence) {
 	}
 	consider(e.updateDue, missedUpdate)
 	consider(e.bookmarkDue, missedBookmark)
-	consider(e.endDue, missedTimeout)
+	consider(e.timeoutDue, missedTimeout)
 	return deadline, reason
 }
 
@@ -134,8 +134,8 @@ func (e *expectations) deadline() (deadline time.Time, reason evidence) {
 type abandonedRequest struct {
 	at     time.Time
 	reason evidence
-	// wasSuspect is true if a restart of all silent watches, including this one, was already scheduled.
-	wasSuspect bool
+	// restartWasScheduled is true if a restart of all silent watches, including this one, was already scheduled.
+	restartWasScheduled bool
 }
 
 // giveUp records that the open request is given up. Each piece of evidence causes only one restart.
@@ -144,7 +144,7 @@ func (e *expectations) giveUp(reason evidence, now time.Time) *abandonedRequest 
 		e.patience = min(2*e.patience, maxPatience)
 	}
 	e.knownVersion = 0
-	return &abandonedRequest{at: now, reason: reason, wasSuspect: !e.scheduledRestartAt.IsZero()}
+	return &abandonedRequest{at: now, reason: reason, restartWasScheduled: !e.scheduledRestartAt.IsZero()}
 }
 
 // resetPatience is called when a restart has helped, or a request has lasted until its timeout without needing one.

@@ -145,7 +145,7 @@ func (s *Set) RestartSilent(since time.Time) {
 		s.lastRound = now.Add(max(0, minRestartInterval-now.Sub(s.lastRound)))
 	}
 	for _, w := range s.watches {
-		w.expect(func(e *expectations) { e.suspect(since, s.lastRound.Add(rand.N(restartSpread))) })
+		w.expect(func(e *expectations) { e.scheduleRestartIfSilent(since, s.lastRound.Add(rand.N(restartSpread))) })
 	}
 }
 

@@ -42,8 +42,8 @@ func (c *Coverage) Add(kind, obstacle string) {
 	}
 }
 
-// FollowingLease describes a lease whose leader should move away from a node that announces a stop.
-type FollowingLease struct {
+// StopAwareLease describes a lease whose leader should move away from a node that announces a stop.
+type StopAwareLease struct {
 	// ControlPlane holds the Nodes and kube-apiserver Pods. For an adopted lease, its Components are the Pods that compete for it.
 	ControlPlane ControlPlane
 	Candidates   []*strategy.Candidate
@@ -51,7 +51,7 @@ type FollowingLease struct {
 }
 
 // Obstacle returns "" if the shutdown of some kube-apiserver would move the lease's leader, and otherwise the reason why not.
-func (s *Servers) Obstacle(f FollowingLease) string {
+func (s *Servers) Obstacle(f StopAwareLease) string {
 	announces := func(server *corev1.Pod) bool { return ShutdownDelay(server) > 0 }
 	switch {
 	case len(s.listed) == 0:
@@ -69,7 +69,7 @@ func (s *Servers) Obstacle(f FollowingLease) string {
 }
 
 // Obstacle returns "" if the eviction of some guard Pod would move the lease's leader, and otherwise the reason why not.
-func (g *Guards) Obstacle(f FollowingLease) string {
+func (g *Guards) Obstacle(f StopAwareLease) string {
 	if len(g.possibleStops) == 0 {
 		return "the coordinator sees no guard Pod"
 	}
@@ -78,7 +78,7 @@ func (g *Guards) Obstacle(f FollowingLease) string {
 
 // obstacle returns "" if one of the possible stops would move the leader, and otherwise the reason why not. It assumes that the leader
 // renews right after quietPeriod, which is the earliest renewal that Survey.ReasonToStay accepts.
-func (f FollowingLease) obstacle(possible []stop, announcer, delayName string) string {
+func (f StopAwareLease) obstacle(possible []stop, announcer, delayName string) string {
 	var shortDelays []time.Duration
 	for _, stop := range possible {
 		drain := Survey{plane: f.ControlPlane}.drainFor(stop, time.Time{})

@@ -26,8 +26,8 @@ import (
 )
 
 // followerOn returns a lease of that duration, with one candidate on the node.
-func followerOn(node string, leaseDuration time.Duration, servers ...*corev1.Pod) FollowingLease {
-	return FollowingLease{
+func followerOn(node string, leaseDuration time.Duration, servers ...*corev1.Pod) StopAwareLease {
+	return StopAwareLease{
 		ControlPlane: ControlPlane{Nodes: plane.Nodes, Servers: servers},
 		Candidates:   []*strategy.Candidate{{Name: "app", Node: node}},
 		Holder:       &protocol.Tracker{Held: protocol.Lease{Exists: true, Holder: "app", Renewed: 1, Duration: leaseDuration}},
@@ -40,7 +40,7 @@ func TestObstacleToFollowingServers(t *testing.T) {
 	}
 	for name, test := range map[string]struct {
 		listed   []string
-		follower FollowingLease
+		follower StopAwareLease
 		want     string
 	}{
 		"the server's Pod is not known": {[]string{a, b}, followerOn("a", 15*time.Second), ""},
@@ -74,7 +74,7 @@ func TestObstacleToFollowingGuards(t *testing.T) {
 	for _, test := range []struct {
 		name     string
 		pods     []*corev1.Pod
-		follower FollowingLease
+		follower StopAwareLease
 		want     string
 	}{
 		{"a guard runs beside it", guardIn(GuardNamespace, "a"), followerOn("a", 15*time.Second), ""},

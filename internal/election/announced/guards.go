@@ -94,7 +94,7 @@ func (g *Guards) AddTo(survey Survey, plane ControlPlane, now time.Time) Survey 
 }
 
 // NextDecisionAt returns when to evaluate the lease again, or zero. A guard's eviction needs this polling: a hand-off may be waiting for
-// the holder's next renewal, which triggers no evaluation. During a kube-apiserver's shutdown, each round of probes triggers one.
+// the holder's next renewal, which triggers no evaluation. A kube-apiserver's shutdown needs no polling, because its probes trigger evaluations.
 func (s Survey) NextDecisionAt(now time.Time) time.Time {
 	if slices.ContainsFunc(s.stopping, func(stop stop) bool { return stop.byGuard }) {
 		return now.Add(AskPeriod)

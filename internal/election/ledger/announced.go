@@ -138,7 +138,7 @@ func (l *Ledger) stopCoverage(s *election.Snapshot) (coverage announced.Coverage
 	if !l.watchesPods {
 		return announced.Coverage{Obstacles: []string{"the coordinator does not watch Pods"}}
 	}
-	follower := announced.FollowingLease{ControlPlane: l.controlPlaneFor(state), Holder: &s.Observed.Tracker}
+	follower := announced.StopAwareLease{ControlPlane: l.controlPlaneFor(state), Holder: &s.Observed.Tracker}
 	for _, c := range s.Candidates {
 		follower.Candidates = append(follower.Candidates, c.Candidate)
 	}

@@ -285,7 +285,7 @@ func Of(v *snapshot.View, key types.NamespacedName) *Explanation {
 	if p := x.ProofOfDeath; p != nil && p.Available && f.StrategyUnread && f.Source != strategy.SourceRecorded && !v.FailoverRecorded(f) {
 		p.Sentence += ", if the coordinator has the strategy"
 	}
-	if unseen := v.UnseenPlacement(key); unseen != "" {
+	if unseen := v.MissingTopologyWarning(key); unseen != "" {
 		x.Warnings = append(x.Warnings, unseen)
 	}
 	if f.Decision.Reason != election.ReasonNoCandidates {

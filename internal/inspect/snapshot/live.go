@@ -142,7 +142,7 @@ func (c *Cluster) FetchSurroundings(ctx context.Context, from *clients.Set, name
 	c.fetchWatched(ctx, from.Core, from.Dynamic, Scope{})
 	c.FetchPlacement(ctx, from.Core, Scope{})
 	if !c.seesPodsAndNodes() && len(c.Coordinated("")) > 0 {
-		// Only for UnseenPlacement, which claims nothing if they cannot be read.
+		// Only for MissingTopologyWarning, which claims nothing if they cannot be read.
 		_ = c.FetchNodes(ctx, from.Core)
 	}
 	return err

@@ -26,14 +26,14 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// coordinatorMayKnowNodes reports false if the coordinator is known not to watch Nodes.
+// coordinatorMayKnowNodes reports whether the coordinator watches Nodes, and true if that is unknown.
 func (v *View) coordinatorMayKnowNodes() bool {
 	return v.cluster.mayWatchPods() && v.Settings.ReadsNodes()
 }
 
-// UnseenPlacement returns a message if the lease's strategy would rank a candidate differently given its node and zone. The message says
+// MissingTopologyWarning returns a message if the lease's strategy would rank a candidate differently given its node and zone. The message says
 // why the coordinator does not know them. It is "" if the objects that were read show no such candidate.
-func (v *View) UnseenPlacement(key types.NamespacedName) string {
+func (v *View) MissingTopologyWarning(key types.NamespacedName) string {
 	s := v.Snapshot(key)
 	_, name, _ := election.Rank(s)
 	rule := v.Settings.Strategies.Get(name)

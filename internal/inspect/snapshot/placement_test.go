@@ -87,7 +87,7 @@ func TestCandidatesArePlacedByWhatTheCoordinatorWatches(t *testing.T) {
 			if test.unseen != "" {
 				want = "strategy example.com/NearDatabase cannot see that near runs on node node-near in zone eu-central-1a, since " + test.unseen
 			}
-			if got := view.UnseenPlacement(key); got != want {
+			if got := view.MissingTopologyWarning(key); got != want {
 				t.Errorf("got %q, want %q", got, want)
 			}
 		})

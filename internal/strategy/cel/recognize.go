@@ -78,7 +78,7 @@ func versionRule(prefer []*expression, oldestFirst sampleTiers) []*expression {
 	if ranksInOrder(prefer[:n], newestPatchFirst) {
 		return nil
 	}
-	for n > 0 && n < len(prefer) && prefer[n].tiesEachTier(oldestFirst) && !ranksInOrder(prefer[:n+1], newestPatchFirst) {
+	for n > 0 && n < len(prefer) && prefer[n].isConstantWithinTiers(oldestFirst) && !ranksInOrder(prefer[:n+1], newestPatchFirst) {
 		n++
 	}
 	return prefer[:n]

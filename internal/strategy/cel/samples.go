@@ -140,8 +140,8 @@ func ranksInOrder(prefer []*expression, tiers sampleTiers) bool {
 	return true
 }
 
-// tiesEachTier reports whether the expression has one value for all samples of a tier.
-func (x *expression) tiesEachTier(tiers sampleTiers) bool {
+// isConstantWithinTiers reports whether the expression has one value for all samples of a tier.
+func (x *expression) isConstantWithinTiers(tiers sampleTiers) bool {
 	return !slices.ContainsFunc(tiers, func(tier []*strategy.Candidate) bool {
 		best, worst, err := keysOfTier([]*expression{x}, tier)
 		return err != nil || strategy.Compare(best, worst) != 0

@@ -52,8 +52,8 @@ type contest struct {
 	// candidates are its LeaseCandidates, or else its Pods. podsUnknown says why those could not be read.
 	candidates  []Candidate
 	podsUnknown string
-	// strategyUnread and unseenPlacement are what View.StrategyUnknown and UnseenPlacement return.
-	strategyUnread, unseenPlacement string
+	// strategyUnread and missingTopology are what View.StrategyUnknown and MissingTopologyWarning return.
+	strategyUnread, missingTopology string
 	// holderPod is the Pod that leads an adopted lease; nil if there is none.
 	holderPod *corev1.Pod
 	// pods are the selected ones, and strayPod is that of a holder outside them; nil if none is known.
@@ -230,7 +230,7 @@ func judge(view View, key types.NamespacedName, l *coordinationv1.Lease, registe
 	s, explanation := view.Snapshot(key), view.Explain(key)
 	c := contest{
 		key: key, lease: l, candidates: registered, explanation: explanation, podsUnknown: view.PodsUnknown(key),
-		strategyUnread: view.StrategyUnknown(key), unseenPlacement: view.UnseenPlacement(key),
+		strategyUnread: view.StrategyUnknown(key), missingTopology: view.MissingTopologyWarning(key),
 		claim: explanation.Claim, holderDuration: s.Observed.HolderDuration, warnings: explanation.Warnings,
 		leader: explanation.Leading(), skew: explanation.Skew(), decision: explanation.Decision, strangers: explanation.Strangers,
 		excluded: explanation.Decision.Reason == election.ReasonExcluded,

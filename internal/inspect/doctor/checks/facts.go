@@ -101,10 +101,10 @@ type View interface {
 	Explain(types.NamespacedName) *election.Explanation
 	// PodsUnknown says why the Pods of an adopted lease were not read; "" if they were.
 	PodsUnknown(types.NamespacedName) string
-	// StrategyUnknown says why the lease's strategy is not known, and UnseenPlacement what the coordinator cannot tell that strategy; "" if
+	// StrategyUnknown says why the lease's strategy is not known, and MissingTopologyWarning what the coordinator cannot tell that strategy; "" if
 	// there is nothing to say.
 	StrategyUnknown(types.NamespacedName) string
-	UnseenPlacement(types.NamespacedName) string
+	MissingTopologyWarning(types.NamespacedName) string
 	// Pod returns a Pod, or nil. It returns an error if those of the namespace were not read.
 	Pod(types.NamespacedName) (*corev1.Pod, error)
 }

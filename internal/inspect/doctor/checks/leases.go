@@ -258,8 +258,8 @@ func (x *examination) checkStrategy(c *contest, f *findings) {
 	if c.decision.StrategyFailure != "" {
 		f.add(strategyFailing, c.about(), c.decision.StrategyFailure)
 	}
-	if c.unseenPlacement != "" {
-		f.add(strategyWithoutPlacement, c.about(), c.unseenPlacement)
+	if c.missingTopology != "" {
+		f.add(strategyWithoutPlacement, c.about(), c.missingTopology)
 	}
 	if c.decision.IgnoresStrategy() {
 		f.add(strategyIgnored, c.about(), c.decision.Why())

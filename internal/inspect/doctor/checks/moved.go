@@ -64,11 +64,11 @@ func (x *examination) mayHaveFailingElector(c *contest, pod *corev1.Pod) bool {
 	if i := slices.IndexFunc(containers, isElector); i >= 0 {
 		containers = containers[i : i+1]
 	}
-	return slices.ContainsFunc(containers, func(s corev1.ContainerStatus) bool { return isFailing(s) || x.isBetweenCrashes(s) })
+	return slices.ContainsFunc(containers, func(s corev1.ContainerStatus) bool { return isFailing(s) || x.mayBeCrashLooping(s) })
 }
 
-// isBetweenCrashes reports whether a container has restarted repeatedly, and neither this run nor the last is known to be steady.
-func (x *examination) isBetweenCrashes(s corev1.ContainerStatus) bool {
+// mayBeCrashLooping reports whether a container has restarted repeatedly, and neither this run nor the last is known to be steady.
+func (x *examination) mayBeCrashLooping(s corev1.ContainerStatus) bool {
 	var thisRun, lastRun time.Duration
 	if run := s.State.Running; run != nil && !run.StartedAt.IsZero() {
 		thisRun = x.Now.Sub(run.StartedAt.Time)
@@ -91,14 +91,14 @@ func (c *contest) podNamedBy(identity string) *corev1.Pod {
 	return nil
 }
 
-// isReplacementLease reports whether a rollout seems to have switched from the Lease former to the Lease next, which holder renews. The two
+// isReplacementLease reports whether a rollout seems to have switched from oldLease to newLease, which holder renews. The two
 // Leases may be in use together only during that rollout.
-func isReplacementLease(next, former *coordinationv1.Lease, holder *corev1.Pod) bool {
-	created := next.CreationTimestamp.Time
-	formerCreated := former.CreationTimestamp.Time
+func isReplacementLease(newLease, oldLease *coordinationv1.Lease, holder *corev1.Pod) bool {
+	created := newLease.CreationTimestamp.Time
+	oldCreated := oldLease.CreationTimestamp.Time
 	// Two Leases of the same release are created at most longestStart apart.
-	isMuchYounger := created.Sub(formerCreated) > longestStart
-	cameWithYoungerPod := holder.CreationTimestamp.After(formerCreated) && !holder.CreationTimestamp.After(created)
-	usedTogetherFor := protocol.Read(leaseByServerClock(former)).Renewed.Time().Sub(created)
+	isMuchYounger := created.Sub(oldCreated) > longestStart
+	cameWithYoungerPod := holder.CreationTimestamp.After(oldCreated) && !holder.CreationTimestamp.After(created)
+	usedTogetherFor := protocol.Read(leaseByServerClock(oldLease)).Renewed.Time().Sub(created)
 	return (isMuchYounger || cameWithYoungerPod) && usedTogetherFor <= longestStart
 }

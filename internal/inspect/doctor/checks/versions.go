@@ -36,7 +36,7 @@ var (
 	}
 	adoptedVersionsMissing = &Outcome{
 		ID: "adopted-versions-missing", Severity: Note,
-		When:   "Pods of another adopted lease have no version, although their strategy ranks by version. It may be a default, as OldestEmulationVersion is.",
+		When:   "Pods of an adopted lease have no version, and adopted-versions-needed does not apply. Their strategy ranks by version, but may be a mere default, as OldestEmulationVersion is.",
 		Impact: "Those Pods rank last, whatever they run.",
 		Remedy: missingVersionsRemedy,
 	}

@@ -32,17 +32,14 @@ func TestRecreateInsteadOfTrials(t *testing.T) {
 	startCoordinators(t, t.Context(), site.cluster.Nodes[0], 1, append(patientLock(site.cluster), "--watch-pods")...)
 
 	var all together
+	all.run(t, "with a trial, for comparison", func(t *testing.T) {
+		site.beginAsPrinted(t).rollOutGoodRelease()
+	})
 	for _, broken := range []twinRelease{brokenRelease, hungRelease} {
 		all.run(t, "a release that "+broken.fault(), func(t *testing.T) {
-			i := site.newIncident(t)
-			i.reader = i.reader.on(programPage)
-			i.replicas = *i.deployment.Spec.Replicas
-			i.begin()
+			i := site.beginAsPrinted(t)
 			i.switchToRecreate()
-			i.reader.waits = 2 * time.Minute
-
-			i.reader.sees("successfully rolled out", i.rollOutOrUndo(nextRelease))
-			i.waitFor("the good release to serve", servedBy(nextRelease))
+			i.rollOutGoodRelease()
 
 			i.reader.sees("rolled back", i.rollOutOrUndo(broken))
 			i.waitFor("the good release to serve again", func(now twinSample) bool {
@@ -51,6 +48,26 @@ func TestRecreateInsteadOfTrials(t *testing.T) {
 		})
 	}
 	all.Wait()
+}
+
+// beginAsPrinted installs the page's Deployment, with the page's number of replicas.
+func (s *twinSite) beginAsPrinted(t *testing.T) *incident {
+	i := s.newIncident(t)
+	i.reader = i.reader.on(programPage)
+	i.reader.waits = 2 * time.Minute
+	i.replicas = *i.deployment.Spec.Replicas
+	i.begin()
+	return i
+}
+
+// rollOutGoodRelease also logs the interruption, which the page quotes.
+func (i *incident) rollOutGoodRelease() {
+	i.Helper()
+	i.takeOutcome(rolloutComplete, 0)
+	i.reader.sees("successfully rolled out", i.rollOutOrUndo(nextRelease))
+	i.waitFor("the good release to serve", servedBy(nextRelease))
+	outcome := i.takeOutcome(rolloutComplete, 0)
+	i.Logf("no program ran for %s, and requests failed for %s", time.Duration(outcome.idle)*samplePeriod, time.Duration(outcome.refused)*samplePeriod)
 }
 
 // switchToRecreate patches the running Deployment, and changes the manifest of later releases, as the page says.

@@ -13,8 +13,8 @@
 # limitations under the License.
 
 # Restricts who may connect to the coordinator's Pods, and where these may connect to. This is a separate component
-# because only you know your API server's ports: if the policy blocks them, the coordinator cannot work. docs/tasks/deploy.md
-# lists the limits of the policy.
+# because only you know your API server's ports: if the policy blocks them, the coordinator cannot work.
+# docs/reference/installation.md lists the limits of the policy.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -100,6 +100,6 @@ replace k8s.io/client-go => k8s.io/client-go v0.37.2
 
 // helm asks for newer ones. With those of the main module, most of what it imports has been compiled already.
 replace (
-	golang.org/x/net => golang.org/x/net v0.59.0
+	golang.org/x/net => golang.org/x/net v0.60.0
 	golang.org/x/text => golang.org/x/text v0.42.0
 )

@@ -125,8 +125,8 @@ type evaluation struct {
 	// leadersRelease and leadersRun are zero if the record does not say what the leader runs.
 	leadersRelease Release
 	leadersRun     RecordedRun
-	// callsRoll says that this decision has changed other releases in Releases.
-	callsRoll bool
+	// hasResetRivals says that this decision has changed other releases in Releases.
+	hasResetRivals bool
 }
 
 // Decide returns what the replica does now, and what it remembers for the next decision.
@@ -142,7 +142,7 @@ func Decide(m Memory, o Observation) (Memory, Decision) {
 	e.recordFailure()
 	e.recordRun()
 	e.recordVanishedLeader()
-	e.callsRoll = e.resetRivalConfirmations()
+	e.hasResetRivals = e.resetRivalConfirmations()
 	e.request = e.request.after(e.purpose(), e.release, o)
 	e.recordOutcome()
 
@@ -208,7 +208,7 @@ func (e *evaluation) updatedRecord() Releases {
 	restores := old.State == "" && e.believed.Works()
 	beginsTrial := r.State == OnTrial || r.State == Untried && !e.believed.Works()
 	switch {
-	case e.callsRoll, e.mustConfirmRelease():
+	case e.hasResetRivals, e.mustConfirmRelease():
 		return e.Releases.With(r)
 	case unchanged, restores && r.State.Works() && !e.Run.running():
 		return nil

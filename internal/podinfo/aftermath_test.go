@@ -60,7 +60,8 @@ func TestAftermathAndOtherPods(t *testing.T) {
 	for name, pods := range map[string][]*corev1.Pod{"beside its Pod": {other, own}, "in place of its Pod": {other}} {
 		for holder, want := range map[string]Survival{"web": NoSurvival, "n1": SurvivalProven} {
 			a := afterExit(holder, own)
-			if got := a.See(protocol.Lease{Holder: holder, Renewed: protocol.Stamp(17e6)}, pods); got != want {
+			a.See(protocol.Lease{Holder: holder, Renewed: protocol.Stamp(17e6)}, []*corev1.Pod{own})
+			if got := a.See(protocol.Lease{Holder: holder, Renewed: protocol.Stamp(19e6)}, pods); got != want {
 				t.Errorf("holder %s, %s: got %d, want %d", holder, name, got, want)
 			}
 		}
@@ -102,16 +103,19 @@ func afterExit(holder string, pod *corev1.Pod) Aftermath {
 
 // A Pod that was never reported as running may have renewed, between the Pod that exited and the one that has run since second 30.
 func TestAftermathOfAPodThatCameAndWent(t *testing.T) {
-	steady := []int64{17, 19, 21, 23, 25, 27, 29}
+	steady := []float64{17, 19, 21, 23, 25, 27, 29}
 	for name, test := range map[string]struct {
 		between  []*corev1.Pod
-		renewals []int64
+		renewals []float64
 		want     Survival
 	}{
 		"steady renewals, and no Pod in between": {renewals: steady, want: SurvivalProven},
 		"a Pod in between":                       {between: []*corev1.Pod{hostPod("second")}, renewals: steady, want: NoSurvival},
-		"renewals that end early":                {renewals: []int64{17, 19, 21}, want: NoSurvival},
-		"renewals that resume with the new Pod":  {renewals: []int64{17, 19, 30, 32}, want: NoSurvival},
+		"renewals that end early":                {renewals: []float64{17, 19, 21}, want: NoSurvival},
+		"one renewal":                            {renewals: []float64{27}, want: NoSurvival},
+		"one renewal, and then the new Pod's":    {renewals: []float64{27, 27.02, 30, 32}, want: NoSurvival},
+		"a pause after the new Pod's start":      {renewals: []float64{26, 28, 35}, want: SurvivalProven},
+		"renewals that resume with the new Pod":  {renewals: []float64{17, 19, 30, 32}, want: NoSurvival},
 	} {
 		a := afterExit("n1", hostPod("first"))
 		lease := protocol.Lease{Holder: "n1"}

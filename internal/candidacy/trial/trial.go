@@ -162,7 +162,9 @@ func (e *evaluation) checkEvidence() {
 	// The record counts only if a replica that lived at the same time as this Pod is behind it.
 	doubtWasAnswered := e.believed == Doubted
 	trustsRecord := e.believed.Works() || doubtWasAnswered || slices.Contains(r.Pods, e.Pod) || r.RunsOn(e.Leader)
-	isAskedToConfirm := r.State == "" || r.State == Doubted && e.CanLead
+	// The new Pod may have filled a vacancy, and so begun a trial, before any replica has read its doubt.
+	isDoubted := r.State == Doubted || r.State == OnTrial && r.Failures == 0
+	isAskedToConfirm := r.State == "" || isDoubted && e.CanLead
 	switch {
 	case r.State.Works() && !trustsRecord:
 		r.State, r.Pods = Doubted, withLast(r.Pods, e.Pod)

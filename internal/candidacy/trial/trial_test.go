@@ -138,6 +138,28 @@ func TestGoodReleaseCostsOneHandOff(t *testing.T) {
 	})
 }
 
+// A new Pod has doubted v1, and has become the leader before the standby has read that.
+func TestStandbyConfirmsItsReleaseDuringATrial(t *testing.T) {
+	for name, test := range map[string]struct {
+		failures int
+		canLead  bool
+		want     State
+	}{
+		"nothing has failed":           {canLead: true, want: Proven},
+		"it has missed a failure":      {failures: 1, canLead: true},
+		"the standby is shutting down": {},
+	} {
+		run := RecordedRun{Holder: "new", Pod: "new", Since: epoch, Starting: true}
+		_, d := Decide(Memory{started: true, believed: Proven}, Observation{
+			Release: "v1", Identity: "old", Pod: "old", Leader: "new", CanLead: test.canLead, Now: epoch, Limit: time.Minute,
+			Releases: Releases{{Name: "v1", State: OnTrial, Failures: test.failures, Runs: []RecordedRun{run}}},
+		})
+		if got, isReady := d.Releases.Get("v1").State, d.Wait == ""; got != test.want || isReady != test.want.Works() {
+			t.Errorf("%s: it writes the state %q, and waits for %q; want the state %q", name, got, d.Wait, test.want)
+		}
+	}
+}
+
 func TestInterruptedTrialIsNoFailure(t *testing.T) {
 	forSeeds(t, 30, func(seed uint64) (*world, string) {
 		w := installed(seed, present)

@@ -81,6 +81,8 @@ type waits struct {
 	longestClaim, longestOverrun time.Duration
 	// claimWaitedOut is what longestClaim was when the present leader began.
 	claimWaitedOut time.Duration
+	// holderDuration is the last lease duration that a holder has stated. shortenedAt is when that last fell, from formerDuration.
+	holderDuration, formerDuration, shortenedAt time.Duration
 	// tamperedAt is when the Lease was last missing or edited.
 	tamperedAt time.Duration
 	// deletedAt is when it was last deleted, even if it was back before the next check.
@@ -148,9 +150,20 @@ func (w *World) observeCalm() {
 	w.calm.inCharge = inCharge
 }
 
+func (l *leadership) noteDuration(stated protocol.Lease) {
+	if !stated.Renewal() {
+		return
+	}
+	if stated.Duration < l.holderDuration {
+		l.formerDuration, l.shortenedAt = l.holderDuration, l.w.now
+	}
+	l.holderDuration = stated.Duration
+}
+
 // checkLeaderless asserts I7.
 func (l *leadership) checkLeaderless() {
 	w, lease := l.w, l.w.server.leases[l.lease]
+	l.noteDuration(protocol.Read(lease))
 	if slices.ContainsFunc(l.working, func(p *process) bool { return !p.paused }) {
 		l.claimWaitedOut = cmp.Or(l.longestClaim, l.claimWaitedOut)
 		l.ledAt, l.longestClaim, l.longestOverrun = w.now, 0, l.overrun()
@@ -429,6 +442,10 @@ func (l *leadership) checkChoice(leader *Candidate, lease *coordinationv1.Lease)
 	claimBegan := l.began - cmp.Or(l.longestClaim, l.claimWaitedOut) - 3*t.retry - longestTurn
 	if max(settled, 0) < l.deletedAt && l.deletedAt < leader.well {
 		// It has not seen the deletion, after which the others wait for at least 15 s.
+		return
+	}
+	if l.shortenedAt < leader.firstReadAt && l.began < l.shortenedAt+l.formerDuration+longestTurn {
+		// It has not seen an earlier holder's longer lease duration, which the others still wait out.
 		return
 	}
 	for _, c := range w.candidates {

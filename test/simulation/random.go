@@ -454,6 +454,7 @@ func (f *faults) play() {
 		return
 	}
 	writes, reservations := 0, 0
+	backsOff, returnedAt := map[*Candidate]bool{}, time.Duration(0)
 	for w.now < RunLength && w.violation == nil {
 		w.Run(500 * time.Millisecond)
 		for _, c := range w.coordinators {
@@ -464,8 +465,15 @@ func (f *faults) play() {
 				f.heldOff = w.now
 			}
 		}
+		// The leader that yields after a hold-off exits. The kubelet's back-off can delay its return, and so one more hand-off, by minutes.
+		for _, c := range w.candidates {
+			if backsOff[c] && c.running {
+				returnedAt = w.now
+			}
+			backsOff[c] = !c.running && (backsOff[c] || w.now < f.heldOff+f.handOffTime())
+		}
 		switch {
-		case w.now < max(quietFrom, f.heldOff+f.handOffTime(), w.lapsedAt+2*f.handOffTime()):
+		case w.now < max(quietFrom, max(f.heldOff, returnedAt)+f.handOffTime(), w.lapsedAt+2*f.handOffTime()):
 			writes, reservations = w.LeaseWrites-w.concluded, w.reservations
 		case w.LeaseWrites-w.concluded > writes+min(w.reservations-reservations, len(w.candidates)) && !f.disobeyed():
 			w.violated("I8: the coordinator still writes: %s", w.decision.Sentence())

@@ -242,6 +242,7 @@ func (j *judge) watchUntil(d time.Duration, done func() bool) {
 	for end := j.now + d; j.now < end && j.violation == nil && !done(); {
 		j.Run(syncPeriod)
 		j.noteCircumstances()
+		j.noteUntried()
 		j.noteRetirements()
 		for _, r := range allReleases {
 			j.noteRollback(j.releases[r])
@@ -270,6 +271,25 @@ func (j *judge) noteCircumstances() {
 	}
 }
 
+func (s *service) readyPodOf(r revision) *Candidate {
+	return s.firstPod(func(c *Candidate) bool { return c.revision == r && c.running && s.containers[c].isReady() })
+}
+
+// noteUntried applies the exception to promise 1: where no coordinator acts, a release that has never failed is ready without a trial.
+func (j *judge) noteUntried() {
+	isUnattended := j.now < j.unattendedAt+printedHandOff
+	for _, release := range allReleases {
+		if r := j.releases[release]; isUnattended && !r.hasFailed && !j.mayBeReady(r) && j.readyPodOf(release) != nil {
+			r.noteEvidence()
+		}
+	}
+}
+
+func (j *judge) mayBeReady(r *releaseFacts) bool {
+	isRetired := r.wasSeenToWork && j.now < r.retiredAt+newsTime
+	return r.hasEvidence || j.now < r.refutedAt+newsTime || isRetired
+}
+
 // checkReadiness asserts promise 1.
 func (j *judge) checkReadiness(release revision) {
 	r := j.releases[release]
@@ -278,13 +298,7 @@ func (j *judge) checkReadiness(release revision) {
 		r.arrivedAt = j.now
 		return
 	}
-	ready := j.firstPod(func(c *Candidate) bool { return c.revision == release && c.running && j.containers[c].isReady() })
-	switch {
-	case ready == nil, r.hasEvidence, j.now < r.refutedAt+newsTime:
-	case r.wasSeenToWork && j.now < r.retiredAt+newsTime:
-	case !r.hasFailed && j.now < j.unattendedAt+printedHandOff:
-		r.noteEvidence()
-	default:
+	if ready := j.readyPodOf(release); ready != nil && !j.mayBeReady(r) {
 		j.violated("promise 1: %s is ready, although no replica has seen its release pass", ready.Name)
 	}
 }

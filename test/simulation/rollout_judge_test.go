@@ -135,7 +135,12 @@ func (j *judge) leadersRelease() *releaseFacts {
 // noteStart lets each new Pod have a trial of its own, even right after another release's.
 func (j *judge) noteStart(k *container) {
 	j.noteRetirements()
-	if r := j.releases[k.revision]; r.hasNewPod {
+	r := j.releases[k.revision]
+	if wasOnlyAssumedToWork := r.hasEvidence && !r.wasSeenToWork; wasOnlyAssumedToWork && !k.isReady() {
+		// No replica has confirmed the assumption to this Pod, so this is the release's first trial.
+		r.hasWorked = false
+	}
+	if r.hasNewPod {
 		r.hasNewPod = false
 		j.disturbedAt = max(j.disturbedAt, j.now)
 		if !r.hasWorked {

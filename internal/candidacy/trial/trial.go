@@ -163,8 +163,8 @@ func (e *evaluation) checkEvidence() {
 	doubtWasAnswered := e.believed == Doubted
 	trustsRecord := e.believed.Works() || doubtWasAnswered || slices.Contains(r.Pods, e.Pod) || r.RunsOn(e.Leader)
 	// The new Pod may have filled a vacancy, and so begun a trial, before any replica has read its doubt.
-	isDoubted := r.State == Doubted || r.State == OnTrial && r.Failures == 0
-	isAskedToConfirm := r.State == "" || isDoubted && e.CanLead
+	isTriedNeedlessly := r.State == OnTrial && r.Failures == 0 && (e.believed == Passed || e.believed == Proven)
+	isAskedToConfirm := r.State == "" || (r.State == Doubted || isTriedNeedlessly) && e.CanLead
 	switch {
 	case r.State.Works() && !trustsRecord:
 		r.State, r.Pods = Doubted, withLast(r.Pods, e.Pod)

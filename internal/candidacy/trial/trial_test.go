@@ -141,16 +141,19 @@ func TestGoodReleaseCostsOneHandOff(t *testing.T) {
 // A new Pod has doubted v1, and has become the leader before the standby has read that.
 func TestStandbyConfirmsItsReleaseDuringATrial(t *testing.T) {
 	for name, test := range map[string]struct {
+		believed State
 		failures int
 		canLead  bool
 		want     State
 	}{
-		"nothing has failed":           {canLead: true, want: Proven},
-		"it has missed a failure":      {failures: 1, canLead: true},
-		"the standby is shutting down": {},
+		"it is proven":                     {believed: Proven, canLead: true, want: Proven},
+		"it has passed":                    {believed: Passed, canLead: true, want: Passed},
+		"it was only assumed to work":      {believed: Untried, canLead: true},
+		"the standby has missed a failure": {believed: Passed, failures: 1, canLead: true},
+		"the standby is shutting down":     {believed: Proven},
 	} {
 		run := RecordedRun{Holder: "new", Pod: "new", Since: epoch, Starting: true}
-		_, d := Decide(Memory{started: true, believed: Proven}, Observation{
+		_, d := Decide(Memory{started: true, believed: test.believed}, Observation{
 			Release: "v1", Identity: "old", Pod: "old", Leader: "new", CanLead: test.canLead, Now: epoch, Limit: time.Minute,
 			Releases: Releases{{Name: "v1", State: OnTrial, Failures: test.failures, Runs: []RecordedRun{run}}},
 		})

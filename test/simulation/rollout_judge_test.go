@@ -62,6 +62,8 @@ type releaseFacts struct {
 	hasWorked, isTrusted bool
 	// These last until no replica is left. isProven is set once a run has lasted.
 	wasSeenToWork, isProven bool
+	// runsUnconfirmed is set if the release is only assumed to work, and its last run began in a Pod that had not learnt that yet.
+	runsUnconfirmed bool
 	// hasFailed is set by a failure that counts, until the release is proven.
 	hasFailed bool
 	// arrivedAt is since when it has replicas, newestPodAt when its last Pod began to take part, and ableSince since when one could serve.
@@ -136,10 +138,7 @@ func (j *judge) leadersRelease() *releaseFacts {
 func (j *judge) noteStart(k *container) {
 	j.noteRetirements()
 	r := j.releases[k.revision]
-	if wasOnlyAssumedToWork := r.hasEvidence && !r.wasSeenToWork; wasOnlyAssumedToWork && !k.isReady() {
-		// No replica has confirmed the assumption to this Pod, so this is the release's first trial.
-		r.hasWorked = false
-	}
+	r.runsUnconfirmed = r.hasEvidence && !r.wasSeenToWork && !k.isReady()
 	if r.hasNewPod {
 		r.hasNewPod = false
 		j.disturbedAt = max(j.disturbedAt, j.now)
@@ -185,7 +184,7 @@ func (j *judge) noteFailure(k *container, how mishap) {
 	case how == exitAfterPassing:
 		r.crashes++
 		r.isTrusted = r.isTrusted && r.lastMishap != exitAfterPassing
-	case how == missedLimit && !r.hasWorked:
+	case how == missedLimit && (!r.hasWorked || r.runsUnconfirmed):
 		r.missesWhileNew++
 	}
 	r.lastMishap = how

@@ -317,6 +317,8 @@ endif
 test-comparison: export LEASE_COORDINATOR_DELAY ?= $(DELAY)
 test-comparison: export LEASE_COORDINATOR_DELAY_SEED ?= $(SEED)
 test-comparison: ## Compare the plugin's answers about generated clusters with the last release's, or commit FROM='s, and with what the coordinator does; minutes. RUN= and SKIP= select tests.
+# With other dependencies than today's, this takes minutes, which must not count against the tests' timeout.
+	@released=$$(hack/released.sh $(if $(FROM),'$(FROM)')) && $(compile) 'the released plugin' "$$released" ./cmd/leasectl
 	@$(call with-servers,$(K8S),etcd kube-apiserver) $(call gotest,all-comparison) -count=1 -timeout=$(UNIT_TIMEOUT) $(if $(RUN),-run '$(RUN)') \
 	  $(if $(SKIP),-skip '$(SKIP)') ./test/released/comparison $(if $(FROM),-from='$(FROM)')
 	@$(call check-selected,$(RESULTS)/all-comparison.json)

@@ -26,7 +26,8 @@ count=0
 for folder in $folders; do
   for target in $("$go" test -list '^Fuzz' "./$folder" | grep '^Fuzz' || true); do
     echo "fuzz: $target in ./$folder for $fuzztime"
-    "$go" test -run '^$' -fuzz "^$target\$" -fuzztime "$fuzztime" "./$folder"
+    # By default, Go may spend a whole minute on shrinking each new input.
+    "$go" test -run '^$' -fuzz "^$target\$" -fuzztime "$fuzztime" -fuzzminimizetime 100x "./$folder"
     count=$((count + 1))
   done
 done

@@ -444,7 +444,8 @@ func (l *leadership) checkChoice(leader *Candidate, lease *coordinationv1.Lease)
 		// It has not seen the deletion, after which the others wait for at least 15 s.
 		return
 	}
-	if l.shortenedAt < leader.firstReadAt && l.began < l.shortenedAt+l.formerDuration+longestTurn {
+	arrivedAfterShortening := l.formerDuration > 0 && l.shortenedAt < leader.firstReadAt
+	if arrivedAfterShortening && l.began < l.shortenedAt+l.formerDuration+longestTurn {
 		// It has not seen an earlier holder's longer lease duration, which the others still wait out.
 		return
 	}

@@ -272,6 +272,24 @@ func TestRegressionSeeds(t *testing.T) {
 	}
 }
 
+// A judge must accept these runs. Each reaches an exception that the default seeds do not.
+func TestSeedsThatNeedAnException(t *testing.T) {
+	for name, run := range map[string]struct {
+		play player
+		seed uint64
+	}{
+		"the best Pod returns from a long back-off, and gets the lease":     {play, 2027010203435},
+		"a newcomer has not seen the longer claim that the others wait out": {play, 2027010203925},
+		"without a coordinator, an untried release is ready":                {playRollout, 2027010205477},
+		"an unconfirmed first run is followed by the longer pause":          {playRollout, 2027010205309},
+		"an unconfirmed first run is followed by the shorter pause":         {playRollout, 2027010206940},
+	} {
+		if r := run.play(run.seed, true, nil); r.Violation != nil {
+			t.Errorf("%s: %v\n%s", name, r.Violation, r.Transcript)
+		}
+	}
+}
+
 // The Pod for which a leader was revoked leaves the lease vacant. That counts against it even if the lease is reserved for others by
 // the time that it is acquired.
 func TestOneRevocationForAPodThatLeavesTheLeaseVacant(t *testing.T) {

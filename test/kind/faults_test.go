@@ -48,7 +48,7 @@ func (h *hosts) movesFrom(t *testing.T, node string, led []*upgrade.Component, b
 		must(t, h.recorder.WaitFor(ctx, "another leader of "+c.Lease, began, func(r record.Recording) bool {
 			var ok bool
 			next, ok = r.Leader(c.Lease)
-			return ok && next.Process.Node != node
+			return ok && next.Process.Node != node && next.Start.After(began)
 		}))
 		t.Logf("%s: led by %s %.1f s later", c.Kind, next.Process.Node, next.Start.Sub(began).Seconds())
 	}
@@ -90,6 +90,12 @@ func (h *hosts) pauseNode(t *testing.T) {
 	must(t, err)
 	defer func() {
 		must(t, resume())
+		// They believe that they lead until their renew deadline, so the control plane looks settled at once.
+		for _, c := range led {
+			h.await(t, "the resumed "+string(c.Kind)+" to stop leading", began, func(r record.Recording) bool {
+				return !slices.ContainsFunc(r.Leaders(c.Lease), func(term framework.Term) bool { return term.Ongoing && term.Start.Before(began) })
+			})
+		}
 		must(t, h.settle(t.Context(), began))
 		for _, c := range led {
 			for _, o := range h.recorder.Since(began).Overlaps(c.Lease) {

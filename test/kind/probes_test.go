@@ -25,9 +25,11 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/resid"
 
+	"github.com/lease-coordinator/coordinator/internal/candidacy/trial"
 	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/cluster"
 )
@@ -61,17 +63,44 @@ func TestWrappedProbes(t *testing.T) {
 		}
 	}
 
+	// Until the release is proven, a hang counts against it.
+	unready, ready := podHealth{restarts: 1}, podHealth{ready: true, restarts: 1}
+	d.hangProgram(t, standby.Name)
+	d.awaitWrapped(t, "neither to be ready while the release is tried again", standby.Name, podHealth{}, unready)
+	leader, standby = d.awaitWrapped(t, "both to be ready again", standby.Name, podHealth{ready: true}, ready)
+
+	d.awaitProven(t, leader.Name)
+	d.hangProgram(t, standby.Name)
+	d.awaitWrapped(t, "the former leader to be a standby while the next program starts", standby.Name, unready, ready)
+	d.awaitWrapped(t, "the next leader to be ready", standby.Name, ready, ready)
+	if terms := d.leaders.of(wrappedLease); len(terms) != 3 {
+		t.Errorf("terms %v, want three", terms)
+	}
+}
+
+// hangProgram freezes the leader's program, and waits until the successor leads.
+func (d *deployment) hangProgram(t *testing.T, successor string) {
+	t.Helper()
+	terms := len(d.leaders.of(wrappedLease))
 	_, err := d.Exec(t.Context(), d.Nodes[0], "sh", "-c", `kill -STOP $(cat /proc/[0-9]*/stat 2>/dev/null | grep -F '(whoami)' | cut -d' ' -f1)`)
 	must(t, err)
-	if next := d.leaders.wait(t, wrappedLease, 1, patience).holder; next != standby.Name {
-		t.Fatalf("%s leads after the program of %s hung, want %s", next, leader.Name, standby.Name)
+	if next := d.leaders.wait(t, wrappedLease, terms, patience).holder; next != successor {
+		t.Fatalf("%s leads after the program hung, want %s", next, successor)
 	}
-	restarted := podHealth{ready: true, restarts: 1}
-	d.awaitWrapped(t, "the former leader to be a standby while the next program starts", standby.Name, podHealth{}, restarted)
-	d.awaitWrapped(t, "the next leader to be ready", standby.Name, podHealth{ready: true}, restarted)
-	if terms := d.leaders.of(wrappedLease); len(terms) != 2 {
-		t.Errorf("terms %v, want two", terms)
-	}
+}
+
+// awaitProven waits until the Lease records that the holder's release is proven.
+func (d *deployment) awaitProven(t *testing.T, holder string) {
+	t.Helper()
+	must(t, framework.Pause(t.Context(), trial.ProvingTime))
+	d.wait(t, "the release to be proven", func(ctx context.Context) (bool, error) {
+		lease, err := d.client.CoordinationV1().Leases(metav1.NamespaceDefault).Get(ctx, wrappedName, metav1.GetOptions{})
+		if err != nil {
+			return false, err
+		}
+		release, _ := trial.ReleasesOf(lease.Annotations).On(holder)
+		return release.State == trial.Proven, nil
+	})
 }
 
 // startWrapped starts a cluster of that name with a coordinator and config/policy, and applies the sample with two replicas of a server.

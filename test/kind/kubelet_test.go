@@ -66,11 +66,10 @@ func TestKubeletModel(t *testing.T) {
 		source podSource
 		play   func(*modelledPod)
 	}{
-		"a container is killed twice":       {fromAPI, func(p *modelledPod) { p.die(sigkill, kubelet.Killed); p.die(sigkill, kubelet.Killed) }},
-		"a container runs out of memory":    {fromAPI, func(p *modelledPod) { p.die(outOfMemory, kubelet.OOMKilled) }},
+		"a container is killed twice":       {fromAPI, func(p *modelledPod) { p.crash(); p.crash() }},
 		"a Pod is deleted":                  {fromAPI, (*modelledPod).delete},
 		"a Pod is evicted":                  {fromAPI, (*modelledPod).evict},
-		"a static Pod is killed":            {fromManifest, func(p *modelledPod) { p.die(sigkill, kubelet.Killed) }},
+		"a static Pod is killed":            {fromManifest, (*modelledPod).crash},
 		"a mirror Pod is deleted":           {fromManifest, (*modelledPod).deleteMirror},
 		"a manifest is removed":             {fromManifest, (*modelledPod).removeManifest},
 		"a manifest is replaced":            {fromManifest, func(p *modelledPod) { p.replaceManifest(oneRename) }},
@@ -85,6 +84,7 @@ func TestKubeletModel(t *testing.T) {
 		})
 	}
 	running.Wait()
+	t.Run("a container runs out of memory", d.compareOutOfMemory)
 
 	// These two concern the whole node.
 	t.Run("a manifest is replaced while kube-apiserver is down", func(t *testing.T) {
@@ -101,6 +101,25 @@ func TestKubeletModel(t *testing.T) {
 			p.compare()
 		}
 	})
+}
+
+// containerd sometimes loses the kernel's notice, and reports an ordinary kill. The model must match that too, and a new Pod tries again.
+func (d *deployment) compareOutOfMemory(t *testing.T) {
+	const attempts = 10
+	for range attempts {
+		p := d.startModelled(t, fromAPI)
+		p.endContainer(outOfMemory)
+		exit := kubelet.Killed
+		if p.awaitExitReason() == kubelet.OOMKilled.Reason {
+			exit = kubelet.OOMKilled
+		}
+		p.model.Exit(modelContainer, exit, p.model.Now)
+		p.compare()
+		if exit == kubelet.OOMKilled {
+			return
+		}
+	}
+	t.Errorf("none of %d containers was reported as out of memory", attempts)
 }
 
 // modelledPod is a Pod on the node, and its counterpart in the model.
@@ -222,15 +241,31 @@ func (p *modelledPod) onNode(script string, args ...string) {
 	must(p.t, err)
 }
 
-// die returns when the container runs again.
-func (p *modelledPod) die(ev event, how kubelet.Exit) {
+func (p *modelledPod) endContainer(ev event) {
 	p.mu.Lock()
 	pod := *p.latest
 	p.mu.Unlock()
 	_, container, _ := strings.Cut(pod.Status.ContainerStatuses[0].ContainerID, "://")
 	p.onNode(deaths[string(ev)], p.process(p.t, pod), container)
-	p.model.Exit(modelContainer, how, p.model.Now)
+}
+
+// crash returns when the container runs again.
+func (p *modelledPod) crash() {
+	p.endContainer(sigkill)
+	p.model.Exit(modelContainer, kubelet.Killed, p.model.Now)
 	p.await()
+}
+
+// awaitExitReason waits for the container's first restart, and returns the reported reason of its exit.
+func (p *modelledPod) awaitExitReason() string {
+	var exit *corev1.ContainerStateTerminated
+	p.wait(p.t, "the container to restart", func(context.Context) (bool, error) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		exit = p.latest.Status.ContainerStatuses[0].LastTerminationState.Terminated
+		return exit != nil, nil
+	})
+	return exit.Reason
 }
 
 func (p *modelledPod) delete() {

@@ -29,7 +29,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/resid"
 
-	"github.com/lease-coordinator/coordinator/internal/candidacy/trial"
+	releasetrial "github.com/lease-coordinator/coordinator/internal/candidacy/trial"
 	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/cluster"
 )
@@ -92,14 +92,14 @@ func (d *deployment) hangProgram(t *testing.T, successor string) {
 // awaitProven waits until the Lease records that the holder's release is proven.
 func (d *deployment) awaitProven(t *testing.T, holder string) {
 	t.Helper()
-	must(t, framework.Pause(t.Context(), trial.ProvingTime))
+	must(t, framework.Pause(t.Context(), releasetrial.ProvingTime))
 	d.wait(t, "the release to be proven", func(ctx context.Context) (bool, error) {
 		lease, err := d.client.CoordinationV1().Leases(metav1.NamespaceDefault).Get(ctx, wrappedName, metav1.GetOptions{})
 		if err != nil {
 			return false, err
 		}
-		release, _ := trial.ReleasesOf(lease.Annotations).On(holder)
-		return release.State == trial.Proven, nil
+		release, _ := releasetrial.ReleasesOf(lease.Annotations).On(holder)
+		return release.State == releasetrial.Proven, nil
 	})
 }
 

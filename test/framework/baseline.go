@@ -39,6 +39,9 @@ type baseline struct {
 // identityLeaseKey begins the key of kube-apiserver's own Lease, which it keeps renewing.
 const identityLeaseKey = "/registry/leases/kube-system/apiserver-"
 
+// peerLeaseKey begins the key under which newer kube-apiservers tell each other their address. They keep renewing that too.
+const peerLeaseKey = "/registry/peerserverleases/"
+
 // lateKeys begin the keys of the objects that kube-apiserver may create after it has become ready.
 var lateKeys = []string{
 	identityLeaseKey,
@@ -101,7 +104,7 @@ func (c *Cluster) servedAPIs() ([]string, error) {
 func (b *baseline) added(objects map[string]string) ([]string, error) {
 	for _, key := range slices.Sorted(maps.Keys(b.objects)) {
 		value, exists := objects[key]
-		renewed := exists && strings.HasPrefix(key, identityLeaseKey)
+		renewed := exists && (strings.HasPrefix(key, identityLeaseKey) || strings.HasPrefix(key, peerLeaseKey))
 		if value != b.objects[key] && !renewed {
 			return nil, fmt.Errorf("%s has been changed or deleted", key)
 		}

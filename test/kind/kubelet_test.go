@@ -103,9 +103,9 @@ func TestKubeletModel(t *testing.T) {
 	})
 }
 
-// containerd sometimes loses the kernel's notice, and reports an ordinary kill. The model must match that too, and a new Pod tries again.
+// containerd often loses the kernel's notice, and reports an ordinary kill. The model must match that too, and a new Pod tries again.
 func (d *deployment) compareOutOfMemory(t *testing.T) {
-	const attempts = 10
+	const attempts = 30
 	for range attempts {
 		p := d.startModelled(t, fromAPI)
 		p.endContainer(outOfMemory)

@@ -243,7 +243,7 @@ func (c *Candidate) LastWork() (time.Duration, error) {
 		return 0, err
 	}
 	// More than a line, less than a page.
-	end := make([]byte, min(info.Size(), 100))
+	end := make([]byte, min(info.Size(), 1024))
 	if _, err := file.ReadAt(end, info.Size()-int64(len(end))); err != nil {
 		return 0, err
 	}

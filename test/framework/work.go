@@ -120,7 +120,7 @@ func readStamps(path string) ([]workStamp, error) {
 		if _, err := fmt.Sscan(lines.Text(), &at); err != nil {
 			return nil, fmt.Errorf("unexpected line %q: %w", lines.Text(), err)
 		}
-		_, term, _ := strings.Cut(lines.Text(), " ")
+		_, term, _ := strings.Cut(strings.TrimSpace(lines.Text()), " ")
 		stamps = append(stamps, workStamp{time.Duration(at), term})
 	}
 	return stamps, lines.Err()

@@ -43,6 +43,8 @@ import (
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/klog/v2"
+
+	"github.com/lease-coordinator/coordinator/test/worklog"
 )
 
 // workInterval is how often the work is stamped; an overlap of two leaders
@@ -267,8 +269,7 @@ func (c *candidate) doWork(ctx context.Context) {
 		if c.work == nil {
 			continue
 		}
-		// One short write in append mode is atomic.
-		if _, err := fmt.Fprintf(c.work, "%d %s %d\n", monotonic(), c.name, c.started); err != nil {
+		if err := worklog.Stamp(c.work, monotonic(), c.name, fmt.Sprint(c.started)); err != nil {
 			fmt.Fprintf(os.Stderr, "candidate: stamping the work: %v\n", err)
 		}
 	}

@@ -29,6 +29,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/lease-coordinator/coordinator/test/worklog"
 )
 
 // workInterval is how often the work is stamped; an overlap of two leaders that is shorter cannot be told from none.
@@ -80,9 +82,7 @@ func (j journal) stamp() error {
 	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &now); err != nil {
 		return err
 	}
-	// One short write in append mode is atomic.
-	_, err := fmt.Fprintf(j.file, "%d %d\n", now.Nano(), os.Getpid())
-	return err
+	return worklog.Stamp(j.file, now.Nano(), fmt.Sprint(os.Getpid()))
 }
 
 // term works for one term, if the sidecar has one for us. The end of the request says that the work has stopped.

@@ -27,6 +27,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/config"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/manager/signals"
+
+	"github.com/lease-coordinator/coordinator/test/worklog"
 )
 
 func main() {
@@ -58,7 +60,7 @@ func work(ctx context.Context, journal string, started int64) error {
 	host, _ := os.Hostname()
 	file, err := os.OpenFile(journal, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	for ticks := time.Tick(20 * time.Millisecond); err == nil && ctx.Err() == nil; <-ticks {
-		_, err = fmt.Fprintf(file, "%d %s %d\n", monotonic(), host, started)
+		err = worklog.Stamp(file, monotonic(), host, fmt.Sprint(started))
 	}
 	return err
 }

@@ -37,6 +37,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/agent/route"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
+	"github.com/lease-coordinator/coordinator/test/worklog"
 )
 
 // workInterval is how often the work is stamped; an overlap of two leaders that is shorter cannot be told from none.
@@ -241,8 +242,7 @@ func (w *worker) stamp(term candidate.Term) {
 	if w.stamps == nil || !term.Valid() {
 		return
 	}
-	// One short write in append mode is atomic.
-	if _, err := fmt.Fprintf(w.stamps, "%d %s %s\n", at, w.identity, term.Token); err != nil {
+	if err := worklog.Stamp(w.stamps, at, w.identity, term.Token.String()); err != nil {
 		fmt.Fprintf(os.Stderr, "worker: stamping the work: %v\n", err)
 	}
 }

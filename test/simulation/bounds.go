@@ -444,12 +444,12 @@ func (l *leadership) checkChoice(leader *Candidate, lease *coordinationv1.Lease)
 		// It has not seen the deletion, after which the others wait for at least 15 s.
 		return
 	}
-	arrivedAfterShortening := l.formerDuration > 0 && l.shortenedAt < leader.firstReadAt
-	if arrivedAfterShortening && l.began < l.shortenedAt+l.formerDuration+longestTurn {
-		// It has not seen an earlier holder's longer lease duration, which the others still wait out.
-		return
-	}
+	// It has not seen an earlier holder's longer lease duration, which those that have seen it still wait out.
+	missedLongerClaim := l.shortenedAt < leader.firstReadAt && l.began < l.shortenedAt+l.formerDuration+longestTurn
 	for _, c := range w.candidates {
+		if missedLongerClaim && c.firstReadAt <= l.shortenedAt {
+			continue
+		}
 		hasLongWatched := c.firstReadAt > c.startedAt && max(c.well, c.firstReadAt) < settled && c.firstReadAt < claimBegan
 		onEqualTerms := c.Library && c.timing() == t && hasLongWatched && (w.calm.blameless || c.troubledAt < settled && l.tamperedAt < settled)
 		better := c.Emulation < leader.Emulation && c.priority() >= leader.priority() && l.drainOf(c, lease) == nil

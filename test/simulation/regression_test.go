@@ -16,6 +16,7 @@ package simulation
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -272,20 +273,32 @@ func TestRegressionSeeds(t *testing.T) {
 	}
 }
 
-// A judge must accept these runs. Each reaches an exception that the default seeds do not.
+// A judge must accept these runs. Each reaches an exception that the default seeds do not, as a line of its transcript shows.
 func TestSeedsThatNeedAnException(t *testing.T) {
 	for name, run := range map[string]struct {
 		play player
 		seed uint64
+		line string
 	}{
-		"the best Pod returns from a long back-off, and gets the lease":     {play, 2027010203435},
-		"a newcomer has not seen the longer claim that the others wait out": {play, 2027010203925},
-		"without a coordinator, an untried release is ready":                {playRollout, 2027010205477},
-		"an unconfirmed first run is followed by the longer pause":          {playRollout, 2027010205309},
-		"an unconfirmed first run is followed by the shorter pause":         {playRollout, 2027010206940},
+		"the best Pod returns from a long back-off, and the leader is revoked for it": {
+			play, 2027010203435, `1091\.\d+ .* revoke the lease of n7 in favour of n3`,
+		},
+		"a newcomer has not seen the longer claim that the others wait out": {
+			play, 2027010203925, `402\.\d+ +n8_1 starts leading`,
+		},
+		"without a coordinator, an untried release is ready": {
+			playRollout, 2027010205477, `229\.\d+ +app-v1-cfda6 waits for: ""`,
+		},
+		"readiness without a trial is overlooked, so the pause is 300 s": {
+			playRollout, 2027010205309, `release v2 has failed: .* try again at 2030-01-01T00:06:31Z`,
+		},
+		"readiness without a trial counts, so the pause is 10 s": {
+			playRollout, 2027010206940, `release v2 has failed: .* try again at 2030-01-01T00:01:12Z`,
+		},
 	} {
-		if r := run.play(run.seed, true, nil); r.Violation != nil {
-			t.Errorf("%s: %v\n%s", name, r.Violation, r.Transcript)
+		r := run.play(run.seed, true, nil)
+		if r.Violation != nil || !regexp.MustCompile(run.line).MatchString(r.Transcript) {
+			t.Errorf("%s: got the violation %v, want none, and a line like %s\n%s", name, r.Violation, run.line, r.Transcript)
 		}
 	}
 }

@@ -62,8 +62,9 @@ type releaseFacts struct {
 	hasWorked, isTrusted bool
 	// These last until no replica is left. isProven is set once a run has lasted.
 	wasSeenToWork, isProven bool
-	// runsUnconfirmed is set if the release is only assumed to work, and its last run began in a Pod that had not learnt that yet.
-	runsUnconfirmed bool
+	// isReadinessInDoubt is set if one Pod was ready without a trial, but the last run began in an unready one. Whether the release then
+	// counts as new depends on when that Pod read the Lease, so both pauses are accepted.
+	isReadinessInDoubt bool
 	// hasFailed is set by a failure that counts, until the release is proven.
 	hasFailed bool
 	// arrivedAt is since when it has replicas, newestPodAt when its last Pod began to take part, and ableSince since when one could serve.
@@ -138,7 +139,7 @@ func (j *judge) leadersRelease() *releaseFacts {
 func (j *judge) noteStart(k *container) {
 	j.noteRetirements()
 	r := j.releases[k.revision]
-	r.runsUnconfirmed = r.hasEvidence && !r.wasSeenToWork && !k.isReady()
+	r.isReadinessInDoubt = r.hasEvidence && !r.wasSeenToWork && !k.isReady()
 	if r.hasNewPod {
 		r.hasNewPod = false
 		j.disturbedAt = max(j.disturbedAt, j.now)
@@ -184,7 +185,7 @@ func (j *judge) noteFailure(k *container, how mishap) {
 	case how == exitAfterPassing:
 		r.crashes++
 		r.isTrusted = r.isTrusted && r.lastMishap != exitAfterPassing
-	case how == missedLimit && (!r.hasWorked || r.runsUnconfirmed):
+	case how == missedLimit && (!r.hasWorked || r.isReadinessInDoubt):
 		r.missesWhileNew++
 	}
 	r.lastMishap = how

@@ -209,6 +209,7 @@ func (d *deployment) kill(t *testing.T, leases []string, script string, oom bool
 	for _, lease := range leases {
 		victims = append(victims, d.leader(t, lease))
 	}
+	earlierKills := d.oomKills(t)
 	began, names := framework.Monotonic(), []string{"delete", "pod", "--wait=false"}
 	for _, pod := range victims {
 		_, id, _ := strings.Cut(pod.Status.ContainerStatuses[0].ContainerID, "://")
@@ -223,11 +224,21 @@ func (d *deployment) kill(t *testing.T, leases []string, script string, oom bool
 		}
 		gaps = append(gaps, d.gapAfter(t, lease, began))
 	}
-	if reasons := d.kubectl(t, "get", "pods", "-o=jsonpath={..lastState.terminated.reason}"); oom && !strings.Contains(reasons, "OOMKilled") {
-		t.Errorf("the containers ended by %s", reasons)
+	if kills := d.oomKills(t) - earlierKills; oom && kills < len(victims) {
+		t.Errorf("the kernel has killed %d processes for lack of memory, want at least %d", kills, len(victims))
 	}
 	d.kubectl(t, names...)
 	return gaps
+}
+
+// oomKills returns the count of the kernel, which all nodes share. A Pod's status does not always name that cause.
+func (d *deployment) oomKills(t *testing.T) int {
+	t.Helper()
+	text, err := d.Exec(t.Context(), d.Nodes[0], "awk", `$1 == "oom_kill" {print $2}`, "/proc/vmstat")
+	must(t, err)
+	kills, err := strconv.Atoi(strings.TrimSpace(text))
+	must(t, err)
+	return kills
 }
 
 // withoutProof stops the leader's kubelet, deletes its Pod by force, and pauses its node.

@@ -90,7 +90,7 @@ func (h *hosts) pauseNode(t *testing.T) {
 	must(t, err)
 	defer func() {
 		must(t, resume())
-		// They believe that they lead until their renew deadline, so the control plane looks settled at once.
+		// The resumed leaders believe that they lead until their renew deadline, so the control plane looks settled at once.
 		for _, c := range led {
 			h.await(t, "the resumed "+string(c.Kind)+" to stop leading", began, func(r record.Recording) bool {
 				return !slices.ContainsFunc(r.Leaders(c.Lease), func(term framework.Term) bool { return term.Ongoing && term.Start.Before(began) })

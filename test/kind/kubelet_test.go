@@ -103,7 +103,7 @@ func TestKubeletModel(t *testing.T) {
 	})
 }
 
-// containerd often loses the kernel's notice, and reports an ordinary kill. The model must match that too, and a new Pod tries again.
+// containerd sometimes reports an OOM kill as an ordinary one. The model must match that too, and a new Pod tries again.
 func (d *deployment) compareOutOfMemory(t *testing.T) {
 	const attempts = 30
 	for range attempts {

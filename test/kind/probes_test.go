@@ -64,15 +64,17 @@ func TestWrappedProbes(t *testing.T) {
 	}
 
 	// Until the release is proven, a hang counts against it.
-	unready, ready := podHealth{restarts: 1}, podHealth{ready: true, restarts: 1}
-	d.hangProgram(t, standby.Name)
-	d.awaitWrapped(t, "neither to be ready while the release is tried again", standby.Name, podHealth{}, unready)
-	leader, standby = d.awaitWrapped(t, "both to be ready again", standby.Name, podHealth{ready: true}, ready)
+	restarted, restartedAndReady := podHealth{restarts: 1}, podHealth{ready: true, restarts: 1}
+	second := standby.Name
+	d.hangProgram(t, second)
+	d.awaitWrapped(t, "neither to be ready while the release is tried again", second, podHealth{}, restarted)
+	d.awaitWrapped(t, "both to be ready again", second, podHealth{ready: true}, restartedAndReady)
 
-	d.awaitProven(t, leader.Name)
-	d.hangProgram(t, standby.Name)
-	d.awaitWrapped(t, "the former leader to be a standby while the next program starts", standby.Name, unready, ready)
-	d.awaitWrapped(t, "the next leader to be ready", standby.Name, ready, ready)
+	d.awaitProven(t, second)
+	third := leader.Name
+	d.hangProgram(t, third)
+	d.awaitWrapped(t, "the former leader to be a standby while the next program starts", third, restarted, restartedAndReady)
+	d.awaitWrapped(t, "the next leader to be ready", third, restartedAndReady, restartedAndReady)
 	if terms := d.leaders.of(wrappedLease); len(terms) != 3 {
 		t.Errorf("terms %v, want three", terms)
 	}

@@ -21,8 +21,8 @@ import (
 	"strings"
 )
 
-// lineSize divides the size of a page. Linux ends a killed process's write between two pages, and the torn line would look like
-// another leader's.
+// lineSize divides the size of a memory page. Linux may end a killed process's write between two such pages, and the torn line would look
+// like another leader's.
 const lineSize = 128
 
 // Stamp appends a line with a monotonic time in nanoseconds, and the words that name the term. It pads the line with spaces, so that a kill

@@ -15,12 +15,19 @@
 package kind
 
 import (
+	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/watch"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/cluster"
 )
@@ -46,22 +53,32 @@ func TestLostNode(t *testing.T) {
 	d := &deployment{Cluster: c, client: c.Clientset()}
 	t.Cleanup(func() { d.end(t) })
 	defer d.report(t)
-	var adoptedLeases, plainLeases []string
+	var adoptedLeases, plainLeases, alternating []string
 	for i := range lanes {
 		adoptedLeases, plainLeases = append(adoptedLeases, fmt.Sprint("adopted-", i)), append(plainLeases, fmt.Sprint("plain-", i))
+		// Leaders that start together renew together, so neither kind may start first.
+		alternating = append(alternating, adoptedLeases[i], plainLeases[i])
 	}
 	victim := d.Nodes[2]
-	d.startLeadersOn(t, victim, slices.Concat(adoptedLeases, plainLeases))
+	d.startLeadersOn(t, victim, alternating)
 	for _, lease := range adoptedLeases {
 		must(t, d.Apply(t.Context(), fmt.Appendf(nil, workersPolicy, lease)))
 	}
 	d.kubectl(t, "wait", "leasepolicy", "--all", "--for=jsonpath={.status.conditions[0].reason}=Coordinated", "--timeout="+patience.String())
 	must(t, framework.Pause(t.Context(), calmTime))
 
+	before, err := d.client.CoordinationV1().Leases(metav1.NamespaceDefault).List(t.Context(), metav1.ListOptions{})
+	must(t, err)
 	began := framework.Monotonic()
 	_, err = d.Docker(t.Context(), nil, "kill", victim)
 	must(t, err)
+	lostAt := time.Now()
 	must(t, framework.Pause(t.Context(), mostLeaderless))
+	writes := d.leaseWritesSince(t, before.ResourceVersion)
+	for _, lease := range before.Items {
+		checkLeftToExpire(t, lease, writes[lease.Name], lostAt)
+	}
+	d.checkNoAcquisitionRefused(t)
 	// The journals of the former leaders are on that node.
 	_, err = d.Docker(t.Context(), nil, "start", victim)
 	must(t, err)
@@ -76,6 +93,62 @@ func TestLostNode(t *testing.T) {
 			t.Errorf("%s: leaderless for %v, want %s to %s", system, gaps, renewDeadline, mostLeaderless)
 		}
 	}
+}
+
+// checkLeftToExpire asserts that only the leader's last renewals precede the end of its claim. Any other write could restart the standby's
+// count, and its random polls would hide that delay in the measured times.
+func checkLeftToExpire(t *testing.T, last coordinationv1.Lease, writes []coordinationv1.Lease, lostAt time.Time) {
+	t.Helper()
+	for _, next := range writes {
+		if protocol.HolderOf(&next) != protocol.HolderOf(&last) {
+			return
+		}
+		if isRenewal := last.Spec.RenewTime.Before(next.Spec.RenewTime) && next.Spec.RenewTime.Time.Before(lostAt); !isRenewal {
+			t.Errorf("%s was written while its standby waited: from %v to %v", last.Name, &last, &next)
+		}
+		last = next
+	}
+	t.Errorf("%s: the lost leader's claim has not ended", last.Name)
+}
+
+// checkNoAcquisitionRefused asserts that admission has cost no standby a poll.
+func (d *deployment) checkNoAcquisitionRefused(t *testing.T) {
+	t.Helper()
+	leaseUpdates := regexp.MustCompile(`apiserver_request_total\{code="(\d+)".*dry_run="".*resource="leases".*verb="PUT".*`)
+	series := leaseUpdates.FindAllStringSubmatch(d.getFromFirstNode(t, "/metrics"), -1)
+	if len(series) == 0 {
+		t.Fatal("kube-apiserver counts no updates of Leases")
+	}
+	for _, match := range series {
+		if code := match[1]; code == "403" || code == "422" {
+			t.Errorf("updates of Leases were refused: %s", match[0])
+		}
+	}
+}
+
+// getFromFirstNode asks the electors' kube-apiserver. The load balancer could choose the lost node.
+func (d *deployment) getFromFirstNode(t *testing.T, path string) string {
+	t.Helper()
+	return d.kubectl(t, "--server=https://"+d.Nodes[0]+":6443", "get", "--raw", path)
+}
+
+// leaseWritesSince replays the writes to each Lease of the default namespace.
+func (d *deployment) leaseWritesSince(t *testing.T, resourceVersion string) map[string][]coordinationv1.Lease {
+	t.Helper()
+	events := d.getFromFirstNode(t, "/apis/coordination.k8s.io/v1/namespaces/default/leases?watch=true&timeoutSeconds=3&resourceVersion="+resourceVersion)
+	writes := map[string][]coordinationv1.Lease{}
+	for line := range strings.Lines(events) {
+		var change struct {
+			Type   watch.EventType      `json:"type"`
+			Object coordinationv1.Lease `json:"object"`
+		}
+		must(t, json.Unmarshal([]byte(line), &change))
+		if change.Type != watch.Modified {
+			t.Fatalf("got %s, want a modified Lease", line)
+		}
+		writes[change.Object.Name] = append(writes[change.Object.Name], change.Object)
+	}
+	return writes
 }
 
 // startLeadersOn installs the coordinator on the other nodes, and starts a plain elector for each lease, with its leader on the node and

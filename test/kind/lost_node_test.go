@@ -56,7 +56,7 @@ func TestLostNode(t *testing.T) {
 	var adoptedLeases, plainLeases, alternating []string
 	for i := range lanes {
 		adoptedLeases, plainLeases = append(adoptedLeases, fmt.Sprint("adopted-", i)), append(plainLeases, fmt.Sprint("plain-", i))
-		// Leaders that start together renew together, so neither kind may start first.
+		// Leaders that start together renew together, so the kinds start in turn.
 		alternating = append(alternating, adoptedLeases[i], plainLeases[i])
 	}
 	victim := d.Nodes[2]
@@ -95,20 +95,23 @@ func TestLostNode(t *testing.T) {
 	}
 }
 
-// checkLeftToExpire asserts that only the leader's last renewals precede the end of its claim. Any other write could restart the standby's
-// count, and its random polls would hide that delay in the measured times.
+// checkLeftToExpire asserts that only the leader's last renewals and a clearing precede the standby's acquisition. Any other write
+// could restart the standby's count, and its random polls would hide that delay in the measured times.
 func checkLeftToExpire(t *testing.T, last coordinationv1.Lease, writes []coordinationv1.Lease, lostAt time.Time) {
 	t.Helper()
+	leader := protocol.HolderOf(&last)
 	for _, next := range writes {
-		if protocol.HolderOf(&next) != protocol.HolderOf(&last) {
+		holder := protocol.HolderOf(&next)
+		if isStandby := holder != leader && strings.HasPrefix(holder, last.Name+"-"); isStandby {
 			return
 		}
-		if isRenewal := last.Spec.RenewTime.Before(next.Spec.RenewTime) && next.Spec.RenewTime.Time.Before(lostAt); !isRenewal {
+		isRenewal := holder == leader && last.Spec.RenewTime.Before(next.Spec.RenewTime) && next.Spec.RenewTime.Time.Before(lostAt)
+		if !isRenewal && holder != "" {
 			t.Errorf("%s was written while its standby waited: from %v to %v", last.Name, &last, &next)
 		}
 		last = next
 	}
-	t.Errorf("%s: the lost leader's claim has not ended", last.Name)
+	t.Errorf("%s: the standby has not acquired the Lease", last.Name)
 }
 
 // checkNoAcquisitionRefused asserts that admission has cost no standby a poll.

@@ -152,7 +152,7 @@ func TestCoordinatorWaits(t *testing.T) {
 	if err := node.APIServer.Stop(ctx); err != nil {
 		t.Fatal(err)
 	}
-	c, err := node.StartCoordinator(ctx, framework.CoordinatorOptions{NoWait: true})
+	c, err := node.StartCoordinator(ctx, framework.CoordinatorOptions{NoWait: true, NoDelays: true})
 	if err != nil {
 		t.Fatal(err)
 	}

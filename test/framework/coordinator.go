@@ -51,6 +51,8 @@ type CoordinatorOptions struct {
 	// NoWait returns at once instead of when the coordinator is ready, for one
 	// that is meant to fail.
 	NoWait bool
+	// NoDelays exempts it from Options.Delays. Their relay has its own address, and accepts connections that the server refuses.
+	NoDelays bool
 }
 
 // Coordinator is a process of cmd/coordinator.
@@ -90,9 +92,11 @@ func (n *Node) StartCoordinator(ctx context.Context, opts CoordinatorOptions) (*
 			return nil, err
 		}
 		p := n.cluster.newProcess(ProcessInfo{Name: opts.Name, Kind: CoordinatorKind, Node: n.Name}, opts.Binary)
-		via, err := n.delayedFor(p.Name())
-		if err != nil {
-			return nil, err
+		via := n
+		if !opts.NoDelays {
+			if via, err = n.delayedFor(p.Name()); err != nil {
+				return nil, err
+			}
 		}
 		var credentials []string
 		var root string

@@ -93,6 +93,11 @@ func (p *scheduledPod) run(ctx context.Context, images Images) error {
 	if err := p.prepare(ctx); err != nil {
 		return err
 	}
+	select {
+	case <-ctx.Done():
+		return nil
+	case <-time.After(kubelet.MountTime):
+	}
 	relist := time.NewTicker(kubelet.RelistPeriod)
 	defer relist.Stop()
 	for {

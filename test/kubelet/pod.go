@@ -33,6 +33,10 @@ const (
 	MinReplaceAfter, MaxReplaceAfter = 10 * time.Second, 17 * time.Second
 )
 
+// MountTime is the least that a new Pod waits for its volumes, such as its service account's token: podAttachAndMountRetryInterval in
+// the kubelet's volume manager.
+const MountTime = 300 * time.Millisecond
+
 // RemovalTime is how long the last status of a deleted Pod can be seen.
 const RemovalTime = 300 * time.Millisecond
 

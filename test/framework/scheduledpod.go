@@ -93,10 +93,8 @@ func (p *scheduledPod) run(ctx context.Context, images Images) error {
 	if err := p.prepare(ctx); err != nil {
 		return err
 	}
-	select {
-	case <-ctx.Done():
-		return nil
-	case <-time.After(kubelet.MountTime):
+	if err := Pause(ctx, kubelet.MountTime); err != nil {
+		return err
 	}
 	relist := time.NewTicker(kubelet.RelistPeriod)
 	defer relist.Stop()

@@ -51,7 +51,7 @@ type CoordinatorOptions struct {
 	// NoWait returns at once instead of when the coordinator is ready, for one
 	// that is meant to fail.
 	NoWait bool
-	// NoDelays exempts it from Options.Delays. Their relay has its own address, and accepts connections that the server refuses.
+	// NoDelays exempts it from Options.Delays. The delaying relay has its own address, and accepts connections that the server refuses.
 	NoDelays bool
 }
 

@@ -95,18 +95,25 @@ func TestLostNode(t *testing.T) {
 	}
 }
 
-// checkLeftToExpire asserts that only the leader's last renewals and a clearing precede the standby's acquisition. Any other write
-// could restart the standby's count, and its random polls would hide that delay in the measured times.
+// checkLeftToExpire asserts that the standby acquires the Lease after its expiry, and that every write until then renews or clears it.
+// Any other write could restart the standby's count, and its random polls would hide that delay in the measured times.
 func checkLeftToExpire(t *testing.T, last coordinationv1.Lease, writes []coordinationv1.Lease, lostAt time.Time) {
 	t.Helper()
-	leader := protocol.HolderOf(&last)
+	leader, renewedAt := protocol.HolderOf(&last), last.Spec.RenewTime.Time
+	leaseDuration := time.Duration(*last.Spec.LeaseDurationSeconds) * time.Second
 	for _, next := range writes {
 		holder := protocol.HolderOf(&next)
 		if isStandby := holder != leader && strings.HasPrefix(holder, last.Name+"-"); isStandby {
+			// The nodes of kind share one clock.
+			if waited := next.Spec.RenewTime.Sub(renewedAt); waited < leaseDuration {
+				t.Errorf("%s was acquired %s after its last renewal, want at least %s", last.Name, waited, leaseDuration)
+			}
 			return
 		}
 		isRenewal := holder == leader && last.Spec.RenewTime.Before(next.Spec.RenewTime) && next.Spec.RenewTime.Time.Before(lostAt)
-		if !isRenewal && holder != "" {
+		if isRenewal {
+			renewedAt = next.Spec.RenewTime.Time
+		} else if holder != "" {
 			t.Errorf("%s was written while its standby waited: from %v to %v", last.Name, &last, &next)
 		}
 		last = next

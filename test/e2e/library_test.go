@@ -87,6 +87,7 @@ func TestLibrary(t *testing.T) {
 		began := time.Now()
 		n37 := a.worker("n37", "1.37")
 		first := a.waitLeader("n37", patience)
+		a.waitCandidate("n37")
 		registered := a.rec.Timeline().WritesToCandidate(a.ns, "n37")[0].Time
 		t.Logf("first election: %s after registration, %s after the start of the process",
 			first.Start.Sub(registered).Round(time.Millisecond), first.Start.Sub(began).Round(time.Millisecond))

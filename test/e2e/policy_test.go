@@ -205,7 +205,7 @@ func TestPolicy(t *testing.T) {
 	a.must(a.rec.WaitFor(ctx, "mallory has the Lease", func(t framework.Timeline) bool { return len(named(t, a.lease, "mallory", time.Time{})) > 0 }))
 	a.must(mallory.Delete(a.ctx, captured))
 	// She could not have renewed it.
-	a.waitLeadsNow("honest")
+	a.waitLeader("honest", patience)
 
 	// One that was there before the policy.
 	a.must(mallory.Create(a.ctx, withoutMerit(candidateOf(policyKinds[0], a.ns, "sleeper", "l"))))
@@ -235,13 +235,9 @@ func TestPolicy(t *testing.T) {
 	// What the policy is to leave alone: pings by the coordinator, acks, a hand-off, a new term by the library.
 	better := a.worker("better", "1.36")
 	a.waitLeader("better", patience)
+	a.waitPingBy(framework.CoordinatorKind, installed)
 	a.must(better.Terminate(a.ctx))
-	a.waitLeadsNow("honest")
-	if pings := a.rec.Timeline().Filter(func(e framework.Event) bool {
-		return e.Kind == framework.CandidatePinged && e.WriterKind == framework.CoordinatorKind && e.Time.After(installed)
-	}); len(pings) == 0 {
-		t.Error("the coordinator pinged nobody")
-	}
+	a.waitLeader("honest", patience)
 	for _, name := range []string{"mallory", "sleeper"} {
 		for _, e := range named(a.rec.Timeline(), a.lease, name, installed) {
 			t.Errorf("%s was named: %v", name, e)
@@ -276,14 +272,15 @@ func withoutMerit(o *unstructured.Unstructured) *unstructured.Unstructured {
 	return o
 }
 
-// waitLeadsNow waits until that identity leads at that moment.
-func (a *arena) waitLeadsNow(identity string) {
+// waitPingBy waits until that kind of process has pinged a candidate after the given moment.
+func (a *arena) waitPingBy(writer framework.ProcessKind, after time.Time) {
 	a.Helper()
 	ctx, cancel := context.WithTimeout(a.ctx, patience)
 	defer cancel()
-	a.must(a.rec.WaitFor(ctx, identity+" leads again", func(t framework.Timeline) bool {
-		term, ok := t.Leader(a.lease)
-		return ok && term.Identity == identity
+	a.must(a.rec.WaitFor(ctx, "a ping by "+string(writer), func(t framework.Timeline) bool {
+		return slices.ContainsFunc(t.Events, func(e framework.Event) bool {
+			return e.Kind == framework.CandidatePinged && e.WriterKind == writer && e.Time.After(after)
+		})
 	}))
 }
 
@@ -744,12 +741,7 @@ func TestPolicyInTree(t *testing.T) {
 	a.waitLeader("n37", patience)
 	a.candidate("n36", "1.36")
 	a.waitLeader("n36", patience)
-	pinged := slices.ContainsFunc(a.rec.Timeline().Events, func(e framework.Event) bool {
-		return e.Kind == framework.CandidatePinged && e.WriterKind == framework.APIServerKind
-	})
-	if !pinged {
-		t.Error("the in-tree coordinator pinged nobody")
-	}
+	a.waitPingBy(framework.APIServerKind, time.Time{})
 	for _, e := range a.coordinating(a.lease) {
 		if forbidden(e) {
 			t.Errorf("refused: %v", e)

@@ -668,14 +668,9 @@ func TestIneligible(t *testing.T) {
 		a.rec.Mark("one of them may lead")
 		a.annotateCandidate("backup", map[string]any{v1alpha1.IneligibleAnnotation: nil})
 		term := a.waitLeader("backup", promptly+briskPoll+slack)
-		t1 := a.rec.Timeline()
-		writes := t1.WritesToCandidate(a.ns, "backup")
-		i := slices.IndexFunc(writes, func(e framework.Event) bool { return e.Kind == framework.CandidateUpdated })
-		if i < 0 {
-			t.Fatal("the timeline lacks the change of the annotation")
-		}
-		appointed := t1.Of(a.lease, framework.LeaseAppointed)[0].Time.Sub(writes[i].Time)
-		t.Logf("appointed %s, leading %s after it may lead", appointed.Round(time.Millisecond), term.Start.Sub(writes[i].Time).Round(time.Millisecond))
+		eligibleAt := a.waitEvent(framework.CandidateUpdated, "backup", time.Time{}, patience).Time
+		appointed := a.rec.Timeline().Of(a.lease, framework.LeaseAppointed)[0].Time.Sub(eligibleAt)
+		t.Logf("appointed %s, leading %s after it may lead", appointed.Round(time.Millisecond), term.Start.Sub(eligibleAt).Round(time.Millisecond))
 		if appointed > promptly+slack {
 			t.Errorf("appointed only %s after it may lead", appointed)
 		}

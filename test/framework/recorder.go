@@ -198,7 +198,8 @@ func (r *Recorder) WaitFor(ctx context.Context, what string, cond func(Timeline)
 
 // WaitForLeader waits until a process that satisfies the condition leads, by
 // its own account. A nil condition is satisfied by any. The timeline then also
-// has the writes that made it the leader, unless the watch is interrupted.
+// has the Lease's writes that made it the leader, unless the watch is interrupted.
+// Writes to LeaseCandidates come by another watch, and may still be missing.
 func (r *Recorder) WaitForLeader(ctx context.Context, lease string, cond func(Term) bool) (Term, error) {
 	var leader Term
 	err := r.WaitFor(ctx, "a leader of "+lease, func(t Timeline) bool {

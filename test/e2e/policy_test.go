@@ -235,6 +235,7 @@ func TestPolicy(t *testing.T) {
 	// What the policy is to leave alone: pings by the coordinator, acks, a hand-off, a new term by the library.
 	better := a.worker("better", "1.36")
 	a.waitLeader("better", patience)
+	// After a candidate has joined, the coordinator pings the best standby.
 	a.waitPingBy(framework.CoordinatorKind, installed)
 	a.must(better.Terminate(a.ctx))
 	a.waitLeader("honest", patience)

@@ -19,6 +19,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -158,11 +159,24 @@ func steers(a *arena, kind string) {
 	if terms := len(work) + len(timeline.Leaders(a.lease)); terms <= 3**adoptRounds || len(framework.WorkOverlaps(work))+len(timeline.Overlaps(a.lease)) > 0 {
 		a.Errorf("%d terms; overlaps: %v %v", terms, framework.WorkOverlaps(work), timeline.Overlaps(a.lease))
 	}
+	a.checkUnadopt()
+}
+
+// checkUnadopt runs unadopt, and asserts that it leaves the Lease without labels and annotations.
+func (a *arena) checkUnadopt() {
+	a.Helper()
+	isPlain := func(l *coordinationv1.Lease) bool { return l != nil && len(l.Labels)+len(l.Annotations) == 0 }
+	began := time.Now()
 	a.prints(0, "plain leader election", "unadopt", a.lease, "--yes")
 	a.observe(time.Second)
-	if l := a.get(); len(l.Labels)+len(l.Annotations) > 0 {
-		a.Errorf("unadopt has left %v %v", l.Labels, l.Annotations)
-	}
+	deadline := time.Now()
+	a.eventually("a write that left the Lease plain within a second of unadopt", func() bool {
+		return slices.ContainsFunc(a.rec.Timeline().Of(a.lease), func(e framework.Event) bool {
+			return e.Time.After(began) && e.Time.Before(deadline) && isPlain(e.LeaseAfter)
+		})
+	})
+	// A coordinator that sees this write before the policy's deletion annotates the Lease again, and has to undo that.
+	a.eventually("the Lease to end up plain", func() bool { return isPlain(a.get()) })
 }
 
 // Leadership leaves a cordoned node, and a successor of the released library takes over on proof of death.

@@ -19,6 +19,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -170,6 +171,10 @@ func (a *arena) checkUnadopt() {
 	a.prints(0, "plain leader election", "unadopt", a.lease, "--yes")
 	a.observe(time.Second)
 	deadline := time.Now()
+	hasDelays := os.Getenv(framework.DelayEnv) != ""
+	if l := a.get(); !hasDelays && !isPlain(l) {
+		a.Errorf("unadopt has left %v %v", l.Labels, l.Annotations)
+	}
 	a.eventually("a write that left the Lease plain within a second of unadopt", func() bool {
 		return slices.ContainsFunc(a.rec.Timeline().Of(a.lease), func(e framework.Event) bool {
 			return e.Time.After(began) && e.Time.Before(deadline) && isPlain(e.LeaseAfter)

@@ -33,14 +33,15 @@ import (
 
 const tenantsPolicy = "lease-coordinator-tenant-policies"
 
-// trespass is an object that an admission policy must refuse to a tenant, beside a similar one that it must admit.
+// trespass is an object that an admission policy must refuse to a tenant, beside a similar one that it must admit. An object with a
+// resourceVersion stands for an update.
 type trespass struct {
 	what, policy      string
 	refused, admitted client.Object
 }
 
-// trespasses are those of the user "tenant", who runs in the Pod with the UID "own", and may patch only the Lease "own".
-func (a *arena) trespasses() []trespass {
+// trespassesByCreation are those of the user "tenant", who runs in the Pod with the UID "own", and may write only the Leases "own" and "stored".
+func (a *arena) trespassesByCreation() []trespass {
 	lease := func(name string, annotations map[string]string) client.Object {
 		return &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: name, Annotations: annotations}}
 	}
@@ -69,9 +70,41 @@ func (a *arena) trespasses() []trespass {
 	}
 }
 
+// trespassesByUpdate are the same tenant's changes of objects that an administrator has stored.
+func (a *arena) trespassesByUpdate() []trespass {
+	store := func(object client.Object) client.Object {
+		a.must(a.cluster.Client().Create(a.ctx, object))
+		return object
+	}
+	annotated := func(stored client.Object, key, value string) client.Object {
+		object := stored.DeepCopyObject().(client.Object)
+		object.SetAnnotations(map[string]string{key: value})
+		return object
+	}
+	lease := store(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "stored"}})
+	token := func(value string) client.Object { return annotated(lease, v1alpha1.FencingTokenAnnotation, value) }
+	holderIn := func(uid string) client.Object { return annotated(lease, v1alpha1.HolderPodAnnotation, "x pod "+uid) }
+	promoted := func(lease string) client.Object {
+		stored := store(candidateOf(v1alpha1.SchemeGroupVersion.WithKind("LeaseCandidate"), a.ns, "for-"+lease, lease))
+		return annotated(stored, v1alpha1.PriorityAnnotation, "10")
+	}
+	policy := store(a.policy("stored", "leases: [stored]"))
+	policyFor := func(lease string) client.Object {
+		object := a.policy(policy.GetName(), "leases: ["+lease+"]")
+		object.SetResourceVersion(policy.GetResourceVersion())
+		return object
+	}
+	return []trespass{
+		{"a priority for a candidate of another's Lease", candidatesPolicy, promoted("other"), promoted("own")},
+		{"a later fencing token of its choice", leasesPolicy, token(lease.GetResourceVersion() + "0"), token(lease.GetResourceVersion())},
+		{"a later holder in another's Pod", podsPolicy, holderIn("other"), holderIn("own")},
+		{"a LeasePolicy that turns to another's Lease", tenantsPolicy, policyFor("other"), policyFor("own")},
+	}
+}
+
 func (a *arena) tenantInAPod() client.Client {
-	mayWritePolicies := rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"leasepolicies"}, Verbs: []string{"create"}}
-	mayRegister(a, a.ctx, a.cluster, a.ns, "tenant", onLeases("create"), onLeases("patch", "own"), mayWritePolicies)
+	mayWritePolicies := rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"leasepolicies"}, Verbs: []string{"create", "update"}}
+	mayRegister(a, a.ctx, a.cluster, a.ns, "tenant", onLeases("create"), onLeases("patch", "own"), onLeases("update", "stored"), mayWritePolicies)
 	config := a.node.Config()
 	config.Impersonate = rest.ImpersonationConfig{UserName: "tenant", Extra: map[string][]string{"authentication.kubernetes.io/pod-uid": {"own"}}}
 	tenant, err := client.New(config, client.Options{})
@@ -86,9 +119,13 @@ func TestTenantsAreKeptApart(t *testing.T) {
 	for _, folder := range []string{"config/crd", "config/policy", "config/rbac/tenants"} {
 		a.must(a.cluster.ApplyKustomization(a.ctx, folder))
 	}
-	tenant, trespasses := a.tenantInAPod(), a.trespasses()
+	tenant, trespasses := a.tenantInAPod(), slices.Concat(a.trespassesByCreation(), a.trespassesByUpdate())
 	try := func(object client.Object) error {
-		return tenant.Create(a.ctx, object.DeepCopyObject().(client.Object), client.DryRunAll)
+		object = object.DeepCopyObject().(client.Object)
+		if object.GetResourceVersion() != "" {
+			return tenant.Update(a.ctx, object, client.DryRunAll)
+		}
+		return tenant.Create(a.ctx, object, client.DryRunAll)
 	}
 	awaitRefusals := func() {
 		for _, tr := range trespasses {

@@ -24,6 +24,7 @@ import (
 const (
 	intendedDifferences = "test/released/comparison/intended.yaml"
 	upgradeSteps        = "docs/reference/upgrading.md"
+	lastReleaseCommit   = "test/released/commit"
 )
 
 // checkChangelog keeps the comparison with the last release from accepting a difference that users are not told about.
@@ -40,7 +41,22 @@ func checkChangelog(t *tree) ([]finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	return missingQuotes(intended, string(changelog), string(steps))
+	commit, err := t.read(lastReleaseCommit)
+	if err != nil {
+		return nil, err
+	}
+	return missingQuotes(intended, string(changelog), stepsUpTo(string(commit), string(steps)))
+}
+
+// stepsUpTo returns the page's rows for that commit. A step for an earlier one explains no difference from it.
+func stepsUpTo(commit, page string) string {
+	var rows strings.Builder
+	for row := range strings.Lines(page) {
+		if cells := strings.Fields(row); len(cells) > 1 && cells[0] == "|" && strings.HasPrefix(commit, cells[1]) {
+			rows.WriteString(row)
+		}
+	}
+	return rows.String()
 }
 
 // missingQuotes returns the intended differences whose quote is neither among the changelog's unreleased changes, nor an upgrade step.
@@ -57,7 +73,8 @@ func missingQuotes(intended []byte, changelog, steps string) ([]finding, error) 
 	var findings []finding
 	for _, entry := range entries {
 		if quote := oneLine(entry.Quote); quote == "" || !strings.Contains(oneLine(unreleased+"\n"+steps), quote) {
-			findings = append(findings, finding{intendedDifferences, fmt.Sprintf("%q is neither among the changelog's unreleased changes, nor in %s", quote, upgradeSteps)})
+			problem := fmt.Sprintf("%q is neither among the changelog's unreleased changes, nor among the last release's steps in %s", quote, upgradeSteps)
+			findings = append(findings, finding{intendedDifferences, problem})
 		}
 	}
 	return findings, nil

@@ -22,12 +22,14 @@ func TestQuotesThatTheChangelogLacks(t *testing.T) {
 - changelog: It is released.
 - changelog: It was reworded.
 - changelog: It is a step.
+- changelog: It is an older step.
 - differences: [unexplained]
 `
 	const changelog = "# Changelog\n\n## Unreleased\n\n- It is\n  wrapped.\n- It was put differently.\n\n## 0123abc - 2030-01-01\n\n- It is released.\n"
-	findings, err := missingQuotes([]byte(intended), changelog, "| 0123abc | It is a step. |")
+	steps := stepsUpTo("0123abcdef\n", "| 0123abc | It is a step. |\n| 4567fed | It is an older step. |\n")
+	findings, err := missingQuotes([]byte(intended), changelog, steps)
 	if err != nil {
 		t.Fatal(err)
 	}
-	expect(t, findings, "It is released.", "It was reworded.", `"" is neither`)
+	expect(t, findings, "It is released.", "It was reworded.", "It is an older step.", `"" is neither`)
 }

@@ -37,7 +37,7 @@ that works. See [how to write one](../tasks/adopt.md#write-a-leasepolicy), [how 
 const olderReleases = `
 ## Older releases
 
-Release b74848a and earlier ones know neither ´followAnnouncedStops´ nor ´fastFailover´:
+[Some builds from before 0.1.0](upgrading.md#rolling-back) know neither ´followAnnouncedStops´ nor ´fastFailover´:
 
 | the older part | what it does with such a policy |
 |---|---|

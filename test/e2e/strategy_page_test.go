@@ -71,7 +71,7 @@ func TestStrategyPage(t *testing.T) {
 	flag, err := user.page.Block("## By flag", "")
 	a.must(err)
 	flag = strings.TrimSpace(flag)
-	user.types("the value `extraArgs` has such flags", "helm ", h.program+" ", "charts/lease-coordinator", chart)
+	user.types("put the flag in the list `extraArgs`", "helm ", h.program+" ", "charts/lease-coordinator", chart)
 	user.sees(flag, user.runs(`kubectl -n lease-coordinator-system get deployment lease-coordinator -o jsonpath='{.spec.template.spec.containers[0].args[-1:]}'`))
 	a.must(coordinator.Stop(a.ctx))
 	start(flag)

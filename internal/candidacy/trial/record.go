@@ -234,7 +234,7 @@ func (all Releases) DescribeFailure(r Release, leader string) string {
 	return fmt.Sprintf("release %s has failed: %s; %s", protocol.Shorten(r.Name, maxName), r.Failure, next)
 }
 
-// releaseRecord is the content of the annotation. Wrappers of 5763afcb know only Passed and Trials, and drop Releases when they write.
+// releaseRecord is the content of the annotation. The oldest wrappers know only Passed and Trials, and drop Releases when they write.
 type releaseRecord struct {
 	Passed   string        `json:"passed,omitempty"`
 	Trials   []legacyTrial `json:"trials,omitempty"`

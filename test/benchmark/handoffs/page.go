@@ -127,7 +127,7 @@ func (r result) print(w io.Writer) {
 	fmt.Fprintln(w)
 	for _, system := range slices.Concat(ours, peers) {
 		fmt.Fprintf(w, "two leaders at once with %s: %s\n", system, r.overlapped(system))
-		// A quick run deletes no Lease, so no overlap says nothing.
+		// A quick run deletes no Lease, so it must not print "never" here.
 		if r.overlapsAfterDeletion[system].N > 0 {
 			fmt.Fprintf(w, "  after a deletion of the Lease: %s\n", r.overlappedAfterDeletion(system))
 		}
@@ -220,7 +220,7 @@ leader's work to the start of the next leader's work.
 | crash | The leader gets SIGKILL. Unless the exit is reported, every system waits for the lease to expire. The page on performance has [the figures with real kubelets](performance.md#failover) |
 | rolling restart | The replicas are replaced one by one, oldest first. The figure is the total time without a leader. With client-go candidates, leadership moves several times, because KEP-4355 gives the lease to the oldest replica, which is the next to be replaced |
 | two leaders at once | How often two programs worked at the same time. The count covers all scenarios above |
-| two leaders after the Lease is deleted | The same count for one more scenario. Plain electors, adopted or not, run the same race to create the Lease, and [two lead](../concepts/protocol.md#overlaps) if a standby wins. So a difference between those two columns is luck |
+| two leaders after the Lease is deleted | The same count for one more scenario. Plain electors, adopted or not, run the same race to create the Lease, and [two lead](../concepts/protocol.md#overlaps) if a standby wins. So a difference between adopted and plain election is luck |
 
 ## The lower bound
 

@@ -171,6 +171,7 @@ func TestTasks(t *testing.T) {
 	})
 	task("other troubles", troublePage, func(a *arena, r *reader) {
 		r.types("# Troubleshooting")
+		r.types("To get the whole report")
 		r.follows("## The leader keeps restarting")
 		r.runs("kubectl annotate leasecandidate reports-1 lease-coordinator.dev/ineligible=maintenance")
 		a.must(first.Stop(a.ctx))

@@ -131,6 +131,10 @@ func wasReleased(t *testing.T, r *rehearsal.Rehearsal, version, flags string) {
 	if err != nil || !strings.HasPrefix(string(arguments), "release create "+version+" ") || !strings.Contains(string(arguments), flags) {
 		t.Errorf("gh %s: %v, want %s", arguments, err, flags)
 	}
+	notes, err := os.ReadFile(filepath.Join(r.Files(version), "notes.md"))
+	if err != nil || !strings.HasPrefix(string(notes), "# Changelog") || strings.Contains(string(notes), "not yet published") {
+		t.Errorf("the notes: %v, want the changelog of a published version:\n%s", err, notes)
+	}
 	r.Run(`cd "$1" && sha256sum --check --strict sha256sums`, r.Files(version))
 }
 

@@ -72,7 +72,7 @@ func TestAdoptPage(t *testing.T) {
 	}
 	leader, pod := start("orders-5d7f-x2x9q", "n1")
 	leadsFor(pod.Name, 0)
-	_, standby := start("orders-5d7f-k8m4z", "n2")
+	successor, standby := start("orders-5d7f-k8m4z", "n2")
 	leadsFor(pod.Name, 8*time.Second)
 
 	types("## Adopt one lease", "shop/orders is adopted")
@@ -95,7 +95,14 @@ func TestAdoptPage(t *testing.T) {
 		}
 	}
 	r.runs("until kubectl lease-coordinator explain shop/orders | grep -E '" + next.Name + " +Alive'; do sleep 0.2; done")
+	// A kubelet reports the exit of the leader that has lost its Lease.
+	reported := make(chan error, 1)
+	go func() {
+		<-successor.Exited()
+		reported <- a.cluster.ReportExited(a.ctx, standby)
+	}()
 	moves("## With an adopted lease")
+	a.must(<-reported)
 	leadsFor(next.Name, 0)
 	moves("A priority is an annotation on the Pod")
 	r.sees("priority", strings.ToLower(r.runs("kubectl lease-coordinator explain shop/orders")))

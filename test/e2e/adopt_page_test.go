@@ -72,7 +72,7 @@ func TestAdoptPage(t *testing.T) {
 	}
 	leader, pod := start("orders-5d7f-x2x9q", "n1")
 	leadsFor(pod.Name, 0)
-	successor, standby := start("orders-5d7f-k8m4z", "n2")
+	standbyProcess, standby := start("orders-5d7f-k8m4z", "n2")
 	leadsFor(pod.Name, 8*time.Second)
 
 	types("## Adopt one lease", "shop/orders is adopted")
@@ -98,10 +98,11 @@ func TestAdoptPage(t *testing.T) {
 	// A kubelet reports the exit of the leader that has lost its Lease.
 	reported := make(chan error, 1)
 	go func() {
-		<-successor.Exited()
+		<-standbyProcess.Exited()
 		reported <- a.cluster.ReportExited(a.ctx, standby)
 	}()
 	moves("## With an adopted lease")
+	a.eventually("the revoked leader to exit", func() bool { return len(reported) > 0 })
 	a.must(<-reported)
 	leadsFor(next.Name, 0)
 	moves("A priority is an annotation on the Pod")

@@ -295,6 +295,9 @@ func TestSeedsThatNeedAnException(t *testing.T) {
 		"readiness without a trial counts, so the pause is 10 s": {
 			playRollout, 2027010206940, `release v2 has failed: .* try again at 2030-01-01T00:01:12Z`,
 		},
+		"a new Pod finds that the leader's program has just exited, so the pause stays short": {
+			playRollout, 103064, `release v2 has failed: .* try again at 2030-01-01T00:03:56Z`,
+		},
 	} {
 		r := run.play(run.seed, true, nil)
 		if r.Violation != nil || !regexp.MustCompile(run.line).MatchString(r.Transcript) {

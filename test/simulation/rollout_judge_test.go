@@ -119,17 +119,24 @@ func (j *judge) notePod(k *container) {
 	}
 }
 
-// noteRollback takes a new Pod for a rollout or a rollback beside a release that works, or after the latest has worked.
+// noteRollback takes a new Pod for a rollout or a rollback while a release that works runs the program, or after the latest has worked.
 func (j *judge) noteRollback(r *releaseFacts) {
-	leader := j.leadersRelease()
-	besideOneThatWorks := leader != nil && leader != r && (leader.hasEvidence || j.now < leader.refutedAt+newsTime)
+	leader, k := j.leadersRelease(), j.containers[j.holdersPod()]
+	// A leader holds the lease for a moment after its program has exited.
+	isIdle := k != nil && !k.runs()
+	anotherRuns := leader != nil && leader != r && !isIdle
+	besideOneThatWorks := anotherRuns && (leader.hasEvidence || j.now < leader.refutedAt+newsTime)
 	if r.hasNewPod && (besideOneThatWorks || j.latest != r && j.latest.hasWorked) {
 		r.hasWorked = false
 	}
 }
 
+func (s *service) holdersPod() *Candidate {
+	return s.candidate(protocol.HolderOf(s.server.leases[leaseName]))
+}
+
 func (j *judge) leadersRelease() *releaseFacts {
-	if leader := j.candidate(protocol.HolderOf(j.server.leases[leaseName])); leader != nil {
+	if leader := j.holdersPod(); leader != nil {
 		return j.releases[leader.revision]
 	}
 	return nil
@@ -154,7 +161,9 @@ func (r *releaseFacts) noteEvidence() { r.hasEvidence, r.hasWorked, r.hasNewPod 
 
 func (j *judge) notePass(k *container) {
 	r := j.releases[k.revision]
-	if !r.hasEvidence {
+	// A release that was proven can fail in a new Pod, and pause, without losing hasEvidence.
+	recovers := r.failures > 0 && !r.isTrusted
+	if !r.hasEvidence || recovers {
 		j.progressAt = j.now
 	}
 	r.noteEvidence()
@@ -450,7 +459,7 @@ func (j *judge) conclude(early bool) {
 
 // hasReplicaOf reports whether the release has a Pod. One that was deleted counts until it has ended, and no longer holds the lease.
 func (s *service) hasReplicaOf(r revision) bool {
-	holder := s.candidate(protocol.HolderOf(s.server.leases[leaseName]))
+	holder := s.holdersPod()
 	return slices.ContainsFunc(s.candidates, func(c *Candidate) bool {
 		return c.revision == r && (c.running || c.Restart != Never || c == holder)
 	})

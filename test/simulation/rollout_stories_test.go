@@ -161,9 +161,8 @@ func (s story) play(seed uint64, trace bool) Result {
 func (s *service) take(step step) {
 	switch k := s.serving(); {
 	case step.event == deploys:
-		if p := s.programs[step.release]; !s.hasReplicaOf(step.release) {
-			p.flaw = step.flaw
-			s.programs[step.release] = p
+		if !s.hasReplicaOf(step.release) {
+			s.setFlaw(step.release, step.flaw)
 		}
 		s.rollTo(step.release)
 	case step.event == undoes:
@@ -178,18 +177,14 @@ func (s *service) take(step step) {
 			k.crash()
 		}
 	case step.event == isMended && s.programs[s.app.revision].flaw == exitsAtStart:
-		p := s.programs[s.app.revision]
-		p.flaw = step.flaw
-		s.programs[s.app.revision] = p
+		s.setFlaw(s.app.revision, step.flaw)
 	case step.event == podBreaks && k != nil && s.brokenPod == nil:
 		s.brokenPod = k.Candidate
 		k.crash()
 	case step.event == oldOnesBreak && k != nil && !s.isOld(k.Candidate):
 		s.breakReleasesBefore(k.revision, step.flaw)
 	case step.event == outgrowsMemory && k != nil:
-		p := s.programs[k.revision]
-		p.flaw = killedAtStart
-		s.programs[k.revision] = p
+		s.setFlaw(k.revision, killedAtStart)
 		k.runOutOfMemory()
 	case step.event == scalesUp:
 		// A Deployment scales its ReplicaSets in proportion.
@@ -214,6 +209,12 @@ func (s *service) take(step step) {
 	case step.event == coordinatorAway && len(s.coordinators) > 0:
 		s.coordinators[0].kill(step.lasts)
 	}
+}
+
+func (s *service) setFlaw(r revision, f flaw) {
+	p := s.programs[r]
+	p.flaw = f
+	s.programs[r] = p
 }
 
 func (s *service) rollTo(r revision) {

@@ -17,16 +17,18 @@ package simulation
 import (
 	"testing"
 	"time"
+
+	release "github.com/lease-coordinator/coordinator/internal/candidacy/trial"
 )
 
 // These tests show the long pauses that docs/reference/trials.md prints for a good release, and their remedy.
 
-// withUnprovenRelease returns a service with one Pod of the proven v1, and one of v2, which has just begun to serve.
-func withUnprovenRelease(t *testing.T, seed uint64) *service {
+// withUnprovenRelease returns a service with one Pod of v1, which was installed that long ago, and one of v2, which has just begun to serve.
+func withUnprovenRelease(t *testing.T, seed uint64, ago time.Duration) *service {
 	t.Helper()
 	good := program{start: 2 * time.Second}
 	app := newService(story{replicas: 1, minReady: 2 * time.Minute, programs: [releaseCount]program{good, good}}, seed, true)
-	app.judge.watch(printedProvingTime + time.Minute)
+	app.judge.watch(ago)
 	app.rollTo(v2)
 	app.expectToServe(t, v2, 0, 2*printedHandOff)
 	app.judge.watch(newsTime)
@@ -61,7 +63,7 @@ func TestNewPodMakesAFailedReleaseNewAgain(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(5) {
-				app := withUnprovenRelease(t, seed+1)
+				app := withUnprovenRelease(t, seed+1, printedProvingTime+time.Minute)
 				app.setFlaw(v2, neverReady)
 				app.serving().crash()
 				if test.getsNewPod {
@@ -79,6 +81,29 @@ func TestNewPodMakesAFailedReleaseNewAgain(t *testing.T) {
 	}
 }
 
+func TestNewPodMakesAnOldReleaseNewAgainWhileNothingServes(t *testing.T) {
+	t.Parallel()
+	for _, getsNewPod := range []bool{false, true} {
+		for seed := range uint64(5) {
+			app := withUnprovenRelease(t, seed+1, printedProvingTime/4)
+			app.setFlaw(v1, exitsAtStart)
+			app.setFlaw(v2, exitsAtStart)
+			app.serving().crash()
+			app.judge.watch(printedFirstPause)
+			app.setFlaw(v1, neverReady)
+			if getsNewPod {
+				app.evictPodOf(v1)
+			}
+			hasMissedLimit := func() bool { return app.releases.Get(v1.hash).Failure.Cause == release.CommandNotReady }
+			app.judge.watchUntil(printedLastPause, hasMissedLimit)
+			pause := app.releases.Get(v1.hash).Pause()
+			if isLong := pause >= 10*startupLimit; app.Violation() != nil || !hasMissedLimit() || isLong != getsNewPod {
+				t.Fatalf("seed %d, new Pod %t: v1 pauses for %s: %v\n%s", seed+1, getsNewPod, pause, app.Violation(), app.Transcript())
+			}
+		}
+	}
+}
+
 func TestUndoWaitsIfTheUndoneReleaseRecoversFirst(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
@@ -90,7 +115,7 @@ func TestUndoWaitsIfTheUndoneReleaseRecoversFirst(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(5) {
-				app := withUnprovenRelease(t, seed+1)
+				app := withUnprovenRelease(t, seed+1, printedProvingTime+time.Minute)
 				// Neither release starts, and a drain replaces their Pods.
 				app.setFlaw(v2, exitsAtStart)
 				app.serving().crash()
@@ -104,6 +129,7 @@ func TestUndoWaitsIfTheUndoneReleaseRecoversFirst(t *testing.T) {
 				app.setFlaw(v2, flawless)
 				app.expectToServe(t, v2, 0, time.Minute)
 				app.setFlaw(v1, flawless)
+				// minReadySeconds has only kept the rollout half done.
 				app.minReady = 0
 				if test.isRemedied {
 					app.evictPodOf(v1)

@@ -37,6 +37,7 @@ landing_e2e=(
   TestKEPWalkthrough TestBootstrap               # the path of KEP-4355
   TestSkewedUpgrade                              # a skewed upgrade
   TestAdoptPage TestCatalogue                    # adoption
+  TestAdoptionBindsOnlyCompetitors
   TestLeaderLeavesBeforeItsAPIServerStops        # announced stops
   TestGuardHoldsADrainForTheHandOff              # the guard
   TestGuardByHelm

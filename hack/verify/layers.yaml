@@ -157,7 +157,7 @@ linters:
         inspect-stale:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/stale/**"]
-          allow: [*api, *election, *podcandidate, *protocol, *strategy]
+          allow: [*api, *election, *podcandidate, *podinfo, *protocol, *strategy]
         controller:
           <<: *layer
           files: ["!$test", "${base-path}/internal/controller/**"]

@@ -15,9 +15,12 @@
 package podinfo
 
 import (
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/selection"
 )
@@ -56,4 +59,27 @@ func allowedValues(selectors []labels.Selector, key string) (values []string) {
 	}
 	slices.Sort(values)
 	return slices.Compact(values)
+}
+
+// changingLabel matches the keys of labels that differ between the replicas or the releases of one workload.
+var changingLabel = regexp.MustCompile(`hash|checksum|version|revision|rev$|generation|chart|pod-name|pod-index|^topology\.`)
+
+// DistinguishingTerm returns a term of a label selector that all own Pods match, and none of the others; "" if no lasting label gives one.
+func DistinguishingTerm(own, others []*corev1.Pod) string {
+	if len(own) == 0 || len(others) == 0 {
+		return ""
+	}
+	for _, key := range slices.Concat(slices.Sorted(maps.Keys(own[0].Labels)), slices.Sorted(maps.Keys(others[0].Labels))) {
+		term := "!" + key
+		if value, isSet := own[0].Labels[key]; isSet {
+			term = key + "=" + value
+		}
+		selector, err := labels.Parse(term)
+		matches := func(pod *corev1.Pod) bool { return selector.Matches(labels.Set(pod.Labels)) }
+		misses := func(pod *corev1.Pod) bool { return !matches(pod) }
+		if err == nil && !changingLabel.MatchString(key) && !slices.ContainsFunc(others, matches) && !slices.ContainsFunc(own, misses) {
+			return term
+		}
+	}
+	return ""
 }

@@ -18,6 +18,8 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -45,6 +47,30 @@ func TestCoveringSelector(t *testing.T) {
 		got := CoveringSelector(selectors)
 		if _, err := labels.Parse(got); got != want || err != nil {
 			t.Errorf("%s: got %q (%v), want %q", given, got, err, want)
+		}
+	}
+}
+
+func TestDistinguishingTerm(t *testing.T) {
+	pods := func(all string) (pods []*corev1.Pod) {
+		for text := range strings.FieldsSeq(all) {
+			set, err := labels.ConvertSelectorToLabelsMap(text)
+			if err != nil {
+				t.Fatal(err)
+			}
+			pods = append(pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: set}})
+		}
+		return pods
+	}
+	for _, test := range []struct{ own, others, want string }{
+		{"app=x,shard=", "app=x,shard=a app=x,shard=b", "shard="},
+		{"app=x", "app=x,shard=a", "!shard"},
+		{"app=x,pod-template-hash=1,version=1", "app=x,pod-template-hash=2,version=2", ""},
+		{"app=x,zone=a app=x,zone=b", "app=x,zone=c", ""},
+		{"app=x,shard=a", "app=x,shard=b app=x,shard=a", ""},
+	} {
+		if got := DistinguishingTerm(pods(test.own), pods(test.others)); got != test.want {
+			t.Errorf("%s beside %s: got %q, want %q", test.own, test.others, got, test.want)
 		}
 	}
 }

@@ -102,6 +102,12 @@ var bindings = []binding{
 		"the first container exits, and the holder runs in the second",
 		"candidate n1 ELECTOR identity={pod}_{uuid}; pod n1 has-sidecar; ADOPT; RENEWED; pod n1 exited", seesOnlyContainer(0),
 	},
+	{
+		"a sidecar exits that the operator has named by mistake",
+		"candidate n1 ELECTOR identity={pod}_{uuid} field-manager=app; pod n1 has-sidecar; run 1s; annotate lease adopt-container=neighbour; " +
+			"ADOPT; RENEWED; pod n1 neighbour-exited",
+		seesOnlyContainer(1),
+	},
 	{"the holder outlives its container in a shared process namespace", outlives("shares-processes"), believes(hasExited)},
 	{"the holder outlives its container in the node's process namespace", outlives("has-host-pid"), believes(hasExited)},
 	{"CRI-O cannot ask its runtime", leaderN1 + "RENEWED; pod n1 runtime-unreachable", believes(hasExited)},

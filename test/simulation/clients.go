@@ -97,7 +97,7 @@ func (e *elector) attemptByTimestamps(round int, mine record, done func(bool)) {
 	})
 }
 
-// managedBy returns what the API server records of an elector's write. Only Rust's are modelled.
+// managedBy returns what the API server records of an elector's write.
 func managedBy(manager string) []metav1.ManagedFieldsEntry {
 	fields := metav1.NewFieldsV1(`{"f:spec":{"f:acquireTime":{},"f:renewTime":{}}}`)
 	return []metav1.ManagedFieldsEntry{{Manager: manager, Operation: metav1.ManagedFieldsOperationUpdate, FieldsV1: fields}}

@@ -60,6 +60,21 @@ func (s *store) serveAdoption() {
 	})
 }
 
+// managedFields are those of an adopted Lease. The coordinator keeps them, since the policies name a container.
+var managedFields = []metav1.ManagedFieldsEntry{
+	managedBy("coordinator", `{"f:metadata":{"f:annotations":{".":{},"f:lease-coordinator.dev/last-change":{},"f:lease-coordinator.dev/selector":{},`+
+		`"f:lease-coordinator.dev/selector-container":{},"f:lease-coordinator.dev/strategy":{},"f:lease-coordinator.dev/successors":{},`+
+		`"f:lease-coordinator.dev/fencing-token":{}},"f:labels":{".":{},"f:lease-coordinator.dev/steered":{}}}}`),
+	managedBy(container, `{"f:spec":{"f:acquireTime":{},"f:holderIdentity":{},"f:leaseDurationSeconds":{},"f:leaseTransitions":{},"f:renewTime":{}}}`),
+}
+
+func managedBy(manager, fields string) metav1.ManagedFieldsEntry {
+	return metav1.ManagedFieldsEntry{
+		Manager: manager, Operation: metav1.ManagedFieldsOperationUpdate, APIVersion: coordinationv1.SchemeGroupVersion.String(),
+		Time: new(metav1.Now()), FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(fields),
+	}
+}
+
 func identityIn(pod string) string { return pod + "_" + string(uuid.NewUUID()) }
 
 func (p *Population) createAdopted(e *election) error {
@@ -76,7 +91,7 @@ func (p *Population) createAdopted(e *election) error {
 	}
 	e.leader = identityIn(e.leader)
 	acquired, renewed := metav1.NewMicroTime(e.renewed.Add(-time.Hour)), metav1.NewMicroTime(e.renewed)
-	return p.put(leases, e.key, &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{
+	return p.put(leases, e.key, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{ManagedFields: managedFields}, Spec: coordinationv1.LeaseSpec{
 		HolderIdentity: new(e.leader), LeaseDurationSeconds: ptr.To(int32(p.claim / time.Second)), AcquireTime: &acquired, RenewTime: &renewed,
 		LeaseTransitions: new(int32(0)),
 	}})

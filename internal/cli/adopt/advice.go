@@ -20,11 +20,13 @@ import (
 	"strings"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -41,6 +43,7 @@ type Advisor struct {
 // NewAdvisor returns an Advisor for the objects that a command has read. The Advisor adds any Pods that it fetches to those objects.
 func NewAdvisor(reading *cmdbase.Reading, objects *cmdbase.Objects) *Advisor {
 	finder := newPodFinder(objects, reading.PluginCommand())
+	finder.onlyAdvises = true
 	return &Advisor{adopter: &adopter{Operation: &cmdbase.Operation{Reading: reading}, objects: objects, dynamicClient: finder.dynamicClient, finder: finder}}
 }
 
@@ -61,7 +64,7 @@ func (v *Advisor) Command(ctx context.Context, explanation *election.Explanation
 	if err := plan.checkEvident(); err != nil {
 		return "", err
 	}
-	return v.adopter.commandLine(plan), nil
+	return v.adopter.commandLine(plan, protocol.PodSelection{}), nil
 }
 
 // advisedStrategy returns the strategy to suggest in hints: the recommended strategy, unless a different one was chosen explicitly.
@@ -74,24 +77,24 @@ func (a *adopter) advisedStrategy(plan *adoptionPlan) coordinationv1.Coordinated
 	return plan.after.Strategy
 }
 
-// commandLine returns the command that adopts the lease with the advised strategy and with the user's Pod selection flags.
-func (a *adopter) commandLine(plan *adoptionPlan) string {
+// commandLine returns the command that adopts the lease with the advised strategy and with the flags for that selection of Pods.
+func (a *adopter) commandLine(plan *adoptionPlan, pods protocol.PodSelection) string {
 	args := []string{a.PluginCommand(), "adopt", cmdbase.LeaseArgument(plan.before.Key)}
-	if a.podFlags.Selector != "" {
-		args = append(args, "--selector", "'"+a.podFlags.Selector+"'")
+	if pods.Selector != "" {
+		args = append(args, "--selector", "'"+pods.Selector+"'")
 	}
-	if a.podFlags.Namespace != "" {
-		args = append(args, "--pods-namespace", a.podFlags.Namespace)
+	if pods.Namespace != "" {
+		args = append(args, "--pods-namespace", pods.Namespace)
 	}
-	if a.podFlags.Container != "" {
-		args = append(args, "--container", a.podFlags.Container)
+	if pods.Container != "" {
+		args = append(args, "--container", pods.Container)
 	}
 	return strings.Join(append(args, "--strategy", shortName(a.advisedStrategy(plan))), " ")
 }
 
 // printCommandLine prints the adopt command line followed by suffix. The line is never wrapped, so that it can be copied.
-func (a *adopter) printCommandLine(plan *adoptionPlan, suffix string) {
-	fmt.Fprintln(a.Streams.Out, "  "+console.Clean(a.commandLine(plan)+suffix))
+func (a *adopter) printCommandLine(plan *adoptionPlan, pods protocol.PodSelection, suffix string) {
+	fmt.Fprintln(a.Streams.Out, "  "+console.Clean(a.commandLine(plan, pods)+suffix))
 }
 
 // printVersionLabelNote warns of a selector that an upgrade will outdate.
@@ -102,5 +105,16 @@ func (a *adopter) printVersionLabelNote(prefix string, plan *adoptionPlan) {
 	}
 	if label := podinfo.PinnedVersionLabel(selector, plan.before.Key.Name); label != "" {
 		a.Say("%sThe selector names one version, by label %s. After an upgrade that changes this label, adopt the new workload.", prefix, label)
+	}
+}
+
+// warnOfStrangers warns of a selector that also matches a workload with a Lease of its own.
+func (a *adopter) warnOfStrangers(plan *adoptionPlan) {
+	holder := plan.workload.holderPod
+	if holder == nil {
+		return
+	}
+	if stranger := stale.StrangerOf(plan.after, holder, a.objects.Pods(holder.Namespace), a.objects.Leases(metav1.NamespaceAll)); stranger != nil {
+		cmdbase.Warn(a.Streams, "%s: %s. %s.", plan.before.Key, stranger.Problem(), stranger.Remedy(a.PluginCommand()))
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -36,7 +37,8 @@ import (
 // any other Lease, or if the controller's workload is not known.
 func (f *podFinder) csiAdvice(ctx context.Context, lease *coordinationv1.Lease, identity string) string {
 	pods := f.objects.Pods(lease.Namespace)
-	holder, container := podinfo.CSIHolder(lease.Name, identity, pods)
+	program := protocol.RenewingProgram(lease)
+	holder := podinfo.CSIHolder(lease.Name, identity, program, pods)
 	if holder == nil {
 		return ""
 	}
@@ -44,12 +46,16 @@ func (f *podFinder) csiAdvice(ctx context.Context, lease *coordinationv1.Lease, 
 	if err != nil || controller.name == "" {
 		return ""
 	}
-	command := fmt.Sprintf("%s adopt %s --selector '%s' --container %s", f.plugin, cmdbase.LeaseArgument(client.ObjectKeyFromObject(lease)), controller.pods.Selector, container)
+	command := fmt.Sprintf("%s adopt %s --selector '%s'", f.plugin, cmdbase.LeaseArgument(client.ObjectKeyFromObject(lease)), controller.pods.Selector)
+	subject := fmt.Sprintf("one of the containers of %s (%s), which you can name with --container", controller.name, strings.Join(podinfo.ContainerNames(holder), ", "))
+	if container := podinfo.ContainerOf(holder, program); container != "" {
+		command += " --container " + container
+		subject = fmt.Sprintf("container %s of %s", container, controller.name)
+	}
 	if recommended := policy.Recommended.For(false, f.objects.Settings); len(recommended) > 0 {
 		command += " --strategy " + shortName(recommended[0])
 	}
-	advice := fmt.Sprintf("It looks like the Lease of container %s of %s. Check that in the container's log, because a wrong choice can cause two leaders. Then run `%s`",
-		container, controller.name, command)
+	advice := fmt.Sprintf("It looks like the Lease of %s. Check that in the container's log, because a wrong choice can cause two leaders. Then run `%s`", subject, command)
 	if warning := sharedIdentityWarning(identity, holder, controller.pods.Selector, pods); warning != "" {
 		return warning + ". " + advice
 	}

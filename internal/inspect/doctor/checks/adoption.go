@@ -54,6 +54,18 @@ var (
 		Impact: "If another container holds the Lease, a crash of the named one can cause two leaders.",
 		Remedy: "Find out from the containers' logs which one holds the Lease. If it is another, name it: `kubectl lease-coordinator adopt NAMESPACE/NAME --container CONTAINER`. If it is the named one, confirm that with the annotation lease-coordinator.dev/container=CONTAINER in the workload's Pod template, or pass the Lease's name in that container's flags.",
 	}
+	adoptedContainerDisputed = &Outcome{
+		ID: "adopted-container-disputed", Severity: Note,
+		When:   "The Lease's field manager is the name, image or command of another container of the leader's Pod, and not of the named one.",
+		Impact: "The leader counts as dead only when both containers have exited, so a crash takes as long as with plain election. An older coordinator trusts the name, and a wrong one can cause two leaders.",
+		Remedy: "The containers' logs show which one holds the Lease.",
+	}
+	adoptedSelectorShared = &Outcome{
+		ID: "adopted-selector-shared", Severity: Warning,
+		When:   "The selector of an adopted lease also matches a Pod of another workload, and that Pod holds a Lease of its own.",
+		Impact: "A free Lease may be reserved for a Pod that does not want it, which delays a failover. If both workloads run one image, a drain or a hand-off may also stop the leader for that Pod.",
+		Remedy: "The policy's other settings stay.",
+	}
 	adoptedNotSteered = &Outcome{
 		ID: "adopted-not-steered", Severity: Warning,
 		When:   "A Lease is configured for adoption, but no coordinator has started to manage it: the Lease lacks the label lease-coordinator.dev/steered.",
@@ -69,7 +81,7 @@ var (
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedContainerGuessed, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, run: checkAdoptions},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedContainerGuessed, adoptedContainerDisputed, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, run: checkAdoptions},
 	{ID: "lease-policies", Question: "Is every LeasePolicy ready, and do its fields take effect?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden, policyStopsNotFollowed, policyNoFastFailover, policyFieldIgnored}, run: checkLeasePolicies},
 }
 
@@ -85,6 +97,12 @@ func checkAdoptions(exam *examination, f *findings) {
 			exam.checkAdoption(c, f)
 			checkAdoptionEvidence(c, f)
 			checkGuessedContainer(c, f)
+			if dispute := c.dispute(); dispute != nil {
+				f.add(withRemedy("To mend it, "+dispute.Remedy(), adoptedContainerDisputed), c.about(), dispute.Cause())
+			}
+			if stranger := exam.strangerOf(c); stranger != nil {
+				f.add(withRemedy(stranger.Remedy(plugin), adoptedSelectorShared), c.about(), stranger.Problem())
+			}
 			checkPodVersions(c, f)
 		}
 	}
@@ -112,7 +130,7 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	case protocol.Read(c.lease).Paused || x.hasNoReplicas(c):
 	case !protocol.Steered(c.lease):
 		f.add(adoptedNotSteered, c.about(), "has no label "+v1alpha1.SteeredLabel)
-	case c.leader == nil, failover.NoProof == protocol.NotRenewed, failover.NoProof == podinfo.DisabledByPolicy:
+	case c.leader == nil, failover.NoProof == protocol.NotRenewed, failover.NoProof == podinfo.DisabledByPolicy, c.dispute() != nil:
 	case !failover.HasFastFailover():
 		f.add(adoptedNoFastFailover, c.about(), failover.Sentence())
 	}
@@ -123,9 +141,32 @@ func withRemedyFor(adoption *stale.Adoption, outcome *Outcome) *Outcome {
 	if adoption == nil {
 		return outcome
 	}
+	return withRemedy(adoption.Remedy(plugin), outcome)
+}
+
+// plugin is the command that remedies print.
+const plugin = "kubectl lease-coordinator"
+
+// withRemedy returns the outcome with a sentence before its own remedy.
+func withRemedy(sentence string, outcome *Outcome) *Outcome {
 	specific := *outcome
-	specific.Remedy = adoption.Remedy("kubectl lease-coordinator") + ". " + outcome.Remedy
+	specific.Remedy = sentence + ". " + outcome.Remedy
 	return &specific
+}
+
+// dispute does not go by the policy's status, because an older coordinator reports none.
+func (c *contest) dispute() *podinfo.Dispute {
+	if c.holderPod == nil || c.explanation.Resolved.Policy.DisablesFastFailover() {
+		return nil
+	}
+	return podinfo.DisputeOf(c.key, c.holderPod, c.explanation.Adoption.Container, protocol.RenewingProgram(c.lease))
+}
+
+func (x *examination) strangerOf(c *contest) *stale.Stranger {
+	if c.holderPod == nil {
+		return nil
+	}
+	return stale.StrangerOf(c.explanation, c.holderPod, c.pods, x.Leases.List)
 }
 
 // holderHasLeft reports whether the holder's Pod has terminated and left its claim behind. It returns false if the holder still runs, and

@@ -97,7 +97,7 @@ var (
 		ID: "lease-shared", Severity: Warning,
 		When:   "Two different workloads seem to compete for one lease. doctor tells workloads apart by the candidates' labels app.kubernetes.io/name and app.kubernetes.io/instance. If labels are missing, doctor compares the programs that created the LeaseCandidates, and the Deployment names within the Pods' names. For an adopted lease, it also compares the owner of the holder's Pod with the owners of the selected Pods.",
 		Impact: "Only one of the two workloads has a leader. The other workload does no work for as long as both run.",
-		Remedy: "Give each workload its own lease name. If they are two parts of one workload, give both the same labels app.kubernetes.io/name and app.kubernetes.io/instance.",
+		Remedy: "If both workloads use this Lease, give each its own lease name. If the lease is adopted, and one of them does not use it, narrow the selector instead. If they are two parts of one workload, give both the same labels app.kubernetes.io/name and app.kubernetes.io/instance.",
 	}
 
 	holderUncoordinated = &Outcome{
@@ -311,7 +311,7 @@ func (x *examination) checkShared(c *contest, f *findings) {
 		}
 		f.add(kindsMixed, c.about(), strings.Join(parts, ", "))
 	}
-	if by := cmp.Or(c.rivalWorkloads(), workloads(present)); by != "" {
+	if by := cmp.Or(c.rivalWorkloads(), workloads(present)); by != "" && x.strangerOf(c) == nil {
 		f.add(leaseShared, c.about(), by)
 	}
 }

@@ -51,6 +51,7 @@ var releasedCharts = []struct {
 	{commit: "b74848a0515db3aa203ac60e9dccf7ecdf6195cf"},
 	{commit: "bd20e01187a3f6bf4f3526c0f4897f2aa4428403"},
 	{commit: "b8286eef955281e496add095794b917acc4c1731"},
+	{commit: "d65de3deb5c903f39aece134fb5e2efb8e6d1a39"},
 }
 
 // helm upgrade --reuse-values from each released chart installs the same as the current chart does with these values.

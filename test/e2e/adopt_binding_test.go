@@ -108,8 +108,8 @@ func extenderNamesTheLease(t *testing.T, f *field) {
 		return status.FastFailoverReason == string(podinfo.ContainerDisputed)
 	})
 	f.prints(0, remedy, "explain", "extender/gpu")
-	if _, output := f.node.Leasectl(f.ctx, "doctor"); !strings.Contains(strings.Join(strings.Fields(output), " "), remedy) {
-		t.Errorf("doctor does not print the command:\n%s", output)
+	if found := f.findingsAbout("Lease extender/gpu"); !strings.Contains(found["adopted-container-disputed"].Remedy, remedy) {
+		t.Errorf("doctor does not print the command: %v", found)
 	}
 	// kubectl leaves managedFields out of a dump.
 	dump := filepath.Join(t.TempDir(), "dump.yaml")

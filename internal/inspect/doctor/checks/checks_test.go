@@ -174,8 +174,12 @@ func adoptedBy(holder string, age time.Duration, steered bool, pods ...string) f
 		if sidecar {
 			containers, statuses = containers+`,{"name":"proxy"}`, statuses+strings.NewReplacer("{\"name", ",{\"name", "main", "proxy", "//1", "//2").Replace(statuses)
 		}
-		fmt.Fprintf(&dump, `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"apps","name":%q,"uid":%[1]q,"creationTimestamp":"2026-03-02T08:00:00Z","labels":{"app":%q}},
-			"spec":{"containers":[%s]},"status":{"containerStatuses":[%s]}}`, name, app, containers, statuses)
+		owner := ""
+		if podOfDeployment.MatchString(name) {
+			owner = fmt.Sprintf(`{"kind":"ReplicaSet","name":%q,"controller":true}`, name[:strings.LastIndex(name, "-")])
+		}
+		fmt.Fprintf(&dump, `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"apps","name":%q,"uid":%[1]q,"creationTimestamp":"2026-03-02T08:00:00Z","labels":{"app":%q},"ownerReferences":[%s]},
+			"spec":{"containers":[%s]},"status":{"containerStatuses":[%s]}}`, name, app, owner, containers, statuses)
 	}
 	c, err := snapshot.Read(strings.NewReader(dump.String()))
 	if err != nil {
@@ -624,6 +628,14 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted, with a sidecar", change: adoptedBy("web-1_x", time.Second, true, "web-1:2"), want: []string{"adopted-no-fast-failover"}, says: "spec.pods.container"},
 		{name: "adopted, with a container named for its flag", change: namingFlagged(""), want: []string{"adopted-container-guessed"}, says: "adopt-container names container main"},
 		{name: "adopted, and the Pod confirms that container", change: namingFlagged("main")},
+		{name: "adopted, and the field manager points to a sibling", change: all(adoptedBy("web-1_x", time.Second, true, "web-1:2"), func(f *Facts) {
+			lease := f.Leases.List[0]
+			lease.Annotations[v1alpha1.AdoptContainerAnnotation], lease.Annotations[v1alpha1.SelectorContainerAnnotation] = "proxy", "proxy"
+			lease.ManagedFields = []metav1.ManagedFieldsEntry{managedBy("web", now.Add(-time.Second), `{"f:spec":{"f:renewTime":{}}}`)}
+		}), want: []string{"adopted-container-disputed", "adopted-versions-missing"}, says: "adopt apps/job --container main"},
+		{name: "adopted, beside a workload with a Lease of its own", change: all(adoptedBy("web-a-5d7f-x2x9q_x", time.Second, true, "web-a-5d7f-x2x9q", "web-b-5d7f-k8m4z"), func(f *Facts) {
+			f.Leases.List = append(f.Leases.List, newLease("apps", "shard", "web-b-5d7f-k8m4z_x", time.Second))
+		}), want: []string{"adopted-selector-shared"}, says: "holds Lease apps/shard"},
 		{name: "adopted, just expired", change: adoptedBy("web-1_x", 25*time.Second, true, "web-1"), want: []string{"lease-electing"}, says: "expired 10s ago"},
 		{name: "adopted, and expired", change: adoptedBy("web-1_x", 26*time.Second, true, "web-1"), want: []string{"lease-vacant"}, says: "the claim of web-1 expired 11s ago"},
 		{name: "adopted, and its client is Java's", change: all(adoptedBy("web-1_x", time.Second, true, "web-1"), onLease(v1alpha1.RecordAnnotation, `{"waitsOutVacancy":true}`), func(f *Facts) {

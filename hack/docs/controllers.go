@@ -32,7 +32,7 @@ const controllersIntroduction = `# Known controllers
 Find your controller, and type its commands after ` + "`kubectl lease-coordinator`" + `. They use the names of a usual installation, so replace those
 that differ in yours. A controller that is not listed can usually be [adopted](../tasks/adopt.md) in the same way.
 
-The columns **Plain** and **Adopted** estimate how long a Lease has no leader after its leader crashes, as ` + "`adopt --all`" + ` does. They are
+The columns **Plain** and **Adopted** estimate how long a Lease has no leader after its leader crashes, before and after those commands. They are
 computed from the controller's default timings, and were not measured. [Performance](performance.md#adopted-controllers) has measurements.
 Where a controller's Leases differ, each line names one as an example.
 
@@ -75,11 +75,18 @@ func controllers(w io.Writer) {
 	fmt.Fprintln(w, wrap("Each row was read from the chart or manifests and the source of that version. For Cilium, only the chart is of that version, "+
 		"and the source was an earlier release's. [The catalogue](../../test/catalogue/controllers.go) has each controller's workloads, Leases, identities and timings."))
 	fmt.Fprintln(w)
+	fmt.Fprintln(w, wrap("It also has the container and the field manager of each Lease. A field manager is taken to be the name of the binary, and none was "+
+		"seen on a cluster. That name was read from the Pod's command for Fleet, HAMi, machine-api, MetalLB's operator and Ceph's CSI operator. For Argo Rollouts, "+
+		"snapshot-controller and the CSI sidecars, it was read from a Dockerfile, not necessarily of that version. All other field managers are assumed, and "+
+		"belong to Pods with one container. Also assumed are the form of machine-api's images and the defaults of its library, and those of HAMi's kube-scheduler. "+
+		"The elector of Fleet's cleanup and agent management was read in an earlier version of its library."))
+	fmt.Fprintln(w)
 	fmt.Fprintln(w, wrap("Only these programs were run and adopted for real: "+strings.Join(ranForReal, ", ")+". That was on kind, with an earlier build "+
 		"of the coordinator, and not necessarily in the versions above. All others were only read and imitated."))
 	fmt.Fprintln(w)
 	fmt.Fprintln(w, wrap("The test `TestCatalogue` imitates the Pods and Leases of every row, on a real API server with a real coordinator. It runs the "+
-		"commands above, `doctor` and `drain --dry-run`, with one replica and with two, before and after an imitation of the controller's own upgrade."))
+		"commands above, `doctor` and `drain --dry-run`, with one replica and with two, before and after an imitation of the controller's own upgrade. "+
+		"Any container that the plugin writes into a policy or prints in a command must be the one that elects."))
 }
 
 func commandLines(lines []string) string {

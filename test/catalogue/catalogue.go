@@ -29,7 +29,7 @@ type Controller struct {
 	// Namespace is that of its workloads and Leases, unless they name another.
 	Namespace string
 	Workloads []Workload
-	// Revisions replace {revision} in names, selectors and commands, in the Installed and the Upgraded release.
+	// Revisions replace {revision} in names, selectors, images and commands, in the Installed and the Upgraded release.
 	Revisions [2]string
 	// Adopt has the plugin's command lines that adopt it, and AfterUpgrade those that each of its upgrades needs.
 	Adopt, AfterUpgrade []string
@@ -54,9 +54,15 @@ type Workload struct {
 	Kind Kind
 	// Name and Selector may contain {revision}. Selector has the form "a=b,c=d".
 	Name, Namespace, Selector string
+	// OtherLabels are those of the Pods' labels that tell them from another workload's, although Selector lacks them.
+	OtherLabels map[string]string
+	// SelectsStrangers says that Selector matches another product's Pods, and that no label of these Pods tells them apart.
+	SelectsStrangers bool
 	// VersionLabel is the Pods' label app.kubernetes.io/version, if they have one.
 	VersionLabel string
 	HostNetwork  bool
+	// OnControlPlane says that it has to run on the control plane's nodes. It is set only if its identity names the node.
+	OnControlPlane bool
 	// Owner is the custom resource for which an operator creates the workload, if any.
 	Owner                      *Owner
 	InitContainers, Containers []Container
@@ -81,10 +87,11 @@ type Owner struct {
 	Controls bool
 }
 
-// Container is a container, with only those of its arguments that are about leader election. Image has no registry.
+// Container is a container, with only its subcommand and those of its arguments that are about leader election. Image has no registry.
 type Container struct {
 	Name, Image string
-	Args        []string
+	// Command may be left out for a Pod's only container, which cannot be mistaken for another.
+	Command, Args []string
 }
 
 // Upgrade is what a controller's own upgrade does to a workload.
@@ -106,6 +113,10 @@ type Lease struct {
 	// Name may contain {revision}.
 	Name, Namespace string
 	Use             Use
+	// Container is the one that writes it. The default is the Pod's only container.
+	Container string
+	// Manager is the field manager of its writes. With client-go, that is the binary's name, unless the program sets a user agent.
+	Manager string
 	Elector
 }
 

@@ -38,11 +38,43 @@ func (e Elector) stayingUp() Elector {
 	return e
 }
 
-func leases(use Use, elector Elector, names ...string) []Lease {
-	return mapped(names, func(name string) Lease { return Lease{Name: name, Use: use, Elector: elector} })
+func leases(use Use, manager string, elector Elector, names ...string) []Lease {
+	return mapped(names, func(name string) Lease { return Lease{Name: name, Use: use, Manager: manager, Elector: elector} })
 }
 
-func only(name, image string, args ...string) []Container { return []Container{{name, image, args}} }
+// heldBy returns the Leases with the container that writes them.
+func heldBy(container string, all []Lease) []Lease {
+	return mapped(all, func(l Lease) Lease {
+		l.Container = container
+		return l
+	})
+}
+
+// namesakeLease returns the Lease of a container that is named after its binary.
+func namesakeLease(use Use, program string, elector Elector, name string) []Lease {
+	return heldBy(program, leases(use, program, elector, name))
+}
+
+func only(name, image string, args ...string) []Container {
+	return []Container{{Name: name, Image: image, Args: args}}
+}
+
+// running returns a container whose command has those words.
+func running(name, image, command string, args ...string) []Container {
+	return []Container{{Name: name, Image: image, Command: strings.Fields(command), Args: args}}
+}
+
+// adoptLease returns the command that adopts one Lease. An empty selector or container is left to the plugin.
+func adoptLease(namespace, selector string, l Lease) string {
+	command := "adopt " + namespace + "/" + l.Name
+	if selector != "" {
+		command += " --selector " + selector
+	}
+	if l.Container != "" {
+		command += " --container " + l.Container
+	}
+	return command + " --strategy Rollout"
+}
 
 // recommended returns a selector of the labels that Kubernetes recommends, whose keys begin with app.kubernetes.io/.
 func recommended(pairs ...string) string {
@@ -54,6 +86,7 @@ var (
 	controllerRuntime = electing(PodAndRandom, 15, 10, 2)
 	flux              = electing(PodAndRandom, 35, 30, 5).releasing()
 	csiSidecar        = electing(DashedPod, 15, 10, 5)
+	csiSidecarOnHost  = electing(DashedNode, 15, 10, 5)
 )
 
 // Controllers returns the catalogue, in the order of the manual's page. Besides the workloads that write Leases, an entry has those whose
@@ -65,7 +98,7 @@ func Controllers() []Controller {
 			Workloads: []Workload{{
 				Name: "argocd-applicationset-controller", Selector: recommended("name=argocd-applicationset-controller"),
 				Containers: only("argocd-applicationset-controller", "argocd:v3.5.1"),
-				Leases:     leases(Election, controllerRuntime, "58ac56fa.applicationsets.argoproj.io"),
+				Leases:     leases(Election, "argocd-applicationset-controller", controllerRuntime, "58ac56fa.applicationsets.argoproj.io"),
 			}},
 			Adopt: []string{"adopt -n argocd deployment/argocd-applicationset-controller"},
 			Catch: "Only the ApplicationSet controller holds an election, and only if you set `applicationsetcontroller.enable.leader.election`.",
@@ -74,7 +107,7 @@ func Controllers() []Controller {
 			Name: "Argo Rollouts", Version: "1.9.1", Repository: "argoproj/argo-rollouts", Namespace: "argo-rollouts",
 			Workloads: []Workload{{
 				Name: "argo-rollouts", Selector: recommended("name=argo-rollouts"), Containers: only("argo-rollouts", "argo-rollouts:v1.9.1"),
-				Leases: leases(Election, electing(PodAndRandom, 15, 10, 2), "argo-rollouts-controller-lock"),
+				Leases: leases(Election, "rollouts-controller", electing(PodAndRandom, 15, 10, 2), "argo-rollouts-controller-lock"),
 			}},
 			Adopt: []string{"adopt -n argo-rollouts deployment/argo-rollouts"},
 		},
@@ -90,8 +123,9 @@ func Controllers() []Controller {
 					only("csi-resizer", "csi-resizer:v1.14.0-eksbuild.4", "--leader-election=true"),
 					only("liveness-probe", "livenessprobe:v2.16.0-eksbuild.5")),
 				Leases: slices.Concat(
-					leases(Election, csiSidecar, "external-attacher-leader-ebs-csi-aws-com", "external-resizer-ebs-csi-aws-com"),
-					leases(UnadoptedElection, electing(Opaque, 15, 10, 5), "ebs-csi-aws-com")),
+					namesakeLease(Election, "csi-attacher", csiSidecar, "external-attacher-leader-ebs-csi-aws-com"),
+					namesakeLease(Election, "csi-resizer", csiSidecar, "external-resizer-ebs-csi-aws-com"),
+					namesakeLease(UnadoptedElection, "csi-provisioner", electing(Opaque, 15, 10, 5), "ebs-csi-aws-com")),
 			}},
 			Adopt: []string{"adopt -n kube-system deployment/ebs-csi-controller"},
 			Catch: "This older release has csi-provisioner 5.3, whose Lease cannot be adopted: before 6.2, its identity names no Pod.",
@@ -101,7 +135,7 @@ func Controllers() []Controller {
 			Workloads: []Workload{{
 				Name: "aws-load-balancer-controller", Selector: recommended("name=aws-load-balancer-controller", "instance=aws-load-balancer-controller"),
 				Containers: only("aws-load-balancer-controller", "aws-load-balancer-controller:v3.5.0"),
-				Leases:     leases(Election, controllerRuntime, "aws-load-balancer-controller-leader"),
+				Leases:     leases(Election, "controller", controllerRuntime, "aws-load-balancer-controller-leader"),
 			}},
 			Adopt: []string{"adopt -n kube-system deployment/aws-load-balancer-controller"},
 		},
@@ -111,7 +145,7 @@ func Controllers() []Controller {
 			Workloads: []Workload{{
 				Kind: DaemonSet, Name: "cilium", Selector: "k8s-app=cilium", HostNetwork: true, Upgrade: Recreate,
 				Containers: only("cilium-agent", "cilium:v1.20.0"),
-				Leases:     leases(UnadoptedElection, electing(NodeName, 15, 5, 2).releasing().stayingUp(), "cilium-l2announce-shop-web"),
+				Leases:     leases(UnadoptedElection, "cilium-agent", electing(NodeName, 15, 5, 2).releasing().stayingUp(), "cilium-l2announce-shop-web"),
 			}},
 			Catch: "Leave them alone. Each Service has a Lease, for which only the agents of some nodes may compete, and no selector of Pods tells those apart.",
 		},
@@ -120,7 +154,7 @@ func Controllers() []Controller {
 			Workloads: []Workload{{
 				Name: "cilium-operator", Selector: "io.cilium/app=operator,name=cilium-operator", HostNetwork: true,
 				Containers: only("cilium-operator", "operator-generic:v1.20.0"),
-				Leases:     leases(NodeElection, electing(NodeDashRandom, 15, 10, 2).releasing(), "cilium-operator-resource-lock"),
+				Leases:     leases(NodeElection, "cilium-operator-generic", electing(NodeDashRandom, 15, 10, 2).releasing(), "cilium-operator-resource-lock"),
 			}},
 			Adopt: []string{"adopt kube-system/cilium-operator-resource-lock --selector io.cilium/app=operator --strategy Rollout"},
 			Catch: "Its identity names only its node, so `--all` skips it. [A few crashes](adoption.md#what-is-no-faster) are no faster.",
@@ -130,12 +164,12 @@ func Controllers() []Controller {
 			Workloads: []Workload{
 				{
 					Name: "cnpg-controller-manager", Selector: recommended("name=cloudnative-pg"), Containers: only("manager", "cloudnative-pg:1.30.0", "--leader-elect"),
-					Leases: leases(Election, controllerRuntime.releasing(), "db9c8771.cnpg.io"),
+					Leases: leases(Election, "manager", controllerRuntime.releasing(), "db9c8771.cnpg.io"),
 				},
 				{
 					Kind: BarePods, Name: "orders", Namespace: "databases", Selector: "cnpg.io/cluster=orders,cnpg.io/podRole=instance", Upgrade: Recreate,
 					Owner: &Owner{"postgresql.cnpg.io/v1", "Cluster", "orders", true}, Containers: only("postgres", "postgresql:18"),
-					Leases: leases(Appointed, electing(PodName, 15, 10, 2).releasing(), "orders"),
+					Leases: leases(Appointed, "manager", electing(PodName, 15, 10, 2).releasing(), "orders"),
 				},
 			},
 			Adopt: []string{"adopt -n cnpg-system deployment/cnpg-controller-manager"},
@@ -146,15 +180,15 @@ func Controllers() []Controller {
 			Workloads: []Workload{{
 				Name: "cluster-autoscaler-aws-cluster-autoscaler", Selector: recommended("name=aws-cluster-autoscaler", "instance=cluster-autoscaler"),
 				Containers: only("aws-cluster-autoscaler", "cluster-autoscaler:v1.35.0"),
-				Leases:     leases(Election, electing(PodName, 15, 10, 2), "cluster-autoscaler"),
+				Leases:     leases(Election, "cluster-autoscaler", electing(PodName, 15, 10, 2), "cluster-autoscaler"),
 			}},
 			Adopt: []string{"adopt kube-system/cluster-autoscaler --strategy Rollout"},
 		},
 		{
 			Name: "Crossplane", Version: "2.3.4", Repository: "crossplane/crossplane", Namespace: "crossplane-system",
 			Workloads: []Workload{
-				crossplane("crossplane", leases(Election, electing(PodAndRandom, 60, 50, 2).releasing(), "crossplane-leader-election-core")),
-				crossplane("crossplane-rbac-manager", leases(Election, controllerRuntime, "crossplane-leader-election-rbac")),
+				crossplane("crossplane", leases(Election, "crossplane", electing(PodAndRandom, 60, 50, 2).releasing(), "crossplane-leader-election-core")),
+				crossplane("crossplane-rbac-manager", leases(Election, "crossplane", controllerRuntime, "crossplane-leader-election-rbac")),
 			},
 			Adopt: []string{"adopt -n crossplane-system deployment/crossplane", "adopt -n crossplane-system deployment/crossplane-rbac-manager"},
 		},
@@ -166,7 +200,7 @@ func Controllers() []Controller {
 				Selector:   "pkg.crossplane.io/provider=provider-kubernetes,pkg.crossplane.io/revision=provider-kubernetes-{revision}",
 				Owner:      &Owner{"pkg.crossplane.io/v1", "ProviderRevision", "provider-kubernetes-{revision}", true},
 				Containers: only("package-runtime", "provider-kubernetes:v1.2.1", "--leader-election"),
-				Leases:     leases(Election, electing(PodAndRandom, 60, 50, 2), "crossplane-leader-election-provider-kubernetes"),
+				Leases:     leases(Election, "crossplane-kubernetes-provider", electing(PodAndRandom, 60, 50, 2), "crossplane-leader-election-provider-kubernetes"),
 			}},
 			Adopt: []string{"adopt crossplane-system/crossplane-leader-election-provider-kubernetes --strategy Rollout"},
 			Catch: "It holds an election only with `--leader-election`. Each version is another Deployment, so `adopt` leaves the revision out of the selector.",
@@ -181,8 +215,10 @@ func Controllers() []Controller {
 						only("csi-resizer", "csi-resizer:v2.2.0", "-leader-election", "--leader-election-namespace=kube-system"),
 						only("csi-snapshotter", "csi-snapshotter:v8.6.0", "--leader-election", "--leader-election-namespace=kube-system"),
 						only("liveness-probe", "livenessprobe:v2.19.0"), only("nfs", "nfsplugin:v4.13.4")),
-					Leases: leases(NodeElection, electing(DashedNode, 15, 10, 5),
-						"nfs-csi-k8s-io", "external-resizer-nfs-csi-k8s-io", "external-snapshotter-leader-nfs-csi-k8s-io"),
+					Leases: slices.Concat(
+						namesakeLease(NodeElection, "csi-provisioner", csiSidecarOnHost, "nfs-csi-k8s-io"),
+						namesakeLease(NodeElection, "csi-resizer", csiSidecarOnHost, "external-resizer-nfs-csi-k8s-io"),
+						namesakeLease(NodeElection, "csi-snapshotter", csiSidecarOnHost, "external-snapshotter-leader-nfs-csi-k8s-io")),
 				},
 				{
 					Kind: DaemonSet, Name: "csi-nfs-node", Selector: "app=csi-nfs-node", VersionLabel: "4.13.4", HostNetwork: true, Upgrade: Recreate,
@@ -206,11 +242,12 @@ func Controllers() []Controller {
 			Adopt: []string{"adopt --all -n external-secrets"},
 			Catch: "It holds elections only with the chart's value `leaderElect=true`.",
 		},
+		fleet(),
 		{
 			Name: "Flux's kustomize-controller", Version: "1.9.4", Repository: "fluxcd/kustomize-controller", Namespace: "flux-system",
 			Workloads: []Workload{{
 				Name: "kustomize-controller", Selector: "app=kustomize-controller", Containers: only("manager", "kustomize-controller:v1.9.4", "--enable-leader-election"),
-				Leases: leases(Election, flux, "kustomize-controller-leader-election"),
+				Leases: leases(Election, "kustomize-controller", flux, "kustomize-controller-leader-election"),
 			}},
 			Adopt: []string{"adopt -n flux-system deployment/kustomize-controller"},
 		},
@@ -219,17 +256,30 @@ func Controllers() []Controller {
 			Workloads: []Workload{{
 				Name: "source-controller", Selector: "app=source-controller", Upgrade: Recreate,
 				Containers: only("manager", "source-controller:v1.9.1", "--enable-leader-election"),
-				Leases:     leases(Election, flux, "source-controller-leader-election"),
+				Leases:     leases(Election, "source-controller", flux, "source-controller-leader-election"),
 			}},
 			Adopt: []string{"adopt -n flux-system deployment/source-controller"},
 			Catch: "Only its leader is ready, with or without adoption.",
+		},
+		{
+			Name: "HAMi", Version: "2.10.0", Repository: "Project-HAMi/HAMi", Namespace: metav1.NamespaceSystem,
+			Workloads: []Workload{{
+				Name: "hami-scheduler", Selector: recommended("component=hami-scheduler", "name=hami", "instance=hami"),
+				Containers: slices.Concat(
+					running("kube-scheduler", "kube-scheduler:v1.34.3", "kube-scheduler --config=/config/config.yaml"),
+					running("vgpu-scheduler-extender", "hami:v2.10.0",
+						"scheduler --leader-elect=true --leader-elect-resource-name=hami-scheduler --leader-elect-resource-namespace=kube-system")),
+				Leases: namesakeLease(Election, "kube-scheduler", electing(PodAndRandom, 15, 10, 2).releasing(), "hami-scheduler"),
+			}},
+			Adopt: []string{"adopt kube-system/hami-scheduler --container kube-scheduler --strategy Rollout"},
+			Catch: "Do not name the extender. Its flags name the Lease, but it only watches it.",
 		},
 		{
 			Name: "ingress-nginx", Version: "1.15.1", Repository: "kubernetes/ingress-nginx", Namespace: "ingress-nginx",
 			Workloads: []Workload{{
 				Name: "ingress-nginx-controller", Selector: recommended("name=ingress-nginx", "instance=ingress-nginx", "component=controller"), VersionLabel: "1.15.1",
 				Containers: only("controller", "controller:v1.15.1", "--election-id=ingress-nginx-leader"),
-				Leases:     leases(Election, electing(PodName, 30, 15, 7.5).stayingUp(), "ingress-nginx-leader"),
+				Leases:     leases(Election, "nginx-ingress-controller", electing(PodName, 30, 15, 7.5).stayingUp(), "ingress-nginx-leader"),
 			}},
 			Adopt: []string{"adopt -n ingress-nginx deployment/ingress-nginx-controller"},
 			Catch: "Every replica serves traffic. The leader only updates the status of Ingresses.",
@@ -239,7 +289,7 @@ func Controllers() []Controller {
 			Name: "Karpenter", Version: "1.14.1", Repository: "aws/karpenter-provider-aws", Namespace: metav1.NamespaceSystem,
 			Workloads: []Workload{{
 				Name: "karpenter", Selector: recommended("name=karpenter", "instance=karpenter"), Containers: only("controller", "controller:1.14.1"),
-				Leases: leases(Election, controllerRuntime.releasing(), "karpenter-leader-election"),
+				Leases: leases(Election, "karpenter", controllerRuntime.releasing(), "karpenter-leader-election"),
 			}},
 			Adopt: []string{"adopt -n kube-system deployment/karpenter"},
 		},
@@ -248,7 +298,7 @@ func Controllers() []Controller {
 			Workloads: []Workload{
 				{
 					Name: "keda-operator", Selector: "app=keda-operator", VersionLabel: "2.20.2", Containers: only("keda-operator", "keda:2.20.2", "--leader-elect"),
-					Leases: leases(Election, controllerRuntime, "operator.keda.sh"),
+					Leases: leases(Election, "keda", controllerRuntime, "operator.keda.sh"),
 				},
 				{
 					Name: "keda-operator-metrics-apiserver", Selector: "app=keda-operator-metrics-apiserver", VersionLabel: "2.20.2",
@@ -262,11 +312,28 @@ func Controllers() []Controller {
 			Workloads: []Workload{{
 				Kind: DaemonSet, Name: "kube-vip-ds", Selector: recommended("name=kube-vip-ds"), VersionLabel: "v1.2.3", HostNetwork: true, Upgrade: Recreate,
 				Containers: only("kube-vip", "kube-vip:v1.2.3"),
-				Leases:     leases(UnadoptedElection, electing(NodeName, 15, 10, 2).releasing(), "plndr-cp-lock", "plndr-svcs-lock"),
+				Leases:     leases(UnadoptedElection, "kube-vip", electing(NodeName, 15, 10, 2).releasing(), "plndr-cp-lock", "plndr-svcs-lock"),
 			}},
 			Catch: "Do not use `adopt`: with fast failover, two nodes can have the address after a crash. For upgrades, it has [a policy of its own](../tasks/upgrade-tools.md#kube-vip).",
 		},
 		kyverno(),
+		{
+			Name: "MetalLB's operator, under OLM", Version: "0.14.2", Repository: "metallb/metallb-operator", Namespace: "operators",
+			Revisions: [2]string{"v0.14.2", "v0.14.3"},
+			Workloads: []Workload{{
+				Name: "metallb-operator-controller-manager", Selector: "control-plane=controller-manager", SelectsStrangers: true,
+				Owner:      &Owner{"operators.coreos.com/v1alpha1", "ClusterServiceVersion", "metallb-operator.{revision}", false},
+				Containers: running("manager", "metallb-operator:v0.14.2", "/manager", "--enable-leader-election"),
+				Leases:     leases(Election, "manager", controllerRuntime, "metallb.io.metallboperator"),
+			}, {
+				// This stands for any other operator that kubebuilder made before 2025. The selector matches the OpenTelemetry Operator too.
+				Name: "example-controller-manager", Selector: "control-plane=controller-manager", Containers: running("manager", "example-operator:v1.5.0", "/manager"),
+			}},
+			Adopt: []string{"adopt operators/metallb.io.metallboperator --strategy Rollout"},
+			Catch: "Its selector, `control-plane=controller-manager`, also matches many other operators in its namespace. " +
+				"Their Pods have other images, so no leader is stopped for them. `adopt` and `doctor` warn if one holds a Lease.",
+		},
+		machineAPI(),
 		{
 			Name: "OpenTelemetry Operator, under OLM", Version: "0.158.0", Repository: "open-telemetry/opentelemetry-operator", Namespace: "operators",
 			Revisions: [2]string{"v0.158.0", "v0.158.1"},
@@ -274,17 +341,18 @@ func Controllers() []Controller {
 				Name: "opentelemetry-operator-controller-manager", Selector: recommended("name=opentelemetry-operator") + ",control-plane=controller-manager",
 				Owner:      &Owner{"operators.coreos.com/v1alpha1", "ClusterServiceVersion", "opentelemetry-operator.{revision}", false},
 				Containers: only("manager", "opentelemetry-operator:0.158.0"),
-				Leases:     leases(Election, electing(PodAndRandom, 137, 107, 26).releasing(), "9f7554c3.opentelemetry.io"),
+				Leases:     leases(Election, "manager", electing(PodAndRandom, 137, 107, 26).releasing(), "9f7554c3.opentelemetry.io"),
 			}},
 			Adopt: []string{"adopt -n operators deployment/opentelemetry-operator-controller-manager"},
 			Catch: "OLM updates the Deployment in place, so the policy outlasts an upgrade.",
 		},
+		oracleCSI(),
 		{
 			Name: "Reloader", Version: "1.4.21", Repository: "stakater/Reloader", Namespace: "reloader", RanForReal: "Reloader",
 			Workloads: []Workload{{
 				Name: "reloader-reloader", Selector: "app=reloader-reloader,release=reloader", VersionLabel: "v1.4.21",
 				Containers: only("reloader-reloader", "reloader:v1.4.21", "--enable-ha=true"),
-				Leases:     leases(Election, electing(PodName, 15, 10, 2), "stakater-reloader-lock"),
+				Leases:     leases(Election, "manager", electing(PodName, 15, 10, 2), "stakater-reloader-lock"),
 			}},
 			Adopt: []string{"adopt -n reloader deployment/reloader-reloader"},
 			Catch: "It holds an election only with the chart's value `reloader.enableHA=true`. A replica that loses the Lease competes again only after a restart.",
@@ -294,7 +362,7 @@ func Controllers() []Controller {
 			Workloads: []Workload{
 				{
 					Name: "ceph-csi-controller-manager", Selector: "control-plane=ceph-csi-op-controller-manager",
-					Containers: only("manager", "ceph-csi-operator:v1.0.4", "--leader-elect"), Leases: leases(Election, controllerRuntime, "0a62cc8a.ceph.io"),
+					Containers: only("manager", "ceph-csi-operator:v1.0.4", "--leader-elect"), Leases: leases(Election, "manager", controllerRuntime, "0a62cc8a.ceph.io"),
 				},
 				cephDriver("rbd"), cephDriver("cephfs"),
 			},
@@ -307,7 +375,7 @@ func Controllers() []Controller {
 			Workloads: []Workload{{
 				Name: "snapshot-controller", Selector: recommended("name=snapshot-controller"),
 				Containers: only("snapshot-controller", "snapshot-controller:v8.6.0", "--leader-election=true"),
-				Leases:     leases(Election, csiSidecar, "snapshot-controller-leader"),
+				Leases:     leases(Election, "snapshot-controller", csiSidecar, "snapshot-controller-leader"),
 			}},
 			Adopt: []string{"adopt -n kube-system deployment/snapshot-controller"},
 		},
@@ -316,7 +384,7 @@ func Controllers() []Controller {
 			Workloads: []Workload{{
 				Name: "strimzi-cluster-operator", Selector: "name=strimzi-cluster-operator,strimzi.io/kind=cluster-operator",
 				Containers: only("strimzi-cluster-operator", "operator:1.2.0"),
-				Leases:     leases(Election, electing(PodName, 15, 10, 2).releasing(), "strimzi-cluster-operator"),
+				Leases:     leases(Election, "strimzi-cluster-operator", electing(PodName, 15, 10, 2).releasing(), "strimzi-cluster-operator"),
 			}},
 			Adopt: []string{"adopt -n kafka deployment/strimzi-cluster-operator"},
 			Catch: "It uses the Java client fabric8, but its imitation writes as client-go does.",
@@ -336,9 +404,10 @@ func certManager() Controller {
 	}
 	const inKubeSystem = "--leader-election-namespace=kube-system"
 	controller := component("cert-manager", "cert-manager", "controller", inKubeSystem)
-	controller.Leases = []Lease{{"cert-manager-controller", metav1.NamespaceSystem, Election, electing(PodAndSuffix, 60, 40, 15).releasing()}}
+	controller.Leases = leases(Election, "cert-manager-leader-election", electing(PodAndSuffix, 60, 40, 15).releasing(), "cert-manager-controller")
 	injector := component("cert-manager-cainjector", "cainjector", "cainjector", inKubeSystem)
-	injector.Leases = []Lease{{"cert-manager-cainjector-leader-election", metav1.NamespaceSystem, Election, electing(PodAndRandom, 60, 40, 15).releasing()}}
+	injector.Leases = leases(Election, "cainjector", electing(PodAndRandom, 60, 40, 15).releasing(), "cert-manager-cainjector-leader-election")
+	controller.Leases[0].Namespace, injector.Leases[0].Namespace = metav1.NamespaceSystem, metav1.NamespaceSystem
 	return Controller{
 		Name: "cert-manager", Version: "1.21.1", Repository: "cert-manager/cert-manager", Namespace: "cert-manager", RanForReal: "cert-manager's cainjector",
 		Workloads: []Workload{controller, injector, component("cert-manager-webhook", "webhook", "webhook")},
@@ -357,8 +426,50 @@ func crossplane(name string, leases []Lease) Workload {
 func externalSecrets(name, container, lease string) Workload {
 	return Workload{
 		Name: name, Selector: recommended("name="+name, "instance=external-secrets"), VersionLabel: "v2.9.0",
-		Containers: only(container, "external-secrets:v2.9.0", "--enable-leader-election=true"), Leases: leases(Election, controllerRuntime, lease),
+		Containers: only(container, "external-secrets:v2.9.0", "--enable-leader-election=true"), Leases: leases(Election, "external-secrets", controllerRuntime, lease),
 	}
+}
+
+func fleet() Controller {
+	const namespace, binary, image = "cattle-fleet-system", "fleetcontroller", "fleet:v0.16.1"
+	c := Controller{
+		Name: "Fleet, with a shard", Version: "0.16.1", Repository: "rancher/fleet", Namespace: namespace,
+		Catch: "A shard, here `a`, has Leases of its own but the same selectors, so the commands add a label. " +
+			"The three containers of `fleet-controller` run one binary, so `adopt` cannot tell which holds a Lease.",
+	}
+	for _, shard := range []struct{ id, workloadSuffix, leaseSuffix, label string }{
+		{"", "", "", "fleet.cattle.io/shard-default=true"}, {"a", "-shard-a", "-a", "fleet.cattle.io/shard-id=a"},
+	} {
+		component := func(name, role string, args ...string) Workload {
+			w := Workload{
+				Name: name + shard.workloadSuffix, Selector: "app=" + name, OtherLabels: map[string]string{"fleet.cattle.io/shard-id": shard.id},
+				Containers: running(name, image, binary, args...),
+				Leases:     leases(Election, binary, electing(PodAndRandom, 30, 25, 10), "fleet-"+role+"-leader-election-shard"+shard.leaseSuffix),
+			}
+			if shard.id == "" {
+				w.OtherLabels["fleet.cattle.io/shard-default"] = "true"
+			} else {
+				w.Containers[0].Args = append(w.Containers[0].Args, "--shard-id", shard.id)
+			}
+			return w
+		}
+		controller := component("fleet-controller", "controller")
+		if shard.id == "" {
+			controller.Leases = heldBy("fleet-controller", controller.Leases)
+			for _, subcommand := range []string{"cleanup", "agentmanagement"} {
+				name := "fleet-" + subcommand
+				controller.Containers = append(controller.Containers, running(name, image, binary, subcommand)...)
+				controller.Leases = append(controller.Leases, heldBy(name, leases(Election, binary, electing(PodName, 30, 25, 10).releasing(), name+"-lock"))...)
+			}
+		}
+		for _, w := range []Workload{controller, component("gitjob", "gitops", "gitjob"), component("helmops", "helmops", "helmops")} {
+			c.Workloads = append(c.Workloads, w)
+			for _, l := range w.Leases {
+				c.Adopt = append(c.Adopt, adoptLease(namespace, w.Selector+","+shard.label, l))
+			}
+		}
+	}
+	return c
 }
 
 func istio() Controller {
@@ -368,7 +479,7 @@ func istio() Controller {
 		Workloads: []Workload{{
 			Name: "istiod-{revision}", Selector: "app=istiod,istio.io/rev={revision}", VersionLabel: "1.30.3", Upgrade: Canary,
 			Containers: only("discovery", "pilot:1.30.3"),
-			Leases: leases(Election, electing(PodName, 30, 15, 7.5).releasing().stayingUp(),
+			Leases: leases(Election, "pilot-discovery", electing(PodName, 30, 15, 7.5).releasing().stayingUp(),
 				"istio-gateway-deployment-{revision}", "istio-gateway-status-leader-{revision}", "istio-status-leader"),
 		}},
 		Adopt: []string{"adopt -n istio-system deployment/istiod-{revision}"},
@@ -383,23 +494,88 @@ func istio() Controller {
 
 func kyverno() Controller {
 	elector := electing(PodName, 12, 10, 2)
-	component := func(name string, containers []Container, lease string) Workload {
+	component := func(name string, containers []Container, manager, lease string) Workload {
 		return Workload{
 			Name: "kyverno-" + name, Selector: recommended("component="+name, "instance=kyverno", "part-of=kyverno"), VersionLabel: "3.9.0",
-			Containers: containers, Leases: leases(Election, elector, lease),
+			Containers: containers, Leases: leases(Election, manager, elector, lease),
 		}
 	}
-	admission := component("admission-controller", only("kyverno", "kyverno:v1.19.0"), "kyverno")
+	admission := component("admission-controller", only("kyverno", "kyverno:v1.19.0"), "kyverno", "kyverno")
 	admission.InitContainers = only("kyverno-pre", "kyvernopre:v1.19.0")
-	admission.Leases = slices.Concat(admission.Leases, leases(LeftBehind, elector, "kyvernopre"), leases(NeverHeld, Elector{}, "kyvernopre-lock", "kyverno-health"))
+	admission.Leases = slices.Concat(admission.Leases,
+		heldBy("kyverno-pre", leases(LeftBehind, "kyvernopre", elector, "kyvernopre")),
+		heldBy("kyverno-pre", leases(NeverHeld, "kyvernopre", Elector{}, "kyvernopre-lock")),
+		leases(NeverHeld, "kyverno", Elector{}, "kyverno-health"))
 	workloads := []Workload{admission}
 	for _, name := range []string{"background-controller", "cleanup-controller", "reports-controller"} {
-		workloads = append(workloads, component(name, only("controller", name+":v1.19.0"), "kyverno-"+name))
+		workloads = append(workloads, component(name, only("controller", name+":v1.19.0"), name, "kyverno-"+name))
 	}
 	return Controller{
 		Name: "Kyverno", Version: "1.19.0", Repository: "kyverno/kyverno", Namespace: "kyverno", Workloads: workloads,
 		Adopt: []string{"adopt --all -n kyverno"},
 		Catch: "A hand-off restarts the admission controller's leader, and with it that replica's webhook.",
+	}
+}
+
+func machineAPI() Controller {
+	const namespace = "openshift-machine-api"
+	// The images of an OpenShift release have one name, and differ only in their digests.
+	image := func(component string) string { return "ocp-v4.0-art-dev@sha256:{revision}" + digest(component)[1:] }
+	operator := Workload{
+		Name: "machine-api-operator", Selector: "k8s-app=machine-api-operator",
+		Containers: slices.Concat(only("kube-rbac-proxy", image("proxy")), running("machine-api-operator", image("operator"), "/machine-api-operator", "start")),
+		Leases:     namesakeLease(Election, "machine-api-operator", electing(PodAndRandom, 137, 107, 26).releasing(), "machine-api-operator"),
+	}
+	controllers := Workload{Name: "machine-api-controllers", Selector: "api=clusterapi,k8s-app=controller"}
+	for _, program := range []struct{ container, image, binary, role string }{
+		{"machineset-controller", "operator", "machineset-controller", "machineset"},
+		{"machine-controller", "provider", "machine-controller-manager", "vsphere"},
+		{"nodelink-controller", "operator", "nodelink-controller", "nodelink"},
+		{"machine-healthcheck-controller", "operator", "machine-healthcheck", "healthcheck"},
+	} {
+		controllers.Containers = append(controllers.Containers,
+			running(program.container, image(program.image), "/"+program.binary, "--leader-elect=true", "--leader-elect-lease-duration=120s")...)
+		controllers.Leases = append(controllers.Leases,
+			heldBy(program.container, leases(Election, program.binary, electing(PodAndRandom, 120, 107, 26), "cluster-api-provider-"+program.role+"-leader"))...)
+	}
+	for _, metrics := range []string{"machineset", "machine", "mhc"} {
+		controllers.Containers = append(controllers.Containers, only("kube-rbac-proxy-"+metrics+"-mtrc", image("proxy"))...)
+	}
+	return Controller{
+		Name: "OpenShift's machine-api", Version: "4.21", Repository: "openshift/machine-api-operator", Namespace: namespace,
+		Revisions: [2]string{"0", "1"}, Workloads: []Workload{operator, controllers},
+		Adopt: append([]string{"adopt -n " + namespace + " deployment/machine-api-operator"},
+			mapped(controllers.Leases, func(l Lease) string { return adoptLease(namespace, "", l) })...),
+		Catch: "Four programs of one Pod hold a Lease each, so a crash is faster only if you name the containers. Replace `vsphere` by your platform.",
+	}
+}
+
+func oracleCSI() Controller {
+	const inKubeSystem = "--leader-election-namespace=kube-system"
+	w := Workload{Name: "csi-oci-controller", Selector: "app=csi-oci-controller", HostNetwork: true, OnControlPlane: true}
+	for _, driver := range []struct{ name, container string }{
+		{"blockvolume", "csi-volume-provisioner"}, {"fss", "csi-fss-volume-provisioner"}, {"lustre", "csi-lustre-volume-provisioner"},
+	} {
+		w.Containers = append(w.Containers, only(driver.container, "csi-provisioner:v6.3.0", "--leader-election", inKubeSystem)...)
+		w.Leases = append(w.Leases, heldBy(driver.container, leases(NodeElection, "csi-provisioner", csiSidecarOnHost, driver.name+"-csi-oraclecloud-com"))...)
+	}
+	w.Containers = slices.Concat(w.Containers,
+		only("csi-attacher", "csi-attacher:v4.12.0", "--leader-election=true", inKubeSystem),
+		only("csi-resizer", "csi-resizer:v2.2.0", "--leader-election"),
+		// Its Lease is left out, because the entry of snapshot-controller has one of that name in this namespace.
+		only("snapshot-controller", "snapshot-controller:v8.6.0", "--leader-election"),
+		only("csi-snapshotter", "csi-snapshotter:v8.6.0", "--leader-election"),
+		running("oci-csi-controller-driver", "cloud-provider-oci:v1.35.0", "/usr/local/bin/oci-csi-controller-driver"))
+	w.Leases = slices.Concat(w.Leases,
+		namesakeLease(NodeElection, "csi-attacher", csiSidecarOnHost, "external-attacher-leader-blockvolume-csi-oraclecloud-com"),
+		namesakeLease(NodeElection, "csi-resizer", csiSidecarOnHost, "external-resizer-blockvolume-csi-oraclecloud-com"),
+		namesakeLease(NodeElection, "csi-snapshotter", csiSidecarOnHost, "external-snapshotter-leader-blockvolume-csi-oraclecloud-com"))
+	return Controller{
+		Name: "Oracle's CSI controller", Version: "1.35.0", Repository: "oracle/oci-cloud-controller-manager", Namespace: metav1.NamespaceSystem,
+		Workloads: []Workload{w},
+		Adopt:     mapped(w.Leases, func(l Lease) string { return adoptLease(metav1.NamespaceSystem, w.Selector, l) }),
+		Catch: "Its identities name only its node, so `--all` skips it. Three containers run csi-provisioner, so `adopt` cannot tell which holds a Lease. " +
+			"The commands leave out its snapshot-controller. Keep its replicas on different nodes.",
 	}
 }
 
@@ -410,13 +586,17 @@ func cephDriver(kind string) Workload {
 	containers := only("csi-"+kind+"plugin", "cephcsi:v3.17.0")
 	for _, image := range []string{"csi-provisioner:v6.2.0", "csi-resizer:v2.1.0", "csi-attacher:v4.12.0", "csi-snapshotter:v8.5.0"} {
 		name, _, _ := strings.Cut(image, ":")
-		containers = append(containers, Container{name, image, []string{"--leader-election=true", "--leader-election-namespace=rook-ceph"}})
+		containers = append(containers, only(name, image, "--leader-election=true", "--leader-election-namespace=rook-ceph")...)
 	}
+	elector := electing(DashedPod, 137, 107, 26)
 	return Workload{
 		Name: driver + "-ctrlplugin", Selector: "app=" + driver + "-ctrlplugin", Owner: &Owner{"csi.ceph.io/v1", "Driver", driver, true},
 		Containers: containers, Upgrade: Recreate,
-		Leases: leases(Election, electing(DashedPod, 137, 107, 26),
-			dashed, "external-resizer-"+dashed, "external-attacher-leader-"+dashed, "external-snapshotter-leader-"+dashed),
+		Leases: slices.Concat(
+			namesakeLease(Election, "csi-provisioner", elector, dashed),
+			namesakeLease(Election, "csi-resizer", elector, "external-resizer-"+dashed),
+			namesakeLease(Election, "csi-attacher", elector, "external-attacher-leader-"+dashed),
+			namesakeLease(Election, "csi-snapshotter", elector, "external-snapshotter-leader-"+dashed)),
 	}
 }
 
@@ -426,7 +606,7 @@ func tekton() Controller {
 		return Workload{
 			Name: deployment, Selector: recommended("name="+name, "component="+name, "instance=default", "part-of=tekton-pipelines"), VersionLabel: "v1.15.0",
 			Containers: only(container, name+":v1.15.0"),
-			Leases: leases(Election, electing(PodAndRandom, 60, 40, 10).releasing().stayingUp(),
+			Leases: leases(Election, name, electing(PodAndRandom, 60, 40, 10).releasing().stayingUp(),
 				mapped(reconcilers, func(reconciler string) string { return leasePrefix + reconciler + ".00-of-01" })...),
 		}
 	}
@@ -459,14 +639,14 @@ func verticalPodAutoscaler() Controller {
 	}
 	elected := func(name string) Workload {
 		lease := "vpa-" + name + "-lease"
-		return component(name, leases(Election, electing(PodAndRandom, 15, 10, 2), lease),
+		return component(name, leases(Election, name, electing(PodAndRandom, 15, 10, 2), lease),
 			"--leader-elect=true", "--leader-elect-resource-namespace=kube-system", "--leader-elect-resource-name="+lease)
 	}
 	return Controller{
 		Name: "Vertical Pod Autoscaler", Version: "1.7.1", Repository: "kubernetes/autoscaler", Namespace: metav1.NamespaceSystem,
 		Workloads: []Workload{
 			elected("recommender"), elected("updater"),
-			component("admission-controller", leases(SignOfLife, electing(PodName, 10, 0, 10), "vpa-admission-controller")),
+			component("admission-controller", leases(SignOfLife, "admission-controller", electing(PodName, 10, 0, 10), "vpa-admission-controller")),
 		},
 		Adopt: []string{"adopt kube-system/vpa-recommender-lease --strategy Rollout", "adopt kube-system/vpa-updater-lease --strategy Rollout"},
 		Catch: "Its chart turns the elections on only for several replicas. The admission controller's Lease is only a sign of life, so `--all` skips it.",

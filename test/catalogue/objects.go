@@ -33,7 +33,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
-// In returns the controller as it is in a release: with every namespace set, and with that release's revision and versions.
+// In returns the controller as it is in a release: with every namespace and each Lease's container set, and with that release's revision and versions.
 func (c Controller) In(release Release) Controller {
 	revise := strings.NewReplacer("{revision}", c.Revisions[release], "{old-revision}", c.Revisions[Installed]).Replace
 	version := func(text string) string {
@@ -42,7 +42,7 @@ func (c Controller) In(release Release) Controller {
 		}
 		return text
 	}
-	container := func(c Container) Container { return Container{c.Name, version(c.Image), c.Args} }
+	container := func(c Container) Container { return Container{c.Name, revise(version(c.Image)), c.Command, c.Args} }
 	c.Adopt, c.AfterUpgrade = mapped(c.Adopt, revise), mapped(c.AfterUpgrade, revise)
 	c.Workloads = mapped(c.Workloads, func(w Workload) Workload {
 		w.Name, w.Selector = revise(w.Name), revise(w.Selector)
@@ -53,7 +53,11 @@ func (c Controller) In(release Release) Controller {
 			w.Owner = &Owner{w.Owner.APIVersion, w.Owner.Kind, revise(w.Owner.Name), w.Owner.Controls}
 		}
 		w.Leases = mapped(w.Leases, func(l Lease) Lease {
-			return Lease{revise(l.Name), cmp.Or(l.Namespace, w.Namespace), l.Use, l.Elector}
+			l.Name, l.Namespace = revise(l.Name), cmp.Or(l.Namespace, w.Namespace)
+			if len(w.Containers) == 1 {
+				l.Container = cmp.Or(l.Container, w.Containers[0].Name)
+			}
+			return l
 		})
 		return w
 	})
@@ -116,10 +120,10 @@ func (w Workload) MatchLabels() labels.Set {
 // Template returns the template of the workload's Pods.
 func (w Workload) Template() corev1.PodTemplateSpec {
 	container := func(c Container) corev1.Container {
-		return corev1.Container{Name: c.Name, Image: c.Image, Args: slices.Clone(c.Args)}
+		return corev1.Container{Name: c.Name, Image: c.Image, Command: slices.Clone(c.Command), Args: slices.Clone(c.Args)}
 	}
 	template := corev1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: w.MatchLabels()},
+		ObjectMeta: metav1.ObjectMeta{Labels: labels.Merge(w.MatchLabels(), w.OtherLabels)},
 		Spec:       corev1.PodSpec{HostNetwork: w.HostNetwork, InitContainers: mapped(w.InitContainers, container), Containers: mapped(w.Containers, container)},
 	}
 	if w.VersionLabel != "" {
@@ -155,13 +159,14 @@ func (w Workload) Pod(replica int, node string) *corev1.Pod {
 	return pod
 }
 
-// Crash returns what the estimates for a crash of the Lease's leader depend on.
+// Crash returns what the estimates for a crash of the Lease's leader depend on, once the controller's commands have run. Those name the
+// container wherever that is faster.
 func (w Workload) Crash(l Lease) downtime.Crash {
 	crash := downtime.Crash{LeaseDuration: l.LeaseDuration, RetryPeriod: l.RetryPeriod, Recovery: downtime.ByExpiry}
 	switch pod := w.Pod(0, "node"); {
 	case podinfo.ResumesTermAfterRestart(l.Identity.Of(pod), pod):
 		crash.Recovery = downtime.ByRestart
-	case l.Use.IsAdopted() && len(w.Containers) == 1:
+	case l.Use.IsAdopted():
 		crash.Recovery = downtime.ByProofOfDeath
 	}
 	return crash

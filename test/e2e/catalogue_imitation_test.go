@@ -65,8 +65,22 @@ type imitatedWorkload struct {
 	stopRenewing func() error
 }
 
-// nodeOfReplica returns the name of the node that runs this replica of every workload. It has dots, as on AWS.
-func nodeOfReplica(replica int) string { return fmt.Sprintf("ip-10-0-0-%d.ec2.internal", replica+1) }
+// nodeOfReplica returns the name of the node that runs this replica of every workload, on the control plane or off it. It has dots, as on AWS.
+func nodeOfReplica(replica int, onControlPlane bool) string {
+	subnet := 0
+	if onControlPlane {
+		subnet = 1
+	}
+	return fmt.Sprintf("ip-10-0-%d-%d.ec2.internal", subnet, replica+1)
+}
+
+// busyNodes returns the nodes that run Pods, if each workload has that many replicas.
+func busyNodes(replicas int) (nodes []string) {
+	for replica := range replicas {
+		nodes = append(nodes, nodeOfReplica(replica, false), nodeOfReplica(replica, true))
+	}
+	return nodes
+}
 
 // install starts the controller, whose leaders then renew until ctx ends.
 func (m *imitation) install(ctx context.Context, t *testing.T) {
@@ -110,7 +124,7 @@ func (m *imitation) start(t *testing.T, w catalogue.Workload) *imitatedWorkload 
 	var owners []metav1.OwnerReference
 	started.object, owners = m.apply(t, w)
 	for replica := range m.replicas {
-		pod := w.Pod(replica, nodeOfReplica(replica))
+		pod := w.Pod(replica, nodeOfReplica(replica, w.OnControlPlane))
 		pod.OwnerReferences = owners
 		failOn(t, m.cluster.Report(t.Context(), pod, func(model *kubelet.Pod, now time.Time) {
 			for _, container := range w.InitContainers {
@@ -289,9 +303,9 @@ func (m *imitation) renew(ctx context.Context, w *imitatedWorkload, l catalogue.
 	return errors.Join(err, lost)
 }
 
-// write creates or updates a Lease under the name of the workload's program. Like client-go, it reads the Lease only after a conflict.
+// write creates or updates a Lease under its field manager. Like client-go, it reads the Lease only after a conflict.
 func (m *imitation) write(ctx context.Context, w *imitatedWorkload, l catalogue.Lease, change func(*coordinationv1.LeaseSpec)) error {
-	api := client.WithFieldOwner(m.cluster.Client(), w.Containers[0].Name)
+	api := client.WithFieldOwner(m.cluster.Client(), l.Manager)
 	last := w.lastWritten[l.Key()]
 	return retry.RetryOnConflict(retry.DefaultBackoff, func() (err error) {
 		lease := last.DeepCopy()

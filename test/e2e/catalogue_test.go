@@ -18,6 +18,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -66,6 +67,7 @@ func TestCatalogue(t *testing.T) {
 			}
 			t.Run("installed", func(t *testing.T) {
 				c.checkAdoptAll(t, func(imitatedLease) bool { return true })
+				c.each(t, "adopt a workload", c.checkLeasesOfNamedWorkload)
 				c.each(t, "adopt", func(t *testing.T, m *imitation) { c.typeCommands(t, m.Adopt) })
 				c.checkAdopted(t)
 				c.each(t, "selectors", c.checkSelectorsOfNextRelease)
@@ -91,7 +93,7 @@ func newCatalogueCluster(t *testing.T, replicas int) *catalogueCluster {
 	c.api, err = client.New(c.Nodes[0].Config(), client.Options{Scheme: leaseapi.NewScheme()})
 	failOn(t, err)
 	startCoordinators(t, t.Context(), c.Nodes[0], 1, "--watch-pods")
-	for _, name := range []string{nodeOfReplica(0), nodeOfReplica(1), idleNode} {
+	for _, name := range append(busyNodes(2), idleNode) {
 		failOn(t, c.api.Create(t.Context(), &corev1.Node{
 			ObjectMeta: metav1.ObjectMeta{Name: name},
 			Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
@@ -112,6 +114,13 @@ func newCatalogueCluster(t *testing.T, replicas int) *catalogueCluster {
 	return c
 }
 
+func (c *catalogueCluster) leases() (all []imitatedLease) {
+	for _, m := range c.controllers {
+		all = append(all, m.leases()...)
+	}
+	return all
+}
+
 // each runs a step as a subtest for each controller, and reports whether all passed.
 func (c *catalogueCluster) each(t *testing.T, name string, step func(*testing.T, *imitation)) bool {
 	t.Helper()
@@ -127,11 +136,96 @@ func (c *catalogueCluster) each(t *testing.T, name string, step func(*testing.T,
 // plugin runs a command line, and returns what it prints with single spaces between the words.
 func (c *catalogueCluster) plugin(t *testing.T, line string, codes ...int) string {
 	t.Helper()
+	return singleSpaced(c.pluginVerbatim(t, line, codes...))
+}
+
+func singleSpaced(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// pluginVerbatim runs a command line, checks the containers in the commands that it prints, and returns what it prints.
+func (c *catalogueCluster) pluginVerbatim(t *testing.T, line string, codes ...int) string {
+	t.Helper()
 	code, said := c.Nodes[0].Leasectl(t.Context(), append(strings.Fields(line), patientRequests)...)
 	if !slices.Contains(codes, code) {
 		t.Errorf("%s: exit code %d, want one of %v:\n%s", line, code, codes, said)
 	}
-	return strings.Join(strings.Fields(said), " ")
+	c.checkPrintedContainers(t, said)
+	return said
+}
+
+var (
+	printedCommand = regexp.MustCompile("(?:leasectl|lease-coordinator) adopt ([^`#\n]+)")
+	containerFlag  = regexp.MustCompile(`(?:--container| -c)[= ]'?([a-z0-9][-a-z0-9]*)`)
+)
+
+// printedAdoption is an adopt command in the plugin's output. container is empty if it has none, or a placeholder in capitals.
+type printedAdoption struct {
+	arguments []string
+	container string
+}
+
+func printedAdoptions(said string) (all []printedAdoption) {
+	for _, command := range printedCommand.FindAllStringSubmatch(said, -1) {
+		printed := printedAdoption{arguments: strings.Fields(command[1])}
+		if flag := containerFlag.FindStringSubmatch(command[1]); flag != nil {
+			printed.container = flag[1]
+		}
+		all = append(all, printed)
+	}
+	return all
+}
+
+func (p printedAdoption) isFor(l imitatedLease) bool {
+	return slices.Contains(p.arguments, l.Key().String())
+}
+
+// checkPrintedContainers checks that a printed command names the container that elects, or none.
+func (c *catalogueCluster) checkPrintedContainers(t *testing.T, said string) {
+	t.Helper()
+	leases := c.leases()
+	for _, printed := range printedAdoptions(said) {
+		switch i := slices.IndexFunc(leases, printed.isFor); {
+		case printed.container == "":
+		case i < 0:
+			t.Errorf("a printed command names a container, but no known Lease: adopt %s", strings.Join(printed.arguments, " "))
+		default:
+			leases[i].checkContainer(t, "a printed command", printed.container)
+		}
+	}
+}
+
+// checkContainer fails for a sibling of the container that elects, since that sibling's crash could free a live leader's Lease.
+func (l imitatedLease) checkContainer(t *testing.T, source, container string) {
+	t.Helper()
+	if container != "" && container != l.Container {
+		t.Errorf("%s: %s names container %s, but %s elects", l.Key(), source, container, l.Container)
+	}
+}
+
+// checkAdvice checks that --all prints a command if it leaves a choice of containers, and that the command names one exactly if the field
+// manager tells which.
+func (l imitatedLease) checkAdvice(t *testing.T, printed []printedAdoption) {
+	t.Helper()
+	isTold := !slices.ContainsFunc(l.workload.Leases, func(other catalogue.Lease) bool { return other.Manager == l.Manager && other.Container != l.Container })
+	switch i := slices.IndexFunc(printed, func(p printedAdoption) bool { return p.isFor(l) }); {
+	case i < 0:
+		t.Errorf("%s: --all names no container, and prints no command", l.Key())
+	case (printed[i].container != "") != isTold:
+		t.Errorf("%s: the printed command names a container: %t, want %t", l.Key(), !isTold, isTold)
+	}
+}
+
+// containersToWrite returns the container of each policy in the JSON at the end of the plugin's output.
+func containersToWrite(t *testing.T, said string) map[client.ObjectKey]string {
+	t.Helper()
+	var policies v1alpha1.LeasePolicyList
+	if err := json.Unmarshal([]byte(said[strings.Index(said, "\n{\n")+1:]), &policies); err != nil {
+		t.Fatalf("%v:\n%s", err, said)
+	}
+	containers := map[client.ObjectKey]string{}
+	for _, policy := range policies.Items {
+		containers[client.ObjectKeyFromObject(&policy)] = policy.Spec.Pods.Container
+	}
+	return containers
 }
 
 func (c *catalogueCluster) typeCommands(t *testing.T, lines []string) {
@@ -154,12 +248,25 @@ func (c *catalogueCluster) policyOf(t *testing.T, l imitatedLease) *v1alpha1.Lea
 }
 
 // checkAdoptAll checks that adopt --all -A would take the plain elections whose holders name their Pods, with the page's estimates, and no
-// other Lease.
+// other Lease. It must not choose a container that does not elect.
 func (c *catalogueCluster) checkAdoptAll(t *testing.T, isPlain func(imitatedLease) bool) {
 	t.Helper()
-	said := c.plugin(t, "adopt --all -A --dry-run", 0)
+	output := c.pluginVerbatim(t, "adopt --all -A --dry-run -o json", 0)
+	said, containers, printed := singleSpaced(output), containersToWrite(t, output), printedAdoptions(output)
 	passed := c.each(t, "adopt --all", func(t *testing.T, m *imitation) {
 		for _, l := range m.leases() {
+			container, isTaken := containers[l.Key()]
+			l.checkContainer(t, "the policy of --all", container)
+			crash := l.workload.Crash(l.Lease)
+			if l.Use.IsAdopted() && isPlain(l) && container == "" && len(l.workload.Containers) > 1 {
+				l.checkAdvice(t, printed)
+				if crash.Recovery == downtime.ByProofOfDeath {
+					crash.Recovery = downtime.ByExpiry
+				}
+			}
+			if isTaken {
+				c.checkWarningOfSharedSelector(t, l, said)
+			}
 			row := func(crash downtime.Crash) string {
 				plain, adopted := crash.Estimate()
 				return " Rollout " + plain + " " + adopted + " "
@@ -171,13 +278,15 @@ func (c *catalogueCluster) checkAdoptAll(t *testing.T, isPlain func(imitatedLeas
 			}
 			// adopt does not wait for a long retry period, and measures a multiple of it if a renewal was skipped.
 			hasRow := false
-			measured := l.workload.Crash(l.Lease)
+			measured := crash
 			for measured.RetryPeriod = 0; measured.RetryPeriod < l.LeaseDuration; measured.RetryPeriod += l.RetryPeriod {
 				hasRow = hasRow || strings.Contains(said, start+row(measured))
 			}
 			switch isWanted := l.Use == catalogue.Election && isPlain(l); {
 			case isWanted && !hasRow:
-				t.Errorf("the row %q is missing", start+row(l.workload.Crash(l.Lease)))
+				t.Errorf("the row %q is missing", start+row(crash))
+			case isWanted != isTaken:
+				t.Errorf("--all writes a policy for %s: %t, want %t", l.Key(), isTaken, isWanted)
 			case !isWanted && strings.Contains(said, start+" "):
 				t.Errorf("--all takes %s", l.Key())
 			case l.Use == catalogue.SignOfLife && !strings.Contains(said, "acquireTime"):
@@ -190,20 +299,62 @@ func (c *catalogueCluster) checkAdoptAll(t *testing.T, isPlain func(imitatedLeas
 	}
 }
 
+// checkWarningOfSharedSelector checks that --all warns exactly if the workload's selector matches another workload that has a Lease.
+func (c *catalogueCluster) checkWarningOfSharedSelector(t *testing.T, l imitatedLease, said string) {
+	t.Helper()
+	isShared := slices.ContainsFunc(c.leases(), func(other imitatedLease) bool {
+		w := other.workload
+		return w != l.workload && w.Namespace == l.workload.Namespace && l.workload.MatchLabels().AsSelector().Matches(labels.Set(w.pods[0].Labels))
+	})
+	if warns := strings.Contains(said, "warning: "+l.Key().String()+": selector "); warns != isShared {
+		t.Errorf("%s: --all warns of a shared selector: %t, want %t", l.Key(), warns, isShared)
+	}
+}
+
+// checkLeasesOfNamedWorkload checks that adopt takes no Lease from the strangers that a workload's selector matches.
+func (c *catalogueCluster) checkLeasesOfNamedWorkload(t *testing.T, m *imitation) {
+	t.Helper()
+	for _, w := range m.Workloads {
+		if !w.SelectsStrangers {
+			continue
+		}
+		line := fmt.Sprintf("adopt -n %s deployment/%s --dry-run -o json", w.Namespace, w.Name)
+		for key := range containersToWrite(t, c.pluginVerbatim(t, line, 0)) {
+			if !slices.ContainsFunc(w.Leases, func(l catalogue.Lease) bool { return l.Key() == key }) {
+				t.Errorf("%s: takes %s, which another workload holds", line, key)
+			}
+		}
+	}
+}
+
 // checkAdopted checks the policies, doctor and drain, after the page's commands have run.
 func (c *catalogueCluster) checkAdopted(t *testing.T) {
 	t.Helper()
 	c.each(t, "policies", c.checkPolicies)
 	report := c.examine(t)
 	c.each(t, "doctor", func(t *testing.T, m *imitation) {
-		for _, finding := range report.Findings {
+		findings := slices.Clone(report.Findings)
+		for _, l := range m.adoptedLeases() {
+			if !l.workload.SelectsStrangers {
+				continue
+			}
+			// No command can narrow this selector, so the page announces the warning.
+			if i := slices.IndexFunc(findings, func(f checks.Finding) bool {
+				return f.Outcome == "adopted-selector-shared" && strings.HasSuffix(f.Object, " "+l.Key().String())
+			}); i >= 0 {
+				findings = slices.Delete(findings, i, i+1)
+			} else {
+				t.Errorf("doctor does not warn that the selector of %s is shared", l.Key())
+			}
+		}
+		for _, finding := range findings {
 			if isProblem := finding.Severity == checks.Warning || finding.Severity == checks.Error; isProblem && m.isSubjectOf(finding) {
 				t.Errorf("%s: %s: %s. %s", finding.Outcome, finding.Object, finding.Found, finding.Remedy)
 			}
 		}
 	})
-	for replica := range c.replicas {
-		c.checkDrain(t, nodeOfReplica(replica))
+	for _, node := range busyNodes(c.replicas) {
+		c.checkDrain(t, node)
 	}
 }
 
@@ -225,6 +376,7 @@ func (c *catalogueCluster) examine(t *testing.T) *doctor.Report {
 		t.Fatalf("%v:\n%s", err, said)
 	}
 	for _, finding := range report.Findings {
+		c.checkPrintedContainers(t, finding.Found+"\n"+finding.Remedy)
 		// The checks of permissions have a short deadline of their own, and say nothing about a controller.
 		if finding.Severity == checks.Unchecked && !strings.HasSuffix(finding.Check, "rights") {
 			t.Errorf("doctor has not checked %s: %s", finding.Check, finding.Found)
@@ -233,7 +385,8 @@ func (c *catalogueCluster) examine(t *testing.T) *doctor.Report {
 	return &report
 }
 
-// checkPolicies checks that exactly the controller's elections have policies, that those know their leaders, and select only the workload.
+// checkPolicies checks that exactly the controller's elections have policies, that those know their leaders, select only the workload,
+// and name no container but the one that elects. With that name, failover must be fast.
 func (c *catalogueCluster) checkPolicies(t *testing.T, m *imitation) {
 	t.Helper()
 	for _, l := range m.leases() {
@@ -245,19 +398,24 @@ func (c *catalogueCluster) checkPolicies(t *testing.T, m *imitation) {
 		if policy == nil {
 			continue
 		}
+		l.checkContainer(t, "its policy", policy.Spec.Pods.Container)
 		var pods corev1.PodList
 		failOn(t, c.api.List(t.Context(), &pods, client.InNamespace(l.workload.Namespace), client.MatchingLabelsSelector{Selector: podSelectorOf(t, policy)}))
 		isForeign := func(pod corev1.Pod) bool {
 			return !slices.ContainsFunc(l.workload.pods, func(own *corev1.Pod) bool { return own.UID == pod.UID })
 		}
+		if l.workload.SelectsStrangers {
+			// The count of standbys, below, shows that they are no candidates.
+			pods.Items = slices.DeleteFunc(pods.Items, isForeign)
+		}
 		if len(pods.Items) != m.replicas || slices.ContainsFunc(pods.Items, isForeign) {
 			t.Errorf("%s: selector %s matches %d Pods, want the %d of %s", l.Key(), podSelectorOf(t, policy), len(pods.Items), m.replicas, l.workload.Name)
 			continue
 		}
-		needsProof := l.workload.Crash(l.Lease).Recovery == downtime.ByProofOfDeath
+		needsProof := l.workload.Crash(l.Lease).Recovery == downtime.ByProofOfDeath || policy.Spec.Pods.Container == l.Container
 		c.awaitStatus(t, l, "be ready, and fail over as the page says", func(status v1alpha1.LeasePolicyStatus) bool {
 			return meta.IsStatusConditionTrue(status.Conditions, "Ready") && len(status.Leases) == 1 &&
-				status.Leases[0].Pod == l.holder().Name && (status.Leases[0].FastFailover || !needsProof)
+				status.Leases[0].Pod == l.holder().Name && int(status.Leases[0].Standbys) == m.replicas-1 && (status.Leases[0].FastFailover || !needsProof)
 		})
 	}
 }
@@ -324,7 +482,8 @@ func (c *catalogueCluster) checkOutdatedPolicies(t *testing.T, m *imitation) {
 	}
 }
 
-// checkDrain checks that a drain would move exactly the node's adopted leaders. With one replica, it must refuse for exactly those.
+// checkDrain checks that a drain would move exactly the node's adopted leaders, each to a replica. With one replica, it must refuse for
+// exactly those.
 func (c *catalogueCluster) checkDrain(t *testing.T, node string) {
 	t.Helper()
 	code := 0
@@ -341,6 +500,11 @@ func (c *catalogueCluster) checkDrain(t *testing.T, node string) {
 			}
 			if strings.Contains(said, mention) != isAffected {
 				t.Errorf("drain says %q: %t, want %t", mention, !isAffected, isAffected)
+			}
+			_, successor, _ := strings.Cut(said, mention)
+			isSuccessor := func(pod *corev1.Pod) bool { return strings.HasPrefix(successor, pod.Name+" ") }
+			if isAffected && c.replicas > 1 && !slices.ContainsFunc(l.workload.pods, isSuccessor) {
+				t.Errorf("drain would move %s to a Pod of another workload: %.80s", l.Key(), successor)
 			}
 			if isNoElection := l.Use == catalogue.SignOfLife || l.Use == catalogue.LeftBehind; isNoElection && strings.Contains(said, " "+l.Key().String()+":") {
 				t.Errorf("drain takes %s for an election", l.Key())

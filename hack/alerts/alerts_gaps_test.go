@@ -147,9 +147,9 @@ func TestAlertsAroundGaps(t *testing.T) {
 			history{pods: timelines{"a": "AAAAAAA....", "b": ".......AAAA"}, ofEach: []series{stepAt(7, metricPrefix+"configuration_last_reload_successful", 0, 1)}},
 			map[string][]int{"LeaseCoordinatorConfigurationRefused": {5, 6}},
 		},
-		"the fields are dropped while the Pod is replaced": {
+		"a new Pod never saw the fields kept": {
 			history{pods: timelines{"a": "AA............", "b": "..AAAAAAAAAAAA"}, ofEach: []series{stepAt(2, metricPrefix+"lease_fields_kept", 1, 0)}},
-			map[string][]int{"LeaseCoordinatorFieldsDropped": {12, 13}},
+			nil,
 		},
 	}
 	for name, test := range tests {

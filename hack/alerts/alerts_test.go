@@ -305,6 +305,9 @@ func TestAlertsFire(t *testing.T) {
 			map[string]int{"LeaseCoordinatorConfigurationRefused": 16}},
 		"fields kept no more": {active + `coordinated_leader_election_lease_fields_kept{job="lc",pod="a"} 1x10 0x40`, 30,
 			map[string]int{"LeaseCoordinatorFieldsDropped": 21}},
+		"the gate is turned on for a standby first": {`coordinated_leader_election_active{job="team",instance="a",pod="a"} 1x40
+		  coordinated_leader_election_lease_fields_kept{job="team",instance="a",pod="a"} 0x40
+		  coordinated_leader_election_lease_fields_kept{job="team",instance="b",pod="b"} 0x5 1x35`, 30, nil},
 		"strategy": {active + `coordinated_leader_election_strategy_failures_total{job="lc",pod="a",strategy="s"} 0+1x40`, 30,
 			map[string]int{"LeaseCoordinatorStrategyFailing": 11}},
 		"no leader": {active + `coordinated_leader_election_lease_led{job="lc",pod="a",namespace="n",lease="l"} 1x10 0x40

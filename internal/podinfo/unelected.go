@@ -29,7 +29,7 @@ func SignOfLifeHint(lease *coordinationv1.Lease, holderPod *corev1.Pod) string {
 	if !lease.Spec.AcquireTime.IsZero() || mayHaveBeenAppointed {
 		return ""
 	}
-	return "it has no acquireTime, so it is probably no election, but a sign of life that each replica overwrites"
+	return "it has no acquireTime, so it may be no election, but a sign of life that each replica overwrites"
 }
 
 // InitContainerHint explains why an init container of the Pod, which has exited, probably left the Lease behind; "" if there is no sign of

@@ -128,6 +128,22 @@ func TestPostgreSQLSchema(t *testing.T) {
 			n.exec(replica, PostgreSQLSchema)
 			n.checkSuccession(suspended)
 		},
+		"waits for its creator under a role that owns nothing": func(n *namespace) {
+			n.exec(n.db, `CREATE ROLE waiter LOGIN; GRANT USAGE ON SCHEMA `+n.name+` TO waiter`)
+			migration := n.begin("/other", "1", PostgreSQLSchema)
+			applied := make(chan error, 1)
+			replica := n.connect("user=waiter")
+			go func() {
+				_, err := replica.ExecContext(n.Context(), PostgreSQLSchema)
+				applied <- err
+			}()
+			n.exec(n.db, `DO $$ BEGIN
+				WHILE NOT EXISTS (SELECT FROM pg_stat_activity WHERE usename = 'waiter' AND wait_event = 'PgSleep')
+				LOOP PERFORM pg_sleep(0.01), pg_stat_clear_snapshot(); END LOOP;
+			END $$`)
+			n.must(migration.Commit())
+			n.must(<-applied)
+		},
 		"ignores a later schema of the search_path": func(n *namespace) {
 			later := newNamespace(n.T, server, "later")
 			later.exec(later.db, PostgreSQLSchema)
@@ -197,6 +213,26 @@ func TestPostgreSQLSchema(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) { test(newNamespace(t, server, name)) })
+	}
+}
+
+func TestPostgreSQLSchemaWithAnUnreadableCatalog(t *testing.T) {
+	server := postgresql.ForTest(t)
+	for _, catalog := range []string{"pg_proc", "pg_trigger", "pg_class"} {
+		t.Run(catalog, func(t *testing.T) {
+			n := newNamespace(t, server, "without_"+catalog)
+			role := "reads_no_" + catalog
+			n.exec(n.db, `CREATE ROLE `+role+` LOGIN; GRANT ALL ON SCHEMA `+n.name+` TO `+role+`; REVOKE SELECT ON `+catalog+` FROM PUBLIC`)
+			defer n.exec(n.db, `GRANT SELECT ON `+catalog+` TO PUBLIC`)
+			n.db = n.connect("user=" + role)
+			n.exec(n.db, PostgreSQLSchema)
+			n.exec(n.db, PostgreSQLSchema)
+			suspended := n.begin("/l", "1")
+			if catalog == "pg_proc" {
+				n.exec(n.db, PostgreSQLSchema)
+			}
+			n.checkSuccession(suspended)
+		})
 	}
 }
 

@@ -506,7 +506,7 @@ func (c *catalogueCluster) checkDrain(t *testing.T, node string) {
 			if isAffected && c.replicas > 1 && !slices.ContainsFunc(l.workload.pods, isSuccessor) {
 				t.Errorf("drain would move %s to a Pod of another workload: %.80s", l.Key(), successor)
 			}
-			if isNoElection := l.Use == catalogue.SignOfLife || l.Use == catalogue.LeftBehind; isNoElection && strings.Contains(said, " "+l.Key().String()+":") {
+			if l.Use == catalogue.LeftBehind && strings.Contains(said, " "+l.Key().String()+":") {
 				t.Errorf("drain takes %s for an election", l.Key())
 			}
 		}

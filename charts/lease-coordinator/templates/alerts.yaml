@@ -106,10 +106,7 @@ spec:
         (
           coordinated_leader_election_lease_fields_kept == 0
           or max_over_time(coordinated_leader_election_lease_fields_kept[5m]) == 0 and on (job, instance) up == 0
-        ) and on (job, instance) (
-          max_over_time(coordinated_leader_election_lease_fields_kept[6h]) == 1
-          or last_over_time(coordinated_leader_election_active[5m]) == 1 and on (job) max_over_time(coordinated_leader_election_lease_fields_kept[6h]) == 1
-        )
+        ) and on (job, instance) max_over_time(coordinated_leader_election_lease_fields_kept[6h]) == 1
       for: 10m
       labels:
         severity: warning

@@ -99,16 +99,13 @@ spec:
         description: "{{ $labels.pod }} goes on with the previous configuration. It would not start again with this file."
         runbook_url: https://github.com/lease-coordinator/coordinator/blob/main/docs/reference/alerts.md#leasecoordinatorconfigurationrefused
     - alert: LeaseCoordinatorFieldsDropped
-      # Only if they were kept before: with the gate always off, this is the normal state. The active coordinator may have
-      # replaced the one that saw them kept. A standby says 0 until it has reached the API server.
+      # Only if they were kept before: with the gate always off, this is the normal state. Each coordinator is compared
+      # only with its own past, since another may talk to a kube-apiserver that has had the gate turned on first.
       expr: |-
         (
           coordinated_leader_election_lease_fields_kept == 0
           or max_over_time(coordinated_leader_election_lease_fields_kept[5m]) == 0 and on (job, instance) up == 0
-        ) and on (job, instance) (
-          max_over_time(coordinated_leader_election_lease_fields_kept[6h]) == 1
-          or last_over_time(coordinated_leader_election_active[5m]) == 1 and on (job) max_over_time(coordinated_leader_election_lease_fields_kept[6h]) == 1
-        )
+        ) and on (job, instance) max_over_time(coordinated_leader_election_lease_fields_kept[6h]) == 1
       for: 10m
       labels:
         severity: warning

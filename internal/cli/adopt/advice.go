@@ -61,8 +61,8 @@ func (v *Advisor) Command(ctx context.Context, explanation *election.Explanation
 	if err != nil {
 		return "", err
 	}
-	if err := plan.checkEvident(); err != nil {
-		return "", err
+	if cause := plan.leftBehindHint(); cause != "" {
+		return "", &DoubtError{Cause: cause}
 	}
 	return v.adopter.commandLine(plan, protocol.PodSelection{}), nil
 }

@@ -27,18 +27,21 @@ type DoubtError struct{ Cause string }
 // Error implements error.
 func (e *DoubtError) Error() string { return e.Cause }
 
-// doubt explains why the Pods may not be holding an election on the Lease; "" if nothing suggests that. It only keeps a Lease from being
-// chosen for the user, who may know better.
-func (p *adoptionPlan) doubt() string {
-	lease := p.before.Lease
-	holder := p.workload.holderPod
-	if cause := cmp.Or(podinfo.SignOfLifeHint(lease, holder), podinfo.InitContainerHint(lease, holder)); cause != "" {
+// leftBehindHint explains why the Pods may no longer be holding an election on the Lease; "" if nothing suggests that. It only keeps a Lease
+// from being chosen for the user, who may know better.
+func (p *adoptionPlan) leftBehindHint() string {
+	if cause := podinfo.InitContainerHint(p.before.Lease, p.workload.holderPod); cause != "" {
 		return cause
 	}
 	if p.before.Adoption == nil && p.before.Holder() == "" {
 		return "it has no leader now, so it may have been left behind"
 	}
 	return ""
+}
+
+// doubt says why --all skips the Lease; "" if it does not. A missing acquireTime has no other effect, since some real elections have none.
+func (p *adoptionPlan) doubt() string {
+	return cmp.Or(podinfo.SignOfLifeHint(p.before.Lease, p.workload.holderPod), p.leftBehindHint())
 }
 
 // checkEvident returns a DoubtError if the lease is to be adopted only by its name.
@@ -51,14 +54,14 @@ func (p *adoptionPlan) checkEvident() error {
 
 // skipDoubtful reports and removes the plans for the doubtful Leases of a workload, provided that it has others.
 func (a *adopter) skipDoubtful(plans []*adoptionPlan) []*adoptionPlan {
-	isSkipped := func(plan *adoptionPlan) bool { return plan.before.Adoption == nil && plan.doubt() != "" }
+	isSkipped := func(plan *adoptionPlan) bool { return plan.before.Adoption == nil && plan.leftBehindHint() != "" }
 	kept := slices.DeleteFunc(slices.Clone(plans), isSkipped)
 	if len(kept) == 0 {
 		return plans
 	}
 	for _, plan := range plans {
 		if isSkipped(plan) {
-			a.printSkipped(plan.before.Key.String(), plan.doubt())
+			a.printSkipped(plan.before.Key.String(), plan.leftBehindHint())
 		}
 	}
 	return kept

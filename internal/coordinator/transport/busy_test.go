@@ -139,6 +139,23 @@ func TestPartlyRecoveredServerGetsFewRetries(t *testing.T) {
 	})
 }
 
+// Priority and fairness refuses a share of the requests. Until its watch is back, a namespace has no fast failover.
+func TestWatchesComeBackUnderAPartialOverload(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const namespaces = 100
+		server := startPodServer(t, 0, nil)
+		server.watchPods(t, numberedNamespaces(namespaces))
+		elapse(2 * time.Second)
+		var requests atomic.Int32
+		server.refuse(tooManyRequests, func(*http.Request) bool { return requests.Add(1)*3%10 >= 3 })
+		server.connections.CloseAll()
+		elapse(10 * time.Second)
+		if got := server.openWatches.Load(); got < namespaces*3/4 {
+			t.Errorf("with 70%% of the requests refused, %d of %d watches are back after 10 s", got, namespaces)
+		}
+	})
+}
+
 func TestWhichRetriesWaitForATurn(t *testing.T) {
 	const podWatch = "/api/v1/namespaces/a/pods?watch=true"
 	for name, test := range map[string]struct {
@@ -146,14 +163,15 @@ func TestWhichRetriesWaitForATurn(t *testing.T) {
 		refused, next string
 		wantWait      time.Duration
 	}{
-		"a watch of Pods waits":                {refused: podWatch, wantWait: probePeriod},
-		"a list of Pods waits":                 {refused: "/api/v1/namespaces/a/pods?limit=250", wantWait: probePeriod},
-		"a watch of Leases does not":           {refused: "/apis/coordination.k8s.io/v1/namespaces/a/leases?watch=true"},
-		"a list of Leases does not":            {refused: "/apis/coordination.k8s.io/v1/leases?limit=250"},
-		"a request for one object does not":    {refused: "/api/v1/namespaces/a/pods/p"},
-		"another namespace is not delayed":     {refused: podWatch, next: "/api/v1/namespaces/b/pods?watch=true"},
-		"another resource is not delayed":      {refused: podWatch, next: "/api/v1/nodes?watch=true"},
-		"a list is not delayed by its watches": {refused: podWatch, next: "/api/v1/namespaces/a/pods?limit=250"},
+		"a watch of Pods waits":                   {refused: podWatch, wantWait: probePeriod},
+		"a list of Pods waits":                    {refused: "/api/v1/namespaces/a/pods?limit=250", wantWait: probePeriod},
+		"a watch of Leases does not":              {refused: "/apis/coordination.k8s.io/v1/namespaces/a/leases?watch=true"},
+		"a list of Leases does not":               {refused: "/apis/coordination.k8s.io/v1/leases?limit=250"},
+		"a watch's check of the version does not": {refused: "/api/v1/namespaces/a/pods?limit=1"},
+		"a request for one object does not":       {refused: "/api/v1/namespaces/a/pods/p"},
+		"another namespace is not delayed":        {refused: podWatch, next: "/api/v1/namespaces/b/pods?watch=true"},
+		"another resource is not delayed":         {refused: podWatch, next: "/api/v1/nodes?watch=true"},
+		"a list is not delayed by its watches":    {refused: podWatch, next: "/api/v1/namespaces/a/pods?limit=250"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

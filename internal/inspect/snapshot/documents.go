@@ -75,6 +75,9 @@ func documents(content []byte) iter.Seq2[document, error] {
 // documentSeparator matches YAML's markers for the start and for the end of a document.
 var documentSeparator = regexp.MustCompile(`^(---|\.\.\.)(\s*$|\s)`)
 
+// objectField matches a key that shows a text to be part of an object. Any other text after the end of a document is a remark.
+var objectField = regexp.MustCompile(`\b(apiVersion|kind|metadata|spec)"?:`)
+
 // objectKeys is a set of the top-level keys that every object or list has.
 type objectKeys uint8
 
@@ -107,6 +110,13 @@ func yamlDocuments(content []byte) iter.Seq[[]byte] {
 		start := 0
 		offset := 0
 		var seen objectKeys
+		followsEnd := false
+		yieldUnlessRemark := func(text []byte) bool {
+			if isRemark := followsEnd && !objectField.Match(text); isRemark || len(text) == 0 {
+				return true
+			}
+			return yield(text)
+		}
 		for line := range bytes.Lines(content) {
 			end := offset
 			offset += len(line)
@@ -117,15 +127,14 @@ func yamlDocuments(content []byte) iter.Seq[[]byte] {
 				seen |= key
 				continue
 			}
-			if end > start && !yield(content[start:end]) {
+			if !yieldUnlessRemark(content[start:end]) {
 				return
 			}
+			followsEnd = line[0] == '.'
 			start = end + len(documentSeparator.Find(line))
 			seen = key
 		}
-		if start < len(content) {
-			yield(content[start:])
-		}
+		yieldUnlessRemark(content[start:])
 	}
 }
 

@@ -74,3 +74,27 @@ func TestBrokenPartIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestTextAfterTheEndOfADocument(t *testing.T) {
+	lease := func(name string) string {
+		return "apiVersion: coordination.k8s.io/v1\nkind: Lease\nmetadata: {namespace: ns, name: " + name + "}\n"
+	}
+	for name, test := range map[string]struct {
+		rest string
+		// leases is 0 if the dump is refused.
+		leases int
+	}{
+		"a remark":                     {"...\nThat is all I have.\n", 1},
+		"a remark with colons":         {"...\nNote: taken at: 10:00\n", 1},
+		"a remark on the same line":    {"... (shortened)\n", 1},
+		"a remark between documents":   {"...\nand the other one\n---\n" + lease("b"), 2},
+		"another object":               {"...\n" + lease("b"), 2},
+		"the rest of a shortened list": {"...\n  name: x\n- apiVersion: v1\n  kind: Pod\n", 0},
+		"a remark as a document":       {"---\nThat is all I have.\n", 0},
+	} {
+		cluster, err := Read(strings.NewReader(lease("a") + test.rest))
+		if (err != nil) != (test.leases == 0) || err == nil && len(cluster.Leases("")) != test.leases {
+			t.Errorf("%s: got the error %v, want %d Leases", name, err, test.leases)
+		}
+	}
+}

@@ -78,7 +78,7 @@ func (c *Cluster) addPods(namespace string, listed listedPods) error {
 	return nil
 }
 
-// labelledPodsTimeout is short, because every command works without these Pods. A longer --request-timeout extends it.
+// labelledPodsTimeout is short, because every command but doctor works without these Pods. A longer --request-timeout extends it.
 const labelledPodsTimeout = 5 * time.Second
 
 // fetchLabelledPods reads the Pods with v1alpha1.CandidateLabel in the namespaces of the scope's registered candidates, as far as the user

@@ -15,7 +15,6 @@
 package checks
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -44,9 +43,15 @@ var (
 	}
 	adoptedDoubtful = &Outcome{
 		ID: "adopted-doubtful", Severity: Warning,
-		When:   "An adopted Lease may be bound to the wrong Pods, or may be no election. Either the holder's identity names only a node, or the Lease has an owner other than the holder's workload, or it is named after its holder's Pod or node, or it has no acquireTime. The check is skipped if the policy names a container.",
+		When:   "An adopted Lease may be bound to the wrong Pods, or may be no election. Either the holder's identity names only a node, or the Lease has an owner other than the holder's workload, or it is named after its holder's Pod or node. The check is skipped if the policy names a container.",
 		Impact: "If the holder does not run in that Pod, the Pod's exit can cause two leaders. If no other Pod competes, the coordinator may stop the holder in vain.",
 		Remedy: "If the selected Pods do compete for the Lease, confirm that by naming the container that holds it in the LeasePolicy's spec.pods.container. Otherwise run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
+	}
+	adoptedWithoutAcquireTime = &Outcome{
+		ID: "adopted-without-acquire-time", Severity: Note,
+		When:   "An adopted Lease has no acquireTime. A sign of life that each replica overwrites has none, but neither have some real elections. The check is skipped if the policy names a container.",
+		Impact: "If the Pods hold no election on it, the adoption gains nothing, and can make `drain` refuse their node.",
+		Remedy: "If they do, nothing is needed. Otherwise run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
 	adoptedContainerGuessed = &Outcome{
 		ID: "adopted-container-guessed", Severity: Warning,
@@ -81,7 +86,7 @@ var (
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedContainerGuessed, adoptedContainerDisputed, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, run: checkAdoptions},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedWithoutAcquireTime, adoptedContainerGuessed, adoptedContainerDisputed, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, run: checkAdoptions},
 	{ID: "lease-policies", Question: "Is every LeasePolicy ready, and do its fields take effect?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden, policyStopsNotFollowed, policyNoFastFailover, policyFieldIgnored}, run: checkLeasePolicies},
 }
 
@@ -196,8 +201,10 @@ func checkAdoptionEvidence(c *contest, f *findings) {
 	}
 	if holderPods, _ := podinfo.EvidentHolders(c.lease, explanation.Identity, []*corev1.Pod{pod}); len(holderPods) == 0 {
 		f.add(adoptedDoubtful, c.about(), fmt.Sprintf("holder %q is taken to run in Pod %s, but does not name that Pod itself", explanation.Identity, pod.Name))
-	} else if cause := cmp.Or(podinfo.NonElectionHint(c.lease, pod), podinfo.SignOfLifeHint(c.lease, pod)); cause != "" {
+	} else if cause := podinfo.NonElectionHint(c.lease, pod); cause != "" {
 		f.add(adoptedDoubtful, c.about(), cause)
+	} else if cause := podinfo.SignOfLifeHint(c.lease, pod); cause != "" {
+		f.add(adoptedWithoutAcquireTime, c.about(), cause)
 	}
 }
 

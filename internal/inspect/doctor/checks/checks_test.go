@@ -636,6 +636,8 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted, beside a workload with a Lease of its own", change: all(adoptedBy("web-a-5d7f-x2x9q_x", time.Second, true, "web-a-5d7f-x2x9q", "web-b-5d7f-k8m4z"), func(f *Facts) {
 			f.Leases.List = append(f.Leases.List, newLease("apps", "shard", "web-b-5d7f-k8m4z_x", time.Second))
 		}), want: []string{"adopted-selector-shared"}, says: "holds Lease apps/shard"},
+		{name: "adopted, without acquireTime", change: all(adoptedBy("web-1_x", time.Second, true, "web-1"), func(f *Facts) { f.Leases.List[0].Spec.AcquireTime = nil }),
+			want: []string{"adopted-without-acquire-time"}, says: "unadopt apps/job"},
 		{name: "adopted, just expired", change: adoptedBy("web-1_x", 25*time.Second, true, "web-1"), want: []string{"lease-electing"}, says: "expired 10s ago"},
 		{name: "adopted, and expired", change: adoptedBy("web-1_x", 26*time.Second, true, "web-1"), want: []string{"lease-vacant"}, says: "the claim of web-1 expired 11s ago"},
 		{name: "adopted, and its client is Java's", change: all(adoptedBy("web-1_x", time.Second, true, "web-1"), onLease(v1alpha1.RecordAnnotation, `{"waitsOutVacancy":true}`), func(f *Facts) {

@@ -50,7 +50,7 @@ func ConfirmsHolderPod(identity string, pod *corev1.Pod, currentPods []*corev1.P
 
 // mayChangeNodes reports whether a later Pod on another node, with another clock, may have the identity.
 func mayChangeNodes(identity string, pod *corev1.Pod) bool {
-	return !namesNode(identity, pod) && !IsStatic(pod) && !HasRandomHostName(pod)
+	return !namesNode(identity, pod) && !IsStatic(pod) && !hasRandomHostName(pod)
 }
 
 // namesNode reports whether the identity matches the Pod's node name better than the Pod's own names.
@@ -58,8 +58,12 @@ func namesNode(identity string, pod *corev1.Pod) bool {
 	return protocol.HostMatchLength(identity, PodHostsOf(pod)...) < protocol.HostMatchLength(identity, HostsOf(pod)...)
 }
 
-// HasRandomHostName reports whether no other Pod, in any namespace, will have this Pod's host name.
-func HasRandomHostName(pod *corev1.Pod) bool {
+// NamesOnlyPod reports whether the identity, which matches the Pod, does so by a random name that no Pod of any namespace shares.
+func NamesOnlyPod(identity string, pod *corev1.Pod) bool {
+	return hasRandomHostName(pod) && !namesNode(identity, pod)
+}
+
+func hasRandomHostName(pod *corev1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)
 	hasGeneratedName := owner != nil && slices.Contains([]string{"ReplicaSet", "ReplicationController", "DaemonSet", "Job"}, owner.Kind)
 	return hasGeneratedName && pod.Spec.Hostname == ""

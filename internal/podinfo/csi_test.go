@@ -33,23 +33,20 @@ func TestCSIHolder(t *testing.T) {
 		controller("csi-nfs-controller-a", "n1.example.com"), controller("csi-smb-controller-a", "n1.example.com"),
 		controller("storage-a", "n1.example.com", "--drivername=files.example.com"), controller("lone-a", "n2"),
 	}
-	pods = append(pods, controller("attaching-a", "n1.example.com"))
-	pods[len(pods)-1].Spec.Containers[2].Image = "csi-attacher:v4.9.0"
-	for _, test := range []struct{ lease, identity, program, want string }{
-		{"nfs-csi-k8s-io", "n1-example-com", "csi-provisioner", "csi-nfs-controller-a"},
-		{"external-resizer-smb-csi-k8s-io", "n1", "", "csi-smb-controller-a"},
-		{"external-health-monitor-leader-smb-csi-k8s-io", "n1", "monitor", "csi-smb-controller-a"},
-		{"files-example-com", "n1", "", "storage-a"},
-		{"external-resizer-disks-example-com", "n2", "", "lone-a"},
-		{"external-attacher-leader-disks-example-com", "n1", "csi-attacher", "attaching-a"},
-		// Any of several controllers may hold it.
-		{"external-resizer-disks-example-com", "n1", "csi-resizer", ""},
-		{"plndr-cp-lock", "n2", "kube-vip", ""},
-		{"nfs-csi-k8s-io", "n1_x7k2p", "", ""},
-		{"nfs-csi-k8s-io", "n3", "", ""},
+	for _, test := range []struct{ lease, identity, want string }{
+		{"nfs-csi-k8s-io", "n1-example-com", "csi-nfs-controller-a"},
+		{"external-resizer-smb-csi-k8s-io", "n1", "csi-smb-controller-a"},
+		{"files-example-com", "n1", "storage-a"},
+		{"external-resizer-disks-example-com", "n2", "lone-a"},
+		// Any of three controllers may hold it.
+		{"external-resizer-disks-example-com", "n1", ""},
+		{"external-attacher-leader-nfs-csi-k8s-io", "n1", ""},
+		{"plndr-cp-lock", "n2", ""},
+		{"nfs-csi-k8s-io", "n1_x7k2p", ""},
+		{"nfs-csi-k8s-io", "n3", ""},
 	} {
 		got := ""
-		if pod := CSIHolder(test.lease, test.identity, test.program, pods); pod != nil {
+		if pod := CSIHolder(test.lease, test.identity, pods); pod != nil {
 			got = pod.Name
 		}
 		if got != test.want {

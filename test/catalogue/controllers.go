@@ -329,7 +329,7 @@ func Controllers() []Controller {
 				// This stands for any other operator that kubebuilder made before 2025. The selector matches the OpenTelemetry Operator too.
 				Name: "example-controller-manager", Selector: "control-plane=controller-manager", Containers: running("manager", "example-operator:v1.5.0", "/manager"),
 			}},
-			Adopt: []string{"adopt operators/metallb.io.metallboperator --strategy Rollout"},
+			Adopt: []string{"adopt -n operators deployment/metallb-operator-controller-manager"},
 			Catch: "Its selector, `control-plane=controller-manager`, also matches many other operators in its namespace. " +
 				"Their Pods have other images, so no leader is stopped for them. `adopt` and `doctor` warn if one holds a Lease.",
 		},

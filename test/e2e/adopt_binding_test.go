@@ -94,7 +94,7 @@ func extenderNamesTheLease(t *testing.T, f *field) {
 		corev1.Container{Name: "extender", Image: "extender:v2.0.0", Args: []string{"--leader-elect-resource-name=gpu"}},
 	)).Name+aUUID)
 	f.renewAs("kube-scheduler", lease)
-	const cause, remedy = `field manager "kube-scheduler" points to scheduler`, "adopt extender/gpu --container scheduler"
+	const cause, remedy = `field manager "kube-scheduler" points to container scheduler`, "adopt extender/gpu --container scheduler"
 	f.prints(0, remedy, "adopt", "--all", "-n", f.ns, "--yes", "--timeout=20s")
 	if container := f.namedContainer("gpu"); container != "" {
 		t.Errorf("the policy names container %s", container)
@@ -141,6 +141,12 @@ func electionMovesToAnotherContainer(t *testing.T, f *field) {
 			t.Errorf("%s: the policy names container %q, want %q", next.name, got, next.want)
 		}
 	}
+	// The user may know better than the flags, and a policy that fits needs no mending.
+	f.prints(0, "is adopted", "adopt", "moved/op", "--container=manager", "--yes")
+	f.prints(0, "is adopted", "adopt", "-n", f.ns, "deployment/v3", "--yes")
+	if got := f.namedContainer("op"); got != "manager" {
+		t.Errorf("after another adopt, the policy names container %q", got)
+	}
 }
 
 func statefulSetHasANamesake(t *testing.T, f *field) {
@@ -181,8 +187,12 @@ func operatorsShareASelector(_ *testing.T, f *field) {
 			func(spec *corev1.PodSpec) { spec.NodeName = node })
 	}
 	f.heldLease("backup", operator("backup", drainedNode).Name+aUUID)
-	operator("balancer", quietNode)
-	f.prints(0, "No leader is stopped for balancer-r1-a", "adopt", "-n", f.ns, "operators/backup", "--strategy=Rollout", "--yes")
+	f.heldLease("balancer", operator("balancer", quietNode).Name+aUUID)
+	f.prints(0, "No leader is stopped for balancer-r1-a", "adopt", "-n", f.ns, "deployment/backup", "--yes")
+	f.prints(0, "operators/balancer is not adopted", "unadopt", "-n", f.ns, "deployment/balancer", "--yes")
+	f.prints(0, "is adopted", "adopt", "-n", f.ns, "deployment/balancer", "--yes")
+	f.prints(0, "deletes LeasePolicy balancer", "unadopt", "-n", f.ns, "deployment/balancer", "--yes")
+	f.storedPolicy("backup")
 	f.prints(3, "runs another program", "drain", drainedNode, "-n", f.ns, "--dry-run")
 }
 

@@ -37,8 +37,7 @@ import (
 // any other Lease, or if the controller's workload is not known.
 func (f *podFinder) csiAdvice(ctx context.Context, lease *coordinationv1.Lease, identity string) string {
 	pods := f.objects.Pods(lease.Namespace)
-	program := protocol.RenewingProgram(lease)
-	holder := podinfo.CSIHolder(lease.Name, identity, program, pods)
+	holder := podinfo.CSIHolder(lease.Name, identity, pods)
 	if holder == nil {
 		return ""
 	}
@@ -48,7 +47,7 @@ func (f *podFinder) csiAdvice(ctx context.Context, lease *coordinationv1.Lease, 
 	}
 	command := fmt.Sprintf("%s adopt %s --selector '%s'", f.plugin, cmdbase.LeaseArgument(client.ObjectKeyFromObject(lease)), controller.pods.Selector)
 	subject := fmt.Sprintf("one of the containers of %s (%s), which you can name with --container", controller.name, strings.Join(podinfo.ContainerNames(holder), ", "))
-	if container := podinfo.ContainerOf(holder, program); container != "" {
+	if container := podinfo.ContainerOf(holder, lease.Name, protocol.RenewingProgram(lease)); container != "" {
 		command += " --container " + container
 		subject = fmt.Sprintf("container %s of %s", container, controller.name)
 	}

@@ -30,11 +30,11 @@ import (
 )
 
 // HoldsFromElsewhere reports whether a Pod that the holder's identity names is the holder, although it runs in another namespace than
-// expected. A name such as a StatefulSet's recurs in other namespaces, and outlasts a holder whose Pod is gone. So such a Pod counts
+// expected. A name such as a StatefulSet's or a node's recurs in other namespaces, and outlasts a holder whose Pod is gone. So such a Pod counts
 // only if the Lease is renewed soon after readAt, and no other Pod has the name then. api is nil for saved objects.
 func HoldsFromElsewhere(ctx context.Context, api *clients.Set, lease *coordinationv1.Lease, pod *corev1.Pod, readAt time.Time) (bool, error) {
-	if api == nil || podinfo.HasRandomHostName(pod) {
-		return podinfo.HasRandomHostName(pod), nil
+	if isUnique := podinfo.NamesOnlyPod(protocol.HolderOf(lease), pod); isUnique || api == nil {
+		return isUnique, nil
 	}
 	// The longest wait covers OpenShift's retry period of 26 s, and fits into AnswerTimeout.
 	const pollInterval, longestWait = 500 * time.Millisecond, 27 * time.Second

@@ -170,7 +170,13 @@ func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 		protocol.Notes{v1alpha1.AdoptAnnotation: "", v1alpha1.SelectorAnnotation: ""}.Annotate(lease)
 		podCandidates := podcandidate.FromPods(pods, lease.Name, adoption.Container)
 		if holders, _ := podcandidate.HolderOf(protocol.HolderOf(lease), podCandidates); len(holders) == 1 {
-			lease.Spec.HolderIdentity = &holders[0].Name
+			holder := holders[0]
+			lease.Spec.HolderIdentity = &holder.Name
+			// The coordinator chooses another operator's Pod only if a request names it.
+			podCandidates = slices.DeleteFunc(podCandidates, func(c *strategy.Candidate) bool {
+				isStranger := c.Pod.Workload != holder.Pod.Workload && c.Pod.RunsAnotherProgramThan(holder.Pod)
+				return isStranger && c.Name != protocol.RequestOf(lease.Annotations).To
+			})
 		}
 		for _, pod := range podCandidates {
 			if c.PolicyIndex().For(key) != nil {

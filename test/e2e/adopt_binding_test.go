@@ -17,8 +17,6 @@ package e2e
 import (
 	"context"
 	"encoding/json"
-	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -112,9 +110,9 @@ func extenderNamesTheLease(t *testing.T, f *field) {
 		t.Errorf("doctor does not print the command: %v", found)
 	}
 	// kubectl leaves managedFields out of a dump.
-	dump := filepath.Join(t.TempDir(), "dump.yaml")
-	f.must(os.WriteFile(dump, []byte(newReader(t, f.node, "docs/tasks/adopt.md").runs("kubectl -n extender get leases,leasepolicies,pods -o yaml")), 0o600))
-	f.prints(0, "field manager points to another container", "explain", "extender/gpu", "-f", dump)
+	r := newReader(t, f.node, "docs/tasks/adopt.md")
+	ofDump := r.runs("kubectl -n extender get leases,leasepolicies,pods -o yaml | kubectl lease-coordinator explain extender/gpu -f -")
+	r.sees("field manager points to another container", strings.Join(strings.Fields(ofDump), " "))
 
 	f.typesQuoted(status.FastFailoverMessage)
 	f.eventually("fast failover", func() bool {

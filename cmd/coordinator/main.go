@@ -31,9 +31,10 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	// The coordinator itself has its lock to release.
+	// The coordinator itself has its lock to release, and a log of its own.
 	if command, _, _ := newCommand(cli.Streams{}).Find(os.Args[1:]); command.HasParent() {
 		cli.OnInterrupt(ctx, os.Exit)
+		cli.DiscardLibraryLog()
 	}
 	os.Exit(run(ctx, os.Args[1:], cli.Streams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}))
 }

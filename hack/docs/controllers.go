@@ -44,7 +44,8 @@ const controllersLimits = `
 ## When a crash is no faster
 
 If a leader's identity stays the same after a restart, its container resumes the Lease at once, with or without adoption. Such a controller
-gains time when its Pod is deleted or rolled out. If it releases its Lease then, it gains little there either. Any adopted controller gets a
+gains time when its Pod is deleted or rolled out. If it releases its Lease then, it gains nothing there either, and may lose: the only such
+measurement, [an imitation of cert-manager with one replica](performance.md#adopted-controllers), was slower adopted than plain. Any adopted controller gets a
 history, and a leader that you can [move](../tasks/move-a-leader.md).
 
 With one replica, the plugin's ` + "`drain`" + ` refuses the node of an adopted leader, because no other Pod can lead. Adoption has
@@ -66,7 +67,7 @@ func controllers(w io.Writer) {
 			commands += "<br>After each upgrade, once the old revision is gone:<br>" + commandLines(next.AfterUpgrade)
 		}
 		plain, adopted := crashEstimates(c)
-		fmt.Fprintf(w, "| %s | %s | %s | %s | %s |\n", name, commands, plain, adopted, strings.TrimSpace(c.Catch+" "+gainWithoutCrashes(c)))
+		fmt.Fprintf(w, "| %s | %s | %s | %s | %s |\n", name, commands, plain, adopted, strings.Join(strings.Fields(c.Catch+" "+gainWithoutCrashes(c)+" "+lossNote(c)), " "))
 		if c.RanForReal != "" {
 			ranForReal = append(ranForReal, c.RanForReal)
 		}
@@ -146,9 +147,18 @@ func gainWithoutCrashes(c catalogue.Controller) string {
 	if len(resuming) == 0 {
 		return ""
 	}
-	gain := "gains only in a rollout"
+	gain := "gains only in a rollout, so adopt it if that gap matters"
 	if resuming[0].Releases {
-		gain = "gains little time"
+		gain = "gains no time, so adopt it only to see and move its leader"
 	}
 	return fmt.Sprintf("%s [%s](#when-a-crash-is-no-faster).", cmp.Or(subject, "A Lease like "+code(resuming[0].Name)), gain)
+}
+
+// lossNote warns of a controller whose leader competes again after it has lost its Lease; "" if all its leaders exit.
+func lossNote(c catalogue.Controller) string {
+	staysUp := func(l catalogue.Lease) bool { return l.Use.IsAdopted() && l.StaysUp }
+	if slices.ContainsFunc(c.Workloads, func(w catalogue.Workload) bool { return slices.ContainsFunc(w.Leases, staysUp) }) {
+		return "It does not exit when it loses its Lease, so [an eviction moves its leader sooner](../tasks/move-a-leader.md#with-an-adopted-lease) than `handoff` or `drain`."
+	}
+	return ""
 }

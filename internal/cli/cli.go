@@ -29,7 +29,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
+	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
@@ -58,6 +60,10 @@ type Cluster = cmdbase.Cluster
 func Execute(ctx context.Context, command *cobra.Command, streams Streams, args []string) int {
 	return console.Execute(ctx, command, streams, args, cmdbase.ExitUsage)
 }
+
+// DiscardLibraryLog is for a process that runs one of these commands. controller-runtime prints a stack trace if it is used after 30 s
+// without a logger.
+func DiscardLibraryLog() { ctrllog.SetLogger(logr.Discard()) }
 
 // OnInterrupt calls exit with 130, as a shell reports Ctrl-C, shortly after ctx is done. Not all that a command does can be cancelled,
 // such as reading standard input.

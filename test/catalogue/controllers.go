@@ -355,7 +355,7 @@ func Controllers() []Controller {
 				Leases:     leases(Election, "manager", electing(PodName, 15, 10, 2), "stakater-reloader-lock"),
 			}},
 			Adopt: []string{"adopt -n reloader deployment/reloader-reloader"},
-			Catch: "It holds an election only with the chart's value `reloader.enableHA=true`. A replica that loses the Lease competes again only after a restart.",
+			Catch: "It holds an election only with the chart's value `reloader.enableHA=true`. A replica that loses the Lease does not exit: it stays up for 40 to 50 s, and competes again only after a restart.",
 		},
 		{
 			Name: "Rook", Version: "1.20.6", Repository: "rook/rook", Namespace: "rook-ceph",

@@ -68,7 +68,7 @@ func (f *field) adoptionFindings() (outcomes []string) {
 	return outcomes
 }
 
-// TestAdoptCloudControllerManager follows that section of docs/tasks/adopt.md.
+// TestAdoptCloudControllerManager follows that section of docs/reference/adoption.md.
 func TestAdoptCloudControllerManager(t *testing.T) {
 	t.Parallel()
 	f := newField(t, clusterForPolicies(t))
@@ -77,7 +77,7 @@ func TestAdoptCloudControllerManager(t *testing.T) {
 	f.prints(0, "daemonset/aws-cloud-controller-manager OldestMinorVersion", "adopt", "--all", "-n", "kube-system", "--dry-run")
 	f.prints(0, "Strategy OldestMinorVersion is recommended", "adopt", c.arena.lease, "--selector=k8s-app="+c.workload, "--dry-run")
 
-	r := newReader(t, f.node, "docs/tasks/adopt.md")
+	r := newReader(t, f.node, "docs/reference/adoption.md")
 	command, shown, err := r.page.SessionAfter("## cloud-controller-manager")
 	f.must(err)
 	if missing := guide.Missing(shown, r.runs(command.Text)); len(missing) > 0 {

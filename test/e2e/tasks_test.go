@@ -177,7 +177,7 @@ func TestTasks(t *testing.T) {
 		a.must(first.Stop(a.ctx))
 		r.runs(`while [ -n "$(kubectl get lease reports -o jsonpath='{.spec.holderIdentity}')" ]; do sleep 0.1; done`)
 		r.follows("## A lease has no leader")
-		r.types("To stop all planned changes")
+		r.types("To keep the strategy from replacing")
 		r.types("## Report a problem")
 		r.sees("reports-1", r.runs("kubectl lease-coordinator explain -f dump.yaml"))
 	})

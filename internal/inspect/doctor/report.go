@@ -207,6 +207,9 @@ func printFindings(b *bytes.Buffer, limit int, heading string, findings []checks
 			row(columns(string(f.Severity), f.Check), text)
 			last := j == min(same-i, most)-1
 			// It is the same for all findings of one outcome.
+			if f.Outcome != "" && last {
+				row(indent, "Finding: "+f.Outcome)
+			}
 			if f.Impact != "" && last {
 				row(indent, "Impact: "+f.Impact)
 			}

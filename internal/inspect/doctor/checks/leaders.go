@@ -34,13 +34,13 @@ var (
 		ID: "lease-no-live-candidate", Severity: Warning,
 		When:   "None of a lease's candidates can lead. A candidate cannot lead if its LeaseCandidate has expired, it does not answer pings, an operator has barred it, the strategy fails to rank it, or its Pod is not running.",
 		Impact: "If the leader stops, no successor can be appointed.",
-		Remedy: "See why each candidate cannot lead: `kubectl lease-coordinator explain NAMESPACE/NAME`. Start the candidates' processes. If a process is gone for good, delete its LeaseCandidate.",
+		Remedy: "See why each candidate cannot lead: `kubectl lease-coordinator explain NAMESPACE/NAME`. Start the candidates' processes. If a process is gone for good, delete its LeaseCandidate. If the Pods of an adopted lease have their election turned off, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
 	leaseVacant = &Outcome{
 		ID: "lease-vacant", Severity: Error,
 		When:   "A coordinated lease has had no leader for longer than an election takes, or has none while every replica is in a crash loop.",
 		Impact: "No replica is doing the leader's work.",
-		Remedy: "See in the result of the check `coordinator` whether a coordinator is active. Then find out why the lease has no leader: `kubectl lease-coordinator explain NAMESPACE/NAME`. If no candidate runs, read the workload's events and the logs of its Pods. If the workload no longer uses the Lease, delete the Lease; a command that has run with `--once` would then run again.",
+		Remedy: "See in the result of the check `coordinator` whether a coordinator is active. Then find out why the lease has no leader: `kubectl lease-coordinator explain NAMESPACE/NAME`. If no candidate runs, read the workload's events and the logs of its Pods. If an adopted workload no longer uses the Lease, as when its chart has turned the election off, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`. Any other Lease that is no longer used can be deleted; a command that has run with `--once` would then run again.",
 	}
 	leaseMoved = &Outcome{
 		ID: "lease-moved", Severity: Warning,

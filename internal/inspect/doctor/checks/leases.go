@@ -104,7 +104,7 @@ var (
 		ID: "holder-uncoordinated", Severity: Warning,
 		When:   "A lease has candidates, but its current holder is not one of them.",
 		Impact: "The holder is an instance that uses plain leader election. The candidates must wait until that instance stops renewing the Lease.",
-		Remedy: "Turn on coordinated leader election for that instance, or stop it. During a migration, nothing needs to be done.",
+		Remedy: "Turn on coordinated leader election for that instance, or stop it. During a migration, nothing needs to be done. If no replica registers any more, as after its feature gate was turned off, delete the LeaseCandidates that remain. `kubectl lease-coordinator adopt --all -n NAMESPACE --dry-run` prints that command.",
 	}
 
 	timingNone = &Outcome{

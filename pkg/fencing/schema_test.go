@@ -228,7 +228,7 @@ func TestPostgreSQLSchemaWithAnUnreadableCatalog(t *testing.T) {
 			n.exec(n.db, PostgreSQLSchema)
 			n.exec(n.db, PostgreSQLSchema)
 			suspended := n.begin("/l", "1")
-			if catalog == "pg_proc" {
+			if catalog == "pg_class" {
 				n.exec(n.db, PostgreSQLSchema)
 			}
 			n.checkSuccession(suspended)

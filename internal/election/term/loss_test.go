@@ -60,6 +60,7 @@ func TestCausesOfOneHolder(t *testing.T) {
 		"a stop by SIGTERM":             {own: pods{exited(101, 143, "Error")}, want: v1alpha1.EndShutDown},
 		"out of memory":                 {own: pods{exited(101, 137, "OOMKilled")}, want: v1alpha1.EndOOMKilled},
 		"an eviction":                   {own: pods{deleted(99, eviction)}, want: v1alpha1.EndEvicted},
+		"a program's own code 255":      {own: pods{exited(101, 255, "Error")}, want: v1alpha1.EndExited, says: "exit code 255 proves nothing"},
 		"a reboot":                      {own: pods{exited(140, 255, "Unknown")}, want: v1alpha1.EndNodeLost, says: "restarted"},
 
 		"a lost node, whose Pod is deleted later": {own: pods{onLostNode, deleted(160)}, want: v1alpha1.EndNodeLost},

@@ -75,8 +75,9 @@ func documents(content []byte) iter.Seq2[document, error] {
 // documentSeparator matches YAML's markers for the start and for the end of a document.
 var documentSeparator = regexp.MustCompile(`^(---|\.\.\.)(\s*$|\s)`)
 
-// objectField matches a key that shows a text to be part of an object. Any other text after the end of a document is a remark.
-var objectField = regexp.MustCompile(`\b(apiVersion|kind|metadata|spec)"?:`)
+// objectField matches a well-known or an indented key, which shows a text to be part of an object. Any other text after the end of a
+// document is a remark.
+var objectField = regexp.MustCompile(`\b(apiVersion|kind|metadata|spec)"?:|(?m:^ +[\w./-]+: )`)
 
 // objectKeys is a set of the top-level keys that every object or list has.
 type objectKeys uint8

@@ -90,6 +90,7 @@ func TestTextAfterTheEndOfADocument(t *testing.T) {
 		"a remark between documents":   {"...\nand the other one\n---\n" + lease("b"), 2},
 		"another object":               {"...\n" + lease("b"), 2},
 		"the rest of a shortened list": {"...\n  name: x\n- apiVersion: v1\n  kind: Pod\n", 0},
+		"the rest of a shortened spec": {"...\n  holderIdentity: a\n", 0},
 		"a remark as a document":       {"---\nThat is all I have.\n", 0},
 	} {
 		cluster, err := Read(strings.NewReader(lease("a") + test.rest))

@@ -149,6 +149,18 @@ func (c *Cluster) Pods(namespace string) (pods []*corev1.Pod) {
 // AsRegistered returns a copy of the cluster in which the running Pods of adopted leases have LeaseCandidates. The ranking and the duration
 // of a hand-off stay the same, so a prediction does not have to model how the coordinator steers an adopted lease.
 func (c *Cluster) AsRegistered(now time.Time) *Cluster {
+	return c.registered(now, func(_, _ *strategy.Candidate, _ protocol.Request) bool { return false })
+}
+
+// AsRegisteredForHandOff is AsRegistered for a prediction of the next hand-off alone. It leaves out another operator's Pods, for which the
+// coordinator stops a leader only if a request names them. Once that leader is gone, they may well take over.
+func (c *Cluster) AsRegisteredForHandOff(now time.Time) *Cluster {
+	return c.registered(now, func(pod, holder *strategy.Candidate, request protocol.Request) bool {
+		return pod.Pod.Workload != holder.Pod.Workload && pod.Pod.RunsAnotherProgramThan(holder.Pod) && pod.Name != request.To
+	})
+}
+
+func (c *Cluster) registered(now time.Time, isLeftOut func(pod, holder *strategy.Candidate, request protocol.Request) bool) *Cluster {
 	next := c.With()
 	hasLeaseCandidates := map[types.NamespacedName]bool{}
 	for _, candidate := range c.candidates {
@@ -172,11 +184,8 @@ func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 		if holders, _ := podcandidate.HolderOf(protocol.HolderOf(lease), podCandidates); len(holders) == 1 {
 			holder := holders[0]
 			lease.Spec.HolderIdentity = &holder.Name
-			// The coordinator chooses another operator's Pod only if a request names it.
-			podCandidates = slices.DeleteFunc(podCandidates, func(c *strategy.Candidate) bool {
-				isStranger := c.Pod.Workload != holder.Pod.Workload && c.Pod.RunsAnotherProgramThan(holder.Pod)
-				return isStranger && c.Name != protocol.RequestOf(lease.Annotations).To
-			})
+			request := protocol.RequestOf(lease.Annotations)
+			podCandidates = slices.DeleteFunc(podCandidates, func(pod *strategy.Candidate) bool { return isLeftOut(pod, holder, request) })
 		}
 		for _, pod := range podCandidates {
 			if c.PolicyIndex().For(key) != nil {

@@ -30,6 +30,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
@@ -91,10 +92,10 @@ func newAdoptionAdvisor(reading *cmdbase.Reading, objects *cmdbase.Objects) func
 		ctx, cancel := context.WithDeadline(ctx, deadline)
 		defer cancel()
 		var err error
-		var doubt *adopt.DoubtError
+		var doubt *podinfo.Doubt
 		switch plain.Adopt, err = advisor.Command(ctx, objects.Of(key)); {
 		case errors.As(err, &doubt):
-			plain.WhyNotAdopt = "adopt --all skips it: " + doubt.Cause
+			plain.WhyNotAdopt = "adopt --all skips it: " + doubt.Error()
 		case cmdbase.IsRefusal(err):
 			plain.WhyNotAdopt = "adopt refuses it: " + err.Error()
 		case err != nil:

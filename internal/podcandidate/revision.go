@@ -23,36 +23,36 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// templateKey identifies one revision of a workload's Pod template. workload is "" for Pods that have no controller, and for static Pods.
-type templateKey struct{ workload, revision string }
-
-// WorkloadOf returns the Pod's workload as "Kind/name", the same for all revisions; "" for a static Pod or a Pod without a controller.
-func WorkloadOf(pod *corev1.Pod) string { return templateOf(pod).workload }
+// templateKey identifies one revision of a workload's Pod template. workload is zero for Pods that have no controller, and for static Pods.
+type templateKey struct {
+	workload podinfo.Workload
+	revision string
+}
 
 func templateOf(pod *corev1.Pod) templateKey {
-	owner := metav1.GetControllerOfNoCopy(pod)
+	workload := podinfo.WorkloadOf(pod)
 	switch {
-	case owner == nil || owner.Kind == "Node":
+	case workload == podinfo.Workload{}:
 		var images []string
 		for _, c := range pod.Spec.Containers {
 			images = append(images, c.Image)
 		}
 		return templateKey{revision: strings.Join(images, " ")}
-	case owner.Kind == "ReplicaSet" || owner.Kind == "ReplicationController":
-		// A controller such as a Deployment names these objects "<workload>-<revision>".
-		return templateKey{workload: owner.Kind + "/" + owner.Name[:max(0, strings.LastIndex(owner.Name, "-"))], revision: owner.Name}
+	case workload.HasControllerPerRevision():
+		return templateKey{workload: workload, revision: metav1.GetControllerOfNoCopy(pod).Name}
 	}
-	return templateKey{workload: owner.Kind + "/" + owner.Name, revision: pod.Labels[appsv1.ControllerRevisionHashLabelKey]}
+	return templateKey{workload: workload, revision: pod.Labels[appsv1.ControllerRevisionHashLabelKey]}
 }
 
 // revisionsOf returns the revision of each Pod. Terminating Pods do not count: a rollout may have been undone.
 func revisionsOf(pods []*corev1.Pod) []strategy.Revision {
 	templates := make([]templateKey, len(pods))
 	newestByTemplate := map[templateKey]time.Time{}
-	newestByWorkload := map[string]time.Time{}
+	newestByWorkload := map[podinfo.Workload]time.Time{}
 	for i, pod := range pods {
 		t := templateOf(pod)
 		created := pod.CreationTimestamp.Time
@@ -63,7 +63,7 @@ func revisionsOf(pods []*corev1.Pod) []strategy.Revision {
 		if created.After(newestByTemplate[t]) {
 			newestByTemplate[t] = created
 		}
-		if t.workload != "" && created.After(newestByWorkload[t.workload]) {
+		if t.workload != (podinfo.Workload{}) && created.After(newestByWorkload[t.workload]) {
 			newestByWorkload[t.workload] = created
 		}
 	}
@@ -82,10 +82,10 @@ func SameRevision(a, b *corev1.Pod) bool { return templateOf(a) == templateOf(b)
 
 // YoungerSiblings returns the Pods of the same workload that were created after pod and are not terminating, oldest first.
 func YoungerSiblings(pod *corev1.Pod, pods []*corev1.Pod) []*corev1.Pod {
-	workload := WorkloadOf(pod)
+	workload := podinfo.WorkloadOf(pod)
 	siblings := slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool {
 		isYounger := p.CreationTimestamp.After(pod.CreationTimestamp.Time)
-		return workload == "" || WorkloadOf(p) != workload || !isYounger || p.DeletionTimestamp != nil
+		return workload == podinfo.Workload{} || podinfo.WorkloadOf(p) != workload || !isYounger || p.DeletionTimestamp != nil
 	})
 	slices.SortStableFunc(siblings, func(a, b *corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	return siblings

@@ -19,6 +19,7 @@ import (
 	"strings"
 	"testing"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -118,7 +119,7 @@ func TestComponentsAreEvidentUnderTheirNodesName(t *testing.T) {
 		if found, _ := EvidentHolders(lease, "n1_"+random, []*corev1.Pod{pod}); (len(found) == 1) != test.want {
 			t.Errorf("%s: %d evident holders", name, len(found))
 		}
-		if test.want && (!IsControlPlaneElection(lease, pod) || NonElectionHint(lease, pod) != "") {
+		if test.want && (!IsControlPlaneElection(lease, pod) || DoubtAbout(&coordinationv1.Lease{ObjectMeta: *lease}, pod, NotContested) != nil) {
 			t.Errorf("%s: it is not taken for an election of the control plane", name)
 		}
 	}

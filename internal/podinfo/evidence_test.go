@@ -18,6 +18,7 @@ import (
 	"strings"
 	"testing"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -86,8 +87,9 @@ func TestNoElection(t *testing.T) {
 		"named after the node":           {metav1.ObjectMeta{Name: "agent-n1"}, replica, "each node"},
 		"owned by an operator's cluster": {metav1.ObjectMeta{Name: "db", OwnerReferences: []metav1.OwnerReference{{Kind: "Cluster", Name: "db"}}}, replica, "Cluster db"},
 	} {
-		if got := NonElectionHint(&test.lease, test.holder); (got == "") != (test.want == "") || !strings.Contains(got, test.want) {
-			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		got := DoubtAbout(&coordinationv1.Lease{ObjectMeta: test.lease}, test.holder, NotContested)
+		if (got == nil) != (test.want == "") || got != nil && !strings.Contains(got.Error(), test.want) {
+			t.Errorf("%s: got %v, want %q", name, got, test.want)
 		}
 	}
 }
@@ -105,9 +107,9 @@ func TestLeaseMayBelongToItsHoldersWorkload(t *testing.T) {
 	} {
 		test.controller.Controller = new(true)
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-5d7f-x7k2p", OwnerReferences: []metav1.OwnerReference{test.controller}}}
-		hint := NonElectionHint(&metav1.ObjectMeta{Name: "election", OwnerReferences: []metav1.OwnerReference{test.owner}}, pod)
-		if (hint == "") != test.accepted {
-			t.Errorf("%s %s, for a Pod of %s: %q", test.owner.Kind, test.owner.Name, test.controller.Name, hint)
+		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "election", OwnerReferences: []metav1.OwnerReference{test.owner}}}
+		if doubt := DoubtAbout(lease, pod, NotContested); (doubt == nil) != test.accepted {
+			t.Errorf("%s %s, for a Pod of %s: %v", test.owner.Kind, test.owner.Name, test.controller.Name, doubt)
 		}
 	}
 }

@@ -48,7 +48,7 @@ func NewAdvisor(reading *cmdbase.Reading, objects *cmdbase.Objects) *Advisor {
 }
 
 // Command returns the command line that adopts a lease with the recommended strategy. The error is the refusal that adopt would give, a
-// DoubtError, or the failure that prevented the check.
+// podinfo.Doubt, or the failure that prevented the check.
 func (v *Advisor) Command(ctx context.Context, explanation *election.Explanation) (string, error) {
 	if !v.installChecked {
 		v.installChecked = true
@@ -61,8 +61,8 @@ func (v *Advisor) Command(ctx context.Context, explanation *election.Explanation
 	if err != nil {
 		return "", err
 	}
-	if cause := plan.leftBehindHint(); cause != "" {
-		return "", &DoubtError{Cause: cause}
+	if err := plan.checkEvident(podinfo.LeftBehind); err != nil {
+		return "", err
 	}
 	return v.adopter.commandLine(plan, protocol.PodSelection{}), nil
 }

@@ -15,58 +15,48 @@
 package adopt
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
-// DoubtError says why a Lease is adopted only if the user asks for it by name.
-type DoubtError struct{ Cause string }
-
-// Error implements error.
-func (e *DoubtError) Error() string { return e.Cause }
-
-// leftBehindHint explains why the Pods may no longer be holding an election on the Lease; "" if nothing suggests that. It only keeps a Lease
-// from being chosen for the user, who may know better.
-func (p *adoptionPlan) leftBehindHint() string {
-	if cause := podinfo.InitContainerHint(p.before.Lease, p.workload.holderPod); cause != "" {
-		return cause
+// doubt returns the first of the signs that the plan's Lease shows, or nil.
+func (p *adoptionPlan) doubt(signs podinfo.Signs) *podinfo.Doubt {
+	doubt := podinfo.DoubtAbout(p.before.Lease, p.workload.holderPod, signs)
+	if isVacant := p.before.Adoption == nil && p.before.Holder() == ""; doubt == nil && isVacant && signs&podinfo.NoLeader != 0 {
+		return &podinfo.Doubt{Sign: podinfo.NoLeader}
 	}
-	if p.before.Adoption == nil && p.before.Holder() == "" {
-		return "it has no leader now, so it may have been left behind"
-	}
-	return ""
+	return doubt
 }
 
-// doubt says why --all skips the Lease; "" if it does not. A missing acquireTime has no other effect, since some real elections have none.
-func (p *adoptionPlan) doubt() string {
-	return cmp.Or(podinfo.SignOfLifeHint(p.before.Lease, p.workload.holderPod), p.leftBehindHint())
-}
+// skippedByAll keeps --all from choosing a Lease for the user, who may know better.
+const skippedByAll = podinfo.NoAcquireTime | podinfo.LeftBehind
 
-// checkEvident returns a DoubtError if the lease is to be adopted only by its name.
-func (p *adoptionPlan) checkEvident() error {
-	if cause := p.doubt(); cause != "" {
-		return &DoubtError{Cause: cause}
+// checkEvident returns a podinfo.Doubt if the Lease shows one of the signs.
+func (p *adoptionPlan) checkEvident(signs podinfo.Signs) error {
+	if doubt := p.doubt(signs); doubt != nil {
+		return doubt
 	}
 	return nil
 }
 
 // skipDoubtful reports and removes the plans for the doubtful Leases of a workload, provided that it has others.
 func (a *adopter) skipDoubtful(plans []*adoptionPlan) []*adoptionPlan {
-	isSkipped := func(plan *adoptionPlan) bool { return plan.before.Adoption == nil && plan.leftBehindHint() != "" }
+	isSkipped := func(plan *adoptionPlan) bool {
+		return plan.before.Adoption == nil && plan.doubt(podinfo.LeftBehind) != nil
+	}
 	kept := slices.DeleteFunc(slices.Clone(plans), isSkipped)
 	if len(kept) == 0 {
 		return plans
 	}
 	for _, plan := range plans {
 		if isSkipped(plan) {
-			a.printSkipped(plan.before.Key.String(), plan.leftBehindHint())
+			a.printSkipped(plan.before.Key.String(), plan.doubt(podinfo.LeftBehind))
 		}
 	}
 	return kept
 }
 
-func (a *adopter) printSkipped(lease, cause string) {
-	a.Say("%s is skipped: %s. To adopt it anyway, name the Lease.", lease, cause)
+func (a *adopter) printSkipped(lease string, doubt *podinfo.Doubt) {
+	a.Say("%s is skipped: %s. To adopt it anyway, name the Lease.", lease, doubt)
 }

@@ -18,7 +18,6 @@ import (
 	"strings"
 	"testing"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -100,20 +99,5 @@ func TestWorkloadOf(t *testing.T) {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
-	}
-}
-
-func TestLockIsNoElection(t *testing.T) {
-	duration, renewed := new(int32(15)), new(metav1.NowMicro())
-	for name, spec := range map[string]coordinationv1.LeaseSpec{
-		"election":    {LeaseDurationSeconds: duration, RenewTime: renewed},
-		"no duration": {RenewTime: renewed},
-		"no renewal":  {LeaseDurationSeconds: duration},
-		"neither":     {},
-	} {
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "migration"}, Spec: spec}
-		if why := nonElectionCause(lease, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-a"}}); (why == "") != (name == "election") {
-			t.Errorf("%s: got %q", name, why)
-		}
 	}
 }

@@ -28,7 +28,6 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
-	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -87,7 +86,7 @@ func (f *podFinder) sharedIdentityAmong(lease *coordinationv1.Lease, identity st
 	pods := f.objects.Pods(cmp.Or(selection.Namespace, lease.Namespace))
 	holders, _ := bestMatchingPods(pods, lease, identity, selection)
 	// Pods of different programs on one node only show that the selector is too wide.
-	isOtherProgram := func(pod *corev1.Pod) bool { return podcandidate.WorkloadOf(pod) != podcandidate.WorkloadOf(holders[0]) }
+	isOtherProgram := func(pod *corev1.Pod) bool { return podinfo.WorkloadOf(pod) != podinfo.WorkloadOf(holders[0]) }
 	if len(holders) == 0 || slices.ContainsFunc(holders, isOtherProgram) {
 		return ""
 	}

@@ -35,7 +35,7 @@ func (g *gatherer) readControlPlane(ctx context.Context) {
 		return
 	}
 	plane := &g.facts.ControlPlane
-	_, err := discovery.List(ctx, metav1.ListOptions{}, func(pod *corev1.Pod) {
+	err := discovery.List(ctx, metav1.ListOptions{}, func(pod *corev1.Pod) {
 		switch component := podinfo.ControlPlaneComponent(pod); {
 		case podinfo.IsCoreComponent(component):
 			plane.Components = append(plane.Components, pod)
@@ -43,11 +43,14 @@ func (g *gatherer) readControlPlane(ctx context.Context) {
 			plane.Servers = append(plane.Servers, pod)
 		}
 	}, g.api.Core.Pods(metav1.NamespaceSystem).List)
-	plane.Unknown = g.failed(checks.PartControlPlane, err)
+	g.recordFailure(checks.PartControlPlane, err)
+	plane.Unknown = why(err)
 	if err != nil || !followsStops {
 		return
 	}
-	plane.AddressesUnknown = g.failed(checks.PartControlPlane, g.readServerAddresses(ctx))
+	err = g.readServerAddresses(ctx)
+	g.recordFailure(checks.PartControlPlane, err)
+	plane.AddressesUnknown = why(err)
 }
 
 func (g *gatherer) readServerAddresses(ctx context.Context) error {
@@ -56,7 +59,7 @@ func (g *gatherer) readServerAddresses(ctx context.Context) error {
 		return err
 	}
 	var nodes []podcandidate.Node
-	_, err = discovery.List(ctx, metav1.ListOptions{}, func(node *corev1.Node) {
+	err = discovery.List(ctx, metav1.ListOptions{}, func(node *corev1.Node) {
 		nodes = append(nodes, podcandidate.NodeOf(node, nil))
 	}, g.api.Core.Nodes().List)
 	g.facts.ControlPlane.Addresses = apiserver.Addresses(slice)

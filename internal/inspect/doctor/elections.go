@@ -30,6 +30,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/fanout"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -49,7 +50,8 @@ func (g *gatherer) readLeasePolicies(ctx context.Context, cluster *snapshot.Clus
 	case errors.Is(err, snapshot.ErrPoliciesForbidden):
 		policies.Unknown = err.Error()
 	case err != nil:
-		policies.Unknown = g.failed(checks.PartLeasePolicies, err)
+		g.recordFailure(checks.PartLeasePolicies, err)
+		policies.Unknown = why(err)
 	case len(unusable) > 0:
 		policies.Unknown = unusable[0]
 	}
@@ -75,7 +77,7 @@ func (g *gatherer) readElections(ctx context.Context, withPolicies *snapshot.Clu
 	inDoubt := facts.NamespacesInDoubt()
 	fanout.All(func() { g.readUnmatchedHolderPods(ctx, cluster) }, func() { g.readWorkloads(ctx, inDoubt) })
 	for _, failure := range cluster.Failures() {
-		g.failedIn(failure.Namespace, checks.PartSurroundings, failure.Err)
+		g.recordFailureIn(failure.Namespace, checks.PartSurroundings, failure.Err)
 	}
 }
 
@@ -96,12 +98,14 @@ func (g *gatherer) readHistories(ctx context.Context, awaitTurn func()) {
 	histories := &g.facts.Histories
 	resource := v1alpha1.SchemeGroupVersion.WithResource("leasehistories")
 	if served, err := g.api.Discovery().Resource(ctx, resource.GroupResource()); served == nil {
-		histories.Unknown = g.failed(checks.PartHistories, unanswered(err))
+		g.recordFailure(checks.PartHistories, err)
+		histories.Unknown = why(unanswered(err))
 		return
 	}
 	awaitTurn()
-	listed, _, err := listAll(ctx, metav1.ListOptions{}, g.Namespace, listersOf(g.api, resource), typed[v1alpha1.LeaseHistory])
-	histories.Unknown = g.failed(checks.PartHistories, err)
+	listed, _, err := discovery.CollectIn(ctx, metav1.ListOptions{}, discovery.Reach{Namespace: g.Namespace}, listersOf(g.api, resource), typed[v1alpha1.LeaseHistory])
+	g.recordFailure(checks.PartHistories, err)
+	histories.Unknown = why(err)
 	histories.Terms = map[types.NamespacedName][]v1alpha1.LeaseTerm{}
 	for _, history := range listed {
 		histories.Terms[types.NamespacedName{Namespace: history.Namespace, Name: history.Name}] = history.Status.Terms
@@ -132,7 +136,8 @@ func (g *gatherer) readCandidatePods(ctx context.Context) {
 	query := fanout.Query{Namespaces: slices.Sorted(maps.Keys(leaderless)), Limit: fanout.Limit}
 	hostsOf := func(pod *corev1.Pod) ([]string, bool) { return podinfo.HostsOf(pod), !checks.HasLeft(pod) }
 	for namespace, listed := range fanout.List(ctx, query, snapshot.PodListers(g.api.Core), hostsOf) {
-		hosts, unknown := slices.Concat(listed.Items...), g.failedIn(namespace, checks.PartSurroundings, listed.Err)
+		g.recordFailureIn(namespace, checks.PartSurroundings, listed.Err)
+		hosts, unknown := slices.Concat(listed.Items...), why(listed.Err)
 		for _, candidate := range leaderless[namespace] {
 			candidate.PodUnknown = unknown
 			candidate.HasPod = slices.ContainsFunc(hosts, func(host string) bool { return podinfo.NamesHost(candidate.Name, host) })

@@ -26,6 +26,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 )
 
 // readEvents reads the coordinators' events on Leases.
@@ -33,11 +34,12 @@ func (g *gatherer) readEvents(ctx context.Context) {
 	events := &g.facts.Events
 	listers := listersOf(g.api, corev1.SchemeGroupVersion.WithResource("events"))
 	var err error
-	events.List, events.Only, err = listAll(ctx, metav1.ListOptions{FieldSelector: "involvedObject.kind=Lease"}, g.Namespace, listers, func(u *unstructured.Unstructured) (checks.Event, bool) {
+	events.List, events.Only, err = discovery.CollectIn(ctx, metav1.ListOptions{FieldSelector: "involvedObject.kind=Lease"}, discovery.Reach{Namespace: g.Namespace}, listers, func(u *unstructured.Unstructured) (checks.Event, bool) {
 		e, ok := typed[corev1.Event](u)
 		return convertEvent(e), ok && e.InvolvedObject.Kind == "Lease" && e.ReportingController == coordinatorName
 	})
-	events.Unknown = g.failed(checks.PartEvents, err)
+	g.recordFailure(checks.PartEvents, err)
+	events.Unknown = why(err)
 }
 
 func convertEvent(e *corev1.Event) checks.Event {

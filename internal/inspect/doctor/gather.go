@@ -120,8 +120,8 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 		return nil, fmt.Errorf("asking for its version: %w", err)
 	}
 	g.readTook = time.Since(began)
-	g.failed(checks.PartSettings, o.SettingsErr)
-	g.failed(checks.PartUser, o.UserErr)
+	g.recordFailure(checks.PartSettings, o.SettingsErr)
+	g.recordFailure(checks.PartUser, o.UserErr)
 	defer g.disconnect()
 	g.readAll(ctx)
 	if errors.Is(ctx.Err(), context.Canceled) {
@@ -133,79 +133,25 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 	return f, nil
 }
 
-// readAll runs each step as soon as the steps that it depends on have ended, so that a request that hangs holds up few others.
-func (g *gatherer) readAll(ctx context.Context) {
-	f := g.facts
-	var steps sync.WaitGroup
-	defer steps.Wait()
-	// start returns a function that waits for the end of the step.
-	start := func(step func(context.Context), after ...func()) (wait func()) {
-		done := make(chan struct{})
-		steps.Go(func() {
-			defer close(done)
-			for _, wait := range after {
-				wait()
-			}
-			step(ctx)
-		})
-		return func() { <-done }
-	}
-
-	endWatch := make(chan struct{})
-	locks := start(func(ctx context.Context) { g.watchLocks(ctx, endWatch) })
-	// While writes are slow, the coordinator's renewals are held up too, and the report is needed now.
-	onSlowWrites := sync.OnceFunc(func() {
-		close(endWatch)
-		steps.Go(func() { g.readWebhooks(ctx) })
-	})
-	updates := start(func(ctx context.Context) {
-		if anySlow := g.timeUpdates(ctx); anySlow {
-			onSlowWrites()
-		}
-	})
-	servers := start(g.readServers)
-	writes := start(func(context.Context) {
-		if f.SlowWrites() != "" {
-			onSlowWrites()
-		}
-	}, updates, servers)
-	start(func(ctx context.Context) {
-		if answered := g.readRightsUnlessHung(ctx, writes); !answered {
-			onSlowWrites()
-		}
-	}, updates)
-	start(g.readNativeUnlisted, servers)
-	start(g.readCRD)
-	start(g.readControlPlane, start(g.readPods), start(g.readGuards))
-	admissionPolicies := start(g.readPolicies)
-
-	// What changes comes after the watch, so that it is up to date. Long lists wait for the timed writes, which they might slow down.
-	cluster := snapshot.NewCluster()
-	ready := func() { locks(); writes() }
-	leasePolicies := start(func(ctx context.Context) { g.readLeasePolicies(ctx, cluster, ready) })
-	start(func(ctx context.Context) { g.readHistories(ctx, ready) })
-	start(g.readEvents, ready)
-	// Candidates come before leases, so that whoever is appointed in between is known as a candidate.
-	candidates := start(g.readCandidates, ready)
-	leases := start(g.readLeases, candidates)
-	ownLock := start(func(ctx context.Context) { g.refreshLock(ctx, &f.OwnLock) }, candidates)
-	inTreeLock := start(func(ctx context.Context) { g.refreshLock(ctx, &f.InTreeLock) }, candidates)
-	start(g.readRoutedPods, start(g.readRoutes, ready), leases)
-	start(g.readFencedPods, admissionPolicies, leases)
-	start(func(ctx context.Context) { g.readElections(ctx, cluster) }, leasePolicies, leases, ownLock, inTreeLock)
-}
-
 func (g *gatherer) readLeases(ctx context.Context) {
 	f := g.facts
 	var err error
-	f.Leases.List, f.Leases.Only, err = listAll(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}, g.Namespace,
-		func(namespace string) discovery.Lister[*coordinationv1.LeaseList] {
-			return discovery.Timed(g.api.Coordination.Leases(namespace).List, g.api.Clock, &f.Now)
-		}, whole[*coordinationv1.Lease])
-	if f.Leases.Unknown = g.failed(checks.PartLeases, err); err != nil {
+	f.Leases.List, f.Leases.Only, err = listLeases(ctx, g.api, g.Namespace, &f.Now)
+	g.recordFailure(checks.PartLeases, err)
+	if err != nil {
+		f.Leases.Unknown = why(err)
 		f.Now = g.api.Clock.Now()
 	}
 	f.APIServers = apiServers(f.Leases.List)
+}
+
+// listLeases lists all Leases but those of nodes or, if that is forbidden, those of the namespace. asOf receives the API server's time.
+func listLeases(ctx context.Context, api *clients.Set, namespace string, asOf *time.Time) (_ []*coordinationv1.Lease, only string, _ error) {
+	listerOf := func(namespace string) discovery.Lister[*coordinationv1.LeaseList] {
+		return discovery.Timed(api.Coordination.Leases(namespace).List, api.Clock, asOf)
+	}
+	options := metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}
+	return discovery.CollectIn(ctx, options, discovery.Reach{Namespace: namespace}, listerOf, discovery.Whole[*coordinationv1.Lease])
 }
 
 // apiServers counts the kube-apiservers that have a Lease of their own.
@@ -241,11 +187,12 @@ func (g *gatherer) candidatesOf(ctx context.Context, group string) (c checks.Can
 		candidate checks.Candidate
 	}
 	resource := candidateResource + "." + group
-	objects, only, err := listAll(ctx, metav1.ListOptions{}, g.Namespace, listersOf(api, kind.Resource()), func(u *unstructured.Unstructured) (listed, bool) {
+	objects, only, err := discovery.CollectIn(ctx, metav1.ListOptions{}, discovery.Reach{Namespace: g.Namespace}, listersOf(api, kind.Resource()), func(u *unstructured.Unstructured) (listed, bool) {
 		key := types.NamespacedName{Namespace: u.GetNamespace(), Name: u.GetName()}
 		return listed{key, checks.Candidate{Candidate: kind.Candidate(u), Resource: resource, Managed: u.GetManagedFields()}}, true
 	})
-	c.Only, c.Unknown = only, g.failed(checks.PartCandidates, err)
+	g.recordFailure(checks.PartCandidates, err)
+	c.Only, c.Unknown = only, why(err)
 	for _, object := range objects {
 		if object.candidate.Candidate == nil || object.candidate.LeaseName == "" {
 			c.Unreadable = append(c.Unreadable, checks.Unreadable{Namespace: object.key.Namespace, Name: object.key.Name, Resource: resource})
@@ -263,7 +210,8 @@ func (g *gatherer) readCRD(ctx context.Context) {
 	case err == nil:
 		crd.Installed = installed.Object
 	case !apierrors.IsNotFound(err):
-		crd.Unknown = g.failed(checks.PartCRD, err)
+		g.recordFailure(checks.PartCRD, err)
+		crd.Unknown = why(err)
 	}
 }
 
@@ -275,8 +223,9 @@ const nameLabel = "app.kubernetes.io/name"
 
 func (g *gatherer) readPods(ctx context.Context) {
 	pods := &g.facts.Pods
-	listed, _, err := listAll(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}, g.Lock.Namespace, snapshot.PodListers(g.api.Core), whole[*corev1.Pod])
-	pods.Unknown = g.failed(checks.PartPods, err)
+	listed, _, err := discovery.CollectIn(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}, discovery.Reach{Namespace: g.Lock.Namespace}, snapshot.PodListers(g.api.Core), discovery.Whole[*corev1.Pod])
+	g.recordFailure(checks.PartPods, err)
+	pods.Unknown = why(err)
 	for _, p := range listed {
 		var coordinator corev1.Container
 		for i, c := range p.Spec.Containers {
@@ -309,7 +258,7 @@ func (g *gatherer) readPolicies(ctx context.Context) {
 	}
 	byLease := map[string]*admissionregistrationv1.ValidatingAdmissionPolicy{}
 	var fencingPolicies []*admissionregistrationv1.ValidatingAdmissionPolicy
-	_, err := discovery.List(ctx, metav1.ListOptions{}, as(func(policy *admissionregistrationv1.ValidatingAdmissionPolicy) {
+	err := discovery.List(ctx, metav1.ListOptions{}, as(func(policy *admissionregistrationv1.ValidatingAdmissionPolicy) {
 		if kind := policy.Spec.ParamKind; kind != nil && kind.APIVersion == coordinationv1.SchemeGroupVersion.String() && kind.Kind == "Lease" {
 			byLease[policy.Name] = policy
 			fencingPolicies = append(fencingPolicies, policy)
@@ -319,7 +268,7 @@ func (g *gatherer) readPolicies(ctx context.Context) {
 		}
 	}), of("validatingadmissionpolicies").List)
 	if err == nil {
-		_, err = discovery.List(ctx, metav1.ListOptions{}, as(func(binding *admissionregistrationv1.ValidatingAdmissionPolicyBinding) {
+		err = discovery.List(ctx, metav1.ListOptions{}, as(func(binding *admissionregistrationv1.ValidatingAdmissionPolicyBinding) {
 			denies := slices.Contains(binding.Spec.ValidationActions, admissionregistrationv1.Deny)
 			if denies {
 				p.Bound = append(p.Bound, binding.Spec.PolicyName)
@@ -333,7 +282,8 @@ func (g *gatherer) readPolicies(ctx context.Context) {
 			}
 		}), of("validatingadmissionpolicybindings").List)
 	}
-	p.Unknown = g.failed(checks.PartPolicies, err)
+	g.recordFailure(checks.PartPolicies, err)
+	p.Unknown = why(err)
 	p.Unmatched = g.unmatched(ctx, fencingPolicies)
 }
 

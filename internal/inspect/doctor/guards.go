@@ -32,13 +32,15 @@ import (
 func (g *gatherer) readGuards(ctx context.Context) {
 	guards := &g.facts.Guards
 	var err error
-	guards.Pods, _, err = listAll(ctx, metav1.ListOptions{LabelSelector: v1alpha1.GuardLabel + "=true"}, announced.GuardNamespace, snapshot.PodListers(g.api.Core), whole[*corev1.Pod])
-	guards.Unknown = g.failed(checks.PartGuards, err)
+	guards.Pods, _, err = discovery.CollectIn(ctx, metav1.ListOptions{LabelSelector: v1alpha1.GuardLabel + "=true"}, discovery.Reach{Namespace: announced.GuardNamespace}, snapshot.PodListers(g.api.Core), discovery.Whole[*corev1.Pod])
+	g.recordFailure(checks.PartGuards, err)
+	guards.Unknown = why(err)
 	if len(guards.Pods) == 0 {
 		return
 	}
-	_, err = discovery.List(ctx, metav1.ListOptions{LabelSelector: "node-role.kubernetes.io/control-plane"}, func(node *corev1.Node) {
+	err = discovery.List(ctx, metav1.ListOptions{LabelSelector: "node-role.kubernetes.io/control-plane"}, func(node *corev1.Node) {
 		guards.Nodes = append(guards.Nodes, podcandidate.NodeOf(node, nil))
 	}, g.api.Core.Nodes().List)
-	guards.NodesUnknown = g.failed(checks.PartGuards, err)
+	g.recordFailure(checks.PartGuards, err)
+	guards.NodesUnknown = why(err)
 }

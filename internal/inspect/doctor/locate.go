@@ -32,7 +32,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/fanout"
-	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -66,9 +65,7 @@ func Locate(ctx context.Context, clientSet *clients.Set, namespace string) Insta
 	var now time.Time
 	fanout.All(func() { installation.PodErr = installation.findPod(ctx, clientSet.Core, namespace) }, func() {
 		var err error
-		leases, _, err = listAll(ctx, metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}, namespace, func(namespace string) discovery.Lister[*coordinationv1.LeaseList] {
-			return discovery.Timed(clientSet.Coordination.Leases(namespace).List, clientSet.Clock, &now)
-		}, whole[*coordinationv1.Lease])
+		leases, _, err = listLeases(ctx, clientSet, namespace, &now)
 		installation.LocksErr = unanswered(err)
 	})
 	var heldLeases, ownLocks []*coordinationv1.Lease
@@ -115,7 +112,7 @@ func (i *Installation) addToSample(l *coordinationv1.Lease, namespace string) {
 
 // findPod reads the installation from one of the coordinator's Pods, preferably in the given namespace.
 func (i *Installation) findPod(ctx context.Context, core corev1client.CoreV1Interface, namespace string) error {
-	pods, _, err := listAll(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}, namespace, snapshot.PodListers(core), whole[*corev1.Pod])
+	pods, _, err := discovery.CollectIn(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}, discovery.Reach{Namespace: namespace}, snapshot.PodListers(core), discovery.Whole[*corev1.Pod])
 	if len(pods) == 0 {
 		return unanswered(err)
 	}

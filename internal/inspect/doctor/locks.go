@@ -57,12 +57,13 @@ func (g *gatherer) watchLock(ctx context.Context, key types.NamespacedName, stop
 			return lock
 		case err != nil:
 			if lock.Lease == nil {
-				lock.Unknown = g.failed(checks.PartLocks, err)
+				g.recordFailure(checks.PartLocks, err)
+				lock.Unknown = why(err)
 				return lock
 			}
 			// It could be read before, so this may pass.
 			if ctx.Err() != nil {
-				g.failed(checks.PartLocks, err)
+				g.recordFailure(checks.PartLocks, err)
 			}
 		case lock.Lease != nil && held(l) && !l.Spec.RenewTime.Equal(lock.Lease.Spec.RenewTime):
 			lock.Lease, lock.Renewed = l, true
@@ -97,7 +98,7 @@ func (g *gatherer) refreshLock(ctx context.Context, lock *checks.Lock) {
 		return
 	}
 	l, err := g.api.Coordination.Leases(lock.Key.Namespace).Get(ctx, lock.Key.Name, metav1.GetOptions{})
-	g.failed(checks.PartLocks, err)
+	g.recordFailure(checks.PartLocks, err)
 	if err == nil && !l.Spec.RenewTime.Equal(lock.Lease.Spec.RenewTime) {
 		lock.Lease = l
 		lock.Watched = 0

@@ -30,17 +30,19 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/fanout"
 )
 
 func (g *gatherer) readRoutes(ctx context.Context) {
 	routes := &g.facts.Routes
 	var err error
-	routes.Services, _, err = listAll(ctx, metav1.ListOptions{}, g.Namespace, listersOf(g.api, corev1.SchemeGroupVersion.WithResource("services")), typed[corev1.Service])
+	routes.Services, _, err = discovery.CollectIn(ctx, metav1.ListOptions{}, discovery.Reach{Namespace: g.Namespace}, listersOf(g.api, corev1.SchemeGroupVersion.WithResource("services")), typed[corev1.Service])
 	if err == nil {
-		routes.Slices, _, err = listAll(ctx, metav1.ListOptions{}, g.Namespace, listersOf(g.api, discoveryv1.SchemeGroupVersion.WithResource("endpointslices")), typed[discoveryv1.EndpointSlice])
+		routes.Slices, _, err = discovery.CollectIn(ctx, metav1.ListOptions{}, discovery.Reach{Namespace: g.Namespace}, listersOf(g.api, discoveryv1.SchemeGroupVersion.WithResource("endpointslices")), typed[discoveryv1.EndpointSlice])
 	}
-	routes.Unknown = g.failed(checks.PartRoutes, err)
+	g.recordFailure(checks.PartRoutes, err)
+	routes.Unknown = why(err)
 }
 
 // readRoutedPods reads the Pods' labels and annotations. Call it after readRoutes and readLeases.
@@ -51,10 +53,11 @@ func (g *gatherer) readRoutedPods(ctx context.Context) {
 		return
 	}
 	var err error
-	routes.Pods, _, err = listAll(ctx, metav1.ListOptions{}, g.Namespace, snapshot.PodListers(g.api.Core), func(p *corev1.Pod) (metav1.ObjectMeta, bool) {
+	routes.Pods, _, err = discovery.CollectIn(ctx, metav1.ListOptions{}, discovery.Reach{Namespace: g.Namespace}, snapshot.PodListers(g.api.Core), func(p *corev1.Pod) (metav1.ObjectMeta, bool) {
 		return metav1.ObjectMeta{Namespace: p.Namespace, Name: p.Name, Labels: p.Labels, Annotations: p.Annotations}, true
 	})
-	routes.Unknown = g.failed(checks.PartRoutes, err)
+	g.recordFailure(checks.PartRoutes, err)
+	routes.Unknown = why(err)
 }
 
 // unmatched returns the resources that fencing policies name but can never match: they are not served, or have the wrong scope.
@@ -93,7 +96,7 @@ func (g *gatherer) unmatched(ctx context.Context, policies []*admissionregistrat
 		switch a := answers[slices.Index(resources, t.resource)]; {
 		case a.err != nil && ctx.Err() != nil:
 			// Other errors are ignored, since an aggregated API that is down says nothing about the policy.
-			g.failed(checks.PartPolicies, a.err)
+			g.recordFailure(checks.PartPolicies, a.err)
 		case a.err == nil && (a.served == nil || !a.served.Namespaced && t.scope == admissionregistrationv1.NamespacedScope):
 			unmatched = append(unmatched, checks.Unmatched{Policy: t.policy, Resource: t.resource.String()})
 		}

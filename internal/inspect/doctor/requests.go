@@ -35,8 +35,11 @@ import (
 // outOfTime is why a check was not made if doctor's time limit, or that of a request, has expired.
 const outOfTime = "the API server did not answer in time; allow more time with --request-timeout, such as --request-timeout=5m"
 
-// why returns, for people, why something could not be read.
+// why returns, for people, why something could not be read; "" if err is nil.
 func why(err error) string {
+	if err == nil {
+		return ""
+	}
 	if apierrors.IsForbidden(err) {
 		// In "leases.coordination.k8s.io is forbidden: User "x" cannot list ...", the first part is redundant.
 		text := err.Error()
@@ -59,21 +62,16 @@ func unanswered(err error) error {
 	return err
 }
 
-// failed returns why a part of the facts could not be read, or "" if err is nil. If the request got no definite answer, it also marks the
-// part as unread.
-func (g *gatherer) failed(part checks.Part, err error) string {
-	return g.failedIn(metav1.NamespaceAll, part, err)
+// recordFailure marks a part of the facts as unread, if the request failed without a definite answer.
+func (g *gatherer) recordFailure(part checks.Part, err error) {
+	g.recordFailureIn(metav1.NamespaceAll, part, err)
 }
 
-// failedIn is like failed, for a read that matters only to the leases whose Pods run in the namespace.
-func (g *gatherer) failedIn(namespace string, part checks.Part, err error) string {
-	if err == nil {
-		return ""
-	}
+// recordFailureIn is recordFailure for a read that matters only to the leases whose Pods run in the namespace.
+func (g *gatherer) recordFailureIn(namespace string, part checks.Part, err error) {
 	if unanswered(err) != nil {
 		g.markUnread(checks.Unread{Part: part, Namespace: namespace, Why: why(err)})
 	}
-	return why(err)
 }
 
 func (g *gatherer) markUnread(unread checks.Unread) {
@@ -92,26 +90,12 @@ func withShareOfTime(ctx context.Context, share float64) (context.Context, conte
 	return context.WithTimeout(ctx, time.Duration(share*float64(time.Until(deadline))))
 }
 
-// listAll returns what keep makes of the objects of all namespaces or, if that is forbidden, of the given one. It returns that one as only.
-func listAll[L, Item runtime.Object, T any](ctx context.Context, options metav1.ListOptions, namespace string,
-	listerOf func(namespace string) discovery.Lister[L], keep func(Item) (T, bool),
-) (kept []T, only string, err error) {
-	kept, which, err := discovery.Collect(ctx, options, keep, listerOf(metav1.NamespaceAll), listerOf(namespace))
-	if err == nil && which > 0 {
-		only = namespace
-	}
-	return kept, only, err
-}
-
-// listersOf returns the function by which listAll and fanout.List list a resource through the dynamic client.
+// listersOf returns the function by which discovery.CollectIn and fanout.List list a resource through the dynamic client.
 func listersOf(api *clients.Set, resource schema.GroupVersionResource) func(string) discovery.Lister[*unstructured.UnstructuredList] {
 	return func(namespace string) discovery.Lister[*unstructured.UnstructuredList] {
 		return api.Dynamic.Resource(resource).Namespace(namespace).List
 	}
 }
-
-// whole keeps every listed object as it is.
-func whole[T any](object T) (T, bool) { return object, true }
 
 // typed converts a listed object to its Go type. It returns false if the object does not fit.
 func typed[T any](u *unstructured.Unstructured) (*T, bool) {

@@ -86,7 +86,7 @@ func (g *gatherer) rightsOf(ctx context.Context, user string) (r checks.Rights) 
 				_, failed = its.Allowed(ctx, g.Rights[0].Attributes())
 			}
 			if failed != nil {
-				g.failed(checks.PartRights, failed)
+				g.recordFailure(checks.PartRights, failed)
 				r.Unknown = fmt.Sprintf("you may neither create SubjectAccessReviews (%s) nor impersonate %s (%s)", why(err), user, why(failed))
 				return r
 			}
@@ -103,7 +103,8 @@ func (g *gatherer) rightsOf(ctx context.Context, user string) (r checks.Rights) 
 func (g *gatherer) review(ctx context.Context, part checks.Part, by discovery.Reviews, reviews []checks.Review) []checks.Review {
 	return fanout.Map(fanout.Limit, reviews, func(r checks.Review) checks.Review {
 		allowed, err := by.Allowed(ctx, r.Right.Attributes())
-		r.Allowed, r.Unknown = allowed, g.failed(part, err)
+		g.recordFailure(part, err)
+		r.Allowed, r.Unknown = allowed, why(err)
 		return r
 	})
 }

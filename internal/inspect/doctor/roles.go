@@ -25,6 +25,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/fanout"
 )
 
@@ -46,9 +47,9 @@ func (i *Installation) readRoles(ctx context.Context, api *clients.Set, namespac
 	var bindings []*rbacv1.RoleBinding
 	var rolesErr, bindingsErr error
 	fanout.All(func() {
-		roles, _, rolesErr = listAll(ctx, shippedOnly, namespace, listersOf(api, rbacv1.SchemeGroupVersion.WithResource("roles")), typed[rbacv1.Role])
+		roles, _, rolesErr = discovery.CollectIn(ctx, shippedOnly, discovery.Reach{Namespace: namespace}, listersOf(api, rbacv1.SchemeGroupVersion.WithResource("roles")), typed[rbacv1.Role])
 	}, func() {
-		bindings, _, bindingsErr = listAll(ctx, shippedOnly, namespace, listersOf(api, rbacv1.SchemeGroupVersion.WithResource("rolebindings")), typed[rbacv1.RoleBinding])
+		bindings, _, bindingsErr = discovery.CollectIn(ctx, shippedOnly, discovery.Reach{Namespace: namespace}, listersOf(api, rbacv1.SchemeGroupVersion.WithResource("rolebindings")), typed[rbacv1.RoleBinding])
 	})
 	i.applyGrants(lockGrants(roles, bindings), namespace)
 	return cmp.Or(unanswered(rolesErr), unanswered(bindingsErr))

@@ -77,8 +77,8 @@ func (g *gatherer) readServers(ctx context.Context) {
 		g.markUnread(checks.Unread{Part: checks.PartGate, Why: f.Answers[0].FieldsUnknown})
 	}
 	if !slices.Contains(kindsErrs, nil) {
-		g.failed(checks.PartKinds, kindsErrs[0])
-		g.failed(checks.PartCandidates, kindsErrs[0])
+		g.recordFailure(checks.PartKinds, kindsErrs[0])
+		g.recordFailure(checks.PartCandidates, kindsErrs[0])
 	}
 	for _, a := range f.Answers {
 		for _, v := range a.Native {
@@ -101,7 +101,7 @@ func (g *gatherer) readNativeUnlisted(ctx context.Context) {
 	if kind, api := g.kindOf(coordinationv1.GroupName); kind != nil {
 		listed, err := api.Discovery().Resource(ctx, kind.Resource().GroupResource())
 		g.facts.NativeUnlisted = listed == nil && err == nil
-		g.failed(checks.PartKinds, err)
+		g.recordFailure(checks.PartKinds, err)
 	}
 }
 

@@ -27,6 +27,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/fanout"
 )
 
@@ -64,7 +65,7 @@ func (g *gatherer) readWorkloads(ctx context.Context, namespaces []string) {
 	query := fanout.Query{Namespaces: namespaces, Limit: fanout.Limit / len(workloadKinds)}
 	var pods map[string]fanout.Listed[*corev1.Pod]
 	var byKind []map[string]fanout.Listed[checks.Workload]
-	fanout.All(func() { pods = fanout.List(ctx, query, snapshot.PodListers(g.api.Core), whole[*corev1.Pod]) }, func() {
+	fanout.All(func() { pods = fanout.List(ctx, query, snapshot.PodListers(g.api.Core), discovery.Whole[*corev1.Pod]) }, func() {
 		byKind = fanout.Map(len(workloadKinds), workloadKinds, func(k workloadKind) map[string]fanout.Listed[checks.Workload] {
 			return fanout.List(ctx, query, listersOf(g.api, appsv1.SchemeGroupVersion.WithResource(k.resource)), k.workloadOf)
 		})
@@ -78,7 +79,8 @@ func (g *gatherer) readWorkloads(ctx context.Context, namespaces []string) {
 			errs = append(errs, listed[namespace].Err)
 		}
 		for _, err := range errs {
-			workloads.Unknown = cmp.Or(workloads.Unknown, g.failedIn(namespace, checks.PartWorkloads, err))
+			g.recordFailureIn(namespace, checks.PartWorkloads, err)
+			workloads.Unknown = cmp.Or(workloads.Unknown, why(err))
 		}
 		workloads.Forbidden = apierrors.IsForbidden(cmp.Or(errs...))
 		g.facts.Workloads[namespace] = workloads

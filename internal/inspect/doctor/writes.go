@@ -70,7 +70,7 @@ func (g *gatherer) readWebhooks(ctx context.Context) {
 	webhooks := &g.facts.Webhooks
 	for _, resource := range []string{"mutatingwebhookconfigurations", "validatingwebhookconfigurations"} {
 		// Mutating configurations decode into this type too, as both kinds have the fields that are needed here.
-		if _, err := discovery.List(ctx, metav1.ListOptions{}, as(func(c *admissionregistrationv1.ValidatingWebhookConfiguration) {
+		if err := discovery.List(ctx, metav1.ListOptions{}, as(func(c *admissionregistrationv1.ValidatingWebhookConfiguration) {
 			for _, hook := range c.Webhooks {
 				webhooks.List = append(webhooks.List, checks.Webhook{Kind: c.Kind, Configuration: c.Name, Name: hook.Name, Rules: hook.Rules})
 			}

@@ -52,7 +52,7 @@ func (c *Cluster) FetchPods(ctx context.Context, api corev1client.PodsGetter, na
 // FetchAllPods adds all Pods of the namespaces, which must be distinct. Failures reports those that could not be read.
 func (c *Cluster) FetchAllPods(ctx context.Context, api corev1client.PodsGetter, namespaces []string) {
 	query := fanout.Query{Namespaces: namespaces, Limit: fanout.Limit}
-	listed := fanout.List(ctx, query, PodListers(api), func(pod *corev1.Pod) (*corev1.Pod, bool) { return pod, true })
+	listed := fanout.List(ctx, query, PodListers(api), discovery.Whole[*corev1.Pod])
 	for _, namespace := range namespaces {
 		_ = c.addPods(namespace, listed[namespace])
 	}
@@ -61,7 +61,7 @@ func (c *Cluster) FetchAllPods(ctx context.Context, api corev1client.PodsGetter,
 type listedPods = fanout.Listed[*corev1.Pod]
 
 func listPods(ctx context.Context, api corev1client.PodsGetter, namespace string, options metav1.ListOptions) listedPods {
-	pods, _, err := discovery.Collect(ctx, options, func(pod *corev1.Pod) (*corev1.Pod, bool) { return pod, true }, api.Pods(namespace).List)
+	pods, err := discovery.Collect(ctx, options, discovery.Whole[*corev1.Pod], api.Pods(namespace).List)
 	return listedPods{Items: pods, Err: err}
 }
 
@@ -113,17 +113,10 @@ func (c *Cluster) fetchLabelledPods(ctx context.Context, api corev1client.PodsGe
 	}
 }
 
-// GetSteeringBinding gets the admission policy binding that config/pods installs. It returns the API server's error if the binding does not
-// exist or the user may not read it.
-func GetSteeringBinding(ctx context.Context, api dynamic.Interface) error {
+// CheckSteeringBinding returns the API server's error if the admission policy binding of config/pods does not exist, or cannot be read.
+func CheckSteeringBinding(ctx context.Context, api dynamic.Interface) error {
 	bindings := admissionregistrationv1.SchemeGroupVersion.WithResource("validatingadmissionpolicybindings")
 	_, err := api.Resource(bindings).Get(ctx, protocol.SteeringPolicy, metav1.GetOptions{})
-	return err
-}
-
-func (c *Cluster) fetchBinding(ctx context.Context, api dynamic.Interface) error {
-	err := GetSteeringBinding(ctx, api)
-	c.hasBinding = err == nil
 	return err
 }
 

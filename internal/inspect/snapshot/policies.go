@@ -71,7 +71,7 @@ var ErrPoliciesForbidden = errors.New(policySource.forbiddenWarning())
 // FetchPolicies reads the LeasePolicies of all namespaces or, if that is forbidden, of the given one. If that is forbidden too, it returns
 // ErrPoliciesForbidden. An object that cannot be decoded is left out, and reported by Unusable.
 func (c *Cluster) FetchPolicies(ctx context.Context, api dynamic.Interface, namespace string) error {
-	err := c.addListing(policySource.list(ctx, api, reach{namespace: namespace}))
+	err := c.addListing(policySource.list(ctx, api, discovery.Reach{Namespace: namespace}))
 	if apierrors.IsForbidden(err) {
 		return ErrPoliciesForbidden
 	}

@@ -47,7 +47,7 @@ func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.Lease
 		}
 	}
 	for _, selector := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, expectedLock.Name), leaseapi.NotOfNodes} {
-		if _, err := discovery.List(ctx, metav1.ListOptions{FieldSelector: selector.String()}, recordLock, api.Leases("").List); err != nil {
+		if err := discovery.List(ctx, metav1.ListOptions{FieldSelector: selector.String()}, recordLock, api.Leases("").List); err != nil {
 			// The user may have permission to get this Lease without permission to list Leases.
 			if l, err := api.Leases(expectedLock.Namespace).Get(ctx, expectedLock.Name, metav1.GetOptions{}); err == nil {
 				recordLock(l)

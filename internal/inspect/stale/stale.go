@@ -14,6 +14,9 @@
 
 // Package stale recognizes an adoption whose selector misses the Lease's holder, as after an upgrade that has replaced the workload, and
 // says how to mend it. It reads and changes nothing itself.
+//
+// Of is the plugin's answer. The coordinator does not see a Pod that the selector misses, so it goes by what it has observed of the Lease;
+// see election.Explanation.MissesHolder. Of takes that from the policy's status.
 package stale
 
 import (
@@ -22,16 +25,15 @@ import (
 	"slices"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -70,7 +72,7 @@ func Of(x *election.Explanation, holder *corev1.Pod, policy *v1alpha1.LeasePolic
 		adoption.Policy = policy
 	}
 	switch {
-	case holder != nil && holder.DeletionTimestamp == nil && !selects(x, holder):
+	case holder != nil && holder.DeletionTimestamp == nil && !Selects(x.Adoption.PodSelection, x.Key.Namespace, holder):
 		adoption.Holder = holder
 	case adoption.Policy == nil || !reportsMissedHolder(policy, x.Key.Name):
 		return nil
@@ -92,9 +94,12 @@ func namesakesOfHolder(x *election.Explanation) (names []string) {
 	return names
 }
 
-func selects(x *election.Explanation, pod *corev1.Pod) bool {
-	selector, err := protocol.ParseSelector(x.Adoption.Selector)
-	return err == nil && pod.Namespace == cmp.Or(x.Adoption.Namespace, x.Key.Namespace) && selector.Matches(labels.Set(pod.Labels))
+// Selects reports whether the selection of a Lease in that namespace has one of the Pods. An invalid selector has none.
+func Selects(selection protocol.PodSelection, leaseNamespace string, pods ...*corev1.Pod) bool {
+	selector, err := protocol.ParseSelector(selection.Selector)
+	return err == nil && slices.ContainsFunc(pods, func(pod *corev1.Pod) bool {
+		return pod.Namespace == cmp.Or(selection.Namespace, leaseNamespace) && selector.Matches(labels.Set(pod.Labels))
+	})
 }
 
 // reportsMissedHolder reports whether the coordinator has seen the lease renewed by a holder outside the policy's Pods. It gives the same
@@ -129,27 +134,11 @@ func (a *Adoption) Remedy(plugin string) string {
 	if a.Holder != nil && a.Holder.Namespace != a.Lease.Namespace {
 		command += " --pods-namespace " + a.Holder.Namespace
 	}
-	if workload := workloadArgument(a.Holder); workload != "" {
-		command = fmt.Sprintf("%s adopt -n %s %s", plugin, a.Holder.Namespace, workload)
+	if a.Holder != nil && podinfo.WorkloadArgument(a.Holder) != "" {
+		command = fmt.Sprintf("%s adopt -n %s %s", plugin, a.Holder.Namespace, podinfo.WorkloadArgument(a.Holder))
 	}
 	if manager := ManagerOf(a.Policy); manager != "" {
 		return fmt.Sprintf("Change spec.pods of the policy in %s. `%s --dry-run -o yaml` prints the new value", manager, command)
 	}
 	return fmt.Sprintf("To mend it, run `%s`", command)
-}
-
-// workloadArgument returns the Pod's workload as the plugin's commands take it, such as "deployment/web"; "" if they take no such kind.
-func workloadArgument(pod *corev1.Pod) string {
-	if pod == nil {
-		return ""
-	}
-	owner := metav1.GetControllerOfNoCopy(pod)
-	if owner == nil || owner.APIVersion != appsv1.SchemeGroupVersion.String() {
-		return ""
-	}
-	// A Deployment names its ReplicaSets "<deployment>-<pod-template-hash>".
-	if name, hasHash := strings.CutSuffix(owner.Name, "-"+pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey]); hasHash && owner.Kind == "ReplicaSet" {
-		return "deployment/" + name
-	}
-	return strings.ToLower(owner.Kind) + "/" + owner.Name
 }

@@ -23,52 +23,53 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/tools/pager"
 )
 
 // Lister is the List of a client-go client, for one namespace or for all.
 type Lister[L runtime.Object] func(context.Context, metav1.ListOptions) (L, error)
 
-// List lists all objects page by page, and calls add with each once it has them all. If the list takes so long that it
-// expires, it starts over.
-//
-// Given several lists, for example of all namespaces and of one, it uses the first that is not forbidden, and returns which.
-func List[L runtime.Object, Item runtime.Object](ctx context.Context, options metav1.ListOptions, add func(Item), lists ...Lister[L]) (which int, err error) {
-	for i, list := range lists {
-		var all runtime.Object
-		all, _, err = pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-			return list(ctx, options)
-		}).List(ctx, options)
-		if apierrors.IsForbidden(err) {
-			continue
-		}
-		if err != nil {
-			return i, err
-		}
-		return i, meta.EachListItem(all, func(item runtime.Object) error {
-			add(item.(Item))
-			return nil
-		})
-	}
-	return len(lists) - 1, err
-}
-
 // PageSize is the number of objects that client-go requests at a time.
 const PageSize = 500
 
-// Collect is like List, but returns what keep makes of the objects, and holds only one page of them in memory. keep returns false to skip
-// an object. Its result must not point into a typed object, which would keep the whole page. options.Limit defaults to PageSize.
-func Collect[L, Item runtime.Object, T any](ctx context.Context, options metav1.ListOptions, keep func(Item) (T, bool), lists ...Lister[L]) (kept []T, which int, err error) {
-	options.Limit = cmp.Or(options.Limit, PageSize)
-	for i, list := range lists {
-		if kept, err = collectPages(ctx, options, keep, list); !apierrors.IsForbidden(err) {
-			return kept, i, err
-		}
+// List calls add with each object, once Collect has them all.
+func List[L, Item runtime.Object](ctx context.Context, options metav1.ListOptions, add func(Item), list Lister[L]) error {
+	items, err := Collect(ctx, options, Whole[Item], list)
+	for _, item := range items {
+		add(item)
 	}
-	return nil, len(lists) - 1, err
+	return err
 }
 
-func collectPages[L, Item runtime.Object, T any](ctx context.Context, options metav1.ListOptions, keep func(Item) (T, bool), list Lister[L]) (kept []T, err error) {
+// Whole keeps every listed object as it is.
+func Whole[T any](object T) (T, bool) { return object, true }
+
+// Reach says which namespaces are listed: all or, if that is forbidden, Namespace. With Alone, only that one.
+type Reach struct {
+	Namespace string
+	Alone     bool
+}
+
+// CollectIn is Collect for the namespaces in reach. If it has fallen back to one namespace, it returns that one as only.
+func CollectIn[L, Item runtime.Object, T any](ctx context.Context, options metav1.ListOptions, reach Reach,
+	listerOf func(namespace string) Lister[L], keep func(Item) (T, bool),
+) (kept []T, only string, err error) {
+	if !reach.Alone {
+		if kept, err = Collect(ctx, options, keep, listerOf(metav1.NamespaceAll)); !apierrors.IsForbidden(err) {
+			return kept, "", err
+		}
+		only = reach.Namespace
+	}
+	if kept, err = Collect(ctx, options, keep, listerOf(reach.Namespace)); err != nil {
+		return nil, "", err
+	}
+	return kept, only, nil
+}
+
+// Collect lists all objects page by page, and returns what keep makes of them. If the list takes so long that it expires, it starts over.
+// keep returns false to skip an object. A result that points into a typed object keeps its whole page in memory. options.Limit defaults to
+// PageSize.
+func Collect[L, Item runtime.Object, T any](ctx context.Context, options metav1.ListOptions, keep func(Item) (T, bool), list Lister[L]) (kept []T, err error) {
+	options.Limit = cmp.Or(options.Limit, PageSize)
 	for {
 		page, err := list(ctx, options)
 		if apierrors.IsResourceExpired(err) && options.Continue != "" {

@@ -51,28 +51,30 @@ func refuses(err error) Lister[*coordinationv1.LeaseList] {
 	return func(context.Context, metav1.ListOptions) (*coordinationv1.LeaseList, error) { return nil, err }
 }
 
-func TestList(t *testing.T) {
+func TestCollectIn(t *testing.T) {
 	forbidden := apierrors.NewForbidden(schema.GroupResource{Resource: "leases"}, "", errors.New("everywhere"))
 	narrower := apierrors.NewForbidden(schema.GroupResource{Resource: "leases"}, "", errors.New("in one"))
 	for name, test := range map[string]struct {
-		lists []Lister[*coordinationv1.LeaseList]
-		names string
-		which int
-		fails string
+		all, one           Lister[*coordinationv1.LeaseList]
+		alone              bool
+		names, only, fails string
 	}{
-		"nothing":                   {[]Lister[*coordinationv1.LeaseList]{leases(false)}, "", 0, ""},
-		"pages":                     {[]Lister[*coordinationv1.LeaseList]{leases(false, "a", "b", "c")}, "a b c", 0, ""},
-		"a page expires":            {[]Lister[*coordinationv1.LeaseList]{leases(true, "a", "b", "c")}, "a b c", 0, ""},
-		"the first that may be":     {[]Lister[*coordinationv1.LeaseList]{refuses(forbidden), leases(false, "a")}, "a", 1, ""},
-		"none may be":               {[]Lister[*coordinationv1.LeaseList]{refuses(forbidden), refuses(narrower)}, "", 1, "in one"},
-		"another error ends it":     {[]Lister[*coordinationv1.LeaseList]{refuses(errors.New("away")), leases(false, "a")}, "", 0, "away"},
-		"the first is all it takes": {[]Lister[*coordinationv1.LeaseList]{leases(false, "a"), refuses(forbidden)}, "a", 0, ""},
+		"nothing":                   {all: leases(false)},
+		"pages":                     {all: leases(false, "a", "b", "c"), names: "a b c"},
+		"a page expires":            {all: leases(true, "a", "b", "c"), names: "a b c"},
+		"the first that may be":     {all: refuses(forbidden), one: leases(false, "a"), names: "a", only: "ns"},
+		"none may be":               {all: refuses(forbidden), one: refuses(narrower), fails: "in one"},
+		"another error ends it":     {all: refuses(errors.New("away")), one: leases(false, "a"), fails: "away"},
+		"the first is all it takes": {all: leases(false, "a"), one: refuses(forbidden), names: "a"},
+		"one namespace is asked":    {all: leases(false, "a", "b"), one: leases(false, "a"), alone: true, names: "a"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var names []string
-			which, err := List(t.Context(), metav1.ListOptions{}, func(l *coordinationv1.Lease) { names = append(names, l.Name) }, test.lists...)
-			if got := strings.Join(names, " "); got != test.names || which != test.which {
-				t.Errorf("%q by list %d", got, which)
+			listers := map[string]Lister[*coordinationv1.LeaseList]{metav1.NamespaceAll: test.all, "ns": test.one}
+			names, only, err := CollectIn(t.Context(), metav1.ListOptions{}, Reach{Namespace: "ns", Alone: test.alone},
+				func(namespace string) Lister[*coordinationv1.LeaseList] { return listers[namespace] },
+				func(l *coordinationv1.Lease) (string, bool) { return l.Name, true })
+			if got := strings.Join(names, " "); got != test.names || only != test.only {
+				t.Errorf("got %q, only of namespace %q", got, only)
 			}
 			if (err != nil) != (test.fails != "") || err != nil && !strings.Contains(err.Error(), test.fails) {
 				t.Errorf("error %v", err)

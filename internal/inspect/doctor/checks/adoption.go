@@ -86,8 +86,8 @@ var (
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedWithoutAcquireTime, adoptedContainerGuessed, adoptedContainerDisputed, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, run: checkAdoptions},
-	{ID: "lease-policies", Question: "Is every LeasePolicy ready, and do its fields take effect?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden, policyStopsNotFollowed, policyNoFastFailover, policyFieldIgnored}, run: checkLeasePolicies},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedWithoutAcquireTime, adoptedContainerGuessed, adoptedContainerDisputed, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, needs: electionsAnd(PartWorkloads), run: checkAdoptions},
+	{ID: "lease-policies", Question: "Is every LeasePolicy ready, and do its fields take effect?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden, policyStopsNotFollowed, policyNoFastFailover, policyFieldIgnored}, needs: electionsAnd(PartWorkloads), run: checkLeasePolicies},
 }
 
 func checkAdoptions(exam *examination, f *findings) {
@@ -123,7 +123,7 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	switch failover := c.explanation.Failover; {
 	case c.podsUnknown != "":
 		f.unchecked(c.about(), c.podsUnknown)
-	case c.rivalWorkloads() != "":
+	case stale.RivalOf(c.unselectedLeader, c.pods) != nil:
 		// The check for shared leases reports this case, with its remedy.
 	case c.explanation.MissesHolder && x.holderHasLeft(c):
 	case c.explanation.MissesHolder:
@@ -177,8 +177,8 @@ func (x *examination) strangerOf(c *contest) *stale.Stranger {
 // holderHasLeft reports whether the holder's Pod has terminated and left its claim behind. It returns false if the holder still runs, and
 // the selector merely does not match its Pod.
 func (x *examination) holderHasLeft(c *contest) bool {
-	if c.strayPod != nil {
-		return HasLeft(c.strayPod)
+	if c.unselectedLeader != nil {
+		return HasLeft(c.unselectedLeader)
 	}
 	// A ready LeasePolicy means that the coordinator has seen no renewal by the holder since the holder's Pod disappeared.
 	appliedPolicy := c.explanation.Resolved.Policy
@@ -201,10 +201,10 @@ func checkAdoptionEvidence(c *contest, f *findings) {
 	}
 	if holderPods, _ := podinfo.EvidentHolders(c.lease, explanation.Identity, []*corev1.Pod{pod}); len(holderPods) == 0 {
 		f.add(adoptedDoubtful, c.about(), fmt.Sprintf("holder %q is taken to run in Pod %s, but does not name that Pod itself", explanation.Identity, pod.Name))
-	} else if cause := podinfo.NonElectionHint(c.lease, pod); cause != "" {
-		f.add(adoptedDoubtful, c.about(), cause)
-	} else if cause := podinfo.SignOfLifeHint(c.lease, pod); cause != "" {
-		f.add(adoptedWithoutAcquireTime, c.about(), cause)
+	} else if doubt := podinfo.DoubtAbout(c.lease, pod, podinfo.NotContested); doubt != nil {
+		f.add(adoptedDoubtful, c.about(), doubt.Error())
+	} else if doubt := podinfo.DoubtAbout(c.lease, pod, podinfo.NoAcquireTime); doubt != nil {
+		f.add(adoptedWithoutAcquireTime, c.about(), doubt.Error())
 	}
 }
 

@@ -101,10 +101,10 @@ var (
 )
 
 var candidateChecks = []Check{
-	{ID: "candidates", Question: "Do candidates answer the pings by which the coordinator checks that they are alive? If a controller is adopted (coordinated without changes to its code), do all of its Pods compete for the lease?", Outcomes: []*Outcome{candidateSilent, candidateGone, podAbsent}, run: checkSilent},
-	{ID: "clocks", Question: "Do the clocks agree? Clients write timestamps into Leases and LeaseCandidates. doctor compares each timestamp with the time that the API server recorded for that write in managedFields.", Outcomes: []*Outcome{clockCandidate, clockLocal}, run: checkClocks},
-	{ID: "priorities", Question: "Which candidates has an operator given a priority, and have any of these priorities been forgotten?", Outcomes: []*Outcome{priorityOver, priorityRunning, priorityLasting}, run: eachCandidate((*examination).checkPriority)},
-	{ID: "candidate-annotations", Question: "Are any candidates barred from leading, and are the candidates' lease-coordinator.dev annotations valid?", Outcomes: []*Outcome{candidateIneligible, candidateAnnotation, candidateAnnotationUnknown}, run: eachCandidate((*examination).checkCandidateAnnotations)},
+	{ID: "candidates", Question: "Do candidates answer the pings by which the coordinator checks that they are alive? If a controller is adopted (coordinated without changes to its code), do all of its Pods compete for the lease?", Outcomes: []*Outcome{candidateSilent, candidateGone, podAbsent}, needs: elections, run: checkSilent},
+	{ID: "clocks", Question: "Do the clocks agree? Clients write timestamps into Leases and LeaseCandidates. doctor compares each timestamp with the time that the API server recorded for that write in managedFields.", Outcomes: []*Outcome{clockCandidate, clockLocal}, needs: elections, run: checkClocks},
+	{ID: "priorities", Question: "Which candidates has an operator given a priority, and have any of these priorities been forgotten?", Outcomes: []*Outcome{priorityOver, priorityRunning, priorityLasting}, needs: elections, run: eachCandidate((*examination).checkPriority)},
+	{ID: "candidate-annotations", Question: "Are any candidates barred from leading, and are the candidates' lease-coordinator.dev annotations valid?", Outcomes: []*Outcome{candidateIneligible, candidateAnnotation, candidateAnnotationUnknown}, needs: elections, run: eachCandidate((*examination).checkCandidateAnnotations)},
 }
 
 func (c Candidate) about() object {

@@ -32,7 +32,9 @@ type Check struct {
 	// Outcomes are the problems and notes that it can find.
 	Outcomes []*Outcome
 
-	run func(*examination, *findings)
+	// needs returns the parts without which the check could take a problem for health, or health for a problem.
+	needs func(*examination) []Part
+	run   func(*examination, *findings)
 }
 
 // All returns the checks in the order in which they run.

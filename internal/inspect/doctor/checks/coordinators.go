@@ -113,11 +113,11 @@ var (
 )
 
 var coordinatorChecks = []Check{
-	{ID: "in-tree", Question: "Is the in-tree coordinator, which is built into kube-apiserver, active? An active in-tree coordinator keeps renewing its lock, the Lease kube-system/leader-election-controller. doctor waits for one such renewal. The flag `--watch` limits the wait.", Outcomes: []*Outcome{inTreeYield, inTreeNotReplaced, inTreeSilent, inTreeElsewhere}, run: checkInTree},
-	{ID: "coordinator", Question: "Is a replica of lease-coordinator active? The replicas elect the active replica through a Lease, called their lock. doctor waits for one renewal of that Lease. The flag `--watch` limits the wait.", Outcomes: []*Outcome{coordinatorNone, coordinatorSilent, nothingRenews, coordinatorInTree, coordinatorForeign, configurationRefused, configurationAwaitsRestart, coordinatorDryRun}, run: checkCoordinator},
-	{ID: "coordinators", Question: "Is only one coordinator active?", Outcomes: []*Outcome{coordinatorsSeveral}, run: checkCoordinators},
-	{ID: "coordinator-version", Question: "Do all coordinators run the same version? doctor compares the images of the Pods that have the label app.kubernetes.io/name=lease-coordinator.", Outcomes: []*Outcome{versionSkew}, run: checkVersions},
-	{ID: "policy", Question: "Does an admission policy check who may become a candidate for which lease?", Outcomes: []*Outcome{policyNone, policyUnbound}, run: checkPolicy},
+	{ID: "in-tree", Question: "Is the in-tree coordinator, which is built into kube-apiserver, active? An active in-tree coordinator keeps renewing its lock, the Lease kube-system/leader-election-controller. doctor waits for one such renewal. The flag `--watch` limits the wait.", Outcomes: []*Outcome{inTreeYield, inTreeNotReplaced, inTreeSilent, inTreeElsewhere}, needs: needsOfInTree, run: checkInTree},
+	{ID: "coordinator", Question: "Is a replica of lease-coordinator active? The replicas elect the active replica through a Lease, called their lock. doctor waits for one renewal of that Lease. The flag `--watch` limits the wait.", Outcomes: []*Outcome{coordinatorNone, coordinatorSilent, nothingRenews, coordinatorInTree, coordinatorForeign, configurationRefused, configurationAwaitsRestart, coordinatorDryRun}, needs: needsOfCoordinator, run: checkCoordinator},
+	{ID: "coordinators", Question: "Is only one coordinator active?", Outcomes: []*Outcome{coordinatorsSeveral}, needs: parts(PartLeases), run: checkCoordinators},
+	{ID: "coordinator-version", Question: "Do all coordinators run the same version? doctor compares the images of the Pods that have the label app.kubernetes.io/name=lease-coordinator.", Outcomes: []*Outcome{versionSkew}, needs: parts(PartPods), run: checkVersions},
+	{ID: "policy", Question: "Does an admission policy check who may become a candidate for which lease?", Outcomes: []*Outcome{policyNone, policyUnbound}, needs: parts(PartPolicies), run: checkPolicy},
 }
 
 // inTreeActive reports whether a kube-apiserver's own coordinator is active.
@@ -142,6 +142,13 @@ func (x *examination) notInstalled() bool {
 
 func (l Lock) about() object { return object{"Lease", l.Key.Namespace, l.Key.Name} }
 
+func needsOfInTree(x *examination) []Part {
+	if x.inTreeActive() {
+		return []Part{PartSettings, PartLocks, PartLeases, PartGate}
+	}
+	return []Part{PartLocks, PartGate}
+}
+
 func checkInTree(x *examination, f *findings) {
 	s, about := x.inTree, x.InTreeLock.about()
 	switch {
@@ -164,6 +171,16 @@ func checkInTree(x *examination, f *findings) {
 	default:
 		f.fine("not active: the gate is off")
 	}
+}
+
+func needsOfCoordinator(x *examination) []Part {
+	switch {
+	case x.ours() != "":
+		return []Part{PartSettings}
+	case x.notInstalled():
+		return installationParts()
+	}
+	return []Part{PartSettings, PartLocks, PartLeases}
 }
 
 func checkCoordinator(x *examination, f *findings) {

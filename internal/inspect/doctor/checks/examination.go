@@ -57,10 +57,10 @@ type contest struct {
 	strategyUnread, missingTopology string
 	// holderPod is the Pod that leads an adopted lease; nil if there is none.
 	holderPod *corev1.Pod
-	// pods are the selected ones, and strayPod is that of a holder outside them; nil if none is known.
-	pods        []*corev1.Pod
-	strayPod    *corev1.Pod
-	explanation *election.Explanation
+	// pods are the selected ones, and unselectedLeader is the Pod that a leader outside them names; nil if none is known.
+	pods             []*corev1.Pod
+	unselectedLeader *corev1.Pod
+	explanation      *election.Explanation
 	// staleAdoption is nil unless the lease's adoption no longer fits.
 	staleAdoption *stale.Adoption
 	// claim is the claim on the lease, by the API server's clock.
@@ -258,7 +258,7 @@ func judge(view View, key types.NamespacedName, l *coordinationv1.Lease, registe
 		}
 	}
 	if c.adopted() && c.leader == nil {
-		c.strayPod, _ = view.Pod(types.NamespacedName{Namespace: key.Namespace, Name: podinfo.HostPart(explanation.Leader())})
+		c.unselectedLeader, _ = view.Pod(types.NamespacedName{Namespace: key.Namespace, Name: podinfo.HostPart(explanation.Leader())})
 	}
 	return c
 }

@@ -65,7 +65,7 @@ var (
 
 var guardChecks = []Check{{
 	ID: "guard", Question: "If a guard for Cluster API or kOps is installed, does it run on each control-plane node, and can its eviction move the leaders?",
-	Outcomes: []*Outcome{guardIgnored, guardMissing, guardSurplus, guardShort, guardToleratesCordon}, run: checkGuard,
+	Outcomes: []*Outcome{guardIgnored, guardMissing, guardSurplus, guardShort, guardToleratesCordon}, needs: electionsAnd(PartGuards, PartPods, PartControlPlane), run: checkGuard,
 }}
 
 // Guards has the Pods with v1alpha1.GuardLabel, of any namespace.

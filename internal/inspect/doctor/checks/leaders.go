@@ -80,6 +80,14 @@ var (
 	}
 )
 
+func needsOfLeaders(x *examination) []Part {
+	if len(x.Workloads) > 0 {
+		// The history names the replicas of a lease that has no leader.
+		return electionsAnd(PartWorkloads, PartHistories)(x)
+	}
+	return elections(x)
+}
+
 func checkLeaders(exam *examination, f *findings) {
 	if exam.unread() == "" {
 		for i := range exam.deserted {

@@ -28,6 +28,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -160,14 +161,14 @@ var (
 )
 
 var leaseChecks = []Check{
-	{ID: "elections", Question: "Which leases are coordinated, and could all their candidates be read?", Outcomes: []*Outcome{candidateUnreadable}, run: checkElections},
-	{ID: "lease-names", Question: "Can the coordinator manage the Lease that each candidate names in `spec.leaseName`?", Outcomes: []*Outcome{leaseExcluded, leaseNameInvalid}, run: eachContest((*examination).checkName)},
-	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseMoved, leaseElecting, leaseIdle, heldOff, leaderKept, workloadsNotRead}, run: checkLeaders},
-	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy? Does each strategy that an operator has set take effect?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored, strategyFailing, strategyWithoutPlacement, strategyWithoutLease, strategyPatternUnused, strategyOutsideNamespaces, strategyOfPlainElection, strategyOverridden}, run: checkStrategies},
-	{ID: "shared-leases", Question: "Do all candidates of a lease use the same LeaseCandidate API, and do they all belong to the same workload?", Outcomes: []*Outcome{kindsMixed, leaseShared}, run: eachContest((*examination).checkShared)},
-	{ID: "holders", Question: "Is the holder of a lease one of its candidates?", Outcomes: []*Outcome{holderUncoordinated}, run: eachContest((*examination).checkHolder)},
-	{ID: "timing", Question: "Does each lease's duration suit the coordinator's timeouts? doctor cannot check the holder's renew deadline and retry period, because they are not stored in the cluster.", Outcomes: []*Outcome{timingNone, timingShort, timingLong, timingTakeUp}, run: eachContest((*examination).checkTiming)},
-	{ID: "lease-annotations", Question: "Which annotations of lease-coordinator.dev are set on Leases, and are they valid?", Outcomes: []*Outcome{leasePaused, leasePreemption, leaseOverride, leaseAnnotation, leaseAnnotationUnknown}, run: eachContest((*examination).checkLeaseAnnotations)},
+	{ID: "elections", Question: "Which leases are coordinated, and could all their candidates be read?", Outcomes: []*Outcome{candidateUnreadable}, needs: elections, run: checkElections},
+	{ID: "lease-names", Question: "Can the coordinator manage the Lease that each candidate names in `spec.leaseName`?", Outcomes: []*Outcome{leaseExcluded, leaseNameInvalid}, needs: elections, run: eachContest((*examination).checkName)},
+	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseMoved, leaseElecting, leaseIdle, heldOff, leaderKept, workloadsNotRead}, needs: needsOfLeaders, run: checkLeaders},
+	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy? Does each strategy that an operator has set take effect?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored, strategyFailing, strategyWithoutPlacement, strategyWithoutLease, strategyPatternUnused, strategyOutsideNamespaces, strategyOfPlainElection, strategyOverridden}, needs: elections, run: checkStrategies},
+	{ID: "shared-leases", Question: "Do all candidates of a lease use the same LeaseCandidate API, and do they all belong to the same workload?", Outcomes: []*Outcome{kindsMixed, leaseShared}, needs: elections, run: eachContest((*examination).checkShared)},
+	{ID: "holders", Question: "Is the holder of a lease one of its candidates?", Outcomes: []*Outcome{holderUncoordinated}, needs: elections, run: eachContest((*examination).checkHolder)},
+	{ID: "timing", Question: "Does each lease's duration suit the coordinator's timeouts? doctor cannot check the holder's renew deadline and retry period, because they are not stored in the cluster.", Outcomes: []*Outcome{timingNone, timingShort, timingLong, timingTakeUp}, needs: elections, run: eachContest((*examination).checkTiming)},
+	{ID: "lease-annotations", Question: "Which annotations of lease-coordinator.dev are set on Leases, and are they valid?", Outcomes: []*Outcome{leasePaused, leasePreemption, leaseOverride, leaseAnnotation, leaseAnnotationUnknown}, needs: elections, run: eachContest((*examination).checkLeaseAnnotations)},
 }
 
 // unread returns why leases and candidates could not be read; "" if they could.
@@ -311,7 +312,11 @@ func (x *examination) checkShared(c *contest, f *findings) {
 		}
 		f.add(kindsMixed, c.about(), strings.Join(parts, ", "))
 	}
-	if by := cmp.Or(c.rivalWorkloads(), workloads(present)); by != "" && x.strangerOf(c) == nil {
+	by := workloads(present)
+	if rival := stale.RivalOf(c.unselectedLeader, c.pods); rival != nil {
+		by = rival.Problem()
+	}
+	if by != "" && x.strangerOf(c) == nil {
 		f.add(leaseShared, c.about(), by)
 	}
 }

@@ -55,7 +55,7 @@ var (
 
 var releaseChecks = []Check{{
 	ID: "releases", Question: "Has a wrapped program started in time on its leader, and does a rollout wait because its release has failed?",
-	Outcomes: []*Outcome{leaderOverdue, releaseFailed, releaseOnTrial, releaseFailedEarlier}, run: eachContest((*examination).checkReleases),
+	Outcomes: []*Outcome{leaderOverdue, releaseFailed, releaseOnTrial, releaseFailedEarlier}, needs: electionsAnd(PartRoutes), run: eachContest((*examination).checkReleases),
 }}
 
 func (x *examination) checkReleases(c *contest, f *findings) {

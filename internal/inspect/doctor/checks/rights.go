@@ -44,8 +44,15 @@ var (
 )
 
 var rightsChecks = []Check{
-	{ID: "rights", Question: "Does the coordinator have the permissions that it needs? doctor checks each permission with a SubjectAccessReview. If you may not create those reviews, doctor impersonates the coordinator instead.", Outcomes: []*Outcome{rightsMissing, rightsSpare}, run: checkRights},
-	{ID: "your-rights", Question: "Do you have the permissions that doctor needs?", Outcomes: []*Outcome{ownRights}, run: checkOwnRights},
+	{ID: "rights", Question: "Does the coordinator have the permissions that it needs? doctor checks each permission with a SubjectAccessReview. If you may not create those reviews, doctor impersonates the coordinator instead.", Outcomes: []*Outcome{rightsMissing, rightsSpare}, needs: needsOfRights, run: checkRights},
+	{ID: "your-rights", Question: "Do you have the permissions that doctor needs?", Outcomes: []*Outcome{ownRights}, needs: parts(PartOwnRights), run: checkOwnRights},
+}
+
+func needsOfRights(x *examination) []Part {
+	if x.Rights.Granted() == 0 {
+		return append(installationParts(), PartKinds)
+	}
+	return []Part{PartSettings, PartUser, PartKinds, PartRights}
 }
 
 func checkRights(x *examination, f *findings) {

@@ -79,7 +79,7 @@ var (
 
 var routingChecks = []Check{{
 	ID: "routing", Question: "If a Service is meant to send traffic only to the leader, does it do so? The command `candidate` sets up such routing with its flags `--service` and `--leader-label` (docs/tasks/route-traffic.md).",
-	Outcomes: []*Outcome{routeOtherEndpoints, routeSliceMissing, routeForeignToken, routePortMismatch, routeLabelOnStandby, routeNotRead}, run: checkRouting,
+	Outcomes: []*Outcome{routeOtherEndpoints, routeSliceMissing, routeForeignToken, routePortMismatch, routeLabelOnStandby, routeNotRead}, needs: parts(PartRoutes, PartCandidates, PartLeases), run: checkRouting,
 }}
 
 func checkRouting(exam *examination, f *findings) {

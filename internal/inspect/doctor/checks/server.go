@@ -131,11 +131,12 @@ var (
 )
 
 var serverChecks = []Check{
-	{ID: "server", Question: "Which kube-apiservers answer? How fast do they answer, and do their clocks agree?", Outcomes: []*Outcome{serverTooOld, serverMixed, serverClocks, writesSlow, writesFail}, run: checkServer},
-	{ID: "gate", Question: "Does the API server store the fields `spec.strategy` and `spec.preferredHolder` of a Lease? To find out, doctor creates a Lease as a dry run. It repeats the request on several connections, because the kube-apiservers behind a load balancer may be configured differently.", Outcomes: []*Outcome{gateOffOutcome, gateMixedOutcome}, run: checkGate},
-	{ID: "candidate-api", Question: "Which kinds of LeaseCandidate does the API server serve? There are two kinds: Kubernetes' own, in coordination.k8s.io, and this project's custom resource, in lease-coordinator.dev.", Outcomes: []*Outcome{apiNone, apiMissing, apiUnknown, apiMixed}, run: checkCandidateAPI},
-	{ID: "candidate-api-lifetime", Question: "Which Kubernetes release will remove the version of the LeaseCandidate API (coordination.k8s.io) that this cluster serves?", Outcomes: []*Outcome{lifetimeLimited, lifetimeEnding}, run: checkLifetime},
-	{ID: "crd", Question: "Is the LeaseCandidate CRD installed, and does it match this release?", Outcomes: []*Outcome{crdNotEstablished, crdVersion, crdDrift}, run: checkCRD},
+	// These two need no part, since each Answer says by itself what it lacks.
+	{ID: "server", Question: "Which kube-apiservers answer? How fast do they answer, and do their clocks agree?", Outcomes: []*Outcome{serverTooOld, serverMixed, serverClocks, writesSlow, writesFail}, needs: parts(), run: checkServer},
+	{ID: "gate", Question: "Does the API server store the fields `spec.strategy` and `spec.preferredHolder` of a Lease? To find out, doctor creates a Lease as a dry run. It repeats the request on several connections, because the kube-apiservers behind a load balancer may be configured differently.", Outcomes: []*Outcome{gateOffOutcome, gateMixedOutcome}, needs: parts(), run: checkGate},
+	{ID: "candidate-api", Question: "Which kinds of LeaseCandidate does the API server serve? There are two kinds: Kubernetes' own, in coordination.k8s.io, and this project's custom resource, in lease-coordinator.dev.", Outcomes: []*Outcome{apiNone, apiMissing, apiUnknown, apiMixed}, needs: parts(PartKinds), run: checkCandidateAPI},
+	{ID: "candidate-api-lifetime", Question: "Which Kubernetes release will remove the version of the LeaseCandidate API (coordination.k8s.io) that this cluster serves?", Outcomes: []*Outcome{lifetimeLimited, lifetimeEnding}, needs: parts(PartKinds), run: checkLifetime},
+	{ID: "crd", Question: "Is the LeaseCandidate CRD installed, and does it match this release?", Outcomes: []*Outcome{crdNotEstablished, crdVersion, crdDrift}, needs: parts(PartKinds, PartCRD), run: checkCRD},
 }
 
 func checkServer(x *examination, f *findings) {

@@ -51,7 +51,7 @@ var (
 
 var shutdownChecks = []Check{{
 	ID: "shutdown-delay", Question: "With `--drain-on-apiserver-shutdown`, does each kube-apiserver announce its stop early enough, and is its node known? doctor reads the flags of the control plane's Pods.",
-	Outcomes: []*Outcome{shutdownDelayMissing, shutdownDelayShort, shutdownNodeUnknown}, run: checkShutdownDelay,
+	Outcomes: []*Outcome{shutdownDelayMissing, shutdownDelayShort, shutdownNodeUnknown}, needs: parts(PartSettings, PartPods, PartControlPlane), run: checkShutdownDelay,
 }}
 
 // ControlPlane is read only if the coordinator follows announced stops or runs as static Pods, or if a guard is installed.

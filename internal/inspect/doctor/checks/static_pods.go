@@ -45,7 +45,7 @@ var (
 
 var staticPodChecks = []Check{{
 	ID: "static-pods", Question: "If the coordinator runs as static Pods, does every control-plane node have one, with the same settings? doctor compares their flags, and cannot read their configuration files.",
-	Outcomes: []*Outcome{staticPodMissing, staticPodFlagsDiffer}, run: checkStaticPods,
+	Outcomes: []*Outcome{staticPodMissing, staticPodFlagsDiffer}, needs: parts(PartSettings, PartPods, PartControlPlane), run: checkStaticPods,
 }}
 
 // StaticPod is a coordinator that a node runs from a manifest of its own.

@@ -61,70 +61,22 @@ type Unread struct {
 	Why string
 }
 
-// needs returns the parts without which a check could take a problem for health, or health for a problem.
-func (x *examination) needs(checkID string) []Part {
-	elections := []Part{PartSettings, PartCandidates, PartLeases, PartLeasePolicies, PartLocks, PartSurroundings}
-	installation := []Part{PartSettings, PartLocks, PartLeases, PartPods, PartUser, PartRights}
-	switch checkID {
-	case "server", "gate":
-		// Each Answer says by itself what it lacks.
-		return nil
-	case "candidate-api", "candidate-api-lifetime":
-		return []Part{PartKinds}
-	case "crd":
-		return []Part{PartKinds, PartCRD}
-	case "in-tree":
-		if x.inTreeActive() {
-			return []Part{PartSettings, PartLocks, PartLeases, PartGate}
-		}
-		return []Part{PartLocks, PartGate}
-	case "coordinator":
-		switch {
-		case x.ours() != "":
-			return []Part{PartSettings}
-		case x.notInstalled():
-			return installation
-		}
-		return []Part{PartSettings, PartLocks, PartLeases}
-	case "coordinators":
-		return []Part{PartLeases}
-	case "coordinator-version":
-		return []Part{PartPods}
-	case "policy":
-		return []Part{PartPolicies}
-	case "certificates":
-		return []Part{PartSettings, PartPods, PartEvents, PartLocks}
-	case "static-pods", "shutdown-delay":
-		return []Part{PartSettings, PartPods, PartControlPlane}
-	case "guard":
-		return append(elections, PartGuards, PartPods, PartControlPlane)
-	case "rights":
-		if x.Rights.Granted() == 0 {
-			return append(installation, PartKinds)
-		}
-		return []Part{PartSettings, PartUser, PartKinds, PartRights}
-	case "your-rights":
-		return []Part{PartOwnRights}
-	case "leaders":
-		if len(x.Workloads) > 0 {
-			// The history names the replicas of a lease that has no leader.
-			return append(elections, PartWorkloads, PartHistories)
-		}
-		return elections
-	case "adoptions", "lease-policies":
-		return append(elections, PartWorkloads)
-	case "take-ups", "decisions":
-		return append(elections, PartEvents)
-	case "renewals":
-		return append(elections, PartHistories)
-	case "fencing":
-		return []Part{PartPolicies, PartLeases}
-	case "routing":
-		return []Part{PartRoutes, PartCandidates, PartLeases}
-	case "releases":
-		return append(elections, PartRoutes)
-	}
-	return elections
+// parts returns the needs of a check that always has the same.
+func parts(needed ...Part) func(*examination) []Part {
+	return func(*examination) []Part { return needed }
+}
+
+// electionsAnd returns the needs of a check that looks at contests, which these parts make up, and at the further ones.
+func electionsAnd(further ...Part) func(*examination) []Part {
+	return parts(append(further, PartSettings, PartCandidates, PartLeases, PartLeasePolicies, PartLocks, PartSurroundings)...)
+}
+
+// elections are the needs of a check that looks only at contests.
+var elections = electionsAnd()
+
+// installationParts show whether a coordinator is installed.
+func installationParts() []Part {
+	return []Part{PartSettings, PartLocks, PartLeases, PartPods, PartUser, PartRights}
 }
 
 // standsWithout reports whether a finding is an error whose evidence does not depend on the part. The part could at most make it gentler,
@@ -150,7 +102,7 @@ func (f Finding) standsWithout(part Part) bool {
 // run runs a check, as far as the parts that it needs were read. It reports the rest as not checked.
 func (x *examination) run(check Check) []Finding {
 	found := findings{check: check.ID}
-	needs := x.needs(check.ID)
+	needs := check.needs(x)
 	missing := slices.DeleteFunc(slices.Clone(x.Unread), func(unread Unread) bool { return !slices.Contains(needs, unread.Part) })
 	if len(missing) == 0 {
 		check.run(x, &found)

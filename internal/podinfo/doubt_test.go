@@ -23,7 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestSignOfLifeHint(t *testing.T) {
+func TestDoubtWithoutAcquireTime(t *testing.T) {
 	for _, test := range []struct {
 		name, lease string
 		spec        coordinationv1.LeaseSpec
@@ -35,13 +35,13 @@ func TestSignOfLifeHint(t *testing.T) {
 		{"the control plane's may have been appointed", cloudControllerManager, coordinationv1.LeaseSpec{}, false},
 	} {
 		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: test.lease}, Spec: test.spec}
-		if got := SignOfLifeHint(lease, &corev1.Pod{}); (got != "") != test.want {
-			t.Errorf("%s: got %q", test.name, got)
+		if got := DoubtAbout(lease, &corev1.Pod{}, NoAcquireTime); (got != nil) != test.want {
+			t.Errorf("%s: got %v", test.name, got)
 		}
 	}
 }
 
-func TestInitContainerHint(t *testing.T) {
+func TestDoubtAboutAnInitContainer(t *testing.T) {
 	created := time.Date(2026, 3, 2, 8, 0, 0, 0, time.UTC)
 	second := func(n int) metav1.Time { return metav1.NewTime(created.Add(time.Duration(n) * time.Second)) }
 	for _, test := range []struct {
@@ -62,8 +62,23 @@ func TestInitContainerHint(t *testing.T) {
 			InitContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{StartedAt: second(10), FinishedAt: second(12)}}}},
 			ContainerStatuses:     []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: test.mainStarted}}}},
 		}}
-		if got := InitContainerHint(lease, pod); (got != "") != test.want {
-			t.Errorf("%s: got %q", test.name, got)
+		if got := DoubtAbout(lease, pod, LeftBehind); (got != nil) != test.want {
+			t.Errorf("%s: got %v", test.name, got)
+		}
+	}
+}
+
+func TestLockIsNoElection(t *testing.T) {
+	duration, renewed := new(int32(15)), new(metav1.NowMicro())
+	for name, spec := range map[string]coordinationv1.LeaseSpec{
+		"election":    {LeaseDurationSeconds: duration, RenewTime: renewed},
+		"no duration": {RenewTime: renewed},
+		"no renewal":  {LeaseDurationSeconds: duration},
+		"neither":     {},
+	} {
+		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "migration"}, Spec: spec}
+		if doubt := DoubtAbout(lease, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-a"}}, NoElection); (doubt == nil) != (name == "election") {
+			t.Errorf("%s: got %v", name, doubt)
 		}
 	}
 }

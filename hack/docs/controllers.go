@@ -149,7 +149,7 @@ func gainWithoutCrashes(c catalogue.Controller) string {
 	}
 	gain := "gains only in a rollout, so adopt it if that gap matters"
 	if resuming[0].Releases {
-		gain = "gains no time, so adopt it only to see and move its leader"
+		gain = "gains no time and may lose some, so adopt it only to see and move its leader"
 	}
 	return fmt.Sprintf("%s [%s](#when-a-crash-is-no-faster).", cmp.Or(subject, "A Lease like "+code(resuming[0].Name)), gain)
 }

@@ -412,7 +412,7 @@ func certManager() Controller {
 		Name: "cert-manager", Version: "1.21.1", Repository: "cert-manager/cert-manager", Namespace: "cert-manager", RanForReal: "cert-manager's cainjector",
 		Workloads: []Workload{controller, injector, component("cert-manager-webhook", "webhook", "webhook")},
 		Adopt:     []string{"adopt -n cert-manager deployment/cert-manager", "adopt -n cert-manager deployment/cert-manager-cainjector"},
-		Catch:     "Its Leases, and so its policies, are in `kube-system`.",
+		Catch:     "Its Leases, and so its policies, are in `kube-system`. cainjector is worth adopting.",
 	}
 }
 

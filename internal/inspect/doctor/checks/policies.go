@@ -39,7 +39,7 @@ var (
 		ID: "lease-policy-lease-not-found", Severity: Warning,
 		When:   "A LeasePolicy names a Lease that does not exist, or has a pattern that matches no Lease. The policy is ready nevertheless, because its controller may not have started yet.",
 		Impact: "If the name is misspelt, the policy never applies to the lease that was meant.",
-		Remedy: "Compare spec.leases with the output of `kubectl -n NAMESPACE get leases`. If the names are right, start the controller. If it holds no election any more, remove that name. `unadopt` needs the Lease, so delete a policy that has no other with `kubectl -n NAMESPACE delete leasepolicy NAME`.",
+		Remedy: "Compare spec.leases with the output of `kubectl -n NAMESPACE get leases`. If the names are right, start the controller. If it holds no election any more, remove that name from the policy. If it is the only name, run `kubectl -n NAMESPACE delete leasepolicy NAME`, since `unadopt` needs the Lease.",
 	}
 	policyWithoutStatus = &Outcome{
 		ID: "lease-policy-not-seen", Severity: Warning,

@@ -23,12 +23,12 @@ longest='^(TestChaos|TestRunbook|TestPublish|TestChartUpgrades|TestThousandPolic
 landing  verify                 verify LIST=landing --jobs=2 --output-sync=target
 landing  test                   test K8S=$prebuilt
 landing  packages               test-packages LIST=landing
+landing  mutants                test-mutants
 landing  comparison             test-comparison K8S=$prebuilt SKIP=TestPluginAgrees
 landing  e2e                    test-e2e LIST=landing K8S=$prebuilt E2E_TIMEOUT=30m
 
 periodic verify-all             verify verify-darwin verify-windows
 periodic vulncheck              vulncheck
-periodic mutants                test-mutants
 periodic race                   test-race
 periodic tools                  test-tools
 periodic e2e-rest               test-e2e LIST=periodic K8S=$prebuilt E2E_TIMEOUT=90m

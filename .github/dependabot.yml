@@ -15,7 +15,8 @@
 version: 2
 updates:
 - package-ecosystem: gomod
-  # hack/controlplane pins whole releases of Kubernetes; its README says how they move.
+  # hack/controlplane pins whole releases of Kubernetes; its README says how they move. The periodic stage tools names
+  # the versions that it must take over from the root.
   directories: [/, /hack/alerts, /hack/kind, /hack/kstatus, /hack/release, /hack/tools]
   schedule: {interval: weekly}
   groups:

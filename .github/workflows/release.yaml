@@ -29,7 +29,7 @@ jobs:
       name: periodic
   release:
     needs: [landing, periodic]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     permissions:
       contents: write

@@ -25,7 +25,7 @@ permissions:
   contents: read
 jobs:
   list:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 5
     outputs:
       stages: ${{ steps.list.outputs.stages }}
@@ -42,7 +42,7 @@ jobs:
   stage:
     name: ${{ matrix.stage }}
     needs: list
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     # Longer than any stage's own timeout, which names the test that hangs.
     timeout-minutes: 210
     strategy:

@@ -68,9 +68,9 @@ func TestListsKeepTheirChecks(t *testing.T) {
 	// On an older release, some tests would run nowhere.
 	newest := "K8S=1." + matches(t, "go.mod", `^\s+k8s.io/api v0\.(\d+)`)[0]
 	for list, commands := range map[string][]string{
-		"landing": {"verify", "test", "test-packages", "test-comparison", "test-e2e LIST=landing"},
+		"landing": {"verify", "test", "test-packages", "test-mutants", "test-comparison", "test-e2e LIST=landing"},
 		"periodic": {
-			"verify verify-darwin verify-windows", "test-mutants", "test-race", "test-tools", "test-e2e LIST=periodic", "test-e2e " + newest,
+			"verify verify-darwin verify-windows", "test-race", "test-tools", "test-e2e LIST=periodic", "test-e2e " + newest,
 			"test-releases", "simulate", "chaos", "fuzz", "test-upgrade",
 		},
 	} {

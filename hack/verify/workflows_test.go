@@ -80,19 +80,11 @@ func TestWorkflowsRunOnlyTheLists(t *testing.T) {
 	}
 }
 
-// Go compiles a package again for each version of anything that it imports.
-func TestControlPlaneSharesVersionsWithTheRoot(t *testing.T) {
-	const requirement = `^\t(\S+ v\S+)`
-	root := map[string]string{}
-	for _, line := range matches(t, "go.mod", requirement) {
-		module, pinned, _ := strings.Cut(line, " ")
-		root[module] = pinned
-	}
-	replaced := matches(t, "hack/controlplane/go.mod", `^\t(\S+) =>`)
-	for _, line := range matches(t, "hack/controlplane/go.mod", requirement) {
-		module, pinned, _ := strings.Cut(line, " ")
-		if want, shared := root[module]; shared && pinned != want && !slices.Contains(replaced, module) {
-			t.Errorf("the root has another version than %s; run: go get -C hack/controlplane %s@%s", line, module, want)
+// What the stages need, such as conda, is not on every image that "latest" may come to mean.
+func TestWorkflowsPinTheirRunner(t *testing.T) {
+	for _, runner := range matches(t, workflows, `runs-on: (.*)`) {
+		if runner != "ubuntu-24.04" {
+			t.Errorf("a job runs on %s, want ubuntu-24.04", runner)
 		}
 	}
 }

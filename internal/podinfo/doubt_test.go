@@ -59,7 +59,7 @@ func TestDoubtAboutAnInitContainer(t *testing.T) {
 	} {
 		lease := &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{RenewTime: new(metav1.NewMicroTime(created.Add(test.renewed)))}}
 		pod := &corev1.Pod{Status: corev1.PodStatus{
-			InitContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{StartedAt: second(10), FinishedAt: second(12)}}}},
+			InitContainerStatuses: []corev1.ContainerStatus{{Name: "migrate", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{StartedAt: second(10), FinishedAt: second(12)}}}},
 			ContainerStatuses:     []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: test.mainStarted}}}},
 		}}
 		if got := DoubtAbout(lease, pod, LeftBehind); (got != nil) != test.want {

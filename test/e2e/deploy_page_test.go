@@ -17,6 +17,7 @@ package e2e
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -48,6 +49,26 @@ func TestDeployPage(t *testing.T) {
 	installed := user.runs(template)
 	user.sees(`"image":"`+image+`"`, installed)
 	user.sees("--watch-pods", installed)
+
+	const (
+		installPolicies = "install the admission policies"
+		policies        = "kubectl get validatingadmissionpolicies,validatingadmissionpolicybindings -o name"
+	)
+	before := user.runs(policies)
+	user.types(installPolicies, withoutPods...)
+	after := user.runs(policies)
+	for _, kind := range []string{"validatingadmissionpolicy", "validatingadmissionpolicybinding"} {
+		for _, name := range []string{"lease-coordinator-candidates", "lease-coordinator-leases"} {
+			object := kind + ".admissionregistration.k8s.io/" + name + "\n"
+			if strings.Contains(before, object) || !strings.Contains(after, object) {
+				t.Errorf("the command has not added %s", object)
+			}
+		}
+	}
+	user.types(installPolicies, append(withoutPods, "enabled=true", "enabled=false")...)
+	if got, want := user.runs(policies+"; "+template), before+installed; got != want {
+		t.Errorf("the undo has left %s, want %s", got, want)
+	}
 
 	user.types("## Upgrading the coordinator", append(withoutPods, "tag=next", "tag=next,config.dryRun=true")...)
 	user.sees("dryRun: true", user.runs("kubectl -n lease-coordinator-system get configmap lease-coordinator -o jsonpath={.data}"))

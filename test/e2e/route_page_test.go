@@ -22,12 +22,14 @@ import (
 	"net/http/httptest"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -38,8 +40,9 @@ import (
 
 // The steps of "A controller that is ready only while it leads".
 const (
-	selectTheLabel    = "First add the permissions"
-	wrapTheController = "Then wrap the controller"
+	selectTheLabel      = "First add the permissions"
+	wrapTheController   = "Then wrap the controller"
+	unwrapTheController = "### Go back"
 )
 
 // TestControllerThatIsReadyOnlyAsLeader follows docs/tasks/route-traffic.md, from a running controller whose rollout hangs.
@@ -73,9 +76,78 @@ func TestControllerThatIsReadyOnlyAsLeader(t *testing.T) {
 	i.must(i.client.Delete(i.Context(), webhook))
 	i.awaitOnlyLeaderSelected()
 
+	// The restart was another rollout.
+	i.reader.types(unwrapTheController, append(inNamespace, "undo deployment/web", "undo deployment/web --to-revision=2")...)
+	i.awaitUnwrapped(nextRelease)
+
 	if outcome := i.takeOutcome(rolloutComplete, 0); outcome.overlaps > 0 {
 		t.Errorf("two replicas worked at once in %d samples", outcome.overlaps)
 	}
+}
+
+// The controller's own container meets the namespace's demands, so nothing is inherited by the container that the page adds.
+func TestControllerIsWrappedAndUnwrappedInARestrictedNamespace(t *testing.T) {
+	t.Parallel()
+	i := newElectingServer(t)
+	const nodes = 4
+	i.must(i.prepare(i.Context(), nodes))
+	i.restrictNamespace()
+	i.must(i.client.Create(i.Context(), i.workloadOf(firstRelease)))
+	i.awaitUnwrapped(firstRelease)
+
+	inNamespace := []string{"kubectl ", "kubectl --namespace=" + i.namespace + " "}
+	i.reader.types(selectTheLabel, append(inNamespace, "default:web", i.namespace+":web")...)
+	i.reader.follows(wrapTheController, inNamespace...)
+	i.awaitOnlyLeaderSelected()
+	i.reader.sees("on proof of death, when container manager", i.reader.runs("kubectl lease-coordinator explain "+i.namespace+"/web"))
+
+	i.reader.types(unwrapTheController, inNamespace...)
+	i.awaitUnwrapped(firstRelease)
+	if outcome := i.takeOutcome(rolloutComplete, 0); outcome.overlaps > 0 {
+		t.Errorf("two replicas worked at once in %d samples", outcome.overlaps)
+	}
+}
+
+// restrictNamespace enforces the Pod Security level restricted and a quota, and makes the program's container comply with both.
+func (i *incident) restrictNamespace() {
+	i.Helper()
+	awaitRefusal := func(cause string) {
+		i.Helper()
+		i.waitFor("a refusal that says "+cause, func(twinSample) bool {
+			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "probe"}, Spec: *i.deployment.Spec.Template.Spec.DeepCopy()}
+			err := i.client.Create(i.Context(), pod, client.DryRunAll)
+			return apierrors.IsForbidden(err) && strings.Contains(err.Error(), cause)
+		})
+	}
+	i.reader.runs("kubectl label namespace " + i.namespace + " pod-security.kubernetes.io/enforce=restricted")
+	awaitRefusal("violates PodSecurity")
+	i.program().SecurityContext = &corev1.SecurityContext{
+		RunAsNonRoot: new(true), AllowPrivilegeEscalation: new(false),
+		SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
+		Capabilities:   &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}},
+	}
+
+	// No quota controller runs here, so the usage never falls, and the test writes the first status.
+	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "compute"}}
+	hard, used := corev1.ResourceList{}, corev1.ResourceList{}
+	for _, name := range []corev1.ResourceName{corev1.ResourceRequestsCPU, corev1.ResourceRequestsMemory, corev1.ResourceLimitsCPU, corev1.ResourceLimitsMemory} {
+		hard[name], used[name] = resource.MustParse("100G"), resource.MustParse("0")
+	}
+	quota.Spec.Hard = hard
+	i.must(i.client.Create(i.Context(), quota))
+	quota.Status = corev1.ResourceQuotaStatus{Hard: hard, Used: used}
+	i.must(i.client.Status().Update(i.Context(), quota))
+	awaitRefusal("failed quota")
+	i.program().Resources.Limits = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("64Mi")}
+}
+
+// awaitUnwrapped waits until all replicas run without the wrapper, and the Service answers from one of that release.
+func (i *incident) awaitUnwrapped(release twinRelease) {
+	i.Helper()
+	i.waitFor("the controller to serve by its own election", func(now twinSample) bool {
+		isWrapped := func(pod corev1.Pod) bool { return len(pod.Spec.InitContainers) > 0 }
+		return servedBy(release)(now) && len(now.pods) == int(i.replicas) && !slices.ContainsFunc(now.pods, isWrapped)
+	})
 }
 
 // newElectingServer returns the page's controller, not yet installed, in a cluster with a coordinator.

@@ -28,6 +28,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -121,14 +122,24 @@ func TestTasks(t *testing.T) {
 		r.follows("After the rollout")
 		r.types("If your Service has a selector")
 		r.sees("10.0.0.1", r.types("After the rollout"))
-		// These need Pods that run, so TestControllerThatIsReadyOnlyAsLeader types them.
+		// These need Pods that run, so the tests of route_page_test.go type them.
 		r.copies(selectTheLabel)
 		r.copies(wrapTheController)
+		r.copies(unwrapTheController)
 	})
-	task("a database", fencingPage, func(_ *arena, r *reader) {
-		r.env = append(r.env, "DATABASE="+postgresql.ForTest(r).Connection())
+	task("a database", fencingPage, func(a *arena, r *reader) {
+		owner := postgresql.ForTest(r).Connection()
+		r.env = append(r.env, "OWNER="+owner, "DATABASE="+owner+" user=leader")
 		prerequisite.Program(r, "psql")
-		r.runs(`psql "$DATABASE" --command="CREATE TABLE report AS SELECT 'nothing' AS text"`)
+		schema, err := r.page.Block("## Databases", "sql")
+		a.must(err)
+		r.runs(`psql --set=ON_ERROR_STOP=1 "$OWNER" --file=` + r.has("schema.sql", schema+`
+			CREATE TABLE report AS SELECT 'nothing' AS text;
+			REVOKE CREATE ON SCHEMA public FROM PUBLIC;
+			CREATE ROLE leader LOGIN;
+			GRANT SELECT, INSERT, UPDATE ON lease_fencing TO leader;
+			GRANT SELECT, UPDATE ON report TO leader;`))
+		r.sees("leader may create: false", r.runs(`psql "$DATABASE" --command="SELECT user || ' may create: ' || has_schema_privilege('public', 'CREATE')"`))
 		r.env = append(r.env, "LEASE_FENCING_TOKEN=10")
 		r.types("### From a shell script")
 		r.sees("written by the leader", r.runs(`psql "$DATABASE" --command="SELECT text FROM report"`))
@@ -178,6 +189,9 @@ func TestTasks(t *testing.T) {
 		r.runs(`while [ -n "$(kubectl get lease reports -o jsonpath='{.spec.holderIdentity}')" ]; do sleep 0.1; done`)
 		r.follows("## A lease has no leader")
 		r.types("To keep the strategy from replacing")
+		if got := a.get().Annotations[v1alpha1.PreemptionAnnotation]; got != v1alpha1.PreemptionNever {
+			r.Errorf("the Lease has preemption %q", got)
+		}
 		r.types("## Report a problem")
 		r.sees("reports-1", r.runs("kubectl lease-coordinator explain -f dump.yaml"))
 	})

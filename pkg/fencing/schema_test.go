@@ -87,6 +87,29 @@ func (n *namespace) checkSuccession(suspended *sql.Tx, statements ...string) {
 	}
 }
 
+// checkWaitsForMigration checks that a new role, which owns nothing, passes PostgreSQLSchema once the owner has committed it.
+func (n *namespace) checkWaitsForMigration(role string) {
+	n.Helper()
+	n.exec(n.db, `CREATE ROLE `+role+` LOGIN; GRANT USAGE ON SCHEMA `+n.name+` TO `+role)
+	migration := n.begin("/other", "1", PostgreSQLSchema)
+	applied := make(chan error, 1)
+	replica := n.connect("user=" + role)
+	go func() {
+		_, err := replica.ExecContext(n.Context(), PostgreSQLSchema)
+		applied <- err
+	}()
+	n.exec(n.db, `DO $$ BEGIN
+		WHILE NOT EXISTS (SELECT FROM pg_stat_activity WHERE usename = '`+role+`' AND wait_event = 'PgSleep')
+		LOOP PERFORM pg_sleep(0.01), pg_stat_clear_snapshot(); END LOOP;
+	END $$`)
+	n.must(migration.Commit())
+	n.must(<-applied)
+	n.checkSuccession(n.begin("/l", "1"))
+}
+
+// idleFunction gives the trigger's function another body, which evicts nobody.
+const idleFunction = `CREATE OR REPLACE FUNCTION lease_fencing_evict() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'`
+
 func TestPostgreSQLSchema(t *testing.T) {
 	server := postgresql.ForTest(t)
 	for name, test := range map[string]func(*namespace){
@@ -129,20 +152,17 @@ func TestPostgreSQLSchema(t *testing.T) {
 			n.checkSuccession(suspended)
 		},
 		"waits for its creator under a role that owns nothing": func(n *namespace) {
-			n.exec(n.db, `CREATE ROLE waiter LOGIN; GRANT USAGE ON SCHEMA `+n.name+` TO waiter`)
-			migration := n.begin("/other", "1", PostgreSQLSchema)
-			applied := make(chan error, 1)
-			replica := n.connect("user=waiter")
-			go func() {
-				_, err := replica.ExecContext(n.Context(), PostgreSQLSchema)
-				applied <- err
-			}()
-			n.exec(n.db, `DO $$ BEGIN
-				WHILE NOT EXISTS (SELECT FROM pg_stat_activity WHERE usename = 'waiter' AND wait_event = 'PgSleep')
-				LOOP PERFORM pg_sleep(0.01), pg_stat_clear_snapshot(); END LOOP;
-			END $$`)
-			n.must(migration.Commit())
-			n.must(<-applied)
+			n.checkWaitsForMigration("waiter")
+		},
+		"waits for a new function under a role that owns nothing": func(n *namespace) {
+			n.exec(n.db, PostgreSQLSchema+idleFunction)
+			n.checkWaitsForMigration("upgraded")
+		},
+		"finds its trigger if all identifiers are quoted": func(n *namespace) {
+			n.exec(n.db, PostgreSQLSchema+`CREATE ROLE quoter LOGIN; GRANT USAGE ON SCHEMA `+n.name+` TO quoter`)
+			suspended := n.begin("/l", "1")
+			n.exec(n.connect("user=quoter quote_all_identifiers=on"), PostgreSQLSchema)
+			n.checkSuccession(suspended)
 		},
 		"ignores a later schema of the search_path": func(n *namespace) {
 			later := newNamespace(n.T, server, "later")
@@ -158,7 +178,7 @@ func TestPostgreSQLSchema(t *testing.T) {
 			n.checkSuccession(n.begin("/l", "1"))
 		},
 		"replaces another function without waiting for a leader": func(n *namespace) {
-			n.exec(n.db, PostgreSQLSchema+`CREATE OR REPLACE FUNCTION lease_fencing_evict() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'`)
+			n.exec(n.db, PostgreSQLSchema+idleFunction)
 			other := n.begin("/other", "1")
 			n.exec(n.db, PostgreSQLSchema)
 			n.must(other.Commit())

@@ -80,6 +80,8 @@ func TestAdoptionBindsOnlyCompetitors(t *testing.T) {
 	run("namesake", statefulSetHasANamesake)
 	run("operators", operatorsShareASelector)
 	run("shards", shardsShareASelector)
+	run("canary", canaryHoldsTheLease)
+	run("follower", anotherProgramFollowsOnlyALostLeader)
 }
 
 func containers(all ...corev1.Container) func(*corev1.PodSpec) {
@@ -211,6 +213,23 @@ func shardsShareASelector(t *testing.T, f *field) {
 			t.Errorf("after its remedy: %s", finding.Found)
 		}
 	}
+}
+
+func canaryHoldsTheLease(_ *testing.T, f *field) {
+	lease := f.heldLease("op", f.release("main", map[string]string{"app": "op"}).Name+aUUID)
+	f.prints(0, "is adopted", "adopt", "-n", f.ns, "deployment/main", "--yes")
+	f.takeOver(lease, f.release("canary", map[string]string{"app": "op", "track": "canary"}))
+	f.prints(0, "canary/op", "explain", "-n", f.ns, "deployment/main")
+	f.prints(0, "deletes LeasePolicy op", "unadopt", "-n", f.ns, "deployment/main", "--dry-run")
+}
+
+func anotherProgramFollowsOnlyALostLeader(_ *testing.T, f *field) {
+	f.heldLease("op", f.release("op", map[string]string{"app": "op"}).Name+aUUID)
+	f.release("fork", map[string]string{"app": "op"}, containers(corev1.Container{Name: "main", Image: "fork:1.2.3"}),
+		func(spec *corev1.PodSpec) { spec.NodeName = quietNode })
+	f.prints(0, "is adopted", "adopt", "-n", f.ns, "deployment/op", "--yes")
+	f.prints(0, "op-r1-a -> fork-r1-a", "plan", "follower/op", drainedNode+"-")
+	f.prints(3, "runs another program", "handoff", "follower/op", "--dry-run")
 }
 
 // findingsAbout returns doctor's findings about an object, by their outcomes.

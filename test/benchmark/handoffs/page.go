@@ -205,6 +205,9 @@ with config/pods, and an imitated kubelet reports each exit within a second. "Ga
 feature gate CoordinatedLeaderElection. The "in-tree coordinator" is the one inside kube-apiserver. A cell is empty if the scenario does
 not apply. For example, plain election does not rank its candidates, so it has no "better candidate".
 
+A plain or adopted standby takes a free Lease at its next poll, and polls are 2 to 4.4 s apart. Where it is in that wait is chance, so a
+median of a few such exits can be anything from milliseconds to 4 s. A difference of that size between those two columns is luck.
+
 ## What the rows measure
 
 Each test program records when it works as the leader. Unless this table says otherwise, a figure is the time from the end of one

@@ -114,6 +114,18 @@ func TestDrainLocatesCandidatesConcurrently(t *testing.T) {
 	})
 }
 
+// The in-tree lock is found missing at once. That must not become an error when another request runs out of time.
+func TestListDoesWithoutTheSteeringBinding(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSlowServer(t, time.Millisecond)
+		s.addAdopted("shop", true)
+		s.hangs = func(r *http.Request) bool { return strings.Contains(r.URL.Path, "validatingadmissionpolicybindings") }
+		if result := s.run(t, "list -A"); result.code != 0 || !strings.Contains(result.stdout, "shop") {
+			t.Errorf("%+v", result)
+		}
+	})
+}
+
 // newTroubledServer returns a server with a healthy lease, and one of each kind without a leader.
 func newTroubledServer(t *testing.T, delay time.Duration) *slowServer {
 	t.Helper()

@@ -81,8 +81,10 @@ func (d *Doubt) Error() string {
 		return "it has no acquireTime, so it may be no election, but a sign of life that each replica overwrites"
 	case RenewedByInitContainer:
 		return "it was last renewed while " + d.subject + " ran, which has exited"
-	default:
+	case NoLeader:
 		return "it has no leader now, so it may have been left behind"
+	default:
+		return "it does not look like an election"
 	}
 }
 
@@ -100,7 +102,7 @@ func doubtsAbout(lease *coordinationv1.Lease, holder *corev1.Pod) (found []Doubt
 			found = append(found, Doubt{NamedAfterNode, "node " + holder.Spec.NodeName})
 		}
 		for _, owner := range lease.OwnerReferences {
-			if !IsWorkloadOf(owner, holder) {
+			if !isWorkloadOf(owner, holder) {
 				found = append(found, Doubt{OwnedByAnother, owner.Kind + " " + owner.Name})
 			}
 		}

@@ -70,8 +70,8 @@ func WorkloadArgument(pod *corev1.Pod) string {
 	return strings.ToLower(owner.Kind) + "/" + owner.Name
 }
 
-// IsWorkloadOf reports whether the object is the built-in workload that runs the Pod, or one of its revisions.
-func IsWorkloadOf(object metav1.OwnerReference, pod *corev1.Pod) bool {
+// isWorkloadOf reports whether the object is the built-in workload that runs the Pod, or one of its revisions.
+func isWorkloadOf(object metav1.OwnerReference, pod *corev1.Pod) bool {
 	controller, workload := metav1.GetControllerOfNoCopy(pod), WorkloadOf(pod)
 	switch {
 	case controller == nil || !strings.HasPrefix(object.APIVersion, "apps/"):

@@ -80,6 +80,7 @@ func TestAdoptionBindsOnlyCompetitors(t *testing.T) {
 	run("namesake", statefulSetHasANamesake)
 	run("operators", operatorsShareASelector)
 	run("shards", shardsShareASelector)
+	run("sets", replicaSetsHaveSimilarNames)
 	run("canary", canaryHoldsTheLease)
 	run("follower", anotherProgramFollowsOnlyALostLeader)
 }
@@ -213,6 +214,18 @@ func shardsShareASelector(t *testing.T, f *field) {
 			t.Errorf("after its remedy: %s", finding.Found)
 		}
 	}
+}
+
+func replicaSetsHaveSimilarNames(_ *testing.T, f *field) {
+	for _, name := range []string{"backup", "billing"} {
+		pod := framework.NewPod(f.ns, "op-"+name+"-a", "1.2.3")
+		pod.Labels = map[string]string{"app": "op"}
+		pod.Spec.Containers[0].Image = name + ":1.2.3"
+		pod.OwnerReferences = []metav1.OwnerReference{f.own("ReplicaSet", "op-"+name, pod)}
+		f.must(f.cluster.ReportStarted(f.ctx, pod))
+		f.heldLease(name+"-lock", pod.Name+aUUID)
+	}
+	f.prints(0, "sets/backup-lock", "explain", "-n", f.ns, "replicaset/op-backup")
 }
 
 func canaryHoldsTheLease(_ *testing.T, f *field) {

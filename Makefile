@@ -294,12 +294,13 @@ endif
 
 test-comparison: export LEASE_COORDINATOR_DELAY ?= $(DELAY)
 test-comparison: export LEASE_COORDINATOR_DELAY_SEED ?= $(SEED)
-#> FROM= names another commit. RUN= and SKIP= choose tests.
+#> FROM= names another commit. RUN= and SKIP= choose tests. STORIES= and FIRST= choose seeds, and TRANSCRIPT=1 logs their commands.
 test-comparison: ## Compare the plugin's answers with the last release's, and with what the coordinator does; minutes.
 # With other dependencies than today's, this takes minutes, which must not count against the tests' timeout.
 	@released=$$(hack/released.sh $(if $(FROM),'$(FROM)')) && $(compile) 'the released plugin' "$$released" ./cmd/leasectl
 	@$(call with-servers,$(K8S),etcd kube-apiserver) $(call gotest,all-comparison) -count=1 -timeout=$(UNIT_TIMEOUT) $(if $(RUN),-run '$(RUN)') \
-	  $(if $(SKIP),-skip '$(SKIP)') ./test/released/comparison $(if $(FROM),-from='$(FROM)')
+	  $(if $(SKIP),-skip '$(SKIP)') ./test/released/comparison $(if $(FROM),-from='$(FROM)') \
+	  $(if $(STORIES),-stories='$(STORIES)') $(if $(FIRST),-first='$(FIRST)') $(if $(TRANSCRIPT),-transcript)
 	@$(call check-selected,$(RESULTS)/all-comparison.json)
 
 # conda-forge has neither 1.35 nor 1.36, and each takes minutes to compile.

@@ -35,6 +35,7 @@ periodic e2e-rest               test-e2e LIST=periodic K8S=$prebuilt E2E_TIMEOUT
 periodic e2e-newest             test-e2e K8S=$newest E2E_TIMEOUT=90m
 periodic e2e-race               test-e2e K8S=$newest E2E_TIMEOUT=120m RACE=1
 periodic e2e-delays             test-e2e K8S=$prebuilt E2E_TIMEOUT=90m SKIP="$longest" DELAY=300ms SEED="$seed" SHUFFLE="$seed"
+periodic comparison-stories     test-comparison K8S=$prebuilt RUN=TestSame/story FIRST="${seed}000" STORIES=400 UNIT_TIMEOUT=60m
 periodic agreement              test-comparison K8S=$prebuilt RUN=TestPluginAgrees
 periodic agreement-delays       test-comparison K8S=$prebuilt RUN=TestPluginAgrees DELAY=300ms SEED="$seed"
 periodic releases               test-releases

@@ -60,6 +60,7 @@ func Configuration(clusters ...Cluster) ([]byte, error) {
 		configv1alpha1.CustomStrategy{Name: failsForAll, Prefer: []string{"-" + major, "candidate.labels['example.com/rack']"}},
 		configv1alpha1.CustomStrategy{Name: failsForB, Prefer: []string{"semver(candidate.emulationVersion)", "candidate.labels['example.com/row']"}},
 	)
+	used := map[string]bool{}
 	for _, c := range clusters {
 		switch c.Situation {
 		case CordonsIgnored:
@@ -69,10 +70,15 @@ func Configuration(clusters ...Cluster) ([]byte, error) {
 		case UnusedPattern:
 			file.LeaseStrategies = append(file.LeaseStrategies, configv1alpha1.LeaseStrategy{Lease: "team-*/*", Strategy: string(v1alpha1.Sticky)})
 		}
+		for _, w := range c.workloads() {
+			used[w.effectiveStrategy()] = true
+		}
 		for _, w := range slices.DeleteFunc(c.workloads(), func(w workload) bool { return w.override == "" }) {
 			file.LeaseStrategies = append(file.LeaseStrategies, configv1alpha1.LeaseStrategy{Lease: c.Namespace() + "/" + w.name + "*", Strategy: w.override})
 		}
 	}
+	// Compiling them is most of the work of a command.
+	file.CustomStrategies = slices.DeleteFunc(file.CustomStrategies, func(s configv1alpha1.CustomStrategy) bool { return !used[s.Name] })
 	return json.Marshal(file)
 }
 

@@ -56,27 +56,35 @@ func Install(ctx context.Context, cluster *framework.Cluster, clusters ...Cluste
 	}
 	objects := []client.Object{&rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: Tenant}, Rules: []rbacv1.PolicyRule{{
 		APIGroups: []string{corev1.GroupName, appsv1.GroupName, coordinationv1.GroupName, v1alpha1.Group}, Verbs: []string{"get", "list", "watch"},
-		Resources: []string{"pods", "replicasets", "leases", "leasecandidates", "leasepolicies", "leasehistories"},
+		Resources: []string{"pods", "replicasets", "deployments", "daemonsets", "statefulsets", "leases", "leasecandidates", "leasepolicies", "leasehistories"},
 	}}}}
 	objects = append(objects, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "default"}})
-	var namespaces []client.Object
+	var namespaces []string
 	for _, c := range clusters {
-		if !c.HasTenant() {
-			continue
+		if c.HasTenant() {
+			namespaces = append(namespaces, c.Namespace())
 		}
-		namespaces = append(namespaces, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace()}})
-		objects = append(objects,
-			&corev1.ServiceAccount{ObjectMeta: c.meta("default")},
-			&rbacv1.RoleBinding{
-				ObjectMeta: c.meta(Tenant), RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: Tenant},
-				Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: Tenant}},
-			})
 	}
 	s := &Server{API: api}
-	if err := errors.Join(s.Create(ctx, namespaces...), s.Create(ctx, objects...)); err != nil {
+	if err := errors.Join(s.Create(ctx, objects...), s.CreateNamespaces(ctx, namespaces...)); err != nil {
 		return nil, err
 	}
 	return s, cluster.Nodes[0].AwaitRoles(ctx)
+}
+
+// CreateNamespaces creates namespaces that can have Pods, and that the Tenant may read.
+func (s *Server) CreateNamespaces(ctx context.Context, names ...string) error {
+	var namespaces, objects []client.Object
+	for _, name := range names {
+		namespaces = append(namespaces, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		objects = append(objects,
+			&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: "default"}},
+			&rbacv1.RoleBinding{
+				ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: Tenant}, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: Tenant},
+				Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: Tenant}},
+			})
+	}
+	return errors.Join(s.Create(ctx, namespaces...), s.Create(ctx, objects...))
 }
 
 // Create stores the objects with their status, in any order, and updates them to what is stored.

@@ -16,6 +16,7 @@ package comparison
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -35,6 +36,8 @@ const (
 	exitCode = "exit code"
 	// worstOf is followed by an object. A cluster has many leases, so one lease's warning would hide another's from the exit code.
 	worstOf = "exit code for "
+	// requestsFor is followed by a resource.
+	requestsFor = "requests for "
 )
 
 // prose names the fields whose wording may change. Only their presence is compared.
@@ -158,7 +161,7 @@ func differences(released, today answer) (lines []string) {
 		if text, found := a[path]; found {
 			return text
 		}
-		if strings.HasPrefix(path, worstOf) {
+		if strings.HasPrefix(path, worstOf) || strings.HasPrefix(path, requestsFor) {
 			return "0"
 		}
 		return "absent"
@@ -166,8 +169,16 @@ func differences(released, today answer) (lines []string) {
 	paths := maps.Clone(released)
 	maps.Copy(paths, today)
 	for _, path := range slices.Sorted(maps.Keys(paths)) {
-		if was, is := value(released, path), value(today, path); was != is {
+		switch was, is := value(released, path), value(today, path); {
+		case was == is:
+		case !strings.HasPrefix(path, requestsFor):
 			lines = append(lines, fmt.Sprintf("%s: %s -> %s", path, was, is))
+		case released[exitCode] != today[exitCode]:
+			// One of the commands has stopped early.
+		case cmp.Or(len(was)-len(is), cmp.Compare(was, is)) < 0:
+			lines = append(lines, fmt.Sprintf("more %s: %s -> %s", path, was, is))
+		default:
+			lines = append(lines, fmt.Sprintf("fewer %s: %s -> %s", path, was, is))
 		}
 	}
 	return lines
@@ -214,5 +225,16 @@ func TestWhatCountsAsADifference(t *testing.T) {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
+	}
+}
+
+func TestNumbersOfRequestsDiffer(t *testing.T) {
+	released := answer{exitCode: "0", requestsFor + "pods": "9", requestsFor + "nodes": "1"}
+	want := []string{"fewer requests for nodes: 1 -> 0", "more requests for pods: 9 -> 10"}
+	if got := differences(released, answer{exitCode: "0", requestsFor + "pods": "10"}); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := differences(released, answer{exitCode: "1"}); !slices.Equal(got, []string{"exit code: 0 -> 1"}) {
+		t.Errorf("got %q, want only the exit code", got)
 	}
 }

@@ -13,7 +13,7 @@
 // limitations under the License.
 
 // Package comparison checks that today's plugin gives the last release's answers about the same clusters. explain and plan run the rules of
-// the election, so this compares the coordinator's decisions too. It does not compare texts for people.
+// the election, so this compares the coordinator's decisions too. Of texts for people, it compares only which Leases and containers they name.
 package comparison
 
 import (
@@ -22,13 +22,9 @@ import (
 	"encoding/json"
 	"errors"
 	"flag"
-	"fmt"
-	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -37,19 +33,25 @@ import (
 
 	"github.com/go-logr/logr"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/clientcmd"
-	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/generated"
+	"github.com/lease-coordinator/coordinator/test/generated/story"
 )
 
 var (
 	from = flag.String("from", "", "compare with this commit instead of the last release, and print intended differences too")
 	to   = flag.String("to", "", "compare this commit instead of the working tree")
+
+	first   = flag.Int("first", 1, "the seed of the first story")
+	stories = flag.Int("stories", landingStories, "the number of stories")
+	verbose = flag.Bool("transcript", false, "log each command of a story, and its output")
 )
+
+// landingStories is the number of stories that have every pair of events, in one order or the other.
+const landingStories = 28
 
 func TestMain(m *testing.M) {
 	ctrllog.SetLogger(logr.Discard())
@@ -71,54 +73,101 @@ func TestSameAnswersAsTheLastRelease(t *testing.T) {
 	if *to != "" {
 		today = pluginAt(t, *to)
 	}
-	meant := intended{}
+	// Memory is cheaper than time here, also for the API servers.
+	t.Setenv("GOGC", "400")
+	defer debug.SetGCPercent(debug.SetGCPercent(400))
+	v := &verdict{meant: intended{}}
 	if *from == "" {
-		meant = readIntended(t)
+		v.meant = readIntended(t)
 	}
-	cluster := framework.New(t, framework.Options{NoAudit: true})
-	server, err := generated.Install(t.Context(), cluster, generated.All()...)
+	// Each API server has one cluster or story at a time, since an administrator sees all namespaces and the one lock.
+	ofClusters, ofStories := framework.New(t, framework.Options{NoAudit: true}), framework.New(t, framework.Options{NoAudit: true})
+	server, err := generated.Install(t.Context(), ofClusters, generated.All()...)
+	must(t, err)
+	th := &theatre{config: ofStories.Nodes[0].Config(), succeeded: map[string]bool{}}
+	th.server, err = story.Install(t.Context(), ofStories)
 	must(t, err)
 
-	compared := 0
-	// One at a time, since an administrator sees all namespaces and the one lock.
-	for _, c := range generated.All() {
-		t.Run(c.String(), func(t *testing.T) {
-			objects, lock := store(t, server, c)
-			// By then, no replica has just appeared.
-			now := time.Now().Add(time.Minute).Truncate(time.Second)
-			live := []string{"--kubeconfig=" + stoppedAt(t, cluster.Nodes[0].Config(), now), "--namespace=" + c.Namespace()}
-			admin := user{saved: save(t, server, append(objects, lock)), live: live, now: now}
-			users := map[string][]question{"admin": admin.questions(c)}
-			if c.HasTenant() {
-				ofTenant := slices.DeleteFunc(slices.Clone(objects), func(o client.Object) bool { return o.GetNamespace() == "" })
-				tenant := user{isTenant: true, saved: save(t, server, ofTenant), live: append(live, "--as="+generated.Tenant), now: now}
-				users["tenant"] = tenant.questions(c)
-			}
-			unexplained := slices.DeleteFunc(compare(t, c, users, released, today), meant.explains)
-			if len(unexplained) > 0 {
-				t.Errorf("mend these differences from the release, or explain them in the changelog and list them in %s:\n%s", intendedFile, strings.Join(unexplained, "\n"))
-			}
-			compared++
-		})
+	var both sync.WaitGroup
+	both.Go(func() {
+		for _, c := range generated.All() {
+			t.Run(c.String(), func(t *testing.T) { v.judge(t, compare(t, server, ofClusters.Nodes[0].Config(), c, released, today)) })
+		}
+	})
+	both.Go(func() {
+		for i := range *stories {
+			s := story.Draw(*first + i)
+			t.Run(s.String(), func(t *testing.T) { v.judge(t, th.compare(t, s, released, today)) })
+		}
+	})
+	both.Wait()
+
+	if len(v.unexplained) > 0 {
+		t.Errorf("%d differences, by kind:\n%s", len(v.unexplained), summary(v.unexplained))
 	}
-	if unused := meant.unused(); compared == len(generated.All()) && len(unused) > 0 {
+	if isLanding := *first == 1 && *stories == landingStories && v.compared == len(generated.All())+landingStories; !isLanding {
+		return
+	}
+	if unused := v.meant.unused(); len(unused) > 0 {
 		t.Errorf("%s lists differences that do not exist:\n%s", intendedFile, strings.Join(unused, "\n"))
+	}
+	if unanswered := th.unanswered(); len(unanswered) > 0 {
+		t.Errorf("no plugin answers %q in any story", unanswered)
 	}
 }
 
-// compare asks both plugins each user's questions, and returns a line for each difference, in order.
-func compare(t *testing.T, c generated.Cluster, users map[string][]question, released, today plugin) (lines []string) {
+// verdict collects the differences of all clusters and stories.
+type verdict struct {
+	mu          sync.Mutex
+	meant       intended
+	compared    int
+	unexplained []difference
+}
+
+// judge fails the test of one cluster or story unless all its differences are intended.
+func (v *verdict) judge(t *testing.T, found []difference) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.compared++
+	var lines []string
+	for _, d := range found {
+		if !v.meant.explains(d.String()) {
+			v.unexplained = append(v.unexplained, d)
+			lines = append(lines, d.String())
+		}
+	}
+	if len(lines) > 0 {
+		slices.Sort(lines)
+		t.Errorf("mend these differences from the release, or explain them in the changelog and list them in %s:\n%s", intendedFile, strings.Join(lines, "\n"))
+	}
+}
+
+// compare stores a cluster, asks both plugins each user's questions, and returns the differences.
+func compare(t *testing.T, server *generated.Server, config *rest.Config, c generated.Cluster, released, today plugin) (found []difference) {
+	objects, lock := store(t, server, c)
+	// By then, no replica has just appeared.
+	now := time.Now().Add(time.Minute).Truncate(time.Second)
+	newUser := func(objects []client.Object, flags ...string) user {
+		p := newProxy(t, config, stopped(now))
+		return user{saved: save(t, server, objects), live: append(flags, "--kubeconfig="+p.kubeconfig, "--namespace="+c.Namespace()), now: now, proxy: p}
+	}
+	users := map[string]user{"admin": newUser(append(objects, lock))}
+	if c.HasTenant() {
+		tenant := newUser(slices.DeleteFunc(slices.Clone(objects), func(o client.Object) bool { return o.GetNamespace() == "" }), asTenant)
+		tenant.isTenant = true
+		users["tenant"] = tenant
+	}
 	var mu sync.Mutex
 	var errs []error
 	var asking sync.WaitGroup
-	for user, questions := range users {
+	for name, u := range users {
 		asking.Go(func() {
-			for _, q := range questions {
-				found, err := q.compare(t.Context(), released, today)
+			for _, q := range u.questions(c) {
+				changes, err := q.compare(t.Context(), u.proxy.counting(released), u.proxy.counting(today))
 				mu.Lock()
 				errs = append(errs, err)
-				for _, difference := range found {
-					lines = append(lines, fmt.Sprintf("%s %s %s: %s", c, user, q.name, difference))
+				for _, change := range changes {
+					found = append(found, difference{c.String(), name + " " + q.name, change})
 				}
 				mu.Unlock()
 			}
@@ -128,8 +177,7 @@ func compare(t *testing.T, c generated.Cluster, users map[string][]question, rel
 	if err := errors.Join(errs...); err != nil {
 		t.Error(err)
 	}
-	slices.Sort(lines)
-	return lines
+	return found
 }
 
 // store stores a cluster for the length of the test.
@@ -160,37 +208,4 @@ func save(t *testing.T, server *generated.Server, objects []client.Object) []str
 	file := filepath.Join(t.TempDir(), "objects.json")
 	must(t, os.WriteFile(file, dump.Bytes(), 0o600))
 	return []string{"--filename=" + file}
-}
-
-// stoppedAt returns an administrator's kubeconfig for the API server, through a proxy whose responses all have the same date. doctor goes by
-// that date, so both plugins examine the same moment.
-func stoppedAt(t *testing.T, config *rest.Config, now time.Time) string {
-	target, err := url.Parse(config.Host)
-	must(t, err)
-	proxy := httputil.NewSingleHostReverseProxy(target)
-	proxy.Transport, err = rest.TransportFor(config)
-	must(t, err)
-	proxy.ModifyResponse = func(response *http.Response) error {
-		response.Header.Set("Date", now.UTC().Format(http.TimeFormat))
-		// Nothing changes in that moment, so a watch ends at once. adopt --all would wait for renewals.
-		if response.Request.URL.Query().Has("watch") && response.StatusCode == http.StatusOK {
-			events := response.Body
-			response.Body = http.NoBody
-			return events.Close()
-		}
-		return nil
-	}
-	// client-go reads a kubeconfig's user, and --as, only for a server with TLS.
-	server := httptest.NewUnstartedServer(proxy)
-	server.EnableHTTP2 = true
-	server.StartTLS()
-	t.Cleanup(server.Close)
-	file := filepath.Join(t.TempDir(), "kubeconfig")
-	must(t, clientcmd.WriteToFile(clientcmdapi.Config{
-		Clusters:       map[string]*clientcmdapi.Cluster{"stopped": {Server: server.URL, InsecureSkipTLSVerify: true}},
-		AuthInfos:      map[string]*clientcmdapi.AuthInfo{"admin": {Token: config.BearerToken}},
-		Contexts:       map[string]*clientcmdapi.Context{"stopped": {Cluster: "stopped", AuthInfo: "admin"}},
-		CurrentContext: "stopped",
-	}, file))
-	return file
 }

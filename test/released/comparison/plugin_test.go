@@ -33,6 +33,8 @@ type plugin func(ctx context.Context, input []byte, args ...string) (result, err
 type result struct {
 	out, warnings []byte
 	code          int
+	// requests has their number for each resource, if a proxy has counted them.
+	requests map[string]int
 }
 
 // workingTree is today's plugin. It runs in this process, since starting one costs more than most commands.
@@ -40,7 +42,7 @@ func workingTree(ctx context.Context, input []byte, args ...string) (result, err
 	var out, warnings bytes.Buffer
 	streams := cli.Streams{In: bytes.NewReader(input), Out: &out, ErrOut: &warnings}
 	code := cli.Execute(ctx, cli.NewPlugin(streams, "leasectl", cliruntime.New), streams, args)
-	return result{out.Bytes(), warnings.Bytes(), code}, nil
+	return result{out: out.Bytes(), warnings: warnings.Bytes(), code: code}, nil
 }
 
 // pluginAt builds the plugin of a commit; "" is the last release.
@@ -53,11 +55,11 @@ func pluginAt(t *testing.T, commit string) plugin {
 		command.Stdin = bytes.NewReader(input)
 		command.Stderr = &warnings
 		// A thousand of these run, each for a moment.
-		command.Env = append(os.Environ(), "GOGC=400", "GOMAXPROCS=1")
+		command.Env = append(os.Environ(), "GOGC=off", "GOMEMLIMIT=256MiB", "GOMAXPROCS=1")
 		out, err := command.Output()
 		if exit := new(exec.ExitError); errors.As(err, &exit) && exit.Exited() {
 			err = nil
 		}
-		return result{out, warnings.Bytes(), command.ProcessState.ExitCode()}, err
+		return result{out: out, warnings: warnings.Bytes(), code: command.ProcessState.ExitCode()}, err
 	}
 }

@@ -93,6 +93,9 @@ func (q question) answerIn(r result) (a answer, err error) {
 		}
 	}
 	a[exitCode] = fmt.Sprint(r.code)
+	for resource, count := range r.requests {
+		a[requestsFor+resource] = fmt.Sprint(count)
+	}
 	return a, nil
 }
 

@@ -27,6 +27,7 @@ type user struct {
 	// saved and live are the flags for the saved objects, and for the API server.
 	saved, live []string
 	now         time.Time
+	proxy       *proxy
 }
 
 func (u user) fromFile(args ...string) []string   { return slices.Concat(args, u.saved, u.nowFlag()) }

@@ -265,7 +265,8 @@ func (j *judge) shellFaults(text string) []string {
 			faults = append(faults, match[1]+" does not exist")
 		}
 	}
-	names := slices.Concat(v1alpha1.LeaseAnnotations(), v1alpha1.CandidateAnnotations(), v1alpha1.PodAnnotations(), v1alpha1.EventAnnotations())
+	names := slices.Concat(v1alpha1.LeaseAnnotations(), v1alpha1.CandidateAnnotations(), v1alpha1.PodAnnotations(), v1alpha1.EventAnnotations(),
+		[]string{v1alpha1.CandidateLabel})
 	for _, name := range ourAnnotation.FindAllString(text, -1) {
 		if !slices.Contains(names, name) {
 			faults = append(faults, "there is no annotation "+name)

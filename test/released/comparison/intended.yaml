@@ -65,8 +65,6 @@
   - 'story/\S+/stranger/\S+ \w+ admin unadopt NEIGHBOUR: (names \[widget-\S+\]: present -> absent|policy \[\S+/widget-\S+: absent -> \S+|fewer requests .*)'
   # The workload holds one Lease, not two.
   - 'story/\S+/stranger/\S+ \w+ tenant explain WORKLOAD: (exit code: 2 -> 0|names \[alpha\S*\]: absent -> present)'
-  # A workload without Pods holds none.
-  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* later \w+ \w+ WORKLOAD: (exit code: [02] -> 1|\.(apiVersion|kind): \S+ -> absent|names \[(alpha|beta)\]: present -> absent)'
   # Whose a ReplicaSet of another name is takes a request.
   - 'story/\d+/deployment/\S+/(stranger/|green/|canary/|\S*-lease)\S* \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): more requests for replicasets: .*'
   # Only the release has adopted the neighbour's Leases along with the workload's.

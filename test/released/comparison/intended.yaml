@@ -65,6 +65,9 @@
   - 'story/\S+/stranger/\S+ \w+ admin unadopt NEIGHBOUR: (names \[widget-\S+\]: present -> absent|policy \[\S+/widget-\S+: absent -> \S+|fewer requests .*)'
   # The workload holds one Lease, not two.
   - 'story/\S+/stranger/\S+ \w+ tenant explain WORKLOAD: (exit code: 2 -> 0|names \[alpha\S*\]: absent -> present)'
+  # A workload without Pods holds none, so other namespaces are searched. Its own adopted Leases remain, and once those are gone, none does.
+  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* later \w+ \w+ WORKLOAD: (more requests for leases: .*|names \[widget-\S+\]: absent -> present)'
+  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* later admin unadopt WORKLOAD: exit code: 0 -> 1'
   # Whose a ReplicaSet of another name is takes a request.
   - 'story/\d+/deployment/\S+/(stranger/|green/|canary/|\S*-lease)\S* \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): more requests for replicasets: .*'
   # Only the release has adopted the neighbour's Leases along with the workload's.

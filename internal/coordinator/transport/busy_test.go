@@ -21,6 +21,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -141,19 +142,24 @@ func TestPartlyRecoveredServerGetsFewRetries(t *testing.T) {
 
 // Priority and fairness refuses a share of the requests. Until its watch is back, a namespace has no fast failover.
 func TestWatchesComeBackUnderAPartialOverload(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const namespaces = 100
-		server := startPodServer(t, 0, nil)
-		server.watchPods(t, numberedNamespaces(namespaces))
-		elapse(2 * time.Second)
-		var requests atomic.Int32
-		server.refuse(tooManyRequests, func(*http.Request) bool { return requests.Add(1)*3%10 >= 3 })
-		server.connections.CloseAll()
-		elapse(10 * time.Second)
-		if got := server.openWatches.Load(); got < namespaces*3/4 {
-			t.Errorf("with 70%% of the requests refused, %d of %d watches are back after 10 s", got, namespaces)
-		}
-	})
+	// Which request comes first, and each watch's back-off, are chance.
+	const rounds, namespaces, wantedMedian = 15, 100, 88
+	var back []int
+	for range rounds {
+		synctest.Test(t, func(t *testing.T) {
+			server := startPodServer(t, 0, nil)
+			server.watchPods(t, numberedNamespaces(namespaces))
+			elapse(2 * time.Second)
+			var requests atomic.Int32
+			server.refuse(tooManyRequests, func(*http.Request) bool { return requests.Add(1)*3%10 >= 3 })
+			server.connections.CloseAll()
+			elapse(10 * time.Second)
+			back = append(back, int(server.openWatches.Load()))
+		})
+	}
+	if slices.Sort(back); back[rounds/2] < wantedMedian {
+		t.Errorf("with 70%% of the requests refused, %v of %d watches are back after 10 s; want a median of %d", back, namespaces, wantedMedian)
+	}
 }
 
 func TestWhichRetriesWaitForATurn(t *testing.T) {

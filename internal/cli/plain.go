@@ -107,7 +107,7 @@ func newAdoptionAdvisor(reading *cmdbase.Reading, objects *cmdbase.Objects) func
 // fetchStaleHolderPods fetches the Pods by which View.StaleAdoption judges these leases. Without a Pod, the policy's status decides.
 func fetchStaleHolderPods(ctx context.Context, objects *cmdbase.Objects, keys []types.NamespacedName) {
 	if objects.API != nil {
-		fetchHolderPods(ctx, objects, keys, stale.MayBe, max(cmdbase.PodsTimeout, objects.API.Config.Timeout))
+		fetchHolderPods(ctx, objects, keys, stale.NeedsHolderPod, max(cmdbase.PodsTimeout, objects.API.Config.Timeout))
 	}
 }
 

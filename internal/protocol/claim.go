@@ -66,6 +66,12 @@ func (l Lease) Renewal() bool {
 	return namesProcess && l.Renewed != 0 && !l.Appointment()
 }
 
+// IsRenewedAt reports whether the holder has renewed within half a lease duration before now. It compares a stamp with a clock, so it is
+// for diagnosis only. The holder field cannot tell, because a holder whose Pod is gone stays in the Lease until that expires.
+func (l Lease) IsRenewedAt(now time.Time) bool {
+	return l.Renewal() && now.Sub(l.Renewed.Time()) <= l.Duration/2
+}
+
 // InTree reports whether the in-tree coordinator has named the holder.
 func (l Lease) InTree() bool { return l.Holder != "" && l.Acquired == 0 && l.Duration == InTreeTakeUp }
 

@@ -41,7 +41,7 @@ type Cluster struct {
 	candidates map[strategy.ID]*strategy.Candidate
 	// pods are some of the Pods, by namespace and name.
 	pods map[string]map[string]*corev1.Pod
-	// searched are the namespaces of which FetchHolderPod has read all Pods.
+	// searched are the namespaces of which FetchHolderPods has read all Pods.
 	searched []string
 	// nodes are some of the Nodes, or all if nodesListed.
 	nodes       map[string]*corev1.Node

@@ -32,17 +32,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// FetchHolderPod reads the Pods that HolderPod chooses from. Most identities begin with the name of a Pod or node, so it tries those two
-// field selectors before it lists the whole namespace.
-func (c *Cluster) FetchHolderPod(ctx context.Context, api corev1client.PodsGetter, l *coordinationv1.Lease) error {
-	for _, namespace := range c.holderNamespaces(l) {
-		if err := c.fetchHolderPodIn(ctx, api, l, namespace); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
+// fetchHolderPodIn reads the Pods of one namespace that HolderPod chooses from. Most identities begin with the name of a Pod or node, so it
+// tries those two field selectors before it lists the whole namespace.
 func (c *Cluster) fetchHolderPodIn(ctx context.Context, api corev1client.PodsGetter, l *coordinationv1.Lease, namespace string) error {
 	host := podinfo.HostPart(protocol.HolderOf(l))
 	for _, selector := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, host), fields.OneTermEqualSelector("spec.nodeName", host), fields.Everything()} {
@@ -85,10 +76,27 @@ func (c *Cluster) PolicyOf(x *election.Explanation) *v1alpha1.LeasePolicy {
 	return c.Policy(x.Resolved.Policy.Key)
 }
 
-// StaleAdoption returns the lease's adoption if it no longer fits, and otherwise nil. It knows the holder's Pod only after FetchHolderPod.
-func (v *View) StaleAdoption(x *election.Explanation) *stale.Adoption {
-	if !stale.MayBe(x) {
-		return nil
+// EvidenceOf returns what stale.Judge needs to know about a lease. It has a Pod outside the selector only after FetchHolderPods.
+func (v *View) EvidenceOf(x *election.Explanation) stale.Evidence {
+	if x.Adoption == nil || x.Adoption.Selector == "" {
+		return stale.Evidence{}
 	}
-	return stale.Of(x, v.cluster.HolderPod(x.Lease), v.cluster.PolicyOf(x))
+	evidence := stale.Evidence{Policy: v.cluster.PolicyOf(x)}
+	if stale.NeedsHolderPod(x) {
+		evidence.Holder = v.cluster.HolderPod(x.Lease)
+	}
+	if x.Leading() == nil {
+		evidence.Outsider = v.pods[x.Key.Namespace][podinfo.HostPart(x.Leader())]
+	}
+	for _, standing := range x.Ranking {
+		if pod := v.pods[standing.Namespace][standing.Name]; pod != nil && !standing.Superseded {
+			evidence.Selected = append(evidence.Selected, pod)
+		}
+	}
+	return evidence
+}
+
+// StaleAdoption returns the lease's adoption if stale.Judge finds that it no longer fits, and otherwise nil.
+func (v *View) StaleAdoption(x *election.Explanation) *stale.Adoption {
+	return stale.Judge(x, v.EvidenceOf(x)).Stale
 }

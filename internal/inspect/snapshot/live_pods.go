@@ -199,7 +199,7 @@ func (c *Cluster) fetchWatched(ctx context.Context, api corev1client.PodsGetter,
 	}
 }
 
-// FetchHolderPods is FetchHolderPod for several Leases. It searches their namespaces concurrently, and gives up on a namespace after an
+// FetchHolderPods reads the Pods that HolderPod chooses from. It searches the namespaces concurrently, and gives up on one after an
 // error, which Failures then reports.
 func (c *Cluster) FetchHolderPods(ctx context.Context, api corev1client.PodsGetter, leases []*coordinationv1.Lease) {
 	// A Cluster is not safe for concurrent use, so each search has its own.

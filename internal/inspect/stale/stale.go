@@ -15,27 +15,19 @@
 // Package stale recognizes an adoption whose selector misses the Lease's holder, as after an upgrade that has replaced the workload, and
 // says how to mend it. It reads and changes nothing itself.
 //
-// Of is the plugin's answer. The coordinator does not see a Pod that the selector misses, so it goes by what it has observed of the Lease;
-// see election.Explanation.MissesHolder. Of takes that from the policy's status.
+// Judge is the only answer for all commands. The coordinator does not see a Pod that the selector misses. It only notes that it cannot match
+// a holder, in election.Explanation.MissesHolder and in the policy's status, and Judge takes both as evidence.
 package stale
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // Adoption is an adoption that no longer fits. Its lease is as good as a plain one.
@@ -49,67 +41,6 @@ type Adoption struct {
 	Policy *v1alpha1.LeasePolicy
 	// namesakes are the selected Pods that could be the holder, if those are several. The selector may then be right.
 	namesakes []string
-}
-
-// MayBe reports whether the Lease of an adopted lease names a holder that is none of the selected Pods. That alone does not make the adoption
-// stale, because a Lease also names a leader whose Pod has just been deleted.
-func MayBe(x *election.Explanation) bool {
-	if x.Adoption == nil || x.Adoption.Selector == "" || x.Identity == "" || x.Identity == v1alpha1.RevokedHolder {
-		return false
-	}
-	name := x.NameOf(x.Identity)
-	return !slices.ContainsFunc(x.Ranking, func(c election.Standing) bool { return c.Name == name })
-}
-
-// Of returns the lease's adoption if it is stale, and otherwise nil. The evidence is the holder's Pod, which the selector does not match, or
-// else the status of the policy that applies to the lease. Both may be nil.
-func Of(x *election.Explanation, holder *corev1.Pod, policy *v1alpha1.LeasePolicy) *Adoption {
-	if !MayBe(x) {
-		return nil
-	}
-	adoption := &Adoption{Lease: x.Key, Selector: x.Adoption.Selector, Identity: x.Identity}
-	if policy != nil && policy.Spec.Pods != nil {
-		adoption.Policy = policy
-	}
-	switch {
-	case holder != nil && holder.DeletionTimestamp == nil && !Selects(x.Adoption.PodSelection, x.Key.Namespace, holder):
-		adoption.Holder = holder
-	case adoption.Policy == nil || !reportsMissedHolder(policy, x.Key.Name):
-		return nil
-	default:
-		adoption.namesakes = namesakesOfHolder(x)
-	}
-	return adoption
-}
-
-func namesakesOfHolder(x *election.Explanation) (names []string) {
-	var candidates []*strategy.Candidate
-	for _, standing := range x.Ranking {
-		candidates = append(candidates, standing.Candidate.Candidate)
-	}
-	holders, _ := podcandidate.HolderOf(x.Identity, candidates)
-	for _, holder := range holders {
-		names = append(names, holder.Name)
-	}
-	return names
-}
-
-// Selects reports whether the selection of a Lease in that namespace has one of the Pods. An invalid selector has none.
-func Selects(selection protocol.PodSelection, leaseNamespace string, pods ...*corev1.Pod) bool {
-	selector, err := protocol.ParseSelector(selection.Selector)
-	return err == nil && slices.ContainsFunc(pods, func(pod *corev1.Pod) bool {
-		return pod.Namespace == cmp.Or(selection.Namespace, leaseNamespace) && selector.Matches(labels.Set(pod.Labels))
-	})
-}
-
-// reportsMissedHolder reports whether the coordinator has seen the lease renewed by a holder outside the policy's Pods. It gives the same
-// reasons for an idle lease, but the policy is then ready.
-func reportsMissedHolder(policy *v1alpha1.LeasePolicy, lease string) bool {
-	missesHolder := func(l v1alpha1.LeaseStatus) bool {
-		return l.Name == lease && l.Leader != "" && (l.Reason == v1alpha1.PolicyNoMatchingPods || l.Reason == v1alpha1.PolicyHolderNotMatched)
-	}
-	return policy.Status.ObservedGeneration == policy.Generation && meta.IsStatusConditionFalse(policy.Status.Conditions, v1alpha1.LeasePolicyReady) &&
-		slices.ContainsFunc(policy.Status.Leases, missesHolder)
 }
 
 // Problem says what is wrong, as a clause without a full stop.

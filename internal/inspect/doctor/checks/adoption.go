@@ -19,8 +19,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
@@ -123,11 +121,11 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	switch failover := c.explanation.Failover; {
 	case c.podsUnknown != "":
 		f.unchecked(c.about(), c.podsUnknown)
-	case stale.RivalOf(c.unselectedLeader, c.pods) != nil:
+	case c.fit.Mismatch == stale.HeldByRival:
 		// The check for shared leases reports this case, with its remedy.
-	case c.explanation.MissesHolder && x.holderHasLeft(c):
-	case c.explanation.MissesHolder:
-		f.add(withRemedyFor(c.staleAdoption, adoptedOnlyObserved), c.about(), c.explanation.ObservedOnly+"; check the selector in the LeasePolicy or in the Lease's annotation")
+	case c.fit.Mismatch == stale.HolderLeft:
+	case c.fit.Mismatch == stale.HolderUnmatched:
+		f.add(withRemedyFor(c.fit.Stale, adoptedOnlyObserved), c.about(), c.explanation.ObservedOnly+"; check the selector in the LeasePolicy or in the Lease's annotation")
 	case c.explanation.CannotGain:
 		f.add(adoptedWithoutGain, c.about(), c.explanation.ObservedOnly)
 	case c.explanation.ObservedOnly != "":
@@ -172,22 +170,6 @@ func (x *examination) strangerOf(c *contest) *stale.Stranger {
 		return nil
 	}
 	return stale.StrangerOf(c.explanation, c.holderPod, c.pods, x.Leases.List)
-}
-
-// holderHasLeft reports whether the holder's Pod has terminated and left its claim behind. It returns false if the holder still runs, and
-// the selector merely does not match its Pod.
-func (x *examination) holderHasLeft(c *contest) bool {
-	if c.unselectedLeader != nil {
-		return HasLeft(c.unselectedLeader)
-	}
-	// A ready LeasePolicy means that the coordinator has seen no renewal by the holder since the holder's Pod disappeared.
-	appliedPolicy := c.explanation.Resolved.Policy
-	policyIsReady := appliedPolicy != nil && slices.ContainsFunc(x.LeasePolicies.List, func(p *v1alpha1.LeasePolicy) bool {
-		ready := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.LeasePolicyReady)
-		return p.Namespace == appliedPolicy.Key.Namespace && p.Name == appliedPolicy.Key.Name &&
-			ready != nil && ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == p.Generation
-	})
-	return policyIsReady || !x.renews(c.lease)
 }
 
 // checkAdoptionEvidence reports an adoption that the adopt command would now refuse. An earlier release chose Pods by similar names, and

@@ -28,7 +28,6 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
-	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -57,12 +56,10 @@ type contest struct {
 	strategyUnread, missingTopology string
 	// holderPod is the Pod that leads an adopted lease; nil if there is none.
 	holderPod *corev1.Pod
-	// pods are the selected ones, and unselectedLeader is the Pod that a leader outside them names; nil if none is known.
-	pods             []*corev1.Pod
-	unselectedLeader *corev1.Pod
-	explanation      *election.Explanation
-	// staleAdoption is nil unless the lease's adoption no longer fits.
-	staleAdoption *stale.Adoption
+	// pods are the selected ones, and fit says whether they lack the holder.
+	pods        []*corev1.Pod
+	fit         stale.Verdict
+	explanation *election.Explanation
 	// claim is the claim on the lease, by the API server's clock.
 	claim protocol.Claim
 	// holderDuration is the last duration that a holder wrote; 0 if that is not known.
@@ -240,7 +237,8 @@ func judge(view View, key types.NamespacedName, l *coordinationv1.Lease, registe
 		// One process may have an object of each kind, under one name.
 		standings: slices.DeleteFunc(slices.Clone(explanation.Ranking), func(s election.Standing) bool { return s.Superseded }),
 	}
-	c.staleAdoption = view.StaleAdoption(explanation)
+	evidence := view.EvidenceOf(explanation)
+	c.pods, c.fit = evidence.Selected, stale.Judge(explanation, evidence)
 	if a := s.Observed.Appointment; a != nil {
 		c.appointee = a.Holder
 	}
@@ -252,13 +250,7 @@ func judge(view View, key types.NamespacedName, l *coordinationv1.Lease, registe
 	for _, standing := range c.standings {
 		if c.adopted() {
 			c.candidates = append(c.candidates, Candidate{Candidate: standing.Candidate.Candidate, Resource: "pods"})
-			if pod, _ := view.Pod(types.NamespacedName{Namespace: standing.Namespace, Name: standing.Name}); pod != nil {
-				c.pods = append(c.pods, pod)
-			}
 		}
-	}
-	if c.adopted() && c.leader == nil {
-		c.unselectedLeader, _ = view.Pod(types.NamespacedName{Namespace: key.Namespace, Name: podinfo.HostPart(explanation.Leader())})
 	}
 	return c
 }

@@ -108,8 +108,8 @@ type View interface {
 	// there is nothing to say.
 	StrategyUnknown(types.NamespacedName) string
 	MissingTopologyWarning(types.NamespacedName) string
-	// StaleAdoption returns the lease's adoption if it no longer fits, and otherwise nil.
-	StaleAdoption(*election.Explanation) *stale.Adoption
+	// EvidenceOf returns what stale.Judge needs to know about a lease.
+	EvidenceOf(*election.Explanation) stale.Evidence
 	// Pod returns a Pod, or nil. It returns an error if those of the namespace were not read.
 	Pod(types.NamespacedName) (*corev1.Pod, error)
 }

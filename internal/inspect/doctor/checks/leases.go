@@ -313,8 +313,8 @@ func (x *examination) checkShared(c *contest, f *findings) {
 		f.add(kindsMixed, c.about(), strings.Join(parts, ", "))
 	}
 	by := workloads(present)
-	if rival := stale.RivalOf(c.unselectedLeader, c.pods); rival != nil {
-		by = rival.Problem()
+	if c.fit.Mismatch == stale.HeldByRival {
+		by = c.fit.Rival.Problem()
 	}
 	if by != "" && x.strangerOf(c) == nil {
 		f.add(leaseShared, c.about(), by)

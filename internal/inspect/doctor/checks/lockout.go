@@ -80,14 +80,9 @@ func checkLockouts(exam *examination, f *findings) {
 
 func (x *examination) renews(l *coordinationv1.Lease) bool { return Renews(l, x.Now) }
 
-// Renews reports whether a leader has renewed the Lease within the last half of the lease duration. The holder field is not enough to tell,
-// because a holder whose Pod is gone stays in the Lease until the Lease expires.
+// Renews reports whether a leader renews the Lease, by the API server's clock. l may be nil.
 func Renews(l *coordinationv1.Lease, now time.Time) bool {
-	if l == nil {
-		return false
-	}
-	lease := protocol.Read(leaseByServerClock(l))
-	return lease.Renewal() && now.Sub(lease.Renewed.MicroTime().Time) <= lease.Duration/2
+	return protocol.Read(leaseByServerClock(l)).IsRenewedAt(now)
 }
 
 // lockoutCause returns why the policy refuses the writes of the Lease's holder, or "" if the policy admits them.

@@ -90,7 +90,7 @@ func checkLeasePolicies(exam *examination, f *findings) {
 // staleAdoptionBy returns the first of the policy's adoptions that no longer fits, or nil.
 func (x *examination) staleAdoptionBy(p *v1alpha1.LeasePolicy) *stale.Adoption {
 	for i := range x.contests {
-		if a := x.contests[i].staleAdoption; a != nil && a.Policy != nil && a.Policy.Namespace == p.Namespace && a.Policy.Name == p.Name {
+		if a := x.contests[i].fit.Stale; a != nil && a.Policy != nil && a.Policy.Namespace == p.Namespace && a.Policy.Name == p.Name {
 			return a
 		}
 	}

@@ -21,7 +21,9 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -246,4 +248,14 @@ func sendTo(ctx context.Context, transport http.RoundTripper, target string) err
 		return err
 	}
 	return response.Body.Close()
+}
+
+func TestManualStatesTheTurnsOfAServedRetry(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/reference/installation.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := fmt.Sprintf("lets %d more follow", turnsPerServedRetry); !strings.Contains(string(page), want) {
+		t.Errorf("installation.md does not say %q", want)
+	}
 }

@@ -32,9 +32,11 @@ import (
 
 // Evidence is what is known about an adopted lease, besides its election. Each field may be nil. No Pod in it has finished.
 type Evidence struct {
-	// Holder is the Pod that the Lease names, whether or not the claim has expired or the selector matches.
+	// Holder is the Pod that the Lease names, even if the claim has expired. It is looked for only if NeedsHolderPod, also by its node
+	// and in the adoption's namespace. Verdict.Stale needs only Holder and Policy.
 	Holder *corev1.Pod
-	// Outsider is the Pod in the Lease's namespace that has the present leader's name, if that leader is none of the Selected.
+	// Outsider is the Pod of a present leader that is none of the Selected. It is usually Holder, but is looked for only by its name, and
+	// in the Lease's namespace. Verdict.Mismatch goes by it, and not by Holder.
 	Outsider *corev1.Pod
 	Selected []*corev1.Pod
 	// Policy applies to the lease.
@@ -45,9 +47,10 @@ type Evidence struct {
 type Mismatch int
 
 const (
-	// NoMismatch means that the election has matched the holder, or leaves the lease alone for its electors' behaviour.
+	// NoMismatch means that the election does not complain about the holder. It has matched it, or the lease is not adopted, or is left
+	// to plain election for a weightier reason.
 	NoMismatch Mismatch = iota
-	// HolderLeft means that the holder has gone, and left its claim behind.
+	// HolderLeft means that the holder seems to have gone, and to have left its claim behind.
 	HolderLeft
 	// HeldByRival means that the leader belongs to another workload than all selected Pods.
 	HeldByRival

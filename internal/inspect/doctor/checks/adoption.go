@@ -124,6 +124,7 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	case c.fit.Mismatch == stale.HeldByRival:
 		// The check for shared leases reports this case, with its remedy.
 	case c.fit.Mismatch == stale.HolderLeft:
+		// Its claim will expire, and says nothing about the selector.
 	case c.fit.Mismatch == stale.HolderUnmatched:
 		f.add(withRemedyFor(c.fit.Stale, adoptedOnlyObserved), c.about(), c.explanation.ObservedOnly+"; check the selector in the LeasePolicy or in the Lease's annotation")
 	case c.explanation.CannotGain:

@@ -79,6 +79,7 @@ func TestAdoptionBindsOnlyCompetitors(t *testing.T) {
 	run("moved", electionMovesToAnotherContainer)
 	run("namesake", statefulSetHasANamesake)
 	run("operators", operatorsShareASelector)
+	run("providers", providersShareASelector)
 	run("shards", shardsShareASelector)
 	run("sets", replicaSetsHaveSimilarNames)
 	run("canary", canaryHoldsTheLease)
@@ -195,6 +196,24 @@ func operatorsShareASelector(_ *testing.T, f *field) {
 	f.prints(0, "deletes LeasePolicy balancer", "unadopt", "-n", f.ns, "deployment/balancer", "--yes")
 	f.storedPolicy("backup")
 	f.prints(3, "runs another program", "drain", drainedNode, "-n", f.ns, "--dry-run")
+}
+
+// A provider's Leases are also found under its selector less the revision, which its neighbour's Leases have too.
+func providersShareASelector(_ *testing.T, f *field) {
+	provider := func(name string) *corev1.Pod {
+		pod := f.release(name, map[string]string{"pkg.crossplane.io/provider": "aws", "pkg.crossplane.io/revision": "aws-4547"},
+			containers(corev1.Container{Name: "manager", Image: name + ":v1.0.0"}))
+		lease := f.heldLease(name, pod.Name+aUUID)
+		f.prints(0, "selector pkg.crossplane.io/provider=aws, by", "adopt", "providers/"+name, "--yes")
+		f.eventually("the Lease to be adopted", func() bool { return f.reread(lease).Annotations[v1alpha1.SelectorAnnotation] != "" })
+		return pod
+	}
+	backup := provider("backup")
+	provider("balancer")
+	f.prints(0, "providers/backup", "explain", "-n", f.ns, "deployment/backup")
+	f.must(f.cluster.Client().Delete(f.ctx, backup, client.GracePeriodSeconds(0)))
+	f.prints(0, "deletes LeasePolicy backup", "unadopt", "-n", f.ns, "deployment/backup", "--yes")
+	f.storedPolicy("balancer")
 }
 
 func shardsShareASelector(t *testing.T, f *field) {

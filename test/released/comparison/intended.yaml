@@ -19,6 +19,8 @@
 #   differences:
 #   - '\S+/cordon/working admin explain( -f)?: \[canary\]\.action: None -> Ping'
 #
+# The landing fails if a pattern of differences matches nothing. Those under rare match only in the stories of the periodic list.
+#
 # A story is called story/SEED/KIND/LABELS/POD/NEIGHBOUR/ELECTION/ADOPTION/EVENTS.
 
 - changelog: "`adopt` keeps [a version label](adoption.md#generated-selectors) in a selector, except Crossplane's revision."
@@ -34,6 +36,9 @@
   - 'story/\S+/crossplane/\S+ \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): more requests for pods: .*'
   # unadopt of the second version leaves the first one's policy alone.
   - 'story/\S+/(mesh|helm)/\S+/(own-lease,(vanished|scaled-to-zero)|(vanished|scaled-to-zero),own-lease) later admin unadopt \w+: (policy \[\S+/widget-(other-)?lock\]\S+: absent -> \S+|names \[widget-(other-)?lock\]: present -> absent|fewer requests .*)'
+  rare:
+  # The first version's policy is still there, and is considered.
+  - 'story/\S+/(mesh|helm)/\S+/(own-lease,(vanished|scaled-to-zero)|(vanished|scaled-to-zero),own-lease) later admin unadopt WORKLOAD: more requests for pods: .*'
 
 - changelog: "A missing `acquireTime` only makes `adopt --all` skip a Lease."
   differences:
@@ -41,6 +46,11 @@
   - 'story/\S+/no-acquire-time/\S+ \w+ admin (list|explain LEASE): \S+\.plain\.(adopt: absent -> present|whyNotAdopt: present -> absent)'
   - 'story/\S+/no-acquire-time/\S+ \w+ admin doctor: \S+ adoptions/(adopted-doubtful: warning -> absent|adopted-without-acquire-time: absent -> note)'
   - 'story/\S+/no-acquire-time/\S+ \w+ admin doctor: exit code( for \S+)?: 3 -> 0'
+  rare:
+  # Naming the workload adopts those of its Leases that are not adopted yet.
+  - 'story/\S+/no-acquire-time/\S+ \w+ admin adopt WORKLOAD: (\.items\[widget-\S+: absent -> \S+|names \[beta\]: absent -> present)'
+  # doctor has its note only where no container is named.
+  - 'story/\S+/extender/\w+/no-acquire-time/\S+ diverged admin doctor: names \[widget-lock\]: absent -> present'
 
 - changelog: "The note `adopted-container-disputed` marks a name that [the Lease's field manager speaks against](adoption.md#the-named-container)"
   differences:
@@ -51,12 +61,17 @@
   # Where the release has chosen it, its exit alone proves no death.
   - 'story/\S+/extender/\S+ later admin doctor: (\S+ adoptions/adopted-container-disputed: absent -> note|names \[(beta|\S+-lock)\]: absent -> present)'
   - 'story/\S+/extender/\S+ \w+ admin explain LEASE: (\S+\.proofOfDeath\.container: beta -> absent|names \[beta\]: present -> absent)'
+  rare:
+  - 'story/\S+/extender/\S+ \w+ tenant explain WORKLOAD: names \[beta\]: present -> absent'
 
 - changelog: "`doctor` reports `adopted-selector-shared`, and exits with 3, if a selector matches"
   differences:
   - 'story/\S+/(stranger/|green/|\S*own-lease)\S* \w+ admin doctor: (\S+ adoptions/adopted-selector-shared: absent -> warning|exit code( for \S+)?: 0 -> 3)'
   # adopt warns too.
   - 'story/\S+/(stranger/|green/|\S*own-lease)\S* \w+ admin (doctor|adopt[^:]*): names \[\S+-lock\]: absent -> present'
+  rare:
+  # It takes the place of this warning, whose remedy is for workloads that share a Lease.
+  - 'story/\S+/green/\S+/\S*replaced\S* \w+ admin doctor: \S+ shared-leases/lease-shared: warning -> absent'
 
 - changelog: "Naming a workload no longer includes a Lease that such a neighbour holds, unless both run one image."
   differences:
@@ -72,12 +87,28 @@
   - 'story/\d+/deployment/\S+/(stranger/|green/|canary/|\S*-lease)\S* \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): more requests for replicasets: .*'
   # Only the release has adopted the neighbour's Leases along with the workload's.
   - 'story/\S+/stranger/\S+/by-workload/\S+ diverged admin (adopt --all|list|doctor|unadopt \w+): .*'
+  rare:
+  - 'story/\S+/stranger/\S+ diverged admin unadopt WORKLOAD: (policy \[\S+/gadget-\S+: absent -> \S+|more requests for (nodes|pods): .*)'
+  - 'story/\S+/stranger/in-kube-system/by-workload/\S+ diverged admin drain: names \[gadget-\S+\]: present -> absent'
+  # The release succeeded only with the neighbour's Leases. The workload's own have no Pod, or none with the stored container.
+  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero|renamed)\S* \w+ admin adopt WORKLOAD: (exit code: 0 -> [13]|\.(apiVersion|kind): \S+ -> absent|names \[(alpha|beta|widget-\S+)\]: present -> absent)'
+  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* \w+ tenant explain WORKLOAD: (exit code: [02] -> 1|names \[alpha\]: present -> absent|names \[widget-\S+\]: absent -> present|more requests for (leases|pods): .*)'
+  # unadopt of the neighbour has left the workload's policies alone, or has taken those of its vacant Leases along.
+  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* later admin unadopt WORKLOAD: (policy \[\S+/widget-\S+: absent -> \S+|more requests for leasepolicies: .*)'
+  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* diverged admin unadopt WORKLOAD: exit code: 0 -> 1'
 
 - changelog: "Another workload's Pod with another image is no replica"
   differences:
   - 'story/\S+/stranger/\S+ (later|diverged) admin drain: exit code: 3 -> 0'
+  rare:
+  # The neighbour's older version no longer hides that the hand-off to a second version would begin a skew.
+  - 'story/\S+/stranger/\S+/\S*same-lease\S* \w+ admin handoff LEASE: exit code: 0 -> 3'
 
 - changelog: "`adopt` takes a StatefulSet's Pod of another namespace for the holder only after a renewal"
   differences:
   - 'story/\d+/statefulset/\S+/(in-kube-system|namesake)/\S+ \w+ admin adopt[^:]*: more requests for (leases|pods): .*'
   - 'story/\d+/statefulset/\S+/namesake/\S+/\S*vanished\S* later admin adopt (--all|LEASE): names \[widget-(other-)?lock\]: present -> absent'
+  rare:
+  # The release bound the Lease to the namesake's Pods.
+  - 'story/\d+/statefulset/\S+/namesake/in-kube-system/\S+/\S*vanished\S* later admin adopt LEASE: (exit code: 0 -> 3|\.\S+: \S+ -> absent|names \[(alpha|beta)\]: present -> absent)'
+  - 'story/\d+/statefulset/\S+/namesake/\S+/\S*vanished\S* later admin adopt WORKLOAD: names \[widget-lock\]: present -> absent'

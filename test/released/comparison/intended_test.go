@@ -25,7 +25,7 @@ import (
 
 const intendedFile = "intended.yaml"
 
-// intended has the patterns of the differences that the changelog explains, and whether each has matched one.
+// intended has the patterns of the differences that the changelog explains, and whether each has matched one, or is rare and need not.
 type intended map[*regexp.Regexp]bool
 
 // readIntended leaves it to hack/verify to find each entry's quote in the changelog.
@@ -33,16 +33,17 @@ func readIntended(t *testing.T) intended {
 	var entries []struct {
 		Changelog   string   `json:"changelog"`
 		Differences []string `json:"differences"`
+		Rare        []string `json:"rare"`
 	}
 	text, err := os.ReadFile(intendedFile)
 	must(t, err)
 	must(t, yaml.UnmarshalStrict(text, &entries))
 	patterns := intended{}
 	for _, entry := range entries {
-		for _, pattern := range entry.Differences {
+		for _, pattern := range slices.Concat(entry.Differences, entry.Rare) {
 			compiled, err := regexp.Compile("^(?:" + pattern + ")$")
 			must(t, err)
-			patterns[compiled] = false
+			patterns[compiled] = slices.Contains(entry.Rare, pattern)
 		}
 	}
 	return patterns

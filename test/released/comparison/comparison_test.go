@@ -77,8 +77,9 @@ func TestSameAnswersAsTheLastRelease(t *testing.T) {
 	t.Setenv("GOGC", "400")
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
 	v := &verdict{meant: intended{}}
+	hasLandingStories := *first == 1 && *stories == landingStories
 	if *from == "" {
-		v.meant = readIntended(t)
+		v.meant = readIntended(t, !hasLandingStories)
 	}
 	// Each API server has one cluster or story at a time, since an administrator sees all namespaces and the one lock.
 	ofClusters, ofStories := framework.New(t, framework.Options{NoAudit: true}), framework.New(t, framework.Options{NoAudit: true})
@@ -105,7 +106,7 @@ func TestSameAnswersAsTheLastRelease(t *testing.T) {
 	if len(v.unexplained) > 0 {
 		t.Errorf("%d differences, by kind:\n%s", len(v.unexplained), summary(v.unexplained))
 	}
-	if isLanding := *first == 1 && *stories == landingStories && v.compared == len(generated.All())+landingStories; !isLanding {
+	if isLanding := hasLandingStories && v.compared == len(generated.All())+landingStories; !isLanding {
 		return
 	}
 	if unused := v.meant.unused(); len(unused) > 0 {

@@ -29,7 +29,7 @@ const intendedFile = "intended.yaml"
 type intended map[*regexp.Regexp]bool
 
 // readIntended leaves it to hack/verify to find each entry's quote in the changelog.
-func readIntended(t *testing.T) intended {
+func readIntended(t *testing.T, withRare bool) intended {
 	var entries []struct {
 		Changelog   string   `json:"changelog"`
 		Differences []string `json:"differences"`
@@ -40,6 +40,9 @@ func readIntended(t *testing.T) intended {
 	must(t, yaml.UnmarshalStrict(text, &entries))
 	patterns := intended{}
 	for _, entry := range entries {
+		if !withRare {
+			entry.Rare = nil
+		}
 		for _, pattern := range slices.Concat(entry.Differences, entry.Rare) {
 			compiled, err := regexp.Compile("^(?:" + pattern + ")$")
 			must(t, err)

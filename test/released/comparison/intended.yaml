@@ -91,10 +91,14 @@
   - 'story/\S+/stranger/\S+ diverged admin unadopt WORKLOAD: (policy \[\S+/gadget-\S+: absent -> \S+|more requests for (nodes|pods): .*)'
   - 'story/\S+/stranger/in-kube-system/by-workload/\S+ diverged admin drain: names \[gadget-\S+\]: present -> absent'
   # The release succeeded only with the neighbour's Leases. The workload's own have no Pod, or none with the stored container.
-  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero|renamed)\S* \w+ admin adopt WORKLOAD: (exit code: 0 -> [13]|\.(apiVersion|kind): \S+ -> absent|names \[(alpha|beta|widget-\S+)\]: present -> absent)'
-  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* \w+ tenant explain WORKLOAD: (exit code: [02] -> 1|names \[alpha\]: present -> absent|names \[widget-\S+\]: absent -> present|more requests for (leases|pods): .*)'
+  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero|renamed)\S* \w+ admin adopt WORKLOAD: (exit code: 0 -> 3|\.(apiVersion|kind): \S+ -> absent|names \[(alpha|beta|widget-\S+)\]: present -> absent)'
+  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* \w+ tenant explain WORKLOAD: (names \[alpha\]: present -> absent|names \[widget-\S+\]: absent -> present|more requests for (leases|pods): .*)'
+  # Without Pods, the workload has no Lease if the stored selector also matches a second version, or if the Lease is in another namespace.
+  - 'story/\S+/(mesh|helm)/\S+/stranger/\S+/((same|own)-lease,(vanished|scaled-to-zero)|(vanished|scaled-to-zero),(same|own)-lease) later (admin adopt|tenant explain) WORKLOAD: exit code: [02] -> 1'
+  - 'story/\S+/stranger/in-kube-system/\S+/\S*(vanished|scaled-to-zero)\S* \w+ admin adopt WORKLOAD: exit code: 0 -> 1'
   # unadopt of the neighbour has left the workload's policies alone, or has taken those of its vacant Leases along.
-  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* later admin unadopt WORKLOAD: (policy \[\S+/widget-\S+: absent -> \S+|more requests for leasepolicies: .*)'
+  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* later admin unadopt WORKLOAD: more requests for leasepolicies: .*'
+  - 'story/\S+/(mesh|helm)/\S+/stranger/\S+/(replaced,(vanished|scaled-to-zero)|(vanished|scaled-to-zero),replaced) later admin unadopt WORKLOAD: policy \[\S+/widget-\S+: absent -> \S+'
   - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* diverged admin unadopt WORKLOAD: exit code: 0 -> 1'
 
 - changelog: "Another workload's Pod with another image is no replica"

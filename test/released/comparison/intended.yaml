@@ -36,7 +36,6 @@
   - 'story/\S+/crossplane/\S+ \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): more requests for pods: .*'
   # unadopt of the second version leaves the first one's policy alone.
   - 'story/\S+/(mesh|helm)/\S+/(own-lease,(vanished|scaled-to-zero)|(vanished|scaled-to-zero),own-lease) later admin unadopt \w+: (policy \[\S+/widget-(other-)?lock\]\S+: absent -> \S+|names \[widget-(other-)?lock\]: present -> absent|fewer requests .*)'
-  rare:
   # The first version's policy is still there, and is considered.
   - 'story/\S+/(mesh|helm)/\S+/(own-lease,(vanished|scaled-to-zero)|(vanished|scaled-to-zero),own-lease) later admin unadopt WORKLOAD: more requests for pods: .*'
 
@@ -87,11 +86,11 @@
   - 'story/\d+/deployment/\S+/(stranger/|green/|canary/|\S*-lease)\S* \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): more requests for replicasets: .*'
   # Only the release has adopted the neighbour's Leases along with the workload's.
   - 'story/\S+/stranger/\S+/by-workload/\S+ diverged admin (adopt --all|list|doctor|unadopt \w+): .*'
+  # The release succeeded only with the neighbour's Leases. The workload's own have no Pod, or none with the stored container.
+  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero|renamed)\S* \w+ admin adopt WORKLOAD: (exit code: 0 -> 3|\.(apiVersion|kind): \S+ -> absent|names \[(alpha|beta|widget-\S+)\]: present -> absent)'
   rare:
   - 'story/\S+/stranger/\S+ diverged admin unadopt WORKLOAD: (policy \[\S+/gadget-\S+: absent -> \S+|more requests for (nodes|pods): .*)'
   - 'story/\S+/stranger/in-kube-system/by-workload/\S+ diverged admin drain: names \[gadget-\S+\]: present -> absent'
-  # The release succeeded only with the neighbour's Leases. The workload's own have no Pod, or none with the stored container.
-  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero|renamed)\S* \w+ admin adopt WORKLOAD: (exit code: 0 -> 3|\.(apiVersion|kind): \S+ -> absent|names \[(alpha|beta|widget-\S+)\]: present -> absent)'
   - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* \w+ tenant explain WORKLOAD: (names \[alpha\]: present -> absent|names \[widget-\S+\]: absent -> present|more requests for (leases|pods): .*)'
   # Without Pods, the workload has no Lease if the stored selector also matches a second version, or if the Lease is in another namespace.
   - 'story/\S+/(mesh|helm)/\S+/stranger/\S+/((same|own)-lease,(vanished|scaled-to-zero)|(vanished|scaled-to-zero),(same|own)-lease) later (admin adopt|tenant explain) WORKLOAD: exit code: [02] -> 1'

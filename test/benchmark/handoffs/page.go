@@ -207,7 +207,7 @@ not apply. For example, plain election does not rank its candidates, so it has n
 
 A plain or adopted standby takes a free Lease at its next poll, and polls are 2 to 4.4 s apart. Where it is in that wait is chance, so a
 median of a few such exits can be anything from milliseconds to 4 s. A difference of that size between those two columns is luck.
-Expect about 1.6 s of both, which is the median wait of a standby that is caught at a random moment.
+Expect about 1.6 s for both, which is the median wait of a standby that is caught at a random moment.
 
 ## What the rows measure
 

@@ -86,9 +86,11 @@
   - 'story/\d+/deployment/\S+/(stranger/|green/|canary/|\S*-lease)\S* \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): more requests for replicasets: .*'
   # Only the release has adopted the neighbour's Leases along with the workload's.
   - 'story/\S+/stranger/\S+/by-workload/\S+ diverged admin (adopt --all|list|doctor|unadopt \w+): .*'
-  # The release succeeded only with the neighbour's Leases. The workload's own have no Pod, or none with the stored container.
-  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero|renamed)\S* \w+ admin adopt WORKLOAD: (exit code: 0 -> 3|\.(apiVersion|kind): \S+ -> absent|names \[(alpha|beta|widget-\S+)\]: present -> absent)'
+  # The release succeeded only with the neighbour's Leases. The workload's own have no Pod.
+  - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* \w+ admin adopt WORKLOAD: (exit code: 0 -> 3|\.(apiVersion|kind): \S+ -> absent|names \[(alpha|beta|widget-\S+)\]: present -> absent)'
   rare:
+  # The same, where none of the workload's Pods has the stored container.
+  - 'story/\S+/stranger/\S+/\S*renamed\S* \w+ admin adopt WORKLOAD: (exit code: 0 -> 3|\.(apiVersion|kind): \S+ -> absent|names \[(alpha|beta|widget-\S+)\]: present -> absent)'
   - 'story/\S+/stranger/\S+ diverged admin unadopt WORKLOAD: (policy \[\S+/gadget-\S+: absent -> \S+|more requests for (nodes|pods): .*)'
   - 'story/\S+/stranger/in-kube-system/by-workload/\S+ diverged admin drain: names \[gadget-\S+\]: present -> absent'
   - 'story/\S+/stranger/\S+/\S*(vanished|scaled-to-zero)\S* \w+ tenant explain WORKLOAD: (names \[alpha\]: present -> absent|names \[widget-\S+\]: absent -> present|more requests for (leases|pods): .*)'

@@ -49,8 +49,7 @@ func (w *Workload) findLeases(ctx context.Context, api *clients.Set) ([]string, 
 		w.held, searchErr = findElections(ctx, api, metav1.NamespaceAll, "", w.holdsLease)
 	}
 	ofProgram, err := w.leasesOfProgram(ctx, api)
-	hasNoOther := len(w.held)+len(ofProgram) == 0 && (searchErr == nil || apierrors.IsForbidden(searchErr))
-	if err == nil && hasNoOther {
+	if err == nil && len(w.held)+len(ofProgram) == 0 {
 		ofProgram, err = namesOfPassing(ctx, api, nearby, w.isAdoptedWithoutVersion)
 	}
 	switch names := slices.Compact(slices.Sorted(slices.Values(slices.Concat(w.held, ofProgram)))); {

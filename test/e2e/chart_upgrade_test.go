@@ -52,6 +52,7 @@ var releasedCharts = []struct {
 	{commit: "bd20e01187a3f6bf4f3526c0f4897f2aa4428403"},
 	{commit: "b8286eef955281e496add095794b917acc4c1731"},
 	{commit: "d65de3deb5c903f39aece134fb5e2efb8e6d1a39"},
+	{commit: "2add72cd159e06e3b9dd73ac0a06ba77a254c7e3"},
 }
 
 // helm upgrade --reuse-values from each released chart installs the same as the current chart does with these values.

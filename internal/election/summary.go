@@ -72,6 +72,12 @@ func (c *Verdict) WhyInadmissible(now time.Time) string {
 // Outranks reports whether c ranks strictly higher than other. Winning a tie-break does not count.
 func (c *Standing) Outranks(other *Standing) bool { return outranks(&c.Verdict, &other.Verdict) }
 
+// IsUnrelatedTo reports whether c is another operator's Pod, which the selector matches too. It returns false if leader is nil.
+func (c *Standing) IsUnrelatedTo(leader *Standing) bool {
+	arePods := leader != nil && leader.Pod != nil && c.Pod != nil
+	return arePods && c.Pod.IsUnrelatedTo(leader.Pod)
+}
+
 // MayBeIdle reports whether the candidate is a Pod whose term was revoked, and whose container has not restarted since. Some electors never
 // compete again after they lose the lease.
 func (x *Explanation) MayBeIdle(c *Standing) bool {

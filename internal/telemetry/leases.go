@@ -52,7 +52,8 @@ func sampleOf(x *election.Explanation) *leaseSample {
 		blocked: x.Decision.Blocks(), skewed: x.Skew() != "", mixed: x.MixedVersions(),
 		slowFailover: x.Failover.Obstacle(), candidates: make([]int32, len(states)),
 	}
-	if leader := x.Leading(); leader != nil && leader.Binary != nil && !leader.Binary.Unreleased() {
+	leader := x.Leading()
+	if leader != nil && leader.Binary != nil && !leader.Binary.Unreleased() {
 		s.version, s.emulationVersion = leader.Binary.Text, leader.Emulation.Text
 	}
 	if !x.Claim.Seen.IsZero() {
@@ -60,7 +61,7 @@ func sampleOf(x *election.Explanation) *leaseSample {
 	}
 	for i := range x.Ranking {
 		standing := &x.Ranking[i]
-		if state := slices.Index(states, standing.State); state >= 0 {
+		if state := slices.Index(states, standing.State); state >= 0 && !standing.IsUnrelatedTo(leader) {
 			s.candidates[state]++
 		}
 		if standing.Priority > 0 && standing.PriorityUntil.IsZero() {
@@ -116,7 +117,7 @@ var leaseMetrics = []leaseMetric{
 			emit(s.sinceRenewal.Seconds(), seriesLabels{})
 		}),
 	newLeaseMetric("lease_candidates",
-		"Number of candidates for the lease in each state. The states are Alive (heard from recently), Registered (not pinged for a while), Waiting (pinged, and may still answer), Suspect (did not answer a ping) and Inadmissible (not allowed to lead).",
+		"Number of candidates for the lease in each state. The states are Alive (heard from recently), Registered (not pinged for a while), Waiting (pinged, and may still answer), Suspect (did not answer a ping) and Inadmissible (not allowed to lead). While the lease has a leader, another operator's Pods that the selector matches are not counted.",
 		[]string{"state"}, func(s *leaseSample, emit func(float64, seriesLabels)) {
 			for i, state := range states {
 				emit(float64(s.candidates[i]), seriesLabels{string(state)})

@@ -156,7 +156,7 @@ func (c *Cluster) AsRegistered(now time.Time) *Cluster {
 // coordinator stops a leader only if a request names them. Once that leader is gone, they may well take over.
 func (c *Cluster) AsRegisteredForHandOff(now time.Time) *Cluster {
 	return c.registered(now, func(pod, holder *strategy.Candidate, request protocol.Request) bool {
-		return pod.Pod.Workload != holder.Pod.Workload && pod.Pod.RunsAnotherProgramThan(holder.Pod) && pod.Name != request.To
+		return pod.Pod.IsUnrelatedTo(holder.Pod) && pod.Name != request.To
 	})
 }
 

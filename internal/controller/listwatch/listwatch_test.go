@@ -234,3 +234,60 @@ func (c secondPageFails) List(ctx context.Context, list client.ObjectList, optio
 	}
 	return c.Client.List(ctx, list, options...)
 }
+
+// slowChecks answers each check of the version after that delay, as an overloaded API server does.
+type slowChecks struct {
+	Client
+	delay time.Duration
+}
+
+func (c slowChecks) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	if new(client.ListOptions).ApplyOptions(options).Limit == 1 {
+		sleep(ctx, c.delay)
+	}
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return c.Client.List(ctx, list, options...)
+}
+
+func TestWatchDeliversWhileItsVersionIsChecked(t *testing.T) {
+	for name, delay := range map[string]time.Duration{"the check succeeds": pageTimeout / 2, "the check fails": 2 * pageTimeout} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				f := newFixture(t)
+				f.set.client = slowChecks{&f.server, delay}
+				f.start(false)
+				f.server.Fail(&corev1.Pod{}, refusing)
+				synctest.Wait()
+				f.server.Fail(&corev1.Pod{}, nil)
+				elapse(2*retryPeriod + versionCheckDelay)
+				f.server.Put(pod("new"))
+				if synctest.Wait(); !f.has("new") {
+					t.Error("the event waits for the check")
+				}
+				for range pageTimeout / catchUpTime {
+					if elapse(catchUpTime); !f.watch.Health().Current() {
+						t.Fatalf("the watch has ended: %v", f.watch.Health().Err)
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestSlowCheckNoticesARestore(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const delay = pageTimeout / 2
+		f := newFixture(t)
+		f.set.client = slowChecks{&f.server, delay}
+		f.start(false)
+		restore := f.server.Backup()
+		f.server.Put(pod("lost"))
+		elapse(time.Minute)
+		restore()
+		if elapse(3 * delay); f.restores.Load() != 1 || f.has("lost") {
+			t.Errorf("%d restores were noticed, and the lost Pod is known: %t", f.restores.Load(), f.has("lost"))
+		}
+	})
+}

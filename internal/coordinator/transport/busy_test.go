@@ -142,10 +142,10 @@ func TestPartlyRecoveredServerGetsFewRetries(t *testing.T) {
 	})
 }
 
-// Priority and fairness refuses a share of the requests. Until its watch is back, a namespace has no fast failover.
+// Priority and fairness refuses a share of the requests. Until its watch delivers events again, a namespace has no fast failover.
 func TestWatchesComeBackUnderAPartialOverload(t *testing.T) {
 	// Which request comes first, and each watch's back-off, are chance.
-	const rounds, namespaces, wantedMedian = 15, 100, 88
+	const rounds, namespaces, wantedMedian = 5, 300, 264
 	var back []int
 	for range rounds {
 		synctest.Test(t, func(t *testing.T) {
@@ -156,11 +156,13 @@ func TestWatchesComeBackUnderAPartialOverload(t *testing.T) {
 			server.refuse(tooManyRequests, func(*http.Request) bool { return requests.Add(1)*3%10 >= 3 })
 			server.connections.CloseAll()
 			elapse(10 * time.Second)
-			back = append(back, int(server.openWatches.Load()))
+			close(server.podAdded)
+			synctest.Wait()
+			back = append(back, int(server.delivered.Load()))
 		})
 	}
 	if slices.Sort(back); back[rounds/2] < wantedMedian {
-		t.Errorf("with 70%% of the requests refused, %v of %d watches are back after 10 s; want a median of %d", back, namespaces, wantedMedian)
+		t.Errorf("with 70%% of the requests refused, %v of %d watches deliver an event after 10 s; want a median of %d", back, namespaces, wantedMedian)
 	}
 }
 

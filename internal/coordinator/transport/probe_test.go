@@ -48,13 +48,16 @@ type podServer struct {
 	// down makes each dial fail. dials counts all dials, and openWatches the watches that are being served.
 	down               atomic.Bool
 	dials, openWatches atomic.Int32
+	// Closing podAdded sends an event on each watch, also on a later one. delivered counts those that have reached a Store.
+	podAdded  chan struct{}
+	delivered atomic.Int32
 	// intercept, if set, sees each request first, and reports whether it has answered it.
 	intercept atomic.Pointer[func(http.ResponseWriter, *http.Request) bool]
 }
 
 // startPodServer starts a podServer. While the server is down, a dial fails with dialErr after dialTime.
 func startPodServer(t *testing.T, dialTime time.Duration, dialErr error) *podServer {
-	s := &podServer{}
+	s := &podServer{podAdded: make(chan struct{})}
 	network := &slowNetwork{conns: make(chan net.Conn), closed: make(chan struct{})}
 	api := &httptest.Server{Listener: network, EnableHTTP2: true, Config: &http.Server{ReadHeaderTimeout: time.Minute, Handler: s}}
 	api.StartTLS()
@@ -97,6 +100,12 @@ func (s *podServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.openWatches.Add(1)
 		defer s.openWatches.Add(-1)
 		_ = http.NewResponseController(w).Flush()
+		select {
+		case <-s.podAdded:
+			_, _ = io.WriteString(w, `{"type": "ADDED", "object": {"kind": "Pod", "apiVersion": "v1", "metadata": {"name": "new", "resourceVersion": "2"}}}`)
+			_ = http.NewResponseController(w).Flush()
+		case <-r.Context().Done():
+		}
 		<-r.Context().Done()
 	default:
 		_, _ = io.WriteString(w, `{"kind": "PodList", "apiVersion": "v1", "metadata": {"resourceVersion": "1"}}`)
@@ -113,7 +122,11 @@ func (s *podServer) watchPods(t *testing.T, namespaces []string) (watches []*lis
 	}
 	set := listwatch.NewSet(pods, listwatch.Hooks{})
 	for _, namespace := range namespaces {
-		store := &listwatch.Mirror[corev1.Pod]{Listed: func(_, _ map[types.NamespacedName]*corev1.Pod) {}}
+		store := &listwatch.Mirror[corev1.Pod]{
+			Keep:    func(o client.Object) *corev1.Pod { return o.(*corev1.Pod) },
+			Changed: func(_, _ *corev1.Pod, _ bool) { s.delivered.Add(1) },
+			Listed:  func(_, _ map[types.NamespacedName]*corev1.Pod) {},
+		}
 		watch := set.Add(listwatch.Source{Kind: "Pods", List: &corev1.PodList{}, Namespace: namespace, Store: store})
 		go watch.Run(log.IntoContext(t.Context(), logr.Discard()))
 		watches = append(watches, watch)

@@ -19,7 +19,9 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -291,4 +293,62 @@ func conditionOf(err error) string {
 		return serverErr.Code.Name()
 	}
 	return ""
+}
+
+// codeIn returns the first piece of inline code of a page that begins with these words.
+func (n *namespace) codeIn(page, beginning string) string {
+	n.Helper()
+	text, err := os.ReadFile("../../docs/" + page)
+	n.must(err)
+	code := regexp.MustCompile("`(" + beginning + "[^`]*)`").FindSubmatch(text)
+	if code == nil {
+		n.Fatalf("%s has no statement %q", page, beginning)
+	}
+	return string(code[1])
+}
+
+func TestRestoredRowsStillFence(t *testing.T) {
+	server := postgresql.ForTest(t)
+	for name, install := range map[string]func(*namespace){
+		"new": func(n *namespace) { n.exec(n.db, PostgreSQLSchema) },
+		"upgraded": func(n *namespace) {
+			released, err := os.ReadFile("../../test/released/testdata/2add72c/fencing-postgresql.sql")
+			n.must(err)
+			n.exec(n.db, string(released))
+			n.exec(n.db, PostgreSQLSchema)
+			n.exec(n.db, n.codeIn("reference/upgrading.md", "CREATE OR REPLACE TRIGGER"))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := newNamespace(t, server, name)
+			install(n)
+			n.must(n.begin("/restored", "20").Commit())
+			rows, err := exec.CommandContext(t.Context(), server.Program("pg_dump"), "--data-only", "--schema="+n.name, server.Connection()).Output()
+			n.must(err)
+			n.exec(n.db, `DELETE FROM lease_fencing`)
+			psql := exec.CommandContext(t.Context(), server.Program("psql"), "--no-psqlrc", "--set=ON_ERROR_STOP=1", server.Connection())
+			psql.Stdin = strings.NewReader(string(rows))
+			if out, err := psql.CombinedOutput(); err != nil {
+				t.Fatalf("restoring the rows: %v: %s", err, out)
+			}
+			if admitted, err := execute(t.Context(), n.db, n.name+"/restored", MustParseToken("19")); admitted || err != nil {
+				t.Errorf("a former leader is admitted: %t, with the error %v", admitted, err)
+			}
+			n.checkSuccession(n.begin("/l", "1"))
+		})
+	}
+}
+
+func TestLeadersThatSwitchTheirRole(t *testing.T) {
+	n := newNamespace(t, postgresql.ForTest(t), "switching")
+	n.exec(n.db, `CREATE ROLE owner; CREATE ROLE app LOGIN IN ROLE owner; ALTER ROLE app SET role = owner; ALTER SCHEMA `+n.name+` OWNER TO owner`)
+	admin := n.db
+	n.db = n.connect("user=app")
+	n.exec(n.db, PostgreSQLSchema)
+	suspended := n.begin("/l", "1")
+	if _, err := execute(t.Context(), n.db, n.name+"/l", MustParseToken("2")); conditionOf(err) != "insufficient_privilege" {
+		t.Errorf("without the page's grant: %v", err)
+	}
+	n.exec(admin, n.codeIn("tasks/fencing.md", "GRANT pg_signal_backend"))
+	n.checkSuccession(suspended)
 }

@@ -39,6 +39,20 @@ func hadGap(reason string, gap, ago time.Duration, lost bool) func(*Facts) {
 	}
 }
 
+// stalledWithLongLease has an adopted lease of 60 s, whose API server was unavailable for 25 s an hour ago.
+func stalledWithLongLease(endedTerm bool, changes ...podChange) func(*Facts) {
+	return all(adoptedWith(changes...), hadGap(v1alpha1.EndAPIServerUnavailable, 25*time.Second, time.Hour, endedTerm), func(f *Facts) { lastsFor(60)(f.Leases.List[0]) })
+}
+
+// exitedInStall lets a container exit during that stall. The electing one has run for the given time, so it may be another.
+func exitedInStall(electingFor time.Duration) podChange {
+	return eachPod(func(p *corev1.Pod) {
+		status := &p.Status.ContainerStatuses[0]
+		status.State.Running.StartedAt = metav1.NewTime(now.Add(-electingFor))
+		status.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{FinishedAt: metav1.NewTime(now.Add(20*time.Second - time.Hour))}
+	})
+}
+
 // podChange changes one of the Pods, which are by name.
 type podChange func(map[string]*corev1.Pod)
 

@@ -203,7 +203,7 @@ func TestExplainFaults(t *testing.T) {
 		"ambiguous":            {[]string{"-f", several, "kube-scheduler"}, 2, "error: lease \"kube-scheduler\" is in several namespaces; name one of kube-system/kube-scheduler, other/kube-scheduler\nSee coordinator explain --help.\n"},
 		"two namespaces":       {[]string{"-f", several, "-n", "a", "b/c"}, 2, "error: lease \"b/c\" is not in --namespace=\"a\"\nSee coordinator explain --help.\n"},
 		"unknown in nothing":   {[]string{"-f", empty, "x"}, 1, "error: there is no lease \"x\", and no lease has candidates: the dump has no usable LeaseCandidate or adopted Lease: it holds 1 List; expected what 'kubectl get"},
-		"nothing":              {[]string{"-f", empty}, 1, "error: the dump has no usable LeaseCandidate or adopted Lease: it holds 1 List; expected what 'kubectl get leases,leasecandidates,lease-coordinator,pods,nodes,validatingadmissionpolicybindings -A -o yaml' or '-o json' prints\n"},
+		"nothing":              {[]string{"-f", empty}, 1, "error: the dump has no usable LeaseCandidate or adopted Lease: it holds 1 List; expected what 'kubectl get leases,leasecandidates,lease-coordinator,pods,nodes,validatingadmissionpolicybindings -A -o yaml --show-managed-fields' or '-o json' prints\n"},
 		"nothing there":        {[]string{"-f", several, "-n", "a"}, 0, "No coordinated lease found in namespace \"a\": there is no election to explain.\n"},
 		"no file":              {[]string{"-f", "nonexistent"}, 1, "error: opening the dump: open nonexistent: no such file or directory\n"},
 		"output":               {[]string{"-f", several, "-o", "xml"}, 2, "error: --output: \"xml\" is not an output format: must be text, wide, json or yaml\nSee coordinator explain --help.\n"},

@@ -29,6 +29,8 @@ type upgradedCluster struct {
 	hasHolderPod bool
 	// ready is the status of the policy's condition Ready.
 	ready string
+	// manager is the field manager that has applied the policy.
+	manager string
 }
 
 func (c upgradedCluster) save(t *testing.T) string {
@@ -44,9 +46,9 @@ func (c upgradedCluster) save(t *testing.T) string {
 		`{apiVersion: coordination.k8s.io/v1, kind: Lease,
   metadata: {namespace: shop, name: web, labels: {lease-coordinator.dev/steered: "true"}, annotations: {lease-coordinator.dev/selector: app=old}},
   spec: {holderIdentity: new-5d7f-a_x, leaseDurationSeconds: 15, acquireTime: "2026-03-02T09:59:50Z", renewTime: "2026-03-02T10:00:00Z"}}`,
-		fmt.Sprintf(`{apiVersion: lease-coordinator.dev/v1alpha1, kind: LeasePolicy, metadata: {namespace: shop, name: web, generation: 1},
+		fmt.Sprintf(`{apiVersion: lease-coordinator.dev/v1alpha1, kind: LeasePolicy, metadata: {namespace: shop, name: web, generation: 1, managedFields: [{manager: %q}]},
   spec: {leases: [web], pods: {selector: {matchLabels: {app: old}}}},
-  status: {observedGeneration: 1, conditions: [{type: Ready, status: %q}], leases: [{name: web, leader: new-5d7f-a_x, reason: HolderNotMatched}]}}`, c.ready),
+  status: {observedGeneration: 1, conditions: [{type: Ready, status: %q}], leases: [{name: web, leader: new-5d7f-a_x, reason: HolderNotMatched}]}}`, c.manager, c.ready),
 	}
 	if c.hasHolderPod {
 		objects = append(objects, pod("new", "n1"))
@@ -66,12 +68,13 @@ func TestStaleAdoptionIsAsGoodAsPlainElection(t *testing.T) {
 		args        string
 		says, omits []string
 	}{
-		"a drain of the leader's node":      {withPod, "drain n1", []string{stays, mend}, []string{fails}},
-		"a drain of a selected Pod's node":  {withPod, "drain n2", []string{"No leader changes", mend}, []string{fails, stays}},
-		"only the status shows it":          {upgradedCluster{ready: "False"}, "drain n2", []string{"--selector SELECTOR"}, []string{fails}},
-		"the leader's Pod was just deleted": {upgradedCluster{ready: "True"}, "drain n2", []string{"cannot tell whether", "exit code 3"}, []string{"To mend"}},
-		"list":                              {withPod, "list", []string{mend}, []string{fails}},
-		"explain":                           {withPod, "explain web", []string{mend}, []string{fails}},
+		"a drain of the leader's node":         {withPod, "drain n1", []string{stays, mend}, []string{fails}},
+		"a drain of a selected Pod's node":     {withPod, "drain n2", []string{"No leader changes", mend}, []string{fails, stays}},
+		"only the status shows it":             {upgradedCluster{ready: "False"}, "drain n2", []string{"--selector SELECTOR"}, []string{fails}},
+		"the leader's Pod was just deleted":    {upgradedCluster{ready: "True"}, "drain n2", []string{"cannot tell whether", "exit code 3"}, []string{"To mend"}},
+		"Argo CD tracks the policy by a label": {upgradedCluster{true, "Unknown", "argocd-controller"}, "list", []string{"its Argo CD application"}, []string{fails, "To mend"}},
+		"list":                                 {withPod, "list", []string{mend}, []string{fails}},
+		"explain":                              {withPod, "explain web", []string{mend}, []string{fails}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

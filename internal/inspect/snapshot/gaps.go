@@ -32,14 +32,15 @@ import (
 // DumpCommand is the kubectl command that prints all kinds that affect an election. kubectl fails entirely if one kind is not served, so
 // "leasecandidates" has no API group: it selects the native kind where that is served, and this project's kind elsewhere. The category
 // lease-coordinator selects all of this project's kinds. The bindings show whether the coordinator watches for cordoned nodes.
-const DumpCommand = "kubectl get " + dumpKinds + dumpCommandSuffix
+const DumpCommand = "kubectl get " + dumpKinds + dumpCommandSuffix + " " + withManagedFields
 
 // DumpExample is DumpCommand split into short lines for a command's help text. It redirects the output to dump.yaml.
-const DumpExample = "  kinds=" + dumpKinds + "\n  kubectl get $kinds" + dumpCommandSuffix + " >dump.yaml"
+const DumpExample = "  kinds=" + dumpKinds + "\n  kubectl get $kinds" + dumpCommandSuffix + " \\\n    " + withManagedFields + " >dump.yaml"
 
 const (
 	dumpKinds         = "leases,leasecandidates,lease-coordinator,pods,nodes"
 	dumpCommandSuffix = ",validatingadmissionpolicybindings -A -o yaml"
+	withManagedFields = "--show-managed-fields"
 )
 
 // gapChecks each look for one kind of object that a dump evidently lacks for a lease. Each returns a message with the consequence, or "" if

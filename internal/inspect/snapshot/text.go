@@ -81,7 +81,9 @@ func normal(raw []byte, kind metav1.TypeMeta) ([]byte, error) {
 		if json.Unmarshal(object[part], &fields) != nil || fields == nil {
 			continue
 		}
-		delete(fields, "managedFields")
+		if !keepsManagedFields(kind.Kind, fields["managedFields"]) {
+			delete(fields, "managedFields")
+		}
 		for name, layout := range layouts {
 			var text string
 			if json.Unmarshal(fields[name], &text) != nil {
@@ -100,6 +102,12 @@ func normal(raw []byte, kind metav1.TypeMeta) ([]byte, error) {
 		object[part] = content
 	}
 	return json.Marshal(object)
+}
+
+// keepsManagedFields reports whether they say something that the plugin needs: which program renews a Lease, or which tool applies a
+// LeasePolicy. An object is still of use if another program has mangled them.
+func keepsManagedFields(kind string, managedFields json.RawMessage) bool {
+	return (kind == "Lease" || kind == "LeasePolicy") && json.Unmarshal(managedFields, new([]metav1.ManagedFieldsEntry)) == nil
 }
 
 // quoted returns a text as a JSON string.

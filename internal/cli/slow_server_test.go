@@ -44,6 +44,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/adopt"
 	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/test/kubelet"
 )
@@ -67,7 +68,7 @@ type slowServer struct {
 
 var slowServerKinds = map[string]string{
 	"leases": "Lease", "leasecandidates": "LeaseCandidate", "leasepolicies": "LeasePolicy", "leasehistories": "LeaseHistory", "pods": "Pod", "nodes": "Node",
-	"deployments": "Deployment",
+	"deployments": "Deployment", "replicasets": "ReplicaSet",
 }
 
 // newSlowServer returns a server with an active coordinator that watches Pods, and the Nodes a and b.
@@ -294,6 +295,7 @@ func (s *slowServer) run(t *testing.T, commandLine string) commandResult {
 	streams, cluster := Streams{In: strings.NewReader(""), Out: &stdout, ErrOut: &stderr}, slowCluster{Kubeconfig(), s}
 	root := &cobra.Command{Use: "plugin"}
 	root.AddCommand(NewDoctor(streams, cluster), NewList(streams, cluster), NewExplain(streams, cluster), NewDrain(streams, cluster))
+	root.AddCommand(NewHandoff(streams, cluster), adopt.NewCommand(streams, cluster), adopt.NewUndoCommand(streams, cluster))
 	began := time.Now()
 	code := Execute(t.Context(), root, streams, append(strings.Fields(commandLine), "--kubeconfig=/dev/null", "--server=http://127.0.0.1:1"))
 	return commandResult{code, stdout.String(), stderr.String(), time.Since(began)}

@@ -15,6 +15,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -76,7 +77,7 @@ func await(ctx context.Context, o *cmdbase.Operation, on *cmdbase.Objects, moves
 		case errors.As(err, &ended):
 			return ended
 		case errors.Is(ctx.Err(), context.DeadlineExceeded):
-			return console.Ended{Code: cmdbase.ExitUnderWay, Err: fmt.Errorf("the hand-off of %s is still in progress after %s: %s", m.Lease, timeout, is)}
+			return console.Ended{Code: cmdbase.ExitUnderWay, Err: fmt.Errorf("the hand-off of %s is still in progress after %s: %s", m.Lease, timeout, cmp.Or(is, "the Lease was not read again in that time"))}
 		default:
 			return cmdbase.Failed(fmt.Errorf("watching lease %s: %w", m.Lease, err))
 		}

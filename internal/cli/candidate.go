@@ -118,6 +118,14 @@ func after(on *cmdbase.Objects, d time.Duration) time.Time {
 	return on.Now.Add(d)
 }
 
+// endOf is after for the value of --for.
+func endOf(o *cmdbase.Operation, on *cmdbase.Objects, lasts time.Duration) time.Time {
+	if lasts < 0 {
+		cmdbase.Warn(o.Streams, "--for=%s is negative, which means for ever", lasts)
+	}
+	return after(on, lasts)
+}
+
 // NewBar returns the command bar.
 func NewBar(streams Streams, cluster Cluster) *cobra.Command {
 	o := cmdbase.NewOperation(streams, cluster)
@@ -141,7 +149,7 @@ If the process restarts under a new candidate name, it is no longer barred. To c
 			if err != nil {
 				return err
 			}
-			until := after(on, lasts)
+			until := endOf(o, on, lasts)
 			return carryOut(cmd.Context(), o, on, change{
 				says:  fmt.Sprintf("Keep %s from leading %s%s", c.Name, c.LeaseName, untilThen(until)),
 				edits: []snapshot.Edit{bar(c, cmp.Or(reason, "barred by "+cmp.Or(by, "an operator")), until)},
@@ -211,7 +219,7 @@ candidates of equal priority. Candidates without a priority rank last.` + cmdbas
 			annotations := map[string]*string{v1alpha1.PriorityAnnotation: nil, v1alpha1.PriorityUntilAnnotation: nil}
 			says := fmt.Sprintf("Remove the priority of %s for %s", c.Name, c.LeaseName)
 			if !remove {
-				until := after(on, lasts)
+				until := endOf(o, on, lasts)
 				annotations[v1alpha1.PriorityAnnotation], annotations[v1alpha1.PriorityUntilAnnotation] = &args[1], cmdbase.OrNone(protocol.Timestamp(until))
 				says = fmt.Sprintf("Give %s priority %s for %s%s", c.Name, args[1], c.LeaseName, untilThen(until))
 			}

@@ -141,6 +141,7 @@ func TestOperations(t *testing.T) {
 		"asked":            {"bar n1", "y\n", done, false, 0, []string{asks, "n2 leads"}, []string{" " + bars}},
 		"declined":         {"bar n1", "n\n", nil, false, cmdbase.ExitRefused, []string{asks, "nothing was changed"}, nil},
 		"nobody answers":   {"bar n1", "", nil, false, cmdbase.ExitUsage, []string{asks, "--yes"}, nil},
+		"no time to wait":  {"bar n1 --yes --timeout=0", "", nil, false, cmdbase.ExitUnderWay, []string{"after 0s: the Lease was not read again"}, []string{" " + bars}},
 		"in progress":      {"bar n1 --yes --timeout=300ms", "", done[:1], false, cmdbase.ExitUnderWay, []string{"still in progress after 300ms: n1 was told to yield to n2"}, []string{" " + bars}},
 		"not waited for":   {"bar n1 --yes --wait=false", "", nil, false, 0, []string{"n1 -> n2"}, []string{" " + bars}},
 		"client's dry run": {"bar n1 --dry-run=client", "", nil, false, 0, []string{"n1 -> n2"}, nil},

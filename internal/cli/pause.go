@@ -30,7 +30,7 @@ func NewPause(streams Streams, cluster Cluster) *cobra.Command {
 		Use:   "pause LEASE",
 		Short: "Pause coordination of a lease",
 		Long: `Stop coordinating a lease until you run 'resume'. The current leader keeps leading. If that leader stops, the coordinator
-does not choose a new one.` + cmdbase.OperationCodes,
+does not choose a new one. The Pods of an adopted lease go on with plain leader election.` + cmdbase.OperationCodes,
 	})
 }
 
@@ -54,6 +54,10 @@ func newPausing(streams Streams, cluster Cluster, paused, says string, command *
 		}
 		if paused != "" && cmdbase.IsPlain(x) {
 			cmdbase.Warn(streams, "%s uses plain leader election, which a pause does not affect", x.Key)
+		}
+		says := says
+		if paused != "" && x.Adoption != nil {
+			says = "Pause %s: if its leader stops, its Pods choose the next one by plain leader election"
 		}
 		return carryOut(cmd.Context(), o, on, change{
 			says:  fmt.Sprintf(says, x.Key),

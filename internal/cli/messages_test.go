@@ -1,0 +1,93 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+)
+
+// toldOfEdited returns, in one line, what a command says about the dump adopted.yaml after those replacements.
+func toldOfEdited(t *testing.T, command string, replacements ...string) string {
+	t.Helper()
+	dump, err := os.ReadFile("testdata/plugin/adopted.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "dump.yaml")
+	if err := os.WriteFile(file, []byte(strings.NewReplacer(replacements...).Replace(string(dump))), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return strings.Join(strings.Fields(string(told(t, append(strings.Fields(command), "-f", file)))), " ")
+}
+
+func TestWhatCommandsSayOfAnAdoptedLease(t *testing.T) {
+	const doesNotWait = "shop/web has no leader, and the drain does not wait for one"
+	const sidecar = `image: "web:1.1.0"}, {name: logs, image: "logs:1.0.0"}`
+	onlyOnN1 := []string{"nodeName: n2", "nodeName: n1", "nodeName: n3", "nodeName: n1"}
+	for name, test := range map[string]struct {
+		command      string
+		replacements []string
+		says, omits  string
+	}{
+		"only the drained node could fill a vacancy": {"drain n1 --now 2026-03-02T10:00:20Z", onlyOnN1, doesNotWait, "->"},
+		"no Pod has wanted the Lease":                {"drain n1 --now 2026-03-02T10:00:31Z", nil, doesNotWait, "->"},
+		"an election is in progress":                 {"drain n1 --now 2026-03-02T10:00:30Z", nil, "-> web-2", doesNotWait},
+		"no exit can be proved": {
+			"drain n1", []string{"leaseDurationSeconds: 15", "leaseDurationSeconds: 60", `image: "web:1.1.0"}`, sidecar}, ", and up to 1m21s;", "if the leader exits",
+		},
+		"a drain in a misspelt namespace":    {"drain n1 -n shopp", []string{"items:", "items:\n- {apiVersion: v1, kind: Node, metadata: {name: n1}}"}, `namespace "shopp" has no coordinated lease`, "exit code"},
+		"an undrain in a misspelt namespace": {"undrain n1 -n shopp", []string{"items:", "items:\n- {apiVersion: v1, kind: Node, metadata: {name: n1}}"}, `namespace "shopp" has no coordinated lease`, "exit code"},
+		"a drain in the right namespace":     {"drain n1 -n shop", nil, "web-1 -> web-2", "has no coordinated lease"},
+		"a pause":                            {"pause shop/web", nil, "by plain leader election", "no successor"},
+		"a drain of negative length":         {"drain n1 --for=-1h", nil, "means for ever", "exit code"},
+		"a bar of negative length":           {"bar web-2 --for=-1h", nil, "means for ever", "exit code"},
+		"a priority of negative length":      {"priority web-2 5 --for=-1h", nil, "means for ever", "exit code"},
+	} {
+		if said := toldOfEdited(t, test.command, test.replacements...); !strings.Contains(said, test.says) || strings.Contains(said, test.omits) {
+			t.Errorf("%s: want %q, and not %q: %s", name, test.says, test.omits, said)
+		}
+	}
+}
+
+func TestFieldManagersOfADumpAreRead(t *testing.T) {
+	const managedBy = `    name: web
+    managedFields: [{manager: logs, operation: Update, time: %s, fieldsType: FieldsV1, fieldsV1: {"f:spec": {"f:renewTime": {}, "f:acquireTime": {}}}}]
+`
+	for stamp, isDisputed := range map[string]bool{`"2026-03-02T10:00:00Z"`: true, "mangled": false} {
+		said := toldOfEdited(t, "explain shop/web",
+			"    name: web\n", fmt.Sprintf(managedBy, stamp),
+			"holderIdentity: web-1", "holderIdentity: web-1_0b5e7c1e-1f4a-4c57-9d1e-6f3a2b8c9d0e",
+			"annotations: {", "annotations: {lease-coordinator.dev/adopt-container: web, lease-coordinator.dev/selector-container: web, ",
+			`image: "web:1.1.0"}`, `image: "web:1.1.0"}, {name: logs, image: "logs:1.0.0"}`,
+			"containerStatuses: [", `containerStatuses: [{name: logs, state: {running: {startedAt: "2026-03-02T08:00:00Z"}}}, `)
+		if strings.Contains(said, `field manager "logs"`) != isDisputed || strings.Contains(said, "exit code") {
+			t.Errorf("with the time %s, the field manager should count: %t: %s", stamp, isDisputed, said)
+		}
+	}
+}
+
+func TestAdoptOfAnUnknownLeaseLeadsOn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		got := newSlowServer(t, 0).run(t, "adopt -n shop orders --dry-run")
+		if said := strings.Join(strings.Fields(got.stderr), " "); got.code != 1 || !strings.Contains(said, "deployment/orders") || !strings.Contains(said, "list -A") {
+			t.Errorf("exit code %d: %s", got.code, said)
+		}
+	})
+}

@@ -331,7 +331,7 @@ func Controllers() []Controller {
 			}},
 			Adopt: []string{"adopt -n operators deployment/metallb-operator-controller-manager"},
 			Catch: "Its selector, `control-plane=controller-manager`, also matches many other operators in its namespace. " +
-				"Their Pods have other images, so no leader is stopped for them. `adopt` and `doctor` warn if one holds a Lease.",
+				"Their Pods have other images, so no leader is stopped for them. If one holds a Lease, `adopt` warns, and `doctor` has a note.",
 		},
 		machineAPI(),
 		{
@@ -546,7 +546,7 @@ func machineAPI() Controller {
 		Revisions: [2]string{"0", "1"}, Workloads: []Workload{operator, controllers},
 		Adopt: append([]string{"adopt -n " + namespace + " deployment/machine-api-operator"},
 			mapped(controllers.Leases, func(l Lease) string { return adoptLease(namespace, "", l) })...),
-		Catch: "Four programs of one Pod hold a Lease each, so a crash is faster only if you name the containers. Replace `vsphere` by your platform.",
+		Catch: "Four programs of one Pod hold a Lease each, so a crash is faster only if you name the containers. Replace `vsphere` by your platform. On bare metal, that Lease is `controller-leader-election-capbm`.",
 	}
 }
 

@@ -228,6 +228,9 @@ func shardsShareASelector(t *testing.T, f *field) {
 		if _, isShared := found["lease-shared"]; isShared {
 			t.Errorf("doctor takes %s for a Lease of both workloads", lease)
 		}
+		if note := found["adopted-selector-shared"]; note.Severity != checks.Note || !strings.Contains(note.Remedy, "A canary") {
+			t.Errorf("a guess is no note, or does not mention canaries: %+v", note)
+		}
 		f.typesQuoted(found["adopted-selector-shared"].Remedy)
 		if finding, persists := f.findingsAbout("Lease shards/" + lease)["adopted-selector-shared"]; persists {
 			t.Errorf("after its remedy: %s", finding.Found)

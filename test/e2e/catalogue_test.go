@@ -338,13 +338,13 @@ func (c *catalogueCluster) checkAdopted(t *testing.T) {
 			if !l.workload.SelectsStrangers {
 				continue
 			}
-			// No command can narrow this selector, so the page announces the warning.
+			// No command can narrow this selector, so the page announces the note.
 			if i := slices.IndexFunc(findings, func(f checks.Finding) bool {
 				return f.Outcome == "adopted-selector-shared" && strings.HasSuffix(f.Object, " "+l.Key().String())
 			}); i >= 0 {
 				findings = slices.Delete(findings, i, i+1)
 			} else {
-				t.Errorf("doctor does not warn that the selector of %s is shared", l.Key())
+				t.Errorf("doctor does not say that the selector of %s is shared", l.Key())
 			}
 		}
 		for _, finding := range findings {

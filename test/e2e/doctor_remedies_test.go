@@ -18,6 +18,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -331,6 +332,9 @@ func TestLeftoverCandidatesAreDeletedAsPrinted(t *testing.T) {
 	advice := p.types(p.remedyFor("holder-uncoordinated"), "adopt")
 	if strings.Contains(advice, "coordinated already") {
 		t.Errorf("--all counts the lease as coordinated:\n%s", advice)
+	}
+	if !regexp.MustCompile(`off on every node.*five minutes.*Restarting.* delete leasecandidates`).MatchString(strings.Join(strings.Fields(advice), " ")) {
+		t.Errorf("the condition, the cost and the way back do not come before the command:\n%s", advice)
 	}
 	p.prints(3, p.quoted(advice, "delete"), "adopt", p.lease, "--yes")
 	p.types(advice, "delete")

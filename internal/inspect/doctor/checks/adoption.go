@@ -61,11 +61,11 @@ var (
 		ID: "adopted-container-disputed", Severity: Note,
 		When:   "The Lease's field manager is the name, image or command of another container of the leader's Pod, and not of the named one.",
 		Impact: "The leader counts as dead only when both containers have exited, so a crash takes as long as with plain election. An older coordinator trusts the name, and a wrong one can cause two leaders.",
-		Remedy: "The containers' logs show which one holds the Lease.",
+		Remedy: "Go only by the containers' logs, since a wrong name can cause two leaders.",
 	}
 	adoptedSelectorShared = &Outcome{
-		ID: "adopted-selector-shared", Severity: Warning,
-		When:   "The selector of an adopted lease also matches a Pod of another workload, and that Pod holds a Lease of its own.",
+		ID: "adopted-selector-shared", Severity: Note,
+		When:   "The selector of an adopted lease also matches a Pod of another workload, and that Pod holds a Lease of its own. A canary that competes for both Leases looks the same, and is no reason to narrow the selector.",
 		Impact: "A free Lease may be reserved for a Pod that does not want it, which delays a failover. If both workloads run one image, a drain or a hand-off may also stop the leader for that Pod.",
 		Remedy: "The policy's other settings stay.",
 	}

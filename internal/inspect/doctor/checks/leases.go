@@ -105,7 +105,7 @@ var (
 		ID: "holder-uncoordinated", Severity: Warning,
 		When:   "A lease has candidates, but its current holder is not one of them.",
 		Impact: "The holder is an instance that uses plain leader election. The candidates must wait until that instance stops renewing the Lease.",
-		Remedy: "Turn on coordinated leader election for that instance, or stop it. During a migration, nothing needs to be done. If no replica registers any more, as after its feature gate was turned off, delete the LeaseCandidates that remain. `kubectl lease-coordinator adopt --all -n NAMESPACE --dry-run` prints that command.",
+		Remedy: "Turn on coordinated leader election for that instance, or stop it. During a migration, nothing needs to be done. Delete the LeaseCandidates only once the feature gate is off on every node, so that no replica registers any more. A replica that still does cannot lead for up to five minutes, unless you restart it. `kubectl lease-coordinator adopt --all -n NAMESPACE --dry-run` prints the command that deletes them.",
 	}
 
 	timingNone = &Outcome{
@@ -136,7 +136,7 @@ var (
 	leasePaused = &Outcome{
 		ID: "lease-paused", Severity: Note,
 		When:   "A Lease has the annotation lease-coordinator.dev/paused.",
-		Impact: "The coordinator leaves the lease alone. If the leader stops, the coordinator does not appoint a successor.",
+		Impact: "The coordinator leaves the lease alone. If the leader stops, the coordinator does not appoint a successor. The Pods of an adopted lease go on with plain election.",
 		Remedy: "To end the pause: `kubectl lease-coordinator resume NAMESPACE/NAME`.",
 	}
 	leasePreemption = &Outcome{

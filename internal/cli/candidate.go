@@ -118,7 +118,7 @@ func after(on *cmdbase.Objects, d time.Duration) time.Time {
 	return on.Now.Add(d)
 }
 
-// endOf is after for the value of --for.
+// endOf returns when a change ends that lasts as long as --for says; zero if it has no end.
 func endOf(o *cmdbase.Operation, on *cmdbase.Objects, lasts time.Duration) time.Time {
 	if lasts < 0 {
 		cmdbase.Warn(o.Streams, "--for=%s is negative, which means for ever", lasts)

@@ -16,6 +16,7 @@ package cli
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -90,4 +91,18 @@ func TestAdoptOfAnUnknownLeaseLeadsOn(t *testing.T) {
 			t.Errorf("exit code %d: %s", got.code, said)
 		}
 	})
+}
+
+func TestDrainOfAVacantLeaseNeedsItsWrite(t *testing.T) {
+	for isForbidden, want := range map[bool]int{false: 0, true: 3} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newSlowServer(t, 0)
+			s.addAdopted("shop", false)
+			s.addPod("shop", "operator", "a")
+			s.forbids = func(r *http.Request) bool { return isForbidden && r.Method == http.MethodPatch }
+			if got := s.run(t, "drain a --yes"); got.code != want || got.took > 0 || !strings.Contains(got.stderr, "has no leader") {
+				t.Errorf("exit code %d after %s, want %d at once, and a warning:\n%s%s", got.code, got.took, want, got.stdout, got.stderr)
+			}
+		})
+	}
 }

@@ -47,8 +47,8 @@ func TestWhatCommandsSayOfAnAdoptedLease(t *testing.T) {
 		replacements []string
 		says, omits  string
 	}{
-		"only the drained node could fill a vacancy": {"drain n1 --now 2026-03-02T10:00:20Z", onlyOnN1, doesNotWait, "->"},
-		"no Pod has wanted the Lease":                {"drain n1 --now 2026-03-02T10:00:31Z", nil, doesNotWait, "->"},
+		"only the drained node could fill a vacancy": {"drain n1 --now 2026-03-02T10:00:20Z", onlyOnN1, doesNotWait, "exit code"},
+		"no Pod has wanted the Lease":                {"drain n1 --now 2026-03-02T10:00:31Z", nil, doesNotWait, "exit code"},
 		"an election is in progress":                 {"drain n1 --now 2026-03-02T10:00:30Z", nil, "-> web-2", doesNotWait},
 		"no exit can be proved": {
 			"drain n1", []string{"leaseDurationSeconds: 15", "leaseDurationSeconds: 60", `image: "web:1.1.0"}`, sidecar}, ", and up to 1m21s;", "if the leader exits",

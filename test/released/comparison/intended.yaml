@@ -22,3 +22,11 @@
 # The landing fails if a pattern of differences matches nothing. Those under rare match only in the stories of the periodic list.
 #
 # A story is called story/SEED/KIND/LABELS/POD/NEIGHBOUR/ELECTION/ADOPTION/EVENTS.
+
+- changelog: "To see `adopted-selector-shared`, pass `--problems-only=false`. It is a note, so `doctor` does not exit with 3 for it."
+  differences:
+  - 'story/\S+/(stranger/|green/|\S*own-lease)\S* \w+ admin doctor: (\S+ adoptions/adopted-selector-shared: warning -> note|exit code( for \S+)?: 3 -> 0)'
+
+- changelog: "Naming a workload takes fewer requests"
+  differences:
+  - 'story/\S+ \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): fewer requests for replicasets: .*'

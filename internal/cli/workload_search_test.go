@@ -17,12 +17,14 @@ package cli
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -105,5 +107,66 @@ func TestNeighboursDoNotSlowTheSearchForLeases(t *testing.T) {
 	}
 	if alone, crowded := explain(0), explain(40); crowded != alone {
 		t.Errorf("explain takes %s beside 40 neighbours, and %s alone", crowded, alone)
+	}
+}
+
+// addOperator adds a Deployment, and a Lease of the same name that was adopted with its selector. It returns the Pod that holds the Lease.
+func (s *slowServer) addOperator(name string) *corev1.Pod {
+	pod := s.addReplicaSet(s.addDeployment(name), name)
+	lease := s.addLease("shop", name, pod.Name+"_1f")
+	lease.Annotations[v1alpha1.SelectorAnnotation] = "app=op"
+	lease.Annotations[v1alpha1.AdoptAnnotation] = "app=op"
+	s.renewed[lease] = true
+	return pod
+}
+
+func TestCommandsSayWhyALeaseIsIncluded(t *testing.T) {
+	const (
+		bySelector = "shop/backup is included, although no Pod of deployment/balancer holds it: it was adopted with selector app=op, which is this workload's"
+		byCanary   = "shop/balancer is included, although no Pod of deployment/balancer holds it: Pod canary-5d7f-x2x9q does"
+		isExact    = "Naming a Lease, instead of the workload, is exact."
+	)
+	idleNeighbour := func(s *slowServer) {
+		s.addOperator("backup")
+		s.objects["pods"] = nil
+		s.addOperator("balancer")
+	}
+	canaryLeads := func(s *slowServer) {
+		s.addOperator("balancer")
+		canary := s.addReplicaSet(s.addDeployment("canary"), "canary")
+		canary.Spec.Containers[0].Image = "balancer:v2.0.0"
+		s.objects["leases"][1].(*coordinationv1.Lease).Spec.HolderIdentity = &canary.Name
+	}
+	proxiesFirst := func(s *slowServer) {
+		for _, name := range []string{"backup", "balancer"} {
+			spec := &s.addOperator(name).Spec
+			spec.Containers = slices.Insert(spec.Containers, 0, corev1.Container{Name: "kube-rbac-proxy", Image: "kube-rbac-proxy:v0.8.0"})
+		}
+	}
+	for name, test := range map[string]struct {
+		cluster     func(*slowServer)
+		command     string
+		says, omits []string
+	}{
+		"unadopt, before it asks":         {idleNeighbour, "unadopt", []string{bySelector, isExact, "Go ahead?"}, []string{"shop/balancer is included"}},
+		"unadopt, in a dry run":           {idleNeighbour, "unadopt --dry-run", []string{bySelector, isExact}, nil},
+		"adopt":                           {idleNeighbour, "adopt --dry-run", []string{bySelector, isExact}, nil},
+		"explain does not claim a holder": {idleNeighbour, "explain", []string{"includes several Leases", bySelector}, []string{"holds several"}},
+		"a canary leads":                  {canaryLeads, "pause --dry-run", []string{byCanary, isExact}, nil},
+		"only the proxies are alike":      {proxiesFirst, "unadopt --dry-run", []string{"Returning shop/balancer"}, []string{"backup", isExact}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newSlowServer(t, 0)
+				test.cluster(s)
+				got := s.run(t, test.command+" -n shop deployment/balancer")
+				said := strings.Join(strings.Fields(got.stdout+got.stderr), " ")
+				for _, text := range slices.Concat(test.says, test.omits) {
+					if want := slices.Contains(test.says, text); strings.Contains(said, text) != want {
+						t.Errorf("%q should be in the output: %t\n%s", text, want, said)
+					}
+				}
+			})
+		})
 	}
 }

@@ -29,14 +29,14 @@ import (
 
 // templateKey identifies one revision of a workload's Pod template. workload is zero for Pods that have no controller, and for static Pods.
 type templateKey struct {
-	workload podinfo.Workload
+	workload podinfo.WorkloadID
 	revision string
 }
 
 func templateOf(pod *corev1.Pod) templateKey {
 	workload := podinfo.WorkloadOf(pod)
 	switch {
-	case workload == podinfo.Workload{}:
+	case workload == podinfo.WorkloadID{}:
 		var images []string
 		for _, c := range pod.Spec.Containers {
 			images = append(images, c.Image)
@@ -52,7 +52,7 @@ func templateOf(pod *corev1.Pod) templateKey {
 func revisionsOf(pods []*corev1.Pod) []strategy.Revision {
 	templates := make([]templateKey, len(pods))
 	newestByTemplate := map[templateKey]time.Time{}
-	newestByWorkload := map[podinfo.Workload]time.Time{}
+	newestByWorkload := map[podinfo.WorkloadID]time.Time{}
 	for i, pod := range pods {
 		t := templateOf(pod)
 		created := pod.CreationTimestamp.Time
@@ -63,7 +63,7 @@ func revisionsOf(pods []*corev1.Pod) []strategy.Revision {
 		if created.After(newestByTemplate[t]) {
 			newestByTemplate[t] = created
 		}
-		if t.workload != (podinfo.Workload{}) && created.After(newestByWorkload[t.workload]) {
+		if t.workload != (podinfo.WorkloadID{}) && created.After(newestByWorkload[t.workload]) {
 			newestByWorkload[t.workload] = created
 		}
 	}
@@ -85,7 +85,7 @@ func YoungerSiblings(pod *corev1.Pod, pods []*corev1.Pod) []*corev1.Pod {
 	workload := podinfo.WorkloadOf(pod)
 	siblings := slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool {
 		isYounger := p.CreationTimestamp.After(pod.CreationTimestamp.Time)
-		return workload == podinfo.Workload{} || podinfo.WorkloadOf(p) != workload || !isYounger || p.DeletionTimestamp != nil
+		return workload == podinfo.WorkloadID{} || podinfo.WorkloadOf(p) != workload || !isYounger || p.DeletionTimestamp != nil
 	})
 	slices.SortStableFunc(siblings, func(a, b *corev1.Pod) int { return a.CreationTimestamp.Compare(b.CreationTimestamp.Time) })
 	return siblings

@@ -22,23 +22,23 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Workload is the same for the Pods of all revisions of a workload. It is zero for a static Pod, and for a Pod without a controller.
-type Workload struct {
+// WorkloadID identifies a workload within its namespace. It is the same for the Pods of all revisions of a workload. It is zero for a static Pod, and for a Pod without a controller.
+type WorkloadID struct {
 	// Kind is that of the Pod's controller, so a Deployment's is ReplicaSet.
 	Kind, Name string
 }
 
 // WorkloadOf tells the Pod's workload from the name of its controller, without reading that.
-func WorkloadOf(pod *corev1.Pod) Workload {
+func WorkloadOf(pod *corev1.Pod) WorkloadID {
 	owner := metav1.GetControllerOfNoCopy(pod)
 	if owner == nil || owner.Kind == "Node" {
-		return Workload{}
+		return WorkloadID{}
 	}
 	return workloadOfController(*owner)
 }
 
-func workloadOfController(controller metav1.OwnerReference) Workload {
-	workload := Workload{Kind: controller.Kind, Name: controller.Name}
+func workloadOfController(controller metav1.OwnerReference) WorkloadID {
+	workload := WorkloadID{Kind: controller.Kind, Name: controller.Name}
 	if workload.HasControllerPerRevision() {
 		workload.Name = controller.Name[:max(0, strings.LastIndex(controller.Name, "-"))]
 	}
@@ -46,13 +46,13 @@ func workloadOfController(controller metav1.OwnerReference) Workload {
 }
 
 // HasControllerPerRevision reports whether each revision has a controller of its own, named "<workload>-<revision>".
-func (w Workload) HasControllerPerRevision() bool {
+func (w WorkloadID) HasControllerPerRevision() bool {
 	return w.Kind == "ReplicaSet" || w.Kind == "ReplicationController"
 }
 
 // String returns "Kind/name", or "" for no workload.
-func (w Workload) String() string {
-	if w == (Workload{}) {
+func (w WorkloadID) String() string {
+	if w == (WorkloadID{}) {
 		return ""
 	}
 	return w.Kind + "/" + w.Name
@@ -79,7 +79,7 @@ func isWorkloadOf(object metav1.OwnerReference, pod *corev1.Pod) bool {
 	case object.Kind == controller.Kind && object.Name == controller.Name:
 		return true
 	case object.Kind == "Deployment":
-		return workload == Workload{Kind: "ReplicaSet", Name: object.Name}
+		return workload == WorkloadID{Kind: "ReplicaSet", Name: object.Name}
 	}
 	return object.Kind == "ReplicaSet" && workload.Name != "" && workload == workloadOfController(object)
 }

@@ -69,7 +69,7 @@ func TestClientOf(t *testing.T) {
 		}
 		named := l.DeepCopy()
 		PodSelection{Selector: "app=web", Container: "main"}.Notes().Annotate(named)
-		if TrimManagedFields(named); RenewingProgram(named) != RenewingProgram(l) || ClientOf(named) != test.want {
+		if TrimManagedFields(named); FieldManagerOf(named) != FieldManagerOf(l) || ClientOf(named) != test.want {
 			t.Errorf("%s: with a named container, trimmed to %v", name, named.ManagedFields)
 		}
 		TrimManagedFields(l)

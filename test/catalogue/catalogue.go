@@ -56,8 +56,8 @@ type Workload struct {
 	Name, Namespace, Selector string
 	// OtherLabels are those of the Pods' labels that tell them from another workload's, although Selector lacks them.
 	OtherLabels map[string]string
-	// SelectsStrangers says that Selector matches another product's Pods, and that no label of these Pods tells them apart.
-	SelectsStrangers bool
+	// SelectsUnrelatedPods says that Selector matches another product's Pods, and that no label of these Pods tells them apart.
+	SelectsUnrelatedPods bool
 	// VersionLabel is the Pods' label app.kubernetes.io/version, if they have one.
 	VersionLabel string
 	HostNetwork  bool

@@ -321,7 +321,7 @@ func Controllers() []Controller {
 			Name: "MetalLB's operator, under OLM", Version: "0.14.2", Repository: "metallb/metallb-operator", Namespace: "operators",
 			Revisions: [2]string{"v0.14.2", "v0.14.3"},
 			Workloads: []Workload{{
-				Name: "metallb-operator-controller-manager", Selector: "control-plane=controller-manager", SelectsStrangers: true,
+				Name: "metallb-operator-controller-manager", Selector: "control-plane=controller-manager", SelectsUnrelatedPods: true,
 				Owner:      &Owner{"operators.coreos.com/v1alpha1", "ClusterServiceVersion", "metallb-operator.{revision}", false},
 				Containers: running("manager", "metallb-operator:v0.14.2", "/manager", "--enable-leader-election"),
 				Leases:     leases(Election, "manager", controllerRuntime, "metallb.io.metallboperator"),

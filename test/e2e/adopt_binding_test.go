@@ -81,6 +81,7 @@ func TestAdoptionBindsOnlyCompetitors(t *testing.T) {
 	run("operators", operatorsShareASelector)
 	run("providers", providersShareASelector)
 	run("shards", shardsShareASelector)
+	run("operators", neighbourIsScaledToZero)
 	run("sets", replicaSetsHaveSimilarNames)
 	run("canary", canaryHoldsTheLease)
 	run("follower", anotherProgramFollowsOnlyALostLeader)
@@ -161,7 +162,7 @@ func statefulSetHasANamesake(t *testing.T, f *field) {
 	lease := f.heldLease("db", pod.Name+aUUID)
 	f.patch(lease, `{"spec": {"leaseDurationSeconds": 8}}`)
 	f.prints(0, "No lease to adopt", "adopt", "--all", "-n", f.ns, "--dry-run")
-	f.prints(3, "--pods-namespace", "adopt", "-n", dev.ns, "statefulset/db", "--dry-run")
+	f.prints(3, "adopt namesake/db --pods-namespace NAMESPACE", "adopt", "-n", dev.ns, "statefulset/db", "--dry-run")
 	f.prints(0, "in namespace "+dev.ns, "adopt", "namesake/db", "--pods-namespace", dev.ns, "--dry-run")
 
 	f.createAll(f.policy("db", "leases: [db], pods: {selector: {matchLabels: {app: db}}}"))
@@ -236,6 +237,20 @@ func shardsShareASelector(t *testing.T, f *field) {
 			t.Errorf("after its remedy: %s", finding.Found)
 		}
 	}
+}
+
+func neighbourIsScaledToZero(t *testing.T, f *field) {
+	pods := map[string]*corev1.Pod{}
+	for _, name := range []string{"backup", "balancer"} {
+		pods[name] = f.release(name, map[string]string{"control-plane": "controller-manager"}, containers(corev1.Container{Name: "manager", Image: name + ":v1.0.0"}))
+		lease := f.heldLease(name, pods[name].Name+aUUID)
+		f.prints(0, "is adopted", "adopt", "-n", f.ns, name, "--yes")
+		f.eventually("the Lease to be adopted", func() bool { return f.reread(lease).Annotations[v1alpha1.SelectorAnnotation] != "" })
+	}
+	f.must(f.cluster.Client().Delete(f.ctx, pods["backup"], client.GracePeriodSeconds(0)))
+	f.typesFrom(t, "docs/reference/adoption.md", "## Naming a workload")
+	f.prints(0, "deletes LeasePolicy balancer", "unadopt", "operators/balancer", "--yes")
+	f.storedPolicy("backup")
 }
 
 func replicaSetsHaveSimilarNames(_ *testing.T, f *field) {

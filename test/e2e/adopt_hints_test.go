@@ -83,7 +83,7 @@ func TestAdoptAsTyped(t *testing.T) {
 	f.pod(form{workload: "idle"}, quietNode)
 	in(1, "no Lease names a Pod of deploy/idle", "adopt deploy/idle --dry-run")
 	in(0, f.ns+"/db-2 is adopted", "adopt sts/db --yes")
-	in(2, "holds several Leases; name one of "+f.ns+"/db-1, "+f.ns+"/db-2", "explain sts/db")
+	in(2, "includes several Leases; name one of "+f.ns+"/db-1, "+f.ns+"/db-2", "explain sts/db")
 	in(0, "deletes LeasePolicy db-2", "unadopt statefulset/db --yes")
 	in(0, "is adopted, with selector app=web", "adopt deploy/web --yes")
 	for _, command := range []string{"list", "explain", "history", "handoff --dry-run"} {

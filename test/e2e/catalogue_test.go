@@ -311,11 +311,11 @@ func (c *catalogueCluster) checkWarningOfSharedSelector(t *testing.T, l imitated
 	}
 }
 
-// checkLeasesOfNamedWorkload checks that adopt takes no Lease from the strangers that a workload's selector matches.
+// checkLeasesOfNamedWorkload checks that adopt takes no Lease from the unrelated Pods that a workload's selector matches.
 func (c *catalogueCluster) checkLeasesOfNamedWorkload(t *testing.T, m *imitation) {
 	t.Helper()
 	for _, w := range m.Workloads {
-		if !w.SelectsStrangers {
+		if !w.SelectsUnrelatedPods {
 			continue
 		}
 		line := fmt.Sprintf("adopt -n %s deployment/%s --dry-run -o json", w.Namespace, w.Name)
@@ -335,7 +335,7 @@ func (c *catalogueCluster) checkAdopted(t *testing.T) {
 	c.each(t, "doctor", func(t *testing.T, m *imitation) {
 		findings := slices.Clone(report.Findings)
 		for _, l := range m.adoptedLeases() {
-			if !l.workload.SelectsStrangers {
+			if !l.workload.SelectsUnrelatedPods {
 				continue
 			}
 			// No command can narrow this selector, so the page announces the note.
@@ -404,7 +404,7 @@ func (c *catalogueCluster) checkPolicies(t *testing.T, m *imitation) {
 		isForeign := func(pod corev1.Pod) bool {
 			return !slices.ContainsFunc(l.workload.pods, func(own *corev1.Pod) bool { return own.UID == pod.UID })
 		}
-		if l.workload.SelectsStrangers {
+		if l.workload.SelectsUnrelatedPods {
 			// The count of standbys, below, shows that they are no candidates.
 			pods.Items = slices.DeleteFunc(pods.Items, isForeign)
 		}

@@ -15,6 +15,7 @@
 package adopt
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -108,13 +109,10 @@ func (a *adopter) printVersionLabelNote(prefix string, plan *adoptionPlan) {
 	}
 }
 
-// warnOfStrangers warns of a selector that also matches a workload with a Lease of its own.
-func (a *adopter) warnOfStrangers(plan *adoptionPlan) {
-	holder := plan.workload.holderPod
-	if holder == nil {
-		return
-	}
-	if stranger := stale.StrangerOf(plan.after, holder, a.objects.Pods(holder.Namespace), a.objects.Leases(metav1.NamespaceAll)); stranger != nil {
-		cmdbase.Warn(a.Streams, "%s: %s. %s.", plan.before.Key, stranger.Problem(), stranger.Remedy(a.PluginCommand()))
+// warnOfSharedSelector warns of a selector that also matches a workload with a Lease of its own.
+func (a *adopter) warnOfSharedSelector(plan *adoptionPlan) {
+	pods := a.objects.Pods(cmp.Or(plan.workload.pods.Namespace, plan.before.Key.Namespace))
+	if shared := stale.FindSharedSelector(plan.after, plan.workload.holderPod, pods, a.objects.Leases(metav1.NamespaceAll)); shared != nil {
+		cmdbase.Warn(a.Streams, "%s: %s. %s.", plan.before.Key, shared.Problem(), shared.Remedy(a.PluginCommand()))
 	}
 }

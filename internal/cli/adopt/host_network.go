@@ -40,13 +40,13 @@ func (f *podFinder) csiAdvice(ctx context.Context, lease *coordinationv1.Lease, 
 	if holder == nil {
 		return ""
 	}
-	controller, err := f.workloadOfProgram(ctx, lease, holder)
+	controller, err := f.workloadAcrossUpgrades(ctx, lease, holder)
 	if err != nil || controller.name == "" {
 		return ""
 	}
 	command := fmt.Sprintf("%s adopt %s --selector '%s'", f.plugin, cmdbase.LeaseArgument(client.ObjectKeyFromObject(lease)), controller.pods.Selector)
 	subject := fmt.Sprintf("one of the containers of %s (%s), which you can name with --container", controller.name, strings.Join(podinfo.ContainerNames(holder), ", "))
-	if container := podinfo.ContainerOf(holder, lease.Name, protocol.RenewingProgram(lease)); container != "" {
+	if container := podinfo.ContainerOf(holder, lease.Name, protocol.FieldManagerOf(lease)); container != "" {
 		command += " --container " + container
 		subject = fmt.Sprintf("container %s of %s", container, controller.name)
 	}
@@ -86,8 +86,8 @@ func (f *podFinder) sharedIdentityAmong(lease *coordinationv1.Lease, identity st
 	pods := f.objects.Pods(cmp.Or(selection.Namespace, lease.Namespace))
 	holders, _ := bestMatchingPods(pods, lease, identity, selection)
 	// Pods of different programs on one node only show that the selector is too wide.
-	isOtherProgram := func(pod *corev1.Pod) bool { return podinfo.WorkloadOf(pod) != podinfo.WorkloadOf(holders[0]) }
-	if len(holders) == 0 || slices.ContainsFunc(holders, isOtherProgram) {
+	isOfOtherWorkload := func(pod *corev1.Pod) bool { return podinfo.WorkloadOf(pod) != podinfo.WorkloadOf(holders[0]) }
+	if len(holders) == 0 || slices.ContainsFunc(holders, isOfOtherWorkload) {
 		return ""
 	}
 	return sharedIdentityWarning(identity, holders[0], selection.Selector, pods)

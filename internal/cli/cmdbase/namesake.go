@@ -29,9 +29,9 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// HoldsFromElsewhere reports whether a Pod that the holder's identity names is the holder, although it runs in another namespace than
-// expected. A name such as a StatefulSet's or a node's recurs in other namespaces, and outlasts a holder whose Pod is gone. So such a Pod counts
-// only if the Lease is renewed soon after readAt, and no other Pod has the name then. api is nil for saved objects.
+// HoldsFromElsewhere reports whether the Pod, which has the holder's name but runs in an unexpected namespace, is the holder. A random name
+// is proof enough. Any other name may also be that of a holder which is gone, so it waits for a renewal, for up to 27 s after readAt, and
+// checks that no other Pod has the name. api is nil for saved objects.
 func HoldsFromElsewhere(ctx context.Context, api *clients.Set, lease *coordinationv1.Lease, pod *corev1.Pod, readAt time.Time) (bool, error) {
 	if isUnique := podinfo.NamesOnlyPod(protocol.HolderOf(lease), pod); isUnique || api == nil {
 		return isUnique, nil
@@ -54,7 +54,11 @@ func HoldsFromElsewhere(ctx context.Context, api *clients.Set, lease *coordinati
 		case now.Holder != before.Holder, now.Renewed == before.Renewed && time.Now().After(deadline):
 			return false, nil
 		case now.Renewed == before.Renewed:
-			time.Sleep(pollInterval)
+			// The next request fails if ctx has ended.
+			select {
+			case <-ctx.Done():
+			case <-time.After(pollInterval):
+			}
 		}
 	}
 	namesakes, err := api.Core.Pods(metav1.NamespaceAll).List(ctx, listOptionsForName(pod.Name))

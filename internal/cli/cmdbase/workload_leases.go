@@ -15,171 +15,146 @@
 package cmdbase
 
 import (
-	"context"
-	"fmt"
 	"slices"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
-	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
-	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// findLeases returns the Leases that the workload holds in its own namespace or, if there are none, in any. It adds those that were adopted
-// for its program.
-func (w *Workload) findLeases(ctx context.Context, api *clients.Set) ([]string, error) {
-	nearby, err := listElections(ctx, api, w.namespace, "")
-	if err != nil {
-		return nil, err
-	}
-	if w.held, err = namesOfPassing(ctx, api, nearby, w.holdsLease); err != nil {
-		return nil, err
-	}
-	var searchErr error
-	if len(w.held) == 0 {
-		w.held, searchErr = findElections(ctx, api, metav1.NamespaceAll, "", w.holdsLease)
-	}
-	ofProgram, err := w.leasesOfProgram(ctx, api)
-	if err == nil && len(w.held)+len(ofProgram) == 0 {
-		ofProgram, err = namesOfPassing(ctx, api, nearby, w.isAdoptedWithoutVersion)
-	}
-	switch names := slices.Compact(slices.Sorted(slices.Values(slices.Concat(w.held, ofProgram)))); {
-	case err != nil, len(names) > 0:
-		return names, err
-	case apierrors.IsForbidden(searchErr):
-		return nil, fmt.Errorf("its Pods hold none there, and other namespaces cannot be searched: %w", searchErr)
-	}
-	return nil, searchErr
+// NamedWorkload is a Deployment, StatefulSet, DaemonSet or ReplicaSet that the user has named in place of a Lease.
+type NamedWorkload struct {
+	// argument is what the user has typed, such as deploy/web.
+	argument, namespace string
+	selector            labels.Selector
+	// The selector matches three kinds of Pod: the workload's own, other workloads' replicas such as a canary's, and unrelated ones.
+	ownPods, otherReplicas, unrelatedPods []*corev1.Pod
+	// api has read these Pods at readAt.
+	api      *clients.Set
+	readAt   time.Time
+	included []verdict
 }
 
-// LeasesAdoptedForOthers returns the Leases of other namespaces that the workload holds, although they were adopted for other Pods of
-// its namespace. Whether those adoptions are stale is for stale.Judge to say. A user who may not list all Leases gets none.
-func (w *Workload) LeasesAdoptedForOthers(ctx context.Context, api *clients.Set) ([]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, max(AnswerTimeout, api.Config.Timeout))
-	defer cancel()
-	isAdoptedForOthers := func(ctx context.Context, api *clients.Set, lease *coordinationv1.Lease) (bool, error) {
-		adopted := protocol.PublishedSelection(lease)
-		_, err := protocol.ParseSelector(adopted.Selector)
-		reachesHere := err == nil && adopted.Namespace == w.namespace
-		if !reachesHere || stale.Selects(adopted, lease.Namespace, w.pods...) {
-			return false, nil
+// leaseFacts is everything that judgeLeases goes by. What was not asked is missing from the maps, and counts as false.
+type leaseFacts struct {
+	workload *NamedWorkload
+	// elections are the Leases of the workload's namespace, and those of the others if they were searched.
+	elections []*coordinationv1.Lease
+	// isHolderConfirmed says, for a Lease of another namespace, that its holder is the workload's Pod, and not another Pod of that name.
+	isHolderConfirmed map[*coordinationv1.Lease]bool
+	// isOnlyVersion says, for a selector without the workload's version, that it matches no more Pods than the workload's own selector.
+	isOnlyVersion map[string]bool
+}
+
+// reason says why a workload includes a Lease, or why it does not.
+type reason int
+
+const (
+	// These leave a Lease out.
+	unconnected reason = iota
+	heldByUnrelatedPod
+	holderMayBeNamesake
+	anotherVersionMayRun
+	// fallbackNotNeeded replaces a reason that counts only for a workload without a better Lease.
+	fallbackNotNeeded
+
+	// The rest include it, and each is surer than the one before.
+	// adoptedWithoutVersion: it was adopted with the workload's selector less a version label, as an earlier release did.
+	adoptedWithoutVersion
+	// adoptedWithoutRevision: it was adopted with a Crossplane package's selector less its revision, as adopt does.
+	adoptedWithoutRevision
+	// adoptedWithSelector: it was adopted with the workload's selector. Nothing else says whose a vacant Lease is.
+	adoptedWithSelector
+	heldByOtherReplica
+	heldByOwnPod
+)
+
+func (r reason) includes() bool { return r >= adoptedWithoutVersion }
+
+// verdict says whether a workload includes a Lease, and why.
+type verdict struct {
+	lease  *coordinationv1.Lease
+	reason reason
+}
+
+func nameOf(lease *coordinationv1.Lease) string { return lease.Namespace + "/" + lease.Name }
+
+// judgeLeases is the rule for which Leases a workload includes. It returns a verdict for each of the elections, and makes no request.
+func judgeLeases(facts *leaseFacts) (verdicts []verdict) {
+	isAtHome := func(v verdict) bool { return v.lease.Namespace == facts.workload.namespace }
+	for _, lease := range facts.elections {
+		v := verdict{lease, facts.workload.connectionTo(lease)}
+		lacksVersion := v.reason == adoptedWithoutVersion || v.reason == adoptedWithoutRevision
+		switch {
+		case v.reason.includes() && !isAtHome(v) && !facts.isHolderConfirmed[lease]:
+			v.reason = holderMayBeNamesake
+		case lacksVersion && !facts.isOnlyVersion[protocol.PublishedSelection(lease).Selector]:
+			v.reason = anotherVersionMayRun
 		}
-		return w.holdsLease(ctx, api, lease)
+		verdicts = append(verdicts, v)
 	}
-	names, err := findElections(ctx, api, metav1.NamespaceAll, v1alpha1.SteeredLabel, isAdoptedForOthers)
-	if apierrors.IsForbidden(err) {
-		return nil, nil
-	}
-	return names, err
-}
-
-// leaseTest says whether a Lease is wanted. It may need further requests.
-type leaseTest func(context.Context, *clients.Set, *coordinationv1.Lease) (bool, error)
-
-// findElections returns the sorted names of the elections that pass the test, as NAMESPACE/NAME.
-func findElections(ctx context.Context, api *clients.Set, namespace, labelSelector string, test leaseTest) ([]string, error) {
-	elections, err := listElections(ctx, api, namespace, labelSelector)
-	if err != nil {
-		return nil, err
-	}
-	return namesOfPassing(ctx, api, elections, test)
-}
-
-func listElections(ctx context.Context, api *clients.Set, namespace, labelSelector string) ([]*coordinationv1.Lease, error) {
-	options := metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String(), LabelSelector: labelSelector}
-	var elections []*coordinationv1.Lease
-	collect := func(lease *coordinationv1.Lease) {
-		if protocol.IsElection(lease) {
-			elections = append(elections, lease)
-		}
-	}
-	err := discovery.List(ctx, options, collect, api.Coordination.Leases(namespace).List)
-	return elections, err
-}
-
-func namesOfPassing(ctx context.Context, api *clients.Set, elections []*coordinationv1.Lease, test leaseTest) (names []string, _ error) {
-	for _, lease := range elections {
-		passes, err := test(ctx, api, lease)
-		if err != nil {
-			return nil, err
-		}
-		if passes {
-			names = append(names, lease.Namespace+"/"+lease.Name)
+	// Two kinds of Lease are only fallbacks: one in another namespace, and one that may be another version's.
+	hasLeaseAtHome := slices.ContainsFunc(verdicts, func(v verdict) bool { return isAtHome(v) && v.reason >= adoptedWithSelector })
+	hasSurerLease := slices.ContainsFunc(verdicts, func(v verdict) bool { return v.reason > adoptedWithoutVersion })
+	for i, v := range verdicts {
+		isHeldElsewhere := v.reason.includes() && !isAtHome(v)
+		if isHeldElsewhere && hasLeaseAtHome || v.reason == adoptedWithoutVersion && hasSurerLease {
+			verdicts[i].reason = fallbackNotNeeded
 		}
 	}
-	slices.Sort(names)
-	return names, nil
+	return verdicts
 }
 
-// leasesOfProgram returns the Leases that were adopted with the workload's selector less its revision, unless another revision has a Pod.
-// It leaves out those that a stranger holds.
-func (w *Workload) leasesOfProgram(ctx context.Context, api *clients.Set) ([]string, error) {
-	widened := podinfo.SelectorOfProgram(w.selector, "", nil).String()
-	if widened == w.selector.String() {
-		return nil, nil
-	}
-	if isOnly, err := w.isOnlyVersionIn(ctx, api, widened); err != nil || !isOnly {
-		return nil, err
-	}
-	return findElections(ctx, api, w.namespace, "", func(_ context.Context, _ *clients.Set, lease *coordinationv1.Lease) (bool, error) {
-		adopted := protocol.PublishedSelection(lease)
-		return adopted.Selector == widened && adopted.Namespace == "" && !w.isHeldByStranger(lease), nil
-	})
-}
-
-// isAdoptedWithoutVersion reports whether the Lease was adopted with the workload's selector less some version labels, as an earlier
-// release did, and no other version has a Pod. That Lease may be another version's, so ask only about a workload that has no other.
-func (w *Workload) isAdoptedWithoutVersion(ctx context.Context, api *clients.Set, lease *coordinationv1.Lease) (bool, error) {
-	adopted := protocol.PublishedSelection(lease)
+// connectionTo returns the strongest reason that the Lease itself gives: its holder, or else the selector with which it was adopted.
+func (w *NamedWorkload) connectionTo(lease *coordinationv1.Lease) reason {
+	holder, adopted := w.holderOf(lease), protocol.PublishedSelection(lease)
+	unrelatedHolders, _ := podinfo.EvidentHolders(lease, protocol.HolderOf(lease), w.unrelatedPods)
 	selector, err := protocol.ParseSelector(adopted.Selector)
-	isOfProgram := err == nil && adopted.Namespace == "" && podinfo.LacksOnlyVersionLabels(selector, w.selector)
-	if !isOfProgram || w.isHeldByStranger(lease) {
-		return false, nil
+	isAdoptedHere := err == nil && lease.Namespace == w.namespace && adopted.Namespace == ""
+	switch {
+	case slices.Contains(w.ownPods, holder):
+		return heldByOwnPod
+	case holder != nil:
+		return heldByOtherReplica
+	case len(unrelatedHolders) > 0:
+		return heldByUnrelatedPod
+	case !isAdoptedHere:
+		return unconnected
+	case adopted.Selector == w.selector.String():
+		return adoptedWithSelector
+	case adopted.Selector == podinfo.SelectorWithoutRevision(w.selector, "", nil).String():
+		return adoptedWithoutRevision
+	case podinfo.LacksOnlyVersionLabels(selector, w.selector):
+		return adoptedWithoutVersion
 	}
-	return w.isOnlyVersionIn(ctx, api, adopted.Selector)
+	return unconnected
 }
 
-// isOnlyVersionIn reports whether a wider selector matches no more Pods than the workload's own.
-func (w *Workload) isOnlyVersionIn(ctx context.Context, api *clients.Set, wider string) (bool, error) {
-	isOnly := true
-	collect := func(pod *corev1.Pod) { isOnly = isOnly && w.selector.Matches(labels.Set(pod.Labels)) }
-	err := discovery.List(ctx, metav1.ListOptions{LabelSelector: wider}, collect, api.Core.Pods(w.namespace).List)
-	return isOnly, err
+func (w *NamedWorkload) replicas() []*corev1.Pod { return slices.Concat(w.ownPods, w.otherReplicas) }
+
+// holderOf returns the replica that the Lease names as its holder, or nil. It goes only by the replicas, which have been read already.
+func (w *NamedWorkload) holderOf(lease *coordinationv1.Lease) *corev1.Pod {
+	if holders, _ := podinfo.EvidentHolders(lease, protocol.HolderOf(lease), w.replicas()); len(holders) > 0 {
+		return holders[0]
+	}
+	return nil
 }
 
-func (w *Workload) isHeldByStranger(lease *coordinationv1.Lease) bool {
-	holders, _ := podinfo.EvidentHolders(lease, protocol.HolderOf(lease), w.strangers)
-	return len(holders) > 0
+// HasReplica reports whether the workload's selector matches the Pod, and that Pod is not known to be unrelated.
+func (w *NamedWorkload) HasReplica(pod *corev1.Pod) bool {
+	isUnrelated := slices.ContainsFunc(w.unrelatedPods, func(p *corev1.Pod) bool { return p.UID == pod.UID })
+	return pod.Namespace == w.namespace && w.selector.Matches(labels.Set(pod.Labels)) && !isUnrelated
 }
 
-// holdsLease reports whether one of the workload's Pods holds the Lease. A Lease in the workload's namespace that was adopted with the
-// workload's selector also counts, even while it has no holder, but not while a stranger holds it.
-func (w *Workload) holdsLease(ctx context.Context, api *clients.Set, lease *coordinationv1.Lease) (bool, error) {
-	holders, _ := podinfo.EvidentHolders(lease, protocol.HolderOf(lease), w.pods)
-	if lease.Namespace == w.namespace {
-		isAdopted := lease.Annotations[v1alpha1.SelectorAnnotation] == w.selector.String() && lease.Annotations[v1alpha1.SelectorNamespaceAnnotation] == ""
-		return isAdopted && !w.isHeldByStranger(lease) || len(holders) > 0, nil
+// Leases returns the included Leases as NAMESPACE/NAME, sorted.
+func (w *NamedWorkload) Leases() (names []string) {
+	for _, v := range w.included {
+		names = append(names, nameOf(v.lease))
 	}
-	if len(holders) == 0 {
-		return false, nil
-	}
-	// StatefulSet Pods often have the same name in several namespaces. A Pod of that name in the Lease's namespace is the likelier holder.
-	sameNamePods, err := api.Core.Pods(lease.Namespace).List(ctx, listOptionsForName(holders[0].Name))
-	if err != nil || len(sameNamePods.Items) > 0 {
-		return false, err
-	}
-	if adopted := protocol.PublishedSelection(lease); adopted.Selector == "" || adopted.Namespace == w.namespace {
-		return true, nil
-	}
-	// A command would change the adoption of other Pods.
-	return HoldsFromElsewhere(ctx, api, lease, holders[0], w.readAt)
+	return slices.Sorted(slices.Values(names))
 }

@@ -86,7 +86,7 @@ func (v *View) EvidenceOf(x *election.Explanation) stale.Evidence {
 		evidence.Holder = v.cluster.HolderPod(x.Lease)
 	}
 	if x.Leading() == nil {
-		evidence.Outsider = v.pods[x.Key.Namespace][podinfo.HostPart(x.Leader())]
+		evidence.UnselectedLeader = v.pods[x.Key.Namespace][podinfo.HostPart(x.Leader())]
 	}
 	for _, standing := range x.Ranking {
 		if pod := v.pods[standing.Namespace][standing.Name]; pod != nil && !standing.Superseded {

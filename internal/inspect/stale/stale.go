@@ -13,7 +13,7 @@
 // limitations under the License.
 
 // Package stale recognizes an adoption whose selector misses the Lease's holder, as after an upgrade that has replaced the workload, and
-// says how to mend it. It reads and changes nothing itself.
+// says how to mend it. It also recognizes the Pods of other workloads that a selector matches. It reads and changes nothing itself.
 //
 // Judge is the only answer for all commands. The coordinator does not see a Pod that the selector misses. It only notes that it cannot match
 // a holder, in election.Explanation.MissesHolder and in the policy's status, and Judge takes both as evidence.
@@ -21,9 +21,11 @@ package stale
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -72,4 +74,36 @@ func (a *Adoption) Remedy(plugin string) string {
 		return fmt.Sprintf("Change spec.pods of the policy in %s. `%s --dry-run -o yaml` prints the new value", manager, command)
 	}
 	return fmt.Sprintf("To mend it, run `%s`", command)
+}
+
+// ManagerOf names the source from which Helm, Flux or Argo CD applies the policy, such as "the chart or values of Helm release web". That
+// tool would undo a change in the cluster. The result is "" if the policy is nil, or shows no such tool.
+func ManagerOf(policy *v1alpha1.LeasePolicy) string {
+	if policy == nil {
+		return ""
+	}
+	ofFlux := func(group string) string {
+		return policy.Labels[group+"/namespace"] + "/" + policy.Labels[group+"/name"]
+	}
+	application, _, _ := strings.Cut(policy.Annotations["argocd.argoproj.io/tracking-id"], ":")
+	// Before 3.0, Argo CD tracks objects by a label that charts set too.
+	isAppliedByArgoCD := slices.ContainsFunc(policy.ManagedFields, func(e metav1.ManagedFieldsEntry) bool { return strings.HasPrefix(e.Manager, "argocd-") })
+	// Flux and Argo CD come first, because they may use Helm.
+	switch release := policy.Annotations["meta.helm.sh/release-name"]; {
+	case policy.Labels["helm.toolkit.fluxcd.io/name"] != "":
+		return "the chart or values of Flux HelmRelease " + ofFlux("helm.toolkit.fluxcd.io")
+	case policy.Labels["kustomize.toolkit.fluxcd.io/name"] != "":
+		return "the source of Flux Kustomization " + ofFlux("kustomize.toolkit.fluxcd.io")
+	case application != "":
+		return "the source of Argo CD application " + application
+	case policy.Labels["argocd.argoproj.io/instance"] != "":
+		return "the source of Argo CD application " + policy.Labels["argocd.argoproj.io/instance"]
+	case isAppliedByArgoCD:
+		return "the source of its Argo CD application"
+	case release != "":
+		return "the chart or values of Helm release " + release
+	case policy.Labels["app.kubernetes.io/managed-by"] == "Helm":
+		return "its Helm chart or values"
+	}
+	return ""
 }

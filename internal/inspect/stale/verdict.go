@@ -30,14 +30,14 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Evidence is what is known about an adopted lease, besides its election. Each field may be nil. No Pod in it has finished.
+// Evidence is what the plugin has read about an adopted lease's Pods and policy. Each field may be nil. No Pod in it has finished.
 type Evidence struct {
-	// Holder is the Pod that the Lease names, even if the claim has expired. It is looked for only if NeedsHolderPod, also by its node
-	// and in the adoption's namespace. Verdict.Stale needs only Holder and Policy.
+	// Holder is the Pod that the Lease names, even if its claim has expired. Only a lease that NeedsHolderPod has one.
 	Holder *corev1.Pod
-	// Outsider is the Pod of a present leader that is none of the Selected. It is usually Holder, but is looked for only by its name, and
-	// in the Lease's namespace. Verdict.Mismatch goes by it, and not by Holder.
-	Outsider *corev1.Pod
+	// UnselectedLeader is the Pod of the present leader, if the selector misses it. Unlike Holder, it is looked for only by its name, and only
+	// in the Lease's namespace.
+	UnselectedLeader *corev1.Pod
+	// Selected are the Pods that the adoption's selector matches.
 	Selected []*corev1.Pod
 	// Policy applies to the lease.
 	Policy *v1alpha1.LeasePolicy
@@ -47,33 +47,34 @@ type Evidence struct {
 type Mismatch int
 
 const (
-	// NoMismatch means that the election does not complain about the holder. It has matched it, or the lease is not adopted, or is left
-	// to plain election for a weightier reason.
+	// NoMismatch means that the holder is a selected Pod, or that it does not matter: the lease is not adopted, or is only observed for
+	// another reason.
 	NoMismatch Mismatch = iota
-	// HolderLeft means that the holder seems to have gone, and to have left its claim behind.
+	// HolderLeft means that the holder seems to have gone, although the Lease still names it.
 	HolderLeft
-	// HeldByRival means that the leader belongs to another workload than all selected Pods.
-	HeldByRival
+	// HeldByOtherWorkload means that the leader belongs to one workload, and the selected Pods all belong to others.
+	HeldByOtherWorkload
 	// HolderUnmatched means that the holder still seems to run, and nothing else explains it.
 	HolderUnmatched
 )
 
 // Verdict says whether an adoption's selector misses the holder. Its zero value means that nothing says so.
+//
+// It has two independent parts. Mismatch is what to tell the user, and may be a suspicion. Stale is proof, on which a command may act.
 type Verdict struct {
-	// Mismatch is about the present, and may be a mere suspicion. Rival is set if it is HeldByRival.
-	Mismatch Mismatch
-	Rival    *Rival
-	// Stale is set if a Pod or the policy's status proves that the selector has missed the holder. Only then may a command act on it. The
-	// proof can outlast the holder, so it goes with any Mismatch.
+	// Mismatch goes by the election and by Evidence.UnselectedLeader. Workloads is set if it is HeldByOtherWorkload.
+	Mismatch  Mismatch
+	Workloads *WorkloadMismatch
+	// Stale goes by Evidence.Holder or the policy's status, and is nil without proof. The status can outlast the holder.
 	Stale *Adoption
 }
 
 // Judge returns the verdict on any lease, adopted or not.
 func Judge(x *election.Explanation, e Evidence) Verdict {
-	verdict := Verdict{Rival: rivalOf(e.Outsider, e.Selected), Stale: e.staleAdoption(x)}
+	verdict := Verdict{Workloads: findWorkloadMismatch(e.UnselectedLeader, e.Selected), Stale: e.staleAdoption(x)}
 	switch {
-	case verdict.Rival != nil:
-		verdict.Mismatch = HeldByRival
+	case verdict.Workloads != nil:
+		verdict.Mismatch = HeldByOtherWorkload
 	case !x.MissesHolder:
 	case e.showsThatHolderLeft(x):
 		verdict.Mismatch = HolderLeft
@@ -94,8 +95,8 @@ func NeedsHolderPod(x *election.Explanation) bool {
 }
 
 func (e Evidence) showsThatHolderLeft(x *election.Explanation) bool {
-	if e.Outsider != nil {
-		return e.Outsider.DeletionTimestamp != nil
+	if e.UnselectedLeader != nil {
+		return e.UnselectedLeader.DeletionTimestamp != nil
 	}
 	// A ready policy means that the coordinator has seen no renewal by the holder since the holder's Pod disappeared.
 	return isReady(e.Policy) || !protocol.Read(x.Lease).IsRenewedAt(x.Now)
@@ -109,7 +110,7 @@ func isReady(policy *v1alpha1.LeasePolicy) bool {
 	return ready != nil && ready.Status == metav1.ConditionTrue && ready.ObservedGeneration == policy.Generation
 }
 
-// staleAdoption goes by the holder's Pod, or else by the policy's status. It returns nil if neither is proof.
+// staleAdoption returns the adoption if the selector misses the holder's Pod, or if the policy's status says so. Otherwise it returns nil.
 func (e Evidence) staleAdoption(x *election.Explanation) *Adoption {
 	if !NeedsHolderPod(x) {
 		return nil
@@ -141,7 +142,7 @@ func namesakesOfHolder(x *election.Explanation) (names []string) {
 	return names
 }
 
-// Selects reports whether the selection of a Lease in that namespace has one of the Pods. An invalid selector has none.
+// Selects reports whether the selection matches one of the Pods. Its namespace defaults to leaseNamespace. An invalid selector matches none.
 func Selects(selection protocol.PodSelection, leaseNamespace string, pods ...*corev1.Pod) bool {
 	selector, err := protocol.ParseSelector(selection.Selector)
 	return err == nil && slices.ContainsFunc(pods, func(pod *corev1.Pod) bool {

@@ -36,7 +36,7 @@ func TestJudge(t *testing.T) {
 			OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: workload, Controller: new(true)}},
 		}}
 	}
-	selected, outsider, deleted, relabelled := podOf("old"), podOf("new"), podOf("new"), podOf("old")
+	selected, unselected, deleted, relabelled := podOf("old"), podOf("new"), podOf("new"), podOf("old")
 	deleted.DeletionTimestamp = &metav1.Time{Time: now}
 	relabelled.Labels = nil
 	policyWith := func(ready metav1.ConditionStatus, observedGeneration int64) *v1alpha1.LeasePolicy {
@@ -63,15 +63,15 @@ func TestJudge(t *testing.T) {
 		"the policy reports the miss":     {evidence: Evidence{Policy: unready}, want: HolderUnmatched, isStale: true},
 		"the policy has changed since":    {evidence: Evidence{Policy: policyWith(metav1.ConditionFalse, 1)}, want: HolderUnmatched},
 		"the report outlasts the holder":  {evidence: Evidence{Policy: unready}, sinceRenewal: time.Minute, want: HolderLeft, isStale: true},
-		"the Pod is being deleted":        {evidence: Evidence{Holder: deleted, Outsider: deleted}, want: HolderLeft},
-		"a Pod outweighs a ready policy":  {evidence: Evidence{Holder: outsider, Outsider: outsider, Policy: ready}, want: HolderUnmatched, isStale: true},
-		"a replica has lost its label":    {evidence: Evidence{Holder: relabelled, Outsider: relabelled, Selected: []*corev1.Pod{selected}}, want: HolderUnmatched, isStale: true},
-		"another workload has taken over": {evidence: Evidence{Holder: outsider, Outsider: outsider, Selected: []*corev1.Pod{selected}}, want: HeldByRival, isStale: true},
+		"the Pod is being deleted":        {evidence: Evidence{Holder: deleted, UnselectedLeader: deleted}, want: HolderLeft},
+		"a Pod outweighs a ready policy":  {evidence: Evidence{Holder: unselected, UnselectedLeader: unselected, Policy: ready}, want: HolderUnmatched, isStale: true},
+		"a replica has lost its label":    {evidence: Evidence{Holder: relabelled, UnselectedLeader: relabelled, Selected: []*corev1.Pod{selected}}, want: HolderUnmatched, isStale: true},
+		"another workload has taken over": {evidence: Evidence{Holder: unselected, UnselectedLeader: unselected, Selected: []*corev1.Pod{selected}}, want: HeldByOtherWorkload, isStale: true},
 		"the selector matches the Pod":    {evidence: Evidence{Holder: selected}, want: HolderUnmatched},
 		"the Lease is revoked": {evidence: Evidence{Policy: unready}, edit: func(x *election.Explanation) {
 			x.Identity, x.MissesHolder = v1alpha1.RevokedHolder, false
 		}},
-		"the lease is not adopted": {evidence: Evidence{Holder: outsider}, edit: func(x *election.Explanation) {
+		"the lease is not adopted": {evidence: Evidence{Holder: unselected}, edit: func(x *election.Explanation) {
 			x.Adoption, x.MissesHolder = nil, false
 		}},
 	} {
@@ -87,7 +87,7 @@ func TestJudge(t *testing.T) {
 				c.edit(x)
 			}
 			got := Judge(x, c.evidence)
-			if got.Mismatch != c.want || (got.Stale != nil) != c.isStale || (got.Rival != nil) != (c.want == HeldByRival) {
+			if got.Mismatch != c.want || (got.Stale != nil) != c.isStale || (got.Workloads != nil) != (c.want == HeldByOtherWorkload) {
 				t.Errorf("got %+v, want mismatch %d and stale: %t", got, c.want, c.isStale)
 			}
 		})

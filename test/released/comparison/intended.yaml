@@ -29,4 +29,4 @@
 
 - changelog: "Naming a workload takes fewer requests"
   differences:
-  - 'story/\S+ \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): fewer requests for replicasets: .*'
+  - 'story/\S+ \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): fewer requests for (replicasets|leases|pods): .*'

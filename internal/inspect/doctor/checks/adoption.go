@@ -103,8 +103,8 @@ func checkAdoptions(exam *examination, f *findings) {
 			if dispute := c.dispute(); dispute != nil {
 				f.add(withRemedy("To mend it, "+dispute.Remedy(), adoptedContainerDisputed), c.about(), dispute.Cause())
 			}
-			if stranger := exam.strangerOf(c); stranger != nil {
-				f.add(withRemedy(stranger.Remedy(plugin), adoptedSelectorShared), c.about(), stranger.Problem())
+			if shared := exam.sharedSelectorOf(c); shared != nil {
+				f.add(withRemedy(shared.Remedy(plugin), adoptedSelectorShared), c.about(), shared.Problem())
 			}
 			checkPodVersions(c, f)
 		}
@@ -121,7 +121,7 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	switch failover := c.explanation.Failover; {
 	case c.podsUnknown != "":
 		f.unchecked(c.about(), c.podsUnknown)
-	case c.fit.Mismatch == stale.HeldByRival:
+	case c.fit.Mismatch == stale.HeldByOtherWorkload:
 		// The check for shared leases reports this case, with its remedy.
 	case c.fit.Mismatch == stale.HolderLeft:
 		// Its claim will expire, and says nothing about the selector.
@@ -163,14 +163,11 @@ func (c *contest) dispute() *podinfo.Dispute {
 	if c.holderPod == nil || c.explanation.Resolved.Policy.DisablesFastFailover() {
 		return nil
 	}
-	return podinfo.DisputeOf(c.key, c.holderPod, c.explanation.Adoption.Container, protocol.RenewingProgram(c.lease))
+	return podinfo.DisputeOf(c.key, c.holderPod, c.explanation.Adoption.Container, protocol.FieldManagerOf(c.lease))
 }
 
-func (x *examination) strangerOf(c *contest) *stale.Stranger {
-	if c.holderPod == nil {
-		return nil
-	}
-	return stale.StrangerOf(c.explanation, c.holderPod, c.pods, x.Leases.List)
+func (x *examination) sharedSelectorOf(c *contest) *stale.SharedSelector {
+	return stale.FindSharedSelector(c.explanation, c.holderPod, c.pods, x.Leases.List)
 }
 
 // checkAdoptionEvidence reports an adoption that the adopt command would now refuse. An earlier release chose Pods by similar names, and

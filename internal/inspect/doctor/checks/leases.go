@@ -313,10 +313,10 @@ func (x *examination) checkShared(c *contest, f *findings) {
 		f.add(kindsMixed, c.about(), strings.Join(parts, ", "))
 	}
 	by := workloads(present)
-	if c.fit.Mismatch == stale.HeldByRival {
-		by = c.fit.Rival.Problem()
+	if c.fit.Mismatch == stale.HeldByOtherWorkload {
+		by = c.fit.Workloads.Problem()
 	}
-	if by != "" && x.strangerOf(c) == nil {
+	if by != "" && x.sharedSelectorOf(c) == nil {
 		f.add(leaseShared, c.about(), by)
 	}
 }

@@ -29,8 +29,9 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Stranger is a Pod of another workload than the holder's. An adoption's selector matches it, although it holds a Lease of its own.
-type Stranger struct {
+// SharedSelector is the finding that an adoption's selector also matches a Pod of another workload, which holds a Lease of its own. That
+// is only a guess that the selector is too wide, since a canary can compete for both Leases.
+type SharedSelector struct {
 	Pod *corev1.Pod
 	// OwnLease is the Lease that Pod holds.
 	OwnLease types.NamespacedName
@@ -39,12 +40,12 @@ type Stranger struct {
 	adopted  *election.Explanation
 }
 
-// StrangerOf returns a Stranger among the Pods that the adoption selects, or nil. pods and leases may include unrelated ones.
-func StrangerOf(x *election.Explanation, holder *corev1.Pod, pods []*corev1.Pod, leases []*coordinationv1.Lease) *Stranger {
+// FindSharedSelector returns the finding for the adopted lease x, or nil. holder is nil if its Pod is unknown. pods and leases may be a whole cluster's.
+func FindSharedSelector(x *election.Explanation, holder *corev1.Pod, pods []*corev1.Pod, leases []*coordinationv1.Lease) *SharedSelector {
 	var own, others []*corev1.Pod
 	for _, pod := range pods {
 		switch {
-		case !Selects(x.Adoption.PodSelection, x.Key.Namespace, pod) || pod.DeletionTimestamp != nil:
+		case holder == nil || !Selects(x.Adoption.PodSelection, x.Key.Namespace, pod) || pod.DeletionTimestamp != nil:
 		case podinfo.WorkloadOf(pod) == podinfo.WorkloadOf(holder):
 			own = append(own, pod)
 		default:
@@ -62,23 +63,23 @@ func StrangerOf(x *election.Explanation, holder *corev1.Pod, pods []*corev1.Pod,
 		}
 		holders, _ := podinfo.EvidentHolders(lease, state.Holder, slices.Concat(own, others))
 		if len(holders) == 1 && slices.Contains(others, holders[0]) && podinfo.DoubtAbout(lease, holders[0], podinfo.NotContested) == nil {
-			stranger := &Stranger{Pod: holders[0], OwnLease: key, adopted: x}
+			shared := &SharedSelector{Pod: holders[0], OwnLease: key, adopted: x}
 			if term := podinfo.DistinguishingTerm(own, others); term != "" {
-				stranger.narrower = x.Adoption.Selector + "," + term
+				shared.narrower = x.Adoption.Selector + "," + term
 			}
-			return stranger
+			return shared
 		}
 	}
 	return nil
 }
 
 // Problem says what is wrong, as a clause without a full stop.
-func (s *Stranger) Problem() string {
+func (s *SharedSelector) Problem() string {
 	return fmt.Sprintf("selector %s also matches Pod %s, which belongs to another workload and holds Lease %s", s.adopted.Adoption.Selector, s.Pod.Name, s.OwnLease)
 }
 
 // Remedy says what to do, as sentences without the last full stop. plugin is the command by which the user runs the plugin.
-func (s *Stranger) Remedy(plugin string) string {
+func (s *SharedSelector) Remedy(plugin string) string {
 	const condition = "A canary, or another Pod that competes for this Lease too, is no reason to narrow the selector. For any other Pod, "
 	if s.narrower == "" {
 		return fmt.Sprintf(condition+"give the holder's Pods a label of their own and select them by it, or run `%s unadopt %s`", plugin, s.adopted.Key)
@@ -86,42 +87,48 @@ func (s *Stranger) Remedy(plugin string) string {
 	return fmt.Sprintf(condition+"narrow it: `%s adopt %s --selector '%s'`", plugin, s.adopted.Key, s.narrower)
 }
 
-// Rival is a leader's Pod of another workload than all Pods that the adoption selects.
-type Rival struct {
-	Pod *corev1.Pod
+// WorkloadMismatch is the finding that the leader belongs to one workload, and the selected Pods all belong to others.
+type WorkloadMismatch struct {
+	Leader *corev1.Pod
 	// Selected is the workload of the first selected Pod.
-	Selected podinfo.Workload
+	Selected podinfo.WorkloadID
 }
 
-// rivalOf returns nil unless the leader, which may be nil, and all selected Pods have a workload, and none shares the leader's.
-func rivalOf(leader *corev1.Pod, selected []*corev1.Pod) *Rival {
+// findWorkloadMismatch returns the finding, or nil. leader may be nil. A Pod without a workload gives no finding, since it could be anyone's.
+func findWorkloadMismatch(leader *corev1.Pod, selected []*corev1.Pod) *WorkloadMismatch {
 	if leader == nil || len(selected) == 0 {
 		return nil
 	}
-	own, none := podinfo.WorkloadOf(leader), podinfo.Workload{}
-	mayBeReplica := func(pod *corev1.Pod) bool { return podinfo.WorkloadOf(pod) == own || podinfo.WorkloadOf(pod) == none }
-	if own == none || slices.ContainsFunc(selected, mayBeReplica) {
+	own, none := podinfo.WorkloadOf(leader), podinfo.WorkloadID{}
+	mayShareWorkload := func(pod *corev1.Pod) bool { return podinfo.WorkloadOf(pod) == own || podinfo.WorkloadOf(pod) == none }
+	if own == none || slices.ContainsFunc(selected, mayShareWorkload) {
 		return nil
 	}
-	return &Rival{Pod: leader, Selected: podinfo.WorkloadOf(selected[0])}
+	return &WorkloadMismatch{Leader: leader, Selected: podinfo.WorkloadOf(selected[0])}
 }
 
 // Problem is a clause about the Lease, without a full stop.
-func (r *Rival) Problem() string {
-	return fmt.Sprintf("Pod %s of workload %s holds it, but its selector is about the Pods of %s", r.Pod.Name, podinfo.WorkloadOf(r.Pod).Name, r.Selected.Name)
+func (m *WorkloadMismatch) Problem() string {
+	return fmt.Sprintf("Pod %s of workload %s holds it, but its selector is about the Pods of %s", m.Leader.Name, podinfo.WorkloadOf(m.Leader).Name, m.Selected.Name)
 }
 
-// SplitByProgram returns those of the others that the coordinator would take for a replica of one of the own Pods, and the rest.
-func SplitByProgram(own, others []*corev1.Pod) (replicas, strangers []*corev1.Pod) {
-	ownCandidates := podcandidate.FromPods(own, "", "")
+// SplitReplicas sorts the Pods of other workloads into those that are replicas of one of the own Pods, and the unrelated rest. It compares
+// them without their proxies, which unrelated operators have in common.
+func SplitReplicas(own, others []*corev1.Pod) (replicas, unrelated []*corev1.Pod) {
+	describe := func(pod *corev1.Pod) *strategy.Pod {
+		// The copy has no status, so FromPods does not leave out a Pod that has finished.
+		return podcandidate.FromPods([]*corev1.Pod{podinfo.WithoutProxies(pod)}, "", "")[0].Pod
+	}
+	var described []*strategy.Pod
+	for _, pod := range slices.DeleteFunc(slices.Clone(own), podinfo.Finished) {
+		described = append(described, describe(pod))
+	}
 	for _, pod := range others {
-		// Without its status, a Pod that has finished is a candidate too.
-		other := podcandidate.FromPods([]*corev1.Pod{{ObjectMeta: pod.ObjectMeta, Spec: pod.Spec}}, "", "")[0]
-		if slices.ContainsFunc(ownCandidates, func(c *strategy.Candidate) bool { return !other.Pod.RunsAnotherProgramThan(c.Pod) }) {
+		if slices.ContainsFunc(described, describe(pod).IsReplicaOf) {
 			replicas = append(replicas, pod)
 		} else {
-			strangers = append(strangers, pod)
+			unrelated = append(unrelated, pod)
 		}
 	}
-	return replicas, strangers
+	return replicas, unrelated
 }

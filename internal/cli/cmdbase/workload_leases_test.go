@@ -1,0 +1,106 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package cmdbase
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
+
+// describedLease is a Lease, and what was gathered about it.
+type describedLease struct {
+	// namespace defaults to the workload's. selector and podsNamespace are those of its adoption.
+	namespace, holder, selector, podsNamespace string
+	isHolderConfirmed, isOnlyVersion           bool
+	want                                       reason
+}
+
+func TestJudgeLeases(t *testing.T) {
+	const (
+		provider        = "pkg.crossplane.io/provider=aws"
+		withoutRevision = provider + ",version=v2"
+		exact           = provider + ",pkg.crossplane.io/revision=r2,version=v2"
+	)
+	podCalled := func(name string) []*corev1.Pod {
+		return []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}}}
+	}
+	selector, err := labels.Parse(exact)
+	if err != nil {
+		t.Fatal(err)
+	}
+	workload := &NamedWorkload{namespace: "shop", selector: selector, ownPods: podCalled("own"), otherReplicas: podCalled("canary"), unrelatedPods: podCalled("neighbour")}
+	held := describedLease{holder: "own", want: heldByOwnPod}
+	heldElsewhere := describedLease{namespace: "system", holder: "own", isHolderConfirmed: true, want: heldByOwnPod}
+	ofRevisions := describedLease{selector: withoutRevision, isOnlyVersion: true, want: adoptedWithoutRevision}
+	ofVersions := describedLease{selector: provider, isOnlyVersion: true, want: adoptedWithoutVersion}
+	notNeeded := func(l describedLease) describedLease {
+		l.want = fallbackNotNeeded
+		return l
+	}
+	for name, leases := range map[string][]describedLease{
+		"its own Pod holds one":                          {held},
+		"a holder counts, whatever the adoption selects": {{holder: "own", selector: "app=other", want: heldByOwnPod}},
+		"a canary holds one":                             {{holder: "canary", selector: exact, want: heldByOtherReplica}},
+		"an unknown Pod holds one":                       {{holder: "someone", want: unconnected}},
+		"a vacant one has its selector":                  {held, {selector: exact, want: adoptedWithSelector}},
+		"the holder's Pod is gone":                       {{holder: "deleted", selector: exact, want: adoptedWithSelector}},
+		"another operator holds one with its selector":   {{holder: "neighbour", selector: exact, want: heldByUnrelatedPod}},
+		"or with a wider one":                            {{holder: "neighbour", selector: provider, isOnlyVersion: true, want: heldByUnrelatedPod}},
+		"its selector is for Pods elsewhere":             {{selector: exact, podsNamespace: "staging", want: unconnected}},
+		"a Lease elsewhere has its selector":             {{namespace: "staging", selector: exact, want: unconnected}},
+		"a selector lacks another label":                 {{selector: "version=v2", isOnlyVersion: true, want: unconnected}},
+		"a selector is invalid":                          {{selector: "=", want: unconnected}},
+
+		"it holds one elsewhere":                   {heldElsewhere},
+		"a namesake may hold that":                 {{namespace: "system", holder: "own", want: holderMayBeNamesake}},
+		"it also holds one at home":                {held, notNeeded(heldElsewhere)},
+		"it also has a vacant one at home":         {notNeeded(heldElsewhere), {selector: exact, want: adoptedWithSelector}},
+		"one without the revision hides no other":  {heldElsewhere, ofRevisions},
+		"one without the revision is never hidden": {held, ofRevisions},
+		"another revision runs":                    {{selector: withoutRevision, want: anotherVersionMayRun}},
+
+		"it has only one without the version": {ofVersions},
+		"another version runs":                {{selector: provider, want: anotherVersionMayRun}},
+		"it holds another":                    {held, notNeeded(ofVersions)},
+		"it holds another elsewhere":          {notNeeded(ofVersions), heldElsewhere},
+		"it has one without the revision":     {ofRevisions, notNeeded(ofVersions)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			facts := &leaseFacts{workload: workload, isHolderConfirmed: map[*coordinationv1.Lease]bool{}, isOnlyVersion: map[string]bool{}}
+			var want []verdict
+			for _, l := range leases {
+				lease := &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: &l.holder}, ObjectMeta: metav1.ObjectMeta{
+					Namespace:   cmp.Or(l.namespace, workload.namespace),
+					Annotations: map[string]string{v1alpha1.SelectorAnnotation: l.selector, v1alpha1.SelectorNamespaceAnnotation: l.podsNamespace},
+				}}
+				facts.elections = append(facts.elections, lease)
+				facts.isHolderConfirmed[lease] = l.isHolderConfirmed
+				facts.isOnlyVersion[l.selector] = l.isOnlyVersion
+				want = append(want, verdict{lease, l.want})
+			}
+			if got := judgeLeases(facts); !slices.Equal(got, want) {
+				t.Errorf("got %v, want %v", got, want)
+			}
+		})
+	}
+}

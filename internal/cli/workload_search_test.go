@@ -122,8 +122,8 @@ func (s *slowServer) addOperator(name string) *corev1.Pod {
 
 func TestCommandsSayWhyALeaseIsIncluded(t *testing.T) {
 	const (
-		bySelector = "shop/backup is included, although no Pod of deployment/balancer holds it: it was adopted with selector app=op, which is this workload's"
-		byCanary   = "shop/balancer is included, although no Pod of deployment/balancer holds it: Pod canary-5d7f-x2x9q does"
+		bySelector = "shop/backup is included, although it names no Pod of deployment/balancer as its holder: it was adopted with selector app=op, which is this workload's"
+		byCanary   = "shop/balancer is included, although it names no Pod of deployment/balancer as its holder: its holder is Pod canary-5d7f-x2x9q"
 		isExact    = "Naming a Lease, instead of the workload, is exact."
 	)
 	idleNeighbour := func(s *slowServer) {

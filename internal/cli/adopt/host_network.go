@@ -24,10 +24,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
-	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -44,16 +41,13 @@ func (f *podFinder) csiAdvice(ctx context.Context, lease *coordinationv1.Lease, 
 	if err != nil || controller.name == "" {
 		return ""
 	}
-	command := fmt.Sprintf("%s adopt %s --selector '%s'", f.plugin, cmdbase.LeaseArgument(client.ObjectKeyFromObject(lease)), controller.pods.Selector)
+	flags := "--selector '" + controller.pods.Selector + "'"
 	subject := fmt.Sprintf("one of the containers of %s (%s), which you can name with --container", controller.name, strings.Join(podinfo.ContainerNames(holder), ", "))
 	if container := podinfo.ContainerOf(holder, lease.Name, protocol.FieldManagerOf(lease)); container != "" {
-		command += " --container " + container
+		flags += " --container " + container
 		subject = fmt.Sprintf("container %s of %s", container, controller.name)
 	}
-	if recommended := policy.Recommended.For(false, f.objects.Settings); len(recommended) > 0 {
-		command += " --strategy " + shortName(recommended[0])
-	}
-	advice := fmt.Sprintf("It looks like the Lease of %s. Check that in the container's log, because a wrong choice can cause two leaders. Then run `%s`", subject, command)
+	advice := fmt.Sprintf("It looks like the Lease of %s. Check that in the container's log, because a wrong choice can cause two leaders. Then run `%s`", subject, f.adoptCommand(lease, flags))
 	if warning := sharedIdentityWarning(identity, holder, controller.pods.Selector, pods); warning != "" {
 		return warning + ". " + advice
 	}

@@ -61,12 +61,12 @@ func readWorkload(ctx context.Context, api *clients.Set, resource, namespace, na
 	if err != nil {
 		return nil, err
 	}
-	// A Deployment also takes over the ReplicaSets that one of another name has left behind, so their names do not tell.
-	isUnsure := func(p *corev1.Pod) bool {
+	// A Deployment also takes over the ReplicaSets that one of another name has left behind. Only their owner reference shows that.
+	mayBeTakenOver := func(p *corev1.Pod) bool {
 		return podinfo.WorkloadOf(p).Kind == "ReplicaSet" && !isOwnPod(p, object, nil)
 	}
 	var replicaSets []string
-	if object.GetKind() == "Deployment" && slices.ContainsFunc(pods, isUnsure) {
+	if object.GetKind() == "Deployment" && slices.ContainsFunc(pods, mayBeTakenOver) {
 		replicaSets = w.listReplicaSets(ctx, object)
 	}
 	w.ownPods = slices.DeleteFunc(slices.Clone(pods), func(pod *corev1.Pod) bool { return !isOwnPod(pod, object, replicaSets) })

@@ -20,6 +20,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
@@ -32,7 +33,7 @@ type NamedWorkload struct {
 	// argument is what the user has typed, such as deploy/web.
 	argument, namespace string
 	selector            labels.Selector
-	// The selector matches three kinds of Pod: the workload's own, other workloads' replicas such as a canary's, and unrelated ones.
+	// The selector matches three kinds of Pod: the workload's own, replicas (same program and image name) such as a canary's, and unrelated ones.
 	ownPods, otherReplicas, unrelatedPods []*corev1.Pod
 	// api has read these Pods at readAt.
 	api      *clients.Set
@@ -43,7 +44,7 @@ type NamedWorkload struct {
 // leaseFacts is everything that judgeLeases goes by. What was not asked is missing from the maps, and counts as false.
 type leaseFacts struct {
 	workload *NamedWorkload
-	// elections are the Leases of the workload's namespace, and those of the others if they were searched.
+	// elections are the Leases of the workload's namespace. A search of other namespaces adds those that name one of its replicas.
 	elections []*coordinationv1.Lease
 	// isHolderConfirmed says, for a Lease of another namespace, that its holder is the workload's Pod, and not another Pod of that name.
 	isHolderConfirmed map[*coordinationv1.Lease]bool
@@ -70,7 +71,7 @@ const (
 	adoptedWithoutRevision
 	// adoptedWithSelector: it was adopted with the workload's selector. Nothing else says whose a vacant Lease is.
 	adoptedWithSelector
-	heldByOtherReplica
+	heldByOtherReplica // or by a Pod without a controller
 	heldByOwnPod
 )
 
@@ -102,8 +103,8 @@ func judgeLeases(facts *leaseFacts) (verdicts []verdict) {
 	hasLeaseAtHome := slices.ContainsFunc(verdicts, func(v verdict) bool { return isAtHome(v) && v.reason >= adoptedWithSelector })
 	hasSurerLease := slices.ContainsFunc(verdicts, func(v verdict) bool { return v.reason > adoptedWithoutVersion })
 	for i, v := range verdicts {
-		isHeldElsewhere := v.reason.includes() && !isAtHome(v)
-		if isHeldElsewhere && hasLeaseAtHome || v.reason == adoptedWithoutVersion && hasSurerLease {
+		yieldsToHome := hasLeaseAtHome && v.reason.includes() && !isAtHome(v)
+		if yieldsToSurer := hasSurerLease && v.reason == adoptedWithoutVersion; yieldsToHome || yieldsToSurer {
 			verdicts[i].reason = fallbackNotNeeded
 		}
 	}
@@ -117,7 +118,7 @@ func (w *NamedWorkload) connectionTo(lease *coordinationv1.Lease) reason {
 	selector, err := protocol.ParseSelector(adopted.Selector)
 	isAdoptedHere := err == nil && lease.Namespace == w.namespace && adopted.Namespace == ""
 	switch {
-	case slices.Contains(w.ownPods, holder):
+	case slices.Contains(w.ownPods, holder) && metav1.GetControllerOfNoCopy(holder) != nil:
 		return heldByOwnPod
 	case holder != nil:
 		return heldByOtherReplica

@@ -42,13 +42,13 @@ func TestJudgeLeases(t *testing.T) {
 		exact           = provider + ",pkg.crossplane.io/revision=r2,version=v2"
 	)
 	podCalled := func(name string) []*corev1.Pod {
-		return []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}}}
+		return []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, OwnerReferences: []metav1.OwnerReference{{Controller: new(name != "bare")}}}}}
 	}
 	selector, err := labels.Parse(exact)
 	if err != nil {
 		t.Fatal(err)
 	}
-	workload := &NamedWorkload{namespace: "shop", selector: selector, ownPods: podCalled("own"), otherReplicas: podCalled("canary"), unrelatedPods: podCalled("neighbour")}
+	workload := &NamedWorkload{namespace: "shop", selector: selector, ownPods: append(podCalled("own"), podCalled("bare")...), otherReplicas: podCalled("canary"), unrelatedPods: podCalled("neighbour")}
 	held := describedLease{holder: "own", want: heldByOwnPod}
 	heldElsewhere := describedLease{namespace: "system", holder: "own", isHolderConfirmed: true, want: heldByOwnPod}
 	ofRevisions := describedLease{selector: withoutRevision, isOnlyVersion: true, want: adoptedWithoutRevision}
@@ -61,6 +61,7 @@ func TestJudgeLeases(t *testing.T) {
 		"its own Pod holds one":                          {held},
 		"a holder counts, whatever the adoption selects": {{holder: "own", selector: "app=other", want: heldByOwnPod}},
 		"a canary holds one":                             {{holder: "canary", selector: exact, want: heldByOtherReplica}},
+		"a Pod without a controller holds one":           {{holder: "bare", want: heldByOtherReplica}},
 		"an unknown Pod holds one":                       {{holder: "someone", want: unconnected}},
 		"a vacant one has its selector":                  {held, {selector: exact, want: adoptedWithSelector}},
 		"the holder's Pod is gone":                       {{holder: "deleted", selector: exact, want: adoptedWithSelector}},

@@ -103,7 +103,7 @@ func checkAdoptions(exam *examination, f *findings) {
 			if dispute := c.dispute(); dispute != nil {
 				f.add(withRemedy("To mend it, "+dispute.Remedy(), adoptedContainerDisputed), c.about(), dispute.Cause())
 			}
-			if shared := exam.sharedSelectorOf(c); shared != nil {
+			if shared := stale.FindSharedSelector(c.explanation, c.holderPod, c.pods, exam.Leases.List); shared != nil {
 				f.add(withRemedy(shared.Remedy(plugin), adoptedSelectorShared), c.about(), shared.Problem())
 			}
 			checkPodVersions(c, f)
@@ -164,10 +164,6 @@ func (c *contest) dispute() *podinfo.Dispute {
 		return nil
 	}
 	return podinfo.DisputeOf(c.key, c.holderPod, c.explanation.Adoption.Container, protocol.FieldManagerOf(c.lease))
-}
-
-func (x *examination) sharedSelectorOf(c *contest) *stale.SharedSelector {
-	return stale.FindSharedSelector(c.explanation, c.holderPod, c.pods, x.Leases.List)
 }
 
 // checkAdoptionEvidence reports an adoption that the adopt command would now refuse. An earlier release chose Pods by similar names, and

@@ -316,7 +316,7 @@ func (x *examination) checkShared(c *contest, f *findings) {
 	if c.fit.Mismatch == stale.HeldByOtherWorkload {
 		by = c.fit.Workloads.Problem()
 	}
-	if by != "" && x.sharedSelectorOf(c) == nil {
+	if by != "" && stale.FindSharedSelector(c.explanation, c.holderPod, c.pods, x.Leases.List) == nil {
 		f.add(leaseShared, c.about(), by)
 	}
 }

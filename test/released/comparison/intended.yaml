@@ -30,3 +30,8 @@
 - changelog: "Naming a workload takes fewer requests"
   differences:
   - 'story/\S+ \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): fewer requests for (replicasets|leases|pods): .*'
+
+- changelog: "With `--pods-namespace` or a shared selector, [name the Lease](adoption.md#naming-a-workload), as `adopt` now advises."
+  differences:
+  # The holder's Pod is gone, so adopt prints a command for the Lease, or says why the workload includes it.
+  - 'story/\S+/\S*(vanished|scaled-to-zero)\S* \w+ admin adopt( LEASE| WORKLOAD)?: names \[widget-(other-)?lock\]: absent -> present'

@@ -81,7 +81,7 @@ func TestAdoptionBindsOnlyCompetitors(t *testing.T) {
 	run("operators", operatorsShareASelector)
 	run("providers", providersShareASelector)
 	run("shards", shardsShareASelector)
-	run("operators", neighbourIsScaledToZero)
+	run("tools", neighbourIsScaledToZero)
 	run("sets", replicaSetsHaveSimilarNames)
 	run("canary", canaryHoldsTheLease)
 	run("follower", anotherProgramFollowsOnlyALostLeader)
@@ -249,7 +249,7 @@ func neighbourIsScaledToZero(t *testing.T, f *field) {
 	}
 	f.must(f.cluster.Client().Delete(f.ctx, pods["backup"], client.GracePeriodSeconds(0)))
 	f.typesFrom(t, "docs/reference/adoption.md", "## Naming a workload")
-	f.prints(0, "deletes LeasePolicy balancer", "unadopt", "operators/balancer", "--yes")
+	f.prints(0, "deletes LeasePolicy balancer", "unadopt", "tools/balancer", "--yes")
 	f.storedPolicy("backup")
 }
 

@@ -327,8 +327,9 @@ test-kind: ## Run the suites on kind clusters: all, or those that match RUN=rege
 	  | tee $(RESULTS)/kind.json | $(GO) run ./hack/docs compatibility -kind $(CHECK) docs/reference/compatibility.md
 	@$(call check-selected,$(RESULTS)/kind-engine.json $(RESULTS)/kind.json)
 
-vulncheck: ## Look for known vulnerabilities in what is shipped; needs the Go vulnerability database.
-	$(GO) tool -modfile=hack/tools/go.mod govulncheck ./cmd/... ./pkg/... ./api/...
+#> VULNDB= is the URL of another database, such as file:///path/to/vulndb/data/osv.
+vulncheck: ## Look for known vulnerabilities in what is shipped; downloads the Go vulnerability database.
+	$(GO) tool -modfile=hack/tools/go.mod govulncheck $(if $(VULNDB),-db '$(VULNDB)') ./cmd/... ./pkg/... ./api/...
 
 fuzz: ## Run every fuzz target for FUZZTIME=1m.
 	@GO=$(GO) hack/fuzz.sh $(FUZZTIME)

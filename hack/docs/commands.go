@@ -48,7 +48,7 @@ var programs = []program{
 // commands writes the help of every command of the programs in a folder.
 func commands(w io.Writer, folder string) error {
 	fmt.Fprint(w, commandsIntroduction)
-	page := commandsPage{w: w, folder: folder, shared: map[string]string{}}
+	page := commandsPage{w: w, folder: folder, shared: map[string]string{}, described: map[flag]string{}}
 	for _, p := range programs {
 		if err := page.command(p, nil); err != nil {
 			return err
@@ -62,6 +62,8 @@ type commandsPage struct {
 	folder string
 	// shared has, for each flag that an options command has listed, that command.
 	shared map[string]string
+	// described has, for each flag that a command's table has described, the first such command.
+	described map[flag]string
 }
 
 // ask runs a program without the caller's environment, from which some flags take their defaults.
@@ -108,7 +110,7 @@ func (c commandsPage) command(p program, path []string) error {
 		fmt.Fprintf(c.w, "| [`%s`](%s) | %s |\n", s.name, anchor(name+" "+s.name), prose(s.summary))
 	}
 	for _, group := range h.flags {
-		writeFlags(c.w, group)
+		c.flags(name, group)
 	}
 	if h.sharesFlags {
 		fmt.Fprintf(c.w, "\nThe command also takes [shared flags](%s).\n", anchor(p.name+" options"))
@@ -122,6 +124,29 @@ func (c commandsPage) command(p program, path []string) error {
 		}
 	}
 	return nil
+}
+
+// flags writes a command's own flags. Those that an earlier command has with the same meaning, it only names.
+func (c commandsPage) flags(command string, group flagGroup) {
+	own := flagGroup{title: group.title}
+	var earlier []string
+	repeated := map[string][]string{}
+	for _, f := range group.flags {
+		first, isRepeated := c.described[f]
+		if !isRepeated || f.name == "--help" {
+			c.described[f] = command
+			own.flags = append(own.flags, f)
+			continue
+		}
+		if repeated[first] == nil {
+			earlier = append(earlier, first)
+		}
+		repeated[first] = append(repeated[first], code(f.name))
+	}
+	writeFlags(c.w, own)
+	for _, first := range earlier {
+		fmt.Fprintf(c.w, "\n%s\n", wrap(fmt.Sprintf("As for [`%s`](%s): %s.", first, anchor(first), strings.Join(repeated[first], ", "))))
+	}
 }
 
 // options writes the shared flags of a program. Those that an earlier program has, too, it only names.

@@ -43,13 +43,8 @@ Where a controller's Leases differ, each line names one as an example.
 const controllersLimits = `
 ## When a crash is no faster
 
-If a leader's identity stays the same after a restart, its container resumes the Lease at once, with or without adoption. Such a controller
-gains time when its Pod is deleted or rolled out. If it releases its Lease then, it gains nothing there either, and may lose: the only such
-measurement, [an imitation of cert-manager with one replica](performance.md#adopted-controllers), was slower adopted than plain. Any adopted controller gets a
-history, and a leader that you can [move](../tasks/move-a-leader.md).
-
-With one replica, the plugin's ` + "`drain`" + ` refuses the node of an adopted leader, because no other Pod can lead. Adoption has
-[other limits](adoption.md#what-is-no-faster) too.
+[Adoption in detail](adoption.md#what-is-no-faster) says why. Any adopted controller still gets a history, and a leader that you can
+[move](../tasks/move-a-leader.md). With one replica, the plugin's ` + "`drain`" + ` refuses that leader's node, because no other Pod can lead.
 
 ## What was read, and what ran
 

@@ -67,6 +67,8 @@ const most = 2.0
 const (
 	defaultSwiftSamples = 20
 	defaultSlowSamples  = 5
+	// polledExitSamples is for the exit of a plain or adopted leader, whose time is mostly the chance of the standby's next poll.
+	polledExitSamples = 30
 )
 
 // Bench puts all systems through the same scenarios, and prints one table.
@@ -196,21 +198,18 @@ func (b *bench) courses(ctx context.Context, systems []*system) error {
 	var mu sync.Mutex
 	var errs []error
 	slots := make(chan struct{}, leasesPerCore*runtime.NumCPU())
-	for i := range max(b.swift, b.slow) {
+	for i := range max(b.swift, b.slow, polledExitSamples) {
 		for _, s := range systems {
-			if s.name == library && i >= b.swift || s.name != library && i >= b.slow {
-				continue
-			}
 			for j, clean := range []bool{false, true} {
+				own := b.courseOf(s, i, clean, chosen)
+				if len(own) == 0 {
+					continue
+				}
 				slots <- struct{}{}
 				if err := framework.Pause(ctx, stagger); err != nil {
 					running.Wait()
 					return err
 				}
-				own := slices.DeleteFunc(slices.Clone(chosen), func(s scenario) bool {
-					// Ten processes for each lease of the library would saturate two cores.
-					return s.name != first && s.clean != clean || s.name == rolling9 && i >= b.slow
-				})
 				running.Go(func() {
 					defer func() { <-slots }()
 					name := s.lane(2*i + j)
@@ -233,4 +232,23 @@ func (b *bench) courses(ctx context.Context, systems []*system) error {
 		return ctx.Err()
 	}
 	return errors.Join(errs...)
+}
+
+// courseOf returns the scenarios for one of the two leases of a system's sample i; none if the system has enough samples.
+func (b *bench) courseOf(s *system, i int, clean bool, chosen []scenario) []scenario {
+	samples := b.slow
+	if s.name == library {
+		samples = b.swift
+	}
+	course := slices.DeleteFunc(slices.Clone(chosen), func(s scenario) bool {
+		// Ten processes for each lease of the library would saturate two cores.
+		return s.name != first && s.clean != clean || s.name == rolling9 && i >= b.slow
+	})
+	switch {
+	case i < samples:
+		return course
+	case s.plain && clean && !b.quick && i < polledExitSamples:
+		return slices.DeleteFunc(course, func(s scenario) bool { return s.name != first && s.name != released })
+	}
+	return nil
 }

@@ -18,6 +18,7 @@ import (
 	"encoding/xml"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -40,6 +41,27 @@ func TestIdle(t *testing.T) {
 	} {
 		if got := idle(test.spans, 0, 10); got != test.want {
 			t.Errorf("%s: idle for %d, want %d", name, got, test.want)
+		}
+	}
+}
+
+func TestPolledExitsHaveMoreSamples(t *testing.T) {
+	b := &bench{swift: defaultSwiftSamples, slow: defaultSlowSamples}
+	for s, want := range map[*system]map[string]int{
+		{name: adopted, plain: true}: {released: polledExitSamples, crash: defaultSlowSamples, rolling3: defaultSlowSamples},
+		{name: gateOn}:               {released: defaultSlowSamples, crash: defaultSlowSamples},
+		{name: library}:              {released: defaultSwiftSamples, rolling9: defaultSlowSamples},
+	} {
+		samples := map[string]int{}
+		for i := range 2 * polledExitSamples {
+			for _, scenario := range slices.Concat(b.courseOf(s, i, false, scenarios), b.courseOf(s, i, true, scenarios)) {
+				samples[scenario.name]++
+			}
+		}
+		for name, n := range want {
+			if samples[name] != n {
+				t.Errorf("%s, %s: %d samples, want %d", s.name, name, samples[name], n)
+			}
 		}
 	}
 }

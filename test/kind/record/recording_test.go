@@ -229,9 +229,9 @@ func TestResult(t *testing.T) {
   +20.0 s   2. n1: drain
 `},
 		"summary": {Summary(result), `
-| elected by | component      | changes of leader | strict skew | local skew | two leaders | leaderless |
-| ---------- | -------------- | ----------------- | ----------- | ---------- | ----------- | ---------- |
-| ours       | kube-scheduler | 1                 | 18.0 s      | 18.0 s     | 0           | 2.0 s      |
+| elected by | component      | changes of leader | strict skew | local skew | two leaders | no leader at all |
+| ---------- | -------------- | ----------------- | ----------- | ---------- | ----------- | ---------------- |
+| ours       | kube-scheduler | 1                 | 18.0 s      | 18.0 s     | 0           | 2.0 s            |
 `},
 		"steps": {Steps(result, result), `
 | step                | took   | ours, kube-scheduler | ours, kube-scheduler |

@@ -88,9 +88,10 @@ func (r Recording) Leaderless(lease string, within framework.Interval) time.Dura
 	return sum
 }
 
-// Summary is a table with a row for each component of each result.
+// Summary is a table with a row for each component of each result. Its last column counts a leader that cannot reach its kube-apiserver
+// as a leader, so it can be less than what the manual calls leaderless; see WithoutConnectedLeader.
 func Summary(results ...Result) string {
-	rows := [][]string{{"elected by", "component", "changes of leader", "strict skew", "local skew", "two leaders", "leaderless"}}
+	rows := [][]string{{"elected by", "component", "changes of leader", "strict skew", "local skew", "two leaders", "no leader at all"}}
 	for _, r := range results {
 		for _, v := range r.Verdicts {
 			all := framework.Interval{Start: r.Start, End: r.End}

@@ -244,10 +244,11 @@ func (b *bench) courseOf(s *system, i int, clean bool, chosen []scenario) []scen
 		// Ten processes for each lease of the library would saturate two cores.
 		return s.name != first && s.clean != clean || s.name == rolling9 && i >= b.slow
 	})
+	hasExit := slices.ContainsFunc(course, func(s scenario) bool { return s.name == released })
 	switch {
 	case i < samples:
 		return course
-	case s.plain && clean && !b.quick && i < polledExitSamples:
+	case s.plain && hasExit && !b.quick && i < polledExitSamples:
 		return slices.DeleteFunc(course, func(s scenario) bool { return s.name != first && s.name != released })
 	}
 	return nil

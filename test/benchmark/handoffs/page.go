@@ -205,8 +205,8 @@ with config/pods, and an imitated kubelet reports each exit within a second. "Ga
 feature gate CoordinatedLeaderElection. The "in-tree coordinator" is the one inside kube-apiserver. A cell is empty if the scenario does
 not apply. For example, plain election does not rank its candidates, so it has no "better candidate".
 
-A plain or adopted standby takes a free Lease at its next poll, and polls are 2 to 4.4 s apart. Where it is in that wait is chance, so the
-row "exit" has %d samples for each of the two. The other rows have few, and a difference of up to 4 s between those two columns can be luck.
+A plain or adopted standby takes a free Lease at its next poll, and polls are 2 to 4.4 s apart. Where it is in that wait is chance, so
+%s gives the row "exit" %d samples for each of the two. The other rows have few, and a difference of up to 4 s between those two columns can be luck.
 
 ## What the rows measure
 
@@ -231,7 +231,7 @@ A change of leader needs at least two writes and a watch event, which take %s. T
 these requests, because its leader already knows its successor when it stops. A unit test counts them. Each hand-off is paired with a sample of
 the bound that is taken just before it, and these are the median ratios:
 
-`, polledExitSamples, r.noise())
+`, "`make bench`", polledExitSamples, r.noise())
 	for _, line := range r.toFloor() {
 		b.WriteString("- " + line + "\n")
 	}

@@ -295,6 +295,9 @@ func TestSeedsThatNeedAnException(t *testing.T) {
 		"readiness without a trial counts, so the pause is 10 s": {
 			playRollout, 2027010206940, `release v2 has failed: .* try again at 2030-01-01T00:01:12Z`,
 		},
+		"a release that still has a Pod is rolled out again, and retires the one in between": {
+			playRollout, 2027010401000, `266\.\d+ +app-v2-dd8c5 waits for: ""`,
+		},
 		"a new Pod finds that the leader's program has just exited, so the pause stays short": {
 			playRollout, 103064, `release v2 has failed: .* try again at 2030-01-01T00:03:56Z`,
 		},

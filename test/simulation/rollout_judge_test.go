@@ -55,8 +55,8 @@ type releaseFacts struct {
 	// hasEvidence is set from a pass until a failure, or until no replica is left. refutedAt is when a failure ended it.
 	hasEvidence         bool
 	passedAt, refutedAt time.Duration
-	// retiredAt is when a later release last led.
-	retiredAt time.Duration
+	// rolledOutAt is when the operator last chose the release, and retiredAt when a later release last led.
+	rolledOutAt, retiredAt time.Duration
 	// hasWorked is set once a Pod was ready, until a new Pod waits beside another release that has. isTrusted lasts from a pass until any
 	// Pod must try the release, or it crashes twice in a row.
 	hasWorked, isTrusted bool
@@ -317,11 +317,15 @@ func (j *judge) checkReadiness(release revision) {
 	}
 }
 
-// noteRetirements finds the releases that are replaced: the leader's release has had a Pod since they arrived, and has not failed.
+// noteRetirements finds the releases that are replaced: the leader's release has not failed, and was rolled out or has had a new Pod since
+// they arrived. A rollout creates no Pod if its release still has one.
 func (j *judge) noteRetirements() {
 	later := j.leadersRelease()
+	if later == nil || !later.hasEvidence {
+		return
+	}
 	for _, release := range allReleases {
-		if r := j.releases[release]; later != nil && later != r && later.hasEvidence && later.newestPodAt > r.arrivedAt {
+		if r := j.releases[release]; later != r && max(later.rolledOutAt, later.newestPodAt) > r.arrivedAt {
 			r.retiredAt = j.now
 		}
 	}

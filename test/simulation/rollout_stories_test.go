@@ -220,6 +220,7 @@ func (s *service) setFlaw(r revision, f flaw) {
 func (s *service) rollTo(r revision) {
 	if r != s.app.revision {
 		s.previous, s.app.revision = s.app.revision, r
+		s.judge.releases[r].rolledOutAt = s.now
 	}
 	// A StatefulSet never replaces a broken Pod, so Kubernetes' manual has the operator delete it.
 	for _, c := range slices.Clone(s.app.pods) {

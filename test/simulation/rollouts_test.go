@@ -228,6 +228,21 @@ func TestEvictionDoesNotLetABrokenReleaseThrough(t *testing.T) {
 	}
 }
 
+// This is the price of the test above, and trials.md prints it: the new Pod of an early rollback looks just like that replacement.
+func TestEarlyRollbackIsTakenForAnEviction(t *testing.T) {
+	const s = time.Second
+	st := story{replicas: 1, minReady: 45 * s, programs: [releaseCount]program{{start: 2 * s}, {start: s}, {start: 12 * s, waits: true}}, steps: []step{
+		{after: 130 * s, event: deploys, release: v2, flaw: flawless},
+		{after: 8 * s, event: deploys, release: v3, flaw: exitsLater},
+		{after: 4 * s, event: dependencyAway, lasts: 25 * s},
+		{after: 7 * s, event: deploys, release: v2, flaw: killedLater},
+	}}
+	app := st.run(1, false)
+	if app.Violation() == nil || app.readyPodOf(v2) == nil || app.judge.mayBeReady(app.judge.releases[v2]) {
+		t.Errorf("got the violation %v, want a ready Pod of v2 without evidence, or else the limit gone from trials.md", app.Violation())
+	}
+}
+
 func TestNewPodDoesNotLengthenThePausesOfAReleaseThatHasWorked(t *testing.T) {
 	const s = time.Second
 	st := story{replicas: 3, programs: [releaseCount]program{{start: 2 * s, waits: true}, {start: 2 * s}}, endsEarly: true, steps: []step{

@@ -53,7 +53,7 @@ import (
 //	work stops | work ends   as it was asked to, or by itself
 //	sick | well | shutdown   the process
 //
-// The block called leading begins with n1 in office. Both may say fallback=1s; it is 30 s otherwise.
+// The block called leading begins with n1 in office. Both may set fallback=, renew-deadline= and retry=, which are 30s, 10s and 2s.
 func TestScenarios(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
@@ -65,9 +65,7 @@ func TestScenarios(t *testing.T) {
 			datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 				switch d.Cmd {
 				case "new", "leading":
-					fallback := "30s"
-					d.MaybeScanArgs(t, "fallback", &fallback)
-					s = newScenario(t, fallback)
+					s = newScenario(t, d)
 					if d.Cmd == "leading" {
 						s.play(t, d, "appoint n1")
 						s.out.Reset()
@@ -104,18 +102,22 @@ type scenario struct {
 	held    []Effect
 }
 
-func newScenario(t *testing.T, fallback string) *scenario {
+func newScenario(t *testing.T, d *datadriven.TestData) *scenario {
 	t.Helper()
-	after, err := time.ParseDuration(fallback)
-	if err != nil {
-		t.Fatal(err)
+	setting := func(name, value string) time.Duration {
+		d.MaybeScanArgs(t, name, &value)
+		duration, err := time.ParseDuration(value)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return duration
 	}
 	s := &scenario{version: 100}
 	s.lease.Version = 100
 	s.object = Registration{Known: true, Version: 100}
 	s.m = New(Config{
-		Identity: "n1", LeaseDuration: 15 * time.Second, RenewDeadline: 10 * time.Second, RetryPeriod: 2 * time.Second,
-		DrainLimit: 5 * time.Second, HandOffWait: time.Second, FallbackAfter: after, RegistrationPeriod: 5 * time.Minute,
+		Identity: "n1", LeaseDuration: 15 * time.Second, RenewDeadline: setting("renew-deadline", "10s"), RetryPeriod: setting("retry", "2s"),
+		DrainLimit: 5 * time.Second, HandOffWait: time.Second, FallbackAfter: setting("fallback", "30s"), RegistrationPeriod: 5 * time.Minute,
 	}, s.at())
 	s.carryOut(s.m.SeeRegistration(s.object, s.at()))
 	s.carryOut(s.m.SeeLease(s.lease, s.at()))

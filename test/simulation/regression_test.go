@@ -266,6 +266,7 @@ func TestRegressionSeeds(t *testing.T) {
 		"a Pod that is suspected of survival is replaced by a namesake":    {play, 3140000466},
 		"the successor is drained while the leader steps down":             {play, 3170001540},
 		"a reboot hides a container that renewed once":                     {play, 3150018957},
+		"a plain standby misses a library's renewal in the same second":    {play, 2027010408824},
 	} {
 		if r := run.play(run.seed, true, nil, func(o *Options) { o.Namesakes = true }); r.Violation != nil {
 			t.Errorf("%s: %v\n%s", name, r.Violation, r.Transcript)

@@ -133,7 +133,7 @@ func (f *flags) run(ctx context.Context, config candidate.Config, router *route.
 	})
 	config.Lead = router.During(func(ctx context.Context) error {
 		term, _ := candidate.TermFromContext(ctx)
-		return s.lead(ctx, term.Token)
+		return s.lead(ctx, term.Token, term.Left)
 	})
 	config.OnHolder = func(candidate.Holder) { s.refresh() }
 	config.OnNewLeader = func(string) { s.refresh() }

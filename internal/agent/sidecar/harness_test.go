@@ -40,8 +40,10 @@ const self = "pod-a"
 
 // election plays a candidate and its lease: when the candidate stands, and nobody holds the lease, it leads.
 type election struct {
-	lead    func(ctx context.Context, token fencing.Token) error
+	lead    func(ctx context.Context, token fencing.Token, claimLeft func() time.Duration) error
 	changed func()
+	// claimLeft is how long the claim holds when the term ends.
+	claimLeft time.Duration
 	// rival takes the lease when this candidate gives it up, if set.
 	rival string
 
@@ -60,7 +62,7 @@ type election struct {
 var errVacancy = errors.New("the term ends")
 
 func newElection() *election {
-	return &election{stands: true, news: make(chan struct{}, 1), holder: candidate.Holder{Stale: true}}
+	return &election{claimLeft: 15 * time.Second, stands: true, news: make(chan struct{}, 1), holder: candidate.Holder{Stale: true}}
 }
 
 func (e *election) Run(ctx context.Context) error {
@@ -90,7 +92,7 @@ func (e *election) term(ctx context.Context) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		_ = e.lead(term, fencing.MustParseToken(strconv.Itoa(e.version)))
+		_ = e.lead(term, fencing.MustParseToken(strconv.Itoa(e.version)), func() time.Duration { return e.claimLeft })
 	}()
 	for e.Standing() && ctx.Err() == nil {
 		select {

@@ -62,6 +62,23 @@ func TestLead(t *testing.T) {
 	})
 }
 
+func TestDeadlineIsWithinTheClaim(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := start(t, func(_ *settings, e *election) { e.claimLeft = 4 * time.Second })
+		client := p.open("POST", "/lead")
+		client.leads()
+		client.said()
+		p.Withdraw()
+		if end := client.said(); !strings.Contains(end, `"seconds":3.5,`) {
+			t.Errorf("the client was told %q, want 3.5 seconds", end)
+		}
+		client.close()
+		if err := p.end(); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
 // A client that leads hears something so often that it can tell a sidecar that is suspended from one with nothing to say.
 func TestPulse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -142,8 +142,8 @@ func (s *sidecar) report(happened func(*office)) {
 }
 
 // lead is the work of the candidate: what the client does whose turn has come, or else whatever clients do that only ask who
-// leads.
-func (s *sidecar) lead(ctx context.Context, token fencing.Token) error {
+// leads. claimLeft returns how long the term's claim still holds.
+func (s *sidecar) lead(ctx context.Context, token fencing.Token, claimLeft func() time.Duration) error {
 	s.metrics.terms.Inc()
 	s.report(func(o *office) { o.begin(token) })
 	<-ctx.Done()
@@ -155,7 +155,7 @@ func (s *sidecar) lead(ctx context.Context, token fencing.Token) error {
 	})
 	switch {
 	case working != nil:
-		s.stop(working, context.Cause(ctx))
+		s.stop(working, context.Cause(ctx), min(s.drainLimit, claimLeft()))
 	case !served:
 		s.giveNotice()
 	}
@@ -166,10 +166,10 @@ func (s *sidecar) lead(ctx context.Context, token fencing.Token) error {
 	return nil
 }
 
-// stop tells a client that its term ends, and waits until it has closed its request.
-func (s *sidecar) stop(c *client, why error) {
+// stop tells a client that its term ends within limit, and waits until it has closed its request.
+func (s *sidecar) stop(c *client, why error, limit time.Duration) {
 	// What is killed needs a moment to be gone.
-	left := s.drainLimit - min(s.drainLimit/5, 500*time.Millisecond)
+	left := limit - min(limit/5, 500*time.Millisecond)
 	c.end <- ending{Deadline: stamp(time.Now().Add(left)), Seconds: left.Seconds(), Reason: why.Error()}
 	timer := time.NewTimer(left)
 	defer timer.Stop()

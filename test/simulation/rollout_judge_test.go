@@ -325,7 +325,9 @@ func (j *judge) noteRetirements() {
 		return
 	}
 	for _, release := range allReleases {
-		if r := j.releases[release]; later != r && max(later.rolledOutAt, later.newestPodAt) > r.arrivedAt {
+		r := j.releases[release]
+		isLater := later.newestPodAt > r.arrivedAt || later.rolledOutAt > max(r.arrivedAt, r.rolledOutAt)
+		if later != r && isLater {
 			r.retiredAt = j.now
 		}
 	}

@@ -35,3 +35,6 @@
   differences:
   # The holder's Pod is gone, so adopt prints a command for the Lease, or says why the workload includes it.
   - 'story/\S+/\S*(vanished|scaled-to-zero)\S* \w+ admin adopt( LEASE| WORKLOAD)?: names \[widget-(other-)?lock\]: absent -> present'
+  rare:
+  # The holder could be a Pod of either namespace, so adopt's refusal prints the command for the Lease.
+  - 'story/\S+/namesake/in-kube-system/\S+ \w+ admin adopt( LEASE| WORKLOAD)?: names \[widget-lock\]: absent -> present'

@@ -53,6 +53,9 @@ type CandidateTracker struct {
 	// AppointeeNotBefore replaces NotBefore for the candidate that the Lease names. An appointment by the in-tree coordinator blocks the
 	// other candidates, but not the appointee.
 	AppointeeNotBefore time.Duration
+
+	// gapEnd is when the shortest safety wait after the last gap in the observations ends.
+	gapEnd time.Duration
 }
 
 // NewCandidateTracker returns a tracker that assumes that every claim lasts at least leaseDuration, the candidate's own lease duration.
@@ -73,10 +76,16 @@ func (t *CandidateTracker) See(lease Lease, continuity Continuity, now time.Dura
 		}
 	}
 
+	replacesInheritedClaim := event == Renewed && t.ClaimInherited()
 	t.Tracker.Record(event, lease, timeAt(now))
+	if replacesInheritedClaim {
+		// Peers that have watched for longer still wait out the gap. A newcomer that forgot it would lead first, whatever its rank.
+		t.Tracker.extendClaim(timeAt(now), t.gapEnd-now)
+	}
 	hasGap := continuity.mayHideClaim(event)
 	if hasGap {
 		t.Tracker.RecordGap(timeAt(now))
+		t.gapEnd = now + DefaultClaim
 	}
 
 	t.Expiry = t.expiryAfter(event, lease, now)

@@ -60,3 +60,33 @@ func TestCandidateTracker(t *testing.T) {
 		})
 	}
 }
+
+func TestNewcomerWaitsOutAGapLikeItsPeers(t *testing.T) {
+	const s = time.Second
+	renewal := func(number uint64) Lease {
+		return Lease{Exists: true, Version: 10 * number, Holder: "a", Acquired: 5, Renewed: Stamp(5 + number), Duration: 7 * s, Transitions: 1, Token: "9"}
+	}
+	for name, test := range map[string]struct {
+		deleted       bool
+		wantNotBefore time.Duration
+	}{
+		"without a gap, the last renewal counts":             {false, 4*s + 7*s},
+		"a deletion starts a safety wait that lasts past it": {true, 3*s + DefaultClaim},
+	} {
+		t.Run(name, func(t *testing.T) {
+			peer, newcomer := NewCandidateTracker(7*s, 0), NewCandidateTracker(7*s, 2*s)
+			peer.See(renewal(1), MayHaveSkipped, 0)
+			peer.See(renewal(2), Consecutive, s)
+			newcomer.See(renewal(2), MayHaveSkipped, 2*s)
+			for who, tracker := range map[string]CandidateTracker{"peer": peer, "newcomer": newcomer} {
+				if test.deleted {
+					tracker.See(Lease{Version: 25}, MayHaveSkipped, 3*s)
+				}
+				tracker.See(renewal(3), MayHaveSkipped, 4*s)
+				if got := tracker.NotBefore(); got != test.wantNotBefore {
+					t.Errorf("the %s may lead at %s, want %s", who, got, test.wantNotBefore)
+				}
+			}
+		})
+	}
+}

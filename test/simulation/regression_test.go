@@ -267,6 +267,7 @@ func TestRegressionSeeds(t *testing.T) {
 		"the successor is drained while the leader steps down":             {play, 3170001540},
 		"a reboot hides a container that renewed once":                     {play, 3150018957},
 		"a plain standby misses a library's renewal in the same second":    {play, 2027010408824},
+		"a newcomer sees a deletion before it has seen a renewal":          {play, 2027010505448},
 	} {
 		if r := run.play(run.seed, true, nil, func(o *Options) { o.Namesakes = true }); r.Violation != nil {
 			t.Errorf("%s: %v\n%s", name, r.Violation, r.Transcript)
@@ -286,6 +287,9 @@ func TestSeedsThatNeedAnException(t *testing.T) {
 		},
 		"a newcomer has not seen the longer claim that the others wait out": {
 			play, 2027010203925, `402\.\d+ +n8_1 starts leading`,
+		},
+		"a false report of an exit makes the better Pod unready, so the leader stays": {
+			play, 2027010505153, `leader n2 stays although n1 ranks above it: the Pod of n1 is not ready`,
 		},
 		"without a coordinator, an untried release is ready": {
 			playRollout, 2027010205477, `229\.\d+ +app-v1-cfda6 waits for: ""`,

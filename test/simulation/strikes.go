@@ -320,6 +320,7 @@ func misreportExit(f *faults, c *Candidate, _ *Coordinator, d time.Duration) {
 	f.w.detailf("the container of %s is reported as exited for %s", c.name, d)
 	// Nobody can tell that from a new start.
 	f.w.after(d, func() { c.interruptions = 0 })
+	c.failsReadiness = true
 	k.change(runtimeUnreachable)
 	f.w.after(d, func() {
 		if c.life == life {

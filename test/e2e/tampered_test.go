@@ -279,9 +279,9 @@ type tamperedLease struct {
 
 const (
 	theLeader, theOther = "leader", "other"
-	// slowRetry is the longest retry period that client-go takes with a renew deadline of 10 s. After its first look, which is
-	// made at once, such a candidate does not look at its Lease for that long.
-	slowRetry = 8 * time.Second
+	// After its first look, which is made at once, a slow candidate does not look at its Lease for slowRetry. Should it lead, it works for
+	// slowRetry plus slowDeadline after its last renewal, which has to be less than the lease duration.
+	slowRetry, slowDeadline = 6 * time.Second, 8 * time.Second
 	// quickRetry has an appointment taken up soon.
 	quickRetry = 500 * time.Millisecond
 )
@@ -352,7 +352,12 @@ func (c *tamperedLease) join(name string, ofLibrary bool, retry, drain time.Dura
 			o.Binary, o.Drain, o.Args = c.by.worker, drain, []string{"--strategy=" + string(c.by.strategy)}
 		})
 	}
-	return c.candidate(name, "1.37", rejoin, asking(c.by.strategy), func(o *framework.CandidateOptions) { o.RetryPeriod = retry })
+	return c.candidate(name, "1.37", rejoin, asking(c.by.strategy), func(o *framework.CandidateOptions) {
+		o.RetryPeriod = retry
+		if retry == slowRetry {
+			o.RenewDeadline = slowDeadline
+		}
+	})
 }
 
 // joinOther starts the other candidate and waits until it has registered. Nobody prefers it: it is an equal.

@@ -40,7 +40,7 @@ type proxy struct {
 
 	mu    sync.Mutex
 	clock clock
-	// requests has the command's number of requests for each resource, and polled the URLs by which it has asked for single Leases.
+	// requests has the command's number of requests for each resource, and polled the URLs by which it has read or timed single Leases.
 	requests map[string]int
 	polled   map[string]bool
 }
@@ -84,7 +84,10 @@ func (p *proxy) receive(request *http.Request, forwarder *httputil.ReverseProxy)
 	resource, query := resourceOf(request.URL.Path), request.URL.Query()
 	// How often a command asks again for a Lease while it waits for a renewal depends on the machine.
 	isRepeated := p.polled[request.URL.String()]
-	if resource == "leases" && strings.HasPrefix(query.Get("fieldSelector"), "metadata.name=") {
+	readsOne := strings.HasPrefix(query.Get("fieldSelector"), "metadata.name=")
+	// So does whether doctor's empty dry run is slow, and has to be timed again.
+	timesWrite := request.Method == http.MethodPatch && query.Has("dryRun") && request.ContentLength == int64(len("{}"))
+	if resource == "leases" && (readsOne || timesWrite) {
 		p.polled[request.URL.String()] = true
 	}
 	if !isRepeated {

@@ -76,16 +76,15 @@ func (t *CandidateTracker) See(lease Lease, continuity Continuity, now time.Dura
 		}
 	}
 
-	replacesInheritedClaim := event == Renewed && t.ClaimInherited()
+	renewsInheritedTerm := event == Renewed && t.ClaimInherited() && !t.Tracker.Held.Appointment()
 	t.Tracker.Record(event, lease, timeAt(now))
-	if replacesInheritedClaim {
-		// Peers that have watched for longer still wait out the gap. A newcomer that forgot it would lead first, whatever its rank.
+	if renewsInheritedTerm {
+		// Peers that saw an earlier renewal still wait out the gap. A newcomer that forgot it would lead first, whatever its rank.
 		t.Tracker.extendClaim(timeAt(now), t.gapEnd-now)
 	}
 	hasGap := continuity.mayHideClaim(event)
 	if hasGap {
-		t.Tracker.RecordGap(timeAt(now))
-		t.gapEnd = now + DefaultClaim
+		t.recordGap(now)
 	}
 
 	t.Expiry = t.expiryAfter(event, lease, now)
@@ -117,7 +116,12 @@ func (t *CandidateTracker) expiryAfter(event Event, lease Lease, now time.Durati
 // Restart makes the next observation count as the first one. It assumes that any process may have renewed the lease until now.
 func (t *CandidateTracker) Restart(now time.Duration) {
 	t.Watching = false
+	t.recordGap(now)
+}
+
+func (t *CandidateTracker) recordGap(now time.Duration) {
 	t.Tracker.RecordGap(timeAt(now))
+	t.gapEnd = now + DefaultClaim
 }
 
 // NotBefore returns the earliest time at which the candidate may take the lease.

@@ -61,28 +61,34 @@ func TestCandidateTracker(t *testing.T) {
 	}
 }
 
-func TestNewcomerWaitsOutAGapLikeItsPeers(t *testing.T) {
+// The newcomer starts at 2 s, the gap is at 3 s, and the holder of a 7 s lease renews at 4 s.
+func TestNewcomerWaitsAsLongAsItsPeers(t *testing.T) {
 	const s = time.Second
-	renewal := func(number uint64) Lease {
-		return Lease{Exists: true, Version: 10 * number, Holder: "a", Acquired: 5, Renewed: Stamp(5 + number), Duration: 7 * s, Transitions: 1, Token: "9"}
+	renewal := func(version uint64) Lease {
+		return Lease{Exists: true, Version: version, Holder: "a", Acquired: 5, Renewed: Stamp(version), Duration: 7 * s, Transitions: 1, Token: "10"}
 	}
+	vacant, appointment := Lease{Exists: true, Version: 10}, renewal(20)
+	appointment.Renewed = appointment.Acquired
+	deletion := func(tracker *CandidateTracker) { tracker.See(Lease{Version: 25}, MayHaveSkipped, 3*s) }
 	for name, test := range map[string]struct {
-		deleted       bool
+		// The peer sees both, and the newcomer only the second.
+		first, second Lease
+		gap           func(*CandidateTracker)
 		wantNotBefore time.Duration
 	}{
-		"without a gap, the last renewal counts":             {false, 4*s + 7*s},
-		"a deletion starts a safety wait that lasts past it": {true, 3*s + DefaultClaim},
+		"no gap":                        {renewal(10), renewal(20), func(*CandidateTracker) {}, 4*s + 7*s},
+		"a deletion":                    {renewal(10), renewal(20), deletion, 3*s + DefaultClaim},
+		"a restore":                     {renewal(10), renewal(20), func(tracker *CandidateTracker) { tracker.Restart(3 * s) }, 3*s + DefaultClaim},
+		"a deletion before the take-up": {vacant, appointment, deletion, 4*s + 7*s},
 	} {
 		t.Run(name, func(t *testing.T) {
 			peer, newcomer := NewCandidateTracker(7*s, 0), NewCandidateTracker(7*s, 2*s)
-			peer.See(renewal(1), MayHaveSkipped, 0)
-			peer.See(renewal(2), Consecutive, s)
-			newcomer.See(renewal(2), MayHaveSkipped, 2*s)
-			for who, tracker := range map[string]CandidateTracker{"peer": peer, "newcomer": newcomer} {
-				if test.deleted {
-					tracker.See(Lease{Version: 25}, MayHaveSkipped, 3*s)
-				}
-				tracker.See(renewal(3), MayHaveSkipped, 4*s)
+			peer.See(test.first, MayHaveSkipped, 0)
+			peer.See(test.second, Consecutive, s)
+			newcomer.See(test.second, MayHaveSkipped, 2*s)
+			for who, tracker := range map[string]*CandidateTracker{"peer": &peer, "newcomer": &newcomer} {
+				test.gap(tracker)
+				tracker.See(renewal(30), MayHaveSkipped, 4*s)
 				if got := tracker.NotBefore(); got != test.wantNotBefore {
 					t.Errorf("the %s may lead at %s, want %s", who, got, test.wantNotBefore)
 				}

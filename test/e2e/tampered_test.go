@@ -279,9 +279,12 @@ type tamperedLease struct {
 
 const (
 	theLeader, theOther = "leader", "other"
-	// After its first look, which is made at once, a slow candidate does not look at its Lease for slowRetry. Should it lead, it works for
-	// slowRetry plus slowDeadline after its last renewal, which has to be less than the lease duration.
-	slowRetry, slowDeadline = 6 * time.Second, 8 * time.Second
+	// slowRetry is the longest retry period that client-go takes with a renew deadline of 10 s. After its first look, which is
+	// made at once, such a candidate does not look at its Lease for that long.
+	slowRetry = 8 * time.Second
+	// lateRetry has an appointment taken up late. That may still be before the tampering, so the leader must stop within its lease duration:
+	// it works for lateRetry plus lateDeadline after its last renewal.
+	lateRetry, lateDeadline = 6 * time.Second, 8 * time.Second
 	// quickRetry has an appointment taken up soon.
 	quickRetry = 500 * time.Millisecond
 )
@@ -354,8 +357,8 @@ func (c *tamperedLease) join(name string, ofLibrary bool, retry, drain time.Dura
 	}
 	return c.candidate(name, "1.37", rejoin, asking(c.by.strategy), func(o *framework.CandidateOptions) {
 		o.RetryPeriod = retry
-		if retry == slowRetry {
-			o.RenewDeadline = slowDeadline
+		if retry == lateRetry {
+			o.RenewDeadline = lateDeadline
 		}
 	})
 }
@@ -404,7 +407,7 @@ func (c *tamperedLease) reach() {
 		c.joinOther()
 		c.waitLeader(theLeader, patience)
 	case notTakenUp:
-		c.leader = c.join(theLeader, c.leaderOfLibrary, slowRetry, 0)
+		c.leader = c.join(theLeader, c.leaderOfLibrary, lateRetry, 0)
 		c.waitEvent(framework.LeaseAppointed, theLeader, time.Time{}, patience)
 		c.joinOther()
 	}

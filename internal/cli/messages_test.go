@@ -84,6 +84,22 @@ func TestFieldManagersOfADumpAreRead(t *testing.T) {
 	}
 }
 
+func TestAdoptKeepsAContainerThatTheLeaseDoesNotShowYet(t *testing.T) {
+	const withPolicy = `items:
+- apiVersion: lease-coordinator.dev/v1alpha1
+  kind: LeasePolicy
+  metadata: {namespace: shop, name: web}
+  spec: {leases: [web], pods: {selector: {matchLabels: {app: web}}, container: logs}}
+  status: {conditions: [{type: Ready, reason: %s}]}`
+	for reason, isKept := range map[string]bool{"Coordinated": true, "Overridden": false} {
+		said := toldOfEdited(t, "adopt shop/web --selector=app=web --strategy=Rollout --dry-run -o=yaml",
+			"items:", fmt.Sprintf(withPolicy, reason), `image: "web:1.1.0"}`, `image: "web:1.1.0"}, {name: logs, image: "logs:1.0.0"}`)
+		if strings.Contains(said, "container: logs") != isKept || !strings.Contains(said, "kind: LeasePolicy") {
+			t.Errorf("a policy that is %s should keep its container: %t: %s", reason, isKept, said)
+		}
+	}
+}
+
 func TestAdoptOfAnUnknownLeaseLeadsOn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		got := newSlowServer(t, 0).run(t, "adopt -n shop orders --dry-run")

@@ -157,10 +157,19 @@ func steers(a *arena, kind string) {
 	work, err := framework.Work(managers...)
 	a.must(err)
 	timeline := a.rec.Timeline()
-	if terms := len(work) + len(timeline.Leaders(a.lease)); terms <= 3**adoptRounds || len(framework.WorkOverlaps(work))+len(timeline.Overlaps(a.lease)) > 0 {
-		a.Errorf("%d terms; overlaps: %v %v", terms, framework.WorkOverlaps(work), timeline.Overlaps(a.lease))
+	// A component's term ends with its process, but kube-scheduler releases the Lease just before it exits, under any election.
+	overlaps := slices.DeleteFunc(timeline.Overlaps(a.lease), func(o framework.Overlap) bool { return followsOwnRelease(timeline, o) })
+	if terms := len(work) + len(timeline.Leaders(a.lease)); terms <= 3**adoptRounds || len(framework.WorkOverlaps(work))+len(overlaps) > 0 {
+		a.Errorf("%d terms; overlaps: %v %v", terms, framework.WorkOverlaps(work), overlaps)
 	}
 	a.checkUnadopt()
+}
+
+// followsOwnRelease reports whether the earlier leader had released the Lease itself when the overlap began.
+func followsOwnRelease(timeline framework.Timeline, o framework.Overlap) bool {
+	return slices.ContainsFunc(timeline.Of(o.A.Lease, framework.LeaseReleased), func(e framework.Event) bool {
+		return e.Writer == o.A.Process.Name && e.Time.After(o.A.Start) && e.Time.Before(o.Start)
+	})
 }
 
 // checkUnadopt runs unadopt, and asserts that it leaves the Lease without labels and annotations.

@@ -90,12 +90,12 @@ func TestAdoptKeepsAContainerThatTheLeaseDoesNotShowYet(t *testing.T) {
   kind: LeasePolicy
   metadata: {namespace: shop, name: web}
   spec: {leases: [web], pods: {selector: {matchLabels: {app: web}}, container: logs}}
-  status: {conditions: [{type: Ready, reason: %s}]}`
-	for reason, isKept := range map[string]bool{"Coordinated": true, "Overridden": false} {
+  status: {conditions: [{type: Ready, status: %q}]}`
+	for ready, isKept := range map[string]bool{"True": true, "False": false} {
 		said := toldOfEdited(t, "adopt shop/web --selector=app=web --strategy=Rollout --dry-run -o=yaml",
-			"items:", fmt.Sprintf(withPolicy, reason), `image: "web:1.1.0"}`, `image: "web:1.1.0"}, {name: logs, image: "logs:1.0.0"}`)
+			"items:", fmt.Sprintf(withPolicy, ready), `image: "web:1.1.0"}`, `image: "web:1.1.0"}, {name: logs, image: "logs:1.0.0"}`)
 		if strings.Contains(said, "container: logs") != isKept || !strings.Contains(said, "kind: LeasePolicy") {
-			t.Errorf("a policy that is %s should keep its container: %t: %s", reason, isKept, said)
+			t.Errorf("a policy with Ready=%s should keep its container: %t: %s", ready, isKept, said)
 		}
 	}
 }

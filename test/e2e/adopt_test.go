@@ -165,10 +165,10 @@ func steers(a *arena, kind string) {
 	a.checkUnadopt()
 }
 
-// followsOwnRelease reports whether the earlier leader had released the Lease itself when the overlap began.
+// followsOwnRelease reports whether the overlap lies within a second after the earlier leader released the Lease itself.
 func followsOwnRelease(timeline framework.Timeline, o framework.Overlap) bool {
 	return slices.ContainsFunc(timeline.Of(o.A.Lease, framework.LeaseReleased), func(e framework.Event) bool {
-		return e.Writer == o.A.Process.Name && e.Time.After(o.A.Start) && e.Time.Before(o.Start)
+		return e.Writer == o.A.Process.Name && e.Time.Before(o.Start) && o.End.Sub(e.Time) < time.Second
 	})
 }
 

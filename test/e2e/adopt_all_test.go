@@ -538,6 +538,9 @@ func TestWronglyBoundPolicy(t *testing.T) {
 		t.Errorf("doctor has no doubt (%v):\n%s%s", err, stdout, stderr)
 	}
 
+	// This proof of death counts only once the holder's retry period is known.
+	f.eventually("three renewals", func() bool { return len(c.rec.Timeline().Of(c.arena.lease, framework.LeaseRenewed)) >= 3 })
+
 	// The first supposed death still clears the holder, so a standby could win now. There is none yet.
 	// A renewal that came first would refute the death, so the holder pauses.
 	f.must(c.electors[0].Freeze(f.ctx))

@@ -223,7 +223,7 @@ func TestResult(t *testing.T) {
 		"story": {result.Story(), `
    +0.0 s      kube-scheduler: led by n1 (1.36)
    +5.0 s   1. n1: kubeadm upgrade
-  +12.0 s      kube-scheduler: n1 (1.36) -> n1 (1.37), 2.0 s leaderless (operator restarted n1)
+  +12.0 s      kube-scheduler: n1 (1.36) -> n1 (1.37), 2.0 s with no leader at all (operator restarted n1)
   +12.0 s      kube-scheduler: SKEW for 18.0 s: n1 (1.37) leads while n1 is at 1.36
   +12.0 s      kube-scheduler: SKEW for 18.0 s: n1 (1.37) leads while n2 is at 1.36
   +20.0 s   2. n1: drain

@@ -50,7 +50,7 @@ func (r Result) Story() string {
 			text := fmt.Sprintf("    %s: led by %s", v.Component.Kind, who(term))
 			if i > 0 {
 				change := v.Changes[i-1]
-				text = fmt.Sprintf("    %s: %s -> %s, %.1f s leaderless (%s)", v.Component.Kind, who(change.From), who(change.To),
+				text = fmt.Sprintf("    %s: %s -> %s, %.1f s with no leader at all (%s)", v.Component.Kind, who(change.From), who(change.To),
 					change.Leaderless.Seconds(), cmp.Or(change.Because, "FOR NO REASON"))
 			}
 			at := term.Start

@@ -43,7 +43,8 @@ Where a controller's Leases differ, each line names one as an example.
 const controllersLimits = `
 ## When a crash is no faster
 
-[Adoption in detail](adoption.md#what-is-no-faster) says why. Any adopted controller still gets a history, and a leader that you can
+A controller whose identity survives a restart resumes its Lease, with or without adoption. [Adoption in detail](adoption.md#what-is-no-faster)
+lists the other cases. Any adopted controller still gets a history, and a leader that you can
 [move](../tasks/move-a-leader.md). With one replica, the plugin's ` + "`drain`" + ` refuses that leader's node, because no other Pod can lead.
 
 ## What was read, and what ran

@@ -163,7 +163,10 @@ func undoEndsOutages(i *incident) {
 	i.program().Args = []string{"--start-time=" + startTime.String()}
 	i.begin()
 
-	i.must(i.deploy(i.Context(), brokenRelease))
+	// The undo can take two starts, since a second trial can beat the readiness probe. So keep the manual's progress deadline.
+	broken := i.workloadOf(brokenRelease).(*appsv1.Deployment)
+	broken.Spec.ProgressDeadlineSeconds = i.deployment.Spec.ProgressDeadlineSeconds
+	i.must(i.client.Update(i.Context(), broken))
 	i.waitFor("the trial to stop the program", func(now twinSample) bool { return now.working == nil })
 	stopped := time.Now()
 	i.awaitFailedTrial()

@@ -144,7 +144,7 @@ func TestDrainAfterAnEviction(t *testing.T) {
 	t.Parallel()
 	a := newArenaOn(t, framework.New(t, framework.Options{NoLeaseCandidateAPI: true, NoAudit: true}))
 	a.must(errors.Join(a.cluster.ApplyKustomization(a.ctx, "config/crd"), a.cluster.InstallPods(a.ctx)))
-	startCoordinators(t, a.ctx, a.node, 1, "--watch-pods")
+	coordinator := startCoordinators(t, a.ctx, a.node, 1, append(patientLock(a.cluster), "--watch-pods")...)[0]
 	lease, leader := a.adoptedWith("l", "fastFailover: false")
 	a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "drained"}}, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: leader.Spec.NodeName}})
 	a.waitPolicy("l", v1alpha1.PolicyCoordinated, "")
@@ -178,7 +178,9 @@ func TestDrainAfterAnEviction(t *testing.T) {
 			t.Fatal("drain outlasts its timeout")
 		}
 	}, "--dry-run", "--timeout=1s")
-	// A leader that renews runs somewhere, although it has no Pod.
+	// A leader that renews runs somewhere, although it has no Pod. A running coordinator could report that before drain looks again.
+	a.must(coordinator.Freeze(a.ctx))
 	drain(3, "cannot tell whether", func() { a.renew(lease) })
+	a.must(coordinator.Thaw())
 	drain(0, "Keep leadership off", func() { a.patch(lease, `{"spec": {"holderIdentity": ""}}`) })
 }

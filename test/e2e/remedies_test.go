@@ -163,7 +163,7 @@ func undoEndsOutages(i *incident) {
 	i.program().Args = []string{"--start-time=" + startTime.String()}
 	i.begin()
 
-	// The undo can take two starts, since a second trial can beat the readiness probe. So keep the manual's progress deadline.
+	// The undo can take two starts, since a second trial can beat the readiness probe. So do not shorten the progress deadline.
 	broken := i.workloadOf(brokenRelease).(*appsv1.Deployment)
 	broken.Spec.ProgressDeadlineSeconds = i.deployment.Spec.ProgressDeadlineSeconds
 	i.must(i.client.Update(i.Context(), broken))
@@ -171,7 +171,11 @@ func undoEndsOutages(i *incident) {
 	stopped := time.Now()
 	i.awaitFailedTrial()
 	i.types("### A program that starts slowly")
+	hasFailedThirdTrial := func(pod corev1.Pod) bool { return releaseOf(&pod) == brokenRelease && restartsOf(&pod) > 2 }
 	i.waitFor("the old release to serve, and the broken Pod to go", func(now twinSample) bool {
+		if slices.ContainsFunc(now.pods, hasFailedThirdTrial) {
+			i.Fatalf("more than one trial has followed the undo: %s", now)
+		}
 		return now.answered && len(now.pods) == int(i.replicas) && countReady(now.pods, firstRelease) == len(now.pods)
 	})
 	i.Logf("the program was back %s after it was stopped", time.Since(stopped).Round(time.Second))

@@ -158,6 +158,7 @@ func (l *library) carryOut(e candidacy.Effect) {
 	case candidacy.Done:
 		w.detailf("%s is done", c.name)
 		l.over = true
+		c.tell(candidacyEnds)
 		if c.lingers > 0 {
 			c.after(c.lingers, func() { c.exit(model.Completed) })
 			return

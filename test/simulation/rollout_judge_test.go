@@ -293,7 +293,10 @@ func (s *service) readyPodOf(r revision) *Candidate {
 func (j *judge) noteUntried() {
 	isUnattended := j.now < j.unattendedAt+printedHandOff
 	for _, release := range allReleases {
-		if r := j.releases[release]; isUnattended && !r.hasFailed && !j.mayBeReady(r) && j.readyPodOf(release) != nil {
+		r := j.releases[release]
+		// A new Pod needs evidence of its own, even if the Pod that it replaces had some.
+		needsEvidence := !j.mayBeReady(r) || r.hasEvidence && r.hasNewPod
+		if isUnattended && !r.hasFailed && needsEvidence && j.readyPodOf(release) != nil {
 			r.noteEvidence()
 		}
 	}

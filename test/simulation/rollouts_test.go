@@ -104,6 +104,18 @@ func TestRolloutsThatWentWrong(t *testing.T) {
 			{after: 60 * s, event: deploys, release: v3, flaw: exitsAtStart},
 			{after: 8 * s, event: isMended, flaw: flawless},
 		}},
+		"a Pod that was ready without a trial is replaced by another, in which the release hangs": {replicas: 3, minReady: 45 * s, steps: []step{
+			{after: 130 * s, event: coordinatorAway, lasts: 100 * s},
+			{after: s, event: deploys, release: v2, flaw: neverReady},
+			{after: 40 * s, event: evictsNew},
+			{after: 40 * s, event: programCrashes},
+		}},
+		"a StatefulSet's Pod has asked for a trial, and is replaced before a coordinator answers": {replicas: 2, statefulSet: true, steps: []step{
+			{after: 130 * s, event: coordinatorAway, lasts: 20 * s},
+			{after: s, event: deploys, release: v2, flaw: neverReady},
+			{after: 6 * s, event: undoes},
+			{after: 20 * s, event: scalesUp},
+		}},
 		"the Pod of a proven leader breaks": {replicas: 3, steps: []step{{after: 130 * s, event: podBreaks}}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -166,6 +166,11 @@ func (s *service) observe(c *Candidate, h happening) {
 			s.judge.noteStop(k)
 		}
 		k.endProgram("")
+	case candidacyEnds:
+		// The wrapper's last decision withdraws an open request.
+		if !k.decision.Settled {
+			k.decideIn(0)
+		}
 	}
 }
 

@@ -54,6 +54,8 @@ type replica struct {
 	readErr   error
 	writeErr  error
 	unhealthy bool
+	// obstacle is why the candidate cannot lead, or nil.
+	obstacle error
 }
 
 func (r *replica) locked(do func()) {
@@ -63,9 +65,13 @@ func (r *replica) locked(do func()) {
 }
 
 func (r *replica) Identity() string { return "self" }
-func (r *replica) CanLead() error   { return nil }
 func (r *replica) Withdraw()        {}
 func (r *replica) Return()          {}
+
+func (r *replica) CanLead() (err error) {
+	r.locked(func() { err = r.obstacle })
+	return err
+}
 
 func (r *replica) Holder() (h candidate.Holder) {
 	r.locked(func() {
@@ -132,6 +138,15 @@ func TestDriver(t *testing.T) {
 			r.stop()
 			if got := r.recorded(); got.Failures != 1 || got.Failure.String() != "its command exited with code 3 after 15s" || len(got.Runs) > 0 {
 				t.Errorf("got %+v", got)
+			}
+		},
+		"an open request is withdrawn before the process ends": func(t *testing.T, r *replica) {
+			after(2 * time.Second)
+			var before protocol.Request
+			r.locked(func() { before, r.obstacle = protocol.RequestOf(r.annotations), errors.New("its candidacy has ended") })
+			r.stop()
+			if got := protocol.RequestOf(r.annotations); before.To != r.Identity() || got.To != "" {
+				t.Errorf("got %+v, and then %+v", before, got)
 			}
 		},
 		"nothing is written before an appointee has taken up the lease": func(t *testing.T, r *replica) {

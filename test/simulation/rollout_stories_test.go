@@ -133,8 +133,8 @@ func drawStory(seed uint64) story {
 	return s
 }
 
-// run returns the service as the story leaves it.
-func (s story) run(seed uint64, trace bool) *service {
+// begin returns the service just after the story's last step.
+func (s story) begin(seed uint64, trace bool) *service {
 	app := newService(s, seed, trace)
 	j := app.judge
 	j.watchUntil(5*time.Minute, app.isSettled)
@@ -144,8 +144,14 @@ func (s story) run(seed uint64, trace bool) *service {
 		j.noteStep()
 		app.take(step)
 	}
-	j.conclude(s.endsEarly)
-	j.checkRemedy(cmp.Or(s.remedy, byHandOff))
+	return app
+}
+
+// run returns the service as the story leaves it.
+func (s story) run(seed uint64, trace bool) *service {
+	app := s.begin(seed, trace)
+	app.judge.conclude(s.endsEarly)
+	app.judge.checkRemedy(cmp.Or(s.remedy, byHandOff))
 	return app
 }
 

@@ -567,4 +567,8 @@ func TestWronglyBoundPolicy(t *testing.T) {
 	f.observe(slack)
 	c.untouched()
 	c.alternated(c.electors...)
+
+	// The manual's remedy for a verdict that was a mistake.
+	c.arena.annotateLease(map[string]any{v1alpha1.RecordAnnotation: nil})
+	f.waitPolicy("rke2", v1alpha1.PolicyCoordinated, "")
 }

@@ -568,7 +568,7 @@ func TestWronglyBoundPolicy(t *testing.T) {
 	c.untouched()
 	c.alternated(c.electors...)
 
-	// The manual's remedy for a verdict that was a mistake.
+	// Removing the record ends any verdict, so the manual warns against that for a true one such as this.
 	c.arena.annotateLease(map[string]any{v1alpha1.RecordAnnotation: nil})
 	f.waitPolicy("rke2", v1alpha1.PolicyCoordinated, "")
 }

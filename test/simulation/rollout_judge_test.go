@@ -294,8 +294,8 @@ func (j *judge) noteUntried() {
 	isUnattended := j.now < j.unattendedAt+printedHandOff
 	for _, release := range allReleases {
 		r := j.releases[release]
-		// A new Pod needs evidence of its own, even if the Pod that it replaces had some.
-		needsEvidence := !j.mayBeReady(r) || r.hasEvidence && r.hasNewPod
+		replacesUntriedPod := r.hasEvidence && !r.wasSeenToWork && r.hasNewPod
+		needsEvidence := !j.mayBeReady(r) || replacesUntriedPod
 		if isUnattended && !r.hasFailed && needsEvidence && j.readyPodOf(release) != nil {
 			r.noteEvidence()
 		}

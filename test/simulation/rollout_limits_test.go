@@ -15,14 +15,28 @@
 package simulation
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
 
-// trials.md prints this limit and its remedy. The judge does not excuse it, so the test goes on after the judge has objected.
+// trials.md prints the limits of this file. The judge does not excuse them, so each test goes on after the judge has objected.
+
+// expectLimit fails the test unless the judge objects in those words within the longest pause. It then forgets that objection.
+func (s *service) expectLimit(t *testing.T, objection string) {
+	t.Helper()
+	s.judge.watch(printedLastPause)
+	if err := s.Violation(); err == nil || !strings.Contains(err.Error(), objection) {
+		t.Fatalf("got %v, want %q, or else the limit gone from trials.md\n%s", err, objection, s.Transcript())
+	}
+	s.violation = nil
+}
+
 func TestEarlierReleaseWaitsAsIfItWereReplaced(t *testing.T) {
 	t.Parallel()
 	const s = time.Second
+	// rolloutTime is enough for a trial, and to replace three Pods.
+	const rolloutTime = 30 * s
 	good := program{start: 2 * s}
 	st := story{replicas: 3, programs: [releaseCount]program{good, good, good}, steps: []step{
 		{after: s, event: deploys, release: v2, flaw: flawless},
@@ -30,25 +44,42 @@ func TestEarlierReleaseWaitsAsIfItWereReplaced(t *testing.T) {
 		{after: 5 * s, event: deploys, release: v3, flaw: flawless},
 		{after: 8 * s, event: deploys, release: v1, flaw: flawless},
 	}}
-	for name, test := range map[string]struct {
-		remedy []step
-		within time.Duration
-	}{
-		"left alone":         {within: printedLastPause},
-		"its Pod is deleted": {remedy: []step{{event: evictsNew}}, within: 30 * s},
-	} {
+	for name, deletesPod := range map[string]bool{"left alone": false, "its Pod is deleted": true} {
 		t.Run(name, func(t *testing.T) {
 			app := st.begin(1, true)
-			if app.judge.watch(printedLastPause); app.Violation() == nil || app.serving() == nil || app.readyPodOf(v1) != nil {
-				t.Fatalf("want v1 to wait while another release serves, or else the limit gone from trials.md\n%s", app.Transcript())
+			app.expectLimit(t, "promise 3: the rollout of v1 has made no progress")
+			if app.serving() == nil {
+				t.Fatalf("want another release to serve meanwhile\n%s", app.Transcript())
 			}
-			app.violation = nil
-			for _, step := range test.remedy {
-				app.take(step)
+			pauseEnds := app.awayUntil + printedLastPause
+			if deletesPod {
+				app.take(step{event: evictsNew})
+				pauseEnds = app.now
 			}
-			if app.Run(test.within); app.Violation() != nil || !app.isSettled() {
-				t.Errorf("want the rollout finished within %s: %v\n%s", test.within, app.Violation(), app.Transcript())
+			if app.Run(pauseEnds + rolloutTime - app.now); app.Violation() != nil || !app.isSettled() {
+				t.Errorf("want the rollout finished: %v\n%s", app.Violation(), app.Transcript())
 			}
 		})
+	}
+}
+
+func TestRequestOutlivesAKilledPodOfAStatefulSet(t *testing.T) {
+	t.Parallel()
+	const s = time.Second
+	good := program{start: 2 * s}
+	st := story{replicas: 2, statefulSet: true, programs: [releaseCount]program{good, good}, steps: []step{
+		{after: 130 * s, event: coordinatorAway, lasts: 20 * s},
+		{after: s, event: deploys, release: v2, flaw: neverReady},
+	}}
+	app := st.begin(1, true)
+	app.judge.watch(6 * s)
+	app.standbyOf(v2).kill()
+	app.take(step{event: undoes})
+	app.expectLimit(t, "of its own release")
+	app.judge.watch(printedHandOff + good.start)
+	successor := app.serving()
+	app.judge.watch(printedLastPause)
+	if app.Violation() != nil || !app.isSettled() || app.serving() != successor {
+		t.Errorf("want one hand-off and no more: %v\n%s", app.Violation(), app.Transcript())
 	}
 }

@@ -112,6 +112,28 @@ func TestReadFaults(t *testing.T) {
 	}
 }
 
+// A list that is cut off after a dash ends in a null, which counts like any other unusable object of its kind.
+func TestEmptyItem(t *testing.T) {
+	for _, test := range []struct {
+		apiVersion, kind string
+		isTolerated      bool
+	}{
+		{"coordination.k8s.io/v1", "Lease", false},
+		{"coordination.k8s.io/v1beta1", "LeaseCandidate", false},
+		{"lease-coordinator.dev/v1alpha1", "LeasePolicy", false},
+		{"lease-coordinator.dev/v1alpha1", "LeaseHistory", false},
+		{"v1", "Pod", true},
+		{"v1", "Node", true},
+		{"v1", "Secret", true},
+	} {
+		_, err := snapshot.Read(strings.NewReader(leaseText("5", "c") + "\n---\napiVersion: " + test.apiVersion + "\nkind: " + test.kind + "List\nitems:\n-"))
+		want := "document 2: item 1: " + test.kind + " without a name: it is empty"
+		if test.isTolerated != (err == nil) || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v", test.kind, err)
+		}
+	}
+}
+
 // TestReadsWhatTheServerHolds: any value that the API server admits is judged, and is no error.
 func TestReadsWhatTheServerHolds(t *testing.T) {
 	text := leaseText("x", "") + `{"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"namespace":"ns","name":"nil"}}` +

@@ -17,6 +17,7 @@ package snapshot
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"regexp"
 	"time"
 	"unicode/utf8"
@@ -71,6 +72,9 @@ func normal(raw []byte, kind metav1.TypeMeta) ([]byte, error) {
 	var object map[string]json.RawMessage
 	if err := json.Unmarshal(raw, &object); err != nil {
 		return nil, err
+	}
+	if object == nil {
+		return nil, errors.New("it is empty; was the list cut off?")
 	}
 	object["apiVersion"], object["kind"] = quoted(kind.APIVersion), quoted(kind.Kind)
 	for part, layouts := range map[string]map[string]string{

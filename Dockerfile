@@ -14,7 +14,7 @@
 
 # Releases are built with this version of Go, outside of the image too: the Makefile reads it here. A tag, not a digest:
 # the compiler's output is what counts, and `make reproduce` checks that.
-FROM --platform=$BUILDPLATFORM golang:1.26.10 AS build
+FROM --platform=$BUILDPLATFORM golang:1.27.5 AS build
 ARG TARGETOS
 ARG TARGETARCH
 ARG VERSION=v0.0.0-unknown

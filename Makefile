@@ -40,8 +40,8 @@ LANDING := $(filter landing,$(LIST))
 
 # ./... reaches no other module than the one it is said in.
 SIDE_MODULES := $(patsubst %/go.mod,%,$(wildcard hack/*/go.mod))
-# hack/controlplane has a go.mod for each release of Kubernetes that it builds. This Go cannot read one that names a newer toolchain.
-MODULE_FILES = go.mod $(if $(LANDING),,$(shell grep -L '^toolchain ' hack/*/*.mod))
+# hack/controlplane has a go.mod for each release of Kubernetes that it builds.
+MODULE_FILES = go.mod $(if $(LANDING),,$(wildcard hack/*/*.mod))
 in-each-module = $(foreach module,. $(ANALYZED_MODULES),(cd $(module) && $(1)) &&) true
 # Analyzing hack/alerts means compiling Prometheus and a second client-go, so a landing does it only if the module has new code.
 alerts-are-released = $(shell git diff --quiet $$(cat test/released/commit) -- 'hack/alerts/*.go' && [[ -z $$(git ls-files --others 'hack/alerts/*.go') ]] && echo true)

@@ -13,22 +13,22 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-# hack/tool.sh NAME prints the path of a tool that takes minutes to compile. It takes conda-forge's build where it can, and
-# otherwise compiles the same version. hack/tools/go.mod pins the tools that are always compiled.
+# hack/tool.sh NAME prints the path of a tool that has dependencies of its own, and compiles the tool if the cache lacks it.
+# hack/tools/go.mod pins the other tools.
 set -euo pipefail
 name=${1:-}
 program=$name main=/cmd/$name ldflags=
 case $name in
-  actionlint) version=1.7.12 conda=actionlint module=github.com/rhysd/actionlint ;;
-  golangci-lint) version=2.12.2 conda=golangci-lint module=github.com/golangci/golangci-lint/v2 ;;
-  goreleaser) version=2.11.2 conda=goreleaser module=github.com/goreleaser/goreleaser/v2 main= ;;
-  helm) version=4.2.0 conda=kubernetes-helm module=helm.sh/helm/v4 ;;
+  actionlint) version=1.7.12 module=github.com/rhysd/actionlint ;;
+  golangci-lint) version=2.16.0 module=github.com/golangci/golangci-lint/v2 ;;
+  goreleaser) version=2.20.7 module=github.com/goreleaser/goreleaser/v2 main= ;;
+  helm) version=4.3.3 module=helm.sh/helm/v4 ;;
   helm3)
-    version=3.19.0 conda=kubernetes-helm module=helm.sh/helm/v3 program=helm main=/cmd/helm
+    version=3.22.2 module=helm.sh/helm/v3 program=helm main=/cmd/helm
     # Without a cluster, Helm 3 assumes Kubernetes 1.20, unless its build names the release of its client-go.
-    ldflags="-X $module/pkg/chartutil.k8sVersionMinor=34 -X $module/pkg/lint/rules.k8sVersionMinor=34"
+    ldflags="-X $module/pkg/chartutil.k8sVersionMinor=37 -X $module/pkg/lint/rules.k8sVersionMinor=37"
     ;;
-  kubebuilder) version=4.16.0 conda='' module=sigs.k8s.io/kubebuilder/v4 main= ;;
+  kubebuilder) version=4.16.0 module=sigs.k8s.io/kubebuilder/v4 main= ;;
   *) echo "usage: $0 actionlint|golangci-lint|goreleaser|helm|helm3|kubebuilder" >&2 && exit 2 ;;
 esac
 tools=${LEASE_COORDINATOR_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/lease-coordinator}/tools
@@ -37,15 +37,8 @@ if [[ ! -x $tool ]]; then
   mkdir -p "$tools"
   scratch=$(mktemp -d "$tools/.installing.XXXXXX")
   trap 'rm -rf "$scratch"' EXIT
-  if [[ -n $conda ]] && installer=$(command -v micromamba || command -v mamba || command -v conda) &&
-    "$installer" create --quiet --yes --prefix "$scratch/env" --override-channels --channel conda-forge "$conda=$version" >&2; then
-    echo "tool: using $name $version from conda-forge" >&2
-  else
-    echo "tool: compiling $name $version" >&2
-    GOBIN=$scratch/env/bin "${GO:-go}" install -ldflags="$ldflags" "$module$main@v$version"
-  fi
-  # conda makes hard links, and mv refuses to replace a file by itself if another process was faster.
-  cp "$scratch/env/bin/$program" "$scratch/"
+  echo "tool: compiling $name $version" >&2
+  GOBIN=$scratch "${GO:-go}" install -ldflags="-s $ldflags" "$module$main@v$version"
   mv "$scratch/$program" "$tool"
 fi
 echo "$tool"

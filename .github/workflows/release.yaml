@@ -38,8 +38,8 @@ jobs:
     - uses: actions/checkout@v5
       with: {fetch-depth: 0, persist-credentials: false}
     - uses: actions/setup-go@v6
-      # The newest patch release: some tools in hack/ need a later one than go.mod names.
-      with: {go-version: '1.26', check-latest: true}
+      # The newest patch release has the fixes of known vulnerabilities.
+      with: {go-version: '1.27', check-latest: true}
     - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
       env:
         GH_TOKEN: ${{ github.token }}

@@ -59,8 +59,10 @@ jobs:
     - uses: actions/checkout@v5
       with: {fetch-depth: 0, persist-credentials: false}
     - uses: actions/setup-go@v6
-      # The newest patch release: some tools in hack/ need a later one than go.mod names.
-      with: {go-version: '1.26', check-latest: true}
+      # The newest patch release has the fixes of known vulnerabilities.
+      with: {go-version: '1.27', check-latest: true}
+    - uses: actions/setup-node@v6
+      with: {node-version: 26}
     # kind's authors publish an image of only some patch releases. kind builds any other from the official binaries.
     - if: startsWith(matrix.stage, 'kind-runbook')
       run: |

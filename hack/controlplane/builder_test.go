@@ -28,7 +28,7 @@ import (
 
 // gomod is what `go mod edit -json` prints, cut to what is read.
 const gomod = `{"Module": {"Path": "` + modulePath + `"}, "Require": [
-	{"Path": "k8s.io/kubernetes", "Version": "v1.37.2"},
+	{"Path": "k8s.io/kubernetes", "Version": "v1.37.3"},
 	{"Path": "go.etcd.io/etcd/server/v3", "Version": "v3.7.0"}]}`
 
 func testRecipe(t *testing.T) recipe { return testRecipeOf(t, controlPlane) }
@@ -39,7 +39,7 @@ func testRecipeOf(t *testing.T, s set) recipe {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := recipe{release: chosen, set: s, goCommand: "go", goVersion: "go1.26.8", platform: "linux-amd64", moduleDir: t.TempDir()}
+	r := recipe{release: chosen, set: s, goCommand: "go", goVersion: "go1.27.4", platform: "linux-amd64", moduleDir: t.TempDir()}
 	if err := r.seal(nil); err != nil {
 		t.Fatal(err)
 	}

@@ -51,7 +51,7 @@ func (r recipe) compile(ctx context.Context, c component, out string, log *compi
 
 var versionPattern = regexp.MustCompile(`\bv?(\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)\.\d+)?)`)
 
-// askVersion asks a binary for its version, in the form v1.37.2 or v1.38.0-rc.0.
+// askVersion asks a binary for its version, in the form v1.37.3 or v1.38.0-rc.0.
 func askVersion(ctx context.Context, c component, path string) (string, error) {
 	asked := c.asked
 	if asked == nil {

@@ -44,8 +44,8 @@ func TestCompileLog(t *testing.T) {
 		}
 	}
 	expect("listing the packages to compile")
-	write("go: downloading k8s.io/api v0.37.2\n")
-	expect("downloading k8s.io/api v0.37.2")
+	write("go: downloading k8s.io/api v0.37.3\n")
+	expect("downloading k8s.io/api v0.37.3")
 	log = &compileLog{course: newCourse(map[string]int{"small": 4, "k8s.io/api/core/v1": 16, "k8s.io/api/apps/v1": 80})}
 	log.course.began = began
 	write("small\nk8s.io/a")

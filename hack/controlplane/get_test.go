@@ -52,12 +52,12 @@ func TestGetTriesSourcesInOrder(t *testing.T) {
 		tried, says                 string
 	}{
 		{name: "conda comes first", tried: "conda", says: "using Kubernetes v1.34.3, conda"},
-		{name: "then the download", failing: []string{"conda"}, tried: "conda download", says: "using Kubernetes v1.37.2, download"},
+		{name: "then the download", failing: []string{"conda"}, tried: "conda download", says: "using Kubernetes v1.37.3, download"},
 		{name: "compiling comes last", failing: []string{"conda", "download"}, tried: "conda download compile", says: "download failed: broken"},
-		{name: "the cache precedes all", cached: "compile", only: "cache", says: "v1.37.2, compile (cached)"},
+		{name: "the cache precedes all", cached: "compile", only: "cache", says: "v1.37.3, compile (cached)"},
 		{name: "another release in the cache does not count", version: "v1.34", cached: "compile", tried: "conda", says: "using Kubernetes v1.34.3"},
-		{name: "a source without the release is passed over", version: "v1.37", tried: "download", says: "using Kubernetes v1.37.2"},
-		{name: "so is a disabled one", version: "v1.37", only: "conda,compile", tried: "compile", says: "using Kubernetes v1.37.2"},
+		{name: "a source without the release is passed over", version: "v1.37", tried: "download", says: "using Kubernetes v1.37.3"},
+		{name: "so is a disabled one", version: "v1.37", only: "conda,compile", tried: "compile", says: "using Kubernetes v1.37.3"},
 		{name: "nobody has it", version: "v1.3", says: "no enabled source has Kubernetes v1.3"},
 		{name: "a mistyped source", only: "konda", says: `unknown source "konda"`},
 	} {
@@ -65,7 +65,7 @@ func TestGetTriesSourcesInOrder(t *testing.T) {
 			var said strings.Builder
 			var tried []string
 			g := getter{wanted: controlPlane.components, report: newReporter(&said)}
-			for _, offer := range [][]string{{"conda", "v1.34.3"}, {"download", "v1.37.2"}, {"compile", "v1.37.2"}} {
+			for _, offer := range [][]string{{"conda", "v1.34.3"}, {"download", "v1.37.3"}, {"compile", "v1.37.3"}} {
 				name := offer[0]
 				s := controlPlane.prebuilt(t.TempDir(), name, name, offer[1:], func(ctx context.Context, version, prefix string) error {
 					tried = append(tried, name)
@@ -114,7 +114,7 @@ func TestGivenBinariesAreCompleted(t *testing.T) {
 }
 
 func TestDownload(t *testing.T) {
-	const bin, etcd = "k8s/v1.37.2/bin/linux/arm64/", "etcd-v3.7.0-linux-arm64"
+	const bin, etcd = "k8s/v1.37.3/bin/linux/arm64/", "etcd-v3.7.0-linux-arm64"
 	var archive bytes.Buffer
 	zipped := gzip.NewWriter(&archive)
 	packed := tar.NewWriter(zipped)
@@ -131,11 +131,11 @@ func TestDownload(t *testing.T) {
 		err    string
 	}{
 		{"as released", func(fstest.MapFS) {}, ""},
-		{"a damaged binary", func(s fstest.MapFS) { s[bin+"kube-scheduler"] = programOf("v1.37.2 ") }, "checksum mismatch"},
+		{"a damaged binary", func(s fstest.MapFS) { s[bin+"kube-scheduler"] = programOf("v1.37.3 ") }, "checksum mismatch"},
 		{"a damaged archive", func(s fstest.MapFS) { s["etcd/v3.7.0/"+etcd+".tar.gz"].Data = nil }, "checksum mismatch"},
 		{"an empty checksum", func(s fstest.MapFS) { s[bin+"kube-apiserver.sha256"].Data = nil }, "checksum mismatch"},
 		{"no checksum", func(s fstest.MapFS) { delete(s, bin+"kube-apiserver.sha256") }, "404"},
-		{"another version", func(s fstest.MapFS) { publish(s, "kube-apiserver", "v1.36.0") }, "is v1.36.0, not v1.37.2"},
+		{"another version", func(s fstest.MapFS) { publish(s, "kube-apiserver", "v1.36.0") }, "is v1.36.0, not v1.37.3"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			site := fstest.MapFS{
@@ -143,14 +143,14 @@ func TestDownload(t *testing.T) {
 				"etcd/v3.7.0/SHA256SUMS":          {Data: fmt.Appendf(nil, "00  other.zip\n%x  %s.tar.gz\n", sha256.Sum256(archive.Bytes()), etcd)},
 			}
 			for _, c := range controlPlane.components[1:] {
-				publish(site, c.name, "v1.37.2")
+				publish(site, c.name, "v1.37.3")
 			}
 			tt.change(site)
 			server := httptest.NewServer(http.FileServerFS(site))
 			defer server.Close()
 			d := downloader{set: controlPlane, kubernetesURL: server.URL + "/k8s", etcdURL: server.URL + "/etcd", etcd: "v3.7.0", platform: "linux-arm64"}
 			root := t.TempDir()
-			err := controlPlane.prebuilt(root, "download", "", nil, d.install).fetch(t.Context(), "v1.37.2")
+			err := controlPlane.prebuilt(root, "download", "", nil, d.install).fetch(t.Context(), "v1.37.3")
 			if (err == nil) != (tt.err == "") || !strings.Contains(fmt.Sprint(err), tt.err) {
 				t.Fatalf("error %v, want %q", err, tt.err)
 			}

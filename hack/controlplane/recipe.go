@@ -135,7 +135,7 @@ func (r *recipe) seal(gosum []byte) error {
 		}
 		fmt.Fprintf(h, "%s %q %q\n", c.name, args, r.buildEnv())
 	}
-	fmt.Fprintf(h, "%s %s\n", cmp.Or(r.toolchain, r.goVersion), r.platform)
+	fmt.Fprintf(h, "%s %s\n", r.goVersion, r.platform)
 	fmt.Fprintf(h, "go.mod %d\n%s\ngo.sum %d\n%s", len(r.gomod), r.gomod, len(gosum), gosum)
 	r.hash = hex.EncodeToString(h.Sum(nil))[:10]
 	return nil
@@ -171,11 +171,7 @@ func (r *recipe) buildArgs(c component, out string) ([]string, error) {
 
 // buildEnv is set on top of the caller's environment, which is kept.
 func (r *recipe) buildEnv() []string {
-	env := []string{"CGO_ENABLED=0", "GOWORK=off"}
-	if r.toolchain != "" {
-		env = append(env, "GOTOOLCHAIN="+r.toolchain)
-	}
-	return env
+	return []string{"CGO_ENABLED=0", "GOWORK=off"}
 }
 
 // versionOf is that of the release which a component belongs to.

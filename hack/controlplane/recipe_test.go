@@ -26,7 +26,7 @@ import (
 
 func TestRecipeReadsVersionsFromGoMod(t *testing.T) {
 	r := testRecipe(t)
-	if !strings.HasPrefix(r.name(), "kubernetes-v1.37.2_etcd-v3.7.0_linux-amd64_") {
+	if !strings.HasPrefix(r.name(), "kubernetes-v1.37.3_etcd-v3.7.0_linux-amd64_") {
 		t.Errorf("the folder is called %s", r.name())
 	}
 	args, err := r.buildArgs(controlPlane.components[1], "out")
@@ -34,7 +34,7 @@ func TestRecipeReadsVersionsFromGoMod(t *testing.T) {
 		t.Fatal(err)
 	}
 	ldflags := args[slices.Index(args, "-ldflags")+1]
-	for _, want := range []string{"version.gitVersion=v1.37.2", "version.gitMajor=1", "version.gitMinor=37"} {
+	for _, want := range []string{"version.gitVersion=v1.37.3", "version.gitMajor=1", "version.gitMinor=37"} {
 		if !strings.Contains(ldflags, want) {
 			t.Errorf("%q lacks %s", ldflags, want)
 		}
@@ -44,7 +44,7 @@ func TestRecipeReadsVersionsFromGoMod(t *testing.T) {
 func TestRecipeRefusesAForeignGoMod(t *testing.T) {
 	for name, content := range map[string]string{
 		"another module": `{"Module": {"Path": "example.com/x"}}`,
-		"no etcd":        `{"Module": {"Path": "` + modulePath + `"}, "Require": [{"Path": "k8s.io/kubernetes", "Version": "v1.37.2"}]}`,
+		"no etcd":        `{"Module": {"Path": "` + modulePath + `"}, "Require": [{"Path": "k8s.io/kubernetes", "Version": "v1.37.3"}]}`,
 		"not JSON":       `module x`,
 	} {
 		if _, err := parseRelease(defaultFile, []byte(content)); err == nil {
@@ -60,11 +60,11 @@ func TestHashFollowsWhatIsBuilt(t *testing.T) {
 	base := testRecipe(t)
 	for name, change := range map[string]func(*recipe) (gosum string){
 		"version":    func(r *recipe) string { r.kubernetes = "v1.37.3"; return "" },
-		"go version": func(r *recipe) string { r.goVersion = "go1.26.9"; return "" },
+		"go version": func(r *recipe) string { r.goVersion = "go1.27.5"; return "" },
 		"platform":   func(r *recipe) string { r.platform = "darwin-arm64"; return "" },
 		"set":        func(r *recipe) string { r.set = nodePrograms; return "" },
 		"go.mod":     func(r *recipe) string { r.gomod = []byte("{}"); return "" },
-		"go.sum":     func(*recipe) string { return "k8s.io/api v0.37.2 h1:x\n" },
+		"go.sum":     func(*recipe) string { return "k8s.io/api v0.37.3 h1:x\n" },
 	} {
 		changed := base
 		gosum := change(&changed)
@@ -164,7 +164,7 @@ func TestAssetsWin(t *testing.T) {
 		"etcd":              filepath.Join(dir, "etcd"),
 		"kube-apiserver":    filepath.Join(dir, "kube-apiserver"),
 		"kube-scheduler":    filepath.Join(p.home, "kube-scheduler"),
-		"kubernetesVersion": "v1.37.2",
+		"kubernetesVersion": "v1.37.3",
 		"etcdVersion":       "3.7.0",
 		"assets":            dir,
 	} {

@@ -32,10 +32,8 @@ const defaultFile = "go.mod"
 // one place that names the versions: to add a release is to add a file.
 type release struct {
 	file       string // its name, such as go.mod
-	kubernetes string // version with its v: v1.37.2 or v1.38.0-rc.0
+	kubernetes string // version with its v: v1.37.3 or v1.38.0-rc.0
 	etcd       string
-	// toolchain is the Go that compiles it, such as go1.27.3; "" for the one that is installed.
-	toolchain string
 
 	// gomod is the file in its parsed form, so that a comment changes no hash and rebuilds nothing.
 	gomod []byte
@@ -102,7 +100,6 @@ func readRelease(ctx context.Context, goCommand, dir, file string) (release, err
 func parseRelease(file string, gomod []byte) (release, error) {
 	var module struct {
 		Module    struct{ Path string }
-		Toolchain string
 		Require   []struct{ Path, Version string }
 	}
 	if err := json.Unmarshal(gomod, &module); err != nil {
@@ -112,7 +109,7 @@ func parseRelease(file string, gomod []byte) (release, error) {
 		return release{}, fmt.Errorf("this is module %q; run it as: go run -C hack/controlplane . (wanted module %q)",
 			module.Module.Path, modulePath)
 	}
-	r := release{file: file, toolchain: module.Toolchain, gomod: gomod}
+	r := release{file: file, gomod: gomod}
 	for _, require := range module.Require {
 		switch require.Path {
 		case kubernetesModule:

@@ -82,7 +82,7 @@ func TestEveryReleaseIsWhole(t *testing.T) {
 			if !slices.Equal(tools, wanted) {
 				t.Errorf("its tools are %q, want %q", tools, wanted)
 			}
-			// A published staging module is v0.37.2 where Kubernetes is v1.37.2; one left behind in a bump
+			// A published staging module is v0.37.3 where Kubernetes is v1.37.3; one left behind in a bump
 			// would build, and lie about its version.
 			staging := "v0" + strings.TrimPrefix(r.kubernetes, "v1")
 			if len(module.Replace) == 0 {
@@ -144,7 +144,7 @@ func TestVersionChoosesTheModuleFile(t *testing.T) {
 func TestNodeProgramsHaveAFolderOfTheirOwn(t *testing.T) {
 	root := t.TempDir()
 	planes := []*plane{newPlane(testRecipe(t), root), newPlane(testRecipeOf(t, nodePrograms), root)}
-	if name := filepath.Base(planes[1].home); !strings.HasPrefix(name, "kubernetes-v1.37.2_node_linux-amd64_") {
+	if name := filepath.Base(planes[1].home); !strings.HasPrefix(name, "kubernetes-v1.37.3_node_linux-amd64_") {
 		t.Errorf("the folder is called %s", name)
 	}
 	for _, p := range planes {
@@ -170,15 +170,14 @@ func TestNodeProgramsHaveAFolderOfTheirOwn(t *testing.T) {
 	}
 }
 
-func TestReleaseCandidateWithItsOwnToolchain(t *testing.T) {
-	chosen, err := parseRelease("v1.38.mod", []byte(`{"Module": {"Path": "`+modulePath+`"}, "Toolchain": "go1.27.3",
+func TestReleaseCandidate(t *testing.T) {
+	chosen, err := parseRelease("v1.38.mod", []byte(`{"Module": {"Path": "`+modulePath+`"},
 		"Require": [{"Path": "`+kubernetesModule+`", "Version": "v1.38.0-rc.0"}, {"Path": "`+etcdModule+`", "Version": "v3.7.0"}]}`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, usual := recipe{release: chosen}, testRecipe(t)
-	if r.minor() != "v1.38" || !slices.Contains(r.buildEnv(), "GOTOOLCHAIN=go1.27.3") || len(usual.buildEnv()) != len(r.buildEnv())-1 {
-		t.Errorf("%s is built with %q, and another release with %q", r.minor(), r.buildEnv(), usual.buildEnv())
+	if chosen.minor() != "v1.38" {
+		t.Errorf("it counts as %s", chosen.minor())
 	}
 	if said := versionPattern.FindString("Kubernetes v1.38.0-rc.0\n"); said != chosen.kubernetes {
 		t.Errorf("its binaries seem to be %s", said)

@@ -34,7 +34,7 @@ if [[ ! -e $tools/installed ]]; then
     "$tools/env/bin/pip" install --quiet --requirement "$here/requirements.txt"
   fi
   cp "$here/package.json" "$here/package-lock.json" "$tools"
-  (cd "$tools" && npm ci --silent --ignore-scripts --no-audit --no-fund)
+  (cd "$tools" && npm ci --engine-strict --loglevel=error --ignore-scripts --no-audit --no-fund)
   touch "$tools/installed"
 fi
 

@@ -43,8 +43,8 @@ func TestLayers(t *testing.T) {
 		"internal/election/ledger/down.go": own + `/internal/kube"`,
 	}
 	files := fstest.MapFS{
-		"go.mod":           {Data: []byte("module " + modulePath + "\ngo 1.26\nrequire k8s.io/api v0.0.0\nreplace k8s.io/api => ./api")},
-		"api/go.mod":       {Data: []byte("module k8s.io/api\ngo 1.26")},
+		"go.mod":           {Data: []byte("module " + modulePath + "\ngo 1.27\nrequire k8s.io/api v0.0.0\nreplace k8s.io/api => ./api")},
+		"api/go.mod":       {Data: []byte("module k8s.io/api\ngo 1.27")},
 		"api/core/v1/x.go": {Data: []byte("package v1\n")},
 	}
 	for _, sources := range []map[string]string{bad, good} {

@@ -146,7 +146,7 @@ func TestEmptySelectionFails(t *testing.T) {
 	const header = "package p\nimport \"testing\"\n"
 	module := t.TempDir()
 	err := os.CopyFS(module, fstest.MapFS{
-		"go.mod":      {Data: []byte("module example.com/m\ngo 1.26")},
+		"go.mod":      {Data: []byte("module example.com/m\ngo 1.27")},
 		"a/a_test.go": {Data: []byte(header + `func TestHandoffs(t *testing.T) { t.Run("gate-on", func(*testing.T) {}) }`)},
 		"b/b_test.go": {Data: []byte(header + `func TestNeedsRoot(t *testing.T) { t.Skip() }`)},
 	})

@@ -49,11 +49,10 @@ func matches(t *testing.T, files, pattern string) []string {
 
 const workflows = ".github/workflows/*.yaml"
 
-// setup-go forbids downloading another Go, and a release is built with the Dockerfile's. Both must suit every module, unless it
-// names a toolchain of its own, which the control plane's recipe asks for explicitly.
+// setup-go forbids downloading another Go, and a release is built with the Dockerfile's. Both must suit every module.
 func TestWorkflowsHaveAGoForEveryModule(t *testing.T) {
 	pinned := "go" + matches(t, "Dockerfile", `golang:(\S+)`)[0]
-	for _, needed := range append(matches(t, "go.mod", `^go (\S+)`), matches(t, "hack/*/*.mod", `^go (\S+)\s+(?:[^t\s]|tool\s|\z)`)...) {
+	for _, needed := range append(matches(t, "go.mod", `^go (\S+)`), matches(t, "hack/*/*.mod", `^go (\S+)`)...) {
 		if version.Compare("go"+needed, pinned) > 0 {
 			t.Errorf("a module needs Go %s, and the Dockerfile has %s", needed, pinned)
 		}

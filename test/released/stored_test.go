@@ -33,7 +33,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
-// release is a folder with what the programs of one release wrote and read. Its files never change; each release adds a folder.
+// release is a folder with what the programs of one release wrote and read. Its files never change, and none repeats
+// an earlier release's.
 type release string
 
 func (r release) file(name string) string { return filepath.Join("testdata", string(r), name) }
@@ -93,11 +94,13 @@ func TestLastReleaseHasFixtures(t *testing.T) {
 }
 
 func TestStoredConfigurations(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, r release) {
-		for _, name := range []string{"config-default.yaml", "config-complete.yaml", "config-strategies.yaml"} {
-			run(t, "check-config", r.file(name))
-		}
-	})
+	files, err := filepath.Glob(release("*").file("config-*.yaml"))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found %q: %v", files, err)
+	}
+	for _, file := range files {
+		run(t, "check-config", file)
+	}
 }
 
 // The stored annotations mean what they meant to the release, whose output is in explain.json and history.json.
@@ -149,8 +152,6 @@ func objectsMeanTheSame(t *testing.T, r release) {
 			} else if x.ProofOfDeath != nil {
 				x.ProofOfDeath.Sentence = ""
 			}
-			//lint:ignore SA1019 it is still printed
-			x.LookAgainAt = nil
 			for j := range x.Ranking {
 				// No release has printed the end of a probation in a field.
 				x.Ranking[j].Reason, x.Ranking[j].ProbationUntil = "", nil

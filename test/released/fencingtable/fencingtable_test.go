@@ -76,16 +76,15 @@ func evictsSuspendedLeader(t *testing.T, source string) {
 	}
 }
 
-// forEachDump runs a test on the file of that name from each release.
+// forEachDump runs a test on the file of that name from each release that changed it.
 func forEachDump(t *testing.T, name string, test func(t *testing.T, dump string)) {
-	const testdata = "../testdata"
-	releases, err := os.ReadDir(testdata)
-	if err != nil {
-		t.Fatal(err)
+	files, err := filepath.Glob(filepath.Join("../testdata/*", name))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found %q: %v", files, err)
 	}
-	for _, release := range releases {
-		t.Run(release.Name(), func(t *testing.T) {
-			dump, err := os.ReadFile(filepath.Join(testdata, release.Name(), name))
+	for _, file := range files {
+		t.Run(filepath.Base(filepath.Dir(file)), func(t *testing.T) {
+			dump, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -17,9 +17,9 @@
 //
 // Guarantees:
 //   - Flags take precedence over the file, and the file over the defaults, setting by setting.
-//   - All faults are reported at once, each with its values and the flag, or the file and field, that set them. With a fault
+//   - A file is read strictly: an unknown field, a duplicate key or a value of a wrong type is a fault, and ends the reading.
+//   - All other faults are reported at once, each with its values and the flag, or the file and field, that set them. With a fault
 //     there is no Configuration.
-//   - A file is read strictly: unknown fields, duplicate keys and values of a wrong type are faults.
 //   - Settings that a running coordinator cannot change keep their values until it is restarted, and are reported.
 //
 // It opens no connection, and does not know how the settings are used.

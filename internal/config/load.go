@@ -65,15 +65,11 @@ func (f *Flags) Validate() error {
 
 // LoadContent is Load with the content of the configuration file.
 func (f *Flags) LoadContent(content []byte) (*Configuration, error) {
-	file, unread := decode(f.ConfigFile, content)
-	if file == nil {
-		return nil, unread
-	}
-	c, err := f.with(file)
-	if err := errors.Join(unread, err); err != nil {
+	file, err := decode(f.ConfigFile, content)
+	if err != nil {
 		return nil, err
 	}
-	return c, nil
+	return f.with(file)
 }
 
 func (f *Flags) with(file *file) (*Configuration, error) {
@@ -165,7 +161,7 @@ func (c *Configuration) chooseStrategies(f *faults) {
 	for _, fault := range parts(err) {
 		f.add("%s: %w", &c.Strategies, fault)
 	}
-	if err != nil || c.file.incomplete("strategies") {
+	if err != nil {
 		// Which ones were meant is not known.
 		enabled = known
 	}
@@ -292,10 +288,6 @@ func (c *Configuration) customStrategies(f *faults) []strategy.Strategy {
 	taken := strategy.BuiltIn()
 	for i, definition := range c.file.says.CustomStrategies {
 		at := customStrategiesField.Index(i)
-		if c.file.isUnread(at.Child("eligible").String()) {
-			// It does have a condition, though an unknown one.
-			definition.Eligible = "true"
-		}
 		s, err := cel.Compile(cel.Definition{Name: definition.Name, Eligible: definition.Eligible, Prefer: definition.Prefer}, at)
 		for _, fault := range parts(err) {
 			f.inFile(fault)

@@ -180,7 +180,7 @@ func TestReload(t *testing.T) {
 
 		r.write(header + "elections: {}")
 		pass(time.Minute)
-		r.expect("another bad file", fmt.Sprintf(`false configuration file %q: unknown field "elections", set to a mapping; the previous configuration stays in effect`, r.file))
+		r.expect("another bad file", fmt.Sprintf(`false configuration file %q: unknown field "elections"; the previous configuration stays in effect`, r.file))
 		r.expectMetrics(1, 2, 0, good)
 
 		r.write(header)

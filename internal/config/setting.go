@@ -15,7 +15,6 @@
 package config
 
 import (
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -135,9 +134,6 @@ func (f *faults) add(format string, args ...any) {
 		}
 		printed[i] = name + "=" + s.text(&f.of.Values)
 	}
-	if slices.ContainsFunc(chosen, f.unread) {
-		return
-	}
 	err := fmt.Errorf(format, printed...)
 	if inFile {
 		err = ofFile(f.of.file.name, err)
@@ -145,26 +141,8 @@ func (f *faults) add(format string, args ...any) {
 	f.list = append(f.list, err)
 }
 
-// unread reports whether a setting has its default only because the configuration file's value could not be read.
-func (f *faults) unread(s *setting) bool {
-	return s != nil && f.of.file.isUnread(s.field) && !f.of.flags.given(s.flag)
-}
+// inFile adds a fault of the configuration file.
+func (f *faults) inFile(err error) { f.list = append(f.list, ofFile(f.of.file.name, err)) }
 
-// inFile adds a fault of the configuration file. It omits a *field.Error about a field that could not be read: that field has been
-// reported already, and does not count as missing.
-func (f *faults) inFile(err error) {
-	file := f.of.file
-	if fault, ok := errors.AsType[*field.Error](err); ok {
-		if file.isUnread(fault.Field) || fault.Type == field.ErrorTypeRequired && file.incomplete(fault.Field) {
-			return
-		}
-	}
-	f.list = append(f.list, ofFile(file.name, err))
-}
-
-// inField adds a fault of a field of the configuration file, unless that field could not be read.
-func (f *faults) inField(path *field.Path, err error) {
-	if !f.of.file.isUnread(path.String()) {
-		f.inFile(fmt.Errorf("%s: %w", path, err))
-	}
-}
+// inField adds a fault of a field of the configuration file.
+func (f *faults) inField(path *field.Path, err error) { f.inFile(fmt.Errorf("%s: %w", path, err)) }

@@ -15,41 +15,16 @@
 package console
 
 import (
-	"bytes"
-	"encoding/binary"
+	"io"
 	"regexp"
-	"unicode/utf16"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
-// PlainText returns the content of a user's file in UTF-8, without byte order marks, and with a line feed at the end of each line.
-// It may change content. PowerShell redirects text to files in UTF-16, and some terminals paste lines that end in a carriage return alone.
-func PlainText(content []byte) []byte {
-	var order binary.ByteOrder
-	switch {
-	// The files that commands read begin with ASCII, so that UTF-16 shows by its zeros where it has no mark.
-	case bytes.HasPrefix(content, []byte("\xff\xfe")), len(content) > 1 && content[0] != 0 && content[1] == 0:
-		order = binary.LittleEndian
-	case bytes.HasPrefix(content, []byte("\xfe\xff")), len(content) > 1 && content[0] == 0 && content[1] != 0:
-		order = binary.BigEndian
-	}
-	if order != nil {
-		units := make([]uint16, len(content)/2)
-		for i := range units {
-			units[i] = order.Uint16(content[2*i:])
-		}
-		content = []byte(string(utf16.Decode(units)))
-	}
-	// Concatenated files have marks in the middle, too.
-	if mark := []byte("\ufeff"); bytes.Contains(content, mark) {
-		content = bytes.ReplaceAll(content, mark, nil)
-	}
-	// In place, because a dump may be large.
-	for i, b := range content {
-		if b == '\r' && !bytes.HasPrefix(content[i:], []byte("\r\n")) {
-			content[i] = '\n'
-		}
-	}
-	return content
+// PlainText reads a user's file as UTF-8. A byte order mark can say that it is UTF-16, in which PowerShell redirects text to files.
+func PlainText(r io.Reader) io.Reader {
+	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
 
 // pasteMarks are what text keeps when it is copied from an issue, a chat or a terminal.

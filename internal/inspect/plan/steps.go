@@ -17,10 +17,9 @@
 package plan
 
 import (
-	"bufio"
-	"bytes"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
 	"github.com/lease-coordinator/coordinator/internal/console"
@@ -99,30 +98,27 @@ func ParseStep(text string) (Step, error) {
 // maxStepsSize is how many bytes ReadSteps reads at most.
 const maxStepsSize = 16 << 20
 
+var lineBreak = regexp.MustCompile(`\r\n?|\n`)
+
 // ReadSteps reads steps, one or more per line. A "#" begins a comment.
 func ReadSteps(r io.Reader) ([]Step, error) {
-	raw, err := io.ReadAll(io.LimitReader(r, maxStepsSize+1))
+	content, err := io.ReadAll(io.LimitReader(console.PlainText(r), maxStepsSize+1))
 	if err != nil {
 		return nil, fmt.Errorf("reading steps: %w", err)
 	}
-	if len(raw) > maxStepsSize {
+	if len(content) > maxStepsSize {
 		return nil, fmt.Errorf("reading steps: more than %d MiB", maxStepsSize>>20)
 	}
-	content := console.PlainText(raw)
 	var steps []Step
-	lines := bufio.NewScanner(bytes.NewReader(content))
-	for number := 1; lines.Scan(); number++ {
-		line, _, _ := strings.Cut(lines.Text(), "#")
+	for i, line := range lineBreak.Split(string(content), -1) {
+		line, _, _ = strings.Cut(line, "#")
 		for _, text := range strings.Fields(line) {
 			step, err := ParseStep(text)
 			if err != nil {
-				return nil, fmt.Errorf("line %d: %w%s", number, err, console.PasteHint(content))
+				return nil, fmt.Errorf("line %d: %w%s", i+1, err, console.PasteHint(content))
 			}
 			steps = append(steps, step)
 		}
-	}
-	if err := lines.Err(); err != nil {
-		return nil, fmt.Errorf("reading steps: %w", err)
 	}
 	return steps, nil
 }

@@ -15,8 +15,9 @@
 package snapshot
 
 import (
+	"bufio"
 	"bytes"
-	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
@@ -24,7 +25,10 @@ import (
 	"regexp"
 	"strings"
 
+	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
+
+	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
 // A YAML parser needs about 30 times the size of its input in memory. So this file splits a dump into documents, and a list into items,
@@ -45,131 +49,43 @@ type document struct {
 	items []span
 }
 
-// documents yields each document of a stream of JSON values, YAML documents, or both.
+// beginsJSON does not match the flow style of "kubectl get -o kyaml", which quotes no keys.
+var beginsJSON = regexp.MustCompile(`\A\s*\{\s*"`)
+
+// documents yields each document of a stream of YAML documents. A document may also be a series of JSON values.
 func documents(content []byte) iter.Seq2[document, error] {
 	return func(yield func(document, error) bool) {
-		for text := range yamlDocuments(content) {
-			if json.Valid(text) {
-				if !yield(document{json: text}, nil) {
-					return
-				}
-				continue
-			}
-			values, rest, err := cutJSON(text)
-			for _, value := range values {
-				if !yield(document{json: value}, nil) {
-					return
-				}
-			}
-			if err != nil {
+		for texts := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(content))); ; {
+			text, err := texts.Read()
+			// The reader leaves the separator in the first document.
+			body := bytes.TrimPrefix(text, []byte("---\n"))
+			switch {
+			case errors.Is(err, io.EOF):
+				return
+			case err != nil:
 				yield(document{}, err)
 				return
-			}
-			if len(bytes.TrimSpace(rest)) > 0 && !yield(fromYAML(rest)) {
+			case beginsJSON.Match(body):
+				if !yieldJSON(body, yield) {
+					return
+				}
+			case !yield(fromYAML(text)):
 				return
 			}
 		}
 	}
 }
 
-// documentSeparator matches YAML's markers for the start and for the end of a document.
-var documentSeparator = regexp.MustCompile(`^(---|\.\.\.)(\s*$|\s)`)
-
-// objectField matches a well-known or an indented key, which shows a text to be part of an object. Any other text after the end of a
-// document is a remark.
-var objectField = regexp.MustCompile(`\b(apiVersion|kind|metadata|spec)"?:|(?m:^ +[\w./-]+: )`)
-
-// objectKeys is a set of the top-level keys that every object or list has.
-type objectKeys uint8
-
-const (
-	apiVersionKey objectKeys = 1 << iota
-	kindKey
-	// contentKey is metadata, or the items of a list.
-	contentKey
-
-	allObjectKeys = apiVersionKey | kindKey | contentKey
-)
-
-// objectKeyOf returns the key with which a line begins, or the empty set.
-func objectKeyOf(line []byte) objectKeys {
-	switch {
-	case bytes.HasPrefix(line, []byte("apiVersion:")):
-		return apiVersionKey
-	case bytes.HasPrefix(line, []byte("kind:")):
-		return kindKey
-	case bytes.HasPrefix(line, []byte("metadata:")), bytes.HasPrefix(line, []byte("items:")):
-		return contentKey
-	}
-	return 0
-}
-
-// yamlDocuments yields the non-empty texts between separators. It also separates objects that follow each other directly, as the outputs
-// of two kubectl commands do. A YAML parser would silently merge those into one.
-func yamlDocuments(content []byte) iter.Seq[[]byte] {
-	return func(yield func([]byte) bool) {
-		start := 0
-		offset := 0
-		var seen objectKeys
-		followsEnd := false
-		yieldUnlessRemark := func(text []byte) bool {
-			if isRemark := followsEnd && !objectField.Match(text); isRemark || len(text) == 0 {
-				return true
-			}
-			return yield(text)
+func yieldJSON(text []byte, yield func(document, error) bool) (more bool) {
+	// The decoder reads a bytes.Buffer in place.
+	for values := jsontext.NewDecoder(bytes.NewBuffer(text)); ; {
+		start := values.InputOffset()
+		err := values.SkipValue()
+		if errors.Is(err, io.EOF) {
+			return true
 		}
-		for line := range bytes.Lines(content) {
-			end := offset
-			offset += len(line)
-			key := objectKeyOf(line)
-			beginsNextObject := seen == allObjectKeys && (key == apiVersionKey || key == kindKey)
-			isSeparator := (line[0] == '-' || line[0] == '.') && documentSeparator.Match(line)
-			if !beginsNextObject && !isSeparator {
-				seen |= key
-				continue
-			}
-			if !yieldUnlessRemark(content[start:end]) {
-				return
-			}
-			followsEnd = line[0] == '.'
-			start = end + len(documentSeparator.Find(line))
-			seen = key
-		}
-		yieldUnlessRemark(content[start:])
-	}
-}
-
-// cutJSON returns the JSON objects at the start of the text, and the remaining text, which may be YAML.
-func cutJSON(text []byte) (values []span, rest []byte, err error) {
-	if !bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) {
-		return nil, text, nil
-	}
-	// A text that is valid JSON for this many bytes is taken to be JSON, and not YAML in flow style.
-	const minJSONPrefix = 4096
-	// Read token by token, because Decode would copy each value.
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	depth := 0
-	start := int64(0)
-	decoder.UseNumber()
-	for {
-		token, err := decoder.Token()
-		switch {
-		case errors.Is(err, io.EOF) && depth > 0:
-			return values, nil, io.ErrUnexpectedEOF
-		case err != nil && decoder.InputOffset()-start > minJSONPrefix:
-			return values, nil, err
-		case err != nil:
-			return values, text[start:], nil
-		}
-		switch token {
-		case json.Delim('{'), json.Delim('['):
-			depth++
-		case json.Delim('}'), json.Delim(']'):
-			depth--
-		}
-		if depth == 0 {
-			values = append(values, text[start:decoder.InputOffset()])
-			start = decoder.InputOffset()
+		if !yield(document{json: text[start:values.InputOffset()]}, err) || err != nil {
+			return false
 		}
 	}
 }
@@ -177,7 +93,7 @@ func cutJSON(text []byte) (values []span, rest []byte, err error) {
 // fromYAML converts a YAML document to JSON, item by item. If items refer to each other's anchors, it parses the document as a whole.
 func fromYAML(text []byte) (doc document, err error) {
 	rest, items := cutItems(text)
-	doc.json, err = yaml.YAMLToJSON(rest)
+	doc.json, err = console.YAMLToJSON(rest)
 	for i := 0; err == nil && i < len(items); i++ {
 		var item []byte
 		if item, err = items[i].toJSON(); err != nil {
@@ -187,7 +103,7 @@ func fromYAML(text []byte) (doc document, err error) {
 	}
 	if err != nil && len(items) > 0 && strings.Contains(err.Error(), "unknown anchor") {
 		doc.items = nil
-		doc.json, err = yaml.YAMLToJSON(text)
+		doc.json, err = console.YAMLToJSON(text)
 	}
 	return doc, err
 }
@@ -202,9 +118,9 @@ type yamlItem struct {
 
 func (i yamlItem) toJSON() ([]byte, error) {
 	if i.isFlowStyle {
-		return yaml.YAMLToJSON(fmt.Appendf(nil, "{\n%s}", i.text))
+		return yaml.YAMLToJSONStrict(fmt.Appendf(nil, "{\n%s}", i.text))
 	}
-	sequence, err := yaml.YAMLToJSON(i.text)
+	sequence, err := yaml.YAMLToJSONStrict(i.text)
 	return bytes.TrimSuffix(bytes.TrimPrefix(sequence, []byte("[")), []byte("]")), err
 }
 

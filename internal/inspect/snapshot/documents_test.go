@@ -19,7 +19,9 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/yaml"
 )
 
@@ -66,8 +68,8 @@ func TestItemByItem(t *testing.T) {
 func TestBrokenPartIsNamed(t *testing.T) {
 	for text, want := range map[string]string{
 		"items:\n- a: 1\n- a: [\nkind: List\n": "item 2, which begins in line 3",
-		`{"kind":"A"}{"kind":"List","items":[`: "document 2 is neither YAML nor JSON",
-		"kind: A\n--- {kind: [}\n":             "document 2 is neither YAML nor JSON",
+		`{"kind":"A"}{"kind":"List","items":[`: "document 2 is not valid YAML or JSON",
+		"kind: A\n---\n{kind: [}\n":            "document 2 is not valid YAML or JSON",
 	} {
 		if _, err := Read(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
@@ -75,27 +77,39 @@ func TestBrokenPartIsNamed(t *testing.T) {
 	}
 }
 
-func TestTextAfterTheEndOfADocument(t *testing.T) {
-	lease := func(name string) string {
-		return "apiVersion: coordination.k8s.io/v1\nkind: Lease\nmetadata: {namespace: ns, name: " + name + "}\n"
+// A YAML parser would merge some of these, and stop silently after the first object of others.
+func TestNoObjectIsLostSilently(t *testing.T) {
+	const (
+		block = "apiVersion: coordination.k8s.io/v1\nkind: Lease\nmetadata: {namespace: ns, name: NAME}\n"
+		flow  = "{apiVersion: coordination.k8s.io/v1, kind: Lease, metadata: {namespace: ns, name: NAME}}\n"
+		json  = `{"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"namespace": "ns", "name": "NAME"}}` + "\n"
+		list  = "apiVersion: v1\nitems:\n- " + flow + "kind: List\n"
+	)
+	forms := []string{block, flow, json, list}
+	for _, first := range forms {
+		for _, second := range forms {
+			for _, between := range []string{"", "---\n", "...\n", "...\n---\n", "--- ", "\r---\r"} {
+				text := strings.Replace(first, "NAME", "a", 1) + between + strings.Replace(second, "NAME", "b", 1)
+				cluster, err := Read(strings.NewReader(text))
+				mustBeRead := between == "---\n" || between == "" && first == json && second == json
+				if err != nil && mustBeRead || err == nil && len(cluster.Leases("")) != 2 {
+					t.Errorf("%q: not both Leases were read, and the error is %v", text, err)
+				}
+			}
+		}
 	}
-	for name, test := range map[string]struct {
-		rest string
-		// leases is 0 if the dump is refused.
-		leases int
-	}{
-		"a remark":                     {"...\nThat is all I have.\n", 1},
-		"a remark with colons":         {"...\nNote: taken at: 10:00\n", 1},
-		"a remark on the same line":    {"... (shortened)\n", 1},
-		"a remark between documents":   {"...\nand the other one\n---\n" + lease("b"), 2},
-		"another object":               {"...\n" + lease("b"), 2},
-		"the rest of a shortened list": {"...\n  name: x\n- apiVersion: v1\n  kind: Pod\n", 0},
-		"the rest of a shortened spec": {"...\n  holderIdentity: a\n", 0},
-		"a remark as a document":       {"---\nThat is all I have.\n", 0},
-	} {
-		cluster, err := Read(strings.NewReader(lease("a") + test.rest))
-		if (err != nil) != (test.leases == 0) || err == nil && len(cluster.Leases("")) != test.leases {
-			t.Errorf("%s: got the error %v, want %d Leases", name, err, test.leases)
+}
+
+func TestTimesOfAHistoryInOtherSpellings(t *testing.T) {
+	want := time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)
+	for _, spelling := range []string{"2030-01-02T03:04:05Z", "2030-01-02T03:04:05.000Z", "2030-01-02 04:04:05+01:00", "2030-01-02 03:04:05"} {
+		cluster, err := Read(strings.NewReader("apiVersion: lease-coordinator.dev/v1alpha1\nkind: LeaseHistory\nmetadata: {namespace: ns, name: l}\n" +
+			"status:\n  terms:\n  - holder: a\n    acquired: " + spelling + "\n    ended: " + spelling + "\n"))
+		if err != nil {
+			t.Fatalf("%s: %v", spelling, err)
+		}
+		if term := cluster.Terms[types.NamespacedName{Namespace: "ns", Name: "l"}][0]; !term.Acquired.Time.Equal(want) || !term.Ended.Time.Equal(want) {
+			t.Errorf("%s is read as %+v", spelling, term)
 		}
 	}
 }

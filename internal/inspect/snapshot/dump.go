@@ -18,6 +18,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
@@ -119,11 +120,10 @@ func (c *Cluster) addFile(name string, ofMany bool) error {
 		return fmt.Errorf("opening the dump: %w", err)
 	}
 	defer file.Close()
-	raw, err := readLimited(file)
+	content, err := readLimited(file)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
-	content := console.PlainText(raw)
 	if ofMany && !ofElections.Match(content) {
 		return nil
 	}
@@ -137,7 +137,7 @@ func (c *Cluster) addFile(name string, ofMany bool) error {
 const MaxDump = 128 << 20
 
 func readLimited(r io.Reader) ([]byte, error) {
-	raw, err := io.ReadAll(io.LimitReader(r, MaxDump+1))
+	raw, err := io.ReadAll(io.LimitReader(console.PlainText(r), MaxDump+1))
 	if len(raw) > MaxDump {
 		return nil, fmt.Errorf("it is larger than %d MiB; save each namespace in a file of its own", MaxDump>>20)
 	}
@@ -146,11 +146,11 @@ func readLimited(r io.Reader) ([]byte, error) {
 
 // Add reads a dump into the cluster.
 func (c *Cluster) Add(r io.Reader) error {
-	raw, err := readLimited(r)
+	content, err := readLimited(r)
 	if err != nil {
 		return fmt.Errorf("reading the dump: %w", err)
 	}
-	return c.addText(console.PlainText(raw))
+	return c.addText(content)
 }
 
 func (c *Cluster) addText(content []byte) error {
@@ -165,7 +165,7 @@ func (c *Cluster) addDocuments(content []byte) error {
 	number := 0
 	for d, err := range documents(content) {
 		if number++; err != nil {
-			return fmt.Errorf("document %d is neither YAML nor JSON: %w", number, err)
+			return fmt.Errorf("document %d is not valid YAML or JSON: %w", number, err)
 		}
 		if string(bytes.TrimSpace(d.json)) == "null" {
 			continue
@@ -259,12 +259,19 @@ func (c *Cluster) readPolicy(raw []byte, kind metav1.TypeMeta) error {
 	if err := decode(raw, kind, policy); err != nil {
 		return err
 	}
-	content, err := normal(raw, kind)
-	if err != nil {
-		return fmt.Errorf("%s %s: %w", kind.Kind, nameOf(raw), err)
+	// People write neither times nor a status.
+	var exact struct {
+		metav1.TypeMeta `json:",inline"`
+		Metadata        struct {
+			metav1.ObjectMeta `json:",inline"`
+			Created           span `json:"creationTimestamp"`
+			Deleted           span `json:"deletionTimestamp"`
+			ManagedFields     span `json:"managedFields"`
+		} `json:"metadata"`
+		Spec   v1alpha1.LeasePolicySpec `json:"spec"`
+		Status span                     `json:"status"`
 	}
-	var exact v1alpha1.LeasePolicy
-	unknown, err := strictjson.UnmarshalStrict(content, &exact, strictjson.DisallowUnknownFields)
+	unknown, err := strictjson.UnmarshalStrict(raw, &exact, strictjson.DisallowUnknownFields)
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", kind.Kind, nameOf(raw), err)
 	}
@@ -314,12 +321,17 @@ func (c *Cluster) addList(d document, kind metav1.TypeMeta) error {
 // decode reads an object. Unknown fields belong to a newer API. Anything else that the API server would not have stored
 // is an error, except for the forms that other programs give to times.
 func decode(raw []byte, kind metav1.TypeMeta, into client.Object) error {
-	content, err := normal(raw, kind)
-	if err == nil {
-		err = json.Unmarshal(content, into)
+	if string(raw) == "null" {
+		return fmt.Errorf("%s without a name: it is empty; was the list cut off?", kind.Kind)
 	}
-	if err != nil {
+	if err := jsonv2.Unmarshal(raw, into, lenient); err != nil {
 		return fmt.Errorf("%s %s: %w", kind.Kind, nameOf(raw), err)
+	}
+	// The items of a list may lack their kind.
+	into.GetObjectKind().SetGroupVersionKind(kind.GroupVersionKind())
+	// The plugin needs to know which program renews a Lease, and which tool applies a LeasePolicy.
+	if kind.Kind != "Lease" && kind.Kind != "LeasePolicy" {
+		into.SetManagedFields(nil)
 	}
 	if into.GetName() == "" {
 		return fmt.Errorf("%s has no metadata.name", kind.Kind)

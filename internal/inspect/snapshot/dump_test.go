@@ -56,15 +56,12 @@ func TestReadForms(t *testing.T) {
 		"documents":                "---\n" + lease + "\n---\n# nothing\n---\n" + candidate + "\n---\n",
 		"lists of one kind": `{"apiVersion":"coordination.k8s.io/v1","kind":"LeaseList","items":[{"metadata":{"namespace":"ns","name":"l"},"spec":{"holderIdentity":"c"}}]}` +
 			`{"apiVersion":"coordination.k8s.io/v1beta1","kind":"LeaseCandidateList","items":[{"metadata":{"namespace":"ns","name":"c"},"spec":{"leaseName":"l","emulationVersion":"1.36.0"}}]}`,
-		"the older version":     lease + candidateText("v1alpha2", "7", "1.36.0"),
-		"both versions":         lease + candidate + candidateText("v1alpha2", "7", "1.36.0"),
-		"an older state before": leaseText("4", "x") + candidateText("v1beta1", "6", "1.35.0") + lease + candidate,
-		"an older state after":  lease + candidate + leaseText("4", "x") + candidateText("v1beta1", "6", "1.35.0"),
-		"fields of a newer API": strings.Replace(lease, `"spec":{`, `"spec":{"novel":{"a":1},`, 1) + candidate,
-		"YAML":                  "apiVersion: coordination.k8s.io/v1\nkind: Lease\nmetadata: {namespace: ns, name: l}\nspec: {holderIdentity: c}\n---\n" + candidate,
-		"YAML without a separator": "apiVersion: coordination.k8s.io/v1\nkind: Lease\nmetadata: {namespace: ns, name: l}\nspec: {holderIdentity: c}\n" +
-			"kind: LeaseCandidate\napiVersion: coordination.k8s.io/v1beta1\nmetadata: {namespace: ns, name: c}\nspec: {leaseName: l, emulationVersion: 1.36.0}\n",
-		"YAML with a repeated key": "kind: Lease\napiVersion: coordination.k8s.io/v1\nkind: Lease\nmetadata: {namespace: ns, name: l}\nspec: {holderIdentity: c}\n---\n" + candidate,
+		"the older version":        lease + candidateText("v1alpha2", "7", "1.36.0"),
+		"both versions":            lease + candidate + candidateText("v1alpha2", "7", "1.36.0"),
+		"an older state before":    leaseText("4", "x") + candidateText("v1beta1", "6", "1.35.0") + lease + candidate,
+		"an older state after":     lease + candidate + leaseText("4", "x") + candidateText("v1beta1", "6", "1.35.0"),
+		"fields of a newer API":    strings.Replace(lease, `"spec":{`, `"spec":{"novel":{"a":1},`, 1) + candidate,
+		"YAML":                     "apiVersion: coordination.k8s.io/v1\nkind: Lease\nmetadata: {namespace: ns, name: l}\nspec: {holderIdentity: c}\n---\n" + candidate,
 		"kinds that nobody serves": lease + candidate + candidateText("v1alpha1", "9", "1.30.0"),
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -91,7 +88,8 @@ func TestReadForms(t *testing.T) {
 func TestReadFaults(t *testing.T) {
 	lease := leaseText("5", "c")
 	for name, test := range map[string]struct{ text, want string }{
-		"no YAML":           {"a: [", "reading the dump: document 1 is neither YAML nor JSON: "},
+		"a repeated key":    {"kind: Lease\nkind: Lease\n", `key "kind" already set`},
+		"no YAML":           {"a: [", "reading the dump: document 1 is not valid YAML or JSON: "},
 		"no object":         {"17", "reading the dump: document 1: is not a Kubernetes object: "},
 		"no kind":           {"a: 1", "reading the dump: document 1: is not a Kubernetes object: it has no kind"},
 		"second document":   {lease + "\n[]", "reading the dump: document 2: is not a Kubernetes object: "},

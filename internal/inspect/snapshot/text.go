@@ -17,7 +17,8 @@ package snapshot
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
+	jsonv2 "encoding/json/v2"
+	"fmt"
 	"regexp"
 	"time"
 	"unicode/utf8"
@@ -36,6 +37,9 @@ var mistaken = []struct {
 	{regexp.MustCompile(`^(NAMESPACE +)?NAME +[A-Z]`), "a table, as 'kubectl get' prints without -o yaml"},
 	{regexp.MustCompile(`^([Ee]rror|Unable to connect|No resources found)`), "a message of kubectl"},
 	{regexp.MustCompile(`(?m)^ *\t`), "text that is indented by tabs, which YAML forbids"},
+	{regexp.MustCompile(`(?m)^\.\.\.`), "a text that was shortened with '...', which ends a YAML document"},
+	{regexp.MustCompile(`\r[^\n]`), "text whose lines end in a carriage return alone"},
+	{regexp.MustCompile(`(?m)^apiVersion:.*\n(?:(?:[^-\n].*|- .*|-?)\n)*apiVersion:`), "several outputs that were joined: put a line with '---' between them"},
 }
 
 // serverWarnings matches the deprecation warnings that kubectl prints first if both of its streams are redirected to
@@ -45,7 +49,7 @@ var serverWarnings = regexp.MustCompile(`\A(?:Warning: .*\r?\n)+`)
 // guess says, for people, what content may be that is not a dump; "" if it cannot tell.
 func guess(content []byte) string {
 	if !utf8.Valid(content) || bytes.IndexByte(content, 0) >= 0 {
-		return " (this looks like an archive or a compressed file, which has to be unpacked first)"
+		return " (this is neither UTF-8 nor UTF-16 with a byte order mark; an archive or a compressed file has to be unpacked first)"
 	}
 	if hint := console.PasteHint(content); hint != "" {
 		return hint
@@ -66,65 +70,35 @@ var timeLayouts = []string{
 	"2006-01-02T15:04:05", "2006-01-02 15:04:05",
 }
 
-// normal returns an object with its kind, which the items of a list may lack, and with times as the API server writes
-// them. Anything that is not a time stays as it is.
-func normal(raw []byte, kind metav1.TypeMeta) ([]byte, error) {
-	var object map[string]json.RawMessage
-	if err := json.Unmarshal(raw, &object); err != nil {
-		return nil, err
-	}
-	if object == nil {
-		return nil, errors.New("it is empty; was the list cut off?")
-	}
-	object["apiVersion"], object["kind"] = quoted(kind.APIVersion), quoted(kind.Kind)
-	for part, layouts := range map[string]map[string]string{
-		"metadata": {"creationTimestamp": time.RFC3339, "deletionTimestamp": time.RFC3339},
-		"spec":     {"renewTime": metav1.RFC3339Micro, "acquireTime": metav1.RFC3339Micro, "pingTime": metav1.RFC3339Micro},
-	} {
-		var fields map[string]json.RawMessage
-		if json.Unmarshal(object[part], &fields) != nil || fields == nil {
-			continue
+// lenient reads times in any of timeLayouts. An object is also still of use if another program has mangled its managedFields.
+var lenient = jsonv2.JoinOptions(json.DefaultOptionsV1(), jsonv2.WithUnmarshalers(jsonv2.JoinUnmarshalers(
+	readingTime(func(t time.Time, into *metav1.Time) { into.Time = t.Truncate(time.Second) }),
+	readingTime(func(t time.Time, into **metav1.Time) { *into = &metav1.Time{Time: t.Truncate(time.Second)} }),
+	readingTime(func(t time.Time, into *metav1.MicroTime) { into.Time = t.Truncate(time.Microsecond) }),
+	readingTime(func(t time.Time, into **metav1.MicroTime) {
+		*into = &metav1.MicroTime{Time: t.Truncate(time.Microsecond)}
+	}),
+	jsonv2.UnmarshalFunc(func(value []byte, entries *[]metav1.ManagedFieldsEntry) error {
+		if json.Unmarshal(value, entries) != nil {
+			*entries = nil
 		}
-		if !keepsManagedFields(kind.Kind, fields["managedFields"]) {
-			delete(fields, "managedFields")
+		return nil
+	}),
+)))
+
+// readingTime reads a time into a field of type T. Null and an empty text leave the field unset.
+func readingTime[T any](set func(time.Time, *T)) *jsonv2.Unmarshalers {
+	return jsonv2.UnmarshalFunc(func(value []byte, into *T) error {
+		var text string
+		if err := json.Unmarshal(value, &text); err != nil || text == "" {
+			return err
 		}
-		for name, layout := range layouts {
-			var text string
-			if json.Unmarshal(fields[name], &text) != nil {
-				continue
-			}
-			if t, known := parseTime(text); text == "" {
-				delete(fields, name)
-			} else if known {
-				fields[name] = quoted(t.UTC().Format(layout))
+		for _, layout := range timeLayouts {
+			if t, err := time.Parse(layout, text); err == nil {
+				set(t.Local(), into)
+				return nil
 			}
 		}
-		content, err := json.Marshal(fields)
-		if err != nil {
-			return nil, err
-		}
-		object[part] = content
-	}
-	return json.Marshal(object)
-}
-
-// keepsManagedFields reports whether they say something that the plugin needs: which program renews a Lease, or which tool applies a
-// LeasePolicy. An object is still of use if another program has mangled them.
-func keepsManagedFields(kind string, managedFields json.RawMessage) bool {
-	return (kind == "Lease" || kind == "LeasePolicy") && json.Unmarshal(managedFields, new([]metav1.ManagedFieldsEntry)) == nil
-}
-
-// quoted returns a text as a JSON string.
-func quoted(text string) json.RawMessage {
-	content, _ := json.Marshal(text)
-	return content
-}
-
-func parseTime(text string) (time.Time, bool) {
-	for _, layout := range timeLayouts {
-		if t, err := time.Parse(layout, text); err == nil {
-			return t, true
-		}
-	}
-	return time.Time{}, false
+		return fmt.Errorf("parsing time %q: expected a time such as 2006-01-02T15:04:05Z", text)
+	})
 }

@@ -16,7 +16,11 @@
 // wait for each in turn. It is for commands that run once. It does not retry, cache or watch.
 package fanout
 
-import "sync"
+import (
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+)
 
 // Limit is the usual number of requests that one step of a command has in flight.
 const Limit = 16
@@ -34,19 +38,14 @@ func All(functions ...func()) {
 // that order. limit must be positive.
 func Map[Item, Result any](limit int, items []Item, do func(Item) Result) []Result {
 	results := make([]Result, len(items))
-	indexes := make(chan int)
-	var workers sync.WaitGroup
-	for range min(limit, len(items)) {
-		workers.Go(func() {
-			for i := range indexes {
-				results[i] = do(items[i])
-			}
+	var calls errgroup.Group
+	calls.SetLimit(limit)
+	for i, item := range items {
+		calls.Go(func() error {
+			results[i] = do(item)
+			return nil
 		})
 	}
-	for i := range items {
-		indexes <- i
-	}
-	close(indexes)
-	workers.Wait()
+	_ = calls.Wait() // No call fails.
 	return results
 }

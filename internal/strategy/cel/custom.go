@@ -19,7 +19,6 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"unicode/utf8"
 
 	celgo "github.com/google/cel-go/cel"
 	"github.com/google/cel-go/common/types"
@@ -28,6 +27,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	kubecel "k8s.io/apiserver/pkg/cel"
 
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -102,7 +102,7 @@ const (
 )
 
 func newExpression(text, place string, typ *celgo.Type, program celgo.Program) *expression {
-	x := &expression{place: place, text: shorten(text, maxName), name: strings.TrimSpace(text), typ: typ, program: program}
+	x := &expression{place: place, text: oneLine(text, maxName), name: strings.TrimSpace(text), typ: typ, program: program}
 	if len(x.name) > maxName || strings.ContainsAny(x.name, "\r\n") {
 		x.name = place
 	}
@@ -113,7 +113,7 @@ func newExpression(text, place string, typ *celgo.Type, program celgo.Program) *
 func (x *expression) String() string { return fmt.Sprintf("%s `%s`", x.place, x.text) }
 
 func (x *expression) failure(detail string) error {
-	return &strategy.Failure{Err: fmt.Errorf("%s: %s", x, shorten(detail, maxDetail)), OfEligibility: x.place == eligiblePlace}
+	return &strategy.Failure{Err: fmt.Errorf("%s: %s", x, oneLine(detail, maxDetail)), OfEligibility: x.place == eligiblePlace}
 }
 
 // evaluate returns a value of the expression's type.
@@ -156,20 +156,9 @@ func (x *expression) native(result ref.Val) (any, error) {
 	return nil, x.failure(fmt.Sprintf("is of type %s, which has no order", result.Type().TypeName()))
 }
 
-// shorten returns the text on one line of at most that many bytes.
-func shorten(text string, limit int) string {
-	const more = "..."
+// oneLine returns the text on one line of at most that many bytes.
+func oneLine(text string, limit int) string {
 	// Drop most of what cannot be shown first, but allow for white space.
-	if len(text) > 4*limit {
-		text = text[:4*limit] + more
-	}
-	text = strings.ToValidUTF8(strings.Join(strings.Fields(text), " "), "\uFFFD")
-	if len(text) <= limit {
-		return text
-	}
-	cut := limit - len(more)
-	for !utf8.RuneStart(text[cut]) {
-		cut--
-	}
-	return text[:cut] + more
+	words := strings.Fields(protocol.Shorten(text, 4*limit))
+	return protocol.Shorten(strings.ToValidUTF8(strings.Join(words, " "), "\uFFFD"), limit)
 }

@@ -259,12 +259,12 @@ func TestCostLimit(t *testing.T) {
 	}
 }
 
-func TestShorten(t *testing.T) {
+func TestOneLine(t *testing.T) {
 	for _, test := range []struct{ text, want string }{
 		{"", ""}, {" a\n\t b ", "a b"}, {"0123456789", "0123456789"}, {"0123456789a", "0123456..."},
 		{"012345ü890", "012345..."}, {"a\xffb", "a\uFFFDb"}, {strings.Repeat("ü", 1000), "üüü..."},
 	} {
-		if got := shorten(test.text, 10); got != test.want || !utf8.ValidString(got) {
+		if got := oneLine(test.text, 10); got != test.want || !utf8.ValidString(got) {
 			t.Errorf("%q became %q, want %q", test.text, got, test.want)
 		}
 	}

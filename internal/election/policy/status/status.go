@@ -76,7 +76,7 @@ func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 		ObservedGeneration: p.Generation,
 		Conditions:         slices.Clone(in.Stored.Conditions),
 		ReadyLeases:        fmt.Sprintf("%d/%d", coordinatedCount, len(leases)),
-		Leaders:            truncate(summarizeNames(slices.Compact(slices.Sorted(slices.Values(leaders))))),
+		Leaders:            protocol.Shorten(summarizeNames(slices.Compact(slices.Sorted(slices.Values(leaders)))), maxStatusText),
 	}
 	for _, lease := range leases[:min(len(leases), v1alpha1.MaxLeaseStatuses)] {
 		status.Leases = append(status.Leases, lease.LeaseStatus)
@@ -95,7 +95,7 @@ func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 	for _, condition := range conditions {
 		condition.ObservedGeneration = p.Generation
 		condition.LastTransitionTime = metav1.NewTime(in.Now)
-		condition.Message = truncate(condition.Message)
+		condition.Message = protocol.Shorten(condition.Message, maxStatusText)
 		meta.SetStatusCondition(&status.Conditions, condition)
 	}
 	return status
@@ -209,7 +209,7 @@ func leaseStatus(p *policy.Policy, explanation *election.Explanation, v verdict)
 		&status.Message, &status.OnlyObservedCause, &status.Strategy, &status.Leader, &status.Pod, &status.Node, &status.Version,
 		&status.VersionSkew, &status.FastFailoverMessage,
 	} {
-		*text = truncate(*text)
+		*text = protocol.Shorten(*text, maxStatusText)
 	}
 	return status
 }
@@ -220,12 +220,4 @@ func toSentence(phrase string) string { return strings.ToUpper(phrase[:1]) + phr
 // summarizeNames returns the first name and the number of other names, such as "a" or "a and 2 more".
 func summarizeNames(names []string) string {
 	return protocol.JoinFirst(names, ", ", 1)
-}
-
-// truncate shortens text to at most maxStatusText bytes.
-func truncate(text string) string {
-	if len(text) <= maxStatusText {
-		return text
-	}
-	return strings.ToValidUTF8(text[:maxStatusText-len("...")], "") + "..."
 }

@@ -265,7 +265,6 @@ e2e-programs: ## Get Kubernetes K8S=1.34, and compile everything else that the e
 	hack/tool.sh helm >/dev/null
 ifndef LANDING
 	VERSION=$(VERSION) hack/build.sh /dev/null
-	released=$$(hack/released.sh 2828494b913cf832b00a37a6ab546062a5d9b812) && $(compile) 'an earlier release' "$$released" ./cmd/coordinator
 	hack/tool.sh helm3 >/dev/null
 ifeq ($(findstring TestPublish,$(SKIP)),)
 	for tool in crane cyclonedx-gomod; do $(GO) tool -C hack/release -n $$tool >/dev/null; done
@@ -354,7 +353,7 @@ fmt: ## Format the Go code.
 
 generate: ## Update all generated files: CRDs, roles, the chart, DeepCopy methods and reference pages.
 	GO=$(GO) hack/generate.sh
-	$(GO) test ./test/released -run TestSurfaceOnlyGrows -update
+	$(GO) test ./test/released -run TestSurfaceIsListed -update
 
 compatibility: controlplane ## Generate docs/reference/compatibility.md from what the end-to-end tests see; minutes.
 	$(GO) test $(E2E_FLAGS) -json -run "$(call tests,compatibility-e2e-tests)" ./test/e2e \

@@ -2,9 +2,7 @@
 // the main module inherits none of these requirements. See README.md beside this file.
 module github.com/lease-coordinator/coordinator/hack/controlplane
 
-go 1.26.0
-
-godebug default=go1.26
+go 1.27.0
 
 tool (
 	go.etcd.io/etcd/server/v3
@@ -19,11 +17,9 @@ tool (
 
 // The versions that are built: the one place that names them. The tools above are their main packages.
 require (
-	go.etcd.io/etcd/server/v3 v3.6.8 // indirect
+	k8s.io/client-go v0.36.3
 	k8s.io/kubernetes v1.36.3
 )
-
-require k8s.io/client-go v0.36.3
 
 require (
 	cel.dev/expr v0.25.1 // indirect
@@ -137,6 +133,7 @@ require (
 	go.etcd.io/etcd/client/pkg/v3 v3.6.8 // indirect
 	go.etcd.io/etcd/client/v3 v3.6.8 // indirect
 	go.etcd.io/etcd/pkg/v3 v3.6.8 // indirect
+	go.etcd.io/etcd/server/v3 v3.6.8 // indirect
 	go.etcd.io/raft/v3 v3.6.0 // indirect
 	go.opentelemetry.io/auto/sdk v1.2.1 // indirect
 	go.opentelemetry.io/contrib/instrumentation/github.com/emicklei/go-restful/otelrestful v0.65.0 // indirect

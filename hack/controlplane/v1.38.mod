@@ -4,10 +4,6 @@ module github.com/lease-coordinator/coordinator/hack/controlplane
 
 go 1.27.0
 
-toolchain go1.27.3
-
-godebug default=go1.27
-
 tool (
 	go.etcd.io/etcd/server/v3
 	k8s.io/kubernetes/cmd/kube-apiserver

@@ -70,8 +70,7 @@ the flags or the configuration file are invalid.
 
 With ` + "`-o json`" + `, the report has the fields ` + "`server`" + `, ` + "`version`" + `, ` + "`now`" + `, ` + "`summary`" + ` and ` + "`findings`" + `. The field ` + "`summary`" + ` counts the
 findings in each state. Each finding has the fields ` + "`check`" + `, ` + "`outcome`" + `, ` + "`severity`" + `, ` + "`object`" + `, ` + "`found`" + `, ` + "`impact`" + ` and ` + "`remedy`" + `. If a
-finding's state is ` + "`ok`" + ` or ` + "`unchecked`" + `, its ` + "`outcome`" + ` is empty. The fields ` + "`follows`" + ` and ` + "`mend`" + ` are deprecated copies of ` + "`impact`" + ` and
-` + "`remedy`" + `. Later releases may add fields, checks and outcomes, but will not remove or rename any.
+finding's state is ` + "`ok`" + ` or ` + "`unchecked`" + `, its ` + "`outcome`" + ` is empty. Later releases may add fields, checks and outcomes. The changelog has an upgrade step for any that goes.
 
 ## Checks
 `

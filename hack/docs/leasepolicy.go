@@ -33,39 +33,6 @@ that works. See [how to write one](../tasks/adopt.md#write-a-leasepolicy), [how 
 [which setting wins](configuration.md#precedence) if a lease has several.
 `
 
-// olderReleases has ´ for each backtick, which a raw string cannot hold.
-const olderReleases = `
-## Older releases
-
-[Some builds from before 0.1.0](upgrading.md#rolling-back) know neither ´followAnnouncedStops´ nor ´fastFailover´:
-
-| the older part | what it does with such a policy |
-|---|---|
-| coordinator | It applies the rest of the policy, which stays ready. The leases follow no announced stop, and **have fast failover**. The newer ´doctor´ warns of that. |
-| CRD | ´kubectl apply´ refuses the fields. A client without strict field validation only gets a warning, and they are dropped. After ´helm rollback´, a stored policy loses them too. |
-| plugin | It ignores the fields. Its ´adopt´ removes them from a policy that it rewrites. |
-
-**In a rolling update,** set the fields only after the CRD, every replica of the coordinator and the plugin are upgraded. An older standby
-can become active at any time. If a lease must not have fast failover, do not adopt it before then.
-
-**Before a rollback,** delete the policies that turn fast failover off. Their adopted leases return to plain election, and their leaders keep leading:
-
-´´´sh
-kubectl get leasepolicies -A -o jsonpath='{range .items[?(@.spec.fastFailover==false)]}{.metadata.namespace} {.metadata.name}{"\n"}{end}' |
-  while read -r namespace name; do kubectl -n "$namespace" delete leasepolicy "$name"; done
-´´´
-
-Remove them from your manifests too. Three kinds of lease have fast failover even without a policy, and need one more step:
-
-| lease | step |
-|---|---|
-| It is adopted by an annotation, by ´adoptedLeases´ or by another policy. | Remove that adoption. |
-| Its candidates use the Go library or ´candidate exec´. | Remove the label ´lease-coordinator.dev/candidate´ from their Pods. |
-| It is kube-controller-manager's or kube-scheduler's, with the feature gate. | Run the older coordinator without ´--watch-pods´. |
-
-A policy that only sets ´followAnnouncedStops´ can stay. Remove the field from your manifests, and set it again after the next upgrade.
-`
-
 // leasePolicy writes every field, condition and reason of a LeasePolicy, from where they are defined.
 func leasePolicy(w io.Writer) error {
 	const file = "api/v1alpha1/lease_policy.go"
@@ -121,11 +88,7 @@ func leasePolicy(w io.Writer) error {
 			}
 		}
 	}
-	if err := fastFailoverReasons(w); err != nil {
-		return err
-	}
-	_, err = fmt.Fprint(w, strings.ReplaceAll(olderReleases, "´", "`"))
-	return err
+	return fastFailoverReasons(w)
 }
 
 // meaningOf returns what the comment of a constant says, as a sentence without the constant.

@@ -19,14 +19,6 @@ site_dir: ../../bin/docs
 strict: true
 hooks: [hooks.py]
 # These only forward the paths that earlier releases and their alert rules print.
-not_in_nav: |
-  /alerts.md
-  /deploy.md
-  /fencing.md
-  /monitoring.md
-  /trust-model.md
-  /concepts/failover.md
-
 validation:
   nav: {omitted_files: warn}
   links: {anchors: warn, absolute_links: warn, unrecognized_links: warn}

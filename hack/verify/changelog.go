@@ -16,6 +16,8 @@ package main
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
@@ -23,59 +25,69 @@ import (
 
 const (
 	intendedDifferences = "test/released/comparison/intended.yaml"
-	upgradeSteps        = "docs/reference/upgrading.md"
+	surfaceFile         = "test/released/surface.txt"
 	lastReleaseCommit   = "test/released/commit"
+	upgradeStepsHeading = "### Upgrade steps"
 )
 
-// checkChangelog keeps the comparison with the last release from accepting a difference that users are not told about.
+// checkChangelog keeps users from meeting a difference from the last release that they were not told about.
 func checkChangelog(t *tree) ([]finding, error) {
-	intended, err := t.read(intendedDifferences)
-	if err != nil {
-		return nil, err
-	}
-	changelog, err := t.read("CHANGELOG.md")
-	if err != nil {
-		return nil, err
-	}
-	steps, err := t.read(upgradeSteps)
-	if err != nil {
-		return nil, err
-	}
-	commit, err := t.read(lastReleaseCommit)
-	if err != nil {
-		return nil, err
-	}
-	return missingQuotes(intended, string(changelog), stepsUpTo(string(commit), string(steps)))
-}
-
-// stepsUpTo returns the page's rows for that commit. A step for an earlier one explains no difference from it.
-func stepsUpTo(commit, page string) string {
-	var rows strings.Builder
-	for row := range strings.Lines(page) {
-		if cells := strings.Fields(row); len(cells) > 1 && cells[0] == "|" && strings.HasPrefix(commit, cells[1]) {
-			rows.WriteString(row)
+	texts := map[string]string{}
+	for _, name := range []string{intendedDifferences, surfaceFile, lastReleaseCommit, "CHANGELOG.md"} {
+		text, err := t.read(name)
+		if err != nil {
+			return nil, err
 		}
+		texts[name] = string(text)
 	}
-	return rows.String()
+	releasedSurface, err := output(t.root, "git", "show", strings.TrimSpace(texts[lastReleaseCommit])+":"+surfaceFile)
+	if err != nil {
+		return nil, err
+	}
+	changes := newestSection(texts["CHANGELOG.md"])
+	findings, err := missingQuotes(texts[intendedDifferences], changes)
+	return append(findings, removalsWithoutAStep(releasedSurface, texts[surfaceFile], changes)...), err
 }
 
-// missingQuotes returns the intended differences whose quote is neither among the changelog's unreleased changes, nor an upgrade step.
-func missingQuotes(intended []byte, changelog, steps string) ([]finding, error) {
+// newestSection returns the changes of the version that is being worked on.
+func newestSection(changelog string) string {
+	_, section, _ := strings.Cut(changelog, "\n## ")
+	section, _, _ = strings.Cut(section, "\n## ")
+	return section
+}
+
+// missingQuotes returns the intended differences whose quote is not among the changes.
+func missingQuotes(intended, changes string) ([]finding, error) {
 	var entries []struct {
 		Quote string `json:"changelog"`
 	}
-	if err := yaml.Unmarshal(intended, &entries); err != nil {
+	if err := yaml.Unmarshal([]byte(intended), &entries); err != nil {
 		return nil, fmt.Errorf("%s: %w", intendedDifferences, err)
 	}
-	_, unreleased, _ := strings.Cut(changelog, "\n## Unreleased\n")
-	unreleased, _, _ = strings.Cut(unreleased, "\n## ")
 	oneLine := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	var findings []finding
 	for _, entry := range entries {
-		if quote := oneLine(entry.Quote); quote == "" || !strings.Contains(oneLine(unreleased+"\n"+steps), quote) {
-			problem := fmt.Sprintf("%q is neither among the changelog's unreleased changes, nor among the last release's steps in %s", quote, upgradeSteps)
-			findings = append(findings, finding{intendedDifferences, problem})
+		if quote := oneLine(entry.Quote); quote == "" || !strings.Contains(oneLine(changes), quote) {
+			findings = append(findings, finding{intendedDifferences, fmt.Sprintf("%q is not in the changelog's newest section", quote)})
 		}
 	}
 	return findings, nil
+}
+
+// surfaceName matches the name in a line of the surface: its last word, or the last field of a JSON path. An exit code has a number too,
+// and a metric its type.
+var surfaceName = regexp.MustCompile(`([^\s.]+)(?: \d+| counter| gauge| histogram)?$`)
+
+// removalsWithoutAStep returns the lines that have left the surface, unless an upgrade step has their name as code.
+func removalsWithoutAStep(released, current, changes string) (findings []finding) {
+	_, steps, _ := strings.Cut(changes, upgradeStepsHeading+"\n")
+	steps, _, _ = strings.Cut(steps, "\n### ")
+	kept := strings.Split(current, "\n")
+	for line := range strings.SplitSeq(strings.TrimSpace(released), "\n") {
+		name := surfaceName.FindStringSubmatch(line)
+		if name != nil && !slices.Contains(kept, line) && !strings.Contains(steps, "`"+name[1]+"`") {
+			findings = append(findings, finding{"CHANGELOG.md", fmt.Sprintf("%q is gone, so a step under %q must name `%s`", line, upgradeStepsHeading, name[1])})
+		}
+	}
+	return findings
 }

@@ -16,20 +16,26 @@ package main
 
 import "testing"
 
+const sampleChangelog = "# Changelog\n\n## Unreleased\n\n- It is\n  wrapped.\n- `--mentioned` is gone.\n\n### Upgrade steps\n\n" +
+	"- Read `remedy` instead of `mend`.\n- `Busy` is now 5.\n\n## 0.1.0 - 2030-01-01\n\n- It is released.\n\n### Upgrade steps\n\n- Drop `--older`.\n"
+
 func TestQuotesThatTheChangelogLacks(t *testing.T) {
 	const intended = `
 - changelog: It is wrapped.
 - changelog: It is released.
 - changelog: It was reworded.
-- changelog: It is a step.
-- changelog: It is an older step.
+- changelog: is now 5.
 - differences: [unexplained]
 `
-	const changelog = "# Changelog\n\n## Unreleased\n\n- It is\n  wrapped.\n- It was put differently.\n\n## 0123abc - 2030-01-01\n\n- It is released.\n"
-	steps := stepsUpTo("0123abcdef\n", "| 0123abc | It is a step. |\n| 4567fed | It is an older step. |\n")
-	findings, err := missingQuotes([]byte(intended), changelog, steps)
+	findings, err := missingQuotes(intended, newestSection(sampleChangelog))
 	if err != nil {
 		t.Fatal(err)
 	}
-	expect(t, findings, "It is released.", "It was reworded.", "It is an older step.", `"" is neither`)
+	expect(t, findings, "It is released.", "It was reworded.", `"" is not`)
+}
+
+func TestRemovalsNeedAnUpgradeStep(t *testing.T) {
+	const released = "exit Busy 4\nflag a --kept\nflag a --mentioned\nflag a --older\njson doctor .findings.mend\nmetric silent gauge\n"
+	findings := removalsWithoutAStep(released, "exit Busy 5\nflag a --kept\nflag a --new\n", newestSection(sampleChangelog))
+	expect(t, findings, "`--mentioned`", "`--older`", "`silent`")
 }

@@ -148,7 +148,7 @@ func TestExplainFields(t *testing.T) {
 			} else if err != nil {
 				t.Fatal(err)
 			}
-			want := []string{"action", "holder", "lease", "lookAgainAt", "now", "preferredHolder", "ranking", "reason", "revisitAt", "sentence", "strategy", "strategySource", "subject", "warnings"}
+			want := []string{"action", "holder", "lease", "now", "preferredHolder", "ranking", "reason", "revisitAt", "sentence", "strategy", "strategySource", "subject", "warnings"}
 			delete(document, "revokedHolder") // Only while there is one.
 			delete(document, "proofOfDeath")  // Only while there is a leader.
 			delete(document, "assumed")       // Only without the coordinator's settings.

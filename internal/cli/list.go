@@ -35,7 +35,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// listed is a lease in a list. Programs read it, so fields are only ever added.
+// listed is a lease in a list. Programs read it, so a removal needs an upgrade step.
 type listed struct {
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`

@@ -16,7 +16,6 @@ package cli
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -115,7 +114,5 @@ func refusalEventMessage(ctx context.Context, objects *cmdbase.Objects, key type
 		}
 		return cause != "", nil
 	})
-	// Older coordinators mention the annotation in the message. Mention the flag that sets the annotation instead.
-	annotationHint := "annotation " + v1alpha1.HandoffAllowSkewAnnotation + "=" + v1alpha1.HandoffAllowSkewTrue + " allows that"
-	return strings.Replace(cause, annotationHint, "--allow-skew permits that", 1)
+	return cause
 }

@@ -35,7 +35,7 @@ import (
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
-// releasedCharts are the commits whose charts users may have installed.
+// releasedCharts has one commit for each shape of the values that Helm may have stored: see hack/chart/reuse.go.
 var releasedCharts = []struct {
 	commit string
 	// setsUser says that the chart's default values have a user and a group.
@@ -43,16 +43,7 @@ var releasedCharts = []struct {
 }{
 	{commit: "9c37711"},
 	{commit: "2828494b913cf832b00a37a6ab546062a5d9b812", setsUser: true},
-	{commit: "7bc5adba303f41873f5a9cea5347431bcfe4da1c", setsUser: true},
-	{commit: "00088dfab6d8f0dca54e21eb0e39ba21efdb5d08", setsUser: true},
-	{commit: "55acd8ff03744b0a2967cfd46e4bf37ff0c6137c"},
-	{commit: "5763afcbb64e3672a60044b2eb7c7eab97810b3f"},
-	{commit: "defa566fdb0d1ad8b730363357a4a55ec4c80e5c"},
-	{commit: "b74848a0515db3aa203ac60e9dccf7ecdf6195cf"},
-	{commit: "bd20e01187a3f6bf4f3526c0f4897f2aa4428403"},
-	{commit: "b8286eef955281e496add095794b917acc4c1731"},
-	{commit: "d65de3deb5c903f39aece134fb5e2efb8e6d1a39"},
-	{commit: "2add72cd159e06e3b9dd73ac0a06ba77a254c7e3"},
+	{commit: "9d57fe7d079204fc1bb7bee848f1c6bd77848770"},
 }
 
 // helm upgrade --reuse-values from each released chart installs the same as the current chart does with these values.

@@ -582,30 +582,21 @@ func TestAdoptionWithoutLeasePolicy(t *testing.T) {
 	}
 }
 
-// During an upgrade, the CRD may be installed while a released coordinator that ignores it is still active.
-func TestAdoptionUnderReleasedCoordinator(t *testing.T) {
+// A policy that gets no status is taken back, and nothing else is written.
+func TestAdoptionWithoutAStatus(t *testing.T) {
 	t.Parallel()
 	a := newArenaOn(t, framework.New(t, framework.Options{NoLeaseCandidateAPI: true, NoAudit: true}))
-	a.must(errors.Join(a.cluster.ApplyKustomization(a.ctx, "config/crd"), a.cluster.ApplyKustomization(a.ctx, "config/rbac"), a.cluster.InstallPods(a.ctx)))
+	a.must(errors.Join(a.cluster.ApplyKustomization(a.ctx, "config/crd"), a.cluster.InstallPods(a.ctx)))
 	a.deployed("web")
 	a.heldLease("l", "web-r1-a"+aUUID)
-	binary, err := framework.BuildReleasedAt(a.ctx, framework.BeforeLeasePolicies, "cmd/coordinator")
-	a.must(err)
-	released, err := a.node.StartCoordinator(a.ctx, framework.CoordinatorOptions{Binary: binary, Args: []string{"--watch-pods"}})
-	a.must(err)
-	waitActive(t, a.ctx, released)
 
-	a.prints(0, "Annotating the Lease, since a LeasePolicy cannot be used", "adopt", a.lease, "--yes")
-	if got := protocol.PublishedSelection(a.get()).Selector; got != "app=web" {
-		a.Errorf("the selector is %q", got)
-	}
+	a.prints(3, "no coordinator has written its status, so the change was taken back", "adopt", a.lease, "--yes", "--timeout=3s")
 	if policy := a.policy("l", ""); !apierrors.IsNotFound(a.cluster.Client().Get(a.ctx, client.ObjectKeyFromObject(policy), policy)) {
 		a.Error("the policy that got no status was left behind")
 	}
-
-	a.must(released.Stop(a.ctx))
-	startCoordinators(t, a.ctx, a.node, 1, "--watch-pods")
-	a.prints(0, "by LeasePolicy l", "adopt", a.lease, "--yes")
+	if left := a.get().Annotations[v1alpha1.AdoptAnnotation]; left != "" {
+		a.Errorf("the Lease is annotated with %q", left)
+	}
 }
 
 // statusWrites returns how many requests for the status of a LeasePolicy the API server has had.

@@ -16,8 +16,6 @@ package e2e
 
 import (
 	"errors"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -114,95 +112,3 @@ func TestPolicyFields(t *testing.T) {
 	a.patch(a.policy("l", ""), `{"spec": {"fastFailover": null}}`)
 	a.eventually("the dead holder to be cleared", func() bool { return protocol.HolderOf(a.reread(lease)) == "" })
 }
-
-// The page's section on older releases: what their CRD, coordinator and plugin do with the fields, and the steps of a rollback.
-func TestPolicyFieldsUnderTheLastRelease(t *testing.T) {
-	t.Parallel()
-	a := newArenaOn(t, framework.New(t, framework.Options{NoLeaseCandidateAPI: true, NoAudit: true}))
-	h, user := newHelm(t, a.cluster), newReader(t, a.node, policyPage)
-	oldCoordinator, err := framework.BuildReleasedAt(a.ctx, beforePolicyFields, "cmd/coordinator")
-	a.must(err)
-	oldPlugin, err := framework.BuildReleasedAt(a.ctx, beforePolicyFields, "cmd/leasectl")
-	a.must(err)
-	oldChart := filepath.Join(strings.TrimSpace(h.run(filepath.Join(h.root, "hack", "released.sh"), beforePolicyFields)), committedChart)
-	var active *framework.Coordinator
-	rollTo := func(binary string) {
-		if active != nil {
-			a.must(active.Stop(a.ctx))
-		}
-		next, err := a.node.StartCoordinator(a.ctx, framework.CoordinatorOptions{Binary: binary, Args: []string{"--watch-pods"}})
-		a.must(err)
-		active = waitActive(t, a.ctx, next)
-	}
-	acceptsFields := func() bool {
-		return a.cluster.Client().Create(a.ctx, a.policy("probe", "leases: [x], "+bothFields), client.DryRunAll, client.FieldValidation("Strict")) == nil
-	}
-
-	h.do("install", oldChart, "--create-namespace", "--set=pods.enabled=true")
-	a.eventually("the CRD", func() bool {
-		return a.cluster.Client().Create(a.ctx, a.policy("probe", "leases: [x]"), client.DryRunAll) == nil
-	})
-	manifest, err := a.policy("early", "leases: [x], "+bothFields).MarshalJSON()
-	a.must(err)
-	said, err := user.shell("kubectl apply -f " + user.has("early.json", string(manifest)))
-	if _, failed := errors.AsType[*exec.ExitError](err); !failed || !strings.Contains(said, `unknown field "spec.fastFailover"`) {
-		t.Errorf("kubectl apply with the older CRD: %v: %s", err, said)
-	}
-	user.sees("Warning", user.runs("kubectl create --validate=warn -f early.json"))
-	if spec := a.storedPolicy("early").Spec; spec.FastFailover != nil {
-		t.Errorf("the older CRD has kept %+v", spec)
-	}
-
-	// The CRD is upgraded, and an older coordinator is still active.
-	h.do("upgrade", committedChart, "--reset-then-reuse-values")
-	a.eventually("the new CRD", acceptsFields)
-	rollTo(oldCoordinator)
-	vip, _ := a.adoptedWith("vip", bothFields)
-	a.adoptedWith("follows", "followAnnouncedStops: true")
-	a.adoptedWith("rewritten", bothFields)
-	a.waitPolicy("vip", v1alpha1.PolicyCoordinated, "")
-	a.eventually("fast failover under the older coordinator", func() bool {
-		a.renew(vip)
-		return a.storedPolicy("vip").Status.Leases[0].FastFailover
-	})
-	a.keepsBothFields("vip", "the older coordinator's status")
-	_, said = a.node.Leasectl(a.ctx, "doctor", "--watch=0", "--namespace="+a.ns, "-o=json")
-	user.sees("it has fast failover although spec.fastFailover is false", said)
-	user.sees("the status does not mention spec.followAnnouncedStops", said)
-	user.runs(oldPlugin + " adopt rewritten --selector=app=rewritten --strategy=Rollout --yes -n " + a.ns)
-	if spec := a.storedPolicy("rewritten").Spec; spec.FastFailover != nil || spec.FollowAnnouncedStops != nil {
-		t.Errorf("the older adopt has kept %+v", spec)
-	}
-
-	rollTo("")
-	a.eventually("fast failover to be off", func() bool {
-		a.renew(vip)
-		return a.storedPolicy("vip").Status.Leases[0].FastFailoverReason == "DisabledByPolicy"
-	})
-	user.sees("DisabledByPolicy", user.runs(oldPlugin+" explain vip -o json -n "+a.ns))
-
-	if deleted := user.types("**Before a rollback,**"); strings.Count(deleted, "deleted") != 1 || !strings.Contains(deleted, `"vip"`) {
-		t.Errorf("the step has printed %s", deleted)
-	}
-	h.do("rollback")
-	a.eventually("the older CRD", func() bool { return !acceptsFields() })
-	rollTo(oldCoordinator)
-	a.eventually("plain election", func() bool { return !protocol.Steered(a.reread(vip)) })
-	if holder := protocol.HolderOf(a.reread(vip)); holder != "vip-0"+aUUID {
-		t.Errorf("after the rollback, %q holds the Lease", holder)
-	}
-	a.eventually("the older coordinator's status", func() bool {
-		a.renew(a.reread(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "follows"}}))
-		return a.storedPolicy("follows").Status.Leases[0].Message == ""
-	})
-	a.waitPolicy("follows", v1alpha1.PolicyCoordinated, "is coordinated by strategy")
-
-	h.do("upgrade", committedChart, "--reset-then-reuse-values")
-	a.eventually("the new CRD", acceptsFields)
-	if spec := a.storedPolicy("follows").Spec; spec.FollowAnnouncedStops != nil {
-		t.Errorf("the field has survived the rollback: %+v", spec)
-	}
-}
-
-// beforePolicyFields is the last release that knows neither followAnnouncedStops nor fastFailover.
-const beforePolicyFields = "b74848a0515db3aa203ac60e9dccf7ecdf6195cf"

@@ -106,9 +106,6 @@ func ReleasedTree(ctx context.Context) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// BeforeLeasePolicies is the last release whose coordinator ignores LeasePolicies. The Makefile's e2e-programs names it too.
-const BeforeLeasePolicies = "2828494b913cf832b00a37a6ab546062a5d9b812"
-
 // BuildReleasedAt is BuildReleased for the release with that commit; "" is the last one.
 func BuildReleasedAt(ctx context.Context, commit, pkg string) (string, error) {
 	root, err := RepositoryRoot()

@@ -35,6 +35,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"golang.org/x/tools/go/packages"
+	"k8s.io/apimachinery/pkg/util/diff"
 
 	"github.com/lease-coordinator/coordinator/internal/agent"
 	"github.com/lease-coordinator/coordinator/internal/cli"
@@ -46,14 +47,15 @@ import (
 
 const module = "github.com/lease-coordinator/coordinator/"
 
-var update = flag.Bool("update", false, "add new names to surface.txt; none is ever removed")
+var update = flag.Bool("update", false, "write today's names to surface.txt")
 
 // surface is a set of lines of surface.txt.
 type surface map[string]bool
 
 func (s surface) add(words ...string) { s[strings.Join(words, " ")] = true }
 
-func TestSurfaceOnlyGrows(t *testing.T) {
+// surface.txt has today's names. hack/verify compares it with the last release's, and asks for an upgrade step for each removal.
+func TestSurfaceIsListed(t *testing.T) {
 	current := surface{}
 	root := coordinator.NewCommand(io.Discard)
 	root.AddCommand(cli.Commands(cli.Streams{})...)
@@ -72,29 +74,18 @@ func TestSurfaceOnlyGrows(t *testing.T) {
 	current.addDeclared(t)
 	current.addWritten(t)
 
-	text, err := os.ReadFile("surface.txt")
+	want := strings.Join(slices.Sorted(maps.Keys(current)), "\n") + "\n"
+	if *update {
+		if err := os.WriteFile("surface.txt", []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	listed, err := os.ReadFile("surface.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	listed := surface{}
-	for line := range strings.Lines(string(text)) {
-		listed.add(strings.TrimSpace(line))
-	}
-	all := maps.Clone(listed)
-	maps.Copy(all, current)
-	lines := slices.Sorted(maps.Keys(all))
-	for _, line := range lines {
-		if !current[line] {
-			t.Errorf("removed or renamed, but programs may rely on it: %s", line)
-		}
-		if !listed[line] && !*update {
-			t.Errorf("not in surface.txt (run make generate): %s", line)
-		}
-	}
-	if *update {
-		if err := os.WriteFile("surface.txt", []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
+	if string(listed) != want {
+		t.Errorf("surface.txt is out of date; run make generate:\n%s", diff.Diff(strings.Split(string(listed), "\n"), strings.Split(want, "\n")))
 	}
 }
 

@@ -73,9 +73,6 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	fs.DurationVar(&o.ttl, "ttl", 0, "As in the leader-elector of 2016: sets --lease-duration, half of it as --renew-deadline, and a quarter as --retry-period.")
 	fs.Bool("use-cluster-credentials", false, "As in the leader-elector of 2016. Has no effect, since a Pod's service account is the default.")
 	fs.IntVarP(&o.verbosity, "v", "v", 0, "Verbosity of the log: 0 logs only changes, 1 logs every decision, and 4 and higher are for debugging.")
-	for _, former := range []string{"ttl", "use-cluster-credentials"} {
-		fs.Lookup(former).Hidden = true
-	}
 	o.health.AddFlags(fs)
 	fs.DurationVar(&c.HealthPeriod, "health-period", candidate.DefaultHealthPeriod, "How often to run the health check, and how long one check may take.")
 	o.route.AddFlags(fs)

@@ -22,7 +22,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/agent/options"
@@ -100,12 +99,6 @@ other containers, so the next leader starts only after your program has exited.`
 	fs.BoolVar(&f.onRequest, "lead-on-request", false, "Take part in the election only while a client has a POST /lead request open. By default, the Pod can lead without any client.")
 	fs.DurationVar(&f.notice, "notice", 2*time.Second, "How long the sidecar keeps the lease after it starts to report that this Pod no longer leads. This gives programs that poll the sidecar time to stop. Does not apply to clients of POST /lead. Must be shorter than --drain-limit. If you do not set this flag, the wait is at most half of --drain-limit.")
 	fs.BoolVar(&f.kill, "kill", false, "If a client of POST /lead does not stop in time when leadership ends, kill the client's container. Requires --socket, and shareProcessNamespace: true in the Pod's spec.")
-	fs.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		if name == "app-health" {
-			name = "health-url"
-		}
-		return pflag.NormalizedName(name)
-	})
 	return command
 }
 

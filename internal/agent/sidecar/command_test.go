@@ -40,16 +40,6 @@ func TestFlags(t *testing.T) {
 	}
 }
 
-func TestAppHealthIsHealthURL(t *testing.T) {
-	command := NewCommand()
-	if err := command.ParseFlags([]string{"--app-health=http://localhost:8080/healthz"}); err != nil {
-		t.Fatal(err)
-	}
-	if got := command.Flag("health-url").Value.String(); got != "http://localhost:8080/healthz" {
-		t.Errorf("--health-url is %q", got)
-	}
-}
-
 // Clients compare the leader's name with their hostname, which is the Pod's name unless somebody has changed it.
 func TestNameWithoutDownwardAPI(t *testing.T) {
 	hostname := func() (string, error) { return "pod-a", nil }

@@ -234,7 +234,7 @@ func (all Releases) DescribeFailure(r Release, leader string) string {
 	return fmt.Sprintf("release %s has failed: %s; %s", protocol.Shorten(r.Name, maxName), r.Failure, next)
 }
 
-// releaseRecord is the content of the annotation. The oldest wrappers know only Passed and Trials, and drop Releases when they write.
+// releaseRecord is the content of the annotation. Passed and Trials are only read: a stored record may have them instead of Releases.
 type releaseRecord struct {
 	Passed   string        `json:"passed,omitempty"`
 	Trials   []legacyTrial `json:"trials,omitempty"`
@@ -271,17 +271,8 @@ func ReleasesOf(notes map[string]string) Releases {
 
 // Notes returns the annotation that stores the releases.
 func (all Releases) Notes() protocol.Notes {
-	record := releaseRecord{Releases: all}
-	for _, r := range all {
-		switch r.State {
-		case Passed, Proven:
-			record.Passed = r.Name
-		case Failed:
-			record.Trials = append(record.Trials, legacyTrial{r.Name, r.Failures, r.Failure.At})
-		}
-	}
 	// Marshal fails only for a time whose year is outside 0 to 9999, which Unmarshal does not return.
-	encoded, _ := json.Marshal(record)
+	encoded, _ := json.Marshal(releaseRecord{Releases: all})
 	return protocol.Notes{v1alpha1.ReleasesAnnotation: string(encoded)}
 }
 

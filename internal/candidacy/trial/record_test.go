@@ -15,9 +15,9 @@
 package trial
 
 import (
-	"encoding/json"
 	"fmt"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,14 +30,9 @@ func TestRecordOfEarlierWrappers(t *testing.T) {
 	if v2 := all.Get("v2"); !all.Get("v1").State.Works() || v2.State != Failed || v2.Failure.At != epoch || v2.Pause() != 10*time.Minute {
 		t.Errorf("read %+v", all)
 	}
-	var before, after releaseRecord
-	for text, into := range map[string]*releaseRecord{stored: &before, all.Notes()[v1alpha1.ReleasesAnnotation]: &after} {
-		if err := json.Unmarshal([]byte(text), into); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if after.Releases = nil; !reflect.DeepEqual(before, after) {
-		t.Errorf("an earlier wrapper reads %+v, want %+v", after, before)
+	notes := all.Notes()
+	if rewritten := notes[v1alpha1.ReleasesAnnotation]; strings.Contains(rewritten, `"trials"`) || !reflect.DeepEqual(ReleasesOf(notes), all) {
+		t.Errorf("rewritten as %s", rewritten)
 	}
 }
 

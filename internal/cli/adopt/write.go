@@ -52,8 +52,6 @@ const (
 	statusPollInterval = 250 * time.Millisecond
 )
 
-// errNoStatus means that no coordinator has written a policy's status. A coordinator from an older release, or with older RBAC roles,
-// supports adoption only through annotations.
 var errNoStatus = errors.New("no coordinator has written its status")
 
 // adoptOne adopts one lease by writing a LeasePolicy. If a LeasePolicy cannot be used, adoptOne annotates the Lease instead.
@@ -63,13 +61,13 @@ func (a *adopter) adoptOne(ctx context.Context, plan *adoptionPlan) error {
 	}
 	var err error
 	plan.writtenPolicy, err = writePolicy(ctx, a.dynamicClient, plan.policy, a.ServerDryRun())
-	if err == nil && a.DryRun == "none" && a.Wait {
-		err = a.awaitPolicyOrRevert(ctx, plan)
-	}
 	// Fall back to annotations only if no policy applies to the lease, because annotations cannot override a policy.
-	if policyUnusable := apierrors.IsForbidden(err) || errors.Is(err, errNoStatus); policyUnusable && plan.before.Resolved.Policy == nil {
+	if apierrors.IsForbidden(err) && plan.before.Resolved.Policy == nil {
 		a.Say("Annotating the Lease, since a LeasePolicy cannot be used: %v.", err)
 		return a.annotate(ctx, plan)
+	}
+	if err == nil && a.DryRun == "none" && a.Wait {
+		err = a.awaitPolicyOrRevert(ctx, plan)
 	}
 	if err != nil {
 		return withExitCode(err)
@@ -83,7 +81,7 @@ func withExitCode(err error) error {
 	switch {
 	case err == nil, cmdbase.IsRefusal(err):
 		return err
-	case apierrors.IsForbidden(err), apierrors.IsInvalid(err), apierrors.IsAlreadyExists(err), errors.Is(err, errNoStatus):
+	case apierrors.IsForbidden(err), apierrors.IsInvalid(err), apierrors.IsAlreadyExists(err):
 		return cmdbase.Refused("%w", err)
 	}
 	return cmdbase.Failed(err)
@@ -201,10 +199,9 @@ func (a *adopter) awaitPolicyOrRevert(ctx context.Context, plan *adoptionPlan) e
 	}
 	switch {
 	case err != nil:
-		// Do not wrap err: adoptOne must not fall back to annotations while the policy still exists.
-		return fmt.Errorf("the policy did not become ready, and could not be taken back: %s", err.Error())
+		return cmdbase.Failed(fmt.Errorf("the policy did not become ready, and could not be taken back: %w", err))
 	case ready == nil:
-		return errNoStatus
+		return cmdbase.Refused("LeasePolicy %s: %w, so the change was taken back; is the coordinator running?", plan.policy.Name, errNoStatus)
 	}
 	return cmdbase.Refused("LeasePolicy %s did not become ready, so the change was taken back. %s", plan.policy.Name, ready.Message)
 }

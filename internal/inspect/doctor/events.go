@@ -16,7 +16,6 @@ package doctor
 
 import (
 	"context"
-	"regexp"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -57,20 +56,11 @@ func convertEvent(e *corev1.Event) checks.Event {
 	return event
 }
 
-// legacyMissedTakeUpPattern matches the event message of released coordinators that do not annotate their events. Those releases are fixed,
-// so this pattern never changes.
-var legacyMissedTakeUpPattern = regexp.MustCompile(`^appoint \S+: (.+?) did not take up its appointment in time`)
-
 // appointeeThatMissedTakeUp returns the appointed candidate that did not take over in time, if that is the reason for the event. Otherwise
 // it returns "".
 func appointeeThatMissedTakeUp(e *corev1.Event) string {
-	switch election.Reason(e.Annotations[v1alpha1.EventReasonAnnotation]) {
-	case election.ReasonNotTakenUp:
-		return e.Annotations[v1alpha1.EventHolderAnnotation]
-	case "":
-		if match := legacyMissedTakeUpPattern.FindStringSubmatch(e.Message); match != nil {
-			return match[1]
-		}
+	if election.Reason(e.Annotations[v1alpha1.EventReasonAnnotation]) != election.ReasonNotTakenUp {
+		return ""
 	}
-	return ""
+	return e.Annotations[v1alpha1.EventHolderAnnotation]
 }

@@ -15,9 +15,6 @@
 package doctor
 
 import (
-	"encoding/json"
-	"maps"
-	"os"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -37,25 +34,5 @@ func TestAnnotationsDecideOverTheNote(t *testing.T) {
 		if got := convertEvent(e).MissedTakeUp; got != tt.want {
 			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 		}
-	}
-}
-
-func TestEventsOfTheRelease(t *testing.T) {
-	text, err := os.ReadFile("../../../test/released/testdata/2828494/events.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var stored corev1.EventList
-	if err := json.Unmarshal(text, &stored); err != nil {
-		t.Fatal(err)
-	}
-	missed := map[string]int{}
-	for i := range stored.Items {
-		if e := convertEvent(&stored.Items[i]); e.MissedTakeUp != "" {
-			missed[e.Lease+" "+e.MissedTakeUp] += e.Count
-		}
-	}
-	if want := map[string]int{"absent n9-a": 2}; !maps.Equal(missed, want) {
-		t.Errorf("got %v, want %v", missed, want)
 	}
 }

@@ -29,7 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 )
 
-// Report has all findings, in the form that -o json prints. Programs read it, so fields are only ever added.
+// Report has all findings, in the form that -o json prints. Programs read it, so a removal needs an upgrade step.
 type Report struct {
 	// Server is the API server's address, Version this program's, and Now the API server's time.
 	Server  string      `json:"server"`

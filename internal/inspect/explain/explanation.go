@@ -31,7 +31,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Explanation is the wire form of an explanation. Programs read it, so fields are only ever added.
+// Explanation is the wire form of an explanation. Programs read it, so a removal needs an upgrade step.
 type Explanation struct {
 	// Lease is "namespace/name".
 	Lease string `json:"lease"`
@@ -76,8 +76,6 @@ type Explanation struct {
 	Assumed string `json:"assumed,omitempty"`
 	// RevisitAt is when the decision may change although nothing happens; null for never.
 	RevisitAt *metav1.MicroTime `json:"revisitAt"`
-	// Deprecated: LookAgainAt is the former name of RevisitAt.
-	LookAgainAt *metav1.MicroTime `json:"lookAgainAt"`
 	// Warnings describe values that are ignored.
 	Warnings []string `json:"warnings"`
 	// Now is the time of the explanation.
@@ -162,7 +160,7 @@ func New(f *election.Explanation, pods PodLookup) *Explanation {
 	}
 	if !d.RevisitAt.IsZero() {
 		t := metav1.NewMicroTime(d.RevisitAt.UTC())
-		x.RevisitAt, x.LookAgainAt = &t, &t
+		x.RevisitAt = &t
 	}
 	prioritized := false
 	for _, c := range f.Ranking {

@@ -43,7 +43,7 @@ type Options struct {
 	Pods func(types.NamespacedName) Pods
 }
 
-// Plan is a prediction. Programs read it, so fields are only ever added.
+// Plan is a prediction. Programs read it, so a removal needs an upgrade step.
 type Plan struct {
 	// Now is when it begins.
 	Now metav1.MicroTime `json:"now"`

@@ -23,18 +23,6 @@
 #
 # A story is called story/SEED/KIND/LABELS/POD/NEIGHBOUR/ELECTION/ADOPTION/EVENTS.
 
-- changelog: "To see `adopted-selector-shared`, pass `--problems-only=false`. It is a note, so `doctor` does not exit with 3 for it."
+- changelog: "In JSON output, read `impact`, `remedy` and `revisitAt` instead of `follows`, `mend` and `lookAgainAt`."
   differences:
-  - 'story/\S+/(stranger/|green/|\S*own-lease)\S* \w+ admin doctor: (\S+ adoptions/adopted-selector-shared: warning -> note|exit code( for \S+)?: 3 -> 0)'
-
-- changelog: "Naming a workload takes fewer requests"
-  differences:
-  - 'story/\S+ \w+ \w+ (adopt|\w+ WORKLOAD|unadopt NEIGHBOUR): fewer requests for (replicasets|leases|pods): .*'
-
-- changelog: "With `--pods-namespace` or a shared selector, [name the Lease](adoption.md#naming-a-workload), as `adopt` now advises."
-  differences:
-  # The holder's Pod is gone, so adopt prints a command for the Lease, or says why the workload includes it.
-  - 'story/\S+/\S*(vanished|scaled-to-zero)\S* \w+ admin adopt( LEASE| WORKLOAD)?: names \[widget-(other-)?lock\]: absent -> present'
-  rare:
-  # The holder could be a Pod of either namespace, so adopt's refusal prints the command for the Lease.
-  - 'story/\S+/namesake/in-kube-system/\S+ \w+ admin adopt( LEASE| WORKLOAD)?: names \[widget-lock\]: absent -> present'
+  - '.*\.lookAgainAt: .* -> absent'

@@ -318,8 +318,6 @@ func TestOutcomes(t *testing.T) {
 		{name: "a policy's lease follows the guard", change: policyWith(followingStops, v1alpha1.LeaseStatus{AnnouncedStops: v1alpha1.StopByGuardEviction})},
 		{name: "a policy's lease follows no stop", change: policyWith(followingStops, v1alpha1.LeaseStatus{AnnouncedStopsMessage: "No guard."}), want: []string{"lease-policy-stops-not-followed"}, says: "Lease web: No guard."},
 		{name: "a paused lease follows no stop", change: policyWith(followingStops, v1alpha1.LeaseStatus{Reason: v1alpha1.PolicyOnlyObserved})},
-		{name: "an older coordinator follows no stop", change: policyWith(followingStops, v1alpha1.LeaseStatus{}), want: []string{"lease-policy-field-ignored"}, says: "followAnnouncedStops"},
-		{name: "an older coordinator keeps fast failover", change: policyWith(withoutFastFailover, v1alpha1.LeaseStatus{FastFailover: true}), want: []string{"lease-policy-field-ignored"}, says: "fastFailover"},
 		{name: "a policy turns fast failover off", change: policyWith(withoutFastFailover, v1alpha1.LeaseStatus{FastFailoverReason: "DisabledByPolicy"})},
 		{name: "a policy asks for fast failover in vain", change: policyWith(withFastFailover, v1alpha1.LeaseStatus{FastFailoverReason: "PodNotNamed", FastFailoverMessage: "No Pod."}), want: []string{"lease-policy-no-fast-failover"}, says: "No Pod."},
 		{name: "prefer fails for all", change: customStrategy("", "candidate.labels['x']"), want: []string{"strategy-failing", "gate-off"}, but: []string{inTreeNote}, says: "OldestEmulationVersion applies: prefer[0] `candidate.labels['x']`: no such key: x"},

@@ -39,7 +39,7 @@ const (
 // Severities lists all severities, the worst first.
 func Severities() []Severity { return []Severity{Error, Warning, Unchecked, Note, OK} }
 
-// Finding is one row of the table: the wire form. Programs read it, so fields are only ever added.
+// Finding is one row of the table: the wire form. Programs read it, so a removal needs an upgrade step.
 type Finding struct {
 	// Check is the check's ID.
 	Check string `json:"check"`
@@ -52,10 +52,6 @@ type Finding struct {
 	Found  string `json:"found"`
 	Impact string `json:"impact"`
 	Remedy string `json:"remedy"`
-	// Deprecated: Follows is the former name of Impact.
-	Follows string `json:"follows"`
-	// Deprecated: Mend is the former name of Remedy.
-	Mend string `json:"mend"`
 }
 
 // Outcome is a problem or a note that a check can find.
@@ -132,7 +128,7 @@ func (f *findings) add(outcome *Outcome, about object, found string, more ...val
 	impact, remedy := v.fill(outcome.Impact), v.fill(outcome.Remedy)
 	f.record(about, Finding{
 		Outcome: outcome.ID, Severity: outcome.Severity,
-		Found: found, Impact: impact, Remedy: remedy, Follows: impact, Mend: remedy,
+		Found: found, Impact: impact, Remedy: remedy,
 	})
 }
 

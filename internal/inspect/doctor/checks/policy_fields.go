@@ -36,19 +36,11 @@ var (
 		Impact: "After a crash, the lease has no leader until it expires.",
 		Remedy: "See " + manual + "tasks/adopt.md#registered-candidates.",
 	}
-	policyFieldIgnored = &Outcome{
-		ID: "lease-policy-field-ignored", Severity: Warning,
-		When:   "The status of a LeasePolicy shows that the coordinator ignores followAnnouncedStops, or a fastFailover of false. A coordinator of an earlier release does so.",
-		Impact: "The lease follows no announced stop, or has fast failover. In the second case, work that outlives the leader's process can overlap with the next leader's.",
-		Remedy: "Upgrade every replica of the coordinator. If that must wait, see " + manual + "reference/leasepolicy.md#older-releases.",
-	}
 )
 
 // checkPolicyFields reports the fields of a policy that have no effect according to its status. The status must be up to date.
 func checkPolicyFields(p *v1alpha1.LeasePolicy, f *findings) {
 	about := object{"LeasePolicy", p.Namespace, p.Name}
-	followsStops := ptr.Deref(p.Spec.FollowAnnouncedStops, false)
-	disablesFastFailover := !ptr.Deref(p.Spec.FastFailover, true)
 	// A policy with spec.pods is covered by the check of adopted leases.
 	wantsFastFailover := ptr.Deref(p.Spec.FastFailover, false) && p.Spec.Pods == nil
 	for _, lease := range p.Status.Leases {
@@ -57,16 +49,10 @@ func checkPolicyFields(p *v1alpha1.LeasePolicy, f *findings) {
 		}
 		// With any other reason, the status may describe the lease under another policy.
 		inForce := lease.Reason == v1alpha1.PolicyCoordinated
-		switch {
-		case lease.AnnouncedStopsMessage != "":
+		if lease.AnnouncedStopsMessage != "" {
 			report(policyStopsNotFollowed, lease.AnnouncedStopsMessage)
-		case inForce && followsStops && lease.AnnouncedStops == "":
-			report(policyFieldIgnored, "the status does not mention spec.followAnnouncedStops")
 		}
-		switch {
-		case inForce && disablesFastFailover && lease.FastFailover:
-			report(policyFieldIgnored, "it has fast failover although spec.fastFailover is false")
-		case inForce && wantsFastFailover && lease.FastFailoverReason != "" && lease.FastFailoverReason != string(protocol.NotRenewed):
+		if inForce && wantsFastFailover && lease.FastFailoverReason != "" && lease.FastFailoverReason != string(protocol.NotRenewed) {
 			report(policyNoFastFailover, lease.FastFailoverMessage)
 		}
 	}

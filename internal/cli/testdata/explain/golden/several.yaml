@@ -3,7 +3,6 @@ assumed: 'assuming default settings for the coordinator (pass its own as flags, 
   with --config): the dump has no Lease of an active coordinator'
 holder: n1
 lease: kube-system/kube-controller-manager
-lookAgainAt: "2026-03-02T10:00:12.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 proofOfDeath:
@@ -52,7 +51,6 @@ assumed: 'assuming default settings for the coordinator (pass its own as flags, 
   with --config): the dump has no Lease of an active coordinator'
 holder: n2
 lease: kube-system/kube-scheduler
-lookAgainAt: "2026-03-02T10:00:12.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 proofOfDeath:
@@ -104,7 +102,6 @@ assumed: 'assuming default settings for the coordinator (pass its own as flags, 
   with --config): the dump has no Lease of an active coordinator'
 holder: m1
 lease: other/kube-scheduler
-lookAgainAt: "2026-03-02T10:00:12.000000Z"
 now: "2026-03-02T10:00:00.000000Z"
 preferredHolder: ""
 proofOfDeath:

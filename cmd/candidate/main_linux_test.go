@@ -343,7 +343,7 @@ func (p *process) children() (pids []int) {
 	}
 	for _, name := range lists {
 		list, _ := os.ReadFile(name)
-		for _, field := range strings.Fields(string(list)) {
+		for field := range strings.FieldsSeq(string(list)) {
 			pid, err := strconv.Atoi(field)
 			if err != nil {
 				p.t.Fatal(err)

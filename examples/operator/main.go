@@ -30,7 +30,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/rest"
-	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -121,7 +120,7 @@ func (o *operator) runManager(ctx context.Context, restConfig *rest.Config) erro
 		LeaderElectionID:        o.lease,
 		LeaderElectionNamespace: o.namespace,
 		Cache:                   o.cache(),
-		Controller:              ctrlconfig.Controller{EnableWarmup: ptr.To(true)},
+		Controller:              ctrlconfig.Controller{EnableWarmup: new(true)},
 		HealthProbeBindAddress:  o.probes,
 		Metrics:                 server.Options{BindAddress: o.metrics},
 	})
@@ -143,7 +142,7 @@ func (o *operator) runManager(ctx context.Context, restConfig *rest.Config) erro
 // term.
 func (o *operator) runManagerPerTerm(ctx context.Context, restConfig *rest.Config) error {
 	always, err := manager.New(restConfig, manager.Options{
-		GracefulShutdownTimeout: ptr.To(untilStopped),
+		GracefulShutdownTimeout: new(untilStopped),
 		HealthProbeBindAddress:  o.probes,
 		Metrics:                 server.Options{BindAddress: o.metrics},
 	})
@@ -157,10 +156,10 @@ func (o *operator) runManagerPerTerm(ctx context.Context, restConfig *rest.Confi
 		mgr, err := manager.New(restConfig, manager.Options{
 			// The controllers' contexts carry the term. The manager cancels them, in the right order.
 			BaseContext:             func() context.Context { return context.WithoutCancel(ctx) },
-			GracefulShutdownTimeout: ptr.To(untilStopped),
+			GracefulShutdownTimeout: new(untilStopped),
 			Cache:                   o.cache(),
 			// The next term has controllers of the same names.
-			Controller:             ctrlconfig.Controller{SkipNameValidation: ptr.To(true)},
+			Controller:             ctrlconfig.Controller{SkipNameValidation: new(true)},
 			HealthProbeBindAddress: "0",
 			Metrics:                server.Options{BindAddress: "0"},
 		})

@@ -24,7 +24,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/scheme"
@@ -98,7 +97,7 @@ func TestStamp(t *testing.T) {
 		{"nothing is stamped when the term has ended", "9", func(context.Context) (candidate.Term, bool) { return candidate.Term{}, false }, nil, "9", 0},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			object := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "c"}}
+			object := &corev1.ConfigMap{Namespace: "ns", Name: "c"}
 			if test.stamped != "" {
 				object.Annotations = map[string]string{tokenAnnotation: test.stamped}
 			}

@@ -34,7 +34,6 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
-	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
 )
 
@@ -115,7 +114,7 @@ func newProcess(started time.Time) *process {
 
 func (p *process) count(c change) {
 	p.sink.Metrics.Active(true)
-	for _, outcome := range []ledger.Outcome{ledger.HolderChanged{Reason: "Expired"}, ledger.Began{Began: term.Began{Leaderless: c.leaderless}}} {
+	for _, outcome := range []ledger.Outcome{ledger.HolderChanged{Reason: "Expired"}, ledger.Began{Leaderless: c.leaderless}} {
 		p.sink.Record(logr.Discard(), ledger.Report{Key: types.NamespacedName{Namespace: "n", Name: "l"}, Outcome: outcome}, nil)
 	}
 }

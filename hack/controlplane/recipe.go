@@ -186,8 +186,7 @@ func output(ctx context.Context, goCommand string, args ...string) ([]byte, erro
 	cmd := exec.CommandContext(ctx, goCommand, args...)
 	out, err := cmd.Output()
 	if err != nil {
-		var exit *exec.ExitError
-		if errors.As(err, &exit) {
+		if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 			err = fmt.Errorf("%w: %s", err, bytes.TrimSpace(exit.Stderr))
 		}
 		return nil, fmt.Errorf("go %s: %w", strings.Join(args, " "), err)

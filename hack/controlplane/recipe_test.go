@@ -51,7 +51,7 @@ func TestRecipeRefusesAForeignGoMod(t *testing.T) {
 			t.Errorf("%s: accepted", name)
 		}
 	}
-	if err := (&recipe{release: release{kubernetes: "v1"}, set: controlPlane}).seal(nil); err == nil {
+	if err := (&recipe{kubernetes: "v1", set: controlPlane}).seal(nil); err == nil {
 		t.Error("a version that is not three numbers is accepted")
 	}
 }

@@ -182,7 +182,7 @@ func (c commandsPage) options(p program) error {
 
 // writeDescription writes paragraphs. Those with indented lines keep their layout, as they do in a terminal.
 func writeDescription(w io.Writer, text string) {
-	for _, paragraph := range strings.Split(text, "\n\n") {
+	for paragraph := range strings.SplitSeq(text, "\n\n") {
 		if strings.HasPrefix(paragraph, " ") || strings.Contains(paragraph, "\n ") {
 			fmt.Fprintf(w, "\n```\n%s\n```\n", paragraph)
 		} else {

@@ -30,7 +30,7 @@ func TestCompatibility(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "page.md")
 	stream := func(outcome testfacts.Outcome, result string) string {
 		fact := testfacts.Fact{
-			Cluster:    testfacts.Cluster{Version: "1.37", Coordinator: testfacts.Ours},
+			Version: "1.37", Coordinator: testfacts.Ours,
 			Candidates: testfacts.Library, Outcome: outcome,
 		}
 		return fmt.Sprintf(`{"Action":"attr","Test":"TestA","Key":"compatibility","Value":%q}
@@ -82,7 +82,7 @@ func TestCompatibility(t *testing.T) {
 func TestCompatibilityOfAdoption(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "page.md")
 	try := func(version string, candidates testfacts.Candidates, outcome testfacts.Outcome, check bool) error {
-		fact := testfacts.Fact{Cluster: testfacts.Cluster{Version: version, Coordinator: testfacts.Ours}, Candidates: candidates, Outcome: outcome}
+		fact := testfacts.Fact{Version: version, Coordinator: testfacts.Ours, Candidates: candidates, Outcome: outcome}
 		stream := fmt.Sprintf(`{"Action":"attr","Test":"TestReleases/a","Key":"compatibility","Value":%q}
 {"Action":"pass","Test":"TestReleases/a"}
 `, fact.Value())

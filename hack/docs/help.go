@@ -66,7 +66,7 @@ func parseSections(text string) (help, error) {
 	var h help
 	var title string
 	var last *flag
-	for _, line := range strings.Split(text, "\n") {
+	for line := range strings.SplitSeq(text, "\n") {
 		indented := strings.HasPrefix(line, "  ")
 		switch {
 		case !indented && strings.HasSuffix(line, ":"):

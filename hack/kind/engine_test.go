@@ -25,6 +25,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -35,10 +36,8 @@ import (
 func TestCheckPackages(t *testing.T) {
 	lacks := func(missing ...string) func(string) (string, error) {
 		return func(command string) (string, error) {
-			for _, m := range missing {
-				if m == command {
-					return "", exec.ErrNotFound
-				}
+			if slices.Contains(missing, command) {
+				return "", exec.ErrNotFound
 			}
 			return "/usr/bin/" + command, nil
 		}

@@ -53,7 +53,7 @@ func (r *recipe) index(binaries []string) (v1.ImageIndex, error) {
 		if err != nil {
 			return nil, fmt.Errorf("making an image of %s: %w", binary, err)
 		}
-		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: platform}})
+		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: image, Platform: platform})
 	}
 	return index, nil
 }
@@ -143,10 +143,10 @@ func writeArchive(file string, index v1.ImageIndex, tag string) (err error) {
 	// An index in the index: whoever loads the archive finds one image of that name, for several platforms. containerd goes by its own
 	// annotation, without which nodes that have loaded the image do not find it.
 	tagged := mutate.AppendManifests(mutate.IndexMediaType(empty.Index, types.OCIImageIndex), mutate.IndexAddendum{
-		Add: index, Descriptor: v1.Descriptor{Annotations: map[string]string{
+		Add: index, Annotations: map[string]string{
 			"org.opencontainers.image.ref.name": tag,
 			"io.containerd.image.name":          "docker.io/library/" + strings.TrimSuffix(filepath.Base(file), imageSuffix) + ":" + tag,
-		}},
+		},
 	})
 	if _, err := layout.Write(dir, tagged); err != nil {
 		return fmt.Errorf("writing the image: %w", err)

@@ -177,7 +177,7 @@ func diagramFaults(text string) []string {
 // goFaults returns the parts of a block, which "..." separates, that are in no file that is compiled.
 func (j *judge) goFaults(text string) []string {
 	var faults []string
-	for _, part := range strings.Split(text, "...\n") {
+	for part := range strings.SplitSeq(text, "...\n") {
 		if part := unindented(part); !slices.ContainsFunc(j.compiled, func(file string) bool { return strings.Contains(file, part) }) {
 			first, _, _ := strings.Cut(strings.TrimSpace(part), "\n")
 			faults = append(faults, fmt.Sprintf("no Go file has the lines from %q on, so nothing compiles them; pkg/candidate/example_documents_test.go has the others", first))

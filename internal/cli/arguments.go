@@ -17,6 +17,7 @@ package cli
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -49,9 +50,9 @@ func nameArguments(command *cobra.Command) {
 		if match := requiredArgumentPattern.FindStringSubmatch(cmd.Use); len(args) == 0 && match != nil {
 			return fmt.Errorf("missing argument: %s", strings.ReplaceAll(strings.Trim(match[1], "{}"), " | ", " or "))
 		}
-		for n := len(args) - 1; n >= 0; n-- {
+		for n, arg := range slices.Backward(args) {
 			if validate(cmd, args[:n]) == nil {
-				return fmt.Errorf("unexpected argument %q; usage: %s", args[n], cmd.UseLine())
+				return fmt.Errorf("unexpected argument %q; usage: %s", arg, cmd.UseLine())
 			}
 		}
 		return err

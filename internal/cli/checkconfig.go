@@ -16,6 +16,7 @@ package cli
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -45,11 +46,12 @@ Exit codes: 0 if the file is valid, 2 if it is not.`,
 			for _, warning := range configuration.Warnings() {
 				cmdbase.Warn(streams, "%s", warning)
 			}
-			report := args[0] + " is valid\n"
+			var report strings.Builder
+			report.WriteString(args[0] + " is valid\n")
 			for _, s := range configuration.CustomStrategies() {
-				report += fmt.Sprintf("strategy %s %s\n", s.Name(), s.Traits().VersionRule())
+				report.WriteString(fmt.Sprintf("strategy %s %s\n", s.Name(), s.Traits().VersionRule()))
 			}
-			_, err = fmt.Fprint(streams.Out, report)
+			_, err = fmt.Fprint(streams.Out, report.String())
 			return cmdbase.Printed(err)
 		},
 	}

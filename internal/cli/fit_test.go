@@ -22,7 +22,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/timeline"
 )
@@ -42,8 +41,8 @@ func TestHistoryFits(t *testing.T) {
 			first, second := fmt.Sprintf(test.identity, 1), fmt.Sprintf(test.identity, 2)
 			why := "the claim of " + first + " has expired, and " + strings.Repeat("so on and ", 20) + "so forth"
 			terms := []timeline.Term{
-				{Lease: test.lease, Why: why, LeaseTerm: v1alpha1.LeaseTerm{Holder: second, Acquired: &now}},
-				{Lease: test.lease, LeaseTerm: v1alpha1.LeaseTerm{Holder: first, Acquired: &now, Ended: &now, EndReason: "StoppedRenewing", EndMessage: why}},
+				{Lease: test.lease, Why: why, Holder: second, Acquired: &now},
+				{Lease: test.lease, Holder: first, Acquired: &now, Ended: &now, EndReason: "StoppedRenewing", EndMessage: why},
 			}
 			printed := func(format console.Format, several bool) string {
 				var text strings.Builder

@@ -34,7 +34,7 @@ func TestListHeadings(t *testing.T) {
 	}{
 		"no version is known":    {live, listed{}, ordinary},
 		"a plain election":       {live, listed{Plain: &explain.Plain{}}, ordinary + ofPlain},
-		"an upgrade":             {live, listed{listedVersions: listedVersions{OtherVersions: []string{"2.0.0"}}}, ordinary + ofPlain + " OTHER-VERSIONS"},
+		"an upgrade":             {live, listed{OtherVersions: []string{"2.0.0"}}, ordinary + ofPlain + " OTHER-VERSIONS"},
 		"a drain in a dump":      {listLayout{}, listed{Drains: []protocol.Drain{{Node: "n1"}}}, ordinary + " OTHER-VERSIONS DRAINED"},
 		"a watch on a quiet day": {listLayout{showsPlainLeases: true, watching: true}, listed{}, ordinary + ofPlain + " OTHER-VERSIONS DRAINED"},
 		"the wide format": {
@@ -50,7 +50,7 @@ func TestListHeadings(t *testing.T) {
 
 func TestNoLeaseMovesAColumn(t *testing.T) {
 	leases := []listed{
-		{listedVersions: listedVersions{Version: "1.0.0"}}, {listedVersions: listedVersions{OtherVersions: []string{"2.0.0"}}},
+		{Version: "1.0.0"}, {OtherVersions: []string{"2.0.0"}},
 		{Drains: []protocol.Drain{{Node: "n1"}}}, {Plain: &explain.Plain{}},
 	}
 	for flags := range 1 << 3 {

@@ -36,7 +36,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -102,7 +101,7 @@ func newLiveServer(t *testing.T, then ...func(*coordinationv1.Lease)) *liveServe
 			<-r.Context().Done()
 			s.mu.Lock()
 		case strings.HasPrefix(r.URL.Query().Get("fieldSelector"), metav1.ObjectNameField+"="):
-			_ = answer.Encode(coordinationv1.LeaseList{ListMeta: metav1.ListMeta{ResourceVersion: s.lease.ResourceVersion}, Items: []coordinationv1.Lease{*s.lease}})
+			_ = answer.Encode(coordinationv1.LeaseList{ResourceVersion: s.lease.ResourceVersion, Items: []coordinationv1.Lease{*s.lease}})
 		default:
 			others.ServeHTTP(w, r)
 		}
@@ -111,18 +110,18 @@ func newLiveServer(t *testing.T, then ...func(*coordinationv1.Lease)) *liveServe
 }
 
 // The states through which a Lease goes.
-func toldToYield(l *coordinationv1.Lease) { l.Spec.PreferredHolder = ptr.To("n2") }
+func toldToYield(l *coordinationv1.Lease) { l.Spec.PreferredHolder = new("n2") }
 
 func appointed(holder string) func(*coordinationv1.Lease) {
 	return func(l *coordinationv1.Lease) {
 		l.Spec.HolderIdentity, l.Spec.PreferredHolder = &holder, nil
-		l.Spec.AcquireTime = ptr.To(metav1.NewMicroTime(l.Spec.RenewTime.Add(time.Minute)))
+		l.Spec.AcquireTime = new(metav1.NewMicroTime(l.Spec.RenewTime.Add(time.Minute)))
 		l.Spec.RenewTime = l.Spec.AcquireTime
 	}
 }
 
 func renewed(l *coordinationv1.Lease) {
-	l.Spec.RenewTime = ptr.To(metav1.NewMicroTime(l.Spec.RenewTime.Add(time.Second)))
+	l.Spec.RenewTime = new(metav1.NewMicroTime(l.Spec.RenewTime.Add(time.Second)))
 }
 
 // TestOperations: what becomes of a change in a cluster.
@@ -187,7 +186,7 @@ func TestRefusalPrintsItsReason(t *testing.T) {
 	s := newLiveServer(t)
 	event := func(version, message string) corev1.Event {
 		return corev1.Event{
-			ObjectMeta:     metav1.ObjectMeta{Annotations: map[string]string{v1alpha1.EventReasonAnnotation: string(election.ReasonRequestRefused)}},
+			Annotations:    map[string]string{v1alpha1.EventReasonAnnotation: string(election.ReasonRequestRefused)},
 			InvolvedObject: corev1.ObjectReference{ResourceVersion: version}, Message: message,
 		}
 	}

@@ -89,7 +89,7 @@ func newSlowServer(t *testing.T, delay time.Duration) *slowServer {
 	lock.Annotations[v1alpha1.SettingsAnnotation] = settings
 	s.renewed[lock] = true
 	for _, name := range []string{"a", "b"} {
-		s.add("nodes", &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		s.add("nodes", &corev1.Node{Name: name})
 	}
 	return s
 }
@@ -104,7 +104,7 @@ func (s *slowServer) add(resource string, object client.Object) {
 // addLease adds a Lease that was last renewed ten minutes ago.
 func (s *slowServer) addLease(namespace, name, holder string) *coordinationv1.Lease {
 	lease := &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{}, Annotations: map[string]string{}},
+		Namespace: namespace, Name: name, Labels: map[string]string{}, Annotations: map[string]string{},
 		Spec: coordinationv1.LeaseSpec{
 			HolderIdentity: &holder, LeaseDurationSeconds: new(int32(15)),
 			AcquireTime: new(metav1.NewMicroTime(time.Now().Add(-time.Hour + time.Microsecond))), RenewTime: new(metav1.NewMicroTime(time.Now().Add(-10*time.Minute + time.Microsecond))),
@@ -117,8 +117,8 @@ func (s *slowServer) addLease(namespace, name, holder string) *coordinationv1.Le
 func (s *slowServer) addPod(namespace, app, node string) {
 	started := time.Now().Add(-2 * time.Hour)
 	model := kubelet.New(&corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: app + "-" + node, Labels: map[string]string{"app": app}, CreationTimestamp: metav1.NewTime(started)},
-		Spec:       corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Name: "main", Image: "app:v1.0.0"}}},
+		Namespace: namespace, Name: app + "-" + node, Labels: map[string]string{"app": app}, CreationTimestamp: metav1.NewTime(started),
+		Spec: corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Name: "main", Image: "app:v1.0.0"}}},
 	})
 	model.Start("main", started)
 	s.add("pods", model.Relist(true, started))
@@ -150,8 +150,8 @@ func (s *slowServer) addRegistered(namespace string) {
 	lease := s.addLease(namespace, "worker", "worker-b")
 	s.addPod(namespace, "worker", "b")
 	s.add("leasecandidates", &v1alpha1.LeaseCandidate{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "worker-b"},
-		Spec:       v1alpha1.LeaseCandidateSpec{LeaseName: "worker", BinaryVersion: "1.0.0", EmulationVersion: "1.0.0", Strategy: v1alpha1.OldestEmulationVersion, RenewTime: lease.Spec.RenewTime},
+		Namespace: namespace, Name: "worker-b",
+		Spec: v1alpha1.LeaseCandidateSpec{LeaseName: "worker", BinaryVersion: "1.0.0", EmulationVersion: "1.0.0", Strategy: v1alpha1.OldestEmulationVersion, RenewTime: lease.Spec.RenewTime},
 	})
 }
 
@@ -260,7 +260,7 @@ func (s *slowServer) answer(r *http.Request) any {
 		metav1.TypeMeta
 		Metadata metav1.ListMeta `json:"metadata"`
 		Items    []client.Object `json:"items"`
-	}{TypeMeta: metav1.TypeMeta{APIVersion: apiVersion, Kind: kind + "List"}}
+	}{APIVersion: apiVersion, Kind: kind + "List"}
 	offset, _ := strconv.Atoi(query.Get("continue"))
 	page.Items = items[offset:]
 	if limit, _ := strconv.Atoi(query.Get("limit")); limit > 0 && len(page.Items) > limit {

@@ -44,8 +44,8 @@ func TestWorkloadKeepsItsLeaseIfOtherNamespacesCannotBeSearched(t *testing.T) {
 				s := newSlowServer(t, 0)
 				s.addLease("shop", "blue", "").Annotations[v1alpha1.SelectorAnnotation] = "app=op"
 				s.add("deployments", &appsv1.Deployment{
-					ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "op"},
-					Spec:       appsv1.DeploymentSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "op", "version": "v1"}}},
+					Namespace: "shop", Name: "op",
+					Spec: appsv1.DeploymentSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "op", "version": "v1"}}},
 				})
 				spoil(s)
 				if got := s.run(t, "explain -n shop deployment/op"); got.code != 0 || !strings.Contains(got.stdout, "shop/blue") {
@@ -59,7 +59,7 @@ func TestWorkloadKeepsItsLeaseIfOtherNamespacesCannotBeSearched(t *testing.T) {
 // addDeployment adds a Deployment to the namespace shop. All have the selector app=op, and each has an image of its own name.
 func (s *slowServer) addDeployment(name string) *appsv1.Deployment {
 	deployment := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, UID: types.UID(name)},
+		Namespace: "shop", Name: name, UID: types.UID(name),
 		Spec: appsv1.DeploymentSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "op"}},
 			Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: name + ":v1.0.0"}}}},

@@ -26,7 +26,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	configv1alpha1 "github.com/lease-coordinator/coordinator/api/config/v1alpha1"
 )
@@ -49,17 +48,17 @@ logging: {verbosity: 3}
 		t.Fatal(err)
 	}
 	want := &configv1alpha1.CoordinatorConfiguration{
-		TypeMeta:         metav1.TypeMeta{APIVersion: "config.lease-coordinator.dev/v1alpha1", Kind: "CoordinatorConfiguration"},
+		APIVersion: "config.lease-coordinator.dev/v1alpha1", Kind: "CoordinatorConfiguration",
 		ClientConnection: configv1alpha1.ClientConnectionConfiguration{Kubeconfig: "k", QPS: 1.5, Burst: 2},
 		LeaderElection: configv1alpha1.LeaderElectionConfiguration{
-			LeaderElect: ptr.To(false), ResourceNamespace: "ns", LeaseDuration: &metav1.Duration{Duration: time.Minute},
+			LeaderElect: new(false), ResourceNamespace: "ns", LeaseDuration: &metav1.Duration{Duration: time.Minute},
 		},
 		InTree: "replace", DryRun: true,
 		Election:         configv1alpha1.ElectionConfiguration{TakeUpTimeout: metav1.Duration{Duration: 90 * time.Minute}},
 		Strategies:       []string{"*", "-a"},
 		LeaseStrategies:  []configv1alpha1.LeaseStrategy{{Lease: "ns/l*", Strategy: "x/A"}},
 		CustomStrategies: []configv1alpha1.CustomStrategy{{Name: "x/A", Eligible: "true", Prefer: []string{"1", "2"}}},
-		Metrics:          configv1alpha1.MetricsConfiguration{Secure: ptr.To(false)},
+		Metrics:          configv1alpha1.MetricsConfiguration{Secure: new(false)},
 		Logging:          configv1alpha1.LoggingConfiguration{Verbosity: 3},
 	}
 	configv1alpha1.SetDefaults(want)
@@ -229,7 +228,7 @@ func FuzzConfiguration(f *testing.F) {
 	f.Fuzz(func(t *testing.T, content []byte) {
 		first, err := decode("x.yaml", content)
 		if err != nil {
-			for _, line := range strings.Split(err.Error(), "\n") {
+			for line := range strings.SplitSeq(err.Error(), "\n") {
 				if strings.Contains(line, "Go struct field") || strings.Contains(line, "Go value") {
 					t.Errorf("names a Go type: %s", line)
 				}

@@ -240,7 +240,7 @@ func TestRulesByFile(t *testing.T) {
 			}
 			// The same words, with the names of the fields.
 			var want []string
-			for _, line := range strings.Split(rule.says, "\n") {
+			for line := range strings.SplitSeq(rule.says, "\n") {
 				for _, s := range settings {
 					line = strings.ReplaceAll(line, "--"+s.flag+"=", s.field+"=")
 				}
@@ -398,14 +398,13 @@ func TestFlags(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	want := Flags{ConfigFile: "c", LeaseStrategies: []string{"a,b=c", "d=e"}, set: fs, Values: Values{
+	want := Flags{ConfigFile: "c", LeaseStrategies: []string{"a,b=c", "d=e"}, set: fs,
 		Strategies: []string{"OldestEmulationVersion", "-a", "b"},
 		Kubeconfig: "f", KubeAPIQPS: 5, KubeAPIBurst: 6, LockNamespace: "ns", LockName: "n",
 		LeaseDuration: 14 * time.Second, RenewDeadline: 8 * time.Second, RetryPeriod: 3 * time.Second, Namespaces: []string{"a", "b"}, InTree: "replace", ShardText: "2/4",
 		ElectionDuration: 4 * time.Second, CandidateTTL: 3 * time.Hour, TakeUpTimeout: 7 * time.Second, MinTerm: 2 * time.Minute,
 		DryRun: true, MetricsAddress: "0", HealthAddress: "0", LogFormat: "json", Verbosity: 3, WatchPods: true, IgnoreCordons: true,
-		CordonTaints: []string{"a", "b"}, DrainOnAPIServerShutdown: true,
-	}}
+		CordonTaints: []string{"a", "b"}, DrainOnAPIServerShutdown: true}
 	if !reflect.DeepEqual(*o, want) {
 		t.Errorf("options %+v, want %+v", *o, want)
 	}
@@ -447,8 +446,8 @@ func TestEveryFieldIsASetting(t *testing.T) {
 // fieldsOf returns the paths of the fields of a struct, and of those of the elements of its lists if asked to.
 func fieldsOf(t reflect.Type, path string, elements bool) []string {
 	var fields []string
-	for i := range t.NumField() {
-		f := t.Field(i)
+	for f := range t.Fields() {
+		f := f
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		switch {
 		case options == "inline":

@@ -22,7 +22,6 @@ import (
 
 	"github.com/spf13/pflag"
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -50,8 +49,8 @@ func lockWith(t *testing.T, file string, args ...string) *coordinationv1.Lease {
 		t.Fatalf("recorded %d bytes: %v", len(text), err)
 	}
 	return &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{v1alpha1.SettingsAnnotation: text}},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: new("active")},
+		Annotations: map[string]string{v1alpha1.SettingsAnnotation: text},
+		Spec:        coordinationv1.LeaseSpec{HolderIdentity: new("active")},
 	}
 }
 

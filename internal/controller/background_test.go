@@ -188,7 +188,7 @@ func (s *busyServer) renew(key types.NamespacedName) {
 	s.mu.Lock()
 	now := metav1.NowMicro()
 	c := &coordinationv1beta1.LeaseCandidate{
-		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, UID: types.UID(key.String()), CreationTimestamp: metav1.Now()},
+		Namespace: key.Namespace, Name: key.Name, UID: types.UID(key.String()), CreationTimestamp: metav1.Now(),
 		Spec: coordinationv1beta1.LeaseCandidateSpec{
 			LeaseName: key.Name[:len(key.Name)-1], BinaryVersion: "1.37.0", EmulationVersion: "1.36.0", Strategy: v1alpha1.OldestEmulationVersion,
 		},
@@ -207,8 +207,8 @@ func (s *busyServer) hold(key types.NamespacedName, holder string, seconds int32
 	now := metav1.NowMicro()
 	s.mu.Lock()
 	lease := &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, UID: "u", ResourceVersion: s.next()},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: &seconds, RenewTime: &now},
+		Namespace: key.Namespace, Name: key.Name, UID: "u", ResourceVersion: s.next(),
+		Spec: coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: &seconds, RenewTime: &now},
 	}
 	s.leases[key] = lease
 	s.mu.Unlock()

@@ -25,7 +25,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -59,8 +58,8 @@ func customObject(name string) client.Object {
 
 func nativeObject(name string) *coordinationv1beta1.LeaseCandidate {
 	return &coordinationv1beta1.LeaseCandidate{
-		ObjectMeta: metav1.ObjectMeta{Namespace: leaseKey.Namespace, Name: name, UID: types.UID(name), ResourceVersion: "5"},
-		Spec:       coordinationv1beta1.LeaseCandidateSpec{LeaseName: leaseKey.Name},
+		Namespace: leaseKey.Namespace, Name: name, UID: types.UID(name), ResourceVersion: "5",
+		Spec: coordinationv1beta1.LeaseCandidateSpec{LeaseName: leaseKey.Name},
 	}
 }
 

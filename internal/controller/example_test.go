@@ -43,8 +43,8 @@ func Example() {
 	defer cancel()
 	now := metav1.NowMicro()
 	lease := &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "kube-scheduler"},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: new("cp-1"), RenewTime: &now, LeaseDurationSeconds: new(int32(15))},
+		Namespace: "kube-system", Name: "kube-scheduler",
+		Spec: coordinationv1.LeaseSpec{HolderIdentity: new("cp-1"), RenewTime: &now, LeaseDurationSeconds: new(int32(15))},
 	}
 	api := fake.NewClientBuilder().WithScheme(leaseapi.NewScheme()).WithObjects(lease).Build()
 	process := newActiveProcess()

@@ -166,9 +166,9 @@ func TestEventsAreNotTakenForOneAnother(t *testing.T) {
 		s.reconcile()
 		d.says(`"no" keeps the candidate from leading`)
 
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: leaseKey.Namespace, Name: leaseKey.Name, Annotations: map[string]string{
+		lease := &coordinationv1.Lease{Namespace: leaseKey.Namespace, Name: leaseKey.Name, Annotations: map[string]string{
 			v1alpha1.PausedAnnotation: "yes", v1alpha1.PreemptionAnnotation: "sometimes",
-		}}}
+		}}
 		s.must(s.api.Create(t.Context(), lease))
 		s.syncLease()
 		s.reconcile()

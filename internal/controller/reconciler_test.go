@@ -126,7 +126,7 @@ func (s *server) join(name, emulation string) {
 	s.Helper()
 	now := metav1.NewMicroTime(time.Now())
 	s.must(s.api.Create(s.Context(), &coordinationv1beta1.LeaseCandidate{
-		ObjectMeta: metav1.ObjectMeta{Namespace: leaseKey.Namespace, Name: name, UID: types.UID(name)},
+		Namespace: leaseKey.Namespace, Name: name, UID: types.UID(name),
 		Spec: coordinationv1beta1.LeaseCandidateSpec{LeaseName: leaseKey.Name, BinaryVersion: "1.37.0", EmulationVersion: emulation,
 			Strategy: v1alpha1.OldestEmulationVersion, RenewTime: &now},
 	}))

@@ -24,7 +24,6 @@ import (
 	"github.com/go-logr/logr"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -184,7 +183,7 @@ func (c *coordinator) emitOnLock(ctx context.Context, emit func(*coordinationv1.
 	lock := &coordinationv1.Lease{}
 	if err := c.reader.Get(ctx, c.lock, lock); err != nil {
 		// Without a UID, kubectl describe does not show the event, but kubectl events does.
-		lock = &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: c.lock.Namespace, Name: c.lock.Name}}
+		lock = &coordinationv1.Lease{Namespace: c.lock.Namespace, Name: c.lock.Name}
 		// Make up a unique resourceVersion. Otherwise the recorder merges these events, and keeps only the first note.
 		lock.ResourceVersion = strconv.FormatInt(time.Now().UnixNano(), 10)
 	}

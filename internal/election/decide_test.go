@@ -27,7 +27,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 	"pgregory.net/rapid"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -58,7 +57,7 @@ func candidateOf(name, emulation string, moved float64) Candidate {
 // steady is a lease that n1 leads and has just renewed, at t0, and that it does not overrun, with candidates that were heard of a minute ago.
 func steady(tb testing.TB, n int) *Snapshot {
 	tb.Helper()
-	o := &Observations{Since: at(-3600), CoordinatorTracker: protocol.CoordinatorTracker{Tracker: protocol.Tracker{Punctual: "n1"}}}
+	o := &Observations{Since: at(-3600), Punctual: "n1"}
 	l := leaseOf("n1", at(-600), at(0), 15)
 	o.SeeLease(l, at(0))
 	s := &Snapshot{Now: at(1), Key: key, Lease: l, Observed: o, FieldsKept: true, Settings: settings(tb)}
@@ -420,14 +419,14 @@ var anySnapshot = rapid.Custom(func(t *rapid.T) *Snapshot {
 		case 1:
 			return &metav1.MicroTime{}
 		case 2:
-			return ptr.To(metav1.NewMicroTime(time.Unix(rapid.Int64Range(-1<<36, 1<<36).Draw(t, label), 0)))
+			return new(metav1.NewMicroTime(time.Unix(rapid.Int64Range(-1<<36, 1<<36).Draw(t, label), 0)))
 		}
-		return ptr.To(metav1.NewMicroTime(seconds(label, -60, 5)))
+		return new(metav1.NewMicroTime(seconds(label, -60, 5)))
 	}
 	name := rapid.SampledFrom([]string{"a", "b", "c", "d", "e", "stranger", v1alpha1.RevokedHolder, ""})
 	maybe := func(label string) *string {
 		if rapid.Bool().Draw(t, label+" set") {
-			return ptr.To(name.Draw(t, label))
+			return new(name.Draw(t, label))
 		}
 		return nil
 	}
@@ -436,13 +435,13 @@ var anySnapshot = rapid.Custom(func(t *rapid.T) *Snapshot {
 		case 0:
 			return nil
 		case 1:
-			return ptr.To(rapid.Int32().Draw(t, label))
+			return new(rapid.Int32().Draw(t, label))
 		}
-		return ptr.To(rapid.Int32Range(1, 30).Draw(t, label))
+		return new(rapid.Int32Range(1, 30).Draw(t, label))
 	}
 	lease := func(label string) *coordinationv1.Lease {
 		l := &coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, ResourceVersion: fmt.Sprint(rapid.IntRange(100, 999).Draw(t, label+" version"))},
+			Namespace: key.Namespace, Name: key.Name, ResourceVersion: fmt.Sprint(rapid.IntRange(100, 999).Draw(t, label+" version")),
 			Spec: coordinationv1.LeaseSpec{
 				HolderIdentity: maybe(label + " holder"), PreferredHolder: maybe(label + " preferred"),
 				RenewTime: stamp(label + " renewed"), AcquireTime: stamp(label + " acquired"),
@@ -538,7 +537,7 @@ var anySnapshot = rapid.Custom(func(t *rapid.T) *Snapshot {
 		case 4:
 			if s.Lease != nil && s.Lease.Spec.RenewTime != nil {
 				renewed := s.Lease.DeepCopy()
-				renewed.Spec.RenewTime = ptr.To(metav1.NewMicroTime(renewed.Spec.RenewTime.Add(2 * time.Second)))
+				renewed.Spec.RenewTime = new(metav1.NewMicroTime(renewed.Spec.RenewTime.Add(2 * time.Second)))
 				s.Lease = renewed
 				s.Observed.SeeLease(s.Lease, now)
 			}

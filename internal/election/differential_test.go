@@ -51,7 +51,7 @@ func TestLibraryRanksAsTheCoordinator(t *testing.T) {
 			}
 		}
 		key := types.NamespacedName{Namespace: "ns", Name: "l"}
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
+		lease := &coordinationv1.Lease{Namespace: key.Namespace, Name: key.Name}
 		annotate(&lease.ObjectMeta, v1alpha1.StrategyOverrideAnnotation, "", "", "NewestBinaryVersion", "Misspelt")
 		asked := rapid.SampledFrom(registry.Names()).Draw(t, "strategy")
 		var candidates []*strategy.Candidate

@@ -129,7 +129,7 @@ func TestLeaseWarnings(t *testing.T) {
 		{"example.com/paused", "true", ""},
 	}
 	for _, tt := range tests {
-		l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{tt.annotation: tt.value}}}
+		l := &coordinationv1.Lease{Annotations: map[string]string{tt.annotation: tt.value}}
 		got := strings.Join(strategy.Messages(LeaseWarnings(l, settings(t))), "; ")
 		if !strings.Contains(got, tt.want) || tt.want == "" && got != "" || tt.want != "" && !strings.Contains(got, tt.annotation) {
 			t.Errorf("%s=%q: %q, want %q", tt.annotation, tt.value, got, tt.want)
@@ -283,7 +283,7 @@ func TestHeirAndMoving(t *testing.T) {
 		{"appointed again", leaseOf("n1", at(1), at(1), 5), 2, "n1", time.Time{}},
 	}
 	for _, tt := range tests {
-		o := &Observations{CoordinatorTracker: protocol.CoordinatorTracker{Tracker: protocol.Tracker{Punctual: "n1"}}}
+		o := &Observations{Punctual: "n1"}
 		if tt.lease != nil {
 			o.SeeLease(tt.lease, at(1))
 		}
@@ -328,7 +328,7 @@ func TestMovingEnds(t *testing.T) {
 		{"let go on, and told to yield later", []*coordinationv1.Lease{told(0, "n2"), leaseOf("n1", at(0), at(10), 15), told(20, "n2")}, at(20 + 20)},
 	}
 	for _, tt := range tests {
-		o := &Observations{CoordinatorTracker: protocol.CoordinatorTracker{Tracker: protocol.Tracker{Punctual: "n1"}}}
+		o := &Observations{Punctual: "n1"}
 		for i, l := range tt.seen {
 			o.SeeLease(l, at(float64(10*i)))
 		}

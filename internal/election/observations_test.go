@@ -44,12 +44,12 @@ var version = 100
 func leaseOf(holder string, acquired, renewed time.Time, seconds int32) *coordinationv1.Lease {
 	version++
 	return &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, ResourceVersion: strconv.Itoa(version)},
+		Namespace: key.Namespace, Name: key.Name, ResourceVersion: strconv.Itoa(version),
 		Spec: coordinationv1.LeaseSpec{
 			HolderIdentity:       &holder,
 			LeaseDurationSeconds: &seconds,
-			AcquireTime:          ptr.To(metav1.NewMicroTime(acquired)),
-			RenewTime:            ptr.To(metav1.NewMicroTime(renewed)),
+			AcquireTime:          new(metav1.NewMicroTime(acquired)),
+			RenewTime:            new(metav1.NewMicroTime(renewed)),
 		},
 	}
 }
@@ -312,7 +312,7 @@ func TestEmptiedAfterMissedEvents(t *testing.T) {
 			o.SeeLease(held, at(0))
 			if test.told {
 				told := held.DeepCopy()
-				told.Spec.PreferredHolder = ptr.To("b")
+				told.Spec.PreferredHolder = new("b")
 				o.Wrote(Decision{Action: Prefer, Candidate: "b"}, told, at(1))
 			}
 			emptied := held.DeepCopy()

@@ -30,7 +30,7 @@ import (
 
 // failures are those of a candidate, the last at that time.
 func failures(candidate string, at time.Time, count int) []failure {
-	return []failure{{origin: origin{Candidate: candidate, Host: candidate}, At: at, Count: count}}
+	return []failure{{Candidate: candidate, Host: candidate, At: at, Count: count}}
 }
 
 // appointAgain lets the coordinator appoint the candidate, as it sees fit, without anybody taking up.
@@ -165,7 +165,7 @@ func TestOrigins(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			o := &Observations{record: record{Failures: []failure{{origin: origin{"host_1", "host", "1.36.0/"}, At: at(0), Count: tt.count}}}}
+			o := &Observations{Failures: []failure{{origin: origin{"host_1", "host", "1.36.0/"}, At: at(0), Count: tt.count}}}
 			c := &Candidate{Candidate: &strategy.Candidate{Name: tt.candidate, Node: tt.host, Binary: strategy.ParseVersion(tt.version), Emulation: &strategy.Version{}}}
 			if until, doubted := o.probationOf(c).until, o.doubted(c, at(1)); until.IsZero() == tt.onProbation || doubted != tt.doubted {
 				t.Errorf("on probation until %s, doubted: %t", until, doubted)
@@ -191,7 +191,7 @@ func TestSharedHost(t *testing.T) {
 			candidate := func(name string, seen, moved float64) Candidate {
 				return Candidate{Candidate: &strategy.Candidate{Name: name, Node: "host", Binary: &strategy.Version{}, Emulation: &strategy.Version{}}, Observed: CandidateObservations{Seen: at(seen), Moved: at(moved)}}
 			}
-			s := &Snapshot{Now: at(16), Observed: &Observations{CoordinatorTracker: protocol.CoordinatorTracker{Tracker: protocol.Tracker{Claim: protocol.Claim{Holder: "host_1", Seen: at(0), Duration: 15 * time.Second}}}}}
+			s := &Snapshot{Now: at(16), Observed: &Observations{Claim: protocol.Claim{Holder: "host_1", Seen: at(0), Duration: 15 * time.Second}}}
 			s.Candidates = []Candidate{candidate("host_1", -90, -90), candidate("host_2", tt.seen, tt.moved)}
 			if got := newEvaluation(s).originOf("host_1").Host; got != tt.want {
 				t.Errorf("the failure counts for %s, want %s", got, tt.want)

@@ -30,8 +30,8 @@ import (
 func TestFromStampsOfLease(t *testing.T) {
 	stamped := func(holder string, acquired, renewed *metav1.MicroTime, seconds *int32) *coordinationv1.Lease {
 		return &coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(at(-3600))},
-			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, AcquireTime: acquired, RenewTime: renewed, LeaseDurationSeconds: seconds},
+			CreationTimestamp: metav1.NewTime(at(-3600)),
+			Spec:              coordinationv1.LeaseSpec{HolderIdentity: &holder, AcquireTime: acquired, RenewTime: renewed, LeaseDurationSeconds: seconds},
 		}
 	}
 	micro := func(seconds float64) *metav1.MicroTime { return new(metav1.NewMicroTime(at(seconds))) }

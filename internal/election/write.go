@@ -43,7 +43,7 @@ func renewTimeOf(l *coordinationv1.Lease) time.Time {
 // empty Lease that was created first.
 func (d Decision) Write(s *Snapshot, baseVersion string) *coordinationv1.Lease {
 	e := newEvaluation(s)
-	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: s.Key.Namespace, Name: s.Key.Name}}
+	l := &coordinationv1.Lease{Namespace: s.Key.Namespace, Name: s.Key.Name}
 	if s.Lease != nil {
 		l = s.Lease.DeepCopy()
 	}

@@ -121,7 +121,7 @@ func TestFencingToken(t *testing.T) {
 			if tt.name == "another" {
 				candidate = "c"
 			}
-			s := &Snapshot{Now: at(0), Key: key, Lease: tt.lease, Observed: &Observations{CoordinatorTracker: protocol.CoordinatorTracker{Appointment: tt.appointment}}}
+			s := &Snapshot{Now: at(0), Key: key, Lease: tt.lease, Observed: &Observations{Appointment: tt.appointment}}
 			if got := appointment(candidate).Write(s, "42").Annotations[v1alpha1.FencingTokenAnnotation]; got != tt.want {
 				t.Errorf("got %q, want %q", got, tt.want)
 			}

@@ -28,7 +28,7 @@ import (
 
 func someNodes() *podcandidate.Nodes {
 	node := func(name, label string, addresses ...corev1.NodeAddress) podcandidate.Node {
-		object := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: label}}}
+		object := &corev1.Node{Name: name, Labels: map[string]string{corev1.LabelHostname: label}}
 		object.Status.Addresses = addresses
 		return podcandidate.NodeOf(podcandidate.TrimNode(object), nil)
 	}
@@ -127,7 +127,7 @@ func TestCordonTaints(t *testing.T) {
 
 func TestZoneComesFromTheNode(t *testing.T) {
 	inZone := func(zone string) *podcandidate.Nodes {
-		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n1", Labels: map[string]string{corev1.LabelTopologyZone: zone}}}
+		node := &corev1.Node{Name: "n1", Labels: map[string]string{corev1.LabelTopologyZone: zone}}
 		return podcandidate.NewNodes([]podcandidate.Node{podcandidate.NodeOf(podcandidate.TrimNode(node), nil)})
 	}
 	noPod := func(string) string { return "" }

@@ -19,17 +19,16 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // Sharing changes no result, even where the lease's name chooses the container.
 func TestPodSetShares(t *testing.T) {
 	elects := []string{"--leader-elect"}
 	set := NewPodSet([]*corev1.Pod{
-		{ObjectMeta: metav1.ObjectMeta{Name: "b"}, Spec: corev1.PodSpec{Containers: []corev1.Container{
+		{Name: "b", Spec: corev1.PodSpec{Containers: []corev1.Container{
 			{Name: "csi-attacher", Image: "attacher:1.0.0", Args: elects}, {Name: "csi-resizer", Image: "resizer:2.0.0", Args: elects},
 		}}},
-		{ObjectMeta: metav1.ObjectMeta{Name: "a"}, Spec: corev1.PodSpec{Containers: []corev1.Container{
+		{Name: "a", Spec: corev1.PodSpec{Containers: []corev1.Container{
 			{Name: "proxy", Image: "proxy:3.0.0"}, {Name: "main", Image: "main:4.0.0", Args: elects},
 		}}},
 	})

@@ -26,14 +26,14 @@ func TestConfirms(t *testing.T) {
 	type pods = []*corev1.Pod
 	owned := func(kind, name string, uid types.UID, spec corev1.PodSpec) *corev1.Pod {
 		owners := []metav1.OwnerReference{{Kind: kind, Controller: new(true)}}
-		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, UID: uid, OwnerReferences: owners}, Spec: spec}
+		return &corev1.Pod{Name: name, UID: uid, OwnerReferences: owners, Spec: spec}
 	}
 	onHost := func(node string) corev1.PodSpec { return corev1.PodSpec{NodeName: node, HostNetwork: true} }
 	var (
 		stateful   = owned("StatefulSet", "op-0", "1", corev1.PodSpec{})
 		namesake   = owned("StatefulSet", "op-0", "2", corev1.PodSpec{})
 		longerName = owned("StatefulSet", "op-0-0", "3", corev1.PodSpec{})
-		bare       = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "op", UID: "4"}}
+		bare       = &corev1.Pod{Name: "op", UID: "4"}
 		replica    = owned("ReplicaSet", "op-x7k2p", "5", corev1.PodSpec{})
 		fixedHost  = owned("ReplicaSet", "op-x7k2p", "6", corev1.PodSpec{Hostname: "op"})
 		sameHost   = owned("ReplicaSet", "op-b5n8q", "7", corev1.PodSpec{Hostname: "op"})

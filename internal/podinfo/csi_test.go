@@ -18,12 +18,11 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func TestCSIHolder(t *testing.T) {
 	controller := func(name, node string, driverArgs ...string) *corev1.Pod {
-		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.PodSpec{NodeName: node, HostNetwork: true, Containers: []corev1.Container{
+		return &corev1.Pod{Name: name, Spec: corev1.PodSpec{NodeName: node, HostNetwork: true, Containers: []corev1.Container{
 			{Name: "driver", Args: driverArgs},
 			{Name: "provisioner", Image: "example.com/sig-storage/csi-provisioner:v6.2.0"},
 			{Name: "csi-resizer"},

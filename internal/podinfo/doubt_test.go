@@ -34,7 +34,7 @@ func TestDoubtWithoutAcquireTime(t *testing.T) {
 		{"a coordinator has appointed its holder", "op", coordinationv1.LeaseSpec{Strategy: new(coordinationv1.OldestEmulationVersion)}, false},
 		{"the control plane's may have been appointed", cloudControllerManager, coordinationv1.LeaseSpec{}, false},
 	} {
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: test.lease}, Spec: test.spec}
+		lease := &coordinationv1.Lease{Name: test.lease, Spec: test.spec}
 		if got := DoubtAbout(lease, &corev1.Pod{}, NoAcquireTime); (got != nil) != test.want {
 			t.Errorf("%s: got %v", test.name, got)
 		}
@@ -76,8 +76,8 @@ func TestLockIsNoElection(t *testing.T) {
 		"no renewal":  {LeaseDurationSeconds: duration},
 		"neither":     {},
 	} {
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "migration"}, Spec: spec}
-		if doubt := DoubtAbout(lease, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-a"}}, NoElection); (doubt == nil) != (name == "election") {
+		lease := &coordinationv1.Lease{Name: "migration", Spec: spec}
+		if doubt := DoubtAbout(lease, &corev1.Pod{Name: "web-a"}, NoElection); (doubt == nil) != (name == "election") {
 			t.Errorf("%s: got %v", name, doubt)
 		}
 	}

@@ -26,11 +26,9 @@ import (
 // ownedPod is in the namespace "system". A Pod of a DaemonSet or a Node is on the host network, and one of a Node is static.
 func ownedPod(name, ownerKind, node, component string) *corev1.Pod {
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "system", Name: name, Labels: map[string]string{"component": component},
-			OwnerReferences: []metav1.OwnerReference{{Kind: ownerKind, Name: "owner", Controller: new(true)}},
-		},
-		Spec: corev1.PodSpec{NodeName: node, HostNetwork: ownerKind == "DaemonSet" || ownerKind == "Node", Containers: []corev1.Container{{Name: "main"}}},
+		Namespace: "system", Name: name, Labels: map[string]string{"component": component},
+		OwnerReferences: []metav1.OwnerReference{{Kind: ownerKind, Name: "owner", Controller: new(true)}},
+		Spec:            corev1.PodSpec{NodeName: node, HostNetwork: ownerKind == "DaemonSet" || ownerKind == "Node", Containers: []corev1.Container{{Name: "main"}}},
 	}
 	if ownerKind == "Node" {
 		pod.Annotations = map[string]string{corev1.MirrorPodAnnotationKey: "hash"}
@@ -106,8 +104,8 @@ func TestLeaseMayBelongToItsHoldersWorkload(t *testing.T) {
 		{metav1.OwnerReference{Kind: "Cluster", Name: "db"}, metav1.OwnerReference{APIVersion: "postgresql.cnpg.io/v1", Kind: "Cluster", Name: "db"}, false},
 	} {
 		test.controller.Controller = new(true)
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-5d7f-x7k2p", OwnerReferences: []metav1.OwnerReference{test.controller}}}
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "election", OwnerReferences: []metav1.OwnerReference{test.owner}}}
+		pod := &corev1.Pod{Name: "web-5d7f-x7k2p", OwnerReferences: []metav1.OwnerReference{test.controller}}
+		lease := &coordinationv1.Lease{Name: "election", OwnerReferences: []metav1.OwnerReference{test.owner}}
 		if doubt := DoubtAbout(lease, pod, NotContested); (doubt == nil) != test.accepted {
 			t.Errorf("%s %s, for a Pod of %s: %v", test.owner.Kind, test.owner.Name, test.controller.Name, doubt)
 		}

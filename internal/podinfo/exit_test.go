@@ -34,9 +34,9 @@ func renewalAt(seconds int64, container string) protocol.Lease {
 func podWith(status corev1.ContainerStatus) *corev1.Pod {
 	status.Name = "main"
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{UID: "uid", Labels: map[string]string{v1alpha1.CandidateLabel: "true"}},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main"}}},
-		Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{status}},
+		UID: "uid", Labels: map[string]string{v1alpha1.CandidateLabel: "true"},
+		Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "main"}}},
+		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{status}},
 	}
 }
 
@@ -52,7 +52,7 @@ func TestHolderContainer(t *testing.T) {
 	}
 	setup := func(p *corev1.Pod) { p.Spec.InitContainers = []corev1.Container{{Name: "setup", Env: statesMain}} }
 	debugged := func(p *corev1.Pod) {
-		p.Spec.EphemeralContainers = []corev1.EphemeralContainer{{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: "debug"}}}
+		p.Spec.EphemeralContainers = []corev1.EphemeralContainer{{Name: "debug"}}
 	}
 	annotated := func(name string) func(*corev1.Pod) {
 		return func(p *corev1.Pod) { p.Annotations = map[string]string{v1alpha1.ContainerAnnotation: name} }

@@ -20,7 +20,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -44,7 +43,7 @@ func PassesFencingByName(l *coordinationv1.Lease, pod, node string) bool {
 		return pod == l.Annotations[v1alpha1.RevokedHolderAnnotation]
 	}
 	// A service account token contains the Pod name and the node name, but not the Pod's spec.
-	hosts := append(PodHostsOf(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: pod}}), NodeHosts(node)...)
+	hosts := append(PodHostsOf(&corev1.Pod{Name: pod}), NodeHosts(node)...)
 	hosts = slices.DeleteFunc(hosts, func(host string) bool { return protocol.HostMatchLength(identity, host) == 0 })
 	if slices.ContainsFunc(hosts, func(host string) bool { return len(host) == len(identity) || identity[len(host)] == '_' }) {
 		return true

@@ -19,7 +19,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 const random = "0b5e7c1e-55aa-4c0e-9d0e-2f6a1c3d4e5f"
@@ -27,8 +26,8 @@ const random = "0b5e7c1e-55aa-4c0e-9d0e-2f6a1c3d4e5f"
 func TestBestFits(t *testing.T) {
 	pod := func(name, node string, hostNetwork bool, env ...corev1.EnvVar) *corev1.Pod {
 		return &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Name: name},
-			Spec:       corev1.PodSpec{NodeName: node, HostNetwork: hostNetwork, Containers: []corev1.Container{{Env: env}}},
+			Name: name,
+			Spec: corev1.PodSpec{NodeName: node, HostNetwork: hostNetwork, Containers: []corev1.Container{{Env: env}}},
 		}
 	}
 	nodeName := corev1.EnvVar{Name: "NODE", ValueFrom: &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{FieldPath: "spec.nodeName"}}}

@@ -19,7 +19,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -58,7 +57,7 @@ func TestDistinguishingTerm(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			pods = append(pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: set}})
+			pods = append(pods, &corev1.Pod{Labels: set})
 		}
 		return pods
 	}

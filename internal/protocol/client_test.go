@@ -58,7 +58,7 @@ func TestClientOf(t *testing.T) {
 		"in a term that was reserved":    {stamps: micros, managed: entries{update("lease-coordinator", acquire), update("kubert", renew)}, want: OtherClient},
 		"an entry that lists no fields":  {stamps: micros, managed: entries{{Manager: "unknown"}}, want: RetryingClient},
 	} {
-		l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{ManagedFields: test.managed}}
+		l := &coordinationv1.Lease{ManagedFields: test.managed}
 		written := Lease{Holder: "web-1", Acquired: second + test.stamps[0], Renewed: second + test.stamps[1]}
 		if test.vacant {
 			written.Holder = ""

@@ -154,10 +154,10 @@ func TestReadAndApply(t *testing.T) {
 	}
 	at := time.Date(2030, time.January, 1, 0, 0, 0, 123_000, time.UTC)
 	l := &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{UID: "u", ResourceVersion: "42", Labels: map[string]string{"kept": "yes"}, Annotations: map[string]string{
-			v1alpha1.FencingTokenAnnotation: "7", v1alpha1.HolderPodAnnotation: "x", v1alpha1.PreferredHolderAnnotation: "b", v1alpha1.PausedAnnotation: v1alpha1.PausedTrue}},
+		UID: "u", ResourceVersion: "42", Labels: map[string]string{"kept": "yes"}, Annotations: map[string]string{
+			v1alpha1.FencingTokenAnnotation: "7", v1alpha1.HolderPodAnnotation: "x", v1alpha1.PreferredHolderAnnotation: "b", v1alpha1.PausedAnnotation: v1alpha1.PausedTrue},
 		Spec: coordinationv1.LeaseSpec{
-			HolderIdentity: ptr.To("a"), LeaseDurationSeconds: ptr.To[int32](15), LeaseTransitions: ptr.To[int32](3),
+			HolderIdentity: new("a"), LeaseDurationSeconds: ptr.To[int32](15), LeaseTransitions: ptr.To[int32](3),
 			AcquireTime: &metav1.MicroTime{Time: at}, RenewTime: &metav1.MicroTime{Time: at.Add(second)}, Strategy: ptr.To(v1alpha1.OldestEmulationVersion),
 		},
 	}

@@ -117,7 +117,7 @@ func TestRequest(t *testing.T) {
 		}
 	}
 	// An appointment removes the request that it fulfils, and no other.
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Annotations: notes}}
+	lease := &coordinationv1.Lease{Annotations: notes}
 	change := Change{From: "a", Why: "TermEnded", When: metav1.NewTime(noon)}
 	change.Notes("c", r).Annotate(lease)
 	if RequestOf(lease.Annotations) != r || strings.Contains(lease.Annotations[v1alpha1.LastChangeAnnotation], "alice") {

@@ -74,7 +74,7 @@ func TestStreamedTextIsTheLibrarys(t *testing.T) {
 	explanations := []*election.Explanation{{Key: types.NamespacedName{Namespace: "ns", Name: "vacant"}, Now: now}}
 	for name, text := range map[string]string{"plain": "a", "quoted": "\"} 1\n# \\n", "no-text": "\xff\x00é", "long": strings.Repeat("a", 1<<16)} {
 		candidate := &strategy.Candidate{Name: text, Strategy: coordinationv1.CoordinatedLeaseStrategy(text)}
-		standing := election.Standing{State: election.StateAlive, Verdict: election.Verdict{Merit: strategy.Merit{Priority: 1}, Candidate: &election.Candidate{Candidate: candidate}}}
+		standing := election.Standing{State: election.StateAlive, Priority: 1, Candidate: &election.Candidate{Candidate: candidate}}
 		explanations = append(explanations, &election.Explanation{
 			Key: types.NamespacedName{Namespace: "ns", Name: name}, Now: now, NotBefore: now.Add(time.Minute), Decision: election.Decision{Action: election.None, Reason: election.ReasonOptimal},
 			Lease:   &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: &text}},

@@ -32,7 +32,7 @@ func TestAnotherOperatorsPodRaisesNoAlert(t *testing.T) {
 		pod := &strategy.Candidate{Name: workload + "-" + version, Pod: &strategy.Pod{Program: "manager", Workload: workload, ImageName: image}}
 		pod.Emulation = &strategy.Version{Semver: semver.MustParse(version)}
 		pod.Binary = pod.Emulation
-		return election.Standing{State: state, Verdict: election.Verdict{Candidate: &election.Candidate{Candidate: pod}}}
+		return election.Standing{State: state, Candidate: &election.Candidate{Candidate: pod}}
 	}
 	leader := standing("backup", "backup", "1.0.0", election.StateAlive)
 	for name, test := range map[string]struct {

@@ -21,7 +21,6 @@ import (
 	"github.com/go-logr/logr"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -171,7 +170,7 @@ func failureReason(err error) string {
 // resourceVersion among the lease and its candidates: of events with the same reason, object and resourceVersion,
 // client-go only keeps the first note. If nobody writes the Lease, that note would soon be outdated.
 func about(a *ledger.Attempt) *coordinationv1.Lease {
-	about := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: a.Key().Namespace, Name: a.Key().Name}}
+	about := &coordinationv1.Lease{Namespace: a.Key().Namespace, Name: a.Key().Name}
 	if a.Before != nil {
 		about.UID, about.ResourceVersion = a.Before.UID, a.Before.ResourceVersion
 	}

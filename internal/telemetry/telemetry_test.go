@@ -26,7 +26,6 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 
@@ -70,7 +69,7 @@ func TestEventsOfDecisions(t *testing.T) {
 // A name with a % must not be taken for a format.
 func TestEventNoteIsNoFormat(t *testing.T) {
 	recorder := events.NewFakeRecorder(1)
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "l"}}
+	lease := &coordinationv1.Lease{Name: "l"}
 	Events{Recorder: recorder}.blocked(lease, election.Decision{Action: election.None, Reason: election.ReasonHolderNotCoordinated, Holder: "50%s"})
 	if got := <-recorder.Events; !strings.Contains(got, "Warning NotCoordinated leader 50%s is not a candidate") {
 		t.Errorf("event %q", got)
@@ -171,7 +170,7 @@ func TestMetricsOfCandidates(t *testing.T) {
 	}
 	registry.MustRegister(leaseCollector(slices.Values([]*election.Explanation{{
 		Key: types.NamespacedName{Namespace: "ns", Name: "l"}, Now: now,
-		Ranking:   []election.Standing{{Verdict: election.Verdict{Candidate: &prioritized, Merit: strategy.Merit{Priority: 1}}}},
+		Ranking:   []election.Standing{{Candidate: &prioritized, Priority: 1}},
 		Strangers: []election.Stranger{{Candidate: &strategy.Candidate{Name: "b", Strategy: "example.com/foo"}}},
 	}})))
 	values := gather(t, registry)

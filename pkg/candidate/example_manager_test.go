@@ -98,7 +98,7 @@ func ExampleRunManager() {
 			// Start returns when everything has ended. DrainLimit decides how long that may take.
 			GracefulShutdownTimeout: ptr.To[time.Duration](-1),
 			// The next term has controllers of the same names.
-			Controller: ctrlconfig.Controller{SkipNameValidation: ptr.To(true)},
+			Controller: ctrlconfig.Controller{SkipNameValidation: new(true)},
 			// Every replica serves its metrics, from outside.
 			Metrics: server.Options{BindAddress: "0"},
 		})

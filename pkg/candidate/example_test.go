@@ -122,7 +122,7 @@ func ExampleConfig_manager() {
 				GracefulShutdownTimeout: ptr.To[time.Duration](-1),
 				Metrics:                 server.Options{BindAddress: "0"},
 				// The second term has controllers of the same names.
-				Controller: ctrlconfig.Controller{SkipNameValidation: ptr.To(true)},
+				Controller: ctrlconfig.Controller{SkipNameValidation: new(true)},
 			})
 			if err != nil {
 				return err

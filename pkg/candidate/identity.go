@@ -51,7 +51,7 @@ func subdomainOf(name string, length int) string {
 		return '-'
 	}, strings.ToLower(name))
 	var labels []string
-	for _, label := range strings.Split(name[:min(len(name), length)], ".") {
+	for label := range strings.SplitSeq(name[:min(len(name), length)], ".") {
 		if label = strings.Trim(label, "-"); label != "" {
 			labels = append(labels, label)
 		}

@@ -155,8 +155,8 @@ func TestDeadConnections(t *testing.T) {
 	server.StartTLS()
 	tun := newTunnel(t, server.Listener.Addr().String())
 	restConfig := &rest.Config{
-		Host:            "https://" + tun.Addr().String(),
-		TLSClientConfig: rest.TLSClientConfig{Insecure: true},
+		Host:     "https://" + tun.Addr().String(),
+		Insecure: true,
 	}
 
 	start := func(identity string) (*Candidate, context.CancelFunc, chan error) {

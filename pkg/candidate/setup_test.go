@@ -43,7 +43,7 @@ func TestSlowSetup(t *testing.T) {
 			return new(net.Dialer).DialContext(ctx, network, address)
 		}
 	}
-	a, err := connect(&rest.Config{Host: server.URL, Dial: slowly, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}, "ns", timeout)
+	a, err := connect(&rest.Config{Host: server.URL, Dial: slowly, Insecure: true}, "ns", timeout)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -115,7 +115,7 @@ func TestSlowServer(t *testing.T) {
 func plainElector(t *testing.T, api *fakeapi.Server, identity string, callbacks leaderelection.LeaderCallbacks) *leaderelection.LeaderElector {
 	t.Helper()
 	client, err := coordinationclient.NewForConfig(&rest.Config{Host: "http://fake", Transport: api, QPS: -1,
-		ContentConfig: rest.ContentConfig{ContentType: "application/json"}})
+		ContentType: "application/json"})
 	if err != nil {
 		t.Fatal(err)
 	}

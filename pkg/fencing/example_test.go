@@ -83,8 +83,7 @@ func ExampleGate_Do() {
 
 	for _, token := range []string{"41", "57", "41"} {
 		err := receive(context.Background(), fencing.Mandate{Lease: "shop/ledger", Token: fencing.MustParseToken(token)}, "what "+token+" says")
-		var stale *fencing.StaleError
-		if errors.As(err, &stale) {
+		if stale, ok := errors.AsType[*fencing.StaleError](err); ok {
 			fmt.Println("refusing", stale.Presented, "after", stale.Accepted)
 		}
 	}

@@ -87,8 +87,7 @@ func Middleware(gate *Gate, lease string, need Need, next http.Handler) http.Han
 			next.ServeHTTP(w, r.WithContext(NewContext(ctx, m)))
 			return nil
 		})
-		var stale *StaleError
-		if errors.As(err, &stale) {
+		if stale, ok := errors.AsType[*StaleError](err); ok {
 			refuse(w, problem{Status: http.StatusPreconditionFailed, Detail: err.Error(), Lease: lease, Presented: stale.Presented, Accepted: stale.Accepted})
 		} else if err != nil {
 			refuse(w, problem{Status: http.StatusServiceUnavailable, Detail: err.Error()})

@@ -123,8 +123,8 @@ func (w Workload) Template() corev1.PodTemplateSpec {
 		return corev1.Container{Name: c.Name, Image: c.Image, Command: slices.Clone(c.Command), Args: slices.Clone(c.Args)}
 	}
 	template := corev1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: labels.Merge(w.MatchLabels(), w.OtherLabels)},
-		Spec:       corev1.PodSpec{HostNetwork: w.HostNetwork, InitContainers: mapped(w.InitContainers, container), Containers: mapped(w.Containers, container)},
+		Labels: labels.Merge(w.MatchLabels(), w.OtherLabels),
+		Spec:   corev1.PodSpec{HostNetwork: w.HostNetwork, InitContainers: mapped(w.InitContainers, container), Containers: mapped(w.Containers, container)},
 	}
 	if w.VersionLabel != "" {
 		template.Labels["app.kubernetes.io/version"] = w.VersionLabel

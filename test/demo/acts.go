@@ -27,7 +27,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
 	"github.com/lease-coordinator/coordinator/test/upgrade"
@@ -141,7 +140,7 @@ func (s *stage) play(ctx context.Context, name string, opts framework.Options, a
 			return err
 		}
 		for _, node := range nodeNames {
-			if err := cluster.Client().Create(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}}); err != nil {
+			if err := cluster.Client().Create(ctx, &corev1.Node{Name: node}); err != nil {
 				return err
 			}
 		}

@@ -179,7 +179,7 @@ func (c *controllers) move(ctx context.Context) error {
 // deploy starts both controllers, and returns when they have leaders, and their Pods are reported as running.
 func (c *controllers) deploy(ctx context.Context) error {
 	// No controller creates it here, and Pods need it.
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceDefault, Name: "default"}}
+	account := &corev1.ServiceAccount{Namespace: metav1.NamespaceDefault, Name: "default"}
 	if err := c.cluster.Client().Create(ctx, account); err != nil {
 		return err
 	}

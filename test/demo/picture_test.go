@@ -44,12 +44,12 @@ func TestDraw(t *testing.T) {
 		upgrade.Verdict{
 			Component: &upgrade.Component{Kind: framework.ControllerManagerKind, Election: upgrade.Plain, Lease: "plain"},
 			Violations: []framework.SkewViolation{
-				{Interval: framework.Interval{Start: at(20), End: at(40)}}, {Interval: framework.Interval{Start: at(30), End: at(50)}},
+				{Start: at(20), End: at(40)}, {Start: at(30), End: at(50)},
 			},
 		},
 		upgrade.Verdict{
 			Component: &upgrade.Component{Kind: framework.ControllerManagerKind, Election: upgrade.Coordinated, Lease: "ours"},
-			Changes:   []upgrade.Change{{Handoff: framework.Handoff{Leaderless: time.Second}}, {Handoff: framework.Handoff{Leaderless: 2 * time.Second}}},
+			Changes:   []upgrade.Change{{Leaderless: time.Second}, {Leaderless: 2 * time.Second}},
 		},
 	)
 

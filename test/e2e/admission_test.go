@@ -25,7 +25,6 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -36,20 +35,18 @@ import (
 func (a *arena) leasePolicy(name, expression, message string, operations ...admissionregistrationv1.OperationType) (remove func()) {
 	a.Helper()
 	policy := &admissionregistrationv1.ValidatingAdmissionPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: admissionregistrationv1.ValidatingAdmissionPolicySpec{
 			FailurePolicy: new(admissionregistrationv1.Fail),
 			MatchConstraints: &admissionregistrationv1.MatchResources{ResourceRules: []admissionregistrationv1.NamedRuleWithOperations{{
-				RuleWithOperations: admissionregistrationv1.RuleWithOperations{
-					Operations: operations,
-					Rule:       admissionregistrationv1.Rule{APIGroups: []string{"coordination.k8s.io"}, APIVersions: []string{"*"}, Resources: []string{"leases"}},
-				},
+				Operations: operations,
+				APIGroups:  []string{"coordination.k8s.io"}, APIVersions: []string{"*"}, Resources: []string{"leases"},
 			}}},
 			Validations: []admissionregistrationv1.Validation{{Expression: expression, Message: message}},
 		},
 	}
 	binding := &admissionregistrationv1.ValidatingAdmissionPolicyBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: admissionregistrationv1.ValidatingAdmissionPolicyBindingSpec{
 			PolicyName: name, ValidationActions: []admissionregistrationv1.ValidationAction{admissionregistrationv1.Deny},
 		},
@@ -102,8 +99,8 @@ func TestCreationRefused(t *testing.T) {
 	remove()
 
 	quota := &corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Namespace: framework.CoordinatorNamespace, Name: "objects"},
-		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{"count/leases.coordination.k8s.io": resource.MustParse("1")}},
+		Namespace: framework.CoordinatorNamespace, Name: "objects",
+		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{"count/leases.coordination.k8s.io": resource.MustParse("1")}},
 	}
 	a.must(cluster.Client().Create(a.ctx, quota))
 	// As kube-controller-manager finds it, whose part this is: the coordinators' lock is there.
@@ -188,7 +185,7 @@ func (a *arena) silentWebhook(wait time.Duration) {
 		<-accepted
 	})
 	a.must(a.cluster.Client().Create(a.ctx, &admissionregistrationv1.ValidatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: "policy-engine"},
+		Name: "policy-engine",
 		Webhooks: []admissionregistrationv1.ValidatingWebhook{{
 			Name:          "validation.policy.example.com",
 			FailurePolicy: new(admissionregistrationv1.Ignore), TimeoutSeconds: new(int32(wait / time.Second)),
@@ -196,7 +193,7 @@ func (a *arena) silentWebhook(wait time.Duration) {
 			ClientConfig: admissionregistrationv1.WebhookClientConfig{URL: new("https://" + listener.Addr().String() + "/v1/admit")},
 			Rules: []admissionregistrationv1.RuleWithOperations{{
 				Operations: []admissionregistrationv1.OperationType{admissionregistrationv1.Create, admissionregistrationv1.Update},
-				Rule:       admissionregistrationv1.Rule{APIGroups: []string{"*"}, APIVersions: []string{"*"}, Resources: []string{"*"}},
+				APIGroups:  []string{"*"}, APIVersions: []string{"*"}, Resources: []string{"*"},
 			}},
 		}},
 	}))

@@ -160,7 +160,7 @@ func clusterForPolicies(t *testing.T) *framework.Cluster {
 func newField(t *testing.T, cluster *framework.Cluster) *field {
 	f := &field{arena: newArenaOn(t, cluster), pods: map[[2]string]*corev1.Pod{}, owners: map[string]metav1.OwnerReference{}}
 	for _, name := range []string{cordonedNode, karpenterNode, scaledInNode, drainedNode, quietNode} {
-		f.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NodeStatus{
+		f.createAll(&corev1.Node{Name: name, Status: corev1.NodeStatus{
 			Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}},
 		}})
 	}
@@ -207,7 +207,7 @@ func (f *field) pod(of form, node string) *corev1.Pod {
 	case of.kind == byOperator:
 		owner = metav1.OwnerReference{APIVersion: "v1", Kind: "ConfigMap", Name: of.workload, Controller: new(true)}
 		// It stands for a custom resource: an owner without a selector.
-		resource := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: of.workload}}
+		resource := &corev1.ConfigMap{Namespace: f.ns, Name: of.workload}
 		f.createAll(resource)
 		owner.UID = resource.UID
 	case of.kind == "":
@@ -308,9 +308,9 @@ func TestAdoptAllIsSafe(t *testing.T) {
 	f.adoptsEvidentElections(contests, locks)
 	f.createAll(f.policy("locks", `leases: ["lock-*"], pods: {selector: {matchLabels: {app: migrator}}}`))
 
-	f.patch(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: cordonedNode}}, `{"spec": {"unschedulable": true}}`)
+	f.patch(&corev1.Node{Name: cordonedNode}, `{"spec": {"unschedulable": true}}`)
 	for node, taint := range map[string]string{karpenterNode: "karpenter.sh/disrupted", scaledInNode: "ToBeDeletedByClusterAutoscaler"} {
-		f.patch(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}}, fmt.Sprintf(`{"spec": {"taints": [{"key": %q, "effect": "NoSchedule"}]}}`, taint))
+		f.patch(&corev1.Node{Name: node}, fmt.Sprintf(`{"spec": {"taints": [{"key": %q, "effect": "NoSchedule"}]}}`, taint))
 	}
 	replaceUnrelated := func() {
 		var replacements []func()
@@ -368,7 +368,7 @@ func (f *field) takeLocks() (locks []*coordinationv1.Lease) {
 		"lock-without-duration": {RenewTime: new(metav1.NowMicro())},
 	} {
 		spec.HolderIdentity = new(f.pod(migrator, cordonedNode).Name)
-		lock := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: name}, Spec: spec}
+		lock := &coordinationv1.Lease{Namespace: f.ns, Name: name, Spec: spec}
 		f.createAll(lock)
 		locks = append(locks, lock)
 	}
@@ -525,7 +525,7 @@ func TestWronglyBoundPolicy(t *testing.T) {
 	f := newField(t, clusterForPolicies(t))
 	f.pod(canal, cordonedNode)
 	f.pod(canal, quietNode)
-	c := &contest{form: form{workload: "rke2", identity: "NODE", kind: noPods, timings: [3]float64{45, 30, 1}}}
+	c := &contest{workload: "rke2", identity: "NODE", kind: noPods, timings: [3]float64{45, 30, 1}}
 	f.join(c, cordonedNode)
 	c.first = c.awaitElector(0)
 	f.createAll(f.policy("rke2", "leases: [rke2], strategy: Rollout, pods: {selector: {matchLabels: {app: rke2-canal}}}"))

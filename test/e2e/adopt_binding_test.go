@@ -68,7 +68,7 @@ func (f *field) inNamespaces(t *testing.T) func(string, func(*testing.T, *field)
 func (f *field) withNamespace(namespace string) *field {
 	other := *f
 	other.arena = f.inNamespace(namespace)
-	other.createAll(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
+	other.createAll(&corev1.Namespace{Name: namespace})
 	return &other
 }
 

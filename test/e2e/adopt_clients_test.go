@@ -62,13 +62,13 @@ func TestClientsAreRecognisedByTheirWrites(t *testing.T) {
 		f.must(f.cluster.Client().Patch(f.ctx, barred, client.MergeFrom(unbarred)))
 
 		// The API server keeps no managedFields for an object that was created without any field.
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: test.name, Labels: holder.Labels}}
+		lease := &coordinationv1.Lease{Namespace: f.ns, Name: test.name, Labels: holder.Labels}
 		f.createAll(lease)
 		now := func() *metav1.MicroTime {
 			return new(metav1.NewMicroTime(time.Now().Truncate(2 * test.precision).Add(test.precision)))
 		}
 		write := func(kind types.PatchType, spec coordinationv1.LeaseSpec) {
-			patch, err := json.Marshal(coordinationv1.Lease{TypeMeta: metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"}, Spec: spec})
+			patch, err := json.Marshal(coordinationv1.Lease{APIVersion: "coordination.k8s.io/v1", Kind: "Lease", Spec: spec})
 			f.must(err)
 			manager := client.FieldOwner(strings.ReplaceAll(test.manager, "POD", holder.Name))
 			f.must(f.cluster.Client().Patch(f.ctx, lease, client.RawPatch(kind, patch), manager))

@@ -123,8 +123,8 @@ func TestAdoptAllLeavesALoneCloudControllerManagerDrainable(t *testing.T) {
 	// A standby counts only once it runs.
 	leader := f.pod(cloudManager, "node-1")
 	standby := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: leader.Namespace, Name: c.workload + "-x7k1p", Labels: leader.Labels, OwnerReferences: leader.OwnerReferences},
-		Spec:       *leader.Spec.DeepCopy(),
+		Namespace: leader.Namespace, Name: c.workload + "-x7k1p", Labels: leader.Labels, OwnerReferences: leader.OwnerReferences,
+		Spec: *leader.Spec.DeepCopy(),
 	}
 	standby.Spec.NodeName = "node-2"
 	f.createAll(standby)
@@ -133,7 +133,7 @@ func TestAdoptAllLeavesALoneCloudControllerManagerDrainable(t *testing.T) {
 	f.prints(0, "daemonset/"+c.workload+" OldestMinorVersion", adoptAll...)
 
 	// Nor does it count while its kubelet is silent.
-	f.must(f.cluster.Client().Status().Update(f.ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-2"}, Status: corev1.NodeStatus{
+	f.must(f.cluster.Client().Status().Update(f.ctx, &corev1.Node{Name: "node-2", Status: corev1.NodeStatus{
 		Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionUnknown}},
 	}}))
 	f.prints(0, "it has no standby on another node", adoptAll...)

@@ -42,7 +42,7 @@ func TestAdoptChoosesContainer(t *testing.T) {
 		{"flagged", flagged, "c", "--container NAME", ""},
 	} {
 		pod := f.twoContainers(test.workload, test.second)
-		c := &contest{arena: f.about(f.ns, test.lease), form: form{workload: test.workload, identity: pod.Name + "_UUID", kind: noPods}}
+		c := &contest{arena: f.about(f.ns, test.lease), workload: test.workload, identity: pod.Name + "_UUID", kind: noPods}
 		f.join(c, quietNode)
 		c.awaitElector(0)
 		f.prints(0, test.says, "adopt", f.ns+"/"+test.lease, "--yes")

@@ -41,7 +41,7 @@ func TestAdoptAsTyped(t *testing.T) {
 	f.heldLease("by-operator", f.pod(form{workload: "postgres", kind: byOperator}, quietNode).Name)
 	f.heldLease("by-node", quietNode)
 	f.inNamespace(metav1.NamespaceSystem).heldLease("certs", f.pod(form{workload: "certs"}, quietNode).Name+aUUID)
-	f.createAll(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: "vacant"}})
+	f.createAll(&coordinationv1.Lease{Namespace: f.ns, Name: "vacant"})
 	in := func(code int, text, line string) {
 		t.Helper()
 		f.prints(code, text, append(strings.Fields(line), "-n", f.ns)...)
@@ -94,7 +94,7 @@ func TestAdoptAsTyped(t *testing.T) {
 	in(0, f.ns+"/web-lock", "plan deploy/web node-web-r1-a-")
 
 	// NAMESPACE/NAME keeps its meaning.
-	f.createAll(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "deploy"}})
+	f.createAll(&corev1.Namespace{Name: "deploy"})
 	f.inNamespace("deploy").heldLease("web", "somebody")
 	f.prints(0, "somebody", "list", "deploy/web")
 	in(0, "web-lock", "list deploy/web")

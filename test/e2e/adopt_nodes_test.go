@@ -19,7 +19,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -32,7 +31,7 @@ func TestAdoptForeseesWhatANodeDecides(t *testing.T) {
 	f := newField(t, clusterForPolicies(t))
 	for ready, wantReplaced := range map[corev1.ConditionStatus]bool{corev1.ConditionUnknown: false, corev1.ConditionFalse: true, corev1.ConditionTrue: true} {
 		name := "ready-" + strings.ToLower(string(ready))
-		f.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NodeStatus{
+		f.createAll(&corev1.Node{Name: name, Status: corev1.NodeStatus{
 			Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}},
 		}})
 		leader := f.pod(form{workload: name}, quietNode)

@@ -45,13 +45,13 @@ func TestAdoptPage(t *testing.T) {
 	}
 
 	labels := map[string]string{"app": "orders"}
-	template := corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: framework.NewPod("", "", "1.4.2").Spec}
+	template := corev1.PodTemplateSpec{Labels: labels, Spec: framework.NewPod("", "", "1.4.2").Spec}
 	deployment := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "orders"},
-		Spec:       appsv1.DeploymentSpec{Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: template},
+		Namespace: "shop", Name: "orders",
+		Spec: appsv1.DeploymentSpec{Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: template},
 	}
 	deployment.Spec.Template.Spec.NodeName = ""
-	a.must(a.cluster.Client().Create(a.ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}))
+	a.must(a.cluster.Client().Create(a.ctx, &corev1.Namespace{Name: "shop"}))
 	a.must(a.cluster.Client().Create(a.ctx, deployment))
 	start := func(name, node string) (*framework.Component, *corev1.Pod) {
 		pod := framework.NewPod("shop", name, "1.4.2")

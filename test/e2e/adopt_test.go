@@ -28,7 +28,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -211,7 +210,7 @@ func TestCordonAndProofOfDeath(t *testing.T) {
 	old, _ := start("old", released)
 	a.waitLeader("old", patience)
 	current, pod := start("current", "")
-	a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-old"}, Spec: corev1.NodeSpec{Unschedulable: true}})
+	a.createAll(&corev1.Node{Name: "node-old", Spec: corev1.NodeSpec{Unschedulable: true}})
 	a.waitLeader("current", patience)
 	a.observe(3 * time.Second)
 	a.must(current.Kill(a.ctx))
@@ -230,9 +229,8 @@ func BenchmarkUnrelatedPods(b *testing.B) {
 		}
 	}
 	must(cluster.InstallPods(ctx), cluster.ReportStarted(ctx, framework.NewPod("default", "web", "1.0.0")))
-	must(cluster.Client().Create(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-		Namespace: "default", Name: "l", Annotations: map[string]string{v1alpha1.AdoptAnnotation: framework.PodSelector},
-	}}))
+	must(cluster.Client().Create(ctx, &coordinationv1.Lease{
+		Namespace: "default", Name: "l", Annotations: map[string]string{v1alpha1.AdoptAnnotation: framework.PodSelector}}))
 	both := append(startCoordinators(b, ctx, cluster.Nodes[0], 1, "--watch-pods"), startCoordinators(b, ctx, cluster.Nodes[0], 1, "--leader-elect=false", "--dry-run")...)
 	errs := make([]error, 10000)
 	workqueue.ParallelizeUntil(ctx, 16, len(errs), func(i int) {

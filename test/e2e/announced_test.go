@@ -99,8 +99,8 @@ func leaderLeavesInTime(t *testing.T) {
 	}
 	for i, node := range []*framework.Node{stops, stays} {
 		a.createAll(&corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: node.Name},
-			Status:     corev1.NodeStatus{Addresses: []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: fmt.Sprint("198.51.100.", i+1)}}},
+			Name:   node.Name,
+			Status: corev1.NodeStatus{Addresses: []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: fmt.Sprint("198.51.100.", i+1)}}},
 		})
 		for _, o := range []framework.ComponentOptions{{StaticPod: true}, {LeaseName: "twin"}} {
 			o.Plain = true

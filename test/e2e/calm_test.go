@@ -175,7 +175,7 @@ func sidecarCrashes(w *workload) {
 func patternMatchesLock(w *workload) {
 	owner := w.addReplicas(1)
 	w.addReplicas(1)
-	lock := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "migration-1"}, Spec: coordinationv1.LeaseSpec{HolderIdentity: new(owner.Name)}}
+	lock := &coordinationv1.Lease{Namespace: w.ns, Name: "migration-1", Spec: coordinationv1.LeaseSpec{HolderIdentity: new(owner.Name)}}
 	w.createAll(lock, w.policy("pattern", `leases: ["migration-*"], pods: {selector: {matchLabels: {component: l}}}`))
 	w.adopt().calm()
 	// Longer than any duration that could be assumed for it.
@@ -200,7 +200,7 @@ func roleBindingIsMissing(w *workload) {
 	leader := w.addReplicas(2)
 	w.adopt().calm()
 
-	w.must(w.cluster.Client().Delete(w.ctx, &rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: user + "-leases"}}))
+	w.must(w.cluster.Client().Delete(w.ctx, &rbacv1.RoleBinding{Namespace: w.ns, Name: user + "-leases"}))
 	w.eventually("the leader to give up", func() bool { return !leader.process.Running() })
 	w.must(w.cluster.ReportExited(w.ctx, leader.Pod))
 	w.startContainer(leader)

@@ -58,8 +58,8 @@ func startNewRelease(t *testing.T, cluster *framework.Cluster, rules []rbacv1.Po
 	must(cluster.Nodes[0].AwaitRoles(ctx))
 	if oldLeader {
 		must(cluster.Client().Create(ctx, &coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: sidecarSampleLease},
-			Spec:       coordinationv1.LeaseSpec{HolderIdentity: new("old"), LeaseDurationSeconds: new(int32(3600)), RenewTime: new(metav1.NowMicro())},
+			Namespace: namespace, Name: sidecarSampleLease,
+			Spec: coordinationv1.LeaseSpec{HolderIdentity: new("old"), LeaseDurationSeconds: new(int32(3600)), RenewTime: new(metav1.NowMicro())},
 		}))
 	}
 	config := candidate.Config{

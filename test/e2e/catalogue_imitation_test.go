@@ -87,7 +87,7 @@ func (m *imitation) install(ctx context.Context, t *testing.T) {
 	t.Helper()
 	m.Controller = m.entry.In(catalogue.Installed)
 	for _, w := range m.Workloads {
-		failOn(t, client.IgnoreAlreadyExists(m.cluster.Client().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.Namespace}})))
+		failOn(t, client.IgnoreAlreadyExists(m.cluster.Client().Create(ctx, &corev1.Namespace{Name: w.Namespace})))
 		started := m.start(t, w)
 		m.lead(ctx, t, started)
 		m.workloads = append(m.workloads, started)

@@ -95,8 +95,8 @@ func newCatalogueCluster(t *testing.T, replicas int) *catalogueCluster {
 	startCoordinators(t, t.Context(), c.Nodes[0], 1, "--watch-pods")
 	for _, name := range append(busyNodes(2), idleNode) {
 		failOn(t, c.api.Create(t.Context(), &corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: name},
-			Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
+			Name:   name,
+			Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
 		}))
 	}
 	for _, entry := range catalogue.Controllers() {

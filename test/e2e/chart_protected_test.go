@@ -59,7 +59,7 @@ func TestChartWithProtectedKubeSystem(t *testing.T) {
 		a.must(a.cluster.Apply(a.ctx, object))
 	}
 	probe := func() error {
-		object := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "probe"}}
+		object := &corev1.ConfigMap{Namespace: metav1.NamespaceSystem, Name: "probe"}
 		return a.cluster.Client().Create(a.ctx, object, client.DryRunAll)
 	}
 	a.waitForbidden(managedNamespace, probe)

@@ -108,8 +108,8 @@ plugins:
 	cluster := framework.New(t, framework.Options{NoAudit: true, APIServerArgs: []string{"--admission-control-config-file=" + admission}})
 	create := func(ctx context.Context, namespace string) error {
 		return cluster.Client().Create(ctx, &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "add-on-"},
-			Spec:       corev1.PodSpec{PriorityClassName: "system-cluster-critical", Containers: []corev1.Container{{Name: "work", Image: "work"}}},
+			Namespace: namespace, GenerateName: "add-on-",
+			Spec: corev1.PodSpec{PriorityClassName: "system-cluster-critical", Containers: []corev1.Container{{Name: "work", Image: "work"}}},
 		})
 	}
 	newHelm(t, cluster).do("install", committedChart, "--create-namespace")

@@ -22,7 +22,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
@@ -211,7 +210,7 @@ func (s *surroundings) try(t *testing.T) {
 // tells has docs/reference/compatibility.md say how leadership of the arena's lease, whose candidates are all of one kind, moved.
 func (a *arena) tells(coordinator compatibility.Coordinator, of compatibility.Candidates) {
 	a.Helper()
-	fact := compatibility.Fact{Cluster: compatibility.Cluster{Coordinator: coordinator}, Candidates: of, Outcome: a.outcome()}
+	fact := compatibility.Fact{Coordinator: coordinator, Candidates: of, Outcome: a.outcome()}
 	var err error
 	fact.Version, err = a.node.APIServer.ServedEmulationVersion(a.ctx)
 	a.must(err)
@@ -450,7 +449,7 @@ func (c *cell) anyLeads(from time.Time, within time.Duration) *framework.Candida
 // mixedUncoordinated has the library lead, by falling back to plain leader election, since nobody names client-go's.
 func (c *cell) mixedUncoordinated() {
 	// That was led before, and released.
-	c.createAll(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: c.ns, Name: "l"}})
+	c.createAll(&coordinationv1.Lease{Namespace: c.ns, Name: "l"})
 	c.start(ofClientGo, "n35", "1.35")
 	began := time.Now()
 	library := c.start(ofLibrary, "n37", "1.37")

@@ -295,9 +295,9 @@ func (a *arena) waitMetricsSecured(c *framework.Coordinator) {
 		a.Errorf("the metrics endpoint answers %d to a user without the role", status)
 	}
 	a.must(a.cluster.Client().Create(ctx, &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "e2e-metrics-reader"},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "lease-coordinator-metrics-reader"},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.CandidateUser}},
+		Name:     "e2e-metrics-reader",
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "lease-coordinator-metrics-reader"},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.CandidateUser}},
 	}))
 	a.must(framework.WaitFor(ctx, "the metrics endpoint serves users with the role", func(ctx context.Context) (bool, error) {
 		status, body := fetch(ctx, a, url, token)
@@ -374,7 +374,7 @@ func (a *arena) restlessLeases(n int) []string {
 		name := fmt.Sprintf("restless-%d", i)
 		now := metav1.NewMicroTime(time.Now())
 		a.must(a.cluster.Client().Create(a.ctx, &coordinationv1beta1.LeaseCandidate{
-			ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: name},
+			Namespace: a.ns, Name: name,
 			Spec: coordinationv1beta1.LeaseCandidateSpec{
 				LeaseName: name, BinaryVersion: "1.37.0", EmulationVersion: "1.37.0",
 				Strategy: coordinationv1.CoordinatedLeaseStrategy(v1alpha1.OldestEmulationVersion), RenewTime: &now,

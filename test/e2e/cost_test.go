@@ -24,7 +24,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli"
@@ -82,7 +81,7 @@ func TestManyAdoptedLeases(t *testing.T) {
 		a.adoptedApp(fmt.Sprint("app", i), "strategy: NewestBinaryVersion")
 	}
 	other.adoptedApp("spread", "strategy: Spread")
-	a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-app0-r1-a"}})
+	a.createAll(&corev1.Node{Name: "node-app0-r1-a"})
 	a.prints(0, "no coordinator is active", "list", "-n", a.ns)
 
 	ofCoordinator, ofPlugin := a.countRequests(), a.countRequests()

@@ -51,7 +51,7 @@ func newOurArena(t *testing.T) *arena {
 func (a *arena) vacantLease() {
 	a.Helper()
 	namespace, name, _ := strings.Cut(a.lease, "/")
-	a.must(a.cluster.Client().Create(a.ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}))
+	a.must(a.cluster.Client().Create(a.ctx, &coordinationv1.Lease{Namespace: namespace, Name: name}))
 }
 
 // candidates returns the API of a kind of LeaseCandidates in the arena.

@@ -70,12 +70,10 @@ func TestDoctorWithFeatureGates(t *testing.T) {
 
 	mirror := func(name, node string, args ...string) {
 		a.must(cluster.Client().Create(a.ctx, &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{
-				Namespace: metav1.NamespaceSystem, Name: name + "-" + node,
-				Labels:      map[string]string{"component": name, "app.kubernetes.io/name": name},
-				Annotations: map[string]string{corev1.MirrorPodAnnotationKey: "hash"},
-			},
-			Spec: corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Name: "main", Image: name, Args: args}}},
+			Namespace: metav1.NamespaceSystem, Name: name + "-" + node,
+			Labels:      map[string]string{"component": name, "app.kubernetes.io/name": name},
+			Annotations: map[string]string{corev1.MirrorPodAnnotationKey: "hash"},
+			Spec:        corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Name: "main", Image: name, Args: args}}},
 		}))
 	}
 	for _, node := range []string{"cp-1", "cp-2", "cp-3"} {

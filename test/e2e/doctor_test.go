@@ -137,7 +137,7 @@ func (a *arena) allowExamining() {
 	a.Helper()
 	a.createAll(
 		&rbacv1.ClusterRole{
-			ObjectMeta: metav1.ObjectMeta{Name: "examiner"},
+			Name: "examiner",
 			Rules: []rbacv1.PolicyRule{
 				{APIGroups: []string{coordinationv1.GroupName}, Resources: []string{"leases"}, Verbs: []string{"get", "list", "create"}},
 				{APIGroups: []string{coordinationv1.GroupName, v1alpha1.Group}, Resources: []string{"leasecandidates", "leasepolicies"}, Verbs: []string{"list"}},
@@ -148,9 +148,9 @@ func (a *arena) allowExamining() {
 			},
 		},
 		&rbacv1.ClusterRoleBinding{
-			ObjectMeta: metav1.ObjectMeta{Name: "examiner"},
-			RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "examiner"},
-			Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ReaderUser}},
+			Name:     "examiner",
+			RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "examiner"},
+			Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ReaderUser}},
 		},
 	)
 }
@@ -159,7 +159,7 @@ func (a *arena) allowExamining() {
 func (a *arena) unmanned(name, lease string, strategy coordinationv1.CoordinatedLeaseStrategy, annotations map[string]string) client.Object {
 	now := metav1.NowMicro()
 	return &coordinationv1beta1.LeaseCandidate{
-		ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: name, Annotations: annotations},
+		Namespace: a.ns, Name: name, Annotations: annotations,
 		Spec: coordinationv1beta1.LeaseCandidateSpec{
 			LeaseName: lease, Strategy: strategy, BinaryVersion: "1.37.0", EmulationVersion: "1.37.0", RenewTime: &now,
 		},
@@ -218,7 +218,7 @@ func TestDoctor(t *testing.T) {
 	d.has("leaders", "", checks.OK)
 
 	a.rec.Mark("a stale priority")
-	a.must(cluster.Client().Patch(a.ctx, &coordinationv1beta1.LeaseCandidate{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "n37"}},
+	a.must(cluster.Client().Patch(a.ctx, &coordinationv1beta1.LeaseCandidate{Namespace: a.ns, Name: "n37"},
 		client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"`+v1alpha1.PriorityAnnotation+`":"5","`+v1alpha1.PriorityUntilAnnotation+`":"2020-01-01T00:00:00Z"}}}`))))
 	d = p.examine()
 	d.has("priorities", "priority-over", checks.Warning, a.ns+"/n37", "kubectl lease-coordinator priority "+a.ns+"/n37 --clear")
@@ -254,7 +254,7 @@ func TestDoctor(t *testing.T) {
 			if err != nil {
 				return false, err
 			}
-			candidate := &coordinationv1beta1.LeaseCandidate{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "absent"}}
+			candidate := &coordinationv1beta1.LeaseCandidate{Namespace: a.ns, Name: "absent"}
 			_ = cluster.Client().Patch(ctx, candidate, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"renewTime":%s}}`, renewed)))
 			return false, nil
 		})
@@ -276,7 +276,7 @@ func TestDoctor(t *testing.T) {
 		framework.CoordinatorUser+" may not patch leasecandidates.coordination.k8s.io in all namespaces")
 
 	a.rec.Mark("a stranger")
-	a.must(cluster.Client().Delete(a.ctx, &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: "examiner"}}))
+	a.must(cluster.Client().Delete(a.ctx, &rbacv1.ClusterRoleBinding{Name: "examiner"}))
 	ctx, cancel := context.WithTimeout(a.ctx, patience)
 	defer cancel()
 	a.must(framework.WaitFor(ctx, "the stranger's permissions are gone", func(context.Context) (bool, error) {

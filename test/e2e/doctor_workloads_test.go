@@ -39,8 +39,8 @@ func TestDoctorOnWorkloadsWithoutPods(t *testing.T) {
 	}
 	template := func(name string) corev1.PodTemplateSpec {
 		return corev1.PodTemplateSpec{
-			ObjectMeta: metav1.ObjectMeta{Labels: selector(name).MatchLabels},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: name}}},
+			Labels: selector(name).MatchLabels,
+			Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: name}}},
 		}
 	}
 	daemons := &appsv1.DaemonSet{ObjectMeta: named("daemons"), Spec: appsv1.DaemonSetSpec{Selector: selector("daemons"), Template: template("daemons")}}

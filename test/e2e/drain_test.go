@@ -52,9 +52,9 @@ func TestDrain(t *testing.T) {
 			}
 			// Nodes are not namespaced.
 			empty := a.ns + "-empty"
-			a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: empty}}, &coordinationv1.Lease{
-				ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "plain"},
-				Spec:       coordinationv1.LeaseSpec{HolderIdentity: new("n1_x"), RenewTime: new(metav1.NowMicro()), LeaseDurationSeconds: new(int32(600))},
+			a.createAll(&corev1.Node{Name: empty}, &coordinationv1.Lease{
+				Namespace: a.ns, Name: "plain",
+				Spec: coordinationv1.LeaseSpec{HolderIdentity: new("n1_x"), RenewTime: new(metav1.NowMicro()), LeaseDurationSeconds: new(int32(600))},
 			})
 			first := start("first", "n1")
 			a.waitLeader("first", patience)
@@ -105,7 +105,7 @@ func TestNodeNamedUnlikeItsHost(t *testing.T) {
 			a.allowWorkers()
 			start := func(name string) *corev1.Node {
 				host := a.ns + "-" + name
-				node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: host + ".ec2.internal"}}
+				node := &corev1.Node{Name: host + ".ec2.internal"}
 				a.createAll(node)
 				a.worker(name, "1.36", func(o *framework.WorkerOptions) { o.Env = []string{"NODE_NAME=" + host} })
 				return node
@@ -146,7 +146,7 @@ func TestDrainAfterAnEviction(t *testing.T) {
 	a.must(errors.Join(a.cluster.ApplyKustomization(a.ctx, "config/crd"), a.cluster.InstallPods(a.ctx)))
 	coordinator := startCoordinators(t, a.ctx, a.node, 1, append(patientLock(a.cluster), "--watch-pods")...)[0]
 	lease, leader := a.adoptedWith("l", "fastFailover: false")
-	a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "drained"}}, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: leader.Spec.NodeName}})
+	a.createAll(&corev1.Node{Name: "drained"}, &corev1.Node{Name: leader.Spec.NodeName})
 	a.waitPolicy("l", v1alpha1.PolicyCoordinated, "")
 	a.must(a.cluster.Client().Delete(a.ctx, leader, client.GracePeriodSeconds(0)))
 

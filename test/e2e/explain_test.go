@@ -61,15 +61,15 @@ func newExplainer(t *testing.T, a *arena) *explainer {
 	a.must(err)
 	a.createAll(
 		&rbacv1.Role{
-			ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "reader"},
+			Namespace: a.ns, Name: "reader",
 			Rules: []rbacv1.PolicyRule{
 				{APIGroups: []string{coordinationv1.GroupName}, Resources: []string{"leases", "leasecandidates"}, Verbs: []string{"list"}},
 			},
 		},
 		&rbacv1.RoleBinding{
-			ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "reader"},
-			RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "reader"},
-			Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ReaderUser}},
+			Namespace: a.ns, Name: "reader",
+			RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "reader"},
+			Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ReaderUser}},
 		},
 	)
 	a.must(a.node.AwaitRoles(a.ctx))
@@ -136,7 +136,7 @@ func (x *explainer) live() explained { x.Helper(); return x.explain("--kubeconfi
 // the file.
 func (x *explainer) dump(change func(*coordinationv1.Lease)) string {
 	x.Helper()
-	list := metav1.List{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "List"}}
+	list := metav1.List{APIVersion: "v1", Kind: "List"}
 	add := func(gv schema.GroupVersion, kind string, object client.Object) {
 		x.Helper()
 		object.GetObjectKind().SetGroupVersionKind(gv.WithKind(kind))

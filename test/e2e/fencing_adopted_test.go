@@ -25,7 +25,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -43,8 +42,8 @@ func TestFencingAdopted(t *testing.T) {
 	a := newArenaOn(t, withPods(t))
 	admin, ctx := a.cluster.Client(), a.ctx
 	a.ns, a.lease = "shop", "shop/orders"
-	a.must(admin.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: a.ns}}))
-	a.must(admin.Create(ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "orders"}}))
+	a.must(admin.Create(ctx, &corev1.Namespace{Name: a.ns}))
+	a.must(admin.Create(ctx, &corev1.ServiceAccount{Namespace: a.ns, Name: "orders"}))
 	may(t, ctx, a.cluster, a.ns, "system:serviceaccount:shop:orders", rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"configmaps"}, Verbs: []string{"*"}})
 
 	r, doctor := newReader(t, a.node, fencingPage), newExaminee(a, framework.AdminUser)

@@ -59,7 +59,7 @@ type fencedApp struct {
 func (a *arena) fencedApp(t *testing.T, lease string) *fencedApp {
 	t.Helper()
 	a.lease = a.ns + "/" + lease
-	a.must(a.cluster.Client().Create(a.ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "app"}}))
+	a.must(a.cluster.Client().Create(a.ctx, &corev1.ServiceAccount{Namespace: a.ns, Name: "app"}))
 	mayRegister(t, a.ctx, a.cluster, a.ns, "system:serviceaccount:"+a.ns+":app",
 		rbacv1.PolicyRule{APIGroups: []string{coordinationv1.GroupName}, Resources: []string{"leases"}, Verbs: []string{"*"}},
 		rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"configmaps", "secrets", "replicationcontrollers", "replicationcontrollers/status"}, Verbs: []string{"*"}})
@@ -136,7 +136,7 @@ func (a *arena) hold(p inPod) string {
 
 // configMap is what the application writes, with a fencing token unless that is "".
 func configMap(namespace, name, token string) *corev1.ConfigMap {
-	o := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	o := &corev1.ConfigMap{Namespace: namespace, Name: name}
 	if token != "" {
 		o.Annotations = map[string]string{v1alpha1.FencingTokenAnnotation: token}
 	}
@@ -255,10 +255,10 @@ func testFencingPods(t *testing.T) {
 	app.fence("--resources=configmaps,replicationcontrollers")
 	controller := func(name string) *corev1.ReplicationController {
 		return &corev1.ReplicationController{
-			ObjectMeta: metav1.ObjectMeta{Namespace: app.ns, Name: name},
+			Namespace: app.ns, Name: name,
 			Spec: corev1.ReplicationControllerSpec{Replicas: new(int32(0)), Selector: map[string]string{"a": "b"}, Template: &corev1.PodTemplateSpec{
-				ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}},
-				Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "app", Image: "app"}}},
+				Labels: map[string]string{"a": "b"},
+				Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "app", Image: "app"}}},
 			}},
 		}
 	}

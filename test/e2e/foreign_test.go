@@ -57,7 +57,7 @@ func (a *arena) createAll(objects ...client.Object) {
 func liveCandidate(namespace, name, lease string) *coordinationv1beta1.LeaseCandidate {
 	now := metav1.NewMicroTime(time.Now())
 	return &coordinationv1beta1.LeaseCandidate{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
+		Namespace: namespace, Name: name,
 		Spec: coordinationv1beta1.LeaseCandidateSpec{
 			LeaseName: lease, BinaryVersion: "1.37.0", EmulationVersion: "1.36.0",
 			Strategy: v1alpha1.OldestEmulationVersion, RenewTime: &now,
@@ -69,8 +69,8 @@ func liveCandidate(namespace, name, lease string) *coordinationv1beta1.LeaseCand
 func heldLease(namespace, name string) *coordinationv1.Lease {
 	now := metav1.NewMicroTime(time.Now().Add(-time.Hour))
 	return &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: new(name), LeaseDurationSeconds: new(int32(40)), RenewTime: &now},
+		Namespace: namespace, Name: name,
+		Spec: coordinationv1.LeaseSpec{HolderIdentity: new(name), LeaseDurationSeconds: new(int32(40)), RenewTime: &now},
 	}
 }
 
@@ -222,7 +222,7 @@ func TestMalformed(t *testing.T) {
 			name := fmt.Sprintf("malformed-%d", i)
 			// One without and one with somebody who wants to lead it.
 			for _, namespace := range []string{lonely, a.ns} {
-				lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+				lease := &coordinationv1.Lease{Namespace: namespace, Name: name}
 				change(lease)
 				create(lease)
 			}

@@ -42,8 +42,8 @@ func (a *arena) addControlPlaneNode(name string) {
 	const role = "node-role.kubernetes.io/control-plane"
 	room := corev1.ResourceList{corev1.ResourcePods: resource.MustParse("110"), corev1.ResourceCPU: resource.MustParse("2"), corev1.ResourceMemory: resource.MustParse("2Gi")}
 	node := &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name, role: ""}},
-		Status:     corev1.NodeStatus{Capacity: room, Allocatable: room},
+		Name: name, Labels: map[string]string{corev1.LabelHostname: name, role: ""},
+		Status: corev1.NodeStatus{Capacity: room, Allocatable: room},
 	}
 	a.must(a.cluster.Client().Create(a.ctx, node))
 	// This replaces the taint of a new Node, which no node controller removes here.

@@ -155,8 +155,8 @@ func (c *healthyCluster) adoptForeign(w *healthyWorkload, elector foreignElector
 		return new(metav1.NewMicroTime(time.Now().Truncate(2 * elector.precision).Add(elector.precision)))
 	}
 	lease := &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "election"},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: &pod.Name, AcquireTime: now(), RenewTime: now(), LeaseDurationSeconds: new(int32(60))},
+		Namespace: w.namespace, Name: "election",
+		Spec: coordinationv1.LeaseSpec{HolderIdentity: &pod.Name, AcquireTime: now(), RenewTime: now(), LeaseDurationSeconds: new(int32(60))},
 	}
 	c.must(w.client.Create(c.Context(), lease, client.FieldOwner(elector.manager)))
 	inBackground(c.T, func(ctx context.Context) error {
@@ -173,7 +173,7 @@ func (c *healthyCluster) adoptForeign(w *healthyWorkload, elector foreignElector
 		return nil
 	})
 	c.must(w.client.Create(c.Context(), &v1alpha1.LeasePolicy{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "election"},
+		Namespace: w.namespace, Name: "election",
 		Spec: v1alpha1.LeasePolicySpec{
 			Leases: []string{"election"}, Strategy: "Rollout", Pods: &v1alpha1.LeasePolicyPods{Selector: *w.deployment.Spec.Selector},
 		},

@@ -236,7 +236,7 @@ func TestKubeVIPOnOrdinaryDays(t *testing.T) {
 	s.isUndisturbed(printed, printed.first, first, "a cordon")
 
 	evictedAt := time.Now()
-	s.must(s.cluster.Clientset().CoreV1().Pods(s.ns).EvictV1(s.ctx, &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: guard.Name}}))
+	s.must(s.cluster.Clientset().CoreV1().Pods(s.ns).EvictV1(s.ctx, &policyv1.Eviction{Name: guard.Name}))
 	s.handsOff(printed, evictedAt.Add(guardGrace))
 	s.isUndisturbed(twin, twin.first, first, "the guard's eviction")
 	s.isUndisturbed(alone, alone.first, first, "the guard's eviction")

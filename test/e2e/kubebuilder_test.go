@@ -49,9 +49,9 @@ func TestKubebuilderMovesOver(t *testing.T) {
 		role := project.role(a)
 		role.Namespace = a.ns
 		a.createAll(role, &rbacv1.RoleBinding{
-			ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: role.Name},
-			RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: role.Name},
-			Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.WorkerUser}},
+			Namespace: a.ns, Name: role.Name,
+			RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: role.Name},
+			Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.WorkerUser}},
 		})
 		var replicas []*framework.Candidate
 		// start returns once the replica competes.

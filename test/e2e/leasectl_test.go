@@ -25,7 +25,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -274,13 +273,13 @@ func (a *arena) operator(verbs ...string) func(verbs ...string) {
 	a.Helper()
 	namespace, _, _ := strings.Cut(a.lease, "/")
 	role := &rbacv1.Role{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "operator"},
-		Rules:      []rbacv1.PolicyRule{{APIGroups: []string{coordinationv1.GroupName, v1alpha1.Group}, Resources: []string{"leases", "leasecandidates", "leasehistories"}, Verbs: verbs}},
+		Namespace: namespace, Name: "operator",
+		Rules: []rbacv1.PolicyRule{{APIGroups: []string{coordinationv1.GroupName, v1alpha1.Group}, Resources: []string{"leases", "leasecandidates", "leasehistories"}, Verbs: verbs}},
 	}
 	a.createAll(role, &rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "operator"},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "operator"},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ReaderUser}},
+		Namespace: namespace, Name: "operator",
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "operator"},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ReaderUser}},
 	})
 	a.must(a.node.AwaitRoles(a.ctx))
 	return func(verbs ...string) {

@@ -127,7 +127,7 @@ func (a *arena) heldLease(name, holder string) *coordinationv1.Lease {
 	now := time.Now()
 	// If both stamps were whole milliseconds, the Lease would be taken for the Java client's.
 	renewed := now.Add(time.Millisecond + time.Microsecond)
-	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: name}, Spec: coordinationv1.LeaseSpec{
+	l := &coordinationv1.Lease{Namespace: a.ns, Name: name, Spec: coordinationv1.LeaseSpec{
 		HolderIdentity: &holder, LeaseDurationSeconds: new(int32(600)),
 		AcquireTime: &metav1.MicroTime{Time: now}, RenewTime: &metav1.MicroTime{Time: renewed},
 	}}
@@ -173,12 +173,12 @@ func (a *arena) createDeployment(name string) *appsv1.ReplicaSet {
 	template := framework.NewPod(a.ns, "", "1.2.3").Spec
 	template.NodeName = ""
 	all, revision := map[string]string{"app": name}, map[string]string{"app": name, appsv1.DefaultDeploymentUniqueLabelKey: "r1"}
-	deployment := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: name}, Spec: appsv1.DeploymentSpec{
+	deployment := &appsv1.Deployment{Namespace: a.ns, Name: name, Spec: appsv1.DeploymentSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: all}, Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: all}, Spec: template},
 	}}
 	a.must(a.cluster.Client().Create(a.ctx, deployment))
 	owners := []metav1.OwnerReference{*metav1.NewControllerRef(deployment, appsv1.SchemeGroupVersion.WithKind("Deployment"))}
-	set := &appsv1.ReplicaSet{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: name + "-r1", OwnerReferences: owners}, Spec: appsv1.ReplicaSetSpec{
+	set := &appsv1.ReplicaSet{Namespace: a.ns, Name: name + "-r1", OwnerReferences: owners, Spec: appsv1.ReplicaSetSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: revision}, Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: revision}, Spec: template},
 	}}
 	a.must(a.cluster.Client().Create(a.ctx, set))
@@ -408,9 +408,9 @@ func (a *arena) tenant(user string, roles ...string) client.Client {
 		a.must(a.cluster.Client().List(a.ctx, &parts, client.MatchingLabels{"rbac.authorization.k8s.io/aggregate-to-" + role: "true"}))
 		for _, part := range parts.Items {
 			a.must(a.cluster.Client().Create(a.ctx, &rbacv1.RoleBinding{
-				ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, GenerateName: "tenant-"},
-				RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: part.Name},
-				Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
+				Namespace: a.ns, GenerateName: "tenant-",
+				RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: part.Name},
+				Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
 			}))
 		}
 	}

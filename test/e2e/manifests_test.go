@@ -233,7 +233,7 @@ func (d *dryRunner) apply(ctx context.Context, object *unstructured.Unstructured
 }
 
 func (d *dryRunner) ensureNamespace(ctx context.Context, name string) error {
-	_, err := d.cluster.Clientset().CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+	_, err := d.cluster.Clientset().CoreV1().Namespaces().Create(ctx, &corev1.Namespace{Name: name}, metav1.CreateOptions{})
 	if apierrors.IsAlreadyExists(err) {
 		return nil
 	}

@@ -57,8 +57,8 @@ type scrape struct {
 // scrapeOf scrapes the coordinator. ok is false if it did not answer.
 func scrapeOf(ctx context.Context, t testing.TB, c *framework.Coordinator) (s scrape, ok bool) {
 	t.Helper()
-	s = scrape{series: map[string]float64{}}
-	s.Start = time.Now()
+	s = scrape{series: map[string]float64{},
+		Start: time.Now()}
 	status, body := fetch(ctx, t, c.MetricsURL(false), "")
 	s.End = time.Now()
 	if status != http.StatusOK {
@@ -527,7 +527,7 @@ func TestMonitoringDryRun(t *testing.T) {
 	// Somebody else does what the coordinator would.
 	now := metav1.NowMicro()
 	a.must(cluster.Client().Create(a.ctx, &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "l"},
+		Namespace: a.ns, Name: "l",
 		Spec: coordinationv1.LeaseSpec{
 			HolderIdentity: new("n37"), LeaseDurationSeconds: new(int32(15)), AcquireTime: &now, RenewTime: &now,
 		},

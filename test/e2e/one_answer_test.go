@@ -90,8 +90,8 @@ func TestOneAnswer(t *testing.T) {
 	}
 	for _, name := range []string{"tainted", "exempt"} {
 		a.createAll(&corev1.Node{
-			ObjectMeta: metav1.ObjectMeta{Name: "node-" + name + "-0"},
-			Spec:       corev1.NodeSpec{Taints: []corev1.Taint{{Key: "ToBeDeletedByClusterAutoscaler", Effect: corev1.TaintEffectNoSchedule}}},
+			Name: "node-" + name + "-0",
+			Spec: corev1.NodeSpec{Taints: []corev1.Taint{{Key: "ToBeDeletedByClusterAutoscaler", Effect: corev1.TaintEffectNoSchedule}}},
 		})
 	}
 	for _, l := range leases {
@@ -132,8 +132,8 @@ func (a *arena) createTroubled(l troubled) {
 		a.must(a.cluster.ReportStarted(a.ctx, pod))
 	}
 	lease := &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: l.name, Annotations: l.annotations},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: new(""), RenewTime: new(metav1.NowMicro()), LeaseDurationSeconds: new(int32(1))},
+		Namespace: a.ns, Name: l.name, Annotations: l.annotations,
+		Spec: coordinationv1.LeaseSpec{HolderIdentity: new(""), RenewTime: new(metav1.NowMicro()), LeaseDurationSeconds: new(int32(1))},
 	}
 	if l.holder != "" {
 		lease.Spec.HolderIdentity, lease.Spec.LeaseDurationSeconds = new(l.holder+"_x"), new(int32(300))
@@ -145,14 +145,14 @@ func (a *arena) createTroubled(l troubled) {
 		// Only a renewal shows a coordinator that has just started that the holder is alive.
 		a.renew(lease)
 	}
-	a.must(a.ownKinds().Create(a.ctx, &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: l.name}, Spec: l.spec}))
+	a.must(a.ownKinds().Create(a.ctx, &v1alpha1.LeasePolicy{Namespace: a.ns, Name: l.name, Spec: l.spec}))
 }
 
 // restartOnProbation has a better candidate restart under its name when, by its timestamps, its probation is over.
 func (a *arena) restartOnProbation() troubled {
 	a.Helper()
 	a.allowWorkers()
-	a.must(a.ownKinds().Create(a.ctx, &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "l"}, Spec: v1alpha1.LeasePolicySpec{Leases: []string{"l"}}}))
+	a.must(a.ownKinds().Create(a.ctx, &v1alpha1.LeasePolicy{Namespace: a.ns, Name: "l", Spec: v1alpha1.LeasePolicySpec{Leases: []string{"l"}}}))
 	a.worker("new", "1.37")
 	a.waitLeader("new", patience)
 	a.annotateLease(map[string]any{v1alpha1.PreemptionAnnotation: v1alpha1.PreemptionNever})

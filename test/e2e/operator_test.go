@@ -94,9 +94,8 @@ func (o *operators) start(name, version string, change ...func(*framework.Operat
 func (o *operators) followStamps() {
 	o.Helper()
 	objects := o.cluster.Clientset().CoreV1().ConfigMaps(o.ns)
-	made, err := objects.Create(o.ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
-		Name: "stamped", Labels: map[string]string{"operator.example.com/stamp": "true"},
-	}}, metav1.CreateOptions{})
+	made, err := objects.Create(o.ctx, &corev1.ConfigMap{
+		Name: "stamped", Labels: map[string]string{"operator.example.com/stamp": "true"}}, metav1.CreateOptions{})
 	o.must(err)
 	ctx, cancel := context.WithCancel(o.ctx)
 	w, err := objects.Watch(ctx, metav1.ListOptions{FieldSelector: "metadata.name=stamped", ResourceVersion: made.ResourceVersion})

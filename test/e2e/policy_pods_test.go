@@ -45,8 +45,8 @@ type inPod struct {
 func startPod(t *testing.T, node *framework.Node, namespace, name, account string) inPod {
 	t.Helper()
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
-		Spec:       corev1.PodSpec{ServiceAccountName: account, Containers: []corev1.Container{{Name: "app", Image: "app"}}},
+		Namespace: namespace, Name: name,
+		Spec: corev1.PodSpec{ServiceAccountName: account, Containers: []corev1.Container{{Name: "app", Image: "app"}}},
 	}
 	if err := node.Client().Create(t.Context(), pod); err != nil {
 		t.Fatal(err)
@@ -94,7 +94,7 @@ func TestPolicyOnPods(t *testing.T) {
 	}
 	installPolicy(t, ctx, node)
 	ns := framework.NewNamespace(t, cluster)
-	if err := node.Client().Create(ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "app"}}); err != nil {
+	if err := node.Client().Create(ctx, &corev1.ServiceAccount{Namespace: ns, Name: "app"}); err != nil {
 		t.Fatal(err)
 	}
 	mayRegister(t, ctx, cluster, ns, "system:serviceaccount:"+ns+":app", rbacv1.PolicyRule{

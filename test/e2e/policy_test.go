@@ -74,10 +74,9 @@ func installPolicyFor(t testing.TB, ctx context.Context, node *framework.Node, k
 		t.Fatal(err)
 	}
 	// Nobody, not even who may do anything, may choose a fencing token.
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+	lease := &coordinationv1.Lease{
 		Namespace: metav1.NamespaceDefault, Name: "policy-probe",
-		Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: "garbage"},
-	}}
+		Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: "garbage"}}
 	stranger := userOf(t, node, "policy-probe")
 	candidate := candidateOf(kind, metav1.NamespaceDefault, "policy-probe", "policy-probe")
 	mayRegister(t, ctx, node.Cluster(), metav1.NamespaceDefault, "policy-probe")
@@ -130,11 +129,11 @@ func mayRegister(t testing.TB, ctx context.Context, cluster *framework.Cluster, 
 // may gives a user rights in a namespace.
 func may(t testing.TB, ctx context.Context, cluster *framework.Cluster, namespace, user string, rules ...rbacv1.PolicyRule) {
 	t.Helper()
-	role := &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: user}, Rules: rules}
+	role := &rbacv1.Role{Namespace: namespace, Name: user, Rules: rules}
 	binding := &rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: user},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: user},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
+		Namespace: namespace, Name: user,
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: user},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
 	}
 	for _, o := range []client.Object{role, binding} {
 		if err := cluster.Client().Create(ctx, o); err != nil && !apierrors.IsAlreadyExists(err) {
@@ -416,9 +415,9 @@ func testPolicyOnCandidates(t *testing.T, cluster *framework.Cluster) {
 
 	// Kubernetes' own role for those who edit a namespace has its Leases, and no candidates.
 	if err := admin.Create(ctx, &rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "editor"},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "system:aggregate-to-edit"},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: "editor"}},
+		Namespace: ns, Name: "editor",
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "system:aggregate-to-edit"},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: "editor"}},
 	}); err != nil {
 		t.Fatal(err)
 	}
@@ -660,9 +659,9 @@ func startComponents(t *testing.T, cluster *framework.Cluster) {
 	rbac := cluster.Clientset().RbacV1()
 	for _, role := range []string{"system:controller:validatingadmissionpolicy-status-controller", "system:controller:namespace-controller"} {
 		if _, err := rbac.ClusterRoleBindings().Create(t.Context(), &rbacv1.ClusterRoleBinding{
-			ObjectMeta: metav1.ObjectMeta{Name: "e2e-" + strings.ReplaceAll(role, ":", "-")},
-			RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role},
-			Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ControllerManagerUser}},
+			Name:     "e2e-" + strings.ReplaceAll(role, ":", "-"),
+			RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role},
+			Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ControllerManagerUser}},
 		}, metav1.CreateOptions{}); err != nil {
 			t.Fatal(err)
 		}

@@ -24,7 +24,6 @@ import (
 	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -47,9 +46,9 @@ func adoptsController(t *testing.T, binaries *framework.Binaries) {
 	a := newArenaOn(t, framework.New(t, framework.Options{Binaries: binaries, NoLeaseCandidateAPI: true}))
 	installsAsPrinted(t, a)
 	a.createAll(&rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "leader-election"},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "e2e-candidate"},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: a.ns, Name: "default"}},
+		Namespace: a.ns, Name: "leader-election",
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "e2e-candidate"},
+		Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: a.ns, Name: "default"}},
 	})
 	set := a.createDeployment("web")
 	firstPod := newPodOf(set, "-a")

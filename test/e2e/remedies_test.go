@@ -27,7 +27,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -71,8 +70,8 @@ func healthCheckFindsWrongSecret(i *incident) {
 func drainAfterWrongSecret(i *incident) {
 	setFault := i.readsFaultFromSecret()
 	i.objects = append(i.objects, &policyv1.PodDisruptionBudget{
-		ObjectMeta: metav1.ObjectMeta{Name: "one-at-a-time"},
-		Spec:       policyv1.PodDisruptionBudgetSpec{Selector: i.deployment.Spec.Selector, MaxUnavailable: new(intstr.FromInt32(1))},
+		Name: "one-at-a-time",
+		Spec: policyv1.PodDisruptionBudgetSpec{Selector: i.deployment.Spec.Selector, MaxUnavailable: new(intstr.FromInt32(1))},
 	})
 	i.begin()
 	good := i.latestSample().pods
@@ -91,12 +90,11 @@ func drainAfterWrongSecret(i *incident) {
 
 func releaseHasOwnConfigMap(i *incident) {
 	const folder, file = "/var/run/settings", "settings.conf"
-	first := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "settings-v1"}, Data: map[string]string{file: ""}}
+	first := &corev1.ConfigMap{Name: "settings-v1", Data: map[string]string{file: ""}}
 	i.objects = append(i.objects, first)
 	pod := &i.deployment.Spec.Template.Spec
-	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: "settings", VolumeSource: corev1.VolumeSource{
-		ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: first.Name}},
-	}})
+	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: "settings",
+		ConfigMap: &corev1.ConfigMapVolumeSource{Name: first.Name}})
 	i.program().VolumeMounts = append(i.program().VolumeMounts, corev1.VolumeMount{Name: "settings", MountPath: folder})
 	i.program().Args = []string{"--fault-file=" + filepath.Join(folder, file)}
 	i.begin()
@@ -225,8 +223,8 @@ func (i *incident) begin() {
 
 // readsFaultFromSecret returns a function that sets what the program does wrong in containers that start afterwards; "" for nothing.
 func (i *incident) readsFaultFromSecret() (setFault func(string)) {
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "credentials"}}
-	i.program().EnvFrom = []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{LocalObjectReference: corev1.LocalObjectReference{Name: secret.Name}}}}
+	secret := &corev1.Secret{Namespace: i.namespace, Name: "credentials"}
+	i.program().EnvFrom = []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{Name: secret.Name}}}
 	i.objects = append(i.objects, secret)
 	return func(fault string) {
 		i.Helper()
@@ -282,7 +280,7 @@ func (i *incident) evicts(pod corev1.Pod) bool {
 	i.Helper()
 	// The typed client would wait and retry for as long as the refusal's Retry-After says.
 	err := i.cluster.Nodes[0].Clientset().CoreV1().RESTClient().Post().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).SubResource("eviction").
-		Body(&policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Name: pod.Name}}).MaxRetries(0).Do(i.Context()).Error()
+		Body(&policyv1.Eviction{Name: pod.Name}).MaxRetries(0).Do(i.Context()).Error()
 	if apierrors.HasStatusCause(err, policyv1.DisruptionBudgetCause) {
 		return false
 	}

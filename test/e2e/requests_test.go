@@ -16,6 +16,7 @@ package e2e
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -125,9 +126,7 @@ func (a *arena) waitToldToYield(after time.Time) {
 func (a *arena) request(to string, more map[string]any) {
 	a.Helper()
 	annotations := map[string]any{v1alpha1.HandoffToAnnotation: to}
-	for key, value := range more {
-		annotations[key] = value
-	}
+	maps.Copy(annotations, more)
 	a.annotateLease(annotations)
 }
 

@@ -20,7 +20,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -49,7 +48,7 @@ func TestEtcdRestored(t *testing.T) {
 	// More versions than there are going to be after the restoration.
 	var others []client.Object
 	for i := range 2000 {
-		others = append(others, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: clientGo.ns, Name: fmt.Sprintf("other-%d", i)}})
+		others = append(others, &corev1.ConfigMap{Namespace: clientGo.ns, Name: fmt.Sprintf("other-%d", i)})
 	}
 	clientGo.createAll(others...)
 	before := clientGo.get().ResourceVersion

@@ -320,9 +320,9 @@ func TestEachMetricsRight(t *testing.T) {
 	key := client.ObjectKey{Name: "lease-coordinator-metrics-auth"}
 	roles := slices.DeleteFunc(shippedRoles(t, objects), func(r shippedRole) bool { return r.name != key.Name })
 	if err := cluster.Client().Create(ctx, &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "e2e-metrics-reader"},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "lease-coordinator-metrics-reader"},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ReaderUser}},
+		Name:     "e2e-metrics-reader",
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "lease-coordinator-metrics-reader"},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: framework.ReaderUser}},
 	}); err != nil {
 		t.Fatal(err)
 	}

@@ -114,7 +114,7 @@ func (i *incident) restrictNamespace() {
 	awaitRefusal := func(cause string) {
 		i.Helper()
 		i.waitFor("a refusal that says "+cause, func(twinSample) bool {
-			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "probe"}, Spec: *i.deployment.Spec.Template.Spec.DeepCopy()}
+			pod := &corev1.Pod{Namespace: i.namespace, Name: "probe", Spec: *i.deployment.Spec.Template.Spec.DeepCopy()}
 			err := i.client.Create(i.Context(), pod, client.DryRunAll)
 			return apierrors.IsForbidden(err) && strings.Contains(err.Error(), cause)
 		})
@@ -128,7 +128,7 @@ func (i *incident) restrictNamespace() {
 	}
 
 	// No quota controller runs here, so the usage never falls, and the test writes the first status.
-	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: i.namespace, Name: "compute"}}
+	quota := &corev1.ResourceQuota{Namespace: i.namespace, Name: "compute"}
 	hard, used := corev1.ResourceList{}, corev1.ResourceList{}
 	for _, name := range []corev1.ResourceName{corev1.ResourceRequestsCPU, corev1.ResourceRequestsMemory, corev1.ResourceLimitsCPU, corev1.ResourceLimitsMemory} {
 		hard[name], used[name] = resource.MustParse("100G"), resource.MustParse("0")
@@ -194,14 +194,14 @@ func (i *incident) breakUpdatesOf(pod *corev1.Pod) client.Object {
 	down.StartTLS()
 	i.Cleanup(down.Close)
 	webhook := &admissionv1.ValidatingWebhookConfiguration{
-		ObjectMeta: metav1.ObjectMeta{Name: i.namespace},
+		Name: i.namespace,
 		Webhooks: []admissionv1.ValidatingWebhook{{
 			Name:              "pods.example.com",
 			ClientConfig:      admissionv1.WebhookClientConfig{URL: &down.URL},
 			NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: i.namespace}},
 			Rules: []admissionv1.RuleWithOperations{{
 				Operations: []admissionv1.OperationType{admissionv1.Update},
-				Rule:       admissionv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}},
+				APIGroups:  []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"},
 			}},
 			FailurePolicy: new(admissionv1.Fail), SideEffects: new(admissionv1.SideEffectClassNone), AdmissionReviewVersions: []string{"v1"},
 		}},

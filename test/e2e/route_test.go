@@ -162,8 +162,8 @@ func (a *arena) webs() map[string]*framework.Candidate {
 	all := map[string]*framework.Candidate{}
 	for _, n := range []int{1, 2, 10} {
 		pod, err := a.cluster.Clientset().CoreV1().Pods(a.ns).Create(a.ctx, &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("web-%d", n), Labels: map[string]string{"app": "web"}},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "web", Image: "web"}}},
+			Name: fmt.Sprintf("web-%d", n), Labels: map[string]string{"app": "web"},
+			Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "web", Image: "web"}}},
 		}, metav1.CreateOptions{})
 		a.must(err)
 		all[pod.Name] = a.worker(pod.Name, "1.37", short, func(o *framework.WorkerOptions) {

@@ -25,7 +25,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -99,7 +98,7 @@ func TestShippedPods(t *testing.T) {
 	a.must(err)
 	a.must(a.cluster.Apply(a.ctx, admission...))
 	admit := func(ctx context.Context, spec corev1.PodSpec) error {
-		return a.cluster.Client().Create(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "project", Name: "p"}, Spec: spec}, client.DryRunAll)
+		return a.cluster.Client().Create(ctx, &corev1.Pod{Namespace: "project", Name: "p", Spec: spec}, client.DryRunAll)
 	}
 	pods := shippedPods(t, h)
 	fixed := pods[committedChart+" lease-coordinator"]
@@ -143,7 +142,7 @@ func TestShippedPods(t *testing.T) {
 
 // createQuota makes every container in the namespace "project" state these resources.
 func createQuota(a *arena, name string, resources ...corev1.ResourceName) {
-	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: "project", Name: name}}
+	quota := &corev1.ResourceQuota{Namespace: "project", Name: name}
 	hard, used := corev1.ResourceList{}, corev1.ResourceList{}
 	for _, r := range resources {
 		hard[r] = resource.MustParse("8Gi")

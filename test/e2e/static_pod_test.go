@@ -36,7 +36,7 @@ func TestStaticPodBeforeItsPermissions(t *testing.T) {
 	a.lease = "kube-system/kube-scheduler"
 	a.record(metav1.NamespaceSystem)
 	a.must(a.cluster.ApplyKustomization(a.ctx, permissions))
-	a.must(a.cluster.Client().Delete(a.ctx, &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: "lease-coordinator-static-pod-pods"}}))
+	a.must(a.cluster.Client().Delete(a.ctx, &rbacv1.ClusterRoleBinding{Name: "lease-coordinator-static-pod-pods"}))
 	root, err := framework.RepositoryRoot()
 	a.must(err)
 	manifest := runOf(t, framework.StaticPodUser, readObjects(t, filepath.Join(root, "config/static-pod/lease-coordinator.yaml")))
@@ -52,7 +52,7 @@ func TestStaticPodBeforeItsPermissions(t *testing.T) {
 	a.waitLeader("cp-2", listwatch.RefusalGracePeriod+a.patientClaim()+patience)
 
 	a.candidate("cp-3", "1.36", a.patient)
-	a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "cp-2"}, Spec: corev1.NodeSpec{Unschedulable: true}})
+	a.createAll(&corev1.Node{Name: "cp-2", Spec: corev1.NodeSpec{Unschedulable: true}})
 	a.must(a.cluster.ApplyKustomization(a.ctx, permissions))
 	a.waitLeader("cp-3", a.patientClaim()+patience)
 	a.safe()

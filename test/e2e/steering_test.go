@@ -58,8 +58,8 @@ func steeringPolicy(a *arena) {
 	} {
 		// The coordinator would tidy these up anywhere else.
 		old := &coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{Namespace: corev1.NamespaceNodeLease, Name: fmt.Sprint("l", i)},
-			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &test.from, RenewTime: &metav1.MicroTime{Time: now}, LeaseDurationSeconds: new(int32(15))},
+			Namespace: corev1.NamespaceNodeLease, Name: fmt.Sprint("l", i),
+			Spec: coordinationv1.LeaseSpec{HolderIdentity: &test.from, RenewTime: &metav1.MicroTime{Time: now}, LeaseDurationSeconds: new(int32(15))},
 		}
 		protocol.Notes{v1alpha1.SuccessorsAnnotation: "!web-1-canary,n1.example.com,web-1,web-2", v1alpha1.ReservationAnnotation: test.window}.Annotate(old)
 		if !test.unmarked {

@@ -83,7 +83,7 @@ func (a *arena) annotateLease(values map[string]any) time.Time {
 	a.Helper()
 	at := time.Now()
 	namespace, name, _ := strings.Cut(a.lease, "/")
-	a.patchMetadata(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}, "annotations", values)
+	a.patchMetadata(&coordinationv1.Lease{Namespace: namespace, Name: name}, "annotations", values)
 	return at
 }
 
@@ -105,7 +105,7 @@ func (a *arena) labelCandidate(name, label, value string) time.Time {
 
 func (a *arena) candidateObject(name string) *coordinationv1beta1.LeaseCandidate {
 	namespace, _, _ := strings.Cut(a.lease, "/")
-	return &coordinationv1beta1.LeaseCandidate{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	return &coordinationv1beta1.LeaseCandidate{Namespace: namespace, Name: name}
 }
 
 // registered creates the LeaseCandidate that a candidate of that name then finds: client-go only renews one that is there.

@@ -111,8 +111,8 @@ func zoneOfPod(a *arena, page guide.Page) string {
 	a.must(err)
 	container := corev1.Container{Name: "work", Image: "work"}
 	a.must(yaml.UnmarshalStrict([]byte(text), &container))
-	a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "near", Labels: map[string]string{corev1.LabelTopologyZone: "eu-central-1a"}}})
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "near"}, Spec: corev1.PodSpec{Containers: []corev1.Container{container}}}
+	a.createAll(&corev1.Node{Name: "near", Labels: map[string]string{corev1.LabelTopologyZone: "eu-central-1a"}})
+	pod := &corev1.Pod{Namespace: a.ns, Name: "near", Spec: corev1.PodSpec{Containers: []corev1.Container{container}}}
 	a.createAll(pod)
 	// What kube-scheduler does.
 	pods := a.cluster.Clientset().CoreV1().Pods(a.ns)

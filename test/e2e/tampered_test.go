@@ -52,10 +52,8 @@ func anHourAgo() *metav1.MicroTime {
 // ledByOther is the Lease as the other candidate left it when it led, an hour ago.
 func ledByOther(l *coordinationv1.Lease, other string) {
 	*l = coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: l.Namespace, Name: l.Name, ResourceVersion: l.ResourceVersion,
-			Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: "1"},
-		},
+		Namespace: l.Namespace, Name: l.Name, ResourceVersion: l.ResourceVersion,
+		Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: "1"},
 		Spec: coordinationv1.LeaseSpec{
 			HolderIdentity: &other, LeaseDurationSeconds: new(int32(leaseDuration / time.Second)), LeaseTransitions: new(int32(0)),
 			AcquireTime: anHourAgo(), RenewTime: anHourAgo(), Strategy: l.Spec.Strategy,
@@ -87,7 +85,7 @@ var tamperings = []tampering{
 	{name: "annotations removed", change: func(l *coordinationv1.Lease, _ string) { l.Annotations = nil }},
 	{name: "deleted", deleted: true},
 	{name: "replaced without a holder", deleted: true, change: func(l *coordinationv1.Lease, _ string) {
-		*l = coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: l.Namespace, Name: l.Name, ResourceVersion: l.ResourceVersion}}
+		*l = coordinationv1.Lease{Namespace: l.Namespace, Name: l.Name, ResourceVersion: l.ResourceVersion}
 	}},
 	{name: "replaced by what it was under the other", deleted: true, names: true, change: ledByOther},
 	{name: "set back to what it was under the other", names: true, change: ledByOther},
@@ -169,7 +167,7 @@ func (u upkeep) cases(i int) []*tamperedLease {
 	if u.recreated {
 		for _, during := range phases {
 			for _, otherOfLibrary := range []bool{false, true} {
-				cases = append(cases, &tamperedLease{tampering: tampering{name: "deleted", deleted: true}, during: during, pair: pair{false, otherOfLibrary}})
+				cases = append(cases, &tamperedLease{name: "deleted", deleted: true, during: during, pair: pair{false, otherOfLibrary}})
 			}
 		}
 	}
@@ -456,7 +454,7 @@ func (c *tamperedLease) replace(change func(*coordinationv1.Lease)) {
 	deleted := make(chan struct{})
 	go func() {
 		defer close(deleted)
-		_ = cl.Delete(c.ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: c.ns, Name: "l"}})
+		_ = cl.Delete(c.ctx, &coordinationv1.Lease{Namespace: c.ns, Name: "l"})
 	}()
 	// Without a pause, or others are always faster.
 	for c.ctx.Err() == nil {

@@ -174,7 +174,7 @@ func TestTasks(t *testing.T) {
 	task("the wrong leader", troublePage, func(_ *arena, r *reader) { r.follows("## The wrong replica leads") })
 	task("a node", movePage, func(a *arena, r *reader) {
 		r.types("### Remove the priority")
-		a.createAll(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-1"}})
+		a.createAll(&corev1.Node{Name: "node-1"})
 		r.follows("First see what would move")
 		r.follows("Move the leaders, and then the Pods")
 		a.waitLeader("reports-0", moments)

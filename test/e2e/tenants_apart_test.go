@@ -43,7 +43,7 @@ type trespass struct {
 // trespassesByCreation are those of the user "tenant", who runs in the Pod with the UID "own", and may write only the Leases "own" and "stored".
 func (a *arena) trespassesByCreation() []trespass {
 	lease := func(name string, annotations map[string]string) client.Object {
-		return &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: name, Annotations: annotations}}
+		return &coordinationv1.Lease{Namespace: a.ns, Name: name, Annotations: annotations}
 	}
 	candidate := func(lease string, pod types.UID) client.Object {
 		object := candidateOf(v1alpha1.SchemeGroupVersion.WithKind("LeaseCandidate"), a.ns, "candidate", lease)
@@ -81,7 +81,7 @@ func (a *arena) trespassesByUpdate() []trespass {
 		object.SetAnnotations(map[string]string{key: value})
 		return object
 	}
-	lease := store(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: "stored"}})
+	lease := store(&coordinationv1.Lease{Namespace: a.ns, Name: "stored"})
 	token := func(value string) client.Object { return annotated(lease, v1alpha1.FencingTokenAnnotation, value) }
 	holderIn := func(uid string) client.Object { return annotated(lease, v1alpha1.HolderPodAnnotation, "x pod "+uid) }
 	promoted := func(lease string) client.Object {

@@ -141,7 +141,7 @@ func TestTroublesOfAllLeases(t *testing.T) {
 	const hang, timeout = 18 * time.Second, 10 * time.Second
 	f := newField(t, clusterForPolicies(t))
 	subjects := []*subject{f.admit(form{workload: "billing", rejoins: true}, true), f.admit(form{workload: "shipping", rejoins: true}, true)}
-	webhook := &admissionregistrationv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "policy-engine"}}
+	webhook := &admissionregistrationv1.ValidatingWebhookConfiguration{Name: "policy-engine"}
 	var midst []time.Time
 	for _, steps := range [][]time.Duration{{timeout}, {timeout}, {2 * time.Second, 3 * time.Second, timeout}} {
 		f.silentWebhook(steps[0])

@@ -230,7 +230,7 @@ func (w *twin) drain(ctx context.Context, delay time.Duration) (rolloutResult, e
 	if err != nil {
 		return "", err
 	}
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: victim.Spec.NodeName}}
+	node := &corev1.Node{Name: victim.Spec.NodeName}
 	cordon := w.client.Patch(ctx, node, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"unschedulable":true}}`)))
 	cordoned := time.Now()
 	waited := w.await(ctx, "the time to evict", func(twinSample) bool { return time.Since(cordoned) >= delay })

@@ -26,7 +26,6 @@ import (
 	jsonpatch "github.com/evanphx/json-patch/v5"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
@@ -78,7 +77,7 @@ func (i installation) asStatefulSet() installation {
 
 // withPolicy adds a policy that changes nothing, for its status.
 func (i installation) withPolicy(lease string) installation {
-	i.objects = append(i.objects, &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Name: "status"}, Spec: v1alpha1.LeasePolicySpec{Leases: []string{lease}}})
+	i.objects = append(i.objects, &v1alpha1.LeasePolicy{Name: "status", Spec: v1alpha1.LeasePolicySpec{Leases: []string{lease}}})
 	return i
 }
 

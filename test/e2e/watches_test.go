@@ -29,7 +29,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -77,7 +76,7 @@ func TestWatchesRecover(t *testing.T) {
 			a.must(cluster.BackUp(a.ctx))
 			var others []client.Object
 			for i := range 1000 {
-				others = append(others, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: a.ns, Name: fmt.Sprint("other-", i)}})
+				others = append(others, &corev1.ConfigMap{Namespace: a.ns, Name: fmt.Sprint("other-", i)})
 			}
 			a.createAll(others...)
 			a.changeEveryKind("lost")
@@ -174,7 +173,7 @@ func (a *arena) changeEveryKind(name string) {
 	a.patch(a.heldLease(name, "holder"), fmt.Sprintf(`{"metadata": {"annotations": {%q: "holder %s %s"}}}`, v1alpha1.HolderPodAnnotation, name, pod.UID))
 	a.createAll(a.unmanned(name+"-a", name, v1alpha1.OldestEmulationVersion, nil))
 	a.createAll(a.unmanned(name+"-b", name, v1alpha1.OldestEmulationVersion, nil), a.policy(name, "leases: ["+name+"]"),
-		&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name + "-a"}, Spec: corev1.NodeSpec{Unschedulable: true}})
+		&corev1.Node{Name: name + "-a", Spec: corev1.NodeSpec{Unschedulable: true}})
 }
 
 // explainedBy returns a coordinator's explanation of a lease, which is empty until the coordinator knows the lease.

@@ -21,12 +21,11 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-func micro(s float64) *metav1.MicroTime { return ptr.To(metav1.NewMicroTime(at(s))) }
+func micro(s float64) *metav1.MicroTime { return new(metav1.NewMicroTime(at(s))) }
 
 func TestClassifyLease(t *testing.T) {
 	lease := func(holder, preferred string, renewed float64) *coordinationv1.Lease {

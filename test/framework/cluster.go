@@ -362,7 +362,7 @@ func (c *Cluster) Clientset() kubernetes.Interface { return c.Nodes[0].Clientset
 // CreateNamespace creates a namespace with the given prefix and a unique rest.
 func (c *Cluster) CreateNamespace(ctx context.Context, prefix string) (string, error) {
 	ns, err := c.Clientset().CoreV1().Namespaces().Create(ctx,
-		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: prefix + "-"}}, metav1.CreateOptions{})
+		&corev1.Namespace{GenerateName: prefix + "-"}, metav1.CreateOptions{})
 	if err != nil {
 		return "", fmt.Errorf("creating a namespace: %w", err)
 	}
@@ -377,14 +377,14 @@ func (c *Cluster) createRoles(ctx context.Context) error {
 	}
 	rbac := c.Clientset().RbacV1()
 	if _, err := rbac.ClusterRoles().Create(ctx, &rbacv1.ClusterRole{
-		ObjectMeta: metav1.ObjectMeta{Name: "e2e-candidate"}, Rules: rules,
+		Name: "e2e-candidate", Rules: rules,
 	}, metav1.CreateOptions{}); err != nil {
 		return fmt.Errorf("creating the candidates' role: %w", err)
 	}
 	if _, err := rbac.ClusterRoleBindings().Create(ctx, &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "e2e-candidate"},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "e2e-candidate"},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: CandidateUser}},
+		Name:     "e2e-candidate",
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "e2e-candidate"},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: CandidateUser}},
 	}, metav1.CreateOptions{}); err != nil {
 		return fmt.Errorf("binding the candidates' role: %w", err)
 	}
@@ -407,9 +407,9 @@ func (c *Cluster) allowLeaderElection(ctx context.Context, user, namespace strin
 		return nil
 	}
 	_, err := c.Clientset().RbacV1().RoleBindings(namespace).Create(ctx, &rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "e2e-" + strings.ReplaceAll(user, ":", "-")},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "e2e-candidate"},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
+		Name:     "e2e-" + strings.ReplaceAll(user, ":", "-"),
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "e2e-candidate"},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
 	}, metav1.CreateOptions{})
 	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return fmt.Errorf("letting %s use leases in %s: %w", user, namespace, err)
@@ -454,11 +454,11 @@ func (n *Node) ConfigFor(user string) *rest.Config {
 
 func (n *Node) configFor(cred credential) *rest.Config {
 	return &rest.Config{
-		Host:            n.APIServer.URL(),
-		BearerToken:     cred.token,
-		TLSClientConfig: rest.TLSClientConfig{CAData: n.cluster.pki.caPEM},
-		QPS:             -1,
-		UserAgent:       "e2e",
+		Host:        n.APIServer.URL(),
+		BearerToken: cred.token,
+		CAData:      n.cluster.pki.caPEM,
+		QPS:         -1,
+		UserAgent:   "e2e",
 		// That LeaseCandidate's version is going to be removed is known.
 		WarningHandlerWithContext: rest.NoWarnings{},
 	}

@@ -25,7 +25,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 )
 
@@ -147,7 +146,7 @@ func TestDelaysOnARealCluster(t *testing.T) {
 		defer recorder.Stop()
 		var sum time.Duration
 		for i := range rounds {
-			must(t, c.Client().Create(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprint(i)}}))
+			must(t, c.Client().Create(ctx, &coordinationv1.Lease{Namespace: ns, Name: fmt.Sprint(i)}))
 			created := now()
 			must(t, recorder.WaitFor(ctx, "the new Lease", func(timeline Timeline) bool {
 				index := slices.IndexFunc(timeline.Events, func(e Event) bool { return e.Lease == fmt.Sprint(ns, "/", i) })

@@ -115,7 +115,7 @@ func ourCandidates(cfg *rest.Config, ns string) source {
 			if err != nil {
 				return nil, err
 			}
-			native := &coordinationv1beta1.LeaseCandidateList{ListMeta: metav1.ListMeta{ResourceVersion: list.GetResourceVersion()}}
+			native := &coordinationv1beta1.LeaseCandidateList{ResourceVersion: list.GetResourceVersion()}
 			for i := range list.Items {
 				o, err := asNative(&list.Items[i])
 				if err != nil {

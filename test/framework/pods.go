@@ -58,7 +58,7 @@ func (c *Cluster) InstallPods(ctx context.Context) error {
 // NewPod returns a Pod of that version, on a node of its own.
 func NewPod(namespace, name, version string) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{"component": "l"}},
+		Namespace: namespace, Name: name, Labels: map[string]string{"component": "l"},
 		Spec: corev1.PodSpec{
 			NodeName: "node-" + name, TerminationGracePeriodSeconds: new(int64(0)), Containers: []corev1.Container{{Name: "main", Image: "app:" + version}},
 		},
@@ -101,7 +101,7 @@ func (c *Cluster) Report(ctx context.Context, pod *corev1.Pod, happen func(model
 
 func (c *Cluster) reportOf(ctx context.Context, pod *corev1.Pod) (*podReport, error) {
 	if pod.UID == "" {
-		account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: "default"}}
+		account := &corev1.ServiceAccount{Namespace: pod.Namespace, Name: "default"}
 		if err := cmp.Or(client.IgnoreAlreadyExists(c.Client().Create(ctx, account)), c.Client().Create(ctx, pod)); err != nil {
 			return nil, err
 		}

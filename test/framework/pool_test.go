@@ -106,7 +106,7 @@ func expectUnused(t *testing.T, c *Cluster) {
 	if facts := c.audit.facts(); len(facts) > 0 {
 		t.Errorf("identities are known: %v", facts)
 	}
-	check(t, c.Client().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}))
+	check(t, c.Client().Create(ctx, &corev1.Namespace{Name: "shop"}))
 	asCoordinator := kubernetes.NewForConfigOrDie(c.Nodes[0].ConfigFor(CoordinatorUser))
 	if _, err := asCoordinator.CoordinationV1().Leases("").List(ctx, metav1.ListOptions{}); !apierrors.IsForbidden(err) {
 		t.Errorf("listing Leases without a role: %v, want it forbidden", err)

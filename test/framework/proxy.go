@@ -446,7 +446,7 @@ func refuse(w http.ResponseWriter, code int) {
 	}
 	w.WriteHeader(code)
 	_ = json.NewEncoder(w).Encode(metav1.Status{
-		TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"},
-		Status:   metav1.StatusFailure, Code: int32(code), Reason: reason, Message: "sabotaged",
+		Kind: "Status", APIVersion: "v1",
+		Status: metav1.StatusFailure, Code: int32(code), Reason: reason, Message: "sabotaged",
 	})
 }

@@ -113,25 +113,25 @@ func (c *Cluster) awaitCaches(ctx context.Context) error {
 // policies are then in force too.
 func (c *Cluster) awaitAdmissionPolicies(ctx context.Context) (*admissionv1.ValidatingAdmissionPolicy, error) {
 	name := "marker-" + strings.ToLower(rand.Text())
-	rule := admissionv1.NamedRuleWithOperations{ResourceNames: []string{name}}
-	rule.Operations = []admissionv1.OperationType{admissionv1.Create}
-	rule.Rule = admissionv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"namespaces"}}
+	rule := admissionv1.NamedRuleWithOperations{ResourceNames: []string{name},
+		Operations: []admissionv1.OperationType{admissionv1.Create},
+		Rule:       admissionv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"namespaces"}}}
 	policy := &admissionv1.ValidatingAdmissionPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: admissionv1.ValidatingAdmissionPolicySpec{
 			MatchConstraints: &admissionv1.MatchResources{ResourceRules: []admissionv1.NamedRuleWithOperations{rule}},
 			Validations:      []admissionv1.Validation{{Expression: "false"}},
 		},
 	}
 	binding := &admissionv1.ValidatingAdmissionPolicyBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
-		Spec:       admissionv1.ValidatingAdmissionPolicyBindingSpec{PolicyName: name, ValidationActions: []admissionv1.ValidationAction{admissionv1.Deny}},
+		Name: name,
+		Spec: admissionv1.ValidatingAdmissionPolicyBindingSpec{PolicyName: name, ValidationActions: []admissionv1.ValidationAction{admissionv1.Deny}},
 	}
 	if err := errors.Join(c.Client().Create(ctx, policy), c.Client().Create(ctx, binding)); err != nil {
 		return nil, fmt.Errorf("creating a marker policy: %w", err)
 	}
 	return policy, WaitFor(ctx, "admission policies to be reloaded", func(ctx context.Context) (bool, error) {
-		err := c.Client().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, client.DryRunAll)
+		err := c.Client().Create(ctx, &corev1.Namespace{Name: name}, client.DryRunAll)
 		return err != nil && strings.Contains(err.Error(), "ValidatingAdmissionPolicy '"+name), nil
 	})
 }

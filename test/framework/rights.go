@@ -31,16 +31,16 @@ func (n *Node) AwaitRoles(ctx context.Context) error {
 	defer cancel()
 	api, right := n.Client(), authorizationv1.ResourceAttributes{Namespace: metav1.NamespacePublic, Verb: "get", Resource: "markers"}
 	role := &rbacv1.Role{
-		ObjectMeta: metav1.ObjectMeta{Namespace: right.Namespace, GenerateName: "marker-"},
-		Rules:      []rbacv1.PolicyRule{{APIGroups: []string{right.Group}, Resources: []string{right.Resource}, Verbs: []string{right.Verb}}},
+		Namespace: right.Namespace, GenerateName: "marker-",
+		Rules: []rbacv1.PolicyRule{{APIGroups: []string{right.Group}, Resources: []string{right.Resource}, Verbs: []string{right.Verb}}},
 	}
 	if err := api.Create(ctx, role); err != nil {
 		return fmt.Errorf("creating a marker role: %w", err)
 	}
 	binding := &rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Namespace: role.Namespace, Name: role.Name},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: role.Name},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: role.Name}},
+		Namespace: role.Namespace, Name: role.Name,
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: role.Name},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: role.Name}},
 	}
 	if err := api.Create(ctx, binding); err != nil {
 		return fmt.Errorf("binding a marker role: %w", err)

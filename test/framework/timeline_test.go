@@ -22,7 +22,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -319,7 +318,7 @@ func TestReactions(t *testing.T) {
 
 func TestFinishKeepsTheOrderOfWrites(t *testing.T) {
 	lease := func(version string) *coordinationv1.Lease {
-		return &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{ResourceVersion: version}}
+		return &coordinationv1.Lease{ResourceVersion: version}
 	}
 	events := finish([]Event{
 		{Time: at(2), Object: "lease/ns/l", ResourceVersion: "5", LeaseAfter: lease("5")},

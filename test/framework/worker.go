@@ -89,7 +89,7 @@ func (n *Node) StartWorker(ctx context.Context, opts WorkerOptions) (*Candidate,
 // what their work needs.
 func (c *Cluster) AllowWorkers(ctx context.Context, namespace, lease string, work ...rbacv1.PolicyRule) error {
 	role := &rbacv1.Role{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: lease},
+		Namespace: namespace, Name: lease,
 		Rules: append([]rbacv1.PolicyRule{
 			{APIGroups: []string{"coordination.k8s.io"}, Resources: []string{"leases"}, Verbs: []string{"create"}},
 			{APIGroups: []string{"coordination.k8s.io"}, Resources: []string{"leases"}, ResourceNames: []string{lease}, Verbs: []string{"list", "watch", "patch"}},

@@ -23,7 +23,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	configv1alpha1 "github.com/lease-coordinator/coordinator/api/config/v1alpha1"
@@ -99,8 +98,8 @@ func (c Cluster) Lock(now time.Time, leaseDuration time.Duration) (*coordination
 	}
 	key := configuration.LockKey()
 	lock := &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Annotations: map[string]string{v1alpha1.SettingsAnnotation: settings}},
-		Spec:       heldBy(holder, now.Add(-age), now, leaseDuration),
+		Namespace: key.Namespace, Name: key.Name, Annotations: map[string]string{v1alpha1.SettingsAnnotation: settings},
+		Spec: heldBy(holder, now.Add(-age), now, leaseDuration),
 	}
 	if c.Situation == NoCoordinator {
 		lock.Spec = heldBy("", now.Add(-age/2), now.Add(-age/2), time.Second)

@@ -97,9 +97,9 @@ func (c Cluster) meta(name string) metav1.ObjectMeta {
 
 func (c Cluster) node(r replica) *corev1.Node {
 	return &corev1.Node{
-		ObjectMeta: metav1.ObjectMeta{Name: c.Node(r.name), Labels: map[string]string{corev1.LabelTopologyZone: r.zone}},
-		Spec:       corev1.NodeSpec{Unschedulable: c.isCordoned(r)},
-		Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
+		Name: c.Node(r.name), Labels: map[string]string{corev1.LabelTopologyZone: r.zone},
+		Spec:   corev1.NodeSpec{Unschedulable: c.isCordoned(r)},
+		Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
 	}
 }
 

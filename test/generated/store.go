@@ -54,11 +54,11 @@ func Install(ctx context.Context, cluster *framework.Cluster, clusters ...Cluste
 	if err != nil {
 		return nil, err
 	}
-	objects := []client.Object{&rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: Tenant}, Rules: []rbacv1.PolicyRule{{
+	objects := []client.Object{&rbacv1.ClusterRole{Name: Tenant, Rules: []rbacv1.PolicyRule{{
 		APIGroups: []string{corev1.GroupName, appsv1.GroupName, coordinationv1.GroupName, v1alpha1.Group}, Verbs: []string{"get", "list", "watch"},
 		Resources: []string{"pods", "replicasets", "deployments", "daemonsets", "statefulsets", "leases", "leasecandidates", "leasepolicies", "leasehistories"},
 	}}}}
-	objects = append(objects, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "default"}})
+	objects = append(objects, &corev1.ServiceAccount{Namespace: metav1.NamespaceSystem, Name: "default"})
 	var namespaces []string
 	for _, c := range clusters {
 		if c.HasTenant() {
@@ -76,11 +76,11 @@ func Install(ctx context.Context, cluster *framework.Cluster, clusters ...Cluste
 func (s *Server) CreateNamespaces(ctx context.Context, names ...string) error {
 	var namespaces, objects []client.Object
 	for _, name := range names {
-		namespaces = append(namespaces, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		namespaces = append(namespaces, &corev1.Namespace{Name: name})
 		objects = append(objects,
-			&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: "default"}},
+			&corev1.ServiceAccount{Namespace: name, Name: "default"},
 			&rbacv1.RoleBinding{
-				ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: Tenant}, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: Tenant},
+				Namespace: name, Name: Tenant, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: Tenant},
 				Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: Tenant}},
 			})
 	}

@@ -33,7 +33,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"sigs.k8s.io/kustomize/api/types"
-	"sigs.k8s.io/kustomize/kyaml/resid"
 
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -219,7 +218,7 @@ func (d *deployment) coordinator(t *testing.T) []byte {
 		Components: []string{"config/network-policy", "config/flow-control"},
 		Images:     []types.Image{d.instead(coordinatorName)},
 		Patches: []types.Patch{{
-			Target: &types.Selector{ResId: resid.ResId{Gvk: resid.Gvk{Kind: "Deployment"}, Name: coordinatorName}},
+			Target: &types.Selector{Kind: "Deployment", Name: coordinatorName},
 			Patch:  "- op: add\n  path: /spec/template/spec/containers/0/args/-\n  value: --in-tree=replace\n",
 		}},
 	})
@@ -291,7 +290,7 @@ func (d *deployment) pods(t *testing.T, namespace, name string) []corev1.Pod {
 func (d *deployment) refusesEviction(t *testing.T) {
 	evict := func(pod corev1.Pod) error {
 		return d.client.PolicyV1().Evictions(pod.Namespace).Evict(t.Context(), &policyv1.Eviction{
-			ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name},
+			Namespace: pod.Namespace, Name: pod.Name,
 		})
 	}
 	pods := d.pods(t, coordinatorSpace, coordinatorName)
@@ -396,7 +395,7 @@ metadata: {name: team-jobs, labels: {pod-security.kubernetes.io/enforce: restric
 			Namespace: space,
 			Resources: []string{"examples/operator/config"},
 			Patches: []types.Patch{{
-				Target: &types.Selector{ResId: resid.ResId{Gvk: resid.Gvk{Kind: "Namespace"}}},
+				Target: &types.Selector{Kind: "Namespace"},
 				Patch:  "$patch: delete\napiVersion: v1\nkind: Namespace\nmetadata: {name: any}\n",
 			}},
 		}))

@@ -139,8 +139,8 @@ type modelledPod struct {
 // startModelled returns once the Pod is ready, which is where both transcripts begin.
 func (d *deployment) startModelled(t *testing.T, source podSource) *modelledPod {
 	object := &corev1.Pod{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceDefault, Name: "modelled-" + rand.String(8)},
+		APIVersion: "v1", Kind: "Pod",
+		Namespace: metav1.NamespaceDefault, Name: "modelled-" + rand.String(8),
 		Spec: corev1.PodSpec{
 			NodeName: d.Nodes[0], HostNetwork: true, Tolerations: []corev1.Toleration{{Operator: corev1.TolerationOpExists}},
 			Containers: []corev1.Container{{
@@ -274,7 +274,7 @@ func (p *modelledPod) delete() {
 }
 
 func (p *modelledPod) evict() {
-	eviction := &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Namespace: p.object.Namespace, Name: p.name}}
+	eviction := &policyv1.Eviction{Namespace: p.object.Namespace, Name: p.name}
 	must(p.t, p.client.CoreV1().Pods(p.object.Namespace).EvictV1(p.t.Context(), eviction))
 	p.model.AdmitEviction(p.model.Now)
 	p.model.Pass(time.Millisecond)

@@ -132,7 +132,7 @@ func (l *leaders) keep(t *testing.T, leases []string, f func()) {
 // tells has docs/reference/compatibility.md say how leadership of a lease moved on a cluster of kind.
 func tells(t *testing.T, c *cluster.Cluster, version string, by compatibility.Coordinator, of compatibility.Candidates, told compatibility.Outcome) {
 	t.Helper()
-	fact := compatibility.Fact{Cluster: compatibility.Cluster{Version: minor(version), Coordinator: by}, Candidates: of, Outcome: told}
+	fact := compatibility.Fact{Version: minor(version), Coordinator: by, Candidates: of, Outcome: told}
 	var err error
 	fact.FieldsKept, fact.Kinds, err = framework.Served(t.Context(), c.Config(), "default")
 	must(t, err)

@@ -27,7 +27,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/kustomize/api/types"
-	"sigs.k8s.io/kustomize/kyaml/resid"
 
 	releasetrial "github.com/lease-coordinator/coordinator/internal/candidacy/trial"
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -165,7 +164,7 @@ func wrappedSample(t *testing.T, wrapper, server cluster.Image) []byte {
 }
 
 func patchOf(deployment, patch string) types.Patch {
-	return types.Patch{Target: &types.Selector{ResId: resid.ResId{Gvk: resid.Gvk{Kind: "Deployment"}, Name: deployment}}, Patch: "---\n" + patch}
+	return types.Patch{Target: &types.Selector{Kind: "Deployment", Name: deployment}, Patch: "---\n" + patch}
 }
 
 // podHealth is what the kubelet reports of a Pod's only container.

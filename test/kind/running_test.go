@@ -109,8 +109,8 @@ func (d *deployment) isolated(t *testing.T) {
 	// Whether policies have any effect here is seen from one that lets nobody in.
 	policies := d.client.NetworkingV1().NetworkPolicies(operatorSpace)
 	_, err := policies.Create(t.Context(), &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: "nobody"},
-		Spec:       networkingv1.NetworkPolicySpec{PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress}},
+		Name: "nobody",
+		Spec: networkingv1.NetworkPolicySpec{PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress}},
 	}, metav1.CreateOptions{})
 	must(t, err)
 	t.Cleanup(func() {
@@ -136,8 +136,8 @@ func (d *deployment) isolated(t *testing.T) {
 
 func (d *deployment) restricted(t *testing.T) {
 	_, err := d.client.CoreV1().Pods(coordinatorSpace).Create(t.Context(), &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "root"},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "root", Image: d.image.Name}}},
+		Name: "root",
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "root", Image: d.image.Name}}},
 	}, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 	if !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), `violates PodSecurity "restricted`) {
 		t.Errorf("a Pod that may be root in the coordinator's namespace: %v", err)
@@ -185,7 +185,7 @@ func (d *deployment) refusesStrangers(t *testing.T) {
 	client, err := kubernetes.NewForConfig(d.as(t, elsewhereSpace, clientName))
 	must(t, err)
 	_, err = client.CoordinationV1beta1().LeaseCandidates(elsewhereSpace).Create(t.Context(), &coordinationv1beta1.LeaseCandidate{
-		ObjectMeta: metav1.ObjectMeta{Name: "stranger"},
+		Name: "stranger",
 		Spec: coordinationv1beta1.LeaseCandidateSpec{
 			LeaseName: "other", BinaryVersion: "1.0.0", EmulationVersion: "1.0.0", Strategy: coordinationv1.OldestEmulationVersion,
 		},

@@ -196,7 +196,7 @@ func (w *twin) playRound(t *testing.T) {
 		case deletion:
 			err = pods.Delete(t.Context(), leader.Name, metav1.DeleteOptions{})
 		case eviction:
-			err = pods.EvictV1(t.Context(), &policyv1.Eviction{ObjectMeta: metav1.ObjectMeta{Namespace: electorSpace, Name: leader.Name}})
+			err = pods.EvictV1(t.Context(), &policyv1.Eviction{Namespace: electorSpace, Name: leader.Name})
 		default:
 			w.version = map[string]string{oldOperator: newOperator, newOperator: oldOperator}[w.version]
 			patch := fmt.Appendf(nil, `[{"op": "replace", "path": "/spec/template/spec/containers/0/image", "value": %q}]`, programImage(w.program, w.version))

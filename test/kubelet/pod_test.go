@@ -31,7 +31,7 @@ import (
 const container = "main"
 
 func object(uid types.UID) *corev1.Pod {
-	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: uid}, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: container}}}}
+	return &corev1.Pod{UID: uid, Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: container}}}}
 }
 
 // The conditions Ready and ContainersReady, as the expected transcripts abbreviate them.

@@ -19,7 +19,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // Each string has one character for each second since the container's start.
@@ -51,7 +50,7 @@ func TestProbes(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.container.Name = "main"
-			p := c.newPod(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "u"}, Spec: corev1.PodSpec{Containers: []corev1.Container{c.container}}})
+			p := c.newPod(&corev1.Pod{UID: "u", Spec: corev1.PodSpec{Containers: []corev1.Container{c.container}}})
 			now := time.Unix(1000, 0)
 			p.Start("main", now)
 			got := ""

@@ -173,7 +173,7 @@ func (r *Receivers) fenceConfigMaps(ctx context.Context) error {
 		return err
 	}
 	configMaps := r.node.Clientset().CoreV1().ConfigMaps(r.namespace)
-	marked := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "marked", Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: "10"}}}
+	marked := &corev1.ConfigMap{Name: "marked", Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: "10"}}
 	if _, err := configMaps.Create(ctx, marked, metav1.CreateOptions{}); err != nil {
 		return fmt.Errorf("creating a ConfigMap: %w", err)
 	}
@@ -255,7 +255,7 @@ func (r *Receivers) Writer(ctx context.Context, fenced bool) (func(ctx context.C
 
 func (r *Receivers) makeConfigMap(ctx context.Context, lease string) error {
 	_, name, _ := strings.Cut(lease, "/")
-	_, err := r.node.Clientset().CoreV1().ConfigMaps(r.namespace).Create(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+	_, err := r.node.Clientset().CoreV1().ConfigMaps(r.namespace).Create(ctx, &corev1.ConfigMap{Name: name}, metav1.CreateOptions{})
 	if err != nil {
 		return fmt.Errorf("creating the ConfigMap of lease %s: %w", lease, err)
 	}

@@ -101,8 +101,8 @@ func (w *World) nodes() (nodes []podcandidate.Node) {
 	names := slices.Concat(slices.Collect(maps.Keys(ips)), w.cordoned, w.notReady, w.unreachable)
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		object := corev1.Node{Spec: corev1.NodeSpec{Unschedulable: slices.Contains(w.cordoned, name)}}
-		object.Name = name
+		object := corev1.Node{Spec: corev1.NodeSpec{Unschedulable: slices.Contains(w.cordoned, name)},
+			Name: name}
 		object.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: w.readiness(name)}}
 		node := podcandidate.NodeOf(&object, nil)
 		node.IPs = ips[name]

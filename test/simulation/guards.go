@@ -20,7 +20,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election/announced"
@@ -48,9 +47,9 @@ func (w *World) terminateGuard(node string, conditions ...corev1.PodCondition) {
 	w.serverOn(node)
 	seconds := int64(guardGracePeriod.Seconds())
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: announced.GuardNamespace, UID: types.UID(fmt.Sprint(node, "-", w.now)), DeletionGracePeriodSeconds: &seconds},
-		Spec:       corev1.PodSpec{NodeName: node, TerminationGracePeriodSeconds: &seconds},
-		Status:     corev1.PodStatus{Phase: corev1.PodRunning, Conditions: conditions},
+		Namespace: announced.GuardNamespace, UID: types.UID(fmt.Sprint(node, "-", w.now)), DeletionGracePeriodSeconds: &seconds,
+		Spec:   corev1.PodSpec{NodeName: node, TerminationGracePeriodSeconds: &seconds},
+		Status: corev1.PodStatus{Phase: corev1.PodRunning, Conditions: conditions},
 	}
 	w.terminatingGuards = append(w.terminatingGuards, pod)
 	w.after(guardTermination, func() {

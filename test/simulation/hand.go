@@ -51,11 +51,11 @@ var edits = []edit{
 		l.Spec.HolderIdentity, l.Spec.RenewTime = nil, h.at(0)
 	}},
 	{name: "names another candidate", of: func(h *hand, l *coordinationv1.Lease) { l.Spec.HolderIdentity = &h.other }},
-	{name: "names nobody real", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.HolderIdentity = ptr.To("nobody-real") }},
-	{name: "shortens the duration", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = ptr.To(int32(1)) }},
+	{name: "names nobody real", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.HolderIdentity = new("nobody-real") }},
+	{name: "shortens the duration", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = new(int32(1)) }},
 	{name: "removes the duration", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = nil }},
 	{name: "shortens the duration and renews", of: func(h *hand, l *coordinationv1.Lease) {
-		l.Spec.LeaseDurationSeconds, l.Spec.RenewTime = ptr.To(int32(1)), h.at(0)
+		l.Spec.LeaseDurationSeconds, l.Spec.RenewTime = new(int32(1)), h.at(0)
 	}},
 	{name: "removes renewTime", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.RenewTime = nil }},
 	{name: "puts renewTime back", of: func(h *hand, l *coordinationv1.Lease) { l.Spec.RenewTime = h.at(-time.Hour) }},
@@ -63,10 +63,10 @@ var edits = []edit{
 	{name: "has renewTime equal acquireTime", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.RenewTime = l.Spec.AcquireTime }},
 	{name: "removes leaseTransitions", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.LeaseTransitions = nil }},
 	{name: "adds to leaseTransitions", of: func(_ *hand, l *coordinationv1.Lease) {
-		l.Spec.LeaseTransitions = ptr.To(recordOf(l).transitions + 7)
+		l.Spec.LeaseTransitions = new(recordOf(l).transitions + 7)
 	}},
 	{name: "prefers another candidate", of: func(h *hand, l *coordinationv1.Lease) { l.Spec.PreferredHolder = &h.other }},
-	{name: "prefers nobody real", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.PreferredHolder = ptr.To("nobody-real") }},
+	{name: "prefers nobody real", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.PreferredHolder = new("nobody-real") }},
 	{name: "prefers the holder", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.PreferredHolder = l.Spec.HolderIdentity }},
 	{name: "removes the strategy", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.Strategy = nil }},
 	{name: "changes the strategy", of: func(_ *hand, l *coordinationv1.Lease) {

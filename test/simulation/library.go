@@ -22,7 +22,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
@@ -291,7 +290,7 @@ func (l *library) writeLease(e candidacy.WriteLease) {
 	var after *coordinationv1.Lease
 	c.write(c.For, l.requestTimeout(), func() (err error) {
 		old := c.w.server.leases[c.For]
-		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: c.For}}
+		lease := &coordinationv1.Lease{Namespace: namespace, Name: c.For}
 		switch {
 		case e.Base.Exists && old == nil:
 			return errNotFound

@@ -19,8 +19,6 @@ import (
 	"strconv"
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
@@ -36,7 +34,7 @@ func (o *Options) followForControlPlane() {
 // setPolicy creates or replaces the LeasePolicy of the first lease. The coordinators see it at once.
 func (w *World) setPolicy(spec v1alpha1.LeasePolicySpec) {
 	spec.Leases = []string{w.Leases[0]}
-	w.policy = policy.Parse(&v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "policy"}, Spec: spec})
+	w.policy = policy.Parse(&v1alpha1.LeasePolicy{Namespace: namespace, Name: "policy", Spec: spec})
 	for _, c := range w.coordinators {
 		if c.running {
 			c.showPolicy()

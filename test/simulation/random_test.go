@@ -166,7 +166,7 @@ const gcPercent = 8000
 // playAll plays the runs of n seeds, as many at once as there are processors.
 func playAll(play player, first, n uint64, mutate ...Mutate) totals {
 	defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
-	total := totals{Result: Result{Faults: map[FaultKind]int{}, Reasons: map[election.Reason]int{}}, provenDead: map[workload]int{}}
+	total := totals{Faults: map[FaultKind]int{}, Reasons: map[election.Reason]int{}, provenDead: map[workload]int{}}
 	var mu sync.Mutex
 	var next atomic.Uint64
 	var group sync.WaitGroup

@@ -19,7 +19,6 @@ import (
 	"maps"
 
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
@@ -98,7 +97,7 @@ func (l *library) changeObject(e candidacy.WriteRegistration, seen *coordination
 		notes := map[string]string{v1alpha1.SignalAnnotation: v1alpha1.SignalByAnnotations}
 		maps.Copy(notes, l.c.Annotations)
 		return server.createCandidate(&coordinationv1beta1.LeaseCandidate{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: l.c.onHost(), Annotations: notes}, Spec: l.spec(e.Renewed)})
+			Namespace: namespace, Name: name, Labels: l.c.onHost(), Annotations: notes, Spec: l.spec(e.Renewed)})
 	}
 	old := server.candidates[name]
 	switch {

@@ -141,8 +141,8 @@ func (c *Coordinator) watchInTreeLock() {
 	}
 	if c.w.InTreeActive || c.ledger.Known(inTreeLock).Lease != nil {
 		c.ledger.SeeLease(&coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{Namespace: inTreeLock.Namespace, Name: inTreeLock.Name, UID: "in-tree", ResourceVersion: strconv.Itoa(int(c.w.now/time.Millisecond) + 1)},
-			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: &seconds, RenewTime: &renewed},
+			Namespace: inTreeLock.Namespace, Name: inTreeLock.Name, UID: "in-tree", ResourceVersion: strconv.Itoa(int(c.w.now/time.Millisecond) + 1),
+			Spec: coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: &seconds, RenewTime: &renewed},
 		}, c.clock())
 		c.advance()
 	}

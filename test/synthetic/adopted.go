@@ -50,13 +50,13 @@ func itemsOf[T any](objects []client.Object) []T {
 // serveAdoption adds the kinds that a coordinator with --watch-pods reads. Call it before the server serves.
 func (s *store) serveAdoption() {
 	s.resources[pods] = newResource(pods, corev1.SchemeGroupVersion.WithKind("Pod"), func(items []client.Object, version string) client.ObjectList {
-		return &corev1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: version}, Items: itemsOf[corev1.Pod](items)}
+		return &corev1.PodList{ResourceVersion: version, Items: itemsOf[corev1.Pod](items)}
 	})
 	s.resources[nodes] = newResource(nodes, corev1.SchemeGroupVersion.WithKind("Node"), func(items []client.Object, version string) client.ObjectList {
-		return &corev1.NodeList{ListMeta: metav1.ListMeta{ResourceVersion: version}, Items: itemsOf[corev1.Node](items)}
+		return &corev1.NodeList{ResourceVersion: version, Items: itemsOf[corev1.Node](items)}
 	})
 	s.resources[policies] = newResource(policies, v1alpha1.SchemeGroupVersion.WithKind("LeasePolicy"), func(items []client.Object, version string) client.ObjectList {
-		return &v1alpha1.LeasePolicyList{ListMeta: metav1.ListMeta{ResourceVersion: version}, Items: itemsOf[v1alpha1.LeasePolicy](items)}
+		return &v1alpha1.LeasePolicyList{ResourceVersion: version, Items: itemsOf[v1alpha1.LeasePolicy](items)}
 	})
 }
 
@@ -83,7 +83,7 @@ func (p *Population) createAdopted(e *election) error {
 			return err
 		}
 	}
-	if err := p.put(policies, e.key, &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Generation: 1}, Spec: v1alpha1.LeasePolicySpec{
+	if err := p.put(policies, e.key, &v1alpha1.LeasePolicy{Generation: 1, Spec: v1alpha1.LeasePolicySpec{
 		Leases: []string{e.key.Name},
 		Pods:   &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: map[string]string{"app.kubernetes.io/name": e.key.Name}}, Container: container},
 	}}); err != nil {
@@ -91,8 +91,8 @@ func (p *Population) createAdopted(e *election) error {
 	}
 	e.leader = identityIn(e.leader)
 	acquired, renewed := metav1.NewMicroTime(e.renewed.Add(-time.Hour)), metav1.NewMicroTime(e.renewed)
-	return p.put(leases, e.key, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{ManagedFields: managedFields}, Spec: coordinationv1.LeaseSpec{
-		HolderIdentity: new(e.leader), LeaseDurationSeconds: ptr.To(int32(p.claim / time.Second)), AcquireTime: &acquired, RenewTime: &renewed,
+	return p.put(leases, e.key, &coordinationv1.Lease{ManagedFields: managedFields, Spec: coordinationv1.LeaseSpec{
+		HolderIdentity: new(e.leader), LeaseDurationSeconds: new(int32(p.claim / time.Second)), AcquireTime: &acquired, RenewTime: &renewed,
 		LeaseTransitions: new(int32(0)),
 	}})
 }
@@ -105,15 +105,13 @@ func newPod(app, name string, started time.Time) *corev1.Pod {
 	amounts := corev1.ResourceList{corev1.ResourceCPU: quantity.MustParse("100m"), corev1.ResourceMemory: quantity.MustParse("128Mi")}
 	resources := corev1.ResourceRequirements{Requests: amounts, Limits: amounts}
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			UID: uuid.NewUUID(), GenerateName: app + "-" + revision + "-",
-			Labels: map[string]string{
-				"app.kubernetes.io/name": app, "app.kubernetes.io/instance": app, "app.kubernetes.io/version": "1.4.0",
-				"app.kubernetes.io/managed-by": "Helm", "pod-template-hash": revision,
-			},
-			Annotations:     map[string]string{"kubectl.kubernetes.io/default-container": container},
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: app + "-" + revision, UID: uuid.NewUUID(), Controller: new(true)}},
+		UID: uuid.NewUUID(), GenerateName: app + "-" + revision + "-",
+		Labels: map[string]string{
+			"app.kubernetes.io/name": app, "app.kubernetes.io/instance": app, "app.kubernetes.io/version": "1.4.0",
+			"app.kubernetes.io/managed-by": "Helm", "pod-template-hash": revision,
 		},
+		Annotations:     map[string]string{"kubectl.kubernetes.io/default-container": container},
+		OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: app + "-" + revision, UID: uuid.NewUUID(), Controller: new(true)}},
 		Spec: corev1.PodSpec{NodeName: "node-of-" + name, RestartPolicy: corev1.RestartPolicyAlways, Containers: []corev1.Container{{
 			Name: container, Image: image + ":1.4.0", Command: []string{"/manager"}, Args: []string{"--leader-elect", "--health-probe-bind-address=:8081"},
 			Resources: resources, VolumeMounts: []corev1.VolumeMount{{Name: "kube-api-access", MountPath: token}},
@@ -168,7 +166,7 @@ func (p *Population) seeAdopted(_ *resource, _, after client.Object) {
 	next := identityIn(e.candidates[len(e.candidates)-1])
 	time.AfterFunc(p.latency, func() {
 		if p.asHolder(e, "", func(s *coordinationv1.LeaseSpec) {
-			s.HolderIdentity, s.AcquireTime, s.LeaseDurationSeconds = &next, s.RenewTime, ptr.To(int32(p.claim/time.Second))
+			s.HolderIdentity, s.AcquireTime, s.LeaseDurationSeconds = &next, s.RenewTime, new(int32(p.claim/time.Second))
 		}) {
 			p.mu.Lock()
 			defer p.mu.Unlock()

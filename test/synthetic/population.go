@@ -194,7 +194,7 @@ func (p *Population) asHolder(e *election, holder string, change func(*coordinat
 			return nil, errNot
 		}
 		lease = lease.DeepCopy()
-		lease.Spec.RenewTime = ptr.To(metav1.NowMicro())
+		lease.Spec.RenewTime = new(metav1.NowMicro())
 		change(&lease.Spec)
 		return lease, nil
 	})
@@ -222,7 +222,7 @@ func (p *Population) answer(key types.NamespacedName) {
 			return nil, errNot
 		}
 		c := now.(*coordinationv1beta1.LeaseCandidate).DeepCopy()
-		c.Spec.RenewTime = ptr.To(metav1.NowMicro())
+		c.Spec.RenewTime = new(metav1.NowMicro())
 		return c, nil
 	})
 }
@@ -270,7 +270,7 @@ func (p *Population) takeUp(e *election, holder string) {
 
 func (p *Population) release(e *election, holder string) {
 	if p.asHolder(e, holder, func(s *coordinationv1.LeaseSpec) {
-		s.HolderIdentity, s.LeaseDurationSeconds, s.AcquireTime = ptr.To(""), ptr.To(int32(1)), s.RenewTime
+		s.HolderIdentity, s.LeaseDurationSeconds, s.AcquireTime = new(""), new(int32(1)), s.RenewTime
 	}) {
 		p.mu.Lock()
 		e.leader, e.vacant = "", time.Now()
@@ -307,7 +307,7 @@ func (p *Population) Surpass(n int) error {
 		key := types.NamespacedName{Namespace: e.key.Namespace, Name: e.candidates[len(e.candidates)-1]}
 		if _, err := p.server.change(p.server.resources[candidates], key, func(now client.Object) (client.Object, error) {
 			c := now.(*coordinationv1beta1.LeaseCandidate).DeepCopy()
-			c.Spec.EmulationVersion, c.Spec.RenewTime = "1.30.0", ptr.To(metav1.NowMicro())
+			c.Spec.EmulationVersion, c.Spec.RenewTime = "1.30.0", new(metav1.NowMicro())
 			return c, nil
 		}); err != nil {
 			return err

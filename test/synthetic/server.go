@@ -353,7 +353,7 @@ func (s *Server) write(r *http.Request, of *resource, key types.NamespacedName) 
 	}
 	s.wrote(of, before, after)
 	if after == nil {
-		return &metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusSuccess}, nil
+		return &metav1.Status{APIVersion: "v1", Kind: "Status", Status: metav1.StatusSuccess}, nil
 	}
 	return after, nil
 }

@@ -75,14 +75,14 @@ const (
 func newStore() *store {
 	return &store{version: 1, resources: map[string]*resource{
 		leases: newResource(leases, coordinationv1.SchemeGroupVersion.WithKind("Lease"), func(items []client.Object, version string) client.ObjectList {
-			l := &coordinationv1.LeaseList{ListMeta: metav1.ListMeta{ResourceVersion: version}, Items: make([]coordinationv1.Lease, len(items))}
+			l := &coordinationv1.LeaseList{ResourceVersion: version, Items: make([]coordinationv1.Lease, len(items))}
 			for i := range items {
 				l.Items[i] = *items[i].(*coordinationv1.Lease)
 			}
 			return l
 		}),
 		candidates: newResource(candidates, coordinationv1beta1.SchemeGroupVersion.WithKind("LeaseCandidate"), func(items []client.Object, version string) client.ObjectList {
-			l := &coordinationv1beta1.LeaseCandidateList{ListMeta: metav1.ListMeta{ResourceVersion: version}, Items: make([]coordinationv1beta1.LeaseCandidate, len(items))}
+			l := &coordinationv1beta1.LeaseCandidateList{ResourceVersion: version, Items: make([]coordinationv1beta1.LeaseCandidate, len(items))}
 			for i := range items {
 				l.Items[i] = *items[i].(*coordinationv1beta1.LeaseCandidate)
 			}

@@ -27,7 +27,7 @@ func at(seconds float64) time.Time { return noon.Add(time.Duration(seconds * flo
 
 func leader(node, emulation string, run int, from, to float64) framework.Term {
 	return framework.Term{
-		Interval: framework.Interval{Start: at(from), End: at(to)},
+		Start: at(from), End: at(to),
 		Process: framework.ProcessInfo{
 			Name: node + "/kube-scheduler", Kind: framework.SchedulerKind, Node: node, Emulation: emulation, Run: run,
 		},
@@ -124,7 +124,7 @@ func TestBecause(t *testing.T) {
 func TestVerdict(t *testing.T) {
 	component := &Component{Kind: framework.SchedulerKind, Election: Coordinated}
 	violation := func(from, to float64) framework.SkewViolation {
-		return framework.SkewViolation{Interval: framework.Interval{Start: at(from), End: at(to)}}
+		return framework.SkewViolation{Start: at(from), End: at(to)}
 	}
 	for name, tc := range map[string]struct {
 		verdict Verdict

@@ -20,7 +20,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/utils/ptr"
 )
 
 func duration(d time.Duration) *metav1.Duration { return &metav1.Duration{Duration: d} }
@@ -34,14 +33,14 @@ func TestDefaults(t *testing.T) {
 	scheme.Default(got)
 	want := &CoordinatorConfiguration{
 		LeaderElection: LeaderElectionConfiguration{
-			LeaderElect: ptr.To(true), ResourceName: "lease-coordinator",
+			LeaderElect: new(true), ResourceName: "lease-coordinator",
 			LeaseDuration: duration(15 * time.Second), RenewDeadline: duration(10 * time.Second), RetryPeriod: duration(2 * time.Second),
 		},
 		InTree:       InTreeYield,
 		Election:     ElectionConfiguration{ElectionDuration: duration(5 * time.Second), CandidateTTL: duration(30 * time.Minute)},
 		Strategies:   []string{"*"},
 		CordonTaints: []string{"karpenter.sh/disrupted", "karpenter.sh/disruption", "ToBeDeletedByClusterAutoscaler"},
-		Metrics:      MetricsConfiguration{BindAddress: ":8443", Secure: ptr.To(true)},
+		Metrics:      MetricsConfiguration{BindAddress: ":8443", Secure: new(true)},
 		Health:       HealthConfiguration{BindAddress: ":8081"},
 		Logging:      LoggingConfiguration{Format: "text"},
 	}
@@ -55,7 +54,7 @@ func TestDefaultsLeaveWhatIsSet(t *testing.T) {
 	set := &CoordinatorConfiguration{
 		ClientConnection: ClientConnectionConfiguration{Kubeconfig: "k", QPS: 1, Burst: 2},
 		LeaderElection: LeaderElectionConfiguration{
-			LeaderElect: ptr.To(false), ResourceNamespace: "ns", ResourceName: "n",
+			LeaderElect: new(false), ResourceNamespace: "ns", ResourceName: "n",
 			LeaseDuration: duration(0), RenewDeadline: duration(0), RetryPeriod: duration(0),
 		},
 		InTree: InTreeReplace, DryRun: true,
@@ -67,7 +66,7 @@ func TestDefaultsLeaveWhatIsSet(t *testing.T) {
 		CordonTaints:     []string{},
 		LeaseStrategies:  []LeaseStrategy{{Lease: "l", Strategy: "a"}},
 		CustomStrategies: []CustomStrategy{{Name: "a", Eligible: "true", Prefer: []string{"1"}}},
-		Metrics:          MetricsConfiguration{BindAddress: "0", Secure: ptr.To(false)},
+		Metrics:          MetricsConfiguration{BindAddress: "0", Secure: new(false)},
 		Health:           HealthConfiguration{BindAddress: "0"},
 		Logging:          LoggingConfiguration{Format: "json", Verbosity: 1},
 	}

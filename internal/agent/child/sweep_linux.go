@@ -74,7 +74,7 @@ func children() []int {
 	for _, name := range lists {
 		// A thread that has ended has left its children to another one.
 		list, _ := os.ReadFile(name)
-		for _, field := range bytes.Fields(list) {
+		for field := range bytes.FieldsSeq(list) {
 			if pid, err := strconv.Atoi(string(field)); err == nil {
 				pids = append(pids, pid)
 			}

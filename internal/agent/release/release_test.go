@@ -86,7 +86,7 @@ func (r *replica) Read(context.Context) (*coordinationv1.Lease, error) {
 	r.guard.Lock()
 	defer r.guard.Unlock()
 	r.reads++
-	return &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{ResourceVersion: "1", Annotations: maps.Clone(r.annotations)}, Spec: r.spec}, r.readErr
+	return &coordinationv1.Lease{ResourceVersion: "1", Annotations: maps.Clone(r.annotations), Spec: r.spec}, r.readErr
 }
 
 func (r *replica) AnnotateIf(_ context.Context, _ *coordinationv1.Lease, _ []string, changes protocol.Notes) error {

@@ -24,7 +24,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"pgregory.net/rapid"
 
@@ -46,11 +45,9 @@ func port(name string, number int32) discoveryv1.EndpointPort {
 // written returns an EndpointSlice as it is in the term of that token.
 func written(token string, ports []discoveryv1.EndpointPort, endpoints ...discoveryv1.Endpoint) *discoveryv1.EndpointSlice {
 	return &discoveryv1.EndpointSlice{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: "web-ipv4", ResourceVersion: "7",
-			Labels:      map[string]string{discoveryv1.LabelServiceName: "web", discoveryv1.LabelManagedBy: v1alpha1.EndpointSliceManager},
-			Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: token},
-		},
+		Name: "web-ipv4", ResourceVersion: "7",
+		Labels:      map[string]string{discoveryv1.LabelServiceName: "web", discoveryv1.LabelManagedBy: v1alpha1.EndpointSliceManager},
+		Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: token},
 		AddressType: discoveryv1.AddressTypeIPv4, Ports: ports, Endpoints: endpoints,
 	}
 }
@@ -192,7 +189,7 @@ func TestSliceNeverGoesBack(t *testing.T) {
 func TestLabelPlan(t *testing.T) {
 	l := &label{key: "role", value: "leader", lease: "ns/web", pod: pod{name: "web-1", uid: "uid-1"}}
 	of := func(value, mark string) *corev1.Pod {
-		p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "web-1", ResourceVersion: "7", Labels: map[string]string{"app": "web"}}}
+		p := &corev1.Pod{Name: "web-1", ResourceVersion: "7", Labels: map[string]string{"app": "web"}}
 		if value != "" {
 			p.Labels["role"] = value
 		}

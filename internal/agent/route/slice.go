@@ -94,7 +94,7 @@ func (s *slice) portsOver(there []discoveryv1.EndpointPort) []discoveryv1.Endpoi
 }
 
 func (s *slice) empty() *discoveryv1.EndpointSlice {
-	empty := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Name: s.name()}, AddressType: discoveryv1.AddressTypeIPv6, Ports: s.lastPorts}
+	empty := &discoveryv1.EndpointSlice{Name: s.name(), AddressType: discoveryv1.AddressTypeIPv6, Ports: s.lastPorts}
 	if s.address.Is4() {
 		empty.AddressType = discoveryv1.AddressTypeIPv4
 	}

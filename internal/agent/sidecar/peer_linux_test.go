@@ -95,7 +95,7 @@ func TestKill(t *testing.T) {
 	if err := client.Wait(); err == nil || !strings.Contains(err.Error(), "killed") {
 		t.Errorf("the client has ended with %v", err)
 	}
-	for _, field := range strings.Fields(line) {
+	for field := range strings.FieldsSeq(line) {
 		pid, err := strconv.Atoi(field)
 		if err != nil {
 			t.Fatal(err)

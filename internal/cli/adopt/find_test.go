@@ -85,10 +85,9 @@ func TestWorkloadOf(t *testing.T) {
 				}
 				objects = append(objects, object)
 			}
-			pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+			pod := &corev1.Pod{
 				Namespace: "ns", Name: "web-0", OwnerReferences: controllerNamed(test.owners[0].kind),
-				Labels: map[string]string{"app": "web", "pod-template-hash": "r1", "rollouts-pod-template-hash": "r1", "deployment": "web-1"},
-			}}
+				Labels: map[string]string{"app": "web", "pod-template-hash": "r1", "rollouts-pod-template-hash": "r1", "deployment": "web-1"}}
 			finder := &podFinder{dynamicClient: fake.NewSimpleDynamicClient(runtime.NewScheme(), objects...)}
 			w, err := finder.workloadOfPod(t.Context(), pod)
 			got := w.name + " " + w.pods.Selector

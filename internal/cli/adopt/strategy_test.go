@@ -19,7 +19,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -40,9 +39,8 @@ func TestDefaultStrategiesOfAControlPlane(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w := &workload{isControlPlane: true, holderPod: &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
-			Labels: map[string]string{"component": "cloud-controller-manager"}, OwnerReferences: controllerNamed(test.owner),
-		}}}
+		w := &workload{isControlPlane: true, holderPod: &corev1.Pod{
+			Labels: map[string]string{"component": "cloud-controller-manager"}, OwnerReferences: controllerNamed(test.owner)}}
 		var got []string
 		for _, name := range w.defaultStrategies(policy.Recommended, &policy.Settings{Strategies: registry}) {
 			got = append(got, shortName(name))

@@ -51,7 +51,7 @@ func Follow(ctx context.Context, leases coordinationv1client.LeaseInterface, sel
 				return false, apierrors.FromObject(event.Object)
 			}
 			if event.Type == watch.Deleted {
-				lease = &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: lease.Namespace, Name: lease.Name}}
+				lease = &coordinationv1.Lease{Namespace: lease.Namespace, Name: lease.Name}
 			}
 			return handle(lease)
 		})

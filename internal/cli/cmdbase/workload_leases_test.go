@@ -42,7 +42,7 @@ func TestJudgeLeases(t *testing.T) {
 		exact           = provider + ",pkg.crossplane.io/revision=r2,version=v2"
 	)
 	podCalled := func(name string) []*corev1.Pod {
-		return []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, OwnerReferences: []metav1.OwnerReference{{Controller: new(name != "bare")}}}}}
+		return []*corev1.Pod{{Namespace: "shop", Name: name, OwnerReferences: []metav1.OwnerReference{{Controller: new(name != "bare")}}}}
 	}
 	selector, err := labels.Parse(exact)
 	if err != nil {
@@ -90,10 +90,9 @@ func TestJudgeLeases(t *testing.T) {
 			facts := &leaseFacts{workload: workload, isHolderConfirmed: map[*coordinationv1.Lease]bool{}, isOnlyVersion: map[string]bool{}}
 			var want []verdict
 			for _, l := range leases {
-				lease := &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: &l.holder}, ObjectMeta: metav1.ObjectMeta{
+				lease := &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: &l.holder},
 					Namespace:   cmp.Or(l.namespace, workload.namespace),
-					Annotations: map[string]string{v1alpha1.SelectorAnnotation: l.selector, v1alpha1.SelectorNamespaceAnnotation: l.podsNamespace},
-				}}
+					Annotations: map[string]string{v1alpha1.SelectorAnnotation: l.selector, v1alpha1.SelectorNamespaceAnnotation: l.podsNamespace}}
 				facts.elections = append(facts.elections, lease)
 				facts.isHolderConfirmed[lease] = l.isHolderConfirmed
 				facts.isOnlyVersion[l.selector] = l.isOnlyVersion

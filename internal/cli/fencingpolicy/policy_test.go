@@ -16,6 +16,7 @@ package fencingpolicy
 
 import (
 	"bytes"
+	"maps"
 	"math/big"
 	"strings"
 	"testing"
@@ -99,9 +100,7 @@ func annotated(key, value string) object {
 func (p *policy) refusal(t interface{ Fatalf(string, ...any) }, request object) string {
 	variables := object{}
 	input := object{"variables": variables, "object": nil, "oldObject": nil, "params": nil}
-	for name, value := range request {
-		input[name] = value
-	}
+	maps.Copy(input, request)
 	evaluate := func(expression string) any {
 		value, _, err := p.programs[expression].Eval(input)
 		if err != nil {

@@ -28,7 +28,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/workqueue"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
@@ -123,9 +122,9 @@ func Read(ctx context.Context, c client.Client, key types.NamespacedName) ([]v1a
 func (r *Recorder) SetupWithManager(mgr manager.Manager) error {
 	c, err := controller.New("history", mgr, controller.Options{
 		Reconciler:         r,
-		NeedLeaderElection: ptr.To(false),
+		NeedLeaderElection: new(false),
 		// Several coordinators may run in one process, in tests.
-		SkipNameValidation: ptr.To(true),
+		SkipNameValidation: new(true),
 	})
 	if err != nil {
 		return fmt.Errorf("creating the history controller: %w", err)
@@ -150,7 +149,7 @@ func (r *Recorder) CatchUp() {
 	clear(r.recorded)
 	if q, ok := r.queue.(priorityqueue.PriorityQueue[reconcile.Request]); ok {
 		for _, key := range r.Coordinated() {
-			q.AddWithOpts(priorityqueue.AddOpts{Priority: ptr.To(missed)}, reconcile.Request{NamespacedName: key})
+			q.AddWithOpts(priorityqueue.AddOpts{Priority: new(missed)}, reconcile.Request{NamespacedName: key})
 		}
 	}
 }

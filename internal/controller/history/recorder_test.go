@@ -89,8 +89,8 @@ func (f *fixture) known(key types.NamespacedName) (term.Summary, *election.Expla
 	x := &election.Explanation{Key: key, Now: f.now, Lease: f.lease.DeepCopy(), NotBefore: f.tracker.Claim.End()}
 	x.Lease.Namespace, x.Lease.Name = key.Namespace, key.Name
 	for _, name := range []string{"a", "b"} {
-		standing := election.Standing{}
-		standing.Candidate = &election.Candidate{Candidate: &strategy.Candidate{Name: name, Node: "node-" + name, Binary: strategy.ParseVersion("1.37.0")}}
+		standing := election.Standing{
+			Candidate: &election.Candidate{Candidate: &strategy.Candidate{Name: name, Node: "node-" + name, Binary: strategy.ParseVersion("1.37.0")}}}
 		x.Ranking = append(x.Ranking, standing)
 	}
 	return f.terms.Summary(&f.tracker, &f.server, f.now), x
@@ -201,7 +201,7 @@ func TestRefusalConcernsOneNamespace(t *testing.T) {
 	f := newFixture(t)
 	f.see(led(0, "a", "", "NoLease"))
 	for range 2 {
-		result, err := f.Reconcile(t.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Namespace: "closed", Name: "l"}})
+		result, err := f.Reconcile(t.Context(), reconcile.Request{Namespace: "closed", Name: "l"})
 		if err != nil || result.RequeueAfter != pause || f.reads != 1 {
 			t.Errorf("after %d requests: %+v, %v", f.reads, result, err)
 		}

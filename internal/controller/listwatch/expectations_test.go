@@ -25,7 +25,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -129,7 +128,7 @@ func (f *silenceFixture) stall() {
 	synctest.Wait()
 	f.server.Silence(&corev1.Pod{})
 	f.server.Silence(&corev1.Node{})
-	f.server.Put(&corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "missed"}}, pod("missed"))
+	f.server.Put(&corev1.Node{Name: "missed"}, pod("missed"))
 }
 
 func (f *silenceFixture) restarts() (ofPods, ofNodes []time.Duration) {
@@ -210,7 +209,7 @@ func TestLiveWatchIsLeftAlone(t *testing.T) {
 			f.server.Bookmark(&corev1.Pod{})
 		}},
 		"an old version is read": {period: time.Minute, step: func(f *silenceFixture, _ int) {
-			f.set.Expect(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{ResourceVersion: "1"}})
+			f.set.Expect(&corev1.Pod{ResourceVersion: "1"})
 		}},
 		"events are almost too late": {period: 10 * time.Second, step: func(f *silenceFixture, _ int) {
 			f.setLateness(minPatience - 1)
@@ -231,7 +230,7 @@ func TestLiveWatchIsLeftAlone(t *testing.T) {
 		}},
 		"a version from before a restore never comes": {period: time.Minute, wantRestarts: 1, step: func(f *silenceFixture, round int) {
 			if round == 0 {
-				f.set.Expect(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{ResourceVersion: "1000"}})
+				f.set.Expect(&corev1.Pod{ResourceVersion: "1000"})
 			}
 		}},
 	} {
@@ -285,7 +284,7 @@ func TestRestartSilentSparesWatchesThatWereHeard(t *testing.T) {
 }
 
 func TestSourceSelects(t *testing.T) {
-	web := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", Labels: map[string]string{"app": "web"}}}
+	web := &corev1.Pod{Namespace: "shop", Name: "web", Labels: map[string]string{"app": "web"}}
 	policy := &unstructured.Unstructured{}
 	policy.SetGroupVersionKind(schema.GroupVersionKind{Group: "example.com", Version: "v1", Kind: "Policy"})
 	listOf := func(kind string) client.ObjectList {

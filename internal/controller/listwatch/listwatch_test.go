@@ -28,7 +28,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -52,7 +51,7 @@ type fixture struct {
 	refusals, restores atomic.Int32
 }
 
-func pod(name string) *corev1.Pod { return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}} }
+func pod(name string) *corev1.Pod { return &corev1.Pod{Name: name} }
 
 func newFixture(t *testing.T) *fixture {
 	f := &fixture{T: t}

@@ -103,8 +103,8 @@ func (s *sharing) expect(want ...string) {
 
 func podOf(app, name string, phase corev1.PodPhase) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name), ResourceVersion: "1", Labels: map[string]string{"app": app}},
-		Status:     corev1.PodStatus{Phase: phase},
+		Name: name, UID: types.UID(name), ResourceVersion: "1", Labels: map[string]string{"app": app},
+		Status: corev1.PodStatus{Phase: phase},
 	}
 }
 

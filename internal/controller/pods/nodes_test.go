@@ -39,7 +39,7 @@ import (
 // fullNode has the 50 images that a kubelet reports at most.
 func fullNode(i int) corev1.Node {
 	name := fmt.Sprintf("ip-10-0-%d-%d.ec2.internal", i/250, i%250)
-	n := corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, ResourceVersion: "1", Labels: map[string]string{corev1.LabelHostname: name}}}
+	n := corev1.Node{Name: name, ResourceVersion: "1", Labels: map[string]string{corev1.LabelHostname: name}}
 	n.Status.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: "10.0.0.1"}, {Type: corev1.NodeInternalDNS, Address: name}}
 	for image := range 50 {
 		n.Status.Images = append(n.Status.Images, corev1.ContainerImage{Names: []string{

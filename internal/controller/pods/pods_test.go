@@ -93,12 +93,12 @@ func TestNewAdoptionsDisplaceNone(t *testing.T) {
 // What is dropped to save memory must not turn an ambiguous Pod into a clear one.
 func TestCompactKeepsAmbiguity(t *testing.T) {
 	copied := []corev1.EnvVar{{Name: "OTHER"}, {Name: protocol.ContainerVariable, Value: "main"}}
-	debug := corev1.EphemeralContainer{EphemeralContainerCommon: corev1.EphemeralContainerCommon{Name: "debug", Env: copied}}
+	debug := corev1.EphemeralContainer{Name: "debug", Env: copied}
 	for name, spec := range map[string]corev1.PodSpec{
 		"a second container": {Containers: []corev1.Container{{Name: "main"}, {Name: "reports", Env: copied}}},
 		"a debug container":  {Containers: []corev1.Container{{Name: "main"}}, EphemeralContainers: []corev1.EphemeralContainer{debug}},
 	} {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "uid", Labels: map[string]string{v1alpha1.CandidateLabel: "true"}}, Spec: spec}
+		pod := &corev1.Pod{UID: "uid", Labels: map[string]string{v1alpha1.CandidateLabel: "true"}, Spec: spec}
 		lease := protocol.Lease{Holder: "a", Acquired: 1, Renewed: 2, HolderPod: "a web uid main"}
 		if _, got := podinfo.HolderContainer(lease, compact(pod)); got != podinfo.ContainerAmbiguous {
 			t.Errorf("%s: got %q", name, got)

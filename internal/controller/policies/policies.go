@@ -248,9 +248,8 @@ func parsePolicy(object *unstructured.Unstructured) *cachedPolicy {
 		content, _ := object.Object[field].(map[string]any)
 		return runtime.DefaultUnstructuredConverter.FromUnstructured(content, target)
 	}
-	typed := &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{
-		Namespace: object.GetNamespace(), Name: object.GetName(), Generation: object.GetGeneration(), CreationTimestamp: object.GetCreationTimestamp(),
-	}}
+	typed := &v1alpha1.LeasePolicy{
+		Namespace: object.GetNamespace(), Name: object.GetName(), Generation: object.GetGeneration(), CreationTimestamp: object.GetCreationTimestamp()}
 	specErr := decode("spec", &typed.Spec)
 	cached := &cachedPolicy{policy: policy.Parse(typed), uid: object.GetUID(), resourceVersion: object.GetResourceVersion()}
 	if specErr != nil {

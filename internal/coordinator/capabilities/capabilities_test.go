@@ -22,7 +22,6 @@ import (
 
 	"github.com/go-logr/logr"
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -38,7 +37,7 @@ import (
 func kindsOf(t *testing.T, text string) []leaseapi.CandidateKind {
 	t.Helper()
 	var list []leaseapi.CandidateKind
-	for _, name := range strings.Fields(text) {
+	for name := range strings.FieldsSeq(text) {
 		gv := schema.GroupVersion{Group: "coordination.k8s.io", Version: name}
 		if name == "own" {
 			gv = schema.GroupVersion{Group: "lease-coordinator.dev", Version: "v1alpha1"}
@@ -164,7 +163,7 @@ func TestFindFields(t *testing.T) {
 		"it does not write them any more": {create: refusal, update: refusal, before: &Capabilities{fieldsKept: true}, kept: true, unsure: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			lock := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
+			lock := &coordinationv1.Lease{Namespace: key.Namespace, Name: key.Name}
 			api := fake.NewClientset(lock)
 			for verb, failure := range map[string]error{"create": test.create, "update": test.update} {
 				api.PrependReactor(verb, "leases", func(clienttesting.Action) (bool, runtime.Object, error) { return failure != nil, nil, failure })

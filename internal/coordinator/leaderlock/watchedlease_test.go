@@ -87,7 +87,7 @@ func (s *lockServer) hold(holder string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.write(&coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "lock"},
+		Namespace: "ns", Name: "lock",
 		Spec: coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: new(int32(15)),
 			AcquireTime: &metav1.MicroTime{Time: time.Now()}, RenewTime: &metav1.MicroTime{Time: time.Now()}},
 	})

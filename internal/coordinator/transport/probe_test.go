@@ -71,7 +71,7 @@ func startPodServer(t *testing.T, dialTime time.Duration, dialErr error) *podSer
 	}
 	var err error
 	s.Server, err = NewServer(func() (*rest.Config, error) {
-		return &rest.Config{Host: api.URL, QPS: -1, Dial: dial, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}, nil
+		return &rest.Config{Host: api.URL, QPS: -1, Dial: dial, Insecure: true}, nil
 	}, func() {})
 	if err != nil {
 		t.Fatal(err)

@@ -92,7 +92,7 @@ func TestSlowSetup(t *testing.T) {
 				}}
 				api.StartTLS()
 				server, err := NewServer(func() (*rest.Config, error) {
-					return &rest.Config{Host: api.URL, Dial: network.dial, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}, nil
+					return &rest.Config{Host: api.URL, Dial: network.dial, Insecure: true}, nil
 				}, func() {})
 				if err != nil {
 					t.Fatal(err)

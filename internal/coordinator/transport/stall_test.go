@@ -47,7 +47,7 @@ func TestEndOfAStallIsReported(t *testing.T) {
 			return network.dial(ctx, protocol, address)
 		}
 		server, err := NewServer(func() (*rest.Config, error) {
-			return &rest.Config{Host: api.URL, Dial: dial, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}, nil
+			return &rest.Config{Host: api.URL, Dial: dial, Insecure: true}, nil
 		}, func() {})
 		if err != nil {
 			t.Fatal(err)

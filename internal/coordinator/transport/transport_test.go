@@ -93,7 +93,7 @@ func (c *lossyConn) Read(b []byte) (int, error) {
 // getFrom returns a function that sends requests to the server as the coordinator does.
 func getFrom(t *testing.T, server *httptest.Server) func(ctx context.Context, query string) (*http.Response, error) {
 	t.Helper()
-	config := &rest.Config{Host: server.URL, TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
+	config := &rest.Config{Host: server.URL, Insecure: true}
 	transport, err := newTransport(config, &links{})
 	if err != nil {
 		t.Fatal(err)

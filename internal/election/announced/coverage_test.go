@@ -19,7 +19,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -64,7 +63,7 @@ func TestObstacleToFollowingServers(t *testing.T) {
 
 func TestObstacleToFollowingGuards(t *testing.T) {
 	guardIn := func(namespace, node string) []*corev1.Pod {
-		return []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Namespace: namespace}, Spec: corev1.PodSpec{NodeName: node, TerminationGracePeriodSeconds: new(int64(20))}}}
+		return []*corev1.Pod{{Namespace: namespace, Spec: corev1.PodSpec{NodeName: node, TerminationGracePeriodSeconds: new(int64(20))}}}
 	}
 	impatient := guardIn(GuardNamespace, "a")
 	impatient[0].Spec.TerminationGracePeriodSeconds = new(int64(0))

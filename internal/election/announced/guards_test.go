@@ -21,7 +21,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/version"
 
@@ -32,8 +31,8 @@ import (
 
 func evictedGuard(node string) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: GuardNamespace, UID: types.UID(node), DeletionGracePeriodSeconds: new(int64(20))},
-		Spec:       corev1.PodSpec{NodeName: node, TerminationGracePeriodSeconds: new(int64(20))},
+		Namespace: GuardNamespace, UID: types.UID(node), DeletionGracePeriodSeconds: new(int64(20)),
+		Spec: corev1.PodSpec{NodeName: node, TerminationGracePeriodSeconds: new(int64(20))},
 		Status: corev1.PodStatus{
 			Phase: corev1.PodRunning, Conditions: []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, Reason: evictedByAPI}},
 		},

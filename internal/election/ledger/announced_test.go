@@ -31,8 +31,8 @@ func (f *fixture) followsStopsIn(namespace string) *policy.Index {
 	lease.Namespace = namespace
 	f.SeeLease(lease, f.clock)
 	index := policy.NewIndex([]*policy.Policy{policy.Parse(&v1alpha1.LeasePolicy{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "p"},
-		Spec:       v1alpha1.LeasePolicySpec{Leases: []string{lease.Name}, FollowAnnouncedStops: new(true)},
+		Namespace: namespace, Name: "p",
+		Spec: v1alpha1.LeasePolicySpec{Leases: []string{lease.Name}, FollowAnnouncedStops: new(true)},
 	})})
 	f.SeePolicies(index, index)
 	return index

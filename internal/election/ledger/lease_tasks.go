@@ -19,7 +19,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -65,7 +64,7 @@ func (l *Ledger) writeLease(t Task, attempt *Attempt, before *coordinationv1.Lea
 	r := &Request{Verb: WriteLease, Timeout: timeout(knownLease.Failures > 0), Before: before, Attempt: attempt, task: t, knownLease: knownLease}
 	switch {
 	case r.createsFirst():
-		r.Lease = &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: t.Key.Namespace, Name: t.Key.Name}}
+		r.Lease = &coordinationv1.Lease{Namespace: t.Key.Namespace, Name: t.Key.Name}
 	case before == nil:
 		r.Lease = attempt.lease("")
 	default:

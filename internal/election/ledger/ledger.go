@@ -84,9 +84,9 @@ type Ledger struct {
 // keeps spec.strategy and spec.preferredHolder, as far as that is known.
 func New(identity string, fieldsKept bool) *Ledger {
 	return &Ledger{
-		Election:   election.Decide,
-		identity:   identity,
-		pods:       pods{marked: map[types.NamespacedName]bool{}, labelled: map[types.NamespacedName]*labelledPod{}},
+		Election: election.Decide,
+		identity: identity,
+		marked:   map[types.NamespacedName]bool{}, labelled: map[types.NamespacedName]*labelledPod{},
 		asked:      map[candidateTask]bool{},
 		fieldsKept: fieldsKept,
 		leases:     map[types.NamespacedName]*lease{},

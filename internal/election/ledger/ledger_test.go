@@ -66,8 +66,8 @@ func (f *fixture) lease(holder string) *coordinationv1.Lease {
 	f.version++
 	now := metav1.NewMicroTime(f.clock)
 	return &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: leaseKey.Namespace, Name: leaseKey.Name, UID: "u", ResourceVersion: strconv.Itoa(f.version)},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: new(int32(15)), RenewTime: &now},
+		Namespace: leaseKey.Namespace, Name: leaseKey.Name, UID: "u", ResourceVersion: strconv.Itoa(f.version),
+		Spec: coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: new(int32(15)), RenewTime: &now},
 	}
 }
 
@@ -557,8 +557,8 @@ func TestLedgerKeepsTheOrderOfWhatWasPutAside(t *testing.T) {
 	stamp := func(after time.Duration) *metav1.MicroTime { return &metav1.MicroTime{Time: now.Add(after)} }
 	lease := func(version string, renewed *metav1.MicroTime) *coordinationv1.Lease {
 		return &coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, UID: "u", ResourceVersion: version},
-			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: &seconds, RenewTime: renewed},
+			Namespace: key.Namespace, Name: key.Name, UID: "u", ResourceVersion: version,
+			Spec: coordinationv1.LeaseSpec{HolderIdentity: &holder, LeaseDurationSeconds: &seconds, RenewTime: renewed},
 		}
 	}
 	o.of(key).write = writeInFlight
@@ -566,7 +566,7 @@ func TestLedgerKeepsTheOrderOfWhatWasPutAside(t *testing.T) {
 	o.SeeLeaseDeleted(lease("3", stamp(time.Second)), false, now)
 	appointed := lease("1", stamp(0))
 	o.written(&Attempt{
-		Decision: election.Decision{Action: election.Appoint, Candidate: holder}, Snapshot: &election.Snapshot{Key: key}, fieldsKept: true, written: appointed,
+		Action: election.Appoint, Candidate: holder, Snapshot: &election.Snapshot{Key: key}, fieldsKept: true, written: appointed,
 	}, appointed, now)
 
 	st := o.of(key)

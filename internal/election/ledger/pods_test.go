@@ -44,7 +44,7 @@ func TestPodsOfRegisteredComponents(t *testing.T) {
 		for range 3 {
 			var pods []*corev1.Pod
 			if watched = f.Adoptions(f.settings)[key]; watched.Selector == labelled {
-				pods = append(pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "kube-scheduler-cp-1"}})
+				pods = append(pods, &corev1.Pod{Name: "kube-scheduler-cp-1"})
 			}
 			f.SeePods(key, election.Adoption{PodSelection: watched}, pods, f.clock)
 		}
@@ -91,8 +91,8 @@ func TestSearchForStaticPodsGoesOn(t *testing.T) {
 		f.elapse(d)
 		renewals++
 		f.SeeLease(&coordinationv1.Lease{
-			ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, ResourceVersion: fmt.Sprint(renewals)},
-			Spec:       coordinationv1.LeaseSpec{HolderIdentity: &c.Name, RenewTime: &metav1.MicroTime{Time: f.clock}},
+			Namespace: key.Namespace, Name: key.Name, ResourceVersion: fmt.Sprint(renewals),
+			Spec: coordinationv1.LeaseSpec{HolderIdentity: &c.Name, RenewTime: &metav1.MicroTime{Time: f.clock}},
 		}, f.clock)
 		if got := f.Adoptions(f.settings)[key]; got != want {
 			t.Fatalf("at renewal %d, the coordinator watches %q, want %q", renewals, got.Selector, want.Selector)
@@ -113,7 +113,7 @@ func TestLeasesThatAreNoLongerAdoptedAreEnqueuedInOrder(t *testing.T) {
 	var want []types.NamespacedName
 	for i := range 50 {
 		key := types.NamespacedName{Namespace: "ns", Name: fmt.Sprintf("lease-%02d", i)}
-		f.SeePods(key, election.Adoption{PodSelection: protocol.PodSelection{Selector: "app=a"}}, nil, f.clock)
+		f.SeePods(key, election.Adoption{Selector: "app=a"}, nil, f.clock)
 		want = append(want, key)
 	}
 	if got := f.after(func() { f.Adoptions(f.settings) }).keys; !slices.Equal(got, want) {

@@ -43,10 +43,8 @@ type staticPod struct {
 func (p staticPod) mirror(hash string, created time.Time) *corev1.Pod {
 	name := p.component + "-" + p.node
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: metav1.NamespaceSystem, Name: name, UID: types.UID(name + hash), CreationTimestamp: metav1.NewTime(created),
-			Labels: map[string]string{"component": p.component}, Annotations: map[string]string{corev1.MirrorPodAnnotationKey: hash},
-		},
+		Namespace: metav1.NamespaceSystem, Name: name, UID: types.UID(name + hash), CreationTimestamp: metav1.NewTime(created),
+		Labels: map[string]string{"component": p.component}, Annotations: map[string]string{corev1.MirrorPodAnnotationKey: hash},
 		Spec: corev1.PodSpec{NodeName: p.node, HostNetwork: true, Containers: []corev1.Container{{Name: p.component}}},
 	}
 }

@@ -50,9 +50,9 @@ func (f *fixture) loss() term.Loss {
 func (f *fixture) runningPod() *corev1.Pod {
 	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(f.clock)}}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: leaseKey.Namespace, Name: "a", UID: "a", Labels: map[string]string{"app": "a"}},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main"}}},
-		Status:     corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{Name: "main", ContainerID: "1", State: running}}},
+		Namespace: leaseKey.Namespace, Name: "a", UID: "a", Labels: map[string]string{"app": "a"},
+		Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "main"}}},
+		Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{{Name: "main", ContainerID: "1", State: running}}},
 	}
 }
 

@@ -34,7 +34,7 @@ import (
 // parsedPolicy returns a policy of the namespace "shop" that was created at that second.
 func parsedPolicy(t *testing.T, name string, created int64, spec string) *Policy {
 	t.Helper()
-	object := &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, CreationTimestamp: metav1.Unix(created, 0)}}
+	object := &v1alpha1.LeasePolicy{Namespace: "shop", Name: name, CreationTimestamp: metav1.Unix(created, 0)}
 	if err := yaml.UnmarshalStrict([]byte("{"+spec+"}"), &object.Spec); err != nil {
 		t.Fatal(err)
 	}
@@ -115,7 +115,7 @@ func TestResolve(t *testing.T) {
 				c.declared.Policy = parsedPolicy(t, "p", 0, c.spec)
 				c.want.Policy = c.declared.Policy
 			}
-			lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Annotations: c.annotations}}
+			lease := &coordinationv1.Lease{Annotations: c.annotations}
 			if got := Resolve(key, lease, settings, c.declared); !reflect.DeepEqual(got, c.want) {
 				t.Errorf("got  %+v\nwant %+v", got, c.want)
 			}

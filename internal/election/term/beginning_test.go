@@ -31,7 +31,7 @@ func (w *world) write(sent time.Time, edit func(*coordinationv1.Lease)) {
 	w.version++
 	l := w.subject
 	object := &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{ResourceVersion: strconv.Itoa(w.version)},
+		ResourceVersion: strconv.Itoa(w.version),
 		Spec: coordinationv1.LeaseSpec{
 			HolderIdentity: new(l.holder), LeaseDurationSeconds: new(int32(15)),
 			AcquireTime: &metav1.MicroTime{Time: at(l.acquired).Add(-time.Millisecond)}, RenewTime: &metav1.MicroTime{Time: sent},

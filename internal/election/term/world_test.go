@@ -57,7 +57,7 @@ func (w *world) all() []*lease { return []*lease{w.subject, w.second, w.lock} }
 func (w *world) show(l *lease, sent int64, duration int32) Changes {
 	w.version++
 	object := &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{ResourceVersion: strconv.Itoa(w.version)},
+		ResourceVersion: strconv.Itoa(w.version),
 		Spec: coordinationv1.LeaseSpec{
 			HolderIdentity: new(l.holder), LeaseDurationSeconds: &duration, LeaseTransitions: new(l.transitions),
 			AcquireTime: &metav1.MicroTime{Time: at(l.acquired + 1).Add(-time.Second - time.Millisecond)}, RenewTime: &metav1.MicroTime{Time: at(sent)},
@@ -112,10 +112,9 @@ func exited(second int64, code int32, reason string) *corev1.Pod {
 
 // replica returns a Pod of a Deployment.
 func replica(revision string, created int64) *corev1.Pod {
-	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+	return &corev1.Pod{
 		CreationTimestamp: metav1.Unix(created, 0),
-		OwnerReferences:   []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "op-" + revision, Controller: new(true)}},
-	}}
+		OwnerReferences:   []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "op-" + revision, Controller: new(true)}}}
 }
 
 func deleted(second int64, conditions ...corev1.PodCondition) *corev1.Pod {
@@ -127,7 +126,7 @@ func deleted(second int64, conditions ...corev1.PodCondition) *corev1.Pod {
 func mirror(uid types.UID, started int64) *corev1.Pod {
 	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Unix(started, 0)}}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "kube-scheduler-n1", UID: uid, Annotations: map[string]string{corev1.MirrorPodAnnotationKey: string(uid)}},
-		Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "main", State: running}}},
+		Name: "kube-scheduler-n1", UID: uid, Annotations: map[string]string{corev1.MirrorPodAnnotationKey: string(uid)},
+		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "main", State: running}}},
 	}
 }

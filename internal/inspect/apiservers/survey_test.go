@@ -71,8 +71,8 @@ func TestAsk(t *testing.T) {
 			var leases coordinationv1.LeaseList
 			for i, l := range test.leases {
 				object := coordinationv1.Lease{
-					ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{corev1.LabelHostname: fmt.Sprint("cp-", i)}},
-					Spec:       coordinationv1.LeaseSpec{RenewTime: new(metav1.NewMicroTime(now.Add(-l.age))), LeaseDurationSeconds: new(int32(3600))},
+					Labels: map[string]string{corev1.LabelHostname: fmt.Sprint("cp-", i)},
+					Spec:   coordinationv1.LeaseSpec{RenewTime: new(metav1.NewMicroTime(now.Add(-l.age))), LeaseDurationSeconds: new(int32(3600))},
 				}
 				if l.advertises {
 					object.Annotations = map[string]string{corev1.AnnotationPeerAdvertiseAddress: address.String()}
@@ -90,7 +90,7 @@ func TestAsk(t *testing.T) {
 				_, _ = fmt.Fprint(w, test.version)
 			})
 
-			config := &rest.Config{Host: server.URL, BearerToken: "secret", TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
+			config := &rest.Config{Host: server.URL, BearerToken: "secret", Insecure: true}
 			got := SurveyVersions(t.Context(), config, now).Judge(version.MajorMinor(1, 37), 1)
 			if got.Outcome != test.want || !strings.Contains(got.Reason, test.says) {
 				t.Errorf("got %+v, want outcome %d and %q", got, test.want, test.says)

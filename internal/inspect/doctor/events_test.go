@@ -18,7 +18,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
@@ -28,9 +27,9 @@ func TestAnnotationsDecideOverTheNote(t *testing.T) {
 		{"any wording", "NotTakenUp", "n1 was too slow", "n1"},
 		{"another reason, and a note that quotes an operator", "Requested", "appoint n2: requested by bob (n1 did not take up its appointment in time)", ""},
 	} {
-		e := &corev1.Event{Message: tt.note, ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{
+		e := &corev1.Event{Message: tt.note, Annotations: map[string]string{
 			v1alpha1.EventReasonAnnotation: tt.reason, v1alpha1.EventHolderAnnotation: "n1", v1alpha1.EventCandidateAnnotation: "n2",
-		}}}
+		}}
 		if got := convertEvent(e).MissedTakeUp; got != tt.want {
 			t.Errorf("%s: got %q, want %q", tt.name, got, tt.want)
 		}

@@ -92,7 +92,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_ = json.NewEncoder(w).Encode(v)
 	}
 	refuse := func(code int32, reason metav1.StatusReason, message string) {
-		answer(int(code), metav1.Status{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: "Failure", Code: code, Reason: reason, Message: message})
+		answer(int(code), metav1.Status{APIVersion: "v1", Kind: "Status", Status: "Failure", Code: code, Reason: reason, Message: message})
 	}
 	if r.Method == s.hangs {
 		_, _ = io.Copy(io.Discard, r.Body)
@@ -104,7 +104,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	resources := func(gv string, names ...string) metav1.APIResourceList {
-		list := metav1.APIResourceList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "APIResourceList"}, GroupVersion: gv}
+		list := metav1.APIResourceList{APIVersion: "v1", Kind: "APIResourceList", GroupVersion: gv}
 		for _, n := range names {
 			list.APIResources = append(list.APIResources, metav1.APIResource{Name: n, Namespaced: true})
 		}
@@ -116,7 +116,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case path == "/version":
 		answer(200, apiversion.Info{Major: "1", Minor: "37", GitVersion: "v1.37.2"})
 	case path == group:
-		answer(200, metav1.APIGroup{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "APIGroup"}, Name: "coordination.k8s.io", Versions: []metav1.GroupVersionForDiscovery{
+		answer(200, metav1.APIGroup{APIVersion: "v1", Kind: "APIGroup", Name: "coordination.k8s.io", Versions: []metav1.GroupVersionForDiscovery{
 			{GroupVersion: "coordination.k8s.io/v1", Version: "v1"}, {GroupVersion: "coordination.k8s.io/v1alpha2", Version: "v1alpha2"}, {GroupVersion: "coordination.k8s.io/v1beta1", Version: "v1beta1"},
 		}})
 	case path == group+"/v1":
@@ -124,7 +124,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case path == group+"/v1beta1", path == group+"/v1alpha2":
 		answer(200, resources(strings.TrimPrefix(path, "/apis/"), "leasecandidates"))
 	case r.Method == http.MethodPost && strings.HasSuffix(path, "/leases") && r.URL.Query().Get("dryRun") == "All":
-		l := coordinationv1.Lease{TypeMeta: metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"}}
+		l := coordinationv1.Lease{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"}
 		connection := r.Context().Value(connectionKey{}).(int)
 		s.mu.Lock()
 		s.probed[connection] = true
@@ -153,7 +153,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			{"name": "pods.example.com", "rules": [{"apiGroups": ["*"], "apiVersions": ["*"], "resources": ["pods"], "operations": ["*"]}]}]}]}`))
 	case path == "/api/v1/events":
 		told := metav1.NewMicroTime(now)
-		answer(200, corev1.EventList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "EventList"}, Items: []corev1.Event{
+		answer(200, corev1.EventList{APIVersion: "v1", Kind: "EventList", Items: []corev1.Event{
 			{InvolvedObject: corev1.ObjectReference{Kind: "Lease", Namespace: "apps", Name: "a"}, Message: "told", EventTime: told, ReportingController: "lease-coordinator", ReportingInstance: "lease-coordinator-x",
 				Series: &corev1.EventSeries{Count: 3, LastObservedTime: told}},
 			{InvolvedObject: corev1.ObjectReference{Kind: "Lease", Namespace: "apps", Name: "a"}, Message: "became leader", ReportingController: "kube-scheduler"},
@@ -171,7 +171,7 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			refuse(410, metav1.StatusReasonExpired, "the continue token is too old")
 			return
 		}
-		list := coordinationv1.LeaseList{TypeMeta: metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "LeaseList"}}
+		list := coordinationv1.LeaseList{APIVersion: "coordination.k8s.io/v1", Kind: "LeaseList"}
 		switch {
 		case r.URL.Query().Get("limit") == "":
 			list.Items = slices.Concat(s.pages...)
@@ -185,11 +185,11 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case path == group+"/v1beta1/leasecandidates":
 		w.Header().Set("Warning", `299 - "coordination.k8s.io/v1beta1 LeaseCandidate is deprecated in v1.36+, unavailable in v1.39+"`)
 		answer(200, coordinationv1beta1.LeaseCandidateList{
-			TypeMeta: metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1beta1", Kind: "LeaseCandidateList"},
+			APIVersion: "coordination.k8s.io/v1beta1", Kind: "LeaseCandidateList",
 			Items: []coordinationv1beta1.LeaseCandidate{{
-				TypeMeta:   metav1.TypeMeta{APIVersion: "coordination.k8s.io/v1beta1", Kind: "LeaseCandidate"},
-				ObjectMeta: metav1.ObjectMeta{Namespace: "apps", Name: "n1"},
-				Spec:       coordinationv1beta1.LeaseCandidateSpec{LeaseName: "job", BinaryVersion: "1.37.0"},
+				APIVersion: "coordination.k8s.io/v1beta1", Kind: "LeaseCandidate",
+				Namespace: "apps", Name: "n1",
+				Spec: coordinationv1beta1.LeaseCandidateSpec{LeaseName: "job", BinaryVersion: "1.37.0"},
 			}},
 		})
 	case strings.HasSuffix(path, "/leases/lease-coordinator"):

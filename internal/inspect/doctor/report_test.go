@@ -72,8 +72,8 @@ func settings(t *testing.T) *policy.Settings {
 func lease(namespace, name, holder string) *coordinationv1.Lease {
 	acquired, renewed, seconds := metav1.NewMicroTime(now.Add(-time.Hour)), metav1.NewMicroTime(now.Add(-time.Second)), int32(15)
 	return &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, AcquireTime: &acquired, RenewTime: &renewed, LeaseDurationSeconds: &seconds},
+		Namespace: namespace, Name: name,
+		Spec: coordinationv1.LeaseSpec{HolderIdentity: &holder, AcquireTime: &acquired, RenewTime: &renewed, LeaseDurationSeconds: &seconds},
 	}
 }
 

@@ -19,7 +19,6 @@ import (
 	"testing"
 
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
@@ -27,13 +26,13 @@ import (
 func TestInstallationByRoles(t *testing.T) {
 	role := func(namespace, lock string) *rbacv1.Role {
 		return &rbacv1.Role{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "lock"},
-			Rules:      []rbacv1.PolicyRule{{Resources: []string{"leases"}, Verbs: []string{"update"}, ResourceNames: []string{lock}}},
+			Namespace: namespace, Name: "lock",
+			Rules: []rbacv1.PolicyRule{{Resources: []string{"leases"}, Verbs: []string{"update"}, ResourceNames: []string{lock}}},
 		}
 	}
 	roles := []*rbacv1.Role{role(v1alpha1.InTreeLockNamespace, v1alpha1.InTreeLockName), role("ops", "ours"), role("team", "theirs")}
 	bind := func(namespace string, to rbacv1.Subject) *rbacv1.RoleBinding {
-		return &rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: namespace}, RoleRef: rbacv1.RoleRef{Name: "lock"}, Subjects: []rbacv1.Subject{to}}
+		return &rbacv1.RoleBinding{Namespace: namespace, RoleRef: rbacv1.RoleRef{Name: "lock"}, Subjects: []rbacv1.Subject{to}}
 	}
 	account := func(namespace string) rbacv1.Subject {
 		return rbacv1.Subject{Kind: rbacv1.ServiceAccountKind, Namespace: namespace, Name: "c"}

@@ -80,7 +80,7 @@ func (w *world) hold(holder string) {
 	if w.Lease != nil {
 		notes = w.Lease.Annotations
 	}
-	w.Lease = &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Annotations: notes}, Spec: coordinationv1.LeaseSpec{
+	w.Lease = &coordinationv1.Lease{Annotations: notes, Spec: coordinationv1.LeaseSpec{
 		HolderIdentity: &holder, AcquireTime: &acquired, RenewTime: &renewed, LeaseDurationSeconds: &seconds,
 	}}
 	w.Observed.SeeLease(w.Lease, w.Now)

@@ -36,7 +36,7 @@ func noPods(types.NamespacedName) (*corev1.Pod, error) { return nil, errors.New(
 
 func TestProofOfDeath(t *testing.T) {
 	webWith := func(containers ...string) PodLookup {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "uid", Labels: map[string]string{v1alpha1.CandidateLabel: "true"}}}
+		pod := &corev1.Pod{UID: "uid", Labels: map[string]string{v1alpha1.CandidateLabel: "true"}}
 		for _, name := range containers {
 			pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: name})
 			pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, corev1.ContainerStatus{Name: name})
@@ -59,8 +59,8 @@ func TestProofOfDeath(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			f := &election.Explanation{Key: key, Ranking: election.Explain(&newWorld(t, "1.36.0").Snapshot).Ranking, Lease: &coordinationv1.Lease{
-				ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{v1alpha1.HolderPodAnnotation: tt.holderPod}},
-				Spec:       coordinationv1.LeaseSpec{HolderIdentity: new("n1"), AcquireTime: &metav1.MicroTime{Time: t0}, RenewTime: &metav1.MicroTime{Time: t0.Add(time.Second)}},
+				Annotations: map[string]string{v1alpha1.HolderPodAnnotation: tt.holderPod},
+				Spec:        coordinationv1.LeaseSpec{HolderIdentity: new("n1"), AcquireTime: &metav1.MicroTime{Time: t0}, RenewTime: &metav1.MicroTime{Time: t0.Add(time.Second)}},
 			}}
 			held := protocol.Read(f.Lease)
 			pod, _ := tt.pods(types.NamespacedName{Namespace: key.Namespace, Name: held.Pod().Name})

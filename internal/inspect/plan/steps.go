@@ -112,7 +112,7 @@ func ReadSteps(r io.Reader) ([]Step, error) {
 	var steps []Step
 	for i, line := range lineBreak.Split(string(content), -1) {
 		line, _, _ = strings.Cut(line, "#")
-		for _, text := range strings.Fields(line) {
+		for text := range strings.FieldsSeq(line) {
 			step, err := ParseStep(text)
 			if err != nil {
 				return nil, fmt.Errorf("line %d: %w%s", i+1, err, console.PasteHint(content))

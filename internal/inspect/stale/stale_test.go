@@ -26,10 +26,9 @@ import (
 
 func TestRemedyNamesTheHoldersWorkload(t *testing.T) {
 	ownedBy := func(apiVersion, kind, name, hash string) *corev1.Pod {
-		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		return &corev1.Pod{
 			Namespace: "mesh", Labels: map[string]string{"pod-template-hash": hash},
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: apiVersion, Kind: kind, Name: name, Controller: new(true)}},
-		}}
+			OwnerReferences: []metav1.OwnerReference{{APIVersion: apiVersion, Kind: kind, Name: name, Controller: new(true)}}}
 	}
 	for want, holder := range map[string]*corev1.Pod{
 		"-n mesh deployment/op-v2":                              ownedBy("apps/v1", "ReplicaSet", "op-v2-5d7f", "5d7f"),

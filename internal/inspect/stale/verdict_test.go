@@ -25,22 +25,20 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 func TestJudge(t *testing.T) {
 	now := time.Date(2026, 3, 2, 10, 0, 0, 0, time.UTC)
 	podOf := func(workload string) *corev1.Pod {
-		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		return &corev1.Pod{
 			Namespace: "shop", Name: workload + "-0", Labels: map[string]string{"app": workload},
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: workload, Controller: new(true)}},
-		}}
+			OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: workload, Controller: new(true)}}}
 	}
 	selected, unselected, deleted, relabelled := podOf("old"), podOf("new"), podOf("new"), podOf("old")
 	deleted.DeletionTimestamp = &metav1.Time{Time: now}
 	relabelled.Labels = nil
 	policyWith := func(ready metav1.ConditionStatus, observedGeneration int64) *v1alpha1.LeasePolicy {
-		p := &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Generation: 2}, Spec: v1alpha1.LeasePolicySpec{Pods: &v1alpha1.LeasePolicyPods{}}}
+		p := &v1alpha1.LeasePolicy{Generation: 2, Spec: v1alpha1.LeasePolicySpec{Pods: &v1alpha1.LeasePolicyPods{}}}
 		p.Status.ObservedGeneration = observedGeneration
 		p.Status.Conditions = []metav1.Condition{{Type: v1alpha1.LeasePolicyReady, Status: ready, ObservedGeneration: observedGeneration}}
 		p.Status.Leases = []v1alpha1.LeaseStatus{{Name: "web", Leader: "new-0_x", Reason: v1alpha1.PolicyHolderNotMatched}}
@@ -78,7 +76,7 @@ func TestJudge(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			x := &election.Explanation{
 				Key: types.NamespacedName{Namespace: "shop", Name: "web"}, Now: now, Identity: "new-0_x", MissesHolder: true,
-				Adoption: &election.Adoption{PodSelection: protocol.PodSelection{Selector: "app=old"}},
+				Adoption: &election.Adoption{Selector: "app=old"},
 				Lease: &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{
 					HolderIdentity: new("new-0_x"), LeaseDurationSeconds: new(int32(16)), RenewTime: &metav1.MicroTime{Time: now.Add(-c.sinceRenewal)},
 				}},

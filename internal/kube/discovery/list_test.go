@@ -41,7 +41,7 @@ func leases(expires bool, names ...string) Lister[*coordinationv1.LeaseList] {
 				list.Continue = strconv.Itoa(i)
 				break
 			}
-			list.Items = append(list.Items, coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: names[i]}})
+			list.Items = append(list.Items, coordinationv1.Lease{Name: names[i]})
 		}
 		return list, nil
 	}

@@ -44,7 +44,7 @@ func TestReviews(t *testing.T) {
 		_ = json.NewEncoder(w).Encode(review)
 	}))
 	defer server.Close()
-	client, err := authorizationv1client.NewForConfig(&rest.Config{Host: server.URL, ContentConfig: rest.ContentConfig{ContentType: "application/json"}})
+	client, err := authorizationv1client.NewForConfig(&rest.Config{Host: server.URL, ContentType: "application/json"})
 	if err != nil {
 		t.Fatal(err)
 	}

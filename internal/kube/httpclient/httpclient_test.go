@@ -42,7 +42,7 @@ func withPlugin(t *testing.T, handler http.HandlerFunc) (config *rest.Config, re
 	}
 	const script = `while [ -d "$0" ]; do sleep 0.05; done
 echo '{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":{"token":"secret"}}'`
-	return &rest.Config{Host: server.URL, TLSClientConfig: rest.TLSClientConfig{Insecure: true}, ExecProvider: &clientcmdapi.ExecConfig{
+	return &rest.Config{Host: server.URL, Insecure: true, ExecProvider: &clientcmdapi.ExecConfig{
 		APIVersion: "client.authentication.k8s.io/v1", InteractiveMode: clientcmdapi.NeverExecInteractiveMode,
 		Command: "sh", Args: []string{"-c", script, hang},
 	}}, func() { _ = os.Remove(hang) }

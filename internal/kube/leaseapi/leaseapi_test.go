@@ -50,7 +50,7 @@ var leases = schema.GroupResource{Group: coordinationv1.GroupName, Resource: "le
 
 // anyLease draws leases in canonical form, with and without what the annotations stand for.
 var anyLease = rapid.Custom(func(t *rapid.T) *coordinationv1.Lease {
-	l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "l", ResourceVersion: "7"}}
+	l := &coordinationv1.Lease{Namespace: "ns", Name: "l", ResourceVersion: "7"}
 	if rapid.Bool().Draw(t, "annotated") {
 		l.Annotations = map[string]string{"example.com/other": "kept", v1alpha1.FencingTokenAnnotation: "6"}
 	}
@@ -331,7 +331,7 @@ func TestFieldsKeptOn(t *testing.T) {
 		"it has them from the past": {lease: coordinationv1.LeaseSpec{Strategy: new(v1alpha1.OldestEmulationVersion)}, fails: "Lease lock-ns/lock: it has them already"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			stored := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}, Spec: test.lease}
+			stored := &coordinationv1.Lease{Namespace: key.Namespace, Name: key.Name, Spec: test.lease}
 			updates := 0
 			api := clientset.NewClientset(stored)
 			api.PrependReactor("update", "leases", func(action clienttesting.Action) (bool, runtime.Object, error) {
@@ -359,7 +359,7 @@ func TestFieldsKeptOn(t *testing.T) {
 // A write is a compare-and-swap, and leaves what it does not know of alone.
 func TestWriteLease(t *testing.T) {
 	c := fake.NewClientBuilder().WithScheme(NewScheme()).Build()
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "l"}, Spec: coordinationv1.LeaseSpec{HolderIdentity: new("a")}}
+	lease := &coordinationv1.Lease{Namespace: "ns", Name: "l", Spec: coordinationv1.LeaseSpec{HolderIdentity: new("a")}}
 	first, err := WriteLease(t.Context(), c, nil, lease)
 	if err != nil {
 		t.Fatal(err)

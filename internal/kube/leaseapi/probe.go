@@ -90,8 +90,8 @@ func FieldsKept(ctx context.Context, api coordinationv1client.LeasesGetter, name
 	name := "lease-coordinator-probe"
 	strategy, preferred := v1alpha1.OldestEmulationVersion, name
 	lease, err := api.Leases(namespace).Create(ctx, &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
-		Spec:       coordinationv1.LeaseSpec{Strategy: &strategy, PreferredHolder: &preferred},
+		Namespace: namespace, Name: name,
+		Spec: coordinationv1.LeaseSpec{Strategy: &strategy, PreferredHolder: &preferred},
 	}, metav1.CreateOptions{DryRun: dryRun})
 	switch {
 	case err == nil:

@@ -19,7 +19,6 @@ import (
 	"testing"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	server "k8s.io/apiserver/pkg/sharding"
 )
 
@@ -47,7 +46,7 @@ func TestShards(t *testing.T) {
 				t.Fatal(err)
 			}
 			selectors[n] = func(namespace string) bool {
-				in, err := parsed.Matches(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace}})
+				in, err := parsed.Matches(&coordinationv1.Lease{Namespace: namespace})
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -69,7 +69,7 @@ func newSite(ctx context.Context, cluster *framework.Cluster) (*site, error) {
 		return nil, err
 	}
 	for _, name := range nodes {
-		if err := s.Create(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}); err != nil {
+		if err := s.Create(ctx, &corev1.Node{Name: name}); err != nil {
 			return nil, err
 		}
 	}
@@ -83,8 +83,8 @@ func (s *site) adopt(ctx context.Context, total int) error {
 	now := time.Now()
 	for ; s.namespaces < total; s.namespaces++ {
 		namespace := namespaceOf(s.namespaces)
-		namespaces = append(namespaces, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}})
-		accounts = append(accounts, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "default"}})
+		namespaces = append(namespaces, &corev1.Namespace{Name: namespace})
+		accounts = append(accounts, &corev1.ServiceAccount{Namespace: namespace, Name: "default"})
 		for _, node := range nodes {
 			pod := newPod(namespace, app, app+"-"+node, node)
 			model := kubelet.New(pod)
@@ -127,7 +127,7 @@ func (s *site) renew(ctx context.Context) error {
 	s.renewed = time.Now()
 	var leases []client.Object
 	for i := range s.namespaces {
-		leases = append(leases, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespaceOf(i), Name: app}})
+		leases = append(leases, &coordinationv1.Lease{Namespace: namespaceOf(i), Name: app})
 	}
 	return cmp.Or(fanout.Map(fanout.Limit, leases, func(lease client.Object) error {
 		patch := fmt.Appendf(nil, `{"spec":{"renewTime":%q}}`, time.Now().UTC().Format(metav1.RFC3339Micro))

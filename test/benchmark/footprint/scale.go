@@ -65,7 +65,7 @@ func (m *many) create(ctx context.Context) error {
 			// The leader is there before its candidates, and the best of them comes first, so that nobody has to be asked whether
 			// it lives.
 			if _, err := m.client.CoordinationV1().Leases(m.namespace).Create(ctx, &coordinationv1.Lease{
-				ObjectMeta: metav1.ObjectMeta{Name: lease(i), Annotations: map[string]string{v1alpha1.StrategyAnnotation: string(v1alpha1.OldestEmulationVersion)}},
+				Name: lease(i), Annotations: map[string]string{v1alpha1.StrategyAnnotation: string(v1alpha1.OldestEmulationVersion)},
 				Spec: coordinationv1.LeaseSpec{
 					HolderIdentity: new(lease(i) + "-0"), LeaseDurationSeconds: new(int32(leaseSeconds)), AcquireTime: &now, RenewTime: &now,
 				},
@@ -74,7 +74,7 @@ func (m *many) create(ctx context.Context) error {
 			}
 			for c := range perLease {
 				if _, err := m.client.CoordinationV1beta1().LeaseCandidates(m.namespace).Create(ctx, &coordinationv1beta1.LeaseCandidate{
-					ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprintf("%s-%d", lease(i), c)},
+					Name: fmt.Sprintf("%s-%d", lease(i), c),
 					Spec: coordinationv1beta1.LeaseCandidateSpec{
 						LeaseName: lease(i), BinaryVersion: "1.37.0", EmulationVersion: fmt.Sprintf("1.%d.0", 35+c),
 						Strategy: v1alpha1.OldestEmulationVersion, RenewTime: &now,

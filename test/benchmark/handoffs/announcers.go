@@ -89,7 +89,7 @@ func (a *announcers) start(ctx context.Context) error {
 		go func() { _ = server.Serve(listener) }()
 	}
 	a.slice = &discoveryv1.EndpointSlice{
-		ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceDefault, Name: apiserver.EndpointSlice},
+		Namespace: metav1.NamespaceDefault, Name: apiserver.EndpointSlice,
 		// The type IPv4 has no loopback addresses.
 		AddressType: discoveryv1.AddressTypeFQDN,
 		Ports:       []discoveryv1.EndpointPort{{Port: new(int32(port))}},

@@ -242,7 +242,7 @@ func (p *controlPlane) labels(c *component) map[string]string {
 func (p *controlPlane) retryPeriod() time.Duration { return cmp.Or(p.tool.RetryPeriod, retryPeriod) }
 
 func (p *controlPlane) node(name string) *corev1.Node {
-	return &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: p.name + "-" + name}}
+	return &corev1.Node{Name: p.name + "-" + name}
 }
 
 func (p *controlPlane) pod(c *component, node, version string) *corev1.Pod {

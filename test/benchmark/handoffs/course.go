@@ -115,8 +115,8 @@ func (s *system) newGroup(ctx context.Context, name string) (*group, error) {
 // createPolicy names the Pods of a lease. The cluster's client has only Kubernetes' own kinds in its scheme.
 func createPolicy(ctx context.Context, cluster *framework.Cluster, lease types.NamespacedName, strategy string, podLabels map[string]string) error {
 	object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&v1alpha1.LeasePolicy{
-		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.SchemeGroupVersion.String(), Kind: "LeasePolicy"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: lease.Namespace, Name: lease.Name},
+		APIVersion: v1alpha1.SchemeGroupVersion.String(), Kind: "LeasePolicy",
+		Namespace: lease.Namespace, Name: lease.Name,
 		Spec: v1alpha1.LeasePolicySpec{
 			Leases: []string{lease.Name}, Strategy: strategy, Pods: &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: podLabels}},
 		},

@@ -47,7 +47,7 @@ func newFloorMeter(ctx context.Context, cluster *framework.Cluster) (*floorMeter
 		return nil, err
 	}
 	m := &floorMeter{leases: cluster.Clientset().CoordinationV1().Leases(namespace), ratios: map[string][]float64{}}
-	if m.lease, err = m.leases.Create(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "l"}}, metav1.CreateOptions{}); err != nil {
+	if m.lease, err = m.leases.Create(ctx, &coordinationv1.Lease{Name: "l"}, metav1.CreateOptions{}); err != nil {
 		return nil, fmt.Errorf("creating a lease: %w", err)
 	}
 	byName := fields.OneTermEqualSelector(metav1.ObjectNameField, m.lease.Name).String()

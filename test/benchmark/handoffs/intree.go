@@ -20,7 +20,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -77,5 +76,5 @@ func checkInTreeLock(ctx context.Context, cluster *framework.Cluster) error {
 }
 
 func inTreeLock() *coordinationv1.Lease {
-	return &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.InTreeLockNamespace, Name: v1alpha1.InTreeLockName}}
+	return &coordinationv1.Lease{Namespace: v1alpha1.InTreeLockNamespace, Name: v1alpha1.InTreeLockName}
 }

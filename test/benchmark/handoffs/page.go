@@ -178,27 +178,29 @@ All figures on this page are of commit %s, from one run of `+"`%s`"+`.
 	}
 	b.WriteString("\n|---" + strings.Repeat("|---", len(systems)) + "|\n")
 	for _, scenario := range measures {
-		row := "| " + scenario + " |"
+		var row strings.Builder
+		row.WriteString("| " + scenario + " |")
 		measured := false
 		for _, system := range systems {
 			f, ok := r.figure(scenario, system)
 			if ok {
-				row += " " + figures.Text(f.Median)
+				row.WriteString(" " + figures.Text(f.Median))
 				measured = true
 			}
-			row += " |"
+			row.WriteString(" |")
 		}
 		if measured {
-			b.WriteString(row + "\n")
+			b.WriteString(row.String() + "\n")
 		}
 	}
-	row := "| two leaders at once |"
+	var row strings.Builder
+	row.WriteString("| two leaders at once |")
 	afterDeletion := "| two leaders after the Lease is deleted |"
 	for _, system := range systems {
-		row += " " + r.overlapped(system) + " |"
+		row.WriteString(" " + r.overlapped(system) + " |")
 		afterDeletion += " " + r.overlappedAfterDeletion(system) + " |"
 	}
-	b.WriteString(row + "\n" + afterDeletion + "\n")
+	b.WriteString(row.String() + "\n" + afterDeletion + "\n")
 	fmt.Fprintf(&b, `
 The first five columns and the column "adopted" use this project's coordinator. In the columns "with Pods" and "adopted", it is installed
 with config/pods, and an imitated kubelet reports each exit within a second. "Gate on" and "gate off" refer to kube-apiserver's

@@ -210,7 +210,7 @@ func (g *group) ghosts(ctx context.Context) error {
 	now := metav1.NowMicro()
 	for _, name := range ghosts {
 		ghost := &coordinationv1beta1.LeaseCandidate{
-			ObjectMeta: metav1.ObjectMeta{Name: name},
+			Name: name,
 			Spec: coordinationv1beta1.LeaseCandidateSpec{
 				LeaseName: "l", BinaryVersion: older + ".0", EmulationVersion: older + ".0", Strategy: v1alpha1.OldestEmulationVersion, RenewTime: &now, PingTime: &now,
 			},

@@ -106,7 +106,7 @@ func renew(ctx context.Context, cluster *framework.Cluster, namespace, name stri
 		return nil
 	}
 	leases := cluster.Clientset().CoordinationV1().Leases(namespace)
-	lease, err := leases.Create(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{})
+	lease, err := leases.Create(ctx, &coordinationv1.Lease{Name: name}, metav1.CreateOptions{})
 	for began := time.Now(); err == nil && framework.Pause(ctx, period-time.Since(began)) == nil; {
 		began = time.Now()
 		lease.Spec.RenewTime = &metav1.MicroTime{Time: began}
@@ -121,7 +121,7 @@ func renew(ctx context.Context, cluster *framework.Cluster, namespace, name stri
 // write writes a ConfigMap again and again, and returns how long that took each time.
 func write(ctx context.Context, cluster *framework.Cluster, namespace string, during time.Duration) (took []time.Duration, err error) {
 	maps := cluster.Clientset().CoreV1().ConfigMaps(namespace)
-	written, err := maps.Create(ctx, &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "c"}}, metav1.CreateOptions{})
+	written, err := maps.Create(ctx, &corev1.ConfigMap{Name: "c"}, metav1.CreateOptions{})
 	for began := time.Now(); err == nil && time.Since(began) < during; err = framework.Pause(ctx, 10*time.Millisecond) {
 		sent := time.Now()
 		written.Data = map[string]string{"sent": sent.String()}

@@ -23,7 +23,7 @@ import (
 )
 
 var aFact = Fact{
-	Cluster:    Cluster{Version: "1.37", Kinds: []string{"coordination.k8s.io/v1beta1"}, Coordinator: Ours},
+	Version: "1.37", Kinds: []string{"coordination.k8s.io/v1beta1"}, Coordinator: Ours,
 	Candidates: Library, Outcome: Annotation,
 }
 

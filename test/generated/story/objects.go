@@ -71,7 +71,7 @@ func ownedBy(kind, name string) []metav1.OwnerReference {
 }
 
 func (w *workload) template() corev1.PodTemplateSpec {
-	template := corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: w.selector}, Spec: corev1.PodSpec{TerminationGracePeriodSeconds: new(int64(0))}}
+	template := corev1.PodTemplateSpec{Labels: w.selector, Spec: corev1.PodSpec{TerminationGracePeriodSeconds: new(int64(0))}}
 	for _, c := range w.containers {
 		container := corev1.Container{Name: c.name, Image: fmt.Sprintf("example.com/%s:v%s", c.binary, tag(w.version)), Command: []string{"/" + c.binary}}
 		if c.flag != "" {
@@ -83,9 +83,8 @@ func (w *workload) template() corev1.PodTemplateSpec {
 }
 
 func (w *world) runningPod(p *pod, labels map[string]string, owner []metav1.OwnerReference) *corev1.Pod {
-	object := &corev1.Pod{Spec: p.of.template().Spec, ObjectMeta: metav1.ObjectMeta{
-		Namespace: p.of.namespace, Name: p.name, UID: anyUID, Labels: labels, OwnerReferences: owner, CreationTimestamp: metav1.NewTime(p.created),
-	}}
+	object := &corev1.Pod{Spec: p.of.template().Spec,
+		Namespace: p.of.namespace, Name: p.name, UID: anyUID, Labels: labels, OwnerReferences: owner, CreationTimestamp: metav1.NewTime(p.created)}
 	object.Spec.NodeName = p.node
 	if w.Kind == StatefulSet {
 		object.Spec.Hostname = p.name

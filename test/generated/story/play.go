@@ -43,7 +43,7 @@ func Install(ctx context.Context, cluster *framework.Cluster) (*generated.Server
 	var objects []client.Object
 	for _, name := range nodes {
 		ready := []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}
-		objects = append(objects, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NodeStatus{Conditions: ready}})
+		objects = append(objects, &corev1.Node{Name: name, Status: corev1.NodeStatus{Conditions: ready}})
 	}
 	if err := errors.Join(server.Create(ctx, objects...), server.CreateNamespaces(ctx, Namespace, OtherNamespace)); err != nil {
 		return nil, err
@@ -92,7 +92,7 @@ func (p *Play) End(ctx context.Context) error {
 		objects = append(objects, &policies[i])
 	}
 	for key := range p.leases {
-		objects = append(objects, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}})
+		objects = append(objects, &coordinationv1.Lease{Namespace: key.Namespace, Name: key.Name})
 	}
 	for _, object := range objects {
 		errs = append(errs, p.server.API.Delete(ctx, object))
@@ -177,7 +177,7 @@ func (p *Play) store(ctx context.Context) error {
 	p.stored = wanted
 	for key, c := range p.claims {
 		p.names[key.Name] = true
-		errs = append(errs, p.storeLease(ctx, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}, Spec: p.leaseSpec(c)}, c.binary, c.created))
+		errs = append(errs, p.storeLease(ctx, &coordinationv1.Lease{Namespace: key.Namespace, Name: key.Name, Spec: p.leaseSpec(c)}, c.binary, c.created))
 	}
 	lock, err := generated.Cluster{Kind: generated.Plain, Situation: generated.Healthy, Strategies: generated.Single}.Lock(p.now, leaseDuration)
 	if err != nil {

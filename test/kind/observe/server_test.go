@@ -31,7 +31,7 @@ import (
 
 func TestServer(t *testing.T) {
 	const lease = "kube-system/kube-scheduler"
-	object := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "kube-system", Name: "kube-scheduler"}}
+	object := &coordinationv1.Lease{Namespace: "kube-system", Name: "kube-scheduler"}
 	client := fake.NewClientset(object)
 	served := client.Discovery().(*discovery.FakeDiscovery)
 	served.FakedServerVersion = &version.Info{GitVersion: "v1.36.3"}

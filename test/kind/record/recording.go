@@ -109,8 +109,8 @@ const startup = 100 * time.Millisecond
 func Of(lines []Line, start, end time.Time) Recording {
 	processes := processesOf(lines, end)
 	r := Recording{
-		Timeline: framework.Timeline{Start: start, End: end},
-		Holders:  map[string]string{}, Told: map[string]compatibility.Outcome{}, Answering: map[string]bool{}, replaced: map[run]bool{},
+		Start: start, End: end,
+		Holders: map[string]string{}, Told: map[string]compatibility.Outcome{}, Answering: map[string]bool{}, replaced: map[run]bool{},
 	}
 	for i, p := range processes {
 		if i > 0 && processes[i-1].info.Name == p.info.Name && processes[i-1].pod != p.pod {
@@ -229,7 +229,7 @@ func processesOf(lines []Line, end time.Time) []process {
 			}
 			kind := framework.ProcessKind(l.Program)
 			processes = append(processes, process{
-				Interval: framework.Interval{Start: l.Time, End: end}, key: l.Process, pod: l.Pod,
+				Start: l.Time, End: end, key: l.Process, pod: l.Pod,
 				info: framework.ProcessInfo{Name: l.Node + "/" + l.Program, Kind: kind, Node: l.Node},
 			})
 		case observe.Exited:

@@ -28,7 +28,7 @@ func TestServed(t *testing.T) {
 			program, at(second).Format(time.RFC3339Nano), code)
 	}
 	violation := framework.SkewViolation{
-		Interval:  framework.Interval{Start: at(10), End: at(20)},
+		Start: at(10), End: at(20),
 		Leader:    framework.Term{Interval: framework.Interval{Start: at(10), End: at(60)}, Process: framework.ProcessInfo{Kind: framework.SchedulerKind, Node: "n1"}},
 		APIServer: framework.ProcessInfo{Node: "n2"},
 	}

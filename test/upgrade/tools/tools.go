@@ -56,7 +56,7 @@ type ServerFlags struct {
 // The set-ups of docs/tasks/replace-machines.md and docs/tasks/upgrade-tools.md.
 var (
 	withGuard          = SetUp{Guard: true, RetryPeriod: 500 * time.Millisecond}
-	withAnnouncedStops = SetUp{ServerFlags: ServerFlags{ShutdownDelay: 20 * time.Second}, RetryPeriod: 500 * time.Millisecond}
+	withAnnouncedStops = SetUp{ShutdownDelay: 20 * time.Second, RetryPeriod: 500 * time.Millisecond}
 )
 
 // All are the tools whose control planes can be adopted, with their defaults.

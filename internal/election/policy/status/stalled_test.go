@@ -40,7 +40,7 @@ func TestOnlyTheSpecAndTheLeaseStall(t *testing.T) {
 		outdated bool
 	}
 	withPod := func(f *facts, pod *strategy.Pod) {
-		f.lease.Ranking = []election.Standing{{Verdict: election.Verdict{Candidate: &election.Candidate{Candidate: &strategy.Candidate{Pod: pod}}}}}
+		f.lease.Ranking = []election.Standing{{Candidate: &election.Candidate{Candidate: &strategy.Candidate{Pod: pod}}}}
 	}
 	for name, test := range map[string]struct {
 		change          func(*facts)

@@ -50,7 +50,7 @@ func statusUnder(t *testing.T, p policy.Policy, change func(*election.Explanatio
 		Lease: &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{
 			HolderIdentity: new("web-0"), LeaseDurationSeconds: new(int32(60)), RenewTime: new(metav1.NowMicro()),
 		}},
-		Ranking: []election.Standing{{Verdict: election.Verdict{Candidate: &election.Candidate{Candidate: standby}}}},
+		Ranking: []election.Standing{{Candidate: &election.Candidate{Candidate: standby}}},
 	}
 	lease.Resolved.Pods.Value = selection
 	change(lease)

@@ -54,8 +54,8 @@ func newLease(namespace, name, holder string, age time.Duration, change ...func(
 	acquired, renewed := metav1.NewMicroTime(now.Add(-time.Hour)), metav1.NewMicroTime(now.Add(-age))
 	seconds := int32(15)
 	l := &coordinationv1.Lease{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Annotations: map[string]string{}, Labels: map[string]string{}},
-		Spec:       coordinationv1.LeaseSpec{HolderIdentity: &holder, AcquireTime: &acquired, RenewTime: &renewed, LeaseDurationSeconds: &seconds},
+		Namespace: namespace, Name: name, Annotations: map[string]string{}, Labels: map[string]string{},
+		Spec: coordinationv1.LeaseSpec{HolderIdentity: &holder, AcquireTime: &acquired, RenewTime: &renewed, LeaseDurationSeconds: &seconds},
 	}
 	for _, c := range change {
 		c(l)
@@ -199,7 +199,7 @@ func onLease(name, value string) func(*Facts) {
 // leasePolicy adds a policy of generation 2, with a status for the given one.
 func leasePolicy(generation int64, ready metav1.ConditionStatus) func(*Facts) {
 	return func(f *Facts) {
-		p := &v1alpha1.LeasePolicy{ObjectMeta: metav1.ObjectMeta{Namespace: "apps", Name: "web", Generation: 2, CreationTimestamp: metav1.NewTime(now.Add(-time.Minute))}}
+		p := &v1alpha1.LeasePolicy{Namespace: "apps", Name: "web", Generation: 2, CreationTimestamp: metav1.NewTime(now.Add(-time.Minute))}
 		p.Status.Conditions = []metav1.Condition{{Type: v1alpha1.LeasePolicyReady, Status: ready, ObservedGeneration: generation, Reason: "NoMatchingPods", Message: "No Pod matches."}}
 		f.LeasePolicies.List = append(f.LeasePolicies.List, p)
 	}
@@ -915,12 +915,10 @@ func routed(change func(*Routes)) func(*Facts) {
 		ns := f.Candidates.List[0].Namespace
 		f.Leases.List = append(f.Leases.List, newLease(ns, "web", "web-1", 0, withAnnotation(v1alpha1.FencingTokenAnnotation, "10")))
 		f.Routes = Routes{
-			Services: []*corev1.Service{{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "web"}, Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Protocol: corev1.ProtocolTCP}}}}},
+			Services: []*corev1.Service{{Namespace: ns, Name: "web", Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Protocol: corev1.ProtocolTCP}}}}},
 			Slices: []*discoveryv1.EndpointSlice{{
-				ObjectMeta: metav1.ObjectMeta{
-					Namespace: ns, Name: "web-ipv4", ResourceVersion: "11", Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: "10"},
-					Labels: map[string]string{discoveryv1.LabelServiceName: "web", discoveryv1.LabelManagedBy: v1alpha1.EndpointSliceManager},
-				},
+				Namespace: ns, Name: "web-ipv4", ResourceVersion: "11", Annotations: map[string]string{v1alpha1.FencingTokenAnnotation: "10"},
+				Labels:    map[string]string{discoveryv1.LabelServiceName: "web", discoveryv1.LabelManagedBy: v1alpha1.EndpointSliceManager},
 				Endpoints: []discoveryv1.Endpoint{{}}, Ports: []discoveryv1.EndpointPort{{}},
 			}},
 			Pods: []metav1.ObjectMeta{

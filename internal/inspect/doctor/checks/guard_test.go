@@ -39,7 +39,7 @@ func guarded(change func(*corev1.Pod)) func(*Facts) {
 		for _, node := range []string{"n1", "n2"} {
 			f.Guards.Nodes = append(f.Guards.Nodes, podcandidate.Node{Name: node})
 			f.Guards.Pods = append(f.Guards.Pods, &corev1.Pod{
-				ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "guard-" + node},
+				Namespace: metav1.NamespaceSystem, Name: "guard-" + node,
 				Spec: corev1.PodSpec{NodeName: node, TerminationGracePeriodSeconds: new(int64(20)), Tolerations: []corev1.Toleration{
 					{Key: "node-role.kubernetes.io/control-plane", Operator: corev1.TolerationOpExists}, {Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute},
 				}},
@@ -61,7 +61,7 @@ func TestGuard(t *testing.T) {
 	const ok, unchecked, ignored = string(OK), string(Unchecked), "guard-ignored"
 	onlyIn := func(namespace string) func(*Facts) {
 		return func(f *Facts) {
-			f.Guards.Pods = []*corev1.Pod{{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "guard"}}}
+			f.Guards.Pods = []*corev1.Pod{{Namespace: namespace, Name: "guard"}}
 		}
 	}
 	unreadable := func(f *Facts) { f.Guards = Guards{Unknown: "forbidden"} }

@@ -73,8 +73,8 @@ func handles(namespaces ...string) func(*Facts) {
 // fileAdopts adopts a lease of apps with the selector app=orders. That namespace has one Pod, of the given app.
 func fileAdopts(lease, app string, changes ...func(*corev1.Pod)) func(*Facts) {
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "apps", Name: app + "-0", Labels: map[string]string{"app": app}},
-		Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
+		Namespace: "apps", Name: app + "-0", Labels: map[string]string{"app": app},
+		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
 	}
 	for _, change := range changes {
 		change(pod)

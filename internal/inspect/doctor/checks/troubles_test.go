@@ -62,9 +62,9 @@ func adoptedWith(changes ...podChange) func(*Facts) {
 	started := metav1.NewTime(now.Add(-2 * time.Hour))
 	for _, name := range names {
 		pods[name] = &corev1.Pod{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-			ObjectMeta: metav1.ObjectMeta{Namespace: "apps", Name: name, UID: types.UID(name), CreationTimestamp: started, Labels: map[string]string{"app": "web"}},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "web:1.0.0"}}},
+			APIVersion: "v1", Kind: "Pod",
+			Namespace: "apps", Name: name, UID: types.UID(name), CreationTimestamp: started, Labels: map[string]string{"app": "web"},
+			Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "main", Image: "web:1.0.0"}}},
 			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
 				{Name: "main", ContainerID: "c://1", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: started}}},
 			}},

@@ -38,8 +38,8 @@ func TestIdleOnlyIfNoReplicaIsWanted(t *testing.T) {
 	web := []Workload{workload("Deployment", "web", 1)}
 	pod := func(change func(*corev1.Pod)) []*corev1.Pod {
 		p := &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "apps", Name: replica},
-			Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
+			Namespace: "apps", Name: replica,
+			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
 		}
 		change(p)
 		return []*corev1.Pod{p}

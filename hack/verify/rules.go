@@ -62,6 +62,7 @@ var graphOnly = map[string]string{
 	"github.com/cockroachdb/datadriven":      "scenario files of the tests",
 	"github.com/lib/pq":                      "tests write to PostgreSQL",
 	"github.com/mattn/go-sqlite3":            "tests write to SQLite",
+	"github.com/pandatix/go-abnf":            "of prometheus/common",
 	"pgregory.net/rapid":                     "property tests",
 	"sigs.k8s.io/kustomize/api":              "tests render config/",
 	"sigs.k8s.io/kustomize/kyaml":            "of kustomize",

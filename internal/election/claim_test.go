@@ -20,7 +20,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -30,7 +29,7 @@ import (
 // it ends the claim of a only where a wrote it, or somebody who took the lease, or was named, as the protocol has it.
 func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 	held := leaseOf("a", at(-600), at(0), 15)
-	held.UID, held.Spec.LeaseTransitions = "u", ptr.To[int32](7)
+	held.UID, held.Spec.LeaseTransitions = "u", new(int32(7))
 	type spec = coordinationv1.LeaseSpec
 	micro := func(seconds float64) *metav1.MicroTime { return new(metav1.NewMicroTime(at(seconds))) }
 	tests := []struct {
@@ -44,26 +43,26 @@ func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 		// By right.
 		{"a renews", func(l *coordinationv1.Lease) { l.Spec.RenewTime = micro(5) }, "a", 20},
 		{"a releases, as client-go does", func(l *coordinationv1.Lease) {
-			l.Spec = spec{HolderIdentity: new(""), LeaseDurationSeconds: ptr.To[int32](1), AcquireTime: micro(5), RenewTime: micro(5), LeaseTransitions: ptr.To[int32](7)}
+			l.Spec = spec{HolderIdentity: new(""), LeaseDurationSeconds: new(int32(1)), AcquireTime: micro(5), RenewTime: micro(5), LeaseTransitions: new(int32(7))}
 		}, "", 0},
 		{"a releases, as the library does", func(l *coordinationv1.Lease) {
-			l.Spec.HolderIdentity, l.Spec.LeaseDurationSeconds, l.Spec.RenewTime = new(""), ptr.To[int32](1), micro(5)
+			l.Spec.HolderIdentity, l.Spec.LeaseDurationSeconds, l.Spec.RenewTime = new(""), new(int32(1)), micro(5)
 		}, "", 0},
 		{"a plain elector that goes by a shorter duration takes it", func(l *coordinationv1.Lease) {
-			l.Spec = spec{HolderIdentity: new("b"), LeaseDurationSeconds: ptr.To[int32](15), AcquireTime: micro(5), RenewTime: micro(5), LeaseTransitions: ptr.To[int32](8)}
+			l.Spec = spec{HolderIdentity: new("b"), LeaseDurationSeconds: new(int32(15)), AcquireTime: micro(5), RenewTime: micro(5), LeaseTransitions: new(int32(8))}
 		}, "b", 20},
 		{"the same, seen after its first renewal", func(l *coordinationv1.Lease) {
-			l.Spec = spec{HolderIdentity: new("b"), LeaseDurationSeconds: ptr.To[int32](15), AcquireTime: micro(3), RenewTime: micro(5), LeaseTransitions: ptr.To[int32](8)}
+			l.Spec = spec{HolderIdentity: new("b"), LeaseDurationSeconds: new(int32(15)), AcquireTime: micro(3), RenewTime: micro(5), LeaseTransitions: new(int32(8))}
 		}, "b", 20},
 		{"the in-tree coordinator appoints b", func(l *coordinationv1.Lease) {
-			l.Spec.HolderIdentity, l.Spec.LeaseDurationSeconds, l.Spec.RenewTime = new("b"), ptr.To[int32](5), micro(5)
+			l.Spec.HolderIdentity, l.Spec.LeaseDurationSeconds, l.Spec.RenewTime = new("b"), new(int32(5)), micro(5)
 		}, "b", 20},
 		{"another coordinator revokes", func(l *coordinationv1.Lease) {
-			l.Spec.HolderIdentity, l.Spec.RenewTime = ptr.To(v1alpha1.RevokedHolder), micro(5)
+			l.Spec.HolderIdentity, l.Spec.RenewTime = new(v1alpha1.RevokedHolder), micro(5)
 		}, v1alpha1.RevokedHolder, 20},
 		{"a plain elector makes it anew after a deletion", func(l *coordinationv1.Lease) {
 			l.UID = "v"
-			l.Spec = spec{HolderIdentity: new("b"), LeaseDurationSeconds: ptr.To[int32](15), AcquireTime: micro(5), RenewTime: micro(5), LeaseTransitions: ptr.To[int32](0)}
+			l.Spec = spec{HolderIdentity: new("b"), LeaseDurationSeconds: new(int32(15)), AcquireTime: micro(5), RenewTime: micro(5), LeaseTransitions: new(int32(0))}
 		}, "b", 20},
 
 		// By somebody's hand.
@@ -72,34 +71,34 @@ func TestOnlyItsHolderEndsAClaim(t *testing.T) {
 		{"without a spec", func(l *coordinationv1.Lease) { l.Spec = spec{} }, "a", 20},
 		{"emptied after an unseen renewal", func(l *coordinationv1.Lease) { l.Spec.HolderIdentity, l.Spec.RenewTime = nil, micro(4) }, "a", 20},
 		{"released by somebody who held it, unseen", func(l *coordinationv1.Lease) {
-			l.Spec = spec{HolderIdentity: new(""), LeaseDurationSeconds: ptr.To[int32](1), AcquireTime: micro(5), RenewTime: micro(5), LeaseTransitions: ptr.To[int32](8)}
+			l.Spec = spec{HolderIdentity: new(""), LeaseDurationSeconds: new(int32(1)), AcquireTime: micro(5), RenewTime: micro(5), LeaseTransitions: new(int32(8))}
 		}, "a", 20},
 		{"an earlier release, from a backup", func(l *coordinationv1.Lease) {
-			l.Spec = spec{HolderIdentity: new(""), LeaseDurationSeconds: ptr.To[int32](1), AcquireTime: micro(-900), RenewTime: micro(-900), LeaseTransitions: ptr.To[int32](3)}
+			l.Spec = spec{HolderIdentity: new(""), LeaseDurationSeconds: new(int32(1)), AcquireTime: micro(-900), RenewTime: micro(-900), LeaseTransitions: new(int32(3))}
 		}, "a", 20},
 		{"an earlier release, from a backup, of a Lease of which nobody counts the transitions", func(l *coordinationv1.Lease) {
-			l.Spec = spec{HolderIdentity: new(""), LeaseDurationSeconds: ptr.To[int32](1), AcquireTime: micro(-900), RenewTime: micro(-900), LeaseTransitions: ptr.To[int32](7)}
+			l.Spec = spec{HolderIdentity: new(""), LeaseDurationSeconds: new(int32(1)), AcquireTime: micro(-900), RenewTime: micro(-900), LeaseTransitions: new(int32(7))}
 		}, "a", 20},
 		{"b named", func(l *coordinationv1.Lease) { l.Spec.HolderIdentity = new("b") }, "a", 20},
 		{"b named with a fresh renewTime", func(l *coordinationv1.Lease) { l.Spec.HolderIdentity, l.Spec.RenewTime = new("b"), micro(5) }, "a", 20},
 		{"the time when b held it, from a backup", func(l *coordinationv1.Lease) {
-			l.Spec = spec{HolderIdentity: new("b"), LeaseDurationSeconds: ptr.To[int32](15), AcquireTime: micro(-2000), RenewTime: micro(-900), LeaseTransitions: ptr.To[int32](6)}
+			l.Spec = spec{HolderIdentity: new("b"), LeaseDurationSeconds: new(int32(15)), AcquireTime: micro(-2000), RenewTime: micro(-900), LeaseTransitions: new(int32(6))}
 		}, "a", 20},
 		{"the time when a held it, from a backup", func(l *coordinationv1.Lease) { l.Spec.RenewTime = micro(-300) }, "a", 20},
-		{"a shorter duration", func(l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = ptr.To[int32](1) }, "a", 20},
+		{"a shorter duration", func(l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = new(int32(1)) }, "a", 20},
 		{"a shorter duration with a fresh renewTime", func(l *coordinationv1.Lease) {
-			l.Spec.LeaseDurationSeconds, l.Spec.RenewTime = ptr.To[int32](1), micro(5)
+			l.Spec.LeaseDurationSeconds, l.Spec.RenewTime = new(int32(1)), micro(5)
 		}, "a", 20},
-		{"a longer duration", func(l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = ptr.To[int32](3600) }, "a", 20},
+		{"a longer duration", func(l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = new(int32(3600)) }, "a", 20},
 		{"no renewTime", func(l *coordinationv1.Lease) { l.Spec.RenewTime = nil }, "a", 20},
-		{"other transitions", func(l *coordinationv1.Lease) { l.Spec.LeaseTransitions = ptr.To[int32](0) }, "a", 15},
+		{"other transitions", func(l *coordinationv1.Lease) { l.Spec.LeaseTransitions = new(int32(0)) }, "a", 15},
 		{"made anew without a holder", func(l *coordinationv1.Lease) { l.UID, l.Spec = "v", spec{} }, "a", 20},
 		{"made anew by the in-tree coordinator, which names nobody", func(l *coordinationv1.Lease) {
-			l.UID, l.Spec = "v", spec{Strategy: ptr.To(v1alpha1.OldestEmulationVersion), RenewTime: micro(5), LeaseDurationSeconds: ptr.To[int32](5)}
+			l.UID, l.Spec = "v", spec{Strategy: new(v1alpha1.OldestEmulationVersion), RenewTime: micro(5), LeaseDurationSeconds: new(int32(5))}
 		}, "a", 20},
 		{"made anew by a creation that was in progress for long", func(l *coordinationv1.Lease) {
 			l.UID = "v"
-			l.Spec = spec{HolderIdentity: new("b"), LeaseDurationSeconds: ptr.To[int32](5), AcquireTime: micro(-700), RenewTime: micro(-700), LeaseTransitions: ptr.To[int32](7)}
+			l.Spec = spec{HolderIdentity: new("b"), LeaseDurationSeconds: new(int32(5)), AcquireTime: micro(-700), RenewTime: micro(-700), LeaseTransitions: new(int32(7))}
 		}, "a", 20},
 	}
 	for _, tt := range tests {
@@ -151,7 +150,7 @@ func TestAcquisitionAfterAnUnseenAppointment(t *testing.T) {
 // somebody has edited the Lease since. Whoever works by now is not taken from it again.
 func TestHeirSeenLate(t *testing.T) {
 	held := leaseOf("a", at(-600), at(0), 15)
-	held.UID, held.Spec.LeaseTransitions = "u", ptr.To[int32](7)
+	held.UID, held.Spec.LeaseTransitions = "u", new(int32(7))
 	told := held.DeepCopy()
 	told.Spec.PreferredHolder = new("b")
 	var o Observations

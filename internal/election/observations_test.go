@@ -23,7 +23,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -88,10 +87,10 @@ func TestClaimRunsFromFirstSight(t *testing.T) {
 func TestEarlierStateAfterMissedEvents(t *testing.T) {
 	var o Observations
 	last := leaseOf("a", at(-60), at(0), 15)
-	last.Spec.LeaseTransitions = ptr.To[int32](7)
+	last.Spec.LeaseTransitions = new(int32(7))
 	o.SeeLease(last, at(0))
 	earlier := leaseOf("b", at(3000), at(3600), 5)
-	earlier.Spec.LeaseTransitions = ptr.To[int32](6)
+	earlier.Spec.LeaseTransitions = new(int32(6))
 	o.SeeLease(earlier, at(16))
 	if got, want := o.Claim.End(), at(16+15); got.Before(want) {
 		t.Errorf("somebody else may be named at %s, not before %s", got, want)
@@ -107,10 +106,10 @@ func TestClaimDurations(t *testing.T) {
 		{"as stated", func(*coordinationv1.LeaseSpec) {}, 30 * time.Second},
 		{"never renewed", func(s *coordinationv1.LeaseSpec) { s.RenewTime = nil }, protocol.DefaultClaim},
 		{"no duration", func(s *coordinationv1.LeaseSpec) { s.LeaseDurationSeconds = nil }, protocol.DefaultClaim},
-		{"zero", func(s *coordinationv1.LeaseSpec) { s.LeaseDurationSeconds = ptr.To[int32](0) }, protocol.DefaultClaim},
-		{"negative", func(s *coordinationv1.LeaseSpec) { s.LeaseDurationSeconds = ptr.To[int32](-5) }, protocol.DefaultClaim},
-		{"one second", func(s *coordinationv1.LeaseSpec) { s.LeaseDurationSeconds = ptr.To[int32](1) }, time.Second},
-		{"the longest", func(s *coordinationv1.LeaseSpec) { s.LeaseDurationSeconds = ptr.To[int32](1<<31 - 1) }, (1<<31 - 1) * time.Second},
+		{"zero", func(s *coordinationv1.LeaseSpec) { s.LeaseDurationSeconds = new(int32(0)) }, protocol.DefaultClaim},
+		{"negative", func(s *coordinationv1.LeaseSpec) { s.LeaseDurationSeconds = new(int32(-5)) }, protocol.DefaultClaim},
+		{"one second", func(s *coordinationv1.LeaseSpec) { s.LeaseDurationSeconds = new(int32(1)) }, time.Second},
+		{"the longest", func(s *coordinationv1.LeaseSpec) { s.LeaseDurationSeconds = new(int32(1<<31 - 1)) }, (1<<31 - 1) * time.Second},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -20,7 +20,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -34,7 +33,7 @@ func TestWriteAppointment(t *testing.T) {
 	old := preferring(leaseOf("a", at(-60), at(-20), 15), "b")
 	old.Labels = map[string]string{"kept": "yes"}
 	old.Annotations = map[string]string{"kept": "yes", v1alpha1.FencingTokenAnnotation: "7"}
-	old.Spec.LeaseTransitions = ptr.To[int32](3)
+	old.Spec.LeaseTransitions = new(int32(3))
 	s := &Snapshot{Now: at(0), Key: key, Lease: old, Observed: &Observations{Last: old}}
 	l := appointment("b").Write(s, old.ResourceVersion)
 
@@ -76,17 +75,17 @@ func TestTransitions(t *testing.T) {
 		want        int32
 	}{
 		{"first of all", nil, nil, 1},
-		{"change of holder", lease("b", ptr.To[int32](3)), nil, 4},
-		{"same holder", lease("a", ptr.To[int32](3)), nil, 3},
+		{"change of holder", lease("b", new(int32(3))), nil, 4},
+		{"same holder", lease("a", new(int32(3))), nil, 3},
 		{"nil, change of holder", lease("b", nil), nil, 1},
 		{"nil, same holder", lease("a", nil), nil, 0},
-		{"released", lease("", ptr.To[int32](3)), nil, 4},
-		{"revoked", lease(v1alpha1.RevokedHolder, ptr.To[int32](3)), nil, 4},
-		{"as large as it gets", lease("b", ptr.To[int32](math.MaxInt32)), nil, math.MaxInt32},
-		{"one less", lease("b", ptr.To[int32](math.MaxInt32-1)), nil, math.MaxInt32},
-		{"deleted", nil, lease("b", ptr.To[int32](3)), 4},
-		{"deleted, same holder", nil, lease("a", ptr.To[int32](3)), 4},
-		{"deleted and created anew by somebody", lease("b", ptr.To[int32](0)), lease("b", ptr.To[int32](3)), 4},
+		{"released", lease("", new(int32(3))), nil, 4},
+		{"revoked", lease(v1alpha1.RevokedHolder, new(int32(3))), nil, 4},
+		{"as large as it gets", lease("b", new(int32(math.MaxInt32))), nil, math.MaxInt32},
+		{"one less", lease("b", new(int32(math.MaxInt32-1))), nil, math.MaxInt32},
+		{"deleted", nil, lease("b", new(int32(3))), 4},
+		{"deleted, same holder", nil, lease("a", new(int32(3))), 4},
+		{"deleted and created anew by somebody", lease("b", new(int32(0))), lease("b", new(int32(3))), 4},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -14,7 +14,11 @@
 
 package protocol
 
-import "github.com/lease-coordinator/coordinator/api/v1alpha1"
+import (
+	"uuid"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+)
 
 // HostMatchLength returns the length of the longest host name that is a prefix of the identity and ends at a separator or at the identity's end; 0 if
 // there is none. It ignores case, and treats dots and dashes as equal. The admission policy in config/pods matches hosts in the same way.
@@ -54,4 +58,10 @@ func normalizeByte(c byte) byte {
 		return c - 'A' + 'a'
 	}
 	return c
+}
+
+// IsUUID reports whether the text is a UUID, as electors append to a host's name.
+func IsUUID(text string) bool {
+	_, err := uuid.Parse(text)
+	return err == nil
 }

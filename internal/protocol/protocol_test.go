@@ -22,7 +22,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
@@ -157,8 +156,8 @@ func TestReadAndApply(t *testing.T) {
 		UID: "u", ResourceVersion: "42", Labels: map[string]string{"kept": "yes"}, Annotations: map[string]string{
 			v1alpha1.FencingTokenAnnotation: "7", v1alpha1.HolderPodAnnotation: "x", v1alpha1.PreferredHolderAnnotation: "b", v1alpha1.PausedAnnotation: v1alpha1.PausedTrue},
 		Spec: coordinationv1.LeaseSpec{
-			HolderIdentity: new("a"), LeaseDurationSeconds: ptr.To[int32](15), LeaseTransitions: ptr.To[int32](3),
-			AcquireTime: &metav1.MicroTime{Time: at}, RenewTime: &metav1.MicroTime{Time: at.Add(second)}, Strategy: ptr.To(v1alpha1.OldestEmulationVersion),
+			HolderIdentity: new("a"), LeaseDurationSeconds: new(int32(15)), LeaseTransitions: new(int32(3)),
+			AcquireTime: &metav1.MicroTime{Time: at}, RenewTime: &metav1.MicroTime{Time: at.Add(second)}, Strategy: new(v1alpha1.OldestEmulationVersion),
 		},
 	}
 	stamp := Stamp(at.UnixMicro())

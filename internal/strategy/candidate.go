@@ -21,11 +21,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Kind distinguishes the two kinds of LeaseCandidate. An API server may serve both, and have one of each with the same
@@ -204,7 +204,7 @@ func (c *Candidate) ID() ID {
 func HostOf(name string) string {
 	const uuidLength = 36
 	end := len(name) - uuidLength - 1
-	if end < 1 || name[end] != '_' && name[end] != '-' || uuid.Validate(name[end+1:]) != nil {
+	if end < 1 || name[end] != '_' && name[end] != '-' || !protocol.IsUUID(name[end+1:]) {
 		return ""
 	}
 	return name[:end]

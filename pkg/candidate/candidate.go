@@ -23,9 +23,9 @@ import (
 	"os"
 	"sync/atomic"
 	"time"
+	"uuid"
 
 	"github.com/go-logr/logr"
-	"github.com/google/uuid"
 	"k8s.io/klog/v2"
 
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
@@ -97,7 +97,7 @@ func New(config Config) (*Candidate, error) {
 		entry: entry{
 			lease: config.LeaseName, labels: withNode(config.Labels, os.Getenv),
 			binary: config.BinaryVersion, emulation: config.EmulationVersion, strategy: string(config.Strategy),
-			instance: uuid.NewString(),
+			instance: uuid.New().String(),
 		},
 		stood:  make(chan struct{}, 1),
 		pod:    podOf(os.Getenv),

@@ -23,7 +23,6 @@ import (
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/rest"
-	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
@@ -79,9 +78,9 @@ func Example_longerTimings() {
 	mgr, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
 		LeaderElection:   true,
 		LeaderElectionID: "billing",
-		LeaseDuration:    ptr.To(60 * time.Second),
-		RenewDeadline:    ptr.To(50 * time.Second),
-		RetryPeriod:      ptr.To(2 * time.Second),
+		LeaseDuration:    new(60 * time.Second),
+		RenewDeadline:    new(50 * time.Second),
+		RetryPeriod:      new(2 * time.Second),
 	})
 	if err != nil || mgr.Start(ctrl.SetupSignalHandler()) != nil {
 		os.Exit(1)

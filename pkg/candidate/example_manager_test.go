@@ -22,7 +22,6 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	"k8s.io/utils/ptr"
 	ctrlconfig "sigs.k8s.io/controller-runtime/pkg/config"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
@@ -96,7 +95,7 @@ func ExampleRunManager() {
 			// Controllers find their term in their contexts.
 			BaseContext: func() context.Context { return context.WithoutCancel(ctx) },
 			// Start returns when everything has ended. DrainLimit decides how long that may take.
-			GracefulShutdownTimeout: ptr.To[time.Duration](-1),
+			GracefulShutdownTimeout: new(time.Duration(-1)),
 			// The next term has controllers of the same names.
 			Controller: ctrlconfig.Controller{SkipNameValidation: new(true)},
 			// Every replica serves its metrics, from outside.

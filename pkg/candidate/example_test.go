@@ -24,7 +24,6 @@ import (
 
 	"github.com/go-logr/logr"
 	"k8s.io/client-go/rest"
-	"k8s.io/utils/ptr"
 	ctrlconfig "sigs.k8s.io/controller-runtime/pkg/config"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
@@ -119,7 +118,7 @@ func ExampleConfig_manager() {
 			mgr, err := manager.New(config, manager.Options{
 				LeaderElection: false,
 				// Start returns when everything has ended. DrainLimit decides how long that may take.
-				GracefulShutdownTimeout: ptr.To[time.Duration](-1),
+				GracefulShutdownTimeout: new(time.Duration(-1)),
 				Metrics:                 server.Options{BindAddress: "0"},
 				// The second term has controllers of the same names.
 				Controller: ctrlconfig.Controller{SkipNameValidation: new(true)},

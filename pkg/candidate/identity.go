@@ -17,8 +17,8 @@ package candidate
 import (
 	"fmt"
 	"strings"
+	"uuid"
 
-	"github.com/google/uuid"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilrand "k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -32,7 +32,7 @@ const uuidLength = 36
 // defaultIdentity returns "<host>-<random UUID>", with the host's name turned into a DNS-1123 subdomain, so that every kind
 // of LeaseCandidate can have the name. If nothing of the host's name is left, it is the UUID alone.
 func defaultIdentity(host string) string {
-	id := uuid.NewString()
+	id := uuid.New().String()
 	if host = subdomainOf(host, validation.DNS1123SubdomainMaxLength-1-uuidLength); host == "" {
 		return id
 	}

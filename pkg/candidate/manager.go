@@ -39,9 +39,9 @@ type Manager interface {
 //		LeaderElection: false,
 //		BaseContext:    func() context.Context { return context.WithoutCancel(ctx) },
 //		// DrainLimit decides how long stopping may take.
-//		GracefulShutdownTimeout: ptr.To[time.Duration](-1),
+//		GracefulShutdownTimeout: new(time.Duration(-1)),
 //		// The managers of all terms have controllers of the same names.
-//		Controller: config.Controller{SkipNameValidation: ptr.To(true)},
+//		Controller: config.Controller{SkipNameValidation: new(true)},
 //		// Served by all replicas, from outside; see below.
 //		Metrics:                server.Options{BindAddress: "0"},
 //		HealthProbeBindAddress: "0",

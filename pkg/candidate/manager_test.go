@@ -29,7 +29,6 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
@@ -70,7 +69,7 @@ func (m *managers) make(ctx context.Context) (Manager, error) {
 	m.mu.Unlock()
 	mgr, err := manager.New(&rest.Config{Host: "http://fake", Transport: m.api}, manager.Options{
 		BaseContext:             func() context.Context { return context.WithoutCancel(ctx) },
-		GracefulShutdownTimeout: ptr.To[time.Duration](-1),
+		GracefulShutdownTimeout: new(time.Duration(-1)),
 		Metrics:                 server.Options{BindAddress: "0"},
 		Logger:                  testLogger(m.t),
 	})

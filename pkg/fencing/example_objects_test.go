@@ -156,8 +156,7 @@ func (b *bucket) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func TestObjectStore(t *testing.T) {
 	store := &bucket{objects: map[string][]byte{}}
-	server := httptest.NewServer(store)
-	defer server.Close()
+	server := httptest.NewTestServer(t, store)
 	if err := probe(t.Context(), server.Client(), server.URL+"/probe"); err != nil {
 		t.Error(err)
 	}
@@ -195,8 +194,7 @@ func TestObjectStore(t *testing.T) {
 
 // A store that ignores conditions: this one is known to, as a comment in its source says.
 func TestProbeFindsStoreThatIgnoresConditions(t *testing.T) {
-	server := httptest.NewServer(&webdav.Handler{FileSystem: webdav.NewMemFS(), LockSystem: webdav.NewMemLS()})
-	defer server.Close()
+	server := httptest.NewTestServer(t, &webdav.Handler{FileSystem: webdav.NewMemFS(), LockSystem: webdav.NewMemLS()})
 	if err := probe(t.Context(), server.Client(), server.URL+"/probe"); err == nil || !strings.Contains(err.Error(), "does not heed") {
 		t.Errorf("the probe found %v", err)
 	}

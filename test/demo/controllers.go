@@ -22,8 +22,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -50,7 +50,7 @@ func (c *controller) start(ctx context.Context, controlPlane *framework.Node, no
 	pod.Spec.NodeName = nodeName
 	c.replicas[pod.Name], err = controlPlane.RunPod(ctx, framework.Manifest{Pod: pod, Start: func(ctx context.Context, _ *corev1.Pod) (*framework.Process, error) {
 		candidate, err := controlPlane.StartCandidate(ctx, framework.CandidateOptions{
-			Namespace: pod.Namespace, Lease: c.name, Name: pod.Name + "_" + uuid.NewString(), Plain: true, ReleaseOnCancel: true,
+			Namespace: pod.Namespace, Lease: c.name, Name: pod.Name + "_" + uuid.New().String(), Plain: true, ReleaseOnCancel: true,
 		})
 		if err != nil {
 			return nil, err

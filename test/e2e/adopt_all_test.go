@@ -26,8 +26,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -250,7 +250,7 @@ func (f *field) join(c *contest, node string) {
 	if c.kind != noPods {
 		pod = f.pod(c.form, node).Name
 	}
-	fill := strings.NewReplacer("POD", pod, "NODE", strings.ReplaceAll(node, ".", "-"), "UUID", uuid.NewString()).Replace
+	fill := strings.NewReplacer("POD", pod, "NODE", strings.ReplaceAll(node, ".", "-"), "UUID", uuid.New().String()).Replace
 	if c.arena == nil {
 		namespace := f.ns
 		if c.system {

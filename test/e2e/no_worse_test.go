@@ -22,8 +22,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -214,7 +214,7 @@ func (w *workload) startContainer(pod *workloadPod) {
 }
 
 func (w *workload) startProcess(pod *workloadPod) {
-	pod.process = w.candidate(pod.Name+"_"+uuid.NewString(), "1.37", func(o *framework.CandidateOptions) {
+	pod.process = w.candidate(pod.Name+"_"+uuid.New().String(), "1.37", func(o *framework.CandidateOptions) {
 		form := w.form.options
 		o.Plain, o.ReleaseOnCancel, o.Rejoin, o.Args = true, form.ReleaseOnCancel, form.Rejoin, form.Args
 		o.LeaseDuration, o.RenewDeadline, o.RetryPeriod = form.LeaseDuration, form.RenewDeadline, form.RetryPeriod

@@ -20,11 +20,11 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"uuid"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
@@ -142,7 +142,7 @@ func startPlainReplica(t *testing.T, a *arena, pod *corev1.Pod, retry time.Durat
 	a.must(clientcmd.WriteToFile(*config, kubeconfig))
 
 	replica, err := a.node.StartCandidate(a.ctx, framework.CandidateOptions{
-		Namespace: a.ns, Lease: "l", Name: pod.Name + "_" + string(uuid.NewUUID()), Plain: true,
+		Namespace: a.ns, Lease: "l", Name: pod.Name + "_" + uuid.New().String(), Plain: true,
 		LeaseDuration: adoptedLeaseDuration, RetryPeriod: retry, Args: []string{"--kubeconfig=" + kubeconfig},
 	})
 	a.must(err)

@@ -23,8 +23,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 	corev1 "k8s.io/api/core/v1"
@@ -315,7 +315,7 @@ func (s *spreadArena) join(nodes ...string) {
 	for _, node := range nodes {
 		for _, s.lease = range s.leases {
 			// Whatever is led anywhere in the cluster counts, so nodes of other tests must have other names.
-			s.candidate(s.ns+"."+node+"_"+uuid.NewString(), "1.36", brisk, asking(v1alpha1.Spread), func(o *framework.CandidateOptions) {
+			s.candidate(s.ns+"."+node+"_"+uuid.New().String(), "1.36", brisk, asking(v1alpha1.Spread), func(o *framework.CandidateOptions) {
 				// There are many of them.
 				o.RetryPeriod = time.Second
 			})

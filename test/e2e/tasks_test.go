@@ -23,8 +23,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -200,7 +200,7 @@ func TestTasks(t *testing.T) {
 		a.record("kube-system")
 		a.allowWorkers()
 		for _, host := range []string{"cp-3", "cp-1"} {
-			name := host + "-" + uuid.NewString()
+			name := host + "-" + uuid.New().String()
 			a.worker(name, "1.37")
 			a.waitLeader(name, patience)
 		}

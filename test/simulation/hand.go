@@ -17,8 +17,6 @@ package simulation
 import (
 	"time"
 
-	"k8s.io/utils/ptr"
-
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -70,7 +68,7 @@ var edits = []edit{
 	{name: "prefers the holder", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.PreferredHolder = l.Spec.HolderIdentity }},
 	{name: "removes the strategy", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.Strategy = nil }},
 	{name: "changes the strategy", of: func(_ *hand, l *coordinationv1.Lease) {
-		l.Spec.Strategy = ptr.To(coordinationv1.CoordinatedLeaseStrategy("example.com/Other"))
+		l.Spec.Strategy = new(coordinationv1.CoordinatedLeaseStrategy("example.com/Other"))
 	}},
 	{name: "removes the annotations", of: func(_ *hand, l *coordinationv1.Lease) { l.Annotations = nil }},
 	{name: "removes the spec", of: func(_ *hand, l *coordinationv1.Lease) { l.Spec = coordinationv1.LeaseSpec{} }},
@@ -78,7 +76,7 @@ var edits = []edit{
 	{name: "recreates it as it was", anew: true, of: func(*hand, *coordinationv1.Lease) {}},
 	{name: "recreates it without holder", anew: true, of: func(_ *hand, l *coordinationv1.Lease) { l.Spec.HolderIdentity = nil }},
 	{name: "recreates it with a strategy alone", anew: true, of: func(_ *hand, l *coordinationv1.Lease) {
-		l.Spec, l.Annotations = coordinationv1.LeaseSpec{Strategy: ptr.To(coordinationv1.OldestEmulationVersion)}, nil
+		l.Spec, l.Annotations = coordinationv1.LeaseSpec{Strategy: new(coordinationv1.OldestEmulationVersion)}, nil
 	}},
 	{name: "recreates an earlier state", anew: true, of: func(h *hand, l *coordinationv1.Lease) { h.bringBack(l) }},
 }

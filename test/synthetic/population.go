@@ -131,8 +131,8 @@ func (p *Population) create(e *election) error {
 	}
 	acquired, renewed := metav1.NewMicroTime(e.renewed.Add(-time.Hour)), metav1.NewMicroTime(e.renewed)
 	return p.put(leases, e.key, &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{
-		HolderIdentity: &e.leader, LeaseDurationSeconds: ptr.To(int32(Claim / time.Second)), AcquireTime: &acquired, RenewTime: &renewed,
-		Strategy: ptr.To(coordinationv1.OldestEmulationVersion),
+		HolderIdentity: &e.leader, LeaseDurationSeconds: new(int32(Claim / time.Second)), AcquireTime: &acquired, RenewTime: &renewed,
+		Strategy: new(coordinationv1.OldestEmulationVersion),
 	}})
 }
 
@@ -261,7 +261,7 @@ func (p *Population) see(_ *resource, before, after client.Object) {
 }
 
 func (p *Population) takeUp(e *election, holder string) {
-	if p.asHolder(e, holder, func(s *coordinationv1.LeaseSpec) { s.LeaseDurationSeconds = ptr.To(int32(Claim / time.Second)) }) {
+	if p.asHolder(e, holder, func(s *coordinationv1.LeaseSpec) { s.LeaseDurationSeconds = new(int32(Claim / time.Second)) }) {
 		p.mu.Lock()
 		e.leader, e.renewed = holder, time.Now()
 		p.mu.Unlock()

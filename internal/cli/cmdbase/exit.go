@@ -44,8 +44,8 @@ func Refused(format string, args ...any) error {
 
 // IsRefusal reports whether err was created by Refused.
 func IsRefusal(err error) bool {
-	var ended console.Ended
-	return errors.As(err, &ended) && ended.Code == ExitRefused
+	ended, ok := errors.AsType[console.Ended](err)
+	return ok && ended.Code == ExitRefused
 }
 
 // Printed wraps an error from writing the output with the exit code ExitFailed. It returns nil if err is nil.

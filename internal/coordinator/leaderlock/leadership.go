@@ -21,11 +21,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+	"uuid"
 
 	"github.com/go-logr/logr"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/uuid"
 	coordinationv1client "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection"
@@ -81,7 +81,7 @@ func NewIdentity() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("getting the hostname: %w", err)
 	}
-	return v1alpha1.CoordinatorIdentityPrefix + host + "_" + string(uuid.NewUUID()), nil
+	return v1alpha1.CoordinatorIdentityPrefix + host + "_" + uuid.New().String(), nil
 }
 
 // Alone returns the leadership of a single coordinator, which needs no lock.

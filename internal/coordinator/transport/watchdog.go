@@ -179,6 +179,6 @@ func isServerUnavailable(err error) bool {
 	if errors.As(err, &statusErr) {
 		return statusErr.Status().Code >= http.StatusInternalServerError
 	}
-	var urlErr *url.Error
-	return errors.As(err, &urlErr)
+	_, isOfRequest := errors.AsType[*url.Error](err)
+	return isOfRequest
 }

@@ -20,7 +20,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -108,7 +107,7 @@ func (w *world) adoptHolder(l *lease, observed *election.Observations) {
 // pkg/candidate's "<host>-<uuid>".
 func baseOf(c *strategy.Candidate) string {
 	rest, found := strings.CutPrefix(c.Name, c.Host())
-	if c.Host() != "" && found && (strings.HasPrefix(rest, "_") || strings.HasPrefix(rest, "-") && uuid.Validate(rest[1:]) == nil) {
+	if c.Host() != "" && found && (strings.HasPrefix(rest, "_") || strings.HasPrefix(rest, "-") && protocol.IsUUID(rest[1:])) {
 		return c.Host()
 	}
 	return c.Name

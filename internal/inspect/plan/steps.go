@@ -69,8 +69,8 @@ func ParseStep(text string) (Step, error) {
 		s.Kind = Join
 	}
 	// A version has no "=", but a candidate's name may.
-	at := strings.LastIndex(rest, "=")
-	if at < 0 {
+	name, version, hasVersion := strings.CutLast(rest, "=")
+	if !hasVersion {
 		node, leaves := strings.CutSuffix(rest, "-")
 		if !leaves || joins || node == "" {
 			return Step{}, fmt.Errorf("step %q: must be node=version[/emulationVersion], node- or +node=version[/emulationVersion]", text)
@@ -78,11 +78,11 @@ func ParseStep(text string) (Step, error) {
 		s.Kind, s.Node = Leave, node
 		return s, nil
 	}
-	s.Node = rest[:at]
+	s.Node = name
 	if s.Node == "" {
 		return Step{}, fmt.Errorf("step %q: has no node before its %q", text, "=")
 	}
-	binary, emulation, emulates := strings.Cut(rest[at+1:], "/")
+	binary, emulation, emulates := strings.Cut(version, "/")
 	if s.statesEmulation = emulates; !emulates {
 		emulation = binary
 	}

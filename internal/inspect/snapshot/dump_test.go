@@ -88,7 +88,7 @@ func TestReadForms(t *testing.T) {
 func TestReadFaults(t *testing.T) {
 	lease := leaseText("5", "c")
 	for name, test := range map[string]struct{ text, want string }{
-		"a repeated key":    {"kind: Lease\nkind: Lease\n", `key "kind" already set`},
+		"a repeated key":    {"kind: Lease\nkind: Lease\n", `reading the dump: document 1 is not valid YAML or JSON: yaml: line 2: key "kind" already set`},
 		"no YAML":           {"a: [", "reading the dump: document 1 is not valid YAML or JSON: "},
 		"no object":         {"17", "reading the dump: document 1: is not a Kubernetes object: "},
 		"no kind":           {"a: 1", "reading the dump: document 1: is not a Kubernetes object: it has no kind"},

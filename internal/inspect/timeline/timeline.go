@@ -26,10 +26,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Term is a leadership term with the name of its lease. Other programs read its JSON form, so fields may only be added.
@@ -64,7 +63,7 @@ func readableText(text string) string { return console.Clean(uniqueSuffix.Replac
 
 // holderName names a holder by its Pod or host.
 func holderName(t Term) string {
-	if t.Pod == "" && t.Node != "" && uuid.Validate(t.Holder) == nil {
+	if t.Pod == "" && t.Node != "" && protocol.IsUUID(t.Holder) {
 		return readableText(t.Node)
 	}
 	return readableText(cmp.Or(t.Pod, t.Holder))

@@ -20,13 +20,13 @@ import (
 	"fmt"
 	"slices"
 	"time"
+	"uuid"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/uuid"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -93,7 +93,7 @@ func (s *site) adopt(ctx context.Context, total int) error {
 		}
 		key := metav1.ObjectMeta{Namespace: namespace, Name: app}
 		elections = append(elections, &coordinationv1.Lease{ObjectMeta: key, Spec: coordinationv1.LeaseSpec{
-			HolderIdentity: new(app + "-" + nodes[0] + "_" + string(uuid.NewUUID())), LeaseDurationSeconds: new(int32(leaseDuration / time.Second)),
+			HolderIdentity: new(app + "-" + nodes[0] + "_" + uuid.New().String()), LeaseDurationSeconds: new(int32(leaseDuration / time.Second)),
 			AcquireTime: new(metav1.NewMicroTime(now.Add(-time.Minute))), RenewTime: new(metav1.NewMicroTime(now)),
 		}}, &v1alpha1.LeasePolicy{ObjectMeta: key, Spec: v1alpha1.LeasePolicySpec{
 			Leases: []string{app}, Pods: &v1alpha1.LeasePolicyPods{Selector: metav1.LabelSelector{MatchLabels: map[string]string{"app": app}}},

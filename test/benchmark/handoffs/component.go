@@ -19,8 +19,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -59,7 +59,7 @@ type replica struct {
 func (c *component) compete(ctx context.Context, r replica) error {
 	ctx, exit := context.WithCancel(ctx)
 	defer exit()
-	identity := r.host + "_" + uuid.NewString()
+	identity := r.host + "_" + uuid.New().String()
 	if c.election.gates {
 		client, err := kubernetes.NewForConfig(r.api)
 		if err != nil {

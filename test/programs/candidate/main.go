@@ -32,8 +32,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"golang.org/x/sys/unix"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -105,7 +105,7 @@ func run(ctx context.Context, cfg config, out io.Writer) error {
 		if err != nil {
 			return fmt.Errorf("choosing an identity: %w", err)
 		}
-		cfg.name = host + "_" + uuid.NewString()
+		cfg.name = host + "_" + uuid.New().String()
 	}
 	restConfig, err := clientcmd.BuildConfigFromFlags("", cfg.kubeconfig)
 	if err != nil {

@@ -99,8 +99,8 @@ func readRelease(ctx context.Context, goCommand, dir, file string) (release, err
 // parseRelease takes the versions from what `go mod edit -json` prints.
 func parseRelease(file string, gomod []byte) (release, error) {
 	var module struct {
-		Module    struct{ Path string }
-		Require   []struct{ Path, Version string }
+		Module  struct{ Path string }
+		Require []struct{ Path, Version string }
 	}
 	if err := json.Unmarshal(gomod, &module); err != nil {
 		return release{}, err

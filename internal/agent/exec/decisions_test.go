@@ -30,8 +30,8 @@ func TestLifetime(t *testing.T) {
 	}{
 		"leads": {15 * s, 5 * s, -1, 14 * s},
 		"leads, and the claim is about to expire": {s, 5 * s, -1, 0},
-		"told just now":                               {15 * s, 5 * s, 0, 4 * s},
-		"told a while ago":                            {13 * s, 5 * s, 3 * s, s},
+		"told just now":    {15 * s, 5 * s, 0, 4 * s},
+		"told a while ago": {13 * s, 5 * s, 3 * s, s},
 		"told, and the claim expires before that":     {3 * s, 5 * s, s, 2 * s},
 		"told so long ago that time is up":            {13 * s, 5 * s, 4 * s, 0},
 		"a short drain keeps most of it":              {15 * s, 400 * time.Millisecond, 0, 300 * time.Millisecond},

@@ -18,7 +18,6 @@ docs_dir: ../../docs
 site_dir: ../../bin/docs
 strict: true
 hooks: [hooks.py]
-# These only forward the paths that earlier releases and their alert rules print.
 validation:
   nav: {omitted_files: warn}
   links: {anchors: warn, absolute_links: warn, unrecognized_links: warn}

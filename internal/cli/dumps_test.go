@@ -132,6 +132,7 @@ func TestNoDumps(t *testing.T) {
 		"UTF-16, no mark":   {strings.Join(strings.Split(string(steady), ""), "\x00") + "\x00", []string{"UTF-16 with a byte order mark"}},
 		"lone CRs":          {strings.ReplaceAll(string(steady)+"---\n"+string(steady), "\n", "\r"), []string{"a carriage return alone"}},
 		"joined outputs":    {string(steady) + string(steady), []string{`key "apiVersion" already set`, "put a line with '---' between them"}},
+		"joined marks":      {strings.Repeat("\ufeff"+read("control_characters.json"), 2), []string{"joined with their byte order marks"}},
 		"shortened":         {string(steady) + "...\n" + string(steady), []string{"shortened with '...'"}},
 		"a fence":           {"```yaml\n" + string(steady) + "```\n", []string{"Markdown code fence"}},
 		"a fence in prose":  {"Here it is:\r\r~~~\r" + string(steady) + "~~~\r", []string{"Markdown code fence"}},

@@ -43,7 +43,7 @@ type Configuration struct {
 	adopted    map[types.NamespacedName]protocol.PodSelection
 }
 
-// Load combines the flags with the configuration file, if there is one, or returns every fault in them. Flags take
+// Load combines the flags with the configuration file, if there is one, or returns the faults in them. Flags take
 // precedence over the file, and the file over the defaults.
 func (f *Flags) Load() (*Configuration, error) {
 	if f.ConfigFile == "" {

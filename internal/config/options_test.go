@@ -447,7 +447,6 @@ func TestEveryFieldIsASetting(t *testing.T) {
 func fieldsOf(t reflect.Type, path string, elements bool) []string {
 	var fields []string
 	for f := range t.Fields() {
-		f := f
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		switch {
 		case options == "inline":

@@ -316,6 +316,6 @@ func TestWorkThatHasReturnedDoesNotEndTheProcess(t *testing.T) {
 		api.Appoint("a")
 		pass(2 * guardPeriod)
 		close(looked)
-		<-done
+		<-done //nolint:errcheck // Only the end of the run matters.
 	})
 }

@@ -315,11 +315,8 @@ func TestRestoredRowsStillFence(t *testing.T) {
 			released, err := os.ReadFile("../../test/released/testdata/2add72c/fencing-postgresql.sql")
 			n.must(err)
 			n.exec(n.db, string(released))
-			// Beside an open transaction, the statement neither waits nor fails.
-			suspended := n.begin("/l", "1")
 			n.exec(n.db, PostgreSQLSchema)
-			n.must(suspended.Commit())
-			n.exec(n.db, PostgreSQLSchema)
+			n.exec(n.db, n.codeIn("tasks/fencing.md", "CREATE OR REPLACE TRIGGER"))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

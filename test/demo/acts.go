@@ -64,7 +64,7 @@ func showActs(pictureFile string) func(context.Context, *screen) error {
 		firstErr := first.playControllers(ctx)
 		if isBroken(firstErr) {
 			stopUpgrade()
-			<-upgraded
+			<-upgraded //nolint:errcheck // It was stopped because of the first error.
 			return firstErr
 		}
 		last.release()

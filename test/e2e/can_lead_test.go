@@ -76,7 +76,7 @@ func startNewRelease(t *testing.T, cluster *framework.Cluster, rules []rbacv1.Po
 	must(err)
 	ended := make(chan error)
 	go func() { ended <- c.Run(ctx) }()
-	t.Cleanup(func() { <-ended })
+	t.Cleanup(func() { <-ended }) //nolint:errcheck // Only the end of the run matters.
 	return newRelease{c, role}
 }
 

@@ -52,13 +52,25 @@ type document struct {
 // beginsJSON does not match the flow style of "kubectl get -o kyaml", which quotes no keys.
 var beginsJSON = regexp.MustCompile(`\A\s*\{\s*"`)
 
+// preamble matches a separator, which the YAML reader leaves in the first document, and the warnings that kubectl prints first if both of its
+// streams are redirected to one file.
+var preamble = regexp.MustCompile(`\A(?:--- *(?:#.*)?\n)?(?:Warning: .*\n)*`)
+
+func withoutPreamble(text []byte) []byte { return text[len(preamble.Find(text)):] }
+
 // documents yields each document of a stream of YAML documents. A document may also be a series of JSON values.
 func documents(content []byte) iter.Seq2[document, error] {
 	return func(yield func(document, error) bool) {
-		for texts := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(content))); ; {
+		// The YAML reader would copy a large JSON dump.
+		if body := withoutPreamble(content); beginsJSON.Match(body) && !bytes.Contains(body, []byte("\n---")) {
+			yieldJSON(body, yield)
+			return
+		}
+		// That reader can lose a last line that has no end.
+		lines := bufio.NewReader(io.MultiReader(bytes.NewReader(content), strings.NewReader("\n")))
+		for texts := utilyaml.NewYAMLReader(lines); ; {
 			text, err := texts.Read()
-			// The reader leaves the separator in the first document.
-			body := bytes.TrimPrefix(text, []byte("---\n"))
+			body := withoutPreamble(text)
 			switch {
 			case errors.Is(err, io.EOF):
 				return
@@ -69,7 +81,7 @@ func documents(content []byte) iter.Seq2[document, error] {
 				if !yieldJSON(body, yield) {
 					return
 				}
-			case !yield(fromYAML(text)):
+			case !yield(fromYAML(body)):
 				return
 			}
 		}

@@ -113,3 +113,16 @@ func TestTimesOfAHistoryInOtherSpellings(t *testing.T) {
 		}
 	}
 }
+
+func TestLastLineOfAnyLength(t *testing.T) {
+	const lease = `{"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"namespace": "ns", "name": "l"}}`
+	for _, before := range []string{"", "--- # a comment\n", "kind: A\n---\n", "kind: A\n---\nWarning: one\nWarning: two\n"} {
+		// 4096 is the size of the reader's buffer.
+		for _, length := range []int{4095, 4096, 8192} {
+			cluster, err := Read(strings.NewReader(before + lease + strings.Repeat(" ", length-len(lease))))
+			if err != nil || len(cluster.Leases("")) != 1 {
+				t.Errorf("%d bytes after %q: the Lease was not read, and the error is %v", length, before, err)
+			}
+		}
+	}
+}

@@ -154,7 +154,6 @@ func (c *Cluster) Add(r io.Reader) error {
 }
 
 func (c *Cluster) addText(content []byte) error {
-	content = content[len(serverWarnings.Find(content)):]
 	if err := c.addDocuments(content); err != nil {
 		return fmt.Errorf("reading the dump: %w%s; %s", err, guess(content), Expected)
 	}

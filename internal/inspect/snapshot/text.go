@@ -38,13 +38,10 @@ var mistaken = []struct {
 	{regexp.MustCompile(`^([Ee]rror|Unable to connect|No resources found)`), "a message of kubectl"},
 	{regexp.MustCompile(`(?m)^ *\t`), "text that is indented by tabs, which YAML forbids"},
 	{regexp.MustCompile(`(?m)^\.\.\.`), "a text that was shortened with '...', which ends a YAML document"},
+	{regexp.MustCompile("\ufeff"), "several files that were joined with their byte order marks: pass each with a -f of its own"},
 	{regexp.MustCompile(`\r[^\n]`), "text whose lines end in a carriage return alone"},
 	{regexp.MustCompile(`(?m)^apiVersion:.*\n(?:(?:[^-\n].*|- .*|-?)\n)*apiVersion:`), "several outputs that were joined: put a line with '---' between them"},
 }
-
-// serverWarnings matches the deprecation warnings that kubectl prints first if both of its streams are redirected to
-// one file.
-var serverWarnings = regexp.MustCompile(`\A(?:Warning: .*\r?\n)+`)
 
 // guess says, for people, what content may be that is not a dump; "" if it cannot tell.
 func guess(content []byte) string {
@@ -54,7 +51,7 @@ func guess(content []byte) string {
 	if hint := console.PasteHint(content); hint != "" {
 		return hint
 	}
-	content = bytes.TrimLeft(content, " \r\n")
+	content = bytes.TrimLeft(withoutPreamble(content), " \r\n")
 	for _, m := range mistaken {
 		if m.looks.Match(content) {
 			return " (this looks like " + m.like + ")"

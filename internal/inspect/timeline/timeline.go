@@ -31,7 +31,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
-// Term is a leadership term with the name of its lease. Other programs read its JSON form, so fields may only be added.
+// Term is a leadership term with the name of its lease. Other programs read its JSON form, so a removal needs an upgrade step.
 type Term struct {
 	// Lease is "namespace/name".
 	Lease string `json:"lease"`

@@ -143,3 +143,17 @@ func TestOverrunEarlyInATerm(t *testing.T) {
 		t.Errorf("the holder may overrun its claim by %s, want the retry period of the last holder", got)
 	}
 }
+
+func TestOnlyTheLibraryKeepsItsPaceAcrossASecondMore(t *testing.T) {
+	for punctual, want := range map[string]time.Duration{"a": 2 * time.Second, "": 0} {
+		w := ledBy("a", DefaultClaim)
+		w.Punctual = punctual
+		for _, duration := range []time.Duration{DefaultClaim, DefaultClaim, DefaultClaim + time.Second, DefaultClaim} {
+			w.now = w.now.Add(2 * time.Second)
+			w.renew(duration)
+		}
+		if got := w.Pace.longestInterval().Round(time.Second); got != want {
+			t.Errorf("punctual holder %q: the interval is %s, want %s", punctual, got, want)
+		}
+	}
+}

@@ -27,6 +27,7 @@ jobs:
     uses: ./.github/workflows/stages.yaml
     with:
       name: periodic
+      seed: '1'
   release:
     needs: [landing, periodic]
     runs-on: ubuntu-24.04

@@ -21,6 +21,9 @@ on:
         description: A list or a stage
         type: string
         required: true
+      seed:
+        description: The seed of the random stages; by default a new one
+        type: string
 permissions:
   contents: read
 jobs:
@@ -51,7 +54,7 @@ jobs:
         stage: ${{ fromJSON(needs.list.outputs.stages) }}
     env:
       STAGE: ${{ matrix.stage }}
-      SEED: ${{ github.run_number }}
+      SEED: ${{ inputs.seed || github.run_number }}
       # A runner has a Docker engine, and reaches the official binaries.
       DOCKERD: '0'
       LEASE_COORDINATOR_SOURCES: conda,download,compile

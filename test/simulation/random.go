@@ -104,6 +104,8 @@ type Result struct {
 	struck   int
 	strokes  map[string]int
 	workload workload
+	// limit names the printed limit of trials that a rollout has met; "" for none.
+	limit string
 }
 
 // Mutate changes the options of a random run: to leave the fault model, or to show that its invariants can fail.

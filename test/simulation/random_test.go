@@ -153,6 +153,8 @@ func counted[K ~string](counts map[K]int) string {
 }
 
 type totals struct {
+	// limits has a line for each rollout that has met a printed limit.
+	limits []string
 	Result
 	// failed are the seeds with a violation, in order.
 	failed []uint64
@@ -202,6 +204,9 @@ func selected() player {
 func (t *totals) add(seed uint64, r Result) {
 	if r.Violation != nil {
 		t.failed = append(t.failed, seed)
+	}
+	if r.limit != "" {
+		t.limits = append(t.limits, fmt.Sprintf("seed %d: %s", seed, r.limit))
 	}
 	if r.Reasons[election.ReasonHolderExited] > 0 {
 		t.provenDead[r.workload]++

@@ -48,6 +48,7 @@ type judge struct {
 	unattendedAt time.Duration
 	// movedByOperator is the last stuck leader that an operator has moved, or nil.
 	movedByOperator *container
+	limits
 }
 
 // releaseFacts is what has really happened to a release.
@@ -104,6 +105,7 @@ func (j *judge) noteStep() { j.disturbedAt = max(j.disturbedAt, j.now) }
 
 func (j *judge) notePod(k *container) {
 	r := j.releases[k.revision]
+	j.noteReturn(k.revision)
 	r.newestPodAt = j.now
 	r.mayTryAt = 0
 	canConfirm := func(c *Candidate) bool {
@@ -316,7 +318,9 @@ func (j *judge) checkReadiness(release revision) {
 		return
 	}
 	if ready := j.readyPodOf(release); ready != nil && !j.mayBeReady(r) {
-		j.violated("promise 1: %s is ready, although no replica has seen its release pass", ready.Name)
+		if !j.acceptsEarlyRollback(release) {
+			j.violated("promise 1: %s is ready, although no replica has seen its release pass", ready.Name)
+		}
 	}
 }
 
@@ -413,7 +417,8 @@ func (j *judge) checkProgress() {
 			pause = max(pause, j.longestPause(r))
 		}
 	}
-	if stall := j.now - max(j.progressAt, j.disturbedAt); stall > j.minReady+pause+j.trialCost()+j.waitForStuckLeader(wanted) {
+	stall := j.now - max(j.progressAt, j.disturbedAt)
+	if excess := stall - (j.minReady + pause + j.trialCost() + j.waitForStuckLeader(wanted)); excess > 0 && !j.acceptsEarlierReleasesWait(excess) {
 		j.violated("promise 3: the rollout of %s has made no progress for %s", wanted.hash, stall)
 	}
 }

@@ -157,7 +157,7 @@ func (s story) run(seed uint64, trace bool) *service {
 
 func (s story) play(seed uint64, trace bool) Result {
 	app := s.run(seed, trace)
-	r := Result{Transcript: app.Transcript()}
+	r := Result{Transcript: app.Transcript(), limit: app.judge.met}
 	if err := app.Violation(); err != nil {
 		r.Violation = fmt.Errorf("%w; %s", err, s)
 	}
@@ -226,7 +226,7 @@ func (s *service) setFlaw(r revision, f flaw) {
 func (s *service) rollTo(r revision) {
 	if r != s.app.revision {
 		s.previous, s.app.revision = s.app.revision, r
-		s.judge.releases[r].rolledOutAt = s.now
+		s.judge.noteRollout(r)
 	}
 	// A StatefulSet never replaces a broken Pod, so Kubernetes' manual has the operator delete it.
 	for _, c := range slices.Clone(s.app.pods) {

@@ -16,6 +16,7 @@ package simulation
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -29,7 +30,14 @@ func TestRollouts(t *testing.T) {
 		playAlone(t, playRollout)
 		return
 	}
-	reportFailures(t, playRollout, playAll(playRollout, *first, runCount(500)).failed)
+	n := runCount(500)
+	total := playAll(playRollout, *first, n)
+	reportFailures(t, playRollout, total.failed)
+	slices.Sort(total.limits)
+	t.Logf("%d of %d rollouts have met a printed limit: %q", len(total.limits), n, total.limits)
+	if accepted := (n + rolloutsPerLimit - 1) / rolloutsPerLimit; uint64(len(total.limits)) > accepted {
+		t.Errorf("that is more than 1 in %d", rolloutsPerLimit)
+	}
 }
 
 func playRollout(seed uint64, trace bool, _ map[int]bool, _ ...Mutate) Result {
@@ -249,9 +257,9 @@ func TestEarlyRollbackIsTakenForAnEviction(t *testing.T) {
 		{after: 4 * s, event: dependencyAway, lasts: 25 * s},
 		{after: 7 * s, event: deploys, release: v2, flaw: killedLater},
 	}}
-	app := st.run(1, false)
-	if app.Violation() == nil || app.readyPodOf(v2) == nil || app.judge.mayBeReady(app.judge.releases[v2]) {
-		t.Errorf("got the violation %v, want a ready Pod of v2 without evidence, or else the limit gone from trials.md", app.Violation())
+	app := st.run(1, true)
+	if app.Violation() != nil || app.judge.met != rollbackTakenForEviction {
+		t.Errorf("got the violation %v, want only %q, or else that limit gone from trials.md\n%s", app.Violation(), rollbackTakenForEviction, app.Transcript())
 	}
 }
 

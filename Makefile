@@ -338,7 +338,7 @@ test-mutants: ## Remove each safety rule from the code in turn, and check that a
 	$(GO) test -vet=off ./test/simulation -run TestSourceMutants -count=1 -timeout=$(UNIT_TIMEOUT) -source-mutants
 
 simulate: ## Play RUNS=10000 long and as many dense random elections inside the fault model, and as many rollouts, from seed FIRST=1 on; minutes.
-	$(GO) test ./test/simulation -run '^Test(DenseRuns|RandomRuns|Rollouts)$$' -v -timeout 0 -first $(or $(FIRST),1) -runs $(or $(RUNS),10000)
+	$(GO) test ./test/simulation -run '^Test(DenseRuns|RandomRuns|Rollouts|WrongAdoptions)$$' -v -timeout 0 -first $(or $(FIRST),1) -runs $(or $(RUNS),10000)
 
 chaos: controlplane ## Break real processes, connections and etcd at random for CHAOS=10m, SEED=1, and look for what should never happen.
 	$(E2E) -v -run '^TestChaos$$' ./test/e2e -chaos=$(or $(CHAOS),10m) -chaos-seed=$(or $(SEED),1) -chaos-leases=30

@@ -101,7 +101,7 @@ const (
 	// AdoptAnnotation adopts the Lease. Its value is a label selector of the competing Pods, in the Lease's namespace.
 	AdoptAnnotation = Group + "/adopt"
 
-	// AdoptContainerAnnotation names the container of those Pods that both holds the lease and does all the work.
+	// AdoptContainerAnnotation names the container of those Pods that holds the lease, as spec.pods.container of a LeasePolicy does.
 	AdoptContainerAnnotation = Group + "/adopt-container"
 
 	// AdoptNamespaceAnnotation is "<namespace> <UID>" if those Pods are in another namespace. The UID is that of the admission binding

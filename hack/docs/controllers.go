@@ -72,10 +72,7 @@ func controllers(w io.Writer) {
 	fmt.Fprintln(w, wrap("Each row was read from the chart or manifests and the source of that version. For Cilium, only the chart is of that version, "+
 		"and the source was an earlier release's. [The catalogue](../../test/catalogue/controllers.go) has each controller's workloads, Leases, identities and timings."))
 	fmt.Fprintln(w)
-	fmt.Fprintln(w, wrap("It also has the container and the field manager of each Lease. A field manager is taken to be the name of the binary, and none was "+
-		"seen on a cluster. That name was read from the Pod's command for Fleet, HAMi, machine-api, MetalLB's operator and Ceph's CSI operator. For Argo Rollouts, "+
-		"snapshot-controller and the CSI sidecars, it was read from a Dockerfile, not necessarily of that version. All other field managers are assumed, and "+
-		"belong to Pods with one container. Also assumed are the form of machine-api's images and the defaults of its library, and those of HAMi's kube-scheduler. "+
+	fmt.Fprintln(w, wrap("Assumed are the form of machine-api's images and the defaults of its library, and those of HAMi's kube-scheduler. "+
 		"The elector of Fleet's cleanup and agent management was read in an earlier version of its library."))
 	fmt.Fprintln(w)
 	fmt.Fprintln(w, wrap("Only these programs were run and adopted for real: "+strings.Join(ranForReal, ", ")+". That was on kind, with an earlier build "+

@@ -93,7 +93,7 @@ func inheritanceOf(t *tree, imports []string) (*inheritance, error) {
 func inherited(without, with *inheritance) []finding {
 	var findings []finding
 	for _, module := range with.required {
-		excepted := module == alsoRequired && slices.Contains(without.graph, module)
+		excepted := module == alsoRequired && slices.Contains(without.graph, module) || slices.Contains(without.required, ofNewerReleases[module])
 		if module != modulePath && !excepted && !slices.Contains(without.required, module) {
 			findings = append(findings, finding{"go.mod", fmt.Sprintf("who imports %s has to require %s as well", library, module)})
 		}

@@ -57,12 +57,14 @@ var (
 // module. It must be one that controller-runtime brings into the program's module graph anyway.
 const alsoRequired = "github.com/blang/semver/v4"
 
+// ofNewerReleases come with a later release of a module that the program has anyway, and are listed with that module.
+var ofNewerReleases = map[string]string{"github.com/pandatix/go-abnf": "github.com/prometheus/common"}
+
 // graphOnly are modules that our go.mod names and an importer's never does, and why they are there.
 var graphOnly = map[string]string{
 	"github.com/cockroachdb/datadriven":      "scenario files of the tests",
 	"github.com/lib/pq":                      "tests write to PostgreSQL",
 	"github.com/mattn/go-sqlite3":            "tests write to SQLite",
-	"github.com/pandatix/go-abnf":            "of prometheus/common",
 	"pgregory.net/rapid":                     "property tests",
 	"sigs.k8s.io/kustomize/api":              "tests render config/",
 	"sigs.k8s.io/kustomize/kyaml":            "of kustomize",

@@ -26,11 +26,17 @@ func TestForecastOfALeaderThatDoesNotExit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for seconds, want := range map[string]string{
-		"15": "leaderless for about 3s\n",
-		"60": "leaderless for about 9s if the leader exits, and up to 1m21s if it keeps running; the hand-off takes up to 1m51s\n",
+	const ofDeployment = "ownerReferences: [{kind: ReplicaSet, name: web-a, controller: true}], labels: {app: web}}"
+	for _, test := range []struct{ seconds, pods, want string }{
+		{"15", ofDeployment, "leaderless for about 3s\n"},
+		{"60", ofDeployment, "leaderless for about 9s if the leader exits, and up to 1m21s if it keeps running; the hand-off takes up to 1m51s\n"},
+		// Other Pods can have these names, and a revoked holder is silent anyway. So the exit proves nothing.
+		{"15", "labels: {app: web}}", "leaderless for about 8s\n"},
+		{"60", "labels: {app: web}}", "leaderless for about 23s, and up to 1m21s; the hand-off takes up to 1m51s\n"},
 	} {
-		edits := strings.NewReplacer("leaseDurationSeconds: 15", "leaseDurationSeconds: "+seconds, "holderIdentity: web-1", "holderIdentity: web-1_0b5e7c1e-1f4a-4c57-9d1e-6f3a2b8c9d0e")
+		seconds, want := test.seconds, test.want
+		edits := strings.NewReplacer("leaseDurationSeconds: 15", "leaseDurationSeconds: "+seconds, "labels: {app: web}}", test.pods,
+			"holderIdentity: web-1", "holderIdentity: web-1_0b5e7c1e-1f4a-4c57-9d1e-6f3a2b8c9d0e")
 		file := filepath.Join(t.TempDir(), "dump.yaml")
 		if err := os.WriteFile(file, []byte(edits.Replace(string(dump))), 0o600); err != nil {
 			t.Fatal(err)

@@ -69,17 +69,12 @@ func TestWhatCommandsSayOfAnAdoptedLease(t *testing.T) {
 
 func TestFieldManagersOfADumpAreRead(t *testing.T) {
 	const managedBy = `    name: web
-    managedFields: [{manager: logs, operation: Update, time: %s, fieldsType: FieldsV1, fieldsV1: {"f:spec": {"f:renewTime": {}, "f:acquireTime": {}}}}]
+    managedFields: [{manager: unknown, operation: Update, time: %s, fieldsType: FieldsV1, fieldsV1: {"f:spec": {"f:renewTime": {}, "f:acquireTime": {}}}}]
 `
-	for stamp, isDisputed := range map[string]bool{`"2026-03-02T10:00:00Z"`: true, "mangled": false} {
-		said := toldOfEdited(t, "explain shop/web",
-			"    name: web\n", fmt.Sprintf(managedBy, stamp),
-			"holderIdentity: web-1", "holderIdentity: web-1_0b5e7c1e-1f4a-4c57-9d1e-6f3a2b8c9d0e",
-			"annotations: {", "annotations: {lease-coordinator.dev/adopt-container: web, lease-coordinator.dev/selector-container: web, ",
-			`image: "web:1.1.0"}`, `image: "web:1.1.0"}, {name: logs, image: "logs:1.0.0"}`,
-			"containerStatuses: [", `containerStatuses: [{name: logs, state: {running: {startedAt: "2026-03-02T08:00:00Z"}}}, `)
-		if strings.Contains(said, `field manager "logs"`) != isDisputed || strings.Contains(said, "exit code") {
-			t.Errorf("with the time %s, the field manager should count: %t: %s", stamp, isDisputed, said)
+	for stamp, isOtherClient := range map[string]bool{`"2026-03-02T10:00:00Z"`: true, "mangled": false} {
+		said := toldOfEdited(t, "adopt shop/web --selector=app=web --dry-run", "    name: web\n", fmt.Sprintf(managedBy, stamp))
+		if strings.Contains(said, "not known to retry") != isOtherClient || strings.Contains(said, "exit code") {
+			t.Errorf("with the time %s, the field manager should count: %t: %s", stamp, isOtherClient, said)
 		}
 	}
 }

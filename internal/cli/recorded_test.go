@@ -39,7 +39,7 @@ type savedCluster struct {
 func (c savedCluster) save(t *testing.T) string {
 	t.Helper()
 	pod := func(name, version, annotations string) string {
-		return fmt.Sprintf(`{apiVersion: v1, kind: Pod, metadata: {namespace: shop, name: %s, labels: {app: web}, annotations: {%s}},
+		return fmt.Sprintf(`{apiVersion: v1, kind: Pod, metadata: {namespace: shop, name: %s, ownerReferences: [{kind: ReplicaSet, name: web-a, controller: true}], labels: {app: web}, annotations: {%s}},
   spec: {nodeName: node-%[1]s, containers: [{name: web, image: "web:%[3]s"}]},
   status: {containerStatuses: [{name: web, state: {running: {startedAt: "2026-03-02T08:00:00Z"}}}]}}`, name, annotations, version)
 	}

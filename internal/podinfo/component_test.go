@@ -140,12 +140,3 @@ func TestIsControlPlaneElection(t *testing.T) {
 		}
 	}
 }
-
-func TestCloudControllerManagerIsTheEvidentContainer(t *testing.T) {
-	pod := podOnHost{image: awsImage, change: withLogShipperFirst}.pod()
-	for lease, want := range map[string]string{cloudControllerManager: "main", "other": ""} {
-		if got, _ := EvidentContainer(pod, lease); got != want {
-			t.Errorf("%s: got %q, want %q", lease, got, want)
-		}
-	}
-}

@@ -119,8 +119,6 @@ const (
 
 	// ContainerNotFound: the Pod has no container of the name that the operator has given.
 	ContainerNotFound protocol.NoProof = "ContainerNotFound"
-	// ContainerDisputed: the Lease's field manager points to another container than the one that the operator has given, so both must exit.
-	ContainerDisputed protocol.NoProof = "ContainerDisputed"
 	// PodsNotWatched: the coordinator runs without config/pods.
 	PodsNotWatched protocol.NoProof = "PodsNotWatched"
 	// PodNotFound: none of the selected Pods is certain to have the holder's identity.

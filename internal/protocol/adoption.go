@@ -44,7 +44,7 @@ type PodSelection struct {
 	Namespace string
 	// Selector is a label selector.
 	Selector string
-	// Container names the container that takes part in the election and does all the work; "" if the operator has not named one.
+	// Container names the container that takes part in the election; "" if the operator has not named one.
 	Container string
 }
 

@@ -67,11 +67,6 @@ func TestClientOf(t *testing.T) {
 		if got := ClientOf(l); got != test.want {
 			t.Errorf("%s: got %d, want %d", name, got, test.want)
 		}
-		named := l.DeepCopy()
-		PodSelection{Selector: "app=web", Container: "main"}.Notes().Annotate(named)
-		if TrimManagedFields(named); FieldManagerOf(named) != FieldManagerOf(l) || ClientOf(named) != test.want {
-			t.Errorf("%s: with a named container, trimmed to %v", name, named.ManagedFields)
-		}
 		TrimManagedFields(l)
 		if got := ClientOf(l); got != test.want || got != OtherClient && l.ManagedFields != nil {
 			t.Errorf("%s: trimmed to %v, got %d, want %d", name, l.ManagedFields, got, test.want)

@@ -272,7 +272,7 @@ func Controllers() []Controller {
 				Leases: namesakeLease(Election, "kube-scheduler", electing(PodAndRandom, 15, 10, 2).releasing(), "hami-scheduler"),
 			}},
 			Adopt: []string{"adopt kube-system/hami-scheduler --container kube-scheduler --strategy Rollout"},
-			Catch: "Do not name the extender. Its flags name the Lease, but it only watches it.",
+			Catch: "Its Pod has two containers, so only a rollout is faster. The extender's flags name the Lease, but it only watches it.",
 		},
 		{
 			Name: "ingress-nginx", Version: "1.15.1", Repository: "kubernetes/ingress-nginx", Namespace: "ingress-nginx",
@@ -435,7 +435,7 @@ func fleet() Controller {
 	c := Controller{
 		Name: "Fleet, with a shard", Version: "0.16.1", Repository: "rancher/fleet", Namespace: namespace,
 		Catch: "A shard, here `a`, has Leases of its own but the same selectors, so the commands add a label. " +
-			"The three containers of `fleet-controller` run one binary, so `adopt` cannot tell which holds a Lease.",
+			"`fleet-controller` has three containers, so only its rollout is faster.",
 	}
 	for _, shard := range []struct{ id, workloadSuffix, leaseSuffix, label string }{
 		{"", "", "", "fleet.cattle.io/shard-default=true"}, {"a", "-shard-a", "-a", "fleet.cattle.io/shard-id=a"},
@@ -546,7 +546,7 @@ func machineAPI() Controller {
 		Revisions: [2]string{"0", "1"}, Workloads: []Workload{operator, controllers},
 		Adopt: append([]string{"adopt -n " + namespace + " deployment/machine-api-operator"},
 			mapped(controllers.Leases, func(l Lease) string { return adoptLease(namespace, "", l) })...),
-		Catch: "Four programs of one Pod hold a Lease each, so a crash is faster only if you name the containers. Replace `vsphere` by your platform. On bare metal, that Lease is `controller-leader-election-capbm`.",
+		Catch: "Four programs of one Pod hold a Lease each, so only their rollout is faster. Replace `vsphere` by your platform. On bare metal, that Lease is `controller-leader-election-capbm`.",
 	}
 }
 
@@ -574,7 +574,7 @@ func oracleCSI() Controller {
 		Name: "Oracle's CSI controller", Version: "1.35.0", Repository: "oracle/oci-cloud-controller-manager", Namespace: metav1.NamespaceSystem,
 		Workloads: []Workload{w},
 		Adopt:     mapped(w.Leases, func(l Lease) string { return adoptLease(metav1.NamespaceSystem, w.Selector, l) }),
-		Catch: "Its identities name only its node, so `--all` skips it. Three containers run csi-provisioner, so `adopt` cannot tell which holds a Lease. " +
+		Catch: "Its identities name only its node, so `--all` skips it. " +
 			"The commands leave out its snapshot-controller. Keep its replicas on different nodes.",
 	}
 }

@@ -31,6 +31,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/cli/adopt/downtime"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // In returns the controller as it is in a release: with every namespace and each Lease's container set, and with that release's revision and versions.
@@ -160,14 +161,23 @@ func (w Workload) Pod(replica int, node string) *corev1.Pod {
 }
 
 // Crash returns what the estimates for a crash of the Lease's leader depend on, once the controller's commands have run. Those name the
-// container wherever that is faster.
+// container beside proxies.
 func (w Workload) Crash(l Lease) downtime.Crash {
 	crash := downtime.Crash{LeaseDuration: l.LeaseDuration, RetryPeriod: l.RetryPeriod, Recovery: downtime.ByExpiry}
 	switch pod := w.Pod(0, "node"); {
 	case podinfo.ResumesTermAfterRestart(l.Identity.Of(pod), pod):
 		crash.Recovery = downtime.ByRestart
 	case l.Use.IsAdopted():
-		crash.Recovery = downtime.ByProofOfDeath
+		if kind, isOwned := map[Kind]string{Deployment: "ReplicaSet", DaemonSet: "DaemonSet"}[w.Kind]; isOwned {
+			pod.OwnerReferences = []metav1.OwnerReference{{Kind: kind, Controller: new(true)}}
+		}
+		var witness podinfo.PlainWitness
+		witness.See(podinfo.Evidence{
+			Key:     l.Key(),
+			Renewal: protocol.Lease{Exists: true, Holder: l.Identity.Of(pod), Acquired: 1, Renewed: 2},
+			Pods:    []*corev1.Pod{pod}, Container: podinfo.ContainerBesideProxies(pod),
+		})
+		crash.Recovery = downtime.RecoveryWith(witness.Outlook())
 	}
 	return crash
 }

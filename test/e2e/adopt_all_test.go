@@ -541,30 +541,15 @@ func TestWronglyBoundPolicy(t *testing.T) {
 	// This proof of death counts only once the holder's retry period is known.
 	f.eventually("three renewals", func() bool { return len(c.rec.Timeline().Of(c.arena.lease, framework.LeaseRenewed)) >= 3 })
 
-	// The first supposed death still clears the holder, so a standby could win now. There is none yet.
-	// A renewal that came first would refute the death, so the holder pauses.
-	f.must(c.electors[0].Freeze(f.ctx))
-	replace := f.endPod(canal, cordonedNode)
-	f.eventually("the holder to be cleared", func() bool { return protocol.HolderOf(c.get()) == "" })
-	f.must(c.electors[0].Thaw())
-	f.eventually("the renewals to be noticed", func() bool { return len(f.coordinator.LogLines("left to plain election", "keeps renewing")) > 0 })
-	replace()
-	f.waitPolicy("rke2", v1alpha1.PolicyOnlyObserved, "came back after the container")
-
-	// The verdict outlasts the coordinator that reached it.
-	f.eventually("the verdict to be recorded", func() bool {
-		return strings.Contains(c.get().Annotations[v1alpha1.RecordAnnotation], "OutlivesContainer")
-	})
-	f.must(f.coordinator.Stop(f.ctx))
-	f.must(f.coordinator.StartAgain(f.ctx))
-	waitActive(t, f.ctx, f.coordinator)
+	// The holder renews after the wrong Pod has exited, so it keeps its Lease.
 	c.first = c.get()
 	f.join(c, quietNode)
 	f.observe(slack)
-	replace = f.endPod(canal, cordonedNode)
+	replace := f.endPod(canal, cordonedNode)
 	f.observe(slack)
 	replace()
 	f.observe(slack)
+	f.waitPolicy("rke2", v1alpha1.PolicyCoordinated, "")
 	c.untouched()
 	c.alternated(c.electors...)
 

@@ -76,7 +76,7 @@ func TestAdoptionBindsOnlyCompetitors(t *testing.T) {
 	t.Parallel()
 	run := newField(t, clusterForPolicies(t)).inNamespaces(t)
 	run("extender", extenderNamesTheLease)
-	run("moved", electionMovesToAnotherContainer)
+	run("moved", mendKeepsTheContainer)
 	run("namesake", statefulSetHasANamesake)
 	run("operators", operatorsShareASelector)
 	run("providers", providersShareASelector)
@@ -97,56 +97,31 @@ func extenderNamesTheLease(t *testing.T, f *field) {
 		corev1.Container{Name: "extender", Image: "extender:v2.0.0", Args: []string{"--leader-elect-resource-name=gpu"}},
 	)).Name+aUUID)
 	f.renewAs("kube-scheduler", lease)
-	const cause, remedy = `field manager "kube-scheduler" points to container scheduler`, "adopt extender/gpu --container scheduler"
-	f.prints(0, remedy, "adopt", "--all", "-n", f.ns, "--yes", "--timeout=20s")
+	f.prints(0, "A crash will take as long as today", "adopt", "--all", "-n", f.ns, "--yes", "--timeout=20s")
 	if container := f.namedContainer("gpu"); container != "" {
 		t.Errorf("the policy names container %s", container)
 	}
-
-	f.prints(0, cause, "adopt", "extender/gpu", "--container=extender", "--yes")
-	var status v1alpha1.LeaseStatus
-	f.eventually("the status to give the cause", func() bool {
-		f.renewAs("kube-scheduler", lease)
-		status = f.waitPolicy("gpu", v1alpha1.PolicyCoordinated, "").Leases[0]
-		return status.FastFailoverReason == string(podinfo.ContainerDisputed)
-	})
-	f.prints(0, remedy, "explain", "extender/gpu")
-	if found := f.findingsAbout("Lease extender/gpu"); !strings.Contains(found["adopted-container-disputed"].Remedy, remedy) {
-		t.Errorf("doctor does not print the command: %v", found)
+	// Neither the wrong name nor the right one shortens a claim.
+	for _, container := range []string{"extender", "scheduler"} {
+		f.prints(0, "A crash will take as long as today", "adopt", "extender/gpu", "--container="+container, "--yes")
+		f.eventually("the status to give the cause", func() bool {
+			f.renewAs("kube-scheduler", lease)
+			return f.waitPolicy("gpu", v1alpha1.PolicyCoordinated, "").Leases[0].FastFailoverReason == string(podinfo.ContainerAmbiguous)
+		})
+		f.prints(0, "exit (scheduler, extender)", "explain", "extender/gpu")
 	}
-	// kubectl leaves managedFields out of a dump.
-	r := newReader(t, f.node, "docs/tasks/adopt.md")
-	ofDump := r.runs("kubectl -n extender get leases,leasepolicies,pods -o yaml | kubectl lease-coordinator explain extender/gpu -f -")
-	r.sees("field manager points to another container", strings.Join(strings.Fields(ofDump), " "))
-
-	f.typesQuoted(status.FastFailoverMessage)
-	f.eventually("fast failover", func() bool {
-		f.renewAs("kube-scheduler", lease)
-		return f.waitPolicy("gpu", v1alpha1.PolicyCoordinated, "").Leases[0].FastFailover
-	})
 }
 
-func electionMovesToAnotherContainer(t *testing.T, f *field) {
+func mendKeepsTheContainer(t *testing.T, f *field) {
 	manager := corev1.Container{Name: "manager", Image: "op:v1.0.0"}
 	version := func(name string, sibling corev1.Container) *corev1.Pod {
 		return f.release(name, map[string]string{"app": name}, containers(manager, sibling))
 	}
 	lease := f.heldLease("op", version("v1", corev1.Container{Name: "logs", Image: "logs:1"}).Name+aUUID)
 	f.prints(0, "is adopted", "adopt", "-n", f.ns, "deployment/v1", "--container=manager", "--yes")
-	for _, next := range []struct {
-		name string
-		args []string
-		want string
-	}{{"v2", nil, "manager"}, {"v3", []string{"--leader-election-id=op"}, ""}} {
-		f.takeOver(lease, version(next.name, corev1.Container{Name: "controller", Image: "controller:v2.0.0", Args: next.args}))
-		f.prints(0, "is adopted", "adopt", "-n", f.ns, "deployment/"+next.name, "--yes")
-		if got := f.namedContainer("op"); got != next.want {
-			t.Errorf("%s: the policy names container %q, want %q", next.name, got, next.want)
-		}
-	}
-	// The user may know better than the flags, and a policy that fits needs no mending.
-	f.prints(0, "is adopted", "adopt", "moved/op", "--container=manager", "--yes")
-	f.prints(0, "is adopted", "adopt", "-n", f.ns, "deployment/v3", "--yes")
+	// Flags are no evidence against the operator's name.
+	f.takeOver(lease, version("v2", corev1.Container{Name: "controller", Image: "controller:v2.0.0", Args: []string{"--leader-election-id=op"}}))
+	f.prints(0, "is adopted", "adopt", "-n", f.ns, "deployment/v2", "--yes")
 	if got := f.namedContainer("op"); got != "manager" {
 		t.Errorf("after another adopt, the policy names container %q", got)
 	}

@@ -25,7 +25,7 @@ import (
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
 
-// adopt names a container only on evidence, and a second adopt keeps the user's choice.
+// adopt names a container only beside proxies, and a second adopt keeps the user's choice.
 func TestAdoptChoosesContainer(t *testing.T) {
 	t.Parallel()
 	f := newField(t, clusterForPolicies(t))
@@ -37,9 +37,8 @@ func TestAdoptChoosesContainer(t *testing.T) {
 		lease, says, want string
 	}{
 		{"proxied", corev1.Container{Name: "kube-rbac-proxy", Image: "proxy:1.0.0"}, "a", "all others are proxies", "main"},
-		{"named", naming, "b", "its flags name the Lease", "second"},
-		// The flag may be about another Lease, even if the Pod is not seen to hold one.
-		{"flagged", flagged, "c", "--container NAME", ""},
+		{"named", naming, "b", "A crash will take as long as today", ""},
+		{"flagged", flagged, "c", "A crash will take as long as today", ""},
 	} {
 		pod := f.twoContainers(test.workload, test.second)
 		c := &contest{arena: f.about(f.ns, test.lease), workload: test.workload, identity: pod.Name + "_UUID", kind: noPods}

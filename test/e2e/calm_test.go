@@ -142,32 +142,26 @@ func (w *workload) report(pod *workloadPod, happen func(*kubelet.Pod, time.Time)
 	w.must(w.cluster.Report(w.ctx, pod.Pod, happen))
 }
 
-// The controller is configured by a file. The flag is about the sidecar's own Lease, whose holder names no Pod.
+// The operator names the proxy by mistake, and later corrects that.
 func sidecarCrashes(w *workload) {
-	const sidecar = "csi-provisioner"
+	const sidecar = "kube-rbac-proxy"
 	f, template := &field{arena: w.arena}, framework.NewPod(w.ns, "", firstRevision)
 	owner := f.own("ReplicaSet", "web-r1", template, f.own("Deployment", "web", template))
 	for range 2 {
 		pod := w.newPod(firstRevision)
 		pod.OwnerReferences = []metav1.OwnerReference{owner}
-		pod.Spec.Containers[0].Args = []string{"--config=/etc/controller.yaml"}
-		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: sidecar, Image: sidecar + ":v5.3.0", Args: []string{"--leader-election"}})
+		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: sidecar, Image: sidecar + ":v0.19.0"})
 		w.startContainer(pod)
 	}
 	leader := w.leader()
-	w.heldLease("driver-example-com", "1766000000000-8081-driver-example-com")
-	w.prints(0, "", "adopt", "--all", "--yes", "-n", w.ns)
+	w.prints(0, "", "adopt", w.lease, "--container="+sidecar, "--yes")
 	w.waitPolicy("l", v1alpha1.PolicyCoordinated, "")
 	w.awaitRenewals(3)
-	if named := protocol.PublishedSelection(w.get()).Container; named == sidecar {
-		w.Errorf("adopt has named container %s", named)
-	}
 	w.keepsTerm(func() {
 		w.report(leader, func(model *kubelet.Pod, now time.Time) { model.Exit(sidecar, kubelet.Failed, now) })
 		w.observe(slack)
 		w.must(w.cluster.ReportStarted(w.ctx, leader.Pod))
 	})
-	// Only the user knows which container elects.
 	w.prints(0, "", "adopt", w.lease, "--container=main", "--yes")
 }
 

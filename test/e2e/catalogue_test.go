@@ -193,24 +193,11 @@ func (c *catalogueCluster) checkPrintedContainers(t *testing.T, said string) {
 	}
 }
 
-// checkContainer fails for a sibling of the container that elects, since that sibling's crash could free a live leader's Lease.
+// checkContainer fails for a sibling of the container that elects, since that sibling's health would count instead.
 func (l imitatedLease) checkContainer(t *testing.T, source, container string) {
 	t.Helper()
 	if container != "" && container != l.Container {
 		t.Errorf("%s: %s names container %s, but %s elects", l.Key(), source, container, l.Container)
-	}
-}
-
-// checkAdvice checks that --all prints a command if it leaves a choice of containers, and that the command names one exactly if the field
-// manager tells which.
-func (l imitatedLease) checkAdvice(t *testing.T, printed []printedAdoption) {
-	t.Helper()
-	isTold := !slices.ContainsFunc(l.workload.Leases, func(other catalogue.Lease) bool { return other.Manager == l.Manager && other.Container != l.Container })
-	switch i := slices.IndexFunc(printed, func(p printedAdoption) bool { return p.isFor(l) }); {
-	case i < 0:
-		t.Errorf("%s: --all names no container, and prints no command", l.Key())
-	case (printed[i].container != "") != isTold:
-		t.Errorf("%s: the printed command names a container: %t, want %t", l.Key(), !isTold, isTold)
 	}
 }
 
@@ -252,18 +239,12 @@ func (c *catalogueCluster) policyOf(t *testing.T, l imitatedLease) *v1alpha1.Lea
 func (c *catalogueCluster) checkAdoptAll(t *testing.T, isPlain func(imitatedLease) bool) {
 	t.Helper()
 	output := c.pluginVerbatim(t, "adopt --all -A --dry-run -o json", 0)
-	said, containers, printed := singleSpaced(output), containersToWrite(t, output), printedAdoptions(output)
+	said, containers := singleSpaced(output), containersToWrite(t, output)
 	passed := c.each(t, "adopt --all", func(t *testing.T, m *imitation) {
 		for _, l := range m.leases() {
 			container, isTaken := containers[l.Key()]
 			l.checkContainer(t, "the policy of --all", container)
 			crash := l.workload.Crash(l.Lease)
-			if l.Use.IsAdopted() && isPlain(l) && container == "" && len(l.workload.Containers) > 1 {
-				l.checkAdvice(t, printed)
-				if crash.Recovery == downtime.ByProofOfDeath {
-					crash.Recovery = downtime.ByExpiry
-				}
-			}
 			if isTaken {
 				c.checkWarningOfSharedSelector(t, l, said)
 			}

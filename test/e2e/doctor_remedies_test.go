@@ -152,7 +152,7 @@ func TestDoctorsRemediesEndTheirFindings(t *testing.T) {
 	for namespace, play := range map[string]func(treatment){
 		"vacant": electionIsTurnedOff, "nobody": noPodCompetes, "deleted": adoptedLeaseIsDeleted, "renamed": releaseRenamesTheLease,
 		"missed": selectorMissesTheHolder, "stranger": holderIsNoPod, "java": clientCannotGain, "owned": leaseHasAnotherOwner,
-		"sign": leaseHasNoAcquireTime, "guessed": containerWasGuessed, "disputed": containerIsDisputed, "versions": podsHaveNoVersion,
+		"sign": leaseHasNoAcquireTime, "versions": podsHaveNoVersion,
 		"annotated": leaseIsAnnotated, "unready": leaderIsUnready, "waiting": rolloutWaitsForTheLeader, "plain": strategyIsSetForPlainElection,
 	} {
 		all.run(t, namespace, func(t *testing.T) {
@@ -246,20 +246,6 @@ func leaseHasNoAcquireTime(p treatment) {
 	p.patch(lease, `{"spec": {"acquireTime": null}}`)
 	p.declares()
 	p.isCuredBy("adopted-without-acquire-time", "unadopt")
-}
-
-func containerWasGuessed(p treatment) {
-	p.leads(containers(corev1.Container{Name: "flagged", Image: "one:1.0.0", Args: []string{"--leader-elect"}}, corev1.Container{Name: "holding", Image: "two:1.0.0"}))
-	p.adopts("--container=flagged")
-	p.types(strings.ReplaceAll(p.remedyFor("adopted-container-guessed"), "--container CONTAINER", "--container holding"), "adopt")
-	p.isCuredOf("adopted-container-guessed")
-}
-
-func containerIsDisputed(p treatment) {
-	_, lease := p.leads(containers(corev1.Container{Name: "scheduler", Image: "kube-scheduler:v1.34.3"}, corev1.Container{Name: "extender", Image: "extender:v2.0.0"}))
-	p.renewAs("kube-scheduler", lease)
-	p.adopts("--container=extender")
-	p.isCuredBy("adopted-container-disputed", "adopt")
 }
 
 func podsHaveNoVersion(p treatment) {

@@ -150,7 +150,11 @@ func objectsMeanTheSame(t *testing.T, r release) {
 			if !printedWholeProofs {
 				x.ProofOfDeath = nil
 			} else if x.ProofOfDeath != nil {
-				x.ProofOfDeath.Sentence = ""
+				// Which containers must exit is today's rule, and nothing that was stored.
+				x.ProofOfDeath.Sentence, x.ProofOfDeath.Container = "", ""
+				if x.ProofOfDeath.Reason == "ContainerDisputed" {
+					x.ProofOfDeath.Reason, x.ProofOfDeath.Available = "", true
+				}
 			}
 			for j := range x.Ranking {
 				// No release has printed the end of a probation in a field.

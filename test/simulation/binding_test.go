@@ -41,7 +41,7 @@ var shorthand = strings.NewReplacer(
 
 const (
 	leaderN1     = "candidate n1 ELECTOR identity={pod}_{uuid}; ADOPT; "
-	leaderOnNode = "candidate n1 ELECTOR identity={node}_{uuid} host=node; ADOPT; "
+	leaderOnNode = "candidate n1 ELECTOR identity={node}_{uuid} static host=node; ADOPT; "
 	namesake     = "pod n1 force-deleted; run 3s; candidate n1 ELECTOR identity={pod}_{uuid} host=other"
 )
 
@@ -63,15 +63,15 @@ var bindings = []binding{
 	},
 	{
 		"another Pod on the node's network exits",
-		"candidate n2 ELECTOR identity={node}_{uuid} host=node idle; " + leaderOnNode + "RENEWED; kill n2", overlooks("n1"),
+		"candidate n2 ELECTOR identity={node}_{uuid} static host=node idle; " + leaderOnNode + "RENEWED; kill n2", overlooks("n1"),
 	},
 	{
 		"the same, while the holder's Pod terminates",
-		"candidate n2 ELECTOR identity={node}_{uuid} host=node idle; " + leaderOnNode + "pod n1 deleted; run 40s; RENEWED; kill n2", overlooks("n1"),
+		"candidate n2 ELECTOR identity={node}_{uuid} static host=node idle; " + leaderOnNode + "pod n1 deleted; run 40s; RENEWED; kill n2", overlooks("n1"),
 	},
 	{
 		"the same, after the holder's Pod was force-deleted",
-		"candidate n2 ELECTOR identity={node}_{uuid} host=node idle; " + leaderOnNode + "pod n1 force-deleted; run 1m; RENEWED; kill n2", overlooks("n1"),
+		"candidate n2 ELECTOR identity={node}_{uuid} static host=node idle; " + leaderOnNode + "pod n1 force-deleted; run 1m; RENEWED; kill n2", overlooks("n1"),
 	},
 	{
 		"a Pod exits whose name begins that of the holder's",
@@ -104,7 +104,7 @@ var bindings = []binding{
 	},
 	{
 		"a sidecar exits that the operator has named by mistake",
-		"candidate n1 ELECTOR identity={pod}_{uuid} field-manager=app; pod n1 has-sidecar; run 1s; annotate lease adopt-container=neighbour; " +
+		"candidate n1 ELECTOR identity={pod}_{uuid}; pod n1 has-sidecar; run 1s; annotate lease adopt-container=neighbour; " +
 			"ADOPT; RENEWED; pod n1 neighbour-exited",
 		seesOnlyContainer(1),
 	},

@@ -93,11 +93,16 @@ func (c *cell) missedTargets() (missed []string) {
 		return nil
 	}
 	t := c.spec.timing()
-	if took := median(c.adopted, leaderless); c.replicas > 1 && !c.replaces && t == defaultTiming && took > 4*time.Second {
-		missed = append(missed, fmt.Sprintf("%s without a leader, more than 4 s", took))
+	// Any process of a node can have its name, so such a holder must also miss a renewal, unless it is a component of the control plane.
+	var silence time.Duration
+	if c.spec.Identity.onHostNetwork() && !c.spec.Static {
+		silence = t.retry
+	}
+	if took := median(c.adopted, leaderless); c.replicas > 1 && !c.replaces && t == defaultTiming && took > 4*time.Second+silence {
+		missed = append(missed, fmt.Sprintf("%s without a leader, more than %s", took, 4*time.Second+silence))
 	}
 	late := median(c.adopted, func(o outcome) time.Duration { return o.ledAt - max(o.startedAt+3*time.Second, o.vacantAt+t.poll()) })
-	if c.replicas == 1 && late > 0 {
+	if c.replicas == 1 && late > silence {
 		missed = append(missed, fmt.Sprintf("leads %s later than 3 s after its start, and one poll after its predecessor's exit", late))
 	}
 	return missed

@@ -66,11 +66,14 @@ func playDense(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Res
 		Random: rand.New(rand.NewPCG(seed, 0xde1a7)), Oddities: seed, WatchPods: true, TakeTurns: true,
 		Registered: !f.adopted, Locking: f.chance(0.3), FieldsKept: f.workload == gatedPods || f.chance(0.5), Trace: trace, Details: trace,
 	}
-	named := f.chance(0.3)
+	named := f.chance(0.4)
 	f.drawDensePods(named)
 	// The bounds are those of a lease that is steered, which takes an identity that names a Pod or node.
 	o.Bounded = f.pods.Identity != Opaque
 	switch {
+	case f.adopted && named && f.pods.Sidecars > 0 && f.chance(0.5):
+		// The coordinator then goes by the wrong container's health and version, so only safety is asserted.
+		o.Settings.Adopted, o.Bounded = adoption(sidecarName), false
 	case f.adopted && named:
 		o.Settings.Adopted = adoption(containerName)
 	case f.adopted, f.workload == gatedPods:
@@ -82,7 +85,8 @@ func playDense(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Res
 	}
 	f.w = New(o)
 	f.w.punctual = f.chance(0.8)
-	f.w.detailf("%s: identity %s, %d sidecars, worker %t, container named %t", f.workload, f.pods.Identity, f.pods.Sidecars, f.pods.Worker, named)
+	f.w.detailf("%s: identity %s, random names %t, %d sidecars, proxies %t, worker %t, adopted as %v",
+		f.workload, f.pods.Identity, f.pods.RandomName, f.pods.Sidecars, f.pods.SidecarsAreProxies, f.pods.Worker, o.Settings.Adopted)
 	if f.timing = defaultTiming; f.chance(0.3) {
 		f.timing = f.anyTiming()
 	}
@@ -98,7 +102,7 @@ func playDense(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Res
 	return f.result()
 }
 
-// drawDensePods chooses the form that all Pods share. named says that the coordinator is told in which container the elector runs.
+// drawDensePods chooses the form that all Pods share. named says that the coordinator is told a container's name.
 func (f *faults) drawDensePods(named bool) {
 	p := CandidateSpec{InPod: true, Restart: SameName, Releases: f.chance(0.4), StopsFirst: true, StopsInTime: true, StaysUp: f.chance(0.1)}
 	switch f.workload {
@@ -120,9 +124,11 @@ func (f *faults) drawDensePods(named bool) {
 	if !p.Static && f.chance(0.5) {
 		p.Sidecars = pick(f, []int{1, 1, 2})
 		p.SidecarsStopAfter = pick(f, []time.Duration{0, f.upTo(10 * time.Second)})
-		// A named container is the one that works, and an elector that releases has to wait for its worker.
-		p.Worker = f.adopted && !named && !p.Releases && f.chance(0.7)
+		p.SidecarsAreProxies = f.chance(0.3)
+		// An elector that releases has to wait for its worker.
+		p.Worker = f.adopted && !p.SidecarsAreProxies && !p.Releases && f.chance(0.7)
 	}
+	p.RandomName = !p.Static && f.chance(0.5)
 	p.ExactStamps = p.Identity.outlivesNode()
 	f.pods = p
 }

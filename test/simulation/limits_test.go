@@ -25,10 +25,9 @@ func TestLimitsOfTheModel(t *testing.T) {
 		return "candidate n1 plain timing=26s/20621ms/" + retry + "; await n1; candidate n2 plain timing=26s/20621ms/500ms; run 1m; " +
 			"await renewal; run 1s; refuse lease; run " + retry + "; admit lease; run 1m"
 	}
-	forceDeletedPodLeads := func(next string) string {
-		return "candidate first plain releases; run 1s; candidate n1 plain identity={pod}_{uuid}; run 1m; coordinator kill; " +
-			"pod n1 force-deleted; run 3s; candidate " + next + " plain idle host=other; run 5s; coordinator start; run 10s; stop first; run 10s; " +
-			"candidate n2 plain timing=15s/10s/500ms; run 1m; await renewal; run 100ms; kill " + next + "; run 30s"
+	wrongPodExits := func(afterCutOff string) string {
+		return "candidate n1 plain stateful identity={pod}_{uuid}; await n1; candidate n2 plain stateful timing=15s/10s/500ms; run 1m; " +
+			"await renewal; run 1s; partition n1; run " + afterCutOff + "; pod n1 exited; run 30s"
 	}
 	for _, test := range []struct {
 		name, outside, inside string
@@ -36,7 +35,7 @@ func TestLimitsOfTheModel(t *testing.T) {
 		atMost time.Duration
 	}{
 		{"a retry period above half the lease duration", oneRenewalFails("16371ms"), oneRenewalFails("12800ms"), 11 * time.Second},
-		{"a force-deleted Pod beside its namesake", forceDeletedPodLeads("n1"), forceDeletedPodLeads("n3"), 12 * time.Second},
+		{"a wrong Pod exits just as the leader is cut off", wrongPodExits("0s"), wrongPodExits("3s"), 12 * time.Second},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			const setUp = "watch-pods; settings adopted; "

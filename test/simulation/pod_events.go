@@ -81,6 +81,10 @@ var podEvents = map[string]podChange{
 		addNeighbour(p, nil, now)
 	},
 	"has-sidecar": addNeighbour,
+	"has-proxy": func(p *corev1.Pod, _ *corev1.ContainerStatus, now time.Time) {
+		addNeighbour(p, nil, now)
+		p.Spec.Containers[1].Image = "envoy"
+	},
 	"neighbour-exited": func(p *corev1.Pod, _ *corev1.ContainerStatus, now time.Time) {
 		containerExited(p, &p.Status.ContainerStatuses[1], now)
 	},

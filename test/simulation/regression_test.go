@@ -283,7 +283,10 @@ func TestSeedsThatNeedAnException(t *testing.T) {
 		line string
 	}{
 		"the best Pod returns from a long back-off, and the leader is revoked for it": {
-			play, 2027010203435, `1091\.\d+ .* revoke the lease of n7 in favour of n3`,
+			func(seed uint64, trace bool, skip map[int]bool, _ ...Mutate) Result {
+				return play(seed, trace, skip, func(o *Options) { o.Phases = 299 })
+			},
+			2027010203435, `11(59|60)\.\d+ .* revoke the lease of n7 in favour of n3`,
 		},
 		"a newcomer has not seen the longer claim that the others wait out": {
 			play, 2027010203925, `402\.\d+ +n8_1 starts leading`,
@@ -387,8 +390,8 @@ func TestPingAfterARefusedDeletion(t *testing.T) {
 
 // A StatefulSet replaces the leader's Pod while no coordinator runs. By its clock, the new Pod was there before the last renewal.
 func TestNextPodOfANameIsNotBlamedForAnExpiry(t *testing.T) {
-	const pod = "candidate old plain identity={pod}_{uuid} emulation=1.36.0"
-	w, err := playScript("watch-pods; settings adopted; " + pod + "; run 5s; candidate new plain clock=1h; run 30s; coordinator kill; kill old; " +
+	const pod = "candidate old plain stateful identity={pod}_{uuid} emulation=1.36.0"
+	w, err := playScript("watch-pods; settings adopted; " + pod + "; run 5s; candidate new plain stateful clock=1h; run 30s; coordinator kill; kill old; " +
 		"pod old force-deleted; run 8s; " + pod + " clock=-10m; run 1s; coordinator start; await new; run 6m")
 	if err != nil || !strings.HasPrefix(w.Leader(), "old_") {
 		t.Errorf("%q leads: %v\n%s", w.Leader(), err, w.Transcript())

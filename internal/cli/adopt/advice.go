@@ -93,9 +93,9 @@ func (a *adopter) commandLine(plan *adoptionPlan, pods protocol.PodSelection) st
 	return strings.Join(append(args, "--strategy", shortName(a.advisedStrategy(plan))), " ")
 }
 
-// printCommandLine prints the adopt command line followed by suffix. The line is never wrapped, so that it can be copied.
-func (a *adopter) printCommandLine(plan *adoptionPlan, pods protocol.PodSelection, suffix string) {
-	fmt.Fprintln(a.Streams.Out, "  "+console.Clean(a.commandLine(plan, pods)+suffix))
+// printCommandLine prints the adopt command line. The line is never wrapped, so that it can be copied.
+func (a *adopter) printCommandLine(plan *adoptionPlan) {
+	fmt.Fprintln(a.Streams.Out, "  "+console.Clean(a.commandLine(plan, a.podFlags)))
 }
 
 // printVersionLabelNote warns of a selector that an upgrade will outdate.

@@ -41,13 +41,8 @@ func (f *podFinder) csiAdvice(ctx context.Context, lease *coordinationv1.Lease, 
 	if err != nil || controller.name == "" {
 		return ""
 	}
-	flags := "--selector '" + controller.pods.Selector + "'"
-	subject := fmt.Sprintf("one of the containers of %s (%s), which you can name with --container", controller.name, strings.Join(podinfo.ContainerNames(holder), ", "))
-	if container := podinfo.ContainerOf(holder, lease.Name, protocol.FieldManagerOf(lease)); container != "" {
-		flags += " --container " + container
-		subject = fmt.Sprintf("container %s of %s", container, controller.name)
-	}
-	advice := fmt.Sprintf("It looks like the Lease of %s. Check that in the container's log, because a wrong choice can cause two leaders. Then run `%s`", subject, f.adoptCommand(lease, flags))
+	advice := fmt.Sprintf("It looks like the Lease of one of the containers of %s (%s). Check that in their logs, and then run `%s`",
+		controller.name, strings.Join(podinfo.ContainerNames(holder), ", "), f.adoptCommand(lease, "--selector '"+controller.pods.Selector+"'"))
 	if warning := sharedIdentityWarning(identity, holder, controller.pods.Selector, pods); warning != "" {
 		return warning + ". " + advice
 	}

@@ -34,6 +34,8 @@ type Pods struct {
 	Adopted bool
 	// Static is set if the leader runs in a static Pod.
 	Static bool
+	// ProofOfStop is what the exit of all containers of the leader's Pod proves.
+	ProofOfStop protocol.Proof
 }
 
 // PodsIn returns the value of Options.Pods for a view of the cluster as it is.
@@ -42,7 +44,11 @@ func PodsIn(view *snapshot.View) func(types.NamespacedName) Pods {
 		x := view.Explain(key)
 		// If the Pod cannot be read, its exit proves nothing anyway.
 		pod, _ := view.Pod(types.NamespacedName{Namespace: key.Namespace, Name: x.Failover.Pod})
-		return Pods{Adopted: x.Adoption != nil, Static: pod != nil && podinfo.IsStatic(pod)}
+		pods := Pods{Adopted: x.Adoption != nil, Static: pod != nil && podinfo.IsStatic(pod)}
+		if x.Failover.NoProof == "" && view.PodWatch(key) == snapshot.WatchesPods {
+			pods.ProofOfStop = x.Failover.Proof
+		}
+		return pods
 	}
 }
 
@@ -52,7 +58,7 @@ func (l *lease) proofAfterStep() protocol.Proof {
 	if l.pods.Static {
 		return protocol.Unproven
 	}
-	return l.proof
+	return max(l.proof, l.pods.ProofOfStop)
 }
 
 // emulatesMinorRelease reports whether the lease's processes emulate their minor release, whatever their patch number. Kubernetes'

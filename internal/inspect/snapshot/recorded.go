@@ -151,6 +151,8 @@ func (v *View) failover(explanation *election.Explanation) podinfo.Outlook {
 	case v.Coordinator.DryRun:
 		outlook.NoProof = podinfo.ObservedOnly
 	case !found, outlook.NoProof == podinfo.ObservedOnly, string(outlook.Obstacle()) == leaseStatus.FastFailoverReason:
+	case !leaseStatus.FastFailover && outlook.NoProof == "" && len(outlook.Containers) > 1:
+		// Both say that a crash is slow, and the Pod says why.
 	case leaseStatus.FastFailover:
 		return podinfo.Outlook{Pod: leaseStatus.Pod, Proof: protocol.Proven}
 	default:

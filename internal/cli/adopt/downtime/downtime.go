@@ -18,6 +18,9 @@ package downtime
 import (
 	"fmt"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 const (
@@ -35,9 +38,22 @@ const (
 	ByExpiry Recovery = iota
 	// ByProofOfDeath means that the coordinator frees the Lease when the kubelet reports the exit.
 	ByProofOfDeath
+	// ByExitAndSilence is ByProofOfDeath for a holder that must also miss a renewal.
+	ByExitAndSilence
 	// ByRestart means that the restarted container resumes its term, with or without a coordinator.
 	ByRestart
 )
+
+// RecoveryWith returns the recovery from a crash of the holder's container alone, if the kubelet's reports can prove anything.
+func RecoveryWith(outlook podinfo.Outlook) Recovery {
+	switch {
+	case len(outlook.Containers) > 1:
+		return ByExpiry
+	case outlook.Proof == protocol.ProvenIfSilent:
+		return ByExitAndSilence
+	}
+	return ByProofOfDeath
+}
 
 // Crash is the crash of a lease's leader. RetryPeriod is 0 if it is unknown.
 type Crash struct {
@@ -53,9 +69,15 @@ func (c Crash) Estimate() (withoutAdoption, withAdoption string) {
 	}
 	withoutAdoption = "over " + formatSeconds(c.LeaseDuration)
 	withAdoption = "one retry period"
+	wait := c.RetryPeriod
+	if c.Recovery == ByExitAndSilence {
+		// On average, the next renewal is due half a retry period after the crash.
+		withAdoption = "up to two retry periods"
+		wait += c.RetryPeriod / 2
+	}
 	if c.RetryPeriod > 0 {
 		withoutAdoption = formatSeconds(c.LeaseDuration + c.RetryPeriod)
-		withAdoption = formatSeconds(exitReportDelay + c.RetryPeriod)
+		withAdoption = formatSeconds(exitReportDelay + wait)
 	}
 	if c.Recovery == ByExpiry {
 		withAdoption = withoutAdoption

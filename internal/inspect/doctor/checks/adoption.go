@@ -16,7 +16,6 @@ package checks
 
 import (
 	"fmt"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -42,7 +41,7 @@ var (
 	adoptedDoubtful = &Outcome{
 		ID: "adopted-doubtful", Severity: Warning,
 		When:   "An adopted Lease may be bound to the wrong Pods, or may be no election. Either the holder's identity names only a node, or the Lease has an owner other than the holder's workload, or it is named after its holder's Pod or node. The check is skipped if the policy names a container.",
-		Impact: "If the holder does not run in that Pod, the Pod's exit can cause two leaders. If no other Pod competes, the coordinator may stop the holder in vain.",
+		Impact: "If the holder does not run in that Pod, the Pod's exit just as the holder is cut off can cause two leaders. If no other Pod competes, the coordinator may stop the holder in vain.",
 		Remedy: "If the selected Pods do compete for the Lease, confirm that by naming the container that holds it in the LeasePolicy's spec.pods.container. Otherwise run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
 	adoptedWithoutAcquireTime = &Outcome{
@@ -50,18 +49,6 @@ var (
 		When:   "An adopted Lease has no acquireTime. A sign of life that each replica overwrites has none, but neither have some real elections. The check is skipped if the policy names a container.",
 		Impact: "If the Pods hold no election on it, the adoption gains nothing, and can make `drain` refuse their node.",
 		Remedy: "If they do, nothing is needed. Otherwise run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
-	}
-	adoptedContainerGuessed = &Outcome{
-		ID: "adopted-container-guessed", Severity: Warning,
-		When:   "The LeasePolicy or an annotation on the Lease names a container, and the only sign that it holds the Lease is that no other container has a flag for leader election. An earlier `adopt` chose containers that way.",
-		Impact: "If another container holds the Lease, a crash of the named one can cause two leaders.",
-		Remedy: "Find out from the containers' logs which one holds the Lease. If it is another, name it: `kubectl lease-coordinator adopt NAMESPACE/NAME --container CONTAINER`. If it is the named one, confirm that with the annotation lease-coordinator.dev/container=CONTAINER in the workload's Pod template, or pass the Lease's name in that container's flags.",
-	}
-	adoptedContainerDisputed = &Outcome{
-		ID: "adopted-container-disputed", Severity: Note,
-		When:   "The Lease's field manager is the name, image or command of another container of the leader's Pod, and not of the named one.",
-		Impact: "The leader counts as dead only when both containers have exited, so a crash takes as long as with plain election. An older coordinator trusts the name, and a wrong one can cause two leaders.",
-		Remedy: "Go only by the containers' logs, since a wrong name can cause two leaders.",
 	}
 	adoptedSelectorShared = &Outcome{
 		ID: "adopted-selector-shared", Severity: Note,
@@ -79,12 +66,12 @@ var (
 		ID: "adopted-no-fast-failover", Severity: Note,
 		When:   "If the leader of an adopted (unmodified) controller crashes, the coordinator will not be able to detect the crash from the Pod's status.",
 		Impact: "After a crash, the lease has no leader until it expires, as with plain election.",
-		Remedy: "See " + manual + "tasks/adopt.md#fast-failover. If the Pod has several containers, set the LeasePolicy's spec.pods.container to the container that holds the lease.",
+		Remedy: "See " + manual + "tasks/adopt.md#fast-failover.",
 	}
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedWithoutAcquireTime, adoptedContainerGuessed, adoptedContainerDisputed, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, needs: electionsAnd(PartWorkloads), run: checkAdoptions},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedWithoutAcquireTime, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, needs: electionsAnd(PartWorkloads), run: checkAdoptions},
 	{ID: "lease-policies", Question: "Is every LeasePolicy ready, and do its fields take effect?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden, policyStopsNotFollowed, policyNoFastFailover}, needs: electionsAnd(PartWorkloads), run: checkLeasePolicies},
 }
 
@@ -99,10 +86,6 @@ func checkAdoptions(exam *examination, f *findings) {
 			adoptedCount++
 			exam.checkAdoption(c, f)
 			checkAdoptionEvidence(c, f)
-			checkGuessedContainer(c, f)
-			if dispute := c.dispute(); dispute != nil {
-				f.add(withRemedy("To mend it, "+dispute.Remedy(), adoptedContainerDisputed), c.about(), dispute.Cause())
-			}
 			if shared := stale.FindSharedSelector(c.explanation, c.holderPod, c.pods, exam.Leases.List); shared != nil {
 				f.add(withRemedy(shared.Remedy(plugin), adoptedSelectorShared), c.about(), shared.Problem())
 			}
@@ -134,7 +117,7 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	case protocol.Read(c.lease).Paused || x.hasNoReplicas(c):
 	case !protocol.Steered(c.lease):
 		f.add(adoptedNotSteered, c.about(), "has no label "+v1alpha1.SteeredLabel)
-	case c.leader == nil, failover.NoProof == protocol.NotRenewed, failover.NoProof == podinfo.DisabledByPolicy, c.dispute() != nil:
+	case c.leader == nil, failover.NoProof == protocol.NotRenewed, failover.NoProof == podinfo.DisabledByPolicy:
 	case !failover.HasFastFailover():
 		f.add(adoptedNoFastFailover, c.about(), failover.Sentence())
 	}
@@ -158,14 +141,6 @@ func withRemedy(sentence string, outcome *Outcome) *Outcome {
 	return &specific
 }
 
-// dispute does not go by the policy's status, because an older coordinator reports none.
-func (c *contest) dispute() *podinfo.Dispute {
-	if c.holderPod == nil || c.explanation.Resolved.Policy.DisablesFastFailover() {
-		return nil
-	}
-	return podinfo.DisputeOf(c.key, c.holderPod, c.explanation.Adoption.Container, protocol.FieldManagerOf(c.lease))
-}
-
 // checkAdoptionEvidence reports an adoption that the adopt command would now refuse. An earlier release chose Pods by similar names, and
 // never named a container.
 func checkAdoptionEvidence(c *contest, f *findings) {
@@ -181,19 +156,5 @@ func checkAdoptionEvidence(c *contest, f *findings) {
 		f.add(adoptedDoubtful, c.about(), doubt.Error())
 	} else if doubt := podinfo.DoubtAbout(c.lease, pod, podinfo.NoAcquireTime); doubt != nil {
 		f.add(adoptedWithoutAcquireTime, c.about(), doubt.Error())
-	}
-}
-
-// checkGuessedContainer reports a container that an earlier release of adopt may have chosen only because it has a leader election flag.
-func checkGuessedContainer(c *contest, f *findings) {
-	container := c.explanation.Adoption.Container
-	if i := slices.IndexFunc(c.pods, func(pod *corev1.Pod) bool { return podinfo.OnlyFlagSuggests(pod, c.key.Name, container) }); i >= 0 {
-		source := "its adoption"
-		if p := c.explanation.Resolved.Policy; p != nil && p.Pods.Container == container {
-			source = "LeasePolicy " + p.Key.Name
-		} else if c.lease != nil && c.lease.Annotations[v1alpha1.AdoptContainerAnnotation] == container {
-			source = "annotation " + v1alpha1.AdoptContainerAnnotation
-		}
-		f.add(adoptedContainerGuessed, c.about(), fmt.Sprintf("%s names container %s, whose flag in Pod %s may be about another Lease", source, container, c.pods[i].Name))
 	}
 }

@@ -623,14 +623,8 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted, and named after its holder", change: adoptedBy("web-job_x", time.Second, true, "web-job"), want: []string{"adopted-doubtful"}, says: "each Pod probably has a Lease of its own"},
 		{name: "adopted, and the version rule has no versions", change: rankingImages("OldestMinorVersion", "web:latest", "web:latest"), want: []string{"adopted-versions-needed", "lease-strategy-override"}, says: "app.kubernetes.io/version"},
 		{name: "adopted, and the default strategy has none", change: rankingImages("OldestEmulationVersion", "web:latest", "web:latest"), want: []string{"adopted-versions-missing", "lease-strategy-override"}, says: "adopt apps/job --strategy Rollout"},
-		{name: "adopted, with a sidecar", change: adoptedBy("web-1_x", time.Second, true, "web-1:2"), want: []string{"adopted-no-fast-failover"}, says: "spec.pods.container"},
-		{name: "adopted, with a container named for its flag", change: namingFlagged(""), want: []string{"adopted-container-guessed"}, says: "adopt-container names container main"},
-		{name: "adopted, and the Pod confirms that container", change: namingFlagged("main")},
-		{name: "adopted, and the field manager points to a sibling", change: all(adoptedBy("web-1_x", time.Second, true, "web-1:2"), func(f *Facts) {
-			lease := f.Leases.List[0]
-			lease.Annotations[v1alpha1.AdoptContainerAnnotation], lease.Annotations[v1alpha1.SelectorContainerAnnotation] = "proxy", "proxy"
-			lease.ManagedFields = []metav1.ManagedFieldsEntry{managedBy("web", now.Add(-time.Second), `{"f:spec":{"f:renewTime":{}}}`)}
-		}), want: []string{"adopted-container-disputed", "adopted-versions-missing"}, says: "adopt apps/job --container main"},
+		{name: "adopted, with a sidecar", change: adoptedBy("web-1_x", time.Second, true, "web-1:2"), want: []string{"adopted-no-fast-failover"}, says: "all containers of Pod web-1"},
+		{name: "adopted, with a named container beside another", change: namingFlagged("main"), want: []string{"adopted-no-fast-failover"}},
 		{name: "adopted, beside a workload with a Lease of its own", change: all(adoptedBy("web-a-5d7f-x2x9q_x", time.Second, true, "web-a-5d7f-x2x9q", "web-b-5d7f-k8m4z"), func(f *Facts) {
 			f.Leases.List = append(f.Leases.List, newLease("apps", "shard", "web-b-5d7f-k8m4z_x", time.Second))
 		}), want: []string{"adopted-selector-shared"}, says: "holds Lease apps/shard"},

@@ -519,8 +519,8 @@ spec:
                 properties:
                   container:
                     description: |-
-                      container names the container that both holds the Lease and does the leader's work. The term ends when this container exits. If no
-                      container is named, all containers of the Pod must have exited.
+                      container names the container that holds the Lease, so that its health and version count for the Pod. A term ends early only when all
+                      containers of the Pod have exited. Well-known proxies need not, if this is the only other container.
                     maxLength: 63
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                     type: string

@@ -103,6 +103,7 @@ func (s vipSite) run(v *virtualIP, node string, server *framework.Node) *framewo
 	options := framework.KubeVIPOptions{Pod: framework.NewStaticPod(manifest.Namespace, manifest.Name, node, "v1.2.3"), Lease: v.lease()}
 	options.Pod.Labels = manifest.Labels
 	options.Pod.Spec.Containers[0].Name = v.name
+	options.Pod.Spec.Containers[0].Image = "kube-vip:v1.2.3"
 	options.Pod.Spec.Containers[0].Env = append(options.Pod.Spec.Containers[0].Env, corev1.EnvVar{Name: "vip_leasename", Value: v.lease()})
 	if v.short {
 		options.LeaseDuration = 5 * time.Second

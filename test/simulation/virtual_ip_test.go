@@ -56,7 +56,7 @@ func startVIPDay(nodes []string, timing timing, policy *v1alpha1.LeasePolicySpec
 		// In whole milliseconds, so that stamps keep the microseconds of epoch.
 		d.Run(time.Second + between(d.phase(node), 0, time.Second).Truncate(time.Millisecond))
 		d.replicas[node] = d.AddCandidate(CandidateSpec{
-			Name: "kube-vip-" + node, Host: node, Identity: NodeName, InPod: true, Static: true, Plain: true, Releases: true, ExitsWithZero: true,
+			Name: "kube-vip-" + node, Image: "kube-vip", Host: node, Identity: NodeName, InPod: true, Static: true, Plain: true, Releases: true, ExitsWithZero: true,
 			Binary: "1.2.3", Emulation: "1.2.3", Restart: SameName, RestartAfter: time.Second,
 			Lease: timing.lease, RenewDeadline: timing.renewDeadline, Retry: timing.retry, Startup: 3 * time.Second,
 		})

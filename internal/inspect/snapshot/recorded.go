@@ -154,7 +154,8 @@ func (v *View) failover(explanation *election.Explanation) podinfo.Outlook {
 	case !leaseStatus.FastFailover && outlook.NoProof == "" && len(outlook.Containers) > 1:
 		// Both say that a crash is slow, and the Pod says why.
 	case leaseStatus.FastFailover:
-		return podinfo.Outlook{Pod: leaseStatus.Pod, Proof: protocol.Proven}
+		// The status does not say whether the proof takes a silence.
+		return podinfo.Outlook{Pod: leaseStatus.Pod, Proof: cmp.Or(outlook.Proof, protocol.Proven)}
 	default:
 		outlook.Pod = cmp.Or(leaseStatus.Pod, outlook.Pod)
 		outlook.NoProof = protocol.NoProof(leaseStatus.FastFailoverReason)

@@ -129,10 +129,14 @@ type yamlItem struct {
 }
 
 func (i yamlItem) toJSON() ([]byte, error) {
+	text := i.text
 	if i.isFlowStyle {
-		return yaml.YAMLToJSONStrict(fmt.Appendf(nil, "{\n%s}", i.text))
+		text = fmt.Appendf(nil, "[{\n%s}]", i.text)
 	}
-	sequence, err := yaml.YAMLToJSONStrict(i.text)
+	if err := console.CheckAliases(text); err != nil {
+		return nil, err
+	}
+	sequence, err := yaml.YAMLToJSONStrict(text)
 	return bytes.TrimSuffix(bytes.TrimPrefix(sequence, []byte("[")), []byte("]")), err
 }
 

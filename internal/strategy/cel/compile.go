@@ -23,6 +23,8 @@ import (
 	"slices"
 	"strings"
 
+	celast "github.com/google/cel-go/common/ast"
+
 	celgo "github.com/google/cel-go/cel"
 	"github.com/google/cel-go/common"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -129,7 +131,14 @@ func (c *compiler) compile(text string, path *field.Path, place string, check fu
 		c.faults = append(c.faults, field.Required(path, c.strategy+"must be an expression"))
 		return nil
 	}
-	ast, issues := c.env.Compile(text)
+	ast, issues := c.env.Parse(text)
+	if issues.Err() == nil {
+		if growthOf(celast.NavigateAST(ast.NativeRep())) > maxGrowth {
+			c.faults = append(c.faults, field.Invalid(path, text, c.strategy+errGrowth.Error()))
+			return nil
+		}
+		ast, issues = c.env.Check(ast)
+	}
 	if issues.Err() != nil {
 		c.report(text, path, issues.Errors())
 		return nil

@@ -49,6 +49,7 @@ func newEnvironment() (*celgo.Env, error) {
 		celgo.CustomTypeProvider(provider{base.CELTypeProvider()}),
 		celgo.CustomTypeAdapter(adapter{base.CELTypeAdapter()}),
 		celgo.Lib(limits{}),
+		boundedReplace(),
 	)
 }
 

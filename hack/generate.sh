@@ -40,7 +40,9 @@ done
   cat hack/boilerplate.yaml.txt
   echo
   "$bin/coordinator" fencing-policy --lease=example-operator/example-operator --service-account=example-operator/example-operator \
-    --resources=configmaps --selector=operator.example.com/stamp=true --by=token,pod
+    --resources=configmaps --selector=operator.example.com/stamp=true --by=token,pod |
+    # Names that stay let a later version of this file replace an earlier one.
+    sed -E 's/(\.example-operator)\.[0-9a-f]{8}$/\1/'
 } >"$out/config/fencing/example-operator.yaml"
 "$go" run ./hack/chart -version v0.1.0 -image lease-coordinator:latest "$out/charts/lease-coordinator/"
 for page in monitoring doctor controllers leasepolicy; do

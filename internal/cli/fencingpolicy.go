@@ -36,7 +36,7 @@ import (
 func NewFencingPolicy(streams Streams) *cobra.Command {
 	var f fencingFlags
 	command := &cobra.Command{
-		Use:   "fencing-policy --lease NAMESPACE/NAME --resources RESOURCE,...",
+		Use:   "fencing-policy --lease LEASE --service-account NAME --resources LIST",
 		Short: "Print admission policies that reject writes from former leaders",
 		Long: `Print ValidatingAdmissionPolicies and their bindings for one application. Once you apply them, kube-apiserver rejects the
 application's writes to the given resources, unless they come from the replica that is the current leader. Other users and
@@ -46,20 +46,19 @@ change the protected objects.
 With --by=pod, the policy recognizes the leader by the Pod that sends the request. The application's writes need no
 change. This project's library and its 'candidate' command record the leader's Pod in the Lease. For an unmodified
 controller that uses plain leader election, adopted or not, the holder's identity must begin with the name of its Pod or
-node. For such a controller, the policy accepts requests that name no Pod, such as those of static Pods.
+node. A request whose token names no Pod is rejected.
 
 Standby replicas are rejected too, so list only the resources that the leader alone writes.
 
 With --by=token, the policy recognizes the leader by its fencing token, a number that grows with each new leader. In every
-write, the application must put that number in the annotation lease-coordinator.dev/fencing-token. An unmodified
-controller has no token.
+write, the application must put that number in the annotation lease-coordinator.dev/fencing-token. A request that does
+not change that annotation, such as a deletion, must come from the leader's Pod. An unmodified controller has no token.
 
-Pass all the resources that you want to protect in a single command. The policies are named after the Lease, so applying a
-second set of policies for the same Lease replaces the first set.
+The policies are named after the Lease and what they protect, so those of another command add to them.
 
 Exit codes: 0 done, 1 failed, 2 invalid flags.`,
 		Example: `  coordinator fencing-policy --lease=shop/importer --resources=configmaps \
-    --namespaces=shop --by=token,pod | kubectl apply -f -`,
+    --service-account=shop/importer --namespaces=shop | kubectl apply -f -`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			application, err := f.application()
@@ -76,7 +75,7 @@ Exit codes: 0 done, 1 failed, 2 invalid flags.`,
 	fs.SortFlags = false
 	fs.StringVar(&f.lease, "lease", "", "Lease that the application's leader holds, as namespace/name. Required.")
 	fs.StringSliceVar(&f.resources, "resources", nil, "Resources that the application writes, by their plural names, such as 'configmaps' or 'orders.shop.example.com'. Required.")
-	fs.StringVar(&f.account, "service-account", "", "Service account of the application, as namespace/name. Default: all service accounts in the Lease's namespace.")
+	fs.StringVar(&f.account, "service-account", "", "Service account of the application, as namespace/name. Required.")
 	fs.StringSliceVar(&f.by, "by", []string{"pod"}, "How the policy recognizes the leader: 'pod', 'token' or both.")
 	fs.StringSliceVar(&f.namespaces, "namespaces", nil, "Protect only the objects in these namespaces. If you set this flag, cluster-scoped objects are not protected. Default: all namespaces.")
 	fs.StringVarP(&f.selector, "selector", "l", "", "Protect only the objects that match this label selector. Default: all objects.")
@@ -98,13 +97,10 @@ func (f *fencingFlags) application() (fencingpolicy.Application, error) {
 	if a.Lease, ok = parseKey(f.lease); !ok {
 		fault("--lease=%q is not namespace/name", f.lease)
 	}
-	a.Account.Namespace = a.Lease.Namespace
-	if f.account != "" {
-		if a.Account, ok = parseKey(f.account); !ok {
-			fault("--service-account=%q is not namespace/name", f.account)
-		}
-	} else if a.Lease.Namespace == metav1.NamespaceSystem {
-		fault("--service-account is required for a Lease in kube-system, where Kubernetes' garbage collector has its account, too")
+	if f.account == "" {
+		fault("--service-account is required: add --service-account=NAMESPACE/NAME, with the serviceAccountName of the application's Pods")
+	} else if a.Account, ok = parseKey(f.account); !ok {
+		fault("--service-account=%q is not namespace/name", f.account)
 	}
 	if len(f.resources) == 0 {
 		fault("--resources is required: what does the application write?")

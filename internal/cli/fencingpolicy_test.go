@@ -24,8 +24,8 @@ import (
 
 func TestFencingPolicy(t *testing.T) {
 	for file, args := range map[string][]string{
-		"custom_resources.yaml": {"--lease=shop/importer", "--resources=orders.shop.example.com,bills.shop.example.com"},
-		"names_stay_text.yaml":  {"--lease=123/null", "--resources=endpoints,namespaces", "--namespaces=true"},
+		"custom_resources.yaml": {"--lease=shop/importer", "--service-account=shop/importer", "--resources=orders.shop.example.com,bills.shop.example.com"},
+		"names_stay_text.yaml":  {"--lease=123/null", "--service-account=123/null", "--resources=endpoints,namespaces", "--namespaces=true"},
 		"by_both.yaml": {"--lease=shop/importer", "--service-account=jobs/importer", "--resources=configmaps,deployments.apps", "--by=pod,token",
 			"--namespaces=shop,stock", "--selector=app=importer,tier"},
 	} {
@@ -50,7 +50,7 @@ func TestFencingPolicyFaults(t *testing.T) {
 		"no such resource":    {[]string{fine[0], "--namespaces=shop", "--resources=cm,job.batch,jobs.v1.batch,ingresses.extensions"}, []string{`no resource "cm"`, `no resource "job.batch"`, `no resource "jobs.v1.batch"`, "ingresses.networking.k8s.io?"}},
 		"cluster-scoped":      {[]string{fine[0], "--namespaces=shop", "--resources=nodes"}, []string{"nodes are cluster-scoped"}},
 		"the election's":      {[]string{fine[0], "--namespaces=shop", "--resources=leases.coordination.k8s.io,leasecandidates.lease-coordinator.dev"}, []string{"--resources: leases.coordination.k8s.io are written by", "--resources: leasecandidates.lease-coordinator.dev are written by"}},
-		"everybody's account": {[]string{"--lease=kube-system/importer", fine[1]}, []string{"--service-account is required"}},
+		"no account":          {fine, []string{"--service-account is required"}},
 		"selector":            {append(fine, "--selector=a=b=c"), []string{`--selector="a=b=c": `}},
 		"namespace":           {append(fine, "--namespaces=a b"), []string{`--namespaces: "a b" is not the name of a namespace`}},
 		"known by nothing":    {append(fine, "--by="), []string{`--by="" must be`}},

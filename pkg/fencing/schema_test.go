@@ -174,6 +174,35 @@ func TestPostgreSQLSchema(t *testing.T) {
 			n.checkSuccession(n.begin("/l", "1"))
 			n.must(suspended.Commit())
 		},
+		"leaves no lock with a leader that it refuses": func(n *namespace) {
+			n.exec(n.db, PostgreSQLSchema)
+			n.must(n.begin("/l", "2").Commit())
+			refused, err := n.db.BeginTx(n.Context(), nil)
+			n.must(err)
+			if _, isStale := errors.AsType[*StaleError](AdmitTx(n.Context(), refused, n.name+"/l", MustParseToken("1"))); !isStale {
+				n.Error("the former leader was not refused")
+			}
+			n.exec(n.db, `SELECT FROM lease_fencing FOR UPDATE NOWAIT`)
+			n.must(refused.Rollback())
+		},
+		"limits how long a leader idles, unless the session does": func(n *namespace) {
+			n.exec(n.db, PostgreSQLSchema)
+			for own, want := range map[string]string{"0": "5s", "1h": "1h"} {
+				tx := n.begin("/l", "1", `SET LOCAL idle_in_transaction_session_timeout = '`+own+`'`)
+				var got string
+				n.must(tx.QueryRowContext(n.Context(), `SHOW idle_in_transaction_session_timeout`).Scan(&got))
+				if n.must(tx.Commit()); got != want {
+					n.Errorf("with a timeout of %s, the transaction has %s, want %s", own, got, want)
+				}
+			}
+		},
+		"creates no second table in the schema of a role": func(n *namespace) {
+			n.exec(n.db, PostgreSQLSchema+`CREATE ROLE green LOGIN; CREATE SCHEMA AUTHORIZATION green`)
+			_, err := open(n, "postgres", server.Connection()+" user=green").ExecContext(n.Context(), PostgreSQLSchema)
+			if err == nil || !strings.Contains(err.Error(), "another schema has a table") {
+				n.Errorf("got %v, want a refusal", err)
+			}
+		},
 		"enables a disabled trigger": func(n *namespace) {
 			n.exec(n.db, PostgreSQLSchema+`ALTER TABLE lease_fencing DISABLE TRIGGER evict`)
 			n.exec(n.db, PostgreSQLSchema)

@@ -89,7 +89,7 @@ func TestFencingAdopted(t *testing.T) {
 	r.types(adoptedFencing)
 	a.eventually("the standby to be refused", func() bool { return a.fencedBy(write(second), "fencing-pods") })
 	a.allowed("the leader", write(first))
-	a.allowed("a token without a Pod", write(clientOf(t, withToken(t, a.node, a.ns, "orders", authenticationv1.TokenRequestSpec{}))))
+	a.refused("a token without a Pod", write(clientOf(t, withToken(t, a.node, a.ns, "orders", authenticationv1.TokenRequestSpec{}))), "fencing-pods")
 
 	a.must(elector.Freeze(ctx))
 	a.eventually("orders-2 to lead and write", func() bool { return leads("node-orders-2") && write(second) == nil })
@@ -106,8 +106,8 @@ func TestFencingAdopted(t *testing.T) {
 	a.must(successor.Kill(ctx))
 	a.must(admin.Patch(ctx, lease, merge(t, map[string]any{"spec": map[string]any{"holderIdentity": "opaque", "leaseDurationSeconds": 600}})))
 	a.eventually("the last leader to be refused", func() bool { return a.fencedBy(write(second), "fencing-pods") })
-	r.runs("coordinator fencing-policy --lease=shop/orders --resources=secrets --namespaces=shop --by=token | kubectl apply -f -")
+	r.runs("coordinator fencing-policy --lease=shop/orders --service-account=shop/orders --resources=secrets --namespaces=shop --by=token | kubectl apply -f -")
 	found := doctor.examine("--watch=0")
-	found.has("fencing", "fencing-locks-out-leader", checks.Error, "Lease shop/orders", "fencing-pods.shop.orders refuses", "names neither")
-	found.has("fencing", "fencing-locks-out-leader", checks.Error, "fencing-tokens.shop.orders refuses", "no fencing token")
+	found.has("fencing", "fencing-locks-out-leader", checks.Error, "Lease shop/orders", "fencing-pods.shop.orders.", "names neither")
+	found.has("fencing", "fencing-locks-out-leader", checks.Error, "fencing-tokens.shop.orders.", "no fencing token")
 }

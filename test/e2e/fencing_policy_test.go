@@ -24,6 +24,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -102,7 +103,7 @@ func (a *arena) fence(args ...string) {
 // fencedBy reports whether the error is the "no" of that policy of coordinator fencing-policy. It is not while kube-apiserver
 // refuses everything in the policy's name, since it has yet to list the Leases that the policy goes by.
 func (a *arena) fencedBy(err error, policy string) bool {
-	return err != nil && strings.Contains(err.Error(), "'"+policy+"."+strings.ReplaceAll(a.lease, "/", ".")+"' with binding") &&
+	return err != nil && regexp.MustCompile("'"+policy+"."+strings.ReplaceAll(a.lease, "/", ".")+`(\.\w{8})?' with binding`).MatchString(err.Error()) &&
 		!strings.Contains(err.Error(), "not yet synced to use for admission")
 }
 
@@ -197,8 +198,12 @@ func testFencingTokens(t *testing.T) {
 	}
 	data := merge(t, map[string]any{"data": map[string]any{"k": "v"}})
 	app.allowed("carried along by an administrator", admin.Patch(ctx, configMap(app.ns, "left", ""), data))
-	// docs/tasks/fencing.md warns of this: a patch that leaves out the token has the successor's.
-	app.allowed("a former leader's patch without a token", app.a.Patch(ctx, configMap(app.ns, "taken", ""), data))
+	app.refused("a former leader's patch without a token", app.a.Patch(ctx, configMap(app.ns, "taken", ""), data), "fencing-tokens")
+	app.refused("a former leader's deletion", app.a.Delete(ctx, configMap(app.ns, "left", "")), "fencing-tokens")
+	app.allowed("the leader's patch without a token", app.b.Patch(ctx, configMap(app.ns, "taken", ""), data))
+	app.allowed("the leader's deletion", app.b.Delete(ctx, configMap(app.ns, "left", "")))
+	outside := clientOf(t, withToken(t, app.node, app.ns, "app", authenticationv1.TokenRequestSpec{}))
+	app.allowed("a write from outside a Pod", outside.Patch(ctx, configMap(app.ns, "taken", ""), annotate(t, v1alpha1.FencingWriteAnnotation, token+"-1")))
 }
 
 // testFencingMarks has many write one object at once: whatever order the API server puts them in, no token is followed by a lower one.

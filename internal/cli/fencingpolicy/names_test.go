@@ -87,7 +87,7 @@ func TestPodsByName(t *testing.T) {
 		"an earlier holder's match":       {attempt{holder: "web-2-x", pod: "web-1", notes: matched("web-1-x web-1")}, false},
 		"the new holder meanwhile":        {attempt{holder: "web-2-x", pod: "web-2", notes: matched("web-1-x web-1")}, true},
 		"the next Pod of a node":          {attempt{holder: "n1", pod: "web-2", node: "n1", notes: matched("n1 web-1")}, true},
-		"a request without a Pod":         {attempt{holder: "web-1_x"}, true},
+		"a request without a Pod":         {attempt{holder: "web-1_x"}, false},
 		"vacant":                          {attempt{pod: "web-1", notes: matched(" web-1")}, false},
 		"revoked, and finishing":          {attempt{holder: v1alpha1.RevokedHolder, pod: "web-1", notes: revoked}, true},
 		"revoked, and named like us":      {attempt{holder: v1alpha1.RevokedHolder, pod: "lease-coordinator", notes: revoked}, false},

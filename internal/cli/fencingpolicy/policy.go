@@ -17,6 +17,7 @@
 package fencingpolicy
 
 import (
+	"crypto/sha256"
 	_ "embed"
 	"encoding/json"
 	"fmt"
@@ -34,7 +35,7 @@ import (
 type Application struct {
 	// Lease is the one that its leader holds.
 	Lease types.NamespacedName
-	// Account is its service account. Without a name, all those of that namespace are.
+	// Account is its service account.
 	Account types.NamespacedName
 	// Resources are those whose objects it writes.
 	Resources []schema.GroupResource
@@ -52,6 +53,10 @@ var (
 	tokenPolicies string
 	//go:embed pods.tmpl
 	podPolicies string
+	//go:embed holder.tmpl
+	holderVariables string
+	//go:embed bindings.tmpl
+	bindings string
 	//go:embed leases.tmpl
 	leasesPolicy string
 )
@@ -60,26 +65,26 @@ var (
 func Write(w io.Writer, a Application) error {
 	var text string
 	if a.ByToken {
-		text += tokenPolicies + "---\n"
+		text += tokenPolicies + strings.ReplaceAll(bindings, "{{policy}}", "fencing-tokens") + "---\n"
 	}
 	if a.ByPod {
-		text += podPolicies + "---\n"
+		text += podPolicies + strings.ReplaceAll(bindings, "{{policy}}", "fencing-pods") + "---\n"
 	}
-	user := "system:serviceaccount:" + a.Account.Namespace + ":" + a.Account.Name
-	isAccount := " == '" + user + "'"
-	if a.Account.Name == "" {
-		isAccount = ".startsWith('" + user + "')"
-	}
+	text = strings.ReplaceAll(text, "{{holder}}", holderVariables)
+	account := "system:serviceaccount:" + a.Account.Namespace + ":" + a.Account.Name
 	selectors, err := a.selectors()
 	if err == nil {
+		everything := a.rules("*", "CREATE", "UPDATE", "DELETE") + selectors
+		// A command for other objects, or for another account, adds to the policies of earlier ones.
+		scope := sha256.Sum256([]byte(account + everything))
 		_, err = strings.NewReplacer(
-			"{{leaseNamespace}}", a.Lease.Namespace, "{{leaseName}}", a.Lease.Name, "{{isAccount}}", isAccount,
+			"{{leaseNamespace}}", a.Lease.Namespace, "{{leaseName}}", a.Lease.Name, "{{account}}", account,
+			"{{name}}", fmt.Sprintf("%s.%s.%x", a.Lease.Namespace, a.Lease.Name, scope[:4]), "{{write}}", v1alpha1.FencingWriteAnnotation,
 			"{{token}}", v1alpha1.FencingTokenAnnotation, "{{pod}}", v1alpha1.HolderPodAnnotation,
 			"{{steered}}", v1alpha1.SteeredLabel, "{{matched}}", v1alpha1.MatchedPodAnnotation,
 			"{{revoked}}", v1alpha1.RevokedHolder, "{{revokedHolder}}", v1alpha1.RevokedHolderAnnotation,
 			"{{updates}}", a.rules("status", "UPDATE")+selectors,
-			"{{writes}}", a.rules("", "CREATE", "UPDATE")+selectors,
-			"{{everything}}", a.rules("*", "CREATE", "UPDATE", "DELETE")+selectors,
+			"{{everything}}", everything,
 		).WriteString(w, text+leasesPolicy)
 	}
 	if err != nil {
@@ -88,15 +93,12 @@ func Write(w io.Writer, a Application) error {
 	return nil
 }
 
-// rules returns a policy's resourceRules in YAML. They cover a subresource besides the objects: "*" for all, and "" for none.
+// rules returns a policy's resourceRules in YAML. They cover a subresource besides the objects, or "*" for all.
 func (a Application) rules(subresource string, operations ...string) string {
 	var rules strings.Builder
 	rules.WriteString("\n    resourceRules:")
 	for _, r := range a.Resources {
-		resources := []string{r.Resource}
-		if subresource != "" {
-			resources = append(resources, r.Resource+"/"+subresource)
-		}
+		resources := []string{r.Resource, r.Resource + "/" + subresource}
 		fmt.Fprintf(&rules, "\n    - apiGroups: [%q]\n      apiVersions: [\"*\"]\n      operations: %s\n      resources: %s", r.Group, list(operations), list(resources))
 		if len(a.Namespaces) > 0 && r != namespaces {
 			// A namespace selector matches every cluster-scoped object.

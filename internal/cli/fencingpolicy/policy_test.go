@@ -18,6 +18,7 @@ import (
 	"bytes"
 	"maps"
 	"math/big"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -42,7 +43,7 @@ func written(t *testing.T, name string) *policy {
 	t.Helper()
 	var out bytes.Buffer
 	if err := Write(&out, Application{
-		Lease: types.NamespacedName{Namespace: "shop", Name: "importer"}, Account: types.NamespacedName{Namespace: "shop"},
+		Lease: types.NamespacedName{Namespace: "shop", Name: "importer"}, Account: types.NamespacedName{Namespace: "shop", Name: "importer"},
 		Resources: []schema.GroupResource{{Group: "shop.example.com", Resource: "orders"}}, ByToken: true, ByPod: true,
 	}); err != nil {
 		t.Fatal(err)
@@ -61,10 +62,13 @@ func written(t *testing.T, name string) *policy {
 		if err := yaml.Unmarshal([]byte(document), &p.ValidatingAdmissionPolicy); err != nil {
 			t.Fatalf("%v in:\n%s", err, document)
 		}
-		if p.Kind != "ValidatingAdmissionPolicy" || p.Name != name+".shop.importer" {
+		if p.Kind != "ValidatingAdmissionPolicy" || !strings.HasPrefix(p.Name, name+".shop.importer.") {
 			continue
 		}
-		expressions := []string{p.Spec.Validations[0].Expression, p.Spec.Validations[0].MessageExpression}
+		var expressions []string
+		for _, v := range p.Spec.Validations {
+			expressions = append(expressions, v.Expression, v.MessageExpression)
+		}
 		for _, c := range p.Spec.MatchConditions {
 			expressions = append(expressions, c.Expression)
 		}
@@ -116,13 +120,17 @@ func (p *policy) refusal(t interface{ Fatalf(string, ...any) }, request object) 
 	for _, v := range p.Spec.Variables {
 		variables[v.Name] = evaluate(v.Expression)
 	}
-	if evaluate(p.Spec.Validations[0].Expression) == true {
-		return ""
+	for _, v := range p.Spec.Validations {
+		if evaluate(v.Expression) != true {
+			return evaluate(v.MessageExpression).(string)
+		}
 	}
-	return evaluate(p.Spec.Validations[0].MessageExpression).(string)
+	return ""
 }
 
-func by(user string) object { return object{"userInfo": object{"username": user}} }
+func by(user string) object {
+	return object{"operation": "CREATE", "userInfo": object{"username": user}}
+}
 
 const application = "system:serviceaccount:shop:importer"
 
@@ -130,6 +138,9 @@ const application = "system:serviceaccount:shop:importer"
 func TestTokens(t *testing.T) {
 	token := v1alpha1.FencingTokenAnnotation
 	marks, tokens := written(t, "fencing-marks"), written(t, "fencing-tokens")
+	unheld := func(value string) object {
+		return object{"metadata": annotated(token, value)["metadata"], "spec": object{}}
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		digits := rapid.StringMatching(`[1-9][0-9]{0,38}`)
 		before, now := digits.Draw(t, "before"), digits.Draw(t, "now")
@@ -142,7 +153,7 @@ func TestTokens(t *testing.T) {
 		if got := marks.refusal(t, object{"oldObject": annotated(token, before), "object": annotated(token, now)}); (got == "") != allowed {
 			t.Errorf("%s after %s: %q", now, before, got)
 		}
-		if got := tokens.refusal(t, object{"request": by(application), "params": annotated(token, before), "object": annotated(token, now)}); (got == "") != allowed {
+		if got := tokens.refusal(t, object{"request": by(application), "params": unheld(before), "object": annotated(token, now)}); (got == "") != allowed {
 			t.Errorf("%s while the lease has %s: %q", now, before, got)
 		}
 	})
@@ -158,12 +169,74 @@ func TestTokens(t *testing.T) {
 		if got := marks.refusal(t, object{"oldObject": annotated(token, test.before), "object": annotated(token, test.now)}); got != test.marks {
 			t.Errorf("%q after %q: %q", test.now, test.before, got)
 		}
-		if got := tokens.refusal(t, object{"request": by(application), "params": annotated(token, test.before), "object": annotated(token, test.now)}); got != test.tokens {
+		if got := tokens.refusal(t, object{"request": by(application), "params": unheld(test.before), "object": annotated(token, test.now)}); got != test.tokens {
 			t.Errorf("%q while the lease has %q: %q", test.now, test.before, got)
 		}
 	}
 	if got := tokens.refusal(t, object{"request": by("jane"), "params": annotated(token, "10"), "object": annotated(token, "")}); got != "" {
 		t.Errorf("somebody else: %q", got)
+	}
+}
+
+func TestRequestsThatShowNoToken(t *testing.T) {
+	tokens := written(t, "fencing-tokens")
+	marked := func(token, write string) object {
+		return object{"metadata": object{"annotations": object{v1alpha1.FencingTokenAnnotation: token, v1alpha1.FencingWriteAnnotation: write}}}
+	}
+	lease := object{
+		"metadata": object{"annotations": object{v1alpha1.FencingTokenAnnotation: "10", v1alpha1.HolderPodAnnotation: "a p1 u1"}},
+		"spec":     object{"holderIdentity": "a", "acquireTime": "1", "renewTime": "2"},
+	}
+	for name, test := range map[string]struct {
+		uid, operation, subresource string
+		before, after               object
+		passes                      bool
+	}{
+		"the first write of a term":           {"", "UPDATE", "", marked("9", ""), marked("10", ""), true},
+		"the holder writes again":             {"u1", "UPDATE", "", marked("10", ""), marked("10", ""), true},
+		"a former leader's patch":             {"u2", "UPDATE", "", marked("10", "10-1"), marked("10", "10-1"), false},
+		"the same, while the Lease lags":      {"u1", "UPDATE", "", marked("11", ""), marked("11", ""), false},
+		"a leader outside a Pod writes again": {"", "UPDATE", "", marked("10", "10-1"), marked("10", "10-2"), true},
+		"a former one does":                   {"", "UPDATE", "", marked("10", "10-1"), marked("10", "1-2"), false},
+		"the holder deletes":                  {"u1", "DELETE", "", marked("9", ""), nil, true},
+		"it deletes an object without one":    {"u1", "DELETE", "", marked("", ""), nil, true},
+		"a former leader deletes":             {"u2", "DELETE", "", marked("10", ""), nil, false},
+		"it deletes while the Lease lags":     {"u1", "DELETE", "", marked("11", ""), nil, false},
+		"the holder's status":                 {"u1", "UPDATE", "status", marked("9", ""), marked("9", ""), true},
+		"a former leader's status":            {"u2", "UPDATE", "status", marked("9", ""), marked("10", ""), false},
+	} {
+		request := object{"operation": test.operation, "subResource": test.subresource, "userInfo": object{
+			"username": application, "extra": object{"authentication.kubernetes.io/pod-uid": []string{test.uid}},
+		}}
+		if got := tokens.refusal(t, object{"request": request, "params": lease, "oldObject": test.before, "object": test.after}); (got == "") != test.passes {
+			t.Errorf("%s: refusal %q, want to pass: %t", name, got, test.passes)
+		}
+	}
+}
+
+func TestAnotherCommandReplacesNoPolicy(t *testing.T) {
+	configMaps, account := []schema.GroupResource{{Resource: "configmaps"}}, types.NamespacedName{Namespace: "shop", Name: "a"}
+	seen := map[string]bool{}
+	for _, a := range []Application{
+		{Account: account, Resources: configMaps},
+		{Account: account, Resources: []schema.GroupResource{{Resource: "secrets"}}},
+		{Account: account, Resources: configMaps, Namespaces: []string{"stock"}},
+		{Account: types.NamespacedName{Namespace: "shop", Name: "b"}, Resources: configMaps},
+	} {
+		a.ByPod, a.ByToken = true, true
+		var out bytes.Buffer
+		if err := Write(&out, a); err != nil {
+			t.Fatal(err)
+		}
+		for _, object := range regexp.MustCompile(`kind: \w+\nmetadata:\n  name: .*\..*`).FindAllString(out.String(), -1) {
+			if seen[object] {
+				t.Errorf("%+v replaces %s", a, object)
+			}
+			seen[object] = true
+		}
+	}
+	if len(seen) != 4*8 {
+		t.Errorf("%d policies and bindings, want 32", len(seen))
 	}
 }
 

@@ -3,7 +3,7 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
-  name: fencing-marks.shop.importer
+  name: fencing-marks.shop.importer.79623f21
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -45,17 +45,17 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: fencing-marks.shop.importer
+  name: fencing-marks.shop.importer.79623f21
 spec:
-  policyName: fencing-marks.shop.importer
+  policyName: fencing-marks.shop.importer.79623f21
   validationActions: ["Deny"]
 ---
 # The application leaves no object with a fencing token below that of the Lease, or with none, even if nobody has written the object
-# since the present term began.
+# since the present term began. A request that shows no token of its own must come from the holder's Pod.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
-  name: fencing-tokens.shop.importer
+  name: fencing-tokens.shop.importer.79623f21
 spec:
   failurePolicy: Fail
   paramKind:
@@ -65,13 +65,13 @@ spec:
     resourceRules:
     - apiGroups: [""]
       apiVersions: ["*"]
-      operations: ["CREATE", "UPDATE"]
-      resources: ["configmaps"]
+      operations: ["CREATE", "UPDATE", "DELETE"]
+      resources: ["configmaps", "configmaps/*"]
       scope: Namespaced
     - apiGroups: ["apps"]
       apiVersions: ["*"]
-      operations: ["CREATE", "UPDATE"]
-      resources: ["deployments"]
+      operations: ["CREATE", "UPDATE", "DELETE"]
+      resources: ["deployments", "deployments/*"]
       scope: Namespaced
     namespaceSelector:
       matchExpressions:
@@ -85,36 +85,89 @@ spec:
   variables:
   - name: current
     expression: params.metadata.?annotations[?'lease-coordinator.dev/fencing-token'].orValue('')
+  - name: before
+    expression: "oldObject == null ? '' : oldObject.metadata.?annotations[?'lease-coordinator.dev/fencing-token'].orValue('')"
+  # A deletion has no object, and a subresource ignores annotations.
+  - name: writesObject
+    expression: request.operation != 'DELETE' && request.?subResource.orValue('') == ''
   - name: token
-    expression: object.metadata.?annotations[?'lease-coordinator.dev/fencing-token'].orValue('')
+    expression: "variables.writesObject ? object.metadata.?annotations[?'lease-coordinator.dev/fencing-token'].orValue('') : variables.before"
+  - name: isLater
+    expression: >-
+      variables.token.matches('^[1-9][0-9]{0,38}$') && (variables.token.size() > variables.current.size() ||
+        variables.token.size() == variables.current.size() && variables.token > variables.current)
+  # A patch that leaves the token out looks like one that repeats it. Only a value that has changed is the sender's own.
+  - name: showsToken
+    expression: >-
+      variables.writesObject && (variables.token != variables.before ||
+        object.metadata.?annotations[?'lease-coordinator.dev/fencing-write'].orValue('').startsWith(variables.token + '-') &&
+        object.metadata.annotations['lease-coordinator.dev/fencing-write'] != oldObject.metadata.?annotations[?'lease-coordinator.dev/fencing-write'].orValue(''))
+  # "<identity> <Pod> <UID>", and perhaps a container.
+  - name: said
+    expression: params.metadata.?annotations[?'lease-coordinator.dev/holder-pod'].orValue('').split(' ')
+  # The UID of the holder's Pod. Only the holder writes the annotation, so until it has taken up, an earlier one's may be there.
+  - name: holder
+    expression: >-
+      variables.said.size() in [3, 4] && variables.said[0] == params.spec.?holderIdentity.orValue('') &&
+      params.spec.?acquireTime.hasValue() && params.spec.?acquireTime != params.spec.?renewTime ? variables.said[2] : ''
   validations:
   - expression: >-
-      variables.current.matches('^[1-9][0-9]{0,38}$') && variables.token.matches('^[1-9][0-9]{0,38}$') &&
-      (variables.token.size() > variables.current.size() ||
-        variables.token.size() == variables.current.size() && variables.token >= variables.current)
+      !variables.writesObject || variables.current.matches('^[1-9][0-9]{0,38}$') && (variables.token == variables.current || variables.isLater)
     reason: Forbidden
     messageExpression: >-
       'lease "shop/importer" is led with fencing token "' + variables.current + '", and the object would be left with "' + variables.token + '"'
+  # An object with a later token than the Lease's shows that kube-apiserver has yet to learn of a new holder.
+  - expression: >-
+      variables.showsToken || !variables.isLater && variables.holder != '' &&
+      variables.holder in request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'].orValue([])
+    reason: Forbidden
+    messageExpression: >-
+      'lease "shop/importer" is not held in the Pod that this comes from, and the request changes neither annotation lease-coordinator.dev/fencing-token nor lease-coordinator.dev/fencing-write'
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: fencing-tokens.shop.importer
+  name: fencing-tokens.shop.importer.79623f21
 spec:
-  policyName: fencing-tokens.shop.importer
+  policyName: fencing-tokens.shop.importer.79623f21
   validationActions: ["Deny"]
+  matchResources:
+    resourceRules:
+    - apiGroups: ["*"]
+      apiVersions: ["*"]
+      operations: ["CREATE", "UPDATE"]
+      resources: ["*/*"]
   paramRef:
     namespace: "shop"
     name: "importer"
     # While the Lease does not exist, nobody can create or change these objects. With Allow, everybody could, former leaders included.
     parameterNotFoundAction: Deny
 ---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: fencing-tokens-deletes.shop.importer.79623f21
+spec:
+  policyName: fencing-tokens.shop.importer.79623f21
+  validationActions: ["Deny"]
+  matchResources:
+    resourceRules:
+    - apiGroups: ["*"]
+      apiVersions: ["*"]
+      operations: ["DELETE"]
+      resources: ["*/*"]
+  paramRef:
+    namespace: "shop"
+    name: "importer"
+    # A namespace is deleted with its Leases, and could never go if their absence kept other objects in it.
+    parameterNotFoundAction: Allow
+---
 # Of the application, only the Pod in which the holder of the Lease runs may write. It need not know anything of this. kube-apiserver
 # knows the Pod from the token of the service account.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
-  name: fencing-pods.shop.importer
+  name: fencing-pods.shop.importer.79623f21
 spec:
   failurePolicy: Fail
   paramKind:
@@ -185,14 +238,14 @@ spec:
       variables.matched.startsWith(variables.identity + ' ') ? variables.matched == variables.identity + ' ' + variables.pod :
       variables.rests.exists(rest, rest.matches('^([.]|[^a-zA-Z0-9][^_]*$)'))
   validations:
-  # By name, a request without a Pod passes: the leader itself may use such a token.
   - expression: >-
-      variables.byName ? variables.pod == '' || variables.identity != '' && variables.named :
+      variables.byName ? variables.pod != '' && variables.identity != '' && variables.named :
       variables.holder != '' && variables.holder in request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'].orValue([])
     reason: Forbidden
     messageExpression: >-
       'lease "shop/importer" ' + (
       variables.byName && variables.identity == '' ? 'has no holder' :
+      variables.byName && variables.pod == '' ? 'is held in a Pod, and this request names none' :
       variables.byName ? 'is held by "' + variables.identity + '", not by Pod "' + variables.pod + '"' :
       variables.holder == '' ? 'is held in no known Pod' :
       'is held in the Pod with UID "' + variables.holder + '", which this does not come from')
@@ -200,9 +253,9 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: fencing-pods.shop.importer
+  name: fencing-pods.shop.importer.79623f21
 spec:
-  policyName: fencing-pods.shop.importer
+  policyName: fencing-pods.shop.importer.79623f21
   validationActions: ["Deny"]
   matchResources:
     resourceRules:
@@ -219,9 +272,9 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: fencing-pods-deletes.shop.importer
+  name: fencing-pods-deletes.shop.importer.79623f21
 spec:
-  policyName: fencing-pods.shop.importer
+  policyName: fencing-pods.shop.importer.79623f21
   validationActions: ["Deny"]
   matchResources:
     resourceRules:

@@ -3,7 +3,7 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
-  name: fencing-pods.shop.importer
+  name: fencing-pods.shop.importer.397e6371
 spec:
   failurePolicy: Fail
   paramKind:
@@ -21,7 +21,7 @@ spec:
       resources: ["bills", "bills/*"]
   matchConditions:
   - name: by-the-application
-    expression: request.userInfo.username.startsWith('system:serviceaccount:shop:')
+    expression: request.userInfo.username == 'system:serviceaccount:shop:importer'
   variables:
   # "<identity> <Pod> <UID>", and perhaps a container.
   - name: said
@@ -66,14 +66,14 @@ spec:
       variables.matched.startsWith(variables.identity + ' ') ? variables.matched == variables.identity + ' ' + variables.pod :
       variables.rests.exists(rest, rest.matches('^([.]|[^a-zA-Z0-9][^_]*$)'))
   validations:
-  # By name, a request without a Pod passes: the leader itself may use such a token.
   - expression: >-
-      variables.byName ? variables.pod == '' || variables.identity != '' && variables.named :
+      variables.byName ? variables.pod != '' && variables.identity != '' && variables.named :
       variables.holder != '' && variables.holder in request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'].orValue([])
     reason: Forbidden
     messageExpression: >-
       'lease "shop/importer" ' + (
       variables.byName && variables.identity == '' ? 'has no holder' :
+      variables.byName && variables.pod == '' ? 'is held in a Pod, and this request names none' :
       variables.byName ? 'is held by "' + variables.identity + '", not by Pod "' + variables.pod + '"' :
       variables.holder == '' ? 'is held in no known Pod' :
       'is held in the Pod with UID "' + variables.holder + '", which this does not come from')
@@ -81,9 +81,9 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: fencing-pods.shop.importer
+  name: fencing-pods.shop.importer.397e6371
 spec:
-  policyName: fencing-pods.shop.importer
+  policyName: fencing-pods.shop.importer.397e6371
   validationActions: ["Deny"]
   matchResources:
     resourceRules:
@@ -100,9 +100,9 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: fencing-pods-deletes.shop.importer
+  name: fencing-pods-deletes.shop.importer.397e6371
 spec:
-  policyName: fencing-pods.shop.importer
+  policyName: fencing-pods.shop.importer.397e6371
   validationActions: ["Deny"]
   matchResources:
     resourceRules:

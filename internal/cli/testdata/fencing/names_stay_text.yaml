@@ -3,7 +3,7 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
-  name: fencing-pods.123.null
+  name: fencing-pods.123.null.54751cd0
 spec:
   failurePolicy: Fail
   paramKind:
@@ -27,7 +27,7 @@ spec:
         values: ["true"]
   matchConditions:
   - name: by-the-application
-    expression: request.userInfo.username.startsWith('system:serviceaccount:123:')
+    expression: request.userInfo.username == 'system:serviceaccount:123:null'
   variables:
   # "<identity> <Pod> <UID>", and perhaps a container.
   - name: said
@@ -72,14 +72,14 @@ spec:
       variables.matched.startsWith(variables.identity + ' ') ? variables.matched == variables.identity + ' ' + variables.pod :
       variables.rests.exists(rest, rest.matches('^([.]|[^a-zA-Z0-9][^_]*$)'))
   validations:
-  # By name, a request without a Pod passes: the leader itself may use such a token.
   - expression: >-
-      variables.byName ? variables.pod == '' || variables.identity != '' && variables.named :
+      variables.byName ? variables.pod != '' && variables.identity != '' && variables.named :
       variables.holder != '' && variables.holder in request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'].orValue([])
     reason: Forbidden
     messageExpression: >-
       'lease "123/null" ' + (
       variables.byName && variables.identity == '' ? 'has no holder' :
+      variables.byName && variables.pod == '' ? 'is held in a Pod, and this request names none' :
       variables.byName ? 'is held by "' + variables.identity + '", not by Pod "' + variables.pod + '"' :
       variables.holder == '' ? 'is held in no known Pod' :
       'is held in the Pod with UID "' + variables.holder + '", which this does not come from')
@@ -87,9 +87,9 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: fencing-pods.123.null
+  name: fencing-pods.123.null.54751cd0
 spec:
-  policyName: fencing-pods.123.null
+  policyName: fencing-pods.123.null.54751cd0
   validationActions: ["Deny"]
   matchResources:
     resourceRules:
@@ -106,9 +106,9 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: fencing-pods-deletes.123.null
+  name: fencing-pods-deletes.123.null.54751cd0
 spec:
-  policyName: fencing-pods.123.null
+  policyName: fencing-pods.123.null.54751cd0
   validationActions: ["Deny"]
   matchResources:
     resourceRules:

@@ -89,7 +89,8 @@ type LeasePolicySpec struct {
 	// +optional
 	Preemption LeasePreemption `json:"preemption,omitempty"`
 
-	// ignoreCordons keeps leadership on a node that is cordoned. Default false.
+	// ignoreCordons keeps leadership on a node that is cordoned. If it is not set, a leader moves only if it is a registered candidate that
+	// can yield without exiting, a static Pod, or a component of the control plane.
 	// +optional
 	IgnoreCordons *bool `json:"ignoreCordons,omitempty"`
 

@@ -68,7 +68,7 @@ crds:
   enabled: true
 
 admissionPolicy:
-  # Stop users from becoming the leader of a Lease that they may not write; see `docs/concepts/trust-model.md`.
+  # Also check every write of a Lease. The policy for LeaseCandidates is installed anyway, unless you set `config.namespaces`. See `docs/concepts/trust-model.md`.
   enabled: false
 
 prometheus:

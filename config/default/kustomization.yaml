@@ -17,6 +17,7 @@ kind: Kustomization
 resources:
 - ../crd
 - ../manager
+- ../policy/candidates
 - ../rbac
 components:
 - ../critical

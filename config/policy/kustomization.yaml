@@ -22,6 +22,5 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-- candidates.yaml
-- leases.yaml
-- pods.yaml
+- candidates
+- leases

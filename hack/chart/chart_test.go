@@ -101,7 +101,7 @@ func TestTemplatesAreWhatKustomizeBuilds(t *testing.T) {
 		"a PodMonitor":     {value: "prometheus.monitor=PodMonitor", same: []kustomization{{"default", []string{"prometheus/pod-monitor"}}}},
 		"Pods":             {value: "pods.enabled=true", same: []kustomization{{"default", []string{"pods"}}}},
 		"a guard":          {value: "pods.enabled=true,guard.enabled=true", same: []kustomization{{"default", []string{"pods", "guard"}}}},
-		"admission policy": {value: "admissionPolicy.enabled=true", same: []kustomization{base, {folder: "policy"}}},
+		"admission policy": {value: "admissionPolicy.enabled=true", same: []kustomization{base, {folder: "policy/leases"}}},
 		"in-tree replaced": {
 			value: "extraArgs={--in-tree=replace}", same: []kustomization{base},
 			but: func(object runtime.Object) bool {
@@ -361,8 +361,6 @@ func TestValuesTakeEffect(t *testing.T) {
 		{"--namespace=123", "Deployment 123/lease-coordinator", `namespace: "123"`},
 		{"--set-string=config.namespaces={true}", "Role true/lease-coordinator", "leases"},
 		{"--set=config.shard=1/2,config.leaderElection.resourceNamespace=a", "Role a/lease-coordinator-lock", "- lease-coordinator-1-of-2"},
-		{"--set=config.namespaces={a},config.inTree=replace", "Role kube-system/lease-coordinator-in-tree-lock", "- update"},
-		{"--set=config.namespaces={a},extraArgs={--in-tree=replace}", "Role kube-system/lease-coordinator-in-tree-lock", "- update"},
 		{"--set=config.metrics.secure=false,prometheus.monitor=PodMonitor", "PodMonitor elsewhere/lease-coordinator", "scheme: http\n"},
 		{"--set=replicaCount=1", "PodDisruptionBudget elsewhere/lease-coordinator", ""},
 	} {

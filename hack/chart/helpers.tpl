@@ -73,14 +73,6 @@ does not render without them.
 {{- end }}
 {{- end }}
 
-{{- define "lease-coordinator.replaceRules" -}}
-{{- if include "lease-coordinator.replaces" . }}
-- {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [leader-election-controller], verbs: [update]}
-- {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
-- {apiGroups: [events.k8s.io], resources: [events], verbs: [create, patch]}
-{{- else }}[]{{ end }}
-{{- end }}
-
 {{- /* Not empty if a guard could be scheduled on a cordoned node. */}}
 {{- define "lease-coordinator.guardToleratesCordon" -}}
 {{- range .Values.guard.tolerations }}
@@ -106,8 +98,8 @@ does not render without them.
 {{- fail "guard.enabled cannot be combined with config.ignoreCordons" }}
 {{- else if and .Values.guard.enabled (include "lease-coordinator.guardToleratesCordon" .) }}
 {{- fail "guard.tolerations must not tolerate a cordon, or Cluster API's drains would never end; give each toleration the key of one of your taints" }}
-{{- else if and (eq ($config.inTree | default "") "replace") (or $config.shard $alone) }}
-{{- fail "config.inTree=replace needs leader election, and cannot be combined with config.shard" }}
+{{- else if and (eq ($config.inTree | default "") "replace") (or $config.shard $config.namespaces $config.dryRun $alone) }}
+{{- fail "config.inTree=replace needs leader election, and cannot be combined with config.shard, config.namespaces or config.dryRun" }}
 {{- else if and $alone (gt (int .Values.replicaCount) 1) }}
 {{- fail "config.leaderElection.leaderElect=false needs replicaCount=1" }}
 {{- else if not (regexMatch $anyAddress $config.health.bindAddress) }}

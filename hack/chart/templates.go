@@ -77,6 +77,9 @@ var parts = []part{
 	{name: "service-account", action: "if .Values.serviceAccount.create", folder: "default", objects: []string{"ServiceAccount"}},
 	// A single replica could never be evicted.
 	{name: "disruption-budget", action: "if and .Values.podDisruptionBudget.enabled (gt (int .Values.replicaCount) 1)", folder: "default", objects: []string{"PodDisruptionBudget"}},
+	// An installation for single namespaces may lack the right to create it.
+	{name: "candidates-policy", action: "if or (not .Values.config.namespaces) .Values.admissionPolicy.enabled", folder: "default", objects: []string{
+		"ValidatingAdmissionPolicy/lease-coordinator-candidates", "ValidatingAdmissionPolicyBinding/lease-coordinator-candidates"}},
 	{name: "coordinator", folder: "default"},
 	{name: "alerts", action: "if .Values.prometheus.monitor", folder: "default", components: []string{"prometheus/rules"}},
 	{name: "service-monitor", action: `if eq .Values.prometheus.monitor "ServiceMonitor"`, folder: "default", components: []string{"prometheus"}},
@@ -84,7 +87,7 @@ var parts = []part{
 	{name: "pods", action: "if or .Values.pods.enabled .Values.config.watchPods", folder: "default", components: []string{"pods"}},
 	{name: "apiserver-shutdown", action: "if .Values.config.drainOnAPIServerShutdown", folder: "default", components: []string{"apiserver-shutdown"}},
 	{name: "guard", action: "if .Values.guard.enabled", folder: "default", components: []string{"guard"}},
-	{name: "policy", action: "if .Values.admissionPolicy.enabled", folder: "policy"},
+	{name: "policy", action: "if .Values.admissionPolicy.enabled", folder: "policy/leases"},
 }
 
 // edition is what differs between charts that are made of the same config/.

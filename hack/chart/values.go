@@ -139,13 +139,8 @@ func (d defaults) replace(object *unstructured.Unstructured) error {
 
 // replaceInRole gives the coordinator the permissions for whichever lock its configuration chooses.
 func replaceInRole(role *unstructured.Unstructured) {
-	rules := role.Object["rules"].([]any)
-	switch first := rules[0].(fields); {
-	case role.GetName() == chartName+"-lock":
-		first["resourceNames"] = []string{action("%s", helper("lock"))}
-	case role.GetName() == chartName+"-in-tree-lock" && len(first["verbs"].([]any)) > 1:
-		// With namespaces, the coordinator may otherwise only read this lock.
-		role.Object["rules"] = action("concat %s (fromYamlArray %s)", literal(rules), helper("replaceRules"))
+	if role.GetName() == chartName+"-lock" {
+		role.Object["rules"].([]any)[0].(fields)["resourceNames"] = []string{action("%s", helper("lock"))}
 	}
 }
 

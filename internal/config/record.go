@@ -143,6 +143,12 @@ func (f *Flags) LoadRecorded(locks []*coordinationv1.Lease, namespace string) (*
 	return c, nil
 }
 
+// MayHandle reports whether the coordinator that holds the lock coordinates the namespace, or does not say.
+func MayHandle(lock *coordinationv1.Lease, namespace string) bool {
+	r, err := readRecord(lock)
+	return err != nil || r.handlesNamespace(namespace)
+}
+
 // readRecord returns the settings recorded on a coordinator's lock. It ignores fields that a later release has added.
 func readRecord(lock *coordinationv1.Lease) (r settingsRecord, _ error) {
 	text, found := lock.Annotations[v1alpha1.SettingsAnnotation]

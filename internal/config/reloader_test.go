@@ -292,7 +292,7 @@ func TestReloadTellsWhatTakesARestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := follow(t, writeFile(t, header), "--leader-elect-resource-name=n", "--metrics-secure=false")
 		// The two settings that flags set stay as they are and wait for nothing. inTree "replace" needs the lock, so
-		// one of them changes at a time; and it is not for shards.
+		// one of them changes at a time; and it is not for shards, namespaces or a dry run.
 		all := func(but ...string) string {
 			var changed []string
 			for _, s := range settings {
@@ -310,10 +310,10 @@ func TestReloadTellsWhatTakesARestart(t *testing.T) {
 		r.expect("all but inTree changed", inForce("clientConnection.kubeconfig, clientConnection.qps, clientConnection.burst, leaderElection.leaderElect, "+
 			"leaderElection.resourceNamespace, leaderElection.leaseDuration, leaderElection.renewDeadline, leaderElection.retryPeriod, "+
 			"namespaces, shard, watchPods, ignoreCordons, cordonTaints, drainOnAPIServerShutdown, metrics.bindAddress, health.bindAddress, logging.format"))
-		r.write(all("leader-elect", "shard"))
+		r.write(all("leader-elect", "shard", "namespaces", "dry-run"))
 		pass(filePeriod * (1 + settled))
 		const waiting = "clientConnection.kubeconfig, clientConnection.qps, clientConnection.burst, " +
-			"leaderElection.resourceNamespace, leaderElection.leaseDuration, leaderElection.renewDeadline, leaderElection.retryPeriod, namespaces, inTree, " +
+			"leaderElection.resourceNamespace, leaderElection.leaseDuration, leaderElection.renewDeadline, leaderElection.retryPeriod, inTree, " +
 			"watchPods, ignoreCordons, cordonTaints, drainOnAPIServerShutdown, metrics.bindAddress, health.bindAddress, logging.format"
 		r.expect("all but leaderElect changed", inForce(waiting))
 
@@ -322,7 +322,7 @@ func TestReloadTellsWhatTakesARestart(t *testing.T) {
 		for _, s := range settings {
 			if got := s.text(&r.Configuration().Values); !s.live && got != s.text(&want.Values) {
 				t.Errorf("%s changed to %s without a restart", s.field, got)
-			} else if s.live && strings.Trim(got, `"`) != others[s.flag][0] {
+			} else if s.live && s.flag != "dry-run" && strings.Trim(got, `"`) != others[s.flag][0] {
 				t.Errorf("%s is %s, but is live", s.field, got)
 			}
 		}
@@ -330,7 +330,7 @@ func TestReloadTellsWhatTakesARestart(t *testing.T) {
 			t.Errorf("lock %s", got)
 		}
 
-		r.write(all("leader-elect", "shard") + "# once more\n")
+		r.write(all("leader-elect", "shard", "namespaces", "dry-run") + "# once more\n")
 		pass(filePeriod * (1 + settled))
 		r.expect("still waiting", inForce(waiting))
 		r.write(header)

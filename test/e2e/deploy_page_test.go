@@ -55,10 +55,11 @@ func TestDeployPage(t *testing.T) {
 		policies        = "kubectl get validatingadmissionpolicies,validatingadmissionpolicybindings -o name"
 	)
 	before := user.runs(policies)
+	user.sees("validatingadmissionpolicybinding.admissionregistration.k8s.io/lease-coordinator-candidates", before)
 	user.types(installPolicies, withoutPods...)
 	after := user.runs(policies)
 	for _, kind := range []string{"validatingadmissionpolicy", "validatingadmissionpolicybinding"} {
-		for _, name := range []string{"lease-coordinator-candidates", "lease-coordinator-leases"} {
+		for _, name := range []string{"lease-coordinator-pods", "lease-coordinator-leases"} {
 			object := kind + ".admissionregistration.k8s.io/" + name + "\n"
 			if strings.Contains(before, object) || !strings.Contains(after, object) {
 				t.Errorf("the command has not added %s", object)

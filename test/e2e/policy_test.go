@@ -681,6 +681,30 @@ func startComponents(t *testing.T, cluster *framework.Cluster) {
 	}
 }
 
+// A kube-apiserver that has just started may refuse what its policies match. The components must register all the same.
+func TestComponentsRegisterUnderTheDefaultPolicy(t *testing.T) {
+	t.Parallel()
+	cluster := framework.New(t, framework.Options{APIServerArgs: []string{allCandidateVersions}})
+	a := newArenaOn(t, cluster)
+	a.must(cluster.ApplyKustomization(a.ctx, "config/policy/candidates"))
+	mayRegister(t, a.ctx, cluster, a.ns, "stranger")
+	stranger := userOf(t, a.node, "stranger")
+	isEnforced := func() bool {
+		return refusedBy(stranger.Create(a.ctx, candidateOf(policyKinds[0], a.ns, "stranger", "l"), client.DryRunAll), candidatesPolicy)
+	}
+	a.eventually("the policy to be enforced", isEnforced)
+	a.must(a.node.APIServer.Restart(a.ctx, ""))
+	_, err := a.node.StartControllerManager(a.ctx, framework.ComponentOptions{})
+	a.must(err)
+	_, err = a.node.StartScheduler(a.ctx, framework.ComponentOptions{})
+	a.must(err)
+	a.eventually("both components to register", func() bool {
+		list, err := cluster.Clientset().CoordinationV1beta1().LeaseCandidates(metav1.NamespaceSystem).List(a.ctx, metav1.ListOptions{})
+		return err == nil && len(list.Items) == 2
+	})
+	a.eventually("the policy to be enforced again", isEnforced)
+}
+
 // forbidden reports whether somebody was not allowed to write.
 func forbidden(e framework.Event) bool {
 	return e.Kind == framework.WriteRefused && strings.Contains(e.Detail, "403")

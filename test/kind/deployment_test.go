@@ -359,7 +359,7 @@ func (d *deployment) remove(t *testing.T) {
 	d.leaders.keep(t, []string{schedulerLease, controllersLease}, func() {
 		manifests := together(d.coordinator(t),
 			render(t, types.Kustomization{Resources: []string{"examples/operator/config"}}),
-			render(t, types.Kustomization{Resources: []string{"config/policy"}}), d.clients(t))
+			render(t, types.Kustomization{Resources: []string{"config/policy/leases"}}), d.clients(t))
 		// Whether it is all gone is asked in the end.
 		d.delete(t, manifests)
 		d.wait(t, "the coordinators to end", func(context.Context) (bool, error) {

@@ -58,7 +58,17 @@ metadata:
   {{- end }}
   name: "{{ include "lease-coordinator.name" $ }}-in-tree-lock"
   namespace: kube-system
-rules: {{ concat (fromJsonArray `[{"apiGroups":["coordination.k8s.io"],"resourceNames":["leader-election-controller"],"resources":["leases"],"verbs":["get","list","watch"]}]`) (fromYamlArray (include "lease-coordinator.replaceRules" $)) | toJson }}
+rules:
+- apiGroups:
+  - coordination.k8s.io
+  resourceNames:
+  - leader-election-controller
+  resources:
+  - leases
+  verbs:
+  - get
+  - list
+  - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

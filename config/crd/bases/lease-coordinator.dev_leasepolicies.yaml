@@ -123,8 +123,9 @@ spec:
                   field. Default false.
                 type: boolean
               ignoreCordons:
-                description: ignoreCordons keeps leadership on a node that is cordoned.
-                  Default false.
+                description: |-
+                  ignoreCordons keeps leadership on a node that is cordoned. If it is not set, a leader moves only if it is a registered candidate that
+                  can yield without exiting, a static Pod, or a component of the control plane.
                 type: boolean
               leases:
                 description: |-

@@ -23,9 +23,9 @@ linters:
   enable: [depguard, forbidigo]
   exclusions:
     rules:
-    - {text: now is an argument, path-except: "^internal/(candidacy|election|inspect/doctor/checks|kube/rbac|podcandidate|podinfo|protocol|strategy)/"}
+    - {text: now is an argument, path-except: "^internal/(candidacy|election|inspect/doctor/checks|kube/rbac|podcandidate|podinfo|protocol|shell|strategy)/"}
     - {text: now is an argument, path: _test\.go$}
-    - {text: wait for the event, path-except: "_test\\.go$|^internal/(candidacy|election|inspect/doctor/checks|kube/rbac|podcandidate|podinfo|protocol|strategy)/"}
+    - {text: wait for the event, path-except: "_test\\.go$|^internal/(candidacy|election|inspect/doctor/checks|kube/rbac|podcandidate|podinfo|protocol|shell|strategy)/"}
   settings:
     forbidigo:
       analyze-types: true
@@ -35,7 +35,7 @@ linters:
     depguard:
       rules:
         pure:
-          files: ["!$test", "${base-path}/internal/{candidacy,election,inspect/doctor/checks,kube/rbac,podcandidate,podinfo,protocol,strategy}/**"]
+          files: ["!$test", "${base-path}/internal/{candidacy,election,inspect/doctor/checks,kube/rbac,podcandidate,podinfo,protocol,shell,strategy}/**"]
           deny:
           - {pkg: k8s.io/client-go, desc: pure code has no client}
           - {pkg: sigs.k8s.io/controller-runtime, desc: pure code has no client}
@@ -80,6 +80,9 @@ linters:
         console:
           <<: *layer
           files: ["!$test", "${base-path}/internal/console/**"]
+        shell:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/shell/**"]
         version:
           <<: *layer
           files: ["!$test", "${base-path}/internal/version/**"]
@@ -141,23 +144,23 @@ linters:
         telemetry:
           <<: *layer
           files: ["!$test", "${base-path}/internal/telemetry/**"]
-          allow: [*api, *election, *kube, *podinfo, *protocol, *strategy]
+          allow: [*api, &console github.com/lease-coordinator/coordinator/internal/console, *election, *kube, *podinfo, *protocol, *strategy]
         config:
           <<: *layer
           files: ["!$test", "${base-path}/internal/config/**"]
-          allow: [*api, &console github.com/lease-coordinator/coordinator/internal/console, *election, *kube, *protocol, *strategy, &telemetry github.com/lease-coordinator/coordinator/internal/telemetry]
+          allow: [*api, *console, *election, *kube, *protocol, *strategy, &telemetry github.com/lease-coordinator/coordinator/internal/telemetry]
         inspect:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/**"]
-          allow: [*api, *console, *election, &inspect github.com/lease-coordinator/coordinator/internal/inspect, *kube, *podcandidate, *podinfo, *protocol, *strategy, *trial]
+          allow: [*api, *console, *election, &inspect github.com/lease-coordinator/coordinator/internal/inspect, *kube, *podcandidate, *podinfo, *protocol, &shell github.com/lease-coordinator/coordinator/internal/shell, *strategy, *trial]
         inspect-doctor-checks:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/doctor/checks/**"]
-          allow: [*api, *election, *kube, *podcandidate, *podinfo, *protocol, github.com/lease-coordinator/coordinator/internal/inspect/stale, *strategy, *trial]
+          allow: [*api, *election, *kube, *podcandidate, *podinfo, *protocol, github.com/lease-coordinator/coordinator/internal/inspect/stale, *shell, *strategy, *trial]
         inspect-stale:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/stale/**"]
-          allow: [*api, *election, *podcandidate, *podinfo, *protocol, *strategy]
+          allow: [*api, *election, *podcandidate, *podinfo, *protocol, *shell, *strategy]
         controller:
           <<: *layer
           files: ["!$test", "${base-path}/internal/controller/**"]
@@ -185,15 +188,15 @@ linters:
         cli:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/**"]
-          allow: [*api, &cli github.com/lease-coordinator/coordinator/internal/cli, *config, *console, *controller, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *strategy, *version]
+          allow: [*api, &cli github.com/lease-coordinator/coordinator/internal/cli, *config, *console, *controller, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *shell, *strategy, *version]
         cli-cmdbase:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/cmdbase/**"]
-          allow: [*api, *config, *console, *election, *inspect, *kube, *podinfo, *protocol, *strategy, *version]
+          allow: [*api, *config, *console, *election, *inspect, *kube, *podinfo, *protocol, *shell, *strategy, *version]
         cli-adopt:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/adopt/**"]
-          allow: [*api, &downtime github.com/lease-coordinator/coordinator/internal/cli/adopt/downtime, github.com/lease-coordinator/coordinator/internal/cli/cmdbase, *console, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *strategy]
+          allow: [*api, &downtime github.com/lease-coordinator/coordinator/internal/cli/adopt/downtime, github.com/lease-coordinator/coordinator/internal/cli/cmdbase, *console, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *shell, *strategy]
         cli-fencingpolicy:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/fencingpolicy/**"]

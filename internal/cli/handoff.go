@@ -17,8 +17,11 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/shell"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
@@ -46,6 +49,16 @@ func handoffRequest(o *cmdbase.Operation, on *cmdbase.Objects, x *election.Expla
 	}}
 }
 
+func withdrawalOf(request snapshot.Edit) string {
+	arguments := []string{"-n", request.Lease.Namespace, "annotate", "lease", request.Lease.Name}
+	for _, name := range slices.Sorted(maps.Keys(request.Annotations)) {
+		if request.Annotations[name] != nil {
+			arguments = append(arguments, name+"-")
+		}
+	}
+	return shell.Command("kubectl", arguments...)
+}
+
 // NewHandoff returns the command handoff.
 func NewHandoff(streams Streams, cluster Cluster) *cobra.Command {
 	o := cmdbase.NewOperation(streams, cluster)
@@ -62,6 +75,9 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
 		RunE: func(cmd *cobra.Command, args []string) error {
 			on, x, err := leaseAfterPings(cmd.Context(), o, args)
 			if err != nil {
+				return err
+			}
+			if err := requireCoordinator(on, x.Key); err != nil {
 				return err
 			}
 			c := change{must: []types.NamespacedName{x.Key}}
@@ -89,6 +105,7 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
 				c.says += ", which keeps it" + untilThen(until)
 			}
 			c.edits = []snapshot.Edit{handoffRequest(o, on, x, cmp.Or(c.to, v1alpha1.HandoffToAnyone), by, reason, until)}
+			c.withdrawal = withdrawalOf(c.edits[0])
 			return carryOut(cmd.Context(), o, on, c)
 		},
 	}

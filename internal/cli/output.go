@@ -111,10 +111,28 @@ func fieldsOf[T any](item T) (fields map[string]any) {
 	// Items are plain data, so encoding and decoding them cannot fail.
 	encoded, _ := json.Marshal(item)
 	_ = json.Unmarshal(encoded, &fields)
+	cleanTexts(fields)
 	if fields["name"] != nil {
 		fields["metadata"] = map[string]any{"name": fields["name"], "namespace": fields["namespace"]}
 	}
 	return fields
+}
+
+// cleanTexts replaces the control characters in a decoded JSON value, which a template would print as they are.
+func cleanTexts(value any) any {
+	switch value := value.(type) {
+	case string:
+		return console.Clean(value)
+	case []any:
+		for i := range value {
+			value[i] = cleanTexts(value[i])
+		}
+	case map[string]any:
+		for key := range value {
+			value[key] = cleanTexts(value[key])
+		}
+	}
+	return value
 }
 
 // cell is the value that a JSONPath selects in an item. number is used for sorting, and is 0 unless the value is an integer.

@@ -16,7 +16,12 @@ package cli
 
 import (
 	"context"
+	"slices"
 	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/config"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -55,6 +60,25 @@ func onlyObserved(explanation *election.Explanation) string {
 		return ""
 	}
 	return "it is only observed: " + explanation.ObservedOnly
+}
+
+// requireCoordinator refuses if no coordinator would act on a request about one of the leases. The request would stay, and stop a healthy
+// leader whenever a coordinator returns.
+func requireCoordinator(objects *cmdbase.Objects, leases ...types.NamespacedName) error {
+	if !objects.SawAllLocks() || objects.Coordinator.NeedsNoLock {
+		return nil
+	}
+	const remedy = "Nothing was changed; 'doctor' says what is wrong. If the coordinator runs without leader election, pass --config with a file that says so"
+	if objects.NoCoordinator() {
+		return cmdbase.Refused("no coordinator is active, so no leader would move. %s", remedy)
+	}
+	locks := objects.Locks(objects.Now)
+	for _, key := range leases {
+		if !slices.ContainsFunc(locks, func(lock *coordinationv1.Lease) bool { return config.MayHandle(lock, key.Namespace) }) {
+			return cmdbase.Refused("no active coordinator handles %s, so its leader would not move. %s", key, remedy)
+		}
+	}
+	return nil
 }
 
 // foreseeRefusal returns an error if the coordinator would not execute a hand-off that the change needs. predict cannot detect these cases,

@@ -32,7 +32,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-// The workload has no Pod, and its Lease was adopted without the version label.
+// The workload has no Pod, and its Lease was adopted without Crossplane's revision.
 func TestWorkloadKeepsItsLeaseIfOtherNamespacesCannotBeSearched(t *testing.T) {
 	isSearch := func(r *http.Request) bool { return r.URL.Path == "/apis/coordination.k8s.io/v1/leases" }
 	for name, spoil := range map[string]func(*slowServer){
@@ -42,10 +42,10 @@ func TestWorkloadKeepsItsLeaseIfOtherNamespacesCannotBeSearched(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newSlowServer(t, 0)
-				s.addLease("shop", "blue", "").Annotations[v1alpha1.SelectorAnnotation] = "app=op"
+				s.addLease("shop", "blue", "").Annotations[v1alpha1.SelectorAnnotation] = "pkg.crossplane.io/provider=aws"
 				s.add("deployments", &appsv1.Deployment{
 					Namespace: "shop", Name: "op",
-					Spec: appsv1.DeploymentSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "op", "version": "v1"}}},
+					Spec: appsv1.DeploymentSpec{Selector: &metav1.LabelSelector{MatchLabels: map[string]string{"pkg.crossplane.io/provider": "aws", "pkg.crossplane.io/revision": "r1"}}},
 				})
 				spoil(s)
 				if got := s.run(t, "explain -n shop deployment/op"); got.code != 0 || !strings.Contains(got.stdout, "shop/blue") {
@@ -120,11 +120,10 @@ func (s *slowServer) addOperator(name string) *corev1.Pod {
 	return pod
 }
 
-func TestCommandsSayWhyALeaseIsIncluded(t *testing.T) {
+func TestCommandsChangeOnlyLeasesOfTheWorkloadsOwnPods(t *testing.T) {
 	const (
-		bySelector = "shop/backup is included, although it names no Pod of deployment/balancer as its holder: it was adopted with selector app=op, which is this workload's"
-		byCanary   = "shop/balancer is included, although it names no Pod of deployment/balancer as its holder: its holder is Pod canary-5d7f-x2x9q"
-		isExact    = "Naming a Lease, instead of the workload, is exact."
+		bySelector = "shop/backup is left alone, since no Pod of deployment/balancer holds it"
+		byCanary   = "error: shop/balancer is left alone, since its holder, Pod canary-5d7f-x2x9q, does not belong to deployment/balancer"
 	)
 	idleNeighbour := func(s *slowServer) {
 		s.addOperator("backup")
@@ -148,12 +147,12 @@ func TestCommandsSayWhyALeaseIsIncluded(t *testing.T) {
 		command     string
 		says, omits []string
 	}{
-		"unadopt, before it asks":         {idleNeighbour, "unadopt", []string{bySelector, isExact, "Go ahead?"}, []string{"shop/balancer is included"}},
-		"unadopt, in a dry run":           {idleNeighbour, "unadopt --dry-run", []string{bySelector, isExact}, nil},
-		"adopt":                           {idleNeighbour, "adopt --dry-run", []string{bySelector, isExact}, nil},
-		"explain does not claim a holder": {idleNeighbour, "explain", []string{"includes several Leases", bySelector}, []string{"holds several"}},
-		"a canary leads":                  {canaryLeads, "pause --dry-run", []string{byCanary, isExact}, nil},
-		"only the proxies are alike":      {proxiesFirst, "unadopt --dry-run", []string{"Returning shop/balancer"}, []string{"backup", isExact}},
+		"unadopt":                    {idleNeighbour, "unadopt", []string{bySelector, "`leasectl unadopt shop/backup`", "Returning shop/balancer"}, []string{"Returning shop/backup"}},
+		"adopt":                      {idleNeighbour, "adopt --dry-run", []string{bySelector}, nil},
+		"pause":                      {idleNeighbour, "pause --dry-run", []string{bySelector, "Pause shop/balancer"}, nil},
+		"explain only reads":         {idleNeighbour, "explain", []string{"includes several Leases"}, []string{"left alone"}},
+		"a canary leads":             {canaryLeads, "pause --dry-run", []string{byCanary, "`leasectl pause shop/balancer`"}, nil},
+		"only the proxies are alike": {proxiesFirst, "unadopt --dry-run", []string{"Returning shop/balancer"}, []string{"backup"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

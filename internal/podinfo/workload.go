@@ -17,6 +17,8 @@ package podinfo
 import (
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/validation"
+
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -63,6 +65,9 @@ func WorkloadArgument(pod *corev1.Pod) string {
 	owner, workload := metav1.GetControllerOfNoCopy(pod), WorkloadOf(pod)
 	switch {
 	case owner == nil || owner.APIVersion != appsv1.SchemeGroupVersion.String():
+		return ""
+	case len(validation.IsDNS1123Subdomain(owner.Name))+len(validation.IsDNS1123Label(strings.ToLower(owner.Kind))) > 0:
+		// The API server accepts any text in an owner reference.
 		return ""
 	case owner.Kind == "ReplicaSet" && owner.Name == workload.Name+"-"+pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey]:
 		return "deployment/" + workload.Name

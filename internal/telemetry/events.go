@@ -17,7 +17,10 @@ package telemetry
 
 import (
 	"fmt"
+	"strings"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/console"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -258,14 +261,14 @@ func (e Events) annotated(about runtime.Object, annotations map[string]string, e
 		e.note(about, eventType, reason, action, note)
 		return
 	}
-	recorder.AnnotatedEventf(about, nil, annotations, eventType, reason, action, "%s", protocol.Shorten(note, maxNote))
+	recorder.AnnotatedEventf(about, nil, annotations, eventType, reason, action, "%s", fitted(note))
 }
 
 func annotationsOf(d election.Decision) map[string]string {
 	annotations := map[string]string{v1alpha1.EventReasonAnnotation: string(d.Reason)}
 	if d.Holder != "" {
 		// Any client may have written it, at any length.
-		annotations[v1alpha1.EventHolderAnnotation] = protocol.Shorten(d.Holder, maxNote)
+		annotations[v1alpha1.EventHolderAnnotation] = fitted(d.Holder)
 	}
 	if d.Candidate != "" {
 		annotations[v1alpha1.EventCandidateAnnotation] = d.Candidate
@@ -277,7 +280,12 @@ func (e Events) note(about runtime.Object, eventType, reason, action, note strin
 	if e.Recorder == nil {
 		return
 	}
-	e.Recorder.Eventf(about, nil, eventType, reason, action, "%s", protocol.Shorten(note, maxNote))
+	e.Recorder.Eventf(about, nil, eventType, reason, action, "%s", fitted(note))
+}
+
+// fitted returns a text as an event can carry it. kubectl prints events to terminals, and a note may quote any user's text.
+func fitted(text string) string {
+	return protocol.Shorten(console.Clean(strings.ReplaceAll(text, "\n", " ")), maxNote)
 }
 
 // maxNote is how many bytes the API server admits in an event's note. It refuses half a character, too.

@@ -73,7 +73,7 @@ func adoptLease(namespace, selector string, l Lease) string {
 	if l.Container != "" {
 		command += " --container " + l.Container
 	}
-	return command + " --strategy Rollout"
+	return command
 }
 
 // recommended returns a selector of the labels that Kubernetes recommends, whose keys begin with app.kubernetes.io/.
@@ -156,7 +156,7 @@ func Controllers() []Controller {
 				Containers: only("cilium-operator", "operator-generic:v1.20.0"),
 				Leases:     leases(NodeElection, "cilium-operator-generic", electing(NodeDashRandom, 15, 10, 2).releasing(), "cilium-operator-resource-lock"),
 			}},
-			Adopt: []string{"adopt kube-system/cilium-operator-resource-lock --selector io.cilium/app=operator --strategy Rollout"},
+			Adopt: []string{"adopt kube-system/cilium-operator-resource-lock --selector io.cilium/app=operator"},
 			Catch: "Its identity names only its node, so `--all` skips it. [A few crashes](adoption.md#what-is-no-faster) are no faster.",
 		},
 		{
@@ -182,7 +182,7 @@ func Controllers() []Controller {
 				Containers: only("aws-cluster-autoscaler", "cluster-autoscaler:v1.35.0"),
 				Leases:     leases(Election, "cluster-autoscaler", electing(PodName, 15, 10, 2), "cluster-autoscaler"),
 			}},
-			Adopt: []string{"adopt kube-system/cluster-autoscaler --strategy Rollout"},
+			Adopt: []string{"adopt kube-system/cluster-autoscaler"},
 		},
 		{
 			Name: "Crossplane", Version: "2.3.4", Repository: "crossplane/crossplane", Namespace: "crossplane-system",
@@ -202,7 +202,7 @@ func Controllers() []Controller {
 				Containers: only("package-runtime", "provider-kubernetes:v1.2.1", "--leader-election"),
 				Leases:     leases(Election, "crossplane-kubernetes-provider", electing(PodAndRandom, 60, 50, 2), "crossplane-leader-election-provider-kubernetes"),
 			}},
-			Adopt: []string{"adopt crossplane-system/crossplane-leader-election-provider-kubernetes --strategy Rollout"},
+			Adopt: []string{"adopt crossplane-system/crossplane-leader-election-provider-kubernetes"},
 			Catch: "It holds an election only with `--leader-election`. Each version is another Deployment, so `adopt` leaves the revision out of the selector.",
 		},
 		{
@@ -227,9 +227,9 @@ func Controllers() []Controller {
 				},
 			},
 			Adopt: []string{
-				"adopt kube-system/nfs-csi-k8s-io --selector app=csi-nfs-controller --container csi-provisioner --strategy Rollout",
-				"adopt kube-system/external-resizer-nfs-csi-k8s-io --selector app=csi-nfs-controller --container csi-resizer --strategy Rollout",
-				"adopt kube-system/external-snapshotter-leader-nfs-csi-k8s-io --selector app=csi-nfs-controller --container csi-snapshotter --strategy Rollout",
+				"adopt kube-system/nfs-csi-k8s-io --selector app=csi-nfs-controller --container csi-provisioner",
+				"adopt kube-system/external-resizer-nfs-csi-k8s-io --selector app=csi-nfs-controller --container csi-resizer",
+				"adopt kube-system/external-snapshotter-leader-nfs-csi-k8s-io --selector app=csi-nfs-controller --container csi-snapshotter",
 			},
 			Catch: "Its identities name only its node, so `--all` skips it. Keep its replicas on different nodes: two on one node can both lead, under any election.",
 		},
@@ -271,7 +271,7 @@ func Controllers() []Controller {
 						"scheduler --leader-elect=true --leader-elect-resource-name=hami-scheduler --leader-elect-resource-namespace=kube-system")),
 				Leases: namesakeLease(Election, "kube-scheduler", electing(PodAndRandom, 15, 10, 2).releasing(), "hami-scheduler"),
 			}},
-			Adopt: []string{"adopt kube-system/hami-scheduler --container kube-scheduler --strategy Rollout"},
+			Adopt: []string{"adopt kube-system/hami-scheduler --container kube-scheduler"},
 			Catch: "Its Pod has two containers, so only a rollout is faster. The extender's flags name the Lease, but it only watches it.",
 		},
 		{
@@ -648,7 +648,7 @@ func verticalPodAutoscaler() Controller {
 			elected("recommender"), elected("updater"),
 			component("admission-controller", leases(SignOfLife, "admission-controller", electing(PodName, 10, 0, 10), "vpa-admission-controller")),
 		},
-		Adopt: []string{"adopt kube-system/vpa-recommender-lease --strategy Rollout", "adopt kube-system/vpa-updater-lease --strategy Rollout"},
+		Adopt: []string{"adopt kube-system/vpa-recommender-lease", "adopt kube-system/vpa-updater-lease"},
 		Catch: "Its chart turns the elections on only for several replicas. The admission controller's Lease is only a sign of life, so `--all` skips it.",
 	}
 }

@@ -137,7 +137,7 @@ func statefulSetHasANamesake(t *testing.T, f *field) {
 	lease := f.heldLease("db", pod.Name+aUUID)
 	f.patch(lease, `{"spec": {"leaseDurationSeconds": 8}}`)
 	f.prints(0, "No lease to adopt", "adopt", "--all", "-n", f.ns, "--dry-run")
-	f.prints(3, "adopt namesake/db --pods-namespace NAMESPACE --strategy Rollout", "adopt", "-n", dev.ns, "statefulset/db", "--dry-run")
+	f.prints(3, "adopt namesake/db --pods-namespace NAMESPACE", "adopt", "-n", dev.ns, "statefulset/db", "--dry-run")
 	f.prints(0, "in namespace "+dev.ns, "adopt", "namesake/db", "--pods-namespace", dev.ns, "--dry-run")
 
 	f.createAll(f.policy("db", "leases: [db], pods: {selector: {matchLabels: {app: db}}}"))

@@ -75,7 +75,7 @@ func TestAdoptCloudControllerManager(t *testing.T) {
 	c := f.startCloudManager([]string{"node-1", "node-2", "node-4"}, cloudImage+":v1.34.1", cloudImage+":v1.35.0", cloudImage+":v1.34.1")
 
 	f.prints(0, "daemonset/aws-cloud-controller-manager OldestMinorVersion", "adopt", "--all", "-n", "kube-system", "--dry-run")
-	f.prints(0, "Strategy OldestMinorVersion is recommended", "adopt", c.arena.lease, "--selector=k8s-app="+c.workload, "--dry-run")
+	f.prints(0, "strategy lease-coordinator.dev/OldestMinorVersion", "adopt", c.arena.lease, "--selector=k8s-app="+c.workload, "--dry-run")
 
 	r := newReader(t, f.node, "docs/reference/adoption.md")
 	command, shown, err := r.page.SessionAfter("## cloud-controller-manager")

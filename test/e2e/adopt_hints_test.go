@@ -70,7 +70,7 @@ func TestAdoptAsTyped(t *testing.T) {
 	if got := strings.Join(suggested, " "); len(listed) != 9 || got != "agent-1 certs db-1 db-2 web-lock" {
 		t.Errorf("list suggests %s:\n%s", got, output)
 	}
-	in(0, "To coordinate a plain election: leasectl adopt "+f.ns+"/agent-1 --strategy Rollout", "list")
+	in(0, "To coordinate a plain election: leasectl adopt "+f.ns+"/agent-1", "list")
 	in(0, "strategy OldestEmulationVersion.", "adopt lease/web-lock --dry-run")
 
 	for _, web := range []string{"deployment/web", "deploy/web", "Deployment.apps/web", "deployments.v1.apps/web", "deploy web", "rs/web-r1"} {

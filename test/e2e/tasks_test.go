@@ -194,6 +194,7 @@ func TestTasks(t *testing.T) {
 		}
 		r.types("## Report a problem")
 		r.sees("reports-1", r.runs("kubectl lease-coordinator explain -f dump.yaml"))
+		r.runs("! grep '^ *kind: Pod$' dump.yaml explain.yaml doctor.yaml")
 	})
 	task("a strategy for the control plane", strategiesPage, func(a *arena, _ *reader) {
 		a.lease = "kube-system/kube-scheduler"

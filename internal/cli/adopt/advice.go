@@ -17,20 +17,14 @@ package adopt
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"strings"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
-	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 // Advisor lets other commands find out whether, and with which arguments, adopt would accept a lease that uses plain election.
@@ -48,7 +42,7 @@ func NewAdvisor(reading *cmdbase.Reading, objects *cmdbase.Objects) *Advisor {
 	return &Advisor{adopter: &adopter{Operation: &cmdbase.Operation{Reading: reading}, objects: objects, dynamicClient: finder.dynamicClient, finder: finder}}
 }
 
-// Command returns the command line that adopts a lease with the recommended strategy. The error is the refusal that adopt would give, a
+// Command returns the command line that adopts a lease. The error is the refusal that adopt would give, a
 // podinfo.Doubt, or the failure that prevented the check.
 func (v *Advisor) Command(ctx context.Context, explanation *election.Explanation) (string, error) {
 	if !v.installChecked {
@@ -58,44 +52,14 @@ func (v *Advisor) Command(ctx context.Context, explanation *election.Explanation
 	if v.installErr != nil {
 		return "", v.installErr
 	}
-	plan, err := v.adopter.planLease(ctx, explanation, policy.Recommended)
+	plan, err := v.adopter.planLease(ctx, explanation)
 	if err != nil {
 		return "", err
 	}
 	if err := plan.checkEvident(podinfo.LeftBehind); err != nil {
 		return "", err
 	}
-	return v.adopter.commandLine(plan, protocol.PodSelection{}), nil
-}
-
-// advisedStrategy returns the strategy to suggest in hints: the recommended strategy, unless a different one was chosen explicitly.
-func (a *adopter) advisedStrategy(plan *adoptionPlan) coordinationv1.CoordinatedLeaseStrategy {
-	source := plan.before.Resolved.Strategy.Source
-	isUserChoice := a.strategy != "" || source == strategy.SourceFlag || source == strategy.SourceConfigFile || plan.after.Strategy != policy.StrategyRequestedByPods
-	if recommended := policy.Recommended.For(plan.workload.isControlPlane, a.objects.Settings); !isUserChoice && len(recommended) > 0 {
-		return recommended[0]
-	}
-	return plan.after.Strategy
-}
-
-// commandLine returns the command that adopts the lease with the advised strategy and with the flags for that selection of Pods.
-func (a *adopter) commandLine(plan *adoptionPlan, pods protocol.PodSelection) string {
-	args := []string{a.PluginCommand(), "adopt", cmdbase.LeaseArgument(plan.before.Key)}
-	if pods.Selector != "" {
-		args = append(args, "--selector", "'"+pods.Selector+"'")
-	}
-	if pods.Namespace != "" {
-		args = append(args, "--pods-namespace", pods.Namespace)
-	}
-	if pods.Container != "" {
-		args = append(args, "--container", pods.Container)
-	}
-	return strings.Join(append(args, "--strategy", shortName(a.advisedStrategy(plan))), " ")
-}
-
-// printCommandLine prints the adopt command line. The line is never wrapped, so that it can be copied.
-func (a *adopter) printCommandLine(plan *adoptionPlan) {
-	fmt.Fprintln(a.Streams.Out, "  "+console.Clean(a.commandLine(plan, a.podFlags)))
+	return v.adopter.finder.adoptCommand(explanation.Lease), nil
 }
 
 // printVersionLabelNote warns of a selector that an upgrade will outdate.

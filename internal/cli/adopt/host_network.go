@@ -42,7 +42,7 @@ func (f *podFinder) csiAdvice(ctx context.Context, lease *coordinationv1.Lease, 
 		return ""
 	}
 	advice := fmt.Sprintf("It looks like the Lease of one of the containers of %s (%s). Check that in their logs, and then run `%s`, with that one as --container",
-		controller.name, strings.Join(podinfo.ContainerNames(holder), ", "), f.adoptCommand(lease, "--selector '"+controller.pods.Selector+"'"))
+		controller.name, strings.Join(podinfo.ContainerNames(holder), ", "), f.adoptCommand(lease, "--selector", controller.pods.Selector))
 	if warning := sharedIdentityWarning(identity, holder, controller.pods.Selector, pods); warning != "" {
 		return warning + ". " + advice
 	}

@@ -31,6 +31,9 @@ func isKubeVIPLease(name string, pods ...*corev1.Pod) bool {
 		return v.Value == name && (v.Name == "vip_leasename" || v.Name == "svc_leasename")
 	}
 	for _, pod := range pods {
+		if pod == nil {
+			continue
+		}
 		for _, container := range pod.Spec.Containers {
 			if slices.ContainsFunc(container.Env, namesLease) {
 				return true

@@ -36,7 +36,7 @@ type strategyChoice struct {
 
 // chooseStrategy sets the strategy of the planned policy. It prefers --strategy, then the lease's current strategy, and then the first
 // default that the coordinator supports.
-func (a *adopter) chooseStrategy(plan *adoptionPlan, defaults policy.Defaults) error {
+func (a *adopter) chooseStrategy(plan *adoptionPlan) error {
 	explanation := plan.before
 	currentStrategy := explanation.Resolved.Strategy.Value
 	if explanation.Source == strategy.SourcePolicyDefault {
@@ -48,7 +48,7 @@ func (a *adopter) chooseStrategy(plan *adoptionPlan, defaults policy.Defaults) e
 	case currentStrategy != "":
 		plan.policy.Spec.Strategy = shortName(currentStrategy)
 	default:
-		plan.strategyChoice = &strategyChoice{untriedDefaults: plan.workload.defaultStrategies(defaults, a.objects.Settings), mustKeepLeader: defaults.SparesWorkloads && !plan.workload.isControlPlane}
+		plan.strategyChoice = &strategyChoice{untriedDefaults: plan.workload.defaultStrategies(a.objects.Settings), mustKeepLeader: !plan.workload.isControlPlane}
 		if !plan.useNextDefault() {
 			return cmdbase.Refused("the coordinator has none of the default strategies; pass one of %q as --strategy", a.objects.Settings.Strategies.Names())
 		}
@@ -58,10 +58,10 @@ func (a *adopter) chooseStrategy(plan *adoptionPlan, defaults policy.Defaults) e
 
 // defaultStrategies returns the strategies to try for the workload, best first. cloud-controller-manager may be an ordinary Deployment or
 // DaemonSet, so a coordinator without any strategy for a control plane adopts it as one.
-func (w *workload) defaultStrategies(defaults policy.Defaults, settings *policy.Settings) []coordinationv1.CoordinatedLeaseStrategy {
-	names := defaults.For(w.isControlPlane, settings)
+func (w *workload) defaultStrategies(settings *policy.Settings) []coordinationv1.CoordinatedLeaseStrategy {
+	names := policy.DefaultStrategies(w.isControlPlane, settings)
 	if w.isControlPlane && podinfo.ControlPlaneComponent(w.holderPod) == "" {
-		for _, name := range defaults.For(false, settings) {
+		for _, name := range policy.DefaultStrategies(false, settings) {
 			if !slices.Contains(names, name) {
 				names = append(names, name)
 			}

@@ -42,7 +42,7 @@ func TestDefaultStrategiesOfAControlPlane(t *testing.T) {
 		w := &workload{isControlPlane: true, holderPod: &corev1.Pod{
 			Labels: map[string]string{"component": "cloud-controller-manager"}, OwnerReferences: controllerNamed(test.owner)}}
 		var got []string
-		for _, name := range w.defaultStrategies(policy.Recommended, &policy.Settings{Strategies: registry}) {
+		for _, name := range w.defaultStrategies(&policy.Settings{Strategies: registry}) {
 			got = append(got, shortName(name))
 		}
 		if strings.Join(got, " ") != test.want {

@@ -39,6 +39,12 @@ func Failed(err error) error { return console.Ended{Code: ExitFailed, Err: err} 
 
 // Refused returns a refusal: an error with the exit code ExitRefused, which explains why a command will not make the requested change.
 func Refused(format string, args ...any) error {
+	for i, arg := range args {
+		// A line break in an object's text must not begin a line of its own.
+		if text, isText := arg.(string); isText {
+			args[i] = console.Clean(text)
+		}
+	}
 	return console.Ended{Code: ExitRefused, Err: fmt.Errorf(format, args...)}
 }
 

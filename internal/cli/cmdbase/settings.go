@@ -33,6 +33,7 @@ func (r *Reading) chooseSettings(ctx context.Context, objects *Objects, configur
 	if recordedConfig != nil {
 		objects.Coordinator = snapshot.Coordinator{Recorded: true, WatchesPods: recordedConfig.WatchPods, DryRun: recordedConfig.DryRun}
 	}
+	objects.Coordinator.NeedsNoLock = !configuration.LeaderElect
 	switch {
 	case r.options.ConfigFile != "":
 	case recordedConfig != nil:

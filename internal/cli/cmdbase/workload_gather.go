@@ -26,7 +26,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -90,7 +89,7 @@ func isOwnPod(pod *corev1.Pod, workload *unstructured.Unstructured, replicaSets 
 
 // findLeases gathers the facts, and includes the Leases that judgeLeases chooses. It asks about a fallback only while it has no better Lease.
 func (w *NamedWorkload) findLeases(ctx context.Context) (err error) {
-	facts := &leaseFacts{workload: w, isOnlyVersion: map[string]bool{}}
+	facts := &leaseFacts{workload: w}
 	if facts.elections, err = w.listElections(ctx, w.namespace, ""); err != nil {
 		return err
 	}
@@ -99,12 +98,17 @@ func (w *NamedWorkload) findLeases(ctx context.Context) (err error) {
 	if len(facts.included()) == 0 {
 		searchErr = facts.searchOtherNamespaces(ctx, "", func(*coordinationv1.Lease) bool { return true })
 	}
-	if err = facts.lookForOtherVersions(ctx, adoptedWithoutRevision); err == nil && len(facts.included()) == 0 {
-		err = facts.lookForOtherVersions(ctx, adoptedWithoutVersion)
+	for _, v := range judgeLeases(facts) {
+		switch {
+		case w.includes(v.reason):
+			w.included = append(w.included, v)
+		case w.onlyOwn && (v.reason >= adoptedWithoutRevision || v.reason == holderMayBeNamesake):
+			w.doubtful = append(w.doubtful, v)
+		}
 	}
-	switch w.included = facts.included(); {
-	case err != nil, len(w.included) > 0:
-		return err
+	switch {
+	case len(w.included)+len(w.doubtful) > 0:
+		return nil
 	case apierrors.IsForbidden(searchErr):
 		return fmt.Errorf("its Pods hold none there, and other namespaces cannot be searched: %w", searchErr)
 	}
@@ -131,7 +135,7 @@ func (w *NamedWorkload) IncludeLeasesAdoptedForOthers(ctx context.Context) error
 }
 
 func (f *leaseFacts) included() []verdict {
-	return slices.DeleteFunc(judgeLeases(f), func(v verdict) bool { return !v.reason.includes() })
+	return slices.DeleteFunc(judgeLeases(f), func(v verdict) bool { return !f.workload.includes(v.reason) })
 }
 
 // searchOtherNamespaces adds the wanted Leases of other namespaces that name a replica as their holder. After an error, it has added none.
@@ -161,28 +165,11 @@ func (w *NamedWorkload) confirmHolder(ctx context.Context, lease *coordinationv1
 	if err != nil || len(namesakes.Items) > 0 {
 		return false, err
 	}
-	if adopted := protocol.PublishedSelection(lease); adopted.Selector == "" || adopted.Namespace == w.namespace {
+	if adopted := protocol.PublishedSelection(lease); adopted.Namespace == w.namespace || adopted.Selector == "" && !w.onlyOwn {
 		return true, nil
 	}
-	// The Lease was adopted for the Pods of another namespace, and a mistake would change that adoption.
+	// A copy of the workload in a third namespace may be the holder.
 	return HoldsFromElsewhere(ctx, w.api, lease, w.holderOf(lease), w.readAt)
-}
-
-// lookForOtherVersions fills in isOnlyVersion for the selectors of the Leases that have this connection to the workload.
-func (f *leaseFacts) lookForOtherVersions(ctx context.Context, connection reason) error {
-	w := f.workload
-	for _, lease := range f.elections {
-		selector := protocol.PublishedSelection(lease).Selector
-		if _, isKnown := f.isOnlyVersion[selector]; isKnown || w.connectionTo(lease) != connection {
-			continue
-		}
-		pods, err := w.listPods(ctx, selector)
-		if err != nil {
-			return err
-		}
-		f.isOnlyVersion[selector] = !slices.ContainsFunc(pods, func(pod *corev1.Pod) bool { return !w.selector.Matches(labels.Set(pod.Labels)) })
-	}
-	return nil
 }
 
 func (w *NamedWorkload) listElections(ctx context.Context, namespace, labelSelector string) ([]*coordinationv1.Lease, error) {

@@ -39,6 +39,9 @@ type NamedWorkload struct {
 	api      *clients.Set
 	readAt   time.Time
 	included []verdict
+	// onlyOwn is set for a command that writes. It includes only Leases that its own Pods hold, and doubtful has those that may be its too.
+	onlyOwn  bool
+	doubtful []verdict
 }
 
 // leaseFacts is everything that judgeLeases goes by. What was not asked is missing from the maps, and counts as false.
@@ -48,8 +51,6 @@ type leaseFacts struct {
 	elections []*coordinationv1.Lease
 	// isHolderConfirmed says, for a Lease of another namespace, that its holder is the workload's Pod, and not another Pod of that name.
 	isHolderConfirmed map[*coordinationv1.Lease]bool
-	// isOnlyVersion says, for a selector without the workload's version, that it matches no more Pods than the workload's own selector.
-	isOnlyVersion map[string]bool
 }
 
 // reason says why a workload includes a Lease, or why it does not.
@@ -60,13 +61,10 @@ const (
 	unconnected reason = iota
 	heldByUnrelatedPod
 	holderMayBeNamesake
-	anotherVersionMayRun
 	// fallbackNotNeeded replaces a reason that counts only for a workload without a better Lease.
 	fallbackNotNeeded
 
-	// The rest include it, and each is surer than the one before.
-	// adoptedWithoutVersion: it was adopted with the workload's selector less a version label, as an earlier release did.
-	adoptedWithoutVersion
+	// The rest include it for a command that only reads, and each is surer than the one before.
 	// adoptedWithoutRevision: it was adopted with a Crossplane package's selector less its revision, as adopt does.
 	adoptedWithoutRevision
 	// adoptedWithSelector: it was adopted with the workload's selector. Nothing else says whose a vacant Lease is.
@@ -75,7 +73,9 @@ const (
 	heldByOwnPod
 )
 
-func (r reason) includes() bool { return r >= adoptedWithoutVersion }
+func (w *NamedWorkload) includes(r reason) bool {
+	return r == heldByOwnPod || !w.onlyOwn && r >= adoptedWithoutRevision
+}
 
 // verdict says whether a workload includes a Lease, and why.
 type verdict struct {
@@ -87,24 +87,19 @@ func nameOf(lease *coordinationv1.Lease) string { return lease.Namespace + "/" +
 
 // judgeLeases is the rule for which Leases a workload includes. It returns a verdict for each of the elections, and makes no request.
 func judgeLeases(facts *leaseFacts) (verdicts []verdict) {
-	isAtHome := func(v verdict) bool { return v.lease.Namespace == facts.workload.namespace }
+	w := facts.workload
+	isAtHome := func(v verdict) bool { return v.lease.Namespace == w.namespace }
 	for _, lease := range facts.elections {
-		v := verdict{lease, facts.workload.connectionTo(lease)}
-		lacksVersion := v.reason == adoptedWithoutVersion || v.reason == adoptedWithoutRevision
-		switch {
-		case v.reason.includes() && !isAtHome(v) && !facts.isHolderConfirmed[lease]:
+		v := verdict{lease, w.connectionTo(lease)}
+		if v.reason >= adoptedWithoutRevision && !isAtHome(v) && !facts.isHolderConfirmed[lease] {
 			v.reason = holderMayBeNamesake
-		case lacksVersion && !facts.isOnlyVersion[protocol.PublishedSelection(lease).Selector]:
-			v.reason = anotherVersionMayRun
 		}
 		verdicts = append(verdicts, v)
 	}
-	// Two kinds of Lease are only fallbacks: one in another namespace, and one that may be another version's.
-	hasLeaseAtHome := slices.ContainsFunc(verdicts, func(v verdict) bool { return isAtHome(v) && v.reason >= adoptedWithSelector })
-	hasSurerLease := slices.ContainsFunc(verdicts, func(v verdict) bool { return v.reason > adoptedWithoutVersion })
+	// A Lease in another namespace is only a fallback.
+	hasLeaseAtHome := slices.ContainsFunc(verdicts, func(v verdict) bool { return isAtHome(v) && w.includes(v.reason) })
 	for i, v := range verdicts {
-		yieldsToHome := hasLeaseAtHome && v.reason.includes() && !isAtHome(v)
-		if yieldsToSurer := hasSurerLease && v.reason == adoptedWithoutVersion; yieldsToHome || yieldsToSurer {
+		if hasLeaseAtHome && w.includes(v.reason) && !isAtHome(v) {
 			verdicts[i].reason = fallbackNotNeeded
 		}
 	}
@@ -115,7 +110,7 @@ func judgeLeases(facts *leaseFacts) (verdicts []verdict) {
 func (w *NamedWorkload) connectionTo(lease *coordinationv1.Lease) reason {
 	holder, adopted := w.holderOf(lease), protocol.PublishedSelection(lease)
 	unrelatedHolders, _ := podinfo.EvidentHolders(lease, protocol.HolderOf(lease), w.unrelatedPods)
-	selector, err := protocol.ParseSelector(adopted.Selector)
+	_, err := protocol.ParseSelector(adopted.Selector)
 	isAdoptedHere := err == nil && lease.Namespace == w.namespace && adopted.Namespace == ""
 	switch {
 	case slices.Contains(w.ownPods, holder) && metav1.GetControllerOfNoCopy(holder) != nil:
@@ -130,8 +125,6 @@ func (w *NamedWorkload) connectionTo(lease *coordinationv1.Lease) reason {
 		return adoptedWithSelector
 	case adopted.Selector == podinfo.SelectorWithoutRevision(w.selector, "", nil).String():
 		return adoptedWithoutRevision
-	case podinfo.LacksOnlyVersionLabels(selector, w.selector):
-		return adoptedWithoutVersion
 	}
 	return unconnected
 }

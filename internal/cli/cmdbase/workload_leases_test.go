@@ -31,7 +31,7 @@ import (
 type describedLease struct {
 	// namespace defaults to the workload's. selector and podsNamespace are those of its adoption.
 	namespace, holder, selector, podsNamespace string
-	isHolderConfirmed, isOnlyVersion           bool
+	isHolderConfirmed                          bool
 	want                                       reason
 }
 
@@ -51,8 +51,7 @@ func TestJudgeLeases(t *testing.T) {
 	workload := &NamedWorkload{namespace: "shop", selector: selector, ownPods: append(podCalled("own"), podCalled("bare")...), otherReplicas: podCalled("canary"), unrelatedPods: podCalled("neighbour")}
 	held := describedLease{holder: "own", want: heldByOwnPod}
 	heldElsewhere := describedLease{namespace: "system", holder: "own", isHolderConfirmed: true, want: heldByOwnPod}
-	ofRevisions := describedLease{selector: withoutRevision, isOnlyVersion: true, want: adoptedWithoutRevision}
-	ofVersions := describedLease{selector: provider, isOnlyVersion: true, want: adoptedWithoutVersion}
+	ofRevisions := describedLease{selector: withoutRevision, want: adoptedWithoutRevision}
 	notNeeded := func(l describedLease) describedLease {
 		l.want = fallbackNotNeeded
 		return l
@@ -66,28 +65,21 @@ func TestJudgeLeases(t *testing.T) {
 		"a vacant one has its selector":                  {held, {selector: exact, want: adoptedWithSelector}},
 		"the holder's Pod is gone":                       {{holder: "deleted", selector: exact, want: adoptedWithSelector}},
 		"another operator holds one with its selector":   {{holder: "neighbour", selector: exact, want: heldByUnrelatedPod}},
-		"or with a wider one":                            {{holder: "neighbour", selector: provider, isOnlyVersion: true, want: heldByUnrelatedPod}},
+		"or with a wider one":                            {{holder: "neighbour", selector: provider, want: heldByUnrelatedPod}},
 		"its selector is for Pods elsewhere":             {{selector: exact, podsNamespace: "staging", want: unconnected}},
 		"a Lease elsewhere has its selector":             {{namespace: "staging", selector: exact, want: unconnected}},
-		"a selector lacks another label":                 {{selector: "version=v2", isOnlyVersion: true, want: unconnected}},
+		"a selector lacks another label":                 {{selector: "version=v2", want: unconnected}},
 		"a selector is invalid":                          {{selector: "=", want: unconnected}},
 
 		"it holds one elsewhere":                   {heldElsewhere},
 		"a namesake may hold that":                 {{namespace: "system", holder: "own", want: holderMayBeNamesake}},
 		"it also holds one at home":                {held, notNeeded(heldElsewhere)},
 		"it also has a vacant one at home":         {notNeeded(heldElsewhere), {selector: exact, want: adoptedWithSelector}},
-		"one without the revision hides no other":  {heldElsewhere, ofRevisions},
+		"or one without the revision":              {notNeeded(heldElsewhere), ofRevisions},
 		"one without the revision is never hidden": {held, ofRevisions},
-		"another revision runs":                    {{selector: withoutRevision, want: anotherVersionMayRun}},
-
-		"it has only one without the version": {ofVersions},
-		"another version runs":                {{selector: provider, want: anotherVersionMayRun}},
-		"it holds another":                    {held, notNeeded(ofVersions)},
-		"it holds another elsewhere":          {notNeeded(ofVersions), heldElsewhere},
-		"it has one without the revision":     {ofRevisions, notNeeded(ofVersions)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			facts := &leaseFacts{workload: workload, isHolderConfirmed: map[*coordinationv1.Lease]bool{}, isOnlyVersion: map[string]bool{}}
+			facts := &leaseFacts{workload: workload, isHolderConfirmed: map[*coordinationv1.Lease]bool{}}
 			var want []verdict
 			for _, l := range leases {
 				lease := &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: &l.holder},
@@ -95,7 +87,6 @@ func TestJudgeLeases(t *testing.T) {
 					Annotations: map[string]string{v1alpha1.SelectorAnnotation: l.selector, v1alpha1.SelectorNamespaceAnnotation: l.podsNamespace}}
 				facts.elections = append(facts.elections, lease)
 				facts.isHolderConfirmed[lease] = l.isHolderConfirmed
-				facts.isOnlyVersion[l.selector] = l.isOnlyVersion
 				want = append(want, verdict{lease, l.want})
 			}
 			if got := judgeLeases(facts); !slices.Equal(got, want) {

@@ -23,39 +23,17 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// Defaults lists the default strategies for adopted leases, which apply if the operator names no strategy. Each list is in order of
-// preference, because a coordinator may have only some of the strategies enabled.
-type Defaults struct {
-	controlPlane, workload []coordinationv1.CoordinatedLeaseStrategy
-	// SparesWorkloads is set if, outside the control plane, the default strategy is not meant to preempt a healthy leader.
-	SparesWorkloads bool
-}
-
-// The defaults for each form of the adopt command. They differ because scripts may rely on the default of an existing form.
-var (
-	// Recommended holds the defaults for adopt --all and for adopting a workload. Hints to the user also suggest these strategies.
-	Recommended = Defaults{
-		controlPlane:    []coordinationv1.CoordinatedLeaseStrategy{v1alpha1.OldestMinorVersion, v1alpha1.OldestEmulationVersion},
-		workload:        []coordinationv1.CoordinatedLeaseStrategy{v1alpha1.Rollout, v1alpha1.Sticky, v1alpha1.OldestEmulationVersion, v1alpha1.OldestMinorVersion},
-		SparesWorkloads: true,
-	}
-	// ForNamedLease holds the defaults for adopting a single lease by name.
-	ForNamedLease = Defaults{
-		controlPlane: []coordinationv1.CoordinatedLeaseStrategy{StrategyRequestedByPods, v1alpha1.OldestMinorVersion},
-		workload:     []coordinationv1.CoordinatedLeaseStrategy{StrategyRequestedByPods, v1alpha1.Rollout, v1alpha1.Sticky, v1alpha1.OldestMinorVersion},
-	}
-)
-
 // StrategyRequestedByPods is the strategy that adopted Pods request as candidates. It applies if their lease has no LeasePolicy.
 const StrategyRequestedByPods = v1alpha1.OldestEmulationVersion
 
-// For returns the strategies for control plane Pods or for other Pods, without those that the coordinator lacks. The first is the default.
-func (d Defaults) For(controlPlane bool, settings *Settings) []coordinationv1.CoordinatedLeaseStrategy {
-	names := d.workload
+// DefaultStrategies returns the strategies that adopt tries for control plane Pods or for other Pods, best first, without those that the
+// coordinator lacks.
+func DefaultStrategies(controlPlane bool, settings *Settings) []coordinationv1.CoordinatedLeaseStrategy {
+	names := []coordinationv1.CoordinatedLeaseStrategy{v1alpha1.Rollout, v1alpha1.Sticky, v1alpha1.OldestEmulationVersion, v1alpha1.OldestMinorVersion}
 	if controlPlane {
-		names = d.controlPlane
+		names = []coordinationv1.CoordinatedLeaseStrategy{v1alpha1.OldestMinorVersion, v1alpha1.OldestEmulationVersion}
 	}
-	return slices.DeleteFunc(slices.Clone(names), func(name coordinationv1.CoordinatedLeaseStrategy) bool { return settings.IfKnown(name) == "" })
+	return slices.DeleteFunc(names, func(name coordinationv1.CoordinatedLeaseStrategy) bool { return settings.IfKnown(name) == "" })
 }
 
 // StrategyOfPods returns the strategy for adopted Pods whose LeasePolicy names none. This default must never change, because stored

@@ -25,18 +25,18 @@ import (
 
 func TestDefaultsAreStrategiesThatTheCoordinatorHas(t *testing.T) {
 	const emulation, minor, rollout, sticky = v1alpha1.OldestEmulationVersion, v1alpha1.OldestMinorVersion, v1alpha1.Rollout, v1alpha1.Sticky
-	// Recommended for a control plane and for a workload, and then the same for a named lease.
-	type defaults [4]coordinationv1.CoordinatedLeaseStrategy
+	// For a control plane and for a workload.
+	type defaults [2]coordinationv1.CoordinatedLeaseStrategy
 	for name, test := range map[string]struct {
 		enabled []string
 		want    defaults
 	}{
-		"all":                     {nil, defaults{minor, rollout, emulation, emulation}},
-		"an earlier list":         {[]string{"OldestEmulationVersion", "Rollout"}, defaults{emulation, rollout, emulation, emulation}},
-		"all but Rollout":         {[]string{"*", "-Rollout"}, defaults{minor, sticky, emulation, emulation}},
-		"only the version rule":   {[]string{"OldestEmulationVersion"}, defaults{emulation, emulation, emulation, emulation}},
-		"all but that":            {[]string{"*", "-OldestEmulationVersion"}, defaults{minor, rollout, minor, rollout}},
-		"none for control planes": {[]string{"Rollout"}, defaults{"", rollout, "", rollout}},
+		"all":                     {nil, defaults{minor, rollout}},
+		"an earlier list":         {[]string{"OldestEmulationVersion", "Rollout"}, defaults{emulation, rollout}},
+		"all but Rollout":         {[]string{"*", "-Rollout"}, defaults{minor, sticky}},
+		"only the version rule":   {[]string{"OldestEmulationVersion"}, defaults{emulation, emulation}},
+		"all but that":            {[]string{"*", "-OldestEmulationVersion"}, defaults{minor, rollout}},
+		"none for control planes": {[]string{"Rollout"}, defaults{"", rollout}},
 	} {
 		enabled, err := strategy.Select(strategy.BuiltIn(), test.enabled)
 		if err != nil {
@@ -46,10 +46,10 @@ func TestDefaultsAreStrategiesThatTheCoordinatorHas(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		first := func(d Defaults, controlPlane bool) coordinationv1.CoordinatedLeaseStrategy {
-			return append(d.For(controlPlane, &Settings{Strategies: registry}), "")[0]
+		first := func(controlPlane bool) coordinationv1.CoordinatedLeaseStrategy {
+			return append(DefaultStrategies(controlPlane, &Settings{Strategies: registry}), "")[0]
 		}
-		if got := (defaults{first(Recommended, true), first(Recommended, false), first(ForNamedLease, true), first(ForNamedLease, false)}); got != test.want {
+		if got := (defaults{first(true), first(false)}); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}

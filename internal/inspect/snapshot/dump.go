@@ -43,7 +43,7 @@ import (
 )
 
 // Expected describes a dump, for people.
-const Expected = "expected what '" + DumpCommand + "' or '-o json' prints"
+const Expected = "expected what '" + DumpCommand + "' prints, or the same as JSON"
 
 // contents describes a dump, for users who miss something in it.
 type contents struct {
@@ -94,7 +94,9 @@ func (c *Cluster) AddFile(name string) error {
 	if info, err := os.Stat(name); err != nil || !info.IsDir() {
 		return c.addFile(name, false)
 	}
-	return filepath.WalkDir(name, func(file string, entry fs.DirEntry, err error) error {
+	var unreadable error
+	before := maps.Clone(c.read.kinds)
+	err := filepath.WalkDir(name, func(file string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return fmt.Errorf("opening the dump: %w", err)
 		}
@@ -102,11 +104,16 @@ func (c *Cluster) AddFile(name string) error {
 			return nil
 		}
 		if err := c.addFile(file, true); err != nil {
+			unreadable = err
 			// The other files may have everything that matters.
 			c.read.unusable = append(c.read.unusable, err.Error())
 		}
 		return nil
 	})
+	if err == nil && maps.Equal(before, c.read.kinds) {
+		err = errors.Join(fmt.Errorf("%s: no .yaml, .yml or .json file in this folder has a Lease or a Pod that can be read; %s", name, Expected), unreadable)
+	}
+	return err
 }
 
 // ofElections matches a text that may have one of the kinds of DumpCommand.

@@ -29,17 +29,18 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
-// DumpCommand is the kubectl command that prints all kinds that affect an election. kubectl fails entirely if one kind is not served, so
+// DumpCommand is the shell command that prints all kinds that affect an election. kubectl fails entirely if one kind is not served, so
 // "leasecandidates" has no API group: it selects the native kind where that is served, and this project's kind elsewhere. The category
 // lease-coordinator selects all of this project's kinds. The bindings show whether the coordinator watches for cordoned nodes.
-const DumpCommand = "kubectl get " + dumpKinds + dumpCommandSuffix + " " + withManagedFields
+const DumpCommand = "(" + getSurroundings + "; echo ---; " + getElections + " " + withManagedFields + ")"
 
 // DumpExample is DumpCommand split into short lines for a command's help text. It redirects the output to dump.yaml.
-const DumpExample = "  kinds=" + dumpKinds + "\n  kubectl get $kinds" + dumpCommandSuffix + " \\\n    " + withManagedFields + " >dump.yaml"
+const DumpExample = "  (" + getSurroundings + "; echo ---\n   " + getElections + " \\\n     " + withManagedFields + ") >dump.yaml"
 
 const (
-	dumpKinds         = "leases,leasecandidates,lease-coordinator,pods,nodes"
-	dumpCommandSuffix = ",validatingadmissionpolicybindings -A -o yaml"
+	getSurroundings = "kubectl get pods,nodes,validatingadmissionpolicybindings -A -o yaml"
+	getElections    = "kubectl get leases,leasecandidates,lease-coordinator -A -o yaml"
+	// Only those of Leases and LeasePolicies are read. They would more than double the size of Pods.
 	withManagedFields = "--show-managed-fields"
 )
 

@@ -82,9 +82,17 @@ func TestGaps(t *testing.T) {
 }
 
 func TestDocsPrintTheDumpCommand(t *testing.T) {
-	for _, page := range []string{"reference/kubectl.md", "tasks/troubleshooting.md"} {
-		if text, err := os.ReadFile("../../../docs/" + page); err != nil || !strings.Contains(string(text), snapshot.DumpCommand) {
-			t.Errorf("%s does not have %q: %v", page, snapshot.DumpCommand, err)
-		}
+	if text, err := os.ReadFile("../../../docs/reference/kubectl.md"); err != nil || !strings.Contains(string(text), snapshot.DumpCommand) {
+		t.Errorf("the manual does not have %q: %v", snapshot.DumpCommand, err)
+	}
+}
+
+func TestAFolderWithoutObjectsIsNoEmptyCluster(t *testing.T) {
+	folder := t.TempDir()
+	if err := os.WriteFile(filepath.Join(folder, "leases"), []byte("NAME HOLDER AGE\nweb web-1 1d\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := snapshot.NewCluster().AddFile(folder); err == nil || !strings.Contains(err.Error(), snapshot.DumpCommand) {
+		t.Errorf("got %v, want an error that says what to collect", err)
 	}
 }

@@ -80,6 +80,9 @@ func (c *Cluster) Locks(now time.Time) []*coordinationv1.Lease {
 // That requires permission to list the Leases of all namespaces.
 func (c *Cluster) NoCoordinator() bool { return c.locksSearched && len(c.Locks(c.fetched)) == 0 }
 
+// SawAllLocks reports whether Locks is complete.
+func (c *Cluster) SawAllLocks() bool { return c.locksSearched }
+
 func heldByCoordinator(l *coordinationv1.Lease, now time.Time) bool {
 	return strings.HasPrefix(protocol.HolderOf(l), v1alpha1.CoordinatorIdentityPrefix) &&
 		l.Spec.RenewTime != nil && now.Before(l.Spec.RenewTime.Add(protocol.Read(l).Claim()))

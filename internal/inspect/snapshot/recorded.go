@@ -40,6 +40,8 @@ type Coordinator struct {
 	Assumed string
 	// Absent is true if the settings in use are the default ones because no coordinator is active.
 	Absent bool
+	// NeedsNoLock is true if the user's configuration says that the coordinator runs without leader election.
+	NeedsNoLock bool
 }
 
 // PodWatch says whether the coordinator watches the Pods of a lease.

@@ -18,6 +18,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/lease-coordinator/coordinator/internal/shell"
+
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -82,9 +84,9 @@ func (s *SharedSelector) Problem() string {
 func (s *SharedSelector) Remedy(plugin string) string {
 	const condition = "A canary, or another Pod that competes for this Lease too, is no reason to narrow the selector. For any other Pod, "
 	if s.narrower == "" {
-		return fmt.Sprintf(condition+"give the holder's Pods a label of their own and select them by it, or run `%s unadopt %s`", plugin, s.adopted.Key)
+		return condition + "give the holder's Pods a label of their own and select them by it, or run `" + shell.Command(plugin, "unadopt", s.adopted.Key.String()) + "`"
 	}
-	return fmt.Sprintf(condition+"narrow it: `%s adopt %s --selector '%s'`", plugin, s.adopted.Key, s.narrower)
+	return condition + "narrow it: `" + shell.Command(plugin, "adopt", s.adopted.Key.String(), "--selector", s.narrower) + "`"
 }
 
 // WorkloadMismatch is the finding that the leader belongs to one workload, and the selected Pods all belong to others.

@@ -24,6 +24,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/lease-coordinator/coordinator/internal/shell"
+
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -63,13 +65,15 @@ func (a *Adoption) Remedy(plugin string) string {
 		return fmt.Sprintf("Pods %s could all be that holder. If they share that identity, several can lead at once, under any election. Keep the replicas apart with podAntiAffinity",
 			strings.Join(a.namesakes, ", "))
 	}
-	command := fmt.Sprintf("%s adopt %s --selector SELECTOR", plugin, a.Lease)
-	if a.Holder != nil && a.Holder.Namespace != a.Lease.Namespace {
-		command += " --pods-namespace " + a.Holder.Namespace
+	arguments := []string{"adopt", a.Lease.String(), "--selector", "SELECTOR"}
+	switch {
+	case a.Holder == nil:
+	case podinfo.WorkloadArgument(a.Holder) != "":
+		arguments = []string{"adopt", "-n", a.Holder.Namespace, podinfo.WorkloadArgument(a.Holder)}
+	case a.Holder.Namespace != a.Lease.Namespace:
+		arguments = append(arguments, "--pods-namespace", a.Holder.Namespace)
 	}
-	if a.Holder != nil && podinfo.WorkloadArgument(a.Holder) != "" {
-		command = fmt.Sprintf("%s adopt -n %s %s", plugin, a.Holder.Namespace, podinfo.WorkloadArgument(a.Holder))
-	}
+	command := shell.Command(plugin, arguments...)
 	if manager := ManagerOf(a.Policy); manager != "" {
 		return fmt.Sprintf("Change spec.pods of the policy in %s. `%s --dry-run -o yaml` prints the new value", manager, command)
 	}

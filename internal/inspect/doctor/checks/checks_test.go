@@ -627,7 +627,7 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted, with a named container beside another", change: namingFlagged("main"), want: []string{"adopted-no-fast-failover"}},
 		{name: "adopted, beside a workload with a Lease of its own", change: all(adoptedBy("web-a-5d7f-x2x9q_x", time.Second, true, "web-a-5d7f-x2x9q", "web-b-5d7f-k8m4z"), func(f *Facts) {
 			f.Leases.List = append(f.Leases.List, newLease("apps", "shard", "web-b-5d7f-k8m4z_x", time.Second))
-		}), want: []string{"adopted-selector-shared"}, says: "holds Lease apps/shard"},
+		}), want: []string{"adopted-selector-shared", "lease-shared"}, says: "holds Lease apps/shard"},
 		{name: "adopted, without acquireTime", change: all(adoptedBy("web-1_x", time.Second, true, "web-1"), func(f *Facts) { f.Leases.List[0].Spec.AcquireTime = nil }),
 			want: []string{"adopted-without-acquire-time"}, says: "unadopt apps/job"},
 		{name: "adopted, just expired", change: adoptedBy("web-1_x", 25*time.Second, true, "web-1"), want: []string{"lease-electing"}, says: "expired 10s ago"},

@@ -100,7 +100,7 @@ var (
 
 	policyNone = &Outcome{
 		ID: "policy-none", Severity: Note,
-		When:   "This project's admission policies for LeaseCandidates are not installed.",
+		When:   "This project's admission policy for LeaseCandidates is not installed, as with a coordinator of single namespaces.",
 		Impact: "Any user who may create a LeaseCandidate can become the holder of a Lease, even without permission to write that Lease.",
 		Remedy: "Install the policies, with the Helm value `admissionPolicy.enabled=true` (see " + manual + "concepts/trust-model.md).",
 	}

@@ -17,6 +17,10 @@ package checks
 import (
 	"maps"
 	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/lease-coordinator/coordinator/internal/shell"
 )
 
 // Severity says how much a finding matters.
@@ -70,13 +74,48 @@ const manual = "https://github.com/lease-coordinator/coordinator/blob/main/docs/
 
 // placeholder matches the words in Outcome.Impact and Outcome.Remedy that are replaced by what was found. Part of a longer word, as in
 // POD_NAME, is none.
-var placeholder = regexp.MustCompile(`\b(NAMESPACE|NAME|RESOURCE|SUBJECT|VERSION)\b`)
+var placeholder = regexp.MustCompile(`\b(NAMESPACE|NAMES|NAME|RESOURCE|SUBJECT|VERSION)\b`)
 
 // values are what placeholders stand for.
 type values map[string]string
 
-// fill replaces the placeholders of a text.
+// fill replaces the placeholders of a text. Between backquotes, which enclose commands, a value stays one argument.
 func (v values) fill(text string) string {
+	parts := strings.Split(text, "`")
+	for i, part := range parts {
+		if i%2 == 0 {
+			parts[i] = v.replace(part)
+			continue
+		}
+		var words []string
+		for word := range strings.SplitSeq(part, " ") {
+			words = append(words, v.arguments(word)...)
+		}
+		parts[i] = strings.Join(words, " ")
+	}
+	return strings.Join(parts, "`")
+}
+
+// arguments returns what a word of a command becomes. NAMES stands for several arguments.
+func (v values) arguments(word string) (quoted []string) {
+	filled := []string{v.replace(word)}
+	if filled[0] == word {
+		return filled
+	}
+	if word == "NAMES" {
+		filled = strings.Fields(filled[0])
+	}
+	// A LeaseCandidate may be called --all.
+	if slices.ContainsFunc(filled, func(argument string) bool { return strings.HasPrefix(argument, "-") }) {
+		quoted = []string{"--"}
+	}
+	for _, argument := range filled {
+		quoted = append(quoted, shell.Quote(argument))
+	}
+	return quoted
+}
+
+func (v values) replace(text string) string {
 	return placeholder.ReplaceAllStringFunc(text, func(word string) string {
 		if value, set := v[word]; set {
 			return value

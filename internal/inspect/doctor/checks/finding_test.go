@@ -30,3 +30,16 @@ func TestOnlyWholeWordsArePlaceholders(t *testing.T) {
 		}
 	}
 }
+
+func TestValuesStayArguments(t *testing.T) {
+	v := values{"NAMESPACE": "apps", "NAME": "x;>ran $(id)", "NAMES": "a --all"}
+	for text, want := range map[string]string{
+		"Read NAME: `kubectl -n NAMESPACE logs NAME`": "Read x;>ran $(id): `kubectl -n apps logs 'x;>ran $(id)'`",
+		"`explain NAMESPACE/NAME | less`":             "`explain 'apps/x;>ran $(id)' | less`",
+		"`kubectl delete lease NAMES`":                "`kubectl delete lease -- a --all`",
+	} {
+		if got := v.fill(text); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -54,7 +54,7 @@ var (
 		ID: "lease-name-invalid", Severity: Error,
 		When:   "The candidates' spec.leaseName is not a valid name for a Lease. A name must be a lower-case DNS subdomain of at most 253 characters.",
 		Impact: "The API server refuses the Lease, so no candidate ever leads.",
-		Remedy: "Correct the lease's name in the candidates' configuration. Then delete their LeaseCandidates, because spec.leaseName cannot be changed: `kubectl -n NAMESPACE delete RESOURCE SUBJECT`.",
+		Remedy: "Correct the lease's name in the candidates' configuration. Then delete their LeaseCandidates, because spec.leaseName cannot be changed: `kubectl -n NAMESPACE delete RESOURCE NAMES`.",
 	}
 
 	strategyConflict = &Outcome{
@@ -215,7 +215,7 @@ func (x *examination) checkName(c *contest, f *findings) {
 	if faults := validation.IsDNS1123Subdomain(c.key.Name); len(faults) > 0 {
 		by := names(c.candidates)
 		f.add(leaseNameInvalid, c.about(), fmt.Sprintf("named by %s: %s", few(by), strings.Join(faults, "; ")),
-			values{"SUBJECT": strings.Join(by, " "), "RESOURCE": c.candidates[0].Resource})
+			values{"NAMES": strings.Join(by, " "), "RESOURCE": c.candidates[0].Resource})
 		return
 	}
 	if !c.excluded {
@@ -316,7 +316,7 @@ func (x *examination) checkShared(c *contest, f *findings) {
 	if c.fit.Mismatch == stale.HeldByOtherWorkload {
 		by = c.fit.Workloads.Problem()
 	}
-	if by != "" && stale.FindSharedSelector(c.explanation, c.holderPod, c.pods, x.Leases.List) == nil {
+	if by != "" {
 		f.add(leaseShared, c.about(), by)
 	}
 }

@@ -144,7 +144,7 @@ findings:
   outcome: lease-name-invalid
   remedy: "Correct the lease's name in the candidates' configuration. Then delete
     their LeaseCandidates, because spec.leaseName cannot be changed: `kubectl -n apps
-    delete leasecandidates.coordination.k8s.io evil\e[2J\tname`."
+    delete leasecandidates.coordination.k8s.io 'evil\e[2J' name`."
   severity: error
 - check: leaders
   found: 2 leases

@@ -1,0 +1,51 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package election
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/lease-coordinator/coordinator/internal/podcandidate"
+)
+
+func TestStoppedElector(t *testing.T) {
+	pod := func(secondRuns bool) *corev1.Pod {
+		running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+		p := &corev1.Pod{
+			Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "first"}, {Name: "second"}}},
+			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "first", State: running}, {Name: "second"}}},
+		}
+		if secondRuns {
+			p.Status.ContainerStatuses[1].State = running
+		}
+		return p
+	}
+	for name, test := range map[string]struct {
+		inStandby, inHolder bool
+		named, want         string
+	}{
+		"all run":                     {true, true, "", ""},
+		"the standby lacks one":       {false, true, "", "second"},
+		"the holder leads without it": {false, false, "", ""},
+		"another one is named":        {false, true, "first", ""},
+	} {
+		pods := podcandidate.FromPods([]*corev1.Pod{pod(test.inStandby), pod(test.inHolder)}, "lock", test.named)
+		if got := stoppedElector(pods[0].Pod, pods[1].Pod); got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}

@@ -193,6 +193,15 @@ func TestNamespacesHaveRoles(t *testing.T) {
 	}
 }
 
+func TestTwoReleasesShareNoObject(t *testing.T) {
+	first := rendered(t, committed, "--set=fullnameOverride=a,config.shard=1/2")
+	for id := range rendered(t, committed, "--set=fullnameOverride=b,config.shard=2/2,crds.enabled=false") {
+		if first[id] != "" {
+			t.Errorf("both have %s", id)
+		}
+	}
+}
+
 // The kinds outlast the release, and with them the tenants' roles and the admission check of those.
 func TestWhatUninstallKeeps(t *testing.T) {
 	stream, err := helmTemplate(t, committed, "--set=pods.enabled=true,admissionPolicy.enabled=true,nameOverride=mine")

@@ -64,8 +64,8 @@ func pipelineOf(action string) string {
 func templated(text string) string {
 	text = strings.NewReplacer("{{", "{{`{{`}}", ": lease-coordinator-system\n", ": "+action("$.Release.Namespace")+"\n",
 		"scheme: https", "scheme: "+action(`dig "metrics" "secure" true .Values.config | ternary "https" "http"`)).Replace(text)
-	// Every release has a policy for tenants, so that one needs a name of its own.
-	if !strings.Contains(text, "kind: ValidatingAdmissionPolicy") || strings.Contains(text, "-tenant-policies") {
+	// Every release has a policy for tenants and one for candidates, so those need names of their own.
+	if !strings.Contains(text, "kind: ValidatingAdmissionPolicy") || strings.Contains(text, "-tenant-policies") || strings.Contains(text, "name: lease-coordinator-candidates") {
 		text = names.ReplaceAllString(text, `${1}"{{ include "lease-coordinator.name" $$ }}${2}"`)
 	}
 	text = optionals.ReplaceAllStringFunc(text, func(line string) string {

@@ -59,7 +59,7 @@ func TestWhatCommandsSayOfAnAdoptedLease(t *testing.T) {
 			"drain n1", []string{"leaseDurationSeconds: 15", "leaseDurationSeconds: 60", `image: "web:1.1.0"}`, sidecar}, ", and up to 1m21s;", "if the leader exits",
 		},
 		"a drain in a misspelt namespace":    {"drain n1 -n shopp", []string{"items:", "items:\n- {apiVersion: v1, kind: Node, metadata: {name: n1}}"}, `namespace "shopp" has no coordinated lease, so nothing was changed`, "warning: namespace"},
-		"an undrain in a misspelt namespace": {"undrain n1 -n shopp", []string{"items:", "items:\n- {apiVersion: v1, kind: Node, metadata: {name: n1}}"}, `namespace "shopp" has no coordinated lease, so nothing was changed`, "warning: namespace"},
+		"an undrain in a misspelt namespace": {"undrain n1 -n shopp", []string{"items:", "items:\n- {apiVersion: v1, kind: Node, metadata: {name: n1}}"}, `namespace "shopp" has no coordinated lease`, "exit code"},
 		"a drain in the right namespace":     {"drain n1 -n shop", nil, "web-1 -> web-2", "has no coordinated lease"},
 		"a pause":                            {"pause shop/web", nil, "by plain leader election", "no successor"},
 		"a drain of negative length":         {"drain n1 --for=-1h", nil, "means for ever", "exit code"},

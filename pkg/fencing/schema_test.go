@@ -198,9 +198,12 @@ func TestPostgreSQLSchema(t *testing.T) {
 		},
 		"creates no second table in the schema of a role": func(n *namespace) {
 			n.exec(n.db, PostgreSQLSchema+`CREATE ROLE green LOGIN; CREATE SCHEMA AUTHORIZATION green`)
-			_, err := open(n, "postgres", server.Connection()+" user=green").ExecContext(n.Context(), PostgreSQLSchema)
-			if err == nil || !strings.Contains(err.Error(), "another schema has a table") {
-				n.Errorf("got %v, want a refusal", err)
+			green := open(n, "postgres", server.Connection()+" user=green")
+			for _, table := range []string{"a new", "an existing"} {
+				if _, err := green.ExecContext(n.Context(), PostgreSQLSchema); err == nil || !strings.Contains(err.Error(), "another schema has a table") {
+					n.Errorf("for %s table: %v, want a refusal", table, err)
+				}
+				n.exec(green, PostgreSQLTable)
 			}
 		},
 		"enables a disabled trigger": func(n *namespace) {

@@ -19,6 +19,7 @@ kind: Kustomization
 resources:
 - ../../crd
 - ../../rbac
+- ../../policy/candidates
 - 1-of-2
 - 2-of-2
 patches:

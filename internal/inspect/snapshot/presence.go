@@ -46,7 +46,7 @@ func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.Lease
 			c.locks = append(c.locks, l)
 		}
 	}
-	for _, selector := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, expectedLock.Name), leaseapi.NotOfNodes} {
+	for i, selector := range []fields.Selector{fields.OneTermEqualSelector(metav1.ObjectNameField, expectedLock.Name), leaseapi.NotOfNodes} {
 		if err := discovery.List(ctx, metav1.ListOptions{FieldSelector: selector.String()}, recordLock, api.Leases("").List); err != nil {
 			// The user may have permission to get this Lease without permission to list Leases.
 			if l, err := api.Leases(expectedLock.Namespace).Get(ctx, expectedLock.Name, metav1.GetOptions{}); err == nil {
@@ -54,8 +54,8 @@ func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.Lease
 			}
 			return
 		}
-		if len(c.Locks(c.fetched)) > 0 {
-			break
+		if isByName := i == 0; isByName && len(c.Locks(c.fetched)) > 0 {
+			return
 		}
 	}
 	c.locksSearched = true

@@ -50,6 +50,7 @@ func newEnvironment() (*celgo.Env, error) {
 		celgo.CustomTypeAdapter(adapter{base.CELTypeAdapter()}),
 		celgo.Lib(limits{}),
 		boundedReplace(),
+		boundedJoin(),
 	)
 }
 

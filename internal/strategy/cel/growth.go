@@ -16,6 +16,7 @@ package cel
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -32,10 +33,10 @@ import (
 const (
 	// maxGrowth is by how much the loops and replacements of an expression may multiply a value.
 	maxGrowth = 1000
-	// maxReplaced is how many bytes replace may return: twice what all annotations of an object may have.
-	maxReplaced = 512 << 10
+	// maxText is how many bytes replace and join may return: twice what all annotations of an object may have.
+	maxText = 512 << 10
 	// unknownReplacement stands for the length of a replacement that is no literal.
-	unknownReplacement = 16
+	unknownReplacement = 8
 )
 
 var errGrowth = fmt.Errorf("its loops and calls of replace could make a value more than %d times as large: use fewer of them in a row", maxGrowth)
@@ -104,8 +105,8 @@ func boundedReplace() celgo.EnvOption {
 		if len(args) > 3 && args[3].(types.Int) >= 0 {
 			count = min(count, int(args[3].(types.Int)))
 		}
-		if len(text)+count*(len(replacement)-len(old)) > maxReplaced {
-			return types.NewErr("replace would return more than %d KiB", maxReplaced>>10)
+		if len(text)+count*(len(replacement)-len(old)) > maxText {
+			return types.NewErr("replace would return more than %d KiB", maxText>>10)
 		}
 		return types.String(strings.Replace(text, old, replacement, count))
 	})
@@ -113,4 +114,21 @@ func boundedReplace() celgo.EnvOption {
 	return celgo.Function("replace",
 		celgo.MemberOverload("string_replace_string_string", texts, celgo.StringType, replace),
 		celgo.MemberOverload("string_replace_string_string_int", append(texts, celgo.IntType), celgo.StringType, replace))
+}
+
+// boundedJoin does the same for join, whose separator is repeated.
+func boundedJoin() celgo.EnvOption {
+	join := celgo.BinaryBinding(func(list, separator ref.Val) ref.Val {
+		native, err := list.ConvertToNative(reflect.TypeFor[[]string]())
+		if err != nil {
+			return types.WrapErr(err)
+		}
+		texts, between := native.([]string), string(separator.(types.String))
+		if len(texts)*len(between) > maxText {
+			return types.NewErr("join would return more than %d KiB", maxText>>10)
+		}
+		return types.String(strings.Join(texts, between))
+	})
+	return celgo.Function("join",
+		celgo.MemberOverload("list_join_string", []*celgo.Type{celgo.ListType(celgo.StringType), celgo.StringType}, celgo.StringType, join))
 }

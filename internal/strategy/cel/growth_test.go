@@ -31,6 +31,7 @@ func TestGrowthIsRefused(t *testing.T) {
 		"size(optional.of([1])" + strings.Repeat(".optMap(a, [a, a])", 12) + ".value())": true,
 
 		"candidate.name" + strings.Repeat(".replace('.', '-')", 20):                                       false,
+		"candidate.name" + strings.Repeat(".replace('z', candidate.zone)", 3):                             false,
 		"candidate.name.replace('-', '--').replace('a', lease.name)":                                      false,
 		"size(candidate.labels" + strings.Repeat(".filter(k, k != 'a' && k != 'b' && k != 'c')", 9) + ")": false,
 		"size(candidate.labels.map(k, k + '=' + candidate.labels[k]).map(k, k + k))":                      false,
@@ -42,16 +43,18 @@ func TestGrowthIsRefused(t *testing.T) {
 	}
 }
 
-func TestReplaceIsBounded(t *testing.T) {
+func TestReplaceAndJoinAreBounded(t *testing.T) {
 	env, err := newEnvironment()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for expression, want := range map[string]string{
-		"'a.b.c'.replace('.', '--')":                                        "a--b--c",
-		"'a.b.c'.replace('.', '-', 1)":                                      "a-b.c",
-		"'a.b.c'.replace('.', '-', -1)":                                     "a-b-c",
-		"'éa'.replace('', '-')":                                             "-é-a-",
+		"'a.b.c'.replace('.', '--')":    "a--b--c",
+		"'a.b.c'.replace('.', '-', 1)":  "a-b.c",
+		"'a.b.c'.replace('.', '-', -1)": "a-b-c",
+		"['a', 'b'].join('--')":         "a--b",
+		"'" + strings.Repeat("a", 1000) + "'.split('').join('" + strings.Repeat("b", 1000) + "')": "join would return more than 512 KiB",
+		"'éa'.replace('', '-')": "-é-a-",
 		"['" + strings.Repeat("a", 2000) + "'].map(s, s.replace('', s))[0]": "replace would return more than 512 KiB",
 	} {
 		checked, issues := env.Compile(expression)

@@ -35,7 +35,7 @@ var fencingUnmatched = &Outcome{
 	ID: "fencing-matches-nothing", Severity: Error,
 	When:   "A fencing policy matches no objects. Either it names a resource that the cluster does not serve, or it selects a cluster-scoped resource by namespace.",
 	Impact: "Former leaders can still write the objects that the policy was meant to protect.",
-	Remedy: "Delete the policy and its bindings, and generate it again with `coordinator fencing-policy`. Spell the resource as `kubectl api-resources -o name` prints it. For a cluster-scoped resource, leave out `--namespaces`.",
+	Remedy: "Delete the policy and its bindings, and generate it again with `coordinator fencing-policy` and `--service-account`. Spell the resource as `kubectl api-resources -o name` prints it. For a cluster-scoped resource, leave out `--namespaces`.",
 }
 
 var fencingChecks = []Check{

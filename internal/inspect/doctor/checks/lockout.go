@@ -57,7 +57,7 @@ var fencingLockout = &Outcome{
 	ID: "fencing-locks-out-leader", Severity: Error,
 	When:   "A fencing policy cannot recognize the current leader. The policy needs a fencing token or a recorded Pod that the leader does not have, or the leader's identity names neither a Pod nor a node.",
 	Impact: "kube-apiserver refuses the leader's writes to the protected resources.",
-	Remedy: "For an unmodified controller, delete the bindings of the policy that doctor names, and generate it again with `coordinator fencing-policy --by=pod`. For this project's library or `candidate` command, set POD_NAME, POD_UID and POD_NAMESPACE. If the leader is still refused, delete the policy's bindings.",
+	Remedy: "For an unmodified controller, delete the bindings of the policy that doctor names, and generate it again with `coordinator fencing-policy --by=pod` and `--service-account`. For this project's library or `candidate` command, set POD_NAME, POD_UID and POD_NAMESPACE. If the leader is still refused, delete the policy's bindings.",
 }
 
 func checkLockouts(exam *examination, f *findings) {

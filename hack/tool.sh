@@ -21,7 +21,8 @@ program=$name main=/cmd/$name ldflags=
 case $name in
   actionlint) version=1.7.12 module=github.com/rhysd/actionlint ;;
   golangci-lint) version=2.16.0 module=github.com/golangci/golangci-lint/v2 ;;
-  goreleaser) version=2.20.7 module=github.com/goreleaser/goreleaser/v2 main= ;;
+  # The module proxy lacks a dependency of 2.20.7.
+  goreleaser) version=2.20.6 module=github.com/goreleaser/goreleaser/v2 main= ;;
   helm) version=4.3.3 module=helm.sh/helm/v4 ;;
   helm3)
     version=3.22.2 module=helm.sh/helm/v3 program=helm main=/cmd/helm

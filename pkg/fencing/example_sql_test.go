@@ -20,6 +20,8 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 )
@@ -64,4 +66,32 @@ func ExampleAdmitTx() {
 	// <nil>
 	// <nil>
 	// lease shop/ledger has a newer leader: fencing token 41 is lower than 57
+}
+
+// A service still refuses a former leader after a restart.
+func ExampleSQLStore() {
+	db, err := sql.Open("sqlite3", ":memory:")
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	defer db.Close()
+	db.SetMaxOpenConns(1)
+	if _, err := db.ExecContext(context.Background(), fencing.SQLiteTable); err != nil {
+		fmt.Println(err)
+		return
+	}
+	service := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
+	for _, token := range []string{"57", "41"} {
+		gate := &fencing.Gate{Store: fencing.SQLStore{DB: db}}
+		handler := fencing.Middleware(gate, "shop/ledger", fencing.Required, service)
+
+		request, response := httptest.NewRequestWithContext(context.Background(), http.MethodPost, "/", nil), httptest.NewRecorder()
+		request.Header.Set("Lease-Fencing-Token", "shop/ledger;"+token)
+		handler.ServeHTTP(response, request)
+		fmt.Println(token, response.Code)
+	}
+	// Output:
+	// 57 200
+	// 41 412
 }

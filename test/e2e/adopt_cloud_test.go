@@ -106,7 +106,7 @@ func TestAdoptAllLeavesALoneCloudControllerManagerDrainable(t *testing.T) {
 	drain := []string{"drain", "node-1", "-n", "kube-system", "--dry-run"}
 
 	f.prints(0, "it has no standby on another node", "adopt", "--all", "-n", "kube-system", "--yes")
-	f.prints(0, "cannot move "+c.arena.lease, drain...)
+	f.prints(3, "cannot move "+c.arena.lease, drain...)
 
 	f.prints(0, "is adopted", "adopt", "-n", "kube-system", "daemonset/"+c.workload, "--yes")
 	f.prints(3, "or 'unadopt' the lease", drain...)

@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"maps"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -142,8 +143,9 @@ func (a *arena) dumpsAreComplete() {
 	kubeconfig, err := a.node.Kubeconfig(framework.AdminUser)
 	a.must(err)
 	explain := func(command string) string {
-		folder := a.TempDir()
-		dump, err := exec.CommandContext(a.ctx, kubectl, append(strings.Fields(command)[1:], "--kubeconfig="+kubeconfig, "--cache-dir="+folder)...).Output()
+		shell := exec.CommandContext(a.ctx, "sh", "-c", command)
+		shell.Env = []string{"PATH=" + filepath.Dir(kubectl), "KUBECONFIG=" + kubeconfig, "HOME=" + a.TempDir()}
+		dump, err := shell.Output()
 		a.must(err)
 		var said strings.Builder
 		streams := cli.Streams{In: bytes.NewReader(dump), Out: &said, ErrOut: &said}

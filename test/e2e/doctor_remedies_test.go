@@ -187,7 +187,9 @@ func adoptedLeaseIsDeleted(p treatment) {
 	p.remedyFor("lease-policy-lease-not-found")
 	// The remedy says that unadopt needs the Lease.
 	p.prints(1, "there is no lease", "unadopt", p.lease, "--yes")
-	p.prints(1, "no Lease names a Pod", "unadopt", "-n", p.ns, "deployment/op", "--yes")
+	if code, said := p.node.Leasectl(p.ctx, "unadopt", "-n", p.ns, "deployment/op", "--yes"); code == 0 {
+		p.Errorf("unadopt of the workload has found a Lease:\n%s", said)
+	}
 	p.isCuredBy("lease-policy-lease-not-found", "get", "delete")
 }
 

@@ -50,7 +50,7 @@ func hangScheduler(a *arena, adopted bool) {
 	// This standby polls so seldom that it nearly always leaves the expiry to the coordinator.
 	start(a.node, "cp-2", 3*overrun)
 	if adopted {
-		a.prints(0, "is adopted", "adopt", a.lease, "--selector="+framework.PodSelector, "--yes")
+		a.prints(0, "is adopted", "adopt", a.lease, "--selector="+framework.PodSelector, "--strategy=OldestEmulationVersion", "--yes")
 		a.eventually("the reservation", func() bool { return protocol.ReservationOf(a.get()).Admits("cp-2") })
 	}
 	for range 4 {

@@ -113,6 +113,8 @@ func TestLatePodWatch(t *testing.T) {
 		a.patch(lease, fmt.Sprintf(`{"spec": {"holderIdentity": %q, "acquireTime": %[2]q, "renewTime": %[2]q, "leaseDurationSeconds": 600, "leaseTransitions": 1}}`,
 			next.Name+aUUID, time.Now().UTC().Format(metav1.RFC3339Micro)))
 		awaitReason(protocol.NotRenewed)
+		// A name that other Pods can have needs a missed renewal, so the time between two must be known.
+		a.renew(lease)
 		renewVisibly()
 		awaitReason("")
 	})
@@ -121,7 +123,8 @@ func TestLatePodWatch(t *testing.T) {
 	a.renew(lease)
 	awaitReason("")
 	faults.listsFail.Store(true)
-	exit(next, 2*time.Second)
+	a.renew(lease)
+	exit(next, time.Second)
 	awaitReason(podinfo.PodReadFailed)
 	faults.listsFail.Store(false)
 	a.eventually("the holder to be cleared, long before the Lease expires", func() bool {

@@ -111,7 +111,7 @@ func TestAdoptAllLeavesALoneCloudControllerManagerDrainable(t *testing.T) {
 	f.prints(0, "is adopted", "adopt", "-n", "kube-system", "daemonset/"+c.workload, "--yes")
 	f.prints(3, "or 'unadopt' the lease", drain...)
 	f.prints(0, "", "unadopt", c.arena.lease, "--yes")
-	f.prints(0, "cannot move "+c.arena.lease, drain...)
+	f.prints(3, "cannot move "+c.arena.lease, drain...)
 
 	// The only node of a control plane cannot be drained anyway.
 	adoptAll := []string{"adopt", "--all", "-n", "kube-system", "--dry-run"}

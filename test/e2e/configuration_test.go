@@ -229,7 +229,7 @@ func TestConfigurationRefusedAtStart(t *testing.T) {
 	}{
 		"unknown field": {
 			file: "election: {minTrem: 5m}\n",
-			want: `error: configuration file "config.yaml": unknown field "election.minTrem", set to "5m"
+			want: `error: configuration file "config.yaml": unknown field "election.minTrem"
 `,
 		},
 		"types that do not fit": {

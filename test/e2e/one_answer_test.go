@@ -81,7 +81,7 @@ func TestOneAnswer(t *testing.T) {
 			leader: "paused-0", standbys: 2, reasons: reasons{election.ReasonPaused}, ready: v1alpha1.PolicyOnlyObserved},
 		{name: "skewed", versions: []string{"1.1.0", "1.0.0"}, holder: "skewed-0", spec: v1alpha1.LeasePolicySpec{Strategy: "OldestEmulationVersion", Preemption: never},
 			leader: "skewed-0", standbys: 1, reasons: reasons{election.ReasonPreemptionNever}, ready: coordinated, findings: []string{"leader-too-new"}},
-		{name: "tainted", versions: []string{"2.0.0", "1.0.0"}, holder: "tainted-0", spec: v1alpha1.LeasePolicySpec{Strategy: "NewestBinaryVersion"},
+		{name: "tainted", versions: []string{"2.0.0", "1.0.0"}, holder: "tainted-0", spec: v1alpha1.LeasePolicySpec{Strategy: "NewestBinaryVersion", IgnoreCordons: new(false)},
 			leader: "tainted-0", standbys: 1, reasons: reasons{election.ReasonOptimal}, ready: coordinated, findings: []string{"leader-drained"}},
 		{name: "exempt", versions: equal, holder: "exempt-0", spec: v1alpha1.LeasePolicySpec{IgnoreCordons: new(true)},
 			leader: "exempt-0", standbys: 2, reasons: reasons{election.ReasonOptimal}, ready: coordinated},
@@ -286,6 +286,10 @@ leaseStrategies: [{lease: by-file, strategy: Sticky}]
 		if framework.WaitFor(ctx, "one answer", func(context.Context) (bool, error) {
 			faults = nil
 			for name, want := range want {
+				// Fast failover for these Pods' names takes a known time between renewals. The status follows only a visible change.
+				lease := &coordinationv1.Lease{Namespace: a.ns, Name: name}
+				a.renew(lease)
+				a.patch(lease, fmt.Sprintf(`{"metadata": {"annotations": {"renewed": %q}}}`, lease.ResourceVersion))
 				faults = append(faults, a.statusDiffers(name, want), a.metricsDiffer(coordinator, name, want),
 					a.pluginDiffers(name, want, false), a.pluginDiffers(name, want, true, "--as="+tenant))
 			}

@@ -82,10 +82,19 @@ func TestLatePodWatch(t *testing.T) {
 	lease := a.heldLease("op", old.Name+"_first")
 	a.createAll(policy)
 	policies := a.ownKinds()
+	// The status follows a mere renewal only when the Lease would have expired.
+	renewVisibly := func() {
+		a.renew(lease)
+		a.patch(lease, fmt.Sprintf(`{"metadata": {"annotations": {"renewed": %q}}}`, lease.ResourceVersion))
+	}
 	// awaitReason waits until the policy's status has that reason, and fails if the holder is cleared before.
 	awaitReason := func(want protocol.NoProof) {
 		t.Helper()
 		a.eventually("the reason against fast failover to be '"+string(want)+"'", func() bool {
+			if want == "" {
+				// A name that other Pods can have needs a missed renewal, so the time between two must be known.
+				renewVisibly()
+			}
 			if a.must(a.cluster.Client().Get(a.ctx, client.ObjectKeyFromObject(lease), lease)); protocol.HolderOf(lease) == "" {
 				t.Fatal("the holder was cleared without proof of its death")
 			}
@@ -96,12 +105,6 @@ func TestLatePodWatch(t *testing.T) {
 			})
 		})
 	}
-	// The status follows a mere renewal only when the Lease would have expired.
-	renewVisibly := func() {
-		a.renew(lease)
-		a.patch(lease, fmt.Sprintf(`{"metadata": {"annotations": {"renewed": %q}}}`, lease.ResourceVersion))
-	}
-	renewVisibly()
 	awaitReason("")
 
 	var next *corev1.Pod
@@ -113,18 +116,14 @@ func TestLatePodWatch(t *testing.T) {
 		a.patch(lease, fmt.Sprintf(`{"spec": {"holderIdentity": %q, "acquireTime": %[2]q, "renewTime": %[2]q, "leaseDurationSeconds": 600, "leaseTransitions": 1}}`,
 			next.Name+aUUID, time.Now().UTC().Format(metav1.RFC3339Micro)))
 		awaitReason(protocol.NotRenewed)
-		// A name that other Pods can have needs a missed renewal, so the time between two must be known.
-		a.renew(lease)
-		renewVisibly()
 		awaitReason("")
 	})
 	awaitReason(podinfo.PodNotConfirmed)
 
-	a.renew(lease)
 	awaitReason("")
 	faults.listsFail.Store(true)
 	a.renew(lease)
-	exit(next, time.Second)
+	exit(next, 0)
 	awaitReason(podinfo.PodReadFailed)
 	faults.listsFail.Store(false)
 	a.eventually("the holder to be cleared, long before the Lease expires", func() bool {

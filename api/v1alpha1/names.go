@@ -19,10 +19,6 @@ import coordinationv1 "k8s.io/api/coordination/v1"
 // Group is the API group, and the prefix of every label and annotation of this project.
 const Group = "lease-coordinator.dev"
 
-// FencingWriteAnnotation lets a leader outside a Pod write an object again under a fencing policy. Its value is "<fencing token>-<any text>",
-// and must change with each write.
-const FencingWriteAnnotation = Group + "/fencing-write"
-
 // Annotations on a Lease.
 const (
 	// FencingTokenAnnotation holds the fencing token of the present term: the resourceVersion that its appointment was based

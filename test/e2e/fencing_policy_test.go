@@ -46,6 +46,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/cli/fencingpolicy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/test/framework"
 )
@@ -203,7 +204,7 @@ func testFencingTokens(t *testing.T) {
 	app.allowed("the leader's patch without a token", app.b.Patch(ctx, configMap(app.ns, "taken", ""), data))
 	app.allowed("the leader's deletion", app.b.Delete(ctx, configMap(app.ns, "left", "")))
 	outside := clientOf(t, withToken(t, app.node, app.ns, "app", authenticationv1.TokenRequestSpec{}))
-	app.allowed("a write from outside a Pod", outside.Patch(ctx, configMap(app.ns, "taken", ""), annotate(t, v1alpha1.FencingWriteAnnotation, token+"-1")))
+	app.allowed("a write from outside a Pod", outside.Patch(ctx, configMap(app.ns, "taken", ""), annotate(t, fencingpolicy.WriteAnnotation, token+"-1")))
 }
 
 // testFencingMarks has many write one object at once: whatever order the API server puts them in, no token is followed by a lower one.

@@ -47,6 +47,9 @@ type Application struct {
 	ByToken, ByPod bool
 }
 
+// WriteAnnotation lets a leader outside a Pod write an object again. Its value is "<fencing token>-<any text>", and must change with each write.
+const WriteAnnotation = v1alpha1.Group + "/fencing-write"
+
 // These have placeholders and no logic, since text/template would cost too much: see hack/build.sh.
 var (
 	//go:embed tokens.tmpl
@@ -79,7 +82,7 @@ func Write(w io.Writer, a Application) error {
 		scope := sha256.Sum256([]byte(account + everything))
 		_, err = strings.NewReplacer(
 			"{{leaseNamespace}}", a.Lease.Namespace, "{{leaseName}}", a.Lease.Name, "{{account}}", account,
-			"{{name}}", fmt.Sprintf("%s.%s.%x", a.Lease.Namespace, a.Lease.Name, scope[:4]), "{{write}}", v1alpha1.FencingWriteAnnotation,
+			"{{name}}", fmt.Sprintf("%s.%s.%x", a.Lease.Namespace, a.Lease.Name, scope[:4]), "{{write}}", WriteAnnotation,
 			"{{token}}", v1alpha1.FencingTokenAnnotation, "{{pod}}", v1alpha1.HolderPodAnnotation,
 			"{{steered}}", v1alpha1.SteeredLabel, "{{matched}}", v1alpha1.MatchedPodAnnotation,
 			"{{revoked}}", v1alpha1.RevokedHolder, "{{revokedHolder}}", v1alpha1.RevokedHolderAnnotation,

@@ -181,7 +181,7 @@ func TestTokens(t *testing.T) {
 func TestRequestsThatShowNoToken(t *testing.T) {
 	tokens := written(t, "fencing-tokens")
 	marked := func(token, write string) object {
-		return object{"metadata": object{"annotations": object{v1alpha1.FencingTokenAnnotation: token, v1alpha1.FencingWriteAnnotation: write}}}
+		return object{"metadata": object{"annotations": object{v1alpha1.FencingTokenAnnotation: token, WriteAnnotation: write}}}
 	}
 	lease := object{
 		"metadata": object{"annotations": object{v1alpha1.FencingTokenAnnotation: "10", v1alpha1.HolderPodAnnotation: "a p1 u1"}},

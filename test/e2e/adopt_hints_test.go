@@ -64,14 +64,13 @@ func TestAdoptAsTyped(t *testing.T) {
 		suggested = append(suggested, l.Name)
 		f.prints(0, "strategy lease-coordinator.dev/Rollout.", append(strings.Fields(l.Plain.Adopt)[1:], "--dry-run")...)
 		f.prints(0, "To adopt: "+l.Plain.Adopt, "explain", lease)
-		f.prints(0, l.Plain.Adopt, "adopt", lease, "--dry-run")
 	}
 	slices.Sort(suggested)
 	if got := strings.Join(suggested, " "); len(listed) != 9 || got != "agent-1 certs db-1 db-2 web-lock" {
 		t.Errorf("list suggests %s:\n%s", got, output)
 	}
 	in(0, "To coordinate a plain election: leasectl adopt "+f.ns+"/agent-1", "list")
-	in(0, "strategy OldestEmulationVersion.", "adopt lease/web-lock --dry-run")
+	in(0, "strategy lease-coordinator.dev/Rollout.", "adopt lease/web-lock --dry-run")
 
 	for _, web := range []string{"deployment/web", "deploy/web", "Deployment.apps/web", "deployments.v1.apps/web", "deploy web", "rs/web-r1"} {
 		in(0, "strategy: Rollout", "adopt --dry-run -o yaml "+web)

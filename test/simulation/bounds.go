@@ -293,7 +293,7 @@ func (l *leadership) checkLeader() {
 		// Rule 27: an announcement ends a term only where that helps, which TestOrdinaryEvents judges.
 		drain = l.cordonOf(leader)
 	}
-	if leader.exitsToYield() && lease.Annotations[protocol.DrainAnnotation(leader.host())] == "" {
+	if l.outlastsCordon(leader) && lease.Annotations[protocol.DrainAnnotation(leader.host())] == "" {
 		// Rule 27: on a node that is only cordoned, it leads until it is evicted.
 		drain = nil
 	}

@@ -85,6 +85,9 @@ func playDense(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Res
 	}
 	f.w = New(o)
 	f.w.punctual = f.chance(0.8)
+	if f.adopted {
+		f.drawCordonPolicy()
+	}
 	f.w.detailf("%s: identity %s, random names %t, %d sidecars, proxies %t, worker %t, adopted as %v",
 		f.workload, f.pods.Identity, f.pods.RandomName, f.pods.Sidecars, f.pods.SidecarsAreProxies, f.pods.Worker, o.Settings.Adopted)
 	if f.timing = defaultTiming; f.chance(0.3) {

@@ -65,3 +65,16 @@ func (s *Scenario) policy(args []string) error {
 	s.start().setPolicy(spec)
 	return nil
 }
+
+// drawCordonPolicy makes an adopted workload follow cordons in three runs of four. The choice takes no random number, so that the rest of
+// the run is the same either way.
+func (f *faults) drawCordonPolicy() {
+	if f.seed%4 != 0 {
+		f.w.setPolicy(v1alpha1.LeasePolicySpec{IgnoreCordons: new(false)})
+	}
+}
+
+// outlastsCordon reports whether the leader stays until its Pod is evicted (rule 27).
+func (l *leadership) outlastsCordon(leader *Candidate) bool {
+	return l.w.policy == nil && (leader.exitsToYield() || l.adopted() && !leader.Static)
+}

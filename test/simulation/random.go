@@ -198,6 +198,7 @@ func play(seed uint64, trace bool, skip map[int]bool, mutate ...Mutate) Result {
 	f.draw()
 	if f.adopted {
 		f.drawPods()
+		f.drawCordonPolicy()
 	}
 	f.drawVariety()
 	f.populate()

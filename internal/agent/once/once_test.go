@@ -299,3 +299,26 @@ func TestReplicasBackOffTogether(t *testing.T) {
 		}
 	})
 }
+
+func TestAFullLeaseRefusesOnlyNewKeys(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 1)
+		all := records{}
+		for i := range mostKeys - 1 {
+			all[fmt.Sprint("key-", i)] = record{Attempts: 1, Code: new(0)}
+		}
+		w.api.Edit("leases", "l", func(l fakeapi.Object) {
+			fakeapi.Meta(l)["annotations"] = map[string]any{v1alpha1.OnceAnnotation: all.with("last", record{Attempts: 1, Code: new(0)})}
+		})
+		for key, want := range map[string]error{"key-0": nil, "new": errFull} {
+			flags := Flags{Key: key, Attempts: 1}
+			o, err := flags.Once(candidate.Config{RestConfig: &rest.Config{Host: "http://api", Transport: w.api}, Namespace: "ns", LeaseName: "l", Logger: logr.Discard()})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := w.replica(t.Context(), o, 0); !errors.Is(err, want) || w.begun > 0 {
+				t.Errorf("%s: %v after %d runs, want %v and none", key, err, w.begun, want)
+			}
+		}
+	})
+}

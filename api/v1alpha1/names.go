@@ -26,6 +26,10 @@ const (
 	// even if the Lease is deleted and created again. An EndpointSlice that leads to the leader has it, too.
 	FencingTokenAnnotation = Group + "/fencing-token"
 
+	// StoppingUntilAnnotation is "<fencing token> <time>" while the holder of that term waits for its work to stop. The time is the
+	// latest at which it gives up, by its own clock.
+	StoppingUntilAnnotation = Group + "/stopping-until"
+
 	// HolderPodAnnotation says where the holder runs: "<identity> <name of the Pod> <UID of the Pod> <name of the container>",
 	// the last of which may be missing. Holders write it when they take up, and everybody else leaves it as it is. So it only
 	// counts while its first word is the holderIdentity.
@@ -215,6 +219,7 @@ func LeaseAnnotations() []string {
 		HandoffReasonAnnotation, HandoffAllowSkewAnnotation, AdoptAnnotation, SelectorAnnotation, SuccessorsAnnotation,
 		SelectorNamespaceAnnotation, SelectorContainerAnnotation, ReservationAnnotation,
 		AdoptContainerAnnotation, AdoptNamespaceAnnotation, IgnoreCordonsAnnotation, MatchedPodAnnotation, SettingsAnnotation, HeadStartAnnotation,
+		StoppingUntilAnnotation,
 	}
 }
 

@@ -54,7 +54,7 @@ func await(ctx context.Context, o *cmdbase.Operation, on *cmdbase.Objects, moves
 		hasMoved := func(object *coordinationv1.Lease) (bool, error) {
 			l := readLease(object)
 			l.Holder = x.NameOf(l.Holder)
-			if now := phase(l); now != is {
+			if now := phase(l) + workNote(object); now != is {
 				fmt.Fprintf(o.Streams.Out, "%6.1fs  %s\n", time.Since(begun).Seconds(), now)
 				is = now
 			}

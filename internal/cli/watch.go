@@ -53,6 +53,14 @@ func phase(l protocol.Lease) string {
 	return host(l.Holder) + " leads"
 }
 
+// workNote continues a phase while the holder waits for its work to stop.
+func workNote(l *coordinationv1.Lease) string {
+	if until := protocol.WorkStopsBy(l); !until.IsZero() {
+		return "; waiting for its work to stop, until " + protocol.Timestamp(until)
+	}
+	return ""
+}
+
 // readLease returns what a Lease says, that of a deleted one being that there is none.
 func readLease(l *coordinationv1.Lease) protocol.Lease {
 	if l.UID == "" {
@@ -118,7 +126,7 @@ func watchPhases(ctx context.Context, r *cmdbase.Reading, name string, see func(
 	err = cmdbase.Follow(ctx, api.Coordination.Leases(namespace), which, func(object *coordinationv1.Lease) (bool, error) {
 		key, l := types.NamespacedName{Namespace: object.Namespace, Name: object.Name}, readLease(object)
 		chosen := l.Exists && selector.Matches(labels.Set(object.Labels)) && (l.Coordinated || r.ShowsPlain(true) && protocol.IsElection(object))
-		now := phase(l)
+		now := phase(l) + workNote(object)
 		if !l.Coordinated && l.Holder != "" {
 			now = fmt.Sprintf("%s leads (plain election, %d transitions)", host(l.Holder), l.Transitions)
 		}

@@ -76,7 +76,13 @@ func (e *evaluation) yielding() Decision {
 	case len(rivals.unanswered) > 0:
 		return e.pingRivals(rivals)
 	}
-	return e.awaitVacancy(Decision{Action: None, Reason: ReasonEndOfTerm, Candidate: preferred.Name, Undecided: rivals.awaited()})
+	d := Decision{Action: None, Reason: ReasonEndOfTerm, Candidate: preferred.Name, Undecided: rivals.awaited()}
+	if until := protocol.WorkStopsBy(e.Lease); !until.IsZero() {
+		d.Detail = "its work has stopped, which it waits for until " + protocol.Timestamp(until)
+	} else if holder.ObeysAnnotations {
+		d.Detail = "its work has stopped"
+	}
+	return e.awaitVacancy(d)
 }
 
 // successorWait is short, because the holder comes closer to giving up meanwhile.

@@ -180,7 +180,7 @@ var reasons = []reason{
 	{Reason: ReasonEndOfTerm, rule: 8,
 		meaning: "the leader was told to step down, and the coordinator is waiting for it to release the lease or let it expire",
 		phrase: func(d Decision) string {
-			return "the term of " + d.Holder + " ends in favour of " + d.Candidate + " when its claim expires"
+			return "the term of " + d.Holder + " ends in favour of " + d.Candidate + " when " + cmp.Or(d.Detail, "its claim expires")
 		}},
 	{Reason: ReasonPreferredGone, rule: 8,
 		meaning: "the candidate that was chosen to take over has disappeared, has stopped answering, or no longer ranks above the leader",

@@ -44,7 +44,7 @@ func TestDefaults(t *testing.T) {
 	}
 	got := c.config
 	if got.LeaseDuration != 15*time.Second || got.RenewDeadline != 10*time.Second || got.RetryPeriod != 2*time.Second ||
-		got.DrainLimit != 5*time.Second || got.FallbackAfter != 0 || got.HealthPeriod != 5*time.Second {
+		got.DrainLimit != 25*time.Second || got.FallbackAfter != 0 || got.HealthPeriod != 5*time.Second {
 		t.Errorf("durations %+v", got)
 	}
 	if got.EmulationVersion != "1.29.3" || got.Strategy != "OldestEmulationVersion" {

@@ -60,7 +60,7 @@ func TestWorkThatDoesNotStop(t *testing.T) {
 		drain, limit time.Duration
 		away         bool
 	}{
-		{"told by the coordinator", 0, 5 * time.Second, false},
+		{"told by the coordinator", 0, 25 * time.Second, false},
 		{"with a shorter limit", time.Second, time.Second, false},
 		{"cut off", 0, 5 * time.Second, true},
 	} {
@@ -77,7 +77,7 @@ func TestWorkThatDoesNotStop(t *testing.T) {
 				} else {
 					api.Prefer("b")
 				}
-				pass(30 * time.Second)
+				pass(test.limit + 25*time.Second)
 				within(t, "the limit", a.only("deadline").Sub(a.only("told to stop"))-test.limit, time.Millisecond)
 				if test.away {
 					within(t, "the claim", a.only("deadline").Sub(renewed), 15*time.Second)
@@ -168,7 +168,7 @@ func TestStuckLogAtDeadline(t *testing.T) {
 			c.Logger = logr.New(stuckError{c.Logger.GetSink(), on})
 		})
 		api.Prefer("b")
-		pass(10 * time.Second)
+		pass(30 * time.Second)
 		a.only("exit")
 		close(on)
 		a.quit <- nil
@@ -194,7 +194,7 @@ func TestDefaultOnDeadlineExits(t *testing.T) {
 	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a", func(p *player, c *Config) { p.stubborn, c.OnDeadline = true, nil })
 		api.Prefer("b")
-		pass(10 * time.Second)
+		pass(DefaultDrainLimit + 5*time.Second)
 		a.only("exit")
 		a.quit <- nil
 		if err := a.end(); err != nil {
@@ -242,7 +242,7 @@ func TestEndOfTheProcessIsSaid(t *testing.T) {
 	inBubble(t, func(t *testing.T, api *fakeapi.Server) {
 		a := leading(t, api, "a", func(p *player, c *Config) { p.stubborn, c.OnDeadline, c.Logger = true, nil, logr.Discard() })
 		api.Prefer("b")
-		pass(10 * time.Second)
+		pass(DefaultDrainLimit + 5*time.Second)
 		a.only("exit")
 		if got := a.stderr.String(); !strings.Contains(got, "Candidate a of lease ns/l is ending its process") {
 			t.Errorf("stderr has %q", got)

@@ -65,14 +65,18 @@ func stampText(s protocol.Stamp) any {
 }
 
 // writeLease changes the Lease if it is still as it was seen. It keeps whatever it does not change, even when it recreates
-// a Lease: former is how that was last seen.
-func (a *api) writeLease(ctx context.Context, name string, w *candidacy.WriteLease, former *unstructured.Unstructured) (candidacy.Outcome, protocol.Lease, error) {
+// a Lease: former is how that was last seen. stoppingNote goes along with a renewal, so that it costs no write of its own.
+func (a *api) writeLease(ctx context.Context, name string, w *candidacy.WriteLease, former *unstructured.Unstructured, stoppingNote string) (candidacy.Outcome, protocol.Lease, error) {
 	base, next := &w.Base, &w.Next
 	var annotations map[string]string
 	if former != nil {
 		annotations = former.GetAnnotations()
 	}
-	notes := w.Notes(annotations)
+	notes := protocol.Notes{}
+	maps.Copy(notes, w.Notes(annotations))
+	if stoppingNote != annotations[v1alpha1.StoppingUntilAnnotation] {
+		notes[v1alpha1.StoppingUntilAnnotation] = stoppingNote
+	}
 	var write func(context.Context) (*unstructured.Unstructured, error)
 	// In a namespace that does not exist nothing can be created, and retrying does not help.
 	missing := candidacy.Failed

@@ -15,6 +15,7 @@
 package candidate
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -121,9 +122,9 @@ type ResourceLock struct {
 //
 //   - LeaderElectionReleaseOnCancel must be set. Otherwise nothing tells that the controllers have stopped, the lease is
 //     never handed over, and the next leader waits until the claim has run out.
-//   - GracefulShutdownTimeout must be -1, or at least DrainLimit, as by default. After that time a manager releases the
-//     lease although its controllers are still running. With these values, DrainLimit ends the process before, without a
-//     release.
+//   - GracefulShutdownTimeout must be -1, or at least DrainLimit, whose default here is LeaseDuration - RenewDeadline.
+//     After that time a manager releases the lease although its controllers are still running. With these values,
+//     DrainLimit ends the process before, without a release.
 //
 // Do not use the lock for an elector of your own whose context ends before the work has: it would release at once. Use New.
 func NewResourceLock(config Config) (*ResourceLock, error) {
@@ -141,6 +142,9 @@ func NewResourceLock(config Config) (*ResourceLock, error) {
 		config.Namespace, l.unusable = metav1.NamespaceDefault, errNoNamespace
 	}
 	config.Lead = l.lead
+	// The manager's GracefulShutdownTimeout is unknown here, and must not pass first.
+	margin := cmp.Or(config.LeaseDuration, DefaultLeaseDuration) - cmp.Or(config.RenewDeadline, DefaultRenewDeadline)
+	config.DrainLimit = cmp.Or(config.DrainLimit, max(margin, 0))
 	candidate, err := New(config)
 	if err := errors.Join(fault, err); err != nil {
 		return nil, err

@@ -263,7 +263,7 @@ func TestManagerThatGivesUpWaiting(t *testing.T) {
 				pass(time.Second)
 				told := time.Now()
 				end(api, m)
-				if d := (<-deadline).Sub(told); d < 5*time.Second || d > 5*time.Second+100*time.Millisecond {
+				if d := (<-deadline).Sub(told); d < DefaultDrainLimit || d > DefaultDrainLimit+100*time.Millisecond {
 					t.Errorf("the process is ended after %s", d)
 				}
 				if api.Holder() != "a" {

@@ -21,6 +21,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 )
@@ -30,6 +32,8 @@ type work struct {
 	term      Term
 	cancel    context.CancelCauseFunc
 	cancelled bool
+	// stoppingNote tells others until when cancelled work may go on.
+	stoppingNote string
 	// begun is closed once everything that was decided together with the start has been carried out: that may include the
 	// end.
 	begun, stopped chan struct{}
@@ -68,10 +72,14 @@ func (l *loop) cancelWork(e candidacy.CancelWork) {
 	switch e.End {
 	case candidacy.Yielded:
 		cause = fmt.Errorf("%w: %w", ErrEndOfTerm, cause)
+		if l.lease != nil {
+			cause = candidacy.YieldError{Err: cause, Request: protocol.RequestOf(l.lease.GetAnnotations())}
+		}
 	case candidacy.Lost:
 		cause = fmt.Errorf("%w: %w", ErrLostLease, cause)
 	}
 	l.work.cancelled = true
+	l.work.stoppingNote = protocol.StoppingNote(l.work.term.Token.String(), time.Now().Add(l.c.config.DrainLimit))
 	l.work.cancel(cause)
 }
 

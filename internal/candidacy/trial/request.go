@@ -15,6 +15,7 @@
 package trial
 
 import (
+	"strings"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -116,14 +117,22 @@ func (e *evaluation) trouble() string {
 	return ""
 }
 
+// The reasons of a replica's requests begin like this, in every release.
+const trialReason, stepDownReason = "trial of release ", "the leader's command of release "
+
+// Made reports whether a replica has made the request, to begin or to end a trial.
+func Made(r protocol.Request) bool {
+	return r.To != "" && (strings.HasPrefix(r.Reason, trialReason) || strings.HasPrefix(r.Reason, stepDownReason))
+}
+
 // requestChanges returns the annotations that make this replica's request, or withdraw one that it no longer wants, or nil.
 func (e *evaluation) requestChanges() protocol.Notes {
 	var to, reason string
 	switch e.request.purpose {
 	case forTrial:
-		to, reason = e.Identity, "trial of release "+e.Release
+		to, reason = e.Identity, trialReason+e.Release
 	case toStepDown:
-		to, reason = v1alpha1.HandoffToAnyone, "the leader's command of release "+e.Release+" does not serve"
+		to, reason = v1alpha1.HandoffToAnyone, stepDownReason+e.Release+" does not serve"
 	}
 	switch beingFulfilled := e.CanLead && (e.HandingOff || e.Leader == ""); {
 	case e.asked.To != "" && e.asked.To != to && !beingFulfilled:

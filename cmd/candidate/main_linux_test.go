@@ -69,7 +69,7 @@ func begin(t *testing.T, command *exec.Cmd) *process {
 	}
 	p := &process{Cmd: command, t: t, output: bufio.NewReader(r), errors: &strings.Builder{}}
 	// The race detector would let each process wait a second before it exits.
-	p.Env = append(os.Environ(), asCandidate+"=1", "GORACE=atexit_sleep_ms=0")
+	p.Env = append(os.Environ(), asCandidate+"=1", "KUBERNETES_SERVICE_HOST=", "GORACE=atexit_sleep_ms=0")
 	p.Stdout, p.Stderr = w, p.errors
 	if err := p.Start(); err != nil {
 		t.Fatal(err)
@@ -389,14 +389,16 @@ func TestStopping(t *testing.T) {
 		signal      syscall.Signal
 		output, log string
 	}{
-		"under a start script":  {[]string{"sh", "-c", `sh -c "$0" TERM 0.5; true`, app}, syscall.SIGTERM, "saved", ""},
-		"in another session":    {[]string{"sh", "-c", `setsid sh -c "$0" TERM 0.5; true`, app}, syscall.SIGTERM, "saved", ""},
-		"another stop signal":   {[]string{"--stop-signal=USR1", "sh", "-c", app, "USR1", "0"}, syscall.SIGUSR1, "saved", ""},
-		"SIGTERM is translated": {[]string{"--stop-signal=USR1", "sh", "-c", app, "USR1", "0"}, syscall.SIGTERM, "saved", ""},
-		"longer than the lease": {[]string{"--drain-limit=30s", "sh", "-c", app, "TERM", "7"}, syscall.SIGTERM, "saved", ""},
-		"too slow":              {[]string{"--drain-limit=2s", "sh", "-c", app, "TERM", "60"}, syscall.SIGTERM, "", "raise --drain-limit"},
-		"mixed spares a job":    {[]string{"--kill-mode=mixed", "sh", "-c", `trap : TERM; sh -c "echo up; sleep 1; echo done"`}, syscall.SIGTERM, "done", ""},
-		"mixed kills the rest":  {[]string{"--kill-mode=mixed", "sh", "-c", `sleep 60 & echo up; wait`}, syscall.SIGTERM, "", "--kill-mode=control-group"},
+		"under a start script":       {[]string{"sh", "-c", `sh -c "$0" TERM 0.5; true`, app}, syscall.SIGTERM, "saved", ""},
+		"in another session":         {[]string{"sh", "-c", `setsid sh -c "$0" TERM 0.5; true`, app}, syscall.SIGTERM, "saved", ""},
+		"another stop signal":        {[]string{"--stop-signal=USR1", "sh", "-c", app, "USR1", "0"}, syscall.SIGUSR1, "saved", ""},
+		"SIGTERM is translated":      {[]string{"--stop-signal=USR1", "sh", "-c", app, "USR1", "0"}, syscall.SIGTERM, "saved", ""},
+		"longer than the lease":      {[]string{"--drain-limit=30s", "sh", "-c", app, "TERM", "7"}, syscall.SIGTERM, "saved", ""},
+		"too slow":                   {[]string{"--drain-limit=2s", "sh", "-c", app, "TERM", "60"}, syscall.SIGTERM, "", "raise --drain-limit"},
+		"a daemon waits for its job": {[]string{"sh", "-c", `trap : TERM; sh -c "echo up; sleep 6; echo done"`}, syscall.SIGTERM, "done", ""},
+		"control-group tells a job":  {[]string{"--kill-mode=control-group", "sh", "-c", `trap : TERM; sh -c "$0" TERM 0`, app}, syscall.SIGTERM, "saved", ""},
+		"mixed spares a job":         {[]string{"--kill-mode=mixed", "sh", "-c", `trap : TERM; sh -c "echo up; sleep 1; echo done"`}, syscall.SIGTERM, "done", ""},
+		"mixed kills the rest":       {[]string{"--kill-mode=mixed", "sh", "-c", `sleep 60 & echo up; wait`}, syscall.SIGTERM, "", "--kill-mode=control-group"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -65,7 +65,7 @@ var renders = []struct {
 }
 
 // samples are kustomizations that people copy, of Pods in which cmd/candidate runs.
-var samples = []string{"exec", "sidecar"}
+var samples = []string{"exec", "sidecar", "watch"}
 
 // staticPod is used as it is.
 const staticPod = "config/static-pod/lease-coordinator.yaml"

@@ -73,6 +73,13 @@ func HasHostAndSuffix(identity, host string) bool {
 	return identity != host && HostPart(identity) == host
 }
 
+// NamesOnlyNode reports whether the identity begins with the name of the Pod's node, and no better with the Pod's own.
+func NamesOnlyNode(identity string, pod *corev1.Pod) bool {
+	length := protocol.HostMatchLength(identity, NodeHosts(pod.Spec.NodeName)...)
+	isWholeHost := length > 0 && (length == len(HostPart(identity)) || identity[length] == '.')
+	return isWholeHost && length >= protocol.HostMatchLength(identity, PodHostsOf(pod)...)
+}
+
 // NamesHost reports whether the name of a LeaseCandidate is the host, alone or followed by an underscore or a dash.
 func NamesHost(name, host string) bool {
 	return HostPart(name) == host || strings.HasPrefix(name, host+"-")

@@ -34,15 +34,17 @@ func TestExamples(t *testing.T) {
 	t.Run("shell", func(t *testing.T) { shellExample(a.with(t)) })
 	a.lease = a.ns + "/example-sidecar"
 	a.must(a.cluster.AllowWorkersAs(a.ctx, "config/samples/sidecar", a.ns))
-	var sidecars []*framework.Sidecar
-	for _, name := range []string{"ann", "ben"} {
-		s, err := a.node.StartSidecar(a.ctx, framework.ProgramOptions{Namespace: a.ns, Lease: "example-sidecar", Name: name, Args: shortDurations})
-		a.must(err)
-		a.endWithTest(s.Candidate)
-		sidecars = append(sidecars, s)
+	start := func(a *arena, args ...string) (sidecars []*framework.Sidecar) {
+		for _, name := range []string{"ann", "ben"} {
+			s, err := a.node.StartSidecar(a.ctx, framework.ProgramOptions{Namespace: a.ns, Lease: "example-sidecar", Name: name, Args: append(args, shortDurations...)})
+			a.must(err)
+			a.endWithTest(s.Candidate)
+			sidecars = append(sidecars, s)
+		}
+		return sidecars
 	}
-	t.Run("python", func(t *testing.T) { pythonExample(a.with(t), sidecars) })
-	t.Run("node", func(t *testing.T) { nodeExample(a.with(t), sidecars) })
+	t.Run("python", func(t *testing.T) { pythonExample(a.with(t), start(a.with(t), "--lead-on-request")) })
+	t.Run("node", func(t *testing.T) { nodeExample(a.with(t), start(a.with(t))) })
 }
 
 // with returns the arena for a subtest.

@@ -316,7 +316,7 @@ func testFencingPython(t *testing.T) {
 	sidecars, programs := map[string]*framework.Sidecar{}, map[string]*framework.Candidate{}
 	for _, p := range []inPod{app.a, app.b} {
 		s, err := a.node.StartSidecar(a.ctx, framework.ProgramOptions{
-			Namespace: a.ns, Lease: "example-sidecar", Name: p.Name, Args: shortDurations,
+			Namespace: a.ns, Lease: "example-sidecar", Name: p.Name, Args: append([]string{"--lead-on-request"}, shortDurations...),
 			Env: []string{"POD_UID=" + string(p.UID), "POD_NAMESPACE=" + a.ns},
 		})
 		a.must(err)

@@ -61,6 +61,7 @@ var installs = []struct {
 	{"config/static-pod/rbac", []string{"config/flow-control"}},
 	{"config/samples/exec", nil},
 	{"config/samples/sidecar", nil},
+	{"config/samples/watch", nil},
 	{"config/samples/route", nil},
 	{"config/samples/route/label", nil},
 	{"config/fencing", nil},

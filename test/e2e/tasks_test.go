@@ -225,11 +225,14 @@ func askSidecar(a *arena, r *reader) {
 	stop := r.starts("sidecar.log", "## Tell a running service", "--election=api", "--election=api --http="+address)
 	r.runs("until curl --silent --fail " + address + "/leader; do sleep 0.1; done")
 	r.follows("ask which Pod leads", documented, address)
+	stop()
 
-	r.starts("lead.log", "Polling is simple", documented, address)
+	stop = r.starts("on-request.log", "Polling is simple", "--election=api", "--election=api --http="+address)
+	r.runs("until curl --silent --fail " + address + "/healthz; do sleep 0.1; done")
+	r.starts("lead.log", "send this request and keep it open", documented, address)
 	r.awaits("lead.log", "event: leading")
 	stop()
-	r.gets("Polling is simple", r.awaits("lead.log", "event: end"))
+	r.gets("send this request and keep it open", r.awaits("lead.log", "event: end"))
 }
 
 // documentedTest does what docs/tasks/library.md says of tests, while there is no coordinator.

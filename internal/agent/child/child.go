@@ -39,9 +39,20 @@ type Command struct {
 	Args, Env []string
 	// StopSignal is sent in place of SIGTERM, if set.
 	StopSignal syscall.Signal
-	// Mixed has only the command itself told to stop, and the rest killed when it has ended. Otherwise all are told, and waited for.
-	Mixed bool
+	KillMode   KillMode
 }
+
+// KillMode says which processes are told to stop, and when. A descendant in a process group of its own is told only when it has lost its parent.
+type KillMode int
+
+const (
+	// CommandFirst tells the command, as the kubelet does. The rest are told when it has ended, and are waited for.
+	CommandFirst KillMode = iota
+	// ControlGroup tells all at once, and waits for them.
+	ControlGroup
+	// Mixed tells only the command, and kills the rest when it has ended.
+	Mixed
+)
 
 // order is what the keeper is told.
 type order struct {

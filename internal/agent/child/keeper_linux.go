@@ -84,12 +84,12 @@ func Keep() error {
 				return k.end()
 			}
 		}
-		left, draining := k.reap(), k.how.Told && !k.spec.Mixed
+		left, draining := k.reap(), k.how.Told && k.spec.KillMode != Mixed
 		if k.exited && (!left || !draining) {
 			k.how.Leftovers = left
 			return k.end()
 		}
-		if draining {
+		if draining && (k.exited || k.spec.KillMode == ControlGroup) {
 			k.stopGroups()
 		}
 	}
@@ -167,7 +167,7 @@ func (k *keeper) start(c *Command) (bool, error) {
 func (k *keeper) signal(s syscall.Signal) {
 	switch s {
 	case syscall.SIGTERM:
-		if k.how.Told = true; k.spec.Mixed {
+		if k.how.Told = true; k.spec.KillMode != ControlGroup {
 			k.stop(k.command)
 		}
 	case syscall.SIGINT, syscall.SIGQUIT, syscall.SIGWINCH:

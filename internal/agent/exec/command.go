@@ -17,7 +17,6 @@
 package exec
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -33,31 +32,25 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 )
 
-// What to do when leadership is lost, or another candidate is to lead.
-const (
-	standby = "standby"
-	exit    = "exit"
-)
-
-// Kill modes, as systemd calls them.
-const controlGroup, mixed = "control-group", "mixed"
+// killModes are the values of --kill-mode. systemd has the last two.
+var killModes = map[string]child.KillMode{"command-first": child.CommandFirst, "control-group": child.ControlGroup, "mixed": child.Mixed}
 
 // NewCommand returns the command exec.
 func NewCommand(streams console.Streams) *cobra.Command {
 	var (
-		common                       options.Options
-		single                       once.Flags
-		probeFlags                   probe.Flags
-		onLoss, stopSignal, killMode string
-		wait                         time.Duration
+		common                     options.Options
+		single                     once.Flags
+		probeFlags                 probe.Flags
+		loss, stopSignal, killMode string
+		wait                       time.Duration
 	)
 	command := &cobra.Command{
 		Use:   "exec --election=[NAMESPACE/]NAME [flags] -- COMMAND [ARGUMENT...]",
 		Short: "Run a command only while this replica is the leader",
 		Long: `Join a leader election, and run the command only while this replica is the leader. Linux only.
 
-When leadership ends, exec sends --stop-signal to the command and its descendants. They have until shortly before
---drain-limit to exit, and then exec kills them. The next leader starts only after all of them are gone.
+When leadership ends, exec sends --stop-signal to the command, and to its descendants once the command has exited.
+Shortly before --drain-limit, exec kills them all. The next leader starts only after all of them are gone.
 
 exec leaves the election when the command exits, or when exec receives SIGTERM or --stop-signal. exec forwards other
 signals to the command. If the command exits and leaves background processes behind, exec kills them.
@@ -76,7 +69,7 @@ exec exits with the command's exit code. If signal N ends the command, or ends e
 128+N.
 
 exec also has exit codes of its own:
-  75 if leadership was lost, with --on-loss=exit
+  75 if leadership has ended, in a Pod or with --on-loss=exit
  124 if --wait-timeout passed
  125 if exec itself failed
  126 if the command cannot be run
@@ -93,14 +86,12 @@ exec also has exit codes of its own:
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if onLoss != standby && onLoss != exit {
-				return fmt.Errorf("--on-loss=%q: must be %s or %s", onLoss, standby, exit)
-			}
 			if wait < 0 {
 				return fmt.Errorf("--wait-timeout=%s: must not be negative", wait)
 			}
-			if killMode != controlGroup && killMode != mixed {
-				return fmt.Errorf("--kill-mode=%q: must be %s or %s", killMode, controlGroup, mixed)
+			mode, isKnown := killModes[killMode]
+			if !isKnown {
+				return fmt.Errorf("--kill-mode=%q: must be command-first, control-group or mixed", killMode)
 			}
 			stop, err := parseSignal(stopSignal)
 			if err != nil {
@@ -115,6 +106,10 @@ exec also has exit codes of its own:
 				return err
 			}
 			once, err := single.Once(config)
+			if err != nil {
+				return err
+			}
+			onLoss, err := chooseOnLoss(loss, os.Getenv, once.Wanted())
 			if err != nil {
 				return err
 			}
@@ -135,9 +130,9 @@ exec also has exit codes of its own:
 				return cannotRun(err)
 			}
 			r := &runner{
-				streams: streams, once: once, probes: probes, release: release, router: router, exitOnLoss: onLoss == exit, waitLimit: wait,
-				command: child.Command{Path: path, Args: args, StopSignal: stop, Mixed: killMode == mixed},
-				drain:   cmp.Or(config.DrainLimit, config.LeaseDuration-config.RenewDeadline), period: config.RetryPeriod / 2,
+				streams: streams, once: once, probes: probes, release: release, router: router, onLoss: onLoss, waitLimit: wait,
+				command:   child.Command{Path: path, Args: args, StopSignal: stop, KillMode: mode},
+				stopTimes: stopTimesOf(config), period: config.RetryPeriod / 2,
 			}
 			config.Lead = probes.During(release.During(once.During(router.During(r.lead))))
 			return r.run(cmd.Context(), config)
@@ -150,9 +145,9 @@ exec also has exit codes of its own:
 	common.AddFlags(flags)
 	single.AddFlags(flags)
 	probeFlags.AddFlags(flags)
-	flags.StringVar(&onLoss, "on-loss", standby, "What to do when this replica stops leading: `standby|exit`. With standby, exec keeps running and waits to lead again.")
+	flags.StringVar(&loss, "on-loss", "", "What to do when this replica stops leading: `standby|exit`. With standby, exec keeps running and waits to lead again. Default: exit in a Pod, so that the next term starts in a new container, except with --once or after giving way to a trial; otherwise standby.")
 	flags.StringVar(&stopSignal, "stop-signal", "SIGTERM", "The `signal` that stops the command gracefully, as in the image's STOPSIGNAL. If exec receives this signal, it leaves the election, as it does on SIGTERM.")
-	flags.StringVar(&killMode, "kill-mode", controlGroup, "Which processes get the stop signal, as in systemd: `control-group|mixed`. With control-group, the command and all its descendants get the signal. With mixed, only the command gets it, and the descendants are killed once the command has exited.")
+	flags.StringVar(&killMode, "kill-mode", "command-first", "Which processes get the stop signal: `command-first|control-group|mixed`. With command-first, the command gets it, and its descendants once it has exited. With control-group, the command's whole process group gets it at once, and other descendants when their parents have exited. With mixed, only the command gets it, and the descendants are killed once the command has exited.")
 	flags.DurationVar(&wait, "wait-timeout", 0, "Exit if this replica has been a standby for this long without a break. Default: wait forever.")
 	return command
 }

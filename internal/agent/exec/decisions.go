@@ -15,6 +15,7 @@
 package exec
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -26,6 +27,10 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/candidacy"
+	"github.com/lease-coordinator/coordinator/internal/candidacy/trial"
+	"github.com/lease-coordinator/coordinator/pkg/candidate"
 
 	"github.com/lease-coordinator/coordinator/internal/agent/child"
 	"github.com/lease-coordinator/coordinator/internal/console"
@@ -74,17 +79,56 @@ func find(name string) (string, error) {
 	return path, err
 }
 
+// stopTimes are how long the command may take to stop: drain while the Lease is renewed, and margin if it cannot be.
+type stopTimes struct{ drain, margin time.Duration }
+
+func stopTimesOf(config candidate.Config) stopTimes {
+	margin := config.LeaseDuration - config.RenewDeadline
+	return stopTimes{drain: cmp.Or(config.DrainLimit, max(candidate.DefaultDrainLimit, margin)), margin: margin}
+}
+
 // reserve returns how long before its time is up the command is killed, so that nothing is left of it by then, even if the
 // machine is busy.
-func reserve(drain time.Duration) time.Duration { return min(drain/4, time.Second) }
+func (t stopTimes) reserve() time.Duration { return min(t.drain/4, t.margin/4, time.Second) }
 
 // lifetime returns how much longer the command may live unless the claim is renewed. told is how long ago it was told to end,
 // and negative if it was not.
-func lifetime(claim, drain, told time.Duration) time.Duration {
+func (t stopTimes) lifetime(claim, told time.Duration) time.Duration {
 	if told >= 0 {
-		claim = min(claim, drain-told)
+		claim = min(claim, t.drain-told)
 	}
-	return claim - reserve(drain)
+	return claim - t.reserve()
+}
+
+// onLoss is what exec does when a term has ended.
+type onLoss int
+
+const (
+	standBy onLoss = iota
+	alwaysExit
+	// standByOnlyForTrial exits, unless the leader has given way in a trial. The release may fail, and a restart's back-off would then be an outage.
+	standByOnlyForTrial
+)
+
+// chooseOnLoss reads --on-loss. By default, a container is restarted, so that no term begins on the files of an earlier one. With --once,
+// the Lease says what has run, and an exit would fail a Job.
+func chooseOnLoss(flag string, getenv func(string) string, runsOnce bool) (onLoss, error) {
+	isInPod := getenv("KUBERNETES_SERVICE_HOST") != "" || getenv("POD_UID") != ""
+	switch {
+	case flag == "exit":
+		return alwaysExit, nil
+	case flag != "" && flag != "standby":
+		return 0, fmt.Errorf("--on-loss=%q: must be standby or exit", flag)
+	case flag == "" && isInPod && !runsOnce:
+		return standByOnlyForTrial, nil
+	}
+	return standBy, nil
+}
+
+// exits reports whether exec exits after a term that has ended for that cause.
+func (o onLoss) exits(cause error) bool {
+	yielded, _ := errors.AsType[candidacy.YieldError](cause)
+	return o == alwaysExit || o == standByOnlyForTrial && !trial.Made(yielded.Request)
 }
 
 // parseSignal reads a signal as a Dockerfile's STOPSIGNAL has it: SIGQUIT, QUIT, 3 or SIGRTMIN+3.
@@ -114,7 +158,7 @@ func whyKilled(end child.End, drained bool) string {
 	case end.TimedOut:
 		return "the lease was lost or about to expire; raise --lease-duration to give it longer"
 	case end.Leftovers && end.Told:
-		return "it stopped before its child processes; --kill-mode=control-group waits for them"
+		return "it stopped before its child processes; --kill-mode=command-first or --kill-mode=control-group waits for them"
 	case end.Leftovers:
 		return "it exited and left processes running; keep the program in the foreground"
 	}

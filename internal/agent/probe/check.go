@@ -17,6 +17,7 @@ package probe
 import (
 	"context"
 	"errors"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -35,6 +36,19 @@ type check struct {
 	// semaphore lets one check run at a time, so that probe requests cannot fill the container with processes.
 	semaphore chan struct{}
 	failing   atomic.Bool
+
+	mu sync.Mutex
+	// current is the attempt that a request joins; nil if there is none.
+	current *attempt
+}
+
+// attempt is one run of a check, whose result all requests share that come before it ends. It is cancelled when the last of them is gone.
+type attempt struct {
+	cancel  context.CancelFunc
+	waiting int
+	// err is final once done is closed.
+	done chan struct{}
+	err  error
 }
 
 func newCheck(run health.Check, log logr.Logger) *check {
@@ -42,14 +56,55 @@ func newCheck(run health.Check, log logr.Logger) *check {
 }
 
 func (c *check) runOnce(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
-	defer cancel()
+	a := c.join(ctx)
+	defer c.leave(a)
 	select {
-	case c.semaphore <- struct{}{}:
-		defer func() { <-c.semaphore }()
-		return c.run(ctx)
+	case <-a.done:
+		return a.err
 	case <-ctx.Done():
 		return ctx.Err()
+	}
+}
+
+func (c *check) join(ctx context.Context) *attempt {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.current == nil {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), checkTimeout)
+		c.current = &attempt{cancel: cancel, done: make(chan struct{})}
+		go c.perform(ctx, c.current)
+	}
+	c.current.waiting++
+	return c.current
+}
+
+func (c *check) perform(ctx context.Context, a *attempt) {
+	// An attempt that was cancelled may still be ending.
+	select {
+	case c.semaphore <- struct{}{}:
+		a.err = c.run(ctx)
+		<-c.semaphore
+	case <-ctx.Done():
+		a.err = ctx.Err()
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.forget(a)
+	close(a.done)
+}
+
+func (c *check) leave(a *attempt) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if a.waiting--; a.waiting == 0 {
+		c.forget(a)
+		a.cancel()
+	}
+}
+
+func (c *check) forget(a *attempt) {
+	if c.current == a {
+		c.current = nil
 	}
 }
 

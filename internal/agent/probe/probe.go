@@ -22,19 +22,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
 	"sync/atomic"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/agent/httpserver"
+
 	"github.com/go-logr/logr"
 
 	"github.com/lease-coordinator/coordinator/internal/agent/release"
 )
-
-// clientTimeout is how long a client may take to send a request.
-const clientTimeout = 10 * time.Second
 
 // Candidate has the methods of candidate.Candidate that the probes call.
 type Candidate interface {
@@ -159,7 +157,10 @@ func (c *commandRun) runCheck(r *http.Request, commandCheck *check) error {
 func (p *Probes) handler(c Candidate, rel Release) http.Handler {
 	probeHandler := func(probe func(*http.Request) error) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
-			if err := probe(r); err != nil {
+			err := probe(r)
+			// A check may take as long as the probe's timeout.
+			_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(httpserver.Patience))
+			if err != nil {
 				http.Error(w, err.Error(), http.StatusServiceUnavailable)
 				return
 			}
@@ -181,10 +182,7 @@ func (p *Probes) Serve(ctx context.Context, c Candidate, rel Release) (stop func
 	if err != nil {
 		return nil, fmt.Errorf("listening on --http=%s: %w", p.address, err)
 	}
-	server := &http.Server{
-		Handler: p.handler(c, rel), ReadHeaderTimeout: clientTimeout, IdleTimeout: clientTimeout, MaxHeaderBytes: 8 << 10,
-		ErrorLog: slog.NewLogLogger(logr.ToSlogHandler(p.log.V(1)), slog.LevelInfo),
-	}
+	server := httpserver.New(p.handler(c, rel), p.log)
 	go func() {
 		// If the server stops, probes fail, and the kubelet restarts the container.
 		if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {

@@ -15,6 +15,7 @@
 package route
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,26 +38,31 @@ var errCannotRoute = errors.New("this replica cannot route traffic to itself; th
 // Candidate is a candidate that also needs to route traffic to itself, in order to be of use as the leader.
 type Candidate struct {
 	*candidate.Candidate
-	canRoute atomic.Bool
+	canRoute func() error
 }
 
 // CanLead also returns an error until the API server has said that the router may write.
-func (c *Candidate) CanLead() error {
-	if err := c.Candidate.CanLead(); err != nil || c.canRoute.Load() {
-		return err
-	}
-	return errCannotRoute
+func (c *Candidate) CanLead() error { return cmp.Or(c.Candidate.CanLead(), c.canRoute()) }
+
+// Check makes the candidate's readiness depend on CheckAccess.
+func (r *Router) Check(ctx context.Context, c *candidate.Candidate) *Candidate {
+	return &Candidate{c, r.CheckAccess(ctx)}
 }
 
-// Check asks for the router's permissions in the background, until it has them or ctx is done.
-func (r *Router) Check(ctx context.Context, c *candidate.Candidate) *Candidate {
-	checked := &Candidate{Candidate: c}
+// CheckAccess asks for the router's permissions in the background, until it has them or ctx is done. Until then, canRoute returns an error.
+func (r *Router) CheckAccess(ctx context.Context) (canRoute func() error) {
+	var granted atomic.Bool
 	if len(r.signs) == 0 {
-		checked.canRoute.Store(true)
-		return checked
+		granted.Store(true)
+	} else {
+		go func() { granted.Store(awaitAccess(ctx, r.log, r.reviews, r.signs)) }()
 	}
-	go func() { checked.canRoute.Store(awaitAccess(ctx, r.log, r.reviews, r.signs)) }()
-	return checked
+	return func() error {
+		if !granted.Load() {
+			return errCannotRoute
+		}
+		return nil
+	}
 }
 
 func awaitAccess(ctx context.Context, log logr.Logger, reviews reviewer, signs []sign) (granted bool) {

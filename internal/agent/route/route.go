@@ -88,6 +88,15 @@ func (r *Router) During(work Work) Work {
 	}
 }
 
+// Route leads clients here until ctx is done, in a term that another process of this Pod holds. token must be higher than those of
+// earlier terms.
+func (r *Router) Route(ctx context.Context, token string, isValid func() bool) {
+	_ = r.during(ctx, term{token, isValid}, func(ctx context.Context) error {
+		<-ctx.Done()
+		return nil
+	})
+}
+
 func (r *Router) during(ctx context.Context, t term, work Work) error {
 	log := r.log
 	if log.GetSink() == nil {

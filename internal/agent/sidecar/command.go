@@ -19,7 +19,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/lease-coordinator/coordinator/internal/agent/leaseclient"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
@@ -35,9 +40,9 @@ const defaultAddress = "127.0.0.1:4040"
 
 // flags are what only sidecars are told.
 type flags struct {
-	address, socket string
-	onRequest, kill bool
-	notice          time.Duration
+	address, socket        string
+	onRequest, kill, watch bool
+	notice                 time.Duration
 }
 
 // NewCommand returns the command that makes a Pod a candidate, and serves the programs in it until its context is done.
@@ -52,11 +57,11 @@ func NewCommand() *cobra.Command {
   GET /         The leader, as JSON: "name" is the leader's Pod, and "leader" is true if this Pod leads.
   GET /leader   The same JSON, with status 200 if this Pod leads and 503 if it does not.
   GET /events   The same JSON as server-sent events: one immediately, and one for each change.
-  POST /lead    Waits until this Pod leads, and then responds with a stream of events. Keep the request open while
-                your program does the leader's work. The event "end" gives a deadline: stop the work by then, and
-                close the request. After you close the request, the lease moves to another Pod. The response header
-                Lease-Fencing-Token has a number that grows with each new leader (the fencing token). If several
-                clients in the Pod send this request, only one of them leads at a time.
+  POST /lead    Needs --lead-on-request. Waits until this Pod leads, and then responds with a stream of events. Keep
+                the request open while your program does the leader's work. The event "end" gives a deadline: stop the
+                work by then, and close the request. After you close the request, the lease moves to another Pod. The
+                response header Lease-Fencing-Token has a number that grows with each new leader (the fencing token).
+                If several clients in the Pod send this request, only one of them leads at a time.
   POST /resign  Gives up the lease, and responds when that is done. With ?for=1m, the Pod stays out of the election
                 for one minute.
   GET /healthz, /readyz, /metrics
@@ -66,6 +71,8 @@ func NewCommand() *cobra.Command {
 If your program only polls the GET endpoints, it must stop its work by itself when its Pod stops leading. The flag
 --notice sets how much time it has. The sidecar cannot force such a program to stop. To have your program stopped by
 force, use "candidate exec", or use POST /lead and pass --kill.
+
+If a program in the Pod holds the election itself, pass --watch. The sidecar then only reads the Lease.
 
 Run this as a native sidecar: an init container with restartPolicy: Always. Kubernetes then stops the sidecar after the
 other containers, so the next leader starts only after your program has exited.`,
@@ -83,6 +90,9 @@ other containers, so the next leader starts only after your program has exited.`
 			if err != nil {
 				return err
 			}
+			if f.watch {
+				return f.runWatching(command, config, router)
+			}
 			if config.DrainLimit == 0 {
 				config.DrainLimit = config.LeaseDuration - config.RenewDeadline
 			}
@@ -96,7 +106,8 @@ other containers, so the next leader starts only after your program has exited.`
 	shared.AddFlags(fs)
 	fs.StringVar(&f.address, "http", defaultAddress, "The `address` to serve HTTP on. An empty value turns TCP off.")
 	fs.StringVar(&f.socket, "socket", "", "The `path` of a Unix socket to serve HTTP on. Only processes of the same user or group can connect.")
-	fs.BoolVar(&f.onRequest, "lead-on-request", false, "Take part in the election only while a client has a POST /lead request open. By default, the Pod can lead without any client.")
+	fs.BoolVar(&f.watch, "watch", false, "Take no part in the election, and only tell whether another process of this Pod holds the Lease, such as an operator with its own leader election. Needs $POD_NAME, and permission to list and watch the Lease.")
+	fs.BoolVar(&f.onRequest, "lead-on-request", false, "Serve POST /lead, and take part in the election only while a client has such a request open. By default, the Pod can lead without any client.")
 	fs.DurationVar(&f.notice, "notice", 2*time.Second, "How long the sidecar keeps the lease after it starts to report that this Pod no longer leads. This gives programs that poll the sidecar time to stop. Does not apply to clients of POST /lead. Must be shorter than --drain-limit. If you do not set this flag, the wait is at most half of --drain-limit.")
 	fs.BoolVar(&f.kill, "kill", false, "If a client of POST /lead does not stop in time when leadership ends, kill the client's container. Requires --socket, and shareProcessNamespace: true in the Pod's spec.")
 	return command
@@ -120,15 +131,26 @@ func (f *flags) run(ctx context.Context, config candidate.Config, router *route.
 	if err := f.validate(config.DrainLimit); err != nil {
 		return err
 	}
+	mode := standing
+	if f.onRequest {
+		mode = onRequest
+	}
 	s := newSidecar(settings{
-		lease:     types.NamespacedName{Namespace: config.Namespace, Name: config.LeaseName},
-		onRequest: f.onRequest, notice: f.notice, drainLimit: config.DrainLimit, kills: f.kill, log: config.Logger,
+		lease: types.NamespacedName{Namespace: config.Namespace, Name: config.LeaseName},
+		mode:  mode, notice: f.notice, drainLimit: config.DrainLimit, kills: f.kill, log: config.Logger,
 	})
 	config.Lead = router.During(func(ctx context.Context) error {
 		term, _ := candidate.TermFromContext(ctx)
 		return s.lead(ctx, term.Token, term.Left)
 	})
-	config.OnHolder = func(candidate.Holder) { s.refresh() }
+	rivals, err := newRivalCheck(config, thisPod(os.Getenv))
+	if err != nil {
+		return err
+	}
+	config.OnHolder = func(h candidate.Holder) {
+		s.refresh()
+		rivals.see(h)
+	}
 	config.OnNewLeader = func(string) { s.refresh() }
 	config.OnDeadline = s.overrun
 	c, err := candidate.New(config)
@@ -136,7 +158,47 @@ func (f *flags) run(ctx context.Context, config candidate.Config, router *route.
 		return err
 	}
 	s.candidate = router.Check(ctx, c)
-	listeners, err := listen(f.address, f.socket, config.Logger)
+	ctx, leave := context.WithCancelCause(ctx)
+	defer leave(nil)
+	go func() { leave(rivals.run(ctx, c)) }()
+	err = f.serve(ctx, s)
+	if cause := context.Cause(ctx); errors.Is(cause, errRival) {
+		return console.Ended{Code: exitFailed, Err: cause}
+	}
+	return err
+}
+
+// watchingFlags are those that have a meaning with --watch.
+var watchingFlags = []string{"watch", "election", "election-namespace", "kubeconfig", "http", "socket", "service", "leader-label", "v"}
+
+func (f *flags) runWatching(command *cobra.Command, config candidate.Config, router *route.Router) error {
+	var faults []error
+	command.Flags().Visit(func(flag *pflag.Flag) {
+		if !slices.Contains(watchingFlags, flag.Name) {
+			faults = append(faults, fmt.Errorf("--%s cannot be combined with --watch, which takes no part in the election", flag.Name))
+		}
+	})
+	pod := thisPod(os.Getenv)
+	if pod == nil {
+		faults = append(faults, errors.New("--watch needs the Pod's name: set POD_NAME to its metadata.name"))
+	}
+	lease, err := leaseclient.New(config.RestConfig, userAgent, config.Namespace, config.LeaseName)
+	if err := errors.Join(append(faults, err)...); err != nil {
+		return err
+	}
+	s := newSidecar(settings{lease: types.NamespacedName{Namespace: config.Namespace, Name: config.LeaseName}, mode: watching, log: config.Logger})
+	s.candidate = &watcher{
+		lease: lease, pod: pod, log: config.Logger, changed: s.refresh, canRoute: router.CheckAccess(command.Context()),
+		lead: func(ctx context.Context, token string, isValid func() bool) {
+			s.metrics.terms.Inc()
+			router.Route(ctx, token, isValid)
+		},
+	}
+	return f.serve(command.Context(), s)
+}
+
+func (f *flags) serve(ctx context.Context, s *sidecar) error {
+	listeners, err := listen(f.address, f.socket, s.log)
 	if err == nil {
 		err = s.run(ctx, listeners...)
 	}

@@ -27,7 +27,7 @@ import (
 // A client leads from the response on, is told when to stop, and the lease moves only after it has closed its request.
 func TestLead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := start(t, func(_ *settings, e *election) { e.leader, e.rival = "pod-b", "pod-b" })
+		p := start(t, withRequests, func(_ *settings, e *election) { e.leader, e.rival = "pod-b", "pod-b" })
 		client := p.open("POST", "/lead")
 		pass(time.Hour)
 		if token := client.leads(); token != "" {
@@ -64,7 +64,7 @@ func TestLead(t *testing.T) {
 
 func TestDeadlineIsWithinTheClaim(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := start(t, func(_ *settings, e *election) { e.claimLeft = 4 * time.Second })
+		p := start(t, withRequests, func(_ *settings, e *election) { e.claimLeft = 4 * time.Second })
 		client := p.open("POST", "/lead")
 		client.leads()
 		client.said()
@@ -82,7 +82,7 @@ func TestDeadlineIsWithinTheClaim(t *testing.T) {
 // A client that leads hears something so often that it can tell a sidecar that is suspended from one with nothing to say.
 func TestPulse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := start(t)
+		p := start(t, withRequests)
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://127.0.0.1:4040/lead", nil)
 		if err != nil {
 			t.Fatal(err)
@@ -109,7 +109,7 @@ func TestPulse(t *testing.T) {
 // Whoever closes its request gives up the lease, and the next one works under another token.
 func TestClientsTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := start(t, func(s *settings, _ *election) { s.onRequest = true })
+		p := start(t, withRequests)
 		pass(time.Minute)
 		if p.Leader() != "" {
 			t.Error("the Pod leads although nobody has asked")
@@ -167,7 +167,7 @@ func TestNotice(t *testing.T) {
 
 func TestResign(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := start(t)
+		p := start(t, withRequests)
 		client := p.open("POST", "/lead")
 		if client.leads() == "" {
 			t.Fatal("the client does not lead")
@@ -185,6 +185,7 @@ func TestResign(t *testing.T) {
 		if body := <-resigned; !strings.HasPrefix(body, `{"name":"",`) || p.Leader() != "" {
 			t.Errorf("the response is %s, and %q holds the lease", body, p.Leader())
 		}
+		next := p.open("POST", "/lead")
 		pass(time.Hour - time.Second)
 		if p.Leader() != "" {
 			t.Error("the Pod stands again too early")
@@ -193,6 +194,7 @@ func TestResign(t *testing.T) {
 		if p.Leader() != self {
 			t.Error("the Pod does not stand again")
 		}
+		next.close()
 		if err := p.end(); err != nil {
 			t.Error(err)
 		}
@@ -202,8 +204,9 @@ func TestResign(t *testing.T) {
 // A client that does not stop keeps this Pod from leading, and does not keep the process from ending.
 func TestStubbornClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := start(t)
+		p := start(t, withRequests)
 		client := p.open("POST", "/lead")
+		client.leads()
 		p.Withdraw()
 		pass(5 * time.Second)
 		p.overrun("the time is up")
@@ -233,6 +236,20 @@ func TestEndOfTheCandidacyEndsTheProcess(t *testing.T) {
 		p.set(func() { p.broken = fault })
 		if err := <-p.result; !errors.Is(err, fault) {
 			t.Errorf("the process ends with %v", err)
+		}
+	})
+}
+
+func withRequests(s *settings, _ *election) { s.mode = onRequest }
+
+func TestLeadNeedsItsFlag(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := start(t)
+		if status, body := p.ask("POST", "/lead"); status != http.StatusConflict || !strings.Contains(body, "--lead-on-request") {
+			t.Errorf("%d %s", status, body)
+		}
+		if err := p.end(); err != nil {
+			t.Error(err)
 		}
 	})
 }

@@ -45,10 +45,22 @@ type elector interface {
 	CanLead() error
 }
 
+// mode is how a sidecar takes part in the election.
+type mode int
+
+const (
+	// standing: the Pod may lead at any time, and its programs ask whether it does.
+	standing mode = iota
+	// onRequest: the Pod may lead only while a client has asked for that.
+	onRequest
+	// watching: another process of the Pod elects.
+	watching
+)
+
 // settings are what a sidecar is told.
 type settings struct {
-	lease     types.NamespacedName
-	onRequest bool
+	lease types.NamespacedName
+	mode  mode
 	// notice is how long the lease is kept after the end of a term for the sake of clients that only ask who leads.
 	notice time.Duration
 	// drainLimit is how long a client may take to stop.
@@ -79,7 +91,7 @@ type sidecar struct {
 }
 
 func newSidecar(s settings) *sidecar {
-	made := &sidecar{settings: s, office: office{onRequest: s.onRequest}, stands: true, abandoned: make(chan error, 1)}
+	made := &sidecar{settings: s, office: office{onRequest: s.mode == onRequest}, stands: true, abandoned: make(chan error, 1)}
 	made.latest.Store(newsOf(answerOf(candidate.Holder{Stale: true}, "", s.lease.String()), ""))
 	made.metrics = newMetrics(made)
 	return made

@@ -65,7 +65,7 @@ func main() {
 	flag.DurationVar(&config.LeaseDuration, "lease-duration", 0, "lease duration (default 15s)")
 	flag.DurationVar(&config.RenewDeadline, "renew-deadline", 0, "renew deadline (default 10s)")
 	flag.DurationVar(&config.RetryPeriod, "retry-period", 0, "retry period (default 2s)")
-	flag.DurationVar(&config.DrainLimit, "drain-limit", 0, "drain limit (default: lease duration minus renew deadline)")
+	flag.DurationVar(&config.DrainLimit, "drain-limit", 0, "drain limit (default: the library's)")
 	flag.DurationVar(&config.FallbackAfter, "fallback-after", 0, "how long a lease is vacant before it is taken without a coordinator (0: automatic, negative: never)")
 	flag.DurationVar(&drain, "drain", 0, "how long the work takes to stop")
 	flag.BoolVar(&stubborn, "stubborn", false, "do not stop the work")

@@ -1,0 +1,26 @@
+# Copyright The lease-coordinator Authors.
+#
+# Licensed under the Apache License, Version 2.0 (the "License");
+# you may not use this file except in compliance with the License.
+# You may obtain a copy of the License at
+#
+#     http://www.apache.org/licenses/LICENSE-2.0
+#
+# Unless required by applicable law or agreed to in writing, software
+# distributed under the License is distributed on an "AS IS" BASIS,
+# WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+# See the License for the specific language governing permissions and
+# limitations under the License.
+# A Service that points to the leader of a controller with its own leader election.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: default
+resources:
+- rights.yaml
+- service.yaml
+- deployment.yaml
+images:
+# Yours: make docker-build docker-push PROGRAM=candidate IMG=...
+- name: lease-candidate
+  newName: registry.example.com/lease-candidate
+  newTag: dev

@@ -26,7 +26,7 @@ const (
 	// even if the Lease is deleted and created again. An EndpointSlice that leads to the leader has it, too.
 	FencingTokenAnnotation = Group + "/fencing-token"
 
-	// StoppingUntilAnnotation is "<fencing token> <time>" while the holder of that term waits for its work to stop. The time is the
+	// StoppingUntilAnnotation is "<holder> <fencing token> <time>" while that holder waits for its work to stop. The time is the
 	// latest at which it gives up, by its own clock.
 	StoppingUntilAnnotation = Group + "/stopping-until"
 

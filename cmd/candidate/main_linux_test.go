@@ -393,6 +393,8 @@ func TestStopping(t *testing.T) {
 		"in another session":         {[]string{"sh", "-c", `setsid sh -c "$0" TERM 0.5; true`, app}, syscall.SIGTERM, "saved", ""},
 		"another stop signal":        {[]string{"--stop-signal=USR1", "sh", "-c", app, "USR1", "0"}, syscall.SIGUSR1, "saved", ""},
 		"SIGTERM is translated":      {[]string{"--stop-signal=USR1", "sh", "-c", app, "USR1", "0"}, syscall.SIGTERM, "saved", ""},
+		"SIGINT under a shell":       {[]string{"--stop-signal=INT", "sh", "-c", `sh -c "$0" INT 0.5; true`, app}, syscall.SIGTERM, "saved", ""},
+		"SIGQUIT under bash":         {[]string{"--stop-signal=QUIT", "bash", "-c", `sh -c "$0" QUIT 0.5; true`, app}, syscall.SIGTERM, "saved", ""},
 		"longer than the lease":      {[]string{"--drain-limit=30s", "sh", "-c", app, "TERM", "7"}, syscall.SIGTERM, "saved", ""},
 		"too slow":                   {[]string{"--drain-limit=2s", "sh", "-c", app, "TERM", "60"}, syscall.SIGTERM, "", "raise --drain-limit"},
 		"a daemon waits for its job": {[]string{"sh", "-c", `trap : TERM; sh -c "echo up; sleep 6; echo done"`}, syscall.SIGTERM, "done", ""},

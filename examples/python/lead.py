@@ -13,7 +13,7 @@
 # See the License for the specific language governing permissions and
 # limitations under the License.
 
-"""A web service that runs in one Pod at a time, beside `candidate sidecar`.
+"""A web service that runs in one Pod at a time, beside `candidate sidecar --lead-on-request`.
 
 Copy lead() into your program. It needs nothing but the standard library.
 """

@@ -78,7 +78,7 @@ func (e *evaluation) yielding() Decision {
 	}
 	d := Decision{Action: None, Reason: ReasonEndOfTerm, Candidate: preferred.Name, Undecided: rivals.awaited()}
 	if until := protocol.WorkStopsBy(e.Lease); !until.IsZero() {
-		d.Detail = "its work has stopped, which it waits for until " + protocol.Timestamp(until)
+		d.Detail = "the work of " + holder.Name + " has stopped, which it waits for until " + protocol.Timestamp(until)
 	} else if holder.ObeysAnnotations {
 		d.Detail = "its work has stopped"
 	}

@@ -80,6 +80,16 @@ func NamesOnlyNode(identity string, pod *corev1.Pod) bool {
 	return isWholeHost && length >= protocol.HostMatchLength(identity, PodHostsOf(pod)...)
 }
 
+// generatedEnd matches what a workload's controller appends to the names of its Pods: an ordinal, or five random characters.
+var generatedEnd = regexp.MustCompile(`-(\d+|[bcdfghjklmnpqrstvwxz2456789]{5})$`)
+
+// MayNameSibling reports whether an identity that begins with a Pod's name could as well be another Pod's, as web-2 could beside web. It
+// is for those who do not know the other Pods.
+func MayNameSibling(identity, podName string) bool {
+	suffix, isLonger := strings.CutPrefix(identity, podName+"-")
+	return isLonger && !generatedEnd.MatchString(podName) && !protocol.IsUUID(suffix)
+}
+
 // NamesHost reports whether the name of a LeaseCandidate is the host, alone or followed by an underscore or a dash.
 func NamesHost(name, host string) bool {
 	return HostPart(name) == host || strings.HasPrefix(name, host+"-")

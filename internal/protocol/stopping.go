@@ -24,7 +24,9 @@ import (
 )
 
 // StoppingNote returns the value of v1alpha1.StoppingUntilAnnotation.
-func StoppingNote(token string, until time.Time) string { return token + " " + Timestamp(until) }
+func StoppingNote(holder, token string, until time.Time) string {
+	return holder + " " + token + " " + Timestamp(until)
+}
 
 // WorkStopsBy returns when the holder's work must have stopped; zero unless the holder has said that it waits for that. l may be nil.
 func WorkStopsBy(l *coordinationv1.Lease) time.Time {
@@ -32,9 +34,10 @@ func WorkStopsBy(l *coordinationv1.Lease) time.Time {
 	if !lease.Renewal() {
 		return time.Time{}
 	}
-	token, text, _ := strings.Cut(l.Annotations[v1alpha1.StoppingUntilAnnotation], " ")
+	// A plain elector keeps the annotations of the term before its own.
+	text, isOfTerm := strings.CutPrefix(l.Annotations[v1alpha1.StoppingUntilAnnotation], lease.Holder+" "+lease.Token+" ")
 	until, err := time.Parse(time.RFC3339, text)
-	if err != nil || token != lease.Token {
+	if !isOfTerm || err != nil || lease.Renewed.Time().Sub(until) > time.Second {
 		return time.Time{}
 	}
 	return until

@@ -79,7 +79,7 @@ func (l *loop) cancelWork(e candidacy.CancelWork) {
 		cause = fmt.Errorf("%w: %w", ErrLostLease, cause)
 	}
 	l.work.cancelled = true
-	l.work.stoppingNote = protocol.StoppingNote(l.work.term.Token.String(), time.Now().Add(l.c.config.DrainLimit))
+	l.work.stoppingNote = protocol.StoppingNote(l.c.Identity(), l.work.term.Token.String(), time.Now().Add(l.c.config.DrainLimit))
 	l.work.cancel(cause)
 }
 

@@ -36,8 +36,8 @@ spec:
         lease-coordinator.dev/candidate: "true"
     spec:
       serviceAccountName: example-operator
-      # The controllers have 5 s to stop, and the hand-over takes what the API server takes.
-      terminationGracePeriodSeconds: 20
+      # The controllers have up to 30 s to stop, and the hand-over takes what the API server takes.
+      terminationGracePeriodSeconds: 40
       securityContext:
         runAsNonRoot: true
         seccompProfile:

@@ -22,7 +22,9 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"runtime"
+	"slices"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -165,16 +167,28 @@ func (k *keeper) start(c *Command) (bool, error) {
 }
 
 func (k *keeper) signal(s syscall.Signal) {
-	switch s {
-	case syscall.SIGTERM:
+	switch {
+	case s == syscall.SIGTERM:
+		if k.spec.KillMode == CommandFirst && slices.Contains(terminalSignals, k.spec.StopSignal) && isShell(k.command) {
+			k.spec.KillMode = ControlGroup
+		}
 		if k.how.Told = true; k.spec.KillMode != ControlGroup {
 			k.stop(k.command)
 		}
-	case syscall.SIGINT, syscall.SIGQUIT, syscall.SIGWINCH:
+	case slices.Contains(terminalSignals, s):
 		_ = syscall.Kill(-k.command, s)
 	default:
 		_ = syscall.Kill(k.command, s)
 	}
+}
+
+// terminalSignals are those that a terminal sends to a whole process group. A shell relies on that: it neither passes them on nor exits.
+var terminalSignals = []syscall.Signal{syscall.SIGINT, syscall.SIGQUIT, syscall.SIGWINCH}
+
+func isShell(pid int) bool {
+	// A process that has exited is no shell.
+	program, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid))
+	return slices.Contains([]string{"sh", "ash", "bash", "busybox", "dash", "ksh", "zsh"}, filepath.Base(program))
 }
 
 // stopGroups tells the process group of each child to stop, once. Other groups are told when they have lost their parents.

@@ -147,7 +147,7 @@ exec also has exit codes of its own:
 	probeFlags.AddFlags(flags)
 	flags.StringVar(&loss, "on-loss", "", "What to do when this replica stops leading: `standby|exit`. With standby, exec keeps running and waits to lead again. Default: exit in a Pod, so that the next term starts in a new container, except with --once or after giving way to a trial; otherwise standby.")
 	flags.StringVar(&stopSignal, "stop-signal", "SIGTERM", "The `signal` that stops the command gracefully, as in the image's STOPSIGNAL. If exec receives this signal, it leaves the election, as it does on SIGTERM.")
-	flags.StringVar(&killMode, "kill-mode", "command-first", "Which processes get the stop signal: `command-first|control-group|mixed`. With command-first, the command gets it, and its descendants once it has exited. With control-group, the command's whole process group gets it at once, and other descendants when their parents have exited. With mixed, only the command gets it, and the descendants are killed once the command has exited.")
+	flags.StringVar(&killMode, "kill-mode", "command-first", "Which processes get the stop signal: `command-first|control-group|mixed`. With command-first, the command gets it, and its descendants once it has exited; but SIGINT, SIGQUIT and SIGWINCH go to the whole process group of a shell, as from a terminal. With control-group, the command's whole process group gets it at once, and other descendants when their parents have exited. With mixed, only the command gets it, and the descendants are killed once the command has exited.")
 	flags.DurationVar(&wait, "wait-timeout", 0, "Exit if this replica has been a standby for this long without a break. Default: wait forever.")
 	return command
 }

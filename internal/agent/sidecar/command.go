@@ -143,7 +143,7 @@ func (f *flags) run(ctx context.Context, config candidate.Config, router *route.
 		term, _ := candidate.TermFromContext(ctx)
 		return s.lead(ctx, term.Token, term.Left)
 	})
-	rivals, err := newRivalCheck(config, thisPod(os.Getenv))
+	rivals, err := newRivalCheck(config, thisPod(os.Getenv, time.Now()))
 	if err != nil {
 		return err
 	}
@@ -178,7 +178,7 @@ func (f *flags) runWatching(command *cobra.Command, config candidate.Config, rou
 			faults = append(faults, fmt.Errorf("--%s cannot be combined with --watch, which takes no part in the election", flag.Name))
 		}
 	})
-	pod := thisPod(os.Getenv)
+	pod := thisPod(os.Getenv, time.Now())
 	if pod == nil {
 		faults = append(faults, errors.New("--watch needs the Pod's name: set POD_NAME to its metadata.name"))
 	}

@@ -18,6 +18,8 @@ import (
 	"fmt"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"k8s.io/apimachinery/pkg/types"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -29,20 +31,26 @@ import (
 )
 
 // thisPod returns what the downward API says of this Pod; nil if it does not name it. The hostname is no substitute: it may be the node's.
-func thisPod(getenv func(string) string) *corev1.Pod {
+// The Pod has existed at least since now.
+func thisPod(getenv func(string) string, now time.Time) *corev1.Pod {
 	if getenv("POD_NAME") == "" {
 		return nil
 	}
-	return &corev1.Pod{Name: getenv("POD_NAME"), UID: types.UID(getenv("POD_UID")), Spec: corev1.PodSpec{NodeName: getenv("NODE_NAME")}}
+	return &corev1.Pod{
+		Name: getenv("POD_NAME"), UID: types.UID(getenv("POD_UID")), CreationTimestamp: metav1.NewTime(now), Spec: corev1.PodSpec{NodeName: getenv("NODE_NAME")},
+	}
 }
 
 // isHeldIn reports whether the Lease's holder runs in the Pod, by the Pod that it has recorded, or else by its identity.
 func isHeldIn(pod *corev1.Pod, l *coordinationv1.Lease) bool {
-	if recorded := protocol.Read(l).Pod(); recorded != (protocol.Pod{}) {
-		return recorded.Name == pod.Name && (pod.UID == "" || recorded.UID == string(pod.UID))
+	lease := protocol.Read(l)
+	if recorded := lease.Pod(); recorded != (protocol.Pod{}) {
+		// A plain elector of the same identity keeps the record of a former Pod of this name, which cannot have renewed since.
+		isRenewedSince := lease.Renewed.Time().After(pod.CreationTimestamp.Time)
+		return recorded.Name == pod.Name && (pod.UID == "" || recorded.UID == string(pod.UID) || isRenewedSince)
 	}
 	holders, _ := podinfo.EvidentHolders(l, protocol.HeldBy(l), []*corev1.Pod{pod})
-	return len(holders) > 0
+	return len(holders) > 0 && !podinfo.MayNameSibling(lease.Holder, pod.Name)
 }
 
 // sighting is what a sidecar that only watches has last seen of the Lease. The zero value has seen nothing.

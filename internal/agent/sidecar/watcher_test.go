@@ -33,7 +33,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
-var watchedPod = &corev1.Pod{Name: "op-1", UID: "u1", Spec: corev1.PodSpec{NodeName: "n1.example.com"}}
+var watchedPod = &corev1.Pod{Name: "op-1", UID: "u1", CreationTimestamp: metav1.Unix(998, 0), Spec: corev1.PodSpec{NodeName: "n1.example.com"}}
 
 func plainLease(holder string, renewed time.Time) *coordinationv1.Lease {
 	return &coordinationv1.Lease{ResourceVersion: "7", Spec: coordinationv1.LeaseSpec{
@@ -57,7 +57,8 @@ func TestSighting(t *testing.T) {
 		"revoked":                         {holder: v1alpha1.RevokedHolder},
 		"a claim that ended long ago":     {holder: "op-1_x", age: 15 * time.Second},
 		"a recorded Pod":                  {holder: "x", recorded: "x op-1 u1", leads: true},
-		"a former Pod of the same name":   {holder: "op-1", recorded: "op-1 op-1 u0"},
+		"a former Pod of the same name":   {holder: "op-1", recorded: "op-1 op-1 u0", age: 3 * time.Second},
+		"the record that such a Pod left": {holder: "op-1", recorded: "op-1 op-1 u0", leads: true},
 		"the node":                        {holder: "n1_x", isRefused: true},
 		"the node, with its domain":       {holder: "n1.example.com", isRefused: true},
 		"a Pod that begins like the node": {holder: "n1-op_x"},
@@ -67,6 +68,23 @@ func TestSighting(t *testing.T) {
 		s, err := sighting{}.after(l, watchedPod, now)
 		if leads := s.ownTermAt(now) != ""; leads != test.leads || (err != nil) != test.isRefused {
 			t.Errorf("%s: leads: %t, %v", name, leads, err)
+		}
+	}
+}
+
+func TestPodWhoseNameBeginsAnothers(t *testing.T) {
+	for _, test := range []struct {
+		pod, holder string
+		holds       bool
+	}{
+		{"web", "web-2", false},
+		{"web", "web-b", false},
+		{"web", "web", true},
+		{"web", "web-0b5e7c1e-55aa-4c0e-9d0e-2f6a1c3d4e5f", true},
+		{"web-7c9f8d5b96-x7k2p", "web-7c9f8d5b96-x7k2p-elector", true},
+	} {
+		if got := isHeldIn(&corev1.Pod{Name: test.pod}, plainLease(test.holder, time.Unix(2, 0))); got != test.holds {
+			t.Errorf("Pod %s holds the Lease of %s: %t", test.pod, test.holder, got)
 		}
 	}
 }

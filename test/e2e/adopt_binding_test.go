@@ -137,7 +137,7 @@ func statefulSetHasANamesake(t *testing.T, f *field) {
 	lease := f.heldLease("db", pod.Name+aUUID)
 	f.patch(lease, `{"spec": {"leaseDurationSeconds": 8}}`)
 	f.prints(0, "No lease to adopt", "adopt", "--all", "-n", f.ns, "--dry-run")
-	f.prints(3, "adopt namesake/db --pods-namespace NAMESPACE", "adopt", "-n", dev.ns, "statefulset/db", "--dry-run")
+	f.prints(3, "adopt namesake/db --pods-namespace "+dev.ns, "adopt", "-n", dev.ns, "statefulset/db", "--dry-run")
 	f.prints(0, "in namespace "+dev.ns, "adopt", "namesake/db", "--pods-namespace", dev.ns, "--dry-run")
 
 	f.createAll(f.policy("db", "leases: [db], pods: {selector: {matchLabels: {app: db}}}"))
@@ -188,7 +188,8 @@ func providersShareASelector(_ *testing.T, f *field) {
 	provider("balancer")
 	f.prints(0, "providers/backup", "explain", "-n", f.ns, "deployment/backup")
 	f.must(f.cluster.Client().Delete(f.ctx, backup, client.GracePeriodSeconds(0)))
-	f.prints(0, "deletes LeasePolicy backup", "unadopt", "-n", f.ns, "deployment/backup", "--yes")
+	f.prints(3, "leasectl unadopt providers/backup", "unadopt", "-n", f.ns, "deployment/backup", "--yes")
+	f.prints(0, "deletes LeasePolicy backup", "unadopt", "providers/backup", "--yes")
 	f.storedPolicy("balancer")
 }
 
@@ -245,7 +246,7 @@ func canaryHoldsTheLease(_ *testing.T, f *field) {
 	f.prints(0, "is adopted", "adopt", "-n", f.ns, "deployment/main", "--yes")
 	f.takeOver(lease, f.release("canary", map[string]string{"app": "op", "track": "canary"}))
 	f.prints(0, "canary/op", "explain", "-n", f.ns, "deployment/main")
-	f.prints(0, "deletes LeasePolicy op", "unadopt", "-n", f.ns, "deployment/main", "--dry-run")
+	f.prints(3, "leasectl unadopt canary/op", "unadopt", "-n", f.ns, "deployment/main", "--dry-run")
 }
 
 func anotherProgramFollowsOnlyALostLeader(_ *testing.T, f *field) {

@@ -53,3 +53,6 @@
 - changelog: "`handoff` and `drain` exit with 3 if they can see that no coordinator is active."
   differences:
   - '\S+/no-coordinator/\w+ admin (drain|handoff \S+): exit code: 0 -> 3'
+- changelog: "In JSON output, read `impact`, `remedy` and `revisitAt` instead of `follows`, `mend` and `lookAgainAt`."
+  differences:
+  - '.* explain[^:]*: \S*\.lookAgainAt: \S+ -> absent'

@@ -38,6 +38,7 @@ landing_e2e=(
   TestSkewedUpgrade                              # a skewed upgrade
   TestAdoptPage TestCatalogue                    # adoption
   TestAdoptionBindsOnlyCompetitors
+  TestStatus TestDryRunRecordsGaps               # status and report
   TestLeaderLeavesBeforeItsAPIServerStops        # announced stops
   TestGuardHoldsADrainForTheHandOff              # the guard
   TestGuardByHelm

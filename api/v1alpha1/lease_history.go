@@ -118,11 +118,30 @@ type LeaseTerm struct {
 	// endUnseen is true if endReason is Unknown because no coordinator watched the term end. The end may have been planned.
 	// +optional
 	EndUnseen bool `json:"endUnseen,omitempty"`
+	// exit is set if the kubelet reported that the holder's container exited while it led, and the lease was not released.
+	// +optional
+	Exit *TermExit `json:"exit,omitempty"`
 	// gaps are the longest times in which the holder did not renew, oldest first. The last one may have ended the term.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=4
 	Gaps *[]RenewalGap `json:"gaps,omitempty"`
+}
+
+// TermExit says when a leader's container exited, and what decides how long plain election would have taken to replace it.
+type TermExit struct {
+	// afterRenewal is how long the container ran after the last renewal, to within a second.
+	// +required
+	AfterRenewal metav1.Duration `json:"afterRenewal"`
+	// leaseDuration is the holder's.
+	// +required
+	LeaseDuration metav1.Duration `json:"leaseDuration"`
+	// retryPeriod is how often the holder renewed; 0 if that is not known.
+	// +required
+	RetryPeriod metav1.Duration `json:"retryPeriod"`
+	// resumable is true if the next container has the same identity, and so need not wait for the Lease to expire.
+	// +optional
+	Resumable bool `json:"resumable,omitempty"`
 }
 
 // RenewalGaps returns the term's gaps; nil if it has none. The field is a pointer so that terms stay comparable.

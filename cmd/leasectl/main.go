@@ -12,29 +12,13 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Command leasectl shows who leads the leases of a cluster, and lets operators step in. Installed as kubectl-lease_coordinator, it is a
-// plugin of kubectl.
+// Command leasectl shows who leads the leases of a cluster, and lets operators step in. It is the kubectl plugin, for use by itself.
 package main
 
 import (
-	"context"
 	"os"
-	"os/signal"
-	"syscall"
 
-	"github.com/lease-coordinator/coordinator/internal/cli"
-	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
+	"github.com/lease-coordinator/coordinator/internal/cli/pluginmain"
 )
 
-func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	cli.OnInterrupt(ctx, os.Exit)
-	cli.DiscardLibraryLog()
-	os.Exit(run(ctx, os.Args, cli.Streams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr}))
-}
-
-func run(ctx context.Context, args []string, streams cli.Streams) int {
-	name, args := cli.Called(args)
-	return cli.Execute(ctx, cli.NewPlugin(streams, name, cliruntime.New), streams, args)
-}
+func main() { os.Exit(pluginmain.Run()) }

@@ -25,6 +25,9 @@ metrics:
   bindAddress: :8443
 strategies:
 - "*"
-# Strategies for certain leases, whatever their candidates ask for: leaseStrategies:
+# The strategy of every lease that has no setting of its own:
+# strategy: OldestMinorVersion
+# Strategies for certain leases, whatever their candidates ask for:
+# leaseStrategies:
 # - lease: default/my-controller
 #   strategy: lease-coordinator.dev/NewestBinaryVersion

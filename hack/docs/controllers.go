@@ -21,7 +21,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lease-coordinator/coordinator/internal/cli/adopt/downtime"
+	"github.com/lease-coordinator/coordinator/internal/inspect/downtime"
 	"github.com/lease-coordinator/coordinator/test/catalogue"
 )
 

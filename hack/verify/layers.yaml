@@ -23,9 +23,9 @@ linters:
   enable: [depguard, forbidigo]
   exclusions:
     rules:
-    - {text: now is an argument, path-except: "^internal/(candidacy|election|inspect/doctor/checks|kube/rbac|podcandidate|podinfo|protocol|shell|strategy)/"}
+    - {text: now is an argument, path-except: "^internal/(candidacy|election|inspect/doctor/checks|inspect/report|inspect/status|kube/rbac|podcandidate|podinfo|protocol|shell|strategy)/"}
     - {text: now is an argument, path: _test\.go$}
-    - {text: wait for the event, path-except: "_test\\.go$|^internal/(candidacy|election|inspect/doctor/checks|kube/rbac|podcandidate|podinfo|protocol|shell|strategy)/"}
+    - {text: wait for the event, path-except: "_test\\.go$|^internal/(candidacy|election|inspect/doctor/checks|inspect/report|inspect/status|kube/rbac|podcandidate|podinfo|protocol|shell|strategy)/"}
   settings:
     forbidigo:
       analyze-types: true
@@ -35,7 +35,7 @@ linters:
     depguard:
       rules:
         pure:
-          files: ["!$test", "${base-path}/internal/{candidacy,election,inspect/doctor/checks,kube/rbac,podcandidate,podinfo,protocol,shell,strategy}/**"]
+          files: ["!$test", "${base-path}/internal/{candidacy,election,inspect/doctor/checks,inspect/report,inspect/status,kube/rbac,podcandidate,podinfo,protocol,shell,strategy}/**"]
           deny:
           - {pkg: k8s.io/client-go, desc: pure code has no client}
           - {pkg: sigs.k8s.io/controller-runtime, desc: pure code has no client}
@@ -148,7 +148,7 @@ linters:
         config:
           <<: *layer
           files: ["!$test", "${base-path}/internal/config/**"]
-          allow: [*api, *console, *election, *kube, *protocol, *strategy, &telemetry github.com/lease-coordinator/coordinator/internal/telemetry]
+          allow: [*api, *console, *election, *kube, *protocol, *strategy, &telemetry github.com/lease-coordinator/coordinator/internal/telemetry, github.com/lease-coordinator/coordinator/internal/version]
         inspect:
           <<: *layer
           files: ["!$test", "${base-path}/internal/inspect/**"]
@@ -196,7 +196,7 @@ linters:
         cli-adopt:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/adopt/**"]
-          allow: [*api, &downtime github.com/lease-coordinator/coordinator/internal/cli/adopt/downtime, github.com/lease-coordinator/coordinator/internal/cli/cmdbase, *console, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *shell, *strategy]
+          allow: [*api, github.com/lease-coordinator/coordinator/internal/cli/cmdbase, *console, *election, *inspect, *kube, *podcandidate, *podinfo, *protocol, *shell, *strategy]
         cli-fencingpolicy:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/fencingpolicy/**"]
@@ -220,7 +220,7 @@ linters:
         hack-docs:
           <<: *layer
           files: ["!$test", "${base-path}/hack/docs/**"]
-          allow: [*api, github.com/lease-coordinator/coordinator/test/catalogue, &compatibility github.com/lease-coordinator/coordinator/test/e2e/compatibility, *downtime, *election, *inspect, *telemetry]
+          allow: [*api, github.com/lease-coordinator/coordinator/test/catalogue, &compatibility github.com/lease-coordinator/coordinator/test/e2e/compatibility, *election, *inspect, *telemetry]
         hack-verify:
           <<: *layer
           files: ["!$test", "${base-path}/hack/verify/**"]

@@ -83,6 +83,8 @@ var purePackages = []string{
 	"internal/kube/rbac",
 	"internal/candidacy",
 	"internal/inspect/doctor/checks",
+	"internal/inspect/report",
+	"internal/inspect/status",
 	"internal/election",
 	"internal/podcandidate",
 	"internal/podinfo",

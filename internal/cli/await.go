@@ -63,7 +63,8 @@ func await(ctx context.Context, o *cmdbase.Operation, on *cmdbase.Objects, moves
 				return false, cmdbase.Refused("cannot hand off %s: %s", m.Lease, whyRefused(unlimited, o, on, x.Key, c))
 			case !l.Renewal() || l.Holder == m.From:
 				return false, nil
-			case c.to != "" && l.Holder != c.to:
+			}
+			if c.outcome.sawLeader(m.Lease, l.Holder); c.to != "" && l.Holder != c.to {
 				return false, console.Ended{Code: cmdbase.ExitAnother, Err: fmt.Errorf("%s leads %s, not %s", l.Holder, m.Lease, c.to)}
 			}
 			return true, nil

@@ -88,6 +88,10 @@ func newCompletion(streams Streams) *cobra.Command {
 		Args:                  cobra.MatchAll(cobra.ExactArgs(1), cobra.OnlyValidArgs),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			root := cmd.Root()
+			if root.DisplayName() == kubectlName {
+				// The script completes, and runs, the program of that name.
+				root.Use = kubectlFile
+			}
 			switch args[0] {
 			case "bash":
 				return cmdbase.Printed(root.GenBashCompletionV2(streams.Out, true))

@@ -145,7 +145,7 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 	}
 	fs := command.Flags()
 	fs.SortFlags = false
-	out.addFormat(fs, "")
+	out.addFormat(fs)
 	fs.BoolVar(&problemsOnly, "problems-only", false, "Print only problems. Leave out informational notes and the checks that passed. This is the default for -o text; other formats have all findings.")
 	fs.BoolP("all-namespaces", "A", false, "Has no effect: doctor always checks all namespaces that you may read.")
 	fs.DurationVar(&watch, "watch", 15*time.Second, "How long to wait for the coordinator to renew its own Lease, which shows that it is running. With 0, doctor does not wait, and relies on that Lease's last renewal time.")
@@ -160,6 +160,7 @@ Exit codes: 0 no problem, 1 no problem but something could not be checked, 2 inv
 		flags.AddElection(fs)
 	})
 	fs.Lookup("namespace").Usage = "Namespace in which doctor creates a test Lease as a dry run. If you lack permission to read all namespaces, doctor checks only this namespace. Default: the context's namespace."
+	cmdbase.CompleteFlags(command, cluster)
 	return command
 }
 

@@ -82,7 +82,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 	}
 	command.ValidArgsFunction = r.CompleteLease
 	fs := command.Flags()
-	out.addFlags(fs, "")
+	out.addFlags(fs)
 	r.AddIncludePlain(fs)
 	r.AddAllNamespaces(fs)
 	r.AddFlags(command)

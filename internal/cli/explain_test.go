@@ -161,6 +161,7 @@ func TestExplainFields(t *testing.T) {
 			}
 			for _, c := range ranking {
 				delete(c, "priorityUntil") // Only if there is one.
+				delete(c, "gone")          // Only if it is.
 				if got, want := fields(c), []string{"admissible", "keys", "name", "reason", "state"}; !slices.Equal(got, want) {
 					t.Errorf("%s: a candidate has fields %q, want %q", file, got, want)
 				}
@@ -255,7 +256,7 @@ func TestExplainStandardInput(t *testing.T) {
 // with what the page shows.
 func TestDocumentedSamples(t *testing.T) {
 	const documented, program = "../../docs/reference/kubectl.md", kubectlName
-	dumps := map[string]string{"list": "explain/several", "history": "plugin/history", "explain": "explain/waiting", "plan": "plan/control_plane"}
+	dumps := map[string]string{"list": "explain/several", "history": "plugin/history", "report": "plugin/history", "status": "plugin/status", "explain": "explain/waiting", "plan": "plan/control_plane"}
 	page, err := os.ReadFile(documented)
 	if err != nil {
 		t.Fatal(err)

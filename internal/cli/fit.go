@@ -16,6 +16,7 @@ package cli
 
 import (
 	"io"
+	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
@@ -54,8 +55,8 @@ func withoutUUIDs(holders []string) func(string) string {
 	}
 }
 
-// fitted prints a table whose last column holds a sentence, within tableWidth. If necessary, it wraps the sentences and shortens the
-// longest cells of the other columns. With -o wide or --no-headers, each row is printed in full on one line.
+// fitted prints a table whose last column holds a sentence, within tableWidth. If necessary, it wraps the sentences and, on a terminal,
+// shortens the longest cells of the other columns. With -o wide or --no-headers, each row is printed in full on one line.
 func (o *output) fitted(w io.Writer, rows [][]string) error {
 	if o.format == console.Wide || o.noHeaders {
 		return o.table(w, rows)
@@ -76,14 +77,19 @@ func (o *output) fitted(w io.Writer, rows [][]string) error {
 		widths[slices.Index(widths, slices.Max(widths))]--
 	}
 	sentenceWidth := minSentenceWidth + max(0, -excessWidth)
+	shortened := elided
+	if !isTerminal(w) {
+		// Another program may look for the name.
+		shortened = func(name string, _ int) string { return name }
+	}
 	var lines [][]string
 	for _, row := range rows {
 		for i, width := range widths {
-			row[i] = elided(row[i], width)
+			row[i] = shortened(row[i], width)
 		}
 		words := strings.Split(row[lastColumn], " ")
 		for i, word := range words {
-			words[i] = elided(word, sentenceWidth)
+			words[i] = shortened(word, sentenceWidth)
 		}
 		for _, part := range console.Wrap(strings.Join(words, " "), sentenceWidth) {
 			lines = append(lines, append(row[:lastColumn:lastColumn], part))
@@ -102,4 +108,13 @@ func elided(name string, width int) string {
 	}
 	keptRunes := width - len(ellipsis)
 	return string(runes[:keptRunes/2]) + ellipsis + string(runes[len(runes)-(keptRunes+1)/2:])
+}
+
+func isTerminal(w io.Writer) bool {
+	file, hasStat := w.(interface{ Stat() (fs.FileInfo, error) })
+	if !hasStat {
+		return false
+	}
+	info, err := file.Stat()
+	return err == nil && info.Mode()&fs.ModeCharDevice != 0
 }

@@ -16,6 +16,8 @@ package cli
 
 import (
 	"fmt"
+	"io/fs"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -25,6 +27,11 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/inspect/timeline"
 )
+
+// terminal is a buffer that passes for a character device.
+type terminal struct{ strings.Builder }
+
+func (*terminal) Stat() (fs.FileInfo, error) { return os.Stat(os.DevNull) }
 
 // Whatever the names, history fits, tells two holders apart and keeps its sentences, while -o wide shows all.
 func TestHistoryFits(t *testing.T) {
@@ -45,7 +52,7 @@ func TestHistoryFits(t *testing.T) {
 				{Lease: test.lease, Holder: first, Acquired: &now, Ended: &now, EndReason: "StoppedRenewing", EndMessage: why},
 			}
 			printed := func(format console.Format, several bool) string {
-				var text strings.Builder
+				var text terminal
 				if err := printTerms(Streams{Out: &text}, terms, now.Time, &output{format: format}, several); err != nil {
 					t.Fatal(err)
 				}
@@ -61,6 +68,11 @@ func TestHistoryFits(t *testing.T) {
 				if words := strings.Join(strings.Fields(text), " "); !strings.Contains(words, test.shows) || strings.Count(words, "so forth") != 2 {
 					t.Errorf("%q or the end of a sentence is missing:\n%s", test.shows, text)
 				}
+			}
+			var piped strings.Builder
+			if err := printTerms(Streams{Out: &piped}, terms, now.Time, &output{format: console.Text}, true); err != nil ||
+				!strings.Contains(piped.String(), test.lease) || strings.Contains(piped.String(), "...") {
+				t.Errorf("a name is shortened in a pipe: %v\n%s", err, &piped)
 			}
 			wide := printed(console.Wide, true)
 			for _, want := range []string{test.lease, first, second, why} {

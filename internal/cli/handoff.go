@@ -21,6 +21,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/inspect/status"
+
 	"github.com/lease-coordinator/coordinator/internal/shell"
 
 	"github.com/spf13/cobra"
@@ -64,6 +66,7 @@ func NewHandoff(streams Streams, cluster Cluster) *cobra.Command {
 	o := cmdbase.NewOperation(streams, cluster)
 	var to, reason string
 	var hold time.Duration
+	var result outcome
 	command := &cobra.Command{
 		Use:   "handoff LEASE [--to CANDIDATE | --away]",
 		Short: "Transfer leadership to another candidate",
@@ -80,7 +83,7 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
 			if err := requireCoordinator(on, x.Key); err != nil {
 				return err
 			}
-			c := change{must: []types.NamespacedName{x.Key}}
+			c := change{must: []types.NamespacedName{x.Key}, outcome: &result}
 			if to != "" {
 				name, _ := cmdbase.CutType(to, slices.Concat(nodeTypes, candidateTypes))
 				target, err := findCandidate(cmd.Context(), on, name, x.Key)
@@ -90,7 +93,7 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
 				c.to = target.Name
 			}
 			until := after(on, hold)
-			if l := newListed(x); c.to != "" && l.Leader == c.to && l.State == stateLed {
+			if l := newListed(x); c.to != "" && l.Leader == c.to && l.State == status.Led {
 				if c.must = nil; hold <= 0 {
 					o.Say("%s already leads %s.", c.to, x.Key)
 					return nil
@@ -116,6 +119,7 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
 	fs.DurationVar(&hold, "hold", 0, "How long the new leader keeps the lease. Default: 5m.")
 	fs.StringVar(&reason, "reason", "", "Reason to record in the lease's history.")
 	command.MarkFlagsMutuallyExclusive("to", "away")
+	addOutcomeFlag(command, o, &result)
 	o.AddFlags(command)
 	_ = command.RegisterFlagCompletionFunc("to", func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		return o.Offer(cmd, func(on *cmdbase.Objects) (names []string) {

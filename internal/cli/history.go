@@ -21,6 +21,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/election/term"
+
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -42,14 +44,14 @@ import (
 func NewHistory(streams Streams, cluster Cluster) *cobra.Command {
 	r := cmdbase.NewReading(streams, cluster)
 	var out output
-	var since time.Duration
+	var since period
 	command := &cobra.Command{
 		Use:   "history [LEASE]",
 		Short: "Show the past leaders of a lease, and why each took over",
 		Long: `List the current and past leaders of a lease, newest first. Each row shows when that leader took over, why, and how long
 it led. The row also shows how long the lease had no leader before that. If the lease has no leader now, the first row
 says so. A '~' marks an estimate, and a '<' an upper bound. A '?' marks a value that no coordinator saw.
-Long names are shortened; -o wide shows them whole. A second table says why leaders lost the lease, and when they missed renewals.
+On a terminal, long names are shortened; -o wide shows them whole. A second table says why leaders lost the lease, and when they missed renewals.
 
 Without LEASE, all leases of the namespace are shown. -o html writes a timeline as one self-contained file.`,
 		Example: `  coordinator history -n kube-system kube-scheduler --since 24h
@@ -57,21 +59,22 @@ Without LEASE, all leases of the namespace are shown. -o html writes a timeline 
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := r.LeaseIn(cmd.Context(), args)
-			if err := cmp.Or(err, out.parse(cluster, "html")); err != nil {
+			if err := cmp.Or(err, out.parse(cluster)); err != nil {
 				return err
 			}
 			read, err := r.Read(cmd.Context(), name)
 			if err != nil {
 				return err
 			}
-			terms, err := readTerms(cmd.Context(), r, read, name, since)
+			keys, err := readHistories(cmd.Context(), r, read, name)
 			if err != nil {
 				return err
 			}
+			terms := termsOf(read, keys, since)
 			return printItems(streams.Out, &out, terms, false, func() error {
 				switch {
 				case out.name == "html":
-					return timeline.Write(streams.Out, terms, read.Now)
+					return timeline.Write(streams.Out, terms, reportOn(read, keys, since).Sentences(), read.Now)
 				case !out.text():
 					return encode(streams.Out, out.format, terms)
 				case len(terms) == 0:
@@ -84,39 +87,34 @@ Without LEASE, all leases of the namespace are shown. -o html writes a timeline 
 	}
 	command.ValidArgsFunction = r.CompleteLease
 	fs := command.Flags()
-	fs.DurationVar(&since, "since", 0, "Show only the current leader, and the leaders that stopped leading within this time, such as the last 24h.")
-	out.addFlags(fs, "html, ")
+	fs.Var(&since, "since", "Show only the current leader, and the leaders that stopped leading within this time, such as the last 24h or 7d.")
+	out.addFlags(fs, "html")
 	r.AddAllNamespaces(fs)
 	r.AddFlags(command)
 	return command
 }
 
-// readTerms returns the terms of a lease or of all, newest first. The present one is in the Lease, even if nobody keeps a history.
-func readTerms(ctx context.Context, r *cmdbase.Reading, on *cmdbase.Objects, name string, since time.Duration) ([]timeline.Term, error) {
-	keys, err := readHistories(ctx, r, on, name)
-	if err != nil {
-		return nil, err
-	}
-	var terms []timeline.Term
-	from := metav1.NewMicroTime(on.Now.Add(-since))
+// termsOf returns the terms of each lease, newest first. The present one is in the Lease, even if nobody keeps a history.
+func termsOf(on *cmdbase.Objects, keys []types.NamespacedName, since period) (terms []timeline.Term) {
+	from := metav1.NewMicroTime(since.start(on.Now))
 	for _, key := range keys {
 		x, lease := on.Of(key), on.View().Ledger.Known(key).Lease
 		for i, t := range history.UpToDate(on.Terms[key], lease, x) {
-			term := timeline.Term{Lease: key.String(), LeaseTerm: t, Why: history.Sentence(t)}
+			shown := timeline.Term{Lease: key.String(), LeaseTerm: t, Why: history.Sentence(t)}
 			if i == 0 {
-				term.Current = t.Ended.IsZero() && (x.Leader() != "" || lease == nil)
+				shown.Current = t.Ended.IsZero() && (x.Leader() != "" || lease == nil)
 			}
 			if i == 0 && x.Leader() == "" && !t.Ended.IsZero() {
-				term.Outage = whyVacant(x)
+				shown.Outage = whyVacant(x)
 			}
-			terms = append(terms, term)
+			terms = append(terms, shown)
 			// Each term has ended by the time that the next one began.
 			if since > 0 && t.Acquired.Before(&from) {
 				break
 			}
 		}
 	}
-	return terms, nil
+	return terms
 }
 
 // whyVacant says why a lease has no leader.
@@ -256,7 +254,7 @@ func printLosses(streams Streams, terms []timeline.Term, shown func(string) stri
 			}
 			rows = append(rows, []string{t.Lease, shown(t.Holder), at, t.EndReason, shown(t.EndMessage)})
 		}
-		for _, g := range slices.Backward(history.Survived(t.LeaseTerm)) {
+		for _, g := range slices.Backward(term.Survived(t.LeaseTerm)) {
 			rows = append(rows, []string{t.Lease, shown(t.Holder), protocol.Timestamp(g.Since.Time), g.Reason, shown(history.GapSentence(g))})
 		}
 	}

@@ -21,12 +21,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/inspect/status"
+
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -37,10 +38,11 @@ import (
 
 // listed is a lease in a list. Programs read it, so a removal needs an upgrade step.
 type listed struct {
-	Namespace string `json:"namespace"`
-	Name      string `json:"name"`
-	// State is one of the states below.
-	State string `json:"state"`
+	Namespace string       `json:"namespace"`
+	Name      string       `json:"name"`
+	State     status.State `json:"state"`
+	// Strategy is the one that applies; "" for plain election, or if that is unknown.
+	Strategy string `json:"strategy"`
 	// Leader is who leads, and Node where; "" for nobody, or if that is unknown.
 	Leader string `json:"leader"`
 	Node   string `json:"node"`
@@ -71,16 +73,9 @@ type listed struct {
 	pod string
 }
 
-// States of a lease.
-const (
-	stateLed    = "Led"
-	stateMoving = "Moving" // its leader is to yield, or its next one has yet to take up
-	stateVacant = "Vacant"
-	statePaused = "Paused"
-)
-
 func newListed(x *election.Explanation) listed {
-	l := listed{Namespace: x.Key.Namespace, Name: x.Key.Name, State: stateLed, Leader: x.Leader(), Candidates: len(x.Ranking), Sentence: x.Decision.Sentence(), Drains: x.Drains}
+	l := listed{Namespace: x.Key.Namespace, Name: x.Key.Name, State: status.StateOf(x), Leader: x.Leader(), Candidates: len(x.Ranking), Sentence: x.Decision.Sentence(), Drains: x.Drains}
+	l.Strategy = string(x.Strategy)
 	if skew := x.Skew(); skew != "" {
 		l.Warnings = append(l.Warnings, "version skew: "+skew)
 	}
@@ -108,14 +103,6 @@ func newListed(x *election.Explanation) listed {
 		if leader.Pod != nil {
 			l.pod = leader.Name
 		}
-	}
-	switch {
-	case x.Decision.Reason == election.ReasonPaused:
-		l.State = statePaused
-	case x.Holder() != "" && (l.Preferred != "" || x.AwaitingTakeUp || x.Holder() == v1alpha1.RevokedHolder):
-		l.State = stateMoving
-	case l.Leader == "":
-		l.State = stateVacant
 	}
 	return l
 }
@@ -152,7 +139,7 @@ election. The column LEADER shows the leader's host or Pod; -o wide shows its fu
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name, err := r.LeaseIn(cmd.Context(), args)
-			if err := cmp.Or(err, out.parse(cluster, "name")); err != nil {
+			if err := cmp.Or(err, out.parse(cluster)); err != nil {
 				return err
 			}
 			shown := map[types.NamespacedName]string{}
@@ -165,7 +152,7 @@ election. The column LEADER shows the leader's host or Pod; -o wide shows its fu
 	}
 	command.ValidArgsFunction = r.CompleteLease
 	fs := command.Flags()
-	out.addFlags(fs, "name, ")
+	out.addFlags(fs, "name")
 	fs.BoolVarP(&watch, "watch", "w", false, "After listing, print a lease again whenever its leader or state changes.")
 	r.AddIncludePlain(fs)
 	r.AddAllNamespaces(fs)
@@ -210,7 +197,7 @@ func printLeaseList(ctx context.Context, r *cmdbase.Reading, out *output, name s
 		if l.Plain = plainOf(read, x); l.Plain != nil {
 			l.Node = l.Plain.Node
 		}
-		if state := l.State + " " + l.Leader; shown[key] != state {
+		if state := string(l.State) + " " + l.Leader; shown[key] != state {
 			list, shown[key] = append(list, l), state
 		}
 	}
@@ -264,7 +251,11 @@ func adviseOn(ctx context.Context, r *cmdbase.Reading, read *cmdbase.Objects, li
 }
 
 func printList(streams Streams, list []listed, layout listLayout, now time.Time, out *output) error {
-	err := out.table(streams.Out, layout.rows(list, now))
+	printTable := out.table
+	if layout.watching {
+		printTable = out.continuedTable
+	}
+	err := printTable(streams.Out, layout.rows(list, now))
 	if i := slices.IndexFunc(list, listed.adoptable); i >= 0 && !out.noHeaders {
 		fmt.Fprintln(streams.ErrOut, "To coordinate a plain election: "+console.Clean(list[i].Plain.Adopt))
 	}

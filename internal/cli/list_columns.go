@@ -85,7 +85,7 @@ func (layout listLayout) columns(now time.Time) (columns []listColumn) {
 	add(wide, "PREFERRED", func(l listed) string { return l.Preferred }, nil)
 	add(wide, "CANDIDATES", func(l listed) string { return l.countText(l.Candidates) }, nil)
 	add(true, "OTHERS", func(l listed) string { return l.countText(l.Others) }, nil)
-	add(true, "STATE", func(l listed) string { return l.State }, nil)
+	add(true, "STATE", func(l listed) string { return string(l.State) }, nil)
 	add(true, "VERSION", func(l listed) string { return l.Version }, nil)
 	add(wide, "NEXT", func(l listed) string { return l.Sentence }, nil)
 	add(plain, "ELECTION", listed.electionText, listed.isPlain)
@@ -94,6 +94,7 @@ func (layout listLayout) columns(now time.Time) (columns []listColumn) {
 	add(plain, "TRANSITIONS", listed.transitionsText, listed.isPlain)
 	add(true, "OTHER-VERSIONS", func(l listed) string { return strings.Join(l.OtherVersions, ",") }, func(l listed) bool { return len(l.OtherVersions) > 0 })
 	add(true, "DRAINED", listed.drainsText, func(l listed) bool { return len(l.Drains) > 0 })
+	add(wide, "STRATEGY", func(l listed) string { return l.Strategy }, nil)
 	return columns
 }
 

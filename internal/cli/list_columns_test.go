@@ -39,7 +39,7 @@ func TestListHeadings(t *testing.T) {
 		"a watch on a quiet day": {listLayout{showsPlainLeases: true, watching: true}, listed{}, ordinary + ofPlain + " OTHER-VERSIONS DRAINED"},
 		"the wide format": {
 			listLayout{allNamespaces: true, wide: true, showsPlainLeases: true}, listed{Plain: &explain.Plain{}},
-			"NAMESPACE LEASE LEADER NODE FOR RENEWED PREFERRED CANDIDATES OTHERS STATE VERSION NEXT ELECTION POD TRANSITIONS",
+			"NAMESPACE LEASE LEADER NODE FOR RENEWED PREFERRED CANDIDATES OTHERS STATE VERSION NEXT ELECTION POD TRANSITIONS OTHER-VERSIONS DRAINED STRATEGY",
 		},
 	} {
 		if got := strings.Join(test.layout.rows([]listed{test.lease}, time.Time{})[0], " "); got != test.want {
@@ -74,5 +74,20 @@ func TestNoLeaseMovesAColumn(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestWatchKeepsItsColumns(t *testing.T) {
+	var text strings.Builder
+	out := &output{}
+	for _, row := range [][]string{{"a-long-name", "Led", "x"}, {"b", "Vacant", "y"}} {
+		if err := out.continuedTable(&text, [][]string{{"LEASE", "STATE-OF-IT", "LAST"}, row}); err != nil {
+			t.Fatal(err)
+		}
+		out.noHeaders = true
+	}
+	const want = "LEASE        STATE-OF-IT  LAST\na-long-name  Led          x\nb            Vacant       y\n"
+	if text.String() != want {
+		t.Errorf("got\n%swant\n%s", &text, want)
 	}
 }

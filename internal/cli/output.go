@@ -22,6 +22,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -43,6 +44,9 @@ type output struct {
 	// name is the value of --output, and sortBy is the value of --sort-by.
 	name, sortBy string
 	noHeaders    bool
+	ownFormats   []string
+	// widths has the widest cell so far of each column, so that the rows of a watch line up with earlier ones.
+	widths []int
 
 	// parse sets one of these fields, unless --output names a format that is specific to the command.
 	format   console.Format
@@ -55,19 +59,22 @@ type column struct {
 	path   *jsonpath.JSONPath
 }
 
-// addFormat adds --output, which is the only output flag for a command that prints a single item. extraFormats goes into the help text.
-func (o *output) addFormat(fs *pflag.FlagSet, extraFormats string) {
-	fs.StringVarP(&o.name, "output", "o", string(console.Text), "Output format: text, wide, "+extraFormats+"json, yaml or custom-columns=SPEC. The kubectl plugin also accepts jsonpath=TEMPLATE and go-template=TEMPLATE. In a template, the entries of a list are under .items.")
+// addFormat adds --output, which is the only output flag for a command that prints a single item. The command prints ownFormats itself.
+func (o *output) addFormat(fs *pflag.FlagSet, ownFormats ...string) {
+	o.ownFormats = ownFormats
+	formats := slices.Concat([]string{"text", "wide"}, ownFormats, []string{"json", "yaml"})
+	fs.StringVarP(&o.name, "output", "o", string(console.Text), "Output format: "+strings.Join(formats, ", ")+" or custom-columns=SPEC. The kubectl plugin also accepts jsonpath=TEMPLATE and go-template=TEMPLATE. In a template, the entries of a list are under .items.")
+	cmdbase.OfferValues(fs, "output", formats...)
 }
 
-func (o *output) addFlags(fs *pflag.FlagSet, extraFormats string) {
-	o.addFormat(fs, extraFormats)
+func (o *output) addFlags(fs *pflag.FlagSet, ownFormats ...string) {
+	o.addFormat(fs, ownFormats...)
 	fs.BoolVar(&o.noHeaders, "no-headers", false, "Do not print the column headers.")
 	fs.StringVar(&o.sortBy, "sort-by", "", "Sort by this field, given as a JSONPath into the output of -o json.")
 }
 
-// parse parses --output. Besides the common formats, it accepts extraFormats, which the command prints itself.
-func (o *output) parse(cluster Cluster, extraFormats ...string) (err error) {
+// parse parses --output.
+func (o *output) parse(cluster Cluster) (err error) {
 	if specs, isCustomColumns := strings.CutPrefix(o.name, "custom-columns="); isCustomColumns {
 		for spec := range strings.SplitSeq(specs, ",") {
 			header, field, _ := strings.Cut(spec, ":")
@@ -82,9 +89,9 @@ func (o *output) parse(cluster Cluster, extraFormats ...string) (err error) {
 	if printers, ok := cluster.(templatePrinters); ok {
 		o.template, err = printers.Printer(o.name)
 	}
-	if err == nil && o.template == nil && !slices.Contains(extraFormats, o.name) {
-		if o.format, err = console.ParseFormat(o.name); err != nil && len(extraFormats) > 0 {
-			err = fmt.Errorf("%w, or %s", err, strings.Join(extraFormats, ", "))
+	if err == nil && o.template == nil && !slices.Contains(o.ownFormats, o.name) {
+		if o.format, err = console.ParseFormat(o.name); err != nil && len(o.ownFormats) > 0 {
+			err = fmt.Errorf("%w, or %s", err, strings.Join(o.ownFormats, ", "))
 		}
 	}
 	if err != nil {
@@ -213,8 +220,8 @@ func printItems[T any](w io.Writer, output *output, items []T, isSingleItem bool
 	return cmdbase.Printed(output.table(w, rows))
 }
 
-func encode[T any](w io.Writer, format console.Format, items []T) error {
-	document, err := console.Encode(format, items)
+func encode[T any](w io.Writer, format console.Format, value T) error {
+	document, err := console.Encode(format, value)
 	if err == nil {
 		_, err = w.Write(document)
 	}
@@ -226,4 +233,23 @@ func (o *output) table(w io.Writer, rows [][]string) error {
 		rows = rows[1:]
 	}
 	return cmdbase.PrintTable(w, rows)
+}
+
+// continuedTable is table for rows that continue those of earlier calls. A column grows, but never shrinks.
+func (o *output) continuedTable(w io.Writer, rows [][]string) error {
+	if o.widths == nil {
+		o.widths = make([]int, len(rows[0])-1)
+	}
+	for i := range o.widths {
+		for _, row := range rows[1:] {
+			o.widths[i] = max(o.widths[i], utf8.RuneCountInString(row[i]))
+		}
+		if !o.noHeaders {
+			o.widths[i] = max(o.widths[i], len(rows[0][i]))
+		}
+		for _, row := range rows {
+			row[i] = fmt.Sprintf("%-*s", o.widths[i], row[i])
+		}
+	}
+	return o.table(w, rows)
 }

@@ -122,7 +122,7 @@ Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 		},
 	}
 	fs := command.Flags()
-	out.addFormat(fs, "")
+	out.addFormat(fs)
 	fs.StringVar(&stepsFile, "steps", "", "Read the steps from this file instead of from the arguments. White space separates steps, and '#' begins a comment.")
 	fs.BoolVar(&course.Release, "release", false, "Assume that leaders release their lease when they stop.")
 	fs.DurationVar(&course.Down, "down", 10*time.Second, "How long a process takes to restart.")

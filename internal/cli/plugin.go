@@ -35,9 +35,19 @@ const (
 	completeFile = "kubectl_complete-lease_coordinator"
 )
 
+const (
+	kubectlCompletion = `Print a script that completes the command ` + kubectlFile + `. To complete "` + kubectlName + `"
+instead, kubectl's own completion needs a link to the plugin, as in the second example.`
+	kubectlCompletionExample = `  source <(coordinator completion bash)
+
+  plugin=$(command -v ` + kubectlFile + `)
+  ln -sf "$plugin" "$(dirname "$plugin")/` + completeFile + `"
+  source <(kubectl completion bash)`
+)
+
 // suggestions are, for each command, the words that people try instead.
 var suggestions = map[string][]string{
-	"list": {"get", "status", "show"}, "explain": {"describe", "why"}, "doctor": {"status", "check"}, "history": {"events", "logs"},
+	"list": {"get", "show"}, "explain": {"describe", "why"}, "doctor": {"check"}, "history": {"events", "logs"},
 	"handoff": {"transfer", "move", "failover"}, "drain": {"cordon"}, "undrain": {"uncordon"},
 }
 
@@ -71,7 +81,7 @@ something first prints what will happen, and asks you to confirm.`,
 		title    string
 		commands []func(Streams, Cluster) *cobra.Command
 	}{
-		{"See who leads:", []func(Streams, Cluster) *cobra.Command{NewList, NewWatch, NewHistory, NewExplain, NewPlan, NewDoctor}},
+		{"See who leads:", []func(Streams, Cluster) *cobra.Command{NewStatus, NewList, NewWatch, NewHistory, NewReport, NewExplain, NewPlan, NewDoctor}},
 		{"Change who leads:", []func(Streams, Cluster) *cobra.Command{adopt.NewCommand, adopt.NewUndoCommand, NewHandoff, NewDrain, NewUndrain, NewBar, NewUnbar, NewPriority, NewPause, NewResume}},
 	}
 	for _, group := range groups {
@@ -82,7 +92,11 @@ something first prints what will happen, and asks you to confirm.`,
 			root.AddCommand(command)
 		}
 	}
-	root.AddCommand(NewVersion(streams, cluster()), newCompletion(streams), console.NewOptions())
+	completion := newCompletion(streams)
+	if name == kubectlName {
+		completion.Long, completion.Example = kubectlCompletion, kubectlCompletionExample
+	}
+	root.AddCommand(NewVersion(streams, cluster()), completion, console.NewOptions())
 	for _, command := range root.Commands() {
 		nameArguments(command)
 		command.SuggestFor = suggestions[command.Name()]

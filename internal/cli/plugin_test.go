@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -108,7 +109,13 @@ func TestPluginOnDumps(t *testing.T) {
 		{"surplus_argument.txt", "steady", "pause a b"},
 		{"suggest_get.txt", "steady", "get leases"},
 		{"suggest_describe.txt", "steady", "describe a"},
-		{"suggest_status.txt", "steady", "status"},
+		{"status.txt", "../plugin/drained", "status"},
+		{"status.json", "../plugin/status", "status -o json"},
+		{"report.txt", "../plugin/history", "report"},
+		{"report.json", "../plugin/history", "report --since 7d -o json"},
+		{"report_since.txt", "steady", "report --since yesterday"},
+		{"drain.json", "steady", "drain n1 --allow-skew -o json"},
+		{"handoff_refused.json", "ineligible", "handoff kube-controller-manager --to n1 -o json"},
 		{"undrain.txt", "../plugin/drained", "undrain cp-1"},
 		{"undrain_barred.txt", "ineligible", "undrain n1"},
 		{"history.txt", "../plugin/history", "history kube-scheduler"},
@@ -152,7 +159,8 @@ func TestPluginOnDumps(t *testing.T) {
 			// Tables and commands are never cut.
 			for line := range strings.Lines(string(got)) {
 				isCommand := strings.Contains(line, kubectlName+" adopt ")
-				if !isCommand && !strings.HasPrefix(test.args, "list") && !strings.HasPrefix(test.args, "history") && len([]rune(line)) > console.Width+1 && !strings.Contains(test.args, "-o ") && !strings.HasPrefix(line, "error: ") {
+				isTable := slices.Contains([]string{"list", "history", "report"}, strings.Fields(test.args)[0])
+				if !isCommand && !isTable && len([]rune(line)) > console.Width+1 && !strings.Contains(test.args, "-o ") && !strings.HasPrefix(line, "error: ") {
 					t.Errorf("a line has more than %d columns: %s", console.Width, line)
 				}
 			}
@@ -181,10 +189,13 @@ func TestPluginCompletion(t *testing.T) {
 		"pause kube-scheduler": "",
 		"unbar":                "n1",
 		"completion":           "bash zsh fish",
+		"history -o":           "text wide html json yaml",
+		"drain -o":             "text json yaml",
+		"adopt --strategy":     "OldestEmulationVersion OldestMinorVersion NewestBinaryVersion Spread Sticky Rollout",
 	} {
 		t.Run(args, func(t *testing.T) {
 			line := strings.Fields("__complete " + args)
-			if args != "completion" {
+			if args != "completion" && !strings.Contains(args, " -") {
 				line = append(line, dump)
 			}
 			var stdout, stderr bytes.Buffer
@@ -204,7 +215,7 @@ func TestPluginCompletion(t *testing.T) {
 		})
 	}
 	for _, shell := range []string{"bash", "zsh", "fish"} {
-		if got := told(t, []string{"completion", shell}); !bytes.Contains(got, []byte("leasectl")) || bytes.Contains(got, []byte("exit code")) {
+		if got := told(t, []string{"completion", shell}); !bytes.Contains(got, []byte(kubectlFile)) || bytes.Contains(got, []byte("exit code")) {
 			t.Errorf("%s: %.200s", shell, got)
 		}
 	}

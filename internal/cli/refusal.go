@@ -93,7 +93,7 @@ func foreseeRefusal(objects *cmdbase.Objects, change change) error {
 		case viewAfterChange.PodsUnknown(key) != "":
 		case explanation.ObservedOnly != "":
 			cause = onlyObserved(explanation) + ". To move its leader, delete the leader's Pod"
-		case explanation.Decision.Reason == election.ReasonRequestRefused && predictable(objects.Of(key)):
+		case explanation.Decision.Reason == election.ReasonRequestRefused && predictable(objects, objects.Of(key)):
 			cause = whyKept(explanation)
 		}
 		if cause != "" {

@@ -16,8 +16,10 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"sync/atomic"
 	"time"
 
@@ -74,6 +76,28 @@ func readLease(l *coordinationv1.Lease) protocol.Lease {
 	return read
 }
 
+// step is one line of watch. Programs read it, so a removal needs an upgrade step.
+type step struct {
+	Time time.Time `json:"time"`
+	// Lease is "namespace/name".
+	Lease           string `json:"lease"`
+	Holder          string `json:"holder"`
+	PreferredHolder string `json:"preferredHolder"`
+	Sentence        string `json:"sentence"`
+}
+
+func (s step) print(w io.Writer, format console.Format) error {
+	if format == console.Text {
+		_, err := fmt.Fprintf(w, "%s  %s: %s\n", s.Time.Format(time.TimeOnly), console.Clean(s.Lease), console.Clean(s.Sentence))
+		return err
+	}
+	line, err := json.Marshal(s)
+	if err == nil {
+		_, err = fmt.Fprintf(w, "%s\n", console.Escaped(line))
+	}
+	return err
+}
+
 // NewWatch returns the command watch.
 func NewWatch(streams Streams, cluster Cluster) *cobra.Command {
 	r := cmdbase.NewReading(streams, cluster)
@@ -84,16 +108,14 @@ func NewWatch(streams Streams, cluster Cluster) *cobra.Command {
 LEASE, all leases of the namespace are watched.`,
 		Example: `  coordinator watch -n kube-system kube-scheduler`,
 		Args:    cobra.MaximumNArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			name, err := r.LeaseIn(cmd.Context(), args)
-			if err != nil {
-				return err
-			}
-			return watchPhases(cmd.Context(), r, name, func(key types.NamespacedName, phase string) error {
-				_, err := fmt.Fprintf(streams.Out, "%s  %s: %s\n", time.Now().Format(time.TimeOnly), console.Clean(key.String()), console.Clean(phase))
-				return err
-			})
-		},
+	}
+	format := addFormatFlag(command.Flags(), "JSON has one object on each line.", "json")
+	command.RunE = func(cmd *cobra.Command, args []string) error {
+		name, err := r.LeaseIn(cmd.Context(), args)
+		if err != nil {
+			return err
+		}
+		return watchPhases(cmd.Context(), r, name, func(s step) error { return s.print(streams.Out, format.Format) })
 	}
 	command.ValidArgsFunction = r.CompleteLease
 	r.AddIncludePlain(command.Flags())
@@ -103,7 +125,7 @@ LEASE, all leases of the namespace are watched.`,
 }
 
 // watchPhases calls see with each new phase of the chosen leases, until ctx is done.
-func watchPhases(ctx context.Context, r *cmdbase.Reading, name string, see func(types.NamespacedName, string) error) error {
+func watchPhases(ctx context.Context, r *cmdbase.Reading, name string, see func(step) error) error {
 	if len(r.Files) > 0 {
 		return errors.New("--filename: a file cannot be watched")
 	}
@@ -134,7 +156,7 @@ func watchPhases(ctx context.Context, r *cmdbase.Reading, name string, see func(
 			return false, nil
 		}
 		last[key] = now
-		return false, see(key, now)
+		return false, see(step{Time: time.Now(), Lease: key.String(), Holder: l.Holder, PreferredHolder: l.Preferred, Sentence: now})
 	})
 	if ctx.Err() != nil {
 		return nil
@@ -152,7 +174,7 @@ func onChanges(ctx context.Context, r *cmdbase.Reading, name string, f func() er
 	var changed atomic.Bool
 	ended, ticks := make(chan error, 1), time.Tick(time.Second)
 	go func() {
-		ended <- watchPhases(ctx, r, name, func(types.NamespacedName, string) error { changed.Store(true); return nil })
+		ended <- watchPhases(ctx, r, name, func(step) error { changed.Store(true); return nil })
 	}()
 	for {
 		select {

@@ -66,6 +66,8 @@ type Values struct {
 
 	// Strategies enables and disables strategies; see strategy.Select.
 	Strategies []string
+	// Strategy is that of the leases without a setting of their own; "" leaves the choice to their candidates.
+	Strategy string
 
 	// MetricsAddress and HealthAddress are host:port, or "0" for none.
 	MetricsAddress string
@@ -103,6 +105,8 @@ type Flags struct {
 
 	// set tells which flags were given. Nil means none.
 	set *pflag.FlagSet
+	// taken is a command's own --strategy, which is no setting of the coordinator; nil if there is none.
+	taken *pflag.Flag
 }
 
 // NewFlags returns the defaults.
@@ -138,6 +142,7 @@ func valuesOf(c *configv1alpha1.CoordinatorConfiguration) Values {
 		MinTerm:          c.Election.MinTerm.Duration,
 		DryRun:           c.DryRun,
 		Strategies:       c.Strategies,
+		Strategy:         c.Strategy,
 		MetricsAddress:   c.Metrics.BindAddress,
 		MetricsSecure:    *c.Metrics.Secure,
 		HealthAddress:    c.Health.BindAddress,
@@ -170,6 +175,9 @@ func (f *Flags) AddElection(fs *pflag.FlagSet) {
 func (f *Flags) addElection(fs *pflag.FlagSet) {
 	fs.StringVar(&f.ConfigFile, "config", f.ConfigFile, "Path to a configuration file of kind CoordinatorConfiguration. Flags take precedence over the file. A running coordinator reloads the file when it changes.")
 	fs.StringSliceVar(&f.Strategies, "strategies", f.Strategies, "The ranking strategies to enable: '*' enables all, 'name' enables one, '-name' disables one. Without '*', only the strategies that you name are enabled. The built-in strategies are "+builtInNames()+". The configuration file can define more.")
+	if f.taken = fs.Lookup("strategy"); f.taken == nil {
+		fs.StringVar(&f.Strategy, "strategy", f.Strategy, "The strategy of every lease that has no setting of its own, such as a LeasePolicy's. Default: what each lease's candidates ask for.")
+	}
 	fs.StringArrayVar(&f.LeaseStrategies, "lease-strategy", f.LeaseStrategies, "Set the strategy of some leases, as [namespace/]lease=strategy. This overrides the strategy that the candidates of those leases ask for. Namespace and lease may be patterns with '*', '?' and '[a-z]'. If several patterns match a lease, the most specific one applies. May be repeated. Takes precedence over the configuration file.")
 	fs.DurationVar(&f.ElectionDuration, "election-duration", f.ElectionDuration, "How long the coordinator waits for a candidate to answer a ping, which checks that the candidate is alive. Allow at least one round trip between the slowest candidate and the API server.")
 	fs.DurationVar(&f.CandidateTTL, "candidate-ttl", f.CandidateTTL, "How long a candidate stays in the election without renewing its LeaseCandidate. Candidates built on client-go renew every 5 minutes.")
@@ -202,7 +210,7 @@ func (f *Flags) addScope(fs *pflag.FlagSet) {
 	fs.StringVar((*string)(&f.InTree), "in-tree", string(f.InTree), "What to do if kube-apiserver runs its own coordinator (feature gate CoordinatedLeaderElection). With 'yield', kube-apiserver keeps handling the leases whose strategy is OldestEmulationVersion. With 'replace', this coordinator handles all leases, and kube-apiserver's coordinator waits as a standby.")
 	fs.BoolVar(&f.WatchPods, "watch-pods", f.WatchPods, "Watch all nodes, and the Pods that take part in elections. The coordinator can then replace a leader as soon as its container exits, and move leadership off cordoned nodes. 'kubectl lease-coordinator adopt' also depends on this flag. Requires the manifests in config/pods.")
 	fs.BoolVar(&f.DrainOnAPIServerShutdown, "drain-on-apiserver-shutdown", f.DrainOnAPIServerShutdown, "Move the leaders of kube-controller-manager and kube-scheduler off a node when its kube-apiserver announces its stop. Use this if these components talk to their own node's kube-apiserver, as with kubeadm, and give kube-apiserver --shutdown-delay-duration=20s. Other leases follow if their LeasePolicy sets followAnnouncedStops. Requires --watch-pods, and the permissions in config/apiserver-shutdown.")
-	fs.BoolVar(&f.DryRun, "dry-run", f.DryRun, "Log decisions and update metrics, but do not change any Lease or LeaseCandidate. The only exception is the Lease through which the coordinator's own replicas elect their leader.")
+	fs.BoolVar(&f.DryRun, "dry-run", f.DryRun, "Log decisions, update metrics and record histories, but do not change any Lease or LeaseCandidate. The only exception is the Lease through which the coordinator's own replicas elect their leader.")
 }
 
 func (f *Flags) addConnection(fs *pflag.FlagSet) {

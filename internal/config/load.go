@@ -108,6 +108,7 @@ func (c *Configuration) ElectionSettings(decorate func(strategy.Strategy) strate
 	return &policy.Settings{
 		Strategies:       registry,
 		Overrides:        c.overrides,
+		Strategy:         strategy.FullName(c.Strategy),
 		Adopted:          c.adopted,
 		CordonTaints:     c.CordonTaints,
 		DrainCordoned:    !c.IgnoreCordons,
@@ -165,7 +166,15 @@ func (c *Configuration) chooseStrategies(f *faults) {
 		// Which ones were meant is not known.
 		enabled = known
 	}
+	if err := isEnabled(strategy.FullName(c.Strategy), known, enabled); c.Strategy != "" && err != nil {
+		f.add("%s: %w", &c.Strategy, err)
+	}
 	file := c.fileOverrides(f)
+	for _, o := range slices.Concat(flags, file) {
+		if c.Strategy != "" && o.Pattern() == "*" && o.Strategy != strategy.FullName(c.Strategy) {
+			f.add("%s contradicts %q, which also sets the strategy of all leases; remove one", &c.Strategy, o.String())
+		}
+	}
 	for _, override := range flags {
 		if err := isEnabled(override.Strategy, known, enabled); err != nil {
 			f.list = append(f.list, fmt.Errorf("--lease-strategy=%q: %w", override, err))

@@ -23,6 +23,12 @@ import (
 	"testing"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
+
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -315,7 +321,7 @@ var others = map[string][2]string{
 	"leader-elect-lease-duration": {"14s", "13s"}, "leader-elect-renew-deadline": {"8s", "9s"}, "leader-elect-retry-period": {"3s", "4s"},
 	"namespaces": {"a,b", "c"}, "shard": {"2/4", "1/1"}, "in-tree": {"replace", "yield"}, "dry-run": {"true", "false"},
 	"election-duration": {"4s", "6s"}, "candidate-ttl": {"3h0m0s", "4h0m0s"}, "take-up-timeout": {"7s", "0s"}, "min-term": {"2m0s", "0s"},
-	"strategies":           {"OldestEmulationVersion", "*"},
+	"strategies": {"OldestEmulationVersion", "*"}, "strategy": {"OldestEmulationVersion", "Spread"},
 	"metrics-bind-address": {"0", ":1"}, "metrics-secure": {"false", "true"}, "health-probe-bind-address": {"0", ":2"},
 	"log-format": {"json", "text"}, "v": {"3", "0"}, "watch-pods": {"true", "false"}, "ignore-cordons": {"true", "false"},
 	"drain-on-apiserver-shutdown": {"true", "false"},
@@ -359,6 +365,57 @@ func TestFlagsGoBeforeTheFile(t *testing.T) {
 	}
 }
 
+func TestStrategyOfAllLeases(t *testing.T) {
+	c, err := load(t, header+"leaseStrategies: [{lease: by-file, strategy: Spread}]", "--strategy=Sticky", "--lease-strategy=by-flag=Rollout")
+	if err != nil {
+		t.Fatal(err)
+	}
+	settings, err := c.ElectionSettings(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	annotated := &coordinationv1.Lease{Annotations: map[string]string{v1alpha1.StrategyOverrideAnnotation: "NewestBinaryVersion"}}
+	for name, test := range map[string]struct {
+		lease  *coordinationv1.Lease
+		policy *policy.Policy
+		want   string
+	}{
+		"other":         {want: "Sticky"},
+		"by-file":       {want: "Spread"},
+		"by-flag":       {want: "Rollout"},
+		"by-annotation": {lease: annotated, want: "NewestBinaryVersion"},
+		"by-policy":     {policy: &policy.Policy{Strategy: v1alpha1.OldestEmulationVersion}, want: "OldestEmulationVersion"},
+		"silent-policy": {policy: &policy.Policy{}, want: "Sticky"},
+	} {
+		resolved := policy.Resolve(types.NamespacedName{Namespace: "ns", Name: name}, test.lease, settings, policy.Declared{Policy: test.policy})
+		if got := resolved.Strategy.Value; got != strategy.FullName(test.want) {
+			t.Errorf("lease %s has strategy %s, want %s", name, got, test.want)
+		}
+	}
+	for flags, says := range map[string]string{
+		"--strategy=Stiky":                             `--strategy="Stiky": no strategy is called`,
+		"--strategy=Sticky --strategies=*,-Sticky":     "is not enabled",
+		"--strategy=Sticky --lease-strategy=*=Rollout": "contradicts",
+	} {
+		if _, err := withFlags(t, strings.Fields(flags)...).Load(); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%s: got %v, want %q", flags, err, says)
+		}
+	}
+}
+
+// adopt has a --strategy of its own.
+func TestCommandKeepsItsStrategyFlag(t *testing.T) {
+	fs, flags := pflag.NewFlagSet("", pflag.ContinueOnError), NewFlags()
+	fs.String("strategy", "", "")
+	flags.AddElection(fs)
+	if err := fs.Parse([]string{"--strategy=Rollout"}); err != nil {
+		t.Fatal(err)
+	}
+	if c, err := flags.LoadContent([]byte(header + "strategy: Sticky")); err != nil || c.Strategy != "Sticky" {
+		t.Errorf("got %+v, %v", c, err)
+	}
+}
+
 func TestDrainOnAPIServerShutdownNeedsPods(t *testing.T) {
 	if _, err := withFlags(t, "--drain-on-apiserver-shutdown").Load(); err == nil || !strings.Contains(err.Error(), "--watch-pods=false") {
 		t.Errorf("without --watch-pods: %v", err)
@@ -399,7 +456,7 @@ func TestFlags(t *testing.T) {
 		}
 	}
 	want := Flags{ConfigFile: "c", LeaseStrategies: []string{"a,b=c", "d=e"}, set: fs,
-		Strategies: []string{"OldestEmulationVersion", "-a", "b"},
+		Strategies: []string{"OldestEmulationVersion", "-a", "b"}, Strategy: "OldestEmulationVersion",
 		Kubeconfig: "f", KubeAPIQPS: 5, KubeAPIBurst: 6, LockNamespace: "ns", LockName: "n",
 		LeaseDuration: 14 * time.Second, RenewDeadline: 8 * time.Second, RetryPeriod: 3 * time.Second, Namespaces: []string{"a", "b"}, InTree: "replace", ShardText: "2/4",
 		ElectionDuration: 4 * time.Second, CandidateTTL: 3 * time.Hour, TakeUpTimeout: 7 * time.Second, MinTerm: 2 * time.Minute,
@@ -416,7 +473,7 @@ func TestElectionFlags(t *testing.T) {
 	NewFlags().AddElection(fs)
 	var names []string
 	fs.VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-	want := []string{"candidate-ttl", "config", "cordon-taints", "election-duration", "ignore-cordons", "lease-strategy", "min-term", "strategies", "take-up-timeout"}
+	want := []string{"candidate-ttl", "config", "cordon-taints", "election-duration", "ignore-cordons", "lease-strategy", "min-term", "strategies", "strategy", "take-up-timeout"}
 	if !reflect.DeepEqual(names, want) {
 		t.Errorf("flags %q, want %q", names, want)
 	}

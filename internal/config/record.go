@@ -21,6 +21,8 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/lease-coordinator/coordinator/internal/version"
+
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -38,6 +40,8 @@ type settingsRecord struct {
 	// Holder is the identity of the coordinator that wrote the record. It reveals a stale record: an earlier release or a kube-apiserver that
 	// takes over the lock leaves the annotation in place.
 	Holder string `json:"holder"`
+	// Version is that coordinator's.
+	Version string `json:"version,omitempty"`
 	// Configuration combines the flags and the configuration file; nil if the record would be too large.
 	Configuration *configv1alpha1.CoordinatorConfiguration `json:"configuration,omitempty"`
 	// LeaseStrategyFlags are the values of --lease-strategy, which take precedence over leaseStrategies in the configuration file.
@@ -64,6 +68,22 @@ func UnappliedBy(lock *coordinationv1.Lease) Unapplied {
 	return Unapplied{}
 }
 
+// Holder is what the holder of a coordinators' lock has recorded about itself.
+type Holder struct {
+	// Version is "" if it is not recorded.
+	Version string
+	// Settings is nil if they are not recorded. Read-only.
+	Settings *configv1alpha1.CoordinatorConfiguration
+}
+
+// HolderOf returns what the present holder of the lock has recorded.
+func HolderOf(lock *coordinationv1.Lease) Holder {
+	if r, _ := readRecord(lock); r.Holder == protocol.HolderOf(lock) {
+		return Holder{Version: r.Version, Settings: r.Configuration}
+	}
+	return Holder{}
+}
+
 // NamespacesHandledBy returns the namespaces that the holders of these locks coordinate between them, in order. It returns none, which
 // stands for all, if one of them handles every namespace or has not recorded its settings.
 func NamespacesHandledBy(locks []*coordinationv1.Lease) (namespaces []string) {
@@ -85,7 +105,7 @@ func (c *Configuration) Record(holder string) (string, error) { return c.record(
 func (c *Configuration) record(holder string, unapplied Unapplied) (string, error) {
 	recorded := configv1alpha1.CoordinatorConfiguration{
 		LeaderElection: configv1alpha1.LeaderElectionConfiguration{ResourceNamespace: c.LockNamespace, ResourceName: c.LockName},
-		Namespaces:     c.Namespaces, Shard: c.ShardText, InTree: c.InTree, DryRun: c.DryRun, Strategies: c.Strategies,
+		Namespaces:     c.Namespaces, Shard: c.ShardText, InTree: c.InTree, DryRun: c.DryRun, Strategies: c.Strategies, Strategy: c.Strategy,
 		WatchPods: c.WatchPods, IgnoreCordons: c.IgnoreCordons, CordonTaints: append([]string{}, c.CordonTaints...),
 		DrainOnAPIServerShutdown: c.DrainOnAPIServerShutdown,
 		Election: configv1alpha1.ElectionConfiguration{
@@ -103,12 +123,12 @@ func (c *Configuration) record(holder string, unapplied Unapplied) (string, erro
 	withoutAdopted := recorded
 	withoutAdopted.AdoptedLeases = nil
 	for _, configuration := range []*configv1alpha1.CoordinatorConfiguration{&recorded, &withoutAdopted} {
-		text, err := json.Marshal(settingsRecord{Holder: holder, Configuration: configuration, LeaseStrategyFlags: c.flags.LeaseStrategies, Unapplied: unapplied})
+		text, err := json.Marshal(settingsRecord{Holder: holder, Version: version.String(), Configuration: configuration, LeaseStrategyFlags: c.flags.LeaseStrategies, Unapplied: unapplied})
 		if err != nil || len(text) <= maxRecordBytes {
 			return string(text), err
 		}
 	}
-	text, err := json.Marshal(settingsRecord{Holder: holder, Unapplied: unapplied})
+	text, err := json.Marshal(settingsRecord{Holder: holder, Version: version.String(), Unapplied: unapplied})
 	return string(text), err
 }
 

@@ -63,6 +63,7 @@ var settings = []setting{
 
 	{"strategies", "strategies", true, func(v *Values) any { return &v.Strategies }},
 
+	{"strategy", "strategy", true, func(v *Values) any { return &v.Strategy }},
 	{"metrics-bind-address", "metrics.bindAddress", false, func(v *Values) any { return &v.MetricsAddress }},
 	{"metrics-secure", "metrics.secure", false, func(v *Values) any { return &v.MetricsSecure }},
 	{"health-probe-bind-address", "health.bindAddress", false, func(v *Values) any { return &v.HealthAddress }},
@@ -97,7 +98,7 @@ func (f *Flags) given(name string) bool {
 		return false
 	}
 	flag := f.set.Lookup(name)
-	return flag != nil && flag.Changed
+	return flag != nil && flag != f.taken && flag.Changed
 }
 
 // byFile reports whether the setting's value comes from the configuration file.

@@ -137,7 +137,7 @@ func run(ctx context.Context, o *config.Configuration, logger logr.Logger, setVe
 		Outcomes: &telemetry.Sink{Events: telemetry.Events{Recorder: telemetry.Unhurried(mgr.GetEventRecorder("lease-coordinator"))}, Metrics: c.metrics},
 	}
 	c.history = &history.Recorder{
-		Client: api.histories, Active: c.mayWrite, Coordinated: c.reconciler.Coordinated, Terms: c.reconciler.Terms,
+		Client: api.histories, Active: c.isActive, Coordinated: c.reconciler.Coordinated, Terms: c.reconciler.Terms,
 	}
 	c.policies = &policies.Controller{
 		Client: objects, Watches: c.watches, Scope: scope, WatchesPods: o.WatchPods, Settings: c.Settings, Update: c.reconciler.Update,

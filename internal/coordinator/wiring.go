@@ -60,14 +60,17 @@ type coordinator struct {
 	metrics       *telemetry.Metrics
 }
 
-// mayWrite reports whether this coordinator may write histories and policy statuses: it is active, and not in dry-run mode.
-func (c *coordinator) mayWrite() bool {
+// isActive reports whether this coordinator holds its lock.
+func (c *coordinator) isActive() bool {
 	done, active := c.leadership.Act()
 	if active {
 		done()
 	}
-	return active && !c.DryRun()
+	return active
 }
+
+// mayWrite reports whether this coordinator may write more than histories: it is active, and not in a dry run.
+func (c *coordinator) mayWrite() bool { return c.isActive() && !c.DryRun() }
 
 // The following methods implement controller.Process.
 
@@ -139,8 +142,7 @@ func (c *coordinator) Changed(ctx context.Context, note string) {
 
 // monitored yields the explanations from which the per-lease metrics are computed. It yields nothing on a standby coordinator.
 func (c *coordinator) monitored(yield func(*election.Explanation) bool) {
-	if done, active := c.leadership.Act(); active {
-		done()
+	if c.isActive() {
 		c.reconciler.Explanations(yield)
 	}
 }

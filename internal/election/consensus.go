@@ -17,6 +17,9 @@ package election
 import (
 	"cmp"
 	"slices"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
@@ -65,6 +68,27 @@ func (e *evaluation) strategyDuringConflict() coordinationv1.CoordinatedLeaseStr
 	}
 	voters := slices.DeleteFunc(slices.Clone(e.ranking.verdicts), func(v Verdict) bool { return v.Inadmissible != "" || !e.asksForOurs(v.Candidate) })
 	return slices.MinFunc(voters, func(a, b Verdict) int { return cmp.Or(a.Created.Compare(b.Created), byNameThenKind(&a, &b)) }).Strategy
+}
+
+// publishStrategy brings spec.strategy up to date while the leader stays, if d leaves time for that (rule 3). A Lease that states no
+// strategy gets only one that an operator has set.
+func (e *evaluation) publishStrategy(d Decision) Decision {
+	if d.Action != None || d.Undecided || e.status.Phase != protocol.PhaseHeld || e.ranking.strategy == nil || e.Unread != "" || e.Refused {
+		return d
+	}
+	stated, holder := strategyOf(e.Lease), e.candidate(e.holder)
+	isStale := stated != e.ranking.name && (stated != "" || e.resolved.Strategy.Value != "")
+	// Another coordinator may have other settings. The two must not take turns for ever.
+	wasOverwritten := e.Observed.published == e.ranking.name && !e.Observed.publishedAt.Before(e.Observed.Acting)
+	switch {
+	case !isStale, wasOverwritten, holder == nil, holder.Inadmissible != "":
+	case e.Observed.WrittenSinceRenewal():
+		// A second conflict would cost the holder a renewal.
+		d.noLaterThan(e.Now.Add(time.Second))
+	default:
+		d.Action = UpdateStrategy
+	}
+	return d
 }
 
 // pingDissenters is the maintenanceRule of a lease that keeps its strategy during a conflict.

@@ -91,6 +91,7 @@ func useStrategy(tb testing.TB, s *Snapshot, custom ...strategy.Strategy) {
 	for _, c := range custom {
 		overrides = append(overrides, strategy.Override{Lease: s.Key.Name, Strategy: c.Name()})
 	}
+	s.Lease.Spec.Strategy = new(custom[0].Name())
 	var err error
 	if s.Settings.Overrides, err = strategy.NewOverrides(overrides[:1], overrides[1:]); err != nil {
 		tb.Fatal(err)

@@ -61,11 +61,13 @@ const (
 	Vacate Action = "Vacate"
 	// UpdateDrains adds the drain of a node whose kube-apiserver or guard Pod has announced its stop, or removes such a drain.
 	UpdateDrains Action = "UpdateDrains"
+	// UpdateStrategy writes the strategy that applies now to a Lease whose leader stays.
+	UpdateStrategy Action = "UpdateStrategy"
 )
 
 // Actions lists all actions that write.
 func Actions() []Action {
-	return []Action{Ping, Appoint, Prefer, ClearPreferred, Revoke, Restore, Offer, EndRequest, Collect, Steer, Vacate, UpdateDrains}
+	return []Action{Ping, Appoint, Prefer, ClearPreferred, Revoke, Restore, Offer, EndRequest, Collect, Steer, Vacate, UpdateDrains, UpdateStrategy}
 }
 
 // Decision is what to do about one lease, why, and when to decide again.
@@ -150,6 +152,8 @@ func (d Decision) Sentence() string {
 		return "vacate the lease: " + d.Why()
 	case UpdateDrains:
 		return "update the drains: " + d.Why()
+	case UpdateStrategy:
+		return fmt.Sprintf("set spec.strategy to %s; %s", d.Strategy, d.Why())
 	case Restore:
 		return fmt.Sprintf("restore the lease for %s: %s", d.Holder, d.Why())
 	case Offer:

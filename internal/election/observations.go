@@ -47,6 +47,9 @@ type Observations struct {
 	restores int
 	// preferred is the preferredHolder that this coordinator has written and not removed.
 	preferred string
+	// published is the strategy that the Lease had after this coordinator's last write, and publishedAt the time of that write.
+	published   coordinationv1.CoordinatedLeaseStrategy
+	publishedAt time.Time
 	// yieldsBy is when a holder that was told to yield should have let its claim run out, and a successor should have
 	// been appointed; zero while the holder is not told to yield.
 	yieldsBy time.Time
@@ -115,6 +118,7 @@ func (c Candidate) mayBePaused() bool {
 // Wrote records that the decision was carried out. after is the lease as the server returned it.
 func (o *Observations) Wrote(d Decision, after *coordinationv1.Lease, now time.Time) {
 	o.pingingSince = time.Time{}
+	o.published, o.publishedAt = strategyOf(after), now
 	switch d.Action {
 	case Prefer:
 		o.preferred = d.Candidate

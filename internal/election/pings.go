@@ -24,7 +24,7 @@ import "time"
 // Call it for each decision, and with the zero Decision when this coordinator stops deciding.
 func (o *Observations) Decided(d Decision, now time.Time) {
 	switch d.Action {
-	case Appoint, Prefer, ClearPreferred, Revoke, Restore, Offer, EndRequest, UpdateDrains:
+	case Appoint, Prefer, ClearPreferred, Revoke, Restore, Offer, EndRequest, UpdateDrains, UpdateStrategy:
 		// The write may still fail; see Wrote.
 		return
 	}

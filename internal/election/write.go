@@ -62,6 +62,9 @@ func (d Decision) Write(s *Snapshot, baseVersion string) *coordinationv1.Lease {
 	case Offer:
 		e.writeOffer(d, l)
 		return l
+	case UpdateStrategy:
+		l.Spec.Strategy = &d.Strategy
+		return l
 	case UpdateDrains:
 		e.writeAnnouncedDrains(l)
 		e.removeExpiredDrains(l)

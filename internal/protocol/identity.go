@@ -17,6 +17,8 @@ package protocol
 import (
 	"uuid"
 
+	"k8s.io/apimachinery/pkg/util/validation"
+
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
@@ -43,10 +45,15 @@ func startsWithHost(identity, host string) bool {
 			return false
 		}
 	}
-	if len(identity) == len(host) {
+	return endsHost(identity, len(host))
+}
+
+// endsHost reports whether a host name at the start of the identity may have that length.
+func endsHost(identity string, length int) bool {
+	if len(identity) == length {
 		return true
 	}
-	nextByte := normalizeByte(identity[len(host)])
+	nextByte := normalizeByte(identity[length])
 	return (nextByte < 'a' || nextByte > 'z') && (nextByte < '0' || nextByte > '9')
 }
 
@@ -64,4 +71,24 @@ func normalizeByte(c byte) byte {
 func IsUUID(text string) bool {
 	_, err := uuid.Parse(text)
 	return err == nil
+}
+
+// HostKey returns the same text for all host names that HostMatchLength treats as equal.
+func HostKey(host string) string {
+	key := []byte(host)
+	for i, c := range key {
+		key[i] = normalizeByte(c)
+	}
+	return string(key)
+}
+
+// HostKeysIn returns the HostKey of every host name that would match the identity.
+func HostKeysIn(identity string) (keys []string) {
+	key := HostKey(identity)
+	for end := 1; end <= min(len(key), validation.DNS1123SubdomainMaxLength); end++ {
+		if endsHost(key, end) {
+			keys = append(keys, key[:end])
+		}
+	}
+	return keys
 }

@@ -15,7 +15,10 @@
 package protocol
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -27,4 +30,20 @@ func JoinFirst(items []string, separator string, limit int) string {
 	// A comma is dropped before "and", but a semicolon stays.
 	beforeAnd := strings.TrimPrefix(separator, ",")
 	return fmt.Sprintf("%s%sand %d more", strings.Join(items[:limit], separator), beforeAnd, len(items)-limit)
+}
+
+// Plural returns "1 lease" or "2 leases".
+func Plural(n int, one string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprintf("%d %ss", n, one)
+}
+
+// Counted returns texts such as "3 Led", the most frequent first.
+func Counted[K ~string](counts map[K]int) (texts []string) {
+	for _, key := range slices.SortedFunc(maps.Keys(counts), func(a, b K) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) }) {
+		texts = append(texts, fmt.Sprintf("%d %s", counts[key], key))
+	}
+	return texts
 }

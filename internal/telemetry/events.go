@@ -56,6 +56,8 @@ const (
 	EventLeaseSteered = "LeaseSteered"
 	// EventDrainsUpdated: the coordinator drained a node whose kube-apiserver or guard Pod announced its stop, or ended such a drain.
 	EventDrainsUpdated = "DrainsUpdated"
+	// EventStrategyUpdated: the lease's strategy has changed while its leader stays.
+	EventStrategyUpdated = "StrategyUpdated"
 	// EventStrategyFailed: a custom strategy can rank none of the live candidates, or none of the oldest version. A healthy leader stays,
 	// and the next strategy in order of precedence fills a vacancy. The note has the expression and its error.
 	EventStrategyFailed = "StrategyFailed"
@@ -178,6 +180,8 @@ func (e Events) written(lease *coordinationv1.Lease, d election.Decision) {
 		reason = EventLeaseSteered
 	case election.UpdateDrains:
 		reason = EventDrainsUpdated
+	case election.UpdateStrategy:
+		reason = EventStrategyUpdated
 	case election.Offer:
 		reason = EventLeaseOffered
 	case election.EndRequest:

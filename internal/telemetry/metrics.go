@@ -32,6 +32,7 @@ type Metrics struct {
 	preemptions       *prometheus.CounterVec
 	skewPreventions   *prometheus.CounterVec
 	missedTakeUps     *prometheus.CounterVec
+	leaderlessSeconds *prometheus.CounterVec
 	decisions         *prometheus.CounterVec
 	failures          *prometheus.CounterVec
 	election          prometheus.Histogram
@@ -79,6 +80,9 @@ func newMetrics(r prometheus.Registerer) (*Metrics, []Definition) {
 			"namespace", "lease"),
 		missedTakeUps: d.counters("missed_take_ups_total",
 			"Number of times that the coordinator appointed a leader that then never renewed the Lease. The counter goes up when the coordinator makes the next appointment.",
+			"namespace", "lease"),
+		leaderlessSeconds: d.counters("leaderless_seconds_total",
+			"Time from when one leader of a lease stopped until the next one began, added when that happens. A gap that the active coordinator did not see from its start is left out. A dry run counts too.",
 			"namespace", "lease"),
 		decisions: d.counters("decisions_total",
 			"Number of decisions that the coordinator carried out, by action. In a dry run, the metric counts the decisions that the coordinator would have carried out.",
@@ -145,12 +149,15 @@ func (m *Metrics) leaderChanged(key types.NamespacedName, reason string, skewPre
 // Forget drops the series of a lease that is gone, so that labels stay bounded.
 func (m *Metrics) Forget(key types.NamespacedName) {
 	labels := prometheus.Labels{"namespace": key.Namespace, "lease": key.Name}
-	for _, v := range []*prometheus.CounterVec{m.leaderChanges, m.preemptions, m.skewPreventions, m.missedTakeUps} {
+	for _, v := range []*prometheus.CounterVec{m.leaderChanges, m.preemptions, m.skewPreventions, m.missedTakeUps, m.leaderlessSeconds} {
 		v.DeletePartialMatch(labels)
 	}
 }
 
-func (m *Metrics) began(o term.Began) {
+func (m *Metrics) began(key types.NamespacedName, o term.Began) {
+	if o.Gap > 0 && m.active.Load() {
+		m.leaderlessSeconds.WithLabelValues(key.Namespace, key.Name).Add(o.Gap.Seconds())
+	}
 	if o.Appointed {
 		m.takeUp.Observe(o.TakeUp.Seconds())
 	}

@@ -85,7 +85,7 @@ func (s *Sink) Record(logger logr.Logger, r ledger.Report, object func(*strategy
 		if o.Appointed {
 			logger.Info("Appointment taken up", "holder", o.Holder, "after", o.TakeUp.String())
 		}
-		s.Metrics.began(o.Began)
+		s.Metrics.began(r.Key, o.Began)
 	case ledger.HolderChanged:
 		// Standbys see it, too.
 		if s.Metrics.active.Load() {

@@ -31,10 +31,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/internal/cli/adopt/downtime"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
+	"github.com/lease-coordinator/coordinator/internal/inspect/downtime"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/test/catalogue"
 	"github.com/lease-coordinator/coordinator/test/framework"
@@ -242,7 +242,12 @@ func (c *catalogueCluster) checkAdoptAll(t *testing.T, isPlain func(imitatedLeas
 	said, containers := singleSpaced(output), containersToWrite(t, output)
 	passed := c.each(t, "adopt --all", func(t *testing.T, m *imitation) {
 		for _, l := range m.leases() {
-			container, isTaken := containers[l.Key()]
+			container, isPrinted := containers[l.Key()]
+			hasPolicy := c.policyOf(t, l) != nil
+			if hasPolicy && !isPrinted {
+				t.Errorf("--all leaves out the policy that %s has", l.Key())
+			}
+			isTaken := isPrinted && !hasPolicy
 			l.checkContainer(t, "the policy of --all", container)
 			crash := l.workload.Crash(l.Lease)
 			if isTaken {
@@ -393,10 +398,14 @@ func (c *catalogueCluster) checkPolicies(t *testing.T, m *imitation) {
 			t.Errorf("%s: selector %s matches %d Pods, want the %d of %s", l.Key(), podSelectorOf(t, policy), len(pods.Items), m.replicas, l.workload.Name)
 			continue
 		}
-		needsProof := l.workload.Crash(l.Lease).Recovery == downtime.ByProofOfDeath || policy.Spec.Pods.Container == l.Container
+		recovery := l.workload.Crash(l.Lease).Recovery
+		// The page promises no failover where a restart comes first.
+		failsOverAsPrinted := func(isFast bool) bool {
+			return recovery == downtime.ByRestart || isFast == (recovery != downtime.ByExpiry)
+		}
 		c.awaitStatus(t, l, "be ready, and fail over as the page says", func(status v1alpha1.LeasePolicyStatus) bool {
 			return meta.IsStatusConditionTrue(status.Conditions, "Ready") && len(status.Leases) == 1 &&
-				status.Leases[0].Pod == l.holder().Name && int(status.Leases[0].Standbys) == m.replicas-1 && (status.Leases[0].FastFailover || !needsProof)
+				status.Leases[0].Pod == l.holder().Name && int(status.Leases[0].Standbys) == m.replicas-1 && failsOverAsPrinted(status.Leases[0].FastFailover)
 		})
 	}
 }

@@ -273,7 +273,7 @@ func (a *arena) startsAtZero(c *framework.Coordinator) {
 			a.Errorf("%s starts with %s %v, want %v", c.Name(), name, got, want)
 		}
 	}
-	zero("decisions_total", "action", "Ping", "Appoint", "Prefer", "ClearPreferred", "Revoke", "Restore", "Offer", "EndRequest", "Collect", "Steer", "Vacate", "UpdateDrains")
+	zero("decisions_total", "action", "Ping", "Appoint", "Prefer", "ClearPreferred", "Revoke", "Restore", "Offer", "EndRequest", "Collect", "Steer", "Vacate", "UpdateDrains", "UpdateStrategy")
 	zero("failures_total", "reason", telemetry.FailureConflict, telemetry.FailureForbidden, telemetry.FailureError)
 	zero("configuration_reloads_total", "result", telemetry.ReloadSuccess, telemetry.ReloadFailure)
 	zero("strategy_failures_total", "strategy", builtInStrategies()...)

@@ -47,7 +47,7 @@ type CoordinatorConfiguration struct {
 	// while it is active; "replace" takes over its lock, so that it becomes the standby. Default "yield". Restart.
 	InTree InTreeMode `json:"inTree,omitempty"`
 
-	// dryRun makes the coordinator decide, log and count, but write no LeaseCandidate, and no Lease except its own lock.
+	// dryRun makes the coordinator decide, log, count and record histories, but write no LeaseCandidate, and no Lease except its own lock.
 	// Default false. Live.
 	DryRun bool `json:"dryRun,omitempty"`
 
@@ -57,6 +57,10 @@ type CoordinatorConfiguration struct {
 	// strategies says which strategies are enabled: "*" enables all, "name" enables one, "-name" disables one. Without "*",
 	// only those named are enabled. Custom strategies count like any other. Default ["*"]. Live.
 	Strategies []string `json:"strategies,omitempty"`
+
+	// strategy is that of every lease for which no entry of leaseStrategies, no LeasePolicy and no annotation sets one, whatever its
+	// candidates ask for. Default: none. Live.
+	Strategy string `json:"strategy,omitempty"`
 
 	// leaseStrategies sets strategies for certain leases, whatever their candidates ask for. If several entries match a lease,
 	// the most specific counts: first one with the lease's name rather than a pattern, then one with the namespace's name

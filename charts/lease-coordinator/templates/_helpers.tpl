@@ -72,7 +72,7 @@ does not render without them.
 
 {{- /* Pods are replaced when a setting changes that needs a restart. */}}
 {{- define "lease-coordinator.checksum" -}}
-{{ omit .Values.config "dryRun" "election" "strategies" "leaseStrategies" "customStrategies" "adoptedLeases" | toJson | sha256sum }}
+{{ omit .Values.config "dryRun" "election" "strategies" "strategy" "leaseStrategies" "customStrategies" "adoptedLeases" | toJson | sha256sum }}
 {{- end }}
 
 {{- /* Not empty if the values ask for --in-tree=replace. */}}

@@ -128,6 +128,31 @@ spec:
                         no coordinator saw the end.
                       format: date-time
                       type: string
+                    exit:
+                      description: exit is set if the kubelet reported that the holder's
+                        container exited while it led, and the lease was not released.
+                      properties:
+                        afterRenewal:
+                          description: afterRenewal is how long the container ran
+                            after the last renewal, to within a second.
+                          type: string
+                        leaseDuration:
+                          description: leaseDuration is the holder's.
+                          type: string
+                        resumable:
+                          description: resumable is true if the next container has
+                            the same identity, and so need not wait for the Lease
+                            to expire.
+                          type: boolean
+                        retryPeriod:
+                          description: retryPeriod is how often the holder renewed;
+                            0 if that is not known.
+                          type: string
+                      required:
+                      - afterRenewal
+                      - leaseDuration
+                      - retryPeriod
+                      type: object
                     from:
                       description: from is who held the lease before.
                       type: string

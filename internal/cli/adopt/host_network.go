@@ -32,7 +32,7 @@ import (
 // csiAdvice replaces selectorAdvice for the Lease of a CSI controller on the host's network, and has the whole command. It returns "" for
 // any other Lease, or if the controller's workload is not known.
 func (f *podFinder) csiAdvice(ctx context.Context, lease *coordinationv1.Lease, identity string) string {
-	pods := f.objects.Pods(lease.Namespace)
+	pods := f.objects.PodsNamedBy(identity, lease.Namespace)
 	holder := podinfo.CSIHolder(lease.Name, identity, pods)
 	if holder == nil {
 		return ""
@@ -43,7 +43,7 @@ func (f *podFinder) csiAdvice(ctx context.Context, lease *coordinationv1.Lease, 
 	}
 	advice := fmt.Sprintf("It looks like the Lease of one of the containers of %s (%s). Check that in their logs, and then run `%s`, with that one as --container",
 		controller.name, strings.Join(podinfo.ContainerNames(holder), ", "), f.adoptCommand(lease, "--selector", controller.pods.Selector))
-	if warning := sharedIdentityWarning(identity, holder, controller.pods.Selector, pods); warning != "" {
+	if warning := sharedIdentityWarning(identity, holder, controller.pods.Selector, f.objects.Pods(lease.Namespace)); warning != "" {
 		return warning + ". " + advice
 	}
 	return advice

@@ -45,6 +45,8 @@ func (a *adopter) chooseStrategy(plan *adoptionPlan) error {
 	switch {
 	case a.strategy != "":
 		plan.policy.Spec.Strategy = shortName(strategy.FullName(a.strategy))
+	case explanation.Resolved.Strategy.Source == strategy.SourceCoordinator:
+		// Without a strategy of its own, the lease follows later changes of the coordinator's.
 	case currentStrategy != "":
 		plan.policy.Spec.Strategy = shortName(currentStrategy)
 	default:

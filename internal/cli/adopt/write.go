@@ -227,7 +227,7 @@ func (a *adopter) annotate(ctx context.Context, plan *adoptionPlan) error {
 	annotations[v1alpha1.SelectorAnnotation] = ""
 	// Without the override annotation, the lease would use its currently configured strategy, or else the default for adopted Pods.
 	impliedStrategy := cmp.Or(plan.before.Resolved.Strategy.Value, policy.StrategyRequestedByPods)
-	if plannedStrategy := strategy.FullName(plan.policy.Spec.Strategy); a.strategy != "" || plannedStrategy != impliedStrategy {
+	if plannedStrategy := cmp.Or(strategy.FullName(plan.policy.Spec.Strategy), impliedStrategy); a.strategy != "" || plannedStrategy != impliedStrategy {
 		annotations[v1alpha1.StrategyOverrideAnnotation] = string(plannedStrategy)
 	}
 	if plan.policy.Spec.Preemption == v1alpha1.LeasePreemptionNever {

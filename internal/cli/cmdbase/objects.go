@@ -74,7 +74,7 @@ func (o *Objects) gaps(scope snapshot.Scope) []string {
 	}
 	keys = slices.DeleteFunc(keys, func(key types.NamespacedName) bool { return !scope.Has(key) })
 	slices.SortFunc(keys, ledger.CompareKeys)
-	gaps := o.Seen(o.Cluster).Gaps(slices.Compact(keys), o.Settings)
+	gaps := o.View().Gaps(slices.Compact(keys), o.Settings)
 	if len(gaps) > 0 {
 		gaps = append(gaps, "'explain --help' shows how to make a complete dump")
 	}

@@ -115,12 +115,3 @@ var gapCauses = map[string]string{
 func GapSentence(gap v1alpha1.RenewalGap) string {
 	return "did not renew for " + gap.Duration.Round(time.Second).String() + ": " + cmp.Or(gapCauses[gap.Reason], gap.Reason)
 }
-
-// Survived returns the renewal gaps that did not end the term.
-func Survived(t v1alpha1.LeaseTerm) []v1alpha1.RenewalGap {
-	gaps := t.RenewalGaps()
-	if n := len(gaps); n > 0 && gaps[n-1].Reason == t.EndReason {
-		return gaps[:n-1]
-	}
-	return gaps
-}

@@ -124,9 +124,10 @@ func (r Resolved) Strategies(key types.NamespacedName, lease *coordinationv1.Lea
 		if r.Policy != nil && !yieldIfSet(settings.IfKnown(r.Policy.Strategy), strategy.SourceLeasePolicy) {
 			return
 		}
-		if lease != nil {
-			yieldIfSet(settings.IfKnown(strategy.FullName(lease.Annotations[v1alpha1.StrategyOverrideAnnotation])), strategy.SourceLeaseAnnotation)
+		if lease != nil && !yieldIfSet(settings.IfKnown(strategy.FullName(lease.Annotations[v1alpha1.StrategyOverrideAnnotation])), strategy.SourceLeaseAnnotation) {
+			return
 		}
+		yieldIfSet(settings.Strategy, strategy.SourceCoordinator)
 	}
 }
 
@@ -154,6 +155,8 @@ func Origin(source strategy.Source, policyName string) string {
 	switch source {
 	case strategy.SourceFlag:
 		return "set by --lease-strategy"
+	case strategy.SourceCoordinator:
+		return "set by the coordinator's --strategy"
 	case strategy.SourceConfigFile:
 		return "set by the configuration file"
 	case strategy.SourceLeaseAnnotation:

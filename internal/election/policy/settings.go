@@ -31,6 +31,8 @@ type Settings struct {
 	Strategies *strategy.Registry
 	// Overrides are the strategies that the operator has set for certain leases. May be nil.
 	Overrides *strategy.Overrides
+	// Strategy is that of the leases for which nothing else sets one; "" leaves the choice to their candidates.
+	Strategy coordinationv1.CoordinatedLeaseStrategy
 	// Recorded maps leases to the strategies that the coordinator has recorded for them in the cluster. Only command-line tools set it, when
 	// they do not know the coordinator's Overrides.
 	Recorded map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy

@@ -106,9 +106,18 @@ func Settle(terms []v1alpha1.LeaseTerm, l *coordinationv1.Lease, vacantSince tim
 			setGaps(newest, gapsBut(*newest, newest.Ended))
 		}
 		newest.Ended, newest.EndReason, newest.EndMessage = nil, "", ""
-		newest.EndUnseen = false
+		newest.EndUnseen, newest.Exit = false, nil
 	case !vacantSince.IsZero() && newest.Ended.IsZero():
 		newest.Ended = new(metav1.NewMicroTime(vacantSince))
 	}
 	return terms
+}
+
+// Survived returns the renewal gaps that did not end the term.
+func Survived(t v1alpha1.LeaseTerm) []v1alpha1.RenewalGap {
+	gaps := t.RenewalGaps()
+	if n := len(gaps); n > 0 && gaps[n-1].Reason == t.EndReason {
+		return gaps[:n-1]
+	}
+	return gaps
 }

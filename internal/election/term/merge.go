@@ -109,6 +109,9 @@ func withLoss(terms []v1alpha1.LeaseTerm, loss Loss) []v1alpha1.LeaseTerm {
 		t.EndReason = loss.Reason
 		t.EndMessage = protocol.Shorten(loss.Message, maxMessage)
 		t.EndUnseen = loss.Inferred && loss.Reason == v1alpha1.EndUnknown
+		if loss.Exit != (v1alpha1.TermExit{}) {
+			t.Exit = &loss.Exit
+		}
 	}
 	// Replace any gap that was stored for an earlier explanation of the same loss.
 	gaps := gapsBut(*t, loss.Since.MicroTime())

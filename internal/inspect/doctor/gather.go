@@ -48,7 +48,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/fanout"
-	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -136,22 +135,13 @@ func Gather(ctx context.Context, config *rest.Config, o Options) (*checks.Facts,
 func (g *gatherer) readLeases(ctx context.Context) {
 	f := g.facts
 	var err error
-	f.Leases.List, f.Leases.Only, err = listLeases(ctx, g.api, g.Namespace, &f.Now)
+	f.Leases.List, f.Leases.Only, err = snapshot.ListLeases(ctx, g.api, discovery.Reach{Namespace: g.Namespace}, &f.Now)
 	g.recordFailure(checks.PartLeases, err)
 	if err != nil {
 		f.Leases.Unknown = why(err)
 		f.Now = g.api.Clock.Now()
 	}
 	f.APIServers = apiServers(f.Leases.List)
-}
-
-// listLeases lists all Leases but those of nodes or, if that is forbidden, those of the namespace. asOf receives the API server's time.
-func listLeases(ctx context.Context, api *clients.Set, namespace string, asOf *time.Time) (_ []*coordinationv1.Lease, only string, _ error) {
-	listerOf := func(namespace string) discovery.Lister[*coordinationv1.LeaseList] {
-		return discovery.Timed(api.Coordination.Leases(namespace).List, api.Clock, asOf)
-	}
-	options := metav1.ListOptions{FieldSelector: leaseapi.NotOfNodes.String()}
-	return discovery.CollectIn(ctx, options, discovery.Reach{Namespace: namespace}, listerOf, discovery.Whole[*coordinationv1.Lease])
 }
 
 // apiServers counts the kube-apiservers that have a Lease of their own.
@@ -216,14 +206,14 @@ func (g *gatherer) readCRD(ctx context.Context) {
 }
 
 // coordinatorName is the coordinators' name in events.
-const coordinatorName = "lease-coordinator"
+const coordinatorName = snapshot.CoordinatorName
 
 // nameLabel is on the coordinator's Pods, and on everything else that this project ships.
-const nameLabel = "app.kubernetes.io/name"
+const nameLabel = snapshot.NameLabel
 
 func (g *gatherer) readPods(ctx context.Context) {
 	pods := &g.facts.Pods
-	listed, _, err := discovery.CollectIn(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}, discovery.Reach{Namespace: g.Lock.Namespace}, snapshot.PodListers(g.api.Core), discovery.Whole[*corev1.Pod])
+	listed, err := snapshot.ListCoordinatorPods(ctx, g.api.Core, g.Lock.Namespace)
 	g.recordFailure(checks.PartPods, err)
 	pods.Unknown = why(err)
 	for _, p := range listed {
@@ -235,6 +225,9 @@ func (g *gatherer) readPods(ctx context.Context) {
 		}
 		pod := checks.Pod{Namespace: p.Namespace, Name: p.Name, Image: coordinator.Image}
 		pods.List = append(pods.List, pod)
+		if failure := podinfo.Failure(p, g.api.Clock.Now()); failure != "" {
+			pods.Failing = append(pods.Failing, checks.FailingPod{Pod: pod, Failure: failure})
+		}
 		if !podinfo.IsStatic(p) {
 			continue
 		}

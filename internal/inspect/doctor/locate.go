@@ -65,7 +65,7 @@ func Locate(ctx context.Context, clientSet *clients.Set, namespace string) Insta
 	var now time.Time
 	fanout.All(func() { installation.PodErr = installation.findPod(ctx, clientSet.Core, namespace) }, func() {
 		var err error
-		leases, _, err = listLeases(ctx, clientSet, namespace, &now)
+		leases, _, err = snapshot.ListLeases(ctx, clientSet, discovery.Reach{Namespace: namespace}, &now)
 		installation.LocksErr = unanswered(err)
 	})
 	var heldLeases, ownLocks []*coordinationv1.Lease
@@ -112,7 +112,7 @@ func (i *Installation) addToSample(l *coordinationv1.Lease, namespace string) {
 
 // findPod reads the installation from one of the coordinator's Pods, preferably in the given namespace.
 func (i *Installation) findPod(ctx context.Context, core corev1client.CoreV1Interface, namespace string) error {
-	pods, _, err := discovery.CollectIn(ctx, metav1.ListOptions{LabelSelector: nameLabel + "=" + coordinatorName}, discovery.Reach{Namespace: namespace}, snapshot.PodListers(core), discovery.Whole[*corev1.Pod])
+	pods, err := snapshot.ListCoordinatorPods(ctx, core, namespace)
 	if len(pods) == 0 {
 		return unanswered(err)
 	}

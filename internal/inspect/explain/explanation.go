@@ -51,6 +51,8 @@ type Explanation struct {
 	// RevokedHolder is whose term was ended, while the holder is lease-coordinator.dev/revoked. That leader may keep
 	// working until its claim runs out.
 	RevokedHolder string `json:"revokedHolder,omitempty"`
+	// StoppingUntil is when the holder's work must have stopped; absent unless the holder waits for that.
+	StoppingUntil *metav1.Time `json:"stoppingUntil,omitempty"`
 	// Selector is set for an adopted lease. Holder is then the name of a Pod, and HolderIdentity is the Lease's.
 	Selector       string `json:"selector,omitempty"`
 	HolderIdentity string `json:"holderIdentity,omitempty"`
@@ -110,6 +112,8 @@ type Standing struct {
 	Name       string         `json:"name"`
 	Admissible bool           `json:"admissible"`
 	State      election.State `json:"state"`
+	// Gone is set if the candidate's process has most likely exited.
+	Gone bool `json:"gone,omitempty"`
 	// Reason says why the candidate does not lead, or that it does.
 	Reason string `json:"reason"`
 	// Keys are what the candidate is ranked by, the most important first. If any candidate has a priority, that
@@ -146,6 +150,9 @@ func New(f *election.Explanation, pods PodLookup) *Explanation {
 	if f.Lease != nil {
 		x.Holder, x.PreferredHolder = ptr.Deref(f.Lease.Spec.HolderIdentity, ""), ptr.Deref(f.Lease.Spec.PreferredHolder, "")
 		x.RevokedHolder = revoked(f)
+		if until := protocol.WorkStopsBy(f.Lease); !until.IsZero() && f.Leader() != "" {
+			x.StoppingUntil = &metav1.Time{Time: until}
+		}
 		x.Releases = waitingReleases(trial.ReleasesOf(f.Lease.Annotations), x.Holder, f.Now)
 	}
 	x.FallbackStrategy = string(f.Fallback)
@@ -170,7 +177,7 @@ func New(f *election.Explanation, pods PodLookup) *Explanation {
 	for i := range f.Ranking {
 		c := &f.Ranking[i]
 		standing := Standing{
-			Name: c.Name, Admissible: c.Inadmissible == "", State: c.State, Reason: why.of(i), Keys: keysOf(c, prioritized),
+			Name: c.Name, Admissible: c.Inadmissible == "", State: c.State, Gone: f.Gone(c) && c.Name != d.Candidate, Reason: why.of(i), Keys: keysOf(c, prioritized),
 		}
 		if c.Priority > 0 && !c.PriorityUntil.IsZero() {
 			until := metav1.NewMicroTime(c.PriorityUntil.UTC())

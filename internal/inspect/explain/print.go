@@ -88,6 +88,9 @@ func (x *Explanation) text(limit int) []byte {
 		head = append(head, []string{"Versions:", "the strategy " + strategy.Traits{KeepsVersionRule: *keeps}.VersionRule()})
 	}
 	head = append(head, []string{"Holder:", x.holderText()})
+	if x.StoppingUntil != nil {
+		head = append(head, []string{"Stopping:", "the holder waits for its work to stop, until " + protocol.Timestamp(x.StoppingUntil.Time)})
+	}
 	if x.PreferredHolder != "" {
 		head = append(head, []string{"Preferred:", x.PreferredHolder})
 	}
@@ -114,41 +117,7 @@ func (x *Explanation) text(limit int) []byte {
 	}
 	var b bytes.Buffer
 	console.PrintHead(&b, limit, shown, head)
-	if len(x.Ranking) > 0 {
-		fmt.Fprintln(&b)
-		head := []string{"RANK", "NAME", "STATE"}
-		width := 0
-		for _, c := range x.Ranking {
-			// All ranked candidates have keys of the same names.
-			if len(c.Keys) > width {
-				head = head[:3]
-				for _, k := range c.Keys {
-					head = append(head, columnOf(k.Name))
-				}
-				width = len(c.Keys)
-			}
-		}
-		rows := [][]string{append(head, "WHY")}
-		for i, c := range x.Ranking {
-			rank := "-"
-			if c.Admissible && x.ranked {
-				rank = fmt.Sprint(i + 1)
-			}
-			cells := []string{rank, c.Name, string(c.State)}
-			for _, k := range c.Keys {
-				text := fmt.Sprint(k.Value)
-				if k.Name == priorityKey && c.PriorityUntil != nil {
-					text += fmt.Sprintf(" (%s left)", console.Rounded(c.PriorityUntil.Sub(x.Now.Time)))
-				}
-				cells = append(cells, text)
-			}
-			for range width - len(c.Keys) {
-				cells = append(cells, "-")
-			}
-			rows = append(rows, append(cells, c.Reason))
-		}
-		console.PrintTable(&b, limit, shown, rows)
-	}
+	x.printRanking(&b, limit, shown)
 	fmt.Fprintln(&b)
 	if x.NoCoordinator {
 		console.PrintLines(&b, limit, "Next: nothing, since no coordinator is active: none holds a leader election Lease of its own.")
@@ -170,6 +139,70 @@ func (x *Explanation) text(limit int) []byte {
 		console.PrintLines(&b, limit, "Warning: "+shown(warning))
 	}
 	return b.Bytes()
+}
+
+// printRanking prints the live candidates first. Unless lines have no limit, the others share one line.
+func (x *Explanation) printRanking(b *bytes.Buffer, limit int, shown func(string) string) {
+	var live, gone []Standing
+	for _, c := range x.Ranking {
+		if c.Gone {
+			gone = append(gone, c)
+		} else {
+			live = append(live, c)
+		}
+	}
+	if limit == math.MaxInt {
+		live, gone = append(live, gone...), nil
+	}
+	if len(x.Ranking) > 0 {
+		fmt.Fprintln(b)
+	}
+	if len(live) > 0 {
+		console.PrintTable(b, limit, shown, x.rankingRows(live))
+	}
+	if len(gone) > 0 {
+		names := make([]string, len(gone))
+		for i, c := range gone {
+			names[i] = c.Name
+		}
+		const most = 3
+		console.PrintLines(b, limit, "Probably gone: "+shown(protocol.JoinFirst(names, ", ", most))+"; -o wide says why.")
+	}
+}
+
+func (x *Explanation) rankingRows(standings []Standing) [][]string {
+	head := []string{"RANK", "NAME", "STATE"}
+	width := 0
+	for _, c := range standings {
+		// All ranked candidates have keys of the same names.
+		if len(c.Keys) > width {
+			head = head[:3]
+			for _, k := range c.Keys {
+				head = append(head, columnOf(k.Name))
+			}
+			width = len(c.Keys)
+		}
+	}
+	rows := [][]string{append(head, "WHY")}
+	for i, c := range standings {
+		rank := "-"
+		if c.Admissible && x.ranked && !c.Gone {
+			rank = fmt.Sprint(i + 1)
+		}
+		cells := []string{rank, c.Name, string(c.State)}
+		for _, k := range c.Keys {
+			text := fmt.Sprint(k.Value)
+			if k.Name == priorityKey && c.PriorityUntil != nil {
+				text += fmt.Sprintf(" (%s left)", console.Rounded(c.PriorityUntil.Sub(x.Now.Time)))
+			}
+			cells = append(cells, text)
+		}
+		for range width - len(c.Keys) {
+			cells = append(cells, "-")
+		}
+		rows = append(rows, append(cells, c.Reason))
+	}
+	return rows
 }
 
 // strategyText names the strategy and its source. A failure or a dry run follows the name at once, since the line may be wrapped.

@@ -218,6 +218,7 @@ func (w *world) exit(l *lease, p *process, proof protocol.Proof) {
 
 // start starts a process. If like is set, the new one replaces it under a new name.
 func (w *world) start(l *lease, node string, binary, emulation *strategy.Version, like *process) {
+	w.catchUp(l)
 	p := &process{node: node, alive: true, incarnation: 1, base: node, binary: binary, emulation: emulation}
 	c := &strategy.Candidate{
 		Namespace: l.key.Namespace, LeaseName: l.key.Name, Node: node, Binary: binary, Emulation: emulation,

@@ -294,6 +294,8 @@ func (w *world) decideOn(l *lease) {
 		// Time must go on.
 		l.next = w.now.Add(time.Second)
 	}
+	w.advance()
+	w.skipClaim(l)
 	if at := l.next; !at.IsZero() {
 		heap.Push(&w.revisits, timer{at: at, fire: func() {
 			if l.next.Equal(at) {
@@ -301,7 +303,21 @@ func (w *world) decideOn(l *lease) {
 			}
 		}})
 	}
-	w.advance()
+}
+
+// skipClaim postpones the next decision on a lease that rests, if that would only find its leader's claim renewed. Whatever stops a
+// leader asks for a decision.
+func (w *world) skipClaim(l *lease) {
+	if l.dirty || !l.decision.Rests() || l.leader == nil || !l.leader.leads {
+		return
+	}
+	s := w.ledger.Snapshot(l.key, w.settings, w.now)
+	renewing := *s.Observed
+	renewing.Claim.Duration += w.options.Within
+	s.Observed = &renewing
+	if d := election.Decide(s); d.Rests() {
+		l.next = d.RevisitAt
+	}
 }
 
 func (w *world) mode() ledger.Mode { return ledger.Mode{Settings: w.settings, Active: true} }

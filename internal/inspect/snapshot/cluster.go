@@ -40,7 +40,8 @@ type Cluster struct {
 	leases     map[types.NamespacedName]*coordinationv1.Lease
 	candidates map[strategy.ID]*strategy.Candidate
 	// pods are some of the Pods, by namespace and name.
-	pods map[string]map[string]*corev1.Pod
+	pods     map[string]map[string]*corev1.Pod
+	podIndex podIndex
 	// searched are the namespaces of which FetchHolderPods has read all Pods.
 	searched []string
 	// nodes are some of the Nodes, or all if nodesListed.
@@ -69,6 +70,8 @@ type Cluster struct {
 	locksSearched bool
 	// fieldsKept is what the API server said; nil if it was not asked.
 	fieldsKept *bool
+	// candidateAPIs are the API versions of the LeaseCandidates that are served or, in a dump, that it has.
+	candidateAPIs []string
 	// read describes everything that was read.
 	read contents
 }
@@ -79,6 +82,7 @@ func NewCluster() *Cluster {
 		leases:     map[types.NamespacedName]*coordinationv1.Lease{},
 		candidates: map[strategy.ID]*strategy.Candidate{},
 		pods:       map[string]map[string]*corev1.Pod{},
+		podIndex:   newPodIndex(),
 		nodes:      map[string]*corev1.Node{},
 		Terms:      map[types.NamespacedName][]v1alpha1.LeaseTerm{},
 		read:       contents{kinds: map[string]int{}},
@@ -126,6 +130,15 @@ func older(a, b string, renewedBefore bool) bool {
 		return renewedBefore
 	}
 	return x < y
+}
+
+// CandidateAPIs returns the API versions of the LeaseCandidates that are served or, in a dump, that it has.
+func (c *Cluster) CandidateAPIs() []string { return slices.Sorted(slices.Values(c.candidateAPIs)) }
+
+// KnowsFieldsKept reports whether FieldsKept has any evidence.
+func (c *Cluster) KnowsFieldsKept() bool {
+	_, known := c.guessFieldsKept()
+	return known || c.fieldsKept != nil
 }
 
 // SetFieldsKept says whether the API server keeps spec.strategy and spec.preferredHolder, whatever the objects show.

@@ -18,6 +18,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
 	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
@@ -53,6 +54,8 @@ type contents struct {
 	unusable []string
 	// unknownFields has a sentence for each field of a LeasePolicy that was left out.
 	unknownFields []string
+	// missesKinds is set if listing some kind was forbidden.
+	missesKinds bool
 }
 
 // Contents says, for people, what was read: "1 LeaseList, 6 Lease".
@@ -69,6 +72,9 @@ func (c *Cluster) Contents() string {
 
 // Unusable returns the LeaseCandidates that were read but count for no lease, each with the reason.
 func (c *Cluster) Unusable() []string { return c.read.unusable }
+
+// MissesKinds reports whether the user may not list LeaseCandidates or LeasePolicies, so that a coordinated lease may look like another.
+func (c *Cluster) MissesKinds() bool { return c.read.missesKinds }
 
 // UnknownFields names, for people, each field of a LeasePolicy that this program does not know.
 func (c *Cluster) UnknownFields() []string { return c.read.unknownFields }
@@ -192,14 +198,15 @@ func (c *Cluster) add(raw []byte, implied metav1.TypeMeta, isItem bool) error {
 func (c *Cluster) addDocument(d document, implied metav1.TypeMeta, isItem bool) error {
 	raw := d.json
 	var head struct {
-		metav1.TypeMeta `json:",inline"`
-		Items           span `json:"items"`
+		APIVersion string `json:"apiVersion"`
+		Kind       string `json:"kind"`
+		Items      span   `json:"items"`
 	}
 	// Case matters: "kubectl describe" prints YAML, too, with a "Kind".
-	if err := strictjson.UnmarshalCaseSensitivePreserveInts(raw, &head); err != nil {
+	if err := jsonv2.Unmarshal(raw, &head, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)); err != nil {
 		return errors.New("is not a Kubernetes object: it is not a mapping with an apiVersion and a kind")
 	}
-	kind := head.TypeMeta
+	kind := metav1.TypeMeta{APIVersion: head.APIVersion, Kind: head.Kind}
 	if kind.Kind == "" && kind.APIVersion == "" {
 		kind = implied
 	}
@@ -253,6 +260,9 @@ func (c *Cluster) addDocument(d document, implied metav1.TypeMeta, isItem bool) 
 	object := candidates.New()
 	if err := decode(raw, kind, object); err != nil {
 		return err
+	}
+	if !slices.Contains(c.candidateAPIs, kind.APIVersion) {
+		c.candidateAPIs = append(c.candidateAPIs, kind.APIVersion)
 	}
 	c.addCandidate(candidates.Candidate(object))
 	return nil

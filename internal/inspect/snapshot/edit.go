@@ -17,6 +17,8 @@ package snapshot
 import (
 	"maps"
 
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -65,4 +67,23 @@ func (e Edit) of(annotations map[string]string) map[string]string {
 		}
 	}
 	return next
+}
+
+// Around returns the part of the cluster that decides whether a lease without LeaseCandidates can be adopted with these Pods. Unlike
+// the whole, it is cheap to evaluate for each of many leases.
+func (c *Cluster) Around(key types.NamespacedName, selection protocol.PodSelection) *Cluster {
+	part := NewCluster()
+	part.Coordinator, part.hasBinding, part.fieldsKept = c.Coordinator, c.hasBinding, c.fieldsKept
+	part.leases[key] = c.leases[key]
+	for p := range c.PolicyIndex().Matching(key) {
+		part.addPolicy(c.Policy(p.Key))
+	}
+	_, pods := c.selectPods(key.Namespace, selection)
+	for _, pod := range pods {
+		part.addPod(pod)
+		if node := c.nodes[pod.Spec.NodeName]; node != nil {
+			part.nodes[node.Name] = node
+		}
+	}
+	return part
 }

@@ -61,7 +61,7 @@ func (c *Cluster) HolderPod(l *coordinationv1.Lease) *corev1.Pod {
 		if pod := c.pods[namespace][host]; pod != nil {
 			return pod
 		}
-		if pods, _ := podinfo.EvidentHolders(l, protocol.HolderOf(l), c.Pods(namespace)); len(pods) == 1 {
+		if pods, _ := podinfo.EvidentHolders(l, protocol.HolderOf(l), c.PodsNamedBy(protocol.HolderOf(l), namespace)); len(pods) == 1 {
 			return pods[0]
 		}
 	}

@@ -221,7 +221,9 @@ func (c *Cluster) FetchHolderPods(ctx context.Context, api corev1client.PodsGett
 		s.leases = append(s.leases, l)
 		for _, namespace := range namespaces {
 			if _, copied := s.cluster.pods[namespace]; !copied {
-				s.cluster.pods[namespace] = maps.Clone(c.pods[namespace])
+				for _, pod := range c.pods[namespace] {
+					s.cluster.addPod(pod)
+				}
 			}
 			if slices.Contains(c.searched, namespace) {
 				s.cluster.searched = append(s.cluster.searched, namespace)

@@ -23,7 +23,6 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -45,13 +44,14 @@ func (c *Cluster) addPod(pod *corev1.Pod) {
 		c.pods[pod.Namespace] = map[string]*corev1.Pod{}
 	}
 	c.pods[pod.Namespace][pod.Name] = pod
+	c.podIndex.add(pod)
 }
 
 func (c *Cluster) adoption(l *coordinationv1.Lease) (election.Adoption, []*corev1.Pod) {
 	return c.selectPods(l.Namespace, c.selectionOf(l))
 }
 
-func (c *Cluster) selectPods(namespace string, selection protocol.PodSelection) (adoption election.Adoption, pods []*corev1.Pod) {
+func (c *Cluster) selectPods(namespace string, selection protocol.PodSelection) (adoption election.Adoption, _ []*corev1.Pod) {
 	adoption.PodSelection = selection
 	if adoption.Selector == "" {
 		return adoption, nil
@@ -61,12 +61,7 @@ func (c *Cluster) selectPods(namespace string, selection protocol.PodSelection) 
 		adoption.Problem = err.Error()
 		return adoption, nil
 	}
-	for _, pod := range c.pods[cmp.Or(adoption.Namespace, namespace)] {
-		if selector.Matches(labels.Set(pod.Labels)) {
-			pods = append(pods, pod)
-		}
-	}
-	return adoption, pods
+	return adoption, c.PodsMatching(cmp.Or(adoption.Namespace, namespace), selector)
 }
 
 // showAdopted passes the Pods of adopted leases to the ledger. As in the coordinator, leases with the same selector share one set of Pods.

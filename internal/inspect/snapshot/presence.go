@@ -21,6 +21,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
+
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
@@ -59,6 +61,14 @@ func (c *Cluster) FetchLocks(ctx context.Context, api coordinationv1client.Lease
 		}
 	}
 	c.locksSearched = true
+}
+
+// FetchOnlyLocks returns a cluster that has nothing but the results of FetchLocks. Some request must have set the clients' clock.
+func FetchOnlyLocks(ctx context.Context, from *clients.Set, expectedLock types.NamespacedName) (*Cluster, time.Time) {
+	c := NewCluster()
+	c.fetched = from.Clock.Now()
+	c.FetchLocks(ctx, from.Coordination, expectedLock)
+	return c, c.fetched
 }
 
 // Locks returns the known Leases that a coordinator of this project holds as its lock at the given time, sorted by namespace and name.

@@ -120,7 +120,7 @@ func strategyOnLease(l *coordinationv1.Lease) coordinationv1.CoordinatedLeaseStr
 
 // recordedStrategies returns the strategy that the coordinator recorded, for each lease for which the assumed settings give a different
 // strategy. The LeasePolicy's status takes precedence, then a strategy that the operator has visibly set, and then the Lease. The Lease
-// comes last because the coordinator does not rewrite a held Lease when the strategy changes.
+// comes last because it follows a change only while a coordinator manages it.
 func (v *View) recordedStrategies() map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy {
 	strategies := map[types.NamespacedName]coordinationv1.CoordinatedLeaseStrategy{}
 	for _, key := range v.Coordinated() {

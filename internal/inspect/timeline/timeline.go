@@ -128,8 +128,8 @@ func apiServerOutages(terms []Term) []bar {
 //go:embed timeline.html
 var pageTemplate string
 
-// Write writes the HTML page for the terms, which may be in any order. It omits terms that have no start time.
-func Write(w io.Writer, terms []Term, now time.Time) error {
+// Write writes the HTML page for the terms, which may be in any order. It omits terms that have no start time. totals are sentences for the top.
+func Write(w io.Writer, terms []Term, totals []string, now time.Time) error {
 	terms = slices.DeleteFunc(slices.Clone(terms), func(t Term) bool { return t.Acquired.IsZero() })
 	slices.SortStableFunc(terms, func(a, b Term) int { return cmp.Or(cmp.Compare(a.Lease, b.Lease), a.Acquired.Compare(b.Acquired.Time)) })
 	bars := apiServerOutages(terms)
@@ -165,7 +165,7 @@ func Write(w io.Writer, terms []Term, now time.Time) error {
 	// Marshal escapes <, > and &, so no user text can close the script element.
 	data, err := json.Marshal(bars)
 	if err == nil {
-		_, err = strings.NewReplacer("{{terms}}", string(data), "{{rows}}", rows.String()).WriteString(w, pageTemplate)
+		_, err = strings.NewReplacer("{{totals}}", html.EscapeString(console.Clean(strings.Join(totals, " "))), "{{terms}}", string(data), "{{rows}}", rows.String()).WriteString(w, pageTemplate)
 	}
 	return err
 }

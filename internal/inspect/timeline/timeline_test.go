@@ -54,7 +54,7 @@ func page(t *testing.T, script string) string {
 	last := &terms[len(terms)-1]
 	last.Holder, last.Why = hostile, hostile
 	var b bytes.Buffer
-	if err := Write(&b, terms, now); err != nil {
+	if err := Write(&b, terms, []string{hostile}, now); err != nil {
 		t.Fatal(err)
 	}
 	file := filepath.Join(t.TempDir(), "timeline.html")
@@ -73,7 +73,7 @@ func outage(t *testing.T) string {
 	term.Holder, term.Version = id, "1.37.0"
 	term.Acquired, term.Ended = &metav1.MicroTime{Time: now.Add(-time.Hour)}, &metav1.MicroTime{Time: now.Add(-time.Minute)}
 	var b strings.Builder
-	if err := Write(&b, []Term{term}, now); err != nil {
+	if err := Write(&b, []Term{term}, nil, now); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()

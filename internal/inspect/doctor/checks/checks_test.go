@@ -405,6 +405,11 @@ func TestOutcomes(t *testing.T) {
 
 		{name: "no coordinator", change: all(gateOffFacts, func(f *Facts) { f.OwnLock = Lock{Key: ownKey} }), want: []string{"gate-off", "coordinator-none"}, but: []string{inTreeNote}},
 		{name: "the coordinator released", change: all(gateOffFacts, func(f *Facts) { f.OwnLock = watched(ownKey, "", true) }), want: []string{"gate-off", "coordinator-none"}, but: []string{inTreeNote}},
+		{name: "the coordinator's Pods crash", change: all(gateOffFacts, crashing, func(f *Facts) { f.OwnLock = Lock{Key: ownKey} }),
+			want: []string{"coordinator-crashing", "gate-off"}, but: []string{inTreeNote}, says: "exit code 2"},
+		{name: "only the new Pod crashes", change: crashing, want: []string{"coordinator-pod-crashing"}, says: "exit code 2"},
+		{name: "the coordinator may not work", change: all(gateOffFacts, crashing, func(f *Facts) { f.OwnLock, f.Rights.Reviews[0].Allowed = Lock{Key: ownKey}, false }),
+			want: []string{"coordinator-not-permitted", "gate-off", "coordinator-pod-crashing", "rights-missing"}, but: []string{inTreeNote}, says: "may not patch"},
 		{name: "the coordinator is dead", change: all(gateOffFacts, func(f *Facts) { f.OwnLock = watched(ownKey, ours, false) }), want: []string{"gate-off", "coordinator-silent"}, but: []string{inTreeNote}},
 		{name: "the coordinator is dead by its stamp", change: all(gateOffFacts, func(f *Facts) {
 			f.OwnLock = Lock{Key: ownKey, Lease: newLease(ownKey.Namespace, ownKey.Name, ours, 16*time.Second)}
@@ -922,4 +927,8 @@ func routed(change func(*Routes)) func(*Facts) {
 		}
 		change(&f.Routes)
 	}
+}
+
+func crashing(f *Facts) {
+	f.Pods.Failing = []FailingPod{{f.Pods.List[0], "container coordinator crashes with exit code 2 (Error, 3 restarts)"}}
 }

@@ -114,7 +114,7 @@ var (
 
 var coordinatorChecks = []Check{
 	{ID: "in-tree", Question: "Is the in-tree coordinator, which is built into kube-apiserver, active? An active in-tree coordinator keeps renewing its lock, the Lease kube-system/leader-election-controller. doctor waits for one such renewal. The flag `--watch` limits the wait.", Outcomes: []*Outcome{inTreeYield, inTreeNotReplaced, inTreeSilent, inTreeElsewhere}, needs: needsOfInTree, run: checkInTree},
-	{ID: "coordinator", Question: "Is a replica of lease-coordinator active? The replicas elect the active replica through a Lease, called their lock. doctor waits for one renewal of that Lease. The flag `--watch` limits the wait.", Outcomes: []*Outcome{coordinatorNone, coordinatorSilent, nothingRenews, coordinatorInTree, coordinatorForeign, configurationRefused, configurationAwaitsRestart, coordinatorDryRun}, needs: needsOfCoordinator, run: checkCoordinator},
+	{ID: "coordinator", Question: "Is a replica of lease-coordinator active? The replicas elect the active replica through a Lease, called their lock. doctor waits for one renewal of that Lease. The flag `--watch` limits the wait.", Outcomes: []*Outcome{coordinatorNone, coordinatorSilent, coordinatorNotPermitted, coordinatorCrashing, standbyCrashing, nothingRenews, coordinatorInTree, coordinatorForeign, configurationRefused, configurationAwaitsRestart, coordinatorDryRun}, needs: needsOfCoordinator, run: checkCoordinator},
 	{ID: "coordinators", Question: "Is only one coordinator active?", Outcomes: []*Outcome{coordinatorsSeveral}, needs: parts(PartLeases), run: checkCoordinators},
 	{ID: "coordinator-version", Question: "Do all coordinators run the same version? doctor compares the images of the Pods that have the label app.kubernetes.io/name=lease-coordinator.", Outcomes: []*Outcome{versionSkew}, needs: parts(PartPods), run: checkVersions},
 	{ID: "policy", Question: "Does an admission policy check who may become a candidate for which lease?", Outcomes: []*Outcome{policyNone, policyUnbound}, needs: parts(PartPolicies), run: checkPolicy},
@@ -198,14 +198,15 @@ func checkCoordinator(x *examination, f *findings) {
 	case s.holding == heldByCoordinator && x.allStoppedWith(x.OwnLock.Lease):
 		f.add(nothingRenews, cluster, "no other Lease is renewed either: "+s.found)
 	case s.holding == heldByCoordinator:
-		f.add(coordinatorSilent, about, s.found)
+		x.explainAbsence(f, coordinatorSilent)
 	case x.inTree.holding == heldByCoordinator && x.inTree.alive:
 		f.fine("active in the in-tree coordinator's place: " + x.inTree.found)
 	case x.notInstalled():
 		f.add(coordinatorNone, cluster, "lease-coordinator is not installed")
 	default:
-		f.add(coordinatorNone, about, s.found)
+		x.explainAbsence(f, coordinatorNone)
 	}
+	x.checkFailingPods(f)
 }
 
 // heartbeatPeriod is how often a kube-apiserver renews its own Lease, with a margin.

@@ -16,7 +16,6 @@ package checks
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -273,10 +272,5 @@ func (x *examination) allCandidates() []Candidate {
 	return all
 }
 
-// plural returns "1 lease" or "2 leases".
-func plural(n int, one string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %ss", n, one)
-}
+// plural is short for what most findings need.
+var plural = protocol.Plural

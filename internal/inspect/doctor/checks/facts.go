@@ -178,12 +178,20 @@ type Pods struct {
 	Static []StaticPod
 	// UnreadyStatic are the static Pods that are not ready.
 	UnreadyStatic []UnreadyPod
+	Failing       []FailingPod
 	Unknown       string
 	List          []Pod
 }
 
 // Pod is one of the coordinator's.
 type Pod struct{ Namespace, Name, Image string }
+
+// FailingPod is a Pod whose container keeps exiting, or cannot start.
+type FailingPod struct {
+	Pod
+	// Failure says which, for people.
+	Failure string
+}
 
 // Policies are the admission policies that guard LeaseCandidates.
 type Policies struct {

@@ -89,7 +89,7 @@ func (f Finding) standsWithout(part Part) bool {
 	case PartSurroundings, PartWorkloads, PartHistories, PartEvents, PartGate:
 		return true
 	case PartSettings:
-		return f.Check == "leaders" || f.Outcome == coordinatorSilent.ID || f.Outcome == nothingRenews.ID
+		return f.Check == "leaders" || f.Outcome == coordinatorSilent.ID || f.Outcome == coordinatorCrashing.ID || f.Outcome == nothingRenews.ID
 	case PartLeasePolicies:
 		return f.Check == "leaders"
 	case PartRoutes:

@@ -12,7 +12,7 @@
 // See the License for the specific language governing permissions and
 // limitations under the License.
 
-// Package downtime estimates how long a lease has no leader after a crash, for the adopt command and for the manual. It measures nothing.
+// Package downtime estimates how long a lease has no leader after a crash, for adopt, report and the manual. It measures nothing.
 package downtime
 
 import (
@@ -61,13 +61,21 @@ type Crash struct {
 	Recovery                   Recovery
 }
 
+// Plain returns the time without a leader under plain election. Without a retry period, that is a lower bound.
+func (c Crash) Plain() time.Duration {
+	if c.Recovery == ByRestart {
+		return restartTime
+	}
+	return c.LeaseDuration + c.RetryPeriod
+}
+
 // Estimate returns the times without a leader as text, such as "17s" and "3s".
 func (c Crash) Estimate() (withoutAdoption, withAdoption string) {
 	formatSeconds := func(d time.Duration) string { return fmt.Sprintf("%.0fs", d.Seconds()) }
 	if c.Recovery == ByRestart {
-		return formatSeconds(restartTime), formatSeconds(restartTime)
+		return formatSeconds(c.Plain()), formatSeconds(c.Plain())
 	}
-	withoutAdoption = "over " + formatSeconds(c.LeaseDuration)
+	withoutAdoption = "over " + formatSeconds(c.Plain())
 	withAdoption = "one retry period"
 	wait := c.RetryPeriod
 	if c.Recovery == ByExitAndSilence {
@@ -76,7 +84,7 @@ func (c Crash) Estimate() (withoutAdoption, withAdoption string) {
 		wait += c.RetryPeriod / 2
 	}
 	if c.RetryPeriod > 0 {
-		withoutAdoption = formatSeconds(c.LeaseDuration + c.RetryPeriod)
+		withoutAdoption = formatSeconds(c.Plain())
 		withAdoption = formatSeconds(exitReportDelay + wait)
 	}
 	if c.Recovery == ByExpiry {

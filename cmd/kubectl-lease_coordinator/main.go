@@ -1,0 +1,24 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+// Command kubectl-lease_coordinator is leasectl under the name by which kubectl finds it, so that go install installs the plugin.
+package main
+
+import (
+	"os"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/pluginmain"
+)
+
+func main() { os.Exit(pluginmain.Run()) }

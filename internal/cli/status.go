@@ -1,0 +1,166 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"math"
+
+	"github.com/spf13/cobra"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
+	"github.com/lease-coordinator/coordinator/internal/config"
+	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
+	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/inspect/status"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// NewStatus returns the command status.
+func NewStatus(streams Streams, cluster Cluster) *cobra.Command {
+	r := cmdbase.NewReading(streams, cluster)
+	var out output
+	command := &cobra.Command{
+		Use:   "status",
+		Short: "Show on one screen whether the coordinator and its leases are well",
+		Long: `Show the active coordinator with its version and mode, the health of its Pods, the API in use, the coordinated leases
+by state and strategy, and any drain, pause or hand-off that is pending. This covers all namespaces unless you pass
+--namespace.
+
+Exit codes: 0 a coordinator is active and every lease has a leader, 1 that could not be found out, 2 invalid flags,
+4 no coordinator is active or a lease has no leader.`,
+		Example: `  coordinator status
+  coordinator status -o json | jq -r '.leases.leaderless[]'`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := out.parse(cluster); err != nil {
+				return err
+			}
+			r.AllNamespaces = r.AllNamespaces || r.Namespace() == ""
+			read, err := r.ReadWithoutPlacement(cmd.Context(), "")
+			if err != nil {
+				return err
+			}
+			facts, err := factsOf(cmd.Context(), r, read)
+			if err != nil {
+				return err
+			}
+			s := status.Of(facts)
+			if err := printItems(streams.Out, &out, []*status.Status{s}, true, func() error { return printStatus(streams, out.format, s) }); err != nil {
+				return err
+			}
+			switch s.Health {
+			case status.Unhealthy:
+				return console.Ended{Code: doctor.ExitError}
+			case status.Unknown:
+				return console.Ended{Code: doctor.ExitUnchecked}
+			default:
+				return nil
+			}
+		},
+	}
+	fs := command.Flags()
+	out.addFormat(fs)
+	r.AddAllNamespaces(fs)
+	fs.Lookup("all-namespaces").Usage = "Include the leases of all namespaces. This is the default without --namespace."
+	r.AddFlags(command)
+	fs.Lookup("namespace").Usage = "Count only the leases of this namespace."
+	return command
+}
+
+func factsOf(ctx context.Context, r *cmdbase.Reading, read *cmdbase.Objects) (status.Facts, error) {
+	f := status.Facts{Now: read.Now, Namespace: cmp.Or(read.Namespace, read.Only), API: status.API{Candidates: read.CandidateAPIs()}}
+	if read.KnowsFieldsKept() {
+		f.API.FieldsKept = new(read.FieldsKept())
+	}
+	locks := read.Locks(read.Now)
+	for _, lock := range locks {
+		if f.Namespace == "" || config.MayHandle(lock, f.Namespace) {
+			f.Coordinators = append(f.Coordinators, coordinatorOf(lock))
+		}
+	}
+	switch {
+	case read.API == nil:
+		f.CoordinatorsUnknown = "the dump has no Lease of an active coordinator"
+	case !read.SawAllLocks():
+		f.CoordinatorsUnknown = "its own Lease could not be read"
+	}
+	f.Pods, f.PodsUnknown = coordinatorPods(ctx, read, locks)
+	switch {
+	case read.Only != "" && read.Namespace == "":
+		f.LeasesUnknown = "you may not list them"
+	case read.MissesKinds():
+		f.LeasesUnknown = "you may not list their candidates or policies"
+	}
+	keys, err := r.Selected(read, read.Coordinated(read.Namespace))
+	for _, key := range keys {
+		f.Leases = append(f.Leases, read.Of(key))
+	}
+	return f, err
+}
+
+func coordinatorOf(lock *coordinationv1.Lease) status.Coordinator {
+	recorded := config.HolderOf(lock)
+	c := status.Coordinator{Identity: protocol.HolderOf(lock), Lock: lock.Namespace + "/" + lock.Name, Version: recorded.Version}
+	if s := recorded.Settings; s != nil {
+		c.Mode = &status.Mode{DryRun: s.DryRun, InTree: string(s.InTree), WatchesPods: s.WatchPods, Strategy: s.Strategy, Namespaces: s.Namespaces, Shard: s.Shard}
+	}
+	return c
+}
+
+// coordinatorPods returns the coordinator's Pods, or says why they are unknown.
+func coordinatorPods(ctx context.Context, read *cmdbase.Objects, locks []*coordinationv1.Lease) (_ []*corev1.Pod, unknown string) {
+	if read.API == nil {
+		if pods := read.CoordinatorPods(); len(pods) > 0 {
+			return pods, ""
+		}
+		return nil, "the dump has none"
+	}
+	namespace := config.DefaultNamespace
+	if len(locks) > 0 {
+		namespace = locks[0].Namespace
+	}
+	ctx, cancel := context.WithTimeout(ctx, max(cmdbase.PodsTimeout, read.API.Config.Timeout))
+	defer cancel()
+	pods, err := snapshot.ListCoordinatorPods(ctx, read.API.Core, namespace)
+	switch {
+	case apierrors.IsForbidden(err):
+		return nil, "you may not list them"
+	case err != nil:
+		return nil, "listing them failed: " + err.Error()
+	}
+	return pods, ""
+}
+
+func printStatus(streams Streams, format console.Format, s *status.Status) error {
+	limit, isText := format.Columns()
+	if !isText {
+		return encode(streams.Out, format, s)
+	}
+	most := 3
+	if format == console.Wide {
+		most = math.MaxInt
+	}
+	var b bytes.Buffer
+	console.PrintHead(&b, limit, console.Clean, s.Rows(most))
+	_, err := b.WriteTo(streams.Out)
+	return err
+}

@@ -1,0 +1,110 @@
+// Copyright The lease-coordinator Authors.
+//
+// Licensed under the Apache License, Version 2.0 (the "License");
+// you may not use this file except in compliance with the License.
+// You may obtain a copy of the License at
+//
+//     http://www.apache.org/licenses/LICENSE-2.0
+//
+// Unless required by applicable law or agreed to in writing, software
+// distributed under the License is distributed on an "AS IS" BASIS,
+// WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+// See the License for the specific language governing permissions and
+// limitations under the License.
+
+package report
+
+import (
+	"cmp"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/term"
+	"github.com/lease-coordinator/coordinator/internal/inspect/downtime"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+)
+
+// gap is a time in which a lease had no leader.
+type gap struct {
+	end time.Time
+	// cause is the former term's end reason; "" if the leader has not changed.
+	cause string
+	// length and plain are 0 if isUnknown is set. plain is the length under plain election.
+	length, plain time.Duration
+	isUnknown     bool
+}
+
+// unaided returns a gap that plain election would have had too.
+func unaided(end time.Time, length time.Duration) gap {
+	return gap{end: end, length: max(length, 0), plain: max(length, 0)}
+}
+
+// gaps returns all gaps that the history shows.
+func (h History) gaps(now time.Time) (gaps []gap) {
+	if !h.VacantSince.IsZero() {
+		gaps = append(gaps, unaided(now, now.Sub(h.VacantSince)))
+	}
+	// A term without a date began before the next one did.
+	began := now
+	for i, t := range h.Terms {
+		if !t.Acquired.IsZero() {
+			began = t.Acquired.Time
+		}
+		for _, missed := range term.Survived(t) {
+			// Through other gaps in its renewals, a leader may have gone on working.
+			if missed.Reason == v1alpha1.EndExited || missed.Reason == v1alpha1.EndOOMKilled || missed.Reason == v1alpha1.EndShutDown {
+				gaps = append(gaps, unaided(missed.Since.Add(missed.Duration.Duration), missed.Duration.Duration))
+			}
+		}
+		switch {
+		case i+1 < len(h.Terms):
+			gaps = append(gaps, h.change(h.Terms[i+1], t, began))
+		case t.From != "":
+			gaps = append(gaps, h.change(v1alpha1.LeaseTerm{Holder: t.From}, t, began))
+		}
+	}
+	return gaps
+}
+
+// change returns the gap between two terms.
+func (h History) change(former, next v1alpha1.LeaseTerm, at time.Time) gap {
+	cause := causeOf(former, next)
+	if next.Leaderless == nil || next.Unobserved {
+		return gap{end: at, cause: cause, isUnknown: true}
+	}
+	exit := cmp.Or(former.Exit, &v1alpha1.TermExit{
+		LeaseDuration: metav1.Duration{Duration: h.LeaseDuration}, Resumable: former.Holder == former.Pod || former.Holder == former.Node,
+	})
+	g := unaided(at, next.Leaderless.Duration-exit.AfterRenewal.Duration)
+	g.cause = cause
+	switch {
+	case cause == v1alpha1.EndByCoordinator:
+		// Plain election would have left that leader alone.
+		g.plain = 0
+	case next.Reason == string(election.ReasonHolderExited) && !exit.Resumable && next.Holder != former.Holder:
+		// What kept a successor from a free Lease for longer would have done so under plain election too.
+		g.plain = max(g.length, downtime.Crash{LeaseDuration: exit.LeaseDuration.Duration, RetryPeriod: exit.RetryPeriod.Duration}.Plain())
+	}
+	return g
+}
+
+// causeOf returns the former term's end reason or, if none is stored, what the reason of the next term implies.
+func causeOf(former, next v1alpha1.LeaseTerm) string {
+	if next.Unobserved || former.EndReason != "" && former.EndReason != v1alpha1.EndUnknown {
+		return cmp.Or(former.EndReason, v1alpha1.EndUnknown)
+	}
+	switch next.Reason {
+	case protocol.ChangeRequested, string(election.ReasonTermEnded):
+		return v1alpha1.EndByCoordinator
+	case protocol.ChangeHandedOver, string(election.ReasonReleased):
+		return v1alpha1.EndReleased
+	case string(election.ReasonHolderExited):
+		return v1alpha1.EndExited
+	case string(election.ReasonExpired):
+		return next.Reason
+	}
+	return v1alpha1.EndUnknown
+}

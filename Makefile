@@ -139,7 +139,7 @@ flavours: ## Measure the library's hand-offs on API servers of every flavour, si
 programs: ## Measure hand-offs of a wrapped shell script, a sidecar's memory, and how soon 1,000 clients know who leads; minutes.
 fencing: ## Suspend leaders 1,000 times, and count what receivers accept from them afterwards; minutes, needs PostgreSQL.
 footprint: ## Measure install to first coordinated lease, and a coordinator when idle and with 10,000 leases; minutes.
-diagnosis: ## Measure doctor, list, explain and drain on a slow API server, and in large clusters; minutes.
+diagnosis: ## Measure the plugin's reading commands on a slow API server, and in large clusters; minutes.
 candidates scale upgrades upgrade-tools flavours programs fencing footprint diagnosis: servers
 	$(GO) run ./test/benchmark $@ $(if $(OUT),-results='$(OUT).json')
 

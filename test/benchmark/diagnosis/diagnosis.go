@@ -13,7 +13,7 @@
 // limitations under the License.
 
 // Package diagnosis measures the plugin's commands that read a whole cluster, beside those of an earlier release: how long they take while
-// the API server is slow, and their time and memory in large, healthy clusters. It does not measure the coordinator.
+// the API server is slow, their time and memory in large, healthy clusters, and how their CPU time grows. It does not measure the coordinator.
 package diagnosis
 
 import (
@@ -39,18 +39,19 @@ import (
 func Diagnosis(flags *flag.FlagSet) func(context.Context) error {
 	m := &measurement{}
 	flags.StringVar(&m.beside, "beside", "", "the `commit` to compare with; default: the last release")
-	flags.StringVar(&m.only, "only", "", "measure only the slow or the large clusters: slow or large")
+	flags.StringVar(&m.only, "only", "", "measure only one table: slow, large or growth")
 	flags.DurationVar(&m.delay, "delay", time.Second, "how long each request to the slow API server takes")
 	flags.IntVar(&m.namespaces, "namespaces", 300, "adopted namespaces in the large clusters")
 	flags.IntVar(&m.unrelated, "pods", 10_000, "Pods that have nothing to do with any lease, in the last cluster")
+	flags.IntVar(&m.leases, "leases", 5000, "Leases in the larger clusters of the table on growth; the smaller ones have a tenth")
 	flags.IntVar(&m.runs, "n", 5, "runs of each command in each large cluster")
 	return m.run
 }
 
 type measurement struct {
-	beside, only                string
-	delay                       time.Duration
-	namespaces, unrelated, runs int
+	beside, only                        string
+	delay                               time.Duration
+	namespaces, unrelated, leases, runs int
 
 	// plugins are the earlier release's and today's.
 	plugins [2]string
@@ -66,13 +67,24 @@ var commandLines = []string{
 }
 
 func (m *measurement) run(ctx context.Context) (err error) {
-	if !slices.Contains([]string{"", "slow", "large"}, m.only) || m.runs < 1 || m.namespaces < 1 {
-		return fmt.Errorf("-only=%q must be slow or large, and -n=%d and -namespaces=%d must be positive", m.only, m.runs, m.namespaces)
-	}
-	if m.plugins[0], err = framework.BuildReleasedAt(ctx, m.beside, "cmd/leasectl"); err != nil {
-		return err
+	if !slices.Contains([]string{"", "slow", "large", "growth"}, m.only) || m.runs < 1 || m.namespaces < 1 || m.leases < 100 {
+		return fmt.Errorf("-only=%q must be slow, large or growth, -n=%d and -namespaces=%d must be positive, and -leases=%d at least 100", m.only, m.runs, m.namespaces, m.leases)
 	}
 	if m.plugins[1], err = framework.BuildLeasectl(ctx); err != nil {
+		return err
+	}
+	if m.only != "growth" {
+		err = m.compare(ctx)
+	}
+	if err == nil && (m.only == "" || m.only == "growth") {
+		err = m.growth(ctx)
+	}
+	return err
+}
+
+// compare measures both plugins in the same clusters.
+func (m *measurement) compare(ctx context.Context) (err error) {
+	if m.plugins[0], err = framework.BuildReleasedAt(ctx, m.beside, "cmd/leasectl"); err != nil {
 		return err
 	}
 	cluster, err := framework.Start(ctx, framework.Options{NoAudit: true})
@@ -108,7 +120,7 @@ func (m *measurement) slow(ctx context.Context) error {
 		}
 		var rows []func() (string, error)
 		// Here doctor runs as a user would run it.
-		for _, commandLine := range append([]string{"doctor -o=json"}, commandLines[1:]...) {
+		for _, commandLine := range append([]string{"status", "report -A", "doctor -o=json"}, commandLines[1:]...) {
 			for i, plugin := range m.plugins {
 				rows = append(rows, func() (string, error) {
 					u, requests, err := m.runDelayed(ctx, plugin, commandLine)
@@ -196,9 +208,9 @@ func (m *measurement) alternate(ctx context.Context, commandLine string) (median
 
 // usage is what one run of a command took. result has its exit code, and shows whether it has read everything.
 type usage struct {
-	took   time.Duration
-	rssMiB float64
-	result string
+	took, cpu time.Duration
+	rssMiB    float64
+	result    string
 }
 
 // measure runs a plugin. An exit code other than 0 is a result, not an error.
@@ -220,7 +232,7 @@ func measure(ctx context.Context, plugin, commandLine string) (u usage, err erro
 		case <-ticker.C:
 			u.rssMiB = max(u.rssMiB, highestRSSMiB(cmd.Process.Pid))
 		case err := <-ended:
-			u.took = time.Since(began)
+			u.took, u.cpu = time.Since(began), cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime()
 			if !cmd.ProcessState.Exited() {
 				return u, fmt.Errorf("running %s: %w", commandLine, err)
 			}

@@ -173,7 +173,12 @@ func (c *controllers) move(ctx context.Context) error {
 		figure{"  the next leader", "by chance", "your choice"},
 		figure{"  without a leader", seconds(stopped.Leaderless), seconds(moved.Leaderless)},
 	)
-	return nil
+	// The history is written within a renewal or two.
+	if err := c.awaitRenewals(ctx, 2); err != nil {
+		return err
+	}
+	c.lines("")
+	return c.plugin(ctx, "report")
 }
 
 // deploy starts both controllers, and returns when they have leaders, and their Pods are reported as running.

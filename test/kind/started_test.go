@@ -63,7 +63,7 @@ func TestGettingStarted(t *testing.T) {
 	}
 	install, err := page.After("## Install")
 	must(t, err)
-	run(strings.NewReplacer("make docker", "# make docker", "kind load", "# kind load", "$(go env GOPATH)/bin", "$GOBIN", "tag=dev", "tag=v0.0.0-kind").Replace(install.Text))
+	run(strings.NewReplacer("make docker", "# make docker", "kind load", "# kind load", "tag=dev", "tag=v0.0.0-kind").Replace(install.Text))
 	if said := session("## Adopt every controller"); !strings.Contains(said, "created: 2. Ready: 2.") {
 		t.Error("both components should be adopted")
 	}
@@ -88,6 +88,13 @@ func TestGettingStarted(t *testing.T) {
 	session("at its next poll")
 	if said := session("## See who leads"); strings.Count(said, "True Coordinated 1/1") != 2 {
 		t.Error("both policies should be ready")
+	}
+	// The first line of status has the name of a Pod.
+	status, _, err := page.SessionAfter("## See what it has gained")
+	must(t, err)
+	run(status.Text)
+	if said := session("`report` compares"); !strings.Contains(said, "1 change of leader (1 Exited)") {
+		t.Error("the report should have the crash")
 	}
 }
 

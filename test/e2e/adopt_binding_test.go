@@ -142,8 +142,8 @@ func statefulSetHasANamesake(t *testing.T, f *field) {
 
 	f.createAll(f.policy("db", "leases: [db], pods: {selector: {matchLabels: {app: db}}}"))
 	f.eventually("the Lease to be adopted", func() bool { return f.reread(lease).Annotations[v1alpha1.SelectorAnnotation] != "" })
-	f.prints(1, "no Lease names a Pod", "adopt", "-n", dev.ns, "statefulset/db", "--yes")
-	f.prints(1, "no Lease names a Pod", "unadopt", "-n", dev.ns, "statefulset/db", "--yes")
+	f.prints(3, "namesake/db is left alone", "adopt", "-n", dev.ns, "statefulset/db", "--yes")
+	f.prints(3, "namesake/db is left alone", "unadopt", "-n", dev.ns, "statefulset/db", "--yes")
 
 	// Only the other namespace's Pod can be renewing.
 	f.patch(lease, `{"spec": {"leaseDurationSeconds": 600}}`)

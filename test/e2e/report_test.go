@@ -99,13 +99,11 @@ type reportedTotal struct {
 // report returns the total once the history has that many changes.
 func (e *electors) report(changes int) reportedTotal {
 	var report struct{ Total reportedTotal }
+	var said string
 	e.eventually("the history to be written", func() bool {
-		var history v1alpha1.LeaseHistory
-		err := e.cluster.Client().Get(e.ctx, client.ObjectKey{Namespace: e.ns, Name: e.name}, &history)
-		return err == nil && len(history.Status.Terms) > changes
+		_, said = e.node.Leasectl(e.ctx, "report", e.lease, "--since=7d", "-o=json")
+		return json.Unmarshal([]byte(said), &report) == nil && report.Total.Changes >= changes
 	})
-	_, said := e.node.Leasectl(e.ctx, "report", e.lease, "--since=7d", "-o=json")
-	e.must(json.Unmarshal([]byte(said), &report))
 	if report.Total.Changes != changes || report.Total.UnknownGaps > 0 {
 		e.Errorf("want %d changes that were all seen:\n%s", changes, said)
 	}

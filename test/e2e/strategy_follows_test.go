@@ -55,7 +55,7 @@ func TestStrategyFollowsAChange(t *testing.T) {
 	newReader(t, a.node, "docs/tasks/feature-gates.md").types("A LeasePolicy sets")
 	a.eventually("the policy to come before --strategy", func() bool { return ptr.Deref(a.get().Spec.Strategy, "") == v1alpha1.OldestMinorVersion })
 	a.observe(renewDeadline)
-	if terms := a.rec.Timeline().Leaders(a.lease); len(terms) != 1 || !terms[0].End.IsZero() || !a.get().Spec.AcquireTime.Equal(acquired) {
+	if terms := a.rec.Timeline().Leaders(a.lease); len(terms) != 1 || !terms[0].Ongoing || !a.get().Spec.AcquireTime.Equal(acquired) {
 		t.Errorf("the first term has not lasted: %v", terms)
 	}
 }

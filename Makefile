@@ -235,7 +235,7 @@ ifdef LANDING
 	@$(call gotest,rest) $(PACKAGE_FLAGS) -p=3 -skip "$(call tests,scripted-simulation-tests)"$(OR_SKIP) \
 	  ./test/simulation $(call tests,remaining-packages)
 	@$(call gotest,slow) $(PACKAGE_FLAGS) -p=8 -run "$(call tests,slow-tests)" -skip '$(SKIP)' $(call tests,slow-packages)
-	@$(call gotest,framework) $(PACKAGE_FLAGS) -short -skip '$(SKIP)' ./test/framework
+	@$(call gotest,framework) $(PACKAGE_FLAGS) -short -skip '$(SKIP)' ./test/internal/framework
 	@export CGO_ENABLED=1 CGO_CFLAGS=-O0 && $(call gotest,sqlite) -run 'SQLite|^ExampleAdmitTx$$' -skip '$(SKIP)' ./pkg/fencing ./test/released/fencingtable
 else
 	@$(call gotest,test-unit) $(PACKAGE_FLAGS) $(if $(SKIP),-skip '$(SKIP)') $(call tests,unit-packages)
@@ -283,10 +283,10 @@ test-e2e: export LEASE_COORDINATOR_DELAY_SEED ?= $(SEED)
 #> DELAY=300ms delays coordinators and recorders at random, by SEED. SHUFFLE=on or a seed changes the order.
 test-e2e: $(if $(RUN),,e2e-programs) ## Run the end-to-end tests on Kubernetes K8S=1.34, within E2E_TIMEOUT=60m.
 ifdef RUN
-	$(call with-servers,$(K8S)) $(call run-selected,$(if $(RACE),$(E2E),$(GO) test $(E2E_FLAGS)) -vet=off -v -run '$(RUN)' ./test/e2e/... ./test/framework)
+	$(call with-servers,$(K8S)) $(call run-selected,$(if $(RACE),$(E2E),$(GO) test $(E2E_FLAGS)) -vet=off -v -run '$(RUN)' ./test/e2e/... ./test/internal/framework)
 else
 	@$(call with-servers,$(K8S)) $(call gotest,all-e2e,,$(RACE)) $(E2E_FLAGS) \
-	  $(if $(LANDING),-run "$(call tests,landing-e2e-tests)") -skip "$(call tests,$(E2E_SKIPPED))"$(OR_SKIP) ./test/e2e/... ./test/framework
+	  $(if $(LANDING),-run "$(call tests,landing-e2e-tests)") -skip "$(call tests,$(E2E_SKIPPED))"$(OR_SKIP) ./test/e2e/... ./test/internal/framework
 ifeq ($(K8S)$(LIST),$(NEWEST))
 	@$(GO) run ./hack/docs compatibility $(CHECK) docs/reference/compatibility.md <$(RESULTS)/all-e2e.json >/dev/null
 endif

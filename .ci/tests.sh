@@ -73,7 +73,7 @@ compatibility-e2e-tests() { exactly "${compatibility_e2e[@]}"; }
 # What the periodic list skips, since another stage runs it.
 other-stages-e2e-tests() { exactly "${everyday_e2e[@]}" "${landing_e2e[@]}" "${releases_e2e[@]}"; }
 
-unit-packages() { "$go" list -e ./... | grep -Ev '/test/(e2e|framework|kind|released/comparison)$'; }
+unit-packages() { "$go" list -e ./... | grep -Ev '/test/(e2e|internal/framework|kind|released/comparison)$'; }
 
 # After make demo, make test has five minutes on two cores. So it runs nothing that compiles much more than the demo did: no Helm,
 # kubectl or earlier release, and not these two packages, which alone import client-go's fake clientset. The slowest packages come first.
@@ -109,7 +109,7 @@ concurrent-packages() {
     side_modules+=(":!${module%/go.mod}")
   done
   git grep --untracked -lE '^\s*go [a-zA-Z(]|\.Go\(|AfterFunc\(|sqlite' -- '*.go' "${side_modules[@]}" | xargs -n1 dirname | sort -u |
-    grep -Ev '^test/(e2e|framework|kind|released/comparison|simulation)$|^test/(benchmark|demo)|testdata' | sed 's,^,./,'
+    grep -Ev '^test/(e2e|internal/framework|kind|released/comparison|simulation)$|^test/(benchmark|demo)|testdata' | sed 's,^,./,'
 }
 
 if [[ $# -ne 1 || $1 != *-* ]] || ! declare -F "$1" >/dev/null; then

@@ -31,7 +31,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/test/fakeapi"
+	"github.com/lease-coordinator/coordinator/test/support/fakeapi"
 )
 
 // asCandidate is set in the environment of this program when it is to be the real one.

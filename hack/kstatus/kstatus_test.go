@@ -30,7 +30,7 @@ import (
 	electionpolicy "github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
-	"github.com/lease-coordinator/coordinator/test/policystatus"
+	"github.com/lease-coordinator/coordinator/test/support/policystatus"
 )
 
 const (

@@ -100,7 +100,7 @@ func TestListsRunEverySuiteOnKind(t *testing.T) {
 
 // A test that is renamed would otherwise leave the landing unnoticed.
 func TestLandingNamesEachEndToEndTestOnce(t *testing.T) {
-	unlisted := append(matches(t, "test/e2e/*_test.go", testFunction), matches(t, "test/framework/*_test.go", testFunction)...)
+	unlisted := append(matches(t, "test/e2e/*_test.go", testFunction), matches(t, "test/internal/framework/*_test.go", testFunction)...)
 	everyday, added := chosenTests(t, "everyday-e2e-tests"), chosenTests(t, "landing-e2e-tests")
 	for _, name := range append(everyday, added...) {
 		if !slices.Contains(unlisted, name) {

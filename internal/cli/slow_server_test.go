@@ -46,7 +46,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/adopt"
 	"github.com/lease-coordinator/coordinator/internal/config"
-	"github.com/lease-coordinator/coordinator/test/kubelet"
+	"github.com/lease-coordinator/coordinator/test/support/kubelet"
 )
 
 // slowServer is a read-only API server for tests in virtual time. It answers each request after the same delay, so the time that a

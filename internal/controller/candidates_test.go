@@ -34,7 +34,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/telemetry"
-	"github.com/lease-coordinator/coordinator/test/fakelist"
+	"github.com/lease-coordinator/coordinator/test/support/fakelist"
 )
 
 // watched gives the reconciler an API server to watch, which has the candidates a and b, one of each kind.

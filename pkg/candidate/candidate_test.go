@@ -25,7 +25,7 @@ import (
 	"k8s.io/client-go/util/flowcontrol"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/test/fakeapi"
+	"github.com/lease-coordinator/coordinator/test/support/fakeapi"
 )
 
 func TestFirstElection(t *testing.T) {

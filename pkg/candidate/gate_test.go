@@ -29,7 +29,7 @@ import (
 	"k8s.io/client-go/transport"
 
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
-	"github.com/lease-coordinator/coordinator/test/fakeapi"
+	"github.com/lease-coordinator/coordinator/test/support/fakeapi"
 )
 
 // receiver is a transport to a server that takes down what it gets, and answers after a while.

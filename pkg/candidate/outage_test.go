@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/fakeapi"
+	"github.com/lease-coordinator/coordinator/test/support/fakeapi"
 )
 
 func TestOutages(t *testing.T) {

@@ -22,7 +22,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/fakeapi"
+	"github.com/lease-coordinator/coordinator/test/support/fakeapi"
 )
 
 // crash cuts a candidate off while it ends, so that its claim and its LeaseCandidate stay.

@@ -21,7 +21,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/fakeapi"
+	"github.com/lease-coordinator/coordinator/test/support/fakeapi"
 )
 
 // Between two leaders' work there are two writes of the Lease, one after the other, and no read. That holds for a hand-off, and for an

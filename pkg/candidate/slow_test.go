@@ -28,7 +28,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
-	"github.com/lease-coordinator/coordinator/test/fakeapi"
+	"github.com/lease-coordinator/coordinator/test/support/fakeapi"
 )
 
 // slowness says how long the API server takes for a request, that long after it became slow.

@@ -24,7 +24,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/test/fakeapi"
+	"github.com/lease-coordinator/coordinator/test/support/fakeapi"
 )
 
 // Whatever people and tools write into the lease, or put in its place, at whatever moment: there are never two leaders, there is

@@ -28,7 +28,7 @@ import (
 
 	"github.com/lib/pq"
 
-	"github.com/lease-coordinator/coordinator/test/postgresql"
+	"github.com/lease-coordinator/coordinator/test/support/postgresql"
 )
 
 // namespace is an empty PostgreSQL schema for one test. A statement that waits for ever fails by its timeout.

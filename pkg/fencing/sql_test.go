@@ -31,8 +31,8 @@ import (
 	"github.com/lib/pq"
 	_ "github.com/mattn/go-sqlite3"
 
-	"github.com/lease-coordinator/coordinator/test/postgresql"
-	"github.com/lease-coordinator/coordinator/test/prerequisite"
+	"github.com/lease-coordinator/coordinator/test/support/postgresql"
+	"github.com/lease-coordinator/coordinator/test/support/prerequisite"
 )
 
 // open connects to a database, and makes these tables in it.

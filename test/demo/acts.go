@@ -28,8 +28,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/upgrade"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 )
 
 // stage is a cluster on which acts play, and what they have measured so far.

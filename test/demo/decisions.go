@@ -20,7 +20,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // decision is one that a coordinator carried out, as its log tells it.

@@ -19,10 +19,10 @@ import (
 	"errors"
 
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/latewrites"
-	"github.com/lease-coordinator/coordinator/test/latewrites/write"
-	"github.com/lease-coordinator/coordinator/test/postgresql"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/latewrites"
+	"github.com/lease-coordinator/coordinator/test/internal/latewrites/write"
+	"github.com/lease-coordinator/coordinator/test/support/postgresql"
 )
 
 // receiverNames are those of the receivers for people.

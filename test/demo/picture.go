@@ -19,8 +19,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/upgrade"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 )
 
 // Measures of the picture. It is narrow, so that its letters stay large enough on a phone.

@@ -23,8 +23,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/upgrade"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 )
 
 func TestDraw(t *testing.T) {

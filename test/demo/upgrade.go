@@ -25,8 +25,8 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/upgrade"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 )
 
 // playUpgrade plays the third act on a cluster with these options.

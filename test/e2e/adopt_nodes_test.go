@@ -22,7 +22,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // A newer Pod leads beside an older standby. Only a silent kubelet keeps the coordinator from replacing it, and adopt says so beforehand.

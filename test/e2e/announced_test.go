@@ -29,7 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/kube/apiserver"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // The permissions of config/static-pod/apiserver-shutdown are needed and enough, and a real kube-apiserver's announcement is understood.

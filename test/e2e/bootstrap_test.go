@@ -18,7 +18,7 @@ import (
 	"testing"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // The right one of three candidates leads a lease that did not exist, and the Lease tells the truth about it.

@@ -35,9 +35,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/test/catalogue"
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/kubelet"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/support/catalogue"
+	"github.com/lease-coordinator/coordinator/test/support/kubelet"
 )
 
 // imitation writes what a controller of the catalogue, its workloads' controllers and its kubelets would write.

@@ -36,8 +36,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/inspect/downtime"
 	"github.com/lease-coordinator/coordinator/internal/kube/leaseapi"
-	"github.com/lease-coordinator/coordinator/test/catalogue"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/support/catalogue"
 )
 
 const (

@@ -24,7 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // protectKubeSystem imitates AKS Automatic and GKE Autopilot, which refuse their customers' writes to kube-system.

@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 func clockOff(by time.Duration) func(*framework.CandidateOptions) {

@@ -29,7 +29,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 const oldestInCEL = `apiVersion: config.lease-coordinator.dev/v1alpha1

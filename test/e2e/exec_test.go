@@ -28,7 +28,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // stubbornFamily does not end when it is told to: not the command, and not what it has started, which has a session of its own

@@ -48,7 +48,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/fencingpolicy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // fencedApp is an application whose writes kube-apiserver checks, with two Pods of which either may lead.

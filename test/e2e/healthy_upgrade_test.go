@@ -29,8 +29,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/prerequisite"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/support/prerequisite"
 )
 
 // TestHealthyClusterStaysHealthy sets up one cluster with the last release, with each way of using it and each kind of elector. It

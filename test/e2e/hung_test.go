@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // A kube-scheduler whose kube-apiserver hangs works beyond its claim, while it tries to release. Whether a standby acquires the lease by

@@ -25,7 +25,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // The coordinator as it is shipped works where there is nothing but itself and what a Pod is given: as a user without a

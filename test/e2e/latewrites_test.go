@@ -21,10 +21,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/latewrites"
-	"github.com/lease-coordinator/coordinator/test/latewrites/write"
-	"github.com/lease-coordinator/coordinator/test/postgresql"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/latewrites"
+	"github.com/lease-coordinator/coordinator/test/internal/latewrites/write"
+	"github.com/lease-coordinator/coordinator/test/support/postgresql"
 )
 
 // A leader that was suspended writes when its successor already has. Receivers refuse that if leaders present their fencing tokens, and

@@ -32,7 +32,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 	"github.com/lease-coordinator/coordinator/internal/controller/history"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // TestLeasectl: operators move leadership with the kubectl plugin. It says that it is done when that is so, and otherwise why not.

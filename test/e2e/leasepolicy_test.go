@@ -46,7 +46,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/cli"
 	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // A cluster has the chart, and its coordinator the chart's own roles. Tenants have what Kubernetes aggregates into view and admin.

@@ -22,8 +22,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/prerequisite"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/support/prerequisite"
 )
 
 // migration says when it begins and ends, and ends when it may.

@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // The active coordinator is killed in the middle of an election: after it has pinged, before it could appoint. A

@@ -20,7 +20,7 @@ import (
 	"testing"
 
 	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // What plan predicts for each step is what happens when real processes take it.

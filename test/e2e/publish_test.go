@@ -26,9 +26,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/prerequisite"
-	"github.com/lease-coordinator/coordinator/test/rehearsal"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/rehearsal"
+	"github.com/lease-coordinator/coordinator/test/support/prerequisite"
 )
 
 // A tag is published, and installed as docs/reference/installation.md says. There is no kubelet here: test/kind's TestPublished has one.

@@ -27,7 +27,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
 )
 

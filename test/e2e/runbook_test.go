@@ -25,9 +25,9 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
-	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
 // TestRunbook: with the commands of docs/tasks/upgrade-runbook.md, no component leads when it is restarted for its upgrade, and no

@@ -21,7 +21,7 @@ import (
 
 	coordinationv1beta1 "k8s.io/api/coordination/v1beta1"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // ofOurKind starts a candidate of pkg/candidate that reaches the API server by one that does not serve v1beta1, as while

@@ -21,7 +21,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // pods are three sidecars, each with a program that works while its sidecar says so, and what the sidecars have answered.

@@ -28,9 +28,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/kubelet"
-	"github.com/lease-coordinator/coordinator/test/prerequisite"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/support/kubelet"
+	"github.com/lease-coordinator/coordinator/test/support/prerequisite"
 )
 
 // TestTwins installs each kind of workload as its page prints it, beside a twin without this project, and does the same to both. A team

@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // A Service follows the leader of an unmodified controller, with no coordinator, and with no right to write the Lease.

@@ -33,7 +33,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/cluster"
 )
 

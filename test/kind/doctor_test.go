@@ -29,7 +29,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // doctorLimit is for mirror Pods, which come up to a minute late, and for the LeaseCandidates of stopped processes to be noticed.

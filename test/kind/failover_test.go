@@ -29,7 +29,7 @@ import (
 	"sigs.k8s.io/kustomize/api/types"
 
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/cluster"
 )
 

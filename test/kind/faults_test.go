@@ -20,9 +20,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 	"github.com/lease-coordinator/coordinator/test/kind/record"
-	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
 // absence is how long something is taken away from leaders that should stay: longer than their leases last.

@@ -34,10 +34,10 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/cluster"
-	"github.com/lease-coordinator/coordinator/test/kubelet"
-	"github.com/lease-coordinator/coordinator/test/kubelet/transcript"
+	"github.com/lease-coordinator/coordinator/test/support/kubelet"
+	"github.com/lease-coordinator/coordinator/test/support/kubelet/transcript"
 )
 
 // podSource says where a kubelet has a Pod from.

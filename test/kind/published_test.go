@@ -24,9 +24,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/lease-coordinator/coordinator/test/internal/rehearsal"
 	"github.com/lease-coordinator/coordinator/test/kind/cluster"
 	"github.com/lease-coordinator/coordinator/test/kind/guide"
-	"github.com/lease-coordinator/coordinator/test/rehearsal"
 )
 
 // TestPublished publishes a tag, and installs it as docs/reference/installation.md says. The kubelet pulls the images from the registry.

@@ -20,7 +20,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 var (

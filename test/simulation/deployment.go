@@ -20,7 +20,7 @@ import (
 	"slices"
 	"time"
 
-	model "github.com/lease-coordinator/coordinator/test/kubelet"
+	model "github.com/lease-coordinator/coordinator/test/support/kubelet"
 )
 
 // revision is a Pod template of a Deployment, and with it a ReplicaSet.

@@ -28,7 +28,7 @@
 //   - coordinators, which compete for a lock again and again, send one write at a time for each lease, and read again what has changed;
 //   - candidates of client-go v0.37, coordinated and plain, with all their flaws, and of the library, for one or more
 //     leases, and the electors of the official Java and .NET clients and of a Rust crate;
-//   - Deployments, StatefulSets, sidecars, the kubelets of test/kubelet, whose reports may be late or wrong, nodes that reboot or are lost, and the admission policy of adopted leases;
+//   - Deployments, StatefulSets, sidecars, the kubelets of test/support/kubelet, whose reports may be late or wrong, nodes that reboot or are lost, and the admission policy of adopted leases;
 //   - the kube-apiserver of each node, as far as it announces its stop;
 //   - somebody who edits Leases by hand, in every way (see edits);
 //   - crashes, pauses, partitions (also of requests, responses or watches alone), slow and lost responses, and wrong

@@ -22,8 +22,8 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/test/catalogue"
-	model "github.com/lease-coordinator/coordinator/test/kubelet"
+	"github.com/lease-coordinator/coordinator/test/support/catalogue"
+	model "github.com/lease-coordinator/coordinator/test/support/kubelet"
 )
 
 // form is how some real controllers elect.

@@ -18,7 +18,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/lease-coordinator/coordinator/test/catalogue"
+	"github.com/lease-coordinator/coordinator/test/support/catalogue"
 )
 
 // Identity is the form of an elector's holderIdentity. {pod} and {node} stand for their names, {dashed-node} for the node's with dashes

@@ -27,7 +27,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
-	model "github.com/lease-coordinator/coordinator/test/kubelet"
+	model "github.com/lease-coordinator/coordinator/test/support/kubelet"
 )
 
 // library is what a candidate of pkg/candidate runs: the real core, candidacy.Machine, and a thin copy of the shell.

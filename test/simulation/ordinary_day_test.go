@@ -21,8 +21,8 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election/announced"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	model "github.com/lease-coordinator/coordinator/test/kubelet"
-	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade/tools"
+	model "github.com/lease-coordinator/coordinator/test/support/kubelet"
 )
 
 // day is a control plane as kubeadm makes it, on a day without an upgrade. Everything on a node talks to that node's kube-apiserver, which

@@ -22,7 +22,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	model "github.com/lease-coordinator/coordinator/test/kubelet"
+	model "github.com/lease-coordinator/coordinator/test/support/kubelet"
 )
 
 // podChange is given a Pod, the status of the candidate's container in it, and the node's time.

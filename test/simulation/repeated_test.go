@@ -22,7 +22,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade/tools"
 )
 
 var (

@@ -24,7 +24,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade/tools"
 )
 
 var update = flag.Bool("update", false, "write the results of the tables that run to "+resultsFile)

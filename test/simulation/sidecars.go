@@ -17,7 +17,7 @@ package simulation
 import (
 	"time"
 
-	model "github.com/lease-coordinator/coordinator/test/kubelet"
+	model "github.com/lease-coordinator/coordinator/test/support/kubelet"
 )
 
 // sidecarName is the first container beside the candidate's. It does the leader's work if the candidate has a Worker.

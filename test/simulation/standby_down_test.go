@@ -20,7 +20,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade/tools"
 )
 
 // handOff has the first node's leader leave, and returns the node that leads next, and for how long none did.

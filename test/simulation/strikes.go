@@ -26,7 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	model "github.com/lease-coordinator/coordinator/test/kubelet"
+	model "github.com/lease-coordinator/coordinator/test/support/kubelet"
 )
 
 // strike breaks something for a while: a candidate, a coordinator, or the network between them.

@@ -28,7 +28,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/test/fakeapi"
+	"github.com/lease-coordinator/coordinator/test/support/fakeapi"
 )
 
 func sliceOf(n int, ports ...discoveryv1.EndpointPort) *slice {

@@ -31,7 +31,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/lease-coordinator/coordinator/test/fakelist"
+	"github.com/lease-coordinator/coordinator/test/support/fakelist"
 )
 
 var (

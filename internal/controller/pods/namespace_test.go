@@ -35,7 +35,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/controller/listwatch"
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
-	"github.com/lease-coordinator/coordinator/test/fakelist"
+	"github.com/lease-coordinator/coordinator/test/support/fakelist"
 )
 
 // sharing is one namespace, whose API server ignores label selectors. It records the requests, and what each lease is shown.

@@ -33,7 +33,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
-	"github.com/lease-coordinator/coordinator/test/fakelist"
+	"github.com/lease-coordinator/coordinator/test/support/fakelist"
 )
 
 // fullNode has the 50 images that a kubelet reports at most.

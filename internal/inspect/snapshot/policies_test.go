@@ -27,7 +27,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
-	"github.com/lease-coordinator/coordinator/test/policystatus"
+	"github.com/lease-coordinator/coordinator/test/support/policystatus"
 )
 
 var policyTime = time.Date(2030, 1, 1, 0, 1, 0, 0, time.UTC)

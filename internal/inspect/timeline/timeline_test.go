@@ -29,7 +29,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/lease-coordinator/coordinator/test/prerequisite"
+	"github.com/lease-coordinator/coordinator/test/support/prerequisite"
 )
 
 var screenshot = flag.String("screenshot", "", "absolute path of a PNG to take, for the documentation")

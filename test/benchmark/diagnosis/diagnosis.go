@@ -32,7 +32,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // Diagnosis returns the measurement as a command.

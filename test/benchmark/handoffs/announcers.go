@@ -35,8 +35,8 @@ import (
 	"k8s.io/apimachinery/pkg/version"
 
 	"github.com/lease-coordinator/coordinator/internal/kube/apiserver"
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade/tools"
 )
 
 // announcers stand in for the kube-apiservers of tools.Nodes, where a coordinator tells them apart: in the EndpointSlice default/kubernetes,

@@ -30,7 +30,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // The systems. Those that are ours come first, and then their peers.

@@ -24,7 +24,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 func TestIdle(t *testing.T) {

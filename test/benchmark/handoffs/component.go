@@ -29,8 +29,8 @@ import (
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade/tools"
 )
 
 // renewDeadline is that of a component.

@@ -30,9 +30,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/kubelet"
-	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade/tools"
+	"github.com/lease-coordinator/coordinator/test/support/kubelet"
 )
 
 // controlPlane is a tools.ControlPlane with many components, which share its nodes and so undergo the same steps. Its first error ends

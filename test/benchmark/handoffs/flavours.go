@@ -24,7 +24,7 @@ import (
 	"sync"
 
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // flavour is what a kube-apiserver is like: with the fields of a Lease or annotations in their place, and with Kubernetes' own

@@ -35,8 +35,8 @@ import (
 
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
 	"github.com/lease-coordinator/coordinator/test/benchmark/receivers"
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/postgresql"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/support/postgresql"
 )
 
 // auditPolicy logs which requests the candidates make, and nothing of what they say.

@@ -27,7 +27,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
-	"github.com/lease-coordinator/coordinator/test/upgrade/tools"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade/tools"
 )
 
 // Tools replays the steps of real upgrade tools on real API servers, with each tool's defaults and with the manual's set-up.

@@ -27,9 +27,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/latewrites"
-	"github.com/lease-coordinator/coordinator/test/postgresql"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/latewrites"
+	"github.com/lease-coordinator/coordinator/test/support/postgresql"
 )
 
 // Fencing returns the measurement over many changes of leader as a command.

@@ -22,10 +22,10 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/benchmark/figures"
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/latewrites"
-	"github.com/lease-coordinator/coordinator/test/latewrites/write"
-	"github.com/lease-coordinator/coordinator/test/postgresql"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/latewrites"
+	"github.com/lease-coordinator/coordinator/test/internal/latewrites/write"
+	"github.com/lease-coordinator/coordinator/test/support/postgresql"
 )
 
 // costWrites is how many writes are measured of each kind, to each receiver.

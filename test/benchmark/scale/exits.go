@@ -21,8 +21,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/synthetic"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/synthetic"
 )
 
 // exits measures how soon adopted leases are cleared when the exits of all their leaders are reported at once.

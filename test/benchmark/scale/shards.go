@@ -21,8 +21,8 @@ import (
 	"math"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/synthetic"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/synthetic"
 )
 
 // of is how many shards there are.

@@ -17,8 +17,8 @@ package record
 import (
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/upgrade"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 )
 
 // Outages returns the times of the recording in which a node's kube-apiserver could not read a Lease from etcd.

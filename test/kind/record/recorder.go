@@ -31,7 +31,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 	"github.com/lease-coordinator/coordinator/test/kind/cluster"
 	"github.com/lease-coordinator/coordinator/test/kind/observe"
 )

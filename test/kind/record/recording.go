@@ -22,9 +22,9 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/test/e2e/compatibility"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 	"github.com/lease-coordinator/coordinator/test/kind/observe"
-	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
 // Line is what was seen on a node, or done to it.

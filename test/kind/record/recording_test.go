@@ -20,9 +20,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 	"github.com/lease-coordinator/coordinator/test/kind/observe"
-	"github.com/lease-coordinator/coordinator/test/upgrade"
 )
 
 const lease = "kube-system/kube-scheduler"

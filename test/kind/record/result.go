@@ -21,8 +21,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/framework"
-	"github.com/lease-coordinator/coordinator/test/upgrade"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/upgrade"
 )
 
 // Result is what is to be said of one way to elect leaders.

@@ -44,7 +44,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/klog/v2"
 
-	"github.com/lease-coordinator/coordinator/test/worklog"
+	"github.com/lease-coordinator/coordinator/test/internal/worklog"
 )
 
 // workInterval is how often the work is stamped; an overlap of two leaders

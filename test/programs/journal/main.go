@@ -30,7 +30,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/lease-coordinator/coordinator/test/worklog"
+	"github.com/lease-coordinator/coordinator/test/internal/worklog"
 )
 
 // workInterval is how often the work is stamped; an overlap of two leaders that is shorter cannot be told from none.

@@ -28,7 +28,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/manager/signals"
 
-	"github.com/lease-coordinator/coordinator/test/worklog"
+	"github.com/lease-coordinator/coordinator/test/internal/worklog"
 )
 
 func main() {

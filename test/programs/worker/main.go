@@ -37,7 +37,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/agent/route"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
-	"github.com/lease-coordinator/coordinator/test/worklog"
+	"github.com/lease-coordinator/coordinator/test/internal/worklog"
 )
 
 // workInterval is how often the work is stamped; an overlap of two leaders that is shorter cannot be told from none.

@@ -26,7 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
-	"github.com/lease-coordinator/coordinator/test/latewrites/write"
+	"github.com/lease-coordinator/coordinator/test/internal/latewrites/write"
 )
 
 // writes is what a worker does besides while it leads. It is careless, as many programs are: it ends no write because its term ends,

@@ -24,7 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/internal/cli"
 	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
-	"github.com/lease-coordinator/coordinator/test/framework"
+	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
 
 // plugin runs a command of some release's kubectl plugin. An exit code is no error.

@@ -28,8 +28,8 @@ import (
 
 	"k8s.io/client-go/rest"
 
-	"github.com/lease-coordinator/coordinator/test/generated"
-	"github.com/lease-coordinator/coordinator/test/generated/story"
+	"github.com/lease-coordinator/coordinator/test/internal/generated"
+	"github.com/lease-coordinator/coordinator/test/internal/generated/story"
 )
 
 // The parts of a story. Each begins the names of its questions.

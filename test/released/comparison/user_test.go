@@ -18,7 +18,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/test/generated"
+	"github.com/lease-coordinator/coordinator/test/internal/generated"
 )
 
 // user is an administrator or a tenant at one moment.

@@ -27,8 +27,8 @@ import (
 	_ "github.com/mattn/go-sqlite3"
 
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
-	"github.com/lease-coordinator/coordinator/test/postgresql"
-	"github.com/lease-coordinator/coordinator/test/prerequisite"
+	"github.com/lease-coordinator/coordinator/test/support/postgresql"
+	"github.com/lease-coordinator/coordinator/test/support/prerequisite"
 )
 
 func TestStoredSQLiteTables(t *testing.T) {

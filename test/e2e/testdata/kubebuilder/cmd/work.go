@@ -36,7 +36,7 @@ var (
 	_         = flag.String("emulation-version", "", "not used")
 )
 
-// work stands for the operator's controllers. It writes stamps as test/worklog does, without the padding.
+// work stands for the operator's controllers. It writes stamps as test/internal/worklog does, without the padding.
 var work = manager.RunnableFunc(func(ctx context.Context) error {
 	file, err := os.OpenFile(*workLog, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	drained, stop := context.WithCancel(context.Background())

@@ -70,7 +70,7 @@ func (s *Scenario) policy(args []string) error {
 // the run is the same either way.
 func (f *faults) drawCordonPolicy() {
 	if f.seed%4 != 0 {
-		f.w.setPolicy(v1alpha1.LeasePolicySpec{IgnoreCordons: new(false)})
+		f.w.setPolicy(v1alpha1.LeasePolicySpec{Strategy: string(policy.StrategyRequestedByPods), IgnoreCordons: new(false)})
 	}
 }
 

@@ -80,13 +80,14 @@ func TestNoLeaseMovesAColumn(t *testing.T) {
 func TestWatchKeepsItsColumns(t *testing.T) {
 	var text strings.Builder
 	out := &output{}
-	for _, row := range [][]string{{"a-long-name", "Led", "x"}, {"b", "Vacant", "y"}} {
+	for _, row := range [][]string{{"a-long-name", "Led", "x"}, {"b", "Vacant", "y"}, {"a-longer-name", "Led", "z"}} {
 		if err := out.continuedTable(&text, [][]string{{"LEASE", "STATE-OF-IT", "LAST"}, row}); err != nil {
 			t.Fatal(err)
 		}
 		out.noHeaders = true
 	}
-	const want = "LEASE        STATE-OF-IT  LAST\na-long-name  Led          x\nb            Vacant       y\n"
+	const want = "LEASE        STATE-OF-IT  LAST\na-long-name  Led          x\nb            Vacant       y\n" +
+		"LEASE          STATE-OF-IT  LAST\na-longer-name  Led          z\n"
 	if text.String() != want {
 		t.Errorf("got\n%swant\n%s", &text, want)
 	}

@@ -47,6 +47,8 @@ type output struct {
 	ownFormats   []string
 	// widths has the widest cell so far of each column, so that the rows of a watch line up with earlier ones.
 	widths []int
+	// isHeaded is set if continuedTable has begun with a header.
+	isHeaded bool
 
 	// parse sets one of these fields, unless --output names a format that is specific to the command.
 	format   console.Format
@@ -235,21 +237,25 @@ func (o *output) table(w io.Writer, rows [][]string) error {
 	return cmdbase.PrintTable(w, rows)
 }
 
-// continuedTable is table for rows that continue those of earlier calls. A column grows, but never shrinks.
+// continuedTable is table for rows that continue those of earlier calls. A column never shrinks. If one grows, the header is printed again.
 func (o *output) continuedTable(w io.Writer, rows [][]string) error {
 	if o.widths == nil {
-		o.widths = make([]int, len(rows[0])-1)
+		o.widths, o.isHeaded = make([]int, len(rows[0])-1), !o.noHeaders
 	}
+	if !o.isHeaded {
+		rows = rows[1:]
+	}
+	before := slices.Clone(o.widths)
 	for i := range o.widths {
-		for _, row := range rows[1:] {
+		for _, row := range rows {
 			o.widths[i] = max(o.widths[i], utf8.RuneCountInString(row[i]))
-		}
-		if !o.noHeaders {
-			o.widths[i] = max(o.widths[i], len(rows[0][i]))
 		}
 		for _, row := range rows {
 			row[i] = fmt.Sprintf("%-*s", o.widths[i], row[i])
 		}
 	}
-	return o.table(w, rows)
+	if o.isHeaded && slices.Equal(before, o.widths) {
+		rows = rows[1:]
+	}
+	return cmdbase.PrintTable(w, rows)
 }

@@ -114,6 +114,8 @@ func TestPluginOnDumps(t *testing.T) {
 		{"report.txt", "../plugin/history", "report"},
 		{"report.json", "../plugin/history", "report --since 7d -o json"},
 		{"report_since.txt", "steady", "report --since yesterday"},
+		{"report_finished.txt", "../plugin/finished", "report --now=2026-03-09T10:00:00Z"},
+		{"report_without_histories.txt", "steady", "report"},
 		{"drain.json", "steady", "drain n1 --allow-skew -o json"},
 		{"handoff_refused.json", "ineligible", "handoff kube-controller-manager --to n1 -o json"},
 		{"undrain.txt", "../plugin/drained", "undrain cp-1"},

@@ -89,13 +89,22 @@ are shown.`,
 
 // reportOn reports on leases whose histories have been read into the objects.
 func reportOn(on *cmdbase.Objects, keys []types.NamespacedName, since period) *report.Report {
+	if on.API == nil && len(on.Terms) == 0 {
+		return report.Unread(keys, "the dump has no LeaseHistory", on.Now)
+	}
 	histories := make([]report.History, len(keys))
 	for i, key := range keys {
 		x, lease := on.Of(key), on.View().Ledger.Known(key).Lease
-		h := report.History{Key: key, Terms: history.UpToDate(on.Terms[key], lease, x), VacantSince: x.VacantSince()}
-		if len(h.Terms) > 0 && !h.VacantSince.IsZero() && !h.Terms[0].Ended.IsZero() {
+		h := report.History{Key: key, Terms: history.UpToDate(on.Terms[key], lease, x)}
+		switch {
+		case x.Leader() != "":
+		case len(x.Ranking) == 0 && on.View().PodsUnknown(key) == "":
+			// The work is done, or the workload is scaled to zero.
+		case len(h.Terms) > 0 && !h.Terms[0].Ended.IsZero():
 			// The Lease shows only when it was last cleared or named.
 			h.VacantSince = h.Terms[0].Ended.Time
+		default:
+			h.VacantSince = x.VacantSince()
 		}
 		if protocol.HolderLeads(lease) {
 			h.LeaseDuration = protocol.Read(lease).Duration

@@ -19,6 +19,9 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spf13/cobra"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -100,6 +103,8 @@ func factsOf(ctx context.Context, r *cmdbase.Reading, read *cmdbase.Objects) (st
 	switch {
 	case read.API == nil:
 		f.CoordinatorsUnknown = "the dump has no Lease of an active coordinator"
+	case read.Coordinator.NeedsNoLock:
+		f.CoordinatorsUnknown = "it runs without leader election"
 	case !read.SawAllLocks():
 		f.CoordinatorsUnknown = "its own Lease could not be read"
 	}
@@ -113,6 +118,13 @@ func factsOf(ctx context.Context, r *cmdbase.Reading, read *cmdbase.Objects) (st
 	keys, err := r.Selected(read, read.Coordinated(read.Namespace))
 	for _, key := range keys {
 		f.Leases = append(f.Leases, read.Of(key))
+	}
+	if len(f.Coordinators) > 0 && f.CoordinatorsUnknown == "" {
+		for _, key := range slices.CompactFunc(keys, func(a, b types.NamespacedName) bool { return a.Namespace == b.Namespace }) {
+			if !slices.ContainsFunc(locks, func(lock *coordinationv1.Lease) bool { return config.MayHandle(lock, key.Namespace) }) {
+				f.Unhandled = append(f.Unhandled, key.Namespace)
+			}
+		}
 	}
 	return f, err
 }

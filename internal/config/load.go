@@ -170,11 +170,6 @@ func (c *Configuration) chooseStrategies(f *faults) {
 		f.add("%s: %w", &c.Strategy, err)
 	}
 	file := c.fileOverrides(f)
-	for _, o := range slices.Concat(flags, file) {
-		if c.Strategy != "" && o.Pattern() == "*" && o.Strategy != strategy.FullName(c.Strategy) {
-			f.add("%s contradicts %q, which also sets the strategy of all leases; remove one", &c.Strategy, o.String())
-		}
-	}
 	for _, override := range flags {
 		if err := isEnabled(override.Strategy, known, enabled); err != nil {
 			f.list = append(f.list, fmt.Errorf("--lease-strategy=%q: %w", override, err))

@@ -393,9 +393,8 @@ func TestStrategyOfAllLeases(t *testing.T) {
 		}
 	}
 	for flags, says := range map[string]string{
-		"--strategy=Stiky":                             `--strategy="Stiky": no strategy is called`,
-		"--strategy=Sticky --strategies=*,-Sticky":     "is not enabled",
-		"--strategy=Sticky --lease-strategy=*=Rollout": "contradicts",
+		"--strategy=Stiky":                         `--strategy="Stiky": no strategy is called`,
+		"--strategy=Sticky --strategies=*,-Sticky": "is not enabled",
 	} {
 		if _, err := withFlags(t, strings.Fields(flags)...).Load(); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%s: got %v, want %q", flags, err, says)

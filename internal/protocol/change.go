@@ -52,6 +52,11 @@ type Change struct {
 	Unseen bool `json:"unseen,omitempty"`
 }
 
+// IsSelfClaim reports whether the holder took the lease itself, also if that fulfilled a request. A candidate does not state Leaderless.
+func (c Change) IsSelfClaim() bool {
+	return c.Why == ChangeSelfClaimed || c.Why == ChangeRequested && c.Estimated && c.Leaderless.Duration == 0
+}
+
 // Correct adjusts Leaderless by how late the coordinator has seen the start and the end of the gap.
 func (c *Change) Correct(startDelay, endDelay time.Duration) {
 	if startDelay != 0 || endDelay != 0 {

@@ -157,7 +157,7 @@ func TestDryRunRecordsGaps(t *testing.T) {
 	a := newArenaOn(t, clusterForPolicies(t))
 	startCoordinators(t, a.ctx, a.node, 1, "--watch-pods", "--dry-run")
 	e := a.electors("orders", 3)
-	a.createAll(a.policy("orders", "leases: [orders], pods: {selector: {matchLabels: {app: orders}}}"))
+	a.prints(0, "is in a dry run", "adopt", e.lease, "--selector=app=orders", "--yes")
 	e.changeLeader(e.crash)
 	e.changeLeader(e.replace)
 	total := e.report(2)
@@ -165,5 +165,5 @@ func TestDryRunRecordsGaps(t *testing.T) {
 	if l := e.get(); total.PlainSeconds != total.LeaderlessSeconds || len(l.Annotations) > 0 {
 		t.Errorf("a dry run has gained or written something: %+v, %v", total, l.Annotations)
 	}
-	a.prints(0, "dry run, so it changes no Lease", "status")
+	a.prints(0, "dry run (changes no Lease)", "status")
 }

@@ -115,3 +115,23 @@ func TestGapThatNobodySawIsUnknown(t *testing.T) {
 		}
 	}
 }
+
+// A candidate that takes the lease itself notes no gap, so only a coordinator that watches knows the gap.
+func TestGapOfASelfClaim(t *testing.T) {
+	w := newWorld()
+	w.write(at(100), nil)
+	w.write(at(102), nil)
+	w.subject.holder, w.subject.acquired = "next", 120
+	var claimed *coordinationv1.Lease
+	w.write(at(120), func(l *coordinationv1.Lease) {
+		protocol.Change{From: w.subject.tracker.Last.Holder, Why: protocol.ChangeSelfClaimed, When: metav1.Time(*l.Spec.AcquireTime), Estimated: true}.Notes("next", protocol.Request{}).Annotate(l)
+		claimed = l
+	})
+	if got, _ := Shown(claimed); got.Reason != protocol.ChangeSelfClaimed || got.Leaderless != nil {
+		t.Errorf("the Lease alone shows %+v", got)
+	}
+	w.now = 121
+	if got := w.store(nil, time.Time{})[0]; got.Leaderless == nil || got.Leaderless.Duration != 18*time.Second {
+		t.Errorf("the history has %+v", got)
+	}
+}

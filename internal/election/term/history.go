@@ -47,7 +47,7 @@ func Shown(l *coordinationv1.Lease) (t v1alpha1.LeaseTerm, ok bool) {
 	}
 	if c, ok := protocol.LastChange(l); ok {
 		t.Token, t.From, t.Reason, t.By = says.Token, c.From, c.Why, c.By
-		if !c.Unseen {
+		if !c.Unseen && !c.IsSelfClaim() {
 			t.Leaderless, t.LeaderlessEstimated = &metav1.Duration{Duration: c.Leaderless.Duration}, c.Estimated
 		}
 	}

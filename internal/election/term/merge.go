@@ -65,7 +65,8 @@ func (s SummaryTerm) historyEntry(describe Describer) v1alpha1.LeaseTerm {
 	t, _ := Shown(s.Lease)
 	t.Acquired = s.Acquired.MicroTime()
 	t.Pod = cmp.Or(t.Pod, s.Pod)
-	if isNoted := t.From != "" || t.Leaderless != nil; !isNoted && s.From != "" {
+	noted, isNoted := protocol.LastChange(s.Lease)
+	if s.From != "" && (t.From == "" && t.Leaderless == nil || isNoted && noted.IsSelfClaim()) {
 		t.From = s.From
 		t.Leaderless = &metav1.Duration{Duration: s.Vacancy.Round(time.Millisecond)}
 		t.LeaderlessEstimated = true

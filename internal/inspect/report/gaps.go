@@ -72,7 +72,8 @@ func (h History) gaps(now time.Time) (gaps []gap) {
 // change returns the gap between two terms.
 func (h History) change(former, next v1alpha1.LeaseTerm, at time.Time) gap {
 	cause := causeOf(former, next)
-	if next.Leaderless == nil || next.Unobserved {
+	// Stored histories have 0 for a self-claim whose gap was not measured.
+	if next.Leaderless == nil || next.Unobserved || next.Reason == protocol.ChangeSelfClaimed && next.Leaderless.Duration == 0 {
 		return gap{end: at, cause: cause, isUnknown: true}
 	}
 	exit := cmp.Or(former.Exit, &v1alpha1.TermExit{

@@ -45,7 +45,7 @@ type Lease struct {
 
 // Figures are those of one lease, or of all.
 type Figures struct {
-	// CoveredSince is when the period begins that the history covers; null if it covers none. In a total, that is the period of all leases.
+	// CoveredSince is when the period begins that the history covers; null if it covers none. A total has the earliest of its leases'.
 	CoveredSince *metav1.Time `json:"coveredSince"`
 	// Changes counts the changes of leader, and Causes counts them by the former term's end reason.
 	Changes int            `json:"changes"`
@@ -73,7 +73,7 @@ type History struct {
 	Terms []v1alpha1.LeaseTerm
 	// LeaseDuration is the present holder's, for terms that do not state their own; 0 if it is not known.
 	LeaseDuration time.Duration
-	// VacantSince is zero unless the lease is known to have no leader now.
+	// VacantSince is zero unless the lease is known to have no leader now, although it has candidates.
 	VacantSince time.Time
 }
 
@@ -133,7 +133,7 @@ func (h History) figures(from, now time.Time) *Figures {
 }
 
 func (f *Figures) add(other *Figures) {
-	if f.CoveredSince == nil || f.CoveredSince.Before(other.CoveredSince) {
+	if f.CoveredSince == nil || other.CoveredSince.Before(f.CoveredSince) {
 		f.CoveredSince = other.CoveredSince
 	}
 	f.Changes += other.Changes

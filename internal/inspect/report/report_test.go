@@ -70,6 +70,7 @@ func TestOneChange(t *testing.T) {
 		"a hand-off":                 {twoTerms("EndedByCoordinator", "TermEnded", nil), "EndedByCoordinator", 4 * s, 0, 0},
 		"a request without a reason": {twoTerms("", "Requested", nil), "EndedByCoordinator", 4 * s, 0, 0},
 		"an unseen gap":              {twoTerms("Exited", "HolderExited", func(_, next *v1alpha1.LeaseTerm) { next.Leaderless = nil }), "Exited", 0, 0, 1},
+		"a stored self-claim":        {twoTerms("Exited", "SelfClaimed", func(_, next *v1alpha1.LeaseTerm) { next.Leaderless = lasting(0) }), "Exited", 0, 0, 1},
 		"terms in between":           {twoTerms("", "HolderExited", func(_, next *v1alpha1.LeaseTerm) { next.Unobserved = true }), "Unknown", 0, 0, 1},
 	} {
 		got := Of([]History{test.history}, time.Time{}, now).Total
@@ -111,7 +112,7 @@ func TestGapsWithoutAChange(t *testing.T) {
 func TestTotal(t *testing.T) {
 	unseen := twoTerms("", "", func(former, next *v1alpha1.LeaseTerm) { former.Acquired, next.Leaderless = ago(2*time.Hour), nil })
 	r := Of([]History{twoTerms("Exited", "HolderExited", nil), twoTerms("EndedByCoordinator", "TermEnded", nil), unseen}, time.Time{}, now)
-	const want = `{"coveredSince":"2030-01-07T22:00:00Z","changes":3,"causes":{"EndedByCoordinator":1,"Exited":1,"Unknown":1},"unknownGaps":1,` +
+	const want = `{"coveredSince":"2030-01-06T00:00:00Z","changes":3,"causes":{"EndedByCoordinator":1,"Exited":1,"Unknown":1},"unknownGaps":1,` +
 		`"leaderlessSeconds":8,"longestGapSeconds":4,"plainSeconds":15}`
 	if got, err := json.Marshal(r.Total); err != nil || string(got) != want {
 		t.Errorf("got %s, %v", got, err)

@@ -74,12 +74,18 @@ func (r *Report) Sentences() []string {
 		return []string{"Total: unknown, since " + r.Unknown + "."}
 	case t.Changes == 0 && t.CoveredSince == nil:
 		return []string{"Total: unknown, since no term is recorded."}
-	case t.Changes == 0 && t.Leaderless == 0:
-		return []string{"Total: no change of leader."}
 	}
-	total := "Total: no change of leader."
-	if t.Changes > 0 {
-		total = fmt.Sprintf("Total: %s of leader (%s).", protocol.Plural(t.Changes, "change"), t.causesText())
+	total := "Total"
+	if t.CoveredSince != nil {
+		total += " since " + protocol.Timestamp(t.CoveredSince.Time)
+	}
+	switch {
+	case t.Changes > 0:
+		total += fmt.Sprintf(": %s of leader (%s).", protocol.Plural(t.Changes, "change"), t.causesText())
+	case t.Leaderless > 0:
+		total += ": no change of leader."
+	default:
+		return []string{total + ": no change of leader."}
 	}
 	if t.areAllGapsUnknown() {
 		return []string{total, "The time without a leader is unknown, since no coordinator saw any change."}

@@ -109,6 +109,8 @@ type Leases struct {
 	// Leaderless and Paused name leases as "namespace/name".
 	Leaderless []string `json:"leaderless"`
 	Paused     []string `json:"paused"`
+	// Unhandled names the namespaces that have coordinated leases, and that no active coordinator handles.
+	Unhandled []string `json:"unhandledNamespaces,omitempty"`
 }
 
 // Drain is the drain of a node, on all leases that have it.
@@ -135,6 +137,7 @@ type Facts struct {
 	API                              API
 	Namespace, LeasesUnknown         string
 	Leases                           []*election.Explanation
+	Unhandled                        []string
 }
 
 // Of sums the facts up.
@@ -142,7 +145,7 @@ func Of(f Facts) *Status {
 	s := &Status{
 		Coordinators: append([]Coordinator{}, f.Coordinators...), Pods: []Pod{}, PodsUnknown: f.PodsUnknown, API: f.API, Drains: drainsOf(f.Leases), Requests: []Request{},
 		Leases: Leases{
-			Namespace: f.Namespace, Unknown: f.LeasesUnknown, Count: len(f.Leases),
+			Namespace: f.Namespace, Unknown: f.LeasesUnknown, Count: len(f.Leases), Unhandled: f.Unhandled,
 			States: map[State]int{}, Strategies: map[string]int{}, Leaderless: []string{}, Paused: []string{},
 		},
 	}
@@ -159,7 +162,7 @@ func Of(f Facts) *Status {
 		s.count(x)
 	}
 	switch {
-	case len(s.Leases.Leaderless) > 0, s.missingShards() > 0, len(s.Coordinators) == 0 && s.CoordinatorsUnknown == "":
+	case len(s.Leases.Leaderless) > 0, len(f.Unhandled) > 0, s.missingShards() > 0, len(s.Coordinators) == 0 && s.CoordinatorsUnknown == "":
 		s.Health = Unhealthy
 	case s.CoordinatorsUnknown != "", s.Leases.Unknown != "":
 		s.Health = Unknown
@@ -172,7 +175,7 @@ func Of(f Facts) *Status {
 func (s *Status) count(x *election.Explanation) {
 	leases, state := &s.Leases, StateOf(x)
 	leases.States[state]++
-	leases.Strategies[cmp.Or(string(x.Strategy), "unknown")]++
+	leases.Strategies[string(cmp.Or(x.Strategy, x.Resolved.Strategy.Value, "unknown"))]++
 	if x.Leader() == "" {
 		leases.Leaderless = append(leases.Leaderless, x.Key.String())
 	}

@@ -48,6 +48,7 @@ func TestHealth(t *testing.T) {
 		"no coordinator":               {Facts{Leases: led}, Unhealthy},
 		"a lease has no leader":        {Facts{Coordinators: active, Leases: vacant}, Unhealthy},
 		"a shard has no coordinator":   {Facts{Coordinators: []Coordinator{{Lock: "ns/lock-1-of-2"}}}, Unhealthy},
+		"a namespace has none":         {Facts{Coordinators: active, Leases: led, Unhandled: []string{"ns"}}, Unhealthy},
 		"a tenant's shard has one":     {Facts{Coordinators: []Coordinator{{Lock: "ns/lock-1-of-2"}}, Namespace: "ns"}, Healthy},
 		"the lock cannot be read":      {Facts{CoordinatorsUnknown: "no", Leases: led}, Unknown},
 		"the same, and a vacant lease": {Facts{CoordinatorsUnknown: "no", Leases: vacant}, Unhealthy},

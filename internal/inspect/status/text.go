@@ -49,6 +49,9 @@ func (s *Status) Rows(most int) (rows [][]string) {
 	add("Leases", s.Leases.text())
 	add("Strategies", protocol.Counted(s.Leases.Strategies)...)
 	add("No leader", s.Leases.Leaderless...)
+	if len(s.Leases.Unhandled) > 0 {
+		add("Unhandled", "no active coordinator covers the leases in "+protocol.JoinFirst(s.Leases.Unhandled, ", ", most))
+	}
 	add("Paused", s.Leases.Paused...)
 	for _, d := range s.Drains {
 		until := "until undrain"
@@ -92,7 +95,7 @@ func (m *Mode) text() string {
 	}
 	parts := []string{"coordinates"}
 	if m.DryRun {
-		parts = []string{"dry run, so it changes no Lease"}
+		parts = []string{"dry run (changes no Lease)"}
 	}
 	if m.WatchesPods {
 		parts = append(parts, "watches Pods")

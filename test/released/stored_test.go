@@ -157,8 +157,8 @@ func objectsMeanTheSame(t *testing.T, r release) {
 				}
 			}
 			for j := range x.Ranking {
-				// No release has printed the end of a probation in a field.
-				x.Ranking[j].Reason, x.Ranking[j].ProbationUntil = "", nil
+				// No release has printed the end of a probation in a field, nor that a candidate is gone.
+				x.Ranking[j].Reason, x.Ranking[j].ProbationUntil, x.Ranking[j].Gone = "", nil, false
 				// These only break the ties of OldestMinorVersion.
 				x.Ranking[j].Keys = slices.DeleteFunc(x.Ranking[j].Keys, func(k explain.Key) bool { return k.Name == "onHoldersNode" || k.Name == "created" })
 			}

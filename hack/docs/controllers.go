@@ -36,8 +36,11 @@ The columns **Plain** and **Adopted** estimate how long a Lease has no leader af
 computed from the controller's default timings, and were not measured. [Performance](performance.md#adopted-controllers) has measurements.
 Where a controller's Leases differ, each line names one as an example.
 
-| Controller | What to type | Plain | Adopted | Catch |
-|---|---|---|---|---|
+**Evidence** says what a row rests on. All were *read* from the manifests and source of that version, and ` + "`TestCatalogue`" + ` runs their commands on
+[an imitation](../../test/support/catalogue/controllers.go). *Ran* means that some version of the program itself was adopted on kind.
+
+| Controller | What to type | Plain | Adopted | Catch | Evidence |
+|---|---|---|---|---|---|
 `
 
 const controllersLimits = `
@@ -46,15 +49,11 @@ const controllersLimits = `
 A controller whose identity survives a restart resumes its Lease, with or without adoption. [Adoption in detail](adoption.md#what-is-no-faster)
 lists the other cases. Any adopted controller still gets a history, and a leader that you can
 [move](../tasks/move-a-leader.md). With one replica, the plugin's ` + "`drain`" + ` refuses that leader's node, because no other Pod can lead.
-
-## What was read, and what ran
-
 `
 
 // controllers writes the page of the catalogue's controllers.
 func controllers(w io.Writer) {
 	fmt.Fprint(w, controllersIntroduction)
-	var ranForReal []string
 	for _, entry := range catalogue.Controllers() {
 		c := entry.In(catalogue.Installed)
 		name := fmt.Sprintf("[%s](https://github.com/%s) %s", c.Name, c.Repository, c.Version)
@@ -63,24 +62,10 @@ func controllers(w io.Writer) {
 			commands += "<br>After each upgrade, once the old revision is gone:<br>" + commandLines(next.AfterUpgrade)
 		}
 		plain, adopted := crashEstimates(c)
-		fmt.Fprintf(w, "| %s | %s | %s | %s | %s |\n", name, commands, plain, adopted, strings.Join(strings.Fields(c.Catch+" "+gainWithoutCrashes(c)+" "+lossNote(c)), " "))
-		if c.RanForReal != "" {
-			ranForReal = append(ranForReal, c.RanForReal)
-		}
+		catch := strings.Join(strings.Fields(c.Catch+" "+gainWithoutCrashes(c)+" "+lossNote(c)), " ")
+		fmt.Fprintf(w, "| %s | %s | %s | %s | %s | %s |\n", name, commands, plain, adopted, catch, cmp.Or(c.Evidence, "Read"))
 	}
 	fmt.Fprint(w, controllersLimits)
-	fmt.Fprintln(w, wrap("Each row was read from the chart or manifests and the source of that version. For Cilium, only the chart is of that version, "+
-		"and the source was an earlier release's. [The catalogue](../../test/support/catalogue/controllers.go) has each controller's workloads, Leases, identities and timings."))
-	fmt.Fprintln(w)
-	fmt.Fprintln(w, wrap("Assumed are the form of machine-api's images and the defaults of its library, and those of HAMi's kube-scheduler. "+
-		"The elector of Fleet's cleanup and agent management was read in an earlier version of its library."))
-	fmt.Fprintln(w)
-	fmt.Fprintln(w, wrap("Only these programs were run and adopted for real: "+strings.Join(ranForReal, ", ")+". That was on kind, with an earlier build "+
-		"of the coordinator, and not necessarily in the versions above. All others were only read and imitated."))
-	fmt.Fprintln(w)
-	fmt.Fprintln(w, wrap("The test `TestCatalogue` imitates the Pods and Leases of every row, on a real API server with a real coordinator. It runs the "+
-		"commands above, `doctor` and `drain --dry-run`, with one replica and with two, before and after an imitation of the controller's own upgrade. "+
-		"Any container that the plugin writes into a policy or prints in a command must be the one that elects."))
 }
 
 func commandLines(lines []string) string {
@@ -140,9 +125,9 @@ func gainWithoutCrashes(c catalogue.Controller) string {
 	if len(resuming) == 0 {
 		return ""
 	}
-	gain := "gains only in a rollout, so adopt it if that gap matters"
+	gain := "gains only in a rollout"
 	if resuming[0].Releases {
-		gain = "gains no time and may lose some, so adopt it only to see and move its leader"
+		gain = "gains no time, and may lose some"
 	}
 	return fmt.Sprintf("%s [%s](#when-a-crash-is-no-faster).", cmp.Or(subject, "A Lease like "+code(resuming[0].Name)), gain)
 }
@@ -151,7 +136,7 @@ func gainWithoutCrashes(c catalogue.Controller) string {
 func lossNote(c catalogue.Controller) string {
 	staysUp := func(l catalogue.Lease) bool { return l.Use.IsAdopted() && l.StaysUp }
 	if slices.ContainsFunc(c.Workloads, func(w catalogue.Workload) bool { return slices.ContainsFunc(w.Leases, staysUp) }) {
-		return "It does not exit when it loses its Lease, so [an eviction moves its leader sooner](../tasks/move-a-leader.md#with-an-adopted-lease) than `handoff` or `drain`."
+		return "[An eviction moves its leader sooner](../tasks/move-a-leader.md#with-an-adopted-lease) than `handoff` does."
 	}
 	return ""
 }

@@ -36,11 +36,7 @@ kubectl lease-coordinator doctor --context staging -o json           # all findi
 kubectl lease-coordinator doctor --in-tree=replace --config=f.yaml   # the flags, or the configuration file, that the coordinator runs with
 ` + "```" + `
 
-doctor changes nothing in the cluster. Apart from reads, it sends only access reviews and dry-run writes to Leases.
-
-You can run doctor with any permissions. If you may not read something, doctor reports it as not checked, and the check ` + "`your-rights`" + `
-lists the permissions that you lack. If you may not read all namespaces, doctor examines only the namespace that you give with ` + "`-n`" + `,
-or by default your context's namespace.
+[Its help](commands.md#kubectl-lease-coordinator-doctor) says what it sends, which permissions it needs, and how long it waits.
 
 doctor reads most objects only once, and judges them by their timestamps. It uses the times that the API server recorded in
 managedFields, so a wrong clock on a client does not mislead it. To see whether a coordinator is active, doctor waits for the
@@ -59,12 +55,7 @@ Each finding has one of the following states. The worst state in the report dete
 | ` + "`warning`" + ` | leader election works now, but is at risk | 3 |
 | ` + "`error`" + ` | something does not work | 4 |
 
-As text, the report lists what could not be checked in a section of its own, together with the permissions that you lack.
-
-By default, doctor waits for at most 45 s. The limit is ` + "`--watch`" + ` plus 30 s, or plus ` + "`--request-timeout`" + ` if that is longer. If time runs out or a request fails, doctor
-prints what it has found. Each check that needed the missing answer is ` + "`unchecked`" + `, either as a whole or for the namespaces that it names.
-See [The API server is slow](../tasks/troubleshooting.md#the-api-server-is-slow).
-
+If [the API server is slow](../tasks/troubleshooting.md#the-api-server-is-slow), doctor prints what it has found, and the other checks are ` + "`unchecked`" + `.
 If the API server does not answer at all, doctor prints an error instead of the report, and exits with code 1. Exit code 2 means that
 the flags or the configuration file are invalid.
 
@@ -83,9 +74,9 @@ func doctor(w io.Writer) {
 		if len(c.Outcomes) == 0 {
 			continue
 		}
-		fmt.Fprint(w, "\n| outcome | state | when | impact | remedy |\n|---|---|---|---|---|\n")
+		fmt.Fprint(w, "\n| outcome | state | when | remedy |\n|---|---|---|---|\n")
 		for _, o := range c.Outcomes {
-			fmt.Fprintf(w, "| `%s` | %s | %s | %s | %s |\n", o.ID, o.Severity, o.When, o.Impact, o.Remedy)
+			fmt.Fprintf(w, "| `%s` | %s | %s | %s |\n", o.ID, o.Severity, o.When, o.Remedy)
 		}
 	}
 }

@@ -32,7 +32,7 @@ import (
 )
 
 const (
-	toolsPage = "docs/tasks/upgrade-tools.md"
+	vipPage = "docs/tasks/kube-vip.md"
 	// vipName and vipLease are the names on that page.
 	vipName, vipLease = "kube-vip", "plndr-cp-lock"
 )
@@ -84,7 +84,7 @@ func newVIPSite(t *testing.T, cluster *framework.Cluster) vipSite {
 	})
 	a.must(err)
 	waitActive(t, a.ctx, c)
-	return vipSite{a, newReader(t, a.node, toolsPage)}
+	return vipSite{a, newReader(t, a.node, vipPage)}
 }
 
 // printed returns the YAML after a sentence of the page, with the names of v.
@@ -207,7 +207,7 @@ func TestKubeVIPOnOrdinaryDays(t *testing.T) {
 	s.setUp(first, s.node, second, s.node, slices.Concat([]*virtualIP{printed, twin, alone}, killed, stopped)...)
 	s.awaitCheck(v1alpha1.StopByGuardEviction)
 	s.user.sees("v1.2.3", s.user.types("To see the release"))
-	s.prints(3, toolsPage+"#kube-vip", "adopt", s.ns+"/"+twin.lease(), "--yes")
+	s.prints(3, vipPage, "adopt", s.ns+"/"+twin.lease(), "--yes")
 
 	s.user.runs("kubectl cordon " + first)
 	for _, v := range stopped {

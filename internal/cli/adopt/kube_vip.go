@@ -23,7 +23,7 @@ import (
 
 // kubeVIPAdvice replaces selectorAdvice for a Lease of kube-vip.
 const kubeVIPAdvice = "kube-vip needs a LeasePolicy with fastFailover: false, or two nodes can have its address after a crash. " +
-	"The one for the API's address is at https://github.com/lease-coordinator/coordinator/blob/main/docs/tasks/upgrade-tools.md#kube-vip"
+	"The one for the API's address is at https://github.com/lease-coordinator/coordinator/blob/main/docs/tasks/kube-vip.md"
 
 // isKubeVIPLease reports whether the Lease has one of kube-vip's default names, or a name that one of the Pods configures for kube-vip.
 func isKubeVIPLease(name string, pods ...*corev1.Pod) bool {

@@ -35,8 +35,8 @@ type Controller struct {
 	Adopt, AfterUpgrade []string
 	// Catch is what its user has to know, in Markdown.
 	Catch string
-	// RanForReal names the program that was also run and adopted on kind, if any.
-	RanForReal string
+	// Evidence says what the entry rests on, if that is more or less than the manifests and source of Version.
+	Evidence string
 }
 
 // Release is the release of a controller that runs.

@@ -142,6 +142,7 @@ func Controllers() []Controller {
 		certManager(),
 		{
 			Name: "Cilium's L2 announcements", Version: "1.20.0", Repository: "cilium/cilium", Namespace: metav1.NamespaceSystem,
+			Evidence: "Read, with an earlier source",
 			Workloads: []Workload{{
 				Kind: DaemonSet, Name: "cilium", Selector: "k8s-app=cilium", HostNetwork: true, Upgrade: Recreate,
 				Containers: only("cilium-agent", "cilium:v1.20.0"),
@@ -151,6 +152,7 @@ func Controllers() []Controller {
 		},
 		{
 			Name: "Cilium's operator", Version: "1.20.0", Repository: "cilium/cilium", Namespace: metav1.NamespaceSystem,
+			Evidence: "Read, with an earlier source",
 			Workloads: []Workload{{
 				Name: "cilium-operator", Selector: "io.cilium/app=operator,name=cilium-operator", HostNetwork: true,
 				Containers: only("cilium-operator", "operator-generic:v1.20.0"),
@@ -263,6 +265,7 @@ func Controllers() []Controller {
 		},
 		{
 			Name: "HAMi", Version: "2.10.0", Repository: "Project-HAMi/HAMi", Namespace: metav1.NamespaceSystem,
+			Evidence: "Read; kube-scheduler's defaults are assumed",
 			Workloads: []Workload{{
 				Name: "hami-scheduler", Selector: recommended("component=hami-scheduler", "name=hami", "instance=hami"),
 				Containers: slices.Concat(
@@ -314,7 +317,7 @@ func Controllers() []Controller {
 				Containers: only("kube-vip", "kube-vip:v1.2.3"),
 				Leases:     leases(UnadoptedElection, "kube-vip", electing(NodeName, 15, 10, 2).releasing(), "plndr-cp-lock", "plndr-svcs-lock"),
 			}},
-			Catch: "Do not use `adopt`: with fast failover, two nodes can have the address after a crash. For upgrades, it has [a policy of its own](../tasks/upgrade-tools.md#kube-vip).",
+			Catch: "Do not use `adopt`: with fast failover, two nodes can have the address after a crash. For upgrades, it has [a policy of its own](../tasks/kube-vip.md).",
 		},
 		kyverno(),
 		{
@@ -348,7 +351,7 @@ func Controllers() []Controller {
 		},
 		oracleCSI(),
 		{
-			Name: "Reloader", Version: "1.4.21", Repository: "stakater/Reloader", Namespace: "reloader", RanForReal: "Reloader",
+			Name: "Reloader", Version: "1.4.21", Repository: "stakater/Reloader", Namespace: "reloader", Evidence: "Ran",
 			Workloads: []Workload{{
 				Name: "reloader-reloader", Selector: "app=reloader-reloader,release=reloader", VersionLabel: "v1.4.21",
 				Containers: only("reloader-reloader", "reloader:v1.4.21", "--enable-ha=true"),
@@ -371,7 +374,7 @@ func Controllers() []Controller {
 		},
 		{
 			Name: "snapshot-controller", Version: "8.6.0", Repository: "kubernetes-csi/external-snapshotter", Namespace: metav1.NamespaceSystem,
-			RanForReal: "snapshot-controller",
+			Evidence: "Ran",
 			Workloads: []Workload{{
 				Name: "snapshot-controller", Selector: recommended("name=snapshot-controller"),
 				Containers: only("snapshot-controller", "snapshot-controller:v8.6.0", "--leader-election=true"),
@@ -409,7 +412,7 @@ func certManager() Controller {
 	injector.Leases = leases(Election, "cainjector", electing(PodAndRandom, 60, 40, 15).releasing(), "cert-manager-cainjector-leader-election")
 	controller.Leases[0].Namespace, injector.Leases[0].Namespace = metav1.NamespaceSystem, metav1.NamespaceSystem
 	return Controller{
-		Name: "cert-manager", Version: "1.21.1", Repository: "cert-manager/cert-manager", Namespace: "cert-manager", RanForReal: "cert-manager's cainjector",
+		Name: "cert-manager", Version: "1.21.1", Repository: "cert-manager/cert-manager", Namespace: "cert-manager", Evidence: "cainjector ran",
 		Workloads: []Workload{controller, injector, component("cert-manager-webhook", "webhook", "webhook")},
 		Adopt:     []string{"adopt -n cert-manager deployment/cert-manager", "adopt -n cert-manager deployment/cert-manager-cainjector"},
 		Catch:     "Its Leases, and so its policies, are in `kube-system`. cainjector is worth adopting.",
@@ -434,6 +437,7 @@ func fleet() Controller {
 	const namespace, binary, image = "cattle-fleet-system", "fleetcontroller", "fleet:v0.16.1"
 	c := Controller{
 		Name: "Fleet, with a shard", Version: "0.16.1", Repository: "rancher/fleet", Namespace: namespace,
+		Evidence: "Read, with an earlier library for its locks",
 		Catch: "A shard, here `a`, has Leases of its own but the same selectors, so the commands add a label. " +
 			"`fleet-controller` has three containers, so only its rollout is faster.",
 	}
@@ -543,6 +547,7 @@ func machineAPI() Controller {
 	}
 	return Controller{
 		Name: "OpenShift's machine-api", Version: "4.21", Repository: "openshift/machine-api-operator", Namespace: namespace,
+		Evidence:  "Read; images and timings are assumed",
 		Revisions: [2]string{"0", "1"}, Workloads: []Workload{operator, controllers},
 		Adopt: append([]string{"adopt -n " + namespace + " deployment/machine-api-operator"},
 			mapped(controllers.Leases, func(l Lease) string { return adoptLease(namespace, "", l) })...),

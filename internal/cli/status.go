@@ -21,6 +21,9 @@ import (
 	"math"
 	"slices"
 
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
+	"github.com/lease-coordinator/coordinator/internal/kube/fanout"
+
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/spf13/cobra"
@@ -58,11 +61,15 @@ Exit codes: 0 a coordinator is active and every lease has a leader, 1 that could
 				return err
 			}
 			r.AllNamespaces = r.AllNamespaces || r.Namespace() == ""
+			var pods listedPods
+			r.Meanwhile = func(ctx context.Context, api *clients.Set) {
+				pods = listCoordinatorPods(ctx, api, config.DefaultNamespace)
+			}
 			read, err := r.ReadWithoutPlacement(cmd.Context(), "")
 			if err != nil {
 				return err
 			}
-			facts, err := factsOf(cmd.Context(), r, read)
+			facts, err := factsOf(cmd.Context(), r, read, pods)
 			if err != nil {
 				return err
 			}
@@ -89,7 +96,7 @@ Exit codes: 0 a coordinator is active and every lease has a leader, 1 that could
 	return command
 }
 
-func factsOf(ctx context.Context, r *cmdbase.Reading, read *cmdbase.Objects) (status.Facts, error) {
+func factsOf(ctx context.Context, r *cmdbase.Reading, read *cmdbase.Objects, pods listedPods) (status.Facts, error) {
 	f := status.Facts{Now: read.Now, Namespace: cmp.Or(read.Namespace, read.Only), API: status.API{Candidates: read.CandidateAPIs()}}
 	if read.KnowsFieldsKept() {
 		f.API.FieldsKept = new(read.FieldsKept())
@@ -108,7 +115,7 @@ func factsOf(ctx context.Context, r *cmdbase.Reading, read *cmdbase.Objects) (st
 	case !read.SawAllLocks():
 		f.CoordinatorsUnknown = "its own Lease could not be read"
 	}
-	f.Pods, f.PodsUnknown = coordinatorPods(ctx, read, locks)
+	f.Pods, f.PodsUnknown = coordinatorPods(ctx, read, locks, pods)
 	switch {
 	case read.Only != "" && read.Namespace == "":
 		f.LeasesUnknown = "you may not list them"
@@ -138,28 +145,33 @@ func coordinatorOf(lock *coordinationv1.Lease) status.Coordinator {
 	return c
 }
 
-// coordinatorPods returns the coordinator's Pods, or says why they are unknown.
-func coordinatorPods(ctx context.Context, read *cmdbase.Objects, locks []*coordinationv1.Lease) (_ []*corev1.Pod, unknown string) {
+type listedPods = fanout.Listed[*corev1.Pod]
+
+func listCoordinatorPods(ctx context.Context, api *clients.Set, namespace string) (pods listedPods) {
+	ctx, cancel := context.WithTimeout(ctx, max(cmdbase.PodsTimeout, api.Config.Timeout))
+	defer cancel()
+	pods.Items, pods.Err = snapshot.ListCoordinatorPods(ctx, api.Core, namespace)
+	return pods
+}
+
+// coordinatorPods returns the coordinator's Pods, or says why they are unknown. listed was requested before the locks were known.
+func coordinatorPods(ctx context.Context, read *cmdbase.Objects, locks []*coordinationv1.Lease, listed listedPods) (_ []*corev1.Pod, unknown string) {
 	if read.API == nil {
 		if pods := read.CoordinatorPods(); len(pods) > 0 {
 			return pods, ""
 		}
 		return nil, "the dump has none"
 	}
-	namespace := config.DefaultNamespace
-	if len(locks) > 0 {
-		namespace = locks[0].Namespace
+	if len(listed.Items) == 0 && len(locks) > 0 && locks[0].Namespace != config.DefaultNamespace {
+		listed = listCoordinatorPods(ctx, read.API, locks[0].Namespace)
 	}
-	ctx, cancel := context.WithTimeout(ctx, max(cmdbase.PodsTimeout, read.API.Config.Timeout))
-	defer cancel()
-	pods, err := snapshot.ListCoordinatorPods(ctx, read.API.Core, namespace)
 	switch {
-	case apierrors.IsForbidden(err):
+	case apierrors.IsForbidden(listed.Err):
 		return nil, "you may not list them"
-	case err != nil:
-		return nil, "listing them failed: " + err.Error()
+	case listed.Err != nil:
+		return nil, "listing them failed: " + listed.Err.Error()
 	}
-	return pods, ""
+	return listed.Items, ""
 }
 
 func printStatus(streams Streams, format console.Format, s *status.Status) error {

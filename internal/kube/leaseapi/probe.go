@@ -46,18 +46,31 @@ var NotOfNodes = fields.OneTermNotEqualSelector("metadata.namespace", corev1.Nam
 // ErrNoCandidates.
 func Candidates(ctx context.Context, d *discovery.Discovery) ([]CandidateKind, error) {
 	var kinds []CandidateKind
-	for _, group := range []string{coordinationv1.GroupName, v1alpha1.Group} {
-		for v, err := range d.Versions(ctx, schema.GroupResource{Group: group, Resource: candidateResource}) {
-			if err != nil {
-				return nil, err
-			}
-			if kind := KindOf(schema.GroupVersionKind{Group: group, Version: v, Kind: candidateKindName}); kind != nil {
-				kinds = append(kinds, kind)
-			}
+	for _, group := range CandidateGroups() {
+		found, err := CandidatesIn(ctx, d, group)
+		if err != nil {
+			return nil, err
 		}
+		kinds = append(kinds, found...)
 	}
 	if len(kinds) == 0 {
 		return nil, ErrNoCandidates
+	}
+	return kinds, nil
+}
+
+// CandidateGroups returns the API groups that may have LeaseCandidates, in the order of Candidates.
+func CandidateGroups() []string { return []string{coordinationv1.GroupName, v1alpha1.Group} }
+
+// CandidatesIn returns the kinds of LeaseCandidate that one group serves, if any.
+func CandidatesIn(ctx context.Context, d *discovery.Discovery, group string) (kinds []CandidateKind, _ error) {
+	for v, err := range d.Versions(ctx, schema.GroupResource{Group: group, Resource: candidateResource}) {
+		if err != nil {
+			return nil, err
+		}
+		if kind := KindOf(schema.GroupVersionKind{Group: group, Version: v, Kind: candidateKindName}); kind != nil {
+			kinds = append(kinds, kind)
+		}
 	}
 	return kinds, nil
 }

@@ -267,7 +267,7 @@ func (j *judge) shellFaults(text string) []string {
 	}
 	names := slices.Concat(v1alpha1.LeaseAnnotations(), v1alpha1.CandidateAnnotations(), v1alpha1.PodAnnotations(), v1alpha1.EventAnnotations(),
 		[]string{v1alpha1.CandidateLabel})
-	for _, name := range ourAnnotation.FindAllString(text, -1) {
+	for _, name := range ourAnnotation.FindAllString(strings.ReplaceAll(text, "apiVersion: "+v1alpha1.Group+"/v1alpha1", ""), -1) {
 		if !slices.Contains(names, name) {
 			faults = append(faults, "there is no annotation "+name)
 		}

@@ -223,3 +223,13 @@ func (l *Ledger) Explain(key types.NamespacedName, settings *policy.Settings, no
 	x.Stops = l.stopCoverage(s)
 	return x
 }
+
+// RevisitIfRenewed returns when the next decision on a lease is due if its holder renews for that long. rests is false if one is due now.
+func (l *Ledger) RevisitIfRenewed(key types.NamespacedName, settings *policy.Settings, now time.Time, renewing time.Duration) (at time.Time, rests bool) {
+	s := l.Snapshot(key, settings, now)
+	observed := *s.Observed
+	observed.Claim.Duration += renewing
+	s.Observed = &observed
+	d := election.Decide(s)
+	return d.RevisitAt, d.Rests()
+}

@@ -311,12 +311,8 @@ func (w *world) skipClaim(l *lease) {
 	if l.dirty || !l.decision.Rests() || l.leader == nil || !l.leader.leads {
 		return
 	}
-	s := w.ledger.Snapshot(l.key, w.settings, w.now)
-	renewing := *s.Observed
-	renewing.Claim.Duration += w.options.Within
-	s.Observed = &renewing
-	if d := election.Decide(s); d.Rests() {
-		l.next = d.RevisitAt
+	if at, rests := w.ledger.RevisitIfRenewed(l.key, w.settings, w.now, w.options.Within); rests {
+		l.next = at
 	}
 }
 

@@ -15,13 +15,13 @@
 package main
 
 import (
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-
 	"fmt"
 	"io"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 )
 
 const leasePolicyIntroduction = `# LeasePolicy

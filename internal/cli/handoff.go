@@ -21,10 +21,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/internal/inspect/status"
-
-	"github.com/lease-coordinator/coordinator/internal/shell"
-
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -32,7 +28,9 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
+	"github.com/lease-coordinator/coordinator/internal/inspect/status"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/shell"
 )
 
 // requestLasts is how long a request stays open at least, if it cannot be fulfilled at once.

@@ -19,12 +19,11 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
-
 	"github.com/spf13/cobra"
 
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/inspect/plan"
 )
 
 // outcome is what drain and handoff print with --output. Programs read it, so a removal needs an upgrade step.

@@ -21,15 +21,11 @@ import (
 	"math"
 	"slices"
 
-	"github.com/lease-coordinator/coordinator/internal/kube/clients"
-	"github.com/lease-coordinator/coordinator/internal/kube/fanout"
-
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/spf13/cobra"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/config"
@@ -37,6 +33,8 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/inspect/status"
+	"github.com/lease-coordinator/coordinator/internal/kube/clients"
+	"github.com/lease-coordinator/coordinator/internal/kube/fanout"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 

@@ -21,8 +21,6 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/lease-coordinator/coordinator/internal/version"
-
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -30,6 +28,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/version"
 )
 
 // maxRecordBytes limits the size of a settingsRecord, because the annotation is sent with each renewal of the coordinator's lock.

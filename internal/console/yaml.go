@@ -21,9 +21,8 @@ import (
 	"io"
 	"strings"
 
-	yaml3 "go.yaml.in/yaml/v3"
-
 	yaml2 "go.yaml.in/yaml/v2"
+	yaml3 "go.yaml.in/yaml/v3"
 	"sigs.k8s.io/yaml"
 )
 

@@ -19,11 +19,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/internal/protocol"
-
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 

@@ -17,11 +17,10 @@ package podinfo
 import (
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/validation"
-
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 )
 
 // WorkloadID identifies a workload within its namespace. It is the same for the Pods of all revisions of a workload. It is zero for a static Pod, and for a Pod without a controller.

@@ -20,14 +20,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/internal/console"
-
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/election/term"
 	"github.com/lease-coordinator/coordinator/internal/protocol"

@@ -21,9 +21,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/internal/protocol"
-
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 )
 

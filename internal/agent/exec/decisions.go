@@ -28,12 +28,11 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/lease-coordinator/coordinator/internal/agent/child"
 	"github.com/lease-coordinator/coordinator/internal/candidacy"
 	"github.com/lease-coordinator/coordinator/internal/candidacy/trial"
-	"github.com/lease-coordinator/coordinator/pkg/candidate"
-
-	"github.com/lease-coordinator/coordinator/internal/agent/child"
 	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
 // Exit codes besides those of the command. 124 to 127 mean the same with env(1) and timeout(1), and 75 is EX_TEMPFAIL: try again.

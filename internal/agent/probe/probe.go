@@ -27,10 +27,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/internal/agent/httpserver"
-
 	"github.com/go-logr/logr"
 
+	"github.com/lease-coordinator/coordinator/internal/agent/httpserver"
 	"github.com/lease-coordinator/coordinator/internal/agent/release"
 )
 

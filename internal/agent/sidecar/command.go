@@ -22,13 +22,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/spf13/pflag"
-
-	"github.com/lease-coordinator/coordinator/internal/agent/leaseclient"
-
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/agent/leaseclient"
 	"github.com/lease-coordinator/coordinator/internal/agent/options"
 	"github.com/lease-coordinator/coordinator/internal/agent/route"
 	"github.com/lease-coordinator/coordinator/internal/console"

@@ -20,11 +20,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/internal/podinfo"
-
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/agent/leaseclient"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )

@@ -18,12 +18,11 @@ import (
 	"context"
 	"strings"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
-
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 

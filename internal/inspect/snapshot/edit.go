@@ -17,10 +17,9 @@ package snapshot
 import (
 	"maps"
 
-	"github.com/lease-coordinator/coordinator/internal/protocol"
-
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 

@@ -18,8 +18,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/lease-coordinator/coordinator/internal/shell"
-
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -28,6 +26,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/shell"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 

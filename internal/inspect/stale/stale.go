@@ -24,14 +24,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/lease-coordinator/coordinator/internal/shell"
-
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
+	"github.com/lease-coordinator/coordinator/internal/shell"
 )
 
 // Adoption is an adoption that no longer fits. Its lease is as good as a plain one.

@@ -20,10 +20,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/google/cel-go/common/operators"
-
 	celgo "github.com/google/cel-go/cel"
 	"github.com/google/cel-go/common/ast"
+	"github.com/google/cel-go/common/operators"
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/ref"
 )

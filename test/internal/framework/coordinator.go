@@ -22,10 +22,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
-
-	dto "github.com/prometheus/client_model/go"
 )
 
 // CoordinatorOptions describe a coordinator process.

@@ -56,3 +56,13 @@
 - changelog: "In JSON output, read `impact`, `remedy` and `revisitAt` instead of `follows`, `mend` and `lookAgainAt`."
   differences:
   - '.* explain[^:]*: \S*\.lookAgainAt: \S+ -> absent'
+- changelog: "`spec.strategy` follows a change while the leader stays, by the new action `UpdateStrategy`."
+  differences:
+  - '.* explain( -f)?: \S*\.action: None -> UpdateStrategy'
+- changelog: "`handoff` and `drain` keep their forecast and their refusal meanwhile."
+  differences:
+  - 'story/\S+scaled-to-zero later admin handoff LEASE: exit code: 0 -> 3'
+- changelog: "`list -o wide` ends with the column `STRATEGY`"
+  differences:
+  - '.* list: \S+\.strategy: absent -> \S*'
+  - '.* list -f wide: table 1 column 1[345]: absent -> (OTHER-VERSIONS|DRAINED|STRATEGY)'

@@ -380,7 +380,7 @@ func (a *arena) countsAgree(s scrape, t framework.Timeline) {
 		a.Errorf("%v decisions to ping, the recorder saw %d pings", n, byKind[framework.CandidatePinged])
 	}
 	delete(got, string(election.Ping))
-	for _, none := range []election.Action{election.Restore, election.Offer, election.EndRequest, election.Collect, election.Steer, election.Vacate, election.UpdateDrains} {
+	for _, none := range []election.Action{election.Restore, election.Offer, election.EndRequest, election.Collect, election.Steer, election.Vacate, election.UpdateDrains, election.UpdateStrategy} {
 		decisions[string(none)] = 0
 	}
 	if !maps.Equal(got, decisions) {

@@ -77,6 +77,13 @@ func TestStrategyPage(t *testing.T) {
 	start(flag)
 	inEffect("NewestBinaryVersion")
 	user.follows(check)
+	user.types("## For all leases", "helm ", h.program+" ", "charts/lease-coordinator", chart)
+	deliver()
+	user.starts("other.log", "put the zone on", "--election=billing", "--election=other")
+	a.eventually("a lease without a setting to get the strategy for all", func() bool {
+		return strings.Contains(user.runs("kubectl lease-coordinator explain other || true"), "OldestMinorVersion (the coordinator's strategy for all leases)")
+	})
+	inEffect("NewestBinaryVersion")
 	if left := user.left(); len(left) > 0 {
 		t.Errorf("nothing tests %q", left)
 	}

@@ -226,6 +226,7 @@ func askSidecar(a *arena, r *reader) {
 	r.runs("until curl --silent --fail " + address + "/leader; do sleep 0.1; done")
 	r.follows("ask which Pod leads", documented, address)
 	stop()
+	r.runs("while curl --silent " + address + "/healthz; do sleep 0.1; done")
 
 	stop = r.starts("on-request.log", "Polling is simple", "--election=api", "--election=api --http="+address)
 	r.runs("until curl --silent --fail " + address + "/healthz; do sleep 0.1; done")

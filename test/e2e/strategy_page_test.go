@@ -81,7 +81,7 @@ func TestStrategyPage(t *testing.T) {
 	deliver()
 	user.starts("other.log", "put the zone on", "--election=billing", "--election=other")
 	a.eventually("a lease without a setting to get the strategy for all", func() bool {
-		return strings.Contains(user.runs("kubectl lease-coordinator explain other || true"), "OldestMinorVersion (the coordinator's strategy for all leases)")
+		return strings.Contains(user.runs("kubectl lease-coordinator explain other || true"), "OldestMinorVersion (set for all leases)")
 	})
 	inEffect("NewestBinaryVersion")
 	if left := user.left(); len(left) > 0 {

@@ -156,7 +156,7 @@ func Origin(source strategy.Source, policyName string) string {
 	case strategy.SourceFlag:
 		return "set by --lease-strategy"
 	case strategy.SourceCoordinator:
-		return "the coordinator's strategy for all leases"
+		return "set for all leases"
 	case strategy.SourceConfigFile:
 		return "set by the configuration file"
 	case strategy.SourceLeaseAnnotation:

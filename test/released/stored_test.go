@@ -30,6 +30,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli"
 	"github.com/lease-coordinator/coordinator/internal/cli/cliruntime"
+	"github.com/lease-coordinator/coordinator/internal/election"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 )
 
@@ -147,6 +148,10 @@ func objectsMeanTheSame(t *testing.T, r release) {
 			}
 			// Texts for people and the length of waits may change.
 			x.Sentence, x.Assumed, x.RevisitAt = "", "", nil
+			if x.Action == election.UpdateStrategy {
+				// The releases wrote a changed strategy only with the next leader.
+				x.Action = election.None
+			}
 			if !printedWholeProofs {
 				x.ProofOfDeath = nil
 			} else if x.ProofOfDeath != nil {

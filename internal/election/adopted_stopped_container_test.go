@@ -23,11 +23,12 @@ import (
 )
 
 func TestStoppedElector(t *testing.T) {
-	pod := func(secondRuns bool) *corev1.Pod {
+	const proxy = "istio-proxy"
+	pod := func(first, second string, secondRuns bool) *corev1.Pod {
 		running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
 		p := &corev1.Pod{
-			Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: "first"}, {Name: "second"}}},
-			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "first", State: running}, {Name: "second"}}},
+			Spec:   corev1.PodSpec{Containers: []corev1.Container{{Name: first}, {Name: second}}},
+			Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: first, State: running}, {Name: second}}},
 		}
 		if secondRuns {
 			p.Status.ContainerStatuses[1].State = running
@@ -35,15 +36,20 @@ func TestStoppedElector(t *testing.T) {
 		return p
 	}
 	for name, test := range map[string]struct {
+		first, second       string
 		inStandby, inHolder bool
 		named, want         string
 	}{
-		"all run":                     {true, true, "", ""},
-		"the standby lacks one":       {false, true, "", "second"},
-		"the holder leads without it": {false, false, "", ""},
-		"another one is named":        {false, true, "first", ""},
+		"all run":                               {"first", "second", true, true, "", ""},
+		"the standby lacks one":                 {"first", "second", false, true, "", "second"},
+		"the holder leads without it":           {"first", "second", false, false, "", ""},
+		"another one is named":                  {"first", "second", false, true, "first", "second"},
+		"a proxy is named":                      {proxy, "second", false, true, proxy, "second"},
+		"a proxy is down beside the named one":  {"first", proxy, false, true, "first", ""},
+		"a proxy is down, and nothing is named": {"first", proxy, false, true, "", proxy},
 	} {
-		pods := podcandidate.FromPods([]*corev1.Pod{pod(test.inStandby), pod(test.inHolder)}, "lock", test.named)
+		standby, holder := pod(test.first, test.second, test.inStandby), pod(test.first, test.second, test.inHolder)
+		pods := podcandidate.FromPods([]*corev1.Pod{standby, holder}, "lock", test.named)
 		if got := stoppedElector(pods[0].Pod, pods[1].Pod); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}

@@ -124,6 +124,15 @@ func TestRolloutsThatWentWrong(t *testing.T) {
 			{after: 6 * s, event: undoes},
 			{after: 20 * s, event: scalesUp},
 		}},
+		"a killed leader takes the lease back while a request for a trial is open": {replicas: 2, statefulSet: true, steps: []step{
+			{after: 130 * s, event: outgrowsMemory},
+			{after: 31 * s, event: deploys, release: v2, flaw: flawless},
+			{after: 5 * s, event: coordinatorAway, lasts: 56 * s},
+			{after: 28 * s, event: evictsNew},
+			{after: 2 * s, event: undoes},
+			{after: 5 * s, event: evictsOld},
+			{after: s, event: podBreaks},
+		}},
 		"the Pod of a proven leader breaks": {replicas: 3, steps: []step{{after: 130 * s, event: podBreaks}}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -47,6 +47,7 @@ func (c *controller) lease() string { return metav1.NamespaceDefault + "/" + c.n
 func (c *controller) start(ctx context.Context, controlPlane *framework.Node, nodeName string) (err error) {
 	pod := framework.NewPod(metav1.NamespaceDefault, c.name+"-"+nodeName, "1.0.0")
 	pod.Labels = map[string]string{"app": c.name}
+	framework.AssignToDeployment(pod, c.name, "5d7f")
 	pod.Spec.NodeName = nodeName
 	c.replicas[pod.Name], err = controlPlane.RunPod(ctx, framework.Manifest{Pod: pod, Start: func(ctx context.Context, _ *corev1.Pod) (*framework.Process, error) {
 		candidate, err := controlPlane.StartCandidate(ctx, framework.CandidateOptions{

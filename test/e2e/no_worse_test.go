@@ -24,10 +24,8 @@ import (
 	"time"
 	"uuid"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/test/internal/framework"
@@ -201,8 +199,7 @@ func (w *workload) addPod(version string) { w.startContainer(w.newPod(version)) 
 func (w *workload) newPod(version string) *workloadPod {
 	hash := "v" + strings.ReplaceAll(version, ".", "")
 	pod := &workloadPod{Pod: framework.NewPod(w.ns, fmt.Sprintf("web-%s-%d", hash, len(w.processes)), version)}
-	pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey] = hash
-	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: "web-" + hash, UID: types.UID(hash), Controller: new(true)}}
+	framework.AssignToDeployment(pod.Pod, "web", hash)
 	w.pods = append(w.pods, pod)
 	return pod
 }

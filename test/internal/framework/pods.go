@@ -23,8 +23,10 @@ import (
 	"path/filepath"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/test/support/kubelet"
@@ -63,6 +65,14 @@ func NewPod(namespace, name, version string) *corev1.Pod {
 			NodeName: "node-" + name, TerminationGracePeriodSeconds: new(int64(0)), Containers: []corev1.Container{{Name: "main", Image: "app:" + version}},
 		},
 	}
+}
+
+// AssignToDeployment gives the Pod the owner and the label that it has in that revision of a Deployment. The name of a Pod without such
+// an owner may come again, which slows its failover.
+func AssignToDeployment(pod *corev1.Pod, deployment, hash string) {
+	replicaSet := deployment + "-" + hash
+	pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey] = hash
+	pod.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: replicaSet, UID: types.UID(replicaSet), Controller: new(true)}}
 }
 
 // NewStaticPod returns the mirror Pod of a component on a node, as kubeadm has it.

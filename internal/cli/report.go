@@ -98,7 +98,7 @@ func reportOn(on *cmdbase.Objects, keys []types.NamespacedName, since period) *r
 		h := report.History{Key: key, Terms: history.UpToDate(on.Terms[key], lease, x)}
 		switch {
 		case x.Leader() != "":
-		case len(x.Ranking) == 0 && on.View().PodsUnknown(key) == "":
+		case len(x.Ranking) == 0 && on.View().PodsUnknown(key) == "" && !on.MissesKinds():
 			// The work is done, or the workload is scaled to zero.
 		case len(h.Terms) > 0 && !h.Terms[0].Ended.IsZero():
 			// The Lease shows only when it was last cleared or named.

@@ -294,7 +294,7 @@ func (s *slowServer) run(t *testing.T, commandLine string) commandResult {
 	var stdout, stderr bytes.Buffer
 	streams, cluster := Streams{In: strings.NewReader(""), Out: &stdout, ErrOut: &stderr}, slowCluster{Kubeconfig(), s}
 	root := &cobra.Command{Use: "plugin"}
-	root.AddCommand(NewDoctor(streams, cluster), NewList(streams, cluster), NewExplain(streams, cluster), NewDrain(streams, cluster))
+	root.AddCommand(NewDoctor(streams, cluster), NewList(streams, cluster), NewExplain(streams, cluster), NewDrain(streams, cluster), NewReport(streams, cluster))
 	root.AddCommand(NewHandoff(streams, cluster), NewPause(streams, cluster), adopt.NewCommand(streams, cluster), adopt.NewUndoCommand(streams, cluster))
 	began := time.Now()
 	code := Execute(t.Context(), root, streams, append(strings.Fields(commandLine), "--kubeconfig=/dev/null", "--server=http://127.0.0.1:1"))

@@ -50,7 +50,7 @@ by state and strategy, and any drain, pause or hand-off that is pending. This co
 --namespace.
 
 Exit codes: 0 a coordinator is active and every lease has a leader, 1 that could not be found out, 2 invalid flags,
-4 no coordinator is active or a lease has no leader.`,
+4 no coordinator is active, none handles a lease's namespace, or a lease has no leader.`,
 		Example: `  coordinator status
   coordinator status -o json | jq -r '.leases.leaderless[]'`,
 		Args: cobra.NoArgs,

@@ -136,7 +136,7 @@ type LeasePolicyPods struct {
 	// +kubebuilder:validation:XValidation:rule=`!has(self.matchExpressions) || self.matchExpressions.all(e, has(e.values) && size(e.values) > 0 ? e.operator in ['In', 'NotIn'] && size(e.values) <= 64 : e.operator in ['Exists', 'DoesNotExist'])`,message="an expression needs the operator In or NotIn with 1 to 64 values, or Exists or DoesNotExist with none"
 	Selector metav1.LabelSelector `json:"selector"`
 
-	// container names the container that holds the Lease, so that its version counts for the Pod. A term ends early only when all
+	// container names the container that holds the Lease, so that its health and version count for the Pod. A term ends early only when all
 	// containers of the Pod have exited. Well-known proxies need not, if this is the only other container.
 	// +optional
 	// +kubebuilder:validation:MaxLength=63

@@ -77,6 +77,11 @@ func (r *record) absenceOf(c *Candidate) (_ absence, found bool) {
 }
 
 func (a adopted) absent(v *Verdict) string {
+	return cmp.Or(a.whyNotCompeting(v), a.whyElectorMayBeDown(v))
+}
+
+// whyNotCompeting says why the Pod is neither a reason to stop a leader, nor worth a reservation; "" if the Pod competes.
+func (a adopted) whyNotCompeting(v *Verdict) string {
 	if v.Name == a.named {
 		return ""
 	}
@@ -87,12 +92,23 @@ func (a adopted) absent(v *Verdict) string {
 		return "is on a node that is not ready"
 	case wasAbsent && !absence.precedes(latest(a.drainedSince(holder), a.Observed.requestedSince)):
 		return "did not compete for the lease at " + protocol.Timestamp(absence.At) + ", and has not restarted since"
-	case holder != nil && stoppedElector(v.Pod, holder.Pod) != "" && a.request.To != v.Name:
-		return "does not run its container " + stoppedElector(v.Pod, holder.Pod) + ", which may be the one that elects"
 	case holder != nil && v.Pod.OneOff && !holder.Pod.OneOff && a.request.To != v.Name:
 		return "is a one-off Pod, and not a replica of " + holder.Name
 	case holder != nil && !v.Pod.IsReplicaOf(holder.Pod) && a.request.To != v.Name:
 		return "runs another program than " + holder.Name
+	}
+	return ""
+}
+
+// whyElectorMayBeDown says why no leader is stopped for a Pod that may well compete; "" if all its containers run. Such a Pod keeps its turn
+// in a vacancy, or a sidecar's crash would let a newer version lead.
+func (a adopted) whyElectorMayBeDown(v *Verdict) string {
+	holder := a.candidate(a.lastHolder())
+	if holder == nil || v.Name == a.named || v.Name == a.request.To {
+		return ""
+	}
+	if name := stoppedElector(v.Pod, holder.Pod); name != "" {
+		return "does not run its container " + name + ", which may be the one that elects"
 	}
 	return ""
 }

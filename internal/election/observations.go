@@ -55,10 +55,10 @@ type Observations struct {
 	yieldsBy time.Time
 	// requestedSince is when the operator's request was first seen; zero while there is none.
 	requestedSince time.Time
-	// requestedTerm is the acquireTime that the Lease had then.
-	requestedTerm protocol.Stamp
 	// requestGraceEnds is the end of its requestGrace; zero if it has none.
 	requestGraceEnds time.Time
+	// acquiredAtRequest is the Lease's acquireTime when the request was first seen.
+	acquiredAtRequest protocol.Stamp
 	// drainedSince is when the drains that the Lease has now were first seen.
 	drainedSince time.Time
 	// ignoredUntil is until when the holder is left alone because it ignored preferredHolder.
@@ -196,7 +196,7 @@ func (o *Observations) seeRequest(previous *coordinationv1.Lease, now time.Time)
 		o.requestedSince, o.requestGraceEnds = time.Time{}, time.Time{}
 	case o.requestedSince.IsZero(), previous.Annotations[v1alpha1.HandoffToAnnotation] != to:
 		o.requestedSince, o.requestGraceEnds = now, now.Add(requestGrace)
-		o.requestedTerm = protocol.Read(o.Last).Acquired
+		o.acquiredAtRequest = protocol.Read(o.Last).Acquired
 	}
 }
 

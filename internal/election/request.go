@@ -186,8 +186,8 @@ func (e *evaluation) requestRefused() string {
 	switch {
 	case r.From != e.holder:
 		return e.holder + " leads, not " + r.From
-	case wrapped.Made(*r) && e.Observed.requestedTerm != e.lease.Acquired:
-		// A replica asks because of one run of the leader's program, and asks again if the next run gives it cause.
+	case wrapped.Made(*r) && e.Observed.acquiredAtRequest != e.lease.Acquired:
+		// A wrapper's request is about one term. The wrapper asks again if it still wants another leader.
 		return e.holder + " has begun a new term since the request"
 	case e.Now.Before(e.Observed.ignoredUntil):
 		return e.holder + " does not yield when it is told to"

@@ -159,7 +159,7 @@ spec:
                 properties:
                   container:
                     description: |-
-                      container names the container that holds the Lease, so that its version counts for the Pod. A term ends early only when all
+                      container names the container that holds the Lease, so that its health and version count for the Pod. A term ends early only when all
                       containers of the Pod have exited. Well-known proxies need not, if this is the only other container.
                     maxLength: 63
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$

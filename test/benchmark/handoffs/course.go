@@ -167,7 +167,7 @@ func (g *group) start(ctx context.Context, emulation string, clock time.Duration
 
 func (g *group) newPod(name, version string) *corev1.Pod {
 	pod := framework.NewPod(g.namespace, name, version)
-	// Each version has a Deployment of its own. In a rollout, the coordinator would leave the hand-off to the Deployment.
+	// Each version has a Deployment of its own. Two revisions of one would be a rollout, in which the coordinator revokes no leader.
 	framework.AssignToDeployment(pod, "app-"+version, "5d7f")
 	if g.library {
 		pod.Labels[v1alpha1.CandidateLabel] = "true"

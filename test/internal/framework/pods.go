@@ -67,8 +67,8 @@ func NewPod(namespace, name, version string) *corev1.Pod {
 	}
 }
 
-// AssignToDeployment gives the Pod the owner and the label that it has in that revision of a Deployment. The name of a Pod without such
-// an owner may come again, which slows its failover.
+// AssignToDeployment makes the Pod one of a Deployment's revision. A Pod without such an owner may be recreated under its name, so its
+// failover is slower.
 func AssignToDeployment(pod *corev1.Pod, deployment, hash string) {
 	replicaSet := deployment + "-" + hash
 	pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey] = hash

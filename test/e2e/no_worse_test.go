@@ -25,7 +25,6 @@ import (
 	"uuid"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/lease-coordinator/coordinator/test/internal/framework"

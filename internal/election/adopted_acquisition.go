@@ -76,41 +76,26 @@ func (r *record) absenceOf(c *Candidate) (_ absence, found bool) {
 	return absence{}, false
 }
 
-func (a adopted) absent(v *Verdict) string {
-	return cmp.Or(a.whyNotCompeting(v), a.whyElectorMayBeDown(v))
-}
-
-// whyNotCompeting says why the Pod is neither a reason to stop a leader, nor worth a reservation; "" if the Pod competes.
-func (a adopted) whyNotCompeting(v *Verdict) string {
+func (a adopted) absent(v *Verdict) (why string, mayCompete bool) {
 	if v.Name == a.named {
-		return ""
+		return "", false
 	}
 	holder := a.candidate(a.lastHolder())
 	absence, wasAbsent := a.Observed.absenceOf(v.Candidate)
 	switch {
 	case v.nodeLost():
-		return "is on a node that is not ready"
+		return "is on a node that is not ready", false
 	case wasAbsent && !absence.precedes(latest(a.drainedSince(holder), a.Observed.requestedSince)):
-		return "did not compete for the lease at " + protocol.Timestamp(absence.At) + ", and has not restarted since"
-	case holder != nil && v.Pod.OneOff && !holder.Pod.OneOff && a.request.To != v.Name:
-		return "is a one-off Pod, and not a replica of " + holder.Name
-	case holder != nil && !v.Pod.IsReplicaOf(holder.Pod) && a.request.To != v.Name:
-		return "runs another program than " + holder.Name
+		return "did not compete for the lease at " + protocol.Timestamp(absence.At) + ", and has not restarted since", false
+	case holder == nil, a.request.To == v.Name:
+	case v.Pod.OneOff && !holder.Pod.OneOff:
+		return "is a one-off Pod, and not a replica of " + holder.Name, false
+	case !v.Pod.IsReplicaOf(holder.Pod):
+		return "runs another program than " + holder.Name, false
+	case stoppedElector(v.Pod, holder.Pod) != "":
+		return "does not run its container " + stoppedElector(v.Pod, holder.Pod) + ", which may be the one that elects", true
 	}
-	return ""
-}
-
-// whyElectorMayBeDown says why no leader is stopped for a Pod that may well compete; "" if all its containers run. Such a Pod keeps its turn
-// in a vacancy, or a sidecar's crash would let a newer version lead.
-func (a adopted) whyElectorMayBeDown(v *Verdict) string {
-	holder := a.candidate(a.lastHolder())
-	if holder == nil || v.Name == a.named || v.Name == a.request.To {
-		return ""
-	}
-	if name := stoppedElector(v.Pod, holder.Pod); name != "" {
-		return "does not run its container " + name + ", which may be the one that elects"
-	}
-	return ""
+	return "", false
 }
 
 // stoppedElector names a container that a running standby lacks, and that may be the one which elects; "" if there is none. The holder leads

@@ -40,6 +40,9 @@ type Verdict struct {
 	failedUnderVersionRule bool
 	// Absent says why no leader is interrupted for a Pod that may not compete; "" if that is not so.
 	Absent string
+	// mayCompete is set if the Pod is Absent only because one of its containers is down. The Pod keeps its turn in a vacancy, and its
+	// version counts. Otherwise a sidecar's crash would let a newer version lead.
+	mayCompete bool
 }
 
 // ranking is the outcome of rules 2 to 4.
@@ -133,7 +136,8 @@ func (e *evaluation) admit() {
 		}
 	}
 	for i := range r.verdicts {
-		r.verdicts[i].Absent = e.electorate.absent(&r.verdicts[i])
+		v := &r.verdicts[i]
+		v.Absent, v.mayCompete = e.electorate.absent(v)
 	}
 }
 

@@ -29,7 +29,7 @@ func (r registered) candidates() []Candidate                 { return r.Candidat
 func (r registered) formerHolder() string                    { return r.Observed.ReleasedBy() }
 func (registered) nameOf(identity string) string             { return identity }
 func (registered) unavailable(*Candidate) string             { return "" }
-func (registered) absent(*Verdict) string                    { return "" }
+func (registered) absent(*Verdict) (string, bool)            { return "", false }
 func (registered) exitReportedBy(*Verdict) time.Time         { return time.Time{} }
 func (registered) premature(*Verdict) (Decision, bool)       { return Decision{}, false }
 func (r registered) updateRecord(d Decision, record *record) { r.recordHandOff(d, record) }

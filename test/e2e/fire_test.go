@@ -574,7 +574,8 @@ func stubbornHandOff(a *arena) {
 	}
 	took := exit.Sub(told[0].Time)
 	a.Logf("ended %s after it was told to stop; the next led %s after that", took.Round(time.Millisecond), next.Start.Sub(exit).Round(time.Millisecond))
-	if limit := shortLease - shortRenew; took < limit || took > limit+time.Second {
+	// A leader that can renew has the default DrainLimit, whatever its lease duration.
+	if limit := 25 * time.Second; took < limit || took > limit+time.Second {
 		a.Errorf("ended %s after it was told to stop", took)
 	}
 	if end := a.claimEnd("n37", shortLease); next.Start.Before(exit) || next.Start.Before(end) {

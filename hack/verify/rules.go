@@ -76,7 +76,7 @@ var graphOnly = map[string]string{
 	"github.com/moby/term":                   "of cli-runtime",
 	"github.com/Azure/go-ansiterm":           "of cli-runtime",
 	"go.opentelemetry.io/otel/log":           "of the OpenTelemetry release that mends GO-2026-6974",
-	"github.com/cenkalti/backoff/v7":         "of the same release",
+	"github.com/cenkalti/backoff/v7":         "of OpenTelemetry's exporter",
 }
 
 // purePackages compute: snapshot in, decision out. They own no client, clock, random source or goroutine, which

@@ -76,7 +76,7 @@ func (r *record) absenceOf(c *Candidate) (_ absence, found bool) {
 	return absence{}, false
 }
 
-func (a adopted) absent(v *Verdict) (why string, mayCompete bool) {
+func (a adopted) absent(v *Verdict) (why string, onlyContainerDown bool) {
 	if v.Name == a.named {
 		return "", false
 	}

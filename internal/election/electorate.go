@@ -36,8 +36,8 @@ type electorate interface {
 	// unavailable explains why a candidate cannot lead, or returns "" if it can.
 	unavailable(*Candidate) string
 	// absent explains why a candidate that is never pinged is suspected of not competing, or returns "" if it is not suspected.
-	// mayCompete is the field of Verdict.
-	absent(*Verdict) (why string, mayCompete bool)
+	// onlyContainerDown says that the only cause is a container that does not run.
+	absent(*Verdict) (why string, onlyContainerDown bool)
 	// exitReportedBy returns the time by which the exit of a candidate that released the lease will have been reported. Until then, the
 	// candidate may wrongly appear to be running. It returns zero for any other candidate.
 	exitReportedBy(*Verdict) time.Time

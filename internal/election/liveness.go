@@ -71,9 +71,9 @@ func (e *evaluation) present(c *Verdict) bool {
 	return c != nil && c.Inadmissible == "" && e.state(c, e.Now) != StateSuspect
 }
 
-// versionCounts reports whether the version rule must allow for the candidate.
+// versionCounts reports whether a request may make no candidate the leader that is newer than c.
 func (e *evaluation) versionCounts(c *Verdict) bool {
-	return e.present(c) || c.mayCompete && c.Inadmissible == ""
+	return e.present(c) || c.onlyContainerDown && c.Inadmissible == ""
 }
 
 // pingSilent pings every registered candidate, admissible or not, that has been silent for half its TTL (rule 14). The

@@ -40,9 +40,9 @@ type Verdict struct {
 	failedUnderVersionRule bool
 	// Absent says why no leader is interrupted for a Pod that may not compete; "" if that is not so.
 	Absent string
-	// mayCompete is set if the Pod is Absent only because one of its containers is down. The Pod keeps its turn in a vacancy, and its
+	// onlyContainerDown is set if the Pod is Absent only because one of its containers is down. The Pod keeps its turn in a vacancy, and its
 	// version counts. Otherwise a sidecar's crash would let a newer version lead.
-	mayCompete bool
+	onlyContainerDown bool
 }
 
 // ranking is the outcome of rules 2 to 4.
@@ -137,7 +137,7 @@ func (e *evaluation) admit() {
 	}
 	for i := range r.verdicts {
 		v := &r.verdicts[i]
-		v.Absent, v.mayCompete = e.electorate.absent(v)
+		v.Absent, v.onlyContainerDown = e.electorate.absent(v)
 	}
 }
 

@@ -151,7 +151,8 @@ func (g *group) adopt(ctx context.Context) error {
 	if g.system.name != adopted {
 		return nil
 	}
-	if code, said := g.cluster.Nodes[0].Leasectl(ctx, "adopt", g.namespace+"/l", "--strategy=OldestEmulationVersion", "--yes"); code != 0 {
+	args := []string{"adopt", g.namespace + "/l", "--selector=" + framework.PodSelector, "--strategy=OldestEmulationVersion", "--yes"}
+	if code, said := g.cluster.Nodes[0].Leasectl(ctx, args...); code != 0 {
 		return errors.New(said)
 	}
 	return nil

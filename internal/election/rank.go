@@ -40,8 +40,8 @@ type Verdict struct {
 	failedUnderVersionRule bool
 	// Absent says why no leader is interrupted for a Pod that may not compete; "" if that is not so.
 	Absent string
-	// onlyContainerDown is set if the Pod is Absent only because one of its containers is down. The Pod keeps its turn in a vacancy, and its
-	// version counts. Otherwise a sidecar's crash would let a newer version lead.
+	// onlyContainerDown is set if the Pod is Absent only because one of its containers is down. Such a Pod may still compete, so a sidecar's
+	// crash must not let a newer version lead: see adopted.hasTurn and versionCounts.
 	onlyContainerDown bool
 }
 

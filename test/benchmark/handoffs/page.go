@@ -203,7 +203,7 @@ All figures on this page are of commit %s, from one run of `+"`%s`"+`.
 	b.WriteString(row.String() + "\n" + afterDeletion + "\n")
 	fmt.Fprintf(&b, `
 The first five columns and the column "adopted" use this project's coordinator. In the columns "with Pods" and "adopted", it is installed
-with config/pods, and an imitated kubelet reports each exit within a second. "Gate on" and "gate off" refer to kube-apiserver's
+with config/pods, the Pods are a Deployment's, and an imitated kubelet reports each exit within a second. "Gate on" and "gate off" refer to kube-apiserver's
 feature gate CoordinatedLeaderElection. The "in-tree coordinator" is the one inside kube-apiserver. A cell is empty if the scenario does
 not apply. For example, plain election does not rank its candidates, so it has no "better candidate".
 

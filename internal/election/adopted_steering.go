@@ -175,18 +175,11 @@ func (a adopted) line() []*Verdict {
 		return nil
 	}
 	groups := a.succession(vacancy{}, a.Now)
-	contenders := slices.DeleteFunc(slices.Concat(groups[:]...), func(c *Verdict) bool { return !a.hasTurn(c) })
+	contenders := slices.DeleteFunc(slices.Concat(groups[:]...), func(c *Verdict) bool { return c.Absent != "" && !c.mayCompete() })
 	if len(contenders) > 0 && contenders[0].Name == a.lastHolder() && !a.succeedsItself(contenders[0], contenders[1:]) {
 		return contenders[1:]
 	}
 	return contenders
-}
-
-// hasTurn reports whether the lease may be reserved for the Pod. A Pod that has a container down never shuts out the one for which the
-// holder was stopped.
-func (a adopted) hasTurn(c *Verdict) bool {
-	intended := a.Observed.RevokedFor.Pod
-	return c.Absent == "" || c.onlyContainerDown && (intended == "" || intended == c.Name)
 }
 
 // succeedsItself reports whether to reserve the lease for the last holder's Pod, which ranks first. That excludes all standbys, so the Pod

@@ -20,6 +20,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/podcandidate"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
 func TestStoppedElector(t *testing.T) {
@@ -53,5 +55,16 @@ func TestStoppedElector(t *testing.T) {
 		if got := stoppedElector(pods[0].Pod, pods[1].Pod); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
+	}
+}
+
+func TestSkewBesideAStandbyWithAContainerDown(t *testing.T) {
+	s := replicas(t, "n1 1.37.0", "n2 1.36.0")
+	s.Adoption = &Adoption{PodSelection: protocol.PodSelection{Selector: "app=web"}}
+	s.Candidates[0].Pod = &strategy.Pod{State: strategy.PodRunning, Hosts: []string{"n1"}}
+	s.Candidates[1].Pod = &strategy.Pod{State: strategy.PodRunning, Hosts: []string{"n2"}, StoppedContainers: []string{"sidecar"}}
+	x := Explain(s)
+	if want := "leader n1 (1.37.0) is newer than candidate n2 (1.36.0)"; x.Skew() != want {
+		t.Errorf("skew: %q, want %q", x.Skew(), want)
 	}
 }

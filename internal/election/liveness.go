@@ -71,11 +71,6 @@ func (e *evaluation) present(c *Verdict) bool {
 	return c != nil && c.Inadmissible == "" && e.state(c, e.Now) != StateSuspect
 }
 
-// versionCounts reports whether a request may make no candidate the leader that is newer than c.
-func (e *evaluation) versionCounts(c *Verdict) bool {
-	return e.present(c) || c.onlyContainerDown && c.Inadmissible == ""
-}
-
 // pingSilent pings every registered candidate, admissible or not, that has been silent for half its TTL (rule 14). The
 // dead are then noticed before their TTL ends, and the living are not taken for dead. While a lease was paused, TTLs
 // may have ended; those candidates count again once they answer. Suspects have been pinged already, and are pinged

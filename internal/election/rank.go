@@ -40,10 +40,13 @@ type Verdict struct {
 	failedUnderVersionRule bool
 	// Absent says why no leader is interrupted for a Pod that may not compete; "" if that is not so.
 	Absent string
-	// onlyContainerDown is set if the Pod is Absent only because one of its containers is down. Such a Pod may still compete, so a sidecar's
-	// crash must not let a newer version lead: see adopted.hasTurn and versionCounts.
+	// onlyContainerDown is set if the Pod is Absent only because one of its containers is down.
 	onlyContainerDown bool
 }
+
+// mayCompete reports whether an Absent Pod keeps its turn, and counts for the version rule. Otherwise a sidecar's crash would let a newer
+// version lead.
+func (v *Verdict) mayCompete() bool { return v.onlyContainerDown && v.Inadmissible == "" }
 
 // ranking is the outcome of rules 2 to 4.
 type ranking struct {

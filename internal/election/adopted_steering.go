@@ -175,7 +175,7 @@ func (a adopted) line() []*Verdict {
 		return nil
 	}
 	groups := a.succession(vacancy{}, a.Now)
-	contenders := slices.DeleteFunc(slices.Concat(groups[:]...), func(c *Verdict) bool { return c.Absent != "" && !c.mayCompete() })
+	contenders := slices.DeleteFunc(slices.Concat(groups[:]...), func(c *Verdict) bool { return c.Absent != "" && !c.absentButMayCompete() })
 	if len(contenders) > 0 && contenders[0].Name == a.lastHolder() && !a.succeedsItself(contenders[0], contenders[1:]) {
 		return contenders[1:]
 	}

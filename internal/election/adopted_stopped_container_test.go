@@ -67,4 +67,7 @@ func TestSkewBesideAStandbyWithAContainerDown(t *testing.T) {
 	if want := "leader n1 (1.37.0) is newer than candidate n2 (1.36.0)"; x.Skew() != want {
 		t.Errorf("skew: %q, want %q", x.Skew(), want)
 	}
+	if skew := x.SkewBesideLive(); skew != "" {
+		t.Errorf("adopt would promise to replace the leader, since %s", skew)
+	}
 }

@@ -64,10 +64,10 @@ func (a adopted) awaitTurn() Decision {
 	return d.because("; the lease was reserved in vain for " + strings.Join(missed, ", "))
 }
 
-// needsOwnTurn reports whether the standby c needs a turn of its own, after that of best. It does if the leader was stopped for c,
-// or if the leader that was made to leave could otherwise take the lease back.
+// needsOwnTurn reports whether the standby c needs a turn of its own, after that of best. It does if the leader was stopped for a Pod
+// like c, or if the leader that was made to leave could otherwise take the lease back.
 func (a adopted) needsOwnTurn(c, best *Verdict) bool {
-	if a.Observed.RevokedFor.matches(c.Candidate) {
+	if intended := a.candidate(a.Observed.RevokedFor.Pod); intended != nil && intended.Inadmissible == "" && merit(c, intended) == 0 {
 		return true
 	}
 	former := a.candidate(a.lastHolder())

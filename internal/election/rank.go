@@ -44,9 +44,9 @@ type Verdict struct {
 	onlyContainerDown bool
 }
 
-// mayCompete reports whether an Absent Pod keeps its turn, and counts for the version rule. Otherwise a sidecar's crash would let a newer
-// version lead.
-func (v *Verdict) mayCompete() bool { return v.onlyContainerDown && v.Inadmissible == "" }
+// absentButMayCompete reports whether an Absent Pod keeps its turn, and counts for the version rule. Otherwise a sidecar's crash would
+// let a newer version lead.
+func (v *Verdict) absentButMayCompete() bool { return v.onlyContainerDown && v.Inadmissible == "" }
 
 // ranking is the outcome of rules 2 to 4.
 type ranking struct {

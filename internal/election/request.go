@@ -132,7 +132,7 @@ func (e *evaluation) oldest() *Verdict {
 	var oldest *Verdict
 	for i := range e.ranking.verdicts {
 		v := &e.ranking.verdicts[i]
-		counts := (e.present(v) || v.mayCompete()) && v.Drain != strategy.DrainedWithSkew
+		counts := (e.present(v) || v.absentButMayCompete()) && v.Drain != strategy.DrainedWithSkew
 		if counts && (oldest == nil || emulatesOlder(v, oldest)) {
 			oldest = v
 		}

@@ -37,7 +37,7 @@ func (a *adopter) explainWithNodes(ctx context.Context, plans ...*adoptionPlan) 
 	defer cancel()
 	err := a.objects.FetchNodesOfPods(ctx, a.objects.API.Core, nodeNames)
 	a.explainAfter(plans)
-	replacesLeader := func(plan *adoptionPlan) bool { return plan.after.Skew() != "" }
+	replacesLeader := func(plan *adoptionPlan) bool { return plan.after.SkewBesideLive() != "" }
 	if err != nil && slices.ContainsFunc(plans, replacesLeader) {
 		cmdbase.Warn(a.Streams, "assuming that no Pod's node is down: %v", err)
 	}

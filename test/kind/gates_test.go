@@ -35,6 +35,7 @@ import (
 const (
 	generateKubeconfig = "On each control-plane node"
 	turnOn             = "## Turn on the gates"
+	strategyShown      = "Each Lease names the strategy"
 )
 
 // do runs a script on a node, from a folder of the repository, and ends the test if that fails.
@@ -196,6 +197,8 @@ func (h *hosts) allRegistered(ctx context.Context) bool {
 
 func (h *hosts) chooseStrategy(t *testing.T) {
 	t.Helper()
+	h.do(t, h.Nodes[0], "", h.gates.script(t, "A LeasePolicy sets"))
+	h.shows(t, strategyShown)
 	began := time.Now()
 	h.do(t, h.Nodes[0], "", h.gates.script(t, "needs two more permissions"))
 	for _, node := range h.Nodes {
@@ -206,6 +209,8 @@ func (h *hosts) chooseStrategy(t *testing.T) {
 		})
 	}
 	h.awaitCoordinator(t, began)
+	// The upgrade must show that the flags alone keep the strategy.
+	h.do(t, h.Nodes[0], "", guide.Script{Text: "kubectl -n kube-system delete leasepolicy control-plane"})
 }
 
 // reinstallCoordinator deletes a node's manifest, as kubeadm reset does, and follows docs/tasks/static-pod.md for a node that joins.

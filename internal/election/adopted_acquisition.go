@@ -87,13 +87,17 @@ func (a adopted) absent(v *Verdict) (why string, onlyContainerDown bool) {
 		return "is on a node that is not ready", false
 	case wasAbsent && !absence.precedes(latest(a.drainedSince(holder), a.Observed.requestedSince)):
 		return "did not compete for the lease at " + protocol.Timestamp(absence.At) + ", and has not restarted since", false
-	case holder == nil, a.request.To == v.Name:
+	case a.request.To == v.Name:
+		return "", false
+	case holder == nil:
 	case v.Pod.OneOff && !holder.Pod.OneOff:
 		return "is a one-off Pod, and not a replica of " + holder.Name, false
 	case !v.Pod.IsReplicaOf(holder.Pod):
 		return "runs another program than " + holder.Name, false
-	case stoppedElector(v.Pod, holder.Pod) != "":
-		return "does not run its container " + stoppedElector(v.Pod, holder.Pod) + ", which may be the one that elects", true
+	}
+	// If the holder's Pod is gone or unknown, the intended successor shows which containers a leader needs.
+	if leader := cmp.Or(holder, a.candidate(a.Observed.RevokedFor.Pod)); leader != nil && stoppedElector(v.Pod, leader.Pod) != "" {
+		return "does not run its container " + stoppedElector(v.Pod, leader.Pod) + ", which may be the one that elects", true
 	}
 	return "", false
 }

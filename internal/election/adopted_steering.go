@@ -49,15 +49,17 @@ func (a adopted) needsReservation(wanted protocol.Reservation) bool {
 	if a.status.Phase != protocol.PhaseHeld || stored.Window != wanted.Window || len(a.drains()) > 0 {
 		return stored != wanted
 	}
-	admits := func(r protocol.Reservation, c Candidate) bool {
-		return r.Successors == "" || slices.ContainsFunc(c.Pod.Hosts, r.Admits)
-	}
 	return slices.ContainsFunc(a.members, func(c Candidate) bool {
 		competes := c.Pod.State != strategy.PodNotElecting && c.Pod.State != strategy.PodTerminating
 		// The replacement of a static Pod has the same names as the holder, so the holder's Pod also counts as a standby.
 		isStandby := c.Name != a.named || c.Pod.Static
-		return competes && isStandby && admits(stored, c) != admits(wanted, c)
+		return competes && isStandby && admits(stored, &c) != admits(wanted, &c)
 	})
+}
+
+// admits reports whether the reservation lets the Pod acquire the lease.
+func admits(r protocol.Reservation, c *Candidate) bool {
+	return r.Successors == "" || slices.ContainsFunc(c.Pod.Hosts, r.Admits)
 }
 
 // writeHarmsHolder reports whether the conflict that a write causes could cost the holder its release, because its Pod was deleted, or
@@ -103,8 +105,8 @@ func (a adopted) successors(d Decision) string {
 		return ""
 	}
 	next := line[0]
-	if d.Action == Revoke {
-		next = a.candidate(d.Candidate)
+	if intended := a.candidate(d.Candidate); d.Action == Revoke && !a.goesBefore(next, intended) {
+		next = intended
 	}
 	var admitted, refused []string
 	for i := range a.ranking.verdicts {
@@ -175,11 +177,16 @@ func (a adopted) line() []*Verdict {
 		return nil
 	}
 	groups := a.succession(vacancy{}, a.Now)
-	contenders := slices.DeleteFunc(slices.Concat(groups[:]...), func(c *Verdict) bool { return c.Absent != "" && !c.absentButMayCompete() })
+	waitsForAbsent := a.waitsForAbsent()
+	contenders := slices.DeleteFunc(slices.Concat(groups[:]...), func(c *Verdict) bool {
+		mayHaveTurn := c.Absent == "" || waitsForAbsent && c.absentButMayCompete()
+		return !mayHaveTurn
+	})
 	if len(contenders) > 0 && contenders[0].Name == a.lastHolder() && !a.succeedsItself(contenders[0], contenders[1:]) {
-		return contenders[1:]
+		contenders = contenders[1:]
 	}
-	return contenders
+	// The second turn is the last, so it is not spent on an absent Pod.
+	return slices.DeleteFunc(contenders, func(c *Verdict) bool { return c.Absent != "" && c != contenders[0] })
 }
 
 // succeedsItself reports whether to reserve the lease for the last holder's Pod, which ranks first. That excludes all standbys, so the Pod

@@ -104,6 +104,10 @@ func (a adopted) successors(d Decision) string {
 	if len(line) == 0 || !a.mayReserve() {
 		return ""
 	}
+	if len(d.missedTurn) > 0 {
+		// There is no third turn.
+		line = shareTurn(line, a.isAsGoodAsIntended)
+	}
 	next := line[0]
 	if intended := a.candidate(d.Candidate); d.Action == Revoke && !a.goesBefore(next, intended) {
 		next = intended
@@ -177,16 +181,16 @@ func (a adopted) line() []*Verdict {
 		return nil
 	}
 	groups := a.succession(vacancy{}, a.Now)
-	waitsForAbsent := a.waitsForAbsent()
-	contenders := slices.DeleteFunc(slices.Concat(groups[:]...), func(c *Verdict) bool {
-		mayHaveTurn := c.Absent == "" || waitsForAbsent && c.absentButMayCompete()
-		return !mayHaveTurn
-	})
+	contenders := slices.DeleteFunc(slices.Concat(groups[:]...), func(c *Verdict) bool { return c.Absent != "" && !c.absentButMayCompete() })
 	if len(contenders) > 0 && contenders[0].Name == a.lastHolder() && !a.succeedsItself(contenders[0], contenders[1:]) {
 		contenders = contenders[1:]
 	}
-	// The second turn is the last, so it is not spent on an absent Pod.
-	return slices.DeleteFunc(contenders, func(c *Verdict) bool { return c.Absent != "" && c != contenders[0] })
+	if a.Observed.RevokedFor.Pod == "" {
+		return contenders
+	}
+	// A revocation could be in vain if an absent Pod narrowed its reservation.
+	stored := protocol.ReservationOf(a.Lease)
+	return shareTurn(contenders, func(c *Verdict) bool { return admits(stored, c.Candidate) })
 }
 
 // succeedsItself reports whether to reserve the lease for the last holder's Pod, which ranks first. That excludes all standbys, so the Pod

@@ -41,29 +41,25 @@ func (a adopted) seemsDown(c *Verdict) bool {
 	return wasAbsent || a.Servers.IsOutOfService(c.Node)
 }
 
-// intended returns the Pod for which the last leader was stopped; nil if there is none, or if that Pod can no longer take over.
-func (a adopted) intended() *Verdict {
-	if c := a.candidate(a.Observed.RevokedFor.Pod); a.present(c) {
-		return c
-	}
-	return nil
-}
-
 // goesBefore reports whether an absent Pod has a turn ahead of the Pod for which the holder is revoked. The two share the first turn
 // unless the lease would otherwise pass to a newer version.
 func (a adopted) goesBefore(c, intended *Verdict) bool {
 	return c.Absent != "" && emulatesOlder(c, intended) && emulatesOlder(a.withRankKeys(a.candidate(a.holder)), intended)
 }
 
-// waitsForAbsent reports whether a Pod that has a container down may have the first turn to itself. It never takes that turn from the
-// Pod for which the leader was stopped, or the revocation could be in vain.
-func (a adopted) waitsForAbsent() bool {
-	if a.intended() == nil {
-		return a.lease.Holder != "" || !a.isSecondTurn()
+// shareTurn drops absent Pods from the head of the line, for as long as the Pod behind them joins their turn. They stay admitted, since they
+// rank higher.
+func shareTurn(line []*Verdict, joins func(*Verdict) bool) []*Verdict {
+	for len(line) > 1 && line[0].Absent != "" && joins(line[1]) {
+		line = line[1:]
 	}
-	// The revocation has stored whether an absent Pod goes before.
-	stored := protocol.ReservationOf(a.Lease)
-	return !slices.ContainsFunc(a.ranking.best(), func(c Verdict) bool { return c.Absent == "" && admits(stored, c.Candidate) })
+	return line
+}
+
+// isAsGoodAsIntended reports whether the last leader was stopped for c, or for a Pod that ranks no higher.
+func (a adopted) isAsGoodAsIntended(c *Verdict) bool {
+	intended := a.candidate(a.Observed.RevokedFor.Pod)
+	return intended != nil && intended.Inadmissible == "" && merit(c, intended) <= 0
 }
 
 // awaitTurn waits for the best Pods to acquire the empty Lease. If they miss their turn, it may give the next best Pods one more window.
@@ -90,9 +86,9 @@ func (a adopted) awaitTurn() Decision {
 }
 
 // needsOwnTurn reports whether the standby c needs a turn of its own, after that of best. It does if the leader was stopped for a Pod
-// like c, or if the leader that was made to leave could otherwise take the lease back.
+// no better than c, or if the leader that was made to leave could otherwise take the lease back.
 func (a adopted) needsOwnTurn(c, best *Verdict) bool {
-	if intended := a.intended(); intended != nil && merit(c, intended) == 0 {
+	if a.isAsGoodAsIntended(c) {
 		return true
 	}
 	former := a.candidate(a.lastHolder())

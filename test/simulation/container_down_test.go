@@ -27,7 +27,7 @@ func standbyWithContainerDown(name, version string) string {
 		name, version)
 }
 
-// Older standbys that have a container down never cost the healthy one the lease for which a leader was stopped, whatever happens meanwhile.
+// Older standbys that have a container down do not cost the healthy one the lease for which a leader was stopped.
 func TestRevocationBesideStandbysWithAContainerDown(t *testing.T) {
 	const (
 		leader = "watch-pods; settings adopted; candidate new plain releases identity={pod}_{uuid} emulation=1.37.0 binary=1.37.0 restart=1s; " +
@@ -44,7 +44,7 @@ func TestRevocationBesideStandbysWithAContainerDown(t *testing.T) {
 	} {
 		for _, event := range []string{
 			"run 1s", "pod down restarted", "pod down terminated", "pod down neighbour-restarted", "pod down neighbour-restarted; run 1s; pod down neighbour-exited",
-			"pod new terminated", "coordinator restart",
+			"pod new terminated", "pod healthy neighbour-exited", "coordinator restart",
 		} {
 			for after := 5 * time.Second; after < 30*time.Second; after += 1500 * time.Millisecond {
 				w, err := playScript(fmt.Sprintf("%s%s%srun %s; %s; run 1m", leader, setUp, healthy, after, event))

@@ -104,10 +104,6 @@ func (a adopted) successors(d Decision) string {
 	if len(line) == 0 || !a.mayReserve() {
 		return ""
 	}
-	if len(d.missedTurn) > 0 {
-		// There is no third turn.
-		line = shareTurn(line, a.isAsGoodAsIntended)
-	}
 	next := line[0]
 	if intended := a.candidate(d.Candidate); d.Action == Revoke && !a.goesBefore(next, intended) {
 		next = intended
@@ -185,12 +181,10 @@ func (a adopted) line() []*Verdict {
 	if len(contenders) > 0 && contenders[0].Name == a.lastHolder() && !a.succeedsItself(contenders[0], contenders[1:]) {
 		contenders = contenders[1:]
 	}
-	if a.Observed.RevokedFor.Pod == "" {
-		return contenders
+	if a.Observed.RevokedFor.Pod != "" {
+		return a.shareTurn(contenders)
 	}
-	// A revocation could be in vain if an absent Pod narrowed its reservation.
-	stored := protocol.ReservationOf(a.Lease)
-	return shareTurn(contenders, func(c *Verdict) bool { return admits(stored, c.Candidate) })
+	return contenders
 }
 
 // succeedsItself reports whether to reserve the lease for the last holder's Pod, which ranks first. That excludes all standbys, so the Pod

@@ -47,19 +47,14 @@ func (a adopted) goesBefore(c, intended *Verdict) bool {
 	return c.Absent != "" && emulatesOlder(c, intended) && emulatesOlder(a.withRankKeys(a.candidate(a.holder)), intended)
 }
 
-// shareTurn drops absent Pods from the head of the line, for as long as the Pod behind them joins their turn. They stay admitted, since they
-// rank higher.
-func shareTurn(line []*Verdict, joins func(*Verdict) bool) []*Verdict {
-	for len(line) > 1 && line[0].Absent != "" && joins(line[1]) {
+// shareTurn drops absent Pods from the head of the line while the Pod behind them is already admitted. They stay admitted too, since they
+// rank higher. A revocation could be in vain if they narrowed its reservation.
+func (a adopted) shareTurn(line []*Verdict) []*Verdict {
+	stored := protocol.ReservationOf(a.Lease)
+	for len(line) > 1 && line[0].Absent != "" && admits(stored, line[1].Candidate) {
 		line = line[1:]
 	}
 	return line
-}
-
-// isAsGoodAsIntended reports whether the last leader was stopped for c, or for a Pod that ranks no higher.
-func (a adopted) isAsGoodAsIntended(c *Verdict) bool {
-	intended := a.candidate(a.Observed.RevokedFor.Pod)
-	return intended != nil && intended.Inadmissible == "" && merit(c, intended) <= 0
 }
 
 // awaitTurn waits for the best Pods to acquire the empty Lease. If they miss their turn, it may give the next best Pods one more window.
@@ -88,7 +83,7 @@ func (a adopted) awaitTurn() Decision {
 // needsOwnTurn reports whether the standby c needs a turn of its own, after that of best. It does if the leader was stopped for a Pod
 // no better than c, or if the leader that was made to leave could otherwise take the lease back.
 func (a adopted) needsOwnTurn(c, best *Verdict) bool {
-	if a.isAsGoodAsIntended(c) {
+	if intended := a.candidate(a.Observed.RevokedFor.Pod); intended != nil && intended.Inadmissible == "" && merit(c, intended) <= 0 {
 		return true
 	}
 	former := a.candidate(a.lastHolder())

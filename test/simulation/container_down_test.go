@@ -27,7 +27,7 @@ func standbyWithContainerDown(name, version string) string {
 		name, version)
 }
 
-// Older standbys that have a container down do not cost the healthy one the lease for which a leader was stopped.
+// The Pod for which a leader was stopped has the next term, although older standbys have a container down and do not compete.
 func TestRevocationBesideStandbysWithAContainerDown(t *testing.T) {
 	const (
 		leader = "watch-pods; settings adopted; candidate new plain releases identity={pod}_{uuid} emulation=1.37.0 binary=1.37.0 restart=1s; " +

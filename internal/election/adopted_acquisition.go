@@ -118,9 +118,6 @@ func (a adopted) updateRecord(d Decision, r *record) {
 	if d.Reason == ReasonUnadopted || a.selectionChanged() {
 		r.ObserveOnly = ""
 	}
-	if r.WaitsOutVacancy = r.ObserveOnly == ignoresVacancy; r.WaitsOutVacancy {
-		r.ObserveOnly = ""
-	}
 	r.MayNotRetry = a.Observed.Client() == protocol.OtherClient && d.Reason != ReasonUnadopted
 	if d.Reason == ReasonAcquired {
 		// No other write needs the ranking.

@@ -107,7 +107,7 @@ func (o *Observations) Client() protocol.Client {
 	switch {
 	case o.electors.client != 0:
 		return o.electors.client
-	case o.WaitsOutVacancy, o.ObserveOnly == ignoresVacancy:
+	case o.ObserveOnly == ignoresVacancy:
 		return protocol.JavaClient
 	case o.MayNotRetry:
 		return protocol.OtherClient

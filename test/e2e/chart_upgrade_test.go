@@ -44,6 +44,7 @@ var releasedCharts = []struct {
 	{commit: "9c37711"},
 	{commit: "2828494b913cf832b00a37a6ab546062a5d9b812", setsUser: true},
 	{commit: "9d57fe7d079204fc1bb7bee848f1c6bd77848770"},
+	{commit: "b9ac63f5dc81f985162db6857444a9b9a8211740"},
 }
 
 // helm upgrade --reuse-values from each released chart installs the same as the current chart does with these values.

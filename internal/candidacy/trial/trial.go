@@ -207,13 +207,13 @@ func (e *evaluation) recordOutcome() {
 func (e *evaluation) updatedRecord() Releases {
 	old, r := e.stored, e.release
 	unchanged := old.State == r.State && old.Worked == r.Worked && old.Trusted == r.Trusted && old.Failures == r.Failures && slices.Equal(old.Runs, r.Runs)
-	// Only a leader restores a lost record, or standbys would contend with the wrappers of earlier releases that rewrite it.
+	// A lost record is restored in its place among the releases: it is no new rollout.
 	restores := old.State == "" && e.believed.Works()
 	beginsTrial := r.State == OnTrial || r.State == Untried && !e.believed.Works()
 	switch {
 	case e.hasResetRivals, e.mustConfirmRelease():
 		return e.Releases.With(r)
-	case unchanged, restores && r.State.Works() && !e.Run.running():
+	case unchanged:
 		return nil
 	case old.State == "" && !restores, beginsTrial && e.isNewPod && !r.Worked:
 		return e.Releases.WithLatest(r)

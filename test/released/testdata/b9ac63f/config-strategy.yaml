@@ -1,0 +1,3 @@
+apiVersion: config.lease-coordinator.dev/v1alpha1
+kind: CoordinatorConfiguration
+strategy: Rollout

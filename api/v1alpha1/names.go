@@ -189,6 +189,10 @@ const (
 	// IneligibleUntilAnnotation is an RFC 3339 time after which IneligibleAnnotation no longer counts.
 	IneligibleUntilAnnotation = Group + "/ineligible-until"
 
+	// ResignationAnnotation says why a candidate has resigned although it was not told to stop: "Failed", "Unhealthy", "RenewalFailed",
+	// "Restarting" or "Withdrawn". Once its work has stopped, the candidate also removes spec.renewTime, so that no coordinator waits for it.
+	ResignationAnnotation = Group + "/resignation"
+
 	// PriorityAnnotation is a positive 32-bit integer. The highest priority leads; the strategy decides among equals.
 	// Candidates without it rank below any priority.
 	PriorityAnnotation = Group + "/priority"
@@ -209,6 +213,10 @@ const (
 	ExitsToYieldAnnotation = Group + "/exits-to-yield"
 )
 
+// WrapperLabel on a LeaseCandidate says that it leads on behalf of a program which knows nothing of elections. Its value is "exec" or
+// "sidecar". A cordon does not end such a leader's term, unless a LeasePolicy has "ignoreCordons: false".
+const WrapperLabel = Group + "/wrapper"
+
 // LeaseAnnotations returns the names of all annotations that have a meaning on a Lease. Its only label is SteeredLabel. Anything
 // else under the prefix is a mistake, or belongs to a later release.
 func LeaseAnnotations() []string {
@@ -226,7 +234,7 @@ func LeaseAnnotations() []string {
 // CandidateAnnotations returns the names of all annotations that have a meaning on a LeaseCandidate. See LeaseAnnotations.
 func CandidateAnnotations() []string {
 	return []string{IneligibleAnnotation, IneligibleUntilAnnotation, PriorityAnnotation, PriorityUntilAnnotation, InstanceAnnotation, SignalAnnotation,
-		ExitsToYieldAnnotation}
+		ExitsToYieldAnnotation, ResignationAnnotation}
 }
 
 // PodAnnotations returns the names of the annotations that have a meaning on a Pod only.

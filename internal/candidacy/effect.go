@@ -44,6 +44,8 @@ type (
 		Why RegistrationWrite
 		// Renewed is the renewTime to write. PingTwin writes it as pingTime.
 		Renewed protocol.Stamp
+		// Resignation is the reason that Resign and Leave write. With one, Create makes an object that is left behind already.
+		Resignation protocol.Resignation
 	}
 	// StartWork starts the work of a term. Report its end to Machine.WorkStopped, whatever the reason.
 	StartWork struct{ Term Term }
@@ -60,7 +62,7 @@ type (
 	// new one unless it has written the lease under the old one.
 	MeetTwin struct{ Identity string }
 	// Done says that the candidacy is over: the work has stopped, the lease is handed over or lost, and the candidate's
-	// object is gone. TimedOut is set if the API server did not answer in time: whatever could not be withdrawn
+	// object is gone or left behind. TimedOut is set if the API server did not answer in time: whatever could not be withdrawn
 	// expires.
 	Done struct{ TimedOut bool }
 )
@@ -136,6 +138,9 @@ const (
 	// Resign marks the candidate, which holds the lease, as one that must not lead. A successor is then chosen while
 	// its work stops.
 	Resign RegistrationWrite = "Resign"
+	// Leave keeps the object, and with it an operator's marks, but removes its renewTime. No coordinator pings or appoints such a
+	// candidate, not even the in-tree one, which knows no resignation.
+	Leave RegistrationWrite = "Leave"
 	// Delete removes the object.
 	Delete RegistrationWrite = "Delete"
 )

@@ -38,7 +38,7 @@ type Peer struct {
 // Peers returns the eligible candidates of a lease, with the merit by which a coordinator would rank them. Unlike a coordinator, it ignores
 // cordoned nodes, LeasePolicies and the coordinator's flags. lease may be nil.
 func Peers(candidates []*strategy.Candidate, lease *coordinationv1.Lease, now time.Time) (peers []Peer) {
-	candidates = slices.DeleteFunc(slices.Clone(candidates), func(c *strategy.Candidate) bool { return c.IneligibleAt(now) != "" })
+	candidates = slices.DeleteFunc(slices.Clone(candidates), func(c *strategy.Candidate) bool { return c.IneligibleAt(now) != "" || c.IsLeftBehind() })
 	drains, _ := protocol.Drains(lease)
 	leaseStrategy := strategyOf(candidates, lease)
 	for _, c := range candidates {

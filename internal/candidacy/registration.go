@@ -37,7 +37,12 @@ type Registration struct {
 	// that long from now, or for good if IneligibleFor is 0.
 	Resigned, Ineligible bool
 	IneligibleFor        time.Duration
+	// LeftBecause is set if the object was left behind.
+	LeftBecause protocol.Resignation
 }
+
+// stands reports whether coordinators know the candidate.
+func (r *Registration) stands() bool { return r.Exists && r.LeftBecause == "" }
 
 // supersedes reports whether r is at least as new as another state of the same kind of object.
 func (r *Registration) supersedes(known *Registration) bool {
@@ -60,8 +65,14 @@ type registration struct {
 	// inFlight is "" for no write, and retryAt the earliest time for the next.
 	inFlight RegistrationWrite
 	retryAt  time.Duration
-	// deleteTries counts the attempts to delete the object since the candidate last wanted to lead.
-	deleteTries int
+	// withdrawal is the zero value while the candidate wants to lead.
+	withdrawal withdrawal
+}
+
+// withdrawal counts the attempts to leave the object behind for one reason, or to delete it if there is no reason.
+type withdrawal struct {
+	why   protocol.Resignation
+	tries int
 }
 
 // ownership is how far this process has made the object, and with it the identity, its own.
@@ -120,22 +131,28 @@ func (r *registration) ineligibleForGood() bool {
 // gone reports whether the candidate has no object, as far as it knows.
 func (r *registration) gone() bool { return r.object.Unserved || !r.object.Exists || r.contested() }
 
-// withdrawn reports whether the object is gone, or could not be deleted. While it exists, a coordinator that knows nothing of
+// withdrawn reports whether the object is gone or left behind, or could not be written. Until then, a coordinator that knows nothing of
 // resignations would appoint the candidate again right after it has released the lease.
-func (r *registration) withdrawn() bool { return r.gone() || r.deleteTries > 1 }
+func (r *registration) withdrawn() bool {
+	return r.gone() || !r.object.stands() || r.isAnothers() || r.withdrawal.tries > 1
+}
+
+// isAnothers reports whether the object that this process would leave behind belongs to another process. That process would take it back.
+func (r *registration) isAnothers() bool { return r.withdrawal.why != "" && r.object.Twin != "" }
 
 // finished reports whether a candidate that withdraws has no write left to make or to wait for.
 func (r *registration) finished() bool {
-	return r.inFlight == "" && (r.gone() || r.deleteTries >= maxTries)
+	isLeft := r.withdrawal.why != "" && r.object.LeftBecause == r.withdrawal.why
+	return r.inFlight == "" && (r.gone() || isLeft || r.isAnothers() || r.withdrawal.tries >= maxTries)
 }
 
 // foreign reports whether another process created the object, and this one has not taken it over.
 func (r *registration) foreign() bool { return r.object.Twin != "" && r.ownership == neverRenewed }
 
-// contested reports whether that other process may be alive.
+// contested reports whether that other process may still want the identity.
 func (r *registration) contested() bool {
 	silent := r.probe.twin == r.object.Twin && r.probe.ping == 0
-	return r.foreign() && !silent
+	return r.foreign() && r.object.stands() && !silent
 }
 
 // twinLives reports whether that other process has answered.
@@ -153,7 +170,7 @@ func (r *registration) maintain(period time.Duration, at Instant) Effect {
 	case r.contested():
 		r.inFlight, r.probe = PingTwin, twinProbe{twin: object.Twin, ping: max(object.Renewed, object.Ping) + 1}
 		return WriteRegistration{Why: PingTwin, Renewed: r.probe.ping}
-	case !object.Current, object.Resigned, r.foreign():
+	case !object.Current, object.Resigned, !object.stands(), r.foreign():
 		return r.send(Update, at)
 	case object.Ping > object.Renewed, r.ownership != renewedByUs, at.Mono >= r.renewedAt+period:
 		return r.send(Ack, at)
@@ -161,14 +178,17 @@ func (r *registration) maintain(period time.Duration, at Instant) Effect {
 	return nil
 }
 
-// withdraw deletes the object. While the candidate needs a successor, it only marks it, so that a coordinator chooses one.
+// withdraw deletes the object, or leaves it behind. While the candidate needs a successor, it only marks it, so that a coordinator chooses one.
 func (r *registration) withdraw(needsSuccessor bool, at Instant) Effect {
 	switch {
 	case r.finished():
 		return nil
-	case !needsSuccessor:
-		r.deleteTries++
+	case !needsSuccessor && r.withdrawal.why == "":
+		r.withdrawal.tries++
 		return r.send(Delete, at)
+	case !needsSuccessor:
+		r.withdrawal.tries++
+		return r.send(Leave, at)
 	case !r.object.Resigned:
 		return r.send(Resign, at)
 	}
@@ -178,7 +198,7 @@ func (r *registration) withdraw(needsSuccessor bool, at Instant) Effect {
 func (r *registration) send(why RegistrationWrite, at Instant) Effect {
 	r.inFlight = why
 	// The in-tree coordinator wants renewTime past pingTime, whatever this machine's clock says.
-	return WriteRegistration{Why: why, Renewed: max(at.Wall, r.object.Renewed+1, r.object.Ping+1)}
+	return WriteRegistration{Why: why, Renewed: max(at.Wall, r.object.Renewed+1, r.object.Ping+1), Resignation: r.withdrawal.why}
 }
 
 // succeeded records the response to the write in flight. A twin that it has pinged has answerTime to answer.
@@ -189,10 +209,13 @@ func (r *registration) succeeded(after Registration, answerTime, now time.Durati
 	case Create, Update, Ack:
 		r.see(after, now)
 		r.ownership, r.renewedAt = renewedByUs, now
+		if !after.stands() {
+			r.needRenewal()
+		}
 	case PingTwin:
 		r.see(after, now)
 		r.retryAt = now + answerTime
-	case Resign:
+	case Resign, Leave:
 		r.see(after, now)
 	case Delete:
 		// The server does not say at which version it was deleted.
@@ -225,16 +248,21 @@ func (m *Machine) RegistrationWritten(outcome Outcome, after Registration, at In
 // writeRegistration returns the next write of the candidate's own object, in any role; nil if none is due.
 func (m *Machine) writeRegistration(at Instant) Effect {
 	r, now := &m.registration, at.Mono
+	if why := m.resignation(now); why != r.withdrawal.why || !m.resigning(now) {
+		r.withdrawal = withdrawal{why: why}
+	}
 	if !r.ready(now) {
 		return nil
 	}
 	// A twin's time to answer ends at retryAt.
 	r.probe.ping = 0
-	if m.resigning(now) {
+	switch {
+	case m.intent.unhealthy && !m.intent.shutdown && !r.object.Exists:
+		// The object shows that a replica wants to lead and cannot, also if it never has, and for longer than the TTL.
+		return r.send(Create, at)
+	case m.resigning(now):
 		return r.withdraw(m.needsSuccessor(now), at)
-	}
-	r.deleteTries = 0
-	if !m.view.known() {
+	case !m.view.known():
 		// A candidate that does not see the lease cannot lead. If the lease already names it, a former process was meant.
 		return nil
 	}

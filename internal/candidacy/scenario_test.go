@@ -234,7 +234,9 @@ func (s *scenario) serve(e Effect, lost bool) {
 		r.Version = s.version
 		switch e.Why {
 		case Create, Update:
-			r.Exists, r.Current, r.Resigned, r.Renewed = true, true, false, e.Renewed
+			r.Exists, r.Current, r.Resigned, r.Renewed, r.LeftBecause = true, true, false, e.Renewed, e.Resignation
+		case Leave:
+			r.Ping, r.Renewed, r.LeftBecause = 0, 0, e.Resignation
 		case Ack:
 			r.Renewed = e.Renewed
 		case Resign:

@@ -113,9 +113,9 @@ func (m *Machine) vacancyWaitEnd() time.Duration {
 }
 
 // registrationDeadline returns until when the candidate waits for its LeaseCandidate, which it needs for a rank. It returns 0 if the
-// LeaseCandidate exists, or if the API server serves none.
+// LeaseCandidate stands, or if the API server serves none.
 func (m *Machine) registrationDeadline() time.Duration {
-	if object := &m.registration.object; object.Exists || object.Unserved {
+	if object := &m.registration.object; object.stands() || object.Unserved {
 		return 0
 	}
 	return m.intent.eligibleSince + peersTimeout
@@ -189,7 +189,7 @@ func (m *Machine) listsPeers() bool {
 	// A kube-apiserver that has just started may wrongly report that it serves no LeaseCandidates.
 	served := !object.Unserved || m.read.contact.state != connected
 	expectsRegistration := m.registration.ownership != neverRenewed && served
-	return m.config.TakeTurns && (object.Exists || expectsRegistration)
+	return m.config.TakeTurns && (object.stands() || expectsRegistration)
 }
 
 // outageDelay returns how long to wait after an outage for the given number of better ranks to reconnect.

@@ -40,9 +40,11 @@ func (e *evaluation) inadmissible(c *Candidate) string {
 		return "cannot be read: " + c.Unreadable
 	case e.electorate.unavailable(c) != "":
 		return e.electorate.unavailable(c)
-	case signOfLife(c.Candidate).IsZero():
+	case c.IsLeftBehind() && !c.IsBarredAt(e.Now):
+		return "has resigned: " + c.Resignation().Error()
+	case signOfLife(c.Candidate).IsZero() && !c.IsLeftBehind():
 		return "never renewed"
-	case !e.fresh(c):
+	case !e.fresh(c) && !c.IsLeftBehind():
 		return fmt.Sprintf("has not renewed for %s", e.Settings.CandidateTTL)
 	case c.IneligibleAt(e.Now) != "" && !c.IneligibleUntil.IsZero():
 		return fmt.Sprintf("is marked not to lead until %s: %s", protocol.Timestamp(c.IneligibleUntil), c.Ineligible)

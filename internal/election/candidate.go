@@ -95,7 +95,8 @@ func (o CandidateObservations) See(c *strategy.Candidate, now time.Time, initial
 		// The container is not running. Keep the old timestamp, so that a retracted exit report does not look like a restart.
 	case !stamp.Equal(o.stamp):
 		answeredLate := !o.asked.IsZero() && now.Sub(o.asked) > promptAnswer
-		if instance != o.instance || answeredLate {
+		hasReturned := c.Pod == nil && o.stamp.IsZero()
+		if instance != o.instance || answeredLate || hasReturned {
 			o.aliveSince = now
 		}
 		o.Moved = now

@@ -97,6 +97,9 @@ func (e *evaluation) pingDue(v *Verdict) time.Time {
 	case v.Superseded:
 		// Its process is pinged through its other registration.
 		return time.Time{}
+	case v.IsLeftBehind():
+		// Its process answers no ping, and renews the object by itself when it stands again.
+		return time.Time{}
 	case o.Pinged.IsZero():
 		return o.lastSign().Add(e.Settings.CandidateTTL / 2)
 	case o.failures > 0:

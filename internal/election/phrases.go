@@ -102,7 +102,7 @@ func (e *evaluation) comparedWithHolder(d Decision) Decision {
 	case better != nil && better.Requested && !holder.Requested:
 		d.Request = e.requestText()
 		return d
-	case holder.IneligibleAt(e.Now) == protocol.Resigning:
+	case holder.IneligibleAt(e.Now) == protocol.Resigning, holder.IsLeftBehind() && !holder.IsBarredAt(e.Now):
 		d.Unfit = "is stepping down"
 		return d
 	case holder.IneligibleAt(e.Now) != "":

@@ -154,7 +154,7 @@ func (e *evaluation) markYoungest() {
 	}
 	youngest := slices.MaxFunc(verdicts, func(a, b Verdict) int {
 		// Creation times are whole seconds.
-		return cmp.Or(a.Created.Compare(b.Created), a.Observed.Seen.Compare(b.Observed.Seen), byNameThenKind(&b, &a))
+		return cmp.Or(trueFirst(a.IsLeftBehind(), b.IsLeftBehind()), a.Created.Compare(b.Created), a.Observed.Seen.Compare(b.Observed.Seen), byNameThenKind(&b, &a))
 	})
 	for i := range verdicts {
 		verdicts[i].stays = verdicts[i].Candidate == youngest.Candidate

@@ -63,7 +63,7 @@ func (c *Verdict) WhyDrained() string {
 // WhyInadmissible says why the candidate cannot lead, as the rest of a sentence that begins with the candidate's name. For a barred
 // candidate, it adds the command that lifts the bar.
 func (c *Verdict) WhyInadmissible(now time.Time) string {
-	if ineligibility := c.IneligibleAt(now); ineligibility != "" && ineligibility != protocol.Resigning && c.Annotations[v1alpha1.IneligibleAnnotation] != "" {
+	if c.IsBarredAt(now) && c.Annotations[v1alpha1.IneligibleAnnotation] != "" {
 		return c.Inadmissible + "; 'unbar " + c.Name + "' lifts that"
 	}
 	return c.Inadmissible

@@ -226,12 +226,32 @@ func (c *Candidate) parsePriority() {
 	}
 }
 
+// Resignation returns why the candidate is stepping down or has left its object behind; "" if it does neither, or was told to stop. The
+// annotation alone does not count, since a process of a release that does not know it leaves it in place.
+func (c *Candidate) Resignation() protocol.Resignation {
+	if c.Pod != nil || !c.Renewed.IsZero() && c.Ineligible != protocol.Resigning {
+		return ""
+	}
+	return protocol.Resignation(c.Annotations[v1alpha1.ResignationAnnotation])
+}
+
+// IsLeftBehind reports whether the candidate has resigned, and its work has stopped.
+func (c *Candidate) IsLeftBehind() bool { return c.Renewed.IsZero() && c.Resignation() != "" }
+
+// IsWrapper reports whether the candidate leads on behalf of another program (WrapperLabel).
+func (c *Candidate) IsWrapper() bool { return c.Pod == nil && c.Labels[v1alpha1.WrapperLabel] != "" }
+
 // IneligibleAt returns why the candidate must not lead at that time; "" if it may.
 func (c *Candidate) IneligibleAt(now time.Time) string {
 	if !c.IneligibleUntil.IsZero() && !now.Before(c.IneligibleUntil) {
 		return ""
 	}
 	return c.Ineligible
+}
+
+// IsBarredAt reports whether an operator keeps the candidate from leading at that time.
+func (c *Candidate) IsBarredAt(now time.Time) bool {
+	return c.IneligibleAt(now) != "" && c.Ineligible != protocol.Resigning
 }
 
 // PriorityAt returns the priority that counts at that time, 0 for none.

@@ -83,7 +83,7 @@ func nameWarnings(annotations, labels map[string]string, here, there []string, o
 		}
 	}
 	for _, name := range ours(labels) {
-		if name != v1alpha1.SteeredLabel && name != v1alpha1.CandidateLabel {
+		if name != v1alpha1.SteeredLabel && name != v1alpha1.CandidateLabel && name != v1alpha1.WrapperLabel {
 			warn("label", name)
 		}
 	}

@@ -121,6 +121,10 @@ func New(config Config) (*Candidate, error) {
 // the API server does not answer, it gives up after RenewDeadline; whatever could not be withdrawn by then is logged, and
 // expires.
 //
+// A candidate that fails or restarts leaves its LeaseCandidate behind instead, with the reason. An operator's bar or priority then holds
+// for the next process of the same Identity. That is so if Lead returns an error of its own accord, and if the cause of ctx wraps
+// ErrLostLease or ErrEndOfTerm.
+//
 // Run returns nil after ctx is done, and Lead's error if Lead returned of its own accord. If the lease is still held, the
 // error also wraps ErrNotReleased: the next leader has to wait until the claim has run out.
 //

@@ -54,6 +54,7 @@ type entry struct {
 func (e *entry) annotations() map[string]string {
 	annotations := map[string]string{
 		v1alpha1.SignalAnnotation: v1alpha1.SignalByAnnotations, v1alpha1.InstanceAnnotation: e.instance, v1alpha1.ExitsToYieldAnnotation: "",
+		v1alpha1.ResignationAnnotation: "",
 	}
 	if e.exitsToYield {
 		annotations[v1alpha1.ExitsToYieldAnnotation] = "true"
@@ -111,6 +112,9 @@ func (e *entry) from(kind schema.GroupVersionResource, obj *unstructured.Unstruc
 		seen.IneligibleFor = time.Until(until)
 		seen.Ineligible = seen.Ineligible && seen.IneligibleFor > 0
 	}
+	if seen.Renewed == 0 {
+		seen.LeftBecause = protocol.Resignation(obj.GetAnnotations()[v1alpha1.ResignationAnnotation])
+	}
 	seen.Current = e.current(obj)
 	if instance := obj.GetAnnotations()[v1alpha1.InstanceAnnotation]; instance != e.instance {
 		seen.Twin = instance
@@ -146,15 +150,19 @@ func (e *entry) spec() map[string]any {
 	return map[string]any{"leaseName": e.lease, "binaryVersion": e.binary, "emulationVersion": e.emulation, "strategy": e.strategy}
 }
 
-func (e *entry) object(kind schema.GroupVersionResource, renewed protocol.Stamp) *unstructured.Unstructured {
+// object returns the LeaseCandidate to create.
+func (e *entry) object(kind schema.GroupVersionResource, w candidacy.WriteRegistration) *unstructured.Unstructured {
 	spec := e.spec()
-	spec["renewTime"] = stampText(renewed)
+	if w.Resignation == "" {
+		spec["renewTime"] = stampText(w.Renewed)
+	}
 	obj := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
 	obj.SetAPIVersion(kind.GroupVersion().String())
 	obj.SetKind("LeaseCandidate")
 	obj.SetName(e.name())
 	obj.SetLabels(e.labels)
 	annotations := e.annotations()
+	annotations[v1alpha1.ResignationAnnotation] = string(w.Resignation)
 	maps.DeleteFunc(annotations, func(_, value string) bool { return value == "" })
 	obj.SetAnnotations(annotations)
 	if owner := e.owner.Load(); owner != nil {
@@ -205,7 +213,7 @@ func (a *api) writeCandidate(ctx context.Context, e *entry, kind schema.GroupVer
 	}
 	create := func() (*unstructured.Unstructured, error) {
 		return persist(ctx, a, func(ctx context.Context) (*unstructured.Unstructured, error) {
-			return candidates.Create(ctx, e.object(kind, w.Renewed), metav1.CreateOptions{})
+			return candidates.Create(ctx, e.object(kind, w), metav1.CreateOptions{})
 		})
 	}
 	if w.Why == candidacy.Create {
@@ -235,10 +243,17 @@ func (a *api) writeCandidate(ctx context.Context, e *entry, kind schema.GroupVer
 			// An operator's mark serves as well, and stays.
 			return seen, nil
 		}
-		return patch(map[string]any{"metadata": map[string]any{
-			"resourceVersion": seen.GetResourceVersion(),
-			"annotations":     map[string]any{v1alpha1.IneligibleAnnotation: protocol.Resigning},
-		}})
+		marks := map[string]*string{v1alpha1.IneligibleAnnotation: new(protocol.Resigning), v1alpha1.ResignationAnnotation: nil}
+		if w.Resignation != "" {
+			marks[v1alpha1.ResignationAnnotation] = new(string(w.Resignation))
+		}
+		return patch(map[string]any{"metadata": map[string]any{"resourceVersion": seen.GetResourceVersion(), "annotations": marks}})
+	case candidacy.Leave:
+		// For any version, since this changes nothing that an operator writes.
+		return patch(map[string]any{
+			"metadata": map[string]any{"uid": seen.GetUID(), "annotations": map[string]protocol.Resignation{v1alpha1.ResignationAnnotation: w.Resignation}},
+			"spec":     map[string]any{"renewTime": nil, "pingTime": nil},
+		})
 	case candidacy.Delete:
 		if written == "" {
 			written = seen.GetUID()

@@ -118,7 +118,7 @@ func (l *loop) dryRunRegistration() {
 	kind := l.registration.kind
 	l.runInquiry(&l.dryRuns, func() (recordResult func()) {
 		_, err := persist(l.base, l.c.api, func(ctx context.Context) (*unstructured.Unstructured, error) {
-			return l.c.api.candidates(kind).Create(ctx, l.c.entry.object(kind, 0), metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
+			return l.c.api.candidates(kind).Create(ctx, l.c.entry.object(kind, candidacy.WriteRegistration{}), metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		})
 		if apierrors.IsAlreadyExists(err) {
 			// The API server reports AlreadyExists only after the object has passed validation and admission.

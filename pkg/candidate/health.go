@@ -74,7 +74,10 @@ func (l *loop) watchHealth() {
 		case !proven:
 			l.report("proving healthy before the candidacy begins", err)
 			if proven = err == nil; proven {
+				failures = 0
 				l.post(l.proveHealthy)
+			} else if failures++; failures == unhealthyAfter {
+				l.post(func(at candidacy.Instant) []candidacy.Effect { return l.machine.Health(false, at) })
 			}
 		case err == nil:
 			if failures >= unhealthyAfter {
@@ -96,7 +99,7 @@ func (l *loop) stands() bool { return l.fitness.WasHealthy && !l.c.withdrawn.Loa
 
 func (l *loop) proveHealthy(at candidacy.Instant) []candidacy.Effect {
 	l.fitness.WasHealthy = true
-	return l.machine.Stand(l.stands(), at)
+	return append(l.machine.Stand(l.stands(), at), l.machine.Health(true, at)...)
 }
 
 // patience is how long the candidate waits for the caller's code at the end, when there is no time to lose: for a call of

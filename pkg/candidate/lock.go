@@ -80,7 +80,7 @@ type ResourceLock struct {
 	// started is set when the Runnable has been started, and stopping when it ends: from then on the manager stops what it
 	// runs.
 	started, stopping bool
-	resign            context.CancelFunc
+	resign            context.CancelCauseFunc
 	// term is what the elector may take, or has taken, and since when; nil if there is none.
 	term  *Term
 	since time.Time
@@ -104,7 +104,7 @@ type ResourceLock struct {
 // The manager registers as a candidate once its caches have synced, and starts its controllers as soon as the candidate has
 // taken up the lease. When the term ends or leadership is lost, the manager's Start returns an error that wraps
 // ErrEndOfTerm or ErrLostLease; when the context of Start is done, it returns nil. By then the controllers have stopped,
-// the lease has been handed over or released, and the LeaseCandidate is gone, unless the API server has not answered for
+// the lease has been handed over or released, and the LeaseCandidate is gone or left behind, unless the API server has not answered for
 // RenewDeadline. Like any manager with leader election, it cannot be started again, and its process must end. For a process
 // that lives on, use RunManager.
 //
@@ -373,15 +373,15 @@ func (l *ResourceLock) tell(err error) {
 	}
 }
 
-// stop makes the candidate resign, and reports whether the elector has a lease to release.
-func (l *ResourceLock) stop() bool {
+// stop makes the candidate resign for that cause, and reports whether the elector has a lease to release.
+func (l *ResourceLock) stop(cause error) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.stopping = true
 	if !l.taken {
 		l.term = nil
 	}
-	l.resign()
+	l.resign(cause)
 	return l.taken
 }
 
@@ -398,11 +398,11 @@ func (r *Runnable) NeedLeaderElection() bool { return false }
 func (r *Runnable) Start(ctx context.Context) error {
 	l := r.lock
 	// The manager cancels this context first, while the controllers are still at work.
-	run, resign := context.WithCancel(context.WithoutCancel(ctx))
+	run, resign := context.WithCancelCause(context.WithoutCancel(ctx))
 	l.mu.Lock()
 	if l.started {
 		l.mu.Unlock()
-		resign()
+		resign(nil)
 		return fmt.Errorf("starting the candidate of lease %s: a lock works for one manager only", l.Describe())
 	}
 	l.started, l.resign = true, resign
@@ -411,7 +411,7 @@ func (r *Runnable) Start(ctx context.Context) error {
 
 	go func() {
 		defer close(l.ended)
-		defer resign()
+		defer resign(nil)
 		select {
 		case <-run.Done():
 		case <-l.asked:
@@ -426,7 +426,7 @@ func (r *Runnable) Start(ctx context.Context) error {
 	case told = <-l.told:
 	case <-l.ended:
 	}
-	if l.stop() {
+	if l.stop(cmp.Or(context.Cause(ctx), told)) {
 		return told
 	}
 	// Nothing has to be stopped or released.

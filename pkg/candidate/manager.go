@@ -19,6 +19,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Manager is the part of a controller-runtime manager that RunManager needs.
@@ -92,7 +94,7 @@ func (r *ManagerRunner) CanLead() error { return r.candidate.CanLead() }
 type managerRunner struct {
 	newManager func(ctx context.Context) (Manager, error)
 	// end ends the candidacy, and failed says why.
-	end    context.CancelFunc
+	end    context.CancelCauseFunc
 	failed error
 }
 
@@ -113,8 +115,8 @@ func (r *managerRunner) candidate(config Config) (*Candidate, error) {
 }
 
 func (r *managerRunner) run(ctx context.Context, candidate *Candidate) error {
-	ctx, r.end = context.WithCancel(ctx)
-	defer r.end()
+	ctx, r.end = context.WithCancelCause(ctx)
+	defer r.end(nil)
 	return errors.Join(candidate.Run(ctx), r.failed)
 }
 
@@ -133,7 +135,7 @@ func (r *managerRunner) lead(ctx context.Context) error {
 	err = fmt.Errorf("running the manager of term %s: %w", term.Token, err)
 	if errors.Is(err, context.DeadlineExceeded) {
 		r.failed = err
-		r.end()
+		r.end(protocol.Failed)
 		outlast(term)
 	}
 	return err

@@ -96,7 +96,11 @@ func (t *tasks) report(attempt string, err error) {
 		t.log.V(1).Info("Recovered", "attempt", attempt)
 	default:
 		t.failing[attempt] = fmt.Errorf("%s: %w", attempt, err)
-		if last == nil || last.Error() != t.failing[attempt].Error() {
+		switch {
+		case last != nil && last.Error() == t.failing[attempt].Error():
+		case errors.Is(err, errUnserved):
+			t.log.Info("The API server serves no LeaseCandidates, so no coordinator can choose this candidate")
+		default:
 			t.log.Error(err, "Retrying", "attempt", attempt)
 		}
 	}

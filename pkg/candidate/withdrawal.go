@@ -16,7 +16,7 @@ package candidate
 
 // Withdraw makes the candidate stand for election no longer, until Return is called. If it leads, its term ends as at the
 // end of Run: Lead's context is done, and once Lead has returned, the lease is handed over or released. Run goes on, and
-// Leader and Holder still tell who leads. A candidate that was withdrawn before Run does not stand at first.
+// Leader and Holder still tell who leads. The LeaseCandidate is left behind. A candidate that was withdrawn before Run does not stand at first.
 func (c *Candidate) Withdraw() { c.stand(false) }
 
 // Return makes the candidate stand again after Withdraw. If it still holds the lease, it goes on with the same term.

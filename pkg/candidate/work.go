@@ -101,6 +101,9 @@ func (l *loop) workStopped(err error, at candidacy.Instant) []candidacy.Effect {
 		l.log.Info("Stopped leading")
 	}
 	w.cancel(nil)
+	if err != nil {
+		return l.machine.WorkFailed(at)
+	}
 	return l.machine.WorkStopped(at)
 }
 

@@ -115,7 +115,7 @@ var documents = map[string]string{
 	"internal/inspect/doctor.Report":               "doctor",
 	"internal/inspect/explain.Explanation":         "explain",
 	"internal/inspect/plan.Plan":                   "plan",
-	"internal/agent/once.record":                   "once",
+	"internal/protocol.OnceRecord":                 "once",
 	"internal/agent/sidecar.answer":                "sidecar",
 	"internal/agent/sidecar.ending":                "sidecar-end",
 	"internal/protocol.Change":                     "last-change",

@@ -64,6 +64,9 @@ func (l *library) registration(object *coordinationv1beta1.LeaseCandidate, versi
 	r.Ping, r.Renewed = protocol.StampOf(object.Spec.PingTime), protocol.StampOf(object.Spec.RenewTime)
 	why, marked := object.Annotations[v1alpha1.IneligibleAnnotation]
 	r.Resigned, r.Ineligible = marked && why == libraryResigning, marked && why != libraryResigning
+	if r.Renewed == 0 {
+		r.LeftBecause = protocol.Resignation(object.Annotations[v1alpha1.ResignationAnnotation])
+	}
 	want, is := l.spec(0), object.Spec
 	is.PingTime, is.RenewTime = nil, nil
 	labelled := maps.Equal(object.Labels, l.c.onHost())
@@ -96,6 +99,10 @@ func (l *library) changeObject(e candidacy.WriteRegistration, seen *coordination
 	if e.Why == candidacy.Create {
 		notes := map[string]string{v1alpha1.SignalAnnotation: v1alpha1.SignalByAnnotations}
 		maps.Copy(notes, l.c.Annotations)
+		if e.Resignation != "" {
+			notes[v1alpha1.ResignationAnnotation] = string(e.Resignation)
+			e.Renewed = 0
+		}
 		return server.createCandidate(&coordinationv1beta1.LeaseCandidate{
 			Namespace: namespace, Name: name, Labels: l.c.onHost(), Annotations: notes, Spec: l.spec(e.Renewed)})
 	}
@@ -122,6 +129,7 @@ func (l *library) changeObject(e candidacy.WriteRegistration, seen *coordination
 		object.Labels = l.c.onHost()
 		object.Spec = l.spec(e.Renewed)
 		object.Spec.PingTime = ping
+		delete(object.Annotations, v1alpha1.ResignationAnnotation)
 		object.Annotations[v1alpha1.SignalAnnotation] = v1alpha1.SignalByAnnotations
 		if object.Annotations[v1alpha1.IneligibleAnnotation] == libraryResigning {
 			delete(object.Annotations, v1alpha1.IneligibleAnnotation)
@@ -134,6 +142,13 @@ func (l *library) changeObject(e candidacy.WriteRegistration, seen *coordination
 			return seen, nil
 		}
 		object.Annotations[v1alpha1.IneligibleAnnotation] = libraryResigning
+		if e.Resignation != "" {
+			object.Annotations[v1alpha1.ResignationAnnotation] = string(e.Resignation)
+		}
+	case candidacy.Leave:
+		object.ResourceVersion = ""
+		object.Annotations[v1alpha1.ResignationAnnotation] = string(e.Resignation)
+		object.Spec.RenewTime, object.Spec.PingTime = nil, nil
 	}
 	return server.updateCandidate(object)
 }

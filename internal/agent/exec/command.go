@@ -57,7 +57,7 @@ signals to the command. If the command exits and leaves background processes beh
 
 A standby does not run the command, so it would fail probes that ask the command. Pass --http, and point the probes at
 /healthz and /readyz on that address. A standby is live, and is ready if it can lead. The leader answers by
---liveness-check and --readiness-check. Also pass --release, or a release whose command is broken replaces all replicas.
+--liveness-check and --readiness-check. --http needs --release, which says when a new release's standbys are ready.
 
 The command gets these environment variables:
   LEASE_NAMESPACE, LEASE_NAME  the Lease
@@ -69,7 +69,7 @@ exec exits with the command's exit code. If signal N ends the command, or ends e
 128+N.
 
 exec also has exit codes of its own:
-  75 if leadership has ended, in a Pod or with --on-loss=exit
+  75 if its container is to restart after a term; see --on-loss
  124 if --wait-timeout passed
  125 if exec itself failed
  126 if the command cannot be run
@@ -97,7 +97,7 @@ exec also has exit codes of its own:
 			if err != nil {
 				return err
 			}
-			config, err := common.Config(os.Getenv)
+			config, err := common.Config("exec", os.Getenv)
 			if err != nil {
 				return err
 			}
@@ -109,19 +109,15 @@ exec also has exit codes of its own:
 			if err != nil {
 				return err
 			}
-			onLoss, err := chooseOnLoss(loss, os.Getenv, once.Wanted())
+			onLoss, err := chooseOnLoss(loss, os.Getenv, os.Getpid(), once.Wanted())
 			if err != nil {
 				return err
 			}
-			probes, err := probeFlags.Probes(config.Logger)
+			probes, err := probeFlags.Probes(config.Logger, once.Wanted())
 			if err != nil {
 				return err
 			}
-			trial := probes.Trial()
-			if trial.Release != "" && once.Wanted() {
-				return errors.New("--release and --once: use only one of these flags")
-			}
-			release, err := release.New(trial, config)
+			release, err := release.New(probes.Trial(), config)
 			if err != nil {
 				return err
 			}
@@ -130,11 +126,12 @@ exec also has exit codes of its own:
 				return cannotRun(err)
 			}
 			r := &runner{
-				streams: streams, once: once, probes: probes, release: release, router: router, onLoss: onLoss, waitLimit: wait,
+				streams: streams, once: once, probes: probes, release: release, router: router, waitLimit: wait,
+				state:     state{onLoss: onLoss, runsOnce: once.Wanted()},
 				command:   child.Command{Path: path, Args: args, StopSignal: stop, KillMode: mode},
-				stopTimes: stopTimesOf(config), period: config.RetryPeriod / 2,
+				stopTimes: stopTimes{options.StopTimesOf(config)}, period: config.RetryPeriod / 2,
 			}
-			config.Lead = probes.During(release.During(once.During(router.During(r.lead))))
+			config.Lead = probes.During(r.unlessStale(release.During(once.During(router.During(r.lead)))))
 			return r.run(cmd.Context(), config)
 		},
 	}
@@ -145,7 +142,7 @@ exec also has exit codes of its own:
 	common.AddFlags(flags)
 	single.AddFlags(flags)
 	probeFlags.AddFlags(flags)
-	flags.StringVar(&loss, "on-loss", "", "What to do when this replica stops leading: `standby|exit`. With standby, exec keeps running and waits to lead again. Default: exit in a Pod, so that the next term starts in a new container, except with --once or after giving way to a trial; otherwise standby.")
+	flags.StringVar(&loss, "on-loss", "", "What to do when this replica stops leading: `standby|exit`. With standby, exec keeps running and waits to lead again. By default, exec is a standby. But as the main process of a Pod's container, it exits once another replica has led, so that its next term starts in a new container. It does not do so with --once, or while a release is on trial or has failed.")
 	flags.StringVar(&stopSignal, "stop-signal", "SIGTERM", "The `signal` that stops the command gracefully, as in the image's STOPSIGNAL. If exec receives this signal, it leaves the election, as it does on SIGTERM.")
 	flags.StringVar(&killMode, "kill-mode", "command-first", "Which processes get the stop signal: `command-first|control-group|mixed`. With command-first, the command gets it, and its descendants once it has exited; but SIGINT, SIGQUIT and SIGWINCH go to the whole process group of a shell, as from a terminal. With control-group, the command's whole process group gets it at once, and other descendants when their parents have exited. With mixed, only the command gets it, and the descendants are killed once the command has exited.")
 	flags.DurationVar(&wait, "wait-timeout", 0, "Exit if this replica has been a standby for this long without a break. Default: wait forever.")

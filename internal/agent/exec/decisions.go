@@ -15,7 +15,6 @@
 package exec
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -29,10 +28,8 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/internal/agent/child"
-	"github.com/lease-coordinator/coordinator/internal/candidacy"
-	"github.com/lease-coordinator/coordinator/internal/candidacy/trial"
+	"github.com/lease-coordinator/coordinator/internal/agent/options"
 	"github.com/lease-coordinator/coordinator/internal/console"
-	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
 // Exit codes besides those of the command. 124 to 127 mean the same with env(1) and timeout(1), and 75 is EX_TEMPFAIL: try again.
@@ -78,23 +75,18 @@ func find(name string) (string, error) {
 	return path, err
 }
 
-// stopTimes are how long the command may take to stop: drain while the Lease is renewed, and margin if it cannot be.
-type stopTimes struct{ drain, margin time.Duration }
-
-func stopTimesOf(config candidate.Config) stopTimes {
-	margin := config.LeaseDuration - config.RenewDeadline
-	return stopTimes{drain: cmp.Or(config.DrainLimit, max(candidate.DefaultDrainLimit, margin)), margin: margin}
-}
+// stopTimes say when the command is killed.
+type stopTimes struct{ options.StopTimes }
 
 // reserve returns how long before its time is up the command is killed, so that nothing is left of it by then, even if the
 // machine is busy.
-func (t stopTimes) reserve() time.Duration { return min(t.drain/4, t.margin/4, time.Second) }
+func (t stopTimes) reserve() time.Duration { return min(t.Assured()/4, time.Second) }
 
 // lifetime returns how much longer the command may live unless the claim is renewed. told is how long ago it was told to end,
 // and negative if it was not.
 func (t stopTimes) lifetime(claim, told time.Duration) time.Duration {
 	if told >= 0 {
-		claim = min(claim, t.drain-told)
+		claim = min(claim, t.Drain-told)
 	}
 	return claim - t.reserve()
 }
@@ -105,29 +97,23 @@ type onLoss int
 const (
 	standBy onLoss = iota
 	alwaysExit
-	// standByOnlyForTrial exits, unless the leader has given way in a trial. The release may fail, and a restart's back-off would then be an outage.
-	standByOnlyForTrial
+	// restartIfStale exits once another replica has led, so that no term begins on files which that replica's work has made stale.
+	restartIfStale
 )
 
-// chooseOnLoss reads --on-loss. By default, a container is restarted, so that no term begins on the files of an earlier one. With --once,
-// the Lease says what has run, and an exit would fail a Job.
-func chooseOnLoss(flag string, getenv func(string) string, runsOnce bool) (onLoss, error) {
+// chooseOnLoss reads --on-loss. The kubelet restarts only a container whose main process exits. With --once, the Lease says what has run,
+// and an exit would fail a Job.
+func chooseOnLoss(flag string, getenv func(string) string, pid int, runsOnce bool) (onLoss, error) {
 	isInPod := getenv("KUBERNETES_SERVICE_HOST") != "" || getenv("POD_UID") != ""
 	switch {
 	case flag == "exit":
 		return alwaysExit, nil
 	case flag != "" && flag != "standby":
 		return 0, fmt.Errorf("--on-loss=%q: must be standby or exit", flag)
-	case flag == "" && isInPod && !runsOnce:
-		return standByOnlyForTrial, nil
+	case flag == "" && isInPod && pid == 1 && !runsOnce:
+		return restartIfStale, nil
 	}
 	return standBy, nil
-}
-
-// exits reports whether exec exits after a term that has ended for that cause.
-func (o onLoss) exits(cause error) bool {
-	yielded, _ := errors.AsType[candidacy.YieldError](cause)
-	return o == alwaysExit || o == standByOnlyForTrial && !trial.Made(yielded.Request)
 }
 
 // parseSignal reads a signal as a Dockerfile's STOPSIGNAL has it: SIGQUIT, QUIT, 3 or SIGRTMIN+3.

@@ -22,8 +22,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/lease-coordinator/coordinator/internal/candidacy"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/agent/options"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
@@ -41,7 +40,7 @@ func TestLifetime(t *testing.T) {
 		"a short drain keeps most of it":              {15 * s, 400 * time.Millisecond, 0, 300 * time.Millisecond},
 		"a long drain reserves no more than a second": {60 * s, 20 * s, 0, 19 * s},
 	} {
-		if got := (stopTimes{drain: test.drain, margin: 5 * s}).lifetime(test.claim, test.told); got != test.want {
+		if got := (stopTimes{options.StopTimes{Drain: test.drain, Margin: 5 * s}}).lifetime(test.claim, test.told); got != test.want {
 			t.Errorf("%s: %s, want %s", name, got, test.want)
 		}
 	}
@@ -88,35 +87,31 @@ func TestParseSignal(t *testing.T) {
 }
 
 func TestShortTimingsKeepMostOfTheirMargin(t *testing.T) {
-	times := stopTimesOf(candidate.Config{LeaseDuration: 2 * time.Second, RenewDeadline: time.Second})
-	if got := times.lifetime(time.Second, 0); times.drain != 25*time.Second || got != 750*time.Millisecond {
+	times := stopTimes{options.StopTimesOf(candidate.Config{LeaseDuration: 2 * time.Second, RenewDeadline: time.Second})}
+	if got := times.lifetime(time.Second, 0); times.Drain != 25*time.Second || got != 750*time.Millisecond {
 		t.Errorf("%+v leaves a leader that is cut off %s", times, got)
 	}
 }
 
 func TestOnLoss(t *testing.T) {
-	asked := func(reason string) error {
-		return candidacy.YieldError{Err: candidate.ErrEndOfTerm, Request: protocol.Request{To: "b", Reason: reason}}
-	}
 	const inPod = "KUBERNETES_SERVICE_HOST"
 	for name, test := range map[string]struct {
 		flag, variable string
+		pid            int
 		runsOnce       bool
-		cause          error
-		exits          bool
+		want           onLoss
 	}{
-		"outside a Pod":                {"", "", false, candidate.ErrLostLease, false},
-		"in a Pod":                     {"", inPod, false, candidate.ErrLostLease, true},
-		"an operator's hand-off":       {"", "POD_UID", false, asked("new kernel"), true},
-		"a trial":                      {"", inPod, false, asked("trial of release 7d9c"), false},
-		"the end of a trial":           {"", inPod, false, asked("the leader's command of release 7d9c does not serve"), false},
-		"a trial, with --on-loss=exit": {"exit", inPod, false, asked("trial of release 7d9c"), true},
-		"--once":                       {"", inPod, true, candidate.ErrLostLease, false},
-		"--on-loss=standby":            {"standby", inPod, false, candidate.ErrLostLease, false},
+		"outside a Pod":                    {"", "", 1, false, standBy},
+		"a container's main process":       {"", inPod, 1, false, restartIfStale},
+		"in a Pod without an API address":  {"", "POD_UID", 1, false, restartIfStale},
+		"in the background of a script":    {"", inPod, 7, false, standBy},
+		"--once":                           {"", inPod, 1, true, standBy},
+		"--on-loss=standby":                {"standby", inPod, 1, false, standBy},
+		"--on-loss=exit, wherever it runs": {"exit", "", 7, true, alwaysExit},
 	} {
-		onLoss, err := chooseOnLoss(test.flag, func(name string) string { return map[string]string{test.variable: "set"}[name] }, test.runsOnce)
-		if got := onLoss.exits(test.cause); err != nil || got != test.exits {
-			t.Errorf("%s: exits: %t, %v", name, got, err)
+		got, err := chooseOnLoss(test.flag, func(name string) string { return map[string]string{test.variable: "set"}[name] }, test.pid, test.runsOnce)
+		if err != nil || got != test.want {
+			t.Errorf("%s: got %d, %v", name, got, err)
 		}
 	}
 }

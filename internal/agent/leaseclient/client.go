@@ -30,6 +30,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	typedcoordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
+	watchtools "k8s.io/client-go/tools/watch"
 
 	"github.com/lease-coordinator/coordinator/internal/kube/httpclient"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -146,6 +147,22 @@ func (c *Client) AnnotateIf(ctx context.Context, lease *coordinationv1.Lease, un
 func isFailedTest(err error) bool {
 	status, ok := errors.AsType[*apierrors.StatusError](err)
 	return ok && apierrors.IsInvalid(err) && (status.ErrStatus.Details == nil || status.ErrStatus.Details.Name == "")
+}
+
+// Until passes each version of the Lease that a watch shows to see, and an empty Lease after a deletion. It stops the watch when see is
+// done or fails, or ctx is done. It returns watchtools.ErrWatchClosed if the watch ends first.
+func Until(ctx context.Context, events watch.Interface, see func(*coordinationv1.Lease) (done bool, err error)) error {
+	_, err := watchtools.UntilWithoutRetry(ctx, events, func(event watch.Event) (bool, error) {
+		lease, isLease := event.Object.(*coordinationv1.Lease)
+		switch {
+		case !isLease:
+			return false, fmt.Errorf("watching the lease: %w", apierrors.FromObject(event.Object))
+		case event.Type == watch.Deleted:
+			lease = &coordinationv1.Lease{}
+		}
+		return see(lease)
+	})
+	return err
 }
 
 // Watch watches the Lease for timeoutSeconds. If the Lease exists, the first event has its current state.

@@ -16,7 +16,8 @@
 // become of it is written on the Lease, where those see it who start later, too.
 //
 // Guarantees:
-//   - Only a leader runs the command, and nobody does once its success is written, or it has begun as often as it may.
+//   - Only a leader runs the command, and nobody does once its success is written. A process gives up when the last attempt of a
+//     round fails. One that starts after that begins a new round.
 //   - A command counts as successful only if it ended by itself, with exit code 0. Many programs end so when they are told to
 //     stop, too.
 //
@@ -30,14 +31,16 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/validation"
+	watchtools "k8s.io/client-go/tools/watch"
 
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 )
@@ -54,7 +57,7 @@ func (f *Flags) AddFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.Key, "once", "", "Run the command until it has succeeded once in any replica, as for a database migration. "+
 		"The success is recorded on the Lease under this `KEY`. The other replicas wait, and then exit with 0. "+
 		"The command can run again if the leader dies before it has recorded the success.")
-	flags.IntVar(&f.Attempts, "once-attempts", 3, "How many times to try the command with --once. After the last failure, all replicas exit with the command's exit code.")
+	flags.IntVar(&f.Attempts, "once-attempts", 3, "How many times to try the command with --once. After the last failure, the waiting replicas exit with the command's exit code. A replica that starts later begins a new round of attempts.")
 	flags.DurationVar(&f.Backoff, "once-backoff", 10*time.Second, "How long to wait after a failure before the next attempt with --once. The wait doubles each time, up to 5m.")
 }
 
@@ -80,7 +83,7 @@ func (f *Flags) Once(config candidate.Config) (*Once, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Once{f.Key, f.Attempts, f.Backoff, lease, config.Logger.WithValues("once", f.Key)}, nil
+	return &Once{key: f.Key, limit: f.Attempts, backoff: f.Backoff, lease: lease, log: config.Logger.WithValues("once", f.Key)}, nil
 }
 
 // Work is what runs while leading, as in candidate.Config.Lead. If it fails, its error has an ExitCode.
@@ -93,6 +96,14 @@ type Once struct {
 	backoff time.Duration
 	lease   *lease
 	log     logr.Logger
+	// first is the first record that this process has seen.
+	first atomic.Pointer[record]
+}
+
+// roundAt returns this process's round, given a record that it has just read.
+func (o *Once) roundAt(seen record) round {
+	o.first.CompareAndSwap(nil, &seen)
+	return round{o.limit, *o.first.Load()}
 }
 
 // Wanted reports whether there is something to run once. Then exit code 0 says that it has succeeded, here or elsewhere.
@@ -105,20 +116,21 @@ func (o *Once) Await(ctx context.Context, run func(context.Context) error) error
 		return run(ctx)
 	}
 	if all, _, err := o.read(ctx); err == nil {
-		if result, settled := o.result(all[o.key]); settled {
+		if result, settled := o.result(all.of(o.key)); settled {
 			return result
 		}
 	}
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancelCause(ctx)
 	var follower sync.WaitGroup
 	var last record
 	follower.Go(func() {
-		if last = o.follow(ctx); ctx.Err() == nil {
-			cancel()
+		if last = o.follow(ctx); protocol.OnceRecord(last).Failed() {
+			cancel(protocol.Failed)
 		}
+		cancel(nil)
 	})
 	err := run(ctx)
-	cancel()
+	cancel(nil)
 	follower.Wait()
 	if result, settled := o.result(last); settled {
 		return result
@@ -137,14 +149,14 @@ func (o *Once) follow(ctx context.Context) (last record) {
 	for said := ""; ctx.Err() == nil; {
 		err := o.lease.follow(ctx, o.key, func(r record) bool {
 			last = r
-			_, settled := r.settled(o.limit)
+			_, settled := r.settled(o.roundAt(r))
 			return !settled
 		})
 		if err == nil {
 			return last
 		}
 		wait := pause
-		if !errors.Is(err, errWatchEnded) {
+		if !errors.Is(err, watchtools.ErrWatchClosed) {
 			wait = candidate.DefaultRetryPeriod
 			if text := err.Error(); text != said && ctx.Err() == nil {
 				said = text
@@ -158,7 +170,7 @@ func (o *Once) follow(ctx context.Context) (last record) {
 
 // result returns how a settled command has ended, for whoever would run it.
 func (o *Once) result(r record) (err error, settled bool) {
-	code, settled := r.settled(o.limit)
+	code, settled := r.settled(o.roundAt(r))
 	switch {
 	case !settled:
 		return nil, false
@@ -167,8 +179,8 @@ func (o *Once) result(r record) (err error, settled bool) {
 		return nil, true
 	}
 	return console.Ended{Code: code, Err: fmt.Errorf(
-		"--once=%s: giving up after %d attempts, the last with exit code %d; to try again, use another key or remove annotation %s from the Lease",
-		o.key, r.Attempts, code, v1alpha1.OnceAnnotation)}, true
+		"--once=%s: giving up after %d attempts, the last with exit code %d; the next replica that starts tries again",
+		o.key, r.Attempts, code)}, true
 }
 
 // During returns work that does nothing if it has succeeded before, or may not begin again. It must be what returns to the library.
@@ -185,18 +197,16 @@ func (o *Once) During(work Work) Work {
 func (o *Once) during(ctx context.Context, token string, work Work) error {
 	// If this fails, change says so.
 	all, version, _ := o.read(ctx)
-	if wait := all[o.key].backoff(o.backoff, o.limit, now()); wait > 0 {
-		o.log.Info("The last attempt failed; backing off", "for", wait.String())
-		if sleep(ctx, wait) != nil {
-			return nil
-		}
+	if last := all.of(o.key); version != "" && !o.backOff(ctx, last) {
+		return nil
 	}
 	r, err := o.lease.change(ctx, o.key, func(r record) (record, error) {
+		in := o.roundAt(r)
 		if r.Token == all[o.key].Token && fencing.Later(r.Token, version) {
 			// No token of this cluster is above its Lease's version: the Lease was restored from another.
-			r.Token = ""
+			r.Token, in.before.Token = "", ""
 		}
-		return r.begin(token, o.limit, now())
+		return r.begin(token, in, now())
 	})
 	switch {
 	case err != nil && ctx.Err() != nil:
@@ -228,6 +238,16 @@ func (o *Once) during(ctx context.Context, token string, work Work) error {
 			"--once=%s: the command exited with code %d, but may run again because the result could not be recorded on the Lease: %w", o.key, code, writeErr)})
 	}
 	return err
+}
+
+// backOff waits after a failed attempt, and reports whether the term still lasts.
+func (o *Once) backOff(ctx context.Context, last record) bool {
+	wait := last.backoff(o.backoff, o.roundAt(last), now())
+	if wait <= 0 {
+		return true
+	}
+	o.log.Info("The last attempt failed; backing off", "for", wait.String())
+	return sleep(ctx, wait) == nil
 }
 
 // lastWord is how long the end of a term may wait for the result to be written.

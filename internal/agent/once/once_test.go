@@ -31,6 +31,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/test/support/fakeapi"
 )
@@ -175,8 +176,19 @@ func TestAllExitAfterTheLastFailure(t *testing.T) {
 		if fmt.Sprint(count) != "map[3:1 4:3]" || w.begun != 2 {
 			t.Errorf("exit codes %v after %d attempts", count, w.begun)
 		}
-		if code := codeOf(w.replica(t.Context(), newOnce(t, w.api, 2), 0)); code != 4 || w.begun != 2 {
-			t.Errorf("who comes later exits with %d, after %d attempts", code, w.begun)
+		// Processes that start later begin a new round, after the back-off.
+		began := time.Now()
+		for range 3 {
+			o := newOnce(t, w.api, 2)
+			o.backoff = 10 * time.Second
+			go func() { codes <- codeOf(w.replica(t.Context(), o, 0)) }()
+		}
+		clear(count)
+		for range 3 {
+			count[<-codes]++
+		}
+		if took := time.Since(began); fmt.Sprint(count) != "map[0:2 5:1]" || w.begun != 4 || took != (20+1+10+1)*time.Second {
+			t.Errorf("the next round ends with %v after %d attempts in all, and %s", count, w.begun, took)
 		}
 	})
 }
@@ -305,7 +317,7 @@ func TestAFullLeaseRefusesOnlyNewKeys(t *testing.T) {
 		w := newWorld(t, 1)
 		all := records{}
 		for i := range mostKeys - 1 {
-			all[fmt.Sprint("key-", i)] = record{Attempts: 1, Code: new(0)}
+			all[fmt.Sprint("key-", i)] = protocol.OnceRecord{Attempts: 1, Code: new(0)}
 		}
 		w.api.Edit("leases", "l", func(l fakeapi.Object) {
 			fakeapi.Meta(l)["annotations"] = map[string]any{v1alpha1.OnceAnnotation: all.with("last", record{Attempts: 1, Code: new(0)})}

@@ -21,8 +21,10 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/klog/v2/textlogger"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/agent/health"
 	"github.com/lease-coordinator/coordinator/internal/agent/route"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -67,7 +69,7 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 	fs.DurationVar(&c.LeaseDuration, "lease-duration", candidate.DefaultLeaseDuration, "How long standbys wait after the leader's last renewal before they replace the leader. Must be whole seconds. Must exceed --renew-deadline.")
 	fs.DurationVar(&c.RenewDeadline, "renew-deadline", candidate.DefaultRenewDeadline, "How long the leader keeps working while it cannot renew the lease. Must exceed 1.2 times --retry-period.")
 	fs.DurationVar(&c.RetryPeriod, "retry-period", candidate.DefaultRetryPeriod, "How often the leader renews the lease.")
-	fs.DurationVar(&c.DrainLimit, "drain-limit", 0, "How long your program may take to stop when leadership ends. With 'candidate exec', the default is 25s, and you can raise it up to the Pod's termination grace period. If the Lease cannot be renewed, your program may get only --lease-duration minus --renew-deadline. That is also a sidecar's default, and its maximum.")
+	fs.DurationVar(&c.DrainLimit, "drain-limit", 0, "How long your program may take to stop when leadership ends. The default is 25s, and you can raise it up to the Pod's termination grace period. If the Lease cannot be renewed, your program may get only --lease-duration minus --renew-deadline.")
 	fs.DurationVar(&c.FallbackAfter, "fallback-after", 0, "How long to wait for the coordinator to choose a leader when the lease has none. After this time, this replica takes the lease by itself. A negative value waits forever. By default, the best-ranked replica takes the lease after a short wait.")
 	fs.BoolVar(&c.SkipInitialWait, "skip-initial-wait", false, "Lead immediately if there is no Lease and no coordinator. Use this only in development: if the Lease is missing because it was just deleted, the previous leader may still be working.")
 	fs.DurationVar(&o.ttl, "ttl", 0, "As in the leader-elector of 2016: sets --lease-duration, half of it as --renew-deadline, and a quarter as --retry-period.")
@@ -83,10 +85,11 @@ func (o *Options) AddFlags(flags *pflag.FlagSet) {
 func (o *Options) given(flag string) bool { return o.set.Changed(flag) }
 
 // Config returns the candidate's configuration, but for its work and callbacks. The error has all faults, each on a line
-// of its own. getenv is os.Getenv.
-func (o *Options) Config(getenv func(string) string) (candidate.Config, error) {
+// of its own. wrapper is the subcommand's name, and getenv is os.Getenv.
+func (o *Options) Config(wrapper string, getenv func(string) string) (candidate.Config, error) {
 	d := newDraft(o.config)
 	d.Strategy = strategy.FullName(string(d.Strategy))
+	d.Labels = labels.Merge(d.Labels, labels.Set{v1alpha1.WrapperLabel: wrapper})
 	o.set.VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed && flag.Value.Type() == "duration" && flag.Value.String() == "0s" {
 			d.fault("", "--%s=0s: must not be zero; leave it out for the default", flag.Name)

@@ -38,7 +38,7 @@ func parse(t *testing.T, env map[string]string, args ...string) (candidate.Confi
 	if err := flags.Parse(args); err != nil {
 		t.Fatal(err)
 	}
-	return o.Config(func(name string) string { return env[name] })
+	return o.Config("exec", func(name string) string { return env[name] })
 }
 
 func kubeconfig(t *testing.T) string {

@@ -32,6 +32,9 @@ import (
 
 const defaultStartupLimit = time.Minute
 
+// noRelease is the value of --release that turns trials off.
+const noRelease = "none"
+
 // Flags holds the command-line flags that configure the probe server and the checks of the wrapped command.
 type Flags struct {
 	address, liveness, readiness string
@@ -48,12 +51,16 @@ func (f *Flags) AddFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.liveness, "liveness-check", "", "The `check` that /healthz runs while this replica leads: an http:// or https:// URL that must return a status from 200 to 399, tcp://HOST:PORT, or exec:SHELL-COMMAND.")
 	flags.StringVar(&f.readiness, "readiness-check", "", "The `check` that /readyz runs while this replica leads, written like --liveness-check.")
 	flags.DurationVar(&f.startupLimit, "startup-limit", defaultStartupLimit, "How long the command may take to pass --liveness-check for the first time, after each start. Until then, /healthz succeeds. Use this instead of a startup probe or initialDelaySeconds. With --release, also how long a new release may take to pass its trial.")
-	flags.StringVar(&f.release, "release", "", "The `name` of this replica's release, such as the Pod's label pod-template-hash. One replica of a new release asks the coordinator for the lease, whatever its version, and tries the command. /readyz fails on all replicas of the release until the command has passed --readiness-check, and again if it fails in the next two minutes, so a broken release stops its rollout. Default: a standby is ready without a trial.")
+	flags.StringVar(&f.release, "release", "", "The `name` of this replica's release, such as the Pod's label pod-template-hash. One replica of a new release asks the coordinator for the lease, whatever its version, and tries the command. /readyz fails on all replicas of the release until the command has passed --readiness-check, and again if it fails in the next two minutes, so a broken release stops its rollout. With none, a standby is ready without a trial, so a broken release can replace every replica. Required with --http, unless you pass --once.")
 }
 
 // Probes validates the flags, and returns the Probes that they configure. The error lists every invalid flag.
-func (f *Flags) Probes(log logr.Logger) (*Probes, error) {
+func (f *Flags) Probes(log logr.Logger, runsOnce bool) (*Probes, error) {
 	var errs []error
+	release := f.release
+	if release == noRelease {
+		release = ""
+	}
 	checkFromFlag := func(flag, value string) *check {
 		if value == "" {
 			return nil
@@ -65,27 +72,32 @@ func (f *Flags) Probes(log logr.Logger) (*Probes, error) {
 		return newCheck(run, log.WithValues("check", flag))
 	}
 	p := &Probes{
-		address: f.address, startupLimit: f.startupLimit, release: f.release, log: log,
+		address: f.address, startupLimit: f.startupLimit, release: release, log: log,
 		liveness: checkFromFlag("--liveness-check", f.liveness), readiness: checkFromFlag("--readiness-check", f.readiness),
 	}
 	if _, _, err := net.SplitHostPort(f.address); f.address != "" && err != nil {
 		errs = append(errs, fmt.Errorf("--http=%s: must be an address such as :4040", f.address))
 	}
-	startupLimitApplies := f.liveness != "" || f.release != "" && f.readiness != ""
+	startupLimitApplies := f.liveness != "" || release != "" && f.readiness != ""
 	switch {
 	case f.startupLimit < 0:
 		errs = append(errs, fmt.Errorf("--startup-limit=%s: must not be negative", f.startupLimit))
 	case f.startupLimit != defaultStartupLimit && !startupLimitApplies:
 		errs = append(errs, fmt.Errorf("--startup-limit=%s: needs --liveness-check, or --release and --readiness-check", f.startupLimit))
 	}
-	return p, errors.Join(append(errs, f.validateRelease())...)
+	return p, errors.Join(append(errs, f.validateRelease(runsOnce))...)
 }
 
-func (f *Flags) validateRelease() error {
+func (f *Flags) validateRelease(runsOnce bool) error {
 	violations := validation.IsValidLabelValue(f.release)
 	switch {
-	case !f.flagSet.Changed("release"):
+	case !f.flagSet.Changed("release") && f.address != "" && !runsOnce:
+		return fmt.Errorf("--http=%s: needs --release, since a standby does not run the command; pass --release=$(RELEASE) to try each release "+
+			"before its standbys are ready, or --release=none to let them be ready untried; see docs/tasks/any-program.md#stop-a-broken-release", f.address)
+	case !f.flagSet.Changed("release"), f.release == noRelease:
 		return nil
+	case runsOnce:
+		return errors.New("--release and --once: use only one of these flags")
 	case f.release == "":
 		return errors.New("--release: must not be empty; the Pods of a Deployment have the label pod-template-hash, and those of a StatefulSet or DaemonSet controller-revision-hash")
 	case len(violations) > 0:

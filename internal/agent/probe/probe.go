@@ -100,8 +100,7 @@ const minRunWithCheck, minRunWithoutCheck = time.Second, 5 * time.Second
 
 // Trial returns the test of whether a new release works. The test uses the readiness check, or else the liveness check.
 func (p *Probes) Trial() release.Trial {
-	unhealthy := func() bool { return p.liveness != nil && p.liveness.failing.Load() }
-	return release.Trial{Release: p.release, Limit: p.startupLimit, Unhealthy: unhealthy, Await: func(ctx context.Context) {
+	return release.Trial{Release: p.release, Limit: p.startupLimit, Unhealthy: p.FailsLiveness, Await: func(ctx context.Context) {
 		commandCheck := cmp.Or(p.readiness, p.liveness)
 		if commandCheck == nil {
 			sleep(ctx, minRunWithoutCheck)
@@ -111,6 +110,9 @@ func (p *Probes) Trial() release.Trial {
 		commandCheck.waitUntilPassing(ctx)
 	}}
 }
+
+// FailsLiveness reports whether the command has failed its last liveness probe.
+func (p *Probes) FailsLiveness() bool { return p.liveness != nil && p.liveness.failing.Load() }
 
 // errCheckFailed omits the cause, which is only logged: it may contain a password, and any client that reaches the Pod can send a probe.
 var errCheckFailed = errors.New("this replica leads, and its command fails the check; the log says why")

@@ -233,14 +233,16 @@ func parse(t *testing.T, args ...string) (*Probes, error) {
 	if err := set.Parse(args); err != nil {
 		t.Fatal(err)
 	}
-	return f.Probes(logr.Discard())
+	return f.Probes(logr.Discard(), false)
 }
 
 func TestFlags(t *testing.T) {
 	for args, want := range map[string]string{
 		"":             "",
-		"--http=:4040": "",
-		"--http=:4040 --liveness-check=https://localhost/ --readiness-check=tcp://localhost:40 --startup-limit=0": "",
+		"--http=:4040": "pass --release=$(RELEASE) to try each release before its standbys are ready, or --release=none",
+		"--http=:4040 --release=none --readiness-check=tcp://localhost:40 --startup-limit=5m": "needs --liveness-check",
+		"--release=none": "",
+		"--http=:4040 --release=none --liveness-check=https://localhost/ --readiness-check=tcp://localhost:40 --startup-limit=0": "",
 		"--http=4040":                                         "--http=4040: must be an address",
 		"--liveness-check=http://localhost/":                  "--liveness-check=http://localhost/: needs --http",
 		"--http=:4040 --readiness-check=localhost:80":         "--readiness-check=localhost:80: must be a URL",
@@ -261,6 +263,20 @@ func TestFlags(t *testing.T) {
 	}
 }
 
+func TestOnceNeedsNoRelease(t *testing.T) {
+	for release, isRefused := range map[string]bool{"": false, "--release=none": false, "--release=7d4b9": true} {
+		var f Flags
+		set := pflag.NewFlagSet("", pflag.ContinueOnError)
+		f.AddFlags(set)
+		if err := set.Parse(strings.Fields("--http=:4040 " + release)); err != nil {
+			t.Fatal(err)
+		}
+		if p, err := f.Probes(logr.Discard(), true); (err != nil) != isRefused || !isRefused && p.Trial().Release != "" {
+			t.Errorf("%q: %v", release, err)
+		}
+	}
+}
+
 func TestAddressInUse(t *testing.T) {
 	taken, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -268,7 +284,7 @@ func TestAddressInUse(t *testing.T) {
 	}
 	defer func() { _ = taken.Close() }()
 	flag := "--http=" + taken.Addr().String()
-	p, err := parse(t, flag)
+	p, err := parse(t, flag, "--release=none")
 	if err != nil {
 		t.Fatal(err)
 	}

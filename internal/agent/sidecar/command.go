@@ -19,7 +19,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -30,6 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/agent/options"
 	"github.com/lease-coordinator/coordinator/internal/agent/route"
 	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
@@ -57,7 +57,8 @@ func NewCommand() *cobra.Command {
   GET /events   The same JSON as server-sent events: one immediately, and one for each change.
   POST /lead    Needs --lead-on-request. Waits until this Pod leads, and then responds with a stream of events. Keep
                 the request open while your program does the leader's work. The event "end" gives a deadline: stop the
-                work by then, and close the request. After you close the request, the lease moves to another Pod. The
+                work by then, and close the request. While the sidecar can renew the lease, each event "extended" gives
+                a later deadline, up to --drain-limit. After you close the request, the lease moves to another Pod. The
                 response header Lease-Fencing-Token has a number that grows with each new leader (the fencing token).
                 If several clients in the Pod send this request, only one of them leads at a time.
   POST /resign  Gives up the lease, and responds when that is done. With ?for=1m, the Pod stays out of the election
@@ -80,7 +81,7 @@ other containers, so the next leader starts only after your program has exited.`
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
 			environment := asIn2016(os.Getenv, os.Hostname)
-			config, err := shared.Config(environment)
+			config, err := shared.Config("sidecar", environment)
 			if err != nil {
 				return err
 			}
@@ -91,13 +92,11 @@ other containers, so the next leader starts only after your program has exited.`
 			if f.watch {
 				return f.runWatching(command, config, router)
 			}
-			if config.DrainLimit == 0 {
-				config.DrainLimit = config.LeaseDuration - config.RenewDeadline
-			}
+			times := options.StopTimesOf(config)
 			if !command.Flags().Changed("notice") {
-				f.notice = min(f.notice, config.DrainLimit/2)
+				f.notice = min(f.notice, times.Assured()/2)
 			}
-			return f.run(command.Context(), config, router)
+			return f.run(command.Context(), config, times, router)
 		},
 	}
 	fs := command.Flags()
@@ -106,7 +105,7 @@ other containers, so the next leader starts only after your program has exited.`
 	fs.StringVar(&f.socket, "socket", "", "The `path` of a Unix socket to serve HTTP on. Only processes of the same user or group can connect.")
 	fs.BoolVar(&f.watch, "watch", false, "Take no part in the election, and only tell whether another process of this Pod holds the Lease, such as an operator with its own leader election. Needs $POD_NAME, and permission to list and watch the Lease.")
 	fs.BoolVar(&f.onRequest, "lead-on-request", false, "Serve POST /lead, and take part in the election only while a client has such a request open. By default, the Pod can lead without any client.")
-	fs.DurationVar(&f.notice, "notice", 2*time.Second, "How long the sidecar keeps the lease after it starts to report that this Pod no longer leads. This gives programs that poll the sidecar time to stop. Does not apply to clients of POST /lead. Must be shorter than --drain-limit. If you do not set this flag, the wait is at most half of --drain-limit.")
+	fs.DurationVar(&f.notice, "notice", 2*time.Second, "How long the sidecar keeps the lease after it starts to report that this Pod no longer leads. This gives programs that poll the sidecar time to stop. Does not apply to clients of POST /lead. Must be shorter than --drain-limit, and than --lease-duration minus --renew-deadline. If you do not set this flag, the wait is at most half of these.")
 	fs.BoolVar(&f.kill, "kill", false, "If a client of POST /lead does not stop in time when leadership ends, kill the client's container. Requires --socket, and shareProcessNamespace: true in the Pod's spec.")
 	return command
 }
@@ -122,11 +121,8 @@ func asIn2016(getenv func(string) string, hostname func() (string, error)) func(
 	}
 }
 
-func (f *flags) run(ctx context.Context, config candidate.Config, router *route.Router) error {
-	if spare := config.LeaseDuration - config.RenewDeadline; spare > 0 && config.DrainLimit > spare {
-		return fmt.Errorf("--drain-limit=%s: must be at most --lease-duration minus --renew-deadline (%s), because a sidecar cannot shorten a deadline that it has given to its client", config.DrainLimit, spare)
-	}
-	if err := f.validate(config.DrainLimit); err != nil {
+func (f *flags) run(ctx context.Context, config candidate.Config, times options.StopTimes, router *route.Router) error {
+	if err := f.validate(times.Assured()); err != nil {
 		return err
 	}
 	mode := standing
@@ -135,7 +131,7 @@ func (f *flags) run(ctx context.Context, config candidate.Config, router *route.
 	}
 	s := newSidecar(settings{
 		lease: types.NamespacedName{Namespace: config.Namespace, Name: config.LeaseName},
-		mode:  mode, notice: f.notice, drainLimit: config.DrainLimit, kills: f.kill, log: config.Logger,
+		mode:  mode, notice: f.notice, StopTimes: times, kills: f.kill, log: config.Logger,
 	})
 	config.Lead = router.During(func(ctx context.Context) error {
 		term, _ := candidate.TermFromContext(ctx)
@@ -166,13 +162,10 @@ func (f *flags) run(ctx context.Context, config candidate.Config, router *route.
 	return err
 }
 
-// watchingFlags are those that have a meaning with --watch.
-var watchingFlags = []string{"watch", "election", "election-namespace", "kubeconfig", "http", "socket", "service", "leader-label", "v"}
-
 func (f *flags) runWatching(command *cobra.Command, config candidate.Config, router *route.Router) error {
 	var faults []error
 	command.Flags().Visit(func(flag *pflag.Flag) {
-		if !slices.Contains(watchingFlags, flag.Name) {
+		if !podinfo.IsWatchingFlag(flag.Name) {
 			faults = append(faults, fmt.Errorf("--%s cannot be combined with --watch, which takes no part in the election", flag.Name))
 		}
 	})
@@ -206,10 +199,10 @@ func (f *flags) serve(ctx context.Context, s *sidecar) error {
 	return nil
 }
 
-func (f *flags) validate(drainLimit time.Duration) error {
+func (f *flags) validate(assured time.Duration) error {
 	var faults []error
-	if f.notice < 0 || f.notice >= drainLimit {
-		faults = append(faults, fmt.Errorf("--notice=%s must be shorter than --drain-limit, which is %s", f.notice, drainLimit))
+	if f.notice < 0 || f.notice >= assured {
+		faults = append(faults, fmt.Errorf("--notice=%s must be shorter than %s: both --drain-limit, and --lease-duration minus --renew-deadline", f.notice, assured))
 	}
 	if f.kill && f.socket == "" {
 		faults = append(faults, errors.New("--kill needs --socket, which identifies the client process"))

@@ -28,7 +28,7 @@ func TestFlags(t *testing.T) {
 	}{
 		{flags{notice: 2 * time.Second}, ""},
 		{flags{notice: 5*time.Second - 1}, ""},
-		{flags{notice: 5 * time.Second}, "--notice=5s must be shorter than --drain-limit, which is 5s"},
+		{flags{notice: 5 * time.Second}, "--notice=5s must be shorter than 5s: both --drain-limit"},
 		{flags{notice: -1}, "--notice=-1ns"},
 		{flags{kill: true}, "--kill needs --socket"},
 		{flags{kill: true, socket: "/s"}, ""},

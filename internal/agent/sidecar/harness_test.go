@@ -32,6 +32,7 @@ import (
 	"github.com/go-logr/logr/testr"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/agent/options"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 )
@@ -42,8 +43,9 @@ const self = "pod-a"
 type election struct {
 	lead    func(ctx context.Context, token fencing.Token, claimLeft func() time.Duration) error
 	changed func()
-	// claimLeft is how long the claim holds when the term ends.
-	claimLeft time.Duration
+	// claimLeft returns how long the claim holds, and cause is why a term ends.
+	claimLeft func() time.Duration
+	cause     error
 	// rival takes the lease when this candidate gives it up, if set.
 	rival string
 
@@ -62,7 +64,7 @@ type election struct {
 var errVacancy = errors.New("the term ends")
 
 func newElection() *election {
-	return &election{claimLeft: 15 * time.Second, stands: true, news: make(chan struct{}, 1), holder: candidate.Holder{Stale: true}}
+	return &election{claimLeft: func() time.Duration { return 15 * time.Second }, cause: errVacancy, stands: true, news: make(chan struct{}, 1), holder: candidate.Holder{Stale: true}}
 }
 
 func (e *election) Run(ctx context.Context) error {
@@ -92,7 +94,7 @@ func (e *election) term(ctx context.Context) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		_ = e.lead(term, fencing.MustParseToken(strconv.Itoa(e.version)), func() time.Duration { return e.claimLeft })
+		_ = e.lead(term, fencing.MustParseToken(strconv.Itoa(e.version)), e.claimLeft)
 	}()
 	for e.Standing() && ctx.Err() == nil {
 		select {
@@ -104,7 +106,7 @@ func (e *election) term(ctx context.Context) {
 	e.holder = candidate.Holder{Seen: time.Now()}
 	e.mu.Unlock()
 	e.changed()
-	cancel(errVacancy)
+	cancel(e.cause)
 	<-done
 	e.see(e.rival)
 	e.mu.Lock()
@@ -216,7 +218,8 @@ type pod struct {
 func start(t *testing.T, change ...func(*settings, *election)) *pod {
 	t.Helper()
 	settings := settings{
-		lease: types.NamespacedName{Namespace: "ns", Name: "l"}, notice: 2 * time.Second, drainLimit: 5 * time.Second, log: testr.New(t),
+		lease: types.NamespacedName{Namespace: "ns", Name: "l"}, notice: 2 * time.Second, log: testr.New(t),
+		StopTimes: options.StopTimes{Drain: 5 * time.Second, Margin: 5 * time.Second},
 	}
 	e := newElection()
 	for _, f := range change {

@@ -16,12 +16,16 @@ package sidecar
 
 import (
 	"bufio"
+	"encoding/json"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
 // A client leads from the response on, is told when to stop, and the lease moves only after it has closed its request.
@@ -62,21 +66,61 @@ func TestLead(t *testing.T) {
 	})
 }
 
-func TestDeadlineIsWithinTheClaim(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		p := start(t, withRequests, func(_ *settings, e *election) { e.claimLeft = 4 * time.Second })
-		client := p.open("POST", "/lead")
-		client.leads()
-		client.said()
-		p.Withdraw()
-		if end := client.said(); !strings.Contains(end, `"seconds":3.5,`) {
-			t.Errorf("the client was told %q, want 3.5 seconds", end)
-		}
-		client.close()
-		if err := p.end(); err != nil {
-			t.Error(err)
-		}
-	})
+// Each deadline is within the claim and the drain limit, and only a renewal extends it.
+func TestDeadlines(t *testing.T) {
+	const s = time.Second
+	for name, test := range map[string]struct {
+		cause error
+		// The claim lasts until claimEnd after the end of the term, and is renewed every 2 s if renews is set.
+		claimEnd    time.Duration
+		renews      bool
+		first, last time.Duration
+	}{
+		"a hand-off":                  {candidate.ErrEndOfTerm, 15 * s, true, 14500 * time.Millisecond, 24500 * time.Millisecond},
+		"a hand-off before an outage": {candidate.ErrEndOfTerm, 15 * s, false, 14500 * time.Millisecond, 14500 * time.Millisecond},
+		"an outage":                   {candidate.ErrLostLease, 4 * s, false, 3500 * time.Millisecond, 3500 * time.Millisecond},
+		"another Pod has the lease":   {candidate.ErrLostLease, 15 * s, false, 4500 * time.Millisecond, 4500 * time.Millisecond},
+		"a failed health check":       {candidate.ErrLostLease, 15 * s, true, 4500 * time.Millisecond, 24500 * time.Millisecond},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ended := time.Now()
+			p := start(t, withRequests, func(settings *settings, e *election) {
+				settings.Drain, e.cause = 25*s, test.cause
+				e.claimLeft = func() time.Duration {
+					if test.renews {
+						return test.claimEnd - time.Since(ended)%(2*s)
+					}
+					return test.claimEnd - time.Since(ended)
+				}
+			})
+			request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://127.0.0.1:4040/lead", nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			response, err := p.http.Do(request)
+			if err != nil {
+				t.Fatal(err)
+			}
+			p.Withdraw()
+			var events []string
+			var deadlines []time.Duration
+			for lines := bufio.NewScanner(response.Body); time.Since(ended) < 30*s && lines.Scan(); {
+				var e ending
+				if event, found := strings.CutPrefix(lines.Text(), "event: "); found {
+					events = append(events, event)
+				} else if json.Unmarshal([]byte(strings.TrimPrefix(lines.Text(), "data: ")), &e) == nil && e.Deadline != "" {
+					deadlines = append(deadlines, time.Since(ended)+time.Duration(e.Seconds*1000)*time.Millisecond)
+				}
+			}
+			isInOrder := slices.Equal(events[:2], []string{"leading", "end"}) && !slices.Contains(events[2:], "end") && slices.IsSorted(deadlines)
+			if !isInOrder || deadlines[0] != test.first || deadlines[len(deadlines)-1] != test.last {
+				t.Errorf("%s: the events %q have the deadlines %v", name, events, deadlines)
+			}
+			if err := errors.Join(response.Body.Close(), p.end()); err != nil {
+				t.Error(err)
+			}
+		})
+	}
 }
 
 // A client that leads hears something so often that it can tell a sidecar that is suspended from one with nothing to say.

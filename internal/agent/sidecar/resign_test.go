@@ -23,6 +23,8 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+
+	"github.com/lease-coordinator/coordinator/internal/agent/options"
 )
 
 // serveElection serves a candidate on a real socket.
@@ -34,7 +36,7 @@ func serveElection(t testing.TB) (e *election, socket string) {
 		t.Fatal(err)
 	}
 	e = newElection()
-	s := newSidecar(settings{log: logr.Discard(), drainLimit: time.Second})
+	s := newSidecar(settings{log: logr.Discard(), StopTimes: options.StopTimes{Drain: time.Second, Margin: time.Second}})
 	s.candidate, e.lead, e.changed = e, s.lead, s.refresh
 	result := make(chan error, 1)
 	go func() { result <- s.run(t.Context(), listeners...) }()

@@ -22,6 +22,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -29,6 +30,8 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/agent/options"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 	"github.com/lease-coordinator/coordinator/pkg/fencing"
 )
@@ -63,8 +66,8 @@ type settings struct {
 	mode  mode
 	// notice is how long the lease is kept after the end of a term for the sake of clients that only ask who leads.
 	notice time.Duration
-	// drainLimit is how long a client may take to stop.
-	drainLimit time.Duration
+	// StopTimes are how long a client may take to stop.
+	options.StopTimes
 	// kills is set if a client that has not stopped by then is killed.
 	kills bool
 	log   logr.Logger
@@ -101,10 +104,11 @@ func newSidecar(s settings) *sidecar {
 type client struct {
 	// peer is the process that made it, if that may be killed.
 	peer *peer
-	// turn has the fencing token once the client leads, and end the end of its term. closed is closed by the end of the request.
-	turn   chan fencing.Token
-	end    chan ending
-	closed chan struct{}
+	// turn has the fencing token once the client leads, end has the end of its term, and extended the latest deadline after that.
+	// closed is closed by the end of the request.
+	turn          chan fencing.Token
+	end, extended chan ending
+	closed        chan struct{}
 }
 
 // ending tells a client that its term ends.
@@ -167,7 +171,7 @@ func (s *sidecar) lead(ctx context.Context, token fencing.Token, claimLeft func(
 	})
 	switch {
 	case working != nil:
-		s.stop(working, context.Cause(ctx), min(s.drainLimit, claimLeft()))
+		s.stop(working, context.Cause(ctx), claimLeft)
 	case !served:
 		s.giveNotice()
 	}
@@ -178,20 +182,53 @@ func (s *sidecar) lead(ctx context.Context, token fencing.Token, claimLeft func(
 	return nil
 }
 
-// stop tells a client that its term ends within limit, and waits until it has closed its request.
-func (s *sidecar) stop(c *client, why error, limit time.Duration) {
-	// What is killed needs a moment to be gone.
-	left := limit - min(limit/5, 500*time.Millisecond)
-	c.end <- ending{Deadline: stamp(time.Now().Add(left)), Seconds: left.Seconds(), Reason: why.Error()}
-	timer := time.NewTimer(left)
-	defer timer.Stop()
-	select {
-	case <-c.closed:
-		return
-	case <-timer.C:
-		s.kill(c)
+// extensionPeriod is how often a client that is stopping may get a later deadline.
+const extensionPeriod = 100 * time.Millisecond
+
+// stop tells a client that its term ends, and waits until it has closed its request. A deadline cannot be taken back, so each is within the
+// claim, and only a renewal extends it.
+func (s *sidecar) stop(c *client, why error, claimLeft func() time.Duration) {
+	now := time.Now()
+	drainEnd, claimEnd := now.Add(s.Drain), now.Add(claimLeft())
+	limit := min(s.Drain, claimEnd.Sub(now))
+	if errors.Is(why, candidate.ErrLostLease) {
+		// Another Pod may hold the lease already.
+		limit = min(limit, s.Margin)
 	}
+	// What is killed needs a moment to be gone.
+	reserve := min(limit/5, 500*time.Millisecond)
+	deadline := now.Add(limit - reserve)
+	c.end <- endingAt(deadline, why)
+	for time.Now().Before(deadline) {
+		select {
+		case <-c.closed:
+			return
+		case <-time.After(min(extensionPeriod, time.Until(deadline))):
+		}
+		// The two clocks differ by a little at each reading.
+		if renewed := time.Now().Add(claimLeft()); renewed.Sub(claimEnd) > extensionPeriod/2 {
+			claimEnd = renewed
+			if later := slices.MinFunc([]time.Time{claimEnd, drainEnd}, time.Time.Compare).Add(-reserve); later.After(deadline) {
+				deadline = later
+				c.extend(endingAt(deadline, why))
+			}
+		}
+	}
+	s.kill(c)
 	<-c.closed
+}
+
+func endingAt(deadline time.Time, why error) ending {
+	return ending{Deadline: stamp(deadline), Seconds: time.Until(deadline).Truncate(time.Millisecond).Seconds(), Reason: why.Error()}
+}
+
+// extend replaces an extension that the client has not taken yet.
+func (c *client) extend(to ending) {
+	select {
+	case <-c.extended:
+	default:
+	}
+	c.extended <- to
 }
 
 func (s *sidecar) kill(c *client) {
@@ -254,8 +291,8 @@ func (s *sidecar) healthy() error {
 // run serves clients and takes part in elections until ctx is done. It returns an error if either ends before, and if a client
 // that has led does not stop: the process then has to end at once, so that nothing releases the lease.
 func (s *sidecar) run(ctx context.Context, listeners ...net.Listener) error {
-	ctx, leave := context.WithCancel(ctx)
-	defer leave()
+	ctx, leave := context.WithCancelCause(ctx)
+	defer leave(nil)
 	s.leaving = ctx
 	defer context.AfterFunc(ctx, s.abandon)()
 	s.refresh()
@@ -276,7 +313,7 @@ func (s *sidecar) run(ctx context.Context, listeners ...net.Listener) error {
 		select {
 		case err := <-failed:
 			fault = errors.Join(fault, err)
-			leave()
+			leave(protocol.Failed)
 		case err := <-s.abandoned:
 			return errors.Join(fault, err)
 		case err := <-ended:

@@ -83,7 +83,7 @@ func (s *sidecar) serveEvents(w http.ResponseWriter, r *http.Request) {
 // serveLead responds once this Pod leads and the client's turn has come, and tells it when its term ends. However the request
 // ends, that says that the client's work has stopped.
 func (s *sidecar) serveLead(w http.ResponseWriter, r *http.Request) {
-	c := &client{turn: make(chan fencing.Token, 1), end: make(chan ending, 1), closed: make(chan struct{})}
+	c := &client{turn: make(chan fencing.Token, 1), end: make(chan ending, 1), extended: make(chan ending, 1), closed: make(chan struct{})}
 	if s.kills {
 		var err error
 		if c.peer, err = peerOf(r.Context().Value(connection{}).(net.Conn)); err != nil {
@@ -111,10 +111,14 @@ func (s *sidecar) serveLead(w http.ResponseWriter, r *http.Request) {
 	ping := time.NewTicker(pulse)
 	defer ping.Stop()
 	text := fmt.Sprintf("event: leading\ndata: %s\n\n", encode(s.current()))
+	// No extension may precede the end.
+	var extended <-chan ending
 	for out.send(text) == nil {
 		select {
 		case e := <-c.end:
-			text = fmt.Sprintf("event: end\ndata: %s\n\n", encode(e))
+			text, extended = fmt.Sprintf("event: end\ndata: %s\n\n", encode(e)), c.extended
+		case e := <-extended:
+			text = fmt.Sprintf("event: extended\ndata: %s\n\n", encode(e))
 		case <-ping.C:
 			text = silence
 		case <-r.Context().Done():

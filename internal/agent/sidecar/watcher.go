@@ -25,10 +25,11 @@ import (
 	"github.com/go-logr/logr"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/watch"
+	watchtools "k8s.io/client-go/tools/watch"
 	"k8s.io/utils/ptr"
 
+	"github.com/lease-coordinator/coordinator/internal/agent/leaseclient"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
@@ -148,24 +149,14 @@ func (w *watcher) followOnce(ctx context.Context, leases chan<- *coordinationv1.
 	if err != nil {
 		return err
 	}
-	defer events.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case event, more := <-events.ResultChan():
-			switch l, isLease := event.Object.(*coordinationv1.Lease); {
-			case !more || ctx.Err() != nil:
-				return nil
-			case !isLease:
-				return apierrors.FromObject(event.Object)
-			case event.Type == watch.Deleted:
-				send(&coordinationv1.Lease{})
-			default:
-				send(l)
-			}
-		}
+	err = leaseclient.Until(ctx, events, func(l *coordinationv1.Lease) (bool, error) {
+		send(l)
+		return false, nil
+	})
+	if ctx.Err() != nil || errors.Is(err, watchtools.ErrWatchClosed) {
+		return nil
 	}
+	return err
 }
 
 // Holder returns who leads at this moment.

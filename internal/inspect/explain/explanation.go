@@ -60,8 +60,10 @@ type Explanation struct {
 	Plain *Plain `json:"plain,omitempty"`
 	// ProofOfDeath is set while a coordinated lease has a leader.
 	ProofOfDeath *ProofOfDeath `json:"proofOfDeath,omitempty"`
-	// Releases lists the releases of a wrapped command that are on trial, or wait after a failure. Their standbys do not register.
+	// Releases lists the releases of a wrapped command that are on trial, or wait after a failure. Their standbys withdraw.
 	Releases []Release `json:"releases,omitempty"`
+	// Once is set if the last attempt of a command with --once has failed.
+	Once *OnceFailure `json:"once,omitempty"`
 	// Ranking has the admissible candidates, best first and the holder first among its equals, then the others by name.
 	Ranking []Standing `json:"ranking"`
 	// Action is what the coordinator does next. Subject is the candidate that the action, or else the reason, is about.
@@ -154,6 +156,7 @@ func New(f *election.Explanation, pods PodLookup) *Explanation {
 			x.StoppingUntil = &metav1.Time{Time: until}
 		}
 		x.Releases = waitingReleases(trial.ReleasesOf(f.Lease.Annotations), x.Holder, f.Now)
+		x.Once = onceFailureOf(f.Lease)
 	}
 	x.FallbackStrategy = string(f.Fallback)
 	if f.Defined != nil && strategy.BuiltInNamed(f.Strategy) == nil {

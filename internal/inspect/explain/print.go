@@ -100,6 +100,9 @@ func (x *Explanation) text(limit int) []byte {
 	for _, release := range x.Releases {
 		head = append(head, []string{"Trial:", release.Sentence})
 	}
+	if x.Once != nil {
+		head = append(head, []string{"Once:", x.Once.Sentence})
+	}
 	if x.Selector != "" {
 		head = append(head, []string{"Pods:", x.Selector})
 	}

@@ -36,6 +36,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
@@ -44,6 +45,8 @@ type Manager struct {
 	manager.Manager
 	// lock is nil without leader election.
 	lock *candidate.ResourceLock
+	// told is the context of Start.
+	told context.Context
 }
 
 // New replaces ctrl.NewManager. The manager registers as a candidate once its caches have synced, and starts its controllers when it
@@ -86,21 +89,41 @@ func New(config candidate.Config, restConfig *rest.Config, options manager.Optio
 	if err != nil {
 		return nil, fmt.Errorf("making the manager: %w", err)
 	}
+	m := &Manager{Manager: mgr, lock: lock}
 	if lock != nil {
-		if err := mgr.Add(lock.Runnable()); err != nil {
+		if err := mgr.Add(candidacy{lock.Runnable(), m}); err != nil {
 			return nil, fmt.Errorf("adding the candidate to the manager: %w", err)
 		}
 		if err := mgr.AddReadyzCheck("can-lead", func(*http.Request) error { return lock.CanLead() }); err != nil {
 			return nil, fmt.Errorf("adding the candidate's readiness check to the manager: %w", err)
 		}
 	}
-	return &Manager{mgr, lock}, nil
+	return m, nil
+}
+
+// candidacy runs the lock, and tells a manager that fails from one that was told to stop. A runnable's own context ends in both cases.
+type candidacy struct {
+	*candidate.Runnable
+	manager *Manager
+}
+
+func (c candidacy) Start(ctx context.Context) error {
+	running, stop := context.WithCancelCause(context.WithoutCancel(ctx))
+	defer stop(nil)
+	defer context.AfterFunc(ctx, func() {
+		if told := c.manager.told; told != nil && told.Err() == nil {
+			stop(protocol.Failed)
+		}
+		stop(nil)
+	})()
+	return c.Runnable.Start(running)
 }
 
 // Start runs the manager until ctx is done, and then returns nil. If leadership ends before that, it returns an error, as with plain
 // leader election. After a hand-off, that error wraps candidate.ErrEndOfTerm. Either way the process must exit. In a Deployment, the
 // container is restarted as a standby.
 func (m *Manager) Start(ctx context.Context) error {
+	m.told = ctx
 	err := m.Manager.Start(ctx)
 	// The manager returns an Aggregate only if its shutdown failed too.
 	_, failedToStop := errors.AsType[utilerrors.Aggregate](err)

@@ -106,7 +106,8 @@ func (a *Server) coordinateOnce() {
 	candidates := maps.Clone(a.Objects[OurResource])
 	maps.Copy(candidates, a.Objects[candidateResource])
 	for _, name := range slices.Sorted(maps.Keys(candidates)) {
-		if _, marked := Child(Meta(Clone(candidates[name])), "annotations")[v1alpha1.IneligibleAnnotation]; !marked {
+		_, marked := Child(Meta(Clone(candidates[name])), "annotations")[v1alpha1.IneligibleAnnotation]
+		if !marked && Spec(Clone(candidates[name]))["renewTime"] != nil {
 			best = name
 			break
 		}

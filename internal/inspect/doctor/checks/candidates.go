@@ -259,7 +259,7 @@ func (x *examination) checkPriority(c Candidate, f *findings) {
 func (x *examination) checkCandidateAnnotations(c Candidate, f *findings) {
 	resource := values{"RESOURCE": c.Resource}
 	switch {
-	case c.IneligibleAt(x.Now) == "":
+	case !c.IsBarredAt(x.Now):
 	case c.IneligibleUntil.IsZero():
 		f.add(candidateIneligible, c.about(), "marked never to lead: "+c.Ineligible, resource)
 	default:

@@ -89,8 +89,8 @@ type LeasePolicySpec struct {
 	// +optional
 	Preemption LeasePreemption `json:"preemption,omitempty"`
 
-	// ignoreCordons keeps leadership on a node that is cordoned. If it is not set, a leader moves only if it is a registered candidate that
-	// can yield without exiting, a static Pod, or a component of the control plane.
+	// ignoreCordons keeps leadership on a node that is cordoned. If it is not set, a leader moves only if it is a static Pod, a
+	// component of the control plane, or a registered candidate that can yield without exiting and is no wrapper or sidecar.
 	// +optional
 	IgnoreCordons *bool `json:"ignoreCordons,omitempty"`
 

@@ -417,3 +417,32 @@ func TestStopping(t *testing.T) {
 		})
 	}
 }
+
+func TestLeaseCandidateAfterAnExit(t *testing.T) {
+	for name, test := range map[string]struct {
+		args []string
+		// left is the reason on the LeaseCandidate, or "" if that is deleted.
+		left string
+	}{
+		"finished work":  {[]string{"--", "true"}, ""},
+		"a failure":      {[]string{"--", "false"}, "Failed"},
+		"a failed start": {[]string{"--", bad(t, "\x7fELF")}, "Failed"},
+		"a failed round": {[]string{"--once=v2", "--once-attempts=1", "--", "false"}, "Failed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			api, kubeconfig := serve(t)
+			api.ServeOnly("coordination.k8s.io/v1beta1")
+			api.Appoint("other")
+			p := execute(t, lead(kubeconfig, test.args...)...)
+			await(t, "the registration", func() bool { return api.Get("leasecandidates", "me") != nil })
+			api.Appoint("me")
+			p.code()
+			object := api.Get("leasecandidates", "me")
+			if (object == nil) != (test.left == "") || object != nil && (fakeapi.Child(fakeapi.Meta(object), "annotations")[v1alpha1.ResignationAnnotation] != test.left ||
+				fakeapi.Child(fakeapi.Meta(object), "labels")[v1alpha1.WrapperLabel] != "exec") {
+				t.Errorf("it has left %v", object)
+			}
+		})
+	}
+}

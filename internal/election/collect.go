@@ -53,10 +53,11 @@ func (e *evaluation) collectSucceeded() Decision {
 }
 
 // succeededOnHost reports whether the candidate has had a successor on its host since before its TTL ended. A superseded
-// registration does not count: its process is asked through the other one.
+// registration does not count: its process is asked through the other one. Nor does one that was left behind for a process of its name.
 func (e *evaluation) succeededOnHost(v *Verdict) bool {
 	o := v.Observed
-	return !o.succeeded.IsZero() && !v.Superseded && o.succeeded.Before(o.lastSign().Add(e.Settings.CandidateTTL))
+	awaitsItsProcess := v.IsLeftBehind() && strategy.HostOf(v.Name) == ""
+	return !o.succeeded.IsZero() && !v.Superseded && !awaitsItsProcess && o.succeeded.Before(o.lastSign().Add(e.Settings.CandidateTTL))
 }
 
 // collectFrom deletes the registrations that have left two pings unanswered since the time that expiry returns. It

@@ -46,7 +46,8 @@ func TestShownPodsHaveFastFailover(t *testing.T) {
 		}
 		text, err := fs.ReadFile(root, file)
 		for _, document := range documentsOf(file, string(text)) {
-			if ofCandidate.MatchString(document) {
+			// A block that begins with a command changes lines of a Pod that its page has shown.
+			if ofCandidate.MatchString(document) && !strings.HasPrefix(document, "command:") {
 				seen[file] = true
 				t.Run(file, func(t *testing.T) { checkFastFailover(t, templateOf(t, document)) })
 			}

@@ -244,7 +244,7 @@ func TestWorkThatEndsByItself(t *testing.T) {
 			if err := a.ended(); !errors.Is(err, want) || (err == nil) != (want == nil) {
 				t.Errorf("Run returned %v, want %v", err, want)
 			}
-			if api.Holder() != "" || api.Get(candidateResource, "a") != nil {
+			if api.Holder() != "" || stateOf(api, "a") != map[bool]string{true: "deleted", false: "Failed"}[want == nil] {
 				t.Errorf("holder %q, candidate %v", api.Holder(), api.Get(candidateResource, "a"))
 			}
 			if a.Check(nil) == nil {

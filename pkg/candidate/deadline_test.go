@@ -222,7 +222,7 @@ func TestAfterTheDeadline(t *testing.T) {
 		a.quit <- nil
 		a.stubborn = false
 		pass(14 * time.Second)
-		if a.IsLeader() || api.Get(candidateResource, "a") != nil {
+		if a.IsLeader() || stateOf(api, "a") != "Failed" {
 			t.Error("it takes part right after its work has stopped at last")
 		}
 		pass(time.Minute)

@@ -18,6 +18,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,6 +32,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/test/support/fakeapi"
 )
 
@@ -291,4 +293,16 @@ func (p *player) claimLeft() (time.Duration, bool) {
 		return 0, false
 	}
 	return held.left(), true
+}
+
+// stateOf returns "stands", "deleted", or the reason for which the LeaseCandidate was left behind.
+func stateOf(api *fakeapi.Server, identity string) string {
+	object := api.Get(candidateResource, identity)
+	switch {
+	case object == nil:
+		return "deleted"
+	case spec(object)["renewTime"] == nil:
+		return fmt.Sprint(child(meta(object), "annotations")[v1alpha1.ResignationAnnotation])
+	}
+	return "stands"
 }

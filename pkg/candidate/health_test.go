@@ -17,6 +17,7 @@ package candidate
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -44,7 +45,7 @@ func TestHealth(t *testing.T) {
 		a.sick(errors.New("sick"))
 		pass(4 * time.Second)
 		within(t, "the resignation", a.only("told to stop").Sub(sick), 3*time.Second)
-		if !b.IsLeader() || api.Get(candidateResource, "a") != nil {
+		if !b.IsLeader() || stateOf(api, "a") != "Unhealthy" {
 			t.Errorf("leader %q, candidate %v", b.Leader(), api.Get(candidateResource, "a"))
 		}
 		a.sick(nil)
@@ -88,14 +89,13 @@ func TestFirstSuccess(t *testing.T) {
 			c.FallbackAfter = 10 * time.Second
 		})
 		pass(time.Minute)
-		for _, r := range api.Asked(begun) {
-			if r.Verb != "GET" && r.Verb != "LIST" && r.Verb != "WATCH" {
-				t.Errorf("before the first success, it asks the API server to %s", r)
-			}
+		writes := slices.DeleteFunc(api.Asked(begun), func(r fakeapi.Request) bool { return r.Verb == "GET" || r.Verb == "LIST" || r.Verb == "WATCH" })
+		if len(writes) != 1 || stateOf(api, "a") != "Unhealthy" {
+			t.Errorf("before the first success, it writes %v, and its LeaseCandidate is %v", writes, api.Get(candidateResource, "a"))
 		}
 		a.sick(nil)
 		pass(1100 * time.Millisecond)
-		if api.Get(candidateResource, "a") == nil {
+		if stateOf(api, "a") != "stands" {
 			t.Error("it is no candidate after the first success")
 		}
 		pass(8 * time.Second)

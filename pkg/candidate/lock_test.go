@@ -126,8 +126,14 @@ func operate(t *testing.T, api *fakeapi.Server, identity string, change ...func(
 // withdrawn fails unless the candidate has left nothing behind.
 func (o *operator) withdrawn(api *fakeapi.Server) {
 	o.t.Helper()
-	if api.Get(candidateResource, o.Identity()) != nil {
-		o.t.Errorf("the LeaseCandidate of %s is still there", o.Identity())
+	o.resigned(api, "deleted")
+}
+
+// resigned fails unless the candidate has ended, with its LeaseCandidate in that state.
+func (o *operator) resigned(api *fakeapi.Server, want string) {
+	o.t.Helper()
+	if got := stateOf(api, o.Identity()); got != want {
+		o.t.Errorf("the LeaseCandidate of %s: %s, want %s", o.Identity(), got, want)
 	}
 	if api.Holder() == o.Identity() {
 		o.t.Errorf("%s still holds the lease", o.Identity())
@@ -166,7 +172,7 @@ func TestManagerLeads(t *testing.T) {
 		if err := b.ended(); !errors.Is(err, ErrEndOfTerm) || errors.Is(err, ErrLostLease) || !strings.Contains(err.Error(), `"a"`) {
 			t.Errorf("Start returned %v", err)
 		}
-		b.withdrawn(api)
+		b.resigned(api, "Restarting")
 		alternate(t, a.player, b.player)
 		if err := a.end(); err != nil {
 			t.Error(err)
@@ -306,7 +312,7 @@ func TestManagerThatIsNotHealthy(t *testing.T) {
 		if err := a.ended(); !errors.Is(err, ErrLostLease) || !strings.Contains(err.Error(), "not healthy") {
 			t.Errorf("Start returned %v", err)
 		}
-		a.withdrawn(api)
+		a.resigned(api, "Unhealthy")
 		pass(time.Second)
 		// Resignation, preference, transfer and take-up: the controllers stop before a successor is chosen.
 		within(t, "the hand-off", b.only("starts").Sub(a.only("stops")), 5*time.Millisecond)
@@ -429,7 +435,7 @@ func TestManagerThatDoesNotWait(t *testing.T) {
 		if at := a.only("stops"); a.only("returned").Before(at) || api.Holder() == "a" {
 			t.Errorf("holder %q", api.Holder())
 		}
-		a.withdrawn(api)
+		a.resigned(api, "RenewalFailed")
 	})
 }
 
@@ -490,7 +496,7 @@ func TestLockThatIsWiredWrongly(t *testing.T) {
 			if err := a.ended(); err == nil || !strings.Contains(err.Error(), "LeaderElectionResourceLockInterface") {
 				t.Errorf("Start returned %v", err)
 			}
-			a.withdrawn(api)
+			a.resigned(api, "Failed")
 		})
 	})
 	t.Run("no Runnable", func(t *testing.T) {

@@ -220,7 +220,7 @@ func TestManagerThatEndsByItself(t *testing.T) {
 		if err := <-result; !errors.Is(err, broken) {
 			t.Errorf("RunManager returned %v", err)
 		}
-		if api.Holder() != "" || api.Get(candidateResource, "a") != nil {
+		if api.Holder() != "" || stateOf(api, "a") != "Failed" {
 			t.Errorf("held by %q after the end", api.Holder())
 		}
 	})

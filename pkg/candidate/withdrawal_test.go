@@ -44,7 +44,7 @@ func TestWithdrawal(t *testing.T) {
 
 		a.Withdraw()
 		pass(time.Second)
-		if a.IsLeader() || !b.IsLeader() || a.Leader() != "b" || api.Get(candidateResource, "a") != nil {
+		if a.IsLeader() || !b.IsLeader() || a.Leader() != "b" || stateOf(api, "a") != "Withdrawn" {
 			t.Errorf("the leader is %q, candidate %v", a.Leader(), api.Get(candidateResource, "a"))
 		}
 		within(t, "the hand-off", b.only("starts").Sub(a.only("stops")), 50*time.Millisecond)

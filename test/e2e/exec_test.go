@@ -205,7 +205,7 @@ func TestExecAnswersProbes(t *testing.T) {
 	start := func(name, address string) *framework.Candidate {
 		w, err := proxy.Node().StartExec(a.ctx, framework.ProgramOptions{
 			Namespace: a.ns, Lease: "example-exec", Name: name, Args: append([]string{
-				"--http=" + address, "--liveness-check=" + program.URL, "--readiness-check=exec:test -e " + readyFile,
+				"--http=" + address, "--release=none", "--liveness-check=" + program.URL, "--readiness-check=exec:test -e " + readyFile,
 			}, shortDurations...),
 		}, "sh", "-c", `exec "$JOURNAL"`)
 		a.must(err)

@@ -18,8 +18,6 @@ import (
 	"strings"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/test/internal/framework"
 )
@@ -53,19 +51,21 @@ func TestLongJob(t *testing.T) {
 		if !said(former, "job begins") || said(former, "job finishes") != finishes {
 			t.Errorf("after %s, the job should have finished: %t\n%s", how, finishes, former.LogTail(20))
 		}
-		a.eventually(former.Identity+" to exit, so that its files go", func() bool { return !former.Running() })
 	}
 	first := start(a.node, "first")
 	a.eventually("a leader", func() bool { return said(first, "daemon starts") })
 
 	second := start(a.node, "second")
-	a.createAll(&corev1.Node{Name: "node-first", Spec: corev1.NodeSpec{Unschedulable: true}})
+	if code, output := a.node.Leasectl(a.ctx, "handoff", a.lease, "--yes", "--wait=false"); code != 0 {
+		t.Fatal(output)
+	}
 	a.eventually("the leader to say that it waits", func() bool { return !protocol.WorkStopsBy(a.get()).IsZero() })
 	until := protocol.Timestamp(protocol.WorkStopsBy(a.get()))
 	if _, output := a.node.Leasectl(a.ctx, "explain", a.lease, "-o=wide"); !strings.Contains(output, "until "+until) && !said(second, "daemon starts") {
 		t.Errorf("explain does not say that the work may take until %s:\n%s", until, output)
 	}
-	succeeds(first, second, "a cordon", true)
+	succeeds(first, second, "a hand-off", true)
+	a.must(first.Terminate(a.ctx))
 
 	third := start(proxy.Node(), "third")
 	a.must(second.Terminate(a.ctx))

@@ -16,7 +16,6 @@ package e2e
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -77,7 +76,7 @@ func (i *incident) switchToRecreate() {
 	var patched appsv1.Deployment
 	i.must(i.client.Get(i.Context(), client.ObjectKey{Namespace: i.namespace, Name: i.deployment.Name}, &patched))
 	i.deployment.Spec.Strategy, i.deployment.Spec.MinReadySeconds = patched.Spec.Strategy, patched.Spec.MinReadySeconds
-	i.program().Command = slices.DeleteFunc(i.program().Command, func(word string) bool { return strings.HasPrefix(word, "--release=") })
+	i.program().Command[slices.Index(i.program().Command, "--release=$(RELEASE)")] = "--release=none"
 }
 
 // rollOutOrUndo deploys a release, waits for it with the page's command, and returns what that prints.

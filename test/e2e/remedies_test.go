@@ -130,30 +130,37 @@ func brokenProxyIsNativeSidecar(i *incident) {
 }
 
 func daemonSetHasNoReadinessCheck(i *incident) {
+	i.stopRolloutOfDaemonSet()
+	i.must(i.client.Update(i.Context(), i.daemonSetOf(nextRelease)))
+	i.waitFor("a good release to replace all Pods", servesWith(nextRelease, daemonSetNodes))
+}
+
+const daemonSetNodes = 3
+
+// stopRolloutOfDaemonSet installs a DaemonSet as the page says, and rolls out a broken release until its trial has failed.
+func (i *incident) stopRolloutOfDaemonSet() {
 	leftOut := i.codeAfter("In a DaemonSet, leave out")
 	i.program().Command = slices.DeleteFunc(i.program().Command, func(word string) bool { return strings.HasPrefix(word, leftOut+"=") })
 	i.program().Args = []string{"--start-time=5s"}
 	release := slices.IndexFunc(i.program().Env, func(v corev1.EnvVar) bool { return v.Name == "RELEASE" })
 	i.program().Env[release].ValueFrom.FieldRef.FieldPath = "metadata.labels['" + appsv1.ControllerRevisionHashLabelKey + "']"
-	daemonSetOf := func(release twinRelease) *appsv1.DaemonSet {
-		d := i.workloadOf(release).(*appsv1.Deployment)
-		d.Spec.Template.Spec.Affinity = nil
-		return &appsv1.DaemonSet{ObjectMeta: d.ObjectMeta, Spec: appsv1.DaemonSetSpec{Selector: d.Spec.Selector, Template: d.Spec.Template}}
-	}
-	const nodes = 3
-	servesWith := func(release twinRelease, ready int) func(twinSample) bool {
-		return func(now twinSample) bool { return now.answered && countReady(now.pods, release) == ready }
-	}
-	i.must(i.prepare(i.Context(), nodes))
-	i.must(i.client.Create(i.Context(), daemonSetOf(firstRelease)))
-	i.waitFor("the first release to serve", servesWith(firstRelease, nodes))
+	i.must(i.prepare(i.Context(), daemonSetNodes))
+	i.must(i.client.Create(i.Context(), i.daemonSetOf(firstRelease)))
+	i.waitFor("the first release to serve", servesWith(firstRelease, daemonSetNodes))
 
-	i.must(i.client.Update(i.Context(), daemonSetOf(brokenRelease)))
+	i.must(i.client.Update(i.Context(), i.daemonSetOf(brokenRelease)))
 	i.awaitFailedTrial()
-	i.waitFor("the old release to serve again, with all Pods but one", servesWith(firstRelease, nodes-1))
+	i.waitFor("the old release to serve again, with all Pods but one", servesWith(firstRelease, daemonSetNodes-1))
+}
 
-	i.must(i.client.Update(i.Context(), daemonSetOf(nextRelease)))
-	i.waitFor("a good release to replace all Pods", servesWith(nextRelease, nodes))
+func (i *incident) daemonSetOf(release twinRelease) *appsv1.DaemonSet {
+	d := i.workloadOf(release).(*appsv1.Deployment)
+	d.Spec.Template.Spec.Affinity = nil
+	return &appsv1.DaemonSet{ObjectMeta: d.ObjectMeta, Spec: appsv1.DaemonSetSpec{Selector: d.Spec.Selector, Template: d.Spec.Template}}
+}
+
+func servesWith(release twinRelease, ready int) func(twinSample) bool {
+	return func(now twinSample) bool { return now.answered && countReady(now.pods, release) == ready }
 }
 
 func undoEndsOutages(i *incident) {

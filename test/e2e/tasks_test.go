@@ -19,14 +19,15 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 	"uuid"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/diff"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
@@ -110,9 +111,9 @@ func TestTasks(t *testing.T) {
 	task("a sidecar", programPage, askSidecar)
 	task("traffic to the leader", trafficPage, func(a *arena, r *reader) {
 		r.env = append(r.env, "POD_NAMESPACE="+a.ns, "POD_NAME=web-1", "POD_IPS=10.0.0.1")
-		manifest, err := r.on(programPage).page.Block("### In a Pod", "yaml")
+		sample, err := filepath.Abs("../../config/samples/exec")
 		a.must(err)
-		r.runs("kubectl apply -f " + r.has("manifest.yaml", manifest))
+		r.runs("kubectl apply -f " + sample + "/rights.yaml -f " + sample + "/deployment.yaml")
 		r.follows("## Create the Service")
 		r.types("## Run the program")
 		// No kubelet runs here, so the flag that the patch has added goes to a process. TestTwins runs the Pods.
@@ -265,16 +266,12 @@ func documentedTest(a *arena, t *reader) {
 	}
 }
 
-func TestPageOfTheWrapperPrintsTheSample(t *testing.T) {
+func TestPageOfTheWrapperPrintsPartOfTheSample(t *testing.T) {
 	m := twinManual{t}
-	var files []string
-	for _, name := range []string{"rights.yaml", "deployment.yaml"} {
-		text, err := os.ReadFile("../../config/samples/exec/" + name)
-		m.must(err)
-		_, afterLicence, _ := strings.Cut(string(text), "apiVersion")
-		files = append(files, "apiVersion"+afterLicence)
-	}
-	if printed, want := m.block(programPage, "### In a Pod", "yaml"), strings.TrimSpace(strings.Join(files, "---\n")); printed != want {
-		t.Errorf("%s prints\n%s\nbut the sample is\n%s", programPage, printed, want)
+	sample := m.install(readObjects(t, "../../config/samples/exec/deployment.yaml")).deployment.Spec.Template
+	merged := sample.DeepCopy()
+	m.merge(merged, m.block(programPage, "### In a Pod", "yaml"))
+	if !reflect.DeepEqual(*merged, sample) {
+		t.Errorf("%s differs from the sample:\n%s", programPage, diff.Diff(sample, *merged))
 	}
 }

@@ -52,8 +52,6 @@ type twinRow struct {
 	trialCost twinCost
 	// missesHang is where the manual says that a release which hangs rolls out.
 	missesHang twinCost
-	// exitsToYield is where the manual says that a leader's container restarts when a cordon ends its term.
-	exitsToYield twinCost
 }
 
 // installation is a workload whose first container runs the team's program, and what is applied with it. It has one Service.
@@ -101,8 +99,6 @@ var oneLeaderServes = twinCost{page: "docs/tasks/route-traffic.md", sentence: "C
 // trialServesNothing lasts for the manifest's --startup-limit, and then until the leader has asked for relief.
 var trialServesNothing = twinCost{page: programPage, sentence: "No replica serves during the trial", perChange: 30*time.Second + 2*trial.PollPeriod}
 
-var wrapperExits = twinCost{page: programPage, sentence: "the kubelet starts a new container as a standby"}
-
 var sidecarMissesHang = twinCost{page: programPage, sentence: "So does one that hangs, unless its own container has a readiness probe"}
 
 func twinRows(t *testing.T) ([]twinRow, twinPrograms) {
@@ -139,7 +135,7 @@ func twinRows(t *testing.T) ([]twinRow, twinPrograms) {
 
 	rows := []twinRow{
 		{name: "operator", ours: moved, plain: plainOperator},
-		{name: "wrapped server", ours: m.wrappedServer(), plain: plainServer, cost: oneLeaderServes, trialCost: trialServesNothing, exitsToYield: wrapperExits},
+		{name: "wrapped server", ours: m.wrappedServer(), plain: plainServer, cost: oneLeaderServes, trialCost: trialServesNothing},
 		{name: "sidecar", ours: sidecar, plain: patientServer, cost: oneLeaderServes, missesHang: sidecarMissesHang},
 		{name: "adopted Deployment", ours: adopted, plain: plainOperator, polls: true},
 		{name: "adopted StatefulSet", ours: adopted.asStatefulSet(), plain: plainOperator.asStatefulSet(), polls: true},
@@ -171,10 +167,9 @@ func (m twinManual) adopt(i installation, lease string) installation {
 	return i
 }
 
-// wrappedServer is the page's manifest, with what the page on routing adds to it.
+// wrappedServer is the sample of exec, with what the page on routing adds to it.
 func (m twinManual) wrappedServer() installation {
-	printed, err := framework.ReadObjects(strings.NewReader(m.block(programPage, "### In a Pod", "yaml")))
-	m.must(err)
+	printed := slices.Concat(readObjects(m, "../../config/samples/exec/rights.yaml"), readObjects(m, "../../config/samples/exec/deployment.yaml"))
 	_, quoted, _ := strings.Cut(m.block(trafficPage, "## Run the program", "sh"), "--patch=")
 	operations, err := yaml.YAMLToJSON([]byte(strings.Trim(quoted, "'")))
 	m.must(err)

@@ -68,8 +68,6 @@ type twinColumn struct {
 	hangs bool
 	// crashes says that the leader ends without a release of its lease.
 	crashes bool
-	// cordonsEarly says that a cordon moves the leader long before its Pod is evicted.
-	cordonsEarly bool
 }
 
 var twinColumns = []twinColumn{
@@ -81,7 +79,7 @@ var twinColumns = []twinColumn{
 	{name: "rollback of that", play: (*twin).undoBroken, want: rolloutComplete, hangs: true},
 	{name: "crash", play: (*twin).crash, want: rolloutComplete, kills: true, crashes: true},
 	{name: "drain", play: func(w *twin, ctx context.Context) (rolloutResult, error) { return w.drain(ctx, 0) }, want: rolloutComplete, kills: true},
-	{name: "early cordon", play: func(w *twin, ctx context.Context) (rolloutResult, error) { return w.drain(ctx, 20*time.Second) }, want: rolloutComplete, kills: true, cordonsEarly: true},
+	{name: "early cordon", play: func(w *twin, ctx context.Context) (rolloutResult, error) { return w.drain(ctx, 20*time.Second) }, want: rolloutComplete, kills: true},
 	{name: "scaled rollout", play: (*twin).rollOutAndScale, want: rolloutComplete},
 }
 
@@ -108,7 +106,7 @@ var twinChecks = []func(*testing.T, twinCell){
 }
 
 func (p *twinPair) run(t *testing.T, site *twinSite) {
-	for _, cost := range []twinCost{p.row.cost, p.row.trialCost, p.row.missesHang, p.row.exitsToYield} {
+	for _, cost := range []twinCost{p.row.cost, p.row.trialCost, p.row.missesHang} {
 		cost.isDocumented(t)
 	}
 	ours, plain := site.newTwin(t, p.row.ours, p.replicas), site.newTwin(t, p.row.plain, p.replicas)
@@ -209,11 +207,7 @@ func noMoreIdleness(t *testing.T, c twinCell) {
 }
 
 func noMoreRestarts(t *testing.T, c twinCell) {
-	limit := c.plain.restarts
-	if c.column.cordonsEarly && c.row.exitsToYield != (twinCost{}) {
-		limit++
-	}
-	if c.ours.restarts > limit {
+	if c.ours.restarts > c.plain.restarts {
 		t.Errorf("good containers restarted %d times, and the twin's %d times", c.ours.restarts, c.plain.restarts)
 	}
 }

@@ -76,5 +76,5 @@ func (f *faults) drawCordonPolicy() {
 
 // outlastsCordon reports whether the leader stays until its Pod is evicted (rule 27).
 func (l *leadership) outlastsCordon(leader *Candidate) bool {
-	return l.w.policy == nil && (leader.exitsToYield() || l.adopted() && !leader.Static)
+	return l.w.policy == nil && (leader.exitsToYield() || leader.Wrapper || l.adopted() && !leader.Static)
 }

@@ -29,7 +29,7 @@ const (
 	byDeletion remedy = "deleting its Pod"
 	byHandOff  remedy = "a hand-off"
 	byDrain    remedy = "a drain"
-	byCordon   remedy = "a cordon"
+	byCordon   remedy = "a cordon that its policy follows"
 )
 
 var allRemedies = []remedy{byDeletion, byHandOff, byDrain, byCordon}
@@ -81,6 +81,7 @@ func (s *service) move(leader *Candidate, how remedy) {
 			s.violated("draining: %v", err)
 		}
 	case byCordon:
+		s.setPolicy(v1alpha1.LeasePolicySpec{IgnoreCordons: new(false)})
 		s.cordon(leader.host())
 	}
 }

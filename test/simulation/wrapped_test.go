@@ -84,7 +84,7 @@ func newService(st story, seed uint64, trace bool) *service {
 		s.AddCoordinator("coordinator", 0)
 	}
 	template := CandidateSpec{
-		Library: true, Prompt: true, Identity: PodAndRandom, Restart: SameName, RestartAfter: time.Second,
+		Library: true, Wrapper: true, Prompt: true, Identity: PodAndRandom, Restart: SameName, RestartAfter: time.Second,
 		observe: s.observe, lingers: 300 * time.Millisecond, windsDown: 100 * time.Millisecond,
 	}
 	if st.statefulSet {

@@ -23,7 +23,9 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/pkg/candidate"
 )
 
@@ -96,6 +98,7 @@ func TestConfig(t *testing.T) {
 			got.RestConfig, got.Logger, got.Healthy = nil, test.want.Logger, nil
 			want := test.want
 			want.LeaseName = "l"
+			want.Labels = labels.Merge(want.Labels, labels.Set{v1alpha1.WrapperLabel: "exec"})
 			orElse(&want.BinaryVersion, "0.0.1")
 			orElse(&want.LeaseDuration, 15*s)
 			orElse(&want.RenewDeadline, 10*s)
@@ -178,13 +181,13 @@ func TestNoCluster(t *testing.T) {
 	var o Options
 	o.AddFlags(pflag.NewFlagSet("test", pflag.ContinueOnError))
 	o.election = "ns/l"
-	_, err := o.Config(os.Getenv)
+	_, err := o.Config("exec", os.Getenv)
 	if want := "finding the API server: not running in a Pod, and there is no kubeconfig; give one with --kubeconfig"; err == nil || err.Error() != want {
 		t.Errorf("got  %v\nwant %s", err, want)
 	}
 	t.Setenv("KUBERNETES_SERVICE_HOST", "192.0.2.1")
 	t.Setenv("KUBERNETES_SERVICE_PORT", "443")
-	if _, err = o.Config(os.Getenv); err == nil || !strings.Contains(err.Error(), "automountServiceAccountToken") {
+	if _, err = o.Config("exec", os.Getenv); err == nil || !strings.Contains(err.Error(), "automountServiceAccountToken") {
 		t.Error(err)
 	}
 }

@@ -313,3 +313,27 @@ func TestWithoutLeaderElectionTheManagerIsOrdinary(t *testing.T) {
 		t.Errorf("requests: %v", asked)
 	}
 }
+
+func TestOnlyAManagerThatIsToldToStopDeletesItsLeaseCandidate(t *testing.T) {
+	t.Parallel()
+	api := fakeapi.New()
+	api.Coordinate(t.Context())
+	failing := start(t, api, "a", 0)
+	<-failing.working
+	broken := errors.New("broken")
+	if err := failing.Add(manager.RunnableFunc(func(context.Context) error { return broken })); err != nil {
+		t.Fatal(err)
+	}
+	if err := <-failing.result; !errors.Is(err, broken) {
+		t.Errorf("Start returned %v", err)
+	}
+	if left := api.Get("leasecandidates", "a"); left == nil || fakeapi.Child(fakeapi.Meta(left), "annotations")[v1alpha1.ResignationAnnotation] != "Failed" {
+		t.Errorf("the manager that failed has left %v", left)
+	}
+	restarted := start(t, api, "a", 0)
+	<-restarted.working
+	restarted.end(t)
+	if left := api.Get("leasecandidates", "a"); left != nil {
+		t.Errorf("the manager that was stopped has left %v", left)
+	}
+}

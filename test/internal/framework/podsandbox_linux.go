@@ -18,7 +18,9 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"syscall"
 
 	"golang.org/x/sys/unix"
 )
@@ -38,6 +40,13 @@ func isolateThread(host string, ip netip.Addr, account serviceAccountFiles) erro
 		return fmt.Errorf("mounting the service account: %w", err)
 	}
 	return nil
+}
+
+// asFirstProcess makes the command process 1 of a PID namespace, as a container's command is.
+func asFirstProcess(cmd *exec.Cmd) {
+	cmd.SysProcAttr.Cloneflags |= syscall.CLONE_NEWPID | syscall.CLONE_NEWNS
+	cmd.Args = append([]string{"sh", "-c", `mount -t proc proc /proc && exec "$0" "$@"`, cmd.Path}, cmd.Args[1:]...)
+	cmd.Path = "/bin/sh"
 }
 
 // isolateNetwork gives the calling thread a network with only a loopback device, which has all addresses of the network of ip.

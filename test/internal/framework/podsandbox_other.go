@@ -19,6 +19,7 @@ package framework
 import (
 	"errors"
 	"net/netip"
+	"os/exec"
 )
 
 func isolateThread(string, netip.Addr, serviceAccountFiles) error {
@@ -26,3 +27,5 @@ func isolateThread(string, netip.Addr, serviceAccountFiles) error {
 }
 
 func isolateNetwork(netip.Addr) error { return errors.New("only Linux has namespaces") }
+
+func asFirstProcess(*exec.Cmd) {}

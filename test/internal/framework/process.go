@@ -250,6 +250,7 @@ func (p *Process) spawnLocked() (*processRun, error) {
 	}
 	started := now()
 	if p.pod != nil {
+		asFirstProcess(cmd)
 		err = p.pod.do(cmd.Start)
 	} else {
 		err = spawn(cmd, p.host)

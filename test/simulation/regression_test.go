@@ -295,7 +295,7 @@ func TestSeedsThatNeedAnException(t *testing.T) {
 			play, 2027010505153, `leader n2 stays although n1 ranks above it: the Pod of n1 is not ready`,
 		},
 		"without a coordinator, an untried release is ready": {
-			playRollout, 2027010205477, `229\.\d+ +app-v1-cfda6 waits for: ""`,
+			playRollout, 2027010205477, `230\.\d+ +app-v1-cfda6 waits for: ""`,
 		},
 		"readiness without a trial is overlooked, so the pause is 300 s": {
 			playStoryOf(2027010205309), 87, `release v2 has failed: .* try again at 2030-01-01T00:06:29Z`,

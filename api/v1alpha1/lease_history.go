@@ -87,6 +87,9 @@ type LeaseTerm struct {
 	// leaderlessAtMost is an upper bound of leaderless. It is set only if that rests on a guess at the renew deadline of the former leader.
 	// +optional
 	LeaderlessAtMost *metav1.Duration `json:"leaderlessAtMost,omitempty"`
+	// idle is the part of leaderless in which no replica wanted the lease, as while its workload was scaled to zero.
+	// +optional
+	Idle *metav1.Duration `json:"idle,omitempty"`
 
 	// from is who held the lease before.
 	// +optional
@@ -180,8 +183,10 @@ const (
 	EndStoppedRenewing = "StoppedRenewing"
 	// EndOOMKilled says that the leader's container ran out of memory.
 	EndOOMKilled = "OOMKilled"
-	// EndExited says that the leader's container exited while it was renewing, or failed just after it had released the lease.
+	// EndExited says that the leader's work failed, or that its container exited while it was renewing or just after it had released the lease.
 	EndExited = "Exited"
+	// EndUnhealthy says that the leader stepped down because it failed its health check.
+	EndUnhealthy = "Unhealthy"
 	// EndEvicted says that the leader's Pod was evicted or preempted.
 	EndEvicted = "Evicted"
 	// EndRolledOut says that a rollout replaced the leader's Pod, or that the manifest of its static Pod was changed.
@@ -192,6 +197,8 @@ const (
 	EndNodeLost = "NodeLost"
 	// EndByCoordinator says that the coordinator told the leader to yield, or revoked its lease.
 	EndByCoordinator = "EndedByCoordinator"
+	// EndAheadOfServerStop says that the coordinator ended the term at an announced stop, and that the kube-apiserver has since stopped.
+	EndAheadOfServerStop = "AheadOfServerStop"
 	// EndReleased says that the leader released the lease, and that nothing shows why.
 	EndReleased = "Released"
 	// EndShutDown says that the leader shut down in an orderly way, but did not release the lease.

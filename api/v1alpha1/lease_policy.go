@@ -279,14 +279,20 @@ const (
 const (
 	// PolicyLeaderElected says that every lease has a leader.
 	PolicyLeaderElected = "LeaderElected"
-	// PolicyNoLeader says that a lease has no leader, or does not exist.
+	// PolicyNoLeader says that a lease should have a leader and has none, or does not exist.
 	PolicyNoLeader = "NoLeader"
+	// PolicyLeaderChanging says that a lease is between two leaders, and that the next one is not overdue.
+	PolicyLeaderChanging = "LeaderChanging"
+	// PolicyIdle says that a lease has no leader because no replica wants it. Every other lease has its leader.
+	PolicyIdle = "Idle"
 )
 
 // Reasons of the condition LeasePolicyReady, and of a LeaseStatus. Ready is false unless a reason says otherwise.
 const (
 	// PolicyCoordinated says that the coordinator chooses the leader. Ready is true.
 	PolicyCoordinated = "Coordinated"
+	// PolicyDryRun says that the coordinator would choose the leader, but is in a dry run. Ready is true.
+	PolicyDryRun = "DryRun"
 	// PolicyPending says that the coordinator has not started to coordinate the lease yet, or that its view of the Pods is not current. Ready
 	// is then Unknown.
 	PolicyPending = "Pending"

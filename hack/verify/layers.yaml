@@ -133,10 +133,14 @@ linters:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/policy/*.go"]
           allow: [*api, *protocol, *strategy]
+        election-leadership:
+          <<: *layer
+          files: ["!$test", "${base-path}/internal/election/leadership/**"]
+          allow: [*api, github.com/lease-coordinator/coordinator/internal/election$, *podinfo, *protocol, *strategy]
         election-policy-status:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/policy/status/**"]
-          allow: [*api, github.com/lease-coordinator/coordinator/internal/election$, github.com/lease-coordinator/coordinator/internal/election/policy$, *podcandidate, *podinfo, *protocol, *strategy]
+          allow: [*api, github.com/lease-coordinator/coordinator/internal/election$, github.com/lease-coordinator/coordinator/internal/election/leadership, github.com/lease-coordinator/coordinator/internal/election/policy$, *podcandidate, *podinfo, *protocol, *strategy]
         election-ledger:
           <<: *layer
           files: ["!$test", "${base-path}/internal/election/ledger/**"]
@@ -192,7 +196,7 @@ linters:
         cli-cmdbase:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/cmdbase/**"]
-          allow: [*api, *config, *console, *election, *inspect, *kube, *podinfo, *protocol, *shell, *strategy, *version]
+          allow: [*api, *config, *console, github.com/lease-coordinator/coordinator/internal/controller/history, *election, *inspect, *kube, *podinfo, *protocol, *shell, *strategy, *version]
         cli-adopt:
           <<: *layer
           files: ["!$test", "${base-path}/internal/cli/adopt/**"]

@@ -39,6 +39,9 @@ Leases and LeaseCandidates are correct.
 
 LEASE is NAME or NAMESPACE/NAME. If you omit LEASE, all leases of the namespace are explained.
 
+The dump of the example has every Pod's arguments and variables, so keep it private. For a bug report, use the commands
+in docs/tasks/troubleshooting.md instead.
+
 Exit codes: 0 done, 1 failed, 2 invalid arguments.`,
 		Example: snapshot.DumpExample + `
   coordinator explain -f dump.yaml

@@ -27,6 +27,7 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/inspect/status"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -91,7 +92,7 @@ candidates rank above it. Use --hold to change that time. Afterwards, the lease'
 				c.to = target.Name
 			}
 			until := after(on, hold)
-			if l := newListed(x); c.to != "" && l.Leader == c.to && l.State == status.Led {
+			if v := leadership.Of(x, nil); c.to != "" && v.Leader == c.to && status.StateOf(x, v) == leadership.Led {
 				if c.must = nil; hold <= 0 {
 					o.Say("%s already leads %s.", c.to, x.Key)
 					return nil

@@ -25,7 +25,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/duration"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
@@ -73,7 +73,7 @@ Without LEASE, all leases of the namespace are shown. -o html writes a timeline 
 			return printItems(streams.Out, &out, terms, false, func() error {
 				switch {
 				case out.name == "html":
-					return timeline.Write(streams.Out, terms, reportOn(read, keys, since).Sentences(), read.Now)
+					return timeline.Write(streams.Out, terms, read.Report(cmd.Context(), keys, since.start(read.Now)).Sentences(), read.Now)
 				case !out.text():
 					return encode(streams.Out, out.format, terms)
 				case len(terms) == 0:
@@ -132,7 +132,7 @@ func readHistories(ctx context.Context, r *cmdbase.Reading, on *cmdbase.Objects,
 		}
 	}
 	if on.API != nil {
-		switch err := fetchTerms(ctx, on, keys); {
+		switch err := on.FetchTerms(ctx, keys); {
 		case leaseapi.NotServed(err):
 			fmt.Fprintln(r.Streams.ErrOut, "warning: the LeaseHistory CRD is not installed, so only the last term is known; install it with 'kubectl apply -k config/crd'")
 		case err != nil:
@@ -150,27 +150,6 @@ func readHistories(ctx context.Context, r *cmdbase.Reading, on *cmdbase.Objects,
 	}
 	slices.SortFunc(keys, ledger.CompareKeys)
 	return r.Selected(on, slices.Compact(keys))
-}
-
-func fetchTerms(ctx context.Context, on *cmdbase.Objects, only []types.NamespacedName) error {
-	api, err := history.NewClient(on.API.Config)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithTimeout(ctx, max(cmdbase.AnswerTimeout, on.API.Config.Timeout))
-	defer cancel()
-	if len(only) == 1 {
-		on.Terms[only[0]], err = history.Read(ctx, api, only[0])
-		return err
-	}
-	var list v1alpha1.LeaseHistoryList
-	if err := api.List(ctx, &list, client.InNamespace(cmp.Or(on.Namespace, on.Only))); err != nil {
-		return fmt.Errorf("listing LeaseHistories: %w", err)
-	}
-	for _, h := range list.Items {
-		on.Terms[client.ObjectKeyFromObject(&h)] = h.Status.Terms
-	}
-	return nil
 }
 
 func printTerms(streams Streams, terms []timeline.Term, now time.Time, out *output, several bool) error {
@@ -228,25 +207,27 @@ func printTerms(streams Streams, terms []timeline.Term, now time.Time, out *outp
 	return printLosses(streams, terms, shown, out, several)
 }
 
-// leaderlessText says for how long the lease had no leader before the term, and how exactly that is known.
+// leaderlessText says for how long the lease had no leader before the term although a replica wanted it, and how exactly that is known.
 func leaderlessText(t v1alpha1.LeaseTerm) string {
 	const precision = 100 * time.Millisecond
-	switch {
-	case t.Leaderless == nil || t.Unobserved:
+	if t.Leaderless == nil || t.Unobserved {
 		return "?"
-	case t.LeaderlessAtMost != nil:
+	}
+	length := (t.Leaderless.Duration - ptr.Deref(t.Idle, metav1.Duration{}).Duration).Round(precision)
+	switch {
+	case t.LeaderlessAtMost != nil && t.Idle == nil:
 		return "<" + (t.LeaderlessAtMost.Truncate(precision) + precision).String()
 	case t.LeaderlessEstimated:
-		return "~" + t.Leaderless.Round(precision).String()
+		return "~" + length.String()
 	}
-	return t.Leaderless.Round(precision).String()
+	return length.String()
 }
 
 // printLosses says why terms have ended or have had gaps. The reason for which the next term began already tells of a release and a hand-off.
 func printLosses(streams Streams, terms []timeline.Term, shown func(string) string, out *output, several bool) error {
 	rows := [][]string{{"LEASE", "LEADER", "AT", "CAUSE", "DETAIL"}}
 	for _, t := range terms {
-		if !slices.Contains([]string{"", v1alpha1.EndReleased, v1alpha1.EndByCoordinator}, t.EndReason) {
+		if !slices.Contains([]string{"", v1alpha1.EndReleased, v1alpha1.EndByCoordinator, v1alpha1.EndAheadOfServerStop}, t.EndReason) {
 			at := "?"
 			if !t.Ended.IsZero() {
 				at = protocol.Timestamp(t.Ended.Time)

@@ -29,6 +29,7 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/inspect/explain"
 	"github.com/lease-coordinator/coordinator/internal/inspect/status"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -37,9 +38,9 @@ import (
 
 // listed is a lease in a list. Programs read it, so a removal needs an upgrade step.
 type listed struct {
-	Namespace string       `json:"namespace"`
-	Name      string       `json:"name"`
-	State     status.State `json:"state"`
+	Namespace string           `json:"namespace"`
+	Name      string           `json:"name"`
+	State     leadership.State `json:"state"`
 	// Strategy is the one that applies; "" for plain election, or if that is unknown.
 	Strategy string `json:"strategy"`
 	// Leader is who leads, and Node where; "" for nobody, or if that is unknown.
@@ -72,8 +73,8 @@ type listed struct {
 	pod string
 }
 
-func newListed(x *election.Explanation) listed {
-	l := listed{Namespace: x.Key.Namespace, Name: x.Key.Name, State: status.StateOf(x), Leader: x.Leader(), Candidates: len(x.Ranking), Sentence: x.Decision.Sentence(), Drains: x.Drains}
+func newListed(x *election.Explanation, verdict leadership.Verdict) listed {
+	l := listed{Namespace: x.Key.Namespace, Name: x.Key.Name, State: status.StateOf(x, verdict), Leader: x.Leader(), Candidates: len(x.Ranking), Sentence: x.Decision.Sentence(), Drains: x.Drains}
 	l.Strategy = string(x.Strategy)
 	if skew := x.Skew(); skew != "" {
 		l.Warnings = append(l.Warnings, "version skew: "+skew)
@@ -126,8 +127,10 @@ func NewList(streams Streams, cluster Cluster) *cobra.Command {
 		Long: `Show who leads each lease, for how long, and how many other candidates could take over. STATE is one of:
 
   Led      the lease has a leader
-  Moving   leadership is being transferred to another candidate
-  Vacant   the lease has no leader; the column FOR says for how long
+  Moving   the leader is changing, and the next one is not overdue
+  Vacant   the lease should have a leader, and has none; the column FOR says for how long
+  Idle     the lease has no leader, and no workload wants one
+  Unknown  the lease has no leader, and its workload could not be read
   Paused   coordination of the lease is paused
 
 The column OTHERS counts the candidates that could take over. It leaves out candidates that are on a drained node or seem
@@ -178,9 +181,8 @@ func printLeaseList(ctx context.Context, r *cmdbase.Reading, out *output, name s
 	if !again && (len(read.Locks(read.Now)) > 0 || slices.ContainsFunc(keys, ledOtherwise)) {
 		r.WarnIfAssumed(read)
 	}
-	for _, key := range keys {
-		x := read.Of(key)
-		l := newListed(x)
+	for _, x := range read.Explain(ctx, keys) {
+		key, l := x.Key, newListed(x, read.Verdict(x))
 		if why := read.View().StrategyUnknown(key); why != "" {
 			l.Sentence = "unknown: " + why
 		}

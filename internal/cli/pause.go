@@ -21,6 +21,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
@@ -52,8 +53,8 @@ func newPausing(streams Streams, cluster Cluster, paused, says string, command *
 		if err != nil {
 			return err
 		}
-		if paused != "" && cmdbase.IsPlain(x) {
-			cmdbase.Warn(streams, "%s uses plain leader election, which a pause does not affect", x.Key)
+		if paused != "" && cmdbase.IsPlain(x) && !leadership.WasCoordinated(x.Lease) {
+			return cmdbase.Refused("%s uses plain leader election, which a pause does not affect", x.Key)
 		}
 		says := says
 		if paused != "" && x.Adoption != nil {

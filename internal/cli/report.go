@@ -22,13 +22,10 @@ import (
 
 	"github.com/spf13/cobra"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/console"
-	"github.com/lease-coordinator/coordinator/internal/controller/history"
 	"github.com/lease-coordinator/coordinator/internal/inspect/report"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // NewReport returns the command report.
@@ -40,8 +37,9 @@ func NewReport(streams Streams, cluster Cluster) *cobra.Command {
 		Use:   "report [LEASE]",
 		Short: "Add up the time without a leader, and compare it with plain election",
 		Long: `Count each lease's changes of leader by cause, and add up how long it had no leader. PLAIN estimates that time under plain
-(uncoordinated) leader election. Only a failover after a reported exit counts as a gain, and a hand-off counts as a cost.
-UNKNOWN counts the changes that no coordinator saw; the times leave them out.
+(uncoordinated) leader election. Only a failover after a reported exit counts as a gain, and a hand-off counts as a cost,
+unless kube-apiserver then stopped as announced. The times leave out idle time, and the changes that no coordinator saw,
+which UNKNOWN counts. In a dry run, ADOPTED estimates the time with adoption in force.
 
 A history keeps 50 terms, so COVERED SINCE may be later than --since asks for. Without LEASE, all leases of the namespace
 are shown.`,
@@ -57,8 +55,11 @@ are shown.`,
 			if err != nil {
 				return err
 			}
+			if len(r.Files) > 0 && len(read.Leases("")) == 0 && len(read.Terms) == 0 && len(read.Candidates()) == 0 {
+				return cmdbase.Failed(fmt.Errorf("the dump has no Lease or LeaseHistory: it holds %s", read.Contents()))
+			}
 			keys, err := readHistories(cmd.Context(), r, read, name)
-			result := reportOn(read, keys, since)
+			result := read.Report(cmd.Context(), keys, since.start(read.Now))
 			if apierrors.IsForbidden(err) {
 				keys, err = r.Leases(read, name)
 				result = report.Unread(keys, "you may not read LeaseHistories", read.Now)
@@ -85,33 +86,6 @@ are shown.`,
 	r.AddAllNamespaces(fs)
 	r.AddFlags(command)
 	return command
-}
-
-// reportOn reports on leases whose histories have been read into the objects.
-func reportOn(on *cmdbase.Objects, keys []types.NamespacedName, since period) *report.Report {
-	if on.API == nil && len(on.Terms) == 0 {
-		return report.Unread(keys, "the dump has no LeaseHistory", on.Now)
-	}
-	histories := make([]report.History, len(keys))
-	for i, key := range keys {
-		x, lease := on.Of(key), on.View().Ledger.Known(key).Lease
-		h := report.History{Key: key, Terms: history.UpToDate(on.Terms[key], lease, x)}
-		switch {
-		case x.Leader() != "":
-		case len(x.Ranking) == 0 && on.View().PodsUnknown(key) == "" && !on.MissesKinds():
-			// The work is done, or the workload is scaled to zero.
-		case len(h.Terms) > 0 && !h.Terms[0].Ended.IsZero():
-			// The Lease shows only when it was last cleared or named.
-			h.VacantSince = h.Terms[0].Ended.Time
-		default:
-			h.VacantSince = x.VacantSince()
-		}
-		if protocol.HolderLeads(lease) {
-			h.LeaseDuration = protocol.Read(lease).Duration
-		}
-		histories[i] = h
-	}
-	return report.Of(histories, since.start(on.Now), on.Now)
 }
 
 func printReport(w io.Writer, out *output, r *report.Report, withNamespaces bool) error {

@@ -18,8 +18,12 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
+	"io"
 	"math"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -30,7 +34,10 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/cli/cmdbase"
 	"github.com/lease-coordinator/coordinator/internal/config"
 	"github.com/lease-coordinator/coordinator/internal/console"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
+	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/inspect/status"
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
@@ -42,6 +49,7 @@ import (
 func NewStatus(streams Streams, cluster Cluster) *cobra.Command {
 	r := cmdbase.NewReading(streams, cluster)
 	var out output
+	var wait time.Duration
 	command := &cobra.Command{
 		Use:   "status",
 		Short: "Show on one screen whether the coordinator and its leases are well",
@@ -49,29 +57,28 @@ func NewStatus(streams Streams, cluster Cluster) *cobra.Command {
 by state and strategy, and any drain, pause or hand-off that is pending. This covers all namespaces unless you pass
 --namespace.
 
-Exit codes: 0 a coordinator is active and every lease has a leader, 1 that could not be found out, 2 invalid flags,
-4 no coordinator is active, none handles a lease's namespace, or a lease has no leader.`,
+Healthy means that a coordinator is active, that doctor has no error about these leases, and that every setting is in
+force. A lease that is idle, or between two leaders, is no problem. Otherwise status names each reason, with the command
+to run next. If you may read only one namespace, the verdict is on its leases.
+
+Exit codes: 0 healthy, 1 that could not be found out, 2 invalid flags, 4 unhealthy.`,
 		Example: `  coordinator status
+  coordinator status --wait=5m
   coordinator status -o json | jq -r '.leases.leaderless[]'`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := out.parse(cluster); err != nil {
 				return err
 			}
+			if wait < 0 || wait > 0 && len(r.Files) > 0 {
+				return fmt.Errorf("--wait=%s must not be negative, and needs a cluster instead of --filename", wait)
+			}
+			asksForAll := r.AllNamespaces
 			r.AllNamespaces = r.AllNamespaces || r.Namespace() == ""
-			var pods listedPods
-			r.Meanwhile = func(ctx context.Context, api *clients.Set) {
-				pods = listCoordinatorPods(ctx, api, config.DefaultNamespace)
-			}
-			read, err := r.ReadWithoutPlacement(cmd.Context(), "")
+			s, err := awaitHealth(cmd.Context(), r, asksForAll, time.Now().Add(wait))
 			if err != nil {
 				return err
 			}
-			facts, err := factsOf(cmd.Context(), r, read, pods)
-			if err != nil {
-				return err
-			}
-			s := status.Of(facts)
 			if err := printItems(streams.Out, &out, []*status.Status{s}, true, func() error { return printStatus(streams, out.format, s) }); err != nil {
 				return err
 			}
@@ -87,6 +94,7 @@ Exit codes: 0 a coordinator is active and every lease has a leader, 1 that could
 	}
 	fs := command.Flags()
 	out.addFormat(fs)
+	fs.DurationVar(&wait, "wait", 0, "Look again until the result is healthy and no election is in progress, for at most this long. Then print the last result.")
 	r.AddAllNamespaces(fs)
 	fs.Lookup("all-namespaces").Usage = "Include the leases of all namespaces. This is the default without --namespace."
 	r.AddFlags(command)
@@ -94,8 +102,42 @@ Exit codes: 0 a coordinator is active and every lease has a leader, 1 that could
 	return command
 }
 
-func factsOf(ctx context.Context, r *cmdbase.Reading, read *cmdbase.Objects, pods listedPods) (status.Facts, error) {
-	f := status.Facts{Now: read.Now, Namespace: cmp.Or(read.Namespace, read.Only), API: status.API{Candidates: read.CandidateAPIs()}}
+// statusPollInterval is the pause between two looks of --wait.
+const statusPollInterval = 2 * time.Second
+
+// awaitHealth reads the status until it is healthy, or the deadline has passed. A failed read is tried again too.
+func awaitHealth(ctx context.Context, r *cmdbase.Reading, asksForAll bool, deadline time.Time) (*status.Status, error) {
+	for {
+		facts, err := readFacts(ctx, r, asksForAll)
+		s := status.Of(facts)
+		isElecting := func(x checks.JudgedLease) bool { return x.Verdict.State == leadership.Moving }
+		isSettled := err == nil && s.Health == status.Healthy && !slices.ContainsFunc(facts.Leases, isElecting)
+		if isSettled || err != nil && !cmdbase.IsFailure(err) || !time.Now().Before(deadline) {
+			return s, err
+		}
+		select {
+		case <-time.After(min(statusPollInterval, time.Until(deadline))):
+			// Each warning has been printed.
+			r.Streams.ErrOut = io.Discard
+		case <-ctx.Done():
+			return nil, cmdbase.Failed(ctx.Err())
+		}
+	}
+}
+
+func readFacts(ctx context.Context, r *cmdbase.Reading, asksForAll bool) (f status.Facts, err error) {
+	var pods listedPods
+	reader := doctor.NewLeaseReader(nil, "")
+	r.Meanwhile = func(ctx context.Context, api *clients.Set, namespace string) {
+		reader = doctor.NewLeaseReader(api, namespace)
+		fanout.All(func() { reader.ReadAhead(ctx) }, func() { pods = listCoordinatorPods(ctx, api, config.DefaultNamespace) },
+			func() { f.NamespaceIsMissing = cmdbase.IsMissingNamespace(ctx, api, r.Namespace()) })
+	}
+	read, err := r.ReadWithoutPlacement(ctx, "")
+	if err != nil {
+		return f, err
+	}
+	f.Now, f.Namespace, f.API.Candidates = read.Now, cmp.Or(read.Namespace, read.Only), read.CandidateAPIs()
 	if read.KnowsFieldsKept() {
 		f.API.FieldsKept = new(read.FieldsKept())
 	}
@@ -113,17 +155,41 @@ func factsOf(ctx context.Context, r *cmdbase.Reading, read *cmdbase.Objects, pod
 	case !read.SawAllLocks():
 		f.CoordinatorsUnknown = "its own Lease could not be read"
 	}
-	f.Pods, f.PodsUnknown = coordinatorPods(ctx, read, locks, pods)
 	switch {
-	case read.Only != "" && read.Namespace == "":
+	case read.Only != "" && asksForAll:
 		f.LeasesUnknown = "you may not list them"
 	case read.MissesKinds():
 		f.LeasesUnknown = "you may not list their candidates or policies"
 	}
-	keys, err := r.Selected(read, read.Coordinated(read.Namespace))
-	for _, key := range keys {
-		f.Leases = append(f.Leases, read.Of(key))
+	var known *checks.Facts
+	ctx, cancel := read.WithAnswerTimeout(ctx)
+	defer cancel()
+	fanout.All(func() { f.Pods, f.PodsUnknown = coordinatorPods(ctx, read, locks, pods) },
+		func() { known = reader.Facts(ctx, read.Cluster, read.Settings, f.Namespace, read.Now) })
+	known.Files, known.Namespaces = filesOf(locks, nil), config.NamespacesHandledBy(locks)
+	leases, findings := checks.ExamineLeases(known)
+	var keys []types.NamespacedName
+	for _, x := range leases {
+		if f.Namespace == "" || x.Key.Namespace == f.Namespace {
+			keys = append(keys, x.Key)
+		}
 	}
+	keys, err = r.Selected(read, keys)
+	slices.SortFunc(keys, ledger.CompareKeys)
+	selected := map[string]bool{}
+	for _, x := range leases {
+		if _, isSelected := slices.BinarySearchFunc(keys, x.Key, ledger.CompareKeys); isSelected {
+			f.Leases, selected["Lease "+x.Key.String()] = append(f.Leases, x), true
+			if p := x.Resolved.Policy; p != nil {
+				selected["LeasePolicy "+p.Key.String()] = true
+			}
+		}
+	}
+	f.Findings = slices.DeleteFunc(findings, func(found checks.Finding) bool {
+		isInNamespace := f.Namespace == "" || strings.Contains(found.Object, " "+f.Namespace+"/")
+		isAboutAll := found.Check == "coordinator" || found.Object == "" && found.Severity == checks.Unchecked
+		return !isAboutAll && !selected[found.Object] && (r.Selector != "" || !isInNamespace)
+	})
 	if len(f.Coordinators) > 0 && f.CoordinatorsUnknown == "" {
 		for _, key := range slices.CompactFunc(keys, func(a, b types.NamespacedName) bool { return a.Namespace == b.Namespace }) {
 			if !slices.ContainsFunc(locks, func(lock *coordinationv1.Lease) bool { return config.MayHandle(lock, key.Namespace) }) {

@@ -16,6 +16,7 @@ package console
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -24,7 +25,8 @@ import (
 	"unicode"
 	"unicode/utf16"
 
-	"sigs.k8s.io/yaml"
+	yaml2 "go.yaml.in/yaml/v2"
+	kjson "sigs.k8s.io/json"
 )
 
 // Format is an output format, as chosen with --output.
@@ -63,7 +65,13 @@ func ParseFormat(name string) (Format, error) {
 // escaped in JSON. In YAML they are replaced, because unquoted YAML strings have no escapes.
 func Encode(format Format, value any) ([]byte, error) {
 	if format == YAML {
-		document, err := yaml.Marshal(value)
+		// The names of the fields are those of JSON. A YAML parser cannot read that, because it refuses control characters.
+		var tree any
+		encoded, err := json.Marshal(value)
+		if err = cmp.Or(err, kjson.UnmarshalCaseSensitivePreserveInts(encoded, &tree)); err != nil {
+			return nil, err
+		}
+		document, err := yaml2.Marshal(tree)
 		return []byte(CleanLines(string(document))), err
 	}
 	var buffer bytes.Buffer

@@ -141,7 +141,7 @@ func run(ctx context.Context, o *config.Configuration, logger logr.Logger, setVe
 	}
 	c.policies = &policies.Controller{
 		Client: objects, Watches: c.watches, Scope: scope, WatchesPods: o.WatchPods, Settings: c.Settings, Update: c.reconciler.Update,
-		Active: func() bool { return c.mayWrite() && c.reconciler.Ready() == nil },
+		Active: func() bool { return c.isActive() && c.reconciler.Ready() == nil }, DryRun: c.DryRun,
 	}
 	c.metrics.ShowPolicies(c.policies.Readiness)
 	podWatcher := &pods.Watcher{Watches: c.watches, Scope: scope, Settings: c.Settings, Update: c.reconciler.Update}

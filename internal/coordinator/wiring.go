@@ -69,7 +69,7 @@ func (c *coordinator) isActive() bool {
 	return active
 }
 
-// mayWrite reports whether this coordinator may write more than histories: it is active, and not in a dry run.
+// mayWrite reports whether this coordinator may write more than histories and statuses: it is active, and not in a dry run.
 func (c *coordinator) mayWrite() bool { return c.isActive() && !c.DryRun() }
 
 // The following methods implement controller.Process.

@@ -245,6 +245,9 @@ func (e *evaluation) obstacle(c *Verdict) string {
 }
 
 func newerThan(c, older *Verdict) string {
+	if c.Emulation.Unreleased() {
+		return fmt.Sprintf("has no version, so it may be newer than %s of %s; --allow-skew permits that", older.Emulation.Text, older.Name)
+	}
 	return fmt.Sprintf("emulates %s, which is newer than %s of %s; --allow-skew permits that", c.Emulation.Text, older.Emulation.Text, older.Name)
 }
 

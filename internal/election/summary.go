@@ -15,6 +15,7 @@
 package election
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
@@ -30,6 +31,16 @@ func (x *Explanation) Standbys() int {
 	leader := x.Leader()
 	for i := range x.Ranking {
 		if c := &x.Ranking[i]; c.Name != leader && !c.Drained() && x.Live(c) {
+			n++
+		}
+	}
+	return n
+}
+
+// LiveCandidates counts the candidates that may lead, and are not known to be silent.
+func (x *Explanation) LiveCandidates() (n int) {
+	for i := range x.Ranking {
+		if c := &x.Ranking[i]; !c.Superseded && c.State != StateInadmissible && c.State != StateSuspect {
 			n++
 		}
 	}
@@ -95,11 +106,27 @@ func (x *Explanation) HandOffTime() time.Duration {
 	if leader := x.Leading(); leader == nil || leader.ObeysAnnotations {
 		return 0
 	}
-	// A hand-off has three steps: the leader's claim expires, the leader stops within one retry period, and the successor polls.
+	return (x.Claim.Duration + x.SuccessionTime(x.Claim.Duration)).Round(time.Second)
+}
+
+// SuccessionTime returns the longest time that a successful hand-off takes after a claim of that duration has ended: the leader stops
+// within one retry period, and the successor polls.
+func (x *Explanation) SuccessionTime(leaseDuration time.Duration) time.Duration {
 	pollInterval := protocol.ReservationOf(x.Lease).Window
 	if x.Adoption == nil || pollInterval == protocol.DefaultWindow {
 		// The Lease may not reveal a long retry period. Retry periods are rarely more than a quarter of the lease duration.
-		pollInterval = max(pollInterval, x.Claim.Duration*11/20)
+		pollInterval = max(pollInterval, leaseDuration*11/20)
 	}
-	return (x.Claim.Duration + pollInterval*3/2 + time.Second).Round(time.Second)
+	return pollInterval*3/2 + time.Second
+}
+
+// IsAdopted reports whether Pods compete for the lease by plain election.
+func (x *Explanation) IsAdopted() bool { return x.Adoption != nil && x.Adoption.Selector != "" }
+
+// PodNamespace returns the namespace of the replicas' Pods.
+func (x *Explanation) PodNamespace() string {
+	if x.IsAdopted() {
+		return cmp.Or(x.Adoption.Namespace, x.Key.Namespace)
+	}
+	return x.Key.Namespace
 }

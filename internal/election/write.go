@@ -105,8 +105,12 @@ func (e *evaluation) leaderChange(d Decision) protocol.Change {
 	c := protocol.Change{From: cmp.Or(d.Holder, observed.ReleasedBy()), Why: string(d.Reason)}
 	c.Asked = d.Reason == ReasonReleased && observed.origins.presentAsked
 	c.When.Time = e.Now
-	c.Leaderless.Duration = e.VacantFor
 	lastWriteSeen := e.Now.Add(-e.VacantFor)
+	if observed.Claim.Holder == "" && e.lease.Renewed != 0 && !observed.Claim.Seen.IsZero() {
+		// No election is due while no candidate can lead, but nobody leads either.
+		lastWriteSeen = observed.Claim.Seen
+	}
+	c.Leaderless.Duration = e.Now.Sub(lastWriteSeen)
 	if observed.Claim.Holder != "" {
 		lastWriteSeen = observed.Claim.Seen
 		// The lease was not released, so the time at which the holder stopped working can only be estimated.

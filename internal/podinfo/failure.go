@@ -28,24 +28,18 @@ import (
 // startFailures are the reasons of a waiting container that the kubelet has tried to start, and could not.
 var startFailures = []string{"ErrImagePull", "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName", "CreateContainerConfigError", "CreateContainerError"}
 
-// briefRun is how long after a restart a container that is not ready may still be in its crash loop.
-const briefRun = time.Minute
-
 // Failure says how a container of the Pod keeps exiting, or why it cannot start; "" if there is none, or if the Pod is being deleted.
 func Failure(pod *corev1.Pod, now time.Time) string {
 	if pod.DeletionTimestamp != nil || Finished(pod) {
 		return ""
 	}
 	for _, s := range pod.Status.ContainerStatuses {
-		exit := cmp.Or(s.State.Terminated, s.LastTerminationState.Terminated)
-		isBackingOff := s.State.Waiting != nil && s.State.Waiting.Reason == "CrashLoopBackOff"
-		isBetweenRuns := s.State.Terminated != nil && s.RestartCount > 0
-		hasJustRestarted := s.State.Running != nil && !s.Ready && s.RestartCount > 1 && now.Sub(s.State.Running.StartedAt.Time) < briefRun
+		loop := CrashLoopOf(s)
 		switch {
 		case s.State.Waiting != nil && slices.Contains(startFailures, s.State.Waiting.Reason):
 			return fmt.Sprintf("container %s cannot start (%s)", s.Name, s.State.Waiting.Reason)
-		case exit != nil && (isBackingOff || isBetweenRuns || hasJustRestarted):
-			return fmt.Sprintf("container %s crashes with exit code %d (%s, %s)", s.Name, exit.ExitCode, cmp.Or(exit.Reason, "Error"), protocol.Plural(int(s.RestartCount), "restart"))
+		case loop.Exit != nil && !s.Ready && loop.LastsAt(now):
+			return fmt.Sprintf("container %s crashes with exit code %d (%s, %s)", s.Name, loop.Exit.ExitCode, cmp.Or(loop.Exit.Reason, "Error"), protocol.Plural(int(s.RestartCount), "restart"))
 		}
 	}
 	return ""

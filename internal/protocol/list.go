@@ -20,6 +20,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
 
 // JoinFirst joins up to limit items for a message, and counts the rest: "a, b and 2 more", or "a; b; and 2 more".
@@ -46,4 +47,12 @@ func Counted[K ~string](counts map[K]int) (texts []string) {
 		texts = append(texts, fmt.Sprintf("%d %s", counts[key], key))
 	}
 	return texts
+}
+
+// Seconds formats a duration with the precision that people need.
+func Seconds(d time.Duration) string {
+	if d.Abs() >= 10*time.Second {
+		return d.Round(time.Second).String()
+	}
+	return d.Round(100 * time.Millisecond).String()
 }

@@ -64,6 +64,14 @@ var NoVersion = &Version{Text: none, Semver: semver.MustParse(protocol.HighestUn
 // Unreleased reports whether v is a placeholder for a missing version. Candidates without a version rank equally, below every release.
 func (v *Version) Unreleased() bool { return v == NoVersion || protocol.IsUnreleased(v.Text) }
 
+// ForPeople returns the version's text, or "none" for a placeholder.
+func (v *Version) ForPeople() string {
+	if v.Unreleased() {
+		return none
+	}
+	return v.Text
+}
+
 // UnreleasedVersion returns the placeholder version with which a build that has no version registers. The placeholder ranks last
 // under the named strategy, even on an older coordinator that treats it as an ordinary version.
 func UnreleasedVersion(name coordinationv1.CoordinatedLeaseStrategy) string {

@@ -23,6 +23,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
@@ -31,6 +32,9 @@ import (
 type leaseSample struct {
 	namespace, name  string
 	leader, strategy string
+	verdict          leadership.State
+	// isLed is false for a leader whose term is one turn of a crash loop.
+	isLed bool
 	// version and emulationVersion are the leader's; "" if it states none.
 	version, emulationVersion string
 	blocked, skewed, mixed    bool
@@ -52,6 +56,8 @@ func sampleOf(x *election.Explanation) *leaseSample {
 		blocked: x.Decision.Blocks(), skewed: x.Skew() != "", mixed: x.MixedVersions(),
 		slowFailover: x.Failover.Obstacle(), candidates: make([]int32, len(states)),
 	}
+	verdict := leadership.Of(x, nil)
+	s.verdict, s.isLed = verdict.State, verdict.Leader != ""
 	leader := x.Leading()
 	if leader != nil && leader.Binary != nil && !leader.Binary.Unreleased() {
 		s.version, s.emulationVersion = leader.Binary.Text, leader.Emulation.Text
@@ -100,9 +106,11 @@ func newLeaseMetric(name, help string, labels []string, series func(*leaseSample
 
 var leaseMetrics = []leaseMetric{
 	newLeaseMetric("lease_led",
-		"1 while the lease has a leader, otherwise 0. A newly appointed candidate counts as the leader only after it has renewed the Lease.",
+		"1 while the lease has a leader, otherwise 0. A newly appointed candidate counts as the leader only after it has renewed the Lease. The series is absent while the lease is idle.",
 		nil, func(s *leaseSample, emit func(float64, seriesLabels)) {
-			emit(oneIf(s.leader != ""), seriesLabels{})
+			if s.verdict != leadership.Idle {
+				emit(oneIf(s.isLed), seriesLabels{})
+			}
 		}),
 	newLeaseMetric("lease_holder_info",
 		"Always 1. The labels name the lease's leader and its election strategy. The series is absent while the lease has no leader.",

@@ -49,9 +49,14 @@ func Refused(format string, args ...any) error {
 }
 
 // IsRefusal reports whether err was created by Refused.
-func IsRefusal(err error) bool {
+func IsRefusal(err error) bool { return hasCode(err, ExitRefused) }
+
+// IsFailure reports whether err was created by Failed.
+func IsFailure(err error) bool { return hasCode(err, ExitFailed) }
+
+func hasCode(err error, code int) bool {
 	ended, ok := errors.AsType[console.Ended](err)
-	return ok && ended.Code == ExitRefused
+	return ok && ended.Code == code
 }
 
 // Printed wraps an error from writing the output with the exit code ExitFailed. It returns nil if err is nil.

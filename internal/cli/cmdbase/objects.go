@@ -15,14 +15,19 @@
 package cmdbase
 
 import (
+	"context"
 	"slices"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/clients"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -41,6 +46,7 @@ type Objects struct {
 	Settings *policy.Settings
 	// cachedView caches the result of View.
 	cachedView *snapshot.View
+	workloads  map[string]*leadership.Workloads
 }
 
 // View returns the objects as a coordinator would see them. The result is cached until Forget is called.
@@ -64,6 +70,44 @@ func (o *Objects) Seen(cluster *snapshot.Cluster) *snapshot.View {
 // Of returns the explanation of a lease: its state, and what a coordinator would do with it.
 func (o *Objects) Of(key types.NamespacedName) *election.Explanation {
 	return o.View().Explain(key)
+}
+
+// WithAnswerTimeout limits a further round of requests.
+func (o *Objects) WithAnswerTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	if o.API == nil {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, max(AnswerTimeout, o.API.Config.Timeout))
+}
+
+// Explain returns the explanations of the leases, and reads the workloads that Verdict needs for them.
+func (o *Objects) Explain(ctx context.Context, keys []types.NamespacedName) (leases []*election.Explanation) {
+	var namespaces []string
+	for i, key := range keys {
+		if leases = append(leases, o.Of(key)); o.API != nil && leadership.NeedsWorkloads(leases[i]) {
+			namespaces = append(namespaces, leases[i].PodNamespace())
+		}
+	}
+	if len(namespaces) > 0 {
+		ctx, cancel := o.WithAnswerTimeout(ctx)
+		defer cancel()
+		o.workloads = doctor.ReadWorkloads(ctx, o.API, slices.Compact(slices.Sorted(slices.Values(namespaces))))
+	}
+	return leases
+}
+
+// Verdict says whether one of the leases that Explain has returned has a leader, and whether it should.
+func (o *Objects) Verdict(x *election.Explanation) leadership.Verdict {
+	return leadership.Of(x, o.workloads[x.PodNamespace()])
+}
+
+// IsMissingNamespace reports whether a namespace is known not to exist. A user who may not ask cannot know.
+func IsMissingNamespace(ctx context.Context, api *clients.Set, name string) bool {
+	if name == "" {
+		return false
+	}
+	_, err := api.Core.Namespaces().Get(ctx, name, metav1.GetOptions{})
+	return apierrors.IsNotFound(err)
 }
 
 // gaps returns warnings about the objects that the saved files lack for the leases in scope.

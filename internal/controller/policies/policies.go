@@ -64,7 +64,9 @@ type Controller struct {
 	// WatchesPods is true if the coordinator runs with --watch-pods.
 	WatchesPods bool
 	// Active reports whether this coordinator may write.
-	Active   func() bool
+	Active func() bool
+	// DryRun reports whether it carries out no decision.
+	DryRun   func() bool
 	Settings func() *policy.Settings
 	Update   func(func(*ledger.Ledger, time.Time))
 

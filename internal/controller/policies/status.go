@@ -34,6 +34,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
 	"github.com/lease-coordinator/coordinator/internal/election/policy/status"
 )
@@ -58,6 +59,8 @@ type writeState struct {
 	// because an older CRD drops the fields that it does not know.
 	lastWritten        v1alpha1.LeasePolicyStatus
 	lastWrittenVersion string
+	// hasWritten is set once a write has succeeded.
+	hasWritten bool
 	// lastError is the error of the last write, and retryAt is when to retry. Both are zero if the write succeeded.
 	lastError string
 	retryAt   time.Time
@@ -90,7 +93,10 @@ func (c *Controller) Reconcile(ctx context.Context, request reconcile.Request) (
 	case now.Before(cached.writeState.retryAt):
 		return reconcile.Result{RequeueAfter: cached.writeState.retryAt.Sub(now)}, nil
 	}
-	cached.forgetStoredWrite()
+	if !c.DryRun() {
+		cached.forgetStoredWrite()
+		cached.writeState.hasWritten = false
+	}
 	// The API server stores whole seconds.
 	desired, claims := c.computeStatus(cached, now.Truncate(time.Second))
 	requeueAfter := resyncPeriod
@@ -100,6 +106,7 @@ func (c *Controller) Reconcile(ctx context.Context, request reconcile.Request) (
 	switch state := cached.writeState; {
 	case cached.hasStatus(desired):
 		state.pendingSince = time.Time{}
+	case c.DryRun() && cached.isOverruled():
 	case state.delayPending(cached.status, desired, claims, now):
 		requeueAfter = time.Second
 	default:
@@ -116,6 +123,11 @@ func (p *cachedPolicy) forgetStoredWrite() {
 		state.lastWritten = v1alpha1.LeasePolicyStatus{}
 		state.lastWrittenVersion = ""
 	}
+}
+
+// isOverruled reports whether another coordinator has replaced the status that this one wrote. A dry run then leaves the policy to it.
+func (p *cachedPolicy) isOverruled() bool {
+	return p.writeState.hasWritten && p.resourceVersion != p.writeState.lastWrittenVersion && !equality.Semantic.DeepEqual(p.status, p.writeState.lastWritten)
 }
 
 // hasStatus reports whether writing the status would change nothing.
@@ -156,8 +168,8 @@ func (s *writeState) recordWrite(ctx context.Context, cached *cachedPolicy, err 
 
 // claimSummary summarizes the leaders' claims on a policy's leases, to decide when the status must be recomputed.
 type claimSummary struct {
-	// earliestExpiry is the earliest time at which a claim expires without triggering an election, as on a paused lease. It is zero if there
-	// is no such claim.
+	// earliestExpiry is the earliest time at which a claim expires without triggering an election, as on a paused lease, or an election
+	// becomes overdue. It is zero if neither is ahead.
 	earliestExpiry time.Time
 	// unconfirmed is true if any leader has not renewed since this coordinator started.
 	unconfirmed bool
@@ -165,12 +177,19 @@ type claimSummary struct {
 
 func (c *claimSummary) add(explanation *election.Explanation) {
 	if explanation.Leader() == "" {
+		c.expireAt(leadership.Of(explanation, nil).Until)
 		return
 	}
 	c.unconfirmed = c.unconfirmed || explanation.Unconfirmed
 	expiresUnnoticed := explanation.Decision.RevisitAt.IsZero() || explanation.Decision.RevisitAt.After(explanation.NotBefore)
-	if expiresUnnoticed && (c.earliestExpiry.IsZero() || explanation.NotBefore.Before(c.earliestExpiry)) {
-		c.earliestExpiry = explanation.NotBefore
+	if expiresUnnoticed {
+		c.expireAt(explanation.NotBefore)
+	}
+}
+
+func (c *claimSummary) expireAt(t time.Time) {
+	if !t.IsZero() && (c.earliestExpiry.IsZero() || t.Before(c.earliestExpiry)) {
+		c.earliestExpiry = t
 	}
 }
 
@@ -194,7 +213,7 @@ func (c *Controller) computeStatus(cached *cachedPolicy, now time.Time) (desired
 		}
 	}
 	desired = status.Of(cached.policy, status.Input{
-		Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, Stored: cached.status, Now: now,
+		Leases: leases, Settings: settings, WatchesPods: c.WatchesPods, DryRun: c.DryRun(), Stored: cached.status, Now: now,
 		PodsOutdated: func(key types.NamespacedName) bool { return podsOutdated[key] },
 	})
 	return desired, claims
@@ -218,6 +237,7 @@ func (c *Controller) writeStatus(ctx context.Context, cached *cachedPolicy, stat
 		return err
 	}
 	cached.writeState.lastWritten = status
+	cached.writeState.hasWritten = true
 	cached.writeState.lastWrittenVersion = object.GetResourceVersion()
 	return nil
 }

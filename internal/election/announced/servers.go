@@ -89,6 +89,19 @@ func (s *Servers) See(listed []string, plane ControlPlane, now time.Time) (chang
 	return changed
 }
 
+// StoppedBy returns the nodes whose kube-apiserver was shutting down, and no longer is by these new answers.
+func (s *Servers) StoppedBy(answers []Answer) (nodes []string) {
+	for _, d := range s.departures {
+		answer := func(state State) func(Answer) bool {
+			return func(a Answer) bool { return a.Address == d.address && a.State == state }
+		}
+		if d.node != "" && slices.ContainsFunc(s.answers, answer(Stopping)) && slices.ContainsFunc(answers, answer(Unknown)) {
+			nodes = append(nodes, d.node)
+		}
+	}
+	return nodes
+}
+
 // SeeAnswers records the answers of one round, in place of all earlier ones. It reports whether a decision may change: the answers are new,
 // or a server is stopping, so that a hand-off may be waiting for the holder's next renewal.
 func (s *Servers) SeeAnswers(answers []Answer, now time.Time) (decideAgain bool) {

@@ -48,6 +48,13 @@ func (l *Ledger) APIServersToAsk(settings *policy.Settings, now time.Time) (addr
 
 // SeeAnswers records what the kube-apiservers have said, and asks for a decision on each lease that follows them.
 func (l *Ledger) SeeAnswers(answers []announced.Answer, settings *policy.Settings, now time.Time) {
+	for _, node := range l.apiServers.StoppedBy(answers) {
+		for _, key := range l.withStopFollowers(settings.DrainOnShutdown) {
+			if state := l.leases[key]; state != nil && state.terms.SeeServerStopped(node, now) {
+				l.reconsider(key, state)
+			}
+		}
+	}
 	if decideAgain := l.apiServers.SeeAnswers(answers, now); decideAgain {
 		l.enqueueIfCoordinated(l.withStopFollowers(settings.DrainOnShutdown))
 	}

@@ -221,6 +221,7 @@ func (l *Ledger) Explain(key types.NamespacedName, settings *policy.Settings, no
 	l.awaitInTree(&x.Decision)
 	x.Failover = l.failover(x)
 	x.Stops = l.stopCoverage(s)
+	x.Replicas = l.replicasOf(s)
 	return x
 }
 

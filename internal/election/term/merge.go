@@ -71,6 +71,9 @@ func (s SummaryTerm) historyEntry(describe Describer) v1alpha1.LeaseTerm {
 		t.Leaderless = &metav1.Duration{Duration: s.Vacancy.Round(time.Millisecond)}
 		t.LeaderlessEstimated = true
 	}
+	if s.Idle > 0 && t.Leaderless != nil {
+		t.Idle = &metav1.Duration{Duration: max(0, min(s.Idle, t.Leaderless.Duration-s.WantedFor)).Round(time.Millisecond)}
+	}
 	if s.LeaderlessAtMost > 0 {
 		t.LeaderlessAtMost = &metav1.Duration{Duration: s.LeaderlessAtMost.Round(time.Millisecond)}
 	}

@@ -45,7 +45,15 @@ type Term struct {
 	pod       holderPod
 	// endedByCoordinator is set if the coordinator asked the holder to yield or revoked its lease, before the holder began to shut down.
 	endedByCoordinator bool
+	// announcedStop is that of the holder's node, if the coordinator ended the term ahead of it.
+	announcedStop announcedStop
 	evidenceSinceRenewal
+}
+
+// announcedStop is the stop of the kube-apiserver on a node. The zero value means that none was announced.
+type announcedStop struct {
+	node        string
+	hasHappened bool
 }
 
 // evidenceSinceRenewal is what the coordinator has observed since the holder's last renewal. Each renewal resets it.
@@ -61,6 +69,8 @@ type evidenceSinceRenewal struct {
 	couldNotAct bool
 	// writeFailed is set if the API server failed to process the coordinator's own write to the Lease.
 	writeFailed bool
+	// resignation is why the holder's LeaseCandidate says that its work has ended badly; "" if it does not.
+	resignation protocol.Resignation
 	// reportedReason is the reason for the loss that was last reported.
 	reportedReason string
 }
@@ -77,6 +87,8 @@ type Beginning struct {
 	// LeaderlessAtMost is the time from the previous holder's last renewal until this holder led. It is 0 unless nothing shows when in that
 	// time the previous holder stopped, so that Vacancy is a guess.
 	LeaderlessAtMost time.Duration
+	// Idle is for how long no replica wanted the lease before the term, and WantedFor the time from then until the Lease named the holder.
+	Idle, WantedFor time.Duration
 	// TakeUp is the time from when the Lease named the holder until the holder started to lead; nil if that was not observed.
 	TakeUp *time.Duration
 	// Choice is the coordinator's last choice of a leader before the term began. It may name a candidate other than the holder.
@@ -95,6 +107,14 @@ type Choice struct {
 // choiceShownBy returns what a Lease that ends the term says about the reason: a drain of the holder. That is all that a coordinator knows
 // if another one has ended the term.
 func (t *Term) choiceShownBy(lease *coordinationv1.Lease, now time.Time) Choice {
+	if d, isDrained := t.drainIn(lease, now); isDrained {
+		return Choice{Sentence: t.Holder + " is replaced because it " + protocol.IsDrained(d.Reason), AboutFormer: true}
+	}
+	return Choice{}
+}
+
+// drainIn returns the drain on the Lease that covers the holder.
+func (t *Term) drainIn(lease *coordinationv1.Lease, now time.Time) (_ protocol.Drain, isDrained bool) {
 	names := []string{t.Holder, strategy.HostOf(t.Holder)}
 	if t.candidate != nil {
 		names = append(names, t.candidate.Node)
@@ -105,10 +125,10 @@ func (t *Term) choiceShownBy(lease *coordinationv1.Lease, now time.Time) Choice 
 	drains, _ := protocol.Drains(lease)
 	for _, d := range drains {
 		if !d.Expired(now) && d.Covers(names...) {
-			return Choice{Sentence: t.Holder + " is replaced because it " + protocol.IsDrained(d.Reason), AboutFormer: true}
+			return d, true
 		}
 	}
-	return Choice{}
+	return protocol.Drain{}, false
 }
 
 // fullyWatched reports whether the coordinator's watch delivered the last renewal and every change of the Lease since.
@@ -147,10 +167,16 @@ func (t *Term) isResigning() bool {
 
 // ObserveCandidates records evidence from the LeaseCandidates: that the holder is stepping down, or that another version has replaced the
 // holder on its node.
-func (t *Term) ObserveCandidates(candidates []*strategy.Candidate) {
+func (t *Term) ObserveCandidates(candidates []*strategy.Candidate, now time.Time) {
 	i := slices.IndexFunc(candidates, func(c *strategy.Candidate) bool { return c.Name == t.Holder })
 	if i >= 0 && t.Ended.IsZero() {
 		t.candidate = candidates[i]
+	}
+	// The LeaseCandidate has a watch of its own, which may be later than the Lease's.
+	if i >= 0 && t.resignation == "" && (t.Ended.IsZero() || t.Cause != protocol.NoCause && now.Sub(t.Ended) < latencyMargin) {
+		if r := candidates[i].Resignation(); r == protocol.Failed || r == protocol.Unhealthy || r == protocol.RenewalFailed {
+			t.resignation = r
+		}
 	}
 	if holder := t.candidate; holder != nil && holder.Node != "" {
 		t.replacedByOtherVersion = t.replacedByOtherVersion || slices.ContainsFunc(candidates, func(c *strategy.Candidate) bool {

@@ -17,12 +17,9 @@ package doctor
 import (
 	"context"
 	"errors"
-	"maps"
-	"slices"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -32,7 +29,6 @@ import (
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/discovery"
 	"github.com/lease-coordinator/coordinator/internal/kube/fanout"
-	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -72,7 +68,7 @@ func (g *gatherer) readElections(ctx context.Context, withPolicies *snapshot.Clu
 	}
 	limited, cancel := withShareOfTime(ctx, 0.75)
 	defer cancel()
-	fanout.All(func() { cluster.FetchSurroundings(limited, g.api) }, func() { g.readCandidatePods(limited) })
+	cluster.FetchSurroundings(limited, g.api)
 	facts.View = ViewOf(cluster)
 	inDoubt := facts.NamespacesInDoubt()
 	fanout.All(func() { g.readUnmatchedHolderPods(ctx, cluster) }, func() { g.readWorkloads(ctx, inDoubt) })
@@ -93,17 +89,18 @@ func (g *gatherer) readUnmatchedHolderPods(ctx context.Context, cluster *snapsho
 	cluster.FetchHolderPods(ctx, g.api.Core, unmatched)
 }
 
+var historyResource = v1alpha1.SchemeGroupVersion.WithResource("leasehistories")
+
 // readHistories reads the LeaseHistories, if that kind is served. It lists them once awaitTurn has returned.
 func (g *gatherer) readHistories(ctx context.Context, awaitTurn func()) {
 	histories := &g.facts.Histories
-	resource := v1alpha1.SchemeGroupVersion.WithResource("leasehistories")
-	if served, err := g.api.Discovery().Resource(ctx, resource.GroupResource()); served == nil {
+	if served, err := g.api.Discovery().Resource(ctx, historyResource.GroupResource()); served == nil {
 		g.recordFailure(checks.PartHistories, err)
 		histories.Unknown = why(unanswered(err))
 		return
 	}
 	awaitTurn()
-	listed, _, err := discovery.CollectIn(ctx, metav1.ListOptions{}, discovery.Reach{Namespace: g.Namespace}, listersOf(g.api, resource), typed[v1alpha1.LeaseHistory])
+	listed, _, err := discovery.CollectIn(ctx, metav1.ListOptions{}, discovery.Reach{Namespace: g.Namespace}, listersOf(g.api, historyResource), typed[v1alpha1.LeaseHistory])
 	g.recordFailure(checks.PartHistories, err)
 	histories.Unknown = why(err)
 	histories.Terms = map[types.NamespacedName][]v1alpha1.LeaseTerm{}
@@ -118,29 +115,5 @@ func ViewOf(cluster *snapshot.Cluster) checks.ViewFunc {
 		withServerTimes := cluster.WithElections(leases, candidates)
 		withServerTimes.SetFieldsKept(fieldsKept)
 		return withServerTimes.At(now, settings)
-	}
-}
-
-// readCandidatePods looks up the Pods of the registered candidates of each lease that no leader renews. Call it after readLeases.
-func (g *gatherer) readCandidatePods(ctx context.Context) {
-	isRenewed := map[types.NamespacedName]bool{}
-	for _, l := range g.facts.Leases.List {
-		isRenewed[types.NamespacedName{Namespace: l.Namespace, Name: l.Name}] = checks.Renews(l, g.facts.Now)
-	}
-	leaderless := map[string][]*checks.Candidate{}
-	for i := range g.facts.Candidates.List {
-		if candidate := &g.facts.Candidates.List[i]; !isRenewed[types.NamespacedName{Namespace: candidate.Namespace, Name: candidate.LeaseName}] {
-			leaderless[candidate.Namespace] = append(leaderless[candidate.Namespace], candidate)
-		}
-	}
-	query := fanout.Query{Namespaces: slices.Sorted(maps.Keys(leaderless)), Limit: fanout.Limit}
-	hostsOf := func(pod *corev1.Pod) ([]string, bool) { return podinfo.HostsOf(pod), !checks.HasLeft(pod) }
-	for namespace, listed := range fanout.List(ctx, query, snapshot.PodListers(g.api.Core), hostsOf) {
-		g.recordFailureIn(namespace, checks.PartSurroundings, listed.Err)
-		hosts, unknown := slices.Concat(listed.Items...), why(listed.Err)
-		for _, candidate := range leaderless[namespace] {
-			candidate.PodUnknown = unknown
-			candidate.HasPod = slices.ContainsFunc(hosts, func(host string) bool { return podinfo.NamesHost(candidate.Name, host) })
-		}
 	}
 }

@@ -69,26 +69,25 @@ func (c Crash) Plain() time.Duration {
 	return c.LeaseDuration + c.RetryPeriod
 }
 
+// Adopted returns the time without a leader with adoption. Without a retry period, that is a lower bound.
+func (c Crash) Adopted() time.Duration {
+	switch c.Recovery {
+	case ByProofOfDeath:
+		return exitReportDelay + c.RetryPeriod
+	case ByExitAndSilence:
+		// On average, the next renewal is due half a retry period after the crash.
+		return exitReportDelay + c.RetryPeriod*3/2
+	default:
+		return c.Plain()
+	}
+}
+
 // Estimate returns the times without a leader as text, such as "17s" and "3s".
 func (c Crash) Estimate() (withoutAdoption, withAdoption string) {
-	formatSeconds := func(d time.Duration) string { return fmt.Sprintf("%.0fs", d.Seconds()) }
-	if c.Recovery == ByRestart {
-		return formatSeconds(c.Plain()), formatSeconds(c.Plain())
+	withoutAdoption, withAdoption = fmt.Sprintf("%.0fs", c.Plain().Seconds()), fmt.Sprintf("%.0fs", c.Adopted().Seconds())
+	if c.RetryPeriod > 0 || c.Recovery == ByRestart {
+		return withoutAdoption, withAdoption
 	}
-	withoutAdoption = "over " + formatSeconds(c.Plain())
-	withAdoption = "one retry period"
-	wait := c.RetryPeriod
-	if c.Recovery == ByExitAndSilence {
-		// On average, the next renewal is due half a retry period after the crash.
-		withAdoption = "up to two retry periods"
-		wait += c.RetryPeriod / 2
-	}
-	if c.RetryPeriod > 0 {
-		withoutAdoption = formatSeconds(c.Plain())
-		withAdoption = formatSeconds(exitReportDelay + wait)
-	}
-	if c.Recovery == ByExpiry {
-		withAdoption = withoutAdoption
-	}
-	return withoutAdoption, withAdoption
+	withoutAdoption = "over " + withoutAdoption
+	return withoutAdoption, map[Recovery]string{ByExpiry: withoutAdoption, ByProofOfDeath: "one retry period", ByExitAndSilence: "up to two retry periods"}[c.Recovery]
 }

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
@@ -34,7 +35,9 @@ type gap struct {
 	cause string
 	// length and plain are 0 if isUnknown is set. plain is the length under plain election.
 	length, plain time.Duration
-	isUnknown     bool
+	// idle is the time beside length in which no replica wanted the lease. saving is what adoption would have taken off length.
+	idle, saving time.Duration
+	isUnknown    bool
 }
 
 // unaided returns a gap that plain election would have had too.
@@ -79,15 +82,25 @@ func (h History) change(former, next v1alpha1.LeaseTerm, at time.Time) gap {
 	exit := cmp.Or(former.Exit, &v1alpha1.TermExit{
 		LeaseDuration: metav1.Duration{Duration: h.LeaseDuration}, Resumable: former.Holder == former.Pod || former.Holder == former.Node,
 	})
-	g := unaided(at, next.Leaderless.Duration-exit.AfterRenewal.Duration)
-	g.cause = cause
+	idle := ptr.Deref(next.Idle, metav1.Duration{}).Duration
+	g := unaided(at, next.Leaderless.Duration-idle-exit.AfterRenewal.Duration)
+	g.cause, g.idle = cause, idle
+	crash := downtime.Crash{LeaseDuration: exit.LeaseDuration.Duration, RetryPeriod: exit.RetryPeriod.Duration}
 	switch {
+	case idle > 0:
+		// The next replica came when the Lease was free in any case.
+	case cause == v1alpha1.EndAheadOfServerStop:
+		g.plain = max(g.length, crash.Plain())
 	case cause == v1alpha1.EndByCoordinator:
 		// Plain election would have left that leader alone.
 		g.plain = 0
 	case next.Reason == string(election.ReasonHolderExited) && !exit.Resumable && next.Holder != former.Holder:
 		// What kept a successor from a free Lease for longer would have done so under plain election too.
-		g.plain = max(g.length, downtime.Crash{LeaseDuration: exit.LeaseDuration.Duration, RetryPeriod: exit.RetryPeriod.Duration}.Plain())
+		g.plain = max(g.length, crash.Plain())
+	case h.Adoption != nil && former.Exit != nil && !exit.Resumable:
+		// Adoption saves the wait for the expiry, and nothing else that has delayed the successor.
+		crash.Recovery = *h.Adoption
+		g.saving = max(0, min(g.length, crash.Plain())-crash.Adopted())
 	}
 	return g
 }

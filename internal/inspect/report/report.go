@@ -22,8 +22,14 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
+	"github.com/lease-coordinator/coordinator/internal/inspect/downtime"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Report is the wire form. Programs read it, so a removal needs an upgrade step.
@@ -56,6 +62,10 @@ type Figures struct {
 	Leaderless Seconds `json:"leaderlessSeconds"`
 	LongestGap Seconds `json:"longestGapSeconds"`
 	Plain      Seconds `json:"plainSeconds"`
+	// Idle is the time in which no replica wanted the lease. Neither sum has it.
+	Idle Seconds `json:"idleSeconds,omitzero"`
+	// Adopted estimates the sum with adoption in force. It is absent unless the coordinator is in a dry run.
+	Adopted *Seconds `json:"adoptedSeconds,omitempty"`
 }
 
 // Seconds is a duration that JSON has as a number of seconds.
@@ -73,8 +83,34 @@ type History struct {
 	Terms []v1alpha1.LeaseTerm
 	// LeaseDuration is the present holder's, for terms that do not state their own; 0 if it is not known.
 	LeaseDuration time.Duration
-	// VacantSince is zero unless the lease is known to have no leader now, although it has candidates.
+	// VacantSince is zero unless the lease is known to have no leader now, although it should.
 	VacantSince time.Time
+	// Adoption is how the lease would recover from a crash if the coordinator were not in a dry run; nil if it is not.
+	Adoption *downtime.Recovery
+}
+
+// HistoryOf returns the history of a lease that has these terms.
+func HistoryOf(x *election.Explanation, verdict leadership.Verdict, terms []v1alpha1.LeaseTerm, isDryRun bool) History {
+	h := History{Key: x.Key, Terms: terms, LeaseDuration: x.HolderDuration}
+	if protocol.HolderLeads(x.Lease) {
+		h.LeaseDuration = protocol.Read(x.Lease).Duration
+	}
+	switch {
+	case x.Leader() != "", verdict.State == leadership.Idle, verdict.State == leadership.Moving && x.Now.Sub(x.VacantSince()) > podinfo.LongestStart:
+		// Replicas that are starting after a long time have most likely been scaled up from zero.
+	case len(terms) > 0 && !terms[0].Ended.IsZero():
+		// The Lease shows only when it was last cleared or named.
+		h.VacantSince = terms[0].Ended.Time
+	default:
+		h.VacantSince = x.VacantSince()
+	}
+	if isDryRun {
+		h.Adoption = new(downtime.ByExpiry)
+		if x.IsAdopted() && x.ObservedOnly == "" && (x.Leader() == "" || x.Failover.NoProof == "" || x.Failover.NoProof == protocol.NotRenewed) {
+			*h.Adoption = downtime.RecoveryWith(x.Failover)
+		}
+	}
+	return h
 }
 
 // Of reports on the time from from until now. A zero from stands for all that the histories cover.
@@ -99,6 +135,9 @@ func Unread(keys []types.NamespacedName, why string, now time.Time) *Report {
 
 func (h History) figures(from, now time.Time) *Figures {
 	f := &Figures{Causes: map[string]int{}}
+	if h.Adoption != nil {
+		f.Adopted = new(Seconds)
+	}
 	var covered time.Time
 	for _, t := range h.Terms {
 		if !t.Acquired.IsZero() {
@@ -125,6 +164,10 @@ func (h History) figures(from, now time.Time) *Figures {
 		f.Leaderless += Seconds(g.length - before)
 		f.LongestGap = max(f.LongestGap, Seconds(g.length-before))
 		f.Plain += Seconds(max(0, g.plain-before))
+		f.Idle += Seconds(max(0, min(g.idle, g.end.Sub(from)-g.length)))
+		if f.Adopted != nil {
+			*f.Adopted += Seconds(max(0, g.length-g.saving-before))
+		}
 	}
 	if !covered.IsZero() {
 		f.CoveredSince = &metav1.Time{Time: slices.MaxFunc([]time.Time{covered, from}, time.Time.Compare)}
@@ -141,6 +184,10 @@ func (f *Figures) add(other *Figures) {
 	f.Leaderless += other.Leaderless
 	f.LongestGap = max(f.LongestGap, other.LongestGap)
 	f.Plain += other.Plain
+	f.Idle += other.Idle
+	if other.Adopted != nil {
+		f.Adopted = new(ptr.Deref(f.Adopted, 0) + *other.Adopted)
+	}
 	for cause, n := range other.Causes { //ordered: only adds up
 		f.Causes[cause] += n
 	}

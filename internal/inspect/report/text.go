@@ -36,12 +36,20 @@ func (s Seconds) String() string {
 // Rows returns a heading, and a row for each lease.
 func (r *Report) Rows(withNamespaces bool) [][]string {
 	rows := [][]string{{"LEASE", "COVERED SINCE", "CHANGES", "UNKNOWN", "LEADERLESS", "LONGEST", "PLAIN", "CAUSES"}}
+	isDryRun := r.Total != nil && r.Total.Adopted != nil
+	if isDryRun {
+		rows[0] = append(rows[0], "ADOPTED")
+	}
 	for _, l := range r.Leases {
 		name := l.Name
 		if withNamespaces {
 			name = l.Namespace + "/" + name
 		}
-		rows = append(rows, append([]string{name}, l.cells()...))
+		row := append([]string{name}, l.cells()...)
+		if isDryRun {
+			row = append(row, l.Adopted.String())
+		}
+		rows = append(rows, row)
 	}
 	return rows
 }
@@ -91,6 +99,12 @@ func (r *Report) Sentences() []string {
 		return []string{total, "The time without a leader is unknown, since no coordinator saw any change."}
 	}
 	sentences := []string{total, fmt.Sprintf("Without a leader: %s (longest %s). With plain election: about %s.", t.Leaderless, t.LongestGap, t.Plain)}
+	if t.Adopted != nil {
+		sentences[1] = fmt.Sprintf("Without a leader in this dry run: %s (longest %s). With adoption in force: about %s.", t.Leaderless, t.LongestGap, t.Adopted)
+	}
+	if t.Idle > 0 {
+		sentences = append(sentences, fmt.Sprintf("That leaves out %s in which no replica wanted its lease.", t.Idle))
+	}
 	if t.UnknownGaps > 0 {
 		sentences = append(sentences, fmt.Sprintf("That leaves out %s that no coordinator saw.", protocol.Plural(t.UnknownGaps, "gap")))
 	}

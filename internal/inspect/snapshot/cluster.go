@@ -16,6 +16,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -355,6 +356,10 @@ func (v *View) newLedger() *ledger.Ledger {
 func (v *View) Explain(key types.NamespacedName) *election.Explanation {
 	x := v.Ledger.Explain(key, v.Settings, v.Now)
 	x.Failover = v.failover(x)
+	x.Replicas.Unread = v.podsUnknown(key, x.Adoption)
+	if v.cluster.MissesKinds() {
+		x.Replicas.Unread = cmp.Or(x.Replicas.Unread, "you may not list its candidates or policies")
+	}
 	for i := range x.Ranking {
 		c := x.Ranking[i].Candidate
 		c.Candidate = v.Place(c.Candidate)
@@ -376,12 +381,15 @@ func (v *View) Snapshot(key types.NamespacedName) *election.Snapshot {
 // PodsUnknown says why the Pods of an adopted lease were not read; "" if they were, or if the lease is not adopted. The lease then
 // looks as if its selector matched no Pod.
 func (v *View) PodsUnknown(key types.NamespacedName) string {
-	c := v.cluster
-	switch a := v.Snapshot(key).Adoption; {
+	return v.podsUnknown(key, v.Snapshot(key).Adoption)
+}
+
+func (v *View) podsUnknown(key types.NamespacedName, a *election.Adoption) string {
+	switch c := v.cluster; {
 	case a == nil || a.Selector == "" || c.whyNoPods(key) != "":
 		return ""
 	case c.podsUnread == nil && c.read.kinds["Pod"] == 0:
 		return "the dump has no Pods"
 	}
-	return c.podsUnread[key]
+	return v.cluster.podsUnread[key]
 }

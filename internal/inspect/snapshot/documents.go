@@ -81,11 +81,29 @@ func documents(content []byte) iter.Seq2[document, error] {
 				if !yieldJSON(body, yield) {
 					return
 				}
-			case !yield(fromYAML(body)):
-				return
+			default:
+				for _, output := range appendedOutputs(body) {
+					if !yield(fromYAML(output)) {
+						return
+					}
+				}
 			}
 		}
 	}
+}
+
+// appendedOutputs splits the text of several outputs of kubectl that lack a separator. Each begins with its apiVersion. Any other text
+// stays whole, and a repeated key in it is an error.
+func appendedOutputs(text []byte) (outputs [][]byte) {
+	const firstKey = "apiVersion:"
+	for bytes.HasPrefix(text, []byte(firstKey)) {
+		end := bytes.Index(text, []byte("\n"+firstKey)) + 1
+		if !bytes.Contains(text[:end], []byte("\nkind:")) {
+			break
+		}
+		outputs, text = append(outputs, text[:end]), text[end:]
+	}
+	return append(outputs, text)
 }
 
 func yieldJSON(text []byte, yield func(document, error) bool) (more bool) {

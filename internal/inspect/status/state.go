@@ -15,32 +15,17 @@
 package status
 
 import (
-	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
-	"github.com/lease-coordinator/coordinator/internal/protocol"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 )
 
-// State says in one word whether a lease has a leader.
-type State string
+// Paused is shown in place of the state of a paused lease, unless that is an outage.
+const Paused leadership.State = "Paused"
 
-// States of a lease.
-const (
-	Led State = "Led"
-	// Moving says that its leader is to yield, or that its next one has yet to take up.
-	Moving State = "Moving"
-	Vacant State = "Vacant"
-	Paused State = "Paused"
-)
-
-// StateOf returns the state of a lease.
-func StateOf(x *election.Explanation) State {
-	switch {
-	case x.Decision.Reason == election.ReasonPaused:
+// StateOf returns the word for a lease's state.
+func StateOf(x *election.Explanation, v leadership.Verdict) leadership.State {
+	if x.Decision.Reason == election.ReasonPaused && v.State != leadership.Vacant {
 		return Paused
-	case x.Holder() != "" && (protocol.PreferredOf(x.Lease) != "" || x.AwaitingTakeUp || x.Holder() == v1alpha1.RevokedHolder):
-		return Moving
-	case x.Leader() == "":
-		return Vacant
 	}
-	return Led
+	return v.State
 }

@@ -24,6 +24,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
+	"github.com/lease-coordinator/coordinator/internal/inspect/doctor/checks"
 	"github.com/lease-coordinator/coordinator/internal/kube/sharding"
 	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -32,6 +34,8 @@ import (
 // Status is the wire form. Programs read it, so a removal needs an upgrade step.
 type Status struct {
 	Health Health `json:"health"`
+	// Reasons say why Health is not Healthy, those that make it Unhealthy first.
+	Reasons []Reason `json:"reasons"`
 	// Coordinators are the active ones. If there is none, CoordinatorsUnknown may say why none could be seen.
 	Coordinators        []Coordinator `json:"coordinators"`
 	CoordinatorsUnknown string        `json:"coordinatorsUnknown,omitempty"`
@@ -51,12 +55,24 @@ type Health string
 
 // The values of Health.
 const (
-	// Healthy says that a coordinator is active, and that every lease has a leader.
+	// Healthy says that a coordinator is active, that doctor has no error about the leases, and that every setting is in force.
 	Healthy   Health = "Healthy"
 	Unhealthy Health = "Unhealthy"
 	// Unknown says that nothing is known to be wrong, but that something could not be read.
 	Unknown Health = "Unknown"
 )
+
+// Reason is one thing that is wrong, or could not be found out.
+type Reason struct {
+	// Health is Unhealthy or Unknown.
+	Health Health `json:"health"`
+	// Finding is doctor's name for it; "" if it has none. Object is "Kind namespace/name", or "" for the cluster.
+	Finding string `json:"finding,omitempty"`
+	Object  string `json:"object,omitempty"`
+	Found   string `json:"found"`
+	// Next is the command that tells more, or mends it.
+	Next string `json:"next"`
+}
 
 // Coordinator is the holder of a coordinators' lock.
 type Coordinator struct {
@@ -101,12 +117,12 @@ type Leases struct {
 	// Namespace is the only one that was looked at; "" for all.
 	Namespace string `json:"namespace,omitempty"`
 	// Unknown says why some leases may be missing.
-	Unknown string        `json:"unknown,omitempty"`
-	Count   int           `json:"count"`
-	States  map[State]int `json:"states"`
+	Unknown string                   `json:"unknown,omitempty"`
+	Count   int                      `json:"count"`
+	States  map[leadership.State]int `json:"states"`
 	// Strategies counts them by the strategy that applies, or under "unknown".
 	Strategies map[string]int `json:"strategies"`
-	// Leaderless and Paused name leases as "namespace/name".
+	// Leaderless names the vacant leases, and Paused the paused ones, as "namespace/name".
 	Leaderless []string `json:"leaderless"`
 	Paused     []string `json:"paused"`
 	// Unhandled names the namespaces that have coordinated leases, and that no active coordinator handles.
@@ -136,8 +152,11 @@ type Facts struct {
 	CoordinatorsUnknown, PodsUnknown string
 	API                              API
 	Namespace, LeasesUnknown         string
-	Leases                           []*election.Explanation
-	Unhandled                        []string
+	Leases                           []checks.JudgedLease
+	Findings                         []checks.Finding
+	// NamespaceIsMissing is set if Namespace is known not to exist.
+	NamespaceIsMissing bool
+	Unhandled          []string
 }
 
 // Of sums the facts up.
@@ -146,7 +165,7 @@ func Of(f Facts) *Status {
 		Coordinators: append([]Coordinator{}, f.Coordinators...), Pods: []Pod{}, PodsUnknown: f.PodsUnknown, API: f.API, Drains: drainsOf(f.Leases), Requests: []Request{},
 		Leases: Leases{
 			Namespace: f.Namespace, Unknown: f.LeasesUnknown, Count: len(f.Leases), Unhandled: f.Unhandled,
-			States: map[State]int{}, Strategies: map[string]int{}, Leaderless: []string{}, Paused: []string{},
+			States: map[leadership.State]int{}, Strategies: map[string]int{}, Leaderless: []string{}, Paused: []string{},
 		},
 	}
 	if len(f.Coordinators) == 0 {
@@ -161,25 +180,20 @@ func Of(f Facts) *Status {
 	for _, x := range f.Leases {
 		s.count(x)
 	}
-	switch {
-	case len(s.Leases.Leaderless) > 0, len(f.Unhandled) > 0, s.missingShards() > 0, len(s.Coordinators) == 0 && s.CoordinatorsUnknown == "":
-		s.Health = Unhealthy
-	case s.CoordinatorsUnknown != "", s.Leases.Unknown != "":
-		s.Health = Unknown
-	default:
-		s.Health = Healthy
+	if s.Health, s.Reasons = Healthy, s.reasons(f); len(s.Reasons) > 0 {
+		s.Health = s.Reasons[0].Health
 	}
 	return s
 }
 
-func (s *Status) count(x *election.Explanation) {
-	leases, state := &s.Leases, StateOf(x)
+func (s *Status) count(x checks.JudgedLease) {
+	leases, state := &s.Leases, StateOf(x.Explanation, x.Verdict)
 	leases.States[state]++
 	leases.Strategies[string(cmp.Or(x.Strategy, x.Resolved.Strategy.Value, "unknown"))]++
-	if x.Leader() == "" {
+	if state == leadership.Vacant {
 		leases.Leaderless = append(leases.Leaderless, x.Key.String())
 	}
-	if state == Paused {
+	if x.Decision.Reason == election.ReasonPaused {
 		leases.Paused = append(leases.Paused, x.Key.String())
 	}
 	if x.Lease == nil {
@@ -190,7 +204,7 @@ func (s *Status) count(x *election.Explanation) {
 	}
 }
 
-func drainsOf(leases []*election.Explanation) []Drain {
+func drainsOf(leases []checks.JudgedLease) []Drain {
 	byNode := map[string]Drain{}
 	for _, x := range leases {
 		for _, d := range x.Drains {

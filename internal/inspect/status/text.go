@@ -49,9 +49,6 @@ func (s *Status) Rows(most int) (rows [][]string) {
 	add("Leases", s.Leases.text())
 	add("Strategies", protocol.Counted(s.Leases.Strategies)...)
 	add("No leader", s.Leases.Leaderless...)
-	if len(s.Leases.Unhandled) > 0 {
-		add("Unhandled", "no active coordinator covers the leases in "+protocol.JoinFirst(s.Leases.Unhandled, ", ", most))
-	}
 	add("Paused", s.Leases.Paused...)
 	for _, d := range s.Drains {
 		until := "until undrain"
@@ -70,6 +67,13 @@ func (s *Status) Rows(most int) (rows [][]string) {
 	}
 	add("Hand-offs", requests...)
 	add("Health", string(s.Health))
+	for _, r := range s.Reasons[:min(len(s.Reasons), most)] {
+		add("Reason", strings.TrimPrefix(r.Object+": ", ": ")+r.Found)
+		add("Next", r.Next)
+	}
+	if more := len(s.Reasons) - most; more > 0 {
+		add("More", protocol.Plural(more, "further reason")+"; -o wide shows all")
+	}
 	return rows
 }
 
@@ -78,7 +82,7 @@ func (s *Status) coordinatorTexts() (texts []string) {
 	case s.CoordinatorsUnknown != "":
 		return []string{"unknown, since " + s.CoordinatorsUnknown}
 	case len(s.Coordinators) == 0:
-		return []string{"none is active; 'doctor' says why"}
+		return []string{"none is active"}
 	case s.missingShards() > 0:
 		texts = append(texts, "none for "+protocol.Plural(s.missingShards(), "shard"))
 	}

@@ -79,7 +79,7 @@ type Scope struct {
 	Namespaces []string
 	// CandidateGroups are the API groups whose LeaseCandidates are followed: coordination.k8s.io, lease-coordinator.dev.
 	CandidateGroups []string
-	// DryRun says that the coordinator writes nothing except its own lock, events and histories.
+	// DryRun says that the coordinator writes nothing except its own lock, events, histories and the status of policies.
 	DryRun bool
 }
 

@@ -29,6 +29,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -44,6 +45,8 @@ type Input struct {
 	Settings *policy.Settings
 	// WatchesPods is set if the coordinator watches Pods, as it does when installed with config/pods.
 	WatchesPods bool
+	// DryRun is set if the coordinator carries out no decision.
+	DryRun bool
 	// PodsOutdated reports whether the coordinator's view of a lease's Pods may be stale. It is called for the lease that Leases has just
 	// yielded. If it is nil, the view is current.
 	PodsOutdated func(types.NamespacedName) bool
@@ -59,7 +62,7 @@ func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 	coordinatedCount := 0
 	for explanation := range in.Leases {
 		v := leaseVerdict(p, explanation, in)
-		lease := gradedLease{leaseStatus(p, explanation, v), v.grade}
+		lease := gradedLease{leaseStatus(p, explanation, v), v.grade, leadership.Of(explanation, nil)}
 		leases = append(leases, lease)
 		if v.grade == gradeCoordinated {
 			coordinatedCount++
@@ -103,7 +106,8 @@ func Of(p *policy.Policy, in Input) v1alpha1.LeasePolicyStatus {
 
 type gradedLease struct {
 	v1alpha1.LeaseStatus
-	grade grade
+	grade      grade
+	leadership leadership.Verdict
 }
 
 func (l gradedLease) summary() string { return fmt.Sprintf("Lease %s: %s", l.Name, l.Message) }
@@ -153,12 +157,15 @@ func noLeaseMessage(p *policy.Policy, unmatched []strategy.Pattern) string {
 
 // hasLeaderCondition returns the policy's HasLeader condition.
 func hasLeaderCondition(p *policy.Policy, leases []gradedLease, unmatched []strategy.Pattern) metav1.Condition {
-	var leaderless []string
-	for _, l := range leases {
-		if l.Leader == "" {
-			leaderless = append(leaderless, l.Name)
+	leaderless := func(states ...leadership.State) (names []string) {
+		for _, l := range leases {
+			if l.leadership.Leader == "" && slices.Contains(states, l.leadership.State) {
+				names = append(names, l.Name)
+			}
 		}
+		return names
 	}
+	vacant, moving, idle := leaderless(leadership.Vacant, leadership.Unknown), leaderless(leadership.Moving), leaderless(leadership.Idle)
 	condition := metav1.Condition{Type: v1alpha1.LeasePolicyHasLeader, Status: metav1.ConditionFalse, Reason: v1alpha1.PolicyNoLeader}
 	switch {
 	case p.Invalid != "":
@@ -167,8 +174,14 @@ func hasLeaderCondition(p *policy.Policy, leases []gradedLease, unmatched []stra
 		condition.Message = "The policy has no effect."
 	case len(unmatched) > 0:
 		condition.Message = noLeaseMessage(p, unmatched)
-	case len(leaderless) > 0:
-		condition.Message = fmt.Sprintf("There is no leader for lease %s.", summarizeNames(leaderless))
+	case len(vacant) > 0:
+		condition.Message = fmt.Sprintf("There is no leader for lease %s.", summarizeNames(vacant))
+	case len(moving) > 0:
+		condition.Reason = v1alpha1.PolicyLeaderChanging
+		condition.Message = fmt.Sprintf("A leader is being elected for lease %s.", summarizeNames(moving))
+	case len(idle) > 0:
+		condition.Reason = v1alpha1.PolicyIdle
+		condition.Message = fmt.Sprintf("No replica wants lease %s.", summarizeNames(idle))
 	default:
 		condition.Status = metav1.ConditionTrue
 		condition.Reason = v1alpha1.PolicyLeaderElected

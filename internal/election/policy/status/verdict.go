@@ -91,6 +91,8 @@ func (v verdict) readyCondition() metav1.Condition {
 func leaseVerdict(p *policy.Policy, explanation *election.Explanation, in Input) verdict {
 	v := coordinationVerdict(p, explanation, in)
 	switch overridden := cmp.Or(overriddenSetting(p, explanation.Resolved), overriddenStops(p, explanation)); {
+	case in.DryRun && (v.grade == gradeCoordinated || v == notMarkedYet):
+		return idleVerdict(v1alpha1.PolicyDryRun, "The coordinator is in a dry run, so it only records the changes of leader.")
 	case v.grade != gradeCoordinated:
 	case overridden != "":
 		v.reason, v.message = v1alpha1.PolicyOverridden, "It is coordinated. "+overridden
@@ -227,6 +229,8 @@ func causeInReleasedMessage(message string) string {
 	return strings.TrimSuffix(cause, ".")
 }
 
+var notMarkedYet = pendingVerdict("The coordinator has not marked the Lease as adopted yet.")
+
 const outdatedPodsMessage = "The coordinator's watch of Pods is interrupted, so it does not know which Pods there are now."
 
 // adoptedLeaseVerdict returns the verdict on a lease whose candidates are Pods. If the coordinator's view of the Pods is outdated, a
@@ -275,7 +279,7 @@ func adoptedLeaseVerdict(explanation *election.Explanation, podsOutdated bool) v
 	}
 	v := electionVerdict(explanation)
 	if v.grade == gradeCoordinated && !protocol.Steered(explanation.Lease) {
-		return pendingVerdict("The coordinator has not marked the Lease as adopted yet.")
+		return notMarkedYet
 	}
 	return v
 }

@@ -32,12 +32,6 @@ var (
 		Impact: "The Pods elect their leader by plain election. No strategy, drain or fast failover applies.",
 		Remedy: "Remove the cause that the finding gives. `kubectl lease-coordinator explain NAMESPACE/NAME` has the details. To stop coordinating this lease instead, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
 	}
-	adoptedWithoutGain = &Outcome{
-		ID: "adopted-without-gain", Severity: Note,
-		When:   "An adopted controller writes timestamps in whole milliseconds, and its field manager is not known to take over a cleared Lease. The coordinator could only slow down some such clients, among them the official Java client.",
-		Impact: "The Pods elect their leader by plain election, as they would without adoption.",
-		Remedy: "None needed. To tidy up, run `kubectl lease-coordinator unadopt NAMESPACE/NAME`.",
-	}
 	adoptedDoubtful = &Outcome{
 		ID: "adopted-doubtful", Severity: Warning,
 		When:   "An adopted Lease may be bound to the wrong Pods, or may be no election. Either the holder's identity names only a node, or the Lease has an owner other than the holder's workload, or it is named after its holder's Pod or node. The check is skipped if the policy names a container.",
@@ -71,7 +65,7 @@ var (
 )
 
 var adoptionChecks = []Check{
-	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedWithoutGain, adoptedDoubtful, adoptedWithoutAcquireTime, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, needs: electionsAnd(PartWorkloads), run: checkAdoptions},
+	{ID: "adoptions", Question: "Can the coordinator influence who leads each adopted lease? An adopted lease belongs to an unmodified controller that uses plain leader election. The coordinator treats that controller's Pods as the candidates.", Outcomes: []*Outcome{adoptedOnlyObserved, adoptedDoubtful, adoptedWithoutAcquireTime, adoptedSelectorShared, adoptedNotSteered, adoptedNoFastFailover, adoptedVersionsNeeded, adoptedVersionsMissing, adoptionLeaseNotFound, adoptionUnused}, needs: electionsAnd(PartWorkloads), run: checkAdoptions},
 	{ID: "lease-policies", Question: "Is every LeasePolicy ready, and do its fields take effect?", Outcomes: []*Outcome{policyUnready, policyLeaseNotFound, policyWithoutStatus, policyOverridden, policyStopsNotFollowed, policyNoFastFailover}, needs: electionsAnd(PartWorkloads), run: checkLeasePolicies},
 }
 
@@ -82,7 +76,7 @@ func checkAdoptions(exam *examination, f *findings) {
 	}
 	adoptedCount := 0
 	for i := range exam.contests {
-		if c := &exam.contests[i]; c.adopted() {
+		if c := &exam.contests[i]; c.explanation.IsAdopted() {
 			adoptedCount++
 			exam.checkAdoption(c, f)
 			checkAdoptionEvidence(c, f)
@@ -111,10 +105,12 @@ func (x *examination) checkAdoption(c *contest, f *findings) {
 	case c.fit.Mismatch == stale.HolderUnmatched:
 		f.add(withRemedyFor(c.fit.Stale, adoptedOnlyObserved), c.about(), c.explanation.ObservedOnly+"; check the selector in the LeasePolicy or in the Lease's annotation")
 	case c.explanation.CannotGain:
-		f.add(adoptedWithoutGain, c.about(), c.explanation.ObservedOnly)
+		// Nothing is wrong, and list says that the lease is only observed.
 	case c.explanation.ObservedOnly != "":
 		f.add(adoptedOnlyObserved, c.about(), c.explanation.ObservedOnly)
-	case protocol.Read(c.lease).Paused || x.hasNoReplicas(c):
+	case protocol.Read(c.lease).Paused || !c.verdict.HasCandidate:
+	case x.DryRun:
+		// A dry run steers no lease.
 	case !protocol.Steered(c.lease):
 		f.add(adoptedNotSteered, c.about(), "has no label "+v1alpha1.SteeredLabel)
 	case c.leader == nil, failover.NoProof == protocol.NotRenewed, failover.NoProof == podinfo.DisabledByPolicy:

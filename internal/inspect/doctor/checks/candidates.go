@@ -39,13 +39,6 @@ var (
 		Remedy: "Check whether the candidate's process is running and can reach the API server. If the process is gone for good, delete its LeaseCandidate: `kubectl -n NAMESPACE delete RESOURCE NAME`.",
 	}
 
-	candidateGone = &Outcome{
-		ID: "candidate-gone", Severity: Note,
-		When:   "A candidate stopped answering pings after a newer candidate registered on the same host. The old process has exited, or has restarted under a new name.",
-		Impact: "None: the old candidate is not appointed, and elections do not wait for it. The coordinator pings it again a minute later, and deletes its LeaseCandidate if there is still no answer. kube-apiserver's built-in coordinator would delete it only after half an hour.",
-		Remedy: "None is needed. To delete the LeaseCandidate now: `kubectl -n NAMESPACE delete RESOURCE NAME`.",
-	}
-
 	podAbsent = &Outcome{
 		ID: "pod-not-competing", Severity: Note,
 		When:   "A Pod of an adopted (unmodified) controller is running, but does not seem to take part in leader election.",
@@ -72,12 +65,6 @@ var (
 		Impact: "The priority no longer applies, although the annotation is still there.",
 		Remedy: "Remove it: `kubectl lease-coordinator priority NAMESPACE/NAME --clear`.",
 	}
-	priorityRunning = &Outcome{
-		ID: "priority-running", Severity: Note,
-		When:   "A candidate has a temporary priority.",
-		Impact: "Until the priority expires, it overrides the strategy's ranking of the candidates.",
-		Remedy: "To remove the priority now: `kubectl lease-coordinator priority NAMESPACE/NAME --clear`.",
-	}
 	priorityLasting = &Outcome{
 		ID: "priority-lasting", Severity: Note,
 		When:   "A candidate's priority (the annotation lease-coordinator.dev/priority) was set more than a day ago, and has no expiry time.",
@@ -85,12 +72,6 @@ var (
 		Remedy: "If you no longer need the priority, remove it: `kubectl lease-coordinator priority NAMESPACE/NAME --clear`.",
 	}
 
-	candidateIneligible = &Outcome{
-		ID: "candidate-ineligible", Severity: Note,
-		When:   "An operator has barred a candidate from leading.",
-		Impact: "The candidate is never appointed as leader, even if it is the only candidate.",
-		Remedy: "To let the candidate lead again: `kubectl lease-coordinator unbar NAMESPACE/NAME`.",
-	}
 	candidateAnnotation = &Outcome{
 		ID: "candidate-annotation-invalid", Severity: Warning,
 		When:   "A LeaseCandidate or a candidate's Pod has a lease-coordinator.dev annotation or label whose value is invalid, or whose name is not supported on that object.",
@@ -101,10 +82,10 @@ var (
 )
 
 var candidateChecks = []Check{
-	{ID: "candidates", Question: "Do candidates answer the pings by which the coordinator checks that they are alive? If a controller is adopted (coordinated without changes to its code), do all of its Pods compete for the lease?", Outcomes: []*Outcome{candidateSilent, candidateGone, podAbsent}, needs: elections, run: checkSilent},
+	{ID: "candidates", Question: "Do candidates answer the pings by which the coordinator checks that they are alive? If a controller is adopted (coordinated without changes to its code), do all of its Pods compete for the lease?", Outcomes: []*Outcome{candidateSilent, podAbsent}, needs: elections, run: checkSilent},
 	{ID: "clocks", Question: "Do the clocks agree? Clients write timestamps into Leases and LeaseCandidates. doctor compares each timestamp with the time that the API server recorded for that write in managedFields.", Outcomes: []*Outcome{clockCandidate, clockLocal}, needs: elections, run: checkClocks},
-	{ID: "priorities", Question: "Which candidates has an operator given a priority, and have any of these priorities been forgotten?", Outcomes: []*Outcome{priorityOver, priorityRunning, priorityLasting}, needs: elections, run: eachCandidate((*examination).checkPriority)},
-	{ID: "candidate-annotations", Question: "Are any candidates barred from leading, and are the candidates' lease-coordinator.dev annotations valid?", Outcomes: []*Outcome{candidateIneligible, candidateAnnotation, candidateAnnotationUnknown}, needs: elections, run: eachCandidate((*examination).checkCandidateAnnotations)},
+	{ID: "priorities", Question: "Has an operator forgotten a priority?", Outcomes: []*Outcome{priorityOver, priorityLasting}, needs: elections, run: eachCandidate((*examination).checkPriority)},
+	{ID: "candidate-annotations", Question: "Are the candidates' lease-coordinator.dev annotations valid?", Outcomes: []*Outcome{candidateAnnotation, candidateAnnotationUnknown}, needs: elections, run: eachCandidate((*examination).checkCandidateAnnotations)},
 }
 
 func (c Candidate) about() object {
@@ -138,15 +119,14 @@ func checkSilent(x *examination, f *findings) {
 	}
 	for _, c := range x.contests {
 		for _, s := range c.standings {
-			if s.State != election.StateSuspect {
+			// A process that has restarted under a new name leaves a candidate that the coordinator deletes.
+			if s.State != election.StateSuspect || s.Observed.Successor != "" {
 				continue
 			}
 			i := slices.IndexFunc(c.candidates, func(candidate Candidate) bool { return candidate.Name == s.Name })
 			outcome, what := candidateSilent, fmt.Sprintf("was pinged %s ago, and last renewed %s ago", seconds(x.Now.Sub(s.PingTime)), seconds(x.Now.Sub(s.Renewed)))
-			if c.adopted() {
+			if c.explanation.IsAdopted() {
 				outcome, what = podAbsent, s.Absent
-			} else if s.Observed.Successor != "" {
-				outcome, what = candidateGone, what+"; its host has had "+s.Observed.Successor+" since"
 			}
 			f.add(outcome, c.candidates[i].about(), what, values{"RESOURCE": c.candidates[i].Resource})
 		}
@@ -160,7 +140,7 @@ func checkSilent(x *examination, f *findings) {
 // The API server records whole seconds, and a stamp is older than the request that carries it: a difference that these may
 // explain counts as none.
 func offset(managed []metav1.ManagedFieldsEntry, stamp time.Time, path ...string) (time.Duration, bool) {
-	_, at := writer(managed, path...)
+	at := stampedAt(managed, path...)
 	if at.IsZero() || stamp.IsZero() {
 		return 0, false
 	}
@@ -246,9 +226,7 @@ func (x *examination) checkPriority(c Candidate, f *findings) {
 	case c.Priority == 0:
 	case !c.PriorityUntil.IsZero() && !x.Now.Before(c.PriorityUntil):
 		f.add(priorityOver, c.about(), fmt.Sprintf("priority %d counted until %s", c.Priority, c.PriorityUntil.UTC().Format(time.RFC3339)), resource)
-	case !c.PriorityUntil.IsZero():
-		f.add(priorityRunning, c.about(), fmt.Sprintf("priority %d counts for another %s, until %s", c.Priority, seconds(c.PriorityUntil.Sub(x.Now)), c.PriorityUntil.UTC().Format(time.RFC3339)), resource)
-	default:
+	case c.PriorityUntil.IsZero():
 		_, at := writer(c.Managed, "metadata", "annotations", v1alpha1.PriorityAnnotation)
 		if age := x.Now.Sub(at); !at.IsZero() && age > lastingPriority {
 			f.add(priorityLasting, c.about(), fmt.Sprintf("priority %d since %s, without an end", c.Priority, at.UTC().Format(time.RFC3339)), resource)
@@ -258,13 +236,6 @@ func (x *examination) checkPriority(c Candidate, f *findings) {
 
 func (x *examination) checkCandidateAnnotations(c Candidate, f *findings) {
 	resource := values{"RESOURCE": c.Resource}
-	switch {
-	case !c.IsBarredAt(x.Now):
-	case c.IneligibleUntil.IsZero():
-		f.add(candidateIneligible, c.about(), "marked never to lead: "+c.Ineligible, resource)
-	default:
-		f.add(candidateIneligible, c.about(), fmt.Sprintf("marked not to lead until %s: %s", c.IneligibleUntil.UTC().Format(time.RFC3339), c.Ineligible), resource)
-	}
 	for _, warning := range c.Warnings {
 		f.add(outcomeOfWarning(warning, candidateAnnotation, candidateAnnotationUnknown), c.about(), warning.Message, resource)
 	}

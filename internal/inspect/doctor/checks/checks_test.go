@@ -33,9 +33,11 @@ import (
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/candidacy/trial"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
 
@@ -175,7 +177,7 @@ func adoptedBy(holder string, age time.Duration, steered bool, pods ...string) f
 			containers, statuses = containers+`,{"name":"proxy"}`, statuses+strings.NewReplacer("{\"name", ",{\"name", "main", "proxy", "//1", "//2").Replace(statuses)
 		}
 		owner := ""
-		if podOfDeployment.MatchString(name) {
+		if leadership.PodOfDeployment.MatchString(name) {
 			owner = fmt.Sprintf(`{"kind":"ReplicaSet","name":%q,"controller":true}`, name[:strings.LastIndex(name, "-")])
 		}
 		fmt.Fprintf(&dump, `{"apiVersion":"v1","kind":"Pod","metadata":{"namespace":"apps","name":%q,"uid":%[1]q,"creationTimestamp":"2026-03-02T08:00:00Z","labels":{"app":%q},"ownerReferences":[%s]},
@@ -654,8 +656,8 @@ func TestOutcomes(t *testing.T) {
 		{name: "adopted, and the coordinator has marked the Lease of no Pod yet", change: adoptedBy("", time.Minute, false), want: []string{"lease-idle"}},
 		{name: "the last Pods are stopping", change: adoptedWith(eachPod(func(p *corev1.Pod) { p.DeletionTimestamp = new(metav1.NewTime(now)) }))},
 		{name: "all Pods have finished", change: vacantWith(func(p *corev1.Pod) { p.Status.Phase = corev1.PodSucceeded }), want: []string{"lease-idle"}},
-		{name: "new Pods pull their image", change: vacantWith(waiting("ContainerCreating", longestStart-time.Second)), want: []string{"lease-electing"}, says: "Pod web-1 is starting"},
-		{name: "new Pods take too long", change: vacantWith(waiting("ContainerCreating", longestStart)), want: []string{"lease-vacant", "lease-no-live-candidate"}},
+		{name: "new Pods pull their image", change: vacantWith(waiting("ContainerCreating", podinfo.LongestStart-time.Second)), want: []string{"lease-electing"}, says: "Pod web-1 is starting"},
+		{name: "new Pods take too long", change: vacantWith(waiting("ContainerCreating", podinfo.LongestStart)), want: []string{"lease-vacant", "lease-no-live-candidate"}},
 		{name: "new Pods have no image", change: vacantWith(waiting("ImagePullBackOff", time.Minute)), want: []string{"lease-vacant", "lease-no-live-candidate"}},
 		{name: "containers have just started", change: vacantWith(func(p *corev1.Pod) {
 			p.Status.ContainerStatuses[0].State.Running.StartedAt = metav1.NewTime(now.Add(-time.Second))

@@ -26,6 +26,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
@@ -39,7 +40,7 @@ type examination struct {
 	inTree, own lockState
 	// contests are the leases that have candidates or are adopted, by name.
 	contests []contest
-	// deserted are the leases that once had candidates, and that nobody renews. A candidate that exits takes its LeaseCandidate along.
+	// deserted are the leases that once had candidates, and that nobody renews. A candidate that is stopped deletes its LeaseCandidate.
 	deserted []contest
 }
 
@@ -59,10 +60,9 @@ type contest struct {
 	pods        []*corev1.Pod
 	fit         stale.Verdict
 	explanation *election.Explanation
+	verdict     leadership.Verdict
 	// claim is the claim on the lease, by the API server's clock.
 	claim protocol.Claim
-	// holderDuration is the last duration that a holder wrote; 0 if that is not known.
-	holderDuration time.Duration
 	// appointee holds the lease and has not taken it up; "" if there is none.
 	appointee string
 	excluded  bool
@@ -82,17 +82,6 @@ type contest struct {
 
 // about returns the lease as the object of a finding.
 func (c *contest) about() object { return object{"Lease", c.key.Namespace, c.key.Name} }
-
-// live counts the candidates that may lead and are not known to be silent.
-func (c *contest) live() int {
-	n := 0
-	for _, s := range c.standings {
-		if s.State != election.StateInadmissible && s.State != election.StateSuspect {
-			n++
-		}
-	}
-	return n
-}
 
 func newExamination(f *Facts) *examination {
 	x := &examination{Facts: f}
@@ -214,49 +203,45 @@ func (x *examination) contest() (contests, deserted []contest) {
 	coordinated := map[types.NamespacedName]bool{}
 	for _, key := range view.Coordinated() {
 		coordinated[key] = true
-		contests = append(contests, judge(view, key, leases[key], registered[key]))
+		contests = append(contests, x.judge(view, key, leases[key], registered[key]))
 	}
 	for _, l := range x.Leases.List {
 		key := types.NamespacedName{Namespace: l.Namespace, Name: l.Name}
-		if !coordinated[key] && wasCoordinated(l) && !x.renews(l) {
-			deserted = append(deserted, judge(view, key, l, nil))
+		if !coordinated[key] && leadership.WasCoordinated(l) && !x.renews(l) {
+			deserted = append(deserted, x.judge(view, key, l, nil))
 		}
 	}
 	return contests, deserted
 }
 
-func judge(view View, key types.NamespacedName, l *coordinationv1.Lease, registered []Candidate) contest {
+func (x *examination) judge(view View, key types.NamespacedName, l *coordinationv1.Lease, registered []Candidate) contest {
 	s, explanation := view.Snapshot(key), view.Explain(key)
 	c := contest{
 		key: key, lease: l, candidates: registered, explanation: explanation, podsUnknown: view.PodsUnknown(key),
 		strategyUnread: view.StrategyUnknown(key), missingTopology: view.MissingTopologyWarning(key),
-		claim: explanation.Claim, holderDuration: s.Observed.HolderDuration, warnings: explanation.Warnings,
+		claim: explanation.Claim, warnings: explanation.Warnings,
 		leader: explanation.Leading(), skew: explanation.Skew(), decision: explanation.Decision, strangers: explanation.Strangers,
 		excluded: explanation.Decision.Reason == election.ReasonExcluded,
 		// One process may have an object of each kind, under one name.
 		standings: slices.DeleteFunc(slices.Clone(explanation.Ranking), func(s election.Standing) bool { return s.Superseded }),
 	}
+	c.verdict = leadership.Of(explanation, x.Workloads[explanation.PodNamespace()])
 	evidence := view.EvidenceOf(explanation)
 	c.pods, c.fit = evidence.Selected, stale.Judge(explanation, evidence)
 	if a := s.Observed.Appointment; a != nil {
 		c.appointee = a.Holder
 	}
-	if c.adopted() && c.leader != nil {
+	if c.explanation.IsAdopted() && c.leader != nil {
 		// It is a candidate, so it has been read.
 		c.holderPod, _ = view.Pod(types.NamespacedName{Namespace: c.leader.Namespace, Name: c.leader.Name})
 	}
 	_, c.strategy, c.stop = election.Rank(s)
 	for _, standing := range c.standings {
-		if c.adopted() {
+		if c.explanation.IsAdopted() {
 			c.candidates = append(c.candidates, Candidate{Candidate: standing.Candidate.Candidate, Resource: "pods"})
 		}
 	}
 	return c
-}
-
-// adopted reports whether Pods compete for the lease by plain election.
-func (c *contest) adopted() bool {
-	return c.explanation.Adoption != nil && c.explanation.Adoption.Selector != ""
 }
 
 // allCandidates returns the LeaseCandidates, and each Pod of an adopted lease once.
@@ -272,5 +257,5 @@ func (x *examination) allCandidates() []Candidate {
 	return all
 }
 
-// plural is short for what most findings need.
-var plural = protocol.Plural
+// plural and seconds are short for what most findings need.
+var plural, seconds = protocol.Plural, protocol.Seconds

@@ -24,6 +24,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
 	"github.com/lease-coordinator/coordinator/internal/kube/rbac"
@@ -47,6 +48,9 @@ type Facts struct {
 	Files []File
 	// Namespaces are the ones that some coordinator handles; none stands for all. The leases of other namespaces are examined too.
 	Namespaces []string
+
+	// Namespace is the only one whose leases are of interest; "" for all.
+	Namespace string
 
 	// Answers has one entry for each connection to the API server.
 	Answers []Answer
@@ -85,12 +89,14 @@ type Facts struct {
 	LeasePolicies LeasePolicies
 	Histories     Histories
 	// Workloads has those of NamespacesInDoubt, by namespace.
-	Workloads map[string]Workloads
+	Workloads map[string]*leadership.Workloads
 	// Unread lists the reads that failed for another reason than a missing permission.
 	Unread []Unread
 	// View must be set if there are leases or candidates.
 	View ViewFunc
 }
+
+func (f *Facts) covers(namespace string) bool { return f.Namespace == "" || namespace == f.Namespace }
 
 // ViewFunc judges Leases and candidates together with the cluster's LeasePolicies, Pods and Nodes. It is pure. Since it is the code
 // behind list and explain, doctor gives the same answers.
@@ -307,7 +313,4 @@ type Candidate struct {
 	Resource string
 	// Managed says who wrote which fields and when, by the API server's clock.
 	Managed []metav1.ManagedFieldsEntry
-	// HasPod is set if its name names a Pod that is meant to run. That is only looked up for a lease that nobody renews.
-	HasPod     bool
-	PodUnknown string
 }

@@ -27,6 +27,7 @@ import (
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/election/policy"
 	"github.com/lease-coordinator/coordinator/internal/inspect/stale"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
@@ -133,24 +134,6 @@ var (
 		Remedy: "Remove `--take-up-timeout` (Helm value `config.election.takeUpTimeout`): the default follows the candidates' timings.",
 	}
 
-	leasePaused = &Outcome{
-		ID: "lease-paused", Severity: Note,
-		When:   "A Lease has the annotation lease-coordinator.dev/paused.",
-		Impact: "The coordinator leaves the lease alone. If the leader stops, the coordinator does not appoint a successor. The Pods of an adopted lease go on with plain election.",
-		Remedy: "To end the pause: `kubectl lease-coordinator resume NAMESPACE/NAME`.",
-	}
-	leasePreemption = &Outcome{
-		ID: "lease-preemption-never", Severity: Note,
-		When:   "A Lease has the annotation lease-coordinator.dev/preemption=never.",
-		Impact: "A healthy leader keeps the lease, even if a better candidate is available.",
-		Remedy: "If you no longer need the annotation, remove it: `kubectl -n NAMESPACE annotate lease NAME lease-coordinator.dev/preemption-`.",
-	}
-	leaseOverride = &Outcome{
-		ID: "lease-strategy-override", Severity: Note,
-		When:   "A Lease has the annotation lease-coordinator.dev/strategy-override.",
-		Impact: "The strategy in the annotation overrides the strategy that the candidates ask for. A strategy in the coordinator's settings or in a LeasePolicy takes precedence over the annotation.",
-		Remedy: "If you no longer need the annotation, remove it: `kubectl -n NAMESPACE annotate lease NAME lease-coordinator.dev/strategy-override-`.",
-	}
 	leaseAnnotation = &Outcome{
 		ID: "lease-annotation-invalid", Severity: Warning,
 		When:   "A Lease has a lease-coordinator.dev annotation or label whose value is invalid, or whose name is not supported on Leases.",
@@ -163,12 +146,12 @@ var (
 var leaseChecks = []Check{
 	{ID: "elections", Question: "Which leases are coordinated, and could all their candidates be read?", Outcomes: []*Outcome{candidateUnreadable}, needs: elections, run: checkElections},
 	{ID: "lease-names", Question: "Can the coordinator manage the Lease that each candidate names in `spec.leaseName`?", Outcomes: []*Outcome{leaseExcluded, leaseNameInvalid}, needs: elections, run: eachContest((*examination).checkName)},
-	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseMoved, leaseElecting, leaseIdle, heldOff, leaderKept, workloadsNotRead}, needs: needsOfLeaders, run: checkLeaders},
+	{ID: "leaders", Question: "Does every coordinated lease have a leader, and a possible successor?", Outcomes: []*Outcome{leaseNobody, leaseVacant, leaseMoved, heldOff, workloadsNotRead}, needs: electionsAnd(PartWorkloads), run: checkLeaders},
 	{ID: "strategies", Question: "Do the candidates of a lease all ask for the same election strategy, and does the coordinator know that strategy? Does each strategy that an operator has set take effect?", Outcomes: []*Outcome{strategyConflict, strategyForeign, strategyUnknown, strategyIgnored, strategyFailing, strategyWithoutPlacement, strategyWithoutLease, strategyPatternUnused, strategyOutsideNamespaces, strategyOfPlainElection, strategyOverridden}, needs: elections, run: checkStrategies},
 	{ID: "shared-leases", Question: "Do all candidates of a lease use the same LeaseCandidate API, and do they all belong to the same workload?", Outcomes: []*Outcome{kindsMixed, leaseShared}, needs: elections, run: eachContest((*examination).checkShared)},
 	{ID: "holders", Question: "Is the holder of a lease one of its candidates?", Outcomes: []*Outcome{holderUncoordinated}, needs: elections, run: eachContest((*examination).checkHolder)},
 	{ID: "timing", Question: "Does each lease's duration suit the coordinator's timeouts? doctor cannot check the holder's renew deadline and retry period, because they are not stored in the cluster.", Outcomes: []*Outcome{timingNone, timingShort, timingLong, timingTakeUp}, needs: elections, run: eachContest((*examination).checkTiming)},
-	{ID: "lease-annotations", Question: "Which annotations of lease-coordinator.dev are set on Leases, and are they valid?", Outcomes: []*Outcome{leasePaused, leasePreemption, leaseOverride, leaseAnnotation, leaseAnnotationUnknown}, needs: elections, run: eachContest((*examination).checkLeaseAnnotations)},
+	{ID: "lease-annotations", Question: "Are the annotations of lease-coordinator.dev on Leases valid?", Outcomes: []*Outcome{leaseAnnotation, leaseAnnotationUnknown}, needs: elections, run: eachContest((*examination).checkLeaseAnnotations)},
 }
 
 // unread returns why leases and candidates could not be read; "" if they could.
@@ -242,13 +225,6 @@ func names(candidates []Candidate) []string {
 	return slices.Compact(list)
 }
 
-func (c *contest) annotation(name string) string {
-	if c.lease == nil {
-		return ""
-	}
-	return c.lease.Annotations[name]
-}
-
 func (x *examination) checkStrategy(c *contest, f *findings) {
 	if !c.coordinable() {
 		return
@@ -298,7 +274,7 @@ func (x *examination) checkShared(c *contest, f *findings) {
 	kinds := map[string]int{}
 	var present []Candidate
 	for _, candidate := range c.candidates {
-		if !c.adopted() && x.Now.Sub(candidate.byServerClock().Renewed) > x.Settings.CandidateTTL {
+		if !c.explanation.IsAdopted() && x.Now.Sub(candidate.byServerClock().Renewed) > x.Settings.CandidateTTL {
 			// The remains of a former workload compete with nobody.
 			continue
 		}
@@ -343,7 +319,7 @@ func workloads(candidates []Candidate) string {
 		if program, _ := writer(c.Managed, "spec", "leaseName"); program != "" && program != libraryProgram {
 			programs[program] = append(programs[program], c)
 		}
-		if m := podOfDeployment.FindStringSubmatch(podOfIdentity(c.Name)); m != nil {
+		if m := leadership.PodOfDeployment.FindStringSubmatch(leadership.PodOfIdentity(c.Name)); m != nil {
 			deployments[m[1]] = append(deployments[m[1]], c)
 		}
 	}
@@ -389,7 +365,7 @@ const libraryProgram = "lease-coordinator-candidate"
 func (x *examination) checkHolder(c *contest, f *findings) {
 	holder := c.claim.Holder
 	// The check of adoptions reports a holder that matches no Pod.
-	if !c.coordinable() || c.adopted() || holder == "" || holder == v1alpha1.RevokedHolder || !x.Now.Before(c.claim.End()) {
+	if !c.coordinable() || c.explanation.IsAdopted() || holder == "" || holder == v1alpha1.RevokedHolder || !x.Now.Before(c.claim.End()) {
 		return
 	}
 	if x.gatesChanging() {
@@ -415,7 +391,7 @@ func (x *examination) checkTiming(c *contest, f *findings) {
 		f.add(timingNone, c.about(), c.claim.Holder+" states no duration, or never renewed")
 		return
 	}
-	d := c.holderDuration
+	d := c.explanation.HolderDuration
 	if d == 0 {
 		// An appointment states the take-up limit, not the holder's duration.
 		return
@@ -432,17 +408,8 @@ func (x *examination) checkTiming(c *contest, f *findings) {
 }
 
 func (x *examination) checkLeaseAnnotations(c *contest, f *findings) {
-	if c.annotation(v1alpha1.PausedAnnotation) == v1alpha1.PausedTrue {
-		f.add(leasePaused, c.about(), "paused")
-	}
-	if c.annotation(v1alpha1.PreemptionAnnotation) == v1alpha1.PreemptionNever {
-		f.add(leasePreemption, c.about(), "preemption never")
-	}
 	for _, warning := range c.warnings {
 		f.add(outcomeOfWarning(warning, leaseAnnotation, leaseAnnotationUnknown), c.about(), warning.Message)
-	}
-	if s := c.annotation(v1alpha1.StrategyOverrideAnnotation); s != "" && x.Settings.Strategies.Get(strategy.FullName(s)) != nil {
-		f.add(leaseOverride, c.about(), s)
 	}
 }
 

@@ -17,19 +17,13 @@ package checks
 import (
 	"slices"
 	"strings"
-	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
-
-// minSteadyUptime is how long a container must have run to show that it is not in a crash loop.
-const minSteadyUptime = time.Minute
-
-// backOffReset is how long a container must run before the kubelet forgets its earlier crashes.
-const backOffReset = 10 * time.Minute
 
 // movedTo detects that a Pod of a vacant adopted lease has switched to another Lease, and returns the names of both, or empty strings.
 // Holding another Lease is not proof enough: the Pod may run two elections, one of which is down.
@@ -39,7 +33,7 @@ func (x *examination) movedTo(c *contest) (pod, lease string) {
 	}
 	for _, other := range x.Leases.List {
 		key := other.Namespace + "/" + other.Name
-		nearby := other.Namespace == c.key.Namespace || other.Namespace == c.podNamespace()
+		nearby := other.Namespace == c.key.Namespace || other.Namespace == c.explanation.PodNamespace()
 		if !nearby || lease != "" && key > lease || !x.renews(other) {
 			continue
 		}
@@ -53,39 +47,26 @@ func (x *examination) movedTo(c *contest) (pod, lease string) {
 
 // mayHaveFailingElector reports whether a failing container can explain why the Pod renews another Lease, but not this one.
 func (x *examination) mayHaveFailingElector(c *contest, pod *corev1.Pod) bool {
-	hasCompleted := func(s corev1.ContainerStatus) bool { return s.State.Terminated != nil && !isFailing(s) }
-	sidecars := slices.DeleteFunc(slices.Clone(pod.Status.InitContainerStatuses), hasCompleted)
+	sidecars := slices.DeleteFunc(slices.Clone(pod.Status.InitContainerStatuses), podinfo.HasCompleted)
 	containers := slices.Concat(sidecars, pod.Status.ContainerStatuses)
 	if len(containers) == 1 {
 		// This container renews the other Lease, so its restarts explain nothing.
-		return isFailing(containers[0])
+		return podinfo.IsFailing(containers[0])
 	}
 	isElector := func(s corev1.ContainerStatus) bool { return s.Name == c.explanation.Resolved.Pods.Value.Container }
 	if i := slices.IndexFunc(containers, isElector); i >= 0 {
 		containers = containers[i : i+1]
 	}
-	return slices.ContainsFunc(containers, func(s corev1.ContainerStatus) bool { return isFailing(s) || x.mayBeCrashLooping(s) })
-}
-
-// mayBeCrashLooping reports whether a container has restarted repeatedly, and neither this run nor the last is known to be steady.
-func (x *examination) mayBeCrashLooping(s corev1.ContainerStatus) bool {
-	var thisRun, lastRun time.Duration
-	if run := s.State.Running; run != nil && !run.StartedAt.IsZero() {
-		thisRun = x.Now.Sub(run.StartedAt.Time)
-	}
-	if last := s.LastTerminationState.Terminated; last != nil && !last.StartedAt.IsZero() {
-		lastRun = last.FinishedAt.Sub(last.StartedAt.Time)
-	}
-	isSteady := thisRun >= max(minSteadyUptime, 2*lastRun)
-	wasSteady := lastRun >= backOffReset
-	return s.RestartCount > 1 && !isSteady && !wasSteady
+	return slices.ContainsFunc(containers, func(s corev1.ContainerStatus) bool {
+		return podinfo.IsFailing(s) || podinfo.CrashLoopOf(s).LastsAt(x.Now)
+	})
 }
 
 // podNamedBy returns the Pod whose name begins the holder identity, or nil. It skips terminating and finished Pods. An identity that names
 // only a node matches no Pod, since it could belong to any Pod on that node.
 func (c *contest) podNamedBy(identity string) *corev1.Pod {
 	name := c.explanation.NameOf(identity)
-	if i := slices.IndexFunc(c.pods, func(p *corev1.Pod) bool { return p.Name == name && !HasLeft(p) }); i >= 0 && strings.HasPrefix(identity, name) {
+	if i := slices.IndexFunc(c.pods, func(p *corev1.Pod) bool { return p.Name == name && !podinfo.HasLeft(p) }); i >= 0 && strings.HasPrefix(identity, name) {
 		return c.pods[i]
 	}
 	return nil
@@ -96,9 +77,9 @@ func (c *contest) podNamedBy(identity string) *corev1.Pod {
 func isReplacementLease(newLease, oldLease *coordinationv1.Lease, holder *corev1.Pod) bool {
 	created := newLease.CreationTimestamp.Time
 	oldCreated := oldLease.CreationTimestamp.Time
-	// Two Leases of the same release are created at most longestStart apart.
-	isMuchYounger := created.Sub(oldCreated) > longestStart
+	// Two Leases of the same release are created at most podinfo.LongestStart apart.
+	isMuchYounger := created.Sub(oldCreated) > podinfo.LongestStart
 	cameWithYoungerPod := holder.CreationTimestamp.After(oldCreated) && !holder.CreationTimestamp.After(created)
 	usedTogetherFor := protocol.Read(leaseByServerClock(oldLease)).Renewed.Time().Sub(created)
-	return (isMuchYounger || cameWithYoungerPod) && usedTogetherFor <= longestStart
+	return (isMuchYounger || cameWithYoungerPod) && usedTogetherFor <= podinfo.LongestStart
 }

@@ -23,6 +23,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
 // vacantBeside makes apps/job an adopted lease whose leader left half an hour ago. Its Pod web-1 is two hours old, and holds apps/job-v2,
@@ -82,8 +83,8 @@ func TestMovedOnlyToALeaseOfALaterRelease(t *testing.T) {
 		want                *Outcome
 	}{
 		{"the old Pods stopped first", day, lastRenewal - time.Minute, nil, leaseMoved},
-		{"both Leases were in use during the rollout", day, lastRenewal + longestStart, nil, leaseMoved},
-		{"both Leases were in use for longer", day, lastRenewal + longestStart + time.Second, nil, leaseVacant},
+		{"both Leases were in use during the rollout", day, lastRenewal + podinfo.LongestStart, nil, leaseMoved},
+		{"both Leases were in use for longer", day, lastRenewal + podinfo.LongestStart + time.Second, nil, leaseVacant},
 		{"the Pods were replaced again after the move", day, lastRenewal, []podChange{podCreated(10 * time.Minute)}, leaseMoved},
 		{"the second release followed the first at once", lastRenewal + time.Minute, lastRenewal, []podChange{podCreated(lastRenewal)}, leaseMoved},
 		{"the only container has restarted", day, lastRenewal, []podChange{restarts(3, brief, brief)}, leaseMoved},

@@ -39,12 +39,6 @@ var (
 		Impact: "No Pod of the release is ready, so its rollout waits. Each further trial interrupts the leader.",
 		Remedy: "Read the log of the Pod that tried the release, with `kubectl logs --previous` if it has restarted. Then roll back, or fix the cause and delete one of the release's Pods, whose replacement tries at once.",
 	}
-	releaseOnTrial = &Outcome{
-		ID: "release-on-trial", Severity: Note,
-		When:   "The leader is trying a new release under `candidate exec --release`, and its program has not passed its check yet.",
-		Impact: "No replica serves until the program passes, or until `--startup-limit` is over.",
-		Remedy: "None needed.",
-	}
 	releaseFailedEarlier = &Outcome{
 		ID: "release-failed-earlier", Severity: Note,
 		When:   "The program of a release has recently failed under `candidate exec --release`. Either doctor sees no Pod that has that release's name as a label, or a later release has taken over.",
@@ -55,7 +49,7 @@ var (
 
 var releaseChecks = []Check{{
 	ID: "releases", Question: "Has a wrapped program started in time on its leader, and does a rollout wait because its release has failed?",
-	Outcomes: []*Outcome{leaderOverdue, releaseFailed, releaseOnTrial, releaseFailedEarlier}, needs: electionsAnd(PartRoutes), run: eachContest((*examination).checkReleases),
+	Outcomes: []*Outcome{leaderOverdue, releaseFailed, releaseFailedEarlier}, needs: electionsAnd(PartRoutes), run: eachContest((*examination).checkReleases),
 }}
 
 func (x *examination) checkReleases(c *contest, f *findings) {
@@ -78,7 +72,6 @@ func (x *examination) checkReleases(c *contest, f *findings) {
 		case hasPods:
 			f.add(releaseFailed, c.about(), all.DescribeFailure(r, c.claim.Holder))
 		case r.IsTriedOn(c.claim.Holder):
-			f.add(releaseOnTrial, c.about(), c.claim.Holder+" is trying release "+r.Name)
 		case r.MayStillWait(x.Now, c.claim.Holder):
 			f.add(releaseFailedEarlier, c.about(), all.DescribeFailure(r, c.claim.Holder))
 		}

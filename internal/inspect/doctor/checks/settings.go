@@ -22,7 +22,9 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/election/ledger"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -39,12 +41,6 @@ var (
 		When:   "A setting has changed in the configuration file that the coordinator reads only when it starts.",
 		Impact: "The previous value stays in effect.",
 		Remedy: "Restart the coordinator's Pods.",
-	}
-	coordinatorDryRun = &Outcome{
-		ID: "coordinator-dry-run", Severity: Note,
-		When:   "The coordinator runs with `--dry-run`.",
-		Impact: "It logs its decisions, and carries out none. No strategy has an effect.",
-		Remedy: "When its decisions look right, remove the flag, or `dryRun` from the configuration file.",
 	}
 	strategyFailing = &Outcome{
 		ID: "strategy-failing", Severity: Warning,
@@ -104,9 +100,6 @@ var (
 
 // checkConfiguration reports where the active coordinators do not do what their configuration says.
 func (x *examination) checkConfiguration(f *findings) {
-	if x.DryRun {
-		f.add(coordinatorDryRun, x.OwnLock.about(), "it is in a dry run")
-	}
 	for _, file := range x.Files {
 		switch about := (Lock{Key: file.Lock}).about(); {
 		case file.Refusal != "":
@@ -229,8 +222,8 @@ func (x *examination) checkAdoptionWithoutLease(adoption configuredAdoption, f *
 	const message = "adoptedLeases names it, but it does not exist"
 	about := object{"Lease", adoption.lease.Namespace, adoption.lease.Name}
 	selector, err := protocol.ParseSelector(adoption.pods.Selector)
-	for _, pod := range x.Workloads[adoption.podNamespace()].Pods {
-		isUp := !HasLeft(pod) && !hasFailingContainer(pod) && !x.isInTransition(pod) && len(pod.Status.ContainerStatuses) > 0
+	for _, pod := range cmp.Or(x.Workloads[adoption.podNamespace()], &leadership.Workloads{}).Pods {
+		isUp := !podinfo.HasLeft(pod) && !podinfo.HasFailingContainer(pod) && !leadership.IsInTransition(pod, x.Settings.ElectionDuration, x.Now) && len(pod.Status.ContainerStatuses) > 0
 		if isUp && err == nil && selector.Matches(labels.Set(pod.Labels)) {
 			f.add(adoptionLeaseNotFound, about, message+", although the selected Pod "+pod.Name+" runs")
 			return

@@ -21,6 +21,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/lease-coordinator/coordinator/api/v1alpha1"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 )
@@ -57,10 +58,20 @@ func owns(fields []byte, path []string) bool {
 // written returns when a stamp was written, by the API server's clock if that is known, so that a wrong clock does not make
 // a candidate appear dead.
 func written(managed []metav1.ManagedFieldsEntry, stamp time.Time, path ...string) time.Time {
-	if _, at := writer(managed, path...); !at.IsZero() && !stamp.IsZero() {
+	if at := stampedAt(managed, path...); !at.IsZero() && !stamp.IsZero() {
 		return at
 	}
 	return stamp
+}
+
+// stampedAt returns when the API server stored a stamp; zero if that is not known. A candidate that marks itself as ineligible writes no
+// stamp, so the time of its last change is then that of another write.
+func stampedAt(managed []metav1.ManagedFieldsEntry, path ...string) time.Time {
+	manager, at := writer(managed, path...)
+	if marker, _ := writer(managed, "metadata", "annotations", v1alpha1.IneligibleAnnotation); marker == manager {
+		return time.Time{}
+	}
+	return at
 }
 
 // leaseByServerClock returns the lease with its stamps as of when they were written. The argument is not changed.
@@ -98,12 +109,4 @@ func (c Candidate) byServerClock() *strategy.Candidate {
 	copied.Renewed = written(c.Managed, c.Renewed, "spec", "renewTime")
 	copied.PingTime = written(c.Managed, c.PingTime, "spec", "pingTime")
 	return &copied
-}
-
-// seconds formats a duration with the precision that people need.
-func seconds(d time.Duration) string {
-	if d >= 10*time.Second || d <= -10*time.Second {
-		return d.Round(time.Second).String()
-	}
-	return d.Round(100 * time.Millisecond).String()
 }

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/lease-coordinator/coordinator/internal/election"
+	"github.com/lease-coordinator/coordinator/internal/podinfo"
 )
 
 // recent is how far back events on a lease still say something about its present state.
@@ -44,12 +45,6 @@ var (
 		Impact: "Restarting that node will interrupt the leader's work, because no other candidate with the same version has taken over.",
 		Remedy: "Start a candidate on another node, or end the drain with `kubectl lease-coordinator undrain` or `kubectl uncordon`.",
 	}
-	leaderChanging = &Outcome{
-		ID: "leader-changing", Severity: Note,
-		When:   "The leader is too new or on a drained node, and is being replaced.",
-		Impact: "Another candidate is about to take over.",
-		Remedy: "Follow the change: `kubectl lease-coordinator watch NAMESPACE/NAME`.",
-	}
 	leaseContended = &Outcome{
 		ID: "lease-contended", Severity: Error,
 		When:   "Several coordinators are active at once, and more than one of them made decisions for the same lease in the last ten minutes.",
@@ -59,7 +54,7 @@ var (
 )
 
 var termChecks = []Check{
-	{ID: "placement", Question: "Does any leader run a newer version than its strategy allows? Is any leader on a drained node?", Outcomes: []*Outcome{leaderTooNew, leaderDrained, leaderChanging}, needs: elections, run: checkPlacement},
+	{ID: "placement", Question: "Does any leader run a newer version than its strategy allows? Is any leader on a drained node?", Outcomes: []*Outcome{leaderTooNew, leaderDrained}, needs: elections, run: checkPlacement},
 	{ID: "take-ups", Question: "When the coordinator appoints a candidate as leader, does that candidate start to renew the Lease? doctor finds the answer in the Leases' events, which Kubernetes keeps for an hour.", Outcomes: []*Outcome{candidateAbsent}, needs: electionsAnd(PartEvents), run: checkTakeUps},
 	{ID: "decisions", Question: "Does each lease have only one coordinator? doctor checks which coordinators have recorded events on each Lease.", Outcomes: []*Outcome{leaseContended}, needs: electionsAnd(PartEvents), run: checkDecisions},
 }
@@ -81,7 +76,6 @@ func checkPlacement(x *examination, f *findings) {
 		c := &x.contests[i]
 		drained := c.leader != nil && c.leader.Drained()
 		if (drained || c.skew != "") && x.isBeingReplaced(c) {
-			f.add(leaderChanging, c.about(), c.decision.Sentence())
 			continue
 		}
 		if c.skew != "" {
@@ -99,7 +93,7 @@ func checkPlacement(x *examination, f *findings) {
 // isBeingReplaced reports whether the leader is stopping, or an active coordinator is moving its lease.
 func (x *examination) isBeingReplaced(c *contest) bool {
 	moving := []election.Reason{election.ReasonBetterCandidate, election.ReasonBetterPinged, election.ReasonEndOfTerm, election.ReasonAwaitingRenewals}
-	return c.holderPod != nil && HasLeft(c.holderPod) || x.ours() != "" && slices.Contains(moving, c.decision.Reason)
+	return c.holderPod != nil && podinfo.HasLeft(c.holderPod) || x.ours() != "" && slices.Contains(moving, c.decision.Reason)
 }
 
 func checkTakeUps(x *examination, f *findings) {

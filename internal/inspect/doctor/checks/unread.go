@@ -47,7 +47,7 @@ const (
 	PartEvents
 	PartLeasePolicies
 	PartHistories
-	// PartSurroundings is the Pods and Nodes behind Facts.View, and Candidate.HasPod.
+	// PartSurroundings is the Pods and Nodes behind Facts.View.
 	PartSurroundings
 	PartWorkloads
 )
@@ -137,7 +137,7 @@ func (x *examination) namespacesThatDependOn(unread map[string]string) map[strin
 		affected[namespace] = true
 	}
 	for i := range x.contests {
-		if c := &x.contests[i]; unread[c.podNamespace()] != "" {
+		if c := &x.contests[i]; unread[c.explanation.PodNamespace()] != "" {
 			affected[c.key.Namespace] = true
 		}
 	}

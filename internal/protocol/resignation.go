@@ -29,7 +29,7 @@ const (
 	RenewalFailed Resignation = "RenewalFailed"
 	// Restarting means that the process exits after a term, in order to be restarted.
 	Restarting Resignation = "Restarting"
-	// Withdrawn means that the process runs, and does not want to lead for now.
+	// Withdrawn means that the process does not want to lead for now, or has given up waiting.
 	Withdrawn Resignation = "Withdrawn"
 )
 

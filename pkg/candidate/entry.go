@@ -171,6 +171,25 @@ func (e *entry) object(kind schema.GroupVersionResource, w candidacy.WriteRegist
 	return obj
 }
 
+// replaces reports whether the object of a former process of this name is deleted and created anew, instead of being corrected.
+func (e *entry) replaces(kind schema.GroupVersionResource, seen *unstructured.Unstructured) bool {
+	if lease, _, _ := unstructured.NestedString(seen.Object, "spec", "leaseName"); lease != e.lease {
+		// That field is immutable.
+		return true
+	}
+	// The in-tree coordinator stops a healthy leader for an equal candidate whose object is older, so a replica in a crash loop would take
+	// the lease back at each restart. It reads no operator's mark, so an object with one belongs to another coordinator, and stays.
+	renewed, _, _ := unstructured.NestedString(seen.Object, "spec", "renewTime")
+	notes, own := seen.GetAnnotations(), e.annotations()
+	for name, value := range notes {
+		if _, isOwn := own[name]; !isOwn && name != v1alpha1.ResignationAnnotation && (name != v1alpha1.IneligibleAnnotation || value != protocol.Resigning) {
+			return false
+		}
+	}
+	isLeftBehind := renewed == "" && notes[v1alpha1.ResignationAnnotation] != ""
+	return isLeftBehind && kind.Group != v1alpha1.Group && len(seen.GetLabels()) <= len(e.labels)
+}
+
 // updatePatch corrects the object as it was seen, and touches nothing else. It applies to that version only: it may remove
 // a mark that was seen there, and a merge patch can only replace the whole list of owners.
 func (e *entry) updatePatch(seen *unstructured.Unstructured, renewed protocol.Stamp) map[string]any {
@@ -225,8 +244,7 @@ func (a *api) writeCandidate(ctx context.Context, e *entry, kind schema.GroupVer
 	}
 	switch w.Why {
 	case candidacy.Update:
-		if lease, _, _ := unstructured.NestedString(seen.Object, "spec", "leaseName"); lease != e.lease {
-			// A former process of this name was a candidate for another lease, and leaseName is immutable.
+		if e.replaces(kind, seen) {
 			if err := a.remove(ctx, kind, e.name(), metav1.Preconditions{UID: new(seen.GetUID()), ResourceVersion: new(seen.GetResourceVersion())}); err != nil {
 				return nil, err
 			}

@@ -85,7 +85,7 @@ func (w *twin) examineOutage(ctx context.Context) (twinVerdict, error) {
 
 func doctorExplainsAnOutage(t *testing.T, c twinCell) {
 	explains := func(f checks.Finding) bool {
-		return f.Severity == checks.Error || f.Severity == checks.Warning || f.Outcome == "release-on-trial" || f.Outcome == "lease-electing"
+		return f.Severity == checks.Error || f.Severity == checks.Warning
 	}
 	if v := c.duringOutage; v.down && !slices.ContainsFunc(v.findings, explains) {
 		t.Errorf("during the outage, doctor found only %+v", v.findings)

@@ -109,7 +109,7 @@ exec also has exit codes of its own:
 			if err != nil {
 				return err
 			}
-			onLoss, err := chooseOnLoss(loss, os.Getenv, os.Getpid(), once.Wanted())
+			onLoss, err := chooseOnLoss(loss, os.Getenv, isMainProcess(os.Getpid(), os.Getppid()), once.Wanted())
 			if err != nil {
 				return err
 			}

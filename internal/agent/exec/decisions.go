@@ -103,18 +103,22 @@ const (
 
 // chooseOnLoss reads --on-loss. The kubelet restarts only a container whose main process exits. With --once, the Lease says what has run,
 // and an exit would fail a Job.
-func chooseOnLoss(flag string, getenv func(string) string, pid int, runsOnce bool) (onLoss, error) {
+func chooseOnLoss(flag string, getenv func(string) string, isMainProcess, runsOnce bool) (onLoss, error) {
 	isInPod := getenv("KUBERNETES_SERVICE_HOST") != "" || getenv("POD_UID") != ""
 	switch {
 	case flag == "exit":
 		return alwaysExit, nil
 	case flag != "" && flag != "standby":
 		return 0, fmt.Errorf("--on-loss=%q: must be standby or exit", flag)
-	case flag == "" && isInPod && pid == 1 && !runsOnce:
+	case flag == "" && isInPod && isMainProcess && !runsOnce:
 		return restartIfStale, nil
 	}
 	return standBy, nil
 }
+
+// isMainProcess reports whether a container runtime has started the process. With shareProcessNamespace, that is not process 1, but its
+// parent is outside the namespace too. Under hostPID, nothing tells it from the child of a script.
+func isMainProcess(pid, parent int) bool { return pid == 1 || parent == 0 }
 
 // parseSignal reads a signal as a Dockerfile's STOPSIGNAL has it: SIGQUIT, QUIT, 3 or SIGRTMIN+3.
 func parseSignal(text string) (syscall.Signal, error) {

@@ -109,9 +109,15 @@ func TestOnLoss(t *testing.T) {
 		"--on-loss=standby":                {"standby", inPod, 1, false, standBy},
 		"--on-loss=exit, wherever it runs": {"exit", "", 7, true, alwaysExit},
 	} {
-		got, err := chooseOnLoss(test.flag, func(name string) string { return map[string]string{test.variable: "set"}[name] }, test.pid, test.runsOnce)
+		got, err := chooseOnLoss(test.flag, func(name string) string { return map[string]string{test.variable: "set"}[name] }, isMainProcess(test.pid, 7), test.runsOnce)
 		if err != nil || got != test.want {
 			t.Errorf("%s: got %d, %v", name, got, err)
 		}
+	}
+}
+
+func TestMainProcessInASharedNamespace(t *testing.T) {
+	if !isMainProcess(7, 0) || isMainProcess(8, 7) || isMainProcess(8, 1) {
+		t.Error("only a process whose parent is outside the namespace was started by the runtime")
 	}
 }

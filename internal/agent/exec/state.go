@@ -109,7 +109,8 @@ func (s state) after(e event) state {
 		return s.quitting(e.exit)
 	case waitedTooLong:
 		if s.phase == standingBy {
-			return s.quitting(exit{Ended: e.Ended})
+			// The container may restart, and an operator's bar may be why it has waited.
+			return s.quitting(exit{e.Ended, protocol.Withdrawn})
 		}
 	case termBegan:
 		// The watch may have missed another replica's term. One transition alone may be this replica's return to a Lease that it released.

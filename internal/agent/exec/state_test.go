@@ -71,7 +71,7 @@ func TestState(t *testing.T) {
 		"whose exit code counts":                          {exiting, []event{first, sigterm, stopped(0, candidate.ErrEndOfTerm)}, leaving, 0, nil},
 		"unless it would say that a migration is done":    {once, []event{first, sigterm, stopped(0, candidate.ErrEndOfTerm)}, leaving, 143, nil},
 		"a leader does not wait too long":                 {inPod, []event{first, timeout}, running, 0, nil},
-		"a standby does":                                  {inPod, []event{first, stall, timeout}, leaving, exitTimeout, nil},
+		"a standby does":                                  {inPod, []event{first, stall, timeout}, leaving, exitTimeout, protocol.Withdrawn},
 		"the command's own end counts more than a signal": {inPod, []event{first, exited(3, nil), sigterm}, finished, 0, nil},
 		"it fails as its term ends":                       {inPod, []event{first, exited(3, candidate.ErrLostLease)}, leaving, 3, protocol.Failed},
 		"it succeeds as its term ends":                    {inPod, []event{first, exited(0, candidate.ErrLostLease)}, leaving, 0, nil},

@@ -16,6 +16,9 @@ package trial
 
 import (
 	"slices"
+	"time"
+
+	"github.com/lease-coordinator/coordinator/internal/protocol"
 )
 
 // Rollout says whether a replica may restart its container. A restart makes its Pod unready, and a DaemonSet replaces an unready Pod
@@ -23,7 +26,8 @@ import (
 type Rollout uint8
 
 const (
-	// InDoubt means that a release is on trial, or has failed and may still have Pods.
+	// InDoubt means that a release is on trial, or has failed and may still have Pods. It also means that a replica keeps
+	// taking the lease and failing, so that each restart would add to the kubelet's back-off while nobody else serves.
 	InDoubt Rollout = iota
 	// Quiet means that the record shows no such release, and is not expected to say what the leader runs. A trial that has only just begun
 	// looks the same, since a release is recorded after it has taken the lease.
@@ -32,12 +36,12 @@ const (
 	Settled
 )
 
-// RolloutOf reads the fields Release, Identity, Limit, Now, Releases, Leader, Request and Paused of the observation. Release is "" for a
-// replica without trials.
+// RolloutOf reads the fields Release, Identity, Limit, Now, Releases, Leader, Request, FailedHandOffs and Paused of the observation.
+// Release is "" for a replica without trials.
 func RolloutOf(o Observation) Rollout {
 	leading, run := o.Releases.On(o.Leader)
 	switch {
-	case Made(o.Request), slices.ContainsFunc(o.Releases, o.isInDoubt):
+	case Made(o.Request), slices.ContainsFunc(o.Releases, o.isInDoubt), slices.ContainsFunc(o.FailedHandOffs, o.mayRecur):
 		return InDoubt
 	case o.Leader == o.Identity, o.Release == "" && leading.Name == "":
 		return Quiet
@@ -45,6 +49,13 @@ func RolloutOf(o Observation) Rollout {
 		return Settled
 	}
 	return InDoubt
+}
+
+// mayRecur reports whether the replica that failed after a hand-off leads again, or may soon be given the lease back from this one.
+func (o Observation) mayRecur(f protocol.FailedHandOff) bool {
+	// That is more than the longest probation, and the kubelet's longest back-off.
+	const recent = 10 * time.Minute
+	return f.Candidate != o.Identity && (o.Leader == f.Candidate || o.Leader == o.Identity) && o.Now.Sub(f.At) < recent
 }
 
 // isInDoubt reports whether the release may yet turn out to be broken, or has. The record outlives the Pods, so each doubt has an end.

@@ -35,6 +35,10 @@ func TestRolloutOf(t *testing.T) {
 		want Rollout
 	}{
 		"another replica serves this release":      {Observation{Release: "v1", Leader: "b", Releases: Releases{serving}}, Settled},
+		"the leader failed after a hand-off":       {Observation{Leader: "b", FailedHandOffs: []protocol.FailedHandOff{{Candidate: "b", At: now.Add(-time.Minute)}}}, InDoubt},
+		"this replica has stepped in for it":       {Observation{Leader: "a", FailedHandOffs: []protocol.FailedHandOff{{Candidate: "b", At: now}}}, InDoubt},
+		"a third replica leads":                    {Observation{Leader: "c", FailedHandOffs: []protocol.FailedHandOff{{Candidate: "b", At: now}}}, Quiet},
+		"that failure was long ago":                {Observation{Leader: "b", FailedHandOffs: []protocol.FailedHandOff{{Candidate: "b", At: now.Add(-time.Hour)}}}, Quiet},
 		"it has not recorded its run yet":          {Observation{Release: "v1", Leader: "b", Releases: Releases{idle}}, InDoubt},
 		"its program is starting":                  {Observation{Release: "v1", Leader: "b", Releases: Releases{{Name: "v1", State: Proven, Runs: []RecordedRun{{Holder: "b", Starting: true}}}}}, InDoubt},
 		"a release asks for a trial":               {Observation{Release: "v1", Leader: "b", Releases: Releases{serving}, Request: protocol.Request{To: "c", Reason: trialReason + "v2"}}, InDoubt},

@@ -39,6 +39,8 @@ type Observation struct {
 	// Request is the Lease's hand-off request, and HandingOff says that a leader has been told to yield.
 	Request    protocol.Request
 	HandingOff bool
+	// FailedHandOffs are those in the record of the Lease.
+	FailedHandOffs []protocol.FailedHandOff
 	// Coordinated says that a coordinator chose the last leader, and may choose the next. Paused says that an operator forbids that.
 	Coordinated, Paused bool
 	// CanLead is false while the replica lacks something that it needs to lead, and once it shuts down.

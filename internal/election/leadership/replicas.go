@@ -32,7 +32,10 @@ func (c *leaseCase) isGone(s *election.Standing) bool {
 		return pod != nil && (podinfo.HasLeft(pod) || s.Pod.OneOff && !podinfo.HasFailed(pod) && !podinfo.IsStarting(pod, c.Now))
 	}
 	if s.IsLeftBehind() {
-		return s.Resignation() == protocol.Withdrawn || hasSucceededOnce(c.Explanation) || c.fateOf(s) == podHasLeft
+		// A Job's failed Pod never comes back. A replica in a crash loop does, and is then the last leader.
+		fate := c.fateOf(s)
+		wasSucceeded := fate == podUnknown && s.Resignation() != protocol.Unhealthy && c.lastLeaderLeftOnPurpose()
+		return s.Resignation() == protocol.Withdrawn || hasSucceededOnce(c.Explanation) || fate == podHasLeft || wasSucceeded
 	}
 	// Check the timestamps too, because the State of a barred or expired candidate does not say whether it answers pings.
 	isExpired := c.Now.Sub(s.Renewed) > c.Settings.CandidateTTL
@@ -44,6 +47,11 @@ func (c *leaseCase) isGone(s *election.Standing) bool {
 	mayHaveBeenStopped := !s.ObeysAnnotations && protocol.HolderOf(c.Lease) == ""
 	fate := c.fateOf(s)
 	return fate == podHasLeft || fate == podUnknown && (isExpired || mayHaveBeenStopped)
+}
+
+// lastLeaderLeftOnPurpose reports whether the last leader has released the lease, and deleted its LeaseCandidate.
+func (c *leaseCase) lastLeaderLeftOnPurpose() bool {
+	return c.ReleasedBy != "" && !slices.ContainsFunc(c.Ranking, func(s election.Standing) bool { return s.Name == c.ReleasedBy })
 }
 
 // podFate is what has become of a registered candidate's Pod.

@@ -82,7 +82,7 @@ func TestCausesOfOneHolder(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld()
 			term := w.subject.CurrentTerm()
-			term.ObserveCandidates(test.candidates)
+			term.ObserveCandidates(test.candidates, term.Renewed)
 			w.renewUntil(116, w.second, w.lock)
 			w.passOn("b", w.subject)
 			w.report(test.own...)

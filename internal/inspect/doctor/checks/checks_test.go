@@ -329,12 +329,12 @@ func TestOutcomes(t *testing.T) {
 		{name: "eligible is false for one, and fails for the other", change: customStrategy("candidate.name == 'n1' && candidate.labels['x'] == 'y'"), want: []string{"lease-no-live-candidate", "gate-off"}, but: []string{inTreeNote}},
 		{name: "the file is refused", change: func(f *Facts) { f.Files = []File{{Lock: ownKey, Refusal: "no strategy is called X"}} }, want: []string{"configuration-refused"}, says: "called X"},
 		{name: "the file needs a restart", change: func(f *Facts) { f.Files = []File{{Lock: ownKey, AwaitingRestart: []string{"inTree"}}} }, want: []string{"configuration-awaits-restart"}, says: "inTree"},
-		{name: "a dry run", change: func(f *Facts) { f.DryRun = true }, want: []string{"coordinator-dry-run"}},
+		{name: "a dry run", change: func(f *Facts) { f.DryRun = true }},
 		{name: "three recent crashes", change: termsEnded(v1alpha1.EndExited, time.Minute), want: []string{"leaders-crash"}, says: "3 leaders"},
 		{name: "three crashes in half an hour", change: termsEnded(v1alpha1.EndExited, 10*time.Minute), want: []string{"term-lost"}},
 		{name: "three leaders are upgraded", change: termsEnded(v1alpha1.EndRolledOut, time.Minute)},
 		{name: "etcd is out of space", change: all(gateOffFacts, replaceLease("n1", time.Minute), otherLease("plain", "p", 59*time.Second), func(f *Facts) { f.OwnLock = watched(ownKey, ours, false) }),
-			want: []string{"no-lease-renews", "gate-off", "lease-electing"}, but: []string{inTreeNote}},
+			want: []string{"no-lease-renews", "gate-off", electing}, but: []string{inTreeNote}},
 		{name: "a release has renamed the Lease", change: all(vacantBeside(time.Hour/2+time.Minute), leaseCreated(0, 24*time.Hour)), want: []string{"lease-moved"}, says: "web-1 holds Lease apps/job-v2"},
 		{name: "a leader keeps one of its two Leases", change: all(adoptedBy("web-1_x", time.Hour/2, true, "web-1"), otherLease("second", "web-1_y", time.Second)), want: []string{"lease-vacant"}},
 		{name: "all is well", change: func(*Facts) {}},
@@ -477,7 +477,7 @@ func TestOutcomes(t *testing.T) {
 			f.Leases.List = []*coordinationv1.Lease{newLease("apps", long[1:], "n1", time.Second)}
 		})},
 
-		{name: "nobody could succeed", change: replaceCandidates(newCandidate("apps", "n1", "job", annotated(v1alpha1.IneligibleAnnotation, "backup"))), want: []string{"lease-no-live-candidate", "candidate-ineligible"}, says: "n1 is marked never to lead: backup"},
+		{name: "nobody could succeed", change: replaceCandidates(newCandidate("apps", "n1", "job", annotated(v1alpha1.IneligibleAnnotation, "backup"))), want: []string{"lease-no-live-candidate"}, says: "n1 is marked never to lead: backup"},
 		{name: "all are dead", change: replaceCandidates(newCandidate("apps", "n1", "job", func(_ *metav1.ObjectMeta, s *strategy.Spec) {
 			old := metav1.NewMicroTime(now.Add(-31 * time.Minute))
 			s.RenewTime = &old
@@ -504,21 +504,21 @@ func TestOutcomes(t *testing.T) {
 		{name: "this machine's clock, hardly", change: func(f *Facts) { f.Ahead = -2 * time.Second }},
 
 		{name: "nobody leads", change: replaceLease("n1", time.Hour), want: []string{"lease-vacant"}, says: "the claim of n1 expired"},
-		{name: "nobody leads for a moment", change: replaceLease("n1", 2*time.Minute), want: []string{"lease-electing"}},
+		{name: "nobody leads for a moment", change: replaceLease("n1", 2*time.Minute), want: []string{electing}},
 		{name: "nobody ever led", change: func(f *Facts) { f.Leases.List = nil }, want: []string{"lease-vacant"}, says: "its first candidate appeared 1h0m0s ago; waiting: 2 candidates"},
-		{name: "it was released a minute ago", change: replaceLease("", time.Minute), want: []string{"lease-electing"}},
+		{name: "it was released a minute ago", change: replaceLease("", time.Minute), want: []string{electing}},
 		{name: "it was released an hour ago", change: replaceLease("", time.Hour), want: []string{"lease-vacant"}},
 
 		{name: "candidates differ", change: replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", ofStrategy(v1alpha1.Sticky))), want: []string{"strategy-conflict"}, says: "n1: OldestEmulationVersion; n2: lease-coordinator.dev/Sticky"},
 		{name: "candidates of different versions differ", change: replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", ofStrategy(v1alpha1.Sticky), func(_ *metav1.ObjectMeta, s *strategy.Spec) { s.BinaryVersion = "1.36.0" }))},
 		{name: "candidates differ, but are overridden", change: all(replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", ofStrategy(v1alpha1.Sticky))),
-			replaceLease("n1", time.Second, withAnnotation(v1alpha1.StrategyOverrideAnnotation, string(v1alpha1.Sticky)))), want: []string{"lease-strategy-override"}},
+			replaceLease("n1", time.Second, withAnnotation(v1alpha1.StrategyOverrideAnnotation, string(v1alpha1.Sticky))))},
 		{name: "an object that cannot be read", change: func(f *Facts) { f.Candidates.Unreadable = []Unreadable{{"apps", "x", native}} }, want: []string{"candidate-unreadable"}, says: "kubectl -n apps delete " + native + " x"},
 		{name: "a candidate that never takes up", change: told(
 			Event{MissedTakeUp: "n2", By: "c-1", Count: 2, Last: now.Add(-50 * time.Minute)}, Event{MissedTakeUp: "n2", By: "c-2", Count: 1, Last: now.Add(-3 * time.Minute)},
 		), want: []string{"candidate-never-takes-up"}, says: "3 times in the last hour, last 3m0s ago"},
 		{name: "a candidate that is appointed again", change: all(told(Event{MissedTakeUp: "n1", Count: 1, Last: now.Add(-time.Minute)}),
-			replaceLease("n1", time.Second, func(l *coordinationv1.Lease) { l.Spec.AcquireTime = l.Spec.RenewTime })), want: []string{"candidate-never-takes-up", "lease-electing"}, says: "1 time in"},
+			replaceLease("n1", time.Second, func(l *coordinationv1.Lease) { l.Spec.AcquireTime = l.Spec.RenewTime })), want: []string{"candidate-never-takes-up", electing}, says: "1 time in"},
 		{name: "a leader that is newer than a candidate", change: replaceCandidates(newCandidate("apps", "n1", "job"),
 			newCandidate("apps", "n2", "job", func(_ *metav1.ObjectMeta, s *strategy.Spec) { s.EmulationVersion = "1.36.0" })),
 			want: []string{"leader-too-new"}, says: "leader n1 (1.37.0) is newer than candidate n2 (1.36.0)"},
@@ -532,7 +532,7 @@ func TestOutcomes(t *testing.T) {
 		}), want: []string{"lease-contended", "coordinators-several"}, says: "coordinated by c-1, d-1"},
 		{name: "two replicas decided about one lease", change: told(Event{By: "c-1", Count: 1, Last: now.Add(-time.Minute)}, Event{By: "c-2", Count: 1, Last: now.Add(-time.Second)})},
 		{name: "a strategy that the in-tree coordinator ignores", change: replaceLease("n1", time.Second, withAnnotation(v1alpha1.StrategyOverrideAnnotation, "Sticky")),
-			want: []string{"strategy-ignored", "lease-strategy-override"}, says: "--in-tree=replace"},
+			want: []string{"strategy-ignored"}, says: "--in-tree=replace"},
 		{name: "a zone that the coordinator sees", change: watchesWithSamples(t, false)},
 		{name: "a zone that it cannot see", change: watchesWithSamples(t, true), want: []string{"strategy-without-placement"}, says: "ignores cordons"},
 		{name: "a foreign strategy", change: replaceCandidates(newCandidate("apps", "n1", "job", ofStrategy("example.com/Other"))), want: []string{"strategy-foreign"}, says: `"example.com/Other"`},
@@ -571,12 +571,12 @@ func TestOutcomes(t *testing.T) {
 		{name: "a namespace without a coordinator is examined too", change: all(replaceLease("legacy", time.Second), handles("other")), want: []string{"holder-uncoordinated"}},
 
 		{name: "held by somebody who is none", change: replaceLease("legacy", time.Second), want: []string{"holder-uncoordinated"}, says: "held by legacy, which is not among n1, n2; unless renewed, its claim expires at 2026-03-02T10:00:14Z"},
-		{name: "revoked", change: replaceLease(v1alpha1.RevokedHolder, time.Second), want: []string{"lease-electing"}},
+		{name: "revoked", change: replaceLease(v1alpha1.RevokedHolder, time.Second), want: []string{electing}},
 
 		{name: "no duration", change: replaceLease("n1", time.Second, func(l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = nil }), want: []string{"timing-no-duration"}},
 		{name: "as short as an election", change: replaceLease("n1", time.Second, lastsFor(5)), want: []string{"timing-short"}, says: "5s"},
 		{name: "a second longer than an election", change: replaceLease("n1", time.Second, lastsFor(6))},
-		{name: "an appointment is short", change: replaceLease("n1", time.Second, lastsFor(5), func(l *coordinationv1.Lease) { l.Spec.AcquireTime = l.Spec.RenewTime }), want: []string{"lease-electing"}},
+		{name: "an appointment is short", change: replaceLease("n1", time.Second, lastsFor(5), func(l *coordinationv1.Lease) { l.Spec.AcquireTime = l.Spec.RenewTime }), want: []string{electing}},
 		{name: "five minutes", change: replaceLease("n1", time.Second, lastsFor(300))},
 		{name: "longer than five minutes", change: replaceLease("n1", time.Second, lastsFor(301)), want: []string{"timing-long"}},
 		{name: "a short take-up", change: all(replaceLease("n1", time.Second, lastsFor(137)), func(f *Facts) { f.Settings.TakeUpTimeout = 45 * time.Second }), want: []string{"timing-take-up"}},
@@ -588,15 +588,15 @@ func TestOutcomes(t *testing.T) {
 		{name: "an earlier leader was stuck", change: startedProven(trial.RecordedRun{Holder: "n2", Since: now.Add(-time.Hour), Overdue: true}, time.Second)},
 		{name: "the leader's killed namesake was stuck", change: startedProven(trial.RecordedRun{Holder: "n1", Since: now.Add(-time.Hour - 30*time.Second), Overdue: true}, time.Second)},
 		{name: "a stuck leader's claim has expired", change: startedProven(trial.RecordedRun{Holder: "n1", Since: now.Add(-time.Hour), Overdue: true}, time.Hour), want: []string{"lease-vacant"}},
-		{name: "a release is on trial", change: released(trial.OnTrial, "n1", 0), want: []string{"release-on-trial"}, says: "n1 is trying release v2"},
+		{name: "a release is on trial", change: released(trial.OnTrial, "n1", 0)},
 		{name: "a failed release has Pods", change: all(released(trial.Failed, "", time.Hour), podOfRelease), want: []string{"release-failed"}, says: "exited with code 3"},
 		{name: "a failed release was rolled back", change: released(trial.Failed, "", time.Second), want: []string{"release-failed-earlier"}, says: "try again at"},
 		{name: "a failed release is being replaced", change: all(replacedRelease, podOfRelease), want: []string{"release-failed-earlier"}, says: "ready while a later release leads"},
 		{name: "it has been replaced", change: replacedRelease},
 		{name: "a release failed long ago", change: released(trial.Failed, "", time.Hour)},
-		{name: "paused", change: replaceLease("n1", time.Second, withAnnotation(v1alpha1.PausedAnnotation, "true")), want: []string{"lease-paused"}, says: "kubectl lease-coordinator resume apps/job"},
+		{name: "paused", change: replaceLease("n1", time.Second, withAnnotation(v1alpha1.PausedAnnotation, "true"))},
 		{name: "not quite paused", change: replaceLease("n1", time.Second, withAnnotation(v1alpha1.PausedAnnotation, "yes")), want: []string{"lease-annotation-invalid"}, says: `"yes" is not "true"`},
-		{name: "never preempted", change: replaceLease("n1", time.Second, withAnnotation(v1alpha1.PreemptionAnnotation, "never")), want: []string{"lease-preemption-never"}},
+		{name: "never preempted", change: replaceLease("n1", time.Second, withAnnotation(v1alpha1.PreemptionAnnotation, "never"))},
 
 		{name: "a candidate does not answer", change: replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", func(_ *metav1.ObjectMeta, s *strategy.Spec) {
 			ping := metav1.NewMicroTime(now.Add(-6 * time.Second))
@@ -607,13 +607,13 @@ func TestOutcomes(t *testing.T) {
 			m.Labels, s.PingTime = map[string]string{corev1.LabelHostname: "two"}, &ping
 		}), newCandidate("apps", "n3", "job", func(m *metav1.ObjectMeta, _ *strategy.Spec) {
 			m.Labels, m.CreationTimestamp = map[string]string{corev1.LabelHostname: "two"}, metav1.NewTime(now.Add(-10*time.Second))
-		})), want: []string{"candidate-gone"}, says: "its host has had n3 since"},
+		}))},
 		{name: "a candidate may still answer", change: replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", func(_ *metav1.ObjectMeta, s *strategy.Spec) {
 			ping := metav1.NewMicroTime(now.Add(-4 * time.Second))
 			s.PingTime = &ping
 		}))},
 		{name: "a priority has ended", change: replaceCandidates(newCandidate("apps", "n1", "job", annotated(v1alpha1.PriorityAnnotation, "10"), annotated(v1alpha1.PriorityUntilAnnotation, "2026-03-02T10:00:00Z"))), want: []string{"priority-over"}, says: "kubectl lease-coordinator priority apps/n1 --clear"},
-		{name: "a priority ends in a second", change: replaceCandidates(newCandidate("apps", "n1", "job", annotated(v1alpha1.PriorityAnnotation, "10"), annotated(v1alpha1.PriorityUntilAnnotation, "2026-03-02T10:00:01Z"))), want: []string{"priority-running"}, says: "counts for another 1s, until 2026-03-02T10:00:01Z"},
+		{name: "a priority ends in a second", change: replaceCandidates(newCandidate("apps", "n1", "job", annotated(v1alpha1.PriorityAnnotation, "10"), annotated(v1alpha1.PriorityUntilAnnotation, "2026-03-02T10:00:01Z")))},
 		{name: "a priority for ever", change: replaceCandidates(newCandidate("apps", "n1", "job", annotated(v1alpha1.PriorityAnnotation, "10"),
 			managed(managedBy("kubectl", now.Add(-25*time.Hour), `{"f:metadata":{"f:annotations":{"f:lease-coordinator.dev/priority":{}}}}`)))), want: []string{"priority-lasting"}, says: "priority 10 since 2026-03-01T09:00:00Z"},
 		{name: "a priority since yesterday", change: replaceCandidates(newCandidate("apps", "n1", "job", annotated(v1alpha1.PriorityAnnotation, "10"),
@@ -628,8 +628,8 @@ func TestOutcomes(t *testing.T) {
 			f.Leases.List[0].Annotations[v1alpha1.RevokedHolderAnnotation] = "web-1"
 		})},
 		{name: "adopted, and named after its holder", change: adoptedBy("web-job_x", time.Second, true, "web-job"), want: []string{"adopted-doubtful"}, says: "each Pod probably has a Lease of its own"},
-		{name: "adopted, and the version rule has no versions", change: rankingImages("OldestMinorVersion", "web:latest", "web:latest"), want: []string{"adopted-versions-needed", "lease-strategy-override"}, says: "app.kubernetes.io/version"},
-		{name: "adopted, and the default strategy has none", change: rankingImages("OldestEmulationVersion", "web:latest", "web:latest"), want: []string{"adopted-versions-missing", "lease-strategy-override"}, says: "adopt apps/job --strategy Rollout"},
+		{name: "adopted, and the version rule has no versions", change: rankingImages("OldestMinorVersion", "web:latest", "web:latest"), want: []string{"adopted-versions-needed"}, says: "app.kubernetes.io/version"},
+		{name: "adopted, and the default strategy has none", change: rankingImages("OldestEmulationVersion", "web:latest", "web:latest"), want: []string{"adopted-versions-missing"}, says: "adopt apps/job --strategy Rollout"},
 		{name: "adopted, with a sidecar", change: adoptedBy("web-1_x", time.Second, true, "web-1:2"), want: []string{"adopted-no-fast-failover"}, says: "all containers of Pod web-1"},
 		{name: "adopted, with a named container beside another", change: namingFlagged("main"), want: []string{"adopted-no-fast-failover"}},
 		{name: "adopted, beside a workload with a Lease of its own", change: all(adoptedBy("web-a-5d7f-x2x9q_x", time.Second, true, "web-a-5d7f-x2x9q", "web-b-5d7f-k8m4z"), func(f *Facts) {
@@ -637,35 +637,36 @@ func TestOutcomes(t *testing.T) {
 		}), want: []string{"adopted-selector-shared", "lease-shared"}, says: "holds Lease apps/shard"},
 		{name: "adopted, without acquireTime", change: all(adoptedBy("web-1_x", time.Second, true, "web-1"), func(f *Facts) { f.Leases.List[0].Spec.AcquireTime = nil }),
 			want: []string{"adopted-without-acquire-time"}, says: "unadopt apps/job"},
-		{name: "adopted, just expired", change: adoptedBy("web-1_x", 25*time.Second, true, "web-1"), want: []string{"lease-electing"}, says: "expired 10s ago"},
+		{name: "adopted, just expired", change: adoptedBy("web-1_x", 25*time.Second, true, "web-1"), want: []string{electing}, says: "expired 10s ago"},
 		{name: "adopted, and expired", change: adoptedBy("web-1_x", 26*time.Second, true, "web-1"), want: []string{"lease-vacant"}, says: "the claim of web-1 expired 11s ago"},
 		{name: "adopted, and its client is Java's", change: all(adoptedBy("web-1_x", time.Second, true, "web-1"), onLease(v1alpha1.RecordAnnotation, `{"waitsOutVacancy":true}`), func(f *Facts) {
 			spec := &f.Leases.List[0].Spec
 			spec.RenewTime = new(metav1.NewMicroTime(spec.RenewTime.Add(time.Millisecond)))
-		}), want: []string{"adopted-without-gain"}, says: "Java"},
+		})},
 		{name: "adopted, without Pods, and its workload may not be read", change: all(adoptedBy("", time.Minute, true), func(f *Facts) {
-			f.Workloads = map[string]Workloads{"apps": {Unknown: "forbidden", Forbidden: true}}
+			f.Workloads = map[string]*leadership.Workloads{"apps": {Unknown: "forbidden", Forbidden: true}}
 		}), want: []string{"workloads-not-read"}},
 		{name: "an operator has chosen the leader", but: []string{inTreeNote}, change: all(gateOffFacts, onLease(v1alpha1.HandoffHoldUntilAnnotation, now.Add(time.Minute).Format(time.RFC3339)), func(f *Facts) {
 			c := &f.Candidates.List[1]
 			c.Candidate = c.Annotated(map[string]string{v1alpha1.PriorityAnnotation: "5", v1alpha1.PriorityUntilAnnotation: now.Add(time.Hour).Format(time.RFC3339)})
-		}), want: []string{"leader-kept", "priority-running", "gate-off"}, says: "handoff-hold-until-"},
-		{name: "adopted, released and scaled to zero", change: adoptedBy("", time.Minute, true), want: []string{"lease-idle"}, says: "no replica runs"},
-		{name: "adopted, and scaled to zero without a release", change: adoptedBy("web-1_x", time.Minute, true), want: []string{"lease-idle"}},
+		}), want: []string{"gate-off"}},
+		{name: "adopted, released and scaled to zero", change: adoptedBy("", time.Minute, true), want: []string{idle}, says: "no replica runs"},
+		{name: "adopted, and scaled to zero without a release", change: adoptedBy("web-1_x", time.Minute, true), want: []string{idle}},
 		{name: "adopted, and the claim of a deleted Pod still runs", change: adoptedBy("web-1_x", 8*time.Second, true, "web-2")},
-		{name: "adopted, and the coordinator has marked the Lease of no Pod yet", change: adoptedBy("", time.Minute, false), want: []string{"lease-idle"}},
+		{name: "adopted, and the coordinator has marked the Lease of no Pod yet", change: adoptedBy("", time.Minute, false), want: []string{idle}},
 		{name: "the last Pods are stopping", change: adoptedWith(eachPod(func(p *corev1.Pod) { p.DeletionTimestamp = new(metav1.NewTime(now)) }))},
-		{name: "all Pods have finished", change: vacantWith(func(p *corev1.Pod) { p.Status.Phase = corev1.PodSucceeded }), want: []string{"lease-idle"}},
-		{name: "new Pods pull their image", change: vacantWith(waiting("ContainerCreating", podinfo.LongestStart-time.Second)), want: []string{"lease-electing"}, says: "Pod web-1 is starting"},
+		{name: "all Pods have finished", change: vacantWith(func(p *corev1.Pod) { p.Status.Phase = corev1.PodSucceeded }), want: []string{idle}},
+		{name: "new Pods pull their image", change: vacantWith(waiting("ContainerCreating", podinfo.LongestStart-time.Second)), want: []string{electing}, says: "Pod web-1 is starting"},
 		{name: "new Pods take too long", change: vacantWith(waiting("ContainerCreating", podinfo.LongestStart)), want: []string{"lease-vacant", "lease-no-live-candidate"}},
 		{name: "new Pods have no image", change: vacantWith(waiting("ImagePullBackOff", time.Minute)), want: []string{"lease-vacant", "lease-no-live-candidate"}},
 		{name: "containers have just started", change: vacantWith(func(p *corev1.Pod) {
 			p.Status.ContainerStatuses[0].State.Running.StartedAt = metav1.NewTime(now.Add(-time.Second))
-		}), want: []string{"lease-electing"}},
-		{name: "registered, and scaled to zero", change: stopped(false), want: []string{"lease-idle", "candidate-silent"}},
-		{name: "registered, and silent in a Pod", change: stopped(true), want: []string{"lease-vacant", "lease-no-live-candidate", "candidate-silent"}},
+		}), want: []string{electing}},
+		{name: "registered, and scaled to zero", change: all(stopped, inPods()), want: []string{idle, "candidate-silent"}},
+		{name: "registered, and killed outside Pods", change: stopped, want: []string{"lease-vacant", "lease-no-live-candidate", "candidate-silent"}},
+		{name: "registered, and silent in a Pod", change: all(stopped, inPods("n1")), want: []string{"lease-vacant", "lease-no-live-candidate", "candidate-silent"}},
 		{name: "a holder that is none has stopped", change: replaceLease("legacy", 8*time.Second)},
-		{name: "the coordinator's write to a vacant lease was slow", want: []string{"lease-electing"}, change: replaceLease("", time.Minute, func(l *coordinationv1.Lease) {
+		{name: "the coordinator's write to a vacant lease was slow", want: []string{electing}, change: replaceLease("", time.Minute, func(l *coordinationv1.Lease) {
 			l.ManagedFields = []metav1.ManagedFieldsEntry{managedBy("coordinator", now.Add(-time.Second), `{"f:spec":{"f:renewTime":{}}}`)}
 		})},
 		{name: "slow writes look like a clock that is behind", want: []string{"writes-slow"}, says: "no admission webhook covers Leases", change: all(slowUpdate, replaceLease("n1", 11*time.Second, func(l *coordinationv1.Lease) {
@@ -684,7 +685,7 @@ func TestOutcomes(t *testing.T) {
 			}))},
 		{name: "a later release's name on a Lease", change: onLease(v1alpha1.Group+"/term-budget", "3"), want: []string{"lease-annotation-unknown"}, says: "None needed"},
 		{name: "a later release's name on a candidate", change: replaceCandidates(newCandidate("apps", "n1", "job", annotated(v1alpha1.Group+"/capabilities", "x"))), want: []string{"candidate-annotation-unknown"}},
-		{name: "a leader that is too new is being replaced", want: []string{"leader-changing", "gate-off"}, but: []string{inTreeNote}, change: all(gateOffFacts, replaceCandidates(newCandidate("apps", "n1", "job"),
+		{name: "a leader that is too new is being replaced", want: []string{"gate-off"}, but: []string{inTreeNote}, change: all(gateOffFacts, replaceCandidates(newCandidate("apps", "n1", "job"),
 			newCandidate("apps", "n2", "job", func(_ *metav1.ObjectMeta, s *strategy.Spec) { s.EmulationVersion = "1.36.0" })))},
 		{name: "adopted, with a mistyped strategy", change: all(adoptedBy("web-1_x", time.Second, true, "web-1"), onLease(v1alpha1.StrategyOverrideAnnotation, "Newestt")),
 			want: []string{"lease-annotation-invalid"}, says: "Newestt"},
@@ -722,12 +723,13 @@ func TestOutcomes(t *testing.T) {
 			ready.Reason, ready.Message = v1alpha1.PolicyLeaseNotFound, `No Lease in namespace apps matches ["wbe"].`
 		})},
 		{name: "a policy's status is outdated", change: leasePolicy(1, metav1.ConditionTrue), want: []string{"lease-policy-not-seen"}, says: "generation 2"},
-		{name: "marked never to lead", change: replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", annotated(v1alpha1.IneligibleAnnotation, "backup"))), want: []string{"candidate-ineligible"}},
+		{name: "marked never to lead", change: replaceCandidates(newCandidate("apps", "n1", "job"), newCandidate("apps", "n2", "job", annotated(v1alpha1.IneligibleAnnotation, "backup")))},
 	}
 	fired := map[string]bool{}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			facts := healthy()
+			facts.Workloads = map[string]*leadership.Workloads{"apps": {}}
 			test.change(facts)
 			want := slices.Clone(test.want)
 			for _, always := range []string{inTreeNote, lifetimeNote} {
@@ -735,7 +737,10 @@ func TestOutcomes(t *testing.T) {
 					want = append(want, always)
 				}
 			}
-			var got []string
+			got, why := gentleVerdicts(facts)
+			if len(got) > 0 && len(test.want) > 0 && got[0] == test.want[0] && !strings.Contains(why, test.says) {
+				t.Errorf("the verdict %q does not say %q", why, test.says)
+			}
 			for _, f := range Examine(facts) {
 				if f.Severity == Unchecked {
 					t.Errorf("%s was not checked: %s", f.Check, f.Found)
@@ -748,7 +753,7 @@ func TestOutcomes(t *testing.T) {
 				if len(test.want) > 0 && f.Outcome == test.want[0] && !strings.Contains(f.Found+" "+f.Impact+" "+f.Remedy, test.says) {
 					t.Errorf("%s does not say %q: %+v", f.Outcome, test.says, f)
 				}
-				if p := placeholder.FindString(f.Impact + " " + f.Remedy); p != "" && f.Outcome != "lease-strategy-override" {
+				if p := placeholder.FindString(f.Impact + " " + f.Remedy); p != "" {
 					t.Errorf("%s leaves %s: %s %s", f.Outcome, p, f.Impact, f.Remedy)
 				}
 			}
@@ -766,6 +771,20 @@ func TestOutcomes(t *testing.T) {
 			}
 		}
 	}
+}
+
+// electing and idle stand for the verdicts on a lease without a leader that lead to no finding.
+const electing, idle = string(leadership.Moving), string(leadership.Idle)
+
+// gentleVerdicts returns those verdicts, and the reason for the last.
+func gentleVerdicts(f *Facts) (states []string, why string) {
+	leases, _ := ExamineLeases(f)
+	for _, l := range leases {
+		if state := string(l.Verdict.State); l.Verdict.Leader == "" && (state == electing || state == idle) && l.Decision.Reason != election.ReasonExcluded {
+			states, why = append(states, state), l.Verdict.Why
+		}
+	}
+	return states, why
 }
 
 // certified adds an event that a coordinator recorded that long ago, about a certificate that has that much time left now.

@@ -23,6 +23,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/protocol"
 	"github.com/lease-coordinator/coordinator/internal/strategy"
 	"github.com/lease-coordinator/coordinator/internal/strategy/cel"
@@ -81,9 +82,9 @@ func fileAdopts(lease, app string, changes ...func(*corev1.Pod)) func(*Facts) {
 	}
 	return func(f *Facts) {
 		f.Settings.Adopted = map[types.NamespacedName]protocol.PodSelection{{Namespace: "apps", Name: lease}: {Selector: "app=orders"}}
-		f.Workloads = map[string]Workloads{}
+		f.Workloads = map[string]*leadership.Workloads{}
 		for _, namespace := range f.NamespacesInDoubt() {
-			f.Workloads[namespace] = Workloads{Pods: []*corev1.Pod{pod}}
+			f.Workloads[namespace] = &leadership.Workloads{Pods: []*corev1.Pod{pod}}
 		}
 	}
 }

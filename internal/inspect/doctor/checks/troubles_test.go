@@ -24,6 +24,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/lease-coordinator/coordinator/api/v1alpha1"
+	"github.com/lease-coordinator/coordinator/internal/election/leadership"
 	"github.com/lease-coordinator/coordinator/internal/inspect/snapshot"
 )
 
@@ -140,12 +141,22 @@ func waiting(reason string, age time.Duration) func(*corev1.Pod) {
 }
 
 // stopped leaves apps/job with an expired claim, and candidates that do not answer.
-func stopped(hasPod bool) func(*Facts) {
-	return all(replaceLease("n1", time.Minute), func(f *Facts) {
-		for i := range f.Candidates.List {
-			f.Candidates.List[i].PingTime, f.Candidates.List[i].HasPod = now.Add(-30*time.Second), hasPod
+func stopped(f *Facts) {
+	replaceLease("n1", time.Minute)(f)
+	for i := range f.Candidates.List {
+		f.Candidates.List[i].PingTime = now.Add(-30 * time.Second)
+	}
+}
+
+// inPods shows that the candidates of apps/job have run in Pods, of which these remain.
+func inPods(remaining ...string) func(*Facts) {
+	return func(f *Facts) {
+		workloads := &leadership.Workloads{LastTerms: map[string]v1alpha1.LeaseTerm{"job": {Holder: "n1", Pod: "n1"}}}
+		for _, name := range remaining {
+			workloads.Pods = append(workloads.Pods, &corev1.Pod{Namespace: "apps", Name: name})
 		}
-	})
+		f.Workloads = map[string]*leadership.Workloads{"apps": workloads}
+	}
 }
 
 func slowUpdate(f *Facts) {

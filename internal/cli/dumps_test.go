@@ -20,6 +20,7 @@ import (
 	"encoding/binary"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -77,6 +78,7 @@ func TestDumpsInOtherForms(t *testing.T) {
 		"UTF-16, big end":      inUTF16(binary.BigEndian, "\ufeff"+text),
 		"a warning before it":  []byte("Warning: coordination.k8s.io/v1beta1 LeaseCandidate is deprecated in v1.36+, unavailable in v1.39+\n" + text),
 		"joined to itself":     []byte("\ufeff" + text + "---\n\ufeff" + text),
+		"appended to itself":   []byte(strings.Repeat(regexp.MustCompile(`(?m)^(#.*|---)\n`).ReplaceAllString(text, ""), 2)),
 		"an older copy behind": []byte(text + "---\n" + strings.ReplaceAll(text, "2022-02-09T18", "2022-02-09T17")),
 	} {
 		file := filepath.Join(folder, name)
@@ -131,7 +133,7 @@ func TestNoDumps(t *testing.T) {
 		"tabs":              {"apiVersion: v1\nkind: List\nitems:\n\t- kind: Lease\n", []string{"indented by tabs"}},
 		"UTF-16, no mark":   {strings.Join(strings.Split(string(steady), ""), "\x00") + "\x00", []string{"UTF-16 with a byte order mark"}},
 		"lone CRs":          {strings.ReplaceAll(string(steady)+"---\n"+string(steady), "\n", "\r"), []string{"a carriage return alone"}},
-		"joined outputs":    {string(steady) + string(steady), []string{`key "apiVersion" already set`, "put a line with '---' between them"}},
+		"joined by hand":    {"kind: List\napiVersion: v1\nitems: []\n" + string(steady), []string{`key "apiVersion" already set`, "put a line with '---' between them"}},
 		"joined marks":      {strings.Repeat("\ufeff"+read("control_characters.json"), 2), []string{"joined with their byte order marks"}},
 		"shortened":         {string(steady) + "...\n" + string(steady), []string{"shortened with '...'"}},
 		"a fence":           {"```yaml\n" + string(steady) + "```\n", []string{"Markdown code fence"}},

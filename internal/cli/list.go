@@ -128,7 +128,7 @@ func NewList(streams Streams, cluster Cluster) *cobra.Command {
 
   Led      the lease has a leader
   Moving   the leader is changing, and the next one is not overdue
-  Vacant   the lease should have a leader, and has none; the column FOR says for how long
+  Vacant   it should have a leader, and has none; FOR says for how long
   Idle     the lease has no leader, and no workload wants one
   Unknown  the lease has no leader, and its workload could not be read
   Paused   coordination of the lease is paused

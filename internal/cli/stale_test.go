@@ -68,7 +68,7 @@ func TestStaleAdoptionIsAsGoodAsPlainElection(t *testing.T) {
 		args        string
 		says, omits []string
 	}{
-		"a drain of the leader's node":         {withPod, "drain n1", []string{stays, mend}, []string{fails}},
+		"a drain of the leader's node":         {withPod, "drain n1", []string{"the leader of shop/web would stay", mend, "exit code 3"}, nil},
 		"a drain of a selected Pod's node":     {withPod, "drain n2", []string{"No leader changes", mend}, []string{fails, stays}},
 		"only the status shows it":             {upgradedCluster{ready: "False"}, "drain n2", []string{"--selector SELECTOR"}, []string{fails}},
 		"the leader's Pod was just deleted":    {upgradedCluster{ready: "True"}, "drain n2", []string{"cannot tell whether", "exit code 3"}, []string{"To mend"}},

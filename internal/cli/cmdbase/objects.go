@@ -16,6 +16,8 @@ package cmdbase
 
 import (
 	"context"
+	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -80,18 +82,26 @@ func (o *Objects) WithAnswerTimeout(ctx context.Context) (context.Context, conte
 	return context.WithTimeout(ctx, max(AnswerTimeout, o.API.Config.Timeout))
 }
 
-// Explain returns the explanations of the leases, and reads the workloads that Verdict needs for them.
+// Explain returns the explanations of the leases, and reads the workloads that Verdict needs for them. It does not wait twice for a
+// namespace whose Pods were not read in time.
 func (o *Objects) Explain(ctx context.Context, keys []types.NamespacedName) (leases []*election.Explanation) {
 	var namespaces []string
-	for i, key := range keys {
-		if leases = append(leases, o.Of(key)); o.API != nil && leadership.NeedsWorkloads(leases[i]) {
-			namespaces = append(namespaces, leases[i].PodNamespace())
+	o.workloads = map[string]*leadership.Workloads{}
+	for _, failure := range o.Failures() {
+		if errors.Is(failure.Err, context.DeadlineExceeded) {
+			o.workloads[failure.Namespace] = &leadership.Workloads{Unknown: failure.Err.Error()}
+		}
+	}
+	for _, key := range keys {
+		x := o.Of(key)
+		if leases = append(leases, x); o.API != nil && leadership.NeedsWorkloads(x) && o.workloads[x.PodNamespace()] == nil {
+			namespaces = append(namespaces, x.PodNamespace())
 		}
 	}
 	if len(namespaces) > 0 {
 		ctx, cancel := o.WithAnswerTimeout(ctx)
 		defer cancel()
-		o.workloads = doctor.ReadWorkloads(ctx, o.API, slices.Compact(slices.Sorted(slices.Values(namespaces))))
+		maps.Copy(o.workloads, doctor.ReadWorkloads(ctx, o.API, slices.Compact(slices.Sorted(slices.Values(namespaces)))))
 	}
 	return leases
 }

@@ -71,7 +71,7 @@ func Of(x *election.Explanation, workloads *Workloads) Verdict {
 
 // NeedsWorkloads reports whether the workloads could change the verdict on a lease.
 func NeedsWorkloads(x *election.Explanation) bool {
-	return !isPlain(x) && !hasSucceededOnce(x) && (x.Leader() == "" || !x.IsAdopted() && isNewTerm(x))
+	return !IsPlain(x) && !hasSucceededOnce(x) && (x.Leader() == "" || !x.IsAdopted() && isNewTerm(x))
 }
 
 // WasCoordinated reports whether a Lease has a field or annotation that only a coordinator or a registered candidate writes.
@@ -81,8 +81,8 @@ func WasCoordinated(l *coordinationv1.Lease) bool {
 	return lease.Coordinated || lease.Token != "" || lease.HolderPod != "" || hasLastChange
 }
 
-// isPlain reports whether nothing is known of the lease's replicas.
-func isPlain(x *election.Explanation) bool {
+// IsPlain reports whether nothing is known of the lease's replicas.
+func IsPlain(x *election.Explanation) bool {
 	return len(x.Ranking) == 0 && !x.IsAdopted() && !WasCoordinated(x.Lease)
 }
 
@@ -140,7 +140,7 @@ func (c *leaseCase) judge() Verdict {
 		return Verdict{State: Moving, Leader: leader}
 	case leader != "":
 		return Verdict{State: Led, Leader: leader}
-	case isPlain(c.Explanation) && c.Replicas.Unread == "":
+	case IsPlain(c.Explanation) && c.Replicas.Unread == "":
 		return Verdict{State: Vacant, Why: "nobody holds it"}
 	case len(c.replicas) > 0 || c.wantedBy != "" || c.workloads == nil && c.Replicas.Departure == election.Displaced:
 		return c.explained(c.judgeVacancy())

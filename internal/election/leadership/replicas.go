@@ -38,8 +38,8 @@ func (c *leaseCase) isGone(s *election.Standing) bool {
 		return s.Resignation() == protocol.Withdrawn || hasSucceededOnce(c.Explanation) || fate == podHasLeft || wasSucceeded
 	}
 	// Check the timestamps too, because the State of a barred or expired candidate does not say whether it answers pings.
-	isExpired := c.Now.Sub(s.Renewed) > c.Settings.CandidateTTL
-	isPingUnanswered := s.PingTime.After(s.Renewed) && c.Now.Sub(s.PingTime) > c.Settings.ElectionDuration
+	isExpired := c.Now.Sub(s.Renewed) > c.CandidateTTL
+	isPingUnanswered := s.PingTime.After(s.Renewed) && c.Now.Sub(s.PingTime) > c.ElectionDuration
 	if s.State != election.StateSuspect && !isPingUnanswered && !isExpired {
 		return false
 	}

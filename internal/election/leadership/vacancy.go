@@ -35,7 +35,7 @@ func (c *leaseCase) judgeVacancy() Verdict {
 		if len(c.replicas) == 0 {
 			why += ", or is being replaced"
 		}
-		return Verdict{State: Moving, Why: why, Until: c.Now.Add(c.Settings.ElectionDuration)}
+		return Verdict{State: Moving, Why: why, Until: c.Now.Add(c.ElectionDuration)}
 	}
 	hasFailed := func(s *election.Standing) bool { return s.IsLeftBehind() && s.Resignation() == protocol.Failed }
 	if slices.ContainsFunc(c.replicas, hasFailed) && !slices.ContainsFunc(c.replicas, func(s *election.Standing) bool { return !s.IsLeftBehind() }) {
@@ -58,9 +58,9 @@ func (c *leaseCase) judgeVacancy() Verdict {
 // vacancy returns since when the lease could have had a new leader, what happened then, and how long an election may take.
 func (c *leaseCase) vacancy() (since time.Time, tolerance time.Duration, what string) {
 	// An election takes a round of pings, and the appointee has to take over. Plain election needs two polls.
-	tolerance = c.Settings.ElectionDuration + election.MaxTakeUp
+	tolerance = c.ElectionDuration + election.MaxTakeUp
 	if c.IsAdopted() || c.LiveCandidates() == 0 {
-		tolerance = max(2*c.Settings.ElectionDuration, c.HolderDuration/2)
+		tolerance = max(2*c.ElectionDuration, c.HolderDuration/2)
 	}
 	isHeld := c.Claim.Holder != "" && c.Claim.Holder != v1alpha1.RevokedHolder
 	since, what = c.Claim.End(), "the claim of "+c.Claim.Holder+" expired"
@@ -102,7 +102,7 @@ func (c *leaseCase) isArriving(pod *corev1.Pod) bool {
 	if len(c.replicas) > 0 {
 		return podinfo.IsStarting(pod, c.Now)
 	}
-	return IsInTransition(pod, c.Settings.ElectionDuration, c.Now)
+	return IsInTransition(pod, c.ElectionDuration, c.Now)
 }
 
 // IsInTransition reports whether a Pod is stopping within its grace period, is starting, or has had no time to register as a candidate.

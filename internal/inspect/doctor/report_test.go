@@ -124,7 +124,7 @@ func TestPrint(t *testing.T) {
 	}
 	many := func(f *checks.Facts) {
 		for i := range 12 {
-			f.Candidates.List = append(f.Candidates.List, candidate("apps", fmt.Sprintf("p%02d", i), "job", v1alpha1.OldestEmulationVersion, map[string]string{v1alpha1.IneligibleAnnotation: "backup"}))
+			f.Candidates.List = append(f.Candidates.List, candidate("apps", fmt.Sprintf("p%02d", i), "job", v1alpha1.OldestEmulationVersion, map[string]string{v1alpha1.Group + "/colour": "blue"}))
 		}
 	}
 	for _, test := range []struct {

@@ -96,7 +96,8 @@ func HistoryOf(x *election.Explanation, verdict leadership.Verdict, terms []v1al
 		h.LeaseDuration = protocol.Read(x.Lease).Duration
 	}
 	switch {
-	case x.Leader() != "", verdict.State == leadership.Idle, verdict.State == leadership.Moving && x.Now.Sub(x.VacantSince()) > podinfo.LongestStart:
+	case x.Leader() != "", verdict.State == leadership.Idle, leadership.IsPlain(x) && x.Replicas.Unread == "":
+	case verdict.State == leadership.Moving && x.Now.Sub(x.VacantSince()) > podinfo.LongestStart:
 		// Replicas that are starting after a long time have most likely been scaled up from zero.
 	case len(terms) > 0 && !terms[0].Ended.IsZero():
 		// The Lease shows only when it was last cleared or named.

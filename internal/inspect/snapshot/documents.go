@@ -98,7 +98,7 @@ func appendedOutputs(text []byte) (outputs [][]byte) {
 	const firstKey = "apiVersion:"
 	for bytes.HasPrefix(text, []byte(firstKey)) {
 		end := bytes.Index(text, []byte("\n"+firstKey)) + 1
-		if !bytes.Contains(text[:end], []byte("\nkind:")) {
+		if !bytes.Contains(text[:end], []byte("\nkind:")) || bytes.Contains(text[:end], []byte("\n...")) {
 			break
 		}
 		outputs, text = append(outputs, text[:end]), text[end:]

@@ -75,10 +75,12 @@ const webPods = "pods: {selector: {matchLabels: {app: web}}}"
 func TestConditionHasLeader(t *testing.T) {
 	led := dumpedLease("l", "a") + dumpedPod("a", "1.2.0", "")
 	for spec, want := range map[string]string{
-		"leases: [l], " + webPods:           "True LeaderElected: Every lease has a leader.",
-		"leases: [l, vacant], " + webPods:   "False NoLeader: There is no leader for lease vacant.",
-		"leases: [l, missing], " + webPods:  `False NoLeader: No Lease in namespace default matches ["missing"].`,
-		"leases: [l], pods: {selector: {}}": "Unknown InvalidSpec: The policy has no effect.",
+		"leases: [l], " + webPods:                                        "True LeaderElected: Every lease has a leader.",
+		"leases: [l, vacant], " + webPods:                                "False LeaderChanging: A leader is being elected for lease vacant.",
+		"leases: [vacant], pods: {selector: {matchLabels: {app: none}}}": "False Idle: No replica wants lease vacant.",
+		"leases: [l, vacant]":                                            "False NoLeader: There is no leader for lease vacant.",
+		"leases: [l, missing], " + webPods:                               `False NoLeader: No Lease in namespace default matches ["missing"].`,
+		"leases: [l], pods: {selector: {}}":                              "Unknown InvalidSpec: The policy has no effect.",
 	} {
 		c := statusIn(t, dumpedPolicy("p", spec)+led+dumpedLease("vacant", `""`), true, v1alpha1.LeasePolicyStatus{}, 0).Conditions[1]
 		if got := fmt.Sprintf("%s %s: %s", c.Status, c.Reason, c.Message); got != want || c.Type != v1alpha1.LeasePolicyHasLeader {
@@ -152,6 +154,10 @@ func TestReasonsOfPolicies(t *testing.T) {
 			isTrue := ready.Status == "True"
 			if ready.Reason != test.reason || !strings.Contains(ready.Message, test.says) || ready.ObservedGeneration != 3 || isTrue != (test.idle || test.reason == v1alpha1.PolicyCoordinated) {
 				t.Errorf("got %+v", ready)
+			}
+			if status.Conditions[1].Reason == v1alpha1.PolicyLeaderChanging {
+				// An election becomes overdue by time alone.
+				status = statusIn(t, test.dump, !test.unwatched, status, 5*time.Second)
 			}
 			if later := statusIn(t, test.dump, !test.unwatched, status, 5*time.Second); !reflect.DeepEqual(later, status) {
 				t.Errorf("time alone has changed\n%+v into\n%+v", status, later)

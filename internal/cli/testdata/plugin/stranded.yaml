@@ -15,4 +15,4 @@ items:
 - apiVersion: coordination.k8s.io/v1beta1
   kind: LeaseCandidate
   metadata: {name: job-1, namespace: default, creationTimestamp: "2026-03-02T08:00:30Z"}
-  spec: {leaseName: migration, binaryVersion: 1.0.0, emulationVersion: 1.0.0, strategy: OldestEmulationVersion, renewTime: "2026-03-02T08:00:30.000000Z"}
+  spec: {leaseName: migration, binaryVersion: 1.0.0, emulationVersion: 1.0.0, strategy: OldestEmulationVersion, renewTime: "2026-03-02T09:00:30.000000Z"}
